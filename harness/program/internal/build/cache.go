@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"golang.org/x/mod/semver"
+
+	"github.com/assay-chaos/assay/harness/program/internal/whole"
 )
 
 // cache is a directory that all processes of a user share. A file there is complete
@@ -150,7 +152,7 @@ func (l latest) keep(built string, from inputs) (file, hash string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	if err := l.write(l.name(), b); err != nil {
+	if err := whole.Write(l.name(), b); err != nil {
 		return "", "", err
 	}
 	return l.program(hash), hash, l.use(hash)
@@ -177,22 +179,6 @@ func hashOf(file string) (string, error) {
 
 // nameOf is a file's name for what a text describes.
 func nameOf(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
-
-// write makes a file that is never seen half written.
-func (c cache) write(name string, content []byte) error {
-	f, err := os.CreateTemp(c.dir, "new-")
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(content)
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), name)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	return nil
-}
 
 // requiring returns the directory of a module that requires one package, given with
 // its version, and the package without it.

@@ -3,12 +3,13 @@ package machine
 import (
 	"context"
 	"fmt"
-	"os"
 	"runtime"
 	"sync"
 
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/experimental"
+
+	"github.com/assay-chaos/assay/harness/program/internal/wasm"
 )
 
 // Executable is a program that was compiled for this computer. Any number of clusters
@@ -46,11 +47,8 @@ func Load(ctx context.Context, file, cacheDir string) (*Executable, error) {
 }
 
 func compile(ctx context.Context, file, cacheDir string) (*Executable, error) {
-	code, err := os.ReadFile(file)
+	code, err := wasm.AdaptFile(file, cacheDir)
 	if err != nil {
-		return nil, err
-	}
-	if code, err = adapt(code); err != nil {
 		return nil, err
 	}
 	cache, err := wazero.NewCompilationCacheWithDir(cacheDir)

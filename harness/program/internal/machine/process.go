@@ -17,6 +17,7 @@ import (
 	"github.com/tetratelabs/wazero/sys"
 
 	"github.com/assay-chaos/assay/harness/internal/random"
+	"github.com/assay-chaos/assay/harness/program/internal/wasm"
 	"github.com/assay-chaos/assay/harness/sim"
 )
 
@@ -30,7 +31,7 @@ type process struct {
 	files  []file // by descriptor
 	views  []view
 	memory api.Memory        // nil until it runs
-	fuel   api.MutableGlobal // see adapt
+	fuel   api.MutableGlobal // see [wasm.Fuel]
 
 	resume func() (struct{}, bool)
 	stop   func()
@@ -50,6 +51,10 @@ type process struct {
 }
 
 const never = math.MaxInt64
+
+// fullTank is how many passes of loops a program may make without a call of the host: some
+// ten seconds of computing.
+const fullTank = 1 << 33
 
 // newProcess makes a process, which begins to run at once: in the next event.
 func newProcess(m *Machine, x *Executable, program Program) *process {
@@ -128,7 +133,7 @@ func (x *Executable) run(ctx context.Context, p *process) error {
 	}
 	defer instance.Close(ctx)
 	p.memory = instance.Memory()
-	p.fuel = instance.ExportedGlobal(fuelName).(api.MutableGlobal)
+	p.fuel = instance.ExportedGlobal(wasm.Fuel).(api.MutableGlobal)
 	p.fuel.Set(p.c.fuel)
 	_, err = instance.ExportedFunction("_start").Call(ctx)
 	if err != nil && p.fuel.Get() == 0 {

@@ -1,4 +1,4 @@
-package machine
+package wasm
 
 import (
 	"math"
@@ -22,13 +22,13 @@ func TestNumbers(t *testing.T) {
 
 func TestJoinData(t *testing.T) {
 	const a, b, c = "\x00\x41\x10\x0b\x02ab", "\x00\x41\x15\x0b\x01c", "\x00\x41\x80\x80\x04\x0b\x01d" // at 16, 21 and 65536
-	joined := &reader{b: joinData(nil, &reader{b: []byte("\x03" + a + b + c)})}
+	joined := &reader{b: joinData(nil, &reader{b: []byte("\x03" + b + c + a)})}
 	require.EqualValues(t, 2, joined.uint())
 	for _, want := range []struct {
 		at   int64
 		data string
 	}{{16, "ab\x00\x00\x00c"}, {65536, "d"}} {
-		require.Equal(t, []byte{0, opInt32Const}, joined.take(2))
+		require.Equal(t, []byte{0, opI32Const}, joined.take(2))
 		require.Equal(t, want.at, joined.int())
 		require.Equal(t, []byte{opEnd}, joined.take(1))
 		require.Equal(t, want.data, string(joined.take(int(joined.uint()))))
@@ -41,6 +41,6 @@ func TestJoinData(t *testing.T) {
 }
 
 func TestNoModule(t *testing.T) {
-	_, err := adapt([]byte("ELF"))
+	_, err := Adapt([]byte("ELF"))
 	require.ErrorContains(t, err, "no WebAssembly module")
 }

@@ -1,0 +1,44 @@
+package wasm
+
+import (
+	"crypto/sha256"
+	"embed"
+	"fmt"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"github.com/assay-chaos/assay/harness/program/internal/whole"
+)
+
+//go:embed *.go
+var sources embed.FS
+
+// edition is a checksum of this package: what another one has made is of no use.
+var edition = sync.OnceValue(func() uint32 {
+	sum := crc32.NewIEEE()
+	files, _ := sources.ReadDir(".") // they are part of this program
+	for _, f := range files {
+		text, _ := sources.ReadFile(f.Name())
+		sum.Write(text)
+	}
+	return sum.Sum32()
+})
+
+// AdaptFile returns what [Adapt] makes of a file. That takes seconds for a large program, so it is
+// kept in cacheDir, by the file's name: no other content may ever have that name.
+func AdaptFile(file, cacheDir string) ([]byte, error) {
+	kept := filepath.Join(cacheDir, fmt.Sprintf("%x-%08x.adapted", sha256.Sum256([]byte(file)), edition()))
+	if module, err := os.ReadFile(kept); err == nil {
+		return module, nil
+	}
+	module, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	if module, err = Adapt(module); err != nil {
+		return nil, err
+	}
+	return module, whole.Write(kept, module)
+}
