@@ -1,0 +1,17 @@
+package machine
+
+import (
+	"math"
+	"syscall"
+)
+
+// reserve returns zeroed memory with room to grow, and what gives it back. Addresses cost nothing
+// until they are used, so there are as many as a process can need: it is never copied.
+func reserve(size int) (all []byte, release func()) {
+	all, err := syscall.Mmap(-1, 0, max(size, math.MaxInt32), syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_PRIVATE|syscall.MAP_ANON|syscall.MAP_NORESERVE)
+	if err != nil { // as under ulimit -v
+		return onHeap(size)
+	}
+	_ = syscall.Madvise(all, syscall.MADV_HUGEPAGE) // fewer page faults, where the kernel has them
+	return all[:size], func() { _ = syscall.Munmap(all) }
+}

@@ -1,0 +1,5 @@
+//go:build !linux
+
+package machine
+
+func reserve(size int) (all []byte, release func()) { return onHeap(size) }
