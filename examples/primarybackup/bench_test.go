@@ -20,12 +20,16 @@ func (simulated) Clients() program.Program {
 	return program.Program{Package: "github.com/assay-chaos/assay/examples/primarybackup"}
 }
 
-// BenchmarkRun makes whole runs in the world of programs: three nodes that are killed, started
-// again and cut off, and 200 operations in 10 seconds of virtual time.
-func BenchmarkRun(b *testing.B) {
+// Whole runs: three nodes that are killed, started again and cut off, and 200 operations in 10
+// seconds, which are virtual time in the world of programs. Two run at a time on two cores.
+
+func BenchmarkRun(b *testing.B)             { benchmarkRun(b, experiment.Program) }
+func BenchmarkRunInContainers(b *testing.B) { benchmarkRun(b, experiment.Docker) }
+
+func benchmarkRun(b *testing.B, world string) {
 	of := *subject
 	of.Settings = []assay.Setting{{Name: "failover", System: simulated{}}}
-	s := experiment.Default(&of, experiment.Program)
+	s := experiment.Default(&of, world)
 	s.Setting, s.Nemesis, s.Rate, s.Claims = "failover", "kill,partition", 20, []checkers.Claim{checkers.Linearizable}
 	s.SetDuration(10 * time.Second)
 	run := func(seed uint64) {
