@@ -120,10 +120,8 @@ func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
 }
 
 // known is how many runs of a cell were measured, and whether they are enough to know
-// of each of its claims whether it is a sentinel. One that fewer than a fifth of the
-// runs break is none: nobody would wait for it.
+// of each of its claims whether it is a sentinel.
 func (c *Config) known(cl *cell) (runs int, enough bool) {
-	const least = 20
 	enough = true
 	s := c.spec(cl.row, cl.mix, 0)
 	for _, claim := range s.Claims {
@@ -132,7 +130,7 @@ func (c *Config) known(cl *cell) (runs int, enough bool) {
 		}
 		_, r := s.Measured(claim)
 		runs = max(runs, r.Runs)
-		enough = enough && r.Runs >= least && (r.Enough() > 0 || 5*r.Broken < r.Runs)
+		enough = enough && !r.Vague()
 	}
 	return runs, enough
 }

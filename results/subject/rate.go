@@ -28,3 +28,10 @@ func (r Rate) Enough() int {
 	}
 	return 0
 }
+
+// Vague reports whether too few runs were measured to know if the cell is a sentinel. One that
+// fewer than a fifth of the runs break is none: nobody would wait for it.
+func (r Rate) Vague() bool {
+	const least = 20
+	return r.Runs < least || r.Enough() == 0 && 5*r.Broken >= r.Runs
+}

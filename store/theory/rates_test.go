@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/store/theory"
 )
 
-// Each line of the table is about something that can be measured, once.
+// Each line of the table is about something that can be measured, once, and rests on enough runs.
 func TestTableOfRates(t *testing.T) {
 	text, err := os.ReadFile("rates.txt")
 	require.NoError(t, err)
@@ -23,7 +23,7 @@ func TestTableOfRates(t *testing.T) {
 		require.False(t, seen[key], "twice: %s", key)
 		seen[key] = true
 		r := theory.Measured(key)
-		require.Positive(t, r.Runs, line)
+		require.False(t, r.Vague(), "nobody would notice if this stopped breaking; measure more, as the table's head says: %s", line)
 		require.LessOrEqual(t, r.Broken, r.Runs, line)
 		if r.Enough() > 0 {
 			sentinels++
