@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -17,6 +18,8 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/results"
 )
 
 // browser starts a headless Chromium, and tells what its console says.
@@ -63,6 +66,37 @@ func browser(t *testing.T) (ctx context.Context, console func() []string) {
 		mu.Lock()
 		defer mu.Unlock()
 		return said
+	}
+}
+
+// The index fits a laptop and a phone, and no line of it ends within a word.
+func TestIndexBreaksNoWord(t *testing.T) {
+	dir := t.TempDir()
+	d, err := results.Create(filepath.Join(dir, "nightly", "2026-11-24", "runs"), "sim-majority-lww-writeback-partition+kill-all+pause+clock-20261124001")
+	require.NoError(t, err)
+	require.NoError(t, d.WriteTest(results.Test{World: "sim", Plan: results.Plan{Setting: "majority-lww-writeback", Nemesis: "partition:one-way,kill:all"}}))
+	web := start(t, dir)
+	ctx, _ := browser(t)
+	const brokenWords = `{
+		const broken = [], texts = document.createTreeWalker(document.querySelector("tbody"), NodeFilter.SHOW_TEXT);
+		while (texts.nextNode()) for (const word of texts.currentNode.data.matchAll(/[\w-]+/g)) {
+			const range = new Range();
+			range.setStart(texts.currentNode, word.index);
+			range.setEnd(texts.currentNode, word.index + word[0].length);
+			if (range.getClientRects().length > 1) broken.push(word[0]);
+		}
+		broken
+	}`
+	for _, width := range []int64{1280, 390} {
+		var text string
+		var broken []string
+		var hidden int
+		require.NoError(t, chromedp.Run(ctx, chromedp.EmulateViewport(width, 800), chromedp.Navigate(web.URL),
+			chromedp.Text("tbody", &text, chromedp.ByQuery), chromedp.Evaluate(brokenWords, &broken),
+			chromedp.Evaluate(`(s => s.scrollWidth - s.clientWidth)(document.querySelector(".scroll"))`, &hidden)))
+		require.Contains(t, text, "20261124001")
+		require.Empty(t, broken, "at %d pixels", width)
+		require.Zero(t, hidden, "out of sight at %d pixels", width)
 	}
 }
 

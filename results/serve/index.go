@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -161,4 +162,13 @@ func newIndex(c contents, q url.Values) *index {
 		}
 	}
 	return m
+}
+
+// word matches up to the next place at which a name or a list may be broken.
+var word = regexp.MustCompile(`[^/+ ]+[/+]?`)
+
+// unbroken writes a name or a list in HTML, such that a line ends after a folder or between
+// two faults, and not at a hyphen.
+func unbroken(text string) template.HTML {
+	return template.HTML(word.ReplaceAllString(template.HTMLEscapeString(text), `<span class="t">$0</span><wbr>`))
 }

@@ -48,10 +48,10 @@ func TestIndexIsTrueToTheRuns(t *testing.T) {
 
 	for _, path := range []string{"/", "/compare?first=good&second=full"} {
 		_, body, _ := get(t, web, path)
-		links := regexp.MustCompile(`href="/run/([^"]+)/">([^<]+)<`).FindAllStringSubmatch(body, -1)
+		links := regexp.MustCompile(`href="/run/([^"]+)/">(.+?)</a>`).FindAllStringSubmatch(body, -1)
 		require.Len(t, links, 2, path)
 		for _, l := range links {
-			require.Equal(t, l[2], filepath.Base(l[1]), path)
+			require.Equal(t, tags.ReplaceAllString(l[2], ""), filepath.Base(l[1]), path)
 		}
 	}
 }

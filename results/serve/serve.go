@@ -101,7 +101,7 @@ func (s *Server) send(w http.ResponseWriter, r *http.Request, make func(io.Write
 var (
 	//go:embed assets/index.html
 	indexSource   string
-	indexTemplate = template.Must(template.New("index").Parse(indexSource))
+	indexTemplate = template.Must(template.New("index").Funcs(template.FuncMap{"unbroken": unbroken}).Parse(indexSource))
 )
 
 func (s *Server) index(w http.ResponseWriter, r *http.Request) {
