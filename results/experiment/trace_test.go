@@ -63,6 +63,21 @@ func TestTraceReachesToTheLoss(t *testing.T) {
 	}
 }
 
+// Nodes and messages tell the version of siblings alike, so that one can be followed from node to node.
+func TestSiblingsHaveVersionVectors(t *testing.T) {
+	s := spec("causal-siblings", "partition", 1)
+	s.Claims = []checkers.Claim{checkers.Linearizable}
+	_, trace := tracedRun(t, s)
+	var kinds []string
+	for _, e := range trace.Events {
+		if e.Version != "" {
+			require.Regexp(t, `^(n\d:\d{1,4} ?)+$`, e.Version)
+			kinds = append(kinds, e.Kind)
+		}
+	}
+	require.Subset(t, kinds, []string{"held", "send"})
+}
+
 // altered is the reference store with something changed about its systems.
 func altered(change func(sim.System) sim.System) *subject.Subject {
 	s := sut.Subject()

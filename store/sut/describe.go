@@ -3,6 +3,7 @@ package sut
 import (
 	"bytes"
 	"fmt"
+	"strings"
 
 	"github.com/assay-chaos/assay/store/replica"
 )
@@ -30,15 +31,15 @@ func (*System) Describe(msg any) (key, label, version string) {
 		case replica.MsgMint:
 			label += " " + string(m.Record.Value)
 		}
-		return m.Key, label, stampText(versionOf(m))
+		return m.Key, label, versionOf(m)
 	case replica.Request:
 		switch m.Op {
 		case replica.Get:
 			return m.Key, "get", ""
 		case replica.Put:
-			return m.Key, "put " + string(m.Value), ""
+			return m.Key, "put " + string(m.Value), vectorText(m.Context)
 		case replica.Delete:
-			return m.Key, "delete", ""
+			return m.Key, "delete", vectorText(m.Context)
 		case replica.CAS:
 			if m.ExpectAbsent {
 				return m.Key, "cas ∅→" + string(m.Value), ""
@@ -47,30 +48,54 @@ func (*System) Describe(msg any) (key, label, version string) {
 		}
 		return m.Key, "request", ""
 	case replica.Reply:
+		version = versionText(m.Stamp, m.Siblings)
 		switch {
 		case m.Err != nil:
 			return "", "no", ""
 		case m.Found && m.Siblings != nil:
-			return "", siblingsText(m.Siblings), stampText(m.Stamp)
+			return "", siblingsText(m.Siblings), version
 		case m.Found:
-			return "", string(m.Value), stampText(m.Stamp)
+			return "", string(m.Value), version
 		}
-		return "", "done", stampText(m.Stamp)
+		return "", "done", version
 	}
 	return "", fmt.Sprintf("%T", msg), ""
 }
 
 // versionOf is the version or the ballot that a message speaks of.
-func versionOf(m *replica.Message) replica.Stamp {
+func versionOf(m *replica.Message) string {
 	if b := m.Record.Ballots; b != nil {
 		switch m.Type {
 		case replica.MsgPrepare, replica.MsgConflict:
-			return b.Promise
+			return stampText(b.Promise)
 		case replica.MsgAccept:
-			return b.Accepted
+			return stampText(b.Accepted)
 		}
 	}
-	return m.Record.Stamp
+	return versionText(m.Record.Stamp, m.Record.Siblings)
+}
+
+// versionText is the version of a record. The stamp of siblings is a digest, which tells a
+// reader nothing, so theirs is their context.
+func versionText(stamp replica.Stamp, s *replica.Siblings) string {
+	if s == nil {
+		return stampText(stamp)
+	}
+	return vectorText(s.Context)
+}
+
+// vectorText writes a context as a version vector, "n0:7 n2:2.4": the last dot of each range,
+// with the node's boot in front if that is not its first.
+func vectorText(c replica.Context) string {
+	entries := make([]string, len(c))
+	for i, r := range c {
+		if d := r.Last; d.Boot > 1 {
+			entries[i] = fmt.Sprintf("n%d:%d.%d", d.Node, d.Boot, d.Seq)
+		} else {
+			entries[i] = fmt.Sprintf("n%d:%d", d.Node, d.Seq)
+		}
+	}
+	return strings.Join(entries, " ")
 }
 
 func stampText(s replica.Stamp) string {

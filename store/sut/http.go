@@ -136,7 +136,9 @@ func inspectHTTP(ctx context.Context, addr string, keys []string) ([]harness.Rep
 			out[i].Elsewhere = true
 			continue
 		}
-		out[i].Stamp = r.Stamp
+		if r.Siblings == nil { // theirs is a digest, and the node does not tell their context
+			out[i].Stamp = r.Stamp
+		}
 		if !r.Found {
 			continue
 		}

@@ -128,9 +128,7 @@ func inspectSim(w *sim.World, id int, keys []string) ([]harness.Replica, error) 
 		if errors.Is(err, replica.ErrCorrupt) || !found {
 			continue // what cannot be read is not there
 		}
-		if rec.Stamp != (replica.Stamp{}) { // else it has promised something, at most
-			out[i].Stamp = rec.Stamp.String()
-		}
+		out[i].Stamp = versionText(rec.Stamp, rec.Siblings)
 		if rec.Absent() {
 			continue
 		}

@@ -72,6 +72,13 @@ func underWay(kind string, e *rundir.TraceEvent) string { return kind + strconv.
 
 func instant(at int64) string { return story.Stamp(at, 6) + " s" }
 
+// labelOf returns what a message says: all of it, and as much as is written on its arrow. Both end
+// in its version.
+func (p *Spacetime) labelOf(e *rundir.TraceEvent) (whole, short string) {
+	version := " " + p.versions.text(e.Version)
+	return strings.TrimSpace(e.Label + version), strings.TrimSpace(words.Clip(e.Label, 36) + version)
+}
+
 // drawCall draws the way of a client's request to a node, or of the answer back.
 func (p *Spacetime) drawCall(h *history.History, e *rundir.TraceEvent) {
 	kind := map[string]string{"request": "ask", "answer": "reply"}[e.Kind]
@@ -81,12 +88,13 @@ func (p *Spacetime) drawCall(h *history.History, e *rundir.TraceEvent) {
 	}
 	process := h.Ops[e.Ops[0]].Process
 	client, node := p.lanes[process]+barHeight/2, p.nodes[e.Node]-2
-	title := fmt.Sprintf("%s: process %d and node %d\n%s–%s", e.Label, process, e.Node, story.Stamp(from.At, 6), instant(e.At))
+	label, short := p.labelOf(e)
+	title := fmt.Sprintf("%s: process %d and node %d\n%s–%s", label, process, e.Node, story.Stamp(from.At, 6), instant(e.At))
 	if e.Kind == "request" {
 		p.arrow("client", p.scale.X(from.At), client, p.scale.X(e.At), node, title)
-		if strings.Contains(e.Label, "/") { // a path, which the operation's bar does not say
-			text := spaceText{Class: "other", Text: words.Clip(e.Label, 36)}
-			p.labelMessage(spaceLabel{text: text, once: underWay(kind, e)}, p.scale.X(from.At), client, p.scale.X(e.At), node)
+		if strings.Contains(e.Label, "/") || e.Version != "" { // the operation's bar says no path and no version
+			text := spaceText{Class: "other", Text: short}
+			p.labelMessage(spaceLabel{text: text, once: underWay(kind, e), version: e.Version != ""}, p.scale.X(from.At), client, p.scale.X(e.At), node)
 		}
 	} else {
 		p.arrow("client", p.scale.X(from.At), node, p.scale.X(e.At), client, title)
@@ -107,12 +115,12 @@ func (p *Spacetime) drawMessage(e *rundir.TraceEvent, changed bool) {
 	case len(e.Ops) == 0:
 		class, p.HasOther = "other", true
 	}
-	label := strings.TrimSpace(from.Label + " " + p.versions.text(from.Version))
+	label, short := p.labelOf(&from)
 	p.HasVersion = p.HasVersion || from.Version != ""
 	x0, y0, x1, y1 := p.scale.X(from.At), p.nodes[e.Peer], p.scale.X(e.At), p.nodes[e.Node]
 	p.arrow(class, x0, y0, x1, y1, fmt.Sprintf("%s from node %d to node %d\n%s–%s (%s)%s", label, e.Peer, e.Node,
 		story.Stamp(from.At, 6), instant(e.At), words.Span(time.Duration(e.At-from.At)), end))
-	p.labelMessage(spaceLabel{text: spaceText{Class: class, Text: words.Clip(label, 36)}, once: fmt.Sprint(e.Peer, from.At, label), version: from.Version != ""}, x0, y0, x1, y1)
+	p.labelMessage(spaceLabel{text: spaceText{Class: class, Text: short}, once: fmt.Sprint(e.Peer, from.At, label), version: from.Version != ""}, x0, y0, x1, y1)
 	if has := p.holds[e.Node]; class == "" && !changed && p.versions.older(from.Version, has.Version) {
 		has.At, p.HasKept = e.At, true
 		p.drawHeld(&has, "kept", "keeps ")

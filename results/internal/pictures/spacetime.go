@@ -33,7 +33,7 @@ type Spacetime struct {
 	MinWidth float64
 
 	// For the legend.
-	HasOther, HasLost, HasHeld, HasKept, HasSynced, HasFault, HasVersion, ByClock bool
+	HasOther, HasLost, HasHeld, HasKept, HasSynced, HasFault, HasVersion, ByClock, Vectors bool
 
 	scale    plot.Scale
 	room     plot.Room
@@ -103,6 +103,7 @@ func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 	}
 	p.draw(h, events)
 	p.ByClock = p.HasVersion && p.versions.byClock
+	p.Vectors = p.versions.vectors
 	p.Description = fmt.Sprintf("%s between %s; the list below says the same.", words.Plural(len(p.Arrows), "message"), words.Plural(run.Test.Nodes, "node"))
 	p.Some = len(steps) < len(t.Steps)
 	return p

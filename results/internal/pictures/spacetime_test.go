@@ -61,6 +61,14 @@ func TestVersionsAreAsShortAsTellsThemApart(t *testing.T) {
 	require.False(t, v.older("8.2.77", "8.1.77"), "nobody knows")
 }
 
+// Any entry of a vector may be the one that a node lacks.
+func TestVersionVectorsAreWhole(t *testing.T) {
+	const version = "n0:117 n1:2.40 n2:135"
+	v := versionsOf(0, []rundir.TraceEvent{{Version: version}})
+	require.True(t, v.vectors)
+	require.Equal(t, "@"+version, v.text(version))
+}
+
 // A list that lost an element takes many operations to show it; two of them say why.
 func TestMessagesOfManyOperations(t *testing.T) {
 	told := &story.Telling{Result: &checkers.Result{Ops: []int{13, 17}}}

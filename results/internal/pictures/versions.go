@@ -2,6 +2,7 @@ package pictures
 
 import (
 	"cmp"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -11,13 +12,17 @@ import (
 )
 
 // versions writes versions so that they can be read: those that are a wall clock's time as a
-// time of the run, and of others as many of their parts as tell them apart.
+// time of the run, version vectors whole, and of others as many of their parts as tell them apart.
 type versions struct {
 	wall     int64 // at the history's time 0
 	byClock  bool  // all of them are times
+	vectors  bool  // some are version vectors
 	decimals int
 	parts    int
 }
+
+// vector matches a version vector, such as "n0:7 n2:4".
+var vector = regexp.MustCompile(`^n\d+:[\d.]+( n\d+:[\d.]+)*$`)
 
 func versionsOf(wall int64, events []rundir.TraceEvent) versions {
 	v := versions{wall: wall, parts: 1}
@@ -28,6 +33,7 @@ func versionsOf(wall int64, events []rundir.TraceEvent) versions {
 			times = append(times, at)
 		} else if e.Version != "" {
 			all[e.Version] = true
+			v.vectors = v.vectors || vector.MatchString(e.Version)
 		}
 	}
 	v.byClock, v.decimals = len(all) == 0, story.DecimalsFor(times)
@@ -52,13 +58,16 @@ func (v versions) time(version string) (int64, bool) {
 	return n - v.wall, err == nil && v.wall != 0 && n > v.wall-years && n < v.wall+years
 }
 
-// text is "@8.2" or "@1.617 s"; "" for no version.
+// text is "@8.2", "@n0:7 n2:4" or "@1.617 s"; "" for no version.
 func (v versions) text(version string) string {
 	if version == "" {
 		return ""
 	}
 	if at, ok := v.time(version); ok {
 		return "@" + strings.Replace(story.Stamp(at, v.decimals), "-", "−", 1) + " s"
+	}
+	if vector.MatchString(version) {
+		return "@" + version
 	}
 	parts := strings.Split(version, ".")
 	return "@" + words.Clip(strings.Join(parts[:min(len(parts), cmp.Or(v.parts, 1))], "."), 16)
