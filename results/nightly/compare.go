@@ -31,7 +31,7 @@ func Load(dir string) (*Summary, error) {
 // to bad or back.
 func Compare(a, b *Summary) *results.Comparison {
 	c := &results.Comparison{Title: "Two nights", Names: [2]string{a.Path, b.Path}}
-	sums := results.ComparisonPart{Heading: "In all", Columns: []string{"", "first", "second"}}
+	sums := results.ComparisonPart{Heading: "In all", Columns: []string{"what", "first", "second"}}
 	x, y := a.total(), b.total()
 	row := func(name, first, second string, matters bool) {
 		sums.Rows = append(sums.Rows, results.ComparisonRow{Cells: []string{name, first, second}, Changed: matters && first != second})

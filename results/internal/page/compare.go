@@ -57,7 +57,7 @@ func CompareRuns(a, b *rundir.Run) (*Comparison, error) {
 
 // compareTests lists what differs in what was run.
 func compareTests(a, b *rundir.Run) ComparisonPart {
-	p := ComparisonPart{Heading: "What was run differently", Columns: []string{"", "first", "second"}}
+	p := ComparisonPart{Heading: "What was run differently", Columns: []string{"what", "first", "second"}}
 	var names []string
 	of := func(r *rundir.Run) map[string]string {
 		m := map[string]string{}
