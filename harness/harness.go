@@ -1,7 +1,8 @@
 // Package harness runs a test: a workload against a system under test, while a
 // nemesis breaks the world it lives in, with every operation recorded.
 //
-// One test runs in two worlds. In harness/sim the network, disks, clocks and
+// One test runs in three worlds. In harness/sim, for state machines, and in
+// harness/program, for whole programs, the network, disks, clocks and
 // scheduling are simulated from one seed; in harness/docker they are real. The
 // runner in this package ([Run]) is one piece of code that does not know which
 // world it is in: it asks the world's [Executor] for the time, gives it
@@ -94,7 +95,7 @@ type Workload struct {
 	Generator gen.Generator
 }
 
-// Test is one test, a value: the same Test runs in either world.
+// Test is one test, a value: the same Test runs in every world.
 type Test struct {
 	Name     string
 	Seed     uint64
