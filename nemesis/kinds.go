@@ -19,6 +19,9 @@ type Kind struct {
 	Variants []string // NAME:VARIANT in --nemesis; nil: it has none
 	// Needs is what a world must be able to do; "": any world will do.
 	Needs harness.Capability
+	// VariantNeeds is what some variants need instead. Their faults tell which variant
+	// they are by a method Variant() string.
+	VariantNeeds map[string]harness.Capability
 	// On is what the fault acts on. A schedule never lets two faults act on the same
 	// thing at a time, since their proofs would contradict each other: on the process or
 	// the disk of one node, or on the network. Where it is none of these, no two faults
@@ -135,6 +138,21 @@ type Draw struct {
 	Members, Free []int
 	Size          int // of the cluster, without those that join or leave meanwhile
 	Spare         int // the next node that may join
+
+	possible func(variant string) bool // nil: every one is
+}
+
+// Choose returns the variant that was asked for. Without one it draws one of the given
+// ones that is possible in this run, and returns "" if none is.
+func (d Draw) Choose(variants ...string) string {
+	if d.Variant != "" {
+		return d.Variant
+	}
+	variants = slices.DeleteFunc(slices.Clone(variants), func(v string) bool { return d.possible != nil && !d.possible(v) })
+	if len(variants) == 0 {
+		return ""
+	}
+	return variants[d.Rand.IntN(len(variants))]
 }
 
 // Pick draws k of the free nodes, ascending; nil if there are fewer.

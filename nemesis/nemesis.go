@@ -20,6 +20,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -67,11 +68,24 @@ func (s Spec) Variants() []Spec {
 	return all
 }
 
-// Reconfigures says that it changes the members.
-func (s Spec) Reconfigures() bool {
-	k, err := kindNamed(s.Kind)
-	return err == nil && k.Needs == harness.CanReconfigure
+// SpecOf returns a fault's kind, with its variant if it tells that.
+func SpecOf(f harness.Fault) Spec {
+	s := Spec{Kind: f.Kind()}
+	if v, ok := f.(interface{ Variant() string }); ok {
+		s.Variant = v.Variant()
+	}
+	return s
 }
+
+// Needs returns what a world must be able to do for it; "": nothing, or that depends on the
+// variant that is drawn.
+func (s Spec) Needs() harness.Capability {
+	k, _ := kindNamed(s.Kind) // of an unknown kind no need is known
+	return cmp.Or(k.VariantNeeds[s.Variant], k.Needs)
+}
+
+// Reconfigures says that it changes the members.
+func (s Spec) Reconfigures() bool { return s.Needs() == harness.CanReconfigure }
 
 // LosesDisk says that it may take the disk of a member away for good.
 func (s Spec) LosesDisk() bool { return s.Kind == replaces && s.Variant != replaceLive }
@@ -129,9 +143,9 @@ func Check(w harness.World, episodes []harness.Episode) error {
 		if err != nil {
 			continue
 		}
-		if k.Needs != "" {
-			if err := w.Supports(k.Needs); err != nil {
-				return fmt.Errorf("the world %s cannot do the fault %s: %w", w.Name(), k.Name, err)
+		if s := SpecOf(e.Fault); s.Needs() != "" {
+			if err := w.Supports(s.Needs()); err != nil {
+				return fmt.Errorf("the world %s cannot do the fault %s: %w", w.Name(), s, err)
 			}
 		}
 		if spares := Spares(w.Nodes(), episodes); spares > w.Spares() {

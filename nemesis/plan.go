@@ -14,6 +14,8 @@ type plan struct {
 	length time.Duration // of the fault phase
 	margin time.Duration // between two episodes that would disturb each other
 	out    []planned
+
+	possible func(Spec) bool // see ScheduleOf
 }
 
 // changes gives changes of the members their place, one after the other in time:
@@ -53,6 +55,7 @@ func (l *plan) inGap(p planned, place func(planned) bool) {
 // place draws an episode's fault. It says no if there are too few nodes for it.
 func (l *plan) place(p planned) bool {
 	d := Draw{Rand: p.rng, ID: p.name, Variant: p.variant, Members: l.members(&p), Size: l.size(&p), Spare: l.spare()}
+	d.possible = func(variant string) bool { return l.possible(Spec{Kind: p.kind.Name, Variant: variant}) }
 	d.Free = slices.DeleteFunc(slices.Clone(d.Members), func(n int) bool { return l.busy(&p, n) })
 	if p.fault = p.kind.Draw(d); p.fault == nil {
 		return false

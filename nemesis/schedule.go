@@ -22,10 +22,16 @@ import (
 // Every spec gets at least one episode, unless the cluster is too small for it
 // or the others leave it no gap.
 func Schedule(seed uint64, specs []Spec, nodes int, length time.Duration) ([]harness.Episode, error) {
+	return ScheduleOf(func(Spec) bool { return true }, seed, specs, nodes, length)
+}
+
+// ScheduleOf is [Schedule] for a run in which not every variant is possible: for a spec
+// that names none, [Draw.Choose] draws only those that are.
+func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, length time.Duration) ([]harness.Episode, error) {
 	if length <= 0 && len(specs) > 0 {
 		return nil, fmt.Errorf("the fault phase must have a length, not %v", length)
 	}
-	plan := plan{nodes: nodes, length: length, margin: min(settle, length/8)}
+	plan := plan{nodes: nodes, length: length, margin: min(settle, length/8), possible: possible}
 	var all []planned
 	for i, s := range specs {
 		k, err := kindNamed(s.Kind)

@@ -12,12 +12,14 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
-// Supports implements [harness.World]: a simulated world can do everything, but for what
-// the system has to do.
-func (w *World) Supports(c harness.Capability) error {
+// Supports implements [harness.World].
+func (w *World) Supports(c harness.Capability) error { return Supports(w.cfg.System, c) }
+
+// Supports says whether this world can do something to a system, before one is started.
+func Supports(s harness.System, c harness.Capability) error {
 	switch c {
 	case harness.CanReconfigure:
-		return harness.CheckReconfigurable(w.System())
+		return harness.CheckReconfigurable(s)
 	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanPause, harness.CanClock, harness.CanDelayDisk, harness.CanRot:
 		return nil
 	}

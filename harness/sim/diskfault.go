@@ -29,9 +29,9 @@ type Extent struct {
 }
 
 // supportsRot says whether the system tells what could be spoiled.
-func (w *World) supportsRot() error {
-	if _, ok := w.cfg.System.(Recorder); !ok {
-		return fmt.Errorf("sim: the system %s does not say where its records are (sim.Recorder), so none can be spoiled", w.cfg.System.Name())
+func supportsRot(s harness.System) error {
+	if _, ok := s.(Recorder); !ok {
+		return fmt.Errorf("sim: the system %s does not say where its records are (sim.Recorder), so none can be spoiled", s.Name())
 	}
 	return nil
 }
@@ -53,7 +53,7 @@ func (w *World) SetDisk(_ context.Context, node int, d harness.Disk, lease time.
 		return fmt.Errorf("sim: %w", err)
 	}
 	if d.Rot > 0 {
-		if err := w.supportsRot(); err != nil {
+		if err := supportsRot(w.cfg.System); err != nil {
 			return err
 		}
 	}

@@ -175,24 +175,48 @@ func (s *Spec) Felt(list string) string {
 // cannot refuses a fault that the world can never do to the system. What depends on the
 // machine the world says itself.
 func (s *Spec) cannot(d *subject.Deployed, faults []nemesis.Spec) error {
-	for _, k := range nemesis.Kinds() {
-		if !slices.ContainsFunc(faults, func(f nemesis.Spec) bool { return f.Kind == k.Name }) {
-			continue
-		}
-		switch _, tells := d.System.(docker.WallClock); {
-		case s.World != Docker:
-		case k.Needs == harness.CanClock && !tells:
-			return fmt.Errorf("the fault %s in containers needs a method Wall of the System (a %T), by which a node tells its clock: leave it out of --nemesis, or write it", k.Name, d.System)
-		case slices.Contains([]harness.Capability{harness.CanLosePower, harness.CanRot, harness.CanDelayDisk}, k.Needs):
-			return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", k.Name, Sim)
-		}
-		if k.Needs == harness.CanReconfigure {
-			if err := harness.CheckReconfigurable(d.System); err != nil {
-				return fmt.Errorf("the fault %s: %w", k.Name, err)
-			}
+	for _, f := range faults {
+		if err := s.lacks(d.System, f); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// lacks is cannot for one fault. Of a kind whose needs are all its variants', one variant
+// has to be possible.
+func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
+	_, tells := system.(docker.WallClock)
+	switch needs := f.Needs(); {
+	case needs == "":
+		for _, v := range f.Variants() {
+			if err = s.lacks(system, v); err == nil {
+				break
+			}
+		}
+		return err
+	case needs == harness.CanReconfigure:
+		err = harness.CheckReconfigurable(system)
+	case s.World == Sim:
+		err = sim.Supports(system, needs)
+	case s.World == Program:
+		err = program.Supports(system, needs)
+	case needs == harness.CanClock && !tells:
+		return fmt.Errorf("the fault %s in containers needs a method Wall of the System (a %T), by which a node tells its clock: leave it out of --nemesis, or write it", f.Kind, system)
+	case slices.Contains([]harness.Capability{harness.CanLosePower, harness.CanRot, harness.CanDelayDisk}, needs):
+		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f.Kind, Sim)
+	}
+	if err != nil {
+		return fmt.Errorf("the fault %s: %w", f, err)
+	}
+	return nil
+}
+
+// possible reports whether the world can do a fault, and the setting can feel it.
+func (s *Spec) possible(f nemesis.Spec) bool {
+	alone := *s
+	alone.Nemesis = f.String()
+	return !alone.Unfit()
 }
 
 // Unfit says that the setting cannot do the workload, or cannot feel a fault.
@@ -369,7 +393,7 @@ func (s *Spec) faults() ([]harness.Episode, error) {
 	if err != nil {
 		return nil, err
 	}
-	return nemesis.Schedule(s.Seed, specs, s.Nodes, s.During)
+	return nemesis.ScheduleOf(s.possible, s.Seed, specs, s.Nodes, s.During)
 }
 
 // readBack is how keys on which replicas differ are read at the end, 0 if nobody
