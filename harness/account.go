@@ -77,6 +77,10 @@ type Crash struct {
 	How string `json:"how"`
 	// Log is the end of what the node had logged by then.
 	Log string `json:"log,omitempty"`
+	// DiskError is "EIO" or "ENOSPC" if the process has exited, or called panic, after a
+	// fault had given it that error: while the fault was in force, or within a second of the
+	// error. The world starts such a node again when its disk works.
+	DiskError string `json:"disk_error,omitempty"`
 }
 
 // LastWords returns the line in a log with which the Go runtime has ended a program, and

@@ -112,23 +112,6 @@ type Clock struct {
 
 func (c Clock) String() string { return fmt.Sprintf("offset %v, drift %+g", c.Offset, c.Drift) }
 
-// Disk is what is wrong with a node's disk.
-type Disk struct {
-	// Rot spoils a record at once, and another one whenever so much time has
-	// passed: one bit of it is not what was written. Only what has been durable
-	// and is still in use is spoiled. 0: none.
-	Rot time.Duration
-	// Delay is how much longer it takes to make something durable.
-	Delay time.Duration
-}
-
-func (d Disk) String() string {
-	if d == (Disk{}) {
-		return "healthy"
-	}
-	return fmt.Sprintf("rot %v, delay %v", d.Rot, d.Delay)
-}
-
 // DiskProbe is what was seen of a node's disk.
 type DiskProbe struct {
 	Disk               // what is wrong with it now
@@ -164,6 +147,9 @@ type Felt struct {
 	Lost uint64
 	// Damaged is how many records at rest were other than what was written.
 	Damaged uint64
+	// Failed is, by [DiskCall], how many calls the disk has failed, and Served how many it
+	// has not. Both are zero in a world that lacks [CanFailDisk].
+	Failed, Served [diskCalls]uint64
 }
 
 // Status is the state of a node's process.
@@ -191,6 +177,8 @@ const (
 	// slow.
 	CanRot       Capability = "rot"
 	CanDelayDisk Capability = "delay disk"
+	// CanFailDisk: calls to a disk can fail, with EIO or ENOSPC.
+	CanFailDisk Capability = "fail disk"
 	// CanReconfigure: the system's members can be changed, see
 	// [CheckReconfigurable].
 	CanReconfigure Capability = "reconfigure"

@@ -128,7 +128,7 @@ func (w *World) Supports(c harness.Capability) error {
 		return w.cutErr
 	case harness.CanLosePower:
 		return errPower
-	case harness.CanRot, harness.CanDelayDisk:
+	case harness.CanRot, harness.CanDelayDisk, harness.CanFailDisk:
 		return errDisk
 	case harness.CanReconfigure:
 		if err := harness.CheckReconfigurable(w.cfg.System); err != nil {
@@ -153,7 +153,7 @@ func (w *World) LosePower(context.Context, []int, time.Duration) error { return 
 
 // errDisk is why disks are left alone: where a store keeps its records in its
 // files, and which of them it would still read, only the store knows.
-var errDisk = errors.New("docker: disks of containers cannot be made bad: use the simulator")
+var errDisk = errors.New("docker: disks of containers cannot be made bad: use a simulated world")
 
 // SetDisk implements [harness.World]. It cannot be done here.
 func (w *World) SetDisk(context.Context, int, harness.Disk, time.Duration) error { return errDisk }

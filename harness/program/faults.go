@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
+	"github.com/assay-chaos/assay/harness/program/internal/machine"
 )
 
 // Supports implements [harness.World].
@@ -20,7 +21,9 @@ func Supports(s harness.System, c harness.Capability) error {
 	switch c {
 	case harness.CanReconfigure:
 		return harness.CheckReconfigurable(s)
-	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanPause, harness.CanClock, harness.CanDelayDisk, harness.CanRot:
+	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanPause, harness.CanClock:
+		return nil
+	case harness.CanDelayDisk, harness.CanRot, harness.CanFailDisk:
 		return nil
 	}
 	return fmt.Errorf("program: %q: no such capability is known", c)
@@ -110,7 +113,7 @@ func (w *World) LosePower(ctx context.Context, nodes []int, lease time.Duration)
 func (w *World) stayDown(i int, lease time.Duration) {
 	n := &w.nodes[i]
 	w.loop.Cancel(n.boot)
-	n.boot, n.ended = virtual.Timer{}, ""
+	n.boot, n.ended = virtual.Timer{}, machine.Exit{}
 	w.lease(&n.down, lease, func() { w.bootLater(i) })
 	w.wakeWaiting(n)
 }
@@ -151,7 +154,7 @@ func (w *World) Start(ctx context.Context, i int) error {
 		w.bootLater(i)
 		for !n.Machine.Status().Up && c.Err() == nil {
 			if n.boot == (virtual.Timer{}) {
-				return fmt.Errorf("program: node %d %s", i, cmp.Or(n.ended, "was killed again while it was starting"))
+				return fmt.Errorf("program: node %d %s", i, cmp.Or(n.ended.How, "was killed again while it was starting"))
 			}
 			n.waiting = append(n.waiting, t)
 			t.Park("a node to start")
@@ -171,7 +174,7 @@ func (w *World) Wipe(_ context.Context, i int) error {
 	}
 	w.loop.Cancel(n.boot)
 	w.loop.Cancel(n.down)
-	n.boot, n.down, n.ended = virtual.Timer{}, virtual.Timer{}, ""
+	n.boot, n.down, n.ended = virtual.Timer{}, virtual.Timer{}, machine.Exit{}
 	w.wakeWaiting(n)
 	n.Machine.Wipe()
 	return nil
@@ -232,7 +235,7 @@ func (w *World) SetDisk(_ context.Context, i int, d harness.Disk, lease time.Dur
 	}
 	if d == (harness.Disk{}) {
 		w.loop.Cancel(n.disk)
-		n.Machine.SetDisk(d)
+		w.setDisk(i, d)
 		return nil
 	}
 	if _, err := w.leased(i, lease); err != nil {
@@ -241,9 +244,23 @@ func (w *World) SetDisk(_ context.Context, i int, d harness.Disk, lease time.Dur
 	if err := refuse.Disk(d); err != nil {
 		return fmt.Errorf("program: %w", err)
 	}
-	n.Machine.SetDisk(d)
-	w.lease(&n.disk, lease, func() { n.Machine.SetDisk(harness.Disk{}) })
+	w.setDisk(i, d)
+	w.lease(&n.disk, lease, func() { w.setDisk(i, harness.Disk{}) })
 	return nil
+}
+
+// setDisk changes what is wrong with a disk.
+func (w *World) setDisk(i int, d harness.Disk) {
+	w.nodes[i].Machine.SetDisk(d)
+	w.revive(i)
+}
+
+// revive starts a node that has ended over an error of its disk, if the disk works again,
+// as its operator would. A node that was killed or wiped since stays down.
+func (w *World) revive(i int) {
+	if n := &w.nodes[i]; n.ended.DiskError != "" && n.down == (virtual.Timer{}) && !n.DiskFails() {
+		w.bootLater(i)
+	}
 }
 
 const (

@@ -201,8 +201,8 @@ func (w *World) awaitReady(ctx context.Context, i int, addr string) error {
 		if ctx.Err() == nil {
 			said = err
 		}
-		if n.ended != "" {
-			return fmt.Errorf("program: node %d %s before it was ready; its log ends:\n%s", i, n.ended, tail(n.Log()))
+		if n.ended.How != "" {
+			return fmt.Errorf("program: node %d %s before it was ready; its log ends:\n%s", i, n.ended.How, tail(n.Log()))
 		}
 		if err := w.Sleep(ctx, 50*time.Millisecond); errors.Is(err, context.DeadlineExceeded) {
 			return fmt.Errorf("program: node %d was not ready after %v: %w; its log ends:\n%s", i, StartTimeout, said, tail(n.Log()))

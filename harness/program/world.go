@@ -40,7 +40,7 @@ type node struct {
 	down, pause, clock, disk virtual.Timer // when each fault ends by itself
 	boot                     virtual.Timer // when its process starts
 	waiting                  []*virtual.Task
-	ended                    string // how its latest process has ended by itself
+	ended                    machine.Exit // how its latest process has ended by itself
 }
 
 // cut is what one id has cut.
@@ -95,7 +95,7 @@ func (w *World) start(i int) error {
 	n, c := &w.nodes[i], w.container(i)
 	w.loop.Cancel(n.boot)
 	w.loop.Cancel(n.down)
-	n.boot, n.down, n.ended = virtual.Timer{}, virtual.Timer{}, ""
+	n.boot, n.down, n.ended = virtual.Timer{}, virtual.Timer{}, machine.Exit{}
 	if c.DataDir != "" {
 		if err := n.MkdirAll(c.DataDir); err != nil {
 			return err
@@ -118,8 +118,9 @@ func (w *World) start(i int) error {
 	err := n.Start(w.server, machine.Program{
 		Args: slices.Concat(entrypoint, c.Cmd), Env: env,
 		Exited: func(e machine.Exit) {
-			n.ended = e.How
-			w.crashes = append(w.crashes, harness.Crash{Node: i, At: w.Now(), How: e.How, Log: string(e.Log)})
+			n.ended = e
+			w.crashes = append(w.crashes, harness.Crash{Node: i, At: w.Now(), How: e.How, Log: string(e.Log), DiskError: e.DiskError})
+			w.revive(i)
 		},
 	})
 	w.wakeWaiting(n)

@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -36,6 +37,8 @@ func supportsRot(s harness.System) error {
 	return nil
 }
 
+var errFailDisk = errors.New("sim: the calls of a sim.Disk return no errors, so a node could not be told of one: take --world program")
+
 // SetDisk implements [harness.World].
 func (w *World) SetDisk(_ context.Context, node int, d harness.Disk, lease time.Duration) error {
 	m, err := w.machine(node)
@@ -51,6 +54,9 @@ func (w *World) SetDisk(_ context.Context, node int, d harness.Disk, lease time.
 	}
 	if err := refuse.Disk(d); err != nil {
 		return fmt.Errorf("sim: %w", err)
+	}
+	if d.Failing() {
+		return errFailDisk
 	}
 	if d.Rot > 0 {
 		if err := supportsRot(w.cfg.System); err != nil {
@@ -95,7 +101,7 @@ func (m *machine) spoil() {
 	m.rot = m.w.later(m.bad.Rot, m.spoil)
 	var at []Extent
 	for _, x := range m.w.cfg.System.(Recorder).AtRest(&m.disk) {
-		if x.To <= m.disk.durable(x.File) && x.From < x.To {
+		if x.To <= m.disk.durable(x.File) && x.From < x.To && m.bad.Files.Match(x.File) {
 			at = append(at, x)
 		}
 	}

@@ -24,6 +24,8 @@ func Supports(s harness.System, c harness.Capability) error {
 		return nil
 	case harness.CanRot:
 		return supportsRot(s)
+	case harness.CanFailDisk:
+		return errFailDisk
 	}
 	return fmt.Errorf("sim: %q: no such capability is known", c)
 }

@@ -37,10 +37,10 @@ func Clock(c harness.Clock) error {
 	return nil
 }
 
-// Disk refuses faults that would make a disk faster than it is.
+// Disk refuses faults that would make a disk faster than it is, and malformed patterns.
 func Disk(d harness.Disk) error {
 	if d.Rot < 0 || d.Delay < 0 {
 		return errors.New("what is wrong with a disk is given in positive times")
 	}
-	return nil
+	return d.Files.Validate()
 }

@@ -114,7 +114,9 @@ func fileSetSize(p *process, _ memory, a []uint64) errno {
 	if int64(a[1]) < 0 {
 		return eINVAL
 	}
-	f.inode.truncate(p.now, int64(a[1]))
+	if e := p.truncate(f.inode, int64(a[1])); e != success {
+		return e
+	}
 	f.inode.modified = p.m.wall(p.now)
 	return success
 }
@@ -170,7 +172,7 @@ func fdWrite(p *process, m memory, a []uint64) errno {
 // written ends a write. With O_SYNC that is when it is durable.
 func (p *process) written(f file, e errno) errno {
 	if f, ok := f.(*openFile); ok && f.sync && e == success {
-		p.awaitSync(f)
+		return p.awaitSync(f)
 	}
 	return e
 }
@@ -182,7 +184,7 @@ func fdPread(p *process, m memory, a []uint64) errno {
 	}
 	off := int64(a[3])
 	return transfer(p, m, a[1], a[2], a[4], func(b []byte) (int, errno) {
-		n, e := f.readAt(b, off)
+		n, e := f.readAt(p, b, off)
 		off += int64(n)
 		return n, e
 	})
@@ -229,15 +231,15 @@ func fdSync(p *process, _ memory, a []uint64) errno {
 	if !ok {
 		return eBADF
 	}
-	p.awaitSync(f)
-	return success
+	return p.awaitSync(f)
 }
 
 // awaitSync makes a file durable, and keeps the whole process waiting.
-func (p *process) awaitSync(f *openFile) {
-	at, done := p.sync(f)
+func (p *process) awaitSync(f *openFile) errno {
+	at, done, result := p.sync(f)
 	p.c.at(at, done)
 	p.wait(at, false)
+	return result
 }
 
 // startFsync is sim.fsync(fd int32, sync *int32): it begins a sync, and opens a
@@ -247,8 +249,8 @@ func startFsync(p *process, m memory, a []uint64) errno {
 	if !ok {
 		return eBADF
 	}
-	at, done := p.sync(f)
-	s := &syncing{number: p.m.felt.Syncs}
+	at, done, result := p.sync(f)
+	s := &syncing{number: p.m.felt.Syncs, result: result}
 	p.c.cfg.Observer.Syncing(p.m.index, s.number)
 	p.c.at(at, func() {
 		done()
@@ -269,7 +271,7 @@ func fsynced(p *process, _ memory, a []uint64) errno {
 		return eAGAIN
 	}
 	p.c.cfg.Observer.Synced(p.now, p.m.index, s.number)
-	return success
+	return s.result
 }
 
 // mmap is sim.mmap(fd int32, ptr *byte, len uint32, off int64): from now on the memory

@@ -1,5 +1,7 @@
 package machine
 
+import "github.com/assay-chaos/assay/harness"
+
 // Host calls on paths. Each begins at a directory that is open.
 
 // find follows a path.
@@ -32,10 +34,13 @@ func (p *process) findFree(m memory, dir, ptr, n uint64) (place, errno) {
 }
 
 // create makes something new and gives it a name.
-func (p *process) create(at place, kind filetype) *inode {
+func (p *process) create(at place, kind filetype) (*inode, errno) {
+	if e := p.admit(harness.DiskAllocate, &inode{dir: at.dir, name: at.name}); e != success {
+		return nil, e
+	}
 	at.file = p.m.disk.inode(kind, p.m.wall(p.now))
 	p.m.disk.change(p.now, at.file, at)
-	return at.file
+	return at.file, success
 }
 
 // What path_open is asked for.
@@ -59,7 +64,9 @@ func pathOpen(p *process, m memory, a []uint64) errno {
 	case f == nil && flags&openCreate == 0:
 		return eNOENT
 	case f == nil:
-		f = p.create(to, regularFile)
+		if f, e = p.create(to, regularFile); e != success {
+			return e
+		}
 	case flags&openCreate != 0 && flags&openExclusive != 0:
 		return eEXIST
 	case flags&openDirectory != 0 && f.kind != directory:
@@ -73,9 +80,11 @@ func pathOpen(p *process, m memory, a []uint64) errno {
 		return success
 	}
 	if flags&openTruncate != 0 && f.kind == regularFile && f.size > 0 {
-		f.truncate(p.now, 0)
+		if e := p.truncate(f, 0); e != success {
+			return e
+		}
 	}
-	m.putUint32(a[8], p.open(&openFile{inode: f, append: a[7]&flagAppend != 0, sync: a[7]&flagSync != 0}))
+	m.putUint32(a[8], p.open(&openFile{inode: f, append: a[7]&flagAppend != 0, sync: a[7]&flagSync != 0, told: f.failedSyncs}))
 	return success
 }
 
@@ -90,7 +99,7 @@ func pathStat(p *process, m memory, a []uint64) errno {
 func pathMkdir(p *process, m memory, a []uint64) errno {
 	to, e := p.findFree(m, a[0], a[1], a[2])
 	if e == success {
-		p.create(to, directory)
+		_, e = p.create(to, directory)
 	}
 	return e
 }
@@ -176,8 +185,12 @@ func pathLink(p *process, m memory, a []uint64) errno {
 
 func pathSymlink(p *process, m memory, a []uint64) errno {
 	to, e := p.findFree(m, a[2], a[3], a[4])
+	if e != success {
+		return e
+	}
+	link, e := p.create(to, symbolicLink)
 	if e == success {
-		p.create(to, symbolicLink).target = m.string(a[0], a[1])
+		link.target = m.string(a[0], a[1])
 	}
 	return e
 }

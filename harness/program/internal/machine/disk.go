@@ -53,6 +53,7 @@ func bind(p place) {
 	}
 	p.dir.entries[p.name] = p.file
 	p.file.links++
+	p.file.dir, p.file.name = p.dir, p.name
 }
 
 // change gives names new meanings, all at once. It is about file.
@@ -124,6 +125,10 @@ func (f *inode) remnants(now int64) (writes []remnant) {
 			writes = append(writes, remnant{f, w.off, b[:f.readAt(b, w.off)]})
 		}
 	}
+	for at := range f.stale { // each counts as one write
+		b := make([]byte, pageSize)
+		writes = append(writes, remnant{f, at, b[:f.readAt(b, at)]})
+	}
 	return writes
 }
 
@@ -185,7 +190,7 @@ func (d *disk) spoil(now int64) (*inode, int64) {
 	total := int64(0)
 	d.root.walk(func(f *inode) {
 		f.age(now)
-		if f.kind == regularFile && !f.given && len(f.unsynced) == 0 && f.written() > 0 {
+		if f.kind == regularFile && !f.given && len(f.unsynced) == 0 && f.written() > 0 && d.strikes(f) {
 			files = append(files, f)
 			total += f.written()
 		}
@@ -236,6 +241,9 @@ func (m *Machine) SetDisk(f harness.Disk) {
 		m.rot(m.disk, m.disk.faults)
 	}
 }
+
+// DiskFails reports whether calls to the disk fail.
+func (m *Machine) DiskFails() bool { return m.disk.fault.Failing() }
 
 func (m *Machine) rot(d *disk, fault int) {
 	if m.disk != d || d.faults != fault {

@@ -41,6 +41,8 @@
 // names until then durable, and a sync of a file those up to the last one of its
 // own. After a few seconds everything is durable without a sync.
 //
+// Reads, writes and syncs can fail, and space can run out: see [harness.DiskCall].
+//
 // # Connections and datagrams
 //
 // TCP loses no bytes. A segment that is sent while its link is cut, or that would

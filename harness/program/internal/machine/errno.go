@@ -18,10 +18,12 @@ const (
 	eHOSTUNREACH errno = 23
 	eINPROGRESS  errno = 26
 	eINVAL       errno = 28
+	eIO          errno = 29
 	eISDIR       errno = 31
 	eLOOP        errno = 32
 	eMSGSIZE     errno = 35
 	eNOENT       errno = 44
+	eNOSPC       errno = 51
 	eNOTCONN     errno = 53
 	eNOTDIR      errno = 54
 	eNOTEMPTY    errno = 55
@@ -33,7 +35,7 @@ const (
 var errnoNames = map[errno]string{
 	success: "ok", eACCES: "EACCES", eADDRINUSE: "EADDRINUSE", eAGAIN: "EAGAIN", eBADF: "EBADF", eCONNREFUSED: "ECONNREFUSED",
 	eCONNRESET: "ECONNRESET", eDESTADDRREQ: "EDESTADDRREQ", eEXIST: "EEXIST", eHOSTUNREACH: "EHOSTUNREACH", eINPROGRESS: "EINPROGRESS", eINVAL: "EINVAL",
-	eISDIR: "EISDIR", eLOOP: "ELOOP", eMSGSIZE: "EMSGSIZE", eNOENT: "ENOENT", eNOTCONN: "ENOTCONN", eNOTDIR: "ENOTDIR",
+	eIO: "EIO", eISDIR: "EISDIR", eLOOP: "ELOOP", eMSGSIZE: "EMSGSIZE", eNOENT: "ENOENT", eNOSPC: "ENOSPC", eNOTCONN: "ENOTCONN", eNOTDIR: "ENOTDIR",
 	eNOTEMPTY: "ENOTEMPTY", eNOTSOCK: "ENOTSOCK", ePIPE: "EPIPE", eTIMEDOUT: "ETIMEDOUT",
 }
 

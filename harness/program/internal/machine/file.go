@@ -1,6 +1,10 @@
 package machine
 
-import "time"
+import (
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+)
 
 // file is what a descriptor stands for.
 type file interface {
@@ -44,19 +48,25 @@ type openFile struct {
 	off    int64
 	append bool
 	sync   bool // each write is durable when it returns
+	told   int  // how many of the inode's failed syncs are no news to it
 }
 
 func (f *openFile) kind() filetype { return f.inode.kind }
 
-func (f *openFile) read(_ *process, b []byte) (int, errno) {
-	n, e := f.readAt(b, f.off)
+func (f *openFile) read(p *process, b []byte) (int, errno) {
+	n, e := f.readAt(p, b, f.off)
 	f.off += int64(n)
 	return n, e
 }
 
-func (f *openFile) readAt(b []byte, off int64) (int, errno) {
+func (f *openFile) readAt(p *process, b []byte, off int64) (int, errno) {
 	if f.inode.kind == directory {
 		return 0, eISDIR
+	}
+	if !f.inode.given { // /etc/hosts and the like are not on the disk for data
+		if e := p.admit(harness.DiskRead, f.inode); e != success {
+			return 0, e
+		}
 	}
 	return f.inode.readAt(b, off), success
 }
@@ -74,10 +84,30 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 	if f.inode.kind == directory {
 		return 0, eISDIR
 	}
+	if e := p.admit(harness.DiskWrite, f.inode); e != success {
+		return 0, e
+	}
+	if room := max(0, f.inode.allocated()-off); int64(len(b)) > room {
+		if e := p.admit(harness.DiskAllocate, f.inode); e != success {
+			if room == 0 {
+				return 0, e
+			}
+			b = b[:room] // a short write: the error is for the next one
+		}
+	}
 	f.inode.write(p.now, b, off)
 	f.inode.modified = p.m.wall(p.now)
 	p.show(f.inode, b, off)
 	return len(b), success
+}
+
+// truncate changes the size of a file. What is added is a hole, and needs no space.
+func (p *process) truncate(f *inode, size int64) errno {
+	e := p.admit(harness.DiskWrite, f)
+	if e == success {
+		f.truncate(p.now, size)
+	}
+	return e
 }
 
 // syncing is a sync under way: it is readable when the sync is complete.
@@ -85,6 +115,7 @@ type syncing struct {
 	device
 	number uint64 // of the machine's syncs
 	done   bool
+	result errno
 }
 
 func (s *syncing) ready(bool) bool { return s.done }
@@ -126,10 +157,21 @@ func (p *process) show(f *inode, b []byte, off int64) {
 	}
 }
 
-// sync begins to make a file durable.
-func (p *process) sync(f *openFile) (at int64, done func()) {
+// sync begins to make a file durable. It returns when that will be over, what to call
+// then, and the result. As on Linux since 4.13, a failure is reported once through each
+// descriptor that was open at the time.
+func (p *process) sync(f *openFile) (at int64, done func(), result errno) {
 	at, done = p.m.disk.startSync(p.now, p.c.cfg.Sync, f.inode)
 	p.m.felt.Syncs++
 	p.m.felt.SyncTime += time.Duration(at - p.now)
-	return at, done
+	if p.admit(harness.DiskSync, f.inode) != success {
+		f.inode.age(p.now)
+		f.inode.failedSyncs++
+		written := f.inode.writes
+		done = func() { f.inode.syncFailed(written) }
+	}
+	if f.told != f.inode.failedSyncs {
+		f.told, result = f.inode.failedSyncs, eIO
+	}
+	return at, done, result
 }

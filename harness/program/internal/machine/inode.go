@@ -35,6 +35,20 @@ type inode struct {
 	unsynced []write // not durable, in their order
 	writes   uint64  // how many there ever were
 	given    bool    // it came with the machine, and no program has written to it
+
+	dir  *inode // in which it got its latest name; nil: it is the root
+	name string
+
+	stale       map[int64][]byte // by offset, what the disk has of pages whose sync has failed
+	failedSyncs int
+}
+
+// path is the latest that the file has had.
+func (f *inode) path() string {
+	if f.dir == nil {
+		return "/"
+	}
+	return path.Join(f.dir.path(), f.name)
 }
 
 // write is a change of a file's content that a loss of power may undo.
@@ -79,12 +93,23 @@ func (f *inode) note(w write) {
 
 // age makes durable what is old enough.
 func (f *inode) age(now int64) {
-	f.unsynced = drop(f.unsynced, func(w *write) bool { return w.at < now-writeBack })
+	f.settle(func(w *write) bool { return w.at < now-writeBack })
 }
 
 // synced makes the writes up to a number durable.
 func (f *inode) synced(number uint64) {
-	f.unsynced = drop(f.unsynced, func(w *write) bool { return w.number <= number })
+	f.settle(func(w *write) bool { return w.number <= number })
+}
+
+// settle makes the first writes durable, as long as they are due.
+func (f *inode) settle(due func(*write) bool) {
+	f.unsynced = drop(f.unsynced, func(w *write) bool {
+		if !due(w) {
+			return false
+		}
+		f.reached(w)
+		return true
+	})
 }
 
 // drop takes away the first changes, as long as they are durable.
@@ -110,6 +135,7 @@ func (f *inode) undo(w *write) {
 // losePower keeps a random number of the writes that are not durable, and a part of
 // the next one.
 func (f *inode) losePower(r *rand.PCG) {
+	defer f.forget()
 	if len(f.unsynced) == 0 {
 		return
 	}
@@ -122,6 +148,9 @@ func (f *inode) losePower(r *rand.PCG) {
 		if i == keep && r.Uint64()%2 == 0 {
 			f.tear(r, torn, w.off)
 		}
+	}
+	for i := range keep {
+		f.reached(&f.unsynced[i])
 	}
 	f.unsynced = nil
 }

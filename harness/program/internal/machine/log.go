@@ -51,6 +51,12 @@ func (l *log) line(now int64, text string) {
 	l.write(now, []byte(text+"\n"))
 }
 
+// len is how many bytes there ever were.
+func (l *log) len() int { return l.cut + len(l.buf) }
+
+// since returns what is left of the log behind its first n bytes.
+func (l *log) since(n int) []byte { return l.buf[max(0, n-l.cut):] }
+
 // tail returns the last lines, of n bytes at most.
 func (l *log) tail(n int) []byte {
 	b := l.buf

@@ -48,6 +48,8 @@ type process struct {
 
 	signals *signals // nil: it does not ask for them
 	fatal   uint32   // the signal that ends it
+
+	refused refusal // the latest
 }
 
 const never = math.MaxInt64
@@ -98,6 +100,8 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 	p.m.log.line(p.now, exit.How)
 	if exit.Status < 0 {
 		p.m.log.line(p.now, err.Error()) // with the functions that it was in
+	} else {
+		exit.DiskError = p.diskError()
 	}
 	exit.Log = p.m.log.tail(exitLog)
 	if exited != nil {

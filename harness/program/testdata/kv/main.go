@@ -124,6 +124,9 @@ func put(ctx context.Context, key, value string) error {
 	case "panic":
 		go panic("on purpose") // which a handler would survive
 		select {}
+	case "bug":
+		go func() { _ = value[len(value)] }()
+		select {}
 	case "hang":
 		for {
 		}

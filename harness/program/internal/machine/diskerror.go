@@ -1,0 +1,120 @@
+package machine
+
+import (
+	"regexp"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// pageSize is the unit in which files get space, and in which they are written to the disk.
+const pageSize = 4096
+
+// admit decides whether a call about a file fails, and counts it.
+func (p *process) admit(call harness.DiskCall, f *inode) errno {
+	if d := p.m.disk; !d.fault.Fails[call] || !d.strikes(f) {
+		p.m.felt.Served[call]++
+		return success
+	}
+	p.m.felt.Failed[call]++
+	p.refused = refusal{errno: call.Errno(), at: p.now, fault: p.m.disk.faults, logged: p.m.log.len()}
+	if call == harness.DiskAllocate {
+		return eNOSPC
+	}
+	return eIO
+}
+
+// strikes reports whether the fault in force is about a file.
+func (d *disk) strikes(f *inode) bool { return d.fault.Files == "" || d.fault.Files.Match(f.path()) }
+
+// refusal is a call that a disk has failed.
+type refusal struct {
+	errno  string
+	at     int64
+	fault  int // see disk.faults
+	logged int // the length of the log
+}
+
+// givingUp is how long a process may take to end because of an error, if its disk is healed
+// meanwhile.
+const givingUp = int64(time.Second)
+
+// unintended finds in a log that the Go runtime has ended a program, for a nil pointer say.
+var unintended = regexp.MustCompile(`(?m)^\S+ (panic: runtime error|fatal error): `)
+
+// diskError names the error over which a process has just ended on purpose; "": none.
+func (p *process) diskError() string {
+	r := p.refused
+	recent := r.errno != "" && (r.fault == p.m.disk.faults || p.now-r.at <= givingUp)
+	if !recent || unintended.Match(p.m.log.since(r.logged)) {
+		return ""
+	}
+	return r.errno
+}
+
+// allocated is how far a file can be written without more space.
+func (f *inode) allocated() int64 { return (f.written() + pageSize - 1) / pageSize * pageSize }
+
+// syncFailed gives up the writes up to a number, as Linux does (Rebello et al., "Can
+// Applications Recover from fsync Failures?", USENIX ATC 2020): their pages stay in memory
+// and count as clean, so the disk keeps what it had until they are written again. The size
+// of the file is the journal's business, and becomes durable.
+func (f *inode) syncFailed(number uint64) {
+	if f.stale == nil {
+		f.stale = map[int64][]byte{}
+	}
+	failed := func(w *write) bool { return w.number <= number }
+	cut := int64(never) // the disk has nothing behind it
+	for i := 0; i < len(f.unsynced) && failed(&f.unsynced[i]); i++ {
+		w := &f.unsynced[i]
+		if w.length == 0 {
+			cut = min(cut, w.off)
+			continue
+		}
+		for at := w.off - w.off%pageSize; at < w.off+int64(w.length); at += pageSize {
+			if f.stale[at] == nil {
+				f.stale[at] = f.durablePage(at)
+			}
+		}
+	}
+	for at, page := range f.stale {
+		clear(from(page, cut-at))
+	}
+	f.unsynced = drop(f.unsynced, failed)
+}
+
+// durablePage returns the page at an offset as it was before the writes that are not durable.
+func (f *inode) durablePage(at int64) []byte {
+	page := make([]byte, pageSize)
+	f.readAt(page, at)
+	for i := len(f.unsynced) - 1; i >= 0; i-- {
+		w := &f.unsynced[i]
+		clear(from(page, w.size-at))
+		copy(from(page, w.off-at), from(w.old, at-w.off))
+	}
+	return page
+}
+
+// from is b[i:] for any i.
+func from(b []byte, i int64) []byte { return b[max(0, min(i, int64(len(b)))):] }
+
+// reached says that a write has reached the disk, and with it the whole of its pages.
+func (f *inode) reached(w *write) {
+	end := w.off + int64(w.length)
+	if w.length == 0 {
+		end = w.size // of what was cut off
+	}
+	for at := range f.stale {
+		if max(at, w.off) < min(at+pageSize, end) {
+			delete(f.stale, at)
+		}
+	}
+}
+
+// forget shows what the disk has of the pages that were in memory only.
+func (f *inode) forget() {
+	for at, page := range f.stale {
+		f.writeAt(page[:max(0, min(pageSize, f.size-at))], at)
+	}
+	f.stale = nil
+}
