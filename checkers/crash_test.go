@@ -13,6 +13,7 @@ import (
 func TestNoCrash(t *testing.T) {
 	panicked := harness.Crash{Node: 2, At: 3_200_000_000, How: "exited with status 2",
 		Log: "serving\npanic: index out of range [3]\n\ngoroutine 1 [running]:\nmain.main()\n"}
+	stopped := harness.Crash{Node: 1, At: 1e9, How: "exited with status 1", DiskError: "EIO"}
 	refused := harness.Crash{Node: 0, At: 4e9, How: "refused to start", Log: "opening the log\n record 7 is damaged \n\n"}
 	for _, c := range []struct {
 		name    string
@@ -34,6 +35,10 @@ func TestNoCrash(t *testing.T) {
 			"node 1 panicked: oh, 1 s into the run, in main.(*node).Request (store.go:31)"},
 		{"a node that does not start, and says why", &harness.Account{Nodes: 3, Crashes: []harness.Crash{refused, panicked, panicked}}, Broken,
 			"node 0 refused to start, 4 s into the run; its log ends: record 7 is damaged (the first of 3 crashes, of 2 nodes)"},
+		{"a node that stops when its disk fails", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped}}, Held,
+			"a process ended only when its disk had failed (1 time): after EIO node 1 exited with status 1, 1 s into the run"},
+		{"that excuses no other", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped, refused}}, Broken,
+			"node 0 refused to start, 4 s into the run; its log ends: record 7 is damaged"},
 		{"without a log", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, How: "was killed for want of memory", At: 1e9}}}, Broken,
 			"node 1 was killed for want of memory, 1 s into the run"},
 	} {

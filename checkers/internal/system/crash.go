@@ -2,6 +2,7 @@ package system
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers/internal/view"
@@ -13,20 +14,28 @@ import (
 // CheckNoCrash judges whether every process of the system lived until the run
 // ended it. A process that exits, panics, is killed for want of memory, or refuses
 // what it finds on its disk, is broken, whatever the clients could still see of
-// the cluster. What faults kill is no crash.
+// the cluster. What faults kill is no crash. Nor is it one to stop on purpose when a fault
+// lets the disk fail, which is the safe thing to do: that is told, and the claim holds.
 //
 // A history does not show it: the run's account does.
 func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 	res := verdict.Result{Claim: verdict.NoCrash, Key: -1}
 	a := in.Account
-	switch {
-	case a == nil:
+	if a == nil {
 		res.Reason = "nobody watched the processes: only a run of assay tells whether one ended by itself"
-	case len(a.Crashes) > 0:
-		res.Verdict, res.Violations = verdict.Broken, len(a.Crashes)
-		res.Reason = crashes(a.Crashes)
+		return res
+	}
+	crashed := slices.DeleteFunc(slices.Clone(a.Crashes), func(c harness.Crash) bool { return c.DiskError != "" })
+	switch {
+	case len(crashed) > 0:
+		res.Verdict, res.Violations = verdict.Broken, len(crashed)
+		res.Reason = crashes(crashed)
 	case a.Unwatched != "":
 		res.Reason = "whether a process ended by itself could not be found out: " + a.Unwatched
+	case len(a.Crashes) > 0:
+		res.Verdict = verdict.Held
+		res.Reason = fmt.Sprintf("a process ended only when its disk had failed (%s): after %s %s",
+			words.Plural(len(a.Crashes), "time"), a.Crashes[0].DiskError, crashes(a.Crashes[:1]))
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("no process of %s ended by itself", words.Plural(a.Nodes, "node"))
