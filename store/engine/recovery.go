@@ -8,10 +8,10 @@ import (
 )
 
 // How long the engine waits before it tries a disk again that has failed: the
-// first time, and at most.
+// first time, and at most. For so long a node may refuse writes on a disk that works.
 const (
 	firstPause = 100 * time.Millisecond
-	lastPause  = 5 * time.Second
+	lastPause  = time.Second
 )
 
 // Resume goes on after a failure if the disk is back, and says whether it did.
