@@ -20,6 +20,7 @@ import (
 type Bitflip struct {
 	Target int
 	Every  time.Duration
+	Files  harness.Files `json:",omitempty"`
 
 	before int            // records spoiled before
 	felt   []harness.Felt // before; nil: this world cannot see it
@@ -29,27 +30,28 @@ type Bitflip struct {
 const rotWatch = 10 * time.Millisecond
 
 var bitflipKind = Kind{
-	Name:  "bitflip",
-	Doc:   "have one disk spoil records that are stored on it",
-	Needs: harness.CanRot,
-	On:    Disk,
-	Once:  true,
+	Name:    "bitflip",
+	Needs:   harness.CanRot,
+	On:      Disk,
+	Once:    true,
+	options: []string{filesOption},
 	Draw: func(d Draw) harness.Fault {
 		if t := d.Pick(1); t != nil {
-			return &Bitflip{Target: t[0], Every: d.Between(20*time.Millisecond, 100*time.Millisecond)}
+			return &Bitflip{Target: t[0], Every: d.Between(20*time.Millisecond, 100*time.Millisecond), Files: d.files()}
 		}
 		return nil
 	},
 	New: func() harness.Fault { return &Bitflip{} },
 }
 
-func init() { Register(bitflipKind) }
-
 // Kind implements harness.Fault.
-func (b *Bitflip) Kind() string { return bitflipKind.Name }
+func (b *Bitflip) Kind() string { return diskKind }
+
+// Variant is "bitflip".
+func (b *Bitflip) Variant() string { return bitflipKind.Name }
 
 func (b *Bitflip) String() string {
-	return fmt.Sprintf("n%d every %s", b.Target, words.Span(b.Every))
+	return fmt.Sprintf("%s n%d every %s%s", b.Variant(), b.Target, words.Span(b.Every), inFiles(b.Files))
 }
 
 // Nodes implements harness.Fault.
@@ -65,7 +67,7 @@ func (b *Bitflip) Apply(ctx context.Context, w harness.World, lease time.Duratio
 	if b.felt, err = feltBy(ctx, w, []int{b.Target}); err != nil {
 		return err
 	}
-	return w.SetDisk(ctx, b.Target, harness.Disk{Rot: b.Every}, lease)
+	return w.SetDisk(ctx, b.Target, harness.Disk{Rot: b.Every, Files: b.Files}, lease)
 }
 
 // ProveApplied waits until a record was spoiled: there may be none yet.
@@ -119,5 +121,8 @@ func (b *Bitflip) ProveHealed(ctx context.Context, w harness.World) (string, err
 
 // Validate refuses a stored fault that could not have been drawn.
 func (b *Bitflip) Validate() error {
+	if err := b.Files.Validate(); err != nil {
+		return err
+	}
 	return bound.Range[time.Duration]{Field: "Every", Least: time.Millisecond, Most: bound.Longest}.Check(b.Every)
 }

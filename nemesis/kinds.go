@@ -40,6 +40,40 @@ type Kind struct {
 	// are the fault's exported fields, as JSON. A fault that has a method
 	// Validate() error is refused where that returns an error.
 	New func() harness.Fault
+
+	parts   []Kind   // see kindOf
+	options []string // of a part: what may follow it, as in NAME:VARIANT:OPTION
+}
+
+// kindOf makes a kind whose variants have nothing in common but its name. Each of them is
+// described as a kind is, and is drawn, planned and read back by that description.
+func kindOf(name, doc string, parts ...Kind) Kind {
+	k := Kind{Name: name, Doc: doc, VariantNeeds: map[string]harness.Capability{}, parts: parts}
+	for _, p := range parts {
+		k.Variants = append(k.Variants, p.Name)
+		k.VariantNeeds[p.Name] = p.Needs
+	}
+	return k
+}
+
+// as returns what holds of the kind in one of its variants.
+func (k *Kind) as(variant string) (Kind, error) {
+	i := slices.Index(k.Variants, variant)
+	switch {
+	case i < 0:
+		return Kind{}, words.Unknown("variant of "+k.Name, variant, k.Variants)
+	case k.parts == nil:
+		return *k, nil
+	}
+	part := k.parts[i]
+	part.Name = k.Name
+	return part, nil
+}
+
+// renamed are kinds that have become variants. Lists and stored schedules may have them.
+var renamed = map[string]Spec{
+	"bitflip":  {Kind: diskKind, Variant: bitflipKind.Name},
+	"slowdisk": {Kind: diskKind, Variant: slowDiskKind.Name},
 }
 
 // Resource is what a kind of fault acts on.
@@ -50,14 +84,23 @@ const (
 	Process Resource = "process" // of each of its nodes
 	Disk    Resource = "disk"    // of each of its nodes
 	Network Resource = "network" // between any nodes
+	Machine Resource = "machine" // both the process and the disk of each of its nodes
 )
+
+// ofNode reports whether it is a part of a node.
+func (r Resource) ofNode() bool { return r == Process || r == Disk || r == Machine }
+
+// shares reports whether two faults on one node would act on the same part of it.
+func (r Resource) shares(other Resource) bool {
+	return r.ofNode() && other.ofNode() && (r == other || r == Machine || other == Machine)
+}
 
 // registered are all kinds, in the order of [Kinds].
 var registered []Kind
 
 // builtIn is the order of the kinds of this package. What a seed draws for "all" rests
 // on it.
-var builtIn = []string{"partition", "kill", "power", "pause", "clock", "bitflip", "slowdisk", joins, leaves, replaces}
+var builtIn = []string{"partition", "kill", "power", "pause", "clock", diskKind, joins, leaves, replaces}
 
 // Register adds a kind of fault: it can be named in --nemesis and is listed in --help,
 // schedules draw it from their seed, and it is stored and replayed with them. It is
@@ -90,7 +133,7 @@ func (k *Kind) usable() error {
 		return fmt.Errorf("no kind of fault can be called %q, which has another meaning in --nemesis", k.Name)
 	case slices.ContainsFunc(registered, func(other Kind) bool { return other.Name == k.Name }):
 		return fmt.Errorf("two kinds of fault are called %q: rename one of them", k.Name)
-	case k.Draw == nil || k.New == nil:
+	case k.parts == nil && (k.Draw == nil || k.New == nil):
 		return fmt.Errorf("the kind of fault %q needs both Draw and New", k.Name)
 	}
 	return nil
@@ -112,6 +155,9 @@ func Help() string {
 			b.WriteString("; not in all")
 		}
 		b.WriteByte('\n')
+		for _, p := range k.parts {
+			fmt.Fprintf(&b, "  %-10s %s:%s:OPTION:... with %s\n", "", k.Name, p.Name, strings.Join(p.options, ", "))
+		}
 	}
 	return b.String()
 }
@@ -139,6 +185,7 @@ type Draw struct {
 	Size          int // of the cluster, without those that join or leave meanwhile
 	Spare         int // the next node that may join
 
+	options  []string                  // that follow the variant
 	possible func(variant string) bool // nil: every one is
 }
 

@@ -12,6 +12,8 @@
 //	power.go      machines lose their power, and with it what was not synced
 //	pause.go      the process stands still, and does not know it
 //	clock.go      the wall clock jumps or drifts
+//	disk.go       what is wrong with a disk, which is one of the next three
+//	faildisk.go   calls fail, with EIO or ENOSPC
 //	bitflip.go    a disk spoils records that are stored on it
 //	slowdisk.go   syncs take longer
 //	members.go    a node joins, leaves, or is replaced
@@ -45,13 +47,13 @@ func Spares(nodes int, episodes []harness.Episode) int {
 }
 
 // Spec is one entry of a nemesis list: a kind, or one variant of it.
-type Spec struct{ Kind, Variant string }
+type Spec struct {
+	Kind, Variant string
+	Options       string // what follows the variant: "sync:all" of "disk:eio:sync:all"
+}
 
 func (s Spec) String() string {
-	if s.Variant == "" {
-		return s.Kind
-	}
-	return s.Kind + ":" + s.Variant
+	return strings.TrimRight(s.Kind+":"+s.Variant+":"+s.Options, ":")
 }
 
 // Variants returns a Spec for each variant that may be drawn for one without; none for one
@@ -75,6 +77,12 @@ func SpecOf(f harness.Fault) Spec {
 		s.Variant = v.Variant()
 	}
 	return s
+}
+
+// Overlaps reports whether two specs may mean the same fault. One without a variant may be
+// any of its kind.
+func (s Spec) Overlaps(other Spec) bool {
+	return s.Kind == other.Kind && (s.Variant == "" || other.Variant == "" || s.Variant == other.Variant)
 }
 
 // Needs returns what a world must be able to do for it; "": nothing, or that depends on the
@@ -114,18 +122,11 @@ func Parse(list string) ([]Spec, error) {
 			}
 			continue
 		}
-		name, variant, cut := strings.Cut(word, ":")
-		k, err := kindNamed(name)
+		s, err := parseSpec(word)
 		if err != nil {
 			return nil, err
 		}
-		if cut && k.Variants == nil {
-			return nil, fmt.Errorf("the fault %s has no variants", name)
-		}
-		if cut && !slices.Contains(k.Variants, variant) {
-			return nil, words.Unknown("variant of "+name, variant, k.Variants)
-		}
-		specs = append(specs, Spec{Kind: name, Variant: variant})
+		specs = append(specs, s)
 	}
 	for i, s := range specs {
 		if slices.Contains(specs[:i], s) {
@@ -133,6 +134,26 @@ func Parse(list string) ([]Spec, error) {
 		}
 	}
 	return specs, nil
+}
+
+// parseSpec reads one entry of a list.
+func parseSpec(entry string) (Spec, error) {
+	fields := strings.Split(entry, ":")
+	if now, ok := renamed[fields[0]]; ok {
+		fields = slices.Replace(fields, 0, 1, now.Kind, now.Variant)
+	}
+	k, err := kindNamed(fields[0])
+	if err != nil || len(fields) == 1 {
+		return Spec{Kind: k.Name}, err
+	}
+	if k.Variants == nil {
+		return Spec{}, fmt.Errorf("the fault %s has no variants", k.Name)
+	}
+	s := Spec{Kind: k.Name, Variant: fields[1], Options: strings.Join(fields[2:], ":")}
+	if k, err = k.as(s.Variant); err != nil {
+		return Spec{}, err
+	}
+	return s, k.checkOptions(s, fields[2:])
 }
 
 // Check says whether the world can do the faults of a schedule here and now;

@@ -55,7 +55,18 @@ func (l *plan) inGap(p planned, place func(planned) bool) {
 // place draws an episode's fault. It says no if there are too few nodes for it.
 func (l *plan) place(p planned) bool {
 	d := Draw{Rand: p.rng, ID: p.name, Variant: p.variant, Members: l.members(&p), Size: l.size(&p), Spare: l.spare()}
-	d.possible = func(variant string) bool { return l.possible(Spec{Kind: p.kind.Name, Variant: variant}) }
+	d.possible = func(variant string) bool {
+		s := Spec{Kind: p.kind.Name, Variant: variant}
+		return !l.spent(s) && l.possible(s)
+	}
+	if p.kind.parts != nil { // which nodes are free depends on the variant
+		d.Variant, d.options = d.Choose(p.kind.Variants...), p.options
+		part, err := p.kind.as(d.Variant)
+		if err != nil || l.spent(Spec{Kind: part.Name, Variant: d.Variant}) {
+			return false // no variant is left
+		}
+		p.kind = part
+	}
 	d.Free = slices.DeleteFunc(slices.Clone(d.Members), func(n int) bool { return l.busy(&p, n) })
 	if p.fault = p.kind.Draw(d); p.fault == nil {
 		return false
@@ -66,6 +77,11 @@ func (l *plan) place(p planned) bool {
 		return false
 	}
 	return true
+}
+
+// spent reports whether a variant has had the one episode that it may have.
+func (l *plan) spent(s Spec) bool {
+	return slices.ContainsFunc(l.out, func(q planned) bool { return q.kind.Once && SpecOf(q.fault) == s })
 }
 
 // mute says that a partition would cut nothing: hardly ever is there anybody who would
@@ -147,7 +163,7 @@ func (l *plan) spare() int {
 
 // busy says that an episode must not use a node, because of another one.
 func (l *plan) busy(p *planned, node int) bool {
-	strikes := p.kind.On == Process || p.kind.On == Disk
+	strikes := p.kind.On.ofNode()
 	for i := range l.out {
 		q := &l.out[i]
 		c := q.change()
@@ -158,7 +174,7 @@ func (l *plan) busy(p *planned, node int) bool {
 			continue
 		}
 		switch {
-		case strikes && p.kind.On == q.kind.On, strikes && c.Add != nil:
+		case p.kind.On.shares(q.kind.On), strikes && c.Add != nil:
 			if slices.Contains(q.fault.Nodes(), node) {
 				return true
 			}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -93,6 +94,7 @@ type planned struct {
 	name       string
 	kind       Kind
 	variant    string
+	options    []string
 	spec       int
 	first      bool // of its spec
 	rng        *rand.Rand
@@ -128,7 +130,7 @@ func timeline(rng *rand.Rand, k Kind, s Spec, spec int, length, margin time.Dura
 			}
 			n = length - at
 		}
-		eps = append(eps, planned{kind: k, variant: s.Variant, spec: spec, first: len(eps) == 0, at: at, length: n,
+		eps = append(eps, planned{kind: k, variant: s.Variant, options: strings.Split(s.Options, ":"), spec: spec, first: len(eps) == 0, at: at, length: n,
 			rng: rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))})
 		if k.Once {
 			return eps
@@ -139,11 +141,12 @@ func timeline(rng *rand.Rand, k Kind, s Spec, spec int, length, margin time.Dura
 
 // stored is an episode in its stored form.
 type stored struct {
-	At    time.Duration   `json:"at_ns"`
-	For   time.Duration   `json:"for_ns"`
-	Kind  string          `json:"kind"`
-	Fault json.RawMessage `json:"fault"`
-	Text  string          `json:"text"` // for people; ignored when read
+	At      time.Duration   `json:"at_ns"`
+	For     time.Duration   `json:"for_ns"`
+	Kind    string          `json:"kind"`
+	Variant string          `json:"variant,omitempty"` // where it decides how the fault is read
+	Fault   json.RawMessage `json:"fault"`
+	Text    string          `json:"text"` // for people; ignored when read
 }
 
 // Encode stores a schedule as JSON, so that it can be replayed as it was.
@@ -155,6 +158,9 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 			return nil, fmt.Errorf("storing the %s fault: %w", e.Fault.Kind(), err)
 		}
 		out[i] = stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Fault: raw, Text: e.Fault.String()}
+		if k, err := kindNamed(e.Fault.Kind()); err == nil && k.parts != nil {
+			out[i].Variant = SpecOf(e.Fault).Variant
+		}
 	}
 	return json.MarshalIndent(out, "", "  ")
 }
@@ -171,9 +177,17 @@ func Decode(data []byte) ([]harness.Episode, error) {
 	}
 	out := make([]harness.Episode, len(in))
 	for i, s := range in {
+		if now, ok := renamed[s.Kind]; ok {
+			s.Kind, s.Variant = now.Kind, now.Variant
+		}
 		k, err := kindNamed(s.Kind)
 		if err != nil {
 			return nil, fmt.Errorf("episode %d of the schedule: %w; a kind of another module is there in programs that import it", i, err)
+		}
+		if k.parts != nil {
+			if k, err = k.as(s.Variant); err != nil {
+				return nil, fmt.Errorf("episode %d of the schedule: %w", i, err)
+			}
 		}
 		f, err := k.read(s.Fault)
 		if err != nil {

@@ -46,7 +46,7 @@ func TestScheduleCoversAndKeepsFaultsProvable(t *testing.T) {
 			lists = append(lists, k.Name+":"+v)
 		}
 	}
-	lists = append(lists, "all", "kill,pause,clock", "partition:one,partition:ring", "kill:all,pause,clock", "bitflip,slowdisk,kill")
+	lists = append(lists, "all", "kill,pause,clock", "partition:one,partition:ring", "kill:all,pause,clock", "disk:bitflip,disk:slow,kill", "disk:eio,power")
 	const length = 8 * time.Second
 	for _, list := range lists {
 		specs, err := Parse(list)
@@ -71,8 +71,8 @@ func TestScheduleCoversAndKeepsFaultsProvable(t *testing.T) {
 							require.NotEqual(t, a, b, "two partitions at once: %v", describe(eps))
 							continue
 						}
-						disk := func(kind string) bool { return kind == "bitflip" || kind == "slowdisk" }
-						if disk(a) != disk(b) {
+						fails := SpecOf(f.Fault).Needs() == harness.CanFailDisk || SpecOf(e.Fault).Needs() == harness.CanFailDisk
+						if (a == "disk") != (b == "disk") && !fails {
 							continue // a process and its disk
 						}
 						for _, n := range e.Fault.Nodes() {
@@ -82,7 +82,7 @@ func TestScheduleCoversAndKeepsFaultsProvable(t *testing.T) {
 				}
 				flips := 0
 				for _, e := range eps {
-					if e.Fault.Kind() == "bitflip" {
+					if SpecOf(e.Fault).Variant == "bitflip" {
 						flips++
 					}
 				}
@@ -110,6 +110,7 @@ func TestScheduleSurvivesStorage(t *testing.T) {
 	for _, idle := range []string{
 		`{"kind":"clock","fault":{"Targets":[1]}}`, `{"kind":"clock","fault":{"Offset":1000}}`, `{"kind":"kill","fault":{}}`,
 		`{"kind":"partition","fault":{"Among":[0,1,2]}}`, `{"kind":"slowdisk","fault":{"Targets":[1]}}`,
+		`{"kind":"disk","variant":"eio","fault":{"Targets":[1]}}`, `{"kind":"disk","fault":{"Targets":[1],"Calls":["sync"]}}`,
 	} {
 		_, err = Decode([]byte("[" + idle + "]"))
 		require.Error(t, err, "%s would do nothing", idle)
@@ -127,7 +128,14 @@ func TestParse(t *testing.T) {
 		{"", nil, ""},
 		{"none", nil, ""},
 		{"partition, kill", []Spec{{Kind: "partition"}, {Kind: "kill"}}, ""},
-		{"partition:ring,clock:drift", []Spec{{"partition", "ring"}, {"clock", "drift"}}, ""},
+		{"partition:ring,clock:drift", []Spec{{Kind: "partition", Variant: "ring"}, {Kind: "clock", Variant: "drift"}}, ""},
+		{"disk:eio:sync:files=wal/*", []Spec{{"disk", "eio", "sync:files=wal/*"}}, ""},
+		{"bitflip,slowdisk:all", []Spec{{"disk", "bitflip", ""}, {"disk", "slow", "all"}}, ""},
+		{"disk:full:sync", nil, "unknown option of disk:full"},
+		{"disk:full:files=", nil, "unknown option of disk:full"},
+		{"disk:eio:files=[", nil, "syntax error in pattern"},
+		{"disk:eio:one:all", nil, "says twice"},
+		{"kill:one:sync", nil, "has no options"},
 		{"meteor", nil, "unknown fault"},
 		{"kill:gently", nil, "unknown variant of kill"},
 		{"kill,kill", nil, "named twice"},

@@ -20,13 +20,12 @@ type SlowDisk struct {
 }
 
 var slowDiskKind = Kind{
-	Name:     "slowdisk",
-	Doc:      "make syncs of the disk slow",
-	Variants: sizes,
-	Needs:    harness.CanDelayDisk,
-	On:       Disk,
+	Name:    "slow",
+	Needs:   harness.CanDelayDisk,
+	On:      Disk,
+	options: sizes, // no files: the syncs of a disk wait for each other
 	Draw: func(d Draw) harness.Fault {
-		if t := d.Targets("one", "minority", "majority", "all"); t != nil {
+		if t := d.disks(sizes...); t != nil {
 			return &SlowDisk{Targets: t, Delay: d.Between(20*time.Millisecond, time.Second)}
 		}
 		return nil
@@ -34,13 +33,14 @@ var slowDiskKind = Kind{
 	New: func() harness.Fault { return &SlowDisk{} },
 }
 
-func init() { Register(slowDiskKind) }
-
 // Kind implements harness.Fault.
-func (s *SlowDisk) Kind() string { return slowDiskKind.Name }
+func (s *SlowDisk) Kind() string { return diskKind }
+
+// Variant is "slow".
+func (s *SlowDisk) Variant() string { return slowDiskKind.Name }
 
 func (s *SlowDisk) String() string {
-	return fmt.Sprintf("%s +%s", nodeList(s.Targets), words.Span(s.Delay))
+	return fmt.Sprintf("%s %s +%s", s.Variant(), nodeList(s.Targets), words.Span(s.Delay))
 }
 
 // Nodes implements harness.Fault.
@@ -48,9 +48,7 @@ func (s *SlowDisk) Nodes() []int { return s.Targets }
 
 // Apply implements harness.Fault.
 func (s *SlowDisk) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
-	err := each(ctx, w, s.Targets, func(ctx context.Context, _, n int) error {
-		return w.SetDisk(ctx, n, harness.Disk{Delay: s.Delay}, lease)
-	})
+	err := setDisks(ctx, w, s.Targets, harness.Disk{Delay: s.Delay}, lease)
 	if err == nil {
 		s.before, err = feltBy(ctx, w, s.Targets)
 	}
@@ -104,9 +102,7 @@ func (s *SlowDisk) own(ctx context.Context, w harness.World) (syncs uint64, evid
 
 // Heal implements harness.Fault.
 func (s *SlowDisk) Heal(ctx context.Context, w harness.World) error {
-	return each(ctx, w, s.Targets, func(ctx context.Context, _, n int) error {
-		return w.SetDisk(ctx, n, harness.Disk{}, 0)
-	})
+	return setDisks(ctx, w, s.Targets, harness.Disk{}, 0)
 }
 
 // ProveHealed has them do it again: they are fast.

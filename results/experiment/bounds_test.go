@@ -89,7 +89,7 @@ func TestTooMuchForTheMachine(t *testing.T) {
 
 // Every schedule that is drawn can be read back and run again.
 func TestDrawnSchedulesAreInBounds(t *testing.T) {
-	specs, err := nemesis.Parse("all,bitflip,slowdisk,join,leave,replace")
+	specs, err := nemesis.Parse("all,disk,join,leave,replace")
 	require.NoError(t, err)
 	for _, nodes := range []int{3, 5, 7} {
 		for seed := range uint64(300) {

@@ -264,7 +264,7 @@ func kindsLeft(list string, schedule []harness.Episode) string {
 	}
 	var left []string
 	for _, s := range specs {
-		if slices.ContainsFunc(schedule, func(e harness.Episode) bool { return e.Fault.Kind() == s.Kind }) {
+		if slices.ContainsFunc(schedule, func(e harness.Episode) bool { return s.Overlaps(nemesis.SpecOf(e.Fault)) }) {
 			left = append(left, s.String())
 		}
 	}

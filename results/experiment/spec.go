@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -205,6 +206,8 @@ func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
 		return fmt.Errorf("the fault %s in containers needs a method Wall of the System (a %T), by which a node tells its clock: leave it out of --nemesis, or write it", f.Kind, system)
 	case slices.Contains([]harness.Capability{harness.CanLosePower, harness.CanRot, harness.CanDelayDisk}, needs):
 		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f.Kind, Sim)
+	case needs == harness.CanFailDisk:
+		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f, Program)
 	}
 	if err != nil {
 		return fmt.Errorf("the fault %s: %w", f, err)
@@ -409,9 +412,14 @@ func (s *Spec) readBack() history.F {
 // mostOfFaults is how much of the list of faults is in a run's name.
 const mostOfFaults = 100
 
+// unfitForNames is what a list of faults may have, in patterns of files above all, and the
+// name of a directory should not.
+var unfitForNames = regexp.MustCompile(`[^\w.+-]`)
+
 // Name is a short name for the run, fit for a directory.
 func (s *Spec) Name() string {
-	faults := strings.NewReplacer(",", "+", ":", "-", " ", "").Replace(cmp.Or(s.Nemesis, "none"))
+	faults := strings.NewReplacer(",", "+", ":", "-", "=", "-", "/", "-").Replace(cmp.Or(s.Nemesis, "none"))
+	faults = unfitForNames.ReplaceAllString(faults, "")
 	name := s.Setting
 	if w := s.unusual(); w != "" {
 		name += "-" + w

@@ -41,12 +41,12 @@ func TestRowsHaveNamesOfTheirOwn(t *testing.T) {
 // A setting that never syncs feels no slow disk: that cell is left out, and said to be. Where
 // no other feels it there is no column either.
 func TestFaultThatASettingCannotFeel(t *testing.T) {
-	mixes, err := ParseMixes("none,slowdisk")
+	mixes, err := ParseMixes("none,disk:slow")
 	require.NoError(t, err)
 	c := Config{Base: Base(sut.Subject()), Settings: []string{"abd-nofsync", "abd"}, Nodes: []int{3, 5}, Mixes: mixes, Runs: 1, Insist: true, Claims: []checkers.Claim{checkers.NoLostWrites}}
 	m, err := Run(t.Context(), c)
 	require.NoError(t, err)
-	require.Equal(t, 1, strings.Count(m.Title, "left out: abd-nofsync under slowdisk"), m.Title)
+	require.Equal(t, 1, strings.Count(m.Title, "left out: abd-nofsync under disk:slow"), m.Title)
 	require.Equal(t, results.AsExpected, m.Rows[0].Cells[0].State())
 	require.Equal(t, results.NotTried, m.Rows[0].Cells[1].State())
 	require.Equal(t, results.ExitHeld, m.ExitStatus())
@@ -55,7 +55,7 @@ func TestFaultThatASettingCannotFeel(t *testing.T) {
 	m, err = Run(t.Context(), c)
 	require.NoError(t, err)
 	require.Equal(t, []string{"none"}, m.Columns)
-	require.Contains(t, m.Title, "(1 node, 3 s each, seed 0; left out: slowdisk, which no setting can feel)")
+	require.Contains(t, m.Title, "(1 node, 3 s each, seed 0; left out: disk:slow, which no setting can feel)")
 	require.Len(t, m.Rows[0].Cells, 1)
 
 	c.Mixes = mixes[1:]

@@ -314,19 +314,11 @@ func (set *Setting) In(d Deployment) Deployed {
 func (set *Setting) unfelt(faults []nemesis.Spec) (nemesis.Spec, bool) {
 	never, _ := nemesis.Parse(set.Unfelt) // Validate has seen it
 	for _, f := range faults {
-		if among(never, f) {
+		if slices.ContainsFunc(never, f.Overlaps) {
 			return f, true
 		}
 	}
 	return nemesis.Spec{}, false
-}
-
-// among reports whether a fault may be one of a list. One without a variant may be any of
-// its kind.
-func among(list []nemesis.Spec, f nemesis.Spec) bool {
-	return slices.ContainsFunc(list, func(x nemesis.Spec) bool {
-		return x.Kind == f.Kind && (x.Variant == "" || f.Variant == "" || x.Variant == f.Variant)
-	})
 }
 
 // Felt returns a nemesis list without what the setting cannot feel; the whole list if
@@ -374,7 +366,7 @@ func expect(promises []Promise, c checkers.Claim, faults []nemesis.Spec) Expecta
 func (p *Promise) under(faults []nemesis.Spec) Expectation {
 	except, _ := nemesis.Parse(p.Except) // Validate has seen it
 	for _, f := range faults {
-		if among(except, f) {
+		if slices.ContainsFunc(except, f.Overlaps) {
 			return Expectation{Reason: cmp.Or(p.Because, "the setting's own list of promises leaves out "+f.Kind)}
 		}
 	}

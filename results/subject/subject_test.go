@@ -24,7 +24,7 @@ func faults(t *testing.T, list string) []nemesis.Spec {
 
 // A table of promises says what is expected of every claim, under every fault.
 func TestPromises(t *testing.T) {
-	set := subject.Setting{Name: "only", System: system, Unfelt: "clock:drift,bitflip", Promises: []subject.Promise{
+	set := subject.Setting{Name: "only", System: system, Unfelt: "clock:drift,disk:bitflip", Promises: []subject.Promise{
 		{Claim: checkers.Linearizable, Except: "clock,kill:all"},
 		{Claim: checkers.Converges, Because: "replicas gossip"},
 	}}
@@ -53,10 +53,10 @@ func TestPromises(t *testing.T) {
 		require.Equal(t, d.Expect(checkers.Linearizable).Holds, slices.Contains(d.Claimed, checkers.Linearizable), "nobody claims what is left out")
 	}
 
-	require.Equal(t, "partition,clock:jump", set.Felt("partition,clock:jump,clock:drift,bitflip"))
+	require.Equal(t, "partition,clock:jump", set.Felt("partition,clock:jump,clock:drift,disk:bitflip"))
 	require.Equal(t, "partition,clock:jump", set.Felt("partition,clock,clock:jump"), "of a kind the variants that it feels")
-	require.Equal(t, "bitflip", set.Felt("bitflip"), "nothing else is left, so it is refused")
-	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, Faults: faults(t, "bitflip")}).Unfit, "cannot feel the fault bitflip")
+	require.Equal(t, "disk:bitflip", set.Felt("disk:bitflip"), "nothing else is left, so it is refused")
+	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, Faults: faults(t, "disk:bitflip")}).Unfit, "cannot feel the fault disk:bitflip")
 	require.NoError(t, set.In(subject.Deployment{Nodes: 3, Faults: faults(t, "clock:jump")}).Unfit)
 	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, Faults: faults(t, "clock")}).Unfit, "or name a variant", "it may drift")
 	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, N: 3}).Wrong, "no N, R and W")

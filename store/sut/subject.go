@@ -113,9 +113,9 @@ func (p Profile) does(d subject.Deployment) error {
 
 // feels refuses a fault that the profile cannot feel: its run could never be decided.
 func (p Profile) feels(d subject.Deployment) error {
-	slow := func(f nemesis.Spec) bool { return f.Kind == (&nemesis.SlowDisk{}).Kind() }
+	slow := func(f nemesis.Spec) bool { return f.Variant != "" && f.Overlaps(nemesis.SpecOf(&nemesis.SlowDisk{})) }
 	if !p.Fsync && slices.ContainsFunc(d.Faults, slow) {
-		return fmt.Errorf("the setting %s never syncs, so it cannot feel a slow disk: leave slowdisk out of --nemesis, or take a setting with fsync, such as --setting abd", p.Name)
+		return fmt.Errorf("the setting %s never syncs, so it cannot feel a slow disk: leave disk:slow out of --nemesis, or take a setting with fsync, such as --setting abd", p.Name)
 	}
 	return nil
 }

@@ -58,7 +58,7 @@ func TestExpectations(t *testing.T) {
 		}
 		b.WriteByte('\n')
 		for _, c := range checkers.ClaimsAbout(checkers.ModelRegister) {
-			expectations(t, &b, s, c, "none", "partition", "kill", "power", "pause", "clock", "all", "bitflip", "slowdisk", "join", "leave", "replace")
+			expectations(t, &b, s, c, "none", "partition", "kill", "power", "pause", "clock", "all", "disk:bitflip", "disk:slow", "disk:eio", "join", "leave", "replace")
 		}
 		b.WriteByte('\n')
 	}
@@ -104,7 +104,7 @@ func TestMoreNodesThanReplicas(t *testing.T) {
 
 // More faults never make a promise.
 func TestFaultsOnlyTakeAway(t *testing.T) {
-	kinds := []string{"partition", "power", "pause", "clock", "join", "leave", "replace", "bitflip", "slowdisk"}
+	kinds := []string{"partition", "power", "pause", "clock", "join", "leave", "replace", "disk:bitflip", "disk:slow", "disk:eio"}
 	const most = 3 // kinds at a time
 	all := 1 << len(kinds)
 	faults := make([]theory.Faults, all)
@@ -112,7 +112,8 @@ func TestFaultsOnlyTakeAway(t *testing.T) {
 		var specs []nemesis.Spec
 		for i, k := range kinds {
 			if mask&(1<<i) != 0 {
-				specs = append(specs, nemesis.Spec{Kind: k})
+				kind, variant, _ := strings.Cut(k, ":")
+				specs = append(specs, nemesis.Spec{Kind: kind, Variant: variant})
 			}
 		}
 		faults[mask] = theory.FaultsOf(specs)

@@ -78,6 +78,9 @@ type Faults struct {
 	Kill     bool
 	Bitflip  bool // one disk spoils records
 	SlowDisk bool // what is made durable takes longer
+	// DiskFails: calls to disks fail, with EIO or ENOSPC. The engine then acknowledges nothing
+	// until it has opened its files again, and has written anew what it found in their log.
+	DiskFails bool
 	// The members change. DiskLost: the disk of one that is replaced is gone.
 	Join, Leave, Replace, DiskLost bool
 	// Unknown is a kind that theory does not know, such as one of another module; "":
@@ -88,6 +91,11 @@ type Faults struct {
 // members says that the members change.
 func (f Faults) members() bool { return f.Join || f.Leave || f.Replace }
 
+// locksOut says that an engine may have to open files that are spoiled.
+func (f Faults) locksOut() bool { return f.Bitflip && f.DiskFails }
+
+const lockedOut = "after an error of its disk a replica opens its files again, and takes no more writes if what it needs for that is spoiled"
+
 // FaultsOf reads the kinds out of a nemesis list.
 func FaultsOf(specs []nemesis.Spec) Faults {
 	unknown := slices.Clone(specs)
@@ -96,9 +104,13 @@ func FaultsOf(specs []nemesis.Spec) Faults {
 		unknown = slices.DeleteFunc(unknown, func(s nemesis.Spec) bool { return s.Kind == kind })
 		return len(unknown) < before
 	}
+	disks := has("disk")
+	disk := func(variant string) bool {
+		return disks && slices.ContainsFunc(specs, nemesis.Spec{Kind: "disk", Variant: variant}.Overlaps)
+	}
 	kill, power := has("kill"), has("power")
 	f := Faults{Partition: has("partition"), Kill: kill || power, Pause: has("pause"), Clock: has("clock"),
-		Bitflip: has("bitflip"), SlowDisk: has("slowdisk"),
+		Bitflip: disk("bitflip"), SlowDisk: disk("slow"), DiskFails: disk("eio") || disk("full"),
 		Join: has("join"), Leave: has("leave"), Replace: has("replace"),
 		DiskLost: slices.ContainsFunc(specs, nemesis.Spec.LosesDisk)}
 	if len(unknown) > 0 {
@@ -142,7 +154,10 @@ func Expect(s Setting, claim checkers.Claim, f Faults) subject.Expectation {
 		return s.available(f)
 	case checkers.Recovers:
 		if s.disbands(f) {
-			return breaks("without fsync a node that dies forgets who belongs to the cluster, and may find nobody who does")
+			return breaks("without fsync a node %s forgets who belongs to the cluster, and may find nobody who does", f.restarts())
+		}
+		if f.locksOut() {
+			return breaks(lockedOut)
 		}
 		return holds("once everything is healed all quorums can be reached again")
 	case checkers.Tested:
@@ -154,8 +169,17 @@ func Expect(s Setting, claim checkers.Claim, f Faults) subject.Expectation {
 	return breaks("nothing is known of the claim %q", claim)
 }
 
-// forgets says whether acknowledged records can be gone after a restart.
-func (s Setting) forgets(f Faults) bool { return !s.Fsync && f.Kill }
+// forgets says whether acknowledged records can be gone after a restart, of the process or
+// of its engine.
+func (s Setting) forgets(f Faults) bool { return !s.Fsync && (f.Kill || f.DiskFails) }
+
+// restarts says what happens to a node that forgets.
+func (f Faults) restarts() string {
+	if f.Kill {
+		return "that dies"
+	}
+	return "whose disk fails"
+}
 
 // repairs says whether what one disk has spoiled can be had from the others: a
 // replica asks N-W+1 others for the record, or a majority that does without it
@@ -188,7 +212,7 @@ func (s Setting) linearizable(f Faults) subject.Expectation {
 	case !s.overlap():
 		return breaks("R+W = %d does not exceed N = %d: a read may ask only replicas that the last write has not reached", s.R+s.W, s.N)
 	case s.forgets(f):
-		return breaks("without fsync a replica that dies forgets what it acknowledged, and the quorums no longer overlap")
+		return breaks("without fsync a replica %s forgets what it acknowledged, and the quorums no longer overlap", f.restarts())
 	case s.loses(f):
 		return breaks("%s", s.lost("an acknowledged write"))
 	case s.sloppy():
@@ -213,7 +237,7 @@ func (s Setting) freshReads(f Faults) subject.Expectation {
 	case !s.overlap():
 		return breaks("R+W = %d does not exceed N = %d: a read may miss every replica that has the last completed write", s.R+s.W, s.N)
 	case s.forgets(f):
-		return breaks("without fsync a replica that dies forgets what it acknowledged")
+		return breaks("without fsync a replica %s forgets what it acknowledged", f.restarts())
 	case s.loses(f):
 		return breaks("%s", s.lost("a completed write"))
 	case s.sloppy():
@@ -231,7 +255,7 @@ func (s Setting) freshReads(f Faults) subject.Expectation {
 func (s Setting) noLostWrites(f Faults) subject.Expectation {
 	switch {
 	case s.forgets(f):
-		return breaks("without fsync a replica that dies forgets what it acknowledged")
+		return breaks("without fsync a replica %s forgets what it acknowledged", f.restarts())
 	case s.loses(f):
 		return breaks("%s", s.lost("an acknowledged write"))
 	case f.Bitflip && !s.repairs():
@@ -264,9 +288,11 @@ func (s Setting) converges(f Faults) subject.Expectation {
 	}
 	switch {
 	case s.disbands(f):
-		return breaks("without fsync a node that dies forgets who belongs to the cluster, and what it has nobody may ask for")
+		return breaks("without fsync a node %s forgets who belongs to the cluster, and what it has nobody may ask for", f.restarts())
 	case s.N == 1:
 		return holds("there is one replica, and nobody it could differ from")
+	case f.locksOut():
+		return breaks(lockedOut)
 	case f.Bitflip && (!s.repairs() || s.loses(f)):
 		return breaks("no peer can tell what a damaged record was, and its replica refuses it for good")
 	case f.Bitflip && !s.Scrub:
@@ -275,6 +301,8 @@ func (s Setting) converges(f Faults) subject.Expectation {
 		return holds("replicas compare their records in pairs, and what one has missed it gets from the others")
 	case f.Kill:
 		return breaks("a replica that was down missed writes, and %s", remedy)
+	case f.DiskFails:
+		return breaks("a replica whose disk failed missed writes, and %s", remedy)
 	case f.Partition:
 		return breaks("a replica that was cut off missed writes, and %s", remedy)
 	case f.members():
@@ -304,6 +332,8 @@ func (s Setting) available(f Faults) subject.Expectation {
 		return breaks("a side with fewer than %d nodes cannot serve", max(s.R, s.W))
 	case f.Partition && max(s.R, s.W) > 1:
 		return breaks("a side with fewer than %d replicas cannot serve", max(s.R, s.W))
+	case f.DiskFails:
+		return breaks("a replica whose disk fails or is full stores nothing, and too few may be left that do")
 	case f.SlowDisk:
 		return breaks("a request may be over before enough disks have written what it needs")
 	case f.Bitflip && max(s.R, s.W) > s.N-1 && !s.sloppy():

@@ -26,7 +26,7 @@ func (s Setting) used(claim checkers.Claim, f Faults) (subject.Expectation, bool
 			return holds("a post that was seen is at a write quorum, which every later read meets"), true
 		}
 		if s.forgets(f) {
-			return breaks("without fsync a replica that dies forgets posts that were seen there"), true
+			return breaks("without fsync a replica %s forgets posts that were seen there", f.restarts()), true
 		}
 		return breaks("one read asks a replica that has the post, and a later one others"), true
 	case of{workloads.UsePosted, checkers.NoLostWrites}:
@@ -50,7 +50,7 @@ func (s Setting) used(claim checkers.Claim, f Faults) (subject.Expectation, bool
 			return breaks("a write waits in a paused node, the lease ends, and it lands on top of the next holder's"), true
 		case f.Clock:
 			return breaks("a node whose clock is ahead takes a lease for over that is not, and two clients hold the lock"), true
-		case f.Kill, f.Partition:
+		case f.Kill, f.Partition, f.DiskFails:
 			return breaks("a write that reached a minority before it failed takes effect when somebody reads it there, after the lease has ended"), true
 		case s.linearizable(f).Holds:
 			return holds("the lock is linearizable, clocks agree, and a write takes less time than its lease has left"), true

@@ -70,7 +70,7 @@ func (s Setting) boundedStaleness(f Faults) subject.Expectation {
 	}
 	switch {
 	case s.forgets(f):
-		return breaks("without fsync a replica that dies forgets what it acknowledged, for as long as nobody tells it again")
+		return breaks("without fsync a replica %s forgets what it acknowledged, for as long as nobody tells it again", f.restarts())
 	case !s.Logical && f.Clock:
 		return breaks("an acknowledged write that lost to an older one by its stamp is never seen, and the older one for ever")
 	case s.loses(f):
@@ -79,6 +79,8 @@ func (s Setting) boundedStaleness(f Faults) subject.Expectation {
 		return breaks("a replica that is new to a key need not know of it yet, and is read like any other")
 	case f.Partition || f.Kill || f.Pause:
 		return breaks("a replica that was cut off or away does not know what it has missed, and is read like any other")
+	case f.DiskFails:
+		return breaks("a replica whose disk failed does not know what it has missed, and is read like any other")
 	}
 	return holds("every write is sent to all replicas, and is there after a few milliseconds")
 }
@@ -88,7 +90,7 @@ func (s Setting) noDuplicates(f Faults) subject.Expectation {
 	case !s.Agreed:
 		return breaks("there is no compare-and-set: what is made of a read and a write can be made twice")
 	case s.forgets(f):
-		return breaks("without fsync a replica that dies forgets what it agreed to")
+		return breaks("without fsync a replica %s forgets what it agreed to", f.restarts())
 	case s.loses(f):
 		return breaks("%s, and what it was made of is there again", s.lost("a compare-and-set"))
 	}
@@ -100,7 +102,7 @@ func (s Setting) convergesWhenRead(f Faults) subject.Expectation {
 	switch {
 	case x.Holds:
 		return holds("they converge without being read: %s", x.Reason)
-	case s.disbands(f):
+	case s.disbands(f), f.locksOut():
 		return x
 	case s.ReadRepair:
 		return holds("a read asks all replicas, and sends the newest record to those that answered with an older one")
@@ -115,6 +117,9 @@ func (s Setting) convergesWhenRead(f Faults) subject.Expectation {
 func (s Setting) servesBySide(f Faults) subject.Expectation {
 	if f.members() {
 		return breaks("while the members change a side needs quorums of the replicas before and after")
+	}
+	if f.DiskFails {
+		return breaks("a side may have enough replicas, and too few whose disks work")
 	}
 	if s.Agreed {
 		return breaks("nodes that change one key at a time undo each other's ballots, also at the side that has a majority")

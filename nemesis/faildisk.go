@@ -1,0 +1,243 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// FailingDisk has calls of the nodes to their disks fail: reads, writes or syncs with EIO,
+// or those that need more space with ENOSPC. A process may end because of that. It is
+// started again when its disk is healed.
+type FailingDisk struct {
+	Targets []int
+	Calls   []harness.DiskCall
+	Files   harness.Files `json:",omitempty"`
+
+	since        int64          // when it was applied
+	before       []harness.Felt // by then
+	incarnations []uint64       // at that time
+}
+
+// The variants.
+const (
+	eio  = "eio"
+	full = "full"
+)
+
+var ioCalls = []harness.DiskCall{harness.DiskRead, harness.DiskWrite, harness.DiskSync}
+
+var eioKind = Kind{
+	Name:    eio,
+	Needs:   harness.CanFailDisk,
+	On:      Machine,
+	options: slices.Concat(callNames(ioCalls), sizes, []string{filesOption}),
+	Draw: func(d Draw) harness.Fault {
+		calls := slices.DeleteFunc(slices.Clone(ioCalls), func(c harness.DiskCall) bool { return !slices.Contains(d.options, c.String()) })
+		if len(calls) == 0 {
+			// Never reads alone: a store that has its data in memory would not notice.
+			usual := [][]harness.DiskCall{{harness.DiskWrite}, {harness.DiskSync}, ioCalls}
+			calls = slices.Clone(usual[d.Rand.IntN(len(usual))])
+		}
+		return drawFailing(d, calls...)
+	},
+	New: func() harness.Fault { return &FailingDisk{} },
+}
+
+var fullKind = Kind{
+	Name:    full,
+	Needs:   harness.CanFailDisk,
+	On:      Machine,
+	options: slices.Concat(sizes, []string{filesOption}),
+	Draw:    func(d Draw) harness.Fault { return drawFailing(d, harness.DiskAllocate) },
+	New:     eioKind.New,
+}
+
+func drawFailing(d Draw, calls ...harness.DiskCall) harness.Fault {
+	if t := d.disks(restarts...); t != nil {
+		return &FailingDisk{Targets: t, Calls: calls, Files: d.files()}
+	}
+	return nil
+}
+
+func callNames(calls []harness.DiskCall) []string {
+	names := make([]string, len(calls))
+	for i, c := range calls {
+		names[i] = c.String()
+	}
+	return names
+}
+
+// Kind implements harness.Fault.
+func (f *FailingDisk) Kind() string { return diskKind }
+
+// Variant is "full" if space is all that the disks refuse, and otherwise "eio".
+func (f *FailingDisk) Variant() string {
+	if slices.Equal(f.Calls, []harness.DiskCall{harness.DiskAllocate}) {
+		return full
+	}
+	return eio
+}
+
+func (f *FailingDisk) String() string {
+	text := f.Variant() + " " + nodeList(f.Targets)
+	if f.Variant() == eio {
+		text += " on " + strings.Join(callNames(f.Calls), ", ")
+	}
+	return text + inFiles(f.Files)
+}
+
+// Nodes implements harness.Fault.
+func (f *FailingDisk) Nodes() []int { return f.Targets }
+
+// disk is what is wrong with each of the disks.
+func (f *FailingDisk) disk() harness.Disk {
+	d := harness.Disk{Files: f.Files}
+	for _, c := range f.Calls {
+		d.Fails[c] = true
+	}
+	return d
+}
+
+// Apply implements harness.Fault.
+func (f *FailingDisk) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
+	f.since = w.Now()
+	f.before, f.incarnations = make([]harness.Felt, len(f.Targets)), make([]uint64, len(f.Targets))
+	return each(ctx, w, f.Targets, func(ctx context.Context, i, n int) error {
+		s, err := w.Status(ctx, n)
+		if err != nil {
+			return err
+		}
+		f.incarnations[i] = s.Incarnation
+		if err := w.SetDisk(ctx, n, f.disk(), lease); err != nil {
+			return err
+		}
+		f.before[i], err = w.Felt(ctx, n)
+		return err
+	})
+}
+
+// diskPatience is how long the nodes may take to make a call that fails, and the world to
+// start again those that have ended.
+const diskPatience = 2 * time.Second
+
+// ProveApplied waits until a call of one of the nodes has failed.
+func (f *FailingDisk) ProveApplied(ctx context.Context, w harness.World) (string, error) {
+	err := watch(ctx, w, diskPatience, func() (bool, error) {
+		failed, err := f.failed(ctx, w)
+		return len(failed) > 0, err
+	})
+	if err != nil {
+		return "", err
+	}
+	return f.ProveInForce(ctx, w)
+}
+
+// ProveInForce looks at all calls since the fault was applied. It does not ask for new
+// ones: a node is right to leave alone a disk that has failed.
+func (f *FailingDisk) ProveInForce(ctx context.Context, w harness.World) (string, error) {
+	failed, err := f.failed(ctx, w)
+	if err == nil && len(failed) == 0 {
+		err = fmt.Errorf("no call of %s has failed: no node noticed", nodeList(f.Targets))
+	}
+	return proved(err, strings.Join(failed, "; "))
+}
+
+// failed describes the nodes' own calls that have failed. The error says what contradicts
+// the fault.
+func (f *FailingDisk) failed(ctx context.Context, w harness.World) (evidence []string, err error) {
+	if f.before == nil {
+		return nil, errors.New("it was never applied")
+	}
+	for i, n := range f.Targets {
+		now, err := feltOf(ctx, w, n, f.disk())
+		if err != nil {
+			return nil, err
+		}
+		for _, c := range f.Calls {
+			before := f.before[i]
+			// The counts are of all files, and those outside a pattern are served.
+			if k := now.Served[c] - before.Served[c]; k > 0 && f.Files == "" {
+				return nil, fmt.Errorf("%s of n%d did not fail", words.Plural(int(k), c.String()), n)
+			}
+			if k := now.Failed[c] - before.Failed[c]; k > 0 {
+				evidence = append(evidence, fmt.Sprintf("%s of n%d failed with %s", words.Plural(int(k), c.String()), n, c.Errno()))
+			}
+		}
+	}
+	return evidence, nil
+}
+
+// feltOf returns what a node has met, if its disk is as it should be.
+func feltOf(ctx context.Context, w harness.World, node int, want harness.Disk) (harness.Felt, error) {
+	switch p, err := w.ProbeDisk(ctx, node); {
+	case err != nil:
+		return harness.Felt{}, err
+	case p.Disk != want:
+		return harness.Felt{}, fmt.Errorf("the disk of n%d is not as it should be: %s", node, p.Disk)
+	}
+	return w.Felt(ctx, node)
+}
+
+// Heal implements harness.Fault.
+func (f *FailingDisk) Heal(ctx context.Context, w harness.World) error {
+	return setDisks(ctx, w, f.Targets, harness.Disk{}, 0)
+}
+
+// ProveHealed watches no call fail, and sees that the processes which ended were started
+// again. Whether they serve again is for the claims to judge.
+func (f *FailingDisk) ProveHealed(ctx context.Context, w harness.World) (string, error) {
+	restarts := make([]string, len(f.Targets))
+	err := each(ctx, w, f.Targets, func(ctx context.Context, i, n int) error {
+		before, err := feltOf(ctx, w, n, harness.Disk{})
+		if err != nil {
+			return err
+		}
+		if err := w.Sleep(ctx, feltWatch); err != nil {
+			return err
+		}
+		switch now, err := w.Felt(ctx, n); {
+		case err != nil:
+			return err
+		case now.Failed != before.Failed:
+			return errors.New("its calls still fail")
+		}
+		restarts[i], err = f.restarted(ctx, w, i)
+		return err
+	})
+	return proved(err, "no call of "+nodeList(f.Targets)+" fails any more"+strings.Join(restarts, ""))
+}
+
+// restarted waits until a target has had another process, if the fault has ended one.
+func (f *FailingDisk) restarted(ctx context.Context, w harness.World, i int) (string, error) {
+	n := f.Targets[i]
+	crashes, err := w.Crashes(ctx)
+	at := slices.IndexFunc(crashes, func(c harness.Crash) bool { return c.Node == n && c.At >= f.since && c.DiskError != "" })
+	if err != nil || at < 0 || f.incarnations == nil {
+		return "", err
+	}
+	again := false
+	err = watch(ctx, w, diskPatience, func() (bool, error) {
+		s, err := w.Status(ctx, n)
+		again = s.Incarnation != f.incarnations[i]
+		return again, err
+	})
+	if err == nil && !again {
+		err = fmt.Errorf("%s, and was not started again", crashes[at].How)
+	}
+	return proved(err, fmt.Sprintf("; n%d %s, and was started again", n, crashes[at].How))
+}
+
+// Validate refuses a stored fault that would do nothing.
+func (f *FailingDisk) Validate() error {
+	if len(f.Calls) == 0 {
+		return errors.New("a disk fault without Calls lets nothing fail")
+	}
+	return f.Files.Validate()
+}
