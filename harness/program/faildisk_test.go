@@ -114,3 +114,17 @@ func TestFailingDiskEndsAProcess(t *testing.T) {
 		})
 	}
 }
+
+func TestLocksMappingsAndSpace(t *testing.T) {
+	c := start(t, Config{Nodes: 1, Seed: 1})
+	try := func(key string) string {
+		told, err := c.get(0, key)
+		require.NoError(t, err)
+		return told
+	}
+	require.Equal(t, "busy true, waited 100ms", try("flock"))
+	require.Equal(t, "written 61626364, truncated 61620000", try("mmap"))
+	require.Equal(t, "1024 GiB", try("statfs"))
+	require.NoError(t, failing(harness.DiskAllocate).Apply(t.Context(), c.World, time.Minute))
+	require.Equal(t, "0 GiB", try("statfs"))
+}

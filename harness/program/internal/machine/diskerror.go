@@ -52,6 +52,12 @@ func (p *process) diskError() string {
 	return r.errno
 }
 
+// space is sim.space(): it returns ENOSPC if the whole disk is full. A program that looks
+// before it writes has met the fault too.
+func space(p *process, _ memory, _ []uint64) errno {
+	return p.admit(harness.DiskAllocate, p.m.disk.root)
+}
+
 // allocated is how far a file can be written without more space.
 func (f *inode) allocated() int64 { return (f.written() + pageSize - 1) / pageSize * pageSize }
 

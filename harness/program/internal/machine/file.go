@@ -47,8 +47,9 @@ type openFile struct {
 	inode  *inode
 	off    int64
 	append bool
-	sync   bool // each write is durable when it returns
-	told   int  // how many of the inode's failed syncs are no news to it
+	sync   bool   // each write is durable when it returns
+	told   int    // how many of the inode's failed syncs are no news to it
+	lock   uint64 // lockShared, lockExclusive, or 0
 }
 
 func (f *openFile) kind() filetype { return f.inode.kind }
@@ -105,6 +106,9 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 func (p *process) truncate(f *inode, size int64) errno {
 	e := p.admit(harness.DiskWrite, f)
 	if e == success {
+		if cut := f.written() - size; cut > 0 && len(p.views) > 0 {
+			p.show(f, make([]byte, cut), size)
+		}
 		f.truncate(p.now, size)
 	}
 	return e

@@ -52,6 +52,8 @@ var hostCalls = []hostCall{
 	{"sim", "fsynced", "i", fsynced},
 	{"sim", "mmap", "iiil", mmap},
 	{"sim", "munmap", "i", munmap},
+	{"sim", "flock", "ii", flock},
+	{"sim", "space", "", space},
 
 	{wasi, "path_open", "iiiiillii", pathOpen},
 	{wasi, "path_filestat_get", "iiiii", pathStat},

@@ -39,6 +39,11 @@ func serve() error {
 		return errors.New(os.Args[1])
 	}
 	http.HandleFunc("GET /kv/{key}", func(w http.ResponseWriter, r *http.Request) {
+		if key := r.PathValue("key"); trials[key] != nil {
+			told, err := try(key)
+			answer(w, told, err)
+			return
+		}
 		value, err := os.ReadFile(file(r.PathValue("key")))
 		if errors.Is(err, fs.ErrNotExist) {
 			http.NotFound(w, r)

@@ -30,8 +30,23 @@ const (
 	SO_REUSEPORT = 15
 )
 
-// Flock always succeeds, as a machine runs one process.
-func Flock(fd int, how int) error { return nil }
+//go:wasmimport sim flock
+func sim_flock(fd, operation int32) Errno
+
+//go:linkname sleep time.Sleep
+func sleep(nanoseconds int64)
+
+// Flock lets the other goroutines run while it waits: one of them has the lock.
+func Flock(fd int, how int) error {
+	const millisecond = 1e6
+	for {
+		errno := sim_flock(int32(fd), int32(how&^LOCK_NB))
+		if errno != EAGAIN || how&LOCK_NB != 0 {
+			return errnoErr(errno)
+		}
+		sleep(millisecond)
+	}
+}
 
 // sim_mmap makes the memory at b show what is in the file, also what is written
 // to it later.
@@ -99,11 +114,17 @@ type Statfs_t struct {
 	Blocks, Bfree, Bavail uint64
 }
 
-// Statfs reports an empty file system of 1 TiB.
+//go:wasmimport sim space
+func sim_space() Errno
+
+// Statfs reports a file system of 1 TiB, which is empty unless a fault has filled it.
 func Statfs(path string, buf *Statfs_t) error {
 	if err := Stat(path, new(Stat_t)); err != nil {
 		return err
 	}
 	*buf = Statfs_t{Bsize: 4096, Blocks: 1 << 28, Bfree: 1 << 28, Bavail: 1 << 28}
+	if sim_space() == ENOSPC {
+		buf.Bfree, buf.Bavail = 0, 0
+	}
 	return nil
 }
