@@ -17,6 +17,8 @@ type Kind struct {
 	Name     string   // in --nemesis, in histories and in stored schedules
 	Doc      string   // one line of --help
 	Variants []string // NAME:VARIANT in --nemesis; nil: it has none
+	// OnlyNamed are those of the variants that are never drawn for NAME alone.
+	OnlyNamed []string
 	// Needs is what a world must be able to do; "": any world will do.
 	Needs harness.Capability
 	// VariantNeeds is what some variants need instead. Their faults tell which variant
@@ -150,6 +152,9 @@ func Help() string {
 		fmt.Fprintf(&b, "  %-10s %s", k.Name, k.Doc)
 		if k.Variants != nil {
 			fmt.Fprintf(&b, "; %s:VARIANT with %s", k.Name, strings.Join(k.Variants, ", "))
+		}
+		if k.OnlyNamed != nil {
+			fmt.Fprintf(&b, " (only when named: %s)", strings.Join(k.OnlyNamed, ", "))
 		}
 		if !k.InAll {
 			b.WriteString("; not in all")

@@ -65,7 +65,9 @@ func (s Spec) Variants() []Spec {
 	}
 	var all []Spec
 	for _, v := range k.Variants {
-		all = append(all, Spec{Kind: s.Kind, Variant: v})
+		if !slices.Contains(k.OnlyNamed, v) {
+			all = append(all, Spec{Kind: s.Kind, Variant: v})
+		}
 	}
 	return all
 }
@@ -80,8 +82,11 @@ func SpecOf(f harness.Fault) Spec {
 }
 
 // Overlaps reports whether two specs may mean the same fault. One without a variant may be
-// any of its kind.
+// any of its kind, except that s then means no variant that has to be named.
 func (s Spec) Overlaps(other Spec) bool {
+	if k, err := kindNamed(s.Kind); err == nil && s.Variant == "" && slices.Contains(k.OnlyNamed, other.Variant) {
+		return false
+	}
 	return s.Kind == other.Kind && (s.Variant == "" || other.Variant == "" || s.Variant == other.Variant)
 }
 
