@@ -56,9 +56,10 @@ type World interface {
 	Pause(ctx context.Context, node int, lease time.Duration) error
 	Resume(ctx context.Context, node int) error
 
-	// SetClock changes a node's wall clock, and only that: its monotonic
-	// clock and its timers go on as before. The zero Clock is the true
-	// time. A restarted node keeps the clock in force.
+	// SetClock changes one of a node's clocks: the wall clock, or the monotonic
+	// one with its timers. Under the zero Clock the former tells the true time,
+	// and the latter goes on from where it is at the true rate: it never goes
+	// back. A restarted node keeps the clock in force.
 	SetClock(ctx context.Context, node int, c Clock, lease time.Duration) error
 
 	// SetDisk changes what is wrong with a node's disk; the zero Disk is a
@@ -104,13 +105,22 @@ type World interface {
 // Link is one direction between two nodes.
 type Link = history.Link
 
-// Clock is what is wrong with a node's wall clock.
+// Clock is what is wrong with one of a node's clocks.
 type Clock struct {
 	Offset time.Duration // added at once
 	Drift  float64       // +0.01 gains 1 % from now on
+	// Monotonic says that it is the monotonic clock, by which timers go, and not
+	// the wall clock. Offset must not be negative then.
+	Monotonic bool
 }
 
-func (c Clock) String() string { return fmt.Sprintf("offset %v, drift %+g", c.Offset, c.Drift) }
+func (c Clock) String() string {
+	text := fmt.Sprintf("offset %v, drift %+g", c.Offset, c.Drift)
+	if c.Monotonic {
+		return "monotonic, " + text
+	}
+	return text
+}
 
 // DiskProbe is what was seen of a node's disk.
 type DiskProbe struct {
@@ -136,6 +146,11 @@ type Felt struct {
 	// the latest reading was from the true time.
 	ClockReads  uint64
 	ClockOffset time.Duration
+	// MonotonicAt is when the monotonic clock was last read, on the executor's
+	// clock, and MonotonicLead how far that reading was ahead of a clock that no
+	// fault has touched.
+	MonotonicAt   int64
+	MonotonicLead time.Duration
 	// Syncs is how often a process asked for something to be made durable, and
 	// SyncTime how long that takes in all.
 	Syncs    uint64
@@ -179,6 +194,8 @@ const (
 	CanDelayDisk Capability = "delay disk"
 	// CanFailDisk: calls to a disk can fail, with EIO or ENOSPC.
 	CanFailDisk Capability = "fail disk"
+	// CanSkewTimers: the monotonic clock can be changed.
+	CanSkewTimers Capability = "skew timers"
 	// CanReconfigure: the system's members can be changed, see
 	// [CheckReconfigurable].
 	CanReconfigure Capability = "reconfigure"

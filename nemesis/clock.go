@@ -8,32 +8,40 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/bound"
 	"github.com/assay-chaos/assay/internal/words"
 )
 
-// Clock makes the wall clocks of nodes wrong.
+// Clock makes the wall clocks of nodes wrong, or their monotonic clocks.
 type Clock struct {
 	Targets []int
 	Offset  time.Duration
 	Drift   float64 // +0.01 gains 1 %
+	// Monotonic says that it is the clock by which timers go.
+	Monotonic bool `json:",omitempty"`
 
 	// A drift began between these two times of the world's clock.
 	began, inForce int64
+	// Of monotonic clocks: what the nodes had read before, and when it was healed.
+	before []harness.Felt
+	healed int64
 }
 
 // driftWatch is how long a drift is left to grow before it is read.
 const driftWatch = 300 * time.Millisecond
 
 var clockKind = Kind{
-	Name:     "clock",
-	Doc:      "make wall clocks jump, or run fast or slow",
-	Variants: []string{"jump", "drift"},
-	Needs:    harness.CanClock,
-	On:       Process,
-	InAll:    true,
-	Draw:     drawClock,
-	New:      func() harness.Fault { return &Clock{} },
+	Name:         "clock",
+	Doc:          "make wall clocks or timers jump, or run fast or slow",
+	Variants:     []string{"jump", "drift", timerJump, timerDrift},
+	OnlyNamed:    []string{timerJump, timerDrift},
+	Needs:        harness.CanClock,
+	VariantNeeds: map[string]harness.Capability{timerJump: harness.CanSkewTimers, timerDrift: harness.CanSkewTimers},
+	On:           Process,
+	InAll:        true,
+	Draw:         drawClock,
+	New:          func() harness.Fault { return &Clock{} },
 }
 
 func init() { Register(clockKind) }
@@ -43,14 +51,14 @@ func drawClock(d Draw) harness.Fault {
 	if targets == nil {
 		return nil
 	}
-	c := &Clock{Targets: targets}
+	c := &Clock{Targets: targets, Monotonic: d.Variant == timerJump || d.Variant == timerDrift}
 	sign := 1
-	if d.Rand.IntN(2) == 0 {
+	if d.Rand.IntN(2) == 0 && d.Variant != timerJump {
 		sign = -1
 	}
 	// Jumps dominate: they are what a wrong NTP server or an operator does,
 	// and a drift of a few percent needs minutes to come to as much.
-	if d.Variant == "drift" || d.Variant == "" && d.Rand.IntN(4) == 0 {
+	if d.Variant == "drift" || d.Variant == timerDrift || d.Variant == "" && d.Rand.IntN(4) == 0 {
 		c.Drift = float64(sign) * (0.2 + 0.6*d.Rand.Float64())
 	} else {
 		c.Offset = time.Duration(sign) * d.Between(200*time.Millisecond, 5*time.Second)
@@ -61,25 +69,47 @@ func drawClock(d Draw) harness.Fault {
 // Kind implements harness.Fault.
 func (c *Clock) Kind() string { return clockKind.Name }
 
+// Variant returns which variant of its kind it is.
+func (c *Clock) Variant() string {
+	switch {
+	case c.Monotonic && c.Drift != 0:
+		return timerDrift
+	case c.Monotonic:
+		return timerJump
+	case c.Drift != 0:
+		return "drift"
+	}
+	return "jump"
+}
+
 func (c *Clock) String() string {
+	whose := nodeList(c.Targets)
+	if c.Monotonic {
+		whose += " timers"
+	}
 	if c.Drift != 0 {
-		return fmt.Sprintf("%s drift %+.1f %%", nodeList(c.Targets), 100*c.Drift)
+		return fmt.Sprintf("%s drift %+.1f %%", whose, 100*c.Drift)
 	}
 	sign := ""
 	if c.Offset > 0 {
 		sign = "+"
 	}
-	return nodeList(c.Targets) + " " + sign + words.Span(c.Offset)
+	return whose + " " + sign + words.Span(c.Offset)
 }
 
 // Nodes implements harness.Fault.
 func (c *Clock) Nodes() []int { return c.Targets }
 
 // Apply implements harness.Fault.
-func (c *Clock) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
+func (c *Clock) Apply(ctx context.Context, w harness.World, lease time.Duration) (err error) {
+	if c.Monotonic {
+		if c.before, err = feltBy(ctx, w, c.Targets); err != nil {
+			return err
+		}
+	}
 	c.began = w.Now()
-	err := each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {
-		return w.SetClock(ctx, n, harness.Clock{Offset: c.Offset, Drift: c.Drift}, lease)
+	err = each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {
+		return w.SetClock(ctx, n, harness.Clock{Offset: c.Offset, Drift: c.Drift, Monotonic: c.Monotonic}, lease)
 	})
 	c.inForce = w.Now()
 	return err
@@ -92,22 +122,36 @@ func (c *Clock) ProveApplied(ctx context.Context, w harness.World) (string, erro
 			return "", err
 		}
 	}
+	if c.Monotonic {
+		return c.timers(ctx, w, history.Never)
+	}
 	return c.compare(ctx, w, harness.Clock{Offset: c.Offset, Drift: c.Drift}, false)
 }
 
 // ProveInForce reads the nodes' clocks again, and waits until each node has read its
 // own.
 func (c *Clock) ProveInForce(ctx context.Context, w harness.World) (string, error) {
+	if c.Monotonic {
+		return c.timers(ctx, w, history.Never)
+	}
 	return c.compare(ctx, w, harness.Clock{Offset: c.Offset, Drift: c.Drift}, true)
 }
 
 // Heal implements harness.Fault.
 func (c *Clock) Heal(ctx context.Context, w harness.World) error {
+	c.healed = w.Now()
 	return each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error { return w.SetClock(ctx, n, harness.Clock{}, 0) })
 }
 
-// ProveHealed reads the nodes' clocks again: they must be right.
+// ProveHealed reads the nodes' clocks again: they must be right, or if they are monotonic
+// go at the true rate.
 func (c *Clock) ProveHealed(ctx context.Context, w harness.World) (string, error) {
+	if c.Monotonic {
+		if err := w.Sleep(ctx, feltWatch); err != nil { // a drift that is left shows by then
+			return "", err
+		}
+		return c.timers(ctx, w, c.healed)
+	}
 	return c.compare(ctx, w, harness.Clock{}, false)
 }
 
@@ -186,6 +230,9 @@ func (c *Clock) fits(asked harness.Clock, got, within time.Duration, after, unti
 func (c *Clock) Validate() error {
 	if c.Offset == 0 && c.Drift == 0 {
 		return errors.New("a clock fault without Offset and Drift changes no clock")
+	}
+	if c.Monotonic && c.Offset < 0 {
+		return errors.New("a monotonic clock cannot jump back: Offset must not be negative")
 	}
 	return bound.First(
 		bound.Range[time.Duration]{Field: "Offset", Least: -bound.Longest, Most: bound.Longest}.Check(c.Offset),

@@ -25,6 +25,8 @@ const (
 	feltPoll = 10 * time.Millisecond
 	// feltWatch is how long that is waited for, where it will be asked again.
 	feltWatch = 100 * time.Millisecond
+	// feltPatience is how long it is waited for where no probe can stand in for it.
+	feltPatience = 3 * time.Second
 )
 
 // unseen ends the evidence of a fault that the world has probes for and nothing else.

@@ -12,6 +12,7 @@
 //	power.go      machines lose their power, and with it what was not synced
 //	pause.go      the process stands still, and does not know it
 //	clock.go      the wall clock jumps or drifts
+//	timers.go     the monotonic clock does, and timers with it
 //	disk.go       what is wrong with a disk, which is one of the next three
 //	faildisk.go   calls fail, with EIO or ENOSPC
 //	bitflip.go    a disk spoils records that are stored on it

@@ -48,6 +48,9 @@ const (
 	maxDrift  = 100
 )
 
+// errTimers is why only wall clocks are changed.
+var errTimers = errors.New("docker: the timers of containers are those of the engine's kernel: use a simulated world")
+
 // SetClock implements [harness.World]. It changes what Go programs read; see
 // package agent for how.
 func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease time.Duration) error {
@@ -58,6 +61,9 @@ func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease
 	defer unlock()
 	if err := w.clockable(); err != nil {
 		return err
+	}
+	if c.Monotonic {
+		return errTimers
 	}
 	if c.Offset.Abs() > maxOffset || !(c.Drift >= minDrift && c.Drift <= maxDrift) {
 		return fmt.Errorf("clock of node %d: offset %v, drift %v: want at most %v either way and %v to %v", number, c.Offset, c.Drift, maxOffset, minDrift, maxDrift)

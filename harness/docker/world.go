@@ -130,6 +130,8 @@ func (w *World) Supports(c harness.Capability) error {
 		return errPower
 	case harness.CanRot, harness.CanDelayDisk, harness.CanFailDisk:
 		return errDisk
+	case harness.CanSkewTimers:
+		return errTimers
 	case harness.CanReconfigure:
 		if err := harness.CheckReconfigurable(w.cfg.System); err != nil {
 			return fmt.Errorf("docker: %w", err)

@@ -19,6 +19,8 @@ func (w *World) Supports(c harness.Capability) error { return Supports(w.cfg.Sys
 // Supports says whether this world can do something to a system, before one is started.
 func Supports(s harness.System, c harness.Capability) error {
 	switch c {
+	case harness.CanSkewTimers:
+		return nil
 	case harness.CanReconfigure:
 		return harness.CheckReconfigurable(s)
 	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanPause, harness.CanClock:

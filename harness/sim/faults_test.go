@@ -369,3 +369,24 @@ func TestSparesDoNotShiftChance(t *testing.T) {
 	require.Len(t, delays(0), 40)
 	require.Equal(t, delays(0), delays(5))
 }
+
+// An alarm that is set already goes by the monotonic clock as that changes.
+func TestTimers(t *testing.T) {
+	for fault, want := range map[harness.Clock]time.Duration{
+		{Drift: 1}:                                 10 * time.Second,
+		{Drift: 1, Monotonic: true}:                6 * time.Second,
+		{Drift: -0.5, Monotonic: true}:             12 * time.Second,
+		{Offset: 3 * time.Second, Monotonic: true}: 7 * time.Second,
+	} {
+		var woken, shown time.Duration
+		w := newWorld(t, Config{Nodes: 1, System: toy{func(h Host) (Node, error) {
+			h.WakeAt(10 * time.Second)
+			return &puppet{wake: func() { woken, shown = time.Duration(h.Wall()-epoch), h.Now() }}, nil
+		}}})
+		require.NoError(t, w.SetClock(bg, 0, fault, 4*time.Second))
+		pass(t, w, time.Minute)
+		require.Equal(t, want, woken, fault)
+		require.Equal(t, 10*time.Second, shown, fault)
+		require.ErrorContains(t, w.SetClock(bg, 0, harness.Clock{Offset: -1, Monotonic: true}, time.Second), "jump back")
+	}
+}

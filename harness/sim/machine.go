@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/random"
+	"github.com/assay-chaos/assay/harness/internal/skew"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
@@ -33,6 +34,7 @@ type machine struct {
 	rand     *rand.Rand
 	requests []uint32      // slots of the calls it has
 	wakeAt   int64         // when it wants to be woken; -1: not
+	wakeFor  time.Duration // the same on its own clock
 	wake     virtual.Timer // the event that wakes it, perhaps too early
 	wakeTime int64         // of that event
 	paused   bool
@@ -45,8 +47,7 @@ type machine struct {
 	booters    []*virtual.Task
 	downLease  virtual.Timer
 	pauseLease virtual.Timer
-	clock      harness.Clock
-	clockSince int64
+	clocks     skew.Clocks
 	clockLease virtual.Timer
 	bad        harness.Disk
 	spoiled    int           // records, since the world began
@@ -62,11 +63,18 @@ type machine struct {
 
 var _ Host = (*machine)(nil)
 
-func (m *machine) ID() int            { return m.id }
-func (m *machine) Nodes() int         { return m.w.cfg.Nodes }
-func (m *machine) Now() time.Duration { return time.Duration(m.w.Now()) }
-func (m *machine) Rand() *rand.Rand   { return m.rand }
-func (m *machine) Disk() *Disk        { return &m.disk }
+func (m *machine) ID() int          { return m.id }
+func (m *machine) Nodes() int       { return m.w.cfg.Nodes }
+func (m *machine) Rand() *rand.Rand { return m.rand }
+func (m *machine) Disk() *Disk      { return &m.disk }
+
+// Now also notes what the process was told, as Wall does.
+func (m *machine) Now() time.Duration {
+	now := m.w.Now()
+	reading := m.clocks.Monotonic(now)
+	m.felt.MonotonicAt, m.felt.MonotonicLead = now, time.Duration(reading-now)
+	return time.Duration(reading)
+}
 
 // Wall also notes what the process was told: the truth about a wrong clock.
 func (m *machine) Wall() int64 {
@@ -77,10 +85,7 @@ func (m *machine) Wall() int64 {
 }
 
 // clockOffset is how far the wall clock is from the truth.
-func (m *machine) clockOffset() int64 {
-	drift := float64(m.w.Now()-m.clockSince) * m.clock.Drift
-	return int64(m.clock.Offset) + int64(drift)
-}
+func (m *machine) clockOffset() int64 { return int64(m.clocks.WallOffset(m.w.Now())) }
 
 func (m *machine) Send(to int, msg any) {
 	if to < 0 || to >= len(m.w.machines) || to == m.id {
@@ -102,7 +107,7 @@ func (m *machine) WakeAt(at time.Duration) {
 		m.wakeAt = -1
 		return
 	}
-	m.wakeAt = max(int64(at), m.w.Now())
+	m.wakeFor, m.wakeAt = at, max(m.clocks.When(int64(at)), m.w.Now())
 	if m.wake == (virtual.Timer{}) || m.wakeAt < m.wakeTime {
 		m.w.loop.Cancel(m.wake)
 		m.armWake()
@@ -242,10 +247,14 @@ func (m *machine) resume() {
 	m.held = m.held[:0]
 }
 
-// setClock changes the wall clock.
+// setClock changes the clocks, and with them when the node is woken.
 func (m *machine) setClock(c harness.Clock) {
 	m.w.loop.Cancel(m.clockLease)
-	m.clock, m.clockSince, m.clockLease = c, m.w.Now(), virtual.Timer{}
+	m.clockLease = virtual.Timer{}
+	m.clocks.Set(m.w.Now(), c)
+	if m.wakeAt >= 0 {
+		m.WakeAt(m.wakeFor)
+	}
 	if m.w.cfg.Trace != nil {
 		m.w.trace(Event{Kind: EventClock, Node: m.id, Peer: -1, Note: c.String()})
 	}

@@ -41,7 +41,8 @@ type Host interface {
 	ID() int
 	Nodes() int
 	// Now is the node's monotonic clock: time since the host was made, not
-	// since boot. It does not stop while the node is down.
+	// since boot. It does not stop while the node is down. A fault may make it
+	// drift or jump forward; it never goes back.
 	Now() time.Duration
 	// Wall is the node's wall clock in Unix nanoseconds, with its offset
 	// and drift.

@@ -27,7 +27,7 @@ const (
 	EventWipe                         // Node's disk is gone
 	EventPause                        // Node's process stops running
 	EventResume                       // Node's process runs on
-	EventClock                        // Node's wall clock changes; Note says how
+	EventClock                        // a clock of Node changes; Note says how
 	EventCut                          // links are cut; Note is the id and the links
 	EventRestore                      // links are restored; Note is the id
 	EventDisk                         // Node's disk changes; Note says how

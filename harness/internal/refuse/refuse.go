@@ -29,10 +29,13 @@ func Link(l harness.Link, nodes int) error {
 	return nil
 }
 
-// Clock refuses a drift that no clock has.
+// Clock refuses a drift that no clock has, and a monotonic clock that does not advance.
 func Clock(c harness.Clock) error {
 	if !(c.Drift >= -1 && c.Drift <= 1e3) {
 		return errors.New("a clock's drift must be from -1 (it stands still) to 1000")
+	}
+	if c.Monotonic && (c.Offset < 0 || c.Drift == -1) {
+		return errors.New("a monotonic clock can neither jump back nor stand still")
 	}
 	return nil
 }

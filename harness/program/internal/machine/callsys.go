@@ -34,12 +34,17 @@ func environGet(p *process, m memory, a []uint64) errno   { return putStrings(m,
 // realtime is the number of the wall clock; the others are the monotonic one.
 const realtime = 0
 
-// uptime is the monotonic clock. It does not begin at 0, which Go takes for no time.
-func (p *process) uptime() int64 { return p.now + int64(time.Second) }
+// uptime is added to the monotonic clock for programs: Go takes 0 for no time.
+const uptime = int64(time.Second)
+
+// monotonic is what the machine's monotonic clock shows at the time of the process.
+func (p *process) monotonic() int64 { return p.m.clocks.Monotonic(p.now) }
 
 func clockTime(p *process, m memory, a []uint64) errno {
 	if a[0] != realtime {
-		m.putUint64(a[2], uint64(p.uptime()))
+		reading := p.monotonic()
+		p.m.felt.MonotonicAt, p.m.felt.MonotonicLead = p.now, time.Duration(reading-p.now)
+		m.putUint64(a[2], uint64(uptime+reading))
 		return success
 	}
 	wall := p.m.wall(p.now)
@@ -71,34 +76,35 @@ const (
 
 func (s subscription) kind() uint8 { return s[8] }
 
-// deadline is the time of a clock's subscription, as the process counts it.
+// deadline is the time of a clock's subscription, on the monotonic clock.
 func (s subscription) deadline(p *process) int64 {
 	const far = 1 << 61 // beyond it nothing happens, and sums do not overflow
 	t := int64(min(memory(s).uint64(24), 2*far))
 	switch absolute, clock := memory(s).uint16(40)&1 != 0, memory(s).uint32(16); {
 	case !absolute:
-		t += p.now
+		t += p.monotonic()
 	case clock == realtime:
-		t += p.now - p.m.wall(p.now)
+		t += p.monotonic() - p.m.wall(p.now)
 	default:
-		t += p.now - p.uptime()
+		t -= uptime
 	}
 	if t > far {
 		return never
 	}
-	return max(t, p.now)
+	return t
 }
 
 // poll is poll_oneoff(in, out, n, events), where a process waits. All its goroutines do.
 func poll(p *process, m memory, a []uint64) errno {
 	subs, events, n := a[0], a[1], a[2]
-	until := int64(never)
+	deadline := int64(never)
 	for i := range n {
 		if s := subscription(m.bytes(subs+i*subscriptionSize, subscriptionSize)); s.kind() == onClock {
-			until = min(until, s.deadline(p))
+			deadline = min(deadline, s.deadline(p))
 		}
 	}
 	for {
+		until := p.m.clocks.When(deadline) // the clock may have been set meanwhile
 		found := uint32(0)
 		for i := range n {
 			s := subscription(m.bytes(subs+i*subscriptionSize, subscriptionSize))

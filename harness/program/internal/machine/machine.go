@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/random"
+	"github.com/assay-chaos/assay/harness/internal/skew"
 	"github.com/assay-chaos/assay/harness/sim"
 )
 
@@ -32,8 +33,7 @@ type Machine struct {
 	ops     ops
 	felt    harness.Felt
 
-	skew      harness.Clock
-	skewSince int64
+	clocks skew.Clocks
 
 	disk      *disk
 	disks     int
@@ -169,22 +169,23 @@ func (m *Machine) Signal(number int) error {
 	return nil
 }
 
-// SetClock changes the wall clock, and only that. The zero Clock is the true time.
-func (m *Machine) SetClock(skew harness.Clock) {
-	m.skew, m.skewSince = skew, m.c.clock.Now()
-	m.fault(sim.EventClock, skew.String())
+// SetClock changes a clock, as [harness.World] describes it.
+func (m *Machine) SetClock(c harness.Clock) {
+	now := m.c.clock.Now()
+	if p := m.process; p != nil && m.clocks.Retimes(c) {
+		now = max(now, p.now) // it is a little ahead, and what it has read there must stand
+		p.notify()            // poll has to work out anew how long it waits
+	}
+	m.clocks.Set(now, c)
+	m.fault(sim.EventClock, c.String())
 }
 
 // ClockOffset is how far the wall clock is from the true time.
-func (m *Machine) ClockOffset() time.Duration { return m.offset(m.c.clock.Now()) }
-
-func (m *Machine) offset(now int64) time.Duration {
-	return m.skew.Offset + time.Duration(float64(now-m.skewSince)*m.skew.Drift)
-}
+func (m *Machine) ClockOffset() time.Duration { return m.clocks.WallOffset(m.c.clock.Now()) }
 
 // wall is the wall clock, in nanoseconds since 1970.
 func (m *Machine) wall(now int64) int64 {
-	return m.c.cfg.Epoch.UnixNano() + now + int64(m.offset(now))
+	return m.c.cfg.Epoch.UnixNano() + now + int64(m.clocks.WallOffset(now))
 }
 
 // Status is the truth about the process. Its work is host calls and the times that it

@@ -157,6 +157,30 @@ func TestCalls(t *testing.T) {
 	require.Empty(t, exits, "it did not end by itself")
 }
 
+// A program that sleeps for ten seconds feels what happens to its monotonic clock meanwhile,
+// from the first second to the fifth.
+func TestTimers(t *testing.T) {
+	for fault, want := range map[harness.Clock]time.Duration{
+		{Offset: time.Hour, Drift: 1}:              10 * time.Second,
+		{Drift: 1, Monotonic: true}:                6 * time.Second,
+		{Drift: -0.5, Monotonic: true}:             12 * time.Second,
+		{Offset: 3 * time.Second, Monotonic: true}: 7 * time.Second,
+		{Offset: time.Hour, Monotonic: true}:       time.Second,
+	} {
+		c, clock := newCluster(t, 1, 1)
+		m := c.Machine(0)
+		start(t, m, "ops")
+		var woken time.Duration
+		m.Call([]byte("10s"), nil, func([]byte, error) { woken = time.Duration(clock.now) })
+		clock.run(time.Second)
+		m.SetClock(fault)
+		clock.run(5 * time.Second)
+		m.SetClock(harness.Clock{})
+		clock.run(time.Minute)
+		require.Equal(t, want, woken.Round(10*time.Millisecond), fault)
+	}
+}
+
 func TestExits(t *testing.T) {
 	c, clock := newCluster(t, 3, 1)
 	signals, spin, fail := start(t, c.Machine(0), "signals"), start(t, c.Machine(1), "spin"), start(t, c.Machine(2), "fail")

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"math"
 	"math/rand/v2"
 	"runtime"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"github.com/tetratelabs/wazero/sys"
 
 	"github.com/assay-chaos/assay/harness/internal/random"
+	"github.com/assay-chaos/assay/harness/internal/skew"
 	"github.com/assay-chaos/assay/harness/program/internal/wasm"
 	"github.com/assay-chaos/assay/harness/sim"
 )
@@ -52,7 +52,7 @@ type process struct {
 	refused refusal // the latest
 }
 
-const never = math.MaxInt64
+const never = skew.Never
 
 // fullTank is how many passes of loops a program may make without a call of the host: some
 // ten seconds of computing.

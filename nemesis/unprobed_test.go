@@ -1,0 +1,91 @@
+package nemesis_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// unprobed has the faults for which there is no probe: only a system under load proves them.
+func unprobed() map[string]func() harness.Fault {
+	timers := func(offset time.Duration, drift float64) func() harness.Fault {
+		return func() harness.Fault {
+			return &nemesis.Clock{Targets: []int{0, 2}, Offset: offset, Drift: drift, Monotonic: true}
+		}
+	}
+	return map[string]func() harness.Fault{
+		"timers jump": timers(time.Second, 0),
+		"fast timers": timers(0, 0.5),
+		"slow timers": timers(0, -0.5),
+	}
+}
+
+// incurable is a fault whose healing does not reach the world.
+type incurable struct{ harness.Fault }
+
+func (f incurable) Heal(ctx context.Context, w harness.World) error {
+	return f.Fault.Heal(ctx, deaf{w})
+}
+
+func TestFaultsWithoutProbes(t *testing.T) {
+	for name, make := range unprobed() {
+		t.Run(name, func(t *testing.T) {
+			f := undergo(t, "abd", make())
+			require.True(t, f.Effect.OK && f.InForce.OK && f.Recovery.OK, "%+v", f)
+			t.Log(f.Detail, f.Effect, f.InForce, f.Recovery)
+
+			f = undergo(t, "abd", &planted{Fault: make(), bug: func(w harness.World) harness.World { return deaf{w} }})
+			require.False(t, f.Effect.OK || f.InForce.OK, "it did not bite: %+v", f)
+
+			if name == "timers jump" {
+				return // healing does not take a jump back
+			}
+			f = undergo(t, "abd", &shortened{Fault: make(), after: 400 * time.Millisecond})
+			require.True(t, f.Effect.OK && !f.InForce.OK, "it ended early: %+v", f)
+
+			f = undergo(t, "abd", incurable{make()})
+			require.True(t, f.InForce.OK && !f.Recovery.OK, "it was not healed: %+v", f)
+		})
+	}
+}
+
+// Nodes that do nothing notice nothing.
+func TestFaultsThatNobodyNotices(t *testing.T) {
+	for name, make := range unprobed() {
+		t.Run(name, func(t *testing.T) {
+			w, f := world(t), make()
+			err := w.Await(t.Context(), func(ctx context.Context) error {
+				for n := range w.Nodes() {
+					require.NoError(t, w.Pause(ctx, n, time.Minute))
+				}
+				require.NoError(t, f.Apply(ctx, w, time.Minute))
+				_, err := f.ProveInForce(ctx, w)
+				return err
+			})
+			require.ErrorContains(t, err, "did not notice")
+		})
+	}
+}
+
+func TestVariantsThatHaveToBeNamed(t *testing.T) {
+	for _, k := range nemesis.Kinds() {
+		for _, v := range k.OnlyNamed {
+			bare, named := nemesis.Spec{Kind: k.Name}, nemesis.Spec{Kind: k.Name, Variant: v}
+			require.NotContains(t, bare.Variants(), named)
+			for seed := range uint64(20) {
+				for _, s := range []nemesis.Spec{bare, named} {
+					episodes, err := nemesis.Schedule(seed, []nemesis.Spec{s}, 3, 10*time.Second)
+					require.NoError(t, err)
+					for _, e := range episodes {
+						require.Equal(t, s == named, nemesis.SpecOf(e.Fault) == named, "%s draws %s", s, e.Fault)
+					}
+				}
+			}
+		}
+	}
+}
