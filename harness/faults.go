@@ -63,20 +63,26 @@ func (r *run) before(i int) []int {
 }
 
 // apart reports whether two faults must not be in force together: two changes of the
-// members, two on the same links, and two on the same nodes. What cuts links leaves the
+// members, two on the same links, and two on the same nodes. What acts on links leaves the
 // nodes alone.
 func apart(a, b Fault) bool {
 	_, changes := a.(Reconfiguration)
 	_, changesToo := b.(Reconfiguration)
-	_, cuts := a.(Partitioning)
-	_, cutsToo := b.(Partitioning)
 	switch {
 	case changes && changesToo:
 		return true
-	case cuts != cutsToo && !changes && !changesToo:
+	case onLinks(a) != onLinks(b) && !changes && !changesToo:
 		return false
 	}
 	return slices.ContainsFunc(a.Nodes(), func(n int) bool { return slices.Contains(b.Nodes(), n) })
+}
+
+func onLinks(f Fault) bool {
+	switch f.(type) {
+	case Partitioning, Impairing:
+		return true
+	}
+	return false
 }
 
 // stopFaults heals what is still in force and waits for that, also when ctx is

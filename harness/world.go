@@ -33,6 +33,9 @@ type World interface {
 	Cut(ctx context.Context, id string, links []Link, lease time.Duration) error
 	// Restore ends the cuts of one id. Unknown ids are no error.
 	Restore(ctx context.Context, id string) error
+	// SetLink changes what is wrong with a link that still carries messages; under
+	// the zero Impairment it is healthy. What is on its way is not affected.
+	SetLink(ctx context.Context, l Link, i Impairment, lease time.Duration) error
 
 	// Kill ends a node's process at once, as SIGKILL does, and returns when
 	// it is gone. Its machine goes on: what the process has written stays, and
@@ -83,6 +86,9 @@ type World interface {
 	// since the world began: probes are not among them. The result is parallel to
 	// links. The error is errors.ErrUnsupported where the world cannot count.
 	Traffic(ctx context.Context, links []Link) ([]Traffic, error)
+	// Carried tells how the system's own messages have fared on a link since it
+	// was last set, by SetLink or by the end of a lease.
+	Carried(ctx context.Context, l Link) (Carried, error)
 	// Felt tells what a node's own processes met of their machine, all since the
 	// world began. The error is errors.ErrUnsupported where the world cannot see
 	// that.
@@ -196,6 +202,11 @@ const (
 	CanFailDisk Capability = "fail disk"
 	// CanSkewTimers: the monotonic clock can be changed.
 	CanSkewTimers Capability = "skew timers"
+	// CanImpair: messages can be delayed, lost and reordered. CanDuplicate: they can
+	// arrive twice. CanReset: connections can be reset.
+	CanImpair    Capability = "impair"
+	CanDuplicate Capability = "duplicate"
+	CanReset     Capability = "reset"
 	// CanReconfigure: the system's members can be changed, see
 	// [CheckReconfigurable].
 	CanReconfigure Capability = "reconfigure"

@@ -106,6 +106,12 @@ func (w *memWorld) SetDisk(context.Context, int, harness.Disk, time.Duration) er
 func (w *memWorld) ProbeDisk(context.Context, int) (harness.DiskProbe, error) {
 	return harness.DiskProbe{}, errors.ErrUnsupported
 }
+func (w *memWorld) SetLink(context.Context, harness.Link, harness.Impairment, time.Duration) error {
+	return errors.ErrUnsupported
+}
+func (w *memWorld) Carried(context.Context, harness.Link) (harness.Carried, error) {
+	return harness.Carried{}, errors.ErrUnsupported
+}
 func (w *memWorld) Traffic(context.Context, []harness.Link) ([]harness.Traffic, error) {
 	return nil, errors.ErrUnsupported
 }

@@ -41,7 +41,7 @@ func world(t *testing.T) *sim.World {
 	p, err := sut.ProfileByName("abd")
 	require.NoError(t, err)
 	system := sut.New(p)
-	w, err := sim.New(sim.Config{System: system, Nodes: 3, Seed: 1})
+	w, err := sim.New(sim.Config{System: system, Nodes: 3, Seed: 1, Net: sim.NetConfig{MayDuplicate: true}})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, w.Close(context.WithoutCancel(t.Context()))) })
 	// A record for the disks to spoil.
@@ -95,6 +95,10 @@ func (deaf) Start(context.Context, int) error                                  {
 func (deaf) Pause(context.Context, int, time.Duration) error                   { return nil }
 func (deaf) SetDisk(context.Context, int, harness.Disk, time.Duration) error   { return nil }
 func (deaf) SetClock(context.Context, int, harness.Clock, time.Duration) error { return nil }
+
+func (deaf) SetLink(context.Context, harness.Link, harness.Impairment, time.Duration) error {
+	return nil
+}
 
 // A fault that the world did not carry out is found out.
 func TestFaultsThatDoNotBiteAreNoticed(t *testing.T) {

@@ -24,7 +24,7 @@ func undergo(t *testing.T, profile string, f harness.Fault) history.Fault {
 	p, err := sut.ProfileByName(profile)
 	require.NoError(t, err)
 	system := sut.New(p.For(3))
-	w, err := sim.New(sim.Config{System: system, Nodes: 3, Seed: 1})
+	w, err := sim.New(sim.Config{System: system, Nodes: 3, Seed: 1, Net: sim.NetConfig{MayDuplicate: true}})
 	require.NoError(t, err)
 	res, err := harness.Run(t.Context(), harness.Test{
 		Name: t.Name(), Seed: 1, System: system,

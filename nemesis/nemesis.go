@@ -8,6 +8,7 @@
 // module can [Register] one of its own. There is one file a kind, here as elsewhere:
 //
 //	partition.go  links cut, in six shapes
+//	link.go       links that delay, lose, reset, duplicate or reorder
 //	kill.go       SIGKILL and restart on the same disk
 //	power.go      machines lose their power, and with it what was not synced
 //	pause.go      the process stands still, and does not know it

@@ -149,9 +149,12 @@ func (p *Partition) Kind() string { return partitionKind.Name }
 func (p *Partition) String() string { return p.Shape + ": " + p.Text }
 
 // Nodes gives the nodes at which something is cut.
-func (p *Partition) Nodes() []int {
+func (p *Partition) Nodes() []int { return ends(p.Links) }
+
+// ends returns the nodes at either end of some links, ascending.
+func ends(links []harness.Link) []int {
 	var nodes []int
-	for _, l := range p.Links {
+	for _, l := range links {
 		nodes = append(nodes, l.From, l.To)
 	}
 	slices.Sort(nodes)

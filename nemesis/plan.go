@@ -84,22 +84,27 @@ func (l *plan) spent(s Spec) bool {
 	return slices.ContainsFunc(l.out, func(q planned) bool { return q.kind.Once && SpecOf(q.fault) == s })
 }
 
-// mute says that a partition would cut nothing: hardly ever is there anybody who would
+// mute says that a fault of links would do nothing: hardly ever is there anybody who would
 // send over its links. Nobody would notice it, so it would prove nothing.
 func (l *plan) mute(p planned) bool {
-	cut, ok := p.fault.(harness.Partitioning)
-	return ok && !slices.ContainsFunc(cut.Partition().Links, func(k harness.Link) bool { return l.used(k, &p) >= l.margin/2 })
+	switch f := p.fault.(type) {
+	case harness.Partitioning:
+		return !slices.ContainsFunc(f.Partition().Links, func(k harness.Link) bool { return l.used(k, &p, k.From) >= l.margin/2 })
+	case harness.Impairing: // a connection needs both of its ends
+		return !slices.ContainsFunc(f.Impaired(), func(k harness.Link) bool { return l.used(k, &p, k.From, k.To) >= l.margin/2 })
+	}
+	return false
 }
 
-// used is for how long a link is sure to be used during an episode: the process at its
-// beginning runs, and the nodes at both ends are members. One that is to leave may be
+// used is for how long a link is sure to be used during an episode: the processes that
+// it takes run, and the nodes at both ends are members. One that is to leave may be
 // gone as soon as the change begins.
-func (l *plan) used(k harness.Link, p *planned) time.Duration {
+func (l *plan) used(k harness.Link, p *planned, takes ...int) time.Duration {
 	from, to := p.at, p.at+p.length
 	var stopped time.Duration
 	for i := range l.out {
 		q := &l.out[i]
-		if q.kind.Stops && slices.Contains(q.fault.Nodes(), k.From) {
+		if q.kind.Stops && slices.ContainsFunc(takes, func(n int) bool { return slices.Contains(q.fault.Nodes(), n) }) {
 			stopped += max(0, min(p.at+p.length, q.at+q.length)-max(p.at, q.at))
 		}
 		for _, end := range []int{k.From, k.To} {

@@ -18,10 +18,22 @@ func unprobed() map[string]func() harness.Fault {
 			return &nemesis.Clock{Targets: []int{0, 2}, Offset: offset, Drift: drift, Monotonic: true}
 		}
 	}
+	link := func(e harness.LinkEffect, share float64, delay time.Duration) func() harness.Fault {
+		return func() harness.Fault {
+			return &nemesis.Link{
+				Links:      []harness.Link{{From: 0, To: 1}, {From: 2, To: 0}},
+				Impairment: harness.Impairment{Effect: e, Share: share, Delay: delay, Jitter: delay / 2},
+			}
+		}
+	}
 	return map[string]func() harness.Fault{
 		"timers jump": timers(time.Second, 0),
 		"fast timers": timers(0, 0.5),
 		"slow timers": timers(0, -0.5),
+		"delay":       link(harness.LinkDelay, 1, 50*time.Millisecond),
+		"loss":        link(harness.LinkLoss, 0.3, 0),
+		"duplicate":   link(harness.LinkDuplicate, 0.3, 50*time.Millisecond),
+		"reorder":     link(harness.LinkReorder, 0.3, 50*time.Millisecond),
 	}
 }
 
@@ -51,6 +63,31 @@ func TestFaultsWithoutProbes(t *testing.T) {
 			f = undergo(t, "abd", incurable{make()})
 			require.True(t, f.InForce.OK && !f.Recovery.OK, "it was not healed: %+v", f)
 		})
+	}
+}
+
+// boasting is a world that says that its links are bad, while messages pass unharmed.
+type boasting struct {
+	harness.World
+	said harness.Impairment
+}
+
+func (b *boasting) SetLink(ctx context.Context, l harness.Link, i harness.Impairment, _ time.Duration) error {
+	b.said = i
+	return b.World.SetLink(ctx, l, harness.Impairment{}, 0)
+}
+
+func (b *boasting) Carried(ctx context.Context, l harness.Link) (harness.Carried, error) {
+	c, err := b.World.Carried(ctx, l)
+	c.Impairment = b.said
+	return c, err
+}
+
+func TestLinksThatAreOnlySaidToBeBad(t *testing.T) {
+	for name, want := range map[string]string{"delay": "were not late", "loss": "have arrived", "duplicate": "did not notice", "reorder": "did not notice"} {
+		f := undergo(t, "abd", &planted{Fault: unprobed()[name](), bug: func(w harness.World) harness.World { return &boasting{World: w} }})
+		require.False(t, f.InForce.OK, name)
+		require.Contains(t, f.InForce.Evidence, want)
 	}
 }
 

@@ -107,6 +107,12 @@ func (w *World) ClockOffset(context.Context, int) (offset, within time.Duration,
 func (w *World) ProbeDisk(context.Context, int) (harness.DiskProbe, error) {
 	return harness.DiskProbe{}, errClients
 }
+func (w *World) SetLink(context.Context, harness.Link, harness.Impairment, time.Duration) error {
+	return errClients
+}
+func (w *World) Carried(context.Context, harness.Link) (harness.Carried, error) {
+	return harness.Carried{}, errClients
+}
 func (w *World) Traffic(context.Context, []harness.Link) ([]harness.Traffic, error) {
 	return nil, errClients
 }

@@ -132,6 +132,8 @@ func (w *World) Supports(c harness.Capability) error {
 		return errDisk
 	case harness.CanSkewTimers:
 		return errTimers
+	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:
+		return errLink
 	case harness.CanReconfigure:
 		if err := harness.CheckReconfigurable(w.cfg.System); err != nil {
 			return fmt.Errorf("docker: %w", err)
@@ -144,6 +146,19 @@ func (w *World) Supports(c harness.Capability) error {
 		return w.tryClocks()
 	}
 	return fmt.Errorf("docker: unknown capability %q", c)
+}
+
+// errLink is why no link is slow or lossy.
+var errLink = errors.New("docker: links between containers can only be cut: use a simulated world")
+
+// SetLink implements [harness.World]. It cannot be done here.
+func (w *World) SetLink(context.Context, harness.Link, harness.Impairment, time.Duration) error {
+	return errLink
+}
+
+// Carried implements [harness.World]. It cannot be done here.
+func (w *World) Carried(context.Context, harness.Link) (harness.Carried, error) {
+	return harness.Carried{}, errLink
 }
 
 // errPower is why no machine loses its power: its disk would have to forget what the

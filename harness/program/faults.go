@@ -19,7 +19,7 @@ func (w *World) Supports(c harness.Capability) error { return Supports(w.cfg.Sys
 // Supports says whether this world can do something to a system, before one is started.
 func Supports(s harness.System, c harness.Capability) error {
 	switch c {
-	case harness.CanSkewTimers:
+	case harness.CanSkewTimers, harness.CanImpair, harness.CanDuplicate, harness.CanReset:
 		return nil
 	case harness.CanReconfigure:
 		return harness.CheckReconfigurable(s)
@@ -80,6 +80,22 @@ func (w *World) restore(id string) {
 	for _, l := range c.links {
 		w.cluster.Restore(l.From, l.To)
 	}
+}
+
+// SetLink implements [harness.World].
+func (w *World) SetLink(_ context.Context, l harness.Link, i harness.Impairment, lease time.Duration) error {
+	if err := w.check([]harness.Link{l}); err != nil {
+		return err
+	}
+	if err := refuse.Impairment(i, lease); err != nil {
+		return fmt.Errorf("program: %w", err)
+	}
+	w.loop.Cancel(w.badLinks[l])
+	w.cluster.SetLink(l.From, l.To, i)
+	if i != (harness.Impairment{}) {
+		w.badLinks[l] = w.loop.At(w.loop.After(lease), func() { w.cluster.SetLink(l.From, l.To, harness.Impairment{}) })
+	}
+	return nil
 }
 
 // Kill implements [harness.World].

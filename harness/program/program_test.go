@@ -156,6 +156,48 @@ func TestDatagrams(t *testing.T) {
 	require.Equal(t, "1", value)
 }
 
+// Programs feel a bad link until its lease is over.
+func TestBadLinks(t *testing.T) {
+	c := start(t, Config{Nodes: 2, Seed: 1})
+	there := harness.Link{From: 0, To: 1}
+	const tcp, udp, first = "a@node1", "a~node1", 0.001
+	put := func(key string) (time.Duration, error) {
+		began := c.Now()
+		err := c.put(0, key, "1")
+		return time.Duration(c.Now() - began).Round(100 * time.Millisecond), err
+	}
+	for _, x := range []struct {
+		bad   harness.Impairment
+		key   string
+		takes time.Duration
+		fails bool
+	}{
+		{harness.Impairment{}, tcp, 0, false},
+		{harness.Impairment{Effect: harness.LinkDelay, Share: 1, Delay: 300 * time.Millisecond}, tcp, 300 * time.Millisecond, false},
+		{harness.Impairment{Effect: harness.LinkLoss, Share: first}, tcp, 200 * time.Millisecond, false},
+		{harness.Impairment{Effect: harness.LinkLoss, Share: first}, udp, 100 * time.Millisecond, true},
+		{harness.Impairment{Effect: harness.LinkReset, Share: 1}, tcp, 0, true},
+		{harness.Impairment{Effect: harness.LinkReset, Share: 1}, udp, 0, false},
+	} {
+		require.NoError(t, c.SetLink(t.Context(), there, x.bad, time.Second))
+		took, err := put(x.key)
+		require.Equal(t, x.takes, took, x)
+		require.Equal(t, x.fails, err != nil, "%v: %v", x, err)
+		c.pass(time.Second)
+		took, err = put(x.key)
+		require.NoError(t, err, x)
+		require.Zero(t, took, x)
+	}
+
+	require.NoError(t, c.SetLink(t.Context(), there, harness.Impairment{Effect: harness.LinkDuplicate, Share: 1, Delay: time.Second}, time.Minute))
+	require.NoError(t, c.put(0, udp, "old"))
+	require.NoError(t, c.put(0, tcp, "new"))
+	c.pass(2 * time.Second)
+	value, err := c.get(1, "a")
+	require.NoError(t, err)
+	require.Equal(t, "old", value, "the datagram came again, and the segment did not")
+}
+
 // A loss of power takes what was not synced. A kill takes nothing.
 func TestKillAndPower(t *testing.T) {
 	c := start(t, Config{Nodes: 1, Seed: 1})

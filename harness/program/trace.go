@@ -3,6 +3,7 @@ package program
 import (
 	"slices"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/internal/dissect"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/harness/sim"
@@ -248,6 +249,9 @@ func (t *tracer) drop(m *message) {
 	}
 	m.lost = true
 	why := "the link is cut"
+	if t.w.cluster.Carried(m.from, m.to).Effect == harness.LinkLoss {
+		why = "the link loses messages"
+	}
 	if !t.w.nodes[m.to].Machine.Status().Up {
 		why = "the node is down"
 	}

@@ -27,6 +27,7 @@ type World struct {
 	clients          *machine.Machine
 	remote           *remote.System
 	cuts             map[string]*cut
+	badLinks         map[harness.Link]virtual.Timer // when each is healthy again by itself
 	moments          moment.Moments
 	crashes          []harness.Crash
 	tracer           *tracer // nil: nobody follows operations
@@ -55,7 +56,7 @@ type clock struct{ *virtual.Loop }
 func (c clock) At(at int64, f func()) { c.Loop.At(at, f) }
 
 func newWorld(cfg Config, server *machine.Executable) *World {
-	w := &World{cfg: cfg, server: server, cuts: map[string]*cut{}, moments: moment.New(cfg.Seed)}
+	w := &World{cfg: cfg, server: server, cuts: map[string]*cut{}, badLinks: map[harness.Link]virtual.Timer{}, moments: moment.New(cfg.Seed)}
 	w.Executor = &w.loop
 	w.loop.Init(virtual.Config{Name: "program", Seed: cfg.Seed, MaxAwait: time.Hour})
 	var names []string
@@ -224,6 +225,14 @@ func (w *World) Traffic(_ context.Context, links []harness.Link) ([]harness.Traf
 		traffic[i] = w.cluster.Traffic(l.From, l.To)
 	}
 	return traffic, nil
+}
+
+// Carried implements [harness.World].
+func (w *World) Carried(_ context.Context, l harness.Link) (harness.Carried, error) {
+	if err := w.check([]harness.Link{l}); err != nil {
+		return harness.Carried{}, err
+	}
+	return w.cluster.Carried(l.From, l.To), nil
 }
 
 // Felt implements [harness.World].

@@ -47,6 +47,9 @@ type NetConfig struct {
 	Loss float64
 	// Duplicate is the probability that a message arrives twice.
 	Duplicate float64
+	// MayDuplicate allows faults that make messages arrive twice. Nodes have to know
+	// that from their start: see Host.Shared.
+	MayDuplicate bool
 	// InOrder keeps the messages of one direction in order, as one TCP
 	// connection does: a late message holds up those behind it. Otherwise
 	// each takes its own time, and they overtake each other.
@@ -55,6 +58,9 @@ type NetConfig struct {
 	// InOrder keeps.
 	Reorder float64
 }
+
+// duplicates reports whether any message can arrive twice.
+func (n *NetConfig) duplicates() bool { return n.Duplicate > 0 || n.MayDuplicate }
 
 // LinkLatency is the latency of one direction between two nodes.
 type LinkLatency struct {

@@ -13,13 +13,20 @@ import (
 )
 
 // Supports implements [harness.World].
-func (w *World) Supports(c harness.Capability) error { return Supports(w.cfg.System, c) }
+func (w *World) Supports(c harness.Capability) error {
+	if c == harness.CanDuplicate && !w.cfg.Net.duplicates() {
+		return errUnshared
+	}
+	return Supports(w.cfg.System, c)
+}
 
 // Supports says whether this world can do something to a system, before one is started.
 func Supports(s harness.System, c harness.Capability) error {
 	switch c {
-	case harness.CanSkewTimers:
+	case harness.CanSkewTimers, harness.CanImpair, harness.CanDuplicate:
 		return nil
+	case harness.CanReset:
+		return errNoConnections
 	case harness.CanReconfigure:
 		return harness.CheckReconfigurable(s)
 	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanPause, harness.CanClock, harness.CanDelayDisk:

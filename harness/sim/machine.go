@@ -95,7 +95,7 @@ func (m *machine) Send(to int, msg any) {
 	m.w.send(m.id, to, msg)
 }
 
-func (m *machine) Shared() bool { return m.w.cfg.Net.Duplicate > 0 || m.w.cfg.Trace != nil }
+func (m *machine) Shared() bool { return m.w.cfg.Net.duplicates() || m.w.cfg.Trace != nil }
 
 func (m *machine) Reply(id uint64, resp any) { m.w.reply(m, id, resp) }
 

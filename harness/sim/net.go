@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/impair"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
@@ -22,6 +23,9 @@ type link struct {
 	last  int64 // the latest arrival so far, for InOrder
 
 	traffic harness.Traffic
+
+	bad   *impair.Link // nil: it was never set
+	lease virtual.Timer
 }
 
 // cut is what one id has cut.
@@ -65,15 +69,24 @@ func (w *World) send(from, to int, msg any) {
 		w.dropped(&w.stats.Lost, "lost", from, to, id, msg)
 		return
 	}
-	if net.InOrder && !free {
-		at = max(at, l.last)
-		l.last = at
+	if inOrder := net.InOrder && !free; l.bad == nil {
+		w.arrive(l.queue(at, inOrder), from, to, id, msg)
+	} else {
+		w.sendImpaired(at, inOrder, from, to, id, msg)
 	}
-	w.arrive(at, from, to, id, msg)
 	if twin >= 0 {
 		w.stats.Duplicated++
 		w.arrive(twin, from, to, id, msg)
 	}
+}
+
+// queue returns when a message arrives that on its own would at the given time.
+func (l *link) queue(at int64, inOrder bool) int64 {
+	if inOrder {
+		at = max(at, l.last)
+		l.last = at
+	}
+	return at
 }
 
 func (w *World) arrive(at int64, from, to int, id uint64, msg any) {

@@ -16,4 +16,5 @@ const (
 	forRot                       // what a bad disk spoils
 	forDisk                      // World.ProbeDisk
 	forTrial                     // what it leaves of Disk.trial
+	forImpair                    // what a bad link does
 )

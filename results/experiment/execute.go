@@ -3,6 +3,7 @@ package experiment
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -72,7 +73,7 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 	messages := s.collector(o.Known, &d, &test)
 	out, err := trial.Run(ctx, test, trial.Options{
 		Start: func(ctx context.Context) (harness.World, error) {
-			return s.start(ctx, d.System, nemesis.Spares(s.Nodes, test.Faults), o, judge.Staleness.Model, messages)
+			return s.start(ctx, d.System, test.Faults, o, judge.Staleness.Model, messages)
 		},
 		Claims:   record.Claims,
 		Unasked:  s.Claims == nil,
@@ -119,7 +120,8 @@ func (s *Spec) sample(o Options) time.Duration {
 
 // start makes the world, and tells a model of it the delays that it knows; the
 // model may be nil, and so may be who notes the messages.
-func (s *Spec) start(ctx context.Context, system harness.System, spares int, o Options, model *checkers.PBS, messages *collector) (harness.World, error) {
+func (s *Spec) start(ctx context.Context, system harness.System, faults []harness.Episode, o Options, model *checkers.PBS, messages *collector) (harness.World, error) {
+	spares := nemesis.Spares(s.Nodes, faults)
 	switch s.World {
 	case Program:
 		return s.program(ctx, system.(program.System), spares, o, messages)
@@ -127,6 +129,9 @@ func (s *Spec) start(ctx context.Context, system harness.System, spares int, o O
 		return docker.Start(ctx, docker.Config{System: system.(docker.System), Nodes: s.Nodes, Spares: spares, Name: s.Setting, Logf: o.Logf})
 	}
 	config := s.simulated(system, spares)
+	config.Net.MayDuplicate = slices.ContainsFunc(faults, func(e harness.Episode) bool {
+		return nemesis.SpecOf(e.Fault).Needs() == harness.CanDuplicate
+	})
 	if messages != nil {
 		config.Trace = messages.take
 	}

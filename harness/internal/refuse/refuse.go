@@ -29,6 +29,14 @@ func Link(l harness.Link, nodes int) error {
 	return nil
 }
 
+// Impairment refuses what no link can have, or not for so long. A healthy link needs no lease.
+func Impairment(i harness.Impairment, lease time.Duration) error {
+	if i == (harness.Impairment{}) {
+		return nil
+	}
+	return errors.Join(i.Validate(), Lease(lease))
+}
+
 // Clock refuses a drift that no clock has, and a monotonic clock that does not advance.
 func Clock(c harness.Clock) error {
 	if !(c.Drift >= -1 && c.Drift <= 1e3) {

@@ -141,4 +141,5 @@ const (
 	forRot                        // what a bad disk spoils
 	forDisk                       // Machine.ProbeDisk
 	forProcess                    // what a process is given as random numbers
+	forImpair                     // what a bad link does
 )

@@ -3,10 +3,12 @@ package machine
 import (
 	"bytes"
 	"net/netip"
+
+	"github.com/assay-chaos/assay/harness"
 )
 
 // datagramSocket is a UDP socket. What is sent through it arrives once or not at all, in any
-// order.
+// order; twice only over a link that duplicates.
 type datagramSocket struct {
 	m             *Machine
 	owner         *process
@@ -55,7 +57,15 @@ func (s *datagramSocket) send(at int64, to netip.AddrPort, b []byte) errno {
 	}
 	to = netip.AddrPortFrom(ip, to.Port())
 	d := datagram{netip.AddrPortFrom(from, s.local.Port()), bytes.Clone(b)}
-	s.m.c.link(s.m, target).carry(at, func(arrived bool) {
+	l := s.m.c.link(s.m, target)
+	if bad := l.bad; bad.Strikes(harness.LinkDuplicate) {
+		l.pass(at+bad.Lateness(), &l.rand, func(arrived bool) {
+			if arrived && target.take(d, to) {
+				bad.Copies++
+			}
+		})
+	}
+	l.carry(at, func(arrived bool) {
 		if arrived && !target.take(d, to) && s.remote.IsValid() {
 			target.c.link(target, s.m).carry(target.c.clock.Now(), func(arrived bool) {
 				if arrived {

@@ -49,5 +49,6 @@
 // arrive then, is sent again after 200 ms, 400 ms and so on, as a kernel does, and
 // what was sent after it waits. Connecting gives up after two minutes. A datagram of UDP
 // that is sent or would arrive meanwhile is lost, as is one that finds no room at its reader;
-// those that arrive need not keep their order.
+// those that arrive need not keep their order. What a bad link loses ([Cluster.SetLink]) fares
+// as on one that is cut.
 package machine

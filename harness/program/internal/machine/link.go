@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/impair"
+	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
 // link is one direction between two machines, or a machine's way to itself.
@@ -14,6 +16,7 @@ type link struct {
 	rand     rand.PCG
 	cuts     int
 	traffic  harness.Traffic // of the programs
+	bad      *impair.Link    // nil: it was never set
 }
 
 // loopback is how long a segment takes that does not leave its machine. Nothing that
@@ -28,6 +31,18 @@ func (c *Cluster) Cut(from, to int) { c.link(c.machines[from], c.machines[to]).c
 
 // Restore undoes one Cut.
 func (c *Cluster) Restore(from, to int) { c.link(c.machines[from], c.machines[to]).cuts-- }
+
+// SetLink changes what is wrong with the way from one machine to another.
+func (c *Cluster) SetLink(from, to int, i harness.Impairment) {
+	now := c.clock.Now()
+	r := random.Stream(c.cfg.Seed, forImpair, uint64(from)<<16|uint64(to), uint64(now))
+	c.link(c.machines[from], c.machines[to]).bad = impair.New(now, i, r)
+}
+
+// Carried tells how segments and datagrams have fared since SetLink.
+func (c *Cluster) Carried(from, to int) harness.Carried {
+	return c.link(c.machines[from], c.machines[to]).bad.Report()
+}
 
 // Traffic counts the segments and datagrams of the programs on a link: also segments that
 // were sent again, and not those of Probe.
@@ -56,11 +71,30 @@ func (l *link) pass(at int64, r *rand.PCG, done func(arrived bool)) {
 // carry is pass for what programs say. It arrives only at a machine that is on.
 func (l *link) carry(at int64, done func(arrived bool)) {
 	l.traffic.Sent++
-	l.pass(at, &l.rand, func(arrived bool) {
+	end := func(arrived bool) {
 		if arrived {
 			l.traffic.Delivered++
 		}
 		done(arrived && !l.to.off)
+	}
+	if l.bad == nil {
+		l.pass(at, &l.rand, end)
+	} else {
+		l.passImpaired(at, end)
+	}
+}
+
+// passImpaired is pass over a link that has been set.
+func (l *link) passImpaired(at int64, done func(arrived bool)) {
+	bad := l.bad
+	late, lost := bad.Send()
+	l.pass(at+late, &l.rand, func(arrived bool) {
+		if lost {
+			bad.Lost++
+		} else if arrived {
+			bad.Arrive(at, l.c.clock.Now())
+		}
+		done(arrived && !lost)
 	})
 }
 

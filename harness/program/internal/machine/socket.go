@@ -1,6 +1,11 @@
 package machine
 
-import "net/netip"
+import (
+	"net/netip"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/impair"
+)
 
 // socket is a TCP socket: a listener, or one end of a connection.
 type socket struct {
@@ -22,6 +27,8 @@ type socket struct {
 	broken     errno  // why there is no connection any more
 	shut       bool   // this end sends nothing more
 	closed     bool   // the process does not have it any more
+
+	resetBy *impair.Link // that has reset the connection, until a process learns of it
 }
 
 // outgoing is what one end of a connection sends.
@@ -37,6 +44,7 @@ type segment struct {
 	kind    segmentKind
 	data    []byte
 	arrived bool
+	resetBy *impair.Link // that resets the connection in its place; nil: none does
 	lost    func()
 }
 
@@ -62,6 +70,9 @@ func (s *socket) link() *link { return s.m.c.link(s.m, s.peer.m) }
 
 // send puts a segment on its way. What was sent before it is received before it.
 func (s *socket) send(at int64, g *segment) {
+	if bad := s.link().bad; g.kind == dataSegment && bad.Strikes(harness.LinkReset) {
+		g.resetBy = bad
+	}
 	s.out.flight = append(s.out.flight, g)
 	s.link().insist(at, parcel{
 		again: retransmission,
@@ -91,6 +102,11 @@ func (s *socket) deliver() {
 
 func (s *socket) receive(g *segment) {
 	if s.forgotten() || s.broken != success || s.closed && g.kind == dataSegment {
+		s.reset(s.m.c.clock.Now())
+		return
+	}
+	if g.resetBy != nil {
+		s.resetBy, s.peer.resetBy = g.resetBy, g.resetBy
 		s.reset(s.m.c.clock.Now())
 		return
 	}
@@ -139,6 +155,16 @@ func (s *socket) fail(e errno) {
 	s.owner.notify()
 }
 
+// failure tells the process why the connection is broken. A reset by a bad link counts when
+// the first of the two ends is told.
+func (s *socket) failure() errno {
+	if s.resetBy != nil {
+		s.resetBy.Resets++
+		s.resetBy, s.peer.resetBy = nil, nil
+	}
+	return s.broken
+}
+
 func (s *socket) kind() filetype { return socketStream }
 
 func (s *socket) read(p *process, b []byte) (int, errno) {
@@ -152,7 +178,7 @@ func (s *socket) read(p *process, b []byte) (int, errno) {
 		s.m.c.cfg.Observer.Received(p.now, s.connection, s.client(), n)
 		return n, success
 	case s.broken != success:
-		return 0, s.broken
+		return 0, s.failure()
 	case s.eof:
 		return 0, success
 	case s.listening || s.state != success:
@@ -183,7 +209,7 @@ func (s *socket) room(at int64, n int) {
 func (s *socket) write(p *process, b []byte) (int, errno) {
 	switch {
 	case s.broken != success:
-		return 0, s.broken
+		return 0, s.failure()
 	case s.shut:
 		return 0, ePIPE
 	case s.listening || s.state != success:

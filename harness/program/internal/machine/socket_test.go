@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
 )
 
 // connectTo makes a connection between two machines, without programs.
@@ -24,12 +26,26 @@ func connectTo(t *testing.T, c *Cluster, clock *events, from, to int) (client, s
 // All bytes arrive, in their order, whatever the network does. A sender waits for a slow
 // reader.
 func TestStream(t *testing.T) {
+	for name, i := range map[string]harness.Impairment{
+		"healthy":   {},
+		"delay":     {Effect: harness.LinkDelay, Share: 1, Delay: 20 * time.Millisecond, Jitter: 50 * time.Millisecond},
+		"loss":      {Effect: harness.LinkLoss, Share: 0.1},
+		"duplicate": {Effect: harness.LinkDuplicate, Share: 0.5, Delay: time.Millisecond},
+		"reorder":   {Effect: harness.LinkReorder, Share: 0.5, Delay: 50 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) { stream(t, i) })
+	}
+}
+
+func stream(t *testing.T, bad harness.Impairment) {
 	c, clock := newCluster(t, 2, 1)
 	client, server := connectTo(t, c, clock, 0, 1)
+	c.SetLink(0, 1, bad)
+	c.SetLink(1, 0, bad)
 	r := rand.New(rand.NewPCG(1, 1))
 	var sent, got []byte
 	waited := false
-	for i := 0; len(got) < 2<<20; i++ {
+	for i := 0; len(got) < max(len(sent), 2<<20); i++ {
 		p := &process{now: clock.now}
 		if len(sent) < 2<<20 {
 			b := bytes.Repeat([]byte{byte(i)}, r.IntN(40_000))
@@ -92,6 +108,22 @@ func TestHalfOpen(t *testing.T) {
 	c.Machine(1).off = false
 	clock.run(40 * time.Second)
 	require.Equal(t, eCONNRESET, client.broken)
+}
+
+// Both ends learn of a reset, and it counts once, when the first does.
+func TestReset(t *testing.T) {
+	c, clock := newCluster(t, 2, 1)
+	client, server := connectTo(t, c, clock, 0, 1)
+	c.SetLink(0, 1, harness.Impairment{Effect: harness.LinkReset, Share: 1})
+	_, e := client.write(&process{now: clock.now}, []byte("hello"))
+	require.Equal(t, success, e)
+	clock.run(2 * time.Second)
+	require.Zero(t, c.Carried(0, 1).Resets)
+	for _, s := range []*socket{server, client} {
+		_, e := s.read(&process{now: clock.now}, make([]byte, 10))
+		require.Equal(t, eCONNRESET, e)
+		require.EqualValues(t, 1, c.Carried(0, 1).Resets)
+	}
 }
 
 func TestProbe(t *testing.T) {

@@ -1,0 +1,88 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/impair"
+	"github.com/assay-chaos/assay/harness/internal/random"
+	"github.com/assay-chaos/assay/harness/internal/refuse"
+)
+
+var (
+	errNoConnections = errors.New("sim: nodes exchange messages here, and have no connections to reset: use the world program")
+	errUnshared      = errors.New("sim: the nodes were told that no message arrives twice: set Config.Net.MayDuplicate")
+)
+
+// SetLink implements [harness.World].
+func (w *World) SetLink(_ context.Context, k harness.Link, i harness.Impairment, lease time.Duration) error {
+	l, err := w.link(k)
+	switch {
+	case err != nil:
+		return err
+	case i.Effect == harness.LinkReset:
+		return errNoConnections
+	case i.Effect == harness.LinkDuplicate && !w.cfg.Net.duplicates():
+		return errUnshared
+	}
+	if err := refuse.Impairment(i, lease); err != nil {
+		return fmt.Errorf("sim: %w", err)
+	}
+	set := func(i harness.Impairment) {
+		l.bad = impair.New(w.Now(), i, random.Stream(w.cfg.Seed, forImpair, uint64(k.From)<<16|uint64(k.To), uint64(w.Now())))
+	}
+	w.loop.Cancel(l.lease)
+	set(i)
+	if i != (harness.Impairment{}) {
+		l.lease = w.later(lease, func() { set(harness.Impairment{}) })
+	}
+	return nil
+}
+
+// Carried implements [harness.World].
+func (w *World) Carried(_ context.Context, k harness.Link) (harness.Carried, error) {
+	l, err := w.link(k)
+	if err != nil {
+		return harness.Carried{}, err
+	}
+	return l.bad.Report(), nil
+}
+
+// link finds a link.
+func (w *World) link(k harness.Link) (*link, error) {
+	if err := refuse.Link(k, len(w.machines)); err != nil {
+		return nil, fmt.Errorf("sim: %w", err)
+	}
+	return &w.links[w.linkIndex(k.From, k.To)], w.loop.Closed()
+}
+
+// sendImpaired takes a message over a link that has been set. It is counted by an event of its
+// own as it arrives, so that messages on other links pay nothing for that.
+func (w *World) sendImpaired(at int64, inOrder bool, from, to int, id uint64, msg any) {
+	l := &w.links[w.linkIndex(from, to)]
+	bad, sent := l.bad, w.Now()
+	late, lost := bad.Send()
+	if lost {
+		bad.Lost++
+		w.dropped(&w.stats.Lost, "lost", from, to, id, msg)
+		return
+	}
+	deliver := func(at int64, count func()) {
+		w.loop.At(at, func() {
+			if l.cuts == 0 {
+				count()
+			}
+			w.arrive(at, from, to, id, msg)
+		})
+	}
+	heldBack := late > 0 && bad.Effect == harness.LinkReorder
+	at = l.queue(at+late, inOrder && !heldBack)
+	deliver(at, func() { bad.Arrive(sent, w.Now()) })
+	if bad.Strikes(harness.LinkDuplicate) {
+		w.stats.Duplicated++
+		deliver(at+bad.Lateness(), func() { bad.Copies++ })
+	}
+}

@@ -1,0 +1,226 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// Link makes links between nodes bad without cutting them.
+type Link struct {
+	Links []harness.Link
+	harness.Impairment
+
+	set int64 // when the links were last set, to apply it or to heal it
+}
+
+// The variants are the effects.
+const (
+	linkDelay     = string(harness.LinkDelay)
+	linkLoss      = string(harness.LinkLoss)
+	linkReset     = string(harness.LinkReset)
+	linkDuplicate = string(harness.LinkDuplicate)
+	linkReorder   = string(harness.LinkReorder)
+)
+
+var linkKind = Kind{
+	Name:         "link",
+	Doc:          "make links between nodes slow or unreliable",
+	Variants:     []string{linkDelay, linkLoss, linkReset, linkDuplicate, linkReorder},
+	OnlyNamed:    []string{linkDuplicate, linkReorder}, // TCP hides them from most programs
+	Needs:        harness.CanImpair,
+	VariantNeeds: map[string]harness.Capability{linkReset: harness.CanReset, linkDuplicate: harness.CanDuplicate},
+	On:           Network,
+	Draw:         drawLink,
+	New:          func() harness.Fault { return &Link{} },
+}
+
+func init() { Register(linkKind) }
+
+// drawLink strikes between one node and each of the others, in one direction or in both: a
+// single pair may have nothing to say to each other.
+func drawLink(d Draw) harness.Fault {
+	variant := d.Choose(linkDelay, linkLoss, linkReset)
+	if variant == "" || len(d.Members) < 2 || len(d.Free) < len(d.Members) {
+		return nil
+	}
+	l := &Link{Impairment: harness.Impairment{Effect: harness.LinkEffect(variant), Share: 1}}
+	if variant != linkDelay {
+		l.Share = float64(5+d.Rand.IntN(46)) / 100
+	}
+	if variant != linkLoss && variant != linkReset {
+		l.Delay = d.Between(20*time.Millisecond, 300*time.Millisecond)
+		l.Jitter = d.Between(0, l.Delay)
+	}
+	node := d.Pick(1)[0]
+	for _, peer := range d.Members {
+		if peer != node {
+			out, in := harness.Link{From: node, To: peer}, harness.Link{From: peer, To: node}
+			ways := [][]harness.Link{{out}, {in}, {out, in}}
+			l.Links = append(l.Links, ways[d.Rand.IntN(len(ways))]...)
+		}
+	}
+	return l
+}
+
+// Kind implements harness.Fault.
+func (l *Link) Kind() string { return linkKind.Name }
+
+// Variant returns which variant of its kind it is.
+func (l *Link) Variant() string { return string(l.Effect) }
+
+func (l *Link) String() string {
+	var b strings.Builder
+	b.WriteString(l.Variant())
+	if l.Share < 1 {
+		fmt.Fprintf(&b, " %.3g %%", 100*l.Share)
+	}
+	if l.Delay > 0 {
+		fmt.Fprintf(&b, " +%s to %s", words.Span(l.Delay), words.Span(l.Delay+l.Jitter))
+	}
+	b.WriteByte(':')
+	for _, k := range l.Links {
+		fmt.Fprintf(&b, " n%d→n%d", k.From, k.To)
+	}
+	return b.String()
+}
+
+// Nodes implements harness.Fault.
+func (l *Link) Nodes() []int { return ends(l.Links) }
+
+// Impaired implements harness.Impairing.
+func (l *Link) Impaired() []harness.Link { return l.Links }
+
+// Apply implements harness.Fault.
+func (l *Link) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
+	return l.setAll(ctx, w, l.Impairment, lease)
+}
+
+// ProveApplied looks at the system's first messages on the links. There may be none yet.
+func (l *Link) ProveApplied(ctx context.Context, w harness.World) (string, error) {
+	t, err := l.await(ctx, w, l.Impairment, feltWatch)
+	return proved(err, t.String())
+}
+
+// ProveInForce looks at all of them. By now some must have been struck.
+func (l *Link) ProveInForce(ctx context.Context, w harness.World) (string, error) {
+	t, err := l.await(ctx, w, l.Impairment, feltPatience)
+	if err == nil && t.met == 0 {
+		err = fmt.Errorf("%s: it did not notice", t)
+	}
+	return proved(err, t.String())
+}
+
+// Heal implements harness.Fault.
+func (l *Link) Heal(ctx context.Context, w harness.World) error {
+	return l.setAll(ctx, w, harness.Impairment{}, 0)
+}
+
+// ProveHealed looks at the messages since: none is struck.
+func (l *Link) ProveHealed(ctx context.Context, w harness.World) (string, error) {
+	t, err := l.await(ctx, w, harness.Impairment{}, feltWatch)
+	return proved(err, t.String())
+}
+
+func (l *Link) setAll(ctx context.Context, w harness.World, i harness.Impairment, lease time.Duration) (err error) {
+	for _, k := range l.Links {
+		err = errors.Join(err, w.SetLink(ctx, k, i, lease))
+	}
+	l.set = w.Now()
+	return err
+}
+
+// await waits until a message has met what the links should do. None may contradict it.
+func (l *Link) await(ctx context.Context, w harness.World, want harness.Impairment, patience time.Duration) (t tally, err error) {
+	err = watch(ctx, w, patience+want.Delay+want.Jitter, func() (bool, error) {
+		t = tally{}
+		for _, k := range l.Links {
+			c, err := w.Carried(ctx, k)
+			if err == nil {
+				err = l.fits(c, want)
+			}
+			if err != nil {
+				return false, fmt.Errorf("n%d→n%d: %w", k.From, k.To, err)
+			}
+			t.add(c)
+		}
+		return t.met > 0, nil
+	})
+	return t, err
+}
+
+// fits says whether a link has treated the system's messages as it should, all the while.
+func (l *Link) fits(c harness.Carried, want harness.Impairment) error {
+	switch {
+	case c.Impairment != want || c.Since > l.set:
+		return errors.New("the link is not as it was set, or has not been all the while")
+	case want == harness.Impairment{} && c.Lost+c.Copies+c.Resets > 0:
+		return errors.New("the system's own messages are still struck")
+	case want.Effect == harness.LinkDelay && tooMany(c.Arrived-c.Late, c.Sent, 1-want.Share):
+		return fmt.Errorf("%d of the system's own %d messages were not late", c.Arrived-c.Late, c.Sent)
+	case want.Effect == harness.LinkLoss && tooMany(c.Arrived, c.Sent, 1-want.Share):
+		return fmt.Errorf("%d of the system's own %d messages have arrived", c.Arrived, c.Sent)
+	}
+	return nil
+}
+
+// tooMany reports whether k of n is more than a chance of p explains. By Hoeffding's inequality
+// it is wrong less often than once in e²⁰ times.
+func tooMany(k, n uint64, p float64) bool {
+	return p == 0 && k > 0 || float64(k) > p*float64(n)+math.Sqrt(10*float64(n))
+}
+
+// tally sums up links that have the same impairment.
+type tally struct {
+	sent, arrived uint64
+	transit       time.Duration
+	met           uint64 // messages that show what the links do
+	how           string // they do so
+}
+
+func (t *tally) add(c harness.Carried) {
+	met, how := c.Arrived, "arrived unharmed"
+	switch c.Effect {
+	case harness.LinkDelay:
+		met, how = c.Late, "arrived late"
+	case harness.LinkLoss:
+		met, how = c.Lost, "got lost"
+	case harness.LinkReset:
+		met, how = c.Resets, "ended in a reset that a process saw"
+	case harness.LinkDuplicate:
+		met, how = c.Copies, "arrived twice"
+	case harness.LinkReorder:
+		met, how = c.Overtaken, "arrived late and out of order"
+	}
+	t.sent += c.Sent
+	t.arrived += c.Arrived
+	t.transit += c.Transit
+	t.met += met
+	t.how = how
+}
+
+func (t tally) String() string {
+	if t.sent == 0 {
+		return "the links are as they were set, and the system has sent nothing over them since"
+	}
+	text := fmt.Sprintf("of the system's own messages on these links %d of %d %s", t.met, t.sent, t.how)
+	if t.arrived > 0 {
+		text += fmt.Sprintf("; the way took %s on average", words.Span(t.transit/time.Duration(t.arrived)))
+	}
+	return text
+}
+
+// Validate refuses a stored fault that could not have been drawn.
+func (l *Link) Validate() error {
+	if len(l.Links) == 0 || slices.ContainsFunc(l.Links, func(k harness.Link) bool { return k.From == k.To }) {
+		return errors.New("a link fault needs Links, each from one node to another")
+	}
+	return l.Impairment.Validate()
+}
