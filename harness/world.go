@@ -44,6 +44,10 @@ type World interface {
 	// When the lease is over the world starts it by itself.
 	Kill(ctx context.Context, node int, lease time.Duration) error
 	Start(ctx context.Context, node int) error
+	// Terminate asks a node's process to end, as SIGTERM does, and kills it if it is still
+	// there after the grace period. It returns when the process is gone, with how it
+	// has ended, which is never a Crash. From then on all is as after Kill.
+	Terminate(ctx context.Context, node int, grace, lease time.Duration) (how string, err error)
 	// LosePower switches the machines of some nodes off, all at the same moment, and
 	// returns when they are. Their processes are gone, of what was not synced a part
 	// is, and nobody is told. The world chooses the moment, which may be some tens of
@@ -94,7 +98,7 @@ type World interface {
 	// that.
 	Felt(ctx context.Context, node int) (Felt, error)
 	// Crashes are the processes that ended, or could not start, though nobody had
-	// asked for it with Kill or Wipe: all so far, by time, which is the
+	// asked for it with Kill, Terminate or Wipe: all so far, by time, which is the
 	// executor's.
 	Crashes(ctx context.Context) ([]Crash, error)
 	// Losses are the parts of the world itself that were lost so far, by time,
@@ -157,6 +161,8 @@ type Felt struct {
 	// fault has touched.
 	MonotonicAt   int64
 	MonotonicLead time.Duration
+	// Signals is how many signals a process has taken, or was ended by.
+	Signals uint64
 	// Syncs is how often a process asked for something to be made durable, and
 	// SyncTime how long that takes in all.
 	Syncs    uint64
@@ -207,6 +213,8 @@ const (
 	CanImpair    Capability = "impair"
 	CanDuplicate Capability = "duplicate"
 	CanReset     Capability = "reset"
+	// CanTerminate: a process can be asked to end.
+	CanTerminate Capability = "stop"
 	// CanReconfigure: the system's members can be changed, see
 	// [CheckReconfigurable].
 	CanReconfigure Capability = "reconfigure"

@@ -4,30 +4,49 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/bound"
 )
 
-// Kill ends processes at once and starts them again on their disks.
+// Kill ends processes and starts them again on their disks.
 type Kill struct {
 	Targets []int
+	// Grace is how long they have after SIGTERM until SIGKILL; 0: they are killed at once.
+	Grace time.Duration `json:",omitempty"`
 
 	before []uint64       // incarnations, to prove that the process is another one
 	felt   []harness.Felt // before; nil: this world cannot see it
+	ended  []string       // how each process has ended after SIGTERM
 }
 
+const (
+	// killStop is the variant with a grace period.
+	killStop = "stop"
+	// stopGrace is the one that is drawn. It is shorter than those of Docker and systemd, since a
+	// fault phase lasts seconds.
+	stopGrace = 2 * time.Second
+)
+
 var killKind = Kind{
-	Name:     "kill",
-	Doc:      "kill -9 nodes, and restart them on the same disk",
-	Variants: sizes,
-	Needs:    harness.CanKill,
-	On:       Process,
-	Stops:    true,
-	InAll:    true,
+	Name:         "kill",
+	Doc:          "kill -9 nodes (stop: SIGTERM first), and restart them on the same disk",
+	Variants:     append(slices.Clone(sizes), killStop),
+	OnlyNamed:    []string{killStop},
+	Needs:        harness.CanKill,
+	VariantNeeds: map[string]harness.Capability{killStop: harness.CanTerminate},
+	On:           Process,
+	Stops:        true,
+	InAll:        true,
 	Draw: func(d Draw) harness.Fault {
+		var grace time.Duration
+		if d.Variant == killStop {
+			grace, d.Variant = stopGrace, "" // of any size
+		}
 		if t := d.Targets(restarts...); t != nil {
-			return &Kill{Targets: t}
+			return &Kill{Targets: t, Grace: grace}
 		}
 		return nil
 	},
@@ -43,7 +62,20 @@ var restarts = []string{"one", "one", "minority", "majority", "all"}
 // Kind implements harness.Fault.
 func (k *Kill) Kind() string { return killKind.Name }
 
-func (k *Kill) String() string { return nodeList(k.Targets) }
+// Variant returns "stop" if there is a grace period. The other variants differ in size only.
+func (k *Kill) Variant() string {
+	if k.Grace > 0 {
+		return killStop
+	}
+	return ""
+}
+
+func (k *Kill) String() string {
+	if k.Grace > 0 {
+		return killStop + ": " + nodeList(k.Targets)
+	}
+	return nodeList(k.Targets)
+}
 
 // Nodes implements harness.Fault.
 func (k *Kill) Nodes() []int { return k.Targets }
@@ -52,6 +84,13 @@ func (k *Kill) Nodes() []int { return k.Targets }
 func (k *Kill) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
 	if err := k.note(ctx, w); err != nil {
 		return err
+	}
+	if k.Grace > 0 {
+		k.ended = make([]string, len(k.Targets))
+		return each(ctx, w, k.Targets, func(ctx context.Context, i, n int) (err error) {
+			k.ended[i], err = w.Terminate(ctx, n, k.Grace, lease)
+			return err
+		})
 	}
 	return each(ctx, w, k.Targets, func(ctx context.Context, _, n int) error { return w.Kill(ctx, n, lease) })
 }
@@ -86,7 +125,29 @@ func (k *Kill) ProveApplied(ctx context.Context, w harness.World) (string, error
 		}
 		return nil
 	})
-	return proved(err, "no process on "+nodeList(k.Targets))
+	if err != nil {
+		return "", err
+	}
+	signalled, err := k.signalled(ctx, w)
+	return proved(err, "no process on "+nodeList(k.Targets)+signalled)
+}
+
+// signalled sees that SIGTERM, if it was sent, has reached each process.
+func (k *Kill) signalled(ctx context.Context, w harness.World) (evidence string, err error) {
+	if k.ended == nil {
+		return "", nil
+	}
+	now, err := feltBy(ctx, w, k.Targets)
+	if err != nil || now == nil || k.felt == nil {
+		return unseen, err
+	}
+	for i, n := range k.Targets {
+		if now[i].Signals == k.felt[i].Signals {
+			return "", fmt.Errorf("n%d: SIGTERM never reached its process, which %s", n, k.ended[i])
+		}
+		evidence += fmt.Sprintf("; n%d got SIGTERM and %s", n, k.ended[i])
+	}
+	return evidence, nil
 }
 
 // ProveInForce sees that there has been no process since.
@@ -137,4 +198,9 @@ func (k *Kill) restarted(ctx context.Context, w harness.World) (evidence string,
 	}
 	now, err = feltBy(ctx, w, k.Targets)
 	return evidence, now, err
+}
+
+// Validate refuses a stored fault that could not have been drawn.
+func (k *Kill) Validate() error {
+	return bound.Range[time.Duration]{Field: "Grace", Most: time.Hour}.Check(k.Grace)
 }

@@ -9,7 +9,7 @@
 //
 //	partition.go  links cut, in six shapes
 //	link.go       links that delay, lose, reset, duplicate or reorder
-//	kill.go       SIGKILL and restart on the same disk
+//	kill.go       SIGKILL, or SIGTERM first, and restart on the same disk
 //	power.go      machines lose their power, and with it what was not synced
 //	pause.go      the process stands still, and does not know it
 //	clock.go      the wall clock jumps or drifts

@@ -109,6 +109,20 @@ func TestFaultsThatNobodyNotices(t *testing.T) {
 	}
 }
 
+// abrupt is a world that kills the processes that it should ask to end.
+type abrupt struct{ harness.World }
+
+func (a abrupt) Terminate(ctx context.Context, node int, _, lease time.Duration) (string, error) {
+	return "was killed", a.Kill(ctx, node, lease)
+}
+
+func TestKillIsNoStop(t *testing.T) {
+	stop := &nemesis.Kill{Targets: []int{1}, Grace: time.Second}
+	f := undergo(t, "abd", &planted{Fault: stop, bug: func(w harness.World) harness.World { return abrupt{w} }})
+	require.False(t, f.Effect.OK || f.InForce.OK)
+	require.Contains(t, f.Effect.Evidence, "SIGTERM never reached its process")
+}
+
 func TestVariantsThatHaveToBeNamed(t *testing.T) {
 	for _, k := range nemesis.Kinds() {
 		for _, v := range k.OnlyNamed {

@@ -134,6 +134,8 @@ func (w *World) Supports(c harness.Capability) error {
 		return errTimers
 	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:
 		return errLink
+	case harness.CanTerminate:
+		return errTerminate
 	case harness.CanReconfigure:
 		if err := harness.CheckReconfigurable(w.cfg.System); err != nil {
 			return fmt.Errorf("docker: %w", err)
@@ -159,6 +161,14 @@ func (w *World) SetLink(context.Context, harness.Link, harness.Impairment, time.
 // Carried implements [harness.World]. It cannot be done here.
 func (w *World) Carried(context.Context, harness.Link) (harness.Carried, error) {
 	return harness.Carried{}, errLink
+}
+
+// errTerminate is why no process ends gracefully.
+var errTerminate = errors.New("docker: containers are killed, and never asked to end: use the world program")
+
+// Terminate implements [harness.World]. It cannot be done here.
+func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (string, error) {
+	return "", errTerminate
 }
 
 // errPower is why no machine loses its power: its disk would have to forget what the

@@ -19,7 +19,7 @@ func (w *World) Supports(c harness.Capability) error { return Supports(w.cfg.Sys
 // Supports says whether this world can do something to a system, before one is started.
 func Supports(s harness.System, c harness.Capability) error {
 	switch c {
-	case harness.CanSkewTimers, harness.CanImpair, harness.CanDuplicate, harness.CanReset:
+	case harness.CanSkewTimers, harness.CanImpair, harness.CanDuplicate, harness.CanReset, harness.CanTerminate:
 		return nil
 	case harness.CanReconfigure:
 		return harness.CheckReconfigurable(s)
@@ -130,6 +130,7 @@ func (w *World) LosePower(ctx context.Context, nodes []int, lease time.Duration)
 // stayDown keeps a node without a process until the lease is over.
 func (w *World) stayDown(i int, lease time.Duration) {
 	n := &w.nodes[i]
+	n.stop.end(killedMeanwhile)
 	w.loop.Cancel(n.boot)
 	n.boot, n.ended = virtual.Timer{}, machine.Exit{}
 	w.lease(&n.down, lease, func() { w.bootLater(i) })
@@ -149,7 +150,7 @@ func (w *World) bootLater(i int) {
 	}
 }
 
-// wakeWaiting lets those see what became of a node who wait for it to start.
+// wakeWaiting lets those see what became of a node who wait for it to start or to stop.
 func (w *World) wakeWaiting(n *node) {
 	for _, t := range n.waiting {
 		w.loop.Wake(t)
@@ -190,6 +191,7 @@ func (w *World) Wipe(_ context.Context, i int) error {
 	if err != nil {
 		return err
 	}
+	n.stop.end(killedMeanwhile)
 	w.loop.Cancel(n.boot)
 	w.loop.Cancel(n.down)
 	n.boot, n.down, n.ended = virtual.Timer{}, virtual.Timer{}, machine.Exit{}

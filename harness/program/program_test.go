@@ -267,6 +267,38 @@ func TestKillWhileStarting(t *testing.T) {
 	}
 }
 
+// A process that is asked to end has its grace period, and has not crashed however it ends.
+func TestTerminate(t *testing.T) {
+	c := start(t, Config{Nodes: 1, Seed: 1})
+	for i, x := range []struct {
+		linger, how string
+		takes       time.Duration
+	}{
+		{"", "ended by signal 15", 0},
+		{"1s", "exited with status 0", time.Second},
+		{"1h", "was killed after 2 s", 2 * time.Second},
+	} {
+		if x.linger != "" {
+			require.NoError(t, c.put(0, "linger", x.linger))
+		}
+		began := c.Now()
+		how, err := c.Terminate(t.Context(), 0, 2*time.Second, 500*time.Millisecond)
+		require.NoError(t, err)
+		require.Equal(t, x.how, how)
+		require.Equal(t, x.takes, time.Duration(c.Now()-began).Round(10*time.Millisecond))
+		require.False(t, c.status(0).Up)
+		felt, err := c.Felt(t.Context(), 0)
+		require.NoError(t, err)
+		require.EqualValues(t, i+1, felt.Signals)
+		c.pass(time.Minute)
+		require.EqualValues(t, i+2, c.status(0).Incarnation, "the lease is over, and the next process is left alone")
+	}
+	require.Error(t, c.put(0, "exit", "1"))
+	crashes, err := c.Crashes(t.Context())
+	require.NoError(t, err)
+	require.Len(t, crashes, 1, "only the end that nobody asked for")
+}
+
 func TestWipe(t *testing.T) {
 	c := start(t, Config{Nodes: 1, Seed: 1})
 	require.NoError(t, c.put(0, "synced", "1"))

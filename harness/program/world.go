@@ -42,6 +42,7 @@ type node struct {
 	boot                     virtual.Timer // when its process starts
 	waiting                  []*virtual.Task
 	ended                    machine.Exit // how its latest process has ended by itself
+	stop                     *stop        // nil: its latest process was not asked to end
 }
 
 // cut is what one id has cut.
@@ -96,7 +97,7 @@ func (w *World) start(i int) error {
 	n, c := &w.nodes[i], w.container(i)
 	w.loop.Cancel(n.boot)
 	w.loop.Cancel(n.down)
-	n.boot, n.down, n.ended = virtual.Timer{}, virtual.Timer{}, machine.Exit{}
+	n.boot, n.down, n.ended, n.stop = virtual.Timer{}, virtual.Timer{}, machine.Exit{}, nil
 	if c.DataDir != "" {
 		if err := n.MkdirAll(c.DataDir); err != nil {
 			return err
@@ -119,6 +120,10 @@ func (w *World) start(i int) error {
 	err := n.Start(w.server, machine.Program{
 		Args: slices.Concat(entrypoint, c.Cmd), Env: env,
 		Exited: func(e machine.Exit) {
+			if n.stop != nil {
+				w.stopped(i, e.How)
+				return
+			}
 			n.ended = e
 			w.crashes = append(w.crashes, harness.Crash{Node: i, At: w.Now(), How: e.How, Log: string(e.Log), DiskError: e.DiskError})
 			w.revive(i)

@@ -3,6 +3,7 @@ package sim
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -27,6 +28,8 @@ func Supports(s harness.System, c harness.Capability) error {
 		return nil
 	case harness.CanReset:
 		return errNoConnections
+	case harness.CanTerminate:
+		return errTerminate
 	case harness.CanReconfigure:
 		return harness.CheckReconfigurable(s)
 	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanPause, harness.CanClock, harness.CanDelayDisk:
@@ -55,6 +58,14 @@ func (w *World) Kill(_ context.Context, node int, lease time.Duration) error {
 	}
 	m.stayDown(lease)
 	return nil
+}
+
+// errTerminate is why no process ends gracefully.
+var errTerminate = errors.New("sim: nodes are state machines here, and take no signals: use the world program")
+
+// Terminate implements [harness.World]. It cannot be done here.
+func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (string, error) {
+	return "", errTerminate
 }
 
 // LosePower implements [harness.World]. Clients hear nothing either: calls of a machine that

@@ -164,6 +164,7 @@ func (p *process) wait(until int64, polling bool) {
 		panic(killed)
 	}
 	if p.fatal != 0 {
+		p.m.felt.Signals++
 		panic(sys.NewExitError(128 + p.fatal))
 	}
 	if polling {

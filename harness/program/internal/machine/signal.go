@@ -41,5 +41,6 @@ func nextSignal(p *process, m memory, a []uint64) errno {
 	}
 	m.putUint32(a[1], s.pending[0])
 	s.pending = s.pending[1:]
+	p.m.felt.Signals++
 	return success
 }

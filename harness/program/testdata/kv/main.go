@@ -13,8 +13,10 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -132,6 +134,16 @@ func put(ctx context.Context, key, value string) error {
 	case "bug":
 		go func() { _ = value[len(value)] }()
 		select {}
+	case "linger": // for so long after SIGTERM
+		d, err := time.ParseDuration(value)
+		signals := make(chan os.Signal, 1)
+		signal.Notify(signals, syscall.SIGTERM)
+		go func() {
+			<-signals
+			time.Sleep(d)
+			os.Exit(0)
+		}()
+		return err
 	case "hang":
 		for {
 		}
