@@ -104,6 +104,9 @@ func verdict(t testing.TB, res *harness.Result) checkers.Verdict {
 
 const everything = "partition,kill,pause,clock"
 
+// untimely are faults under which things happen too early, too late or not at all.
+const untimely = "link:delay,link:loss,link:reorder,clock:timer-drift,clock:timer-jump"
+
 // What theory promises is kept under the faults that it allows.
 func TestStrongProfilesHold(t *testing.T) {
 	for _, c := range []struct {
@@ -123,6 +126,8 @@ func TestStrongProfilesHold(t *testing.T) {
 		{"caspaxos", 3, sets, "disk:bitflip,disk:slow,clock", 5},
 		{"caspaxos", 5, sets, everything, 10},
 		{"caspaxos", 3, busy, everything, 5},
+		{"abd", 3, calm, untimely, 10},
+		{"caspaxos", 3, sets, untimely, 10},
 		{"write-one-read-all", 3, calm, everything, 10},
 		{"majority-lww-writeback", 3, busy, "partition,kill,pause", 5},
 	} {

@@ -58,7 +58,7 @@ func TestExpectations(t *testing.T) {
 		}
 		b.WriteByte('\n')
 		for _, c := range checkers.ClaimsAbout(checkers.ModelRegister) {
-			expectations(t, &b, s, c, "none", "partition", "kill", "power", "pause", "clock", "all", "disk:bitflip", "disk:slow", "disk:eio", "join", "leave", "replace")
+			expectations(t, &b, s, c, "none", "partition", "kill", "power", "pause", "clock", "all", "disk:bitflip", "disk:slow", "disk:eio", "join", "leave", "replace", "link", "clock:timer-drift")
 		}
 		b.WriteByte('\n')
 	}
@@ -104,7 +104,7 @@ func TestMoreNodesThanReplicas(t *testing.T) {
 
 // More faults never make a promise.
 func TestFaultsOnlyTakeAway(t *testing.T) {
-	kinds := []string{"partition", "power", "pause", "clock", "join", "leave", "replace", "disk:bitflip", "disk:slow", "disk:eio"}
+	kinds := []string{"partition", "power", "pause", "clock", "link", "clock:timer-drift", "join", "leave", "replace", "disk:bitflip", "disk:slow", "disk:eio"}
 	const most = 3 // kinds at a time
 	all := 1 << len(kinds)
 	faults := make([]theory.Faults, all)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/workloads"
@@ -73,6 +74,8 @@ func (s Setting) sloppy() bool { return s.Sloppy && s.Nodes > s.N }
 // Faults is what theory needs to know of a run's faults.
 type Faults struct {
 	Partition, Pause, Clock bool
+	Timers                  bool // monotonic clocks are wrong; Clock is about wall clocks
+	Link                    bool // messages are late, lost or doubled
 	// Kill: processes die, by themselves or with their machines. The engine of a store that
 	// does not sync keeps its last writes in the process, so either takes them away.
 	Kill     bool
@@ -109,10 +112,16 @@ func FaultsOf(specs []nemesis.Spec) Faults {
 		return disks && slices.ContainsFunc(specs, nemesis.Spec{Kind: "disk", Variant: variant}.Overlaps)
 	}
 	kill, power := has("kill"), has("power")
-	f := Faults{Partition: has("partition"), Kill: kill || power, Pause: has("pause"), Clock: has("clock"),
+	f := Faults{Partition: has("partition"), Kill: kill || power, Pause: has("pause"), Link: has("link"),
 		Bitflip: disk("bitflip"), SlowDisk: disk("slow"), DiskFails: disk("eio") || disk("full"),
 		Join: has("join"), Leave: has("leave"), Replace: has("replace"),
 		DiskLost: slices.ContainsFunc(specs, nemesis.Spec.LosesDisk)}
+	needs := func(c harness.Capability) bool {
+		return slices.ContainsFunc(specs, func(s nemesis.Spec) bool { return s.Needs() == c })
+	}
+	if has("clock") {
+		f.Clock, f.Timers = needs(harness.CanClock), needs(harness.CanSkewTimers)
+	}
 	if len(unknown) > 0 {
 		f.Unknown = unknown[0].Kind
 	}
@@ -309,6 +318,10 @@ func (s Setting) converges(f Faults) subject.Expectation {
 		return breaks("a node that is new to a key is told of it only as far as W = %d replicas must have it, and %s", s.W, remedy)
 	case f.Pause:
 		return breaks("a coordinator that wakes up after its time limit no longer sends, and %s", remedy)
+	case f.Link:
+		return breaks("a replica behind a bad link missed writes, and %s", remedy)
+	case f.Timers:
+		return breaks("a coordinator whose time is over too early no longer sends, and %s", remedy)
 	}
 	if s.Agreed {
 		return breaks("a change that met a rival and ran out of time stays at a minority, and there is no anti-entropy")
@@ -336,6 +349,10 @@ func (s Setting) available(f Faults) subject.Expectation {
 		return breaks("a replica whose disk fails or is full stores nothing, and too few may be left that do")
 	case f.SlowDisk:
 		return breaks("a request may be over before enough disks have written what it needs")
+	case f.Link:
+		return breaks("a request may be over before enough answers have come over bad links")
+	case f.Timers:
+		return breaks("a coordinator whose timers are ahead gives requests up before their time")
 	case f.Bitflip && max(s.R, s.W) > s.N-1 && !s.sloppy():
 		return breaks("a replica that has lost a record refuses until it is repaired, and all %d are needed", s.N)
 	case s.Agreed:

@@ -77,6 +77,8 @@ func (s Setting) boundedStaleness(f Faults) subject.Expectation {
 		return breaks("a write that is gone with its disk is never seen, and an older one for ever")
 	case f.members():
 		return breaks("a replica that is new to a key need not know of it yet, and is read like any other")
+	case f.Link:
+		return breaks("a replica behind a bad link hears of a write late or never, and is read like any other")
 	case f.Partition || f.Kill || f.Pause:
 		return breaks("a replica that was cut off or away does not know what it has missed, and is read like any other")
 	case f.DiskFails:
