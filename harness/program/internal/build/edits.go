@@ -48,6 +48,8 @@ var edits = []edit{
 	{"syscall/syscall_wasip1.go", "func Syscall(", "func stdSyscall("},
 	// Signals come from the host. The runtime would wait for them busily.
 	{"os/signal/signal_unix.go", "func loop(", "func stdLoop("},
+	// Stop would wait for ever until the runtime, which delivers none, is ready for the next.
+	{"os/signal/signal.go", "\tsignalWaitUntilIdle()\n", ""},
 	// The order in which goroutines run is drawn, as it is in builds for the race detector.
 	{"runtime/proc.go", "const randomizeScheduler = raceenabled", "const randomizeScheduler = true"},
 }

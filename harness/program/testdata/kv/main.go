@@ -140,6 +140,7 @@ func put(ctx context.Context, key, value string) error {
 		signal.Notify(signals, syscall.SIGTERM)
 		go func() {
 			<-signals
+			signal.Stop(signals)
 			time.Sleep(d)
 			os.Exit(0)
 		}()
