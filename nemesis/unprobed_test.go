@@ -128,6 +128,8 @@ func TestVariantsThatHaveToBeNamed(t *testing.T) {
 		for _, v := range k.OnlyNamed {
 			bare, named := nemesis.Spec{Kind: k.Name}, nemesis.Spec{Kind: k.Name, Variant: v}
 			require.NotContains(t, bare.Variants(), named)
+			require.False(t, bare.Overlaps(named), "an exception for the variant is none for the kind")
+			require.True(t, named.Overlaps(bare), "an exception for the kind is one for the variant")
 			for seed := range uint64(20) {
 				for _, s := range []nemesis.Spec{bare, named} {
 					episodes, err := nemesis.Schedule(seed, []nemesis.Spec{s}, 3, 10*time.Second)

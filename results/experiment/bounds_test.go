@@ -89,7 +89,7 @@ func TestTooMuchForTheMachine(t *testing.T) {
 
 // Every schedule that is drawn can be read back and run again.
 func TestDrawnSchedulesAreInBounds(t *testing.T) {
-	specs, err := nemesis.Parse("all,disk,join,leave,replace")
+	specs, err := nemesis.Parse("all,link,kill:stop,clock:timer-jump,disk,join,leave,replace")
 	require.NoError(t, err)
 	for _, nodes := range []int{3, 5, 7} {
 		for seed := range uint64(300) {
@@ -104,6 +104,19 @@ func TestDrawnSchedulesAreInBounds(t *testing.T) {
 			require.NoError(t, err, "%s", stored)
 			require.NoError(t, s.Validate(), "%s", stored)
 		}
+	}
+}
+
+// A world that cannot do a variant says so before anything is started, and names one that can.
+func TestVariantsThatAWorldLacks(t *testing.T) {
+	for _, faults := range []string{"link:reset", "kill:stop"} {
+		s := spec("abd", faults, 1)
+		require.ErrorContains(t, s.Validate(), "world program", faults)
+	}
+	for _, faults := range []string{"link", "link:reset", "link:duplicate", "kill:stop", "clock:timer-drift"} {
+		s := spec("abd", faults, 1)
+		s.World = experiment.Docker
+		require.ErrorContains(t, s.Validate(), faults+" cannot be done in containers")
 	}
 }
 

@@ -204,9 +204,9 @@ func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
 		err = program.Supports(system, needs)
 	case needs == harness.CanClock && !tells:
 		return fmt.Errorf("the fault %s in containers needs a method Wall of the System (a %T), by which a node tells its clock: leave it out of --nemesis, or write it", f.Kind, system)
-	case slices.Contains([]harness.Capability{harness.CanLosePower, harness.CanRot, harness.CanDelayDisk}, needs):
-		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f.Kind, Sim)
-	case needs == harness.CanFailDisk:
+	case slices.Contains([]harness.Capability{harness.CanLosePower, harness.CanRot, harness.CanDelayDisk, harness.CanSkewTimers, harness.CanImpair, harness.CanDuplicate}, needs):
+		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f, Sim)
+	case needs == harness.CanFailDisk, needs == harness.CanReset, needs == harness.CanTerminate:
 		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f, Program)
 	}
 	if err != nil {
