@@ -52,10 +52,11 @@ func Spares(nodes int, episodes []harness.Episode) int {
 type Spec struct {
 	Kind, Variant string
 	Options       string // what follows the variant: "sync:all" of "disk:eio:sync:all"
+	When          Timing
 }
 
 func (s Spec) String() string {
-	return strings.TrimRight(s.Kind+":"+s.Variant+":"+s.Options, ":")
+	return strings.TrimRight(s.Kind+":"+s.Variant+":"+s.Options, ":") + s.When.String()
 }
 
 // Variants returns a Spec for each variant that may be drawn for one without; none for one
@@ -68,7 +69,7 @@ func (s Spec) Variants() []Spec {
 	var all []Spec
 	for _, v := range k.Variants {
 		if !slices.Contains(k.OnlyNamed, v) {
-			all = append(all, Spec{Kind: s.Kind, Variant: v})
+			all = append(all, Spec{Kind: s.Kind, Variant: v, When: s.When})
 		}
 	}
 	return all
@@ -107,7 +108,7 @@ func (s Spec) LosesDisk() bool { return s.Kind == replaces && s.Variant != repla
 
 // Parse reads a list such as "partition,kill,clock:jump". An empty list and
 // "none" are no faults; "all" is every kind that any system can be put under.
-// The others have to be named, see Kinds.
+// The others have to be named, see Kinds. An entry may end in a [Timing].
 func Parse(list string) ([]Spec, error) {
 	listed, err := words.Names(list)
 	if err != nil {
@@ -129,7 +130,7 @@ func Parse(list string) ([]Spec, error) {
 			}
 			continue
 		}
-		s, err := parseSpec(word)
+		s, err := parseTimed(word)
 		if err != nil {
 			return nil, err
 		}

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -42,12 +43,15 @@ func (l *plan) changes(all []planned) {
 	}
 }
 
-// inGap places an episode where it is, or else in the first gap there is.
+// inGap places an episode where it is, or else in the first gap there is. One with fixed
+// times stays, and is drawn again: a fault of another size or shape may fit.
 func (l *plan) inGap(p planned, place func(planned) bool) {
 	ok := place(p)
 	for step := 0; step < 100 && !ok; step++ {
-		p.at = l.length * time.Duration(step) / 100
-		p.length = min(l.length/8, l.length-p.at)
+		if !p.when.fixed() {
+			p.at = l.length * time.Duration(step) / 100
+			p.length = min(cmp.Or(p.when.Every/4, l.length/8), l.length-p.at)
+		}
 		ok = place(p)
 	}
 }
@@ -72,7 +76,7 @@ func (l *plan) place(p planned) bool {
 		return false
 	}
 	l.out = append(l.out, p)
-	if slices.ContainsFunc(l.out, l.mute) {
+	if slices.ContainsFunc(l.out, func(q planned) bool { return l.near(&p, &q) && l.mute(q) }) {
 		l.out = l.out[:len(l.out)-1]
 		return false
 	}
@@ -87,11 +91,15 @@ func (l *plan) spent(s Spec) bool {
 // mute says that a fault of links would do nothing: hardly ever is there anybody who would
 // send over its links. Nobody would notice it, so it would prove nothing.
 func (l *plan) mute(p planned) bool {
+	least := l.margin / 2
+	if p.when != (Timing{}) { // it may be shorter than that
+		least = min(least, p.length/2)
+	}
 	switch f := p.fault.(type) {
 	case harness.Partitioning:
-		return !slices.ContainsFunc(f.Partition().Links, func(k harness.Link) bool { return l.used(k, &p, k.From) >= l.margin/2 })
+		return !slices.ContainsFunc(f.Partition().Links, func(k harness.Link) bool { return l.used(k, &p, k.From) >= least })
 	case harness.Impairing: // a connection needs both of its ends
-		return !slices.ContainsFunc(f.Impaired(), func(k harness.Link) bool { return l.used(k, &p, k.From, k.To) >= l.margin/2 })
+		return !slices.ContainsFunc(f.Impaired(), func(k harness.Link) bool { return l.used(k, &p, k.From, k.To) >= least })
 	}
 	return false
 }
@@ -121,7 +129,8 @@ func (l *plan) used(k harness.Link, p *planned, takes ...int) time.Duration {
 
 // near says that two episodes overlap, or nearly do.
 func (l *plan) near(p, q *planned) bool {
-	return q.at < p.at+p.length+l.margin && p.at < q.at+q.length+l.margin
+	margin := min(p.margin, q.margin)
+	return q.at < p.at+p.length+margin && p.at < q.at+q.length+margin
 }
 
 // members gives the nodes that belong to the cluster at any time of an episode,

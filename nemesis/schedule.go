@@ -21,7 +21,8 @@ import (
 // see [Spares].
 //
 // Every spec gets at least one episode, unless the cluster is too small for it
-// or the others leave it no gap.
+// or the others leave it no gap. For one with fixed times that is an error, as is a [Timing]
+// that does not fit the length.
 func Schedule(seed uint64, specs []Spec, nodes int, length time.Duration) ([]harness.Episode, error) {
 	return ScheduleOf(func(Spec) bool { return true }, seed, specs, nodes, length)
 }
@@ -39,6 +40,9 @@ func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, 
 		if err != nil {
 			return nil, err
 		}
+		if err := s.fits(length); err != nil {
+			return nil, err
+		}
 		rng := rand.New(rand.NewPCG(seed, 0x6e656d65736973<<8|uint64(i)))
 		all = append(all, timeline(rng, k, s, i, length, plan.margin)...)
 	}
@@ -51,6 +55,9 @@ func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, 
 	for n := range all {
 		all[n].name = fmt.Sprintf("%s-%d", all[n].kind.Name, n)
 	}
+	// What cannot move goes before what can.
+	fixed, free := split(all, func(p planned) bool { return p.when.fixed() })
+	all = slices.Concat(fixed, free)
 	// Changes of the members come first, since they decide whom the other
 	// faults can strike.
 	changes, others := split(all, func(p planned) bool { return p.kind.Needs == harness.CanReconfigure })
@@ -63,6 +70,11 @@ func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, 
 	}
 	for _, p := range rest {
 		plan.place(p)
+	}
+	for _, p := range fixed {
+		if !slices.ContainsFunc(plan.out, func(q planned) bool { return q.spec == p.spec }) {
+			return nil, fmt.Errorf("%s has no place in the schedule: the cluster is too small for it, or another fault has the network or the nodes at that time", specs[p.spec])
+		}
 	}
 	slices.SortStableFunc(plan.out, func(a, b planned) int { return int(a.at - b.at) })
 	episodes := make([]harness.Episode, len(plan.out))
@@ -91,15 +103,16 @@ func split(all []planned, first func(planned) bool) (yes, no []planned) {
 
 // planned is an episode while the schedule is made.
 type planned struct {
-	name       string
-	kind       Kind
-	variant    string
-	options    []string
-	spec       int
-	first      bool // of its spec
-	rng        *rand.Rand
-	at, length time.Duration
-	fault      harness.Fault
+	name    string
+	kind    Kind
+	variant string
+	options []string
+	spec    int
+	first   bool // of its spec
+	rng     *rand.Rand
+	when    Timing // of its spec
+	slot
+	fault harness.Fault
 }
 
 // change is what it changes of the members.
@@ -115,28 +128,17 @@ func (p *planned) change() harness.Change {
 // Restarting a container takes a few tenths of it. Short phases take less.
 const settle = time.Second
 
-// timeline draws when a spec's episodes are: a few of them fit into the phase
-// with gaps between, and the first always does.
+// timeline draws when a spec's episodes are.
 func timeline(rng *rand.Rand, k Kind, s Spec, spec int, length, margin time.Duration) []planned {
 	var eps []planned
-	part := func(lo, hi float64) time.Duration {
-		return time.Duration((lo + (hi-lo)*rng.Float64()) * float64(length))
-	}
-	for at := part(0, 0.15); ; at += margin + part(0, 0.15) {
-		n := part(0.12, 0.3)
-		if at+n > length {
-			if len(eps) > 0 || at >= length {
-				return eps
-			}
-			n = length - at
-		}
-		eps = append(eps, planned{kind: k, variant: s.Variant, options: strings.Split(s.Options, ":"), spec: spec, first: len(eps) == 0, at: at, length: n,
-			rng: rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))})
+	for when := range s.When.slots(rng, length, margin) {
+		eps = append(eps, planned{kind: k, variant: s.Variant, options: strings.Split(s.Options, ":"), spec: spec, first: len(eps) == 0,
+			slot: when, when: s.When, rng: rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))})
 		if k.Once {
-			return eps
+			break
 		}
-		at += n
 	}
+	return eps
 }
 
 // stored is an episode in its stored form.

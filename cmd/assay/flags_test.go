@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/bound"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -54,6 +55,24 @@ func TestEveryNumberOfAFlagIsBounded(t *testing.T) {
 	entries, err := os.ReadDir(".")
 	require.NoError(t, err)
 	require.Empty(t, entries, "a run that is refused leaves nothing")
+}
+
+func TestScheduleFileDecidesWhenFaultsAre(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("faults", []byte("at 1s for 2s partition majority\n"), 0o644))
+	root := program().Root()
+	root.SetArgs(strings.Fields("run -q --setting abd --seed 1 --duration 8s --nemesis kill:one@4s-5s --schedule faults --out ."))
+	require.NoError(t, root.ExecuteContext(t.Context()))
+	kept, err := filepath.Glob("sim-abd-*/history.assay")
+	require.NoError(t, err)
+	require.Len(t, kept, 1)
+	h, err := history.ReadFile(kept[0])
+	require.NoError(t, err)
+	began := map[string]time.Duration{}
+	for _, f := range h.Faults {
+		began[f.Kind] = time.Duration(f.Start).Round(10 * time.Millisecond)
+	}
+	require.Equal(t, map[string]time.Duration{"partition": 2 * time.Second, "kill": 5 * time.Second}, began, "the fault phase begins at 1 s")
 }
 
 func brokenRun(t *testing.T) string {

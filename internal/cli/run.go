@@ -44,6 +44,9 @@ each with the setting that is taken where none is named:
 %s
 Faults for --nemesis (a list; "all" is each that does not say otherwise):
 %s
+The seed decides when, unless the entry does: kill@2s is one every 2 s, and
+kill@5s-15s is one from 5 s to 15 s of the fault phase.
+
 Claims for --claims:
 %s
 Exit status: 0 held, 1 broken, 2 unknown (nothing or too little was tested, a
@@ -70,6 +73,7 @@ func (p *Program) runCommand() *cobra.Command {
 	fl := c.Flags()
 	f.subject = p.subjectFlag(fl)
 	spec.Flags(fl)
+	fl.StringVar(&f.schedule, "schedule", "", "more faults, from a `file` with lines such as \"at 5s for 10s partition majority\" or \"every 2s kill\"")
 	fl.StringVar(&f.out, "out", runsDir, "where the run directory goes")
 	fl.BoolVar(&f.shrink, "shrink", false, "of a simulated run that broke a claim, look for a smaller one that breaks it too, and tell that; see assay shrink")
 	fl.BoolVar(&f.asJSON, "json", false, "print the verdicts as JSON, and no progress")
@@ -84,7 +88,7 @@ const allFaults = "all"
 type runFlags struct {
 	subjects      []*subject.Subject
 	subject       *string
-	out           string
+	out, schedule string
 	asJSON, quiet bool
 	shrink        bool
 	chosen        bool // nobody named the setting, and there are others
@@ -110,16 +114,36 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 	if !flags.Changed("seed") {
 		s.Seed = rand.Uint64() >> 20 // short enough to type
 	}
-	if !flags.Changed("nodes") {
-		s.MakeRoom()
-	}
 	if s.Nemesis == allFaults {
 		s.Nemesis = s.Felt(s.Nemesis)
+	}
+	if flags.Changed("schedule") {
+		list, err := readSchedule(f.schedule)
+		if err != nil {
+			return err
+		}
+		s.Nemesis = strings.TrimPrefix(s.Nemesis+","+list, ",")
+	}
+	if !flags.Changed("nodes") {
+		s.MakeRoom()
 	}
 	if slices.Contains(s.Claims, experiment.AllClaims) {
 		s.Claims = s.Judged()
 	}
 	return s.Validate()
+}
+
+// readSchedule returns the faults of a schedule file as a list.
+func readSchedule(file string) (string, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return "", fmt.Errorf("--schedule: %w", err)
+	}
+	list, err := nemesis.ListOf(string(text))
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", file, err)
+	}
+	return list, nil
 }
 
 // runOne runs a spec and tells what happened.

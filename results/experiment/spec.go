@@ -418,7 +418,7 @@ var unfitForNames = regexp.MustCompile(`[^\w.+-]`)
 
 // Name is a short name for the run, fit for a directory.
 func (s *Spec) Name() string {
-	faults := strings.NewReplacer(",", "+", ":", "-", "=", "-", "/", "-").Replace(cmp.Or(s.Nemesis, "none"))
+	faults := strings.NewReplacer(",", "+", ":", "-", "=", "-", "/", "-", "@", "-").Replace(cmp.Or(s.Nemesis, "none"))
 	faults = unfitForNames.ReplaceAllString(faults, "")
 	name := s.Setting
 	if w := s.unusual(); w != "" {
