@@ -181,11 +181,12 @@ const ownReading = time.Second
 
 // own waits until the node itself reads its clock.
 func (c *Clock) own(ctx context.Context, w harness.World, n int, asked harness.Clock, must bool) (string, error) {
+	before := w.Now()
 	first, err := feltBy(ctx, w, []int{n})
 	if err != nil || first == nil {
 		return "", err // the probe went through the node's process too
 	}
-	before, now, wait := w.Now(), first, feltWatch
+	now, wait := first, feltWatch
 	if must {
 		wait = ownReading
 	}
