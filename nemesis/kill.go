@@ -164,7 +164,8 @@ func (k *Kill) Heal(ctx context.Context, w harness.World) error {
 // written.
 func (k *Kill) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	evidence, now, err := k.restarted(ctx, w)
-	if err != nil || now == nil {
+	// Only a world that can lose writes counts them.
+	if err != nil || now == nil || w.Supports(harness.CanLosePower) != nil {
 		return evidence, err
 	}
 	for i, n := range k.Targets {
