@@ -51,6 +51,7 @@ func TestWorld(t *testing.T) {
 		{"a pause ends with its lease", pauseLease},
 		{"a clock jumps and drifts", clockJump},
 		{"a restarted node keeps its wrong clock", clockRestart},
+		{"a paused node gets its clock when it runs", clockPaused},
 		{"a wrong clock ends with its lease", clockLease},
 		{"impossible requests are refused", refusals},
 		{"logs go back to the first start", logs},
@@ -257,6 +258,7 @@ func requireOffset(t *testing.T, w *docker.World, node int, want time.Duration) 
 			expect = want
 		}
 		require.InDelta(t, expect, got, float64(within+time.Millisecond), "clock of node %d", i)
+		requireTells(t, w, i, expect)
 	}
 }
 

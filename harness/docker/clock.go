@@ -14,14 +14,18 @@ import (
 )
 
 // clock is the clock fault of one node. Its agent shares the node's process
-// namespace, so it dies with the node and is started anew after it. It keeps
-// the lease, and stays when the fault is healed: a container takes its time to
+// namespace, so it dies with the node and is started anew after it. It
+// stays when the fault is healed: a container takes its time to
 // start, on a busy machine longer than a fault lasts.
 type clock struct {
 	set   harness.Clock
 	since int64 // when it was set, on the executor's clock
 	until int64 // when its lease is over
 	agent *channel
+
+	watched    bool          // an agent was asked for the node's own readings
+	reads      uint64        // how many there were, in all its lives
+	readOffset time.Duration // how far the latest was from the true time
 }
 
 func (c *clock) drop() {
@@ -51,8 +55,8 @@ const (
 // errTimers is why only wall clocks are changed.
 var errTimers = errors.New("docker: the timers of containers are those of the engine's kernel: use a simulated world")
 
-// SetClock implements [harness.World]. It changes what Go programs read; see
-// package agent for how.
+// SetClock implements [harness.World]. It changes what programs read through the
+// vDSO; see package agent for how.
 func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease time.Duration) error {
 	n, unlock, err := w.lock(number)
 	if err != nil {
@@ -81,8 +85,8 @@ func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease
 	if err != nil {
 		return err
 	}
-	if !status.Up {
-		return nil // Start does it
+	if !status.Up || status.Paused {
+		return nil // Start or Resume does it
 	}
 	if err := w.applyClock(ctx, n); err != nil {
 		n.clock.set, n.clock.since, n.clock.until = before.set, before.since, before.until
@@ -100,7 +104,7 @@ func (w *World) restoreClock(ctx context.Context, n *node) error {
 	if errors.Is(err, errAgentGone) {
 		// It was killed, and may not have restored the clock as it went.
 		n.clock.drop()
-		err = w.tryClock(ctx, n)
+		err = w.setTrueTime(ctx, n, 0)
 	}
 	if err != nil {
 		return fmt.Errorf("clock of node %d: %w", n.number, err)
@@ -108,7 +112,18 @@ func (w *World) restoreClock(ctx context.Context, n *node) error {
 	return nil
 }
 
-// reapplyClock gives a node that was started again the clock in force.
+// setTrueTime gives a node the true time, if it runs. With a lease that is done by the
+// means that make a clock wrong.
+func (w *World) setTrueTime(ctx context.Context, n *node, lease time.Duration) error {
+	if s, _, err := w.inspect(ctx, n); err != nil || !s.Up {
+		return err
+	}
+	return w.withClockAgent(ctx, n, func() error {
+		return n.clock.agent.call(ctx, agent.OpSet, agent.SetArgs{MS: lease.Milliseconds()}, nil)
+	})
+}
+
+// reapplyClock gives a node that runs again the clock in force.
 func (w *World) reapplyClock(ctx context.Context, n *node) error {
 	if n.clock.set == (harness.Clock{}) || n.clock.until <= w.Now() {
 		return nil
@@ -118,9 +133,13 @@ func (w *World) reapplyClock(ctx context.Context, n *node) error {
 
 // applyClock sets a running node's clock as it must be now.
 func (w *World) applyClock(ctx context.Context, n *node) error {
+	return w.withClockAgent(ctx, n, func() error { return w.tellClock(ctx, n) })
+}
+
+// withClockAgent calls f with a running node's agent there, a new one if need be.
+func (w *World) withClockAgent(ctx context.Context, n *node, f func() error) error {
 	if n.clock.agent != nil {
-		err := w.tellClock(ctx, n)
-		if !errors.Is(err, errAgentGone) {
+		if err := f(); !errors.Is(err, errAgentGone) {
 			return err
 		}
 		n.clock.drop()
@@ -128,7 +147,7 @@ func (w *World) applyClock(ctx context.Context, n *node) error {
 	if err := w.startClock(ctx, n); err != nil {
 		return err
 	}
-	return w.tellClock(ctx, n)
+	return f()
 }
 
 func (w *World) startClock(ctx context.Context, n *node) (err error) {
@@ -146,7 +165,7 @@ func (w *World) clockAgent(ctx context.Context, n *node) (*channel, error) {
 	l[agent.LabelNode] = strconv.Itoa(n.number)
 	a, _, err := w.engine.startAgent(ctx, spec{
 		name: fmt.Sprintf("%s-clock%d-%d", w.prefix, n.number, w.clockAgents.Add(1)), image: w.agentImage, labels: l,
-		network: "none", pid: "container:" + n.id(), caps: []string{"SYS_PTRACE"}, autoRemove: true,
+		network: "none", pid: "container:" + n.id(), caps: []string{"SYS_PTRACE", "DAC_OVERRIDE"}, autoRemove: true,
 	}, agent.RoleClock, nil)
 	if err == nil {
 		go w.mindClock(n, process.Incarnation, a)
@@ -210,61 +229,57 @@ func (w *World) tellClock(ctx context.Context, n *node) error {
 	}, nil)
 }
 
-// clockSamples is how often each clock is read; the quickest answer counts.
-const clockSamples = 3
-
-// ClockOffset implements [harness.World]. The true time is the engine's kernel's
-// as the node's holder reads it, so that a harness on another machine needs no
-// right clock of its own.
+// ClockOffset implements [harness.World]. The clock is read back from the pages of the
+// node's processes, where it is exact. Whether they use it is for [World.Felt] to say.
 func (w *World) ClockOffset(ctx context.Context, number int) (offset, within time.Duration, err error) {
-	n, err := w.node(number)
+	if err := w.losses.err(); err != nil {
+		return 0, 0, err
+	}
+	n, unlock, err := w.lock(number)
 	if err != nil {
 		return 0, 0, err
 	}
-	system, ok := w.cfg.System.(WallClock)
-	if !ok {
-		return 0, 0, fmt.Errorf("clock of node %d: %w", number, errNoWall)
-	}
-	if err := w.losses.err(); err != nil {
-		return 0, 0, err // the address may be somebody else's
-	}
-	truth, err := w.sample(ctx, func(ctx context.Context) (time.Time, error) {
-		var r agent.TimeResult
-		err := n.holder.call(ctx, agent.OpTime, nil, &r)
-		return time.Unix(0, r.UnixNano), err
+	defer unlock()
+	err = w.withClockAgent(ctx, n, func() (err error) {
+		offset, err = n.clock.read(ctx)
+		return err
 	})
-	if err != nil {
-		return 0, 0, fmt.Errorf("true time at node %d: %w", number, err)
-	}
-	seen, err := w.sample(ctx, func(ctx context.Context) (time.Time, error) { return system.Wall(ctx, n.first) })
 	if err != nil {
 		return 0, 0, fmt.Errorf("clock of node %d: %w", number, err)
 	}
-	return time.Duration(seen.distance - truth.distance), truth.within + seen.within, nil
+	return offset, 0, nil
 }
 
-var errNoWall = errors.New("the system cannot tell a node's wall clock, which is the proof of a clock fault: implement docker.WallClock")
-
-// reading is a wall clock's distance from the executor's clock.
-type reading struct {
-	distance int64         // nanoseconds
-	within   time.Duration // half the round trip
-}
-
-// sample reads a wall clock some way off, assuming that the answer was made
-// half-way.
-func (w *World) sample(ctx context.Context, read func(context.Context) (time.Time, error)) (reading, error) {
-	var best reading
-	for i := range clockSamples {
-		t0 := w.Now()
-		wall, err := read(ctx)
-		if err != nil {
-			return best, err
-		}
-		t1 := w.Now()
-		if half := time.Duration(t1-t0) / 2; i == 0 || half < best.within {
-			best = reading{distance: wall.UnixNano() - (t0+t1)/2, within: half}
+// Felt implements [harness.World]. Only readings of the wall clock can be seen from
+// outside: those of processes whose clock was set, once [World.ClockOffset] has looked.
+func (w *World) Felt(ctx context.Context, number int) (harness.Felt, error) {
+	n, unlock, err := w.lock(number)
+	if err != nil {
+		return harness.Felt{}, err
+	}
+	defer unlock()
+	if !n.clock.watched {
+		return harness.Felt{}, fmt.Errorf("docker: what a process meets of its machine: %w", errors.ErrUnsupported)
+	}
+	if n.clock.agent != nil {
+		// An agent ends with its node, which reads no clock from then on.
+		if _, err := n.clock.read(ctx); err != nil && !errors.Is(err, errAgentGone) {
+			return harness.Felt{}, fmt.Errorf("clock of node %d: %w", number, err)
 		}
 	}
-	return best, nil
+	return harness.Felt{ClockReads: n.clock.reads, ClockOffset: n.clock.readOffset}, nil
+}
+
+// read returns how far the clock is from the true time, and notes the node's own readings.
+func (c *clock) read(ctx context.Context) (time.Duration, error) {
+	var r agent.ReadResult
+	if err := c.agent.call(ctx, agent.OpRead, nil, &r); err != nil {
+		return 0, err
+	}
+	c.watched = true
+	if r.Reads > 0 {
+		c.reads += r.Reads
+		c.readOffset = r.ReadOffset
+	}
+	return r.Offset, nil
 }

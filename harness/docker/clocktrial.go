@@ -9,8 +9,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/assay-chaos/assay/harness/docker/agent"
 )
 
 // clockTrial is whether the nodes' clocks can be changed, once that was tried.
@@ -29,9 +27,6 @@ const trialTime = 30 * time.Second
 func (w *World) clockable() error {
 	if w.engine.arch != "amd64" {
 		return fmt.Errorf("docker: clocks can be changed from outside on amd64 only, and the engine runs %s: clock faults are not tested here", w.engine.arch)
-	}
-	if _, ok := w.cfg.System.(WallClock); !ok {
-		return fmt.Errorf("docker: %w", errNoWall)
 	}
 	return nil
 }
@@ -73,25 +68,11 @@ func (w *World) tryClockOf(ctx context.Context, number int) error {
 		return err
 	}
 	defer unlock()
-	if n.clock.agent != nil {
-		return nil // it was changed already
+	if n.clock.until > w.Now() {
+		return nil // it is changed already
 	}
-	return w.tryClock(ctx, n)
-}
-
-// tryClock gives a running node the true time by the means that make it wrong. Its
-// agent stays.
-func (w *World) tryClock(ctx context.Context, n *node) error {
-	if s, _, err := w.inspect(ctx, n); err != nil || !s.Up {
-		return err // who is not there has no clock
-	}
-	if err := w.startClock(ctx, n); err != nil {
+	if err := w.setTrueTime(ctx, n, trialTime); err != nil {
 		return err
 	}
-	for _, set := range []agent.SetArgs{{MS: trialTime.Milliseconds()}, {}} {
-		if err := n.clock.agent.call(ctx, agent.OpSet, set, nil); err != nil {
-			return err
-		}
-	}
-	return nil
+	return w.restoreClock(ctx, n)
 }

@@ -20,7 +20,7 @@
 // address. Clocks are changed in the node's own vDSO.
 //
 // Every fault is a lease, kept by whatever can outlive this process: the kernel
-// (cuts), the clock agent, or the reaper, which removes everything that carries
+// (cuts), the node itself (clocks), or the reaper, which removes everything that carries
 // the run's label within [agent.RunLease] of the harness's death. Nothing else
 // is touched. What stays on the engine are the images, as a cache; old ones are
 // removed when a new one is made. What is left where the reaper was killed too, the
@@ -50,9 +50,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// A System is one whose nodes run in containers. If it can tell the wall clock
-// of a node it should implement [WallClock] too: clock faults need that as
-// proof.
+// A System is one whose nodes run in containers.
 type System interface {
 	harness.System
 	// Image says what the nodes' containers are made from. The engine's
@@ -65,12 +63,6 @@ type System interface {
 	// Ready returns nil when the node at addr (its first port, reachable
 	// from here) serves. It is called again and again until then.
 	Ready(ctx context.Context, addr string) error
-}
-
-// WallClock is implemented by systems that can tell a node's wall clock, read
-// by the node's own process.
-type WallClock interface {
-	Wall(ctx context.Context, addr string) (time.Time, error)
 }
 
 // Image is either the reference of an image that the engine has or can pull, or

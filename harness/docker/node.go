@@ -252,6 +252,9 @@ func (w *World) resume(ctx context.Context, n *node) error {
 		}
 		return fmt.Errorf("resume node %d: %w", n.number, err)
 	}
+	if err := w.reapplyClock(ctx, n); err != nil {
+		return fmt.Errorf("resume node %d: its clock: %w", n.number, err)
+	}
 	return nil
 }
 

@@ -25,10 +25,7 @@ const (
 // testSystem runs internal/testnode.
 type testSystem struct{}
 
-var (
-	_ docker.System    = testSystem{}
-	_ docker.WallClock = testSystem{}
-)
+var _ docker.System = testSystem{}
 
 func (testSystem) Name() string { return "testnode" }
 
@@ -58,15 +55,6 @@ func (testSystem) Container(int, []docker.Peer) docker.Container {
 func (testSystem) Ready(ctx context.Context, addr string) error {
 	_, err := get(ctx, addr, "/ready", nil)
 	return err
-}
-
-func (testSystem) Wall(ctx context.Context, addr string) (time.Time, error) {
-	text, err := get(ctx, addr, "/wall", nil)
-	if err != nil {
-		return time.Time{}, err
-	}
-	ns, err := strconv.ParseInt(text, 10, 64)
-	return time.Unix(0, ns), err
 }
 
 // callTimeout is more than any answer takes that is going to come.

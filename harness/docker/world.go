@@ -190,11 +190,6 @@ func (w *World) ProbeDisk(context.Context, int) (harness.DiskProbe, error) {
 	return harness.DiskProbe{}, errDisk
 }
 
-// Felt implements [harness.World]. It cannot be seen from outside.
-func (w *World) Felt(context.Context, int) (harness.Felt, error) {
-	return harness.Felt{}, fmt.Errorf("docker: what a process meets of its machine: %w", errors.ErrUnsupported)
-}
-
 // NodeAddr is a node's address in the cluster's own network, under which the
 // other nodes reach it.
 func (w *World) NodeAddr(node int) netip.Addr { return w.nodes[node].addr }

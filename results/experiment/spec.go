@@ -187,7 +187,6 @@ func (s *Spec) cannot(d *subject.Deployed, faults []nemesis.Spec) error {
 // lacks is cannot for one fault. Of a kind whose needs are all its variants', one variant
 // has to be possible.
 func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
-	_, tells := system.(docker.WallClock)
 	switch needs := f.Needs(); {
 	case needs == "":
 		for _, v := range f.Variants() {
@@ -202,8 +201,6 @@ func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
 		err = sim.Supports(system, needs)
 	case s.World == Program:
 		err = program.Supports(system, needs)
-	case needs == harness.CanClock && !tells:
-		return fmt.Errorf("the fault %s in containers needs a method Wall of the System (a %T), by which a node tells its clock: leave it out of --nemesis, or write it", f.Kind, system)
 	case slices.Contains([]harness.Capability{harness.CanLosePower, harness.CanRot, harness.CanDelayDisk, harness.CanSkewTimers, harness.CanImpair, harness.CanDuplicate}, needs):
 		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f, Sim)
 	case needs == harness.CanFailDisk, needs == harness.CanReset, needs == harness.CanTerminate:

@@ -74,7 +74,7 @@ func TestMatrixOfANight(t *testing.T) {
 }
 
 // A night asks nothing of a store that it cannot feel, nor of containers what they cannot
-// prove: without a method Wall nobody sees their clocks.
+// do.
 func TestNightLeavesOutWhatIsNotFelt(t *testing.T) {
 	store := sut.New(sut.Profiles()[0])
 	about := &subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "only", System: store, Unfelt: "clock,pause"}}}
@@ -88,8 +88,8 @@ func TestNightLeavesOutWhatIsNotFelt(t *testing.T) {
 	about.Settings[0] = subject.Setting{Name: "only", System: struct{ docker.System }{store}}
 	s := experiment.Default(about, experiment.Docker)
 	s.Setting = "only"
-	s.Nemesis = s.Felt("partition,clock")
-	require.Equal(t, "partition", s.Nemesis)
+	s.Nemesis = s.Felt("partition,clock,join")
+	require.Equal(t, "partition,clock", s.Nemesis)
 	require.NoError(t, s.Validate())
 }
 

@@ -94,9 +94,6 @@ func TestRealNodeWithoutContainers(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	require.NoError(t, s.Ready(ctx, addr))
-	wall, err := s.Wall(ctx, addr)
-	require.NoError(t, err)
-	require.WithinDuration(t, time.Now(), wall, 5*time.Second)
 
 	c := openHTTP(addr, &Profile{})
 	defer c.Close()

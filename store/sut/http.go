@@ -7,14 +7,11 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/replica"
 )
-
-var _ docker.WallClock = (*System)(nil)
 
 // Where a real node listens for the others, and for clients.
 const (
@@ -32,17 +29,6 @@ func (s *System) Ready(ctx context.Context, addr string) error {
 		err = errors.New(h.Error)
 	}
 	return err
-}
-
-// Wall reads the node's wall clock.
-func (s *System) Wall(ctx context.Context, addr string) (time.Time, error) {
-	c := client.New(addr)
-	defer c.Close()
-	h, err := c.Health(ctx)
-	if err != nil {
-		return time.Time{}, err
-	}
-	return time.Unix(0, h.WallNS), nil
 }
 
 // httpClient is a client of one real node.

@@ -9,7 +9,8 @@
 //     machine, cuts links between nodes, counts their packets, and reads how
 //     long they ran (CAP_NET_ADMIN);
 //   - [RoleClock] joins one node's process namespace and sets the wall clock
-//     that its processes see (CAP_SYS_PTRACE);
+//     that its processes see (CAP_SYS_PTRACE, and CAP_DAC_OVERRIDE for those of
+//     other users);
 //   - [RoleReaper] removes everything of a run when the harness is gone (the
 //     engine's socket).
 //

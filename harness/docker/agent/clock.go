@@ -1,12 +1,13 @@
 package agent
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
-	"sort"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -15,100 +16,108 @@ import (
 )
 
 // clock changes the wall clock of the processes in its process namespace,
-// which is a node's. It gives the true time back when the lease is over, when
-// its input ends, or when it is asked to.
+// which is a node's. It gives the true time back when its input ends, or when it
+// is asked to. The lease is kept by the processes themselves.
 type clock struct {
-	mu    sync.Mutex
-	procs map[int]*vdso.Process
-	until time.Time // when the lease is over
-	timer *time.Timer
+	mu      sync.Mutex
+	setting *vdso.Setting // nil: this agent has only looked so far
+	looked  time.Time     // when the last OpRead began
+	counted map[int]uint64
 }
 
+// followInterval is how often programs that have started since get the wrong clock.
+const followInterval = 20 * time.Millisecond
+
 func (c *clock) hello() (any, error) {
-	c.procs = map[int]*vdso.Process{}
+	c.looked = time.Now()
 	return nil, nil
 }
 
-func (c *clock) handle(_ context.Context, op string, raw json.RawMessage) (any, error) {
-	if op != OpSet {
-		return nil, unknownOp(op)
-	}
-	a, err := args[SetArgs](op, raw)
-	if err != nil {
-		return nil, err
-	}
+func (c *clock) handle(ctx context.Context, op string, raw json.RawMessage) (any, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.timer != nil {
-		c.timer.Stop()
+	switch op {
+	case OpSet:
+		a, err := args[SetArgs](op, raw)
+		if err != nil {
+			return nil, err
+		}
+		return nil, c.set(ctx, vdso.NewSetting(time.Duration(a.OffsetNS), a.Drift, time.Duration(a.MS)*time.Millisecond))
+	case OpRead:
+		return c.read()
 	}
-	if a.MS <= 0 {
-		return nil, c.restore()
-	}
-	lease := time.Duration(a.MS) * time.Millisecond
-	c.until = time.Now().Add(lease)
-	c.timer = time.AfterFunc(lease, c.expire)
-	return c.set(time.Duration(a.OffsetNS), a.Drift)
+	return nil, unknownOp(op)
 }
 
-// expire ends a lease that was not renewed while this waited for the lock.
-func (c *clock) expire() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if time.Now().Before(c.until) {
-		return
+// set changes all processes or none: which of them is the server is not known.
+func (c *clock) set(ctx context.Context, s vdso.Setting) error {
+	before := c.setting
+	if before == nil {
+		before = &vdso.Setting{}
+		go c.follow(ctx)
 	}
-	if err := c.restore(); err != nil {
-		fmt.Fprintln(os.Stderr, "assay agent: clock: after its lease:", err)
+	c.setting = &s
+	err := c.apply()
+	if err != nil && s.InForce(time.Now()) {
+		c.setting = before
+		_ = c.apply() // it can only fail where it just has
 	}
+	return err
 }
 
-// set changes every process it can. A container may run others beside the node
-// (an init, a shell) that read no clock through the vDSO; one that can be
-// changed is enough, and the observed clock is the proof.
-func (c *clock) set(offset time.Duration, drift float64) (SetResult, error) {
-	pids, err := processes()
-	if err != nil {
-		return SetResult{}, err
+func (c *clock) apply() error {
+	if c.setting == nil {
+		return nil
 	}
-	var result SetResult
-	var failed []error
-	for _, pid := range pids {
-		p := c.procs[pid]
-		if p == nil {
-			p, err = vdso.Attach(pid)
-			if err != nil {
-				failed = append(failed, err)
-				continue
+	return eachProcess(func(pid int) error { return vdso.Set(pid, *c.setting) })
+}
+
+// follow applies a setting in force to new programs, such as the server that a shell
+// starts when it has prepared everything.
+func (c *clock) follow(ctx context.Context) {
+	for tick := time.Tick(followInterval); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case now := <-tick:
+			c.mu.Lock()
+			if c.setting.InForce(now) {
+				_ = c.apply() // read reports what keeps failing
 			}
-			c.procs[pid] = p
+			c.mu.Unlock()
 		}
-		if err := p.Set(offset, drift); err != nil {
-			failed = append(failed, fmt.Errorf("process %d: %w", pid, err))
-			continue
-		}
-		result.PIDs = append(result.PIDs, pid)
 	}
-	if len(result.PIDs) == 0 {
-		return result, fmt.Errorf("the clock of no process could be changed: %w", errors.Join(failed...))
-	}
-	return result, nil
 }
 
-func (c *clock) restore() error {
-	var failed []error
-	for _, pid := range sortedKeys(c.procs) {
-		p := c.procs[pid]
-		if err := p.Restore(); err != nil {
-			// A process that has ended needs no clock.
-			if _, statErr := os.Stat(fmt.Sprintf("/proc/%d", pid)); statErr == nil {
-				failed = append(failed, fmt.Errorf("restore the clock of process %d: %w", pid, err))
-			}
-		}
-		p.Close()
-		delete(c.procs, pid)
+// read returns what the processes' own pages hold.
+func (c *clock) read() (ReadResult, error) {
+	if err := c.apply(); err != nil {
+		return ReadResult{}, err
 	}
-	return errors.Join(failed...)
+	var result ReadResult
+	now, counted := time.Now(), map[int]uint64{}
+	err := eachProcess(func(pid int) error {
+		s, r, err := vdso.Read(pid)
+		if err != nil {
+			return err
+		}
+		if offset := s.At(now); offset.Abs() > result.Offset.Abs() {
+			result.Offset = offset
+		}
+		if r.Count >= c.counted[pid] { // or else it is another program now
+			counted[pid] = c.counted[pid]
+		}
+		// A thread that was held up may record a reading from before the last look.
+		// It says nothing about the time since, and is counted with the next one.
+		if r.True >= c.looked.UnixNano() {
+			result.Reads += r.Count - counted[pid]
+			result.ReadOffset = time.Duration(r.Seen - r.True)
+			counted[pid] = r.Count
+		}
+		return nil
+	})
+	c.looked, c.counted = now, counted
+	return result, err
 }
 
 func (c *clock) done() <-chan struct{} { return nil }
@@ -116,30 +125,45 @@ func (c *clock) done() <-chan struct{} { return nil }
 func (c *clock) close() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.restore()
+	if c.setting != nil {
+		c.setting = &vdso.Setting{}
+	}
+	return c.apply()
 }
 
-// processes lists the namespace's processes other than this one, ascending.
-func processes() ([]int, error) {
+// eachProcess calls f for the node's processes, in ascending order. That one ends
+// meanwhile is no error.
+func eachProcess(f func(pid int) error) error {
 	entries, err := os.ReadDir("/proc")
 	if err != nil {
-		return nil, err
+		return err
 	}
 	var pids []int
 	for _, e := range entries {
-		if pid, err := strconv.Atoi(e.Name()); err == nil && pid != os.Getpid() {
+		if pid, err := strconv.Atoi(e.Name()); err == nil {
 			pids = append(pids, pid)
 		}
 	}
-	sort.Ints(pids)
-	return pids, nil
+	slices.Sort(pids)
+	var failed []error
+	for _, pid := range pids {
+		own, err := ofNode(pid)
+		if own {
+			err = f(pid)
+		}
+		if err != nil && !vdso.Gone(err) {
+			failed = append(failed, fmt.Errorf("process %d: %w", pid, err))
+		}
+	}
+	return errors.Join(failed...)
 }
 
-func sortedKeys(m map[int]*vdso.Process) []int {
-	keys := make([]int, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
+// ofNode reports whether a process is the node's. One that has joined the namespace,
+// as agents do, has no parent in it.
+func ofNode(pid int) (bool, error) {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	if err != nil {
+		return false, err
 	}
-	sort.Ints(keys)
-	return keys
+	return pid == 1 || !bytes.Contains(status, []byte("\nPPid:\t0\n")), nil
 }

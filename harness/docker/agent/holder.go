@@ -73,8 +73,6 @@ func (h *holder) arrived(nonce string) {
 
 func (h *holder) handle(ctx context.Context, op string, raw json.RawMessage) (any, error) {
 	switch op {
-	case OpTime:
-		return TimeResult{UnixNano: time.Now().UnixNano()}, nil
 	case OpSend:
 		a, err := args[SendArgs](op, raw)
 		if err != nil {

@@ -38,13 +38,13 @@ type Response struct {
 
 // The operations, with their arguments and results.
 const (
-	OpTime  = "time"  // holder: nil → TimeResult
 	OpSend  = "send"  // holder: SendArgs → nil
 	OpAwait = "await" // holder: AwaitArgs → AwaitResult
 	OpCut   = "cut"   // host: CutArgs → nil
 	OpWork  = "work"  // host: WorkArgs → WorkResult
 	OpCount = "count" // host: TrafficArgs → TrafficResult
-	OpSet   = "set"   // clock: SetArgs → SetResult
+	OpSet   = "set"   // clock: SetArgs → nil
+	OpRead  = "read"  // clock: nil → ReadResult
 	OpBeat  = "beat"  // reaper: nil → nil
 )
 
@@ -69,11 +69,6 @@ type ReaperHello struct {
 	// TCPRTOMax says that a network namespace can bound the time between
 	// TCP's retransmissions (net.ipv4.tcp_rto_max_ms).
 	TCPRTOMax bool `json:"tcp_rto_max"`
-}
-
-// TimeResult is the kernel's wall clock, which no clock fault changes.
-type TimeResult struct {
-	UnixNano int64 `json:"unix_nano"`
 }
 
 // SendArgs asks a holder to send the same probe packet several times.
@@ -149,9 +144,14 @@ type SetArgs struct {
 	MS       int64   `json:"ms"`
 }
 
-// SetResult says which processes were changed.
-type SetResult struct {
-	PIDs []int `json:"pids"`
+// ReadResult is what the pages of a node's processes say about their wall clock.
+type ReadResult struct {
+	// Offset is how far it is from the true time now; where they differ, the farthest.
+	Offset time.Duration `json:"offset_ns"`
+	// Reads is how often they have read it since the last OpRead. If they have,
+	// ReadOffset is how far one of these readings was from the true time.
+	Reads      uint64        `json:"reads"`
+	ReadOffset time.Duration `json:"read_offset_ns"`
 }
 
 // Lease bounds of the reaper: the harness sends a beat every [BeatInterval],

@@ -1,15 +1,21 @@
 // Package vdso changes the wall clock that one running process sees, from
 // outside and without its help.
 //
-// A Go program on linux/amd64 reads its clocks through the function
-// __vdso_clock_gettime, which the kernel maps into every process and whose
-// address the runtime keeps in the variable runtime.vdsoClockgettimeSym. A
-// small replacement (stub/stub_amd64.S) is written into the unused end of the
-// process's own vDSO pages, and the variable is pointed to it with one store.
-// No thread is stopped. The pages are copied on this write, so no other process
-// is touched; the monotonic clock goes on as before.
+// Programs on Linux read the clock through three functions of the vDSO, a library
+// that the kernel maps into every process. A replacement, the stub
+// (stub/stub_amd64.S), is written into the unused end of the process's own vDSO
+// pages, and each function gets a jump to it. The pages are copied on this write,
+// so no other process is touched. A child inherits them, and exec drops them.
 //
-// Writing needs CAP_SYS_PTRACE over the process, and a kernel that lets
+//	clock_gettime ─┐           ┌─ reads the Setting, beside it in the vDSO
+//	gettimeofday  ─┼─▶ stub ───┤
+//	time          ─┘           └─ writes the Readings, in a page that it maps
+//
+// The threads are stopped once, while the jumps are written. The jumps stay, so
+// that changing and healing the clock never wait for the process. The price is a
+// system call for every reading of any clock.
+//
+// This needs CAP_SYS_PTRACE over the process, and a kernel that lets
 // /proc/PID/mem write to read-only pages (proc_mem.force_override). Only
-// mechanism belongs here; leases and processes are the agent's.
+// mechanism belongs here; which processes are changed is up to the agent.
 package vdso

@@ -1,49 +1,140 @@
-# A clock_gettime that wraps the real one and changes CLOCK_REALTIME (and
-# CLOCK_REALTIME_COARSE) by a linear function of it:
+# Replacements for the vDSO's clock_gettime, gettimeofday and time. They ask the
+# kernel for the true time and, until the setting ends, answer
 #
-#     seen = true + offset + (true - reference) * drift
+#     true + offset + (true - since) * drift
 #
-# It is put into the unused end of a process's own vDSO pages, which that
-# process may execute but only the agent writes (through /proc/PID/mem).
+# They live in the unused end of a process's own vDSO pages, which the process
+# may execute but only the agent writes. The Go types header and Readings have
+# the layout of the data here.
 #
 # Assembled with
-#     gcc -c stub_amd64.S && objcopy -O binary -j .text stub_amd64.o stub_amd64.bin
+#     gcc -c stub_amd64.S && objcopy -O binary -j .text stub_amd64.o ../stub_amd64.bin
+	.set SYS_mmap, 9
+	.set SYS_madvise, 28
+	.set SYS_gettimeofday, 96
+	.set SYS_clock_gettime, 228
+
 	.text
-real:	.quad 0            # 0x00 address of the real clock_gettime
-active:	.quad 0            # 0x08 address of the slot in force: switched by one store
-slot0:	.quad 0,0,0        # 0x10 offset (ns), reference (ns), drift (Q32 fixed point)
-slot1:	.quad 0,0,0        # 0x28
-code:                      # 0x40 int clock_gettime(edi clock, rsi timespec)
-	pushq %rbx
-	pushq %r14
-	pushq %r13             # three pushes also align the stack for the call
-	movl %edi,%r14d
-	movq %rsi,%rbx
-	call *real(%rip)
-	testl %eax,%eax
-	jnz 2f                 # it failed: nothing to change
-	testl %r14d,%r14d      # CLOCK_REALTIME
+slots:	.fill 8,8,0        # two settings: offset, drift (Q32), since, until
+anchor:	.quad 0            # address of the writable word that points to the readings
+turn:	.byte 0            # counts the settings; its lowest bit is the slot in force
+
+	.org 0x50          # the entries, 8 bytes apart
+	jmp clock_gettime
+	.org 0x58
+	jmp gettimeofday
+	.org 0x60
+	jmp time
+
+clock_gettime:             # (edi clock, rsi timespec)
+	testl %edi,%edi        # CLOCK_REALTIME
 	jz 1f
-	cmpl $5,%r14d          # CLOCK_REALTIME_COARSE
-	jne 2f
-1:	movq active(%rip),%r13
-	movq (%rbx),%rax
-	imulq $1000000000,%rax,%rax
-	addq 8(%rbx),%rax      # rax = true time in ns
-	movq %rax,%rcx
-	subq 8(%r13),%rax
-	imulq 16(%r13)         # rdx:rax = (true - reference) * drift, Q32
+	cmpl $5,%edi           # CLOCK_REALTIME_COARSE, which may be as fine as it likes
+	je 1f
+	movl $SYS_clock_gettime,%eax
+	syscall
+	ret
+1:	pushq %rsi
+	call wall
+	popq %rsi
+	movq %rax,(%rsi)
+	movq %rdx,8(%rsi)
+	xorl %eax,%eax
+	ret
+
+gettimeofday:              # (rdi timeval or null, rsi timezone or null)
+	testq %rdi,%rdi
+	jz 1f
+	pushq %rdi
+	pushq %rsi
+	call wall
+	popq %rsi
+	popq %rdi
+	movq %rax,(%rdi)
+	movl %edx,%eax
+	xorl %edx,%edx
+	movl $1000,%ecx
+	divl %ecx
+	movq %rax,8(%rdi)
+1:	xorl %eax,%eax
+	testq %rsi,%rsi
+	jz 2f
+	xorl %edi,%edi
+	movl $SYS_gettimeofday,%eax
+	syscall
+2:	ret
+
+time:                      # (rdi seconds or null)
+	pushq %rdi
+	call wall
+	popq %rdi
+	testq %rdi,%rdi
+	jz 1f
+	movq %rax,(%rdi)
+1:	ret
+
+# wall returns the changed clock, seconds in rax and nanoseconds in rdx, and
+# records the reading.
+wall:	subq $16,%rsp
+	xorl %edi,%edi
+	movq %rsp,%rsi
+	movl $SYS_clock_gettime,%eax
+	syscall
+	imulq $1000000000,(%rsp),%rdi
+	addq 8(%rsp),%rdi      # the true time
+1:	movb turn(%rip),%cl
+	leaq slots(%rip),%rsi
+	testb $1,%cl
+	jz 2f
+	addq $32,%rsi
+2:	xorl %eax,%eax
+	cmpq 24(%rsi),%rdi
+	jge 3f                 # the setting has ended
+	movq %rdi,%rax
+	subq 16(%rsi),%rax
+	imulq 8(%rsi)
 	shrdq $32,%rdx,%rax
-	addq %rcx,%rax
-	addq (%r13),%rax
+	addq (%rsi),%rax
+3:	cmpb turn(%rip),%cl
+	jne 1b                 # the slot may have been written meanwhile
+	movq %rdi,(%rsp)
+	addq %rdi,%rax
+	movq %rax,8(%rsp)
+	call readings
+	testq %rax,%rax
+	js 4f
+	movups (%rsp),%xmm0
+	movaps %xmm0,(%rax)    # one store, so that both times are of one thread
+	lock incq 16(%rax)
+4:	popq %rax
+	popq %rax
 	xorl %edx,%edx
 	movl $1000000000,%ecx
 	divq %rcx
-	movq %rax,(%rbx)       # seconds
-	movq %rdx,8(%rbx)      # nanoseconds
-	xorl %eax,%eax
-2:	popq %r13
-	popq %r14
-	popq %rbx
 	ret
-	.balign 8
+
+# readings returns the page of the readings in rax, or a negative error. The
+# first call maps it. Of threads that do so at once the last one wins.
+readings:
+	movq anchor(%rip),%rax
+	movq (%rax),%rax
+	testq %rax,%rax
+	jnz 1f
+	xorl %edi,%edi
+	movl $4096,%esi
+	movl $3,%edx           # PROT_READ | PROT_WRITE
+	movl $0x22,%r10d       # MAP_PRIVATE | MAP_ANONYMOUS
+	orq $-1,%r8
+	xorl %r9d,%r9d
+	movl $SYS_mmap,%eax
+	syscall
+	testq %rax,%rax
+	js 1f
+	movq %rax,%rdi
+	movl $18,%edx          # MADV_WIPEONFORK: a child counts from zero
+	movl $SYS_madvise,%eax
+	syscall
+	movq anchor(%rip),%rax
+	movq %rdi,(%rax)
+	movq %rdi,%rax
+1:	ret
