@@ -75,7 +75,7 @@ type session struct {
 // take gives a job to who does it, and does not wait.
 func (g *guest) take(j *job) {
 	switch j.Do {
-	case inspect, ready, wall, members:
+	case inspect, ready, members:
 		go g.do(g.ctx, j, g.ask)
 		return
 	case open, reconfigure:
@@ -258,13 +258,6 @@ func (g *guest) ask(ctx context.Context, j *job, a *answer) (err error) {
 			Ready(ctx context.Context, addr string) error
 		}); ok {
 			return s.Ready(ctx, j.Addr)
-		}
-	case wall:
-		if s, ok := g.system.(interface {
-			Wall(ctx context.Context, addr string) (time.Time, error)
-		}); ok {
-			a.Time, err = s.Wall(ctx, j.Addr)
-			return err
 		}
 	case members:
 		if s, ok := g.system.(harness.Reconfigurable); ok {

@@ -112,15 +112,6 @@ func (s *System) Ready(ctx context.Context, addr string) error {
 	return err
 }
 
-// Wall reads the wall clock of the node at addr.
-func (s *System) Wall(ctx context.Context, addr string) (time.Time, error) {
-	a, err := s.call(ctx, &request{Do: wall, Addr: addr})
-	if err != nil {
-		return time.Time{}, err
-	}
-	return a.Time, nil
-}
-
 // Members implements [harness.Reconfigurable].
 func (s *System) Members(ctx context.Context, _ harness.World, node int) (harness.Membership, error) {
 	a, err := s.call(ctx, &request{Do: members, Node: node})

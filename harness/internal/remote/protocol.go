@@ -64,7 +64,6 @@ const (
 	// About a node.
 	inspect     verb = "inspect"
 	ready       verb = "ready"
-	wall        verb = "wall"
 	members     verb = "members"
 	reconfigure verb = "reconfigure"
 	started     verb = "started" // what became of the answer's Start

@@ -299,8 +299,6 @@ func TestNodesAreAsked(t *testing.T) {
 		_, err = s.Inspect(t.Context(), nil, 1, nil)
 		require.ErrorIs(t, err, errors.ErrUnsupported)
 		require.EqualError(t, s.Ready(t.Context(), "n1:80"), "n1:80 starts")
-		_, err = s.Wall(t.Context(), "n1:80")
-		require.ErrorIs(t, err, errors.ErrUnsupported)
 		_, err = s.Members(t.Context(), nil, 0)
 		require.ErrorIs(t, err, errors.ErrUnsupported)
 
