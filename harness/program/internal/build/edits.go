@@ -52,6 +52,8 @@ var edits = []edit{
 	{"os/signal/signal.go", "\tsignalWaitUntilIdle()\n", ""},
 	// The order in which goroutines run is drawn, as it is in builds for the race detector.
 	{"runtime/proc.go", "const randomizeScheduler = raceenabled", "const randomizeScheduler = true"},
+	// Goroutines that are always ready do not keep the others from the network and the disk.
+	{"runtime/proc.go", "if pp.schedtick%61 == 0", "if pollWhileBusy(); pp.schedtick%61 == 0"},
 }
 
 // standardLibrary puts the changes to the standard library into the overlay.
