@@ -40,7 +40,7 @@ func (c cluster) refutes(proof func(context.Context, harness.World) (string, err
 
 func TestFailingDiskIsProvedByCalls(t *testing.T) {
 	for call, told := range map[harness.DiskCall]string{
-		harness.DiskRead: "I/O error", harness.DiskWrite: "I/O error", harness.DiskSync: "I/O error", harness.DiskAllocate: "No space left",
+		harness.DiskRead: "input/output error", harness.DiskWrite: "input/output error", harness.DiskSync: "input/output error", harness.DiskAllocate: "no space left",
 	} {
 		t.Run(call.String(), func(t *testing.T) {
 			c, f := start(t, Config{Nodes: 1, Seed: 1}), failing(call)

@@ -46,6 +46,11 @@ var edits = []edit{
 	{"internal/poll/fd_fsync_posix.go", "func (fd *FD) Fsync(", "func (fd *FD) stdFsync("},
 	// Databases give advice on their mappings by a number of Linux, and fail if they cannot.
 	{"syscall/syscall_wasip1.go", "func Syscall(", "func stdSyscall("},
+	// Errors are those of Linux: programs know some by their text, and take a file without a
+	// name for one that is not there.
+	{"syscall/syscall_wasip1.go", "func (e Errno) Error(", "func (e Errno) stdError("},
+	{"os/file_open_wasip1.go", "syscall.EINVAL", "syscall.ENOENT"},
+	{"syscall/fs_wasip1.go", "func Stat(", "func stdStat("},
 	// Signals come from the host. The runtime would wait for them busily.
 	{"os/signal/signal_unix.go", "func loop(", "func stdLoop("},
 	// Stop would wait for ever until the runtime, which delivers none, is ready for the next.
