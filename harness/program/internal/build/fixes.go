@@ -40,6 +40,9 @@ var knownFixes = []Fix{
 	{Module: "github.com/cockroachdb/pebble/v2@", Build: pebbleUnix, Skip: []string{"vfs/file_lock_generic.go"}},
 	{Module: "github.com/gofrs/flock@", Build: []string{"flock_unix.go"}, Skip: []string{"flock_others.go"}},
 	{Module: "github.com/hashicorp/go-sockaddr@", Build: []string{"route_info_linux.go"}},
+	{Module: "github.com/hashicorp/go-syslog@", Build: []string{"unix.go"}},
+	{Module: "github.com/bgentry/speakeasy@", Add: map[string]string{"assay_wasip1.go": "package speakeasy\n\nvar getPassword = readline\n"}},
+	{Module: "github.com/mattn/go-isatty@", Add: map[string]string{"assay_wasip1.go": source("isatty/assay_wasip1.go")}, Skip: []string{"isatty_others.go"}},
 	{Module: "github.com/sirupsen/logrus@", Build: []string{"terminal_check_js.go"}, Skip: []string{"terminal_check_wasip1.go"}},
 }
 
