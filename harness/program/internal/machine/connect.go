@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"net/netip"
 	"time"
 )
@@ -17,6 +18,25 @@ const (
 	lastPort  = 60999
 )
 
+// bound are the sockets of one protocol that can be asked for, by their own address.
+type bound[S any] map[netip.AddrPort]*S
+
+// at returns the socket that gets what is sent to an address, or nil.
+func (b bound[S]) at(to netip.AddrPort) *S {
+	return cmp.Or(b[to], b[netip.AddrPortFrom(anywhere, to.Port())])
+}
+
+// taken reports whether a socket is in the way of a new one.
+func (b bound[S]) taken(at netip.AddrPort) bool {
+	for other := range b {
+		x, y := at.Addr(), other.Addr()
+		if at.Port() == other.Port() && x.Is4() == y.Is4() && (x == y || x == anywhere || y == anywhere) {
+			return true
+		}
+	}
+	return false
+}
+
 // freePort returns a port that nobody has who could be asked for by it.
 func (m *Machine) freePort() uint16 {
 	for {
@@ -24,7 +44,7 @@ func (m *Machine) freePort() uint16 {
 		if m.port < firstPort || m.port > lastPort {
 			m.port = firstPort
 		}
-		if m.listeners[m.port] == nil && m.datagrams[m.port] == nil {
+		if at := netip.AddrPortFrom(anywhere, m.port); !m.listeners.taken(at) && !m.datagrams.taken(at) {
 			return m.port
 		}
 	}
@@ -32,36 +52,43 @@ func (m *Machine) freePort() uint16 {
 
 // bind returns the address that a socket gets who asks for one. Port 0 stands for any that is
 // free.
-func (m *Machine) bind(at netip.AddrPort, taken func(port uint16) bool) (netip.AddrPort, errno) {
+func (m *Machine) bind(at netip.AddrPort, taken func(netip.AddrPort) bool) (netip.AddrPort, errno) {
 	ip, port := at.Addr(), at.Port()
 	if ip.IsUnspecified() {
 		ip = anywhere
+	} else if m.c.find(m, ip) != m {
+		return netip.AddrPort{}, eADDRNOTAVAIL
 	}
 	if port == 0 {
 		port = m.freePort()
 	}
-	if taken(port) {
+	if at = netip.AddrPortFrom(ip, port); taken(at) {
 		return netip.AddrPort{}, eADDRINUSE
 	}
-	return netip.AddrPortFrom(ip, port), success
+	return at, success
 }
 
 // route returns the addresses of both ends of what a machine sends to one.
 func (m *Machine) route(ip netip.Addr) (from, to netip.Addr) {
-	if ip.IsUnspecified() || ip.IsLoopback() {
+	switch {
+	case ip.IsUnspecified():
 		return localhost, localhost
+	case ip == netip.IPv6Loopback():
+		return ip, ip
+	case ip.IsLoopback():
+		return localhost, ip
 	}
 	return m.addr, ip
 }
 
 // listen makes a listener.
 func (m *Machine) listen(p *process, at netip.AddrPort) (*socket, errno) {
-	local, e := m.bind(at, func(port uint16) bool { return m.listeners[port] != nil })
+	local, e := m.bind(at, m.listeners.taken)
 	if e != success {
 		return nil, e
 	}
 	s := &socket{m: m, boot: m.boots, owner: p, listening: true, local: local}
-	m.listeners[local.Port()] = s
+	m.listeners[local] = s
 	return s, success
 }
 
@@ -128,8 +155,8 @@ func (s *socket) syn(at int64, target *Machine) {
 // answer lets s know whether it can have a connection.
 func (m *Machine) answer(s *socket) {
 	now, back := m.c.clock.Now(), m.c.link(m, s.m)
-	l := m.listeners[s.remote.Port()]
-	if l == nil || l.local.Addr().IsLoopback() && s.m != m {
+	l := m.listeners.at(s.remote)
+	if l == nil {
 		back.insist(now, s.connectParcel(func() { s.fail(eCONNREFUSED) }))
 		return
 	}

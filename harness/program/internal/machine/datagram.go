@@ -32,17 +32,26 @@ const (
 // openDatagrams makes a UDP socket; port 0 stands for any that is free. If remote is valid, the
 // socket is connected to it.
 func (m *Machine) openDatagrams(p *process, at, remote netip.AddrPort) (*datagramSocket, errno) {
-	local, e := m.bind(at, func(port uint16) bool { return m.datagrams[port] != nil })
+	local, e := m.bind(at, m.datagrams.taken)
 	if e != success {
 		return nil, e
 	}
 	s := &datagramSocket{m: m, owner: p, local: local}
 	if remote.IsValid() {
-		from, to := m.route(remote.Addr())
+		from, to := s.route(remote.Addr())
 		s.local, s.remote = netip.AddrPortFrom(from, local.Port()), netip.AddrPortFrom(to, remote.Port())
 	}
-	m.datagrams[local.Port()] = s
+	m.datagrams[s.local] = s
 	return s, success
+}
+
+// route is that of the machine, but from the socket's own address if it has one.
+func (s *datagramSocket) route(ip netip.Addr) (from, to netip.Addr) {
+	from, to = s.m.route(ip)
+	if own := s.local.Addr(); own != anywhere {
+		from = own
+	}
+	return from, to
 }
 
 // send puts a datagram on its way. Where there is nobody with that address it is lost.
@@ -50,7 +59,7 @@ func (s *datagramSocket) send(at int64, to netip.AddrPort, b []byte) errno {
 	if len(b) > longestDatagram {
 		return eMSGSIZE
 	}
-	from, ip := s.m.route(to.Addr())
+	from, ip := s.route(to.Addr())
 	target := s.m.c.find(s.m, ip)
 	if target == nil {
 		return success
@@ -80,8 +89,8 @@ func (s *datagramSocket) send(at int64, to netip.AddrPort, b []byte) errno {
 
 // take gives a datagram to the socket that it is for, and reports whether there is one.
 func (m *Machine) take(d datagram, to netip.AddrPort) bool {
-	s := m.datagrams[to.Port()]
-	if s == nil || !s.local.Addr().IsUnspecified() && s.local != to || s.remote.IsValid() && s.remote != d.from {
+	s := m.datagrams.at(to)
+	if s == nil || s.remote.IsValid() && s.remote != d.from {
 		return false
 	}
 	if s.unread+len(d.data) <= receiveBuffer {
@@ -126,4 +135,4 @@ func (s *datagramSocket) write(p *process, b []byte) (int, errno) {
 
 func (s *datagramSocket) ready(write bool) bool { return write || s.refused || len(s.received) > 0 }
 
-func (s *datagramSocket) close(int64) { delete(s.m.datagrams, s.local.Port()) }
+func (s *datagramSocket) close(int64) { delete(s.m.datagrams, s.local) }

@@ -39,15 +39,15 @@ type Machine struct {
 	disks     int
 	probeRand rand.PCG
 
-	listeners map[uint16]*socket
-	datagrams map[uint16]*datagramSocket
+	listeners bound[socket]
+	datagrams bound[datagramSocket]
 	port      uint16 // the latest that was given to somebody who wanted any
 }
 
 func newMachine(c *Cluster, index int) *Machine {
 	return &Machine{
 		c: c, index: index, addr: address(index),
-		listeners: map[uint16]*socket{}, datagrams: map[uint16]*datagramSocket{},
+		listeners: bound[socket]{}, datagrams: bound[datagramSocket]{},
 		probeRand: random.Stream(c.cfg.Seed, forProbe, uint64(index), 0),
 	}
 }

@@ -114,7 +114,7 @@ func (s *socket) receive(g *segment) {
 	case finSegment:
 		s.eof = true
 	case ackSegment:
-		l := s.m.listeners[s.local.Port()]
+		l := s.m.listeners.at(s.local)
 		if l == nil {
 			s.reset(s.m.c.clock.Now())
 			return
@@ -253,7 +253,7 @@ func (s *socket) close(at int64) {
 	switch {
 	case s.closed:
 	case s.listening:
-		delete(s.m.listeners, s.local.Port())
+		delete(s.m.listeners, s.local)
 		for _, c := range s.backlog {
 			c.reset(at)
 		}

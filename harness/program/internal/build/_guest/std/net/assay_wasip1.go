@@ -41,6 +41,9 @@ func socket(ctx context.Context, net string, family, sotype, proto int, ipv6only
 	}
 	ip, port := toHost(tcp)
 	if raddr == nil {
+		if ipv6only && tcp.isWildcard() { // a machine has no other address of IPv6
+			ip = [16]byte(IPv6loopback)
+		}
 		var sysfd int32
 		if errno := sim_listen(&ip, port, &sysfd); errno != 0 {
 			return nil, os.NewSyscallError("bind", errno)
