@@ -111,14 +111,10 @@ func fileSetSize(p *process, _ memory, a []uint64) errno {
 	if !ok || f.inode.kind != regularFile {
 		return eBADF
 	}
-	if int64(a[1]) < 0 {
+	if int64(a[1]) < 0 || f.denied&rightWrite != 0 {
 		return eINVAL
 	}
-	if e := p.truncate(f.inode, int64(a[1])); e != success {
-		return e
-	}
-	f.inode.modified = p.m.wall(p.now)
-	return success
+	return p.truncate(f.inode, int64(a[1]))
 }
 
 func fdSeek(p *process, m memory, a []uint64) errno {
@@ -212,10 +208,16 @@ func readDir(p *process, m memory, a []uint64) errno {
 		return eNOTDIR
 	}
 	var entries []byte
-	names := f.inode.names()
+	if a[3] == 0 {
+		f.listed = f.inode.names()
+	}
+	names := f.listed
 	for i := min(a[3], uint64(len(names))); i < uint64(len(names)) && uint64(len(entries)) < a[2]; i++ {
 		name := names[i]
 		file := f.inode.entries[name]
+		if file == nil { // removed since
+			continue
+		}
 		entries = binary.LittleEndian.AppendUint64(entries, i+1)
 		entries = binary.LittleEndian.AppendUint64(entries, file.number)
 		entries = binary.LittleEndian.AppendUint32(entries, uint32(len(name)))

@@ -33,13 +33,21 @@ func (p *process) findFree(m memory, dir, ptr, n uint64) (place, errno) {
 	return to, e
 }
 
+// change is that of the disk, and notes the time in the directories.
+func (p *process) change(file *inode, places ...place) {
+	p.m.disk.change(p.now, file, places...)
+	for _, at := range places {
+		at.dir.modified = p.m.wall(p.now)
+	}
+}
+
 // create makes something new and gives it a name.
 func (p *process) create(at place, kind filetype) (*inode, errno) {
 	if e := p.admit(harness.DiskAllocate, &inode{dir: at.dir, name: at.name}); e != success {
 		return nil, e
 	}
 	at.file = p.m.disk.inode(kind, p.m.wall(p.now))
-	p.m.disk.change(p.now, at.file, at)
+	p.change(at.file, at)
 	return at.file, success
 }
 
@@ -52,6 +60,7 @@ const (
 	openExclusive = 4
 	openTruncate  = 8
 
+	rightRead  = 1 << 1
 	rightWrite = 1 << 6
 )
 
@@ -84,7 +93,10 @@ func pathOpen(p *process, m memory, a []uint64) errno {
 			return e
 		}
 	}
-	m.putUint32(a[8], p.open(&openFile{inode: f, append: a[7]&flagAppend != 0, sync: a[7]&flagSync != 0, told: f.failedSyncs}))
+	m.putUint32(a[8], p.open(&openFile{
+		inode: f, denied: (rightRead | rightWrite) &^ a[5],
+		append: a[7]&flagAppend != 0, sync: a[7]&flagSync != 0, told: f.failedSyncs,
+	}))
 	return success
 }
 
@@ -94,6 +106,15 @@ func pathStat(p *process, m memory, a []uint64) errno {
 		return e
 	}
 	return putStat(m, a[4], to.file.kind, to.file)
+}
+
+// pathSetTimes sets the one time that a file has. Go always gives it.
+func pathSetTimes(p *process, m memory, a []uint64) errno {
+	to, e := p.findFile(m, a[0], a[2], a[3], a[1]&followLinks != 0)
+	if e == success {
+		to.file.modified = int64(a[5])
+	}
+	return e
 }
 
 func pathMkdir(p *process, m memory, a []uint64) errno {
@@ -132,7 +153,7 @@ func (p *process) unlink(at place) errno {
 	if at.dir == at.file { // the root
 		return eINVAL
 	}
-	p.m.disk.change(p.now, at.file, place{dir: at.dir, name: at.name})
+	p.change(at.file, place{dir: at.dir, name: at.name})
 	return success
 }
 
@@ -156,7 +177,7 @@ func pathRename(p *process, m memory, a []uint64) errno {
 	case from.file.contains(to.dir):
 		return eINVAL
 	}
-	p.m.disk.change(p.now, from.file, place{dir: from.dir, name: from.name}, place{to.dir, to.name, from.file})
+	p.change(from.file, place{dir: from.dir, name: from.name}, place{to.dir, to.name, from.file})
 	return success
 }
 
@@ -178,7 +199,7 @@ func pathLink(p *process, m memory, a []uint64) errno {
 	}
 	to, e := p.findFree(m, a[4], a[5], a[6])
 	if e == success {
-		p.m.disk.change(p.now, from.file, place{to.dir, to.name, from.file})
+		p.change(from.file, place{to.dir, to.name, from.file})
 	}
 	return e
 }

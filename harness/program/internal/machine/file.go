@@ -46,6 +46,8 @@ type openFile struct {
 	device
 	inode  *inode
 	off    int64
+	denied uint64   // rightRead, rightWrite, or 0
+	listed []string // of a directory: its names when reading began
 	append bool
 	sync   bool   // each write is durable when it returns
 	told   int    // how many of the inode's failed syncs are no news to it
@@ -63,6 +65,9 @@ func (f *openFile) read(p *process, b []byte) (int, errno) {
 func (f *openFile) readAt(p *process, b []byte, off int64) (int, errno) {
 	if f.inode.kind == directory {
 		return 0, eISDIR
+	}
+	if f.denied&rightRead != 0 {
+		return 0, eBADF
 	}
 	if !f.inode.given { // /etc/hosts and the like are not on the disk for data
 		if e := p.admit(harness.DiskRead, f.inode); e != success {
@@ -84,6 +89,9 @@ func (f *openFile) write(p *process, b []byte) (int, errno) {
 func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 	if f.inode.kind == directory {
 		return 0, eISDIR
+	}
+	if f.denied&rightWrite != 0 {
+		return 0, eBADF
 	}
 	if e := p.admit(harness.DiskWrite, f.inode); e != success {
 		return 0, e
@@ -110,6 +118,7 @@ func (p *process) truncate(f *inode, size int64) errno {
 			p.show(f, make([]byte, cut), size)
 		}
 		f.truncate(p.now, size)
+		f.modified = p.m.wall(p.now)
 	}
 	return e
 }

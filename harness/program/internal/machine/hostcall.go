@@ -57,7 +57,7 @@ var hostCalls = []hostCall{
 
 	{wasi, "path_open", "iiiiillii", pathOpen},
 	{wasi, "path_filestat_get", "iiiii", pathStat},
-	{wasi, "path_filestat_set_times", "iiiilli", ignored},
+	{wasi, "path_filestat_set_times", "iiiilli", pathSetTimes},
 	{wasi, "path_create_directory", "iii", pathMkdir},
 	{wasi, "path_remove_directory", "iii", pathRmdir},
 	{wasi, "path_unlink_file", "iii", pathUnlink},

@@ -189,6 +189,9 @@ type place struct {
 // maxLinks is how many symbolic links a path may lead through.
 const maxLinks = 40
 
+// maxName is how long a name in a directory may be.
+const maxName = 255
+
 // find follows a path below the directory f; with follow set also where its last
 // name is a symbolic link.
 func (f *inode) find(name string, follow bool) (place, errno) {
@@ -212,6 +215,8 @@ func (f *inode) step(name string, follow bool) (to place, next string, e errno) 
 	for i, name := range names {
 		file, last := dir.entries[name], i == len(names)-1
 		switch {
+		case len(name) > maxName:
+			return place{}, "", eNAMETOOLONG
 		case file != nil && file.kind == symbolicLink && (!last || follow):
 			to := file.target
 			if !path.IsAbs(to) {
