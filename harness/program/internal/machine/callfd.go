@@ -231,7 +231,7 @@ func readDir(p *process, m memory, a []uint64) errno {
 func fdSync(p *process, _ memory, a []uint64) errno {
 	f, ok := p.file(a[0]).(*openFile)
 	if !ok {
-		return eBADF
+		return eINVAL
 	}
 	return p.awaitSync(f)
 }
@@ -249,7 +249,7 @@ func (p *process) awaitSync(f *openFile) errno {
 func startFsync(p *process, m memory, a []uint64) errno {
 	f, ok := p.file(a[0]).(*openFile)
 	if !ok {
-		return eBADF
+		return eINVAL
 	}
 	at, done, result := p.sync(f)
 	s := &syncing{number: p.m.felt.Syncs, result: result}

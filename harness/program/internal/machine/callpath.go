@@ -85,7 +85,7 @@ func pathOpen(p *process, m memory, a []uint64) errno {
 	case f.kind == directory && a[5]&rightWrite != 0:
 		return eISDIR
 	case f.kind == characterDevice:
-		m.putUint32(a[8], p.open(opsFile{m: p.m}))
+		m.putUint32(a[8], p.open(f.device))
 		return success
 	}
 	if flags&openTruncate != 0 && f.kind == regularFile && f.size > 0 {

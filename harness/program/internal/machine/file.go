@@ -25,10 +25,19 @@ func (device) write(*process, []byte) (int, errno) { return 0, eBADF }
 func (device) ready(bool) bool                     { return true }
 func (device) close(int64)                         {}
 
-// nothing is standard input.
+// nothing is standard input, and /dev/null.
 type nothing struct{ device }
 
-func (nothing) read(*process, []byte) (int, errno) { return 0, success }
+func (nothing) read(*process, []byte) (int, errno)      { return 0, success }
+func (nothing) write(_ *process, b []byte) (int, errno) { return len(b), success }
+
+// noise is /dev/urandom.
+type noise struct{ device }
+
+func (noise) read(p *process, b []byte) (int, errno) {
+	_, _ = p.rand.Read(b) // never fails
+	return len(b), success
+}
 
 // console is standard output and standard error.
 type console struct {

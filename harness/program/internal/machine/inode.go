@@ -31,6 +31,7 @@ type inode struct {
 	modified int64
 	entries  map[string]*inode // of a directory
 	target   string            // of a symbolic link
+	device   file              // of a character device
 	content
 	unsynced []write // not durable, in their order
 	writes   uint64  // how many there ever were

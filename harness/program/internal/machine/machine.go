@@ -235,8 +235,14 @@ func (m *Machine) format() {
 	for _, name := range []string{"/tmp", "/dev"} {
 		_, _ = d.mkdirs(name)
 	}
-	device := d.inode(characterDevice, 0)
-	bind(place{d.root.entries["dev"], "ops", device})
+	for _, dev := range []struct {
+		name string
+		file file
+	}{{"ops", opsFile{m: m}}, {"null", nothing{}}, {"stdout", console{m: m}}, {"stderr", console{m: m}}, {"random", noise{}}, {"urandom", noise{}}} {
+		f := d.inode(characterDevice, 0)
+		f.device = dev.file
+		bind(place{d.root.entries["dev"], dev.name, f})
+	}
 }
 
 // mkdirs makes a directory and those that it is in. All are durable.
