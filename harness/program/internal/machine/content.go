@@ -11,6 +11,9 @@ type content struct {
 
 const blockSize = 64 << 10
 
+// maxWritten is how far a file can be written: even a missing block has its place in the list.
+const maxWritten = 256 << 30
+
 // readAt fills b from off on, and returns how much there was.
 func (c *content) readAt(b []byte, off int64) int {
 	n := int(max(0, min(int64(len(b)), c.size-off)))
@@ -46,6 +49,17 @@ func (c *content) writeAt(b []byte, off int64) {
 		copy((*block)[from:], b[:k])
 		b, off = b[k:], off+int64(k)
 	}
+}
+
+// behind returns a copy of what was written from off on, in pieces by their offset. Holes are left out.
+func (c *content) behind(off int64) map[int64][]byte {
+	pieces := map[int64][]byte{}
+	for i := off / blockSize; i < int64(len(c.blocks)); i++ {
+		if b := from(c.blocks[i], off-i*blockSize); len(b) > 0 {
+			pieces[max(off, i*blockSize)] = slices.Clone(b)
+		}
+	}
+	return pieces
 }
 
 // resize cuts off what is behind size, or adds zeros up to there.

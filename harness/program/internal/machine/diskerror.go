@@ -97,6 +97,9 @@ func (f *inode) durablePage(at int64) []byte {
 		w := &f.unsynced[i]
 		clear(from(page, w.size-at))
 		copy(from(page, w.off-at), from(w.old, at-w.off))
+		for off, b := range w.cut {
+			copy(from(page, off-at), from(b, at-off))
+		}
 	}
 	return page
 }

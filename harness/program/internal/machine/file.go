@@ -102,6 +102,9 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 	if f.denied&rightWrite != 0 {
 		return 0, eBADF
 	}
+	if off > maxWritten-int64(len(b)) {
+		return 0, eFBIG
+	}
 	if e := p.admit(harness.DiskWrite, f.inode); e != success {
 		return 0, e
 	}
@@ -123,8 +126,11 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 func (p *process) truncate(f *inode, size int64) errno {
 	e := p.admit(harness.DiskWrite, f)
 	if e == success {
-		if cut := f.written() - size; cut > 0 && len(p.views) > 0 {
-			p.show(f, make([]byte, cut), size)
+		if len(p.views) > 0 {
+			for off, b := range f.behind(size) {
+				clear(b)
+				p.show(f, b, off)
+			}
 		}
 		f.truncate(p.now, size)
 		f.modified = p.m.wall(p.now)

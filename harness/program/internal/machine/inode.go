@@ -57,9 +57,10 @@ type write struct {
 	number uint64
 	at     int64
 	off    int64
-	length int    // what it wrote; 0: it only changed the size
-	size   int64  // of the file before
-	old    []byte // what was there before, from off on
+	length int              // what it wrote; 0: it only changed the size
+	size   int64            // of the file before
+	old    []byte           // what was there before, from off on
+	cut    map[int64][]byte // or what it cut off, see content.behind
 }
 
 // write writes to the file, as a program does.
@@ -75,9 +76,7 @@ func (f *inode) write(now int64, b []byte, off int64) {
 
 // truncate changes the file's size, as a program does.
 func (f *inode) truncate(now int64, size int64) {
-	old := make([]byte, max(0, min(f.size, f.written())-size))
-	f.readAt(old, size)
-	f.note(write{at: now, off: size, size: f.size, old: old})
+	f.note(write{at: now, off: size, size: f.size, cut: f.behind(size)})
 	f.resize(size)
 }
 
@@ -131,6 +130,9 @@ func drop[T any](changes []T, durable func(*T) bool) []T {
 func (f *inode) undo(w *write) {
 	f.resize(w.size)
 	f.writeAt(w.old, w.off)
+	for off, b := range w.cut {
+		f.writeAt(b, off)
+	}
 }
 
 // losePower keeps a random number of the writes that are not durable, and a part of
