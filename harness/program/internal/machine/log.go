@@ -3,7 +3,10 @@ package machine
 import (
 	"bytes"
 	"fmt"
+	"regexp"
 	"time"
+
+	"github.com/assay-chaos/assay/harness"
 )
 
 // logLimit is how much of a machine's log is kept, in bytes, and exitLog how much of it
@@ -57,12 +60,19 @@ func (l *log) len() int { return l.cut + len(l.buf) }
 // since returns what is left of the log behind its first n bytes.
 func (l *log) since(n int) []byte { return l.buf[max(0, n-l.cut):] }
 
-// tail returns the last lines, of n bytes at most.
-func (l *log) tail(n int) []byte {
-	b := l.buf
-	if len(b) > n {
-		b = b[len(b)-n:]
-		b = b[bytes.IndexByte(b, '\n')+1:]
+// stamps are the times at the beginning of lines.
+var stamps = regexp.MustCompile(`(?m)^\d+\.\d{9} `)
+
+// ending returns what tells most of a program's end, behind the first n bytes and as it was
+// printed: the last lines, or those around its [harness.LastWords], which many stacks may follow.
+func (l *log) ending(n int) []byte {
+	b := stamps.ReplaceAll(l.since(n), nil)
+	if at, _ := harness.LastWords(string(b)); at >= 0 {
+		b = b[:min(len(b), at+exitLog*3/4)]
+	}
+	if len(b) > exitLog {
+		b = b[len(b)-exitLog:]
+		b = b[bytes.IndexByte(b[:exitLog/4], '\n')+1:]
 	}
 	return bytes.Clone(b)
 }

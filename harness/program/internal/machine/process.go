@@ -84,6 +84,7 @@ var killed = sys.NewExitError(137)
 
 // run runs the program to its end.
 func (p *process) run(x *Executable, exited func(Exit)) {
+	logged := p.m.log.len()
 	err := x.run(context.WithValue(context.Background(), processKey{}, p), p)
 	if p.ended {
 		return
@@ -97,13 +98,13 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 		return
 	}
 	p.m.fault(sim.EventCrash, exit.How)
-	p.m.log.line(p.now, exit.How)
 	if exit.Status < 0 {
 		p.m.log.line(p.now, err.Error()) // with the functions that it was in
 	} else {
 		exit.DiskError = p.diskError()
 	}
-	exit.Log = p.m.log.tail(exitLog)
+	exit.Log = p.m.log.ending(logged)
+	p.m.log.line(p.now, exit.How)
 	if exited != nil {
 		p.c.at(p.now, func() { exited(exit) })
 	}
@@ -129,6 +130,9 @@ func describe(err error) (_ Exit, bug error) {
 	return Exit{Status: -1, How: how}, nil
 }
 
+// noPreemption is told of a program that is out of fuel, since it may be right on Linux.
+const noPreemption = "the simulator interrupts no goroutine: a loop that waits for another one has to call runtime.Gosched"
+
 // run makes an instance and calls its main function.
 func (x *Executable) run(ctx context.Context, p *process) error {
 	instance, err := x.runtime.InstantiateModule(experimental.WithMemoryAllocator(ctx, &x.memory), x.code, wazero.NewModuleConfig().WithName("").WithStartFunctions())
@@ -141,7 +145,7 @@ func (x *Executable) run(ctx context.Context, p *process) error {
 	p.fuel.Set(p.c.fuel)
 	_, err = instance.ExportedFunction("_start").Call(ctx)
 	if err != nil && p.fuel.Get() == 0 {
-		return fmt.Errorf("computes for ever: no host call during %d passes of loops\n%w", p.c.fuel, err)
+		return fmt.Errorf("computes for ever: no host call during %d passes of loops\n%w\n%s", p.c.fuel, err, noPreemption)
 	}
 	return err
 }
