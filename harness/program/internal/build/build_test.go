@@ -66,6 +66,11 @@ func TestChangesAreSeen(t *testing.T) {
 	write("notes.txt", "nobody builds this")
 	require.Equal(t, first, hash())
 	require.Empty(t, told, "there was nothing to do")
+	for file := range files {
+		require.NoError(t, os.Truncate(file, 100_000))
+	}
+	require.Equal(t, first, hash())
+	require.NotEmpty(t, told, "a damaged program is built again")
 	write("data/text", "two")
 	second := hash()
 	require.NotEqual(t, first, second)

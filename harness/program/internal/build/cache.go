@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"io/fs"
 	"os"
@@ -83,7 +84,9 @@ func (c cache) prune(files int, bytes int64, since time.Time) error {
 			if err := gone(os.Remove(e.name)); err != nil {
 				return err
 			}
-			_ = os.Remove(filepath.Dir(e.name)) // if it is empty now
+			for dir := filepath.Dir(e.name); dir != c.dir && os.Remove(dir) == nil; { // if it is empty now
+				dir = filepath.Dir(dir)
+			}
 		}
 	}
 	return nil
@@ -148,7 +151,11 @@ func (l latest) keep(built string, from inputs) (file, hash string, err error) {
 			return "", "", err
 		}
 	}
-	b, err := json.Marshal(note{hash, from})
+	sum, err := checksum(l.program(hash))
+	if err != nil {
+		return "", "", err
+	}
+	b, err := json.Marshal(note{hash, sum, from})
 	if err != nil {
 		return "", "", err
 	}
@@ -165,16 +172,26 @@ func sameFile(a, b string) bool {
 }
 
 func hashOf(file string) (string, error) {
+	h := sha256.New()
+	err := copyFile(h, file)
+	return hex.EncodeToString(h.Sum(nil)), err
+}
+
+// checksum shows damage as the hash would, and is fast enough for every start.
+func checksum(file string) (uint32, error) {
+	h := crc32.NewIEEE()
+	err := copyFile(h, file)
+	return h.Sum32(), err
+}
+
+func copyFile(to io.Writer, file string) error {
 	f, err := os.Open(file)
 	if err != nil {
-		return "", err
+		return err
 	}
 	defer f.Close()
-	h := sha256.New()
-	if _, err := io.Copy(h, f); err != nil {
-		return "", err
-	}
-	return hex.EncodeToString(h.Sum(nil)), nil
+	_, err = io.Copy(to, f)
+	return err
 }
 
 // nameOf is a file's name for what a text describes.

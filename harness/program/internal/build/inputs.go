@@ -152,12 +152,17 @@ var edition = sync.OnceValue(func() string {
 // note is what is kept of a build: the program's hash, and what it was built from.
 type note struct {
 	Program string
+	Sum     uint32 // see checksum
 	Inputs  inputs
 }
 
+// read returns the note, or an empty one if it or its program is gone or damaged.
 func (l latest) read() (n note) {
 	if b, err := os.ReadFile(l.name()); err == nil {
 		_ = json.Unmarshal(b, &n) // then nothing is known
+	}
+	if sum, err := checksum(l.program(n.Program)); err != nil || sum != n.Sum {
+		return note{}
 	}
 	return n
 }

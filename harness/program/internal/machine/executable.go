@@ -3,6 +3,8 @@ package machine
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"runtime"
 	"sync"
 
@@ -51,6 +53,21 @@ func compile(ctx context.Context, file, cacheDir string) (*Executable, error) {
 	if err != nil {
 		return nil, err
 	}
+	// wazero fails for good on a damaged file of its own, and does not say which. So each program
+	// has a directory that can be thrown away.
+	dir := filepath.Join(cacheDir, filepath.Base(file)+".compiled")
+	_, absent := os.Stat(dir)
+	x, err := compileCode(ctx, code, dir)
+	if err == nil || absent != nil || ctx.Err() != nil {
+		return x, err
+	}
+	if err := os.RemoveAll(dir); err != nil {
+		return nil, err
+	}
+	return compileCode(ctx, code, dir)
+}
+
+func compileCode(ctx context.Context, code []byte, cacheDir string) (*Executable, error) {
 	cache, err := wazero.NewCompilationCacheWithDir(cacheDir)
 	if err != nil {
 		return nil, err

@@ -3,6 +3,7 @@ package wasm
 import (
 	"crypto/sha256"
 	"embed"
+	"encoding/binary"
 	"fmt"
 	"hash/crc32"
 	"os"
@@ -27,11 +28,14 @@ var edition = sync.OnceValue(func() uint32 {
 })
 
 // AdaptFile returns what [Adapt] makes of a file. That takes seconds for a large program, so it is
-// kept in cacheDir, by the file's name: no other content may ever have that name.
+// kept in cacheDir, by the file's name: no other content may ever have that name. What is kept ends
+// in a checksum, and is made anew if that is wrong.
 func AdaptFile(file, cacheDir string) ([]byte, error) {
 	kept := filepath.Join(cacheDir, fmt.Sprintf("%x-%08x.adapted", sha256.Sum256([]byte(file)), edition()))
-	if module, err := os.ReadFile(kept); err == nil {
-		return module, nil
+	if b, err := os.ReadFile(kept); err == nil && len(b) > crc32.Size {
+		if module := b[:len(b)-crc32.Size]; crc32.ChecksumIEEE(module) == binary.BigEndian.Uint32(b[len(module):]) {
+			return module, nil
+		}
 	}
 	module, err := os.ReadFile(file)
 	if err != nil {
@@ -40,5 +44,5 @@ func AdaptFile(file, cacheDir string) ([]byte, error) {
 	if module, err = Adapt(module); err != nil {
 		return nil, err
 	}
-	return module, whole.Write(kept, module)
+	return module, whole.Write(kept, binary.BigEndian.AppendUint32(module, crc32.ChecksumIEEE(module)))
 }
