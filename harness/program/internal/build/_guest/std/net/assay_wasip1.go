@@ -102,6 +102,9 @@ func (fd *netFD) waitConnected(ctx context.Context) error {
 	for {
 		switch errno := sim_connected(int32(fd.pfd.Sysfd)); errno {
 		case 0:
+			if !stop() { // too late: the deadline may yet be set, and would stay
+				return mapErr(ctx.Err())
+			}
 			return nil
 		case syscall.EINPROGRESS:
 			if err := fd.pfd.WaitWrite(); err != nil {
