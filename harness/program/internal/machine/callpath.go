@@ -1,6 +1,10 @@
 package machine
 
-import "github.com/assay-chaos/assay/harness"
+import (
+	"strings"
+
+	"github.com/assay-chaos/assay/harness"
+)
 
 // Host calls on paths. Each begins at a directory that is open.
 
@@ -12,6 +16,9 @@ func (p *process) find(m memory, dir, ptr, n uint64, follow bool) (place, errno)
 	}
 	name := m.string(ptr, n)
 	p.c.trail.addBytes([]byte(name))
+	if strings.ContainsRune(name, 0) {
+		return place{}, eINVAL
+	}
 	return f.inode.find(name, follow)
 }
 
@@ -65,7 +72,7 @@ const (
 )
 
 func pathOpen(p *process, m memory, a []uint64) errno {
-	to, e := p.find(m, a[0], a[2], a[3], a[1]&followLinks != 0)
+	to, e := p.find(m, a[0], a[2], a[3], a[1]&followLinks != 0 && a[4]&openExclusive == 0)
 	flags, f := a[4], to.file
 	switch {
 	case e != success:
@@ -101,7 +108,8 @@ func pathOpen(p *process, m memory, a []uint64) errno {
 }
 
 func pathStat(p *process, m memory, a []uint64) errno {
-	to, e := p.findFile(m, a[0], a[2], a[3], a[1]&followLinks != 0)
+	follow := a[1]&followLinks != 0 || strings.HasSuffix(m.string(a[2], a[3]), "/")
+	to, e := p.findFile(m, a[0], a[2], a[3], follow)
 	if e != success {
 		return e
 	}
