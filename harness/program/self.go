@@ -2,8 +2,8 @@ package program
 
 import (
 	"errors"
-	"runtime/debug"
-	"strings"
+
+	"github.com/assay-chaos/assay/internal/sources"
 )
 
 // WithClients is a [System] whose clients are in another program than the running one.
@@ -19,11 +19,10 @@ func clientsOf(s System) (Program, error) {
 	if s, ok := s.(WithClients); ok {
 		return s.Clients(), nil
 	}
-	info, ok := debug.ReadBuildInfo()
-	if !ok || info.Path == "" || info.Path == "command-line-arguments" {
+	self := sources.Running()
+	if self.Package == "" {
 		return Program{}, errors.New("program: the running program does not know its package, which is needed to build its clients: " +
-			"build it as a package (go run . instead of go run main.go)")
+			"build it as a package (go run . or go test ., and not with the names of files)")
 	}
-	pkg, test := strings.CutSuffix(info.Path, ".test")
-	return Program{Package: pkg, Test: test}, nil
+	return Program{Package: self.Package, Test: self.Test, Tags: self.Tags}, nil
 }

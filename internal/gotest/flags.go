@@ -1,15 +1,17 @@
 package gotest
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"regexp"
-	"runtime/debug"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/sources"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/matrix"
 )
@@ -79,12 +81,8 @@ func (f *flags) fits(t *testing.T) error {
 
 // command is what runs a run again, as words.
 func (k *test) command(s *experiment.Spec) []string {
-	words := []string{"go", "test", packagePath()}
-	if chaos {
-		words = append(words, "-tags", "chaos")
-	}
-	words = append(words, "-run", k.pattern())
-	return append(words, k.flags.words(s)...)
+	self := sources.Running()
+	return slices.Concat([]string{"go", "test", cmp.Or(self.Package, ".")}, self.Flags(), []string{"-run", k.pattern()}, k.flags.words(s))
 }
 
 // pattern is what this test alone matches.
@@ -110,15 +108,6 @@ func (f *flags) words(s *experiment.Spec) []string {
 		words = append(words, "-assay.duration="+f.duration.String())
 	}
 	return words
-}
-
-// packagePath is the package under test, as go test takes it.
-func packagePath() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok || strings.HasPrefix(info.Path, "command-line-arguments") {
-		return "." // its files were named
-	}
-	return strings.TrimSuffix(info.Path, ".test")
 }
 
 // usually says what is taken in each world if nobody says otherwise.

@@ -1,5 +1,5 @@
-// Package sources finds the sources of assay itself, for programs that build parts of it
-// outside a checkout.
+// Package sources finds what programs are built from: the running one, and parts of assay
+// itself outside a checkout.
 package sources
 
 import (
