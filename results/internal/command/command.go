@@ -5,38 +5,37 @@ package command
 import (
 	"os"
 	"path/filepath"
-	"runtime/debug"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/sources"
 )
 
 // Program returns the words that call the running program, for the commands that are
 // printed: its name, or go run with its package where that is how it was started. A test
 // binary is nothing that anybody would type, and counts as assay.
 var Program = sync.OnceValue(func() []string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		info = new(debug.BuildInfo)
-	}
-	return programOf(os.Args[0], info.Path)
+	return programOf(os.Args[0], sources.Running())
 })
 
 // With returns the words that call the running program with these arguments.
 func With(args ...string) []string { return slices.Concat(Program(), args) }
 
-// programOf is Program for a program file and the package that it was built of.
-func programOf(file, pkg string) []string {
+// ofGoRun matches the directories from which go run starts a program: the temporary one that
+// it was built in, and from the second time on one in the build cache.
+var ofGoRun = regexp.MustCompile(`/(go-build\d+/b\d+/exe|[0-9a-f]{64}-d)$`)
+
+// programOf is Program for a program file and what it was built of.
+func programOf(file string, of sources.Program) []string {
 	name := strings.TrimSuffix(filepath.Base(file), ".exe")
 	if strings.HasSuffix(name, ".test") || name == "." {
 		return []string{"assay"}
 	}
-	// go run builds into go-build1234/b001/exe, below the directory for temporary files.
-	dir := filepath.Dir(file)
-	if filepath.Base(dir) == "exe" && strings.HasPrefix(filepath.Base(filepath.Dir(filepath.Dir(dir))), "go-build") && pkg != "" {
-		return []string{"go", "run", pkg}
+	if of.Package != "" && ofGoRun.MatchString(filepath.ToSlash(filepath.Dir(file))) {
+		return slices.Concat([]string{"go", "run"}, of.Flags(), []string{of.Package})
 	}
 	return []string{name}
 }

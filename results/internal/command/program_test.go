@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/sources"
 )
 
 func TestProgram(t *testing.T) {
@@ -18,10 +19,13 @@ func TestProgram(t *testing.T) {
 		{"/tmp/go-build1234/b001/exe/kv", "example.org/kv", "go run example.org/kv"},
 		{"/tmp/go-build1234/b001/exe/kv", "", "kv"},
 		{"/tmp/go-build1234/b001/results.test", "example.org/results.test", "assay"},
+		{"/cache/ab/" + strings.Repeat("ab", 32) + "-d/kv", "example.org/kv", "go run example.org/kv"},
 		{"", "", "assay"},
 	} {
-		require.Equal(t, c.want, strings.Join(programOf(filepath.FromSlash(c.file), c.pkg), " "), "%+v", c)
+		require.Equal(t, c.want, strings.Join(programOf(filepath.FromSlash(c.file), sources.Program{Package: c.pkg}), " "), "%+v", c)
 	}
+	tagged := sources.Program{Package: "example.org/kv", Tags: []string{"a", "b"}}
+	require.Equal(t, "go run -tags a,b example.org/kv", strings.Join(programOf("/tmp/go-build1234/b001/exe/kv", tagged), " "))
 	require.Equal(t, []string{"assay"}, Program(), "this is a test binary")
 }
 
