@@ -1,12 +1,14 @@
 package assay
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"testing"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/gotest/call"
 	"github.com/assay-chaos/assay/results/subject"
 )
 
@@ -22,8 +24,13 @@ func Main(subjects ...*Subject) {
 	os.Exit(0)
 }
 
-// Test serves the clients of the subject.
+var wanted = flag.String(call.Flag, "", "the call of assay.Test whose clients are served (default: the first)")
+
+// Test serves the clients of the subject, if this is the call that they were started by.
 func Test(t *testing.T, s *Subject, _ string, _ ...Option) {
+	if *wanted != "" && *wanted != call.Next(t, s.Name) {
+		return
+	}
 	if err := serve(s); err != nil {
 		t.Fatal("assay: ", err)
 	}

@@ -161,7 +161,7 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 	if err := w.clients.Start(clients, machine.Program{
 		Args:   append([]string{"clients"}, w.cfg.Args...),
 		Env:    append([]string{"HOME=/tmp"}, w.cfg.Env...),
-		Exited: func(e machine.Exit) { w.loop.Fail(fmt.Errorf("the clients' program %s\n%s", e.How, e.Log)) },
+		Exited: w.clientsExited,
 	}); err != nil {
 		return err
 	}
@@ -187,6 +187,16 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 		})
 		return cmp.Or(first, err)
 	})
+}
+
+// clientsExited ends the run, which cannot go on without its clients.
+func (w *World) clientsExited(e machine.Exit) {
+	how := e.How
+	if w.remote == nil {
+		how += " before it came to assay.Main or assay.Test. It runs on a simulated machine, without the flags, " +
+			"the environment and the files of this one: let it get there without them, or name another program (see program.WithClients)"
+	}
+	w.loop.Fail(fmt.Errorf("the clients' program %s; its log ends:\n%s", how, e.Log))
 }
 
 // awaitReady asks a node whether it serves until it does.

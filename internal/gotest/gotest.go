@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/gotest/call"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -47,6 +48,7 @@ const allFaults = "all"
 type test struct {
 	*testing.T
 	subject *subject.Subject
+	call    string // its name, see package call
 	opts    options
 	flags   *flags
 	base    experiment.Spec // but for the seed
@@ -61,6 +63,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	if err := s.Validate(); err != nil {
 		t.Fatal(err)
 	}
+	name := call.Next(t, s.Name)
 	ran.Store([2]string{t.Name(), s.Name}, true)
 	if err := given.fits(t); err != nil {
 		t.Fatal(err)
@@ -86,7 +89,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 		t.Skipf("%s runs in containers only: go test -tags chaos", s.Name)
 	}
 	for _, world := range worlds {
-		k := test{T: t, subject: s, opts: o, flags: &given, began: time.Now()}
+		k := test{T: t, subject: s, call: name, opts: o, flags: &given, began: time.Now()}
 		if err := k.prepare(world, workload); err != nil {
 			t.Fatalf("assay: %s", advice(err))
 		}
@@ -238,7 +241,8 @@ func (k *test) execute(s experiment.Spec, o experiment.Options) *trial.Outcome {
 // with adds to the options of a run what all runs have.
 func (k *test) with(o experiment.Options) experiment.Options {
 	o.Logf, o.Building = k.Logf, func(doing string) { k.Log(doing) }
-	o.Clients = []string{"-test.run=" + k.pattern()} // in the simulator they are this test
+	// In the simulator they are this test. With -test.v it says why, if it is skipped there.
+	o.Clients = []string{"-test.v", "-test.run=" + k.pattern(), "-" + call.Flag + "=" + k.call}
 	return o
 }
 
