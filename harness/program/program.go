@@ -156,7 +156,11 @@ func load(ctx context.Context, p Program, building func(string)) (x *machine.Exe
 func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 	cluster := remote.Cluster{Spares: w.cfg.Spares}
 	for i := range w.nodes {
-		cluster.Nodes = append(cluster.Nodes, remote.Node{Addr: w.nodes[i].Addr(), Ports: w.container(i).Ports})
+		ports := w.container(i).Ports
+		if len(ports) == 0 {
+			return fmt.Errorf("program: %s: Container(%d) has no port: clients need one", w.cfg.System.Name(), i)
+		}
+		cluster.Nodes = append(cluster.Nodes, remote.Node{Addr: w.nodes[i].Addr(), Ports: ports})
 	}
 	if err := w.clients.Start(clients, machine.Program{
 		Args:   append([]string{"clients"}, w.cfg.Args...),

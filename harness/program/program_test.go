@@ -98,6 +98,15 @@ func (c cluster) status(node int) harness.Status {
 	return s
 }
 
+type portless struct{ kv }
+
+func (portless) Container(int, []docker.Peer) docker.Container { return docker.Container{} }
+
+func TestNodesNeedAPort(t *testing.T) {
+	_, err := Start(t.Context(), Config{System: portless{}, Nodes: 1})
+	require.ErrorContains(t, err, "Container(0) has no port")
+}
+
 func TestCut(t *testing.T) {
 	c := start(t, Config{Nodes: 2, Seed: 1})
 	there, back := harness.Link{From: 0, To: 1}, harness.Link{From: 1, To: 0}
