@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -95,8 +96,11 @@ func sameAgain(run *results.Run, err error) error {
 	if !errors.Is(err, experiment.ErrPrograms) {
 		return err
 	}
-	return fmt.Errorf("%s: %w: check out what they were built from (it was recorded by %s), or run the test anew with: %s",
-		run.Path, err, run.Test.Assay, run.Test.ReplayCommand())
+	anew := "run the test anew with: " + run.Test.ReplayCommand()
+	if slices.Contains(run.Test.Replay, "replay") { // which would be refused too
+		anew = "run the test anew that this one was shrunk from"
+	}
+	return fmt.Errorf("%s: %w: check out what they were built from (it was recorded by %s), or %s", run.Path, err, run.Test.Assay, anew)
 }
 
 // unchanged says whether the stored history is the one that was judged.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
 )
 
 // A run directory is judged by what its run was judged by, with the same answers.
@@ -88,4 +89,15 @@ func TestShrinkChoosesTheCause(t *testing.T) {
 	claim, err = (&shrink{claim: "recovers"}).broken(run)
 	require.NoError(t, err)
 	require.Equal(t, checkers.Recovers, claim)
+}
+
+// Who is refused a replay is not told to replay.
+func TestAdviceOnOtherPrograms(t *testing.T) {
+	for command, want := range map[string]string{
+		"kv run --seed 1": "anew with: kv run --seed 1",
+		"kv replay small": "anew that this one was shrunk from",
+	} {
+		run := &results.Run{Test: results.Test{Replay: strings.Fields(command)}}
+		require.ErrorContains(t, sameAgain(run, experiment.ErrPrograms), want)
+	}
 }
