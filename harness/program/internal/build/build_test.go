@@ -135,6 +135,8 @@ func TestWhatCannotBeBuiltIsExplained(t *testing.T) {
 	for pkg, want := range map[string][]string{
 		"./testdata/cgo":     {"internal/build/testdata/cgo", "It calls C code"},
 		"./testdata/exec":    {"internal/build/testdata/exec", "main.go:9:14: undefined: syscall.Exec", "//go:build !wasip1"},
+		"./testdata/linux":   {"undefined: tune", "left out here: tune_linux.go.", "program.Fix"},
+		"example.org/other":  {"run this in their module"},
 		".":                  {"is no program"},
 		"./testdata/nothing": {"testdata/nothing: directory not found"},
 	} {
@@ -167,6 +169,7 @@ func TestTheFirstErrorIsTold(t *testing.T) {
 
 	require.Contains(t, explain("package example.org/a\n\timports example.org/b\n\timports example.org/c: build constraints exclude all Go files in /src/c\n"),
 		"example.org/c, imported by example.org/b\n\tbuild constraints exclude all Go files in /src/c\n")
+	require.Contains(t, explain("go: downloading example.org/db v1.2.3\n"+long), "undefined: syscall.Setsid")
 	require.Contains(t, explain("# net\nnet/assay_wasip1.go:44:6: undefined: stdSocket\n"), "go1.99.1 is not supported")
 	require.Equal(t, "main.go:3:8: package example.org/missing is not in std", explain("main.go:3:8: package example.org/missing is not in std\n"))
 }

@@ -6,6 +6,7 @@ import (
 	gobuild "go/build"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/program/internal/whole"
@@ -23,6 +24,9 @@ func (e *goEnv) explain(c cache, output string, err error) error {
 		return err
 	}
 	f := firstFailure(output)
+	if f.dir != "" && !filepath.IsAbs(f.dir) {
+		f.dir = filepath.Join(e.dir, f.dir)
+	}
 	if len(f.lines) == 0 {
 		f.lines = []string{err.Error()}
 	}
@@ -37,17 +41,23 @@ func (e *goEnv) explain(c cache, output string, err error) error {
 		text += "\nAll that the go command said is in " + log + "."
 	}
 	switch {
-	case f.usesC(e.dir):
-		text += "\nIt calls C code, which cannot run there. Many modules do without if a build tag says so."
+	case len(f.builtFor("linux", "amd64").CgoFiles) > 0:
+		text += "\nIt calls C code, which cannot run there. Many modules do without if a build tag says so (Program.Tags)."
 	case hostsLimit.MatchString(strings.Join(f.lines, "\n")):
+		if files := f.linuxOnly(); len(files) > 0 {
+			text += "\nBuilt for Linux, and left out here: " + strings.Join(files, ", ") + "."
+		}
 		text += "\n" + whatToDo
+	case strings.Contains(output, "no required module provides"):
+		text += "\nIt is built from its sources, which were looked for from " + e.dir + ": run this in their module, or name that in Program.Dir."
 	}
 	return errors.New(text)
 }
 
-const whatToDo = "If it builds for Linux, leave out what the simulated host does not have (most of package syscall, C, starting programs): " +
-	"by a build tag of the module's own, or with //go:build !wasip1 in your files. " +
-	"For a module that is not yours give a Fix, or a replace line in go.mod that leads to a mended copy."
+const whatToDo = "It is built with GOOS=wasip1, which lacks most of package syscall, C, and starting programs. " +
+	"In your own code, put such calls behind //go:build !wasip1, and what takes their place behind //go:build wasip1. " +
+	"A dependency may have a build tag for it (Program.Tags), or else needs a Fix: " +
+	"go doc github.com/assay-chaos/assay/harness/program.Fix"
 
 // hostsLimit is what the go command says of programs that are right on other systems.
 var hostsLimit = regexp.MustCompile(`undefined: |unknown field |build constraints exclude all Go files`)
@@ -71,6 +81,9 @@ func firstFailure(output string) (f failure) {
 	}
 	for line := range strings.Lines(output) {
 		line = strings.TrimSpace(line)
+		if strings.HasPrefix(line, "go: downloading ") {
+			continue
+		}
 		if name, ok := strings.CutPrefix(line, "# "); ok { // a compiler's errors follow
 			if len(f.lines) > 0 {
 				break
@@ -88,16 +101,19 @@ func firstFailure(output string) (f failure) {
 	return f
 }
 
-// usesC says whether the package has files for cgo on this computer's system.
-func (f failure) usesC(from string) bool {
+// builtFor returns the files that the package has on a system, as far as they can be read.
+func (f failure) builtFor(goos, goarch string) *gobuild.Package {
 	if f.dir == "" {
-		return false
+		return new(gobuild.Package)
 	}
-	if !filepath.IsAbs(f.dir) {
-		f.dir = filepath.Join(from, f.dir)
-	}
-	native := gobuild.Default
-	native.CgoEnabled = true
-	pkg, err := native.ImportDir(f.dir, 0)
-	return err == nil && len(pkg.CgoFiles) > 0
+	system := gobuild.Default
+	system.GOOS, system.GOARCH, system.CgoEnabled = goos, goarch, true
+	pkg, _ := system.ImportDir(f.dir, 0) // with an error there is a part of it
+	return pkg
+}
+
+// linuxOnly returns the files in which what is missing most likely is.
+func (f failure) linuxOnly() []string {
+	here := f.builtFor("wasip1", "wasm").GoFiles
+	return slices.DeleteFunc(f.builtFor("linux", "amd64").GoFiles, func(file string) bool { return slices.Contains(here, file) })
 }

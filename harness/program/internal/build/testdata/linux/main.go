@@ -1,0 +1,4 @@
+// Command linux needs a file that is for Linux only.
+package main
+
+func main() { tune() }
