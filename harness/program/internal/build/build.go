@@ -194,7 +194,7 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 		if ctx.Err() != nil {
 			return "", "", err
 		}
-		return "", "", env.explain(cache, output, err)
+		return "", "", errors.Join(env.explain(cache, output, err), over.idle(p.Fixes))
 	}
 	if !isProgram(out) {
 		return "", "", errors.New("the package is no program, or has no tests")

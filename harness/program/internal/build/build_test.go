@@ -148,6 +148,8 @@ func TestWhatCannotBeBuiltIsExplained(t *testing.T) {
 	}
 	_, _, err := Build(t.Context(), Program{Package: ".", Dir: t.TempDir()}, nil)
 	require.ErrorContains(t, err, "is in no Go module")
+	_, _, err = Build(t.Context(), Program{Package: "./testdata/exec", Fixes: []Fix{{Module: "example.org/typo@"}}}, nil)
+	require.ErrorContains(t, err, `the Fix for "example.org/typo@" was not used`)
 }
 
 func TestTheFirstErrorIsTold(t *testing.T) {
@@ -224,6 +226,8 @@ func TestFix(t *testing.T) {
 		"lock_linux_assay.go": "// A lock.\n\n\npackage db\n\n//go:build is nothing special here\n",
 		"more/more.go":        "package more\n",
 	}, seen)
+
+	require.NoError(t, o.idle([]Fix{fix}))
 
 	fix.Build = []string{"lock_plan9.go"}
 	require.ErrorContains(t, o.mend(fix, m, at), "does not fit example.org/db@v1.2.3, which has no file lock_plan9.go")

@@ -126,6 +126,17 @@ func (o *overlay) modules(ctx context.Context, env *goEnv, p Program) error {
 	return o.put(root, file.format())
 }
 
+// idle tells of the user's fixes that no module has got, for a build that has failed. By itself
+// that is no error: a fix may be for another version.
+func (o *overlay) idle(own []Fix) (err error) {
+	for _, fix := range own {
+		if !slices.Contains(o.mended, fix.Module) {
+			err = errors.Join(err, fmt.Errorf("the Fix for %q was not used: it has to be the beginning of a dependency's path@version, and none that a directory replaces", fix.Module))
+		}
+	}
+	return err
+}
+
 // vendored mends modules in a vendor directory, if that is what would be built.
 func (o *overlay) vendored(env *goEnv, p Program, root string) (bool, error) {
 	if strings.Contains(env.GOFLAGS+" "+strings.Join(p.Flags, " "), "-mod=mod") {
@@ -156,6 +167,7 @@ func (o *overlay) vendored(env *goEnv, p Program, root string) (bool, error) {
 
 // mend shows the go command a mended module at a directory, which may be the module's own.
 func (o *overlay) mend(fix Fix, m module, at string) error {
+	o.mended = append(o.mended, fix.Module)
 	used := map[string]bool{}
 	err := filepath.WalkDir(m.Dir, func(file string, d fs.DirEntry, err error) error {
 		if err != nil {

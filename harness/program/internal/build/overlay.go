@@ -13,8 +13,9 @@ import (
 type overlay struct {
 	Replace map[string]string
 
-	dir string // of files that exist nowhere else
-	n   int
+	dir    string // of files that exist nowhere else
+	n      int
+	mended []string // the Module of each fix that was used
 }
 
 func newOverlay(dir string) *overlay { return &overlay{dir: dir, Replace: map[string]string{}} }
