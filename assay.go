@@ -8,8 +8,9 @@
 //   - [Main], the whole command: run, matrix, shrink, replay, compare, nightly, serve and
 //     check over one's own settings.
 //
-// A subject's nodes are simulated (a harness/sim.System), or containers (a
-// harness/docker.System). docs/your-store.md goes through both step by step.
+// A subject's nodes are simulated (a harness/sim.System), Go programs on simulated machines (a
+// harness/program.System), or containers (a harness/docker.System). docs/your-store.md goes
+// through them step by step.
 package assay
 
 import "github.com/assay-chaos/assay/results/subject"
@@ -31,7 +32,7 @@ type Subject = subject.Subject
 //	Says, Source string         // what people say of it, and where
 //	Workload     string         // what clients do unless something else is asked for
 //	Shows        []string       // the workloads for which it is taken if no setting is named
-//	System       harness.System // starts the nodes and connects clients: a sim.System, a docker.System or both
+//	System       harness.System // starts the nodes and connects clients: a System of sim, program or docker, or of several
 //	CAS          bool           // its clients can compare and set
 //	Unfelt       string         // the kinds of faults that it cannot feel, such as "clock"
 //	Promises     []Promise      // nil: linearizable, no-lost-write, converges, recovers

@@ -20,8 +20,10 @@ func Main(subjects ...*Subject) {
 // broken or could not be decided. workload is one of the subject's; "" is the usual one.
 //
 // Flags of go test change every such test: -assay.seed, -assay.runs, -assay.for,
-// -assay.duration, -assay.world, -assay.nemesis, -assay.setting, -assay.claims and
-// -assay.out. Unless a world is named, it runs in the simulator, or as programs if the subject
+// -assay.duration, -assay.world, -assay.nemesis, -assay.setting, -assay.claims,
+// -assay.twice and -assay.out.
+//
+// Unless a world is named, it runs in the simulator, or as programs if the subject
 // is not simulated; with the tag chaos also in containers.
 func Test(t *testing.T, s *Subject, workload string, options ...Option) {
 	t.Helper()

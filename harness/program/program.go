@@ -9,8 +9,8 @@
 //	harness ──▶ World ── /dev/ops ──▶ clients ── TCP ──▶ node 0 … node n-1
 //	            time, faults          a program          programs
 //
-// A computation takes no virtual time, each call to the host a little: see
-// [Config]. What a program cannot do here: use cgo, start other programs, have more than
+// A computation takes no virtual time, each call to the host a little.
+// What a program cannot do here: use cgo, start other programs, have more than
 // 2 GiB of memory, or run on more than one thread.
 //
 // Only mechanism belongs here: which fault, on whom and when is decided in nemesis.
@@ -34,11 +34,36 @@ import (
 	"github.com/assay-chaos/assay/internal/sources"
 )
 
-// Program says what is built. It is a main package, by an import path that the go command
-// knows in Dir, or with a version, as in go.etcd.io/etcd/server/v3@v3.5.4.
+// Program says what is built. It is a struct:
+//
+//	Package string   // a main package as the go command knows it in Dir, or with a
+//	                 // version, as in go.etcd.io/etcd/server/v3@v3.5.4
+//	Dir     string   // a directory of its module; "" is the current one
+//	Tags    []string // build tags
+//	Test    bool     // build the package's test binary
+//	Flags   []string // more flags of go build
+//	Overlay string   // a file as go build -overlay takes it
+//	Fixes   []Fix    // for modules that do not build; they go before the known ones
 type Program = build.Program
 
-// Fix chooses files of a module that does not build for the simulated host by itself.
+// Fix, in the Fixes of a [Program], makes a dependency build for the simulated host
+// (GOOS=wasip1). The module itself is not touched. It is a struct:
+//
+//	Module string            // what its path@version begins with
+//	Build  []string          // files to build, whatever system they are meant for
+//	Skip   []string          // files to leave out
+//	Add    map[string]string // more files, with their content
+//
+// Files are named by their paths in the module. Those for Unix often do, since flock and mmap
+// are there:
+//
+//	program.Fix{
+//		Module: "github.com/gofrs/flock@",
+//		Build:  []string{"flock_unix.go"},
+//		Skip:   []string{"flock_others.go"},
+//	}
+//
+// A replace line in go.mod that leads to a mended copy does the same.
 type Fix = build.Fix
 
 // A System is one whose nodes are Go programs. A [docker.System] lacks Program only.

@@ -59,7 +59,7 @@ type Setting struct {
 	Shows []string
 
 	// System starts the nodes and connects clients. It has to have what a world asks of
-	// it, see sim.System and docker.System. One value serves many runs, also at a time.
+	// it, see sim.System, program.System and docker.System. One value serves many runs, also at a time.
 	System harness.System
 	// CAS says that its clients can compare and set.
 	CAS bool
