@@ -221,11 +221,12 @@ func (t *tracer) Received(at int64, on *machine.Connection, client bool, n int) 
 	})
 }
 
-// Syncing implements [machine.Observer].
+// Syncing implements [machine.Observer]. One sync may lead to the next: a commit is often
+// that of the data, and then that of what points to it.
 func (t *tracer) Syncing(machine int, sync uint64) {
 	a := &t.programs[machine]
-	if len(a.pending) > 0 {
-		t.syncs[[2]uint64{uint64(machine), sync}] = a.pending
+	if ops := union(a.pending, a.led); len(ops) > 0 {
+		t.syncs[[2]uint64{uint64(machine), sync}] = ops
 	}
 	a.pending = nil
 }

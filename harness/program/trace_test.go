@@ -51,3 +51,17 @@ func TestTrace(t *testing.T) {
 	}, told)
 	require.Equal(t, run(nil), hash)
 }
+
+// An operation is not lost sight of between the syncs of a commit.
+func TestTraceThroughSyncs(t *testing.T) {
+	var synced [][]int
+	tr := newTracer(&World{}, &Trace{Take: func(_ sim.Event, ops []int) { synced = append(synced, ops) }})
+	tr.programs[0].comes([]int{7})
+	for sync := range uint64(3) {
+		tr.answered[7] = sync == 2 // then nobody waits any more
+		tr.Syncing(0, sync)
+		tr.Woken(0)
+		tr.Synced(0, 0, sync)
+	}
+	require.Equal(t, [][]int{{7}, {7}}, synced)
+}
