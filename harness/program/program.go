@@ -280,10 +280,12 @@ func (l line) Call(ctx context.Context, request []byte) (answer []byte, err erro
 			return harness.Definite(err)
 		}
 		defer t.Leave(c)
-		var failed error
 		done := false
 		forget := l.w.clients.Call(request, l.w.tracer.take(t.Worker()), func(reply []byte, err error) {
-			answer, failed, done = reply, err, true
+			if err != nil {
+				return // the program has ended: clientsExited is about to end the run, and says why
+			}
+			answer, done = reply, true
 			l.w.loop.Wake(t)
 		})
 		for !done && c.Err() == nil {
@@ -293,7 +295,7 @@ func (l line) Call(ctx context.Context, request []byte) (answer []byte, err erro
 			forget()
 			return c.Err()
 		}
-		return failed
+		return nil
 	})
 	return answer, err
 }
