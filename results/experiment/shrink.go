@@ -19,7 +19,8 @@ import (
 
 // ShrinkOptions bound the search for a smaller run.
 type ShrinkOptions struct {
-	// Time bounds the search. What was found by then is the answer.
+	// Time bounds the search, which begins when the run itself has been built and repeated.
+	// What was found by then is the answer.
 	Time time.Duration
 	// Progress is told after every run.
 	Progress func(Shrunk)
@@ -60,7 +61,7 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 	if s.Schedule, err = s.faults(); err != nil {
 		return Shrunk{}, err
 	}
-	k := &shrinker{ctx: ctx, opts: o, claim: claim, deadline: time.Now().Add(o.Time), best: Shrunk{Claim: claim}}
+	k := &shrinker{ctx: ctx, opts: o, claim: claim, best: Shrunk{Claim: claim}}
 	judged := s.Claims
 	s.Claims = []checkers.Claim{claim}
 	if !k.try(s) {
@@ -69,6 +70,7 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 		}
 		return Shrunk{}, fmt.Errorf("%s is not broken by this run, so there is nothing to make smaller", claim)
 	}
+	k.deadline = time.Now().Add(o.Time)
 	for k.seeds, k.helped = 1, true; !k.over(); {
 		if !k.helped {
 			if k.best.Ops <= large || k.seeds > 1 {
@@ -112,7 +114,7 @@ type shrinker struct {
 	ctx      context.Context
 	opts     ShrinkOptions
 	claim    checkers.Claim
-	deadline time.Time
+	deadline time.Time // zero until the search begins
 	best     Shrunk
 	last     int    // place of the last operation of the violation, in its history
 	helped   bool   // something became smaller
@@ -121,7 +123,7 @@ type shrinker struct {
 }
 
 func (k *shrinker) over() bool {
-	return k.err != nil || k.ctx.Err() != nil || !time.Now().Before(k.deadline)
+	return k.err != nil || k.ctx.Err() != nil || !k.deadline.IsZero() && !time.Now().Before(k.deadline)
 }
 
 // try runs a spec, and keeps it if the claim is broken by no more operations

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -118,4 +119,15 @@ func TestTold(t *testing.T) {
 		s.Workload = workload
 		require.Equal(t, named, slices.Contains(s.Command(), "--workload"), workload)
 	}
+}
+
+// However long it takes to build programs and to repeat the run, the search has its time.
+func TestShrinkHasItsTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		small, err := experiment.Shrink(t.Context(), spec("majority-lww", "clock", 3), checkers.Linearizable, experiment.ShrinkOptions{
+			Time: time.Minute, Progress: func(experiment.Shrunk) { time.Sleep(time.Hour) }}) // on synctest's clock
+		require.NoError(t, err)
+		require.Equal(t, 2, small.Runs)
+		require.False(t, small.Complete)
+	})
 }
