@@ -234,8 +234,10 @@ func (k *shrinker) fewerFaults() {
 			k.vary(func(s *Spec) { s.Schedule = slices.Delete(s.Schedule, i, i+1) })
 		}
 	}
-	// Only kinds that are left are asked for.
-	k.best.Spec.Nemesis = kindsLeft(k.best.Spec.Nemesis, k.best.Spec.Schedule)
+	// Only kinds that are left are asked for. Programs are told of them, so that is a change too.
+	if left := kindsLeft(k.best.Spec.Nemesis, k.best.Spec.Schedule); left != k.best.Spec.Nemesis {
+		k.vary(func(s *Spec) { s.Nemesis = left })
+	}
 	for i := range k.best.Spec.Schedule {
 		k.less(func(s *Spec) *time.Duration { return &s.Schedule[i].For })
 	}

@@ -131,3 +131,19 @@ func TestShrinkHasItsTime(t *testing.T) {
 		require.False(t, small.Complete)
 	})
 }
+
+// A search that ends early answers with a run that it has made.
+func TestShrinkAnswersWhatItRan(t *testing.T) {
+	s := spec("majority-lww", "clock,kill", 3)
+	s.SetDuration(10 * time.Second)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var ran experiment.Spec
+	small, err := experiment.Shrink(ctx, s, checkers.Linearizable, experiment.ShrinkOptions{Time: time.Hour, Progress: func(p experiment.Shrunk) {
+		if ran = p.Spec; p.Faults == 1 {
+			cancel()
+		}
+	}})
+	require.ErrorIs(t, err, context.Canceled)
+	require.Equal(t, ran.Nemesis, small.Spec.Nemesis)
+}
