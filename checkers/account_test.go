@@ -457,3 +457,33 @@ func TestRecoversAsksForThreeTries(t *testing.T) {
 		require.Equal(t, want, r.Verdict, r.Reason)
 	}
 }
+
+// Proofs of one variant do not count for another that was asked for by name.
+func TestTestedByVariant(t *testing.T) {
+	for _, c := range []struct {
+		asked         []string
+		first, others string // variants; the first fault is not proved
+		want          Verdict
+		reason        string
+	}{
+		{[]string{"kill"}, "stop", "", Held, "(9 kill)"},
+		{[]string{"kill", "kill:stop"}, "stop", "stop", Held, "(9 kill:stop)"},
+		{[]string{"kill", "kill:stop"}, "stop", "", Unknown, "was not seen to take effect"},
+		{[]string{"kill", "kill:stop"}, "", "stop", Unknown, "was not seen to take effect"},
+		{[]string{"kill", "kill:stop"}, "", "", Unknown, "1 kill:stop fault asked for, and 0 happened"},
+	} {
+		in := accounted()
+		manyFaults(&in, 10)
+		for i := range in.Account.Planned {
+			in.Account.Planned[i].Variant = c.others
+		}
+		in.Account.Planned[0].Variant, in.History.Faults[0].Effect.OK = c.first, false
+		check := system.TestedWith(TestedOptions{FaultKinds: c.asked})
+		r := check(in, Budget{})
+		require.Equal(t, c.want, r.Verdict, "%v: %s", c, r.Reason)
+		require.Contains(t, r.Reason, c.reason)
+
+		in.Account = nil
+		require.Equal(t, Held, check(in, Budget{}).Verdict, "a history alone is judged by kinds")
+	}
+}

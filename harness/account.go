@@ -57,12 +57,22 @@ type PlannedPhase struct {
 // PlannedFault is one episode as it was asked for.
 type PlannedFault struct {
 	// ID is that of the fault in the history that came of it; nil: it never began.
-	ID     *int          `json:"id,omitempty"`
-	Kind   string        `json:"kind"`
-	Detail string        `json:"detail"`
-	Nodes  []int         `json:"nodes,omitempty"`
-	At     time.Duration `json:"at_ns"` // from the start of the fault phase
-	For    time.Duration `json:"for_ns"`
+	ID      *int          `json:"id,omitempty"`
+	Kind    string        `json:"kind"`
+	Variant string        `json:"variant,omitempty"` // see [VariantOf]
+	Detail  string        `json:"detail"`
+	Nodes   []int         `json:"nodes,omitempty"`
+	At      time.Duration `json:"at_ns"` // from the start of the fault phase
+	For     time.Duration `json:"for_ns"`
+}
+
+// VariantOf returns which variant of its kind a fault is, if it tells that by a method
+// Variant() string.
+func VariantOf(f Fault) string {
+	if v, ok := f.(interface{ Variant() string }); ok {
+		return v.Variant()
+	}
+	return ""
 }
 
 // Crash is a node's process that ended, or could not start, though no fault had
@@ -142,7 +152,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 	}
 	for i, e := range r.test.Faults {
 		p := PlannedFault{
-			Kind: e.Fault.Kind(), Detail: e.Fault.String(), Nodes: e.Fault.Nodes(),
+			Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Detail: e.Fault.String(), Nodes: e.Fault.Nodes(),
 			At: e.At, For: min(e.For, r.test.During-e.At),
 		}
 		if r.faults.ids != nil { // the fault phase began

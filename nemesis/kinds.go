@@ -21,8 +21,8 @@ type Kind struct {
 	OnlyNamed []string
 	// Needs is what a world must be able to do; "": any world will do.
 	Needs harness.Capability
-	// VariantNeeds is what some variants need instead. Their faults tell which variant
-	// they are by a method Variant() string.
+	// VariantNeeds is what some variants need instead. All faults of such a kind tell which
+	// variant they are by a method Variant() string, unless that is a size, see [Draw.Targets].
 	VariantNeeds map[string]harness.Capability
 	// On is what the fault acts on. A schedule never lets two faults act on the same
 	// thing at a time, since their proofs would contradict each other: on the process or

@@ -76,12 +76,15 @@ func (s Spec) Variants() []Spec {
 }
 
 // SpecOf returns a fault's kind, with its variant if it tells that.
-func SpecOf(f harness.Fault) Spec {
-	s := Spec{Kind: f.Kind()}
-	if v, ok := f.(interface{ Variant() string }); ok {
-		s.Variant = v.Variant()
+func SpecOf(f harness.Fault) Spec { return Spec{Kind: f.Kind(), Variant: harness.VariantOf(f)} }
+
+// Told returns as much of a spec as its faults tell of themselves, see [SpecOf]. None tells its
+// options, or a variant that is only a size.
+func (s Spec) Told() Spec {
+	if k, err := kindNamed(s.Kind); err != nil || k.VariantNeeds == nil || slices.Contains(sizes, s.Variant) {
+		return Spec{Kind: s.Kind}
 	}
-	return s
+	return Spec{Kind: s.Kind, Variant: s.Variant}
 }
 
 // Overlaps reports whether two specs may mean the same fault. One without a variant may be

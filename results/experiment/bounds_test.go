@@ -132,3 +132,18 @@ func TestParseClaims(t *testing.T) {
 	_, err = experiment.ParseClaims("")
 	require.Error(t, err)
 }
+
+// The store may not recover from errors of a disk that has spoiled its files, and only the
+// world of programs has such errors.
+func TestPromisesAreOfWhatCanBeDrawn(t *testing.T) {
+	for world, holds := range map[string]bool{experiment.Sim: true, experiment.Program: false} {
+		for _, faults := range []string{"disk", "disk:slow,disk"} {
+			s := spec("abd", faults, 1)
+			s.World = world
+			d, err := s.Deployed()
+			require.NoError(t, err)
+			require.Equal(t, holds, d.Expect(checkers.Recovers).Holds, "%s in %s", faults, world)
+			require.False(t, d.Expect(checkers.Available).Holds)
+		}
+	}
+}

@@ -268,7 +268,11 @@ func kindsLeft(list string, schedule []harness.Episode) string {
 	}
 	var left []string
 	for _, s := range specs {
-		if slices.ContainsFunc(schedule, func(e harness.Episode) bool { return s.Overlaps(nemesis.SpecOf(e.Fault)) }) {
+		means := func(e harness.Episode) bool {
+			f, told := nemesis.SpecOf(e.Fault), s.Told()
+			return f == told || told.Variant == "" && s.Overlaps(f)
+		}
+		if slices.ContainsFunc(schedule, means) {
 			left = append(left, s.String())
 		}
 	}

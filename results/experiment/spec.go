@@ -93,7 +93,34 @@ func (s *Spec) Deployed() (subject.Deployed, error) {
 	if _, err := s.setting(); err != nil {
 		return subject.Deployed{}, err
 	}
-	return s.Subject.Deployed(s.choice())
+	c := s.choice()
+	d, err := s.Subject.Deployed(c)
+	if c.Nemesis = s.drawn(); err != nil || c.Nemesis == s.Nemesis {
+		return d, err
+	}
+	// A variant that is never drawn takes no promise away.
+	narrow, err := s.Subject.Deployed(c)
+	d.Claimed, d.Expect = narrow.Claimed, narrow.Expect
+	return d, err
+}
+
+// drawn is the nemesis list with the variants that are possible in place of each kind whose
+// needs are all its variants'.
+func (s *Spec) drawn() string {
+	faults, _ := nemesis.Parse(s.Nemesis) // the subject refuses a wrong list
+	var list []string
+	for _, f := range faults {
+		variants := slices.DeleteFunc(f.Variants(), func(v nemesis.Spec) bool { return f.Needs() != "" || !s.possible(v) })
+		if len(variants) == 0 {
+			list = append(list, f.String())
+		}
+		for _, v := range variants {
+			if !slices.Contains(faults, v) {
+				list = append(list, v.String())
+			}
+		}
+	}
+	return strings.Join(list, ",")
 }
 
 // choice is what the spec asks of its subject.
@@ -343,7 +370,7 @@ func (s *Spec) faultKinds() []string {
 	}
 	kinds := make([]string, len(specs))
 	for i := range specs {
-		kinds[i] = specs[i].Kind
+		kinds[i] = specs[i].Told().String()
 	}
 	return kinds
 }

@@ -13,7 +13,8 @@ import (
 	"github.com/assay-chaos/assay/internal/words"
 )
 
-// kindOfFault is what a run can rest on of one kind of fault.
+// kindOfFault is what a run can rest on of one kind of fault, or of a variant that was
+// asked for by name.
 type kindOfFault struct {
 	kind          string
 	asked, proved int
@@ -60,10 +61,20 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 	h, lasts := in.History, provesLasting(in)
 	phase := faultPhase(h)
 	plan, clients := planOf(in, phase.Start), askedIn(in)
+	happened := map[string]int{} // by kind, and by variant too
+	count := func(kind, variant, why string) {
+		happened[kind]++
+		if named := kind + ":" + variant; slices.Contains(kinds, named) {
+			happened[named]++
+			kind = named
+		}
+		found.count(kind, why)
+	}
 	for n := range h.Faults {
 		f := &h.Faults[n]
 		why := unproved(f, lasts)
-		if asked, known := plan.take(f); why == "" && known {
+		asked, known := plan.take(f)
+		if why == "" && known {
 			why = outOfTime(f, asked, phase)
 		}
 		if why == "" && !busy.during(f.Start, f.End) {
@@ -75,27 +86,34 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		if why != "" {
 			why = fmt.Sprintf("fault %d (%s %s) %s", f.ID, f.Kind, f.Detail, why)
 		}
-		found.count(f.Kind, why)
+		count(f.Kind, asked.Variant, why)
 	}
 	for _, p := range plan {
-		found.count(p.Kind, fmt.Sprintf("a fault (%s %s) was asked for at %s of the fault phase, and never began", p.Kind, p.Detail, view.Span(int64(p.At))))
+		count(p.Kind, p.Variant, fmt.Sprintf("a fault (%s %s) was asked for at %s of the fault phase, and never began", p.Kind, p.Detail, view.Span(int64(p.At))))
 	}
-	for n, kind := range kinds {
-		asked := 0
-		for _, other := range kinds[:n+1] {
-			if other == kind {
-				asked++
+	found.countAbsent(in.Account, kinds, happened)
+	return found
+}
+
+// countAbsent adds a fault for each entry of kinds that is left without an episode.
+func (i *injected) countAbsent(a *harness.Account, kinds []string, happened map[string]int) {
+	asked := map[string]int{}
+	for _, entry := range kinds {
+		kind, _, named := strings.Cut(entry, ":")
+		asked[kind]++
+		if named && a != nil { // a history alone does not tell variants
+			if asked[entry]++; happened[entry] < asked[entry] {
+				kind = entry
 			}
 		}
-		if k := found.of(kind); k.asked < asked {
-			why := fmt.Sprintf("%s asked for, and %d happened", words.Plural(asked, kind+" fault"), k.asked)
-			if in.Account != nil && in.Account.Interrupted {
+		if happened[kind] < asked[kind] {
+			why := fmt.Sprintf("%s asked for, and %d happened", words.Plural(asked[kind], kind+" fault"), happened[kind])
+			if a != nil && a.Interrupted {
 				why += " before the run was ended"
 			}
-			found.count(kind, why)
+			i.count(kind, why)
 		}
 	}
-	return found
 }
 
 // provesLasting reports whether the faults of a history were observed a second time,

@@ -33,7 +33,8 @@ type TestedOptions struct {
 	// MinFaults is how many fault episodes the history must hold.
 	MinFaults int
 	// FaultKinds are the kinds of fault that were asked for, one entry for each
-	// episode that there must be at least.
+	// episode that there must be at least. A variant, as in "disk:bitflip", is judged
+	// apart from the rest of its kind, where an account tells which faults are of it.
 	FaultKinds []string
 }
 

@@ -1,0 +1,28 @@
+package experiment_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results/experiment"
+)
+
+func TestNamedVariantsHaveToHappen(t *testing.T) {
+	for faults, want := range map[string]string{
+		"disk,disk:slow:one":     "2 faults that took effect and healed",
+		"disk:slow,disk:bitflip": "1 disk:bitflip fault asked for, and 0 happened",
+	} {
+		s := spec("abd", faults, 1)
+		for node := range 2 {
+			s.Schedule = append(s.Schedule, harness.Episode{For: time.Second, Fault: &nemesis.SlowDisk{Targets: []int{node}, Delay: 20 * time.Millisecond}})
+		}
+		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+		require.NoError(t, err)
+		require.Contains(t, out.Result(checkers.Tested).Reason, want)
+	}
+}
