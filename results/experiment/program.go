@@ -85,15 +85,15 @@ func Twice(ctx context.Context, s Spec, o Options) (out *trial.Outcome, differen
 	if err != nil {
 		return nil, "", err
 	}
+	if out.Hash != again.Hash {
+		different = "the history"
+	}
 	if s.World != Program {
-		if out.Hash != again.Hash {
-			different = "the history"
-		}
 		return out, different, nil
 	}
 	call, parted := worlds[0].Parted(worlds[1])
 	if !parted {
-		return out, "", nil
+		return out, different, nil
 	}
 	o.record = &program.Record{From: call, To: call + 1}
 	if _, err := Execute(ctx, s, o); err != nil || len(o.record.Calls) == 0 {

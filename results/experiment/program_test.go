@@ -3,6 +3,7 @@ package experiment_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -35,12 +36,17 @@ func (kv) Inspect(context.Context, harness.World, int, []string) ([]harness.Repl
 	return nil, errors.ErrUnsupported
 }
 
-// A run of programs is kept with their hashes, and is run again with the same ones only.
-func TestProgramsAreRecorded(t *testing.T) {
-	of := &subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "only", System: kv{}}}}
-	s := experiment.Default(of, experiment.Program)
+func programSpec(system harness.System) experiment.Spec {
+	s := experiment.Default(&subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "only", System: system}}}, experiment.Program)
 	s.Setting, s.Nodes, s.Nemesis, s.Seed, s.Claims = "only", 1, "pause", 1, []checkers.Claim{checkers.Linearizable}
 	s.SetDuration(2 * time.Second)
+	return s
+}
+
+// A run of programs is kept with their hashes, and is run again with the same ones only.
+func TestProgramsAreRecorded(t *testing.T) {
+	s := programSpec(kv{})
+	of := s.Subject
 	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 	require.NoError(t, err)
 	require.Equal(t, checkers.Held, out.Result(checkers.Linearizable).Verdict, out.Story())
@@ -62,4 +68,33 @@ func TestProgramsAreRecorded(t *testing.T) {
 	_, err = experiment.Execute(t.Context(), again, experiment.Options{})
 	require.ErrorIs(t, err, experiment.ErrPrograms)
 	require.ErrorContains(t, err, "that of the nodes was 0123456789ab, and is "+out.Record().Programs.Nodes[:12])
+}
+
+func TestOtherClientsAreRefused(t *testing.T) {
+	s := programSpec(kv{})
+	s.Programs.Clients = "0123456789abcdef"
+	_, err := experiment.Execute(t.Context(), s, experiment.Options{})
+	require.ErrorContains(t, err, "that of the clients was 0123456789ab")
+}
+
+// fickle is a store whose nodes never get the same environment again.
+type fickle struct {
+	kv
+	asked int
+}
+
+func (f *fickle) Container(node int, peers []docker.Peer) docker.Container {
+	c := f.kv.Container(node, peers)
+	f.asked++
+	c.Env = map[string]string{"TOKEN": fmt.Sprintf("%04d", f.asked)}
+	return c
+}
+
+// Two runs differ as soon as a program is told something else, though no client notices.
+func TestTwiceNamesAHostCall(t *testing.T) {
+	s := programSpec(&fickle{})
+	s.Rate = 20
+	_, different, err := experiment.Twice(t.Context(), s, experiment.Options{})
+	require.NoError(t, err)
+	require.Regexp(t, `^host call #\d+ .* \w+\(`, different)
 }

@@ -5,8 +5,9 @@ import "time"
 // Host calls about the process itself: arguments, time, random numbers, and waiting.
 
 // putStrings writes strings that end with a zero byte, and a pointer to each.
-func putStrings(m memory, list []string, ptrs, buf uint64) errno {
+func putStrings(p *process, m memory, list []string, ptrs, buf uint64) errno {
 	for i, s := range list {
+		p.c.trail.addBytes([]byte(s))
 		m.putUint32(ptrs+4*uint64(i), uint32(buf))
 		buf += uint64(copy(m[buf:], s))
 		m[buf] = 0
@@ -27,9 +28,9 @@ func putSizes(m memory, list []string, n, size uint64) errno {
 }
 
 func argsSizes(p *process, m memory, a []uint64) errno    { return putSizes(m, p.args, a[0], a[1]) }
-func argsGet(p *process, m memory, a []uint64) errno      { return putStrings(m, p.args, a[0], a[1]) }
+func argsGet(p *process, m memory, a []uint64) errno      { return putStrings(p, m, p.args, a[0], a[1]) }
 func environSizes(p *process, m memory, a []uint64) errno { return putSizes(m, p.env, a[0], a[1]) }
-func environGet(p *process, m memory, a []uint64) errno   { return putStrings(m, p.env, a[0], a[1]) }
+func environGet(p *process, m memory, a []uint64) errno   { return putStrings(p, m, p.env, a[0], a[1]) }
 
 // realtime is the number of the wall clock; the others are the monotonic one.
 const realtime = 0
@@ -44,6 +45,7 @@ func clockTime(p *process, m memory, a []uint64) errno {
 	if a[0] != realtime {
 		reading := p.monotonic()
 		p.m.felt.MonotonicAt, p.m.felt.MonotonicLead = p.now, time.Duration(reading-p.now)
+		p.c.trail.add(uint64(reading))
 		m.putUint64(a[2], uint64(uptime+reading))
 		return success
 	}
