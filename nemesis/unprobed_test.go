@@ -142,3 +142,41 @@ func TestVariantsThatHaveToBeNamed(t *testing.T) {
 		}
 	}
 }
+
+// misreporting is a world whose links tell of something that they should not have done.
+type misreporting struct {
+	harness.World
+	change func(c *harness.Carried, now int64)
+}
+
+func (m misreporting) Carried(ctx context.Context, l harness.Link) (harness.Carried, error) {
+	c, err := m.World.Carried(ctx, l)
+	m.change(&c, m.Now())
+	return c, err
+}
+
+func TestLinksThatContradictTheirFault(t *testing.T) {
+	for want, change := range map[string]func(*harness.Carried, int64){
+		"has not been all the while": func(c *harness.Carried, now int64) { c.Since = now },
+		"are still struck":           func(c *harness.Carried, _ int64) { c.Lost++ },
+		"were not late":              func(c *harness.Carried, _ int64) { c.Arrived++ },
+	} {
+		f := undergo(t, "abd", &planted{Fault: unprobed()["delay"](), bug: func(w harness.World) harness.World { return misreporting{w, change} }})
+		require.Contains(t, f.InForce.Evidence+f.Recovery.Evidence, want)
+	}
+}
+
+// weak is a world whose clocks are a little less wrong than they should be.
+type weak struct{ harness.World }
+
+func (w weak) SetClock(ctx context.Context, node int, c harness.Clock, lease time.Duration) error {
+	c.Offset, c.Drift = c.Offset*99/100, c.Drift*0.99
+	return w.World.SetClock(ctx, node, c, lease)
+}
+
+func TestTimersAreMeasuredClosely(t *testing.T) {
+	for _, name := range []string{"timers jump", "fast timers", "slow timers"} {
+		f := undergo(t, "abd", &planted{Fault: unprobed()[name](), bug: func(w harness.World) harness.World { return weak{w} }})
+		require.False(t, f.InForce.OK, f.InForce.Evidence)
+	}
+}

@@ -128,3 +128,24 @@ func TestLocksMappingsAndSpace(t *testing.T) {
 	require.NoError(t, failing(harness.DiskAllocate).Apply(t.Context(), c.World, time.Minute))
 	require.Equal(t, "0 GiB", try("statfs"))
 }
+
+// stillFailing is a world in which calls go on failing, whatever it says of its disks.
+type stillFailing struct{ *World }
+
+func (w stillFailing) Felt(ctx context.Context, node int) (harness.Felt, error) {
+	f, err := w.World.Felt(ctx, node)
+	f.Failed[harness.DiskSync] += uint64(w.Now())
+	return f, err
+}
+
+func TestFailingDiskThatIsNotHealed(t *testing.T) {
+	c, f := start(t, Config{Nodes: 1, Seed: 1}), failing(harness.DiskSync)
+	require.NoError(t, f.Apply(t.Context(), c.World, time.Minute))
+	require.Error(t, c.useDisk())
+	require.Error(t, c.put(0, "exit", "1"))
+	require.NoError(t, c.Wipe(t.Context(), 0))
+	require.NoError(t, f.Heal(t.Context(), c.World))
+	c.refutes(f.ProveHealed, "was not started again")
+	_, err := f.ProveHealed(t.Context(), stillFailing{c.World})
+	require.ErrorContains(t, err, "its calls still fail")
+}

@@ -3,6 +3,8 @@ package machine
 import (
 	"bytes"
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -186,4 +188,35 @@ func TestBadDisk(t *testing.T) {
 	require.Equal(t, 4, bits)
 	require.Equal(t, 4, m.ProbeDisk().Spoiled)
 	require.EqualValues(t, 4, m.Felt().Damaged)
+}
+
+// A disk that is kinder than a real one hides bugs: all that may be lost is, with some seed.
+func TestPowerTakesWhatItMay(t *testing.T) {
+	seen := map[string]bool{}
+	for seed := range uint64(50) {
+		m, clock, open := newDisk(t, seed)
+		f := open("/f")
+		open("/later")
+		at, done := m.disk.startSync(clock.now, m.c.cfg.Sync, f)
+		clock.At(at, done)
+		require.True(t, m.Syncing())
+		f.write(clock.now, bytes.Repeat([]byte{1}, 2*sector), 0) // too late for that sync
+		clock.run(4 * time.Second)
+		m.LosePower()
+		seen[fmt.Sprint("sectors: ", bytes.Count(content2bytes(&f.content), []byte{1})/sector)] = true
+		_, err := m.ReadFile("/later")
+		seen[fmt.Sprint("the later name: ", err == nil)] = true
+	}
+	require.ElementsMatch(t, []string{"sectors: 0", "sectors: 1", "sectors: 2", "the later name: true", "the later name: false"}, slices.Collect(maps.Keys(seen)))
+}
+
+func TestRotKeepsToItsFiles(t *testing.T) {
+	m, clock, open := newDisk(t, 1)
+	f := open("/f")
+	f.write(clock.now, []byte("a record"), 0)
+	syncFile(m, clock, f)
+	for spoiled, files := range []harness.Files{"other", "f"} {
+		m.SetDisk(harness.Disk{Rot: time.Hour, Files: files})
+		require.Equal(t, spoiled, m.ProbeDisk().Spoiled)
+	}
 }

@@ -3,6 +3,7 @@ package machine
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -103,5 +104,38 @@ func TestFilesOfAFault(t *testing.T) {
 		_, e := w.f.write(w.p, []byte("x"))
 		require.Equal(t, want, e, files)
 		require.Equal(t, want == success, w.text() == "x", files)
+	}
+}
+
+func TestErrorsReachEveryCall(t *testing.T) {
+	c := newCaller(t)
+	c.f.sync = true
+	c.fail("", harness.DiskSync)
+	require.Equal(t, eIO, c.call("fd_write", 0, 0, 1, answer), "with O_SYNC")
+	require.Equal(t, eIO, c.call("fd_pwrite", 0, 0, 1, 0, answer), "with O_SYNC")
+	c.fail("", harness.DiskWrite)
+	require.Equal(t, eIO, c.call("fd_filestat_set_size", 0, 0))
+}
+
+// An error of the disk excuses an end that the program has chosen, and only for a while.
+func TestWhatAnErrorExcuses(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, after string        // what it logs
+		later         time.Duration // it ends, on a disk that was healed at once
+		want          string
+	}{
+		"a second later":           {later: time.Second, want: "EIO"},
+		"any later":                {later: time.Second + 1},
+		"the runtime gives up":     {after: "fatal error: sync: unlock of unlocked mutex"},
+		"an earlier process's bug": {before: "panic: runtime error: index out of range", want: "EIO"},
+	} {
+		w := newWriter(t)
+		w.p.m.log.line(0, c.before)
+		w.fail("", harness.DiskSync)
+		require.Equal(t, eIO, w.sync())
+		w.fail("")
+		w.p.now += int64(c.later)
+		w.p.m.log.line(w.p.now, c.after)
+		require.Equal(t, c.want, w.p.diskError(), name)
 	}
 }
