@@ -47,7 +47,7 @@ type World interface {
 	// Terminate asks a node's process to end, as SIGTERM does, and kills it if it is still
 	// there after the grace period. It returns when the process is gone, with how it
 	// has ended, which is never a Crash. From then on all is as after Kill.
-	Terminate(ctx context.Context, node int, grace, lease time.Duration) (how string, err error)
+	Terminate(ctx context.Context, node int, grace, lease time.Duration) (Ending, error)
 	// LosePower switches the machines of some nodes off, all at the same moment, and
 	// returns when they are. Their processes are gone, of what was not synced a part
 	// is, and nobody is told. The world chooses the moment, which may be some tens of

@@ -112,8 +112,8 @@ func (w *memWorld) SetLink(context.Context, harness.Link, harness.Impairment, ti
 func (w *memWorld) Carried(context.Context, harness.Link) (harness.Carried, error) {
 	return harness.Carried{}, errors.ErrUnsupported
 }
-func (w *memWorld) Terminate(context.Context, int, time.Duration, time.Duration) (string, error) {
-	return "", errors.ErrUnsupported
+func (w *memWorld) Terminate(context.Context, int, time.Duration, time.Duration) (harness.Ending, error) {
+	return harness.Ending{}, errors.ErrUnsupported
 }
 func (w *memWorld) Traffic(context.Context, []harness.Link) ([]harness.Traffic, error) {
 	return nil, errors.ErrUnsupported

@@ -17,9 +17,9 @@ type Kill struct {
 	// Grace is how long they have after SIGTERM until SIGKILL; 0: they are killed at once.
 	Grace time.Duration `json:",omitempty"`
 
-	before []uint64       // incarnations, to prove that the process is another one
-	felt   []harness.Felt // before; nil: this world cannot see it
-	ended  []string       // how each process has ended after SIGTERM
+	before []uint64         // incarnations, to prove that the process is another one
+	felt   []harness.Felt   // before; nil: this world cannot see it
+	ended  []harness.Ending // how each process has ended after SIGTERM
 }
 
 const (
@@ -86,7 +86,7 @@ func (k *Kill) Apply(ctx context.Context, w harness.World, lease time.Duration) 
 		return err
 	}
 	if k.Grace > 0 {
-		k.ended = make([]string, len(k.Targets))
+		k.ended = make([]harness.Ending, len(k.Targets))
 		return each(ctx, w, k.Targets, func(ctx context.Context, i, n int) (err error) {
 			k.ended[i], err = w.Terminate(ctx, n, k.Grace, lease)
 			return err
@@ -128,24 +128,17 @@ func (k *Kill) ProveApplied(ctx context.Context, w harness.World) (string, error
 	if err != nil {
 		return "", err
 	}
-	signalled, err := k.signalled(ctx, w)
+	signalled, err := k.signalled()
 	return proved(err, "no process on "+nodeList(k.Targets)+signalled)
 }
 
 // signalled sees that SIGTERM, if it was sent, has reached each process.
-func (k *Kill) signalled(ctx context.Context, w harness.World) (evidence string, err error) {
-	if k.ended == nil {
-		return "", nil
-	}
-	now, err := feltBy(ctx, w, k.Targets)
-	if err != nil || now == nil || k.felt == nil {
-		return unseen, err
-	}
-	for i, n := range k.Targets {
-		if now[i].Signals == k.felt[i].Signals {
-			return "", fmt.Errorf("n%d: SIGTERM never reached its process, which %s", n, k.ended[i])
+func (k *Kill) signalled() (evidence string, err error) {
+	for i, e := range k.ended {
+		if !e.Signalled {
+			return "", fmt.Errorf("n%d: SIGTERM never reached its process, which %s", k.Targets[i], e.How)
 		}
-		evidence += fmt.Sprintf("; n%d got SIGTERM and %s", n, k.ended[i])
+		evidence += fmt.Sprintf("; n%d got SIGTERM and %s", k.Targets[i], e.How)
 	}
 	return evidence, nil
 }

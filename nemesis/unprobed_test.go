@@ -112,8 +112,8 @@ func TestFaultsThatNobodyNotices(t *testing.T) {
 // abrupt is a world that kills the processes that it should ask to end.
 type abrupt struct{ harness.World }
 
-func (a abrupt) Terminate(ctx context.Context, node int, _, lease time.Duration) (string, error) {
-	return "was killed", a.Kill(ctx, node, lease)
+func (a abrupt) Terminate(ctx context.Context, node int, _, lease time.Duration) (harness.Ending, error) {
+	return harness.Ending{How: "was killed"}, a.Kill(ctx, node, lease)
 }
 
 func TestKillIsNoStop(t *testing.T) {

@@ -113,8 +113,8 @@ func (w *World) SetLink(context.Context, harness.Link, harness.Impairment, time.
 func (w *World) Carried(context.Context, harness.Link) (harness.Carried, error) {
 	return harness.Carried{}, errClients
 }
-func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (string, error) {
-	return "", errClients
+func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (harness.Ending, error) {
+	return harness.Ending{}, errClients
 }
 func (w *World) Traffic(context.Context, []harness.Link) ([]harness.Traffic, error) {
 	return nil, errClients

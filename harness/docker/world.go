@@ -167,8 +167,8 @@ func (w *World) Carried(context.Context, harness.Link) (harness.Carried, error) 
 var errTerminate = errors.New("docker: containers are killed, and never asked to end: use the world program")
 
 // Terminate implements [harness.World]. It cannot be done here.
-func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (string, error) {
-	return "", errTerminate
+func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (harness.Ending, error) {
+	return harness.Ending{}, errTerminate
 }
 
 // errPower is why no machine loses its power: its disk would have to forget what the

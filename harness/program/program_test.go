@@ -291,9 +291,9 @@ func TestTerminate(t *testing.T) {
 			require.NoError(t, c.put(0, "linger", x.linger))
 		}
 		began := c.Now()
-		how, err := c.Terminate(t.Context(), 0, 2*time.Second, 500*time.Millisecond)
+		ended, err := c.Terminate(t.Context(), 0, 2*time.Second, 500*time.Millisecond)
 		require.NoError(t, err)
-		require.Equal(t, x.how, how)
+		require.Equal(t, harness.Ending{How: x.how, Signalled: true}, ended)
 		require.Equal(t, x.takes, time.Duration(c.Now()-began).Round(10*time.Millisecond))
 		require.False(t, c.status(0).Up)
 		felt, err := c.Felt(t.Context(), 0)

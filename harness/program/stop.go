@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 	"github.com/assay-chaos/assay/internal/words"
 )
@@ -32,16 +33,17 @@ func (s *stop) end(how string) {
 }
 
 // Terminate implements [harness.World]. The process ends also if ctx is done first.
-func (w *World) Terminate(ctx context.Context, i int, grace, lease time.Duration) (string, error) {
+func (w *World) Terminate(ctx context.Context, i int, grace, lease time.Duration) (harness.Ending, error) {
 	n, err := w.leased(i, lease)
 	if err != nil {
-		return "", err
+		return harness.Ending{}, err
 	}
 	if n.stop.pending() {
-		return "", fmt.Errorf("program: node %d is stopping already", i)
+		return harness.Ending{}, fmt.Errorf("program: node %d is stopping already", i)
 	}
+	before := n.Felt().Signals
 	if err := n.Signal(sigterm); err != nil {
-		return "", fmt.Errorf("program: node %d: %w", i, err)
+		return harness.Ending{}, fmt.Errorf("program: node %d: %w", i, err)
 	}
 	s := &stop{lease: lease}
 	n.stop = s
@@ -64,7 +66,7 @@ func (w *World) Terminate(ctx context.Context, i int, grace, lease time.Duration
 		}
 		return nil
 	})
-	return s.how, err
+	return harness.Ending{How: s.how, Signalled: n.Felt().Signals > before}, err
 }
 
 // stopped begins the lease of a node whose process was asked to end, and is gone.

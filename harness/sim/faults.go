@@ -61,11 +61,11 @@ func (w *World) Kill(_ context.Context, node int, lease time.Duration) error {
 }
 
 // errTerminate is why no process ends gracefully.
-var errTerminate = errors.New("sim: nodes are state machines here, and take no signals: use the world program")
+var errTerminate = errors.New("sim: nodes are state machines here, and take no signals: use the world program or docker")
 
 // Terminate implements [harness.World]. It cannot be done here.
-func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (string, error) {
-	return "", errTerminate
+func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (harness.Ending, error) {
+	return harness.Ending{}, errTerminate
 }
 
 // LosePower implements [harness.World]. Clients hear nothing either: calls of a machine that

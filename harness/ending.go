@@ -1,0 +1,8 @@
+package harness
+
+// Ending is what became of a process that was asked to end.
+type Ending struct {
+	How string // as in "exited with status 0"
+	// Signalled says that the process has taken the signal, or was ended by it.
+	Signalled bool
+}
