@@ -5,6 +5,8 @@
 //
 //   - [RoleHolder] owns the network namespace and address of one node, and
 //     sends and receives probe packets in it;
+//   - [RoleLink] joins that namespace, and delays, drops or copies the packets
+//     that arrive over bad links (CAP_NET_ADMIN, CAP_NET_RAW);
 //   - [RoleHost] sits in the network and process namespaces of the engine's
 //     machine, cuts links between nodes, counts their packets, and reads how
 //     long they ran (CAP_NET_ADMIN);
@@ -39,6 +41,7 @@ const EnvRole = "ASSAY_AGENT_ROLE"
 // The roles.
 const (
 	RoleHolder = "holder"
+	RoleLink   = "link"
 	RoleHost   = "host"
 	RoleClock  = "clock"
 	RoleReaper = "reaper"
@@ -83,6 +86,8 @@ func newRole(role string) (player, error) {
 	switch role {
 	case RoleHolder:
 		return &holder{}, nil
+	case RoleLink:
+		return newLinks(os.Getenv(EnvNetwork))
 	case RoleHost:
 		return &host{fabric: fabric{name: os.Getenv(EnvTable), network: os.Getenv(EnvNetwork)}}, nil
 	case RoleClock:
@@ -90,5 +95,5 @@ func newRole(role string) (player, error) {
 	case RoleReaper:
 		return newReaper(os.Getenv(EnvRun)), nil
 	}
-	return nil, fmt.Errorf("unknown role %q in %s: want holder, host, clock or reaper", role, EnvRole)
+	return nil, fmt.Errorf("unknown role %q in %s: want holder, link, host, clock or reaper", role, EnvRole)
 }

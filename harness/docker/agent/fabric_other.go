@@ -9,6 +9,8 @@ type fabric struct{ name, network string }
 
 var errNotLinux = errors.New("agents run in Linux containers only")
 
+func newLinks(string) (player, error) { return nil, errNotLinux }
+
 func (f *fabric) start() (owner bool, err error) { return false, errNotLinux }
 func (f *fabric) cut([]CutLink) error            { return errNotLinux }
 func (f *fabric) count() error                   { return errNotLinux }

@@ -40,6 +40,12 @@ func (h *host) handle(_ context.Context, op string, raw json.RawMessage) (any, e
 		}
 		links, err := h.fabric.traffic(a.Links)
 		return TrafficResult{Links: links}, err
+	case OpHeeds:
+		pid, err := args[int](op, raw)
+		if err != nil {
+			return nil, err
+		}
+		return heedsTerm("/proc", pid)
 	case OpWork:
 		a, err := args[WorkArgs](op, raw)
 		if err != nil {

@@ -3,6 +3,7 @@ package agent
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 
 	"github.com/google/nftables"
 	"github.com/google/nftables/expr"
@@ -54,8 +55,8 @@ func (m *meter) start(conn *nftables.Conn, table *nftables.Table, network string
 	return nil
 }
 
-// count makes one chain with its set.
-func count(conn *nftables.Conn, table *nftables.Table, network netip.Prefix, name string, hook *nftables.ChainHook, priority int32) (*nftables.Set, error) {
+// count makes one chain with its set. What one of the rules in except takes is not counted.
+func count(conn *nftables.Conn, table *nftables.Table, network netip.Prefix, name string, hook *nftables.ChainHook, priority int32, except ...[]expr.Any) (*nftables.Set, error) {
 	pair, err := nftables.ConcatSetType(nftables.TypeIPAddr, nftables.TypeIPAddr)
 	if err != nil {
 		return nil, err
@@ -91,7 +92,7 @@ func count(conn *nftables.Conn, table *nftables.Table, network netip.Prefix, nam
 	own = append(own,
 		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: 12, Len: 8},
 		&expr.Dynset{SrcRegKey: 1, SetName: set.Name, SetID: set.ID, Operation: uint32(unix.NFT_DYNSET_OP_UPDATE), Exprs: []expr.Any{&expr.Counter{}}})
-	for _, exprs := range [][]expr.Any{probe, own} {
+	for _, exprs := range slices.Concat([][]expr.Any{probe}, except, [][]expr.Any{own}) {
 		conn.AddRule(&nftables.Rule{Table: table, Chain: chain, Exprs: exprs})
 	}
 	return set, nil

@@ -8,7 +8,7 @@ import (
 // Environment variables that configure the roles.
 const (
 	EnvTable   = "ASSAY_TABLE"   // host: name of its nftables table
-	EnvNetwork = "ASSAY_NETWORK" // host: the run's network, as ADDRESS/BITS
+	EnvNetwork = "ASSAY_NETWORK" // host, link: the run's network, as ADDRESS/BITS
 	EnvRun     = "ASSAY_RUN"     // reaper: value of LabelRun to remove
 )
 

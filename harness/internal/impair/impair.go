@@ -1,4 +1,4 @@
-// Package impair decides what a bad link of a simulated world does to each message, and
+// Package impair decides what a bad link does to each message, and
 // keeps count of what the world reports back. Moving the messages is up to the world.
 package impair
 

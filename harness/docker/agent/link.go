@@ -1,0 +1,22 @@
+package agent
+
+import (
+	"net/netip"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// The operations of [RoleLink]. A link is named by its sender's address.
+const (
+	OpImpair  = "impair"  // ImpairArgs → nil
+	OpCarried = "carried" // netip.Addr → harness.Carried
+)
+
+// ImpairArgs changes what is wrong with a link, until the lease is over.
+type ImpairArgs struct {
+	From       netip.Addr         `json:"from"`
+	Impairment harness.Impairment `json:"impairment"`
+	Now        int64              `json:"now"` // by the run's clock, for Carried.Since
+	Lease      time.Duration      `json:"lease_ns"`
+}

@@ -1,0 +1,189 @@
+package agent
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/netip"
+	"slices"
+	"sort"
+	"sync"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/impair"
+)
+
+// links is the agent for the links that lead to one node. It takes their packets from a
+// [queue], and does to each what package impair decides, as the simulated worlds do.
+//
+// It sits at the receiver because a packet that is held at the sender still counts against
+// its socket: TCP would send next to nothing more until it is released.
+type links struct {
+	network netip.Prefix
+	began   time.Time
+
+	mu      sync.Mutex
+	queue   queue
+	from    map[netip.Addr]*link
+	pending []delivery  // by time. With a timer for each they would lose their order.
+	alarm   *time.Timer // for the first of them
+	err     error       // the first failure to handle a packet; no count is true after it
+}
+
+// link is one link from one change of its impairment to the next.
+type link struct {
+	*impair.Link
+	before kernelCounts // when it was set
+	forged uint64       // resets
+}
+
+// delivery is a packet or a copy that is late.
+type delivery struct {
+	at int64
+	do func() error
+}
+
+func newLinks(network string) (player, error) {
+	prefix, err := netip.ParsePrefix(network)
+	if err != nil {
+		return nil, fmt.Errorf("network in %s: %w", EnvNetwork, err)
+	}
+	s := &links{network: prefix, began: time.Now(), from: map[netip.Addr]*link{}}
+	s.alarm = time.AfterFunc(time.Hour, func() { s.locked(s.deliverDue) })
+	return s, nil
+}
+
+func (s *links) now() int64 { return int64(time.Since(s.began)) }
+
+// locked does work that no request waits for. Its error answers the next question.
+func (s *links) locked(work func() error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.err = cmp.Or(s.err, work())
+}
+
+func (s *links) hello() (any, error) {
+	return nil, s.queue.open(s.network,
+		func(id uint32, p packet) { s.locked(func() error { return s.take(id, p) }) },
+		func(err error) { s.locked(func() error { return err }) })
+}
+
+func (s *links) handle(_ context.Context, op string, raw json.RawMessage) (any, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch op {
+	case OpImpair:
+		a, err := args[ImpairArgs](op, raw)
+		if err != nil {
+			return nil, err
+		}
+		return nil, s.set(a)
+	case OpCarried:
+		from, err := args[netip.Addr](op, raw)
+		if err != nil {
+			return nil, err
+		}
+		return s.carried(from)
+	}
+	return nil, unknownOp(op)
+}
+
+func (s *links) set(a ImpairArgs) (err error) {
+	if a.Impairment == (harness.Impairment{}) {
+		a.Lease = 0
+	}
+	if err := s.queue.divert(a.From, a.Lease); err != nil {
+		return err
+	}
+	l := &link{Link: impair.New(a.Now, a.Impairment, *rand.NewPCG(rand.Uint64(), rand.Uint64()))}
+	s.from[a.From] = l
+	if a.Lease > 0 {
+		expire := func() error {
+			if s.from[a.From] != l {
+				return nil // it was set again
+			}
+			return s.set(ImpairArgs{From: a.From, Now: a.Now + int64(a.Lease)})
+		}
+		time.AfterFunc(a.Lease, func() { s.locked(expire) })
+	}
+	l.before, err = s.queue.counts(a.From)
+	return err
+}
+
+// carried adds what the kernel has seen to the agent's own counts. So packets that escape
+// the queue contradict the fault, and a reset that the node's kernel ignored is none.
+func (s *links) carried(from netip.Addr) (harness.Carried, error) {
+	l := s.from[from]
+	if l == nil || s.err != nil {
+		return harness.Carried{}, s.err
+	}
+	now, err := s.queue.counts(from)
+	if err != nil {
+		return harness.Carried{}, err
+	}
+	c := l.Report()
+	passed := now.passed - l.before.passed
+	c.Sent += passed
+	c.Arrived += passed
+	c.Resets = min(l.forged, now.resets-l.before.resets)
+	return c, nil
+}
+
+// take decides the fate of a packet that waits in the queue.
+func (s *links) take(id uint32, p packet) error {
+	l, came := s.from[p.source()], s.now()
+	if l == nil {
+		return s.queue.accept(id)
+	}
+	arrive := func() error {
+		l.Arrive(came, s.now())
+		return s.queue.accept(id)
+	}
+	switch late, lost := l.Send(); {
+	case lost:
+		l.Lost++
+		return s.queue.drop(id)
+	case late > 0:
+		s.deliverAt(came+late, arrive)
+		return nil
+	case p.hasTCPData() && l.Strikes(harness.LinkReset):
+		l.forged++
+		forth, back := p.resets()
+		return errors.Join(s.queue.replace(id, forth), s.queue.inject(back))
+	case l.Strikes(harness.LinkDuplicate):
+		s.deliverAt(came+l.Lateness(), func() error {
+			l.Copies++
+			return s.queue.inject(p)
+		})
+	}
+	return arrive()
+}
+
+func (s *links) deliverAt(at int64, do func() error) {
+	i := sort.Search(len(s.pending), func(i int) bool { return s.pending[i].at > at })
+	s.pending = slices.Insert(s.pending, i, delivery{at, do})
+	if i == 0 {
+		s.alarm.Reset(time.Duration(at - s.now()))
+	}
+}
+
+func (s *links) deliverDue() (err error) {
+	for now := s.now(); len(s.pending) > 0; s.pending = s.pending[1:] {
+		next := s.pending[0]
+		if next.at > now {
+			s.alarm.Reset(time.Duration(next.at - s.now()))
+			break
+		}
+		err = cmp.Or(err, next.do())
+	}
+	return err
+}
+
+func (s *links) done() <-chan struct{} { return nil }
+
+// close has nothing to undo: the queue ends with this process, however that ends.
+func (s *links) close() error { return nil }

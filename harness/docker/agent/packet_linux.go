@@ -1,0 +1,67 @@
+package agent
+
+import (
+	"encoding/binary"
+	"net/netip"
+	"slices"
+
+	"golang.org/x/sys/unix"
+)
+
+// packet is an IPv4 packet (RFC 791) whose IP header the kernel has checked.
+type packet []byte
+
+// The lengths of headers without options.
+const (
+	ipHeader  = 20
+	tcpHeader = 20
+)
+
+func (p packet) source() netip.Addr      { return netip.AddrFrom4([4]byte(p[12:])) }
+func (p packet) destination() netip.Addr { return netip.AddrFrom4([4]byte(p[16:])) }
+func (p packet) payload() []byte         { return p[4*int(p[0]&0xf):] }
+
+// hasTCPData reports whether it is a whole segment of TCP with bytes that a process wrote.
+func (p packet) hasTCPData() bool {
+	fragment := binary.BigEndian.Uint16(p[6:])&0x3fff != 0
+	tcp := p.payload()
+	return p[9] == unix.IPPROTO_TCP && !fragment && len(tcp) > tcpHeader && len(tcp) > 4*int(tcp[12]>>4)
+}
+
+// resets returns the packets that reset a segment's connection at its receiver and at its
+// sender. Each has the sequence number that its end expects next, as RFC 5961 demands. An end
+// that has moved on meanwhile is reset by the other one when it next sends something.
+func (p packet) resets() (forth, back packet) {
+	tcp := p.payload()
+	from := netip.AddrPortFrom(p.source(), binary.BigEndian.Uint16(tcp))
+	to := netip.AddrPortFrom(p.destination(), binary.BigEndian.Uint16(tcp[2:]))
+	seq, ack := binary.BigEndian.Uint32(tcp[4:]), binary.BigEndian.Uint32(tcp[8:])
+	return reset(from, to, seq), reset(to, from, ack)
+}
+
+// reset makes a segment with the flag RST (RFC 9293).
+func reset(from, to netip.AddrPort, seq uint32) packet {
+	const version, ttl, flagRST = 4, 64, 0x04
+	addresses := slices.Concat(from.Addr().AsSlice(), to.Addr().AsSlice())
+
+	ip := append([]byte{0: version<<4 | ipHeader/4, 3: ipHeader + tcpHeader, 8: ttl, 9: unix.IPPROTO_TCP, 11: 0}, addresses...)
+	binary.BigEndian.PutUint16(ip[10:], checksum(ip))
+
+	tcp := make([]byte, tcpHeader)
+	binary.BigEndian.PutUint16(tcp, from.Port())
+	binary.BigEndian.PutUint16(tcp[2:], to.Port())
+	binary.BigEndian.PutUint32(tcp[4:], seq)
+	tcp[12], tcp[13] = tcpHeader/4<<4, flagRST
+	binary.BigEndian.PutUint16(tcp[16:], checksum(slices.Concat(addresses, []byte{0, unix.IPPROTO_TCP, 0, tcpHeader}, tcp)))
+	return append(ip, tcp...)
+}
+
+// checksum is that of RFC 1071, of an even number of bytes.
+func checksum(b []byte) uint16 {
+	var sum uint32
+	for word := range slices.Chunk(b, 2) {
+		sum += uint32(binary.BigEndian.Uint16(word))
+		sum = sum&0xffff + sum>>16
+	}
+	return ^uint16(sum)
+}

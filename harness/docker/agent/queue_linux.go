@@ -1,0 +1,208 @@
+package agent
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"net/netip"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/florianl/go-nfqueue/v2"
+	"github.com/google/nftables"
+	"github.com/google/nftables/expr"
+	"github.com/google/nftables/xt"
+	"github.com/mdlayher/netlink"
+	"golang.org/x/sys/unix"
+)
+
+// queue has the kernel hold the packets from some senders until it is told what to do with
+// them. It keeps one table in a node's network namespace:
+//
+//	table ip assay {
+//	    set bad    { type ipv4_addr; flags timeout }
+//	    set passed { type ipv4_addr . ipv4_addr; flags dynamic }
+//	    chain passed {
+//	        type filter hook prerouting priority -350
+//	        (a probe) return
+//	        iif lo return
+//	        ip saddr @bad  queue bypass
+//	        ip saddr NET ip daddr NET  update @passed { ip saddr . ip daddr counter }
+//	    }
+//	}
+//
+// Packets of healthy links and of clients never leave the kernel. Links heal without the
+// agent: by the timeouts if it stands still, and by the flag bypass once it is gone. The
+// table goes with the namespace.
+type queue struct {
+	packets     *nfqueue.Nfqueue
+	raw         int // a socket that sends whole IP packets
+	rules       *nftables.Conn
+	bad, passed *nftables.Set
+}
+
+const (
+	queueNumber = 0xa55a // any that the node is unlikely to use itself
+	// Beyond so many packets that are held, or bytes that the agent has not read yet, the
+	// kernel drops what comes, as a router does whose buffer is full.
+	queueLength = 1 << 16
+	queueBytes  = 16 << 20
+	// queuePriority is after fragments are joined and before connections are tracked.
+	queuePriority = -350
+)
+
+// open sets the queue up, with no sender diverted to it. Each packet is handed to take,
+// which has to accept, drop or replace it sooner or later.
+func (q *queue) open(network netip.Prefix, take func(id uint32, p packet), fail func(error)) (err error) {
+	if q.raw, err = unix.Socket(unix.AF_INET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, unix.IPPROTO_RAW); err != nil {
+		return fmt.Errorf("open a raw socket: %w (this needs CAP_NET_RAW)", err)
+	}
+	if err := q.listen(take, fail); err != nil {
+		return fmt.Errorf("open a packet queue: %w (this needs the kernel option NETFILTER_NETLINK_QUEUE)", err)
+	}
+	if err := q.build(network); err != nil {
+		return fmt.Errorf("lead packets to the queue: %w (this needs nftables with dynamic sets, and the kernel options NFT_COMPAT and NETFILTER_XT_TARGET_NFQUEUE)", err)
+	}
+	_, err = connectionsReset()
+	return err
+}
+
+func (q *queue) listen(take func(id uint32, p packet), fail func(error)) (err error) {
+	// Without the flag for offloading, packets come as on a wire: cut to size, and with the
+	// checksums that a copy needs.
+	q.packets, err = nfqueue.Open(&nfqueue.Config{
+		NfQueue: queueNumber, MaxQueueLen: queueLength,
+		Copymode: nfqueue.NfQnlCopyPacket, MaxPacketLen: math.MaxUint16,
+	})
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(q.packets.Con.SetReadBuffer(queueBytes), q.packets.SetOption(netlink.NoENOBUFS, true)); err != nil {
+		return err
+	}
+	const goOn = 0
+	return q.packets.RegisterWithErrorFunc(context.Background(),
+		func(a nfqueue.Attribute) int {
+			if a.PacketID != nil && a.Payload != nil {
+				take(*a.PacketID, *a.Payload)
+			}
+			return goOn
+		},
+		func(err error) int {
+			fail(fmt.Errorf("packet queue: %w", err))
+			return goOn
+		})
+}
+
+func (q *queue) build(network netip.Prefix) (err error) {
+	if q.rules, err = nftables.New(nftables.AsLasting()); err != nil {
+		return err
+	}
+	table := q.rules.AddTable(&nftables.Table{Family: nftables.TableFamilyIPv4, Name: "assay"})
+	q.bad = &nftables.Set{Table: table, Name: "bad", KeyType: nftables.TypeIPAddr, HasTimeout: true}
+	if err := q.rules.AddSet(q.bad, nil); err != nil {
+		return err
+	}
+	const loopback = 1 // the index of that interface, over which copies come
+	copies := []expr.Any{
+		&expr.Meta{Key: expr.MetaKeyIIF, Register: 1},
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: binary.NativeEndian.AppendUint32(nil, loopback)},
+		&expr.Verdict{Kind: expr.VerdictReturn},
+	}
+	// This is iptables' target, since some kernels lack the statement that nftables has for it.
+	// struct xt_NFQ_info_v3: first queue, number of queues, flags, padding.
+	const flagBypass = 1
+	info, err := binary.Append(nil, binary.NativeEndian, []uint16{queueNumber, 1, flagBypass, 0})
+	if err != nil {
+		return err
+	}
+	diverted := []expr.Any{
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: 12, Len: 4},
+		&expr.Lookup{SourceRegister: 1, SetName: q.bad.Name, SetID: q.bad.ID},
+		&expr.Target{Name: "NFQUEUE", Rev: 3, Info: (*xt.Unknown)(&info)},
+	}
+	if q.passed, err = count(q.rules, table, network, "passed", nftables.ChainHookPrerouting, queuePriority, copies, diverted); err != nil {
+		return err
+	}
+	return q.rules.Flush()
+}
+
+// divert leads a sender's packets to the queue for a time; 0 ends that.
+func (q *queue) divert(from netip.Addr, d time.Duration) error {
+	// Only what is there can be deleted, so the same transaction adds it first.
+	sender := []nftables.SetElement{{Key: from.AsSlice()}}
+	err := errors.Join(q.rules.SetAddElements(q.bad, sender), q.rules.SetDeleteElements(q.bad, sender))
+	if d > 0 {
+		// The kernel rounds down to its ticks, and takes none for no timeout at all.
+		const longestTick = 10 * time.Millisecond
+		sender[0].Timeout = d + longestTick
+		err = errors.Join(err, q.rules.SetAddElements(q.bad, sender))
+	}
+	if err := errors.Join(err, q.rules.Flush()); err != nil {
+		return fmt.Errorf("divert the packets from %s: %w", from, err)
+	}
+	return nil
+}
+
+func (q *queue) accept(id uint32) error { return q.packets.SetVerdict(id, nfqueue.NfAccept) }
+
+func (q *queue) drop(id uint32) error { return q.packets.SetVerdict(id, nfqueue.NfDrop) }
+
+func (q *queue) replace(id uint32, p packet) error {
+	return q.packets.SetVerdictWithOption(id, nfqueue.NfAccept, nfqueue.WithAlteredPacket(p))
+}
+
+// inject sends a packet as it is, to this node or to another.
+func (q *queue) inject(p packet) error {
+	if err := unix.Sendto(q.raw, p, 0, &unix.SockaddrInet4{Addr: p.destination().As4()}); err != nil {
+		return fmt.Errorf("send a packet to %s: %w", p.destination(), err)
+	}
+	return nil
+}
+
+// kernelCounts is what the kernel has seen so far.
+type kernelCounts struct {
+	passed uint64 // packets of one sender that did not go to the queue
+	resets uint64 // established connections of this node that were reset, by anybody
+}
+
+func (q *queue) counts(from netip.Addr) (c kernelCounts, err error) {
+	elements, err := q.rules.GetSetElements(q.passed)
+	if err != nil {
+		return c, fmt.Errorf("read the counters of packets: %w", err)
+	}
+	for _, e := range elements {
+		if e.Counter == nil {
+			return c, errors.New("the kernel answers without counts of packets")
+		}
+		if bytes.HasPrefix(e.Key, from.AsSlice()) {
+			c.passed += e.Counter.Packets
+		}
+	}
+	c.resets, err = connectionsReset()
+	return c, err
+}
+
+// connectionsReset reads tcpEstabResets (RFC 4022) of this network namespace.
+func connectionsReset() (uint64, error) {
+	const path, name = "/proc/net/snmp", "EstabResets"
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return 0, err
+	}
+	column := -1 // a line of names is followed by one of values
+	for line := range strings.Lines(string(text)) {
+		fields := strings.Fields(line)
+		if 0 <= column && column < len(fields) {
+			return strconv.ParseUint(fields[column], 10, 64)
+		}
+		column = slices.Index(fields, name)
+	}
+	return 0, fmt.Errorf("no %s in %s", name, path)
+}
