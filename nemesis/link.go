@@ -211,7 +211,7 @@ func (t tally) String() string {
 		return "the links are as they were set, and the system has sent nothing over them since"
 	}
 	text := fmt.Sprintf("of the system's own messages on these links %d of %d %s", t.met, t.sent, t.how)
-	if t.arrived > 0 {
+	if t.transit > 0 { // not every world times a healthy link
 		text += fmt.Sprintf("; the way took %s on average", words.Span(t.transit/time.Duration(t.arrived)))
 	}
 	return text

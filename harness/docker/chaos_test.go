@@ -72,7 +72,7 @@ func TestWorld(t *testing.T) {
 	require.ErrorIs(t, w.Kill(t.Context(), 0, lease), harness.ErrClosed)
 }
 
-func start(t *testing.T, cfg docker.Config) *docker.World {
+func start(t testing.TB, cfg docker.Config) *docker.World {
 	t.Helper()
 	if cfg.System == nil {
 		cfg.System = testSystem{}

@@ -49,6 +49,7 @@ func victim(ctx context.Context) error {
 	for _, fault := range []func() error{
 		func() error { return w.Cut(ctx, "a", []harness.Link{{From: 0, To: 1}}, lease) },
 		func() error { return w.SetClock(ctx, 0, harness.Clock{Offset: time.Hour}, lease) },
+		func() error { return w.SetLink(ctx, there, lossy, lease) },
 		func() error { return w.Pause(ctx, 1, lease) },
 		func() error { return w.Kill(ctx, 2, lease) },
 		func() error { return w.Start(ctx, 3) },
@@ -111,8 +112,8 @@ func (p *process) losses(t *testing.T) []harness.Loss {
 }
 
 // everyPart is how much a victim has on the engine: four nodes with holders and volumes,
-// and a spare's holder; reaper, host, clock and network.
-const everyPart = 4*3 + 1 + 4
+// and a spare's holder; a link agent for each holder; reaper, host, clock and network.
+const everyPart = 4*3 + 1 + 5 + 4
 
 // TestHarnessDies kills a harness in two ways with every fault in force, and
 // requires that nothing of its run remains.

@@ -19,8 +19,11 @@
 // process. Cuts are rules in one nftables table of family bridge, keyed by
 // address. Clocks are changed in the node's own vDSO.
 //
+// Links are made slow or lossy by one more agent in each holder's namespace, which is
+// started only when somebody asks for that.
+//
 // Every fault is a lease, kept by whatever can outlive this process: the kernel
-// (cuts), the node itself (clocks), or the reaper, which removes everything that carries
+// (links), the node itself (clocks), or the reaper, which removes everything that carries
 // the run's label within [agent.RunLease] of the harness's death. Nothing else
 // is touched. What stays on the engine are the images, as a cache; old ones are
 // removed when a new one is made. What is left where the reaper was killed too, the

@@ -194,6 +194,8 @@ func duty(role, node string) (what string, vital bool) {
 	switch role {
 	case agent.RoleReaper:
 		return "the reaper, which removes the cluster if this program dies,", true
+	case agent.RoleLink:
+		return "the agent that impairs the links to node " + node, false
 	case agent.RoleHolder:
 		return "the holder of the address of node " + node, true
 	case agent.RoleClock:

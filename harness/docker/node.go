@@ -118,15 +118,23 @@ func (w *World) Kill(ctx context.Context, number int, lease time.Duration) error
 	return w.kill(ctx, n)
 }
 
-// kill ends a node's process, if there is one, and waits for its end.
-func (w *World) kill(ctx context.Context, n *node) error {
+// signal sends a node's process, if there is one, a signal that is to end it.
+func (w *World) signal(ctx context.Context, n *node, name string) error {
 	w.watcher.expect(n.number, events.ActionKill)
 	if n.clock.agent != nil {
 		n.clock.agent.released.Store(true) // it shares the node's process namespace, and dies with it
 	}
 	// The engine says "conflict" for a container that does not run.
-	if err := w.engine.ContainerKill(ctx, n.id(), "KILL"); err != nil && !cerrdefs.IsConflict(err) {
+	if err := w.engine.ContainerKill(ctx, n.id(), name); err != nil && !cerrdefs.IsConflict(err) {
 		return fmt.Errorf("kill node %d: %w", n.number, err)
+	}
+	return nil
+}
+
+// kill ends a node's process, if there is one, and waits for its end.
+func (w *World) kill(ctx context.Context, n *node) error {
+	if err := w.signal(ctx, n, "KILL"); err != nil {
+		return err
 	}
 	exited, failed := w.engine.ContainerWait(ctx, n.id(), container.WaitConditionNotRunning)
 	select {

@@ -84,6 +84,7 @@ func (w *World) Close(ctx context.Context) error {
 			n.mu.Unlock()
 		}
 		w.preparing.Wait()
+		w.links.close()
 		return w.sweep(ctx, "")
 	})
 }

@@ -39,6 +39,7 @@ type World struct {
 	cutErr   error // why links cannot be cut
 	countErr error // why packets cannot be counted
 	cuts     cuts
+	links    linkAgents
 
 	clockAgents atomic.Int64 // numbers them
 	clockTrial  clockTrial
@@ -122,7 +123,7 @@ func (w *World) PortAddr(node, port int) string { return w.nodes[node].ports[por
 // Supports implements [harness.World].
 func (w *World) Supports(c harness.Capability) error {
 	switch c {
-	case harness.CanKill, harness.CanPause:
+	case harness.CanKill, harness.CanTerminate, harness.CanPause:
 		return nil
 	case harness.CanCut:
 		return w.cutErr
@@ -133,9 +134,7 @@ func (w *World) Supports(c harness.Capability) error {
 	case harness.CanSkewTimers:
 		return errTimers
 	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:
-		return errLink
-	case harness.CanTerminate:
-		return errTerminate
+		return w.startLinks()
 	case harness.CanReconfigure:
 		if err := harness.CheckReconfigurable(w.cfg.System); err != nil {
 			return fmt.Errorf("docker: %w", err)
@@ -148,27 +147,6 @@ func (w *World) Supports(c harness.Capability) error {
 		return w.tryClocks()
 	}
 	return fmt.Errorf("docker: unknown capability %q", c)
-}
-
-// errLink is why no link is slow or lossy.
-var errLink = errors.New("docker: links between containers can only be cut: use a simulated world")
-
-// SetLink implements [harness.World]. It cannot be done here.
-func (w *World) SetLink(context.Context, harness.Link, harness.Impairment, time.Duration) error {
-	return errLink
-}
-
-// Carried implements [harness.World]. It cannot be done here.
-func (w *World) Carried(context.Context, harness.Link) (harness.Carried, error) {
-	return harness.Carried{}, errLink
-}
-
-// errTerminate is why no process ends gracefully.
-var errTerminate = errors.New("docker: containers are killed, and never asked to end: use the world program")
-
-// Terminate implements [harness.World]. It cannot be done here.
-func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (harness.Ending, error) {
-	return harness.Ending{}, errTerminate
 }
 
 // errPower is why no machine loses its power: its disk would have to forget what the
@@ -241,6 +219,7 @@ func (w *World) bringUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	w.links.network = subnet
 	direct := isLocal(hostIn(subnet, 1)) && !w.cfg.Publish
 
 	w.nodes = make([]*node, w.cfg.Nodes+w.cfg.Spares)

@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	errNoConnections = errors.New("sim: nodes exchange messages here, and have no connections to reset: use the world program")
+	errNoConnections = errors.New("sim: nodes exchange messages here, and have no connections to reset: use the world program or docker")
 	errUnshared      = errors.New("sim: the nodes were told that no message arrives twice: set Config.Net.MayDuplicate")
 )
 

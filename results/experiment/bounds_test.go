@@ -113,11 +113,14 @@ func TestVariantsThatAWorldLacks(t *testing.T) {
 		s := spec("abd", faults, 1)
 		require.ErrorContains(t, s.Validate(), "world program", faults)
 	}
-	for _, faults := range []string{"link", "link:reset", "link:duplicate", "kill:stop", "clock:timer-drift"} {
+	for _, faults := range []string{"link", "link:reset", "link:duplicate", "kill:stop"} {
 		s := spec("abd", faults, 1)
 		s.World = experiment.Docker
-		require.ErrorContains(t, s.Validate(), faults+" cannot be done in containers")
+		require.NoError(t, s.Validate(), faults)
 	}
+	s := spec("abd", "clock:timer-drift", 1)
+	s.World = experiment.Docker
+	require.ErrorContains(t, s.Validate(), "clock:timer-drift cannot be done in containers")
 }
 
 func TestParseClaims(t *testing.T) {

@@ -228,9 +228,9 @@ func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
 		err = sim.Supports(system, needs)
 	case s.World == Program:
 		err = program.Supports(system, needs)
-	case slices.Contains([]harness.Capability{harness.CanLosePower, harness.CanRot, harness.CanDelayDisk, harness.CanSkewTimers, harness.CanImpair, harness.CanDuplicate}, needs):
+	case slices.Contains([]harness.Capability{harness.CanLosePower, harness.CanRot, harness.CanDelayDisk, harness.CanSkewTimers}, needs):
 		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f, Sim)
-	case needs == harness.CanFailDisk, needs == harness.CanReset, needs == harness.CanTerminate:
+	case needs == harness.CanFailDisk:
 		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f, Program)
 	}
 	if err != nil {

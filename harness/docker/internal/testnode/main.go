@@ -9,6 +9,11 @@
 //	GET /get?key=            → value, or 404
 //	GET /call?url=&ms=       → fetches from another node, 502 when it cannot within ms
 //	GET /end?how=            → ends by itself: exit, panic, or memory, of which it takes all
+//	GET /term?how=           → on SIGTERM it will: exit, linger, or ignore it
+//	GET /send?to=&n=         → sends datagrams with the numbers from 0 to n-1
+//	GET /received            → the datagrams that came since the last time, one a line
+//	GET /timed?url=          → nanoseconds that it took to fetch from another node
+//	GET /bulk?n=             → n bytes
 package main
 
 import (
@@ -48,6 +53,8 @@ func main() {
 	})
 	http.HandleFunc("/call", call)
 	http.HandleFunc("/end", end)
+	servePackets(address)
+	http.HandleFunc("/term", term)
 	log.Fatal(http.ListenAndServe(address, nil))
 }
 

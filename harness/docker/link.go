@@ -1,0 +1,110 @@
+//go:build !wasip1
+
+package docker
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/refuse"
+)
+
+// linkAgents make links bad, each those that lead to one node. They live in the holders'
+// namespaces, so a link stays as it is when a node restarts.
+type linkAgents struct {
+	network netip.Prefix
+
+	start  sync.Once
+	byNode []*channel
+	err    error // why links cannot be made bad
+}
+
+// close waits for a start that is under way, and lets the agents go.
+func (l *linkAgents) close() {
+	l.start.Do(func() { l.err = harness.ErrClosed })
+	for _, c := range l.byNode {
+		if c != nil {
+			c.close()
+		}
+	}
+}
+
+// startLinks starts the agents when it is first called. Each sets up its queue and its rules
+// before it greets, so what the kernel lacks is found here.
+func (w *World) startLinks() error {
+	l := &w.links
+	l.start.Do(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), w.cfg.StartTimeout)
+		defer cancel()
+		l.byNode = make([]*channel, len(w.nodes))
+		errs := make([]error, len(w.nodes))
+		var wg sync.WaitGroup
+		for i, n := range w.nodes {
+			wg.Go(func() { l.byNode[i], errs[i] = w.startLink(ctx, n) })
+		}
+		wg.Wait()
+		if err := cmp.Or(errs...); err != nil { // one is enough: they share a kernel
+			l.err = fmt.Errorf("docker: links cannot be made bad on this engine: %w", err)
+		}
+	})
+	return l.err
+}
+
+func (w *World) startLink(ctx context.Context, n *node) (*channel, error) {
+	l := labels(w.run, agent.RoleLink)
+	l[agent.LabelNode] = strconv.Itoa(n.number)
+	c, _, err := w.engine.startAgent(ctx, spec{
+		name: fmt.Sprintf("%s-link%d", w.prefix, n.number), image: w.agentImage, labels: l,
+		env:     map[string]string{agent.EnvNetwork: w.links.network.String()},
+		network: "container:" + w.holderName(n), caps: []string{"NET_ADMIN", "NET_RAW"},
+	}, agent.RoleLink, nil)
+	if err != nil {
+		return nil, err
+	}
+	go w.mind(c, agent.RoleLink, l[agent.LabelNode])
+	return c, nil
+}
+
+// receiver returns the agent at the end of a link.
+func (w *World) receiver(l harness.Link) (*channel, error) {
+	if err := refuse.Link(l, len(w.nodes)); err != nil {
+		return nil, fmt.Errorf("docker: %w", err)
+	}
+	if w.closing.Load() {
+		return nil, harness.ErrClosed
+	}
+	if err := w.startLinks(); err != nil {
+		return nil, err
+	}
+	return w.links.byNode[l.To], nil
+}
+
+// SetLink implements [harness.World]. A message is an IPv4 packet.
+func (w *World) SetLink(ctx context.Context, l harness.Link, i harness.Impairment, lease time.Duration) error {
+	if err := refuse.Impairment(i, lease); err != nil {
+		return fmt.Errorf("docker: %w", err)
+	}
+	c, err := w.receiver(l)
+	if err != nil {
+		return err
+	}
+	return c.call(ctx, agent.OpImpair, agent.ImpairArgs{From: w.NodeAddr(l.From), Impairment: i, Now: w.Now(), Lease: lease}, nil)
+}
+
+// Carried implements [harness.World]. Packets are counted at the receiver, so those that met
+// a cut are left out. Transit is how long they were held there, and Resets are those that the
+// receiver's kernel has acted on.
+func (w *World) Carried(ctx context.Context, l harness.Link) (carried harness.Carried, err error) {
+	c, err := w.receiver(l)
+	if err == nil {
+		err = c.call(ctx, agent.OpCarried, w.NodeAddr(l.From), &carried)
+	}
+	return carried, err
+}
