@@ -47,6 +47,7 @@ func TestLinks(t *testing.T) {
 		{"duplicate", linkDuplicate},
 		{"reorder", linkReorder},
 		{"delay", linkDelay},
+		{"TCP hides copies", linkDuplicateTCP},
 		{"reset", linkReset},
 		{"a fault ends with its lease", linkLease},
 		{"links heal without their agents", linkAgentLost},
@@ -183,12 +184,19 @@ func linkDelay(t *testing.T, w *docker.World) {
 	})
 }
 
+func linkDuplicateTCP(t *testing.T, w *docker.World) {
+	underLink(t, w, harness.Impairment{Effect: harness.LinkDuplicate, Share: 1, Delay: time.Millisecond}, func() {
+		_, err := timeFetch(t, w, back, "/bulk?n=500001")
+		require.NoError(t, err)
+	})
+}
+
 func linkReset(t *testing.T, w *docker.World) {
 	underLink(t, w, harness.Impairment{Effect: harness.LinkReset, Share: 1}, func() {
 		_, err := timeFetch(t, w, there, "/ready")
 		require.ErrorContains(t, err, "connection reset by peer", "the sender of a request")
-		_, err = timeFetch(t, w, back, "/ready")
-		require.ErrorContains(t, err, "connection reset by peer", "the receiver of an answer")
+		_, err = timeFetch(t, w, back, "/bulk?n=100000")
+		require.ErrorContains(t, err, "connection reset by peer", "the receiver of a long answer")
 		sendBurst(t, w, there)
 		receive(t, w, there.To, burst)
 	})

@@ -68,7 +68,7 @@ func (s *links) locked(work func() error) {
 
 func (s *links) hello() (any, error) {
 	return nil, s.queue.open(s.network,
-		func(id uint32, p packet) { s.locked(func() error { return s.take(id, p) }) },
+		func(p held) { s.locked(func() error { return s.take(p) }) },
 		func(err error) { s.locked(func() error { return err }) })
 }
 
@@ -134,30 +134,30 @@ func (s *links) carried(from netip.Addr) (harness.Carried, error) {
 }
 
 // take decides the fate of a packet that waits in the queue.
-func (s *links) take(id uint32, p packet) error {
+func (s *links) take(p held) error {
 	l, came := s.from[p.source()], s.now()
 	if l == nil {
-		return s.queue.accept(id)
+		return p.accept()
 	}
 	arrive := func() error {
 		l.Arrive(came, s.now())
-		return s.queue.accept(id)
+		return p.accept()
 	}
 	switch late, lost := l.Send(); {
 	case lost:
 		l.Lost++
-		return s.queue.drop(id)
+		return p.drop()
 	case late > 0:
 		s.deliverAt(came+late, arrive)
 		return nil
 	case p.hasTCPData() && l.Strikes(harness.LinkReset):
 		l.forged++
 		forth, back := p.resets()
-		return errors.Join(s.queue.replace(id, forth), s.queue.inject(back))
+		return errors.Join(p.replace(forth), s.queue.inject(back))
 	case l.Strikes(harness.LinkDuplicate):
 		s.deliverAt(came+l.Lateness(), func() error {
 			l.Copies++
-			return s.queue.inject(p)
+			return s.queue.inject(p.sealed())
 		})
 	}
 	return arrive()

@@ -21,11 +21,28 @@ func (p packet) source() netip.Addr      { return netip.AddrFrom4([4]byte(p[12:]
 func (p packet) destination() netip.Addr { return netip.AddrFrom4([4]byte(p[16:])) }
 func (p packet) payload() []byte         { return p[4*int(p[0]&0xf):] }
 
-// hasTCPData reports whether it is a whole segment of TCP with bytes that a process wrote.
-func (p packet) hasTCPData() bool {
+// isTCP reports whether it is a whole segment of TCP.
+func (p packet) isTCP() bool {
 	fragment := binary.BigEndian.Uint16(p[6:])&0x3fff != 0
+	return p[9] == unix.IPPROTO_TCP && !fragment && len(p.payload()) >= tcpHeader
+}
+
+// hasTCPData reports whether it is one with bytes that a process wrote.
+func (p packet) hasTCPData() bool {
 	tcp := p.payload()
-	return p[9] == unix.IPPROTO_TCP && !fragment && len(tcp) > tcpHeader && len(tcp) > 4*int(tcp[12]>>4)
+	return p.isTCP() && len(tcp) > 4*int(tcp[12]>>4)
+}
+
+// sealed fills in TCP's checksum, which the kernel leaves to a network card, and returns p.
+func (p packet) sealed() packet {
+	if p.isTCP() {
+		tcp := p.payload()
+		clear(tcp[16:18])
+		addresses, padding := []byte(p[12:20]), make([]byte, len(tcp)%2)
+		pseudo := binary.BigEndian.AppendUint16([]byte{0, unix.IPPROTO_TCP}, uint16(len(tcp)))
+		binary.BigEndian.PutUint16(tcp[16:], checksum(slices.Concat(addresses, pseudo, tcp, padding)))
+	}
+	return p
 }
 
 // resets returns the packets that reset a segment's connection at its receiver and at its
@@ -52,8 +69,7 @@ func reset(from, to netip.AddrPort, seq uint32) packet {
 	binary.BigEndian.PutUint16(tcp[2:], to.Port())
 	binary.BigEndian.PutUint32(tcp[4:], seq)
 	tcp[12], tcp[13] = tcpHeader/4<<4, flagRST
-	binary.BigEndian.PutUint16(tcp[16:], checksum(slices.Concat(addresses, []byte{0, unix.IPPROTO_TCP, 0, tcpHeader}, tcp)))
-	return append(ip, tcp...)
+	return packet(append(ip, tcp...)).sealed()
 }
 
 // checksum is that of RFC 1071, of an even number of bytes.

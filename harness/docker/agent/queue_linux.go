@@ -2,6 +2,7 @@ package agent
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -32,7 +33,8 @@ import (
 //	        type filter hook prerouting priority -350
 //	        (a probe) return
 //	        iif lo return
-//	        ip saddr @bad  queue bypass
+//	        meta l4proto tcp  ip saddr @bad  queue to TCP bypass
+//	        ip saddr @bad  queue to REST bypass
 //	        ip saddr NET ip daddr NET  update @passed { ip saddr . ip daddr counter }
 //	    }
 //	}
@@ -41,14 +43,16 @@ import (
 // agent: by the timeouts if it stands still, and by the flag bypass once it is gone. The
 // table goes with the namespace.
 type queue struct {
-	packets     *nfqueue.Nfqueue
 	raw         int // a socket that sends whole IP packets
 	rules       *nftables.Conn
 	bad, passed *nftables.Set
 }
 
 const (
-	queueNumber = 0xa55a // any that the node is unlikely to use itself
+	// The kernel moves packets in batches of up to 64 KiB. One of TCP is as good as a large
+	// segment, and is taken whole, which is much faster. One of datagrams has to be split. So
+	// there are two queues, with numbers that the node is unlikely to use itself.
+	queueTCP, queueRest = 0xa55a, 0xa55b
 	// Beyond so many packets that are held, or bytes that the agent has not read yet, the
 	// kernel drops what comes, as a router does whose buffer is full.
 	queueLength = 1 << 16
@@ -59,11 +63,11 @@ const (
 
 // open sets the queue up, with no sender diverted to it. Each packet is handed to take,
 // which has to accept, drop or replace it sooner or later.
-func (q *queue) open(network netip.Prefix, take func(id uint32, p packet), fail func(error)) (err error) {
+func (q *queue) open(network netip.Prefix, take func(held), fail func(error)) (err error) {
 	if q.raw, err = unix.Socket(unix.AF_INET, unix.SOCK_RAW|unix.SOCK_CLOEXEC, unix.IPPROTO_RAW); err != nil {
 		return fmt.Errorf("open a raw socket: %w (this needs CAP_NET_RAW)", err)
 	}
-	if err := q.listen(take, fail); err != nil {
+	if err := cmp.Or(listen(queueTCP, nfqueue.NfQaCfgFlagGSO, take, fail), listen(queueRest, 0, take, fail)); err != nil {
 		return fmt.Errorf("open a packet queue: %w (this needs the kernel option NETFILTER_NETLINK_QUEUE)", err)
 	}
 	if err := q.build(network); err != nil {
@@ -73,24 +77,22 @@ func (q *queue) open(network netip.Prefix, take func(id uint32, p packet), fail 
 	return err
 }
 
-func (q *queue) listen(take func(id uint32, p packet), fail func(error)) (err error) {
-	// Without the flag for offloading, packets come as on a wire: cut to size, and with the
-	// checksums that a copy needs.
-	q.packets, err = nfqueue.Open(&nfqueue.Config{
-		NfQueue: queueNumber, MaxQueueLen: queueLength,
+func listen(number uint16, flags uint32, take func(held), fail func(error)) error {
+	in, err := nfqueue.Open(&nfqueue.Config{
+		NfQueue: number, Flags: flags, MaxQueueLen: queueLength,
 		Copymode: nfqueue.NfQnlCopyPacket, MaxPacketLen: math.MaxUint16,
 	})
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(q.packets.Con.SetReadBuffer(queueBytes), q.packets.SetOption(netlink.NoENOBUFS, true)); err != nil {
+	if err := errors.Join(in.Con.SetReadBuffer(queueBytes), in.SetOption(netlink.NoENOBUFS, true)); err != nil {
 		return err
 	}
 	const goOn = 0
-	return q.packets.RegisterWithErrorFunc(context.Background(),
+	return in.RegisterWithErrorFunc(context.Background(),
 		func(a nfqueue.Attribute) int {
 			if a.PacketID != nil && a.Payload != nil {
-				take(*a.PacketID, *a.Payload)
+				take(held{*a.Payload, in, *a.PacketID})
 			}
 			return goOn
 		},
@@ -115,22 +117,30 @@ func (q *queue) build(network netip.Prefix) (err error) {
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: binary.NativeEndian.AppendUint32(nil, loopback)},
 		&expr.Verdict{Kind: expr.VerdictReturn},
 	}
-	// This is iptables' target, since some kernels lack the statement that nftables has for it.
-	// struct xt_NFQ_info_v3: first queue, number of queues, flags, padding.
-	const flagBypass = 1
-	info, err := binary.Append(nil, binary.NativeEndian, []uint16{queueNumber, 1, flagBypass, 0})
-	if err != nil {
-		return err
+	tcp := []expr.Any{
+		&expr.Meta{Key: expr.MetaKeyL4PROTO, Register: 1},
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{unix.IPPROTO_TCP}},
 	}
-	diverted := []expr.Any{
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: 12, Len: 4},
-		&expr.Lookup{SourceRegister: 1, SetName: q.bad.Name, SetID: q.bad.ID},
-		&expr.Target{Name: "NFQUEUE", Rev: 3, Info: (*xt.Unknown)(&info)},
-	}
-	if q.passed, err = count(q.rules, table, network, "passed", nftables.ChainHookPrerouting, queuePriority, copies, diverted); err != nil {
+	taken := [][]expr.Any{copies, append(tcp, q.ruleFor(queueTCP)...), q.ruleFor(queueRest)}
+	if q.passed, err = count(q.rules, table, network, "passed", nftables.ChainHookPrerouting, queuePriority, taken...); err != nil {
 		return err
 	}
 	return q.rules.Flush()
+}
+
+// ruleFor leads the packets of bad links to a queue. It uses iptables' target, since some
+// kernels lack the statement that nftables has for it.
+func (q *queue) ruleFor(number uint16) []expr.Any {
+	const flagBypass = 1
+	var info xt.Unknown // struct xt_NFQ_info_v3: first queue, number of queues, flags, padding
+	for _, field := range []uint16{number, 1, flagBypass, 0} {
+		info = binary.NativeEndian.AppendUint16(info, field)
+	}
+	return []expr.Any{
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: 12, Len: 4},
+		&expr.Lookup{SourceRegister: 1, SetName: q.bad.Name, SetID: q.bad.ID},
+		&expr.Target{Name: "NFQUEUE", Rev: 3, Info: &info},
+	}
 }
 
 // divert leads a sender's packets to the queue for a time; 0 ends that.
@@ -150,12 +160,19 @@ func (q *queue) divert(from netip.Addr, d time.Duration) error {
 	return nil
 }
 
-func (q *queue) accept(id uint32) error { return q.packets.SetVerdict(id, nfqueue.NfAccept) }
+// held is a packet that waits in the kernel.
+type held struct {
+	packet
+	in *nfqueue.Nfqueue
+	id uint32
+}
 
-func (q *queue) drop(id uint32) error { return q.packets.SetVerdict(id, nfqueue.NfDrop) }
+func (h held) accept() error { return h.in.SetVerdict(h.id, nfqueue.NfAccept) }
 
-func (q *queue) replace(id uint32, p packet) error {
-	return q.packets.SetVerdictWithOption(id, nfqueue.NfAccept, nfqueue.WithAlteredPacket(p))
+func (h held) drop() error { return h.in.SetVerdict(h.id, nfqueue.NfDrop) }
+
+func (h held) replace(p packet) error {
+	return h.in.SetVerdictWithOption(h.id, nfqueue.NfAccept, nfqueue.WithAlteredPacket(p))
 }
 
 // inject sends a packet as it is, to this node or to another.
