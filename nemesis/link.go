@@ -193,7 +193,7 @@ func (t *tally) add(c harness.Carried) {
 	case harness.LinkLoss:
 		met, how = c.Lost, "got lost"
 	case harness.LinkReset:
-		met, how = c.Resets, "ended in a reset that a process saw"
+		met, how = c.Resets, "ended in a reset that a node saw"
 	case harness.LinkDuplicate:
 		met, how = c.Copies, "arrived twice"
 	case harness.LinkReorder:
