@@ -3,6 +3,7 @@ package harness
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -87,6 +88,16 @@ func (c *DiskCall) UnmarshalText(text []byte) error {
 	*c = DiskCall(i)
 	return nil
 }
+
+// GivingUp is how long a process may take to end because of an error, if its disk is healed
+// meanwhile: see [Crash].
+const GivingUp = time.Second
+
+var unintended = regexp.MustCompile(`(?m)^(\S+ )?(panic: runtime error|fatal error): `)
+
+// Unintended reports whether a log, whose lines may begin with a time, says that the Go runtime
+// has ended the program, for a nil pointer say. No error of a disk excuses that.
+func Unintended(log []byte) bool { return unintended.Match(log) }
 
 // Files is a pattern of [path.Match] for the end of a path, such as "*.log" or "wal/*".
 // The empty one stands for all files.

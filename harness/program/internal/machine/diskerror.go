@@ -1,9 +1,6 @@
 package machine
 
 import (
-	"regexp"
-	"time"
-
 	"github.com/assay-chaos/assay/harness"
 )
 
@@ -35,18 +32,11 @@ type refusal struct {
 	logged int // the length of the log
 }
 
-// givingUp is how long a process may take to end because of an error, if its disk is healed
-// meanwhile.
-const givingUp = int64(time.Second)
-
-// unintended finds in a log that the Go runtime has ended a program, for a nil pointer say.
-var unintended = regexp.MustCompile(`(?m)^\S+ (panic: runtime error|fatal error): `)
-
 // diskError names the error over which a process has just ended on purpose; "": none.
 func (p *process) diskError() string {
 	r := p.refused
-	recent := r.errno != "" && (r.fault == p.m.disk.faults || p.now-r.at <= givingUp)
-	if !recent || unintended.Match(p.m.log.since(r.logged)) {
+	recent := r.errno != "" && (r.fault == p.m.disk.faults || p.now-r.at <= int64(harness.GivingUp))
+	if !recent || harness.Unintended(p.m.log.since(r.logged)) {
 		return ""
 	}
 	return r.errno
