@@ -250,24 +250,27 @@ func (w *World) ClockOffset(ctx context.Context, number int) (offset, within tim
 	return offset, 0, nil
 }
 
-// Felt implements [harness.World]. Only readings of the wall clock can be seen from
-// outside: those of processes whose clock was set, once [World.ClockOffset] has looked.
+// Felt implements [harness.World]. Two things can be seen from outside: calls to a disk of
+// [Config.FaultyDisks], and readings of the wall clock by processes whose clock was set, once
+// [World.ClockOffset] has looked.
 func (w *World) Felt(ctx context.Context, number int) (harness.Felt, error) {
 	n, unlock, err := w.lock(number)
 	if err != nil {
 		return harness.Felt{}, err
 	}
 	defer unlock()
-	if !n.clock.watched {
+	if !n.clock.watched && !w.cfg.FaultyDisks {
 		return harness.Felt{}, fmt.Errorf("docker: what a process meets of its machine: %w", errors.ErrUnsupported)
 	}
-	if n.clock.agent != nil {
+	if n.clock.watched && n.clock.agent != nil {
 		// An agent ends with its node, which reads no clock from then on.
 		if _, err := n.clock.read(ctx); err != nil && !errors.Is(err, errAgentGone) {
 			return harness.Felt{}, fmt.Errorf("clock of node %d: %w", number, err)
 		}
 	}
-	return harness.Felt{ClockReads: n.clock.reads, ClockOffset: n.clock.readOffset}, nil
+	felt, err := w.disks.felt(ctx, n)
+	felt.ClockReads, felt.ClockOffset = n.clock.reads, n.clock.readOffset
+	return felt, err
 }
 
 // read returns how far the clock is from the true time, and notes the node's own readings.

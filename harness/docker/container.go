@@ -40,6 +40,7 @@ type spec struct {
 
 	agent bool // attached, and confined to caps
 	caps  []string
+	fuse  bool // it may mount FUSE
 }
 
 // create makes a container through testcontainers; it is not started.
@@ -65,6 +66,10 @@ func (e *engine) create(ctx context.Context, s spec) (testcontainers.Container, 
 				h.CapDrop, h.CapAdd = []string{"ALL"}, s.caps
 				h.SecurityOpt = []string{"no-new-privileges"}
 				h.ReadonlyRootfs = true
+			}
+			if s.fuse {
+				h.Devices = []container.DeviceMapping{{PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rw"}}
+				h.SecurityOpt = append(h.SecurityOpt, "apparmor=unconfined") // the engine's profile forbids every mount
 			}
 			for _, port := range s.publish {
 				if h.PortBindings == nil {

@@ -35,6 +35,7 @@ type crash struct {
 	// start would not do, for the engine notes that when the process is already running.
 	since, until int64
 	told         chan struct{}
+	void         bool // the world had lost the node's disk: it is not the node's doing
 }
 
 // asked is what this process wants of one node, and what became of the node.
@@ -223,6 +224,7 @@ func (w *World) tellCrash(c *crash, m events.Message) {
 		c.How += ": " + last
 	}
 	c.Log = text
+	w.blameDisk(ctx, c, m.Actor.Attributes["exitCode"])
 }
 
 // logTime is a time as the engine's log takes it.
@@ -249,7 +251,9 @@ func (w *World) Crashes(ctx context.Context) ([]harness.Crash, error) {
 	var crashes []harness.Crash
 	for _, c := range seen {
 		<-c.told // its own time is bounded
-		crashes = append(crashes, c.Crash)
+		if !c.void {
+			crashes = append(crashes, c.Crash)
+		}
 	}
 	return crashes, err
 }

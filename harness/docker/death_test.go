@@ -41,7 +41,7 @@ func TestMain(m *testing.M) {
 
 // victim starts a world with every fault in force, says which, and waits.
 func victim(ctx context.Context) error {
-	w, err := docker.Start(ctx, docker.Config{System: testSystem{}, Nodes: 3, Spares: 2})
+	w, err := docker.Start(ctx, docker.Config{System: testSystem{}, Nodes: 3, Spares: 2, FaultyDisks: os.Getenv(envFaultyDisks) != ""})
 	if err != nil {
 		return err
 	}

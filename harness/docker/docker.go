@@ -17,7 +17,8 @@
 //
 // A node joins its holder's network namespace, so that its address outlives its
 // process. Cuts are rules in one nftables table of family bridge, keyed by
-// address. Clocks are changed in the node's own vDSO.
+// address. Clocks are changed in the node's own vDSO. Disks that lose their power or
+// fail are FUSE file systems, which one more agent serves where they are asked for.
 //
 // Links are made slow or lossy by one more agent in each holder's namespace, which is
 // started only when somebody asks for that.
@@ -139,6 +140,12 @@ type Config struct {
 	// Publish makes clients use published ports even where the nodes'
 	// addresses can be reached directly. Elsewhere they do in any case.
 	Publish bool
+	// FaultyDisks puts a FUSE file system between each node and its [Container.DataDir], as
+	// losses of power and faults of disks need: see [NeedsFaultyDisks]. Where the engine
+	// cannot do that, Start fails.
+	FaultyDisks bool
+	// Seed decides what share of its unsynced writes a file keeps at each loss of power.
+	Seed uint64
 	// Unguarded permits a run without the reaper, where the engine's socket
 	// cannot be mounted into a container: if the harness is killed then,
 	// its containers stay.
@@ -146,6 +153,11 @@ type Config struct {
 	// Logf takes what the user should know, such as a slow image build. It
 	// may be nil.
 	Logf func(format string, args ...any)
+}
+
+// NeedsFaultyDisks reports whether a world has the capability only with [Config.FaultyDisks].
+func NeedsFaultyDisks(c harness.Capability) bool {
+	return c == harness.CanLosePower || c == harness.CanDelayDisk || c == harness.CanFailDisk
 }
 
 const maxNodes = 200 // of the 254 addresses of the run's network

@@ -196,6 +196,8 @@ func duty(role, node string) (what string, vital bool) {
 		return "the reaper, which removes the cluster if this program dies,", true
 	case agent.RoleLink:
 		return "the agent that impairs the links to node " + node, false
+	case agent.RoleDisks:
+		return "the agent that serves the nodes' disks", true
 	case agent.RoleHolder:
 		return "the holder of the address of node " + node, true
 	case agent.RoleClock:

@@ -41,6 +41,7 @@ type node struct {
 	past   []byte     // what containers before this one have logged
 	killed lease
 	paused lease
+	disk   disk
 	clock  clock
 }
 
@@ -108,8 +109,13 @@ func (w *World) Kill(ctx context.Context, number int, lease time.Duration) error
 	if err := checkLease(lease); err != nil {
 		return fmt.Errorf("kill node %d: %w", number, err)
 	}
+	return w.killFor(ctx, n, lease)
+}
+
+// killFor kills a node, and starts it again when the lease is over.
+func (w *World) killFor(ctx context.Context, n *node, lease time.Duration) error {
 	if n.container.Load() == nil {
-		return fmt.Errorf("kill node %d: it is a spare, and was not started", number)
+		return fmt.Errorf("kill node %d: it is a spare, and was not started", n.number)
 	}
 	n.paused.end()
 	// The lease runs from before the deed: if that fails half-way, the node
@@ -178,6 +184,9 @@ func (w *World) start(ctx context.Context, n *node) error {
 // startProcess starts a node's container. That it runs already is no error to the
 // engine.
 func (w *World) startProcess(ctx context.Context, n *node) error {
+	if err := w.mountDisk(ctx, n); err != nil {
+		return fmt.Errorf("start node %d: %w", n.number, err)
+	}
 	w.watcher.expect(n.number, events.ActionStart)
 	if err := n.container.Load().Start(ctx); err != nil {
 		return fmt.Errorf("start node %d: %w", n.number, err)
@@ -212,6 +221,9 @@ func (w *World) Wipe(ctx context.Context, number int) error {
 	if n.run.DataDir == "" {
 		return nil
 	}
+	if w.disks.agent != nil { // it has the volume in use
+		return w.disks.call(ctx, agent.OpWipe, n, agent.DiskArgs{}, nil)
+	}
 	if err := w.engine.VolumeRemove(ctx, w.volumeName(n), true); err != nil {
 		return fmt.Errorf("remove the disk of node %d: %w", number, err)
 	}
@@ -230,7 +242,7 @@ func (w *World) Pause(ctx context.Context, number int, lease time.Duration) erro
 	}
 	n.paused.set(n, lease, w.heal(n, "resume", func(ctx context.Context) error { return w.resume(ctx, n) }))
 	w.watcher.expect(number, events.ActionPause)
-	if err := w.engine.ContainerPause(ctx, n.id()); err != nil {
+	if err := w.freeze(ctx, n); err != nil {
 		// A second pause only renews the lease.
 		if s, _, statusErr := w.inspect(ctx, n); statusErr == nil && s.Paused {
 			return nil

@@ -80,6 +80,7 @@ func (w *World) Close(ctx context.Context) error {
 			n.mu.Lock()
 			n.killed.end()
 			n.paused.end()
+			n.disk.lease.end()
 			n.clock.drop()
 			n.mu.Unlock()
 		}
@@ -127,6 +128,9 @@ func (w *World) shut(ctx context.Context, remove func(context.Context) error) er
 			if n.holder != nil {
 				n.holder.close()
 			}
+		}
+		if w.disks.agent != nil {
+			w.disks.agent.close()
 		}
 		if w.reaper != nil {
 			w.reaper.close()

@@ -14,7 +14,6 @@ import (
 	"strconv"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
@@ -32,6 +31,7 @@ type World struct {
 
 	agentImage, nodeImage string
 	nodes                 []*node
+	disks                 disks
 
 	reaper   *channel
 	rtoMax   bool // the kernel has net.ipv4.tcp_rto_max_ms
@@ -122,15 +122,16 @@ func (w *World) PortAddr(node, port int) string { return w.nodes[node].ports[por
 
 // Supports implements [harness.World].
 func (w *World) Supports(c harness.Capability) error {
+	if NeedsFaultyDisks(c) {
+		return w.disks.usable()
+	}
 	switch c {
 	case harness.CanKill, harness.CanTerminate, harness.CanPause:
 		return nil
 	case harness.CanCut:
 		return w.cutErr
-	case harness.CanLosePower:
-		return errPower
-	case harness.CanRot, harness.CanDelayDisk, harness.CanFailDisk:
-		return errDisk
+	case harness.CanRot:
+		return errRot
 	case harness.CanSkewTimers:
 		return errTimers
 	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:
@@ -147,25 +148,6 @@ func (w *World) Supports(c harness.Capability) error {
 		return w.tryClocks()
 	}
 	return fmt.Errorf("docker: unknown capability %q", c)
-}
-
-// errPower is why no machine loses its power: its disk would have to forget what the
-// engine's kernel keeps.
-var errPower = errors.New("docker: containers share the engine's kernel, which keeps what was not synced: use a simulated world")
-
-// LosePower implements [harness.World]. It cannot be done here.
-func (w *World) LosePower(context.Context, []int, time.Duration) error { return errPower }
-
-// errDisk is why disks are left alone: where a store keeps its records in its
-// files, and which of them it would still read, only the store knows.
-var errDisk = errors.New("docker: disks of containers cannot be made bad: use a simulated world")
-
-// SetDisk implements [harness.World]. It cannot be done here.
-func (w *World) SetDisk(context.Context, int, harness.Disk, time.Duration) error { return errDisk }
-
-// ProbeDisk implements [harness.World]. It cannot be done here.
-func (w *World) ProbeDisk(context.Context, int) (harness.DiskProbe, error) {
-	return harness.DiskProbe{}, errDisk
 }
 
 // NodeAddr is a node's address in the cluster's own network, under which the
@@ -240,6 +222,9 @@ func (w *World) bringUp(ctx context.Context) error {
 		}
 		n.run = w.cfg.System.Container(i, known)
 		tasks = append(tasks, func() error { return w.startNode(ctx, n, direct) })
+	}
+	if err := w.startDisks(ctx); err != nil {
+		return err
 	}
 	return all(tasks...)
 }
@@ -383,6 +368,9 @@ func (w *World) createNode(ctx context.Context, n *node) error {
 			return fmt.Errorf("docker: volume of node %d: %w", n.number, err)
 		}
 		s.binds = []string{volume + ":" + c.DataDir}
+		if s, err = w.interpose(ctx, n, s); err != nil {
+			return err
+		}
 	}
 	created, err := w.engine.create(ctx, s)
 	if err != nil {

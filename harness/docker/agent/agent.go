@@ -14,7 +14,9 @@
 //     that its processes see (CAP_SYS_PTRACE, and CAP_DAC_OVERRIDE for those of
 //     other users);
 //   - [RoleReaper] removes everything of a run when the harness is gone (the
-//     engine's socket).
+//     engine's socket);
+//   - [RoleDisks] serves the nodes' disks, where they are to lose their power
+//     or to fail (/dev/fuse, CAP_SYS_ADMIN).
 //
 // An agent is driven by lines of JSON on its standard input and answers on its
 // standard output (see [Request] and [Response]). The end of its input means
@@ -92,8 +94,10 @@ func newRole(role string) (player, error) {
 		return &host{fabric: fabric{name: os.Getenv(EnvTable), network: os.Getenv(EnvNetwork)}}, nil
 	case RoleClock:
 		return &clock{}, nil
+	case RoleDisks:
+		return newDisks()
 	case RoleReaper:
 		return newReaper(os.Getenv(EnvRun)), nil
 	}
-	return nil, fmt.Errorf("unknown role %q in %s: want holder, link, host, clock or reaper", role, EnvRole)
+	return nil, fmt.Errorf("unknown role %q in %s: want holder, link, host, clock, disks or reaper", role, EnvRole)
 }

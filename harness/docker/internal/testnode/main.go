@@ -7,6 +7,7 @@
 //	GET /drift?ms=           → nanoseconds of wall and monotonic time that passed meanwhile
 //	GET /put?key=&value=     → durable when answered
 //	GET /get?key=            → value, or 404
+//	GET /append?key=&pages=&sync=[&fatal] → how long it took; fatal: exits on an error
 //	GET /call?url=&ms=       → fetches from another node, 502 when it cannot within ms
 //	GET /end?how=            → ends by itself: exit, panic, or memory, of which it takes all
 //	GET /term?how=           → on SIGTERM it will: exit, linger, or ignore it

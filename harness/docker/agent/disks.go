@@ -1,0 +1,40 @@
+package agent
+
+import (
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// RoleDisks is the role of the agent that stands between all nodes and their volumes.
+const RoleDisks = "disks"
+
+// Where that agent finds the nodes' volumes, and where it mounts their disks: each in a
+// directory whose name is the node's number.
+const (
+	DiskVolumes = "/volumes"
+	DiskMounts  = "/mounts"
+)
+
+// Its operations. All take [DiskArgs], and those with a result take one node.
+const (
+	OpMount     = "mount"      // Dir → nil: before every start of a process
+	OpHold      = "hold"       // → nil: no sync ends any more
+	OpLosePower = "lose-power" // Seed → nil: when the processes are gone
+	OpWipe      = "wipe"       // → nil: when the processes are gone
+	OpSetDisk   = "set-disk"   // Fault → nil
+	OpPausing   = "pausing"    // Pausing → nil: before and after the engine pauses a node
+	OpProbeDisk = "probe-disk" // → harness.DiskProbe
+	OpDiskFelt  = "disk-felt"  // → harness.Felt
+	OpRefused   = "refused"    // Ended → string, the error over which a process may have ended
+)
+
+// DiskArgs are the arguments of the operations on disks.
+type DiskArgs struct {
+	Nodes   []int        `json:"nodes"`
+	Dir     string       `json:"dir,omitempty"` // where the node sees its disk
+	Fault   harness.Disk `json:"fault,omitzero"`
+	Seed    uint64       `json:"seed,omitempty"`
+	Pausing bool         `json:"pausing,omitempty"`
+	Ended   time.Time    `json:"ended,omitzero"` // by the engine's clock
+}

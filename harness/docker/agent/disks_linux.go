@@ -1,0 +1,86 @@
+package agent
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strconv"
+	"syscall"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker/agent/internal/faultfs"
+)
+
+// disks plays [RoleDisks].
+type disks struct{ byNode []*faultfs.Disk }
+
+func newDisks() (player, error) { return &disks{}, nil }
+
+func (s *disks) hello() (any, error) {
+	syscall.Umask(0) // the kernel has applied that of the node
+	volumes, err := os.ReadDir(DiskVolumes)
+	if err != nil {
+		return nil, err
+	}
+	for node := range volumes {
+		name := strconv.Itoa(node)
+		mountpoint := filepath.Join(DiskMounts, name)
+		if err := os.Mkdir(mountpoint, 0o755); err != nil {
+			return nil, err
+		}
+		s.byNode = append(s.byNode, faultfs.New(filepath.Join(DiskVolumes, name), mountpoint))
+	}
+	return nil, nil
+}
+
+func (s *disks) handle(_ context.Context, op string, raw json.RawMessage) (result any, err error) {
+	a, err := args[DiskArgs](op, raw)
+	if err != nil {
+		return nil, err
+	}
+	for _, node := range a.Nodes {
+		if node < 0 || node >= len(s.byNode) {
+			return nil, fmt.Errorf("node %d has no disk", node)
+		}
+		switch d := s.byNode[node]; op {
+		case OpMount:
+			err = d.Mount(a.Dir)
+		case OpHold:
+			d.Hold()
+		case OpLosePower:
+			err = d.LosePower(rand.New(rand.NewPCG(a.Seed, 0)))
+		case OpWipe:
+			err = d.Wipe()
+		case OpSetDisk:
+			d.Set(a.Fault)
+		case OpPausing:
+			d.SetPausing(a.Pausing)
+		case OpProbeDisk:
+			result = d.Probe()
+		case OpDiskFelt:
+			result = d.Felt()
+		case OpRefused:
+			result = d.Refused(a.Ended)
+		default:
+			err = unknownOp(op)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("disk of node %d: %w", node, err)
+		}
+	}
+	return result, nil
+}
+
+func (s *disks) done() <-chan struct{} { return nil }
+
+func (s *disks) close() (err error) {
+	for _, d := range s.byNode {
+		d.Set(harness.Disk{}) // a slow sync would keep the mount
+		err = errors.Join(err, d.Unmount())
+	}
+	return err
+}

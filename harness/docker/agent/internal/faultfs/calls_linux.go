@@ -1,0 +1,292 @@
+package faultfs
+
+import (
+	"context"
+	"math"
+	"path"
+	"syscall"
+	"time"
+
+	"github.com/hanwen/go-fuse/v2/fs"
+	"github.com/hanwen/go-fuse/v2/fuse"
+	"golang.org/x/sys/unix"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// A node is a file or a directory. Its exported methods answer the kernel's requests.
+type node struct {
+	*fs.LoopbackNode
+	disk        *Disk
+	failedSyncs int // under the disk's lock
+}
+
+var _ interface {
+	fs.NodeWrapChilder
+	fs.NodeOpener
+	fs.NodeCreater
+	fs.NodeOpendirHandler
+	fs.NodeMkdirer
+	fs.NodeGetattrer
+	fs.NodeSetattrer
+	fs.NodeStatfser
+	fs.NodeReader
+	fs.NodeWriter
+	fs.NodeAllocater
+	fs.NodeFsyncer
+} = (*node)(nil)
+
+// plainFile is what is taken over of the library's open file. With the rest, such as the
+// kernel's passthrough, writes would get past the undo log.
+type plainFile interface {
+	fs.FileReader
+	fs.FileGetattrer
+	fs.FileSetattrer
+	fs.FileLseeker
+	fs.FileReleaser
+}
+
+// plainDir is the library's open directory without its sync.
+type plainDir interface {
+	fs.FileReaddirenter
+	fs.FileSeekdirer
+	fs.FileReleasedirer
+}
+
+// A handle is an open file.
+type handle struct {
+	plainFile
+	fd   int
+	ino  uint64
+	told int // of so many failed syncs
+}
+
+// allocated returns the size of the file, and how far it can be written without more space.
+func (h *handle) allocated() (size, room int64, err error) {
+	var st syscall.Stat_t
+	err = syscall.Fstat(h.fd, &st)
+	return st.Size, (st.Size + pageSize - 1) / pageSize * pageSize, err
+}
+
+// fails reports whether the fault strikes a call to n or, if it is named, to a child.
+func (n *node) fails(call harness.DiskCall, child string) bool {
+	d := n.disk
+	return d.fault.Fails[call] && d.fault.Files.Match(path.Join(d.dir, n.Path(n.Root()), child))
+}
+
+// admit counts a call, and returns the error that the fault has for it.
+func (n *node) admit(call harness.DiskCall, child string) syscall.Errno {
+	n.disk.mu.Lock()
+	defer n.disk.mu.Unlock()
+	return n.admitLocked(call, child)
+}
+
+func (n *node) admitLocked(call harness.DiskCall, child string) syscall.Errno {
+	d := n.disk
+	if !n.fails(call, child) {
+		d.felt.Served[call]++
+		return fs.OK
+	}
+	d.felt.Failed[call]++
+	d.refused = refusal{errno: call.Errno(), at: time.Now()}
+	if call == harness.DiskAllocate {
+		return syscall.ENOSPC
+	}
+	return syscall.EIO
+}
+
+func (n *node) WrapChild(_ context.Context, child fs.InodeEmbedder) fs.InodeEmbedder {
+	return &node{LoopbackNode: child.(*fs.LoopbackNode), disk: n.disk}
+}
+
+// Open ignores the flags: the kernel sees to them, and the undo log has to read.
+func (n *node) Open(ctx context.Context, _ uint32) (fs.FileHandle, uint32, syscall.Errno) {
+	f, _, errno := n.LoopbackNode.Open(ctx, syscall.O_RDWR)
+	if errno == syscall.ENOENT {
+		errno = syscall.ESTALE // see Getattr
+	}
+	if errno != fs.OK {
+		return nil, 0, errno
+	}
+	h := n.opened(f)
+	if errno := n.Getattr(ctx, h, &fuse.AttrOut{}); errno != fs.OK {
+		h.Release(ctx)
+		return nil, 0, errno
+	}
+	return h, 0, fs.OK
+}
+
+// Getattr has the kernel look a name up again that has just been given to another file. The
+// library goes by paths, and a rename would not seem atomic otherwise.
+func (n *node) Getattr(ctx context.Context, f fs.FileHandle, out *fuse.AttrOut) syscall.Errno {
+	errno := n.LoopbackNode.Getattr(ctx, f, out)
+	if errno == syscall.ENOENT || errno == fs.OK && !n.IsRoot() && out.Ino != n.StableAttr().Ino {
+		return syscall.ESTALE
+	}
+	return errno
+}
+
+// Statx has the kernel use Getattr.
+func (n *node) Statx(context.Context, fs.FileHandle, uint32, uint32, *fuse.StatxOut) syscall.Errno {
+	return syscall.ENOSYS
+}
+
+func (n *node) opened(f fs.FileHandle) *handle {
+	file := f.(*fs.LoopbackFile)
+	fd, _ := file.PassthroughFd() // it is open
+	n.disk.mu.Lock()
+	defer n.disk.mu.Unlock()
+	return &handle{plainFile: file, fd: fd, ino: n.StableAttr().Ino, told: n.failedSyncs}
+}
+
+func (n *node) Create(ctx context.Context, name string, _, mode uint32, out *fuse.EntryOut) (*fs.Inode, fs.FileHandle, uint32, syscall.Errno) {
+	if errno := n.admit(harness.DiskAllocate, name); errno != fs.OK {
+		return nil, nil, 0, errno
+	}
+	child, f, _, errno := n.LoopbackNode.Create(ctx, name, syscall.O_RDWR|syscall.O_EXCL, mode, out)
+	if errno != fs.OK {
+		return nil, nil, 0, errno
+	}
+	return child, child.Operations().(*node).opened(f), 0, fs.OK
+}
+
+// Tmpfile refuses O_TMPFILE, as many file systems do: the library could not name such a file.
+func (n *node) Tmpfile(context.Context, uint32, uint32, *fuse.EntryOut) (*fs.Inode, fs.FileHandle, uint32, syscall.Errno) {
+	return nil, nil, 0, syscall.EOPNOTSUPP
+}
+
+func (n *node) Mkdir(ctx context.Context, name string, mode uint32, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
+	if errno := n.admit(harness.DiskAllocate, name); errno != fs.OK {
+		return nil, errno
+	}
+	return n.LoopbackNode.Mkdir(ctx, name, mode, out)
+}
+
+func (n *node) OpendirHandle(ctx context.Context, flags uint32) (fs.FileHandle, uint32, syscall.Errno) {
+	dir, _, errno := n.LoopbackNode.OpendirHandle(ctx, flags)
+	if errno != fs.OK {
+		return nil, 0, errno
+	}
+	return struct{ plainDir }{dir.(plainDir)}, 0, fs.OK
+}
+
+// Statfs counts as an allocation: a program that looks before it writes has met the fault too.
+func (n *node) Statfs(ctx context.Context, out *fuse.StatfsOut) syscall.Errno {
+	root := n.Root().Operations().(*node)
+	errno := root.LoopbackNode.Statfs(ctx, out)
+	if root.admit(harness.DiskAllocate, "") != fs.OK {
+		out.Bfree, out.Bavail = 0, 0
+	}
+	return errno
+}
+
+func (n *node) Read(ctx context.Context, f fs.FileHandle, into []byte, off int64) (fuse.ReadResult, syscall.Errno) {
+	if errno := n.admit(harness.DiskRead, ""); errno != fs.OK {
+		return nil, errno
+	}
+	return f.(*handle).Read(ctx, into, off)
+}
+
+func (n *node) Write(_ context.Context, f fs.FileHandle, data []byte, off int64) (uint32, syscall.Errno) {
+	d, h := n.disk, f.(*handle)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if errno := n.admitLocked(harness.DiskWrite, ""); errno != fs.OK || len(data) == 0 {
+		return 0, errno
+	}
+	size, room, err := h.allocated()
+	if err != nil {
+		return 0, fs.ToErrno(err)
+	}
+	if off+int64(len(data)) > room {
+		if errno := n.admitLocked(harness.DiskAllocate, ""); errno != fs.OK {
+			if off >= room {
+				return 0, errno
+			}
+			data = data[:room-off]
+		}
+	}
+	u, err := d.logOf(h)
+	if err != nil {
+		return 0, fs.ToErrno(err)
+	}
+	written, err := u.write(data, off, size)
+	return uint32(written), fs.ToErrno(err)
+}
+
+func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut) syscall.Errno {
+	size, truncates := in.GetSize()
+	if !truncates {
+		return n.LoopbackNode.Setattr(ctx, f, in, out)
+	}
+	d := n.disk
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if errno := n.admitLocked(harness.DiskWrite, ""); errno != fs.OK {
+		return errno
+	}
+	if u := d.logs[n.StableAttr().Ino]; u != nil {
+		u.cleared(int64(size), math.MaxInt64)
+	}
+	return n.LoopbackNode.Setattr(ctx, f, in, out)
+}
+
+func (n *node) Allocate(_ context.Context, f fs.FileHandle, off, length uint64, mode uint32) syscall.Errno {
+	d, h, from, to := n.disk, f.(*handle), int64(off), int64(off+length)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if errno := n.admitLocked(harness.DiskWrite, ""); errno != fs.OK {
+		return errno
+	}
+	_, room, err := h.allocated()
+	if err != nil {
+		return fs.ToErrno(err)
+	}
+	if to > room && mode&unix.FALLOC_FL_PUNCH_HOLE == 0 {
+		if errno := n.admitLocked(harness.DiskAllocate, ""); errno != fs.OK {
+			return errno
+		}
+	}
+	switch u := d.logs[h.ino]; {
+	case u == nil, mode == unix.FALLOC_FL_KEEP_SIZE: // changes nothing that can be read
+	case mode == 0: // changes the size
+		u.commit(len(u.pending))
+	default:
+		u.cleared(from, to)
+	}
+	return fs.ToErrno(unix.Fallocate(h.fd, mode, from, to-from))
+}
+
+// Fsync makes durable what was written to the file before, through whichever descriptor.
+func (n *node) Fsync(ctx context.Context, f fs.FileHandle, _ uint32) syscall.Errno {
+	d := n.disk
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	began := time.Now()
+	switch {
+	case d.await(began, func() bool { return ctx.Err() != nil && (d.pausing || killed(ctx)) }):
+		d.felt.Syncs++
+		d.felt.SyncTime += time.Since(began)
+	case killed(ctx):
+		return syscall.EINTR
+	}
+	errno := n.admitLocked(harness.DiskSync, "")
+	h, isFile := f.(*handle)
+	if !isFile {
+		return errno
+	}
+	switch u := d.logs[h.ino]; {
+	case u == nil:
+	case errno == fs.OK:
+		u.commit(u.until(began))
+	case len(u.pending) > 0:
+		u.drop()
+		n.failedSyncs++
+	}
+	if errno == fs.OK && h.told != n.failedSyncs { // each descriptor is told once
+		now := time.Now()
+		errno, d.refused = syscall.EIO, refusal{errno: harness.DiskSync.Errno(), at: now, healed: now}
+	}
+	h.told = n.failedSyncs
+	return errno
+}

@@ -1,0 +1,262 @@
+package faultfs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/hanwen/go-fuse/v2/fs"
+	"github.com/hanwen/go-fuse/v2/fuse"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+const (
+	// writeBack is the age at which a write is durable without a sync.
+	writeBack = 5 * time.Second
+	// holdLimit is the lease of [Disk.Hold].
+	holdLimit = 5 * time.Second
+	// syncPoll is how often a sync that waits looks at the disk and at its caller.
+	syncPoll = 5 * time.Millisecond
+)
+
+// A Disk is the disk of one node. Its methods may be called concurrently, except that only
+// one of Mount, Unmount, LosePower and Wipe may run at a time.
+type Disk struct {
+	backing, mountpoint string
+	server              *fuse.Server // nil: it is not mounted
+
+	mu      sync.Mutex
+	dir     string              // where the node sees it
+	logs    map[uint64]*undoLog // by inode, of the files with something to lose
+	aged    time.Time           // when old writes were last written back
+	held    time.Time           // since when no sync ends; zero: they do
+	pausing bool
+	fault   harness.Disk
+	felt    harness.Felt
+	refused refusal
+}
+
+// A refusal is the latest error that a fault has given to the node's process.
+type refusal struct {
+	errno  string
+	at     time.Time
+	healed time.Time // zero: the fault is still in force
+}
+
+// New returns a disk that keeps its files in the directory backing. It is not mounted yet.
+func New(backing, mountpoint string) *Disk {
+	return &Disk{backing: backing, mountpoint: mountpoint, logs: map[uint64]*undoLog{}}
+}
+
+// Mount makes the disk ready for a new process, which sees it at dir. It may be mounted already.
+func (d *Disk) Mount(dir string) error {
+	d.mu.Lock()
+	d.dir, d.refused, d.held = dir, refusal{}, time.Time{}
+	d.mu.Unlock()
+	if d.server != nil {
+		return nil
+	}
+	loopback, err := fs.NewLoopbackRoot(d.backing)
+	if err != nil {
+		return err
+	}
+	cached := time.Second
+	options := &fs.Options{
+		EntryTimeout: &cached, AttrTimeout: &cached, NullPermissions: true,
+		MountOptions: fuse.MountOptions{
+			Name: "assay", DirectMountStrict: true, AllowOther: true, Options: []string{"default_permissions"},
+			ExplicitDataCacheControl: true, // nobody else changes the files
+			DisableXAttrs:            true, // the kernel would ask for one before every write
+		},
+	}
+	// Not fs.Mount, which opens a file on the new mount: a process that is killed while it
+	// waits for its own answer never ends.
+	root := &node{LoopbackNode: loopback.(*fs.LoopbackNode), disk: d}
+	server, err := fuse.NewServer(fs.NewNodeFS(root, options), d.mountpoint, &options.MountOptions)
+	if err != nil {
+		return fmt.Errorf("mount FUSE: %w", err)
+	}
+	d.server = server
+	go server.Serve()
+	return nil
+}
+
+// Unmount ends the mount, if there is one, and with it what the kernel has cached.
+func (d *Disk) Unmount() error {
+	if d.server == nil {
+		return nil
+	}
+	if err := syscall.Unmount(d.mountpoint, syscall.MNT_FORCE|syscall.MNT_DETACH); err != nil {
+		return fmt.Errorf("unmount FUSE: %w", err)
+	}
+	d.server.Wait()
+	d.server = nil
+	return nil
+}
+
+// Hold begins a loss of power: nothing becomes durable by a sync or by its age any more. To
+// the node that is a slow disk, so whatever it does until it is killed is its own doing.
+func (d *Disk) Hold() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.age()
+	d.held = time.Now()
+}
+
+func (d *Disk) holding() bool { return time.Since(d.held) < holdLimit }
+
+// LosePower unmounts the disk and takes a part of what is not durable. The node's processes
+// must be gone.
+func (d *Disk) LosePower(rng *rand.Rand) error {
+	err := d.Unmount()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, ino := range slices.Sorted(maps.Keys(d.logs)) {
+		unsynced, lost, undoErr := d.logs[ino].losePower(rng)
+		d.felt.Unsynced += uint64(unsynced)
+		d.felt.Lost += uint64(lost)
+		err = errors.Join(err, undoErr)
+	}
+	d.held = time.Time{}
+	return errors.Join(err, d.forget())
+}
+
+// Wipe unmounts the disk and empties it. The node's processes must be gone.
+func (d *Disk) Wipe() error {
+	if err := d.Unmount(); err != nil {
+		return err
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	entries, err := os.ReadDir(d.backing)
+	for _, e := range entries {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(d.backing, e.Name())))
+	}
+	return errors.Join(err, d.forget())
+}
+
+// forget ends all undo logs.
+func (d *Disk) forget() (err error) {
+	for _, u := range d.logs {
+		err = errors.Join(err, u.file.Close())
+	}
+	clear(d.logs)
+	return err
+}
+
+// age writes back what is old enough, and ends the logs that are empty.
+func (d *Disk) age() {
+	d.aged = time.Now()
+	for ino, u := range d.logs {
+		u.commit(u.until(d.aged.Add(-writeBack)))
+		if len(u.pending)+len(u.dropped) == 0 {
+			u.file.Close()
+			delete(d.logs, ino)
+		}
+	}
+}
+
+// logOf returns the undo log of an open file, for a write.
+func (d *Disk) logOf(h *handle) (*undoLog, error) {
+	if time.Since(d.aged) > time.Second && !d.holding() {
+		d.age()
+	}
+	if d.logs[h.ino] == nil {
+		// A descriptor of its own follows the file through renames, and keeps the number
+		// of its inode from being used again.
+		fd, err := syscall.Dup(h.fd)
+		if err != nil {
+			return nil, err
+		}
+		d.logs[h.ino] = &undoLog{file: os.NewFile(uintptr(fd), d.backing), dropped: map[int64][]patch{}}
+	}
+	return d.logs[h.ino], nil
+}
+
+// Set changes what is wrong with the disk. Rot is ignored.
+func (d *Disk) Set(fault harness.Disk) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if fault != d.fault && d.refused.healed.IsZero() {
+		d.refused.healed = time.Now()
+	}
+	d.fault = fault
+}
+
+// SetPausing says whether the node is being paused. The freezer of cgroup v1 interrupts a thread
+// that waits for FUSE, but cannot stop it. So a slow sync ends early then, and its thread stands
+// still before it learns of that.
+func (d *Disk) SetPausing(pausing bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.pausing = pausing
+}
+
+// Felt returns what the node has met of its disk.
+func (d *Disk) Felt() harness.Felt {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.felt
+}
+
+// Probe waits as a sync does, and tells what is wrong with the disk.
+func (d *Disk) Probe() harness.DiskProbe {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	began := time.Now()
+	d.await(began, func() bool { return false })
+	return harness.DiskProbe{Disk: d.fault, Sync: time.Since(began)}
+}
+
+// Refused returns the error over which the node's process may have ended at that time, if
+// there is one: see [harness.Crash].
+func (d *Disk) Refused(ended time.Time) string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if r := d.refused; r.healed.IsZero() || ended.Before(r.healed) || ended.Sub(r.at) <= harness.GivingUp {
+		return r.errno
+	}
+	return ""
+}
+
+// await waits until a sync may end or has to, and reports whether it took its full time. It
+// releases the lock meanwhile.
+func (d *Disk) await(began time.Time, mustEnd func() bool) bool {
+	for d.holding() || time.Since(began) < d.fault.Delay {
+		if mustEnd() {
+			return false
+		}
+		d.mu.Unlock()
+		time.Sleep(syncPoll)
+		d.mu.Lock()
+	}
+	return true
+}
+
+// killed reports whether SIGKILL is pending for the calling thread. It cannot end before its
+// call is answered, and will never look at the answer. That ctx is done says too little: any
+// signal does that.
+func killed(ctx context.Context) bool {
+	caller, ok := fuse.FromContext(ctx)
+	if !ok {
+		return false
+	}
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", caller.Pid))
+	if err != nil {
+		return false
+	}
+	_, rest, _ := strings.Cut(string(status), "\nSigPnd:")
+	var pending uint64
+	_, err = fmt.Sscanf(rest, "%x", &pending)
+	return err == nil && pending&(1<<(syscall.SIGKILL-1)) != 0
+}

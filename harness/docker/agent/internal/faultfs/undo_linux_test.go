@@ -1,0 +1,85 @@
+package faultfs
+
+import (
+	"bytes"
+	"math"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func resized(b []byte, size int) []byte {
+	out := make([]byte, size)
+	copy(out, b)
+	return out
+}
+
+// After a loss of power a file is as it was at some moment since its last sync.
+func TestPowerLeavesAPrefix(t *testing.T) {
+	file, err := os.Create(filepath.Join(t.TempDir(), "file"))
+	require.NoError(t, err)
+	defer file.Close()
+	var now []byte
+	changed := 0
+	for seed := range uint64(500) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		u := &undoLog{file: file}
+		moments := [][]byte{now}
+		for range 12 {
+			switch off := rng.IntN(3 * pageSize); rng.IntN(8) {
+			case 0:
+				u.commit(len(u.pending))
+				moments = [][]byte{now}
+			case 1:
+				u.cleared(int64(off), math.MaxInt64)
+				require.NoError(t, file.Truncate(int64(off)))
+				now = resized(now, off)
+				moments = append(moments, now)
+			default:
+				data := bytes.Repeat([]byte{byte(rng.Int())}, 1+rng.IntN(pageSize))
+				_, err := u.write(data, int64(off), int64(len(now)))
+				require.NoError(t, err)
+				for len(data) > 0 {
+					n := min(len(data), sectorSize-off%sectorSize)
+					now = resized(now, max(len(now), off+n))
+					off += copy(now[off:], data[:n])
+					moments, data = append(moments, now), data[n:]
+				}
+			}
+		}
+		_, lost, err := u.losePower(rng)
+		require.NoError(t, err)
+		left, err := os.ReadFile(file.Name())
+		require.NoError(t, err)
+		require.True(t, slices.ContainsFunc(moments, func(m []byte) bool { return bytes.Equal(m, left) }), "seed %d", seed)
+		if !bytes.Equal(left, now) {
+			require.Positive(t, lost, "seed %d", seed)
+			changed++
+		}
+		now = left
+	}
+	require.Greater(t, changed, 200)
+}
+
+func TestDroppedPageIsSavedByWritingItAgain(t *testing.T) {
+	file, err := os.Create(filepath.Join(t.TempDir(), "file"))
+	require.NoError(t, err)
+	defer file.Close()
+	u := &undoLog{file: file, dropped: map[int64][]patch{}}
+	_, err = u.write([]byte("abcd"), pageSize-2, 0)
+	require.NoError(t, err)
+	u.drop()
+	_, err = u.write([]byte("e"), pageSize+2, pageSize+2)
+	require.NoError(t, err)
+	u.commit(1)
+	_, lost, err := u.losePower(rand.New(rand.NewPCG(1, 0)))
+	require.NoError(t, err)
+	require.Equal(t, 1, lost)
+	left, err := os.ReadFile(file.Name())
+	require.NoError(t, err)
+	require.Equal(t, "\x00\x00cde", string(left[pageSize-2:]))
+}

@@ -1,0 +1,291 @@
+//go:build !wasip1
+
+package docker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/api/types/volume"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/refuse"
+)
+
+// disks are the file systems between the nodes and their volumes: see [Config.FaultyDisks].
+//
+// One agent serves them all. It mounts them inside a volume of type tmpfs, which it shares
+// with the engine's machine, and from there the engine binds them into the nodes. The engine
+// unmounts that volume, with all that is in it, when the agent has ended. So no mount is left
+// however anybody dies.
+type disks struct {
+	agent  *channel // nil: the nodes use their volumes directly
+	mounts string   // where that volume is on the engine's machine
+}
+
+// disk is the state of one node's disk, under the node's lock.
+type disk struct {
+	fault  harness.Disk
+	lease  lease
+	rng    *rand.Rand // for its losses of power
+	gaveUp bool       // the node's last process has ended over an error of it
+}
+
+var (
+	errPlainDisks = errors.New("docker: nothing stands between the nodes and their volumes: set Config.FaultyDisks")
+	errRot        = errors.New("docker: records on the disks of containers cannot be spoiled: use a simulated world")
+)
+
+// usable returns why the disks can have no faults, if so.
+func (d *disks) usable() error {
+	if d.agent == nil {
+		return errPlainDisks
+	}
+	return nil
+}
+
+// call does an operation on the disk of one node.
+func (d *disks) call(ctx context.Context, op string, n *node, a agent.DiskArgs, into any) error {
+	if err := d.usable(); err != nil {
+		return err
+	}
+	a.Nodes = []int{n.number}
+	return d.agent.call(ctx, op, a, into)
+}
+
+// felt returns what a node has met of its disk: nothing, if that is a plain volume.
+func (d *disks) felt(ctx context.Context, n *node) (f harness.Felt, err error) {
+	if d.agent != nil {
+		err = d.call(ctx, agent.OpDiskFelt, n, agent.DiskArgs{}, &f)
+	}
+	return f, err
+}
+
+// startDisks makes the volumes of all nodes and starts their agent, if that is asked for.
+func (w *World) startDisks(ctx context.Context) error {
+	if !w.cfg.FaultyDisks {
+		return nil
+	}
+	l := labels(w.run, agent.RoleDisks)
+	shared, err := w.engine.VolumeCreate(ctx, volume.CreateOptions{
+		Name: w.prefix + "-mounts", Labels: l, DriverOpts: map[string]string{"type": "tmpfs", "device": "tmpfs"},
+	})
+	if err != nil {
+		return fmt.Errorf("docker: volume for the mounts of the disks: %w", err)
+	}
+	// By name, so that the engine mounts it, and by path, since only a path can be shared.
+	binds := []string{shared.Name + ":/tmpfs", shared.Mountpoint + ":" + agent.DiskMounts + ":rshared"}
+	for _, n := range w.nodes {
+		if n.run.DataDir == "" {
+			return fmt.Errorf("docker: %s: Container(%d) has no DataDir: the faults power and disk act on that directory", w.cfg.System.Name(), n.number)
+		}
+		n.disk.rng = rand.New(rand.NewPCG(w.cfg.Seed, uint64(n.number)))
+		name, err := w.engine.createVolume(ctx, w.volumeName(n), l)
+		if err != nil {
+			return fmt.Errorf("docker: volume of node %d: %w", n.number, err)
+		}
+		binds = append(binds, name+":"+path.Join(agent.DiskVolumes, strconv.Itoa(n.number)))
+	}
+	c, _, err := w.engine.startAgent(ctx, spec{
+		name: w.prefix + "-disks", image: w.agentImage, labels: l, binds: binds,
+		network: "none", users: "host", fuse: true,
+		pid: "host", // to see that the caller of a sync was killed
+		// To mount, and to keep the files of any user.
+		caps: []string{"SYS_ADMIN", "CHOWN", "DAC_OVERRIDE", "FOWNER"},
+	}, agent.RoleDisks, nil)
+	if err != nil {
+		return fmt.Errorf("docker: %w", needsFUSE(err))
+	}
+	w.disks = disks{agent: c, mounts: shared.Mountpoint}
+	go w.mind(c, agent.RoleDisks, "")
+	return nil
+}
+
+func needsFUSE(err error) error {
+	return fmt.Errorf("the faults power and disk need an engine with /dev/fuse, on which a container may mount and share its mounts (leave them out, or use a simulated world): %w", err)
+}
+
+// interpose turns the container of a node on its volume into one on its disk.
+func (w *World) interpose(ctx context.Context, n *node, s spec) (spec, error) {
+	if w.disks.agent == nil {
+		return s, nil
+	}
+	// The engine gives an empty volume the files and the owner that the image has there when
+	// it makes a container. This one is made for nothing else.
+	filler := s
+	filler.name, filler.labels = s.name+"-filler", labels(w.run, roleNode)
+	c, err := w.engine.create(ctx, filler)
+	if err == nil {
+		err = w.engine.ContainerRemove(ctx, c.GetContainerID(), container.RemoveOptions{RemoveVolumes: true})
+	}
+	if err != nil {
+		return s, fmt.Errorf("docker: fill the volume of node %d: %w", n.number, err)
+	}
+	s.binds = []string{path.Join(w.disks.mounts, strconv.Itoa(n.number)) + ":" + n.run.DataDir}
+	return s, nil
+}
+
+// mountDisk makes a node's disk ready for its next process.
+func (w *World) mountDisk(ctx context.Context, n *node) error {
+	if w.disks.agent == nil {
+		return nil
+	}
+	n.disk.gaveUp = false
+	if err := w.disks.call(ctx, agent.OpMount, n, agent.DiskArgs{Dir: n.run.DataDir}, nil); err != nil {
+		return w.diskLost(needsFUSE(err))
+	}
+	return nil
+}
+
+// diskLost ends the run over an error after which a disk may not hold what it should.
+func (w *World) diskLost(err error) error {
+	w.losses.add(true, "a disk was lost: "+err.Error())
+	return err
+}
+
+// LosePower implements [harness.World]. From one moment on no sync of the nodes ends; then
+// they are killed, and then their disks forget. Their kernel closes their connections.
+func (w *World) LosePower(ctx context.Context, numbers []int, lease time.Duration) error {
+	if err := errors.Join(w.disks.usable(), checkLease(lease)); err != nil {
+		return err
+	}
+	numbers = slices.Compact(slices.Sorted(slices.Values(numbers))) // locks are taken in order
+	var tasks []func() error
+	for _, number := range numbers {
+		n, unlock, err := w.lock(number)
+		if err != nil {
+			return err
+		}
+		defer unlock()
+		tasks = append(tasks, func() error {
+			if err := w.killFor(ctx, n, lease); err != nil {
+				return err
+			}
+			// Whoever has asked may give up, but no process may start before this is done.
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), healTimeout)
+			defer cancel()
+			if err := w.disks.call(ctx, agent.OpLosePower, n, agent.DiskArgs{Seed: n.disk.rng.Uint64()}, nil); err != nil {
+				return w.diskLost(err)
+			}
+			return nil
+		})
+	}
+	if err := w.disks.agent.call(ctx, agent.OpHold, agent.DiskArgs{Nodes: numbers}, nil); err != nil {
+		return err
+	}
+	if err := all(tasks...); err != nil {
+		return err
+	}
+	return w.checkWritten(ctx)
+}
+
+// checkWritten fails if the system keeps its data where no loss of power reaches it.
+func (w *World) checkWritten(ctx context.Context) error {
+	for _, n := range w.nodes {
+		if f, err := w.disks.felt(ctx, n); err != nil || f.Served[harness.DiskWrite]+f.Failed[harness.DiskWrite] > 0 {
+			return err
+		}
+	}
+	return fmt.Errorf("no node has written to %s (Container.DataDir), so this was no more than a kill", w.nodes[0].run.DataDir)
+}
+
+// SetDisk implements [harness.World].
+func (w *World) SetDisk(ctx context.Context, number int, d harness.Disk, lease time.Duration) error {
+	n, unlock, err := w.lock(number)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	switch {
+	case d.Rot != 0:
+		return errRot
+	case d == harness.Disk{}:
+		n.disk.lease.end()
+	default:
+		if err := errors.Join(w.disks.usable(), refuse.Disk(d), checkLease(lease)); err != nil {
+			return fmt.Errorf("disk of node %d: %w", number, err)
+		}
+		n.disk.lease.set(n, lease, w.heal(n, "heal its disk", func(ctx context.Context) error { return w.setDisk(ctx, n, harness.Disk{}) }))
+	}
+	return w.setDisk(ctx, n, d)
+}
+
+func (w *World) setDisk(ctx context.Context, n *node, d harness.Disk) error {
+	if err := w.disks.call(ctx, agent.OpSetDisk, n, agent.DiskArgs{Fault: d}, nil); err != nil {
+		return err
+	}
+	n.disk.fault = d
+	return w.revive(ctx, n)
+}
+
+// freeze has the engine pause a node. A slow disk is told, or its syncs would be in the way.
+func (w *World) freeze(ctx context.Context, n *node) error {
+	tell := func(pausing bool) error {
+		if n.disk.fault.Delay == 0 {
+			return nil
+		}
+		return w.disks.call(ctx, agent.OpPausing, n, agent.DiskArgs{Pausing: pausing}, nil)
+	}
+	return errors.Join(tell(true), w.engine.ContainerPause(ctx, n.id()), tell(false))
+}
+
+// revive starts a node that has ended over an error of its disk, if the disk works again.
+// A node that was killed or wiped since stays down.
+func (w *World) revive(ctx context.Context, n *node) error {
+	if !n.disk.gaveUp || n.disk.fault.Failing() || n.killed.timer != nil || n.container.Load() == nil {
+		return nil
+	}
+	return w.start(ctx, n)
+}
+
+// blameDisk finds out whether a process has ended, with that exit status, because of its disk.
+func (w *World) blameDisk(ctx context.Context, c *crash, status string) {
+	if !w.cfg.FaultyDisks {
+		return
+	}
+	n := w.nodes[c.Node]
+	var errno string
+	if err := w.disks.call(ctx, agent.OpRefused, n, agent.DiskArgs{Ended: time.Unix(0, c.until)}, &errno); err != nil {
+		c.void = true
+		_ = w.diskLost(err) // the loss tells of it
+		return
+	}
+	if errno == "" || !gaveUp(status, c.Log) {
+		return
+	}
+	c.DiskError = errno
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.disk.gaveUp = true
+	if err := w.revive(ctx, n); err != nil && !w.closing.Load() {
+		w.cfg.Logf("after an error of its disk: %v", err)
+	}
+}
+
+// gaveUp reports whether a process has ended as one may after an error of its disk: of its own
+// accord, or by SIGBUS, which is how mapped memory fails.
+func gaveUp(status, log string) bool {
+	switch status {
+	case "132", "136", "137", "139": // SIGILL, SIGFPE, SIGKILL, SIGSEGV
+		return false
+	}
+	return strings.Contains(log, "SIGBUS") || !harness.Unintended([]byte(log))
+}
+
+// ProbeDisk implements [harness.World]. Nothing is written for a trial, so nothing is spared.
+func (w *World) ProbeDisk(ctx context.Context, number int) (p harness.DiskProbe, err error) {
+	n, err := w.node(number)
+	if err == nil {
+		err = w.disks.call(ctx, agent.OpProbeDisk, n, agent.DiskArgs{}, &p)
+	}
+	return p, err
+}

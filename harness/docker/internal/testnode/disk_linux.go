@@ -1,0 +1,77 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"log"
+	"net/http"
+	"os"
+	"strconv"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+func init() {
+	http.HandleFunc("/append", func(w http.ResponseWriter, r *http.Request) {
+		pages, _ := strconv.Atoi(r.FormValue("pages")) // none is 0
+		began := time.Now()
+		switch err := appendPages(file(os.Args[2], r), r.FormValue("sync"), pages); {
+		case err == nil:
+			fmt.Fprint(w, time.Since(began))
+		case r.Form.Has("fatal"):
+			log.Fatal(err)
+		default:
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		}
+	})
+}
+
+// appendPages appends pages of "x" to a file, and makes each durable in the way that is named.
+func appendPages(path, sync string, pages int) error {
+	flags := map[string]int{"O_SYNC": unix.O_SYNC, "O_DSYNC": unix.O_DSYNC, "O_DIRECT": unix.O_DIRECT | unix.O_DSYNC}
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND|flags[sync], 0o600)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	page := bytes.Repeat([]byte("x"), os.Getpagesize())
+	for range pages {
+		if err := appendPage(f, sync, page); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func appendPage(f *os.File, sync string, page []byte) error {
+	if sync == "msync" {
+		return appendMapped(f, page)
+	}
+	switch _, err := f.Write(page); {
+	case err != nil:
+		return err
+	case sync == "fsync":
+		return f.Sync()
+	case sync == "fdatasync":
+		return unix.Fdatasync(int(f.Fd()))
+	}
+	return nil
+}
+
+// appendMapped leaves the page mapped: to unmap it would write it too.
+func appendMapped(f *os.File, page []byte) error {
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	if err := f.Truncate(info.Size() + int64(len(page))); err != nil {
+		return err
+	}
+	memory, err := unix.Mmap(int(f.Fd()), info.Size(), len(page), unix.PROT_WRITE, unix.MAP_SHARED)
+	if err != nil {
+		return err
+	}
+	copy(memory, page)
+	return unix.Msync(memory, unix.MS_SYNC)
+}
