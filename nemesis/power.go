@@ -14,7 +14,7 @@ type Power struct{ Kill }
 
 var powerKind = Kind{
 	Name:     "power",
-	Doc:      "switch machines off, often during a sync: what was not synced may be gone",
+	Doc:      "switch machines off, often during a sync: what was not synced may be gone (containers: only when named)",
 	Variants: sizes,
 	Needs:    harness.CanLosePower,
 	On:       Process,

@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program"
 )
 
-// simulated is the subject without its containers, which cannot lose their power.
+// simulated is the subject without its containers.
 func simulated() *assay.Subject {
 	s := *subject
 	s.Settings = slices.Clone(s.Settings)

@@ -117,7 +117,7 @@ func (k *test) prepare(world, workload string) error {
 		s.SetDuration(k.flags.duration)
 	}
 	if s.Nemesis == "" || s.Nemesis == allFaults { // nobody named one that it cannot feel
-		s.Nemesis = s.Felt(cmp.Or(s.Nemesis, usualNemesis))
+		s.Nemesis = s.Usual(cmp.Or(s.Nemesis, usualNemesis))
 	}
 	s.MakeRoom()
 	switch {

@@ -30,6 +30,14 @@ func TestABDHoldsInContainers(t *testing.T) {
 	require.Len(t, kinds, 4, "every kind of fault was injected")
 }
 
+// TestABDOutlastsPowerInContainers: a store that syncs loses nothing. One that does not is in
+// examples/primarybackup.
+func TestABDOutlastsPowerInContainers(t *testing.T) {
+	out := execute(t, "abd", "power:all", 8*time.Second)
+	require.Equal(t, checkers.Held, out.Verdict)
+	require.NotEmpty(t, out.Run.History.Faults)
+}
+
 // TestLastWriterWinsIsBrokenByClocksInContainers: what is not promised breaks,
 // so the test above could have failed.
 func TestLastWriterWinsIsBrokenByClocksInContainers(t *testing.T) {

@@ -126,7 +126,10 @@ func (s *Spec) start(ctx context.Context, system harness.System, faults []harnes
 	case Program:
 		return s.program(ctx, system.(program.System), spares, o, messages)
 	case Docker:
-		return docker.Start(ctx, docker.Config{System: system.(docker.System), Nodes: s.Nodes, Spares: spares, Name: s.Setting, Logf: o.Logf})
+		disks := slices.ContainsFunc(faults, func(e harness.Episode) bool {
+			return docker.NeedsFaultyDisks(nemesis.SpecOf(e.Fault).Needs())
+		})
+		return docker.Start(ctx, docker.Config{System: system.(docker.System), Nodes: s.Nodes, Spares: spares, FaultyDisks: disks, Seed: s.Seed, Name: s.Setting, Logf: o.Logf})
 	}
 	config := s.simulated(system, spares)
 	config.Net.MayDuplicate = slices.ContainsFunc(faults, func(e harness.Episode) bool {

@@ -179,8 +179,14 @@ func (s *Spec) MakeRoom() {
 func (s *Spec) replicas(d *subject.Deployed) int { return cmp.Or(d.N, s.Nodes) }
 
 // Felt is a nemesis list without the faults that the setting cannot feel, or the world
-// cannot do to its system, as far as others are left.
-func (s *Spec) Felt(list string) string {
+// cannot do to its system, as far as others are left. Not every container engine can do the
+// faults that need FUSE, so they stay only if the list has them by name, and not by "all".
+func (s *Spec) Felt(list string) string { return s.felt(list, list) }
+
+// Usual is [Spec.Felt] for a list of defaults, in which the user has named nothing.
+func (s *Spec) Usual(list string) string { return s.felt(list, "") }
+
+func (s *Spec) felt(list, named string) string {
 	set, err := s.setting()
 	if err != nil {
 		return list
@@ -188,12 +194,16 @@ func (s *Spec) Felt(list string) string {
 	d := set.In(subject.Deployment{Nodes: s.Nodes, OpTimeout: s.OpTimeout})
 	felt := set.Felt(list)
 	faults, err := nemesis.Parse(felt)
-	if err != nil || s.cannot(&d, faults) == nil {
+	out := func(f nemesis.Spec) bool {
+		unasked := s.World == Docker && docker.NeedsFaultyDisks(f.Needs()) && !strings.Contains(named, f.Kind)
+		return unasked || s.lacks(d.System, f) != nil
+	}
+	if err != nil || !slices.ContainsFunc(faults, out) {
 		return felt
 	}
 	var left []string
 	for _, f := range faults {
-		if s.cannot(&d, []nemesis.Spec{f}) == nil {
+		if !out(f) {
 			left = append(left, f.String())
 		}
 	}
@@ -228,10 +238,8 @@ func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
 		err = sim.Supports(system, needs)
 	case s.World == Program:
 		err = program.Supports(system, needs)
-	case slices.Contains([]harness.Capability{harness.CanLosePower, harness.CanRot, harness.CanDelayDisk, harness.CanSkewTimers}, needs):
+	case needs == harness.CanRot, needs == harness.CanSkewTimers:
 		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f, Sim)
-	case needs == harness.CanFailDisk:
-		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f, Program)
 	}
 	if err != nil {
 		return fmt.Errorf("the fault %s: %w", f, err)

@@ -35,7 +35,7 @@ import (
 type Mix struct{ Name, Nemesis string }
 
 // Mixes are the mixes of faults that every setting is put under in a world. Where machines can
-// lose their power, a kill by itself would show nothing more.
+// lose their power, a kill by itself would show nothing more. Containers would need FUSE for it.
 func Mixes(world string) []Mix {
 	restart := Mix{"power", "power"}
 	if !experiment.Simulated(world) {
