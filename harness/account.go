@@ -107,6 +107,13 @@ func LastWords(log string) (at int, line string) {
 	return -1, ""
 }
 
+// Panicked reports whether the Go runtime has ended a process with this exit status and log. That
+// is a crash also of one that was asked to stop.
+func Panicked(status int, log string) bool {
+	at, _ := LastWords(log)
+	return status == 2 && at >= 0
+}
+
 // Loss is a part of the world, not of the system, that ended before the run did: an
 // agent, a holder of an address, the reaper, the engine; or the harness itself, for a
 // while. What it did or proved is in doubt from then on.

@@ -46,7 +46,7 @@ type World interface {
 	Start(ctx context.Context, node int) error
 	// Terminate asks a node's process to end, as SIGTERM does, and kills it if it is still
 	// there after the grace period. It returns when the process is gone, with how it
-	// has ended, which is never a Crash. From then on all is as after Kill.
+	// has ended, which is a Crash only if it has [Panicked]. From then on all is as after Kill.
 	Terminate(ctx context.Context, node int, grace, lease time.Duration) (Ending, error)
 	// LosePower switches the machines of some nodes off, all at the same moment, and
 	// returns when they are. Their processes are gone, of what was not synced a part

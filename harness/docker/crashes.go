@@ -35,7 +35,8 @@ type crash struct {
 	// start would not do, for the engine notes that when the process is already running.
 	since, until int64
 	told         chan struct{}
-	void         bool // the world had lost the node's disk: it is not the node's doing
+	stopping     bool // it had been asked to stop
+	void         bool // it has done so, or the world had lost its disk
 }
 
 // asked is what this process wants of one node, and what became of the node.
@@ -46,8 +47,9 @@ type asked struct {
 	up   bool
 	// ended says that somebody asked for the end of the process that runs, or ran
 	// last.
-	ended bool
-	last  int64 // when a process of it ended last, by the engine's clock; 0 before the first end
+	ended    bool
+	stopping bool  // by SIGTERM, after which it may still crash
+	last     int64 // when a process of it ended last, by the engine's clock; 0 before the first end
 }
 
 func (s *watcher) node(n int) *asked {
@@ -63,6 +65,13 @@ func (s *watcher) expect(node int, act events.Action) {
 	defer s.mu.Unlock()
 	a := s.node(node)
 	a.acts = append(a.acts, act)
+}
+
+// expectStop must be called before a node is sent SIGTERM.
+func (s *watcher) expectStop(node int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.node(node).stopping = true
 }
 
 // met says whether an act was expected. The engine does one thing after the other, so
@@ -102,11 +111,11 @@ func (s *watcher) see(node int, act events.Action, at, engineAt int64) (other *i
 			other = &interference{"killed", "docker kill, stop or restart", true}
 		}
 	case events.ActionDie:
-		if a.up && !a.ended {
-			own = &crash{Crash: harness.Crash{Node: node, At: at}, since: a.last, until: engineAt, told: make(chan struct{})}
+		if a.up && (!a.ended || a.stopping) {
+			own = &crash{Crash: harness.Crash{Node: node, At: at}, since: a.last, until: engineAt, stopping: a.stopping, told: make(chan struct{})}
 			s.crashes = append(s.crashes, own)
 		}
-		a.up, a.last = false, engineAt
+		a.up, a.stopping, a.last = false, false, engineAt
 	case events.ActionPause:
 		if !a.met(act) {
 			other = &interference{"paused", "docker pause", true}
@@ -224,6 +233,10 @@ func (w *World) tellCrash(c *crash, m events.Message) {
 		c.How += ": " + last
 	}
 	c.Log = text
+	if status, _ := strconv.Atoi(m.Actor.Attributes["exitCode"]); c.stopping && !harness.Panicked(status, text) {
+		c.void = true
+		return
+	}
 	w.blameDisk(ctx, c, m.Actor.Attributes["exitCode"])
 }
 

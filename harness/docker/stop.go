@@ -73,6 +73,7 @@ func (w *World) terminate(ctx context.Context, n *node, grace, lease time.Durati
 
 // askToEnd sends SIGTERM, and waits until the process is gone or the grace period is over.
 func (w *World) askToEnd(ctx context.Context, n *node, grace time.Duration) error {
+	w.watcher.expectStop(n.number)
 	if err := w.signal(ctx, n, "TERM"); err != nil {
 		return err
 	}

@@ -23,6 +23,7 @@ func TestStop(t *testing.T) {
 		want   string
 	}{
 		{"exit", lease, true, "n0 got SIGTERM and exited with status 3"},
+		{"panic", lease, true, "n0 got SIGTERM and exited with status 2"},
 		{"linger", 50 * time.Millisecond, true, "n0 got SIGTERM and was killed after 50"},
 		{"ignore", 50 * time.Millisecond, false, "SIGTERM never reached its process, which had no handler"},
 	} {
@@ -48,6 +49,7 @@ func TestStop(t *testing.T) {
 
 	crashes, err := w.Crashes(ctx)
 	require.NoError(t, err)
-	require.Empty(t, crashes, "however it ended, it was asked to")
+	require.Len(t, crashes, 1, "it was asked to end, and not to panic")
+	require.Contains(t, crashes[0].How, "close of closed channel")
 	require.Empty(t, w.Losses())
 }

@@ -60,13 +60,13 @@ func TestStopIsProvedByItsOwnSignal(t *testing.T) {
 func TestKillWhileStopping(t *testing.T) {
 	c := start(t, Config{Nodes: 1, Seed: 1})
 	require.NoError(t, c.put(0, "linger", "1h"))
-	var how string
+	var ended harness.Ending
 	require.NoError(t, c.Await(t.Context(), func(ctx context.Context) (err error) {
 		c.Go(ctx, func(ctx context.Context) { require.NoError(t, c.Kill(ctx, 0, time.Minute)) })
-		how, err = c.Terminate(ctx, 0, time.Second, time.Minute)
+		ended, err = c.Terminate(ctx, 0, time.Second, time.Minute)
 		return err
 	}))
-	require.Equal(t, killedMeanwhile, how)
+	require.Equal(t, killedMeanwhile, ended.How)
 }
 
 // An operation that the clients' program has not answered may still take effect: its process

@@ -285,6 +285,7 @@ func TestTerminate(t *testing.T) {
 	}{
 		{"", "ended by signal 15", 0},
 		{"1s", "exited with status 0", time.Second},
+		{"-1s", "exited with status 2", 0},
 		{"1h", "was killed after 2 s", 2 * time.Second},
 	} {
 		if x.linger != "" {
@@ -305,7 +306,8 @@ func TestTerminate(t *testing.T) {
 	require.Error(t, c.put(0, "exit", "1"))
 	crashes, err := c.Crashes(t.Context())
 	require.NoError(t, err)
-	require.Len(t, crashes, 1, "only the end that nobody asked for")
+	require.Len(t, crashes, 2, "the panic, and the end that nobody asked for")
+	require.Contains(t, crashes[0].Log, "close of closed channel")
 }
 
 func TestWipe(t *testing.T) {

@@ -120,12 +120,14 @@ func (w *World) start(i int) error {
 	err := n.Start(w.server, machine.Program{
 		Args: slices.Concat(entrypoint, c.Cmd), Env: env,
 		Exited: func(e machine.Exit) {
+			if n.stop == nil || harness.Panicked(e.Status, string(e.Log)) {
+				w.crashes = append(w.crashes, harness.Crash{Node: i, At: w.Now(), How: e.How, Log: string(e.Log), DiskError: e.DiskError})
+			}
 			if n.stop != nil {
 				w.stopped(i, e.How)
 				return
 			}
 			n.ended = e
-			w.crashes = append(w.crashes, harness.Crash{Node: i, At: w.Now(), How: e.How, Log: string(e.Log), DiskError: e.DiskError})
 			w.revive(i)
 		},
 	})

@@ -13,6 +13,11 @@ func term(_ http.ResponseWriter, r *http.Request) {
 	switch r.FormValue("how") {
 	case "ignore":
 		signal.Ignore(syscall.SIGTERM)
+	case "panic":
+		go func() {
+			<-asked
+			panic("close of closed channel")
+		}()
 	case "exit":
 		go func() {
 			<-asked

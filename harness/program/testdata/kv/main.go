@@ -134,13 +134,16 @@ func put(ctx context.Context, key, value string) error {
 	case "bug":
 		go func() { _ = value[len(value)] }()
 		select {}
-	case "linger": // for so long after SIGTERM
+	case "linger": // for so long after SIGTERM; less than nothing is a bug
 		d, err := time.ParseDuration(value)
 		signals := make(chan os.Signal, 1)
 		signal.Notify(signals, syscall.SIGTERM)
 		go func() {
 			<-signals
 			signal.Stop(signals)
+			if d < 0 {
+				panic("close of closed channel")
+			}
 			time.Sleep(d)
 			os.Exit(0)
 		}()
