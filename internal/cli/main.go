@@ -181,7 +181,7 @@ func (p *Program) Root() *cobra.Command {
 	root.Flags().BoolP("version", "v", false, "print the version")
 	root.PersistentFlags().Var(&colorFlag{"auto"}, "color", "when to print in colours; auto: on a terminal, unless NO_COLOR is set")
 	p.offer(root, root.PersistentFlags().Lookup("color"))
-	root.AddCommand(p.matrixCommand(), p.runCommand(), p.replayCommand(), p.shrinkCommand(), p.checkCommand(),
+	root.AddCommand(p.matrixCommand(), p.runCommand(), p.replayCommand(), p.shrinkCommand(), p.checkCommand(), p.faultsCommand(),
 		convertCommand(), p.nightlyCommand(), serveCommand(), compareCommand(), cleanupCommand())
 	root.AddCommand(p.Commands...)
 	p.finish(root.Commands())

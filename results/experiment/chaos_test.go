@@ -10,8 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/results/trial"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -28,6 +30,32 @@ func TestABDHoldsInContainers(t *testing.T) {
 		kinds[f.Kind] = true
 	}
 	require.Len(t, kinds, 4, "every kind of fault was injected")
+}
+
+// diskless has no directory that a faulty disk could be put under: only a trial shows that.
+type diskless struct{ docker.System }
+
+func (s diskless) Container(node int, peers []docker.Peer) docker.Container {
+	c := s.System.Container(node, peers)
+	c.DataDir = ""
+	return c
+}
+
+func TestAbilitiesAreTriedInContainers(t *testing.T) {
+	s := experiment.Default(sut.Subject(), experiment.Docker)
+	s.Setting = "abd"
+	d, err := s.Deployed()
+	require.NoError(t, err)
+	s.Subject = &subject.Subject{Name: "diskless", Settings: []subject.Setting{{Name: s.Setting, System: diskless{d.System.(docker.System)}}}}
+	all, err := s.Abilities(t.Context())
+	require.NoError(t, err)
+	refusals := map[string]error{}
+	for _, a := range all {
+		refusals[a.Fault.String()] = a.Refusal
+	}
+	require.Subset(t, refusals, map[string]error{"partition:ring": nil, "link:delay": nil, "clock:jump": nil})
+	require.ErrorContains(t, refusals["power:all"], "DataDir")
+	require.ErrorContains(t, refusals["disk:bitflip"], "cannot be done in containers")
 }
 
 // TestABDOutlastsPowerInContainers: a store that syncs loses nothing. One that does not is in

@@ -248,11 +248,7 @@ func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
 }
 
 // possible reports whether the world can do a fault, and the setting can feel it.
-func (s *Spec) possible(f nemesis.Spec) bool {
-	alone := *s
-	alone.Nemesis = f.String()
-	return !alone.Unfit()
-}
+func (s *Spec) possible(f nemesis.Spec) bool { return s.refusal(f) == nil }
 
 // Unfit says that the setting cannot do the workload, or cannot feel a fault.
 func (s *Spec) Unfit() bool {

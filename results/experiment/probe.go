@@ -1,0 +1,81 @@
+package experiment
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// Ability is whether a fault can be done to a setting in a world.
+type Ability struct {
+	Fault   nemesis.Spec // with its variant, if the kind has any
+	Refusal error        // nil: it can
+}
+
+// Abilities returns one for each variant of each kind of fault, whatever the spec's own faults are.
+// For containers the engine is asked too, by starting the cluster; the error is why that failed.
+func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
+	alone := *s
+	alone.Nemesis = ""
+	if err := alone.Validate(); err != nil {
+		return nil, err
+	}
+	var all []Ability
+	for _, k := range nemesis.Kinds() {
+		variants := k.Variants
+		if variants == nil {
+			variants = []string{""}
+		}
+		for _, v := range variants {
+			f := nemesis.Spec{Kind: k.Name, Variant: v}
+			all = append(all, Ability{f, s.refusal(f)})
+		}
+	}
+	if s.World != Docker {
+		return all, nil
+	}
+	for _, faultyDisks := range []bool{false, true} {
+		if err := alone.probe(ctx, all, faultyDisks); err != nil {
+			return nil, err
+		}
+	}
+	return all, ctx.Err()
+}
+
+// probe asks a cluster in containers for the faults that need faulty disks, or for all others.
+func (s *Spec) probe(ctx context.Context, all []Ability, faultyDisks bool) error {
+	d, err := s.Deployed()
+	if err != nil {
+		return err
+	}
+	w, err := docker.Start(ctx, docker.Config{System: d.System.(docker.System), Nodes: s.Nodes, FaultyDisks: faultyDisks, Name: s.Setting})
+	if err != nil && !faultyDisks {
+		return err
+	}
+	for i, a := range all {
+		switch needs := a.Fault.Needs(); {
+		case a.Refusal != nil, needs == "", docker.NeedsFaultyDisks(needs) != faultyDisks:
+		case err != nil:
+			all[i].Refusal = err
+		default:
+			all[i].Refusal = w.Supports(needs)
+		}
+	}
+	if err != nil {
+		return nil // it starts on plain disks, so only these faults are lost
+	}
+	return w.Close(context.WithoutCancel(ctx))
+}
+
+// refusal is why the setting cannot feel a fault, or the world can never do it.
+func (s *Spec) refusal(f nemesis.Spec) error {
+	alone := *s
+	alone.Nemesis = f.String()
+	d, err := alone.Deployed()
+	if err != nil {
+		return err
+	}
+	return cmp.Or(d.Unfit, s.lacks(d.System, f))
+}
