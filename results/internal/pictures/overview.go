@@ -74,10 +74,13 @@ type mark struct {
 }
 
 // kindPattern gives the known kinds of faults a pattern each. Power looks as a kill does: there
-// is no process.
+// is no process. Bad links look as a partition does, which they never overlap.
 func kindPattern(kind string) int {
-	if kind == "power" {
+	switch kind {
+	case "power":
 		kind = "kill"
+	case "link":
+		kind = "partition"
 	}
 	for i, k := range []string{"partition", "kill", "pause", "clock"} {
 		if k == kind {
