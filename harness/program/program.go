@@ -127,7 +127,7 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 
 // Programs are what a system runs as.
 type Programs struct {
-	// Nodes and Clients are the hashes of what was built.
+	// Nodes and Clients are the hashes of what was built. A [Direct] system has none of clients.
 	Nodes, Clients string
 
 	nodes, clients *machine.Executable
@@ -141,6 +141,9 @@ func Build(ctx context.Context, s System, building func(doing string)) (p Progra
 	}
 	if p.nodes, p.Nodes, err = load(ctx, s.Program(), building); err != nil {
 		return p, err
+	}
+	if _, ok := s.(Direct); ok {
+		return p, nil
 	}
 	own, err := clientsOf(s)
 	if err != nil {
@@ -177,7 +180,7 @@ func load(ctx context.Context, p Program, building func(string)) (x *machine.Exe
 	return x, hash, err
 }
 
-// boot starts the clients' program and the nodes, and waits for them.
+// boot starts the clients' program, if there is one, and the nodes, and waits for them.
 func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 	cluster := remote.Cluster{Spares: w.cfg.Spares}
 	for i := range w.nodes {
@@ -187,12 +190,14 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 		}
 		cluster.Nodes = append(cluster.Nodes, remote.Node{Addr: w.nodes[i].Addr(), Ports: ports})
 	}
-	if err := w.clients.Start(clients, machine.Program{
-		Args:   append([]string{"clients"}, w.cfg.Args...),
-		Env:    append([]string{"HOME=/tmp"}, w.cfg.Env...),
-		Exited: w.clientsExited,
-	}); err != nil {
-		return err
+	if clients != nil {
+		if err := w.clients.Start(clients, machine.Program{
+			Args:   append([]string{"clients"}, w.cfg.Args...),
+			Env:    append([]string{"HOME=/tmp"}, w.cfg.Env...),
+			Exited: w.clientsExited,
+		}); err != nil {
+			return err
+		}
 	}
 	for i := range w.cfg.Nodes {
 		if err := w.start(i); err != nil {
@@ -202,12 +207,14 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 	return w.Await(ctx, func(ctx context.Context) (err error) {
 		ctx, cancel := w.Timeout(ctx, StartTimeout)
 		defer cancel()
-		if w.remote, err = remote.Connect(ctx, line{w}, cluster); err != nil {
-			return err
+		if clients != nil {
+			if w.remote, err = remote.Connect(ctx, line{w}, cluster); err != nil {
+				return err
+			}
 		}
 		var first error
 		err = w.All(ctx, w.cfg.Nodes, func(ctx context.Context, i int) error {
-			err := w.awaitReady(ctx, i, fmt.Sprintf("%v:%d", cluster.Nodes[i].Addr, cluster.Nodes[i].Ports[0]))
+			err := w.awaitReady(ctx, i)
 			if err != nil && first == nil {
 				first = err
 				cancel() // there is no cluster without it
@@ -229,11 +236,11 @@ func (w *World) clientsExited(e machine.Exit) {
 }
 
 // awaitReady asks a node whether it serves until it does.
-func (w *World) awaitReady(ctx context.Context, i int, addr string) error {
+func (w *World) awaitReady(ctx context.Context, i int) error {
 	n := &w.nodes[i]
 	said := errors.New("it never answered")
 	for {
-		err := w.ready(ctx, addr)
+		err := w.ready(ctx, i)
 		if err == nil {
 			return nil
 		}
@@ -251,10 +258,13 @@ func (w *World) awaitReady(ctx context.Context, i int, addr string) error {
 	}
 }
 
-func (w *World) ready(ctx context.Context, addr string) error {
+func (w *World) ready(ctx context.Context, node int) error {
 	ctx, cancel := w.Timeout(ctx, 5*time.Second)
 	defer cancel()
-	return w.remote.Ready(ctx, addr)
+	if s, ok := w.cfg.System.(Direct); ok {
+		return s.Serves(ctx, w, node)
+	}
+	return w.remote.Ready(ctx, w.Addr(node))
 }
 
 // tail is the end of a log.

@@ -98,6 +98,14 @@ func (t *tracer) take(worker int) func() {
 	}
 }
 
+// turn notes that what the clients' machine does from now on is the doing of a worker's [Direct] client.
+func (t *tracer) turn(worker int) {
+	if t != nil {
+		t.Woken(t.clients())
+		t.take(worker)()
+	}
+}
+
 // clients is the machine of the clients' program.
 func (t *tracer) clients() int { return len(t.w.nodes) }
 

@@ -279,8 +279,11 @@ func (w *World) check(links []harness.Link) error {
 }
 
 // Clients gives the system of a test in this world: its clients are those of the clients'
-// program, and what it asks of a node is asked there.
+// program, and what it asks of a node is asked there. A [Direct] one stays as it is.
 func Clients(s System) harness.System {
+	if _, ok := s.(Direct); ok {
+		return s
+	}
 	if _, ok := s.(harness.Reconfigurable); ok {
 		return reconfigurable{clients{s}}
 	}

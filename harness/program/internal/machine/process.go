@@ -46,6 +46,8 @@ type process struct {
 	polling bool  // or anything that happens to its files
 	alarm   int64 // the earliest event that will look after it; never: none
 
+	outside func() // is told in its place, where it only stands for the caller: see [Conn]
+
 	signals *signals // nil: it does not ask for them
 	fatal   uint32   // the signal that ends it
 
@@ -178,7 +180,11 @@ func (p *process) wait(until int64, polling bool) {
 
 // notify says that something has happened to a file of the process.
 func (p *process) notify() {
-	if p != nil && p.polling {
+	switch {
+	case p == nil:
+	case p.outside != nil:
+		p.outside()
+	case p.polling:
 		p.polling, p.until = false, p.now
 		p.wake()
 	}
