@@ -25,7 +25,7 @@ import (
 // engine closes the agent's input.
 type channel struct {
 	name string // of the container, for errors
-	conn types.HijackedResponse
+	conn input
 
 	greeting chan agent.Response
 	write    sync.Mutex
@@ -40,19 +40,30 @@ type channel struct {
 	parted   atomic.Bool // it has said farewell
 }
 
-// attach must come before the container's start, so that nothing is missed.
-func (e *engine) attach(ctx context.Context, name, id string) (*channel, error) {
+// hijacked is the input of a container on an engine.
+type hijacked struct{ types.HijackedResponse }
+
+func (h *hijacked) Write(p []byte) (int, error) { return h.Conn.Write(p) }
+func (h *hijacked) Close() error                { return h.Conn.Close() }
+
+func (e *engine) attach(ctx context.Context, id string) (input, func(stdout, stderr io.Writer) error, error) {
 	conn, err := e.ContainerAttach(ctx, id, container.AttachOptions{Stream: true, Stdin: true, Stdout: true, Stderr: true})
+	return &hijacked{conn}, func(stdout, stderr io.Writer) error {
+		_, err := stdcopy.StdCopy(stdout, stderr, conn.Reader)
+		return err
+	}, err
+}
+
+// openChannel must come before the container's start, so that nothing is missed.
+func (e backend) openChannel(ctx context.Context, name, id string) (*channel, error) {
+	conn, copyOutputs, err := e.attach(ctx, id)
 	if err != nil {
 		return nil, fmt.Errorf("attach to %s: %w", name, err)
 	}
 	c := &channel{name: name, conn: conn, closed: make(chan struct{}), greeting: make(chan agent.Response, 1)}
 	c.pending = map[uint64]chan agent.Response{0: c.greeting}
 	lines, out := io.Pipe()
-	go func() {
-		_, err := stdcopy.StdCopy(out, &c.stderr, conn.Reader)
-		out.CloseWithError(err)
-	}()
+	go func() { out.CloseWithError(copyOutputs(out, &c.stderr)) }()
 	go c.read(lines)
 	return c, nil
 }
@@ -112,7 +123,7 @@ func (c *channel) call(ctx context.Context, op string, args, into any) error {
 		return fmt.Errorf("agent %s: %s: %w", c.name, op, err)
 	}
 	c.write.Lock()
-	_, err = c.conn.Conn.Write(append(line, '\n'))
+	_, err = c.conn.Write(append(line, '\n'))
 	c.write.Unlock()
 	if err != nil {
 		return fmt.Errorf("agent %s: %s: %w: %w%s", c.name, op, errAgentGone, err, c.stderr.note())

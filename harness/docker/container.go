@@ -44,7 +44,7 @@ type spec struct {
 }
 
 // create makes a container through testcontainers; it is not started.
-func (e *engine) create(ctx context.Context, s spec) (testcontainers.Container, error) {
+func (e *engine) create(ctx context.Context, s spec) (created, error) {
 	req := testcontainers.ContainerRequest{
 		Name: s.name, Image: s.image, Labels: maps.Clone(s.labels), Env: s.env,
 		Entrypoint: s.entrypoint, Cmd: s.cmd,
@@ -102,7 +102,7 @@ func (e *engine) create(ctx context.Context, s spec) (testcontainers.Container, 
 }
 
 // startAgent makes and starts an agent's container, and waits for its greeting.
-func (e *engine) startAgent(ctx context.Context, s spec, role string, hello any) (*channel, testcontainers.Container, error) {
+func (e backend) startAgent(ctx context.Context, s spec, role string, hello any) (*channel, created, error) {
 	s.agent = true
 	s.env = maps.Clone(s.env)
 	if s.env == nil {
@@ -113,7 +113,7 @@ func (e *engine) startAgent(ctx context.Context, s spec, role string, hello any)
 	if err != nil {
 		return nil, nil, err
 	}
-	ch, err := e.attach(ctx, s.name, c.GetContainerID())
+	ch, err := e.openChannel(ctx, s.name, c.GetContainerID())
 	if err != nil {
 		return nil, nil, err
 	}

@@ -224,7 +224,7 @@ func (w *World) tellCrash(c *crash, m events.Message) {
 	if s, err := w.engine.ContainerInspect(ctx, m.Actor.ID); err == nil && !s.State.Running {
 		c.How = ending(s.State)
 	}
-	log, err := w.readLog(ctx, m.Actor.ID, o)
+	log, err := w.engine.readLog(ctx, m.Actor.ID, o)
 	if err != nil {
 		log = fmt.Appendf(log, "(the log could not be read: %v)", err)
 	}

@@ -82,9 +82,13 @@ func (e *engine) remove(ctx context.Context, dead []Leftover) error {
 
 // cleanUp removes what dead runs have left. That this fails is no reason not to run.
 func (w *World) cleanUp(ctx context.Context) {
-	dead, _, err := w.engine.leftovers(ctx)
+	e, ok := w.engine.daemon()
+	if !ok {
+		return
+	}
+	dead, _, err := e.leftovers(ctx)
 	if err == nil {
-		err = w.engine.remove(ctx, dead)
+		err = e.remove(ctx, dead)
 	}
 	if err != nil {
 		w.cfg.Logf("docker: what earlier runs have left was not removed: %v", err)

@@ -18,7 +18,6 @@ import (
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/events"
 	"github.com/docker/docker/pkg/stdcopy"
-	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
@@ -46,7 +45,7 @@ type node struct {
 }
 
 // box is a container; its type is an interface, which has no atomic pointer.
-type box struct{ testcontainers.Container }
+type box struct{ created }
 
 // id is the container's, which the engine knows nothing of if there is none.
 func (n *node) id() string {
@@ -349,7 +348,7 @@ func (w *World) logOf(ctx context.Context, n *node) ([]byte, error) {
 	if n.container.Load() == nil {
 		return text, nil
 	}
-	now, err := w.readLog(ctx, n.id(), container.LogsOptions{})
+	now, err := w.engine.readLog(ctx, n.id(), container.LogsOptions{})
 	text = append(text, now...)
 	if cerrdefs.IsNotFound(err) && w.losses.fatal.Load() {
 		return text, nil // why it is gone has been told
@@ -361,9 +360,9 @@ func (w *World) logOf(ctx context.Context, n *node) ([]byte, error) {
 }
 
 // readLog returns what a container has written, to both outputs.
-func (w *World) readLog(ctx context.Context, id string, o container.LogsOptions) ([]byte, error) {
+func (e *engine) readLog(ctx context.Context, id string, o container.LogsOptions) ([]byte, error) {
 	o.ShowStdout, o.ShowStderr = true, true
-	stream, err := w.engine.ContainerLogs(ctx, id, o)
+	stream, err := e.ContainerLogs(ctx, id, o)
 	if err != nil {
 		return nil, err
 	}

@@ -17,7 +17,11 @@ import (
 
 // startReaper starts the one that removes the run if this process cannot.
 func (w *World) startReaper(ctx context.Context) error {
-	socket := w.engine.socketPath()
+	e, ok := w.engine.daemon()
+	if !ok {
+		return nil
+	}
+	socket := e.socketPath()
 	var hello agent.ReaperHello
 	reaper, _, err := w.engine.startAgent(ctx, spec{
 		name: w.prefix + "-reaper", image: w.agentImage, labels: labels(w.run, agent.RoleReaper),
@@ -71,7 +75,7 @@ func (w *World) Close(ctx context.Context) error {
 	return w.shut(ctx, func(ctx context.Context) error {
 		w.unwatch()
 		// The reaper goes last: until then it stands by if this process dies.
-		if err := w.sweep(ctx, w.reaperID(ctx)); err != nil {
+		if err := w.engine.sweep(ctx, w.run, w.reaperID(ctx)); err != nil {
 			return err
 		}
 		// A change that was under way may still have made something. It
@@ -86,7 +90,7 @@ func (w *World) Close(ctx context.Context) error {
 		}
 		w.preparing.Wait()
 		w.links.close()
-		return w.sweep(ctx, "")
+		return w.engine.sweep(ctx, w.run, "")
 	})
 }
 
@@ -95,7 +99,7 @@ func (w *World) Close(ctx context.Context) error {
 func (w *World) abandon(ctx context.Context) error {
 	return w.shut(ctx, func(ctx context.Context) error {
 		reaper := w.reaperID(ctx)
-		if err := w.sweep(ctx, reaper); err != nil || reaper == "" {
+		if err := w.engine.sweep(ctx, w.run, reaper); err != nil || reaper == "" {
 			return err
 		}
 		removed, failed := w.engine.ContainerWait(ctx, reaper, container.WaitConditionRemoved)
@@ -140,10 +144,10 @@ func (w *World) shut(ctx context.Context, remove func(context.Context) error) er
 	return w.closeErr
 }
 
-func (w *World) sweep(ctx context.Context, keep string) error {
-	http := w.engine.http()
+func (e *engine) sweep(ctx context.Context, run, keep string) error {
+	http := e.http()
 	defer http.CloseIdleConnections()
-	if err := agent.Sweep(ctx, http, w.run, keep); err != nil {
+	if err := agent.Sweep(ctx, http, run, keep); err != nil {
 		return fmt.Errorf("docker: %w (the next run in containers removes it, and so does the command cleanup)", err)
 	}
 	return nil
@@ -161,7 +165,7 @@ func (w *World) reaperID(ctx context.Context) string {
 	return c.ID
 }
 
-func (e *engine) createVolume(ctx context.Context, name string, labels map[string]string) (string, error) {
+func (e backend) createVolume(ctx context.Context, name string, labels map[string]string) (string, error) {
 	v, err := e.VolumeCreate(ctx, volume.CreateOptions{Name: name, Labels: labels})
 	return v.Name, err
 }

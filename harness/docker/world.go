@@ -25,7 +25,7 @@ type World struct {
 	*harness.RealExecutor
 
 	cfg    Config
-	engine *engine
+	engine backend
 	run    string // label of everything that belongs to this run
 	prefix string // of the containers' names
 
@@ -74,7 +74,7 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 	run := hex.EncodeToString(id[:])
 	w := &World{
 		RealExecutor: harness.NewRealExecutor(),
-		cfg:          cfg, engine: engine, run: run, prefix: cfg.Name + "-" + run,
+		cfg:          cfg, engine: backend{engine, "docker", engine.arch}, run: run, prefix: cfg.Name + "-" + run,
 		cuts:    cuts{byID: map[string]cut{}},
 		closed:  make(chan struct{}),
 		watcher: watcher{nodes: map[int]*asked{}},
@@ -100,7 +100,7 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 func (w *World) Run() string { return w.run }
 
 // Name implements [harness.World].
-func (w *World) Name() string { return "docker" }
+func (w *World) Name() string { return w.engine.world }
 
 // System implements [harness.World].
 func (w *World) System() harness.System { return w.cfg.System }
