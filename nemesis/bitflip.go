@@ -34,7 +34,7 @@ var bitflipKind = Kind{
 	Needs:   harness.CanRot,
 	On:      Disk,
 	Once:    true,
-	options: []string{filesOption},
+	Options: []Option{filesOption.Option},
 	Draw: func(d Draw) harness.Fault {
 		if t := d.Pick(1); t != nil {
 			return &Bitflip{Target: t[0], Every: d.Between(20*time.Millisecond, 100*time.Millisecond), Files: d.files()}

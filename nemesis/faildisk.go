@@ -37,9 +37,9 @@ var eioKind = Kind{
 	Name:    eio,
 	Needs:   harness.CanFailDisk,
 	On:      Machine,
-	options: slices.Concat(callNames(ioCalls), sizes, []string{filesOption}),
+	Options: []Option{OneOf(harness.DiskRead.String()), OneOf(harness.DiskWrite.String()), OneOf(harness.DiskSync.String()), Target, filesOption.Option},
 	Draw: func(d Draw) harness.Fault {
-		calls := slices.DeleteFunc(slices.Clone(ioCalls), func(c harness.DiskCall) bool { return !slices.Contains(d.options, c.String()) })
+		calls := slices.DeleteFunc(slices.Clone(ioCalls), func(c harness.DiskCall) bool { return !d.Has(c.String()) })
 		if len(calls) == 0 {
 			// Never reads alone: a store that has its data in memory would not notice.
 			usual := [][]harness.DiskCall{{harness.DiskWrite}, {harness.DiskSync}, ioCalls}
@@ -54,13 +54,13 @@ var fullKind = Kind{
 	Name:    full,
 	Needs:   harness.CanFailDisk,
 	On:      Machine,
-	options: slices.Concat(sizes, []string{filesOption}),
+	Options: []Option{Target, filesOption.Option},
 	Draw:    func(d Draw) harness.Fault { return drawFailing(d, harness.DiskAllocate) },
 	New:     eioKind.New,
 }
 
 func drawFailing(d Draw, calls ...harness.DiskCall) harness.Fault {
-	if t := d.disks(restarts...); t != nil {
+	if t := d.Targets(restarts...); t != nil {
 		return &FailingDisk{Targets: t, Calls: calls, Files: d.files()}
 	}
 	return nil

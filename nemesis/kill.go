@@ -35,6 +35,7 @@ var killKind = Kind{
 	Doc:          "kill -9 nodes (stop: SIGTERM first), and restart them on the same disk",
 	Variants:     append(slices.Clone(sizes), killStop),
 	OnlyNamed:    []string{killStop},
+	Options:      []Option{Target},
 	Needs:        harness.CanKill,
 	VariantNeeds: map[string]harness.Capability{killStop: harness.CanTerminate},
 	On:           Process,
@@ -43,7 +44,7 @@ var killKind = Kind{
 	Draw: func(d Draw) harness.Fault {
 		var grace time.Duration
 		if d.Variant == killStop {
-			grace, d.Variant = stopGrace, "" // of any size
+			grace = stopGrace
 		}
 		if t := d.Targets(restarts...); t != nil {
 			return &Kill{Targets: t, Grace: grace}

@@ -19,6 +19,8 @@ type Kind struct {
 	Variants []string // NAME:VARIANT in --nemesis; nil: it has none
 	// OnlyNamed are those of the variants that are never drawn for NAME alone.
 	OnlyNamed []string
+	// Options are what an entry may say beside its variant: NAME:VARIANT:OPTION:OPTION.
+	Options []Option
 	// Needs is what a world must be able to do; "": any world will do.
 	Needs harness.Capability
 	// VariantNeeds is what some variants need instead. All faults of such a kind tell which
@@ -43,8 +45,7 @@ type Kind struct {
 	// Validate() error is refused where that returns an error.
 	New func() harness.Fault
 
-	parts   []Kind   // see kindOf
-	options []string // of a part: what may follow it, as in NAME:VARIANT:OPTION
+	parts []Kind // see kindOf
 }
 
 // kindOf makes a kind whose variants have nothing in common but its name. Each of them is
@@ -160,8 +161,8 @@ func Help() string {
 			b.WriteString("; not in all")
 		}
 		b.WriteByte('\n')
-		for _, p := range k.parts {
-			fmt.Fprintf(&b, "  %-10s %s:%s:OPTION:... with %s\n", "", k.Name, p.Name, strings.Join(p.options, ", "))
+		for _, line := range k.optionHelp() {
+			fmt.Fprintf(&b, "  %-10s %s\n", "", line)
 		}
 	}
 	return b.String()
@@ -222,11 +223,20 @@ func (d Draw) Pick(k int) []int {
 // sizes are the variants of faults that strike any number of nodes, see [Draw.Targets].
 var sizes = []string{"one", "minority", "majority", "all"}
 
-// Targets draws free nodes, ascending: as many as the variant says, which is one,
-// minority, majority or all. Without a variant it draws one of the given ones. It returns
+// Target returns whom the entry says to strike, by its variant or by the option [Target]; ""
+// if it does not say.
+func (d Draw) Target() string {
+	if i := slices.IndexFunc(sizes, d.Has); i >= 0 {
+		return sizes[i]
+	}
+	return ""
+}
+
+// Targets draws free nodes, ascending: as many as [Draw.Target] says, which is one,
+// minority, majority or all. If it says nothing, one of the given ones is drawn. It returns
 // nil if there are too few.
 func (d Draw) Targets(variants ...string) []int {
-	variant := d.Variant
+	variant := d.Target()
 	if variant == "" {
 		variant = variants[d.Rand.IntN(len(variants))]
 	}

@@ -41,7 +41,7 @@ func TestRegister(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []Spec{{Kind: "drought", Variant: "long"}, {Kind: "flood"}}, specs)
 	require.Contains(t, Help(), "  drought    send too much; drought:VARIANT with long; not in all\n")
-	require.Equal(t, len(Kinds())+len(Spec{Kind: diskKind}.Variants()), strings.Count(Help(), "\n"))
+	require.Equal(t, len(Kinds()), strings.Count(Help(), "\n")-strings.Count(Help(), ":OPTION:"))
 
 	for want, change := range map[string]func(k *Kind){
 		`two kinds of fault are called "kill"`:      func(k *Kind) { k.Name = "kill" },

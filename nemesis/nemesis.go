@@ -56,7 +56,13 @@ type Spec struct {
 }
 
 func (s Spec) String() string {
-	return strings.TrimRight(s.Kind+":"+s.Variant+":"+s.Options, ":") + s.When.String()
+	fields := slices.DeleteFunc([]string{s.Kind, s.Variant, s.Options}, func(f string) bool { return f == "" })
+	return strings.Join(fields, ":") + s.When.String()
+}
+
+// Has reports whether it has the word, as an option or as its variant.
+func (s Spec) Has(word string) bool {
+	return s.Variant == word || slices.Contains(strings.Split(s.Options, ":"), word)
 }
 
 // Variants returns a Spec for each variant that may be drawn for one without; none for one
@@ -69,7 +75,7 @@ func (s Spec) Variants() []Spec {
 	var all []Spec
 	for _, v := range k.Variants {
 		if !slices.Contains(k.OnlyNamed, v) {
-			all = append(all, Spec{Kind: s.Kind, Variant: v, When: s.When})
+			all = append(all, Spec{Kind: s.Kind, Variant: v, Options: s.Options, When: s.When})
 		}
 	}
 	return all
@@ -157,14 +163,7 @@ func parseSpec(entry string) (Spec, error) {
 	if err != nil || len(fields) == 1 {
 		return Spec{Kind: k.Name}, err
 	}
-	if k.Variants == nil {
-		return Spec{}, fmt.Errorf("the fault %s has no variants", k.Name)
-	}
-	s := Spec{Kind: k.Name, Variant: fields[1], Options: strings.Join(fields[2:], ":")}
-	if k, err = k.as(s.Variant); err != nil {
-		return Spec{}, err
-	}
-	return s, k.checkOptions(s, fields[2:])
+	return k.spec(fields[1:])
 }
 
 // Check says whether the world can do the faults of a schedule here and now;

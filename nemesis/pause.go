@@ -26,6 +26,7 @@ var pauseKind = Kind{
 	Name:     "pause",
 	Doc:      "stop the processes of nodes, and let them go on later",
 	Variants: sizes,
+	Options:  []Option{Target},
 	Needs:    harness.CanPause,
 	On:       Process,
 	Stops:    true,

@@ -58,13 +58,13 @@ func (l *plan) inGap(p planned, place func(planned) bool) {
 
 // place draws an episode's fault. It says no if there are too few nodes for it.
 func (l *plan) place(p planned) bool {
-	d := Draw{Rand: p.rng, ID: p.name, Variant: p.variant, Members: l.members(&p), Size: l.size(&p), Spare: l.spare()}
+	d := Draw{Rand: p.rng, ID: p.name, Variant: p.variant, Members: l.members(&p), Size: l.size(&p), Spare: l.spare(), options: p.options}
 	d.possible = func(variant string) bool {
 		s := Spec{Kind: p.kind.Name, Variant: variant}
 		return !l.spent(s) && l.possible(s)
 	}
 	if p.kind.parts != nil { // which nodes are free depends on the variant
-		d.Variant, d.options = d.Choose(p.kind.Variants...), p.options
+		d.Variant = d.Choose(p.kind.Variants...)
 		part, err := p.kind.as(d.Variant)
 		if err != nil || l.spent(Spec{Kind: part.Name, Variant: d.Variant}) {
 			return false // no variant is left

@@ -16,6 +16,7 @@ var powerKind = Kind{
 	Name:     "power",
 	Doc:      "switch machines off, often during a sync: what was not synced may be gone (containers: only when named)",
 	Variants: sizes,
+	Options:  []Option{Target},
 	Needs:    harness.CanLosePower,
 	On:       Process,
 	Stops:    true,

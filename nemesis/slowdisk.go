@@ -23,9 +23,9 @@ var slowDiskKind = Kind{
 	Name:    "slow",
 	Needs:   harness.CanDelayDisk,
 	On:      Disk,
-	options: sizes, // no files: the syncs of a disk wait for each other
+	Options: []Option{Target}, // no files: the syncs of a disk wait for each other
 	Draw: func(d Draw) harness.Fault {
-		if t := d.disks(sizes...); t != nil {
+		if t := d.Targets(sizes...); t != nil {
 			return &SlowDisk{Targets: t, Delay: d.Between(20*time.Millisecond, time.Second)}
 		}
 		return nil

@@ -1,0 +1,266 @@
+package nemesis
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// Option is something that an entry of a list may say beside its variant, once and in any
+// place: the "50ms" and the "clients" of "link:delay:50ms:clients". It is made by [OneOf], or is
+// part of an [Amount], and a kind lists it in [Kind.Options]:
+//
+//	var delay = Duration("DELAY", time.Millisecond, time.Minute)
+//
+//	Options: []Option{Target, OneOf("clients"), delay.For("delay", "reorder")},
+//	Draw: func(d Draw) harness.Fault {
+//		return &Lag{Targets: d.Targets("one"), Clients: d.Has("clients"), By: delay.Or(d, time.Second)}
+//	},
+type Option struct {
+	forms    []string                // for help: the words, or the name of the amount
+	variants []string                // that it goes with; nil: any, or none
+	check    func(word string) error // ErrOtherOption, or what is wrong with the value
+}
+
+// ErrOtherOption is what the parser of an [Amount] returns for a word of another form.
+var ErrOtherOption = errors.New("another option")
+
+// OneOf returns an option of words that exclude each other. [Draw.Has] tells which was given.
+func OneOf(choices ...string) Option {
+	return Option{forms: choices, check: func(word string) error {
+		if slices.Contains(choices, word) {
+			return nil
+		}
+		return ErrOtherOption
+	}}
+}
+
+// Target is the option that says whom a fault strikes. [Draw.Targets] obeys it.
+var Target = OneOf(sizes...)
+
+// For confines the option to some variants; "" stands for an entry that names none.
+func (o Option) For(variants ...string) Option {
+	o.variants = variants
+	return o
+}
+
+func (o Option) matches(word string) bool { return !errors.Is(o.check(word), ErrOtherOption) }
+
+// Has reports whether the entry has the word, as an option or as its variant.
+func (d Draw) Has(word string) bool { return d.Variant == word || slices.Contains(d.options, word) }
+
+// Amount is an option with a value.
+type Amount[T any] struct {
+	Option
+	parse func(word string) (T, error)
+}
+
+// NewAmount returns an option whose value is read by parse. The form is how help shows it:
+// "DELAY". One such as "every=PERIOD" has to be written with its key, which parse does not get;
+// that tells two amounts of the same unit apart. For a word that is not meant for it parse
+// returns [ErrOtherOption]; any other error refuses the entry.
+func NewAmount[T any](form string, parse func(text string) (T, error)) Amount[T] {
+	key := form[:strings.Index(form, "=")+1]
+	a := Amount[T]{parse: func(word string) (none T, err error) {
+		if text, ok := strings.CutPrefix(word, key); ok && text != "" {
+			return parse(text)
+		}
+		return none, ErrOtherOption
+	}}
+	a.Option = Option{forms: []string{form}, check: func(word string) error {
+		_, err := a.parse(word)
+		return err
+	}}
+	return a
+}
+
+// In returns the value that the entry gives, if it gives one.
+func (a Amount[T]) In(d Draw) (value T, ok bool) {
+	for _, word := range d.options {
+		if v, err := a.parse(word); err == nil {
+			return v, true
+		}
+	}
+	return value, false
+}
+
+// Or returns the value that the entry gives, or else the usual one.
+func (a Amount[T]) Or(d Draw, usual T) T {
+	if v, ok := a.In(d); ok {
+		return v
+	}
+	return usual
+}
+
+// Duration returns an amount such as 50ms or -3s, in [least, most].
+func Duration(form string, least, most time.Duration) Amount[time.Duration] {
+	return ranged(form, least, most, time.Duration.String, time.ParseDuration)
+}
+
+// Percent returns an amount such as 20%. Its value and its bounds are fractions: 0.2.
+func Percent(form string, least, most float64) Amount[float64] {
+	show := func(v float64) string { return fmt.Sprintf("%.6g%%", 100*v) }
+	return ranged(form, least, most, show, func(text string) (float64, error) {
+		number, ok := strings.CutSuffix(text, "%")
+		if !ok {
+			return 0, ErrOtherOption
+		}
+		v, err := strconv.ParseFloat(number, 64)
+		return v / 100, err
+	})
+}
+
+// Count returns an amount that is a whole number, in [least, most].
+func Count(form string, least, most int) Amount[int] {
+	return ranged(form, least, most, strconv.Itoa, strconv.Atoi)
+}
+
+// Bytes returns an amount such as 64MiB, in [least, most] bytes.
+func Bytes(form string, least, most int64) Amount[int64] {
+	return scaled(form, least, most, 1024, "B", "KiB", "MiB", "GiB")
+}
+
+// BitRate returns an amount such as 10Mbit, in [least, most] bits a second.
+func BitRate(form string, least, most int64) Amount[int64] {
+	return scaled(form, least, most, 1000, "bit", "kbit", "Mbit", "Gbit")
+}
+
+// scaled is an amount with units, in either case, of which each is step times the one before.
+func scaled(form string, least, most, step int64, units ...string) Amount[int64] {
+	show := func(v int64) string {
+		i := 0
+		for ; v != 0 && v%step == 0 && i < len(units)-1; i++ {
+			v /= step
+		}
+		return fmt.Sprint(v, units[i])
+	}
+	return ranged(form, least, most, show, func(text string) (int64, error) {
+		unit, factor := strings.TrimLeft(text, "0123456789."), 1.0
+		for _, u := range units {
+			if strings.EqualFold(u, unit) {
+				v, err := strconv.ParseFloat(strings.TrimSuffix(text, unit), 64)
+				return int64(min(v*factor, 1<<62)), err
+			}
+			factor *= float64(step)
+		}
+		return 0, ErrOtherOption
+	})
+}
+
+// ranged is an amount with bounds. Help shows them, and with them the unit.
+func ranged[T cmp.Ordered](form string, least, most T, show func(T) string, parse func(string) (T, error)) Amount[T] {
+	bounds := show(least) + " to " + show(most)
+	return NewAmount(form+" ("+bounds+")", func(text string) (T, error) {
+		v, err := parse(text)
+		switch {
+		case err != nil:
+			return v, ErrOtherOption
+		case v >= least && v <= most:
+			return v, nil
+		}
+		return v, fmt.Errorf("%s is out of range: take %s", text, bounds)
+	})
+}
+
+// optionsOf returns the options of a variant; "": of an entry that names none.
+func (k *Kind) optionsOf(variant string) []Option {
+	all := k.Options
+	if part, err := k.as(variant); err == nil {
+		all = part.Options
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(o Option) bool { return o.variants != nil && !slices.Contains(o.variants, variant) })
+}
+
+// spec reads the words that follow the name of the kind. Beside another variant, one that is a
+// size is an option.
+func (k *Kind) spec(fields []string) (Spec, error) {
+	s := Spec{Kind: k.Name}
+	at := slices.IndexFunc(fields, func(w string) bool { return slices.Contains(k.Variants, w) && !Target.matches(w) })
+	if at < 0 {
+		at = slices.IndexFunc(fields, func(w string) bool { return slices.Contains(k.Variants, w) })
+	}
+	if at >= 0 {
+		s.Variant, fields = fields[at], slices.Delete(slices.Clone(fields), at, at+1)
+	}
+	s.Options = strings.Join(fields, ":")
+	return s, k.checkOptions(s, fields)
+}
+
+// checkOptions refuses what cannot stand beside the variant.
+func (k *Kind) checkOptions(s Spec, given []string) error {
+	options := k.optionsOf(s.Variant)
+	which := func(word string) int {
+		return slices.IndexFunc(options, func(o Option) bool { return o.matches(word) })
+	}
+	said := map[int]string{which(s.Variant): s.Variant}
+	for _, word := range given {
+		i := which(word)
+		if i < 0 {
+			return k.noOption(s.Variant, word)
+		}
+		if err := options[i].check(word); err != nil {
+			return fmt.Errorf("the fault %s: %w", s, err)
+		}
+		if said[i] != "" {
+			return fmt.Errorf("the fault %s says both %s and %s: make two entries of it", s, said[i], word)
+		}
+		said[i] = word
+	}
+	return nil
+}
+
+// noOption says why a word cannot stand beside a variant.
+func (k *Kind) noOption(variant, word string) error {
+	var others, forms []string
+	for _, v := range k.Variants {
+		if slices.ContainsFunc(k.optionsOf(v), func(o Option) bool { return o.matches(word) }) {
+			others = append(others, k.Name+":"+v)
+		}
+	}
+	for _, o := range k.optionsOf(variant) {
+		forms = append(forms, o.forms...)
+	}
+	s := Spec{Kind: k.Name, Variant: variant}
+	switch {
+	case variant == "" && others != nil:
+		return fmt.Errorf("the option %s of %s needs a variant: %s", word, s, strings.Join(others, ", "))
+	case variant == "" && k.Variants != nil:
+		return words.Unknown("variant of "+k.Name, word, k.Variants)
+	case variant == "" && forms == nil:
+		return fmt.Errorf("the fault %s has no variants", s)
+	case forms == nil:
+		return fmt.Errorf("the fault %s has no options", s)
+	}
+	return words.Unknown("option of "+s.String(), word, forms)
+}
+
+// optionHelp returns a line for each group of variants that have the same options.
+func (k *Kind) optionHelp() []string {
+	var texts []string
+	variants := map[string][]string{}
+	for _, v := range append([]string{""}, k.Variants...) {
+		var forms []string
+		for _, o := range k.optionsOf(v) {
+			forms = append(forms, strings.Join(o.forms, "|"))
+		}
+		text := strings.Join(forms, ", ")
+		if text != "" && variants[text] == nil {
+			texts = append(texts, text)
+		}
+		variants[text] = append(variants[text], v)
+	}
+	for i, text := range texts {
+		s := Spec{Kind: k.Name}
+		if variants[text][0] != "" {
+			s.Variant = strings.Join(variants[text], "|")
+		}
+		texts[i] = fmt.Sprintf("%s:OPTION:... with %s", s, text)
+	}
+	return texts
+}
