@@ -49,11 +49,12 @@ type World interface {
 	// has ended, which is a Crash only if it has [Panicked]. From then on all is as after Kill.
 	Terminate(ctx context.Context, node int, grace, lease time.Duration) (Ending, error)
 	// LosePower switches the machines of some nodes off, all at the same moment, and
-	// returns when they are. Their processes are gone, of what was not synced a part
-	// is, and nobody is told. The world chooses the moment, which may be some tens of
-	// milliseconds away: often one of the machines is in the middle of a sync. Start
-	// and the end of the lease are as after Kill.
-	LosePower(ctx context.Context, nodes []int, lease time.Duration) error
+	// returns when they are. Their processes are gone, and so is what loss says of that which
+	// was not synced. Nobody is told. The world chooses the moment: for [LoseAny] often one
+	// in the middle of a sync, some tens of milliseconds away; for the others one at which
+	// they take something, if that comes within half a second. Start and the end of the
+	// lease are as after Kill.
+	LosePower(ctx context.Context, nodes []int, loss PowerLoss, lease time.Duration) error
 
 	// Wipe ends a node's process, if there is one, and takes its disk away.
 	// The node is a spare then. This is no fault that heals: it has no lease.
@@ -142,6 +143,8 @@ type DiskProbe struct {
 	// that had been written for a trial, just before and without a sync. There should
 	// be none.
 	Spared int
+	// Mechanism says in a few words what the disk is, where a world has a choice.
+	Mechanism string
 }
 
 // Traffic counts the system's own messages on one link: those that were sent, and
@@ -172,6 +175,11 @@ type Felt struct {
 	// Lost is how many writes were gone when the process had been killed, or the
 	// machine had lost its power.
 	Lost uint64
+	// LostBytes is how many bytes of those writes were gone: a torn one has kept some.
+	LostBytes uint64
+	// UnsyncedNames is how many creations, renames and removals were not durable when the
+	// machine lost its power, and LostNames how many of them were undone.
+	UnsyncedNames, LostNames uint64
 	// Damaged is how many records at rest were other than what was written.
 	Damaged uint64
 	// Failed is, by [DiskCall], how many calls the disk has failed, and Served how many it
@@ -200,6 +208,8 @@ const (
 	CanLosePower Capability = "lose power"
 	CanPause     Capability = "pause"
 	CanClock     Capability = "clock"
+	// CanChooseLoss: what a loss of power takes can be chosen, see [PowerLoss].
+	CanChooseLoss Capability = "choose loss"
 	// CanRot: records at rest can be spoiled. CanDelayDisk: syncs can be made
 	// slow.
 	CanRot       Capability = "rot"

@@ -57,7 +57,7 @@ func (w *memWorld) Kill(_ context.Context, node int, _ time.Duration) error {
 	return nil
 }
 
-func (w *memWorld) LosePower(context.Context, []int, time.Duration) error {
+func (w *memWorld) LosePower(context.Context, []int, harness.PowerLoss, time.Duration) error {
 	return errors.ErrUnsupported
 }
 

@@ -88,13 +88,13 @@ func TestFaultsProveThemselves(t *testing.T) {
 // deaf is a world that says yes to every fault and does nothing.
 type deaf struct{ harness.World }
 
-func (deaf) Cut(context.Context, string, []harness.Link, time.Duration) error  { return nil }
-func (deaf) Kill(context.Context, int, time.Duration) error                    { return nil }
-func (deaf) LosePower(context.Context, []int, time.Duration) error             { return nil }
-func (deaf) Start(context.Context, int) error                                  { return nil }
-func (deaf) Pause(context.Context, int, time.Duration) error                   { return nil }
-func (deaf) SetDisk(context.Context, int, harness.Disk, time.Duration) error   { return nil }
-func (deaf) SetClock(context.Context, int, harness.Clock, time.Duration) error { return nil }
+func (deaf) Cut(context.Context, string, []harness.Link, time.Duration) error         { return nil }
+func (deaf) Kill(context.Context, int, time.Duration) error                           { return nil }
+func (deaf) LosePower(context.Context, []int, harness.PowerLoss, time.Duration) error { return nil }
+func (deaf) Start(context.Context, int) error                                         { return nil }
+func (deaf) Pause(context.Context, int, time.Duration) error                          { return nil }
+func (deaf) SetDisk(context.Context, int, harness.Disk, time.Duration) error          { return nil }
+func (deaf) SetClock(context.Context, int, harness.Clock, time.Duration) error        { return nil }
 
 func (deaf) SetLink(context.Context, harness.Link, harness.Impairment, time.Duration) error {
 	return nil

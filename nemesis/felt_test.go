@@ -168,7 +168,7 @@ func (s *shortened) ProveApplied(ctx context.Context, w harness.World) (string, 
 			case "kill":
 				_ = w.Kill(ctx, n, time.Minute)
 			case "power":
-				_ = w.LosePower(ctx, []int{n}, time.Minute)
+				_ = w.LosePower(ctx, []int{n}, harness.LoseAny, time.Minute)
 			}
 		}
 	})
@@ -217,7 +217,7 @@ func (s sparing) ProbeDisk(ctx context.Context, node int) (harness.DiskProbe, er
 type unplugged struct{ harness.World }
 
 func (u unplugged) Kill(ctx context.Context, node int, lease time.Duration) error {
-	return u.LosePower(ctx, []int{node}, lease)
+	return u.LosePower(ctx, []int{node}, harness.LoseAny, lease)
 }
 
 // A loss of power has to take something away, and a kill must not.

@@ -34,10 +34,10 @@ func TestMutants(t *testing.T) {
 		"a clock is wrong for the probe only":        {{File: dir + "machine.go", From: "m.w.Now() + m.clockOffset()", To: "m.w.Now()"}},
 		"a disk is slow for the probe only":          {{File: dir + "disk.go", From: "+int64(d.m.bad.Delay)", To: ""}},
 		"a spoiled record reads as before":           {{File: dir + "diskfault.go", From: "data[offset] ^= bits", To: "_ = bits"}},
-		"a loss of power leaves the disk alone":      {{File: dir + "power.go", From: "	m.disk.losePower()\n", To: ""}},
-		"a kill takes the power too":                 {{File: dir + "machine.go", From: "	m.felt.Lost +=", To: "	m.disk.losePower()\n	m.felt.Lost +="}},
+		"a loss of power leaves the disk alone":      {{File: dir + "power.go", From: "	m.disk.losePower(loss)\n", To: ""}},
+		"a kill takes the power too":                 {{File: dir + "machine.go", From: "	m.felt.Lost +=", To: "	m.disk.losePower(\"\")\n	m.felt.Lost +="}},
 		"a loss of power undoes nothing":             {{File: dir + "disk.go", From: "slices.Backward(lost)", To: "slices.Backward(lost[:0])"}},
-		"a loss of power keeps everything":           {{File: dir + "disk.go", From: "f.keep = random.UpTo(r, f.mine)", To: "f.keep = f.mine"}},
+		"a loss of power keeps everything":           {{File: dir + "disk.go", From: "f.keep = d.outageOf(", To: "f.keep, _ = len(f.mine), d.outageOf("}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			mutant.Overlay(t, edits) // a change that does not fit is noticed at once

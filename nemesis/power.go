@@ -2,7 +2,9 @@ package nemesis
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -10,20 +12,41 @@ import (
 
 // Power switches machines off, all at the same moment, and on again. Their processes end as
 // those of a [Kill] do, and what was not synced may be gone.
-type Power struct{ Kill }
+type Power struct {
+	Kill
+	// Loss says what is gone.
+	Loss harness.PowerLoss `json:",omitempty"`
+}
+
+// losses are the variants that choose what is gone.
+var losses = []string{string(harness.LoseUnsynced), string(harness.LoseSuffix), string(harness.LoseTorn), string(harness.LoseNames)}
+
+func lossNeeds() map[string]harness.Capability {
+	needs := map[string]harness.Capability{}
+	for _, v := range losses {
+		needs[v] = harness.CanChooseLoss
+	}
+	return needs
+}
 
 var powerKind = Kind{
-	Name:     "power",
-	Doc:      "switch machines off, often during a sync: what was not synced may be gone (containers: only when named)",
-	Variants: sizes,
-	Options:  []Option{Target},
-	Needs:    harness.CanLosePower,
-	On:       Process,
-	Stops:    true,
-	InAll:    true,
+	Name:         "power",
+	Doc:          "switch machines off, often during a sync: what was not synced may be gone (containers: only when named)",
+	Variants:     slices.Concat(sizes, losses),
+	OnlyNamed:    losses,
+	VariantNeeds: lossNeeds(),
+	Options:      []Option{Target},
+	Needs:        harness.CanLosePower,
+	On:           Process,
+	Stops:        true,
+	InAll:        true,
 	Draw: func(d Draw) harness.Fault {
+		var loss harness.PowerLoss
+		if slices.Contains(losses, d.Variant) {
+			loss = harness.PowerLoss(d.Variant)
+		}
 		if t := d.Targets(restarts...); t != nil {
-			return &Power{Kill{Targets: t}}
+			return &Power{Kill: Kill{Targets: t}, Loss: loss}
 		}
 		return nil
 	},
@@ -35,12 +58,75 @@ func init() { Register(powerKind) }
 // Kind implements harness.Fault.
 func (p *Power) Kind() string { return powerKind.Name }
 
+// Variant returns what was chosen to be lost. The other variants differ in size only.
+func (p *Power) Variant() string { return string(p.Loss) }
+
+func (p *Power) String() string {
+	if p.Loss == harness.LoseAny {
+		return p.Kill.String()
+	}
+	return p.Variant() + ": " + p.Kill.String()
+}
+
+// Validate refuses a stored fault that could not have been drawn.
+func (p *Power) Validate() error { return errors.Join(p.Kill.Validate(), p.Loss.Validate()) }
+
 // Apply implements harness.Fault.
 func (p *Power) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
 	if err := p.note(ctx, w); err != nil {
 		return err
 	}
-	return w.LosePower(ctx, p.Targets, lease)
+	return w.LosePower(ctx, p.Targets, p.Loss, lease)
+}
+
+// ProveApplied sees that the processes are gone, and that a chosen loss has taken something of
+// its sort from them.
+func (p *Power) ProveApplied(ctx context.Context, w harness.World) (string, error) {
+	evidence, err := p.Kill.ProveApplied(ctx, w)
+	if err != nil || p.Loss == harness.LoseAny {
+		return evidence, err
+	}
+	now, err := feltBy(ctx, w, p.Targets)
+	if err != nil {
+		return "", err
+	}
+	t := p.toll(now)
+	if !t.shows(p.Loss) {
+		return "", fmt.Errorf("the nodes have lost nothing that power:%s takes: %s", p.Loss, t)
+	}
+	return evidence + "; " + t.String(), nil
+}
+
+// A toll is what one loss of power has taken.
+type toll struct{ writes, lost, bytes, names, undone uint64 }
+
+func (p *Power) toll(now []harness.Felt) (t toll) {
+	for i := range min(len(now), len(p.felt)) {
+		t.writes += now[i].Unsynced - p.felt[i].Unsynced
+		t.lost += now[i].Lost - p.felt[i].Lost
+		t.bytes += now[i].LostBytes - p.felt[i].LostBytes
+		t.names += now[i].UnsyncedNames - p.felt[i].UnsyncedNames
+		t.undone += now[i].LostNames - p.felt[i].LostNames
+	}
+	return t
+}
+
+func (t toll) shows(loss harness.PowerLoss) bool {
+	switch loss {
+	case harness.LoseUnsynced:
+		return t.lost+t.undone > 0
+	case harness.LoseNames:
+		return t.undone > 0
+	}
+	return t.lost > 0
+}
+
+func (t toll) ofWrites() string {
+	return fmt.Sprintf("of %d writes that were not durable %d are gone", t.writes, t.lost)
+}
+
+func (t toll) String() string {
+	return fmt.Sprintf("%s or torn (%d bytes), and of %d changes of names %d are undone", t.ofWrites(), t.bytes, t.names, t.undone)
 }
 
 // ProveHealed sees that other processes run, and that something was lost: of what the nodes
@@ -50,18 +136,26 @@ func (p *Power) ProveHealed(ctx context.Context, w harness.World) (string, error
 	if err != nil || now == nil {
 		return evidence, err
 	}
-	var unsynced, lost uint64
-	for i, n := range p.Targets {
-		unsynced += now[i].Unsynced - p.felt[i].Unsynced
-		lost += now[i].Lost - p.felt[i].Lost
-		switch d, err := w.ProbeDisk(ctx, n); {
+	var disk harness.DiskProbe
+	for _, n := range p.Targets {
+		switch disk, err = w.ProbeDisk(ctx, n); {
 		case err != nil:
 			return "", err
-		case d.Spared > 0:
+		case disk.Spared > 0:
 			return "", fmt.Errorf("n%d: its disk has kept everything that was not synced: this was no loss of power", n)
 		}
 	}
-	return fmt.Sprintf("%s; of %d writes that were not durable %d are gone", evidence, unsynced, lost), everLost(ctx, w)
+	t := p.toll(now)
+	switch {
+	case disk.Mechanism != "":
+		evidence += fmt.Sprintf("; on %s, %s", disk.Mechanism, t)
+	case p.Loss == harness.LoseAny: // these words are in the hashes by which stored runs are replayed
+		evidence += "; " + t.ofWrites()
+	}
+	if p.Loss != harness.LoseAny || t.writes == 0 {
+		return evidence, nil
+	}
+	return evidence, everLost(ctx, w)
 }
 
 // luck is the chance below which it is not believed that all writes that were not

@@ -84,11 +84,13 @@ func (w *World) Start(ctx context.Context, node int) error { return remote.Start
 // errClients is why the rest of a [harness.World] cannot be had.
 var errClients = fmt.Errorf("docker: clients cannot look at the cluster's machines, or change them: %w", errors.ErrUnsupported)
 
-func (w *World) Supports(harness.Capability) error                                 { return errClients }
-func (w *World) Cut(context.Context, string, []harness.Link, time.Duration) error  { return errClients }
-func (w *World) Restore(context.Context, string) error                             { return errClients }
-func (w *World) Kill(context.Context, int, time.Duration) error                    { return errClients }
-func (w *World) LosePower(context.Context, []int, time.Duration) error             { return errClients }
+func (w *World) Supports(harness.Capability) error                                { return errClients }
+func (w *World) Cut(context.Context, string, []harness.Link, time.Duration) error { return errClients }
+func (w *World) Restore(context.Context, string) error                            { return errClients }
+func (w *World) Kill(context.Context, int, time.Duration) error                   { return errClients }
+func (w *World) LosePower(context.Context, []int, harness.PowerLoss, time.Duration) error {
+	return errClients
+}
 func (w *World) Wipe(context.Context, int) error                                   { return errClients }
 func (w *World) Pause(context.Context, int, time.Duration) error                   { return errClients }
 func (w *World) Resume(context.Context, int) error                                 { return errClients }

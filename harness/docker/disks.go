@@ -154,8 +154,8 @@ func (w *World) diskLost(err error) error {
 
 // LosePower implements [harness.World]. From one moment on no sync of the nodes ends; then
 // they are killed, and then their disks forget. Their kernel closes their connections.
-func (w *World) LosePower(ctx context.Context, numbers []int, lease time.Duration) error {
-	if err := errors.Join(w.disks.usable(), checkLease(lease)); err != nil {
+func (w *World) LosePower(ctx context.Context, numbers []int, loss harness.PowerLoss, lease time.Duration) error {
+	if err := errors.Join(w.disks.usable(), loss.Validate(), checkLease(lease)); err != nil {
 		return err
 	}
 	numbers = slices.Compact(slices.Sorted(slices.Values(numbers))) // locks are taken in order
@@ -173,13 +173,13 @@ func (w *World) LosePower(ctx context.Context, numbers []int, lease time.Duratio
 			// Whoever has asked may give up, but no process may start before this is done.
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), healTimeout)
 			defer cancel()
-			if err := w.disks.call(ctx, agent.OpLosePower, n, agent.DiskArgs{Seed: n.disk.rng.Uint64()}, nil); err != nil {
+			if err := w.disks.call(ctx, agent.OpLosePower, n, agent.DiskArgs{Loss: loss, Seed: n.disk.rng.Uint64()}, nil); err != nil {
 				return w.diskLost(err)
 			}
 			return nil
 		})
 	}
-	if err := w.disks.agent.call(ctx, agent.OpHold, agent.DiskArgs{Nodes: numbers}, nil); err != nil {
+	if err := w.disks.agent.call(ctx, agent.OpHold, agent.DiskArgs{Nodes: numbers, Loss: loss}, nil); err != nil {
 		return err
 	}
 	if err := all(tasks...); err != nil {

@@ -75,7 +75,7 @@ func (d onDisk) start() {
 }
 
 func (d onDisk) powerCycle() {
-	require.NoError(d, d.w.LosePower(d.Context(), []int{0}, lease))
+	require.NoError(d, d.w.LosePower(d.Context(), []int{0}, harness.LoseAny, lease))
 	d.start()
 }
 
@@ -104,7 +104,7 @@ func TestFaultyDisks(t *testing.T) {
 }
 
 func (d onDisk) unwritten() {
-	require.ErrorContains(d, d.w.LosePower(d.Context(), []int{0}, lease), "no node has written to /data")
+	require.ErrorContains(d, d.w.LosePower(d.Context(), []int{0}, harness.LoseAny, lease), "no node has written to /data")
 	d.start()
 }
 

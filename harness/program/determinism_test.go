@@ -33,7 +33,7 @@ func chaos(t *testing.T, cfg Config) *World {
 			case 3:
 				_ = c.SetClock(ctx, node, harness.Clock{Offset: lease, Drift: 0.1}, lease)
 			case 4:
-				_ = c.LosePower(ctx, []int{node}, lease)
+				_ = c.LosePower(ctx, []int{node}, harness.LoseAny, lease)
 			case 5:
 				_ = c.SetDisk(ctx, node, harness.Disk{Delay: lease, Rot: lease}, lease)
 			}

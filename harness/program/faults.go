@@ -23,7 +23,7 @@ func Supports(s harness.System, c harness.Capability) error {
 		return nil
 	case harness.CanReconfigure:
 		return harness.CheckReconfigurable(s)
-	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanPause, harness.CanClock:
+	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanChooseLoss, harness.CanPause, harness.CanClock:
 		return nil
 	case harness.CanDelayDisk, harness.CanRot, harness.CanFailDisk:
 		return nil
@@ -110,18 +110,19 @@ func (w *World) Kill(_ context.Context, i int, lease time.Duration) error {
 }
 
 // LosePower implements [harness.World].
-func (w *World) LosePower(ctx context.Context, nodes []int, lease time.Duration) error {
+func (w *World) LosePower(ctx context.Context, nodes []int, loss harness.PowerLoss, lease time.Duration) error {
 	for _, i := range nodes {
 		if _, err := w.leased(i, lease); err != nil {
 			return err
 		}
 	}
 	syncing := func() bool { return slices.ContainsFunc(nodes, func(i int) bool { return w.nodes[i].Syncing() }) }
-	if err := w.moments.Await(ctx, w, syncing); err != nil {
+	exposed := func() bool { return slices.ContainsFunc(nodes, func(i int) bool { return w.nodes[i].Exposed(loss) }) }
+	if err := w.moments.Await(ctx, w, loss, syncing, exposed); err != nil {
 		return err
 	}
 	for _, i := range nodes {
-		w.nodes[i].Machine.LosePower()
+		w.nodes[i].Machine.Lose(loss)
 		w.stayDown(i, lease)
 	}
 	return nil

@@ -22,7 +22,7 @@ func TestLeases(t *testing.T) {
 		inForce func() bool
 	}{
 		{"kill", func(d time.Duration) error { return c.Kill(ctx, 0, d) }, down},
-		{"power", func(d time.Duration) error { return c.LosePower(ctx, []int{0}, d) }, down},
+		{"power", func(d time.Duration) error { return c.LosePower(ctx, []int{0}, harness.LoseAny, d) }, down},
 		{"stop", func(d time.Duration) error {
 			require.NoError(t, c.Start(ctx, 0))
 			_, err := c.Terminate(ctx, 0, time.Second, d)

@@ -224,7 +224,7 @@ func TestKillAndPower(t *testing.T) {
 		require.Equal(t, "1", value)
 	}
 
-	require.NoError(t, c.LosePower(t.Context(), []int{0}, 2*time.Second))
+	require.NoError(t, c.LosePower(t.Context(), []int{0}, harness.LoseAny, 2*time.Second))
 	require.False(t, c.status(0).Up)
 	_, err := c.get(0, "synced")
 	require.Error(t, err)

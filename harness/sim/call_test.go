@@ -32,7 +32,7 @@ func TestCallErrors(t *testing.T) {
 		}, nil
 	}}
 	kill := func(w *World) { require.NoError(t, w.Kill(bg, 0, time.Hour)) }
-	power := func(w *World) { w.machines[0].losePower() } // at once
+	power := func(w *World) { w.machines[0].losePower(harness.LoseAny) } // at once
 	again := func(w *World) { power(w); w.later(time.Second, w.machines[0].start) }
 	for _, c := range []struct {
 		name     string

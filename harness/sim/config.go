@@ -76,7 +76,8 @@ type DiskConfig struct {
 	// operating system writes its cache back; by default 5 s. Negative:
 	// never.
 	WriteBack time.Duration
-	// NoTornWrites makes a loss of power take or leave each write as a whole.
+	// NoTornWrites makes a loss of power take or leave each write as a whole, unless
+	// [harness.LoseTorn] is asked for.
 	NoTornWrites bool
 }
 

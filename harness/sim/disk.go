@@ -1,19 +1,21 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
 // Disk is the disk of one node: a set of append-only files. It survives
 // the process, and a loss of power but for what was not synced.
 //
-// What a loss of power leaves. Each file keeps what was durable and a prefix, of random
+// What a loss of power leaves, unless that is chosen ([harness.PowerLoss]).
+// Each file keeps what was durable and a prefix, of random
 // length, of the appends and truncations since; of the first append that it
 // loses a part may be there, cut or with garbage in it (a torn write). Files
 // are independent: a later write to one may survive an earlier write to
@@ -44,8 +46,9 @@ type file struct {
 	data []byte
 	rand *rand.PCG // what a loss of power draws from for it; nil: that of the disk
 	// What the loss of power in progress does with the file.
-	mine, keep, seen int
-	torn             []byte
+	mine       []outage.Extent
+	keep, seen int
+	torn       []byte
 }
 
 // change is something that a loss of power may undo.
@@ -208,7 +211,7 @@ func (d *Disk) forget() {
 }
 
 // losePower undoes what does not survive.
-func (d *Disk) losePower() {
+func (d *Disk) losePower(loss harness.PowerLoss) {
 	d.writeBack()
 	changes := d.changes[d.head:]
 
@@ -216,12 +219,13 @@ func (d *Disk) losePower() {
 	names := 0
 	for _, c := range changes {
 		if c.file != nil {
-			c.file.mine++
+			c.file.mine = append(c.file.mine, c.extent())
 		} else {
 			names++
 		}
 	}
-	keepNames, seenNames := random.UpTo(&d.rand, names), 0
+	keepNames, seenNames := outage.New(loss, &d.rand).Names(names), 0
+	d.m.felt.UnsyncedNames += uint64(names)
 
 	// What is lost, in order; of each file the first loss may be torn.
 	var lost []change
@@ -235,15 +239,14 @@ func (d *Disk) losePower() {
 			seenNames++
 			continue
 		}
-		r := cmp.Or(f.rand, &d.rand)
 		if f.seen == 0 {
-			f.keep = random.UpTo(r, f.mine)
+			f.keep = d.outageOf(f, loss).Writes(len(f.mine), func(i int) outage.Extent { return f.mine[i] })
 			hit = append(hit, f)
 		}
 		if f.seen >= f.keep {
 			lost = append(lost, c)
-			if f.seen == f.keep && !d.m.w.cfg.Disk.NoTornWrites {
-				f.torn = tear(r, c.added)
+			if f.seen == f.keep {
+				f.torn = d.remains(c, loss)
 			}
 		}
 		f.seen++
@@ -254,6 +257,7 @@ func (d *Disk) losePower() {
 			c.file.data = slices.Clip(c.prev)
 			continue
 		}
+		d.m.felt.LostNames++
 		for _, b := range c.names {
 			if b.file == nil {
 				delete(d.files, b.name)
@@ -264,7 +268,7 @@ func (d *Disk) losePower() {
 	}
 	for _, f := range hit {
 		f.data = append(slices.Clip(f.data), f.torn...)
-		f.mine, f.keep, f.seen, f.torn = 0, 0, 0, nil
+		f.mine, f.keep, f.seen, f.torn = nil, 0, 0, nil
 	}
 	clear(d.changes)
 	d.changes, d.head, d.lastSync = d.changes[:0], 0, 0

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
 )
 
 // diskWorld has one node whose disk the test uses directly.
@@ -18,7 +20,7 @@ func diskWorld(t *testing.T, seed uint64, cfg DiskConfig) (*World, *Disk) {
 
 func crash(t *testing.T, w *World) {
 	t.Helper()
-	require.NoError(t, w.LosePower(bg, []int{0}, time.Minute))
+	require.NoError(t, w.LosePower(bg, []int{0}, harness.LoseAny, time.Minute))
 	require.NoError(t, w.Start(bg, 0))
 }
 

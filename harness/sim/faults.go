@@ -32,7 +32,7 @@ func Supports(s harness.System, c harness.Capability) error {
 		return errTerminate
 	case harness.CanReconfigure:
 		return harness.CheckReconfigurable(s)
-	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanPause, harness.CanClock, harness.CanDelayDisk:
+	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanChooseLoss, harness.CanPause, harness.CanClock, harness.CanDelayDisk:
 		return nil
 	case harness.CanRot:
 		return supportsRot(s)
@@ -70,7 +70,7 @@ func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (h
 
 // LosePower implements [harness.World]. Clients hear nothing either: calls of a machine that
 // is off, or was switched off meanwhile, last until it is on again, or their contexts are done.
-func (w *World) LosePower(ctx context.Context, nodes []int, lease time.Duration) error {
+func (w *World) LosePower(ctx context.Context, nodes []int, loss harness.PowerLoss, lease time.Duration) error {
 	machines := make([]*machine, len(nodes))
 	for i, n := range nodes {
 		m, err := w.machine(n)
@@ -83,11 +83,14 @@ func (w *World) LosePower(ctx context.Context, nodes []int, lease time.Duration)
 		return err
 	}
 	syncing := func() bool { return slices.ContainsFunc(machines, func(m *machine) bool { return m.disk.syncing() }) }
-	if err := w.moments.Await(ctx, w, syncing); err != nil {
+	exposed := func() bool {
+		return slices.ContainsFunc(machines, func(m *machine) bool { return m.disk.exposed(loss) })
+	}
+	if err := w.moments.Await(ctx, w, loss, syncing, exposed); err != nil {
 		return err
 	}
 	for _, m := range machines {
-		m.losePower()
+		m.losePower(loss)
 		m.stayDown(lease)
 	}
 	return nil

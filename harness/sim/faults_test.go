@@ -58,7 +58,7 @@ func TestLosePower(t *testing.T) {
 		}}
 		w := newWorld(t, cfg)
 		pass(t, w, 55*time.Millisecond)
-		require.NoError(t, w.LosePower(bg, []int{0, 1}, time.Minute))
+		require.NoError(t, w.LosePower(bg, []int{0, 1}, harness.LoseAny, time.Minute))
 		require.False(t, status(t, w, 0).Up || status(t, w, 1).Up)
 		require.True(t, status(t, w, 2).Up)
 		if time.Duration(w.Now())%every <= time.Millisecond {
@@ -69,13 +69,13 @@ func TestLosePower(t *testing.T) {
 	require.InDelta(t, seeds/2, during, seeds/8)
 
 	w := newWorld(t, still())
-	require.NoError(t, w.LosePower(bg, []int{0}, time.Second), "nobody syncs")
+	require.NoError(t, w.LosePower(bg, []int{0}, harness.LoseAny, time.Second), "nobody syncs")
 	pass(t, w, 900*time.Millisecond)
 	require.False(t, status(t, w, 0).Up)
 	pass(t, w, 200*time.Millisecond)
 	require.EqualValues(t, 2, status(t, w, 0).Incarnation, "the lease is over")
-	require.Error(t, w.LosePower(bg, []int{0, 3}, time.Second))
-	require.Error(t, w.LosePower(bg, []int{0}, 0))
+	require.Error(t, w.LosePower(bg, []int{0, 3}, harness.LoseAny, time.Second))
+	require.Error(t, w.LosePower(bg, []int{0}, harness.LoseAny, 0))
 	require.True(t, status(t, w, 0).Up)
 }
 

@@ -77,7 +77,7 @@ func TestFelt(t *testing.T) {
 	require.NoError(t, w.Kill(bg, 1, time.Minute))
 	require.Equal(t, before, felt(), "the machine lives on")
 	require.Equal(t, size, w.Disk(1).Size("log"))
-	require.NoError(t, w.LosePower(bg, []int{1}, time.Minute))
+	require.NoError(t, w.LosePower(bg, []int{1}, harness.LoseAny, time.Minute))
 	f := felt()
 	require.EqualValues(t, writes, f.Unsynced)
 	require.Positive(t, f.Lost)

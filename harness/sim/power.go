@@ -1,20 +1,26 @@
 package sim
 
 import (
-	"bytes"
+	"cmp"
 	"slices"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/outage"
 )
 
 // losePower switches the machine off. It takes from the disk what was not synced, and notes
 // what has become of it: of what the node had written, and of a trial, since a node that
 // syncs everything has hardly ever something to lose.
-func (m *machine) losePower() {
+func (m *machine) losePower(loss harness.PowerLoss) {
 	m.off = true
 	m.end()
 	own, trial := m.disk.unsynced(), m.disk.trial()
-	m.disk.losePower()
+	m.disk.losePower(loss)
 	m.felt.Unsynced += uint64(len(own))
 	m.felt.Lost += gone(own)
+	for _, c := range own {
+		m.felt.LostBytes += c.missing()
+	}
 	if len(trial) > 0 && gone(trial) == 0 {
 		m.spared++
 	}
@@ -31,11 +37,50 @@ func (d *Disk) unsynced() []change {
 // not at what a loss of power meant to do.
 func gone(appends []change) (n uint64) {
 	for _, c := range appends {
-		if at := len(c.prev); len(c.file.data) < at || !bytes.HasPrefix(c.file.data[at:], c.added) {
+		if c.missing() > 0 {
 			n++
 		}
 	}
 	return n
+}
+
+// missing counts the bytes of an append that cannot be read any more.
+func (c change) missing() uint64 {
+	return outage.Missing(c.added, c.file.data[min(len(c.prev), len(c.file.data)):])
+}
+
+// extent is where an append went. The disk has no sectors: it can be torn anywhere.
+func (c change) extent() outage.Extent { return outage.Extent{Length: len(c.added), Sector: 1} }
+
+// exposed reports whether the loss would take something now.
+func (d *Disk) exposed(loss harness.PowerLoss) bool {
+	d.writeBack()
+	o := outage.Mildest(loss)
+	return slices.ContainsFunc(d.changes[d.head:], func(c change) bool {
+		if c.file == nil {
+			return o.Names(1) == 0
+		}
+		return len(c.added) > 0 && o.Writes(1, func(int) outage.Extent { return c.extent() }) == 0
+	})
+}
+
+// outageOf returns what a loss of power is to a file. Those of a trial are left to chance.
+func (d *Disk) outageOf(f *file, loss harness.PowerLoss) outage.Outage {
+	if f.rand != nil {
+		return outage.New(harness.LoseAny, f.rand)
+	}
+	return outage.New(loss, &d.rand)
+}
+
+// remains returns what is left of the first append that a file loses.
+func (d *Disk) remains(c change, loss harness.PowerLoss) []byte {
+	switch o := d.outageOf(c.file, loss); {
+	case o.Loss == harness.LoseTorn:
+		return c.added[:o.Tear(c.extent())]
+	case o.Loss == harness.LoseAny && !d.m.w.cfg.Disk.NoTornWrites:
+		return tear(cmp.Or(c.file.rand, &d.rand), c.added)
+	}
+	return nil
 }
 
 // trial writes to files that have no name, and does not sync them. So few of so many

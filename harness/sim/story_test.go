@@ -127,7 +127,7 @@ func command(t *testing.T, w *World, d *datadriven.TestData, out *strings.Builde
 	case "kill":
 		return w.Kill(bg, node, span("lease"))
 	case "power":
-		return w.LosePower(bg, []int{node}, span("lease"))
+		return w.LosePower(bg, []int{node}, harness.LoseAny, span("lease"))
 	case "start":
 		return w.Start(bg, node)
 	case "pause":

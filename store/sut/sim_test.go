@@ -73,7 +73,9 @@ func TestAllNodesDie(t *testing.T) {
 		"killed": func(ctx context.Context, w *sim.World) error {
 			return w.All(ctx, len(all), func(ctx context.Context, i int) error { return w.Kill(ctx, i, time.Minute) })
 		},
-		"without power": func(ctx context.Context, w *sim.World) error { return w.LosePower(ctx, all, time.Minute) },
+		"without power": func(ctx context.Context, w *sim.World) error {
+			return w.LosePower(ctx, all, harness.LoseAny, time.Minute)
+		},
 	} {
 		lost := func(name string) (lost int) {
 			for seed := range uint64(20) {

@@ -19,8 +19,8 @@ const (
 // Its operations. All take [DiskArgs], and those with a result take one node.
 const (
 	OpMount     = "mount"      // Dir → nil: before every start of a process
-	OpHold      = "hold"       // → nil: no sync ends any more
-	OpLosePower = "lose-power" // Seed → nil: when the processes are gone
+	OpHold      = "hold"       // Loss → nil: no sync ends any more
+	OpLosePower = "lose-power" // Loss, Seed → nil: when the processes are gone
 	OpWipe      = "wipe"       // → nil: when the processes are gone
 	OpSetDisk   = "set-disk"   // Fault → nil
 	OpPausing   = "pausing"    // Pausing → nil: before and after the engine pauses a node
@@ -31,10 +31,11 @@ const (
 
 // DiskArgs are the arguments of the operations on disks.
 type DiskArgs struct {
-	Nodes   []int        `json:"nodes"`
-	Dir     string       `json:"dir,omitempty"` // where the node sees its disk
-	Fault   harness.Disk `json:"fault,omitzero"`
-	Seed    uint64       `json:"seed,omitempty"`
-	Pausing bool         `json:"pausing,omitempty"`
-	Ended   time.Time    `json:"ended,omitzero"` // by the engine's clock
+	Nodes   []int             `json:"nodes"`
+	Dir     string            `json:"dir,omitempty"` // where the node sees its disk
+	Fault   harness.Disk      `json:"fault,omitzero"`
+	Loss    harness.PowerLoss `json:"loss,omitempty"`
+	Seed    uint64            `json:"seed,omitempty"`
+	Pausing bool              `json:"pausing,omitempty"`
+	Ended   time.Time         `json:"ended,omitzero"` // by the engine's clock
 }

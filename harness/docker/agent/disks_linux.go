@@ -42,6 +42,7 @@ func (s *disks) handle(_ context.Context, op string, raw json.RawMessage) (resul
 	if err != nil {
 		return nil, err
 	}
+	var held []*faultfs.Disk
 	for _, node := range a.Nodes {
 		if node < 0 || node >= len(s.byNode) {
 			return nil, fmt.Errorf("node %d has no disk", node)
@@ -50,9 +51,9 @@ func (s *disks) handle(_ context.Context, op string, raw json.RawMessage) (resul
 		case OpMount:
 			err = d.Mount(a.Dir)
 		case OpHold:
-			d.Hold()
+			held = append(held, d)
 		case OpLosePower:
-			err = d.LosePower(rand.New(rand.NewPCG(a.Seed, 0)))
+			err = d.LosePower(a.Loss, rand.New(rand.NewPCG(a.Seed, 0)))
 		case OpWipe:
 			err = d.Wipe()
 		case OpSetDisk:
@@ -71,6 +72,9 @@ func (s *disks) handle(_ context.Context, op string, raw json.RawMessage) (resul
 		if err != nil {
 			return nil, fmt.Errorf("disk of node %d: %w", node, err)
 		}
+	}
+	if op == OpHold {
+		faultfs.Hold(held, a.Loss)
 	}
 	return result, nil
 }

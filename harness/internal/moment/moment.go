@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
@@ -31,15 +32,25 @@ const (
 
 // Await returns when it is time. That is at once, or, as often, in the middle of a sync:
 // at a moment at which syncing reports true. If no such moment comes soon, it is then.
-func (m *Moments) Await(ctx context.Context, world harness.Executor, syncing func() bool) error {
-	if random.Chance(&m.rand, 0.5) {
-		return nil
+// A chosen loss always waits, and for exposed: that it would take something.
+func (m *Moments) Await(ctx context.Context, world harness.Executor, loss harness.PowerLoss, syncing, exposed func() bool) error {
+	switch err := loss.Validate(); {
+	case err != nil:
+		return err
+	case loss == harness.LoseAny && !random.Chance(&m.rand, 0.5):
+		return m.look(ctx, world, looks, syncing)
+	case loss != harness.LoseAny && !exposed():
+		return m.look(ctx, world, int(outage.Patience/(apart/2)), exposed)
 	}
+	return nil
+}
+
+func (m *Moments) look(ctx context.Context, world harness.Executor, looks int, due func() bool) error {
 	for range looks {
 		if err := world.Sleep(ctx, time.Duration(random.UpTo(&m.rand, int(apart)))); err != nil {
 			return err
 		}
-		if syncing() {
+		if due() {
 			break
 		}
 	}

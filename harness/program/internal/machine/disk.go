@@ -1,11 +1,11 @@
 package machine
 
 import (
-	"bytes"
 	"math/rand/v2"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
@@ -90,10 +90,24 @@ func (d *disk) startSync(now int64, delay Delay, f *inode) (at int64, done func(
 	}
 }
 
-// losePower undoes what does not survive. Trials are files without a name.
-func (d *disk) losePower(now int64, trials []*inode) {
+// Exposed reports whether the loss would take something now.
+func (m *Machine) Exposed(loss harness.PowerLoss) bool {
+	d, o, now := m.disk, outage.Mildest(loss), m.c.clock.Now()
 	d.age(now)
-	for keep := random.UpTo(&d.power, len(d.renames)); len(d.renames) > keep; d.renames = d.renames[:len(d.renames)-1] {
+	exposed := o.Names(len(d.renames)) < len(d.renames)
+	d.root.walk(func(f *inode) {
+		f.age(now)
+		exposed = exposed || o.Writes(len(f.unsynced), f.extent) < len(f.unsynced)
+	})
+	return exposed
+}
+
+// losePower undoes what does not survive, and counts the names. Trials are files without one.
+func (d *disk) losePower(now int64, loss harness.PowerLoss, trials []*inode, felt *harness.Felt) {
+	d.age(now)
+	felt.UnsyncedNames += uint64(len(d.renames))
+	for keep := outage.New(loss, &d.power).Names(len(d.renames)); len(d.renames) > keep; d.renames = d.renames[:len(d.renames)-1] {
+		felt.LostNames++
 		for _, p := range d.renames[len(d.renames)-1].before {
 			bind(p)
 		}
@@ -101,10 +115,10 @@ func (d *disk) losePower(now int64, trials []*inode) {
 	d.renames = nil
 	d.root.walk(func(f *inode) {
 		f.age(now)
-		f.losePower(&d.power)
+		f.losePower(loss, &d.power)
 	})
 	for _, f := range trials {
-		f.losePower(&d.trial)
+		f.losePower(harness.LoseAny, &d.trial)
 	}
 	d.lastSync = 0
 }
@@ -134,14 +148,18 @@ func (f *inode) remnants(now int64) (writes []remnant) {
 
 // gone counts the writes that cannot be read any more. It looks at the files, and
 // not at what a loss of power meant to do.
-func gone(writes []remnant, there func(*inode) bool) (n int) {
+func gone(writes []remnant, there func(*inode) bool) (n, bytes uint64) {
 	for _, w := range writes {
-		b := make([]byte, len(w.data))
-		if !there(w.file) || !bytes.Equal(b[:w.file.readAt(b, w.off)], w.data) {
-			n++
+		var b []byte
+		if there(w.file) {
+			b = make([]byte, len(w.data))
+			b = b[:w.file.readAt(b, w.off)]
+		}
+		if missing := outage.Missing(w.data, b); missing > 0 || !there(w.file) {
+			n, bytes = n+1, bytes+missing
 		}
 	}
-	return n
+	return n, bytes
 }
 
 // trials are files that a node does not see, with writes that are not synced. So few
@@ -159,28 +177,30 @@ func trials(now int64) (files []*inode) {
 }
 
 // lose does something to the disk. It returns how many writes of programs were not durable,
-// and how many of them are gone.
-func (d *disk) lose(now int64, do func()) (unsynced, lost int) {
+// and counts in felt those that are gone.
+func (d *disk) lose(now int64, felt *harness.Felt, do func()) (unsynced int) {
 	var own []remnant
 	d.root.walk(func(f *inode) { own = append(own, f.remnants(now)...) })
 	do()
 	there := map[*inode]bool{}
 	d.root.walk(func(f *inode) { there[f] = true })
-	return len(own), gone(own, func(f *inode) bool { return there[f] })
+	lost, bytes := gone(own, func(f *inode) bool { return there[f] })
+	felt.Lost += lost
+	felt.LostBytes += bytes
+	return len(own)
 }
 
-// crash is a loss of power. It returns what lose does.
-func (d *disk) crash(now int64) (unsynced, lost int) {
+// crash is a loss of power. It counts in felt what that takes.
+func (d *disk) crash(now int64, loss harness.PowerLoss, felt *harness.Felt) {
 	var trial []remnant
 	files := trials(now)
 	for _, f := range files {
 		trial = append(trial, f.remnants(now)...)
 	}
-	unsynced, lost = d.lose(now, func() { d.losePower(now, files) })
-	if gone(trial, func(*inode) bool { return true }) == 0 {
+	felt.Unsynced += uint64(d.lose(now, felt, func() { d.losePower(now, loss, files, felt) }))
+	if lost, _ := gone(trial, func(*inode) bool { return true }); lost == 0 {
 		d.spared++
 	}
-	return unsynced, lost
 }
 
 // spoil turns one bit of what is durable and not zero, in a file that a program has

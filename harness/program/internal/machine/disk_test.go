@@ -37,7 +37,7 @@ func TestFileContent(t *testing.T) {
 				f.synced(f.writes)
 				states = nil
 			case 2:
-				f.losePower(&r)
+				f.losePower(harness.LoseAny, &r)
 				latest = content2bytes(&f.content)
 				require.True(t, survives(latest, states))
 				states = nil

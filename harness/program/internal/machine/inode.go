@@ -8,7 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/harness/internal/random"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/outage"
 )
 
 // filetype is a type of file as WASI numbers it.
@@ -135,20 +136,30 @@ func (f *inode) undo(w *write) {
 	}
 }
 
-// losePower keeps a random number of the writes that are not durable, and a part of
+// extent is where one of the unsynced writes went.
+func (f *inode) extent(i int) outage.Extent {
+	return outage.Extent{Offset: f.unsynced[i].off, Length: f.unsynced[i].length, Sector: sector}
+}
+
+// losePower keeps a prefix of the writes that are not durable, and perhaps a part of
 // the next one.
-func (f *inode) losePower(r *rand.PCG) {
+func (f *inode) losePower(loss harness.PowerLoss, r *rand.PCG) {
 	defer f.forget()
 	if len(f.unsynced) == 0 {
 		return
 	}
-	keep := random.UpTo(r, len(f.unsynced))
+	o := outage.New(loss, r)
+	keep := o.Writes(len(f.unsynced), f.extent)
 	for i := len(f.unsynced) - 1; i >= keep; i-- {
 		w := &f.unsynced[i]
 		torn := make([]byte, w.length)
 		f.readAt(torn, w.off)
 		f.undo(w)
-		if i == keep && r.Uint64()%2 == 0 {
+		switch {
+		case i > keep:
+		case loss == harness.LoseTorn:
+			f.writeAt(torn[:o.Tear(f.extent(i))], w.off)
+		case loss == harness.LoseAny && r.Uint64()%2 == 0:
 			f.tear(r, torn, w.off)
 		}
 	}

@@ -107,16 +107,18 @@ func (m *Machine) Kill() {
 		return
 	}
 	m.fault(sim.EventCrash, "")
-	_, lost := m.disk.lose(now, func() {
+	m.disk.lose(now, &m.felt, func() {
 		p.end()
 		p.release(now)
 	})
-	m.felt.Lost += uint64(lost)
 }
 
 // LosePower ends the process and switches the machine off. What was not synced may be
 // gone, and other machines hear nothing any more.
-func (m *Machine) LosePower() {
+func (m *Machine) LosePower() { m.Lose(harness.LoseAny) }
+
+// Lose is LosePower with a choice of what is gone.
+func (m *Machine) Lose(loss harness.PowerLoss) {
 	p := m.process
 	m.off = true
 	m.boots++
@@ -127,9 +129,7 @@ func (m *Machine) LosePower() {
 		p.end()
 		p.abandon()
 	}
-	unsynced, lost := m.disk.crash(m.c.clock.Now())
-	m.felt.Unsynced += uint64(unsynced)
-	m.felt.Lost += uint64(lost)
+	m.disk.crash(m.c.clock.Now(), loss, &m.felt)
 }
 
 // Syncing reports whether the disk is making something durable.

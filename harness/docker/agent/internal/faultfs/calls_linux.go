@@ -27,6 +27,12 @@ var _ interface {
 	fs.NodeCreater
 	fs.NodeOpendirHandler
 	fs.NodeMkdirer
+	fs.NodeMknoder
+	fs.NodeSymlinker
+	fs.NodeLinker
+	fs.NodeUnlinker
+	fs.NodeRmdirer
+	fs.NodeRenamer
 	fs.NodeGetattrer
 	fs.NodeSetattrer
 	fs.NodeStatfser
@@ -143,7 +149,11 @@ func (n *node) Create(ctx context.Context, name string, _, mode uint32, out *fus
 	if errno := n.admit(harness.DiskAllocate, name); errno != fs.OK {
 		return nil, nil, 0, errno
 	}
-	child, f, _, errno := n.LoopbackNode.Create(ctx, name, syscall.O_RDWR|syscall.O_EXCL, mode, out)
+	var f fs.FileHandle
+	child, errno := n.add(name, func() (child *fs.Inode, errno syscall.Errno) {
+		child, f, _, errno = n.LoopbackNode.Create(ctx, name, syscall.O_RDWR|syscall.O_EXCL, mode, out)
+		return child, errno
+	})
 	if errno != fs.OK {
 		return nil, nil, 0, errno
 	}
@@ -159,7 +169,7 @@ func (n *node) Mkdir(ctx context.Context, name string, mode uint32, out *fuse.En
 	if errno := n.admit(harness.DiskAllocate, name); errno != fs.OK {
 		return nil, errno
 	}
-	return n.LoopbackNode.Mkdir(ctx, name, mode, out)
+	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mkdir(ctx, name, mode, out) })
 }
 
 func (n *node) OpendirHandle(ctx context.Context, flags uint32) (fs.FileHandle, uint32, syscall.Errno) {
@@ -262,6 +272,7 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, _ uint32) syscall.Err
 	d := n.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.spring()
 	began := time.Now()
 	switch {
 	case d.await(began, func() bool { return ctx.Err() != nil && (d.pausing || killed(ctx)) }):
@@ -273,7 +284,13 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, _ uint32) syscall.Err
 	errno := n.admitLocked(harness.DiskSync, "")
 	h, isFile := f.(*handle)
 	if !isFile {
+		if errno == fs.OK {
+			d.names.commit(anyFile, began)
+		}
 		return errno
+	}
+	if errno == fs.OK {
+		d.names.commit(h.ino, began)
 	}
 	switch u := d.logs[h.ino]; {
 	case u == nil:

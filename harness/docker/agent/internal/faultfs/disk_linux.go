@@ -4,11 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -23,7 +20,7 @@ import (
 const (
 	// writeBack is the age at which a write is durable without a sync.
 	writeBack = 5 * time.Second
-	// holdLimit is the lease of [Disk.Hold].
+	// holdLimit is the lease of [Hold].
 	holdLimit = 5 * time.Second
 	// syncPoll is how often a sync that waits looks at the disk and at its caller.
 	syncPoll = 5 * time.Millisecond
@@ -38,8 +35,10 @@ type Disk struct {
 	mu      sync.Mutex
 	dir     string              // where the node sees it
 	logs    map[uint64]*undoLog // by inode, of the files with something to lose
-	aged    time.Time           // when old writes were last written back
-	held    time.Time           // since when no sync ends; zero: they do
+	names   journal
+	ambush  ambush
+	aged    time.Time // when old writes were last written back
+	held    time.Time // since when no sync ends; zero: they do
 	pausing bool
 	fault   harness.Disk
 	felt    harness.Felt
@@ -104,33 +103,6 @@ func (d *Disk) Unmount() error {
 	return nil
 }
 
-// Hold begins a loss of power: nothing becomes durable by a sync or by its age any more. To
-// the node that is a slow disk, so whatever it does until it is killed is its own doing.
-func (d *Disk) Hold() {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.age()
-	d.held = time.Now()
-}
-
-func (d *Disk) holding() bool { return time.Since(d.held) < holdLimit }
-
-// LosePower unmounts the disk and takes a part of what is not durable. The node's processes
-// must be gone.
-func (d *Disk) LosePower(rng *rand.Rand) error {
-	err := d.Unmount()
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for _, ino := range slices.Sorted(maps.Keys(d.logs)) {
-		unsynced, lost, undoErr := d.logs[ino].losePower(rng)
-		d.felt.Unsynced += uint64(unsynced)
-		d.felt.Lost += uint64(lost)
-		err = errors.Join(err, undoErr)
-	}
-	d.held = time.Time{}
-	return errors.Join(err, d.forget())
-}
-
 // Wipe unmounts the disk and empties it. The node's processes must be gone.
 func (d *Disk) Wipe() error {
 	if err := d.Unmount(); err != nil {
@@ -151,14 +123,28 @@ func (d *Disk) forget() (err error) {
 		err = errors.Join(err, u.file.Close())
 	}
 	clear(d.logs)
+	d.names.forget(len(d.names))
 	return err
 }
 
-// age writes back what is old enough, and ends the logs that are empty.
+// ageIfDue calls age once a second.
+func (d *Disk) ageIfDue() {
+	if time.Since(d.aged) > time.Second && !d.holding() {
+		d.age()
+	}
+}
+
+// age writes back what is old enough.
 func (d *Disk) age() {
 	d.aged = time.Now()
+	d.commit(d.aged.Add(-writeBack))
+}
+
+// commit makes durable all that was done no later than t, and ends the logs that are empty.
+func (d *Disk) commit(t time.Time) {
+	d.names.commit(anyFile, t)
 	for ino, u := range d.logs {
-		u.commit(u.until(d.aged.Add(-writeBack)))
+		u.commit(u.until(t))
 		if len(u.pending)+len(u.dropped) == 0 {
 			u.file.Close()
 			delete(d.logs, ino)
@@ -168,9 +154,7 @@ func (d *Disk) age() {
 
 // logOf returns the undo log of an open file, for a write.
 func (d *Disk) logOf(h *handle) (*undoLog, error) {
-	if time.Since(d.aged) > time.Second && !d.holding() {
-		d.age()
-	}
+	d.ageIfDue()
 	if d.logs[h.ino] == nil {
 		// A descriptor of its own follows the file through renames, and keeps the number
 		// of its inode from being used again.
@@ -215,7 +199,7 @@ func (d *Disk) Probe() harness.DiskProbe {
 	defer d.mu.Unlock()
 	began := time.Now()
 	d.await(began, func() bool { return false })
-	return harness.DiskProbe{Disk: d.fault, Sync: time.Since(began)}
+	return harness.DiskProbe{Disk: d.fault, Sync: time.Since(began), Mechanism: "FUSE"}
 }
 
 // Refused returns the error over which the node's process may have ended at that time, if

@@ -3,12 +3,13 @@
 //
 // Every call goes on to a directory of a real file system at once. For a write that is not
 // durable yet, what it has replaced is kept in memory; a sync forgets that, and a loss of
-// power puts some of it back. The real file system is never synced: its power stays on.
+// power puts some of it back. So it is with changes of names.
+// The real file system is never synced: its power stays on.
 //
 // The kernel's page cache stays in use, and writes through. So files can be mapped, and the
 // kernel turns fsync, fdatasync, O_SYNC, O_DSYNC and msync into the same request. It does not
 // pass on sync(2) and syncfs(2).
 //
-// To keep more than a disk has to accuses no store, so all else is durable at once: names,
+// To keep more than a disk has to accuses no store, so all else is durable at once:
 // attributes, and a truncation or allocation together with the writes before it.
 package faultfs

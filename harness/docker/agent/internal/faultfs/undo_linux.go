@@ -4,10 +4,12 @@ import (
 	"errors"
 	"io"
 	"maps"
-	"math/rand/v2"
 	"os"
 	"slices"
 	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/outage"
 )
 
 const (
@@ -102,29 +104,50 @@ func (u *undoLog) drop() {
 	u.pending = nil
 }
 
-// losePower keeps a random prefix of the pending writes and some sectors of the next one. It
-// returns how many writes were not durable and how many are gone. A page that was given up
-// counts as one.
-func (u *undoLog) losePower(rng *rand.Rand) (unsynced, lost int, err error) {
-	kept := int(rng.Float64() * float64(len(u.pending)+1)) // the same share, however many they are
+// extent is where one of the pending writes went.
+func (u *undoLog) extent(i int) outage.Extent {
+	return outage.Extent{Offset: u.pending[i].off, Length: len(u.pending[i].old), Sector: sectorSize}
+}
+
+// losePower keeps a prefix of the pending writes and perhaps some sectors of the next one, and
+// counts in felt what is gone. A page that was given up counts as one write.
+func (u *undoLog) losePower(o outage.Outage, felt *harness.Felt) (err error) {
+	kept := o.Writes(len(u.pending), u.extent)
 	u.commit(kept)
 	if len(u.pending) > 0 {
-		w := &u.pending[0]
-		if tear := (w.off + rng.Int64N(int64(len(w.old)))) / sectorSize * sectorSize; tear > w.off {
-			w.patch, w.size = w.within(tear, w.end()), max(w.size, tear)
+		u.tear(o)
+		size := u.pending[0].size
+		for i, w := range slices.Backward(u.pending) {
+			felt.LostBytes += uint64(u.extent(i).Length)
+			err = errors.Join(err, u.restore(w.within(0, size)))
 		}
-		for _, later := range slices.Backward(u.pending) {
-			err = errors.Join(err, u.restore(later.within(0, w.size)))
-		}
-		err = errors.Join(err, u.file.Truncate(w.size))
+		err = errors.Join(err, u.file.Truncate(size))
 	}
 	for _, patches := range u.dropped {
 		for _, p := range slices.Backward(patches) {
+			felt.LostBytes += uint64(len(p.old))
 			err = errors.Join(err, u.restore(p))
 		}
 	}
-	lost = len(u.pending) + len(u.dropped)
-	return kept + lost, lost, err
+	lost := len(u.pending) + len(u.dropped)
+	felt.Unsynced += uint64(kept + lost)
+	felt.Lost += uint64(lost)
+	return err
+}
+
+// tear makes the first sectors of the oldest pending write durable, if the outage has it so.
+func (u *undoLog) tear(o outage.Outage) {
+	w, e := &u.pending[0], u.extent(0)
+	var at int64
+	switch o.Loss {
+	case harness.LoseTorn:
+		at = w.off + int64(o.Tear(e))
+	case harness.LoseAny:
+		at = (w.off + int64(o.UpTo(e.Length-1))) / sectorSize * sectorSize
+	}
+	if at > w.off {
+		w.patch, w.size = w.within(at, w.end()), max(w.size, at)
+	}
 }
 
 func (u *undoLog) restore(p patch) error {

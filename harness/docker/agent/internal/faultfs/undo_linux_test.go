@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
 )
 
 func resized(b []byte, size int) []byte {
@@ -51,13 +53,13 @@ func TestPowerLeavesAPrefix(t *testing.T) {
 				}
 			}
 		}
-		_, lost, err := u.losePower(rng)
-		require.NoError(t, err)
+		var felt harness.Felt
+		require.NoError(t, u.losePower(newOutage(harness.LoseAny, rng), &felt))
 		left, err := os.ReadFile(file.Name())
 		require.NoError(t, err)
 		require.True(t, slices.ContainsFunc(moments, func(m []byte) bool { return bytes.Equal(m, left) }), "seed %d", seed)
 		if !bytes.Equal(left, now) {
-			require.Positive(t, lost, "seed %d", seed)
+			require.Positive(t, felt.Lost, "seed %d", seed)
 			changed++
 		}
 		now = left
@@ -76,9 +78,9 @@ func TestDroppedPageIsSavedByWritingItAgain(t *testing.T) {
 	_, err = u.write([]byte("e"), pageSize+2, pageSize+2)
 	require.NoError(t, err)
 	u.commit(1)
-	_, lost, err := u.losePower(rand.New(rand.NewPCG(1, 0)))
-	require.NoError(t, err)
-	require.Equal(t, 1, lost)
+	var felt harness.Felt
+	require.NoError(t, u.losePower(newOutage(harness.LoseAny, rand.New(rand.NewPCG(1, 0))), &felt))
+	require.EqualValues(t, 1, felt.Lost)
 	left, err := os.ReadFile(file.Name())
 	require.NoError(t, err)
 	require.Equal(t, "\x00\x00cde", string(left[pageSize-2:]))

@@ -1,0 +1,243 @@
+package faultfs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/hanwen/go-fuse/v2/fs"
+	"github.com/hanwen/go-fuse/v2/fuse"
+	"golang.org/x/sys/unix"
+)
+
+// A journal holds the changes of names that are not durable, oldest first. As on a journaling
+// file system they become durable in their order: by a sync of any directory, or of the file that
+// they are about. So they are undone from the end, and each finds the paths as it left them.
+type journal []nameChange
+
+// A nameChange gives a file a name, takes one away, or both.
+type nameChange struct {
+	from, to string // paths in the backing directory; "": none
+	exchange bool   // the two have swapped their files
+
+	at      time.Time
+	ino     uint64   // of the file
+	removed *os.File // what has lost its name by it, opened with O_PATH; nil: nothing
+}
+
+// victim is the path of what the change removes or replaces.
+func (c nameChange) victim() string {
+	switch {
+	case c.to == "":
+		return c.from
+	case c.from != "" && !c.exchange:
+		return c.to
+	}
+	return ""
+}
+
+func (c nameChange) release() {
+	if c.removed != nil {
+		c.removed.Close()
+	}
+}
+
+// record makes a change by calling do, and notes it if that succeeds.
+func (j *journal) record(c nameChange, do func() syscall.Errno) syscall.Errno {
+	if victim := c.victim(); victim != "" {
+		var err error
+		if c.removed, err = os.OpenFile(victim, unix.O_PATH|unix.O_NOFOLLOW, 0); err != nil && !errors.Is(err, os.ErrNotExist) {
+			return fs.ToErrno(err)
+		}
+	}
+	c.ino = inodeAt(c.from)
+	if errno := do(); errno != fs.OK {
+		c.release()
+		return errno
+	}
+	if c.from == "" {
+		c.ino = inodeAt(c.to)
+	}
+	c.at = time.Now()
+	*j = append(*j, c)
+	return fs.OK
+}
+
+// inodeAt returns 0 if nothing has that path.
+func inodeAt(path string) uint64 {
+	var st unix.Stat_t
+	if unix.Lstat(path, &st) != nil {
+		return 0
+	}
+	return st.Ino
+}
+
+// anyFile stands for all inodes.
+const anyFile = 0
+
+// commit makes durable the changes up to the last one about a file that was made no later than t.
+func (j *journal) commit(ino uint64, t time.Time) {
+	for i, c := range slices.Backward(*j) {
+		if !c.at.After(t) && (ino == anyFile || ino == c.ino) {
+			j.forget(i + 1)
+			return
+		}
+	}
+}
+
+// forget makes the n oldest changes durable.
+func (j *journal) forget(n int) {
+	for _, c := range (*j)[:n] {
+		c.release()
+	}
+	*j = slices.Delete(*j, 0, n)
+}
+
+// undo takes back all changes. The content of files must be final by then.
+func (j journal) undo() error {
+	copies := copies{}
+	defer copies.close()
+	for _, c := range slices.Backward(j) {
+		var err error
+		switch {
+		case c.exchange:
+			err = unix.Renameat2(unix.AT_FDCWD, c.to, unix.AT_FDCWD, c.from, unix.RENAME_EXCHANGE)
+		case c.from == "":
+			err = os.Remove(c.to)
+		case c.to != "":
+			err = os.Rename(c.to, c.from)
+		}
+		if err == nil && c.removed != nil {
+			err = copies.restore(c.removed, c.victim())
+		}
+		if err != nil {
+			return fmt.Errorf("undo the change of %q to %q: %w", c.from, c.to, err)
+		}
+	}
+	return nil
+}
+
+// copies stand in for files that had lost their last name, which Linux cannot link again. They
+// are kept by the inode of the original, so that its hard links come back as such.
+type copies map[uint64]*os.File
+
+func (c copies) close() {
+	for _, f := range c {
+		f.Close()
+	}
+}
+
+// restore gives a removed file its name again.
+func (c copies) restore(removed *os.File, path string) (err error) {
+	var st unix.Stat_t
+	if err := unix.Fstat(int(removed.Fd()), &st); err != nil {
+		return err
+	}
+	if stand := c[st.Ino]; stand != nil {
+		return link(stand, path)
+	}
+	if st.Nlink > 0 && st.Mode&unix.S_IFMT != unix.S_IFDIR {
+		return link(removed, path)
+	}
+	if err := errors.Join(recreate(removed, &st, path), setAttributes(path, &st)); err != nil {
+		return err
+	}
+	c[st.Ino], err = os.OpenFile(path, unix.O_PATH|unix.O_NOFOLLOW, 0)
+	return err
+}
+
+func procPath(f *os.File) string { return fmt.Sprintf("/proc/self/fd/%d", f.Fd()) }
+
+func link(f *os.File, path string) error {
+	return unix.Linkat(unix.AT_FDCWD, procPath(f), unix.AT_FDCWD, path, unix.AT_SYMLINK_FOLLOW)
+}
+
+// recreate makes a file of the same type and content; of a directory an empty one.
+func recreate(f *os.File, st *unix.Stat_t, path string) error {
+	switch st.Mode & unix.S_IFMT {
+	case unix.S_IFDIR:
+		return os.Mkdir(path, 0o700)
+	case unix.S_IFLNK:
+		target := make([]byte, unix.PathMax)
+		n, err := unix.Readlinkat(int(f.Fd()), "", target)
+		if err != nil {
+			return err
+		}
+		return os.Symlink(string(target[:n]), path)
+	case unix.S_IFREG:
+		from, err := os.Open(procPath(f))
+		if err != nil {
+			return err
+		}
+		defer from.Close()
+		to, err := os.Create(path)
+		if err != nil {
+			return err
+		}
+		_, err = io.Copy(to, from)
+		return errors.Join(err, to.Close())
+	}
+	return unix.Mknod(path, st.Mode, int(st.Rdev))
+}
+
+// setAttributes sets owner, permissions and times.
+func setAttributes(path string, st *unix.Stat_t) error {
+	err := os.Lchown(path, int(st.Uid), int(st.Gid))
+	if st.Mode&unix.S_IFMT != unix.S_IFLNK {
+		err = errors.Join(err, unix.Chmod(path, st.Mode&^unix.S_IFMT))
+	}
+	return errors.Join(err, unix.UtimesNanoAt(unix.AT_FDCWD, path, []unix.Timespec{st.Atim, st.Mtim}, unix.AT_SYMLINK_NOFOLLOW))
+}
+
+// backingOf returns the path of a child in the backing directory.
+func (n *node) backingOf(name string) string {
+	return filepath.Join(n.disk.backing, n.Path(n.Root()), name)
+}
+
+func (n *node) change(c nameChange, do func() syscall.Errno) syscall.Errno {
+	d := n.disk
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.ageIfDue()
+	return d.names.record(c, do)
+}
+
+// add is change for a call that makes a name.
+func (n *node) add(name string, do func() (*fs.Inode, syscall.Errno)) (child *fs.Inode, errno syscall.Errno) {
+	errno = n.change(nameChange{to: n.backingOf(name)}, func() syscall.Errno {
+		child, errno = do()
+		return errno
+	})
+	return child, errno
+}
+
+func (n *node) Mknod(ctx context.Context, name string, mode, dev uint32, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
+	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mknod(ctx, name, mode, dev, out) })
+}
+
+func (n *node) Symlink(ctx context.Context, target, name string, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
+	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Symlink(ctx, target, name, out) })
+}
+
+func (n *node) Link(ctx context.Context, target fs.InodeEmbedder, name string, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
+	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Link(ctx, target, name, out) })
+}
+
+func (n *node) Unlink(ctx context.Context, name string) syscall.Errno {
+	return n.change(nameChange{from: n.backingOf(name)}, func() syscall.Errno { return n.LoopbackNode.Unlink(ctx, name) })
+}
+
+func (n *node) Rmdir(ctx context.Context, name string) syscall.Errno {
+	return n.change(nameChange{from: n.backingOf(name)}, func() syscall.Errno { return n.LoopbackNode.Rmdir(ctx, name) })
+}
+
+func (n *node) Rename(ctx context.Context, name string, dir fs.InodeEmbedder, newName string, flags uint32) syscall.Errno {
+	c := nameChange{from: n.backingOf(name), to: dir.(*node).backingOf(newName), exchange: flags&unix.RENAME_EXCHANGE != 0}
+	return n.change(c, func() syscall.Errno { return n.LoopbackNode.Rename(ctx, name, dir, newName, flags) })
+}

@@ -1,0 +1,93 @@
+package faultfs
+
+import (
+	"errors"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/outage"
+)
+
+// An ambush waits for a sync that would leave a loss of power nothing to take.
+type ambush struct {
+	loss   harness.PowerLoss
+	sprung chan<- struct{} // nil: none is laid
+}
+
+// Hold begins a loss of power: nothing becomes durable by a sync or by its age any more. To
+// a node that is a slow disk, so whatever it does until it is killed is its own doing.
+// For a chosen loss it first waits, for [outage.Patience] at most, until that would take something.
+func Hold(disks []*Disk, loss harness.PowerLoss) {
+	if loss != harness.LoseAny {
+		sprung := make(chan struct{}, len(disks))
+		for _, d := range disks {
+			d.mu.Lock()
+			d.ambush = ambush{loss, sprung}
+			d.spring()
+			d.mu.Unlock()
+		}
+		select {
+		case <-sprung:
+		case <-time.After(outage.Patience):
+		}
+	}
+	for _, d := range disks {
+		d.mu.Lock()
+		d.hold()
+		d.mu.Unlock()
+	}
+}
+
+func (d *Disk) hold() {
+	if !d.holding() {
+		d.age()
+	}
+	d.held, d.ambush = time.Now(), ambush{}
+}
+
+func (d *Disk) holding() bool { return time.Since(d.held) < holdLimit }
+
+// spring holds the disk if an ambush is laid and its moment has come.
+func (d *Disk) spring() {
+	if d.ambush.sprung != nil && d.exposed(d.ambush.loss) {
+		d.ambush.sprung <- struct{}{}
+		d.hold()
+	}
+}
+
+// exposed reports whether the loss would take something now.
+func (d *Disk) exposed(loss harness.PowerLoss) bool {
+	d.age()
+	o := outage.Mildest(loss)
+	for _, u := range d.logs {
+		if o.Writes(len(u.pending), u.extent) < len(u.pending) {
+			return true
+		}
+	}
+	return o.Names(len(d.names)) < len(d.names)
+}
+
+// newOutage draws the same share of the writes, however many they are.
+func newOutage(loss harness.PowerLoss, rng *rand.Rand) outage.Outage {
+	return outage.Outage{Loss: loss, UpTo: func(n int) int { return int(rng.Float64() * float64(n+1)) }}
+}
+
+// LosePower unmounts the disk and takes of what is not durable. The node's processes
+// must be gone.
+func (d *Disk) LosePower(loss harness.PowerLoss, rng *rand.Rand) error {
+	err := d.Unmount()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	o := newOutage(loss, rng)
+	for _, ino := range slices.Sorted(maps.Keys(d.logs)) {
+		err = errors.Join(err, d.logs[ino].losePower(o, &d.felt))
+	}
+	d.felt.UnsyncedNames += uint64(len(d.names))
+	d.names.forget(o.Names(len(d.names)))
+	d.felt.LostNames += uint64(len(d.names))
+	d.held = time.Time{}
+	return errors.Join(err, d.names.undo(), d.forget())
+}

@@ -1,0 +1,87 @@
+// Package outage decides what a loss of power leaves on a disk, so that a [harness.PowerLoss]
+// means the same in every world.
+package outage
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/random"
+)
+
+// Patience is how long a world waits for a moment at which a chosen loss takes something.
+const Patience = 500 * time.Millisecond
+
+// An Outage is one loss of power of one disk.
+type Outage struct {
+	Loss harness.PowerLoss
+	UpTo func(n int) int // draws a number from 0 to n
+}
+
+// New returns an outage that draws from r.
+func New(loss harness.PowerLoss, r *rand.PCG) Outage {
+	return Outage{loss, func(n int) int { return random.UpTo(r, n) }}
+}
+
+// Mildest returns the outage in which chance takes as little as it can. It tells whether a loss
+// is sure to take something, without using up random numbers.
+func Mildest(loss harness.PowerLoss) Outage { return Outage{loss, func(n int) int { return n }} }
+
+// Names returns how many of n changes of names survive, oldest first.
+func (o Outage) Names(n int) int {
+	switch o.Loss {
+	case harness.LoseAny:
+		return o.UpTo(n)
+	case harness.LoseUnsynced, harness.LoseNames:
+		return 0
+	}
+	return n
+}
+
+// Writes returns how many of a file's n writes survive whole, oldest first. Under
+// [harness.LoseTorn] the next one, if there is one, is to be torn by [Outage.Tear].
+func (o Outage) Writes(n int, write func(i int) Extent) int {
+	switch o.Loss {
+	case harness.LoseAny:
+		return o.UpTo(n)
+	case harness.LoseUnsynced:
+		return 0
+	case harness.LoseSuffix:
+		return o.UpTo(max(n-1, 0))
+	case harness.LoseTorn:
+		for i := n - 1; i >= 0; i-- {
+			if write(i).boundaries() > 0 {
+				return i
+			}
+		}
+	}
+	return n
+}
+
+// Tear returns how many bytes stay of a write that spans sectors: some, and not all.
+func (o Outage) Tear(e Extent) int {
+	return (1+o.UpTo(e.boundaries()-1))*e.Sector - e.skip()
+}
+
+// Extent is where a write went, in bytes.
+type Extent struct {
+	Offset int64
+	Length int
+	Sector int // what the disk writes whole or not at all
+}
+
+// skip is how far into its first sector the write begins.
+func (e Extent) skip() int { return int(e.Offset % int64(e.Sector)) }
+
+func (e Extent) boundaries() int { return max(e.skip()+e.Length-1, 0) / e.Sector }
+
+// Missing returns how many bytes of what was written are not in what is read in its place.
+func Missing(written, read []byte) (n uint64) {
+	for i, b := range written {
+		if i >= len(read) || read[i] != b {
+			n++
+		}
+	}
+	return n
+}
