@@ -53,6 +53,8 @@ func appendPage(f *os.File, sync string, page []byte) error {
 		return err
 	case sync == "fsync":
 		return f.Sync()
+	case sync == "syncfs":
+		return unix.Syncfs(int(f.Fd()))
 	case sync == "fdatasync":
 		return unix.Fdatasync(int(f.Fd()))
 	}

@@ -23,6 +23,7 @@ type node struct {
 
 var _ interface {
 	fs.NodeWrapChilder
+	fs.NodeLookuper
 	fs.NodeOpener
 	fs.NodeCreater
 	fs.NodeOpendirHandler
@@ -102,7 +103,10 @@ func (n *node) admitLocked(call harness.DiskCall, child string) syscall.Errno {
 }
 
 func (n *node) WrapChild(_ context.Context, child fs.InodeEmbedder) fs.InodeEmbedder {
-	return &node{LoopbackNode: child.(*fs.LoopbackNode), disk: n.disk}
+	if loopback, ok := child.(*fs.LoopbackNode); ok {
+		return &node{LoopbackNode: loopback, disk: n.disk}
+	}
+	return child // the sentinel
 }
 
 // Open ignores the flags: the kernel sees to them, and the undo log has to read.

@@ -30,6 +30,7 @@ const (
 // one of Mount, Unmount, LosePower and Wipe may run at a time.
 type Disk struct {
 	backing, mountpoint string
+	sentinel            *sentinel    // of the latest mount
 	server              *fuse.Server // nil: it is not mounted
 
 	mu      sync.Mutex
@@ -40,6 +41,7 @@ type Disk struct {
 	aged    time.Time // when old writes were last written back
 	held    time.Time // since when no sync ends; zero: they do
 	pausing bool
+	flushes int // how often the sentinel has made all durable
 	fault   harness.Disk
 	felt    harness.Felt
 	refused refusal
@@ -69,6 +71,7 @@ func (d *Disk) Mount(dir string) error {
 	if err != nil {
 		return err
 	}
+	d.sentinel = &sentinel{disk: d}
 	cached := time.Second
 	options := &fs.Options{
 		EntryTimeout: &cached, AttrTimeout: &cached, NullPermissions: true,
@@ -87,7 +90,7 @@ func (d *Disk) Mount(dir string) error {
 	}
 	d.server = server
 	go server.Serve()
-	return nil
+	return d.sentinel.start()
 }
 
 // Unmount ends the mount, if there is one, and with it what the kernel has cached.
@@ -95,12 +98,13 @@ func (d *Disk) Unmount() error {
 	if d.server == nil {
 		return nil
 	}
+	blind := d.sentinel.stop()
 	if err := syscall.Unmount(d.mountpoint, syscall.MNT_FORCE|syscall.MNT_DETACH); err != nil {
 		return fmt.Errorf("unmount FUSE: %w", err)
 	}
 	d.server.Wait()
 	d.server = nil
-	return nil
+	return blind
 }
 
 // Wipe unmounts the disk and empties it. The node's processes must be gone.
@@ -199,7 +203,7 @@ func (d *Disk) Probe() harness.DiskProbe {
 	defer d.mu.Unlock()
 	began := time.Now()
 	d.await(began, func() bool { return false })
-	return harness.DiskProbe{Disk: d.fault, Sync: time.Since(began), Mechanism: "FUSE"}
+	return harness.DiskProbe{Disk: d.fault, Sync: time.Since(began), Mechanism: d.mechanism()}
 }
 
 // Refused returns the error over which the node's process may have ended at that time, if

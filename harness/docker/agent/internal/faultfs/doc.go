@@ -8,7 +8,7 @@
 //
 // The kernel's page cache stays in use, and writes through. So files can be mapped, and the
 // kernel turns fsync, fdatasync, O_SYNC, O_DSYNC and msync into the same request. It does not
-// pass on sync(2) and syncfs(2).
+// pass on sync(2) and syncfs(2): a sentinel notices those.
 //
 // To keep more than a disk has to accuses no store, so all else is durable at once:
 // attributes, and a truncation or allocation together with the writes before it.

@@ -1,0 +1,68 @@
+package faultfs
+
+import (
+	"fmt"
+	iofs "io/fs"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"github.com/hanwen/go-fuse/v2/fs"
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
+)
+
+// listing describes all that is below a directory.
+func listing(t *testing.T, dir string) (lines []string) {
+	require.NoError(t, filepath.Walk(dir, func(path string, info iofs.FileInfo, err error) error {
+		require.NoError(t, err)
+		content, _ := os.ReadFile(path) // each is empty for another type of file
+		target, _ := os.Readlink(path)
+		lines = append(lines, fmt.Sprint(path, info.Mode(), info.Sys().(*syscall.Stat_t).Nlink, content, target))
+		return nil
+	}))
+	return lines
+}
+
+// To undo the end of the journal gives the tree as it was at that point.
+func TestNamesAreUndone(t *testing.T) {
+	dir, rng := t.TempDir(), rand.New(rand.NewPCG(1, 0))
+	path := func() string { return filepath.Join(dir, []string{"a", "b", "c", "a/a", "b/a"}[rng.IntN(5)]) }
+	for range 100 {
+		var j journal
+		moments := [][]string{listing(t, dir)}
+		for i := range 30 {
+			a, b := path(), path()
+			if inodeAt(a) == inodeAt(b) && inodeAt(a) != 0 {
+				continue // the kernel does not pass on the rename of a file to itself
+			}
+			op := []struct {
+				nameChange
+				do func() error
+			}{
+				{nameChange{to: a}, func() error {
+					if err := unix.Mknod(a, unix.S_IFREG|0o640, 0); err != nil {
+						return err
+					}
+					return os.WriteFile(a, []byte{byte(i)}, 0)
+				}},
+				{nameChange{to: a}, func() error { return os.Mkdir(a, 0o750) }},
+				{nameChange{to: a}, func() error { return os.Symlink("nowhere", a) }},
+				{nameChange{to: b}, func() error { return os.Link(a, b) }},
+				{nameChange{from: a}, func() error { return os.Remove(a) }},
+				{nameChange{from: a, to: b}, func() error { return unix.Rename(a, b) }},
+				{nameChange{from: a, to: b, exchange: true}, func() error { return unix.Renameat2(0, a, 0, b, unix.RENAME_EXCHANGE) }},
+			}[rng.IntN(7)]
+			if j.record(op.nameChange, func() syscall.Errno { return fs.ToErrno(op.do()) }) == fs.OK {
+				moments = append(moments, listing(t, dir))
+			}
+		}
+		kept := rng.IntN(len(moments))
+		j.forget(kept)
+		require.NoError(t, j.undo())
+		j.forget(len(j))
+		require.Equal(t, moments[kept], listing(t, dir))
+	}
+}

@@ -1,0 +1,52 @@
+// Package outagetest holds the disks of all worlds to one meaning of each [harness.PowerLoss].
+package outagetest
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// A file is made and synced. Then it gets so many appends of so many bytes, and another name.
+const (
+	Writes = 4
+	Size   = 4096
+)
+
+// Left is what a loss of power then leaves.
+type Left struct {
+	Bytes   int // of the appends
+	Renamed bool
+	Felt    harness.Felt // of this loss alone
+}
+
+// Run checks each loss that can be chosen. The function lose does what is said above.
+func Run(t *testing.T, lose func(t *testing.T, loss harness.PowerLoss) Left) {
+	const all = Writes * Size
+	for _, want := range []struct {
+		loss        harness.PowerLoss
+		least, most int
+		renamed     bool
+	}{
+		{harness.LoseUnsynced, 0, 0, false},
+		{harness.LoseSuffix, 0, all - Size, true},
+		{harness.LoseTorn, all - Size + 1, all - 1, true},
+		{harness.LoseNames, all, all, false},
+	} {
+		t.Run(string(want.loss), func(t *testing.T) {
+			left := lose(t, want.loss)
+			require.GreaterOrEqual(t, left.Bytes, want.least)
+			require.LessOrEqual(t, left.Bytes, want.most)
+			require.Equal(t, want.loss == harness.LoseTorn, left.Bytes%Size != 0, "torn")
+			require.Equal(t, want.renamed, left.Renamed)
+
+			require.EqualValues(t, Writes, left.Felt.Unsynced)
+			require.EqualValues(t, Writes-left.Bytes/Size, left.Felt.Lost)
+			require.EqualValues(t, all-left.Bytes, left.Felt.LostBytes)
+			require.EqualValues(t, 1, left.Felt.UnsyncedNames)
+			require.Equal(t, left.Renamed, left.Felt.LostNames == 0)
+		})
+	}
+}

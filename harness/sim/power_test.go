@@ -1,0 +1,25 @@
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/outage/outagetest"
+)
+
+func TestChosenLoss(t *testing.T) {
+	outagetest.Run(t, func(t *testing.T, loss harness.PowerLoss) outagetest.Left {
+		w, d := diskWorld(t, 1, DiskConfig{})
+		d.Append("old", nil)
+		d.synced(d.seq)
+		for range outagetest.Writes {
+			d.Append("old", make([]byte, outagetest.Size))
+		}
+		d.Rename("old", "new")
+		require.NoError(t, w.LosePower(bg, []int{0}, loss, time.Minute))
+		return outagetest.Left{Bytes: len(d.Read("old")) + len(d.Read("new")), Renamed: d.Size("old") < 0, Felt: d.m.felt}
+	})
+}
