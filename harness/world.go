@@ -14,7 +14,7 @@ import (
 type World interface {
 	Executor
 
-	// Name is "sim" or "docker".
+	// Name is "sim", "program", "docker" or "local".
 	Name() string
 	// System is what runs in it.
 	System() System

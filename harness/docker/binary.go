@@ -46,19 +46,24 @@ func agentBinary(ctx context.Context, arch string) ([]byte, error) {
 // SelfBinary is the running program, if it runs in an empty image on the
 // architecture. It is meant for [System.Image] too.
 func SelfBinary(arch string) ([]byte, error) {
-	path, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
-	b, err := os.ReadFile(path)
+	b, err := readSelf()
 	if err != nil {
 		return nil, err
 	}
 	if err := checkStatic(b, arch); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+		return nil, fmt.Errorf("%s: %w", os.Args[0], err)
 	}
 	return b, nil
 }
+
+// readSelf reads the running program once: it may be both the agents' and the nodes'.
+var readSelf = sync.OnceValues(func() ([]byte, error) {
+	path, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	return os.ReadFile(path)
+})
 
 // checkStatic says whether a program runs in an empty image on the platform.
 func checkStatic(program []byte, arch string) error {

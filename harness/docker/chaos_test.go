@@ -4,6 +4,7 @@ package docker_test
 
 import (
 	"context"
+	"flag"
 	"net/url"
 	"slices"
 	"strconv"
@@ -35,6 +36,11 @@ const (
 // leaves it whole.
 func TestWorld(t *testing.T) {
 	w := start(t, docker.Config{Nodes: nodes, Spares: 1})
+	breakInEveryWay(t, w)
+	require.Empty(t, leftOf(t, w.Run()))
+}
+
+func breakInEveryWay(t *testing.T, w *docker.World) {
 	for _, part := range []struct {
 		name string
 		test func(*testing.T, *docker.World)
@@ -68,9 +74,10 @@ func TestWorld(t *testing.T) {
 	require.Empty(t, w.Losses(), "and nobody else did anything")
 	require.NoError(t, w.Close(t.Context()))
 	require.NoError(t, w.Close(t.Context()), "closing again")
-	require.Empty(t, leftOf(t, w.Run()))
 	require.ErrorIs(t, w.Kill(t.Context(), 0, lease), harness.ErrClosed)
 }
+
+var allLocal = flag.Bool("local", false, "start clusters in the world local; tests that ask the engine fail then")
 
 func start(t testing.TB, cfg docker.Config) *docker.World {
 	t.Helper()
@@ -78,6 +85,7 @@ func start(t testing.TB, cfg docker.Config) *docker.World {
 		cfg.System = testSystem{}
 	}
 	cfg.Logf = t.Logf
+	cfg.Local = cfg.Local || *allLocal
 	began := time.Now()
 	w, err := docker.Start(t.Context(), cfg)
 	require.NoError(t, err)

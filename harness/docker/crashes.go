@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/events"
 	"github.com/docker/docker/api/types/filters"
 
@@ -209,7 +208,7 @@ const tellTimeout = 10 * time.Second
 // What a crash keeps of a node's log: so many of its last lines are looked at, and so
 // many bytes are kept.
 const (
-	crashLines  = "5000"
+	crashLines  = 5000
 	crashLog    = 4000
 	crashBefore = 1000 // of them from before the last words
 )
@@ -220,7 +219,7 @@ func (w *World) tellCrash(c *crash, m events.Message) {
 	ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
 	defer cancel()
 	c.How = "exited with status " + m.Actor.Attributes["exitCode"]
-	o := container.LogsOptions{Tail: crashLines, Since: logTime(c.since), Until: logTime(c.until)}
+	o := logPart{since: c.since, until: c.until, lines: crashLines}
 	if s, err := w.engine.ContainerInspect(ctx, m.Actor.ID); err == nil && !s.State.Running {
 		c.How = ending(s.State)
 	}

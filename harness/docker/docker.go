@@ -34,6 +34,9 @@
 // agents that ended and what somebody else did to the run, [World.Crashes] the nodes
 // that ended by themselves.
 //
+// With [Config.Local] a child of this process stands in for the engine and the reaper. Agents,
+// faults and proofs are the same.
+//
 // Built for wasip1 this package has no engine: such a program is the clients of a cluster
 // that somebody else runs, and [Start] serves them, see clients_wasip1.go.
 //
@@ -125,12 +128,19 @@ type Container struct {
 // ErrNoEngine is wrapped by [Start]'s error when no container engine answers.
 var ErrNoEngine = errors.New("no container engine")
 
+// ErrNoNamespaces is wrapped by [Start]'s error where [Config.Local] cannot be had.
+var ErrNoNamespaces = errors.New("no namespaces")
+
 // Config says what to start.
 type Config struct {
 	System System
 	Nodes  int
 	// Spares is how many nodes may come later, see [harness.World].
 	Spares int
+	// Local runs nodes and agents as plain processes in namespaces of their own, without an
+	// engine: the world "local". It needs Linux 5.12, root or user namespaces, and an [Image]
+	// of files.
+	Local bool
 	// Name is a word for the names of the containers, for people who look
 	// at a run from outside. Empty means "assay".
 	Name string

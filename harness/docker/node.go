@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -289,6 +290,11 @@ func (w *World) Status(ctx context.Context, number int) (harness.Status, error) 
 		return s, err
 	}
 	s.Work, err = w.work(ctx, n, pid)
+	if err != nil { // it may have ended meanwhile
+		if now, _, statusErr := w.inspect(ctx, n); statusErr == nil && !now.Up {
+			return now, nil
+		}
+	}
 	return s, err
 }
 
@@ -300,7 +306,11 @@ func (w *World) work(ctx context.Context, n *node, pid int) (uint64, error) {
 	if agentErr == nil {
 		return r.NS, nil
 	}
-	stats, err := w.engine.ContainerStatsOneShot(ctx, n.id())
+	e, ok := w.engine.daemon()
+	if !ok {
+		return 0, fmt.Errorf("processor time of node %d: %w", n.number, agentErr)
+	}
+	stats, err := e.ContainerStatsOneShot(ctx, n.id())
 	if err != nil {
 		return 0, fmt.Errorf("processor time of node %d: %w", n.number, errors.Join(agentErr, err))
 	}
@@ -348,7 +358,7 @@ func (w *World) logOf(ctx context.Context, n *node) ([]byte, error) {
 	if n.container.Load() == nil {
 		return text, nil
 	}
-	now, err := w.engine.readLog(ctx, n.id(), container.LogsOptions{})
+	now, err := w.engine.readLog(ctx, n.id(), logPart{})
 	text = append(text, now...)
 	if cerrdefs.IsNotFound(err) && w.losses.fatal.Load() {
 		return text, nil // why it is gone has been told
@@ -360,8 +370,11 @@ func (w *World) logOf(ctx context.Context, n *node) ([]byte, error) {
 }
 
 // readLog returns what a container has written, to both outputs.
-func (e *engine) readLog(ctx context.Context, id string, o container.LogsOptions) ([]byte, error) {
-	o.ShowStdout, o.ShowStderr = true, true
+func (e *engine) readLog(ctx context.Context, id string, part logPart) ([]byte, error) {
+	o := container.LogsOptions{ShowStdout: true, ShowStderr: true}
+	if part != (logPart{}) {
+		o.Tail, o.Since, o.Until = strconv.Itoa(part.lines), logTime(part.since), logTime(part.until)
+	}
 	stream, err := e.ContainerLogs(ctx, id, o)
 	if err != nil {
 		return nil, err

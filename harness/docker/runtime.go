@@ -29,17 +29,21 @@ type containerRuntime interface {
 	ContainerWait(ctx context.Context, id string, until container.WaitCondition) (<-chan container.WaitResponse, <-chan error)
 	ContainerPause(ctx context.Context, id string) error
 	ContainerUnpause(ctx context.Context, id string) error
-	ContainerUpdate(ctx context.Context, id string, c container.UpdateConfig) (container.UpdateResponse, error)
 	ContainerRemove(ctx context.Context, id string, o container.RemoveOptions) error
 
 	ContainerInspect(ctx context.Context, id string) (container.InspectResponse, error)
-	ContainerStatsOneShot(ctx context.Context, id string) (container.StatsResponseReader, error)
-	readLog(ctx context.Context, id string, o container.LogsOptions) ([]byte, error)
+	readLog(ctx context.Context, id string, part logPart) ([]byte, error)
 	Events(ctx context.Context, o events.ListOptions) (<-chan events.Message, <-chan error)
 
 	// sweep removes all that belongs to a run, but for the container keep.
 	sweep(ctx context.Context, run, keep string) error
 	Close() error
+}
+
+// logPart selects from a log. The zero value is all of it.
+type logPart struct {
+	since, until int64 // when two of the container's processes have ended, in Unix nanoseconds
+	lines        int   // the last ones
 }
 
 // created is a container that can be started, and started again when it has ended.
@@ -57,8 +61,9 @@ type input interface {
 // backend is a runtime, with what is done in the same way on all of them.
 type backend struct {
 	containerRuntime
-	world string // its name
-	arch  string // as Go names it
+	world  string // its name
+	arch   string // as Go names it
+	rtoMax bool   // the kernel is known to have net.ipv4.tcp_rto_max_ms
 }
 
 // daemon returns the runtime if it is an engine. Only that outlives this process, and so needs
@@ -66,4 +71,28 @@ type backend struct {
 func (e backend) daemon() (*engine, bool) {
 	d, ok := e.containerRuntime.(*engine)
 	return d, ok
+}
+
+// openBackend connects to the engine, or starts what stands in for it.
+func openBackend(ctx context.Context, local bool) (backend, error) {
+	if local {
+		return startLocal(ctx)
+	}
+	e, err := connect(ctx)
+	if err != nil {
+		return backend{}, err
+	}
+	return backend{containerRuntime: e, world: "docker", arch: e.arch}, nil
+}
+
+// agentPath is where the agents' image has their program.
+const agentPath = "/assay-agent"
+
+// ensureAgentImage finds or makes the agents' image.
+func (e backend) ensureAgentImage(ctx context.Context, logf func(string, ...any)) (string, error) {
+	program, err := agentBinary(ctx, e.arch)
+	if err != nil {
+		return "", err
+	}
+	return e.ensureImage(ctx, "agent", Image{Files: []File{{Path: agentPath, Data: program}}, Entrypoint: []string{agentPath}}, logf)
 }

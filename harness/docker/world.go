@@ -60,12 +60,13 @@ var _ harness.World = (*World)(nil)
 
 // Start brings up a cluster and returns when every node is ready. The cluster
 // lives until Close is called or ctx is done, whichever is first. Without an
-// engine it fails at once with an error that wraps [ErrNoEngine].
+// engine it fails at once with an error that wraps [ErrNoEngine], or for
+// [Config.Local] without namespaces [ErrNoNamespaces].
 func Start(ctx context.Context, cfg Config) (*World, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	engine, err := connect(ctx)
+	engine, err := openBackend(ctx, cfg.Local)
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +75,7 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 	run := hex.EncodeToString(id[:])
 	w := &World{
 		RealExecutor: harness.NewRealExecutor(),
-		cfg:          cfg, engine: backend{engine, "docker", engine.arch}, run: run, prefix: cfg.Name + "-" + run,
+		cfg:          cfg, engine: engine, rtoMax: engine.rtoMax, run: run, prefix: cfg.Name + "-" + run,
 		cuts:    cuts{byID: map[string]cut{}},
 		closed:  make(chan struct{}),
 		watcher: watcher{nodes: map[int]*asked{}},
@@ -202,7 +203,7 @@ func (w *World) bringUp(ctx context.Context) error {
 		return err
 	}
 	w.links.network = subnet
-	direct := isLocal(hostIn(subnet, 1)) && !w.cfg.Publish
+	direct := !w.cfg.Local && !w.cfg.Publish && isLocal(hostIn(subnet, 1))
 
 	w.nodes = make([]*node, w.cfg.Nodes+w.cfg.Spares)
 	peers := make([]Peer, len(w.nodes))
@@ -232,15 +233,8 @@ func (w *World) bringUp(ctx context.Context) error {
 // images finds or makes the two images.
 func (w *World) images(ctx context.Context) error {
 	return all(
-		func() error {
-			program, err := agentBinary(ctx, w.engine.arch)
-			if err != nil {
-				return err
-			}
-			w.agentImage, err = w.engine.ensureImage(ctx, "agent", Image{
-				Files:      []File{{Path: "/assay-agent", Mode: 0o755, Data: program}},
-				Entrypoint: []string{"/assay-agent"},
-			}, w.cfg.Logf)
+		func() (err error) {
+			w.agentImage, err = w.engine.ensureAgentImage(ctx, w.cfg.Logf)
 			return err
 		},
 		func() error {

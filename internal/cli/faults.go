@@ -18,7 +18,7 @@ import (
 const faultsHelp = `List every kind of fault, whether it can be done to a setting in a world, and
 why not.
 
-With --world docker the cluster is started, to see what this engine and its
+With --world docker or local the cluster is started, to see what the engine and
 kernel can do. That takes some seconds.`
 
 func (p *Program) faultsCommand() *cobra.Command {
@@ -30,7 +30,7 @@ func (p *Program) faultsCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 	}
 	name := p.subjectFlag(c.Flags())
-	world := c.Flags().String("world", "", "sim, program or docker (default: the first that the subject runs in)")
+	world := c.Flags().String("world", "", "sim, program, docker or local (default: the first that the subject runs in)")
 	setting := c.Flags().String("setting", "", "the subject's setting (default: the strongest)")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		of, err := subject.Named(p.Subjects, *name)

@@ -114,7 +114,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				if inContainers(&cfg) > 10*time.Minute && !flags.Changed("nemesis") {
 					cfg.Mixes, _ = matrix.ParseMixes("none,all")
 				}
-				say.line("runs in containers, one after the other: about %s in all", words.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
+				say.line("runs %s, one after the other: about %s in all", experiment.Where(cfg.Base.World), words.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
 			}
 			print, err := printer(&cfg, format, verbose, say)
 			if err != nil {

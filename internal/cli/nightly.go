@@ -92,10 +92,10 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	f.DurationVar(&cfg.Budget, "budget", cfg.Budget, "how long it may take, in all")
 	f.StringVar(&cfg.Date, "date", cfg.Date, "the night; it decides the seeds")
 	f.StringVar(&cfg.Dir, "dir", cfg.Dir, "where the nights are kept")
-	f.StringVar(&worlds, "world", "", "where to run, such as sim,docker (default: wherever it can)")
+	f.StringVar(&worlds, "world", "", "where to run, such as sim,local (default: a simulator and docker)")
 	f.StringVar(&settings, "settings", "", "settings of the store (default: all)")
-	f.StringVar(&cfg.DockerNemesis, "docker-nemesis", cfg.DockerNemesis, "faults in containers")
-	f.DurationVar(&cfg.DockerDuration, "docker-duration", cfg.DockerDuration, "length of a run in containers")
+	f.StringVar(&cfg.DockerNemesis, "docker-nemesis", cfg.DockerNemesis, "faults in docker or local")
+	f.DurationVar(&cfg.DockerDuration, "docker-duration", cfg.DockerDuration, "length of a run in docker or local")
 	f.IntVar(&cfg.Workers, "workers", 0, "simulated runs at a time (default: one a processor)")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
 	return c

@@ -37,7 +37,7 @@ func init() {
 	f.IntVar(&given.runs, "assay.runs", 0, "runs of each assay.Test (default: "+usually(func(u matrix.Usual) any { return u.Runs })+")")
 	f.DurationVar(&given.during, "assay.for", 0, "go on with further seeds for so long")
 	f.DurationVar(&given.duration, "assay.duration", 0, "length of a run (default: "+usually(func(u matrix.Usual) any { return u.Base.Duration() })+")")
-	f.StringVar(&given.world, "assay.world", "", "where to run: sim, program, docker (default: the first of these that the subject has, and with the tag chaos also docker)")
+	f.StringVar(&given.world, "assay.world", "", "where to run: sim, program, docker, local (default: the first of these that the subject has, and with the tag chaos also docker)")
 	f.StringVar(&given.nemesis, "assay.nemesis", "", "faults to inject, such as partition,kill (default: the test's own)")
 	f.StringVar(&given.setting, "assay.setting", "", "the subject's setting (default: the test's own)")
 	f.StringVar(&given.claims, "assay.claims", "", "claims to judge, such as linearizable (default: what the setting promises)")
@@ -113,7 +113,7 @@ func (f *flags) words(s *experiment.Spec) []string {
 // usually says what is taken in each world if nobody says otherwise.
 func usually(what func(matrix.Usual) any) string {
 	var all []string
-	for _, world := range []string{experiment.Sim, experiment.Program, experiment.Docker} {
+	for _, world := range []string{experiment.Sim, experiment.Program, experiment.Docker, experiment.Local} {
 		all = append(all, fmt.Sprintf("%v in %s", what(matrix.UsualIn(world, nil)), world))
 	}
 	return strings.Join(all, ", ")

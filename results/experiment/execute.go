@@ -125,11 +125,11 @@ func (s *Spec) start(ctx context.Context, system harness.System, faults []harnes
 	switch s.World {
 	case Program:
 		return s.program(ctx, system.(program.System), spares, o, messages)
-	case Docker:
+	case Docker, Local:
 		disks := slices.ContainsFunc(faults, func(e harness.Episode) bool {
 			return docker.NeedsFaultyDisks(nemesis.SpecOf(e.Fault).Needs())
 		})
-		return docker.Start(ctx, docker.Config{System: system.(docker.System), Nodes: s.Nodes, Spares: spares, FaultyDisks: disks, Seed: s.Seed, Name: s.Setting, Logf: o.Logf})
+		return docker.Start(ctx, docker.Config{System: system.(docker.System), Local: s.World == Local, Nodes: s.Nodes, Spares: spares, FaultyDisks: disks, Seed: s.Seed, Name: s.Setting, Logf: o.Logf})
 	}
 	config := s.simulated(system, spares)
 	config.Net.MayDuplicate = slices.ContainsFunc(faults, func(e harness.Episode) bool {

@@ -15,7 +15,7 @@ type Ability struct {
 }
 
 // Abilities returns one for each variant of each kind of fault, whatever the spec's own faults are.
-// For containers the engine is asked too, by starting the cluster; the error is why that failed.
+// In a real world the kernel is asked too, by starting the cluster; the error is why that failed.
 func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
 	alone := *s
 	alone.Nemesis = ""
@@ -33,7 +33,7 @@ func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
 			all = append(all, Ability{f, s.refusal(f)})
 		}
 	}
-	if s.World != Docker {
+	if Simulated(s.World) {
 		return all, nil
 	}
 	for _, faultyDisks := range []bool{false, true} {
@@ -44,13 +44,13 @@ func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
 	return all, ctx.Err()
 }
 
-// probe asks a cluster in containers for the faults that need faulty disks, or for all others.
+// probe asks a real cluster for the faults that need faulty disks, or for all others.
 func (s *Spec) probe(ctx context.Context, all []Ability, faultyDisks bool) error {
 	d, err := s.Deployed()
 	if err != nil {
 		return err
 	}
-	w, err := docker.Start(ctx, docker.Config{System: d.System.(docker.System), Nodes: s.Nodes, FaultyDisks: faultyDisks, Name: s.Setting})
+	w, err := docker.Start(ctx, docker.Config{System: d.System.(docker.System), Local: s.World == Local, Nodes: s.Nodes, FaultyDisks: faultyDisks, Name: s.Setting})
 	if err != nil && !faultyDisks {
 		return err
 	}

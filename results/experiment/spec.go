@@ -33,9 +33,10 @@ const (
 	Sim     = "sim"
 	Program = "program"
 	Docker  = "docker"
+	Local   = "local"
 )
 
-var worlds = []string{Sim, Program, Docker}
+var worlds = []string{Sim, Program, Docker, Local}
 
 // AboutWorld says in a line what a world is.
 func AboutWorld(name string) string {
@@ -43,11 +44,20 @@ func AboutWorld(name string) string {
 		Sim:     "a simulator, for stores that are written as state machines",
 		Program: "a simulator for whole Go programs, which are built for it at first",
 		Docker:  "containers, for any store; it needs a container engine",
+		Local:   "the same as plain processes, without an engine; it needs Linux",
 	}[name]
 }
 
+// Where names a world within a sentence, as in "in containers".
+func Where(world string) string {
+	if world == Docker {
+		return "in containers"
+	}
+	return "in the world " + world
+}
+
 // Simulated reports whether a run in a world is the same to the byte with the same seed.
-func Simulated(world string) bool { return world != Docker }
+func Simulated(world string) bool { return world != Docker && world != Local }
 
 // Spec is everything that decides a run. Together with the version of assay it
 // decides a simulated run to the byte.
@@ -195,7 +205,7 @@ func (s *Spec) felt(list, named string) string {
 	felt := set.Felt(list)
 	faults, err := nemesis.Parse(felt)
 	out := func(f nemesis.Spec) bool {
-		unasked := s.World == Docker && docker.NeedsFaultyDisks(f.Needs()) && !strings.Contains(named, f.Kind)
+		unasked := !Simulated(s.World) && docker.NeedsFaultyDisks(f.Needs()) && !strings.Contains(named, f.Kind)
 		return unasked || s.lacks(d.System, f) != nil
 	}
 	if err != nil || !slices.ContainsFunc(faults, out) {
@@ -239,7 +249,7 @@ func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
 	case s.World == Program:
 		err = program.Supports(system, needs)
 	case needs == harness.CanRot, needs == harness.CanSkewTimers:
-		return fmt.Errorf("the fault %s cannot be done in containers: take --world %s, or leave it out of --nemesis", f, Sim)
+		return fmt.Errorf("the fault %s cannot be done %s: take --world %s, or leave it out of --nemesis", f, Where(s.World), Sim)
 	}
 	if err != nil {
 		return fmt.Errorf("the fault %s: %w", f, err)
@@ -361,7 +371,7 @@ func worldsOf(system harness.System) (its []string) {
 		its = append(its, Program)
 	}
 	if _, ok := system.(docker.System); ok {
-		its = append(its, Docker)
+		its = append(its, Docker, Local)
 	}
 	return its
 }

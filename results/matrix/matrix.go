@@ -329,7 +329,7 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	}
 	runs := words.Plural(c.Runs, "simulated run")
 	if !experiment.Simulated(c.Base.World) {
-		runs = words.Plural(c.Runs, "run") + " in containers"
+		runs = words.Plural(c.Runs, "run") + " " + experiment.Where(c.Base.World)
 	}
 	m := &results.Matrix{Command: c.Command, Simulated: experiment.Simulated(c.Base.World), Title: fmt.Sprintf("Claims and what %s a cell showed (%s, %s each, %s%s)",
 		runs, sizes, words.Span(c.Base.Duration()), seeds, others)}
@@ -457,7 +457,7 @@ func UsualIn(world string, of *subject.Subject) Usual {
 		s.OpTimeout = time.Second
 		s.SetDuration(8 * time.Second) // servers elect leaders in a second or two
 		return Usual{s, 3, []int{3}, 2 * time.Minute}
-	case experiment.Docker: // time is real: longer runs, with less load
+	case experiment.Docker, experiment.Local: // time is real: longer runs, with less load
 		s := experiment.Default(of, world)
 		s.SetDuration(16 * time.Second)
 		return Usual{s, 1, []int{3}, 0}

@@ -87,7 +87,7 @@ func (n *night) replay(ctx context.Context, known []*Known, until time.Time) {
 			n.summary.note("a run that broke on %s was not run again: it needs the world %s", k.First, s.World)
 			continue
 		}
-		if s.World == experiment.Docker {
+		if !experiment.Simulated(s.World) {
 			n.containOne(ctx, stage, &s)
 			continue
 		}

@@ -6,7 +6,7 @@
 //
 //	known     what broke in earlier nights, again
 //	sim       fresh seeds, drawn from the date
-//	docker    the mix of all faults, in containers
+//	docker    the mix of all faults, in containers (or local: in plain processes)
 //	matrix    as many runs a cell as there is time for
 //	sim       the rest of the time
 //
@@ -149,6 +149,9 @@ func (c *Config) validate() error {
 			simulated++
 		}
 	}
+	if len(c.Worlds)-simulated > 1 {
+		return fmt.Errorf("nightly: a night has one real world: take %s or %s", experiment.Docker, experiment.Local)
+	}
 	if simulated > 1 {
 		return fmt.Errorf("nightly: a night has one simulated world: take one of %s", words.List(c.Worlds))
 	}
@@ -194,6 +197,14 @@ func (n *night) simulated() string {
 	return ""
 }
 
+// real is the other world of the night, "" for none.
+func (n *night) real() string {
+	if i := slices.IndexFunc(n.cfg.Worlds, func(w string) bool { return !experiment.Simulated(w) }); i >= 0 {
+		return n.cfg.Worlds[i]
+	}
+	return ""
+}
+
 // base is what its simulated runs have in common.
 func (n *night) base() experiment.Spec { return matrix.UsualIn(n.simulated(), n.cfg.Subject).Base }
 
@@ -202,7 +213,7 @@ func (n *night) stages(ctx context.Context, known []*Known) error {
 	if len(known) > 0 {
 		n.replay(ctx, known, n.until(knownUntil))
 	}
-	sim, docker := n.simulated() != "", n.has(experiment.Docker)
+	sim, docker := n.simulated() != "", n.real() != ""
 	if sim {
 		first := simUntil
 		if !docker {
@@ -301,8 +312,8 @@ func (n *night) finish(known []*Known, err error) (*Summary, error) {
 	if w := n.simulated(); w != "" && s.runs(w) == 0 {
 		s.note("nothing was run in the world %s", w)
 	}
-	if n.has(experiment.Docker) && s.runs(experiment.Docker) == 0 {
-		s.note("nothing was run in containers")
+	if w := n.real(); w != "" && s.runs(w) == 0 {
+		s.note("nothing was run %s", experiment.Where(w))
 	}
 	for _, d := range n.watch.doubts() {
 		s.note("%s", d)

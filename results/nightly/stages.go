@@ -123,7 +123,7 @@ func (n *night) fail(stage *Stage, s *experiment.Spec, out *trial.Outcome, err e
 // contain runs in containers until the time is over. Settings take turns.
 func (n *night) contain(ctx context.Context, until time.Time) {
 	began := n.cfg.now()
-	stage := n.summary.stage("docker")
+	stage := n.summary.stage(n.real())
 	settings := n.promising()
 	longest := n.cfg.DockerDuration + 30*time.Second
 	for i := 0; ctx.Err() == nil; i++ {
@@ -133,17 +133,17 @@ func (n *night) contain(ctx context.Context, until time.Time) {
 			}
 			break
 		}
-		s := experiment.Default(n.cfg.Subject, experiment.Docker)
+		s := experiment.Default(n.cfg.Subject, n.real())
 		s.SetDuration(n.cfg.DockerDuration)
 		s.Seed = n.seed(900_000 + i)
 		s.Setting = settings[i%len(settings)]
 		s.Nemesis = s.Felt(n.cfg.DockerNemesis)
 		s.MakeRoom()
 		if err := s.Validate(); err != nil {
-			n.summary.note("%s was not run in containers: %v", s.Setting, err)
+			n.summary.note("%s was not run %s: %v", s.Setting, experiment.Where(s.World), err)
 			break
 		}
-		n.tell("containers: run %d, %s", i+1, s.Setting)
+		n.tell("%s: run %d, %s", s.World, i+1, s.Setting)
 		start := n.cfg.now()
 		if !n.containOne(ctx, stage, &s) {
 			break
@@ -161,7 +161,7 @@ func (n *night) containOne(ctx context.Context, stage *Stage, s *experiment.Spec
 		return false
 	}
 	out, err := experiment.Execute(ctx, *s, experiment.Options{Dir: dir})
-	if errors.Is(err, docker.ErrNoEngine) {
+	if errors.Is(err, docker.ErrNoEngine) || errors.Is(err, docker.ErrNoNamespaces) {
 		n.summary.note("%v", err)
 		return false
 	}
@@ -184,7 +184,7 @@ func (n *night) containOne(ctx context.Context, stage *Stage, s *experiment.Spec
 func (n *night) promising() []string {
 	var out []string
 	for _, p := range n.cfg.Settings {
-		s := experiment.Default(n.cfg.Subject, experiment.Docker)
+		s := experiment.Default(n.cfg.Subject, n.real())
 		s.Setting, s.Claims = p, checkers.UsualClaims()
 		s.Nemesis = s.Felt(n.cfg.DockerNemesis)
 		if held, err := promised(&s); err == nil && held[checkers.Linearizable] != "" {

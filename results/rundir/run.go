@@ -90,7 +90,7 @@ type Plan struct {
 type Test struct {
 	Schema  int    `json:"schema"`
 	Name    string `json:"name"`
-	World   string `json:"world"` // sim, program or docker
+	World   string `json:"world"` // sim, program, docker or local
 	System  string `json:"system"`
 	Subject string `json:"subject,omitempty"` // "" in directories of older versions
 	Plan

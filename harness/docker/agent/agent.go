@@ -35,6 +35,8 @@ import (
 	"os/signal"
 	"sync/atomic"
 	"syscall"
+
+	"github.com/assay-chaos/assay/harness/docker/agent/local"
 )
 
 // EnvRole names the role of an agent process.
@@ -55,6 +57,7 @@ var selfIsAgent atomic.Bool
 // in main. In an agent's container it plays the role and exits; elsewhere it
 // returns at once.
 func MaybeMain() {
+	local.MaybeMain()
 	role := os.Getenv(EnvRole)
 	if role == "" {
 		selfIsAgent.Store(true)

@@ -3,6 +3,8 @@ package agent
 import (
 	"context"
 	"encoding/json"
+
+	"github.com/assay-chaos/assay/harness/docker/agent/internal/proctree"
 )
 
 // host is the agent in the namespaces of the engine's machine. That it cannot
@@ -51,7 +53,11 @@ func (h *host) handle(_ context.Context, op string, raw json.RawMessage) (any, e
 		if err != nil {
 			return nil, err
 		}
-		ns, err := processorTime("/proc", a.PID)
+		main, err := proctree.Find(a.PID)
+		if err != nil {
+			return nil, err
+		}
+		ns, err := processorTime("/proc", main.Tree())
 		return WorkResult{NS: ns}, err
 	}
 	return nil, unknownOp(op)

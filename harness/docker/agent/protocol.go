@@ -125,7 +125,7 @@ type Traffic struct {
 	Delivered uint64 `json:"delivered"`
 }
 
-// WorkArgs names a container by one of its processes, as the engine's machine
+// WorkArgs names a container by its main process, as the engine's machine
 // numbers them.
 type WorkArgs struct {
 	PID int `json:"pid"`

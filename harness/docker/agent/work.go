@@ -4,37 +4,26 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
+
+	"github.com/assay-chaos/assay/harness/docker/agent/internal/proctree"
 )
 
-// processorTime is how long the threads of a container have run so far, in
-// nanoseconds. The container is known by one of its processes; its others are
-// in the same control group. The engine's own figure is made once a second,
-// which is too seldom to see a process stand still.
-func processorTime(proc string, pid int) (uint64, error) {
-	group, err := os.ReadFile(filepath.Join(proc, strconv.Itoa(pid), "cgroup"))
-	if err != nil {
-		return 0, fmt.Errorf("control group of process %d: %w", pid, err)
-	}
-	others, err := filepath.Glob(filepath.Join(proc, "[0-9]*", "cgroup"))
-	if err != nil {
-		return 0, err
-	}
+// processorTime is how long the threads of a node's processes have run so far, in
+// nanoseconds. The engine's own figure is made once a second, which is too seldom
+// to see a process stand still.
+func processorTime(proc string, tree []proctree.Process) (uint64, error) {
 	var sum uint64
-	for _, path := range others {
-		if g, err := os.ReadFile(path); err != nil || !bytes.Equal(g, group) {
-			continue // of another container, or gone
-		}
-		threads, err := filepath.Glob(filepath.Join(filepath.Dir(path), "task", "*", "schedstat"))
+	for _, p := range tree {
+		threads, err := filepath.Glob(filepath.Join(proc, strconv.Itoa(p.PID), "task", "*", "schedstat"))
 		if err != nil {
 			return 0, err
 		}
 		for _, t := range threads {
 			ns, err := readSchedstat(t)
-			if errors.Is(err, fs.ErrNotExist) {
+			if proctree.Gone(err) {
 				continue // the thread has ended
 			}
 			if err != nil {
@@ -44,7 +33,7 @@ func processorTime(proc string, pid int) (uint64, error) {
 		}
 	}
 	if sum == 0 {
-		return 0, fmt.Errorf("processor time of process %d: none was counted (kernel option SCHED_INFO)", pid)
+		return 0, errors.New("processor time: none was counted (kernel option SCHED_INFO)")
 	}
 	return sum, nil
 }

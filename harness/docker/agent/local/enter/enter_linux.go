@@ -1,0 +1,125 @@
+package enter
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// Process is a program and what it finds around itself.
+type Process struct {
+	Args, Env []string
+	Root      string // a mount point
+	Binds     []Bind
+	Tasks     []string // the files of that name of the control groups to join
+	Hostname  string
+	Sysctls   map[string]string // of its own namespaces
+	User      string            // USER[:GROUP], by number or by a name in its /etc; empty is root
+	Caps      []string          // all that it may have, named as NET_ADMIN is
+}
+
+// name is the one under which the program is started again.
+const name = "assay-enter"
+
+// parentFD is a socket on which the Process comes, and an error goes back. Exec closes it.
+const parentFD = 3
+
+// Start starts p with the files and the attributes of cmd, in new namespaces for mounts, IPC and
+// the host name. It returns when the program itself runs, or why it cannot.
+func Start(cmd *exec.Cmd, p Process) error {
+	fds, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return os.NewSyscallError("socketpair", err)
+	}
+	child, far := os.NewFile(uintptr(fds[0]), name), os.NewFile(uintptr(fds[1]), name)
+	defer child.Close()
+	cmd.Path, cmd.Args, cmd.Env, cmd.ExtraFiles = "/proc/self/exe", []string{name}, []string{"GOMAXPROCS=1"}, []*os.File{far}
+	cmd.SysProcAttr.Cloneflags |= unix.CLONE_NEWNS | unix.CLONE_NEWIPC | unix.CLONE_NEWUTS
+	if err := errors.Join(cmd.Start(), far.Close()); err != nil {
+		return err
+	}
+	sendErr := errors.Join(json.NewEncoder(child).Encode(p), unix.Shutdown(fds[0], unix.SHUT_WR))
+	complaint, err := io.ReadAll(child)
+	if len(complaint) > 0 {
+		err = errors.New(string(complaint))
+	}
+	if err = errors.Join(err, sendErr); err != nil {
+		_, _ = cmd.Process.Kill(), cmd.Wait() // err tells more
+	}
+	return err
+}
+
+// All of this runs on the first thread, as capabilities need: each thread has its own.
+func init() {
+	if len(os.Args) != 1 || os.Args[0] != name {
+		return
+	}
+	unix.CloseOnExec(parentFD)
+	parent := os.NewFile(parentFD, "parent")
+	fmt.Fprint(parent, become(parent))
+	os.Exit(1)
+}
+
+// become returns only if it fails.
+func become(parent io.Reader) error {
+	var p Process
+	text, err := io.ReadAll(parent)
+	if err := errors.Join(err, json.Unmarshal(text, &p)); err != nil {
+		return err
+	}
+	for _, step := range []func() error{p.configure, p.mount, p.pivot, p.writeHosts, p.dropCaps, p.setUser} {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return p.exec()
+}
+
+func (p *Process) configure() error {
+	for _, tasks := range p.Tasks {
+		// This thread, which alone outlives exec. To move all would wait for the whole machine.
+		if err := os.WriteFile(tasks, []byte("0"), 0); err != nil {
+			return err
+		}
+	}
+	for key, value := range p.Sysctls {
+		if err := os.WriteFile("/proc/sys/"+strings.ReplaceAll(key, ".", "/"), []byte(value), 0); err != nil {
+			return err
+		}
+	}
+	return os.NewSyscallError("sethostname", unix.Sethostname([]byte(p.Hostname)))
+}
+
+// writeHosts lets the program resolve its own names, unless it has brought a list.
+func (p *Process) writeHosts() error {
+	if _, err := os.Lstat("/etc/hosts"); err == nil {
+		return nil
+	}
+	return errors.Join(os.MkdirAll("/etc", 0o755), os.WriteFile("/etc/hosts", []byte("127.0.0.1 localhost "+p.Hostname+"\n"), 0o644))
+}
+
+func (p *Process) exec() error {
+	if len(p.Args) == 0 {
+		return errors.New("there is neither an entry point nor a command")
+	}
+	os.Clearenv()
+	defaults := []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/", "HOSTNAME=" + p.Hostname}
+	for _, variable := range append(defaults, p.Env...) {
+		key, value, _ := strings.Cut(variable, "=")
+		if err := os.Setenv(key, value); err != nil {
+			return err
+		}
+	}
+	program, err := exec.LookPath(p.Args[0])
+	if err != nil {
+		return err
+	}
+	return fmt.Errorf("exec %s: %w", program, syscall.Exec(program, p.Args, os.Environ()))
+}

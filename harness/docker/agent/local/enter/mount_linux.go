@@ -1,0 +1,123 @@
+package enter
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+)
+
+// Bind makes a file, a device or a directory appear in the new root.
+type Bind struct {
+	Source, Target string
+	ReadOnly       bool
+	Shared         bool // what the program mounts there appears at the source
+}
+
+// Mount is one call of mount(2).
+type Mount struct {
+	Source, Target, Type string
+	Flags                uintptr
+	Options              string
+}
+
+const inert = unix.MS_NOSUID | unix.MS_NODEV | unix.MS_NOEXEC
+
+// Proc is the /proc of the caller's process namespace, under a root.
+func Proc(root string) Mount {
+	return Mount{Type: "proc", Target: filepath.Join(root, "proc"), Flags: inert}
+}
+
+// MountAll mounts in order, and makes the targets that are missing.
+func MountAll(mounts ...Mount) error {
+	for _, m := range mounts {
+		source := cmp.Or(m.Source, m.Type, "none")
+		err := m.makeTarget()
+		if err == nil {
+			err = unix.Mount(source, m.Target, m.Type, m.Flags, m.Options)
+		}
+		if err != nil {
+			return fmt.Errorf("mount %s on %s: %w", source, m.Target, err)
+		}
+	}
+	return nil
+}
+
+func (m Mount) makeTarget() error {
+	if _, err := os.Lstat(m.Target); err == nil {
+		return nil
+	}
+	if info, err := os.Stat(m.Source); err == nil && !info.IsDir() {
+		return errors.Join(os.MkdirAll(filepath.Dir(m.Target), 0o755), os.WriteFile(m.Target, nil, 0o644))
+	}
+	return os.MkdirAll(m.Target, 0o755)
+}
+
+// mount gives the new root what programs expect, and its binds.
+func (p *Process) mount() error {
+	err := MountAll(Proc(p.Root),
+		Mount{Type: "tmpfs", Target: p.Root + "/dev", Options: "mode=755"},
+		Mount{Type: "tmpfs", Target: p.Root + "/dev/shm"})
+	if err != nil {
+		return err
+	}
+	// A user namespace gets none where a part of the machine's is hidden. Few programs miss it.
+	_ = MountAll(Mount{Type: "sysfs", Target: p.Root + "/sys", Flags: inert | unix.MS_RDONLY})
+	for link, to := range map[string]string{"fd": "", "stdin": "/0", "stdout": "/1", "stderr": "/2"} {
+		if err := os.Symlink("/proc/self/fd"+to, p.Root+"/dev/"+link); err != nil {
+			return err
+		}
+	}
+	// A server that tunes its kernel must not tune the machine's.
+	binds := []Bind{{Source: p.Root + "/proc/sys", Target: "/proc/sys", ReadOnly: true}}
+	for _, device := range []string{"/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"} {
+		binds = append(binds, Bind{Source: device, Target: device})
+	}
+	for _, b := range append(binds, p.Binds...) {
+		if err := b.mount(p.Root); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (b Bind) mount(root string) error {
+	target := filepath.Join(root, b.Target)
+	if err := MountAll(Mount{Source: b.Source, Target: target, Flags: unix.MS_BIND | unix.MS_REC}); err != nil {
+		return err
+	}
+	var attr unix.MountAttr
+	if !b.Shared {
+		attr.Propagation = unix.MS_PRIVATE
+	}
+	if b.ReadOnly {
+		attr.Attr_set = unix.MOUNT_ATTR_RDONLY
+	}
+	if err := unix.MountSetattr(unix.AT_FDCWD, target, unix.AT_RECURSIVE, &attr); err != nil {
+		return fmt.Errorf("mount_setattr (Linux 5.12) on %s: %w", b.Target, err)
+	}
+	return nil
+}
+
+// pivot changes the root, and lets go of the old one: see the notes in pivot_root(2).
+func (p *Process) pivot() error {
+	old, err := os.Open("/")
+	if err != nil {
+		return err
+	}
+	defer old.Close()
+	if err := unix.PivotRoot(p.Root, p.Root); err != nil {
+		return os.NewSyscallError("pivot_root", err)
+	}
+	if err := old.Chdir(); err != nil {
+		return err
+	}
+	// Or else what is shared would be unmounted for everybody.
+	if err := MountAll(Mount{Target: ".", Flags: unix.MS_REC | unix.MS_SLAVE}); err != nil {
+		return err
+	}
+	return errors.Join(os.NewSyscallError("umount", unix.Unmount(".", unix.MNT_DETACH)), os.Chdir("/"))
+}

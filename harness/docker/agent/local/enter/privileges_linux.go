@@ -1,0 +1,54 @@
+package enter
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/moby/sys/user"
+	"golang.org/x/sys/unix"
+)
+
+// capabilities are those of linux/capability.h, in the order of their numbers.
+const capabilities = `CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP
+	LINUX_IMMUTABLE NET_BIND_SERVICE NET_BROADCAST NET_ADMIN NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE
+	SYS_RAWIO SYS_CHROOT SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME
+	SYS_TTY_CONFIG MKNOD LEASE AUDIT_WRITE AUDIT_CONTROL SETFCAP MAC_OVERRIDE MAC_ADMIN SYSLOG
+	WAKE_ALARM BLOCK_SUSPEND AUDIT_READ PERFMON BPF CHECKPOINT_RESTORE`
+
+// dropCaps shrinks the bounding set, which is what root has after exec.
+func (p *Process) dropCaps() error {
+	var keep uint64
+	for _, name := range p.Caps {
+		number := slices.Index(strings.Fields(capabilities), strings.TrimPrefix(strings.ToUpper(name), "CAP_"))
+		if number < 0 {
+			return fmt.Errorf("unknown capability %q", name)
+		}
+		keep |= 1 << number
+	}
+	for number := uintptr(0); ; number++ {
+		if keep&(1<<number) != 0 {
+			continue
+		}
+		if err := unix.Prctl(unix.PR_CAPBSET_DROP, number, 0, 0, 0); errors.Is(err, unix.EINVAL) {
+			return nil // the kernel knows no more
+		} else if err != nil {
+			return os.NewSyscallError("prctl", err)
+		}
+	}
+}
+
+func (p *Process) setUser() error {
+	u, err := user.GetExecUserPath(p.User, nil, "/etc/passwd", "/etc/group")
+	if err != nil || u.Uid == 0 && u.Gid == 0 {
+		return err
+	}
+	if err := cmp.Or(syscall.Setgroups(u.Sgids), syscall.Setgid(u.Gid), syscall.Setuid(u.Uid)); err != nil {
+		return fmt.Errorf("become user %s: %w (an ordinary user's namespace has no second user: name none, or run as root)", p.User, err)
+	}
+	return nil
+}
