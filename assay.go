@@ -35,6 +35,7 @@ type Subject = subject.Subject
 //	System       harness.System // starts the nodes and connects clients: a System of sim, program or docker, or of several
 //	CAS          bool           // its clients can compare and set
 //	Unfelt       string         // the kinds of faults that it cannot feel, such as "clock"
+//	Survives     func(int) int  // with how many faulty nodes of so many it claims to serve, such as Minority
 //	Promises     []Promise      // nil: linearizable, no-lost-write, converges, recovers
 //	Deploy       func(subject.Deployment) subject.Deployed // instead of System and what follows it
 //
@@ -47,3 +48,6 @@ type Setting = subject.Setting
 //	Except  string         // the kinds of faults under which nobody promises it, such as "clock,kill"
 //	Because string         // why, in one sentence
 type Promise = subject.Promise
+
+// Minority is the Survives of a [Setting] that serves as long as a majority of its nodes does.
+func Minority(nodes int) int { return (nodes - 1) / 2 }

@@ -36,6 +36,7 @@ type Option = gotest.Option
 // Nemesis chooses the faults, as a list such as "partition,kill:one"; "none" for none, and
 // "all" for every usual kind. The default is "partition,kill,power,pause". Both leave
 // out what the setting cannot feel, and in containers what cannot be done there or needs FUSE.
+// The list is that of --nemesis, with its targets, times and limits: "kill:leader@3x,survivable".
 func Nemesis(list string) Option { return gotest.Nemesis(list) }
 
 // In chooses one of the subject's settings by name. The default is the one that is usual

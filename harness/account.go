@@ -64,6 +64,8 @@ type PlannedFault struct {
 	Nodes   []int         `json:"nodes,omitempty"`
 	At      time.Duration `json:"at_ns"` // from the start of the fault phase
 	For     time.Duration `json:"for_ns"`
+	// Leader is the node that an [Aim] has found; nil: none.
+	Leader *int `json:"leader,omitempty"`
 }
 
 // VariantOf returns which variant of its kind a fault is, if it tells that by a method
@@ -157,15 +159,8 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 		Invoked: int(r.invoked), Phases: r.test.planned(),
 		Interrupted: interrupted || r.result.Stopped, Warnings: r.warnings,
 	}
-	for i, e := range r.test.Faults {
-		p := PlannedFault{
-			Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Detail: e.Fault.String(), Nodes: e.Fault.Nodes(),
-			At: e.At, For: min(e.For, r.test.During-e.At),
-		}
-		if r.faults.ids != nil { // the fault phase began
-			p.ID = r.faults.ids[i].Load()
-		}
-		a.Planned = append(a.Planned, p)
+	for i := range r.test.Faults {
+		a.Planned = append(a.Planned, r.plannedFault(i))
 	}
 	crashes, err := r.world.Crashes(ctx)
 	if err != nil {
@@ -182,6 +177,23 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 	}
 	slices.SortStableFunc(a.Losses, func(a, b Loss) int { return cmp.Compare(a.At, b.At) })
 	return a
+}
+
+// plannedFault is the account of one episode.
+func (r *run) plannedFault(i int) PlannedFault {
+	e := r.test.Faults[i]
+	f, detail := r.aimed(i)
+	p := PlannedFault{Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Detail: detail, At: e.At, For: min(e.For, r.test.During-e.At)}
+	if f != nil {
+		p.Nodes = f.Nodes()
+	}
+	if f != nil && e.Aim != nil {
+		p.Leader = &r.faults.election(i).leader
+	}
+	if r.faults.ids != nil { // the fault phase began
+		p.ID = r.faults.ids[i].Load()
+	}
+	return p
 }
 
 // planned lists the phases that a test asks for.

@@ -13,10 +13,11 @@ import (
 // faults are the episodes of a run, a task each: no fault waits for another one to be
 // healed. When one begins there is an order, see [run.before].
 type faults struct {
-	running atomic.Int32
-	ended   []atomic.Bool         // by episode
-	ids     []atomic.Pointer[int] // in the history, by episode; nil: it has not begun
-	cancel  context.CancelFunc    // makes every episode heal now
+	running   atomic.Int32
+	ended     []atomic.Bool              // by episode
+	ids       []atomic.Pointer[int]      // in the history, by episode; nil: it has not begun
+	elections []atomic.Pointer[election] // by episode
+	cancel    context.CancelFunc         // makes every episode heal now
 }
 
 // over says that every episode is healed, or could not be.
@@ -28,6 +29,7 @@ func (r *run) startFaults(ctx context.Context, begin int64) {
 	r.faults.running.Store(int32(len(r.test.Faults)))
 	r.faults.ended = make([]atomic.Bool, len(r.test.Faults))
 	r.faults.ids = make([]atomic.Pointer[int], len(r.test.Faults))
+	r.faults.elections = make([]atomic.Pointer[election], len(r.test.Faults))
 	for i, e := range r.test.Faults {
 		before := r.before(i)
 		r.world.Go(ctx, func(ctx context.Context) {
@@ -55,11 +57,18 @@ func (r *run) before(i int) []int {
 	e := r.test.Faults[i]
 	var all []int
 	for j, f := range r.test.Faults {
-		if f.At+f.For <= e.At && apart(f.Fault, e.Fault) {
+		if f.At+f.For <= e.At && (e.Waits || mayClash(f, e)) {
 			all = append(all, j)
 		}
 	}
 	return all
+}
+
+// mayClash reports whether two episodes have to be kept apart, whoever leads.
+func mayClash(a, b Episode) bool {
+	return slices.ContainsFunc(a.Candidates(), func(f Fault) bool {
+		return slices.ContainsFunc(b.Candidates(), func(g Fault) bool { return apart(f, g) })
+	})
 }
 
 // apart reports whether two faults must not be in force together: two changes of the
@@ -124,11 +133,14 @@ const lostPatience = 2 * time.Second
 // episode is one fault from start to end.
 func (r *run) episode(ctx context.Context, i int, begin int64) {
 	e := r.test.Faults[i]
-	f := e.Fault
+	f, detail := r.aim(ctx, i)
+	if f == nil {
+		return // the account tells why it never began
+	}
 	started := r.now()
 	end := max(started, begin+int64(e.At)) + int64(min(e.For, r.test.During-e.At)) // it may have waited
 	lease := max(0, time.Duration(end-started)) + r.opts.LeaseMargin
-	record := history.Fault{Kind: f.Kind(), Detail: f.String(), Nodes: f.Nodes(), Start: started}
+	record := history.Fault{Kind: f.Kind(), Detail: detail, Nodes: f.Nodes(), Start: started}
 	if p, ok := f.(Partitioning); ok {
 		record.Partition = p.Partition()
 	}

@@ -127,6 +127,12 @@ type Episode struct {
 	At    time.Duration // from the start of the fault phase
 	For   time.Duration // how long it stays in force
 	Fault Fault
+	// Aim, if not nil, chooses the fault when it strikes. Fault is then one of its faults, and
+	// stands for their kind.
+	Aim *Aim
+	// Waits says that it begins only when all episodes are healed that were to be over by then.
+	// Otherwise it waits for those that would spoil its proofs.
+	Waits bool
 }
 
 // Fault is one fault of one kind on chosen targets, in terms of what a world

@@ -132,7 +132,7 @@ func (k *Kind) usable() error {
 		}
 	}
 	switch {
-	case slices.Contains([]string{"all", "mix", "none"}, k.Name):
+	case slices.Contains([]string{"all", "mix", "none", survivable, beyond}, k.Name):
 		return fmt.Errorf("no kind of fault can be called %q, which has another meaning in --nemesis", k.Name)
 	case slices.ContainsFunc(registered, func(other Kind) bool { return other.Name == k.Name }):
 		return fmt.Errorf("two kinds of fault are called %q: rename one of them", k.Name)
@@ -176,7 +176,7 @@ func kindNamed(name string) (Kind, error) {
 		}
 		names = append(names, k.Name)
 	}
-	return Kind{}, words.Unknown("fault", name, append(names, "all", "none"))
+	return Kind{}, words.Unknown("fault", name, append(names, "all", "none", survivable, beyond))
 }
 
 // Draw is what a kind may use to draw a fault.
@@ -192,6 +192,7 @@ type Draw struct {
 	Spare         int // the next node that may join
 
 	options  []string                  // that follow the variant
+	chosen   []int                     // the free nodes that the target stands for; nil: it is a size
 	possible func(variant string) bool // nil: every one is
 }
 
@@ -208,8 +209,12 @@ func (d Draw) Choose(variants ...string) string {
 	return variants[d.Rand.IntN(len(variants))]
 }
 
-// Pick draws k of the free nodes, ascending; nil if there are fewer.
+// Pick draws k of the free nodes, ascending; nil if there are fewer. With the target leader or
+// same it draws among the nodes that this stands for.
 func (d Draw) Pick(k int) []int {
+	if d.chosen != nil {
+		d.Free = d.chosen
+	}
 	if k < 1 || k > len(d.Free) {
 		return nil
 	}
@@ -226,14 +231,14 @@ var sizes = []string{"one", "minority", "majority", "all"}
 // Target returns whom the entry says to strike, by its variant or by the option [Target]; ""
 // if it does not say.
 func (d Draw) Target() string {
-	if i := slices.IndexFunc(sizes, d.Has); i >= 0 {
-		return sizes[i]
+	if i := slices.IndexFunc(targets, d.Has); i >= 0 {
+		return targets[i]
 	}
 	return ""
 }
 
-// Targets draws free nodes, ascending: as many as [Draw.Target] says, which is one,
-// minority, majority or all. If it says nothing, one of the given ones is drawn. It returns
+// Targets draws free nodes, ascending: those that [Draw.Target] says, which is one, minority,
+// majority, all, leader or same. If it says nothing, one of the given ones is drawn. It returns
 // nil if there are too few.
 func (d Draw) Targets(variants ...string) []int {
 	variant := d.Target()
@@ -241,6 +246,8 @@ func (d Draw) Targets(variants ...string) []int {
 		variant = variants[d.Rand.IntN(len(variants))]
 	}
 	switch variant {
+	case leader, same:
+		return slices.Clone(d.chosen)
 	case "minority":
 		return d.Pick(min(max(minority(d.Size), 1), max(len(d.Free), 1)))
 	case "majority":

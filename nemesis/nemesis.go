@@ -53,6 +53,7 @@ type Spec struct {
 	Kind, Variant string
 	Options       string // what follows the variant: "sync:all" of "disk:eio:sync:all"
 	When          Timing
+	Limit         Limit // of its list; see [List]
 }
 
 func (s Spec) String() string {
@@ -75,7 +76,7 @@ func (s Spec) Variants() []Spec {
 	var all []Spec
 	for _, v := range k.Variants {
 		if !slices.Contains(k.OnlyNamed, v) {
-			all = append(all, Spec{Kind: s.Kind, Variant: v, Options: s.Options, When: s.When})
+			all = append(all, Spec{Kind: s.Kind, Variant: v, Options: s.Options, When: s.When, Limit: s.Limit})
 		}
 	}
 	return all
@@ -112,19 +113,27 @@ func (s Spec) Needs() harness.Capability {
 // Reconfigures says that it changes the members.
 func (s Spec) Reconfigures() bool { return s.Needs() == harness.CanReconfigure }
 
+// Leaves says that a node leaves for good, and no other comes in its place.
+func (s Spec) Leaves() bool { return s.Kind == leaves }
+
 // LosesDisk says that it may take the disk of a member away for good.
 func (s Spec) LosesDisk() bool { return s.Kind == replaces && s.Variant != replaceLive }
 
 // Parse reads a list such as "partition,kill,clock:jump". An empty list and
 // "none" are no faults; "all" is every kind that any system can be put under.
-// The others have to be named, see Kinds. An entry may end in a [Timing].
+// The others have to be named, see Kinds. An entry may end in a [Timing], and one word
+// of the list may be a [Limit].
 func Parse(list string) ([]Spec, error) {
 	listed, err := words.Names(list)
 	if err != nil {
 		return nil, err
 	}
+	entries, limit, err := cutLimit(listed)
+	if err != nil {
+		return nil, err
+	}
 	var specs []Spec
-	for _, word := range listed {
+	for _, word := range entries {
 		switch word {
 		case "none":
 			if len(listed) > 1 {
@@ -146,11 +155,36 @@ func Parse(list string) ([]Spec, error) {
 		specs = append(specs, s)
 	}
 	for i, s := range specs {
-		if slices.Contains(specs[:i], s) {
-			return nil, fmt.Errorf("the fault %s is named twice", s)
+		specs[i].Limit = limit
+		if s.once() && slices.Contains(specs[:i], specs[i]) {
+			return nil, fmt.Errorf("the fault %s is named twice, and a run has one at most", s)
 		}
 	}
+	if err := checkFollowers(specs); err != nil {
+		return nil, err
+	}
 	return specs, nil
+}
+
+// List writes what [Parse] reads. An entry whose kind to follow was taken out loses its timing.
+func List(specs []Spec) string {
+	var list []string
+	for i, s := range specs {
+		if s.orphan(specs[:i]) {
+			s.When = Timing{}
+		}
+		list = append(list, s.String())
+	}
+	if l := LimitOf(specs); l.Word != "" {
+		list = append(list, l.Word)
+	}
+	return strings.Join(list, ",")
+}
+
+// IsAll reports whether a list names no fault but by "all".
+func IsAll(list string) bool {
+	listed, _ := words.Names(list) // Parse refuses it
+	return slices.Equal(slices.DeleteFunc(listed, isLimit), []string{"all"})
 }
 
 // parseSpec reads one entry of a list.
@@ -177,6 +211,11 @@ func Check(w harness.World, episodes []harness.Episode) error {
 		if s := SpecOf(e.Fault); s.Needs() != "" {
 			if err := w.Supports(s.Needs()); err != nil {
 				return fmt.Errorf("the world %s cannot do the fault %s: %w", w.Name(), s, err)
+			}
+		}
+		if e.Aim != nil {
+			if err := harness.CheckLed(w.System()); err != nil {
+				return fmt.Errorf("the fault %s:%s: %w", k.Name, leader, err)
 			}
 		}
 		if spares := Spares(w.Nodes(), episodes); spares > w.Spares() {

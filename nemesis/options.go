@@ -41,9 +41,6 @@ func OneOf(choices ...string) Option {
 	}}
 }
 
-// Target is the option that says whom a fault strikes. [Draw.Targets] obeys it.
-var Target = OneOf(sizes...)
-
 // For confines the option to some variants; "" stands for an entry that names none.
 func (o Option) For(variants ...string) Option {
 	o.variants = variants

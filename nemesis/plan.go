@@ -16,6 +16,9 @@ type plan struct {
 	margin time.Duration // between two episodes that would disturb each other
 	out    []planned
 
+	specs    []Spec
+	limit    Limit
+	longest  time.Duration   // of the episodes whose times the seed decides
 	possible func(Spec) bool // see ScheduleOf
 }
 
@@ -50,7 +53,7 @@ func (l *plan) inGap(p planned, place func(planned) bool) {
 	for step := 0; step < 100 && !ok; step++ {
 		if !p.when.fixed() {
 			p.at = l.length * time.Duration(step) / 100
-			p.length = min(cmp.Or(p.when.Every/4, l.length/8), l.length-p.at)
+			p.length = min(cmp.Or(p.when.period(l.length)/4, l.length/8), l.longest, l.length-p.at)
 		}
 		ok = place(p)
 	}
@@ -72,15 +75,47 @@ func (l *plan) place(p planned) bool {
 		p.kind = part
 	}
 	d.Free = slices.DeleteFunc(slices.Clone(d.Members), func(n int) bool { return l.busy(&p, n) })
-	if p.fault = p.kind.Draw(d); p.fault == nil {
+	if l.exhausted(p.spec) || !l.draw(&p, d) {
 		return false
 	}
 	l.out = append(l.out, p)
-	if slices.ContainsFunc(l.out, func(q planned) bool { return l.near(&p, &q) && l.mute(q) }) {
+	if l.overLimit(&p) || l.displaces(&p) || slices.ContainsFunc(l.out, func(q planned) bool { return l.near(&p, &q) && l.mayBeMute(q) }) {
 		l.out = l.out[:len(l.out)-1]
 		return false
 	}
 	return true
+}
+
+// redraws is how often an episode is drawn where few of its draws fit.
+const redraws = 8
+
+// persist places an episode if one of several draws fits.
+func (l *plan) persist(p planned) bool {
+	for range redraws {
+		if l.place(p) {
+			return true
+		}
+	}
+	return false
+}
+
+// count returns how many episodes of an entry have their place.
+func (l *plan) count(spec int) (n int) {
+	for i := range l.out {
+		if l.out[i].spec == spec {
+			n++
+		}
+	}
+	return n
+}
+
+// exhausted reports whether an entry has all the episodes that it may have.
+func (l *plan) exhausted(spec int) bool {
+	most := l.specs[spec].When.Times
+	if l.specs[spec].once() {
+		most = 1
+	}
+	return most > 0 && l.count(spec) >= most
 }
 
 // spent reports whether a variant has had the one episode that it may have.
@@ -112,7 +147,7 @@ func (l *plan) used(k harness.Link, p *planned, takes ...int) time.Duration {
 	var stopped time.Duration
 	for i := range l.out {
 		q := &l.out[i]
-		if q.kind.Stops && slices.ContainsFunc(takes, func(n int) bool { return slices.Contains(q.fault.Nodes(), n) }) {
+		if q.kind.Stops && slices.ContainsFunc(takes, q.mayStrike) {
 			stopped += max(0, min(p.at+p.length, q.at+q.length)-max(p.at, q.at))
 		}
 		for _, end := range []int{k.From, k.To} {
@@ -189,7 +224,7 @@ func (l *plan) busy(p *planned, node int) bool {
 		}
 		switch {
 		case p.kind.On.shares(q.kind.On), strikes && c.Add != nil:
-			if slices.Contains(q.fault.Nodes(), node) {
+			if q.mayStrike(node) {
 				return true
 			}
 		case q.kind.Name == p.kind.Name, p.kind.On == Network && q.kind.On == Network:

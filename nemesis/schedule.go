@@ -1,7 +1,9 @@
 package nemesis
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -9,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/words"
 )
 
 // Schedule draws the episodes of a fault phase: a pure function of its
@@ -21,8 +24,9 @@ import (
 // see [Spares].
 //
 // Every spec gets at least one episode, unless the cluster is too small for it
-// or the others leave it no gap. For one with fixed times that is an error, as is a [Timing]
-// that does not fit the length.
+// or the others leave it no gap. That is an error for one with fixed times, and in a list with a
+// [Limit], a number of episodes, an entry that follows another, or the target leader or same. So is
+// a [Timing] that does not fit the length.
 func Schedule(seed uint64, specs []Spec, nodes int, length time.Duration) ([]harness.Episode, error) {
 	return ScheduleOf(func(Spec) bool { return true }, seed, specs, nodes, length)
 }
@@ -33,58 +37,140 @@ func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, 
 	if length <= 0 && len(specs) > 0 {
 		return nil, fmt.Errorf("the fault phase must have a length, not %v", length)
 	}
-	plan := plan{nodes: nodes, length: length, margin: min(settle, length/8), possible: possible}
-	var all []planned
-	for i, s := range specs {
-		k, err := kindNamed(s.Kind)
-		if err != nil {
+	for _, s := range specs {
+		if _, err := kindNamed(s.Kind); err != nil {
 			return nil, err
 		}
 		if err := s.fits(length); err != nil {
 			return nil, err
 		}
-		rng := rand.New(rand.NewPCG(seed, 0x6e656d65736973<<8|uint64(i)))
-		all = append(all, timeline(rng, k, s, i, length, plan.margin)...)
 	}
-	slices.SortStableFunc(all, func(a, b planned) int {
-		if a.at != b.at {
-			return int(a.at - b.at)
+	strict := slices.ContainsFunc(specs, Spec.constrained)
+	for draft := 0; ; draft++ {
+		l := newPlan(possible, specs, nodes, length, draft)
+		l.fill(l.timelines(seed, draft))
+		err := cmp.Or(l.leftOut(strict), l.fallsShort())
+		if err == nil {
+			return l.episodes()
 		}
-		return a.spec - b.spec
-	})
+		if !strict || draft == drafts {
+			return nil, err
+		}
+	}
+}
+
+// drafts is how often a schedule is drawn anew until it meets its constraints.
+const drafts = 64
+
+// constrained reports whether it asks for something that not every draft has room for.
+func (s Spec) constrained() bool {
+	return s.Limit != Limit{} || s.When.Times > 0 || s.When.After != "" || s.Has(leader) || s.Has(same)
+}
+
+// newPlan returns an empty draft. In every other one the episodes are so short that all entries
+// can take turns.
+func newPlan(possible func(Spec) bool, specs []Spec, nodes int, length time.Duration, draft int) *plan {
+	l := &plan{nodes: nodes, length: length, longest: length, margin: min(settle, length/8), specs: specs, limit: LimitOf(specs), possible: possible}
+	if draft%2 == 1 {
+		turns := 0
+		for _, s := range specs {
+			turns += s.least()
+		}
+		l.longest = length / time.Duration(2*turns)
+		l.margin = min(l.margin, l.longest/2)
+	}
+	return l
+}
+
+// least is how many episodes an entry has to get.
+func (s Spec) least() int {
+	if s.When.spread() {
+		return s.When.Times
+	}
+	return 1
+}
+
+// timelines draws when the episodes of all entries are, by time.
+func (l *plan) timelines(seed uint64, draft int) (all []planned) {
+	for i := range l.specs {
+		stream := (0x6e656d65736973<<8 | uint64(i)) + uint64(draft)<<32
+		all = append(all, l.timeline(i, rand.New(rand.NewPCG(seed, stream)))...)
+	}
+	slices.SortStableFunc(all, byTime)
 	for n := range all {
 		all[n].name = fmt.Sprintf("%s-%d", all[n].kind.Name, n)
 	}
+	return all
+}
+
+func byTime(a, b planned) int { return cmp.Compare(a.at, b.at) }
+
+// fill gives the episodes their places and their faults.
+func (l *plan) fill(all []planned) {
 	// What cannot move goes before what can.
 	fixed, free := split(all, func(p planned) bool { return p.when.fixed() })
-	all = slices.Concat(fixed, free)
 	// Changes of the members come first, since they decide whom the other
 	// faults can strike.
-	changes, others := split(all, func(p planned) bool { return p.kind.Needs == harness.CanReconfigure })
-	plan.changes(changes)
+	changes, others := split(slices.Concat(fixed, free), func(p planned) bool { return p.kind.Needs == harness.CanReconfigure })
+	l.changes(changes)
 	// Each spec's first episode finds its place before any second one; if
 	// its nodes are busy it takes the first gap there is.
 	firsts, rest := split(others, func(p planned) bool { return p.first })
+	var repeats []planned // of nodes that are not chosen yet
 	for _, p := range firsts {
-		plan.inGap(p, plan.place)
-	}
-	for _, p := range rest {
-		plan.place(p)
-	}
-	for _, p := range fixed {
-		if !slices.ContainsFunc(plan.out, func(q planned) bool { return q.spec == p.spec }) {
-			return nil, fmt.Errorf("%s has no place in the schedule: the cluster is too small for it, or another fault has the network or the nodes at that time", specs[p.spec])
+		if p.spec > 0 && l.specs[p.spec].Has(same) && l.source(&p) == nil {
+			repeats = append(repeats, p)
+		} else {
+			l.inGap(p, l.place)
 		}
 	}
-	slices.SortStableFunc(plan.out, func(a, b planned) int { return int(a.at - b.at) })
-	episodes := make([]harness.Episode, len(plan.out))
-	for i, p := range plan.out {
+	l.follow(0)
+	slices.SortStableFunc(repeats, func(a, b planned) int { return a.spec - b.spec })
+	for _, p := range slices.Concat(repeats, rest) {
+		placed := len(l.out)
+		switch {
+		case p.first:
+			l.inGap(p, l.place)
+		case l.limit.caps():
+			l.persist(p)
+		default:
+			l.place(p)
+		}
+		l.follow(placed)
+	}
+}
+
+// leftOut refuses a plan in which an entry with fixed times lacks an episode, or if it is strict
+// any entry.
+func (l *plan) leftOut(strict bool) error {
+	for i, s := range l.specs {
+		if !strict && !s.When.fixed() || l.count(i) >= s.least() {
+			continue
+		}
+		why := "the cluster is too small for it"
+		if l.limit.caps() {
+			why = fmt.Sprintf("more than %s would be faulty at a time (%s)", words.Plural(l.limit.Nodes, "node"), l.limit.Word)
+		}
+		if s.Has(same) {
+			why += ", or nobody was struck before it"
+		}
+		return fmt.Errorf("%s has no place in the schedule: %s, or another fault has the network or the nodes at that time", s, why)
+	}
+	return nil
+}
+
+// episodes returns the finished schedule.
+func (l *plan) episodes() ([]harness.Episode, error) {
+	slices.SortStableFunc(l.out, byTime)
+	episodes := make([]harness.Episode, len(l.out))
+	for i, p := range l.out {
 		if p.first { // the others of its spec are made in the same way
 			if err := p.kind.keeps(p.fault); err != nil {
 				return nil, err
 			}
 		}
-		episodes[i] = harness.Episode{At: p.at, For: p.length, Fault: p.fault}
+		episodes[i] = p.episode()
+		episodes[i].Waits = l.limit.caps() || p.follows != ""
 	}
 	return episodes, nil
 }
@@ -108,11 +194,19 @@ type planned struct {
 	variant string
 	options []string
 	spec    int
-	first   bool // of its spec
+	first   bool // of those that its spec has to get
 	rng     *rand.Rand
 	when    Timing // of its spec
 	slot
 	fault harness.Fault
+
+	aim             *harness.Aim // nil: its nodes are known
+	chosen          []int        // see [Draw]
+	follows, source string       // the names of other episodes, see [plan.follow] and [plan.source]
+}
+
+func (p *planned) episode() harness.Episode {
+	return harness.Episode{At: p.at, For: p.length, Fault: p.fault, Aim: p.aim}
 }
 
 // change is what it changes of the members.
@@ -129,16 +223,26 @@ func (p *planned) change() harness.Change {
 const settle = time.Second
 
 // timeline draws when a spec's episodes are.
-func timeline(rng *rand.Rand, k Kind, s Spec, spec int, length, margin time.Duration) []planned {
-	var eps []planned
-	for when := range s.When.slots(rng, length, margin) {
-		eps = append(eps, planned{kind: k, variant: s.Variant, options: strings.Split(s.Options, ":"), spec: spec, first: len(eps) == 0,
-			slot: when, when: s.When, rng: rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))})
-		if k.Once {
+func (l *plan) timeline(spec int, rng *rand.Rand) (eps []planned) {
+	s := l.specs[spec]
+	for when := range s.When.slots(rng, l.length, l.margin) {
+		p := l.blank(spec, rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64())))
+		p.slot, p.first = when, len(eps) < s.least()
+		if !s.When.fixed() && s.When.Every == 0 {
+			p.length = min(p.length, l.longest)
+		}
+		if eps = append(eps, p); p.kind.Once {
 			break
 		}
 	}
 	return eps
+}
+
+// blank returns an episode of an entry, without a time or a fault.
+func (l *plan) blank(spec int, rng *rand.Rand) planned {
+	s := l.specs[spec]
+	k, _ := kindNamed(s.Kind) // ScheduleOf has seen it
+	return planned{kind: k, variant: s.Variant, options: strings.Split(s.Options, ":"), spec: spec, when: s.When, rng: rng}
 }
 
 // stored is an episode in its stored form.
@@ -147,19 +251,34 @@ type stored struct {
 	For     time.Duration   `json:"for_ns"`
 	Kind    string          `json:"kind"`
 	Variant string          `json:"variant,omitempty"` // where it decides how the fault is read
-	Fault   json.RawMessage `json:"fault"`
+	Fault   json.RawMessage `json:"fault,omitempty"`
+	Leader  *storedAim      `json:"leader,omitempty"` // in place of Fault
+	Waits   bool            `json:"waits,omitempty"`
 	Text    string          `json:"text"` // for people; ignored when read
+}
+
+// storedAim is a [harness.Aim] in its stored form.
+type storedAim struct {
+	ID     string          `json:"id"`
+	Faults json.RawMessage `json:"faults"`
 }
 
 // Encode stores a schedule as JSON, so that it can be replayed as it was.
 func Encode(episodes []harness.Episode) ([]byte, error) {
 	out := make([]stored, len(episodes))
 	for i, e := range episodes {
-		raw, err := json.Marshal(e.Fault)
-		if err != nil {
-			return nil, fmt.Errorf("storing the %s fault: %w", e.Fault.Kind(), err)
+		var err error
+		s := stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Waits: e.Waits, Text: e.Fault.String()}
+		if e.Aim == nil {
+			s.Fault, err = json.Marshal(e.Fault)
+		} else {
+			s.Leader, s.Text = &storedAim{ID: e.Aim.ID}, "the leader"
+			s.Leader.Faults, err = json.Marshal(e.Aim.Faults)
 		}
-		out[i] = stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Fault: raw, Text: e.Fault.String()}
+		if err != nil {
+			return nil, fmt.Errorf("storing the %s fault: %w", s.Kind, err)
+		}
+		out[i] = s
 		if k, err := kindNamed(e.Fault.Kind()); err == nil && k.parts != nil {
 			out[i].Variant = SpecOf(e.Fault).Variant
 		}
@@ -191,13 +310,37 @@ func Decode(data []byte) ([]harness.Episode, error) {
 				return nil, fmt.Errorf("episode %d of the schedule: %w", i, err)
 			}
 		}
-		f, err := k.read(s.Fault)
-		if err != nil {
+		if out[i], err = k.readEpisode(s); err != nil {
 			return nil, fmt.Errorf("episode %d of the schedule: %w", i, err)
 		}
-		out[i] = harness.Episode{At: s.At, For: s.For, Fault: f}
 	}
 	return out, nil
+}
+
+// readEpisode reads a stored episode of the kind.
+func (k *Kind) readEpisode(s stored) (e harness.Episode, err error) {
+	e = harness.Episode{At: s.At, For: s.For, Waits: s.Waits}
+	if s.Leader == nil {
+		e.Fault, err = k.read(s.Fault)
+		return e, err
+	}
+	var byNode []*json.RawMessage
+	if err := json.Unmarshal(s.Leader.Faults, &byNode); err != nil {
+		return e, err
+	}
+	e.Aim = &harness.Aim{ID: s.Leader.ID, Faults: make([]harness.Fault, len(byNode))}
+	for n, data := range slices.Backward(byNode) {
+		if data != nil {
+			if e.Fault, err = k.read(*data); err != nil {
+				return e, err
+			}
+			e.Aim.Faults[n] = e.Fault
+		}
+	}
+	if e.Fault == nil {
+		return e, errors.New("it has no fault for any leader")
+	}
+	return e, nil
 }
 
 // read reads a stored fault of the kind. One that would do nothing is refused.

@@ -138,7 +138,7 @@ func TestParse(t *testing.T) {
 		{"kill:one:sync", nil, "unknown option of kill:one"},
 		{"meteor", nil, "unknown fault"},
 		{"kill:gently", nil, "unknown variant of kill"},
-		{"kill,kill", nil, "named twice"},
+		{"leave,leave", nil, "named twice"},
 	} {
 		got, err := Parse(c.list)
 		if c.err != "" {

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -20,6 +21,12 @@ type Timing struct {
 	// From and To ask for one episode, counted from the beginning of the fault phase:
 	// "kill@5s-15s".
 	From, To time.Duration
+	// After asks for an episode just after each one of a kind that the list has before, while
+	// the nodes catch up: "kill@after=partition".
+	After string
+	// Times asks for so many episodes, spread over the fault phase: "kill@3x". Beside Every or
+	// After it is how many there are at most: "kill@2s@3x".
+	Times int
 }
 
 const (
@@ -30,42 +37,100 @@ const (
 
 func (t Timing) fixed() bool { return t.To > 0 }
 
+// spread reports whether it says how many episodes there are, and nothing else.
+func (t Timing) spread() bool { return t.Times > 0 && t == Timing{Times: t.Times} }
+
+// period is the time in which there is one episode; 0 if there is no such time.
+func (t Timing) period(phase time.Duration) time.Duration {
+	if t.spread() {
+		return phase / time.Duration(t.Times)
+	}
+	return t.Every
+}
+
+const afterPrefix = "after="
+
 // String returns what follows the fault in a list.
-func (t Timing) String() string {
+func (t Timing) String() (text string) {
 	switch {
 	case t.fixed():
-		return fmt.Sprintf("@%v-%v", t.From, t.To)
+		text = fmt.Sprintf("@%v-%v", t.From, t.To)
 	case t.Every > 0:
-		return fmt.Sprintf("@%v", t.Every)
+		text = fmt.Sprintf("@%v", t.Every)
+	case t.After != "":
+		text = "@" + afterPrefix + t.After
 	}
-	return ""
+	if t.Times > 0 {
+		text += fmt.Sprintf("@%dx", t.Times)
+	}
+	return text
 }
 
 // parseTimed reads one entry of a list, which may end in a timing.
 func parseTimed(entry string) (Spec, error) {
-	fault, when, timed := strings.Cut(entry, "@")
-	s, err := parseSpec(fault)
-	if err != nil || !timed {
+	fields := strings.Split(entry, "@")
+	s, err := parseSpec(fields[0])
+	if err != nil {
 		return s, err
+	}
+	times := 0
+	for _, when := range fields[1:] {
+		n, counts := parseTimes(when)
+		switch {
+		case counts && times == 0:
+			times = n
+		case counts || s.When != Timing{}:
+			return s, fmt.Errorf("%s says twice when: make two entries of it", entry)
+		default:
+			if s.When, err = s.parseWhen(entry, when); err != nil {
+				return s, err
+			}
+		}
+	}
+	s.When.Times = times
+	return s, s.checkTiming(entry)
+}
+
+// parseTimes reads "3x".
+func parseTimes(word string) (n int, ok bool) {
+	number, ok := strings.CutSuffix(word, "x")
+	n, err := strconv.Atoi(number)
+	return n, ok && err == nil && n > 0
+}
+
+func (s Spec) parseWhen(entry, when string) (Timing, error) {
+	if kind, ok := strings.CutPrefix(when, afterPrefix); ok {
+		_, err := kindNamed(kind)
+		return Timing{After: kind}, err
 	}
 	first, second, fixed := strings.Cut(when, "-")
 	from, err := time.ParseDuration(first)
 	to, errTo := time.ParseDuration(second)
 	switch {
 	case err != nil, fixed && errTo != nil:
-		return s, fmt.Errorf("%s: write %[2]s@2s for one every 2 s, or %[2]s@5s-15s for one from 5 s to 15 s", entry, s)
+		return Timing{}, fmt.Errorf("%s: write %[2]s@2s for one every 2 s, %[2]s@5s-15s for one from 5 s to 15 s, %[2]s@3x for three, or %[2]s@after=KIND", entry, s)
 	case fixed && to <= from:
-		return s, fmt.Errorf("%s has to end after it begins", entry)
+		return Timing{}, fmt.Errorf("%s has to end after it begins", entry)
 	case fixed:
-		s.When = Timing{From: from, To: to}
+		return Timing{From: from, To: to}, nil
 	case from < shortestPeriod:
-		return s, fmt.Errorf("%s leaves no time to prove and to heal it: take %v or more", entry, shortestPeriod)
-	case s.once():
-		return s, fmt.Errorf("%s: a run has one such fault at most; say when, as in %s@5s-15s", entry, s)
-	default:
-		s.When = Timing{Every: from}
+		return Timing{}, fmt.Errorf("%s leaves no time to prove and to heal it: take %v or more", entry, shortestPeriod)
 	}
-	return s, nil
+	return Timing{Every: from}, nil
+}
+
+// checkTiming refuses a timing that does not go with the fault.
+func (s Spec) checkTiming(entry string) error {
+	fault, _, _ := strings.Cut(entry, "@")
+	switch t := s.When; {
+	case s.once() && (t.Every > 0 || t.Times > 1):
+		return fmt.Errorf("%s: a run has one such fault at most; say when, as in %s@5s-15s", entry, fault)
+	case t.fixed() && t.Times > 0:
+		return fmt.Errorf("%s: fixed times are those of one episode", entry)
+	case t.After != "" && s.Reconfigures():
+		return fmt.Errorf("%s: changes of the members are planned first, and follow nothing; say when, as in %s@5s-15s", entry, fault)
+	}
+	return nil
 }
 
 // once reports whether a schedule has one episode of it at most.
@@ -80,9 +145,9 @@ func (s Spec) once() bool {
 // fits refuses a timing that a fault phase is too short or too long for.
 func (s Spec) fits(phase time.Duration) error {
 	switch t := s.When; {
-	case max(t.To, t.Every) > phase:
+	case max(t.To, t.Every) > phase, t.spread() && t.period(phase) < shortestPeriod:
 		return fmt.Errorf("%s does not fit into a fault phase of %s: take a longer --duration", s, words.Span(phase))
-	case t.Every > 0 && phase/t.Every > mostPeriods:
+	case t.Every > 0 && phase/t.Every > mostPeriods, t.Times > mostPeriods:
 		return fmt.Errorf("%s is more than %s in a fault phase of %s: take a longer period", s, words.Plural(mostPeriods, "fault"), words.Span(phase))
 	}
 	return nil
@@ -100,7 +165,9 @@ func (t Timing) slots(rng *rand.Rand, phase, margin time.Duration) iter.Seq[slot
 	part := func(of time.Duration, lo, hi float64) time.Duration {
 		return time.Duration((lo + (hi-lo)*rng.Float64()) * float64(of))
 	}
-	switch {
+	switch t.Every = t.period(phase); {
+	case t.After != "":
+		return slices.Values([]slot{}) // see [plan.follow]
 	case t.fixed():
 		return slices.Values([]slot{{at: t.From, length: t.To - t.From}})
 	case t.Every > 0:
@@ -126,13 +193,18 @@ func (t Timing) slots(rng *rand.Rand, phase, margin time.Duration) iter.Seq[slot
 //	# times count from the beginning of the fault phase
 //	at 5s for 10s partition majority
 //	every 2s kill one
+//	3x pause leader
+//	2x after partition kill same
+//	survivable
 //
 // An error names the line.
 func ListOf(text string) (string, error) {
 	var list []string
 	for i, line := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
 		line, _, _ = strings.Cut(line, "#")
-		if fields := strings.Fields(line); len(fields) > 0 {
+		if fields := strings.Fields(line); len(fields) == 1 && isLimit(fields[0]) {
+			list = append(list, fields[0])
+		} else if len(fields) > 0 {
 			s, err := parseLine(fields)
 			if err != nil {
 				return "", fmt.Errorf("line %d: %w", i+1, err)
@@ -146,20 +218,39 @@ func ListOf(text string) (string, error) {
 	return strings.Join(list, ","), nil
 }
 
-const lineForms = `write "at 5s for 10s partition majority" or "every 2s kill one"`
+const lineForms = `write "at 5s for 10s partition majority", "every 2s kill one", "3x pause" or "after partition kill same"`
 
 func parseLine(fields []string) (Spec, error) {
+	rest := fields
+	times, counts := parseTimes(fields[0])
+	if counts {
+		rest = rest[1:]
+	}
+	when, fault := cutWhen(rest)
+	if counts {
+		when.Times = times
+	}
+	if when == (Timing{}) || len(fault) == 0 {
+		return Spec{}, fmt.Errorf("%q is not understood: %s", strings.Join(fields, " "), lineForms)
+	}
+	return parseTimed(strings.Join(fault, ":") + when.String())
+}
+
+// cutWhen takes the timing off the words of a line, if they begin with one.
+func cutWhen(fields []string) (when Timing, fault []string) {
 	switch {
+	case len(fields) > 2 && fields[0] == "after":
+		return Timing{After: fields[1]}, fields[2:]
 	case len(fields) > 2 && fields[0] == "every":
 		if period, err := time.ParseDuration(fields[1]); err == nil && period > 0 {
-			return parseTimed(strings.Join(fields[2:], ":") + Timing{Every: period}.String())
+			return Timing{Every: period}, fields[2:]
 		}
 	case len(fields) > 4 && fields[0] == "at" && fields[2] == "for":
 		at, errAt := time.ParseDuration(fields[1])
 		length, errFor := time.ParseDuration(fields[3])
 		if errAt == nil && errFor == nil && at >= 0 && at+length > at {
-			return parseTimed(strings.Join(fields[4:], ":") + Timing{From: at, To: at + length}.String())
+			return Timing{From: at, To: at + length}, fields[4:]
 		}
 	}
-	return Spec{}, fmt.Errorf("%q is not understood: %s", strings.Join(fields, " "), lineForms)
+	return Timing{}, fields
 }

@@ -25,6 +25,7 @@ type (
 	Programs   = rundir.Programs
 	Theory     = rundir.Theory
 	Verdicts   = rundir.Verdicts
+	Severity   = rundir.Severity
 	PhaseStats = rundir.PhaseStats
 	Replicas   = rundir.Replicas
 	Trace      = rundir.Trace

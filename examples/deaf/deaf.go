@@ -17,10 +17,11 @@ import (
 
 func init() {
 	nemesis.Register(nemesis.Kind{
-		Name:  "deaf",
-		Doc:   "let one node hear none of the others",
-		Needs: harness.CanCut,
-		On:    nemesis.Network,
+		Name:    "deaf",
+		Doc:     "let one node hear none of the others",
+		Options: []nemesis.Option{nemesis.OneTarget},
+		Needs:   harness.CanCut,
+		On:      nemesis.Network,
 		Draw: func(d nemesis.Draw) harness.Fault {
 			if node := d.Pick(1); node != nil && len(d.Members) > 1 {
 				return &Deaf{ID: d.ID, Node: node[0], Among: d.Members}

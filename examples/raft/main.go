@@ -8,18 +8,18 @@ var subject = &assay.Subject{
 	Name: "raft", Doc: "a small key-value store on etcd's raft library",
 	Settings: []assay.Setting{
 		{
-			Name: "leader", Says: "the leader has everything, so it can answer reads", System: System{Reads: "leader"},
+			Name: "leader", Says: "the leader has everything, so it can answer reads", System: System{Reads: "leader"}, Survives: assay.Minority,
 			Promises: []assay.Promise{{Claim: "no-lost-write"}, {Claim: "converges"}, {Claim: "recovers"}},
 		},
 		{
 			Name: "lease", Says: "reads are linearizable by the leader's lease, unless clocks drift", Source: options,
-			System: System{Reads: "lease"}, Promises: []assay.Promise{
+			System: System{Reads: "lease"}, Survives: assay.Minority, Promises: []assay.Promise{
 				{Claim: "linearizable", Except: "clock,pause"}, {Claim: "no-lost-write"}, {Claim: "converges"}, {Claim: "recovers"},
 			},
 		},
 		{
 			Name: "index", Says: "reads are linearizable, as the leader asks a majority", Source: options,
-			System: System{Reads: "index"}, // and promises everything
+			System: System{Reads: "index"}, Survives: assay.Minority, // and promises everything
 		},
 	},
 }

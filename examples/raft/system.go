@@ -52,3 +52,8 @@ func (System) Open(_ context.Context, w harness.World, node int) (harness.Client
 func (System) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
 	return api.Inspect(ctx, w.(*docker.World).Addr(node), keys)
 }
+
+// Leader lets faults be aimed at the leader.
+func (System) Leader(ctx context.Context, w harness.World, node int) (int, error) {
+	return api.Leader(ctx, w.(*docker.World).Addr(node), "/leader")
+}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
@@ -33,6 +34,22 @@ func (a API) Inspect(ctx context.Context, addr string, keys []string) ([]harness
 		return nil, fmt.Errorf("httpkv: API.Local is not given: %w", errors.ErrUnsupported)
 	}
 	return kv.Dial(a.local).Inspect(ctx, addr, keys)
+}
+
+// Leader returns the number of a node with which the one at addr answers a GET of the path: what
+// [harness.Led] needs.
+func (a API) Leader(ctx context.Context, addr, path string) (int, error) {
+	c := &client{API{Read: Request{Method: http.MethodGet, Path: path}, Header: a.Header}, addr, httponce.NewTransport()}
+	defer c.Close()
+	text, err := c.Get(ctx, "")
+	if err != nil {
+		return 0, err
+	}
+	node, err := strconv.Atoi(strings.TrimSpace(text))
+	if err != nil {
+		return 0, fmt.Errorf("httpkv: GET %s has answered %q: want the number of a node", path, text)
+	}
+	return node, nil
 }
 
 // client is a kv.Store.

@@ -284,8 +284,20 @@ func Clients(s System) harness.System {
 	if _, ok := s.(Direct); ok {
 		return s
 	}
-	if _, ok := s.(harness.Reconfigurable); ok {
+	_, changes := s.(harness.Reconfigurable)
+	switch _, leads := s.(harness.Led); {
+	case changes && leads:
+		return struct {
+			reconfigurable
+			led
+		}{reconfigurable: reconfigurable{clients{s}}}
+	case changes:
 		return reconfigurable{clients{s}}
+	case leads:
+		return struct {
+			clients
+			led
+		}{clients: clients{s}}
 	}
 	return clients{s}
 }
@@ -320,4 +332,11 @@ func (reconfigurable) Reconfigure(ctx context.Context, w harness.World, via int,
 
 func (reconfigurable) Members(ctx context.Context, w harness.World, node int) (harness.Membership, error) {
 	return w.(*World).remote.Members(ctx, w, node)
+}
+
+// led is added to the clients of a system that is [harness.Led].
+type led struct{}
+
+func (led) Leader(ctx context.Context, w harness.World, node int) (int, error) {
+	return w.(*World).remote.Leader(ctx, w, node)
 }

@@ -44,8 +44,13 @@ each with the setting that is taken where none is named:
 %s
 Faults for --nemesis (a list; "all" is each that does not say otherwise):
 %s
-The seed decides when, unless the entry does: kill@2s is one every 2 s, and
-kill@5s-15s is one from 5 s to 15 s of the fault phase.
+The seed decides when, unless the entry does: kill@2s is one every 2 s,
+kill@5s-15s is one from 5 s to 15 s of the fault phase, kill@3x are three, and
+kill@after=partition strikes while nodes catch up after each partition. The
+target same is whom that fault, or the entry before, has struck.
+
+One word of the list may limit how many nodes are faulty at a time: faulty=2,
+survivable (as many as the setting claims to survive) or beyond (more).
 
 Claims for --claims:
 %s
@@ -81,9 +86,6 @@ func (p *Program) runCommand() *cobra.Command {
 	return c
 }
 
-// allFaults stands for each kind of fault that the store can feel.
-const allFaults = "all"
-
 // runFlags are the flags of run that are no part of the spec.
 type runFlags struct {
 	subjects      []*subject.Subject
@@ -114,7 +116,7 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 	if !flags.Changed("seed") {
 		s.Seed = rand.Uint64() >> 20 // short enough to type
 	}
-	if s.Nemesis == allFaults {
+	if nemesis.IsAll(s.Nemesis) {
 		s.Nemesis = s.Felt(s.Nemesis)
 	}
 	if flags.Changed("schedule") {

@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/gotest/call"
 	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/matrix"
@@ -40,9 +41,6 @@ func Breaks(claim checkers.Claim) Option { return func(o *options) { o.breaks = 
 // usualNemesis are the faults that most stores can be put under. What a world cannot do is left
 // out of them.
 const usualNemesis = "partition,kill,power,pause"
-
-// allFaults stands for every kind that the setting can feel, as in the command.
-const allFaults = "all"
 
 // test is one call of Run in one world.
 type test struct {
@@ -116,7 +114,7 @@ func (k *test) prepare(world, workload string) error {
 	if k.flags.duration > 0 {
 		s.SetDuration(k.flags.duration)
 	}
-	if s.Nemesis == "" || s.Nemesis == allFaults { // nobody named one that it cannot feel
+	if s.Nemesis == "" || nemesis.IsAll(s.Nemesis) { // nobody named one that it cannot feel
 		s.Nemesis = s.Usual(cmp.Or(s.Nemesis, usualNemesis))
 	}
 	s.MakeRoom()

@@ -54,7 +54,11 @@ func (s *Spec) boundEpisode(e harness.Episode, last time.Duration, nodes int) er
 	if err := bound.First(at.Check(e.At), length.Check(e.For)); err != nil {
 		return err
 	}
-	for _, n := range e.Fault.Nodes() {
+	var struck []int
+	for _, f := range e.Candidates() {
+		struck = append(struck, f.Nodes()...)
+	}
+	for _, n := range struck {
 		if n < 0 || n >= nodes {
 			return fmt.Errorf("%s is on node %d, and the nodes are 0 to %d", e.Fault.Kind(), n, nodes-1)
 		}

@@ -72,6 +72,7 @@ func (s *Spec) probe(ctx context.Context, all []Ability, faultyDisks bool) error
 // refusal is why the setting cannot feel a fault, or the world can never do it.
 func (s *Spec) refusal(f nemesis.Spec) error {
 	alone := *s
+	f.When = nemesis.Timing{} // it may follow another entry
 	alone.Nemesis = f.String()
 	d, err := alone.Deployed()
 	if err != nil {

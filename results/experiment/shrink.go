@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -266,17 +265,17 @@ func kindsLeft(list string, schedule []harness.Episode) string {
 	if err != nil {
 		return list
 	}
-	var left []string
+	var left []nemesis.Spec
 	for _, s := range specs {
 		means := func(e harness.Episode) bool {
 			f, told := nemesis.SpecOf(e.Fault), s.Told()
 			return f == told || told.Variant == "" && s.Overlaps(f)
 		}
 		if slices.ContainsFunc(schedule, means) {
-			left = append(left, s.String())
+			left = append(left, s)
 		}
 	}
-	return strings.Join(left, ",")
+	return nemesis.List(left)
 }
 
 // shorter takes the time away that the violation does not need.

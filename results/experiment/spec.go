@@ -118,19 +118,19 @@ func (s *Spec) Deployed() (subject.Deployed, error) {
 // needs are all its variants'.
 func (s *Spec) drawn() string {
 	faults, _ := nemesis.Parse(s.Nemesis) // the subject refuses a wrong list
-	var list []string
+	var list []nemesis.Spec
 	for _, f := range faults {
 		variants := slices.DeleteFunc(f.Variants(), func(v nemesis.Spec) bool { return f.Needs() != "" || !s.possible(v) })
 		if len(variants) == 0 {
-			list = append(list, f.String())
+			list = append(list, f)
 		}
 		for _, v := range variants {
-			if !slices.Contains(faults, v) {
-				list = append(list, v.String())
+			if !slices.Contains(faults, v) && !slices.Contains(list, v) {
+				list = append(list, v)
 			}
 		}
 	}
-	return strings.Join(list, ",")
+	return nemesis.List(list)
 }
 
 // choice is what the spec asks of its subject.
@@ -161,9 +161,6 @@ func (s *Spec) hasFault(is func(nemesis.Spec) bool) bool {
 	return err == nil && slices.ContainsFunc(specs, is)
 }
 
-// leaves says that a node leaves for good, and no other comes in its place.
-func leaves(s nemesis.Spec) bool { return s.Kind == "leave" }
-
 // MakeRoom adds nodes if the setting or the faults need more of them than there are
 // replicas of a key, and leaves the number of replicas as it is. What Validate would
 // refuse stays as it is too.
@@ -174,7 +171,7 @@ func (s *Spec) MakeRoom() {
 	}
 	n := s.replicas(&d)
 	need := d.Nodes
-	if s.hasFault(leaves) {
+	if s.hasFault(nemesis.Spec.Leaves) {
 		need = max(need, n+1)
 	}
 	if s.Nodes < need {
@@ -211,13 +208,7 @@ func (s *Spec) felt(list, named string) string {
 	if err != nil || !slices.ContainsFunc(faults, out) {
 		return felt
 	}
-	var left []string
-	for _, f := range faults {
-		if !out(f) {
-			left = append(left, f.String())
-		}
-	}
-	return cmp.Or(strings.Join(left, ","), felt)
+	return cmp.Or(nemesis.List(slices.DeleteFunc(faults, out)), felt)
 }
 
 // cannot refuses a fault that the world can never do to the system. What depends on the
@@ -227,8 +218,12 @@ func (s *Spec) cannot(d *subject.Deployed, faults []nemesis.Spec) error {
 		if err := s.lacks(d.System, f); err != nil {
 			return err
 		}
+		if err := harness.CheckLed(d.System); err != nil && f.NeedsLeader() {
+			return fmt.Errorf("the fault %s: %w", f, err)
+		}
 	}
-	return nil
+	_, err := nemesis.Surviving(faults, d.Survives)
+	return err
 }
 
 // lacks is cannot for one fault. Of a kind whose needs are all its variants', one variant
@@ -289,7 +284,7 @@ func (s *Spec) Validate() error {
 	switch {
 	case n < 1 || n > s.Nodes:
 		return fmt.Errorf("%d replicas of a key on %d nodes: take 1 to %d", n, s.Nodes, s.Nodes)
-	case d.N > 0 && s.Nodes == n && s.hasFault(leaves):
+	case d.N > 0 && s.Nodes == n && s.hasFault(nemesis.Spec.Leaves):
 		return fmt.Errorf("%d replicas of a key on %d nodes: none of them can leave; take %d nodes, or fewer replicas", n, s.Nodes, s.Nodes+1)
 	case s.PlainDelays && s.World != Sim:
 		return fmt.Errorf("plain delays in the world %s: only those of %s can be chosen", s.World, Sim)
@@ -434,6 +429,13 @@ func (s *Spec) faults() ([]harness.Episode, error) {
 	if err != nil {
 		return nil, err
 	}
+	d, err := s.Subject.Deployed(s.choice())
+	if err != nil {
+		return nil, err
+	}
+	if specs, err = nemesis.Surviving(specs, d.Survives); err != nil {
+		return nil, err
+	}
 	return nemesis.ScheduleOf(s.possible, s.Seed, specs, s.Nodes, s.During)
 }
 
@@ -484,7 +486,7 @@ func (s *Spec) unusual() string {
 // record is what a run directory keeps of the spec: what is in force where the spec leaves
 // it to the setting.
 func (s *Spec) record(d *subject.Deployed, test *harness.Test) results.Test {
-	t := results.Test{Name: test.Name, World: s.World, System: test.System.Name(), Subject: s.Subject.Name, Plan: s.Plan, Theory: s.theory(d), Replay: s.Command()}
+	t := results.Test{Name: test.Name, World: s.World, System: test.System.Name(), Subject: s.Subject.Name, Plan: s.Plan, Theory: s.theory(d), Survives: d.Survives, Replay: s.Command()}
 	t.N, t.R, t.W, t.Workload, t.Claims = d.N, d.R, d.W, test.Workload.Name, s.Claimed()
 	return t
 }

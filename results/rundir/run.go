@@ -96,6 +96,9 @@ type Test struct {
 	Plan
 	// Theory is what is expected of the claims; nil where nobody knows the setting.
 	Theory []Theory `json:"theory,omitempty"`
+	// Survives is with how many faulty nodes at a time the setting claims to serve; nil: it does
+	// not say.
+	Survives *int `json:"survives,omitempty"`
 	// Schedule is the faults in their stored form, see package nemesis.
 	Schedule json.RawMessage `json:"schedule,omitempty"`
 	// Small: the run was made as small as it still breaks its claim, so that it says little of
@@ -171,6 +174,14 @@ type Verdicts struct {
 	HistoryHash string `json:"history_hash,omitempty"`
 	// Stopped says that the load was ended at the first violation.
 	Stopped bool `json:"stopped,omitempty"`
+	// Severity is nil if no node was faulty, or the setting does not say what it survives.
+	Severity *Severity `json:"severity,omitempty"`
+}
+
+// Severity holds the faults that really happened against [Test.Survives].
+type Severity struct {
+	Survivable bool  `json:"survivable"`
+	Faulty     []int `json:"faulty"` // the most nodes at one time
 }
 
 // Interrupted is the Error of a run that was ended early, by Ctrl-C for example.

@@ -67,6 +67,9 @@ type Setting struct {
 	// store that never reads it. They are refused, and left out of mixes with others: a
 	// run in which a fault did nothing would show nothing.
 	Unfelt string
+	// Survives returns with how many faulty nodes at a time a cluster of so many claims to
+	// serve; nil: it does not say. See nemesis.Limit.
+	Survives func(nodes int) int
 	// Promises is what the setting promises; nil: to be linearizable, to lose no
 	// acknowledged write, to converge and to recover, whatever happens.
 	Promises []Promise
@@ -117,6 +120,8 @@ type Deployed struct {
 	// SideReads and SideWrites are how many nodes a side of a partition must have to
 	// serve reads, and writes; 0: nobody can say.
 	SideReads, SideWrites int
+	// Survives is with how many faulty nodes at a time it claims to serve; nil: it does not say.
+	Survives *int
 	// Partial says that R and W of N replicas are asked, and nothing more is done for
 	// consistency, so that staleness can be predicted from their delays.
 	Partial bool
@@ -284,7 +289,7 @@ func (set *Setting) In(d Deployment) Deployed {
 	if d.Workload != nil {
 		use = d.Workload.UseOf(set.CAS)
 	}
-	out := Deployed{System: set.System, CAS: set.CAS, Expect: func(c checkers.Claim) Expectation {
+	out := Deployed{System: set.System, CAS: set.CAS, Survives: set.survives(d), Expect: func(c checkers.Claim) Expectation {
 		if why := use.Breaks(c); why != "" {
 			return Expectation{Reason: why}
 		}
@@ -310,6 +315,20 @@ func (set *Setting) In(d Deployment) Deployed {
 	return out
 }
 
+// survives asks Survives about the cluster at its smallest.
+func (set *Setting) survives(d Deployment) *int {
+	if set.Survives == nil {
+		return nil
+	}
+	for _, f := range d.Faults {
+		if f.Leaves() {
+			d.Nodes--
+		}
+	}
+	n := set.Survives(d.Nodes)
+	return &n
+}
+
 // unfelt returns the first fault that the setting cannot feel.
 func (set *Setting) unfelt(faults []nemesis.Spec) (nemesis.Spec, bool) {
 	never, _ := nemesis.Parse(set.Unfelt) // Validate has seen it
@@ -328,19 +347,19 @@ func (set *Setting) Felt(list string) string {
 	if err != nil || set.Unfelt == "" {
 		return list
 	}
-	var felt []string
+	var felt []nemesis.Spec
 	for _, f := range faults {
 		draws := []nemesis.Spec{f}
 		if _, not := set.unfelt(draws); not {
 			draws = f.Variants()
 		}
 		for _, x := range draws {
-			if _, not := set.unfelt([]nemesis.Spec{x}); !not && !slices.Contains(felt, x.String()) {
-				felt = append(felt, x.String())
+			if _, not := set.unfelt([]nemesis.Spec{x}); !not && (x == f || !slices.Contains(faults, x)) {
+				felt = append(felt, x)
 			}
 		}
 	}
-	return cmp.Or(strings.Join(felt, ","), list)
+	return cmp.Or(nemesis.List(felt), list)
 }
 
 // expect looks a claim up in the table.

@@ -339,13 +339,15 @@ func (t *trial) judge(out *Outcome, runErr error) {
 	in := out.report.Input()
 	in.Members = run.Members
 	out.Results = t.withoutIdle(checkers.Judge(in, t.opts.Claims, b, t.opts.Judge))
+	severity := t.severity(run)
+	t.demandBeyond(out.Results, severity)
 	if t.interrupted(runErr) {
 		asFarAsItWent(out.Results)
 	}
 	out.report.Test = t.record
 	out.Verdict = checkers.Overall(out.Results)
 	t.opts.Judge.Minimize(in, out.Results, checkers.MinimizeOptions{})
-	v := &results.Verdicts{Verdict: out.Verdict, Results: out.Results, HistoryHash: out.Hash, Stopped: run.Stopped}
+	v := &results.Verdicts{Verdict: out.Verdict, Results: out.Results, HistoryHash: out.Hash, Stopped: run.Stopped, Severity: severity}
 	if runErr != nil {
 		v.Error = t.why(runErr)
 	}

@@ -77,6 +77,8 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 		Unfit: errors.Join(p.does(d), p.feels(d)),
 	}
 	out.SideReads, out.SideWrites = set.Sides()
+	survives := set.Survives()
+	out.Survives = &survives
 	system := New(p)
 	if self != nil {
 		system.RunSelf(self...)

@@ -23,11 +23,7 @@ func Measured(key string) subject.Rate { return rates()[key] }
 
 // RateKey is how the table calls a cell.
 func RateKey(s Setting, c checkers.Claim, faults []nemesis.Spec) string {
-	kinds := make([]string, len(faults))
-	for i, f := range faults {
-		kinds[i] = f.String()
-	}
-	mix := strings.Join(kinds, ",")
+	mix := nemesis.List(faults)
 	if mix == "" {
 		mix = "none"
 	}

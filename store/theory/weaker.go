@@ -139,6 +139,15 @@ func (s Setting) Sides() (read, write int) {
 	return s.NeedsRead(), s.NeedsWrite()
 }
 
+// Survives is how many nodes can be faulty while the others serve reads and writes of every key.
+func (s Setting) Survives() int {
+	holders := s.N
+	if s.sloppy() {
+		holders = s.Nodes
+	}
+	return holders - max(s.NeedsRead(), s.NeedsWrite())
+}
+
 // NeedsRead is how many replicas a coordinator must reach to serve a read, and
 // NeedsWrite a write: R and W, and more where reads write back and writes ask for
 // the highest stamp first.

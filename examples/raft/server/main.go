@@ -3,6 +3,7 @@
 //
 //	PUT /kv/KEY   store the body; 204
 //	GET /kv/KEY   200 with the value, 404; ?local: what this node has itself
+//	GET /leader   200 with the number of the node that this one follows, or -1
 //
 // 503 means that nothing was done; after any other error it may have been.
 //
@@ -15,6 +16,7 @@ import (
 	"encoding/json"
 	"errors"
 	"flag"
+	"fmt"
 	"io"
 	"log"
 	"math/rand/v2"
@@ -73,6 +75,7 @@ func main() {
 	go func() { log.Fatal(s.run()) }()
 	http.HandleFunc("PUT /kv/{key}", s.put)
 	http.HandleFunc("GET /kv/{key}", s.get)
+	http.HandleFunc("GET /leader", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, int(s.node.Status().Lead)-1) })
 	log.Fatal(http.ListenAndServe(*listen, nil))
 }
 

@@ -75,7 +75,7 @@ type session struct {
 // take gives a job to who does it, and does not wait.
 func (g *guest) take(j *job) {
 	switch j.Do {
-	case inspect, ready, members:
+	case inspect, ready, members, leader:
 		go g.do(g.ctx, j, g.ask)
 		return
 	case open, reconfigure:
@@ -258,6 +258,12 @@ func (g *guest) ask(ctx context.Context, j *job, a *answer) (err error) {
 			Ready(ctx context.Context, addr string) error
 		}); ok {
 			return s.Ready(ctx, j.Addr)
+		}
+	case leader:
+		if s, ok := g.system.(harness.Led); ok {
+			node, err := s.Leader(ctx, g.world, j.Node)
+			a.Leader = node
+			return err
 		}
 	case members:
 		if s, ok := g.system.(harness.Reconfigurable); ok {

@@ -112,6 +112,15 @@ func (s *System) Ready(ctx context.Context, addr string) error {
 	return err
 }
 
+// Leader implements [harness.Led].
+func (s *System) Leader(ctx context.Context, _ harness.World, node int) (int, error) {
+	a, err := s.call(ctx, &request{Do: leader, Node: node})
+	if err != nil {
+		return 0, err
+	}
+	return a.Leader, nil
+}
+
 // Members implements [harness.Reconfigurable].
 func (s *System) Members(ctx context.Context, _ harness.World, node int) (harness.Membership, error) {
 	a, err := s.call(ctx, &request{Do: members, Node: node})

@@ -65,6 +65,7 @@ const (
 	inspect     verb = "inspect"
 	ready       verb = "ready"
 	members     verb = "members"
+	leader      verb = "leader"
 	reconfigure verb = "reconfigure"
 	started     verb = "started" // what became of the answer's Start
 )
@@ -108,6 +109,7 @@ type answer struct {
 	Time     time.Time           `json:"time,omitzero"`
 	Replicas []harness.Replica   `json:"replicas,omitempty"`
 	Members  *harness.Membership `json:"members,omitempty"`
+	Leader   int                 `json:"leader,omitempty"`
 
 	// Start is a node that the world has to start before the reconfiguration goes on.
 	Start *int `json:"start,omitempty"`

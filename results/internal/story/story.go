@@ -166,6 +166,7 @@ func Facts(run *rundir.Run) []string {
 	n := tallyOf(h)
 	lines = append(lines, fmt.Sprintf("%s: %s.", words.Plural(len(h.Ops), "operation"), &n.Tally))
 	lines = append(lines, n.faults(len(h.Faults), cut))
+	lines = append(lines, severity(run)...)
 	if run.Account != nil {
 		for _, w := range run.Account.Warnings {
 			lines = append(lines, "Warning: "+words.Printable(w))
@@ -175,6 +176,18 @@ func Facts(run *rundir.Run) []string {
 		lines = append(lines, "The history is cut off: "+words.Printable(h.Cut.Error()))
 	}
 	return lines
+}
+
+// severity is the line that says whether the faults were survivable, if that is known.
+func severity(run *rundir.Run) []string {
+	if run.Verdicts == nil || run.Verdicts.Severity == nil || run.Test.Survives == nil {
+		return nil
+	}
+	s, word := run.Verdicts.Severity, "Beyond survivable"
+	if s.Survivable {
+		word = "Survivable"
+	}
+	return []string{fmt.Sprintf("%s: up to %s faulty at a time; the setting tolerates %d.", word, words.Plural(len(s.Faulty), "node"), *run.Test.Survives)}
 }
 
 // elsewhere is what is known of a history that another tool recorded.

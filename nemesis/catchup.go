@@ -1,0 +1,45 @@
+package nemesis
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+// catchUp bounds the time from the healing of a fault to one that follows it.
+const catchUp = 100 * time.Millisecond
+
+// checkFollowers refuses an entry that has nothing to follow.
+func checkFollowers(specs []Spec) error {
+	for i, s := range specs {
+		if s.orphan(specs[:i]) {
+			return fmt.Errorf("%s has nothing to follow: name %s before it", s, s.When.After)
+		}
+	}
+	return nil
+}
+
+// orphan reports whether it follows a kind that is not among the entries before it.
+func (s Spec) orphan(before []Spec) bool {
+	return s.When.After != "" && !slices.ContainsFunc(before, func(other Spec) bool { return other.Kind == s.When.After })
+}
+
+// follow places what strikes while the nodes catch up after the episodes from the given one on,
+// and what follows that in turn. Each lasts half as long as the one that it follows.
+func (l *plan) follow(from int) {
+	for i := from; i < len(l.out); i++ {
+		before := l.out[i]
+		for spec, s := range l.specs {
+			if spec <= before.spec || s.When.After != before.kind.Name {
+				continue
+			}
+			p := l.blank(spec, rand.New(rand.NewPCG(before.rng.Uint64(), uint64(spec))))
+			p.name, p.follows, p.first = fmt.Sprintf("%s-%d", before.name, spec), before.name, l.count(spec) == 0
+			p.at = before.at + before.length + time.Duration(p.rng.Int64N(int64(catchUp)))
+			if p.length = before.length / 2; p.length > 0 && p.at+p.length <= l.length {
+				l.persist(p)
+			}
+		}
+	}
+}

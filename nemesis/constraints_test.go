@@ -1,0 +1,144 @@
+package nemesis
+
+import (
+	"math/bits"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// onFive draws a list for five nodes that survive two faulty ones.
+func onFive(seed uint64, list string) ([]harness.Episode, error) {
+	specs, err := Parse(list)
+	if err != nil {
+		return nil, err
+	}
+	two := 2
+	if specs, err = Surviving(specs, &two); err != nil {
+		return nil, err
+	}
+	return Schedule(seed, specs, 5, 20*time.Second)
+}
+
+// forSeeds checks schedules of a list, after they were stored and read.
+func forSeeds(t *testing.T, list string, check func(eps []harness.Episode)) {
+	for seed := range uint64(20) {
+		eps, err := onFive(seed, list)
+		require.NoError(t, err, "%s, seed %d", list, seed)
+		data, err := Encode(eps)
+		require.NoError(t, err)
+		back, err := Decode(data)
+		require.NoError(t, err)
+		require.Equal(t, eps, back)
+		check(back)
+	}
+}
+
+func ofKind(eps []harness.Episode, kind string) []harness.Episode {
+	return slices.DeleteFunc(slices.Clone(eps), func(e harness.Episode) bool { return e.Fault.Kind() != kind })
+}
+
+func TestLimitsOnFaultyNodes(t *testing.T) {
+	for list, want := range map[string][]int{
+		"all,link,disk,faulty=1":                      {1},
+		"all,replace,kill@after=partition,survivable": {1, 2},
+		"kill:leader@2s,partition,disk,survivable":    {1, 2},
+		"kill:one,kill:one,kill:one,beyond":           {3},
+	} {
+		forSeeds(t, list, func(eps []harness.Episode) {
+			var spans []span
+			for i, e := range eps {
+				all := e.Candidates()
+				spans = append(spans, span{int64(e.At), int64(e.At + e.For), all[i%len(all)]})
+			}
+			require.Contains(t, want, len(peak(spans)), list)
+		})
+	}
+}
+
+func TestNumbersOfEpisodes(t *testing.T) {
+	for list, want := range map[string]int{"kill@7x,pause": 7, "kill@1x": 1, "kill@2x@1s": 2, "pause@2s,kill@after=pause@3x": 3} {
+		forSeeds(t, list, func(eps []harness.Episode) { require.Len(t, ofKind(eps, "kill"), want, list) })
+	}
+}
+
+func TestSameNodesAgain(t *testing.T) {
+	for list, follows := range map[string]bool{
+		"partition:majority,kill:same@after=partition": true,
+		"pause:minority,kill:same@2s":                  false,
+		"pause@1s-2s,kill:same@9s-10s":                 false,
+	} {
+		forSeeds(t, list, func(eps []harness.Episode) {
+			var before harness.Episode
+			for _, e := range eps {
+				if e.Fault.Kind() != "kill" {
+					before = e
+					continue
+				}
+				require.Equal(t, faulty(before.Fault), e.Fault.Nodes(), list)
+				gap := e.At - before.At - before.For
+				require.True(t, !follows || e.Waits && gap >= 0 && gap < catchUp, gap)
+			}
+		})
+	}
+	forSeeds(t, "kill:same@5x", func(eps []harness.Episode) {
+		for _, e := range eps {
+			require.Equal(t, eps[0].Fault, e.Fault)
+		}
+	})
+}
+
+func TestConstraintsAreRefused(t *testing.T) {
+	for list, want := range map[string]string{
+		"survivable":                    "name them",
+		"kill,faulty=0":                 "1 or more",
+		"kill,beyond,survivable":        "take one of them",
+		"kill:all,survivable":           "more than 2 nodes would be faulty",
+		"kill:one,beyond":               "do not get beyond the 2 faulty nodes",
+		"kill@after=pause":              "name pause before it",
+		"kill,join@after=kill":          "follow nothing",
+		"kill@2s@3s":                    "says twice when",
+		"kill@100x":                     "does not fit",
+		"leave@2x":                      "one such fault at most",
+		"kill@5s-6s,pause:same@1s-2s":   "nobody was struck before it",
+		"kill:leader@1s-5s,pause@2s-3s": "has no place",
+	} {
+		_, err := onFive(1, list)
+		require.ErrorContains(t, err, want, list)
+	}
+}
+
+func TestConstraintsInFiles(t *testing.T) {
+	list, err := ListOf("3x pause leader\n2x after pause kill same\n4x every 2s clock\nfaulty=2")
+	require.NoError(t, err)
+	require.Equal(t, "pause:leader@3x,kill:same@after=pause@2x,clock@2s@4x,faulty=2", list)
+	specs, err := Parse(list)
+	require.NoError(t, err)
+	require.Equal(t, list, List(specs))
+	require.Equal(t, "kill:same,faulty=2", List(specs[1:2]))
+}
+
+func TestCoverIsTheSmallest(t *testing.T) {
+	const nodes = 7
+	rng := rand.New(rand.NewPCG(1, 1))
+	for range 300 {
+		var links []harness.Link
+		for range rng.IntN(20) {
+			p := rng.Perm(nodes)
+			links = append(links, harness.Link{From: p[0], To: p[1]})
+		}
+		least := nodes
+		for set := range uint(1 << nodes) {
+			if !slices.ContainsFunc(links, func(l harness.Link) bool { return set&(1<<l.From|1<<l.To) == 0 }) {
+				least = min(least, bits.OnesCount(set))
+			}
+		}
+		require.Len(t, cover(links, nil), least, links)
+	}
+	require.Len(t, faulty(NewPartition("p", shapeRing, rng.Perm(64))), 47)
+}

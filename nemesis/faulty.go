@@ -1,0 +1,108 @@
+package nemesis
+
+import (
+	"slices"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// MostFaulty returns the largest set of nodes that were faulty at one time in a run of the
+// episodes, ascending. A fault counts from when it was applied until it was healed, if it was
+// proved to take effect. Faulty are the nodes that a fault strikes, and the fewest others without
+// which no link is cut or bad: the minority of a partition, say.
+func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
+	if run.Account == nil {
+		return nil
+	}
+	var spans []span
+	for i, p := range run.Account.Planned {
+		at := slices.IndexFunc(run.History.Faults, func(f history.Fault) bool { return p.ID != nil && f.ID == *p.ID })
+		if at < 0 || !run.History.Faults[at].Effect.OK {
+			continue
+		}
+		s := span{run.History.Faults[at].Start, run.History.Faults[at].End, episodes[i].Fault}
+		if p.Leader != nil {
+			s.fault = episodes[i].Aim.Faults[*p.Leader]
+		}
+		spans = append(spans, s)
+	}
+	return peak(spans)
+}
+
+// span is a fault that is in force in [from, to).
+type span struct {
+	from, to int64
+	fault    harness.Fault
+}
+
+// peak returns the largest set of nodes that are faulty at one time.
+func peak(spans []span) (most []int) {
+	for _, last := range spans {
+		var inForce []harness.Fault
+		for _, s := range spans {
+			if s.from <= last.from && last.from < s.to {
+				inForce = append(inForce, s.fault)
+			}
+		}
+		if nodes := faulty(inForce...); len(nodes) > len(most) {
+			most = nodes
+		}
+	}
+	return most
+}
+
+// faulty returns the nodes that are faulty while the faults are in force, ascending.
+func faulty(faults ...harness.Fault) (nodes []int) {
+	var links []harness.Link
+	for _, f := range faults {
+		switch f := f.(type) {
+		case harness.Partitioning:
+			links = append(links, f.Partition().Links...)
+		case harness.Impairing:
+			links = append(links, f.Impaired()...)
+		case harness.Reconfiguration:
+			if c := f.Change(); c.Lost {
+				nodes = append(nodes, c.Remove...)
+			}
+		default:
+			nodes = append(nodes, f.Nodes()...)
+		}
+	}
+	for _, l := range links {
+		if min(l.From, l.To) < 0 { // the clients are never to blame
+			nodes = append(nodes, max(l.From, l.To))
+		}
+	}
+	return slices.Compact(sorted(cover(links, nodes)))
+}
+
+// cover adds the fewest nodes to those taken so that each link has an end among them: a minimum
+// vertex cover. It has either the node with the most links or all its peers, and that choice ends
+// soon on stars and on dense graphs, which are what faults make.
+func cover(links []harness.Link, taken []int) []int {
+	var open []harness.Link
+	peers, hub := map[int][]int{}, 0
+	for _, l := range links {
+		if slices.Contains(taken, l.From) || slices.Contains(taken, l.To) || slices.Contains(peers[l.From], l.To) {
+			continue
+		}
+		open = append(open, l)
+		peers[l.From], peers[l.To] = append(peers[l.From], l.To), append(peers[l.To], l.From)
+		for _, n := range []int{l.From, l.To} {
+			if len(peers[n]) > len(peers[hub]) {
+				hub = n
+			}
+		}
+	}
+	if open == nil {
+		return taken
+	}
+	best := cover(open, slices.Concat(taken, []int{hub}))
+	if len(taken)+len(peers[hub]) < len(best) && len(peers[hub]) > 1 {
+		if other := cover(open, slices.Concat(taken, peers[hub])); len(other) < len(best) {
+			return other
+		}
+	}
+	return best
+}

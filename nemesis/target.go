@@ -1,0 +1,125 @@
+package nemesis
+
+import (
+	"math/rand/v2"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// The targets that say which nodes, and not how many.
+const (
+	leader = "leader" // at the time when the fault strikes, see [harness.Led]
+	same   = "same"   // as those of another episode, see [plan.source]
+)
+
+var targets = append(slices.Clone(sizes), leader, same)
+
+var (
+	// Target is the option that says whom a fault strikes. [Draw.Targets] obeys it.
+	Target = OneOf(targets...)
+	// OneTarget is that of a fault that never strikes more than one node. [Draw.Pick] obeys it.
+	OneTarget = OneOf("one", leader, same)
+)
+
+// NeedsLeader reports whether it is only for a system that is [harness.Led].
+func (s Spec) NeedsLeader() bool { return s.Has(leader) }
+
+// draw gives an episode its fault, or one for each node that may lead. It reports whether the
+// nodes for that are free.
+func (l *plan) draw(p *planned, d Draw) bool {
+	source := l.source(p)
+	switch {
+	case d.Has(leader):
+		return p.drawForLeader(d, p.name)
+	case source != nil:
+		if p.source = source.name; source.aim != nil {
+			return p.drawForLeader(d, source.aim.ID)
+		}
+		d.chosen = source.victims()
+	case d.Has(same) && p.spec > 0:
+		return false // nobody was struck yet
+	case d.Has(same):
+		d.chosen = d.Pick(1)
+	}
+	if d.Has(same) && (d.chosen == nil || !d.free(d.chosen)) {
+		return false
+	}
+	p.fault, p.chosen = p.kind.Draw(d), d.chosen
+	return p.fault != nil
+}
+
+// drawForLeader draws the same fault for each member. Since any of them may lead, all have to be
+// free, and all are busy meanwhile.
+func (p *planned) drawForLeader(d Draw, id string) bool {
+	if !d.free(d.Members) {
+		return false
+	}
+	p.aim = &harness.Aim{ID: id, Faults: make([]harness.Fault, slices.Max(d.Members)+1)}
+	seed := d.Rand.Uint64()
+	for _, n := range d.Members {
+		d.Rand, d.chosen = rand.New(rand.NewPCG(seed, 0)), []int{n}
+		if p.aim.Faults[n] = p.kind.Draw(d); p.aim.Faults[n] == nil {
+			return false
+		}
+	}
+	p.fault = p.aim.Faults[d.Members[0]]
+	return true
+}
+
+func (d Draw) free(nodes []int) bool {
+	return !slices.ContainsFunc(nodes, func(n int) bool { return !slices.Contains(d.Free, n) })
+}
+
+// source returns the episode whose nodes "same" stands for: the one that p follows, or else the
+// latest of the entry before its own. The first entry of a list repeats itself. It is nil if there
+// is none, or p has another target.
+func (l *plan) source(p *planned) (latest *planned) {
+	if !slices.Contains(p.options, same) {
+		return nil
+	}
+	for i := range l.out {
+		switch q := &l.out[i]; {
+		case q.name == p.follows, p.follows == "" && p.spec == 0 && q.spec == 0:
+			return q
+		case p.follows == "" && q.spec == p.spec-1 && q.at <= p.at && (latest == nil || q.at > latest.at):
+			latest = q
+		}
+	}
+	return latest
+}
+
+// displaces reports whether an episode has come between another one and its source.
+func (l *plan) displaces(p *planned) bool {
+	return slices.ContainsFunc(l.out, func(q planned) bool {
+		if q.spec != p.spec+1 || q.at < p.at {
+			return false
+		}
+		source := l.source(&q)
+		return source != nil && source.name != q.source
+	})
+}
+
+// victims returns the nodes that have to catch up after an episode.
+func (p *planned) victims() []int {
+	switch {
+	case p.change().Add != nil:
+		return p.change().Add
+	case p.chosen != nil && p.kind.On == Network:
+		return p.chosen
+	}
+	return faulty(p.fault)
+}
+
+// mayStrike reports whether a node is among those of an episode, whoever leads.
+func (p *planned) mayStrike(node int) bool {
+	return p.aim != nil && node >= 0 || slices.Contains(p.fault.Nodes(), node)
+}
+
+// mayBeMute is [plan.mute] for whoever leads.
+func (l *plan) mayBeMute(p planned) bool {
+	return slices.ContainsFunc(p.episode().Candidates(), func(f harness.Fault) bool {
+		p.fault = f
+		return l.mute(p)
+	})
+}
