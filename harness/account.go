@@ -93,6 +93,10 @@ type Crash struct {
 	// fault had given it that error: while the fault was in force, or within a second of the
 	// error. The world starts such a node again when its disk works.
 	DiskError string `json:"disk_error,omitempty"`
+	// Damaged says that it has no DiskError, and has exited, called panic or refused to start
+	// after a fault had taken something durable from its files: see [Felt.Betrayed]. The world
+	// does not start it again.
+	Damaged bool `json:"damaged,omitempty"`
 }
 
 // LastWords returns the line in a log with which the Go runtime has ended a program, and

@@ -15,14 +15,22 @@ type Disk struct {
 	// passed: one bit of it is not what was written. Only what has been durable
 	// and is still in use is spoiled. 0: none.
 	Rot time.Duration
+	// Zero has Rot fill the record's page with zeros instead, see [PageSize].
+	Zero bool
+	// Lying has syncs succeed and make nothing durable. What they were to write becomes so
+	// by its age, or by a sync after the fault.
+	Lying bool
 	// Delay is how much longer it takes to make something durable.
 	Delay time.Duration
 	// Fails says, by [DiskCall], which calls fail. A process that ends because of that
 	// is started again when none does any more: see [Crash].
 	Fails [diskCalls]bool
-	// Files are those that Rot and Fails strike.
+	// Files are those that all of this strikes.
 	Files Files
 }
+
+// PageSize is the unit in which files are written to a disk, in bytes.
+const PageSize = 4096
 
 // Failing reports whether any calls fail.
 func (d Disk) Failing() bool { return slices.Contains(d.Fails[:], true) }
@@ -34,6 +42,12 @@ func (d Disk) String() string {
 	var parts []string
 	if d.Rot != 0 || d.Delay != 0 {
 		parts = append(parts, fmt.Sprintf("rot %v, delay %v", d.Rot, d.Delay))
+	}
+	if d.Zero {
+		parts = append(parts, "zeroing pages")
+	}
+	if d.Lying {
+		parts = append(parts, "lying")
 	}
 	for c := range diskCalls {
 		if d.Fails[c] {

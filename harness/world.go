@@ -74,6 +74,9 @@ type World interface {
 	// healthy one. What was spoiled by then stays spoiled until the node writes
 	// it again.
 	SetDisk(ctx context.Context, node int, d Disk, lease time.Duration) error
+	// AlterDisk changes a node's files for good, and makes them durable: it has no lease.
+	// It fails while the node has a process, unless it only takes a snapshot.
+	AlterDisk(ctx context.Context, node int, a Alteration) (Damage, error)
 
 	// Status is the truth about a node's process, as the world sees it.
 	Status(ctx context.Context, node int) (Status, error)
@@ -170,6 +173,11 @@ type Felt struct {
 	// SyncTime how long that takes in all.
 	Syncs    uint64
 	SyncTime time.Duration
+	// SlowSyncs and SlowSyncTime are the part of these that a slow disk has struck.
+	SlowSyncs    uint64
+	SlowSyncTime time.Duration
+	// IgnoredSyncs is how many syncs a lying disk has answered and not done.
+	IgnoredSyncs uint64
 	// Unsynced is how many writes were not durable when the machine lost its power.
 	Unsynced uint64
 	// Lost is how many writes were gone when the process had been killed, or the
@@ -180,8 +188,9 @@ type Felt struct {
 	// UnsyncedNames is how many creations, renames and removals were not durable when the
 	// machine lost its power, and LostNames how many of them were undone.
 	UnsyncedNames, LostNames uint64
-	// Damaged is how many records at rest were other than what was written.
-	Damaged uint64
+	// Damaged is how many records, pages or files at rest were other than what was
+	// written, and DamagedBytes how many of their bytes.
+	Damaged, DamagedBytes uint64
 	// Failed is, by [DiskCall], how many calls the disk has failed, and Served how many it
 	// has not. Both are zero in a world that lacks [CanFailDisk].
 	Failed, Served [diskCalls]uint64
@@ -214,6 +223,9 @@ const (
 	// slow.
 	CanRot       Capability = "rot"
 	CanDelayDisk Capability = "delay disk"
+	// CanIgnoreSyncs: a disk can lie. CanAlterDisk: files can be truncated and rolled back.
+	CanIgnoreSyncs Capability = "ignore syncs"
+	CanAlterDisk   Capability = "alter disk"
 	// CanFailDisk: calls to a disk can fail, with EIO or ENOSPC.
 	CanFailDisk Capability = "fail disk"
 	// CanSkewTimers: the monotonic clock can be changed.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -15,108 +16,158 @@ import (
 // another one every so often. What was spoiled stays so when the disk is healthy
 // again: to find it and to repair it is the store's business.
 //
-// One disk is hit, and one episode: what a schedule spoils is spoiled at one
-// node. A store can bring back what its other disks still have.
+// Unless a size is named one disk is hit, and in one episode: a store can bring back
+// what its other disks still have.
 type Bitflip struct {
 	Target int
+	Others []int `json:",omitempty"` // that are hit too
 	Every  time.Duration
+	Zero   bool          `json:",omitempty"` // the record's page is zeroed, and not one bit turned
 	Files  harness.Files `json:",omitempty"`
 
-	before int            // records spoiled before
-	felt   []harness.Felt // before; nil: this world cannot see it
+	before map[int]rotten // by node
+}
+
+// rotten is what a disk has spoiled so far.
+type rotten struct {
+	places, bytes int
+	unseen        bool // this world cannot count the bytes
 }
 
 // rotWatch is how often a disk is looked at until it has spoiled something.
 const rotWatch = 10 * time.Millisecond
 
-var bitflipKind = Kind{
-	Name:    "bitflip",
-	Needs:   harness.CanRot,
-	On:      Disk,
-	Once:    true,
-	Options: []Option{filesOption.Option},
-	Draw: func(d Draw) harness.Fault {
-		if t := d.Pick(1); t != nil {
-			return &Bitflip{Target: t[0], Every: d.Between(20*time.Millisecond, 100*time.Millisecond), Files: d.files()}
-		}
-		return nil
-	},
-	New: func() harness.Fault { return &Bitflip{} },
+var (
+	bitflipKind = rotKind("bitflip", false)
+	zeroKind    = rotKind("zero", true)
+)
+
+func rotKind(name string, zero bool) Kind {
+	return Kind{
+		Name:    name,
+		Needs:   harness.CanRot,
+		On:      Disk,
+		Once:    true,
+		Options: diskOptions,
+		Draw: func(d Draw) harness.Fault {
+			t := d.Targets("one")
+			if t == nil {
+				return nil
+			}
+			b := &Bitflip{Target: t[0], Every: d.Between(20*time.Millisecond, 100*time.Millisecond), Zero: zero, Files: d.files()}
+			b.Others = append(b.Others, t[1:]...)
+			return b
+		},
+		New: func() harness.Fault { return &Bitflip{} },
+	}
 }
 
 // Kind implements harness.Fault.
 func (b *Bitflip) Kind() string { return diskKind }
 
-// Variant is "bitflip".
-func (b *Bitflip) Variant() string { return bitflipKind.Name }
+// Variant is "bitflip" or "zero".
+func (b *Bitflip) Variant() string {
+	if b.Zero {
+		return zeroKind.Name
+	}
+	return bitflipKind.Name
+}
 
 func (b *Bitflip) String() string {
-	return fmt.Sprintf("%s n%d every %s%s", b.Variant(), b.Target, words.Span(b.Every), inFiles(b.Files))
+	return fmt.Sprintf("%s %s every %s%s", b.Variant(), nodeList(b.Nodes()), words.Span(b.Every), inFiles(b.Files))
 }
 
 // Nodes implements harness.Fault.
-func (b *Bitflip) Nodes() []int { return []int{b.Target} }
+func (b *Bitflip) Nodes() []int { return append([]int{b.Target}, b.Others...) }
 
 // Apply implements harness.Fault.
-func (b *Bitflip) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
-	p, err := w.ProbeDisk(ctx, b.Target)
+func (b *Bitflip) Apply(ctx context.Context, w harness.World, lease time.Duration) (err error) {
+	b.before = map[int]rotten{}
+	for _, n := range b.Nodes() {
+		if b.before[n], _, err = b.since(ctx, w, n); err != nil {
+			return err
+		}
+	}
+	return setDisks(ctx, w, b.Nodes(), harness.Disk{Rot: b.Every, Zero: b.Zero, Files: b.Files}, lease)
+}
+
+// since returns what a disk has spoiled since the fault was applied, and whether it goes on.
+// The places are what the disk says, and the bytes those that the node would read otherwise.
+func (b *Bitflip) since(ctx context.Context, w harness.World, node int) (r rotten, rots bool, err error) {
+	p, err := w.ProbeDisk(ctx, node)
 	if err != nil {
-		return err
+		return r, false, err
 	}
-	b.before = p.Spoiled
-	if b.felt, err = feltBy(ctx, w, []int{b.Target}); err != nil {
-		return err
+	felt, err := feltBy(ctx, w, []int{node})
+	r = rotten{places: p.Spoiled - b.before[node].places, unseen: felt == nil}
+	if felt != nil {
+		r.bytes = int(felt[0].DamagedBytes) - b.before[node].bytes
 	}
-	return w.SetDisk(ctx, b.Target, harness.Disk{Rot: b.Every, Files: b.Files}, lease)
+	return r, p.Rot > 0, err
 }
 
-// ProveApplied waits until a record was spoiled: there may be none yet.
+// tell describes what a function finds of each disk.
+func (b *Bitflip) tell(find func(node int) (rotten, error)) (string, error) {
+	unit := "record"
+	if b.Zero {
+		unit = "page"
+	}
+	var evidence []string
+	for _, n := range b.Nodes() {
+		r, err := find(n)
+		if err != nil {
+			return "", fmt.Errorf("n%d: %w", n, err)
+		}
+		bytes := " (" + words.Plural(r.bytes, "byte") + ")"
+		if r.unseen {
+			bytes = unseen
+		}
+		evidence = append(evidence, fmt.Sprintf("the disk of n%d has spoiled %s%s", n, words.Plural(r.places, unit), bytes))
+	}
+	return strings.Join(evidence, "; "), nil
+}
+
+// ProveApplied waits until each disk has spoiled a record: there may be none yet.
 func (b *Bitflip) ProveApplied(ctx context.Context, w harness.World) (string, error) {
-	for {
-		switch p, err := w.ProbeDisk(ctx, b.Target); {
-		case err != nil:
-			return "", err
-		case p.Rot == 0:
-			return "", errors.New("its disk is healthy")
-		case p.Spoiled > b.before:
-			return b.own(ctx, w, p.Spoiled-b.before)
+	return b.tell(func(n int) (rotten, error) {
+		for {
+			switch r, rots, err := b.since(ctx, w, n); {
+			case err != nil:
+				return r, err
+			case !rots:
+				return r, errors.New("its disk is healthy")
+			case r.places > 0 && r.bytes == 0 && !r.unseen:
+				return r, errors.New("every record reads as it was written")
+			case r.places > 0:
+				return r, nil
+			}
+			if err := w.Sleep(ctx, rotWatch); err != nil {
+				return rotten{}, fmt.Errorf("its disk has spoiled no record: %w", err)
+			}
 		}
-		if err := w.Sleep(ctx, rotWatch); err != nil {
-			return "", fmt.Errorf("its disk has spoiled no record: %w", err)
-		}
-	}
+	})
 }
 
-// own sees that the node reads something else than what it has written: that so many
-// records were spoiled is what the disk says.
-func (b *Bitflip) own(ctx context.Context, w harness.World, spoiled int) (string, error) {
-	now, err := feltBy(ctx, w, []int{b.Target})
-	if err == nil && now != nil && b.felt != nil {
-		spoiled = int(now[0].Damaged - b.felt[0].Damaged)
-	}
-	if err == nil && spoiled == 0 {
-		err = errors.New("every record reads as it was written")
-	}
-	return proved(err, fmt.Sprintf("%d records on n%d are not what was written", spoiled, b.Target))
-}
-
-// ProveInForce looks at the disk again.
+// ProveInForce looks at the disks again.
 func (b *Bitflip) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	return b.ProveApplied(ctx, w)
 }
 
 // Heal implements harness.Fault.
 func (b *Bitflip) Heal(ctx context.Context, w harness.World) error {
-	return w.SetDisk(ctx, b.Target, harness.Disk{}, 0)
+	return setDisks(ctx, w, b.Nodes(), harness.Disk{}, 0)
 }
 
 // ProveHealed sees that no more is spoiled.
 func (b *Bitflip) ProveHealed(ctx context.Context, w harness.World) (string, error) {
-	p, err := w.ProbeDisk(ctx, b.Target)
-	if err == nil && p.Rot != 0 {
-		err = errors.New("its disk still spoils records")
-	}
-	return proved(err, fmt.Sprintf("n%d: %d records were spoiled, and no more are", b.Target, p.Spoiled-b.before))
+	evidence, err := b.tell(func(n int) (rotten, error) {
+		r, rots, err := b.since(ctx, w, n)
+		if err == nil && rots {
+			err = errors.New("its disk still spoils records")
+		}
+		return r, err
+	})
+	return proved(err, evidence+", and no more is spoiled")
 }
 
 // Validate refuses a stored fault that could not have been drawn.

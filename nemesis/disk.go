@@ -2,6 +2,8 @@ package nemesis
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -10,13 +12,20 @@ import (
 const diskKind = "disk"
 
 func init() {
-	Register(kindOf(diskKind, "have disks fail, fill up, spoil records or sync slowly", eioKind, fullKind, bitflipKind, slowDiskKind))
+	k := kindOf(diskKind, "have disks fail, fill up, sync slowly or not at all, spoil or lose what they hold",
+		eioKind, fullKind, bitflipKind, slowDiskKind, zeroKind, lyingKind, truncateKind, rollbackKind)
+	// After these a node may have forgotten what it acknowledged, and cannot tell.
+	k.OnlyNamed = []string{zeroKind.Name, lyingKind.Name, truncateKind.Name, rollbackKind.Name}
+	Register(k)
 }
 
 // filesOption confines a fault to the files of a pattern, see [harness.Disk].
 var filesOption = NewAmount("files=PATTERN", func(pattern string) (harness.Files, error) {
 	return harness.Files(pattern), harness.Files(pattern).Validate()
 })
+
+// diskOptions are those that every variant has.
+var diskOptions = []Option{Target, filesOption.Option}
 
 // files returns the pattern among the options.
 func (d Draw) files() harness.Files { return filesOption.Or(d, "") }
@@ -32,4 +41,31 @@ func inFiles(files harness.Files) string {
 // setDisks changes the disks of some nodes at the same time.
 func setDisks(ctx context.Context, w harness.World, nodes []int, d harness.Disk, lease time.Duration) error {
 	return each(ctx, w, nodes, func(ctx context.Context, _, n int) error { return w.SetDisk(ctx, n, d, lease) })
+}
+
+// healthy watches a node's disk neither fail a call nor ignore one.
+func healthy(ctx context.Context, w harness.World, node int) error {
+	before, err := feltOf(ctx, w, node, harness.Disk{})
+	if err != nil {
+		return err
+	}
+	if err := w.Sleep(ctx, feltWatch); err != nil {
+		return err
+	}
+	switch now, err := w.Felt(ctx, node); {
+	case err != nil:
+		return err
+	case now.Failed != before.Failed:
+		return errors.New("its calls still fail")
+	case now.IgnoredSyncs != before.IgnoredSyncs:
+		return errors.New("its syncs are still ignored")
+	}
+	return nil
+}
+
+// refuses reports whether a node has ended over damaged files, so that it need not start again.
+// Where the world cannot tell, no node has that excuse.
+func refuses(ctx context.Context, w harness.World, node int) bool {
+	crashes, err := w.Crashes(ctx)
+	return err == nil && slices.ContainsFunc(crashes, func(c harness.Crash) bool { return c.Node == node && c.Damaged })
 }

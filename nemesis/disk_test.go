@@ -1,10 +1,13 @@
 package nemesis
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
 )
 
 func TestDiskDrawsWhatIsPossible(t *testing.T) {
@@ -29,6 +32,11 @@ func TestDiskOptions(t *testing.T) {
 		"disk:eio:sync:all:read":    `^eio n0 n1 n2 on read, sync$`,
 		"disk:full:one:files=*.log": `^full n\d in \*\.log$`,
 		"disk:bitflip:files=db":     `^bitflip n\d every .* in db$`,
+		"disk:slow:one:files=db":    `^slow n\d .* in db$`,
+		"disk:zero:all":             `^zero n0 n1 n2 every`,
+		"disk:lying:one:files=db":   `^lying n\d in db$`,
+		"disk:truncate:100B":        `^truncate n\d by 100 bytes$`,
+		"disk:rollback:all:1s":      `^rollback n0 n1 n2 by 1 s$`,
 		"disk:slow:majority":        `^slow n\d n\d \+`,
 	} {
 		specs, err := Parse(list)
@@ -45,4 +53,45 @@ func TestSchedulesWithOldNamesAreRead(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, &Bitflip{Target: 1, Every: time.Millisecond}, eps[0].Fault)
 	require.Equal(t, &SlowDisk{Targets: []int{2}, Delay: time.Millisecond}, eps[1].Fault)
+}
+
+// eachDiskEpisode calls f for the faults of disks in many schedules, with the losses of power beside them.
+func eachDiskEpisode(t *testing.T, list string, f func(e harness.Episode, outages []harness.Episode)) {
+	specs, err := Parse(list)
+	require.NoError(t, err)
+	for seed := range uint64(100) {
+		eps, err := Schedule(seed, specs, 3, 10*time.Second)
+		require.NoError(t, err)
+		of := func(kind string) []harness.Episode {
+			return slices.DeleteFunc(slices.Clone(eps), func(e harness.Episode) bool { return e.Fault.Kind() != kind })
+		}
+		require.NotEmpty(t, of(diskKind), "seed %d", seed)
+		for _, e := range of(diskKind) {
+			f(e, of(powerKind.Name))
+		}
+	}
+}
+
+func TestNoSlowDiskWhereNobodyWrites(t *testing.T) {
+	eachDiskEpisode(t, "power,disk:slow", func(e harness.Episode, outages []harness.Episode) {
+		for _, o := range outages {
+			throughout := o.At <= e.At && e.At+e.For <= o.At+o.For
+			silences := subset(e.Fault.Nodes(), o.Fault.Nodes()) || len(o.Fault.Nodes()) > 1
+			require.False(t, throughout && silences, "%v under %v", e, o)
+		}
+	})
+}
+
+func TestPowerMeetsEveryLie(t *testing.T) {
+	eachDiskEpisode(t, "disk:lying:one,power", func(e harness.Episode, outages []harness.Episode) {
+		require.True(t, slices.ContainsFunc(outages, func(o harness.Episode) bool {
+			return e.At < o.At && o.At < e.At+e.For && subset(e.Fault.Nodes(), o.Fault.Nodes())
+		}), "%v, %v", e, outages)
+	})
+	require.ErrorContains(t, Noticeable([]Spec{{Kind: diskKind, Variant: "lying"}}), "take disk:lying,power")
+	for _, list := range []string{"disk", "disk:lying,power:all", "disk:lying,power:torn"} {
+		specs, err := Parse(list)
+		require.NoError(t, err)
+		require.NoError(t, Noticeable(specs))
+	}
 }

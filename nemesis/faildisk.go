@@ -54,7 +54,7 @@ var fullKind = Kind{
 	Name:    full,
 	Needs:   harness.CanFailDisk,
 	On:      Machine,
-	Options: []Option{Target, filesOption.Option},
+	Options: diskOptions,
 	Draw:    func(d Draw) harness.Fault { return drawFailing(d, harness.DiskAllocate) },
 	New:     eioKind.New,
 }
@@ -195,20 +195,10 @@ func (f *FailingDisk) Heal(ctx context.Context, w harness.World) error {
 func (f *FailingDisk) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	restarts := make([]string, len(f.Targets))
 	err := each(ctx, w, f.Targets, func(ctx context.Context, i, n int) error {
-		before, err := feltOf(ctx, w, n, harness.Disk{})
-		if err != nil {
-			return err
+		err := healthy(ctx, w, n)
+		if err == nil {
+			restarts[i], err = f.restarted(ctx, w, i)
 		}
-		if err := w.Sleep(ctx, feltWatch); err != nil {
-			return err
-		}
-		switch now, err := w.Felt(ctx, n); {
-		case err != nil:
-			return err
-		case now.Failed != before.Failed:
-			return errors.New("its calls still fail")
-		}
-		restarts[i], err = f.restarted(ctx, w, i)
 		return err
 	})
 	return proved(err, "no call of "+nodeList(f.Targets)+" fails any more"+strings.Join(restarts, ""))

@@ -30,8 +30,12 @@ func cases() map[string]func() harness.Fault {
 		"pause two":          func() harness.Fault { return &nemesis.Pause{Targets: []int{0, 2}} },
 		"clock jump":         func() harness.Fault { return &nemesis.Clock{Targets: []int{0, 1}, Offset: -3 * time.Second} },
 		"bitflip":            func() harness.Fault { return &nemesis.Bitflip{Target: 1, Every: 10 * time.Millisecond} },
-		"slow disks":         func() harness.Fault { return &nemesis.SlowDisk{Targets: []int{0, 2}, Delay: 100 * time.Millisecond} },
-		"clock drift":        func() harness.Fault { return &nemesis.Clock{Targets: []int{2}, Drift: 0.5} },
+		"zero": func() harness.Fault {
+			return &nemesis.Bitflip{Target: 1, Others: []int{2}, Every: time.Second, Zero: true}
+		},
+		"lying disks": func() harness.Fault { return &nemesis.LyingDisk{Targets: []int{0, 2}} },
+		"slow disks":  func() harness.Fault { return &nemesis.SlowDisk{Targets: []int{0, 2}, Delay: 100 * time.Millisecond} },
+		"clock drift": func() harness.Fault { return &nemesis.Clock{Targets: []int{2}, Drift: 0.5} },
 	}
 }
 

@@ -139,7 +139,7 @@ func (o *onlyProbes) ProbeDisk(ctx context.Context, node int) (harness.DiskProbe
 
 // A fault that only the probes see is none.
 func TestFaultsThatOnlyProbesSee(t *testing.T) {
-	for _, name := range []string{"partition one", "partition one-way", "clock jump", "slow disks", "bitflip"} {
+	for _, name := range []string{"partition one", "partition one-way", "clock jump", "slow disks", "bitflip", "zero", "lying disks"} {
 		t.Run(name, func(t *testing.T) {
 			f := undergo(t, "abd", &planted{Fault: cases()[name](), bug: func(w harness.World) harness.World { return &onlyProbes{World: w} }})
 			require.False(t, f.Effect.OK && f.InForce.OK, "%s", f.InForce.Evidence)
@@ -250,6 +250,10 @@ func TestProbesStandWhereNothingElseIsSeen(t *testing.T) {
 	for name, make := range cases() {
 		t.Run(name, func(t *testing.T) {
 			f := undergo(t, "abd", &planted{Fault: make(), bug: func(w harness.World) harness.World { return blind{w} }})
+			if name == "lying disks" {
+				require.False(t, f.InForce.OK, "no probe shows a lie")
+				return
+			}
 			require.True(t, f.Effect.OK && f.InForce.OK && f.Recovery.OK, "%+v", f)
 			if f.Kind == "partition" {
 				require.Contains(t, f.InForce.Evidence, "by probes only")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -104,12 +105,18 @@ func (k *Kill) note(ctx context.Context, w harness.World) (err error) {
 	k.before = make([]uint64, len(k.Targets))
 	return each(ctx, w, k.Targets, func(ctx context.Context, i, n int) error {
 		s, err := w.Status(ctx, n)
-		if err == nil && !s.Up {
+		if err == nil && !s.Up && !k.spares(ctx, w, n) {
 			err = errors.New("was down already")
 		}
 		k.before[i] = s.Incarnation
 		return err
 	})
+}
+
+// spares reports whether the fault can do without a target that is down: it has ended over
+// damaged files, and another one has not.
+func (k *Kill) spares(ctx context.Context, w harness.World, node int) bool {
+	return refuses(ctx, w, node) && slices.ContainsFunc(k.Targets, func(n int) bool { return !refuses(ctx, w, n) })
 }
 
 // ProveApplied sees that the processes are gone.
@@ -151,7 +158,12 @@ func (k *Kill) ProveInForce(ctx context.Context, w harness.World) (string, error
 
 // Heal implements harness.Fault.
 func (k *Kill) Heal(ctx context.Context, w harness.World) error {
-	return each(ctx, w, k.Targets, func(ctx context.Context, i, n int) error { return w.Start(ctx, n) })
+	return each(ctx, w, k.Targets, func(ctx context.Context, i, n int) error {
+		if err := w.Start(ctx, n); err != nil && !refuses(ctx, w, n) {
+			return err
+		}
+		return nil
+	})
 }
 
 // ProveHealed sees that other processes run in their place, and find what those before have
@@ -173,11 +185,14 @@ func (k *Kill) ProveHealed(ctx context.Context, w harness.World) (string, error)
 // restarted sees that other processes run than before. It returns what the nodes have met by
 // now, nil if that cannot be compared with before.
 func (k *Kill) restarted(ctx context.Context, w harness.World) (evidence string, now []harness.Felt, err error) {
+	refused := make([]string, len(k.Targets))
 	err = each(ctx, w, k.Targets, func(ctx context.Context, i, n int) error {
 		s, err := w.Status(ctx, n)
 		switch {
 		case err != nil:
 			return err
+		case !s.Up && k.before != nil && s.Incarnation != k.before[i] && refuses(ctx, w, n):
+			refused[i] = fmt.Sprintf("; that of n%d has ended over its damaged files", n)
 		case !s.Up:
 			return errors.New("is still down")
 		case k.before == nil:
@@ -187,7 +202,7 @@ func (k *Kill) restarted(ctx context.Context, w harness.World) (evidence string,
 		}
 		return nil
 	})
-	evidence, err = proved(err, "new processes on "+nodeList(k.Targets))
+	evidence, err = proved(err, "new processes on "+nodeList(k.Targets)+strings.Join(refused, ""))
 	if err != nil || k.felt == nil {
 		return evidence, nil, err
 	}

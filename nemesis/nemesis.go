@@ -14,10 +14,12 @@
 //	pause.go      the process stands still, and does not know it
 //	clock.go      the wall clock jumps or drifts
 //	timers.go     the monotonic clock does, and timers with it
-//	disk.go       what is wrong with a disk, which is one of the next three
+//	disk.go       what is wrong with a disk, which is one of the next five
 //	faildisk.go   calls fail, with EIO or ENOSPC
 //	bitflip.go    a disk spoils records that are stored on it
 //	slowdisk.go   syncs take longer
+//	lyingdisk.go  syncs do nothing
+//	amnesia.go    files are truncated or rolled back while their node is down
 //	members.go    a node joins, leaves, or is replaced
 //
 // How a world does any of this does not belong here.

@@ -64,7 +64,7 @@ func (l *plan) place(p planned) bool {
 	d := Draw{Rand: p.rng, ID: p.name, Variant: p.variant, Members: l.members(&p), Size: l.size(&p), Spare: l.spare(), options: p.options}
 	d.possible = func(variant string) bool {
 		s := Spec{Kind: p.kind.Name, Variant: variant}
-		return !l.spent(s) && l.possible(s)
+		return !slices.Contains(p.kind.OnlyNamed, variant) && !l.spent(s) && l.possible(s)
 	}
 	if p.kind.parts != nil { // which nodes are free depends on the variant
 		d.Variant = d.Choose(p.kind.Variants...)
@@ -124,7 +124,7 @@ func (l *plan) spent(s Spec) bool {
 }
 
 // mute says that a fault of links would do nothing: hardly ever is there anybody who would
-// send over its links. Nobody would notice it, so it would prove nothing.
+// send over its links. Nobody would notice it, so it would prove nothing. For disks see idle.
 func (l *plan) mute(p planned) bool {
 	least := l.margin / 2
 	if p.when != (Timing{}) { // it may be shorter than that
@@ -136,7 +136,7 @@ func (l *plan) mute(p planned) bool {
 	case harness.Impairing: // a connection needs both of its ends
 		return !slices.ContainsFunc(f.Impaired(), func(k harness.Link) bool { return l.used(k, &p, k.From, k.To) >= least })
 	}
-	return false
+	return l.idle(p, least)
 }
 
 // used is for how long a link is sure to be used during an episode: the processes that

@@ -138,6 +138,7 @@ func (l *plan) fill(all []planned) {
 		}
 		l.follow(placed)
 	}
+	l.exposeLies()
 }
 
 // leftOut refuses a plan in which an entry with fixed times lacks an episode, or if it is strict

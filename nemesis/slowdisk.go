@@ -15,6 +15,7 @@ import (
 type SlowDisk struct {
 	Targets []int
 	Delay   time.Duration
+	Files   harness.Files `json:",omitempty"`
 
 	before []harness.Felt // when they became slow; nil: this world cannot see it
 }
@@ -23,10 +24,10 @@ var slowDiskKind = Kind{
 	Name:    "slow",
 	Needs:   harness.CanDelayDisk,
 	On:      Disk,
-	Options: []Option{Target}, // no files: the syncs of a disk wait for each other
+	Options: diskOptions,
 	Draw: func(d Draw) harness.Fault {
 		if t := d.Targets(sizes...); t != nil {
-			return &SlowDisk{Targets: t, Delay: d.Between(20*time.Millisecond, time.Second)}
+			return &SlowDisk{Targets: t, Delay: d.Between(20*time.Millisecond, time.Second), Files: d.files()}
 		}
 		return nil
 	},
@@ -40,7 +41,7 @@ func (s *SlowDisk) Kind() string { return diskKind }
 func (s *SlowDisk) Variant() string { return slowDiskKind.Name }
 
 func (s *SlowDisk) String() string {
-	return fmt.Sprintf("%s %s +%s", s.Variant(), nodeList(s.Targets), words.Span(s.Delay))
+	return fmt.Sprintf("%s %s +%s%s", s.Variant(), nodeList(s.Targets), words.Span(s.Delay), inFiles(s.Files))
 }
 
 // Nodes implements harness.Fault.
@@ -48,7 +49,7 @@ func (s *SlowDisk) Nodes() []int { return s.Targets }
 
 // Apply implements harness.Fault.
 func (s *SlowDisk) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
-	err := setDisks(ctx, w, s.Targets, harness.Disk{Delay: s.Delay}, lease)
+	err := setDisks(ctx, w, s.Targets, harness.Disk{Delay: s.Delay, Files: s.Files}, lease)
 	if err == nil {
 		s.before, err = feltBy(ctx, w, s.Targets)
 	}
@@ -75,7 +76,7 @@ func (s *SlowDisk) ProveInForce(ctx context.Context, w harness.World) (string, e
 	}
 	syncs, own, err := s.own(ctx, w)
 	if err == nil && s.before != nil && syncs == 0 {
-		err = fmt.Errorf("%s made nothing durable meanwhile: no node noticed", nodeList(s.Targets))
+		err = fmt.Errorf("%s made nothing durable%s meanwhile: no node noticed", nodeList(s.Targets), inFiles(s.Files))
 	}
 	return proved(err, evidence+own)
 }
@@ -89,6 +90,9 @@ func (s *SlowDisk) own(ctx context.Context, w harness.World) (syncs uint64, evid
 	var took time.Duration
 	for i, n := range s.Targets {
 		k, t := now[i].Syncs-s.before[i].Syncs, now[i].SyncTime-s.before[i].SyncTime
+		if s.Files != "" { // the other files are as fast as ever
+			k, t = now[i].SlowSyncs-s.before[i].SlowSyncs, now[i].SlowSyncTime-s.before[i].SlowSyncTime
+		}
 		if t < time.Duration(k)*s.Delay {
 			return 0, "", fmt.Errorf("n%d: its own %d syncs took %s on average", n, k, words.Span(t/time.Duration(k)))
 		}
@@ -137,5 +141,8 @@ func (s *SlowDisk) probe(ctx context.Context, w harness.World, fits func(time.Du
 
 // Validate refuses a stored fault that could not have been drawn.
 func (s *SlowDisk) Validate() error {
+	if err := s.Files.Validate(); err != nil {
+		return err
+	}
 	return bound.Range[time.Duration]{Field: "Delay", Least: time.Millisecond, Most: time.Hour}.Check(s.Delay)
 }

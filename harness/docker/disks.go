@@ -18,6 +18,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/damage"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 
@@ -40,10 +41,7 @@ type disk struct {
 	gaveUp bool       // the node's last process has ended over an error of it
 }
 
-var (
-	errPlainDisks = errors.New("docker: nothing stands between the nodes and their volumes: set Config.FaultyDisks")
-	errRot        = errors.New("docker: records on the disks of containers cannot be spoiled: use a simulated world")
-)
+var errPlainDisks = errors.New("docker: nothing stands between the nodes and their volumes: set Config.FaultyDisks")
 
 // usable returns why the disks can have no faults, if so.
 func (d *disks) usable() error {
@@ -205,10 +203,8 @@ func (w *World) SetDisk(ctx context.Context, number int, d harness.Disk, lease t
 		return err
 	}
 	defer unlock()
-	switch {
-	case d.Rot != 0:
-		return errRot
-	case d == harness.Disk{}:
+	switch d {
+	case harness.Disk{}:
 		n.disk.lease.end()
 	default:
 		if err := errors.Join(w.disks.usable(), refuse.Disk(d), checkLease(lease)); err != nil {
@@ -225,6 +221,26 @@ func (w *World) setDisk(ctx context.Context, n *node, d harness.Disk) error {
 	}
 	n.disk.fault = d
 	return w.revive(ctx, n)
+}
+
+// AlterDisk implements [harness.World].
+func (w *World) AlterDisk(ctx context.Context, number int, a harness.Alteration) (d harness.Damage, err error) {
+	n, unlock, err := w.lock(number)
+	if err != nil {
+		return d, err
+	}
+	defer unlock()
+	switch s, _, err := w.inspect(ctx, n); {
+	case err != nil:
+		return d, err
+	case s.Up && a.Op != harness.TakeSnapshot:
+		return d, fmt.Errorf("node %d: %w", number, damage.ErrRunning)
+	}
+	// Whoever has asked may give up, but no process may start before this is done.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), healTimeout)
+	defer cancel()
+	err = w.disks.call(ctx, agent.OpAlterDisk, n, agent.DiskArgs{Alteration: a}, &d)
+	return d, err
 }
 
 // freeze has the engine pause a node. A slow disk is told, or its syncs would be in the way.
@@ -254,12 +270,17 @@ func (w *World) blameDisk(ctx context.Context, c *crash, status string) {
 	}
 	n := w.nodes[c.Node]
 	var errno string
-	if err := w.disks.call(ctx, agent.OpRefused, n, agent.DiskArgs{Ended: time.Unix(0, c.until)}, &errno); err != nil {
+	felt, err := w.disks.felt(ctx, n)
+	if err := errors.Join(err, w.disks.call(ctx, agent.OpRefused, n, agent.DiskArgs{Ended: time.Unix(0, c.until)}, &errno)); err != nil {
 		c.void = true
 		_ = w.diskLost(err) // the loss tells of it
 		return
 	}
-	if errno == "" || !gaveUp(status, c.Log) {
+	if !gaveUp(status, c.Log) {
+		return
+	}
+	if errno == "" {
+		c.Damaged = felt.Betrayed()
 		return
 	}
 	c.DiskError = errno

@@ -91,6 +91,8 @@ func TestFaultyDisks(t *testing.T) {
 		{"calls fail and wait", onDisk.calls},
 		{"a sync that waits keeps off neither a pause nor a loss of power", onDisk.midSync},
 		{"a node that gives up is started again, and has lost nothing", onDisk.givesUp},
+		{"a lying disk loses what was synced", onDisk.lies},
+		{"files rot, are cut short and go back", onDisk.damaged},
 		{"a wiped disk is as the image has it", onDisk.wiped},
 		{"a lost agent accuses nobody", onDisk.agentLost},
 	} {
@@ -189,6 +191,51 @@ func (d onDisk) exitOnError() {
 		s, err := d.w.Status(d.Context(), 0)
 		return err == nil && !s.Up
 	})
+}
+
+func (d onDisk) lies() {
+	d.set(harness.Disk{Lying: true, Delay: time.Millisecond, Files: "*-lied"})
+	before := d.felt()
+	require.NoError(d, d.append("lied", "fsync", 2))
+	require.NoError(d, d.append("honest", "fsync", 2))
+	require.EqualValues(d, 2, d.felt().IgnoredSyncs)
+	require.EqualValues(d, 2, d.felt().SlowSyncs-before.SlowSyncs)
+	d.set(harness.Disk{})
+	require.NoError(d, d.w.LosePower(d.Context(), []int{0}, harness.LoseUnsynced, lease))
+	d.start()
+	require.Equal(d, []int{0, 2}, []int{d.pages("lied"), d.pages("honest")})
+}
+
+func (d onDisk) damaged() {
+	require.NoError(d, d.append("rots", "msync", 1))
+	_, err := d.w.AlterDisk(d.Context(), 0, harness.Alteration{Op: harness.TakeSnapshot})
+	require.NoError(d, err)
+	for i, spoiled := range []int{1, harness.PageSize} {
+		d.set(harness.Disk{Rot: time.Hour, Zero: spoiled > 1, Files: "*-rots"})
+		eventually(d.T, "a page is spoiled", func() bool {
+			p, err := d.w.ProbeDisk(d.Context(), 0)
+			return err == nil && p.Spoiled > i
+		})
+		page, err := get(d.Context(), d.w.Addr(0), "/mapped", nil)
+		require.NoError(d, err)
+		require.Equal(d, os.Getpagesize()-spoiled, strings.Count(page, "x"), "the page cache hides nothing")
+	}
+	d.set(harness.Disk{})
+	require.NoError(d, d.append("later", "fsync", 1))
+
+	_, err = d.w.AlterDisk(d.Context(), 0, harness.Alteration{Op: harness.Rollback})
+	require.ErrorContains(d, err, "while it runs")
+	require.NoError(d, d.w.Kill(d.Context(), 0, lease))
+	lost, err := d.w.AlterDisk(d.Context(), 0, harness.Alteration{Op: harness.Rollback})
+	require.NoError(d, err)
+	require.Equal(d, []string{"key-later", "key-rots"}, lost.Files)
+	lost, err = d.w.AlterDisk(d.Context(), 0, harness.Alteration{Op: harness.Truncate, Files: "*-honest", Bytes: 7})
+	require.NoError(d, err)
+	require.EqualValues(d, 7, lost.Bytes)
+	d.start()
+	require.Equal(d, []int{1, 1}, []int{d.pages("rots"), d.pages("honest")})
+	_, err = d.read("later")
+	require.ErrorContains(d, err, "no such file")
 }
 
 func (d onDisk) wiped() {

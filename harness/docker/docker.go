@@ -167,7 +167,8 @@ type Config struct {
 
 // NeedsFaultyDisks reports whether a world has the capability only with [Config.FaultyDisks].
 func NeedsFaultyDisks(c harness.Capability) bool {
-	return c == harness.CanLosePower || c == harness.CanChooseLoss || c == harness.CanDelayDisk || c == harness.CanFailDisk
+	return c == harness.CanLosePower || c == harness.CanChooseLoss || c == harness.CanDelayDisk || c == harness.CanFailDisk ||
+		c == harness.CanRot || c == harness.CanIgnoreSyncs || c == harness.CanAlterDisk
 }
 
 const maxNodes = 200 // of the 254 addresses of the run's network

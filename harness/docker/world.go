@@ -131,8 +131,6 @@ func (w *World) Supports(c harness.Capability) error {
 		return nil
 	case harness.CanCut:
 		return w.cutErr
-	case harness.CanRot:
-		return errRot
 	case harness.CanSkewTimers:
 		return errTimers
 	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:

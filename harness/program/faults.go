@@ -25,7 +25,7 @@ func Supports(s harness.System, c harness.Capability) error {
 		return harness.CheckReconfigurable(s)
 	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanChooseLoss, harness.CanPause, harness.CanClock:
 		return nil
-	case harness.CanDelayDisk, harness.CanRot, harness.CanFailDisk:
+	case harness.CanDelayDisk, harness.CanRot, harness.CanFailDisk, harness.CanIgnoreSyncs, harness.CanAlterDisk:
 		return nil
 	}
 	return fmt.Errorf("program: %q: no such capability is known", c)
@@ -268,6 +268,15 @@ func (w *World) SetDisk(_ context.Context, i int, d harness.Disk, lease time.Dur
 	w.setDisk(i, d)
 	w.lease(&n.disk, lease, func() { w.setDisk(i, harness.Disk{}) })
 	return nil
+}
+
+// AlterDisk implements [harness.World].
+func (w *World) AlterDisk(_ context.Context, i int, a harness.Alteration) (harness.Damage, error) {
+	n, err := w.node(i)
+	if err != nil {
+		return harness.Damage{}, err
+	}
+	return n.Machine.AlterDisk(a)
 }
 
 // setDisk changes what is wrong with a disk.

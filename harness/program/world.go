@@ -121,7 +121,7 @@ func (w *World) start(i int) error {
 		Args: slices.Concat(entrypoint, c.Cmd), Env: env,
 		Exited: func(e machine.Exit) {
 			if n.stop == nil || harness.Panicked(e.Status, string(e.Log)) {
-				w.crashes = append(w.crashes, harness.Crash{Node: i, At: w.Now(), How: e.How, Log: string(e.Log), DiskError: e.DiskError})
+				w.crashes = append(w.crashes, harness.Crash{Node: i, At: w.Now(), How: e.How, Log: string(e.Log), DiskError: e.DiskError, Damaged: e.Damaged})
 			}
 			if n.stop != nil {
 				w.stopped(i, e.How)

@@ -36,7 +36,8 @@ func (m *machine) crashed(how, stack string) {
 	m.Logf("%s%s", how, stack)
 	how, _, _ = strings.Cut(how, "\n")
 	m.ended = how
-	m.w.crashes = append(m.w.crashes, harness.Crash{Node: m.id, At: m.w.Now(), How: how, Log: string(m.log.tail(crashLog))})
+	damaged := m.felt.Betrayed() && !strings.HasPrefix(how, "panicked: runtime error")
+	m.w.crashes = append(m.w.crashes, harness.Crash{Node: m.id, At: m.w.Now(), How: how, Log: string(m.log.tail(crashLog)), Damaged: damaged})
 	m.w.trace(Event{Kind: EventCrash, Node: m.id, Peer: -1, ID: uint64(m.inc), Note: how})
 	m.wakeBooters()
 }

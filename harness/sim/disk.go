@@ -90,10 +90,15 @@ func (d *Disk) Append(name string, p []byte) {
 // Syncs complete in the order of their calls.
 func (d *Disk) Sync(token uint64) {
 	w, felt := d.m.w, &d.m.felt
-	at := max(w.Now()+w.syncDelay.draw(d.syncRand.Uint64())+int64(d.m.bad.Delay), d.lastSync)
+	delay := d.delay()
+	at := max(w.Now()+w.syncDelay.draw(d.syncRand.Uint64())+int64(delay), d.lastSync)
 	d.lastSync = at
 	felt.Syncs++
 	felt.SyncTime += time.Duration(at - w.Now())
+	if delay > 0 {
+		felt.SlowSyncs++
+		felt.SlowSyncTime += time.Duration(at - w.Now())
+	}
 	it, _ := w.loop.Push(at, kindSynced)
 	it.Node, it.Inc, it.ID, it.Aux = int32(d.m.id), d.m.inc, token, d.seq
 	if w.cfg.Trace != nil {

@@ -1,13 +1,14 @@
 package sim
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/damage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
@@ -96,7 +97,7 @@ func (m *machine) setDisk(d harness.Disk) {
 	}
 }
 
-// spoil turns one bit of a durable record, and comes again.
+// spoil turns one bit of a durable record or zeroes its page, and comes again.
 func (m *machine) spoil() {
 	m.rot = m.w.later(m.bad.Rot, m.spoil)
 	var at []Extent
@@ -110,11 +111,16 @@ func (m *machine) spoil() {
 	}
 	x := at[random.UpTo(&m.disk.rotRand, len(at)-1)]
 	offset := x.From + int64(random.UpTo(&m.disk.rotRand, int(x.To-x.From)-1))
-	before := m.disk.Read(x.File)[x.From:x.To]
-	m.disk.flip(x.File, offset, byte(1)<<random.UpTo(&m.disk.rotRand, 7))
+	before := m.disk.Read(x.File)
+	mask := []byte{1 << random.UpTo(&m.disk.rotRand, 7)}
+	if m.bad.Zero {
+		offset -= offset % harness.PageSize
+		mask = before[offset:min(offset+harness.PageSize, m.disk.durable(x.File))]
+	}
+	m.disk.flip(x.File, offset, mask)
 	m.spoiled++
-	if !bytes.Equal(before, m.disk.Read(x.File)[x.From:x.To]) {
-		m.felt.Damaged++
+	if n := damage.Differing(before[offset:][:len(mask)], m.disk.Read(x.File)[offset:][:len(mask)]); n > 0 {
+		m.felt.AddDamage(1, n)
 	}
 	if m.w.cfg.Trace != nil {
 		m.w.trace(Event{Kind: EventSpoil, Node: m.id, Peer: -1, Note: fmt.Sprintf("%s at %d", x.File, offset)})
@@ -142,12 +148,14 @@ func (d *Disk) durable(name string) int64 {
 	return int64(n)
 }
 
-// flip turns bits of a durable byte. What Read has given out stays as it is.
-func (d *Disk) flip(name string, offset int64, bits byte) {
+// flip turns the bits of a mask in durable bytes. What Read has given out stays as it is.
+func (d *Disk) flip(name string, offset int64, mask []byte) {
 	f := d.files[name]
 	spoil := func(data []byte) []byte {
 		data = append(make([]byte, 0, cap(data)), data...)
-		data[offset] ^= bits
+		for i, bits := range mask {
+			data[offset+int64(i)] ^= bits
+		}
 		return data
 	}
 	f.data = spoil(f.data)
@@ -155,5 +163,43 @@ func (d *Disk) flip(name string, offset int64, bits byte) {
 		if c := &d.changes[d.head+i]; c.file == f {
 			c.prev = spoil(c.prev)
 		}
+	}
+}
+
+// struck returns whether a change is one of the files that the disk's fault is about.
+func (d *Disk) struck() func(change) bool {
+	pattern := d.m.bad.Files
+	files := map[*file]bool{}
+	for name, f := range d.files {
+		files[f] = pattern.Match(name)
+	}
+	return func(c change) bool { return pattern == "" || files[c.file] }
+}
+
+// strikesSync reports whether the disk's fault is about a sync now. A sync is of the whole
+// disk, so it is enough that one of the fault's files has something to write.
+func (d *Disk) strikesSync() bool {
+	return d.m.bad.Files == "" || slices.ContainsFunc(d.changes[d.head:], d.struck())
+}
+
+// delay returns how much longer a sync takes that begins now.
+func (d *Disk) delay() time.Duration {
+	if d.m.bad.Delay > 0 && d.strikesSync() {
+		return d.m.bad.Delay
+	}
+	return 0
+}
+
+// endSync makes the changes up to seq durable, except those about which the disk lies.
+func (d *Disk) endSync(seq uint64) {
+	if !d.m.bad.Lying || !d.strikesSync() {
+		d.synced(seq)
+		return
+	}
+	d.m.felt.IgnoredSyncs++
+	if d.m.bad.Files != "" {
+		struck := d.struck()
+		left := slices.DeleteFunc(d.changes[d.head:], func(c change) bool { return c.seq <= seq && !struck(c) })
+		d.changes = d.changes[:d.head+len(left)]
 	}
 }

@@ -34,6 +34,8 @@ func Supports(s harness.System, c harness.Capability) error {
 		return harness.CheckReconfigurable(s)
 	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanChooseLoss, harness.CanPause, harness.CanClock, harness.CanDelayDisk:
 		return nil
+	case harness.CanIgnoreSyncs, harness.CanAlterDisk:
+		return nil
 	case harness.CanRot:
 		return supportsRot(s)
 	case harness.CanFailDisk:

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/damage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/skew"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
@@ -53,6 +54,7 @@ type machine struct {
 	spoiled    int           // records, since the world began
 	spared     int           // see harness.DiskProbe
 	rot        virtual.Timer // the next one
+	alterer    damage.Alterer
 	diskLease  virtual.Timer
 	bootRand   rand.PCG
 	toRand     rand.PCG // delays from clients

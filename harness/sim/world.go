@@ -171,7 +171,7 @@ func (w *World) happenAt(m *machine, slot uint32, it *virtual.Item) {
 			w.loop.Release(slot)
 			return
 		}
-		m.disk.synced(it.Aux)
+		m.disk.endSync(it.Aux)
 	}
 	if m.paused {
 		if it.Kind == kindMessage {

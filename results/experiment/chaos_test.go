@@ -55,7 +55,7 @@ func TestAbilitiesAreTriedInContainers(t *testing.T) {
 	}
 	require.Subset(t, refusals, map[string]error{"partition:ring": nil, "link:delay": nil, "clock:jump": nil})
 	require.ErrorContains(t, refusals["power:all"], "DataDir")
-	require.ErrorContains(t, refusals["disk:bitflip"], "cannot be done in containers")
+	require.ErrorContains(t, refusals["disk:bitflip"], "DataDir")
 }
 
 // TestABDOutlastsPowerInContainers: a store that syncs loses nothing. One that does not is in

@@ -223,7 +223,7 @@ func (s *Spec) cannot(d *subject.Deployed, faults []nemesis.Spec) error {
 		}
 	}
 	_, err := nemesis.Surviving(faults, d.Survives)
-	return err
+	return cmp.Or(err, nemesis.Noticeable(faults))
 }
 
 // lacks is cannot for one fault. Of a kind whose needs are all its variants', one variant
@@ -243,7 +243,7 @@ func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
 		err = sim.Supports(system, needs)
 	case s.World == Program:
 		err = program.Supports(system, needs)
-	case needs == harness.CanRot, needs == harness.CanSkewTimers:
+	case needs == harness.CanSkewTimers:
 		return fmt.Errorf("the fault %s cannot be done %s: take --world %s, or leave it out of --nemesis", f, Where(s.World), Sim)
 	}
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/store/replica"
@@ -115,9 +116,10 @@ func (p Profile) does(d subject.Deployment) error {
 
 // feels refuses a fault that the profile cannot feel: its run could never be decided.
 func (p Profile) feels(d subject.Deployment) error {
-	slow := func(f nemesis.Spec) bool { return f.Variant != "" && f.Overlaps(nemesis.SpecOf(&nemesis.SlowDisk{})) }
-	if !p.Fsync && slices.ContainsFunc(d.Faults, slow) {
-		return fmt.Errorf("the setting %s never syncs, so it cannot feel a slow disk: leave disk:slow out of --nemesis, or take a setting with fsync, such as --setting abd", p.Name)
+	for _, f := range d.Faults {
+		if needs := f.Needs(); !p.Fsync && (needs == harness.CanDelayDisk || needs == harness.CanIgnoreSyncs) {
+			return fmt.Errorf("the setting %s never syncs, so it cannot feel a %s disk: leave %s out of --nemesis, or take a setting with fsync, such as --setting abd", p.Name, f.Variant, f.Told())
+		}
 	}
 	return nil
 }

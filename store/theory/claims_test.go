@@ -58,7 +58,7 @@ func TestExpectations(t *testing.T) {
 		}
 		b.WriteByte('\n')
 		for _, c := range checkers.ClaimsAbout(checkers.ModelRegister) {
-			expectations(t, &b, s, c, "none", "partition", "kill", "power", "pause", "clock", "all", "disk:bitflip", "disk:slow", "disk:eio", "join", "leave", "replace", "link", "clock:timer-drift")
+			expectations(t, &b, s, c, "none", "partition", "kill", "power", "pause", "clock", "all", "disk:bitflip", "disk:slow", "disk:eio", "disk:zero", "disk:zero,kill", "disk:bitflip:all", "disk:lying,power", "disk:truncate", "disk:rollback", "join", "leave", "replace", "link", "clock:timer-drift")
 		}
 		b.WriteByte('\n')
 	}

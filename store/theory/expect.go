@@ -81,6 +81,10 @@ type Faults struct {
 	Kill     bool
 	Bitflip  bool // one disk spoils records
 	SlowDisk bool // what is made durable takes longer
+	// RotSpreads: Bitflip strikes more than one disk.
+	RotSpreads bool
+	// Amnesia is how a node comes to lack what it had synced, and not to know; "": none does.
+	Amnesia string
 	// DiskFails: calls to disks fail, with EIO or ENOSPC. The engine then acknowledges nothing
 	// until it has opened its files again, and has written anew what it found in their log.
 	DiskFails bool
@@ -113,7 +117,7 @@ func FaultsOf(specs []nemesis.Spec) Faults {
 	}
 	kill, power := has("kill"), has("power")
 	f := Faults{Partition: has("partition"), Kill: kill || power, Pause: has("pause"), Link: has("link"),
-		Bitflip: disk("bitflip"), SlowDisk: disk("slow"), DiskFails: disk("eio") || disk("full"),
+		SlowDisk: disk("slow"), DiskFails: disk("eio") || disk("full"),
 		Join: has("join"), Leave: has("leave"), Replace: has("replace"),
 		DiskLost: slices.ContainsFunc(specs, nemesis.Spec.LosesDisk)}
 	needs := func(c harness.Capability) bool {
@@ -122,6 +126,7 @@ func FaultsOf(specs []nemesis.Spec) Faults {
 	if has("clock") {
 		f.Clock, f.Timers = needs(harness.CanClock), needs(harness.CanSkewTimers)
 	}
+	f.readDamage(specs)
 	if len(unknown) > 0 {
 		f.Unknown = unknown[0].Kind
 	}
@@ -144,6 +149,14 @@ func breaks(format string, args ...any) subject.Expectation {
 // (why reads must write back), Vogels 2009 and Bailis et al. 2012 (partial
 // quorums), and the arguments in docs/claims.md.
 func Expect(s Setting, claim checkers.Claim, f Faults) subject.Expectation {
+	x := s.expect(claim, f)
+	if x.Holds {
+		return s.damaged(claim, f, x)
+	}
+	return x
+}
+
+func (s Setting) expect(claim checkers.Claim, f Faults) subject.Expectation {
 	if f.Unknown != "" && claim != checkers.Tested {
 		return breaks("theory does not know what the fault %q does", f.Unknown)
 	}

@@ -35,7 +35,7 @@ func (s Setting) weaker(claim checkers.Claim, f Faults) (subject.Expectation, bo
 		return s.servesBySide(f), true
 	case checkers.NoCrash:
 		if f.Bitflip && f.Kill {
-			return breaks("a disk may have spoiled what a node needs to start again, and then it refuses to"), true
+			return holds("a node refuses to start only if its disk has spoiled what it needs, which is no crash"), true
 		}
 		return holds("a process ends when it is told to, and only then"), true
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/words"
 )
@@ -302,7 +303,8 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 		if within == 0 {
 			within = min(int64(5*time.Second), end-phase.Start)
 		}
-		res = recovery{h: h, nodes: nodesIn(in), start: phase.Start, end: end, bound: phase.Start + within, minTries: opts.MinTries}.judge(res)
+		r := recovery{h: h, nodes: nodesIn(in), start: phase.Start, end: end, bound: phase.Start + within, minTries: opts.MinTries}
+		res = r.judgeIntact(res, in)
 		if res.Verdict == verdict.Broken {
 			if why := impatience(in); why != "" {
 				res.Verdict, res.Violations, res.Ops, res.Reason = verdict.Unknown, 0, nil, why
@@ -322,6 +324,35 @@ type recovery struct {
 type nodeKind struct {
 	node int
 	f    history.F
+}
+
+// judgeIntact is judge without the nodes that have ended over damaged files, if it takes that:
+// they are right to wait for an operator. Whether the others can do without them depends on
+// the system, so they are not accused either.
+func (r recovery) judgeIntact(blank verdict.Result, in verdict.Input) verdict.Result {
+	res := r.judge(blank)
+	if res.Verdict == verdict.Held || in.Account == nil {
+		return res
+	}
+	var intact, gone []int
+	for _, n := range r.nodes {
+		if slices.ContainsFunc(in.Account.Crashes, func(c harness.Crash) bool { return c.Node == n && c.Damaged }) {
+			gone = append(gone, n)
+		} else {
+			intact = append(intact, n)
+		}
+	}
+	if gone == nil {
+		return res
+	}
+	if r.nodes = intact; intact != nil {
+		res = r.judge(blank)
+	}
+	if res.Verdict == verdict.Broken {
+		res.Verdict, res.Violations, res.Ops = verdict.Unknown, 0, nil
+	}
+	res.Reason = fmt.Sprintf("without %s, which ended over damaged files: %s", nodesText(gone), res.Reason)
+	return res
 }
 
 func (r recovery) judge(res verdict.Result) verdict.Result {

@@ -1,6 +1,7 @@
 package system
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,7 +16,8 @@ import (
 // ended it. A process that exits, panics, is killed for want of memory, or refuses
 // what it finds on its disk, is broken, whatever the clients could still see of
 // the cluster. What faults kill is no crash. Nor is it one to stop on purpose when a fault
-// lets the disk fail, which is the safe thing to do: that is told, and the claim holds.
+// lets the disk fail or has damaged the files, which is the safe thing to do:
+// that is told, and the claim holds.
 //
 // A history does not show it: the run's account does.
 func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
@@ -25,7 +27,7 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 		res.Reason = "nobody watched the processes: only a run of assay tells whether one ended by itself"
 		return res
 	}
-	crashed := slices.DeleteFunc(slices.Clone(a.Crashes), func(c harness.Crash) bool { return c.DiskError != "" })
+	crashed := slices.DeleteFunc(slices.Clone(a.Crashes), func(c harness.Crash) bool { return c.DiskError != "" || c.Damaged })
 	switch {
 	case len(crashed) > 0:
 		res.Verdict, res.Violations = verdict.Broken, len(crashed)
@@ -35,7 +37,7 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 	case len(a.Crashes) > 0:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("a process ended only when its disk had failed (%s): after %s %s",
-			words.Plural(len(a.Crashes), "time"), a.Crashes[0].DiskError, crashes(a.Crashes[:1]))
+			words.Plural(len(a.Crashes), "time"), cmp.Or(a.Crashes[0].DiskError, "damage to its files"), crashes(a.Crashes[:1]))
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("no process of %s ended by itself", words.Plural(a.Nodes, "node"))

@@ -23,6 +23,7 @@ const (
 	OpLosePower = "lose-power" // Loss, Seed → nil: when the processes are gone
 	OpWipe      = "wipe"       // → nil: when the processes are gone
 	OpSetDisk   = "set-disk"   // Fault → nil
+	OpAlterDisk = "alter-disk" // Alteration → harness.Damage
 	OpPausing   = "pausing"    // Pausing → nil: before and after the engine pauses a node
 	OpProbeDisk = "probe-disk" // → harness.DiskProbe
 	OpDiskFelt  = "disk-felt"  // → harness.Felt
@@ -38,4 +39,6 @@ type DiskArgs struct {
 	Seed    uint64            `json:"seed,omitempty"`
 	Pausing bool              `json:"pausing,omitempty"`
 	Ended   time.Time         `json:"ended,omitzero"` // by the engine's clock
+
+	Alteration harness.Alteration `json:"alteration,omitzero"`
 }

@@ -58,6 +58,8 @@ func (s *disks) handle(_ context.Context, op string, raw json.RawMessage) (resul
 			err = d.Wipe()
 		case OpSetDisk:
 			d.Set(a.Fault)
+		case OpAlterDisk:
+			result, err = d.Alter(a.Alteration)
 		case OpPausing:
 			d.SetPausing(a.Pausing)
 		case OpProbeDisk:

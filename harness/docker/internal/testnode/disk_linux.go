@@ -7,12 +7,17 @@ import (
 	"net/http"
 	"os"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
 )
 
+// mapped is the page that was last appended with msync. GET /mapped returns it.
+var mapped atomic.Pointer[[]byte]
+
 func init() {
+	http.HandleFunc("/mapped", func(w http.ResponseWriter, _ *http.Request) { w.Write(*mapped.Load()) })
 	http.HandleFunc("/append", func(w http.ResponseWriter, r *http.Request) {
 		pages, _ := strconv.Atoi(r.FormValue("pages")) // none is 0
 		began := time.Now()
@@ -75,5 +80,6 @@ func appendMapped(f *os.File, page []byte) error {
 		return err
 	}
 	copy(memory, page)
+	mapped.Store(&memory)
 	return unix.Msync(memory, unix.MS_SYNC)
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/damage"
 	"github.com/assay-chaos/assay/harness/internal/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
@@ -23,6 +24,7 @@ type disk struct {
 	lastSync int64 // when the last sync will be complete
 	spoiled  int
 	spared   int
+	alterer  damage.Alterer
 }
 
 // rename is a change of names that a loss of power may undo.
@@ -73,11 +75,23 @@ func (d *disk) age(now int64) {
 	d.renames = drop(d.renames, func(r *rename) bool { return r.at < now-writeBack })
 }
 
+// queueSync returns when a sync of a file ends that would at the given time on a healthy, idle
+// disk. Syncs wait for each other, but not for the delay of some files only.
+func (d *disk) queueSync(at int64, f *inode) int64 {
+	var own time.Duration
+	if d.fault.Files == "" {
+		at += int64(d.fault.Delay)
+	} else if d.strikes(f) {
+		own = d.fault.Delay
+	}
+	d.lastSync = max(at, d.lastSync)
+	return d.lastSync + int64(own)
+}
+
 // startSync begins to make a file or a directory durable, as it is now. It returns
 // when that will be done, and what to call then.
 func (d *disk) startSync(now int64, delay Delay, f *inode) (at int64, done func()) {
-	at = max(now+delay(d.sync.Uint64())+int64(d.fault.Delay), d.lastSync)
-	d.lastSync = at
+	at = d.queueSync(now+delay(d.sync.Uint64()), f)
 	written, named := f.writes, uint64(0)
 	for i := range d.renames {
 		if r := &d.renames[i]; f.kind == directory || r.file == f {
@@ -203,9 +217,9 @@ func (d *disk) crash(now int64, loss harness.PowerLoss, felt *harness.Felt) {
 	}
 }
 
-// spoil turns one bit of what is durable and not zero, in a file that a program has
+// victim draws a byte that is durable and not zero, in a file that a program has
 // written. It returns the file and the place, or nil if there is nothing.
-func (d *disk) spoil(now int64) (*inode, int64) {
+func (d *disk) victim(now int64) (*inode, int64) {
 	var files []*inode
 	total := int64(0)
 	d.root.walk(func(f *inode) {
@@ -219,14 +233,13 @@ func (d *disk) spoil(now int64) (*inode, int64) {
 		return nil, 0
 	}
 	at := int64(d.rot.Uint64() % uint64(total))
-	bit := byte(1) << random.UpTo(&d.rot, 7)
 	for range 2 { // from there to the end, then from the beginning
 		for _, f := range files {
 			if n := f.written(); at >= n {
 				at -= n
 				continue
 			}
-			if off := f.flip(at, bit); off >= 0 {
+			if off := f.nonzero(at); off >= 0 {
 				return f, off
 			}
 			at = 0
@@ -236,15 +249,13 @@ func (d *disk) spoil(now int64) (*inode, int64) {
 	return nil, 0
 }
 
-// flip turns a bit of the first byte from off on that is not zero, and returns where that
-// is; -1: there is none.
-func (f *inode) flip(off int64, bit byte) int64 {
+// nonzero returns where the first byte from off on is that is not zero; -1: there is none.
+func (f *inode) nonzero(off int64) int64 {
 	b := make([]byte, blockSize)
 	for end := min(f.size, f.written()); off < end; off += blockSize {
 		part := b[:f.readAt(b[:min(blockSize, end-off)], off)]
 		for i, c := range part {
 			if c != 0 {
-				f.writeAt([]byte{c ^ bit}, off+int64(i))
 				return off + int64(i)
 			}
 		}
@@ -269,16 +280,28 @@ func (m *Machine) rot(d *disk, fault int) {
 	if m.disk != d || d.faults != fault {
 		return
 	}
-	if f, off := d.spoil(m.c.clock.Now()); f != nil {
-		d.spoiled++
-		m.felt.Damaged++
-		if m.process != nil {
-			b := make([]byte, 1)
-			f.readAt(b, off)
-			m.process.show(f, b, off)
-		}
+	if f, off := d.victim(m.c.clock.Now()); f != nil {
+		m.spoil(f, off)
 	}
 	m.c.at(m.c.clock.Now()+int64(d.fault.Rot), func() { m.rot(d, fault) })
+}
+
+// spoil turns a bit of a byte, or zeroes its page.
+func (m *Machine) spoil(f *inode, off int64) {
+	d, page := m.disk, off-off%pageSize
+	old := make([]byte, pageSize)
+	old = old[:f.readAt(old, page)]
+	spoiled := make([]byte, len(old))
+	if !d.fault.Zero {
+		copy(spoiled, old)
+		spoiled[off-page] ^= 1 << random.UpTo(&d.rot, 7)
+	}
+	f.writeAt(spoiled, page)
+	d.spoiled++
+	m.felt.AddDamage(1, damage.Differing(old, spoiled))
+	if m.process != nil {
+		m.process.show(f, spoiled, page)
+	}
 }
 
 // ProbeDisk tries the disk. It needs no process.

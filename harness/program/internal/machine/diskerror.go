@@ -5,7 +5,7 @@ import (
 )
 
 // pageSize is the unit in which files get space, and in which they are written to the disk.
-const pageSize = 4096
+const pageSize = harness.PageSize
 
 // admit decides whether a call about a file fails, and counts it.
 func (p *process) admit(call harness.DiskCall, f *inode) errno {

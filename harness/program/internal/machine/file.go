@@ -192,6 +192,14 @@ func (p *process) sync(f *openFile) (at int64, done func(), result errno) {
 	at, done = p.m.disk.startSync(p.now, p.c.cfg.Sync, f.inode)
 	p.m.felt.Syncs++
 	p.m.felt.SyncTime += time.Duration(at - p.now)
+	if d := p.m.disk; d.fault.Delay > 0 && d.strikes(f.inode) {
+		p.m.felt.SlowSyncs++
+		p.m.felt.SlowSyncTime += time.Duration(at - p.now)
+	}
+	if d := p.m.disk; d.fault.Lying && d.strikes(f.inode) {
+		p.m.felt.IgnoredSyncs++
+		done = func() {}
+	}
 	if p.admit(harness.DiskSync, f.inode) != success {
 		f.inode.age(p.now)
 		f.inode.failedSyncs++

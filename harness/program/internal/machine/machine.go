@@ -74,8 +74,9 @@ type Exit struct {
 	Status int
 	How    string // such as "exited with status 2"
 	Log    []byte // the end of it
-	// DiskError is as that of [harness.Crash].
+	// DiskError and Damaged are as those of [harness.Crash].
 	DiskError string
+	Damaged   bool
 }
 
 // Start runs a program, on a machine that is switched on if it is off.

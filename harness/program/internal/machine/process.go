@@ -15,6 +15,7 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 	"github.com/tetratelabs/wazero/sys"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/skew"
 	"github.com/assay-chaos/assay/harness/program/internal/wasm"
@@ -104,6 +105,7 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 		p.m.log.line(p.now, err.Error()) // with the functions that it was in
 	} else {
 		exit.DiskError = p.diskError()
+		exit.Damaged = exit.DiskError == "" && p.m.felt.Betrayed() && !harness.Unintended(p.m.log.since(logged))
 	}
 	exit.Log = p.m.log.ending(logged)
 	p.m.log.line(p.now, exit.How)

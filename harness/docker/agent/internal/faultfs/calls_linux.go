@@ -77,8 +77,13 @@ func (h *handle) allocated() (size, room int64, err error) {
 
 // fails reports whether the fault strikes a call to n or, if it is named, to a child.
 func (n *node) fails(call harness.DiskCall, child string) bool {
+	return n.disk.fault.Fails[call] && n.struck(child)
+}
+
+// struck reports whether n or, if it is named, a child is among the files of the fault.
+func (n *node) struck(child string) bool {
 	d := n.disk
-	return d.fault.Fails[call] && d.fault.Files.Match(path.Join(d.dir, n.Path(n.Root()), child))
+	return d.fault.Files.Match(path.Join(d.dir, n.Path(n.Root()), child))
 }
 
 // admit counts a call, and returns the error that the fault has for it.
@@ -279,13 +284,21 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, _ uint32) syscall.Err
 	d.spring()
 	began := time.Now()
 	switch {
-	case d.await(began, func() bool { return ctx.Err() != nil && (d.pausing || killed(ctx)) }):
+	case d.await(began, func() bool { return n.struck("") }, func() bool { return ctx.Err() != nil && (d.pausing || killed(ctx)) }):
 		d.felt.Syncs++
 		d.felt.SyncTime += time.Since(began)
+		if d.fault.Delay > 0 && n.struck("") {
+			d.felt.SlowSyncs++
+			d.felt.SlowSyncTime += time.Since(began)
+		}
 	case killed(ctx):
 		return syscall.EINTR
 	}
 	errno := n.admitLocked(harness.DiskSync, "")
+	if errno == fs.OK && d.fault.Lying && n.struck("") {
+		d.felt.IgnoredSyncs++
+		return fs.OK
+	}
 	h, isFile := f.(*handle)
 	if !isFile {
 		if errno == fs.OK {

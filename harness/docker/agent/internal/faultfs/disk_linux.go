@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/damage"
 )
 
 const (
@@ -27,11 +29,12 @@ const (
 )
 
 // A Disk is the disk of one node. Its methods may be called concurrently, except that only
-// one of Mount, Unmount, LosePower and Wipe may run at a time.
+// one of Mount, Unmount, LosePower, Alter and Wipe may run at a time.
 type Disk struct {
 	backing, mountpoint string
 	sentinel            *sentinel    // of the latest mount
 	server              *fuse.Server // nil: it is not mounted
+	cache               pageCache
 
 	mu      sync.Mutex
 	dir     string              // where the node sees it
@@ -45,6 +48,9 @@ type Disk struct {
 	fault   harness.Disk
 	felt    harness.Felt
 	refused refusal
+	faults  int // counts them, so that the rot of one ends with it
+	spoiled int
+	alterer damage.Alterer
 }
 
 // A refusal is the latest error that a fault has given to the node's process.
@@ -77,7 +83,7 @@ func (d *Disk) Mount(dir string) error {
 		EntryTimeout: &cached, AttrTimeout: &cached, NullPermissions: true,
 		MountOptions: fuse.MountOptions{
 			Name: "assay", DirectMountStrict: true, AllowOther: true, Options: []string{"default_permissions"},
-			ExplicitDataCacheControl: true, // nobody else changes the files
+			ExplicitDataCacheControl: true, // only rot changes the files, and says so
 			DisableXAttrs:            true, // the kernel would ask for one before every write
 		},
 	}
@@ -89,6 +95,7 @@ func (d *Disk) Mount(dir string) error {
 		return fmt.Errorf("mount FUSE: %w", err)
 	}
 	d.server = server
+	d.cache.setRoot(root.EmbeddedInode())
 	go server.Serve()
 	return d.sentinel.start()
 }
@@ -98,6 +105,7 @@ func (d *Disk) Unmount() error {
 	if d.server == nil {
 		return nil
 	}
+	d.cache.setRoot(nil)
 	blind := d.sentinel.stop()
 	if err := syscall.Unmount(d.mountpoint, syscall.MNT_FORCE|syscall.MNT_DETACH); err != nil {
 		return fmt.Errorf("unmount FUSE: %w", err)
@@ -171,7 +179,7 @@ func (d *Disk) logOf(h *handle) (*undoLog, error) {
 	return d.logs[h.ino], nil
 }
 
-// Set changes what is wrong with the disk. Rot is ignored.
+// Set changes what is wrong with the disk. What rot spoils follows from no seed.
 func (d *Disk) Set(fault harness.Disk) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -179,6 +187,10 @@ func (d *Disk) Set(fault harness.Disk) {
 		d.refused.healed = time.Now()
 	}
 	d.fault = fault
+	d.faults++
+	if fault.Rot > 0 {
+		go d.rot(d.faults, rand.New(rand.NewPCG(rand.Uint64(), 0)))
+	}
 }
 
 // SetPausing says whether the node is being paused. The freezer of cgroup v1 interrupts a thread
@@ -202,8 +214,8 @@ func (d *Disk) Probe() harness.DiskProbe {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	began := time.Now()
-	d.await(began, func() bool { return false })
-	return harness.DiskProbe{Disk: d.fault, Sync: time.Since(began), Mechanism: d.mechanism()}
+	d.await(began, func() bool { return true }, func() bool { return false })
+	return harness.DiskProbe{Disk: d.fault, Sync: time.Since(began), Spoiled: d.spoiled, Mechanism: d.mechanism()}
 }
 
 // Refused returns the error over which the node's process may have ended at that time, if
@@ -218,9 +230,9 @@ func (d *Disk) Refused(ended time.Time) string {
 }
 
 // await waits until a sync may end or has to, and reports whether it took its full time. It
-// releases the lock meanwhile.
-func (d *Disk) await(began time.Time, mustEnd func() bool) bool {
-	for d.holding() || time.Since(began) < d.fault.Delay {
+// releases the lock meanwhile. Only a sync that is struck is slow.
+func (d *Disk) await(began time.Time, struck, mustEnd func() bool) bool {
+	for d.holding() || time.Since(began) < d.fault.Delay && struck() {
 		if mustEnd() {
 			return false
 		}

@@ -1,4 +1,4 @@
-// Package faultfs is a FUSE file system that can lose its power, fail and be slow. Start
+// Package faultfs is a FUSE file system that can lose its power, fail, lie, rot and be slow. Start
 // with [New]. It is there on Linux only.
 //
 // Every call goes on to a directory of a real file system at once. For a write that is not

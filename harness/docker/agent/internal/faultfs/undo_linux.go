@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	pageSize   = 4096
+	pageSize   = harness.PageSize
 	sectorSize = 512 // a write is torn between sectors only
 )
 

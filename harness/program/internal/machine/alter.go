@@ -1,0 +1,65 @@
+package machine
+
+import (
+	"fmt"
+	"path"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/damage"
+)
+
+// AlterDisk is that of [harness.World]. It leaves out the files that came with the machine
+// and were never written.
+func (m *Machine) AlterDisk(a harness.Alteration) (harness.Damage, error) {
+	if m.process != nil && a.Op != harness.TakeSnapshot {
+		return harness.Damage{}, fmt.Errorf("%s: %w", m.Name(), damage.ErrRunning)
+	}
+	d, err := m.disk.alterer.Alter(volume{m}, a)
+	m.felt.AddDamage(len(d.Files), d.Bytes)
+	return d, err
+}
+
+// volume is the disk of a machine as a [damage.Volume].
+type volume struct{ m *Machine }
+
+func (v volume) Load(pattern harness.Files) (map[string]damage.File, error) {
+	files := map[string]damage.File{}
+	v.m.disk.root.walk(func(dir *inode) {
+		for name, f := range dir.entries { // by name, since a file may have several
+			switch name = path.Join(dir.path(), name); {
+			case f.kind == directory:
+				files[name] = damage.File{Dir: true}
+			case f.kind == regularFile && !f.given && pattern.Match(name):
+				data := make([]byte, f.written())
+				files[name] = damage.File{Size: f.size, Data: data[:f.readAt(data, 0)]}
+			}
+		}
+	})
+	return files, nil
+}
+
+func (v volume) Flush() error {
+	v.m.disk.renames = nil
+	v.m.disk.root.walk(func(f *inode) { f.synced(f.writes) })
+	return nil
+}
+
+func (v volume) Create(name string, from damage.File) error {
+	if from.Dir {
+		return v.m.MkdirAll(name)
+	}
+	f := v.m.disk.inode(regularFile, v.m.wall(v.m.c.clock.Now()))
+	f.writeAt(from.Data, 0)
+	f.resize(from.Size)
+	return v.bind(name, f)
+}
+
+func (v volume) Remove(name string) error { return v.bind(name, nil) }
+
+func (v volume) bind(name string, f *inode) error {
+	dir, err := v.m.disk.mkdirs(path.Dir(name))
+	if err == nil {
+		bind(place{dir, path.Base(name), f})
+	}
+	return err
+}

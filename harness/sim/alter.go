@@ -1,0 +1,56 @@
+package sim
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/damage"
+)
+
+// AlterDisk implements [harness.World].
+func (w *World) AlterDisk(_ context.Context, node int, a harness.Alteration) (harness.Damage, error) {
+	m, err := w.machine(node)
+	if err != nil {
+		return harness.Damage{}, err
+	}
+	if m.up && a.Op != harness.TakeSnapshot {
+		return harness.Damage{}, fmt.Errorf("sim: node %d: %w", node, damage.ErrRunning)
+	}
+	d, err := m.alterer.Alter(volume{&m.disk}, a)
+	m.felt.AddDamage(len(d.Files), d.Bytes)
+	for _, name := range d.Files {
+		w.trace(Event{Kind: EventSpoil, Node: node, Peer: -1, Note: fmt.Sprintf("%s: %s", name, a.Op)})
+	}
+	return d, err
+}
+
+// volume is a disk as a [damage.Volume].
+type volume struct{ d *Disk }
+
+func (v volume) Load(pattern harness.Files) (map[string]damage.File, error) {
+	files := map[string]damage.File{}
+	for name := range v.d.files {
+		if pattern.Match(name) {
+			files[name] = damage.File{Size: v.d.Size(name), Data: v.d.Read(name)}
+		}
+	}
+	return files, nil
+}
+
+func (v volume) Flush() error {
+	v.d.synced(v.d.seq)
+	return nil
+}
+
+func (v volume) Create(name string, f damage.File) error {
+	data := make([]byte, f.Size)
+	copy(data, f.Data)
+	v.d.files[name] = &file{data: data}
+	return nil
+}
+
+func (v volume) Remove(name string) error {
+	delete(v.d.files, name)
+	return nil
+}

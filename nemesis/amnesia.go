@@ -1,0 +1,145 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// Amnesia kills nodes, takes from their files a part of what was durable, and starts them
+// again. What was taken does not come back. One of Bytes and Age is set.
+type Amnesia struct {
+	Targets []int
+	Files   harness.Files `json:",omitempty"`
+	// Bytes is how much is cut off the end of one file of each, which Seed chooses.
+	Bytes int64  `json:",omitempty"`
+	Seed  uint64 `json:",omitempty"`
+	// Age is how long the nodes run on after a snapshot, to which they are then rolled back.
+	Age time.Duration `json:",omitempty"`
+
+	kill   Kill
+	damage []harness.Damage
+}
+
+var (
+	truncateBytes = Bytes("BYTES", 1, 1<<30)
+	rollbackAge   = Duration("AGE", 10*time.Millisecond, 5*time.Second)
+
+	truncateKind = amnesiaKind(harness.Truncate, truncateBytes.Option, func(d Draw, a *Amnesia) {
+		// From a part of a record to many of them.
+		a.Bytes, a.Seed = truncateBytes.Or(d, 1+d.Rand.Int64N(16<<d.Rand.IntN(11))), uint64(d.Rand.Uint32())
+	})
+	rollbackKind = amnesiaKind(harness.Rollback, rollbackAge.Option, func(d Draw, a *Amnesia) {
+		a.Age = rollbackAge.Or(d, d.Between(200*time.Millisecond, 500*time.Millisecond))
+	})
+)
+
+func amnesiaKind(op harness.AlterOp, amount Option, extent func(Draw, *Amnesia)) Kind {
+	return Kind{
+		Name:    string(op),
+		Needs:   harness.CanAlterDisk,
+		On:      Machine,
+		Stops:   true,
+		Once:    true, // a node may be gone for good after it
+		Options: append(slices.Clone(diskOptions), amount),
+		Draw: func(d Draw) harness.Fault {
+			a := &Amnesia{Targets: d.Targets("one"), Files: d.files()}
+			if a.Targets == nil {
+				return nil
+			}
+			extent(d, a)
+			return a
+		},
+		New: func() harness.Fault { return &Amnesia{} },
+	}
+}
+
+// Kind implements harness.Fault.
+func (a *Amnesia) Kind() string { return diskKind }
+
+// Variant is "rollback" or "truncate".
+func (a *Amnesia) Variant() string { return string(a.op()) }
+
+func (a *Amnesia) op() harness.AlterOp {
+	if a.Age > 0 {
+		return harness.Rollback
+	}
+	return harness.Truncate
+}
+
+func (a *Amnesia) String() string {
+	by := words.Plural(int(a.Bytes), "byte")
+	if a.Age > 0 {
+		by = words.Span(a.Age)
+	}
+	return fmt.Sprintf("%s %s by %s%s", a.Variant(), nodeList(a.Targets), by, inFiles(a.Files))
+}
+
+// Nodes implements harness.Fault.
+func (a *Amnesia) Nodes() []int { return a.Targets }
+
+// Apply implements harness.Fault.
+func (a *Amnesia) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
+	a.kill = Kill{Targets: a.Targets}
+	if a.Age > 0 {
+		if err := errors.Join(a.alter(ctx, w, harness.TakeSnapshot), w.Sleep(ctx, a.Age)); err != nil {
+			return err
+		}
+	}
+	if err := a.kill.Apply(ctx, w, lease); err != nil {
+		return err
+	}
+	return a.alter(ctx, w, a.op())
+}
+
+func (a *Amnesia) alter(ctx context.Context, w harness.World, op harness.AlterOp) error {
+	a.damage = make([]harness.Damage, len(a.Targets))
+	return each(ctx, w, a.Targets, func(ctx context.Context, i, n int) (err error) {
+		a.damage[i], err = w.AlterDisk(ctx, n, harness.Alteration{Op: op, Files: a.Files, Bytes: a.Bytes, Seed: a.Seed})
+		return err
+	})
+}
+
+// ProveApplied sees that the processes are gone, and so is something that they had written.
+func (a *Amnesia) ProveApplied(ctx context.Context, w harness.World) (string, error) {
+	if !slices.ContainsFunc(a.damage, func(d harness.Damage) bool { return d.Bytes > 0 }) {
+		return "", fmt.Errorf("the files of %s read as before: this was no more than a kill", nodeList(a.Targets))
+	}
+	evidence, err := a.kill.ProveApplied(ctx, w)
+	for i, d := range a.damage {
+		evidence += fmt.Sprintf("; n%d lost %s", a.Targets[i], words.Plural(int(d.Bytes), "byte"))
+		if d.Files != nil {
+			evidence += " of " + words.Clip(strings.Join(d.Files, ", "), 100)
+		}
+	}
+	return proved(err, evidence)
+}
+
+// ProveInForce sees that there has been no process since, which could have changed the files.
+func (a *Amnesia) ProveInForce(ctx context.Context, w harness.World) (string, error) {
+	return a.ProveApplied(ctx, w)
+}
+
+// Heal implements harness.Fault.
+func (a *Amnesia) Heal(ctx context.Context, w harness.World) error { return a.kill.Heal(ctx, w) }
+
+// ProveHealed sees that other processes were started on the files.
+func (a *Amnesia) ProveHealed(ctx context.Context, w harness.World) (string, error) {
+	evidence, _, err := a.kill.restarted(ctx, w)
+	return evidence, err
+}
+
+// Validate refuses a stored fault that could not have been drawn.
+func (a *Amnesia) Validate() error {
+	if a.Bytes < 0 || (a.Bytes > 0) == (a.Age > 0) {
+		return errors.New("a disk loses either Bytes or what is younger than Age: one of them must be positive")
+	}
+	return errors.Join(a.Files.Validate(), bound.Range[time.Duration]{Field: "Age", Most: time.Hour}.Check(a.Age))
+}
