@@ -144,6 +144,9 @@ func (r *run) episode(ctx context.Context, i int, begin int64) {
 	if p, ok := f.(Partitioning); ok {
 		record.Partition = p.Partition()
 	}
+	if l, ok := f.(Impairing); ok {
+		record.Impaired = l.Impaired()
+	}
 	id := r.rec.FaultStart(record)
 	r.faults.ids[i].Store(&id)
 

@@ -99,8 +99,10 @@ func (d *decoder) event(tag byte) {
 		if d.err != nil {
 			return
 		}
-		if cut := partitionIn(p); cut != nil {
-			f.Partition = cut
+		if cut, ok := linksIn[Partition](cutsInFile, p); ok {
+			f.Partition = &cut
+		} else if links, ok := linksIn[[]Link](impairsInFile, p); ok {
+			f.Impaired = links
 		} else {
 			f.Effect = p
 		}

@@ -51,7 +51,7 @@ import (
 // A fault that cuts links has an effect right behind it that is not OK, at the fault's
 // start, with "cuts " and the Partition as JSON for evidence. What is observed later is
 // another effect, which replaces it. So readers that know nothing of partitions read the
-// rest of the file as ever.
+// rest of the file as ever. Impaired links are kept in the same way, after "impairs ".
 //
 // What an event refers to stands before it. The end event is the last one of a
 // recording that was closed; a file without it is cut off.

@@ -8,8 +8,8 @@ import (
 
 // Hash is the SHA-256 of everything the history holds: operations, names,
 // texts, transactions, lists, errors, faults with their proofs, phases, and whether it
-// is cut. Two simulated runs of one test and seed have the same hash. Fault.Partition is
-// left out, so that a replay has the hash that was stored by a version without it; the
+// is cut. Two simulated runs of one test and seed have the same hash. The links of faults are
+// left out, so that a replay has the hash that was stored by a version without them; the
 // Detail of a fault says the same in words.
 func (h *History) Hash() [32]byte {
 	s := summer{h: sha256.New(), buf: make([]byte, 0, 8<<10)}

@@ -74,12 +74,23 @@ type Fault struct {
 	// Partition is which links it cut. nil: none, or nobody knows which, as in files of
 	// earlier versions and of other tools.
 	Partition *Partition
+	// Impaired are the links that it made slow or unreliable. Detail says how, up to its first colon.
+	Impaired []Link
 	// Start is when applying it began, End when healing it was complete
 	// (Never if it was still in force at the end of the history).
 	Start, End int64
 	Effect     Proof // it bit
 	InForce    Proof // it was in force to the end, just before it was healed
 	Recovery   Proof // it is gone
+}
+
+// Felt is the last word on what the system met of the fault: InForce, or Effect if that
+// has failed already or the history has no other.
+func (f *Fault) Felt() Proof {
+	if !f.Effect.OK || f.InForce == (Proof{}) {
+		return f.Effect
+	}
+	return f.InForce
 }
 
 // KeyName returns the name of a key index, "" for one out of range.

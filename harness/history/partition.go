@@ -16,28 +16,22 @@ type Partition struct {
 	Links []Link `json:"links"` // those that were cut
 }
 
-func (p *Partition) json() []byte {
-	// Marshal of numbers has no error.
-	b, _ := json.Marshal(p)
-	return b
+// These begin the evidence of an effect that stands for a fault's links in our file, see format.go.
+const (
+	cutsInFile    = "cuts "
+	impairsInFile = "impairs "
+)
+
+func linksAsProof(prefix string, links any, at int64) Proof {
+	data, _ := json.Marshal(links) // of numbers: there is no error
+	return Proof{At: at, Evidence: prefix + string(data)}
 }
 
-// inFile begins the evidence of the effect that stands for a partition in our file, see
-// format.go.
-const inFile = "cuts "
-
-func (p *Partition) asProof(at int64) Proof {
-	return Proof{At: at, Evidence: inFile + string(p.json())}
-}
-
-// partitionIn returns the partition that an effect stands for; nil: it is a real one.
-func partitionIn(effect Proof) *Partition {
-	data, is := strings.CutPrefix(effect.Evidence, inFile)
-	p := &Partition{}
-	if effect.OK || !is || json.Unmarshal([]byte(data), p) != nil {
-		return nil
-	}
-	return p
+// linksIn returns what an effect with the prefix stands for; false: it is another one.
+func linksIn[T any](prefix string, effect Proof) (links T, ok bool) {
+	data, is := strings.CutPrefix(effect.Evidence, prefix)
+	ok = is && !effect.OK && json.Unmarshal([]byte(data), &links) == nil
+	return links, ok
 }
 
 // Sides returns the groups of nodes that the partition kept apart, the smallest first. It

@@ -282,7 +282,7 @@ func (r *Recorder) errorIndex(s string) uint16 {
 }
 
 // FaultStart records that applying a fault begins, and returns its ID. It takes Kind,
-// Detail, Nodes, Partition and Start from f.
+// Detail, Nodes, Partition, Impaired and Start from f.
 func (r *Recorder) FaultStart(f Fault) (id int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -290,7 +290,7 @@ func (r *Recorder) FaultStart(f Fault) (id int) {
 		return -1
 	}
 	id = len(r.tables.Faults)
-	f = Fault{ID: id, Kind: f.Kind, Detail: f.Detail, Nodes: f.Nodes, Partition: f.Partition, Start: f.Start, End: Never}
+	f = Fault{ID: id, Kind: f.Kind, Detail: f.Detail, Nodes: f.Nodes, Partition: f.Partition, Impaired: f.Impaired, Start: f.Start, End: Never}
 	r.tables.Faults = append(r.tables.Faults, f)
 	r.enc.fault(id, &f)
 	r.latest = max(r.latest, f.Start)

@@ -101,7 +101,10 @@ func (e *encoder) fault(index int, f *Fault) {
 		e.int(int64(n))
 	}
 	if f.Partition != nil {
-		e.effect(index, f.Partition.asProof(f.Start))
+		e.effect(index, linksAsProof(cutsInFile, f.Partition, f.Start))
+	}
+	if f.Impaired != nil {
+		e.effect(index, linksAsProof(impairsInFile, f.Impaired, f.Start))
 	}
 }
 

@@ -238,6 +238,7 @@ type (
 		Detail    string             `json:"detail"`
 		Nodes     []int              `json:"nodes"`
 		Partition *history.Partition `json:"partition,omitempty"`
+		Impaired  []history.Link     `json:"impaired,omitempty"`
 		Start     int64              `json:"start"`
 		End       *int64             `json:"end,omitempty"`
 		Effect    proof              `json:"effect,omitzero"`
@@ -271,7 +272,7 @@ func writeJSONL(b *bufio.Writer, h *history.History) error {
 	}
 	for i := range h.Faults {
 		f := &h.Faults[i]
-		line := faultLine{Type: "fault", Kind: f.Kind, Detail: f.Detail, Nodes: append([]int{}, f.Nodes...), Partition: f.Partition,
+		line := faultLine{Type: "fault", Kind: f.Kind, Detail: f.Detail, Nodes: append([]int{}, f.Nodes...), Partition: f.Partition, Impaired: f.Impaired,
 			Start: f.Start, Effect: proof(f.Effect), InForce: proof(f.InForce), Recovery: proof(f.Recovery)}
 		if f.End != history.Never {
 			line.End = &f.End

@@ -120,6 +120,9 @@ func genHistory(t *rapid.T) *history.History {
 		if len(f.Nodes) == 0 {
 			f.Nodes = nil
 		}
+		if rapid.Bool().Draw(t, "impairs") {
+			f.Impaired = []history.Link{{From: 2, To: 1}}
+		}
 		if rapid.Bool().Draw(t, "cuts") {
 			f.Partition = &history.Partition{Among: []int{0, 1, 2}, Links: []history.Link{{From: 0, To: 1}, {From: 0, To: 2}}}
 		}

@@ -81,18 +81,22 @@ func (b *builder) phase(d foreign.Datum) error {
 	return nil
 }
 
+func links(d foreign.Datum) (all []history.Link) {
+	for _, l := range d.Items {
+		all = append(all, history.Link{From: int(l.Get("From").Num), To: int(l.Get("To").Num)})
+	}
+	return all
+}
+
 func (b *builder) fault(d foreign.Datum) error {
 	if d.Get("start").Kind != foreign.KindInt {
 		return errors.New("a fault without start")
 	}
 	f := history.Fault{ID: len(b.h.Faults), Kind: d.Get("kind").Text, Detail: d.Get("detail").Text, Nodes: numbers(d.Get("nodes")),
-		Start: b.time(d, "start"), End: history.Never,
+		Impaired: links(d.Get("impaired")), Start: b.time(d, "start"), End: history.Never,
 		Effect: b.proof(d.Get("effect")), InForce: b.proof(d.Get("in_force")), Recovery: b.proof(d.Get("recovery"))}
 	if cut := d.Get("partition"); !cut.IsNil() {
-		f.Partition = &history.Partition{Among: numbers(cut.Get("among"))}
-		for _, l := range cut.Get("links").Items {
-			f.Partition.Links = append(f.Partition.Links, history.Link{From: int(l.Get("From").Num), To: int(l.Get("To").Num)})
-		}
+		f.Partition = &history.Partition{Among: numbers(cut.Get("among")), Links: links(cut.Get("links"))}
 	}
 	if d.Get("end").Kind == foreign.KindInt {
 		f.End = b.time(d, "end")

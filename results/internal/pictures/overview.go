@@ -195,13 +195,13 @@ func (o *Overview) drawFaults(h *history.History, s plot.Scale, y float64) float
 
 func faultBand(f *history.Fault, s plot.Scale, end int64) band {
 	x0, x1 := s.X(f.Start), s.X(end)
-	b := band{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Kind: kindPattern(f.Kind), Proved: f.Effect.OK}
+	b := band{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Kind: kindPattern(f.Kind), Proved: f.Felt().OK}
 	label := fmt.Sprintf("#%d", f.ID)
-	if !f.Effect.OK {
+	if !b.Proved {
 		label += " !"
 	}
 	b.Label = cmp.Or(plot.Fit(label+" "+f.Detail, x1-x0), plot.Fit(label, x1-x0))
-	b.Title = fmt.Sprintf("%s\n%s\neffect: %s\nhealing: %s", story.FaultName(f), story.Between(f.Start, f.End, 3), proofWord(f.Effect), proofWord(f.Recovery))
+	b.Title = fmt.Sprintf("%s\n%s\nfelt: %s\nhealing: %s", story.FaultName(f), story.Between(f.Start, f.End, 3), proofWord(f.Felt()), proofWord(f.Recovery))
 	return b
 }
 

@@ -1,8 +1,10 @@
 package pictures
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
@@ -36,10 +38,10 @@ type strip struct {
 }
 
 type stripBar struct {
-	X, Y, W, H float64
-	Class      string
-	Title      string
-	Unproved   bool
+	X, Y, W, H   float64
+	Class        string
+	Label, Title string
+	Unproved     bool
 }
 
 const stripHeight = 18.0
@@ -69,13 +71,19 @@ func DrawReach(run *rundir.Run) *Strips {
 	for i := range h.Faults[:min(len(h.Faults), MostFaults)] {
 		f := &h.Faults[i]
 		x0, x1 := s.X(f.Start), s.X(min(f.End, end))
-		bar := stripBar{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Title: story.FaultName(f) + ", " + story.Between(f.Start, f.End, 3), Unproved: !f.Effect.OK}
+		bar := stripBar{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Title: story.FaultName(f) + ", " + story.Between(f.Start, f.End, 3) + "\nfelt: " + proofWord(f.Felt()), Unproved: !f.Felt().OK}
 		switch f.Kind {
 		case "kill", "power", "pause":
 			for _, n := range f.Nodes {
 				bar.Class = "down"
 				r := row(n, n)
 				r.Bars = append(r.Bars, bar)
+			}
+		}
+		for _, l := range f.Impaired {
+			if b, own := bar.impaired(f, l); own {
+				r := row(l.From, l.To)
+				r.Bars = append(r.Bars, b)
 			}
 		}
 		if f.Partition == nil {
@@ -124,17 +132,37 @@ func DrawReach(run *rundir.Run) *Strips {
 			b := &r.Bars[j]
 			p.Unproved = p.Unproved || b.Unproved
 			b.Y, b.H = y+3, stripHeight-6
-			if b.Class == "half" {
+			switch b.Class {
+			case "half":
 				b.Y, b.H = y+6, stripHeight-12
+			case "impaired":
+				b.Y, b.H = y+1, stripHeight-2
 			}
 		}
 		p.Rows = append(p.Rows, *r)
 		y += stripHeight
 	}
 	p.AxisY, p.Height = y, y+24
-	p.Description = fmt.Sprintf("Links that were cut and nodes that did not run, over %s: %s. The faults below say the same in words.", words.Span(time.Duration(end)), words.Plural(len(keys), "row"))
+	p.Description = fmt.Sprintf("Links that were cut or bad and nodes that did not run, over %s: %s. The faults below say the same in words.", words.Span(time.Duration(end)), words.Plural(len(keys), "row"))
 	p.edges(h, s)
 	return p
+}
+
+// impaired makes a fault's bar that of one of its bad links. Its arrow is for a row that names the lower
+// end first. A link has no bar of its own if it is drawn with the other way.
+func (b stripBar) impaired(f *history.Fault, l history.Link) (_ stripBar, own bool) {
+	both := slices.Contains(f.Impaired, history.Link{From: l.To, To: l.From})
+	arrow := "→"
+	switch {
+	case both:
+		arrow = "↔"
+	case l.From > l.To:
+		arrow = "←"
+	}
+	how, _, _ := strings.Cut(f.Detail, ":")
+	effect, _, _ := strings.Cut(how, " ")
+	b.Class, b.Label = "impaired", cmp.Or(plot.Fit(arrow+" "+how, b.W), plot.Fit(arrow+" "+effect, b.W), plot.Fit(arrow, b.W))
+	return b, !both || l.From < l.To
 }
 
 func (p *Strips) edges(h *history.History, s plot.Scale) {

@@ -42,6 +42,22 @@ func TestReach(t *testing.T) {
 	require.Nil(t, DrawReach(run), "a clock cuts nobody off")
 }
 
+func TestReachTellsHowWell(t *testing.T) {
+	p := DrawReach(&rundir.Run{History: &history.History{Faults: []history.Fault{{
+		Kind: "link", Detail: "loss 20 %: four links", End: 100,
+		Impaired: []history.Link{{From: 1, To: 0}, {From: 0, To: 1}, {From: 0, To: 2}, {From: 3, To: 0}},
+		Effect:   history.Proof{OK: true}, InForce: history.Proof{Evidence: "none of 9 was lost"},
+	}}}})
+	var got []string
+	for _, r := range p.Rows {
+		require.Len(t, r.Bars, 1)
+		require.True(t, r.Bars[0].Unproved, "it was set, and nobody felt it")
+		require.Contains(t, r.Bars[0].Title, "none of 9 was lost")
+		got = append(got, r.Bars[0].Label)
+	}
+	require.Equal(t, []string{"↔ loss 20 %", "→ loss 20 %", "← loss 20 %"}, got)
+}
+
 func TestDivergence(t *testing.T) {
 	run := &rundir.Run{History: &history.History{}}
 	require.Nil(t, DrawDivergence(run))

@@ -121,10 +121,10 @@ func tallyOf(h *history.History) tally {
 			t.byKind = append(t.byKind, kindCount{kind: f.Kind})
 		}
 		t.byKind[k].n++
-		switch again := f.InForce; {
+		switch {
 		case !f.Effect.OK:
 			t.noEffect = append(t.noEffect, f)
-		case !again.OK && again != history.Proof{}: // older histories have none
+		case !f.Felt().OK:
 			t.notLasting = append(t.notLasting, f)
 		}
 		if !f.Recovery.OK {
