@@ -1,0 +1,72 @@
+// Package faulttest puts a subject under every fault there is, one at a time. It tests the faults and
+// not the subject: each has to be proved on a system that knows nothing of it.
+package faulttest
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/subject"
+)
+
+// Members are the faults that need a system whose members can be changed.
+const Members = "join,leave,replace"
+
+// simulatedOnly are the faults that no real machine has.
+const simulatedOnly = "clock:timer-jump,clock:timer-drift"
+
+// alike are variants that differ from another one of their kind only in whom they strike.
+var alike = []string{"minority", "majority", "all", "halves", "bridge", "ring"}
+
+// Every runs each variant of each kind on a setting, in containers or in the local world. Those of the
+// nemesis list refused have to be refused; all others to take effect, to be felt, and to heal.
+func Every(t *testing.T, of *subject.Subject, setting, world, refused string) {
+	s := experiment.Default(of, world)
+	s.Setting, s.Seed, s.Rate, s.Claims = setting, 1, 100, []checkers.Claim{checkers.NoCrash}
+	s.Before, s.During, s.Recovery, s.Settle = time.Second, 3*time.Second, time.Second, time.Second
+	never := slices.Concat(parse(t, refused), parse(t, simulatedOnly))
+	all, err := s.Abilities(t.Context())
+	require.NoError(t, err)
+	for _, a := range all {
+		if slices.Contains(alike, a.Fault.Variant) {
+			continue
+		}
+		t.Run(a.Fault.String(), func(t *testing.T) {
+			if slices.ContainsFunc(never, a.Fault.Overlaps) {
+				require.Error(t, a.Refusal)
+				return
+			}
+			require.NoError(t, a.Refusal)
+			t.Parallel()
+			prove(t, s, a.Fault)
+		})
+	}
+}
+
+func parse(t *testing.T, list string) []nemesis.Spec {
+	faults, err := nemesis.Parse(list)
+	require.NoError(t, err)
+	return faults
+}
+
+func prove(t *testing.T, s experiment.Spec, fault nemesis.Spec) {
+	s.Nemesis = fault.String() + "@0s-" + s.During.String()
+	if fault.Kind == "leave" {
+		s.Nodes++
+	}
+	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+	require.NoError(t, err)
+	require.NotEmpty(t, out.Run.History.Faults)
+	for _, f := range out.Run.History.Faults {
+		t.Logf("%s: %s", f.Detail, f.Felt().Evidence)
+		assert.True(t, f.Effect.OK && f.InForce.OK, "it was not felt")
+		assert.True(t, f.Recovery.OK, "it did not heal: %s", f.Recovery.Evidence)
+	}
+}
