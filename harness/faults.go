@@ -73,12 +73,12 @@ func mayClash(a, b Episode) bool {
 
 // apart reports whether two faults must not be in force together: two changes of the
 // members, two on the same links, and two on the same nodes. What acts on links leaves the
-// nodes alone.
+// nodes alone. A change is asked for over the links of the clients.
 func apart(a, b Fault) bool {
 	_, changes := a.(Reconfiguration)
 	_, changesToo := b.(Reconfiguration)
 	switch {
-	case changes && changesToo:
+	case changes && changesToo, changes && StrikesClients(b), changesToo && StrikesClients(a):
 		return true
 	case onLinks(a) != onLinks(b) && !changes && !changesToo:
 		return false

@@ -116,8 +116,12 @@ type World interface {
 	Close(ctx context.Context) error
 }
 
-// Link is one direction between two nodes.
+// Link is one direction between two nodes, or between a node and the [Clients].
 type Link = history.Link
+
+// Clients stands for all clients at one end of a [Link]. Such links can be cut and counted, and
+// those from the clients can be set. None can be probed.
+const Clients = history.Clients
 
 // Clock is what is wrong with one of a node's clocks.
 type Clock struct {
@@ -230,7 +234,9 @@ const (
 	CanFailDisk Capability = "fail disk"
 	// CanSkewTimers: the monotonic clock can be changed.
 	CanSkewTimers Capability = "skew timers"
-	// CanImpair: messages can be delayed, lost and reordered. CanDuplicate: they can
+	// CanCutClients: the links of the [Clients] can be cut, and their traffic counted.
+	CanCutClients Capability = "cut clients"
+	// CanImpair: messages can be delayed, lost, corrupted, throttled and reordered. CanDuplicate: they can
 	// arrive twice. CanReset: connections can be reset.
 	CanImpair    Capability = "impair"
 	CanDuplicate Capability = "duplicate"

@@ -45,7 +45,9 @@ type Kind struct {
 	// Validate() error is refused where that returns an error.
 	New func() harness.Fault
 
-	parts []Kind // see kindOf
+	parts     []Kind             // see kindOf
+	untold    []string           // variants that its faults do not tell, despite VariantNeeds
+	conflicts func(d Draw) error // refuses options that do not go together; may be nil
 }
 
 // kindOf makes a kind whose variants have nothing in common but its name. Each of them is

@@ -13,7 +13,7 @@ import (
 	"github.com/assay-chaos/assay/internal/words"
 )
 
-// Link makes links between nodes bad without cutting them.
+// Link makes links bad, between nodes or from the clients to nodes, without cutting them.
 type Link struct {
 	Links []harness.Link
 	harness.Impairment
@@ -28,13 +28,17 @@ const (
 	linkReset     = string(harness.LinkReset)
 	linkDuplicate = string(harness.LinkDuplicate)
 	linkReorder   = string(harness.LinkReorder)
+	linkCorrupt   = string(harness.LinkCorrupt)
+	linkRate      = string(harness.LinkRate)
 )
 
 var linkKind = Kind{
 	Name:         "link",
-	Doc:          "make links between nodes slow or unreliable",
-	Variants:     []string{linkDelay, linkLoss, linkReset, linkDuplicate, linkReorder},
-	OnlyNamed:    []string{linkDuplicate, linkReorder}, // TCP hides them from most programs
+	Doc:          "make links slow or unreliable",
+	Variants:     []string{linkDelay, linkLoss, linkReset, linkDuplicate, linkReorder, linkCorrupt, linkRate},
+	OnlyNamed:    []string{linkDuplicate, linkReorder, linkCorrupt, linkRate}, // over TCP they are nothing, a loss or a delay
+	Options:      linkOptions,
+	conflicts:    linkConflicts,
 	Needs:        harness.CanImpair,
 	VariantNeeds: map[string]harness.Capability{linkReset: harness.CanReset, linkDuplicate: harness.CanDuplicate},
 	On:           Network,
@@ -43,32 +47,6 @@ var linkKind = Kind{
 }
 
 func init() { Register(linkKind) }
-
-// drawLink strikes between one node and each of the others, in one direction or in both: a
-// single pair may have nothing to say to each other.
-func drawLink(d Draw) harness.Fault {
-	variant := d.Choose(linkDelay, linkLoss, linkReset)
-	if variant == "" || len(d.Members) < 2 || len(d.Free) < len(d.Members) {
-		return nil
-	}
-	l := &Link{Impairment: harness.Impairment{Effect: harness.LinkEffect(variant), Share: 1}}
-	if variant != linkDelay {
-		l.Share = float64(5+d.Rand.IntN(46)) / 100
-	}
-	if variant != linkLoss && variant != linkReset {
-		l.Delay = d.Between(20*time.Millisecond, 300*time.Millisecond)
-		l.Jitter = d.Between(0, l.Delay)
-	}
-	node := d.Pick(1)[0]
-	for _, peer := range d.Members {
-		if peer != node {
-			out, in := harness.Link{From: node, To: peer}, harness.Link{From: peer, To: node}
-			ways := [][]harness.Link{{out}, {in}, {out, in}}
-			l.Links = append(l.Links, ways[d.Rand.IntN(len(ways))]...)
-		}
-	}
-	return l
-}
 
 // Kind implements harness.Fault.
 func (l *Link) Kind() string { return linkKind.Name }
@@ -83,11 +61,17 @@ func (l *Link) String() string {
 		fmt.Fprintf(&b, " %.3g %%", 100*l.Share)
 	}
 	if l.Delay > 0 {
-		fmt.Fprintf(&b, " +%s to %s", words.Span(l.Delay), words.Span(l.Delay+l.Jitter))
+		b.WriteString(" +" + words.Span(l.Delay))
+	}
+	if l.Jitter > 0 {
+		b.WriteString(" to " + words.Span(l.Delay+l.Jitter))
+	}
+	if l.Rate > 0 {
+		fmt.Fprintf(&b, " %s kbit/s", words.Count(int(l.Rate/1000)))
 	}
 	b.WriteByte(':')
 	for _, k := range l.Links {
-		fmt.Fprintf(&b, " n%d→n%d", k.From, k.To)
+		fmt.Fprintf(&b, " %s", k)
 	}
 	return b.String()
 }
@@ -140,14 +124,14 @@ func (l *Link) setAll(ctx context.Context, w harness.World, i harness.Impairment
 // await waits until a message has met what the links should do. None may contradict it.
 func (l *Link) await(ctx context.Context, w harness.World, want harness.Impairment, patience time.Duration) (t tally, err error) {
 	err = watch(ctx, w, patience+want.Delay+want.Jitter, func() (bool, error) {
-		t = tally{}
+		t = tally{whose: whose(l)}
 		for _, k := range l.Links {
 			c, err := w.Carried(ctx, k)
 			if err == nil {
-				err = l.fits(c, want)
+				err = l.fits(c, want, w.Now())
 			}
 			if err != nil {
-				return false, fmt.Errorf("n%d→n%d: %w", k.From, k.To, err)
+				return false, fmt.Errorf("%s: %w", k, err)
 			}
 			t.add(c)
 		}
@@ -157,19 +141,25 @@ func (l *Link) await(ctx context.Context, w harness.World, want harness.Impairme
 }
 
 // fits says whether a link has treated the system's messages as it should, all the while.
-func (l *Link) fits(c harness.Carried, want harness.Impairment) error {
+func (l *Link) fits(c harness.Carried, want harness.Impairment, now int64) error {
+	lasted := time.Duration(now - c.Since)
 	switch {
 	case c.Impairment != want || c.Since > l.set:
 		return errors.New("the link is not as it was set, or has not been all the while")
 	case want == harness.Impairment{} && c.Lost+c.Copies+c.Resets > 0:
-		return errors.New("the system's own messages are still struck")
+		return fmt.Errorf("%s own messages are still struck", whose(l))
 	case want.Effect == harness.LinkDelay && tooMany(c.Arrived-c.Late, c.Sent, 1-want.Share):
-		return fmt.Errorf("%d of the system's own %d messages were not late", c.Arrived-c.Late, c.Sent)
-	case want.Effect == harness.LinkLoss && tooMany(c.Arrived, c.Sent, 1-want.Share):
-		return fmt.Errorf("%d of the system's own %d messages have arrived", c.Arrived, c.Sent)
+		return fmt.Errorf("%d of %s own %d messages were not late", c.Arrived-c.Late, whose(l), c.Sent)
+	case (want.Effect == harness.LinkLoss || want.Effect == harness.LinkCorrupt) && tooMany(c.Arrived, c.Sent, 1-want.Share):
+		return fmt.Errorf("%d of %s own %d messages have arrived", c.Arrived, whose(l), c.Sent)
+	case want.Effect == harness.LinkRate && 8*float64(c.Bytes) > rateSlack*float64(want.Rate)*lasted.Seconds():
+		return fmt.Errorf("%d bytes have arrived in %s, more than the rate allows", c.Bytes, words.Span(lasted))
 	}
 	return nil
 }
+
+// rateSlack allows for the clock of a remote engine, which is not that of the run.
+const rateSlack = 1.01
 
 // tooMany reports whether k of n is more than a chance of p explains. By Hoeffding's inequality
 // it is wrong less often than once in e²⁰ times.
@@ -179,10 +169,12 @@ func tooMany(k, n uint64, p float64) bool {
 
 // tally sums up links that have the same impairment.
 type tally struct {
-	sent, arrived uint64
-	transit       time.Duration
-	met           uint64 // messages that show what the links do
-	how           string // they do so
+	whose, mechanism string
+	sent, arrived    uint64
+	overflow         uint64 // dropped before a narrow link
+	transit          time.Duration
+	met              uint64 // messages that show what the links do
+	how              string // they do so
 }
 
 func (t *tally) add(c harness.Carried) {
@@ -198,7 +190,13 @@ func (t *tally) add(c harness.Carried) {
 		met, how = c.Copies, "arrived twice"
 	case harness.LinkReorder:
 		met, how = c.Overtaken, "arrived late and out of order"
+	case harness.LinkCorrupt:
+		met, how = c.Rejected, "failed the receiver's checksum"
+	case harness.LinkRate:
+		met, how = c.Late, "were held up"
+		t.overflow += c.Lost
 	}
+	t.mechanism = c.Mechanism
 	t.sent += c.Sent
 	t.arrived += c.Arrived
 	t.transit += c.Transit
@@ -210,9 +208,15 @@ func (t tally) String() string {
 	if t.sent == 0 {
 		return "the links are as they were set, and the system has sent nothing over them since"
 	}
-	text := fmt.Sprintf("of the system's own messages on these links %d of %d %s", t.met, t.sent, t.how)
+	text := fmt.Sprintf("of %s own messages on these links %d of %d %s", t.whose, t.met, t.sent, t.how)
+	if t.overflow > 0 {
+		text += fmt.Sprintf(", and %d found the queue full", t.overflow)
+	}
 	if t.transit > 0 { // not every world times a healthy link
 		text += fmt.Sprintf("; the way took %s on average", words.Span(t.transit/time.Duration(t.arrived)))
+	}
+	if t.mechanism != "" {
+		text += " (by " + t.mechanism + ")"
 	}
 	return text
 }
@@ -222,5 +226,10 @@ func (l *Link) Validate() error {
 	if len(l.Links) == 0 || slices.ContainsFunc(l.Links, func(k harness.Link) bool { return k.From == k.To }) {
 		return errors.New("a link fault needs Links, each from one node to another")
 	}
-	return l.Impairment.Validate()
+	for _, k := range l.Links {
+		if err := l.ValidateOn(k); err != nil {
+			return err
+		}
+	}
+	return nil
 }

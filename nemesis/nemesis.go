@@ -8,7 +8,8 @@
 // module can [Register] one of its own. There is one file a kind, here as elsewhere:
 //
 //	partition.go  links cut, in six shapes
-//	link.go       links that delay, lose, reset, duplicate or reorder
+//	clients.go    the clients are cut from some nodes
+//	link.go       links that delay, lose, corrupt, throttle, reset, duplicate or reorder
 //	kill.go       SIGKILL, or SIGTERM first, and restart on the same disk
 //	power.go      machines lose their power, and with it what was not synced
 //	pause.go      the process stands still, and does not know it
@@ -90,7 +91,7 @@ func SpecOf(f harness.Fault) Spec { return Spec{Kind: f.Kind(), Variant: harness
 // Told returns as much of a spec as its faults tell of themselves, see [SpecOf]. None tells its
 // options, or a variant that is only a size.
 func (s Spec) Told() Spec {
-	if k, err := kindNamed(s.Kind); err != nil || k.VariantNeeds == nil || slices.Contains(sizes, s.Variant) {
+	if k, err := kindNamed(s.Kind); err != nil || k.VariantNeeds == nil || slices.Contains(k.untold, s.Variant) || slices.Contains(sizes, s.Variant) {
 		return Spec{Kind: s.Kind}
 	}
 	return Spec{Kind: s.Kind, Variant: s.Variant}

@@ -209,6 +209,11 @@ func (k *Kind) checkOptions(s Spec, given []string) error {
 		}
 		said[i] = word
 	}
+	if k.conflicts != nil {
+		if err := k.conflicts(Draw{Variant: s.Variant, options: given}); err != nil {
+			return fmt.Errorf("the fault %s: %w", s, err)
+		}
+	}
 	return nil
 }
 

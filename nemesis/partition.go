@@ -22,7 +22,7 @@ const (
 	shapeOneWay   = "one-way"  // one node is heard by nobody, but hears
 )
 
-// Partition cuts links between nodes.
+// Partition cuts links between nodes, or between the clients and nodes.
 type Partition struct {
 	ID    string
 	Shape string
@@ -36,20 +36,29 @@ type Partition struct {
 	cut, restored []harness.Traffic
 }
 
+var nodeShapes = []string{shapeOne, shapeHalves, shapeMajority, shapeBridge, shapeRing, shapeOneWay}
+
 var partitionKind = Kind{
-	Name:     "partition",
-	Doc:      "cut the network between nodes",
-	Variants: []string{shapeOne, shapeHalves, shapeMajority, shapeBridge, shapeRing, shapeOneWay},
-	Needs:    harness.CanCut,
-	On:       Network,
-	InAll:    true,
-	Draw:     drawPartition,
-	New:      func() harness.Fault { return &Partition{} },
+	Name:         "partition",
+	Doc:          "cut the network between nodes",
+	Variants:     append(slices.Clone(nodeShapes), ofClients),
+	OnlyNamed:    []string{ofClients},
+	Options:      []Option{Target.For(ofClients)},
+	VariantNeeds: map[string]harness.Capability{ofClients: harness.CanCutClients},
+	untold:       nodeShapes, // one may become another
+	Needs:        harness.CanCut,
+	On:           Network,
+	InAll:        true,
+	Draw:         drawPartition,
+	New:          func() harness.Fault { return &Partition{} },
 }
 
 func init() { Register(partitionKind) }
 
 func drawPartition(d Draw) harness.Fault {
+	if d.Variant == ofClients {
+		return drawClientPartition(d)
+	}
 	nodes := len(d.Members)
 	if nodes < 2 || len(d.Free) < nodes {
 		return nil
@@ -157,6 +166,7 @@ func ends(links []harness.Link) []int {
 	for _, l := range links {
 		nodes = append(nodes, l.From, l.To)
 	}
+	nodes = slices.DeleteFunc(nodes, func(n int) bool { return n == harness.Clients })
 	slices.Sort(nodes)
 	return slices.Compact(nodes)
 }
@@ -178,6 +188,9 @@ func (p *Partition) Apply(ctx context.Context, w harness.World, lease time.Durat
 // ProveApplied sends probes over all links: exactly the cut ones must drop
 // them. Nor may the system's own messages arrive there.
 func (p *Partition) ProveApplied(ctx context.Context, w harness.World) (string, error) {
+	if p.Shape == ofClients {
+		return p.clientsStopped(ctx, w, feltWatch, false)
+	}
 	evidence, _, err := p.inForce(ctx, w)
 	return evidence, err
 }
@@ -185,6 +198,9 @@ func (p *Partition) ProveApplied(ctx context.Context, w harness.World) (string, 
 // ProveInForce does it once more. By now some of the system's own messages must have
 // been stopped.
 func (p *Partition) ProveInForce(ctx context.Context, w harness.World) (string, error) {
+	if p.Shape == ofClients {
+		return p.clientsStopped(ctx, w, feltPatience, true)
+	}
 	evidence, stopped, err := p.inForce(ctx, w)
 	if err == nil && p.cut != nil && stopped == 0 {
 		err = errors.New("the system has sent nothing over the links that are cut: it did not notice")
@@ -226,6 +242,9 @@ func (p *Partition) Heal(ctx context.Context, w harness.World) error {
 // ProveHealed sends probes over all links: all must arrive, and so must the system's
 // own messages.
 func (p *Partition) ProveHealed(ctx context.Context, w harness.World) (string, error) {
+	if p.Shape == ofClients {
+		return p.clientsBack(ctx, w)
+	}
 	evidence, err := p.probe(ctx, w, nil)
 	if err != nil || p.restored == nil {
 		return proved(err, evidence)
@@ -243,8 +262,11 @@ func (p *Partition) ProveHealed(ctx context.Context, w harness.World) (string, e
 	return proved(errors.Join(err, wrong), evidence)
 }
 
-// all are the links between its nodes.
+// all are the links that it could have cut.
 func (p *Partition) all() []harness.Link {
+	if p.Shape == ofClients {
+		return clientLinks(p.Among)
+	}
 	var links []harness.Link
 	for _, a := range p.Among {
 		for _, b := range p.Among {
@@ -260,7 +282,7 @@ func (p *Partition) all() []harness.Link {
 // cannot.
 func (p *Partition) traffic(ctx context.Context, w harness.World) ([]harness.Traffic, error) {
 	t, err := w.Traffic(ctx, p.all())
-	if errors.Is(err, errors.ErrUnsupported) {
+	if errors.Is(err, errors.ErrUnsupported) && p.Shape != ofClients {
 		return nil, nil
 	}
 	return t, err
@@ -289,17 +311,17 @@ func (p *Partition) own(now, earlier, since []harness.Traffic, cut []harness.Lin
 	for i, l := range p.all() {
 		switch cut := slices.Contains(cut, l); {
 		case cut && got[i].Delivered > 0:
-			wrong = append(wrong, fmt.Sprintf("%d arrived on n%d→n%d, which is cut", got[i].Delivered, l.From, l.To))
+			wrong = append(wrong, fmt.Sprintf("%d arrived on %s, which is cut", got[i].Delivered, l))
 		case cut:
 			stopped += got[i].Sent
 		case got[i].Delivered == 0 && late[i].Sent >= convincing:
-			wrong = append(wrong, fmt.Sprintf("none of %d arrived on n%d→n%d, which is not cut", late[i].Sent, l.From, l.To))
+			wrong = append(wrong, fmt.Sprintf("none of %d arrived on %s, which is not cut", late[i].Sent, l))
 		default:
 			arrived += got[i].Delivered
 		}
 	}
 	if wrong != nil {
-		return 0, 0, fmt.Errorf("of the system's own messages %s", strings.Join(wrong, ", "))
+		return 0, 0, fmt.Errorf("of %s own messages %s", whose(p), strings.Join(wrong, ", "))
 	}
 	return stopped, arrived, nil
 }
@@ -330,14 +352,15 @@ func (p *Partition) probe(ctx context.Context, w harness.World, cut []harness.Li
 
 // Validate refuses a stored fault that could not have been drawn.
 func (p *Partition) Validate() error {
-	if len(p.Among) < 2 {
+	if len(p.Among) < 2 && p.Shape != ofClients {
 		return errors.New("a partition is among two nodes or more: the schedule may be of an earlier version")
 	}
 	if len(p.Links) == 0 {
 		return errors.New("a partition without Links cuts nothing")
 	}
+	all := p.all()
 	for _, l := range p.Links {
-		if !slices.Contains(p.Among, l.From) || !slices.Contains(p.Among, l.To) {
+		if !slices.Contains(all, l) {
 			return fmt.Errorf("a partition among %s cuts the link from n%d to n%d", nodeList(p.Among), l.From, l.To)
 		}
 	}

@@ -79,7 +79,7 @@ func (l *plan) place(p planned) bool {
 		return false
 	}
 	l.out = append(l.out, p)
-	if l.overLimit(&p) || l.displaces(&p) || slices.ContainsFunc(l.out, func(q planned) bool { return l.near(&p, &q) && l.mayBeMute(q) }) {
+	if l.overLimit(&p) || l.displaces(&p) || slices.ContainsFunc(l.out, func(q planned) bool { return l.near(&p, &q) && (l.mayBeMute(q) || hinders(p.fault, q.fault)) }) {
 		l.out = l.out[:len(l.out)-1]
 		return false
 	}

@@ -26,16 +26,26 @@ func unprobed() map[string]func() harness.Fault {
 			}
 		}
 	}
+	toNode1 := func(from int, i harness.Impairment) func() harness.Fault {
+		return func() harness.Fault { return &nemesis.Link{Links: []harness.Link{{From: from, To: 1}}, Impairment: i} }
+	}
 	return map[string]func() harness.Fault{
-		"timers jump": timers(time.Second, 0),
-		"fast timers": timers(0, 0.5),
-		"slow timers": timers(0, -0.5),
-		"delay":       link(harness.LinkDelay, 1, 50*time.Millisecond),
-		"loss":        link(harness.LinkLoss, 0.3, 0),
-		"duplicate":   link(harness.LinkDuplicate, 0.3, 50*time.Millisecond),
-		"reorder":     link(harness.LinkReorder, 0.3, 50*time.Millisecond),
+		"corrupt":      link(harness.LinkCorrupt, 0.3, 0),
+		"rate":         toNode1(0, harness.Impairment{Effect: harness.LinkRate, Share: 1, Rate: 64_000}),
+		"clients late": toNode1(harness.Clients, harness.Impairment{Effect: harness.LinkDelay, Share: 1, Delay: 50 * time.Millisecond}),
+		"clients lose": toNode1(harness.Clients, harness.Impairment{Effect: harness.LinkLoss, Share: 0.3}),
+		"clients cut":  func() harness.Fault { return nemesis.NewClientPartition("p", []int{1}, []int{0, 1, 2}) },
+		"timers jump":  timers(time.Second, 0),
+		"fast timers":  timers(0, 0.5),
+		"slow timers":  timers(0, -0.5),
+		"delay":        link(harness.LinkDelay, 1, 50*time.Millisecond),
+		"loss":         link(harness.LinkLoss, 0.3, 0),
+		"duplicate":    link(harness.LinkDuplicate, 0.3, 50*time.Millisecond),
+		"reorder":      link(harness.LinkReorder, 0.3, 50*time.Millisecond),
 	}
 }
+
+func (deaf) Restore(context.Context, string) error { return nil }
 
 // incurable is a fault whose healing does not reach the world.
 type incurable struct{ harness.Fault }
@@ -84,7 +94,7 @@ func (b *boasting) Carried(ctx context.Context, l harness.Link) (harness.Carried
 }
 
 func TestLinksThatAreOnlySaidToBeBad(t *testing.T) {
-	for name, want := range map[string]string{"delay": "were not late", "loss": "have arrived", "duplicate": "did not notice", "reorder": "did not notice"} {
+	for name, want := range map[string]string{"delay": "were not late", "loss": "have arrived", "corrupt": "have arrived", "rate": "more than the rate allows", "duplicate": "did not notice", "reorder": "did not notice"} {
 		f := undergo(t, "abd", &planted{Fault: unprobed()[name](), bug: func(w harness.World) harness.World { return &boasting{World: w} }})
 		require.False(t, f.InForce.OK, name)
 		require.Contains(t, f.InForce.Evidence, want)

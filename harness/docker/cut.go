@@ -5,6 +5,7 @@ package docker
 import (
 	"context"
 	"fmt"
+	"net/netip"
 	"sort"
 	"sync"
 	"time"
@@ -62,10 +63,7 @@ func (w *World) Cut(ctx context.Context, id string, links []harness.Link, lease 
 		return fmt.Errorf("cut %s: %w", id, err)
 	}
 	for _, l := range links {
-		if err := w.check(l.From); err != nil {
-			return fmt.Errorf("cut %s: %w", id, err)
-		}
-		if err := w.check(l.To); err != nil {
+		if err := w.checkEnds(l); err != nil {
 			return fmt.Errorf("cut %s: %w", id, err)
 		}
 	}
@@ -103,13 +101,31 @@ func (w *World) applyCuts(ctx context.Context) error {
 	args := agent.CutArgs{Links: make([]agent.CutLink, len(links))}
 	for i, l := range links {
 		args.Links[i] = agent.CutLink{
-			From: w.nodes[l.From].addr.String(),
-			To:   w.nodes[l.To].addr.String(),
+			From: w.endAddr(l.From).String(),
+			To:   w.endAddr(l.To).String(),
 			// Rounded up: a lease of less than a millisecond is one.
 			MS: int64((left[i] + time.Millisecond - 1) / time.Millisecond),
 		}
 	}
 	return w.host.call(ctx, agent.OpCut, args, nil)
+}
+
+// checkEnds refuses a link with an end that is neither a node nor the clients.
+func (w *World) checkEnds(l harness.Link) error {
+	for _, end := range []int{l.From, l.To} {
+		if err := w.check(end); err != nil && end != harness.Clients {
+			return err
+		}
+	}
+	return nil
+}
+
+// endAddr is the address by which agents know one end of a link.
+func (w *World) endAddr(end int) netip.Addr {
+	if end == harness.Clients {
+		return agent.ClientsAddr(w.links.network)
+	}
+	return w.NodeAddr(end)
 }
 
 func checkLease(d time.Duration) error {

@@ -74,7 +74,7 @@ func (w *World) startLink(ctx context.Context, n *node) (*channel, error) {
 
 // receiver returns the agent at the end of a link.
 func (w *World) receiver(l harness.Link) (*channel, error) {
-	if err := refuse.Link(l, len(w.nodes)); err != nil {
+	if err := cmp.Or(refuse.Link(l, len(w.nodes)), w.check(l.To)); err != nil {
 		return nil, fmt.Errorf("docker: %w", err)
 	}
 	if w.closing.Load() {
@@ -88,23 +88,23 @@ func (w *World) receiver(l harness.Link) (*channel, error) {
 
 // SetLink implements [harness.World]. A message is an IPv4 packet.
 func (w *World) SetLink(ctx context.Context, l harness.Link, i harness.Impairment, lease time.Duration) error {
-	if err := refuse.Impairment(i, lease); err != nil {
+	if err := refuse.Impairment(l, i, lease); err != nil {
 		return fmt.Errorf("docker: %w", err)
 	}
 	c, err := w.receiver(l)
 	if err != nil {
 		return err
 	}
-	return c.call(ctx, agent.OpImpair, agent.ImpairArgs{From: w.NodeAddr(l.From), Impairment: i, Now: w.Now(), Lease: lease}, nil)
+	return c.call(ctx, agent.OpImpair, agent.ImpairArgs{From: w.endAddr(l.From), Impairment: i, Now: w.Now(), Lease: lease}, nil)
 }
 
 // Carried implements [harness.World]. Packets are counted at the receiver, so those that met
-// a cut are left out. Transit is how long they were held there, and Resets are those that the
+// a cut are left out. Transit is how long they were held there, and Resets and Rejected are those that the
 // receiver's kernel has acted on.
 func (w *World) Carried(ctx context.Context, l harness.Link) (carried harness.Carried, err error) {
 	c, err := w.receiver(l)
 	if err == nil {
-		err = c.call(ctx, agent.OpCarried, w.NodeAddr(l.From), &carried)
+		err = c.call(ctx, agent.OpCarried, w.endAddr(l.From), &carried)
 	}
 	return carried, err
 }

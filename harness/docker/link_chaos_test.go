@@ -3,6 +3,7 @@
 package docker_test
 
 import (
+	"context"
 	"fmt"
 	"net/url"
 	"slices"
@@ -46,7 +47,10 @@ func TestLinks(t *testing.T) {
 		{"loss, in one direction and across a restart", linkLoss},
 		{"duplicate", linkDuplicate},
 		{"reorder", linkReorder},
+		{"rate", linkRate},
+		{"corrupt", linkCorrupt},
 		{"delay", linkDelay},
+		{"clients", linkClients},
 		{"TCP hides copies", linkDuplicateTCP},
 		{"reset", linkReset},
 		{"a fault ends with its lease", linkLease},
@@ -182,6 +186,70 @@ func linkDelay(t *testing.T, w *docker.World) {
 		require.NoError(t, err)
 		require.GreaterOrEqual(t, took, slow.Delay)
 	})
+}
+
+func linkRate(t *testing.T, w *docker.World) {
+	const smallest = 8 * 29 // bits of a datagram
+	underLink(t, w, harness.Impairment{Effect: harness.LinkRate, Share: 1, Rate: 5 * burst * smallest}, func() {
+		began := time.Now()
+		sendBurst(t, w, there)
+		require.IsIncreasing(t, receive(t, w, there.To, burst))
+		require.GreaterOrEqual(t, time.Since(began), time.Second/5)
+	})
+}
+
+func linkCorrupt(t *testing.T, w *docker.World) {
+	underLink(t, w, harness.Impairment{Effect: harness.LinkCorrupt, Share: 1}, func() {
+		sendBurst(t, w, there)
+		eventually(t, "the kernel rejects all", func() bool { return carriedThere(t, w).Rejected == burst })
+		require.Empty(t, received(t, w, there.To))
+	})
+	_, err := timeFetch(t, w, there, "/ready") // connects
+	require.NoError(t, err)
+	underLink(t, w, harness.Impairment{Effect: harness.LinkCorrupt, Share: 0.001}, func() {
+		_, err := timeFetch(t, w, there, "/ready")
+		require.NoError(t, err, "TCP sends it again")
+	})
+}
+
+// linkClients delays the clients of node 1, and then cuts them off.
+func linkClients(t *testing.T, w *docker.World) {
+	ctx := t.Context()
+	ask := func(ctx context.Context) error { return testSystem{}.Ready(ctx, w.Addr(1)) }
+	under := func(f harness.Fault, meanwhile func()) {
+		require.NoError(t, f.Apply(ctx, w, lease))
+		meanwhile()
+		evidence, err := f.ProveInForce(ctx, w)
+		require.NoError(t, err)
+		require.Contains(t, evidence, "the clients' own messages")
+		require.NoError(t, f.Heal(ctx, w))
+		require.NoError(t, ask(ctx))
+		_, err = f.ProveHealed(ctx, w)
+		require.NoError(t, err)
+	}
+	under(&nemesis.Link{Links: []harness.Link{{From: harness.Clients, To: 1}}, Impairment: slow}, func() {
+		began := time.Now()
+		require.NoError(t, ask(ctx))
+		require.GreaterOrEqual(t, time.Since(began), slow.Delay)
+	})
+	cut := nemesis.NewClientPartition("p", []int{1}, []int{0, 1})
+	under(cut, func() {
+		short, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
+		defer cancel()
+		require.ErrorIs(t, ask(short), context.DeadlineExceeded)
+		_, err := timeFetch(t, w, there, "/ready")
+		require.NoError(t, err, "node 0 is reached, and reaches node 1")
+	})
+
+	require.NoError(t, cut.Apply(ctx, w, 500*time.Millisecond))
+	eventually(t, "the lease ends", func() bool { return ask(ctx) == nil })
+	require.NoError(t, ask(ctx))
+	_, err := cut.ProveInForce(ctx, w)
+	require.ErrorContains(t, err, "arrived on clients→n1, which is cut")
+}
+
+func TestClientLinksThroughPublishedPorts(t *testing.T) {
+	linkClients(t, start(t, docker.Config{Nodes: 2, Publish: true}))
 }
 
 func linkDuplicateTCP(t *testing.T, w *docker.World) {

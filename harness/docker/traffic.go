@@ -20,15 +20,13 @@ func (w *World) Traffic(ctx context.Context, links []harness.Link) ([]harness.Tr
 	}
 	args := agent.TrafficArgs{Links: make([]agent.TrafficLink, len(links))}
 	for i, l := range links {
-		from, err := w.node(l.From)
-		if err != nil {
+		if err := w.checkEnds(l); err != nil {
 			return nil, fmt.Errorf("traffic: %w", err)
 		}
-		to, err := w.node(l.To)
-		if err != nil {
-			return nil, fmt.Errorf("traffic: %w", err)
-		}
-		args.Links[i] = agent.TrafficLink{From: from.addr.String(), To: to.addr.String()}
+		args.Links[i] = agent.TrafficLink{From: w.endAddr(l.From).String(), To: w.endAddr(l.To).String()}
+	}
+	if w.closing.Load() {
+		return nil, harness.ErrClosed
 	}
 	var r agent.TrafficResult
 	if err := w.host.call(ctx, agent.OpCount, args, &r); err != nil {

@@ -131,6 +131,8 @@ func (w *World) Supports(c harness.Capability) error {
 		return nil
 	case harness.CanCut:
 		return w.cutErr
+	case harness.CanCutClients:
+		return w.countErr // no probe can stand in for the counts
 	case harness.CanSkewTimers:
 		return errTimers
 	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:

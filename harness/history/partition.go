@@ -4,11 +4,28 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 )
 
-// Link is one direction between two nodes.
+// Link is one direction between two nodes, or between a node and the [Clients].
 type Link struct{ From, To int }
+
+// Clients stands for all clients at one end of a [Link].
+const Clients = -1
+
+// OfClients reports whether the clients are at one of its ends.
+func (l Link) OfClients() bool { return l.From == Clients || l.To == Clients }
+
+// String returns "n0→n1" or "clients→n1".
+func (l Link) String() string { return endName(l.From) + "→" + endName(l.To) }
+
+func endName(end int) string {
+	if end == Clients {
+		return "clients"
+	}
+	return "n" + strconv.Itoa(end)
+}
 
 // Partition is which links a fault cut.
 type Partition struct {
@@ -36,9 +53,9 @@ func linksIn[T any](prefix string, effect Proof) (links T, ok bool) {
 
 // Sides returns the groups of nodes that the partition kept apart, the smallest first. It
 // returns nil where no two groups are apart from each other and whole in themselves: for a
-// cut in one direction, a bridge, a ring, and no partition at all.
+// cut in one direction, a bridge, a ring, a cut of clients, and no partition at all.
 func (p *Partition) Sides() [][]int {
-	if p == nil {
+	if p == nil || slices.ContainsFunc(p.Links, Link.OfClients) {
 		return nil
 	}
 	cut := make(map[int][]int, len(p.Among)) // whom a node does not reach, ascending

@@ -19,7 +19,7 @@ func (w *World) Supports(c harness.Capability) error { return Supports(w.cfg.Sys
 // Supports says whether this world can do something to a system, before one is started.
 func Supports(s harness.System, c harness.Capability) error {
 	switch c {
-	case harness.CanSkewTimers, harness.CanImpair, harness.CanDuplicate, harness.CanReset, harness.CanTerminate:
+	case harness.CanSkewTimers, harness.CanImpair, harness.CanCutClients, harness.CanDuplicate, harness.CanReset, harness.CanTerminate:
 		return nil
 	case harness.CanReconfigure:
 		return harness.CheckReconfigurable(s)
@@ -57,7 +57,7 @@ func (w *World) Cut(_ context.Context, id string, links []harness.Link, lease ti
 	w.restore(id)
 	c := &cut{links: slices.Clone(links)}
 	for _, l := range links {
-		w.cluster.Cut(l.From, l.To)
+		w.cluster.Cut(w.ends(l))
 	}
 	w.lease(&c.lease, lease, func() { w.restore(id) })
 	w.cuts[id] = c
@@ -78,7 +78,7 @@ func (w *World) restore(id string) {
 	delete(w.cuts, id)
 	w.loop.Cancel(c.lease)
 	for _, l := range c.links {
-		w.cluster.Restore(l.From, l.To)
+		w.cluster.Restore(w.ends(l))
 	}
 }
 
@@ -87,13 +87,14 @@ func (w *World) SetLink(_ context.Context, l harness.Link, i harness.Impairment,
 	if err := w.check([]harness.Link{l}); err != nil {
 		return err
 	}
-	if err := refuse.Impairment(i, lease); err != nil {
+	if err := refuse.Impairment(l, i, lease); err != nil {
 		return fmt.Errorf("program: %w", err)
 	}
 	w.loop.Cancel(w.badLinks[l])
-	w.cluster.SetLink(l.From, l.To, i)
+	from, to := w.ends(l)
+	w.cluster.SetLink(from, to, i)
 	if i != (harness.Impairment{}) {
-		w.badLinks[l] = w.loop.At(w.loop.After(lease), func() { w.cluster.SetLink(l.From, l.To, harness.Impairment{}) })
+		w.badLinks[l] = w.loop.At(w.loop.After(lease), func() { w.cluster.SetLink(from, to, harness.Impairment{}) })
 	}
 	return nil
 }
@@ -301,8 +302,10 @@ const (
 // Probe implements [harness.World]: it sends up to five probes over each link that has not
 // yet let one through, 20 ms apart.
 func (w *World) Probe(ctx context.Context, links []harness.Link) ([]bool, error) {
-	if err := w.check(links); err != nil {
-		return nil, err
+	for _, l := range links {
+		if err := cmp.Or(refuse.Probe(l, len(w.nodes)), w.loop.Closed()); err != nil {
+			return nil, fmt.Errorf("program: %w", err)
+		}
 	}
 	reached := make([]bool, len(links))
 	for range probes {

@@ -229,7 +229,7 @@ func (w *World) Traffic(_ context.Context, links []harness.Link) ([]harness.Traf
 	}
 	traffic := make([]harness.Traffic, len(links))
 	for i, l := range links {
-		traffic[i] = w.cluster.Traffic(l.From, l.To)
+		traffic[i] = w.cluster.Traffic(w.ends(l))
 	}
 	return traffic, nil
 }
@@ -239,7 +239,7 @@ func (w *World) Carried(_ context.Context, l harness.Link) (harness.Carried, err
 	if err := w.check([]harness.Link{l}); err != nil {
 		return harness.Carried{}, err
 	}
-	return w.cluster.Carried(l.From, l.To), nil
+	return w.cluster.Carried(w.ends(l)), nil
 }
 
 // Felt implements [harness.World].
@@ -266,6 +266,17 @@ func (w *World) Log(_ context.Context, i int) ([]byte, error) {
 		return nil, fmt.Errorf("program: node %d: the nodes are 0 to %d", i, len(w.nodes)-1)
 	}
 	return w.nodes[i].Machine.Log(), nil
+}
+
+// ends returns the machines of a link. That of the clients comes after the nodes.
+func (w *World) ends(l harness.Link) (from, to int) {
+	switch harness.Clients {
+	case l.From:
+		return len(w.nodes), l.To
+	case l.To:
+		return l.From, len(w.nodes)
+	}
+	return l.From, l.To
 }
 
 // check says what is wrong with links.

@@ -23,16 +23,17 @@ var (
 // (or the news that there will be none), whether or not the client still
 // waits.
 type call struct {
-	gen    uint32 // tells one user of the slot from the next
-	number uint64 // for people
-	node   int32
-	pos    int32         // place in the node's requests
-	task   *virtual.Task // nil: the client has given up
-	served bool          // the node has it
-	silent uint64        // refused or reset, where nobody is there to tell it
-	done   bool
-	resp   any
-	err    error
+	gen     uint32 // tells one user of the slot from the next
+	number  uint64 // for people
+	node    int32
+	pos     int32         // place in the node's requests
+	task    *virtual.Task // nil: the client has given up
+	served  bool          // the node has it
+	silent  uint64        // refused or reset, where nobody is there to tell it
+	done    bool
+	backoff uint8 // how often the time until it is sent again has doubled
+	resp    any
+	err     error
 }
 
 const (
@@ -86,8 +87,7 @@ func (w *World) call(ctx context.Context, t *virtual.Task, m *machine, req any) 
 	}
 	k := &w.calls[slot]
 	k.number, k.task, k.node = w.stats.Calls, t, int32(m.id)
-	it, _ := w.loop.Push(w.Now()+w.clientDelay.draw(m.toRand.Uint64()), kindRequest)
-	it.Node, it.ID, it.Msg = int32(m.id), uint64(k.gen)<<slotBits|uint64(slot), req
+	w.sendRequest(m, uint64(k.gen)<<slotBits|uint64(slot), req)
 	if w.cfg.Trace != nil {
 		w.trace(Event{Kind: EventAsk, Node: m.id, Peer: t.Worker(), ID: k.number, Msg: req})
 	}
@@ -167,8 +167,7 @@ func (w *World) answer(m *machine, id uint64, resp any, how uint64) {
 		w.silence(uint32(id&slotMask), how)
 		return
 	}
-	it, _ := w.loop.Push(w.Now()+w.clientDelay.draw(m.fromRand.Uint64()), kindAnswer)
-	it.Node, it.ID, it.Msg, it.Aux = int32(m.id), id, resp, how
+	w.sendAnswer(m, id, resp, how)
 }
 
 // silence leaves a request without an answer: its client waits until it gives up, or the

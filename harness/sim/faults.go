@@ -24,7 +24,7 @@ func (w *World) Supports(c harness.Capability) error {
 // Supports says whether this world can do something to a system, before one is started.
 func Supports(s harness.System, c harness.Capability) error {
 	switch c {
-	case harness.CanSkewTimers, harness.CanImpair, harness.CanDuplicate:
+	case harness.CanSkewTimers, harness.CanImpair, harness.CanCutClients, harness.CanDuplicate:
 		return nil
 	case harness.CanReset:
 		return errNoConnections

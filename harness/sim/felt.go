@@ -24,7 +24,7 @@ func (w *World) Traffic(_ context.Context, links []harness.Link) ([]harness.Traf
 		if err := refuse.Link(l, len(w.machines)); err != nil {
 			return nil, fmt.Errorf("sim: traffic: %w", err)
 		}
-		traffic[i] = w.links[w.linkIndex(l.From, l.To)].traffic
+		traffic[i] = w.links[w.indexOf(l)].traffic
 	}
 	return traffic, nil
 }

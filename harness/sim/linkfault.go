@@ -17,6 +17,9 @@ var (
 	errUnshared      = errors.New("sim: the nodes were told that no message arrives twice: set Config.Net.MayDuplicate")
 )
 
+// messageBytes is what a message counts as on a narrow link. It is a Go value, and has no size of its own.
+const messageBytes = 128
+
 // SetLink implements [harness.World].
 func (w *World) SetLink(_ context.Context, k harness.Link, i harness.Impairment, lease time.Duration) error {
 	l, err := w.link(k)
@@ -28,7 +31,7 @@ func (w *World) SetLink(_ context.Context, k harness.Link, i harness.Impairment,
 	case i.Effect == harness.LinkDuplicate && !w.cfg.Net.duplicates():
 		return errUnshared
 	}
-	if err := refuse.Impairment(i, lease); err != nil {
+	if err := refuse.Impairment(k, i, lease); err != nil {
 		return fmt.Errorf("sim: %w", err)
 	}
 	set := func(i harness.Impairment) {
@@ -56,17 +59,17 @@ func (w *World) link(k harness.Link) (*link, error) {
 	if err := refuse.Link(k, len(w.machines)); err != nil {
 		return nil, fmt.Errorf("sim: %w", err)
 	}
-	return &w.links[w.linkIndex(k.From, k.To)], w.loop.Closed()
+	return &w.links[w.indexOf(k)], w.loop.Closed()
 }
 
 // sendImpaired takes a message over a link that has been set. It is counted by an event of its
 // own as it arrives, so that messages on other links pay nothing for that.
 func (w *World) sendImpaired(at int64, inOrder bool, from, to int, id uint64, msg any) {
 	l := &w.links[w.linkIndex(from, to)]
-	bad, sent := l.bad, w.Now()
-	late, lost := bad.Send()
-	if lost {
-		bad.Lost++
+	bad := l.bad
+	fate := bad.Send(w.Now(), messageBytes)
+	if fate.Lost {
+		bad.Lose()
 		w.dropped(&w.stats.Lost, "lost", from, to, id, msg)
 		return
 	}
@@ -78,9 +81,9 @@ func (w *World) sendImpaired(at int64, inOrder bool, from, to int, id uint64, ms
 			w.arrive(at, from, to, id, msg)
 		})
 	}
-	heldBack := late > 0 && bad.Effect == harness.LinkReorder
-	at = l.queue(at+late, inOrder && !heldBack)
-	deliver(at, func() { bad.Arrive(sent, w.Now()) })
+	heldBack := fate.Late > 0 && bad.Effect == harness.LinkReorder
+	at = l.queue(at+fate.Late, inOrder && !heldBack)
+	deliver(at, func() { bad.Arrive(fate, w.Now()) })
 	if bad.Strikes(harness.LinkDuplicate) {
 		w.stats.Duplicated++
 		deliver(at+bad.Lateness(), func() { bad.Copies++ })

@@ -21,6 +21,7 @@ func TestBadLinks(t *testing.T) {
 	}{
 		{harness.Impairment{Effect: harness.LinkDelay, Share: 1, Delay: late, Jitter: late}, n, true},
 		{harness.Impairment{Effect: harness.LinkLoss, Share: 0.3}, 0.7 * n, true},
+		{harness.Impairment{Effect: harness.LinkCorrupt, Share: 0.3}, 0.7 * n, true},
 		{harness.Impairment{Effect: harness.LinkDuplicate, Share: 0.3, Delay: late}, 1.3 * n, false},
 		{harness.Impairment{Effect: harness.LinkReorder, Share: 0.3, Delay: late}, n, false},
 	} {
@@ -77,4 +78,20 @@ func TestBadLinksThatAreRefused(t *testing.T) {
 	} {
 		require.ErrorContains(t, w.SetLink(bg, harness.Link{From: 0, To: 1}, i, time.Second), want)
 	}
+}
+
+// A narrow link spaces a burst out, and drops what would wait for more than a second.
+func TestNarrowLink(t *testing.T) {
+	var got []arrival
+	cfg := still()
+	cfg.System = recording(&got)
+	w := newWorld(t, cfg)
+	narrow := harness.Impairment{Effect: harness.LinkRate, Share: 1, Rate: 100 * 8 * messageBytes}
+	require.NoError(t, w.SetLink(bg, harness.Link{From: 0, To: 1}, narrow, time.Minute))
+	for i := range 200 {
+		w.send(0, 1, i)
+	}
+	pass(t, w, 5*time.Second)
+	require.Len(t, got, 101)
+	require.Equal(t, time.Second, got[100].at-got[0].at)
 }

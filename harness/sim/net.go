@@ -113,7 +113,7 @@ func (w *World) Cut(_ context.Context, id string, links []harness.Link, lease ti
 		if err := refuse.Link(l, len(w.machines)); err != nil {
 			return fmt.Errorf("sim: cut %q: %w", id, err)
 		}
-		c.links = append(c.links, w.linkIndex(l.From, l.To))
+		c.links = append(c.links, w.indexOf(l))
 	}
 	slices.Sort(c.links)
 	c.links = slices.Compact(c.links)
@@ -165,7 +165,7 @@ const (
 // does to messages there.
 func (w *World) Probe(ctx context.Context, links []harness.Link) ([]bool, error) {
 	for _, l := range links {
-		if err := refuse.Link(l, len(w.machines)); err != nil {
+		if err := refuse.Probe(l, len(w.machines)); err != nil {
 			return nil, fmt.Errorf("sim: probe: %w", err)
 		}
 	}

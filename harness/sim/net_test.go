@@ -115,8 +115,8 @@ func TestCutRefusesNonsense(t *testing.T) {
 	require.Zero(t, w.links[w.linkIndex(0, 1)].cuts, "nothing is cut halfway")
 	require.ErrorContains(t, w.Cut(bg, "a", []harness.Link{{From: 1, To: 1}}, time.Second), "no link to itself")
 	require.ErrorContains(t, w.Cut(bg, "a", nil, 0), "lease")
-	_, err := w.Probe(bg, []harness.Link{{From: 0, To: -1}})
-	require.ErrorContains(t, err, "link 0→-1")
+	_, err := w.Probe(bg, []harness.Link{{From: 0, To: -2}})
+	require.ErrorContains(t, err, "link 0→-2")
 }
 
 func TestLossAndDuplicates(t *testing.T) {

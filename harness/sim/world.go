@@ -22,7 +22,7 @@ type World struct {
 	cfg         Config
 	loop        virtual.Loop
 	machines    []machine
-	links       []link // by linkIndex
+	links       []link // by indexOf
 	cuts        map[string]*cut
 	syncDelay   *sampler
 	clientDelay *sampler
@@ -68,7 +68,7 @@ func New(cfg Config) (*World, error) {
 	w := &World{
 		cfg:         cfg,
 		machines:    make([]machine, places),
-		links:       make([]link, places*places),
+		links:       make([]link, places*(places+2)),
 		cuts:        map[string]*cut{},
 		syncDelay:   compile(cfg.Disk.Sync),
 		clientDelay: compile(cfg.Net.Client),
@@ -139,7 +139,11 @@ func (w events) Happen(slot uint32, it *virtual.Item) {
 	}
 	id, resp, how := it.ID, it.Msg, it.Aux
 	w.loop.Release(slot)
-	w.returned(m, id, resp, how)
+	if w.toClients(m).passes() {
+		w.returned(m, id, resp, how)
+	} else {
+		w.retransmit(id, func() { w.sendAnswer(m, id, resp, how) })
+	}
 }
 
 // arrived marks, in an item's aux, a message that has passed the network and
@@ -166,6 +170,13 @@ func (w *World) happenAt(m *machine, slot uint32, it *virtual.Item) {
 			w.loop.Release(slot)
 			return
 		}
+	case kindRequest:
+		if it.Aux != arrived && !w.fromClients(m).passes() {
+			id, req := it.ID, it.Msg
+			w.loop.Release(slot)
+			w.retransmit(id, func() { w.sendRequest(m, id, req) })
+			return
+		}
 	case kindSynced:
 		if !m.up || it.Inc != m.inc {
 			w.loop.Release(slot)
@@ -174,7 +185,7 @@ func (w *World) happenAt(m *machine, slot uint32, it *virtual.Item) {
 		m.disk.endSync(it.Aux)
 	}
 	if m.paused {
-		if it.Kind == kindMessage {
+		if it.Kind == kindMessage || it.Kind == kindRequest {
 			it.Aux = arrived
 		}
 		m.held = append(m.held, slot)

@@ -76,6 +76,8 @@ type Faults struct {
 	Partition, Pause, Clock bool
 	Timers                  bool // monotonic clocks are wrong; Clock is about wall clocks
 	Link                    bool // messages are late, lost or doubled
+	// Clients: their links to nodes are cut or bad. Partition and Link are among nodes.
+	Clients bool
 	// Kill: processes die, by themselves or with their machines. The engine of a store that
 	// does not sync keeps its last writes in the process, so either takes them away.
 	Kill     bool
@@ -105,7 +107,7 @@ const lockedOut = "after an error of its disk a replica opens its files again, a
 
 // FaultsOf reads the kinds out of a nemesis list.
 func FaultsOf(specs []nemesis.Spec) Faults {
-	unknown := slices.Clone(specs)
+	unknown := slices.DeleteFunc(slices.Clone(specs), nemesis.Spec.StrikesClients)
 	has := func(kind string) bool {
 		before := len(unknown)
 		unknown = slices.DeleteFunc(unknown, func(s nemesis.Spec) bool { return s.Kind == kind })
@@ -120,6 +122,7 @@ func FaultsOf(specs []nemesis.Spec) Faults {
 		SlowDisk: disk("slow"), DiskFails: disk("eio") || disk("full"),
 		Join: has("join"), Leave: has("leave"), Replace: has("replace"),
 		DiskLost: slices.ContainsFunc(specs, nemesis.Spec.LosesDisk)}
+	f.Clients = slices.ContainsFunc(specs, nemesis.Spec.StrikesClients)
 	needs := func(c harness.Capability) bool {
 		return slices.ContainsFunc(specs, func(s nemesis.Spec) bool { return s.Needs() == c })
 	}
@@ -352,6 +355,8 @@ func (s Setting) available(f Faults) subject.Expectation {
 		return breaks("the clients of a node that has left are refused until they go to another")
 	case f.Pause:
 		return breaks("the clients of a paused node wait for ever")
+	case f.Clients:
+		return breaks("a client that does not reach its node in time is not served")
 	case f.Partition && f.Join:
 		return breaks("while a node joins, quorums of the replicas before and after are needed, and a side may lack one of them")
 	case f.Partition && max(s.R, s.W) > 1 && s.sloppy():

@@ -48,7 +48,7 @@ func (s Setting) used(claim checkers.Claim, f Faults) (subject.Expectation, bool
 		switch {
 		case f.Pause:
 			return breaks("a write waits in a paused node, the lease ends, and it lands on top of the next holder's"), true
-		case f.Link, f.Timers:
+		case f.Link, f.Clients, f.Timers:
 			return breaks("a write that is late, or was given up half way, takes effect after the lease has ended"), true
 		case f.Clock:
 			return breaks("a node whose clock is ahead takes a lease for over that is not, and two clients hold the lock"), true

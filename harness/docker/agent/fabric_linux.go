@@ -18,7 +18,7 @@ import (
 //
 //	table bridge NAME { flags owner
 //	    set cut { type ipv4_addr . ipv4_addr; flags timeout }
-//	    chain forward {
+//	    chain cut {
 //	        type filter hook forward priority -200
 //	        ether type ip  ip saddr . ip daddr @cut  counter drop
 //	    }
@@ -29,7 +29,8 @@ import (
 // rule is keyed by address, so it holds across restarts, and drops one
 // direction at a time. Each element has a timeout: the kernel heals the link,
 // whatever becomes of the agent. With flag owner (Linux 5.12 and later) the
-// kernel removes the table with the agent's socket.
+// kernel removes the table with the agent's socket. The same chain at the hooks
+// input and output cuts the links of the clients.
 type fabric struct {
 	name, network string
 
@@ -121,20 +122,12 @@ func (f *fabric) build() error {
 	if err := f.conn.AddSet(f.set, nil); err != nil {
 		return err
 	}
-	accept := nftables.ChainPolicyAccept
-	forward := f.conn.AddChain(&nftables.Chain{
-		Name: "forward", Table: f.tbl, Type: nftables.ChainTypeFilter, Policy: &accept,
-		Hooknum: nftables.ChainHookForward, Priority: nftables.ChainPriorityRef(-200),
-	})
-	f.conn.AddRule(&nftables.Rule{Table: f.tbl, Chain: forward, Exprs: []expr.Any{
-		&expr.Meta{Key: expr.MetaKeyPROTOCOL, Register: 1},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{0x08, 0x00}}, // IPv4
-		// The source and destination addresses lie side by side.
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: 12, Len: 8},
-		&expr.Lookup{SourceRegister: 1, SetName: f.set.Name, SetID: f.set.ID},
-		&expr.Counter{},
-		&expr.Verdict{Kind: expr.VerdictDrop},
-	}})
+	network, err := parseNetwork(f.network)
+	if err != nil {
+		return err
+	}
+	drop := append(inSet(f.set), &expr.Counter{}, &expr.Verdict{Kind: expr.VerdictDrop})
+	addChains(f.conn, f.tbl, "cut", -200, onLinks(network, drop), nftables.ChainHookForward, nftables.ChainHookInput, nftables.ChainHookOutput)
 	return f.conn.Flush()
 }
 

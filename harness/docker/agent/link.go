@@ -20,3 +20,8 @@ type ImpairArgs struct {
 	Now        int64              `json:"now"` // by the run's clock, for Carried.Since
 	Lease      time.Duration      `json:"lease_ns"`
 }
+
+// ClientsAddr stands for the clients at one end of a link. It is the network's gateway, from
+// which they come directly or through a proxy. Through a published port they may keep an
+// address of their own, so TCP from and to any address outside of the network is taken for theirs too.
+func ClientsAddr(network netip.Prefix) netip.Addr { return network.Masked().Addr().Next() }

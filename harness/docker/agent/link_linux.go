@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"slices"
@@ -48,9 +47,9 @@ type delivery struct {
 }
 
 func newLinks(network string) (player, error) {
-	prefix, err := netip.ParsePrefix(network)
+	prefix, err := parseNetwork(network)
 	if err != nil {
-		return nil, fmt.Errorf("network in %s: %w", EnvNetwork, err)
+		return nil, err
 	}
 	s := &links{network: prefix, began: time.Now(), from: map[netip.Addr]*link{}}
 	s.alarm = time.AfterFunc(time.Hour, func() { s.locked(s.deliverDue) })
@@ -115,7 +114,7 @@ func (s *links) set(a ImpairArgs) (err error) {
 }
 
 // carried adds what the kernel has seen to the agent's own counts. So packets that escape
-// the queue contradict the fault, and a reset that the node's kernel ignored is none.
+// the queue contradict the fault, and a reset or a flipped bit that the node's kernel ignored is none.
 func (s *links) carried(from netip.Addr) (harness.Carried, error) {
 	l := s.from[from]
 	if l == nil || s.err != nil {
@@ -129,26 +128,36 @@ func (s *links) carried(from netip.Addr) (harness.Carried, error) {
 	passed := now.passed - l.before.passed
 	c.Sent += passed
 	c.Arrived += passed
+	c.Bytes += now.bytes - l.before.bytes
+	c.Rejected = min(c.Rejected, now.rejected-l.before.rejected)
 	c.Resets = min(l.forged, now.resets-l.before.resets)
 	return c, nil
 }
 
 // take decides the fate of a packet that waits in the queue.
 func (s *links) take(p held) error {
-	l, came := s.from[p.source()], s.now()
+	sender := p.source()
+	if !s.network.Contains(sender) {
+		sender = ClientsAddr(s.network)
+	}
+	l, came := s.from[sender], s.now()
 	if l == nil {
 		return p.accept()
 	}
+	fate := l.Send(came, len(p.packet))
 	arrive := func() error {
-		l.Arrive(came, s.now())
+		l.Arrive(fate, s.now())
 		return p.accept()
 	}
-	switch late, lost := l.Send(); {
-	case lost:
+	switch {
+	case fate.Lost && l.Effect == harness.LinkCorrupt && p.checksummed():
+		l.Lose()
+		return p.replace(p.corrupted())
+	case fate.Lost:
 		l.Lost++
 		return p.drop()
-	case late > 0:
-		s.deliverAt(came+late, arrive)
+	case fate.Late > 0:
+		s.deliverAt(came+fate.Late, arrive)
 		return nil
 	case p.hasTCPData() && l.Strikes(harness.LinkReset):
 		l.forged++

@@ -25,7 +25,8 @@ import (
 //
 // A packet is counted as it comes from its sender's interface, and again as it goes
 // out to its receiver's. The cut lies between the two and is no part of either, so a
-// cut that lets some packets pass is seen here, whatever became of the probes.
+// cut that lets some packets pass is seen here, whatever became of the probes. The
+// clients' packets begin at the hook output and end at input, which have the same chains.
 type meter struct {
 	sent, delivered *nftables.Set
 }
@@ -36,16 +37,16 @@ const maxLinks = 1 << 16
 
 // start adds the counters to the table.
 func (m *meter) start(conn *nftables.Conn, table *nftables.Table, network string) error {
-	prefix, err := netip.ParsePrefix(network)
-	if err != nil || !prefix.Addr().Is4() || prefix.Bits()%8 != 0 {
-		return fmt.Errorf("network %q in %s: want an IPv4 network of whole bytes", network, EnvNetwork)
-	}
-	// The kernel's own names for the first and the last place in a bridge's path.
-	m.sent, err = count(conn, table, prefix, "sent", nftables.ChainHookPrerouting, -300)
+	prefix, err := parseNetwork(network)
 	if err != nil {
 		return err
 	}
-	m.delivered, err = count(conn, table, prefix, "delivered", nftables.ChainHookPostrouting, 300)
+	// The first and the last places in a bridge's path.
+	m.sent, err = count(conn, table, prefix, "sent", -300, nil, nftables.ChainHookPrerouting, nftables.ChainHookOutput)
+	if err != nil {
+		return err
+	}
+	m.delivered, err = count(conn, table, prefix, "delivered", 300, nil, nftables.ChainHookPostrouting, nftables.ChainHookInput)
 	if err != nil {
 		return err
 	}
@@ -55,8 +56,8 @@ func (m *meter) start(conn *nftables.Conn, table *nftables.Table, network string
 	return nil
 }
 
-// count makes one chain with its set. What one of the rules in except takes is not counted.
-func count(conn *nftables.Conn, table *nftables.Table, network netip.Prefix, name string, hook *nftables.ChainHook, priority int32, except ...[]expr.Any) (*nftables.Set, error) {
+// count makes a set, and chains that count into it. What one of the rules in except takes is not counted.
+func count(conn *nftables.Conn, table *nftables.Table, network netip.Prefix, name string, priority nftables.ChainPriority, except []rule, hooks ...*nftables.ChainHook) (*nftables.Set, error) {
 	pair, err := nftables.ConcatSetType(nftables.TypeIPAddr, nftables.TypeIPAddr)
 	if err != nil {
 		return nil, err
@@ -65,36 +66,8 @@ func count(conn *nftables.Conn, table *nftables.Table, network netip.Prefix, nam
 	if err := conn.AddSet(set, nil); err != nil {
 		return nil, err
 	}
-	accept := nftables.ChainPolicyAccept
-	chain := conn.AddChain(&nftables.Chain{
-		Name: name, Table: table, Type: nftables.ChainTypeFilter, Policy: &accept,
-		Hooknum: hook, Priority: nftables.ChainPriorityRef(nftables.ChainPriority(priority)),
-	})
-	ipv4 := []expr.Any{
-		&expr.Meta{Key: expr.MetaKeyPROTOCOL, Register: 1},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{0x08, 0x00}},
-	}
-	// Probes are known by the first bytes of their payload, 8 after the UDP header.
-	probe := append(ipv4[:2:2],
-		&expr.Meta{Key: expr.MetaKeyL4PROTO, Register: 1},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{unix.IPPROTO_UDP}},
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 8, Len: uint32(len(probeMagic))},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte(probeMagic)},
-		&expr.Verdict{Kind: expr.VerdictReturn},
-	)
-	own := ipv4[:2:2]
-	bytes := network.Masked().Addr().AsSlice()[:network.Bits()/8]
-	for _, offset := range []uint32{12, 16} { // source, destination
-		own = append(own,
-			&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: offset, Len: uint32(len(bytes))},
-			&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: bytes})
-	}
-	own = append(own,
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: 12, Len: 8},
-		&expr.Dynset{SrcRegKey: 1, SetName: set.Name, SetID: set.ID, Operation: uint32(unix.NFT_DYNSET_OP_UPDATE), Exprs: []expr.Any{&expr.Counter{}}})
-	for _, exprs := range slices.Concat([][]expr.Any{probe}, except, [][]expr.Any{own}) {
-		conn.AddRule(&nftables.Rule{Table: table, Chain: chain, Exprs: exprs})
-	}
+	update := rule{&expr.Dynset{SrcRegKey: 1, SetName: set.Name, SetID: set.ID, Operation: uint32(unix.NFT_DYNSET_OP_UPDATE), Exprs: rule{&expr.Counter{}}}}
+	addChains(conn, table, name, priority, slices.Concat([]rule{skipProbes}, except, onLinks(network, update)), hooks...)
 	return set, nil
 }
 

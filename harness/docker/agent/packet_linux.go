@@ -15,6 +15,7 @@ type packet []byte
 const (
 	ipHeader  = 20
 	tcpHeader = 20
+	udpHeader = 8
 )
 
 func (p packet) source() netip.Addr      { return netip.AddrFrom4([4]byte(p[12:])) }
@@ -42,6 +43,20 @@ func (p packet) sealed() packet {
 		pseudo := binary.BigEndian.AppendUint16([]byte{0, unix.IPPROTO_TCP}, uint16(len(tcp)))
 		binary.BigEndian.PutUint16(tcp[16:], checksum(slices.Concat(addresses, pseudo, tcp, padding)))
 	}
+	return p
+}
+
+// checksummed reports whether the receiver is sure to notice a flipped bit in its last byte.
+// A datagram may come without a checksum, and flips in two of its fragments may cancel out.
+func (p packet) checksummed() bool {
+	whole, first := int(binary.BigEndian.Uint16(p[2:])) == len(p), binary.BigEndian.Uint16(p[6:])&0x1fff == 0
+	udp := p.payload()
+	return whole && (p.isTCP() || first && p[9] == unix.IPPROTO_UDP && len(udp) > udpHeader && udp[6]|udp[7] != 0)
+}
+
+// corrupted flips the last bit, and returns p.
+func (p packet) corrupted() packet {
+	p.sealed()[len(p)-1] ^= 1
 	return p
 }
 

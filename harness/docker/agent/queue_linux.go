@@ -39,7 +39,7 @@ import (
 //	    }
 //	}
 //
-// Packets of healthy links and of clients never leave the kernel. Links heal without the
+// Packets of healthy links never leave the kernel. Links heal without the
 // agent: by the timeouts if it stands still, and by the flag bypass once it is gone. The
 // table goes with the namespace.
 type queue struct {
@@ -73,7 +73,7 @@ func (q *queue) open(network netip.Prefix, take func(held), fail func(error)) (e
 	if err := q.build(network); err != nil {
 		return fmt.Errorf("lead packets to the queue: %w (this needs nftables with dynamic sets, and the kernel options NFT_COMPAT and NETFILTER_XT_TARGET_NFQUEUE)", err)
 	}
-	_, err = connectionsReset()
+	_, err = q.counts(ClientsAddr(network))
 	return err
 }
 
@@ -112,35 +112,26 @@ func (q *queue) build(network netip.Prefix) (err error) {
 		return err
 	}
 	const loopback = 1 // the index of that interface, over which copies come
-	copies := []expr.Any{
-		&expr.Meta{Key: expr.MetaKeyIIF, Register: 1},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: binary.NativeEndian.AppendUint32(nil, loopback)},
-		&expr.Verdict{Kind: expr.VerdictReturn},
-	}
-	tcp := []expr.Any{
-		&expr.Meta{Key: expr.MetaKeyL4PROTO, Register: 1},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{unix.IPPROTO_TCP}},
-	}
-	taken := [][]expr.Any{copies, append(tcp, q.ruleFor(queueTCP)...), q.ruleFor(queueRest)}
-	if q.passed, err = count(q.rules, table, network, "passed", nftables.ChainHookPrerouting, queuePriority, taken...); err != nil {
+	copies := slices.Concat(metaIs(expr.MetaKeyIIF, binary.NativeEndian.AppendUint32(nil, loopback)...), skip)
+	taken := slices.Concat(
+		[]rule{copies},
+		onLinks(network, slices.Concat(inSet(q.bad), isTCP, enqueue(queueTCP))),
+		[]rule{slices.Concat(loadHeader(sourceAt, 4), inSet(q.bad), enqueue(queueRest))})
+	if q.passed, err = count(q.rules, table, network, "passed", queuePriority, taken, nftables.ChainHookPrerouting); err != nil {
 		return err
 	}
 	return q.rules.Flush()
 }
 
-// ruleFor leads the packets of bad links to a queue. It uses iptables' target, since some
+// enqueue leads packets to a queue. It uses iptables' target, since some
 // kernels lack the statement that nftables has for it.
-func (q *queue) ruleFor(number uint16) []expr.Any {
+func enqueue(number uint16) rule {
 	const flagBypass = 1
 	var info xt.Unknown // struct xt_NFQ_info_v3: first queue, number of queues, flags, padding
 	for _, field := range []uint16{number, 1, flagBypass, 0} {
 		info = binary.NativeEndian.AppendUint16(info, field)
 	}
-	return []expr.Any{
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: 12, Len: 4},
-		&expr.Lookup{SourceRegister: 1, SetName: q.bad.Name, SetID: q.bad.ID},
-		&expr.Target{Name: "NFQUEUE", Rev: 3, Info: &info},
-	}
+	return rule{&expr.Target{Name: "NFQUEUE", Rev: 3, Info: &info}}
 }
 
 // divert leads a sender's packets to the queue for a time; 0 ends that.
@@ -185,8 +176,10 @@ func (q *queue) inject(p packet) error {
 
 // kernelCounts is what the kernel has seen so far.
 type kernelCounts struct {
-	passed uint64 // packets of one sender that did not go to the queue
-	resets uint64 // established connections of this node that were reset, by anybody
+	passed   uint64 // packets of one sender that did not go to the queue
+	bytes    uint64 // of those
+	rejected uint64 // packets of TCP and UDP with a wrong checksum, from anybody
+	resets   uint64 // established connections of this node that were reset, by anybody
 }
 
 func (q *queue) counts(from netip.Addr) (c kernelCounts, err error) {
@@ -200,26 +193,25 @@ func (q *queue) counts(from netip.Addr) (c kernelCounts, err error) {
 		}
 		if bytes.HasPrefix(e.Key, from.AsSlice()) {
 			c.passed += e.Counter.Packets
+			c.bytes += e.Counter.Bytes
 		}
 	}
-	c.resets, err = connectionsReset()
+	snmp, err := os.ReadFile("/proc/net/snmp")
+	c.resets, c.rejected = sumOf(string(snmp), "EstabResets"), sumOf(string(snmp), "InCsumErrors")
 	return c, err
 }
 
-// connectionsReset reads tcpEstabResets (RFC 4022) of this network namespace.
-func connectionsReset() (uint64, error) {
-	const path, name = "/proc/net/snmp", "EstabResets"
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return 0, err
-	}
+// sumOf adds up a counter over the protocols of /proc/net/snmp (RFC 4022, RFC 4113). One that
+// cannot be read is 0, which proves nothing.
+func sumOf(snmp, name string) (sum uint64) {
 	column := -1 // a line of names is followed by one of values
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(snmp) {
 		fields := strings.Fields(line)
 		if 0 <= column && column < len(fields) {
-			return strconv.ParseUint(fields[column], 10, 64)
+			n, _ := strconv.ParseUint(fields[column], 10, 64)
+			sum += n
 		}
 		column = slices.Index(fields, name)
 	}
-	return 0, fmt.Errorf("no %s in %s", name, path)
+	return sum
 }

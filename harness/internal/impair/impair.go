@@ -17,6 +17,7 @@ type Link struct {
 	rand   rand.PCG
 	struck bool  // any message so far
 	latest int64 // when the youngest message that has arrived was sent
+	idle   int64 // from when on a narrow link has carried all that it was given
 }
 
 // New returns a link that has an impairment from now on.
@@ -37,27 +38,60 @@ func (l *Link) Strikes(e harness.LinkEffect) bool {
 // Lateness draws how many nanoseconds longer something takes that is late.
 func (l *Link) Lateness() int64 { return int64(l.Delay) + int64(l.rand.Uint64()%uint64(l.Jitter+1)) }
 
-// Send counts a message, and draws how much longer it takes or whether it is lost.
-func (l *Link) Send() (late int64, lost bool) {
+// Message is one on its way. Times are in nanoseconds.
+type Message struct {
+	Sent  int64
+	Bytes int
+	Late  int64 // how much longer it takes
+	Lost  bool
+}
+
+const (
+	// longestQueue is the buffer before a narrow link. What would wait longer is dropped.
+	longestQueue = int64(time.Second)
+	// noticeable is for how long a narrow link has to hold a message up for it to count as late.
+	noticeable = int64(time.Millisecond)
+)
+
+// Send counts a message, and decides its fate.
+func (l *Link) Send(now int64, bytes int) Message {
 	l.Sent++
-	if l.Strikes(harness.LinkDelay) || l.Strikes(harness.LinkReorder) {
-		return l.Lateness(), false
+	m := Message{Sent: now, Bytes: bytes}
+	switch {
+	case l.Effect == harness.LinkRate:
+		if m.Lost = l.idle-now > longestQueue; !m.Lost {
+			l.idle = max(l.idle, now) + (8*int64(bytes)*int64(time.Second)+l.Rate-1)/l.Rate
+			m.Late = l.idle - now
+		}
+	case l.Strikes(harness.LinkDelay), l.Strikes(harness.LinkReorder):
+		m.Late = l.Lateness()
+	default:
+		m.Lost = l.Strikes(harness.LinkLoss) || l.Strikes(harness.LinkCorrupt)
 	}
-	return 0, l.Strikes(harness.LinkLoss)
+	return m
+}
+
+// Lose counts a message that no process gets.
+func (l *Link) Lose() {
+	l.Lost++
+	if l.Effect == harness.LinkCorrupt {
+		l.Rejected++
+	}
 }
 
 // Arrive counts a message that has reached the other machine.
-func (l *Link) Arrive(sent, now int64) {
-	took := time.Duration(now - sent)
+func (l *Link) Arrive(m Message, now int64) {
+	took := time.Duration(now - m.Sent)
 	l.Arrived++
+	l.Bytes += uint64(m.Bytes)
 	l.Transit += took
-	if l.Delay > 0 && took >= l.Delay {
+	if l.Delay > 0 && took >= l.Delay || l.Rate > 0 && m.Late >= noticeable && int64(took) >= m.Late {
 		l.Late++
-		if sent < l.latest {
+		if m.Sent < l.latest {
 			l.Overtaken++
 		}
 	}
-	l.latest = max(l.latest, sent)
+	l.latest = max(l.latest, m.Sent)
 }
 
 // Report returns the counts so far. A nil Link has none.

@@ -18,9 +18,9 @@ func Lease(d time.Duration) error {
 	return nil
 }
 
-// Link refuses a link that is not between two of the nodes.
+// Link refuses a link that is not between two of the nodes, or one of them and the clients.
 func Link(l harness.Link, nodes int) error {
-	if l.From < 0 || l.From >= nodes || l.To < 0 || l.To >= nodes {
+	if min(l.From, l.To) < harness.Clients || max(l.From, l.To) >= nodes {
 		return fmt.Errorf("link %d→%d: the nodes are 0 to %d", l.From, l.To, nodes-1)
 	}
 	if l.From == l.To {
@@ -29,12 +29,20 @@ func Link(l harness.Link, nodes int) error {
 	return nil
 }
 
-// Impairment refuses what no link can have, or not for so long. A healthy link needs no lease.
-func Impairment(i harness.Impairment, lease time.Duration) error {
+// Probe refuses a link over which no probe can be sent.
+func Probe(l harness.Link, nodes int) error {
+	if l.OfClients() {
+		return fmt.Errorf("link %s: probes go from node to node", l)
+	}
+	return Link(l, nodes)
+}
+
+// Impairment refuses what a link cannot have, or not for so long. A healthy link needs no lease.
+func Impairment(l harness.Link, i harness.Impairment, lease time.Duration) error {
 	if i == (harness.Impairment{}) {
 		return nil
 	}
-	return errors.Join(i.Validate(), Lease(lease))
+	return errors.Join(i.ValidateOn(l), Lease(lease))
 }
 
 // Clock refuses a drift that no clock has, and a monotonic clock that does not advance.

@@ -64,6 +64,9 @@ func DrawReach(run *rundir.Run) *Strips {
 			if a == b {
 				r.Label = fmt.Sprintf("node %d", a)
 			}
+			if a == history.Clients {
+				r.Label = fmt.Sprintf("clients ↔ %d", b)
+			}
 			rows[[2]int{a, b}] = r
 		}
 		return r
@@ -98,6 +101,8 @@ func DrawReach(run *rundir.Run) *Strips {
 			switch back := cut[history.Link{From: l.To, To: l.From}]; {
 			case back && l.From > l.To: // drawn with the other way
 				continue
+			case back && l.OfClients():
+				b.Class, b.Title = "cut", fmt.Sprintf("the clients cut off from %d\n%s", l.To, bar.Title)
 			case back:
 				b.Class, b.Title = "cut", fmt.Sprintf("%d and %d cut off from each other\n%s", l.From, l.To, bar.Title)
 			default:

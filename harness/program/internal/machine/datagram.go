@@ -74,9 +74,9 @@ func (s *datagramSocket) send(at int64, to netip.AddrPort, b []byte) errno {
 			}
 		})
 	}
-	l.carry(at, func(arrived bool) {
+	l.carry(at, udpHeaders+len(b), func(arrived bool) {
 		if arrived && !target.take(d, to) && s.remote.IsValid() {
-			target.c.link(target, s.m).carry(target.c.clock.Now(), func(arrived bool) {
+			target.c.link(target, s.m).carry(target.c.clock.Now(), 2*udpHeaders, func(arrived bool) {
 				if arrived {
 					s.refused = true
 					s.owner.notify()

@@ -68,8 +68,14 @@ func (l *link) pass(at int64, r *rand.PCG, done func(arrived bool)) {
 	l.c.at(at+delay, func() { done(!lost && l.cuts == 0) })
 }
 
+// The bytes that a packet has before its data on Linux, with those of IPv4.
+const (
+	tcpHeaders = 52
+	udpHeaders = 28
+)
+
 // carry is pass for what programs say. It arrives only at a machine that is on.
-func (l *link) carry(at int64, done func(arrived bool)) {
+func (l *link) carry(at int64, bytes int, done func(arrived bool)) {
 	l.traffic.Sent++
 	end := func(arrived bool) {
 		if arrived {
@@ -80,21 +86,21 @@ func (l *link) carry(at int64, done func(arrived bool)) {
 	if l.bad == nil {
 		l.pass(at, &l.rand, end)
 	} else {
-		l.passImpaired(at, end)
+		l.passImpaired(at, bytes, end)
 	}
 }
 
 // passImpaired is pass over a link that has been set.
-func (l *link) passImpaired(at int64, done func(arrived bool)) {
+func (l *link) passImpaired(at int64, bytes int, done func(arrived bool)) {
 	bad := l.bad
-	late, lost := bad.Send()
-	l.pass(at+late, &l.rand, func(arrived bool) {
-		if lost {
-			bad.Lost++
+	fate := bad.Send(at, bytes)
+	l.pass(at+fate.Late, &l.rand, func(arrived bool) {
+		if fate.Lost {
+			bad.Lose()
 		} else if arrived {
-			bad.Arrive(at, l.c.clock.Now())
+			bad.Arrive(fate, l.c.clock.Now())
 		}
-		done(arrived && !lost)
+		done(arrived && !fate.Lost)
 	})
 }
 
@@ -112,6 +118,7 @@ const (
 
 // parcel is what insist takes over a link.
 type parcel struct {
+	bytes   int                  // of data
 	again   int64                // after what time it is sent again first
 	over    func(tries int) bool // reports whether that is of no use any more
 	lost    func()               // each time; nil: nobody cares
@@ -122,7 +129,7 @@ type parcel struct {
 func (l *link) insist(at int64, p parcel) { l.try(at, 0, p) }
 
 func (l *link) try(at int64, tries int, p parcel) {
-	l.carry(at, func(arrived bool) {
+	l.carry(at, tcpHeaders+p.bytes, func(arrived bool) {
 		if arrived {
 			p.arrived()
 			return

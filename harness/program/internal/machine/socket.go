@@ -82,7 +82,8 @@ func (s *socket) send(at int64, g *segment) {
 			}
 			return s.forgotten() || s.broken != success
 		},
-		lost: g.lost,
+		bytes: len(g.data),
+		lost:  g.lost,
 		arrived: func() {
 			g.arrived = true
 			s.deliver()

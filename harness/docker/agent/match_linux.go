@@ -1,0 +1,83 @@
+package agent
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/google/nftables"
+	"github.com/google/nftables/expr"
+	"golang.org/x/sys/unix"
+)
+
+// rule is a rule of nftables, or a part of one.
+type rule = []expr.Any
+
+// Where the addresses are in the header of IPv4.
+const sourceAt, destinationAt = 12, 16
+
+var (
+	isIPv4 = metaIs(expr.MetaKeyPROTOCOL, 0x08, 0x00)
+	isTCP  = metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_TCP)
+	skip   = rule{&expr.Verdict{Kind: expr.VerdictReturn}}
+	// Probes are known by the first bytes of their payload, 8 after the UDP header.
+	skipProbes = slices.Concat(isIPv4, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP), rule{
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 8, Len: uint32(len(probeMagic))},
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte(probeMagic)},
+	}, skip)
+)
+
+func metaIs(key expr.MetaKey, value ...byte) rule {
+	return rule{&expr.Meta{Key: key, Register: 1}, &expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: value}}
+}
+
+// loadHeader puts bytes of the IP header into register 1.
+func loadHeader(at, bytes int) rule {
+	return rule{&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: uint32(at), Len: uint32(bytes)}}
+}
+
+// inSet matches if register 1 begins with a key of the set.
+func inSet(s *nftables.Set) rule {
+	return rule{&expr.Lookup{SourceRegister: 1, SetName: s.Name, SetID: s.ID}}
+}
+
+func parseNetwork(text string) (netip.Prefix, error) {
+	network, err := netip.ParsePrefix(text)
+	if err != nil || !network.Addr().Is4() || network.Bits()%8 != 0 {
+		return netip.Prefix{}, fmt.Errorf("network %q in %s: want an IPv4 network of whole bytes", text, EnvNetwork)
+	}
+	return network, nil
+}
+
+// onLinks returns the rules that do something to all packets of a network's links. The action
+// finds the link in register 1: source, then destination, either of which may be [ClientsAddr].
+func onLinks(network netip.Prefix, action rule) []rule {
+	prefix := network.Masked().Addr().AsSlice()[:network.Bits()/8]
+	ends := func(source, destination expr.CmpOp) rule {
+		return slices.Concat(
+			loadHeader(sourceAt, len(prefix)), rule{&expr.Cmp{Op: source, Register: 1, Data: prefix}},
+			loadHeader(destinationAt, len(prefix)), rule{&expr.Cmp{Op: destination, Register: 1, Data: prefix}},
+			loadHeader(sourceAt, 8))
+	}
+	clients := func(word uint32) rule { // register 1 is made of the first four words
+		return rule{&expr.Immediate{Register: unix.NFT_REG32_00 + word, Data: ClientsAddr(network).AsSlice()}}
+	}
+	const inside, outside = expr.CmpOpEq, expr.CmpOpNeq
+	return []rule{
+		slices.Concat(isIPv4, ends(inside, inside), action),
+		slices.Concat(isIPv4, isTCP, ends(outside, inside), clients(0), action),
+		slices.Concat(isIPv4, isTCP, ends(inside, outside), clients(1), action),
+	}
+}
+
+// addChains adds a chain with the same rules at each of the hooks.
+func addChains(conn *nftables.Conn, table *nftables.Table, name string, priority nftables.ChainPriority, rules []rule, hooks ...*nftables.ChainHook) {
+	for _, hook := range hooks {
+		chain := conn.AddChain(&nftables.Chain{
+			Name: fmt.Sprint(name, *hook), Table: table, Type: nftables.ChainTypeFilter, Hooknum: hook, Priority: &priority,
+		})
+		for _, r := range rules {
+			conn.AddRule(&nftables.Rule{Table: table, Chain: chain, Exprs: r})
+		}
+	}
+}

@@ -1,0 +1,89 @@
+package sim
+
+import (
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// Clients have connections, unlike nodes: a request or an answer that is dropped is sent again,
+// later and later as TCP does it, and none arrives twice.
+const (
+	retransmission = 200 * time.Millisecond
+	maxBackoff     = 9
+)
+
+// indexOf returns where a link is in World.links. Those of the clients come last.
+func (w *World) indexOf(l harness.Link) int {
+	switch harness.Clients {
+	case l.From:
+		return w.linkIndex(len(w.machines), l.To)
+	case l.To:
+		return w.linkIndex(len(w.machines)+1, l.From)
+	}
+	return w.linkIndex(l.From, l.To)
+}
+
+func (w *World) fromClients(m *machine) *link {
+	return &w.links[w.indexOf(harness.Link{From: harness.Clients, To: m.id})]
+}
+
+func (w *World) toClients(m *machine) *link {
+	return &w.links[w.indexOf(harness.Link{From: m.id, To: harness.Clients})]
+}
+
+// passes reports whether what has come to the end of a link gets through, and counts it if so.
+func (l *link) passes() bool {
+	if l.cuts > 0 {
+		return false
+	}
+	l.traffic.Delivered++
+	return true
+}
+
+func (w *World) sendRequest(m *machine, id uint64, req any) {
+	l, at := w.fromClients(m), w.Now()+w.clientDelay.draw(m.toRand.Uint64())
+	l.traffic.Sent++
+	bad := l.bad
+	if bad == nil {
+		w.requestAt(at, m, id, req)
+		return
+	}
+	fate := bad.Send(w.Now(), messageBytes)
+	if fate.Lost {
+		bad.Lose()
+		w.retransmit(id, func() { w.sendRequest(m, id, req) })
+		return
+	}
+	w.loop.At(at+fate.Late, func() {
+		if l.cuts == 0 {
+			bad.Arrive(fate, w.Now())
+		}
+		w.requestAt(w.Now(), m, id, req)
+	})
+}
+
+func (w *World) requestAt(at int64, m *machine, id uint64, req any) {
+	it, _ := w.loop.Push(at, kindRequest)
+	it.Node, it.ID, it.Msg, it.Aux = int32(m.id), id, req, 0
+}
+
+func (w *World) sendAnswer(m *machine, id uint64, resp any, how uint64) {
+	w.toClients(m).traffic.Sent++
+	it, _ := w.loop.Push(w.Now()+w.clientDelay.draw(m.fromRand.Uint64()), kindAnswer)
+	it.Node, it.ID, it.Msg, it.Aux = int32(m.id), id, resp, how
+}
+
+// retransmit calls send after a while, unless the client has given the call up by then.
+func (w *World) retransmit(id uint64, send func()) {
+	slot := uint32(id & slotMask)
+	k := &w.calls[slot]
+	w.later(retransmission<<k.backoff, func() {
+		if w.calls[slot].task == nil {
+			w.freeCall(slot)
+		} else {
+			send()
+		}
+	})
+	k.backoff = min(k.backoff+1, maxBackoff)
+}

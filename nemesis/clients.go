@@ -1,0 +1,105 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// ofClients is the shape of a partition, and the option of a bad link, that strikes between the
+// clients and nodes. No probe takes that way, so the clients' own traffic is all the proof.
+const ofClients = "clients"
+
+// StrikesClients says that it is a fault between the clients and nodes, and none among nodes.
+func (s Spec) StrikesClients() bool {
+	return (s.Kind == partitionKind.Name || s.Kind == linkKind.Name) && s.Has(ofClients)
+}
+
+// NewClientPartition cuts all clients from some of the members, in both directions.
+func NewClientPartition(id string, from, members []int) *Partition {
+	from = sorted(from)
+	return &Partition{ID: id, Shape: ofClients, Text: "cut from " + nodeList(from), Among: sorted(members), Links: clientLinks(from)}
+}
+
+func drawClientPartition(d Draw) harness.Fault {
+	from := d.Targets("one", "minority", "majority")
+	if from == nil || len(d.Free) < len(d.Members) {
+		return nil
+	}
+	return NewClientPartition(d.ID, from, d.Members)
+}
+
+func clientLinks(nodes []int) (links []harness.Link) {
+	for _, n := range nodes {
+		links = append(links, harness.Link{From: harness.Clients, To: n}, harness.Link{From: n, To: harness.Clients})
+	}
+	return links
+}
+
+// hinders reports whether a fault would be in the way of a change of the members. That is asked
+// for over the clients' links, where it would also pass for their traffic.
+func hinders(f, other harness.Fault) bool {
+	_, changes := other.(harness.Reconfiguration)
+	return changes && harness.StrikesClients(f)
+}
+
+// whose names the owner of the messages that prove a fault.
+func whose(f harness.Fault) string {
+	if harness.StrikesClients(f) {
+		return "the clients'"
+	}
+	return "the system's"
+}
+
+// Variant returns "clients" for a partition of those, and "" for any among nodes.
+func (p *Partition) Variant() string {
+	if p.Shape == ofClients {
+		return ofClients
+	}
+	return ""
+}
+
+// clientsStopped waits for a request or an answer to meet the cut. If it is due, one has to.
+func (p *Partition) clientsStopped(ctx context.Context, w harness.World, patience time.Duration, due bool) (string, error) {
+	stopped, arrived, err := p.watchClients(ctx, w, patience, p.cut, p.Links, func(t harness.Traffic) uint64 { return t.Sent })
+	if err == nil && stopped == 0 && due {
+		err = errors.New("the clients have sent nothing over the links that are cut: they did not notice")
+	}
+	return proved(err, fmt.Sprintf("of the clients' own messages and the answers %d were stopped there, and %d arrived elsewhere", stopped, arrived))
+}
+
+// clientsBack waits for a message to arrive over a link that was cut.
+func (p *Partition) clientsBack(ctx context.Context, w harness.World) (string, error) {
+	back, _, err := p.watchClients(ctx, w, feltPatience, p.restored, nil, func(t harness.Traffic) uint64 { return t.Delivered })
+	if err == nil && back == 0 {
+		err = errors.New("none of the clients' own messages has arrived over the links that were cut")
+	}
+	return proved(err, fmt.Sprintf("of the clients' own messages and the answers %d arrived over the links that were cut", back))
+}
+
+// watchClients waits until count finds something on the partition's links, and returns its sum
+// and what has arrived on links that are not cut. The traffic must agree with cut. It looks twice
+// at least, since a message that was only just sent is not stopped yet.
+func (p *Partition) watchClients(ctx context.Context, w harness.World, patience time.Duration, since []harness.Traffic, cut []harness.Link, count func(harness.Traffic) uint64) (sum, arrived uint64, err error) {
+	earlier, all, wrong := since, p.all(), error(nil)
+	err = watch(ctx, w, patience, func() (bool, error) {
+		now, err := p.traffic(ctx, w)
+		if err != nil {
+			return false, err
+		}
+		sum = 0
+		for i, t := range delta(earlier, since) {
+			if slices.Contains(p.Links, all[i]) {
+				sum += count(t)
+			}
+		}
+		_, arrived, wrong = p.own(now, earlier, since, cut)
+		earlier = now
+		return sum > 0, nil
+	})
+	return sum, arrived, errors.Join(err, wrong)
+}

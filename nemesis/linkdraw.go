@@ -1,0 +1,126 @@
+package nemesis
+
+import (
+	"errors"
+	"regexp"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// A proof waits for a late message, so delay and jitter together stay well within the margin of a lease.
+var (
+	linkLateness  = Duration("DELAY", time.Millisecond, 3*time.Second)
+	linkJitter    = Duration("jitter=TIME", 0, 3*time.Second)
+	linkShare     = Percent("SHARE", 0.001, 1)
+	linkBandwidth = BitRate("RATE", 1e3, 1e10)
+	linkPair      = NewAmount("nI-nJ|nI-to-nJ", parsePair)
+
+	linkOptions = []Option{
+		linkLateness.For(linkDelay, linkDuplicate, linkReorder),
+		linkJitter.For(linkDelay, linkDuplicate, linkReorder),
+		linkShare.For(linkLoss, linkReset, linkDuplicate, linkReorder, linkCorrupt),
+		linkBandwidth.For(linkRate),
+		linkPair.Option, OneOf(ofClients), Target,
+	}
+)
+
+var pairForm = regexp.MustCompile(`^n(\d{1,4})-(to-)?n(\d{1,4})$`)
+
+// parsePair reads "n0-n1", which is both directions, or "n0-to-n1".
+func parsePair(text string) ([]harness.Link, error) {
+	m := pairForm.FindStringSubmatch(text)
+	if m == nil {
+		return nil, ErrOtherOption
+	}
+	from, _ := strconv.Atoi(m[1]) // a few digits
+	to, _ := strconv.Atoi(m[3])
+	switch {
+	case from == to:
+		return nil, errors.New("a node has no link to itself")
+	case m[2] != "":
+		return []harness.Link{{From: from, To: to}}, nil
+	}
+	return []harness.Link{{From: from, To: to}, {From: to, To: from}}, nil
+}
+
+func linkConflicts(d Draw) error {
+	if _, pair := linkPair.In(d); pair && (d.Has(ofClients) || d.Target() != "") {
+		return errors.New("it says twice what it strikes: make two entries of it")
+	}
+	if d.Has(ofClients) && d.Has(linkDuplicate) {
+		return harness.Impairment{Effect: harness.LinkDuplicate}.ValidateOn(harness.Link{From: harness.Clients})
+	}
+	return nil
+}
+
+func drawLink(d Draw) harness.Fault {
+	variant := d.Choose(linkDelay, linkLoss, linkReset)
+	if variant == "" || len(d.Free) < len(d.Members) {
+		return nil
+	}
+	l := &Link{Impairment: drawImpairment(d, variant)}
+	if l.Links = drawBadLinks(d); l.Links == nil {
+		return nil
+	}
+	return l
+}
+
+// drawImpairment draws the amounts that the entry does not give. A given delay has no jitter
+// unless that is given too.
+func drawImpairment(d Draw, variant string) harness.Impairment {
+	i := harness.Impairment{Effect: harness.LinkEffect(variant), Share: 1}
+	if variant == linkRate {
+		i.Rate = linkBandwidth.Or(d, 32_000<<d.Rand.IntN(5))
+		return i
+	}
+	if variant != linkDelay {
+		i.Share = linkShare.Or(d, float64(5+d.Rand.IntN(46))/100)
+	}
+	if variant == linkDelay || variant == linkDuplicate || variant == linkReorder {
+		var given bool
+		if i.Delay, given = linkLateness.In(d); !given {
+			i.Delay = d.Between(20*time.Millisecond, 300*time.Millisecond)
+			i.Jitter = d.Between(0, i.Delay)
+		}
+		i.Jitter = linkJitter.Or(d, i.Jitter)
+	}
+	return i
+}
+
+// drawBadLinks returns nil if the nodes that it takes are not there.
+func drawBadLinks(d Draw) (links []harness.Link) {
+	pair, paired := linkPair.In(d)
+	switch {
+	case paired:
+		if slices.Contains(d.Members, pair[0].From) && slices.Contains(d.Members, pair[0].To) {
+			return pair
+		}
+		return nil
+	case d.Has(ofClients):
+		for _, n := range d.Targets("one", "minority", "majority") {
+			links = append(links, harness.Link{From: harness.Clients, To: n})
+		}
+		return links
+	case d.Target() != "":
+		return drawAround(d, d.Targets())
+	}
+	return drawAround(d, d.Pick(1))
+}
+
+// drawAround strikes between the nodes and each of the others, in one direction or in both: a
+// single pair may have nothing to say to each other.
+func drawAround(d Draw, nodes []int) (links []harness.Link) {
+	for i, node := range nodes {
+		for _, peer := range d.Members {
+			if !slices.Contains(nodes[:i+1], peer) {
+				out, in := harness.Link{From: node, To: peer}, harness.Link{From: peer, To: node}
+				ways := [][]harness.Link{{out}, {in}, {out, in}}
+				links = append(links, ways[d.Rand.IntN(len(ways))]...)
+			}
+		}
+	}
+	return links
+}
