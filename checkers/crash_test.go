@@ -39,6 +39,8 @@ func TestNoCrash(t *testing.T) {
 			"a process ended only when its disk had failed (1 time): after EIO node 1 exited with status 1, 1 s into the run"},
 		{"a node that refuses damaged files", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, At: 1e9, How: "refused to start", Damaged: true}}}, Held,
 			"a process ended only when its disk had failed (1 time): after damage to its files node 1 refused to start, 1 s into the run"},
+		{"a node that a fault leaves no memory", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, How: harness.OOMKilled, OutOf: harness.Memory}}}, Held,
+			"a process ended only over a fault (1 time): under a limit of memory, node 1 was killed for want of memory"},
 		{"that excuses no other", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped, refused}}, Broken,
 			"node 0 refused to start, 4 s into the run; its log ends: record 7 is damaged"},
 		{"without a log", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, How: "was killed for want of memory", At: 1e9}}}, Broken,

@@ -93,6 +93,9 @@ type Crash struct {
 	// fault had given it that error: while the fault was in force, or within a second of the
 	// error. The world starts such a node again when its disk works.
 	DiskError string `json:"disk_error,omitempty"`
+	// OutOf is likewise the resource over whose [Limit] it has ended: it was killed for want of
+	// memory, or gave up after a call had failed. It is started again when the limit is lifted.
+	OutOf Resource `json:"out_of,omitempty"`
 	// Damaged says that it has no DiskError, and has exited, called panic or refused to start
 	// after a fault had taken something durable from its files: see [Felt.Betrayed]. The world
 	// does not start it again.

@@ -62,7 +62,19 @@ type World interface {
 
 	// Pause stops a node's process from running, without its noticing.
 	Pause(ctx context.Context, node int, lease time.Duration) error
+	// Suspend is Pause by SIGSTOP, to all processes of the node. They can notice that
+	// afterwards, where there is a kernel: by SIGCONT, and by calls that return EINTR.
+	Suspend(ctx context.Context, node int, lease time.Duration) error
+	// Resume ends both.
 	Resume(ctx context.Context, node int) error
+
+	// SetLimit makes a resource scarce for a node that runs, in place of the limit before.
+	// The zero Limit gives it back what it had, and so does a restart. A node that has ended
+	// over a limit is started again when that is lifted. After limiting descriptors the world
+	// connects to the node once: a server whose clients stay connected might never need one.
+	SetLimit(ctx context.Context, node int, l Limit, lease time.Duration) error
+	// Pressure tells what the node has met of the limit in force.
+	Pressure(ctx context.Context, node int) (Pressure, error)
 
 	// SetClock changes one of a node's clocks: the wall clock, or the monotonic
 	// one with its timers. Under the zero Clock the former tells the true time,
@@ -243,6 +255,8 @@ const (
 	CanReset     Capability = "reset"
 	// CanTerminate: a process can be asked to end.
 	CanTerminate Capability = "stop"
+	// CanSuspend: processes can be paused by SIGSTOP.
+	CanSuspend Capability = "suspend"
 	// CanReconfigure: the system's members can be changed, see
 	// [CheckReconfigurable].
 	CanReconfigure Capability = "reconfigure"

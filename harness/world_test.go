@@ -66,6 +66,14 @@ func (w *memWorld) Start(_ context.Context, node int) error {
 	return nil
 }
 
+func (w *memWorld) Suspend(context.Context, int, time.Duration) error { return errors.ErrUnsupported }
+func (w *memWorld) SetLimit(context.Context, int, harness.Limit, time.Duration) error {
+	return errors.ErrUnsupported
+}
+func (w *memWorld) Pressure(context.Context, int) (harness.Pressure, error) {
+	return harness.Pressure{}, errors.ErrUnsupported
+}
+
 func (w *memWorld) setDown(node int, down bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -36,7 +36,8 @@ func (l *plan) follow(from int) {
 			}
 			p := l.blank(spec, rand.New(rand.NewPCG(before.rng.Uint64(), uint64(spec))))
 			p.name, p.follows, p.first = fmt.Sprintf("%s-%d", before.name, spec), before.name, l.count(spec) == 0
-			p.at = before.at + before.length + time.Duration(p.rng.Int64N(int64(catchUp)))
+			l.out[i].length = before.inForce() // its nodes are wanted as soon as they are back
+			p.at = before.at + before.inForce() + time.Duration(p.rng.Int64N(int64(catchUp)))
 			if p.length = before.length / 2; p.length > 0 && p.at+p.length <= l.length {
 				l.persist(p)
 			}

@@ -206,16 +206,23 @@ func (f *FailingDisk) ProveHealed(ctx context.Context, w harness.World) (string,
 
 // restarted waits until a target has had another process, if the fault has ended one.
 func (f *FailingDisk) restarted(ctx context.Context, w harness.World, i int) (string, error) {
-	n := f.Targets[i]
+	if f.incarnations == nil {
+		return "", nil
+	}
+	return revived(ctx, w, f.incarnations[i], func(c harness.Crash) bool { return c.Node == f.Targets[i] && c.At >= f.since && c.DiskError != "" })
+}
+
+// revived waits until the node of such a crash, if there is one, has had another incarnation.
+func revived(ctx context.Context, w harness.World, incarnation uint64, such func(harness.Crash) bool) (string, error) {
 	crashes, err := w.Crashes(ctx)
-	at := slices.IndexFunc(crashes, func(c harness.Crash) bool { return c.Node == n && c.At >= f.since && c.DiskError != "" })
-	if err != nil || at < 0 || f.incarnations == nil {
+	at := slices.IndexFunc(crashes, such)
+	if err != nil || at < 0 {
 		return "", err
 	}
-	again := false
+	n, again := crashes[at].Node, false
 	err = watch(ctx, w, diskPatience, func() (bool, error) {
 		s, err := w.Status(ctx, n)
-		again = s.Incarnation != f.incarnations[i]
+		again = s.Incarnation != incarnation
 		return again, err
 	})
 	if err == nil && !again {

@@ -28,6 +28,7 @@ func cases() map[string]func() harness.Fault {
 		"power one":          func() harness.Fault { return &nemesis.Power{Kill: nemesis.Kill{Targets: []int{1}}} },
 		"power all":          func() harness.Fault { return &nemesis.Power{Kill: nemesis.Kill{Targets: []int{0, 1, 2}}} },
 		"pause two":          func() harness.Fault { return &nemesis.Pause{Targets: []int{0, 2}} },
+		"pause sigstop":      func() harness.Fault { return &nemesis.Pause{Targets: []int{1}, Signal: true} },
 		"clock jump":         func() harness.Fault { return &nemesis.Clock{Targets: []int{0, 1}, Offset: -3 * time.Second} },
 		"bitflip":            func() harness.Fault { return &nemesis.Bitflip{Target: 1, Every: 10 * time.Millisecond} },
 		"zero": func() harness.Fault {
@@ -97,6 +98,7 @@ func (deaf) Kill(context.Context, int, time.Duration) error                     
 func (deaf) LosePower(context.Context, []int, harness.PowerLoss, time.Duration) error { return nil }
 func (deaf) Start(context.Context, int) error                                         { return nil }
 func (deaf) Pause(context.Context, int, time.Duration) error                          { return nil }
+func (deaf) Suspend(context.Context, int, time.Duration) error                        { return nil }
 func (deaf) SetDisk(context.Context, int, harness.Disk, time.Duration) error          { return nil }
 func (deaf) SetClock(context.Context, int, harness.Clock, time.Duration) error        { return nil }
 

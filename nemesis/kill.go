@@ -17,6 +17,14 @@ type Kill struct {
 	Targets []int
 	// Grace is how long they have after SIGTERM until SIGKILL; 0: they are killed at once.
 	Grace time.Duration `json:",omitempty"`
+	// Restart names the variant that has decided how long the episode is, if one has.
+	Restart string `json:",omitempty"`
+	// Lives are how long each process of a loop runs until it is killed in its turn.
+	Lives []time.Duration `json:",omitempty"`
+
+	down       time.Duration // the length that was drawn for the episode; 0: any
+	gone, back int64         // when the last kill and the restart were done
+	lived      [][]string    // by target, the Lives as they were
 
 	before []uint64         // incarnations, to prove that the process is another one
 	felt   []harness.Felt   // before; nil: this world cannot see it
@@ -34,9 +42,9 @@ const (
 var killKind = Kind{
 	Name:         "kill",
 	Doc:          "kill -9 nodes (stop: SIGTERM first), and restart them on the same disk",
-	Variants:     append(slices.Clone(sizes), killStop),
-	OnlyNamed:    []string{killStop},
-	Options:      []Option{Target},
+	Variants:     slices.Concat(sizes, []string{killStop}, restartVariants),
+	OnlyNamed:    append([]string{killStop}, restartVariants...),
+	Options:      []Option{Target, quickDown.For(restartQuick), loopTimes.For(restartLoop), loopLife.For(restartLoop)},
 	Needs:        harness.CanKill,
 	VariantNeeds: map[string]harness.Capability{killStop: harness.CanTerminate},
 	On:           Process,
@@ -48,7 +56,7 @@ var killKind = Kind{
 			grace = stopGrace
 		}
 		if t := d.Targets(restarts...); t != nil {
-			return &Kill{Targets: t, Grace: grace}
+			return (&Kill{Targets: t, Grace: grace}).drawRestart(d)
 		}
 		return nil
 	},
@@ -64,17 +72,17 @@ var restarts = []string{"one", "one", "minority", "majority", "all"}
 // Kind implements harness.Fault.
 func (k *Kill) Kind() string { return killKind.Name }
 
-// Variant returns "stop" if there is a grace period. The other variants differ in size only.
+// Variant returns "stop" if there is a grace period, and else the Restart. A size is not told.
 func (k *Kill) Variant() string {
 	if k.Grace > 0 {
 		return killStop
 	}
-	return ""
+	return k.Restart
 }
 
 func (k *Kill) String() string {
-	if k.Grace > 0 {
-		return killStop + ": " + nodeList(k.Targets)
+	if v := k.Variant(); v != "" {
+		return v + ": " + nodeList(k.Targets)
 	}
 	return nodeList(k.Targets)
 }
@@ -94,7 +102,14 @@ func (k *Kill) Apply(ctx context.Context, w harness.World, lease time.Duration) 
 			return err
 		})
 	}
-	return each(ctx, w, k.Targets, func(ctx context.Context, _, n int) error { return w.Kill(ctx, n, lease) })
+	k.lived = make([][]string, len(k.Targets))
+	defer func() { k.gone = w.Now() }()
+	return each(ctx, w, k.Targets, func(ctx context.Context, i, n int) error {
+		if err := w.Kill(ctx, n, lease); err != nil {
+			return err
+		}
+		return k.loop(ctx, w, i, lease)
+	})
 }
 
 // note looks at the processes while they run.
@@ -137,7 +152,7 @@ func (k *Kill) ProveApplied(ctx context.Context, w harness.World) (string, error
 		return "", err
 	}
 	signalled, err := k.signalled()
-	return proved(err, "no process on "+nodeList(k.Targets)+signalled)
+	return proved(err, "no process on "+nodeList(k.Targets)+signalled+k.looped())
 }
 
 // signalled sees that SIGTERM, if it was sent, has reached each process.
@@ -158,6 +173,7 @@ func (k *Kill) ProveInForce(ctx context.Context, w harness.World) (string, error
 
 // Heal implements harness.Fault.
 func (k *Kill) Heal(ctx context.Context, w harness.World) error {
+	defer func() { k.back = w.Now() }()
 	return each(ctx, w, k.Targets, func(ctx context.Context, i, n int) error {
 		if err := w.Start(ctx, n); err != nil && !refuses(ctx, w, n) {
 			return err
@@ -202,7 +218,7 @@ func (k *Kill) restarted(ctx context.Context, w harness.World) (evidence string,
 		}
 		return nil
 	})
-	evidence, err = proved(err, "new processes on "+nodeList(k.Targets)+strings.Join(refused, ""))
+	evidence, err = proved(err, "new processes on "+nodeList(k.Targets)+k.downtime()+strings.Join(refused, ""))
 	if err != nil || k.felt == nil {
 		return evidence, nil, err
 	}
@@ -212,5 +228,5 @@ func (k *Kill) restarted(ctx context.Context, w harness.World) (evidence string,
 
 // Validate refuses a stored fault that could not have been drawn.
 func (k *Kill) Validate() error {
-	return bound.Range[time.Duration]{Field: "Grace", Most: time.Hour}.Check(k.Grace)
+	return errors.Join(bound.Range[time.Duration]{Field: "Grace", Most: time.Hour}.Check(k.Grace), k.validateRestart())
 }

@@ -105,7 +105,7 @@ var registered []Kind
 
 // builtIn is the order of the kinds of this package. What a seed draws for "all" rests
 // on it.
-var builtIn = []string{"partition", "kill", "power", "pause", "clock", "link", diskKind, joins, leaves, replaces}
+var builtIn = []string{"partition", "kill", "power", "pause", "clock", "link", diskKind, resourceKind, joins, leaves, replaces}
 
 // Register adds a kind of fault: it can be named in --nemesis and is listed in --help,
 // schedules draw it from their seed, and it is stored and replayed with them. It is

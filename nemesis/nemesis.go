@@ -11,6 +11,7 @@
 //	clients.go    the clients are cut from some nodes
 //	link.go       links that delay, lose, corrupt, throttle, reset, duplicate or reorder
 //	kill.go       SIGKILL, or SIGTERM first, and restart on the same disk
+//	restart.go    that restart at once, quickly, late or in a loop
 //	power.go      machines lose their power, and with it what was not synced
 //	pause.go      the process stands still, and does not know it
 //	clock.go      the wall clock jumps or drifts
@@ -21,6 +22,7 @@
 //	slowdisk.go   syncs take longer
 //	lyingdisk.go  syncs do nothing
 //	amnesia.go    files are truncated or rolled back while their node is down
+//	resource.go   too little processor time, memory or descriptors
 //	members.go    a node joins, leaves, or is replaced
 //
 // How a world does any of this does not belong here.

@@ -41,6 +41,16 @@ func OneOf(choices ...string) Option {
 	}}
 }
 
+// either returns an option that is one of two, which exclude each other.
+func either(a, b Option) Option {
+	return Option{forms: slices.Concat(a.forms, b.forms), check: func(word string) error {
+		if a.matches(word) {
+			return a.check(word)
+		}
+		return b.check(word)
+	}}
+}
+
 // For confines the option to some variants; "" stands for an entry that names none.
 func (o Option) For(variants ...string) Option {
 	o.variants = variants

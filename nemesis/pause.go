@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -14,6 +15,8 @@ import (
 // garbage collection, a VM migration or an overloaded machine does.
 type Pause struct {
 	Targets []int
+	// Signal says that it is done by SIGSTOP, and not by the freezer.
+	Signal bool `json:",omitempty"`
 
 	since int64            // when they were seen standing still
 	still []harness.Status // as they were then
@@ -22,18 +25,23 @@ type Pause struct {
 // pauseWatch is how long a paused process is watched standing still.
 const pauseWatch = 50 * time.Millisecond
 
+// sigstop is the variant that pauses by a signal.
+const sigstop = "sigstop"
+
 var pauseKind = Kind{
-	Name:     "pause",
-	Doc:      "stop the processes of nodes, and let them go on later",
-	Variants: sizes,
-	Options:  []Option{Target},
-	Needs:    harness.CanPause,
-	On:       Process,
-	Stops:    true,
-	InAll:    true,
+	Name:         "pause",
+	Doc:          "stop the processes of nodes, and let them go on later",
+	Variants:     append(slices.Clone(sizes), sigstop),
+	OnlyNamed:    []string{sigstop},
+	Options:      []Option{Target},
+	Needs:        harness.CanPause,
+	VariantNeeds: map[string]harness.Capability{sigstop: harness.CanSuspend},
+	On:           Process,
+	Stops:        true,
+	InAll:        true,
 	Draw: func(d Draw) harness.Fault {
 		if t := d.Targets("one", "one", "minority", "majority"); t != nil {
-			return &Pause{Targets: t}
+			return &Pause{Targets: t, Signal: d.Variant == sigstop}
 		}
 		return nil
 	},
@@ -45,14 +53,31 @@ func init() { Register(pauseKind) }
 // Kind implements harness.Fault.
 func (p *Pause) Kind() string { return pauseKind.Name }
 
-func (p *Pause) String() string { return nodeList(p.Targets) }
+// Variant returns "sigstop" for a pause by that signal. The other variants differ in size only.
+func (p *Pause) Variant() string {
+	if p.Signal {
+		return sigstop
+	}
+	return ""
+}
+
+func (p *Pause) String() string {
+	if p.Signal {
+		return sigstop + ": " + nodeList(p.Targets)
+	}
+	return nodeList(p.Targets)
+}
 
 // Nodes implements harness.Fault.
 func (p *Pause) Nodes() []int { return p.Targets }
 
 // Apply implements harness.Fault.
 func (p *Pause) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
-	return each(ctx, w, p.Targets, func(ctx context.Context, i, n int) error { return w.Pause(ctx, n, lease) })
+	pause := w.Pause
+	if p.Signal {
+		pause = w.Suspend
+	}
+	return each(ctx, w, p.Targets, func(ctx context.Context, i, n int) error { return pause(ctx, n, lease) })
 }
 
 // ProveApplied watches the processes make no progress.

@@ -61,6 +61,9 @@ func (l *plan) inGap(p planned, place func(planned) bool) {
 
 // place draws an episode's fault. It says no if there are too few nodes for it.
 func (l *plan) place(p planned) bool {
+	if !p.stretch(l.length) {
+		return false
+	}
 	d := Draw{Rand: p.rng, ID: p.name, Variant: p.variant, Members: l.members(&p), Size: l.size(&p), Spare: l.spare(), options: p.options}
 	d.possible = func(variant string) bool {
 		s := Spec{Kind: p.kind.Name, Variant: variant}

@@ -207,7 +207,7 @@ type planned struct {
 }
 
 func (p *planned) episode() harness.Episode {
-	return harness.Episode{At: p.at, For: p.length, Fault: p.fault, Aim: p.aim}
+	return harness.Episode{At: p.at, For: p.inForce(), Fault: p.fault, Aim: p.aim}
 }
 
 // change is what it changes of the members.

@@ -125,6 +125,14 @@ func (w *World) Felt(context.Context, int) (harness.Felt, error)  { return harne
 func (w *World) Crashes(context.Context) ([]harness.Crash, error) { return nil, errClients }
 func (w *World) Log(context.Context, int) ([]byte, error)         { return nil, errClients }
 
+func (w *World) Suspend(context.Context, int, time.Duration) error { return errClients }
+func (w *World) SetLimit(context.Context, int, harness.Limit, time.Duration) error {
+	return errClients
+}
+func (w *World) Pressure(context.Context, int) (harness.Pressure, error) {
+	return harness.Pressure{}, errClients
+}
+
 // errBuild is why no image can be made here.
 var errBuild = errors.New("docker: the nodes' programs are built by who runs the cluster, and not by its clients")
 

@@ -11,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/moby/moby/api/types/container"
+	"github.com/moby/moby/api/types/mount"
 	"github.com/moby/moby/api/types/network"
 	"github.com/testcontainers/testcontainers-go"
 
@@ -32,15 +33,35 @@ type spec struct {
 	publishOn netip.Addr
 	pid       string // mode of the process namespace
 	users     string // mode of the user namespace
+	cgroups   string // mode of the cgroup namespace
 	sysctls   map[string]string
 	binds     []string
 	files     []File
+
+	// See [Container].
+	mounts  []Mount
+	devices []string
+	cpus    float64
+	memory  int64
 
 	autoRemove bool
 
 	agent bool // attached, and confined to caps
 	caps  []string
 	fuse  bool // it may mount FUSE
+}
+
+// equip gives a container its capabilities, limits, mounts and devices.
+func (s spec) equip(h *container.HostConfig) {
+	h.CapAdd = s.caps
+	h.NanoCPUs = int64(s.cpus * 1e9)
+	h.Memory, h.MemorySwap = s.memory, s.memory // no swap on top of it
+	for _, m := range s.mounts {
+		h.Mounts = append(h.Mounts, mount.Mount{Type: mount.TypeBind, Source: m.Source, Target: m.Target, ReadOnly: m.ReadOnly})
+	}
+	for _, d := range s.devices {
+		h.Devices = append(h.Devices, container.DeviceMapping{PathOnHost: d, PathInContainer: d, CgroupPermissions: "rw"})
+	}
 }
 
 // create makes a container through testcontainers; it is not started.
@@ -62,8 +83,10 @@ func (e *engine) create(ctx context.Context, s spec) (created, error) {
 			h.Sysctls = s.sysctls
 			h.Binds = s.binds
 			h.AutoRemove = s.autoRemove
+			h.CgroupnsMode = container.CgroupnsMode(s.cgroups)
+			s.equip(h)
 			if s.agent {
-				h.CapDrop, h.CapAdd = []string{"ALL"}, s.caps
+				h.CapDrop = []string{"ALL"}
 				h.SecurityOpt = []string{"no-new-privileges"}
 				h.ReadonlyRootfs = true
 			}

@@ -237,6 +237,7 @@ func (w *World) tellCrash(c *crash, m events.Message) {
 		return
 	}
 	w.blameDisk(ctx, c, m.Actor.Attributes["exitCode"])
+	w.blameLimit(c, m.Actor.Attributes["exitCode"])
 }
 
 // logTime is a time as the engine's log takes it.

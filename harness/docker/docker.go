@@ -123,6 +123,18 @@ type Container struct {
 	// configuration.
 	Files []File
 	User  string
+
+	// Mounts are files and directories of the engine's machine. No fault acts on them.
+	Mounts []Mount
+	// Devices are those of the engine's machine that the node may read and write: "/dev/fuse".
+	Devices []string
+	// Capabilities are those of Linux beyond the engine's usual ones: "IPC_LOCK".
+	Capabilities []string
+	// CPUs is how many processors' time the node may use: 0.5. Zero is no limit.
+	CPUs float64
+	// Memory is how many bytes the node may use. Zero is no limit. To be killed at this
+	// limit is a crash.
+	Memory int64
 }
 
 // ErrNoEngine is wrapped by [Start]'s error when no container engine answers.

@@ -198,6 +198,8 @@ func duty(role, node string) (what string, vital bool) {
 		return "the agent that impairs the links to node " + node, false
 	case agent.RoleDisks:
 		return "the agent that serves the nodes' disks", true
+	case agent.RoleProcess:
+		return "the agent that stops or limits the nodes' processes", true // nobody else can undo that
 	case agent.RoleHolder:
 		return "the holder of the address of node " + node, true
 	case agent.RoleClock:
@@ -227,7 +229,7 @@ func (w *World) endOf(ctx context.Context, c *channel) string {
 func ending(s *container.State) string {
 	switch {
 	case s.OOMKilled:
-		return "was killed for want of memory"
+		return harness.OOMKilled
 	case s.ExitCode > 128 && s.ExitCode < 128+65:
 		return fmt.Sprintf("was killed by signal %d", s.ExitCode-128)
 	}

@@ -36,11 +36,13 @@ type node struct {
 	probePort int
 	run       Container
 	container atomic.Pointer[box] // nil: the node is a spare
+	suspended atomic.Int64        // the main process that has got SIGSTOP; 0: none
 
 	mu     sync.Mutex // held over every change of the process
 	past   []byte     // what containers before this one have logged
 	killed lease
 	paused lease
+	limit  limit
 	disk   disk
 	clock  clock
 }
@@ -169,6 +171,9 @@ func (w *World) start(ctx context.Context, n *node) error {
 			return err
 		}
 	}
+	if err := w.forgetLimit(ctx, n); err != nil {
+		return fmt.Errorf("start node %d: %w", n.number, err)
+	}
 	if err := w.startProcess(ctx, n); err != nil {
 		return err
 	}
@@ -265,12 +270,16 @@ func (w *World) Resume(ctx context.Context, number int) error {
 
 func (w *World) resume(ctx context.Context, n *node) error {
 	n.paused.end()
+	if err := w.sigcont(ctx, n); err != nil {
+		return fmt.Errorf("resume node %d: %w", n.number, err)
+	}
 	w.watcher.expect(n.number, events.ActionUnPause)
 	if err := w.engine.ContainerUnpause(ctx, n.id()); err != nil {
-		if s, _, statusErr := w.inspect(ctx, n); statusErr == nil && !s.Paused {
+		if s, _, statusErr := w.inspect(ctx, n); statusErr != nil || s.Paused {
+			return fmt.Errorf("resume node %d: %w", n.number, err)
+		} else if !s.Up {
 			return nil // nothing to resume
 		}
-		return fmt.Errorf("resume node %d: %w", n.number, err)
 	}
 	if err := w.reapplyClock(ctx, n); err != nil {
 		return fmt.Errorf("resume node %d: its clock: %w", n.number, err)
@@ -337,7 +346,7 @@ func (w *World) inspect(ctx context.Context, n *node) (s harness.Status, pid int
 		return s, 0, fmt.Errorf("status of node %d: when it started: %w", n.number, err)
 	}
 	return harness.Status{
-		Up: c.State.Running, Paused: c.State.Paused,
+		Up: c.State.Running, Paused: c.State.Paused || c.State.Running && n.suspended.Load() == int64(c.State.Pid),
 		Incarnation: uint64(started.UnixNano()),
 	}, c.State.Pid, nil
 }

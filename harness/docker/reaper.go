@@ -84,12 +84,14 @@ func (w *World) Close(ctx context.Context) error {
 			n.mu.Lock()
 			n.killed.end()
 			n.paused.end()
+			n.limit.lease.end()
 			n.disk.lease.end()
 			n.clock.drop()
 			n.mu.Unlock()
 		}
 		w.preparing.Wait()
 		w.links.close()
+		w.processes.close()
 		return w.engine.sweep(ctx, w.run, "")
 	})
 }

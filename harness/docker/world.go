@@ -31,6 +31,7 @@ type World struct {
 
 	agentImage, nodeImage string
 	nodes                 []*node
+	processes             processAgents
 	disks                 disks
 
 	reaper   *channel
@@ -129,6 +130,9 @@ func (w *World) Supports(c harness.Capability) error {
 	switch c {
 	case harness.CanKill, harness.CanTerminate, harness.CanPause:
 		return nil
+	case harness.CanSuspend, harness.CanLimitCPU, harness.CanLimitMemory, harness.CanLimitDescriptors:
+		_, err := w.processAgent(c)
+		return err
 	case harness.CanCut:
 		return w.cutErr
 	case harness.CanCutClients:
@@ -222,6 +226,9 @@ func (w *World) bringUp(ctx context.Context) error {
 			known = append(known, peers[i])
 		}
 		n.run = w.cfg.System.Container(i, known)
+		if err := n.run.Validate(); err != nil {
+			return fmt.Errorf("docker: %s: Container(%d): %w", w.cfg.System.Name(), i, err)
+		}
 		tasks = append(tasks, func() error { return w.startNode(ctx, n, direct) })
 	}
 	if err := w.startDisks(ctx); err != nil {
@@ -354,6 +361,7 @@ func (w *World) createNode(ctx context.Context, n *node) error {
 	s := spec{
 		name: n.name, image: w.nodeImage, labels: l,
 		entrypoint: c.Entrypoint, cmd: c.Cmd, env: c.Env, user: c.User, files: c.Files,
+		mounts: c.Mounts, devices: c.Devices, caps: c.Capabilities, cpus: c.CPUs, memory: c.Memory,
 		network: "container:" + w.holderName(n),
 	}
 	if c.DataDir != "" {

@@ -21,6 +21,10 @@ func Supports(s harness.System, c harness.Capability) error {
 	switch c {
 	case harness.CanSkewTimers, harness.CanImpair, harness.CanCutClients, harness.CanDuplicate, harness.CanReset, harness.CanTerminate:
 		return nil
+	case harness.CanSuspend, harness.CanLimitMemory, harness.CanLimitDescriptors:
+		return nil
+	case harness.CanLimitCPU:
+		return errCPU
 	case harness.CanReconfigure:
 		return harness.CheckReconfigurable(s)
 	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanChooseLoss, harness.CanPause, harness.CanClock:
@@ -216,6 +220,11 @@ func (w *World) Pause(_ context.Context, i int, lease time.Duration) error {
 	return nil
 }
 
+// Suspend implements [harness.World]. Here it is the same as Pause.
+func (w *World) Suspend(ctx context.Context, node int, lease time.Duration) error {
+	return w.Pause(ctx, node, lease)
+}
+
 // Resume implements [harness.World].
 func (w *World) Resume(_ context.Context, i int) error {
 	n, err := w.node(i)
@@ -286,10 +295,12 @@ func (w *World) setDisk(i int, d harness.Disk) {
 	w.revive(i)
 }
 
-// revive starts a node that has ended over an error of its disk, if the disk works again,
+// revive starts a node that has ended over an error of its disk or a limit, if that is healed,
 // as its operator would. A node that was killed or wiped since stays down.
 func (w *World) revive(i int) {
-	if n := &w.nodes[i]; n.ended.DiskError != "" && n.down == (virtual.Timer{}) && !n.DiskFails() {
+	n := &w.nodes[i]
+	lifted := n.ended.OutOf != "" && n.Machine.Pressure().Limit == harness.Limit{}
+	if n.down == (virtual.Timer{}) && (lifted || n.ended.DiskError != "" && !n.DiskFails()) {
 		w.bootLater(i)
 	}
 }

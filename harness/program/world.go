@@ -39,6 +39,7 @@ var _ harness.World = (*World)(nil)
 type node struct {
 	*machine.Machine
 	down, pause, clock, disk virtual.Timer // when each fault ends by itself
+	limit                    virtual.Timer // likewise
 	boot                     virtual.Timer // when its process starts
 	waiting                  []*virtual.Task
 	ended                    machine.Exit // how its latest process has ended by itself
@@ -92,9 +93,20 @@ func (w *World) container(i int) docker.Container {
 	return w.cfg.System.Container(i, peers)
 }
 
+// honours refuses a container that needs what no simulated machine has.
+func honours(c docker.Container) error {
+	if len(c.Mounts)+len(c.Devices) > 0 {
+		return errors.New("a simulated machine has no Mounts or Devices: give it Files, or use containers")
+	}
+	return c.Validate()
+}
+
 // start runs a node's program now.
 func (w *World) start(i int) error {
 	n, c := &w.nodes[i], w.container(i)
+	if err := honours(c); err != nil {
+		return fmt.Errorf("program: Container(%d): %w", i, err)
+	}
 	w.loop.Cancel(n.boot)
 	w.loop.Cancel(n.down)
 	n.boot, n.down, n.ended, n.stop = virtual.Timer{}, virtual.Timer{}, machine.Exit{}, nil
@@ -121,7 +133,7 @@ func (w *World) start(i int) error {
 		Args: slices.Concat(entrypoint, c.Cmd), Env: env,
 		Exited: func(e machine.Exit) {
 			if n.stop == nil || harness.Panicked(e.Status, string(e.Log)) {
-				w.crashes = append(w.crashes, harness.Crash{Node: i, At: w.Now(), How: e.How, Log: string(e.Log), DiskError: e.DiskError, Damaged: e.Damaged})
+				w.crashes = append(w.crashes, harness.Crash{Node: i, At: w.Now(), How: e.How, Log: string(e.Log), DiskError: e.DiskError, Damaged: e.Damaged, OutOf: e.OutOf})
 			}
 			if n.stop != nil {
 				w.stopped(i, e.How)

@@ -30,6 +30,10 @@ func Supports(s harness.System, c harness.Capability) error {
 		return errNoConnections
 	case harness.CanTerminate:
 		return errTerminate
+	case harness.CanSuspend:
+		return nil
+	case harness.CanLimitCPU, harness.CanLimitMemory, harness.CanLimitDescriptors:
+		return errLimit
 	case harness.CanReconfigure:
 		return harness.CheckReconfigurable(s)
 	case harness.CanCut, harness.CanKill, harness.CanLosePower, harness.CanChooseLoss, harness.CanPause, harness.CanClock, harness.CanDelayDisk:
@@ -186,6 +190,11 @@ func (w *World) Pause(_ context.Context, node int, lease time.Duration) error {
 	w.loop.Cancel(m.pauseLease)
 	m.pauseLease = w.later(lease, m.resume)
 	return nil
+}
+
+// Suspend implements [harness.World]. Here it is the same as Pause.
+func (w *World) Suspend(ctx context.Context, node int, lease time.Duration) error {
+	return w.Pause(ctx, node, lease)
 }
 
 // Resume implements [harness.World].

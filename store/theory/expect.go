@@ -129,11 +129,32 @@ func FaultsOf(specs []nemesis.Spec) Faults {
 	if has("clock") {
 		f.Clock, f.Timers = needs(harness.CanClock), needs(harness.CanSkewTimers)
 	}
+	if has("resource") {
+		f.addShortages(specs)
+	}
 	f.readDamage(specs)
 	if len(unknown) > 0 {
 		f.Unknown = unknown[0].Kind
 	}
 	return f
+}
+
+// addShortages adds the faults that limits come to. A node that is throttled, or waits for
+// memory, is paused again and again. One without memory is killed. One without descriptors can
+// open neither connections nor files.
+func (f *Faults) addShortages(specs []nemesis.Spec) {
+	short := func(r harness.Resource) bool {
+		return slices.ContainsFunc(specs, nemesis.Spec{Kind: "resource", Variant: string(r)}.Overlaps)
+	}
+	if short(harness.CPU) {
+		f.Pause = true
+	}
+	if short(harness.Memory) {
+		f.Pause, f.Kill = true, true
+	}
+	if short(harness.Descriptors) {
+		f.Link, f.DiskFails = true, true
+	}
 }
 
 func holds(format string, args ...any) subject.Expectation {

@@ -17,7 +17,8 @@ import (
 // what it finds on its disk, is broken, whatever the clients could still see of
 // the cluster. What faults kill is no crash. Nor is it one to stop on purpose when a fault
 // lets the disk fail or has damaged the files, which is the safe thing to do:
-// that is told, and the claim holds.
+// that is told, and the claim holds. So it is with a process that ends over the limit of a
+// fault, of memory or of descriptors.
 //
 // A history does not show it: the run's account does.
 func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
@@ -27,13 +28,18 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 		res.Reason = "nobody watched the processes: only a run of assay tells whether one ended by itself"
 		return res
 	}
-	crashed := slices.DeleteFunc(slices.Clone(a.Crashes), func(c harness.Crash) bool { return c.DiskError != "" || c.Damaged })
+	crashed := slices.DeleteFunc(slices.Clone(a.Crashes), harness.Crash.Excused)
+	short := slices.IndexFunc(a.Crashes, func(c harness.Crash) bool { return c.OutOf != "" })
 	switch {
 	case len(crashed) > 0:
 		res.Verdict, res.Violations = verdict.Broken, len(crashed)
 		res.Reason = crashes(crashed)
 	case a.Unwatched != "":
 		res.Reason = "whether a process ended by itself could not be found out: " + a.Unwatched
+	case short >= 0:
+		res.Verdict = verdict.Held
+		res.Reason = fmt.Sprintf("a process ended only over a fault (%s): under a limit of %s, node %d %s",
+			words.Plural(len(a.Crashes), "time"), a.Crashes[short].OutOf, a.Crashes[short].Node, a.Crashes[short].How)
 	case len(a.Crashes) > 0:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("a process ended only when its disk had failed (%s): after %s %s",

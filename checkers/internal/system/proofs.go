@@ -77,10 +77,11 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		if why == "" && known {
 			why = outOfTime(f, asked, phase)
 		}
-		if why == "" && !busy.during(f.Start, f.End) {
+		felt := withAftermath(*f, asked)
+		if why == "" && !busy.during(felt.Start, felt.End) {
 			why = "was in force while no operation was in flight"
 		}
-		if missed := clients.missed(f); missed != "" {
+		if missed := clients.missed(&felt); missed != "" {
 			found.missed = append(found.missed, fmt.Sprintf("fault %d (%s %s) %s", f.ID, f.Kind, f.Detail, missed))
 		}
 		if why != "" {
@@ -93,6 +94,15 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 	}
 	found.countAbsent(in.Account, kinds, happened)
 	return found
+}
+
+// withAftermath returns a fault with the end of the time in which clients can meet it. A kill
+// that was meant to be short may fit between two operations: what it tests is the new process.
+func withAftermath(f history.Fault, asked harness.PlannedFault) history.Fault {
+	if f.Kind == "kill" && slices.Contains([]string{"now", "quick", "loop"}, asked.Variant) && f.End != history.Never {
+		f.End += int64(time.Second)
+	}
+	return f
 }
 
 // countAbsent adds a fault for each entry of kinds that is left without an episode.

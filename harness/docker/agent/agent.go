@@ -13,6 +13,8 @@
 //   - [RoleClock] joins one node's process namespace and sets the wall clock
 //     that its processes see (CAP_SYS_PTRACE, and CAP_DAC_OVERRIDE for those of
 //     other users);
+//   - [RoleProcess] stops the nodes' processes or limits their resources, with
+//     the privileges of one of these jobs;
 //   - [RoleReaper] removes everything of a run when the harness is gone (the
 //     engine's socket);
 //   - [RoleDisks] serves the nodes' disks, where they are to lose their power
@@ -99,8 +101,10 @@ func newRole(role string) (player, error) {
 		return &clock{}, nil
 	case RoleDisks:
 		return newDisks()
+	case RoleProcess:
+		return newProcesses()
 	case RoleReaper:
 		return newReaper(os.Getenv(EnvRun)), nil
 	}
-	return nil, fmt.Errorf("unknown role %q in %s: want holder, link, host, clock, disks or reaper", role, EnvRole)
+	return nil, fmt.Errorf("unknown role %q in %s: want holder, link, host, clock, disks, process or reaper", role, EnvRole)
 }

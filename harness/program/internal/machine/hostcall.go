@@ -55,7 +55,7 @@ var hostCalls = []hostCall{
 	{"sim", "flock", "ii", flock},
 	{"sim", "space", "", space},
 
-	{wasi, "path_open", "iiiiillii", pathOpen},
+	{wasi, "path_open", "iiiiillii", opening(pathOpen)},
 	{wasi, "path_filestat_get", "iiiii", pathStat},
 	{wasi, "path_filestat_set_times", "iiiilli", pathSetTimes},
 	{wasi, "path_create_directory", "iii", pathMkdir},
@@ -66,13 +66,13 @@ var hostCalls = []hostCall{
 	{wasi, "path_symlink", "iiiii", pathSymlink},
 	{wasi, "path_readlink", "iiiiii", pathReadlink},
 
-	{wasi, "sock_accept", "iii", sockAccept},
+	{wasi, "sock_accept", "iii", opening(sockAccept)},
 	{wasi, "sock_shutdown", "ii", sockShutdown},
-	{"sim", "listen", "iii", sockListen},
-	{"sim", "connect", "iii", sockConnect},
+	{"sim", "listen", "iii", opening(sockListen)},
+	{"sim", "connect", "iii", opening(sockConnect)},
 	{"sim", "connected", "i", sockConnected},
 	{"sim", "addr", "iiii", sockAddr},
-	{"sim", "udp", "iiiii", openUDP},
+	{"sim", "udp", "iiiii", opening(openUDP)},
 	{"sim", "sendto", "iiiii", sendTo},
 	{"sim", "recvfrom", "iiiiii", receiveFrom},
 }

@@ -28,6 +28,7 @@ type Machine struct {
 	process *process
 	starts  int
 	paused  bool
+	limit   *limit // nil: there is none
 	work    uint64
 	log     log
 	ops     ops
@@ -74,9 +75,10 @@ type Exit struct {
 	Status int
 	How    string // such as "exited with status 2"
 	Log    []byte // the end of it
-	// DiskError and Damaged are as those of [harness.Crash].
+	// DiskError, Damaged and OutOf are as those of [harness.Crash].
 	DiskError string
 	Damaged   bool
+	OutOf     harness.Resource
 }
 
 // Start runs a program, on a machine that is switched on if it is off.
@@ -84,7 +86,7 @@ func (m *Machine) Start(x *Executable, p Program) error {
 	if m.process != nil {
 		return fmt.Errorf("%s runs a program already", m.Name())
 	}
-	m.off, m.paused = false, false
+	m.off, m.paused, m.limit = false, false, nil
 	m.starts++
 	m.fault(sim.EventBoot, "")
 	m.process = newProcess(m, x, p)

@@ -53,6 +53,7 @@ type process struct {
 	fatal   uint32   // the signal that ends it
 
 	refused refusal // the latest
+	short   shortage
 }
 
 const never = skew.Never
@@ -100,6 +101,7 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 		p.c.fail(p.m, bug)
 		return
 	}
+	p.blameLimit(&exit)
 	p.m.fault(sim.EventCrash, exit.How)
 	if exit.Status < 0 {
 		p.m.log.line(p.now, err.Error()) // with the functions that it was in
@@ -175,6 +177,7 @@ func (p *process) wait(until int64, polling bool) {
 		p.m.felt.Signals++
 		panic(sys.NewExitError(128 + p.fatal))
 	}
+	p.checkMemory()
 	if polling {
 		p.c.cfg.Observer.Woken(p.m.index)
 	}

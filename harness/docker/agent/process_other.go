@@ -1,0 +1,7 @@
+//go:build !linux
+
+package agent
+
+import "errors"
+
+func newProcesses() (player, error) { return nil, errors.New("processes are limited on Linux only") }

@@ -1,0 +1,55 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/refuse"
+)
+
+var errCPU = errors.New("program: computing takes no simulated time, so a quota would throttle nothing: use containers")
+
+// SetLimit implements [harness.World]. A program's memory is that of its WebAssembly instance.
+func (w *World) SetLimit(_ context.Context, i int, l harness.Limit, lease time.Duration) error {
+	n, err := w.node(i)
+	switch {
+	case err != nil:
+		return err
+	case l == harness.Limit{}:
+		w.loop.Cancel(n.limit)
+		w.lift(i)
+		return nil
+	case l.Of == harness.CPU:
+		return errCPU
+	case !n.Machine.Status().Up:
+		return fmt.Errorf("program: node %d is down: there is no process to limit", i)
+	}
+	if err := errors.Join(l.Validate(), refuse.Lease(lease)); err != nil {
+		return fmt.Errorf("program: %w", err)
+	}
+	n.Machine.SetLimit(l)
+	w.lease(&n.limit, lease, func() { w.lift(i) })
+	if ports := w.container(i).Ports; l.Of == harness.Descriptors && len(ports) > 0 {
+		n.Knock(netip.AddrPortFrom(n.Addr(), uint16(ports[0])))
+	}
+	return nil
+}
+
+// lift ends a node's limit, and starts the node again if it has ended over it.
+func (w *World) lift(i int) {
+	w.nodes[i].Machine.SetLimit(harness.Limit{})
+	w.revive(i)
+}
+
+// Pressure implements [harness.World].
+func (w *World) Pressure(_ context.Context, i int) (harness.Pressure, error) {
+	n, err := w.node(i)
+	if err != nil {
+		return harness.Pressure{}, err
+	}
+	return n.Machine.Pressure(), nil
+}
