@@ -26,3 +26,14 @@ func TestNamedVariantsHaveToHappen(t *testing.T) {
 		require.Contains(t, out.Result(checkers.Tested).Reason, want)
 	}
 }
+
+// A restart may be over between two operations, and has tested something all the same.
+func TestRestartsCount(t *testing.T) {
+	for _, faults := range []string{"kill:now:one", "kill:quick:all", "kill:late:all", "kill:loop:majority"} {
+		s := spec("abd", faults, 1)
+		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+		require.NoError(t, err)
+		tested := out.Result(checkers.Tested)
+		require.Equal(t, checkers.Held, tested.Verdict, "%s: %s", faults, tested.Reason)
+	}
+}
