@@ -49,6 +49,7 @@ type spec struct {
 	agent bool // attached, and confined to caps
 	caps  []string
 	fuse  bool // it may mount FUSE
+	loop  bool // it may mount loop devices
 }
 
 // equip gives a container its capabilities, limits, mounts and devices.
@@ -92,6 +93,11 @@ func (e *engine) create(ctx context.Context, s spec) (created, error) {
 			}
 			if s.fuse {
 				h.Devices = []container.DeviceMapping{{PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rw"}}
+			}
+			if s.loop {
+				h.DeviceCgroupRules = []string{"c 10:237 rwm", "b 7:* rwm"} // loop-control, and the devices
+			}
+			if s.fuse || s.loop {
 				h.SecurityOpt = append(h.SecurityOpt, "apparmor=unconfined") // the engine's profile forbids every mount
 			}
 			for _, port := range s.publish {

@@ -29,8 +29,9 @@ import (
 // unmounts that volume, with all that is in it, when the agent has ended. So no mount is left
 // however anybody dies.
 type disks struct {
-	agent  *channel // nil: the nodes use their volumes directly
-	mounts string   // where that volume is on the engine's machine
+	agent   *channel // nil: the nodes use their volumes directly
+	mounts  string   // where that volume is on the engine's machine
+	limited error    // why they can do no more than lose their power; nil: they can
 }
 
 // disk is the state of one node's disk, under the node's lock.
@@ -93,23 +94,19 @@ func (w *World) startDisks(ctx context.Context) error {
 		}
 		binds = append(binds, name+":"+path.Join(agent.DiskVolumes, strconv.Itoa(n.number)))
 	}
-	c, _, err := w.engine.startAgent(ctx, spec{
+	d, err := w.chooseDisks(ctx, spec{
 		name: w.prefix + "-disks", image: w.agentImage, labels: l, binds: binds,
-		network: "none", users: "host", fuse: true,
-		pid: "host", // to see that the caller of a sync was killed
+		network: "none", users: "host",
 		// To mount, and to keep the files of any user.
 		caps: []string{"SYS_ADMIN", "CHOWN", "DAC_OVERRIDE", "FOWNER"},
-	}, agent.RoleDisks, nil)
+	})
 	if err != nil {
-		return fmt.Errorf("docker: %w", needsFUSE(err))
+		return err
 	}
-	w.disks = disks{agent: c, mounts: shared.Mountpoint}
-	go w.mind(c, agent.RoleDisks, "")
+	d.mounts = shared.Mountpoint
+	w.disks = d
+	go w.mind(d.agent, agent.RoleDisks, "")
 	return nil
-}
-
-func needsFUSE(err error) error {
-	return fmt.Errorf("the faults power and disk need an engine with /dev/fuse, on which a container may mount and share its mounts (leave them out, or use a simulated world): %w", err)
 }
 
 // interpose turns the container of a node on its volume into one on its disk.
@@ -139,7 +136,7 @@ func (w *World) mountDisk(ctx context.Context, n *node) error {
 	}
 	n.disk.gaveUp = false
 	if err := w.disks.call(ctx, agent.OpMount, n, agent.DiskArgs{Dir: n.run.DataDir}, nil); err != nil {
-		return w.diskLost(needsFUSE(err))
+		return w.diskLost(err)
 	}
 	return nil
 }
@@ -153,7 +150,7 @@ func (w *World) diskLost(err error) error {
 // LosePower implements [harness.World]. From one moment on no sync of the nodes ends; then
 // they are killed, and then their disks forget. Their kernel closes their connections.
 func (w *World) LosePower(ctx context.Context, numbers []int, loss harness.PowerLoss, lease time.Duration) error {
-	if err := errors.Join(w.disks.usable(), loss.Validate(), checkLease(lease)); err != nil {
+	if err := errors.Join(w.disks.canLose(loss), checkLease(lease)); err != nil {
 		return err
 	}
 	numbers = slices.Compact(slices.Sorted(slices.Values(numbers))) // locks are taken in order
@@ -207,7 +204,7 @@ func (w *World) SetDisk(ctx context.Context, number int, d harness.Disk, lease t
 	case harness.Disk{}:
 		n.disk.lease.end()
 	default:
-		if err := errors.Join(w.disks.usable(), refuse.Disk(d), checkLease(lease)); err != nil {
+		if err := errors.Join(w.disks.supports(harness.CanFailDisk), refuse.Disk(d), checkLease(lease)); err != nil {
 			return fmt.Errorf("disk of node %d: %w", number, err)
 		}
 		n.disk.lease.set(n, lease, w.heal(n, "heal its disk", func(ctx context.Context) error { return w.setDisk(ctx, n, harness.Disk{}) }))

@@ -162,10 +162,12 @@ type Config struct {
 	// Publish makes clients use published ports even where the nodes'
 	// addresses can be reached directly. Elsewhere they do in any case.
 	Publish bool
-	// FaultyDisks puts a FUSE file system between each node and its [Container.DataDir], as
+	// FaultyDisks puts a file system between each node and its [Container.DataDir], as
 	// losses of power and faults of disks need: see [NeedsFaultyDisks]. Where the engine
 	// cannot do that, Start fails.
 	FaultyDisks bool
+	// DiskMechanism selects that file system. Empty means the first that works.
+	DiskMechanism DiskMechanism
 	// Seed decides what share of its unsynced writes a file keeps at each loss of power.
 	Seed uint64
 	// Unguarded permits a run without the reaper, where the engine's socket
@@ -176,6 +178,18 @@ type Config struct {
 	// may be nil.
 	Logf func(format string, args ...any)
 }
+
+// DiskMechanism is a way to make [Config.FaultyDisks].
+type DiskMechanism string
+
+// The mechanisms, best first.
+const (
+	// FUSE sees every call, and can do every fault.
+	FUSE DiskMechanism = "FUSE"
+	// Ext4 is a real file system of 4 GiB on a loop device, which is shut down. It has
+	// [harness.CanLosePower] only.
+	Ext4 DiskMechanism = "ext4"
+)
 
 // NeedsFaultyDisks reports whether a world has the capability only with [Config.FaultyDisks].
 func NeedsFaultyDisks(c harness.Capability) bool {
@@ -191,6 +205,8 @@ func (c *Config) validate() error {
 		return errors.New("docker: Config.System is nil: give the system to run")
 	case c.Nodes < 1 || c.Nodes > maxNodes:
 		return fmt.Errorf("docker: Config.Nodes is %d: want 1 to %d", c.Nodes, maxNodes)
+	case c.DiskMechanism != "" && c.DiskMechanism != FUSE && c.DiskMechanism != Ext4:
+		return fmt.Errorf("docker: Config.DiskMechanism is %q: want %q, %q or none", c.DiskMechanism, FUSE, Ext4)
 	case c.Spares < 0 || c.Nodes+c.Spares > maxNodes:
 		return fmt.Errorf("docker: Config.Spares is %d: with %d nodes, want 0 to %d", c.Spares, c.Nodes, maxNodes-c.Nodes)
 	}

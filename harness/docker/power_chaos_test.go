@@ -24,7 +24,7 @@ func (d onDisk) do(path string, query url.Values) {
 }
 
 func TestPower(t *testing.T) {
-	w := start(t, docker.Config{System: testSystem{}, Nodes: 1, FaultyDisks: true})
+	w := start(t, docker.Config{System: testSystem{}, Nodes: 1, FaultyDisks: true, DiskMechanism: docker.FUSE})
 	outagetest.Run(t, func(t *testing.T, loss harness.PowerLoss) outagetest.Left { return onDisk{t, w}.chosen(loss) })
 	t.Run("syncs of the file system and of a directory count", func(t *testing.T) { onDisk{t, w}.syncedWhole() })
 }
@@ -57,4 +57,45 @@ func (d onDisk) syncedWhole() {
 	d.do("/rename", url.Values{"from": {"syncfs"}, "key": {"moved"}, "sync": {""}})
 	d.lose(harness.LoseUnsynced)
 	require.Equal(d, 200, d.pages("moved"))
+}
+
+func TestPowerWithoutFUSE(t *testing.T) {
+	docker.Withhold(t, docker.FUSE)
+	w := start(t, docker.Config{System: furnished{}, Nodes: 1, FaultyDisks: true})
+	d := onDisk{t, w}
+	require.NoError(t, w.Supports(harness.CanLosePower))
+	require.ErrorContains(t, w.Supports(harness.CanChooseLoss), "needs FUSE")
+	require.ErrorContains(t, w.Supports(harness.CanFailDisk), "needs FUSE")
+	d.unwritten()
+
+	require.NoError(t, d.append("fsync", "fsync", 3))
+	require.NoError(t, d.append("fsync", "", 50))
+	d.powerCycle()
+	require.GreaterOrEqual(t, d.pages("fsync"), 3)
+	require.EqualValues(t, 53-d.felt().Lost, d.pages("fsync"), "what is said to be lost is gone")
+	t.Logf("%d of 50 pages are lost", d.felt().Lost)
+	probe, err := w.ProbeDisk(t.Context(), 0)
+	require.NoError(t, err)
+	require.Contains(t, probe.Mechanism, "ext4")
+	require.Zero(t, probe.Spared)
+
+	d.wiped()
+	require.Empty(t, w.Losses())
+	require.NoError(t, w.Close(t.Context()))
+	require.Empty(t, leftOf(t, w.Run()))
+	requireNoMount(t, w.Run())
+}
+
+func TestPowerIsRefused(t *testing.T) {
+	config := docker.Config{System: testSystem{}, Nodes: 1, FaultyDisks: true, DiskMechanism: docker.Ext4}
+	docker.Withhold(t, docker.Ext4)
+	_, err := docker.Start(t.Context(), config)
+	require.ErrorContains(t, err, "get a loop device", "no other one is taken for a mechanism that was selected")
+
+	config.DiskMechanism = ""
+	docker.Withhold(t, docker.FUSE)
+	_, err = docker.Start(t.Context(), config)
+	require.ErrorContains(t, err, "mount FUSE")
+	require.ErrorContains(t, err, "get a loop device")
+	t.Log(err)
 }

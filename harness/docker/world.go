@@ -125,7 +125,7 @@ func (w *World) PortAddr(node, port int) string { return w.nodes[node].ports[por
 // Supports implements [harness.World].
 func (w *World) Supports(c harness.Capability) error {
 	if NeedsFaultyDisks(c) {
-		return w.disks.usable()
+		return w.disks.supports(c)
 	}
 	switch c {
 	case harness.CanKill, harness.CanTerminate, harness.CanPause:

@@ -58,19 +58,22 @@ func listFaults(out io.Writer, s *experiment.Spec, all []experiment.Ability) err
 	width, possible := lineWidth(out), 0
 	for _, k := range nemesis.Kinds() {
 		var can []string
-		cannot := ""
+		cannot, by := "", ""
 		for _, a := range all {
 			switch {
 			case a.Fault.Kind != k.Name:
 			case a.Refusal == nil:
 				can = append(can, cmp.Or(a.Fault.Variant, k.Name))
+				if a.Mechanism != "" {
+					by = "; on " + a.Mechanism
+				}
 			default:
 				cannot += words.Wrap(width, "  ✗ ", "    ", fmt.Sprintf("%s: %v", cmp.Or(a.Fault.Variant, k.Name), a.Refusal))
 			}
 		}
 		text.WriteString(words.Wrap(width, k.Name+": ", "    ", k.Doc))
 		if can != nil {
-			text.WriteString(words.Wrap(width, "  ✓ ", "    ", strings.Join(can, ", ")))
+			text.WriteString(words.Wrap(width, "  ✓ ", "    ", strings.Join(can, ", ")+by))
 		}
 		text.WriteString(cannot)
 		possible += len(can)

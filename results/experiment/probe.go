@@ -10,8 +10,9 @@ import (
 
 // Ability is whether a fault can be done to a setting in a world.
 type Ability struct {
-	Fault   nemesis.Spec // with its variant, if the kind has any
-	Refusal error        // nil: it can
+	Fault     nemesis.Spec // with its variant, if the kind has any
+	Refusal   error        // nil: it can
+	Mechanism string       // by which it is done, where the world has a choice
 }
 
 // Abilities returns one for each variant of each kind of fault, whatever the spec's own faults are.
@@ -30,7 +31,7 @@ func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
 		}
 		for _, v := range variants {
 			f := nemesis.Spec{Kind: k.Name, Variant: v}
-			all = append(all, Ability{f, s.refusal(f)})
+			all = append(all, Ability{Fault: f, Refusal: s.refusal(f)})
 		}
 	}
 	if Simulated(s.World) {
@@ -61,6 +62,10 @@ func (s *Spec) probe(ctx context.Context, all []Ability, faultyDisks bool) error
 			all[i].Refusal = err
 		default:
 			all[i].Refusal = w.Supports(needs)
+			if faultyDisks && all[i].Refusal == nil {
+				disk, err := w.ProbeDisk(ctx, 0)
+				all[i].Mechanism, all[i].Refusal = disk.Mechanism, err
+			}
 		}
 	}
 	if err != nil {

@@ -9,6 +9,9 @@ import (
 // RoleDisks is the role of the agent that stands between all nodes and their volumes.
 const RoleDisks = "disks"
 
+// EnvDisks says how it does so: "ext4", or else by FUSE.
+const EnvDisks = "ASSAY_AGENT_DISKS"
+
 // Where that agent finds the nodes' volumes, and where it mounts their disks: each in a
 // directory whose name is the node's number.
 const (

@@ -18,10 +18,23 @@ import (
 // disks plays [RoleDisks].
 type disks struct{ byNode []*faultfs.Disk }
 
-func newDisks() (player, error) { return &disks{}, nil }
+func newDisks() (player, error) {
+	if os.Getenv(EnvDisks) == "ext4" {
+		return &ext4Disks{}, nil
+	}
+	return &disks{}, nil
+}
 
-func (s *disks) hello() (any, error) {
+func (s *disks) hello() (_ any, err error) {
 	syscall.Umask(0) // the kernel has applied that of the node
+	if s.byNode, err = diskPerVolume(faultfs.New); err != nil {
+		return nil, err
+	}
+	return nil, errors.Join(s.byNode[0].Mount(""), s.byNode[0].Unmount()) // a trial
+}
+
+// diskPerVolume makes the disks of all nodes, and their mount points.
+func diskPerVolume[D any](newDisk func(backing, mountpoint string) D) (byNode []D, err error) {
 	volumes, err := os.ReadDir(DiskVolumes)
 	if err != nil {
 		return nil, err
@@ -29,12 +42,12 @@ func (s *disks) hello() (any, error) {
 	for node := range volumes {
 		name := strconv.Itoa(node)
 		mountpoint := filepath.Join(DiskMounts, name)
-		if err := os.Mkdir(mountpoint, 0o755); err != nil {
+		if err := os.MkdirAll(mountpoint, 0o755); err != nil {
 			return nil, err
 		}
-		s.byNode = append(s.byNode, faultfs.New(filepath.Join(DiskVolumes, name), mountpoint))
+		byNode = append(byNode, newDisk(filepath.Join(DiskVolumes, name), mountpoint))
 	}
-	return nil, nil
+	return byNode, nil
 }
 
 func (s *disks) handle(_ context.Context, op string, raw json.RawMessage) (result any, err error) {
