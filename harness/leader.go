@@ -75,7 +75,7 @@ func (r *run) aimed(i int) (Fault, string) {
 		return nil, "of the leader; " + errorText(found.err)
 	default:
 		f := e.Aim.Faults[found.leader]
-		return f, fmt.Sprintf("%s (leader n%d)", f, found.leader)
+		return f, fmt.Sprintf("%s; leader n%d", f, found.leader)
 	}
 }
 

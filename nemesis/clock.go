@@ -36,6 +36,7 @@ var clockKind = Kind{
 	Doc:          "make wall clocks or timers jump, or run fast or slow",
 	Variants:     []string{"jump", "drift", timerJump, timerDrift},
 	OnlyNamed:    []string{timerJump, timerDrift},
+	Options:      []Option{Target},
 	Needs:        harness.CanClock,
 	VariantNeeds: map[string]harness.Capability{timerJump: harness.CanSkewTimers, timerDrift: harness.CanSkewTimers},
 	On:           Process,
@@ -48,6 +49,9 @@ func init() { Register(clockKind) }
 
 func drawClock(d Draw) harness.Fault {
 	targets := d.Pick(1 + d.Rand.IntN(max(minority(d.Size), 1)))
+	if d.Target() != "" {
+		targets = d.Targets()
+	}
 	if targets == nil {
 		return nil
 	}

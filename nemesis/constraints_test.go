@@ -142,3 +142,23 @@ func TestCoverIsTheSmallest(t *testing.T) {
 	}
 	require.Len(t, faulty(NewPartition("p", shapeRing, rng.Perm(64))), 47)
 }
+
+// Every variant that strikes nodes can be aimed, and strikes the node that it is aimed at.
+func TestEveryVariantTakesTheLeader(t *testing.T) {
+	for _, k := range Kinds() {
+		for _, v := range append([]string{""}, k.Variants...) {
+			s := Spec{Kind: k.Name, Variant: v, Options: leader}
+			if s.Reconfigures() || slices.Contains([]string{shapeHalves, shapeBridge, shapeRing}, v) || Target.matches(v) {
+				continue
+			}
+			eps, err := onFive(1, s.String())
+			require.NoError(t, err, s)
+			for n, f := range eps[0].Aim.Faults {
+				require.Equal(t, []int{n}, faulty(f), "%s: %s", s, f)
+			}
+		}
+	}
+	for list, want := range map[string]int{"partition:minority": 2, "partition:all": 4, "partition:majority:leader": 2, "clock:all": 5, "link:delay:minority": 2} {
+		forSeeds(t, list, func(eps []harness.Episode) { require.Len(t, faulty(eps[0].Fault), want, list) })
+	}
+}

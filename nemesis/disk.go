@@ -16,6 +16,7 @@ func init() {
 		eioKind, fullKind, bitflipKind, slowDiskKind, zeroKind, lyingKind, truncateKind, rollbackKind)
 	// After these a node may have forgotten what it acknowledged, and cannot tell.
 	k.OnlyNamed = []string{zeroKind.Name, lyingKind.Name, truncateKind.Name, rollbackKind.Name}
+	k.Options = diskOptions
 	Register(k)
 }
 

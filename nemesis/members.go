@@ -100,7 +100,7 @@ func (m *Members) after() []int {
 }
 
 func (m *Members) without(gone []int) []int {
-	return slices.DeleteFunc(slices.Clone(m.Of), func(n int) bool { return slices.Contains(gone, n) })
+	return allBut(m.Of, gone)
 }
 
 const (

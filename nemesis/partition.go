@@ -20,6 +20,7 @@ const (
 	shapeBridge   = "bridge"   // two parts, and one node that sees both
 	shapeRing     = "ring"     // majorities-ring: every node sees a majority, no two the same one
 	shapeOneWay   = "one-way"  // one node is heard by nobody, but hears
+	shapeIsolated = "isolated" // of an entry with a target and no shape
 )
 
 // Partition cuts links between nodes, or between the clients and nodes.
@@ -43,7 +44,7 @@ var partitionKind = Kind{
 	Doc:          "cut the network between nodes",
 	Variants:     append(slices.Clone(nodeShapes), ofClients),
 	OnlyNamed:    []string{ofClients},
-	Options:      []Option{Target.For(ofClients)},
+	Options:      []Option{Target.For("", ofClients), OneOf(leader, same).For(nodeShapes...)},
 	VariantNeeds: map[string]harness.Capability{ofClients: harness.CanCutClients},
 	untold:       nodeShapes, // one may become another
 	Needs:        harness.CanCut,
@@ -63,6 +64,9 @@ func drawPartition(d Draw) harness.Fault {
 	if nodes < 2 || len(d.Free) < nodes {
 		return nil
 	}
+	if d.Variant == "" && d.Target() != "" {
+		return isolate(d)
+	}
 	shape := d.Variant
 	if shape == "" {
 		shapes := []string{shapeOne, shapeHalves, shapeMajority, shapeOneWay}
@@ -78,7 +82,26 @@ func drawPartition(d Draw) harness.Fault {
 	for i := range order {
 		order[i] = d.Members[order[i]]
 	}
-	return NewPartition(d.ID, shape, order)
+	return NewPartition(d.ID, shape, slices.Concat(d.chosen, allBut(order, d.chosen)))
+}
+
+// isolate cuts the target off from the other nodes, or each node from each if there are no others.
+func isolate(d Draw) harness.Fault {
+	side := d.Targets()
+	p := &Partition{ID: d.ID, Shape: shapeIsolated, Among: slices.Clone(d.Members)}
+	switch rest := allBut(d.Members, side); {
+	case len(rest) == 0 || d.Has("all"):
+		p.Links, p.Text = p.all(), strings.ReplaceAll(nodeList(p.Among), " ", " | ")
+	case side == nil:
+		return nil
+	default:
+		p.split(side, rest)
+	}
+	return p
+}
+
+func allBut(nodes, except []int) []int {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n int) bool { return slices.Contains(except, n) })
 }
 
 // NewPartition cuts the cluster in a shape, with the nodes taking their places

@@ -60,7 +60,7 @@ func (l *plan) writes(node int, members []int, at time.Duration, except string) 
 
 // exposeLies moves the episodes of lying disks to where a loss of power meets them, since the
 // first honest sync makes up for all lies. One that finds none is left out. Those whose times
-// were given stay, and so do all in a schedule without a loss of power.
+// were given or that others rely on stay, and so do all in a schedule without a loss of power.
 func (l *plan) exposeLies() {
 	outages, _ := split(l.out, func(p planned) bool { return p.kind.Name == powerKind.Name })
 	if outages == nil {
@@ -69,7 +69,7 @@ func (l *plan) exposeLies() {
 	var lies []planned
 	lies, l.out = split(l.out, func(p planned) bool {
 		_, lying := p.fault.(*LyingDisk)
-		return lying && p.when == Timing{}
+		return lying && p.when == Timing{} && !l.reliedOn(p.name)
 	})
 	for _, p := range lies {
 		for _, outage := range outages {

@@ -42,7 +42,7 @@ func (l *plan) draw(p *planned, d Draw) bool {
 	case d.Has(same):
 		d.chosen = d.Pick(1)
 	}
-	if d.Has(same) && (d.chosen == nil || !d.free(d.chosen)) {
+	if d.Has(same) && (d.chosen == nil || !subset(d.chosen, d.Free)) {
 		return false
 	}
 	p.fault, p.chosen = p.kind.Draw(d), d.chosen
@@ -52,7 +52,7 @@ func (l *plan) draw(p *planned, d Draw) bool {
 // drawForLeader draws the same fault for each member. Since any of them may lead, all have to be
 // free, and all are busy meanwhile.
 func (p *planned) drawForLeader(d Draw, id string) bool {
-	if !d.free(d.Members) {
+	if !subset(d.Members, d.Free) {
 		return false
 	}
 	p.aim = &harness.Aim{ID: id, Faults: make([]harness.Fault, slices.Max(d.Members)+1)}
@@ -65,10 +65,6 @@ func (p *planned) drawForLeader(d Draw, id string) bool {
 	}
 	p.fault = p.aim.Faults[d.Members[0]]
 	return true
-}
-
-func (d Draw) free(nodes []int) bool {
-	return !slices.ContainsFunc(nodes, func(n int) bool { return !slices.Contains(d.Free, n) })
 }
 
 // source returns the episode whose nodes "same" stands for: the one that p follows, or else the
@@ -98,6 +94,11 @@ func (l *plan) displaces(p *planned) bool {
 		source := l.source(&q)
 		return source != nil && source.name != q.source
 	})
+}
+
+// reliedOn reports whether an episode follows the named one, or strikes its nodes again.
+func (l *plan) reliedOn(name string) bool {
+	return slices.ContainsFunc(l.out, func(q planned) bool { return q.follows == name || q.source == name })
 }
 
 // victims returns the nodes that have to catch up after an episode.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,7 +17,8 @@ import (
 )
 
 const faultsHelp = `List every kind of fault, whether it can be done to a setting in a world, and
-why not.
+why not; and what it needs on a real kernel: features, and the privileges that
+its agent is given.
 
 With --world docker or local the cluster is started, to see what the engine and
 kernel can do. That takes some seconds.`
@@ -52,35 +54,59 @@ func (p *Program) faultsCommand() *cobra.Command {
 	return c
 }
 
+// faultsWidth is the most columns that the list takes.
+const faultsWidth = 80
+
 // listFaults prints a block for each kind, and the answer.
 func listFaults(out io.Writer, s *experiment.Spec, all []experiment.Ability) error {
 	var text strings.Builder
-	width, possible := lineWidth(out), 0
+	width := min(lineWidth(out), faultsWidth)
 	for _, k := range nemesis.Kinds() {
-		var can []string
-		cannot, by := "", ""
-		for _, a := range all {
-			switch {
-			case a.Fault.Kind != k.Name:
-			case a.Refusal == nil:
-				can = append(can, cmp.Or(a.Fault.Variant, k.Name))
-				if a.Mechanism != "" {
-					by = "; on " + a.Mechanism
-				}
-			default:
-				cannot += words.Wrap(width, "  ✗ ", "    ", fmt.Sprintf("%s: %v", cmp.Or(a.Fault.Variant, k.Name), a.Refusal))
-			}
-		}
 		text.WriteString(words.Wrap(width, k.Name+": ", "    ", k.Doc))
-		if can != nil {
-			text.WriteString(words.Wrap(width, "  ✓ ", "    ", strings.Join(can, ", ")+by))
+		for _, g := range groupVariants(k.Name, all) {
+			text.WriteString(g.text(width, s.World))
 		}
-		text.WriteString(cannot)
-		possible += len(can)
 	}
-	if err := show(out, text.String()+"\n"); err != nil {
-		return err
+	text.WriteString("\n")
+	if experiment.Simulated(s.World) {
+		text.WriteString(words.Wrap(width, "", "  ", "The needs are those on a real kernel: a simulator takes no privilege."))
 	}
-	return answer(out, fmt.Sprintf("%d of %s can be done to %s in the world %s. Name them in --nemesis, as KIND or KIND:VARIANT.",
-		possible, words.Plural(len(all), "fault"), s.Setting, s.World))
+	possible := slices.DeleteFunc(slices.Clone(all), func(a experiment.Ability) bool { return a.Refusal != nil })
+	text.WriteString(words.Wrap(width, "", "  ", fmt.Sprintf("%d of %s can be done to %s in the world %s. Name them in --nemesis, as KIND or KIND:VARIANT.",
+		len(possible), words.Plural(len(all), "fault"), s.Setting, s.World)))
+	return show(out, text.String())
+}
+
+// variantGroup are the variants of a kind of which the same is to be said.
+type variantGroup struct {
+	experiment.Ability // of the first
+	names              []string
+}
+
+func groupVariants(kind string, all []experiment.Ability) (groups []variantGroup) {
+	for _, a := range all {
+		if a.Fault.Kind != kind {
+			continue
+		}
+		i := slices.IndexFunc(groups, func(g variantGroup) bool { return g.Reason() == a.Reason() && g.Requirement() == a.Requirement() })
+		if i < 0 {
+			i, groups = len(groups), append(groups, variantGroup{Ability: a})
+		}
+		groups[i].names = append(groups[i].names, cmp.Or(a.Fault.Variant, kind))
+	}
+	return groups
+}
+
+func (g variantGroup) text(width int, world string) string {
+	mark, line := "  ✓ ", strings.Join(g.names, ", ")
+	if g.Refusal != nil {
+		mark, line = "  ✗ ", line+": "+strings.TrimPrefix(g.Reason(), world+": ")
+	} else if g.Mechanism != "" {
+		line += "; on " + g.Mechanism
+	}
+	text := words.Wrap(width, mark, "    ", line)
+	if needs := g.Requirement(); needs != "" {
+		text += words.Wrap(width, "    needs ", "      ", needs)
+	}
+	return text
 }

@@ -120,7 +120,7 @@ func TestVariantsThatAWorldLacks(t *testing.T) {
 	}
 	s := spec("abd", "clock:timer-drift", 1)
 	s.World = experiment.Docker
-	require.ErrorContains(t, s.Validate(), "clock:timer-drift cannot be done in containers")
+	require.ErrorContains(t, s.Validate(), "clock:timer-drift: it cannot be done in containers")
 }
 
 func TestContainersLosePowerOnlyByName(t *testing.T) {

@@ -1,8 +1,9 @@
 package experiment
 
 import (
-	"cmp"
 	"context"
+	"errors"
+	"fmt"
 
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/nemesis"
@@ -14,6 +15,30 @@ type Ability struct {
 	Refusal   error        // nil: it can
 	Mechanism string       // by which it is done, where the world has a choice
 }
+
+// Requirement says what the fault takes on a real kernel, see [docker.Requirement].
+func (a Ability) Requirement() string { return docker.Requirement(a.Fault.Needs()) }
+
+// Reason is the refusal without the name of the fault; "" if there is none.
+func (a Ability) Reason() string {
+	var named *faultError
+	switch {
+	case a.Refusal == nil:
+		return ""
+	case errors.As(a.Refusal, &named):
+		return named.err.Error()
+	}
+	return a.Refusal.Error()
+}
+
+// faultError is why a fault cannot be done.
+type faultError struct {
+	fault nemesis.Spec
+	err   error
+}
+
+func (e *faultError) Error() string { return fmt.Sprintf("the fault %s: %v", e.fault, e.err) }
+func (e *faultError) Unwrap() error { return e.err }
 
 // Abilities returns one for each variant of each kind of fault, whatever the spec's own faults are.
 // In a real world the kernel is asked too, by starting the cluster; the error is why that failed.
@@ -83,5 +108,8 @@ func (s *Spec) refusal(f nemesis.Spec) error {
 	if err != nil {
 		return err
 	}
-	return cmp.Or(d.Unfit, s.lacks(d.System, f))
+	if d.Unfit != nil {
+		return fmt.Errorf("the setting %s cannot feel it", s.Setting)
+	}
+	return s.lacks(d.System, f)
 }

@@ -219,7 +219,7 @@ func (s *Spec) cannot(d *subject.Deployed, faults []nemesis.Spec) error {
 			return err
 		}
 		if err := harness.CheckLed(d.System); err != nil && f.NeedsLeader() {
-			return fmt.Errorf("the fault %s: %w", f, err)
+			return &faultError{f, err}
 		}
 	}
 	_, err := nemesis.Surviving(faults, d.Survives)
@@ -244,10 +244,10 @@ func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
 	case s.World == Program:
 		err = program.Supports(system, needs)
 	case needs == harness.CanSkewTimers:
-		return fmt.Errorf("the fault %s cannot be done %s: take --world %s, or leave it out of --nemesis", f, Where(s.World), Sim)
+		err = fmt.Errorf("it cannot be done %s: take --world %s, or leave it out of --nemesis", Where(s.World), Sim)
 	}
 	if err != nil {
-		return fmt.Errorf("the fault %s: %w", f, err)
+		return &faultError{f, err}
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ func (f *Faults) readDamage(specs []nemesis.Spec) {
 		if is("bitflip") || is("zero") {
 			rots++
 			f.Bitflip = true
-			f.RotSpreads = rots > 1 || slices.ContainsFunc([]string{"minority", "majority", "all"}, s.Has)
+			f.RotSpreads = rots > 1 || slices.ContainsFunc([]string{"minority", "majority", "all", "same"}, s.Has)
 		}
 		switch {
 		case is("truncate"):
