@@ -55,6 +55,7 @@ func (d onDisk) syncedWhole() {
 	d.lose(harness.LoseUnsynced)
 	require.Equal(d, 200, d.pages("syncfs"))
 	d.do("/rename", url.Values{"from": {"syncfs"}, "key": {"moved"}, "sync": {""}})
+	d.do("/truncate", url.Values{"key": {"moved"}}) // which is not synced
 	d.lose(harness.LoseUnsynced)
 	require.Equal(d, 200, d.pages("moved"))
 }

@@ -6,6 +6,11 @@ import (
 )
 
 func init() {
+	http.HandleFunc("/truncate", func(w http.ResponseWriter, r *http.Request) {
+		if err := os.Truncate(file(os.Args[2], r), 0); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		}
+	})
 	// The key gets the file of the key "from", and the directory is synced if that is asked for.
 	http.HandleFunc("/rename", func(w http.ResponseWriter, r *http.Request) {
 		dir := os.Args[2]

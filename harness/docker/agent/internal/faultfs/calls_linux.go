@@ -2,7 +2,6 @@ package faultfs
 
 import (
 	"context"
-	"math"
 	"path"
 	"syscall"
 	"time"
@@ -238,16 +237,36 @@ func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn,
 	if !truncates {
 		return n.LoopbackNode.Setattr(ctx, f, in, out)
 	}
+	if f == nil { // the undo log needs the file open
+		var errno syscall.Errno
+		if f, _, errno = n.Open(ctx, 0); errno != fs.OK {
+			return errno
+		}
+		defer f.(*handle).Release(ctx)
+	}
 	d := n.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if errno := n.admitLocked(harness.DiskWrite, ""); errno != fs.OK {
 		return errno
 	}
-	if u := d.logs[n.StableAttr().Ino]; u != nil {
-		u.cleared(int64(size), math.MaxInt64)
+	if err := d.resizing(f.(*handle), int64(size)); err != nil {
+		return fs.ToErrno(err)
 	}
 	return n.LoopbackNode.Setattr(ctx, f, in, out)
+}
+
+// resizing notes that an open file is about to get another size.
+func (d *Disk) resizing(h *handle, to int64) error {
+	from, _, err := h.allocated()
+	if err != nil || from == to {
+		return err
+	}
+	u, err := d.logOf(h)
+	if err != nil {
+		return err
+	}
+	return u.resizing(from, to)
 }
 
 func (n *node) Allocate(_ context.Context, f fs.FileHandle, off, length uint64, mode uint32) syscall.Errno {
@@ -257,7 +276,7 @@ func (n *node) Allocate(_ context.Context, f fs.FileHandle, off, length uint64, 
 	if errno := n.admitLocked(harness.DiskWrite, ""); errno != fs.OK {
 		return errno
 	}
-	_, room, err := h.allocated()
+	size, room, err := h.allocated()
 	if err != nil {
 		return fs.ToErrno(err)
 	}
@@ -267,9 +286,11 @@ func (n *node) Allocate(_ context.Context, f fs.FileHandle, off, length uint64, 
 		}
 	}
 	switch u := d.logs[h.ino]; {
+	case mode == 0:
+		if err := d.resizing(h, max(size, to)); err != nil {
+			return fs.ToErrno(err)
+		}
 	case u == nil, mode == unix.FALLOC_FL_KEEP_SIZE: // changes nothing that can be read
-	case mode == 0: // changes the size
-		u.commit(len(u.pending))
 	default:
 		u.cleared(from, to)
 	}
@@ -284,7 +305,7 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, _ uint32) syscall.Err
 	d.spring()
 	began := time.Now()
 	switch {
-	case d.await(began, func() bool { return n.struck("") }, func() bool { return ctx.Err() != nil && (d.pausing || killed(ctx)) }):
+	case d.await(ctx, began, func() bool { return n.struck("") }, func() bool { return d.pausing || killed(ctx) }):
 		d.felt.Syncs++
 		d.felt.SyncTime += time.Since(began)
 		if d.fault.Delay > 0 && n.struck("") {

@@ -24,8 +24,9 @@ const (
 	writeBack = 5 * time.Second
 	// holdLimit is the lease of [Hold].
 	holdLimit = 5 * time.Second
-	// syncPoll is how often a sync that waits looks at the disk and at its caller.
-	syncPoll = 5 * time.Millisecond
+	// signalPoll is how often an interrupted sync looks at its caller: the kernel tells of the
+	// first signal only.
+	signalPoll = 5 * time.Millisecond
 )
 
 // A Disk is the disk of one node. Its methods may be called concurrently, except that only
@@ -41,8 +42,9 @@ type Disk struct {
 	logs    map[uint64]*undoLog // by inode, of the files with something to lose
 	names   journal
 	ambush  ambush
-	aged    time.Time // when old writes were last written back
-	held    time.Time // since when no sync ends; zero: they do
+	aged    time.Time     // when old writes were last written back
+	held    time.Time     // since when no sync ends; zero: they do
+	changed chan struct{} // see wake
 	pausing bool
 	flushes int // how often the sentinel has made all durable
 	fault   harness.Disk
@@ -62,13 +64,14 @@ type refusal struct {
 
 // New returns a disk that keeps its files in the directory backing. It is not mounted yet.
 func New(backing, mountpoint string) *Disk {
-	return &Disk{backing: backing, mountpoint: mountpoint, logs: map[uint64]*undoLog{}}
+	return &Disk{backing: backing, mountpoint: mountpoint, logs: map[uint64]*undoLog{}, changed: make(chan struct{})}
 }
 
 // Mount makes the disk ready for a new process, which sees it at dir. It may be mounted already.
 func (d *Disk) Mount(dir string) error {
 	d.mu.Lock()
 	d.dir, d.refused, d.held = dir, refusal{}, time.Time{}
+	d.wake()
 	d.mu.Unlock()
 	if d.server != nil {
 		return nil
@@ -187,6 +190,7 @@ func (d *Disk) Set(fault harness.Disk) {
 		d.refused.healed = time.Now()
 	}
 	d.fault = fault
+	d.wake()
 	d.faults++
 	if fault.Rot > 0 {
 		go d.rot(d.faults, rand.New(rand.NewPCG(rand.Uint64(), 0)))
@@ -214,7 +218,7 @@ func (d *Disk) Probe() harness.DiskProbe {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	began := time.Now()
-	d.await(began, func() bool { return true }, func() bool { return false })
+	d.await(context.Background(), began, func() bool { return true }, func() bool { return false })
 	return harness.DiskProbe{Disk: d.fault, Sync: time.Since(began), Spoiled: d.spoiled, Mechanism: d.mechanism()}
 }
 
@@ -231,16 +235,37 @@ func (d *Disk) Refused(ended time.Time) string {
 
 // await waits until a sync may end or has to, and reports whether it took its full time. It
 // releases the lock meanwhile. Only a sync that is struck is slow.
-func (d *Disk) await(began time.Time, struck, mustEnd func() bool) bool {
-	for d.holding() || time.Since(began) < d.fault.Delay && struck() {
-		if mustEnd() {
-			return false
+// Only one that a signal has interrupted can have to end.
+func (d *Disk) await(ctx context.Context, began time.Time, struck, mustEnd func() bool) bool {
+	for {
+		left := holdLimit - min(time.Since(d.held), holdLimit)
+		if d.fault.Delay > 0 && struck() {
+			left = max(left, d.fault.Delay-time.Since(began))
+		}
+		if left <= 0 {
+			return true
+		}
+		changed, interrupted := d.changed, ctx.Done()
+		if ctx.Err() != nil {
+			if mustEnd() {
+				return false
+			}
+			left, interrupted = min(left, signalPoll), nil
 		}
 		d.mu.Unlock()
-		time.Sleep(syncPoll)
+		select {
+		case <-changed:
+		case <-interrupted:
+		case <-time.After(left):
+		}
 		d.mu.Lock()
 	}
-	return true
+}
+
+// wake tells the syncs that wait that the fault has changed or the hold has ended.
+func (d *Disk) wake() {
+	close(d.changed)
+	d.changed = make(chan struct{})
 }
 
 // killed reports whether SIGKILL is pending for the calling thread. It cannot end before its

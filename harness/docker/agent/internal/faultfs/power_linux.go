@@ -89,5 +89,6 @@ func (d *Disk) LosePower(loss harness.PowerLoss, rng *rand.Rand) error {
 	d.names.forget(o.Names(len(d.names)))
 	d.felt.LostNames += uint64(len(d.names))
 	d.held = time.Time{}
+	d.wake()
 	return errors.Join(err, d.names.undo(), d.forget())
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"maps"
+	"math"
 	"os"
 	"slices"
 	"time"
@@ -46,8 +47,9 @@ func (p patch) pages(yield func(int64) bool) {
 // A write is one that is not durable.
 type write struct {
 	patch
-	size int64 // of the file before it
-	at   time.Time
+	size   int64 // of the file before it
+	at     time.Time
+	resize bool // it has only changed the size; the patch is what it has cut off
 }
 
 // An undoLog is the way back from what a file holds to what is durable of it.
@@ -65,8 +67,35 @@ func (u *undoLog) write(data []byte, off, size int64) (int, error) {
 			return 0, err
 		}
 	}
-	u.pending = append(u.pending, write{patch{off, old}, size, time.Now()})
+	u.pending = append(u.pending, write{patch: patch{off, old}, size: size, at: time.Now()})
 	return u.file.WriteAt(data, off)
+}
+
+// maxCut is how many bytes a truncation may cut off and still be undone.
+const maxCut = 64 << 20
+
+// resizing notes that the size of the file is about to change.
+func (u *undoLog) resizing(from, to int64) error {
+	if from-to > maxCut || len(u.dropped) > 0 {
+		u.cleared(to, math.MaxInt64)
+		return nil
+	}
+	cut := make([]byte, max(from-to, 0))
+	if _, err := u.file.ReadAt(cut, to); err != nil {
+		return err
+	}
+	u.pending = append(u.pending, write{patch: patch{to, cut}, size: from, at: time.Now(), resize: true})
+	return nil
+}
+
+// writes counts the pending writes that have written something.
+func (u *undoLog) writes() (n int) {
+	for _, w := range u.pending {
+		if !w.resize {
+			n++
+		}
+	}
+	return n
 }
 
 // until returns how many of the pending writes were made no later than t.
@@ -94,8 +123,14 @@ func (u *undoLog) cleared(from, to int64) {
 }
 
 // drop gives up the pending writes, as Linux does when a sync fails: see [harness.DiskSync].
-// The size of the file becomes durable.
+// The size of the file becomes durable, and so does all up to the last truncation.
 func (u *undoLog) drop() {
+	for i, w := range slices.Backward(u.pending) {
+		if w.resize {
+			u.commit(i + 1)
+			break
+		}
+	}
 	for _, w := range u.pending {
 		for page := range w.pages {
 			u.dropped[page] = append(u.dropped[page], w.within(page, page+pageSize))
@@ -106,14 +141,17 @@ func (u *undoLog) drop() {
 
 // extent is where one of the pending writes went.
 func (u *undoLog) extent(i int) outage.Extent {
+	if u.pending[i].resize {
+		return outage.Extent{Sector: sectorSize}
+	}
 	return outage.Extent{Offset: u.pending[i].off, Length: len(u.pending[i].old), Sector: sectorSize}
 }
 
 // losePower keeps a prefix of the pending writes and perhaps some sectors of the next one, and
 // counts in felt what is gone. A page that was given up counts as one write.
 func (u *undoLog) losePower(o outage.Outage, felt *harness.Felt) (err error) {
-	kept := o.Writes(len(u.pending), u.extent)
-	u.commit(kept)
+	unsynced := u.writes()
+	u.commit(o.Writes(len(u.pending), u.extent))
 	if len(u.pending) > 0 {
 		u.tear(o)
 		size := u.pending[0].size
@@ -129,9 +167,8 @@ func (u *undoLog) losePower(o outage.Outage, felt *harness.Felt) (err error) {
 			err = errors.Join(err, u.restore(p))
 		}
 	}
-	lost := len(u.pending) + len(u.dropped)
-	felt.Unsynced += uint64(kept + lost)
-	felt.Lost += uint64(lost)
+	felt.Unsynced += uint64(unsynced + len(u.dropped))
+	felt.Lost += uint64(u.writes() + len(u.dropped))
 	return err
 }
 
@@ -143,7 +180,7 @@ func (u *undoLog) tear(o outage.Outage) {
 	case harness.LoseTorn:
 		at = w.off + int64(o.Tear(e))
 	case harness.LoseAny:
-		at = (w.off + int64(o.UpTo(e.Length-1))) / sectorSize * sectorSize
+		at = (w.off + int64(o.UpTo(max(e.Length-1, 0)))) / sectorSize * sectorSize
 	}
 	if at > w.off {
 		w.patch, w.size = w.within(at, w.end()), max(w.size, at)

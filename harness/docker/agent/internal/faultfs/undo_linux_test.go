@@ -2,7 +2,6 @@ package faultfs
 
 import (
 	"bytes"
-	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -37,7 +36,7 @@ func TestPowerLeavesAPrefix(t *testing.T) {
 				u.commit(len(u.pending))
 				moments = [][]byte{now}
 			case 1:
-				u.cleared(int64(off), math.MaxInt64)
+				require.NoError(t, u.resizing(int64(len(now)), int64(off)))
 				require.NoError(t, file.Truncate(int64(off)))
 				now = resized(now, off)
 				moments = append(moments, now)
@@ -59,7 +58,7 @@ func TestPowerLeavesAPrefix(t *testing.T) {
 		require.NoError(t, err)
 		require.True(t, slices.ContainsFunc(moments, func(m []byte) bool { return bytes.Equal(m, left) }), "seed %d", seed)
 		if !bytes.Equal(left, now) {
-			require.Positive(t, felt.Lost, "seed %d", seed)
+			require.NotEmpty(t, u.pending, "seed %d", seed)
 			changed++
 		}
 		now = left
