@@ -148,7 +148,7 @@ func (w *World) diskLost(err error) error {
 }
 
 // LosePower implements [harness.World]. From one moment on no sync of the nodes ends; then
-// they are killed, and then their disks forget. Their kernel closes their connections.
+// they fall silent and are killed, and then their disks forget.
 func (w *World) LosePower(ctx context.Context, numbers []int, loss harness.PowerLoss, lease time.Duration) error {
 	if err := errors.Join(w.disks.canLose(loss), checkLease(lease)); err != nil {
 		return err
@@ -177,10 +177,24 @@ func (w *World) LosePower(ctx context.Context, numbers []int, loss harness.Power
 	if err := w.disks.agent.call(ctx, agent.OpHold, agent.DiskArgs{Nodes: numbers, Loss: loss}, nil); err != nil {
 		return err
 	}
-	if err := all(tasks...); err != nil {
+	if err := errors.Join(w.silence(ctx, numbers, lease), all(tasks...)); err != nil {
 		return err
 	}
 	return w.checkWritten(ctx)
+}
+
+// silence drops all that some nodes send, where that can be done: their kernel would tell the
+// other ends of their connections. A lease of 0 ends it. The nodes must be locked.
+func (w *World) silence(ctx context.Context, numbers []int, lease time.Duration) error {
+	if w.cutErr != nil || len(numbers) == 0 {
+		return nil
+	}
+	a := agent.SilenceArgs{Lease: lease}
+	for _, number := range numbers {
+		w.nodes[number].silent = lease > 0
+		a.Nodes = append(a.Nodes, w.nodes[number].addr)
+	}
+	return w.host.call(ctx, agent.OpSilence, a, nil)
 }
 
 // checkWritten fails if the system keeps its data where no loss of power reaches it.

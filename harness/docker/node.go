@@ -44,6 +44,7 @@ type node struct {
 	paused lease
 	limit  limit
 	disk   disk
+	silent bool // since it has lost its power
 	clock  clock
 }
 
@@ -189,6 +190,11 @@ func (w *World) start(ctx context.Context, n *node) error {
 // startProcess starts a node's container. That it runs already is no error to the
 // engine.
 func (w *World) startProcess(ctx context.Context, n *node) error {
+	if n.silent {
+		if err := w.silence(ctx, []int{n.number}, 0); err != nil {
+			return fmt.Errorf("start node %d: %w", n.number, err)
+		}
+	}
 	if err := w.mountDisk(ctx, n); err != nil {
 		return fmt.Errorf("start node %d: %w", n.number, err)
 	}

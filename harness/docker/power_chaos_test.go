@@ -3,8 +3,11 @@
 package docker_test
 
 import (
+	"net"
 	"net/url"
+	"os"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -27,6 +30,7 @@ func TestPower(t *testing.T) {
 	w := start(t, docker.Config{System: testSystem{}, Nodes: 1, FaultyDisks: true, DiskMechanism: docker.FUSE})
 	outagetest.Run(t, func(t *testing.T, loss harness.PowerLoss) outagetest.Left { return onDisk{t, w}.chosen(loss) })
 	t.Run("syncs of the file system and of a directory count", func(t *testing.T) { onDisk{t, w}.syncedWhole() })
+	t.Run("nobody is told", func(t *testing.T) { onDisk{t, w}.silent() })
 }
 
 func (d onDisk) chosen(loss harness.PowerLoss) outagetest.Left {
@@ -58,6 +62,26 @@ func (d onDisk) syncedWhole() {
 	d.do("/truncate", url.Values{"key": {"moved"}}) // which is not synced
 	d.lose(harness.LoseUnsynced)
 	require.Equal(d, 200, d.pages("moved"))
+}
+
+func (d onDisk) silent() {
+	conn, err := net.Dial("tcp", d.w.Addr(0))
+	require.NoError(d, err)
+	defer conn.Close()
+	ask := func(patience time.Duration) error {
+		require.NoError(d, conn.SetDeadline(time.Now().Add(patience)))
+		_, err := conn.Write([]byte("G"))
+		if err == nil {
+			_, err = conn.Read(make([]byte, 1))
+		}
+		return err
+	}
+	require.NoError(d, d.w.LosePower(d.Context(), []int{0}, harness.LoseAny, lease))
+	require.ErrorIs(d, ask(100*time.Millisecond), os.ErrDeadlineExceeded)
+	d.start()
+	err = ask(time.Minute)
+	require.Error(d, err)
+	require.NotErrorIs(d, err, os.ErrDeadlineExceeded, "the machine that is on again ends the connection")
 }
 
 func TestPowerWithoutFUSE(t *testing.T) {

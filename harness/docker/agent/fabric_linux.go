@@ -34,11 +34,12 @@ import (
 type fabric struct {
 	name, network string
 
-	mu    sync.Mutex
-	conn  *nftables.Conn
-	tbl   *nftables.Table
-	set   *nftables.Set
-	meter meter
+	mu     sync.Mutex
+	conn   *nftables.Conn
+	tbl    *nftables.Table
+	set    *nftables.Set
+	silent *nftables.Set
+	meter  meter
 }
 
 // start makes the table, with nothing cut. Owner says that the kernel removes
@@ -128,7 +129,7 @@ func (f *fabric) build() error {
 	}
 	drop := append(inSet(f.set), &expr.Counter{}, &expr.Verdict{Kind: expr.VerdictDrop})
 	addChains(f.conn, f.tbl, "cut", -200, onLinks(network, drop), nftables.ChainHookForward, nftables.ChainHookInput, nftables.ChainHookOutput)
-	return f.conn.Flush()
+	return errors.Join(f.buildSilence(), f.conn.Flush())
 }
 
 // count begins to count packets, in the same table.

@@ -13,6 +13,7 @@ func newLinks(string) (player, error) { return nil, errNotLinux }
 
 func (f *fabric) start() (owner bool, err error) { return false, errNotLinux }
 func (f *fabric) cut([]CutLink) error            { return errNotLinux }
+func (f *fabric) silence(SilenceArgs) error      { return errNotLinux }
 func (f *fabric) count() error                   { return errNotLinux }
 func (f *fabric) traffic([]TrafficLink) ([]Traffic, error) {
 	return nil, errNotLinux

@@ -35,6 +35,12 @@ func (h *host) handle(_ context.Context, op string, raw json.RawMessage) (any, e
 			return nil, err
 		}
 		return nil, h.fabric.cut(a.Links)
+	case OpSilence:
+		a, err := args[SilenceArgs](op, raw)
+		if err != nil {
+			return nil, err
+		}
+		return nil, h.fabric.silence(a)
 	case OpCount:
 		a, err := args[TrafficArgs](op, raw)
 		if err != nil {
