@@ -82,20 +82,21 @@ func (k *Kill) loop(ctx context.Context, w harness.World, i int, lease time.Dura
 			return err
 		}
 		began := w.Now()
-		switch s, err := w.Status(ctx, n); {
-		case err != nil:
-			return err
-		case !s.Up || s.Incarnation == k.before[i]:
-			return errors.New("has no new process to kill again")
-		default:
-			k.before[i] = s.Incarnation
-		}
-		if err := w.Sleep(ctx, max(0, life-time.Duration(w.Now()-began))); err != nil {
+		if err := w.Sleep(ctx, life); err != nil {
 			return err
 		}
 		k.lived[i] = append(k.lived[i], words.Span(time.Duration(w.Now()-began)))
 		if err := w.Kill(ctx, n, lease); err != nil {
 			return err
+		}
+		// Only now: to look at a process may take longer than it is to live.
+		switch s, err := w.Status(ctx, n); {
+		case err != nil:
+			return err
+		case s.Up || s.Incarnation == k.before[i]:
+			return errors.New("no new process was killed")
+		default:
+			k.before[i] = s.Incarnation
 		}
 	}
 	return nil
