@@ -109,6 +109,9 @@ func (w *World) ClockOffset(context.Context, int) (offset, within time.Duration,
 func (w *World) ProbeDisk(context.Context, int) (harness.DiskProbe, error) {
 	return harness.DiskProbe{}, errClients
 }
+func (w *World) AlterDisk(context.Context, int, harness.Alteration) (harness.Damage, error) {
+	return harness.Damage{}, errClients
+}
 func (w *World) SetLink(context.Context, harness.Link, harness.Impairment, time.Duration) error {
 	return errClients
 }
