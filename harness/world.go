@@ -139,6 +139,9 @@ const Clients = history.Clients
 type Clock struct {
 	Offset time.Duration // added at once
 	Drift  float64       // +0.01 gains 1 % from now on
+	// Period, unless it is zero, makes a wall clock strobe: it is wrong for so long,
+	// then right for as long, and so on.
+	Period time.Duration
 	// Monotonic says that it is the monotonic clock, by which timers go, and not
 	// the wall clock. Offset must not be negative then.
 	Monotonic bool
@@ -146,6 +149,9 @@ type Clock struct {
 
 func (c Clock) String() string {
 	text := fmt.Sprintf("offset %v, drift %+g", c.Offset, c.Drift)
+	if c.Period != 0 {
+		text += fmt.Sprintf(", flips every %v", c.Period)
+	}
 	if c.Monotonic {
 		return "monotonic, " + text
 	}

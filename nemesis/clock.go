@@ -18,6 +18,8 @@ type Clock struct {
 	Targets []int
 	Offset  time.Duration
 	Drift   float64 // +0.01 gains 1 %
+	// Period, unless it is zero, is how often the clock flips between Offset and the true time.
+	Period time.Duration `json:",omitempty"`
 	// Monotonic says that it is the clock by which timers go.
 	Monotonic bool `json:",omitempty"`
 
@@ -31,12 +33,34 @@ type Clock struct {
 // driftWatch is how long a drift is left to grow before it is read.
 const driftWatch = 300 * time.Millisecond
 
+// The amounts that an entry may give.
+var (
+	clockOffset = nonZero(Duration("OFFSET", -bound.Longest, bound.Longest), leastOffset)
+	timerOffset = Duration("OFFSET", leastOffset, bound.Longest)
+	clockDrift  = nonZero(Percent("RATE", -0.99, 100), 0.01)
+	clockPeriod = Duration("period=PERIOD", leastPeriod, mostPeriod)
+)
+
+// leastOffset is the smallest that a proof can tell from none.
+const leastOffset = 2 * time.Millisecond
+
+// nonZero refuses amounts that are nearer to zero than least.
+func nonZero[T time.Duration | float64](a Amount[T], least T) Amount[T] {
+	return NewAmount(a.forms[0], func(text string) (T, error) {
+		v, err := a.parse(text)
+		if err == nil && max(v, -v) < least {
+			err = fmt.Errorf("%s is too little to be told from a clock that is right", text)
+		}
+		return v, err
+	})
+}
+
 var clockKind = Kind{
 	Name:         "clock",
 	Doc:          "make wall clocks or timers jump, or run fast or slow",
-	Variants:     []string{"jump", "drift", timerJump, timerDrift},
-	OnlyNamed:    []string{timerJump, timerDrift},
-	Options:      []Option{Target},
+	Variants:     []string{"jump", "drift", strobe, timerJump, timerDrift},
+	OnlyNamed:    []string{strobe, timerJump, timerDrift},
+	Options:      []Option{Target, clockOffset.For("jump", strobe), timerOffset.For(timerJump), clockDrift.For("drift", timerDrift), clockPeriod.For(strobe)},
 	Needs:        harness.CanClock,
 	VariantNeeds: map[string]harness.Capability{timerJump: harness.CanSkewTimers, timerDrift: harness.CanSkewTimers},
 	On:           Process,
@@ -63,9 +87,12 @@ func drawClock(d Draw) harness.Fault {
 	// Jumps dominate: they are what a wrong NTP server or an operator does,
 	// and a drift of a few percent needs minutes to come to as much.
 	if d.Variant == "drift" || d.Variant == timerDrift || d.Variant == "" && d.Rand.IntN(4) == 0 {
-		c.Drift = float64(sign) * (0.2 + 0.6*d.Rand.Float64())
+		c.Drift = clockDrift.Or(d, float64(sign)*(0.2+0.6*d.Rand.Float64()))
 	} else {
-		c.Offset = time.Duration(sign) * d.Between(200*time.Millisecond, 5*time.Second)
+		c.Offset = clockOffset.Or(d, time.Duration(sign)*d.Between(200*time.Millisecond, 5*time.Second))
+	}
+	if d.Variant == strobe {
+		c.Period = clockPeriod.Or(d, drawPeriod(d))
 	}
 	return c
 }
@@ -80,6 +107,8 @@ func (c *Clock) Variant() string {
 		return timerDrift
 	case c.Monotonic:
 		return timerJump
+	case c.Period != 0:
+		return strobe
 	case c.Drift != 0:
 		return "drift"
 	}
@@ -98,6 +127,9 @@ func (c *Clock) String() string {
 	if c.Offset > 0 {
 		sign = "+"
 	}
+	if c.Period != 0 {
+		return fmt.Sprintf("%s strobe %s%s every %s", whose, sign, words.Span(c.Offset), words.Span(c.Period))
+	}
 	return whose + " " + sign + words.Span(c.Offset)
 }
 
@@ -113,7 +145,7 @@ func (c *Clock) Apply(ctx context.Context, w harness.World, lease time.Duration)
 	}
 	c.began = w.Now()
 	err = each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {
-		return w.SetClock(ctx, n, harness.Clock{Offset: c.Offset, Drift: c.Drift, Monotonic: c.Monotonic}, lease)
+		return w.SetClock(ctx, n, harness.Clock{Offset: c.Offset, Drift: c.Drift, Period: c.Period, Monotonic: c.Monotonic}, lease)
 	})
 	c.inForce = w.Now()
 	return err
@@ -163,6 +195,9 @@ func (c *Clock) ProveHealed(ctx context.Context, w harness.World) (string, error
 // asked, and as the node itself has read it, which it must have done where that is
 // felt.
 func (c *Clock) compare(ctx context.Context, w harness.World, asked harness.Clock, felt bool) (string, error) {
+	if c.Period != 0 {
+		return c.strobes(ctx, w, asked.Offset)
+	}
 	evidence := make([]string, len(c.Targets))
 	err := each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {
 		before := w.Now()
@@ -240,6 +275,7 @@ func (c *Clock) Validate() error {
 		return errors.New("a monotonic clock cannot jump back: Offset must not be negative")
 	}
 	return bound.First(
+		c.validateStrobe(),
 		bound.Range[time.Duration]{Field: "Offset", Least: -bound.Longest, Most: bound.Longest}.Check(c.Offset),
 		bound.Range[float64]{Field: "Drift", Least: -0.99, Most: 100}.Check(c.Drift),
 	)

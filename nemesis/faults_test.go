@@ -30,6 +30,7 @@ func cases() map[string]func() harness.Fault {
 		"pause two":          func() harness.Fault { return &nemesis.Pause{Targets: []int{0, 2}} },
 		"pause sigstop":      func() harness.Fault { return &nemesis.Pause{Targets: []int{1}, Signal: true} },
 		"clock jump":         func() harness.Fault { return &nemesis.Clock{Targets: []int{0, 1}, Offset: -3 * time.Second} },
+		"clock strobe":       func() harness.Fault { return strobe(10 * time.Millisecond) },
 		"bitflip":            func() harness.Fault { return &nemesis.Bitflip{Target: 1, Every: 10 * time.Millisecond} },
 		"zero": func() harness.Fault {
 			return &nemesis.Bitflip{Target: 1, Others: []int{2}, Every: time.Second, Zero: true}

@@ -57,6 +57,7 @@ func breakInEveryWay(t *testing.T, w *docker.World) {
 		{"a pause ends with its lease", pauseLease},
 		{"a clock jumps and drifts", clockJump},
 		{"a restarted node keeps its wrong clock", clockRestart},
+		{"a clock drifts on while its node stands still", clockKeepsItsDrift},
 		{"a paused node gets its clock when it runs", clockPaused},
 		{"a wrong clock ends with its lease", clockLease},
 		{"impossible requests are refused", refusals},

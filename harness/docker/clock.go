@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 
 // clock is the clock fault of one node. Its agent shares the node's process
@@ -35,15 +36,6 @@ func (c *clock) drop() {
 	}
 }
 
-// at is the fault as it must be set at a later time: what the clock has
-// drifted so far is part of the offset.
-func (c *clock) at(now int64) harness.Clock {
-	return harness.Clock{
-		Offset: c.set.Offset + time.Duration(c.set.Drift*float64(now-c.since)),
-		Drift:  c.set.Drift,
-	}
-}
-
 // Bounds of a clock fault. Outside of them a clock in nanoseconds would
 // overflow within a long run, or run backwards.
 const (
@@ -56,7 +48,7 @@ const (
 var errTimers = errors.New("docker: the timers of containers are those of the engine's kernel: use a simulated world")
 
 // SetClock implements [harness.World]. It changes what programs read through the
-// vDSO; see package agent for how.
+// vDSO or by system calls; see package agent for how.
 func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease time.Duration) error {
 	n, unlock, err := w.lock(number)
 	if err != nil {
@@ -71,6 +63,9 @@ func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease
 	}
 	if c.Offset.Abs() > maxOffset || !(c.Drift >= minDrift && c.Drift <= maxDrift) {
 		return fmt.Errorf("clock of node %d: offset %v, drift %v: want at most %v either way and %v to %v", number, c.Offset, c.Drift, maxOffset, minDrift, maxDrift)
+	}
+	if err := refuse.Clock(c); err != nil {
+		return fmt.Errorf("clock of node %d: %w", number, err)
 	}
 	if c == (harness.Clock{}) {
 		return w.restoreClock(ctx, n)
@@ -222,10 +217,11 @@ func (w *World) prepareClock(n *node) {
 
 func (w *World) tellClock(ctx context.Context, n *node) error {
 	now := w.Now()
-	c := n.clock.at(now)
+	c := n.clock.set
 	left := max(time.Duration(n.clock.until-now), time.Millisecond)
 	return n.clock.agent.call(ctx, agent.OpSet, agent.SetArgs{
-		OffsetNS: int64(c.Offset), Drift: c.Drift, MS: left.Milliseconds(),
+		OffsetNS: int64(c.Offset), Drift: c.Drift, Period: c.Period, MS: left.Milliseconds(),
+		Age: time.Duration(now - n.clock.since), Trace: n.run.ClockSyscalls,
 	}, nil)
 }
 

@@ -43,6 +43,22 @@ func clockPaused(t *testing.T, w *docker.World) {
 	requireOffset(t, w, 1, 0)
 }
 
+func clockKeepsItsDrift(t *testing.T, w *docker.World) {
+	ctx := t.Context()
+	began := time.Now()
+	require.NoError(t, w.SetClock(ctx, 1, harness.Clock{Drift: 1}, lease))
+	set := time.Now()
+	require.NoError(t, w.Pause(ctx, 1, lease))
+	time.Sleep(100 * time.Millisecond)
+	gained := time.Since(set)
+	require.NoError(t, w.Resume(ctx, 1)) // sets it anew, as a restart does
+	got, _, err := w.ClockOffset(ctx, 1)
+	require.NoError(t, err)
+	require.GreaterOrEqual(t, got, gained)
+	require.LessOrEqual(t, got, time.Since(began))
+	require.NoError(t, w.SetClock(ctx, 1, harness.Clock{}, 0))
+}
+
 // shellSystem's server is the child of a shell, which starts it again when it ends.
 // Neither is root.
 type shellSystem struct{ testSystem }
@@ -158,9 +174,31 @@ func forever(code ...[]byte) []byte {
 
 const sysWrite, sysPoll, sysPause, sysFork, sysPtrace, sysTime = 1, 7, 34, 57, 101, 201
 
-// TestClockThatDoesNotBite is unproved: the program asks the kernel itself for the time.
+// TestClockBySystemCall is about a program that asks the kernel itself for the time.
+func TestClockBySystemCall(t *testing.T) {
+	ctx := t.Context()
+	code := forever(systemCall(sysTime, 0, 0, 0), systemCall(sysPoll, 0, 0, 3))
+	w := start(t, docker.Config{Nodes: 1, System: bareSystem{code: code}})
+	require.NoError(t, w.Supports(harness.CanClock))
+	for _, period := range []time.Duration{0, 23 * time.Millisecond} {
+		fault := &nemesis.Clock{Targets: []int{0}, Offset: time.Hour, Period: period}
+		require.NoError(t, fault.Apply(ctx, w, lease))
+		_, err := fault.ProveInForce(ctx, w)
+		require.NoError(t, err)
+
+		require.NoError(t, w.Pause(ctx, 0, lease))
+		require.NoError(t, fault.Heal(ctx, w), "healing does not wait for the process")
+		require.NoError(t, w.Resume(ctx, 0))
+		_, err = fault.ProveHealed(ctx, w)
+		require.NoError(t, err)
+	}
+	require.NoError(t, w.SetClock(ctx, 0, harness.Clock{Offset: time.Hour}, lease))
+	require.NoError(t, w.Kill(ctx, 0, lease), "a process that is traced can be killed")
+}
+
+// TestClockThatDoesNotBite is unproved: the program never asks for the time.
 func TestClockThatDoesNotBite(t *testing.T) {
-	code := forever(systemCall(sysTime, 0, 0, 0), systemCall(sysPoll, 0, 0, 10))
+	code := forever(systemCall(sysPoll, 0, 0, 10))
 	w := start(t, docker.Config{Nodes: 1, System: bareSystem{code: code}})
 	require.NoError(t, w.Supports(harness.CanClock))
 	fault := &nemesis.Clock{Targets: []int{0}, Offset: time.Hour}

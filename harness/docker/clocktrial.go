@@ -25,8 +25,8 @@ const trialTime = 30 * time.Second
 
 // clockable says what is known to be missing for clock faults without trying one.
 func (w *World) clockable() error {
-	if w.engine.arch != "amd64" {
-		return fmt.Errorf("docker: clocks can be changed from outside on amd64 only, and the engine runs %s: clock faults are not tested here", w.engine.arch)
+	if w.engine.arch != "amd64" && w.engine.arch != "arm64" {
+		return fmt.Errorf("docker: clocks can be changed from outside on amd64 and arm64 only, and the engine runs %s: clock faults are not tested here", w.engine.arch)
 	}
 	return nil
 }

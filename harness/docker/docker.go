@@ -135,6 +135,10 @@ type Container struct {
 	// Memory is how many bytes the node may use. Zero is no limit. To be killed at this
 	// limit is a crash.
 	Memory int64
+	// ClockSyscalls says that a process reads the time of day by system calls as well as
+	// through the vDSO. All processes are then traced during clock faults, which slows them.
+	// One that never uses the vDSO is traced without this.
+	ClockSyscalls bool
 }
 
 // ErrNoEngine is wrapped by [Start]'s error when no container engine answers.

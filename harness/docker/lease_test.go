@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/assay-chaos/assay/harness"
 )
 
 func TestLease(t *testing.T) {
@@ -54,10 +52,4 @@ func TestLeaseEndsWhileItsHealingWaits(t *testing.T) {
 		t.Fatal("a lease that ended healed all the same")
 	case <-time.After(20 * time.Millisecond):
 	}
-}
-
-func TestClockKeepsItsDrift(t *testing.T) {
-	c := clock{set: harness.Clock{Offset: time.Second, Drift: -0.1}, since: int64(10 * time.Second)}
-	require.Equal(t, harness.Clock{Offset: time.Second, Drift: -0.1}, c.at(int64(10*time.Second)))
-	require.Equal(t, harness.Clock{Offset: 500 * time.Millisecond, Drift: -0.1}, c.at(int64(15*time.Second)))
 }

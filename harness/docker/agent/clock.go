@@ -2,6 +2,7 @@ package agent
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -23,6 +24,8 @@ type clock struct {
 	setting *vdso.Setting // nil: this agent has only looked so far
 	looked  time.Time     // when the last OpRead began
 	counted map[int]uint64
+	trace   bool // see SetArgs
+	clocks  map[int]*vdso.Clock
 }
 
 // followInterval is how often programs that have started since get the wrong clock.
@@ -42,7 +45,9 @@ func (c *clock) handle(ctx context.Context, op string, raw json.RawMessage) (any
 		if err != nil {
 			return nil, err
 		}
-		return nil, c.set(ctx, vdso.NewSetting(time.Duration(a.OffsetNS), a.Drift, time.Duration(a.MS)*time.Millisecond))
+		s := vdso.NewSetting(time.Duration(a.OffsetNS), a.Drift, time.Duration(a.MS)*time.Millisecond)
+		s.Since, s.Period, c.trace = s.Since-int64(a.Age), a.Period, a.Trace
+		return nil, c.set(ctx, s)
 	case OpRead:
 		return c.read()
 	}
@@ -69,7 +74,17 @@ func (c *clock) apply() error {
 	if c.setting == nil {
 		return nil
 	}
-	return eachProcess(func(pid int) error { return vdso.Set(pid, *c.setting) })
+	return c.each(func(_ int, p *vdso.Clock) error { return p.Set(*c.setting, c.trace) })
+}
+
+// each calls f with the clock of each of the node's processes, and forgets those that have ended.
+func (c *clock) each(f func(pid int, p *vdso.Clock) error) error {
+	known := c.clocks
+	c.clocks = map[int]*vdso.Clock{}
+	return eachProcess(func(pid int) error {
+		c.clocks[pid] = cmp.Or(known[pid], vdso.NewClock(pid))
+		return f(pid, c.clocks[pid])
+	})
 }
 
 // follow applies a setting in force to new programs, such as the server that a shell
@@ -96,8 +111,8 @@ func (c *clock) read() (ReadResult, error) {
 	}
 	var result ReadResult
 	now, counted := time.Now(), map[int]uint64{}
-	err := eachProcess(func(pid int) error {
-		s, r, err := vdso.Read(pid)
+	err := c.each(func(pid int, p *vdso.Clock) error {
+		s, r, err := p.Read()
 		if err != nil {
 			return err
 		}
@@ -111,7 +126,7 @@ func (c *clock) read() (ReadResult, error) {
 		// It says nothing about the time since, and is counted with the next one.
 		if r.True >= c.looked.UnixNano() {
 			result.Reads += r.Count - counted[pid]
-			result.ReadOffset = time.Duration(r.Seen - r.True)
+			result.ReadOffset = r.Offset
 			counted[pid] = r.Count
 		}
 		return nil

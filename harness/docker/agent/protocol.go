@@ -142,6 +142,12 @@ type SetArgs struct {
 	OffsetNS int64   `json:"offset_ns"`
 	Drift    float64 `json:"drift"` // +0.01 gains 1 %
 	MS       int64   `json:"ms"`
+	// Period, unless it is zero, is how often the clock flips between wrong and right.
+	Period time.Duration `json:"period_ns"`
+	// Age is how long ago the drift and the first period began.
+	Age time.Duration `json:"age_ns"`
+	// Trace has system calls changed also in processes that use the vDSO.
+	Trace bool `json:"trace"`
 }
 
 // ReadResult is what the pages of a node's processes say about their wall clock.

@@ -50,6 +50,9 @@ func Clock(c harness.Clock) error {
 	if !(c.Drift >= -1 && c.Drift <= 1e3) {
 		return errors.New("a clock's drift must be from -1 (it stands still) to 1000")
 	}
+	if c.Period < 0 || c.Period > 0 && c.Monotonic {
+		return errors.New("only a wall clock can strobe, and its period must be positive")
+	}
 	if c.Monotonic && (c.Offset < 0 || c.Drift == -1) {
 		return errors.New("a monotonic clock can neither jump back nor stand still")
 	}

@@ -16,6 +16,7 @@ const Never = math.MaxInt64
 type Clocks struct {
 	since           int64 // when they were last set
 	wall, monotonic deviation
+	period          int64 // of a wall clock that strobes
 }
 
 // deviation is how far a clock was ahead when it was set, and how fast that grows.
@@ -34,7 +35,7 @@ func (d deviation) after(elapsed int64) int64 {
 // Set replaces the fault that is in force. The monotonic clock keeps what it has gained or
 // lost.
 func (c *Clocks) Set(now int64, fault harness.Clock) {
-	*c = Clocks{since: now, monotonic: deviation{offset: c.Monotonic(now) - now}}
+	*c = Clocks{since: now, period: int64(fault.Period), monotonic: deviation{offset: c.Monotonic(now) - now}}
 	wrong := &c.wall
 	if fault.Monotonic {
 		wrong = &c.monotonic
@@ -48,6 +49,9 @@ func (c *Clocks) Retimes(fault harness.Clock) bool { return fault.Monotonic || c
 
 // WallOffset returns how far the wall clock is from the true time.
 func (c *Clocks) WallOffset(now int64) time.Duration {
+	if c.period != 0 && (now-c.since)/c.period%2 != 0 {
+		return 0
+	}
 	return time.Duration(c.wall.after(now - c.since))
 }
 

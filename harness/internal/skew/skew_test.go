@@ -36,3 +36,12 @@ func TestMonotonic(t *testing.T) {
 		require.Equal(t, int64(Never), c.When(Never))
 	}
 }
+
+func TestStrobe(t *testing.T) {
+	var c Clocks
+	c.Set(5, harness.Clock{Offset: -time.Second, Period: 10})
+	for now, want := range map[int64]time.Duration{5: -time.Second, 14: -time.Second, 15: 0, 24: 0, 25: -time.Second} {
+		require.Equal(t, want, c.WallOffset(now), now)
+		require.Equal(t, now, c.Monotonic(now))
+	}
+}

@@ -13,8 +13,9 @@ import (
 // the true time.
 type Setting struct {
 	Offset       time.Duration
-	Drift        int64 // in units of 2⁻³²
-	Since, Until int64 // true time, in Unix nanoseconds
+	Drift        int64         // in units of 2⁻³²
+	Since, Until int64         // true time, in Unix nanoseconds
+	Period       time.Duration // unless zero, the clock is right in every second period
 }
 
 const driftScale = 1 << 32
@@ -34,16 +35,18 @@ func (s Setting) InForce(t time.Time) bool { return t.UnixNano() < s.Until }
 
 // At returns how far the clock is from the true time t.
 func (s Setting) At(t time.Time) time.Duration {
-	if !s.InForce(t) {
+	age := time.Duration(t.UnixNano() - s.Since)
+	if !s.InForce(t) || s.Period != 0 && age/s.Period%2 != 0 {
 		return 0
 	}
-	return s.Offset + time.Duration(float64(t.UnixNano()-s.Since)*float64(s.Drift)/driftScale)
+	return s.Offset + time.Duration(float64(age)*float64(s.Drift)/driftScale)
 }
 
-// Readings is the stub's record of a process's own readings of the wall clock.
+// Readings is the record of a process's own readings of the wall clock.
 type Readings struct {
-	True, Seen int64 // of the latest one, in Unix nanoseconds
-	Count      uint64
+	True   int64         // when the latest one was, in Unix nanoseconds
+	Offset time.Duration // how far it was from that
+	Count  uint64
 }
 
 // Gone reports whether an error means that the process has ended, or is being

@@ -1,13 +1,19 @@
-//go:build !(linux && amd64)
+//go:build !(linux && (amd64 || arm64))
 
 package vdso
 
 import "errors"
 
-var errPlatform = errors.New("clocks can be changed from outside on linux/amd64 only")
+var errPlatform = errors.New("clocks can be changed from outside on linux/amd64 and linux/arm64 only")
+
+// Clock is the wall clock of one process.
+type Clock struct{}
+
+// NewClock returns a clock that cannot be changed on this platform.
+func NewClock(int) *Clock { return &Clock{} }
 
 // Set always fails on this platform.
-func Set(int, Setting) error { return errPlatform }
+func (*Clock) Set(Setting, bool) error { return errPlatform }
 
 // Read always fails on this platform.
-func Read(int) (Setting, Readings, error) { return Setting{}, Readings{}, errPlatform }
+func (*Clock) Read() (Setting, Readings, error) { return Setting{}, Readings{}, errPlatform }

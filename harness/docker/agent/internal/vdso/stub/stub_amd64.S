@@ -3,27 +3,28 @@
 #
 #     true + offset + (true - since) * drift
 #
+# except in every second period, if the setting has one.
+#
 # They live in the unused end of a process's own vDSO pages, which the process
 # may execute but only the agent writes. The Go types header and Readings have
 # the layout of the data here.
 #
-# Assembled with
-#     gcc -c stub_amd64.S && objcopy -O binary -j .text stub_amd64.o ../stub_amd64.bin
+# Run ./assemble after a change.
 	.set SYS_mmap, 9
 	.set SYS_madvise, 28
 	.set SYS_gettimeofday, 96
 	.set SYS_clock_gettime, 228
 
 	.text
-slots:	.fill 8,8,0        # two settings: offset, drift (Q32), since, until
+slots:	.fill 10,8,0       # two settings: offset, drift (Q32), since, until, period
 anchor:	.quad 0            # address of the writable word that points to the readings
 turn:	.byte 0            # counts the settings; its lowest bit is the slot in force
 
-	.org 0x50          # the entries, 8 bytes apart
+	.org 0x60          # the entries, 8 bytes apart
 	jmp clock_gettime
-	.org 0x58
+	.org 0x68
 	jmp gettimeofday
-	.org 0x60
+	.org 0x70
 	jmp time
 
 clock_gettime:             # (edi clock, rsi timespec)
@@ -86,28 +87,38 @@ wall:	subq $16,%rsp
 	leaq slots(%rip),%rsi
 	testb $1,%cl
 	jz 2f
-	addq $32,%rsi
-2:	xorl %eax,%eax
+	addq $40,%rsi
+2:	xorl %r8d,%r8d         # how far the clock is off
 	cmpq 24(%rsi),%rdi
 	jge 3f                 # the setting has ended
-	movq %rdi,%rax
-	subq 16(%rsi),%rax
+	movq %rdi,%r9
+	subq 16(%rsi),%r9
+	movq 32(%rsi),%r10
+	testq %r10,%r10
+	jz 5f
+	movq %r9,%rax
+	cqto
+	idivq %r10
+	testb $1,%al
+	jnz 3f                 # an odd period
+5:	movq %r9,%rax
 	imulq 8(%rsi)
 	shrdq $32,%rdx,%rax
 	addq (%rsi),%rax
+	movq %rax,%r8
 3:	cmpb turn(%rip),%cl
 	jne 1b                 # the slot may have been written meanwhile
 	movq %rdi,(%rsp)
-	addq %rdi,%rax
-	movq %rax,8(%rsp)
+	movq %r8,8(%rsp)
 	call readings
 	testq %rax,%rax
 	js 4f
 	movups (%rsp),%xmm0
-	movaps %xmm0,(%rax)    # one store, so that both times are of one thread
+	movaps %xmm0,(%rax)    # one store, so that both are of one thread
 	lock incq 16(%rax)
 4:	popq %rax
-	popq %rax
+	popq %rdx
+	addq %rdx,%rax
 	xorl %edx,%edx
 	movl $1000000000,%ecx
 	divq %rcx

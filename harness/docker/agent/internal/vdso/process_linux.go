@@ -1,30 +1,33 @@
+//go:build amd64 || arm64
+
 package vdso
 
 import (
 	"bytes"
-	"debug/elf"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"syscall"
 )
 
-const pageSize = 4096
+var pageSize = uint64(os.Getpagesize())
 
 // process is the memory of a process, and the addresses that matter in it.
 type process struct {
 	auxv
-	pid       int
-	mem       *os.File
-	image     []byte // the vDSO's pages, as they were when it was opened
-	functions []uint64
-	stub      uint64
+	*layout
+	pid   int
+	mem   *os.File
+	image []byte // the vDSO's pages, as they were when it was opened
 }
 
 func open(pid int) (*process, error) {
+	l, err := kernelLayout()
+	if err != nil {
+		return nil, err
+	}
 	aux, err := readAuxv(pid)
 	if err != nil {
 		return nil, err
@@ -33,56 +36,45 @@ func open(pid int) (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &process{auxv: aux, pid: pid, mem: mem}
-	if err := p.locate(); err != nil {
+	p := &process{auxv: aux, layout: l, pid: pid, mem: mem}
+	if err := p.load(); err != nil {
 		mem.Close()
 		return nil, err
 	}
 	return p, nil
 }
 
-// locate finds the functions in the vDSO, and its unused end.
-func (p *process) locate() error {
+// load reads the vDSO.
+func (p *process) load() error {
 	switch now, err := readAuxv(p.pid); {
 	case err != nil:
 		return err
 	case now != p.auxv:
 		return errReplaced
 	}
-	var h elf.Header64
-	if err := p.read(p.vdso, &h); err != nil {
-		return err
-	}
-	// The section headers come last.
-	used := h.Shoff + uint64(h.Shnum)*uint64(h.Shentsize)
-	if elf.Machine(h.Machine) != elf.EM_X86_64 || used > 16*pageSize {
-		return errNoVDSO
-	}
-	p.stub = p.vdso + roundUp(used, 16)
-	p.image = make([]byte, roundUp(used, pageSize))
+	p.image = make([]byte, len(p.original))
 	if err := p.read(p.vdso, p.image); err != nil {
 		return err
 	}
-	f, err := elf.NewFile(bytes.NewReader(p.image))
-	if err != nil {
-		return fmt.Errorf("parse the vDSO: %w", err)
-	}
-	symbols, err := f.DynamicSymbols()
-	if err != nil {
-		return fmt.Errorf("symbols of the vDSO: %w", err)
-	}
-	for _, name := range functions {
-		i := slices.IndexFunc(symbols, func(s elf.Symbol) bool { return s.Name == name })
-		if i < 0 || symbols[i].Size < jumpSize || symbols[i].Value >= used {
-			return fmt.Errorf("the vDSO has no %s with room for a jump", name)
-		}
-		p.functions = append(p.functions, p.vdso+symbols[i].Value)
+	if !p.holds(p.symbols) {
+		return errNoVDSO
 	}
 	return nil
 }
 
-// holds reports whether the vDSO had these bytes at an address.
-func (p *process) holds(at uint64, b []byte) bool { return bytes.HasPrefix(p.image[at-p.vdso:], b) }
+// explain returns errReplaced in place of an error if the program is no more. An exec makes
+// ptrace fail in ways that look like a refusal.
+func (p *process) explain(err error) error {
+	if err != nil && Gone(p.read(p.vdso, new(byte))) {
+		return errReplaced
+	}
+	return err
+}
+
+// holds reports whether the vDSO had these bytes.
+func (p *process) holds(b patch) bool { return bytes.HasPrefix(p.image[b.offset:], b.bytes) }
+
+func (p *process) apply(b patch) error { return p.write(p.vdso+b.offset, b.bytes) }
 
 func (p *process) read(at uint64, v any) error {
 	return binary.Read(io.NewSectionReader(p.mem, int64(at), int64(binary.Size(v))), binary.LittleEndian, v)
@@ -98,7 +90,7 @@ func roundUp(n, unit uint64) uint64 { return (n + unit - 1) / unit * unit }
 type auxv struct{ vdso, name uint64 }
 
 var (
-	errNoVDSO   = errors.New("it is no amd64 program with a vDSO")
+	errNoVDSO   = errors.New("it is no 64-bit program with the kernel's vDSO")
 	errReplaced = fmt.Errorf("its program has ended or is being replaced: %w", syscall.ESRCH)
 )
 

@@ -1,0 +1,143 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// strobe is the variant of a clock fault in which the clock flips between an offset and the
+// true time, as with Jepsen's strobe-time.
+const strobe = "strobe"
+
+// Bounds of a strobe's period. Each proof has to watch up to two of them.
+const leastPeriod, mostPeriod = time.Millisecond, time.Second
+
+// drawPeriod returns a period that is not round, so that a node whose timer is round does not
+// always read the same side.
+func drawPeriod(d Draw) time.Duration {
+	const least, most = 2 * time.Millisecond, 100 * time.Millisecond
+	return least + time.Duration(d.Rand.Int64N(int64(most-least)))
+}
+
+func (c *Clock) validateStrobe() error {
+	switch {
+	case c.Period == 0:
+		return nil
+	case c.Monotonic || c.Drift != 0:
+		return errors.New("a clock with a Period can neither be Monotonic nor have a Drift")
+	}
+	return bound.Range[time.Duration]{Field: "Period", Least: leastPeriod, Most: mostPeriod}.Check(c.Period)
+}
+
+// sides counts readings of a clock that strobes.
+type sides struct {
+	right, wrong int
+	// flipped says that a wrong one followed a right one. The opposite order is also that
+	// of a fault that has ended.
+	flipped bool
+}
+
+// add counts a reading, or refuses one that is on neither side. One that is too vague to tell
+// the sides apart counts as right.
+func (s *sides) add(got, within, offset time.Duration) error {
+	switch within += time.Millisecond; {
+	case got.Abs() <= within:
+		s.right++
+	case (got - offset).Abs() <= within:
+		s.wrong++
+		s.flipped = s.right > 0
+	default:
+		return fmt.Errorf("its clock is off by %s, not by %s", words.Span(got), words.Span(offset))
+	}
+	return nil
+}
+
+func (s sides) String() string { return fmt.Sprintf("%d wrong and %d right", s.wrong, s.right) }
+
+// strobeWatch samples one node's clock: by probes, and by the latest of its own readings.
+type strobeWatch struct {
+	node        int
+	offset      time.Duration
+	probes, own sides
+	felt        []harness.Felt // at the last sample; nil where that cannot be seen
+}
+
+func (s *strobeWatch) probe(ctx context.Context, w harness.World) error {
+	got, within, err := w.ClockOffset(ctx, s.node)
+	if err != nil {
+		return err
+	}
+	return s.probes.add(got, within, s.offset)
+}
+
+func (s *strobeWatch) sampleOwn(ctx context.Context, w harness.World) (err error) {
+	before := s.felt
+	s.felt, err = feltBy(ctx, w, []int{s.node})
+	if before == nil || s.felt == nil || s.felt[0].ClockReads == before[0].ClockReads {
+		return err
+	}
+	if err := s.own.add(s.felt[0].ClockOffset, 0, s.offset); err != nil {
+		return fmt.Errorf("as the node has read it: %w", err)
+	}
+	return nil
+}
+
+// missing returns what has yet to be seen of a strobe.
+func (s *strobeWatch) missing() error {
+	switch {
+	case !s.probes.flipped:
+		return fmt.Errorf("its clock does not flip: probes found it %s", s.probes)
+	case s.felt != nil && !s.own.flipped:
+		return fmt.Errorf("has not seen its clock flip, with readings %s: it did not notice", s.own)
+	}
+	return nil
+}
+
+// strobes proves that the clocks flip between the true time and offset or, if that is zero,
+// that they stay right for longer than a period.
+func (c *Clock) strobes(ctx context.Context, w harness.World, offset time.Duration) (string, error) {
+	evidence := make([]string, len(c.Targets))
+	err := each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {
+		s := &strobeWatch{node: n, offset: offset}
+		err := s.run(ctx, w, c.Period)
+		evidence[i] = s.String()
+		return err
+	})
+	return proved(err, strings.Join(evidence, "; "))
+}
+
+func (s *strobeWatch) run(ctx context.Context, w harness.World, period time.Duration) error {
+	for began := w.Now(); ; {
+		watched := time.Duration(w.Now() - began)
+		if err := errors.Join(s.probe(ctx, w), s.sampleOwn(ctx, w)); err != nil {
+			return err
+		}
+		if s.offset == 0 && watched > period {
+			return nil
+		}
+		if err := s.missing(); err == nil || watched > 2*period+feltPatience {
+			return err
+		}
+		if err := w.Sleep(ctx, min(period/3, feltPoll)); err != nil {
+			return err
+		}
+	}
+}
+
+func (s *strobeWatch) String() string {
+	if s.offset == 0 {
+		return fmt.Sprintf("clock of n%d right for a whole period, in %d probes and %d of its own readings", s.node, s.probes.right, s.own.right)
+	}
+	text := fmt.Sprintf("clock of n%d flips by %s: probes %s", s.node, words.Span(s.offset), s.probes)
+	if s.felt == nil {
+		return text + unseen
+	}
+	return fmt.Sprintf("%s, a sample of its own readings %s", text, s.own)
+}
