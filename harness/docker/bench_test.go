@@ -20,14 +20,16 @@ import (
 
 // BenchmarkStart measures a five-node cluster with the images there: until all
 // nodes are ready, and until nothing is left of it.
-func BenchmarkStart(b *testing.B) {
-	warm, err := docker.Start(b.Context(), docker.Config{System: testSystem{}, Nodes: 1})
+func BenchmarkStart(b *testing.B) { benchmarkStart(b, false) }
+
+func benchmarkStart(b *testing.B, local bool) {
+	warm, err := docker.Start(b.Context(), docker.Config{Local: local, System: testSystem{}, Nodes: 1})
 	require.NoError(b, err)
 	require.NoError(b, warm.Close(b.Context()))
 	var up, down time.Duration
 	for b.Loop() {
 		t0 := time.Now()
-		w, err := docker.Start(b.Context(), docker.Config{System: testSystem{}, Nodes: 5})
+		w, err := docker.Start(b.Context(), docker.Config{Local: local, System: testSystem{}, Nodes: 5})
 		require.NoError(b, err)
 		t1 := time.Now()
 		require.NoError(b, w.Close(context.Background()))

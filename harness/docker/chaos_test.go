@@ -6,6 +6,8 @@ import (
 	"context"
 	"flag"
 	"net/url"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -486,7 +488,18 @@ func (s brokenSystem) Container(node int, peers []docker.Peer) docker.Container 
 // leftOf lists what the engine has of a run.
 func leftOf(t *testing.T, run string) []string {
 	t.Helper()
+	if left := leftHere(run); left != nil {
+		return left
+	}
 	return everything(t, filters.NewArgs(filters.Arg("label", agent.LabelRun+"="+run)))
+}
+
+// leftHere lists the logs and volumes of a local run: one for each thing that an engine would have.
+func leftHere(run string) []string { return glob(os.TempDir(), "assay-local-*", "*s", "*-"+run+"-*") }
+
+func glob(pattern ...string) []string {
+	paths, _ := filepath.Glob(filepath.Join(pattern...)) // the patterns are well-formed
+	return paths
 }
 
 func everything(t *testing.T, f filters.Args) []string {

@@ -29,6 +29,9 @@ import (
 // envVictim makes this test binary a harness that is going to die.
 const envVictim = "ASSAY_TEST_VICTIM"
 
+// envLocal makes it one of the world local.
+const envLocal = "ASSAY_TEST_LOCAL"
+
 func TestMain(m *testing.M) {
 	if os.Getenv(envVictim) != "" {
 		if err := victim(context.Background()); err != nil {
@@ -41,7 +44,7 @@ func TestMain(m *testing.M) {
 
 // victim starts a world with every fault in force, says which, and waits.
 func victim(ctx context.Context) error {
-	w, err := docker.Start(ctx, docker.Config{System: testSystem{}, Nodes: 3, Spares: 2, FaultyDisks: os.Getenv(envFaultyDisks) != ""})
+	w, err := docker.Start(ctx, docker.Config{System: testSystem{}, Local: os.Getenv(envLocal) != "", Nodes: 3, Spares: 2, FaultyDisks: os.Getenv(envFaultyDisks) != ""})
 	if err != nil {
 		return err
 	}

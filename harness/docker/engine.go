@@ -133,7 +133,7 @@ func noEngine(address string, cause error) error {
 	}
 	return fmt.Errorf("docker: %w reachable at %s: %w\n"+
 		"Install Docker Engine (https://docs.docker.com/engine/install) and start it, make sure that this user may use its socket, "+
-		"or set DOCKER_HOST to an engine elsewhere. The simulated world (--world sim) needs none",
+		"or set DOCKER_HOST to an engine elsewhere. The simulated world (--world sim) needs none, nor does --world local on Linux",
 		ErrNoEngine, address, cause)
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -16,17 +17,16 @@ import (
 // groups are the directories of control groups, by hierarchy.
 type groups map[string]string
 
-// The hierarchies: two of version 1, and that of version 2. There a group below one that has
-// processes gets no controllers, and serves as a freezer only.
+// The hierarchies: two of version 1, and that of version 2, which is also the freezer.
 const (
 	cpu     = "cpu"
 	memory  = "memory"
 	unified = ""
 )
 
-// ownGroups returns those of this process. All that a run makes are below them, so that it
-// stays within the limits of whoever has started it.
-func ownGroups() groups {
+// parentGroups returns those in which this user can make groups: this process's own. In version 2 a
+// group with processes passes on no controllers, so there it is the one above, as for runc.
+func parentGroups() groups {
 	const root = "/sys/fs/cgroup"
 	mounts := map[string][]string{cpu: {cpu}, memory: {memory}, unified: {"", "unified"}}
 	text, _ := os.ReadFile("/proc/self/cgroup") // a kernel may have none
@@ -35,11 +35,14 @@ func ownGroups() groups {
 		fields := strings.SplitN(strings.TrimSpace(line), ":", 3)
 		for hierarchy := range strings.SplitSeq(fields[1], ",") {
 			for _, mount := range mounts[hierarchy] {
-				if dir := filepath.Join(root, mount, fields[2]); unix.Access(filepath.Join(dir, "cgroup.procs"), unix.W_OK) == nil {
+				if dir := filepath.Join(root, mount, fields[2]); writable(dir) {
 					own[hierarchy] = dir
 				}
 			}
 		}
+	}
+	if above := filepath.Dir(own[unified]); writable(above) && (delegates(above, cpu) || delegates(above, memory)) {
+		own[unified] = above
 	}
 	return own
 }
@@ -50,7 +53,7 @@ func (c *container) makeGroups() error {
 	if !c.spec.Groups {
 		return nil
 	}
-	for hierarchy, parent := range ownGroups() {
+	for hierarchy, parent := range parentGroups() {
 		dir := filepath.Join(parent, filepath.Base(c.super.dir)+"-"+c.name)
 		// For removeRun, if this process is killed.
 		if err := os.Symlink(dir, filepath.Join(c.super.dir, groupLink+hierarchy+"-"+c.name)); err != nil && !os.IsExist(err) {
@@ -60,27 +63,57 @@ func (c *container) makeGroups() error {
 			c.groups[hierarchy] = dir
 		}
 	}
-	const period = 100_000 // µs, the kernel's default
-	return errors.Join(
-		c.groups.limit(cpu, "cpu.cfs_quota_us", int64(c.spec.CPUs*period)),
-		c.groups.limit(memory, "memory.limit_in_bytes", c.spec.Memory))
+	return errors.Join(c.groups.limitCPU(c.spec.CPUs), c.groups.limitMemory(c.spec.Memory))
 }
 
-// ErrNoLimits is why a container has no control group that can limit it.
-var ErrNoLimits = errors.New("without an engine, limits of CPU and memory need root and control groups of version 1")
-
-// CanLimit reports whether containers get a group with a controller, "cpu" or "memory".
-func CanLimit(controller string) bool { return ownGroups()[controller] != "" }
-
-// limit sets a limit, unless it is zero.
-func (g groups) limit(hierarchy, file string, to int64) error {
-	switch {
-	case to == 0:
-		return nil
-	case g[hierarchy] == "":
-		return ErrNoLimits
+// CanLimit returns why containers get no group with a controller, "cpu" or "memory", if so.
+func CanLimit(controller string) error {
+	if g := parentGroups(); g[controller] == "" && !delegates(g[unified], controller) {
+		return fmt.Errorf("this user cannot make a control group with the controller %s: run as root, or under systemd-run --user --scope where systemd delegates it", controller)
 	}
-	return os.WriteFile(filepath.Join(g[hierarchy], file), strconv.AppendInt(nil, to, 10), 0)
+	return nil
+}
+
+// delegates reports whether the groups below one of version 2 have a controller.
+func delegates(dir, controller string) bool {
+	text, _ := os.ReadFile(dir + "/cgroup.subtree_control") // none, if it cannot be read
+	return slices.Contains(strings.Fields(string(text)), controller)
+}
+
+func writable(dir string) bool { return unix.Access(dir+"/cgroup.procs", unix.W_OK) == nil }
+
+func (g groups) limitCPU(cpus float64) error {
+	const period = 100_000 // µs, the kernel's default
+	if cpus == 0 {
+		return nil
+	}
+	return g.set(cpu, "cpu.cfs_quota_us", "cpu.max", int64(cpus*period))
+}
+
+func (g groups) limitMemory(bytes int64) error {
+	if bytes == 0 {
+		return nil
+	}
+	_ = g.set(memory, "memory.swappiness", "memory.swap.max", 0) // a kernel may have no swap
+	return g.set(memory, "memory.limit_in_bytes", "memory.max", bytes)
+}
+
+// file returns one of a controller, by its names in the two versions; "" without a group.
+func (g groups) file(controller, v1, v2 string) string {
+	if dir, ok := g[controller]; ok {
+		return filepath.Join(dir, v1)
+	}
+	if dir, ok := g[unified]; ok {
+		return filepath.Join(dir, v2)
+	}
+	return ""
+}
+
+func (g groups) set(controller, v1, v2 string, to int64) error {
+	if err := CanLimit(controller); err != nil {
+		return err
+	}
+	return os.WriteFile(g.file(controller, v1, v2), strconv.AppendInt(nil, to, 10), 0)
 }
 
 // tasks are the files through which a thread joins the groups of version 1.
@@ -95,7 +128,7 @@ func (g groups) tasks() (files []string) {
 
 // oomKilled reports whether the kernel has killed a process of the groups for want of memory.
 func (g groups) oomKilled() bool {
-	text, err := os.ReadFile(g[memory] + "/memory.oom_control")
+	text, err := os.ReadFile(g.file(memory, "memory.oom_control", "memory.events"))
 	return err == nil && !strings.Contains(string(text), "oom_kill 0\n")
 }
 
