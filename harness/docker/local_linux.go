@@ -26,8 +26,8 @@ import (
 	"github.com/docker/go-connections/nat"
 	"golang.org/x/sys/unix"
 
-	"github.com/assay-chaos/assay/harness/docker/agent/local"
-	"github.com/assay-chaos/assay/harness/docker/agent/local/enter"
+	"github.com/assay-chaos/assay/harness/docker/internal/local"
+	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
 )
 
 // localRuntime is the [containerRuntime] of [Config.Local]. A container's ID is its name.
@@ -131,6 +131,12 @@ func (s spec) process(entrypoint []string) enter.Process {
 		target, option, _ := strings.Cut(rest, ":")
 		p.Binds = append(p.Binds, enter.Bind{Source: source, Target: target, ReadOnly: option == "ro", Shared: option == "rshared"})
 	}
+	for _, m := range s.mounts {
+		p.Binds = append(p.Binds, enter.Bind{Source: m.Source, Target: m.Target, ReadOnly: m.ReadOnly})
+	}
+	for _, device := range s.devices {
+		p.Binds = append(p.Binds, enter.Bind{Source: device, Target: device})
+	}
 	if s.fuse {
 		p.Binds = append(p.Binds, enter.Bind{Source: "/dev/fuse", Target: "/dev/fuse"})
 	}
@@ -151,7 +157,8 @@ func (r *localRuntime) create(ctx context.Context, s spec) (_ created, err error
 	r.mu.Unlock()
 	c := local.Spec{
 		Process: s.process(image.entrypoint), Labels: s.labels, Image: image.dir, AutoRemove: s.autoRemove,
-		Network: namespace(s.network), PID: namespace(s.pid), Addr: s.addr, Groups: !s.agent,
+		Network: namespace(s.network), PID: namespace(s.pid), Addr: s.addr,
+		Groups: !s.agent, CPUs: s.cpus, Memory: s.memory,
 	}
 	if len(s.files) > 0 {
 		c.Files, err = imageTar(s.files)

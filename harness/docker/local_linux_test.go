@@ -47,6 +47,20 @@ func TestLocalLinksAndDisks(t *testing.T) {
 	d.wiped()
 }
 
+func TestLocalEquipped(t *testing.T) {
+	system := unlimited{equippedSystem{dir: t.TempDir()}}
+	equipped(soleNode{t, start(t, docker.Config{Local: true, Nodes: 1, System: system})}, system.dir)
+}
+
+// unlimited needs no control group, which not every user can make.
+type unlimited struct{ equippedSystem }
+
+func (s unlimited) Container(node int, peers []docker.Peer) docker.Container {
+	c := s.equippedSystem.Container(node, peers)
+	c.CPUs, c.Memory = 0, 0
+	return c
+}
+
 // unprivileged runs this program again in a user namespace, where it has no capability. Without a
 // user of its own there, it cannot make another one.
 func unprivileged(t *testing.T, hasUser bool, args ...string) *exec.Cmd {

@@ -194,7 +194,7 @@ func TestCompletions(t *testing.T) {
 		{"run --nemesis partition,kil", "partition,kill partition,kill:one", "partition,partition"},
 		{"run --claims linearizable,", "linearizable,converges", "linearizable,linearizable"},
 		{"run --workload b", "bank balance", "register"},
-		{"run --world ", "sim docker", "moon"},
+		{"run --world ", "sim docker local", "moon"},
 		{"matrix --settings abd,one", "abd,one-one", "abd,abd"},
 		{"check --model cas", "cas-register", "bank"},
 		{"run --color ", "always never auto", "red"},

@@ -38,7 +38,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"github.com/assay-chaos/assay/harness/docker/agent/local"
+	"github.com/assay-chaos/assay/harness/docker/internal/local"
 )
 
 // EnvRole names the role of an agent process.

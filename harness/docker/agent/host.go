@@ -4,7 +4,7 @@ import (
 	"context"
 	"encoding/json"
 
-	"github.com/assay-chaos/assay/harness/docker/agent/internal/proctree"
+	"github.com/assay-chaos/assay/harness/docker/internal/proctree"
 )
 
 // host is the agent in the namespaces of the engine's machine. That it cannot

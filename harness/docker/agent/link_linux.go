@@ -152,7 +152,7 @@ func (s *links) take(p held) error {
 	switch {
 	case fate.Lost && l.Effect == harness.LinkCorrupt && p.checksummed():
 		l.Lose()
-		return p.replace(p.corrupted())
+		return s.queue.replace(p, p.corrupted())
 	case fate.Lost:
 		l.Lost++
 		return p.drop()
@@ -162,7 +162,7 @@ func (s *links) take(p held) error {
 	case p.hasTCPData() && l.Strikes(harness.LinkReset):
 		l.forged++
 		forth, back := p.resets()
-		return errors.Join(p.replace(forth), s.queue.inject(back))
+		return errors.Join(s.queue.replace(p, forth), s.queue.inject(back))
 	case l.Strikes(harness.LinkDuplicate):
 		s.deliverAt(came+l.Lateness(), func() error {
 			l.Copies++

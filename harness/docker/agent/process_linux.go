@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent/internal/cgroup"
 	"github.com/assay-chaos/assay/harness/docker/agent/internal/nofile"
-	"github.com/assay-chaos/assay/harness/docker/agent/internal/proctree"
+	"github.com/assay-chaos/assay/harness/docker/internal/proctree"
 )
 
 // processes plays [RoleProcess].

@@ -162,9 +162,9 @@ func (h held) accept() error { return h.in.SetVerdict(h.id, nfqueue.NfAccept) }
 
 func (h held) drop() error { return h.in.SetVerdict(h.id, nfqueue.NfDrop) }
 
-func (h held) replace(p packet) error {
-	return h.in.SetVerdictWithOption(h.id, nfqueue.NfAccept, nfqueue.WithAlteredPacket(p))
-}
+// replace puts a packet in the place of one that is held. Not by the verdict: in a user
+// namespace the kernel drops what a verdict has altered.
+func (q *queue) replace(h held, p packet) error { return errors.Join(h.drop(), q.inject(p)) }
 
 // inject sends a packet as it is, to this node or to another.
 func (q *queue) inject(p packet) error {

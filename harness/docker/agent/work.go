@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"github.com/assay-chaos/assay/harness/docker/agent/internal/proctree"
+	"github.com/assay-chaos/assay/harness/docker/internal/proctree"
 )
 
 // processorTime is how long the threads of a node's processes have run so far, in

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/harness/docker/agent/internal/proctree"
+	"github.com/assay-chaos/assay/harness/docker/internal/proctree"
 )
 
 func TestProcessorTime(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/assay-chaos/assay/harness/docker/agent/local/enter"
+	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
 )
 
 // Spec is a container to make.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"golang.org/x/sys/unix"
 )
@@ -23,6 +24,9 @@ type Mount struct {
 	Flags                uintptr
 	Options              string
 }
+
+// Cgroups is where control groups are mounted.
+const Cgroups = "/sys/fs/cgroup"
 
 const inert = unix.MS_NOSUID | unix.MS_NODEV | unix.MS_NOEXEC
 
@@ -65,7 +69,7 @@ func (p *Process) mount() error {
 		return err
 	}
 	// A user namespace gets none where a part of the machine's is hidden. Few programs miss it.
-	_ = MountAll(Mount{Type: "sysfs", Target: p.Root + "/sys", Flags: inert | unix.MS_RDONLY})
+	_ = MountAll(Mount{Type: "sysfs", Target: p.Root + "/sys", Flags: inert | unix.MS_RDONLY}, Mount{Type: "tmpfs", Target: p.Root + Cgroups})
 	for link, to := range map[string]string{"fd": "", "stdin": "/0", "stdout": "/1", "stderr": "/2"} {
 		if err := os.Symlink("/proc/self/fd"+to, p.Root+"/dev/"+link); err != nil {
 			return err
@@ -76,7 +80,9 @@ func (p *Process) mount() error {
 	for _, device := range []string{"/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"} {
 		binds = append(binds, Bind{Source: device, Target: device})
 	}
-	for _, b := range append(binds, p.Binds...) {
+	binds = append(binds, p.Binds...)
+	slices.SortStableFunc(binds, func(a, b Bind) int { return cmp.Compare(a.Target, b.Target) }) // or a parent would hide its child
+	for _, b := range binds {
 		if err := b.mount(p.Root); err != nil {
 			return err
 		}

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/assay-chaos/assay/harness/docker/agent/local/enter"
+	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
 )
 
 // imageAge is how long an image must have been unused to be removed when another is unpacked.

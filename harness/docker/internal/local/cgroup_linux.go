@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
 )
 
 // groups are the directories of control groups, by hierarchy.
@@ -27,7 +29,6 @@ const (
 // parentGroups returns those in which this user can make groups: this process's own. In version 2 a
 // group with processes passes on no controllers, so there it is the one above, as for runc.
 func parentGroups() groups {
-	const root = "/sys/fs/cgroup"
 	mounts := map[string][]string{cpu: {cpu}, memory: {memory}, unified: {"", "unified"}}
 	text, _ := os.ReadFile("/proc/self/cgroup") // a kernel may have none
 	own := groups{}
@@ -35,7 +36,7 @@ func parentGroups() groups {
 		fields := strings.SplitN(strings.TrimSpace(line), ":", 3)
 		for hierarchy := range strings.SplitSeq(fields[1], ",") {
 			for _, mount := range mounts[hierarchy] {
-				if dir := filepath.Join(root, mount, fields[2]); writable(dir) {
+				if dir := filepath.Join(enter.Cgroups, mount, fields[2]); writable(dir) {
 					own[hierarchy] = dir
 				}
 			}
@@ -66,8 +67,8 @@ func (c *container) makeGroups() error {
 	return errors.Join(c.groups.limitCPU(c.spec.CPUs), c.groups.limitMemory(c.spec.Memory))
 }
 
-// CanLimit returns why containers get no group with a controller, "cpu" or "memory", if so.
-func CanLimit(controller string) error {
+// canLimit returns why containers get no group with a controller, "cpu" or "memory", if so.
+func canLimit(controller string) error {
 	if g := parentGroups(); g[controller] == "" && !delegates(g[unified], controller) {
 		return fmt.Errorf("this user cannot make a control group with the controller %s: run as root, or under systemd-run --user --scope where systemd delegates it", controller)
 	}
@@ -110,7 +111,7 @@ func (g groups) file(controller, v1, v2 string) string {
 }
 
 func (g groups) set(controller, v1, v2 string, to int64) error {
-	if err := CanLimit(controller); err != nil {
+	if err := canLimit(controller); err != nil {
 		return err
 	}
 	return os.WriteFile(g.file(controller, v1, v2), strconv.AppendInt(nil, to, 10), 0)
@@ -124,6 +125,16 @@ func (g groups) tasks() (files []string) {
 		}
 	}
 	return files
+}
+
+// binds show a process its groups. The runtimes of Go and Java size themselves by them.
+func (g groups) binds() (binds []enter.Bind) {
+	for hierarchy, dir := range g {
+		if hierarchy != unified || len(g) == 1 {
+			binds = append(binds, enter.Bind{Source: dir, Target: filepath.Join(enter.Cgroups, hierarchy), ReadOnly: true})
+		}
+	}
+	return binds
 }
 
 // oomKilled reports whether the kernel has killed a process of the groups for want of memory.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/assay-chaos/assay/harness/docker/agent/internal/proctree"
+	"github.com/assay-chaos/assay/harness/docker/internal/proctree"
 )
 
 // stopTimeout bounds the wait for threads that are busy in the kernel.

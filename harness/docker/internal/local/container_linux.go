@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/assay-chaos/assay/harness/docker/agent/local/enter"
+	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
 )
 
 type container struct {
@@ -141,8 +141,9 @@ func (c *container) spawn(cmd *exec.Cmd, net *network) error {
 		defer group.Close()
 		cmd.SysProcAttr.UseCgroupFD, cmd.SysProcAttr.CgroupFD = true, int(group.Fd())
 	}
-	c.spec.Tasks = c.groups.tasks()
-	return enter.Start(cmd, c.spec.Process)
+	p := c.spec.Process
+	p.Tasks, p.Binds = c.groups.tasks(), append(c.groups.binds(), p.Binds...)
+	return enter.Start(cmd, p)
 }
 
 // onOwnThread runs f on a thread that ends with it, so that f may change its namespaces.

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/assay-chaos/assay/harness/docker/agent/local/enter"
+	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
 )
 
 // supervisorName is the name under which a program is started as a supervisor.
