@@ -92,7 +92,7 @@ func (l *LyingDisk) own(ctx context.Context, w harness.World) (noticed bool, evi
 	if l.before == nil {
 		return false, "", errors.New("it was never applied")
 	}
-	var ignored, lost int
+	var ignored, lost, bytes int
 	for i, n := range l.Targets {
 		now, err := feltOf(ctx, w, n, l.disk())
 		if err != nil {
@@ -100,9 +100,10 @@ func (l *LyingDisk) own(ctx context.Context, w harness.World) (noticed bool, evi
 		}
 		ignored += int(now.IgnoredSyncs - l.before[i].IgnoredSyncs)
 		lost += int(now.Lost - l.before[i].Lost)
+		bytes += int(now.LostBytes - l.before[i].LostBytes)
 	}
-	return ignored > 0, fmt.Sprintf("%s of %s did nothing, and losses of power took %s",
-		words.Plural(ignored, "sync"), nodeList(l.Targets), words.Plural(lost, "write")), nil
+	return ignored > 0, fmt.Sprintf("%s of %s did nothing, and losses of power took %s (%s)",
+		words.Plural(ignored, "sync"), nodeList(l.Targets), words.Plural(lost, "write"), words.Plural(bytes, "byte")), nil
 }
 
 // Heal implements harness.Fault.

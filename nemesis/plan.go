@@ -151,7 +151,7 @@ func (l *plan) used(k harness.Link, p *planned, takes ...int) time.Duration {
 	for i := range l.out {
 		q := &l.out[i]
 		if q.kind.Stops && slices.ContainsFunc(takes, q.mayStrike) {
-			stopped += max(0, min(p.at+p.length, q.at+q.length)-max(p.at, q.at))
+			stopped += max(0, min(p.at+p.length, q.end())-max(p.at, q.at))
 		}
 		for _, end := range []int{k.From, k.To} {
 			if slices.Contains(q.change().Remove, end) {

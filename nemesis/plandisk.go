@@ -43,7 +43,7 @@ func (l *plan) writes(node int, members []int, at time.Duration, except string) 
 	peers := slices.Clone(members)
 	for i := range l.out {
 		q := &l.out[i]
-		if q.name == except || at < q.at || at >= q.at+q.length+q.margin/2 { // healing takes time
+		if q.name == except || at < q.at || at >= q.end()+q.margin/2 { // healing takes time
 			continue
 		}
 		var cut []harness.Link
@@ -56,6 +56,15 @@ func (l *plan) writes(node int, members []int, at time.Duration, except string) 
 		})
 	}
 	return slices.Contains(peers, node) && 2*len(peers) > len(members)
+}
+
+// end returns when an episode is healed. Its length counts from when it is applied, which
+// takes a rollback the age of its snapshot.
+func (p *planned) end() time.Duration {
+	if a, ok := p.fault.(*Amnesia); ok {
+		return p.at + a.Age + p.length
+	}
+	return p.at + p.length
 }
 
 // exposeLies moves the episodes of lying disks to where a loss of power meets them, since the

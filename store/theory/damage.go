@@ -27,6 +27,8 @@ func (f *Faults) readDamage(specs []nemesis.Spec) {
 			f.Amnesia = "a loss of power takes what a lying disk has called durable"
 		case is("zero") && (f.Kill || f.DiskFails):
 			f.Amnesia = "at a restart zeros at the end of a log look like a torn write"
+		case f.RotSpreads && (f.Kill || f.DiskFails):
+			f.Amnesia = "at a restart damage in the last block of the engine's log looks like a torn write"
 		}
 	}
 }

@@ -117,6 +117,10 @@ func (s *sentinel) Write(_ context.Context, _ fs.FileHandle, data []byte, _ int6
 }
 
 func (d *Disk) syncAll() {
+	if d.fault.Lying && d.fault.Files == "" {
+		d.felt.IgnoredSyncs++
+		return
+	}
 	d.flushes++
 	d.commit(time.Now())
 }
