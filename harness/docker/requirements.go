@@ -7,7 +7,11 @@ import "github.com/assay-chaos/assay/harness"
 // whether they are there.
 func Requirement(c harness.Capability) string {
 	if NeedsFaultyDisks(c) {
-		return "/dev/fuse and a DataDir; SYS_ADMIN, CHOWN, DAC_OVERRIDE, FOWNER"
+		device := "/dev/fuse"
+		if c == harness.CanLosePower {
+			device += " (or a loop device, with MKNOD)"
+		}
+		return device + " and a DataDir; SYS_ADMIN, CHOWN, DAC_OVERRIDE, FOWNER"
 	}
 	switch c {
 	case harness.CanKill, harness.CanTerminate:
