@@ -40,11 +40,12 @@ func clientLinks(nodes []int) (links []harness.Link) {
 	return links
 }
 
-// hinders reports whether a fault would be in the way of a change of the members. That is asked
-// for over the clients' links, where it would also pass for their traffic.
-func hinders(f, other harness.Fault) bool {
-	_, changes := other.(harness.Reconfiguration)
-	return changes && harness.StrikesClients(f)
+// hinders reports whether an episode would be in the way of another one that changes the members
+// or looks for the leader. Those ask over the clients' links, where they would also pass for
+// the clients' traffic.
+func (p *planned) hinders(q *planned) bool {
+	_, changes := q.fault.(harness.Reconfiguration)
+	return p.name != q.name && (changes || q.aim != nil) && harness.StrikesClients(p.fault)
 }
 
 // whose names the owner of the messages that prove a fault.

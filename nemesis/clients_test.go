@@ -31,14 +31,18 @@ func TestClientPartitionHasNoSides(t *testing.T) {
 	require.Nil(t, f.Partition.Sides())
 }
 
-func TestClientsAreLeftAloneWhileMembersChange(t *testing.T) {
-	specs, err := nemesis.Parse("join,partition:clients,link:delay:clients")
+func TestClientsAreLeftAloneWhileTheHarnessAsks(t *testing.T) {
+	specs, err := nemesis.Parse("join,kill:leader,partition:clients,link:delay:clients:leader")
 	require.NoError(t, err)
 	for seed := range uint64(20) {
 		episodes, err := nemesis.Schedule(seed, specs, 3, time.Minute)
 		require.NoError(t, err)
-		for i := 1; i < len(episodes); i++ {
-			require.GreaterOrEqual(t, episodes[i].At, episodes[i-1].At+episodes[i-1].For)
+		for i, e := range episodes {
+			for _, later := range episodes[i+1:] {
+				if harness.StrikesClients(e.Fault) || harness.StrikesClients(later.Fault) {
+					require.GreaterOrEqual(t, later.At, e.At+e.For)
+				}
+			}
 		}
 	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/nftables"
 	"github.com/google/nftables/expr"
-	"github.com/mdlayher/netlink"
 	"golang.org/x/sys/unix"
 )
 
@@ -60,20 +59,13 @@ func (f *fabric) start() (owner bool, err error) {
 
 // open makes the table, owned by our socket if the kernel knows how.
 func (f *fabric) open() (owner bool, err error) {
-	// The library cannot set a table's flags, so the table is made with a
-	// raw batch. It must go over the library's own socket, as the owner is
-	// the socket.
-	var socket *netlink.Conn
-	conn, err := nftables.New(nftables.AsLasting(), nftables.WithSockOptions(func(c *netlink.Conn) error {
-		socket = c
-		return nil
-	}))
+	conn, socket, err := openRules()
 	if err != nil {
 		return false, fmt.Errorf("open nftables: %w", err)
 	}
 	f.conn = conn
 	f.tbl = &nftables.Table{Family: nftables.TableFamilyBridge, Name: f.name}
-	err = createOwnedTable(socket, f.name)
+	err = createOwnedTable(socket, f.tbl)
 	switch {
 	case err == nil:
 		return true, nil
@@ -82,36 +74,6 @@ func (f *fabric) open() (owner bool, err error) {
 		return false, nil
 	}
 	return false, errors.Join(fmt.Errorf("create table bridge %s: %w", f.name, err), f.conn.CloseLasting())
-}
-
-// createOwnedTable sends one batch with NFT_MSG_NEWTABLE and flag owner.
-func createOwnedTable(c *netlink.Conn, name string) error {
-	const tableFlagOwner = 0x2 // NFT_TABLE_F_OWNER, linux/netfilter/nf_tables.h
-	attrs, err := netlink.MarshalAttributes([]netlink.Attribute{
-		{Type: unix.NFTA_TABLE_NAME, Data: append([]byte(name), 0)},
-		{Type: unix.NFTA_TABLE_FLAGS, Data: []byte{0, 0, 0, tableFlagOwner}},
-	})
-	if err != nil {
-		return err
-	}
-	// struct nfgenmsg: family, version, resource id (big endian).
-	bound := []byte{unix.AF_UNSPEC, unix.NFNETLINK_V0, 0, unix.NFNL_SUBSYS_NFTABLES}
-	_, err = c.SendMessages([]netlink.Message{
-		{Header: netlink.Header{Type: unix.NFNL_MSG_BATCH_BEGIN, Flags: netlink.Request}, Data: bound},
-		{
-			Header: netlink.Header{
-				Type:  netlink.HeaderType(unix.NFNL_SUBSYS_NFTABLES<<8 | unix.NFT_MSG_NEWTABLE),
-				Flags: netlink.Request | netlink.Acknowledge | netlink.Create | netlink.Excl,
-			},
-			Data: append([]byte{unix.NFPROTO_BRIDGE, unix.NFNETLINK_V0, 0, 0}, attrs...),
-		},
-		{Header: netlink.Header{Type: unix.NFNL_MSG_BATCH_END, Flags: netlink.Request}, Data: bound},
-	})
-	if err != nil {
-		return err
-	}
-	_, err = c.Receive() // the acknowledgement, or the error
-	return err
 }
 
 func (f *fabric) build() error {

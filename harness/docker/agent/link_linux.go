@@ -18,6 +18,7 @@ import (
 
 // links is the agent for the links that lead to one node. It takes their packets from a
 // [queue], and does to each what package impair decides, as the simulated worlds do.
+// Delays between nodes it leaves to [netem], where the kernel has that.
 //
 // It sits at the receiver because a packet that is held at the sender still counts against
 // its socket: TCP would send next to nothing more until it is released.
@@ -27,6 +28,7 @@ type links struct {
 
 	mu      sync.Mutex
 	queue   queue
+	netem   *netem // nil: the kernel lacks something for it
 	from    map[netip.Addr]*link
 	pending []delivery  // by time. With a timer for each they would lose their order.
 	alarm   *time.Timer // for the first of them
@@ -38,7 +40,17 @@ type link struct {
 	*impair.Link
 	before kernelCounts // when it was set
 	forged uint64       // resets
+
+	// Under netem: since when, and when the packets came that it holds, in Unix nanoseconds.
+	began   int64
+	entered map[header][]int64
 }
+
+// The mechanisms, as proofs name them.
+const (
+	byQueue = "the user-space queue"
+	byNetem = "netem"
+)
 
 // delivery is a packet or a copy that is late.
 type delivery struct {
@@ -66,6 +78,13 @@ func (s *links) locked(work func() error) {
 }
 
 func (s *links) hello() (any, error) {
+	if n, err := openNetem(s.network); err == nil { // else the queue does it all
+		s.netem = n
+		go func() {
+			err := n.tap.read(s.timeDelayed)
+			s.locked(func() error { return err })
+		}()
+	}
 	return nil, s.queue.open(s.network,
 		func(p held) { s.locked(func() error { return s.take(p) }) },
 		func(err error) { s.locked(func() error { return err }) })
@@ -95,10 +114,10 @@ func (s *links) set(a ImpairArgs) (err error) {
 	if a.Impairment == (harness.Impairment{}) {
 		a.Lease = 0
 	}
-	if err := s.queue.divert(a.From, a.Lease); err != nil {
+	l := &link{Link: impair.New(a.Now, a.Impairment, *rand.NewPCG(rand.Uint64(), rand.Uint64()))}
+	if err := s.divert(a, l); err != nil {
 		return err
 	}
-	l := &link{Link: impair.New(a.Now, a.Impairment, *rand.NewPCG(rand.Uint64(), rand.Uint64()))}
 	s.from[a.From] = l
 	if a.Lease > 0 {
 		expire := func() error {
@@ -111,6 +130,44 @@ func (s *links) set(a ImpairArgs) (err error) {
 	}
 	l.before, err = s.queue.counts(a.From)
 	return err
+}
+
+// divert leads a link's packets to the mechanism that suits it, and away from the other.
+func (s *links) divert(a ImpairArgs, l *link) (err error) {
+	// The clients have many addresses, and netem is found by one.
+	if s.netem != nil && suitsNetem(a.Impairment) && a.From != ClientsAddr(s.network) {
+		err = errors.Join(s.netem.delay(a.From, a.Impairment, a.Lease), s.queue.divert(a.From, 0))
+		l.Mechanism, l.began, l.entered = byNetem, time.Now().UnixNano(), map[header][]int64{}
+		return err
+	}
+	if old := s.from[a.From]; old != nil && old.Mechanism == byNetem {
+		err = s.netem.divert(a.From, 0)
+	}
+	if a.Lease > 0 {
+		l.Mechanism = byQueue
+	}
+	return errors.Join(err, s.queue.divert(a.From, a.Lease))
+}
+
+// timeDelayed counts a packet as it leaves netem, with the time since it came in.
+func (s *links) timeDelayed(seen sighting) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	p := packet(seen.header[:])
+	l := s.from[p.source()]
+	if l == nil || l.Mechanism != byNetem || seen.at < l.began {
+		return
+	}
+	switch came := l.entered[seen.header]; {
+	case seen.device == s.netem.in.Attrs().Index:
+		l.entered[seen.header] = append(came, seen.at)
+	case seen.device == s.netem.devices[p.source()].Index && len(came) > 0:
+		l.Sent++
+		l.Arrive(impair.Message{Sent: came[0], Bytes: p.length()}, seen.at)
+		if l.entered[seen.header] = came[1:]; len(came) == 1 {
+			delete(l.entered, seen.header)
+		}
+	}
 }
 
 // carried adds what the kernel has seen to the agent's own counts. So packets that escape
@@ -194,5 +251,5 @@ func (s *links) deliverDue() (err error) {
 
 func (s *links) done() <-chan struct{} { return nil }
 
-// close has nothing to undo: the queue ends with this process, however that ends.
+// close has nothing to undo: the queue and the way to netem end with this process, however that ends.
 func (s *links) close() error { return nil }

@@ -20,6 +20,7 @@ const (
 
 func (p packet) source() netip.Addr      { return netip.AddrFrom4([4]byte(p[12:])) }
 func (p packet) destination() netip.Addr { return netip.AddrFrom4([4]byte(p[16:])) }
+func (p packet) length() int             { return int(binary.BigEndian.Uint16(p[2:])) }
 func (p packet) payload() []byte         { return p[4*int(p[0]&0xf):] }
 
 // isTCP reports whether it is a whole segment of TCP.
@@ -49,7 +50,7 @@ func (p packet) sealed() packet {
 // checksummed reports whether the receiver is sure to notice a flipped bit in its last byte.
 // A datagram may come without a checksum, and flips in two of its fragments may cancel out.
 func (p packet) checksummed() bool {
-	whole, first := int(binary.BigEndian.Uint16(p[2:])) == len(p), binary.BigEndian.Uint16(p[6:])&0x1fff == 0
+	whole, first := p.length() == len(p), binary.BigEndian.Uint16(p[6:])&0x1fff == 0
 	udp := p.payload()
 	return whole && (p.isTCP() || first && p[9] == unix.IPPROTO_UDP && len(udp) > udpHeader && udp[6]|udp[7] != 0)
 }

@@ -33,6 +33,7 @@ import (
 //	        type filter hook prerouting priority -350
 //	        (a probe) return
 //	        iif lo return
+//	        (from netem) return
 //	        meta l4proto tcp  ip saddr @bad  queue to TCP bypass
 //	        ip saddr @bad  queue to REST bypass
 //	        ip saddr NET ip daddr NET  update @passed { ip saddr . ip daddr counter }
@@ -114,7 +115,7 @@ func (q *queue) build(network netip.Prefix) (err error) {
 	const loopback = 1 // the index of that interface, over which copies come
 	copies := slices.Concat(metaIs(expr.MetaKeyIIF, binary.NativeEndian.AppendUint32(nil, loopback)...), skip)
 	taken := slices.Concat(
-		[]rule{copies},
+		[]rule{copies, skipDelayed},
 		onLinks(network, slices.Concat(inSet(q.bad), isTCP, enqueue(queueTCP))),
 		[]rule{slices.Concat(loadHeader(sourceAt, 4), inSet(q.bad), enqueue(queueRest))})
 	if q.passed, err = count(q.rules, table, network, "passed", queuePriority, taken, nftables.ChainHookPrerouting); err != nil {
@@ -136,16 +137,21 @@ func enqueue(number uint16) rule {
 
 // divert leads a sender's packets to the queue for a time; 0 ends that.
 func (q *queue) divert(from netip.Addr, d time.Duration) error {
+	return leaseSender(q.rules, q.bad, from, nil, d)
+}
+
+// leaseSender puts a sender into a set for a time, with a value if that is a map; 0 takes it out.
+func leaseSender(rules *nftables.Conn, set *nftables.Set, from netip.Addr, value []byte, d time.Duration) error {
 	// Only what is there can be deleted, so the same transaction adds it first.
-	sender := []nftables.SetElement{{Key: from.AsSlice()}}
-	err := errors.Join(q.rules.SetAddElements(q.bad, sender), q.rules.SetDeleteElements(q.bad, sender))
+	sender := []nftables.SetElement{{Key: from.AsSlice(), Val: value}}
+	err := errors.Join(rules.SetAddElements(set, sender), rules.SetDeleteElements(set, sender))
 	if d > 0 {
 		// The kernel rounds down to its ticks, and takes none for no timeout at all.
 		const longestTick = 10 * time.Millisecond
 		sender[0].Timeout = d + longestTick
-		err = errors.Join(err, q.rules.SetAddElements(q.bad, sender))
+		err = errors.Join(err, rules.SetAddElements(set, sender))
 	}
-	if err := errors.Join(err, q.rules.Flush()); err != nil {
+	if err := errors.Join(err, rules.Flush()); err != nil {
 		return fmt.Errorf("divert the packets from %s: %w", from, err)
 	}
 	return nil
