@@ -32,10 +32,12 @@ var (
 )
 
 func init() {
-	Register(kindOf(resourceKind, "leave nodes little processor time, memory or few file descriptors",
+	k := kindOf(resourceKind, "leave nodes little processor time, memory or few file descriptors",
 		shortageOf(harness.CPU, drawCPU, cpuQuota.Option),
 		shortageOf(harness.Memory, drawMemory, either(memoryShare.Option, memoryBytes.Option)),
-		shortageOf(harness.Descriptors, drawDescriptors, spareFiles.Option)))
+		shortageOf(harness.Descriptors, drawDescriptors, spareFiles.Option))
+	k.Options = []Option{Target}
+	Register(k)
 }
 
 func drawCPU(d Draw) harness.Limit {
