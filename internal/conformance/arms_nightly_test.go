@@ -1,0 +1,5 @@
+//go:build nightly
+
+package conformance
+
+func init() { nightly = true }

@@ -1,0 +1,106 @@
+package conformance
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// A variant is an entry of --nemesis, and what the witnesses must feel under it.
+type variant struct {
+	spec      string
+	body      func(*scene, harness.Fault)
+	nodes     int      // 0: three
+	refusedBy []string // arms
+}
+
+var (
+	stateMachines = []string{"sim"}
+	realKernels   = []string{"docker", "local"}
+)
+
+var variants = []variant{
+	{spec: "partition:one", body: of(partition)},
+	{spec: "partition:halves", body: of(partition), nodes: 4},
+	{spec: "partition:majority", body: of(partition)},
+	{spec: "partition:bridge", body: of(partition)},
+	{spec: "partition:ring", body: of(partition), nodes: 4},
+	{spec: "partition:one-way", body: of(partition)},
+
+	{spec: "kill:one", body: of(kill)},
+	{spec: "kill:minority", body: of(kill)},
+	{spec: "kill:majority", body: of(kill)},
+	{spec: "kill:all", body: of(kill)},
+	{spec: "kill:stop", body: of(kill), refusedBy: stateMachines},
+
+	{spec: "power:one", body: of(power)},
+	{spec: "power:minority", body: of(power)},
+	{spec: "power:majority", body: of(power)},
+	{spec: "power:all", body: of(power)},
+	{spec: "power:unsynced", body: of(powerUnsynced)},
+	{spec: "power:prefix", body: of(powerPrefix)},
+	{spec: "power:torn", body: of(powerTorn)},
+	{spec: "power:names", body: of(powerNames)},
+
+	{spec: "pause:one", body: of(pause)},
+	{spec: "pause:minority", body: of(pause)},
+	{spec: "pause:majority", body: of(pause)},
+	{spec: "pause:all", body: of(pause)},
+
+	{spec: "clock:jump", body: of(jump)},
+	{spec: "clock:drift", body: of(drift)},
+	{spec: "clock:timer-jump", body: of(timers), refusedBy: realKernels},
+	{spec: "clock:timer-drift", body: of(timers), refusedBy: realKernels},
+
+	{spec: "link:delay", body: of(delay)},
+	{spec: "link:loss", body: of(loss)},
+	{spec: "link:reset", body: of(reset), refusedBy: stateMachines},
+	{spec: "link:duplicate", body: of(duplicate)},
+	{spec: "link:reorder", body: of(reorder)},
+
+	{spec: "disk:eio:read:sync:one", body: of(eio), refusedBy: stateMachines},
+	{spec: "disk:eio:write:one", body: of(eio), refusedBy: stateMachines},
+	{spec: "disk:full:one", body: of(full), refusedBy: stateMachines},
+	{spec: "disk:bitflip", body: of(bitflip)},
+	{spec: "disk:zero", body: of(zero)},
+	{spec: "disk:lying:one", body: of(lying)},
+	{spec: "disk:truncate", body: of(truncate)},
+	{spec: "disk:rollback", body: of(rollback)},
+	{spec: "disk:slow:one", body: of(slow)},
+
+	{spec: "join", body: of(members)},
+	{spec: "leave", body: of(members)},
+	{spec: "replace:lost", body: of(members)},
+	{spec: "replace:live", body: of(members)},
+}
+
+// of makes a body of a function for one type of fault.
+func of[F harness.Fault](body func(*scene, F)) func(*scene, harness.Fault) {
+	return func(s *scene, f harness.Fault) { body(s, f.(F)) }
+}
+
+// episode is how long a fault is drawn to last.
+const episode = time.Second
+
+func (v variant) size() int { return cmp.Or(v.nodes, 3) }
+
+// draw returns a schedule with one episode of it.
+func (v variant) draw(t require.TestingT, seed uint64) []harness.Episode {
+	specs, err := nemesis.Parse(fmt.Sprintf("%s@0s-%v", v.spec, episode))
+	require.NoError(t, err)
+	episodes, err := nemesis.Schedule(seed, specs, v.size(), episode)
+	require.NoError(t, err)
+	require.Len(t, episodes, 1)
+	return episodes
+}
+
+// heals reports whether it leaves the cluster as it was. A change of the members does not.
+func (v variant) heals() bool {
+	specs, err := nemesis.Parse(v.spec)
+	return err != nil || !specs[0].Reconfigures() // draw reports the error
+}

@@ -1,0 +1,24 @@
+package witness
+
+import (
+	"encoding/json"
+	"io"
+)
+
+// Ask makes one request of the program over a connection, and closes that.
+func Ask(conn io.ReadWriteCloser, q Request) (r Reply, err error) {
+	defer conn.Close()
+	if err = json.NewEncoder(conn).Encode(q); err == nil {
+		err = json.NewDecoder(conn).Decode(&r)
+	}
+	return r, err
+}
+
+// Answer is the other side of Ask.
+func Answer(conn io.ReadWriteCloser, do func(Request) Reply) {
+	defer conn.Close()
+	var q Request
+	if json.NewDecoder(conn).Decode(&q) == nil {
+		_ = json.NewEncoder(conn).Encode(do(q)) // who has asked sees the failure
+	}
+}
