@@ -50,6 +50,9 @@ var errTimers = errors.New("docker: the timers of containers are those of the en
 // SetClock implements [harness.World]. It changes what programs read through the
 // vDSO or by system calls; see package agent for how.
 func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease time.Duration) error {
+	if c == (harness.Clock{}) && w.healAhead(ctx, number, undoClock) {
+		return nil
+	}
 	n, unlock, err := w.lock(number)
 	if err != nil {
 		return err
@@ -145,8 +148,13 @@ func (w *World) withClockAgent(ctx context.Context, n *node, f func() error) err
 	return f()
 }
 
-func (w *World) startClock(ctx context.Context, n *node) (err error) {
-	n.clock.agent, err = w.clockAgent(ctx, n)
+func (w *World) startClock(ctx context.Context, n *node) error {
+	var started *channel
+	err := n.mu.waiting(func() (err error) {
+		started, err = w.clockAgent(ctx, n)
+		return err
+	})
+	n.clock.agent = started
 	return err
 }
 
@@ -250,15 +258,16 @@ func (w *World) ClockOffset(ctx context.Context, number int) (offset, within tim
 // [Config.FaultyDisks], and readings of the wall clock by processes whose clock was set, once
 // [World.ClockOffset] has looked.
 func (w *World) Felt(ctx context.Context, number int) (harness.Felt, error) {
-	n, unlock, err := w.lock(number)
+	n, err := w.node(number)
 	if err != nil {
 		return harness.Felt{}, err
 	}
-	defer unlock()
+	n.mu.state.Lock() // it is asked on the way to healing
+	defer n.mu.state.Unlock()
 	if !n.clock.watched && !w.cfg.FaultyDisks {
 		return harness.Felt{}, fmt.Errorf("docker: what a process meets of its machine: %w", errors.ErrUnsupported)
 	}
-	if n.clock.watched && n.clock.agent != nil {
+	if n.clock.watched && n.clock.agent != nil && !n.clock.agent.released.Load() {
 		// An agent ends with its node, which reads no clock from then on.
 		if _, err := n.clock.read(ctx); err != nil && !errors.Is(err, errAgentGone) {
 			return harness.Felt{}, fmt.Errorf("clock of node %d: %w", number, err)

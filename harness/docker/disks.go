@@ -134,7 +134,6 @@ func (w *World) mountDisk(ctx context.Context, n *node) error {
 	if w.disks.agent == nil {
 		return nil
 	}
-	n.disk.gaveUp = false
 	if err := w.disks.call(ctx, agent.OpMount, n, agent.DiskArgs{Dir: n.run.DataDir}, nil); err != nil {
 		return w.diskLost(err)
 	}
@@ -161,7 +160,11 @@ func (w *World) LosePower(ctx context.Context, numbers []int, loss harness.Power
 			return err
 		}
 		defer unlock()
+		n.mu.state.Unlock() // it keeps its turn while it waits for the others, and for the moment
+		defer n.mu.state.Lock()
 		tasks = append(tasks, func() error {
+			n.mu.state.Lock()
+			defer n.mu.state.Unlock()
 			if err := w.killFor(ctx, n, lease); err != nil {
 				return err
 			}
@@ -209,6 +212,9 @@ func (w *World) checkWritten(ctx context.Context) error {
 
 // SetDisk implements [harness.World].
 func (w *World) SetDisk(ctx context.Context, number int, d harness.Disk, lease time.Duration) error {
+	if d == (harness.Disk{}) && w.healAhead(ctx, number, w.undoDisk) {
+		return nil
+	}
 	n, unlock, err := w.lock(number)
 	if err != nil {
 		return err
@@ -256,13 +262,14 @@ func (w *World) AlterDisk(ctx context.Context, number int, a harness.Alteration)
 
 // freeze has the engine pause a node. A slow disk is told, or its syncs would be in the way.
 func (w *World) freeze(ctx context.Context, n *node) error {
+	slow := n.disk.fault.Delay != 0
 	tell := func(pausing bool) error {
-		if n.disk.fault.Delay == 0 {
+		if !slow {
 			return nil
 		}
 		return w.disks.call(ctx, agent.OpPausing, n, agent.DiskArgs{Pausing: pausing}, nil)
 	}
-	return errors.Join(tell(true), w.engine.ContainerPause(ctx, n.id()), tell(false))
+	return n.mu.waiting(func() error { return errors.Join(tell(true), w.engine.ContainerPause(ctx, n.id()), tell(false)) })
 }
 
 // revive starts a node that has ended over an error of its disk, if the disk works again.

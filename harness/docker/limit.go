@@ -39,6 +39,9 @@ func (w *World) tryLimit(ctx context.Context, a *channel, r harness.Resource) er
 // SetLimit implements [harness.World]. Memory is that of the node's control group, with its
 // share of the page cache.
 func (w *World) SetLimit(ctx context.Context, number int, l harness.Limit, lease time.Duration) error {
+	if l == (harness.Limit{}) && w.healAhead(ctx, number, w.undoLimit) {
+		return nil
+	}
 	n, unlock, err := w.lock(number)
 	if err != nil {
 		return err

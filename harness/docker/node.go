@@ -11,7 +11,6 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -38,8 +37,8 @@ type node struct {
 	container atomic.Pointer[box] // nil: the node is a spare
 	suspended atomic.Int64        // the main process that has got SIGSTOP; 0: none
 
-	mu     sync.Mutex // held over every change of the process
-	past   []byte     // what containers before this one have logged
+	mu     nodeLock // held over every change of the process
+	past   []byte   // what containers before this one have logged
 	killed lease
 	paused lease
 	limit  limit
@@ -134,7 +133,8 @@ func (w *World) signal(ctx context.Context, n *node, name string) error {
 		n.clock.agent.released.Store(true) // it shares the node's process namespace, and dies with it
 	}
 	// The engine says "conflict" for a container that does not run.
-	if err := w.engine.ContainerKill(ctx, n.id(), name); err != nil && !cerrdefs.IsConflict(err) {
+	err := n.mu.waiting(func() error { return w.engine.ContainerKill(ctx, n.id(), name) })
+	if err != nil && !cerrdefs.IsConflict(err) {
 		return fmt.Errorf("kill node %d: %w", n.number, err)
 	}
 	return nil
@@ -145,14 +145,24 @@ func (w *World) kill(ctx context.Context, n *node) error {
 	if err := w.signal(ctx, n, "KILL"); err != nil {
 		return err
 	}
-	exited, failed := w.engine.ContainerWait(ctx, n.id(), container.WaitConditionNotRunning)
-	select {
-	case <-exited:
-	case err := <-failed:
+	if err := w.awaitEnd(ctx, n); err != nil {
 		return fmt.Errorf("wait for the end of node %d: %w", n.number, err)
 	}
 	n.clock.drop()
 	return nil
+}
+
+// awaitEnd waits until a node has no process.
+func (w *World) awaitEnd(ctx context.Context, n *node) error {
+	return n.mu.waiting(func() error {
+		exited, failed := w.engine.ContainerWait(ctx, n.id(), container.WaitConditionNotRunning)
+		select {
+		case <-exited:
+			return nil
+		case err := <-failed:
+			return err
+		}
+	})
 }
 
 // Start implements [harness.World].
@@ -175,7 +185,8 @@ func (w *World) start(ctx context.Context, n *node) error {
 	if err := w.forgetLimit(ctx, n); err != nil {
 		return fmt.Errorf("start node %d: %w", n.number, err)
 	}
-	if err := w.startProcess(ctx, n); err != nil {
+	n.disk.gaveUp = false
+	if err := n.mu.waiting(func() error { return w.startProcess(ctx, n) }); err != nil {
 		return err
 	}
 	if err := w.reapplyClock(ctx, n); err != nil {

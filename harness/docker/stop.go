@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/docker/docker/api/types/container"
-
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
 	"github.com/assay-chaos/assay/internal/words"
@@ -79,14 +77,9 @@ func (w *World) askToEnd(ctx context.Context, n *node, grace time.Duration) erro
 	}
 	period, cancel := context.WithTimeout(ctx, grace)
 	defer cancel()
-	exited, failed := w.engine.ContainerWait(period, n.id(), container.WaitConditionNotRunning)
-	select {
-	case <-exited:
-		return nil
-	case err := <-failed:
-		if period.Err() != nil {
-			return ctx.Err()
-		}
-		return err
+	err := w.awaitEnd(period, n)
+	if err != nil && period.Err() != nil {
+		return ctx.Err()
 	}
+	return err
 }
