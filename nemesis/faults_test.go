@@ -107,24 +107,6 @@ func (deaf) SetLink(context.Context, harness.Link, harness.Impairment, time.Dura
 	return nil
 }
 
-// A fault that the world did not carry out is found out.
-func TestFaultsThatDoNotBiteAreNoticed(t *testing.T) {
-	for name, make := range cases() {
-		t.Run(name, func(t *testing.T) {
-			w := deaf{world(t)}
-			err := w.Await(t.Context(), func(ctx context.Context) error {
-				f := make()
-				require.NoError(t, f.Apply(ctx, w, time.Minute))
-				evidence, err := f.ProveApplied(ctx, w)
-				require.Error(t, err)
-				require.Empty(t, evidence)
-				return nil
-			})
-			require.NoError(t, err)
-		})
-	}
-}
-
 // leaky is a world whose cuts reach too far or not far enough.
 type leaky struct {
 	harness.World

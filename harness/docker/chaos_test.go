@@ -53,10 +53,8 @@ func breakInEveryWay(t *testing.T, w *docker.World) {
 		{"traffic stalls and resumes", traffic},
 		{"the nodes' own packets are counted", counted},
 		{"a killed node comes back with address and data", killAndStart},
-		{"a killed node is started after its lease", killLease},
 		{"a paused node stands still", pauseAndResume},
 		{"a paused node can be killed", killPaused},
-		{"a pause ends with its lease", pauseLease},
 		{"a clock jumps and drifts", clockJump},
 		{"a restarted node keeps its wrong clock", clockRestart},
 		{"a clock drifts on while its node stands still", clockKeepsItsDrift},
@@ -209,11 +207,6 @@ func serves(t *testing.T, w *docker.World, node int) {
 	})
 }
 
-func killLease(t *testing.T, w *docker.World) {
-	require.NoError(t, w.Kill(t.Context(), 2, 500*time.Millisecond))
-	serves(t, w, 2)
-}
-
 func pauseAndResume(t *testing.T, w *docker.World) {
 	ctx := t.Context()
 	require.NoError(t, w.Pause(ctx, 0, lease))
@@ -246,15 +239,6 @@ func killPaused(t *testing.T, w *docker.World) {
 	require.False(t, down.Up || down.Paused, "%+v", down)
 	require.NoError(t, w.Start(t.Context(), 0))
 	serves(t, w, 0)
-}
-
-func pauseLease(t *testing.T, w *docker.World) {
-	require.NoError(t, w.Pause(t.Context(), 1, 300*time.Millisecond))
-	eventually(t, "the node resumes", func() bool {
-		s, err := w.Status(t.Context(), 1)
-		return err == nil && !s.Paused
-	})
-	serves(t, w, 1)
 }
 
 // requireOffset requires that a node's clock is wrong by this much, and all

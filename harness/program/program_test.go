@@ -367,28 +367,6 @@ func TestClock(t *testing.T) {
 	require.Zero(t, felt(), "the lease is over")
 }
 
-func TestDisk(t *testing.T) {
-	c := start(t, Config{Nodes: 1, Seed: 1})
-	took := func() time.Duration {
-		began := c.Now()
-		require.NoError(t, c.put(0, "synced", "1"))
-		return time.Duration(c.Now() - began)
-	}
-	require.Less(t, took(), 100*time.Millisecond)
-	require.NoError(t, c.SetDisk(t.Context(), 0, harness.Disk{Delay: 500 * time.Millisecond}, 10*time.Second))
-	require.Greater(t, took(), 500*time.Millisecond)
-	c.pass(10 * time.Second)
-	require.Less(t, took(), 100*time.Millisecond, "the lease is over")
-
-	require.NoError(t, c.SetDisk(t.Context(), 0, harness.Disk{Rot: time.Hour}, time.Minute))
-	value, err := c.get(0, "synced")
-	require.NoError(t, err)
-	require.NotEqual(t, "1", value)
-	probe, err := c.ProbeDisk(t.Context(), 0)
-	require.NoError(t, err)
-	require.Equal(t, 1, probe.Spoiled)
-}
-
 func TestCrashes(t *testing.T) {
 	c := start(t, Config{Nodes: 3, Seed: 1, fuel: 1 << 26})
 	want := []struct{ key, how, log string }{

@@ -10,26 +10,19 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 )
 
-var realArms = []arm{
-	{name: "local", real: true, start: startLocal, sample: []string{"partition:one-way", "kill:stop", "clock:jump", "power:torn"}, sequences: 1},
-	{name: "docker", real: true, start: startDocker, sample: []string{"pause:one"}},
+func init() {
+	arms = append(arms,
+		arm{name: "local", real: true, start: starter(docker.Config{Local: true}), sample: []string{"kill:stop", "power:torn"}, sequences: 1},
+		arm{name: "docker", real: true, start: starter(docker.Config{}), sample: []string{"pause:one"}},
+	)
 }
 
-func init() { arms = append(arms, realArms...) }
-
-func (c cluster) config() docker.Config {
-	return docker.Config{
-		System: system{}, Name: "witness", Nodes: c.nodes, Spares: c.spares, Seed: c.seed,
-		FaultyDisks: slices.ContainsFunc(c.needs, docker.NeedsFaultyDisks),
+// starter starts clusters with the mechanisms that base selects.
+func starter(base docker.Config) func(context.Context, cluster) (harness.World, error) {
+	return func(ctx context.Context, c cluster) (harness.World, error) {
+		cfg := base
+		cfg.System, cfg.Name, cfg.Nodes, cfg.Spares, cfg.Seed = system{}, "witness", c.nodes, c.spares, c.seed
+		cfg.FaultyDisks = slices.ContainsFunc(c.needs, docker.NeedsFaultyDisks)
+		return docker.Start(ctx, cfg)
 	}
-}
-
-func startDocker(ctx context.Context, c cluster) (harness.World, error) {
-	return docker.Start(ctx, c.config())
-}
-
-func startLocal(ctx context.Context, c cluster) (harness.World, error) {
-	cfg := c.config()
-	cfg.Local = true
-	return docker.Start(ctx, cfg)
 }

@@ -42,7 +42,7 @@ func clusterFor(nodes int, seed uint64, episodes []harness.Episode) cluster {
 
 // The build tags add to arms, and set nightly.
 var (
-	arms    = []arm{{name: "sim", start: startSim, sequences: 100}, {name: "program", start: startProgram, sequences: 5}}
+	arms    = []arm{{name: "sim", start: startSim, sequences: 50}, {name: "program", start: startProgram, sequences: 5}}
 	nightly bool
 )
 

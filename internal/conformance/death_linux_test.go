@@ -32,18 +32,25 @@ const (
 
 func TestHarnessDies(t *testing.T) {
 	chosen := func(a arm, v variant) bool { return a.real && a.can(v) && a.samples(v) }
-	forEach(t, chosen, func(t *testing.T, a arm, v variant) {
-		for _, step := range []string{rising, healing} {
-			t.Run(step, func(t *testing.T) {
-				t.Parallel()
-				if os.Getenv(envVictim) != "" {
-					dieDuring(t, a, v, step)
-				} else {
-					outlive(t)
-				}
-			})
-		}
-	})
+	forEach(t, chosen, dieInEachStep)
+	if nightly { // the disks that have loop devices
+		t.Run("ext4", func(t *testing.T) {
+			dieInEachStep(t, arm{start: starter(docker.Config{DiskMechanism: docker.Ext4})}, named("power:one"))
+		})
+	}
+}
+
+func dieInEachStep(t *testing.T, a arm, v variant) {
+	for _, step := range []string{rising, healing} {
+		t.Run(step, func(t *testing.T) {
+			t.Parallel()
+			if os.Getenv(envVictim) != "" {
+				dieDuring(t, a, v, step)
+			} else {
+				outlive(t)
+			}
+		})
+	}
 }
 
 // dieDuring kills this process at a random moment of a fault's step. A rehearsal tells how

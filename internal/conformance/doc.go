@@ -19,6 +19,9 @@
 // and what must happen is waited for. Upper bounds on durations hold in virtual time only,
 // except that a healthy link or disk must be prompt once within that wait.
 //
+// One assumption is left. Disks write back by themselves, so a loss of power must come within
+// 5 s of the writes that it is to take, and nobody may call sync(2) on the machine in between.
+//
 // # Build tags
 //
 // Without one the arms are the simulated worlds. The tag chaos adds the real ones, for a sample

@@ -64,8 +64,8 @@ func (a arm) run(t *testing.T, v variant, wrap func(harness.World) harness.World
 	out, err := trial.Run(t.Context(), harness.Test{
 		Name: t.Name(), Seed: *seed, System: system{}, Faults: episodes,
 		Workload: workloads.Register(workloads.RegisterOptions{Keys: 1, Rate: 200}),
-		Clients:  2 * v.size(), OpTimeout: time.Second,
-		Before: episode / 2, During: 3 * episode / 2, Recovery: episode / 2,
+		Clients:  2 * v.size(), OpTimeout: episode / 4,
+		Before: episode / 2, During: 2 * episode, Recovery: episode / 2,
 	}, trial.Options{Start: func(ctx context.Context) (harness.World, error) {
 		w, err := a.start(ctx, clusterFor(v.size(), *seed, episodes))
 		return wrap(w), err
@@ -84,6 +84,8 @@ func (inert) Start(context.Context, int) error                                  
 func (inert) Wipe(context.Context, int) error                                          { return nil }
 func (inert) LosePower(context.Context, []int, harness.PowerLoss, time.Duration) error { return nil }
 func (inert) Pause(context.Context, int, time.Duration) error                          { return nil }
+func (inert) Suspend(context.Context, int, time.Duration) error                        { return nil }
+func (inert) SetLimit(context.Context, int, harness.Limit, time.Duration) error        { return nil }
 func (inert) SetClock(context.Context, int, harness.Clock, time.Duration) error        { return nil }
 func (inert) SetDisk(context.Context, int, harness.Disk, time.Duration) error          { return nil }
 

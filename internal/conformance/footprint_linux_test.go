@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -56,9 +57,12 @@ func (f *footprint) traces(t require.TestingT) []string {
 	}
 	for line := range strings.Lines(content("/proc/self/mountinfo")) {
 		note("mount", line)
+		if m := loopDevice.FindStringSubmatch(line); m != nil && f.marked(line) {
+			f.marks = append(f.marks, attachment("/sys/block/"+m[1]))
+		}
 	}
-	for _, path := range glob("/sys/block/loop*/loop/backing_file") {
-		note("loop", content(path))
+	for _, path := range glob("/sys/block/loop*/loop") { // those that are attached
+		note("loop", attachment(filepath.Dir(path)))
 	}
 	for _, path := range glob("/sys/class/net/*") {
 		note("interface", path)
@@ -81,6 +85,11 @@ func (f *footprint) traces(t require.TestingT) []string {
 	}
 	return append(found, f.processes()...)
 }
+
+var loopDevice = regexp.MustCompile(`/(loop\d+) `)
+
+// attachment names one use of a block device: the next user gets another name.
+func attachment(dir string) string { return dir + " " + content(dir+"/diskseq") }
 
 func (f *footprint) marked(text string) bool {
 	return slices.ContainsFunc(f.marks, func(mark string) bool { return strings.Contains(text, mark) })

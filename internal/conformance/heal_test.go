@@ -17,7 +17,7 @@ import (
 )
 
 func TestLeaseEnds(t *testing.T) {
-	forEach(t, func(a arm, v variant) bool { return a.leads(v) && v.heals() }, func(t *testing.T, a arm, v variant) {
+	forEach(t, func(a arm, v variant) bool { return a.can(v) && a.samples(v) && v.heals() }, func(t *testing.T, a arm, v variant) {
 		s, f := a.stageOne(t, v)
 		s.requireGoodDisks(s.members) // something to lose
 		require.NoError(t, s.apply(f, episode))
@@ -90,7 +90,7 @@ func overlap(t *testing.T, a arm, seed uint64) {
 	}
 	crashes, err := s.world.Crashes(s.ctx)
 	require.NoError(t, err)
-	require.Empty(t, crashes)
+	require.Empty(t, slices.DeleteFunc(crashes, harness.Crash.Excused))
 }
 
 // meets reports whether a fault has a node in common with any of the others.
@@ -100,7 +100,7 @@ func meets(f harness.Fault, others []harness.Fault) bool {
 
 // A graceful stop is the step of a fault that lasts for as long as the node wants.
 func TestHealingGoesFirst(t *testing.T) {
-	stop := variants[slices.IndexFunc(variants, func(v variant) bool { return v.spec == "kill:stop" })]
+	stop := named("kill:stop")
 	for _, a := range arms {
 		if a.can(stop) && a.samples(stop) {
 			t.Run(a.name, func(t *testing.T) { healWhileStopping(t, a) })
@@ -113,6 +113,7 @@ func healWhileStopping(t *testing.T, a arm) {
 	episodes := []harness.Episode{
 		{Fault: &nemesis.SlowDisk{Targets: node, Delay: 2 * prompt}},
 		{Fault: &nemesis.Clock{Targets: node, Offset: time.Hour}},
+		{Fault: &nemesis.Shortage{Targets: node, Limit: harness.Limit{Of: harness.Descriptors, Spare: 32}}},
 		{Fault: &nemesis.Link{Links: []harness.Link{{From: 1, To: 0}}, Impairment: harness.Impairment{Effect: harness.LinkLoss, Share: share}}},
 		{Fault: nemesis.NewPartition("cut", "one-way", []int{0, 1})},
 	}

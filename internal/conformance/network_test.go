@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -123,10 +124,11 @@ func delay(s *scene, f *nemesis.Link) {
 	})
 }
 
-// loss: a share of the datagrams does not come.
+// loss: a share of the datagrams does not come, and none comes garbled.
 func loss(s *scene, f *nemesis.Link) {
 	s.onBadLinks(f, func(l harness.Link) {
 		require.LessOrEqual(s, len(s.arrived(l, few)), witness.BurstLength-few, "%v", l)
+		require.Zero(s, s.tell(l.To, look).Garbled)
 	})
 }
 
@@ -157,5 +159,57 @@ func reset(s *scene, f *nemesis.Link) {
 			r, err := s.try(time.Second, l.From, witness.Request{Op: witness.Call, N: l.To})
 			return unless(r.Err == "ECONNRESET", "%v: a call has ended with %q (%v)", l, r.Err, err)
 		})
+	})
+}
+
+// rate: a burst comes whole, and takes as long as its bytes need, with up to half as much again for
+// headers and other traffic.
+func rate(s *scene, f *nemesis.Link) {
+	needs := time.Duration((witness.BurstLength - few) * witness.DatagramSize * 8 * int64(time.Second) / f.Rate)
+	s.under(f, func() {
+		began := s.now()
+		s.burst()
+		sending := s.now().Sub(began)
+		for _, l := range f.Links {
+			s.between(needs-sending, slices.Max(s.whole(l).transits()), needs*3/2+prompt)
+		}
+		s.requireGoodLinks(without(s.links(), f.Links))
+	})
+}
+
+// keepAsking gives nodes clients of their own, for proofs that rest on what clients send.
+func (s *scene) keepAsking(nodes []int) {
+	w := s.world
+	for _, node := range nodes {
+		w.Go(s.ctx, func(ctx context.Context) {
+			for w.Sleep(ctx, witness.Period) == nil {
+				ctx, cancel := w.Timeout(ctx, quiet)
+				_, _ = ask(ctx, w, node, look)
+				cancel()
+			}
+		})
+	}
+}
+
+// clientsCut: clients get no answer from some nodes, which live on and hear their peers.
+func clientsCut(s *scene, f *nemesis.Partition) {
+	s.keepAsking(f.Nodes())
+	before, peer := s.lookAtAll(), without(s.members, f.Nodes())[0]
+	s.under(f, func() {
+		s.bursts++
+		s.tell(peer, witness.Request{Op: witness.Burst, N: s.bursts})
+		s.requireSilent(f.Nodes())
+	})
+	s.requireRestarted(nil, before)
+	s.whole(harness.Link{From: peer, To: f.Nodes()[0]})
+}
+
+// clientsLate: a request is late by Delay, and once more if it has to connect. Peers are not.
+func clientsLate(s *scene, f *nemesis.Link) {
+	s.under(f, func() {
+		began := s.now()
+		s.tell(f.Nodes()[0], look)
+		s.between(f.Delay, s.now().Sub(began), 2*f.Delay+prompt)
+		s.requireGoodLinks(s.links())
 	})
 }

@@ -38,6 +38,11 @@ func kill(s *scene, f *nemesis.Kill) {
 	for _, node := range f.Targets {
 		require.Equal(s, page, s.tell(node, read(exhibit)).Data)
 		require.Equal(s, f.Grace > 0, s.ask(node, read(witness.Farewell)).Err == "", "n%d got SIGTERM", node)
+		starts, least := len(s.tell(node, read(witness.Starts)).Data), 2 // a real process may die before it has done anything
+		if s.world.Cooperative() {
+			least += len(f.Lives)
+		}
+		require.True(s, least <= starts && starts <= 2+len(f.Lives), "n%d was started %d times", node, starts)
 	}
 }
 

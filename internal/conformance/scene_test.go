@@ -204,6 +204,7 @@ func (s *scene) requireHealthy() {
 	s.requireGoodLinks(s.links())
 	s.requireGoodDisks(s.members)
 	for _, node := range s.members {
+		s.tell(node, witness.Request{Op: witness.Open, N: 64})
 		require.Equal(s, s.limits, string(s.tell(node, witness.Request{Op: witness.Limits}).Data), "the limits of n%d", node)
 	}
 	require.Empty(s, s.world.Losses())

@@ -154,8 +154,8 @@ func without[T comparable](all, these []T) []T {
 
 func (system) AtRest(d *sim.Disk) (all []sim.Extent) {
 	for _, name := range d.Files() {
-		for at := int64(0); at < d.Size(name); at += witness.Sector {
-			all = append(all, sim.Extent{File: name, From: at, To: min(at+witness.Sector, d.Size(name))})
+		for at := int64(0); at < d.Size(name); at += witness.RecordSize {
+			all = append(all, sim.Extent{File: name, From: at, To: min(at+witness.RecordSize, d.Size(name))})
 		}
 	}
 	return all
@@ -191,7 +191,7 @@ func (n *twin) Wake() {
 		n.journaling = true
 		n.Disk().Append(witness.Scratch, nil)
 		n.Disk().Remove(witness.Scratch)
-		n.Disk().Append(witness.Journal, bytes.Repeat([]byte{'j'}, witness.Sector))
+		n.Disk().Append(witness.Journal, bytes.Repeat([]byte{'j'}, witness.RecordSize))
 		n.Disk().Sync(journalToken)
 	}
 }

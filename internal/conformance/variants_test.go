@@ -3,6 +3,7 @@ package conformance
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -21,6 +22,7 @@ type variant struct {
 
 var (
 	stateMachines = []string{"sim"}
+	simulators    = []string{"sim", "program"}
 	realKernels   = []string{"docker", "local"}
 )
 
@@ -31,11 +33,16 @@ var variants = []variant{
 	{spec: "partition:bridge", body: of(partition)},
 	{spec: "partition:ring", body: of(partition), nodes: 4},
 	{spec: "partition:one-way", body: of(partition)},
+	{spec: "partition:clients:one", body: of(clientsCut)},
 
 	{spec: "kill:one", body: of(kill)},
 	{spec: "kill:minority", body: of(kill)},
 	{spec: "kill:majority", body: of(kill)},
 	{spec: "kill:all", body: of(kill)},
+	{spec: "kill:now", body: of(kill)},
+	{spec: "kill:quick", body: of(kill)},
+	{spec: "kill:late", body: of(kill)},
+	{spec: "kill:loop", body: of(kill)},
 	{spec: "kill:stop", body: of(kill), refusedBy: stateMachines},
 
 	{spec: "power:one", body: of(power)},
@@ -51,6 +58,7 @@ var variants = []variant{
 	{spec: "pause:minority", body: of(pause)},
 	{spec: "pause:majority", body: of(pause)},
 	{spec: "pause:all", body: of(pause)},
+	{spec: "pause:sigstop", body: of(pause)},
 
 	{spec: "clock:jump", body: of(jump)},
 	{spec: "clock:drift", body: of(drift)},
@@ -62,6 +70,9 @@ var variants = []variant{
 	{spec: "link:reset", body: of(reset), refusedBy: stateMachines},
 	{spec: "link:duplicate", body: of(duplicate)},
 	{spec: "link:reorder", body: of(reorder)},
+	{spec: "link:corrupt", body: of(loss)},
+	{spec: "link:rate:256kbit", body: of(rate)},
+	{spec: "link:delay:50ms:clients:one", body: of(clientsLate)},
 
 	{spec: "disk:eio:read:sync:one", body: of(eio), refusedBy: stateMachines},
 	{spec: "disk:eio:write:one", body: of(eio), refusedBy: stateMachines},
@@ -73,10 +84,18 @@ var variants = []variant{
 	{spec: "disk:rollback", body: of(rollback)},
 	{spec: "disk:slow:one", body: of(slow)},
 
+	{spec: "resource:cpu:one", body: of(cpu), refusedBy: simulators},
+	{spec: "resource:memory:one", body: of(memory), refusedBy: stateMachines},
+	{spec: "resource:files:one", body: of(descriptors), refusedBy: stateMachines},
+
 	{spec: "join", body: of(members)},
 	{spec: "leave", body: of(members)},
 	{spec: "replace:lost", body: of(members)},
 	{spec: "replace:live", body: of(members)},
+}
+
+func named(spec string) variant {
+	return variants[slices.IndexFunc(variants, func(v variant) bool { return v.spec == spec })]
 }
 
 // of makes a body of a function for one type of fault.

@@ -16,13 +16,13 @@ const (
 	// Port takes requests by TCP, one to a connection, and the peers' datagrams by UDP.
 	Port = 7000
 	// Period is how often a witness reads its clocks, sends to its peers, and appends a
-	// sector to Journal and syncs it. The proofs of faults need a system that does something.
+	// record to Journal and syncs it. The proofs of faults need a system that does something.
 	Period = 20 * time.Millisecond
 	// BurstLength is the number of datagrams in a burst, and DatagramSize the bytes of each.
 	BurstLength  = 64
 	DatagramSize = 128
-	// Sector is the bytes that a disk writes as a whole.
-	Sector = 512
+	// RecordSize is two sectors of a disk, so that a record can be torn.
+	RecordSize = 1024
 
 	// Journal is the file of the periodic writes.
 	Journal = "journal"

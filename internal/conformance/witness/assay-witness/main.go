@@ -112,7 +112,7 @@ func (n *node) journal() {
 	defer n.journaling.Unlock()
 	n.do(witness.Request{Op: witness.Append, Name: witness.Scratch})
 	_ = os.Remove(filepath.Join(n.dir, witness.Scratch))
-	n.do(witness.Request{Op: witness.Append, Name: witness.Journal, Data: bytes.Repeat([]byte{'j'}, witness.Sector)})
+	n.do(witness.Request{Op: witness.Append, Name: witness.Journal, Data: bytes.Repeat([]byte{'j'}, witness.RecordSize)})
 	n.do(witness.Request{Op: witness.Sync, Name: witness.Journal})
 }
 
