@@ -99,3 +99,19 @@ func drift(s *scene, f *nemesis.Clock) {
 func timers(s *scene, f *nemesis.Clock) {
 	s.onWrongClocks(f, f.Offset, func() { s.requireOffset(0, s.requireRates(f.Targets, 0, f.Drift)) })
 }
+
+// strobe: the wall clock is now off by Offset and now true, and never anything else.
+func strobe(s *scene, f *nemesis.Clock) {
+	s.onWrongClocks(f, 0, func() {
+		for _, wrong := range []bool{true, false, true, false} {
+			s.eventually(func() error {
+				r := s.readClocks(f.Targets[0])
+				off := r.offset().Abs() > r.within
+				if off {
+					s.requireOffset(f.Offset, []reading{r})
+				}
+				return unless(off == wrong, "the clock stays off by %v", r.offset())
+			})
+		}
+	})
+}

@@ -41,11 +41,18 @@ func newFootprint(t *testing.T, run string, harness int) *footprint {
 	if os.Geteuid() != 0 {
 		t.Log("the tables of nftables are not looked at: that takes root")
 	}
-	return &footprint{
+	f := &footprint{
 		engine: engine, label: filters.NewArgs(filters.Arg("label", agent.LabelRun+"="+run)),
 		marks: []string{run}, family: descendants(strconv.Itoa(harness)),
 	}
+	for _, pid := range f.family {
+		f.marks = append(f.marks, localDir.FindAllString(content("/proc/"+pid+"/mountinfo"), -1)...)
+	}
+	return f
 }
+
+// localDir is the directory of a run without an engine.
+var localDir = regexp.MustCompile(`assay-local-[A-Z0-9]{26}`)
 
 // traces lists all that is there, each with its sort as the first word.
 func (f *footprint) traces(t require.TestingT) []string {
@@ -57,11 +64,11 @@ func (f *footprint) traces(t require.TestingT) []string {
 	}
 	for line := range strings.Lines(content("/proc/self/mountinfo")) {
 		note("mount", line)
-		if m := loopDevice.FindStringSubmatch(line); m != nil && f.marked(line) {
-			f.marks = append(f.marks, attachment("/sys/block/"+m[1]))
+		if device := strings.Fields(line)[2]; strings.HasPrefix(device, loopMajor) && f.marked(line) {
+			f.marks = append(f.marks, attachment("/sys/dev/block/"+device))
 		}
 	}
-	for _, path := range glob("/sys/block/loop*/loop") { // those that are attached
+	for _, path := range glob("/sys/dev/block/*/loop") { // those that are attached
 		note("loop", attachment(filepath.Dir(path)))
 	}
 	for _, path := range glob("/sys/class/net/*") {
@@ -86,7 +93,8 @@ func (f *footprint) traces(t require.TestingT) []string {
 	return append(found, f.processes()...)
 }
 
-var loopDevice = regexp.MustCompile(`/(loop\d+) `)
+// loopMajor begins the numbers of loop devices.
+const loopMajor = "7:"
 
 // attachment names one use of a block device: the next user gets another name.
 func attachment(dir string) string { return dir + " " + content(dir+"/diskseq") }

@@ -62,6 +62,7 @@ var variants = []variant{
 
 	{spec: "clock:jump", body: of(jump)},
 	{spec: "clock:drift", body: of(drift)},
+	{spec: "clock:strobe:period=37ms", body: of(strobe)},
 	{spec: "clock:timer-jump", body: of(timers), refusedBy: realKernels},
 	{spec: "clock:timer-drift", body: of(timers), refusedBy: realKernels},
 
