@@ -118,7 +118,7 @@ func (s spec) process(entrypoint []string) enter.Process {
 	}
 	p := enter.Process{
 		Args: slices.Concat(entrypoint, s.cmd), Hostname: s.name[strings.LastIndex(s.name, "-")+1:],
-		Sysctls: s.sysctls, User: s.user, Caps: s.caps,
+		Sysctls: s.sysctls, User: s.user, Caps: s.caps, Self: s.agent,
 	}
 	if !s.agent {
 		p.Caps = slices.Concat(nodeCaps, s.caps)

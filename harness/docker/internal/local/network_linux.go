@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/vishvananda/netlink"
+	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 )
 
@@ -53,6 +54,7 @@ func configure(name string, addr netip.Prefix) error {
 type network struct {
 	ns   *os.File // nil: the supervisor's
 	addr netip.Addr
+	diag nl.SocketHandle // asks for its sockets, if it has an address
 
 	mu    sync.Mutex
 	ports []*port
@@ -69,6 +71,9 @@ func (b *bridge) newNetwork(addr netip.Addr) (*network, error) {
 		_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0) // it would pass every cut
 		_ = os.WriteFile("/proc/sys/net/ipv4/ip_unprivileged_port_start", []byte("0"), 0)
 		n.ns, err = os.Open("/proc/thread-self/ns/net")
+		if err == nil && addr.IsValid() {
+			n.diag.Socket, err = nl.Subscribe(unix.NETLINK_INET_DIAG)
+		}
 		return err
 	})
 	if err != nil {

@@ -111,24 +111,22 @@ func must(err error) {
 // listens reports whether a socket in the namespace listens on a TCP port. It asks the kernel,
 // since the program would notice a connection.
 func (n *network) listens(number uint16) (found bool) {
-	must(n.within(func() error {
-		for _, family := range []byte{unix.AF_INET, unix.AF_INET6} {
-			// struct inet_diag_req_v2. The library's own asks for all states, which walks
-			// through the connections of the whole machine.
-			var query [56]byte
-			query[0], query[1] = family, unix.IPPROTO_TCP
-			binary.NativeEndian.PutUint32(query[4:], 1<<netlink.TCP_LISTEN)
-			binary.BigEndian.PutUint16(query[8:], number)
-			q := nl.NewNetlinkRequest(nl.SOCK_DIAG_BY_FAMILY, unix.NLM_F_DUMP)
-			q.AddRawData(query[:])
-			sockets, err := q.Execute(unix.NETLINK_INET_DIAG, nl.SOCK_DIAG_BY_FAMILY)
-			if err != nil {
-				return fmt.Errorf("list sockets (kernel option INET_DIAG): %w", err)
-			}
-			found = found || len(sockets) > 0
+	for _, family := range []byte{unix.AF_INET, unix.AF_INET6} {
+		// struct inet_diag_req_v2. The library's own asks for all states, which walks
+		// through the connections of the whole machine.
+		var query [56]byte
+		query[0], query[1] = family, unix.IPPROTO_TCP
+		binary.NativeEndian.PutUint32(query[4:], 1<<netlink.TCP_LISTEN)
+		binary.BigEndian.PutUint16(query[8:], number)
+		q := nl.NewNetlinkRequest(nl.SOCK_DIAG_BY_FAMILY, unix.NLM_F_DUMP)
+		q.AddRawData(query[:])
+		q.Sockets = map[int]*nl.SocketHandle{unix.NETLINK_INET_DIAG: &n.diag}
+		sockets, err := q.Execute(unix.NETLINK_INET_DIAG, nl.SOCK_DIAG_BY_FAMILY)
+		if err != nil {
+			must(fmt.Errorf("list sockets (kernel option INET_DIAG): %w", err))
 		}
-		return nil
-	}))
+		found = found || len(sockets) > 0
+	}
 	return found
 }
 

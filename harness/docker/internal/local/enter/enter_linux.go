@@ -23,6 +23,8 @@ type Process struct {
 	Sysctls   map[string]string // of its own namespaces
 	User      string            // USER[:GROUP], by number or by a name in its /etc; empty is root
 	Caps      []string          // all that it may have, named as NET_ADMIN is
+	// Self says that Args name the running program. It then goes on without a second exec.
+	Self bool
 }
 
 // name is the one under which the program is started again.
@@ -40,7 +42,10 @@ func Start(cmd *exec.Cmd, p Process) error {
 	}
 	child, far := os.NewFile(uintptr(fds[0]), name), os.NewFile(uintptr(fds[1]), name)
 	defer child.Close()
-	cmd.Path, cmd.Args, cmd.Env, cmd.ExtraFiles = "/proc/self/exe", []string{name}, []string{"GOMAXPROCS=1"}, []*os.File{far}
+	cmd.Path, cmd.Args, cmd.Env, cmd.ExtraFiles = "/proc/self/exe", []string{name}, []string{}, []*os.File{far}
+	if !p.Self {
+		cmd.Env = []string{"GOMAXPROCS=1"} // fewer threads to start, and to end
+	}
 	cmd.SysProcAttr.Cloneflags |= unix.CLONE_NEWNS | unix.CLONE_NEWIPC | unix.CLONE_NEWUTS
 	if err := errors.Join(cmd.Start(), far.Close()); err != nil {
 		return err
@@ -63,11 +68,14 @@ func init() {
 	}
 	unix.CloseOnExec(parentFD)
 	parent := os.NewFile(parentFD, "parent")
-	fmt.Fprint(parent, become(parent))
-	os.Exit(1)
+	if err := become(parent); err != nil {
+		fmt.Fprint(parent, err)
+		os.Exit(1)
+	}
+	parent.Close()
 }
 
-// become returns only if it fails.
+// become returns only if it fails, or if this program is to go on.
 func become(parent io.Reader) error {
 	var p Process
 	text, err := io.ReadAll(parent)
@@ -116,6 +124,10 @@ func (p *Process) exec() error {
 		if err := os.Setenv(key, value); err != nil {
 			return err
 		}
+	}
+	if p.Self && confine() {
+		os.Args = p.Args
+		return nil
 	}
 	program, err := exec.LookPath(p.Args[0])
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"unsafe"
 
 	"github.com/moby/sys/user"
 	"golang.org/x/sys/unix"
@@ -40,6 +41,24 @@ func (p *Process) dropCaps() error {
 			return os.NewSyscallError("prctl", err)
 		}
 	}
+}
+
+// confine leaves all threads what exec would: the calling thread's bounding set. It reports
+// whether that worked, which with cgo it does not.
+func confine() bool {
+	var sets [2]unix.CapUserData
+	for number := range uintptr(64) {
+		if has, _ := unix.PrctlRetInt(unix.PR_CAPBSET_READ, number, 0, 0, 0); has == 1 {
+			sets[number/32].Permitted |= 1 << (number % 32)
+			sets[number/32].Effective |= 1 << (number % 32)
+		}
+	}
+	_, _, errno := syscall.AllThreadsSyscall6(unix.SYS_PRCTL, unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0, 0)
+	if errno == 0 {
+		header := unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}
+		_, _, errno = syscall.AllThreadsSyscall(unix.SYS_CAPSET, uintptr(unsafe.Pointer(&header)), uintptr(unsafe.Pointer(&sets)), 0)
+	}
+	return errno == 0
 }
 
 func (p *Process) setUser() error {
