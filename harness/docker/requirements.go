@@ -18,6 +18,12 @@ func Requirement(c harness.Capability) string {
 		return "no privilege"
 	case harness.CanPause:
 		return "the cgroup freezer, SCHED_INFO; no privilege"
+	case harness.CanSuspend:
+		return "SCHED_INFO; KILL"
+	case harness.CanLimitCPU, harness.CanLimitMemory:
+		return "the node's cgroup with that controller; write access to /sys/fs/cgroup"
+	case harness.CanLimitDescriptors:
+		return "Linux 5.8 with tracepoints of system calls; BPF and PERFMON (or SYS_ADMIN), SYS_PTRACE, DAC_OVERRIDE, SETUID, SETGID"
 	case harness.CanCut, harness.CanCutClients:
 		return "Linux 4.18 with NF_TABLES_BRIDGE; NET_ADMIN"
 	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:
