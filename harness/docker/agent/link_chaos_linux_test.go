@@ -174,17 +174,18 @@ func TestLinkMechanisms(t *testing.T) {
 	w.echo(w.peer, 50_000)
 	w.await(testPeer, func(c harness.Carried) bool { return c.Rejected > 0 && c.Mechanism == byQueue })
 
-	clients := ClientsAddr(testNetwork)
-	w.impair(clients, testDelay, time.Minute)
-	require.GreaterOrEqual(t, w.echo(w.outsider, 1), testDelay.Delay, "an address outside of the network is a client's")
-	w.await(clients, func(c harness.Carried) bool { return c.Late > 0 })
-
 	if w.netem != nil {
 		netemFails(t, w)
 	} else if *needNetem {
 		_, err := openNetem(testNetwork)
 		t.Fatalf("no netem: %v", err)
 	}
+
+	// This comes last: when a table goes, the kernel drops what the queue holds.
+	clients := ClientsAddr(testNetwork)
+	w.impair(clients, testDelay, time.Minute)
+	require.GreaterOrEqual(t, w.echo(w.outsider, 1), testDelay.Delay, "an address outside of the network is a client's")
+	w.await(clients, func(c harness.Carried) bool { return c.Late > 0 })
 }
 
 // netemFails breaks netem behind the agent's back, and then the agent.
