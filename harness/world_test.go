@@ -111,6 +111,9 @@ func (w *memWorld) SetClock(context.Context, int, harness.Clock, time.Duration) 
 func (w *memWorld) SetDisk(context.Context, int, harness.Disk, time.Duration) error {
 	return errors.ErrUnsupported
 }
+func (w *memWorld) AlterDisk(context.Context, int, harness.Alteration) (harness.Damage, error) {
+	return harness.Damage{}, errors.ErrUnsupported
+}
 func (w *memWorld) ProbeDisk(context.Context, int) (harness.DiskProbe, error) {
 	return harness.DiskProbe{}, errors.ErrUnsupported
 }

@@ -25,17 +25,21 @@ const simulatedOnly = "clock:timer-jump,clock:timer-drift"
 // alike are variants that differ from another one of their kind only in whom they strike.
 var alike = []string{"minority", "majority", "all", "halves", "bridge", "ring"}
 
+// unfelt takes nothing from a store that appends to the files it has, as all do in so short a run.
+// Package conformance has a program that feels it.
+const unfelt = "power:names"
+
 // Every runs each variant of each kind on a setting, in containers or in the local world. Those of the
 // nemesis list refused have to be refused; all others to take effect, to be felt, and to heal.
 func Every(t *testing.T, of *subject.Subject, setting, world, refused string) {
 	s := experiment.Default(of, world)
-	s.Setting, s.Seed, s.Rate, s.Claims = setting, 1, 100, []checkers.Claim{checkers.NoCrash}
+	s.Setting, s.Seed, s.Rate, s.Claims = setting, 1, 300, []checkers.Claim{checkers.NoCrash}
 	s.Before, s.During, s.Recovery, s.Settle = time.Second, 3*time.Second, time.Second, time.Second
 	never := slices.Concat(parse(t, refused), parse(t, simulatedOnly))
 	all, err := s.Abilities(t.Context())
 	require.NoError(t, err)
 	for _, a := range all {
-		if slices.Contains(alike, a.Fault.Variant) {
+		if slices.Contains(alike, a.Fault.Variant) || a.Fault.String() == unfelt {
 			continue
 		}
 		t.Run(a.Fault.String(), func(t *testing.T) {
@@ -58,15 +62,18 @@ func parse(t *testing.T, list string) []nemesis.Spec {
 
 func prove(t *testing.T, s experiment.Spec, fault nemesis.Spec) {
 	s.Nemesis = fault.String() + "@0s-" + s.During.String()
-	if fault.Kind == "leave" {
+	switch fault.String() {
+	case "leave":
 		s.Nodes++
+	case "disk:lying": // only a loss of power shows it
+		s.Nemesis = "disk:lying:all@0s-3s,power:unsynced:all@2s-3s"
 	}
 	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 	require.NoError(t, err)
 	require.NotEmpty(t, out.Run.History.Faults)
 	for _, f := range out.Run.History.Faults {
-		t.Logf("%s: %s", f.Detail, f.Felt().Evidence)
+		t.Logf("%s\nfelt: %s\nhealed: %s", f.Detail, f.Felt().Evidence, f.Recovery.Evidence)
 		assert.True(t, f.Effect.OK && f.InForce.OK, "it was not felt")
-		assert.True(t, f.Recovery.OK, "it did not heal: %s", f.Recovery.Evidence)
+		assert.True(t, f.Recovery.OK, "it did not heal")
 	}
 }
