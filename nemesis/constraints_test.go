@@ -162,3 +162,18 @@ func TestEveryVariantTakesTheLeader(t *testing.T) {
 		forSeeds(t, list, func(eps []harness.Episode) { require.Len(t, faulty(eps[0].Fault), want, list) })
 	}
 }
+
+// A run that lacks one of its faults is unknown, so a crowded list is drawn until all fit.
+func TestNoEntryIsCrowdedOut(t *testing.T) {
+	for _, list := range []string{"link:corrupt,partition:clients,disk:slow,replace,kill:stop", "link:rate,link:loss,link:delay,partition:clients"} {
+		specs, err := Parse(list)
+		require.NoError(t, err)
+		for seed := range uint64(20) {
+			eps, err := Schedule(seed, specs, 3, 10*time.Second)
+			require.NoError(t, err)
+			for _, s := range specs {
+				require.True(t, slices.ContainsFunc(eps, func(e harness.Episode) bool { return s.Overlaps(SpecOf(e.Fault)) }), "%s of %s, seed %d", s, list, seed)
+			}
+		}
+	}
+}

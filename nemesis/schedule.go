@@ -46,20 +46,33 @@ func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, 
 		}
 	}
 	strict := slices.ContainsFunc(specs, Spec.constrained)
-	for draft := 0; ; draft++ {
+	draw := func(draft int, complete bool) (*plan, error) {
 		l := newPlan(possible, specs, nodes, length, draft)
 		l.fill(l.timelines(seed, draft))
-		err := cmp.Or(l.leftOut(strict), l.fallsShort())
-		if err == nil {
-			return l.episodes()
-		}
-		if !strict || draft == drafts {
-			return nil, err
+		return l, cmp.Or(l.leftOut(complete), l.fallsShort())
+	}
+	if strict || slices.ContainsFunc(specs, Spec.outsideAll) {
+		for draft := range drafts + 1 {
+			if l, err := draw(draft, true); err == nil {
+				return l.episodes()
+			}
 		}
 	}
+	l, err := draw(0, strict)
+	if err != nil {
+		return nil, err
+	}
+	return l.episodes()
 }
 
-// drafts is how often a schedule is drawn anew until it meets its constraints.
+// outsideAll reports whether it is a fault that "all" never draws. A list without one keeps its
+// first draft, on which published results rest.
+func (s Spec) outsideAll() bool {
+	k, _ := kindNamed(s.Kind) // ScheduleOf has seen it
+	return !k.InAll || slices.Contains(k.OnlyNamed, s.Variant)
+}
+
+// drafts is how often a schedule is drawn anew until it has every entry and meets its constraints.
 const drafts = 64
 
 // constrained reports whether it asks for something that not every draft has room for.
