@@ -193,6 +193,9 @@ func equipped(n soleNode, dir string) {
 	require.Equal(n, "x", n.own("/ro/f"))
 	require.ErrorContains(n, write("/ro/f"), "read-only file system")
 	require.ErrorContains(n, write("/dev/fuse"), "write /dev/fuse", "it can be opened, and takes no nonsense")
+	for _, path := range []string{"/proc/sys", "/proc/irq"} {
+		require.Contains(n, n.own("/proc/self/mountinfo"), path+" ro,", "the machine's kernel is not the node's to tune")
+	}
 
 	const ipcLock = 1 << 14
 	caps, err := strconv.ParseUint(regexp.MustCompile(`CapEff:\s*(\w+)`).FindStringSubmatch(n.own("/proc/self/status"))[1], 16, 64)

@@ -75,8 +75,7 @@ func (p *Process) mount() error {
 			return err
 		}
 	}
-	// A server that tunes its kernel must not tune the machine's.
-	binds := []Bind{{Source: p.Root + "/proc/sys", Target: "/proc/sys", ReadOnly: true}}
+	binds := p.kernelSettings()
 	for _, device := range []string{"/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom"} {
 		binds = append(binds, Bind{Source: device, Target: device})
 	}
@@ -88,6 +87,18 @@ func (p *Process) mount() error {
 		}
 	}
 	return nil
+}
+
+// kernelSettings makes read-only what root could change in /proc without any capability. A
+// server that tunes its kernel, or fences itself by a reboot, must not do so to the machine.
+func (p *Process) kernelSettings() (binds []Bind) {
+	for _, name := range []string{"sys", "sysrq-trigger", "irq", "bus", "fs", "acpi", "asound", "scsi"} {
+		path := "/proc/" + name
+		if _, err := os.Lstat(p.Root + path); err == nil {
+			binds = append(binds, Bind{Source: p.Root + path, Target: path, ReadOnly: true})
+		}
+	}
+	return binds
 }
 
 func (b Bind) mount(root string) error {
