@@ -3,7 +3,10 @@
 package docker_test
 
 import (
+	"fmt"
+	"io"
 	"net"
+	"net/http"
 	"net/url"
 	"os"
 	"testing"
@@ -26,15 +29,49 @@ func (d onDisk) do(path string, query url.Values) {
 	require.NoError(d, err)
 }
 
+// habit runs one of the test node's. They make thousands of calls, so there is no time limit.
+func (d onDisk) habit(name string) {
+	request, err := http.NewRequestWithContext(d.Context(), http.MethodGet, "http://"+d.w.Addr(0)+"/"+name+"?key="+name, nil)
+	require.NoError(d, err)
+	answer, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
+	require.NoError(d, err)
+	defer answer.Body.Close()
+	complaint, err := io.ReadAll(answer.Body)
+	require.NoError(d, err)
+	require.Equal(d, http.StatusOK, answer.StatusCode, "%s", complaint)
+}
+
 func TestPower(t *testing.T) {
 	w := start(t, docker.Config{System: testSystem{}, Nodes: 1, FaultyDisks: true, DiskMechanism: docker.FUSE})
 	outagetest.Run(t, func(t *testing.T, loss harness.PowerLoss) outagetest.Left { return onDisk{t, w}.chosen(loss) })
 	t.Run("syncs of the file system and of a directory count", func(t *testing.T) { onDisk{t, w}.syncedWhole() })
+	t.Run("files are not their paths", func(t *testing.T) {
+		onDisk{t, w}.habit("nameless")
+		onDisk{t, w}.habit("moving")
+	})
 	t.Run("nobody is told", func(t *testing.T) { onDisk{t, w}.silent() })
 }
 
+// chosen discards a trial during which the whole disk was synced, whatever came of it: any
+// process of the machine can do that by sync(2), and then nothing is left to lose.
 func (d onDisk) chosen(loss harness.PowerLoss) outagetest.Left {
-	from, to := "old-"+string(loss), "new-"+string(loss)
+	wholeSyncs := func() string {
+		probe, err := d.w.ProbeDisk(d.Context(), 0)
+		require.NoError(d, err)
+		return probe.Mechanism // which counts them
+	}
+	for trial := 0; ; trial++ {
+		before := wholeSyncs()
+		left := d.trial(loss, fmt.Sprint(loss, trial))
+		if wholeSyncs() == before {
+			return left
+		}
+		require.Less(d, trial, 5, "something on this machine keeps calling sync(2)")
+	}
+}
+
+func (d onDisk) trial(loss harness.PowerLoss, name string) outagetest.Left {
+	from, to := "old-"+name, "new-"+name
 	d.do("/put", url.Values{"key": {from}})
 	require.NoError(d, d.append(from, "", outagetest.Writes))
 	d.do("/rename", url.Values{"from": {from}, "key": {to}})
@@ -62,6 +99,11 @@ func (d onDisk) syncedWhole() {
 	d.do("/truncate", url.Values{"key": {"moved"}}) // which is not synced
 	d.lose(harness.LoseUnsynced)
 	require.Equal(d, 200, d.pages("moved"))
+
+	before := d.felt().Lost
+	d.habit("syncfs-mapped")
+	d.lose(harness.LoseUnsynced)
+	require.Equal(d, before, d.felt().Lost, "mapped pages are synced too")
 }
 
 func (d onDisk) silent() {

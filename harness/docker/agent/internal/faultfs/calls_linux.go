@@ -3,6 +3,7 @@ package faultfs
 import (
 	"context"
 	"path"
+	"slices"
 	"syscall"
 	"time"
 
@@ -16,14 +17,18 @@ import (
 // A node is a file or a directory. Its exported methods answer the kernel's requests.
 type node struct {
 	*fs.LoopbackNode
-	disk        *Disk
-	failedSyncs int // under the disk's lock
+	disk *Disk
+
+	// Under the disk's lock:
+	failedSyncs int
+	handles     []*handle
 }
 
 var _ interface {
 	fs.NodeWrapChilder
 	fs.NodeLookuper
 	fs.NodeOpener
+	fs.NodeReleaser
 	fs.NodeCreater
 	fs.NodeOpendirHandler
 	fs.NodeMkdirer
@@ -117,17 +122,38 @@ func (n *node) WrapChild(_ context.Context, child fs.InodeEmbedder) fs.InodeEmbe
 func (n *node) Open(ctx context.Context, _ uint32) (fs.FileHandle, uint32, syscall.Errno) {
 	f, _, errno := n.LoopbackNode.Open(ctx, syscall.O_RDWR)
 	if errno == syscall.ENOENT {
-		errno = syscall.ESTALE // see Getattr
+		f, errno = n.reopen()
 	}
 	if errno != fs.OK {
 		return nil, 0, errno
 	}
 	h := n.opened(f)
 	if errno := n.Getattr(ctx, h, &fuse.AttrOut{}); errno != fs.OK {
-		h.Release(ctx)
+		n.Release(ctx, h)
 		return nil, 0, errno
 	}
 	return h, 0, fs.OK
+}
+
+// reopen opens a file that has lost its name, if somebody still has it open.
+func (n *node) reopen() (fs.FileHandle, syscall.Errno) {
+	n.disk.mu.Lock()
+	defer n.disk.mu.Unlock()
+	if len(n.handles) == 0 {
+		return nil, syscall.ESTALE // see Getattr
+	}
+	fd, err := syscall.Dup(n.handles[0].fd)
+	if err != nil {
+		return nil, fs.ToErrno(err)
+	}
+	return fs.NewLoopbackFile(fd), fs.OK
+}
+
+func (n *node) Release(ctx context.Context, f fs.FileHandle) syscall.Errno {
+	n.disk.mu.Lock()
+	n.handles = slices.DeleteFunc(n.handles, func(h *handle) bool { return h == f })
+	n.disk.mu.Unlock()
+	return f.(*handle).Release(ctx)
 }
 
 // Getattr has the kernel look a name up again that has just been given to another file. The
@@ -150,7 +176,9 @@ func (n *node) opened(f fs.FileHandle) *handle {
 	fd, _ := file.PassthroughFd() // it is open
 	n.disk.mu.Lock()
 	defer n.disk.mu.Unlock()
-	return &handle{plainFile: file, fd: fd, ino: n.StableAttr().Ino, told: n.failedSyncs}
+	h := &handle{plainFile: file, fd: fd, ino: n.StableAttr().Ino, told: n.failedSyncs}
+	n.handles = append(n.handles, h)
+	return h
 }
 
 func (n *node) Create(ctx context.Context, name string, _, mode uint32, out *fuse.EntryOut) (*fs.Inode, fs.FileHandle, uint32, syscall.Errno) {
@@ -233,16 +261,16 @@ func (n *node) Write(_ context.Context, f fs.FileHandle, data []byte, off int64)
 }
 
 func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut) syscall.Errno {
-	size, truncates := in.GetSize()
-	if !truncates {
-		return n.LoopbackNode.Setattr(ctx, f, in, out)
-	}
-	if f == nil { // the undo log needs the file open
+	if f == nil && n.Mode() == syscall.S_IFREG { // it may have no name, and the undo log needs it open
 		var errno syscall.Errno
 		if f, _, errno = n.Open(ctx, 0); errno != fs.OK {
 			return errno
 		}
-		defer f.(*handle).Release(ctx)
+		defer n.Release(ctx, f)
+	}
+	size, truncates := in.GetSize()
+	if !truncates {
+		return n.LoopbackNode.Setattr(ctx, f, in, out)
 	}
 	d := n.disk
 	d.mu.Lock()

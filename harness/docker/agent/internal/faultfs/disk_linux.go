@@ -93,7 +93,7 @@ func (d *Disk) Mount(dir string) error {
 	// Not fs.Mount, which opens a file on the new mount: a process that is killed while it
 	// waits for its own answer never ends.
 	root := &node{LoopbackNode: loopback.(*fs.LoopbackNode), disk: d}
-	server, err := fuse.NewServer(fs.NewNodeFS(root, options), d.mountpoint, &options.MountOptions)
+	server, err := fuse.NewServer(&stablePaths{RawFileSystem: fs.NewNodeFS(root, options)}, d.mountpoint, &options.MountOptions)
 	if err != nil {
 		return fmt.Errorf("mount FUSE: %w", err)
 	}

@@ -65,14 +65,20 @@ func (s *sentinel) start() (err error) {
 	if err := s.process.Start(); err != nil {
 		return err
 	}
-	return s.dirty()
+	return s.dirty(thenAnswer)
 }
 
+// What the process does after it has written to the page.
+const (
+	thenAnswer byte = iota
+	thenFlush       // see flushMapped
+)
+
 // dirty has the process write to the page, which waits for a write-back that is under way.
-func (s *sentinel) dirty() error {
+func (s *sentinel) dirty(then byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	b := []byte{0}
+	b := []byte{then}
 	_, err := s.ask.Write(b)
 	if err == nil {
 		_, err = s.answer.Read(b)
@@ -88,7 +94,7 @@ func (s *sentinel) stop() error {
 	if s.process.Process == nil {
 		return nil
 	}
-	err := s.dirty()
+	err := s.dirty(thenAnswer)
 	s.disk.mu.Lock()
 	if s.pending > 0 {
 		s.disk.syncAll()
@@ -106,7 +112,7 @@ func (s *sentinel) Write(_ context.Context, _ fs.FileHandle, data []byte, _ int6
 	defer d.mu.Unlock()
 	s.pending++
 	go func() {
-		_ = s.dirty() // stop meets the same error
+		_ = s.dirty(thenFlush) // stop meets the same error
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		if s.pending--; !s.stopped {
@@ -185,10 +191,32 @@ func keepDirty(path string) error {
 	for b := []byte{0}; err == nil; {
 		if _, err = os.Stdin.Read(b); err == nil {
 			page[0]++
+			if b[0] == thenFlush {
+				flushMapped(filepath.Dir(path))
+			}
 			_, err = os.Stdout.Write(b)
 		}
 	}
 	return err
+}
+
+// flushMapped waits until what the node has written to mapped memory has reached the server. A
+// sync sends those pages after the sentinel's, and does not wait for them. Errors are of files
+// that are gone, or the node's to hear of.
+func flushMapped(mountpoint string) {
+	_ = filepath.WalkDir(mountpoint, func(path string, e os.DirEntry, err error) error {
+		if err == nil && e.Type().IsRegular() {
+			flushFile(path)
+		}
+		return nil
+	})
+}
+
+func flushFile(path string) {
+	if fd, err := unix.Open(path, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK, 0); err == nil {
+		_ = unix.SyncFileRange(fd, 0, 0, unix.SYNC_FILE_RANGE_WRITE_AND_WAIT)
+		unix.Close(fd)
+	}
 }
 
 // closeInherited closes the server's descriptors. With one of /dev/fuse this process would keep
