@@ -85,7 +85,12 @@ func checkStatic(program []byte, arch string) error {
 
 // goBinaries remembers what this process has built: sources do not change under
 // a test. A failure is not remembered, as the next caller may have more time.
-var goBinaries sync.Map // of package + " " + arch to *goBinary
+var goBinaries sync.Map // of goTarget to *goBinary
+
+type goTarget struct {
+	pkg, arch string
+	undoLog   bool
+}
 
 type goBinary struct {
 	mu      sync.Mutex
@@ -97,7 +102,7 @@ type goBinary struct {
 // this program was built of, if they are there and the package is one of them. The
 // architecture is as Go names it. It is meant for [System.Image] too.
 func GoBinary(ctx context.Context, pkg, arch string) ([]byte, error) {
-	entry, _ := goBinaries.LoadOrStore(pkg+" "+arch, &goBinary{})
+	entry, _ := goBinaries.LoadOrStore(goTarget{pkg, arch, WantsUndoLog(ctx)}, &goBinary{})
 	b := entry.(*goBinary)
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -126,7 +131,15 @@ func goBuild(ctx context.Context, from, pkg, arch string) ([]byte, error) {
 	}
 	defer os.RemoveAll(dir)
 	out := filepath.Join(dir, "program")
-	cmd := exec.CommandContext(ctx, goCommand, "build", "-buildvcs=false", "-ldflags=-s -w", "-o", out, pkg)
+	args := []string{"build", "-buildvcs=false", "-ldflags=-s -w", "-o", out}
+	if WantsUndoLog(ctx) {
+		overlay, err := undoOverlay(ctx, from, dir)
+		if err != nil {
+			return nil, fmt.Errorf("build %s: %w", pkg, err)
+		}
+		args = append(args, "-overlay", overlay)
+	}
+	cmd := exec.CommandContext(ctx, goCommand, append(args, pkg)...)
 	cmd.Dir = from
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
 	if text, err := cmd.CombinedOutput(); err != nil {

@@ -9,14 +9,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/docker/docker/api/types/volume"
+
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
 )
 
-// diskMechanisms are tried in this order.
-var diskMechanisms = []DiskMechanism{FUSE, Ext4}
-
-// grant gives the agent of the disks what a mechanism needs. Tests withhold it.
+// grant gives the agent of the disks the devices that a mechanism mounts. Tests withhold it.
 var grant = func(m DiskMechanism, s spec) spec {
 	if m == FUSE {
 		s.fuse, s.pid = true, "host" // to see that the caller of a sync was killed
@@ -26,7 +25,7 @@ var grant = func(m DiskMechanism, s spec) spec {
 	return s
 }
 
-// chooseDisks starts the agent with the first mechanism that works: it mounts a disk for a trial.
+// chooseDisks starts the agent with the first mechanism that works.
 func (w *World) chooseDisks(ctx context.Context, s spec) (disks, error) {
 	candidates := diskMechanisms
 	if w.cfg.DiskMechanism != "" {
@@ -34,21 +33,53 @@ func (w *World) chooseDisks(ctx context.Context, s spec) (disks, error) {
 	}
 	var failures []string
 	for _, m := range candidates {
-		s := grant(m, s)
-		s.name, s.env = s.name+"-"+strings.ToLower(string(m)), map[string]string{agent.EnvDisks: string(m)}
-		c, _, err := w.engine.startAgent(ctx, s, agent.RoleDisks, nil)
+		d, err := w.tryDisks(ctx, m, s)
 		if err != nil {
 			failures = append(failures, fmt.Sprintf("%s: %v", m, err))
 			continue
 		}
-		d := disks{agent: c}
-		if m == Ext4 {
-			d.limited = errors.New(strings.Join(append([]string{"the disks are ext4, which can only lose its power, as the kernel sees fit: all else needs FUSE"}, failures...), "; "))
+		if m != FUSE {
+			d.limited = errors.New(strings.Join(append([]string{"with " + string(m) + " the disks can only lose their power, and nobody chooses what is lost: all else needs FUSE"}, failures...), "; "))
 			w.cfg.Logf("%v", d.limited)
 		}
 		return d, nil
 	}
-	return disks{}, fmt.Errorf("docker: the faults power and disk need /dev/fuse, or for power a loop device, and permission to mount and to share mounts (leave them out, or use a simulated world): %s", strings.Join(failures, "; "))
+	return disks{}, fmt.Errorf("docker: the faults power and disk need /dev/fuse, or for power a loop device, and permission to mount and to share mounts; or for power Go programs that can be built anew (leave them out, or use a simulated world): %s", strings.Join(failures, "; "))
+}
+
+// tryDisks starts the agent with one mechanism. If that mounts disks, it mounts one for a trial.
+func (w *World) tryDisks(ctx context.Context, m DiskMechanism, s spec) (d disks, err error) {
+	s.name, s.env = s.name+"-"+strings.ToLower(string(m)), map[string]string{agent.EnvDisks: string(m)}
+	var binds []string
+	if m == UndoLog {
+		binds, err = w.prepareUndoLog(ctx)
+	} else {
+		s.caps = append(slices.Clone(s.caps), "SYS_ADMIN")
+		s = grant(m, s)
+		d.mounts, binds, err = w.shareMounts(ctx, m)
+	}
+	if err != nil {
+		return d, err
+	}
+	s.binds = append(binds, s.binds...)
+	ctx, cancel := w.withStartTimeout(ctx)
+	defer cancel()
+	d.agent, _, err = w.engine.startAgent(ctx, s, agent.RoleDisks, nil)
+	return d, err
+}
+
+// shareMounts makes the volume in which the agent mounts the disks. It returns where that is on
+// the engine's machine, and the agent's binds.
+func (w *World) shareMounts(ctx context.Context, m DiskMechanism) (dir string, binds []string, err error) {
+	shared, err := w.engine.VolumeCreate(ctx, volume.CreateOptions{
+		Name: w.prefix + "-mounts-" + string(m), Labels: labels(w.run, agent.RoleDisks),
+		DriverOpts: map[string]string{"type": "tmpfs", "device": "tmpfs"},
+	})
+	if err != nil {
+		return "", nil, fmt.Errorf("volume for the mounts of the disks: %w", err)
+	}
+	// By name, so that the engine mounts it, and by path, since only a path can be shared.
+	return shared.Mountpoint, []string{shared.Name + ":/tmpfs", shared.Mountpoint + ":" + agent.DiskMounts + ":rshared"}, nil
 }
 
 // supports returns why the disks lack a capability, if they do.

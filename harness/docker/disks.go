@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/docker/docker/api/types/container"
-	"github.com/docker/docker/api/types/volume"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
@@ -30,7 +29,7 @@ import (
 // however anybody dies.
 type disks struct {
 	agent   *channel // nil: the nodes use their volumes directly
-	mounts  string   // where that volume is on the engine's machine
+	mounts  string   // where that volume is on the engine's machine; "" under [UndoLog]
 	limited error    // why they can do no more than lose their power; nil: they can
 }
 
@@ -75,14 +74,7 @@ func (w *World) startDisks(ctx context.Context) error {
 		return nil
 	}
 	l := labels(w.run, agent.RoleDisks)
-	shared, err := w.engine.VolumeCreate(ctx, volume.CreateOptions{
-		Name: w.prefix + "-mounts", Labels: l, DriverOpts: map[string]string{"type": "tmpfs", "device": "tmpfs"},
-	})
-	if err != nil {
-		return fmt.Errorf("docker: volume for the mounts of the disks: %w", err)
-	}
-	// By name, so that the engine mounts it, and by path, since only a path can be shared.
-	binds := []string{shared.Name + ":/tmpfs", shared.Mountpoint + ":" + agent.DiskMounts + ":rshared"}
+	var binds []string
 	for _, n := range w.nodes {
 		if n.run.DataDir == "" {
 			return fmt.Errorf("docker: %s: Container(%d) has no DataDir: the faults power and disk act on that directory", w.cfg.System.Name(), n.number)
@@ -97,13 +89,12 @@ func (w *World) startDisks(ctx context.Context) error {
 	d, err := w.chooseDisks(ctx, spec{
 		name: w.prefix + "-disks", image: w.agentImage, labels: l, binds: binds,
 		network: "none", users: "host",
-		// To mount, and to keep the files of any user.
-		caps: []string{"SYS_ADMIN", "CHOWN", "DAC_OVERRIDE", "FOWNER"},
+		// To keep the files of any user.
+		caps: []string{"CHOWN", "DAC_OVERRIDE", "FOWNER"},
 	})
 	if err != nil {
 		return err
 	}
-	d.mounts = shared.Mountpoint
 	w.disks = d
 	go w.mind(d.agent, agent.RoleDisks, "")
 	return nil
@@ -112,6 +103,10 @@ func (w *World) startDisks(ctx context.Context) error {
 // interpose turns the container of a node on its volume into one on its disk.
 func (w *World) interpose(ctx context.Context, n *node, s spec) (spec, error) {
 	if w.disks.agent == nil {
+		return s, nil
+	}
+	if w.disks.mounts == "" {
+		s.binds = append(s.binds, w.undoVolumeName(n)+":"+undoDir)
 		return s, nil
 	}
 	// The engine gives an empty volume the files and the owner that the image has there when

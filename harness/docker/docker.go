@@ -52,6 +52,7 @@ import (
 	"io/fs"
 	"net/netip"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -161,7 +162,7 @@ type Config struct {
 	// at a run from outside. Empty means "assay".
 	Name string
 	// StartTimeout bounds the time until all nodes are ready, from when the
-	// images are there. Zero means one minute.
+	// images and the disks are there. Zero means one minute.
 	StartTimeout time.Duration
 	// Publish makes clients use published ports even where the nodes'
 	// addresses can be reached directly. Elsewhere they do in any case.
@@ -193,7 +194,19 @@ const (
 	// Ext4 is a real file system of 4 GiB on a loop device, which is shut down. It has
 	// [harness.CanLosePower] only.
 	Ext4 DiskMechanism = "ext4"
+	// UndoLog mounts nothing: [GoBinary] builds the nodes' programs so that they log the way back
+	// from writes that are not synced. It has [harness.CanLosePower] only.
+	UndoLog DiskMechanism = "undo-log"
 )
+
+// diskMechanisms are tried in this order.
+var diskMechanisms = []DiskMechanism{FUSE, Ext4, UndoLog}
+
+type undoLogKey struct{}
+
+// WantsUndoLog reports whether [System.Image] is called for [UndoLog]. All its programs must then
+// come from [GoBinary], with that context.
+func WantsUndoLog(ctx context.Context) bool { return ctx.Value(undoLogKey{}) != nil }
 
 // NeedsFaultyDisks reports whether a world has the capability only with [Config.FaultyDisks].
 func NeedsFaultyDisks(c harness.Capability) bool {
@@ -209,8 +222,8 @@ func (c *Config) validate() error {
 		return errors.New("docker: Config.System is nil: give the system to run")
 	case c.Nodes < 1 || c.Nodes > maxNodes:
 		return fmt.Errorf("docker: Config.Nodes is %d: want 1 to %d", c.Nodes, maxNodes)
-	case c.DiskMechanism != "" && c.DiskMechanism != FUSE && c.DiskMechanism != Ext4:
-		return fmt.Errorf("docker: Config.DiskMechanism is %q: want %q, %q or none", c.DiskMechanism, FUSE, Ext4)
+	case c.DiskMechanism != "" && !slices.Contains(diskMechanisms, c.DiskMechanism):
+		return fmt.Errorf("docker: Config.DiskMechanism is %q: want one of %q, or none", c.DiskMechanism, diskMechanisms)
 	case c.Spares < 0 || c.Nodes+c.Spares > maxNodes:
 		return fmt.Errorf("docker: Config.Spares is %d: with %d nodes, want 0 to %d", c.Spares, c.Nodes, maxNodes-c.Nodes)
 	}

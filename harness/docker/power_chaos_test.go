@@ -3,6 +3,7 @@
 package docker_test
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -128,6 +129,11 @@ func (d onDisk) silent() {
 
 func TestPowerWithoutFUSE(t *testing.T) {
 	docker.Withhold(t, docker.FUSE)
+	powerOnly(t, "ext4")
+}
+
+// powerOnly tests the mechanism that is chosen in place of FUSE.
+func powerOnly(t *testing.T, mechanism string) {
 	w := start(t, docker.Config{System: furnished{}, Nodes: 1, FaultyDisks: true})
 	d := onDisk{t, w}
 	require.NoError(t, w.Supports(harness.CanLosePower))
@@ -143,7 +149,7 @@ func TestPowerWithoutFUSE(t *testing.T) {
 	t.Logf("%d of 50 pages are lost", d.felt().Lost)
 	probe, err := w.ProbeDisk(t.Context(), 0)
 	require.NoError(t, err)
-	require.Contains(t, probe.Mechanism, "ext4")
+	require.Contains(t, probe.Mechanism, mechanism)
 	require.Zero(t, probe.Spared)
 
 	d.wiped()
@@ -153,8 +159,15 @@ func TestPowerWithoutFUSE(t *testing.T) {
 	requireNoMount(t, w.Run())
 }
 
+// prebuilt has a program that keeps no undo log.
+type prebuilt struct{ testSystem }
+
+func (s prebuilt) Image(_ context.Context, arch string) (docker.Image, error) {
+	return s.testSystem.Image(context.Background(), arch)
+}
+
 func TestPowerIsRefused(t *testing.T) {
-	config := docker.Config{System: testSystem{}, Nodes: 1, FaultyDisks: true, DiskMechanism: docker.Ext4}
+	config := docker.Config{System: prebuilt{}, Nodes: 1, FaultyDisks: true, DiskMechanism: docker.Ext4}
 	docker.Withhold(t, docker.Ext4)
 	_, err := docker.Start(t.Context(), config)
 	require.ErrorContains(t, err, "get a loop device", "no other one is taken for a mechanism that was selected")
@@ -164,5 +177,6 @@ func TestPowerIsRefused(t *testing.T) {
 	_, err = docker.Start(t.Context(), config)
 	require.ErrorContains(t, err, "mount FUSE")
 	require.ErrorContains(t, err, "get a loop device")
+	require.ErrorContains(t, err, "/testnode is not from docker.GoBinary")
 	t.Log(err)
 }

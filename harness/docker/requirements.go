@@ -7,11 +7,12 @@ import "github.com/assay-chaos/assay/harness"
 // whether they are there.
 func Requirement(c harness.Capability) string {
 	if NeedsFaultyDisks(c) {
-		device := "/dev/fuse"
+		device, otherwise := "/dev/fuse", ""
 		if c == harness.CanLosePower {
 			device += " (or a loop device, with MKNOD)"
+			otherwise = "; for Go programs that can be built anew, no device and no SYS_ADMIN"
 		}
-		return device + " and a DataDir; SYS_ADMIN, CHOWN, DAC_OVERRIDE, FOWNER"
+		return device + " and a DataDir; SYS_ADMIN, CHOWN, DAC_OVERRIDE, FOWNER" + otherwise
 	}
 	switch c {
 	case harness.CanKill, harness.CanTerminate:

@@ -196,8 +196,8 @@ func (w *World) bringUp(ctx context.Context) error {
 	if err := w.images(ctx); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, w.cfg.StartTimeout,
-		fmt.Errorf("docker: the cluster was not ready within %s (Config.StartTimeout)", words.Span(w.cfg.StartTimeout)))
+	unbounded := ctx
+	ctx, cancel := w.withStartTimeout(unbounded)
 	defer cancel()
 	if err := w.startReaper(ctx); err != nil {
 		return err
@@ -231,10 +231,17 @@ func (w *World) bringUp(ctx context.Context) error {
 		}
 		tasks = append(tasks, func() error { return w.startNode(ctx, n, direct) })
 	}
-	if err := w.startDisks(ctx); err != nil {
+	if err := w.startDisks(unbounded); err != nil { // it may have to build
 		return err
 	}
+	ctx, cancel = w.withStartTimeout(unbounded) // for the tasks
+	defer cancel()
 	return all(tasks...)
+}
+
+func (w *World) withStartTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, w.cfg.StartTimeout,
+		fmt.Errorf("docker: the cluster was not ready within %s (Config.StartTimeout)", words.Span(w.cfg.StartTimeout)))
 }
 
 // images finds or makes the two images.

@@ -102,7 +102,7 @@ func (s *System) Image(ctx context.Context, arch string) (docker.Image, error) {
 		}
 	}
 	var selfErr error
-	if s.self != nil {
+	if s.self != nil && !docker.WantsUndoLog(ctx) {
 		self, err := docker.SelfBinary(arch)
 		if err == nil {
 			return image(self, s.self...), nil

@@ -9,7 +9,7 @@ import (
 // RoleDisks is the role of the agent that stands between all nodes and their volumes.
 const RoleDisks = "disks"
 
-// EnvDisks says how it does so: "ext4", or else by FUSE.
+// EnvDisks says how it does so: "ext4", "undo-log", or else by FUSE.
 const EnvDisks = "ASSAY_AGENT_DISKS"
 
 // Where that agent finds the nodes' volumes, and where it mounts their disks: each in a
@@ -17,6 +17,7 @@ const EnvDisks = "ASSAY_AGENT_DISKS"
 const (
 	DiskVolumes = "/volumes"
 	DiskMounts  = "/mounts"
+	DiskLogs    = "/logs" // in place of mounts, where the nodes keep undo logs
 )
 
 // Its operations. All take [DiskArgs], and those with a result take one node.

@@ -19,33 +19,36 @@ import (
 type disks struct{ byNode []*faultfs.Disk }
 
 func newDisks() (player, error) {
-	if os.Getenv(EnvDisks) == "ext4" {
+	switch os.Getenv(EnvDisks) {
+	case "ext4":
 		return &ext4Disks{}, nil
+	case "undo-log":
+		return &loggedDisks{}, nil
 	}
 	return &disks{}, nil
 }
 
 func (s *disks) hello() (_ any, err error) {
 	syscall.Umask(0) // the kernel has applied that of the node
-	if s.byNode, err = diskPerVolume(faultfs.New); err != nil {
+	if s.byNode, err = diskPerVolume(DiskMounts, faultfs.New); err != nil {
 		return nil, err
 	}
 	return nil, errors.Join(s.byNode[0].Mount(""), s.byNode[0].Unmount()) // a trial
 }
 
-// diskPerVolume makes the disks of all nodes, and their mount points.
-func diskPerVolume[D any](newDisk func(backing, mountpoint string) D) (byNode []D, err error) {
+// diskPerVolume makes the disks of all nodes, and for each a directory in parent.
+func diskPerVolume[D any](parent string, newDisk func(backing, dir string) D) (byNode []D, err error) {
 	volumes, err := os.ReadDir(DiskVolumes)
 	if err != nil {
 		return nil, err
 	}
 	for node := range volumes {
 		name := strconv.Itoa(node)
-		mountpoint := filepath.Join(DiskMounts, name)
-		if err := os.MkdirAll(mountpoint, 0o755); err != nil {
+		dir := filepath.Join(parent, name)
+		if err := os.MkdirAll(dir, 0o755); err != nil {
 			return nil, err
 		}
-		byNode = append(byNode, newDisk(filepath.Join(DiskVolumes, name), mountpoint))
+		byNode = append(byNode, newDisk(filepath.Join(DiskVolumes, name), dir))
 	}
 	return byNode, nil
 }

@@ -13,7 +13,7 @@ import (
 type ext4Disks struct{ byNode []*faultfs.Ext4 }
 
 func (s *ext4Disks) hello() (_ any, err error) {
-	if s.byNode, err = diskPerVolume(faultfs.NewExt4); err != nil {
+	if s.byNode, err = diskPerVolume(DiskMounts, faultfs.NewExt4); err != nil {
 		return nil, err
 	}
 	return nil, errors.Join(s.byNode[0].Mount(), s.byNode[0].Wipe()) // a trial

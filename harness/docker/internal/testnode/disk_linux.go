@@ -17,6 +17,11 @@ import (
 var mapped atomic.Pointer[[]byte]
 
 func init() {
+	http.HandleFunc("/overwrite", func(w http.ResponseWriter, r *http.Request) {
+		if err := overwrite(file(os.Args[2], r)); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		}
+	})
 	http.HandleFunc("/mapped", func(w http.ResponseWriter, _ *http.Request) { w.Write(*mapped.Load()) })
 	http.HandleFunc("/append", func(w http.ResponseWriter, r *http.Request) {
 		pages, _ := strconv.Atoi(r.FormValue("pages")) // none is 0
@@ -30,6 +35,21 @@ func init() {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		}
 	})
+}
+
+// overwrite fills a file with "y", in small writes that are not synced.
+func overwrite(path string) error {
+	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	const step = 512
+	info, err := f.Stat()
+	for off := int64(0); err == nil && off < info.Size(); off += step {
+		_, err = f.Write(bytes.Repeat([]byte("y"), step))
+	}
+	return err
 }
 
 // appendPages appends pages of "x" to a file, and makes each durable in the way that is named.

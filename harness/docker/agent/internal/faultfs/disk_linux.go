@@ -125,11 +125,15 @@ func (d *Disk) Wipe() error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	entries, err := os.ReadDir(d.backing)
+	return errors.Join(emptyDir(d.backing), d.forget())
+}
+
+func emptyDir(dir string) error {
+	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
-		err = errors.Join(err, os.RemoveAll(filepath.Join(d.backing, e.Name())))
+		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, e.Name())))
 	}
-	return errors.Join(err, d.forget())
+	return err
 }
 
 // forget ends all undo logs.

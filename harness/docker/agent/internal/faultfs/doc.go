@@ -1,5 +1,5 @@
 // Package faultfs is a FUSE file system that can lose its power, fail, lie, rot and be slow. Start
-// with [New]. It is there on Linux only. Where there is no FUSE, [NewExt4] does a part of it.
+// with [New]. It is there on Linux only. Where there is no FUSE, [NewExt4] or [NewLogged] does a part of it.
 //
 // Every call goes on to a directory of a real file system at once. For a write, a truncation or
 // a change of names that is not durable yet, what it has replaced is kept; a sync forgets that,
