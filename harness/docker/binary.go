@@ -34,7 +34,7 @@ func agentBinary(ctx context.Context, arch string) ([]byte, error) {
 	if buildErr == nil {
 		return built, nil
 	}
-	return nil, fmt.Errorf("docker: no program for the agents' containers: %w",
+	return nil, fmt.Errorf("no program for the agents' containers: %w",
 		errors.Join(
 			fmt.Errorf("this program cannot be used: %w", selfErr),
 			fmt.Errorf("and none could be built: %w", buildErr),

@@ -45,7 +45,7 @@ const (
 )
 
 // errTimers is why only wall clocks are changed.
-var errTimers = errors.New("docker: the timers of containers are those of the engine's kernel: use a simulated world")
+var errTimers = errors.New("the timers of real processes are those of their kernel: use a simulated world")
 
 // SetClock implements [harness.World]. It changes what programs read through the
 // vDSO or by system calls; see package agent for how.
@@ -265,7 +265,7 @@ func (w *World) Felt(ctx context.Context, number int) (harness.Felt, error) {
 	n.mu.state.Lock() // it is asked on the way to healing
 	defer n.mu.state.Unlock()
 	if !n.clock.watched && !w.cfg.FaultyDisks {
-		return harness.Felt{}, fmt.Errorf("docker: what a process meets of its machine: %w", errors.ErrUnsupported)
+		return harness.Felt{}, fmt.Errorf("what a process meets of its machine: %w", errors.ErrUnsupported)
 	}
 	if n.clock.watched && n.clock.agent != nil && !n.clock.agent.released.Load() {
 		// An agent ends with its node, which reads no clock from then on.

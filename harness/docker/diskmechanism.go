@@ -44,7 +44,7 @@ func (w *World) chooseDisks(ctx context.Context, s spec) (disks, error) {
 		}
 		return d, nil
 	}
-	return disks{}, fmt.Errorf("docker: the faults power and disk need /dev/fuse, or for power a loop device, and permission to mount and to share mounts; or for power Go programs that can be built anew (leave them out, or use a simulated world): %s", strings.Join(failures, "; "))
+	return disks{}, fmt.Errorf("the faults power and disk need /dev/fuse, or for power a loop device, and permission to mount and to share mounts; or for power Go programs that can be built anew (leave them out, or use a simulated world): %s", strings.Join(failures, "; "))
 }
 
 // tryDisks starts the agent with one mechanism. If that mounts disks, it mounts one for a trial.

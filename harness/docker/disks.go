@@ -41,7 +41,7 @@ type disk struct {
 	gaveUp bool       // the node's last process has ended over an error of it
 }
 
-var errPlainDisks = errors.New("docker: nothing stands between the nodes and their volumes: set Config.FaultyDisks")
+var errPlainDisks = errors.New("nothing stands between the nodes and their volumes: set Config.FaultyDisks")
 
 // usable returns why the disks can have no faults, if so.
 func (d *disks) usable() error {
@@ -77,12 +77,12 @@ func (w *World) startDisks(ctx context.Context) error {
 	var binds []string
 	for _, n := range w.nodes {
 		if n.run.DataDir == "" {
-			return fmt.Errorf("docker: %s: Container(%d) has no DataDir: the faults power and disk act on that directory", w.cfg.System.Name(), n.number)
+			return fmt.Errorf("%s: Container(%d) has no DataDir: the faults power and disk act on that directory", w.cfg.System.Name(), n.number)
 		}
 		n.disk.rng = rand.New(rand.NewPCG(w.cfg.Seed, uint64(n.number)))
 		name, err := w.engine.createVolume(ctx, w.volumeName(n), l)
 		if err != nil {
-			return fmt.Errorf("docker: volume of node %d: %w", n.number, err)
+			return fmt.Errorf("volume of node %d: %w", n.number, err)
 		}
 		binds = append(binds, name+":"+path.Join(agent.DiskVolumes, strconv.Itoa(n.number)))
 	}
@@ -118,7 +118,7 @@ func (w *World) interpose(ctx context.Context, n *node, s spec) (spec, error) {
 		err = w.engine.ContainerRemove(ctx, c.GetContainerID(), container.RemoveOptions{RemoveVolumes: true})
 	}
 	if err != nil {
-		return s, fmt.Errorf("docker: fill the volume of node %d: %w", n.number, err)
+		return s, fmt.Errorf("fill the volume of node %d: %w", n.number, err)
 	}
 	s.binds = []string{path.Join(w.disks.mounts, strconv.Itoa(n.number)) + ":" + n.run.DataDir}
 	return s, nil

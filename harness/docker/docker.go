@@ -219,13 +219,13 @@ const maxNodes = 200 // of the 254 addresses of the run's network
 func (c *Config) validate() error {
 	switch {
 	case c.System == nil:
-		return errors.New("docker: Config.System is nil: give the system to run")
+		return errors.New("docker.Config.System is nil: give the system to run")
 	case c.Nodes < 1 || c.Nodes > maxNodes:
-		return fmt.Errorf("docker: Config.Nodes is %d: want 1 to %d", c.Nodes, maxNodes)
+		return fmt.Errorf("docker.Config.Nodes is %d: want 1 to %d", c.Nodes, maxNodes)
 	case c.DiskMechanism != "" && !slices.Contains(diskMechanisms, c.DiskMechanism):
-		return fmt.Errorf("docker: Config.DiskMechanism is %q: want one of %q, or none", c.DiskMechanism, diskMechanisms)
+		return fmt.Errorf("docker.Config.DiskMechanism is %q: want one of %q, or none", c.DiskMechanism, diskMechanisms)
 	case c.Spares < 0 || c.Nodes+c.Spares > maxNodes:
-		return fmt.Errorf("docker: Config.Spares is %d: with %d nodes, want 0 to %d", c.Spares, c.Nodes, maxNodes-c.Nodes)
+		return fmt.Errorf("docker.Config.Spares is %d: with %d nodes, want 0 to %d", c.Spares, c.Nodes, maxNodes-c.Nodes)
 	}
 	if c.Name == "" {
 		c.Name = "assay"

@@ -51,7 +51,7 @@ func (w *World) startLinks() error {
 		}
 		wg.Wait()
 		if err := cmp.Or(errs...); err != nil { // one is enough: they share a kernel
-			l.err = fmt.Errorf("docker: links cannot be made bad on this engine: %w", err)
+			l.err = fmt.Errorf("links cannot be made bad here: %w", err)
 		}
 	})
 	return l.err
@@ -75,7 +75,7 @@ func (w *World) startLink(ctx context.Context, n *node) (*channel, error) {
 // receiver returns the agent at the end of a link.
 func (w *World) receiver(l harness.Link) (*channel, error) {
 	if err := cmp.Or(refuse.Link(l, len(w.nodes)), w.check(l.To)); err != nil {
-		return nil, fmt.Errorf("docker: %w", err)
+		return nil, err
 	}
 	if w.closing.Load() {
 		return nil, harness.ErrClosed
@@ -89,7 +89,7 @@ func (w *World) receiver(l harness.Link) (*channel, error) {
 // SetLink implements [harness.World]. A message is an IPv4 packet.
 func (w *World) SetLink(ctx context.Context, l harness.Link, i harness.Impairment, lease time.Duration) error {
 	if err := refuse.Impairment(l, i, lease); err != nil {
-		return fmt.Errorf("docker: %w", err)
+		return err
 	}
 	c, err := w.receiver(l)
 	if err != nil {

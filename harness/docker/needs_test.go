@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
 )
 
 func TestContainerValidate(t *testing.T) {
@@ -19,5 +21,12 @@ func TestContainerValidate(t *testing.T) {
 		"Memory is 512 bytes": {Memory: 512},
 	} {
 		require.ErrorContains(t, c.Validate(), want)
+	}
+}
+
+// The same code is the world local, whose user has asked for no Docker.
+func TestRefusalsNameNoEngine(t *testing.T) {
+	for _, c := range []harness.Capability{harness.CanSkewTimers, "levitate"} {
+		require.NotRegexp(t, "docker|engine", new(World).Supports(c).Error())
 	}
 }

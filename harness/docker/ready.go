@@ -85,5 +85,5 @@ func (w *World) notReady(ctx context.Context, n *node, dead bool, said error, si
 		}
 	}
 	logs, _ := w.Log(context.WithoutCancel(ctx), n.number)
-	return fmt.Errorf("docker: node %d is not ready: %w (%s); its log ends: %s", n.number, why, last, lastBytes(logs, 2000))
+	return fmt.Errorf("node %d is not ready: %w (%s); its log ends: %s", n.number, why, last, lastBytes(logs, 2000))
 }

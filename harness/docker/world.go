@@ -142,17 +142,14 @@ func (w *World) Supports(c harness.Capability) error {
 	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:
 		return w.startLinks()
 	case harness.CanReconfigure:
-		if err := harness.CheckReconfigurable(w.cfg.System); err != nil {
-			return fmt.Errorf("docker: %w", err)
-		}
-		return nil
+		return harness.CheckReconfigurable(w.cfg.System)
 	case harness.CanClock:
 		if err := w.clockable(); err != nil {
 			return err
 		}
 		return w.tryClocks()
 	}
-	return fmt.Errorf("docker: unknown capability %q", c)
+	return fmt.Errorf("unknown capability %q", c)
 }
 
 // NodeAddr is a node's address in the cluster's own network, under which the
@@ -227,7 +224,7 @@ func (w *World) bringUp(ctx context.Context) error {
 		}
 		n.run = w.cfg.System.Container(i, known)
 		if err := n.run.Validate(); err != nil {
-			return fmt.Errorf("docker: %s: Container(%d): %w", w.cfg.System.Name(), i, err)
+			return fmt.Errorf("%s: Container(%d): %w", w.cfg.System.Name(), i, err)
 		}
 		tasks = append(tasks, func() error { return w.startNode(ctx, n, direct) })
 	}
@@ -241,7 +238,7 @@ func (w *World) bringUp(ctx context.Context) error {
 
 func (w *World) withStartTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, w.cfg.StartTimeout,
-		fmt.Errorf("docker: the cluster was not ready within %s (Config.StartTimeout)", words.Span(w.cfg.StartTimeout)))
+		fmt.Errorf("the cluster was not ready within %s (Config.StartTimeout)", words.Span(w.cfg.StartTimeout)))
 }
 
 // images finds or makes the two images.
@@ -254,7 +251,7 @@ func (w *World) images(ctx context.Context) error {
 		func() error {
 			image, err := w.cfg.System.Image(ctx, w.engine.arch)
 			if err != nil {
-				return fmt.Errorf("docker: image of %s: %w", w.cfg.System.Name(), err)
+				return fmt.Errorf("image of %s: %w", w.cfg.System.Name(), err)
 			}
 			w.nodeImage, err = w.engine.ensureImage(ctx, "node", image, w.cfg.Logf)
 			return err
@@ -273,12 +270,12 @@ func (w *World) startHost(ctx context.Context, subnet netip.Prefix) error {
 		network: "host", pid: "host", users: "host", caps: []string{"NET_ADMIN"},
 	}, agent.RoleHost, &hello)
 	if err != nil {
-		return fmt.Errorf("docker: %w", err)
+		return err
 	}
 	w.host = host
 	go w.mind(host, agent.RoleHost, "")
 	if hello.CutError != "" {
-		w.cutErr = fmt.Errorf("docker: links cannot be cut on this engine, so partitions are not tested here: %s", hello.CutError)
+		w.cutErr = fmt.Errorf("links cannot be cut here, so partitions are not tested: %s", hello.CutError)
 		w.cfg.Logf("%v", w.cutErr)
 		hello.CountError = hello.CutError
 	}
@@ -293,7 +290,7 @@ func (w *World) startHost(ctx context.Context, subnet netip.Prefix) error {
 func (w *World) startNode(ctx context.Context, n *node, direct bool) error {
 	ports := n.run.Ports
 	if len(ports) == 0 {
-		return fmt.Errorf("docker: %s: Container(%d) has no port: clients need one", w.cfg.System.Name(), n.number)
+		return fmt.Errorf("%s: Container(%d) has no port: clients need one", w.cfg.System.Name(), n.number)
 	}
 	holder := func() error { return w.startHolder(ctx, n, w.holderName(n), ports, direct) }
 	if n.number >= w.cfg.Nodes {
@@ -303,7 +300,7 @@ func (w *World) startNode(ctx context.Context, n *node, direct bool) error {
 		return err
 	}
 	if err := w.startProcess(ctx, n); err != nil {
-		return fmt.Errorf("docker: %w", err)
+		return err
 	}
 	return w.awaitReady(ctx, n)
 }
@@ -330,7 +327,7 @@ func (w *World) startHolder(ctx context.Context, n *node, name string, ports []i
 	var hello agent.HolderHello
 	holder, c, err := w.engine.startAgent(ctx, s, agent.RoleHolder, &hello)
 	if err != nil {
-		return fmt.Errorf("docker: %w", err)
+		return err
 	}
 	n.holder, n.probePort = holder, hello.ProbePort
 	go w.mind(holder, agent.RoleHolder, l[agent.LabelNode])
@@ -342,7 +339,7 @@ func (w *World) startHolder(ctx context.Context, n *node, name string, ports []i
 	} else {
 		inspect, err := w.engine.ContainerInspect(ctx, c.GetContainerID())
 		if err != nil {
-			return fmt.Errorf("docker: published ports of %s: %w", name, err)
+			return fmt.Errorf("published ports of %s: %w", name, err)
 		}
 		published := map[int]string{}
 		for port, bindings := range inspect.NetworkSettings.Ports {
@@ -352,7 +349,7 @@ func (w *World) startHolder(ctx context.Context, n *node, name string, ports []i
 		}
 		for _, port := range ports {
 			if n.ports[port] = published[port]; n.ports[port] == "" {
-				return fmt.Errorf("docker: the engine did not publish port %d of %s", port, name)
+				return fmt.Errorf("the engine did not publish port %d of %s", port, name)
 			}
 		}
 	}
@@ -374,7 +371,7 @@ func (w *World) createNode(ctx context.Context, n *node) error {
 	if c.DataDir != "" {
 		volume, err := w.engine.createVolume(ctx, w.volumeName(n), l)
 		if err != nil {
-			return fmt.Errorf("docker: volume of node %d: %w", n.number, err)
+			return fmt.Errorf("volume of node %d: %w", n.number, err)
 		}
 		s.binds = []string{volume + ":" + c.DataDir}
 		if s, err = w.interpose(ctx, n, s); err != nil {
@@ -383,7 +380,7 @@ func (w *World) createNode(ctx context.Context, n *node) error {
 	}
 	created, err := w.engine.create(ctx, s)
 	if err != nil {
-		return fmt.Errorf("docker: %w", err)
+		return err
 	}
 	n.container.Store(&box{created})
 	return nil
