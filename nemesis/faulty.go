@@ -12,7 +12,7 @@ import (
 // proved to take effect. Faulty are the nodes that a fault strikes, and the fewest others without
 // which no link is cut or bad: the minority of a partition, say.
 func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
-	if run.Account == nil {
+	if run.Account == nil || len(run.Account.Planned) > len(episodes) {
 		return nil
 	}
 	var spans []span
@@ -22,8 +22,8 @@ func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 			continue
 		}
 		s := span{run.History.Faults[at].Start, run.History.Faults[at].End, episodes[i].Fault}
-		if p.Leader != nil {
-			s.fault = episodes[i].Aim.Faults[*p.Leader]
+		if aim := episodes[i].Aim; aim != nil && p.Leader != nil && *p.Leader >= 0 && *p.Leader < len(aim.Faults) {
+			s.fault = aim.Faults[*p.Leader]
 		}
 		spans = append(spans, s)
 	}

@@ -93,6 +93,9 @@ func Story(run *Run) string { return story.Story(run) }
 // StoryIn tells the same in lines that are as wide as somebody's screen, in characters.
 func StoryIn(run *Run, width int) string { return story.In(run, width) }
 
+// SeverityStory is the line of [Story] that says whether the faults were survivable; none if that is not known.
+func SeverityStory(run *Run) []string { return story.Severity(run) }
+
 // Broken returns what is broken in a run, the gravest first: what a story begins with.
 func Broken(run *Run) []*checkers.Result { return story.BrokenResults(run) }
 

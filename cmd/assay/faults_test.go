@@ -1,6 +1,9 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -18,4 +21,24 @@ func TestFaultsSaysWhatAWorldCannotDo(t *testing.T) {
 	_, complaint, code := assay(t, t.TempDir(), "faults", "--world", "dokker")
 	require.Equal(t, 3, code)
 	require.Contains(t, complaint, "docker")
+}
+
+func TestCheckKnowsWhatWasSurvivable(t *testing.T) {
+	dir := t.TempDir()
+	_, complaint, code := assay(t, dir, "run", "--nemesis", "kill,survivable", "--seed", "1", "--duration", "8s", "--rate", "100", "--out", ".")
+	require.Zero(t, code, complaint)
+	tests, err := filepath.Glob(filepath.Join(dir, "*", "test.json"))
+	require.NoError(t, err)
+	run := filepath.Dir(tests[0])
+	out, _, code := assay(t, dir, "check", "-v", run)
+	require.Zero(t, code)
+	require.Contains(t, out, "Survivable: up to 1 node faulty")
+
+	// The same faults, of a run that was to have worse ones.
+	text, err := os.ReadFile(tests[0])
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(tests[0], []byte(strings.ReplaceAll(string(text), "kill,survivable", "kill,beyond")), 0o644))
+	out, complaint, code = assay(t, dir, "check", "--json", run)
+	require.Equal(t, 2, code, complaint)
+	require.Contains(t, out, `"severity":{"survivable":true`)
 }

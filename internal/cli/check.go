@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
 	"github.com/assay-chaos/assay/internal/bound"
@@ -26,6 +27,7 @@ import (
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/results/trial"
 )
 
 const checkHelp = `Judge histories that were recorded elsewhere, or by an earlier run.
@@ -121,6 +123,7 @@ type check struct {
 	budget          checkers.Budget
 	claims          []checkers.Claim
 	of              *experiment.Spec // the run that is judged again; nil: the history is from elsewhere
+	record          results.Test     // of that run
 	listed          bool             // the claims were named
 	every           bool             // they are those that can be judged of the history
 	flags           []string         // that decide the verdict, as they were given
@@ -246,6 +249,7 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 	for i := range run.Verdicts.Results {
 		asFarAsRead(&run.Verdicts.Results[i], run.History.Cut)
 	}
+	k.weighFaults(run)
 	run.Verdicts.Verdict = checkers.Overall(run.Verdicts.Results)
 	if k.asJSON || k.verbose || k.out != "" {
 		judge.Minimize(in, run.Verdicts.Results, checkers.MinimizeOptions{})
@@ -254,6 +258,19 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 		return run, nil
 	}
 	return run, k.keep(name, run)
+}
+
+// weighFaults finds out again whether the faults of a run were survivable.
+func (k *check) weighFaults(run *results.Run) {
+	if k.of == nil {
+		return
+	}
+	v := run.Verdicts
+	run.Test.Survives = k.record.Survives
+	v.Severity = trial.SeverityOf(&k.record, k.of.Schedule, &harness.Result{History: run.History, Account: run.Account})
+	if !k.listed {
+		trial.DemandBeyond(&k.record, v.Results, v.Severity)
+	}
 }
 
 // asFarAsRead makes nothing held of which only a part could be read.
@@ -317,6 +334,7 @@ func (k *check) keep(name string, run *results.Run) error {
 	run.Path = dir.Path()
 	run.Test = results.Test{Name: name, Plan: results.Plan{Workload: k.opts.Model, Claims: k.claims}, Assay: results.ThisBuild(),
 		Replay: slices.Concat(results.Program(), []string{"check"}, k.flags, []string{name})}
+	run.Test.Survives = k.record.Survives
 	sum := run.History.Hash()
 	run.Verdicts.HistoryHash = hex.EncodeToString(sum[:])
 	if err := dir.WriteTest(run.Test); err != nil {
@@ -377,6 +395,11 @@ func (k *check) print(w io.Writer, name string, run *results.Run) error {
 	case k.verbose:
 		b.WriteString(words.Wrap(width, "  ", "  ", all[0].Reason))
 	}
+	if k.verbose {
+		for _, line := range results.SeverityStory(run) {
+			b.WriteString(words.Wrap(width, "  ", "  ", line))
+		}
+	}
 	for i := range all {
 		if k.verbose && all[i].Verdict == checkers.Broken && run.History != nil {
 			for line := range strings.Lines(results.ViolationStory(run, &all[i], width-2)) {
@@ -414,11 +437,12 @@ func (k *check) printJSON(w io.Writer, name string, run *results.Run) error {
 		}{name, all[0], run.Path})
 	}
 	return json.NewEncoder(w).Encode(struct {
-		File    string           `json:"file"`
-		Verdict checkers.Verdict `json:"verdict"`
-		Results []checked        `json:"results"`
-		Path    string           `json:"path,omitempty"`
-	}{name, run.Verdicts.Verdict, all, run.Path})
+		File     string            `json:"file"`
+		Verdict  checkers.Verdict  `json:"verdict"`
+		Results  []checked         `json:"results"`
+		Path     string            `json:"path,omitempty"`
+		Severity *results.Severity `json:"severity,omitempty"`
+	}{name, run.Verdicts.Verdict, all, run.Path, run.Verdicts.Severity})
 }
 
 // parseBytes reads a size such as 512MiB or 4GiB.

@@ -26,6 +26,7 @@ func (k *check) ofRun(name string) error {
 		if err != nil {
 			return err
 		}
+		k.record = run.Test
 		k.of, opts = &spec, spec.Judging().Linearizable // a workload that names no model is of what its operations are
 	}
 	if k.opts.Model == "" {

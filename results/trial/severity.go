@@ -11,20 +11,22 @@ import (
 // if no node was faulty, or the setting does not say.
 func (o *Outcome) Severity() *results.Severity { return o.report.Verdicts.Severity }
 
-func (t *trial) severity(run *harness.Result) *results.Severity {
-	if t.record.Survives == nil {
+// SeverityOf holds the faults that happened in a run of a schedule against what its test claims
+// to survive. See [Outcome.Severity].
+func SeverityOf(t *results.Test, schedule []harness.Episode, run *harness.Result) *results.Severity {
+	if t.Survives == nil {
 		return nil
 	}
-	faulty := nemesis.MostFaulty(t.test.Faults, run)
+	faulty := nemesis.MostFaulty(schedule, run)
 	if faulty == nil {
 		return nil
 	}
-	return &results.Severity{Survivable: len(faulty) <= *t.record.Survives, Faulty: faulty}
+	return &results.Severity{Survivable: len(faulty) <= *t.Survives, Faulty: faulty}
 }
 
-// demandBeyond lets nothing hold in a run that was to get beyond what is survivable, and did not.
-func (t *trial) demandBeyond(all []checkers.Result, s *results.Severity) {
-	asked, _ := nemesis.Parse(t.record.Nemesis) // what is no list asks for nothing
+// DemandBeyond lets nothing hold in a run that was to get beyond what is survivable, and did not.
+func DemandBeyond(t *results.Test, all []checkers.Result, s *results.Severity) {
+	asked, _ := nemesis.Parse(t.Nemesis) // what is no list asks for nothing
 	if !nemesis.LimitOf(asked).Beyond() || s != nil && !s.Survivable {
 		return
 	}

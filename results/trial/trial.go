@@ -339,8 +339,8 @@ func (t *trial) judge(out *Outcome, runErr error) {
 	in := out.report.Input()
 	in.Members = run.Members
 	out.Results = t.withoutIdle(checkers.Judge(in, t.opts.Claims, b, t.opts.Judge))
-	severity := t.severity(run)
-	t.demandBeyond(out.Results, severity)
+	severity := SeverityOf(&t.record, t.test.Faults, run)
+	DemandBeyond(&t.record, out.Results, severity)
 	if t.interrupted(runErr) {
 		asFarAsItWent(out.Results)
 	}

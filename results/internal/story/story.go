@@ -166,7 +166,7 @@ func Facts(run *rundir.Run) []string {
 	n := tallyOf(h)
 	lines = append(lines, fmt.Sprintf("%s: %s.", words.Plural(len(h.Ops), "operation"), &n.Tally))
 	lines = append(lines, n.faults(len(h.Faults), cut))
-	lines = append(lines, severity(run)...)
+	lines = append(lines, Severity(run)...)
 	if run.Account != nil {
 		for _, w := range run.Account.Warnings {
 			lines = append(lines, "Warning: "+words.Printable(w))
@@ -178,8 +178,8 @@ func Facts(run *rundir.Run) []string {
 	return lines
 }
 
-// severity is the line that says whether the faults were survivable, if that is known.
-func severity(run *rundir.Run) []string {
+// Severity is the line that says whether the faults were survivable, if that is known.
+func Severity(run *rundir.Run) []string {
 	if run.Verdicts == nil || run.Verdicts.Severity == nil || run.Test.Survives == nil {
 		return nil
 	}
