@@ -148,26 +148,53 @@ func (k *Kind) usable() error {
 // are documented, and then the others by name.
 func Kinds() []Kind { return slices.Clone(registered) }
 
-// Help returns a line on each kind, for --help.
+// Help returns a block on each kind and a legend, for --help.
 func Help() string {
 	var b strings.Builder
 	for _, k := range registered {
-		fmt.Fprintf(&b, "  %-10s %s", k.Name, k.Doc)
-		if k.Variants != nil {
-			fmt.Fprintf(&b, "; %s:VARIANT with %s", k.Name, strings.Join(k.Variants, ", "))
-		}
-		if k.OnlyNamed != nil {
-			fmt.Fprintf(&b, " (only when named: %s)", strings.Join(k.OnlyNamed, ", "))
-		}
-		if !k.InAll {
-			b.WriteString("; not in all")
-		}
-		b.WriteByte('\n')
-		for _, line := range k.optionHelp() {
-			fmt.Fprintf(&b, "  %-10s %s\n", "", line)
+		fmt.Fprintf(&b, "  %-9s  %s\n", starred(k.Name, !k.InAll), k.Doc)
+		for _, line := range slices.Concat(k.variantHelp(), k.optionHelp()) {
+			fmt.Fprintf(&b, "  %-12s %s\n", "", line)
 		}
 	}
+	fmt.Fprintf(&b, "\n* Only when it is named. A TARGET is %s.\n", strings.Join(targets, "|"))
 	return b.String()
+}
+
+// variantHelp returns a line with the variants, if there are any.
+func (k *Kind) variantHelp() []string {
+	if k.Variants == nil {
+		return nil
+	}
+	var names []string
+	for _, v := range k.Variants {
+		names = append(names, starred(v, slices.Contains(k.OnlyNamed, v)))
+	}
+	return []string{"variants: " + strings.Join(names, ", ")}
+}
+
+func starred(name string, onlyNamed bool) string {
+	if onlyNamed {
+		return name + "*"
+	}
+	return name
+}
+
+// misplaced explains a word that is known, and stands where a kind has to. It is nil for others.
+func misplaced(word string) error {
+	if word == "all" || word == "none" || isLimit(word) {
+		return fmt.Errorf("%s takes no options and no times: give them to each kind, as in kill:one@2s", word)
+	}
+	var meant []string
+	for _, k := range registered {
+		if slices.Contains(k.Variants, word) {
+			meant = append(meant, k.Name+":"+word)
+		}
+	}
+	if meant == nil {
+		return nil
+	}
+	return fmt.Errorf("%s is a variant: write %s", word, strings.Join(meant, " or "))
 }
 
 func kindNamed(name string) (Kind, error) {

@@ -40,8 +40,8 @@ func TestRegister(t *testing.T) {
 	specs, err := Parse("drought:long,flood")
 	require.NoError(t, err)
 	require.Equal(t, []Spec{{Kind: "drought", Variant: "long"}, {Kind: "flood"}}, specs)
-	require.Contains(t, Help(), "  drought    send too much; drought:VARIANT with long; not in all\n")
-	require.Equal(t, len(Kinds()), strings.Count(Help(), "\n")-strings.Count(Help(), ":OPTION:"))
+	require.Regexp(t, `  drought\*   send too much\n +variants: long\n`, Help())
+	require.Equal(t, 1, strings.Count(Help(), "minority|majority"), "the targets are spelled out once")
 
 	for want, change := range map[string]func(k *Kind){
 		`two kinds of fault are called "kill"`:      func(k *Kind) { k.Name = "kill" },

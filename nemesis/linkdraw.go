@@ -2,9 +2,11 @@ package nemesis
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -123,4 +125,18 @@ func drawAround(d Draw, nodes []int) (links []harness.Link) {
 		}
 	}
 	return links
+}
+
+// checkPairs refuses a link to a node that the run cannot have.
+func checkPairs(specs []Spec, nodes int) error {
+	if slices.ContainsFunc(specs, Spec.Reconfigures) {
+		return nil // it may join
+	}
+	for _, s := range specs {
+		pair, ok := linkPair.In(Draw{options: strings.Split(s.Options, ":")})
+		if ok && max(pair[0].From, pair[0].To) >= nodes {
+			return fmt.Errorf("the fault %s: the nodes are n0 to n%d", s, nodes-1)
+		}
+	}
+	return nil
 }

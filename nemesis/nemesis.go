@@ -199,8 +199,11 @@ func parseSpec(entry string) (Spec, error) {
 		fields = slices.Replace(fields, 0, 1, now.Kind, now.Variant)
 	}
 	k, err := kindNamed(fields[0])
-	if err != nil || len(fields) == 1 {
-		return Spec{Kind: k.Name}, err
+	if err != nil {
+		return Spec{}, cmp.Or(misplaced(fields[0]), err)
+	}
+	if len(fields) == 1 {
+		return Spec{Kind: k.Name}, nil
 	}
 	return k.spec(fields[1:])
 }

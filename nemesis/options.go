@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/bound"
 	"github.com/assay-chaos/assay/internal/words"
 )
 
@@ -107,7 +108,7 @@ func (a Amount[T]) Or(d Draw, usual T) T {
 
 // Duration returns an amount such as 50ms or -3s, in [least, most].
 func Duration(form string, least, most time.Duration) Amount[time.Duration] {
-	return ranged(form, least, most, time.Duration.String, time.ParseDuration)
+	return ranged(form, least, most, func(d time.Duration) string { return bound.Text(d) }, time.ParseDuration)
 }
 
 // Percent returns an amount such as 20%. Its value and its bounds are fractions: 0.2.
@@ -252,27 +253,40 @@ func (k *Kind) noOption(variant, word string) error {
 	return words.Unknown("option of "+s.String(), word, forms)
 }
 
-// optionHelp returns a line for each group of variants that have the same options.
-func (k *Kind) optionHelp() []string {
+// optionHelp returns a line with the options of all variants, and one for each group of variants
+// that have the same further ones.
+func (k *Kind) optionHelp() (lines []string) {
+	all := append([]string{""}, k.Variants...)
+	common := k.optionForms("")
+	for _, v := range k.Variants {
+		common = slices.DeleteFunc(common, func(form string) bool { return !slices.Contains(k.optionForms(v), form) })
+	}
+	if len(common) > 0 {
+		lines = append(lines, "options: "+strings.Join(common, ", "))
+	}
 	var texts []string
 	variants := map[string][]string{}
-	for _, v := range append([]string{""}, k.Variants...) {
-		var forms []string
-		for _, o := range k.optionsOf(v) {
-			forms = append(forms, strings.Join(o.forms, "|"))
-		}
-		text := strings.Join(forms, ", ")
+	for _, v := range all {
+		text := strings.Join(slices.DeleteFunc(k.optionForms(v), func(form string) bool { return slices.Contains(common, form) }), ", ")
 		if text != "" && variants[text] == nil {
 			texts = append(texts, text)
 		}
-		variants[text] = append(variants[text], v)
+		variants[text] = append(variants[text], cmp.Or(v, "plain "+k.Name))
 	}
-	for i, text := range texts {
-		s := Spec{Kind: k.Name}
-		if variants[text][0] != "" {
-			s.Variant = strings.Join(variants[text], "|")
+	for _, text := range texts {
+		lines = append(lines, fmt.Sprintf("options of %s: %s", strings.Join(variants[text], ", "), text))
+	}
+	return lines
+}
+
+// optionForms returns the options of a variant as help shows them.
+func (k *Kind) optionForms(variant string) (forms []string) {
+	for _, o := range k.optionsOf(variant) {
+		if slices.Equal(o.forms, targets) {
+			forms = append(forms, "TARGET")
+		} else {
+			forms = append(forms, strings.Join(o.forms, "|"))
 		}
-		texts[i] = fmt.Sprintf("%s:OPTION:... with %s", s, text)
 	}
-	return texts
+	return forms
 }

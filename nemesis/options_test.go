@@ -41,6 +41,8 @@ func TestOptions(t *testing.T) {
 	for list, want := range map[string]string{
 		"flood:warm:cold": "says both warm and cold",
 		"kill:one:all":    "says both one and all",
+		"all@2s":          "all takes no options and no times",
+		"delay:50ms":      "write link:delay",
 		"flood:3s":        "needs a variant: flood:late",
 		"flood:big:3s":    "option of flood:big",
 		"flood:big:2GiB":  "2GiB is out of range: take 1KiB to 1GiB",
@@ -49,5 +51,15 @@ func TestOptions(t *testing.T) {
 		_, err := Parse(list)
 		require.ErrorContains(t, err, want)
 	}
-	require.Contains(t, Help(), "warm|cold, SHARE (1% to 100%), SIZE (1KiB to 1GiB)\n")
+	require.Contains(t, Help(), "options: TARGET, warm|cold, SHARE (1% to 100%)\n")
+	require.Contains(t, Help(), "options of big: SIZE (1KiB to 1GiB)\n")
+}
+
+func TestLinkToANodeThatIsNotThereIsRefused(t *testing.T) {
+	specs, err := Parse("link:delay:n0-n3")
+	require.NoError(t, err)
+	_, err = Schedule(1, specs, 3, time.Second)
+	require.ErrorContains(t, err, "the nodes are n0 to n2")
+	_, err = Schedule(1, specs, 4, time.Second)
+	require.NoError(t, err)
 }

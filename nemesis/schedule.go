@@ -45,6 +45,9 @@ func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, 
 			return nil, err
 		}
 	}
+	if err := checkPairs(specs, nodes); err != nil {
+		return nil, err
+	}
 	strict := slices.ContainsFunc(specs, Spec.constrained)
 	draw := func(draft int, complete bool) (*plan, error) {
 		l := newPlan(possible, specs, nodes, length, draft)

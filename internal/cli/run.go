@@ -42,7 +42,8 @@ Worlds for --world:
 Workloads for --workload (by default all that the setting can do with registers),
 each with the setting that is taken where none is named:
 %s
-Faults for --nemesis (a list; "all" is each that does not say otherwise):
+Faults for --nemesis: "all", or a list of KIND[:VARIANT][:OPTION]...[@WHEN], as
+in kill:quick:majority,link:delay:50ms@5s. See also assay faults.
 %s
 The seed decides when, unless the entry does: kill@2s is one every 2 s,
 kill@5s-15s is one from 5 s to 15 s of the fault phase, kill@3x are three, and
