@@ -34,16 +34,17 @@ var (
 	pageSource string
 
 	pageTemplate = template.Must(template.New("page.html").Funcs(template.FuncMap{
-		"code":    plot.Code,
-		"count":   words.Count,
-		"span":    words.Span,
-		"mark":    story.MarkOf,
-		"stamp":   func(t int64) string { return story.Stamp(t, 3) },
-		"nodes":   nodeList,
-		"add":     func(a, b float64) float64 { return plot.Round1(a + b) },
-		"neg":     func(a float64) float64 { return -a },
-		"inc":     func(i int) int { return i + 1 },
-		"fileURL": func(f string) string { return (&url.URL{Path: f}).EscapedPath() },
+		"code":      plot.Code,
+		"breakable": plot.Breakable,
+		"count":     words.Count,
+		"span":      words.Span,
+		"mark":      story.MarkOf,
+		"stamp":     func(t int64) string { return story.Stamp(t, 3) },
+		"nodes":     nodeList,
+		"add":       func(a, b float64) float64 { return plot.Round1(a + b) },
+		"neg":       func(a float64) float64 { return -a },
+		"inc":       func(i int) int { return i + 1 },
+		"fileURL":   func(f string) string { return (&url.URL{Path: f}).EscapedPath() },
 	}).Parse(pageSource))
 )
 

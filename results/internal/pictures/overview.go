@@ -200,7 +200,7 @@ func faultBand(f *history.Fault, s plot.Scale, end int64) band {
 	if !b.Proved {
 		label += " !"
 	}
-	b.Label = cmp.Or(plot.Fit(label+" "+f.Detail, x1-x0), plot.Fit(label, x1-x0))
+	b.Label = cmp.Or(plot.Fit(label+" "+f.Detail, x1-x0), fitGist(label, f, x1-x0))
 	b.Title = fmt.Sprintf("%s\n%s\nfelt: %s\nhealing: %s", story.FaultName(f), story.Between(f.Start, f.End, 3), proofWord(f.Felt()), proofWord(f.Recovery))
 	return b
 }

@@ -75,8 +75,7 @@ func DrawReach(run *rundir.Run) *Strips {
 		f := &h.Faults[i]
 		x0, x1 := s.X(f.Start), s.X(min(f.End, end))
 		bar := stripBar{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Title: story.FaultName(f) + ", " + story.Between(f.Start, f.End, 3) + "\nfelt: " + proofWord(f.Felt()), Unproved: !f.Felt().OK}
-		switch f.Kind {
-		case "kill", "power", "pause":
+		if stopsNodes(f) {
 			for _, n := range f.Nodes {
 				bar.Class = "down"
 				r := row(n, n)
@@ -153,6 +152,17 @@ func DrawReach(run *rundir.Run) *Strips {
 	return p
 }
 
+// stopsNodes reports whether the nodes of a fault do not run while it is in force.
+func stopsNodes(f *history.Fault) bool {
+	switch f.Kind {
+	case "kill", "power", "pause":
+		return true
+	case "disk":
+		return strings.HasPrefix(f.Detail, "truncate ") || strings.HasPrefix(f.Detail, "rollback ")
+	}
+	return false
+}
+
 // impaired makes a fault's bar that of one of its bad links. Its arrow is for a row that names the lower
 // end first. A link has no bar of its own if it is drawn with the other way.
 func (b stripBar) impaired(f *history.Fault, l history.Link) (_ stripBar, own bool) {
@@ -164,10 +174,19 @@ func (b stripBar) impaired(f *history.Fault, l history.Link) (_ stripBar, own bo
 	case l.From > l.To:
 		arrow = "←"
 	}
-	how, _, _ := strings.Cut(f.Detail, ":")
-	effect, _, _ := strings.Cut(how, " ")
-	b.Class, b.Label = "impaired", cmp.Or(plot.Fit(arrow+" "+how, b.W), plot.Fit(arrow+" "+effect, b.W), plot.Fit(arrow, b.W))
+	b.Class, b.Label = "impaired", fitGist(arrow, f, b.W)
 	return b, !both || l.From < l.To
+}
+
+// fitGist returns a mark and what fits beside it into so many points: a fault's detail up to its
+// colon, the first word of that, or nothing.
+func fitGist(mark string, f *history.Fault, points float64) string {
+	how, _, _ := strings.Cut(f.Detail, ":")
+	word, _, _ := strings.Cut(how, " ")
+	if strings.ContainsAny(word, "0123456789") {
+		word = how // the first of several nodes would mislead
+	}
+	return cmp.Or(plot.Fit(mark+" "+how, points), plot.Fit(mark+" "+word, points), plot.Fit(mark, points))
 }
 
 func (p *Strips) edges(h *history.History, s plot.Scale) {

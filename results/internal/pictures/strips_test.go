@@ -58,6 +58,15 @@ func TestReachTellsHowWell(t *testing.T) {
 	require.Equal(t, []string{"↔ loss 20 %", "→ loss 20 %", "← loss 20 %"}, got)
 }
 
+func TestReachShowsNodesThatAreDownForTheirDisks(t *testing.T) {
+	p := DrawReach(&rundir.Run{History: &history.History{Faults: []history.Fault{
+		{Kind: "disk", Detail: "slow n0 +20 ms", Nodes: []int{0}, End: 100},
+		{Kind: "disk", Detail: "truncate n1 by 9 bytes", Nodes: []int{1}, End: 100},
+	}}})
+	require.Len(t, p.Rows, 1)
+	require.Equal(t, "node 1", p.Rows[0].Label)
+}
+
 func TestDivergence(t *testing.T) {
 	run := &rundir.Run{History: &history.History{}}
 	require.Nil(t, DrawDivergence(run))
@@ -66,4 +75,14 @@ func TestDivergence(t *testing.T) {
 	require.Contains(t, p.Description, "7 keys at most, and on 2 keys at the end")
 	require.True(t, p.HasUnread)
 	require.NotEmpty(t, p.Line)
+}
+
+func TestNarrowBandKeepsTheGist(t *testing.T) {
+	for detail, want := range map[string]string{
+		"loss 30 %: clients→n1 clients→n2": "#4 loss 30 %",
+		"truncate n1 by 674 bytes":         "#4 truncate",
+		"n0 n1 n2 n3 n4 n5 n6 n7":          "#4",
+	} {
+		require.Equal(t, want, fitGist("#4", &history.Fault{Detail: detail}, 120))
+	}
 }
