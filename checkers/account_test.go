@@ -487,3 +487,18 @@ func TestTestedByVariant(t *testing.T) {
 		require.Equal(t, Held, check(in, Budget{}).Verdict, "a history alone is judged by kinds")
 	}
 }
+
+func TestOnlyDamageExcusesFromRecovery(t *testing.T) {
+	for crash, want := range map[harness.Crash]Verdict{
+		{Node: 1, Damaged: true}: Held, {Node: 1}: Broken, {Node: 1, OutOf: harness.Memory}: Broken, {Node: 0, Damaged: true}: Unknown,
+	} {
+		in := accounted()
+		in.Account.Crashes = []harness.Crash{crash}
+		for i := range in.History.Ops {
+			if o := &in.History.Ops[i]; o.Node == 1 && o.Call >= in.History.Phases[2].Start {
+				o.Outcome = history.Fail
+			}
+		}
+		require.Equal(t, want, system.RecoversWith(RecoveryOptions{})(in, Budget{}).Verdict, "%+v", crash)
+	}
+}

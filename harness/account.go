@@ -66,6 +66,8 @@ type PlannedFault struct {
 	For     time.Duration `json:"for_ns"`
 	// Leader is the node that an [Aim] has found; nil: none.
 	Leader *int `json:"leader,omitempty"`
+	// Entry is that of its [Episode].
+	Entry string `json:"entry,omitempty"`
 }
 
 // VariantOf returns which variant of its kind a fault is, if it tells that by a method
@@ -190,7 +192,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 func (r *run) plannedFault(i int) PlannedFault {
 	e := r.test.Faults[i]
 	f, detail := r.aimed(i)
-	p := PlannedFault{Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Detail: detail, At: e.At, For: min(e.For, r.test.During-e.At)}
+	p := PlannedFault{Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Entry: e.Entry, Detail: detail, At: e.At, For: min(e.For, r.test.During-e.At)}
 	if f != nil {
 		p.Nodes = f.Nodes()
 	}

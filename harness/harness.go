@@ -133,6 +133,9 @@ type Episode struct {
 	// Waits says that it begins only when all episodes are healed that were to be over by then.
 	// Otherwise it waits for those that would spoil its proofs.
 	Waits bool
+	// Entry, if not empty, names what was asked for more closely than the fault does, as
+	// "kill:all". The faults of one entry have to be proved apart from the rest of their kind.
+	Entry string
 }
 
 // Fault is one fault of one kind on chosen targets, in terms of what a world

@@ -114,6 +114,9 @@ func (a *Amnesia) ProveApplied(ctx context.Context, w harness.World) (string, er
 	}
 	evidence, err := a.kill.ProveApplied(ctx, w)
 	for i, d := range a.damage {
+		if d.Bytes == 0 && a.op() == harness.Truncate { // a rollback takes nothing from an idle node
+			return "", fmt.Errorf("no file of n%d was cut", a.Targets[i])
+		}
 		evidence += fmt.Sprintf("; n%d lost %s", a.Targets[i], words.Plural(int(d.Bytes), "byte"))
 		if d.Files != nil {
 			evidence += " of " + words.Clip(strings.Join(d.Files, ", "), 100)

@@ -72,3 +72,12 @@ func TestNetworkOptions(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 }
+
+func TestClientPartitionWithoutClients(t *testing.T) {
+	f := unprobed()["clients cut"]()
+	require.ErrorContains(t, reporting{}.prove(t, f, f.ProveInForce), "they did not notice")
+	require.ErrorContains(t, reporting{}.prove(t, f, func(ctx context.Context, w harness.World) (string, error) {
+		require.NoError(t, f.Heal(ctx, w))
+		return f.ProveHealed(ctx, w)
+	}), "none of the clients' own messages")
+}

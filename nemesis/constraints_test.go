@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 )
 
 // onFive draws a list for five nodes that survive two faulty ones.
@@ -176,4 +177,59 @@ func TestNoEntryIsCrowdedOut(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestWhoWasFaulty(t *testing.T) {
+	kill := func(n int) harness.Fault { return &Kill{Targets: []int{n}} }
+	one := 1
+	for name, c := range map[string]struct {
+		first             harness.Fault // is healed before n2 is killed, unless they overlap
+		overlap, unproved bool
+		leader            *int
+		crashes           []harness.Crash
+		want              []int
+	}{
+		"in turn":           {first: kill(0), want: []int{0}},
+		"together":          {first: kill(0), overlap: true, want: []int{0, 2}},
+		"without effect":    {first: kill(0), overlap: true, unproved: true, want: []int{2}},
+		"the leader":        {first: kill(0), overlap: true, leader: &one, want: []int{1, 2}},
+		"cut from clients":  {first: NewClientPartition("p", []int{0, 1}, []int{0, 1, 2}), want: []int{0, 1}},
+		"has forgotten":     {first: &Amnesia{Targets: []int{0}, Bytes: 1}, want: []int{0, 2}},
+		"refuses its files": {first: &Bitflip{}, crashes: []harness.Crash{{At: 1, Damaged: true}}, want: []int{0, 2}},
+	} {
+		faults := []history.Fault{{End: 2, Effect: history.Proof{OK: !c.unproved}}, {ID: 1, Start: 3, End: 5, Effect: history.Proof{OK: true}}}
+		if c.overlap {
+			faults[0].End = 4
+		}
+		eps := []harness.Episode{{Fault: c.first, Aim: &harness.Aim{Faults: []harness.Fault{kill(0), kill(1)}}}, {Fault: kill(2)}}
+		account := &harness.Account{Crashes: c.crashes, Planned: []harness.PlannedFault{{ID: &faults[0].ID, Leader: c.leader}, {ID: &faults[1].ID}}}
+		require.Equal(t, c.want, MostFaulty(eps, &harness.Result{History: &history.History{Faults: faults}, Account: account}), name)
+	}
+}
+
+func TestLimitOutlastsHealing(t *testing.T) {
+	forSeeds(t, "disk:rollback,kill,faulty=1", func(eps []harness.Episode) {
+		damage := ofKind(eps, diskKind)[0]
+		for _, e := range eps {
+			require.True(t, e.Waits, "a healing may be slow")
+			require.True(t, e.At < damage.At || slices.Equal(e.Fault.Nodes(), damage.Fault.Nodes()), eps)
+		}
+	})
+	forSeeds(t, "disk:lying,power,survivable", func(eps []harness.Episode) { require.NotEmpty(t, ofKind(eps, diskKind)) })
+}
+
+// What is planned for the leader holds whoever leads.
+func TestAnyNodeMayLead(t *testing.T) {
+	forSeeds(t, "disk:lying,power:leader", func(eps []harness.Episode) {
+		for _, e := range ofKind(eps, diskKind) {
+			require.Len(t, e.Fault.Nodes(), 5)
+		}
+	})
+	_, err := onFive(1, "kill:leader@2s-4s,partition:minority@1s-9s,beyond")
+	require.ErrorContains(t, err, "do not get beyond")
+}
+
+func TestNoEntryHidesBehindAnother(t *testing.T) {
+	_, err := onFive(1, "kill:one@0s-10s,kill:one@10s-20s,kill:all")
+	require.ErrorContains(t, err, "kill:all has no place")
 }

@@ -32,3 +32,11 @@ func TestDiskFaultsBiteTheirFilesOnly(t *testing.T) {
 		})
 	}
 }
+
+func TestDamageIsAsGreatAsAsked(t *testing.T) {
+	f := undergo(t, "abd", &nemesis.Bitflip{Target: 1, Every: 300 * time.Millisecond})
+	require.Contains(t, f.InForce.Evidence, "spoiled 4 records")
+	const age = 200 * time.Millisecond
+	f = undergo(t, "abd", &nemesis.Amnesia{Targets: []int{1}, Age: age})
+	require.GreaterOrEqual(t, time.Duration(f.Effect.At-f.Start), age)
+}

@@ -11,11 +11,18 @@ import (
 
 const diskKind = "disk"
 
+// forgetting are the variants after which a node may lack what it acknowledged, and cannot tell.
+var forgetting = []string{zeroKind.Name, lyingKind.Name, truncateKind.Name, rollbackKind.Name}
+
+// lasts reports whether the nodes of a fault stay faulty when it is healed.
+func lasts(f harness.Fault) bool {
+	return f.Kind() == diskKind && slices.Contains(forgetting, harness.VariantOf(f))
+}
+
 func init() {
 	k := kindOf(diskKind, "have disks fail, fill up, sync slowly or not at all, spoil or lose what they hold",
 		eioKind, fullKind, bitflipKind, slowDiskKind, zeroKind, lyingKind, truncateKind, rollbackKind)
-	// After these a node may have forgotten what it acknowledged, and cannot tell.
-	k.OnlyNamed = []string{zeroKind.Name, lyingKind.Name, truncateKind.Name, rollbackKind.Name}
+	k.OnlyNamed = forgetting
 	k.Options = diskOptions
 	Register(k)
 }

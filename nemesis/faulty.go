@@ -10,7 +10,8 @@ import (
 // MostFaulty returns the largest set of nodes that were faulty at one time in a run of the
 // episodes, ascending. A fault counts from when it was applied until it was healed, if it was
 // proved to take effect. Faulty are the nodes that a fault strikes, and the fewest others without
-// which no link is cut or bad: the minority of a partition, say.
+// which no link is cut or bad: the minority of a partition, say. A node that may have
+// forgotten something, or has ended over damaged files, is faulty for the rest of the run.
 func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 	if run.Account == nil || len(run.Account.Planned) > len(episodes) {
 		return nil
@@ -27,6 +28,11 @@ func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 		}
 		spans = append(spans, s)
 	}
+	for _, c := range run.Account.Crashes {
+		if c.Damaged {
+			spans = append(spans, span{c.At, history.Never, &Kill{Targets: []int{c.Node}}})
+		}
+	}
 	return peak(spans)
 }
 
@@ -41,7 +47,7 @@ func peak(spans []span) (most []int) {
 	for _, last := range spans {
 		var inForce []harness.Fault
 		for _, s := range spans {
-			if s.from <= last.from && last.from < s.to {
+			if s.from <= last.from && (last.from < s.to || lasts(s.fault)) {
 				inForce = append(inForce, s.fault)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,12 +14,13 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/workloads"
 )
 
 // undergo runs a store under load and one fault, from 0.2 s to 1.2 s, and gives what
-// was recorded of the fault.
+// was recorded of the fault. Disks that lie lose their power meanwhile.
 func undergo(t *testing.T, profile string, f harness.Fault) history.Fault {
 	t.Helper()
 	p, err := sut.ProfileByName(profile)
@@ -26,10 +28,14 @@ func undergo(t *testing.T, profile string, f harness.Fault) history.Fault {
 	system := sut.New(p.For(3))
 	w, err := sim.New(sim.Config{System: system, Nodes: 3, Seed: 1, Net: sim.NetConfig{MayDuplicate: true}})
 	require.NoError(t, err)
+	episodes := []harness.Episode{{At: 200 * time.Millisecond, For: time.Second, Fault: f}}
+	if strings.HasPrefix(f.String(), "lying") { // a wrapper hides the type
+		episodes = append(episodes, harness.Episode{At: 500 * time.Millisecond, For: 50 * time.Millisecond, Fault: &nemesis.Power{Kill: nemesis.Kill{Targets: f.Nodes()}}})
+	}
 	res, err := harness.Run(t.Context(), harness.Test{
 		Name: t.Name(), Seed: 1, System: system,
 		Workload:  workloads.Register(workloads.RegisterOptions{Keys: 2, Rate: 1000}),
-		Faults:    []harness.Episode{{At: 200 * time.Millisecond, For: time.Second, Fault: f}},
+		Faults:    episodes,
 		Clients:   6,
 		OpTimeout: 200 * time.Millisecond,
 		Before:    200 * time.Millisecond, During: 1500 * time.Millisecond, Recovery: 200 * time.Millisecond,
@@ -37,7 +43,7 @@ func undergo(t *testing.T, profile string, f harness.Fault) history.Fault {
 	}, w, harness.Options{})
 	require.NoError(t, err)
 	require.NoError(t, w.Close(context.WithoutCancel(t.Context())))
-	require.Len(t, res.History.Faults, 1)
+	require.Len(t, res.History.Faults, len(episodes))
 	return res.History.Faults[0]
 }
 

@@ -87,18 +87,18 @@ func Surviving(specs []Spec, nodes *int) ([]Spec, error) {
 }
 
 // overLimit reports whether too many nodes may be faulty during an episode that has its place.
-// A node counts until the margin after its healing, and a leader as one that nothing else strikes.
+// A leader counts as a node that nothing else strikes.
 func (l *plan) overLimit(p *planned) bool {
 	if !l.limit.caps() {
 		return false
 	}
-	near, _ := split(l.out, func(q planned) bool { return l.near(p, &q) })
+	near, _ := split(l.out, func(q planned) bool { return l.together(p, &q) })
 	return slices.ContainsFunc(near, func(last planned) bool {
 		var known []harness.Fault
 		leaders := 0
 		for _, q := range near {
 			switch {
-			case q.at > last.at || !l.near(&q, &last):
+			case q.at > last.at || !l.together(&q, &last):
 			case q.aim != nil:
 				leaders += len(faulty(q.fault))
 			default:
@@ -107,6 +107,12 @@ func (l *plan) overLimit(p *planned) bool {
 		}
 		return leaders+len(faulty(known...)) > l.limit.Nodes
 	})
+}
+
+// together reports whether the nodes of two episodes may be faulty at one time. They count until
+// the margin after their healing, or for good if the damage lasts.
+func (l *plan) together(p, q *planned) bool {
+	return l.near(p, q) || p.at < q.at && lasts(p.fault) || q.at < p.at && lasts(q.fault)
 }
 
 // slack is how much of each end of an episode is not relied on to overlap with another one.

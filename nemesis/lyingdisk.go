@@ -11,8 +11,8 @@ import (
 	"github.com/assay-chaos/assay/internal/words"
 )
 
-// LyingDisk has syncs succeed and make nothing durable. It takes a [Power] to show that: one
-// meanwhile, or before the files are synced in earnest or written back.
+// LyingDisk has syncs succeed and make nothing durable. It takes a [Power] meanwhile to show
+// that, and without one it is not proved.
 type LyingDisk struct {
 	Targets []int
 	Files   harness.Files `json:",omitempty"`
@@ -70,40 +70,57 @@ func (l *LyingDisk) Apply(ctx context.Context, w harness.World, lease time.Durat
 
 // ProveApplied sees that the disks lie. Their nodes may be without power just now, so none
 // need have synced yet.
-func (l *LyingDisk) ProveApplied(ctx context.Context, w harness.World) (evidence string, err error) {
-	err = watch(ctx, w, feltWatch, func() (noticed bool, err error) {
-		noticed, evidence, err = l.own(ctx, w)
-		return noticed, err
+func (l *LyingDisk) ProveApplied(ctx context.Context, w harness.World) (string, error) {
+	var met lies
+	err := watch(ctx, w, feltWatch, func() (noticed bool, err error) {
+		met, err = l.own(ctx, w)
+		return met.ignored > 0, err
 	})
-	return proved(err, evidence)
+	return proved(err, l.tell(met))
 }
 
-// ProveInForce sees that syncs of the nodes were ignored, and tells what that has cost.
+// ProveInForce sees that a node has had syncs ignored, and has lost something too.
 func (l *LyingDisk) ProveInForce(ctx context.Context, w harness.World) (string, error) {
-	noticed, evidence, err := l.own(ctx, w)
-	if err == nil && !noticed {
-		err = fmt.Errorf("no sync of %s was ignored: no node noticed", nodeList(l.Targets))
+	met, err := l.own(ctx, w)
+	if err == nil && !met.exposed {
+		err = fmt.Errorf("no node noticed, since none was both lied to and lost something: %s", l.tell(met))
 	}
-	return proved(err, evidence)
+	return proved(err, l.tell(met))
 }
 
-// own tells what the nodes have met since their disks began to lie.
-func (l *LyingDisk) own(ctx context.Context, w harness.World) (noticed bool, evidence string, err error) {
+// lies is what nodes have met since their disks began to lie.
+type lies struct {
+	ignored, lost, bytes, names int
+	exposed                     bool // one and the same node has had syncs ignored and lost something
+}
+
+func (l *LyingDisk) own(ctx context.Context, w harness.World) (met lies, err error) {
 	if l.before == nil {
-		return false, "", errors.New("it was never applied")
+		return met, errors.New("it was never applied")
 	}
-	var ignored, lost, bytes int
 	for i, n := range l.Targets {
 		now, err := feltOf(ctx, w, n, l.disk())
 		if err != nil {
-			return false, "", err
+			return met, err
 		}
-		ignored += int(now.IgnoredSyncs - l.before[i].IgnoredSyncs)
-		lost += int(now.Lost - l.before[i].Lost)
-		bytes += int(now.LostBytes - l.before[i].LostBytes)
+		was := l.before[i]
+		ignored, lost, names := now.IgnoredSyncs-was.IgnoredSyncs, now.Lost-was.Lost, now.LostNames-was.LostNames
+		met.ignored += int(ignored)
+		met.lost += int(lost)
+		met.names += int(names)
+		met.bytes += int(now.LostBytes - was.LostBytes)
+		met.exposed = met.exposed || ignored > 0 && lost+names > 0
 	}
-	return ignored > 0, fmt.Sprintf("%s of %s did nothing, and losses of power took %s (%s)",
-		words.Plural(ignored, "sync"), nodeList(l.Targets), words.Plural(lost, "write"), words.Plural(bytes, "byte")), nil
+	return met, nil
+}
+
+func (l *LyingDisk) tell(met lies) string {
+	text := fmt.Sprintf("%s of %s did nothing, and losses of power took %s (%s)",
+		words.Plural(met.ignored, "sync"), nodeList(l.Targets), words.Plural(met.lost, "write"), words.Plural(met.bytes, "byte"))
+	if met.names > 0 {
+		text += " and " + words.Plural(met.names, "name")
+	}
+	return text
 }
 
 // Heal implements harness.Fault.

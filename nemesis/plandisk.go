@@ -99,13 +99,23 @@ func (l *plan) placeAround(p, other planned) bool {
 			continue
 		}
 		last := len(l.out) - 1
-		a, b := l.out[last].fault.Nodes(), other.fault.Nodes()
-		if (subset(a, b) || subset(b, a)) && l.writing(l.out[last], other.at-p.at) > l.margin/8 {
+		if nested(&l.out[last], &other) && l.writing(l.out[last], other.at-p.at) > l.margin/8 {
 			return true
 		}
 		l.out = l.out[:last]
 	}
 	return false
+}
+
+// nested reports whether one of two episodes strikes all nodes of the other, whoever leads.
+func nested(p, q *planned) bool {
+	ps, qs := p.episode().Candidates(), q.episode().Candidates()
+	for i := range max(len(ps), len(qs)) {
+		if a, b := ps[i%len(ps)].Nodes(), qs[i%len(qs)].Nodes(); !subset(a, b) && !subset(b, a) {
+			return false
+		}
+	}
+	return true
 }
 
 func subset(a, b []int) bool {

@@ -24,7 +24,8 @@ import (
 // see [Spares].
 //
 // Every spec gets at least one episode, unless the cluster is too small for it
-// or the others leave it no gap. That is an error for one with fixed times, and in a list with a
+// or the others leave it no gap. That is an error for one with fixed times, for one that only its
+// options or size tell from another of its kind, and in a list with a
 // [Limit], a number of episodes, an entry that follows another, or the target leader or same. So is
 // a [Timing] that does not fit the length.
 func Schedule(seed uint64, specs []Spec, nodes int, length time.Duration) ([]harness.Episode, error) {
@@ -54,7 +55,7 @@ func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, 
 		l.fill(l.timelines(seed, draft))
 		return l, cmp.Or(l.leftOut(complete), l.fallsShort())
 	}
-	if strict || slices.ContainsFunc(specs, Spec.outsideAll) {
+	if strict || slices.ContainsFunc(specs, func(s Spec) bool { return s.outsideAll() || s.hidden(specs) }) {
 		for draft := range drafts + 1 {
 			if l, err := draw(draft, true); err == nil {
 				return l.episodes()
@@ -69,7 +70,7 @@ func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, 
 }
 
 // outsideAll reports whether it is a fault that "all" never draws. A list without one keeps its
-// first draft, on which published results rest.
+// first draft, on which published results rest, unless an entry is hidden.
 func (s Spec) outsideAll() bool {
 	k, _ := kindNamed(s.Kind) // ScheduleOf has seen it
 	return !k.InAll || slices.Contains(k.OnlyNamed, s.Variant)
@@ -157,11 +158,22 @@ func (l *plan) fill(all []planned) {
 	l.exposeLies()
 }
 
-// leftOut refuses a plan in which an entry with fixed times lacks an episode, or if it is strict
-// any entry.
+// hidden reports whether the faults of another entry could pass for those of this one, as
+// those of "kill:one" for "kill:all".
+func (s Spec) hidden(list []Spec) bool {
+	return s.what() != s.Told() && slices.ContainsFunc(list, func(other Spec) bool {
+		return other.what() != s.what() && other.Told().Overlaps(s.Told())
+	})
+}
+
+// what returns an entry without when and how many.
+func (s Spec) what() Spec { return Spec{Kind: s.Kind, Variant: s.Variant, Options: s.Options} }
+
+// leftOut refuses a plan in which an entry that is hidden or has fixed times lacks an episode, or
+// if it is strict any entry.
 func (l *plan) leftOut(strict bool) error {
 	for i, s := range l.specs {
-		if !strict && !s.When.fixed() || l.count(i) >= s.least() {
+		if !strict && !s.When.fixed() && !s.hidden(l.specs) || l.count(i) >= s.least() {
 			continue
 		}
 		why := "the cluster is too small for it"
@@ -188,6 +200,9 @@ func (l *plan) episodes() ([]harness.Episode, error) {
 		}
 		episodes[i] = p.episode()
 		episodes[i].Waits = l.limit.caps() || p.follows != ""
+		if s := l.specs[p.spec]; s.hidden(l.specs) {
+			episodes[i].Entry = s.what().String()
+		}
 	}
 	return episodes, nil
 }
@@ -271,6 +286,7 @@ type stored struct {
 	Fault   json.RawMessage `json:"fault,omitempty"`
 	Leader  *storedAim      `json:"leader,omitempty"` // in place of Fault
 	Waits   bool            `json:"waits,omitempty"`
+	Entry   string          `json:"entry,omitempty"`
 	Text    string          `json:"text"` // for people; ignored when read
 }
 
@@ -285,7 +301,7 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 	out := make([]stored, len(episodes))
 	for i, e := range episodes {
 		var err error
-		s := stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Waits: e.Waits, Text: e.Fault.String()}
+		s := stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Waits: e.Waits, Entry: e.Entry, Text: e.Fault.String()}
 		if e.Aim == nil {
 			s.Fault, err = json.Marshal(e.Fault)
 		} else {
@@ -336,7 +352,7 @@ func Decode(data []byte) ([]harness.Episode, error) {
 
 // readEpisode reads a stored episode of the kind.
 func (k *Kind) readEpisode(s stored) (e harness.Episode, err error) {
-	e = harness.Episode{At: s.At, For: s.For, Waits: s.Waits}
+	e = harness.Episode{At: s.At, For: s.For, Waits: s.Waits, Entry: s.Entry}
 	if s.Leader == nil {
 		e.Fault, err = k.read(s.Fault)
 		return e, err

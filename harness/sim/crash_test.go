@@ -100,3 +100,12 @@ func TestPanicWhileStarting(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, crashes, 2)
 }
+
+func TestDamageExcusesNoRuntimeError(t *testing.T) {
+	for how, excused := range map[string]bool{"panicked: bad checksum": true, "panicked: runtime error: index out of range": false} {
+		w, d := diskWorld(t, 1, DiskConfig{})
+		d.m.felt.AddDamage(1, 1)
+		d.m.crashed(how, "")
+		require.Equal(t, excused, w.crashes[0].Excused(), how)
+	}
+}

@@ -23,3 +23,14 @@ func TestChosenLoss(t *testing.T) {
 		return outagetest.Left{Bytes: len(d.Read("old")) + len(d.Read("new")), Renamed: d.Size("old") < 0, Felt: d.m.felt}
 	})
 }
+
+func TestLieSparesOtherFiles(t *testing.T) {
+	w, d := diskWorld(t, 1, DiskConfig{})
+	require.NoError(t, w.SetDisk(bg, 0, harness.Disk{Lying: true, Files: "lied"}, time.Minute))
+	d.Append("lied", []byte("x"))
+	d.Append("other", []byte("x"))
+	d.endSync(d.seq)
+	require.NoError(t, w.LosePower(bg, []int{0}, harness.LoseUnsynced, time.Minute))
+	require.Empty(t, d.Read("lied"))
+	require.Equal(t, "x", string(d.Read("other")))
+}

@@ -61,6 +61,10 @@ func TestNotFelt(t *testing.T) {
 // run runs the witnesses under a load and one fault, and judges whether that tested anything.
 func (a arm) run(t *testing.T, v variant, wrap func(harness.World) harness.World) *trial.Outcome {
 	episodes := v.draw(t, *seed)
+	if lie, ok := episodes[0].Fault.(*nemesis.LyingDisk); ok { // nothing else shows it
+		outage := &nemesis.Power{Kill: nemesis.Kill{Targets: lie.Targets}, Loss: harness.LoseUnsynced}
+		episodes = append(episodes, harness.Episode{At: episode / 2, For: episode / 4, Fault: outage})
+	}
 	out, err := trial.Run(t.Context(), harness.Test{
 		Name: t.Name(), Seed: *seed, System: system{}, Faults: episodes,
 		Workload: workloads.Register(workloads.RegisterOptions{Keys: 1, Rate: 200}),

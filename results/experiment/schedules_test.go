@@ -136,3 +136,25 @@ func TestSlowHealing(t *testing.T) {
 		require.Equal(t, !waits, faults[1].End < faults[0].End)
 	}
 }
+
+func TestEntriesAreProvedApart(t *testing.T) {
+	s := spec("abd", "disk:slow:one@0s-400ms,disk:slow:one@1s-1400ms,disk:slow:files=none@2s-2400ms", 1)
+	out := executed(t, s)
+	require.Equal(t, checkers.Unknown, out.Verdict)
+	require.Contains(t, out.Result(checkers.Tested).Reason, "in none")
+	stored, err := experiment.FromRecord(out.Record(), []*subject.Subject{s.Subject})
+	require.NoError(t, err)
+	require.Equal(t, checkers.Unknown, executed(t, stored).Verdict)
+}
+
+func TestLieHasToMeetALossOfPower(t *testing.T) {
+	for outage, want := range map[string]checkers.Verdict{"500ms-800ms": checkers.Held, "2s-2300ms": checkers.Unknown} {
+		r := executed(t, spec("abd", "disk:lying:one@0s-1s,power:all@"+outage, 1)).Result(checkers.Tested)
+		require.Equal(t, want, r.Verdict, r.Reason)
+	}
+}
+
+func TestLeaderNamesItself(t *testing.T) {
+	resigned := func(_ time.Duration, node int) int { return []int{-1, 0, 0}[node] }
+	require.Empty(t, executed(t, ledSpec(t, "abd", "kill:leader@1x", resigned)).Run.History.Faults)
+}

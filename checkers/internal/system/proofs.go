@@ -1,6 +1,7 @@
 package system
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,7 +14,7 @@ import (
 	"github.com/assay-chaos/assay/internal/words"
 )
 
-// kindOfFault is what a run can rest on of one kind of fault, or of a variant that was
+// kindOfFault is what a run can rest on of one kind of fault, or of a variant or entry that was
 // asked for by name.
 type kindOfFault struct {
 	kind          string
@@ -62,13 +63,13 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 	phase := faultPhase(h)
 	plan, clients := planOf(in, phase.Start), askedIn(in)
 	happened := map[string]int{} // by kind, and by variant too
-	count := func(kind, variant, why string) {
+	count := func(kind string, asked harness.PlannedFault, why string) {
 		happened[kind]++
-		if named := kind + ":" + variant; slices.Contains(kinds, named) {
+		if named := kind + ":" + asked.Variant; slices.Contains(kinds, named) {
 			happened[named]++
 			kind = named
 		}
-		found.count(kind, why)
+		found.count(cmp.Or(asked.Entry, kind), why)
 	}
 	for n := range h.Faults {
 		f := &h.Faults[n]
@@ -87,10 +88,10 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		if why != "" {
 			why = fmt.Sprintf("fault %d (%s %s) %s", f.ID, f.Kind, f.Detail, why)
 		}
-		count(f.Kind, asked.Variant, why)
+		count(f.Kind, asked, why)
 	}
 	for _, p := range plan {
-		count(p.Kind, p.Variant, fmt.Sprintf("a fault (%s %s) was asked for at %s of the fault phase, and never began", p.Kind, p.Detail, view.Span(int64(p.At))))
+		count(p.Kind, p, fmt.Sprintf("a fault (%s %s) was asked for at %s of the fault phase, and never began", p.Kind, p.Detail, view.Span(int64(p.At))))
 	}
 	found.countAbsent(in.Account, kinds, happened)
 	return found
