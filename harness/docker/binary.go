@@ -8,6 +8,7 @@ import (
 	"debug/elf"
 	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -62,7 +63,7 @@ var readSelf = sync.OnceValues(func() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return os.ReadFile(path)
+	return mapProgram(path)
 })
 
 // checkStatic says whether a program runs in an empty image on the platform.
@@ -131,6 +132,14 @@ func goBuild(ctx context.Context, from, pkg, arch string) ([]byte, error) {
 	}
 	defer os.RemoveAll(dir)
 	out := filepath.Join(dir, "program")
+	// The go command does not link again if it finds its output up to date.
+	kept := keptProgram(pkg, arch)
+	last, err := os.ReadFile(kept)
+	if err == nil {
+		if err := os.WriteFile(out, last, 0o700); err != nil {
+			return nil, fmt.Errorf("build %s: %w", pkg, err)
+		}
+	}
 	args := []string{"build", "-buildvcs=false", "-ldflags=-s -w", "-o", out}
 	if WantsUndoLog(ctx) {
 		overlay, err := undoOverlay(ctx, from, dir)
@@ -145,5 +154,33 @@ func goBuild(ctx context.Context, from, pkg, arch string) ([]byte, error) {
 	if text, err := cmd.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("go build %s: %w\n%s", pkg, err, bytes.TrimSpace(text))
 	}
-	return os.ReadFile(out)
+	program, err := os.ReadFile(out)
+	if err == nil && kept != "" && !bytes.Equal(program, last) {
+		_ = replaceFile(kept, program) // or else the next build links again
+	}
+	return program, err
+}
+
+// replaceFile lets nobody see a part of the content, not even after a crash.
+func replaceFile(path string, content []byte) error {
+	f, err := os.CreateTemp(filepath.Dir(path), "new-")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(f.Name())
+	_, err = f.Write(content)
+	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	return os.Rename(f.Name(), path)
+}
+
+// keptProgram is the file for the last build of a package, or "" if the user has no cache.
+func keptProgram(pkg, arch string) string {
+	cache, err := os.UserCacheDir()
+	dir := filepath.Join(cache, "assay", "programs")
+	if err != nil || os.MkdirAll(dir, 0o755) != nil {
+		return ""
+	}
+	return filepath.Join(dir, arch+"-"+url.QueryEscape(pkg))
 }

@@ -1,6 +1,8 @@
 package docker
 
 import (
+	"os"
+	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -18,6 +20,18 @@ func TestGoBinary(t *testing.T) {
 
 	_, err = GoBinary(t.Context(), agentPackage+"/nonexistent", "amd64")
 	require.ErrorContains(t, err, "nonexistent", "the go command says why")
+}
+
+func TestKeptProgramFollowsItsSources(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("go.mod", []byte("module kept\n"), 0o600))
+	defer os.Remove(keptProgram("kept", runtime.GOARCH))
+	for _, text := range []string{"the first version", "the other version"} {
+		require.NoError(t, os.WriteFile("main.go", []byte(`package main; func main() { print("`+text+`") }`), 0o600))
+		b, err := goBuild(t.Context(), "", "kept", runtime.GOARCH)
+		require.NoError(t, err)
+		require.Contains(t, string(b), text)
+	}
 }
 
 func TestAgentBinaryIsBuiltWhenThisProgramCannotBeOne(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/docker/internal/local"
 )
 
 // A spec is a container to make.
@@ -72,6 +73,8 @@ func (e *engine) create(ctx context.Context, s spec) (created, error) {
 		Entrypoint: s.entrypoint, Cmd: s.cmd,
 		ConfigModifier: func(c *container.Config) {
 			c.User = s.user
+			// The namespace is as empty, but the engine starts no helper to set it up.
+			c.NetworkDisabled = s.network == "none"
 			if s.agent {
 				c.OpenStdin, c.StdinOnce = true, true
 				c.AttachStdin, c.AttachStdout, c.AttachStderr = true, true, true
@@ -90,6 +93,8 @@ func (e *engine) create(ctx context.Context, s spec) (created, error) {
 				h.CapDrop = []string{"ALL"}
 				h.SecurityOpt = []string{"no-new-privileges"}
 				h.ReadonlyRootfs = true
+				h.IpcMode = container.IPCModeNone // no /dev/shm
+				h.LogConfig.Type = "none"         // all that it says goes over its channel
 			}
 			if s.fuse {
 				h.Devices = []container.DeviceMapping{{PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rw"}}
@@ -138,6 +143,7 @@ func (e backend) startAgent(ctx context.Context, s spec, role string, hello any)
 		s.env = map[string]string{}
 	}
 	s.env[agent.EnvRole] = role
+	s.env[local.EnvProc] = local.NoProc
 	c, err := e.create(ctx, s)
 	if err != nil {
 		return nil, nil, err

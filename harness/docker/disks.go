@@ -100,6 +100,17 @@ func (w *World) startDisks(ctx context.Context) error {
 	return nil
 }
 
+// fillVolume gives a node's empty volume the files and the owner that the image has there.
+// The engine does that when it makes a container: this one is made for nothing else.
+func (w *World) fillVolume(ctx context.Context, s spec) error {
+	s.name, s.labels = s.name+"-filler", labels(w.run, roleNode)
+	c, err := w.engine.create(ctx, s)
+	if err != nil {
+		return err
+	}
+	return w.engine.ContainerRemove(ctx, c.GetContainerID(), container.RemoveOptions{RemoveVolumes: true})
+}
+
 // interpose turns the container of a node on its volume into one on its disk.
 func (w *World) interpose(ctx context.Context, n *node, s spec) (spec, error) {
 	if w.disks.agent == nil {
@@ -109,16 +120,10 @@ func (w *World) interpose(ctx context.Context, n *node, s spec) (spec, error) {
 		s.binds = append(s.binds, w.undoVolumeName(n)+":"+undoDir)
 		return s, nil
 	}
-	// The engine gives an empty volume the files and the owner that the image has there when
-	// it makes a container. This one is made for nothing else.
-	filler := s
-	filler.name, filler.labels = s.name+"-filler", labels(w.run, roleNode)
-	c, err := w.engine.create(ctx, filler)
-	if err == nil {
-		err = w.engine.ContainerRemove(ctx, c.GetContainerID(), container.RemoveOptions{RemoveVolumes: true})
-	}
-	if err != nil {
-		return s, fmt.Errorf("fill the volume of node %d: %w", n.number, err)
+	if w.image.mayFill(n.run) {
+		if err := w.fillVolume(ctx, s); err != nil {
+			return s, fmt.Errorf("fill the volume of node %d: %w", n.number, err)
+		}
 	}
 	s.binds = []string{path.Join(w.disks.mounts, strconv.Itoa(n.number)) + ":" + n.run.DataDir}
 	return s, nil

@@ -6,17 +6,16 @@ import (
 	"archive/tar"
 	"bytes"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"path"
-	"sort"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/filters"
 	"github.com/docker/docker/api/types/image"
@@ -34,36 +33,34 @@ const imageAge = 24 * time.Hour
 func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf func(string, ...any)) (string, error) {
 	if img.Ref != "" {
 		if len(img.Files) > 0 {
-			return "", fmt.Errorf("docker: image %s: both Ref and Files are given: want one of them", img.Ref)
+			return "", fmt.Errorf("image %s: both Ref and Files are given: want one of them", img.Ref)
 		}
 		if _, err := e.ImageInspect(ctx, img.Ref); err == nil {
 			return img.Ref, nil
 		} else if !cerrdefs.IsNotFound(err) {
-			return "", fmt.Errorf("docker: image %s: %w", img.Ref, err)
+			return "", fmt.Errorf("image %s: %w", img.Ref, err)
 		}
 		logf("pulling image %s", img.Ref)
 		if err := e.containers.PullImage(ctx, img.Ref); err != nil {
-			return "", fmt.Errorf("docker: image %s is not on the engine and cannot be pulled: %w", img.Ref, err)
+			return "", fmt.Errorf("image %s is not on the engine and cannot be pulled: %w", img.Ref, err)
 		}
 		return img.Ref, nil
 	}
-	archive, err := imageTar(img.Files)
+	key, err := img.key()
 	if err != nil {
-		return "", fmt.Errorf("docker: image %s: %w", name, err)
+		return "", fmt.Errorf("image %s: %w", name, err)
 	}
-	entrypoint, err := json.Marshal(img.Entrypoint)
-	if err != nil {
-		return "", fmt.Errorf("docker: image %s: %w", name, err)
-	}
-	sum := sha256.New()
-	sum.Write(archive)
-	sum.Write(entrypoint)
-	ref := "assay/" + name + ":" + hex.EncodeToString(sum.Sum(nil))[:16]
+	ref := "assay/" + name + ":" + key
 	if _, err := e.ImageInspect(ctx, ref); err == nil {
 		return ref, nil
 	} else if !cerrdefs.IsNotFound(err) {
-		return "", fmt.Errorf("docker: image %s: %w", ref, err)
+		return "", fmt.Errorf("image %s: %w", ref, err)
 	}
+	archive, err := imageTar(img.Files)
+	if err != nil {
+		return "", fmt.Errorf("image %s: %w", name, err)
+	}
+	entrypoint, _ := json.Marshal(img.Entrypoint) // strings never fail
 	logf("making image %s (%d MB)", ref, len(archive)>>20)
 	if err := e.importImage(ctx, ref, archive, []string{
 		"ENTRYPOINT " + string(entrypoint),
@@ -73,6 +70,35 @@ func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf f
 	}
 	e.removeOldImages(ctx, name, ref)
 	return ref, nil
+}
+
+// key stands for the content of an image of files. Every start computes it, so it takes
+// no archive and a fast hash.
+func (img Image) key() (string, error) {
+	sum := xxhash.New()
+	fmt.Fprintf(sum, "%q\n", img.Entrypoint)
+	for _, f := range byPath(img.Files) {
+		content, err := f.Content()
+		if err != nil {
+			return "", fmt.Errorf("file %q: %w", f.Path, err)
+		}
+		f.Data, f.Source = nil, ""
+		fmt.Fprintf(sum, "%#v %x\n", f, xxhash.Sum64(content))
+	}
+	return fmt.Sprintf("%016x", sum.Sum64()), nil
+}
+
+func byPath(files []File) []File {
+	return slices.SortedFunc(slices.Values(files), func(a, b File) int { return strings.Compare(a.Path, b.Path) })
+}
+
+// mayFill says whether a container of the image may begin with anything at its DataDir.
+func (img Image) mayFill(c Container) bool {
+	dir := path.Clean(c.DataDir) + "/"
+	return img.Ref != "" || slices.ContainsFunc(slices.Concat(img.Files, c.Files), func(f File) bool {
+		name := path.Clean(f.Path) + "/"
+		return strings.HasPrefix(name, dir) || strings.HasPrefix(dir, name)
+	})
 }
 
 // importImage needs no builder, which engines differ in.
@@ -118,12 +144,10 @@ func imageTar(files []File) ([]byte, error) {
 	if len(files) == 0 {
 		return nil, errors.New("it has neither a reference nor files")
 	}
-	files = append([]File(nil), files...)
-	sort.Slice(files, func(i, j int) bool { return files[i].Path < files[j].Path })
 	var out bytes.Buffer
 	w := tar.NewWriter(&out)
 	isDir := map[string]bool{".": true} // of every name in the archive
-	for _, f := range files {
+	for _, f := range byPath(files) {
 		if !path.IsAbs(f.Path) || path.Clean(f.Path) != f.Path || f.Path == "/" {
 			return nil, fmt.Errorf("file %q: want a clean absolute path", f.Path)
 		}

@@ -47,7 +47,29 @@ func TestImageTar(t *testing.T) {
 	files[0], files[1] = files[1], files[0]
 	again, err := imageTar(files)
 	require.NoError(t, err)
-	require.Equal(t, archive, again, "the name of an image is made from these bytes")
+	require.Equal(t, archive, again)
+}
+
+func TestImageKey(t *testing.T) {
+	key := func(entrypoint string, files ...File) string {
+		k, err := Image{Files: files, Entrypoint: []string{entrypoint}}.key()
+		require.NoError(t, err)
+		return k
+	}
+	a, b := File{Path: "/a"}, File{Path: "/b"}
+	require.Equal(t, key("/a", a, b), key("/a", b, a))
+	require.NotContains(t, []string{
+		key("/b", a), key("/a", b), key("/a", a, b),
+		key("/a", File{Path: "/a", Mode: 0o600}), key("/a", File{Path: "/a", Data: []byte("x")}),
+	}, key("/a", a))
+}
+
+func TestImageMayFill(t *testing.T) {
+	c, seed := Container{DataDir: "/data/"}, []File{{Path: "/data/seed"}}
+	require.False(t, Image{Files: []File{{Path: "/database"}}}.mayFill(c))
+	require.True(t, Image{Ref: "etcd"}.mayFill(c))
+	require.True(t, Image{Files: seed}.mayFill(c))
+	require.True(t, Image{}.mayFill(Container{DataDir: "/data", Files: seed}))
 }
 
 func TestImageTarRefuses(t *testing.T) {

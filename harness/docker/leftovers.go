@@ -110,8 +110,13 @@ type object struct {
 
 func (e *engine) leftovers(ctx context.Context) (dead []Leftover, alive int, err error) {
 	found, err := e.objects(ctx)
-	if err != nil || len(found) == 0 {
+	if err != nil {
 		return nil, 0, err
+	}
+	// The engine starts several programs when it is asked for its time. That is of no
+	// interest if all runs count as alive however late it is.
+	if dead, alive = sortOut(found, time.Now().AddDate(100, 0, 0)); len(dead) == 0 {
+		return nil, alive, nil
 	}
 	info, err := e.Info(ctx)
 	if err != nil {

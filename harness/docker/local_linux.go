@@ -18,7 +18,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cespare/xxhash/v2"
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/events"
@@ -67,18 +66,13 @@ func (r *localRuntime) ensureImage(_ context.Context, name string, img Image, _ 
 	if img.Ref != "" {
 		return "", fmt.Errorf("local: only an engine can run the image %s: give its files (Image.Files), or take --world docker", img.Ref)
 	}
-	sum := xxhash.New()
-	for _, f := range img.Files {
-		content, err := f.Content()
-		if err != nil {
-			return "", fmt.Errorf("local: image %s: file %q: %w", name, f.Path, err)
-		}
-		f.Data, f.Source = nil, ""
-		fmt.Fprintf(sum, "%#v %x\n", f, xxhash.Sum64(content))
-	}
-	dir, err := local.Unpack(fmt.Sprintf("%016x", sum.Sum64()), func() ([]byte, error) { return imageTar(img.Files) })
+	key, err := img.key()
 	if err != nil {
-		return "", fmt.Errorf("local: image %s: %w", name, err)
+		return "", fmt.Errorf("image %s: %w", name, err)
+	}
+	dir, err := local.Unpack(key, func() ([]byte, error) { return imageTar(img.Files) })
+	if err != nil {
+		return "", fmt.Errorf("image %s: %w", name, err)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

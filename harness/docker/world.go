@@ -29,6 +29,7 @@ type World struct {
 	run    string // label of everything that belongs to this run
 	prefix string // of the containers' names
 
+	image                 Image // of the nodes
 	agentImage, nodeImage string
 	nodes                 []*node
 	processes             processAgents
@@ -253,6 +254,7 @@ func (w *World) images(ctx context.Context) error {
 			if err != nil {
 				return fmt.Errorf("image of %s: %w", w.cfg.System.Name(), err)
 			}
+			w.image = image
 			w.nodeImage, err = w.engine.ensureImage(ctx, "node", image, w.cfg.Logf)
 			return err
 		},

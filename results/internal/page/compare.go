@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -224,7 +225,9 @@ var (
 	//go:embed assets/compare.html
 	compareSource string
 	// It has the pictures of the run's page.
-	compareTemplate = template.Must(template.Must(pageTemplate.Clone()).New("compare.html").Parse(compareSource))
+	compareTemplate = sync.OnceValue(func() *template.Template {
+		return template.Must(parsePage().New("compare.html").Parse(compareSource))
+	})
 )
 
 // comparedSide is the first or the second in the page.
@@ -251,7 +254,7 @@ func (c *Comparison) HTML(w io.Writer) error {
 		}
 		m.Sides = append(m.Sides, side)
 	}
-	if err := compareTemplate.Execute(w, m); err != nil {
+	if err := compareTemplate().Execute(w, m); err != nil {
 		return fmt.Errorf("results: drawing the comparison: %w", err)
 	}
 	return nil

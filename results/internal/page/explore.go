@@ -17,5 +17,5 @@ func Explore(w io.Writer, run *rundir.Run, v pictures.Window) error {
 		_, err := io.WriteString(w, "<p>No operation was recorded.</p>")
 		return err
 	}
-	return pageTemplate.ExecuteTemplate(w, "excerpt", pictures.DrawWindow(run, v))
+	return pageTemplate().ExecuteTemplate(w, "excerpt", pictures.DrawWindow(run, v))
 }

@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -33,7 +34,12 @@ var (
 	//go:embed assets/page.html
 	pageSource string
 
-	pageTemplate = template.Must(template.New("page.html").Funcs(template.FuncMap{
+	// Not at the start of the program, which is also that of every node and agent.
+	pageTemplate = sync.OnceValue(parsePage)
+)
+
+func parsePage() *template.Template {
+	return template.Must(template.New("page.html").Funcs(template.FuncMap{
 		"code":      plot.Code,
 		"breakable": plot.Breakable,
 		"count":     words.Count,
@@ -46,7 +52,7 @@ var (
 		"inc":       func(i int) int { return i + 1 },
 		"fileURL":   func(f string) string { return (&url.URL{Path: f}).EscapedPath() },
 	}).Parse(pageSource))
-)
+}
 
 // policyFor forbids a page everything but its own style and its own script, so
 // that nothing in a key's name or an error can load or run anything.
@@ -192,7 +198,7 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 	m.addPhases(run)
 	m.Replicas = replicasOf(run)
 	m.Files = runFiles(run)
-	if err := pageTemplate.Execute(w, &m); err != nil {
+	if err := pageTemplate().Execute(w, &m); err != nil {
 		return fmt.Errorf("results: drawing the page: %w", err)
 	}
 	return nil
@@ -210,7 +216,7 @@ func Picture(w io.Writer, run *rundir.Run) error {
 			m.Space = pictures.DrawSpacetime(run, &t)
 		}
 	}
-	if err := pageTemplate.ExecuteTemplate(w, "picture", &m); err != nil {
+	if err := pageTemplate().ExecuteTemplate(w, "picture", &m); err != nil {
 		return fmt.Errorf("results: drawing the picture of the messages: %w", err)
 	}
 	return nil

@@ -39,7 +39,7 @@ func Start(ctx context.Context, program string) (*Runtime, error) {
 	}
 	var stderr bytes.Buffer
 	cmd := &exec.Cmd{
-		Path: program, Args: []string{supervisorName, dir}, Env: []string{},
+		Path: program, Args: []string{supervisorName, dir}, Env: []string{EnvProc + "=" + NoProc},
 		Stderr: &stderr, ExtraFiles: []*os.File{far}, SysProcAttr: isolated(),
 	}
 	if err := errors.Join(cmd.Start(), far.Close()); err != nil {
