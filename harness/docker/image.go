@@ -33,32 +33,32 @@ const imageAge = 24 * time.Hour
 func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf func(string, ...any)) (string, error) {
 	if img.Ref != "" {
 		if len(img.Files) > 0 {
-			return "", fmt.Errorf("image %s: both Ref and Files are given: want one of them", img.Ref)
+			return "", fmt.Errorf("docker: image %s: both Ref and Files are given: want one of them", img.Ref)
 		}
 		if _, err := e.ImageInspect(ctx, img.Ref); err == nil {
 			return img.Ref, nil
 		} else if !cerrdefs.IsNotFound(err) {
-			return "", fmt.Errorf("image %s: %w", img.Ref, err)
+			return "", fmt.Errorf("docker: image %s: %w", img.Ref, err)
 		}
 		logf("pulling image %s", img.Ref)
 		if err := e.containers.PullImage(ctx, img.Ref); err != nil {
-			return "", fmt.Errorf("image %s is not on the engine and cannot be pulled: %w", img.Ref, err)
+			return "", fmt.Errorf("docker: image %s is not on the engine and cannot be pulled: %w", img.Ref, err)
 		}
 		return img.Ref, nil
 	}
 	key, err := img.key()
 	if err != nil {
-		return "", fmt.Errorf("image %s: %w", name, err)
+		return "", fmt.Errorf("docker: image %s: %w", name, err)
 	}
 	ref := "assay/" + name + ":" + key
 	if _, err := e.ImageInspect(ctx, ref); err == nil {
 		return ref, nil
 	} else if !cerrdefs.IsNotFound(err) {
-		return "", fmt.Errorf("image %s: %w", ref, err)
+		return "", fmt.Errorf("docker: image %s: %w", ref, err)
 	}
 	archive, err := imageTar(img.Files)
 	if err != nil {
-		return "", fmt.Errorf("image %s: %w", name, err)
+		return "", fmt.Errorf("docker: image %s: %w", name, err)
 	}
 	entrypoint, _ := json.Marshal(img.Entrypoint) // strings never fail
 	logf("making image %s (%d MB)", ref, len(archive)>>20)

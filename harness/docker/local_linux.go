@@ -68,11 +68,11 @@ func (r *localRuntime) ensureImage(_ context.Context, name string, img Image, _ 
 	}
 	key, err := img.key()
 	if err != nil {
-		return "", fmt.Errorf("image %s: %w", name, err)
+		return "", fmt.Errorf("local: image %s: %w", name, err)
 	}
 	dir, err := local.Unpack(key, func() ([]byte, error) { return imageTar(img.Files) })
 	if err != nil {
-		return "", fmt.Errorf("image %s: %w", name, err)
+		return "", fmt.Errorf("local: image %s: %w", name, err)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
