@@ -7,6 +7,7 @@
 package docs
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"os"
@@ -112,6 +113,33 @@ func TestLinksLeadToFiles(t *testing.T) {
 		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
 			_, err := os.Stat(filepath.Join(filepath.Dir(page), m[1]))
 			require.NoError(t, err, "a link in %s", page)
+		}
+	}
+}
+
+var (
+	sectionLink = regexp.MustCompile(`\]\(([^)#:]+\.md)?#([^)]+)\)`)
+	heading     = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
+)
+
+// anchors returns those of a page's headings, as GitHub makes them.
+func anchors(t *testing.T, page string) (all []string) {
+	text, err := os.ReadFile(page)
+	require.NoError(t, err)
+	for _, m := range heading.FindAllStringSubmatch(string(text), -1) {
+		all = append(all, strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-"))
+	}
+	return all
+}
+
+func TestLinksLeadToSections(t *testing.T) {
+	for _, page := range pages(t) {
+		text, err := os.ReadFile(page)
+		require.NoError(t, err)
+		for _, m := range sectionLink.FindAllStringSubmatch(string(text), -1) {
+			target := filepath.Join(filepath.Dir(page), cmp.Or(m[1], filepath.Base(page)))
+			require.Contains(t, anchors(t, target), m[2], "a link in %s to %s", page, target)
 		}
 	}
 }
