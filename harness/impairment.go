@@ -94,6 +94,7 @@ type Carried struct {
 	Resets          uint64 // connections whose reset a process has learned of
 	Rejected        uint64 // of the lost, those whose checksum the receiver has found wrong
 	Bytes           uint64 // of those that have arrived
+	Bypassed        uint64 // of those that have arrived, the ones that the Mechanism never saw
 	// Transit is how long those that have arrived took in all.
 	Transit time.Duration
 }

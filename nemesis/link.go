@@ -143,6 +143,7 @@ func (l *Link) await(ctx context.Context, w harness.World, want harness.Impairme
 // fits says whether a link has treated the system's messages as it should, all the while.
 func (l *Link) fits(c harness.Carried, want harness.Impairment, now int64) error {
 	lasted := time.Duration(now - c.Since)
+	loses := want.Effect == harness.LinkLoss || want.Effect == harness.LinkCorrupt
 	switch {
 	case c.Impairment != want || c.Since > l.set:
 		return errors.New("the link is not as it was set, or has not been all the while")
@@ -150,10 +151,14 @@ func (l *Link) fits(c harness.Carried, want harness.Impairment, now int64) error
 		return fmt.Errorf("%s own messages are still struck", whose(l))
 	case want.Effect == harness.LinkDelay && tooMany(c.Arrived-c.Late, c.Sent, 1-want.Share):
 		return fmt.Errorf("%d of %s own %d messages were not late", c.Arrived-c.Late, whose(l), c.Sent)
-	case (want.Effect == harness.LinkLoss || want.Effect == harness.LinkCorrupt) && tooMany(c.Arrived, c.Sent, 1-want.Share):
+	case loses && tooMany(c.Arrived, c.Sent, 1-want.Share):
 		return fmt.Errorf("%d of %s own %d messages have arrived", c.Arrived, whose(l), c.Sent)
+	case loses && tooMany(c.Lost, c.Sent, want.Share):
+		return fmt.Errorf("%d of %s own %d messages got lost, more than their share", c.Lost, whose(l), c.Sent)
 	case want.Effect == harness.LinkRate && 8*float64(c.Bytes) > rateSlack*float64(want.Rate)*lasted.Seconds():
 		return fmt.Errorf("%d bytes have arrived in %s, more than the rate allows", c.Bytes, words.Span(lasted))
+	case c.Bypassed > 0:
+		return fmt.Errorf("%d of %s own %d messages have bypassed %s", c.Bypassed, whose(l), c.Sent, c.Mechanism)
 	}
 	return nil
 }

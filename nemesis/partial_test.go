@@ -73,12 +73,19 @@ func TestLinksThatDoTooLittle(t *testing.T) {
 		"more than the rate allows": {Impairment: harness.Impairment{Effect: harness.LinkRate, Share: 1, Rate: 800_000}, Late: 1, Bytes: 150_000},
 		"messages have arrived":     {Impairment: harness.Impairment{Effect: harness.LinkCorrupt, Share: 0.5}, Lost: 1, Rejected: 1},
 		"were not late":             {Impairment: harness.Impairment{Effect: harness.LinkDelay, Share: 1, Delay: time.Second}, Late: 1},
+		"have bypassed":             {Impairment: harness.Impairment{Effect: harness.LinkReorder, Share: 0.5, Delay: time.Second}, Overtaken: 1, Bypassed: 1},
 		"did not notice":            {Impairment: harness.Impairment{Effect: harness.LinkCorrupt, Share: 0.01}, Lost: 1},
 	} {
 		c.Sent, c.Arrived = 1000, 999
 		f := &nemesis.Link{Links: []harness.Link{{From: 0, To: 1}}, Impairment: c.Impairment}
 		require.ErrorContains(t, reporting{carried: c}.prove(t, f, f.ProveInForce), want, want)
 	}
+}
+
+func TestLinkThatLosesTooMuch(t *testing.T) {
+	f := &nemesis.Link{Links: []harness.Link{{From: 0, To: 1}}, Impairment: harness.Impairment{Effect: harness.LinkLoss, Share: 0.1}}
+	w := reporting{carried: harness.Carried{Impairment: f.Impairment, Sent: 1000, Arrived: 700, Lost: 300}}
+	require.ErrorContains(t, w.prove(t, f, f.ProveInForce), "more than their share")
 }
 
 func TestShortageHasToBeMetAndLifted(t *testing.T) {

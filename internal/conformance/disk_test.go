@@ -63,13 +63,19 @@ func (s *scene) onBadDisks(f harness.Fault, feel func(node int)) {
 
 // eio: the calls that are named fail with EIO, and no others. A write that fails changes nothing.
 func eio(s *scene, f *nemesis.FailingDisk) {
-	calls := []witness.Request{harness.DiskRead: read(exhibit), harness.DiskWrite: appendTo(exhibit, page), harness.DiskSync: fsync(exhibit)}
+	calls := [][]witness.Request{
+		harness.DiskRead:  {read(exhibit)},
+		harness.DiskWrite: {appendTo(exhibit, page), {Op: witness.Truncate, Name: exhibit, N: 1}},
+		harness.DiskSync:  {fsync(exhibit), fsync(".")},
+	}
 	s.onBadDisks(f, func(node int) {
-		for call, q := range calls {
-			if slices.Contains(f.Calls, harness.DiskCall(call)) {
-				require.Equal(s, "EIO", s.ask(node, q).Err, "n%d: %s", node, q.Op)
-			} else {
-				s.tell(node, q)
+		for call, requests := range calls {
+			for _, q := range requests {
+				if slices.Contains(f.Calls, harness.DiskCall(call)) {
+					require.Equal(s, "EIO", s.ask(node, q).Err, "n%d: %s", node, q.Op)
+				} else {
+					s.tell(node, q)
+				}
 			}
 		}
 	})

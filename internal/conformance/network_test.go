@@ -202,6 +202,14 @@ func clientsCut(s *scene, f *nemesis.Partition) {
 	})
 	s.requireRestarted(nil, before)
 	s.whole(harness.Link{From: peer, To: f.Nodes()[0]})
+
+	for _, l := range f.Links { // either direction is enough, and would hide that the other is not cut
+		half := *f
+		half.Links = []harness.Link{l}
+		require.NoError(s, s.apply(&half, forever))
+		s.requireSilent(f.Nodes())
+		s.heal(&half)
+	}
 }
 
 // clientsLate: a request is late by Delay, and once more if it has to connect. Peers are not.

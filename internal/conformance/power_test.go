@@ -18,6 +18,9 @@ const files, unsynced = 12, 3
 // newcomer is one more file, whose name is not synced either.
 const newcomer = "newcomer"
 
+// listed is an empty file that only a sync of its directory has saved.
+const listed = "listed"
+
 // head fills a page, since Linux may split a write that crosses the end of one.
 var head = bytes.Repeat([]byte{'h'}, len(page))
 
@@ -28,11 +31,14 @@ func (s *scene) tails(f harness.Fault) (left [][]byte) {
 	for i := range files {
 		s.store(node, fmt.Sprint(exhibit, i), head)
 	}
+	s.tell(node, appendTo(listed, nil))
+	s.tell(node, fsync("."))
 	for i := range files * unsynced {
 		s.tell(node, appendTo(fmt.Sprint(exhibit, i%files), page))
 	}
 	s.tell(node, appendTo(newcomer, page))
 	s.downUnder(f)
+	s.tell(node, read(listed))
 	for i := range files {
 		tail, ok := bytes.CutPrefix(s.tell(node, read(fmt.Sprint(exhibit, i))).Data, head)
 		require.True(s, ok, "what was synced is there")

@@ -174,6 +174,7 @@ func TestLinkMechanisms(t *testing.T) {
 	w.echo(w.peer, 50_000)
 	w.await(testPeer, func(c harness.Carried) bool { return c.Rejected > 0 && c.Mechanism == byQueue })
 
+	queueFails(t, w)
 	if w.netem != nil {
 		netemFails(t, w)
 	} else if *needNetem {
@@ -186,6 +187,24 @@ func TestLinkMechanisms(t *testing.T) {
 	w.impair(clients, testDelay, time.Minute)
 	require.GreaterOrEqual(t, w.echo(w.outsider, 1), testDelay.Delay, "an address outside of the network is a client's")
 	w.await(clients, func(c harness.Carried) bool { return c.Late > 0 })
+}
+
+// queueFails has the agent count what it has not done, and then ends a fault behind its back.
+func queueFails(t *testing.T, w *wire) {
+	w.impair(testPeer, harness.Impairment{Effect: harness.LinkLoss, Share: 0.001}, time.Hour)
+	w.passes("but for the first")
+	w.locked(func() error {
+		l := w.from[testPeer]
+		l.Lost, l.Copies = l.Sent, l.Sent
+		return nil
+	})
+	c := w.await(testPeer, func(c harness.Carried) bool { return c.Lost > 0 })
+	require.LessOrEqual(t, c.Lost+c.Arrived, c.Sent)
+	require.Zero(t, c.Copies)
+
+	w.locked(func() error { return w.queue.divert(testPeer, 0) })
+	w.passes("beside the queue")
+	w.await(testPeer, func(c harness.Carried) bool { return c.Bypassed > 0 })
 }
 
 // netemFails breaks netem behind the agent's back, and then the agent.

@@ -171,7 +171,8 @@ func (s *links) timeDelayed(seen sighting) {
 }
 
 // carried adds what the kernel has seen to the agent's own counts. So packets that escape
-// the queue contradict the fault, and a reset or a flipped bit that the node's kernel ignored is none.
+// the queue contradict the fault, and a loss, a copy, a reset or a flipped bit counts only if the
+// node's kernel bears it out.
 func (s *links) carried(from netip.Addr) (harness.Carried, error) {
 	l := s.from[from]
 	if l == nil || s.err != nil {
@@ -182,10 +183,17 @@ func (s *links) carried(from netip.Addr) (harness.Carried, error) {
 		return harness.Carried{}, err
 	}
 	c := l.Report()
-	passed := now.passed - l.before.passed
+	passed := now.passed.Packets - l.before.passed.Packets
 	c.Sent += passed
 	c.Arrived += passed
-	c.Bytes += now.bytes - l.before.bytes
+	c.Bytes += now.passed.Bytes - l.before.passed.Bytes
+	if c.Mechanism == byQueue {
+		c.Bypassed = passed
+	}
+	if c.Effect == harness.LinkLoss { // too few, if an earlier fault was still holding packets
+		c.Lost = min(c.Lost, c.Sent-min(c.Sent, now.admitted.Packets-l.before.admitted.Packets))
+	}
+	c.Copies = min(c.Copies, now.injected.Packets-l.before.injected.Packets)
 	c.Rejected = min(c.Rejected, now.rejected-l.before.rejected)
 	c.Resets = min(l.forged, now.resets-l.before.resets)
 	return c, nil

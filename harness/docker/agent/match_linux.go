@@ -27,8 +27,10 @@ var (
 	}, skip)
 )
 
-func metaIs(key expr.MetaKey, value ...byte) rule {
-	return rule{&expr.Meta{Key: key, Register: 1}, &expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: value}}
+func metaIs(key expr.MetaKey, value ...byte) rule { return compareMeta(key, expr.CmpOpEq, value) }
+
+func compareMeta(key expr.MetaKey, op expr.CmpOp, value []byte) rule {
+	return rule{&expr.Meta{Key: key, Register: 1}, &expr.Cmp{Op: op, Register: 1, Data: value}}
 }
 
 // loadHeader puts bytes of the IP header into register 1.

@@ -38,15 +38,19 @@ import (
 //	        ip saddr @bad  queue to REST bypass
 //	        ip saddr NET ip daddr NET  update @passed { ip saddr . ip daddr counter }
 //	    }
+//	    chain admitted { … priority -349 … @admitted … }
+//	    chain injected { … priority -349 … iif != lo return … @injected … }
 //	}
 //
 // Packets of healthy links never leave the kernel. Links heal without the
 // agent: by the timeouts if it stands still, and by the flag bypass once it is gone. The
 // table goes with the namespace.
 type queue struct {
-	raw         int // a socket that sends whole IP packets
-	rules       *nftables.Conn
-	bad, passed *nftables.Set
+	raw   int // a socket that sends whole IP packets
+	rules *nftables.Conn
+	bad   *nftables.Set
+
+	passed, admitted, injected *nftables.Set // see kernelCounts
 }
 
 const (
@@ -113,12 +117,20 @@ func (q *queue) build(network netip.Prefix) (err error) {
 		return err
 	}
 	const loopback = 1 // the index of that interface, over which copies come
-	copies := slices.Concat(metaIs(expr.MetaKeyIIF, binary.NativeEndian.AppendUint32(nil, loopback)...), skip)
+	lo := binary.NativeEndian.AppendUint32(nil, loopback)
+	copies := slices.Concat(metaIs(expr.MetaKeyIIF, lo...), skip)
+	originals := slices.Concat(compareMeta(expr.MetaKeyIIF, expr.CmpOpNeq, lo), skip)
 	taken := slices.Concat(
 		[]rule{copies, skipDelayed},
 		onLinks(network, slices.Concat(inSet(q.bad), isTCP, enqueue(queueTCP))),
 		[]rule{slices.Concat(loadHeader(sourceAt, 4), inSet(q.bad), enqueue(queueRest))})
 	if q.passed, err = count(q.rules, table, network, "passed", queuePriority, taken, nftables.ChainHookPrerouting); err != nil {
+		return err
+	}
+	if q.admitted, err = count(q.rules, table, network, "admitted", queuePriority+1, nil, nftables.ChainHookPrerouting); err != nil {
+		return err
+	}
+	if q.injected, err = count(q.rules, table, network, "injected", queuePriority+1, []rule{originals}, nftables.ChainHookPrerouting); err != nil {
 		return err
 	}
 	return q.rules.Flush()
@@ -182,29 +194,40 @@ func (q *queue) inject(p packet) error {
 
 // kernelCounts is what the kernel has seen so far.
 type kernelCounts struct {
-	passed   uint64 // packets of one sender that did not go to the queue
-	bytes    uint64 // of those
-	rejected uint64 // packets of TCP and UDP with a wrong checksum, from anybody
-	resets   uint64 // established connections of this node that were reset, by anybody
+	passed   expr.Counter // packets of one sender that did not go to the queue
+	admitted expr.Counter // all of its packets that have got beyond the queue, by whichever way
+	injected expr.Counter // those of them that the agent has sent in its name
+	rejected uint64       // packets of TCP and UDP with a wrong checksum, from anybody
+	resets   uint64       // established connections of this node that were reset, by anybody
 }
 
-func (q *queue) counts(from netip.Addr) (c kernelCounts, err error) {
-	elements, err := q.rules.GetSetElements(q.passed)
+func (q *queue) counts(from netip.Addr) (kernelCounts, error) {
+	passed, errPassed := q.counted(q.passed, from)
+	admitted, errAdmitted := q.counted(q.admitted, from)
+	injected, errInjected := q.counted(q.injected, from)
+	snmp, errSNMP := os.ReadFile("/proc/net/snmp")
+	return kernelCounts{
+		passed: passed, admitted: admitted, injected: injected,
+		rejected: sumOf(string(snmp), "InCsumErrors"), resets: sumOf(string(snmp), "EstabResets"),
+	}, cmp.Or(errPassed, errAdmitted, errInjected, errSNMP)
+}
+
+// counted adds up what a set has counted of one sender.
+func (q *queue) counted(set *nftables.Set, from netip.Addr) (sum expr.Counter, err error) {
+	elements, err := q.rules.GetSetElements(set)
 	if err != nil {
-		return c, fmt.Errorf("read the counters of packets: %w", err)
+		return sum, fmt.Errorf("read the counters of packets: %w", err)
 	}
 	for _, e := range elements {
 		if e.Counter == nil {
-			return c, errors.New("the kernel answers without counts of packets")
+			return sum, errors.New("the kernel answers without counts of packets")
 		}
 		if bytes.HasPrefix(e.Key, from.AsSlice()) {
-			c.passed += e.Counter.Packets
-			c.bytes += e.Counter.Bytes
+			sum.Packets += e.Counter.Packets
+			sum.Bytes += e.Counter.Bytes
 		}
 	}
-	snmp, err := os.ReadFile("/proc/net/snmp")
-	c.resets, c.rejected = sumOf(string(snmp), "EstabResets"), sumOf(string(snmp), "InCsumErrors")
-	return c, err
+	return sum, nil
 }
 
 // sumOf adds up a counter over the protocols of /proc/net/snmp (RFC 4022, RFC 4113). One that

@@ -53,6 +53,7 @@ const (
 // Only the program does these.
 const (
 	Call     Op = "call"     // make a request of the peer N by TCP
+	Truncate Op = "truncate" // cut the file Name to N bytes
 	Linger   Op = "linger"   // do not end after SIGTERM
 	Open     Op = "open"     // have N more files open at once
 	Allocate Op = "allocate" // have N more bytes of memory at once

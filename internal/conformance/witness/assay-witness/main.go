@@ -146,6 +146,8 @@ func (n *node) do(q witness.Request) witness.Reply {
 	switch path := filepath.Join(n.dir, q.Name); q.Op {
 	case witness.Append:
 		err = appendTo(path, q.Data)
+	case witness.Truncate:
+		err = os.Truncate(path, int64(q.N))
 	case witness.Sync:
 		err = syncFile(path)
 	case witness.Read:

@@ -90,7 +90,7 @@ func (l *Logged) rollBack(path string, info fs.FileInfo, durable time.Time, o ou
 	u := undoLog{pending: leadingTo(info.Size(), parseLog(log))}
 	l.felt.Served[harness.DiskWrite] += uint64(max(len(u.pending), 1)) // at least
 	u.commit(u.until(durable))
-	if u.file, err = os.OpenFile(path, os.O_WRONLY, 0); err != nil {
+	if u.file, err = os.OpenFile(path, os.O_RDWR, 0); err != nil {
 		return err
 	}
 	return errors.Join(u.losePower(o, &l.felt), u.file.Close(), os.Remove(name))

@@ -1,6 +1,7 @@
 package faultfs
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"maps"
@@ -160,6 +161,7 @@ func (u *undoLog) losePower(o outage.Outage, felt *harness.Felt) (err error) {
 			err = errors.Join(err, u.restore(w.within(0, size)))
 		}
 		err = errors.Join(err, u.file.Truncate(size))
+		err = errors.Join(err, u.checkUndone(u.pending[0]))
 	}
 	for _, patches := range u.dropped {
 		for _, p := range slices.Backward(patches) {
@@ -170,6 +172,21 @@ func (u *undoLog) losePower(o outage.Outage, felt *harness.Felt) (err error) {
 	felt.Unsynced += uint64(unsynced + len(u.dropped))
 	felt.Lost += uint64(u.writes() + len(u.dropped))
 	return err
+}
+
+// checkUndone sees that the file's size, and the place of a write, are as they were before it.
+func (u *undoLog) checkUndone(w write) error {
+	p := w.within(0, w.size)
+	now := make([]byte, len(p.old))
+	_, errRead := u.file.ReadAt(now, p.off)
+	info, errStat := u.file.Stat()
+	if err := errors.Join(errRead, errStat); err != nil {
+		return err
+	}
+	if info.Size() != w.size || !bytes.Equal(now, p.old) {
+		return errors.New("a write that was to be lost is still there")
+	}
+	return nil
 }
 
 // tear makes the first sectors of the oldest pending write durable, if the outage has it so.

@@ -97,10 +97,23 @@ func (l *Limited) Pressure() (harness.Pressure, error) {
 	})
 }
 
-// Lift puts the original limits back, also where a new process has inherited a low one. A limit
-// that a process has chosen meanwhile stays.
+// Lift puts the original limits back, and sees that the kernel has them.
 func (l *Limited) Lift() error {
 	l.failures.close()
+	if err := l.restore(); err != nil {
+		return err
+	}
+	return l.each(func(p proctree.Process, now unix.Rlimit) error {
+		if c := l.changes[p.PID]; now.Cur == c.set && c.set < min(c.original, now.Max) {
+			return fmt.Errorf("the limit is still %d, and was %d", now.Cur, c.original)
+		}
+		return nil
+	})
+}
+
+// restore puts the original limits back, also where a new process has inherited a low one. A limit
+// that a process has chosen meanwhile stays.
+func (l *Limited) restore() error {
 	inherited := map[uint64]uint64{} // not by parent: that may be gone
 	for _, c := range l.changes {
 		inherited[c.set] = max(inherited[c.set], c.original)
