@@ -129,14 +129,7 @@ const diskPatience = 2 * time.Second
 
 // ProveApplied waits until a call of one of the nodes has failed.
 func (f *FailingDisk) ProveApplied(ctx context.Context, w harness.World) (string, error) {
-	err := watch(ctx, w, diskPatience, func() (bool, error) {
-		failed, err := f.failed(ctx, w)
-		return len(failed) > 0, err
-	})
-	if err != nil {
-		return "", err
-	}
-	return f.ProveInForce(ctx, w)
+	return proveOnceMet(ctx, w, f, diskPatience, f.failed)
 }
 
 // ProveInForce looks at all calls since the fault was applied. It does not ask for new

@@ -101,14 +101,7 @@ func (s *Shortage) Apply(ctx context.Context, w harness.World, lease time.Durati
 
 // ProveApplied waits until one of the nodes has met its limit.
 func (s *Shortage) ProveApplied(ctx context.Context, w harness.World) (string, error) {
-	err := watch(ctx, w, feltPatience, func() (bool, error) {
-		met, err := s.met(ctx, w)
-		return len(met) > 0, err
-	})
-	if err != nil {
-		return "", err
-	}
-	return s.ProveInForce(ctx, w)
+	return proveOnceMet(ctx, w, s, feltPatience, s.met)
 }
 
 // ProveInForce sees that the limits are still there, and counts how often they were met.

@@ -168,7 +168,6 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 	after, err := os.ReadFile(d.PagePath())
 	require.NoError(t, err)
 	require.Equal(t, string(before), string(after))
-	require.NoFileExists(t, filepath.Join(d.Path(), ".index.html.tmp"))
 }
 
 func TestReplayCommandIsQuoted(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
 	"github.com/assay-chaos/assay/internal/sources"
+	"github.com/assay-chaos/assay/internal/whole"
 )
 
 const agentPackage = "github.com/assay-chaos/assay/harness/docker/agent/assay-agent"
@@ -156,23 +157,9 @@ func goBuild(ctx context.Context, from, pkg, arch string) ([]byte, error) {
 	}
 	program, err := os.ReadFile(out)
 	if err == nil && kept != "" && !bytes.Equal(program, last) {
-		_ = replaceFile(kept, program) // or else the next build links again
+		_ = whole.WriteSynced(kept, whole.Bytes(program)) // or else the next build links again
 	}
 	return program, err
-}
-
-// replaceFile lets nobody see a part of the content, not even after a crash.
-func replaceFile(path string, content []byte) error {
-	f, err := os.CreateTemp(filepath.Dir(path), "new-")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name())
-	_, err = f.Write(content)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
 }
 
 // keptProgram is the file for the last build of a package, or "" if the user has no cache.

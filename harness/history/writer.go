@@ -5,8 +5,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
+
+	"github.com/assay-chaos/assay/internal/whole"
 )
 
 // encoder turns events into payload bytes. It checks nothing: see Recorder and
@@ -259,22 +259,7 @@ func (o *Op) completed() bool {
 // WriteFile writes a whole history to a file, which appears complete or not at
 // all.
 func WriteFile(path string, h *History) error {
-	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.tmp")
-	if err != nil {
-		return fmt.Errorf("write history %s: %w", path, err)
-	}
-	err = Encode(f, h)
-	if cerr := f.Close(); err == nil {
-		err = cerr
-	}
-	if err == nil {
-		err = os.Chmod(f.Name(), 0o644)
-	}
-	if err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		os.Remove(f.Name())
+	if err := whole.Write(path, func(w io.Writer) error { return Encode(w, h) }); err != nil {
 		return fmt.Errorf("write history %s: %w", path, err)
 	}
 	return nil

@@ -1,7 +1,6 @@
 package rundir
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -20,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/whole"
 	"github.com/assay-chaos/assay/internal/words"
 )
 
@@ -133,10 +133,7 @@ func (d *Dir) WriteLog(node int, log []byte) error {
 		return explain("making the directory for logs", err)
 	}
 	name := filepath.Join(logsDir, "node-"+strconv.Itoa(node)+".log")
-	return d.write(name, func(w io.Writer) error {
-		_, err := w.Write(log)
-		return err
-	})
+	return d.write(name, whole.Bytes(log))
 }
 
 // WriteKeyPage stores a picture of one key that render draws, and gives the
@@ -164,7 +161,7 @@ func (d *Dir) writeCounterexamples(run *Run) error {
 		err := exchange.Export(&text, h, exchange.JSONL)
 		name := CounterexamplePrefix + FileWord(string(r.Claim))
 		if err == nil {
-			err = d.write(name+".jsonl", func(w io.Writer) error { _, err := text.WriteTo(w); return err })
+			err = d.write(name+".jsonl", whole.Bytes(text.Bytes()))
 		} else {
 			err = d.write(name+".assay", func(w io.Writer) error { return history.Encode(w, h) })
 		}
@@ -202,12 +199,16 @@ func (d *Dir) counterexamples() ([]string, error) {
 
 // write makes a file appear whole or not at all, replacing an older one.
 func (d *Dir) write(name string, render func(io.Writer) error) error {
-	return writeWhole(filepath.Join(d.path, name), name, !d.NoSync, render)
+	write := whole.WriteSynced
+	if d.NoSync {
+		write = whole.Write
+	}
+	return explain("writing "+name, write(filepath.Join(d.path, name), render))
 }
 
 // WriteFile writes a file that appears complete or not at all.
 func WriteFile(path string, render func(io.Writer) error) error {
-	return writeWhole(path, filepath.Base(path), true, render)
+	return explain("writing "+filepath.Base(path), whole.WriteSynced(path, render))
 }
 
 // WriteJSON writes such a file, for people and programs.
@@ -220,34 +221,6 @@ func encodeJSON(v any) func(io.Writer) error {
 		enc.SetEscapeHTML(false) // a file for people and jq, not part of a page
 		return enc.Encode(v)
 	}
-}
-
-// writeWhole writes a file that appears complete or not at all; name is what
-// errors call it.
-func writeWhole(path, name string, sync bool, render func(io.Writer) error) (err error) {
-	tmp := filepath.Join(filepath.Dir(path), "."+filepath.Base(path)+".tmp")
-	f, err := os.OpenFile(tmp, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o644)
-	if err != nil {
-		return explain("writing "+name, err)
-	}
-	defer func() {
-		if err != nil {
-			_ = f.Close()
-			_ = os.Remove(tmp) // what is left of it is worth nothing
-		}
-	}()
-	buf := bufio.NewWriterSize(f, 64<<10)
-	if err := render(buf); err != nil {
-		return explain("writing "+name, err)
-	}
-	err = buf.Flush()
-	if err == nil && sync { // else a power cut could leave the new name with no content
-		err = f.Sync()
-	}
-	if err := errors.Join(err, f.Close()); err != nil {
-		return explain("writing "+name, err)
-	}
-	return explain("writing "+name, os.Rename(tmp, path))
 }
 
 func (d *Dir) writeJSON(name string, v any) error {

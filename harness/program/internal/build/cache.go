@@ -19,7 +19,7 @@ import (
 
 	"golang.org/x/mod/semver"
 
-	"github.com/assay-chaos/assay/harness/program/internal/whole"
+	"github.com/assay-chaos/assay/internal/whole"
 )
 
 // cache is a directory that all processes of a user share. A file there is complete
@@ -159,7 +159,7 @@ func (l latest) keep(built string, from inputs) (file, hash string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	if err := whole.Write(l.name(), b); err != nil {
+	if err := whole.Write(l.name(), whole.Bytes(b)); err != nil {
 		return "", "", err
 	}
 	return l.program(hash), hash, l.use(hash)
