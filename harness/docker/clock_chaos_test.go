@@ -61,7 +61,7 @@ func clockKeepsItsDrift(t *testing.T, w *docker.World) {
 
 // shellSystem's server is the child of a shell, which starts it again when it ends.
 // Neither is root.
-type shellSystem struct{ testSystem }
+type shellSystem struct{ notRoot }
 
 func (s shellSystem) Image(ctx context.Context, arch string) (docker.Image, error) {
 	libraries, err := exec.CommandContext(ctx, "ldd", "/bin/sh").Output()
@@ -74,12 +74,6 @@ func (s shellSystem) Image(ctx context.Context, arch string) (docker.Image, erro
 	}
 	img.Entrypoint = []string{"/bin/sh", "-c", `while :; do /testnode "$@"; done`, "sh"}
 	return img, err
-}
-
-func (s shellSystem) Container(node int, peers []docker.Peer) docker.Container {
-	c := s.testSystem.Container(node, peers)
-	c.User = "1000"
-	return c
 }
 
 func TestClockBehindAShell(t *testing.T) {

@@ -314,3 +314,20 @@ func BenchmarkSyncedAppends(b *testing.B) {
 		b.ReportMetric(float64(b.N*pages)/d.Seconds(), disk+"-appends/s")
 	}
 }
+
+// notRoot runs as a user who owns nothing of its image.
+type notRoot struct{ testSystem }
+
+func (s notRoot) Container(node int, peers []docker.Peer) docker.Container {
+	c := s.testSystem.Container(node, peers)
+	c.User = "1000"
+	return c
+}
+
+func TestAnyUserWritesItsDataDir(t *testing.T) {
+	for _, faulty := range []bool{false, true} {
+		d := onDisk{t, start(t, docker.Config{Nodes: 1, System: notRoot{}, FaultyDisks: faulty})}
+		require.NoError(t, d.append("a", "", 1))
+		require.Equal(t, 1, d.pages("a"))
+	}
+}

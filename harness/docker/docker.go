@@ -123,7 +123,9 @@ type Container struct {
 	// Files are on the node's disk before its first start, beside those of the image: its
 	// configuration.
 	Files []File
-	User  string
+	// User runs the process: "1000", or a name that the image knows. In an image of Files its
+	// DataDir is then writable by all; the files that are given stay root's.
+	User string
 
 	// Mounts are files and directories of the engine's machine. No fault acts on them.
 	Mounts []Mount

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -70,6 +71,26 @@ func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf f
 	}
 	e.removeOldImages(ctx, name, ref)
 	return ref, nil
+}
+
+// useImage finds or makes the nodes' image.
+func (w *World) useImage(ctx context.Context, img Image) (err error) {
+	img.Files = slices.Concat(img.Files, w.openDataDirs())
+	w.image = img
+	w.nodeImage, err = w.engine.ensureImage(ctx, "node", img, w.cfg.Logf)
+	return err
+}
+
+// openDataDirs returns the directories that an image of files needs so that nodes with a User can
+// write: all its files are root's, and a volume takes its permissions from the image.
+func (w *World) openDataDirs() (dirs []File) {
+	for _, n := range w.nodes {
+		dir := path.Clean(n.run.DataDir)
+		if w.image.Ref == "" && n.run.User != "" && n.run.DataDir != "" && !slices.ContainsFunc(dirs, func(f File) bool { return f.Path == dir }) {
+			dirs = append(dirs, File{Path: dir, Mode: fs.ModeDir | 0o777})
+		}
+	}
+	return dirs
 }
 
 // key stands for the content of an image of files. Every start computes it, so it takes
@@ -158,12 +179,15 @@ func imageTar(files []File) ([]byte, error) {
 		if err := addParents(w, name, isDir); err != nil {
 			return nil, fmt.Errorf("file %q: %w", f.Path, err)
 		}
-		isDir[name] = false
+		kind := byte(tar.TypeReg)
+		if isDir[name] = f.Mode.IsDir(); isDir[name] {
+			kind = tar.TypeDir
+		}
 		data, err := f.Content()
 		if err != nil {
 			return nil, fmt.Errorf("file %q: %w", f.Path, err)
 		}
-		if err := w.WriteHeader(&tar.Header{Typeflag: tar.TypeReg, Name: name, Mode: f.mode(), Size: int64(len(data))}); err != nil {
+		if err := w.WriteHeader(&tar.Header{Typeflag: kind, Name: name, Mode: f.mode(), Size: int64(len(data))}); err != nil {
 			return nil, fmt.Errorf("file %q: %w", f.Path, err)
 		}
 		if _, err := w.Write(data); err != nil {

@@ -116,8 +116,7 @@ func (w *World) prepareUndoLog(ctx context.Context) (binds []string, err error) 
 		}
 		binds = append(binds, name+":"+path.Join(agent.DiskLogs, strconv.Itoa(n.number)))
 	}
-	w.nodeImage, err = w.engine.ensureImage(ctx, "node", image, w.cfg.Logf)
-	return binds, err
+	return binds, w.useImage(ctx, image)
 }
 
 func (w *World) undoVolumeName(n *node) string { return w.volumeName(n) + "-undo" }

@@ -229,6 +229,11 @@ func (w *World) bringUp(ctx context.Context) error {
 		}
 		tasks = append(tasks, func() error { return w.startNode(ctx, n, direct) })
 	}
+	if len(w.openDataDirs()) > 0 { // they were not known when the image was made
+		if err := w.useImage(unbounded, w.image); err != nil {
+			return err
+		}
+	}
 	if err := w.startDisks(unbounded); err != nil { // it may have to build
 		return err
 	}
@@ -254,9 +259,7 @@ func (w *World) images(ctx context.Context) error {
 			if err != nil {
 				return fmt.Errorf("image of %s: %w", w.cfg.System.Name(), err)
 			}
-			w.image = image
-			w.nodeImage, err = w.engine.ensureImage(ctx, "node", image, w.cfg.Logf)
-			return err
+			return w.useImage(ctx, image)
 		},
 	)
 }
