@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/checktest"
 	"github.com/assay-chaos/assay/checkers/internal/system"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 )
 
 func TestNoCrash(t *testing.T) {
@@ -36,11 +37,12 @@ func TestNoCrash(t *testing.T) {
 		{"a node that does not start, and says why", &harness.Account{Nodes: 3, Crashes: []harness.Crash{refused, panicked, panicked}}, Broken,
 			"node 0 refused to start, 4 s into the run; its log ends: record 7 is damaged (the first of 3 crashes, of 2 nodes)"},
 		{"a node that stops when its disk fails", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped}}, Held,
-			"a process ended only when its disk had failed (1 time): after EIO node 1 exited with status 1, 1 s into the run"},
+			"a process ended only over a fault (1 time): after EIO node 1 exited with status 1, 1 s into the run"},
 		{"a node that refuses damaged files", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, At: 1e9, How: "refused to start", Damaged: true}}}, Held,
-			"a process ended only when its disk had failed (1 time): after damage to its files node 1 refused to start, 1 s into the run"},
-		{"a node that a fault leaves no memory", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, How: harness.OOMKilled, OutOf: harness.Memory}}}, Held,
-			"a process ended only over a fault (1 time): under a limit of memory, node 1 was killed for want of memory"},
+			"a process ended only over a fault (1 time): after damage to its files node 1 refused to start, 1 s into the run"},
+		{"each excuse is told", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped, {Node: 1, At: 2e9, How: harness.OOMKilled, OutOf: harness.Memory}, stopped}}, Held,
+			"a process ended only over a fault (3 times): after EIO node 1 exited with status 1, 1 s into the run (the first of 2 crashes, of 1 node); " +
+				"under a limit of memory node 1 was killed for want of memory, 2 s into the run"},
 		{"that excuses no other", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped, refused}}, Broken,
 			"node 0 refused to start, 4 s into the run; its log ends: record 7 is damaged"},
 		{"without a log", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, How: "was killed for want of memory", At: 1e9}}}, Broken,
@@ -62,4 +64,25 @@ func TestJudgeNoCrashOfEveryRun(t *testing.T) {
 	require.Equal(t, NoCrash, results[2].Claim)
 	require.Equal(t, Broken, Overall(results))
 	require.Len(t, Judge(in, []Claim{NoCrash}, Budget{}, JudgeOptions{}), 2, "judged once")
+}
+
+// Node 1 is damaged from 2 s to 3 s, and ends at 9 s.
+func TestDamageExcusesNoProcessThatHasServedOnIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		variant string
+		op      history.Op
+		want    Verdict
+	}{
+		"it has served":      {"truncate", history.Op{Node: 1, Call: 4e9, Outcome: history.OK}, Unknown},
+		"the one before has": {"truncate", history.Op{Node: 1, Call: 1e9, Outcome: history.OK}, Held},
+		"another node has":   {"truncate", history.Op{Node: 0, Call: 4e9, Outcome: history.OK}, Held},
+		"for a moment only":  {"rollback", history.Op{Node: 1, Call: 8.5e9, Outcome: history.OK}, Held},
+		"it never answered":  {"rollback", history.Op{Node: 1, Call: 4e9, Outcome: history.Info}, Held},
+		"a scrub finds it":   {"bitflip", history.Op{Node: 1, Call: 4e9, Outcome: history.OK}, Held},
+	} {
+		c.op.Return = c.op.Call + 1
+		h := &history.History{Ops: []history.Op{c.op}, Faults: []history.Fault{{Kind: "disk", Nodes: []int{1}, Start: 2e9, End: 3e9}}}
+		a := &harness.Account{Planned: []harness.PlannedFault{{ID: new(int), Variant: c.variant}}, Crashes: []harness.Crash{{Node: 1, At: 9e9, Damaged: true}}}
+		require.Equal(t, c.want, system.CheckNoCrash(Input{History: h, Account: a}, Budget{}).Verdict, name)
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/words"
 )
 
@@ -18,7 +19,7 @@ import (
 // the cluster. What faults kill is no crash. Nor is it one to stop on purpose when a fault
 // lets the disk fail or has damaged the files, which is the safe thing to do:
 // that is told, and the claim holds. So it is with a process that ends over the limit of a
-// fault, of memory or of descriptors.
+// fault, of memory or of descriptors. The claim is unknown if damage is only a [doubtful] excuse.
 //
 // A history does not show it: the run's account does.
 func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
@@ -29,26 +30,79 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 		return res
 	}
 	crashed := slices.DeleteFunc(slices.Clone(a.Crashes), harness.Crash.Excused)
-	short := slices.IndexFunc(a.Crashes, func(c harness.Crash) bool { return c.OutOf != "" })
+	doubted := slices.DeleteFunc(slices.Clone(a.Crashes), func(c harness.Crash) bool { return !doubtful(in, c) })
 	switch {
 	case len(crashed) > 0:
 		res.Verdict, res.Violations = verdict.Broken, len(crashed)
 		res.Reason = crashes(crashed)
 	case a.Unwatched != "":
 		res.Reason = "whether a process ended by itself could not be found out: " + a.Unwatched
-	case short >= 0:
-		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("a process ended only over a fault (%s): under a limit of %s, node %d %s",
-			words.Plural(len(a.Crashes), "time"), a.Crashes[short].OutOf, a.Crashes[short].Node, a.Crashes[short].How)
+	case len(doubted) > 0:
+		res.Reason = "a process served on damaged files before it ended, so they need not be the cause: " + crashes(doubted)
 	case len(a.Crashes) > 0:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("a process ended only when its disk had failed (%s): after %s %s",
-			words.Plural(len(a.Crashes), "time"), cmp.Or(a.Crashes[0].DiskError, "damage to its files"), crashes(a.Crashes[:1]))
+		res.Reason = fmt.Sprintf("a process ended only over a fault (%s): %s", words.Plural(len(a.Crashes), "time"), excuses(a.Crashes))
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("no process of %s ended by itself", words.Plural(a.Nodes, "node"))
 	}
 	return res
+}
+
+// doubtful reports whether a process that has ended on damaged files had accepted them: they were
+// damaged before it started, and it served a client more than [harness.GivingUp] before its end.
+// It is not accused either, since a store may read a file late, or hear from a peer what it lacks.
+func doubtful(in verdict.Input, c harness.Crash) bool {
+	if !c.Damaged || c.OutOf != "" || in.History == nil {
+		return false
+	}
+	var started int64 // at the latest
+	for _, f := range in.History.Faults {
+		if f.Start > c.At || !slices.Contains(f.Nodes, c.Node) {
+			continue
+		}
+		if spoils(in.Account, f.ID) {
+			return false
+		}
+		if slices.Contains([]string{"kill", "power", "disk", "resource"}, f.Kind) { // healing may start a process
+			started = max(started, f.End)
+		}
+	}
+	return slices.ContainsFunc(in.History.Ops, func(o history.Op) bool {
+		return int(o.Node) == c.Node && Served(&o) && o.Call > started && o.Return < c.At-int64(harness.GivingUp)
+	})
+}
+
+// spoils reports whether a fault damages records in place, which shows only when they are read.
+func spoils(a *harness.Account, fault int) bool {
+	return slices.ContainsFunc(a.Planned, func(p harness.PlannedFault) bool {
+		return p.ID != nil && *p.ID == fault && (p.Variant == "bitflip" || p.Variant == "zero")
+	})
+}
+
+// excuses tells each excuse of each node, with the first crash that had it.
+func excuses(all []harness.Crash) string {
+	type group struct {
+		node   int
+		excuse string
+	}
+	var order []group
+	of := map[group][]harness.Crash{}
+	for _, c := range all {
+		g := group{c.Node, "after " + cmp.Or(c.DiskError, "damage to its files")}
+		if c.OutOf != "" {
+			g.excuse = "under a limit of " + string(c.OutOf)
+		}
+		if of[g] == nil {
+			order = append(order, g)
+		}
+		of[g] = append(of[g], c)
+	}
+	told := make([]string, len(order))
+	for i, g := range order {
+		told[i] = g.excuse + " " + crashes(of[g])
+	}
+	return strings.Join(told, "; ")
 }
 
 // crashes tells the first crash, and how many there are.
