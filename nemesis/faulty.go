@@ -8,7 +8,7 @@ import (
 )
 
 // MostFaulty returns the largest set of nodes that were faulty at one time in a run of the
-// episodes, ascending. A fault counts from when it was applied until it was healed, if it was
+// episodes, ascending. A fault counts from when it was applied until it was healed, as far as it was
 // proved to take effect. Faulty are the nodes that a fault strikes, and the fewest others without
 // which no link is cut or bad: the minority of a partition, say. A node that may have
 // forgotten something, or has ended over damaged files, is faulty for the rest of the run.
@@ -19,14 +19,16 @@ func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 	var spans []span
 	for i, p := range run.Account.Planned {
 		at := slices.IndexFunc(run.History.Faults, func(f history.Fault) bool { return p.ID != nil && f.ID == *p.ID })
-		if at < 0 || !run.History.Faults[at].Effect.OK {
+		if at < 0 {
 			continue
 		}
 		s := span{run.History.Faults[at].Start, run.History.Faults[at].End, episodes[i].Fault}
 		if aim := episodes[i].Aim; aim != nil && p.Leader != nil && *p.Leader >= 0 && *p.Leader < len(aim.Faults) {
 			s.fault = aim.Faults[*p.Leader]
 		}
-		spans = append(spans, s)
+		if s.fault = tookEffect(s.fault, &run.History.Faults[at]); s.fault != nil {
+			spans = append(spans, s)
+		}
 	}
 	for _, c := range run.Account.Crashes {
 		if c.Damaged {
@@ -34,6 +36,21 @@ func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 		}
 	}
 	return peak(spans)
+}
+
+// tookEffect returns what a fault was proved to be, or nil. One that stops nodes and has failed to
+// do more, such as to tear a write, was still a kill if its healing has found new processes.
+func tookEffect(f harness.Fault, record *history.Fault) harness.Fault {
+	if record.Effect.OK {
+		return f
+	}
+	switch f.(type) {
+	case *Kill, *Power, *Amnesia:
+		if record.Recovery.OK {
+			return &Kill{Targets: f.Nodes()}
+		}
+	}
+	return nil
 }
 
 // span is a fault that is in force in [from, to).

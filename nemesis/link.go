@@ -110,6 +110,7 @@ func (l *Link) Heal(ctx context.Context, w harness.World) error {
 // ProveHealed looks at the messages since: none is struck.
 func (l *Link) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	t, err := l.await(ctx, w, harness.Impairment{}, feltWatch)
+	t.healed = true
 	return proved(err, t.String())
 }
 
@@ -180,6 +181,7 @@ type tally struct {
 	transit          time.Duration
 	met              uint64 // messages that show what the links do
 	how              string // they do so
+	healed           bool
 }
 
 func (t *tally) add(c harness.Carried) {
@@ -214,6 +216,9 @@ func (t tally) String() string {
 		return "the links are as they were set, and the system has sent nothing over them since"
 	}
 	text := fmt.Sprintf("of %s own messages on these links %d of %d %s", t.whose, t.met, t.sent, t.how)
+	if t.healed && t.met < t.sent { // the rest is on its way, or has nobody to take it
+		text = fmt.Sprintf("of %s own %d messages on these links none was struck, and %d %s so far", t.whose, t.sent, t.met, t.how)
+	}
 	if t.overflow > 0 {
 		text += fmt.Sprintf(", and %d found the queue full", t.overflow)
 	}

@@ -118,3 +118,13 @@ func TestOnlyOwnDamageExcuses(t *testing.T) {
 	require.False(t, harness.Felt{Lost: 1}.Betrayed(), "an honest loss of power is no damage")
 	require.False(t, harness.Felt{IgnoredSyncs: 1}.Betrayed(), "nor is a lie that has cost nothing")
 }
+
+func TestHealedLinkWithMessagesOnTheirWay(t *testing.T) {
+	f := &nemesis.Link{Links: []harness.Link{{From: 0, To: 1}}, Impairment: harness.Impairment{Effect: harness.LinkLoss, Share: 1}}
+	var evidence string
+	require.NoError(t, reporting{carried: harness.Carried{Sent: 3, Arrived: 1}}.prove(t, f, func(ctx context.Context, w harness.World) (_ string, err error) {
+		evidence, err = f.ProveHealed(ctx, w)
+		return evidence, err
+	}))
+	require.Contains(t, evidence, "3 messages on these links none was struck, and 1 arrived unharmed so far")
+}

@@ -158,3 +158,10 @@ func TestLeaderNamesItself(t *testing.T) {
 	resigned := func(_ time.Duration, node int) int { return []int{-1, 0, 0}[node] }
 	require.Empty(t, executed(t, ledSpec(t, "abd", "kill:leader@1x", resigned)).Run.History.Faults)
 }
+
+func TestUnprovedLossOfPowerTakesNodesDown(t *testing.T) {
+	s := spec("abd", "power:names:all@1x", 1)
+	out := executed(t, s)
+	require.False(t, out.Run.History.Faults[0].Effect.OK)
+	require.Equal(t, &results.Severity{Faulty: []int{0, 1, 2}}, out.Severity())
+}
