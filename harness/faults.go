@@ -208,6 +208,7 @@ func (r *run) episode(ctx context.Context, i int, begin int64) {
 	if err == nil && change != nil {
 		err = r.step(ctx, func(ctx context.Context) error {
 			more, err := r.proveJoined(ctx, running, change.Change().Add)
+			r.roster.leave(change.Change().Remove) // the only member had to stay until now
 			evidence += more
 			return err
 		})

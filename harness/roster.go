@@ -53,7 +53,7 @@ func (o *roster) leave(nodes []int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	left := slices.DeleteFunc(slices.Clone(o.nodes), func(n int) bool { return slices.Contains(nodes, n) })
-	if len(nodes) > 0 && len(left) > 0 {
+	if len(left) < len(o.nodes) && len(left) > 0 {
 		o.nodes = left
 		o.changes.Add(1)
 	}

@@ -42,3 +42,26 @@ func TestCheckKnowsWhatWasSurvivable(t *testing.T) {
 	require.Equal(t, 2, code, complaint)
 	require.Contains(t, out, `"severity":{"survivable":true`)
 }
+
+func TestCheckJudgesWhatItKeptOfARunAlike(t *testing.T) {
+	dir := t.TempDir()
+	_, complaint, code := assay(t, dir, "run", "--setting", "abd", "--nemesis", "kill", "--seed", "1", "--duration", "8s", "--rate", "100", "--out", "runs")
+	require.Zero(t, code, complaint)
+	check := func(from, to string, flags ...string) string {
+		out, complaint, code := assay(t, dir, append([]string{"check", "-v", "--out", to, from + "/sim-abd-kill-1"}, flags...)...)
+		require.Zero(t, code, complaint)
+		_, out, _ = strings.Cut(out, ":")
+		out, _, _ = strings.Cut(out, "kept in")
+		return out
+	}
+	require.Equal(t, check("runs", "a"), check("a", "b"))
+	byItself := check("runs", "c", "--model", "register")
+	require.Equal(t, byItself, check("c", "d"))
+	require.Equal(t, byItself, check("d", "e"))
+}
+
+func TestEachNodeHasAClient(t *testing.T) {
+	out, _, code := assay(t, t.TempDir(), "run", "--nodes", "7", "--nemesis", "kill", "--seed", "1", "--duration", "8s", "--rate", "100")
+	require.Zero(t, code, out)
+	require.Contains(t, out, "7 clients")
+}

@@ -335,6 +335,9 @@ func (k *check) keep(name string, run *results.Run) error {
 	run.Test = results.Test{Name: name, Plan: results.Plan{Workload: k.opts.Model, Claims: k.claims}, Assay: results.ThisBuild(),
 		Replay: slices.Concat(results.Program(), []string{"check"}, k.flags, []string{name})}
 	run.Test.Survives = k.record.Survives
+	if k.of != nil && !k.listed { // it was judged as that run, and has to be so again
+		run.Test = k.record
+	}
 	sum := run.History.Hash()
 	run.Verdicts.HistoryHash = hex.EncodeToString(sum[:])
 	if err := dir.WriteTest(run.Test); err != nil {
@@ -349,6 +352,11 @@ func (k *check) keep(name string, run *results.Run) error {
 	}
 	if err := dir.WriteVerdicts(*run.Verdicts); err != nil {
 		return err
+	}
+	if run.Account != nil {
+		if err := dir.WriteAccount(run.Account); err != nil {
+			return err
+		}
 	}
 	if run.Replicas != nil {
 		run.Replicas.Of = run.Verdicts.HistoryHash

@@ -31,6 +31,9 @@ func (k *check) ofRun(name string) error {
 	}
 	if k.opts.Model == "" {
 		k.opts, k.initial = opts, cmp.Or(k.initial, initial)
+		if earlier := run.Test.Replay; ok && !k.listed { // what is kept of this check has to be read alike
+			k.flags = slices.Concat(earlier[commandAt(earlier)+1:len(earlier)-1], k.flags)
+		}
 	}
 	if !k.listed && len(run.Test.Claims) > 0 {
 		k.claims = run.Test.Claims
@@ -63,6 +66,9 @@ func checkedBefore(t *results.Test) (opts checkers.Options, initial string, ok b
 // one before its flags and arguments. It is 0 where there is none.
 func commandAt(words []string) int {
 	at := slices.IndexFunc(words, func(w string) bool { return strings.HasPrefix(w, "-") })
+	if at < 0 { // no flags, and one argument
+		at = len(words) - 1
+	}
 	return max(at-1, 0)
 }
 

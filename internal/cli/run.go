@@ -130,6 +130,9 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 	if !flags.Changed("nodes") {
 		s.MakeRoom()
 	}
+	if !flags.Changed("clients") {
+		s.Clients = s.UsualClients()
+	}
 	if slices.Contains(s.Claims, experiment.AllClaims) {
 		s.Claims = s.Judged()
 	}

@@ -118,6 +118,7 @@ func (k *test) prepare(world, workload string) error {
 		s.Nemesis = s.Usual(cmp.Or(s.Nemesis, usualNemesis))
 	}
 	s.MakeRoom()
+	s.Clients = max(s.Clients, s.UsualClients())
 	switch {
 	case k.opts.breaks != "":
 		s.Claims = []checkers.Claim{k.opts.breaks}

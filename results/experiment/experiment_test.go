@@ -357,6 +357,7 @@ func TestValidateNamesTheField(t *testing.T) {
 		"--keys 0: take 1 to 1000000":     func(s *experiment.Spec) { s.Keys = 0 },
 		"--rate -1: take 0 to 1000000":    func(s *experiment.Spec) { s.Rate = -1 },
 		"--duration 0s: ":                 func(s *experiment.Spec) { s.SetDuration(0) },
+		"no majority is left":             func(s *experiment.Spec) { s.Nodes, s.Nemesis = 2, "replace" },
 		"R is 4":                          func(s *experiment.Spec) { s.R = 4 },
 		"W is 4":                          func(s *experiment.Spec) { s.W = 4 },
 		"4 replicas":                      func(s *experiment.Spec) { s.N = 4 },
@@ -379,4 +380,18 @@ func TestUnwritableDirectoryFailsTheRun(t *testing.T) {
 	out, err := experiment.Execute(t.Context(), spec("abd", "", 1), experiment.Options{Dir: dir})
 	require.Error(t, err)
 	require.Equal(t, results.ExitFailed, results.ExitStatus(out.Verdict, err))
+}
+
+func TestTheOnlyNodeIsReplacedAlive(t *testing.T) {
+	s := spec("abd", "replace:live", 1)
+	s.Nodes, s.Rate = 1, 1000
+	out := executed(t, s)
+	require.Equal(t, checkers.Held, out.Result(checkers.Recovers).Verdict, out.Story())
+	require.Contains(t, out.Result(checkers.Converges).Reason, "one replica only", "who has left is not asked")
+}
+
+func TestCommandNamesFewerClientsThanNodes(t *testing.T) {
+	s := spec("abd", "", 1)
+	s.Nodes, s.Clients = 7, 6
+	require.Contains(t, s.Command(), "--clients")
 }

@@ -28,7 +28,7 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	number(f, &s.N, "n", 0, MaxNodes, "0: all nodes", "replicas of a key (default: all nodes)")
 	number(f, &s.R, "r", 0, MaxNodes, "0: as the setting says", "replicas that a read waits for (default: as the setting says, for that many replicas)")
 	number(f, &s.W, "w", 0, MaxNodes, "0: as the setting says", "replicas that a write waits for (default: as the setting says, for that many replicas)")
-	number(f, &s.Clients, "clients", 1, 10_000, "", "operations in flight at most")
+	number(f, &s.Clients, "clients", 1, 10_000, "", "operations in flight at most; in a run, if not given, at least one for each node")
 	number(f, &s.Rate, "rate", 0, 1_000_000, "0: as fast as they go", "operations a second in all; 0: as fast as they go")
 	number(f, &s.Keys, "keys", 1, 1_000_000, "", "keys in use at a time")
 	number(f, &s.MaxOps, "max-ops", 0, 1_000_000_000, "0: no bound", "operations after which the clients stop; 0: no bound")
@@ -65,7 +65,7 @@ type bounded struct {
 // Command is the words that run it again: those flags whose value is not the default.
 func (s *Spec) Command() []string {
 	here, usual := *s, Default(s.Subject, s.World)
-	here.Workload = s.unusual()
+	here.Workload, usual.Clients = s.unusual(), s.UsualClients()
 	flags, defaults := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.SortFlags = false
 	here.Flags(flags)

@@ -182,6 +182,12 @@ func (s *Spec) MakeRoom() {
 	}
 }
 
+// UsualClients is how many clients there are unless the user says: at least one for each node.
+// Fewer go round, and may not come to every node within a short recovery.
+func (s *Spec) UsualClients() int {
+	return max(Default(s.Subject, s.World).Clients, min(s.Nodes, MaxNodes))
+}
+
 // replicas is how many replicas a key has: all nodes where the store has no other number.
 func (s *Spec) replicas(d *subject.Deployed) int { return cmp.Or(d.N, s.Nodes) }
 

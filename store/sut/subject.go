@@ -74,7 +74,7 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 			key := theory.RateKey(set, c, d.Faults)
 			return key, theory.Measured(key)
 		},
-		Wrong: p.Validate(d.Nodes),
+		Wrong: cmp.Or(p.Validate(d.Nodes), replaceable(d)),
 		Unfit: errors.Join(p.does(d), p.feels(d)),
 	}
 	out.SideReads, out.SideWrites = set.Sides()
@@ -120,6 +120,14 @@ func (p Profile) feels(d subject.Deployment) error {
 		if needs := f.Needs(); !p.Fsync && (needs == harness.CanDelayDisk || needs == harness.CanIgnoreSyncs) {
 			return fmt.Errorf("the setting %s never syncs, so it cannot feel a %s disk: leave %s out of --nemesis, or take a setting with fsync, such as --setting abd", p.Name, f.Variant, f.Told())
 		}
+	}
+	return nil
+}
+
+// replaceable refuses to lose a node without which the members cannot be changed.
+func replaceable(d subject.Deployment) error {
+	if d.Nodes < 3 && slices.ContainsFunc(d.Faults, nemesis.Spec.LosesDisk) {
+		return fmt.Errorf("with 1 of %d nodes lost, no majority is left to agree on its replacement: take --nodes 3, or replace:live", d.Nodes)
 	}
 	return nil
 }
