@@ -64,7 +64,7 @@ func prove(t *testing.T, s experiment.Spec, fault nemesis.Spec) {
 	s.Nemesis = fault.String() + "@0s-" + s.During.String()
 	switch fault.String() {
 	case "leave":
-		s.Nodes++
+		s.N, s.Nodes = s.Nodes, s.Nodes+1
 	case "disk:lying": // only a loss of power shows it
 		s.Nemesis = "disk:lying:all@0s-3s,power:unsynced:all@2s-3s"
 	}
