@@ -115,10 +115,16 @@ func (f *FailingDisk) Apply(ctx context.Context, w harness.World, lease time.Dur
 			return err
 		}
 		f.incarnations[i] = s.Incarnation
+		healthy, err := w.Felt(ctx, n)
+		if err != nil {
+			return err
+		}
 		if err := w.SetDisk(ctx, n, f.disk(), lease); err != nil {
 			return err
 		}
+		// Served calls count from now, failed ones from before: the first may be the node's last.
 		f.before[i], err = w.Felt(ctx, n)
+		f.before[i].Failed = healthy.Failed
 		return err
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/results/experiment"
 )
 
+// etcd allocates 64 MB of its log ahead, so it needs no space for a long time.
 func TestEveryFault(t *testing.T) {
-	faulttest.Every(t, subject, "linearizable", experiment.Docker, faulttest.Members)
+	faulttest.Every(t, subject, "linearizable", experiment.Docker, faulttest.Members, "disk:full")
 }

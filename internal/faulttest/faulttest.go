@@ -25,13 +25,14 @@ const simulatedOnly = "clock:timer-jump,clock:timer-drift"
 // alike are variants that differ from another one of their kind only in whom they strike.
 var alike = []string{"minority", "majority", "all", "halves", "bridge", "ring"}
 
-// unfelt takes nothing from a store that appends to the files it has, as all do in so short a run.
+// names takes nothing from a store that appends to the files it has, as all do in so short a run.
 // Package conformance has a program that feels it.
-const unfelt = "power:names"
+const names = "power:names"
 
 // Every runs each variant of each kind on a setting, in containers or in the local world. Those of the
-// nemesis list refused have to be refused; all others to take effect, to be felt, and to heal.
-func Every(t *testing.T, of *subject.Subject, setting, world, refused string) {
+// nemesis list refused have to be refused; all others to take effect, to be felt, and to heal. Variants
+// that the system has no reason to notice in a few seconds are named as unfelt, and are not run.
+func Every(t *testing.T, of *subject.Subject, setting, world, refused string, unfelt ...string) {
 	s := experiment.Default(of, world)
 	s.Setting, s.Seed, s.Rate, s.Claims = setting, 1, 300, []checkers.Claim{checkers.NoCrash}
 	s.Before, s.During, s.Recovery, s.Settle = time.Second, 3*time.Second, time.Second, time.Second
@@ -39,7 +40,7 @@ func Every(t *testing.T, of *subject.Subject, setting, world, refused string) {
 	all, err := s.Abilities(t.Context())
 	require.NoError(t, err)
 	for _, a := range all {
-		if slices.Contains(alike, a.Fault.Variant) || a.Fault.String() == unfelt {
+		if slices.Contains(alike, a.Fault.Variant) || slices.Contains(append(unfelt, names), a.Fault.String()) {
 			continue
 		}
 		t.Run(a.Fault.String(), func(t *testing.T) {
