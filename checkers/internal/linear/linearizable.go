@@ -5,6 +5,7 @@
 //	chain.go      the same with compare-and-sets
 //	levels.go     sets, lists and counters, by what was seen
 //	bounds.go     counters and banks, by the sums that are possible
+//	../monitor    queues, stacks, logs and other structures
 //	necessary.go  what every right history keeps, whatever is unknown
 //	sweep.go      a search in the order of time, for everything else
 //
@@ -20,6 +21,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers/internal/models"
+	"github.com/assay-chaos/assay/checkers/internal/monitor"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -84,6 +86,10 @@ func DecideDirectly(h *history.History, v view.View, m *models.Model, opts verdi
 		return decideCounter(h, v, opts)
 	case verdict.ModelBank:
 		return decideBank(h, v, opts)
+	}
+	if mon, ok := monitor.For(m.Name); ok {
+		r := mon.Decide(monitor.Input{History: h, View: v, Options: opts})
+		return Ruling{Verdict: r.Verdict, Why: r.Why, Proof: r.Proof, Violations: models.Truth(r.Verdict == verdict.Broken)}
 	}
 	return NotApplicable("there is none for the model %s", m.Name)
 }

@@ -7,6 +7,8 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/assay-chaos/assay/checkers/internal/models"
+	"github.com/assay-chaos/assay/checkers/internal/monitor"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -134,11 +136,17 @@ type grounds struct {
 	texts   bool
 	ledgers map[int32]*ledger
 	needs   map[int32][]need
+	// monitored says, by key, what the operations of a model with a monitor rest on.
+	monitored map[int32]monitor.Needs
 }
 
 // newGrounds reads the operations at the given places (ascending).
 func newGrounds(h *history.History, ops []int32, opts verdict.Options) *grounds {
 	g := &grounds{h: h, opts: opts, ledgers: make(map[int32]*ledger), needs: make(map[int32][]need)}
+	if m, ok := monitor.For(cmp.Or(opts.Model, models.GuessModel(h))); ok {
+		g.ask(m, ops)
+		return g
+	}
 	g.texts = len(h.Texts) > 0 && (opts.Model == "" || opts.Model == verdict.ModelKV)
 	for _, i := range ops {
 		o := &h.Ops[i]
@@ -161,6 +169,27 @@ func newGrounds(h *history.History, ops []int32, opts verdict.Options) *grounds 
 		l.order()
 	}
 	return g
+}
+
+// ask leaves it to a monitor to say what operations rest on.
+func (g *grounds) ask(m monitor.Monitor, ops []int32) {
+	byKey := make(map[int32][]int32)
+	for _, i := range ops {
+		key := g.h.Ops[i].Key
+		byKey[key] = append(byKey[key], i)
+	}
+	g.monitored = make(map[int32]monitor.Needs)
+	for key, idx := range byKey {
+		g.monitored[key] = m.Needs(monitor.Input{History: g.h, View: view.View{Ops: g.h.Ops, Idx: idx}, Options: g.opts})
+	}
+}
+
+// within returns what an operation rests on as one of a set.
+func (g *grounds) within(op int32, set opSet) []need {
+	if needs, ok := g.monitored[g.h.Ops[op].Key]; ok {
+		return []need{{op: op, ops: needs(op, set)}}
+	}
+	return g.of(op)
 }
 
 func (g *grounds) ledger(key int32) *ledger {
@@ -409,7 +438,7 @@ func (g *grounds) closed(set opSet) opSet {
 
 // grounded reports whether everything that an operation rests on is in a set.
 func (g *grounds) grounded(op int32, in map[int32]bool, set opSet) bool {
-	for _, n := range g.of(op) {
+	for _, n := range g.within(op, set) {
 		if !g.met(&n, in, set) {
 			return false
 		}
@@ -461,8 +490,9 @@ func (g *grounds) grown(ops opSet) opSet {
 	for again := true; again; {
 		again = false
 		slices.Sort(set)
-		for _, i := range slices.Clone(set) {
-			for _, n := range g.of(i) {
+		sofar := slices.Clone(set)
+		for _, i := range sofar {
+			for _, n := range g.within(i, sofar) {
 				if g.met(&n, in, set) {
 					continue
 				}

@@ -1,0 +1,78 @@
+// Package monitor decides without search whether the history of one queue, stack, log or
+// other structure is linearizable. [For] returns the [Monitor] of a model. Each has a file,
+// which begins with its proof and says what it leaves to the search of package linear. All
+// are compared with an oracle that tries every order, in agree_test.go.
+//
+// Intervals are closed: a precedes b iff a.End() < b.Call. An operation of unknown outcome
+// takes effect at any time from its call on, or never.
+package monitor
+
+import (
+	"fmt"
+
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// Input is the history of one structure: the operations of one key.
+type Input struct {
+	History *history.History
+	view.View
+	Options verdict.Options
+	// Witness asks for Ruling.Order.
+	Witness bool
+}
+
+// describe names the i-th operation of the view.
+func (in Input) describe(i int32) string { return view.Describe(in.History, in.Index(int(i))) }
+
+// Ruling is what a monitor found.
+type Ruling struct {
+	// Verdict is Unknown where the monitor leaves the history to the search.
+	Verdict verdict.Verdict
+	// Why tells the violation, or why the monitor does not decide.
+	Why string
+	// Proof are the operations of the violation, as places in History.Ops, ascending.
+	Proof []int
+	// Order is a linearization of a history that holds, as places in History.Ops, without
+	// the operations that took no effect. It is nil unless it was asked for and the
+	// monitor can tell it.
+	Order []int
+}
+
+// undecided leaves a history to the search.
+func undecided(format string, args ...any) Ruling {
+	return Ruling{Verdict: verdict.Unknown, Why: fmt.Sprintf(format, args...)}
+}
+
+// broken reports a violation by some operations, which are places in the view.
+func (in Input) broken(ops []int32, format string, args ...any) Ruling {
+	proof := make([]int, len(ops))
+	for k, i := range ops {
+		proof[k] = in.Index(int(i))
+	}
+	return Ruling{Verdict: verdict.Broken, Why: fmt.Sprintf(format, args...), Proof: view.Sorted(proof...)}
+}
+
+// Needs returns the operations that a part of a history must have if it has op. All are
+// places in History.Ops; the part is ascending. A part that has what its operations need is
+// closed, and every closed part of a linearizable history must be linearizable: then a
+// closed part that is broken proves that the whole is.
+type Needs func(op int32, part []int32) []int32
+
+// Monitor is the decision procedure of one model.
+type Monitor struct {
+	// Decide judges one key. Held and Broken are both certain.
+	Decide func(Input) Ruling
+	// Needs tells which parts of a key's history a violation may be reduced to.
+	Needs func(Input) Needs
+}
+
+var monitors = map[string]Monitor{}
+
+// For returns the monitor of a model, and reports whether it has one.
+func For(model string) (Monitor, bool) {
+	m, ok := monitors[model]
+	return m, ok
+}
