@@ -96,6 +96,15 @@ const (
 	ModelList          = verdict.ModelList
 	ModelCounter       = verdict.ModelCounter
 	ModelBank          = verdict.ModelBank
+
+	ModelQueue         = verdict.ModelQueue
+	ModelStack         = verdict.ModelStack
+	ModelPriorityQueue = verdict.ModelPriorityQueue
+	ModelMultiset      = verdict.ModelMultiset
+	ModelLog           = verdict.ModelLog
+	ModelUniqueIDs     = verdict.ModelUniqueIDs
+	ModelSemaphore     = verdict.ModelSemaphore
+	ModelMaxRegister   = verdict.ModelMaxRegister
 )
 
 // What a failed compare-and-set tells, and a read of nil; see [Options].

@@ -59,10 +59,13 @@ func TestDisputedCounterexample(t *testing.T) {
 	require.ErrorIs(t, err, linear.ErrDisputed)
 }
 
+// crashedModels are those of which checktest.Crashed makes histories.
+var crashedModels = []string{ModelRegister, ModelCASRegister, ModelKV, ModelMultiRegister, ModelMutex, ModelSet, ModelList, ModelCounter, ModelBank}
+
 // A verdict is found within a bound of work, not of time: it is the same on every
 // machine.
 func TestCrashedHistories(t *testing.T) {
-	for _, model := range Models() {
+	for _, model := range crashedModels {
 		for _, r := range []checktest.Crashed{
 			{Ops: 100, Clients: 3, Info: 0.3, Values: 5, Late: 20},
 			{Ops: 400, Clients: 5, Info: 0.5, Values: 5},
@@ -91,7 +94,7 @@ var implied = func() []Claim {
 // Whatever is implied by linearizability and broken breaks it, in every model and
 // with any number of unknown outcomes.
 func TestWhatIsImpliedBreaksIt(t *testing.T) {
-	for _, model := range Models() {
+	for _, model := range crashedModels {
 		t.Run(model, func(t *testing.T) {
 			broken, seen := map[Claim]int{}, map[Verdict]int{}
 			for seed := range uint64(3_000) {

@@ -30,7 +30,7 @@ func Suits(h *history.History, opts Options) error {
 		}
 		return fmt.Errorf("the wrong model: operation %d is a %s, which is not in the model %s", i, o.F, m.Name)
 	}
-	if len(h.Texts) > 0 && (m.Name == ModelCounter || m.Name == ModelBank) {
+	if len(h.Texts) > 0 && (m.Name == ModelCounter || m.Name == ModelBank || m.Name == ModelPriorityQueue) {
 		return errors.New("the wrong model: " + view.NotNumbers(m.Name, h))
 	}
 	return nil

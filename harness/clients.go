@@ -53,7 +53,7 @@ func (r *run) do(ctx context.Context, worker int, op *history.Op) error {
 
 // invokeClient calls the client.
 func (r *run) invokeClient(ctx context.Context, c Client, key string, op *history.Op) (err error) {
-	if op.F != history.ReadAll {
+	if !op.F.ReturnsList() {
 		return guard("Client.Invoke", func() error { return c.Invoke(ctx, key, op) })
 	}
 	all, ok := c.(Lister)

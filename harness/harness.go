@@ -53,7 +53,7 @@ type Client interface {
 	Close() error
 }
 
-// A Lister is a Client whose [history.ReadAll] answers with a list of values.
+// A Lister is a Client whose [history.ReadAll] or [history.Poll] answers with a list of values.
 type Lister interface {
 	Client
 	// InvokeAll performs a ReadAll on the key, and gives what it saw: nil for

@@ -195,7 +195,7 @@ func (r *run) complete(c *Completion) error {
 	}
 	if s.op.F.ReadOnly() && errors.Is(c.Err, ErrGarbled) {
 		c.Err, s.op.Out = nil, history.Garbage
-		if s.op.F == history.ReadAll {
+		if s.op.F.ReturnsList() {
 			s.op.Out = r.rec.List(history.List{history.Garbage})
 		}
 	}

@@ -45,6 +45,8 @@ type Options struct {
 	Balances  history.List
 	FailedCAS FailedCAS
 	NilRead   NilRead
+	// Permits is how many may hold a semaphore at a time; 0 means 1.
+	Permits int
 }
 
 // Begins returns the value of every register before the first operation.
@@ -80,8 +82,11 @@ func (o Options) Validate() error {
 	if o.Model != "" && !slices.Contains(Models(), o.Model) {
 		return words.Unknown("model", o.Model, Models())
 	}
-	if o.Initial != nil && slices.Contains([]string{ModelMutex, ModelSet, ModelList, ModelBank}, o.Model) {
+	if o.Initial != nil && o.Model != ModelMaxRegister && slices.Contains(append(Structures(), ModelMutex, ModelSet, ModelList, ModelBank), o.Model) {
 		return fmt.Errorf("an initial value is one of a register or a counter, and the model is %s: leave it out", o.Model)
+	}
+	if o.Permits < 0 || o.Permits > 0 && o.Model != ModelSemaphore {
+		return fmt.Errorf("%d permits: only the model %s has permits, 1 or more", o.Permits, ModelSemaphore)
 	}
 	switch o.FailedCAS {
 	case "", DropFailedCAS, ObserveFailedCAS:
@@ -112,5 +117,6 @@ const (
 // Models lists what CheckModel knows.
 func Models() []string {
 	return []string{ModelRegister, ModelCASRegister, ModelKV, ModelMultiRegister, ModelMutex,
-		ModelSet, ModelList, ModelCounter, ModelBank}
+		ModelSet, ModelList, ModelCounter, ModelBank,
+		ModelQueue, ModelStack, ModelPriorityQueue, ModelMultiset, ModelLog, ModelUniqueIDs, ModelSemaphore, ModelMaxRegister}
 }

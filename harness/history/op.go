@@ -54,14 +54,24 @@ const (
 	Delete                // the key becomes absent
 	Append                // Arg: the text appended (index into History.Texts)
 	Transact              // Arg: the transaction asked for, Out: the one with its reads filled in (indices into History.Txns)
-	Acquire               // of a mutex
-	Release               // of a mutex
+	Acquire               // of a mutex, or of one permit of a semaphore
+	Release               // of the same
 	Add                   // Arg: the element that joins a set or the end of a list, or what a counter grows by
 	ReadAll               // Out: the list of values seen (index into History.Lists), Nil when absent: a set, a list, siblings, balances
 	Transfer              // Arg: from and to, see Accounts; Arg2: the amount. A ReadAll sees the balances of all accounts
+
+	Enqueue  // Arg: the element that joins a queue, a priority queue or a multiset
+	Dequeue  // Out: the element that left it, Nil when it was empty
+	Push     // Arg: the element that joins a stack
+	Pop      // Out: the element that left it, Nil when it was empty
+	Send     // Arg: the value appended to a log; Out: its offset
+	Poll     // Arg: the least offset, Arg2: how many records, if there are so many (0: any number); Out: see History.Polled
+	Generate // Out: a new identifier
+	Raise    // Arg: what a max-register holds at least from now on
 )
 
 var fNames = [...]string{Read: "read", Write: "write", CAS: "cas", Delete: "delete", Append: "append", Transact: "txn", Acquire: "acquire", Release: "release",
+	Enqueue: "enqueue", Dequeue: "dequeue", Push: "push", Pop: "pop", Send: "send", Poll: "poll", Generate: "generate", Raise: "raise",
 	Add: "add", ReadAll: "read-all", Transfer: "transfer"}
 
 // String returns the lower-case name of the function, as it stands in files.
@@ -73,7 +83,7 @@ func (f F) String() string {
 }
 
 // ReadOnly reports whether the function cannot change the system's state.
-func (f F) ReadOnly() bool { return f == Read || f == ReadAll }
+func (f F) ReadOnly() bool { return f == Read || f == ReadAll || f == Poll }
 
 // MaxAccount is the highest number of an account.
 const MaxAccount = 1<<16 - 1

@@ -74,7 +74,9 @@ func (h *History) validInvoke(o *Op) error {
 		return fmt.Errorf("called at %d ns, which is no time of a run", o.Call)
 	}
 	switch o.F {
-	case Read, ReadAll, Delete, Acquire, Release:
+	case Read, ReadAll, Delete, Acquire, Release, Dequeue, Pop, Generate:
+	case Enqueue, Push, Send, Poll, Raise:
+		return h.validArguments(o)
 	case Write, Add:
 		return h.validValue(o.Arg)
 	case Transfer:
@@ -117,11 +119,13 @@ func (h *History) validComplete(o *Op) error {
 		return fmt.Errorf("error %d, but there are %d", o.Err, len(h.Errors))
 	case o.Out == Nil && o.F == Transact && o.Outcome == OK:
 		return errors.New("ok, but nobody knows what the transaction read")
+	case o.Out == Nil && (o.F == Send || o.F == Generate) && o.Outcome == OK:
+		return fmt.Errorf("ok, but nobody knows what the %v returned", o.F)
 	case o.Out == Nil:
 		return nil
 	case !hasOut(o.F, o.Outcome):
 		return fmt.Errorf("%v: a %v has no output", o.Outcome, o.F)
-	case o.F == ReadAll:
+	case o.F.ReturnsList():
 		if o.Out < 0 || int64(o.Out) >= int64(len(h.Lists)) {
 			return fmt.Errorf("answers with list %v, but there are %d", o.Out, len(h.Lists))
 		}
@@ -137,7 +141,7 @@ func (h *History) validComplete(o *Op) error {
 // hasOut reports whether an operation that ended so can have an output.
 func hasOut(f F, outcome Outcome) bool {
 	switch f {
-	case Read, ReadAll, Transact:
+	case Read, ReadAll, Dequeue, Pop, Send, Poll, Generate, Transact:
 		return outcome == OK
 	case CAS:
 		return outcome == Fail
@@ -160,7 +164,13 @@ func (h *History) numeric(o *Op) bool {
 	if len(h.Texts) > 0 {
 		return false
 	}
-	return o.F == Write || o.F == Add || o.F == CAS || o.F == Transfer || o.F == Read && o.Out != Nil
+	switch o.F {
+	case Write, Add, CAS, Transfer, Enqueue, Push, Send, Poll, Raise:
+		return true
+	case Read, Dequeue, Pop, Generate:
+		return o.Out != Nil
+	}
+	return false
 }
 
 func (t Txn) numeric() bool {

@@ -103,6 +103,7 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.StringVar(&k.opts.Model, "model", "", "what the history is of: "+strings.Join(checkers.Models(), ", "))
 	f.StringVar(&claimed, "claims", "", "what to judge, see above; all: whatever can be judged of the history (default: what a run was judged by, else linearizable)")
 	f.StringVar(&k.initial, "initial", "", "the value of every key before the first operation, of registers, texts and counters: a number, a text, or nil (default nil)")
+	f.IntVar(&k.opts.Permits, "permits", 0, "how many may hold a semaphore at a time (default 1)")
 	f.StringVar(&failedCAS, "failed-cas", string(checkers.DropFailedCAS), "what a failed compare-and-set tells: observed, dropped")
 	f.StringVar(&nilRead, "nil-read", string(checkers.NilAbsent), "what a read of nil tells: absent, any")
 	importFlags(f, &k.how)

@@ -53,6 +53,8 @@ func checkedBefore(t *results.Test) (opts checkers.Options, initial string, ok b
 				opts.FailedCAS = checkers.FailedCAS(word)
 			case "--nil-read":
 				opts.NilRead = checkers.NilRead(word)
+			case "--permits":
+				opts.Permits, _ = strconv.Atoi(word) // that check has parsed it
 			case "--initial":
 				initial = word
 			}

@@ -32,6 +32,23 @@ func formsOf(h *history.History, o *history.Op) forms {
 		return forms{"read of all: " + h.ListText(h.Lists[o.Out], h.ValueText), "read " + seen, "read", "r " + words.Clip(seen, 12)}
 	case history.Add:
 		return with("add", "added", "add", "+", o.Arg)
+	case history.Enqueue:
+		return with(name, "enqueued", name, "enq", o.Arg)
+	case history.Dequeue:
+		return answered(h, o, "dequeued", "deq")
+	case history.Push:
+		return with(name, "pushed", name, name, o.Arg)
+	case history.Pop:
+		return answered(h, o, "popped", name)
+	case history.Send:
+		return sendForms(o)
+	case history.Poll:
+		return pollForms(h, o)
+	case history.Generate:
+		return answered(h, o, "generated", "id")
+	case history.Raise:
+		to := " to " + o.Arg.String()
+		return forms{name + to, "raised it" + to, "raise it" + to, "↑ " + short(h, o.Arg)}
 	case history.Write:
 		return with("write", "wrote", "write", "w", o.Arg)
 	case history.Append:

@@ -73,7 +73,8 @@ func TestRegisterModels(t *testing.T) {
 }
 
 func TestModelsAreListed(t *testing.T) {
-	require.Equal(t, []string{"register", "cas-register", "kv", "multi-register", "mutex", "set", "list", "counter", "bank"}, verdict.Models())
+	require.Equal(t, []string{"register", "cas-register", "kv", "multi-register", "mutex", "set", "list", "counter", "bank",
+		"queue", "stack", "priority-queue", "multiset", "log", "unique-ids", "semaphore", "max-register"}, verdict.Models())
 	for _, name := range verdict.Models() {
 		m, err := models.ModelFor(&history.History{}, verdict.Options{Model: name})
 		require.NoError(t, err)

@@ -29,6 +29,8 @@ type Model struct {
 	// Convert prepares one operation; ok is false for one that says
 	// nothing.
 	Convert func(h *history.History, o *history.Op, opts verdict.Options) (s Step, ok bool, err error)
+	// Infer, if not nil, fills in outputs of unknown steps from what the others saw.
+	Infer   func(steps []Step)
 	Initial func(opts verdict.Options) any
 	// Unknown is the state of which nothing is known: an excerpt of a
 	// history starts with it.
@@ -209,6 +211,9 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 	if name == "" {
 		name = GuessModel(h)
 	}
+	if m := structureModel(name, opts); m != nil {
+		return m, nil
+	}
 	switch name {
 	case verdict.ModelRegister:
 		return RegisterModel(name, false), nil
@@ -234,6 +239,9 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 
 // GuessModel returns the model that the functions of a history suggest.
 func GuessModel(h *history.History) string {
+	if name := guessStructure(h); name != "" {
+		return name
+	}
 	if len(h.Texts) > 0 {
 		return verdict.ModelKV
 	}

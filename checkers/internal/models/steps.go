@@ -48,6 +48,9 @@ func Prepare(h *history.History, v view.View, m *Model, opts verdict.Options) ([
 		s.Op, s.Call, s.End = v.Index(i), o.Call, o.End()
 		steps = append(steps, s)
 	}
+	if m.Infer != nil {
+		m.Infer(steps)
+	}
 	return steps, nil
 }
 
@@ -84,7 +87,7 @@ func (s *Step) Observes() bool {
 	if s.Txn != nil {
 		return !slices.ContainsFunc(s.Txn, func(t mop) bool { return !t.Read })
 	}
-	return s.F == history.Read || s.F == differs
+	return s.F == history.Read || s.F == history.Poll || s.F == differs
 }
 
 // Truth returns 1 for true, and 0 for false.
