@@ -171,6 +171,13 @@ func CheckModel(h *history.History, model string, opts Options, b Budget) Result
 // LinearizableWith returns the checker of [Linearizable].
 func LinearizableWith(opts Options) Checker { return linear.LinearizableWith(opts) }
 
+// NearMiss is how close a history came to one way of not being linearizable.
+type NearMiss = linear.NearMiss
+
+// NearMisses returns the closest miss of each kind among a history's registers, by kind. It is
+// for guiding a search, and is no verdict. O(n log n).
+func NearMisses(h *history.History) []NearMiss { return linear.NearMisses(h) }
+
 // FreshReadsWith returns the checker of [FreshReads].
 func FreshReadsWith(opts Options) Checker { return weak.FreshReadsWith(opts) }
 

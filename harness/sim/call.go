@@ -133,6 +133,7 @@ func (w *World) serve(m *machine, id uint64, req any) {
 	if w.cfg.Trace != nil {
 		w.trace(Event{Kind: EventRequest, Node: m.id, Peer: -1, ID: k.number, Msg: req})
 	}
+	w.reach.arrived(m, req)
 	m.work++
 	w.acting = m
 	m.node.Request(id, req)

@@ -26,6 +26,8 @@ type Config struct {
 	// MaxAwait is how much virtual time one Await may take before it is
 	// given up as stuck; by default an hour.
 	MaxAwait time.Duration
+	// Reach has the world note what [World.Reached] returns.
+	Reach bool
 	// Trace, when not nil, is told of everything that happens, in order. It
 	// must not call the world.
 	Trace func(Event) `json:"-"`

@@ -197,6 +197,7 @@ func (m *machine) kill() {
 // requests it had see their connections break.
 func (m *machine) end() {
 	w := m.w
+	m.markEnd()
 	m.unpause()
 	for _, slot := range m.held {
 		it := w.loop.Item(slot)

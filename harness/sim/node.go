@@ -64,6 +64,9 @@ type Host interface {
 	WakeAt(at time.Duration)
 	// Disk is the machine's disk. What was synced survives everything but [harness.World.Wipe].
 	Disk() *Disk
+	// Mark says that the node has taken a path worth reaching, such as "ballot-lost". Names
+	// should be constants. It changes nothing of the run; see [World.Reached].
+	Mark(name string)
 	// Logf writes a line to the node's log, stamped with the time.
 	Logf(format string, args ...any)
 }

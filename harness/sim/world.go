@@ -32,6 +32,7 @@ type World struct {
 	messages    uint64 // ids given to messages
 	stats       Stats
 	crashes     []harness.Crash
+	reach       *reach // nil unless Config.Reach
 
 	calls     []call
 	observed  bool // nothing may happen, see Observe
@@ -75,6 +76,9 @@ func New(cfg Config) (*World, error) {
 		bootDelay:   compile(cfg.Boot),
 		probeRand:   random.Stream(seed, forProbe, 0, 0),
 		moments:     moment.New(seed),
+	}
+	if cfg.Reach {
+		w.reach = newReach(cfg.System)
 	}
 	w.loop.Init(virtual.Config{Name: "sim", Seed: seed, MaxAwait: cfg.MaxAwait, World: events{w}})
 	for from := range places {
@@ -197,6 +201,7 @@ func (w *World) happenAt(m *machine, slot uint32, it *virtual.Item) {
 	switch kind {
 	case kindMessage:
 		w.stats.Delivered++
+		w.reach.arrived(m, msg)
 		if w.cfg.Trace != nil {
 			w.trace(Event{Kind: EventDeliver, Node: m.id, Peer: from, ID: id, Msg: msg})
 		}

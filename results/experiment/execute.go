@@ -35,6 +35,8 @@ type Options struct {
 	// Replay are the words of the command that runs it again, where those of
 	// the spec do not say it all.
 	Replay []string
+	// Reach asks for trial.Outcome.Reached. The run is the same with and without.
+	Reach bool
 	// Small: see rundir.Test.
 	Small bool
 	// Known is what came of the same spec before, if that was simulated: the run is then not
@@ -84,6 +86,7 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 		Progress: o.Progress,
 		Sample:   s.sample(o),
 		Known:    o.Known,
+		Reach:    o.Reach,
 		Trace:    messages.noted(),
 
 		StopOnViolation: s.StopOnViolation,
@@ -132,6 +135,7 @@ func (s *Spec) start(ctx context.Context, system harness.System, faults []harnes
 		return docker.Start(ctx, docker.Config{System: system.(docker.System), Local: s.World == Local, Nodes: s.Nodes, Spares: spares, FaultyDisks: disks, Seed: s.Seed, Name: s.Setting, Logf: o.Logf})
 	}
 	config := s.simulated(system, spares)
+	config.Reach = o.Reach
 	config.Net.MayDuplicate = slices.ContainsFunc(faults, func(e harness.Episode) bool {
 		return nemesis.SpecOf(e.Fault).Needs() == harness.CanDuplicate
 	})

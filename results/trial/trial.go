@@ -53,6 +53,8 @@ type Options struct {
 	// Sample is how often the replicas are read while the clients run, to show
 	// how far they differ; see harness.Options.
 	Sample time.Duration
+	// Reach asks for [Outcome.Reached].
+	Reach bool
 	// Known is what came of the same test before, in a world where it can be run again. Its
 	// answers are taken over, and that the history is another one is an error.
 	Known *Outcome
@@ -68,6 +70,10 @@ type Outcome struct {
 	Results []checkers.Result // checkers.Tested first
 	Run     *harness.Result
 	Hash    string // of the history, in hexadecimal
+	// Reached is what the run came across, sorted and distinct; nil unless [Options.Reach]. It
+	// has "mark:…" and "order:…" from a world that notes them (see sim.World.Reached), and
+	// "near:KIND<MARGIN" for each of [checkers.NearMisses].
+	Reached []string
 
 	report results.Run
 }
@@ -129,10 +135,11 @@ func Run(ctx context.Context, test harness.Test, o Options) (*Outcome, error) {
 }
 
 type trial struct {
-	ctx    context.Context
-	test   harness.Test
-	opts   Options
-	record results.Test
+	ctx     context.Context
+	test    harness.Test
+	opts    Options
+	record  results.Test
+	reached []string
 }
 
 func (t *trial) run() (*Outcome, error) {
@@ -265,6 +272,9 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 		return nil, err
 	}
 	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer()})
+	if t.opts.Reach && run != nil {
+		t.reached = reached(w, run.History)
+	}
 	return run, errors.Join(err, t.keep(func(d *results.Dir) error { return t.writeLogs(d, w) }))
 }
 
@@ -301,7 +311,7 @@ func (t *trial) writeLogs(d *results.Dir, w harness.World) error {
 func (t *trial) outcome(run *harness.Result) *Outcome {
 	sum := run.History.Hash()
 	hash := hex.EncodeToString(sum[:])
-	out := &Outcome{Run: run, Hash: hash, report: results.Run{
+	out := &Outcome{Run: run, Hash: hash, Reached: t.reached, report: results.Run{
 		Test: t.record, History: run.History, Account: run.Account,
 		Replicas: &results.Replicas{Of: hash, Settled: run.Settled, States: run.Replicas, Samples: run.Samples, Reads: run.FinalReads,
 			ReadBack: run.ReadBack, ReadBackSettled: run.ReadBackSettled},

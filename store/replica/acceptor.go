@@ -31,6 +31,7 @@ func (r *Replica) onPrepare(from NodeID, m *Message) {
 	held := rec.ballots()
 	switch {
 	case ballot.Less(held.Promise):
+		r.mark(markPrepareRejected)
 		r.conflict(from, &answer, held.Promise)
 		return
 	case ballot != held.Promise:
@@ -63,12 +64,14 @@ func (r *Replica) onAccept(from NodeID, m *Message) {
 	held := rec.ballots()
 	switch {
 	case asked.Accepted == held.Accepted:
+		r.mark(markAcceptRepeated)
 		// By an earlier copy of the message. The promise that came with it
 		// is above the ballot by now, so it has to be asked for first.
 		if r.inDoubt(m.Key) {
 			seq = r.write(m.Key, rec, rec)
 		}
 	case asked.Accepted.Less(held.Promise):
+		r.mark(markAcceptRejected)
 		r.conflict(from, &answer, held.Promise)
 		return
 	default:

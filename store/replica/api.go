@@ -258,6 +258,7 @@ type Output struct {
 	Replies  []Reply
 	Damage   []Damage // for the log
 	View     *View    // came into force at this node; immutable
+	Marks    Marks    // the paths that were taken
 }
 
 // MessageType tells what a Message asks or answers.

@@ -195,6 +195,7 @@ func (r *Replica) attempt(x *proposal) {
 		// If none did it is what the majority accepted with the promise.
 		rec, _, err := r.current(x.request.Key)
 		if err == nil && rec.ballots().Promise == next {
+			r.mark(markFastPath)
 			x.ballot, x.seq = next, next.Seq
 			r.change(x, rec)
 			return
@@ -228,6 +229,8 @@ func (r *Replica) prepare(x *proposal) {
 func (r *Replica) onVote(from NodeID, m *Message) {
 	r.seeRecord(&m.Record)
 	x := r.proposer.rounds[m.ID]
+	r.markIf(m.Boot != r.boot, markAnswerToEarlierBoot)
+	r.markIf(m.Boot == r.boot && x != nil && x.answered.has(from), markAnswerRepeated)
 	if m.Boot != r.boot || x == nil || !x.voters.all().has(from) || (x.answered | x.refused | x.rivals).has(from) {
 		return
 	}
@@ -310,8 +313,10 @@ func (r *Replica) change(x *proposal, base Record) {
 	}
 	switch {
 	case in:
+		r.mark(markOwnChangeFound)
 		x.told.Stamp = own
 	case !known:
+		r.mark(markLineageExhausted)
 		r.giveUp(x, &Error{Code: CodeUnavailable,
 			Text: "many other changes came in between, and whether this one was made before them is not known"})
 		return
@@ -492,11 +497,13 @@ func splitmix(x uint64) uint64 {
 func (r *Replica) again(x *proposal) {
 	switch {
 	case x.step != stepQuery:
+		r.mark(markBallotLost)
 		r.prepare(x)
 	case x.tries < asks:
 		r.round(x, stepQuery, &Message{Type: MsgQuery})
 	default:
 		delete(r.proposer.rounds, x.message.ID)
+		r.mark(markReadTakesBallot)
 		x.tries = 0
 		r.enqueue(x)
 	}
@@ -540,6 +547,7 @@ func (r *Replica) wakeProposals() {
 		case x.deadline > r.now.Mono && x.rivals != 0 && !x.replied:
 			r.retreat(x)
 		case x.deadline > r.now.Mono:
+			r.mark(markResent)
 			r.sendVotes(x)
 		case x.replied:
 			r.retire(x)

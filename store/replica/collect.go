@@ -336,6 +336,7 @@ func (r *Replica) bury(i int) {
 	if err != nil || seq != 0 || rec.Stamp != t.stamp {
 		return
 	}
+	r.mark(markTombstoneBuried)
 	t.tries++
 	r.collect.flights = append(r.collect.flights, i)
 	x := r.admit(&Request{Op: Delete, Key: t.key}, r.cfg.rules(t.key))
@@ -426,6 +427,7 @@ func (r *Replica) onForget(m *Message) {
 	if err != nil || seq != 0 || r.inDoubt(m.Key) || !rec.Deleted || rec.Stamp != m.Record.Stamp || !r.cfg.rules(m.Key).collectable() {
 		return
 	}
+	r.mark(markTombstoneCollected)
 	r.write(m.Key, rec, Record{})
 	if p := r.collect; p != nil {
 		p.forgotten++

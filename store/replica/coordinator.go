@@ -83,6 +83,7 @@ func (r *Replica) begin(q *Request) {
 			Text: "reads and writes of quorums cannot compare and set: use a keyspace with CASPaxos"}})
 		return
 	}
+	r.markIf(q.R != 0 || q.W != 0, markOwnQuorum)
 	x := r.admit(q, u)
 	switch {
 	case q.Op == Get:
@@ -131,9 +132,11 @@ func (r *Replica) validate(q *Request) *Error {
 // key change nothing.
 func (r *Replica) onAnswer(from NodeID, m *Message) {
 	if m.Boot != r.boot {
+		r.mark(markAnswerToEarlierBoot)
 		return
 	}
 	x := r.requests[m.ID]
+	r.markIf(x != nil && x.round == m.Round && x.answered.has(from), markAnswerRepeated)
 	if x == nil || x.round != m.Round || !x.voters.all().has(from) || x.answered.has(from) || x.refused.has(from) {
 		return
 	}
@@ -211,11 +214,13 @@ func (r *Replica) queried(x *request) {
 	case !x.rules.WriteBack, x.best.IsZero(), x.voters.enough(x.holders, x.w):
 		// Nobody needs to be told: write-back is off, or there is nothing
 		// to tell, or W replicas hold it already.
+		r.markIf(x.rules.WriteBack && !x.best.IsZero(), markWriteBackSkipped)
 		r.reply(x)
 		r.linger(x)
 	default:
 		// A later read must not see less than this one shows, so W replicas
 		// have to hold the record first. Those that answered with it do.
+		r.mark(markWriteBack)
 		r.startStore(x, x.best, x.holders)
 	}
 }
@@ -312,6 +317,7 @@ func (r *Replica) sendRound(x *request) {
 // resend repeats the messages that nobody answered for as long as Retry.
 func (r *Replica) resend() {
 	for x := r.byRetry.head; x != nil && x.retryAt <= r.now.Mono; x = r.byRetry.head {
+		r.mark(markResent)
 		r.suspect(x)
 		r.sendRound(x)
 		if x.round == roundMint {
@@ -357,6 +363,8 @@ func (r *Replica) reply(x *request) {
 // fail ends a request that n replicas have done something about which is not
 // enough.
 func (r *Replica) fail(x *request, n int, done string) {
+	r.markIf(x.round == roundQuery, markQueryFailed)
+	r.markIf(x.round != roundQuery, markStoreFailed)
 	need, verb := x.r, "answer"
 	switch x.round {
 	case roundStore:

@@ -217,6 +217,7 @@ func (r *Replica) fetched(p *mend) bool {
 // mended puts the record in the place of the damaged one. If nobody has one,
 // no write was ever complete; then the place is marked as never written.
 func (r *Replica) mended(p *mend) {
+	r.mark(markRecordMended)
 	r.write(p.message.Key, Record{}, p.best)
 	r.recountLeaf(p.message.Key) // what the tree had of the lost record is not known
 	r.out.Damage = append(r.out.Damage, Damage{Key: p.message.Key, Repaired: true, Stamp: p.best.Stamp})

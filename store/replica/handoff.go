@@ -334,6 +334,7 @@ func (r *Replica) onHandoffAnswer(from NodeID, m *Message) {
 		}
 		switch m.Type {
 		case MsgStored:
+			r.mark(markHintReplayed)
 			d.held.add(from)
 		case MsgRefuse: // it is asked again in the next pass
 		default:

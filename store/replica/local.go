@@ -42,6 +42,7 @@ func (r *Replica) onStore(from NodeID, m *Message) {
 		r.refuse(from, &answer)
 		return
 	}
+	r.markIf(rec.Siblings == nil && m.Record.Stamp.older(rec.Stamp), markStoreOutdated)
 	if old := rec; rec.join(&m.Record) {
 		r.see(m.Record.Stamp)
 		seq = r.write(m.Key, old, rec)
@@ -61,6 +62,7 @@ func (r *Replica) refuse(to NodeID, answer *Message) {
 // is not durable yet.
 func (r *Replica) current(key string) (rec Record, seq uint64, err error) {
 	if rec, seq, ok := r.gate.find(key); ok {
+		r.mark(markNotDurableYet)
 		return rec, seq, nil
 	}
 	if len(r.mends) > 0 && r.mending(key) {
@@ -69,6 +71,7 @@ func (r *Replica) current(key string) (rec Record, seq uint64, err error) {
 	}
 	rec, found, err := r.store.Get(key)
 	if errors.Is(err, ErrCorrupt) {
+		r.mark(markRecordDamaged)
 		r.lost(key)
 	}
 	if err != nil || !found {

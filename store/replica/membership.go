@@ -87,6 +87,7 @@ func (r *Replica) fenced(from NodeID, m *Message) bool {
 	case m.Type == MsgView:
 		r.onView(from, m)
 	case m.Epoch != r.epoch():
+		r.mark(markOtherEpoch)
 		r.tellView(from)
 	case !r.membership.member || !r.placement.nodes().has(from):
 		// It is out, or its sender is.
@@ -142,6 +143,7 @@ func (r *Replica) enter() {
 	r.setView(v)
 	p.entered = r.lastID
 	r.out.View = &v
+	r.mark(markViewEntered)
 	r.rejoinRequests(same)
 	r.rejoinProposals(same)
 	for _, x := range r.mends {
@@ -204,6 +206,7 @@ func (r *Replica) rejoinRequests(same bool) {
 		case x.job != noJob && !same:
 			r.replyError(x, &Error{Code: CodeUnavailable, Text: "the members have changed"})
 		default:
+			r.mark(markRoundRestarted)
 			x.voters = r.placement.voters(x.message.Key)
 			x.answered, x.refused, x.holders = 0, 0, 0
 			if x.round == roundQuery {
@@ -233,6 +236,7 @@ func (r *Replica) rejoinProposals(same bool) {
 		case x.job != noJob:
 			r.giveUp(x, &Error{Code: CodeUnavailable, Text: "the members have changed"})
 		default:
+			r.mark(markRoundRestarted)
 			x.voters = r.placement.voters(x.request.Key)
 			if x.step == stepQuery {
 				r.round(x, stepQuery, &Message{Type: MsgQuery})

@@ -142,6 +142,7 @@ func (r *Replica) moveKey(key string) bool {
 	if rec.IsZero() {
 		return true
 	}
+	r.mark(markRecordMoved)
 	r.membership.move.flying++
 	q := Request{Op: Get, Key: key}
 	u := r.cfg.rules(key)

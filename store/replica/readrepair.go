@@ -47,6 +47,7 @@ func (r *Replica) repairRead(x *request) {
 		return
 	}
 	for stale != 0 {
+		r.mark(markReadRepaired)
 		r.send(stale.pop(), &m)
 	}
 }

@@ -313,6 +313,7 @@ func (r *Replica) pulled(key string, theirs *Record) {
 		return
 	}
 	if old := rec; rec.join(theirs) {
+		r.mark(markAntiEntropyPulled)
 		r.see(theirs.Stamp)
 		if both := *theirs; seq == 0 && old.Siblings != nil && !r.inDoubt(key) && both.join(&old) {
 			r.repair.stats.Pushed++

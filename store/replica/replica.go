@@ -232,7 +232,7 @@ func (r *Replica) Take() *Output {
 	r.out.Messages = r.out.Messages[:0]
 	r.out.Replies = r.out.Replies[:0]
 	r.out.Damage = r.out.Damage[:0]
-	r.out.View = nil
+	r.out.View, r.out.Marks = nil, 0
 	return r.last
 }
 

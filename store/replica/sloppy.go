@@ -32,6 +32,7 @@ func (r *Replica) addFallbacks(x *request) (added nodeSet) {
 		if !ok {
 			break
 		}
+		r.mark(markFallbackAsked)
 		x.voters.add(n)
 		added.add(n)
 		if !r.suspected(n) {

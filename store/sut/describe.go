@@ -16,6 +16,19 @@ var messageNames = map[replica.MessageType]string{
 	replica.MsgMint: "mint", replica.MsgMinted: "minted", replica.MsgCrowded: "crowded",
 }
 
+var requestNames = map[replica.Op]string{replica.Get: "get", replica.Put: "put", replica.Delete: "delete", replica.CAS: "cas"}
+
+// Classify implements sim.Classifier. Gossip and the comparison of trees are left out.
+func (*System) Classify(msg any) (key, kind string) {
+	switch m := msg.(type) {
+	case *replica.Message:
+		return m.Key, messageNames[m.Type]
+	case replica.Request:
+		return m.Key, requestNames[m.Op]
+	}
+	return "", ""
+}
+
 // Describe implements sim.Describer.
 func (*System) Describe(msg any) (key, label, version string) {
 	switch m := msg.(type) {

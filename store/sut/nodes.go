@@ -22,9 +22,10 @@ import (
 // alone has none of it, and no storage engine.
 
 var (
-	_ sim.System    = (*System)(nil)
-	_ sim.Describer = (*System)(nil)
-	_ docker.System = (*System)(nil)
+	_ sim.System     = (*System)(nil)
+	_ sim.Describer  = (*System)(nil)
+	_ sim.Classifier = (*System)(nil)
+	_ docker.System  = (*System)(nil)
 )
 
 // Validate says what is wrong with the profile for a cluster of that many
@@ -79,6 +80,9 @@ func (s *System) Boot(h sim.Host) (sim.Node, error) {
 	core, err := replica.New(cfg, log.boot, log)
 	if err != nil {
 		return nil, fmt.Errorf("setting %s: %w", s.profile.Name, err)
+	}
+	if cut > 0 {
+		h.Mark("torn-record-recovered")
 	}
 	h.Logf("boot %d: %d keys, %d bytes of a torn write cut off", log.boot, len(log.newest), cut)
 	return &node{host: h, disk: h.Disk(), log: log, core: core, fsync: fsync, shared: h.Shared()}, nil

@@ -123,6 +123,9 @@ func (n *node) now() replica.Now {
 func (n *node) carry() {
 	for {
 		out := n.core.Take()
+		for name := range out.Marks.Names() {
+			n.host.Mark(name)
+		}
 		for i := range out.Messages {
 			e := &out.Messages[i]
 			n.host.Send(int(e.To), n.keep(&e.Message))

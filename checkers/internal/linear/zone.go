@@ -76,6 +76,16 @@ const NoOp int32 = -1
 // Forward reports whether the value had to be in force from Finish to Start.
 func (c *Cluster) Forward() bool { return c.Finish < c.Start }
 
+// add takes in an operation that saw the value, at place i of the view.
+func (c *Cluster) add(o *history.Op, i int) {
+	if o.Return < c.Finish {
+		c.Finish, c.First = o.Return, int32(i)
+	}
+	if o.Call > c.Start {
+		c.Start, c.Last = o.Call, int32(i)
+	}
+}
+
 // clusters finds a cluster by its value. Values that are counted up stand in
 // their own order, so that what is near in time is near in memory; others are
 // hashed, with open addressing. Either way a million values cost one array.
@@ -213,12 +223,7 @@ func DecideZones(h *history.History, v view.View, opts verdict.Options) Ruling {
 			}
 			c.unread = false
 		}
-		if o.Return < c.Finish {
-			c.Finish, c.First = o.Return, int32(i)
-		}
-		if o.Call > c.Start {
-			c.Start, c.Last = o.Call, int32(i)
-		}
+		c.add(o, i)
 	}
 	if initially.Last != NoOp {
 		cl.all = append(cl.all, initially)

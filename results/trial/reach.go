@@ -1,0 +1,31 @@
+package trial
+
+import (
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// The buckets of near misses double from the narrowest. What is wider than the last is not near.
+const (
+	narrowest = 125 * time.Microsecond
+	widest    = 16 * time.Millisecond
+)
+
+// reached returns [Outcome.Reached]. A near miss is in every bucket that it fits, so that only a
+// closer one is news.
+func reached(w harness.World, h *history.History) (all []string) {
+	if noting, ok := w.(interface{ Reached() []string }); ok {
+		all = noting.Reached()
+	}
+	for _, miss := range checkers.NearMisses(h) {
+		for bucket := widest; bucket >= narrowest && miss.Margin < bucket; bucket /= 2 {
+			all = append(all, "near:"+miss.Kind+"<"+bucket.String())
+		}
+	}
+	slices.Sort(all)
+	return all
+}
