@@ -56,9 +56,10 @@ func (in Input) broken(ops []int32, format string, args ...any) Ruling {
 }
 
 // Needs returns the operations that a part of a history must have if it has op. All are
-// places in History.Ops; the part is ascending. A part that has what its operations need is
-// closed, and every closed part of a linearizable history must be linearizable: then a
-// closed part that is broken proves that the whole is.
+// places in History.Ops; the part is ascending, has op, and is not changed afterwards.
+//
+// A part that has what its operations need is closed. Every closed part of a linearizable
+// history must be linearizable: then a closed part that is broken proves that the whole is.
 type Needs func(op int32, part []int32) []int32
 
 // Monitor is the decision procedure of one model.
@@ -69,7 +70,12 @@ type Monitor struct {
 	Needs func(Input) Needs
 }
 
-var monitors = map[string]Monitor{}
+var monitors = map[string]Monitor{
+	verdict.ModelQueue:         queue.monitor(),
+	verdict.ModelStack:         stack.monitor(),
+	verdict.ModelPriorityQueue: priorityQueue.monitor(),
+	verdict.ModelMultiset:      multiset.monitor(),
+}
 
 // For returns the monitor of a model, and reports whether it has one.
 func For(model string) (Monitor, bool) {
