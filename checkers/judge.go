@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/minimal"
 	"github.com/assay-chaos/assay/checkers/internal/system"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/openmodel"
 )
 
 // JudgeOptions are the options of all checkers.
@@ -60,6 +61,9 @@ func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 // other tools.
 func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	in = in.Shared()
+	if in.History != nil {
+		opts.Linearizable.Model = cmp.Or(opts.Linearizable.Model, in.History.Model)
+	}
 	var results []Result
 	for _, c := range claims {
 		check := opts.checker(c)
@@ -68,6 +72,9 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 			continue
 		}
 		if why := opts.beside(c); why != "" {
+			if h := in.History; h != nil && h.Model != "" && openmodel.Named(h.Model) == nil {
+				why = openmodel.Missing(h.Model).Error()
+			}
 			results = append(results, Result{Claim: c, Key: -1, Reason: why})
 			continue
 		}

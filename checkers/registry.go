@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assay-chaos/assay/internal/openmodel"
 	"github.com/assay-chaos/assay/internal/words"
 )
 
@@ -73,7 +74,7 @@ func SortClaims(cs []Claim) []Claim {
 
 // About reports whether the claim can be judged of a history of the model.
 func (d Definition) About(model string) bool {
-	return d.Models == nil || slices.Contains(d.Models, model)
+	return d.Models == nil || slices.Contains(d.Models, model) || d.Claim == Linearizable && openmodel.Named(model) != nil
 }
 
 // everyClaim stands for several claims in a list.

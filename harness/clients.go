@@ -19,6 +19,7 @@ type slot struct {
 	fails    int    // failures in a row
 	visited  int    // operations called at the node, see visit
 	inFlight bool
+	open     openCall
 	op       history.Op
 	sent     history.Op // op as it was handed over
 	id       int        // of the recording
@@ -47,6 +48,9 @@ func (r *run) do(ctx context.Context, worker int, op *history.Op) error {
 		if err := r.openClient(ctx, s); err != nil {
 			return Definite(err) // nothing was sent
 		}
+	}
+	if op.F.Open() {
+		return r.doOpen(ctx, s, op)
 	}
 	return r.invokeClient(ctx, s.client, r.test.Workload.Keys[op.Key], op)
 }

@@ -93,6 +93,7 @@ type Workload struct {
 	Name      string
 	Keys      []string // names of the keys, indexed by Op.Key
 	Generator gen.Generator
+	Model     string // of its open operations, if it has such: see [OpenClient]
 }
 
 // Test is one test, a value: the same Test runs in every world.

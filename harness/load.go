@@ -127,10 +127,12 @@ func (r *run) checkOffer(op gen.Op, now int64) error {
 		return r.generatorError("gave a %v to worker %d, who is not idle: take one of Context.Idle", op.F, op.Worker)
 	case op.Time < now:
 		return r.generatorError("offered a %v for %v, but it was %v already: Op.Time must be Context.Time or later", op.F, time.Duration(op.Time), time.Duration(now))
-	case op.F < history.Read || op.F > history.Transfer:
+	case !op.F.Known():
 		return r.generatorError("offered an operation with the unknown function %v: set Op.F", op.F)
 	case op.Key < 0 || int(op.Key) >= keys:
 		return r.generatorError("offered a %v on key %d, but Workload.Keys has %d keys", op.F, op.Key, keys)
+	case op.F.Open():
+		return r.checkOpen(op)
 	}
 	return nil
 }
@@ -162,6 +164,9 @@ func (r *run) invoke(op gen.Op, now int64) {
 		Call: now, Return: history.Never,
 		Arg: op.Arg, Arg2: op.Arg2, Out: history.Nil,
 		Process: s.process, Key: op.Key, Node: int16(s.node), F: op.F,
+	}
+	if op.F.Open() {
+		r.recordOpen(s, op.Input.(gen.Request))
 	}
 	s.sent = s.op
 	s.route = op.Route
@@ -241,7 +246,7 @@ func (r *run) update(worker int) (err error) {
 		}
 	}()
 	s := &r.slots[worker]
-	r.gen = r.gen.Update(r.genContext(s.op.Return), gen.Completion{Op: &s.op, Worker: worker, Route: s.route})
+	r.gen = r.gen.Update(r.genContext(s.op.Return), gen.Completion{Op: &s.op, Worker: worker, Route: s.route, Output: s.open.output})
 	return nil
 }
 

@@ -241,6 +241,7 @@ func newRun(t Test, w World, o Options) *run {
 		r.slots[i].node = r.roster.places[i]
 		r.slots[i].process = int32(i)
 	}
+	r.rec.SetModel(t.Workload.Model)
 	r.rec.SetKeys(t.Workload.Keys)
 	return r
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/openmodel"
 	"github.com/assay-chaos/assay/internal/words"
 )
 
@@ -82,7 +83,7 @@ func (o Options) Validate() error {
 	if o.Model != "" && !slices.Contains(Models(), o.Model) {
 		return words.Unknown("model", o.Model, Models())
 	}
-	if o.Initial != nil && o.Model != ModelMaxRegister && slices.Contains(append(Structures(), ModelMutex, ModelSet, ModelList, ModelBank), o.Model) {
+	if o.Initial != nil && o.Model != ModelMaxRegister && slices.Contains(append(slices.Concat(Structures(), openmodel.Names()), ModelMutex, ModelSet, ModelList, ModelBank), o.Model) {
 		return fmt.Errorf("an initial value is one of a register or a counter, and the model is %s: leave it out", o.Model)
 	}
 	if o.Permits < 0 || o.Permits > 0 && o.Model != ModelSemaphore {
@@ -114,8 +115,10 @@ const (
 	ModelBank          = "bank"           // transfer, and read-all, which sees the balances
 )
 
-// Models lists what CheckModel knows.
-func Models() []string {
+// Models lists what a history can be of: the built-in models, and then those of users.
+func Models() []string { return append(builtinModels(), openmodel.Names()...) }
+
+func builtinModels() []string {
 	return []string{ModelRegister, ModelCASRegister, ModelKV, ModelMultiRegister, ModelMutex,
 		ModelSet, ModelList, ModelCounter, ModelBank,
 		ModelQueue, ModelStack, ModelPriorityQueue, ModelMultiset, ModelLog, ModelUniqueIDs, ModelSemaphore, ModelMaxRegister}

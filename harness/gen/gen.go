@@ -60,6 +60,8 @@ type Op struct {
 	F         history.F
 	Key       int32
 	Arg, Arg2 history.Value
+	// Input is what does not fit into Arg: the [Request] of an open operation.
+	Input any
 	// Worker is the idle worker that shall invoke it.
 	Worker int
 	// Time is the earliest time to invoke it, in nanoseconds.
@@ -70,6 +72,10 @@ type Op struct {
 	// apart again in Update. Others leave it alone.
 	Route uint64
 }
+
+// Request is the Input of an open operation, as package model makes it: the name of its kind,
+// and what it asks for.
+type Request struct{ Kind, JSON string }
 
 // Generator is a pure value. Next and Update return the generator to use from
 // then on; the receiver stays as it was.
@@ -90,6 +96,7 @@ type Completion struct {
 	*history.Op // must not be kept or changed
 	Worker      int
 	Route       uint64 // as in the Op that was offered
+	Output      string // of an open operation that was ok, as JSON
 }
 
 // Context is what a generator may know. It is a value; generators must not

@@ -90,6 +90,8 @@ func (d *decoder) event(tag byte) {
 		d.invoke()
 	case evComplete:
 		d.complete()
+	case evModel:
+		d.model()
 	case evServed:
 		d.served()
 	case evFault:

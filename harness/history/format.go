@@ -47,6 +47,7 @@ import (
 //	14 node      s name                              from 0
 //	15 account   s name                              from 0
 //	16 served    u back, u node                     who carried out an operation
+//	17 model     s name                              of the open operations
 //
 // A fault that cuts links has an effect right behind it that is not OK, at the fault's
 // start, with "cuts " and the Partition as JSON for evidence. What is observed later is
@@ -89,6 +90,7 @@ const (
 	evNode
 	evAccount
 	evServed
+	evModel
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)

@@ -60,6 +60,9 @@ func (h *History) Hash() [32]byte {
 			s.string(t)
 		}
 	}
+	if h.Model != "" {
+		s.string(h.Model)
+	}
 	s.h.Write(s.buf)
 	return [32]byte(s.h.Sum(nil))
 }

@@ -20,6 +20,8 @@ type History struct {
 	Txns   []Txn    // transactions, indexed by Value
 	Lists  []List   // lists of values seen, indexed by Value
 	Errors []string // error texts, indexed by Op.Err; index 0 is ""
+	// Model names the user's model that the operations are of, if they are [Update] and [Query].
+	Model string
 	// Nodes and Accounts are the names of these where they have other names than
 	// their numbers, as in histories of other tools.
 	Nodes    []string

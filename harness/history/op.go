@@ -72,18 +72,21 @@ const (
 
 var fNames = [...]string{Read: "read", Write: "write", CAS: "cas", Delete: "delete", Append: "append", Transact: "txn", Acquire: "acquire", Release: "release",
 	Enqueue: "enqueue", Dequeue: "dequeue", Push: "push", Pop: "pop", Send: "send", Poll: "poll", Generate: "generate", Raise: "raise",
-	Add: "add", ReadAll: "read-all", Transfer: "transfer"}
+	Add: "add", ReadAll: "read-all", Transfer: "transfer", Update: "update", Query: "query"}
 
 // String returns the lower-case name of the function, as it stands in files.
 func (f F) String() string {
-	if int(f) < len(fNames) && fNames[f] != "" {
+	if f.Known() {
 		return fNames[f]
 	}
 	return "f" + strconv.Itoa(int(f))
 }
 
+// Known reports whether there is such a function.
+func (f F) Known() bool { return int(f) < len(fNames) && fNames[f] != "" }
+
 // ReadOnly reports whether the function cannot change the system's state.
-func (f F) ReadOnly() bool { return f == Read || f == ReadAll || f == Poll }
+func (f F) ReadOnly() bool { return f == Read || f == ReadAll || f == Poll || f == Query }
 
 // MaxAccount is the highest number of an account.
 const MaxAccount = 1<<16 - 1

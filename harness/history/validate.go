@@ -77,6 +77,8 @@ func (h *History) validInvoke(o *Op) error {
 	case Read, ReadAll, Delete, Acquire, Release, Dequeue, Pop, Generate:
 	case Enqueue, Push, Send, Poll, Raise:
 		return h.validArguments(o)
+	case Update, Query:
+		return h.validOpen(o.Arg, o.Arg2)
 	case Write, Add:
 		return h.validValue(o.Arg)
 	case Transfer:
@@ -121,6 +123,8 @@ func (h *History) validComplete(o *Op) error {
 		return errors.New("ok, but nobody knows what the transaction read")
 	case o.Out == Nil && (o.F == Send || o.F == Generate) && o.Outcome == OK:
 		return fmt.Errorf("ok, but nobody knows what the %v returned", o.F)
+	case o.F.Open() && o.Outcome == OK:
+		return h.validOpen(o.Out)
 	case o.Out == Nil:
 		return nil
 	case !hasOut(o.F, o.Outcome):
@@ -141,7 +145,7 @@ func (h *History) validComplete(o *Op) error {
 // hasOut reports whether an operation that ended so can have an output.
 func hasOut(f F, outcome Outcome) bool {
 	switch f {
-	case Read, ReadAll, Dequeue, Pop, Send, Poll, Generate, Transact:
+	case Read, ReadAll, Dequeue, Pop, Send, Poll, Generate, Transact, Update, Query:
 		return outcome == OK
 	case CAS:
 		return outcome == Fail

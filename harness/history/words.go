@@ -9,7 +9,7 @@ import (
 // ValueText writes a value for people: a number, "nil", or in a history of texts the
 // text between quotes; a keyword of EDN stands as it is.
 func (h *History) ValueText(v Value) string {
-	if v == Nil || len(h.Texts) == 0 {
+	if v == Nil || len(h.Texts) == 0 || h.Model != "" {
 		return v.String()
 	}
 	if v < 0 || int64(v) >= int64(len(h.Texts)) {

@@ -179,6 +179,9 @@ func Encode(w io.Writer, h *History) error {
 			c.writeTo(b)
 		}
 	}
+	if h.Model != "" {
+		e.name(evModel, h.Model)
+	}
 	for _, k := range h.Keys {
 		e.key(k)
 		spill()

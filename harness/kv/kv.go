@@ -76,6 +76,11 @@ func (d Dial) Inspect(ctx context.Context, addr string, keys []string) ([]harnes
 
 type client struct{ Store }
 
+// InvokeOpen is the store's, if that is a [harness.OpenClient].
+func (c client) InvokeOpen(ctx context.Context, key, input string) (string, error) {
+	return harness.InvokeOpen(ctx, c.Store, key, input)
+}
+
 // Get is the store's. Its errors are definite, since a read changes nothing.
 func (c client) Get(ctx context.Context, key string) (string, error) {
 	text, err := c.Store.Get(ctx, key)

@@ -62,6 +62,8 @@ func formsOf(h *history.History, o *history.Op) forms {
 		}
 		what := " from " + Value(h, o.Arg) + " to " + Value(h, o.Arg2)
 		return forms{noun, "changed" + what, "change" + what, "c " + short(h, o.Arg) + "→" + short(h, o.Arg2)}
+	case history.Update, history.Query:
+		return openForms(h, o)
 	case history.Delete:
 		return forms{name, "deleted", name, "del"}
 	case history.Transact:
@@ -121,7 +123,7 @@ func Value(h *history.History, v history.Value) string {
 	if v == history.Nil {
 		return "nothing"
 	}
-	if v >= 0 && int64(v) < int64(len(h.Texts)) {
+	if v >= 0 && int64(v) < int64(len(h.Texts)) && h.Model == "" {
 		return history.QuoteText(words.Clip(h.Texts[v], 40))
 	}
 	return h.ValueText(v)

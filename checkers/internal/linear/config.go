@@ -16,6 +16,7 @@ type config struct {
 	used  []*block // how often each class was used, by class
 	cost  int      // of how many uses that is: it orders configurations
 	gone  bool     // another one can do all that it can
+	trail *trail   // how it came about, if an order is asked for
 }
 
 // block is how often some neighbouring classes were used; nil: never. Of the
@@ -29,7 +30,7 @@ func (c *config) set(bit int) { c.bits[bit/64] |= 1 << (bit % 64) }
 func (c *config) clear(bit int) { c.bits[bit/64] &^= 1 << (bit % 64) }
 
 func (c *config) clone() *config {
-	return &config{state: c.state, bits: slices.Clone(c.bits), used: c.used, cost: c.cost}
+	return &config{state: c.state, bits: slices.Clone(c.bits), used: c.used, cost: c.cost, trail: c.trail}
 }
 
 func (c *config) count(class int32) int32 {

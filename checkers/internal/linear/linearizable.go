@@ -8,6 +8,7 @@
 //	../monitor    queues, stacks, logs and other structures
 //	necessary.go  what every right history keeps, whatever is unknown
 //	sweep.go      a search in the order of time, for everything else
+//	dive.go       before it, for users' models, a search for one order by their hints
 //
 // Porcupine (porcupine.go) is not asked for a verdict, but judges every counterexample. All
 // are compared with each other, and with an oracle that tries every order, in agree_test.go.
@@ -61,10 +62,7 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 		res.Reason = "there are no operations"
 		return res
 	}
-	var deadline time.Time
-	if b.Time > 0 {
-		deadline = time.Now().Add(b.Time)
-	}
+	deadline := deadlineOf(b)
 	parts := split(h, m)
 	view.InParallel(len(parts), runtime.GOMAXPROCS(0), func(i int) {
 		p := &parts[i]
@@ -72,7 +70,19 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 		p.byZones = p.Verdict != verdict.Unknown
 	})
 	searchParts(h, m, opts, parts, deadline, b)
+	if err := m.Err(); err != nil {
+		res.Reason = err.Error()
+		return res
+	}
 	return summarise(h, m, parts)
+}
+
+// deadlineOf returns when the time of a budget is over, zero for never.
+func deadlineOf(b verdict.Budget) time.Time {
+	if b.Time <= 0 {
+		return time.Time{}
+	}
+	return time.Now().Add(b.Time)
 }
 
 // DecideDirectly tries the decisions that need no search.
@@ -115,9 +125,11 @@ func split(h *history.History, m *models.Model) []part {
 		return []part{{key: -1, View: view.View{Ops: h.Ops}}}
 	}
 	keys := view.ByKey(h.Ops)
-	parts := make([]part, len(keys))
-	for i, k := range keys {
-		parts[i] = part{key: k.Key, View: k.View}
+	parts := make([]part, 0, len(keys))
+	for _, k := range keys {
+		for _, v := range m.Parts(k.View) {
+			parts = append(parts, part{key: k.Key, View: v})
+		}
 	}
 	return parts
 }
@@ -183,9 +195,12 @@ func (p *part) search(h *history.History, m *models.Model, opts verdict.Options,
 func summarise(h *history.History, m *models.Model, parts []part) verdict.Result {
 	res := verdict.Result{Claim: verdict.Linearizable, Verdict: verdict.Held, Key: -1}
 	var broken, unknown []*part
-	searched := 0
+	searched, unit := 0, "key"
 	for i := range parts {
 		p := &parts[i]
+		if i > 0 && parts[i-1].key == p.key {
+			unit = "partition"
+		}
 		res.Verdict = verdict.Worst(res.Verdict, p.Verdict)
 		res.Violations += p.Violations
 		res.Work += p.work
@@ -216,17 +231,17 @@ func summarise(h *history.History, m *models.Model, parts []part) verdict.Result
 		res.Key, res.Ops = p.key, slices.Clone(p.Proof)
 		res.Reason = name(p) + p.Why
 		if len(broken) > 1 {
-			res.Reason += fmt.Sprintf(" (and %s more keys are broken)", words.Count(len(broken)-1))
+			res.Reason += fmt.Sprintf(" (and %s more %ss are broken)", words.Count(len(broken)-1), unit)
 		}
 	case verdict.Unknown:
 		p := unknown[0]
 		res.Key = p.key
-		res.Reason = fmt.Sprintf("%s%s; %s of %s keys were decided, and hold", name(p), p.Why, words.Count(len(parts)-len(unknown)), words.Count(len(parts)))
+		res.Reason = fmt.Sprintf("%s%s; %s of %s %ss were decided, and hold", name(p), p.Why, words.Count(len(parts)-len(unknown)), words.Count(len(parts)), unit)
 		if p.key < 0 {
 			res.Reason = p.Why
 		}
 	default:
-		res.Reason = fmt.Sprintf("%s on %s", words.Plural(res.Checked, "operation"), words.Plural(len(parts), "key"))
+		res.Reason = fmt.Sprintf("%s on %s", words.Plural(res.Checked, "operation"), words.Plural(len(parts), unit))
 		if !m.PerKey {
 			res.Reason = words.Plural(res.Checked, "operation")
 		}

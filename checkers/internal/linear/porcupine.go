@@ -65,7 +65,7 @@ func Disputed(h *history.History, opts verdict.Options) bool {
 			return false
 		}
 	}
-	return true
+	return m.Err() == nil
 }
 
 // NewSearch returns the budget of a search of so many steps, in bytes of heap; 0: no limit.

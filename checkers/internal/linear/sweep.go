@@ -52,6 +52,9 @@ type sweep struct {
 	budget *allowance
 	// patience is as in effort.
 	patience int
+	// optional are the steps that need not take effect although they end; nil: none. It is
+	// for models in which every step Keeps, and none commutes.
+	optional []bool
 
 	open  []slot // by end
 	free  []int32
@@ -135,8 +138,9 @@ type ending struct {
 	lossy bool // some were left out, or merged
 	// step is the one at whose return no configuration was left, or the sweep
 	// was stopped.
-	step int32
-	why  string // why it was stopped
+	step  int32
+	why   string // why it was stopped
+	trail *trail // of one that is left
 }
 
 // run goes through all events with at most so many configurations of a state.
@@ -174,7 +178,9 @@ func (s *sweep) run(width int, merge bool) ending {
 			now = s.release(s.slotOf(e.step), now)
 		}
 	}
-	return ending{alive: true, lossy: lossy}
+	end := ending{alive: true, lossy: lossy}
+	now.each(func(c *config) { end.trail = c.trail })
+	return end
 }
 
 func (s *sweep) slotOf(step int32) int {
@@ -199,9 +205,14 @@ func (s *sweep) call(step int32, now *front) {
 		return cmp.Or(cmp.Compare(s.steps[a.step].End, s.steps[b.step].End), cmp.Compare(a.step, b.step))
 	})
 	s.open = slices.Insert(s.open, at, o)
+	if s.optional != nil && s.optional[step] {
+		return
+	}
 	now.each(func(c *config) {
 		if !s.looks[k] || s.space.next(c.state, k) != c.state {
 			c.set(int(o.at))
+		} else {
+			s.note(c, step)
 		}
 	})
 }
@@ -310,6 +321,7 @@ func (s *sweep) expand(c *config, x int, to func(c *config, settled bool)) {
 		if s.tried[k] == 0 && c.count(k) < s.avail[k] {
 			n := c.clone()
 			n.use(k)
+			s.noteHiding(n, ^k, k)
 			to(s.postpone(c, s.enter(n, s.space.next(c.state, k), k), possible && !s.looks[last]), false)
 		}
 	}
@@ -384,6 +396,7 @@ func (s *sweep) take(c *config, i int) *config {
 	if !s.looks[k] {
 		n.set(s.words*64 + int(o.at))
 	}
+	s.noteHiding(n, o.step, k)
 	return s.enter(n, s.space.next(c.state, k), k)
 }
 
@@ -398,6 +411,9 @@ func (s *sweep) enter(c *config, state, k int32) *config {
 		u := s.kind[o.step]
 		if s.looks[u] && s.space.next(state, u) == state || !s.looks[u] && s.hides(&s.kinds[k], &s.steps[o.step]) {
 			c.clear(int(o.at))
+			if s.looks[u] {
+				s.note(c, o.step)
+			}
 		}
 	}
 	return c
@@ -411,6 +427,7 @@ type allowance struct {
 	steps    int
 	most     int  // steps; 0: no bound
 	full     bool // it was memory that ran out
+	witness  bool // the order is asked for
 }
 
 // spend counts a configuration that is continued, and says why no more can be.
@@ -440,6 +457,8 @@ type outcome struct {
 	// an order without it.
 	step  int
 	exact bool
+	// order is the steps that took effect, if it holds and that was asked for.
+	order []int32
 }
 
 // effort bounds a sweep. A small one is enough for any history in the end, because
@@ -472,17 +491,30 @@ func (a *allowance) order(m *models.Model, steps []models.Step, initial any, e e
 	if need := uint64(len(steps)) * heapPerStep; a.memory > 0 && need > a.memory {
 		return outcome{noMemory: true, Why: fmt.Sprintf("%d operations do not fit the memory budget of %s", len(steps), words.Bytes(a.memory))}
 	}
-	s := newSweep(m, steps, initial, a)
+	return newSweep(m, steps, initial, a).decide(e)
+}
+
+// decide sweeps wider and wider. Where steps have ranks, a dive with a tenth of the patience
+// comes before each sweep.
+func (s *sweep) decide(e effort) outcome {
 	s.patience = e.patience
 	best := int32(0)
+	dives := s.m.Rank != nil && s.optional == nil
 	for width := e.width; ; width *= wider {
+		if dives {
+			d := newDive(s)
+			if order, found := d.find(len(s.steps) * width * e.patience / 10); found {
+				return outcome{Verdict: verdict.Held, order: order}
+			}
+			dives = !d.exhausted
+		}
 		for _, merge := range []bool{false, true} {
 			e := s.run(width, merge)
 			switch {
 			case e.why != "":
-				return outcome{Why: e.why, noMemory: a.full, step: int(max(best, e.step))}
+				return outcome{Why: e.why, noMemory: s.budget.full, step: int(max(best, e.step))}
 			case e.alive && !(merge && e.lossy):
-				return outcome{Verdict: verdict.Held}
+				return outcome{Verdict: verdict.Held, order: s.orderOf(e.trail)}
 			case !e.alive && !(!merge && e.lossy):
 				return outcome{Verdict: verdict.Broken, step: int(e.step), exact: !e.lossy}
 			}

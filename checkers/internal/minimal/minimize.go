@@ -95,6 +95,9 @@ func Minimize(in verdict.Input, check verdict.Checker, r verdict.Result, opts Mi
 	}
 	slices.Sort(m.named)
 	m.named = slices.Compact(m.named)
+	if in.History.Model != "" {
+		return m.core(r)
+	}
 	return m.run(r)
 }
 
@@ -148,6 +151,11 @@ func (m *minimizer) run(r verdict.Result) (Minimal, error) {
 	}
 	// Some are left where there was no time to try each.
 	set = slices.DeleteFunc(set, func(i int32) bool { return saysNothing(&h.Ops[i]) })
+	return m.confirm(set, r)
+}
+
+// confirm makes a history of the part that was found, and has it judged.
+func (m *minimizer) confirm(set opSet, r verdict.Result) (Minimal, error) {
 	places := make([]int, len(set))
 	for i, p := range set {
 		places[i] = int(p)

@@ -64,6 +64,9 @@ func Visualize(w io.Writer, h *history.History, key int32, ops []int, opts Visua
 	if key >= 0 {
 		v = viewOf(h, key)
 	}
+	if m.Open() && len(ops) > 0 {
+		v = linear.PartWith(h, m, ops[0])
+	}
 	steps, err := models.Prepare(h, v, m, opts.Options)
 	if err != nil {
 		return fmt.Errorf("visualize key %d: %w", key, err)
@@ -156,6 +159,9 @@ func excerpt(h *history.History, v view.View, m *models.Model, steps []models.St
 	}
 	if len(upTo) <= opts.Operations {
 		return pick(steps, upTo), false
+	}
+	if m.Open() {
+		return openExcerpt(h, m, pick(steps, upTo), ops, opts), false
 	}
 	return pick(steps, upTo[len(upTo)-opts.Operations:]), true
 }

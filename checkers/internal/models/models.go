@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/openmodel"
 	"github.com/assay-chaos/assay/internal/words"
 )
 
@@ -57,6 +58,10 @@ type Model struct {
 	Away func(state any, s *Step) int
 	// Blank says of a state whether nobody sees it, nor what is made of it.
 	Blank func(steps []Step) func(state any) bool
+	// Rank says where a step probably stands in an order: lower ones are tried first.
+	Rank func(s *Step) (rank int64, ok bool)
+
+	open *open // of a user's model
 }
 
 // ErrUnsupported is why a model cannot judge a history.
@@ -234,11 +239,20 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 	case verdict.ModelBank:
 		return bankModel(), nil
 	}
+	if user := openmodel.Named(name); user != nil {
+		return openModel(h, user), nil
+	}
+	if name == h.Model {
+		return nil, openmodel.Missing(name)
+	}
 	return nil, words.Unknown("model", name, verdict.Models())
 }
 
 // GuessModel returns the model that the functions of a history suggest.
 func GuessModel(h *history.History) string {
+	if h.Model != "" {
+		return h.Model
+	}
 	if name := guessStructure(h); name != "" {
 		return name
 	}

@@ -25,6 +25,9 @@ type TestedOptions struct {
 	// them where a workload promises some: one that was never called
 	// cannot be noticed otherwise.
 	Kinds []history.F
+	// OpenKinds are the same for open operations, by name. Those that occur are asked
+	// for in any case.
+	OpenKinds []string
 	// MinConcurrent is how many operations must have overlapped an earlier one of
 	// another client on the same key, one of the two being no read; 5 when zero,
 	// negative for none. Without concurrency there is little that a history could
@@ -143,10 +146,7 @@ func tooFewFaults(h *history.History, opts TestedOptions) []string {
 
 // tooFewOps asks for operations of each kind in each phase.
 func tooFewOps(h *history.History, opts TestedOptions) []string {
-	kinds := opts.Kinds
-	if len(kinds) == 0 {
-		kinds = kindsOf(h)
-	}
+	kinds := kindsAsked(h, opts)
 	var why []string
 	phases := phasesOf(h)
 	served := servedByPhase(h, phases)
@@ -164,22 +164,41 @@ func tooFewOps(h *history.History, opts TestedOptions) []string {
 		}
 		for _, f := range kinds {
 			if n := served[p][f]; n < least {
-				why = append(why, fmt.Sprintf("only %s in phase %q, fewer than %d", words.Plural(n, "ok "+f.String()+" operation"), phases[p].Name, least))
+				why = append(why, fmt.Sprintf("only %s in phase %q, fewer than %d", words.Plural(n, "ok "+f+" operation"), phases[p].Name, least))
 			}
 		}
 	}
 	return why
 }
 
-func servedByPhase(h *history.History, phases []history.Phase) []map[history.F]int {
-	n := make([]map[history.F]int, len(phases))
+// kindsAsked returns the names of the kinds of which each phase needs enough.
+func kindsAsked(h *history.History, opts TestedOptions) []string {
+	functions, names := opts.Kinds, slices.Clone(opts.OpenKinds)
+	if len(functions) == 0 {
+		functions = kindsOf(h)
+	}
+	for i := range h.Ops {
+		if o := &h.Ops[i]; o.F.Open() && !slices.Contains(names, h.KindName(o)) {
+			names = append(names, h.KindName(o))
+		}
+	}
+	for _, f := range functions {
+		if !f.Open() || len(names) == 0 {
+			names = append(names, f.String())
+		}
+	}
+	return names
+}
+
+func servedByPhase(h *history.History, phases []history.Phase) []map[string]int {
+	n := make([]map[string]int, len(phases))
 	for i := range n {
-		n[i] = make(map[history.F]int)
+		n[i] = make(map[string]int)
 	}
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		if p := phaseAt(phases, o.Call); p >= 0 && Served(o) {
-			n[p][o.F]++
+			n[p][h.KindName(o)]++
 		}
 	}
 	return n

@@ -34,6 +34,7 @@ type builder struct {
 	accounts foreign.Names
 	nemeses  []nemesisEvent
 	own      ownLines
+	texts    map[string]history.Value // of open operations, instead of values
 	// lists are what reads saw that turned out to be reads of all, by operation;
 	// collections are the keys of those, with the first that was seen there.
 	lists       map[int]history.Value
@@ -58,7 +59,8 @@ type pending struct {
 
 func newBuilder(to *history.Sink, how foreign.Reading, ties bool) *builder {
 	return &builder{
-		h:           &history.History{Errors: []string{""}},
+		h:           &history.History{Errors: []string{""}, Model: how.Model},
+		texts:       make(map[string]history.Value),
 		to:          to,
 		how:         how,
 		clock:       foreign.NewClock(how, ties),
@@ -110,6 +112,10 @@ func (b *builder) add(d foreign.Datum) error {
 	if b.own.ended {
 		return errors.New("an event after the end")
 	}
+	if b.ops == 0 {
+		b.h.Model = cmp.Or(d.Get(ednModel).Text, b.h.Model)
+	}
+	e.Query = b.h.Model != "" && d.Get("query").Text == "true"
 	if err := b.number(&e); err != nil {
 		return err
 	}
@@ -176,7 +182,10 @@ func (b *builder) history() (*history.History, error) {
 		}
 	}
 	h.Faults = append(h.Faults, faultsOf(b.nemeses, len(h.Faults))...)
-	h.Keys, h.Texts, h.Nodes, h.Accounts = b.keys.List, b.values.List, b.nodes.List, b.accounts.List
+	if h.Model == "" {
+		h.Texts = b.values.List
+	}
+	h.Keys, h.Nodes, h.Accounts = b.keys.List, b.nodes.List, b.accounts.List
 	b.own.close(h)
 	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
 	slices.SortStableFunc(h.Faults, func(a, b history.Fault) int { return cmp.Compare(a.Start, b.Start) })
@@ -257,7 +266,7 @@ func (b *builder) invoke(e foreign.Event, at int64) error {
 	if err := b.split(&e, true); err != nil {
 		return err
 	}
-	f, err := function(&e)
+	f, err := b.function(&e)
 	if err != nil {
 		return err
 	}
@@ -300,6 +309,8 @@ func (b *builder) arguments(p *pending, e foreign.Event) (err error) {
 		if err == nil && (len(b.values.List) > 0 || p.op.Arg2 <= 0) {
 			err = fmt.Errorf("transfers %v; an amount is a number above 0", p.op.Arg2)
 		}
+	case history.Update, history.Query:
+		err = b.openInput(p, e)
 	case history.Append:
 		if e.Value.Kind != foreign.KindText {
 			return fmt.Errorf("append needs a text, not %v", e.Value)
@@ -412,6 +423,8 @@ func (b *builder) output(e foreign.Event, p pending, outcome history.Outcome) (h
 			return history.Nil, err
 		}
 		return b.value(e.Value)
+	case history.Update, history.Query:
+		return b.openOutput(e)
 	case history.ReadAll:
 		return b.list(e.Value)
 	case history.Transact:
@@ -491,7 +504,7 @@ func (b *builder) split(e *foreign.Event, whole bool) error {
 	pair := d.Kind == foreign.KindList && len(d.Items) == 2
 	switch {
 	case !b.how.Independent && !(d.Tuple && pair):
-		if pair && e.Type == "invoke" && looksLikeTuple(e) {
+		if pair && e.Type == "invoke" && b.h.Model == "" && looksLikeTuple(e) {
 			return fmt.Errorf("%s of %v: if that is a key and a value, as of Jepsen's independent keys, say so with --independent", foreign.Short(e.F), d)
 		}
 		return nil

@@ -25,6 +25,9 @@ func exportable(h *history.History) error {
 			}
 		}
 	}
+	if h.Model != "" {
+		return exportableOpen(h)
+	}
 	// Writing nothing is not a value anywhere else.
 	for i := range h.Ops {
 		if o := &h.Ops[i]; (o.F == history.Write || o.F == history.Add) && o.Arg == history.Nil || o.F == history.CAS && o.Arg2 == history.Nil {
@@ -73,6 +76,8 @@ func (x *exporter) value(v history.Value) foreign.Datum {
 // that has returned, what it saw.
 func (x *exporter) of(o *history.Op, returned bool) foreign.Datum {
 	switch {
+	case o.F.Open():
+		return x.openValue(o, returned)
 	case o.F == history.Read && returned:
 		return x.value(o.Out)
 	case o.F == history.ReadAll && returned && o.Out != history.Nil:
@@ -196,7 +201,10 @@ func (x *exporter) ednOp(m moment, lists map[int32]bool) {
 	}
 	x.field("process", number(int64(m.process)))
 	x.field("type", keyword(m.typ(o)))
-	x.field("f", keyword(f.String()))
+	x.function(o, f)
+	if o.F.Open() && !returned {
+		x.field(ednModel, text(x.h.Model))
+	}
 	x.field("value", x.of(o, returned))
 	if returned {
 		x.seen(o)
@@ -222,6 +230,7 @@ type (
 	headLine struct {
 		Type     string   `json:"type"`
 		Version  int      `json:"version"`
+		Model    string   `json:"model,omitempty"`
 		Keys     []string `json:"keys"`
 		Nodes    []string `json:"nodes,omitempty"`
 		Accounts []string `json:"accounts,omitempty"`
@@ -262,7 +271,7 @@ func writeJSONL(b *bufio.Writer, h *history.History) error {
 		return err
 	}
 	lines := json.NewEncoder(b)
-	head := headLine{Type: "history", Version: 1, Keys: append([]string{}, h.Keys...), Nodes: h.Nodes, Accounts: h.Accounts}
+	head := headLine{Type: "history", Version: 1, Model: h.Model, Keys: append([]string{}, h.Keys...), Nodes: h.Nodes, Accounts: h.Accounts}
 	if h.Cut != nil {
 		head.Cut = h.Cut.Error()
 	}
@@ -297,7 +306,7 @@ func (x *exporter) jsonOp(m moment) {
 	x.field("type", keyword(m.typ(o)))
 	x.field("time", number(m.time))
 	x.field("process", number(int64(m.process)))
-	x.field("f", keyword(o.F.String()))
+	x.function(o, o.F)
 	if m.kind == invokes {
 		// Without a key an event has the key "".
 		if name := x.h.KeyName(o.Key); name != "" {
@@ -311,7 +320,7 @@ func (x *exporter) jsonOp(m moment) {
 		}
 		return
 	}
-	if o.Outcome == history.OK && (o.F.ReadOnly() || o.F == history.Transact) {
+	if o.Outcome == history.OK && (o.F.ReadOnly() || o.F.Open() || o.F == history.Transact) {
 		x.field("value", x.of(o, true))
 	}
 	x.seen(o)

@@ -46,6 +46,9 @@ type Importer struct {
 	// Collections is set where what is added to are sets and lists, not counters, also
 	// if no read shows it.
 	Collections bool
+	// Model names the user's model of a file that does not name it itself. Its operations are
+	// then open ones, whatever they are called.
+	Model string
 }
 
 // Import reads a history in any [Format]. The name is used in messages.
@@ -127,7 +130,7 @@ func (im Importer) Stream(r io.Reader, name string, to history.Sink) (cut, err e
 }
 
 func (im Importer) reading() foreign.Reading {
-	return foreign.Reading{Order: im.Order, Independent: im.Independent, Collections: im.Collections, Sorted: im.Order == OrderTime}
+	return foreign.Reading{Model: im.Model, Order: im.Order, Independent: im.Independent, Collections: im.Collections, Sorted: im.Order == OrderTime}
 }
 
 // read reads a history once; with a sink its operations go there. The line is that of an

@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -47,6 +48,7 @@ func (b *builder) header(d foreign.Datum) error {
 	if v := d.Get("version"); v.Kind != foreign.KindInt || v.Num != 1 {
 		return fmt.Errorf("version %v; this assay reads version 1", v)
 	}
+	b.h.Model = cmp.Or(d.Get("model").Text, b.h.Model)
 	b.own.ours, b.own.cut = true, d.Get("cut").Text
 	for _, k := range d.Get("keys").Items {
 		if _, err := b.key(k); err != nil {

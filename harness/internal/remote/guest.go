@@ -219,6 +219,8 @@ func perform(ctx context.Context, c harness.Client, j *job, a *answer) (err erro
 			a.List, err = c.(harness.Lister).InvokeAll(ctx, j.Key, j.Op)
 		}
 		a.result(&sent, j.Op)
+	case invokeOpen:
+		a.Text, err = harness.InvokeOpen(ctx, c, j.Key, j.Value)
 	case get:
 		a.Text, err = c.(textStore).Get(ctx, j.Key)
 	case put:

@@ -52,14 +52,15 @@ const (
 	greet verb = "greet" // the first one: who is there, and where the nodes are
 
 	// About a client.
-	open      verb = "open"
-	invoke    verb = "invoke"
-	invokeAll verb = "invoke-all"
-	get       verb = "get"
-	put       verb = "put"
-	cas       verb = "cas"
-	now       verb = "now"
-	closing   verb = "close"
+	open       verb = "open"
+	invoke     verb = "invoke"
+	invokeAll  verb = "invoke-all"
+	invokeOpen verb = "invoke-open"
+	get        verb = "get"
+	put        verb = "put"
+	cas        verb = "cas"
+	now        verb = "now"
+	closing    verb = "close"
 
 	// About a node.
 	inspect     verb = "inspect"
@@ -131,7 +132,7 @@ type failure struct {
 }
 
 // tested are the errors that the runner asks for with errors.Is.
-var tested = []error{context.DeadlineExceeded, context.Canceled, errors.ErrUnsupported, harness.ErrGarbled}
+var tested = []error{context.DeadlineExceeded, context.Canceled, errors.ErrUnsupported, harness.ErrGarbled, harness.ErrNotOpen}
 
 func failureOf(err error) *failure {
 	if err == nil {

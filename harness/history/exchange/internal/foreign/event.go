@@ -19,6 +19,8 @@ type Event struct {
 	Name    string // of a process that has no number
 	Type    string // invoke, ok, fail or info
 	F       string
+	Kind    string // F as it is written
+	Query   bool   // it is marked as read-only, in a history of a user's model
 	Key     Datum
 	Apart   Datum // the key where it is one of Jepsen's independent keys
 	Value   Datum
@@ -168,7 +170,7 @@ func EventOf(d Datum, how Reading) (Event, error) {
 	if e.F, ok = fs.f.Word(); !ok && !fs.f.IsNil() {
 		return e, fmt.Errorf(":f is a keyword like :read, not %v", fs.f)
 	}
-	e.F = strings.ToLower(e.F)
+	e.Kind, e.F = e.F, strings.ToLower(e.F)
 	return e, timeless
 }
 

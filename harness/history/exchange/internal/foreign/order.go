@@ -158,6 +158,8 @@ func (c *Clock) contradiction(t, other stampedLine) error {
 // Reading is how a file is read. What stands in the middle of it can make it necessary to
 // begin again in another way.
 type Reading struct {
+	// Model is the user's model of the operations, unless the file names one.
+	Model       string
 	Order       Order
 	Independent bool
 	Collections bool

@@ -14,6 +14,8 @@ func (n Notation) Append(b []byte, d Datum) []byte {
 	switch {
 	case d.Kind == KindInt:
 		return strconv.AppendInt(b, d.Num, 10)
+	case d.Kind == KindBool || d.Kind == KindNumber:
+		return append(b, d.Text...)
 	case d.Kind == KindNil && edn:
 		return append(b, "nil"...)
 	case d.Kind == KindNil:

@@ -1,0 +1,35 @@
+package operation
+
+import (
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/openmodel"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// openForms says an open operation as its model does, or else by its JSON.
+func openForms(h *history.History, o *history.Op) forms {
+	input, output := Text(h, o.Arg), Text(h, o.Out)
+	said := described(h.Model, input, output)
+	if said == "" {
+		said = h.KindName(o) + "(" + words.Clip(input, 80) + ")"
+		if output != "" {
+			said += " → " + words.Clip(output, 80)
+		}
+	}
+	said = words.Clip(words.Printable(said), 200)
+	return forms{said, "did " + said, "do " + said, words.Clip(said, 28)}
+}
+
+// described returns a model's own words for an operation, "" if it has none or panics.
+func described(model, input, output string) string {
+	m := openmodel.Named(model)
+	if m == nil || m.Describe == nil {
+		return ""
+	}
+	defer func() { _ = recover() }() // a verdict is told all the same
+	op, err := m.Decode(input, output)
+	if err != nil {
+		return ""
+	}
+	return m.Describe(op)
+}
