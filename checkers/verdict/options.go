@@ -48,6 +48,8 @@ type Options struct {
 	NilRead   NilRead
 	// Permits is how many may hold a semaphore at a time; 0 means 1.
 	Permits int
+	// Assume is what is declared about the registers of transactions.
+	Assume []Assumption `json:",omitempty"`
 }
 
 // Begins returns the value of every register before the first operation.
@@ -88,6 +90,11 @@ func (o Options) Validate() error {
 	}
 	if o.Permits < 0 || o.Permits > 0 && o.Model != ModelSemaphore {
 		return fmt.Errorf("%d permits: only the model %s has permits, 1 or more", o.Permits, ModelSemaphore)
+	}
+	for _, a := range o.Assume {
+		if !slices.Contains(Assumptions(), string(a)) {
+			return words.Unknown("assumption", string(a), Assumptions())
+		}
 	}
 	switch o.FailedCAS {
 	case "", DropFailedCAS, ObserveFailedCAS:

@@ -144,6 +144,8 @@ type Result struct {
 	// Figures and Visibility are what was measured on the way.
 	Figures    []Figure     `json:"figures,omitempty"`
 	Visibility []Visibility `json:"visibility,omitempty"`
+	// Isolation is what was found of transactions; nil unless the claim is an isolation level.
+	Isolation *Isolation `json:"isolation,omitempty"`
 
 	// By is the weaker claim that was found broken, if its checker decided it.
 	By Claim `json:"-"`

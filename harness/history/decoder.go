@@ -25,6 +25,8 @@ type decoder struct {
 	sinkErr error
 	n       int        // invocations so far
 	open    map[int]Op // those that have not completed
+	txns    streamedTxns
+	emitted Event // reused, since a sink keeps no pointer
 }
 
 var errShort = errors.New("an event is cut off inside a chunk")
@@ -184,7 +186,7 @@ func (d *decoder) invoke() {
 	d.n++
 	if d.sink != nil {
 		d.open[d.n-1] = o
-		d.emit(&Event{ID: d.n - 1, Op: o})
+		d.emit(Event{ID: d.n - 1, Op: o})
 		return
 	}
 	if n := len(d.h.Ops); n > 0 && d.h.Ops[n-1].Call > o.Call {
@@ -194,8 +196,13 @@ func (d *decoder) invoke() {
 }
 
 // emit passes an event to the sink.
-func (d *decoder) emit(e *Event) {
-	if d.sinkErr = d.sink.Event(e); d.sinkErr != nil {
+func (d *decoder) emit(e Event) {
+	if e.Op.F == Transact && d.sink.Txns && !d.txns.attach(&e) {
+		d.err, d.sinkErr = ErrNoStream, ErrNoStream
+		return
+	}
+	d.emitted = e
+	if d.sinkErr = d.sink.Event(&d.emitted); d.sinkErr != nil {
 		d.err = d.sinkErr
 	}
 }
@@ -269,33 +276,8 @@ func (d *decoder) complete() {
 		d.h.Ops[id] = o
 	case o.completed():
 		delete(d.open, id)
-		d.emit(&Event{ID: id, Done: true, Op: o})
+		d.emit(Event{ID: id, Done: true, Op: o})
 	}
-}
-
-func (d *decoder) txn() {
-	n := d.count(3)
-	t := make(Txn, 0, n)
-	for range n {
-		f, key, value := d.uint(), d.uint(), d.int()
-		if d.err != nil {
-			return
-		}
-		if f > math.MaxUint8 || key >= uint64(len(d.h.Keys)) {
-			d.fail("transaction %d has a number out of range", len(d.h.Txns))
-			return
-		}
-		t = append(t, Mop{F: F(f), Key: int32(key), Value: Value(value)})
-	}
-	if d.err != nil {
-		return
-	}
-	if err := d.h.validTxn(t); err != nil {
-		d.fail("transaction %d: %v", len(d.h.Txns), err)
-		return
-	}
-	d.numbers = d.numbers || len(d.h.Texts) == 0 && t.numeric()
-	d.h.Txns = append(d.h.Txns, t)
 }
 
 func (d *decoder) list() {

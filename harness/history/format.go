@@ -30,6 +30,7 @@ import (
 //	 1 key       s name                              indices count from 0
 //	 2 text      s                                   from 0
 //	 3 txn       u n, n × (u F, u key, i value)      from 0
+//	             for its value a read-all has u n, n × (i element less the one before)
 //	 4 error     s                                   from 1; error 0 is ""
 //	 5 invoke    u head, t call, i process, u key, i node, [i arg], [i arg2]
 //	             head: F<<2 | has arg2<<1 | has arg; an argument left out is 0

@@ -25,7 +25,14 @@ func (h *History) Hash() [32]byte {
 		for _, m := range t {
 			s.int(int64(m.F))
 			s.int(int64(m.Key))
-			s.int(int64(m.Value))
+			if m.F != ReadAll {
+				s.int(int64(m.Value))
+				continue
+			}
+			s.int(int64(len(m.List)))
+			for _, v := range m.List {
+				s.int(int64(v))
+			}
 		}
 	}
 	s.int(int64(len(h.Lists)))

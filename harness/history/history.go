@@ -31,17 +31,10 @@ type History struct {
 	// Cut is why the history ends before the run did (a damaged or cut-off
 	// file), nil for a whole one. Operations without completion are Info.
 	Cut error
-}
 
-// Mop is one micro-operation of a transaction.
-type Mop struct {
-	F     F // Read or Write
-	Key   int32
-	Value Value // read: the value seen, Nil when absent or not known
+	// unkeptTxns counts the transactions that a recorder or a stream has numbered and not kept.
+	unkeptTxns int
 }
-
-// Txn is a transaction: micro-operations that take effect at one instant.
-type Txn []Mop
 
 // List is the values that one operation saw, in the order in which the system returned
 // them. They are texts where the history has texts.

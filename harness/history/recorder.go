@@ -143,10 +143,10 @@ func (r *Recorder) Txn(t Txn) Value {
 		return Nil
 	}
 	r.numbers = r.numbers || len(r.tables.Texts) == 0 && t.numeric()
-	r.tables.Txns = append(r.tables.Txns, nil)
+	r.tables.unkeptTxns++
 	r.enc.txn(t)
 	r.spill()
-	return Value(len(r.tables.Txns) - 1)
+	return Value(r.tables.unkeptTxns - 1)
 }
 
 // List returns the value that stands for a list of values. The list must not

@@ -14,6 +14,8 @@ type Event struct {
 	Done bool // completed
 	// Op is all that is known of the operation by then.
 	Op Op
+	// Txn is what [History.TxnOf] would return for Op. A sink gets it if it asks for Txns.
+	Txn Txn
 }
 
 // Sink takes a history as a stream. It must keep nothing that it is given a
@@ -29,6 +31,8 @@ type Sink struct {
 	// Text is called for every text that is a value, before an operation has
 	// it. It may be nil.
 	Text func(v Value, text string)
+	// Txns asks for Event.Txn. A source that cannot give it returns ErrNoStream.
+	Txns bool
 }
 
 // ErrNoStream is returned for a history that has to be in memory as a whole.
@@ -44,6 +48,7 @@ func Stream(r io.Reader, to Sink) (cut, err error) {
 		return nil, err
 	}
 	d := decoder{h: &History{Errors: []string{""}}, sorted: true, sink: &to, open: make(map[int]Op)}
+	d.txns.waiting = make(map[Value]Txn)
 	for {
 		c, err := cr.next()
 		switch {

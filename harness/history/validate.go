@@ -99,8 +99,8 @@ func (h *History) validInvoke(o *Op) error {
 			return fmt.Errorf("appends text %v, but there are %d texts", o.Arg, len(h.Texts))
 		}
 	case Transact:
-		if o.Arg < 0 || int64(o.Arg) >= int64(len(h.Txns)) {
-			return fmt.Errorf("asks for transaction %v, but there are %d", o.Arg, len(h.Txns))
+		if o.Arg < 0 || int64(o.Arg) >= int64(h.txnCount()) {
+			return fmt.Errorf("asks for transaction %v, but there are %d", o.Arg, h.txnCount())
 		}
 	default:
 		return fmt.Errorf("unknown function %v", o.F)
@@ -136,8 +136,8 @@ func (h *History) validComplete(o *Op) error {
 		return nil
 	case o.F != Transact:
 		return h.validValue(o.Out)
-	case o.Out < 0 || int64(o.Out) >= int64(len(h.Txns)):
-		return fmt.Errorf("answers with transaction %v, but there are %d", o.Out, len(h.Txns))
+	case o.Out < 0 || int64(o.Out) >= int64(h.txnCount()):
+		return fmt.Errorf("answers with transaction %v, but there are %d", o.Out, h.txnCount())
 	}
 	return nil
 }
@@ -177,10 +177,6 @@ func (h *History) numeric(o *Op) bool {
 	return false
 }
 
-func (t Txn) numeric() bool {
-	return slices.ContainsFunc(t, func(m Mop) bool { return m.Value != Nil })
-}
-
 func (l List) numeric() bool {
 	return slices.ContainsFunc(l, func(v Value) bool { return v != Nil })
 }
@@ -195,18 +191,3 @@ func (h *History) validList(l List) error {
 }
 
 var errMixed = errors.New("a text in a history whose values are numbers; a history has one kind of values")
-
-func (h *History) validTxn(t Txn) error {
-	for _, m := range t {
-		if m.F != Read && m.F != Write {
-			return fmt.Errorf("a transaction cannot %v, only read and write", m.F)
-		}
-		if m.Key < 0 || int(m.Key) >= len(h.Keys) {
-			return fmt.Errorf("key %d, but there are %d keys", m.Key, len(h.Keys))
-		}
-		if err := h.validValue(m.Value); err != nil {
-			return err
-		}
-	}
-	return nil
-}

@@ -36,16 +36,6 @@ func (e *encoder) bit(b bool) uint64 {
 	return 0
 }
 
-func (e *encoder) txn(t Txn) {
-	e.tag(evTxn)
-	e.uint(uint64(len(t)))
-	for _, m := range t {
-		e.uint(uint64(m.F))
-		e.uint(uint64(m.Key))
-		e.int(int64(m.Value))
-	}
-}
-
 func (e *encoder) list(l List) {
 	e.tag(evList)
 	e.uint(uint64(len(l)))
@@ -190,9 +180,13 @@ func Encode(w io.Writer, h *History) error {
 		e.text(s)
 		spill()
 	}
-	for _, t := range h.Txns {
-		e.txn(t)
-		spill()
+	// A transaction is written as late as it can be, so that a stream holds few at a time.
+	written := Value(0)
+	txnsUpTo := func(last Value) {
+		for ; written <= last; written++ {
+			e.txn(h.Txns[written])
+			spill()
+		}
 	}
 	for _, l := range h.Lists {
 		e.list(l)
@@ -226,6 +220,9 @@ func Encode(w io.Writer, h *History) error {
 	}
 	for i := range h.Ops {
 		o := &h.Ops[i]
+		if o.F == Transact {
+			txnsUpTo(max(o.Arg, o.Out))
+		}
 		e.invoke(o)
 		if node, known := o.Server(); known {
 			e.served(i, node)
@@ -235,6 +232,7 @@ func Encode(w io.Writer, h *History) error {
 		}
 		spill()
 	}
+	txnsUpTo(Value(len(h.Txns) - 1))
 	end := h.End()
 	for i := range h.Phases {
 		e.phase(h.Phases[i].Name, h.Phases[i].Start)

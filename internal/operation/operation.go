@@ -141,7 +141,7 @@ func List(h *history.History, l history.List) string {
 	return h.ListText(l, func(v history.Value) string { return Value(h, v) })
 }
 
-// Txn writes a transaction: [r x 1, w y 2].
+// Txn writes a transaction: [r x 1, w y 2, append z 4, r z [3 4]].
 func Txn(h *history.History, v history.Value) string {
 	if v < 0 || int64(v) >= int64(len(h.Txns)) {
 		return "a transaction"
@@ -153,11 +153,16 @@ func Txn(h *history.History, v history.Value) string {
 			mops = append(mops, "…")
 			break
 		}
-		verb := "w"
-		if m.F == history.Read {
+		verb, what := "w", Value(h, m.Value)
+		switch m.F {
+		case history.Read:
 			verb = "r"
+		case history.ReadAll:
+			verb, what = "r", List(h, m.List)
+		case history.Append:
+			verb = "append"
 		}
-		mops = append(mops, verb+" "+words.Clip(h.KeyName(m.Key), 20)+" "+Value(h, m.Value))
+		mops = append(mops, verb+" "+words.Clip(h.KeyName(m.Key), 20)+" "+what)
 	}
 	return "[" + strings.Join(mops, ", ") + "]"
 }

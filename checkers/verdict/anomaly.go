@@ -1,0 +1,123 @@
+package verdict
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// AnomalyName names an anomaly as Adya (1999) and Elle (Kingsbury and Alvaro 2020) do. The
+// name of a cycle that needs the order of a process or of real time ends in "-process" or
+// "-realtime".
+type AnomalyName string
+
+// The anomalies.
+const (
+	G0                AnomalyName = "G0"                  // a cycle of ww edges
+	G1a               AnomalyName = "G1a"                 // a read of an aborted write
+	G1b               AnomalyName = "G1b"                 // a read of an intermediate write
+	G1c               AnomalyName = "G1c"                 // a cycle of ww and wr edges
+	GSingle           AnomalyName = "G-single"            // a cycle with one rw edge
+	GNonadjacent      AnomalyName = "G-nonadjacent"       // a cycle with several rw edges, no two in a row
+	G2Item            AnomalyName = "G2-item"             // a cycle with two rw edges in a row
+	LostUpdate        AnomalyName = "lost-update"         // two transactions read one version, and both change it
+	DirtyUpdate       AnomalyName = "dirty-update"        // a committed append on top of an aborted one
+	Internal          AnomalyName = "internal"            // a transaction does not read its own writes
+	IncompatibleOrder AnomalyName = "incompatible-order"  // no one order of a list's elements fits what was seen
+	FutureRead        AnomalyName = "future-read"         // a transaction reads what it writes only later
+	GarbageRead       AnomalyName = "garbage-read"        // a read of what nobody wrote
+	DuplicateElements AnomalyName = "duplicate-elements"  // a list has an element twice
+	FracturedRead     AnomalyName = "fractured-read"      // one write of a transaction is seen, and then another is missed
+	NonRepeatableRead AnomalyName = "non-repeatable-read" // a transaction reads two versions of a key
+	CyclicVersions    AnomalyName = "cyclic-versions"     // the inferred order of versions contradicts itself
+)
+
+// Base returns the name without "-process" or "-realtime".
+func (n AnomalyName) Base() AnomalyName {
+	return AnomalyName(strings.TrimSuffix(strings.TrimSuffix(string(n), "-process"), "-realtime"))
+}
+
+// Anomaly is one violation of an isolation level. Transactions are indices into History.Ops,
+// and texts call transaction 7 "T7".
+type Anomaly struct {
+	Name AnomalyName `json:"name"`
+	// Ops are the transactions that show it, ascending: those of the cycle, and witnesses.
+	Ops []int `json:"ops"`
+	// Cycle has edges each of which begins where the one before it ends. It is nil for an
+	// anomaly that is no cycle.
+	Cycle []Edge `json:"cycle,omitempty"`
+	// Evidence says what happened, in one sentence.
+	Evidence string `json:"evidence"`
+}
+
+// EdgeKind is why one transaction comes before another.
+type EdgeKind string
+
+// The kinds of edges, with the meaning of Edge.Value and Edge.Next.
+const (
+	EdgeWW       EdgeKind = "ww"        // From wrote Value, and To the later version Next
+	EdgeWR       EdgeKind = "wr"        // From wrote Value, and To read it
+	EdgeRW       EdgeKind = "rw"        // From read Value (a list: up to it), and To wrote the later version Next
+	EdgeProcess  EdgeKind = "process"   // one process ran From and then To
+	EdgeRealTime EdgeKind = "real-time" // From had ended before To began
+)
+
+// Edge is a dependency between two transactions, which are indices into History.Ops.
+type Edge struct {
+	From  int           `json:"from"`
+	To    int           `json:"to"`
+	Kind  EdgeKind      `json:"kind"`
+	Key   int32         `json:"key"`            // -1 for process and real time
+	List  bool          `json:"list,omitempty"` // the key is a list
+	Value history.Value `json:"value"`
+	Next  history.Value `json:"next"`
+	// By is the rule by which Next is later than Value in a register, declared or implied by
+	// the claim; empty if none is needed.
+	By Assumption `json:"by,omitempty"`
+	// Witnesses are the transactions that show that Next is later than Value: one that read,
+	// or for sequential and linearizable keys one that met Value and one that then met Next.
+	Witnesses []int `json:"witnesses,omitempty"`
+	// Evidence is what Explain returns where transaction 7 is called "T7".
+	Evidence string `json:"evidence"`
+}
+
+// Explain says why From comes before To, calling transactions by name. Of the history it
+// uses only the names of keys and the texts.
+func (e Edge) Explain(h *history.History, name func(op int) string) string {
+	from, to := name(e.From), name(e.To)
+	key, value, next := fmt.Sprintf("key %q", h.KeyName(e.Key)), h.ValueText(e.Value), h.ValueText(e.Next)
+	wrote := "wrote"
+	if e.List {
+		wrote = "appended"
+	}
+	switch {
+	case e.Kind == EdgeProcess:
+		return fmt.Sprintf("one process ran %s and then %s", from, to)
+	case e.Kind == EdgeRealTime:
+		return fmt.Sprintf("%s had ended before %s began", from, to)
+	case e.Kind == EdgeWR:
+		return fmt.Sprintf("%s %s %s to %s, and %s read it", from, wrote, value, key, to)
+	case e.Kind == EdgeWW:
+		return fmt.Sprintf("%s %s %s to %s before %s %s %s%s", from, wrote, value, key, to, wrote, next, e.grounds(value, next, name))
+	case e.List:
+		return fmt.Sprintf("%s read %s without %s, which %s appended", from, key, next, to)
+	}
+	return fmt.Sprintf("%s read %s from %s, and %s wrote the later %s%s", from, value, key, to, next, e.grounds(value, next, name))
+}
+
+// grounds says how the order of two versions is known.
+func (e Edge) grounds(value, next string, name func(op int) string) string {
+	switch w := e.Witnesses; {
+	case len(w) == 0:
+		return ""
+	case e.List:
+		return fmt.Sprintf(" (%s read %s with no %s before it)", name(w[0]), value, next)
+	case len(w) > 1:
+		return fmt.Sprintf(" (%s: %s met %s, then %s met %s)", e.By, name(w[0]), value, name(w[1]), next)
+	case e.By != "":
+		return fmt.Sprintf(" (%s: %s had read %s)", e.By, name(w[0]), value)
+	default:
+		return fmt.Sprintf(" (%s read %s although it saw the writer of %s)", name(w[0]), next, value)
+	}
+}
