@@ -18,6 +18,7 @@
 //	internal/linear    linearizability, without search where that is possible
 //	internal/online    the same while the run goes on, and of files longer than memory
 //	internal/weak      weaker promises about values: sessions, staleness, durability
+//	internal/txn       isolation levels of transactions
 //	internal/system    promises about the system: convergence, availability, crashes
 //	internal/minimal   the smallest violation, why it is one, and its picture
 package checkers

@@ -37,6 +37,8 @@ type Definition struct {
 	Ending bool
 	// Implies are the weaker claims that hold wherever this one does.
 	Implies []Claim
+	// FormOf is the isolation level of which this is the session or the strict form.
+	FormOf Claim
 	// Always is why every system is held to it: every run is judged by it, asked for or
 	// not. Empty: it is judged where somebody claims it.
 	Always string
@@ -63,12 +65,15 @@ var (
 	valueModels    = slices.Concat(registerModels, elementModels)
 )
 
+// sequentialModels are those that have a sequential specification.
+var sequentialModels = slices.DeleteFunc(Models(), func(m string) bool { return m == ModelTxn })
+
 func anything(*history.Op) bool { return true }
 func reads(o *history.Op) bool  { return o.F.ReadOnly() }
 func writes(o *history.Op) bool { return !o.F.ReadOnly() }
 
 // registry has the claims in the order of tables. Register adds to it.
-var registry = []Definition{
+var registry = append([]Definition{
 	{
 		Claim: Tested, Meaning: "the run did test something: enough operations, and faults that took effect",
 		Checker: func(o JudgeOptions) Checker { return system.TestedWith(o.Tested) },
@@ -76,7 +81,7 @@ var registry = []Definition{
 	},
 	{
 		Claim: Linearizable, Meaning: "every operation takes effect at one instant between its call and its return",
-		Source: "Herlihy and Wing 1990", Usual: true, Models: Models(), Concurrent: true, Order: true, Counts: anything,
+		Source: "Herlihy and Wing 1990", Usual: true, Models: sequentialModels, Concurrent: true, Order: true, Counts: anything,
 		Checker: func(o JudgeOptions) Checker { return LinearizableWith(o.Linearizable) },
 		Reading: func(o JudgeOptions) Options { return o.Linearizable },
 		// In this order they are asked where its own checker cannot decide.
@@ -200,6 +205,6 @@ var registry = []Definition{
 		Source: "Jepsen's bank", Models: []string{ModelBank}, Concurrent: true,
 		Checker: func(o JudgeOptions) Checker { return weak.BankWith(o.Bank) },
 	},
-}
+}, isolationLevels()...)
 
 func readingOfSessions(o JudgeOptions) Options { return o.Sessions.Options }

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/linear"
 	"github.com/assay-chaos/assay/checkers/internal/minimal"
 	"github.com/assay-chaos/assay/checkers/internal/system"
+	"github.com/assay-chaos/assay/checkers/internal/txn"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/openmodel"
 )
@@ -127,6 +128,10 @@ func (o JudgeOptions) Minimize(in Input, results []Result, opts MinimizeOptions)
 			continue
 		}
 		opts.Options = o.understanding(shown.Claim)
+		if r.Isolation != nil {
+			txn.Minimize(in.History, r, opts.Options, Budget{Time: cmp.Or(opts.Time, minimal.DefaultTime)})
+			continue
+		}
 		switch m, err := minimal.Minimize(o.understood(shown.Claim, in), check, shown, opts); {
 		case err == nil:
 			r.Minimal = m.Ops

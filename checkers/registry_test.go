@@ -13,7 +13,7 @@ import (
 func TestClaimsAreDocumented(t *testing.T) {
 	page, err := os.ReadFile("../docs/claims.md")
 	require.NoError(t, err)
-	for _, c := range Claims() {
+	for _, c := range ClaimsWhere(func(d Definition) bool { return d.FormOf == "" }) {
 		d, _ := Define(c)
 		row := fmt.Sprintf("\n| `%s` | %s | %s |\n", c, d.Meaning, d.Source)
 		require.Contains(t, string(page), strings.Replace(row, "|  |", "| |", 1))

@@ -87,7 +87,7 @@ type Input struct {
 	// if they did not.
 	FinalReads [][]harness.Replica
 
-	shared *shared // may be nil
+	shared *sync.Map // of *shared; may be nil
 }
 
 // shared is made once for all checkers of one input.
@@ -98,17 +98,19 @@ type shared struct {
 
 // Shared returns the input with room for what its checkers have in common.
 func (in Input) Shared() Input {
-	in.shared = new(shared)
+	in.shared = new(sync.Map)
 	return in
 }
 
-// Common returns what the first caller made, for all checkers of a shared input.
-func (in Input) Common(make func() any) any {
+// Common returns what the first caller with a key made, for all checkers of a shared input.
+func (in Input) Common(key any, make func() any) any {
 	if in.shared == nil {
 		return make()
 	}
-	in.shared.once.Do(func() { in.shared.value = make() })
-	return in.shared.value
+	slot, _ := in.shared.LoadOrStore(key, new(shared))
+	s := slot.(*shared)
+	s.once.Do(func() { s.value = make() })
+	return s.value
 }
 
 // Budget bounds one check. Zero fields mean no bound.

@@ -282,13 +282,14 @@ func asFarAsRead(r *checkers.Result, cut error) {
 	}
 }
 
-// StreamFrom is the size from which on a file of registers is judged as a
+// StreamFrom is the size from which on a file of registers or transactions is judged as a
 // stream. In memory it would take about four times as much.
 const StreamFrom = 32 << 20
 
 // long says whether a history is judged as a stream, and which file it is.
 func (k *check) long(name string) (path string, ok bool) {
-	if k.listed || k.of != nil || k.out != "" || k.opts.Model != checkers.ModelRegister && k.opts.Model != checkers.ModelCASRegister {
+	registers := !k.listed && (k.opts.Model == checkers.ModelRegister || k.opts.Model == checkers.ModelCASRegister)
+	if k.of != nil || k.out != "" || !registers && k.levels() == nil {
 		return "", false
 	}
 	name, err := historyFile(name)
@@ -299,6 +300,18 @@ func (k *check) long(name string) (path string, ok bool) {
 	return name, err == nil && info.Mode().IsRegular() && info.Size() >= StreamFrom
 }
 
+// levels returns the claims if all of them are isolation levels, and else nil.
+func (k *check) levels() []checkers.Claim {
+	other := func(c checkers.Claim) bool { return !checkers.IsLevel(c) }
+	switch {
+	case k.opts.Model == checkers.ModelTxn && k.every:
+		return slices.DeleteFunc(checkers.Claims(), other)
+	case k.opts.Model != checkers.ModelTxn && k.opts.Model != "" || slices.ContainsFunc(k.claims, other):
+		return nil
+	}
+	return k.claims
+}
+
 // stream judges a file without holding it in memory, so that there is a result and
 // no history. Most of what it allocates is garbage at once, so the collector is
 // made to run more often.
@@ -307,19 +320,28 @@ func (k *check) stream(path string) (*results.Run, error) {
 		return nil, history.ErrNoStream // a text, which needs the texts
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(25))
-	r, cut, err := checkers.CheckStream(func(to history.Sink) (cut, err error) {
+	read := func(to history.Sink) (cut, err error) {
 		f, err := os.Open(path)
 		if err != nil {
 			return nil, err
 		}
 		defer f.Close()
 		return k.how.Stream(f, path, to)
-	}, k.opts, k.budget)
+	}
+	var cut, err error
+	found := make([]checkers.Result, 1)
+	if levels := k.levels(); levels != nil {
+		found, cut, err = checkers.CheckTxnStream(read, levels, k.opts, k.budget)
+	} else {
+		found[0], cut, err = checkers.CheckStream(read, k.opts, k.budget)
+	}
 	if err != nil {
 		return nil, err
 	}
-	asFarAsRead(&r, cut)
-	return &results.Run{Verdicts: &results.Verdicts{Verdict: r.Verdict, Results: []checkers.Result{r}}}, nil
+	for i := range found {
+		asFarAsRead(&found[i], cut)
+	}
+	return &results.Run{Verdicts: &results.Verdicts{Verdict: checkers.Overall(found), Results: found}}, nil
 }
 
 // keep leaves a directory of one file's history, like that of a run.

@@ -11,7 +11,7 @@ import (
 // claimHelp has a line for each claim that can be asked for.
 func claimHelp() string {
 	var b strings.Builder
-	for _, c := range checkers.Claims() {
+	for _, c := range checkers.ClaimsWhere(func(d checkers.Definition) bool { return d.FormOf == "" }) {
 		d, _ := checkers.Define(c)
 		fmt.Fprintf(&b, "  %-19s  %s", c, d.Meaning)
 		if d.Source != "" {
@@ -19,6 +19,8 @@ func claimHelp() string {
 		}
 		b.WriteByte('\n')
 	}
+	b.WriteString("\nAn isolation level, such as serializable, has two stronger forms: with the order\n" +
+		"of each process, session-serializable, and of real time, strict-serializable.\n")
 	return b.String()
 }
 

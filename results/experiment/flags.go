@@ -35,7 +35,7 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	f.BoolVar(&s.PlainDelays, "plain-delays", s.PlainDelays, "every message and every sync of the simulator takes the same time")
 	number(f, &s.OpTimeout, "op-timeout", time.Millisecond, time.Hour, "", "how long a client waits for an operation")
 	number(f, &s.Settle, "settle", 0, 24*time.Hour, "", "how long the replicas may take to agree at the end")
-	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "end the load as soon as linearizability is certainly broken")
+	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "end the load as soon as linearizability or an isolation level is certainly broken")
 	f.Var((*claimList)(s), "claims", "claims to judge, see above; all: each of them (default: what people claim or theory promises)")
 }
 

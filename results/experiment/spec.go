@@ -294,8 +294,8 @@ func (s *Spec) Validate() error {
 		return fmt.Errorf("%d replicas of a key on %d nodes: none of them can leave; take %d nodes, or fewer replicas", n, s.Nodes, s.Nodes+1)
 	case s.PlainDelays && s.World != Sim:
 		return fmt.Errorf("plain delays in the world %s: only those of %s can be chosen", s.World, Sim)
-	case s.StopOnViolation && !slices.Contains(s.Claimed(), checkers.Linearizable):
-		return fmt.Errorf("to stop at a violation of %s, it has to be among the claims", checkers.Linearizable)
+	case s.StopOnViolation && !slices.Contains(s.Claimed(), checkers.Linearizable) && !slices.ContainsFunc(s.Claimed(), checkers.IsLevel):
+		return fmt.Errorf("to stop at a violation of %s or of an isolation level, it has to be among the claims", checkers.Linearizable)
 	case len(s.Claimed()) == 0:
 		return fmt.Errorf("nothing is claimed of the setting %s under these faults: name claims to judge", s.Setting)
 	}

@@ -156,7 +156,7 @@ func (d *Dir) writeCounterexamples(run *Run) error {
 		if len(r.Minimal) == 0 {
 			continue
 		}
-		h := checkers.Part(checkers.Input{History: run.History}, r.Minimal, r.Key).History
+		h := checkers.PartOf(checkers.Input{History: run.History}, *r).History
 		var text bytes.Buffer
 		err := exchange.Export(&text, h, exchange.JSONL)
 		name := CounterexamplePrefix + FileWord(string(r.Claim))

@@ -80,7 +80,7 @@ type Plan struct {
 	During   time.Duration `json:"during_ns"`
 	Recovery time.Duration `json:"recovery_ns"`
 	Settle   time.Duration `json:"settle_ns"`
-	// StopOnViolation ends the load when linearizability is certainly broken.
+	// StopOnViolation ends the load when linearizability or an isolation level is certainly broken.
 	StopOnViolation bool `json:"stop_on_violation,omitempty"`
 	// Claims are what is judged; nil in a specification: what people claim of the setting.
 	Claims []checkers.Claim `json:"claims,omitempty"`

@@ -46,7 +46,8 @@ type Options struct {
 	// StopOnViolation ends the load at the first moment at which it is certain
 	// that a register is not linearizable. The run is then healed, settled and
 	// judged like any other. It needs checkers.Linearizable among the claims,
-	// and a model of registers in Judge.Linearizable.
+	// and a model of registers in Judge.Linearizable; or else an isolation level,
+	// whose violation is noticed within a quarter more transactions.
 	StopOnViolation bool
 	// Progress is called now and then while the clients run.
 	Progress func(harness.Snapshot)
@@ -140,6 +141,8 @@ type trial struct {
 	opts    Options
 	record  results.Test
 	reached []string
+
+	observer func(*history.Event) bool // may end the load; nil if nothing may
 }
 
 func (t *trial) run() (*Outcome, error) {
@@ -147,9 +150,9 @@ func (t *trial) run() (*Outcome, error) {
 		return nil, errors.New("trial: Options.Start is nil: say how to start the world")
 	}
 	if t.opts.StopOnViolation {
-		m := t.opts.Judge.Linearizable.Model
-		if m != checkers.ModelRegister && m != checkers.ModelCASRegister || !slices.Contains(t.opts.Claims, checkers.Linearizable) {
-			return nil, fmt.Errorf("trial: Options.StopOnViolation: only %s of a %s or %s can be judged while the run goes on", checkers.Linearizable, checkers.ModelRegister, checkers.ModelCASRegister)
+		var err error
+		if t.observer, err = t.opts.Judge.Watch(t.opts.Claims); err != nil {
+			return nil, fmt.Errorf("trial: Options.StopOnViolation: %w", err)
 		}
 	}
 	if t.opts.Judge.Linearizable.FailedCAS == checkers.ObserveFailedCAS || t.opts.Judge.Values.FailedCAS == checkers.ObserveFailedCAS {
@@ -271,24 +274,11 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	if err := nemesis.Check(w, t.test.Faults); err != nil {
 		return nil, err
 	}
-	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer()})
+	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer})
 	if t.opts.Reach && run != nil {
 		t.reached = reached(w, run.History)
 	}
 	return run, errors.Join(err, t.keep(func(d *results.Dir) error { return t.writeLogs(d, w) }))
-}
-
-// observer is what may end the load, nil if nothing may.
-func (t *trial) observer() func(*history.Event) bool {
-	if !t.opts.StopOnViolation {
-		return nil
-	}
-	online := checkers.NewOnline(t.opts.Judge.Linearizable)
-	return func(e *history.Event) bool {
-		online.See(e)
-		_, broken := online.Broken()
-		return broken
-	}
 }
 
 func (t *trial) writeLogs(d *results.Dir, w harness.World) error {

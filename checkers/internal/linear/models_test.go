@@ -74,9 +74,13 @@ func TestRegisterModels(t *testing.T) {
 
 func TestModelsAreListed(t *testing.T) {
 	require.Equal(t, []string{"register", "cas-register", "kv", "multi-register", "mutex", "set", "list", "counter", "bank",
-		"queue", "stack", "priority-queue", "multiset", "log", "unique-ids", "semaphore", "max-register"}, verdict.Models())
+		"queue", "stack", "priority-queue", "multiset", "log", "unique-ids", "semaphore", "max-register", "txn"}, verdict.Models())
 	for _, name := range verdict.Models() {
 		m, err := models.ModelFor(&history.History{}, verdict.Options{Model: name})
+		if name == verdict.ModelTxn {
+			require.ErrorContains(t, err, "isolation levels")
+			continue
+		}
 		require.NoError(t, err)
 		require.Equal(t, name, m.Name)
 	}

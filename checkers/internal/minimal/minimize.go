@@ -31,6 +31,9 @@ type MinimizeOptions struct {
 	Memory uint64
 }
 
+// DefaultTime is what a zero MinimizeOptions.Time stands for.
+const DefaultTime = 10 * time.Second
+
 // Minimal is a part of a history that is broken already, and of which nothing
 // can be left out.
 type Minimal struct {
@@ -84,7 +87,7 @@ func Minimize(in verdict.Input, check verdict.Checker, r verdict.Result, opts Mi
 	if why := view.Malformed(in.History); why != "" {
 		return Minimal{}, fmt.Errorf("minimize: %s", why)
 	}
-	opts.Time = cmp.Or(opts.Time, 10*time.Second)
+	opts.Time = cmp.Or(opts.Time, DefaultTime)
 	opts.Memory = cmp.Or(opts.Memory, 64<<20)
 	m := &minimizer{in: in, claim: r.Claim, check: check, opts: opts, deadline: time.Now().Add(opts.Time), each: r.Work + leastWork}
 	m.work = dearer * m.each

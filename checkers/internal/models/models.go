@@ -228,6 +228,8 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 		return kvModel(h.Texts), nil
 	case verdict.ModelMultiRegister:
 		return multiRegisterModel(), nil
+	case verdict.ModelTxn:
+		return nil, fmt.Errorf("the model %s is judged by isolation levels: ask for %s", name, verdict.StrictSerializable)
 	case verdict.ModelMutex:
 		return mutexModel(), nil
 	case verdict.ModelSet:
@@ -250,6 +252,9 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 
 // GuessModel returns the model that the functions of a history suggest.
 func GuessModel(h *history.History) string {
+	if transactsOnLists(h) {
+		return verdict.ModelTxn
+	}
 	if h.Model != "" {
 		return h.Model
 	}

@@ -174,3 +174,10 @@ func unlikeTxn(state any, s *Step) (n int) {
 	}
 	return n
 }
+
+// transactsOnLists reports whether some transaction is more than a multi-register can do.
+func transactsOnLists(h *history.History) bool {
+	return slices.ContainsFunc(h.Txns, func(t history.Txn) bool {
+		return slices.ContainsFunc(t, func(m history.Mop) bool { return m.F == history.Append || m.F == history.ReadAll })
+	})
+}

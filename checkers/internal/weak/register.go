@@ -78,7 +78,7 @@ func registersOf(in verdict.Input, opts verdict.Options) *registerIndex {
 		opts  verdict.Options
 		index *registerIndex
 	}
-	s := in.Common(func() any { return &indexed{opts, newRegisters(in.History, opts)} }).(*indexed)
+	s := in.Common("registers", func() any { return &indexed{opts, newRegisters(in.History, opts)} }).(*indexed)
 	if opts.Begins() != s.opts.Begins() || opts.NilRead != s.opts.NilRead || in.History != s.index.h && opts.Model != s.opts.Model {
 		return newRegisters(in.History, opts)
 	}

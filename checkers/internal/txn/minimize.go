@@ -1,0 +1,104 @@
+package txn
+
+import (
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// Project returns the history of some operations (indices into Ops, ascending; those that lead
+// nowhere are skipped) as if the others had never run: their elements leave the lists that were
+// read, and reads of their register values leave the transactions. Keeping their writers instead
+// would keep most of the history.
+//
+// An execution that keeps a level still does when transactions are erased from it in this way, so
+// a projection that is broken proves that the whole is.
+func Project(h *history.History, ops []int) *history.History {
+	type keyValue struct {
+		key   int32
+		value history.Value
+	}
+	part := *h
+	part.Ops, part.Txns = nil, nil
+	keys := make(map[int32]bool)
+	for _, i := range ops {
+		if i >= 0 && i < len(h.Ops) {
+			part.Ops = append(part.Ops, h.Ops[i])
+			for _, m := range mopsOf(&h.Ops[i], h.TxnOf(&h.Ops[i])) {
+				keys[m.Key] = true
+			}
+		}
+	}
+	erased := make(map[keyValue]bool)
+	for i := range h.Ops {
+		_, kept := slices.BinarySearch(ops, i)
+		for _, m := range mopsOf(&h.Ops[i], h.TxnOf(&h.Ops[i])) {
+			if !kept && !m.F.ReadOnly() && keys[m.Key] {
+				erased[keyValue{m.Key, m.Value}] = true
+			}
+		}
+	}
+	for i := range part.Ops {
+		o := &part.Ops[i]
+		var asked, done history.Txn
+		for _, m := range mopsOf(o, h.TxnOf(o)).Clone() {
+			if m.F == history.Read && erased[keyValue{m.Key, m.Value}] {
+				continue
+			}
+			m.List = slices.DeleteFunc(m.List, func(v history.Value) bool { return erased[keyValue{m.Key, v}] })
+			done = append(done, m)
+			if m.F.ReadOnly() {
+				m.Value, m.List = history.Nil, nil
+			}
+			asked = append(asked, m)
+		}
+		o.F, o.Arg, o.Out = history.Transact, history.Value(len(part.Txns)), history.Nil
+		part.Txns = append(part.Txns, asked)
+		if o.Outcome == history.OK {
+			o.Out, part.Txns = o.Arg+1, append(part.Txns, done)
+		}
+	}
+	return &part
+}
+
+// Minimize sets r.Minimal of a broken result to transactions whose projection is broken too, and of
+// which none can be left out without changing the anomaly, time permitting. The result then tells
+// the projection's anomaly first, whose cycle may be shorter.
+func Minimize(h *history.History, r *verdict.Result, opts verdict.Options, b verdict.Budget) {
+	l := begin(b)
+	smallest := func(part *history.History, ops []int) (x verdict.Anomaly) {
+		if found := analyze(load(part, opts, l), h, ops, l).survey().answer(r.Claim); found.Verdict == verdict.Broken {
+			x = found.Isolation.Anomalies[0]
+		}
+		return x
+	}
+	ops, part := r.Ops, Project(h, r.Ops)
+	best := smallest(part, ops)
+	if best.Name == "" {
+		return
+	}
+	for size := len(ops) / 2; size > 0; {
+		before := len(ops)
+		for from := 0; from+size <= len(ops) && !l.late(); {
+			var places, fewer []int
+			for i, op := range ops {
+				if i < from || i >= from+size {
+					places, fewer = append(places, i), append(fewer, op)
+				}
+			}
+			smaller := Project(part, places)
+			if x := smallest(smaller, fewer); x.Name == best.Name {
+				part, ops, best = smaller, fewer, x
+			} else {
+				from += size
+			}
+		}
+		if len(ops) == before {
+			size /= 2
+		}
+	}
+	others := slices.DeleteFunc(r.Isolation.Anomalies, func(x verdict.Anomaly) bool { return x.Name == best.Name })
+	r.Minimal, r.Isolation.Anomalies = ops, slices.Insert(others, 0, best)
+	describeBroken(r)
+}

@@ -1,0 +1,134 @@
+package txn
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// answer judges one claim.
+func (a *analysis) answer(c verdict.Claim) verdict.Result {
+	l := levels[c]
+	r := verdict.Result{Claim: c, Key: -1, Reason: a.decide(l)}
+	if r.Reason == "" && a.ok == 0 {
+		r.Reason = "no transaction committed"
+	}
+	if r.Reason != "" && !a.refutes(l) {
+		return r
+	}
+	forbidden := l.implied()
+	for t := range a.implicated.n {
+		if *a.implicated.at(t)&forbidden != 0 {
+			r.Violations++
+		}
+	}
+	r.Checked, r.Rate = a.judged, verdict.RateOf(r.Violations, a.judged, "transaction")
+	r.Isolation = &verdict.Isolation{Strongest: a.strongest(), Assumed: a.assumed(), Exact: r.Reason == "" && a.exact(l)}
+	if a.refutes(l) {
+		r.Verdict, r.Isolation.Anomalies = verdict.Broken, a.anomalies(l)
+		describeBroken(&r)
+		return r
+	}
+	r.Verdict = verdict.Held
+	r.Reason = words.Plural(a.judged, "transaction") + " on " + words.Plural(a.usedKeys, "written key")
+	if !r.Isolation.Exact {
+		r.Reason += ", as far as the order of versions can be inferred"
+	}
+	r.Reason += standing(r.Isolation)
+	return r
+}
+
+// describeBroken sets Ops and Reason from the anomalies.
+func describeBroken(r *verdict.Result) {
+	first := r.Isolation.Anomalies[0]
+	r.Ops = slices.Clone(first.Ops)
+	r.Reason = string(first.Name) + ": " + first.Evidence + "; " + r.Rate.String()
+	var others []verdict.AnomalyName
+	for _, x := range r.Isolation.Anomalies[1:] {
+		others = append(others, x.Name)
+	}
+	if others != nil {
+		r.Reason += "; also " + list(others)
+	}
+	r.Reason += standing(r.Isolation)
+}
+
+// standing is how every reason ends.
+func standing(i *verdict.Isolation) (s string) {
+	if i.Assumed != nil {
+		s = "; assuming " + list(i.Assumed)
+	}
+	if i.Strongest == nil {
+		return s + "; every level is refuted"
+	}
+	return s + "; strongest not refuted: " + list(i.Strongest)
+}
+
+func list[S ~string](names []S) string {
+	all := make([]string, len(names))
+	for i, name := range names {
+		all[i] = string(name)
+	}
+	return words.List(all)
+}
+
+// anomalies returns the smallest example of each anomaly that breaks a level, the smallest first.
+func (a *analysis) anomalies(l level) (all []verdict.Anomaly) {
+	a.recoverCycles()
+	found := slices.DeleteFunc(slices.Clone(a.findings), func(f *finding) bool { return !l.implies(f.level) })
+	if slices.ContainsFunc(found, func(f *finding) bool { return !f.indirect }) {
+		found = slices.DeleteFunc(found, func(f *finding) bool { return f.indirect })
+	}
+	size := func(f *finding) int {
+		if f.name == verdict.DirtyUpdate { // after the G1a that shows it
+			return 1
+		}
+		return len(f.cycle)
+	}
+	slices.SortStableFunc(found, func(f, g *finding) int { return cmp.Compare(size(f), size(g)) })
+	for _, f := range found {
+		if !slices.ContainsFunc(all, func(x verdict.Anomaly) bool { return x.Name == f.name }) {
+			all = append(all, a.tell(f))
+		}
+	}
+	return all
+}
+
+// strongest returns the maximal levels among those that nothing found refutes.
+func (a *analysis) strongest() (claims []verdict.Claim) {
+	reached := plain // the weakest form that all higher tiers fail
+	for t, c := range slices.Backward(tierClaims[:]) {
+		from := reached
+		for reached < forms && !a.refutes(level{tier(t), reached}) {
+			reached++
+		}
+		if reached > from {
+			claims = append(claims, (reached - 1).of(c))
+		}
+	}
+	return claims
+}
+
+func (a *analysis) assumed() (all []verdict.Assumption) {
+	for _, name := range verdict.Assumptions() {
+		if x := verdict.Assumption(name); a.registers && (x == verdict.UniqueValues || slices.Contains(a.opts.Assume, x)) {
+			all = append(all, x)
+		}
+	}
+	return all
+}
+
+// exact reports whether every violation of a level is found; see the package comment.
+func (a *analysis) exact(l level) bool {
+	switch {
+	case a.registers && (l.tier > atomicView || a.declared != 0):
+		return false
+	case l.tier == readUncommitted:
+		return !a.forked
+	case l.tier == parallelSnapshot || l.tier == snapshot:
+		return !a.unordered
+	}
+	return true
+}

@@ -1,0 +1,208 @@
+package txn
+
+import (
+	"bytes"
+	"flag"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+var (
+	histories = flag.Int("histories", 600, "how many random histories each property is tried on")
+	allLevels = slices.Sorted(maps.Keys(levels))
+)
+
+func check(h *history.History, opts verdict.Options, claims ...verdict.Claim) (all []verdict.Result) {
+	in := verdict.Input{History: h}.Shared()
+	for _, c := range claims {
+		all = append(all, Checker(c, opts)(in, verdict.Budget{}))
+	}
+	return all
+}
+
+// faulty returns the n-th of a variety of broken databases, and what is assumed of it.
+func faulty(n int) (database, verdict.Options) {
+	rng := rand.New(rand.NewPCG(uint64(n), 2))
+	d := database{seed: uint64(n), txns: 6 + rng.IntN(20), clients: 1 + rng.IntN(4), keys: 4, registers: 2 * rng.IntN(3),
+		crashes: 0.08, stale: 0.3 * rng.Float64(), wild: 0.1 * float64(rng.IntN(2))}
+	return d, verdict.Options{Assume: []verdict.Assumption{verdict.Assumption(verdict.Assumptions()[max(0, rng.IntN(8)-4)])}}
+}
+
+func TestNoFalseAlarm(t *testing.T) {
+	everything := verdict.Options{Assume: []verdict.Assumption{verdict.WritesFollowReadsInTxn, verdict.SequentialKeys, verdict.LinearizableKeys}}
+	for registers := range 3 {
+		d := database{txns: 2 * pageSize, clients: 20, keys: 6, registers: 3 * registers, crashes: 0.05}
+		for _, r := range check(d.history(), everything, allLevels...) {
+			require.Equal(t, verdict.Held, r.Verdict, r.Reason)
+			require.Equal(t, []verdict.Claim{verdict.StrictSerializable}, r.Isolation.Strongest)
+			require.Len(t, r.Isolation.Assumed, 4*min(1, registers))
+		}
+	}
+}
+
+func TestStreamAndOnlineAgreeWithMemory(t *testing.T) {
+	for n := range *histories {
+		d, opts := faulty(n)
+		var recorded, encoded bytes.Buffer
+		h := d.record(history.NewRecorder(&recorded)).History()
+		require.NoError(t, history.Encode(&encoded, h))
+		want := check(h, opts, allLevels...)
+		for _, file := range []*bytes.Buffer{&recorded, &encoded} {
+			got, cut, err := CheckStream(func(to history.Sink) (error, error) { return history.Stream(file, to) }, allLevels, opts, verdict.Budget{})
+			require.NoError(t, err)
+			require.NoError(t, cut)
+			for i, r := range got {
+				require.Equal(t, want[i].Verdict, r.Verdict, "history %d, %s\n%s\n%s", n, r.Claim, want[i].Reason, r.Reason)
+				require.Equal(t, want[i].Checked, r.Checked)
+			}
+		}
+		r := want[n%len(want)]
+		online := NewOnline([]verdict.Claim{r.Claim}, opts)
+		d.watch(online)
+		if _, broken := online.Broken(); broken {
+			require.Equal(t, verdict.Broken, r.Verdict, "history %d, %s", n, r.Claim)
+		}
+	}
+}
+
+func TestOnlineEndsEarly(t *testing.T) {
+	d := elleLike(10_000)
+	d.stale = 0.005
+	require.Less(t, d.watch(NewOnline([]verdict.Claim{verdict.StrictSerializable}, verdict.Options{})), 2_000)
+}
+
+func TestMinimalHistoryIsJudgedTheSame(t *testing.T) {
+	told := make(map[verdict.AnomalyName]int)
+	for n := range *histories {
+		d, opts := faulty(n)
+		h := d.history()
+		for _, r := range check(h, opts, allLevels[n%len(allLevels)], verdict.StrictSerializable) {
+			if r.Verdict != verdict.Broken {
+				continue
+			}
+			Minimize(h, &r, opts, verdict.Budget{})
+			part := Project(h, r.Minimal)
+			require.NoError(t, part.Validate())
+			again := check(part, opts, r.Claim)[0]
+			require.Equal(t, verdict.Broken, again.Verdict, "history %d, %s: %s", n, r.Claim, r.Reason)
+			require.Equal(t, r.Isolation.Anomalies[0].Name, again.Isolation.Anomalies[0].Name, "history %d, %s\n%s\n%s", n, r.Claim, r.Reason, again.Reason)
+			require.Subset(t, r.Minimal, r.Ops)
+			for _, x := range r.Isolation.Anomalies {
+				told[x.Name.Base()]++
+				for i, e := range x.Cycle {
+					require.Equal(t, e.To, x.Cycle[(i+1)%len(x.Cycle)].From)
+					require.True(t, borneOut(h, e), "history %d: %s", n, e.Evidence)
+				}
+			}
+		}
+	}
+	require.GreaterOrEqual(t, len(told), 15, told)
+}
+
+// borneOut reports whether the history has what the evidence of an edge says.
+func borneOut(h *history.History, e verdict.Edge) bool {
+	from, to := &h.Ops[e.From], &h.Ops[e.To]
+	did := func(o *history.Op, reads bool, v history.Value, want bool) bool {
+		return o.Outcome != history.Fail && slices.ContainsFunc(h.TxnOf(o), func(m history.Mop) bool {
+			return m.Key == e.Key && m.F.ReadOnly() == reads && (m.Value == v || slices.Contains(m.List, v)) == want
+		})
+	}
+	switch e.Kind {
+	case verdict.EdgeProcess:
+		return from.Process == to.Process && from.End() <= to.Call
+	case verdict.EdgeRealTime:
+		return from.End() < to.Call
+	case verdict.EdgeWR:
+		return did(from, false, e.Value, true) && did(to, true, e.Value, true)
+	case verdict.EdgeWW:
+		return did(from, false, e.Value, true) && did(to, false, e.Next, true)
+	}
+	return did(from, true, e.Value, true) && did(from, true, e.Next, false) && did(to, false, e.Next, true)
+}
+
+// That the order explains every read also shows that no anomaly was missed.
+func TestOrderExplainsLists(t *testing.T) {
+	explained := 0
+	for n := range *histories {
+		d, _ := faulty(n)
+		d.registers = 0
+		h, lists := d.history(), make(map[int32]history.List)
+		for _, i := range Order(h, verdict.Serializable, verdict.Options{}) {
+			for _, m := range h.TxnOf(&h.Ops[i]) {
+				if m.F == history.Append {
+					lists[m.Key] = append(lists[m.Key], m.Value)
+				} else if h.Ops[i].Outcome == history.OK {
+					require.Equal(t, lists[m.Key], m.List, "history %d", n)
+					explained++
+				}
+			}
+		}
+	}
+	require.Greater(t, explained, *histories)
+}
+
+// serial is a history of ok transactions on one key, each from a process of its own.
+func serial(txns ...history.Txn) *history.History {
+	h := &history.History{Keys: []string{"x"}, Txns: txns}
+	for i := range int64(len(txns)) {
+		h.Ops = append(h.Ops, history.Op{F: history.Transact, Outcome: history.OK, Process: int32(i), Call: 2 * i, Return: 2*i + 1, Arg: history.Value(i), Out: history.Value(i)})
+	}
+	return h
+}
+
+func TestStaleRegisterNeedsNoAssumption(t *testing.T) {
+	h := serial(history.Txn{{F: history.Write, Value: 1}}, history.Txn{{F: history.Write, Value: 2}}, history.Txn{{F: history.Read, Value: 1}})
+	for range 2 { // in either order of the operations
+		got := check(h, verdict.Options{}, verdict.StrictSerializable, verdict.Serializable)
+		require.Equal(t, verdict.GSingle+"-realtime", got[0].Isolation.Anomalies[0].Name)
+		require.Equal(t, 2, got[0].Rate.Broken)
+		require.Equal(t, "3 transactions on 1 written key, as far as the order of versions can be inferred; assuming unique-values; "+
+			"strongest not refuted: session-serializable and strict-monotonic-atomic-view", got[1].Reason)
+		slices.Reverse(h.Ops)
+	}
+}
+
+func TestLongListAndLargeTransaction(t *testing.T) {
+	var bulk history.Txn
+	var all history.List
+	for v := range history.Value(3 * scanned) {
+		bulk, all = append(bulk, history.Mop{F: history.Append, Value: v}), append(all, v)
+	}
+	h := serial(bulk, history.Txn{{F: history.ReadAll, List: all}, {F: history.ReadAll}})
+	got := check(h, verdict.Options{}, verdict.ReadCommitted, verdict.MonotonicAtomicView)
+	require.Equal(t, verdict.Held, got[0].Verdict, got[0].Reason)
+	require.Contains(t, got[1].Reason, "fractured-read: ")
+}
+
+func TestWhatCannotBeJudgedIsUnknown(t *testing.T) {
+	one := history.Txn{{F: history.Append, Value: 1}}
+	for why, h := range map[string]*history.History{
+		"no history":               nil,
+		"no transaction committed": serial(),
+		"more than once":           serial(one, one),
+		"both as a list":           serial(one, history.Txn{{F: history.Write, Value: 2}}),
+		"damaged":                  serial(history.Txn{{F: history.Write, Key: 7}}),
+		"not in the model":         {Ops: []history.Op{{F: history.CAS}}},
+		"memory budget":            elleLike(3_000).history(),
+	} {
+		r := Checker(verdict.Serializable, verdict.Options{})(verdict.Input{History: h}, verdict.Budget{Memory: 100_000})
+		require.Equal(t, verdict.Unknown, r.Verdict, why)
+		require.Contains(t, r.Reason, why)
+	}
+}
+
+func TestSharedTransactionsAreNoStream(t *testing.T) {
+	h := serial(history.Txn{}, history.Txn{})
+	h.Ops[1].Arg = 0
+	var file bytes.Buffer
+	require.NoError(t, history.Encode(&file, h))
+	_, _, err := CheckStream(func(to history.Sink) (error, error) { return history.Stream(&file, to) }, allLevels, verdict.Options{}, verdict.Budget{})
+	require.ErrorIs(t, err, history.ErrNoStream)
+}
