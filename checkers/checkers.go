@@ -16,6 +16,7 @@
 //	internal/view      the operations of a key, and operations in words
 //	internal/models    sequential specifications: what each model's operations do
 //	internal/linear    linearizability, without search where that is possible
+//	internal/monitor   the same of queues, stacks and other structures
 //	internal/online    the same while the run goes on, and of files longer than memory
 //	internal/weak      weaker promises about values: sessions, staleness, durability
 //	internal/txn       isolation levels of transactions

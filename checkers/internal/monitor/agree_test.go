@@ -174,6 +174,9 @@ func (s structure) agree(t testing.TB, r *rand.Rand) verdict.Verdict {
 	if got.Verdict != want && got.Verdict != verdict.Unknown {
 		t.Fatalf("the oracle says %s, the monitor %s (%s) of%s", want, got.Verdict, got.Why, listing(in))
 	}
+	if got.Verdict == verdict.Unknown && WithSearch(in) != want {
+		t.Fatalf("the oracle says %s, the search does not, of%s", want, listing(in))
+	}
 	if want == verdict.Held && r.IntN(8) == 0 {
 		if part := closedPart(in, view.Sorted(r.Perm(in.Len())[:in.Len()/2]...)); newOracle(t, part).verdict() != want {
 			t.Fatalf("the closed part %v is broken, unlike%s", part.Idx, listing(in))

@@ -159,7 +159,7 @@ func (c *container) blocked(v, x int32, reason string, others []int32) Ruling {
 	}
 	ops = slices.DeleteFunc(ops, func(i int32) bool { return i == none })
 	if v >= c.n {
-		reason = "found nothing, but at every moment of it something was there"
+		reason = "missed a value, for at every moment of it one was there"
 	}
 	fate := "no removal returned that value"
 	if e := &c.elements[x]; !e.orphan() {

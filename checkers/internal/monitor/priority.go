@@ -24,7 +24,7 @@ import (
 // linearization. For later removals such an orphan has a core up to the call of its wildcard,
 // which may be exchanged for an earlier one; in the lenient pass up to the earliest that was
 // free, before which no linearization has one for it.
-var priorityQueue = discipline{insert: history.Enqueue, remove: history.Dequeue, numbers: true, decide: decidePriorityQueue}
+var priorityQueue = discipline{insert: history.Enqueue, remove: history.Dequeue, numbers: true, decide: bothPasses(priorityPass)}
 
 // rank is ordered as the values are, and leaves noKey to empty removals.
 func (e *element) rank() int64 {
@@ -103,9 +103,9 @@ type grant struct {
 	orphan, element int32
 }
 
-func decidePriorityQueue(c *container) Ruling {
+func priorityPass(c *container) pass {
 	sky, orphans := newSkyline(c, nil), c.orphansBefore(c.n)
-	return c.bothPasses(func(p pool) Ruling {
+	return func(p pool) Ruling {
 		q := &draining{container: c, skyline: sky, pool: p, orphans: orphans}
 		q.waiting = newMinTree(len(orphans), func(k int) int64 { return c.elements[orphans[k]].rank() })
 		for _, due := range c.deadlines {
@@ -117,7 +117,7 @@ func decidePriorityQueue(c *container) Ruling {
 			q.placeAll()
 		}
 		return c.held(func(x, y int32) int { return cmp.Compare(c.elements[x].value, c.elements[y].value) }, cmp.Compare)
-	})
+	}
 }
 
 // remove reports whether it has found an instant for the removal of v.

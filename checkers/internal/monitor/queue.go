@@ -28,6 +28,9 @@ var queue = discipline{insert: history.Enqueue, remove: history.Dequeue, decide:
 
 func decideQueue(c *container) Ruling {
 	c.assignInOrder()
+	if r := c.placeEmpties(); r.Verdict != verdict.Held {
+		return r
+	}
 	turn := slices.Repeat([]int32{none}, int(c.n))
 	x, due := int32(0), c.deadlines
 	for k := range c.n {
@@ -46,10 +49,9 @@ func decideQueue(c *container) Ruling {
 			return c.overtaken(x, due[0].of)
 		}
 	}
-	if r := c.placeEmpties(); r.Verdict != verdict.Held || !c.Witness {
-		return r
+	if c.Witness {
+		c.placeInTurn(turn)
 	}
-	c.placeInTurn(turn)
 	inTurn := func(x, y int32) int { return cmp.Compare(turn[x], turn[y]) }
 	return c.held(inTurn, inTurn)
 }

@@ -24,7 +24,7 @@ import (
 //     d is less than q, so all that lives within v can be popped at q instead, in whatever
 //     order its pushes require. Those whose b is lowered can therefore be pushed at v.b,
 //     unless they are pushed before v already. Then project.
-var stack = discipline{insert: history.Push, remove: history.Pop, decide: decideStack}
+var stack = discipline{insert: history.Push, remove: history.Pop, decide: bothPasses(stackPass)}
 
 // unstacking is one pass over a stack's history. Elements that share a lowered b are a run,
 // whose first element had that b from the start. Run n is that of the empty pops, and n also
@@ -38,8 +38,8 @@ type unstacking struct {
 	trail        *trail  // nil in the strict pass, whose failure proves nothing
 }
 
-func decideStack(c *container) Ruling {
-	return c.bothPasses(func(p pool) Ruling {
+func stackPass(c *container) pass {
+	return func(p pool) Ruling {
 		s := &unstacking{container: c, pool: p, parent: make([]int32, c.n+1), next: make([]int32, c.n+1)}
 		s.calls = newMinTree(int(c.n), func(x int) int64 { return ^c.elements[x].a })
 		for x := range c.n {
@@ -50,7 +50,7 @@ func decideStack(c *container) Ruling {
 			s.trail = newTrail(len(c.elements))
 		}
 		return s.run()
-	})
+	}
 }
 
 func (s *unstacking) run() Ruling {
@@ -60,7 +60,7 @@ func (s *unstacking) run() Ruling {
 		}
 		s.advance(due.at)
 		if x := s.pop(due.of); x != none {
-			return s.blocked(due.of, x, "took a value from under one that was pushed later", s.trail.behind(due.of))
+			return s.blocked(due.of, x, "took a value from under one that must have been pushed later", s.trail.behind(due.of))
 		}
 	}
 	for x := range s.n {

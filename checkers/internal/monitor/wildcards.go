@@ -29,16 +29,22 @@ type pool struct {
 	lenient     bool
 }
 
+// pass goes through the removals of one history.
+type pass func(pool) Ruling
+
 // bothPasses rules by the strict pass, or else by the lenient one.
-func (c *container) bothPasses(pass func(pool) Ruling) Ruling {
-	if r := pass(pool{later: c.wildcards}); r.Verdict == verdict.Held {
-		return r
+func bothPasses(over func(*container) pass) func(*container) Ruling {
+	return func(c *container) Ruling {
+		pass := over(c)
+		if r := pass(pool{later: c.wildcards}); r.Verdict == verdict.Held {
+			return r
+		}
+		c.plan = nil
+		if r := pass(pool{later: c.wildcards, lenient: true}); r.Verdict == verdict.Broken {
+			return r
+		}
+		return undecided("overlapping removals compete for those of unknown outcome")
 	}
-	c.plan = nil
-	if r := pass(pool{later: c.wildcards, lenient: true}); r.Verdict == verdict.Broken {
-		return r
-	}
-	return undecided("overlapping removals compete for those of unknown outcome")
 }
 
 // advance moves on to the next deadline.
