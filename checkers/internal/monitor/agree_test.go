@@ -40,6 +40,12 @@ var structures = []structure{
 	repeating(verdict.ModelStack),
 	repeating(verdict.ModelPriorityQueue),
 	repeating(verdict.ModelMultiset),
+	gappedLog,
+	uniqueIDs,
+	semaphoreOf(2, ""),
+	semaphoreOf(1, "of one permit"),
+	maxRegisterFrom(history.Nil, ""),
+	maxRegisterFrom(1, "from 1"),
 }
 
 func (s structure) name() string { return strings.TrimSpace(s.opts.Model + " " + s.variant) }

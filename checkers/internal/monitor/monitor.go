@@ -75,6 +75,10 @@ var monitors = map[string]Monitor{
 	verdict.ModelStack:         stack.monitor(),
 	verdict.ModelPriorityQueue: priorityQueue.monitor(),
 	verdict.ModelMultiset:      multiset.monitor(),
+	verdict.ModelLog:           {decideLog, logNeeds},
+	verdict.ModelUniqueIDs:     {decideUnique, uniqueNeeds},
+	verdict.ModelSemaphore:     {decideSemaphore, semaphoreNeeds},
+	verdict.ModelMaxRegister:   {decideMaxRegister, maxRegisterNeeds},
 }
 
 // For returns the monitor of a model, and reports whether it has one.
