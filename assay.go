@@ -34,6 +34,7 @@ type Subject = subject.Subject
 //	Shows        []string       // the workloads for which it is taken if no setting is named
 //	System       harness.System // starts the nodes and connects clients: a System of sim, program or docker, or of several
 //	CAS          bool           // its clients can compare and set
+//	Native       []string       // workloads whose operations its clients perform themselves
 //	Unfelt       string         // the kinds of faults that it cannot feel, such as "clock"
 //	Survives     func(int) int  // with how many faulty nodes of so many it claims to serve, such as Minority
 //	Promises     []Promise      // nil: linearizable, no-lost-write, converges, recovers

@@ -63,6 +63,7 @@ var (
 	registerModels = []string{ModelRegister, ModelCASRegister, ModelKV}
 	elementModels  = []string{ModelSet, ModelList}
 	valueModels    = slices.Concat(registerModels, elementModels)
+	brokerModels   = []string{ModelQueue, ModelStack, ModelPriorityQueue, ModelMultiset, ModelLog}
 )
 
 // sequentialModels are those that have a sequential specification.
@@ -156,7 +157,7 @@ var registry = append([]Definition{
 	},
 	{
 		Claim: NoPhantoms, Meaning: "nothing is seen that nobody wrote",
-		Models: valueModels, Replicas: true,
+		Models: slices.Concat(valueModels, brokerModels), Replicas: true,
 		Checker: func(o JudgeOptions) Checker { return weak.NoPhantomsWith(o.Values) },
 	},
 	{
@@ -170,8 +171,8 @@ var registry = append([]Definition{
 		Checker: func(o JudgeOptions) Checker { return weak.NoResurrectionsWith(o.Values) },
 	},
 	{
-		Claim: NoDuplicates, Meaning: "no compare-and-set takes a value that another one took; no element stands in a list twice",
-		Models: valueModels, Concurrent: true,
+		Claim: NoDuplicates, Meaning: "no compare-and-set takes a value that another one took; no element is listed or delivered twice",
+		Models: slices.Concat(valueModels, brokerModels, []string{ModelUniqueIDs}), Concurrent: true,
 		Checker: func(o JudgeOptions) Checker { return weak.NoDuplicatesWith(o.Values) },
 	},
 	{
@@ -191,8 +192,8 @@ var registry = append([]Definition{
 	},
 
 	{
-		Claim: NoLostElements, Meaning: "an element that is known to be in a set or a list stays there",
-		Source: "Jepsen's set-full", Models: elementModels, Ending: true,
+		Claim: NoLostElements, Meaning: "an element that is known to be there stays until somebody takes it",
+		Source: "Jepsen's set-full", Models: slices.Concat(elementModels, brokerModels), Ending: true,
 		Checker: func(JudgeOptions) Checker { return weak.CheckSets },
 	},
 	{

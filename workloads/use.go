@@ -10,6 +10,8 @@ func (u Use) Breaks(c checkers.Claim) string {
 		switch c {
 		case checkers.Linearizable, checkers.NoLostElements, checkers.Counted:
 			return "two clients read one value, and the put of one overwrites what the other has added"
+		case checkers.NoDuplicates:
+			return "two clients read one value, and both take the same from it"
 		}
 	case UseSpread:
 		switch c {

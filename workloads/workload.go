@@ -46,6 +46,9 @@ type Options struct {
 	Blind bool
 	// OpTimeout is how long a client waits for one operation.
 	OpTimeout time.Duration
+	// Healed is when the last fault is planned to end, since the start of the run; queues
+	// and logs are drained from then on. 0: never.
+	Healed time.Duration
 }
 
 // Use is how a workload makes its operations of those of the store. What a store
@@ -111,11 +114,11 @@ func Define(w Workload) {
 }
 
 // All returns the built-in workloads, and then those that were defined, by name.
-func All() []Workload { return slices.Concat(builtin, defined) }
+func All() []Workload { return slices.Concat(builtin, structures, defined) }
 
 // ByName returns one of All.
 func ByName(name string) (Workload, error) {
-	for _, list := range [][]Workload{builtin, defined} {
+	for _, list := range [][]Workload{builtin, structures, defined} {
 		for i := range list {
 			if list[i].Name == name {
 				return list[i], nil

@@ -1,5 +1,7 @@
 package verdict
 
+import "github.com/assay-chaos/assay/internal/words"
+
 // The models of data structures. The first four are containers: a removal that is ok with
 // history.Nil found the container empty.
 const (
@@ -25,3 +27,17 @@ func Structures() []string {
 
 // Capacity returns how many permits a semaphore has.
 func (o Options) Capacity() int { return max(1, o.Permits) }
+
+// Rule returns what the model demands, for [Result.Rule].
+func (o Options) Rule() string {
+	return map[string]string{
+		ModelQueue:         "a queue returns each element once, the oldest first",
+		ModelStack:         "a stack returns each element once, the newest first",
+		ModelPriorityQueue: "a priority queue returns each element once, the least first",
+		ModelMultiset:      "a multiset returns each element once, and nothing only when it is empty",
+		ModelLog:           "a log gives each send a higher offset, and a poll skips no record",
+		ModelUniqueIDs:     "no identifier is generated twice",
+		ModelSemaphore:     "the semaphore has " + words.Plural(o.Capacity(), "permit") + ", and the earlier operations that are not shown cancel out",
+		ModelMaxRegister:   "a max-register holds the greatest value that it was raised to",
+	}[o.Model]
+}

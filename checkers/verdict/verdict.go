@@ -141,6 +141,9 @@ type Result struct {
 	// Minimal are the operations of the smallest violation, where it was
 	// looked for: see [Minimize].
 	Minimal []int `json:"minimal,omitempty"`
+	// Rule is what the structure that is not linearizable demands, in a sentence; empty for
+	// models that are not among [Structures].
+	Rule string `json:"rule,omitempty"`
 	// Rate is how often it was broken, where that can be counted.
 	Rate *Rate `json:"rate,omitempty"`
 	// Figures and Visibility are what was measured on the way.

@@ -29,8 +29,11 @@ func (s *Spec) workload() (workloads.Layered, error) {
 	}
 	made := w.Make(workloads.Options{
 		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate},
-		Blind:           !d.CAS, OpTimeout: s.OpTimeout,
+		Blind:           !d.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
 	})
+	if d.Native {
+		made = workloads.Layered{Workload: made.Workload}
+	}
 	made.Workload.Name = w.Name // by which a stored run finds it again
 	if s.MaxOps > 0 {
 		made.Workload.Generator = gen.Limit(s.MaxOps, made.Workload.Generator)

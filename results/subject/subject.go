@@ -63,6 +63,9 @@ type Setting struct {
 	System harness.System
 	// CAS says that its clients can compare and set.
 	CAS bool
+	// Native are the workloads whose operations its clients perform themselves, such as
+	// "queue" for a broker. Others are made of gets, puts and compare-and-sets.
+	Native []string
 	// Unfelt is a list of the kinds of faults that it cannot feel, such as "clock" for a
 	// store that never reads it. They are refused, and left out of mixes with others: a
 	// run in which a fault did nothing would show nothing.
@@ -105,6 +108,7 @@ type Deployment struct {
 type Deployed struct {
 	System harness.System
 	CAS    bool // clients can compare and set
+	Native bool // clients perform the workload's operations themselves
 	// N, R and W are the numbers in force; 0 where the store has no such numbers.
 	N, R, W int
 	// Nodes is the least number of nodes on which the setting shows what is said of it.
@@ -191,7 +195,7 @@ func (s *Subject) Validate() error {
 				return fmt.Errorf("setting %s of subject %s promises %s except under %q: %w", set.Name, s.Name, p.Claim, p.Except, err)
 			}
 		}
-		for _, w := range append(slices.Clone(set.Shows), set.Workload) {
+		for _, w := range append(slices.Concat(set.Shows, set.Native), set.Workload) {
 			if w != "" && !slices.Contains(s.workloads(), w) {
 				return fmt.Errorf("setting %s of subject %s names the workload %s, which is not among the subject's: %s", set.Name, s.Name, w, strings.Join(s.workloads(), ", "))
 			}
@@ -286,10 +290,11 @@ func (set *Setting) In(d Deployment) Deployed {
 		}
 	}
 	use := workloads.UsePlain
-	if d.Workload != nil {
+	native := d.Workload != nil && slices.Contains(set.Native, d.Workload.Name)
+	if d.Workload != nil && !native {
 		use = d.Workload.UseOf(set.CAS)
 	}
-	out := Deployed{System: set.System, CAS: set.CAS, Survives: set.survives(d), Expect: func(c checkers.Claim) Expectation {
+	out := Deployed{System: set.System, CAS: set.CAS, Native: native, Survives: set.survives(d), Expect: func(c checkers.Claim) Expectation {
 		if why := use.Breaks(c); why != "" {
 			return Expectation{Reason: why}
 		}

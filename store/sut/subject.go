@@ -20,9 +20,10 @@ const Name = "assay-store"
 
 // shows are the workloads that a profile is there to show.
 var shows = map[string][]string{
-	"one-one":         {"feed"},
-	"abd":             {"balance"},
-	"caspaxos":        {"set", "counter", "append", "bank", "lock", "lock-fenced"},
+	"one-one": {"feed"},
+	"abd":     {"balance"},
+	"caspaxos": {"set", "counter", "append", "bank", "lock", "lock-fenced",
+		"queue", "stack", "priority-queue", "multiset", "log", "unique-ids", "semaphore", "max-register"},
 	"causal-siblings": {"siblings"},
 }
 

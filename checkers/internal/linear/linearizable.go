@@ -74,7 +74,11 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 		res.Reason = err.Error()
 		return res
 	}
-	return summarise(h, m, parts)
+	if res = summarise(h, m, parts); res.Verdict == verdict.Broken {
+		opts.Model = m.Name
+		res.Rule = opts.Rule()
+	}
+	return res
 }
 
 // deadlineOf returns when the time of a budget is over, zero for never.

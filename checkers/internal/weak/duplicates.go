@@ -36,10 +36,10 @@ func NoDuplicatesWith(opts verdict.Options) verdict.Checker {
 			found := make([]tally, len(index.keys))
 			view.InParallel(len(found), view.Shares, func(i int) { found[i] = takenTwice(h, &index.keys[i]) })
 			return together(h, verdict.NoDuplicates, found, "compare-and-set", "no two of which started from one value", "no compare-and-set took effect")
+		case ofDeliveries:
+			return together(h, verdict.NoDuplicates, tallyKeys(h, repeatedDeliveries), "element", "none of them a duplicate", "no element was seen")
 		case ofCollections:
-			keys := view.ByKey(h.Ops)
-			found := make([]tally, len(keys))
-			view.InParallel(len(found), view.Shares, func(i int) { found[i] = seenTwice(h, keys[i]) })
+			found := tallyKeys(h, seenTwice)
 			return together(h, verdict.NoDuplicates, found, "element", "none of which was seen twice at once", "no element was seen")
 		}
 		return verdict.Result{Claim: verdict.NoDuplicates, Key: -1, Reason: why}

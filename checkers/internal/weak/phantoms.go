@@ -31,9 +31,9 @@ func NoPhantomsWith(opts verdict.Options) verdict.Checker {
 			found = make([]tally, len(index.keys))
 			view.InParallel(len(found), view.Shares, func(i int) { found[i] = phantoms(in, index, &index.keys[i], opts) })
 		case ofCollections:
-			keys := view.ByKey(h.Ops)
-			found = make([]tally, len(keys))
-			view.InParallel(len(found), view.Shares, func(i int) { found[i] = phantomElements(h, keys[i]) })
+			found = tallyKeys(h, phantomElements)
+		case ofDeliveries:
+			found = tallyKeys(h, phantomDeliveries)
 		default:
 			return verdict.Result{Claim: verdict.NoPhantoms, Key: -1, Reason: why}
 		}
@@ -48,10 +48,14 @@ const (
 	ofNeither kind = iota
 	ofRegisters
 	ofCollections // sets and lists
+	ofDeliveries  // containers, logs and identifiers
 )
 
 // kindOf says what a history is of, or why it is of neither.
 func kindOf(h *history.History) (kind, string) {
+	if delivers(h) {
+		return ofDeliveries, ""
+	}
 	why := unfitForRegisters(h)
 	if why == "" {
 		return ofRegisters, ""

@@ -208,7 +208,9 @@ func CheckSets(in verdict.Input, _ verdict.Budget) verdict.Result {
 	if res, fit := view.Answer(verdict.NoLostElements, h); !fit {
 		return res
 	}
-	if kind, why := kindOf(h); kind != ofCollections {
+	if kind, why := kindOf(h); kind == ofDeliveries {
+		return checkUndelivered(h)
+	} else if kind != ofCollections {
 		if why == "" {
 			why = "the history is of registers: only sets and lists have elements"
 		}

@@ -30,7 +30,8 @@ type Diagram struct {
 	Top         float64
 	LanesHeight float64
 	Because     []string
-	NoOrder     bool // none explains the operations, and no circle shows it
+	NoOrder     bool   // none explains the operations, and no circle shows it
+	Rule        string // what the structure demands, if they are of one
 	HasRealTime bool
 	HasReads    bool
 	HasInferred bool
@@ -60,7 +61,7 @@ func DrawDiagram(run *rundir.Run, t *story.Telling, number int) *Diagram {
 	if len(t.Steps) == 0 || len(t.Steps) > mostDrawn || t.More > 0 && t.Circle == nil {
 		return nil
 	}
-	d := &Diagram{Frame: plot.NewFrame(), Number: number, Because: t.Because, NoOrder: t.NoOrder()}
+	d := &Diagram{Frame: plot.NewFrame(), Number: number, Because: t.Because, NoOrder: t.NoOrder(), Rule: t.Result.Rule}
 	var ops []int
 	for _, s := range t.Steps {
 		ops = append(ops, s.Op)

@@ -45,6 +45,7 @@ type clauses struct {
 	origins map[place]origin
 	initial history.Value
 	texts   bool // values are texts that grow
+	ruled   bool // the key is a structure, so reads and acquires are not those of a register or a mutex
 }
 
 // newClauses looks for the writers of all values that ops write or see: among
@@ -103,6 +104,8 @@ func saw(o *history.Op) (history.Value, bool) {
 // clause says what is wrong with an operation, "" if that is not plain.
 func (c *clauses) clause(o *history.Op) string {
 	switch {
+	case c.ruled, o.F.Removes(), o.F == history.Send, o.F == history.Generate:
+		return c.structure(o)
 	case o.Outcome == history.OK && (o.F == history.Acquire || o.F == history.Release):
 		return c.lock(o)
 	case o.Outcome == history.OK && o.F == history.ReadAll:

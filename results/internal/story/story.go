@@ -362,6 +362,8 @@ func storyViolation(b *text, t Telling) {
 		b.wrap(head, words.Spaces(len([]rune(head))), s.Text)
 	}
 	switch {
+	case t.Result.Rule != "":
+		b.wrap("  but  ", words.Spaces(7), words.Printable(t.Result.Rule))
 	case t.Plain:
 	case len(t.Because) > 0:
 		b.wrap("  but  ", words.Spaces(7), strings.Join(t.Because, "; ")+": no order explains that")

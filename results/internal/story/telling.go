@@ -74,7 +74,9 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		t.Key, t.HasKey = h.Keys[r.Key], true
 	}
 	all := OpsOf(h, r)
-	t.Circle = checkers.Contradiction(h, all, run.Reading)
+	if r.Rule == "" {
+		t.Circle = checkers.Contradiction(h, all, run.Reading)
+	}
 	ops := all
 	if len(ops) > mostSteps {
 		ops = mainSteps(all, t.Circle, mostSteps)
@@ -86,6 +88,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	}
 	decimals := DecimalsFor(times)
 	why := newClauses(run, all, ops, len(r.Minimal) > 0)
+	why.ruled = r.Rule != ""
 	for _, i := range ops {
 		s := tellStep(h, i, decimals)
 		if clause := why.clause(&h.Ops[i]); clause != "" {

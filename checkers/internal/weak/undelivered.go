@@ -1,0 +1,146 @@
+package weak
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// checkUndelivered judges whether containers or logs lost what they had acknowledged.
+//
+// An element that nobody asked for is not lost, and a broker may hide one while a fault
+// lasts. So only a drain tells, and where the history has a recovery phase, only one in it.
+// The claim does not hold unless the drains account for half of what was acknowledged before.
+func checkUndelivered(h *history.History) verdict.Result {
+	healed, due := int64(view.Beginning), history.Never
+	for _, p := range h.Phases {
+		if p.Name == history.PhaseRecovery {
+			healed, due = p.Start, p.Start
+		}
+	}
+	found := tallyKeys(h, func(h *history.History, k view.KeyView) tally {
+		if f := k.At(0).F; f == history.Send || f == history.Poll {
+			return lostRecords(h, k, healed)
+		}
+		return lostInserts(h, k, healed)
+	})
+	res := together(h, verdict.NoLostElements, found, "element", "none lost", "nothing was drained at the end, so nobody knows what is lost")
+	acknowledged := 0
+	for i := range h.Ops {
+		if o := &h.Ops[i]; (o.F.Inserts() || o.F == history.Send) && o.Outcome == history.OK && o.Return < due {
+			acknowledged++
+		}
+	}
+	if rest := acknowledged - res.Checked; res.Verdict == verdict.Held && rest > 0 {
+		res.Reason += fmt.Sprintf("; %s more were not drained, or perhaps taken without an answer", words.Count(rest))
+		if rest > res.Checked {
+			res.Verdict = verdict.Unknown
+		}
+	}
+	return res
+}
+
+// lostInserts judges a container whose last answered removal found it empty: what was
+// acknowledged before must have been removed. Each removal of unknown outcome may have
+// taken one element. O(n).
+func lostInserts(h *history.History, k view.KeyView, healed int64) (t tally) {
+	last, removed := -1, make(map[history.Value]int)
+	var unknown, missing []int
+	for i := range k.Len() {
+		if o := k.At(i); o.F.Removes() && o.Outcome == history.OK {
+			last = k.Index(i)
+			removed[o.Out]++
+		} else if o.F.Removes() && o.Outcome == history.Info {
+			unknown = append(unknown, k.Index(i))
+		}
+	}
+	if last < 0 || h.Ops[last].Out != history.Nil || h.Ops[last].Call < healed {
+		return t
+	}
+	for i := range k.Len() {
+		if o := k.At(i); o.F.Inserts() && o.Outcome == history.OK && o.Return < h.Ops[last].Call {
+			t.checked++
+			if removed[o.Arg]--; removed[o.Arg] < 0 {
+				missing = append(missing, k.Index(i))
+			}
+		}
+	}
+	excused := min(len(missing), len(unknown))
+	t.checked -= excused
+	for range missing[excused:] {
+		t.add(k.Key, func() ([]int, string) {
+			why := fmt.Sprintf("%s never came out, and %s found it empty", view.Describe(h, missing[0]), view.Describe(h, last))
+			if excused > 0 {
+				why += fmt.Sprintf("; %d are missing, and removals of unknown outcome explain only %d", len(missing), excused)
+			}
+			return view.Sorted(slices.Concat(missing[:excused+1], unknown, []int{last})...), why
+		})
+	}
+	return t
+}
+
+// lostRecords judges each acknowledged record of a log by the last poll that passed its
+// offset or found the log to end before it. O((n + m) log n) for m polled records.
+func lostRecords(h *history.History, k view.KeyView, healed int64) (t tally) {
+	var sends []int
+	for i := range k.Len() {
+		if o := k.At(i); o.F == history.Send && o.Outcome == history.OK {
+			sends = append(sends, k.Index(i))
+		}
+	}
+	slices.SortStableFunc(sends, func(a, b int) int { return cmp.Compare(h.Ops[a].Out, h.Ops[b].Out) })
+	judged := make(skips, len(sends)+1)
+	for i := k.Len() - 1; i >= 0 && k.At(i).Call >= healed; i-- {
+		poll := k.At(i)
+		if poll.F != history.Poll || poll.Outcome != history.OK {
+			continue
+		}
+		has, reach := coverOf(h, poll)
+		at := sort.Search(len(sends), func(n int) bool { return h.Ops[sends[n]].Out >= poll.Arg })
+		for at = judged.next(at); at < len(sends) && h.Ops[sends[at]].Out <= reach; at = judged.next(at) {
+			judged[at] = 1
+			if send := &h.Ops[sends[at]]; has[[2]history.Value{send.Out, send.Arg}] {
+				t.checked++
+			} else if send.Return < poll.Call {
+				t.checked++
+				t.add(k.Key, func() ([]int, string) {
+					return view.Sorted(sends[at], k.Index(i)), fmt.Sprintf("%s is missing in the last poll of its offset, %s", view.Describe(h, sends[at]), view.Describe(h, k.Index(i)))
+				})
+			}
+		}
+	}
+	return t
+}
+
+// coverOf returns the records of a poll, and the highest offset that it tells of.
+func coverOf(h *history.History, poll *history.Op) (has map[[2]history.Value]bool, reach history.Value) {
+	seen, end := h.Polled(poll)
+	has, reach = make(map[[2]history.Value]bool, seen.Len()), history.Nil
+	for n := range seen.Len() {
+		offset, value := seen.At(n)
+		has[[2]history.Value{offset, value}], reach = true, max(reach, offset)
+	}
+	if end {
+		reach = math.MaxInt64
+	}
+	return has, reach
+}
+
+// skips says of each place how many may be skipped from it on; the last is 0.
+type skips []int
+
+// next returns the first place from i on that is not skipped, and halves the path to it.
+func (s skips) next(i int) int {
+	for s[i] > 0 {
+		s[i] += s[i+s[i]]
+		i += s[i]
+	}
+	return i
+}

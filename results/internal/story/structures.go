@@ -1,0 +1,58 @@
+package story
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/operation"
+)
+
+// structure is clause for the operations of queues, logs and the other structures.
+func (c *clauses) structure(o *history.Op) string {
+	switch {
+	case o.Outcome != history.OK:
+	case o.F.Removes() && o.Out == history.Nil:
+		return c.although(o, func(p *history.Op) bool { return p.F.Inserts() && !c.removed(p, o.Return) })
+	case o.F == history.Read:
+		return c.although(o, func(p *history.Op) bool {
+			return p.F == history.Raise && p.Arg > o.Out || p.F == history.Read && p.Out > o.Out
+		})
+	case o.F.Removes(), o.F == history.Generate:
+		return c.twin(o, ", as did process %d")
+	case o.F == history.Send:
+		return c.twin(o, ", an offset that process %d got too")
+	}
+	return ""
+}
+
+// although tells of the last ok operation before o that matches.
+func (c *clauses) although(o *history.Op, match func(*history.Op) bool) string {
+	p := c.latest(o, func(p *history.Op) bool { return p.Outcome == history.OK && match(p) })
+	if p == nil {
+		return ""
+	}
+	return fmt.Sprintf(", although %s had already %s", who(p, o), operation.Did(c.h, p))
+}
+
+// removed reports whether what an operation inserted may have been removed by a time.
+func (c *clauses) removed(insert *history.Op, by int64) bool {
+	return slices.ContainsFunc(c.ops, func(j int) bool {
+		p := &c.h.Ops[j]
+		return p.F.Removes() && p.Call <= by && (p.Outcome == history.Info || p.Out == insert.Arg)
+	})
+}
+
+// twin tells of the process of an earlier step with the same function and output.
+func (c *clauses) twin(o *history.Op, format string) string {
+	for _, j := range c.told {
+		p := &c.h.Ops[j]
+		if p == o {
+			break
+		}
+		if p.F == o.F && p.Out == o.Out {
+			return fmt.Sprintf(format, p.Process)
+		}
+	}
+	return ""
+}
