@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"math"
+	"math/bits"
 
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -12,22 +13,21 @@ import (
 // specification asks nothing of their order, and an operation of unknown outcome, which can
 // only use one up, is left out. So every part of a linearizable history is linearizable.
 //
-// Expected O(n) time, at most 16 bytes an operation. Nothing is left to the search.
+// Expected O(n) time, about 6 bytes an operation. Nothing is left to the search.
 
 func decideUnique(in Input) Ruling {
 	n, ok := in.madeOf(history.Generate, history.Generate)
 	if !ok {
 		return undecided(notOfModel)
 	}
-	table := newValueTable(n, math.MinInt64, math.MaxInt64, func(i int32) history.Value { return in.op(i).Out })
-	for i := range int32(n) {
-		if o := in.op(i); o.Outcome == history.OK {
-			slot := table.slot(o.Out)
-			if first := *slot - 1; first >= 0 {
-				return in.broken([]int32{first, i}, "%s returned the same identifier as %s", in.describe(i), in.describe(first))
-			}
-			*slot = i + 1
+	suspects := colliding(in)
+	table := newValueTable(len(suspects), math.MinInt64, math.MaxInt64, func(i int32) history.Value { return in.op(i).Out })
+	for _, i := range suspects {
+		slot := table.slot(in.op(i).Out)
+		if first := *slot - 1; first >= 0 {
+			return in.broken([]int32{first, i}, "%s returned the same identifier as %s", in.describe(i), in.describe(first))
 		}
+		*slot = i + 1
 	}
 	return in.heldAt(func() (all []instant) {
 		for i := range int32(n) {
@@ -40,3 +40,26 @@ func decideUnique(in Input) Ruling {
 }
 
 func uniqueNeeds(Input) Needs { return func(int32, []int32) []int32 { return nil } }
+
+// colliding returns the ok operations whose identifier shares a hash with another: all
+// duplicates, and about 6 % of the rest. Unlike probes of a table, these accesses to memory
+// do not wait for each other.
+func colliding(in Input) (suspects []int32) {
+	type word struct{ once, twice uint32 }
+	filter := make([]word, in.Len()/2+1)
+	bitOf := func(v history.Value) (*word, uint32) {
+		at, rest := bits.Mul64(uint64(v)*0xbf58476d1ce4e5b9, uint64(len(filter)))
+		return &filter[at], 1 << (rest >> 59)
+	}
+	for i := range in.Len() {
+		w, bit := bitOf(in.At(i).Out)
+		w.once, w.twice = w.once|bit, w.twice|w.once&bit
+	}
+	for i := range in.Len() {
+		o := in.At(i)
+		if w, bit := bitOf(o.Out); w.twice&bit != 0 && o.Outcome == history.OK {
+			suspects = append(suspects, int32(i))
+		}
+	}
+	return suspects
+}
