@@ -81,7 +81,7 @@ func (s *Spec) keepsApart(d *subject.Deployed) bool {
 	if d.SideReads == 0 {
 		return false
 	}
-	faults, err := s.faults()
+	faults, err := s.Faults()
 	return err == nil && slices.ContainsFunc(faults, func(e harness.Episode) bool {
 		p, ok := e.Fault.(harness.Partitioning)
 		return ok && p.Partition().Sides() != nil

@@ -21,6 +21,9 @@ type ShrinkOptions struct {
 	// Time bounds the search, which begins when the run itself has been built and repeated.
 	// What was found by then is the answer.
 	Time time.Duration
+	// Seeds is with how many a step is tried in the end, while the run stays large: a power of 5,
+	// and 5 if zero. Rare violations need more.
+	Seeds uint64
 	// Progress is told after every run.
 	Progress func(Shrunk)
 	// Run are the options of every run.
@@ -43,7 +46,7 @@ type Shrunk struct {
 }
 
 // Shrink looks for a smaller simulated run that breaks a claim: by running
-// again, with the same seed, with fewer operations, keys and clients, then with
+// again, with the same seed, with fewer nodes, operations, keys and clients, then with
 // fewer and shorter faults, then for a shorter time and with plain delays. Every
 // step is kept if the claim is still broken, and all are tried again until none
 // helps. Of a run that is still large, each step is tried with a few other seeds too.
@@ -57,10 +60,11 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 		return Shrunk{}, err
 	}
 	var err error
-	if s.Schedule, err = s.faults(); err != nil {
+	if s.Schedule, err = s.Faults(); err != nil {
 		return Shrunk{}, err
 	}
 	k := &shrinker{ctx: ctx, opts: o, claim: claim, best: Shrunk{Claim: claim}}
+	k.promised = k.promises(&s)
 	judged := s.Claims
 	s.Claims = []checkers.Claim{claim}
 	if !k.try(s) {
@@ -72,12 +76,14 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 	k.deadline = time.Now().Add(o.Time)
 	for k.seeds, k.helped = 1, true; !k.over(); {
 		if !k.helped {
-			if k.best.Ops <= large || k.seeds > 1 {
+			if k.best.Ops <= large || k.seeds >= cmp.Or(o.Seeds, 5) {
 				break
 			}
-			k.seeds = 5
+			k.seeds *= 5
 		}
 		k.helped = false
+		k.steadyMembers()
+		k.fewerNodes()
 		k.fewerOps()
 		k.fewerFaults()
 		k.shorter()
@@ -113,6 +119,7 @@ type shrinker struct {
 	ctx      context.Context
 	opts     ShrinkOptions
 	claim    checkers.Claim
+	promised bool      // in the run that is shrunk, and so in every smaller one
 	deadline time.Time // zero until the search begins
 	best     Shrunk
 	last     int    // place of the last operation of the violation, in its history
@@ -125,10 +132,15 @@ func (k *shrinker) over() bool {
 	return k.err != nil || k.ctx.Err() != nil || !k.deadline.IsZero() && !time.Now().Before(k.deadline)
 }
 
+func (k *shrinker) promises(s *Spec) bool {
+	x, err := s.Expect(k.claim)
+	return err == nil && x.Holds
+}
+
 // try runs a spec, and keeps it if the claim is broken by no more operations
 // than so far.
 func (k *shrinker) try(s Spec) bool {
-	if k.over() || s.Validate() != nil {
+	if k.over() || s.Validate() != nil || k.promised && !k.promises(&s) {
 		return false
 	}
 	out, err := Execute(k.ctx, s, k.opts.Run)
@@ -229,7 +241,8 @@ func (k *shrinker) fewerFaults() {
 		return
 	}
 	for i := len(k.best.Spec.Schedule) - 1; i >= 0; i-- {
-		if len(k.best.Spec.Schedule) > 1 {
+		// Later faults were drawn for the members as a change leaves them.
+		if all := k.best.Spec.Schedule; len(all) > 1 && (i == len(all)-1 || !nemesis.SpecOf(all[i].Fault).Reconfigures()) {
 			k.vary(func(s *Spec) { s.Schedule = slices.Delete(s.Schedule, i, i+1) })
 		}
 	}
@@ -278,11 +291,56 @@ func kindsLeft(list string, schedule []harness.Episode) string {
 	return nemesis.List(left)
 }
 
+// fewestNodes is the smallest cluster in which a majority can do without a node.
+const fewestNodes = 3
+
+// fewerNodes tries smaller clusters, where the quorums are the setting's own.
+func (k *shrinker) fewerNodes() {
+	usual := k.best.Spec
+	usual.R, usual.W = 0, 0
+	d, err := usual.Deployed()
+	if was := &k.best.Spec; err != nil || cmp.Or(was.R, d.R) != d.R || cmp.Or(was.W, d.W) != d.W {
+		return
+	}
+	for nodes := fewestNodes; nodes < k.best.Spec.Nodes; nodes++ {
+		s := usual
+		s.Nodes, s.N = nodes, min(s.N, nodes)
+		if s.MakeRoom(); s.Nodes == nodes {
+			k.redraw(s)
+		}
+	}
+}
+
+// steadyMembers does without changes of the members.
+func (k *shrinker) steadyMembers() {
+	if s := k.best.Spec; s.hasFault(nemesis.Spec.Reconfigures) {
+		faults, _ := nemesis.Parse(s.Nemesis) // it has been run
+		s.Nemesis = nemesis.List(slices.DeleteFunc(faults, nemesis.Spec.Reconfigures))
+		k.redraw(s)
+	}
+}
+
+// redraw tries a spec for other nodes than its faults name: with a few fresh schedules, none
+// longer than the best.
+func (k *shrinker) redraw(s Spec) {
+	for range max(k.seeds, 5) {
+		s.Schedule = nil
+		drawn, err := s.Faults()
+		s.MaxOps = k.best.Ops
+		if s.Schedule = drawn[:min(len(drawn), k.best.Faults)]; err == nil && k.try(s) {
+			return
+		}
+		s.Seed++
+	}
+}
+
 // shorter takes the time away that the violation does not need.
 func (k *shrinker) shorter() {
 	k.less(func(s *Spec) *time.Duration { return &s.Before })
 	k.less(func(s *Spec) *time.Duration { return &s.During })
-	k.less(func(s *Spec) *time.Duration { return &s.Recovery })
+	if k.claim != checkers.Recovers { // no store recovers in no time
+		k.less(func(s *Spec) *time.Duration { return &s.Recovery })
+	}
 }
 
 // plainer makes all delays the same.
@@ -304,7 +362,7 @@ func (s *Spec) Told() bool {
 		return true
 	}
 	usual.Schedule = nil
-	drawn, err := usual.faults()
+	drawn, err := usual.Faults()
 	a, err2 := nemesis.Encode(drawn)
 	b, err3 := nemesis.Encode(s.Schedule)
 	return errors.Join(err, err2, err3) == nil && bytes.Equal(a, b)

@@ -406,7 +406,7 @@ func (s *Spec) test(system harness.System) (harness.Test, error) {
 	if err != nil {
 		return harness.Test{}, err
 	}
-	faults, err := s.faults()
+	faults, err := s.Faults()
 	if err != nil {
 		return harness.Test{}, err
 	}
@@ -426,8 +426,8 @@ func (s *Spec) test(system harness.System) (harness.Test, error) {
 	}, nil
 }
 
-// faults is the schedule that was given, or the one that the seed draws.
-func (s *Spec) faults() ([]harness.Episode, error) {
+// Faults returns the schedule that was given, or the one that the seed draws.
+func (s *Spec) Faults() ([]harness.Episode, error) {
 	if s.Schedule != nil {
 		return s.Schedule, nil
 	}
