@@ -96,6 +96,9 @@ func StoryIn(run *Run, width int) string { return story.In(run, width) }
 // SeverityStory is the line of [Story] that says whether the faults were survivable; none if that is not known.
 func SeverityStory(run *Run) []string { return story.Severity(run) }
 
+// Thoroughness says in a sentence how little one run with that verdict rules out; "" unless it held.
+func Thoroughness(v checkers.Verdict) string { return story.Thoroughness(v) }
+
 // Broken returns what is broken in a run, the gravest first: what a story begins with.
 func Broken(run *Run) []*checkers.Result { return story.BrokenResults(run) }
 

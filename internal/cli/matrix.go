@@ -139,7 +139,11 @@ func (p *Program) matrixCommand() *cobra.Command {
 			if save != "" {
 				err = m.Save(save)
 			}
-			return ended(m.ExitStatus(), errors.Join(err, print(m, save)))
+			err = errors.Join(err, print(m, save))
+			if note := m.Thoroughness(); note != "" {
+				say.line("%s", note)
+			}
+			return ended(m.ExitStatus(), err)
 		},
 	}
 	var mixNames []string

@@ -188,6 +188,9 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	if err == nil && !f.asJSON && out.Verdict == checkers.Broken && experiment.Simulated(s.World) {
 		err = answer(os.Stdout, "", hint{"Shrink it", words.Command(results.CommandWith("shrink", dir.Path()))})
 	}
+	if note := results.Thoroughness(out.Verdict); note != "" && err == nil {
+		say.line("%s", note)
+	}
 	return exit(out.Verdict, err)
 }
 

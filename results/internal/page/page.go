@@ -152,7 +152,7 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 		Script:      template.JS(script),
 		Title:       story.Title(&run.Test),
 		VerdictWord: story.VerdictText(run),
-		Summary:     story.Facts(run),
+		Summary:     summary(run),
 		Command:     run.Test.ReplayCommand(),
 		Facts:       testFacts(run),
 		Logs:        run.Logs,
@@ -414,4 +414,13 @@ func runFiles(run *rundir.Run) []file {
 func nodeList(nodes []int) string {
 	s := fmt.Sprint(nodes)
 	return s[1 : len(s)-1]
+}
+
+// summary returns the sentences below the title.
+func summary(run *rundir.Run) []string {
+	lines := story.Facts(run)
+	if v := run.Verdicts; v != nil && v.Verdict == checkers.Held && v.Error == "" && run.Test.World != "" {
+		lines = append(lines, story.Thoroughness(v.Verdict))
+	}
+	return lines
 }

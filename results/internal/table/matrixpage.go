@@ -37,6 +37,7 @@ type matrixModel struct {
 	Title, About       string
 	Word, Mark, Class  string
 	Command            string
+	Thoroughness       string
 	Urgent             []matrixState
 	Legend             []legendEntry
 	Columns            []string
@@ -108,7 +109,7 @@ const (
 func (m *Matrix) HTML(w io.Writer, dir string) error {
 	p := matrixModel{
 		Style: template.CSS(plot.Style), MatrixStyle: template.CSS(matrixStyle),
-		Command: m.Command, Columns: m.Columns,
+		Thoroughness: m.Thoroughness(), Command: m.Command, Columns: m.Columns,
 	}
 	p.Title, p.About = titleParts(m.Title)
 	p.Word, p.Mark, p.Class = m.answer()

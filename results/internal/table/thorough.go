@@ -1,0 +1,24 @@
+package table
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/internal/thorough"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// Thoroughness says in a sentence how often a promise that held may still break; "" if none held.
+func (m *Matrix) Thoroughness() string {
+	var held []int
+	m.each(func(_ *Row, _ string, c *Cell) {
+		if c.Expected == Holds && c.Broken == 0 && c.Runs > c.Unknown {
+			held = append(held, c.Runs-c.Unknown)
+		}
+	})
+	if held == nil {
+		return ""
+	}
+	n := slices.Min(held)
+	return fmt.Sprintf("What held in %s may still break in up to %s of runs (95 %% confidence).", words.Plural(n, "run"), thorough.Percent(thorough.Unseen(n)))
+}
