@@ -1,11 +1,12 @@
 // Package assay tests what a replicated store really promises.
 //
 // A [Subject] says what is under test: its settings, how a node is started and used, and
-// what is promised. With one there are two ways to put it under faults:
+// what is promised. With one there are three ways to put it under faults:
 //
 //   - [Test] under go test: a workload, a nemesis, many seeds; a failure is made small,
 //     told as a story, and kept as a case that every later go test runs first;
-//   - [Main], the whole command: run, matrix, shrink, replay, compare, nightly, serve and
+//   - [Hunt], the same as a guided search over faults, clusters and loads;
+//   - [Main], the whole command: run, hunt, matrix, shrink, replay, compare, nightly, serve and
 //     check over one's own settings.
 //
 // A subject's nodes are simulated (a harness/sim.System), Go programs on simulated machines (a

@@ -36,6 +36,9 @@ func Test(t *testing.T, s *Subject, _ string, _ ...Option) {
 	}
 }
 
+// Hunt serves them in the same way.
+func Hunt(t *testing.T, s *Subject, workload string, _ ...Option) { Test(t, s, workload) }
+
 // Option means nothing here: whoever runs the test has read it.
 type Option struct{}
 

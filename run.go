@@ -30,7 +30,16 @@ func Test(t *testing.T, s *Subject, workload string, options ...Option) {
 	gotest.Run(t, s, workload, options...)
 }
 
-// Option changes a [Test].
+// Hunt is [Test] as a search, in a simulated world: each run has its own faults, cluster and
+// load, and those that showed something rare are mutated. [Nemesis] lists the faults to choose
+// among. It makes 300 runs, or 30 of whole programs, unless -assay.runs or -assay.for say otherwise;
+// they go on in parallel. A hunt that holds logs how much it may have missed. See docs/hunt.md.
+func Hunt(t *testing.T, s *Subject, workload string, options ...Option) {
+	t.Helper()
+	gotest.Hunt(t, s, workload, options...)
+}
+
+// Option changes a [Test] or a [Hunt].
 type Option = gotest.Option
 
 // Nemesis chooses the faults, as a list such as "partition,kill:one"; "none" for none, and

@@ -37,7 +37,7 @@ func TestEveryNumberOfAFlagIsBounded(t *testing.T) {
 	for _, args := range [][]string{
 		{"run", "--setting", "abd"}, {"matrix", "--quiet"}, {"nightly", "--world", "sim", "--quiet"},
 		{"shrink", "--quiet", run}, {"replay", run}, {"compare", run, run}, {"serve"},
-		{"check", run}, {"cluster"},
+		{"check", run}, {"cluster"}, {"hunt"}, {"merge", run},
 	} {
 		root := program().Root()
 		c, _, err := root.Find(args)

@@ -15,3 +15,8 @@ func TestHoldsWithoutFaults(t *testing.T) {
 func TestPartitionMakesTwoPrimaries(t *testing.T) {
 	assay.Test(t, subject, "register", assay.Nemesis("partition"), assay.Breaks("linearizable"))
 }
+
+// A hunt finds a flaw without being told which fault it takes.
+func TestHuntFindsAFlaw(t *testing.T) {
+	assay.Hunt(t, subject, "register", assay.Breaks("linearizable"))
+}

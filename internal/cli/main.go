@@ -149,7 +149,7 @@ operation, and answers each claim with held, broken or unknown.
 
 This program tests:
 %s
-Exit status of run, shrink, matrix, check and replay: 0 everything held, 1 a
+Exit status of the commands that judge, such as run: 0 everything held, 1 a
 claim was broken, 2 unknown (nothing or too little was tested, a fault did not
 bite, a budget ran out), 3 the run itself failed or could not be made, 130 it was
 interrupted before a claim was broken. Any other status is a crash of assay
@@ -183,6 +183,7 @@ func (p *Program) Root() *cobra.Command {
 	p.offer(root, root.PersistentFlags().Lookup("color"))
 	root.AddCommand(p.matrixCommand(), p.runCommand(), p.replayCommand(), p.shrinkCommand(), p.checkCommand(), p.faultsCommand(),
 		convertCommand(), p.nightlyCommand(), serveCommand(), compareCommand(), cleanupCommand())
+	root.AddCommand(p.huntCommand(), p.mergeCommand(), bisectCommand())
 	root.AddCommand(p.Commands...)
 	p.finish(root.Commands())
 	nameCobras(root)

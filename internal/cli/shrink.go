@@ -20,8 +20,8 @@ const shrinkHelp = `Look for a smaller run that breaks the same claim, by runnin
 
 The run of the directory must be a simulated one that broke a claim. It is run
 again with the same seed and with fewer operations, keys and clients, then with
-fewer and shorter faults, then for a shorter time and with delays that are all
-the same. Each step is kept if the claim is still broken. Where the run stays
+fewer and shorter faults and fewer nodes, then for a shorter time and with plain
+delays. Each step is kept if the claim is still broken. Where the run stays
 large, other seeds are tried as well. The smallest run is left in a directory of
 its own and told; what is told last is how to run it again.
 
@@ -77,10 +77,7 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	say := newTeller(ctx, os.Stderr, k.quiet || k.asJSON)
 	defer say.end()
 	say.update(fmt.Sprintf("looking for a smaller run that breaks %s, for %s at most", claim, words.Span(k.limit)))
-	small, err := experiment.Shrink(ctx, spec, claim, experiment.ShrinkOptions{Time: k.limit, Run: experiment.Options{Building: say.doing}, Progress: func(s experiment.Shrunk) {
-		say.update(fmt.Sprintf("%s; the smallest has %s, %s and takes %s", words.Plural(s.Runs, "run"),
-			words.Plural(s.Ops, "operation"), words.Plural(s.Faults, "fault"), words.Span(s.Spec.Duration())))
-	}})
+	small, err := experiment.Shrink(ctx, spec, claim, experiment.ShrinkOptions{Time: k.limit, Run: experiment.Options{Building: say.doing}, Progress: say.shrunk})
 	interrupted := ctx.Err() != nil && small.Runs > 0
 	if interrupted { // what was found by then is told
 		ctx, err = context.WithoutCancel(ctx), nil
@@ -141,4 +138,10 @@ func (k *shrink) broken(run *results.Run) (checkers.Claim, error) {
 		return "", fmt.Errorf("the claim %q was not judged in that run", k.claim)
 	}
 	return "", errors.New("no claim is broken in that run: there is nothing to make smaller")
+}
+
+// shrunk tells how far the search for a smaller run is.
+func (t *teller) shrunk(s experiment.Shrunk) {
+	t.update(fmt.Sprintf("%s; the smallest has %s, %s and takes %s", words.Plural(s.Runs, "run"),
+		words.Plural(s.Ops, "operation"), words.Plural(s.Faults, "fault"), words.Span(s.Spec.Duration())))
 }

@@ -1,23 +1,20 @@
 package gotest
 
 import (
-	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/bound"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/hunt"
 	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/results/trial"
 )
@@ -25,13 +22,22 @@ import (
 // failed tells of a run that did not hold, and ends the test.
 func (k *test) failed(s experiment.Spec, out *trial.Outcome) {
 	k.Helper()
-	seeded := k.command(&s)
-	again := seeded
 	if !experiment.Simulated(s.World) {
 		k.Fatalf("\n%s", out.Story()) // it cannot be had again
 	}
-	claim, note := out.Broken()[0].Claim, ""
-	small, err := experiment.Shrink(k.Context(), s, claim, experiment.ShrinkOptions{Time: k.shrink, Run: k.with(experiment.Options{})})
+	k.broke(s, out.Broken()[0].Claim)
+}
+
+// broke shrinks, keeps and tells a simulated run that broke a claim, and ends the test.
+func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
+	k.Helper()
+	seeded := k.command(&s)
+	again, note := seeded, ""
+	o := experiment.ShrinkOptions{Time: k.shrink, Run: k.with(experiment.Options{})}
+	if k.hunts {
+		o.Seeds = hunt.ShrinkSeeds
+	}
+	small, err := experiment.Shrink(k.Context(), s, claim, o)
 	if err != nil {
 		k.Fatalf("\n%s\nassay: it could not be made smaller: %v", k.tell(s, again).Story(), err)
 	}
@@ -47,7 +53,7 @@ func (k *test) failed(s experiment.Spec, out *trial.Outcome) {
 		note = "not kept as a case, since flags have made another test of it"
 	} else if !promised(&small.Spec) {
 		note = "not kept as a case, since nobody promises it"
-	} else if file, err := k.writeCase(told.Record()); err != nil {
+	} else if file, err := hunt.WriteCase(k.caseDir(), told.Record()); err != nil {
 		note = fmt.Sprintf("and it cannot be kept as a case: %v (run it with %s)", ofFile(err), words.Command(seeded))
 	} else {
 		note = "kept in " + file + ", which every go test runs first"
@@ -84,26 +90,11 @@ func promised(s *experiment.Spec) bool {
 	})
 }
 
-// caseFiles are the cases of this test, in the order of their names.
-func (k *test) caseFiles() ([]string, error) {
-	entries, err := os.ReadDir(k.caseDir()) // no pattern: a test may be called R[1]
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	var files []string
-	for _, e := range entries {
-		if filepath.Ext(e.Name()) == ".json" {
-			files = append(files, filepath.Join(k.caseDir(), e.Name()))
-		}
-	}
-	return files, err
-}
-
 // knownCases runs what failed earlier. A case is a small run, which would test too little
 // by itself: what counts is that it no longer breaks the claim that it broke.
 func (k *test) knownCases() {
 	k.Helper()
-	files, err := k.caseFiles()
+	files, err := hunt.Cases(k.caseDir())
 	if err != nil {
 		k.Fatalf("assay: %v", err)
 	}
@@ -176,20 +167,4 @@ func ofFile(err error) error {
 		return path
 	}
 	return err
-}
-
-// writeCase keeps a run as a case.
-func (k *test) writeCase(t results.Test) (string, error) {
-	// Only what decides the run: the file is meant to be committed.
-	t.Schema, t.Started, t.Assay, t.Theory, t.Replay, t.Small = results.Schema, time.Time{}, results.Build{}, nil, nil, false
-	if err := os.MkdirAll(k.caseDir(), 0o755); err != nil {
-		return "", err
-	}
-	// Another failure of the same seed is another case, and the same one is the same.
-	text, err := json.Marshal(t)
-	if err != nil {
-		return "", err
-	}
-	file := filepath.Join(k.caseDir(), fmt.Sprintf("%s-%d-%.3x.json", t.Claims[0], t.Seed, sha256.Sum256(text)))
-	return file, results.WriteJSON(file, t)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/hunt"
 	"github.com/assay-chaos/assay/results/matrix"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -19,7 +20,7 @@ func TestCaseIsTheSameRun(t *testing.T) {
 	k.base = matrix.Base(k.subject)
 	s := k.base
 	s.Setting, s.Workload, s.Nemesis, s.Seed, s.Claims = "abd", "register", "clock", 7, []checkers.Claim{checkers.Linearizable}
-	file, err := k.writeCase(results.Test{Subject: k.subject.Name, World: s.World, Plan: s.Plan})
+	file, err := hunt.WriteCase(k.caseDir(), results.Test{Subject: k.subject.Name, World: s.World, Plan: s.Plan})
 	require.NoError(t, err)
 	again, err := k.readCase(file)
 	require.NoError(t, err)

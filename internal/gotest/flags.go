@@ -81,8 +81,11 @@ func (f *flags) fits(t *testing.T) error {
 
 // command is what runs a run again, as words.
 func (k *test) command(s *experiment.Spec) []string {
-	self := sources.Running()
-	return slices.Concat([]string{"go", "test", cmp.Or(self.Package, ".")}, self.Flags(), []string{"-run", k.pattern()}, k.flags.words(s))
+	self, seed, runs := sources.Running(), s.Seed, 1
+	if k.hunts {
+		seed, runs = k.base.Seed, k.runs
+	}
+	return slices.Concat([]string{"go", "test", cmp.Or(self.Package, ".")}, self.Flags(), []string{"-run", k.pattern()}, k.flags.words(seed, runs))
 }
 
 // pattern is what this test alone matches.
@@ -94,9 +97,9 @@ func (k *test) pattern() string {
 	return strings.Join(name, "/")
 }
 
-// words are the flags that make the run of a spec in its test.
-func (f *flags) words(s *experiment.Spec) []string {
-	words := []string{"-assay.seed=" + strconv.FormatUint(s.Seed, 10), "-assay.runs=1"}
+// words are the flags that make some runs of a test again.
+func (f *flags) words(seed uint64, runs int) []string {
+	words := []string{"-assay.seed=" + strconv.FormatUint(seed, 10), "-assay.runs=" + strconv.Itoa(runs)}
 	for _, x := range []struct{ name, value string }{
 		{"world", f.world}, {"nemesis", f.nemesis}, {"setting", f.setting}, {"claims", f.claims},
 	} {

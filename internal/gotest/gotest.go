@@ -42,7 +42,7 @@ func Breaks(claim checkers.Claim) Option { return func(o *options) { o.breaks = 
 // out of them.
 const usualNemesis = "partition,kill,power,pause"
 
-// test is one call of Run in one world.
+// test is one call of Run or Hunt in one world.
 type test struct {
 	*testing.T
 	subject *subject.Subject
@@ -51,12 +51,29 @@ type test struct {
 	flags   *flags
 	base    experiment.Spec // but for the seed
 	runs    int
+	hunts   bool          // a run depends on those before it
 	shrink  time.Duration // bounds the search for a smaller run
 	began   time.Time
 }
 
 // Run is assay.Test.
 func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
+	t.Helper()
+	k, worlds := begin(t, s, workload, opts)
+	if len(worlds) == 0 {
+		t.Skipf("%s runs in containers only: go test -tags chaos", s.Name)
+	}
+	for _, world := range worlds {
+		k.began = time.Now()
+		if err := k.prepare(world, workload); err != nil {
+			t.Fatalf("assay: %s", advice(err))
+		}
+		k.all()
+	}
+}
+
+// begin reads options and flags, and returns the worlds to run in.
+func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (test, []string) {
 	t.Helper()
 	if err := s.Validate(); err != nil {
 		t.Fatal(err)
@@ -83,16 +100,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	} else {
 		worlds = experiment.UsualWorlds(worlds, chaos)
 	}
-	if len(worlds) == 0 {
-		t.Skipf("%s runs in containers only: go test -tags chaos", s.Name)
-	}
-	for _, world := range worlds {
-		k := test{T: t, subject: s, call: name, opts: o, flags: &given, began: time.Now()}
-		if err := k.prepare(world, workload); err != nil {
-			t.Fatalf("assay: %s", advice(err))
-		}
-		k.all()
-	}
+	return test{T: t, subject: s, call: name, opts: o, flags: &given}, worlds
 }
 
 // prepare makes the spec that all runs share.
@@ -103,22 +111,32 @@ func (k *test) prepare(world, workload string) error {
 	if k.opts.breaks != "" {
 		k.runs = max(k.runs, 3) // the first that breaks it is the last
 	}
-	s.World, s.Workload, s.Setting, s.Nemesis, s.Seed = world, workload, k.opts.setting, k.opts.nemesis, k.flags.seed
-	s.Nodes = cmp.Or(k.opts.nodes, s.Nodes)
 	if k.flags.runs != 0 {
 		k.runs = k.flags.runs
 	}
 	if k.runs < 1 {
 		return fmt.Errorf("-assay.runs %d: take at least one run", k.runs)
 	}
-	if k.flags.duration > 0 {
-		s.SetDuration(k.flags.duration)
+	s.World = world
+	if err := k.choose(&s, workload); err != nil {
+		return err
 	}
 	if s.Nemesis == "" || nemesis.IsAll(s.Nemesis) { // nobody named one that it cannot feel
 		s.Nemesis = s.Usual(cmp.Or(s.Nemesis, usualNemesis))
 	}
 	s.MakeRoom()
 	s.Clients = max(s.Clients, s.UsualClients())
+	k.base = s
+	return s.Validate()
+}
+
+// choose puts into a spec what options and flags ask for.
+func (k *test) choose(s *experiment.Spec, workload string) error {
+	s.Workload, s.Setting, s.Nemesis, s.Seed = workload, k.opts.setting, k.opts.nemesis, k.flags.seed
+	s.Nodes = cmp.Or(k.opts.nodes, s.Nodes)
+	if k.flags.duration > 0 {
+		s.SetDuration(k.flags.duration)
+	}
 	switch {
 	case k.opts.breaks != "":
 		s.Claims = []checkers.Claim{k.opts.breaks}
@@ -131,8 +149,7 @@ func (k *test) prepare(world, workload string) error {
 		// One that nobody promises may break, which is no failure of the store.
 		s.Promised = true
 	}
-	k.base = s
-	return s.Validate()
+	return nil
 }
 
 // all does the runs.

@@ -84,6 +84,7 @@ type night struct {
 	pace    time.Duration
 	next    int // of the fresh seeds
 	watch   sentinels
+	survey  survey
 }
 
 // Run spends the budget. The summary is never nil when the directory of the night
@@ -319,6 +320,7 @@ func (n *night) finish(known []*Known, err error) (*Summary, error) {
 		s.note("%s", d)
 	}
 	s.Took = n.cfg.now().Sub(n.start)
+	s.Thoroughness = n.survey.bounds(s.total())
 	known = n.learn(known)
 	return s, errors.Join(err, writeKnown(n.cfg.Dir, known), s.write(n.cfg.Dir, n.dir))
 }

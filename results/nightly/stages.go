@@ -41,7 +41,7 @@ func (n *night) simulate(ctx context.Context, until time.Time) error {
 				mu.Unlock()
 				s := n.fresh(i)
 				start := n.cfg.now()
-				out, err := experiment.Execute(ctx, s, experiment.Options{})
+				out, err := experiment.Execute(ctx, s, experiment.Options{Reach: true})
 				mu.Lock()
 				if err != nil && ctx.Err() != nil {
 					mu.Unlock()
@@ -54,6 +54,7 @@ func (n *night) simulate(ctx context.Context, until time.Time) error {
 				}
 				if out != nil {
 					n.watch.see(&s, out)
+					n.survey.see(i, out)
 				}
 				if worse {
 					broken = append(broken, s)

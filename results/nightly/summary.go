@@ -36,6 +36,8 @@ type Summary struct {
 	Took     time.Duration `json:"took_ns"`
 	Stages   []*Stage      `json:"stages"`
 	Failures []Failure     `json:"failures"`
+	// Thoroughness is nil for a night without simulated runs.
+	Thoroughness *Thoroughness `json:"thoroughness,omitempty"`
 	// Doubts are why the night may have missed something, as sentences.
 	Doubts []string      `json:"doubts"`
 	Assay  results.Build `json:"assay"`
@@ -294,7 +296,7 @@ func (s *Summary) Counts() string {
 	t := s.total()
 	return fmt.Sprintf("%s with %s in %s of %s; %s to claims that should hold: %s broken, %s unknown. %s failed.",
 		words.Plural(t.Runs, "run"), words.Plural(t.Ops, "operation"), words.Span(s.Took.Round(time.Second)), words.Span(s.Budget),
-		words.Plural(t.Promises, "answer"), words.Count(t.Broken), words.Count(t.Unknown), words.Plural(t.Failed, "run"))
+		words.Plural(t.Promises, "answer"), words.Count(t.Broken), words.Count(t.Unknown), words.Plural(t.Failed, "run")) + s.Thoroughness.sentence()
 }
 
 // Markdown writes the summary for the page of a CI job; nights are the earlier

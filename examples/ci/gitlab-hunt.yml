@@ -1,0 +1,30 @@
+# A hunt in shards on GitLab: include it in .gitlab-ci.yml, and add a schedule.
+# Commit the cases that you want run first to testdata/known.
+.hunt:
+  image: golang:1.26
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  before_script:
+    - CGO_ENABLED=0 go build -o assay ./cmd/assay
+
+hunt-shard:
+  extends: .hunt
+  parallel: 4
+  timeout: 1h
+  allow_failure: true # the verdict is that of hunt-merge
+  script:
+    - >-
+      ./assay hunt --seed "${CI_PIPELINE_IID}000000" --seeds 100000 --shrink-time 0
+      --shard "$((CI_NODE_INDEX - 1))/$CI_NODE_TOTAL" --known testdata/known --out shards
+  artifacts:
+    when: always
+    paths: [shards]
+
+hunt-merge:
+  extends: .hunt
+  needs: [hunt-shard]
+  script:
+    - ./assay merge shards --out merged
+  artifacts:
+    when: always
+    paths: [merged]

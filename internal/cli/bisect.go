@@ -1,0 +1,133 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/bisect"
+	"github.com/assay-chaos/assay/internal/sources"
+	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/hunt"
+)
+
+const bisectHelp = `Find the commit that brought in what a hunt has found.
+
+DIR is the directory of a hunt that broke a claim. Call it within the module of
+this program. At each commit the program is built in a clone, and runs first the
+failure and then the whole hunt: any change may move a bug to other seeds. A
+commit is bad if the same claim breaks, and good if the hunt holds. Others, such
+as one that does not build, are skipped.
+
+Exit status: 0 the commit was found, 2 skipped commits leave several, 3 the
+search failed, or --good and --bad are not what they are said to be.`
+
+// bisection is one call of the command.
+type bisection struct {
+	good, bad, pkg string
+	args           []string // of the hunt
+	claim          checkers.Claim
+	failure        results.Test
+}
+
+func bisectCommand() *cobra.Command {
+	var b bisection
+	c := &cobra.Command{
+		Use:     "bisect DIR",
+		Short:   "find the commit that brought in what a hunt has found",
+		Long:    bisectHelp,
+		Example: "  assay bisect results/runs/hunt/sim-SETTING-1 --good v1.2.0",
+		Args:    cobra.ExactArgs(1),
+		RunE:    func(c *cobra.Command, args []string) error { return b.run(c.Context(), args[0]) },
+	}
+	c.Flags().StringVar(&b.good, "good", "", "a commit without the failure")
+	c.Flags().StringVar(&b.bad, "bad", "HEAD", "a later one with it")
+	c.Flags().StringVar(&b.pkg, "package", "", "the main package to build (default: that of this program)")
+	return c
+}
+
+func (b *bisection) run(ctx context.Context, dir string) error {
+	if b.good == "" {
+		return errors.New("name a commit without the failure, as in --good HEAD~20")
+	}
+	r, err := hunt.Load(dir)
+	if err != nil {
+		return err
+	}
+	found := r.Violations()
+	if len(found) == 0 {
+		return fmt.Errorf("the hunt in %s broke no claim: there is nothing to look for", dir)
+	}
+	b.args, b.claim, b.failure = r.Args, found[0].Claim, found[0].Test
+	b.failure.Claims = []checkers.Claim{b.claim}
+	say := newTeller(ctx, os.Stderr, false)
+	suspects, err := bisect.Run(ctx, ".", b.good, b.bad, func(commit, dir string) bisect.Answer {
+		say.update("hunting at " + words.Printable(commit))
+		is, err := b.judge(ctx, dir)
+		if say.line("%-9s  %s", is, words.Printable(commit)); err != nil {
+			say.line("  %v", err)
+		}
+		return is
+	})
+	say.end()
+	switch {
+	case err != nil:
+		return err
+	case len(suspects) > 1:
+		return ended(results.ExitUnknown, answer(os.Stdout, words.Printable(fmt.Sprintf("UNKNOWN: %s first breaks at one of: %s", b.claim, strings.Join(suspects, "; ")))))
+	}
+	return answer(os.Stdout, words.Printable(fmt.Sprintf("%s first breaks at %s", b.claim, suspects[0])))
+}
+
+// judge hunts in a checkout. The error is why the commit is skipped.
+func (b *bisection) judge(ctx context.Context, checkout string) (bisect.Answer, error) {
+	r, err := b.hunt(ctx, checkout)
+	switch {
+	case err != nil:
+		return bisect.Skipped, err
+	case r.Total().Claims[b.claim].Broken > 0, slices.ContainsFunc(r.Regressions, func(f hunt.Failure) bool { return f.Claim == b.claim }):
+		return bisect.Bad, nil
+	case r.ExitStatus() == results.ExitHeld:
+		return bisect.Good, nil
+	}
+	return bisect.Skipped, fmt.Errorf("the verdict is %s, though %s was not broken", r.Word(), b.claim)
+}
+
+func (b *bisection) hunt(ctx context.Context, checkout string) (*hunt.Report, error) {
+	out, err := os.MkdirTemp("", "assay-hunt-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(out)
+	known, program, self := filepath.Join(out, "known"), filepath.Join(out, "program"), sources.Running()
+	if _, err := hunt.WriteCase(known, b.failure); err != nil {
+		return nil, err
+	}
+	call := func(name string, args ...[]string) error {
+		cmd := exec.CommandContext(ctx, name, slices.Concat(args...)...)
+		cmd.Dir = checkout
+		if said, err := cmd.CombinedOutput(); err != nil {
+			return fmt.Errorf("%s: %w: %s", args[0][0], err, words.Clip(strings.TrimSpace(string(said)), 400))
+		}
+		return nil
+	}
+	if err := call("go", []string{"build", "-o", program}, self.Flags(), []string{cmp.Or(b.pkg, self.Package, ".")}); err != nil {
+		return nil, err
+	}
+	failed := call(program, b.args, []string{"--quiet", "--keep-going=false", "--shard=0/1", "--shrink-time=0", "--known", known, "--out", out})
+	reports, err := hunt.LoadAll(out)
+	if err != nil || len(reports) == 0 {
+		return nil, cmp.Or(err, failed, errors.New("the hunt left no report"))
+	}
+	return reports[0], nil
+}

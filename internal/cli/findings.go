@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/hunt"
+	"github.com/assay-chaos/assay/results/subject"
+)
+
+// findings is how hunt and merge keep and tell a report.
+type findings struct {
+	subjects      []*subject.Subject
+	out, known    string
+	shrink        time.Duration
+	asJSON, quiet bool
+}
+
+func (k *findings) flags(f *pflag.FlagSet) {
+	f.StringVar(&k.out, "out", runsDir+"/hunt", "where the directory of the hunt goes")
+	f.StringVar(&k.known, "known", "", "the directory of failures that hunts run first (default: known, in --out)")
+	f.DurationVar(&k.shrink, "shrink-time", hunt.ShrinkTime, "how long a failure is shrunk at most; 0: not at all")
+	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")
+	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
+}
+
+func (k *findings) check() error {
+	return bound.Range[time.Duration]{Flag: "shrink-time", Most: bound.Longest}.Check(k.shrink)
+}
+
+func (k *findings) knownDir() string { return cmp.Or(k.known, filepath.Join(k.out, "known")) }
+
+// tell ends the command. The report is printed even if it cannot be kept.
+func (k *findings) tell(ctx context.Context, r *hunt.Report) error {
+	var err error
+	if width, _ := columns(os.Stdout); k.asJSON {
+		err = r.JSON(os.Stdout)
+	} else {
+		err = show(os.Stdout, r.Text(width))
+	}
+	return ended(r.ExitStatus(), errors.Join(err, k.save(ctx, r)))
+}
+
+// save keeps the report and a run for each cause, and tells the first of these.
+func (k *findings) save(ctx context.Context, r *hunt.Report) error {
+	dir, err := results.Create(k.out, r.Name())
+	if err != nil {
+		return err
+	}
+	if err := r.Save(dir.Path()); err != nil {
+		return err
+	}
+	hints := []hint{{"Report", dir.Path()}}
+	var first *results.Dir
+	for i, f := range r.Violations() {
+		// Shards leave the known failures alone: all of them have to see the same.
+		kept, failed := k.keep(ctx, &f, dir.Path(), r.Shard.Of == 1 && f.Case == "")
+		if err = errors.Join(err, failed); first == nil {
+			first = kept
+		} else if kept != nil {
+			hints = append(hints, hint{fmt.Sprint("Cause ", i+1), words.Command(results.CommandWith("replay", kept.Path()))})
+		}
+	}
+	switch {
+	case k.asJSON:
+		return err
+	case first == nil:
+		return errors.Join(err, answer(os.Stdout, "", append(hints, hint{"Hunt again", words.Command(results.CommandWith(r.Args...))})...))
+	}
+	return errors.Join(err, answer(os.Stdout, "", hints...), show(os.Stdout, "\n"), report(os.Stdout, first, false))
+}
+
+func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCase bool) (*results.Dir, error) {
+	say := newTeller(ctx, os.Stderr, k.quiet || k.asJSON)
+	defer say.end()
+	dir, out, err := f.Keep(ctx, k.subjects, root, experiment.ShrinkOptions{
+		Time: k.shrink, Progress: say.shrunk, Run: experiment.Options{Building: say.doing, Logf: say.line},
+	})
+	if err != nil {
+		return nil, err
+	}
+	if asCase {
+		_, err = hunt.WriteCase(k.knownDir(), out.Record())
+	}
+	return dir, err
+}

@@ -1,0 +1,182 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/hunt"
+	"github.com/assay-chaos/assay/results/subject"
+)
+
+const huntHelp = `Search a simulated world for a run that breaks a claim.
+
+Each seed draws its own faults, cluster and load. Runs that showed something
+rare are mutated. The first failure is shrunk, kept and told; the last line
+replays it, and later hunts run it first. A hunt that finds nothing says how
+much it may have missed.
+
+The flags of run that you give (see run --help) hold for every run. Nodes,
+clients, keys, rate, duration and the shape of the load are drawn otherwise.
+
+The result is the same whatever --jobs is, and after merge whatever the number
+of shards.
+
+Exit status: 0 held, 1 broken, 2 unknown (too little was tested), 3 a run or
+the hunt itself failed, 130 interrupted before a claim was broken.`
+
+// indexVariable is where an Indexed Job of Kubernetes tells a pod which one it is.
+const indexVariable = "JOB_COMPLETION_INDEX"
+
+// huntFlags is one call of the command.
+type huntFlags struct {
+	hunt.Config
+	findings
+	subject *string
+	shard   string
+}
+
+func (p *Program) huntCommand() *cobra.Command {
+	h := &huntFlags{Config: hunt.Usual(p.Subjects[0], p.world()), findings: findings{subjects: p.Subjects}}
+	c := &cobra.Command{
+		Use:   "hunt",
+		Short: "search for a run that breaks a claim",
+		Long:  huntHelp,
+		Example: `  assay hunt --setting SETTING --for 10m
+  assay hunt --setting SETTING --nemesis partition,kill --keep-going
+  assay hunt --setting SETTING --seeds 100000 --shard 0/8`,
+		Args: cobra.NoArgs,
+		RunE: h.run,
+	}
+	f := c.Flags()
+	h.subject = p.subjectFlag(f)
+	h.Base.Flags(f)
+	f.VisitAll(func(flag *pflag.Flag) {
+		flag.Usage = cmp.Or(huntUsages[flag.Name], flag.Usage)
+		flag.Hidden = huntUsages[flag.Name] == "" && flag.Name != "subject"
+	})
+	f.BoolVar(&h.Base.Promised, "promised", false, "judge only what is promised under the faults of each run")
+	f.IntVar(&h.Seeds, "seeds", h.Seeds, "runs, of all shards together")
+	f.DurationVar(&h.For, "for", 0, "hunt for so long, in place of --seeds")
+	f.IntVar(&h.Jobs, "jobs", 0, "runs at a time (default: one a processor)")
+	f.IntVar(&h.Block, "block", h.Block, "runs that guide each other; shards take whole blocks")
+	f.BoolVar(&h.Unguided, "unguided", false, "draw every run at random")
+	f.BoolVar(&h.KeepGoing, "keep-going", false, "go on after a failure, and group failures by cause")
+	f.StringVar(&h.shard, "shard", "", "do only the part `i/n` of the hunt, from 0/n on; see merge")
+	f.IntVar(&h.Shard.Of, "shards", 1, "the same, with i from $"+indexVariable)
+	h.findings.flags(f)
+	return c
+}
+
+// huntUsages are the flags of run that the help of hunt lists.
+var huntUsages = map[string]string{
+	"world":    "where to hunt: sim or program",
+	"setting":  "the subject's setting (default: the one that shows the workload, or the strongest)",
+	"workload": "what clients do",
+	"seed":     "of the first run; the others count up from it",
+	"nemesis":  "faults to choose among (default: those that the setting can feel, without damage to disks)",
+	"claims":   "claims to judge (default: what people claim or theory promises)",
+}
+
+func (h *huntFlags) run(c *cobra.Command, _ []string) error {
+	if err := cmp.Or(h.complete(c.Flags()), h.chooseShard(c.Flags()), h.findings.check()); err != nil {
+		return err
+	}
+	say := newTeller(c.Context(), os.Stderr, h.quiet || h.asJSON)
+	defer say.end()
+	h.Known, h.Run.Building, h.Progress = h.knownDir(), say.doing, h.progress(say)
+	r, err := hunt.Run(c.Context(), h.Config)
+	if err != nil {
+		return err
+	}
+	say.end()
+	return h.tell(c.Context(), r)
+}
+
+// complete puts the flags that were given over what is usual for the subject and the world.
+func (h *huntFlags) complete(given *pflag.FlagSet) error {
+	of, err := subject.Named(h.subjects, *h.subject)
+	if err != nil {
+		return err
+	}
+	if !given.Changed("world") {
+		h.Base.World = experiment.Worlds(of)[0]
+	}
+	usual, flags := hunt.Usual(of, h.Base.World), pflag.NewFlagSet("", pflag.ContinueOnError)
+	s := &usual.Base
+	s.Flags(flags)
+	given.Visit(func(f *pflag.Flag) {
+		if flags.Lookup(f.Name) != nil {
+			err = errors.Join(err, flags.Set(f.Name, f.Value.String()))
+			h.Pinned = append(h.Pinned, f.Name)
+		}
+	})
+	s.Setting, s.Promised = cmp.Or(s.Setting, of.For(s.Workload)), h.Base.Promised
+	if slices.Contains(s.Claims, experiment.AllClaims) {
+		s.Claims = s.Judged()
+	}
+	if given.Changed("for") {
+		usual.Seeds = 0
+	}
+	if h.Base = *s; !given.Changed("seeds") {
+		h.Seeds = usual.Seeds
+	}
+	return err
+}
+
+func (h *huntFlags) chooseShard(given *pflag.FlagSet) (err error) {
+	switch index := os.Getenv(indexVariable); {
+	case h.shard != "" && given.Changed("shards"):
+		return errors.New("take either --shard or --shards")
+	case h.shard != "":
+		i, n, _ := strings.Cut(h.shard, "/")
+		if h.Shard.Index, err = strconv.Atoi(i); err == nil {
+			h.Shard.Of, err = strconv.Atoi(n)
+		}
+		if err != nil {
+			return fmt.Errorf("--shard %s: write 0/8 for the first of eight", h.shard)
+		}
+	case index != "" && !given.Changed("shards"):
+		return fmt.Errorf("%s is set: say with --shards how many there are, or each would do the same", indexVariable)
+	case index != "" || h.Shard.Of > 1 && h.Shard.Of <= hunt.MostShards:
+		if h.Shard.Index, err = strconv.Atoi(index); err != nil {
+			return fmt.Errorf("--shards needs a number in %s, which is %q: set it, or take --shard i/n", indexVariable, index)
+		}
+	}
+	return nil
+}
+
+// progress tells a terminal often, and a log twice a minute.
+func (h *huntFlags) progress(say *teller) func(*hunt.Report) {
+	every, tell := 250*time.Millisecond, say.part
+	if say.screen == nil {
+		every, tell = 30*time.Second, func(_ float64, text string) { say.line("%s", text) }
+	}
+	began, last, seen := time.Now(), time.Now(), 0
+	return func(r *hunt.Report) {
+		if time.Since(last) < every {
+			return
+		}
+		t, took, failures := r.Total(), time.Since(began).Seconds(), 0
+		for _, f := range t.Failures {
+			failures += f.Runs
+		}
+		done := took / h.For.Seconds()
+		if h.For == 0 {
+			done = float64(t.Runs) * float64(h.Shard.Of) / float64(h.Seeds)
+		}
+		tell(done, fmt.Sprintf("%s, %.1f/s, %s broken, %s (+%d)", words.Plural(t.Runs, "run"), float64(t.Runs)/took,
+			words.Count(failures), words.Plural(len(r.Behaviours), "behaviour"), len(r.Behaviours)-seen))
+		last, seen = time.Now(), len(r.Behaviours)
+	}
+}

@@ -1,0 +1,53 @@
+package cli
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/hunt"
+)
+
+func TestHuntInShards(t *testing.T) {
+	t.Chdir(t.TempDir())
+	assay := func(line string) error { return call(t, two(t), strings.Fields(line+" -q")...) }
+	const small = "hunt --setting majority-lww --nemesis clock --nodes 3 --duration 1s --rate 300 --seeds 4 --block 2 --shrink-time 0 "
+	broken := status{results.ExitBroken}
+	t.Setenv(indexVariable, "1")
+	require.ErrorContains(t, assay(small), "say with --shards")
+	require.Equal(t, broken, assay(small+"--out shards --shards 2"))
+	require.Equal(t, broken, assay(small+"--out shards --shard 0/2"))
+	require.NoDirExists(t, "shards/known")
+	t.Setenv(indexVariable, "")
+	require.Equal(t, broken, assay("merge shards --out merged --shrink-time 0"))
+	require.DirExists(t, "merged/known")
+
+	const name = "/sim-majority-lww-1/"
+	r, err := hunt.Load("merged" + name)
+	require.NoError(t, err)
+	require.Equal(t, broken, assay("replay merged"+name+string(r.Violations()[0].Claim)))
+	require.Equal(t, broken, assay(strings.Join(r.Args, " ")+" --out whole --shrink-time 0"))
+	whole, _ := os.ReadFile("whole" + name + "hunt.json")
+	merged, _ := os.ReadFile("merged" + name + "hunt.json")
+	require.Equal(t, string(whole), string(merged))
+}
+
+func TestHuntRefuses(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for line, says := range map[string]string{
+		"hunt --world docker":         "runs that can be repeated",
+		"hunt --setting adb":          "unknown setting",
+		"hunt --nemesis kil":          "unknown fault",
+		"hunt --seeds 5 --for 1s":     "either --seeds or --for",
+		"hunt --shard 2/2":            "shards count from 0",
+		"hunt --shard 2":              "write 0/8",
+		"hunt --shard 0/2 --seeds 10": "without work",
+		"merge .":                     "no report",
+		"bisect .":                    "--good",
+	} {
+		require.ErrorContains(t, call(t, two(t), strings.Fields(line)...), says, line)
+	}
+}

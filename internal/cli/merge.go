@@ -1,0 +1,52 @@
+package cli
+
+import (
+	"errors"
+	"io/fs"
+
+	"github.com/spf13/cobra"
+
+	"github.com/assay-chaos/assay/results/hunt"
+)
+
+const mergeHelp = `Put the shards of a hunt together, from their directories or one above them.
+
+For a hunt of so many --seeds the report is the same to the byte whatever the
+number of shards. Its failures are shrunk, kept and told as hunt does it.
+
+Exit status: as of hunt. A shard that is missing or was interrupted makes it 2,
+unknown, unless another one has found a failure.`
+
+func (p *Program) mergeCommand() *cobra.Command {
+	k := findings{subjects: p.Subjects}
+	c := &cobra.Command{
+		Use:     "merge DIR…",
+		Short:   "put the shards of a hunt together",
+		Long:    mergeHelp,
+		Example: "  assay merge shards",
+		Args:    cobra.MinimumNArgs(1),
+		RunE: func(c *cobra.Command, dirs []string) error {
+			if err := k.check(); err != nil {
+				return err
+			}
+			var shards []*hunt.Report
+			for _, dir := range dirs {
+				found, err := hunt.LoadAll(dir)
+				if errors.Is(err, fs.ErrNotExist) { // as of a shard that is lost
+					complain(err)
+				} else if err != nil {
+					return err
+				} else {
+					shards = append(shards, found...)
+				}
+			}
+			r, err := hunt.Merge(shards...)
+			if err != nil {
+				return err
+			}
+			return k.tell(c.Context(), r)
+		},
+	}
+	k.flags(c.Flags())
+	return c
+}

@@ -1,0 +1,75 @@
+package gotest
+
+import (
+	"cmp"
+	"testing"
+
+	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/hunt"
+	"github.com/assay-chaos/assay/results/subject"
+)
+
+// Hunt is assay.Hunt.
+func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
+	t.Helper()
+	k, worlds := begin(t, s, workload, opts)
+	k.hunts = true
+	cfg, err := k.prepareHunt(cmp.Or(append(worlds, experiment.Docker)...), workload) // which a hunt refuses, and says why
+	if err != nil {
+		t.Fatalf("assay: %s", advice(err))
+	}
+	if k.opts.breaks == "" {
+		k.knownCases()
+	}
+	r, err := hunt.Run(t.Context(), cfg)
+	if err != nil {
+		t.Fatalf("assay: %s", advice(err))
+	}
+	k.hunted(r)
+}
+
+// huntRuns is how many runs a hunt under go test has at most, unless flags say more.
+const huntRuns = 300
+
+func (k *test) prepareHunt(world, workload string) (cfg hunt.Config, err error) {
+	cfg = hunt.Usual(k.subject, world)
+	cfg.Seeds, cfg.Run = cmp.Or(k.flags.runs, min(cfg.Seeds, huntRuns)), k.with(experiment.Options{})
+	if k.flags.during > 0 {
+		cfg.Seeds, cfg.For = 0, k.flags.during
+	}
+	if k.opts.nodes != 0 {
+		cfg.Pinned = append(cfg.Pinned, "nodes")
+	}
+	if k.flags.duration > 0 {
+		cfg.Pinned = append(cfg.Pinned, "duration")
+	}
+	err = k.choose(&cfg.Base, workload)
+	k.base, k.shrink = cfg.Base, hunt.ShrinkTime
+	return cfg, err
+}
+
+// hunted passes or fails the test.
+func (k *test) hunted(r *hunt.Report) {
+	k.Helper()
+	text, found := r.Text(words.Width), r.Violations()
+	switch {
+	case len(found) > 0 && found[0].Claim == k.opts.breaks:
+		k.Logf("as expected:\n%s", text)
+	case len(found) > 0:
+		k.Logf("\n%s", text)
+		s, err := found[0].Spec(k.subject)
+		if err != nil {
+			k.Fatalf("assay: %v", err)
+		}
+		k.runs = found[0].Number + 1
+		k.broke(s, found[0].Claim)
+	case k.opts.breaks != "":
+		k.Fatalf("no run broke %s, which was expected\n%s", k.opts.breaks, text)
+	case r.ExitStatus() != results.ExitHeld:
+		k.Fatalf("\n%s", text)
+	default:
+		k.Logf("\n%s", text)
+	}
+}

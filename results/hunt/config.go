@@ -1,0 +1,160 @@
+package hunt
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/matrix"
+	"github.com/assay-chaos/assay/results/subject"
+)
+
+// Config says what to hunt, and how. Begin with [Usual].
+type Config struct {
+	// Base is what the swarm varies. Its Nemesis lists the faults to choose among; "" is all that
+	// the setting can fairly be put under.
+	Base experiment.Spec
+	// Pinned names flags of [experiment.Spec.Flags] whose values stay those of Base.
+	Pinned []string
+	Search
+	Shard Shard
+	Jobs  int                // runs at a time, up to MostJobs; 0: one a processor
+	Known string             // a directory of cases to run first, see [WriteCase]; "": none
+	Run   experiment.Options // of every run
+	// Progress is called after each run, never concurrently. It must not keep the report.
+	Progress func(*Report)
+}
+
+// Search is how long and in which way a hunt looks. It needs Seeds or For.
+type Search struct {
+	Seeds     int           `json:"seeds,omitempty"`  // runs of all shards together
+	For       time.Duration `json:"for_ns,omitempty"` // after which a shard begins no run
+	Block     int           `json:"block"`            // runs that guide each other
+	Unguided  bool          `json:"unguided,omitempty"`
+	KeepGoing bool          `json:"keep_going,omitempty"`
+}
+
+// Shard is one of several parts of a hunt, counted from 0. The whole is {0, 1}.
+type Shard struct {
+	Index int `json:"index"`
+	Of    int `json:"of"`
+}
+
+// MostShards is how many shards a hunt can have.
+const MostShards = 10_000
+
+// Usual returns a hunt of about a minute in a world. Its Base lacks a setting.
+func Usual(of *subject.Subject, world string) Config {
+	c := Config{Base: matrix.UsualIn(world, of).Base, Search: Search{Seeds: 2000, Block: 500}, Shard: Shard{Of: 1}}
+	c.Base.World, c.Base.Seed = world, 1
+	if world == experiment.Program {
+		c.Seeds = 30
+	}
+	return c
+}
+
+func (s *Search) bounds(shard Shard) error {
+	return bound.First(
+		bound.Range[int]{Flag: "seeds", Field: "seeds", Most: 100_000_000}.Check(s.Seeds),
+		bound.Range[time.Duration]{Flag: "for", Field: "for_ns", Most: bound.Longest}.Check(s.For),
+		bound.Range[int]{Flag: "block", Field: "block", Least: 1, Most: 100_000}.Check(s.Block),
+		bound.Range[int]{Flag: "shards", Field: "of", Least: 1, Most: MostShards}.Check(shard.Of),
+		bound.Range[int]{Flag: "shard", Field: "index", Most: shard.Of - 1, Or: "shards count from 0"}.Check(shard.Index))
+}
+
+func (c *Config) validate() error {
+	jobs := bound.Range[int]{Flag: "jobs", Most: MostJobs, Or: "0: one a processor; for more take shards"}
+	switch err := bound.First(c.bounds(c.Shard), jobs.Check(c.Jobs)); {
+	case err != nil:
+		return err
+	case !experiment.Simulated(c.Base.World):
+		return fmt.Errorf("a hunt needs runs that can be repeated, and those %s cannot: take a simulated world, or the command nightly", experiment.Where(c.Base.World))
+	case (c.Seeds == 0) == (c.For == 0):
+		return errors.New("say how long to hunt: either --seeds or --for")
+	case c.Seeds > 0 && (c.Shard.Of-1)*c.Block >= c.Seeds:
+		return fmt.Errorf("%s in blocks of %d leave some of %d shards without work: take more --seeds, or a smaller --block", words.Plural(c.Seeds, "seed"), c.Block, c.Shard.Of)
+	}
+	return nil
+}
+
+// numbers yields those of the shard's runs.
+func (c *Config) numbers(yield func(int) bool) {
+	for block := c.Shard.Index; ; block += c.Shard.Of {
+		for i := block * c.Block; i < (block+1)*c.Block; i++ {
+			if c.Seeds > 0 && i >= c.Seeds || !yield(i) {
+				return
+			}
+		}
+	}
+}
+
+// drawn reports whether a run is independent of all others: the first ones of a block, and then
+// every third.
+func (s *Search) drawn(number int) bool {
+	i := number % s.Block
+	return s.Unguided || i < MostJobs+MostJobs/2 || i%3 == 0
+}
+
+// The streams of a run's random numbers.
+const (
+	ofRuns = 0x68756e74<<8 + iota
+	ofParents
+)
+
+func (c *Config) chances(number int, stream uint64) *rand.Rand {
+	return rand.New(rand.NewPCG(c.Base.Seed+uint64(number), stream))
+}
+
+// Question is all that decides a report. Shards of one hunt have the same.
+type Question struct {
+	Subject string `json:"subject"`
+	Setting string `json:"setting"`
+	World   string `json:"world"`
+	Seed    uint64 `json:"seed,string"`
+	Search
+	// Args are the arguments of the command that does the whole hunt.
+	Args  []string      `json:"args"`
+	Known []string      `json:"known,omitempty"` // the names of the cases that were run first
+	Assay results.Build `json:"assay"`
+}
+
+func (c *Config) question() Question {
+	s := &c.Base
+	args := []string{"hunt"}
+	add := func(needed bool, words ...string) {
+		if needed {
+			args = append(args, words...)
+		}
+	}
+	usual := Usual(s.Subject, s.World)
+	add(s.Subject.Beside, "--subject="+s.Subject.Name)
+	defaults := flagsOf(&usual.Base)
+	flagsOf(s).VisitAll(func(f *pflag.Flag) {
+		value := f.Value.String()
+		pins := slices.Contains(c.Pinned, f.Name) && slices.ContainsFunc(dimensions, func(d dimension) bool { return d.flag == f.Name })
+		add(f.Name == "world" || pins || value != defaults.Lookup(f.Name).Value.String(), "--"+f.Name+"="+value)
+	})
+	add(s.Promised, "--promised")
+	add(c.Seeds > 0, fmt.Sprint("--seeds=", c.Seeds))
+	add(c.For > 0, "--for="+bound.Text(c.For))
+	add(c.Block != usual.Block, fmt.Sprint("--block=", c.Block))
+	add(c.Unguided, "--unguided")
+	add(c.KeepGoing, "--keep-going")
+	return Question{Subject: s.Subject.Name, Setting: s.Setting, World: s.World, Seed: s.Seed, Search: c.Search, Args: args, Assay: results.ThisBuild()}
+}
+
+// flagsOf returns flags that read and write a spec.
+func flagsOf(s *experiment.Spec) *pflag.FlagSet {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.SortFlags = false
+	s.Flags(flags)
+	return flags
+}

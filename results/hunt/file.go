@@ -1,0 +1,97 @@
+package hunt
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/results"
+)
+
+// The files of a report.
+const (
+	jsonFile = "hunt.json"
+	textFile = "hunt.txt"
+)
+
+// Name is a short name for the hunt, fit for a directory.
+func (r *Report) Name() string {
+	name := fmt.Sprintf("%s-%s-%d", r.World, r.Setting, r.Seed)
+	if r.Shard.Of > 1 {
+		name += fmt.Sprintf("-shard-%d-of-%d", r.Shard.Index, r.Shard.Of)
+	}
+	return name
+}
+
+// JSON writes the report with its verdict and its bounds.
+func (r *Report) JSON(w io.Writer) error {
+	enc := json.NewEncoder(w)
+	enc.SetIndent("", "  ")
+	enc.SetEscapeHTML(false)
+	return enc.Encode(struct {
+		Verdict      string        `json:"verdict"`
+		Thoroughness *Thoroughness `json:"thoroughness,omitempty"`
+		Total        *Tally        `json:"total"`
+		*Report
+	}{r.Word(), r.Thoroughness(), r.Total(), r})
+}
+
+// Save writes hunt.json and hunt.txt into a directory that exists.
+func (r *Report) Save(dir string) error {
+	if err := results.WriteFile(filepath.Join(dir, jsonFile), r.JSON); err != nil {
+		return err
+	}
+	return results.WriteFile(filepath.Join(dir, textFile), func(w io.Writer) error {
+		_, err := io.WriteString(w, r.Text(words.Width))
+		return err
+	})
+}
+
+// Load reads the report in a directory. An error names the file.
+func Load(dir string) (*Report, error) {
+	path := filepath.Join(dir, jsonFile)
+	text, err := results.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	r := new(Report)
+	if err := json.Unmarshal(text, r); err != nil {
+		return nil, fmt.Errorf("%s is no report of a hunt: %w", path, err)
+	}
+	return r, bound.InFile(path, r.check())
+}
+
+// LoadAll reads the reports in a directory and below it.
+func LoadAll(dir string) (all []*Report, err error) {
+	err = filepath.WalkDir(dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
+		if err != nil || e.Name() != jsonFile {
+			return err
+		}
+		r, err := Load(filepath.Dir(path))
+		all = append(all, r)
+		return err
+	})
+	return all, err
+}
+
+// check refuses what no hunt writes.
+func (r *Report) check() error {
+	if r.Schema != results.Schema || len(r.Args) == 0 || r.Args[0] != "hunt" {
+		return fmt.Errorf("it is no report of a hunt with schema %d", results.Schema)
+	}
+	if err := r.bounds(r.Shard); err != nil {
+		return err
+	}
+	last := -1
+	for i, b := range r.Blocks {
+		if b == nil || b.First <= last || b.First%(r.Block*r.Shard.Of) != r.Block*r.Shard.Index || b.Runs < 1 || b.Runs > r.Block {
+			return fmt.Errorf("block %d is not one of this shard", i)
+		}
+		last = b.First
+	}
+	return nil
+}

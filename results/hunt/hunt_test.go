@@ -1,0 +1,197 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/store/sut"
+)
+
+// small is a hunt of runs that take a few milliseconds.
+func small(setting string, seeds, block int) Config {
+	c := Usual(sut.Subject(), experiment.Sim)
+	c.Base.Setting, c.Base.Nemesis, c.Base.Rate, c.Seeds, c.Block = setting, "partition,kill,clock", 250, seeds, block
+	c.Base.SetDuration(time.Second)
+	for _, d := range dimensions {
+		if d.flag != "keys" && d.flag != "clients" {
+			c.Pinned = append(c.Pinned, d.flag)
+		}
+	}
+	return c
+}
+
+func run(t testing.TB, c Config) *Report {
+	r, err := Run(t.Context(), c)
+	require.NoError(t, err)
+	return r
+}
+
+// inShards returns their reports as they are read from files, the last first.
+func inShards(t *testing.T, c Config, n int) (all []*Report) {
+	for i := range n {
+		c.Shard, c.Jobs = Shard{n - 1 - i, n}, 1+4*i
+		dir := t.TempDir()
+		require.NoError(t, run(t, c).Save(dir))
+		r, err := Load(dir)
+		require.NoError(t, err)
+		all = append(all, r)
+	}
+	return all
+}
+
+func merged(t *testing.T, shards ...*Report) *Report {
+	r, err := Merge(shards...)
+	require.NoError(t, err)
+	return r
+}
+
+func bytesOf(t *testing.T, r *Report) string {
+	var b strings.Builder
+	require.NoError(t, r.JSON(&b))
+	return b.String() + r.Text(80)
+}
+
+func TestShardsAndJobsChangeNoByte(t *testing.T) {
+	c := small("abd", 130, 60)
+	whole, shards := run(t, c), inShards(t, c, 2)
+	require.Equal(t, "held", whole.Word(), whole.Text(80))
+	require.Equal(t, bytesOf(t, whole), bytesOf(t, merged(t, shards...)))
+	require.Equal(t, 130-2*8, whole.Thoroughness().Drawn, "guided runs do not count")
+	answers := whole.Total().Claims[checkers.Linearizable]
+	require.Less(t, answers.Drawn, answers.Held)
+
+	lost := merged(t, shards[1], shards[1])
+	require.Equal(t, []string{"there is no report of shard 1"}, lost.Doubts())
+	require.Equal(t, "unknown", merged(t, lost).Word())
+
+	evicted := *shards[1]
+	evicted.Blocks = evicted.Blocks[:1]
+	require.Equal(t, []string{"120 of 130 seeds were run"}, merged(t, &evicted, shards[0]).Doubts())
+	evicted.Interrupted = true
+	require.Equal(t, bytesOf(t, whole), bytesOf(t, merged(t, &evicted, shards[0], shards[1], &evicted)))
+
+	evicted.Seed++
+	_, err := Merge(shards[0], &evicted)
+	require.ErrorContains(t, err, "not shards of one hunt")
+}
+
+func TestShardsAgreeOnFailures(t *testing.T) {
+	c := small("majority-lww", 12, 2)
+	for _, c.KeepGoing = range []bool{false, true} {
+		whole := run(t, c)
+		require.Equal(t, "broken", whole.Word())
+		require.Equal(t, bytesOf(t, whole), bytesOf(t, merged(t, inShards(t, c, 3)...)))
+		require.Equal(t, c.KeepGoing, whole.Total().Runs == c.Seeds)
+		require.Equal(t, c.KeepGoing, slices.ContainsFunc(whole.Violations(), func(f Failure) bool { return f.Runs > 1 }))
+	}
+}
+
+func TestFailureIsShrunkAndRunFirst(t *testing.T) {
+	c := small("majority-lww", 20, 20)
+	c.Base.Nodes, c.Known = 5, t.TempDir()
+	f := run(t, c).Violations()[0]
+	_, out, err := f.Keep(t.Context(), []*subject.Subject{c.Base.Subject}, t.TempDir(), experiment.ShrinkOptions{Time: time.Hour})
+	require.NoError(t, err)
+	require.Less(t, len(out.Run.History.Ops), 30)
+	require.Equal(t, 3, out.Record().Nodes)
+	_, err = WriteCase(c.Known, out.Record())
+	require.NoError(t, err)
+
+	again := run(t, c)
+	require.Equal(t, "broken", again.Word())
+	require.Zero(t, again.Total().Runs)
+	c.Base.Nemesis, c.Seeds = "none", 1
+	require.Empty(t, run(t, c).Known, "the case needs a fault that is not asked for")
+}
+
+func TestOnlyPromisesCountIfAskedSo(t *testing.T) {
+	c := small("majority-lww", 16, 16)
+	c.Base.Promised = true
+	require.Empty(t, run(t, c).Total().Failures)
+}
+
+func TestLittleIsNeverGreen(t *testing.T) {
+	for doubt, change := range map[string]func(*Config){
+		"a hunt needs 10":             func(c *Config) { c.Seeds = 3 },
+		"UNKNOWN":                     func(c *Config) { c.Seeds, c.For = 0, 1 },
+		"most runs tested too little": func(c *Config) { c.Base.Rate = 5 },
+	} {
+		c := small("abd", 12, 12)
+		change(&c)
+		r := run(t, c)
+		require.Equal(t, results.ExitUnknown, r.ExitStatus(), doubt)
+		require.Contains(t, r.Text(200), doubt)
+	}
+	r := Report{Blocks: []*Tally{{Runs: 20, Tested: 15, Faults: map[string]int{"kill": 15, "clock": 0},
+		Claims: map[checkers.Claim]Answers{checkers.Linearizable: {Held: 2, Unknown: 13, Why: "no memory"}}}}}
+	require.Equal(t, []string{"linearizable was decided in 2 runs only: no memory", "no run with the fault clock tested enough"}, r.Doubts())
+}
+
+func TestInterruption(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	c := small("abd", 1000, 100)
+	c.Progress = func(*Report) { cancel() }
+	r, err := Run(ctx, c)
+	require.NoError(t, err)
+	require.Equal(t, "unknown", r.Word())
+	require.Equal(t, 1, r.Total().Runs)
+	require.Contains(t, r.Doubts(), "the hunt was interrupted")
+}
+
+type unbootable struct{ sim.System }
+
+func (unbootable) Boot(sim.Host) (sim.Node, error) { return nil, errors.New("no licence") }
+
+func TestRunThatFailsIsNoVerdict(t *testing.T) {
+	c := small("abd", 12, 12)
+	d, err := c.Base.Deployed()
+	require.NoError(t, err)
+	c.Base.Subject = &subject.Subject{Name: "store", Settings: []subject.Setting{{Name: "abd", System: unbootable{d.System.(sim.System)}}}}
+	r := run(t, c)
+	require.Equal(t, "failed", r.Word())
+	require.Contains(t, r.Text(200), "no licence")
+}
+
+func TestRareBehavioursAreMutated(t *testing.T) {
+	c, rare := newCorpus(), &observation{behaviours: []string{"mark:common", "mark:rare"}}
+	c.add(rare)
+	for range 50 {
+		c.add(&observation{behaviours: []string{"mark:common"}})
+	}
+	c.add(&observation{behaviours: []string{"mark:idle"}, idle: "nobody was served"})
+	for i := range 10 {
+		require.Same(t, rare, c.choose(new(Config).chances(i, ofParents)))
+	}
+}
+
+// BenchmarkRunsToFailure reports the median over hunts, one an iteration. One that finds nothing
+// counts with all its runs.
+func BenchmarkRunsToFailure(b *testing.B) {
+	for _, setting := range []string{"majority-query-tag", "abd-nofsync"} {
+		for _, way := range []string{"guided", "unguided"} {
+			b.Run(setting+"/"+way, func(b *testing.B) {
+				c := Usual(sut.Subject(), experiment.Sim)
+				c.Base.Setting, c.Unguided = setting, way == "unguided"
+				var runs []int
+				for b.Loop() {
+					runs = append(runs, run(b, c).Total().Runs)
+					c.Base.Seed += uint64(c.Seeds)
+				}
+				slices.Sort(runs)
+				b.ReportMetric(float64(runs[len(runs)/2]), "runs")
+			})
+		}
+	}
+}

@@ -1,0 +1,119 @@
+package hunt
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/trial"
+)
+
+// observation is what a hunt keeps of a run.
+type observation struct {
+	test       results.Test
+	ops        int
+	faults     []string // the kinds that it was asked to have
+	idle       string   // why it tested too little; "" if it did not
+	answers    []checkers.Result
+	behaviours []string
+	failure    *Failure
+}
+
+// observe makes a run.
+func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
+	o := &observation{test: recordOf(s)}
+	options := h.Run
+	options.Reach = true
+	out, err := experiment.Execute(ctx, s, options)
+	if err != nil {
+		o.failure = failed(s, err)
+	}
+	if out == nil {
+		return o
+	}
+	o.ops, o.behaviours = len(out.Run.History.Ops), Behaviours(out)
+	faults, _ := nemesis.Parse(s.Nemesis) // it has been run
+	for _, f := range faults {
+		if !slices.Contains(o.faults, f.Kind) {
+			o.faults = append(o.faults, f.Kind)
+		}
+	}
+	if r := out.Result(checkers.Tested); r.Verdict != checkers.Held {
+		o.idle = r.Reason
+	}
+	o.answers = slices.DeleteFunc(slices.Clone(out.Results), func(r checkers.Result) bool {
+		return r.Claim == checkers.Tested || !h.swarm.counts(&s, r.Claim)
+	})
+	for _, r := range out.Broken() {
+		if h.swarm.counts(&s, r.Claim) {
+			o.failure = &Failure{Claim: r.Claim, Cause: cause(r.Reason), Reason: r.Reason, Runs: 1, Test: o.test}
+			break
+		}
+	}
+	return o
+}
+
+// recordOf returns what decides a run, as [experiment.FromRecord] reads it.
+func recordOf(s experiment.Spec) results.Test {
+	schedule, _ := nemesis.Encode(s.Schedule) // a fault that cannot be stored is not drawn
+	return results.Test{Schema: results.Schema, Name: s.Name(), World: s.World, Subject: s.Subject.Name, Plan: s.Plan, Schedule: schedule}
+}
+
+func failed(s experiment.Spec, err error) *Failure {
+	reason, _, _ := strings.Cut(err.Error(), "\n") // a stack has addresses
+	return &Failure{Cause: cause(reason), Reason: reason, Runs: 1, Test: recordOf(s)}
+}
+
+var (
+	// particulars are the numbers of a reason with their units, names with digits, quotations and asides.
+	particulars = regexp.MustCompile(`"[^"]*"|\([^)]*\)|\S*\d\S*( (ns|µs|ms|s|%)\b)?`)
+	plurals     = regexp.MustCompile(`s\b`)
+)
+
+// cause is what remains of a reason without the particulars of one run.
+func cause(reason string) string {
+	return strings.Join(strings.Fields(plurals.ReplaceAllString(particulars.ReplaceAllString(reason, ""), "")), " ")
+}
+
+// Behaviours returns what a run has shown, sorted: what its world reports as reached, and how each
+// kind of operation has ended under each kind of fault. It takes O(operations × faults).
+func Behaviours(out *trial.Outcome) []string {
+	type meeting struct {
+		f       history.F
+		outcome history.Outcome
+		where   string
+	}
+	all := slices.Clone(out.Reached)
+	h := out.Run.History
+	for _, fault := range h.Faults {
+		var met []meeting
+		for i := range h.Ops {
+			op := &h.Ops[i]
+			if op.Return < fault.Start || op.Call > fault.End {
+				continue
+			}
+			m := meeting{op.F, op.Outcome, "beside"}
+			switch {
+			case !slices.Contains(fault.Nodes, int(op.Node)):
+			case op.Call < fault.Start:
+				m.where = "struck by"
+			case op.Return > fault.End:
+				m.where = "outlasting"
+			default:
+				m.where = "under"
+			}
+			if !slices.Contains(met, m) {
+				met = append(met, m)
+				all = append(all, "op:"+m.f.String()+" "+m.outcome.String()+" "+m.where+" "+fault.Kind)
+			}
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}

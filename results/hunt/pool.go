@@ -1,0 +1,103 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results/experiment"
+)
+
+// pool is the faults that the swarm chooses among.
+type pool struct {
+	groups [][]nemesis.Spec // a run has one entry of a group at most
+	named  bool             // by the user: each entry is a group, and is taken as it is
+}
+
+// onlyNamed are faults that the swarm does not take by itself. After the first ones a node lacks
+// what it had synced, which few stores claim to survive; the others are seldom felt.
+var onlyNamed = []string{
+	"disk:bitflip", "disk:zero", "disk:lying", "disk:truncate", "disk:rollback", "disk:eio", "disk:full",
+	"resource", "power:names", "power:torn", "link:rate",
+}
+
+// newPool takes the faults of the base, or all that can be done to calm, which is the base without any.
+func (w *swarm) newPool(ctx context.Context, calm experiment.Spec) (p pool, err error) {
+	if all := w.base; all.Nemesis != "" {
+		if nemesis.IsAll(all.Nemesis) {
+			all.Nemesis = all.Felt(all.Nemesis)
+		}
+		list, err := nemesis.Parse(all.Nemesis)
+		all.Claims = calm.Claimed() // there may be none under all of them at once
+		return pool{slices.Collect(slices.Chunk(list, 1)), true}, cmp.Or(err, w.fit(&all))
+	}
+	abilities, err := calm.Abilities(ctx)
+	for _, k := range nemesis.Kinds() {
+		var group []nemesis.Spec
+		for _, a := range abilities {
+			if f := a.Fault; f.Kind == k.Name && a.Refusal == nil && !slices.Contains(onlyNamed, f.Kind) && !slices.Contains(onlyNamed, f.String()) {
+				group = append(group, f)
+			}
+		}
+		if group != nil {
+			p.groups = append(p.groups, group)
+		}
+	}
+	return p, err
+}
+
+// draw returns a nemesis list, mostly of one to three entries.
+func (p *pool) draw(rng *rand.Rand) string {
+	most := pick(rng, []int{1, 1, 2, 2, 2, 3, 3, 4})
+	switch rare := rng.IntN(16) == 0; {
+	case rare && p.named:
+		most = len(p.groups)
+	case rare:
+		most = 0
+	}
+	chosen := rng.Perm(len(p.groups))[:min(most, len(p.groups))]
+	slices.Sort(chosen) // an entry may follow an earlier one
+	var list []nemesis.Spec
+	for _, i := range chosen {
+		list = append(list, p.entry(rng, p.groups[i]))
+	}
+	return nemesis.List(list)
+}
+
+// entry draws a fault of a group, whom it strikes and how often.
+func (p *pool) entry(rng *rand.Rand, group []nemesis.Spec) nemesis.Spec {
+	f := pick(rng, group)
+	if p.named || f.Reconfigures() {
+		return f
+	}
+	for _, suffixes := range [][]string{{"", "", ":majority", ":all"}, {"", "", "@500ms"}} {
+		if stronger, err := nemesis.Parse(f.String() + pick(rng, suffixes)); err == nil { // not every kind takes them
+			f = stronger[0]
+		}
+	}
+	return f
+}
+
+// toggle returns a list with an entry less, or with a fresh one of some kind.
+func (p *pool) toggle(rng *rand.Rand, faults string) string {
+	if p.named || p.groups == nil {
+		return p.draw(rng)
+	}
+	list, _ := nemesis.Parse(faults) // it has been run
+	if len(list) > 1+rng.IntN(3) {
+		i := rng.IntN(len(list))
+		return nemesis.List(slices.Delete(list, i, i+1))
+	}
+	f := p.entry(rng, pick(rng, p.groups))
+	return nemesis.List(append(slices.DeleteFunc(list, func(g nemesis.Spec) bool { return g.Kind == f.Kind }), f))
+}
+
+// allows reports whether a list has no fault that the user has left out.
+func (p *pool) allows(faults string) bool {
+	list, _ := nemesis.Parse(faults) // its run refuses a wrong one
+	return !p.named || !slices.ContainsFunc(list, func(f nemesis.Spec) bool {
+		return !slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0].Overlaps(f) })
+	})
+}

@@ -1,0 +1,141 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/thorough"
+	"github.com/assay-chaos/assay/results"
+)
+
+// Report is what a hunt, or a shard of one, has shown. It has no times and no paths.
+type Report struct {
+	Schema int `json:"schema"`
+	Question
+	Shard       Shard `json:"shard"`
+	Lost        []int `json:"lost,omitempty"` // shards that [Merge] did not get
+	Interrupted bool  `json:"interrupted,omitempty"`
+	// Regressions are the known cases that fail again.
+	Regressions []Failure            `json:"regressions,omitempty"`
+	Blocks      []*Tally             `json:"blocks"` // in order
+	Behaviours  thorough.Discoveries `json:"behaviours"`
+}
+
+// Tally counts runs.
+type Tally struct {
+	First  int `json:"first"` // the number of the first
+	Runs   int `json:"runs"`
+	Ops    int `json:"operations"`
+	Tested int `json:"tested"` // runs that tested enough to count
+	// Idle is why the first of the others did not.
+	Idle     string                     `json:"idle,omitempty"`
+	Faults   map[string]int             `json:"faults"` // tested runs by kind; 0 for one that was tried in vain
+	Claims   map[checkers.Claim]Answers `json:"claims"`
+	Failures []Failure                  `json:"failures,omitempty"` // one for each cause, in order
+}
+
+// Answers counts the verdicts on a claim.
+type Answers struct {
+	Held    int    `json:"held"`
+	Drawn   int    `json:"held_drawn"` // those of Held that were not guided
+	Broken  int    `json:"broken,omitempty"`
+	Unknown int    `json:"unknown,omitempty"` // although the run tested enough
+	Why     string `json:"why,omitempty"`     // of the first unknown
+}
+
+// Failure is the first of the runs that broke a claim, or could not be made, for one cause.
+type Failure struct {
+	Claim checkers.Claim `json:"claim,omitempty"` // "": the run itself failed
+	// Cause is a key for grouping: the Reason without its particulars.
+	Cause  string       `json:"cause"`
+	Reason string       `json:"reason"`
+	Runs   int          `json:"runs"`
+	Number int          `json:"number"`         // of the run, from 0
+	Case   string       `json:"case,omitempty"` // its file, if it was known
+	Test   results.Test `json:"test"`
+}
+
+func newReport(q Question, shard Shard) *Report {
+	return &Report{Schema: results.Schema, Question: q, Shard: shard, Behaviours: thorough.Discoveries{}}
+}
+
+func newTally(first int) *Tally {
+	return &Tally{First: first, Faults: map[string]int{}, Claims: map[checkers.Claim]Answers{}}
+}
+
+// add counts the next run.
+func (r *Report) add(number int, o *observation) {
+	if number%r.Block == 0 {
+		r.Blocks = append(r.Blocks, newTally(number))
+	}
+	r.Blocks[len(r.Blocks)-1].add(o.tally(number, r.drawn(number)))
+	r.Behaviours.Add(number, o.behaviours...)
+}
+
+func (o *observation) tally(number int, drawn bool) *Tally {
+	t := newTally(number)
+	t.Runs, t.Ops, t.Idle = 1, o.ops, o.idle
+	if o.idle == "" && o.ops > 0 {
+		t.Tested = 1
+	}
+	for _, kind := range o.faults {
+		t.Faults[kind] = t.Tested
+	}
+	for _, r := range o.answers {
+		var a Answers
+		switch {
+		case r.Verdict == checkers.Held && drawn:
+			a.Held, a.Drawn = 1, 1
+		case r.Verdict == checkers.Held:
+			a.Held = 1
+		case r.Verdict == checkers.Broken:
+			a.Broken = 1
+		case t.Tested > 0:
+			a.Unknown, a.Why = 1, r.Reason
+		}
+		t.Claims[r.Claim] = a
+	}
+	if o.failure != nil {
+		t.Failures = []Failure{*o.failure}
+		t.Failures[0].Number = number
+	}
+	return t
+}
+
+// add counts later runs too.
+func (t *Tally) add(later *Tally) {
+	t.Runs += later.Runs
+	t.Ops += later.Ops
+	t.Tested += later.Tested
+	t.Idle = cmp.Or(t.Idle, later.Idle)
+	for kind, n := range later.Faults {
+		t.Faults[kind] += n
+	}
+	for c, b := range later.Claims {
+		a := t.Claims[c]
+		t.Claims[c] = Answers{a.Held + b.Held, a.Drawn + b.Drawn, a.Broken + b.Broken, a.Unknown + b.Unknown, cmp.Or(a.Why, b.Why)}
+	}
+	for _, f := range later.Failures {
+		if i := slices.IndexFunc(t.Failures, func(g Failure) bool { return g.Claim == f.Claim && g.Cause == f.Cause }); i >= 0 {
+			t.Failures[i].Runs += f.Runs
+		} else {
+			t.Failures = append(t.Failures, f)
+		}
+	}
+}
+
+// Total adds all blocks up. Its failures begin with the regressions.
+func (r *Report) Total() *Tally {
+	t := newTally(0)
+	t.add(&Tally{Failures: r.Regressions})
+	for _, b := range r.Blocks {
+		t.add(b)
+	}
+	return t
+}
+
+// over reports whether a failure has ended the hunt.
+func (r *Report) over() bool {
+	return !r.KeepGoing && (len(r.Regressions) > 0 || len(r.Blocks) > 0 && len(r.Blocks[len(r.Blocks)-1].Failures) > 0)
+}

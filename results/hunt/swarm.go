@@ -1,0 +1,152 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/results/experiment"
+)
+
+// dimension is a flag of a run, with the values that the swarm gives it. One that is listed twice
+// is drawn twice as often; one that the subject refuses is left out.
+type dimension struct {
+	flag   string
+	values func(base *experiment.Spec) []string
+}
+
+var dimensions = []dimension{
+	{"nodes", among("3", "3", "3", "4", "5", "5")},
+	{"n", among("0", "0", "3")},
+	{"clients", among("5", "8", "12", "24")},
+	{"keys", among("1", "1", "2", "4", "16")},
+	{"rate", func(s *experiment.Spec) []string { return texts(s.Rate/5, s.Rate/5, s.Rate/2, s.Rate) }},
+	{"duration", func(s *experiment.Spec) []string {
+		return texts(s.Duration(), s.Duration(), s.Duration(), 2*s.Duration())
+	}},
+}
+
+func among(values ...string) func(*experiment.Spec) []string {
+	return func(*experiment.Spec) []string { return slices.Clone(values) }
+}
+
+func texts[T any](values ...T) (all []string) {
+	for _, v := range values {
+		all = append(all, fmt.Sprint(v))
+	}
+	return all
+}
+
+func pick[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }
+
+// swarm draws runs that each have a few of the faults and their own load. With all at once, one
+// feature keeps another from going deep. It does not change once it is made.
+//
+// Source: Groce, Zhang, Eide, Chen, Regehr, Swarm testing, ISSTA 2012.
+type swarm struct {
+	base   experiment.Spec
+	free   []choice
+	grows  bool // nodes are added where a run needs them
+	faults pool
+	// doubted are claims that were named, or that people make, though nothing promises them under
+	// the usual faults. They count in every run; others only where they are promised.
+	doubted []checkers.Claim
+}
+
+// choice is a dimension with the values that are possible.
+type choice struct {
+	flag   string
+	values []string
+}
+
+func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swarm, error) {
+	w := &swarm{base: base, grows: !slices.Contains(pinned, "nodes")}
+	calm := base
+	calm.Nemesis = ""
+	err := w.fit(&calm)
+	if err != nil {
+		return nil, err
+	}
+	if w.faults, err = w.newPool(ctx, calm); err != nil {
+		return nil, err
+	}
+	if base.R != 0 || base.W != 0 { // they would mean something else among more replicas
+		pinned = append(slices.Clone(pinned), "nodes", "n")
+	}
+	for _, d := range dimensions {
+		values := slices.DeleteFunc(d.values(&base), func(v string) bool {
+			s := calm
+			return flagsOf(&s).Set(d.flag, v) != nil || w.fit(&s) != nil
+		})
+		if len(values) > 0 && !slices.Contains(pinned, d.flag) {
+			w.free = append(w.free, choice{d.flag, values})
+		}
+	}
+	if usual := calm; !base.Promised {
+		usual.Nemesis = usual.Felt(cmp.Or(base.Nemesis, "all"))
+		w.doubted = slices.DeleteFunc(slices.Clone(usual.Claimed()), func(c checkers.Claim) bool { return w.counts(&usual, c) })
+	}
+	_, err = w.next(rand.New(rand.NewPCG(0, 0)), 0, nil)
+	return w, err
+}
+
+// counts reports whether it is a failure if a run breaks the claim.
+func (w *swarm) counts(s *experiment.Spec, c checkers.Claim) bool {
+	x, err := s.Expect(c)
+	return err == nil && x.Holds || slices.Contains(w.doubted, c)
+}
+
+// fit makes room for a run, draws its schedule if it has none, and validates it.
+func (w *swarm) fit(s *experiment.Spec) (err error) {
+	if w.grows {
+		s.MakeRoom()
+	}
+	if err := s.Validate(); err != nil {
+		return err
+	}
+	s.Schedule, err = s.Faults()
+	return err
+}
+
+// attempts is how often a run is drawn before it is taken for impossible.
+const attempts = 200
+
+// next returns a run that can be made: a mutant of the parent, or without one a fresh draw.
+func (w *swarm) next(rng *rand.Rand, seed uint64, parent *observation) (s experiment.Spec, err error) {
+	for range attempts {
+		if parent == nil {
+			s, err = w.draw(rng, seed)
+		} else {
+			s, err = w.mutate(rng, seed, parent)
+		}
+		if err = cmp.Or(err, w.fit(&s)); err != nil {
+			continue
+		}
+		if slices.ContainsFunc(s.Claimed(), func(c checkers.Claim) bool { return w.counts(&s, c) }) {
+			return s, nil
+		}
+		err = fmt.Errorf("nothing promises %s", checkers.ListClaims(s.Claimed()))
+	}
+	return s, fmt.Errorf("no run can be drawn: %w", err)
+}
+
+func (w *swarm) draw(rng *rand.Rand, seed uint64) (experiment.Spec, error) {
+	s := w.base
+	s.Seed, s.Nemesis = seed, w.faults.draw(rng)
+	err := vary(rng, &s, w.free...)
+	return s, err
+}
+
+// vary draws some dimensions of a run anew.
+func vary(rng *rand.Rand, s *experiment.Spec, some ...choice) error {
+	flags := flagsOf(s)
+	for _, c := range some {
+		if err := flags.Set(c.flag, pick(rng, c.values)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

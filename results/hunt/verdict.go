@@ -1,0 +1,185 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/thorough"
+	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/results"
+)
+
+// fewestTested is how many runs a hunt needs to say anything.
+const fewestTested = 10
+
+// Doubts returns why a hunt without a failure is not green, as sentences.
+func (r *Report) Doubts() []string {
+	all, t := r.gaps(), r.Total()
+	switch {
+	case 2*t.Tested < t.Runs:
+		return append(all, fmt.Sprintf("most runs tested too little, the first because: %s", t.Idle))
+	case t.Tested < fewestTested:
+		return append(all, fmt.Sprintf("%s tested enough, and a hunt needs %d", words.Plural(t.Tested, "run"), fewestTested))
+	}
+	for _, c := range t.claims() {
+		if a := t.Claims[c]; a.Held <= a.Unknown {
+			all = append(all, fmt.Sprintf("%s was decided in %s only: %s", c, words.Plural(a.Held, "run"), cmp.Or(a.Why, "the others tested too little")))
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
+		if t.Faults[kind] == 0 {
+			all = append(all, fmt.Sprintf("no run with the fault %s tested enough", kind))
+		}
+	}
+	return all
+}
+
+// gaps returns what is missing of the runs that were asked for.
+func (r *Report) gaps() (all []string) {
+	if r.Lost != nil {
+		all = append(all, "there is no report of shard "+words.List(texts(r.Lost...)))
+	}
+	if r.Interrupted {
+		all = append(all, "the hunt was "+results.Interrupted)
+	}
+	if runs := r.Total().Runs; all == nil && r.Shard.Of == 1 && runs < r.Seeds && !r.over() {
+		all = append(all, fmt.Sprintf("%s of %s were run", words.Count(runs), words.Plural(r.Seeds, "seed")))
+	}
+	return all
+}
+
+func (t *Tally) claims() []checkers.Claim {
+	return checkers.SortClaims(slices.Sorted(maps.Keys(t.Claims)))
+}
+
+// Violations returns the failures that broke a claim, one for each cause, in order.
+func (r *Report) Violations() []Failure {
+	return slices.DeleteFunc(r.Total().Failures, func(f Failure) bool { return f.Claim == "" })
+}
+
+// ExitStatus is as for all commands that judge; see package results.
+func (r *Report) ExitStatus() int {
+	switch {
+	case len(r.Violations()) > 0:
+		return results.ExitBroken
+	case len(r.Total().Failures) > 0:
+		return results.ExitFailed
+	case r.Doubts() != nil:
+		return results.ExitUnknown
+	}
+	return results.ExitHeld
+}
+
+// Word is the verdict.
+func (r *Report) Word() string {
+	return [...]string{results.ExitHeld: "held", results.ExitBroken: "broken", results.ExitUnknown: "unknown", results.ExitFailed: "failed"}[r.ExitStatus()]
+}
+
+// Thoroughness has upper bounds from 0 to 1, each with 95 % confidence. They are about runs as the
+// swarm draws them, and say nothing of what it cannot draw.
+type Thoroughness struct {
+	Drawn int `json:"drawn"` // the independent runs that they rest on
+	// Novelty bounds the chance that one more shows a behaviour that was not seen.
+	Novelty float64 `json:"novelty"`
+	// Rates bounds, for each claim that was never broken, the share of the runs that break it
+	// among those that decide it.
+	Rates map[checkers.Claim]float64 `json:"rates"`
+}
+
+// Thoroughness says how hard the hunt has looked. It is nil where a failure ended it, since the
+// number of runs then depends on what they showed.
+func (r *Report) Thoroughness() *Thoroughness {
+	if r.over() {
+		return nil
+	}
+	var drawn []int
+	for _, b := range r.Blocks {
+		for i := b.First; i < b.First+b.Runs; i++ {
+			if r.drawn(i) {
+				drawn = append(drawn, i)
+			}
+		}
+	}
+	// Rounded, since the last bits of a logarithm differ between processors.
+	up := func(p float64) float64 { return math.Ceil(p*1e9) / 1e9 }
+	t := &Thoroughness{len(drawn), up(r.Behaviours.Novelty(drawn)), map[checkers.Claim]float64{}}
+	for c, a := range r.Total().Claims {
+		if a.Broken == 0 && !slices.ContainsFunc(r.Regressions, func(f Failure) bool { return f.Claim == c }) {
+			t.Rates[c] = up(thorough.Unseen(a.Drawn))
+		}
+	}
+	return t
+}
+
+// Text tells the hunt in lines of a width.
+func (r *Report) Text(width int) string {
+	var b strings.Builder
+	say := func(format string, args ...any) {
+		b.WriteString(words.Wrap(width, "", "  ", words.Printable(fmt.Sprintf(format, args...))))
+	}
+	t, part := r.Total(), ""
+	if r.Shard.Of > 1 {
+		part = fmt.Sprintf(", shard %d/%d", r.Shard.Index, r.Shard.Of)
+	}
+	say("Hunted %s (%s, seed %d%s): %s, %s, %s.", r.Setting, r.World, r.Seed, part,
+		words.Plural(t.Runs, "run"), words.Plural(t.Ops, "operation"), words.Plural(len(r.Behaviours), "behaviour"))
+	if r.Known != nil {
+		say("Known failures were run first: %d of %d failed again.", len(r.Regressions), len(r.Known))
+	}
+	if bounds := r.Thoroughness(); bounds != nil && t.Runs > 0 {
+		say("%s tested enough to count%s.", words.Plural(t.Tested, "run"), t.underFaults())
+		b.WriteString("\n" + words.Columns(width, t.table(bounds)) + "\n")
+		say("One more drawn run shows a new behaviour with a chance of at most %s.", thorough.Percent(bounds.Novelty))
+		say("Bounds have 95 %% confidence, and rest on the %s drawn at random.", words.Plural(bounds.Drawn, "run"))
+	}
+	doubts := r.gaps()
+	if t.Failures == nil {
+		if doubts = r.Doubts(); doubts == nil {
+			say("HELD: all of %s.", words.Plural(len(t.Claims), "claim"))
+		}
+	}
+	for _, d := range doubts {
+		say("UNKNOWN: %s.", d)
+	}
+	for _, f := range t.Failures {
+		say("%s", &f)
+	}
+	return b.String()
+}
+
+func (t *Tally) underFaults() string {
+	var kinds []string
+	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
+		kinds = append(kinds, kind+" "+words.Count(t.Faults[kind]))
+	}
+	return "; with " + cmp.Or(strings.Join(kinds, ", "), "no fault")
+}
+
+func (t *Tally) table(bounds *Thoroughness) [][]string {
+	rows := [][]string{{"claim", "held", "unknown", "broken", "rate at most"}}
+	for _, c := range t.claims() {
+		a, rate := t.Claims[c], "—"
+		if p, ok := bounds.Rates[c]; ok {
+			rate = thorough.Percent(p)
+		}
+		rows = append(rows, []string{words.Printable(string(c)), words.Count(a.Held), words.Count(a.Unknown), words.Count(a.Broken), rate})
+	}
+	return rows
+}
+
+// String tells the failure in a sentence.
+func (f *Failure) String() string {
+	where := cmp.Or(f.Case, "run "+words.Count(f.Number+1))
+	if f.Runs > 1 {
+		where += fmt.Sprintf(" and %s more like it", words.Count(f.Runs-1))
+	}
+	if f.Claim == "" {
+		return fmt.Sprintf("FAILED: %s (%s): %s", where, f.Test.Name, f.Reason)
+	}
+	return fmt.Sprintf("BROKEN: %s in %s: %s", f.Claim, where, f.Reason)
+}
