@@ -6,7 +6,7 @@
 // history from elsewhere. [Claims] lists what can be asked, [Define] says what a claim
 // means, and [Register] adds one. [JudgeOptions.Minimize] reduces a violation to the
 // operations that it cannot do without, [Contradiction] says why no order explains them,
-// and [Visualize] draws them.
+// and [Visualize] draws them. [Witness] returns the order that explains a history that holds.
 //
 // This package is the door, and has the registry of claims. The words that all share
 // (claim, verdict, result, options) are in package verdict, and are the same types here.
@@ -17,6 +17,7 @@
 //	internal/models    sequential specifications: what each model's operations do
 //	internal/linear    linearizability, without search where that is possible
 //	internal/monitor   the same of queues, stacks and other structures
+//	internal/serial    a serial order of transactions, as a witness
 //	internal/online    the same while the run goes on, and of files longer than memory
 //	internal/weak      weaker promises about values: sessions, staleness, durability
 //	internal/txn       isolation levels of transactions

@@ -7,6 +7,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/openmodel"
 )
 
 // ModelOf returns the model that the operations of a history suggest.
@@ -24,6 +25,9 @@ func Suits(h *history.History, opts Options) error {
 		o := &h.Ops[i]
 		if _, _, err := m.Convert(h, o, opts); !errors.Is(err, models.ErrUnsupported) {
 			continue
+		}
+		if o.F.Open() && openmodel.Named(h.Model) == nil {
+			return openmodel.Missing(h.Model)
 		}
 		if other := models.GuessModel(h); other != m.Name {
 			return fmt.Errorf("the wrong model: operation %d is a %s, which is not in the model %s; try --model %s", i, o.F, m.Name, other)

@@ -46,6 +46,10 @@ which can be left out. --json has them too, and --out keeps them as a history of
 its own, which check judges the same with the same flags, beside a page with a
 diagram.
 
+Of a history that holds, --witness prints an order that explains it, after
+replaying that on the model; --witness=FILE writes it as JSON lines. If none is
+found the exit status is that of unknown.
+
 Claims about what replicas hold at the end need a run directory.
 
 Tools differ in what they write when nothing is known, so say what yours means:
@@ -76,6 +80,9 @@ func (p *Program) checkCommand() *cobra.Command {
 			if err := k.opts.Validate(); err != nil {
 				return err
 			}
+			if k.witness != "" && k.witness != printed && len(files) > 1 {
+				return fmt.Errorf("--witness=%s holds the order of one history, and there are %d", k.witness, len(files))
+			}
 			bytes, err := parseBytes(memory)
 			if err == nil {
 				err = bound.Range[time.Duration]{Flag: "time", Most: bound.Longest, Or: "0: no bound"}.Check(k.budget.Time)
@@ -92,7 +99,7 @@ func (p *Program) checkCommand() *cobra.Command {
 				k.every = claimed == experiment.AllClaims
 			}
 			c.Flags().Visit(func(f *pflag.Flag) {
-				if f.Name != "out" && f.Name != "json" && f.Name != "verbose" && f.Name != "color" {
+				if f.Name != "out" && f.Name != "witness" && f.Name != "json" && f.Name != "verbose" && f.Name != "color" {
 					k.flags = append(k.flags, "--"+f.Name, f.Value.String())
 				}
 			})
@@ -110,6 +117,8 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.DurationVar(&k.budget.Time, "time", time.Minute, "how long one file may take before the answer is unknown; 0: no bound")
 	f.StringVar(&memory, "memory", "4GiB", "how much memory one file may take before the answer is unknown; 0: no bound")
 	f.StringVar(&k.out, "out", "", "keep a directory for each file in this one: the history, the verdicts, a page, and the smallest violation")
+	f.StringVar(&k.witness, "witness", "", "print the order that explains a history that holds; with =`FILE` write it there")
+	f.Lookup("witness").NoOptDefVal = printed
 	f.BoolVar(&k.asJSON, "json", false, "print one JSON object a file")
 	f.BoolVarP(&k.verbose, "verbose", "v", false, "print the reason too, and of what is broken the smallest violation")
 	return c
@@ -129,6 +138,7 @@ type check struct {
 	every           bool             // they are those that can be judged of the history
 	flags           []string         // that decide the verdict, as they were given
 	out             string
+	witness         string // where it goes; "": nobody asks for one
 	asJSON, verbose bool
 }
 
@@ -148,8 +158,13 @@ func (k *check) all(ctx context.Context, w io.Writer, files []string) error {
 		}
 		worst = checkers.Worst(worst, run.Verdicts.Verdict)
 		count[run.Verdicts.Verdict]++
+		order, err := k.witnessOf(run)
+		if err != nil {
+			worst = checkers.Worst(worst, checkers.Unknown)
+			_ = say.beside(func() error { complain(fmt.Errorf("%s: no witness: %w", name, err)); return nil })
+		}
 		err = say.beside(func() error {
-			if err := k.print(w, name, run); err != nil || run.Verdicts.Verdict != checkers.Broken || k.initial != "" {
+			if err := k.print(w, name, run, order); err != nil || run.Verdicts.Verdict != checkers.Broken || k.initial != "" {
 				return err
 			}
 			if first, ok := perhapsFirst(run.History); ok {
@@ -204,7 +219,7 @@ func (all *check) file(name string) (*results.Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	if path, ok := k.long(name); ok {
+	if path, ok := k.long(name); ok && k.witness == "" {
 		run, err := k.stream(path)
 		if !errors.Is(err, history.ErrNoStream) {
 			return run, err
@@ -410,9 +425,9 @@ type checked struct {
 	Because []string       `json:"because,omitempty"`
 }
 
-func (k *check) print(w io.Writer, name string, run *results.Run) error {
+func (k *check) print(w io.Writer, name string, run *results.Run, order *witness) error {
 	if k.asJSON {
-		return k.printJSON(w, name, run)
+		return k.printJSON(w, name, run, order)
 	}
 	width := lineWidth(w)
 	var b strings.Builder
@@ -438,6 +453,7 @@ func (k *check) print(w io.Writer, name string, run *results.Run) error {
 			}
 		}
 	}
+	order.tell(&b, width)
 	if run.Path != "" && k.verbose {
 		fmt.Fprintf(&b, "  kept in %s\n", run.Path)
 	}
@@ -451,7 +467,7 @@ func (k *check) print(w io.Writer, name string, run *results.Run) error {
 }
 
 // printJSON prints one claim as it is, and named or several ones as a list.
-func (k *check) printJSON(w io.Writer, name string, run *results.Run) error {
+func (k *check) printJSON(w io.Writer, name string, run *results.Run, order *witness) error {
 	var all []checked
 	for i := range run.Verdicts.Results {
 		c := checked{Result: run.Verdicts.Results[i]}
@@ -464,8 +480,9 @@ func (k *check) printJSON(w io.Writer, name string, run *results.Run) error {
 		return json.NewEncoder(w).Encode(struct {
 			File string `json:"file"`
 			checked
-			Path string `json:"path,omitempty"` // of the directory
-		}{name, all[0], run.Path})
+			Path    string   `json:"path,omitempty"` // of the directory
+			Witness *witness `json:"witness,omitempty"`
+		}{name, all[0], run.Path, order})
 	}
 	return json.NewEncoder(w).Encode(struct {
 		File     string            `json:"file"`
@@ -473,7 +490,8 @@ func (k *check) printJSON(w io.Writer, name string, run *results.Run) error {
 		Results  []checked         `json:"results"`
 		Path     string            `json:"path,omitempty"`
 		Severity *results.Severity `json:"severity,omitempty"`
-	}{name, run.Verdicts.Verdict, all, run.Path, run.Verdicts.Severity})
+		Witness  *witness          `json:"witness,omitempty"`
+	}{name, run.Verdicts.Verdict, all, run.Path, run.Verdicts.Severity, order})
 }
 
 // parseBytes reads a size such as 512MiB or 4GiB.

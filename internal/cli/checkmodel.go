@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/openmodel"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -93,6 +94,9 @@ func (k *check) understand(name string) (check, error) {
 		if !k.listed {
 			return one, fmt.Errorf("%s: say what the history is of with --model (%s), or what to judge with --claims", name, strings.Join(checkers.Models(), ", "))
 		}
+	}
+	if openmodel.Named(one.opts.Model) != nil {
+		one.how.Model = one.opts.Model
 	}
 	counts := one.opts.Model == checkers.ModelCounter || !one.every && slices.Contains(one.claims, checkers.Counted)
 	one.how.Collections = !counts

@@ -10,6 +10,9 @@
 //	sweep.go      a search in the order of time, for everything else
 //	dive.go       before it, for users' models, a search for one order by their hints
 //
+// [Witness] returns the order of a history that holds, and [Core] reduces a violation of a
+// user's model.
+//
 // Porcupine (porcupine.go) is not asked for a verdict, but judges every counterexample. All
 // are compared with each other, and with an oracle that tries every order, in agree_test.go.
 package linear

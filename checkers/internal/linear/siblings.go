@@ -30,9 +30,23 @@ func siblingsLinearizable(in verdict.Input, opts verdict.Options, b verdict.Budg
 	if res, fit := view.Answer(verdict.Linearizable, h); !fit {
 		return res
 	}
+	plain, several, first := asRegisters(h)
+	if first < 0 {
+		return CheckModel(plain, opts.Model, opts, b)
+	}
+	return verdict.Result{
+		Claim: verdict.Linearizable, Verdict: verdict.Broken, Checked: len(h.Ops), Violations: several,
+		Key: h.Ops[first].Key, Ops: []int{first},
+		Reason: fmt.Sprintf("%s: %s saw several values at once, and a register has one (and so did %s)", view.KeyText(h, h.Ops[first].Key), view.Describe(h, first), words.Plural(several-1, "other read")),
+	}
+}
+
+// asRegisters returns a history of siblings as one of registers, how many reads saw several
+// values, and the first of these; -1 for none.
+func asRegisters(h *history.History) (_ *history.History, several, first int) {
 	plain := *h
 	plain.Ops = make([]history.Op, len(h.Ops))
-	several, first := 0, -1
+	first = -1
 	for i := range h.Ops {
 		o := h.Ops[i]
 		switch o.F {
@@ -60,12 +74,5 @@ func siblingsLinearizable(in verdict.Input, opts verdict.Options, b verdict.Budg
 		}
 		plain.Ops[i] = o
 	}
-	if first < 0 {
-		return CheckModel(&plain, opts.Model, opts, b)
-	}
-	return verdict.Result{
-		Claim: verdict.Linearizable, Verdict: verdict.Broken, Checked: len(h.Ops), Violations: several,
-		Key: h.Ops[first].Key, Ops: []int{first},
-		Reason: fmt.Sprintf("%s: %s saw several values at once, and a register has one (and so did %s)", view.KeyText(h, h.Ops[first].Key), view.Describe(h, first), words.Plural(several-1, "other read")),
-	}
+	return &plain, several, first
 }

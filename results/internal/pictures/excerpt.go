@@ -377,9 +377,9 @@ func pickLanes(h *history.History, shown []int, involved map[int]int, clients in
 // functionClass is the part of a bar's class that names its function.
 func functionClass(f history.F) string {
 	switch f {
-	case history.Read:
+	case history.Read, history.Query:
 		return "read"
-	case history.Write, history.Append, history.Delete:
+	case history.Write, history.Append, history.Delete, history.Update:
 		return "write"
 	case history.CAS:
 		return "cas"

@@ -1,0 +1,99 @@
+package cli
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/whole"
+	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/results"
+)
+
+// printed is the value of --witness without a file.
+const printed = "-"
+
+// witness is the order that explains a history.
+type witness struct {
+	Claim checkers.Claim `json:"claim"`
+	Order []witnessStep  `json:"order"`
+}
+
+type witnessStep struct {
+	Op      int    `json:"op"` // place in the history, by call, from 0
+	Process int32  `json:"process"`
+	Key     string `json:"key,omitempty"`
+	Text    string `json:"text"`
+}
+
+// witnessOf finds the witness that was asked for, of the strongest claim that held and has one.
+// It returns it if it is to be printed, and else writes it. That a history which did not hold has
+// none is no error.
+func (k *check) witnessOf(run *results.Run) (*witness, error) {
+	if k.witness == "" {
+		return nil, nil
+	}
+	for _, c := range checkers.WitnessClaims() {
+		if !slices.ContainsFunc(run.Verdicts.Results, func(r checkers.Result) bool { return r.Claim == c && r.Verdict == checkers.Held }) {
+			continue
+		}
+		order, err := checkers.Witness(run.History, c, run.Reading, k.budget)
+		if err != nil {
+			return nil, err
+		}
+		w := newWitness(run.History, c, order)
+		if k.witness == printed {
+			return w, nil
+		}
+		return nil, whole.Write(k.witness, w.writeLines)
+	}
+	if run.Verdicts.Verdict != checkers.Held {
+		return nil, nil
+	}
+	return nil, fmt.Errorf("only these claims have one: %s", checkers.ListClaims(checkers.WitnessClaims()))
+}
+
+func newWitness(h *history.History, c checkers.Claim, order []int) *witness {
+	w := &witness{Claim: c, Order: make([]witnessStep, len(order))}
+	for n, i := range order {
+		o := &h.Ops[i]
+		w.Order[n] = witnessStep{Op: i, Process: o.Process, Text: operation.Did(h, o)}
+		if o.F != history.Transact { // which names its keys itself
+			w.Order[n].Key = h.KeyName(o.Key)
+		}
+	}
+	return w
+}
+
+// writeLines writes a line of JSON for each step.
+func (w *witness) writeLines(to io.Writer) error {
+	b := bufio.NewWriter(to)
+	lines := json.NewEncoder(b)
+	for _, s := range w.Order {
+		if err := lines.Encode(s); err != nil {
+			return err
+		}
+	}
+	return b.Flush()
+}
+
+// tell writes it for people, if there is one.
+func (w *witness) tell(b *strings.Builder, width int) {
+	if w == nil {
+		return
+	}
+	b.WriteString(words.Wrap(width, "  ", "  ", fmt.Sprintf("%s in this order (#: the place in the history):", w.Claim)))
+	for _, s := range w.Order {
+		text := fmt.Sprintf("process %d %s", s.Process, s.Text)
+		if s.Key != "" {
+			text = fmt.Sprintf("key %q: %s", s.Key, text)
+		}
+		b.WriteString(words.Wrap(width, fmt.Sprintf("  #%-6d ", s.Op), words.Spaces(10), words.Printable(text)))
+	}
+}
