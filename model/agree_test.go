@@ -40,7 +40,7 @@ func record[I, O any](t testing.TB, m *model.Model[I, O], calls ...call[I, O]) *
 	return r.History()
 }
 
-// input is one of an arbitrary automaton, of which there are two in a key. Symbol 0 only looks.
+// input is one of an arbitrary automaton, of which there are two in a key. Symbols 0 and 1 only look.
 type input struct{ automaton, part, symbol int }
 
 const noAnswer = -1
@@ -49,7 +49,7 @@ const noAnswer = -1
 func moves(state int, in input) (all [][2]int) {
 	x := int(gen.Derive(uint64(in.automaton), uint64(state*8+in.symbol)) >> 1)
 	for range []int{0, 1, 1, 1, 1, 1, 1 + in.automaton%2, 1 + in.automaton%2}[x%8] {
-		if x /= 120; in.symbol == 0 {
+		if x /= 120; in.symbol < 2 {
 			all = append(all, [2]int{x % 3, state})
 		} else {
 			all = append(all, [2]int{x % 3, x % 5})
@@ -69,7 +69,7 @@ func step(state int, in input, out *int) (next []int) {
 
 func automatonSpec(name string, hint func(input, *int) (int64, bool)) model.Spec[int, input, int] {
 	return model.Spec[int, input, int]{Name: name, Step: step, Hint: hint,
-		ReadOnly: func(in input) bool { return in.symbol == 0 }, Partition: func(in input) string { return "ab"[in.part:] }}
+		ReadOnly: func(in input) bool { return in.symbol < 2 }, Partition: func(in input) string { return "ab"[in.part:] }}
 }
 
 var forPorcupine = (&porcupine.NondeterministicModel{
@@ -105,7 +105,7 @@ func randomCalls(r *rand.Rand) []call[input, int] {
 	var states [2]int
 	for i := range calls {
 		at := int64(i) + spread
-		c := call[input, int]{input{which, r.IntN(6) / 5, r.IntN(4)}, r.IntN(3), at - r.Int64N(spread), at + r.Int64N(spread), history.OK}
+		c := call[input, int]{input{which, r.IntN(6) / 5, r.IntN(5)}, r.IntN(3), at - r.Int64N(spread), at + r.Int64N(spread), history.OK}
 		if all := moves(states[c.in.part], c.in); all == nil {
 			c.outcome = history.Fail
 		} else if m := all[r.IntN(len(all))]; r.IntN(4) > 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/workloads"
 )
@@ -33,6 +34,23 @@ func init() {
 func TestSeats(t *testing.T) {
 	assay.Test(t, sut.Subject(), "seats", assay.In("caspaxos"))
 	assay.Test(t, sut.Subject(), "careless-seats", assay.In("caspaxos"), assay.Nemesis("none"), assay.Breaks("linearizable"))
+}
+
+func init() {
+	direct := workloads.Open(Model, draw, nil)
+	panicking := workloads.Open(Model, draw, func(context.Context, workloads.KV, string, Request) (int, error) { panic("overbooked") })
+	direct.Name, panicking.Name = "direct-seats", "panicking-seats"
+	workloads.Define(direct)
+	workloads.Define(panicking)
+}
+
+func TestAClientsMistakeEndsTheRun(t *testing.T) {
+	for workload, why := range map[string]string{"direct-seats": "no harness.OpenClient", "panicking-seats": "panicked: overbooked"} {
+		s := experiment.Default(sut.Subject(), experiment.Sim)
+		s.Setting, s.Workload, s.Seed = "caspaxos", workload, 1
+		_, err := experiment.Execute(t.Context(), s, experiment.Options{})
+		require.ErrorContains(t, err, why)
+	}
 }
 
 // With this variable the test's program is the whole command, as a user's main would be.

@@ -90,12 +90,12 @@ func (u *open) convert(h *history.History, o *history.Op, _ verdict.Options) (s 
 		return s, false, unsupported(u.Name, o)
 	}
 	defer u.guard("to read", o)
-	s = Step{F: history.Update, Known: o.Outcome == history.OK, Arg: o.Arg, Out: o.Out}
+	s = Step{F: history.Update, Known: o.Outcome == history.OK, text: operation.Text(h, o.Arg), Out: o.Out}
 	output := operation.Text(h, o.Out)
 	if s.Known == (output == "") {
 		return s, false, errors.New("an open operation has an output if it is ok, and only then")
 	}
-	op, err := u.Decode(operation.Text(h, o.Arg), output)
+	op, err := u.Decode(s.text, output)
 	switch {
 	case err != nil:
 		return s, false, err

@@ -17,7 +17,7 @@ type Step struct {
 	Known bool // the outcome is ok
 	// Arg and arg2 are the operation's, out is what it saw.
 	Arg, Arg2, Out history.Value
-	text           string       // kv: the text written, appended or read
+	text           string       // kv: the text written, appended or read; of an open operation its input
 	list           history.List // what a read of all saw
 	Txn            []mop
 	after          any
