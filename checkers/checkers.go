@@ -82,6 +82,7 @@ const (
 	NoDuplicates      = verdict.NoDuplicates
 	ConvergesWhenRead = verdict.ConvergesWhenRead
 	ServesBySide      = verdict.ServesBySide
+	Progresses        = verdict.Progresses
 	NoCrash           = verdict.NoCrash
 	NoLostElements    = verdict.NoLostElements
 	Counted           = verdict.Counted
@@ -129,6 +130,7 @@ type (
 	RecoveryOptions     = system.RecoveryOptions
 	TestedOptions       = system.TestedOptions
 	SideOptions         = system.SideOptions
+	ProgressOptions     = system.ProgressOptions
 )
 
 // Order says what is certain of the order of a key's versions; see [SessionOptions].

@@ -186,6 +186,11 @@ var registry = append([]Definition{
 		Checker: func(o JudgeOptions) Checker { return system.ServesBySideWith(o.Sides) },
 	},
 	{
+		Claim: Progresses, Meaning: "while survivable faults stand still, no healthy node and no key is stuck",
+		Source: "Dwork, Lynch and Stockmeyer 1988", Symptom: 4, Incidental: true, Ending: true,
+		Checker: func(o JudgeOptions) Checker { return system.ProgressesWith(o.Progress) },
+	},
+	{
 		Claim: NoCrash, Meaning: "no process of the system ends by itself",
 		Checker: func(JudgeOptions) Checker { return system.CheckNoCrash },
 		Always:  "no fault ends a process but those that are asked to", Symptom: 1, Told: true,

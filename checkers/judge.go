@@ -28,6 +28,7 @@ type JudgeOptions struct {
 	Sessions  SessionOptions
 	Staleness StalenessOptions
 	Sides     SideOptions
+	Progress  ProgressOptions
 	Bank      BankOptions
 }
 

@@ -107,6 +107,9 @@ type Test struct {
 	// node i mod nodes; fewer clients than nodes go round, so that every node is
 	// asked.
 	Clients int
+	// MoveEvery is after how many operations a client goes on to the next node, as the same
+	// process on a new connection; 0: only where there are fewer clients than nodes.
+	MoveEvery int
 	// OpTimeout is how long a client waits for one operation.
 	OpTimeout time.Duration
 	// Before, During and Recovery are the lengths of the three phases. The

@@ -103,7 +103,12 @@ func (r *run) place(worker int) {
 		o.seen = n
 		spread(o.places, o.members())
 	}
-	if s.visited++; s.visited > visit || s.fails >= patience {
+	s.visited++
+	switch every := r.test.MoveEvery; {
+	case every > 0 && s.visited > every:
+		s.visited = 1
+		o.places[worker] = onward(o.places[worker], o.members(), 1)
+	case every == 0 && (s.visited > visit || s.fails >= patience):
 		s.visited = 1
 		o.places[worker] = onward(o.places[worker], o.members(), len(o.places))
 	}

@@ -250,6 +250,8 @@ const (
 	CanAlterDisk   Capability = "alter disk"
 	// CanFailDisk: calls to a disk can fail, with EIO or ENOSPC.
 	CanFailDisk Capability = "fail disk"
+	// CanChooseMoment: the world is a [MomentKiller].
+	CanChooseMoment Capability = "choose moment"
 	// CanSkewTimers: the monotonic clock can be changed.
 	CanSkewTimers Capability = "skew timers"
 	// CanCutClients: the links of the [Clients] can be cut, and their traffic counted.

@@ -21,10 +21,13 @@ type Kill struct {
 	Restart string `json:",omitempty"`
 	// Lives are how long each process of a loop runs until it is killed in its turn.
 	Lives []time.Duration `json:",omitempty"`
+	// Moment is what the kill waits for one of them to be doing; "": it strikes at once.
+	Moment harness.Moment `json:",omitempty"`
 
 	down       time.Duration // the length that was drawn for the episode; 0: any
 	gone, back int64         // when the last kill and the restart were done
 	lived      [][]string    // by target, the Lives as they were
+	caught     int           // the target that was at the Moment; -1: none
 
 	before []uint64         // incarnations, to prove that the process is another one
 	felt   []harness.Felt   // before; nil: this world cannot see it
@@ -42,11 +45,11 @@ const (
 var killKind = Kind{
 	Name:         "kill",
 	Doc:          "kill -9 nodes (stop: SIGTERM first), and restart them on the same disk",
-	Variants:     slices.Concat(sizes, []string{killStop}, restartVariants),
-	OnlyNamed:    append([]string{killStop}, restartVariants...),
-	Options:      []Option{Target, quickDown.For(restartQuick), loopTimes.For(restartLoop), loopLife.For(restartLoop)},
+	Variants:     slices.Concat(sizes, []string{killStop}, restartVariants, moments),
+	OnlyNamed:    slices.Concat([]string{killStop}, restartVariants, moments),
+	Options:      []Option{Target, quickDown.For(restartQuick, killSyncing, killSending), loopTimes.For(restartLoop), loopLife.For(restartLoop)},
 	Needs:        harness.CanKill,
-	VariantNeeds: map[string]harness.Capability{killStop: harness.CanTerminate},
+	VariantNeeds: map[string]harness.Capability{killStop: harness.CanTerminate, killSyncing: harness.CanChooseMoment, killSending: harness.CanChooseMoment},
 	On:           Process,
 	Stops:        true,
 	InAll:        true,
@@ -56,7 +59,7 @@ var killKind = Kind{
 			grace = stopGrace
 		}
 		if t := d.Targets(restarts...); t != nil {
-			return (&Kill{Targets: t, Grace: grace}).drawRestart(d)
+			return (&Kill{Targets: t, Grace: grace}).drawRestart(d).drawMoment(d)
 		}
 		return nil
 	},
@@ -72,12 +75,12 @@ var restarts = []string{"one", "one", "minority", "majority", "all"}
 // Kind implements harness.Fault.
 func (k *Kill) Kind() string { return killKind.Name }
 
-// Variant returns "stop" if there is a grace period, and else the Restart. A size is not told.
+// Variant returns "stop" if there is a grace period, and else the Restart or the Moment. A size is not told.
 func (k *Kill) Variant() string {
 	if k.Grace > 0 {
 		return killStop
 	}
-	return k.Restart
+	return k.Restart + string(k.Moment)
 }
 
 func (k *Kill) String() string {
@@ -104,6 +107,9 @@ func (k *Kill) Apply(ctx context.Context, w harness.World, lease time.Duration) 
 	}
 	k.lived = make([][]string, len(k.Targets))
 	defer func() { k.gone = w.Now() }()
+	if k.Moment != "" {
+		return k.applyAtMoment(ctx, w, lease)
+	}
 	return each(ctx, w, k.Targets, func(ctx context.Context, i, n int) error {
 		if err := w.Kill(ctx, n, lease); err != nil {
 			return err
@@ -152,7 +158,8 @@ func (k *Kill) ProveApplied(ctx context.Context, w harness.World) (string, error
 		return "", err
 	}
 	signalled, err := k.signalled()
-	return proved(err, "no process on "+nodeList(k.Targets)+signalled+k.looped())
+	met, missed := k.met()
+	return proved(errors.Join(err, missed), "no process on "+nodeList(k.Targets)+signalled+met+k.looped())
 }
 
 // signalled sees that SIGTERM, if it was sent, has reached each process.
@@ -228,5 +235,5 @@ func (k *Kill) restarted(ctx context.Context, w harness.World) (evidence string,
 
 // Validate refuses a stored fault that could not have been drawn.
 func (k *Kill) Validate() error {
-	return errors.Join(bound.Range[time.Duration]{Field: "Grace", Most: time.Hour}.Check(k.Grace), k.validateRestart())
+	return errors.Join(bound.Range[time.Duration]{Field: "Grace", Most: time.Hour}.Check(k.Grace), k.validateRestart(), k.validateMoment())
 }

@@ -63,16 +63,25 @@ func kindOf(name, doc string, parts ...Kind) Kind {
 
 // as returns what holds of the kind in one of its variants.
 func (k *Kind) as(variant string) (Kind, error) {
+	part, ok := k.part(variant)
+	if !ok {
+		return part, words.Unknown("variant of "+k.Name, variant, k.Variants)
+	}
+	return part, nil
+}
+
+// part is as without the error, whose search for similar names is costly.
+func (k *Kind) part(variant string) (Kind, bool) {
 	i := slices.Index(k.Variants, variant)
 	switch {
 	case i < 0:
-		return Kind{}, words.Unknown("variant of "+k.Name, variant, k.Variants)
+		return Kind{}, false
 	case k.parts == nil:
-		return *k, nil
+		return *k, true
 	}
 	part := k.parts[i]
 	part.Name = k.Name
-	return part, nil
+	return part, true
 }
 
 // renamed are kinds that have become variants. Lists and stored schedules may have them.
@@ -198,11 +207,13 @@ func misplaced(word string) error {
 }
 
 func kindNamed(name string) (Kind, error) {
+	for i := range registered {
+		if registered[i].Name == name {
+			return registered[i], nil
+		}
+	}
 	var names []string
 	for _, k := range registered {
-		if k.Name == name {
-			return k, nil
-		}
 		names = append(names, k.Name)
 	}
 	return Kind{}, words.Unknown("fault", name, append(names, "all", "none", survivable, beyond))

@@ -179,7 +179,7 @@ func ranged[T cmp.Ordered](form string, least, most T, show func(T) string, pars
 // optionsOf returns the options of a variant; "": of an entry that names none.
 func (k *Kind) optionsOf(variant string) []Option {
 	all := k.Options
-	if part, err := k.as(variant); err == nil {
+	if part, ok := k.part(variant); ok {
 		all = part.Options
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(o Option) bool { return o.variants != nil && !slices.Contains(o.variants, variant) })

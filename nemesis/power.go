@@ -35,7 +35,7 @@ var powerKind = Kind{
 	Variants:     slices.Concat(sizes, losses),
 	OnlyNamed:    losses,
 	VariantNeeds: lossNeeds(),
-	Options:      []Option{Target},
+	Options:      []Option{Target, quickDown.Option},
 	Needs:        harness.CanLosePower,
 	On:           Process,
 	Stops:        true,
@@ -46,7 +46,7 @@ var powerKind = Kind{
 			loss = harness.PowerLoss(d.Variant)
 		}
 		if t := d.Targets(restarts...); t != nil {
-			return &Power{Kill: Kill{Targets: t}, Loss: loss}
+			return &Power{Kill: Kill{Targets: t, down: quickDown.Or(d, 0)}, Loss: loss}
 		}
 		return nil
 	},

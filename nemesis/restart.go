@@ -43,7 +43,7 @@ func (k *Kill) drawRestart(d Draw) *Kill {
 	case restartNow:
 		k.down = time.Millisecond // an episode has a length
 	case restartQuick:
-		k.down = quickDown.Or(d, d.Between(20*time.Millisecond, 200*time.Millisecond))
+		k.down = drawQuick(d)
 	case restartLoop:
 		k.down = time.Millisecond
 		// How long recovery takes is not known, so lives are of several orders of magnitude.
@@ -53,6 +53,21 @@ func (k *Kill) drawRestart(d Draw) *Kill {
 		}
 	}
 	return k
+}
+
+func drawQuick(d Draw) time.Duration {
+	return quickDown.Or(d, d.Between(20*time.Millisecond, 200*time.Millisecond))
+}
+
+// downOf returns after how long a fault was drawn to restart its nodes; 0: when its episode ends.
+func downOf(f harness.Fault) time.Duration {
+	switch f := f.(type) {
+	case *Kill:
+		return f.down
+	case *Power:
+		return f.down
+	}
+	return 0
 }
 
 // stretch gives a late restart its half of the fault phase, unless its entry says when. It
@@ -68,8 +83,8 @@ func (p *planned) stretch(phase time.Duration) bool {
 // inForce is how long an episode lasts. A kill that is over sooner than planned keeps its nodes
 // for all of that time: they need it to start.
 func (p *planned) inForce() time.Duration {
-	if k, ok := p.fault.(*Kill); ok && k.down > 0 {
-		return min(k.down, p.length)
+	if down := downOf(p.fault); down > 0 {
+		return min(down, p.length)
 	}
 	return p.length
 }

@@ -136,7 +136,7 @@ func (s Spec) checkTiming(entry string) error {
 // once reports whether a schedule has one episode of it at most.
 func (s Spec) once() bool {
 	k, _ := kindNamed(s.Kind) // it was parsed
-	if part, err := k.as(s.Variant); err == nil {
+	if part, ok := k.part(s.Variant); ok {
 		k = part
 	}
 	return k.Once

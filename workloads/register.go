@@ -21,6 +21,9 @@ type RegisterOptions struct {
 	// DeleteFraction is the share of deletes, up to what the reads leave;
 	// the rest are writes. Histories with deletes are harder to check.
 	DeleteFraction float64
+	// Skew is the share of the operations that go to the first key in use, as with the
+	// hotspot distribution of YCSB. The rest is spread evenly over all of them.
+	Skew float64
 	// Window is how many neighbouring keys are in use at a time. It moves
 	// on by one key every OpsPerKey operations, and from the last key to
 	// the first, so that a key gets OpsPerKey operations on average in one
@@ -96,11 +99,15 @@ func (g *register) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 
 // key draws one of the keys in use.
 func (g *register) key(r *gen.Rand) int32 {
+	place := r.IntN(g.o.Window)
+	if g.o.Skew > 0 && r.Float64() < g.o.Skew {
+		place = 0
+	}
 	if g.o.Window == g.o.Keys {
-		return int32(r.IntN(g.o.Keys))
+		return int32(place)
 	}
 	first := g.invoked / g.o.OpsPerKey
-	return int32((first + r.IntN(g.o.Window)) % g.o.Keys)
+	return int32((first + place) % g.o.Keys)
 }
 
 // Update implements [gen.Generator].

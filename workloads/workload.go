@@ -24,6 +24,8 @@ type Workload struct {
 	Claims, Also []checkers.Claim
 	// NeedsCAS says that it cannot do without compare-and-set.
 	NeedsCAS bool
+	// Tunable says that Make heeds the options DeleteFraction and Skew.
+	Tunable bool
 	// OpsPerKey is how many operations a key gets before the clients move on from it;
 	// 0 is 100. Keys that nobody touches any more show whether replicas converge by
 	// themselves; a key that is written to the end hides that they do not.
@@ -151,11 +153,11 @@ func model(name string) func(*checkers.JudgeOptions) {
 
 // builtin are in the order of the documentation.
 var builtin = []Workload{
-	{Name: "register", Doc: "reads and writes of registers",
+	{Name: "register", Doc: "reads and writes of registers", Tunable: true,
 		// The model has all of the register's operations.
 		Kinds: []history.F{history.Read, history.Write}, Judge: model(checkers.ModelCASRegister),
 		Make: func(o Options) Layered { return Layered{Workload: Register(o.RegisterOptions)} }},
-	{Name: "cas-register", Doc: "the same with compare-and-set", NeedsCAS: true,
+	{Name: "cas-register", Doc: "the same with compare-and-set", Tunable: true, NeedsCAS: true,
 		Kinds: []history.F{history.Read, history.Write, history.CAS}, Judge: model(checkers.ModelCASRegister),
 		Make: func(o Options) Layered {
 			return Layered{Workload: CASRegister(CASRegisterOptions{RegisterOptions: o.RegisterOptions})}
@@ -204,7 +206,7 @@ var builtin = []Workload{
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelList),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostElements}, Also: []checkers.Claim{checkers.Recovers},
 		Make: lockOf(true), Use: UseFenced},
-	{Name: "siblings", Doc: "all values of keys are read, and writes replace what was read",
+	{Name: "siblings", Doc: "all values of keys are read, and writes replace what was read", Tunable: true,
 		Kinds:  []history.F{history.ReadAll, history.Write, history.Add},
 		Claims: []checkers.Claim{checkers.FreshReads, checkers.NoLostWrites, checkers.Converges, checkers.Recovers},
 		Also:   []checkers.Claim{checkers.Linearizable, checkers.Available},

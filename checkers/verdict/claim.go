@@ -25,6 +25,7 @@ const (
 	NoDuplicates      Claim = "no-duplicate"
 	ConvergesWhenRead Claim = "converges-when-read"
 	ServesBySide      Claim = "serves-by-side"
+	Progresses        Claim = "progresses"
 	NoCrash           Claim = "no-crash"
 
 	NoLostElements Claim = "no-lost-element"

@@ -23,6 +23,8 @@ func Supports(s harness.System, c harness.Capability) error {
 		return nil
 	case harness.CanSuspend, harness.CanLimitMemory, harness.CanLimitDescriptors:
 		return nil
+	case harness.CanChooseMoment:
+		return harness.ErrNoMoments
 	case harness.CanLimitCPU:
 		return errCPU
 	case harness.CanReconfigure:

@@ -93,6 +93,7 @@ func (d *Disk) Sync(token uint64) {
 	delay := d.delay()
 	at := max(w.Now()+w.syncDelay.draw(d.syncRand.Uint64())+int64(delay), d.lastSync)
 	d.lastSync = at
+	d.m.passes(harness.WhileSyncing)
 	felt.Syncs++
 	felt.SyncTime += time.Duration(at - w.Now())
 	if delay > 0 {

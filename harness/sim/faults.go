@@ -30,7 +30,7 @@ func Supports(s harness.System, c harness.Capability) error {
 		return errNoConnections
 	case harness.CanTerminate:
 		return errTerminate
-	case harness.CanSuspend:
+	case harness.CanSuspend, harness.CanChooseMoment:
 		return nil
 	case harness.CanLimitCPU, harness.CanLimitMemory, harness.CanLimitDescriptors:
 		return errLimit

@@ -44,6 +44,7 @@ type machine struct {
 	felt     harness.Felt
 
 	// Faults and their leases.
+	trap       *trap         // nil: no kill waits for a moment
 	boot       virtual.Timer // the end of the restart in progress
 	booters    []*virtual.Task
 	downLease  virtual.Timer
@@ -94,12 +95,20 @@ func (m *machine) Send(to int, msg any) {
 		m.fail(fmt.Errorf("send to node %d: it must be another one of 0 to %d", to, len(m.w.machines)-1))
 		return
 	}
+	if m.sending(); m.muted() {
+		m.Mark("ended-while-sending")
+		return
+	}
 	m.w.send(m.id, to, msg)
 }
 
 func (m *machine) Shared() bool { return m.w.cfg.Net.duplicates() || m.w.cfg.Trace != nil }
 
-func (m *machine) Reply(id uint64, resp any) { m.w.reply(m, id, resp) }
+func (m *machine) Reply(id uint64, resp any) {
+	if !m.muted() {
+		m.w.reply(m, id, resp)
+	}
+}
 
 // WakeAt leaves an event that is due earlier where it is. It will find that it
 // is too early and put itself off: a node that moves its deadline with every

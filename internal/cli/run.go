@@ -64,7 +64,7 @@ func (p *Program) runCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run",
 		Short: "run one test and judge it",
-		Long:  fmt.Sprintf(runHelp, p.settingHelp(), worldHelp(p.Subjects[0]), p.workloadHelp(), nemesis.Help(), claimHelp()),
+		Long:  fmt.Sprintf(runHelp, p.settingHelp()+p.variationHelp(), worldHelp(p.Subjects[0]), p.workloadHelp(), nemesis.Help(), claimHelp()),
 		Example: `  assay run --setting SETTING --nemesis partition
   assay run --setting SETTING --nemesis partition,kill,pause --duration 1m
   assay run --setting SETTING --nodes 5 --nemesis partition:ring --json`,
@@ -85,6 +85,20 @@ func (p *Program) runCommand() *cobra.Command {
 	fl.BoolVar(&f.asJSON, "json", false, "print the verdicts as JSON, and no progress")
 	fl.BoolVarP(&f.quiet, "quiet", "q", false, "print no progress")
 	return c
+}
+
+// variationHelp has a block for each subject that has variations.
+func (p *Program) variationHelp() string {
+	var b strings.Builder
+	for _, s := range p.Subjects {
+		if len(s.Variations) > 0 {
+			fmt.Fprintf(&b, "\nVariations of %s for --with:\n", s.Name)
+		}
+		for _, v := range s.Variations {
+			fmt.Fprintf(&b, "  %-16s  %s\n", v.Name, v.Doc)
+		}
+	}
+	return b.String()
 }
 
 // runFlags are the flags of run that are no part of the spec.

@@ -23,6 +23,7 @@ type variant struct {
 var (
 	stateMachines = []string{"sim"}
 	simulators    = []string{"sim", "program"}
+	wholePrograms = []string{"program", "docker", "local"}
 	realKernels   = []string{"docker", "local"}
 )
 
@@ -43,6 +44,8 @@ var variants = []variant{
 	{spec: "kill:quick", body: of(kill)},
 	{spec: "kill:late", body: of(kill)},
 	{spec: "kill:loop", body: of(kill)},
+	{spec: "kill:syncing", body: (*scene).downUnder, refusedBy: wholePrograms},
+	{spec: "kill:sending", body: (*scene).downUnder, refusedBy: wholePrograms},
 	{spec: "kill:stop", body: of(kill), refusedBy: stateMachines},
 
 	{spec: "power:one", body: of(power)},

@@ -62,6 +62,9 @@ func (s *Spec) Claimed() []checkers.Claim {
 	if s.CanJudge(checkers.ServesBySide) && s.keepsApart(&d) {
 		candidates = append(candidates, checkers.ServesBySide)
 	}
+	if s.Freeze && s.CanJudge(checkers.Progresses) {
+		candidates = append(candidates, checkers.Progresses)
+	}
 	promised := slices.DeleteFunc(slices.Clone(candidates), func(c checkers.Claim) bool { return !d.Expect(c).Holds })
 	if s.Promised {
 		return checkers.SortClaims(promised)
@@ -124,7 +127,10 @@ func (s *Spec) theory(d *subject.Deployed) []results.Theory {
 		if c == checkers.Tested || x.Unsaid {
 			continue // it is about the run, or there is nothing to tell of it
 		}
-		_, rate := s.Measured(c)
+		var rate subject.Rate
+		if d.Measured != nil {
+			_, rate = d.Measured(c)
+		}
 		all = append(all, results.Theory{Claim: c, By: by, Promised: x.Holds, Reason: x.Reason, Broken: rate.Broken, Runs: rate.Runs})
 	}
 	return all

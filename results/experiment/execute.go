@@ -57,6 +57,16 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+	given := s
+	// The schedule and the claims are settled once: much of what follows asks for them.
+	if s.Schedule, err = s.Faults(); err != nil {
+		return nil, err
+	}
+	if o.Replay == nil {
+		o.Replay = s.Command()
+	}
+	unasked := s.Claims == nil
+	s.Claims = s.Claimed()
 	test, err := s.test(s.inWorld(d.System))
 	if err != nil {
 		return nil, err
@@ -67,10 +77,7 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 			return nil, err
 		}
 	}
-	if o.Replay != nil {
-		record.Replay = o.Replay
-	}
-	record.Small = o.Small
+	record.Replay, record.Small = o.Replay, o.Small
 	judge := s.Judging()
 	messages := s.collector(o.Known, &d, &test)
 	out, err := trial.Run(ctx, test, trial.Options{
@@ -78,7 +85,7 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 			return s.start(ctx, d.System, test.Faults, o, judge.Staleness.Model, messages)
 		},
 		Claims:   record.Claims,
-		Unasked:  s.Claims == nil,
+		Unasked:  unasked,
 		Judge:    judge,
 		Budget:   s.Budget,
 		Dir:      o.Dir,
@@ -101,7 +108,7 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 	if o.Again != nil {
 		second.Progress = func(s harness.Snapshot) { o.Again(min(1, s.Elapsed.Seconds()/s.Total.Seconds())) }
 	}
-	again, err := Execute(ctx, s, second)
+	again, err := Execute(ctx, given, second)
 	if err != nil {
 		return out, fmt.Errorf("running it again for the diagram of its messages: %w", err)
 	}

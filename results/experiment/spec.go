@@ -136,7 +136,7 @@ func (s *Spec) drawn() string {
 // choice is what the spec asks of its subject.
 func (s *Spec) choice() subject.Choice {
 	return subject.Choice{Subject: s.Subject.Name, Setting: s.Setting, Workload: s.Workload, Nemesis: s.Nemesis,
-		Nodes: s.Nodes, N: s.N, R: s.R, W: s.W, OpTimeout: s.OpTimeout}
+		Nodes: s.Nodes, N: s.N, R: s.R, W: s.W, OpTimeout: s.OpTimeout, With: s.With, Programs: s.World != Sim}
 }
 
 func (s *Spec) setting() (*subject.Setting, error) {
@@ -249,7 +249,7 @@ func (s *Spec) lacks(system harness.System, f nemesis.Spec) (err error) {
 		err = sim.Supports(system, needs)
 	case s.World == Program:
 		err = program.Supports(system, needs)
-	case needs == harness.CanSkewTimers:
+	case needs == harness.CanSkewTimers, needs == harness.CanChooseMoment:
 		err = fmt.Errorf("it cannot be done %s: take --world %s, or leave it out of --nemesis", Where(s.World), Sim)
 	}
 	if err != nil {
@@ -299,7 +299,7 @@ func (s *Spec) Validate() error {
 	case len(s.Claimed()) == 0:
 		return fmt.Errorf("nothing is claimed of the setting %s under these faults: name claims to judge", s.Setting)
 	}
-	if err := s.runsIn(&d); err != nil {
+	if err := cmp.Or(s.runsIn(&d), s.tunable()); err != nil {
 		return err
 	}
 	for _, c := range s.Claims {
@@ -417,6 +417,7 @@ func (s *Spec) test(system harness.System) (harness.Test, error) {
 		Workload:  w.Workload,
 		Faults:    faults,
 		Clients:   s.Clients,
+		MoveEvery: s.MoveEvery,
 		OpTimeout: s.OpTimeout,
 		Before:    s.Before,
 		During:    s.During,
@@ -441,6 +442,13 @@ func (s *Spec) Faults() ([]harness.Episode, error) {
 	}
 	if specs, err = nemesis.Surviving(specs, d.Survives); err != nil {
 		return nil, err
+	}
+	if s.Freeze {
+		episodes, err := nemesis.ScheduleOf(s.possible, s.Seed, specs, s.Nodes, s.During/2)
+		if err != nil {
+			return nil, fmt.Errorf("with --freeze faults begin in the first half of their phase: %w", err)
+		}
+		return nemesis.Freeze(episodes, s.During), nil
 	}
 	return nemesis.ScheduleOf(s.possible, s.Seed, specs, s.Nodes, s.During)
 }
@@ -492,7 +500,7 @@ func (s *Spec) unusual() string {
 // record is what a run directory keeps of the spec: what is in force where the spec leaves
 // it to the setting.
 func (s *Spec) record(d *subject.Deployed, test *harness.Test) results.Test {
-	t := results.Test{Name: test.Name, World: s.World, System: test.System.Name(), Subject: s.Subject.Name, Plan: s.Plan, Theory: s.theory(d), Survives: d.Survives, Replay: s.Command()}
+	t := results.Test{Name: test.Name, World: s.World, System: test.System.Name(), Subject: s.Subject.Name, Plan: s.Plan, Theory: s.theory(d), Survives: d.Survives}
 	t.N, t.R, t.W, t.Workload, t.Claims = d.N, d.R, d.W, test.Workload.Name, s.Claimed()
 	return t
 }

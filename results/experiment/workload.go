@@ -2,10 +2,12 @@ package experiment
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/gen"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/workloads"
 )
 
@@ -28,7 +30,7 @@ func (s *Spec) workload() (workloads.Layered, error) {
 		keys = min(keys, s.MaxOps/per)
 	}
 	made := w.Make(workloads.Options{
-		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate},
+		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate, DeleteFraction: s.Deletes, Skew: s.Skew},
 		Blind:           !d.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
 	})
 	if d.Native {
@@ -39,6 +41,15 @@ func (s *Spec) workload() (workloads.Layered, error) {
 		made.Workload.Generator = gen.Limit(s.MaxOps, made.Workload.Generator)
 	}
 	return made, nil
+}
+
+// tunable refuses dials that the workload would ignore.
+func (s *Spec) tunable() error {
+	w, err := s.what()
+	if err == nil && !w.Tunable && (s.Deletes > 0 || s.Skew > 0) {
+		return fmt.Errorf("workload %s has neither deletes nor a hot key: leave out --deletes and --skew, or take workload register", w.Name)
+	}
+	return err
 }
 
 // Judging says what the checkers should ask for, beyond their defaults.
@@ -53,10 +64,16 @@ func (s *Spec) Judging() checkers.JudgeOptions {
 			w.Judge(&o)
 		}
 	}
+	if s.Deletes > 0 {
+		o.Tested.Kinds = append(o.Tested.Kinds, history.Delete)
+	}
 	o.Tested.FaultKinds = s.faultKinds()
 	d, err := s.Deployed()
 	if err != nil {
 		return o
+	}
+	if d.Survives != nil {
+		o.Progress.Survives = *d.Survives
 	}
 	o.Sides.Read, o.Sides.Write = d.SideReads, d.SideWrites
 	// The delays are filled in by the world that has them; see start.

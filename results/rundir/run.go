@@ -68,6 +68,17 @@ type Plan struct {
 	Rate float64 `json:"rate"`
 	// MaxOps is after how many operations the clients stop; 0: no bound.
 	MaxOps int `json:"max_ops,omitempty"`
+	// Deletes is the share of the operations that delete, and Skew the share that goes to one
+	// hot key; see workloads.RegisterOptions.
+	Deletes float64 `json:"deletes,omitempty"`
+	Skew    float64 `json:"skew,omitempty"`
+	// MoveEvery is after how many operations a client goes on to the next node; 0: it stays.
+	MoveEvery int `json:"move_every,omitempty"`
+	// With is a list of the subject's variations, as on the command line.
+	With string `json:"with,omitempty"`
+	// Freeze draws the faults for half of their phase, and keeps the last ones in force for the
+	// rest of it.
+	Freeze bool `json:"freeze,omitempty"`
 	// PlainDelays makes every message and every sync of the simulator take the same time,
 	// instead of some of them long.
 	PlainDelays bool `json:"plain_delays,omitempty"`

@@ -22,6 +22,8 @@ type Choice struct {
 	R         int           `json:"r,omitempty"`
 	W         int           `json:"w,omitempty"`
 	OpTimeout time.Duration `json:"op_timeout_ns"`
+	With      string        `json:"with,omitempty"` // a list, as on the command line
+	Programs  bool          `json:"-"`              // it decides promises only, which clients do not ask for
 }
 
 // env is the variable in which a program that is the clients of a run finds its Choice.
@@ -53,7 +55,10 @@ func (s *Subject) Deployed(c Choice) (Deployed, error) {
 	if err != nil {
 		return Deployed{}, err
 	}
-	d := Deployment{Nodes: c.Nodes, N: c.N, R: c.R, W: c.W, OpTimeout: c.OpTimeout}
+	d := Deployment{Nodes: c.Nodes, N: c.N, R: c.R, W: c.W, OpTimeout: c.OpTimeout, Programs: c.Programs}
+	if d.With, err = s.variations(c.With); err != nil {
+		return Deployed{}, err
+	}
 	if d.Faults, err = nemesis.Parse(c.Nemesis); err != nil {
 		return Deployed{}, err
 	}

@@ -38,6 +38,10 @@ type Subject struct {
 	// register. What needs gets, puts and compare-and-sets can be done by clients that
 	// are a workloads.KV.
 	Workloads []string
+	// Deletes says that its clients can delete keys, so that a hunt tries that unasked.
+	Deletes bool
+	// Variations are what a run may change of a setting that has Deploy.
+	Variations []Variation
 	// Grid is the setting on which all R and W are compared if none is named; "": there
 	// are no such numbers to choose.
 	Grid string
@@ -102,6 +106,11 @@ type Deployment struct {
 	Workload  *workloads.Workload
 	Faults    []nemesis.Spec
 	OpTimeout time.Duration // how long a client waits for one operation
+	// With are names of the subject's Variations. Deploy reports those that a setting cannot have
+	// as Unfit.
+	With []string
+	// Programs says that the nodes are whole programs, and no state machines in the world sim.
+	Programs bool
 }
 
 // Deployed is a setting as one run has it.
@@ -313,6 +322,9 @@ func (set *Setting) In(d Deployment) Deployed {
 	}
 	if w := d.Workload; w != nil && w.NeedsCAS && !set.CAS {
 		out.Unfit = fmt.Errorf("workload %s compares and sets, which setting %s cannot: take another workload, or say CAS in the setting if its clients can", w.Name, set.Name)
+	}
+	if len(d.With) > 0 {
+		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("setting %s has no variations: leave out --with", set.Name))
 	}
 	if f, ok := set.unfelt(d.Faults); ok {
 		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("setting %s cannot feel the fault %s: leave it out of --nemesis, or name a variant that it feels", set.Name, f))

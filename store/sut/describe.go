@@ -50,14 +50,14 @@ func (*System) Describe(msg any) (key, label, version string) {
 		case replica.Get:
 			return m.Key, "get", ""
 		case replica.Put:
-			return m.Key, "put " + string(m.Value), vectorText(m.Context)
+			return m.Key, "put " + unpadded(m.Value), vectorText(m.Context)
 		case replica.Delete:
 			return m.Key, "delete", vectorText(m.Context)
 		case replica.CAS:
 			if m.ExpectAbsent {
-				return m.Key, "cas ∅→" + string(m.Value), ""
+				return m.Key, "cas ∅→" + unpadded(m.Value), ""
 			}
-			return m.Key, "cas " + string(m.Expect) + "→" + string(m.Value), ""
+			return m.Key, "cas " + unpadded(m.Expect) + "→" + unpadded(m.Value), ""
 		}
 		return m.Key, "request", ""
 	case replica.Reply:
@@ -68,7 +68,7 @@ func (*System) Describe(msg any) (key, label, version string) {
 		case m.Found && m.Siblings != nil:
 			return "", siblingsText(m.Siblings), version
 		case m.Found:
-			return "", string(m.Value), version
+			return "", unpadded(m.Value), version
 		}
 		return "", "done", version
 	}
@@ -125,7 +125,7 @@ func recordText(r replica.Record) string {
 	case r.Absent():
 		return "∅"
 	}
-	return string(r.Value)
+	return unpadded(r.Value)
 }
 
 func siblingsText(s *replica.Siblings) string {

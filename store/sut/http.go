@@ -32,12 +32,15 @@ func (s *System) Ready(ctx context.Context, addr string) error {
 }
 
 // httpClient is a client of one real node.
-type httpClient struct{ node *client.Client }
+type httpClient struct {
+	node    *client.Client
+	profile *Profile
+}
 
 // openHTTP connects to the node at addr. Nothing is sent before the first
 // operation.
 func openHTTP(addr string, p *Profile) harness.Client {
-	c := httpClient{client.New(addr)}
+	c := httpClient{client.New(addr), p}
 	if p.Causal() {
 		return &httpSiblings{httpClient: c}
 	}
@@ -47,15 +50,19 @@ func openHTTP(addr string, p *Profile) harness.Client {
 // Invoke performs the operation over HTTP. What is known of the outcome is in
 // the error: see [client.Definite].
 func (c *httpClient) Invoke(ctx context.Context, key string, op *history.Op) error {
-	q, err := request(key, op)
+	q, err := c.profile.request(key, op)
 	if err != nil {
 		return err
 	}
+	var quorums []client.Option
+	if q.R > 0 {
+		quorums = []client.Option{client.R(q.R), client.W(q.W)}
+	}
 	switch q.Op {
 	case replica.Put:
-		_, err = c.node.Put(ctx, q.Key, q.Value)
+		_, err = c.node.Put(ctx, q.Key, q.Value, quorums...)
 	case replica.Delete:
-		_, err = c.node.Delete(ctx, q.Key)
+		_, err = c.node.Delete(ctx, q.Key, quorums...)
 	case replica.CAS:
 		_, err = c.node.CAS(ctx, q.Key, q.Expect, q.Value)
 		if seen, ok := client.Mismatch(err); ok {
@@ -63,7 +70,7 @@ func (c *httpClient) Invoke(ctx context.Context, key string, op *history.Op) err
 		}
 	default:
 		var r client.Record
-		r, err = c.node.Get(ctx, q.Key)
+		r, err = c.node.Get(ctx, q.Key, quorums...)
 		op.Out = history.Nil
 		if err == nil && r.Found {
 			op.Out, err = kv.DecodeNumber(string(r.Value))

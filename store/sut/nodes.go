@@ -31,6 +31,7 @@ var (
 // Validate says what is wrong with the profile for a cluster of that many
 // nodes, and what would be right.
 func (p Profile) Validate(nodes int) error {
+	p.weakDefaults = false // R and W have to be right wherever they are given
 	cfg, _ := p.simulated(0, nodes)
 	if err := cfg.Validate(); err != nil {
 		return fmt.Errorf("setting %s: %w", p.Name, err)
@@ -45,9 +46,12 @@ func (p Profile) Validate(nodes int) error {
 // their settings here.
 func (p Profile) Configure(cfg *storenode.Config) {
 	cfg.N, cfg.R, cfg.W = p.N, p.R, p.W
+	if p.weakDefaults {
+		cfg.R, cfg.W = 1, 1
+	}
 	cfg.Protocol, cfg.Stamps, cfg.WriteBack = p.Protocol, p.Stamps, p.WriteBack
 	cfg.ReadRepair, cfg.AntiEntropy, cfg.Sloppy = p.ReadRepair, p.AntiEntropy, p.Sloppy
-	cfg.Scrub, cfg.Gossip, cfg.Fsync = p.Scrub, p.Gossip, p.Fsync
+	cfg.Scrub, cfg.Gossip, cfg.Collect, cfg.Fsync = p.Scrub, p.Gossip, p.Collect, p.Fsync
 	cfg.Timeout, cfg.Retry = p.Timeout, p.Retry
 }
 

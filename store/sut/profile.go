@@ -33,6 +33,8 @@ type Profile struct {
 	// Gossip is how often the nodes tell each other who is alive and who belongs
 	// to the cluster; 0: never, and the members do not change.
 	Gossip time.Duration
+	// Collect is the time between two collections of tombstones; 0: they are kept.
+	Collect time.Duration
 	// Fsync: nothing is acknowledged before it is durable. Otherwise the
 	// operating system writes back when it likes.
 	Fsync bool
@@ -44,6 +46,10 @@ type Profile struct {
 	Timeout, Retry time.Duration
 
 	read, write quorum // how R and W follow from N
+
+	// See variations.go. With weakDefaults the nodes have R = W = 1, so that every promise rests on
+	// what requests bring.
+	requestQuorums, weakDefaults, largeValues bool
 }
 
 // quorum is a number of replicas that depends on how many there are.

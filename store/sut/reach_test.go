@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/cputime"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -49,11 +50,14 @@ func BenchmarkJudgedRuns(b *testing.B) {
 			setting, reach := strings.CutSuffix(name, "+reach")
 			s := specOf(b, "--nodes 5 --duration 10s --rate 20 --nemesis all --setting "+setting)
 			b.ReportAllocs()
-			for b.Loop() {
-				s.Seed++
-				_, err := experiment.Execute(b.Context(), s, experiment.Options{Reach: reach})
-				require.NoError(b, err)
-			}
+			spent := cputime.Spent(func() {
+				for range b.N {
+					s.Seed++
+					_, err := experiment.Execute(b.Context(), s, experiment.Options{Reach: reach})
+					require.NoError(b, err)
+				}
+			})
+			b.ReportMetric(float64(b.N)/spent.Seconds(), "runs/cpu-s")
 		})
 	}
 }

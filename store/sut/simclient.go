@@ -15,15 +15,16 @@ import (
 
 // simClient is a client of one simulated node.
 type simClient struct {
-	world *sim.World
-	node  int
+	world   *sim.World
+	node    int
+	profile *Profile
 }
 
 func openSim(w *sim.World, node int, p *Profile) (harness.Client, error) {
 	if most := w.Nodes() + w.Spares() - 1; node < 0 || node > most {
 		return nil, fmt.Errorf("node %d: the nodes are 0 to %d", node, most)
 	}
-	c := simClient{world: w, node: node}
+	c := simClient{world: w, node: node, profile: p}
 	if p.Causal() {
 		return &simSiblings{simClient: c}, nil
 	}
@@ -32,7 +33,7 @@ func openSim(w *sim.World, node int, p *Profile) (harness.Client, error) {
 
 // Invoke asks the node.
 func (c *simClient) Invoke(ctx context.Context, key string, op *history.Op) error {
-	q, err := request(key, op)
+	q, err := c.profile.request(key, op)
 	if err != nil {
 		return err
 	}

@@ -31,9 +31,13 @@ var shows = map[string][]string{
 // the running program is a node when it is called with them; see [System.RunSelf].
 func Subject(self ...string) *subject.Subject {
 	s := &subject.Subject{Name: Name, Doc: "the reference quorum store, with N, R and W, stamps, repair and durability to choose",
-		Grid: "majority-query-tag"} // it promises nothing of R and W by itself: no clocks, no write-back
+		Deletes: true,
+		Grid:    "majority-query-tag"} // it promises nothing of R and W by itself: no clocks, no write-back
 	for _, w := range workloads.All() {
 		s.Workloads = append(s.Workloads, w.Name)
+	}
+	for _, v := range variations {
+		s.Variations = append(s.Variations, subject.Variation{Name: v.name, Doc: v.doc})
 	}
 	for _, p := range Profiles() {
 		set := subject.Setting{Name: p.Name, Says: p.Claim, Shows: shows[p.Name], Deploy: func(d subject.Deployment) subject.Deployed {
@@ -64,19 +68,21 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 	}
 	usual := p.Theory(d.Nodes) // people speak of the profile, and not of other quorums
 	p.R, p.W = cmp.Or(d.R, p.R), cmp.Or(d.W, p.W)
+	unvaried := p.vary(d)
 	set, faults := p.Theory(d.Nodes), theory.FaultsOf(d.Faults)
+	set.Engine = d.Programs
 	if d.Workload != nil {
 		usual.Use, set.Use = d.Workload.UseOf(p.Agreed()), d.Workload.UseOf(p.Agreed())
 	}
 	out := subject.Deployed{
-		CAS: p.Agreed(), N: p.N, R: p.R, W: p.W, Nodes: p.Nodes(), Claimed: theory.Claimed(usual), Partial: !p.Agreed(),
+		CAS: p.Agreed(), N: p.N, R: p.R, W: p.W, Nodes: p.Nodes(), Claimed: theory.Claimed(usual), Partial: !p.Agreed() && !p.requestQuorums,
 		Expect: func(c checkers.Claim) subject.Expectation { return theory.Expect(set, c, faults) },
 		Measured: func(c checkers.Claim) (string, subject.Rate) {
 			key := theory.RateKey(set, c, d.Faults)
 			return key, theory.Measured(key)
 		},
 		Wrong: cmp.Or(p.Validate(d.Nodes), replaceable(d)),
-		Unfit: errors.Join(p.does(d), p.feels(d)),
+		Unfit: errors.Join(p.does(d), p.feels(d), unvaried),
 	}
 	out.SideReads, out.SideWrites = set.Sides()
 	survives := set.Survives()
@@ -95,7 +101,7 @@ func (p Profile) Theory(nodes int) theory.Setting {
 	return theory.Setting{
 		Nodes: nodes, N: p.N, R: p.R, W: p.W, Agreed: p.Agreed(), Logical: p.Logical(), WriteBack: p.WriteBack, Fsync: p.Fsync,
 		Causal: p.Causal(), AntiEntropy: p.AntiEntropy > 0, ReadRepair: p.ReadRepair != replica.ReadRepairOff,
-		Scrub: p.Scrub > 0, Sloppy: p.Sloppy,
+		Scrub: p.Scrub > 0, Sloppy: p.Sloppy, Collects: p.Collect > 0, RequestQuorums: p.requestQuorums,
 	}
 }
 
@@ -118,6 +124,9 @@ func (p Profile) does(d subject.Deployment) error {
 // feels refuses a fault that the profile cannot feel: its run could never be decided.
 func (p Profile) feels(d subject.Deployment) error {
 	for _, f := range d.Faults {
+		if !p.Fsync && f.Variant == string(harness.WhileSyncing) {
+			return fmt.Errorf("the setting %s never syncs: leave %s out of --nemesis, or take a setting with fsync, such as --setting abd", p.Name, f.Told())
+		}
 		if needs := f.Needs(); !p.Fsync && (needs == harness.CanDelayDisk || needs == harness.CanIgnoreSyncs) {
 			return fmt.Errorf("the setting %s never syncs, so it cannot feel a %s disk: leave %s out of --nemesis, or take a setting with fsync, such as --setting abd", p.Name, f.Variant, f.Told())
 		}

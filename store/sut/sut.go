@@ -66,19 +66,20 @@ func unknownWorld(w harness.World) error {
 
 // request gives the store's request for an operation. Values are decimal
 // numbers.
-func request(key string, op *history.Op) (replica.Request, error) {
+func (p *Profile) request(key string, op *history.Op) (replica.Request, error) {
 	q := replica.Request{Key: key}
+	q.R, q.W = p.quorums(op)
 	switch op.F {
 	case history.Read:
 		q.Op = replica.Get
 	case history.Write:
-		q.Op, q.Value = replica.Put, encode(op.Arg)
+		q.Op, q.Value = replica.Put, p.value(op.Arg)
 	case history.Delete:
 		q.Op = replica.Delete
 	case history.CAS:
-		q.Op, q.Value = replica.CAS, encode(op.Arg2)
+		q.Op, q.Value = replica.CAS, p.value(op.Arg2)
 		if q.ExpectAbsent = op.Arg == history.Nil; !q.ExpectAbsent {
-			q.Expect = encode(op.Arg)
+			q.Expect = p.value(op.Arg)
 		}
 	default:
 		return q, harness.Definite(fmt.Errorf("the reference store has no %v: use read, write, delete and cas", op.F))

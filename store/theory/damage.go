@@ -8,6 +8,8 @@ import (
 	"github.com/assay-chaos/assay/results/subject"
 )
 
+const lastBlock = "at a restart damage in the last block of the engine's log looks like a torn write"
+
 // readDamage notes the faults of a list that take what was durable.
 func (f *Faults) readDamage(specs []nemesis.Spec) {
 	rots := 0
@@ -28,7 +30,7 @@ func (f *Faults) readDamage(specs []nemesis.Spec) {
 		case is("zero") && (f.Kill || f.DiskFails):
 			f.Amnesia = "at a restart zeros at the end of a log look like a torn write"
 		case f.RotSpreads && (f.Kill || f.DiskFails):
-			f.Amnesia = "at a restart damage in the last block of the engine's log looks like a torn write"
+			f.Amnesia = lastBlock
 		}
 	}
 }
@@ -37,6 +39,9 @@ func (f *Faults) readDamage(specs []nemesis.Spec) {
 func (s Setting) damaged(claim checkers.Claim, f Faults, promise subject.Expectation) subject.Expectation {
 	agreement := (claim == checkers.Converges || claim == checkers.ConvergesWhenRead) && s.N > 1
 	service := claim == checkers.Available || claim == checkers.Recovers || claim == checkers.ServesBySide
+	if s.Engine && f.Bitflip && (f.Kill || f.DiskFails) && f.Amnesia == "" {
+		f.Amnesia = lastBlock
+	}
 	forgetful := s
 	forgetful.Fsync = false
 	switch {

@@ -32,6 +32,12 @@ type Setting struct {
 	Scrub bool
 	// Sloppy: other nodes stand in for replicas that do not answer.
 	Sloppy bool
+	// Collects: tombstones are collected, for which the nodes agree on new epochs.
+	Collects bool
+	// RequestQuorums: some requests wait for one replica more than R or W.
+	RequestQuorums bool
+	// Engine: records are kept by the real engine, and not in the simulator's log.
+	Engine bool
 	// Use is how the workload uses the store.
 	Use workloads.Use
 }
@@ -56,6 +62,7 @@ func (s Setting) String() string {
 	}{
 		{s.WriteBack, "write-back"}, {s.Fsync, "fsync"}, {s.AntiEntropy, "anti-entropy"},
 		{s.ReadRepair, "read-repair"}, {s.Scrub, "scrub"}, {s.Sloppy, "sloppy"},
+		{s.Collects, "collect"}, {s.RequestQuorums, "request-quorums"},
 		{s.Use != workloads.UsePlain, s.Use.String()},
 	} {
 		if part.has {
@@ -67,6 +74,15 @@ func (s Setting) String() string {
 
 // overlap says whether every read quorum meets every write quorum.
 func (s Setting) overlap() bool { return s.R+s.W > s.N }
+
+// widest is the setting with the largest quorums that a request asks for. Those decide what is
+// served; the smallest decide what is seen.
+func (s Setting) widest() Setting {
+	if s.RequestQuorums {
+		s.R, s.W, s.RequestQuorums = min(s.R+1, s.N), min(s.W+1, s.N), false
+	}
+	return s
+}
 
 // sloppy says whether quorums may have other nodes than replicas in them.
 func (s Setting) sloppy() bool { return s.Sloppy && s.Nodes > s.N }
@@ -197,7 +213,7 @@ func (s Setting) expect(claim checkers.Claim, f Faults) subject.Expectation {
 	case checkers.Converges:
 		return s.converges(f)
 	case checkers.Available:
-		return s.available(f)
+		return s.widest().available(f)
 	case checkers.Recovers:
 		if s.disbands(f) {
 			return breaks("without fsync a node %s forgets who belongs to the cluster, and may find nobody who does", f.restarts())
@@ -238,7 +254,7 @@ func (s Setting) repairs() bool {
 }
 
 // disbands says whether nodes can forget who the members are.
-func (s Setting) disbands(f Faults) bool { return s.forgets(f) && f.members() }
+func (s Setting) disbands(f Faults) bool { return s.forgets(f) && (f.members() || s.Collects) }
 
 // loses says whether all copies of an acknowledged record can be gone: one disk is
 // lost, and perhaps another one has spoiled it.
@@ -353,6 +369,8 @@ func (s Setting) converges(f Faults) subject.Expectation {
 		return breaks("a replica that was cut off missed writes, and %s", remedy)
 	case f.members():
 		return breaks("a node that is new to a key is told of it only as far as W = %d replicas must have it, and %s", s.W, remedy)
+	case s.Collects:
+		return breaks("a new epoch ends the sending of writes that are acknowledged, and %s", remedy)
 	case f.Pause:
 		return breaks("a coordinator that wakes up after its time limit no longer sends, and %s", remedy)
 	case f.Link:

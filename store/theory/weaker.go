@@ -33,6 +33,8 @@ func (s Setting) weaker(claim checkers.Claim, f Faults) (subject.Expectation, bo
 		return s.convergesWhenRead(f), true
 	case checkers.ServesBySide:
 		return s.servesBySide(f), true
+	case checkers.Progresses:
+		return s.progresses(f), true
 	case checkers.NoCrash:
 		if f.Bitflip && f.Kill {
 			return holds("a node refuses to start only if its disk has spoiled what it needs, which is no crash"), true
@@ -77,6 +79,8 @@ func (s Setting) boundedStaleness(f Faults) subject.Expectation {
 		return breaks("a write that is gone with its disk is never seen, and an older one for ever")
 	case f.members():
 		return breaks("a replica that is new to a key need not know of it yet, and is read like any other")
+	case s.Collects:
+		return breaks("a new epoch ends the sending of writes that are acknowledged, and a replica that missed one is read like any other")
 	case f.Link:
 		return breaks("a replica behind a bad link hears of a write late or never, and is read like any other")
 	case f.Partition || f.Kill || f.Pause:
@@ -117,8 +121,14 @@ func (s Setting) convergesWhenRead(f Faults) subject.Expectation {
 }
 
 func (s Setting) servesBySide(f Faults) subject.Expectation {
+	if s.RequestQuorums {
+		return breaks("what a side can serve differs from request to request")
+	}
 	if f.members() {
 		return breaks("while the members change a side needs quorums of the replicas before and after")
+	}
+	if f.Bitflip {
+		return breaks("a replica refuses a damaged record until all nodes have heard of it, which a partition prevents")
 	}
 	if f.DiskFails {
 		return breaks("a side may have enough replicas, and too few whose disks work")
@@ -129,11 +139,27 @@ func (s Setting) servesBySide(f Faults) subject.Expectation {
 	return holds("a side serves what its number of replicas allows: reads with %d, writes with %d", s.NeedsRead(), s.NeedsWrite())
 }
 
+func (s Setting) progresses(f Faults) subject.Expectation {
+	switch x := s.expect(checkers.Recovers, f); {
+	case !x.Holds:
+		return x
+	case f.members():
+		return breaks("while the members change, quorums of the replicas before and after are needed")
+	case f.Bitflip:
+		return breaks("a replica refuses a damaged record until all nodes have heard of it, so that one more may be missing than are faulty")
+	case f.SlowDisk:
+		return breaks("a slow sync outlasts its fault, and holds up those behind it")
+	case s.Agreed:
+		return holds("the healthy nodes are a majority, and rivals wait for different times, so that one soon gets through")
+	}
+	return holds("the healthy nodes have a quorum of every key, and a request waits for nobody else")
+}
+
 // Sides is how many nodes a side of a partition must have to serve reads, and
 // writes; 0 where it depends on the key what a side has of it: with more nodes than
 // replicas, unless other nodes stand in.
 func (s Setting) Sides() (read, write int) {
-	if s.Nodes > s.N && !s.Sloppy {
+	if s.Nodes > s.N && !s.Sloppy || s.RequestQuorums {
 		return 0, 0
 	}
 	return s.NeedsRead(), s.NeedsWrite()
@@ -141,6 +167,7 @@ func (s Setting) Sides() (read, write int) {
 
 // Survives is how many nodes can be faulty while the others serve reads and writes of every key.
 func (s Setting) Survives() int {
+	s = s.widest()
 	holders := s.N
 	if s.sloppy() {
 		holders = s.Nodes

@@ -81,7 +81,7 @@ func Minimize(in verdict.Input, check verdict.Checker, r verdict.Result, opts Mi
 	switch {
 	case r.Verdict != verdict.Broken:
 		return Minimal{}, fmt.Errorf("%s is %s: %w", r.Claim, r.Verdict, ErrNotMinimizable)
-	case r.Claim == verdict.Tested || r.Claim == verdict.Available || r.Claim == verdict.Recovers || r.Claim == verdict.ServesBySide:
+	case r.Claim == verdict.Tested || r.Claim == verdict.Available || r.Claim == verdict.Recovers || r.Claim == verdict.ServesBySide || r.Claim == verdict.Progresses:
 		return Minimal{}, fmt.Errorf("%s: %w", r.Claim, ErrNotMinimizable)
 	}
 	if why := view.Malformed(in.History); why != "" {

@@ -1,5 +1,5 @@
 // Package system judges promises about the system and not about values: that it answers
-// ([AvailableWith], [ServesBySideWith]), recovers ([RecoversWith]), converges
+// ([AvailableWith], [ServesBySideWith], [ProgressesWith]), recovers ([RecoversWith]), converges
 // ([CheckConverges]) and lives ([CheckNoCrash]). [TestedWith] judges the run itself: whether
 // it did enough to say anything.
 package system

@@ -37,13 +37,16 @@ func (m *Moments) Await(ctx context.Context, world harness.Executor, loss harnes
 	switch err := loss.Validate(); {
 	case err != nil:
 		return err
-	case loss == harness.LoseAny && !random.Chance(&m.rand, 0.5):
+	case loss == harness.LoseAny && !m.Toss():
 		return m.look(ctx, world, looks, syncing)
 	case loss != harness.LoseAny && !exposed():
 		return m.look(ctx, world, int(outage.Patience/(apart/2)), exposed)
 	}
 	return nil
 }
+
+// Toss reports true half of the time.
+func (m *Moments) Toss() bool { return random.Chance(&m.rand, 0.5) }
 
 func (m *Moments) look(ctx context.Context, world harness.Executor, looks int, due func() bool) error {
 	for range looks {

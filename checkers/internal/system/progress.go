@@ -1,0 +1,152 @@
+package system
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// ProgressOptions say when a system is stuck.
+type ProgressOptions struct {
+	// Survives is with how many faulty nodes the others have to serve.
+	Survives int
+	// Within is for how long every call may fail; three times the clients' time limit when zero.
+	Within time.Duration
+}
+
+// stuckCalls is how many calls in a row have to fail at least.
+const stuckCalls = 4
+
+// ProgressesWith judges liveness under partial synchrony: progress is due whenever the world stands
+// still for long enough (Dwork, Lynch and Stockmeyer, JACM 1988). In each stretch in which no
+// fault begins or ends and few enough nodes are faulty, it looks at the calls to the healthy nodes.
+// The system is stuck if all reads, or all writes, at one node or of one key fail for as long as
+// the bound. A run with faults holds only if a stretch under faults was judged.
+//
+// It takes one pass over the history for each such stretch.
+func ProgressesWith(opts ProgressOptions) verdict.Checker {
+	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
+		res, fit := view.Answer(verdict.Progresses, in.History)
+		if !fit {
+			return res
+		}
+		if in.Account == nil || in.Account.OpTimeout == 0 {
+			res.Reason = "it is not known how long clients waited"
+			return res
+		}
+		p := progress{h: in.History, bound: int64(cmp.Or(opts.Within, 3*in.Account.OpTimeout))}
+		for _, s := range stretches(in, p.bound) {
+			if len(s.faulty) <= opts.Survives {
+				p.judge(s)
+			}
+		}
+		switch impatient := impatience(in); {
+		case p.stuck > 0 && impatient != "":
+			res.Reason = impatient
+		case p.stuck > 0:
+			res.Verdict, res.Checked, res.Violations = verdict.Broken, p.calls, p.stuck
+			p.tell(&res)
+		case p.calls == 0, p.frozen == 0 && len(p.h.Faults) > 0:
+			res.Reason = fmt.Sprintf("clients never called for %s while survivable faults stood still: take --freeze, survivable faults, or a longer run", view.Span(p.bound))
+		default:
+			res.Verdict, res.Checked = verdict.Held, p.calls
+			res.Reason = fmt.Sprintf("no healthy node and no key was stuck for %s, in %s; faults stood still for %s", view.Span(p.bound), words.Plural(p.calls, "call"), view.Span(p.frozen))
+		}
+		return res
+	}
+}
+
+type progress struct {
+	h      *history.History
+	bound  int64
+	calls  int   // that were judged
+	frozen int64 // for how long that was under faults
+	stuck  int   // outages that reached the bound
+	first  *outage
+}
+
+// A lane is the reads or the writes at one node, or of one key.
+type lane struct {
+	ofKey, reads bool
+	number       int32
+}
+
+// An outage is calls in a row of one lane, none of which was served.
+type outage struct {
+	lane
+	during stretch
+	ops    []int
+	stuck  bool
+}
+
+func (p *progress) judge(s stretch) {
+	open := map[lane]*outage{}
+	calls, served, first, last := 0, false, history.Never, int64(0)
+	for i := range p.h.Ops {
+		o := &p.h.Ops[i]
+		if o.Call < s.from || o.Return > s.to || o.Node < 0 || slices.Contains(s.faulty, int(o.Node)) || perhapsRefused(o) {
+			continue
+		}
+		calls, served, first, last = calls+1, served || Served(o), min(first, o.Call), max(last, o.Call)
+		for _, l := range []lane{{false, o.F.ReadOnly(), int32(o.Node)}, {true, o.F.ReadOnly(), o.Key}} {
+			if Served(o) {
+				delete(open, l)
+				continue
+			}
+			if open[l] == nil {
+				open[l] = &outage{lane: l, during: s}
+			}
+			p.extend(open[l], i)
+		}
+	}
+	if last-first >= p.bound && (served || p.stuck > 0) {
+		p.calls += calls
+		if len(s.faulty) > 0 {
+			p.frozen += s.to - s.from
+		}
+	}
+}
+
+// perhapsRefused reports whether a failure may be a healthy system's answer, as that of a
+// compare-and-set on an absent key is.
+func perhapsRefused(o *history.Op) bool {
+	unconditional := o.F.ReadOnly() || o.F == history.Write || o.F == history.Delete
+	return o.Outcome == history.Fail && !Served(o) && !unconditional
+}
+
+func (p *progress) extend(u *outage, op int) {
+	u.ops = append(u.ops, op)
+	if !u.stuck && len(u.ops) >= stuckCalls && p.length(u) >= p.bound {
+		u.stuck = true
+		p.stuck++
+		p.first = cmp.Or(p.first, u)
+	}
+}
+
+func (p *progress) length(u *outage) int64 {
+	return p.h.Ops[u.ops[len(u.ops)-1]].Call - p.h.Ops[u.ops[0]].Call
+}
+
+// tell puts the first outage into a result, with its first call, its last, and one between.
+func (p *progress) tell(res *verdict.Result) {
+	u := p.first
+	who, what, faulty := fmt.Sprintf("node %d", u.number), "write", "no node was"
+	if u.ofKey {
+		who, res.Key = view.KeyText(p.h, u.number), u.number
+	}
+	if u.reads {
+		what = "read"
+	}
+	if len(u.during.faulty) > 0 {
+		faulty = "no node but " + nodesText(u.during.faulty) + " was"
+	}
+	res.Ops = []int{u.ops[0], u.ops[len(u.ops)/2], u.ops[len(u.ops)-1]}
+	res.Reason = fmt.Sprintf("%s was stuck for %s: none of %s was served, although %s faulty since %s",
+		who, view.Span(p.length(u)), words.Plural(len(u.ops), what), faulty, view.Clock(u.during.from))
+}

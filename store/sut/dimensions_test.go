@@ -1,0 +1,141 @@
+package sut_test
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/results/trial"
+	"github.com/assay-chaos/assay/store/sut"
+)
+
+func execute(t *testing.T, s experiment.Spec) *trial.Outcome {
+	out, err := experiment.Execute(t.Context(), s, experiment.Options{Reach: true})
+	require.NoError(t, err)
+	return out
+}
+
+// holds requires that a run keeps all promises, and is the same when it is read back.
+func holds(t *testing.T, args string) *trial.Outcome {
+	out := execute(t, specOf(t, args))
+	require.Equal(t, checkers.Held, out.Verdict, out.Story())
+	text, err := json.Marshal(out.Record())
+	require.NoError(t, err)
+	var stored results.Test
+	require.NoError(t, json.Unmarshal(text, &stored))
+	again, err := experiment.FromRecord(stored, []*subject.Subject{sut.Subject()})
+	require.NoError(t, err)
+	require.Equal(t, out.Hash, execute(t, again).Hash)
+	return out
+}
+
+func TestDimensionsReachTheirMarks(t *testing.T) {
+	for args, marks := range map[string][]string{
+		"--nemesis kill:syncing:one@1x":                                    {"ended-while-syncing"},
+		"--nemesis kill:sending:one@500ms":                                 {"ended-while-sending", "ended-with-requests"},
+		"--nemesis power:1ms@500ms,link:delay":                             {"answer-to-earlier-boot"},
+		"--nemesis link:duplicate:1ms --nodes 5":                           {"answer-repeated"},
+		"--nemesis partition,kill --deletes 0.2 --with collect":            {"tombstone-buried", "tombstone-collected", "round-restarted"},
+		"--nemesis partition --with request-quorums":                       {"own-quorum"},
+		"--nemesis power:torn --with large-values":                         {"torn-record-recovered"},
+		"--nemesis disk:bitflip":                                           {"record-damaged", "record-mended"},
+		"--nemesis partition --setting sloppy-majority":                    {"fallback-asked", "hint-replayed"},
+		"--nemesis kill --setting caspaxos --skew 0.9 --with large-values": {"ballot-lost", "own-change-found", "fast-path"},
+	} {
+		t.Run(args, func(t *testing.T) {
+			reached := holds(t, args).Reached
+			for _, mark := range marks {
+				require.True(t, slices.Contains(reached, "mark:"+mark), mark)
+			}
+		})
+	}
+}
+
+func TestDimensionOfMembersWithoutAntiEntropy(t *testing.T) {
+	const args = "--nemesis replace,partition --nodes 4 --n 3 --keys 50 --op-timeout 200ms"
+	require.Contains(t, holds(t, args).Reached, "mark:anti-entropy-pulled")
+	reached := holds(t, args+" --with no-anti-entropy").Reached
+	require.Contains(t, reached, "mark:record-moved")
+	require.NotContains(t, reached, "mark:anti-entropy-pulled")
+}
+
+func TestDimensionsOfKeysAndClients(t *testing.T) {
+	ops := holds(t, "--keys 5000 --skew 0.5 --move-every 3").Run.History.Ops
+	keys, hot := map[int32]bool{}, 0
+	var nodes []int16
+	for i, o := range ops {
+		if keys[o.Key] = true; int(o.Key) == i/100 {
+			hot++
+		}
+		if o.Process == 0 {
+			nodes = append(nodes, o.Node)
+		}
+	}
+	require.Greater(t, len(keys), 500)
+	require.InDelta(t, 0.5, float64(hot)/float64(len(ops)), 0.05)
+	require.Equal(t, []int16{0, 0, 0, 1, 1, 1, 2, 2, 2, 0}, nodes[:10])
+}
+
+func TestDimensionsThatWouldDoNothingAreRefused(t *testing.T) {
+	for args, want := range map[string]string{
+		"--with colect":                                "collect",
+		"--with collect --setting caspaxos":            "are kept",
+		"--with large-values --workload set":           "register",
+		"--with request-quorums --r 9":                 "R is 9",
+		"--deletes 0.1 --workload set":                 "neither deletes",
+		"--nemesis kill:syncing --setting abd-nofsync": "never syncs",
+		"--nemesis kill:sending --world program":       "only the world sim",
+	} {
+		s := specOf(t, args)
+		require.ErrorContains(t, s.Validate(), want, args)
+	}
+}
+
+func TestConvergenceIsJudgedWhereItIsPromised(t *testing.T) {
+	for _, p := range sut.Profiles() {
+		s := specOf(t, "--nemesis all --setting "+p.Name)
+		require.Equal(t, p.AntiEntropy > 0, slices.Contains(s.Claimed(), checkers.Converges), p.Name)
+	}
+}
+
+// A store that needs all of its nodes recovers after every fault. Frozen ones show it up.
+func TestFrozenFaults(t *testing.T) {
+	const args = "--nemesis kill:one --freeze --op-timeout 200ms"
+	require.Equal(t, checkers.Held, holds(t, args).Result(checkers.Progresses).Verdict)
+
+	s := specOf(t, args)
+	set, err := s.Subject.Setting(s.Setting)
+	require.NoError(t, err)
+	deploy := set.Deploy
+	set.Deploy = func(d subject.Deployment) subject.Deployed {
+		out := deploy(d)
+		d.W = d.Nodes
+		out.System = deploy(d).System
+		return out
+	}
+	out := execute(t, s)
+	stuck := out.Result(checkers.Progresses)
+	require.Equal(t, checkers.Broken, stuck.Verdict)
+	require.NotEqual(t, history.OK, out.Run.History.Ops[stuck.Ops[0]].Outcome)
+	require.NotEqual(t, checkers.Broken, out.Result(checkers.Recovers).Verdict)
+	require.Contains(t, out.Story(), "Why progresses is broken")
+	t.Log(out.Story())
+}
+
+func TestOnlyTheEngineTakesDamageForATornWrite(t *testing.T) {
+	for args, want := range map[string]bool{
+		"--nemesis disk:bitflip,kill":                 true,
+		"--nemesis disk:bitflip --world program":      true,
+		"--nemesis disk:bitflip,kill --world program": false,
+	} {
+		s := specOf(t, args)
+		require.Equal(t, want, slices.Contains(s.Claimed(), checkers.Linearizable), args)
+	}
+}
