@@ -343,10 +343,19 @@ func (k *shrinker) shorter() {
 	}
 }
 
-// plainer makes all delays the same.
+// plainer turns the dials of the load back, and makes all delays the same.
 func (k *shrinker) plainer() {
-	if !k.best.Spec.PlainDelays {
-		k.vary(func(s *Spec) { s.PlainDelays = true })
+	reset(k, "", func(s *Spec) *string { return &s.With })
+	reset(k, 0, func(s *Spec) *float64 { return &s.Deletes })
+	reset(k, 0, func(s *Spec) *float64 { return &s.Skew })
+	reset(k, 0, func(s *Spec) *int { return &s.MoveEvery })
+	reset(k, true, func(s *Spec) *bool { return &s.PlainDelays })
+}
+
+// reset tries the plain value of a field, unless it has that.
+func reset[T comparable](k *shrinker, plain T, of func(*Spec) *T) {
+	if *of(&k.best.Spec) != plain {
+		k.vary(func(s *Spec) { *of(s) = plain })
 	}
 }
 

@@ -72,7 +72,11 @@ func (p *pool) entry(rng *rand.Rand, group []nemesis.Spec) nemesis.Spec {
 	if p.named || f.Reconfigures() {
 		return f
 	}
-	for _, suffixes := range [][]string{{"", "", ":majority", ":all"}, {"", "", "@500ms"}} {
+	down := []string{""}
+	if f.Kind == "power" { // back while the requests that it has answered are alive
+		down = append(down, ":5ms")
+	}
+	for _, suffixes := range [][]string{{"", "", ":majority", ":all"}, down, {"", "", "@500ms"}} {
 		if stronger, err := nemesis.Parse(f.String() + pick(rng, suffixes)); err == nil { // not every kind takes them
 			f = stronger[0]
 		}

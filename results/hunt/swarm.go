@@ -22,11 +22,35 @@ var dimensions = []dimension{
 	{"nodes", among("3", "3", "3", "4", "5", "5")},
 	{"n", among("0", "0", "3")},
 	{"clients", among("5", "8", "12", "24")},
-	{"keys", among("1", "1", "2", "4", "16")},
+	{"keys", among("1", "1", "1", "2", "2", "4", "16", "300")},
+	{"skew", among("0", "0", "0.8")},
+	{"deletes", deletes},
+	{"move-every", among("0", "0", "0", "1", "10")},
+	{"with", variations},
+	{"freeze", among("false", "false", "false", "true")},
 	{"rate", func(s *experiment.Spec) []string { return texts(s.Rate/5, s.Rate/5, s.Rate/2, s.Rate) }},
 	{"duration", func(s *experiment.Spec) []string {
 		return texts(s.Duration(), s.Duration(), s.Duration(), 2*s.Duration())
 	}},
+}
+
+func deletes(s *experiment.Spec) []string {
+	if !s.Subject.Deletes {
+		return nil
+	}
+	return texts(0, 0, 0.2)
+}
+
+// variations are the subject's, alone and in pairs, and as often none.
+func variations(s *experiment.Spec) (lists []string) {
+	names := s.Subject.VariationNames()
+	for i, name := range names {
+		lists = append(lists, "", name)
+		for _, other := range names[:i] {
+			lists = append(lists, "", other+","+name)
+		}
+	}
+	return lists
 }
 
 func among(values ...string) func(*experiment.Spec) []string {

@@ -120,6 +120,8 @@ func (s Setting) convergesWhenRead(f Faults) subject.Expectation {
 	return breaks("a read repairs nothing, and nothing else does")
 }
 
+const slowSync = "a slow sync outlasts its fault, and holds up those behind it"
+
 func (s Setting) servesBySide(f Faults) subject.Expectation {
 	if s.RequestQuorums {
 		return breaks("what a side can serve differs from request to request")
@@ -129,6 +131,9 @@ func (s Setting) servesBySide(f Faults) subject.Expectation {
 	}
 	if f.Bitflip {
 		return breaks("a replica refuses a damaged record until all nodes have heard of it, which a partition prevents")
+	}
+	if f.SlowDisk {
+		return breaks(slowSync)
 	}
 	if f.DiskFails {
 		return breaks("a side may have enough replicas, and too few whose disks work")
@@ -148,7 +153,7 @@ func (s Setting) progresses(f Faults) subject.Expectation {
 	case f.Bitflip:
 		return breaks("a replica refuses a damaged record until all nodes have heard of it, so that one more may be missing than are faulty")
 	case f.SlowDisk:
-		return breaks("a slow sync outlasts its fault, and holds up those behind it")
+		return breaks(slowSync)
 	case s.Agreed:
 		return holds("the healthy nodes are a majority, and rivals wait for different times, so that one soon gets through")
 	}
