@@ -153,18 +153,26 @@ func Txn(h *history.History, v history.Value) string {
 			mops = append(mops, "…")
 			break
 		}
-		verb, what := "w", Value(h, m.Value)
-		switch m.F {
-		case history.Read:
-			verb = "r"
-		case history.ReadAll:
-			verb, what = "r", List(h, m.List)
-		case history.Append:
-			verb = "append"
-		}
-		mops = append(mops, verb+" "+words.Clip(h.KeyName(m.Key), 20)+" "+what)
+		mops = append(mops, Mop(h, m))
 	}
 	return "[" + strings.Join(mops, ", ") + "]"
+}
+
+// Mop writes a part of a transaction. Of a long list it shows the end, which tells the version.
+func Mop(h *history.History, m history.Mop) string {
+	const most = 6
+	verb, what := "w", Value(h, m.Value)
+	switch m.F {
+	case history.Read:
+		verb = "r"
+	case history.ReadAll:
+		if verb, what = "r", List(h, m.List); len(m.List) > most {
+			what = "[… " + List(h, m.List[len(m.List)-most:])[1:]
+		}
+	case history.Append:
+		verb = "append"
+	}
+	return verb + " " + words.Clip(h.KeyName(m.Key), 20) + " " + what
 }
 
 // Text returns the text that a value stands for, "" if it has none.

@@ -110,6 +110,7 @@ type violation struct {
 	Number int
 	story.Telling
 	Sentences []string // why it is one, below the steps
+	Cycle     *pictures.Cycle
 	Diagram   *pictures.Diagram
 	Excerpt   *pictures.Excerpt
 	Space     *pictures.Spacetime
@@ -258,6 +259,7 @@ func (m *pageModel) addViolations(run *rundir.Run, t *pictures.Timeline, keyPage
 		if len(v.Steps) > 0 {
 			v.Excerpt = pictures.DrawExcerpt(run, &v.Telling, t.TypicalLatency())
 			v.Space = pictures.DrawSpacetime(run, &v.Telling)
+			v.Cycle = pictures.DrawCycle(run.History, &v.Telling)
 			// Without orders that contradict each other a diagram of them says no more.
 			if v.Space == nil || len(v.Because) > 0 {
 				v.Diagram = pictures.DrawDiagram(run, &v.Telling, v.Number)

@@ -61,7 +61,10 @@ func DrawDiagram(run *rundir.Run, t *story.Telling, number int) *Diagram {
 	if len(t.Steps) == 0 || len(t.Steps) > mostDrawn || t.More > 0 && t.Circle == nil {
 		return nil
 	}
-	d := &Diagram{Frame: plot.NewFrame(), Number: number, Because: t.Because, NoOrder: t.NoOrder(), Rule: t.Result.Rule}
+	d := &Diagram{Frame: plot.NewFrame(), Number: number, NoOrder: t.NoOrder(), Rule: t.Result.Rule}
+	if t.Circle != nil {
+		d.Because = t.Because
+	}
 	var ops []int
 	for _, s := range t.Steps {
 		ops = append(ops, s.Op)

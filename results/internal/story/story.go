@@ -365,6 +365,8 @@ func storyViolation(b *text, t Telling) {
 	case t.Result.Rule != "":
 		b.wrap("  but  ", words.Spaces(7), words.Printable(t.Result.Rule))
 	case t.Plain:
+	case t.Anomaly != nil:
+		storyAnomaly(b, t)
 	case len(t.Because) > 0:
 		b.wrap("  but  ", words.Spaces(7), strings.Join(t.Because, "; ")+": no order explains that")
 	case t.NoOrder():

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/operation"
 	"github.com/assay-chaos/assay/internal/words"
@@ -27,10 +28,12 @@ type Telling struct {
 	// with the numbers of the steps; Circle are the same for the diagram.
 	Because []string
 	Circle  []checkers.Precedence
+	// Anomaly is what transactions did wrong, else nil. Because has its evidence.
+	Anomaly *verdict.Anomaly
 	// Plain says that some step already tells what is wrong.
 	Plain bool
 	// Ending is what the replicas held of the key at the end, or how a process
-	// ended; "" if neither is the point.
+	// ended, or what an anomaly is; "" if none is the point.
 	Ending string
 }
 
@@ -74,7 +77,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		t.Key, t.HasKey = h.Keys[r.Key], true
 	}
 	all := OpsOf(h, r)
-	if r.Rule == "" {
+	if t.Anomaly = anomalyOf(h, r); t.Anomaly == nil && r.Rule == "" {
 		t.Circle = checkers.Contradiction(h, all, run.Reading)
 	}
 	ops := all
@@ -91,13 +94,17 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	why.ruled = r.Rule != ""
 	for _, i := range ops {
 		s := tellStep(h, i, decimals)
-		if clause := why.clause(&h.Ops[i]); clause != "" {
+		if clause := why.clause(&h.Ops[i]); clause != "" && t.Anomaly == nil {
 			s.Text += clause
 			t.Plain = true
 		}
 		t.Steps = append(t.Steps, s)
 	}
-	t.explain(h)
+	if t.Anomaly != nil {
+		t.explainAnomaly()
+	} else {
+		t.explain(h)
+	}
 	if len(ops) > 0 {
 		from, to := extent(h, ops)
 		t.Meanwhile = inForce(h, from, to, mostFaults, decimals)

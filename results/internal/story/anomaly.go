@@ -1,0 +1,82 @@
+package story
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// meanings say what an anomaly is, to somebody who has not read Adya.
+var meanings = map[verdict.AnomalyName]string{
+	verdict.G0:                "the order of their writes goes round in a cycle",
+	verdict.G1a:               "a transaction read what an aborted one had written",
+	verdict.G1b:               "a transaction read what another had written only on its way",
+	verdict.G1c:               "information flows in a cycle",
+	verdict.GSingle:           "a transaction missed a write of one that comes before it",
+	verdict.GNonadjacent:      "transactions saw writes in orders that exclude each other",
+	verdict.G2Item:            "transactions missed each other's writes, so none can be the first",
+	verdict.LostUpdate:        "two transactions read one version, and both changed it",
+	verdict.DirtyUpdate:       "a committed write rests on an aborted one",
+	verdict.Internal:          "a transaction did not read its own writes",
+	verdict.IncompatibleOrder: "reads disagree on the order of a list",
+	verdict.FutureRead:        "a transaction read what it wrote only later",
+	verdict.GarbageRead:       "a transaction read what nobody wrote",
+	verdict.DuplicateElements: "an element that was appended once is there twice",
+	verdict.FracturedRead:     "one write of a transaction was seen, and another missed",
+	verdict.NonRepeatableRead: "a transaction read two versions of one key",
+	verdict.CyclicVersions:    "the versions of a key have no order",
+}
+
+// anomalyOf returns the anomaly that a result is about. It is nil if there is none, or if it is
+// of operations that the history does not have, as where a file is damaged.
+func anomalyOf(h *history.History, r *checkers.Result) *verdict.Anomaly {
+	if r.Isolation == nil || len(r.Isolation.Anomalies) == 0 {
+		return nil
+	}
+	a := &r.Isolation.Anomalies[0]
+	outside := func(op int) bool { return op < 0 || op >= len(h.Ops) }
+	if len(a.Ops) == 0 || slices.ContainsFunc(a.Ops, outside) || slices.ContainsFunc(a.Cycle, func(e verdict.Edge) bool { return outside(e.From) }) {
+		return nil
+	}
+	return a
+}
+
+// TxnName is what the evidence of an anomaly calls an operation.
+func TxnName(op int) string { return fmt.Sprintf("T%d", op) }
+
+// explainAnomaly names the transactions of the steps, and gives the evidence: of a cycle a
+// sentence for each edge.
+func (t *Telling) explainAnomaly() {
+	for i, s := range t.Steps {
+		t.Steps[i].Text = TxnName(s.Op) + ": " + s.Text
+	}
+	for _, e := range t.Anomaly.Cycle {
+		t.Because = append(t.Because, fmt.Sprintf("%s → %s (%s): %s", TxnName(e.From), TxnName(e.To), e.Kind, words.Printable(e.Evidence)))
+	}
+	if t.Because == nil {
+		t.Because = []string{words.Printable(t.Anomaly.Evidence)}
+	}
+	t.Ending = "This is " + words.Printable(string(t.Anomaly.Name))
+	if meaning := meanings[t.Anomaly.Name.Base()]; meaning != "" {
+		t.Ending += ": " + meaning
+	}
+	t.Ending += "."
+}
+
+// mostStoryEdges is how many edges of a cycle a story tells.
+const mostStoryEdges = 12
+
+func storyAnomaly(b *text, t Telling) {
+	head := "  but  "
+	for _, why := range t.Because[:min(len(t.Because), mostStoryEdges)] {
+		b.wrap(head, words.Spaces(9), why)
+		head = words.Spaces(7)
+	}
+	if more := len(t.Because) - mostStoryEdges; more > 0 {
+		fmt.Fprintf(b, "%s… and %s back to %s\n", head, words.Plural(more, "edge"), TxnName(t.Anomaly.Cycle[0].From))
+	}
+}
