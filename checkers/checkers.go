@@ -15,6 +15,7 @@
 //	verdict            what is asked and answered, with rates and their intervals
 //	internal/view      the operations of a key, and operations in words
 //	internal/models    sequential specifications: what each model's operations do
+//	internal/etcd      reports of etcd's robustness tests, by their revisions
 //	internal/linear    linearizability, without search where that is possible
 //	internal/monitor   the same of queues, stacks and other structures
 //	internal/serial    a serial order of transactions, as a witness

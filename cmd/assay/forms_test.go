@@ -148,7 +148,6 @@ var forms = []form{
 
 	// Files that hold no history.
 	{"results.edn", "--model register", refused, []string{"Jepsen's results", "history.edn"}, ""},
-	{"etcd-robustness.json", "--model register", refused, []string{"operations of Porcupine"}, ""},
 	{"events-in-a-field.json", "--model register", refused, []string{`:1: the events are in a list under "events"`}, ""},
 	{"python-dicts.txt", "--model register", refused, []string{":1: the name 'type' has no double quotes"}, ""},
 
@@ -160,12 +159,42 @@ var forms = []form{
 	{"set-read-nothing.edn", "--model set", broken, []string{"1 had been added"}, ""},
 	{"jepsen-set.edn", "--model set", broken, []string{"read [2], although 1 had been added"}, ""},
 
-	// Transactions, told by their shape; and what cannot be judged.
+	// Transactions, told by their shape.
 	{"txn-by-shape.edn", "--model multi-register", broken, nil, ""},
 	{"elle-rw-register.edn", "--model multi-register", broken, nil, ""},
 	{"elle-no-function.edn", "--model multi-register", broken, []string{"[r x nothing]"}, ""},
-	{"list-append.edn", "--model multi-register", refused, []string{"[:append 1 1]", "cannot be judged yet"}, ""},
-	{"queue.edn", "--model register", refused, []string{`"enqueue"`, "a queue", "cannot judge yet"}, ""},
+	{"list-append.edn", "--model multi-register", refused, []string{"try --model txn"}, ""},
+	{"list-append.edn", "", broken, []string{"judged as --model txn", "T0 → T1 (rw)", "This is G2-item", "strict-snapshot-isolation"}, ""},
+	{"list-append.edn", "--model list-append --claims snapshot-isolation", held, nil, ""},
+	{"txn-by-shape.edn", "--model txn", broken, []string{"(real-time)"}, ""},
+	{"elle-completions.json", "--claims snapshot-isolation", broken, []string{"G-nonadjacent"}, ""},
+	{"elle-completions.json", "--claims strict-parallel-snapshot-isolation", held, nil, ""},
+	{"elle-stale-register.edn", "--claims session-serializable", held, nil, ""},
+	{"elle-stale-register.edn", "--claims serializable --assume linearizable-keys", broken, []string{"linearizable-keys"}, ""},
+	{"elle-stale-register.edn", "--assume linear", refused, []string{"unknown assumption"}, ""},
+
+	// Queues, logs, identifiers and broadcasts.
+	{"queue.edn", "--model register", refused, []string{"the wrong model"}, ""},
+	{"queue.edn", "--model queue", broken, nil, ""},
+	{"drain-reordered.edn", "--model queue", broken, nil, ""},
+	{"drain-reordered.edn", "", held, []string{"say --model queue"}, ""},
+	{"drain-reordered.edn", "--model total-queue", held, nil, ""},
+	{"drain-lost.edn", "--model total-queue", broken, nil, ""},
+	{"drain-unknown.edn", "--model queue", held, nil, ""},
+	{"maelstrom-kafka.edn", "--model log", held, nil, ""},
+	{"kafka-skip.edn", "--model kafka", broken, nil, ""},
+	{"maelstrom-unique-ids.edn", "--model unique-ids", broken, nil, ""},
+	{"maelstrom-broadcast.edn", "--model broadcast", held, nil, ""},
+	{"maelstrom-broadcast.edn", "--model set", broken, nil, ""},
+
+	// Operations of Porcupine.
+	{"porcupine-kv.json", "--model kv", broken, []string{`process 1 appended "b"`}, ""},
+	{"porcupine-kv.json", "", refused, []string{"fit --model kv"}, ""},
+	{"etcd-robustness.json", "--model register", refused, []string{"try --model etcd"}, ""},
+	{"etcd-robustness.json", "", broken, []string{"the revision went back from 7 to 6"}, ""},
+	{"etcd-report", "--witness", held, []string{`put(k, "2")`}, ""},
+	{"etcd-report", "--model etcd", held, nil, ""},
+	{"etcd-report/client-2/operations.json", "", unknown, []string{"give the directory"}, ""},
 
 	{"jepsen-0.3.edn", "--model cas-register", held, nil, ""},
 	{"knossos.edn", "--model cas-register --initial 0", broken, nil, ""},

@@ -32,14 +32,21 @@ import (
 
 const checkHelp = `Judge histories that were recorded elsewhere, or by an earlier run.
 
-The files may be assay's own (history.assay or JSON), the EDN of Jepsen or Knossos,
-or Jepsen's text histories and logs; the format is recognised from the content. A run
-directory, or one of Jepsen's store, stands for the history in it, and "-" for
+The files may be assay's own (history.assay or JSON), the EDN of Jepsen, Elle,
+Maelstrom or Knossos, Jepsen's text histories and logs, or Porcupine's operations
+as JSON; the format is recognised from the content. A run directory, one of
+Jepsen's store or a report of etcd's robustness tests stands for the history in
+it, and "-" for
 standard input. For each file one line is printed: FILE: held|broken|unknown.
 The worst of them is the exit status. With --claims there is a line for each
 claim below it. Without, a run directory is judged by what its run was judged by,
 with a line for each claim that did not hold. With --model, which says what a
 history is of, any history is judged by whether it is linearizable.
+
+Transactions (--model txn) are judged by strict-serializable, and the strongest
+level that they do not refute is named. They need no --model, nor do logs, unique
+identifiers and reports of etcd. It also takes the names list-append, rw-register,
+kafka, broadcast and total-queue.
 
 Of a history that is broken, -v tells the smallest violation: operations none of
 which can be left out. --json has them too, and --out keeps them as a history of
@@ -63,13 +70,14 @@ Claims for --claims:
 
 func (p *Program) checkCommand() *cobra.Command {
 	k := check{subjects: p.Subjects}
-	var failedCAS, nilRead, memory, claimed string
+	var failedCAS, nilRead, memory, claimed, assumed string
 	c := &cobra.Command{
 		Use:   "check FILE…",
 		Short: "judge recorded histories",
 		Long:  fmt.Sprintf(checkHelp, claimHelp()),
 		Example: `  assay check --model cas-register --failed-cas observed etcd_000.log
   assay check --model kv -v history.edn
+  assay check --model txn --claims snapshot-isolation -v history.edn
   assay check --model register --out results/checked history.jsonl
   assay check --model register results/runs/abd-1/history.assay
   assay check results/runs/sim-abd-kill-1
@@ -77,6 +85,10 @@ func (p *Program) checkCommand() *cobra.Command {
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, files []string) error {
 			k.opts.FailedCAS, k.opts.NilRead = checkers.FailedCAS(failedCAS), checkers.NilRead(nilRead)
+			k.opts.Assume = parseAssumptions(assumed)
+			if err := translateModel(c.Flags()); err != nil {
+				return err
+			}
 			if err := k.opts.Validate(); err != nil {
 				return err
 			}
@@ -91,7 +103,7 @@ func (p *Program) checkCommand() *cobra.Command {
 				return err
 			}
 			k.budget.Memory = bytes
-			k.claims, k.listed = []checkers.Claim{checkers.Linearizable}, claimed != ""
+			k.claims, k.listed = defaultClaims(k.opts.Model), claimed != ""
 			if k.listed {
 				if k.claims, err = checkers.ParseClaims(claimed, checkers.Claims()); err != nil {
 					return err
@@ -113,6 +125,7 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.IntVar(&k.opts.Permits, "permits", 0, "how many may hold a semaphore at a time (default 1)")
 	f.StringVar(&failedCAS, "failed-cas", string(checkers.DropFailedCAS), "what a failed compare-and-set tells: observed, dropped")
 	f.StringVar(&nilRead, "nil-read", string(checkers.NilAbsent), "what a read of nil tells: absent, any")
+	f.StringVar(&assumed, "assume", "", "what orders the versions of registers in transactions: "+strings.Join(checkers.Assumptions(), ", "))
 	importFlags(f, &k.how)
 	f.DurationVar(&k.budget.Time, "time", time.Minute, "how long one file may take before the answer is unknown; 0: no bound")
 	f.StringVar(&memory, "memory", "4GiB", "how much memory one file may take before the answer is unknown; 0: no bound")
@@ -135,6 +148,7 @@ type check struct {
 	of              *experiment.Spec // the run that is judged again; nil: the history is from elsewhere
 	record          results.Test     // of that run
 	listed          bool             // the claims were named
+	unnamed         bool             // nothing names the model or the claims
 	every           bool             // they are those that can be judged of the history
 	flags           []string         // that decide the verdict, as they were given
 	out             string
@@ -228,6 +242,11 @@ func (all *check) file(name string) (*results.Run, error) {
 	run, err := k.read(name)
 	if err != nil {
 		return nil, err
+	}
+	if k.unnamed {
+		if err := k.guess(name, run.History); err != nil {
+			return nil, err
+		}
 	}
 	if err := k.begin(run.History); err != nil {
 		return nil, err
@@ -438,6 +457,8 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 		printClaims(&b, width, all, k.verbose)
 	case len(all) > 1:
 		printClaims(&b, width, slices.DeleteFunc(slices.Clone(all), func(r checkers.Result) bool { return r.Verdict == checkers.Held }), false)
+	case all[0].Isolation != nil:
+		b.WriteString(words.Wrap(width, "  ", "    ", fmt.Sprintf("%s: %s", all[0].Claim, all[0].Reason)))
 	case k.verbose:
 		b.WriteString(words.Wrap(width, "  ", "  ", all[0].Reason))
 	}
@@ -460,7 +481,7 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 	if err := show(w, b.String()); err != nil {
 		return err
 	}
-	if !k.listed && !k.verbose && len(all) == 1 && all[0].Verdict == checkers.Unknown {
+	if !k.listed && !k.verbose && len(all) == 1 && all[0].Verdict == checkers.Unknown && all[0].Isolation == nil {
 		complain(fmt.Errorf("%s: %s", name, all[0].Reason))
 	}
 	return nil

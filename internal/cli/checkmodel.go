@@ -31,6 +31,9 @@ func (k *check) ofRun(name string) error {
 		k.of, opts = &spec, spec.Judging().Linearizable // a workload that names no model is of what its operations are
 	}
 	if k.opts.Model == "" {
+		if k.opts.Assume != nil {
+			opts.Assume = k.opts.Assume
+		}
 		k.opts, k.initial = opts, cmp.Or(k.initial, initial)
 		if earlier := run.Test.Replay; ok && !k.listed { // what is kept of this check has to be read alike
 			k.flags = slices.Concat(earlier[commandAt(earlier)+1:len(earlier)-1], k.flags)
@@ -56,6 +59,8 @@ func checkedBefore(t *results.Test) (opts checkers.Options, initial string, ok b
 				opts.NilRead = checkers.NilRead(word)
 			case "--permits":
 				opts.Permits, _ = strconv.Atoi(word) // that check has parsed it
+			case "--assume":
+				opts.Assume = parseAssumptions(word)
 			case "--initial":
 				initial = word
 			}
@@ -91,9 +96,7 @@ func (k *check) understand(name string) (check, error) {
 		if _, err := os.Stat(name); err != nil && name != "-" {
 			return one, err
 		}
-		if !k.listed {
-			return one, fmt.Errorf("%s: say what the history is of with --model (%s), or what to judge with --claims", name, strings.Join(checkers.Models(), ", "))
-		}
+		one.unnamed = !k.listed
 	}
 	if openmodel.Named(one.opts.Model) != nil {
 		one.how.Model = one.opts.Model

@@ -37,6 +37,7 @@ var completions = map[string]offer{
 	"claim":          {"", func(*subject.Subject) []string { return claimNames() }},
 	"world":          {"", experiment.Worlds},
 	"nightly world":  {",", experiment.Worlds},
+	"assume":         {",", func(*subject.Subject) []string { return checkers.Assumptions() }},
 	"model":          {"", func(*subject.Subject) []string { return checkers.Models() }},
 	"failed-cas":     {"", some(checkers.ObserveFailedCAS, checkers.DropFailedCAS)},
 	"nil-read":       {"", some(checkers.NilAbsent, checkers.NilAny)},

@@ -23,7 +23,8 @@ import (
 const convertHelp = `Write a history in another format.
 
 The formats are assay (our own), jsonl (JSON lines) and edn (Jepsen's); log,
-Jepsen's text log, can be read only. What IN is in is recognised from its
+Jepsen's text log, and porcupine, its operations as JSON, can be read only.
+What IN is in is recognised from its
 content, and OUT's format from the end of its name; --from and --to say it
 otherwise. A run directory, or one of Jepsen's store, stands for the history in it,
 and "-" for standard input or output.
@@ -79,7 +80,7 @@ func convertCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar((*string)(&how.Format), "from", "", "the format of IN: assay, jsonl, edn, log (default: as its content says)")
+	f.StringVar((*string)(&how.Format), "from", "", "the format of IN: assay, jsonl, edn, log, porcupine (default: as its content says)")
 	f.StringVar(&to, "to", "", "the format of OUT: assay, jsonl, edn (default: as its name says)")
 	importFlags(f, &how)
 	f.BoolVar(&force, "force", false, "replace OUT if it is there")
@@ -104,9 +105,10 @@ func importFrom(name string, how exchange.Importer) (*history.History, error) {
 	if name == "-" {
 		return how.Import(os.Stdin, name)
 	}
-	name, err := historyFile(name)
-	if err != nil {
-		return nil, err
+	if dir, ok := openRun(name); ok {
+		name = dir.HistoryPath()
+	} else if info, err := os.Stat(name); err == nil && info.IsDir() {
+		return how.ImportDir(name)
 	}
 	f, err := os.Open(name)
 	if err != nil {

@@ -6,6 +6,7 @@
 //	levels.go     sets, lists and counters, by what was seen
 //	bounds.go     counters and banks, by the sums that are possible
 //	../monitor    queues, stacks, logs and other structures
+//	revisions.go  reports of etcd, by their revisions
 //	necessary.go  what every right history keeps, whatever is unknown
 //	sweep.go      a search in the order of time, for everything else
 //	dive.go       before it, for users' models, a search for one order by their hints
@@ -29,6 +30,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/etcdreport"
 	"github.com/assay-chaos/assay/internal/words"
 )
 
@@ -64,6 +66,9 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 	if len(h.Ops) == 0 {
 		res.Reason = "there are no operations"
 		return res
+	}
+	if m.Name == etcdreport.Model {
+		return checkRevisions(h, b)
 	}
 	deadline := deadlineOf(b)
 	parts := split(h, m)

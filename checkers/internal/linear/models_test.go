@@ -74,7 +74,7 @@ func TestRegisterModels(t *testing.T) {
 
 func TestModelsAreListed(t *testing.T) {
 	require.Equal(t, []string{"register", "cas-register", "kv", "multi-register", "mutex", "set", "list", "counter", "bank",
-		"queue", "stack", "priority-queue", "multiset", "log", "unique-ids", "semaphore", "max-register", "txn"}, verdict.Models())
+		"queue", "stack", "priority-queue", "multiset", "log", "unique-ids", "semaphore", "max-register", "txn", "etcd"}, verdict.Models())
 	for _, name := range verdict.Models() {
 		m, err := models.ModelFor(&history.History{}, verdict.Options{Model: name})
 		if name == verdict.ModelTxn {

@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/etcdreport"
 	"github.com/assay-chaos/assay/internal/words"
 )
 
@@ -55,7 +56,7 @@ var ErrDisputed = errors.New("assay's search finds no order of some operations, 
 // has a second for it, and what it cannot decide it does not dispute.
 func Disputed(h *history.History, opts verdict.Options) bool {
 	m, err := models.ModelFor(h, opts)
-	if err != nil || view.SeveralValues(h) {
+	if err != nil || view.SeveralValues(h) || m.Name == etcdreport.Model { // whose steps do not know past revisions
 		return false
 	}
 	deadline := time.Now().Add(time.Second)

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/etcdreport"
 )
 
 // Witness returns a linearization of a history, as places in History.Ops: all operations that
@@ -69,6 +70,9 @@ func (w *witness) of(v view.View) ([]int, error) {
 	steps, err := models.Prepare(w.h, v, w.m, w.opts)
 	if err != nil {
 		return nil, err
+	}
+	if w.m.Name == etcdreport.Model {
+		return w.byRevisions(steps)
 	}
 	if order := w.suggested(v, steps); w.replay(steps, order) == nil {
 		return order, nil

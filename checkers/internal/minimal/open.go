@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/etcdreport"
 )
 
 // coreWork is how many configurations a search for a core may continue beyond those of the
@@ -17,6 +18,9 @@ const coreWork = 40_000
 // core reduces a violation by open operations; [linear.Core] has the argument. For other claims
 // than linearizability there is none.
 func (m *minimizer) core(r verdict.Result) (Minimal, error) {
+	if m.in.History.Model == etcdreport.Model && r.Claim == verdict.Linearizable {
+		return m.confirm(m.named, r) // its checker names a part that is broken by itself
+	}
 	model, err := models.ModelFor(m.in.History, m.opts.Options)
 	if err != nil || !model.Open() || r.Claim != verdict.Linearizable || len(m.named) != 1 {
 		return Minimal{}, fmt.Errorf("%s: %w", r.Claim, ErrNotMinimizable)

@@ -34,6 +34,8 @@ type builder struct {
 	accounts foreign.Names
 	nemeses  []nemesisEvent
 	own      ownLines
+	txns     transactions
+	batches  batches
 	texts    map[string]history.Value // of open operations, instead of values
 	// lists are what reads saw that turned out to be reads of all, by operation;
 	// collections are the keys of those, with the first that was seen there.
@@ -62,6 +64,8 @@ func newBuilder(to *history.Sink, how foreign.Reading, ties bool) *builder {
 		h:           &history.History{Errors: []string{""}, Model: how.Model},
 		texts:       make(map[string]history.Value),
 		to:          to,
+		txns:        transactions{isList: make(map[int32]bool)},
+		batches:     batches{consumers: make(map[int32]*consumer)},
 		how:         how,
 		clock:       foreign.NewClock(how, ties),
 		open:        make(map[int32]pending),
@@ -77,6 +81,9 @@ func (b *builder) build(from foreign.Source) (h *history.History, line int, err 
 	for {
 		d, err := from.Next()
 		if err == io.EOF {
+			if line, err := b.endBatches(); err != nil {
+				return nil, line, err
+			}
 			if line, err := b.oneKind(); err != nil {
 				return nil, line, err
 			}
@@ -109,6 +116,9 @@ func (b *builder) add(d foreign.Datum) error {
 	if err != nil {
 		return err
 	}
+	if e.Anonymous && !isTxn(e.Value) {
+		return foreign.NoProcess(d)
+	}
 	if b.own.ended {
 		return errors.New("an event after the end")
 	}
@@ -131,8 +141,12 @@ func (b *builder) add(d foreign.Datum) error {
 		b.nemeses = append(b.nemeses, nemesisEvent{at: at, typ: e.Type, f: e.Fault, value: e.Value})
 		return nil
 	}
+	b.batches.alone++
 	switch e.Type {
 	case "invoke":
+		if b.txns.idle != nil {
+			return errors.New("an invocation, but the first transaction has none: give one to all or to none")
+		}
 		return b.invoke(e, at)
 	case "ok":
 		return b.complete(e, history.OK, at)
@@ -181,6 +195,9 @@ func (b *builder) history() (*history.History, error) {
 			}
 		}
 	}
+	for _, t := range h.Txns {
+		b.readsOfLists(t)
+	}
 	h.Faults = append(h.Faults, faultsOf(b.nemeses, len(h.Faults))...)
 	if h.Model == "" {
 		h.Texts = b.values.List
@@ -193,14 +210,14 @@ func (b *builder) history() (*history.History, error) {
 }
 
 // emit takes an operation that was invoked or has completed.
-func (b *builder) emit(id int, done bool, op history.Op) error {
+func (b *builder) emit(p pending, done bool) error {
 	switch {
 	case b.to != nil:
-		return b.to.Event(&history.Event{ID: id, Done: done, Op: op})
+		return b.to.Event(&history.Event{ID: p.id, Done: done, Op: p.op, Txn: b.readsOfLists(p.txn)})
 	case done:
-		b.h.Ops[id] = op
+		b.h.Ops[p.id] = p.op
 	default:
-		b.h.Ops = append(b.h.Ops, op)
+		b.h.Ops = append(b.h.Ops, p.op)
 	}
 	return nil
 }
@@ -227,17 +244,14 @@ var functions = map[string]history.F{
 	"write": history.Write, "put": history.Write, "w": history.Write,
 	"cas": history.CAS, "delete": history.Delete, "append": history.Append, "txn": history.Transact,
 	"acquire": history.Acquire, "release": history.Release,
-	"add": history.Add, "read-all": history.ReadAll, "transfer": history.Transfer,
+	"add": history.Add, "read-all": history.ReadAll, "transfer": history.Transfer, "broadcast": history.Add,
+	"enqueue": history.Enqueue, "dequeue": history.Dequeue, "push": history.Push, "pop": history.Pop,
+	"send": history.Send, "poll": history.Poll, "generate": history.Generate, "raise": history.Raise,
 }
 
 // functionNames lists them for messages.
-const functionNames = "read, write, cas, delete, append, get, put, txn, acquire, release, add, read-all and transfer"
-
-// unjudged are functions of workloads that there is no model for.
-var unjudged = map[string]string{
-	"enqueue": "a queue", "dequeue": "a queue", "drain": "a queue", "send": "a log", "poll": "a log", "subscribe": "a log",
-	"assign": "a log", "generate": "unique identifiers", "broadcast": "a broadcast", "echo": "an echo",
-}
+const functionNames = "read, write, cas, delete, append, get, put, txn, acquire, release, add, read-all, transfer, " +
+	"broadcast, enqueue, dequeue, drain, push, pop, send, poll, generate and raise"
 
 // function returns what an event does: by the shape of its value if that is a
 // transaction's, whatever the file calls it, else by its name.
@@ -252,9 +266,6 @@ func function(e *foreign.Event) (history.F, error) {
 	if f, ok := functions[e.F]; ok {
 		return f, nil
 	}
-	if what, ok := unjudged[e.F]; ok {
-		return 0, fmt.Errorf("%q is of a workload (%s) that assay cannot judge yet", e.F, what)
-	}
 	return 0, fmt.Errorf("unknown function %q; there are %s", foreign.Short(e.F), functionNames)
 }
 
@@ -265,6 +276,9 @@ func (b *builder) invoke(e foreign.Event, at int64) error {
 	}
 	if err := b.split(&e, true); err != nil {
 		return err
+	}
+	if b.h.Model == "" && isBatch(&e) {
+		return b.invokeBatch(e, at)
 	}
 	f, err := b.function(&e)
 	if err != nil {
@@ -284,7 +298,7 @@ func (b *builder) invoke(e foreign.Event, at int64) error {
 	}
 	b.ops++
 	b.open[e.Process] = p
-	return b.emit(p.id, false, p.op)
+	return b.emit(p, false)
 }
 
 // placeOf returns the key on which it matters what came first. Transactions reach the
@@ -300,8 +314,12 @@ func placeOf(f history.F, key int32, apart foreign.Datum) int32 {
 // arguments sets what the operation is asked to do.
 func (b *builder) arguments(p *pending, e foreign.Event) (err error) {
 	switch p.op.F {
-	case history.Write, history.Add:
+	case history.Write, history.Add, history.Enqueue, history.Push:
 		p.op.Arg, err = b.written(e.Value)
+	case history.Send, history.Raise:
+		p.op.Arg, err = numberOf(p.op.F, e.Value)
+	case history.Poll:
+		p.op.Arg, p.op.Arg2, err = pollArguments(e.Value)
 	case history.CAS:
 		p.op.Arg, p.op.Arg2, err = b.pair(e.Value)
 	case history.Transfer:
@@ -325,6 +343,11 @@ func (b *builder) arguments(p *pending, e foreign.Event) (err error) {
 }
 
 func (b *builder) complete(e foreign.Event, outcome history.Outcome, at int64) error {
+	if len(b.open) == 0 {
+		if err := b.uninvoked(&e, at); err != nil {
+			return err
+		}
+	}
 	p, ok := b.open[e.Process]
 	if !ok {
 		return b.unpaired(e, fmt.Errorf("process %d completes %s, but has invoked nothing", e.Process, foreign.Short(e.F)))
@@ -348,6 +371,9 @@ func (b *builder) complete(e foreign.Event, outcome history.Outcome, at int64) e
 	if err := b.clock.Agrees(&e, placeOf(p.op.F, p.op.Key, p.apart), false, binds(&p.op)); err != nil {
 		return err
 	}
+	if p.op.F == 0 {
+		return b.completeBatch(e, p)
+	}
 	b.reason(&e, p, outcome)
 	var err error
 	if p.op.Out, err = b.output(e, p, outcome); err != nil {
@@ -364,7 +390,10 @@ func (b *builder) complete(e foreign.Event, outcome history.Outcome, at int64) e
 	}
 	p.op.Err, _ = b.h.AddError(b.errors, e.Err)
 	delete(b.open, e.Process)
-	return b.emit(p.id, true, p.op)
+	if p.op.F == history.Transact && outcome == history.OK && p.op.Out != p.op.Arg {
+		p.txn = b.txns.last
+	}
+	return b.emit(p, true)
 }
 
 // unpaired returns the error of an event that has no other half where it stands, unless an :index
@@ -386,7 +415,7 @@ func (b *builder) reason(e *foreign.Event, p pending, outcome history.Outcome) {
 	}
 	switch said := e.Value; {
 	case e.Err != "" || said.IsNil() || p.op.F == history.Transact:
-	case p.op.F.ReadOnly() || said.Kind == foreign.KindKeyword || !said.Equal(p.asked):
+	case p.op.F.ReadOnly() && p.op.F != history.Poll || said.Kind == foreign.KindKeyword || !said.Equal(p.asked):
 		if e.Err = said.Text; e.Err == "" {
 			e.Err = said.String()
 		}
@@ -406,7 +435,7 @@ func (b *builder) output(e foreign.Event, p pending, outcome history.Outcome) (h
 	if outcome != history.OK {
 		return history.Nil, nil
 	}
-	if p.op.F.ReadOnly() && e.Value.Kind == foreign.KindAbsent && p.op.F != history.Transact {
+	if (p.op.F.ReadOnly() || p.op.F.Removes()) && e.Value.Kind == foreign.KindAbsent {
 		return history.Nil, fmt.Errorf("a %s that is ok has no value, so nobody knows what it read: write it as \"value\", and null or nil if it found nothing", p.f)
 	}
 	switch p.op.F {
@@ -429,7 +458,15 @@ func (b *builder) output(e foreign.Event, p pending, outcome history.Outcome) (h
 		return b.list(e.Value)
 	case history.Transact:
 		return b.answer(e, p)
-	case history.Write, history.CAS, history.Append, history.Add, history.Transfer:
+	case history.Dequeue, history.Pop:
+		return b.value(e.Value)
+	case history.Generate:
+		return b.identifier(e.Value)
+	case history.Send:
+		return offsetOf(e.Value, p.op.Arg)
+	case history.Poll:
+		return b.records(e.Value)
+	case history.Write, history.CAS, history.Append, history.Add, history.Transfer, history.Enqueue, history.Push, history.Raise:
 		return history.Nil, b.echo(e, p)
 	}
 	return history.Nil, nil
@@ -529,7 +566,8 @@ func looksLikeTuple(e *foreign.Event) bool {
 		return false
 	}
 	switch functions[e.F] {
-	case history.Read, history.Write, history.Add, history.Append, history.Transfer, history.Acquire, history.Release, history.Delete:
+	case history.Read, history.Write, history.Add, history.Append, history.Transfer, history.Acquire, history.Release, history.Delete,
+		history.Enqueue, history.Dequeue, history.Push, history.Pop, history.Generate, history.Raise:
 		return true
 	case history.CAS:
 		return second.Kind == foreign.KindList

@@ -1,5 +1,6 @@
 // Package exchange reads and writes histories as other tools do: JSON lines, the EDN of
-// Jepsen and Knossos, and Jepsen's text logs.
+// Jepsen, Elle and Knossos, Jepsen's text logs, and the operations of Porcupine and of etcd's
+// robustness tests.
 //
 // [Import] reads a history in any of them, and recognises which by its content; an
 // [Importer] has the options, and reads one that does not fit in memory. [Export] writes
@@ -31,6 +32,8 @@ const (
 	JSONL Format = "jsonl" // JSON lines, see docs/history.md; nothing is lost
 	EDN   Format = "edn"   // Jepsen's and Knossos'; see Lost
 	Log   Format = "log"   // Jepsen's text log; it can only be read
+	// Porcupine is porcupine.Operation as JSON, also of etcd's robustness tests; it can only be read.
+	Porcupine Format = "porcupine"
 )
 
 // FormatOf returns the format that the extension of a file's name stands for, and false if
@@ -45,7 +48,7 @@ func FormatOf(name string) (Format, bool) {
 }
 
 func unknownFormat(f Format) error {
-	return words.Unknown("format", string(f), []string{string(Assay), string(JSONL), string(EDN), string(Log)})
+	return words.Unknown("format", string(f), []string{string(Assay), string(JSONL), string(EDN), string(Log), string(Porcupine)})
 }
 
 // InStore returns the path of the history in a directory of Jepsen's store, as Jepsen and
@@ -64,6 +67,8 @@ func Export(w io.Writer, h *history.History, f Format) error {
 		write, name = writeEDN, "EDN"
 	case Log:
 		return fmt.Errorf("histories are not written as Jepsen's text log; write %s", EDN)
+	case Porcupine:
+		return fmt.Errorf("histories are not written as Porcupine's operations; write %s", JSONL)
 	default:
 		return unknownFormat(f)
 	}

@@ -39,8 +39,9 @@ func exportable(h *history.History) error {
 
 // exporter makes data of operations.
 type exporter struct {
-	h     *history.History
-	event []foreign.Datum // names and values of the event at hand
+	h        *history.History
+	event    []foreign.Datum // names and values of the event at hand
+	appended []bool          // by key: a transaction appends to it
 }
 
 func (x *exporter) field(name string, value foreign.Datum) {
@@ -78,27 +79,23 @@ func (x *exporter) of(o *history.Op, returned bool) foreign.Datum {
 	switch {
 	case o.F.Open():
 		return x.openValue(o, returned)
-	case o.F == history.Read && returned:
+	case (o.F == history.Read || o.F.Removes() || o.F == history.Generate) && returned:
 		return x.value(o.Out)
 	case o.F == history.ReadAll && returned && o.Out != history.Nil:
 		return x.list(x.h.Lists[o.Out])
-	case o.F == history.Write || o.F == history.Append || o.F == history.Add:
+	case o.F == history.Write || o.F == history.Append || o.F == history.Add || o.F.Inserts() || o.F == history.Raise:
 		return x.value(o.Arg)
 	case o.F == history.CAS:
 		return list(x.value(o.Arg), x.value(o.Arg2))
+	case o.F == history.Send || o.F == history.Poll:
+		return x.ofLog(o, returned && o.Outcome == history.OK)
+	case o.F == history.Transact && returned && o.Out != history.Nil:
+		return x.txn(x.h.Txns[o.Out], true)
+	case o.F == history.Transact:
+		return x.txn(x.h.Txns[o.Arg], false)
 	case o.F == history.Transfer:
 		from, to := o.Accounts()
 		return list(named(x.h.Accounts, from), named(x.h.Accounts, to), x.value(o.Arg2))
-	case o.F == history.Transact:
-		t := o.Arg
-		if returned && o.Out != history.Nil {
-			t = o.Out
-		}
-		parts := list()
-		for _, m := range x.h.Txns[t] {
-			parts.Items = append(parts.Items, list(keyword(m.F.String()), text(x.h.KeyName(m.Key)), x.value(m.Value)))
-		}
-		return parts
 	}
 	return foreign.Datum{Kind: foreign.KindNil}
 }
@@ -320,7 +317,7 @@ func (x *exporter) jsonOp(m moment) {
 		}
 		return
 	}
-	if o.Outcome == history.OK && (o.F.ReadOnly() || o.F.Open() || o.F == history.Transact) {
+	if o.Outcome == history.OK && answers(o.F) {
 		x.field("value", x.of(o, true))
 	}
 	x.seen(o)

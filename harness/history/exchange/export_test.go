@@ -170,7 +170,7 @@ func facts(h *history.History) []fact {
 			if o.Out != history.Nil {
 				f.to = sayTxn(h, say, o.Out)
 			}
-		case o.F == history.ReadAll && o.Out != history.Nil:
+		case o.F.ReturnsList() && o.Out != history.Nil:
 			for _, v := range h.Lists[o.Out] {
 				f.to += say(v) + "; "
 			}
@@ -405,7 +405,7 @@ func FuzzImport(f *testing.F) {
 	} {
 		f.Add([]byte(s))
 	}
-	forms, err := filepath.Glob("../testdata/forms/*")
+	forms, err := filepath.Glob("../testdata/forms/*.*")
 	require.NoError(f, err)
 	for _, name := range forms {
 		b, err := os.ReadFile(name)

@@ -202,7 +202,7 @@ func TestLogs(t *testing.T) {
 
 // Every form that people have is read the same a byte at a time, and from memory.
 func TestFormsFromPipes(t *testing.T) {
-	files, err := filepath.Glob("../testdata/forms/*")
+	files, err := filepath.Glob("../testdata/forms/*.*")
 	require.NoError(t, err)
 	for _, f := range files {
 		b, err := os.ReadFile(f)

@@ -70,13 +70,15 @@ type Importer struct {
 func Import(r io.Reader, name string) (*history.History, error) { return Importer{}.Import(r, name) }
 
 // ImportFile reads a history from a file, as [Import] does.
-func ImportFile(path string) (*history.History, error) {
+func ImportFile(path string) (*history.History, error) { return Importer{}.importFile(path) }
+
+func (im Importer) importFile(path string) (*history.History, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("import history: %w", err)
 	}
 	defer f.Close()
-	return Import(f, path)
+	return im.Import(f, path)
 }
 
 // Import reads a history, as the function does.
@@ -152,6 +154,14 @@ func (im Importer) read(r *bufio.Reader, how foreign.Reading, to *history.Sink) 
 	case f == Assay:
 		h, err := history.Decode(r)
 		return h, 1, err
+	case f == Porcupine && to != nil:
+		return nil, 1, foreign.Again{How: how}
+	case f == Porcupine:
+		calls, line, err := readCalls(foreign.Open(foreign.JSON, r), how.Model)
+		if err != nil {
+			return nil, line, err
+		}
+		return buildCalls(calls, how)
 	}
 	from := foreign.Open(foreign.Notation(f), r)
 	if from == nil {
@@ -181,5 +191,8 @@ func detectFormat(head []byte) (f Format, line int, err error) {
 		return Assay, 1, nil
 	}
 	n, line, err := foreign.Detect(head)
+	if n == foreign.JSON && ofPorcupine(head) {
+		return Porcupine, line, nil
+	}
 	return Format(n), line, err
 }

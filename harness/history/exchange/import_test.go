@@ -232,7 +232,7 @@ func TestImportHostile(t *testing.T) {
 		{"cas of three", "{:process 0 :type :invoke :f :cas :value [1 2 3]}", 1, "cas needs two values"},
 		{"append of a number", "{:process 0 :type :invoke :f :append :value 1}", 1, "append needs a text"},
 		{"read of a list of lists", "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value [1 [2]]}", 2, "[2] is no value"},
-		{"bad transaction", "{:process 0 :type :invoke :f :txn :value [[:append :x 1]]}", 1, "transactions over lists cannot be judged yet"},
+		{"bad transaction", "{:process 0 :type :invoke :f :txn :value [[:cas :x 1]]}", 1, "a read, a write or an append"},
 		{"another transaction", "{:process 0 :type :invoke :f :txn :value [[:read :x nil]]}{:process 0 :type :ok :f :txn :value [[:read :y 1]]}", 1, "not the one of line 1"},
 		{"unknown answer", "{:process 0 :type :invoke :f :txn :value [[:read :x nil]]}{:process 0 :type :ok :f :txn}", 1, "nobody knows what it read"},
 		{"keyword of nothing", "{: 1}", 1, "no process"},

@@ -3,8 +3,8 @@ package exchange
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
@@ -170,6 +170,19 @@ func (b *builder) balances(d foreign.Datum) (history.List, error) {
 	return l, nil
 }
 
+// elements appends the values of a list or a set.
+func (b *builder) elements(l history.List, d foreign.Datum) (history.List, error) {
+	l = slices.Grow(l, len(d.Items))
+	for _, item := range d.Items {
+		v, err := b.value(item)
+		if err != nil {
+			return nil, err
+		}
+		l = append(l, v)
+	}
+	return l, nil
+}
+
 // list records the values that were seen together, Nil if there was nothing.
 func (b *builder) list(d foreign.Datum) (history.Value, error) {
 	if d.IsNil() {
@@ -181,11 +194,7 @@ func (b *builder) list(d foreign.Datum) (history.Value, error) {
 	case foreign.KindMap:
 		l, err = b.balances(d)
 	case foreign.KindList, foreign.KindSet:
-		for i := 0; i < len(d.Items) && err == nil; i++ {
-			var v history.Value
-			v, err = b.value(d.Items[i])
-			l = append(l, v)
-		}
+		l, err = b.elements(l, d)
 	default:
 		err = fmt.Errorf("read-all sees a list like [1 2], not %v", d)
 	}
@@ -194,102 +203,4 @@ func (b *builder) list(d foreign.Datum) (history.Value, error) {
 	}
 	b.h.Lists = append(b.h.Lists, l)
 	return history.Value(len(b.h.Lists) - 1), nil
-}
-
-// isTxn reports whether a value is a list of [function key value], so a transaction.
-func isTxn(d foreign.Datum) bool {
-	if d.Kind != foreign.KindList || len(d.Items) == 0 {
-		return false
-	}
-	for _, m := range d.Items {
-		if m.Kind != foreign.KindList || len(m.Items) != 3 {
-			return false
-		}
-		switch f, _ := m.Items[0].Word(); functions[strings.ToLower(f)] {
-		case history.Read, history.Write, history.Append:
-		default:
-			return false
-		}
-	}
-	return true
-}
-
-func (b *builder) txn(e foreign.Event) (history.Txn, error) {
-	d := e.Value
-	if d.Kind != foreign.KindList {
-		return nil, fmt.Errorf("a txn is a list like [[:read :x nil] [:write :y 2]], not %v", d)
-	}
-	t := make(history.Txn, 0, len(d.Items))
-	for _, item := range d.Items {
-		m, err := b.mop(item, e)
-		if err != nil {
-			return nil, err
-		}
-		t = append(t, m)
-	}
-	return t, nil
-}
-
-// mop reads one part of a transaction.
-func (b *builder) mop(d foreign.Datum, e foreign.Event) (m history.Mop, err error) {
-	if d.Kind != foreign.KindList || len(d.Items) != 3 {
-		return m, fmt.Errorf("a part of a txn is a list like [:write :y 2], not %v", d)
-	}
-	word, _ := d.Items[0].Word()
-	m.F = functions[strings.ToLower(word)]
-	seen := d.Items[2]
-	switch {
-	case m.F == history.Append || m.F == history.Read && (seen.Kind == foreign.KindList || seen.Kind == foreign.KindSet):
-		return m, fmt.Errorf("%v: transactions over lists cannot be judged yet, only such that read and write registers, [:r key value] and [:w key value]", d)
-	case m.F != history.Read && m.F != history.Write:
-		return m, fmt.Errorf("a part of a txn is a read or a write, not %v", d.Items[0])
-	}
-	if m.Key, err = b.registerOf(d.Items[1], e); err != nil {
-		return m, err
-	}
-	if m.F == history.Write {
-		m.Value, err = b.written(seen)
-	} else {
-		m.Value, err = b.value(seen)
-	}
-	return m, err
-}
-
-// registerOf numbers a key of a transaction. Where there are independent keys each
-// has registers of its own.
-func (b *builder) registerOf(d foreign.Datum, e foreign.Event) (int32, error) {
-	if _, ok := d.Scalar(); e.Apart.IsNil() || !ok {
-		return b.key(d)
-	}
-	return b.keyNamed(foreign.KindOther, e.Apart.String()+" "+d.String()), nil
-}
-
-func (b *builder) recordTxn(t history.Txn) history.Value {
-	b.h.Txns = append(b.h.Txns, t)
-	return history.Value(len(b.h.Txns) - 1)
-}
-
-// answer returns the transaction with its reads filled in.
-func (b *builder) answer(e foreign.Event, p pending) (history.Value, error) {
-	if e.Value.IsNil() {
-		for _, m := range p.txn {
-			if m.F == history.Read {
-				return history.Nil, errors.New("a txn that is ok has no value, so nobody knows what it read")
-			}
-		}
-		return p.op.Arg, nil
-	}
-	e.Apart = p.apart
-	t, err := b.txn(e)
-	if err != nil {
-		return history.Nil, err
-	}
-	same := len(t) == len(p.txn)
-	for i := 0; same && i < len(t); i++ {
-		same = t[i].F == p.txn[i].F && t[i].Key == p.txn[i].Key && (t[i].F == history.Read || t[i].Value == p.txn[i].Value)
-	}
-	if !same {
-		return history.Nil, fmt.Errorf("process %d completes a txn that is not the one of line %d", e.Process, p.line)
-	}
-	return b.recordTxn(t), nil
 }

@@ -42,6 +42,9 @@ func nextValue(tokens *json.Decoder) Datum {
 // JSON returns any datum as JSON: keywords and the keys of maps as strings, sets as lists. It
 // is an error if JSON has no such value.
 func (d Datum) JSON() (string, error) {
+	if d.Kind == KindJSON {
+		return d.Text, nil
+	}
 	plain, ok := d.forJSON()
 	text := JSON.Append(nil, plain)
 	if !ok || !json.Valid(text) {

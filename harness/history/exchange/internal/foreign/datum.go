@@ -25,6 +25,7 @@ const (
 	KindMap     // keys and values in turn
 	KindOther   // of no use in a history; text as written
 	KindGarbled // a string that is no text: two such could be taken for equal
+	KindJSON    // any value, as a text of JSON that need not be taken apart
 )
 
 // noNumber is the number by which histories mean that there is none.
@@ -68,6 +69,31 @@ func (d Datum) String() string {
 		return "{" + someOf(d.Items, 6, " ") + "}"
 	}
 	return Short(d.Text)
+}
+
+// Canonical returns the whole datum as a text that equal data share, whatever the order of
+// their maps and sets.
+func (d Datum) Canonical() string {
+	var parts []string
+	for i, item := range d.Items {
+		if d.Kind == KindMap && i%2 == 1 {
+			parts[i/2] += " " + item.Canonical()
+		} else {
+			parts = append(parts, item.Canonical())
+		}
+	}
+	switch d.Kind {
+	case KindList:
+		return "[" + strings.Join(parts, " ") + "]"
+	case KindSet, KindMap:
+		slices.Sort(parts)
+		return "{" + strings.Join(parts, ", ") + "}"
+	case KindText, KindGarbled:
+		return strconv.Quote(d.Text)
+	case KindKeyword:
+		return ":" + d.Text
+	}
+	return cmp.Or(d.Text, d.String())
 }
 
 func someOf(items []Datum, most int, sep string) string {

@@ -124,5 +124,5 @@ func InStore(dir string) (path string, err error) {
 	if _, err := os.Stat(filepath.Join(dir, "latest")); err == nil {
 		return "", fmt.Errorf("%s holds several tests of Jepsen: give the directory of one, such as %s", dir, filepath.Join(dir, "latest"))
 	}
-	return "", fmt.Errorf("%s holds no history: neither a run of assay nor any of Jepsen's files %s", dir, strings.Join(inStore, ", "))
+	return "", fmt.Errorf("%s holds no history: neither a run of assay, nor etcd's client-*/operations.json, nor any of Jepsen's files %s", dir, strings.Join(inStore, ", "))
 }

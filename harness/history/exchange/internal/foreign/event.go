@@ -14,24 +14,26 @@ import (
 // does not (the node, the error, everything that a tool or a test adds) may have any
 // form, and never refuses a file.
 type Event struct {
-	Line    int
-	Process int32
-	Name    string // of a process that has no number
-	Type    string // invoke, ok, fail or info
-	F       string
-	Kind    string // F as it is written
-	Query   bool   // it is marked as read-only, in a history of a user's model
-	Key     Datum
-	Apart   Datum // the key where it is one of Jepsen's independent keys
-	Value   Datum
-	Seen    Datum // what a failed compare-and-set saw
-	Refused Datum // the same where that is no value, or is not known
-	Err     string
-	Node    Datum
-	Server  Datum // who carried it out
-	Order   Stamp
-	Nemesis bool  // no operation; process means nothing
-	Fault   Datum // what the nemesis did: a word or a list of words
+	Line      int
+	Process   int32
+	Name      string // of a process that has no number
+	Type      string // invoke, ok, fail or info
+	F         string
+	Kind      string // F as it is written
+	Query     bool   // it is marked as read-only, in a history of a user's model
+	Key       Datum
+	Apart     Datum // the key where it is one of Jepsen's independent keys
+	Value     Datum
+	Seen      Datum // what a failed compare-and-set saw
+	Refused   Datum // the same where that is no value, or is not known
+	Err       string
+	Node      Datum
+	Server    Datum // who carried it out
+	Order     Stamp
+	Nemesis   bool  // no operation; process means nothing
+	Fault     Datum // what the nemesis did: a word or a list of words
+	Anonymous bool  // it names no process, as transactions of Elle need not
+	Whole     Datum // the map, with the fields that only one workload has
 }
 
 // Stamp is the place of an event among the others, as far as the file has it.
@@ -142,7 +144,7 @@ func EventOf(d Datum, how Reading) (Event, error) {
 	if err != nil {
 		return Event{}, err
 	}
-	e := Event{Line: d.Line, Key: fs.key, Value: fs.value, Seen: fs.seen, Refused: fs.refused, Node: fs.node, Server: fs.server}
+	e := Event{Whole: d, Line: d.Line, Key: fs.key, Value: fs.value, Seen: fs.seen, Refused: fs.refused, Node: fs.node, Server: fs.server}
 	var timeless error
 	e.Order, timeless = fs.stamp(how)
 	if err := e.who(d, fs.process); err != nil {
@@ -206,8 +208,10 @@ func (e *Event) who(whole, d Datum) error {
 	d = d.whole()
 	name, _ := d.Scalar()
 	switch {
+	case d.Kind == KindAbsent && e.Value.Kind == KindList:
+		e.Anonymous = true
 	case d.Kind == KindAbsent:
-		return notAnEvent(whole)
+		return NoProcess(whole)
 	case d.Kind == KindInt && d.Num >= 0 && d.Num <= math.MaxInt32:
 		e.Process = int32(d.Num)
 	case name != "" && (d.Kind == KindInt || d.Kind == KindText || d.Kind == KindKeyword):
@@ -218,8 +222,8 @@ func (e *Event) who(whole, d Datum) error {
 	return nil
 }
 
-// notAnEvent returns the error for a map without process: what it is, if that is known.
-func notAnEvent(d Datum) error {
+// NoProcess returns the error for a map without process: what it is, if that is known.
+func NoProcess(d Datum) error {
 	has := func(names ...string) bool {
 		for _, n := range names {
 			if d.Get(n).Kind == KindAbsent {
@@ -234,7 +238,7 @@ func notAnEvent(d Datum) error {
 	case has("nodes") || has("generator"):
 		return errors.New("this is a test of Jepsen, not its history: give history.edn, which stands beside it")
 	case has("ClientId", "Input", "Call"):
-		return errors.New("these are operations of Porcupine, whose input and output every program defines for itself: write them as JSON lines, see docs/history.md")
+		return errors.New("these are operations of Porcupine, which were taken for events: read them with assay convert --from porcupine")
 	}
 	for i := 0; i+1 < len(d.Items); i += 2 {
 		name, list := d.Items[i], d.Items[i+1]

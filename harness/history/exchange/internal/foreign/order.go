@@ -106,6 +106,16 @@ func (c *Clock) At(s Stamp, nemesis bool) (int64, error) {
 	return c.last, nil
 }
 
+// Exact reports whether the times of operations are taken as they are.
+func (c *Clock) Exact() bool { return c.timed }
+
+// Tick returns an instant between the events so far and those to come. A clock that is exact
+// has none.
+func (c *Clock) Tick() int64 {
+	c.last++
+	return c.last
+}
+
 // Still reports whether all events had one and the same time, as where nobody has set it.
 func (c *Clock) Still() bool {
 	return c.events > 2 && c.timed && !c.moves && c.order == ""

@@ -1,0 +1,37 @@
+package linear
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers/internal/etcd"
+	"github.com/assay-chaos/assay/checkers/internal/models"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// checkRevisions judges a report of etcd. Unlike after a monitor no search follows an unknown
+// verdict: it would take the requests of a missing client for a violation.
+func checkRevisions(h *history.History, b verdict.Budget) verdict.Result {
+	r := etcd.Decide(h, b)
+	res := verdict.Result{Claim: verdict.Linearizable, Verdict: r.Verdict, Reason: r.Why, Key: -1, Ops: r.Proof,
+		Checked: len(r.Order) + len(r.Proof), Violations: models.Truth(r.Verdict == verdict.Broken)}
+	if r.Verdict == verdict.Held {
+		res.Reason = words.Plural(res.Checked, "request") + " in the order of their revisions; watches and compaction are not judged"
+	}
+	return res
+}
+
+// byRevisions returns the order of a report of etcd, without the requests that are not judged.
+func (w *witness) byRevisions(steps []models.Step) ([]int, error) {
+	r := etcd.Decide(w.h, w.budget)
+	if r.Verdict != verdict.Held {
+		return nil, errors.New(r.Why)
+	}
+	judged := make([]bool, len(w.h.Ops))
+	for _, op := range r.Order {
+		judged[op] = true
+	}
+	return r.Order, w.replay(slices.DeleteFunc(steps, func(s models.Step) bool { return !judged[s.Op] }), r.Order)
+}

@@ -1,0 +1,159 @@
+package exchange
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
+)
+
+// A batch is an operation of Jepsen that stands for any number of ours, which are known only
+// when it completes: the drain of a queue, or what a client of Kafka does. It waits as a
+// pending operation without a function.
+
+// batches is what the builder knows of them.
+type batches struct {
+	alone     int                 // events of operations since the last batch was invoked
+	last      int32               // the process of that batch
+	beside    [][]int             // places of operations that one process has in flight at once
+	drains    []history.Op        // of unknown outcome
+	consumers map[int32]*consumer // by process
+}
+
+func isBatch(e *foreign.Event) bool { return e.F == "drain" || ofKafka(e) }
+
+func (b *builder) invokeBatch(e foreign.Event, at int64) (err error) {
+	if b.to != nil {
+		return foreign.Again{How: b.how}
+	}
+	p := pending{line: e.Line, f: e.F, apart: e.Apart, asked: e.Value,
+		op: history.Op{Process: e.Process, Key: -1, Node: b.node(e.Node), Call: at, Return: history.Never, Out: history.Nil}}
+	if e.F == "drain" {
+		p.op.Key, err = b.key(e.Key)
+	}
+	b.open[e.Process], b.batches.alone, b.batches.last = p, 0, e.Process
+	return cmp.Or(err, b.clock.Agrees(&e, p.op.Key, true, false))
+}
+
+// completeBatch adds the operations of a batch that has its outcome.
+func (b *builder) completeBatch(e foreign.Event, p pending) error {
+	delete(b.open, p.op.Process)
+	p.op.Err, _ = b.h.AddError(b.errors, e.Err)
+	if p.f == "drain" {
+		return b.drain(e.Value, p.op)
+	}
+	return b.kafka(e, p)
+}
+
+// together adds operations that are concurrent, and are of one process.
+func (b *builder) together(ops ...history.Op) {
+	var places []int
+	for _, o := range ops {
+		places, b.h.Ops = append(places, b.ops), append(b.h.Ops, o)
+		b.ops++
+	}
+	if len(ops) > 1 {
+		b.batches.beside = append(b.batches.beside, places)
+	}
+}
+
+// drain adds a dequeue for each element, and one that found the queue empty. Nobody knows when
+// each happened, so they are concurrent. But if there was no other event meanwhile, any times
+// are as good as the true ones, and the elements of a list keep their order.
+func (b *builder) drain(took foreign.Datum, o history.Op) (err error) {
+	o.F = history.Dequeue
+	switch {
+	case o.Outcome == history.Info:
+		b.batches.drains = append(b.batches.drains, o)
+		return nil
+	case o.Outcome == history.Fail:
+		b.together(o)
+		return nil
+	case took.Kind == foreign.KindKeyword: // older tests record each dequeue, and here :exhausted
+		took = list()
+	case took.Kind != foreign.KindList && took.Kind != foreign.KindSet:
+		return fmt.Errorf("a drain that is ok has the elements as its value, like [1 2], not %v", took)
+	}
+	ordered := took.Kind == foreign.KindList && b.batches.alone == 1 && b.batches.last == o.Process && !b.clock.Exact()
+	var ops []history.Op
+	for i, element := range append(slices.Clip(took.Items), foreign.Datum{}) {
+		if o.Out, err = b.value(element); err != nil {
+			return err
+		}
+		if !ordered {
+			ops = append(ops, o)
+			continue
+		}
+		if i > 0 {
+			o.Call, o.Return = b.clock.Tick(), b.clock.Tick()
+		}
+		b.together(o)
+	}
+	b.together(ops...)
+	return nil
+}
+
+// endBatches adds what is known only at the end of the file. The line is that of an error.
+func (b *builder) endBatches() (line int, err error) {
+	for _, process := range slices.Sorted(maps.Keys(b.open)) {
+		if p := b.open[process]; p.op.F == 0 {
+			if err := b.completeBatch(foreign.Event{}, p); err != nil {
+				return p.line, err
+			}
+		}
+	}
+	b.unknownDrains()
+	return 1, b.ownProcesses()
+}
+
+// unknownDrains lets the first drain of unknown outcome take all that nobody else took.
+func (b *builder) unknownDrains() {
+	if b.batches.drains == nil {
+		return
+	}
+	left := make(map[int32]int)
+	taken := make(map[[2]history.Value]bool) // a duplicate leaves nothing less
+	for i := range b.h.Ops {
+		o := &b.h.Ops[i]
+		if id := [2]history.Value{history.Value(o.Key), o.Out}; o.F == history.Enqueue && o.Outcome != history.Fail {
+			left[o.Key]++
+		} else if o.F == history.Dequeue && o.Out != history.Nil && !taken[id] {
+			taken[id] = true
+			left[o.Key]--
+		}
+	}
+	slices.SortStableFunc(b.batches.drains, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
+	for _, o := range b.batches.drains {
+		b.together(slices.Repeat([]history.Op{o}, max(1, left[o.Key]))...)
+		left[o.Key] = 0
+	}
+}
+
+// ownProcesses gives all but the first of concurrent operations a process that the file does
+// not have, since a process does one thing at a time.
+func (b *builder) ownProcesses() error {
+	last := int32(0)
+	for i := range b.h.Ops {
+		last = max(last, b.h.Ops[i].Process)
+	}
+	helpers := make(map[int32][]int32)
+	for _, places := range b.batches.beside {
+		of := b.h.Ops[places[0]].Process
+		for n, i := range places[1:] {
+			if n == len(helpers[of]) {
+				if last == math.MaxInt32 {
+					return errors.New("the process numbers leave no room for new ones")
+				}
+				last++
+				helpers[of] = append(helpers[of], last)
+			}
+			b.h.Ops[i].Process = helpers[of][n]
+		}
+	}
+	return nil
+}

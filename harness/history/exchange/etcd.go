@@ -1,0 +1,87 @@
+package exchange
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
+	"github.com/assay-chaos/assay/internal/etcdreport"
+)
+
+// ofEtcd reports whether an input of Porcupine is a request of etcd's robustness tests.
+func ofEtcd(in foreign.Datum) bool {
+	return in.Get("Type").Kind == foreign.KindText && field(in, "range", "txn", "leasegrant", "leaserevoke", "compact", "defragment").Kind != foreign.KindAbsent
+}
+
+// etcd keeps of a request and its response what is judged. After an error the outcome is
+// unknown, as it is to etcd's own tests.
+func (c *call) etcd() error {
+	var in etcdreport.Request
+	var out *etcdreport.Response
+	c.err = c.out.Get("Error").Text
+	if c.err != "" || !isZero(field(c.out, "persisted", "partialresponse")) {
+		c.outcome = history.Info
+	}
+	err := recode(&c.in, &in)
+	if c.outcome == history.OK {
+		out = new(etcdreport.Response)
+		err = cmp.Or(err, recode(&c.out, out))
+	}
+	c.f, c.query = in.Type, in.ReadOnly()
+	return cmp.Or(err, in.Validate(out))
+}
+
+// recode decodes a datum into a value, and replaces it by the JSON of that.
+func recode(d *foreign.Datum, into any) error {
+	s, err := d.JSON()
+	if err = cmp.Or(err, json.Unmarshal([]byte(s), into)); err != nil {
+		return fmt.Errorf("no operation of etcd's robustness tests: %w", err)
+	}
+	short, err := json.Marshal(into)
+	*d = foreign.Datum{Kind: foreign.KindJSON, Text: string(short)}
+	return err
+}
+
+// ImportDir reads the history of a directory: a report of etcd's robustness tests, of which it
+// joins the files client-*/operations.json, or one of Jepsen's store (see [InStore]).
+func (im Importer) ImportDir(dir string) (*history.History, error) {
+	clients, _ := fs.Glob(os.DirFS(dir), "client-*/operations.json") // the pattern is right
+	if len(clients) > 0 {
+		return importReport(dir, clients)
+	}
+	path, err := InStore(dir)
+	if err != nil {
+		return nil, err
+	}
+	return im.importFile(path)
+}
+
+func importReport(dir string, clients []string) (*history.History, error) {
+	var all []call
+	for _, name := range clients {
+		f, err := os.Open(filepath.Join(dir, name))
+		if err != nil {
+			return nil, fmt.Errorf("import history: %w", err)
+		}
+		calls, line, err := readCalls(foreign.Open(foreign.JSON, bufio.NewReader(f)), etcdreport.Model)
+		f.Close()
+		if err != nil {
+			return nil, &ImportError{File: f.Name(), Line: line, Err: err}
+		}
+		all = append(all, calls...)
+	}
+	for i := range all {
+		all[i].key = text(etcdreport.AllClients)
+	}
+	h, _, err := buildCalls(all, foreign.Reading{Model: etcdreport.Model})
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", dir, err)
+	}
+	return h, nil
+}

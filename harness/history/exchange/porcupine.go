@@ -1,0 +1,237 @@
+package exchange
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
+	"github.com/assay-chaos/assay/internal/etcdreport"
+)
+
+// Porcupine's operations are {ClientId, Input, Call, Output, Return}: whole ones, in any order.
+// They are turned into events, so that the builder gives them their meaning.
+
+var (
+	callField    = regexp.MustCompile(`(?i)"call"\s*:\s*-?\d`)
+	processField = regexp.MustCompile(`(?i)"process"\s*:`)
+)
+
+// ofPorcupine reports whether JSON that begins so has operations instead of events.
+func ofPorcupine(head []byte) bool {
+	head = head[:min(len(head), 16<<10)]
+	call, process := callField.FindIndex(head), processField.FindIndex(head)
+	return call != nil && process == nil
+}
+
+// call is one operation of Porcupine.
+type call struct {
+	line            int
+	client, at, end int64 // end is history.Never if it never returned
+	f, model        string
+	key, in, out    foreign.Datum
+	outcome         history.Outcome
+	err             string
+	query, refused  bool // it only reads; it is a cas that saw another value
+}
+
+// field returns what an object has under a name, in any case and with or without underscores.
+func field(d foreign.Datum, names ...string) foreign.Datum {
+	for i := 0; d.Kind == foreign.KindMap && i+1 < len(d.Items); i += 2 {
+		if slices.Contains(names, plainName(d.Items[i])) {
+			return d.Items[i+1]
+		}
+	}
+	return foreign.Datum{}
+}
+
+func plainName(d foreign.Datum) string { return strings.ToLower(strings.ReplaceAll(d.Text, "_", "")) }
+
+// readCalls reads all operations, as open ones if a model is named. The line is that of an error.
+func readCalls(from foreign.Source, model string) (calls []call, line int, err error) {
+	for {
+		d, err := from.Next()
+		if err == io.EOF {
+			return calls, 0, nil
+		} else if err != nil {
+			return nil, from.Line(), err
+		}
+		if model == "" && calls == nil && ofEtcd(field(d, "input")) {
+			model = etcdreport.Model
+		}
+		c, err := callOf(d, model)
+		if err != nil {
+			return nil, d.Line, err
+		}
+		calls = append(calls, c)
+	}
+}
+
+func callOf(d foreign.Datum, model string) (c call, err error) {
+	at, end := field(d, "call"), field(d, "return")
+	c = call{line: d.Line, client: field(d, "clientid").Num, at: at.Num, end: end.Num, in: field(d, "input"), out: field(d, "output"), outcome: history.OK, model: model}
+	switch {
+	case at.Kind != foreign.KindInt || end.Kind != foreign.KindInt && end.Kind != foreign.KindNil || c.in.Kind == foreign.KindAbsent:
+		return c, errors.New("an operation of Porcupine has an Input, and whole numbers as Call and Return")
+	case end.IsNil() || c.end == -1 && c.at >= 0 || c.end >= math.MaxInt64/2:
+		c.end, c.outcome = history.Never, history.Info
+	case c.end < c.at:
+		return c, fmt.Errorf("called at %d, returned before that, at %d", c.at, c.end)
+	}
+	switch model {
+	case "":
+		err = c.builtIn()
+	case etcdreport.Model:
+		err = c.etcd()
+	}
+	return c, err
+}
+
+// builtIn reads an input and an output that have the fields of Porcupine's own examples. Any
+// other field may change what they mean, so it is an error.
+func (c *call) builtIn() error {
+	in, out := c.in, c.out
+	if in.Kind == foreign.KindMap && len(in.Items) == 0 {
+		return errors.New("the Input is empty: encoding/json writes only the fields that are exported")
+	}
+	err := cmp.Or(onlyFields(in, "op", "key", "value", "arg1", "arg2"), onlyFields(out, "value", "ok", "exists", "unknown", "error"), c.input(in))
+	if err != nil {
+		return fmt.Errorf("%w; for operations of your own, define their model and name it with --model (docs/your-model.md)", err)
+	}
+	if out.Kind == foreign.KindMap {
+		c.out = field(out, "value")
+	}
+	f, failed := functions[c.f], field(out, "error")
+	switch ok := field(out, "ok"); {
+	case !isZero(failed) || !isZero(field(out, "unknown")) || c.end == history.Never:
+		c.outcome, c.err = history.Info, failed.Text
+	case f == history.CAS && ok.Kind != foreign.KindBool:
+		return errors.New("the Output of a cas says with Ok whether it succeeded")
+	case f == history.CAS && isZero(ok):
+		c.outcome, c.refused = history.Fail, true
+	case ok.Text == "false" && field(in, "arg1").IsNil():
+		return fmt.Errorf("a %s that is not Ok may mean several things: give its Output an Error, or Exists", c.f)
+	case !answers(f):
+		c.out = foreign.Datum{}
+	case field(out, "exists").Text == "false":
+		c.out = foreign.Datum{Kind: foreign.KindNil}
+	}
+	return nil
+}
+
+// input sets function, key and argument. Op is a name, or as in Porcupine's examples: of a
+// register true for get; with a Key 0, 1, 2 for get, put, append; with Arg1 for read, write, cas.
+func (c *call) input(in foreign.Datum) error {
+	op, arg1 := field(in, "op"), field(in, "arg1")
+	c.key, c.in = field(in, "key"), field(in, "value", "arg1")
+	switch numbered := op.Kind == foreign.KindInt && op.Num >= 0 && op.Num <= 2; {
+	case op.Kind == foreign.KindText:
+		c.f = strings.ToLower(op.Text)
+	case op.Kind == foreign.KindBool:
+		c.f = map[string]string{"true": "get", "false": "put"}[op.Text]
+	case numbered && !arg1.IsNil():
+		c.f = [...]string{"read", "write", "cas"}[op.Num]
+	case numbered && !c.key.IsNil():
+		c.f = [...]string{"get", "put", "append"}[op.Num]
+	}
+	switch f := functions[c.f]; {
+	case f == 0:
+		return fmt.Errorf("the Op of the Input is %v, and no function such as \"get\"", op)
+	case f == history.Read && !isZero(c.in), f == history.Append && isZero(c.in):
+		return fmt.Errorf("the Op %v is %s in Porcupine's examples, which does not fit the value %v", op, c.f, c.in)
+	case f == history.CAS && !arg1.IsNil():
+		c.in = list(arg1, field(in, "arg2"))
+	}
+	return nil
+}
+
+func onlyFields(d foreign.Datum, known ...string) error {
+	for i := 0; d.Kind == foreign.KindMap && i < len(d.Items); i += 2 {
+		if !slices.Contains(known, plainName(d.Items[i])) {
+			return fmt.Errorf("the meaning of the field %v is not known", d.Items[i])
+		}
+	}
+	return nil
+}
+
+// isZero reports whether a datum is what Go writes for a field that was not set.
+func isZero(d foreign.Datum) bool {
+	return d.IsNil() || d.Equal(number(0)) || d.Equal(text("")) || d.Kind == foreign.KindBool && d.Text == "false"
+}
+
+// callSource returns the events of operations, by time.
+type callSource struct {
+	calls   []call
+	moments []moment
+	line    int
+}
+
+// newCallSource gives an operation its ClientId as process. Porcupine uses that for pictures
+// only, so where it is busy, or retired by an unknown outcome, another number stands in.
+func newCallSource(calls []call) *callSource {
+	slices.SortStableFunc(calls, func(a, b call) int { return cmp.Compare(a.at, b.at) })
+	s := &callSource{calls: calls}
+	const mostClients = 1 << 30
+	fresh := int32(0)
+	for _, c := range calls {
+		fresh = max(fresh, int32(min(max(c.client, 0), mostClients))+1)
+	}
+	busy := make(map[int32]int64)
+	for i, c := range calls {
+		process := int32(min(max(c.client, 0), mostClients))
+		if until, known := busy[process]; known && until > c.at {
+			process, fresh = fresh, fresh+1
+		}
+		if busy[process] = c.end; c.outcome == history.Info && !c.query {
+			busy[process] = history.Never
+		}
+		s.moments = append(s.moments, moment{c.at, int32(i), process, invokes})
+		if c.end != history.Never {
+			s.moments = append(s.moments, moment{c.end, int32(i), process, returns})
+		}
+	}
+	slices.SortStableFunc(s.moments, func(a, b moment) int { return cmp.Compare(a.time, b.time) })
+	return s
+}
+
+func (s *callSource) Line() int { return s.line }
+
+func (s *callSource) Next() (foreign.Datum, error) {
+	if len(s.moments) == 0 {
+		return foreign.Datum{}, io.EOF
+	}
+	m := s.moments[0]
+	c := &s.calls[m.index]
+	s.moments, s.line = s.moments[1:], c.line
+	var x exporter
+	x.field("process", number(int64(m.process)))
+	x.field("time", number(m.time))
+	x.field("type", keyword(m.typ(&history.Op{Outcome: c.outcome})))
+	switch {
+	case m.kind == invokes:
+		x.field(ednModel, text(c.model))
+		x.field("f", text(c.f))
+		x.field("query", foreign.Datum{Kind: foreign.KindBool, Text: fmt.Sprint(c.query)})
+		x.field("key", c.key)
+		x.field("value", c.in)
+	case c.outcome == history.OK:
+		x.field("value", c.out)
+	case c.refused:
+		x.field("refused", keyword(history.Other.String()))
+	default:
+		x.field("error", text(c.err))
+	}
+	return foreign.Datum{Kind: foreign.KindMap, Line: c.line, Items: x.event}, nil
+}
+
+// buildCalls makes a history of operations, in which their times count whatever they are.
+func buildCalls(calls []call, how foreign.Reading) (h *history.History, line int, err error) {
+	how.Order = OrderTime
+	return newBuilder(nil, how, true).build(newCallSource(calls))
+}

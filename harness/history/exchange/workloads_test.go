@@ -1,0 +1,111 @@
+package exchange
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/operation"
+)
+
+func deedsOf(h *history.History) (all []string) {
+	for i := range h.Ops {
+		o := &h.Ops[i]
+		all = append(all, h.KeyName(o.Key)+" "+operation.Did(h, o)+h.Error(o))
+	}
+	return all
+}
+
+func TestWorkloadsComeBack(t *testing.T) {
+	inputs := []string{
+		events("0 invoke push 1", "0 ok push 1", "0 invoke pop nil", "0 ok pop 1", "0 invoke pop nil", "0 ok pop nil", "0 invoke pop nil", "0 info pop nil"),
+		events(`0 invoke enqueue "a"`, `0 ok enqueue "a"`, "0 invoke dequeue nil", "0 fail dequeue :empty"),
+		events("0 invoke raise 4", "0 ok raise 4", "0 invoke read nil", "0 ok read 4"),
+		events("0 invoke send 7", "0 ok send [0 7]", "0 invoke poll [0 5]", "0 ok poll [[0 7]]", "0 invoke poll 1", "0 ok poll []", "0 invoke poll 1", "0 fail poll 1"),
+		events("0 invoke txn [[:w 1 1] [:r 2 nil] [:r 3 nil]]", "0 ok txn [[:w 1 1] [:r 2 nil] [:r 3 nil]]", "0 invoke txn [[:append 2 1] [:read-all 4 nil]]"),
+	}
+	for _, name := range []string{"list-append.edn", "elle-completions.json", "drain-reordered.edn", "drain-unknown.edn",
+		"maelstrom-unique-ids.edn", "maelstrom-kafka.edn", "porcupine-kv.json", "etcd-robustness.json"} {
+		b, err := os.ReadFile("../testdata/forms/" + name)
+		require.NoError(t, err)
+		inputs = append(inputs, string(b))
+	}
+	for _, in := range inputs {
+		h := importText(t, in)
+		for _, f := range []Format{Assay, JSONL, EDN} {
+			var b bytes.Buffer
+			require.NoError(t, Export(&b, h, f), in)
+			back := importText(t, b.String())
+			require.Equal(t, deedsOf(h), deedsOf(back), "%s of %s", f, in)
+			for i, o := range h.Ops {
+				b := back.Ops[i]
+				require.True(t, f == EDN || o.Call == b.Call && o.Return == b.Return && o.Process == b.Process, "%s of %s", f, in)
+			}
+		}
+	}
+}
+
+// A drain beside another operation may have taken its elements at any time.
+func TestConcurrentDrain(t *testing.T) {
+	h := importText(t, events("0 invoke drain nil", "1 invoke dequeue nil", "1 ok dequeue 2", "0 ok drain [1 3]"))
+	var got []string
+	for _, o := range h.Ops {
+		got = append(got, fmt.Sprint(o.Process, o.Call, o.Return, o.Out))
+	}
+	require.Equal(t, []string{"0 0 3 1", "2 0 3 3", "3 0 3 nil", "1 1 2 2"}, got)
+}
+
+func TestPositionOfAConsumer(t *testing.T) {
+	poll := func(offset int) string {
+		return events("0 invoke poll [[:poll]]", fmt.Sprintf("0 ok poll [[:poll {1 [[%d 9]]}]]", offset))
+	}
+	for before, from := range map[string]history.Value{
+		"":      5,
+		poll(1): 2,
+		poll(1) + events("0 invoke poll [[:poll]]", "0 ok poll [[:poll]]"):        2,
+		poll(1) + events("0 invoke poll [[:poll]]", "0 fail poll [[:poll]]"):      5,
+		events("0 invoke subscribe [1]", "0 ok subscribe [1]") + poll(1):          5,
+		events("0 invoke assign [1]", "0 ok assign [1] :seek-to-beginning? true"): 0,
+	} {
+		h := importText(t, before+poll(5))
+		require.Equal(t, from, h.Ops[len(h.Ops)-1].Arg, before)
+	}
+}
+
+func TestPorcupine(t *testing.T) {
+	const in = `[{"Input":{"Op":2,"Arg1":1,"Arg2":2},"Call":5,"Output":{"Ok":false},"Return":9},
+{"Input":{"Op":1,"Arg1":1},"Call":0,"Output":{"Ok":false},"Return":9223372036854775807},
+{"Input":{"Op":0,"Arg1":0},"Call":6,"Output":{"Ok":false,"Exists":false,"Value":0},"Return":7}]`
+	h := importText(t, in)
+	require.Equal(t, []string{" tried to write 1, outcome unknown", " failed to change from 1 to 2", " read nothing"}, deedsOf(h))
+	require.Equal(t, history.Other, h.Ops[1].Out)
+
+	h, err := Importer{Model: "mine"}.Import(strings.NewReader(in), "h")
+	require.NoError(t, err)
+	require.Equal(t, "mine", h.Model)
+	require.Equal(t, `{"Op":2,"Arg1":1,"Arg2":2}`, h.Texts[h.Ops[1].Arg])
+	require.Equal(t, `{"Ok":false}`, h.Texts[h.Ops[1].Out])
+}
+
+func TestWorkloadsThatAreRefused(t *testing.T) {
+	for in, says := range map[string]string{
+		events("0 invoke txn [[:append 1 1] [:w 1 2]]"):                            "both as a list and as a register",
+		events("0 ok txn [[:append 1 1]]", "0 invoke txn [[:append 1 2]]"):         "h:2: an invocation, but",
+		events("0 invoke send 7", "0 ok send 7"):                                   "[offset 7]",
+		events("0 invoke poll nil"):                                                "the offset from which",
+		events("0 invoke send [[:send 1 2]]", "0 ok send [[:send 3 [0 2]]]"):       "that line 1 invoked",
+		events("0 invoke drain nil", "0 ok drain 3"):                               "the elements",
+		`{"Input":{},"Call":0,"Output":{},"Return":1}`:                             "exported",
+		`{"Input":{"Op":0,"Key":"x","Value":"a"},"Call":0,"Return":1}`:             "does not fit",
+		`{"Input":{"Op":1,"Key":"x","Value":"a","Version":1},"Call":0,"Return":1}`: `"Version" is not known`,
+		`{"Input":{"Type":"range","Range":{}},"Call":0,"Output":{},"Return":1}`:    "neither a Revision nor an Error",
+	} {
+		_, err := Import(strings.NewReader(in), "h")
+		require.ErrorContains(t, err, says)
+	}
+}

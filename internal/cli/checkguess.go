@@ -1,0 +1,73 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// theirModels are what Elle, Jepsen and Maelstrom call their checkers, with the claims of those
+// that ask for less than our model does by default.
+var theirModels = map[string]struct{ model, claims string }{
+	"list-append": {model: verdict.ModelTxn},
+	"rw-register": {model: verdict.ModelTxn},
+	"kafka":       {model: verdict.ModelLog},
+	"broadcast":   {verdict.ModelSet, "no-lost-element,no-phantom"},
+	"total-queue": {verdict.ModelMultiset, "no-lost-element,no-phantom"},
+}
+
+// translateModel replaces one of theirModels by the flags that it stands for.
+func translateModel(f *pflag.FlagSet) error {
+	ours, ok := theirModels[f.Lookup("model").Value.String()]
+	switch {
+	case !ok:
+		return nil
+	case ours.claims == "" || f.Changed("claims"):
+		return f.Set("model", ours.model)
+	}
+	return cmp.Or(f.Set("model", ours.model), f.Set("claims", ours.claims))
+}
+
+// defaultClaims returns what is judged of a model unless claims are named.
+func defaultClaims(model string) []checkers.Claim {
+	if model == verdict.ModelTxn {
+		return []checkers.Claim{verdict.StrictSerializable}
+	}
+	return []checkers.Claim{checkers.Linearizable}
+}
+
+// guess settles the model of a file for which neither one nor claims were named, where its
+// operations leave no doubt. Those of registers, sets and locks do: tools mean different things
+// by them.
+func (k *check) guess(name string, h *history.History) error {
+	model, also := checkers.ModelOf(h), ""
+	switch {
+	case len(h.Txns) > 0:
+		model = verdict.ModelTxn
+	case model == verdict.ModelMultiset:
+		also = "; if the order matters, say --model queue"
+	case h.Model == "" && !slices.Contains(verdict.Structures(), model):
+		return fmt.Errorf("%s: say what the history is of with --model (%s), or what to judge with --claims; its operations fit --model %s",
+			name, strings.Join(checkers.Models(), ", "), model)
+	}
+	k.opts.Model, k.claims, k.flags = model, defaultClaims(model), slices.Concat(k.flags, []string{"--model", model})
+	if h.Model == "" {
+		complain(fmt.Errorf("%s: judged as --model %s%s", name, model, also))
+	}
+	return nil
+}
+
+// parseAssumptions reads the value of --assume. Options.Validate judges the names.
+func parseAssumptions(list string) (all []verdict.Assumption) {
+	for name := range strings.FieldsSeq(strings.ReplaceAll(list, ",", " ")) {
+		all = append(all, verdict.Assumption(name))
+	}
+	return all
+}
