@@ -39,7 +39,7 @@ func checkUndelivered(h *history.History) verdict.Result {
 		}
 	}
 	if rest := acknowledged - res.Checked; res.Verdict == verdict.Held && rest > 0 {
-		res.Reason += fmt.Sprintf("; %s more were not drained, or perhaps taken without an answer", words.Count(rest))
+		res.Reason += fmt.Sprintf("; %s more not drained, or perhaps taken without an answer", words.Count(rest))
 		if rest > res.Checked {
 			res.Verdict = verdict.Unknown
 		}

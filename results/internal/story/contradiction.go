@@ -104,7 +104,7 @@ func saw(o *history.Op) (history.Value, bool) {
 // clause says what is wrong with an operation, "" if that is not plain.
 func (c *clauses) clause(o *history.Op) string {
 	switch {
-	case c.ruled, o.F.Removes(), o.F == history.Send, o.F == history.Generate:
+	case c.ruled, o.F.Removes(), o.F == history.Send, o.F == history.Poll, o.F == history.Generate:
 		return c.structure(o)
 	case o.Outcome == history.OK && (o.F == history.Acquire || o.F == history.Release):
 		return c.lock(o)

@@ -14,6 +14,8 @@ func (c *clauses) structure(o *history.Op) string {
 	case o.Outcome != history.OK:
 	case o.F.Removes() && o.Out == history.Nil:
 		return c.although(o, func(p *history.Op) bool { return p.F.Inserts() && !c.removed(p, o.Return) })
+	case o.F == history.Poll:
+		return c.although(o, func(p *history.Op) bool { return p.F == history.Send && c.lacks(o, p) })
 	case o.F == history.Read:
 		return c.although(o, func(p *history.Op) bool {
 			return p.F == history.Raise && p.Arg > o.Out || p.F == history.Read && p.Out > o.Out
@@ -41,6 +43,20 @@ func (c *clauses) removed(insert *history.Op, by int64) bool {
 		p := &c.h.Ops[j]
 		return p.F.Removes() && p.Call <= by && (p.Outcome == history.Info || p.Out == insert.Arg)
 	})
+}
+
+// lacks reports whether a poll passed the offset of a send, or reached the end, without
+// its record.
+func (c *clauses) lacks(poll, send *history.Op) bool {
+	seen, passed := c.h.Polled(poll)
+	for i := range seen.Len() {
+		offset, value := seen.At(i)
+		if offset == send.Out && value == send.Arg {
+			return false
+		}
+		passed = passed || offset >= send.Out
+	}
+	return passed && send.Out >= poll.Arg
 }
 
 // twin tells of the process of an earlier step with the same function and output.

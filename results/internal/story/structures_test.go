@@ -24,6 +24,8 @@ func TestStoriesOfStructures(t *testing.T) {
 			"process 2 popped 7, as did process 1"},
 		{checkers.Options{Model: "log"}, ops{{F: history.Send, Arg: 7}, {F: history.Send, Arg: 8}},
 			"process 1 sent 8 to offset 0, an offset that process 0 got too"},
+		{checkers.Options{Model: "log"}, ops{{F: history.Send, Arg: 7}, {F: history.Poll, Arg2: 5, Out: history.Nil}},
+			"process 1 polled [] from offset 0, although process 0 had already sent 7 to offset 0"},
 		{checkers.Options{Model: "max-register"}, ops{{F: history.Raise, Arg: 8}, {F: history.Raise, Arg: 7}, {F: history.Read, Out: 7}},
 			"process 2 read 7, although process 0 had already raised it to 8"},
 		{checkers.Options{Model: "semaphore", Permits: 2}, ops{acquire, release, acquire, acquire, acquire}, "process 4 acquired"},
