@@ -13,7 +13,8 @@ import (
 )
 
 // Open returns a workload of a user's model, under the model's name, for [Define]. It is judged
-// by whether it is linearizable, and recovers. Its fields can be changed before it is defined.
+// by whether it is linearizable, and recovers, wherever the store promises that of its own
+// operations. Its fields can be changed before it is defined.
 //
 // next draws an input; n is 1, 2, 3, … through the run, for values that have to be unique. It
 // has to be pure. A run has tested something only if each phase had enough of every kind that
@@ -31,7 +32,6 @@ func Open[I, O any](m *usermodel.Model[I, O], next func(r *gen.Rand, n int) I, p
 	w.Judge = func(o *checkers.JudgeOptions) { o.Linearizable.Model, o.Tested.OpenKinds = m.Name(), kinds }
 	var client func(KV) harness.Lister
 	if perform != nil {
-		w.Use, w.Blind = UseChanged, UseBlind
 		client = func(kv KV) harness.Lister {
 			return openClient(func(ctx context.Context, key, input string) (string, error) {
 				return m.Serve(input, func(in I) (O, error) { return perform(ctx, kv, key, in) })

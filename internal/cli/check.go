@@ -130,7 +130,7 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.DurationVar(&k.budget.Time, "time", time.Minute, "how long one file may take before the answer is unknown; 0: no bound")
 	f.StringVar(&memory, "memory", "4GiB", "how much memory one file may take before the answer is unknown; 0: no bound")
 	f.StringVar(&k.out, "out", "", "keep a directory for each file in this one: the history, the verdicts, a page, and the smallest violation")
-	f.StringVar(&k.witness, "witness", "", "print the order that explains a history that holds; with =`FILE` write it there")
+	f.StringVar(&k.witness, "witness", "", "print the order that explains a history that holds; --witness=FILE writes it there")
 	f.Lookup("witness").NoOptDefVal = printed
 	f.BoolVar(&k.asJSON, "json", false, "print one JSON object a file")
 	f.BoolVarP(&k.verbose, "verbose", "v", false, "print the reason too, and of what is broken the smallest violation")

@@ -17,7 +17,7 @@ func openForms(h *history.History, o *history.Op) forms {
 		}
 	}
 	said = words.Clip(words.Printable(said), 200)
-	return forms{said, "did " + said, "do " + said, words.Clip(said, 28)}
+	return forms{said, "did " + said, "do " + said, words.Clip(said, 15)}
 }
 
 // described returns a model's own words for an operation, "" if it has none or panics.
