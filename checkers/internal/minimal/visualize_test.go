@@ -107,6 +107,6 @@ func TestVisualizeRefuses(t *testing.T) {
 	h := checktest.Parse(t, "w1@1-2")
 	var b bytes.Buffer
 	require.ErrorContains(t, Visualize(&b, h, 0, []int{5}, VisualizeOptions{}), "no operation 5 among 1")
-	require.ErrorContains(t, Visualize(&b, h, 0, nil, VisualizeOptions{Options: verdict.Options{Model: "queue"}}), `unknown model "queue"`)
+	require.ErrorContains(t, Visualize(&b, h, 0, nil, VisualizeOptions{Options: verdict.Options{Model: "teapot"}}), `unknown model "teapot"`)
 	require.NoError(t, Visualize(&b, h, 3, nil, VisualizeOptions{}), "a key without operations is an empty page")
 }
