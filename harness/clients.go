@@ -20,6 +20,7 @@ type slot struct {
 	visited  int    // operations called at the node, see visit
 	inFlight bool
 	open     openCall
+	txn      history.Txn // of op: as it was asked for, and when it is ok with what it read
 	op       history.Op
 	sent     history.Op // op as it was handed over
 	id       int        // of the recording
@@ -48,6 +49,9 @@ func (r *run) do(ctx context.Context, worker int, op *history.Op) error {
 		if err := r.openClient(ctx, s); err != nil {
 			return Definite(err) // nothing was sent
 		}
+	}
+	if op.F == history.Transact {
+		return r.transact(ctx, s, op)
 	}
 	if op.F.Open() {
 		return r.doOpen(ctx, s, op)

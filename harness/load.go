@@ -45,8 +45,8 @@ func (r *run) load(ctx context.Context, end int64, over func() bool) error {
 }
 
 // observe tells the observer of an event that was recorded.
-func (r *run) observe(id int, done bool, op *history.Op) {
-	if r.opts.Observe != nil && r.opts.Observe(&history.Event{ID: id, Done: done, Op: *op}) {
+func (r *run) observe(s *slot, done bool) {
+	if r.opts.Observe != nil && r.opts.Observe(&history.Event{ID: s.id, Done: done, Op: s.op, Txn: s.txn}) {
 		r.result.Stopped = true
 	}
 }
@@ -131,6 +131,8 @@ func (r *run) checkOffer(op gen.Op, now int64) error {
 		return r.generatorError("offered an operation with the unknown function %v: set Op.F", op.F)
 	case op.Key < 0 || int(op.Key) >= keys:
 		return r.generatorError("offered a %v on key %d, but Workload.Keys has %d keys", op.F, op.Key, keys)
+	case op.F == history.Transact:
+		return r.checkTxn(op.Input)
 	case op.F.Open():
 		return r.checkOpen(op)
 	}
@@ -168,10 +170,14 @@ func (r *run) invoke(op gen.Op, now int64) {
 	if op.F.Open() {
 		r.recordOpen(s, op.Input.(gen.Request))
 	}
+	if s.txn = nil; op.F == history.Transact {
+		s.txn = op.Input.(history.Txn)
+		s.op.Arg = r.rec.Txn(s.txn)
+	}
 	s.sent = s.op
 	s.route = op.Route
 	s.id = r.rec.Invoke(s.op)
-	r.observe(s.id, false, &s.op)
+	r.observe(s, false)
 	r.idle.Remove(op.Worker)
 	s.inFlight = true
 	r.inFlight++
@@ -214,11 +220,11 @@ func (r *run) complete(c *Completion) error {
 		r.roster.serves(s.node)
 		r.last.note(&s.op)
 	}
-	r.observe(s.id, true, &s.op)
+	r.observe(s, true)
 
 	if c.Err != nil {
-		var bug clientBug
-		if errors.As(c.Err, &bug) {
+		bug := clientBug{c.Err}
+		if errors.As(c.Err, &bug) || errors.Is(c.Err, ErrNoTransactions) {
 			return fmt.Errorf("client of node %d, %v on key %q: %w", s.node, s.op.F, r.test.Workload.Keys[s.op.Key], bug.err)
 		}
 		// Unless the error is definite, the answer to this operation may still

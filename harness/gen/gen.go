@@ -60,7 +60,8 @@ type Op struct {
 	F         history.F
 	Key       int32
 	Arg, Arg2 history.Value
-	// Input is what does not fit into Arg: the [Request] of an open operation.
+	// Input is what does not fit into Arg: the [Request] of an open operation, or the
+	// history.Txn of a transaction, whose Key is that of its first micro-operation.
 	Input any
 	// Worker is the idle worker that shall invoke it.
 	Worker int

@@ -34,6 +34,7 @@ const Untold = "?"
 
 // New returns a client that performs reads, writes, deletions and compare-and-sets on
 // registers. It is a workloads.KV too, so that every workload can be run over the store.
+// If the store is a [harness.Transactor] or a [harness.Beginner], the client has its transactions.
 func New(s Store) harness.Client { return client{s} }
 
 // Dial makes a client of the node at an address, host:port. Its methods are what

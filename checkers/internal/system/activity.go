@@ -95,11 +95,11 @@ func (l activity) silence(from, to, least int64) int64 {
 // at the same time as others cannot go wrong by it. Failed operations and those of
 // unknown outcome do not count; the latter end never, and would overlap everything.
 func Overlaps(in verdict.Input) int {
-	n := 0
+	n := txnOverlaps(in)
 	for _, k := range view.ByKey(in.History.Ops) {
 		var ops []int32
 		for i := range k.Len() {
-			if k.At(i).Outcome == history.OK {
+			if o := k.At(i); o.Outcome == history.OK && o.F != history.Transact {
 				ops = append(ops, int32(i))
 			}
 		}
@@ -107,24 +107,51 @@ func Overlaps(in verdict.Input) int {
 		if !slices.IsSortedFunc(ops, byCall) {
 			slices.SortStableFunc(ops, byCall)
 		}
-		var all, writes latest
+		var key uses
 		for _, i := range ops {
-			o := k.At(int(i))
-			client := clientOf(in, o.Process)
-			rivals := &all
-			if o.F.ReadOnly() {
-				rivals = &writes
-			}
-			if rivals.ofOthers(client) > o.Call {
+			if o := k.At(int(i)); key.add(clientOf(in, o.Process), o, o.F) {
 				n++
-			}
-			all.add(client, o.Return)
-			if !o.F.ReadOnly() {
-				writes.add(client, o.Return)
 			}
 		}
 	}
 	return n
+}
+
+// txnOverlaps is Overlaps for transactions, which can meet on any of their keys.
+func txnOverlaps(in verdict.Input) (n int) {
+	h := in.History
+	if len(h.Txns) == 0 {
+		return 0
+	}
+	keys := make(map[int32]uses)
+	for i := range h.Ops {
+		o, met := &h.Ops[i], false
+		if o.Outcome != history.OK {
+			continue
+		}
+		for _, m := range h.TxnOf(o) {
+			key := keys[m.Key]
+			met = key.add(clientOf(in, o.Process), o, m.F) || met
+			keys[m.Key] = key
+		}
+		if met {
+			n++
+		}
+	}
+	return n
+}
+
+// uses is until when a key was used, and written.
+type uses struct{ all, writes latest }
+
+// add takes the next operation, which does f to the key, and reports whether it met a rival.
+func (u *uses) add(client int32, o *history.Op, f history.F) bool {
+	u.all.add(client, o.Return)
+	if f.ReadOnly() {
+		return u.writes.ofOthers(client) > o.Call
+	}
+	u.writes.add(client, o.Return)
+	return u.all.ofOthers(client) > o.Call
 }
 
 // latest is the latest end of an operation so far, and the latest of other clients

@@ -70,6 +70,7 @@ type session struct {
 	ctx  context.Context
 	end  context.CancelFunc
 	jobs chan *job // room for one beside the one that is worked on
+	tx   guestTx
 }
 
 // take gives a job to who does it, and does not wait.
@@ -147,7 +148,7 @@ func (g *guest) client(s *session, j *job) {
 	for c != nil {
 		select {
 		case j := <-s.jobs:
-			g.do(s.ctx, j, func(ctx context.Context, j *job, a *answer) error { return perform(ctx, c, j, a) })
+			g.do(s.ctx, j, func(ctx context.Context, j *job, a *answer) error { return s.perform(ctx, c, j, a) })
 			if j.Do == closing {
 				return
 			}

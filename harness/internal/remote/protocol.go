@@ -62,6 +62,13 @@ const (
 	now        verb = "now"
 	closing    verb = "close"
 
+	// About a client's transactions.
+	transact verb = "transact"
+	begin    verb = "begin"
+	step     verb = "step"
+	commit   verb = "commit"
+	rollback verb = "rollback"
+
 	// About a node.
 	inspect     verb = "inspect"
 	ready       verb = "ready"
@@ -85,6 +92,7 @@ type request struct {
 	Old     string          `json:"old,omitempty"`
 	Value   string          `json:"value,omitempty"`
 	Keys    []string        `json:"keys,omitempty"`
+	Mops    []harness.Mop   `json:"mops,omitempty"`
 	Addr    string          `json:"addr,omitempty"`
 	Change  *harness.Change `json:"change,omitempty"`
 	Err     *failure        `json:"err,omitempty"`
@@ -108,6 +116,7 @@ type answer struct {
 	Text     string              `json:"text,omitempty"`
 	Done     bool                `json:"done,omitempty"`
 	Time     time.Time           `json:"time,omitzero"`
+	Mops     []harness.Mop       `json:"mops,omitempty"`
 	Replicas []harness.Replica   `json:"replicas,omitempty"`
 	Members  *harness.Membership `json:"members,omitempty"`
 	Leader   int                 `json:"leader,omitempty"`
@@ -132,7 +141,7 @@ type failure struct {
 }
 
 // tested are the errors that the runner asks for with errors.Is.
-var tested = []error{context.DeadlineExceeded, context.Canceled, errors.ErrUnsupported, harness.ErrGarbled, harness.ErrNotOpen}
+var tested = []error{context.DeadlineExceeded, context.Canceled, errors.ErrUnsupported, harness.ErrGarbled, harness.ErrNotOpen, harness.ErrNoTransactions}
 
 func failureOf(err error) *failure {
 	if err == nil {
