@@ -32,7 +32,7 @@ func besides(test *rundir.Test, v *rundir.Verdicts) string {
 			lucky = append(lucky, ClaimText(r.Claim))
 		}
 		d, _ := checkers.Define(r.Claim)
-		ordered = ordered || d.Order
+		ordered = ordered || d.Order || r.Isolation != nil
 	}
 	switch {
 	case len(lucky) > 0:

@@ -300,10 +300,23 @@ func storyClaims(b *text, test *rundir.Test, results []checkers.Result) {
 	switch {
 	case len(all) == 0 || slices.ContainsFunc(all, func(t rundir.Theory) bool { return !t.Promised }):
 	case all[0].By == rundir.ByDefault:
-		b.wrap("", "  ", "The setting lists no promises, so by default it promises each of these.")
+		b.wrap("", "  ", "The setting lists no promises, so by default it promises "+promised(test, results)+".")
 	default:
-		b.wrap("", "  ", words.Printable(cmp.Or(all[0].By, "Theory"))+" promises each of these for this setting, under these faults.")
+		b.wrap("", "  ", words.Printable(cmp.Or(all[0].By, "Theory"))+" promises "+promised(test, results)+" for this setting, under these faults.")
 	}
+}
+
+// promised names the claims that theory speaks of, where others were judged beside them.
+func promised(test *rundir.Test, results []checkers.Result) string {
+	unsaid := func(r checkers.Result) bool { return r.Claim != checkers.Tested && test.TheoryOf(r.Claim) == nil }
+	if !slices.ContainsFunc(results, unsaid) {
+		return "each of these"
+	}
+	var names []string
+	for _, t := range test.Theory {
+		names = append(names, ClaimText(t.Claim))
+	}
+	return words.List(names)
 }
 
 // Reason is why a result has its verdict. Why too little was tested is said once, by the

@@ -29,7 +29,9 @@ func TestHeldButNotPromised(t *testing.T) {
 	run.Test.Theory = run.Test.Theory[1:]
 	story = Story(run)
 	require.Contains(t, story, "HELD  majority-query-tag")
-	require.Contains(t, story, "Theory promises each")
+	require.Contains(t, story, "Theory promises recovers for", "and says nothing of linearizable")
+	run.Verdicts.Results = run.Verdicts.Results[1:]
+	require.Contains(t, Story(run), "Theory promises each")
 	run.Test.Theory[0].By = "etcd"
 	require.Contains(t, Story(run), "\netcd promises each")
 }
