@@ -1,0 +1,100 @@
+package oracle
+
+import (
+	"math/bits"
+
+	"github.com/assay-chaos/assay/checkers/verdict"
+)
+
+// The levels. Without predicates each implies those before it, and repeatable read is
+// serializable.
+const (
+	none = iota
+	ru
+	rc
+	mav
+	psi
+	si
+	ser
+)
+
+// The forms of a level.
+const (
+	plain = iota
+	session
+	strict
+)
+
+// levels is the strongest level that a history has, in each form.
+type levels [3]int
+
+func always(level int) levels { return levels{level, level, level} }
+
+type claim struct {
+	name        verdict.Claim
+	level, form int
+}
+
+func (l levels) hold(c claim) bool { return l[c.form] >= c.level }
+
+var claims = func() (all []claim) {
+	for i, c := range []verdict.Claim{verdict.ReadUncommitted, verdict.ReadCommitted, verdict.MonotonicAtomicView,
+		verdict.ParallelSnapshotIsolation, verdict.SnapshotIsolation, verdict.RepeatableRead, verdict.Serializable} {
+		level := min(ru+i, ser)
+		all = append(all, claim{c, level, plain}, claim{c.Session(), level, session}, claim{c.Strict(), level, strict})
+	}
+	return all
+}()
+
+// relation is one over eight transactions at most: bit 8a+b says that a is before b.
+type relation uint64
+
+const identity relation = 0x8040201008040201
+
+func pair(a, b int) relation { return 1 << (8*a + b) }
+
+// then composes two relations.
+func (r relation) then(s relation) (both relation) {
+	for ; r != 0; r &= r - 1 {
+		at := bits.TrailingZeros64(uint64(r))
+		both |= (s >> (at % 8 * 8) & 0xff) << (at / 8 * 8)
+	}
+	return both
+}
+
+func (r relation) closure() relation {
+	for was := relation(0); r != was; {
+		was, r = r, r|r.then(r)
+	}
+	return r
+}
+
+func (r relation) cyclic() bool { return r.closure()&identity != 0 }
+
+// graph is Adya's serialization graph under one order of versions.
+type graph struct {
+	ww, wr, rw relation
+	dirty      bool // a read is of no committed version, or not of the transaction's own
+	fractured  bool // a read misses a transaction that an earlier read has shown
+}
+
+// level is the definitions: Adya (1999) for read uncommitted, read committed and serializable,
+// Bailis et al. (VLDB 2014) for monotonic atomic view, Cerone and Gotsman (Analysing Snapshot
+// Isolation, JACM 2018) for the two kinds of snapshots.
+func (g graph) level(order relation) int {
+	switch depends := g.ww | g.wr | order; {
+	case (g.ww | order).cyclic():
+		return none
+	case g.dirty || depends.cyclic():
+		return ru
+	case g.fractured:
+		return rc
+	case depends.closure().then(g.rw)&identity != 0:
+		return mav
+	case (depends | depends.then(g.rw)).cyclic():
+		return psi
+	case (depends | g.rw).cyclic():
+		return si
+	}
+	return ser
+}
