@@ -38,7 +38,7 @@ type Subject = subject.Subject
 //	Native       []string       // workloads whose operations its clients perform themselves
 //	Unfelt       string         // the kinds of faults that it cannot feel, such as "clock"
 //	Survives     func(int) int  // with how many faulty nodes of so many it claims to serve, such as Minority
-//	Promises     []Promise      // nil: linearizable, no-lost-write, converges, recovers
+//	Promises     []Promise      // nil: linearizable, no-lost-write, converges, recovers, strict-serializable
 //	Deploy       func(subject.Deployment) subject.Deployed // instead of System and what follows it
 //
 // [subject.Setting] says more of each field.

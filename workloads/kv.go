@@ -76,6 +76,11 @@ type layer interface {
 	inspect(node int, keys []string, read func(keys []string) ([]harness.Replica, error)) ([]harness.Replica, error)
 }
 
+// direct is a layer that needs no [KV]: it is opened by front.
+type direct interface {
+	front(harness.Client) harness.Lister
+}
+
 // place is where a client is.
 type place struct {
 	node  int
@@ -92,6 +97,9 @@ func (o *over) Open(ctx context.Context, w harness.World, node int) (harness.Cli
 	c, err := o.System.Open(ctx, w, node)
 	if err != nil {
 		return nil, err
+	}
+	if l, ok := o.layer.(direct); ok {
+		return &closing{l.front(c), c}, nil
 	}
 	kv, ok := c.(KV)
 	if !ok {

@@ -26,6 +26,8 @@ type Workload struct {
 	NeedsCAS bool
 	// Tunable says that Make heeds the options DeleteFraction and Skew.
 	Tunable bool
+	// NeedsTxn says that it cannot do without transactions, see harness.Transactor.
+	NeedsTxn bool
 	// OpsPerKey is how many operations a key gets before the clients move on from it;
 	// 0 is 100. Keys that nobody touches any more show whether replicas converge by
 	// themselves; a key that is written to the end hides that they do not.
@@ -116,11 +118,11 @@ func Define(w Workload) {
 }
 
 // All returns the built-in workloads, and then those that were defined, by name.
-func All() []Workload { return slices.Concat(builtin, structures, defined) }
+func All() []Workload { return slices.Concat(builtin, structures, transactional, defined) }
 
 // ByName returns one of All.
 func ByName(name string) (Workload, error) {
-	for _, list := range [][]Workload{builtin, structures, defined} {
+	for _, list := range [][]Workload{builtin, structures, transactional, defined} {
 		for i := range list {
 			if list[i].Name == name {
 				return list[i], nil
@@ -151,6 +153,13 @@ func model(name string) func(*checkers.JudgeOptions) {
 	return func(o *checkers.JudgeOptions) { o.Linearizable.Model = name }
 }
 
+func judgeBank(o *checkers.JudgeOptions) {
+	o.Linearizable.Model, o.Linearizable.Balances = checkers.ModelBank, BankOptions{}.Balances()
+	for _, b := range o.Linearizable.Balances {
+		o.Bank.Total += b
+	}
+}
+
 // builtin are in the order of the documentation.
 var builtin = []Workload{
 	{Name: "register", Doc: "reads and writes of registers", Tunable: true,
@@ -177,12 +186,7 @@ var builtin = []Workload{
 	{Name: "bank", Doc: "money moves between accounts, whose balances are read together",
 		Kinds:  []history.F{history.ReadAll, history.Transfer},
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.Recovers, checkers.Conserved},
-		Judge: func(o *checkers.JudgeOptions) {
-			o.Linearizable.Model, o.Linearizable.Balances = checkers.ModelBank, BankOptions{}.Balances()
-			for _, b := range o.Linearizable.Balances {
-				o.Bank.Total += b
-			}
-		},
+		Judge:  judgeBank,
 		Make: func(o Options) Layered {
 			return Bank(BankOptions{RegisterOptions: o.RegisterOptions, Apart: o.Blind})
 		}, Use: UseChanged, Blind: UseSpread},

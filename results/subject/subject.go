@@ -36,7 +36,7 @@ type Subject struct {
 	Settings []Setting
 	// Workloads are the names of what its clients can do, the usual one first; none:
 	// register. What needs gets, puts and compare-and-sets can be done by clients that
-	// are a workloads.KV.
+	// are a workloads.KV, and transactions by a harness.Transactor or a harness.Beginner.
 	Workloads []string
 	// Deletes says that its clients can delete keys, so that a hunt tries that unasked.
 	Deletes bool
@@ -78,7 +78,8 @@ type Setting struct {
 	// serve; nil: it does not say. See nemesis.Limit.
 	Survives func(nodes int) int
 	// Promises is what the setting promises; nil: to be linearizable, to lose no
-	// acknowledged write, to converge and to recover, whatever happens.
+	// acknowledged write, to converge and to recover, whatever happens, and of
+	// transactions to be strictly serializable.
 	Promises []Promise
 
 	// Deploy, if not nil, is asked instead of the fields from System on: what a setting
@@ -270,6 +271,9 @@ func (s *Subject) Offers() []workloads.Workload {
 func (s *Subject) Workload(name string, set *Setting) (workloads.Workload, error) {
 	name = cmp.Or(name, set.Workload, s.workloads()[0])
 	w, err := workloads.ByName(name)
+	if w.NeedsTxn && !slices.ContainsFunc(s.Offers(), func(x workloads.Workload) bool { return x.NeedsTxn }) {
+		return w, fmt.Errorf("workload %s needs transactions, and subject %s offers none: docs/transactions.md says how a subject does, and examples/isolation is one", name, s.Name)
+	}
 	if err == nil && !slices.Contains(s.workloads(), name) {
 		return w, fmt.Errorf("subject %s has no workload %s; it has: %s (if its clients can do it, name it among the subject's Workloads)", s.Name, name, strings.Join(s.workloads(), ", "))
 	}
@@ -292,12 +296,7 @@ func (set *Setting) In(d Deployment) Deployed {
 	if set.Deploy != nil {
 		return set.Deploy(d)
 	}
-	promises := set.Promises
-	if promises == nil {
-		for _, c := range []checkers.Claim{checkers.Linearizable, checkers.NoLostWrites, checkers.Converges, checkers.Recovers} {
-			promises = append(promises, Promise{Claim: c, Because: "a setting that lists no promises makes this one"})
-		}
-	}
+	promises := set.promises(d.Workload)
 	use := workloads.UsePlain
 	native := d.Workload != nil && slices.Contains(set.Native, d.Workload.Name)
 	if d.Workload != nil && !native {

@@ -34,7 +34,9 @@ func Subject(self ...string) *subject.Subject {
 		Deletes: true,
 		Grid:    "majority-query-tag"} // it promises nothing of R and W by itself: no clocks, no write-back
 	for _, w := range workloads.All() {
-		s.Workloads = append(s.Workloads, w.Name)
+		if !w.NeedsTxn {
+			s.Workloads = append(s.Workloads, w.Name)
+		}
 	}
 	for _, v := range variations {
 		s.Variations = append(s.Variations, subject.Variation{Name: v.name, Doc: v.doc})
