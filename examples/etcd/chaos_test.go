@@ -21,3 +21,8 @@ func TestLinearizable(t *testing.T) {
 func TestSerializableReadsAreStale(t *testing.T) {
 	assay.Test(t, subject, "register", assay.In("serializable"), assay.Nemesis("partition"), assay.Breaks("linearizable"))
 }
+
+// Transactions that commit by one Txn are strictly serializable, whatever fails.
+func TestTransactions(t *testing.T) {
+	assay.Test(t, subject, "txn-mixed", assay.In("linearizable"), assay.Nemesis("partition,kill"))
+}

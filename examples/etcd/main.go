@@ -7,14 +7,15 @@ var subject = &assay.Subject{
 	Settings: []assay.Setting{
 		{
 			Name: "serializable", Says: "reads are fast: any node answers them by itself", System: System{Serializable: true}, CAS: true, Survives: assay.Minority,
-			Promises: []assay.Promise{{Claim: "no-lost-write"}, {Claim: "converges"}, {Claim: "recovers"}},
+			Promises: []assay.Promise{{Claim: "serializable"}, {Claim: "no-lost-write"}, {Claim: "converges"}, {Claim: "recovers"}},
 		},
 		{
 			Name: "linearizable", Says: "strict serializability for all calls", Source: "https://etcd.io/docs/latest/learning/api_guarantees",
 			System: System{}, CAS: true, Survives: assay.Minority, // and promises everything
 		},
 	},
-	Workloads: []string{"register", "cas-register", "set", "append", "counter", "bank"},
+	Workloads: []string{"register", "cas-register", "set", "append", "counter", "bank",
+		"txn-append", "txn-wr", "txn-mixed", "txn-bank", "long-fork", "write-skew"},
 }
 
 // alone is a single node of releases that differ in one thing: up to 3.5.4 a write is acknowledged

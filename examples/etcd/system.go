@@ -105,12 +105,15 @@ func connected(ctx context.Context, method string, req, reply any, to *grpc.Clie
 	return err
 }
 
-func (c client) Get(ctx context.Context, key string) (string, error) {
-	read := clientv3.OpGet(key)
+func (c client) read(key string) clientv3.Op {
 	if c.serializable {
-		read = clientv3.OpGet(key, clientv3.WithSerializable())
+		return clientv3.OpGet(key, clientv3.WithSerializable())
 	}
-	r, err := c.Do(ctx, read)
+	return clientv3.OpGet(key)
+}
+
+func (c client) Get(ctx context.Context, key string) (string, error) {
+	r, err := c.Do(ctx, c.read(key))
 	return text(r.Get()), err
 }
 

@@ -135,3 +135,22 @@ func TestRefusedConnectionIsDefinite(t *testing.T) {
 	require.ErrorContains(t, err, "refused")
 	require.True(t, harness.IsDefinite(err))
 }
+
+func TestTxnRefusesWriteSkew(t *testing.T) {
+	ctx, addr := t.Context(), start(t)
+	require.Eventually(t, func() bool { return System{}.Ready(ctx, addr) == nil }, 30*time.Second, 10*time.Millisecond)
+	c, err := kv.Dial(System{}.dial).Open(addr)
+	require.NoError(t, err)
+	defer c.Close()
+	err = harness.Within(ctx, c, func(tx harness.Tx) error {
+		require.NoError(t, tx.Do(ctx, &harness.Mop{F: history.ReadAll, Key: "x"}))
+		require.NoError(t, harness.Transact(ctx, c, []harness.Mop{{F: history.Read, Key: "y"}, {F: history.Append, Key: "x", Value: 1}, {F: history.Append, Key: "x", Value: 2}}))
+		return tx.Do(ctx, &harness.Mop{F: history.Write, Key: "y", Value: 3})
+	})
+	require.ErrorContains(t, err, "aborted")
+	require.True(t, harness.IsDefinite(err))
+	seen := []harness.Mop{{F: history.ReadAll, Key: "x"}, {F: history.Read, Key: "y"}}
+	require.NoError(t, harness.Transact(ctx, c, seen))
+	require.Equal(t, history.List{1, 2}, seen[0].List)
+	require.Equal(t, history.Nil, seen[1].Value)
+}
