@@ -75,6 +75,8 @@ func TestContainersAreJudgedToldAndMinimized(t *testing.T) {
 		{name: "no two are wrong", models: "stack", ops: "w1@0-2 w2@1-4 w3@3-7 r1@5-6 r2@8-9 r3@10-11", says: "from under", smallest: 6},
 		{name: "repeated, once too often", models: all, ops: "w1@0-1 w1@2-3 r1@4-5 r1@6-7 r1@8-9", says: "3 removals", smallest: 5},
 		{name: "repeated and lost", models: all, ops: "w1@0-1 w1@2-3 r1@4-5 rnil@6-7", says: "no order", smallest: 4, searched: true},
+		{name: "one wildcard serves two, who are not to blame", models: "priority-queue",
+			ops: "w9@0-0 w5@0-0 w1@1-1 rnil@2? r5@3-15 r9@3-20 w4@5-5 rnil@10? rnil@25-25 r4@30-30", says: "missed a value", smallest: 3},
 		{name: "rivals that agree", models: nested, ops: rivals + "rnil@7?"},
 		{name: "rivals of which one must wait", models: nested, ops: rivals + "w3@8-8 r3@9-9 rnil@10?", searched: true},
 		{name: "rivals that both need the first", models: nested, ops: rivals + "w3@8-8 rnil@10?", says: "no order", smallest: 9, searched: true},
@@ -97,6 +99,10 @@ func TestContainersAreJudgedToldAndMinimized(t *testing.T) {
 				least := minimized(t, model, in, r)
 				require.Contains(t, least.Result.Reason, c.says)
 				require.Len(t, least.Ops, c.smallest)
+				if !c.searched {
+					require.Contains(t, alone.Why, c.says)
+					require.Subset(t, alone.Proof, least.Ops)
+				}
 			})
 		}
 	}
