@@ -36,8 +36,9 @@ The files may be assay's own (history.assay or JSON), the EDN of Jepsen, Elle,
 Maelstrom or Knossos, Jepsen's text histories and logs, or Porcupine's operations
 as JSON; the format is recognised from the content. A run directory, one of
 Jepsen's store or a report of etcd's robustness tests stands for the history in
-it, and "-" for
-standard input. For each file one line is printed: FILE: held|broken|unknown.
+it, and "-" for standard input.
+
+For each file one line is printed: FILE: held|broken|unknown.
 The worst of them is the exit status. With --claims there is a line for each
 claim below it. Without, a run directory is judged by what its run was judged by,
 with a line for each claim that did not hold. With --model, which says what a
