@@ -114,6 +114,20 @@ func (s *SlowDisk) ProveHealed(ctx context.Context, w harness.World) (string, er
 	return s.probe(ctx, w, func(took time.Duration) bool { return took < s.Delay })
 }
 
+// Lingering returns, by kind, for how long faults of a schedule can be felt after they are healed.
+// Healing does not hasten a sync that has begun.
+func Lingering(episodes []harness.Episode) map[string]time.Duration {
+	longest := map[string]time.Duration{}
+	for _, e := range episodes {
+		for _, f := range e.Candidates() {
+			if s, ok := f.(*SlowDisk); ok {
+				longest[s.Kind()] = max(longest[s.Kind()], s.Delay)
+			}
+		}
+	}
+	return longest
+}
+
 // probes is how often a disk is tried: a healthy one is slow now and then.
 const probes = 3
 

@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/workloads"
 )
 
@@ -68,6 +69,9 @@ func (s *Spec) Judging() checkers.JudgeOptions {
 		o.Tested.Kinds = append(o.Tested.Kinds, history.Delete)
 	}
 	o.Tested.FaultKinds = s.faultKinds()
+	if faults, err := s.Faults(); err == nil {
+		o.Recovery.Lingers = nemesis.Lingering(faults)
+	}
 	d, err := s.Deployed()
 	if err != nil {
 		return o

@@ -4,11 +4,14 @@ import (
 	"encoding/json"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -138,4 +141,13 @@ func TestOnlyTheEngineTakesDamageForATornWrite(t *testing.T) {
 		s := specOf(t, args)
 		require.Equal(t, want, slices.Contains(s.Claimed(), checkers.Linearizable), args)
 	}
+}
+
+func TestSyncThatOutlastsItsFaultAccusesNobody(t *testing.T) {
+	s := specOf(t, "--nemesis disk:slow --duration 3s --op-timeout 100ms --claims recovers")
+	const length = 100 * time.Millisecond
+	s.Schedule = []harness.Episode{{At: s.During - length, For: length, Fault: &nemesis.SlowDisk{Targets: []int{0, 1, 2}, Delay: time.Second}}}
+	r := execute(t, s).Result(checkers.Recovers)
+	require.Equal(t, checkers.Unknown, r.Verdict)
+	require.Contains(t, r.Reason, "could still be felt")
 }

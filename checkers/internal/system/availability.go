@@ -270,6 +270,9 @@ type RecoveryOptions struct {
 	// node, from its first call in the phase to the bound, before their
 	// failure counts against it; 3 when zero.
 	MinTries int
+	// Lingers is, by kind of fault, for how long one can be felt after it was healed, as a slow
+	// sync is that has begun before. Calls of that time are no tries.
+	Lingers map[string]time.Duration
 }
 
 // RecoversWith judges whether the system serves again after everything was
@@ -304,6 +307,11 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 			within = min(int64(5*time.Second), end-phase.Start)
 		}
 		r := recovery{h: h, nodes: nodesIn(in), start: phase.Start, end: end, bound: phase.Start + within, minTries: opts.MinTries}
+		for i := range h.Faults {
+			if f := &h.Faults[i]; opts.Lingers[f.Kind] > 0 {
+				r.calm = max(r.calm, min(f.End, end)+int64(opts.Lingers[f.Kind]))
+			}
+		}
 		res = r.judgeIntact(res, in)
 		if res.Verdict == verdict.Broken {
 			if why := impatience(in); why != "" {
@@ -318,6 +326,7 @@ type recovery struct {
 	h                 *history.History
 	nodes             []int // that must serve, ascending
 	start, end, bound int64
+	calm              int64 // from when no fault lingers
 	minTries          int
 }
 
@@ -380,7 +389,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 			continue
 		}
 		res.Checked++
-		if o.Call <= r.bound {
+		if r.calm <= o.Call && o.Call <= r.bound {
 			s.tries++
 		}
 		if Served(o) {
@@ -409,6 +418,9 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 		case s.tries < r.minTries:
 			if few == "" {
 				few = fmt.Sprintf("only %s at %s in the %s after healing, fewer than %d", words.Plural(s.tries, k.f.String()+" operation"), name, view.Span(r.bound-r.start), r.minTries)
+				if r.calm > r.start {
+					few += fmt.Sprintf(", not counting the first %s, in which a fault could still be felt", view.Span(r.calm-r.start))
+				}
 			}
 		default:
 			limit = max(limit, s.took)
@@ -429,10 +441,10 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 		// Nobody could have been served much sooner.
 		res.Violations, res.Ops = 0, nil
 		res.Reason = fmt.Sprintf("only %s are given to serve again, and an operation usually takes %s: take a longer recovery", view.Span(r.bound-r.start), view.Span(usual))
-	case res.Violations > 0 && r.bound-r.start < 3*limit:
+	case res.Violations > 0 && r.bound-max(r.start, r.calm) < 3*limit:
 		// Calls that wait for one thing, such as a key that many change, fail together.
 		res.Violations, res.Ops = 0, nil
-		res.Reason = fmt.Sprintf("only %s are given to serve again, and a call that is not served takes %s: take a longer recovery", view.Span(r.bound-r.start), view.Span(limit))
+		res.Reason = fmt.Sprintf("only %s are given to serve again, and a call that is not served takes %s: take a longer recovery", view.Span(r.bound-max(r.start, r.calm)), view.Span(limit))
 	case res.Violations > 0:
 		res.Verdict = verdict.Broken
 	case few != "":
