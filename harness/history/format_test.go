@@ -274,7 +274,7 @@ func TestDecodeHostile(t *testing.T) {
 		"many nodes":          {0, func(e *encoder) { num(e, evFault, 0, 0, 0, 0, 1<<40) }, "cut off inside"},
 		"many parts":          {0, func(e *encoder) { num(e, evTxn, 1<<62) }, "cut off inside"},
 		"endless number":      {0, func(e *encoder) { e.tag(evEnd); e.buf = append(e.buf, bytes.Repeat([]byte{0xff}, 20)...) }, "cut off inside"},
-		"transaction":         {0, func(e *encoder) { e.key("x"); e.txn(Txn{{F: Append}}) }, "cannot append"},
+		"transaction":         {0, func(e *encoder) { e.key("x"); e.txn(Txn{{F: CAS}}) }, "cannot cas"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h, err := Decode(bytes.NewReader(file(c.ops, c.events)))

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math"
 	"slices"
@@ -131,11 +132,17 @@ func (d *decoder) txn() {
 func (d *decoder) elements(l List) List {
 	n := d.count(1)
 	l = slices.Grow(l, n)[:n]
-	last := Value(0)
+	last, buf := Value(0), d.buf // most of a file of transactions passes through this loop
 	for i := range l {
-		last += Value(d.int())
-		l[i] = last
+		delta, size := binary.Varint(buf)
+		if size <= 0 {
+			d.short()
+			return nil
+		}
+		last += Value(delta)
+		l[i], buf = last, buf[size:]
 	}
+	d.buf = buf
 	return l
 }
 

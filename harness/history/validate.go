@@ -182,6 +182,9 @@ func (l List) numeric() bool {
 }
 
 func (h *History) validList(l List) error {
+	if len(h.Texts) == 0 {
+		return nil // every number is valid
+	}
 	for _, v := range l {
 		if err := h.validValue(v); err != nil {
 			return err

@@ -103,6 +103,9 @@ func CheckStream(read func(history.Sink) (cut, err error), claims []verdict.Clai
 // analysed again whenever a quarter more transactions have completed: that costs five times the
 // last analysis in all, and finds a violation at most a quarter late. Transactions in flight count
 // as not committed, and a value without a writer as one whose writer is yet to come.
+//
+// What it finds stays broken, unless the rest of the history takes the evidence away: by writing a
+// value again or, under read uncommitted alone, by reading a list in another order.
 type Online struct {
 	index          index
 	claims         []verdict.Claim

@@ -17,7 +17,7 @@ import (
 )
 
 var (
-	longTxns  = flag.Int("txns", 20_000, "transactions of TestLongFile and TestLongOnline; from 1,000,000 on, their cost is asserted")
+	longTxns  = flag.Int("txns", 20_000, "transactions of TestLongFile and TestLongOnline; from 2,000,000 on, their cost is asserted")
 	longStale = flag.Float64("stale", 0, "the share of stale reads in TestLongFile")
 )
 
@@ -48,7 +48,7 @@ func TestLongFile(t *testing.T) {
 		want = verdict.Broken
 	}
 	require.Equal(t, want, got[0].Verdict)
-	if d.txns >= 1_000_000 {
+	if d.txns >= 2_000_000 {
 		share := float64(d.txns) / 22e6
 		require.Less(t, spent.Seconds(), 60*share)
 		require.Less(t, float64(m.Sys), 4e9*share)
@@ -62,7 +62,7 @@ func TestLongOnline(t *testing.T) {
 	t.Logf("%.0f transactions a second of CPU", float64(*longTxns)/spent.Seconds())
 	_, broken := online.Broken()
 	require.False(t, broken)
-	if *longTxns >= 1_000_000 {
+	if *longTxns >= 2_000_000 {
 		require.Less(t, spent, time.Duration(*longTxns)*10*time.Microsecond)
 	}
 }

@@ -66,7 +66,8 @@ func TestStreamAndOnlineAgreeWithMemory(t *testing.T) {
 		r := want[n%len(want)]
 		online := NewOnline([]verdict.Claim{r.Claim}, opts)
 		d.watch(online)
-		if _, broken := online.Broken(); broken {
+		withdrawn := levels[r.Claim].tier == readUncommitted && analyze(load(h, opts, limits{}), h, nil, limits{}).forked
+		if _, broken := online.Broken(); broken && !withdrawn {
 			require.Equal(t, verdict.Broken, r.Verdict, "history %d, %s", n, r.Claim)
 		}
 	}
@@ -134,7 +135,7 @@ func TestOrderExplainsLists(t *testing.T) {
 		d, _ := faulty(n)
 		d.registers = 0
 		h, lists := d.history(), make(map[int32]history.List)
-		for _, i := range Order(h, verdict.Serializable, verdict.Options{}) {
+		for _, i := range serialOrder(h, verdict.Serializable, verdict.Options{}) {
 			for _, m := range h.TxnOf(&h.Ops[i]) {
 				if m.F == history.Append {
 					lists[m.Key] = append(lists[m.Key], m.Value)

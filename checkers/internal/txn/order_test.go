@@ -8,10 +8,10 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// Order returns the committed transactions, as indices into Ops, in a topological order of the
+// serialOrder returns the committed transactions, as indices into Ops, in a topological order of the
 // graph of a form of serializability; nil for another claim, or if there is none. Run one after
-// the other they explain a history of lists. Of registers it is a guess, which has to be replayed.
-func Order(h *history.History, c verdict.Claim, opts verdict.Options) (ops []int) {
+// the other they explain a history of lists.
+func serialOrder(h *history.History, c verdict.Claim, opts verdict.Options) (ops []int) {
 	l := levels[c]
 	if l.tier != serializable {
 		return nil
