@@ -12,7 +12,7 @@ import (
 type listFacts struct {
 	flaws  []flaws // by order; nil if there is one order, without any
 	last   int32   // the last committed version that was read
-	main   uint16  // the longest order, which is taken for that of the versions
+	main   uint16  // the order that is taken for that of the versions
 	unread bool    // committed versions follow last
 	cyclic bool    // the main order has an element twice, and so orders nothing
 }
@@ -46,10 +46,8 @@ func (a *analysis) inspectLists() {
 		if !k.list || k.ambiguous() {
 			continue
 		}
-		for o := range k.orders {
-			if len(k.orders[o].versions) > len(k.orders[facts.main].versions) {
-				facts.main = uint16(o)
-			}
+		if len(k.orders) > 1 {
+			facts.main = a.fullestOrder(k)
 		}
 		met = slices.Grow(met[:0], len(k.versions)+1)[:len(k.versions)+1]
 		for _, o := range k.orders {
@@ -60,10 +58,28 @@ func (a *analysis) inspectLists() {
 			}
 		}
 		facts.cyclic = facts.flaws != nil && facts.flaws[facts.main].duplicate != nowhere
-		if len(k.orders) <= 1 && !facts.cyclic {
+		if !facts.cyclic {
 			a.orderUnread(id)
 		}
 	}
+}
+
+// fullestOrder returns the longest of the orders that have the most committed elements. It is a
+// proper prefix of no other.
+func (a *analysis) fullestOrder(k *key) (best uint16) {
+	most := 0
+	for i, o := range k.orders {
+		n := 0
+		for _, v := range o.versions {
+			if a.isCommitted(k.version(v).writer) {
+				n++
+			}
+		}
+		if n > most || n == most && len(o.versions) > len(k.orders[best].versions) {
+			best, most = uint16(i), n
+		}
+	}
+	return best
 }
 
 // flawsOf inspects one order of a list, and reports its dirty updates.
@@ -88,8 +104,8 @@ func (a *analysis) flawsOf(id int32, o order, met []bool) flaws {
 			}
 			dirty = initial
 		}
-		if n != main[i] {
-			f.fork = min(f.fork, at)
+		if f.fork == nowhere && n != main[i] {
+			f.fork = at
 		}
 		if v.rank > 0 && f.skip == nowhere && !k.hasPrevious(o.versions[:i], v) {
 			f.skip = at
@@ -115,7 +131,7 @@ func (a *analysis) orderUnread(id int32) {
 	reader := int32(nobody)
 	for _, v := range slices.Backward(a.mainOrder(id)) {
 		if a.isCommitted(k.version(v).writer) {
-			facts.last, reader = v, k.orders[0].reader
+			facts.last, reader = v, k.orders[facts.main].reader
 			break
 		}
 	}
