@@ -56,3 +56,15 @@ func TestWorkloadsShowTheirAnomalies(t *testing.T) {
 		})
 	}
 }
+
+func TestLoadStopsAtAnAnomaly(t *testing.T) {
+	judged := func(setting checkers.Claim, want checkers.Verdict) int {
+		s := spec(setting, "write-skew", "none")
+		s.Claims, s.StopOnViolation = []checkers.Claim{checkers.Serializable}, true
+		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+		require.NoError(t, err)
+		require.Equal(t, want, out.Verdict, out.Story())
+		return out.Results[1].Checked // the first is tested
+	}
+	require.Less(t, 3*judged(checkers.SnapshotIsolation, checkers.Broken), judged(checkers.Serializable, checkers.Held))
+}
