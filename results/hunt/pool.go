@@ -12,7 +12,7 @@ import (
 
 // pool is the faults that the swarm chooses among.
 type pool struct {
-	groups [][]nemesis.Spec // a run has one entry of a group at most
+	groups [][]nemesis.Spec // each is drawn as often as any other
 	named  bool             // by the user: each entry is a group, and is taken as it is
 }
 
@@ -34,18 +34,24 @@ func (w *swarm) newPool(ctx context.Context, calm experiment.Spec) (p pool, err 
 		return pool{slices.Collect(slices.Chunk(list, 1)), true}, cmp.Or(err, w.fit(&all))
 	}
 	abilities, err := calm.Abilities(ctx)
-	for _, k := range nemesis.Kinds() {
-		var group []nemesis.Spec
-		for _, a := range abilities {
-			if f := a.Fault; f.Kind == k.Name && a.Refusal == nil && !slices.Contains(onlyNamed, f.Kind) && !slices.Contains(onlyNamed, f.String()) {
-				group = append(group, f)
-			}
-		}
-		if group != nil {
-			p.groups = append(p.groups, group)
+	for _, a := range abilities {
+		if f := a.Fault; a.Refusal == nil && !slices.Contains(onlyNamed, f.Kind) && !slices.Contains(onlyNamed, f.String()) {
+			p.add(f)
 		}
 	}
 	return p, err
+}
+
+// add puts a fault with the others of its kind. All changes of the members are one group: most
+// runs would have one otherwise, and their schedules can hardly be mutated.
+func (p *pool) add(f nemesis.Spec) {
+	for i, group := range p.groups {
+		if group[0].Kind == f.Kind || group[0].Reconfigures() && f.Reconfigures() {
+			p.groups[i] = append(group, f)
+			return
+		}
+	}
+	p.groups = append(p.groups, []nemesis.Spec{f})
 }
 
 // draw returns a nemesis list, mostly of one to three entries.
