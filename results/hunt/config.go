@@ -55,6 +55,8 @@ const MostShards = 10_000
 func Usual(of *subject.Subject, world string) Config {
 	c := Config{Base: matrix.UsualIn(world, of).Base, Search: Search{Seeds: 2000, Block: 500}, Shard: Shard{Of: 1}}
 	c.Base.World, c.Base.Seed = world, 1
+	// One history that is hard to decide must not take the time of a thousand others.
+	c.Base.Budget.Work, c.Base.Budget.Memory = 50_000, 512<<20
 	if world == experiment.Program {
 		c.Seeds = 30
 	}

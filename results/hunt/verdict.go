@@ -134,6 +134,11 @@ func (r *Report) Text(width int) string {
 	if bounds := r.Thoroughness(); bounds != nil && t.Runs > 0 {
 		say("%s tested enough to count%s.", words.Plural(t.Tested, "run"), t.underFaults())
 		b.WriteString("\n" + words.Columns(width, t.table(bounds)) + "\n")
+		for _, c := range t.claims() {
+			if a := t.Claims[c]; a.Unknown > 0 {
+				say("%s could not be decided in %s, first: %s.", c, words.Plural(a.Unknown, "run"), a.Why)
+			}
+		}
 		say("One more drawn run shows a new behaviour with a chance of at most %s.", thorough.Percent(bounds.Novelty))
 		say("Bounds have 95 %% confidence, and rest on the %s drawn at random.", words.Plural(bounds.Drawn, "run"))
 	}
