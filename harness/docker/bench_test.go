@@ -4,6 +4,7 @@ package docker_test
 
 import (
 	"context"
+	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -43,7 +44,14 @@ func benchmarkStart(b *testing.B, local bool) {
 // BenchmarkStartBare is the engine's own part of BenchmarkStart: as many
 // containers of the same image, made and started all at once by nothing but the
 // engine, with no order between them and nothing to wait for.
+// Five are the least that five nodes can be; twelve are these, their holders and two agents.
 func BenchmarkStartBare(b *testing.B) {
+	for _, containers := range []int{5, 12} {
+		b.Run(strconv.Itoa(containers), func(b *testing.B) { benchmarkStartBare(b, containers) })
+	}
+}
+
+func benchmarkStartBare(b *testing.B, containers int) {
 	warm, err := docker.Start(b.Context(), docker.Config{System: testSystem{}, Nodes: 1})
 	require.NoError(b, err)
 	require.NoError(b, warm.Close(b.Context()))
@@ -53,11 +61,10 @@ func BenchmarkStartBare(b *testing.B) {
 	images, err := engine.ImageList(b.Context(), image.ListOptions{Filters: filters.NewArgs(filters.Arg("reference", "assay/agent"))})
 	require.NoError(b, err)
 	require.NotEmpty(b, images)
-	const containers = 12 // five nodes, their holders, and two agents
 	var up time.Duration
 	for b.Loop() {
 		t0 := time.Now()
-		var ids [containers]string
+		ids := make([]string, containers)
 		var wg sync.WaitGroup
 		for i := range ids {
 			wg.Go(func() {
