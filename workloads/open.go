@@ -6,10 +6,10 @@ import (
 	"fmt"
 
 	"github.com/assay-chaos/assay/checkers"
+	usermodel "github.com/assay-chaos/assay/checkers/model"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
-	usermodel "github.com/assay-chaos/assay/model"
 )
 
 // Open returns a workload of a user's model, under the model's name, for [Define]. It is judged

@@ -8,8 +8,8 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/model"
 	"github.com/assay-chaos/assay/harness/gen"
-	"github.com/assay-chaos/assay/model"
 	"github.com/assay-chaos/assay/workloads"
 )
 

@@ -18,11 +18,11 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/internal/monitor"
 	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/model"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/etcdreport"
 	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/model"
 )
 
 func init() {

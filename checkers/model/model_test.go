@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/model"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
-	"github.com/assay-chaos/assay/model"
 )
 
 // inTurn makes calls that follow each other, of inputs and outputs in turn.

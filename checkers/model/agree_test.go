@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/model"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/model"
 )
 
 var histories = flag.Int("histories", 2000, "how many random histories are compared")
