@@ -18,11 +18,13 @@ import "github.com/assay-chaos/assay/results/subject"
 
 // Subject is a replicated store under test. It is a struct:
 //
-//	Name      string    // one word, for commands and run directories
-//	Doc       string    // one line about it
-//	Settings  []Setting // the configurations that it is tested in, the weakest first
-//	Workloads []string  // what its clients can do, the usual one first; none: register
-//	Grid      string    // the setting on which all R and W are compared, if it has such numbers
+//	Name       string              // one word, for commands and run directories
+//	Doc        string              // one line about it
+//	Settings   []Setting           // the configurations that it is tested in, the weakest first
+//	Workloads  []string            // what its clients can do, the usual one first; none: register
+//	Deletes    bool                // its clients can delete keys
+//	Variations []subject.Variation // what a run may change of a setting
+//	Grid       string              // the setting on which all R and W are compared, if it has such numbers
 //
 // [subject.Subject] says more of each field.
 type Subject = subject.Subject
