@@ -20,7 +20,8 @@ func run(t *testing.T, status int, words ...string) {
 	require.Equal(t, status, cmd.ProcessState.ExitCode(), "%v: %v\n%s", words, err, out)
 }
 
-// The image runs with the manifests' arguments, a container for each index. Only the seeds are fewer.
+// The image runs with the manifests' arguments, a container for each index. Only the seeds are fewer,
+// and so the faults: a shard that is too small to test each kind that it draws is unknown.
 func TestImageShardByShard(t *testing.T) {
 	build, results, image := t.TempDir(), t.TempDir(), fmt.Sprintf("assay-hunt-test:%d", os.Getpid())
 	run(t, 0, "env", "CGO_ENABLED=0", "GOOS=linux", "go", "-C", "../..", "build", "-o", build, "./cmd/assay")
@@ -31,7 +32,7 @@ func TestImageShardByShard(t *testing.T) {
 			"-v", results + ":/results", "-e", "JOB_COMPLETION_INDEX=" + index, image}, args...)...)
 	}
 	job, merge := jobIn(t, "job.yaml"), jobIn(t, "merge.yaml").Template.Spec.Containers[0].Args
-	fewer := []string{fmt.Sprint("--seeds=", 40**job.Completions), "--block=40"}
+	fewer := []string{fmt.Sprint("--seeds=", 40**job.Completions), "--block=40", "--nemesis=partition,kill"}
 	for i := range *job.Completions {
 		if i == 1 {
 			pod(2, "", append(merge, "--out=/results/early"))
