@@ -12,8 +12,8 @@ import (
 func (a *analysis) answer(c verdict.Claim) verdict.Result {
 	l := levels[c]
 	r := verdict.Result{Claim: c, Key: -1, Reason: a.decide(l)}
-	if r.Reason == "" && a.ok == 0 {
-		r.Reason = "no transaction committed"
+	if r.Reason == "" {
+		r.Reason = a.vacuous()
 	}
 	if r.Reason != "" && !a.refutes(l) {
 		return r
@@ -33,6 +33,9 @@ func (a *analysis) answer(c verdict.Claim) verdict.Result {
 	}
 	r.Verdict = verdict.Held
 	r.Reason = words.Plural(a.judged, "transaction") + " on " + words.Plural(a.usedKeys, "written key")
+	if !a.anySeen() {
+		r.Reason += ", every read empty"
+	}
 	if !r.Isolation.Exact {
 		r.Reason += ", as far as the order of versions can be inferred"
 	}

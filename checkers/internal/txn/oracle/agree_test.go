@@ -51,6 +51,7 @@ func TestDecisionsAgree(t *testing.T) {
 			switch holds, broken := want.hold(asked[i]), res.Verdict == verdict.Broken; {
 			case holds && res.Verdict == verdict.Held, !holds && broken:
 			case len(o.txns) == 0 && res.Verdict == verdict.Unknown: // nothing has committed
+			case holds && res.Verdict == verdict.Unknown && o.txns.independent():
 			case holds || o.recoverable(asked[i].level) || res.Isolation != nil && res.Isolation.Exact:
 				wrong++
 				t.Errorf("%s, assuming %q, is %v: %s\n%v", res.Claim, assume, res.Verdict, res.Reason, all)

@@ -86,6 +86,20 @@ func (all txns) writers(key int32) (found []int) {
 	return found
 }
 
+// independent reports whether no transaction is known to have read a key that another wrote. A read
+// of its own write to a register does not count.
+func (all txns) independent() bool {
+	for i, t := range all {
+		for n, m := range t.mops {
+			reads := m.F == history.ReadAll || m.F == history.Read && written(t.mops[:n], m.Key) == nil
+			if reads && t.outcome == history.OK && slices.ContainsFunc(all.writers(m.Key), func(w int) bool { return w != i }) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 func (all txns) sort() {
 	slices.SortStableFunc(all, func(a, b txn) int { return cmp.Compare(a.call, b.call) })
 }

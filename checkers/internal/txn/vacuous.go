@@ -1,0 +1,39 @@
+package txn
+
+// vacuous returns why a history without anomalies says nothing about isolation, "" if it does.
+func (a *analysis) vacuous() string {
+	if a.ok == 0 {
+		return "no transaction committed"
+	}
+	used := make([]struct{ read, written bool }, a.keys.n) // by the transactions before t
+	for t := range a.txns.n {
+		if !a.committed[t] {
+			continue
+		}
+		for c := range a.of(t) {
+			if u := used[c.key]; c.kind == write && u.read || c.kind != write && u.written {
+				return ""
+			}
+		}
+		for c := range a.of(t) {
+			u := &used[c.key]
+			u.read, u.written = u.read || c.kind != write, u.written || c.kind == write
+		}
+	}
+	if a.refuted != 0 {
+		return "" // it tells levels apart
+	}
+	return "no committed transaction read a key that another wrote, so none depends on another"
+}
+
+// anySeen reports whether any read returned a written value.
+func (a *analysis) anySeen() bool {
+	for id := range a.keys.n {
+		for _, v := range a.keys.at(id).versions {
+			if v.seen {
+				return true
+			}
+		}
+	}
+	return false
+}
