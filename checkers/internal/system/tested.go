@@ -50,7 +50,8 @@ type TestedOptions struct {
 // enough operations of each kind were ok in it, and there was no long silence; every
 // client worked, one operation at a time, and at the same time as others; every node
 // was asked; and each kind of fault took effect, lasted as long as planned, met clients
-// at the nodes that it struck and at others, and was healed.
+// at the nodes that it struck and at others, and was healed. What transactions and transfers
+// wrote in each phase was read.
 //
 // A single fault that was not proved among many does not spoil a run: the verdict
 // says on which it rests.
@@ -66,7 +67,7 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		}
 		busy := activityOf(in)
 		faults := injectedIn(in, busy, opts.FaultKinds)
-		why := slices.Concat(absent(in), cutShort(in), alone(in, opts), faults.missing(), tooFewFaults(h, opts), tooFewOps(h, opts), silent(in, busy), notAsked(in))
+		why := slices.Concat(absent(in), cutShort(in), alone(in, opts), faults.missing(), tooFewFaults(h, opts), tooFewOps(h, opts), silent(in, busy), notAsked(in), unseen(h, opts))
 		if len(why) > 0 {
 			if impatient := impatience(in); impatient != "" {
 				why = slices.Insert(why, 0, impatient)
