@@ -61,7 +61,8 @@ func Saw(err error) (saw history.Value, ok bool) {
 
 // ErrGarbled is wrapped by the error of a read that was answered with something that no
 // client can have written. The system did answer, so that is recorded as a read of
-// [history.Garbage], which breaks what is claimed of values, and not as a failure.
+// [history.Garbage], which breaks what is claimed of values, and not as a failure. So it
+// is with a removal from a container. A transaction has to say which of its reads it was: see [Mop].
 var ErrGarbled = errors.New("no client wrote what was read")
 
 // refusal is what a failed operation tells, for its Out: what a [Mismatch] saw, else

@@ -204,7 +204,7 @@ func (r *run) complete(c *Completion) error {
 	if c.Err != nil {
 		text = errorText(c.Err)
 	}
-	if s.op.F.ReadOnly() && errors.Is(c.Err, ErrGarbled) {
+	if (s.op.F.ReadOnly() || s.op.F.Removes()) && errors.Is(c.Err, ErrGarbled) {
 		c.Err, s.op.Out = nil, history.Garbage
 		if s.op.F.ReturnsList() {
 			s.op.Out = r.rec.List(history.List{history.Garbage})

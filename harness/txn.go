@@ -16,6 +16,8 @@ import (
 //	history.Write    give the register the Value
 //	history.ReadAll  set List to the elements of the list; they must not change afterwards
 //	history.Append   append Value to the list
+//
+// What no client can have written is read as [history.Garbage], and is no error.
 type Mop struct {
 	F     history.F
 	Key   string
@@ -124,7 +126,10 @@ func (r *run) transact(ctx context.Context, s *slot, op *history.Op) error {
 	for i, m := range asked {
 		mops[i] = Mop{F: m.F, Key: keys[m.Key], Value: m.Value}
 	}
-	if err := guard("the client's transaction", func() error { return Transact(ctx, s.client, mops) }); err != nil {
+	switch err := guard("the client's transaction", func() error { return Transact(ctx, s.client, mops) }); {
+	case errors.Is(err, ErrGarbled): // as a failure it would be judged by nobody
+		return clientBug{fmt.Errorf("%v: in a transaction, give that read the value history.Garbage and go on", err)}
+	case err != nil:
 		return err
 	}
 	done := slices.Clone(asked)

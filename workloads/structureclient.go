@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	values "github.com/assay-chaos/assay/harness/kv"
 )
@@ -29,14 +28,10 @@ func (s stored) Invoke(ctx context.Context, key string, op *history.Op) error {
 		}
 		return values.EncodeList(list), err
 	})
-	switch {
-	case err == nil, errors.Is(err, errUnchanged):
-		op.Out = out
-	case op.F.Removes() && errors.Is(err, harness.ErrGarbled):
-		op.Out = history.Garbage // a container has no read that would report it
-	default:
+	if err != nil && !errors.Is(err, errUnchanged) {
 		return err
 	}
+	op.Out = out
 	return nil
 }
 
