@@ -185,3 +185,36 @@ func TestDefineRefuses(t *testing.T) {
 	}
 	require.Panics(t, func() { model.Define(listSpec{Name: "no-step"}) })
 }
+
+func TestOutputsDifferInAnyPart(t *testing.T) {
+	for _, pair := range [][2]anything{
+		{{Yes: true}, {}},
+		{{Real: 0.25}, {Real: 0.5}},
+		{{Max: 1}, {Max: 2}},
+		{{Any: ""}, {}},
+		{{Big: big.NewInt(1)}, {Big: big.NewInt(2)}},
+		{{Tagged: map[int][]string{1: {"a"}}}, {Tagged: map[int][]string{2: {"a"}}}},
+		{{Tagged: map[int][]string{1: {"a", "b"}}}, {Tagged: map[int][]string{1: {"ab", ""}}}},
+	} {
+		h := record(t, echo, inTurn(pair[:]...)...)
+		require.Equal(t, checkers.Broken, judge(h).Verdict, h.Texts)
+	}
+}
+
+func TestFieldsOfAnotherModelDecideNothing(t *testing.T) {
+	h := record(t, echo, inTurn(anything{}, anything{})...)
+	h.Texts[h.Ops[0].Out] = `{"Seat":1}`
+	require.Equal(t, checkers.Unknown, judge(h).Verdict)
+}
+
+// certain is a register that returns what it held, and knows no unknown outcome.
+var certain = model.Define(model.FromPorcupine[int]("certain", porcupine.Model{
+	Init: func() any { return 0 },
+	Step: func(held, in, out any) (bool, any) { return out == held, in },
+}, -1))
+
+func TestARefusedUnknownOutcomeAccusesNobody(t *testing.T) {
+	calls := inTurn(1, 0, 2, 1)
+	calls[0].outcome = history.Info
+	require.Equal(t, checkers.Unknown, judge(record(t, certain, calls...)).Verdict)
+}

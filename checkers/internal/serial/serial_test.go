@@ -132,3 +132,16 @@ func BenchmarkWitness(b *testing.B) {
 		})
 	}
 }
+
+func TestReplayRunsTheTransactions(t *testing.T) {
+	h := &history.History{Keys: []string{"x"}, Txns: []history.Txn{
+		{{F: history.Append, Value: 1}}, {{F: history.Append, Value: 2}}, {{F: history.ReadAll, List: history.List{1, 2}}},
+	}}
+	for i := range history.Value(3) {
+		h.Ops = append(h.Ops, history.Op{F: history.Transact, Outcome: history.OK, Arg: i, Out: i})
+	}
+	require.NoError(t, replay(h, verdict.Options{}, Respect{}, []int{0, 1, 2}))
+	require.ErrorContains(t, replay(h, verdict.Options{}, Respect{}, []int{1, 0, 2}), "does not explain")
+	h.Ops[0].Outcome = history.Fail
+	require.ErrorContains(t, replay(h, verdict.Options{}, Respect{}, []int{0, 1, 2}), "too often")
+}

@@ -52,3 +52,38 @@ func TestTransactions(t *testing.T) {
 		}
 	})
 }
+
+// uncommitted is a client whose commits fail.
+type uncommitted struct {
+	interactive
+	err error
+}
+
+func (c *uncommitted) Begin(context.Context) (harness.Tx, error) { return c, nil }
+func (c *uncommitted) Commit(context.Context) error              { return c.err }
+func (c *uncommitted) Rollback(context.Context) error            { return nil }
+
+func TestCommitsKeepTheirOutcome(t *testing.T) {
+	for _, want := range []error{errors.New("no answer"), harness.Definite(errors.New("conflict"))} {
+		connected(t, store{open: func(int) (harness.Client, error) { return &uncommitted{err: want}, nil }}, func(t *testing.T, s *System) {
+			c, err := s.Open(t.Context(), nil, 0)
+			require.NoError(t, err)
+			for _, err := range []error{
+				harness.Transact(t.Context(), c, make([]harness.Mop, 1)),
+				harness.Within(t.Context(), c, func(harness.Tx) error { return nil }),
+			} {
+				require.ErrorContains(t, err, want.Error())
+				require.Equal(t, harness.IsDefinite(want), harness.IsDefinite(err), want)
+			}
+			tx, err := harness.Begin(t.Context(), c)
+			require.NoError(t, err)
+			require.NoError(t, tx.Rollback(t.Context()))
+
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			err = harness.Within(ctx, c, func(harness.Tx) error { cancel(); return nil })
+			require.Error(t, err)
+			require.False(t, harness.IsDefinite(err), "the transaction is still open")
+		})
+	}
+}
