@@ -40,7 +40,6 @@ type analysis struct {
 
 	usedKeys  int
 	unordered bool   // two appenders of a list were never read
-	forked    bool   // reads of a list disagree
 	skipped   string // why a key was left out
 	failed    string // why the analysis did not finish
 }
@@ -132,6 +131,8 @@ func (a *analysis) findCommitted() {
 
 func (a *analysis) isCommitted(t int32) bool { return t != nobody && a.committed[t] }
 
+func (a *analysis) isOK(t int32) bool { return t != nobody && a.txns.at(t).outcome == history.OK }
+
 // noteSeen remembers why a transaction of unknown outcome counts as committed.
 func (a *analysis) noteSeen(writer, reader int32) {
 	if writer != nobody && a.txns.at(writer).outcome == history.Info {
@@ -178,10 +179,10 @@ func (a *analysis) implicate(l level, t int32) {
 }
 
 // report counts an anomaly of the first of some transactions, which the others help to show. It
-// returns a finding to be described if it is the first of its name, and else nil.
+// returns a finding to be described if it is the first of its name and tier, and else nil.
 func (a *analysis) report(name verdict.AnomalyName, from tier, txns ...int32) *finding {
 	a.implicate(level{from, plain}, txns[0])
-	if slices.ContainsFunc(a.findings, func(f *finding) bool { return f.name == name }) {
+	if slices.ContainsFunc(a.findings, func(f *finding) bool { return f.name == name && f.level.tier == from }) {
 		return nil
 	}
 	f := &finding{level: level{from, plain}, name: name, txns: slices.Clone(txns)}

@@ -137,11 +137,17 @@ func (a *analysis) dataArcs(visit func(link, precedence)) {
 		}
 	}
 	for id := range a.keys.n {
-		k, before := a.keys.at(id), int32(initial)
-		for _, v := range a.mainOrder(id) {
-			if w := k.version(v).writer; a.isCommitted(w) {
-				emit(a.writer(id, before), w, ww, precedence{id, before, v, [2]int32{k.orders[a.lists[id].main].reader, nobody}, ww})
-				before = v
+		k := a.keys.at(id)
+		for n, o := range k.orders {
+			if k.ambiguous() || !a.lists[id].shows(n) {
+				continue
+			}
+			before, from := int32(initial), int32(nobody)
+			for _, v := range o.versions {
+				if w := k.version(v).writer; a.isCommitted(w) {
+					emit(from, w, ww, precedence{id, before, v, [2]int32{o.reader, nobody}, ww})
+					before, from = v, w
+				}
 			}
 		}
 	}

@@ -105,7 +105,7 @@ func CheckStream(read func(history.Sink) (cut, err error), claims []verdict.Clai
 // as not committed, and a value without a writer as one whose writer is yet to come.
 //
 // What it finds stays broken, unless the rest of the history takes the evidence away: by writing a
-// value again or, under read uncommitted alone, by reading a list in another order.
+// value again, or by using a key both as a list and as a register.
 type Online struct {
 	index          index
 	claims         []verdict.Claim

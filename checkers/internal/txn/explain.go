@@ -48,7 +48,7 @@ func (a *analysis) classify(cycle []arc) (name verdict.AnomalyName) {
 	antis, adjacent, oneRegister := 0, false, true
 	for i, e := range cycle {
 		used |= 1<<e.label | 1<<e.rule
-		oneRegister = oneRegister && e.label > ww && e.key == cycle[0].key
+		oneRegister = oneRegister && e.label >= afterRead && e.key == cycle[0].key
 		if e.label == rw {
 			antis++
 			adjacent = adjacent || cycle[(i+1)%len(cycle)].label == rw

@@ -22,6 +22,7 @@ type index struct {
 	keyBytes  int    // of versions and orders
 	registers bool   // some key is one
 	unsorted  bool   // calls do not ascend
+	dropped   bool   // reads of a list, which had too many orders already
 	ended     bool   // nothing follows
 	unfit     string // why the history cannot be judged
 }

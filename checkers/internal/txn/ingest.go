@@ -158,7 +158,8 @@ func (x *index) readList(t int32, k *key, m *history.Mop) {
 		k.list = true
 		o := k.fitting(m.List)
 		if o > math.MaxUint16 {
-			return // so many reads disagree that one more changes only the rate
+			x.dropped = true // read committed is broken already
+			return
 		}
 		r.order = uint16(o)
 		x.extend(k, o, t, m.List)

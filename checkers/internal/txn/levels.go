@@ -91,6 +91,9 @@ const (
 	process
 	realTime
 	ww // shown by a list, or from the initial version
+	// lacked is a ww edge to an element that a list lacks, where either outcome is unknown. Under
+	// read uncommitted it says nothing: that transaction may have been seen, and then rolled back.
+	lacked
 
 	// The others are ww edges of registers, by the rule that infers them.
 	afterRead     // a transaction read one version and wrote the other
@@ -159,7 +162,7 @@ func patterns(declared labels, registers bool) []pattern {
 	all := make([]pattern, 0, 10*forms)
 	for f := range forms {
 		writes := 1<<ww | declared | formEdges[f]
-		flow := writes | 1<<wr
+		flow := writes | 1<<wr | 1<<lacked
 		withRW := func(deps labels, indirect bool) {
 			all = append(all,
 				pattern{level: level{parallelSnapshot, f}, first: 1 << rw, rest: deps, nonadjacent: true, indirect: indirect},
@@ -168,7 +171,7 @@ func patterns(declared labels, registers bool) []pattern {
 		}
 		all = append(all,
 			pattern{level: level{readUncommitted, f}, first: 1<<ww | declared, rest: writes},
-			pattern{level: level{readCommitted, f}, first: 1 << wr, rest: flow})
+			pattern{level: level{readCommitted, f}, first: 1<<wr | 1<<lacked, rest: flow})
 		withRW(flow|writeRules[f], false)
 		if registers {
 			inferred := flow | writeRules[f] | readRules[f]

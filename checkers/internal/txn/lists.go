@@ -23,11 +23,14 @@ type flaws struct {
 	garbage, aborted, duplicate int32
 	fork                        int32 // it differs from the main order
 	skip                        int32 // an element comes without its transaction's append before it
+	// The last two again, among the elements of ok transactions: no rollback explains these.
+	okFork, okSkip int32
+	rival          int32 // the version that the main order has instead of the one at okFork
 }
 
 const nowhere = math.MaxInt32
 
-var flawless = flaws{nowhere, nowhere, nowhere, nowhere, nowhere}
+var flawless = flaws{nowhere, nowhere, nowhere, nowhere, nowhere, nowhere, nowhere, initial}
 
 // mainOrder returns the versions of a list in their order, as far as reads show it.
 func (a *analysis) mainOrder(id int32) []int32 {
@@ -54,7 +57,6 @@ func (a *analysis) inspectLists() {
 			clear(met)
 			if f := a.flawsOf(id, o, met); f != flawless || len(k.orders) > 1 {
 				facts.flaws = append(facts.flaws, f)
-				a.forked = a.forked || f.fork != nowhere || f.skip != nowhere
 			}
 		}
 		facts.cyclic = facts.flaws != nil && facts.flaws[facts.main].duplicate != nowhere
@@ -64,14 +66,14 @@ func (a *analysis) inspectLists() {
 	}
 }
 
-// fullestOrder returns the longest of the orders that have the most committed elements. It is a
-// proper prefix of no other.
+// fullestOrder returns the longest of the orders that have the most elements of ok transactions.
+// It is a proper prefix of no other.
 func (a *analysis) fullestOrder(k *key) (best uint16) {
 	most := 0
 	for i, o := range k.orders {
 		n := 0
 		for _, v := range o.versions {
-			if a.isCommitted(k.version(v).writer) {
+			if a.isOK(k.version(v).writer) {
 				n++
 			}
 		}
@@ -107,12 +109,40 @@ func (a *analysis) flawsOf(id int32, o order, met []bool) flaws {
 		if f.fork == nowhere && n != main[i] {
 			f.fork = at
 		}
-		if v.rank > 0 && f.skip == nowhere && !k.hasPrevious(o.versions[:i], v) {
-			f.skip = at
+		if v.rank > 0 && (f.skip == nowhere || f.okSkip == nowhere && a.isOK(v.writer)) && !k.hasPrevious(o.versions[:i], v) {
+			if f.skip = min(f.skip, at); a.isOK(v.writer) {
+				f.okSkip = at
+			}
 		}
 		met[n] = true
 	}
+	if f.fork != nowhere {
+		f.okFork, f.rival = a.okFork(k, o.versions, main)
+	}
 	return f
+}
+
+// okFork compares the elements of ok transactions in an order with those in the main one, which
+// has no fewer. It returns the place of the first that differs, and what the main order has instead.
+func (a *analysis) okFork(k *key, versions, main []int32) (at, rival int32) {
+	ok := func(v int32) bool { return a.isOK(k.version(v).writer) }
+	for i, v := range versions {
+		if !ok(v) {
+			continue
+		}
+		j := slices.IndexFunc(main, ok)
+		if main[j] != v {
+			return int32(i), main[j]
+		}
+		main = main[j+1:]
+	}
+	return nowhere, initial
+}
+
+// shows reports whether the n-th order of a list gives ww edges. One that does not is an anomaly at
+// every level.
+func (f *listFacts) shows(n int) bool {
+	return f.flaws == nil || f.flaws[n].duplicate == nowhere && f.flaws[n].okFork == nowhere
 }
 
 // hasPrevious reports whether the append that v's transaction made before v is among some versions.
@@ -128,17 +158,27 @@ func (k *key) hasPrevious(versions []int32, v *version) bool {
 // orderUnread puts the committed elements that nobody read after those that were read.
 func (a *analysis) orderUnread(id int32) {
 	k, facts := a.keys.at(id), &a.lists[id]
-	reader := int32(nobody)
+	witnesses, lastOK := noWitnesses, int32(initial)
 	for _, v := range slices.Backward(a.mainOrder(id)) {
-		if a.isCommitted(k.version(v).writer) {
-			facts.last, reader = v, k.orders[facts.main].reader
+		w := k.version(v).writer
+		if facts.last == initial && a.isCommitted(w) {
+			facts.last, witnesses[0] = v, k.orders[facts.main].reader
+		}
+		if a.isOK(w) {
+			lastOK = v
 			break
 		}
 	}
 	for i, v := range k.versions {
-		if !v.seen && v.final && a.isCommitted(v.writer) {
-			a.unordered, facts.unread = a.unordered || facts.unread, true
-			a.precedences = append(a.precedences, precedence{id, facts.last, int32(i + 1), [2]int32{reader, nobody}, ww})
+		if v.seen || !v.final || !a.isCommitted(v.writer) {
+			continue
+		}
+		a.unordered, facts.unread = a.unordered || facts.unread, true
+		if a.isOK(v.writer) {
+			a.precedences = append(a.precedences, precedence{id, lastOK, int32(i + 1), witnesses, ww})
+		}
+		if !a.isOK(v.writer) || lastOK != facts.last {
+			a.precedences = append(a.precedences, precedence{id, facts.last, int32(i + 1), witnesses, lacked})
 		}
 	}
 }

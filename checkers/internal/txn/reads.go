@@ -73,18 +73,30 @@ func (a *analysis) reportFlaws(t int32, r access, at flaws) {
 			f.evidence = a.readText(t, r.key, v) + " twice in one list"
 		}
 	}
-	if at.fork < r.at {
-		main := k.orders[a.lists[r.key].main]
-		v, other := seen[at.fork], main.versions[at.fork]
-		if f := a.report(verdict.IncompatibleOrder, readCommitted, t, main.reader, k.version(v).writer, k.version(other).writer); f != nil {
-			f.evidence = fmt.Sprintf("%s where %s read %s, so neither list is a prefix of the other", a.readText(t, r.key, v), a.name(main.reader), a.valueText(r.key, other))
-		}
+	switch main := k.orders[a.lists[r.key].main]; {
+	case at.okFork < r.at:
+		a.reportFork(readUncommitted, reader{r.key, seen[at.okFork], t}, reader{r.key, at.rival, main.reader})
+	case at.fork < r.at:
+		a.reportFork(readCommitted, reader{r.key, seen[at.fork], t}, reader{r.key, main.versions[at.fork], main.reader})
 	}
-	if at.skip < r.at {
-		v := seen[at.skip]
-		if f := a.report(verdict.IncompatibleOrder, readCommitted, t, k.version(v).writer); f != nil {
-			f.evidence = fmt.Sprintf("%s, but not after the element that %s had appended before it", a.readText(t, r.key, v), a.name(k.version(v).writer))
-		}
+	switch {
+	case at.okSkip < r.at:
+		a.reportSkip(readUncommitted, reader{r.key, seen[at.okSkip], t})
+	case at.skip < r.at:
+		a.reportSkip(readCommitted, reader{r.key, seen[at.skip], t})
+	}
+}
+
+func (a *analysis) reportFork(from tier, r, s reader) {
+	if f := a.report(verdict.IncompatibleOrder, from, r.txn, s.txn, a.writer(r.key, r.version), a.writer(s.key, s.version)); f != nil {
+		f.evidence = fmt.Sprintf("%s where %s read %s, so neither list is a prefix of the other", a.readText(r.txn, r.key, r.version), a.name(s.txn), a.valueText(s.key, s.version))
+	}
+}
+
+func (a *analysis) reportSkip(from tier, r reader) {
+	w := a.writer(r.key, r.version)
+	if f := a.report(verdict.IncompatibleOrder, from, r.txn, w); f != nil {
+		f.evidence = fmt.Sprintf("%s, but not after the element that %s had appended before it", a.readText(r.txn, r.key, r.version), a.name(w))
 	}
 }
 

@@ -129,7 +129,7 @@ func (a *analysis) exact(l level) bool {
 	case a.registers && (l.tier > atomicView || a.declared != 0):
 		return false
 	case l.tier == readUncommitted:
-		return !a.forked
+		return !a.dropped
 	case l.tier == parallelSnapshot || l.tier == snapshot:
 		return !a.unordered
 	}

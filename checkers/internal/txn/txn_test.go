@@ -66,8 +66,7 @@ func TestStreamAndOnlineAgreeWithMemory(t *testing.T) {
 		r := want[n%len(want)]
 		online := NewOnline([]verdict.Claim{r.Claim}, opts)
 		d.watch(online)
-		withdrawn := levels[r.Claim].tier == readUncommitted && analyze(load(h, opts, limits{}), h, nil, limits{}).forked
-		if _, broken := online.Broken(); broken && !withdrawn {
+		if _, broken := online.Broken(); broken {
 			require.Equal(t, verdict.Broken, r.Verdict, "history %d, %s", n, r.Claim)
 		}
 	}

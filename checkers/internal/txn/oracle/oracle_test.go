@@ -3,6 +3,7 @@ package oracle
 import (
 	"iter"
 	"slices"
+	"sort"
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -86,7 +87,11 @@ func permutations(s []int) iter.Seq[[]int] {
 func (o *oracle) explain(key int32, writers []int) (versionOrder, bool) {
 	var v versionOrder
 	values, ends := make(history.List, 0, 16), make([]int, 1, 9) // version n is values[:ends[n]]
+	var certain history.List
 	for i, w := range writers {
+		if o.txns[w].outcome == history.OK {
+			certain = appendWritten(certain, o.txns[w].mops, key)
+		}
 		values = appendWritten(values, o.txns[w].mops, key)
 		ends = append(ends, len(values))
 		for _, earlier := range writers[:i] {
@@ -98,7 +103,7 @@ func (o *oracle) explain(key int32, writers []int) (versionOrder, bool) {
 		if r.Key != key {
 			continue
 		}
-		n, aborted, ok := o.locate(r, values)
+		n, aborted, ok := o.locate(r, values, ends, certain)
 		if !ok {
 			return v, false
 		}
@@ -129,8 +134,9 @@ func (g *graph) read(reader int, earlier, later []int) {
 }
 
 // locate returns how many of the committed values of its key a read has come after, and whether
-// it shows an aborted one.
-func (o *oracle) locate(r read, values history.List) (n int, aborted, ok bool) {
+// it takes a rollback to explain it. Even then a list shows its writers in their order, and a prefix
+// of the certain values: those of ok transactions.
+func (o *oracle) locate(r read, values history.List, ends []int, certain history.List) (n int, aborted, ok bool) {
 	shown := shown(r.Mop)
 	for i, v := range shown {
 		switch at := slices.Index(values, v); {
@@ -138,10 +144,13 @@ func (o *oracle) locate(r read, values history.List) (n int, aborted, ok bool) {
 			return 0, false, false
 		case at < 0:
 			aborted = true
-		case r.F == history.ReadAll && at != n:
+		case r.F == history.Read:
+			n = at + 1
+		case slices.Index(certain, v) > 0, sort.SearchInts(ends, at+1) < sort.SearchInts(ends, n):
 			return 0, false, false
 		default:
-			n = at + 1
+			certain = certain[slices.Index(certain, v)+1:]
+			n, aborted = at+1, aborted || at != n
 		}
 	}
 	return n, aborted, true
@@ -217,8 +226,7 @@ func (o *oracle) fractured(chosen [keys]*versionOrder) bool {
 func (o *oracle) recoverable(level int) bool {
 	for key, orders := range o.orders {
 		register := len(o.all.writers(int32(key))) > 0 && !o.all.isList(int32(key))
-		forked := len(orders) == 0 || slices.Contains(orders[0].seen, -1) // also by an append that was rolled back
-		if register || level == ru && forked || (level == psi || level == si) && len(orders) > 1 {
+		if register || (level == psi || level == si) && len(orders) > 1 {
 			return false
 		}
 	}

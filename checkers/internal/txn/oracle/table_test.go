@@ -49,7 +49,10 @@ var table = []struct {
 	{"its own write is missed", "x=1; x=2 x?1", always(ru), "internal"},
 	{"its own later append", "x:1 x+1", always(ru), "future-read"},
 	{"its own later write", "x?1 x=1", always(ru), "future-read"},
-	{"a list forks", "x+1; x+2; x:1; x:2", always(ru), "incompatible-order"},
+	{"a list forks", "x+1; x+2; x:1; x:2", always(none), "incompatible-order"},
+	{"a list in two orders", "x+1; x+2; x:12; x:21", always(none), "incompatible-order"},
+	{"a fork does not undo a G0", "x+1 y+4; x+2 y+3; x:12 y:34; x+5; x:215", always(none), "incompatible-order"},
+	{"appends of one transaction out of order", "x+1 x+2; x:21", always(none), "incompatible-order"},
 	{"half of a transaction", "x=1 y=2; x?1 y?", always(rc), "fractured-read"},
 	{"a lost update of a list", "x: x+1; x: x+2; x:12", always(mav), "lost-update"},
 	{"an effect without its cause", "x+1; x:1 y+2; y:2 x:", always(mav), "G-single"},
@@ -57,6 +60,7 @@ var table = []struct {
 	{"long fork of a list and a register", "x+1; y=2; x:1 y?; x: y?2", always(psi), "G-nonadjacent"},
 
 	{"writes against the process", "p1 @0-1 x+1; p1 @2-3 x+2; x:21", levels{ser, none, none}, "G0-process"},
+	{"behind a read that was rolled back", "p1 @0-1 x+1; p1 @2-3 x+2; info x+3 x+4 x+5; x:345; x:21", levels{ru, none, none}, "G0-process"},
 	{"writes against time", "@0-1 x+1; @2-3 x+2; x:21", levels{ser, ser, none}, "G0-realtime"},
 	{"a read of the process's next write", "p1 @0-1 x:1; p1 @2-3 x+1", levels{ser, ru, ru}, "G1c-process"},
 	{"a read of a later write", "@0-1 x:1; @2-3 x+1", levels{ser, ser, ru}, "G1c-realtime"},
@@ -71,6 +75,9 @@ var table = []struct {
 	{"unknown, and late", "info @0-1 x+1; @2-3 x:; @4-5 x:1", always(ser), ""},
 	{"unknown, so its reads tell nothing", "x+1; info x: x+2; x:12", always(ser), ""},
 	{"unknown, and half seen", "info x+1 y+2; x:1 y:", always(rc), "fractured-read"},
+	{"unknown, seen, and in a G0", "info x+1 y+4; x+2 y+3; x:12 y:34", always(none), "G0"},
+	{"unknown, seen, and rolled back", "info x+1; x:1; x+2; x:2", always(ru), "incompatible-order"},
+	{"unknown, and rolled back from another list", "info x+1 y+2; x:1; x+3 y+4; y:4", always(ru), "G0"},
 	{"unknown, seen, and gone", "info x+1; @0-1 x:1; @2-3 x:", levels{ser, ser, mav}, "G-single-realtime"},
 }
 
@@ -78,9 +85,7 @@ func TestTable(t *testing.T) {
 	for _, c := range table {
 		t.Run(c.name, func(t *testing.T) {
 			all := parse(c.history)
-			if c.anomaly != verdict.IncompatibleOrder { // which has no order of versions to ask G0 of
-				require.Equal(t, c.want, newOracle(all, "").levels(), "the oracle")
-			}
+			require.Equal(t, c.want, newOracle(all, "").levels(), "the oracle")
 			requireLevels(t, all, c.want, c.anomaly)
 		})
 	}
