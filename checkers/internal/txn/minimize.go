@@ -3,6 +3,7 @@ package txn
 import (
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -10,15 +11,12 @@ import (
 // Project returns the history of some operations (indices into Ops, ascending; those that lead
 // nowhere are skipped) as if the others had never run: their elements leave the lists that were
 // read, and reads of their register values leave the transactions. Keeping their writers instead
-// would keep most of the history.
+// would keep most of the history. Keys from which nothing can be inferred leave altogether, since a
+// part of their writes would look like all of them.
 //
 // An execution that keeps a level still does when transactions are erased from it in this way, so
 // a projection that is broken proves that the whole is.
 func Project(h *history.History, ops []int) *history.History {
-	type keyValue struct {
-		key   int32
-		value history.Value
-	}
 	part := *h
 	part.Ops, part.Txns = nil, nil
 	keys := make(map[int32]bool)
@@ -30,23 +28,15 @@ func Project(h *history.History, ops []int) *history.History {
 			}
 		}
 	}
-	erased := make(map[keyValue]bool)
-	for i := range h.Ops {
-		_, kept := slices.BinarySearch(ops, i)
-		for _, m := range mopsOf(&h.Ops[i], h.TxnOf(&h.Ops[i])) {
-			if !kept && !m.F.ReadOnly() && keys[m.Key] {
-				erased[keyValue{m.Key, m.Value}] = true
-			}
-		}
-	}
+	erased, ambiguous := erasures(h, ops, keys)
 	for i := range part.Ops {
 		o := &part.Ops[i]
 		var asked, done history.Txn
 		for _, m := range mopsOf(o, h.TxnOf(o)).Clone() {
-			if m.F == history.Read && erased[keyValue{m.Key, m.Value}] {
+			if ambiguous[m.Key] || m.F == history.Read && erased[view.ValueAt{Key: m.Key, Value: m.Value}] {
 				continue
 			}
-			m.List = slices.DeleteFunc(m.List, func(v history.Value) bool { return erased[keyValue{m.Key, v}] })
+			m.List = slices.DeleteFunc(m.List, func(v history.Value) bool { return erased[view.ValueAt{Key: m.Key, Value: v}] })
 			done = append(done, m)
 			if m.F.ReadOnly() {
 				m.Value, m.List = history.Nil, nil
@@ -60,6 +50,29 @@ func Project(h *history.History, ops []int) *history.History {
 		}
 	}
 	return &part
+}
+
+// erasures returns the values of some keys that were written by other operations than ops, and
+// which of the keys get a value twice or are both list and register.
+func erasures(h *history.History, ops []int, keys map[int32]bool) (erased map[view.ValueAt]bool, ambiguous map[int32]bool) {
+	erased, ambiguous = make(map[view.ValueAt]bool), make(map[int32]bool)
+	isList := make(map[int32]bool)
+	for i := range h.Ops {
+		o := &h.Ops[i]
+		_, kept := slices.BinarySearch(ops, i)
+		for _, m := range mopsOf(o, h.TxnOf(o)) {
+			if !keys[m.Key] || m.F.ReadOnly() {
+				continue
+			}
+			at, appends := view.ValueAt{Key: m.Key, Value: m.Value}, m.F == history.Append
+			_, twice := erased[at]
+			if was, known := isList[m.Key]; twice || known && was != appends {
+				ambiguous[m.Key] = true
+			}
+			erased[at], isList[m.Key] = !kept, appends
+		}
+	}
+	return erased, ambiguous
 }
 
 // Minimize sets r.Minimal of a broken result to transactions whose projection is broken too, and of
