@@ -31,6 +31,7 @@ const (
 	FracturedRead     AnomalyName = "fractured-read"      // one write of a transaction is seen, and then another is missed
 	NonRepeatableRead AnomalyName = "non-repeatable-read" // a transaction reads two versions of a key
 	CyclicVersions    AnomalyName = "cyclic-versions"     // the inferred order of versions contradicts itself
+	NoVersionOrder    AnomalyName = "no-version-order"    // each order of the versions closes some forbidden cycle
 )
 
 // Base returns the name without "-process" or "-realtime".

@@ -56,7 +56,7 @@ type Isolation struct {
 	Strongest []Claim `json:"strongest,omitempty"`
 	// Assumed is what the verdict rests on; nothing if the history has only lists.
 	Assumed []Assumption `json:"assumed,omitempty"`
-	// Exact reports that enough of the order of versions is known for every violation of the
-	// claim to be found. Without it, held means that no anomaly can be inferred.
+	// Exact reports that no violation of the claim can have been missed. Without it, held means
+	// that no anomaly can be inferred, and that a bounded search found none.
 	Exact bool `json:"exact"`
 }

@@ -37,6 +37,8 @@ type analysis struct {
 	findings          []*finding
 	implicated        paged[levelSet] // by transaction: the weakest levels that it breaks
 	refuted           levelSet
+	proved            levelSet // hold under some order of versions, unless a pattern is yet to be found
+	interrupted       bool     // time ran out in the search for such orders
 
 	usedKeys  int
 	unordered bool   // two appenders of a list were never read
@@ -72,9 +74,13 @@ func (l limits) exceeded(bytes int) string {
 	case l.Memory > 0 && uint64(bytes) > l.Memory:
 		return fmt.Sprintf("the memory budget of %s ran out", words.Bytes(l.Memory))
 	case l.late():
-		return fmt.Sprintf("the time budget of %s ran out", words.Span(l.Time))
+		return l.outOfTime()
 	}
 	return ""
+}
+
+func (l limits) outOfTime() string {
+	return fmt.Sprintf("the time budget of %s ran out", words.Span(l.Time))
 }
 
 // stride is after how many transactions a long loop looks at the budget.
@@ -214,15 +220,19 @@ func (a *analysis) decide(l level) (why string) {
 			}
 		}
 	}
+	if a.interrupted && !a.exact(l) {
+		return a.limits.outOfTime()
+	}
 	return cmp.Or(a.failed, a.skipped)
 }
 
-// survey searches for every pattern, as far as linear work allows.
+// survey searches for every pattern, as far as linear work allows, and then for orders of versions.
 func (a *analysis) survey() *analysis {
 	for i := range a.patterns {
 		if !a.limits.late() {
 			a.search(&a.patterns[i], false)
 		}
 	}
+	a.solve()
 	return a
 }

@@ -109,24 +109,12 @@ func (a *analysis) wholeGraph() *graph {
 		a.dataArcs(func(l link, _ precedence) { visit(l) })
 		a.orderLinks(visit)
 	}
-	next, edges := make([]int32, nodes+2), 0
-	all(func(l link) { next[l.from+2]++ })
-	for v, n := range next {
-		edges += int(n)
-		next[v] = int32(edges)
-	}
-	if nodes >= maxNodes || edges > math.MaxInt32/2 {
-		a.failed = tooLarge
-	}
-	if !a.affords(8*nodes + 4*edges) {
-		return nil
-	}
-	g := graph{start: next[:nodes+1], edges: make([]edge, edges), txns: a.txns.n}
-	all(func(l link) {
-		g.edges[next[l.from+1]] = edgeTo(l.to, l.label)
-		next[l.from+1]++
+	return build(a.txns.n, nodes, all, func(edges int) bool {
+		if nodes >= maxNodes || edges > math.MaxInt32/2 {
+			a.failed = tooLarge
+		}
+		return a.affords(8*nodes + 4*edges)
 	})
-	return &g
 }
 
 // dataArcs generates the ww, wr and rw edges.

@@ -13,6 +13,7 @@
 //	views.go              find fractured reads and lost updates
 //	arcs.go, graph.go     build one graph for all levels, and keep the part that is on cycles
 //	levels.go, cycles.go  search that part for what each level forbids
+//	solve.go              try the orders of versions that are still open, within a bound
 //	explain.go, result.go recover the evidence of a cycle, and answer a claim
 //
 // [Minimize] and [Project] make a small history of a violation.
@@ -32,5 +33,6 @@
 // topological order settles it without making one, so the levels that forbid all cycles of some
 // kinds of edges are decided exactly. The two snapshot levels allow some cycles, and are decided
 // exactly if each list has at most one such appender. For registers the levels above monotonic
-// atomic view are NP-complete (Papadimitriou 1979; Biswas and Enea 2019).
+// atomic view are NP-complete (Papadimitriou 1979; Biswas and Enea 2019). What is left open
+// is decided by a complete search, unless that runs out of work; then the verdict is not exact.
 package txn

@@ -19,7 +19,7 @@ func (a *analysis) recoverCycles() {
 	wanted := make([]bool, a.txns.n)
 	for _, f := range a.findings {
 		for _, s := range f.steps {
-			wanted[s.from] = true
+			wanted[s.last.to] = true
 		}
 	}
 	evidence := make(map[link]precedence)
@@ -36,8 +36,8 @@ func (a *analysis) recoverCycles() {
 			}
 			f.cycle = append(f.cycle, arc{link{s.from, s.last.to, s.kind}, p})
 		}
-		if f.steps != nil {
-			f.name, f.steps = a.classify(f.cycle), nil
+		if f.steps = nil; f.name == "" {
+			f.name = a.classify(f.cycle)
 		}
 	}
 }
@@ -101,6 +101,9 @@ func (a *analysis) tell(f *finding) verdict.Anomaly {
 		} else if i == most {
 			says = append(says, fmt.Sprintf("and so on, %d edges in all", len(f.cycle)))
 		}
+	}
+	if f.name == verdict.NoVersionOrder { // its edges are pieces of several cycles
+		f.told.Cycle, says = nil, nil
 	}
 	f.told.Evidence += strings.Join(says, "; ")
 	for _, t := range f.txns {

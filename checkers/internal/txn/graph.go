@@ -27,6 +27,25 @@ type graph struct {
 	ids   []int32 // the number of each node in the whole graph; nil in that itself
 }
 
+// build makes a graph of links, which it generates twice. It returns nil if so many do not fit.
+func build(txns int32, nodes int, links func(visit func(link)), fit func(edges int) bool) *graph {
+	next, edges := make([]int32, nodes+2), 0
+	links(func(l link) { next[l.from+2]++ })
+	for v, n := range next {
+		edges += int(n)
+		next[v] = int32(edges)
+	}
+	if !fit(edges) {
+		return nil
+	}
+	g := graph{start: next[:nodes+1], edges: make([]edge, edges), txns: txns}
+	links(func(l link) {
+		g.edges[next[l.from+1]] = edgeTo(l.to, l.label)
+		next[l.from+1]++
+	})
+	return &g
+}
+
 func (g *graph) nodes() int32       { return int32(len(g.start) - 1) }
 func (g *graph) out(v int32) []edge { return g.edges[g.start[v]:g.start[v+1]] }
 func (g *graph) bytes() int         { return 4 * (len(g.start) + len(g.edges) + len(g.ids)) }

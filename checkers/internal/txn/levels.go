@@ -145,6 +145,11 @@ var (
 
 const viewRules = 1<<sawBefore | 1<<sawAfter
 
+// dependencies returns all labels but rw that count from parallel snapshot isolation on.
+func dependencies(f form, declared labels) labels {
+	return 1<<ww | 1<<lacked | 1<<wr | declared | formEdges[f] | writeRules[f] | readRules[f]
+}
+
 // pattern is a kind of cycle, and the weakest level that forbids it.
 type pattern struct {
 	level       level
@@ -174,7 +179,7 @@ func patterns(declared labels, registers bool) []pattern {
 			pattern{level: level{readCommitted, f}, first: 1<<wr | 1<<lacked, rest: flow})
 		withRW(flow|writeRules[f], false)
 		if registers {
-			inferred := flow | writeRules[f] | readRules[f]
+			inferred := dependencies(f, declared)
 			all = append(all, pattern{level: level{atomicView, f}, first: 1 << sawBefore, rest: flow | 1<<sawBefore})
 			withRW(inferred, true)
 			all = append(all, pattern{level: level{parallelSnapshot, f}, first: readRules[f], rest: inferred, indirect: true})

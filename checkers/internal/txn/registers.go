@@ -97,6 +97,9 @@ func (a *analysis) orderRegister(key int32, uses []use) {
 		}
 		if p, ok := previous[u.process]; ok && p.ret <= u.call {
 			a.follow(key, p, u, processRead, processWrite)
+			if p.ret == u.call && a.declared.has(realTimeRead) { // the clock is too coarse to show it
+				a.follow(key, p, u, realTimeRead, realTimeWrite)
+			}
 		}
 		for _, p := range slices.Backward(frontier) {
 			if p.ret < u.call {
@@ -120,6 +123,11 @@ func (a *analysis) follow(key int32, p, u use, byRead, byWrite label) {
 	both := [2]int32{p.txn, u.txn}
 	a.precede(precedence{key, p.left(), u.read, both, byRead})
 	a.precede(precedence{key, p.left(), u.wrote, both, byWrite})
+	if u.wrote == p.left() && a.declared.has(byWrite) {
+		if f := a.report(verdict.CyclicVersions, readUncommitted, p.txn, u.txn); f != nil {
+			f.evidence = fmt.Sprintf("%s before %s began to write it, which contradicts %s", a.readText(p.txn, key, u.wrote), a.name(u.txn), byWrite.assumption())
+		}
+	}
 	if u.read != initial || p.left() == initial || !a.declared.has(byRead) {
 		return
 	}

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -37,7 +38,7 @@ func (a *analysis) answer(c verdict.Claim) verdict.Result {
 		r.Reason += ", every read empty"
 	}
 	if !r.Isolation.Exact {
-		r.Reason += ", as far as the order of versions can be inferred"
+		r.Reason += "; no anomaly was found, but one may hide in the orders of writes that no read shows"
 	}
 	r.Reason += standing(r.Isolation)
 	return r
@@ -85,8 +86,11 @@ func (a *analysis) anomalies(l level) (all []verdict.Anomaly) {
 		found = slices.DeleteFunc(found, func(f *finding) bool { return f.indirect })
 	}
 	size := func(f *finding) int {
-		if f.name == verdict.DirtyUpdate { // after the G1a that shows it
+		switch f.name {
+		case verdict.DirtyUpdate: // after the G1a that shows it
 			return 1
+		case verdict.NoVersionOrder: // the hardest to follow
+			return math.MaxInt
 		}
 		return len(f.cycle)
 	}
@@ -126,6 +130,8 @@ func (a *analysis) assumed() (all []verdict.Assumption) {
 // exact reports whether every violation of a level is found; see the package comment.
 func (a *analysis) exact(l level) bool {
 	switch {
+	case a.proved&l.bit() != 0:
+		return true
 	case a.registers && (l.tier > atomicView || a.declared != 0):
 		return false
 	case l.tier == readUncommitted:

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	witness "github.com/assay-chaos/assay/checkers/internal/serial"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -127,25 +128,43 @@ func borneOut(h *history.History, e verdict.Edge) bool {
 	return did(from, true, e.Value, true) && did(from, true, e.Next, false) && did(to, false, e.Next, true)
 }
 
-// That the order explains every read also shows that no anomaly was missed.
-func TestOrderExplainsLists(t *testing.T) {
-	explained := 0
+// The search for a witness shares no code with the checker, and reaches sizes that the oracle cannot.
+func TestHeldHasAWitness(t *testing.T) {
+	held := 0
 	for n := range *histories {
-		d, _ := faulty(n)
-		d.registers = 0
-		h, lists := d.history(), make(map[int32]history.List)
-		for _, i := range serialOrder(h, verdict.Serializable, verdict.Options{}) {
-			for _, m := range h.TxnOf(&h.Ops[i]) {
-				if m.F == history.Append {
-					lists[m.Key] = append(lists[m.Key], m.Value)
-				} else if h.Ops[i].Outcome == history.OK {
-					require.Equal(t, lists[m.Key], m.List, "history %d", n)
-					explained++
-				}
+		d := database{seed: uint64(n), txns: 40, clients: 2 + n%7, keys: 4, registers: n % 5, crashes: 0.05, stale: 0.04}
+		h := d.history()
+		for f, r := range check(h, verdict.Options{}, verdict.Serializable, verdict.Serializable.Session(), verdict.StrictSerializable) {
+			_, err := witness.Witness(h, verdict.Options{}, witness.Respect{Sessions: form(f) >= session, RealTime: form(f) == strict}, verdict.Budget{})
+			require.Equal(t, err == nil, r.Verdict == verdict.Held, "history %d, %s: %s; %v", n, r.Claim, r.Reason, err)
+			if err == nil {
+				require.True(t, r.Isolation.Exact, "history %d, %s", n, r.Claim)
+				held++
 			}
 		}
 	}
-	require.Greater(t, explained, *histories)
+	require.Greater(t, held, *histories/2)
+}
+
+// No rule orders the two writes of x, and either order closes a cycle.
+func TestSearchInALongHistory(t *testing.T) {
+	h := database{txns: 5_000, clients: 10, keys: 10, registers: 10}.history()
+	x, end := int32(len(h.Keys)), h.Ops[len(h.Ops)-1].Call
+	h.Keys = append(h.Keys, "x", "y", "z")
+	for i := range int32(2) {
+		n := history.Value(len(h.Txns))
+		h.Txns = append(h.Txns, history.Txn{{F: history.Write, Key: x, Value: n}, {F: history.Write, Key: x + 1 + i}, {F: history.Read, Key: x + 2 - i, Value: history.Nil}})
+		h.Ops = append(h.Ops, history.Op{F: history.Transact, Outcome: history.OK, Process: 10 + i, Call: end, Return: end, Arg: n, Out: n})
+	}
+	r := check(h, verdict.Options{}, verdict.SnapshotIsolation)[0]
+	require.Contains(t, r.Reason, `no-version-order: whichever came first of T5000 and T5001 on key "x"`)
+	require.Equal(t, []int{5000, 5001}, r.Ops)
+}
+
+func TestHeldBeyondTheSearchSaysSo(t *testing.T) {
+	r := check(database{txns: solverTxns + 10, clients: 1, keys: 10, registers: 1}.history(), verdict.Options{}, verdict.Serializable)[0]
+	require.False(t, r.Isolation.Exact)
+	require.Contains(t, r.Reason, "one may hide")
 }
 
 // serial is a history of ok transactions on one key, each from a process of its own.
@@ -163,7 +182,7 @@ func TestStaleRegisterNeedsNoAssumption(t *testing.T) {
 		got := check(h, verdict.Options{}, verdict.StrictSerializable, verdict.Serializable)
 		require.Equal(t, verdict.GSingle+"-realtime", got[0].Isolation.Anomalies[0].Name)
 		require.Equal(t, 2, got[0].Rate.Broken)
-		require.Equal(t, "3 transactions on 1 written key, as far as the order of versions can be inferred; assuming unique-values; "+
+		require.Equal(t, "3 transactions on 1 written key; assuming unique-values; "+
 			"strongest not refuted: session-serializable and strict-monotonic-atomic-view", got[1].Reason)
 		slices.Reverse(h.Ops)
 	}

@@ -29,6 +29,7 @@ var meanings = map[verdict.AnomalyName]string{
 	verdict.FracturedRead:     "one write of a transaction was seen, and another missed",
 	verdict.NonRepeatableRead: "a transaction read two versions of one key",
 	verdict.CyclicVersions:    "the versions of a key have no order",
+	verdict.NoVersionOrder:    "no order of the writes explains what was read",
 }
 
 // anomalyOf returns the anomaly that a result is about. It is nil if there is none, or if it is

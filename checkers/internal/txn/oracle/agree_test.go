@@ -26,8 +26,8 @@ func TestOracleAgreesWithSerialExecution(t *testing.T) {
 	}
 }
 
-// The checker never breaks a claim that some order of versions keeps. It breaks all others where
-// versions are recoverable, and wherever it says that it is exact.
+// The checker never breaks a claim that some order of versions keeps. It breaks all others, except that
+// below the snapshot levels it may miss a contradiction of what was assumed, and then says so.
 func TestDecisionsAgree(t *testing.T) {
 	r := rand.New(rand.NewPCG(*seed, 0))
 	assumptions := [12]verdict.Assumption{verdict.WritesFollowReadsInTxn, verdict.SequentialKeys, verdict.LinearizableKeys}
@@ -38,7 +38,7 @@ func TestDecisionsAgree(t *testing.T) {
 		o := newOracle(all, assume)
 		want := o.levels()
 		if want[plain] == ser { // as three in four are, so there is a second try
-			all = small(r)
+			all = []func(*rand.Rand) txns{small, small, tangled}[n/3%3](r)
 			o = newOracle(all, assume)
 			want = o.levels()
 		}
@@ -52,7 +52,7 @@ func TestDecisionsAgree(t *testing.T) {
 			case holds && res.Verdict == verdict.Held, !holds && broken:
 			case len(o.txns) == 0 && res.Verdict == verdict.Unknown: // nothing has committed
 			case holds && res.Verdict == verdict.Unknown && o.txns.independent():
-			case holds || o.recoverable(asked[i].level) || res.Isolation != nil && res.Isolation.Exact:
+			case holds || assume == "" || asked[i].level >= psi || res.Isolation != nil && res.Isolation.Exact:
 				wrong++
 				t.Errorf("%s, assuming %q, is %v: %s\n%v", res.Claim, assume, res.Verdict, res.Reason, all)
 			default:

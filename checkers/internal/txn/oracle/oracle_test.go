@@ -221,18 +221,6 @@ func (o *oracle) fractured(chosen [keys]*versionOrder) bool {
 	return false
 }
 
-// recoverable reports whether the checker has to find every violation of a level: where there
-// are only lists, and for some levels if the reads tell enough of the order of versions.
-func (o *oracle) recoverable(level int) bool {
-	for key, orders := range o.orders {
-		register := len(o.all.writers(int32(key))) > 0 && !o.all.isList(int32(key))
-		if register || (level == psi || level == si) && len(orders) > 1 {
-			return false
-		}
-	}
-	return true
-}
-
 // serial reports whether the transactions can be run one after the other from a state, so that
 // each reads what it has read: serializability without any graph.
 func serial(left txns, state [keys]history.List, form int) bool {

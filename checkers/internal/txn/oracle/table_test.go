@@ -58,6 +58,8 @@ var table = []struct {
 	{"an effect without its cause", "x+1; x:1 y+2; y:2 x:", always(mav), "G-single"},
 	{"long fork", "x+1; y+2; x:1 y:; x: y:2", always(psi), "G-nonadjacent"},
 	{"long fork of a list and a register", "x+1; y=2; x:1 y?; x: y?2", always(psi), "G-nonadjacent"},
+	{"either order of two writes", "x=1 y=2; y?2 x?1 z=3; y?2 x=4 z?", always(si), "no-version-order"},
+	{"either order of two unread appends", "x+1 y+2 z:; x+3 z+4 y:", always(mav), "no-version-order"},
 
 	{"writes against the process", "p1 @0-1 x+1; p1 @2-3 x+2; x:21", levels{ser, none, none}, "G0-process"},
 	{"behind a read that was rolled back", "p1 @0-1 x+1; p1 @2-3 x+2; info x+3 x+4 x+5; x:345; x:21", levels{ru, none, none}, "G0-process"},
