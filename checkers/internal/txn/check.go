@@ -70,6 +70,9 @@ func CheckStream(read func(history.Sink) (cut, err error), claims []verdict.Clai
 		return nil, nil, history.ErrNoStream
 	}
 	x, names, l := &index{opts: opts}, &history.History{}, begin(b)
+	// A file of another tool may show only later that a read of nil was of a list. That matters
+	// where nil of a register is not its initial value.
+	nilDiffers, readNil := opts.Begins() != history.Nil || opts.NilRead == verdict.NilAny, make(nilReads)
 	cut, err = read(history.Sink{
 		Txns: true,
 		Key:  func(_ int32, name string) { names.Keys = append(names.Keys, name) },
@@ -77,6 +80,9 @@ func CheckStream(read func(history.Sink) (cut, err error), claims []verdict.Clai
 		Event: func(e *history.Event) error {
 			// Among texts the initial value is an index, which the caller cannot have known.
 			if !Knows(e.Op.F) || names.Texts != nil && opts.Begins() != history.Nil {
+				return history.ErrNoStream
+			}
+			if nilDiffers && readNil.wereOfList(e) {
 				return history.ErrNoStream
 			}
 			if x.see(e); !x.within(l) {
@@ -95,6 +101,22 @@ func CheckStream(read func(history.Sink) (cut, err error), claims []verdict.Clai
 		results = append(results, a.answer(c))
 	}
 	return results, cut, nil
+}
+
+// nilReads are the keys from which nil was read as from a register.
+type nilReads map[int32]bool
+
+// wereOfList takes the next event, and reports whether it uses one of the keys as a list.
+func (n nilReads) wereOfList(e *history.Event) bool {
+	for _, m := range e.Txn {
+		switch {
+		case m.F == history.Read && m.Value == history.Nil && e.Op.Outcome == history.OK:
+			n[m.Key] = true
+		case (m.F == history.Append || m.F == history.ReadAll) && n[m.Key]:
+			return true
+		}
+	}
+	return false
 }
 
 // Online judges isolation levels while a history is recorded. It is not safe for concurrent use.

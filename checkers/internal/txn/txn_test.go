@@ -217,6 +217,16 @@ func TestWhatCannotBeJudgedIsUnknown(t *testing.T) {
 	}
 }
 
+func TestNilThatTurnsOutAListIsNoStream(t *testing.T) {
+	var file bytes.Buffer
+	require.NoError(t, history.Encode(&file, serial(history.Txn{{F: history.Read, Value: history.Nil}}, history.Txn{{F: history.Append, Value: 1}})))
+	read := func(to history.Sink) (error, error) { return history.Stream(bytes.NewReader(file.Bytes()), to) }
+	_, _, err := CheckStream(read, allLevels, verdict.Options{}, verdict.Budget{})
+	require.NoError(t, err)
+	_, _, err = CheckStream(read, allLevels, verdict.Options{NilRead: verdict.NilAny}, verdict.Budget{})
+	require.ErrorIs(t, err, history.ErrNoStream)
+}
+
 func TestSharedTransactionsAreNoStream(t *testing.T) {
 	h := serial(history.Txn{}, history.Txn{})
 	h.Ops[1].Arg = 0
