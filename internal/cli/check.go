@@ -103,7 +103,7 @@ func (p *Program) checkCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			k.budget.Memory = bytes
+			k.budget.Memory, k.timed = bytes, c.Flags().Changed("time")
 			k.claims, k.listed = defaultClaims(k.opts.Model), claimed != ""
 			if k.listed {
 				if k.claims, err = checkers.ParseClaims(claimed, checkers.Claims()); err != nil {
@@ -148,6 +148,7 @@ type check struct {
 	claims          []checkers.Claim
 	of              *experiment.Spec // the run that is judged again; nil: the history is from elsewhere
 	record          results.Test     // of that run
+	timed           bool             // --time was given
 	listed          bool             // the claims were named
 	unnamed         bool             // nothing names the model or the claims
 	every           bool             // they are those that can be judged of the history
@@ -366,7 +367,7 @@ func (k *check) stream(path string) (*results.Run, error) {
 	var cut, err error
 	found := make([]checkers.Result, 1)
 	if levels := k.levels(); levels != nil {
-		found, cut, err = checkers.CheckTxnStream(read, levels, k.opts, k.budget)
+		found, cut, err = checkers.CheckTxnStream(read, levels, k.opts, k.txnBudget(path))
 	} else {
 		found[0], cut, err = checkers.CheckStream(read, k.opts, k.budget)
 	}
@@ -377,6 +378,16 @@ func (k *check) stream(path string) (*results.Run, error) {
 		asFarAsRead(&found[i], cut)
 	}
 	return &results.Run{Verdicts: &results.Verdicts{Verdict: checkers.Overall(found), Results: found}}, nil
+}
+
+// txnBudget returns the budget for a stream of transactions. Judging it takes linear time, so
+// the default grows with the file.
+func (k *check) txnBudget(path string) checkers.Budget {
+	b := k.budget
+	if info, err := os.Stat(path); err == nil && !k.timed {
+		b.Time *= time.Duration(1 + info.Size()/StreamFrom)
+	}
+	return b
 }
 
 // keep leaves a directory of one file's history, like that of a run.
