@@ -20,7 +20,7 @@ func spec(setting checkers.Claim, workload, nemesis string) experiment.Spec {
 func TestEverySettingKeepsItsPromises(t *testing.T) {
 	require.NoError(t, subject.Validate())
 	for _, setting := range subject.Names() {
-		for _, workload := range []string{"txn-mixed", "txn-bank"} {
+		for _, workload := range []string{"txn-append", "txn-mixed", "txn-bank"} {
 			s := spec(checkers.Claim(setting), workload, "partition,power")
 			s.Promised = true
 			out, err := experiment.Execute(t.Context(), s, experiment.Options{})

@@ -89,8 +89,9 @@ func New(c Config, r *rand.Rand) *DB {
 // Latest returns the committed state of a key, nil if it is absent.
 func (db *DB) Latest(key string) history.List { return db.latest(key).state }
 
-// Redo commits writes without a transaction, as recovery from a log does.
-func (db *DB) Redo(writes []Write) { db.install(writes, nil) }
+// Redo commits writes without a transaction, as recovery from a log does. A log does not say what
+// was read, so they depend on the commit before them.
+func (db *DB) Redo(writes []Write) { db.install(writes, []int{len(db.depends) - 1}) }
 
 func (db *DB) install(writes []Write, depends []int) (commit int) {
 	commit = len(db.depends)
