@@ -18,6 +18,7 @@ func TestMutants(t *testing.T) {
 		{File: "stack.go", From: "s.parent[run] = own", To: "_ = own"},
 		{File: "stack.go", From: "t.lowered[run] = v", To: "_ = v"},
 		{File: "priority.go", From: "late = append(late, g)", To: "_ = g"},
+		{File: "priority.go", From: "w.at = earliest", To: "_ = earliest"},
 		{File: "wildcards.go", From: "if !p.lenient {", To: "if true {"},
 		{File: "wildcards.go", From: "if !p.lenient {", To: "if false {"},
 		{File: "projection.go", From: "p.wildcards[k].of", To: "p.wildcards[0].of"},

@@ -77,6 +77,8 @@ func TestContainersAreJudgedToldAndMinimized(t *testing.T) {
 		{name: "repeated and lost", models: all, ops: "w1@0-1 w1@2-3 r1@4-5 rnil@6-7", says: "no order", smallest: 4, searched: true},
 		{name: "one wildcard serves two, who are not to blame", models: "priority-queue",
 			ops: "w9@0-0 w5@0-0 w1@1-1 rnil@2? r5@3-15 r9@3-20 w4@5-5 rnil@10? rnil@25-25 r4@30-30", says: "missed a value", smallest: 3},
+		{name: "the orphan that got the late wildcard needs the early one", models: "priority-queue", searched: true,
+			ops: "w9@0-0 w1@1-1 r9@8-30 rnil@10? w2@15-15 w5@15-15 w7@15-15 w8@15-15 rnil@20? r2@21-22 r7@23-24 r8@40-40"},
 		{name: "rivals that agree", models: nested, ops: rivals + "rnil@7?"},
 		{name: "rivals of which one must wait", models: nested, ops: rivals + "w3@8-8 r3@9-9 rnil@10?", searched: true},
 		{name: "rivals that both need the first", models: nested, ops: rivals + "w3@8-8 rnil@10?", says: "no order", smallest: 9, searched: true},
