@@ -48,20 +48,24 @@ func (d discipline) pair(in Input) (*pairing, Ruling) {
 
 func (p *pairing) readInsertions(table *valueTable) {
 	for i := range p.Len() {
+		if i%prefetchRun == 0 {
+			for k := i; k < min(i+prefetchRun, p.Len()); k++ {
+				table.prefetch(p.At(k).Arg)
+			}
+		}
 		o := p.At(i)
 		if !o.F.Inserts() || o.Outcome == history.Fail {
 			continue
 		}
 		x := int32(len(p.elements))
 		p.elements = append(p.elements, element{a: o.Call, b: o.End(), c: history.Never, d: history.Never, value: o.Arg, insertion: int32(i), removal: none})
-		slot := table.slot(o.Arg)
-		if *slot == 0 {
-			*slot = x + 1
+		first := table.add(o.Arg, x)
+		if first == x {
 			continue
 		}
 		same := p.repeated[o.Arg]
 		if same == nil {
-			same = &copies{insertions: []stamp{{p.elements[*slot-1].a, *slot - 1}}}
+			same = &copies{insertions: []stamp{{p.elements[first].a, first}}}
 			p.repeated[o.Arg] = same
 		}
 		same.insertions = append(same.insertions, stamp{o.Call, x})
@@ -70,6 +74,11 @@ func (p *pairing) readInsertions(table *valueTable) {
 
 func (p *pairing) readRemovals(table *valueTable) Ruling {
 	for i := range int32(p.Len()) {
+		if i%prefetchRun == 0 {
+			for k := int(i); k < min(int(i)+prefetchRun, p.Len()); k++ {
+				table.prefetch(p.At(k).Out)
+			}
+		}
 		switch o := p.At(int(i)); {
 		case o.F.Inserts() || o.Outcome == history.Fail:
 		case o.Outcome == history.Info:
@@ -80,7 +89,7 @@ func (p *pairing) readRemovals(table *valueTable) Ruling {
 			same := p.repeated[o.Out]
 			same.removals = append(same.removals, stamp{o.Return, i})
 		default:
-			x := *table.slot(o.Out) - 1
+			x := table.find(o.Out)
 			if x == none {
 				return p.fromNowhere(i)
 			}

@@ -21,13 +21,11 @@ func decideUnique(in Input) Ruling {
 		return undecided(notOfModel)
 	}
 	suspects := colliding(in)
-	table := newValueTable(len(suspects), math.MinInt64, math.MaxInt64, func(i int32) history.Value { return in.op(i).Out })
-	for _, i := range suspects {
-		slot := table.slot(in.op(i).Out)
-		if first := *slot - 1; first >= 0 {
+	table := newValueTable(len(suspects), math.MinInt64, math.MaxInt64, func(k int32) history.Value { return in.op(suspects[k]).Out })
+	for k, i := range suspects {
+		if first := suspects[table.add(in.op(i).Out, int32(k))]; first != i {
 			return in.broken([]int32{first, i}, "%s returned the same identifier as %s", in.describe(i), in.describe(first))
 		}
-		*slot = i + 1
 	}
 	return in.heldAt(func() (all []instant) {
 		for i := range int32(n) {
