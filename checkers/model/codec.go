@@ -1,7 +1,6 @@
 package model
 
 import (
-	"bytes"
 	"encoding"
 	"encoding/json"
 	"fmt"
@@ -32,26 +31,68 @@ func (c codec[T]) encode(v T) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if back, err := c.decode(string(text)); err != nil || !c.same(v, back) {
-		return "", fmt.Errorf("%#v does not come back from its JSON, %s: give its type MarshalJSON and UnmarshalJSON", v, text)
+	if back, err := c.parse(string(text)); err != nil || !c.same(v, back) {
+		return "", notKept(v, text)
 	}
 	return string(text), nil
 }
 
-// decode refuses fields that the type does not have: they are of another model.
-func (c codec[T]) decode(text string) (v T, err error) {
-	d := json.NewDecoder(strings.NewReader(text))
-	d.DisallowUnknownFields()
-	if err := d.Decode(c.view(&v).Interface()); err != nil {
+func notKept(v any, text []byte) error {
+	return fmt.Errorf("%#v does not come back from its JSON, %s: give its type MarshalJSON and UnmarshalJSON", v, text)
+}
+
+// decode returns the value of a text, which another program may have written.
+func (c codec[T]) decode(text string) (T, error) {
+	v, err := c.parse(text)
+	if err == nil {
+		err = c.faithful(v, text)
+	}
+	if err != nil {
 		return v, fmt.Errorf("%s is no %v: %w", words.Clip(text, 60), reflect.TypeFor[T](), err)
 	}
 	return v, nil
 }
 
+// parse refuses fields that the type does not have: they are of another model.
+func (c codec[T]) parse(text string) (v T, err error) {
+	d := json.NewDecoder(strings.NewReader(text))
+	d.DisallowUnknownFields()
+	err = d.Decode(c.view(&v).Interface())
+	return v, err
+}
+
+// faithful returns an error if a value says more or less than the text that it was parsed from.
+func (c codec[T]) faithful(v T, text string) error {
+	if again, err := json.Marshal(c.view(&v).Interface()); err == nil && string(again) == text {
+		return nil
+	}
+	var plain any
+	d := json.NewDecoder(strings.NewReader(text))
+	d.UseNumber()
+	if err := d.Decode(&plain); err != nil {
+		return err
+	}
+	return lost(c.twin, plain)
+}
+
+// matches reports whether a value is the one that was recorded. It panics if they differ only
+// in what JSON cannot keep, for then nobody knows.
+func (c codec[T]) matches(v, recorded T) bool {
+	w := walker{asJSON: true}
+	if same := w.same(c.view(&v).Elem(), c.view(&recorded).Elem()); same || !w.lossy {
+		return same
+	}
+	text, _ := json.Marshal(c.view(&v).Interface()) // without one nothing is parsed
+	if back, err := c.parse(string(text)); err == nil && c.same(back, recorded) {
+		panic(notKept(v, text))
+	}
+	return false
+}
+
 // same reports whether two values have the same contents.
 func (c codec[T]) same(a, b T) bool {
 	w := walker{asJSON: true}
-	return bytes.Equal(w.append(nil, c.view(&a).Elem()), w.append(nil, c.view(&b).Elem()))
+	return w.same(c.view(&a).Elem(), c.view(&b).Elem())
 }
 
 func encodesItself(t reflect.Type) bool {
@@ -92,6 +133,9 @@ func exportedStruct(t reflect.Type, within []reflect.Type) reflect.Type {
 			tag = f.Name + tag
 		}
 		fields[i] = reflect.StructField{Name: "F" + strconv.Itoa(i), Type: exported(f.Type, within), Tag: reflect.StructTag("json:" + strconv.Quote(tag))}
+		if !f.IsExported() && f.Name != "_" && tag != "-" && !strings.Contains(tag, ",omit") {
+			fields[i].Tag += " " + requiredTag + `:""`
+		}
 		promoted := f.Anonymous && f.Type.Kind() == reflect.Struct
 		hides = hides || !f.IsExported() && !promoted || fields[i].Type != f.Type
 	}

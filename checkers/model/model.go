@@ -29,7 +29,7 @@ import (
 // state of its own. It needs a Name, and one of Apply and Step.
 //
 // Its functions have to be pure, and are called concurrently. If one of them panics, or
-// changes a state that it was given, the verdict is unknown and says so.
+// changes what it was given, the verdict is unknown and says so.
 type Spec[S, I, O any] struct {
 	// Name is the word for it in history files and after --model.
 	Name string

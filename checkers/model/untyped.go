@@ -45,11 +45,14 @@ func (u untyped[S, I, O]) decode(input, output string) (*openmodel.Op, error) {
 		}
 		op.Output = &out
 	}
+	op.Sum = sumOf(op)
 	if u.Hint != nil {
 		op.Rank, op.Ranked = u.Hint(in, as[*O](op.Output))
 	}
 	return op, nil
 }
+
+func sumOf(op *openmodel.Op) uint64 { return xxhash.Sum64(contents([2]any{op.Input, op.Output})) }
 
 func (u untyped[S, I, O]) partition(ops []openmodel.Timed) (parts [][]int) {
 	places := make(map[string]int)
@@ -91,10 +94,13 @@ func (u untyped[S, I, O]) step(from openmodel.State, op *openmodel.Op) (to []ope
 		for _, next := range u.Step(s, in, out) {
 			to = append(to, u.state(next))
 		}
-	} else if next, want := u.Apply(s, in); out == nil || u.m.out.same(want, *out) {
+	} else if next, want := u.Apply(s, in); out == nil || u.m.out.matches(want, *out) {
 		to = append(to, u.state(next))
 	}
 	unchanged(from)
+	if sumOf(op) != op.Sum { // a search tries an operation many times
+		panic("an input or an output was changed in place: clone it first")
+	}
 	for _, next := range to {
 		if op.ReadOnly && !u.equal(from, next) {
 			panic("an operation that is ReadOnly led to another state")
@@ -113,7 +119,7 @@ func unchanged(s openmodel.State) {
 
 func (u untyped[S, I, O]) equal(a, b openmodel.State) bool {
 	if u.Equal == nil {
-		return a.Sum == b.Sum && reflect.DeepEqual(a.Value, b.Value)
+		return a.Sum == b.Sum && (reflect.DeepEqual(a.Value, b.Value) || sameBits(a.Value, b.Value))
 	}
 	same := u.Equal(as[S](a.Value), as[S](b.Value))
 	if same && a.Sum != b.Sum {
@@ -121,6 +127,12 @@ func (u untyped[S, I, O]) equal(a, b openmodel.State) bool {
 		unchanged(b)
 	}
 	return same
+}
+
+// sameBits compares states that may hold a NaN, which to reflect.DeepEqual differs from itself.
+func sameBits(a, b any) bool {
+	var w walker
+	return w.same(reflect.ValueOf(&a), reflect.ValueOf(&b)) && !w.opaque
 }
 
 func (u untyped[S, I, O]) describeState(s openmodel.State) string {

@@ -29,6 +29,7 @@ type Model struct {
 type Op struct {
 	Input, Output any
 	ReadOnly      bool
+	Sum           uint64 // of input and output when they were read, to notice that they were changed
 	// Rank is the hint, if it is Ranked: lower ones are tried first.
 	Rank   int64
 	Ranked bool
