@@ -119,6 +119,13 @@ func stepOf(steps []models.Step, op int) (int, bool) {
 // replay returns why an order is no linearization of some steps, nil if it is one.
 func (w *witness) replay(steps []models.Step, order []int) error {
 	state, done := w.m.Initial(w.opts), make([]bool, len(steps))
+	apply := func(s *models.Step) (ok bool) {
+		ok, state = w.m.Apply(state, s)
+		return ok
+	}
+	if w.m.Replay != nil {
+		apply = w.m.Replay()
+	}
 	for _, op := range order {
 		if _, left := Remaining(w.deadline); !left {
 			return errors.New("the time budget ran out")
@@ -127,7 +134,7 @@ func (w *witness) replay(steps []models.Step, order []int) error {
 		if !ok || done[i] {
 			return fmt.Errorf("the order has %s once too often", view.Describe(w.h, op))
 		}
-		if done[i], state = w.m.Apply(state, &steps[i]); !done[i] {
+		if done[i] = apply(&steps[i]); !done[i] {
 			return fmt.Errorf("the order does not explain %s", view.Describe(w.h, op))
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sort"
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -20,7 +21,7 @@ func logModel() *Model {
 		if s.Out < 0 || len(all) > 0 && s.Out <= all[len(all)-2] {
 			return !s.Known, all
 		}
-		return true, append(slices.Clip(all), s.Out, s.Arg)
+		return true, append(all, s.Out, s.Arg)
 	})
 	m.Convert = func(h *history.History, o *history.Op, _ verdict.Options) (Step, bool, error) {
 		s := Step{F: o.F, Known: o.Outcome == history.OK, Arg: o.Arg, Arg2: o.Arg2}
@@ -47,9 +48,7 @@ func logModel() *Model {
 
 // polls reports whether a log answers a poll as the step says.
 func polls(all history.List, s *Step) bool {
-	for len(all) > 0 && all[0] < s.Arg {
-		all = all[2:]
-	}
+	all = all[2*sort.Search(len(all)/2, func(k int) bool { return all[2*k] >= s.Arg }):]
 	limit := cmp.Or(s.Arg2, history.Value(len(s.list)/2))
 	return slices.Equal(s.list, all[:2*min(limit, history.Value(len(all)/2))])
 }

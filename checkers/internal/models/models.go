@@ -60,6 +60,9 @@ type Model struct {
 	Blank func(steps []Step) func(state any) bool
 	// Rank says where a step probably stands in an order: lower ones are tried first.
 	Rank func(s *Step) (rank int64, ok bool)
+	// Replay returns a function that applies steps in turn, from the initial state on, and
+	// reports whether each is legal. Unlike Apply it need not keep the earlier states.
+	Replay func() func(*Step) bool
 
 	open *open // of a user's model
 }

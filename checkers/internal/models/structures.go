@@ -52,16 +52,23 @@ func guessStructure(h *history.History) string {
 }
 
 // sequenceModel makes a model, without its Convert, whose state is a list that begins empty.
-// Every step is legal where the state is unknown.
+// Every step is legal where the state is unknown. apply may change a list that has room to grow.
 func sequenceModel(name string, apply func(history.List, *Step) (bool, history.List)) *Model {
 	m := collectionModel(name, empty, nil, func(g gathered, s *Step) (bool, gathered) {
 		if g.any {
 			return true, g
 		}
-		ok, all := apply(g.all, s)
+		ok, all := apply(slices.Clip(g.all), s)
 		return ok, gathered{all: all}
 	})
 	m.Keeps = func(x *Step) bool { return !x.Observes() }
+	m.Replay = func() func(*Step) bool {
+		var all history.List
+		return func(s *Step) (ok bool) {
+			ok, all = apply(all, s)
+			return ok
+		}
+	}
 	return m
 }
 
@@ -76,12 +83,12 @@ func containerModel(name string, insert, remove history.F) *Model {
 		case s.F == history.Read:
 			return len(all) == 0, all
 		case s.F == insert:
-			return true, slices.Insert(slices.Clip(all), placeOf(name, all, s.Arg), s.Arg)
-		case s.Out == history.Nil:
+			return true, slices.Insert(all, placeOf(name, all, s.Arg), s.Arg)
+		case s.Out == history.Nil, len(all) > 0 && all[0] == s.Out:
 			return true, all[min(1, len(all)):]
 		}
 		at := slices.Index(all, s.Out)
-		if at < 0 || at > 0 && name != verdict.ModelMultiset {
+		if at < 0 || name != verdict.ModelMultiset {
 			return false, all
 		}
 		return true, slices.Concat(all[:at], all[at+1:])
@@ -121,7 +128,7 @@ func placeOf(name string, all history.List, v history.Value) int {
 func uniqueModel() *Model {
 	m := sequenceModel(verdict.ModelUniqueIDs, func(all history.List, s *Step) (bool, history.List) {
 		at, taken := slices.BinarySearch(all, s.Out)
-		return !taken, slices.Insert(slices.Clip(all), at, s.Out)
+		return !taken, slices.Insert(all, at, s.Out)
 	})
 	m.Convert = func(_ *history.History, o *history.Op, _ verdict.Options) (Step, bool, error) {
 		if o.F != history.Generate {
@@ -130,6 +137,13 @@ func uniqueModel() *Model {
 		return Step{F: o.F, Known: true, Out: o.Out}, o.Outcome == history.OK, nil
 	}
 	m.Commutes, m.Keeps = true, nil
+	m.Replay = func() func(*Step) bool {
+		times := make(map[history.Value]int)
+		return func(s *Step) bool {
+			times[s.Out]++
+			return times[s.Out] == 1
+		}
+	}
 	return m
 }
 
