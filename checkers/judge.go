@@ -82,7 +82,7 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 		}
 		in := opts.understood(c, in)
 		if in.History != nil && in.History.Cut != nil {
-			results = append(results, unfinished(c, in, b, check))
+			results = append(results, answered(in, unfinished(c, in, b, check)))
 			continue
 		}
 		results = append(results, answered(in, excuse(in, check(in, b))))
@@ -98,8 +98,15 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 // answered lets no claim about values hold where nobody was ever told one.
 func answered(in Input, r Result) Result {
 	served := func(o history.Op) bool { return system.Served(&o) }
-	if d, _ := Define(r.Claim); r.Verdict == Held && d.Models != nil && !slices.ContainsFunc(in.History.Ops, served) {
+	looked := func(o history.Op) bool {
+		return served(o) && !o.F.Inserts() && o.F != history.Send && o.F != history.Raise
+	}
+	switch d, _ := Define(r.Claim); {
+	case r.Verdict != Held || d.Models == nil:
+	case !slices.ContainsFunc(in.History.Ops, served):
 		r.Verdict, r.Reason = Unknown, "no operation was ever answered"
+	case r.Claim == Linearizable && !slices.ContainsFunc(in.History.Ops, looked):
+		r.Verdict, r.Reason = Unknown, "values went in, but no answer tells what became of them"
 	}
 	return r
 }
