@@ -23,6 +23,7 @@ type batches struct {
 	beside    [][]int             // places of operations that one process has in flight at once
 	drains    []history.Op        // of unknown outcome
 	consumers map[int32]*consumer // by process
+	steered   pending             // the last operation that steered one of them
 }
 
 func isBatch(e *foreign.Event) bool { return e.F == "drain" || ofKafka(e) }
@@ -107,6 +108,9 @@ func (b *builder) endBatches() (line int, err error) {
 			}
 		}
 	}
+	if p := b.batches.steered; p.f != "" && slices.ContainsFunc(b.h.Ops, func(o history.Op) bool { return o.F != history.Send && o.F != history.Poll }) {
+		return p.line, fmt.Errorf("%s is known only among the sends and polls of Kafka; other functions are %s", p.f, functionNames)
+	}
 	b.unknownDrains()
 	return 1, b.ownProcesses()
 }
@@ -117,15 +121,16 @@ func (b *builder) unknownDrains() {
 		return
 	}
 	left := make(map[int32]int)
-	taken := make(map[[2]history.Value]bool) // a duplicate leaves nothing less
-	for i := range b.h.Ops {
-		o := &b.h.Ops[i]
-		if id := [2]history.Value{history.Value(o.Key), o.Out}; o.F == history.Enqueue && o.Outcome != history.Fail {
-			left[o.Key]++
-		} else if o.F == history.Dequeue && o.Out != history.Nil && !taken[id] {
-			taken[id] = true
-			left[o.Key]--
+	copies := make(map[[2]history.Value]int) // by key and value
+	for _, o := range b.h.Ops {
+		if o.F == history.Enqueue && o.Outcome != history.Fail {
+			copies[[2]history.Value{history.Value(o.Key), o.Arg}]++
+		} else if o.F == history.Dequeue {
+			copies[[2]history.Value{history.Value(o.Key), o.Out}]--
 		}
+	}
+	for id, n := range copies {
+		left[int32(id[0])] += max(0, n) // a duplicate or a phantom leaves nothing less
 	}
 	slices.SortStableFunc(b.batches.drains, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
 	for _, o := range b.batches.drains {

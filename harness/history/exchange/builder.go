@@ -460,6 +460,10 @@ func (b *builder) output(e foreign.Event, p pending, outcome history.Outcome) (h
 		return b.answer(e, p)
 	case history.Dequeue, history.Pop:
 		return b.value(e.Value)
+	case history.Acquire, history.Release:
+		if isFalse(e.Value) {
+			return history.Nil, fmt.Errorf("%s is ok, and its value is false: one that was refused is a fail", p.f)
+		}
 	case history.Generate:
 		return b.identifier(e.Value)
 	case history.Send:

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
@@ -28,7 +29,11 @@ func (c *call) etcd() error {
 	if c.err != "" || !isZero(field(c.out, "persisted", "partialresponse")) {
 		c.outcome = history.Info
 	}
+	asked := c.in
 	err := recode(&c.in, &in)
+	if err == nil {
+		err = dropped(foreign.Datum{}, asked, foreign.FromJSON(c.in.Text))
+	}
 	if c.outcome == history.OK {
 		out = new(etcdreport.Response)
 		err = cmp.Or(err, recode(&c.out, out))
@@ -45,6 +50,25 @@ func recode(d *foreign.Datum, into any) error {
 	}
 	short, err := json.Marshal(into)
 	*d = foreign.Datum{Kind: foreign.KindJSON, Text: string(short)}
+	return err
+}
+
+// dropped returns an error if a field of a request is set, and is not among what was kept of it:
+// it may change what the right answer is.
+func dropped(name, asked, kept foreign.Datum) (err error) {
+	if _, scalar := asked.Scalar(); scalar && !isZero(asked) && kept.IsNil() {
+		return unknownField(name)
+	}
+	for i, item := range asked.Items {
+		switch {
+		case asked.Kind == foreign.KindMap && i%2 == 1:
+			err = cmp.Or(err, dropped(asked.Items[i-1], item, field(kept, strings.ToLower(asked.Items[i-1].Text))))
+		case asked.Kind == foreign.KindList && i >= len(kept.Items):
+			return unknownField(name)
+		case asked.Kind == foreign.KindList:
+			err = cmp.Or(err, dropped(name, item, kept.Items[i]))
+		}
+	}
 	return err
 }
 

@@ -69,6 +69,7 @@ func (b *builder) kafka(e foreign.Event, p pending) error {
 	c, done := b.consumer(p.op.Process), e.Value.Items
 	if slices.Contains(steering, p.f) {
 		c.steer(e, p)
+		b.batches.steered = p
 		return nil
 	}
 	if p.op.Outcome != history.OK {

@@ -115,8 +115,10 @@ func (c *call) builtIn() error {
 		return errors.New("the Output of a cas says with Ok whether it succeeded")
 	case f == history.CAS && isZero(ok):
 		c.outcome, c.refused = history.Fail, true
-	case ok.Text == "false" && field(in, "arg1").IsNil():
+	case isFalse(ok) && (field(in, "arg1").IsNil() || f != history.Read && f != history.Write):
 		return fmt.Errorf("a %s that is not Ok may mean several things: give its Output an Error, or Exists", c.f)
+	case !answers(f) && f != history.CAS && !c.out.Equal(c.in) && !acknowledges(c.out, c.in) && (!isZero(c.out) || isFalse(out)):
+		return fmt.Errorf("%s answers %v, which no built-in model judges: define your own (docs/your-model.md)", c.f, c.out)
 	case !answers(f):
 		c.out = foreign.Datum{}
 	case field(out, "exists").Text == "false":
@@ -143,7 +145,11 @@ func (c *call) input(in foreign.Datum) error {
 	switch f := functions[c.f]; {
 	case f == 0:
 		return fmt.Errorf("the Op of the Input is %v, and no function such as \"get\"", op)
-	case f == history.Read && !isZero(c.in), f == history.Append && isZero(c.in):
+	case !arg1.IsNil() && !field(in, "value").IsNil():
+		return errors.New("the Input has both Value and Arg1")
+	case f != history.CAS && !isZero(field(in, "arg2")):
+		return errors.New("only a cas has an Arg2")
+	case (f == history.Read || f == history.Acquire || f == history.Release || f.Removes()) && !isZero(c.in), f == history.Append && isZero(c.in):
 		return fmt.Errorf("the Op %v is %s in Porcupine's examples, which does not fit the value %v", op, c.f, c.in)
 	case f == history.CAS && !arg1.IsNil():
 		c.in = list(arg1, field(in, "arg2"))
@@ -154,16 +160,22 @@ func (c *call) input(in foreign.Datum) error {
 func onlyFields(d foreign.Datum, known ...string) error {
 	for i := 0; d.Kind == foreign.KindMap && i < len(d.Items); i += 2 {
 		if !slices.Contains(known, plainName(d.Items[i])) {
-			return fmt.Errorf("the meaning of the field %v is not known", d.Items[i])
+			return unknownField(d.Items[i])
 		}
 	}
 	return nil
 }
 
+func unknownField(name foreign.Datum) error {
+	return fmt.Errorf("the meaning of the field %v is not known", name)
+}
+
 // isZero reports whether a datum is what Go writes for a field that was not set.
 func isZero(d foreign.Datum) bool {
-	return d.IsNil() || d.Equal(number(0)) || d.Equal(text("")) || d.Kind == foreign.KindBool && d.Text == "false"
+	return d.IsNil() || d.Equal(number(0)) || d.Equal(text("")) || isFalse(d)
 }
+
+func isFalse(d foreign.Datum) bool { return d.Kind == foreign.KindBool && d.Text == "false" }
 
 // callSource returns the events of operations, by time.
 type callSource struct {

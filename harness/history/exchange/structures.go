@@ -19,7 +19,8 @@ func (b *builder) identifier(d foreign.Datum) (history.Value, error) {
 		return history.Nil, errors.New("a generate that is ok has the identifier as its value")
 	}
 	if _, scalar := d.Scalar(); !scalar && d.Kind != foreign.KindGarbled {
-		d = foreign.Datum{Kind: foreign.KindText, Line: d.Line, Text: d.Canonical()}
+		// Of this kind it is equal to no string, and no number is spelled like it.
+		d = foreign.Datum{Kind: foreign.KindNumber, Line: d.Line, Text: d.Canonical()}
 	}
 	return b.value(d)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/history"
@@ -108,4 +109,42 @@ func TestWorkloadsThatAreRefused(t *testing.T) {
 		_, err := Import(strings.NewReader(in), "h")
 		require.ErrorContains(t, err, says)
 	}
+}
+
+// Each of these has something that decides the verdict, and has no place in a history.
+func TestNothingThatMattersIsDropped(t *testing.T) {
+	call := func(in, out string) string { return `{"Call":0,"Return":1,"Input":` + in + `,"Output":` + out + `}` }
+	for _, c := range [][2]string{
+		{call(`{"Op":"enqueue","Value":1}`, `false`), "answers false"},
+		{call(`{"Op":2,"Key":"k","Value":"a"}`, `{"Value":"old"}`), `answers "old"`},
+		{call(`{"Op":"dequeue","Arg1":0}`, `{"Ok":false,"Value":0}`), "not Ok"},
+		{call(`{"Op":"put","Arg1":0,"Value":5}`, `{}`), "both Value and Arg1"},
+		{call(`{"Op":"put","Arg1":1,"Arg2":5}`, `{}`), "only a cas"},
+		{call(`{"Op":"acquire","Value":2}`, `true`), "does not fit"},
+		{call(`{"Type":"range","Range":{"Start":"a","WithPrefix":true}}`, `{"Revision":1}`), `"WithPrefix" is not known`},
+		{call(`{"Type":"txn","Txn":{"Conditions":[{"Key":"a","ExpectedValue":"b"}]}}`, `{"Revision":1}`), `"ExpectedValue" is not known`},
+		{events("0 invoke acquire nil", "0 ok acquire false"), "is a fail"},
+		{events("0 invoke write 1", "0 ok write 1", "0 invoke assign 2", "0 ok assign 2"), "h:3: assign is known only"},
+	} {
+		_, err := Import(strings.NewReader(c[0]), "h")
+		assert.ErrorContains(t, err, c[1], c[0])
+	}
+	importText(t, call(`{"Type":"range","Range":{"Start":"a","CountOnly":false},"Other":{"ID":0}}`, `{"Revision":1,"MemberID":5}`))
+	importText(t, call(`{"Op":"put","Value":5}`, `5`)+call(`{"Op":"put","Value":5}`, `"OK"`)+call(`{"Op":"put","Value":5}`, `0`))
+}
+
+func TestAnIdentifierDiffersFromItsSpelling(t *testing.T) {
+	h := importText(t, events("0 invoke generate nil", "0 ok generate [1]", "0 invoke generate nil", `0 ok generate "[1]"`))
+	require.NotEqual(t, h.Ops[0].Out, h.Ops[1].Out)
+}
+
+// A value from nowhere leaves no less for it to take.
+func TestDrainOfUnknownOutcome(t *testing.T) {
+	h := importText(t, events("0 invoke enqueue 1", "0 ok enqueue 1", "0 invoke enqueue 2", "0 ok enqueue 2",
+		"0 invoke dequeue nil", "0 ok dequeue 9", "0 invoke drain nil", "0 info drain nil"))
+	var got []string
+	for _, o := range h.Ops[3:] {
+		got = append(got, fmt.Sprint(o.Outcome, o.Out))
+	}
+	require.Equal(t, []string{"info nil", "info nil"}, got)
 }
