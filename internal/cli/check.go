@@ -123,7 +123,7 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.StringVar(&k.opts.Model, "model", "", "what the history is of: "+strings.Join(checkers.Models(), ", "))
 	f.StringVar(&claimed, "claims", "", "what to judge, see above; all: whatever can be judged of the history (default: what a run was judged by, else linearizable)")
 	f.StringVar(&k.initial, "initial", "", "the value of every key before the first operation, of registers, texts and counters: a number, a text, or nil (default nil)")
-	f.IntVar(&k.opts.Permits, "permits", 0, "how many may hold a semaphore at a time (default 1)")
+	f.IntVar(&k.opts.Permits, "permits", 0, "how many may hold a semaphore at a time (default: as in its run, else 1)")
 	f.StringVar(&failedCAS, "failed-cas", string(checkers.DropFailedCAS), "what a failed compare-and-set tells: observed, dropped")
 	f.StringVar(&nilRead, "nil-read", string(checkers.NilAbsent), "what a read of nil tells: absent, any")
 	f.StringVar(&assumed, "assume", "", "what orders the versions of registers in transactions: "+strings.Join(checkers.Assumptions(), ", "))
@@ -256,7 +256,9 @@ func (all *check) file(name string) (*results.Run, error) {
 	if slices.Contains(k.claims, checkers.Linearizable) && !checkers.SeveralValues(run.History) {
 		if k.opts.Model == "" {
 			// Of the whole: a part of it may suggest another.
-			k.opts.Model = checkers.ModelOf(run.History)
+			if k.opts.Model = checkers.ModelOf(run.History); k.opts.Model == checkers.ModelMultiset {
+				tellGuess(name, k.opts.Model)
+			}
 		}
 		if err := checkers.Suits(run.History, k.opts); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,10 +24,15 @@ var theirModels = map[string]struct{ model, claims string }{
 	"total-queue": {verdict.ModelMultiset, "no-lost-element,no-phantom"},
 }
 
-// translateModel replaces one of theirModels by the flags that it stands for.
+// translateModel replaces one of theirModels by the flags that it stands for, and names the model
+// that --permits implies.
 func translateModel(f *pflag.FlagSet) error {
 	ours, ok := theirModels[f.Lookup("model").Value.String()]
 	switch {
+	case f.Changed("permits") && f.Lookup("permits").Value.String() == "0":
+		return errors.New("--permits 0: take 1 or more")
+	case f.Changed("permits") && !f.Changed("model"):
+		return f.Set("model", verdict.ModelSemaphore)
 	case !ok:
 		return nil
 	case ours.claims == "" || f.Changed("claims"):
@@ -47,21 +53,27 @@ func defaultClaims(model string) []checkers.Claim {
 // operations leave no doubt. Those of registers, sets and locks do: tools mean different things
 // by them.
 func (k *check) guess(name string, h *history.History) error {
-	model, also := checkers.ModelOf(h), ""
+	model := checkers.ModelOf(h)
 	switch {
 	case len(h.Txns) > 0:
 		model = verdict.ModelTxn
-	case model == verdict.ModelMultiset:
-		also = "; if the order matters, say --model queue"
 	case h.Model == "" && !slices.Contains(verdict.Structures(), model):
 		return fmt.Errorf("%s: say what the history is of with --model (%s), or what to judge with --claims; its operations fit --model %s",
 			name, strings.Join(checkers.Models(), ", "), model)
 	}
 	k.opts.Model, k.claims, k.flags = model, defaultClaims(model), slices.Concat(k.flags, []string{"--model", model})
 	if h.Model == "" {
-		complain(fmt.Errorf("%s: judged as --model %s%s", name, model, also))
+		tellGuess(name, model)
 	}
 	return nil
+}
+
+// tellGuess says which model was taken for a file that names none.
+func tellGuess(name, model string) {
+	if model == verdict.ModelMultiset {
+		model += "; if the order matters, say --model queue"
+	}
+	complain(fmt.Errorf("%s: judged as --model %s", name, model))
 }
 
 // parseAssumptions reads the value of --assume. Options.Validate judges the names.

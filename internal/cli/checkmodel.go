@@ -4,14 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/openmodel"
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/rundir"
 )
 
 // ofRun takes over from a run directory what the user does not say: what is judged, and how
@@ -43,6 +46,39 @@ func (k *check) ofRun(name string) error {
 		k.claims = run.Test.Claims
 	}
 	return nil
+}
+
+// inherit reads a history of a run directory as the run did, unless the user names another model.
+// Operations do not tell a queue from a multiset, nor how many permits a semaphore has. The smallest
+// violation of a claim is judged by that claim.
+func (k *check) inherit(name string) {
+	dir, file := name, filepath.Base(name)
+	claim, violation := strings.CutPrefix(strings.TrimSuffix(file, filepath.Ext(file)), rundir.CounterexamplePrefix)
+	if violation || file == rundir.HistoryFile {
+		dir = filepath.Dir(name)
+	}
+	run := check{subjects: k.subjects}
+	if _, ok := openRun(dir); !ok || run.ofRun(dir) != nil {
+		return
+	}
+	model := run.opts.Model
+	if cmp.Or(k.opts.Model, model) != model || model != checkers.ModelTxn && !slices.Contains(verdict.Structures(), model) {
+		return
+	}
+	var flags []string // for what is kept of this check
+	if k.opts.Permits == 0 && run.opts.Permits != 0 {
+		k.opts.Permits, flags = run.opts.Permits, []string{"--permits", strconv.Itoa(run.opts.Permits)}
+	}
+	if k.opts.Model == "" {
+		k.opts.Model, flags = model, append(flags, "--model", model)
+		if !k.listed {
+			k.claims = defaultClaims(model)
+			if d, known := checkers.Define(checkers.Claim(claim)); known && d.Models != nil {
+				k.claims = []checkers.Claim{d.Claim}
+			}
+		}
+	}
+	k.flags = slices.Concat(k.flags, flags)
 }
 
 // checkedBefore returns how an earlier check read the operations of the directory that it
@@ -88,11 +124,14 @@ func byItself(err error) error {
 // understand settles how one file's operations are to be read.
 func (k *check) understand(name string) (check, error) {
 	one := *k
-	if _, ok := openRun(name); ok && (k.opts.Model == "" || k.listed) {
+	_, isRun := openRun(name)
+	if isRun && (k.opts.Model == "" || k.listed) {
 		if err := one.ofRun(name); err != nil && !k.listed {
 			return one, byItself(err)
 		}
-	} else if k.opts.Model == "" {
+	}
+	one.inherit(name)
+	if !isRun && one.opts.Model == "" {
 		if _, err := os.Stat(name); err != nil && name != "-" {
 			return one, err
 		}

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/results"
+)
+
+// endsWith runs a command line that has to end with a status, and returns all that it printed.
+func endsWith(t *testing.T, dir string, status int, line string) string {
+	t.Helper()
+	stdout, stderr, code := assay(t, dir, strings.Fields(line)...)
+	require.Equal(t, status, code, "%s\n%s%s", line, stdout, stderr)
+	return stdout + stderr
+}
+
+// withForm returns a directory in which h.edn is a copy of a sample history.
+func withForm(t *testing.T, name string) string {
+	dir := t.TempDir()
+	text, err := os.ReadFile("../../harness/history/testdata/forms/" + name)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "h.edn"), text, 0o644))
+	return dir
+}
+
+func TestKeptFilesOfAQueueAreNoMultiset(t *testing.T) {
+	dir := withForm(t, "drain-reordered.edn")
+	endsWith(t, dir, results.ExitBroken, "check --model queue --out kept h.edn")
+	for _, file := range []string{"counterexample-linearizable.jsonl", "history.assay"} {
+		endsWith(t, dir, results.ExitBroken, "check kept/h.edn/"+file)
+		endsWith(t, dir, results.ExitBroken, "check --claims linearizable kept/h.edn/"+file)
+		endsWith(t, dir, results.ExitHeld, "check --model multiset kept/h.edn/"+file)
+	}
+	require.Contains(t, endsWith(t, dir, results.ExitHeld, "check --claims linearizable h.edn"), "say --model queue")
+}
+
+func TestASemaphoreHasThePermitsOfItsRun(t *testing.T) {
+	dir := t.TempDir()
+	const run = " sim-caspaxos-semaphore-none-1"
+	endsWith(t, dir, results.ExitHeld, "run -q --workload semaphore --duration 2s --seed 1 --out .")
+	endsWith(t, dir, results.ExitHeld, "check --model semaphore"+run)
+	endsWith(t, dir, results.ExitHeld, "check --out kept"+run+"/history.assay")
+	endsWith(t, dir, results.ExitHeld, "check kept/history.assay")
+	endsWith(t, dir, results.ExitBroken, "check --permits 1"+run)
+	endsWith(t, dir, results.ExitFailed, "check --permits 0"+run)
+}
