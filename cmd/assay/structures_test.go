@@ -49,3 +49,10 @@ func TestASemaphoreHasThePermitsOfItsRun(t *testing.T) {
 	endsWith(t, dir, results.ExitBroken, "check --permits 1"+run)
 	endsWith(t, dir, results.ExitFailed, "check --permits 0"+run)
 }
+
+func TestAllClaimsOfTransactionsAreTheLevels(t *testing.T) {
+	dir := withForm(t, "list-append.edn")
+	for _, flags := range []string{"", "--model txn"} {
+		require.Regexp(t, `(?s) snapshot-isolation +held.* serializable +broken`, endsWith(t, dir, results.ExitBroken, "check --claims all h.edn "+flags))
+	}
+}

@@ -260,6 +260,9 @@ func (all *check) file(name string) (*results.Run, error) {
 				tellGuess(name, k.opts.Model)
 			}
 		}
+		if k.every && k.opts.Model == checkers.ModelTxn {
+			return k.judge(name, run) // by the levels, and not by linearizable
+		}
 		if err := checkers.Suits(run.History, k.opts); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
