@@ -56,3 +56,9 @@ func TestAllClaimsOfTransactionsAreTheLevels(t *testing.T) {
 		require.Regexp(t, `(?s) snapshot-isolation +held.* serializable +broken`, endsWith(t, dir, results.ExitBroken, "check --claims all h.edn "+flags))
 	}
 }
+
+func TestAWitnessDoesNotReplaceItsHistory(t *testing.T) {
+	dir := withForm(t, "drain-reordered.edn")
+	require.Contains(t, endsWith(t, dir, results.ExitFailed, "check --witness=./h.edn h.edn"), "would overwrite")
+	endsWith(t, dir, results.ExitHeld, "check --witness=order.jsonl h.edn")
+}

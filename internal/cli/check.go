@@ -93,8 +93,8 @@ func (p *Program) checkCommand() *cobra.Command {
 			if err := k.opts.Validate(); err != nil {
 				return err
 			}
-			if k.witness != "" && k.witness != printed && len(files) > 1 {
-				return fmt.Errorf("--witness=%s holds the order of one history, and there are %d", k.witness, len(files))
+			if err := k.witnessFits(files); err != nil {
+				return err
 			}
 			bytes, err := parseBytes(memory)
 			if err == nil {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 
@@ -30,6 +31,23 @@ type witnessStep struct {
 	Process int32  `json:"process"`
 	Key     string `json:"key,omitempty"`
 	Text    string `json:"text"`
+}
+
+// witnessFits returns why the witness of these histories cannot go where it was asked to.
+func (k *check) witnessFits(files []string) error {
+	if k.witness == "" || k.witness == printed {
+		return nil
+	}
+	if len(files) > 1 {
+		return fmt.Errorf("--witness=%s holds the order of one history, and there are %d", k.witness, len(files))
+	}
+	// What is missing is not the same file, and is reported when it is read.
+	path, _ := historyFile(files[0])
+	from, _ := os.Stat(path)
+	if to, _ := os.Stat(k.witness); os.SameFile(from, to) {
+		return fmt.Errorf("--witness=%s would overwrite the history: name another file", k.witness)
+	}
+	return nil
 }
 
 // witnessOf finds the witness that was asked for, of the strongest claim that held and has one.
