@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/txn"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/openmodel"
 )
 
 // Watch returns a function that takes the events of a run as they are recorded, and reports whether
@@ -17,7 +19,25 @@ func (o JudgeOptions) Watch(claims []Claim) (func(*history.Event) bool, error) {
 	case slices.ContainsFunc(claims, IsLevel):
 		return watchWith(txn.NewOnline(claims, o.Values)), nil
 	}
-	return nil, fmt.Errorf("only %s of a %s or %s can be judged while the run goes on, and isolation levels of transactions", Linearizable, ModelRegister, ModelCASRegister)
+	return nil, fmt.Errorf("while a run goes on only isolation levels can be judged, and %s of registers, of queues and other structures, and of your own models", Linearizable)
+}
+
+// reviewWork bounds the search of a key while a run waits. A bound of time would make the run depend
+// on the machine.
+const reviewWork = 10_000
+
+// Review stands in for [JudgeOptions.Watch] where the model is a structure or a user's, and else
+// returns nil. Its function reports whether the history so far is certainly not linearizable, which
+// nothing that follows can mend.
+func (o JudgeOptions) Review(claims []Claim) func(*history.History) bool {
+	m := o.Linearizable.Model
+	if !slices.Contains(claims, Linearizable) || !slices.Contains(verdict.Structures(), m) && openmodel.Named(m) == nil {
+		return nil
+	}
+	check := o.checker(Linearizable)
+	return func(h *history.History) bool {
+		return check(Input{History: h}, Budget{Work: reviewWork}).Verdict == Broken
+	}
 }
 
 type onlineJudge[What any] interface {

@@ -49,6 +49,9 @@ func (r *run) observe(s *slot, done bool) {
 	if r.opts.Observe != nil && r.opts.Observe(&history.Event{ID: s.id, Done: done, Op: s.op, Txn: s.txn}) {
 		r.result.Stopped = true
 	}
+	if r.opts.Review != nil && done && !r.result.Stopped && r.invoked > r.reviewed+r.reviewed/4 {
+		r.reviewed, r.result.Stopped = r.invoked, r.opts.Review(r.rec.SoFar())
+	}
 }
 
 // collect waits until the time until for completions, and records them.

@@ -31,6 +31,9 @@ type Options struct {
 	// settle. In a simulated world the answer must depend on nothing but the
 	// events, or the run is not a function of its seed.
 	Observe func(*history.Event) (stop bool)
+	// Review is like Observe, but is given the whole history so far, whenever that has
+	// grown by a quarter. The load waits meanwhile.
+	Review func(*history.History) (stop bool)
 	// OpenTimeout bounds how long the clients may take to connect before
 	// the run starts. 0 means 30 s.
 	OpenTimeout time.Duration
@@ -100,7 +103,7 @@ type Result struct {
 	FinalReads [][]Replica
 	// Start is the world's time at the history's time 0.
 	Start int64
-	// Stopped says that Options.Observe ended the load.
+	// Stopped says that Options.Observe or Review ended the load.
 	Stopped bool
 }
 
@@ -200,9 +203,10 @@ type run struct {
 	result *Result
 	start  int64 // world's time of the history's time 0
 
-	gen     gen.Generator
-	genDone bool
-	invoked uint64
+	gen      gen.Generator
+	genDone  bool
+	invoked  uint64
+	reviewed uint64 // operations that Options.Review has seen
 	// instantOps is how many operations began at the time instant.
 	instant    int64
 	instantOps int

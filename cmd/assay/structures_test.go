@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -61,4 +62,14 @@ func TestAWitnessDoesNotReplaceItsHistory(t *testing.T) {
 	dir := withForm(t, "drain-reordered.edn")
 	require.Contains(t, endsWith(t, dir, results.ExitFailed, "check --witness=./h.edn h.edn"), "would overwrite")
 	endsWith(t, dir, results.ExitHeld, "check --witness=order.jsonl h.edn")
+}
+
+func TestStructuresStopOnAViolation(t *testing.T) {
+	const stopped = "The load ended at the first violation"
+	for _, w := range verdict.Structures() {
+		dir, run := t.TempDir(), "run -q --stop-on-violation --duration 2s --seed 1 --out . --workload "+w
+		require.Contains(t, endsWith(t, dir, results.ExitBroken, run+" --setting one-one"), stopped)
+		require.Contains(t, endsWith(t, dir, results.ExitBroken, "replay sim-one-one-"+w+"-none-1"), "the same history")
+		require.NotContains(t, endsWith(t, dir, results.ExitHeld, run+" --nemesis kill"), stopped)
+	}
 }

@@ -107,3 +107,9 @@ func TestCheckNamesTheModelThatItLacks(t *testing.T) {
 		require.Contains(t, command(t, 3, append([]string{"check", file}, flags...)...), `the model "rooms", which this program does not have`)
 	}
 }
+
+func TestStopOnViolation(t *testing.T) {
+	run := []string{"run", "-q", "--stop-on-violation", "--duration", "2s", "--seed", "1", "--out", t.TempDir(), "--workload"}
+	require.Contains(t, command(t, 1, append(run, "careless-seats")...), "The load ended")
+	require.NotContains(t, command(t, 0, append(run, "seats")...), "The load ended")
+}

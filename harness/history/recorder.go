@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"sync"
 )
 
@@ -424,6 +425,15 @@ func (r *Recorder) History() *History {
 		r.chunks, r.texts, r.tables.Texts, r.tables.Txns, r.tables.Lists = nil, nil, nil, nil, nil
 	}
 	return r.history
+}
+
+// SoFar returns a copy of what has been recorded, as a history that is cut off: operations in
+// flight are Info. The recording goes on.
+func (r *Recorder) SoFar() *History {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.seal()
+	return assemble(slices.Clone(r.chunks), nil, r.offset)
 }
 
 func (r *Recorder) firstError() error {

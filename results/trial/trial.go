@@ -46,8 +46,8 @@ type Options struct {
 	// StopOnViolation ends the load at the first moment at which it is certain
 	// that a register is not linearizable. The run is then healed, settled and
 	// judged like any other. It needs checkers.Linearizable among the claims,
-	// and a model of registers in Judge.Linearizable; or else an isolation level,
-	// whose violation is noticed within a quarter more transactions.
+	// and a model of registers in Judge.Linearizable; or else an isolation level, a structure
+	// or a user's model, whose violation is noticed within a quarter more operations.
 	StopOnViolation bool
 	// Progress is called now and then while the clients run.
 	Progress func(harness.Snapshot)
@@ -142,7 +142,8 @@ type trial struct {
 	record  results.Test
 	reached []string
 
-	observer func(*history.Event) bool // may end the load; nil if nothing may
+	observer func(*history.Event) bool   // may end the load; nil if nothing may
+	reviewer func(*history.History) bool // the same
 }
 
 func (t *trial) run() (*Outcome, error) {
@@ -151,8 +152,11 @@ func (t *trial) run() (*Outcome, error) {
 	}
 	if t.opts.StopOnViolation {
 		var err error
-		if t.observer, err = t.opts.Judge.Watch(t.opts.Claims); err != nil {
-			return nil, fmt.Errorf("trial: Options.StopOnViolation: %w", err)
+		if t.reviewer = t.opts.Judge.Review(t.opts.Claims); t.reviewer == nil {
+			t.observer, err = t.opts.Judge.Watch(t.opts.Claims)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("this workload cannot stop on a violation: %w", err)
 		}
 	}
 	if t.opts.Judge.Linearizable.FailedCAS == checkers.ObserveFailedCAS || t.opts.Judge.Values.FailedCAS == checkers.ObserveFailedCAS {
@@ -274,7 +278,7 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	if err := nemesis.Check(w, t.test.Faults); err != nil {
 		return nil, err
 	}
-	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer})
+	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer})
 	if t.opts.Reach && run != nil {
 		t.reached = reached(w, run.History)
 	}
