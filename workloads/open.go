@@ -46,9 +46,30 @@ func Open[I, O any](m *usermodel.Model[I, O], next func(r *gen.Rand, n int) I, p
 			return op
 		})
 		made.Model = m.Name()
+		if client != nil && o.Blind {
+			return Layered{Workload: made, Client: func(kv KV) harness.Lister { return client(withoutCAS(kv)) }}
+		}
 		return Layered{Workload: made, Client: client}
 	}
 	return w
+}
+
+// withoutCAS returns a store on which a compare-and-set ends the run. If it only failed, the store
+// would be accused of not serving what it never offered.
+func withoutCAS(kv KV) KV {
+	if clock, ok := kv.(Clock); ok {
+		return struct {
+			KV
+			Clock
+		}{noCAS{kv}, clock}
+	}
+	return noCAS{kv}
+}
+
+type noCAS struct{ KV }
+
+func (noCAS) CAS(context.Context, string, string, string) (bool, error) {
+	panic("the workload compares and sets, and the setting does not say CAS: take one that does, and set the workload's NeedsCAS")
 }
 
 // kindsDrawn returns the kinds of a thousand open operations, each once.

@@ -42,6 +42,13 @@ func init() {
 	direct.Name, panicking.Name = "direct-seats", "panicking-seats"
 	workloads.Define(direct)
 	workloads.Define(panicking)
+	undeclared := workloads.Open(Model, draw, perform) // without NeedsCAS
+	undeclared.Name = "undeclared-seats"
+	workloads.Define(undeclared)
+}
+
+func TestAStoreIsNotAccusedOfLackingCAS(t *testing.T) {
+	require.Contains(t, command(t, 3, "run", "-q", "--setting", "abd", "--workload", "undeclared-seats", "--duration", "2s", "--out", t.TempDir()), "NeedsCAS")
 }
 
 func TestAClientsMistakeEndsTheRun(t *testing.T) {
