@@ -80,13 +80,32 @@ func CheckTxnStream(read func(history.Sink) (cut, err error), claims []Claim, op
 	return txn.CheckStream(read, claims, opts, b)
 }
 
+// PartOfStream returns the transactions of the violations that [CheckTxnStream] has found, as a
+// history of their own. It reads the stored history twice more.
+func PartOfStream(read func(history.Sink) (cut, err error), broken []Result) (*history.History, error) {
+	var ops []int
+	for _, r := range broken {
+		ops = append(ops, r.Ops...)
+	}
+	slices.Sort(ops)
+	h, err := txn.Excerpt(read, slices.Compact(ops))
+	if err != nil {
+		return nil, err
+	}
+	return pruned(h).History, nil
+}
+
 // PartOf returns the smallest violation of a minimized result as a history of its own, which is
 // judged the same. What transactions read from those that are left out is left out with them.
 func PartOf(in Input, r Result) Input {
 	if r.Isolation == nil {
 		return Part(in, r.Minimal, r.Key)
 	}
-	h := txn.Project(in.History, slices.Sorted(slices.Values(r.Minimal)))
+	return pruned(txn.Project(in.History, slices.Sorted(slices.Values(r.Minimal))))
+}
+
+// pruned returns a history without the keys and values that none of its operations has.
+func pruned(h *history.History) Input {
 	all := make([]int, len(h.Ops))
 	for i := range all {
 		all[i] = i

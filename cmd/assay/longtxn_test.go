@@ -31,7 +31,8 @@ func TestLongFileOfTransactions(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "history.assay")
 	require.NoError(t, history.WriteFile(path, h))
 
-	c := exec.CommandContext(t.Context(), os.Args[0], "check", "--model", "txn", "--json", path)
+	kept := t.TempDir()
+	c := exec.CommandContext(t.Context(), os.Args[0], "check", "--model", "txn", "--json", "--out", kept, path)
 	c.Env, c.Stderr = append(os.Environ(), asCommand+"=1"), os.Stderr
 	out, _ := c.Output()
 	require.Equal(t, results.ExitBroken, c.ProcessState.ExitCode())
@@ -40,4 +41,5 @@ func TestLongFileOfTransactions(t *testing.T) {
 	require.Contains(t, r.Reason, "lost-update: ", "%s", out)
 	require.Equal(t, []int{last - 1, last}, r.Ops)
 	require.Empty(t, r.Minimal, "it was judged as a stream")
+	require.Regexp(t, "lost-update: .* of 2 transactions", endsWith(t, kept, results.ExitBroken, "check history.assay/counterexample-strict-serializable.jsonl"))
 }

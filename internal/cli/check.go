@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -236,7 +237,7 @@ func (all *check) file(name string) (*results.Run, error) {
 		return nil, err
 	}
 	if path, ok := k.long(name); ok && k.witness == "" {
-		run, err := k.stream(path)
+		run, err := k.stream(name, path)
 		if !errors.Is(err, history.ErrNoStream) {
 			return run, err
 		}
@@ -329,8 +330,8 @@ const StreamFrom = 32 << 20
 
 // long says whether a history is judged as a stream, and which file it is.
 func (k *check) long(name string) (path string, ok bool) {
-	registers := !k.listed && (k.opts.Model == checkers.ModelRegister || k.opts.Model == checkers.ModelCASRegister)
-	if k.of != nil || k.out != "" || !registers && k.levels() == nil {
+	registers := !k.listed && k.out == "" && (k.opts.Model == checkers.ModelRegister || k.opts.Model == checkers.ModelCASRegister)
+	if k.of != nil || !registers && k.levels() == nil {
 		return "", false
 	}
 	name, err := historyFile(name)
@@ -356,7 +357,7 @@ func (k *check) levels() []checkers.Claim {
 // stream judges a file without holding it in memory, so that there is a result and
 // no history. Most of what it allocates is garbage at once, so the collector is
 // made to run more often.
-func (k *check) stream(path string) (*results.Run, error) {
+func (k *check) stream(name, path string) (*results.Run, error) {
 	if err := k.begin(&history.History{}); err != nil {
 		return nil, history.ErrNoStream // a text, which needs the texts
 	}
@@ -382,7 +383,32 @@ func (k *check) stream(path string) (*results.Run, error) {
 	for i := range found {
 		asFarAsRead(&found[i], cut)
 	}
-	return &results.Run{Verdicts: &results.Verdicts{Verdict: checkers.Overall(found), Results: found}}, nil
+	run := &results.Run{Verdicts: &results.Verdicts{Verdict: checkers.Overall(found), Results: found}}
+	if k.out != "" {
+		run.Path, err = k.keepViolations(name, read, found)
+	}
+	return run, err
+}
+
+// keepViolations keeps what is broken of a stream of transactions as if that were the whole file,
+// and returns the directory.
+func (k *check) keepViolations(name string, read func(history.Sink) (cut, err error), found []checkers.Result) (string, error) {
+	broken := slices.DeleteFunc(slices.Clone(found), func(r checkers.Result) bool { return r.Verdict != checkers.Broken })
+	if len(broken) == 0 {
+		complain(fmt.Errorf("%s: nothing is kept: of so long a history --out keeps only violations", name))
+		return "", nil
+	}
+	h, err := checkers.PartOfStream(read, broken)
+	if err != nil {
+		return "", err
+	}
+	part := *k
+	part.every, part.claims = false, nil // that a part keeps the other claims says nothing
+	for _, r := range broken {
+		part.claims = append(part.claims, r.Claim)
+	}
+	run, err := part.judge(name, &results.Run{History: h, Test: results.Test{Name: "an excerpt of " + name}})
+	return run.Path, err
 }
 
 // txnBudget returns the budget for a stream of transactions. Judging it takes linear time, so
@@ -406,7 +432,7 @@ func (k *check) keep(name string, run *results.Run) error {
 		return err
 	}
 	run.Path = dir.Path()
-	run.Test = results.Test{Name: name, Plan: results.Plan{Workload: k.opts.Model, Claims: k.claims}, Assay: results.ThisBuild(),
+	run.Test = results.Test{Name: cmp.Or(run.Test.Name, name), Plan: results.Plan{Workload: k.opts.Model, Claims: k.claims}, Assay: results.ThisBuild(),
 		Replay: slices.Concat(results.Program(), []string{"check"}, k.flags, []string{name})}
 	run.Test.Survives = k.record.Survives
 	if k.of != nil && !k.listed { // it was judged as that run, and has to be so again
