@@ -73,3 +73,9 @@ func TestStructuresStopOnAViolation(t *testing.T) {
 		require.NotContains(t, endsWith(t, dir, results.ExitHeld, run+" --nemesis kill"), stopped)
 	}
 }
+
+func TestACounterexampleKeepsItsClaimAndAssumptions(t *testing.T) {
+	dir := withForm(t, "elle-stale-register.edn")
+	endsWith(t, dir, results.ExitBroken, "check --claims serializable --assume linearizable-keys --out kept h.edn")
+	require.Contains(t, endsWith(t, dir, results.ExitBroken, "check kept/h.edn/counterexample-serializable.jsonl"), " serializable: cyclic-versions")
+}

@@ -83,3 +83,12 @@ func parseAssumptions(list string) (all []verdict.Assumption) {
 	}
 	return all
 }
+
+// listAssumptions is the inverse of parseAssumptions.
+func listAssumptions(all []verdict.Assumption) string {
+	var names []string
+	for _, a := range all {
+		names = append(names, string(a))
+	}
+	return strings.Join(names, ",")
+}

@@ -62,6 +62,9 @@ func (k *check) inherit(name string) {
 		return
 	}
 	model := run.opts.Model
+	if model == "" && slices.ContainsFunc(run.claims, checkers.IsLevel) {
+		model = checkers.ModelTxn
+	}
 	if cmp.Or(k.opts.Model, model) != model || model != checkers.ModelTxn && !slices.Contains(verdict.Structures(), model) {
 		return
 	}
@@ -71,6 +74,9 @@ func (k *check) inherit(name string) {
 	}
 	if k.opts.Model == "" {
 		k.opts.Model, flags = model, append(flags, "--model", model)
+		if k.opts.Assume == nil && run.opts.Assume != nil {
+			k.opts.Assume, flags = run.opts.Assume, append(flags, "--assume", listAssumptions(run.opts.Assume))
+		}
 		if !k.listed {
 			k.claims = defaultClaims(model)
 			if d, known := checkers.Define(checkers.Claim(claim)); known && d.Models != nil {
