@@ -1,6 +1,8 @@
 package operation
 
 import (
+	"strings"
+
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/openmodel"
 	"github.com/assay-chaos/assay/internal/words"
@@ -17,7 +19,15 @@ func openForms(h *history.History, o *history.Op) forms {
 		}
 	}
 	said = words.Clip(words.Printable(said), 200)
-	return forms{said, "did " + said, "do " + said, words.Clip(said, 15)}
+	return forms{said, "did " + said, "do " + said, briefly(said)}
+}
+
+// briefly shortens a call and its answer each by itself, so that a long call hides no answer.
+func briefly(said string) string {
+	if call, answer, ok := strings.Cut(said, " → "); ok {
+		return words.Clip(call, 12) + " → " + words.Clip(answer, 12)
+	}
+	return words.Clip(said, 15)
 }
 
 // described returns a model's own words for an operation, "" if it has none or panics.
