@@ -79,3 +79,9 @@ func TestACounterexampleKeepsItsClaimAndAssumptions(t *testing.T) {
 	endsWith(t, dir, results.ExitBroken, "check --claims serializable --assume linearizable-keys --out kept h.edn")
 	require.Contains(t, endsWith(t, dir, results.ExitBroken, "check kept/h.edn/counterexample-serializable.jsonl"), " serializable: cyclic-versions")
 }
+
+func TestVerdictsOfLongClaimsStandInOneColumn(t *testing.T) {
+	out := endsWith(t, withForm(t, "list-append.edn"), results.ExitHeld, "check --claims read-committed,parallel-snapshot-isolation h.edn")
+	lines := strings.Split(out, "\n")
+	require.Equal(t, strings.Index(lines[1], "held"), strings.Index(lines[2], "held"), out)
+}

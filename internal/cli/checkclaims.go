@@ -27,16 +27,21 @@ func claimHelp() string {
 // printClaims prints a line for each claim, and if asked what was measured on the
 // way.
 func printClaims(b *strings.Builder, width int, found []checkers.Result, figures bool) {
+	longest := 19
 	for _, r := range found {
-		b.WriteString(words.Wrap(width, fmt.Sprintf("  %-19s %-7s  ", r.Claim, r.Verdict), words.Spaces(31), r.Reason))
+		longest = max(longest, len(r.Claim))
+	}
+	indent := words.Spaces(longest + 12)
+	for _, r := range found {
+		b.WriteString(words.Wrap(width, fmt.Sprintf("  %-*s %-7s  ", longest, r.Claim, r.Verdict), indent, r.Reason))
 		if !figures {
 			continue
 		}
 		for _, f := range r.Figures {
-			b.WriteString(words.Wrap(width, words.Spaces(31), words.Spaces(33), f.String()))
+			b.WriteString(words.Wrap(width, indent, indent+"  ", f.String()))
 		}
 		for _, v := range r.Visibility {
-			b.WriteString(words.Wrap(width, words.Spaces(31), words.Spaces(33), "seen "+v.String()))
+			b.WriteString(words.Wrap(width, indent, indent+"  ", "seen "+v.String()))
 		}
 	}
 }
