@@ -333,3 +333,21 @@ func TestStampsStayAboveTombstones(t *testing.T) {
 	require.Nil(t, replies[put].Err)
 	require.True(t, replies[del].Stamp.older(replies[put].Stamp), "%v is not above %v", replies[put].Stamp, replies[del].Stamp)
 }
+
+// Every round of collection ends three epochs, and with each the comparisons that are under way.
+func TestCollectionDoesNotStarveAntiEntropy(t *testing.T) {
+	cfg := collecting(abd(3))
+	cfg.AntiEntropy = time.Hour
+	c, err := newCluster(cfg)
+	require.NoError(t, err)
+	c.quiet = true
+	c.pass(cfg.Timeout, nil)
+
+	r := c.nodes[0].core
+	finished, next := r.RepairStats().Finished, r.membership.view.bumped(0)
+	r.repair.active = true
+	r.membership.next = &next
+	r.enter()
+	c.pass(cfg.Timeout, nil)
+	require.Greater(t, r.RepairStats().Finished, finished)
+}

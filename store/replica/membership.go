@@ -154,6 +154,8 @@ func (r *Replica) enter() {
 	if same {
 		if r.repair != nil && r.repair.active {
 			r.repairEnd() // and nothing that it has sent is sent again
+			// Epochs may follow each other faster than comparisons do.
+			r.repair.wake = r.now.Mono
 		}
 		if r.collect != nil {
 			r.collect.at = r.now.Mono
