@@ -88,6 +88,10 @@ func (p *Program) checkCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, files []string) error {
 			k.opts.FailedCAS, k.opts.NilRead = checkers.FailedCAS(failedCAS), checkers.NilRead(nilRead)
 			k.opts.Assume = parseAssumptions(assumed)
+			permits := bound.Range[int]{Flag: "permits", Least: 1, Most: 1_000_000}
+			if err := permits.Check(k.opts.Permits); err != nil && c.Flags().Changed("permits") {
+				return err
+			}
 			if err := translateModel(c.Flags()); err != nil {
 				return err
 			}

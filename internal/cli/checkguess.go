@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,8 +28,6 @@ var theirModels = map[string]struct{ model, claims string }{
 func translateModel(f *pflag.FlagSet) error {
 	ours, ok := theirModels[f.Lookup("model").Value.String()]
 	switch {
-	case f.Changed("permits") && f.Lookup("permits").Value.String() == "0":
-		return errors.New("--permits 0: take 1 or more")
 	case f.Changed("permits") && !f.Changed("model"):
 		return f.Set("model", verdict.ModelSemaphore)
 	case !ok:
