@@ -70,7 +70,9 @@ func rerun(t *testing.T, page, bin string) string {
 			dir, status = t.TempDir(), 0
 			root, err := filepath.Abs("..")
 			require.NoError(t, err)
-			require.NoError(t, os.Symlink(filepath.Join(root, "harness"), filepath.Join(dir, "harness")))
+			for _, name := range []string{"harness", "docs"} {
+				require.NoError(t, os.Symlink(filepath.Join(root, name), filepath.Join(dir, name)))
+			}
 		case dir != "" && line == "```\n":
 			dir, shown = "", true
 		case dir != "" && isCommand:

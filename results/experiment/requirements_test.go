@@ -25,7 +25,8 @@ func TestRequirementsAreThoseOfTheDocumentation(t *testing.T) {
 	names := regexp.MustCompile(`\b[A-Z_]{3,}\b|/[\w/]+|Linux [\d.]+`)
 	byKind := map[string]string{}
 	for _, a := range all {
-		require.Equal(t, a.Fault.Needs() == harness.CanSkewTimers, a.Requirement() == "", "docker.Requirement of %s", a.Fault)
+		onlySimulated := a.Fault.Needs() == harness.CanSkewTimers || a.Fault.Needs() == harness.CanChooseMoment
+		require.Equal(t, onlySimulated, a.Requirement() == "", "docker.Requirement of %s", a.Fault)
 		for _, name := range names.FindAllString(a.Requirement(), -1) {
 			require.True(t, strings.Contains(string(docs), name), "%s needs %s", a.Fault, name)
 		}

@@ -20,6 +20,8 @@ func TestWeakerClaims(t *testing.T) {
 		switch c {
 		case checkers.NoResurrections, checkers.NoDuplicates:
 			require.Equal(t, checkers.Unknown, r.Verdict, "there are no deletes, and no compare-and-sets")
+		case checkers.Progresses:
+			require.Equal(t, checkers.Unknown, r.Verdict, "the faults are not frozen")
 		default:
 			require.NotEqual(t, checkers.Unknown, r.Verdict, "%s: %s", c, r.Reason)
 			x, err := s.Expect(c)
