@@ -20,7 +20,7 @@ import (
 const Members = "join,leave,replace"
 
 // simulatedOnly are the faults that no real machine has.
-const simulatedOnly = "clock:timer-jump,clock:timer-drift"
+const simulatedOnly = "clock:timer-jump,clock:timer-drift,kill:syncing,kill:sending"
 
 // alike are variants that differ from another one of their kind only in whom they strike.
 var alike = []string{"minority", "majority", "all", "halves", "bridge", "ring"}
@@ -66,8 +66,9 @@ func prove(t *testing.T, s experiment.Spec, fault nemesis.Spec) {
 	switch fault.String() {
 	case "leave":
 		s.N, s.Nodes = s.Nodes, s.Nodes+1
-	case "disk:lying": // only a loss of power shows it
-		s.Nemesis = "disk:lying:all@0s-3s,power:unsynced:all@2s-3s"
+	case "disk:lying": // only a loss of power shows it, and only one that is complete before the lying ends
+		s.During = 10 * time.Second
+		s.Nemesis = "disk:lying:all@0s-10s,power:unsynced:all@2s-3s"
 	}
 	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 	require.NoError(t, err)
