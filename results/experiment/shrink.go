@@ -24,6 +24,8 @@ type ShrinkOptions struct {
 	// Seeds is with how many a step is tried in the end, while the run stays large: a power of 5,
 	// and 5 if zero. Rare violations need more.
 	Seeds uint64
+	// SameNodes keeps the size of the cluster.
+	SameNodes bool
 	// Progress is told after every run.
 	Progress func(Shrunk)
 	// Run are the options of every run.
@@ -83,7 +85,9 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 		}
 		k.helped = false
 		k.steadyMembers()
-		k.fewerNodes()
+		if !o.SameNodes {
+			k.fewerNodes()
+		}
 		k.fewerOps()
 		k.fewerFaults()
 		k.shorter()

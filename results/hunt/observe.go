@@ -27,7 +27,7 @@ type observation struct {
 
 // observe makes a run.
 func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
-	o := &observation{test: recordOf(s)}
+	o := &observation{test: Record(s)}
 	options := h.Run
 	options.Reach = true
 	out, err := experiment.Execute(ctx, s, options)
@@ -59,15 +59,15 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	return o
 }
 
-// recordOf returns what decides a run, as [experiment.FromRecord] reads it.
-func recordOf(s experiment.Spec) results.Test {
+// Record returns what decides a run, as [experiment.FromRecord] reads it.
+func Record(s experiment.Spec) results.Test {
 	schedule, _ := nemesis.Encode(s.Schedule) // a fault that cannot be stored is not drawn
 	return results.Test{Schema: results.Schema, Name: s.Name(), World: s.World, Subject: s.Subject.Name, Plan: s.Plan, Schedule: schedule}
 }
 
 func failed(s experiment.Spec, err error) *Failure {
 	reason, _, _ := strings.Cut(err.Error(), "\n") // a stack has addresses
-	return &Failure{Cause: cause(reason), Reason: reason, Runs: 1, Test: recordOf(s)}
+	return &Failure{Cause: cause(reason), Reason: reason, Runs: 1, Test: Record(s)}
 }
 
 var (

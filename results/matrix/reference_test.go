@@ -21,17 +21,23 @@ type referenceCell struct {
 	Runs, Broken, Unknown, Failed                int
 }
 
+type reference struct {
+	Command string
+	Exit    int
+	Cells   []referenceCell
+}
+
+func readReference(t *testing.T) (ref reference) {
+	text, err := os.ReadFile(referenceFile)
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(text, &ref))
+	return ref
+}
+
 // The committed matrix still agrees: a part of it, made again, is the same. (All
 // of it is compared in CI, by .ci/run.)
 func TestReference(t *testing.T) {
-	text, err := os.ReadFile(referenceFile)
-	require.NoError(t, err)
-	var ref struct {
-		Command string
-		Exit    int
-		Cells   []referenceCell
-	}
-	require.NoError(t, json.Unmarshal(text, &ref))
+	ref := readReference(t)
 	require.Zero(t, ref.Exit, "a promise is broken in the committed matrix")
 	want := map[string]referenceCell{}
 	rows := map[string]bool{}
@@ -46,6 +52,7 @@ func TestReference(t *testing.T) {
 
 	cfg := matrix.Config{Base: matrix.Base(sut.Subject()), Settings: []string{"majority-lww", "abd", "caspaxos"}, Nodes: []int{3, 5}, Claims: checkers.UsualClaims(), Runs: 20}
 	cfg.Base.Seed = 1
+	var err error
 	cfg.Mixes, err = matrix.ParseMixes("none,clock")
 	require.NoError(t, err)
 	m, err := matrix.Run(t.Context(), cfg)
