@@ -187,6 +187,10 @@ func (w *World) start(ctx context.Context, n *node) error {
 	}
 	n.disk.gaveUp = false
 	if err := n.mu.waiting(func() error { return w.startProcess(ctx, n) }); err != nil {
+		// The engine refuses a frozen container, which has its process already.
+		if s, _, statusErr := w.inspect(ctx, n); statusErr == nil && s.Paused {
+			return nil
+		}
 		return err
 	}
 	if err := w.reapplyClock(ctx, n); err != nil {
