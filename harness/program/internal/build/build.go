@@ -39,6 +39,7 @@
 package build
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -157,6 +158,7 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 	if err := env.load(ctx, cache); err != nil {
 		return "", "", err
 	}
+	p.Overlay = cmp.Or(p.Overlay, env.overlay())
 	latest, began := cache.latest(p, env), time.Now()
 	if file, hash, ok := latest.unchanged(); ok {
 		return file, hash, nil

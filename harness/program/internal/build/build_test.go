@@ -127,6 +127,9 @@ func TestOverlay(t *testing.T) {
 	file := write("overlay.json", string(list))
 	first := hash(file)
 	require.NotEqual(t, hash(""), first)
+	t.Setenv("GOFLAGS", "-overlay="+file)
+	require.Equal(t, first, hash(""), "the go command would read it")
+	t.Setenv("GOFLAGS", "")
 	write("other.txt", "package main\n\nfunc main() { println(1) }\n")
 	require.Equal(t, hash(""), hash(file))
 }

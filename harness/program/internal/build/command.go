@@ -53,6 +53,17 @@ func (e *goEnv) load(ctx context.Context, c cache) error {
 	return nil
 }
 
+// overlay returns the file that GOFLAGS names with -overlay, or "". Our own -overlay would
+// take its place without a word.
+func (e *goEnv) overlay() (file string) {
+	for flag := range strings.FieldsSeq(e.GOFLAGS) {
+		if value, ok := strings.CutPrefix(strings.TrimLeft(flag, "-"), "overlay="); ok {
+			file = value
+		}
+	}
+	return file
+}
+
 // command is for the simulated host. It can be interrupted.
 func (e *goEnv) command(ctx context.Context, args ...string) *exec.Cmd {
 	name, env := "go", append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0", "GOTMPDIR="+e.tmp)
