@@ -1,0 +1,109 @@
+package planted
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+var (
+	plant  = flag.Bool("bugs", false, "plant the bugs; without it they are only seen to fit")
+	tenth  = flag.Int("tenth", -1, "plant only every tenth bug, from this `number` modulo 10 on")
+	shrink = flag.Duration("shrink", 0, "shrink what a hunt finds for so long")
+	write  = flag.String("write", "", "put the table into this Markdown `file`, from the module's root")
+)
+
+// root is the module's directory.
+var root, _ = filepath.Abs("../..")
+
+// A bug is a mistake that somebody could make, and what has to catch it.
+type bug struct {
+	name  string // what is wrong, in a few words
+	by    catcher
+	edits []edit
+}
+
+// An area is the bugs of one part of the store or of assay.
+type area struct {
+	name string
+	bugs []bug
+}
+
+// A catcher fails the test unless it catches a bug in the way that it names, and is silent
+// without the bug. The overlay is a file for go build -overlay.
+type catcher interface {
+	catch(t *testing.T, overlay string) finding
+	// String names the claim or the guard, in Markdown.
+	String() string
+}
+
+// finding is what it took to catch a bug. A guard has only cpu.
+type finding struct {
+	cpu   time.Duration // without the build
+	seeds int
+	small *story // nil: it was not shrunk
+}
+
+// story is the size of a shrunk run.
+type story struct{ told, ops, faults int }
+
+func TestPlanted(t *testing.T) {
+	unchanged.dir = t.TempDir()
+	var rows []*row
+	t.Cleanup(func() { report(t, rows) })
+	number := 0
+	for _, a := range slices.Concat(inStore, inAssay) {
+		for _, b := range a.bugs {
+			chosen := *plant && (*tenth < 0 || number%10 == *tenth%10)
+			number++
+			t.Run(a.name+"/"+b.name, func(t *testing.T) {
+				overlay := overlay(t, b.edits)
+				if !chosen {
+					return
+				}
+				r := &row{area: a.name, bug: b}
+				rows = append(rows, r)
+				t.Parallel()
+				found := b.by.catch(t, overlay)
+				r.found = &found
+			})
+		}
+	}
+}
+
+// The figures that the documents give are of so many bugs.
+func TestCatalogue(t *testing.T) {
+	names := map[string]bool{}
+	count := func(areas []area) (n int) {
+		for _, a := range areas {
+			for _, b := range a.bugs {
+				require.False(t, names[b.name], "there are two bugs %q", b.name)
+				names[b.name] = true
+				n++
+			}
+		}
+		return n
+	}
+	store, assay := count(inStore), count(inAssay)
+	require.GreaterOrEqual(t, store+assay, 100)
+	require.GreaterOrEqual(t, assay, 30)
+}
+
+func report(t *testing.T, rows []*row) {
+	if rows == nil {
+		return
+	}
+	text := table(rows)
+	t.Log("\n" + text)
+	if *write != "" {
+		path := filepath.Join(root, *write)
+		page, err := os.ReadFile(path)
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(path, []byte(withTable(t, string(page), text)), 0o644))
+	}
+}
