@@ -18,10 +18,6 @@ import (
 	"github.com/assay-chaos/assay/results/hunt"
 )
 
-// seeds is how many runs a hunt has to find a bug. It is a count, so that no verdict depends on
-// the machine; they take about a minute of one processor.
-const seeds = 2000
-
 // breaks is a claim that a hunt has to find broken.
 type breaks struct {
 	claim   checkers.Claim
@@ -38,7 +34,7 @@ func (b breaks) String() string {
 func (b breaks) catch(t *testing.T, overlay string) finding {
 	known := t.TempDir()
 	buggy := b.hunter(t, overlay)
-	report, r := buggy.hunt(t, known, "--seeds", strconv.Itoa(seeds))
+	report, r := buggy.hunt(t, known, "--seeds", strconv.Itoa(*seeds))
 	total := report.Total()
 	require.NotEmpty(t, total.Failures, "not found:\n%s", report.Text(100))
 	first := total.Failures[0]

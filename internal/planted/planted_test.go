@@ -12,8 +12,10 @@ import (
 )
 
 var (
-	plant  = flag.Bool("bugs", false, "plant the bugs; without it they are only seen to fit")
-	tenth  = flag.Int("tenth", -1, "plant only every tenth bug, from this `number` modulo 10 on")
+	plant = flag.Bool("bugs", false, "plant the bugs; without it they are only seen to fit")
+	tenth = flag.Int("tenth", -1, "plant only every tenth bug, from this `number` modulo 10 on")
+	// A count, so that no verdict depends on the machine. They take about a minute of one processor.
+	seeds  = flag.Int("seeds", 2000, "how many `runs` a hunt has to find a bug")
 	shrink = flag.Duration("shrink", 0, "shrink what a hunt finds for so long")
 	write  = flag.String("write", "", "put the table into this Markdown `file`, from the module's root")
 )

@@ -2,11 +2,37 @@ package planted
 
 import "github.com/assay-chaos/assay/checkers"
 
-var abd = breaks{claim: checkers.Linearizable, setting: "abd"}
-
-// inStore are the bugs in the reference store.
+// inStore are the bugs in the reference store. A hunt has to find each.
 var inStore = []area{
-	{"quorums", []bug{
-		{"a read does not write back", abd, in("store/replica/coordinator.go", "case !x.rules.WriteBack, x.best", "case true, x.best")},
-	}},
+	{"quorums", quorums},
+	{"durability", durability},
+	{"caspaxos", caspaxos},
+	{"members", members},
+	{"tombstones", tombstones},
+	{"repair", repair},
+	{"siblings", siblings},
+	{"engine", engine},
 }
+
+// What most of them break.
+var (
+	abd       = breaks{claim: checkers.Linearizable, setting: "abd"}
+	paxos     = breaks{claim: checkers.Linearizable, setting: "caspaxos"}
+	converges = breaks{claim: checkers.Converges, setting: "abd"}
+)
+
+// The files that several of them are in.
+const (
+	acceptorGo    = "store/replica/acceptor.go"
+	caspaxosGo    = "store/replica/caspaxos.go"
+	causalGo      = "store/replica/causal.go"
+	collectGo     = "store/replica/collect.go"
+	coordinatorGo = "store/replica/coordinator.go"
+	localGo       = "store/replica/local.go"
+	membershipGo  = "store/replica/membership.go"
+	moveGo        = "store/replica/move.go"
+	placementGo   = "store/replica/placement.go"
+	repairGo      = "store/replica/repair.go"
+	simlogGo      = "store/sut/simlog.go"
+	simnodeGo     = "store/sut/simnode.go"
+)
