@@ -62,8 +62,9 @@ func run(t *testing.T, dir, overlay, program string, args ...string) ran {
 	var stdout, stderr bytes.Buffer
 	c := exec.CommandContext(t.Context(), program, args...)
 	c.Dir, c.Stdout, c.Stderr = dir, &stdout, &stderr
+	c.Env = append(os.Environ(), "CGO_ENABLED=0") // linking with C takes as long as all the rest
 	if overlay != "" {
-		c.Env = append(os.Environ(), "GOFLAGS="+os.Getenv("GOFLAGS")+" -overlay="+overlay)
+		c.Env = append(c.Env, "GOFLAGS="+os.Getenv("GOFLAGS")+" -overlay="+overlay)
 	}
 	err := c.Run()
 	require.NotNil(t, c.ProcessState, "%v", err)
