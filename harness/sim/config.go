@@ -59,6 +59,9 @@ type NetConfig struct {
 	// Reorder is the probability that a message leaves the order that
 	// InOrder keeps.
 	Reorder float64
+	// Backlog is how many messages of other nodes wait for a paused process.
+	// Later ones are lost, as where buffers are full. 0: all of them wait.
+	Backlog int
 }
 
 // duplicates reports whether any message can arrive twice.
@@ -95,7 +98,7 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Spares < 0 || c.Nodes+c.Spares > most {
 		return c, fmt.Errorf("sim: Config.Spares is %d: with %d nodes it must be from 0 to %d", c.Spares, c.Nodes, most-c.Nodes)
 	}
-	c.Net.Latency = c.Net.Latency.orDefault(Latency{Min: 50 * time.Microsecond, Median: 500 * time.Microsecond, P99: 5 * time.Millisecond})
+	c.Net.Latency = c.Net.Latency.orDefault(DefaultLatency)
 	c.Net.Client = c.Net.Client.orDefault(Latency{Min: 50 * time.Microsecond, Median: 200 * time.Microsecond, P99: time.Millisecond})
 	c.Disk.Sync = c.Disk.Sync.orDefault(DefaultSync)
 	c.Boot = c.Boot.orDefault(Latency{Median: 50 * time.Millisecond})
@@ -115,6 +118,9 @@ func (c Config) withDefaults() (Config, error) {
 		if !(p.p >= 0 && p.p <= 1) {
 			return c, fmt.Errorf("sim: Config.Net.%s is %v: a probability is from 0 to 1", p.name, p.p)
 		}
+	}
+	if c.Net.Backlog < 0 {
+		return c, fmt.Errorf("sim: Config.Net.Backlog is %d: give a number of messages, or 0 for no bound", c.Net.Backlog)
 	}
 	if c.Net.Reorder > 0 && !c.Net.InOrder {
 		return c, errors.New("sim: Config.Net.Reorder needs InOrder: without it messages keep no order that one could leave")

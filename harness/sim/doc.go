@@ -71,7 +71,8 @@
 // [World.Kill] takes the process with everything in its memory, its timers and its
 // syncs under way. [World.LosePower] also takes what was not synced ([Disk] says how
 // much of it), and tells no client. A pause holds back everything for the process, which notices
-// nothing; time, network and disk go on. A cut drops what is on a link, at its
+// nothing; time, network and disk go on, and messages beyond [NetConfig.Backlog] are lost.
+// A cut drops what is on a link, at its
 // sending and at its arrival. Each fault is a lease that ends by itself in
 // virtual time.
 //

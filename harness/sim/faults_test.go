@@ -184,6 +184,31 @@ func TestPauseHoldsEverythingBack(t *testing.T) {
 	require.NoError(t, w.Resume(bg, 1), "it runs already")
 }
 
+func TestPauseLosesWhatExceedsTheBacklog(t *testing.T) {
+	var got []any
+	cfg := still()
+	cfg.Net.Backlog = 2
+	cfg.System = toy{func(Host) (Node, error) {
+		return &puppet{receive: func(_ int, msg any) { got = append(got, msg) }}, nil
+	}}
+	w := newWorld(t, cfg)
+	send := func(messages ...string) {
+		for _, msg := range messages {
+			w.send(0, 1, msg)
+		}
+		pass(t, w, 20*time.Millisecond)
+	}
+	for range 2 { // each pause begins with an empty backlog
+		got = nil
+		require.NoError(t, w.Pause(bg, 1, time.Minute))
+		send("a", "b", "lost")
+		require.NoError(t, w.Resume(bg, 1))
+		send("c", "d", "e")
+		require.Equal(t, []any{"a", "b", "c", "d", "e"}, got)
+	}
+	require.EqualValues(t, 2, w.Stats().Lost)
+}
+
 func TestPauseLeaseAndKill(t *testing.T) {
 	w := newWorld(t, still())
 	require.NoError(t, w.Pause(bg, 0, 10*time.Millisecond))

@@ -64,6 +64,9 @@ func (l Latency) quantile(z float64) int64 {
 	return int64(l.Min) + int64(math.Round(min(d, limit)))
 }
 
+// DefaultLatency is how long messages between nodes take unless a world is told otherwise.
+var DefaultLatency = Latency{Min: 50 * time.Microsecond, Median: 500 * time.Microsecond, P99: 5 * time.Millisecond}
+
 // DefaultSync is how long disks take to make something durable unless a world is told
 // otherwise: mostly half a millisecond, and now and then many times longer.
 var DefaultSync = Latency{Min: 100 * time.Microsecond, Median: 500 * time.Microsecond, P99: 5 * time.Millisecond}

@@ -40,6 +40,7 @@ type machine struct {
 	wakeTime int64         // of that event
 	paused   bool
 	held     []uint32 // slots of what has arrived while it was paused
+	backlog  int      // how many of them are messages
 	ended    string   // how the last one ended by itself; "": it did not
 	felt     harness.Felt
 
@@ -238,7 +239,7 @@ func (m *machine) end() {
 // unpause ends a pause without letting what was held go.
 func (m *machine) unpause() {
 	m.w.loop.Cancel(m.pauseLease)
-	m.paused, m.pauseLease = false, virtual.Timer{}
+	m.paused, m.pauseLease, m.backlog = false, virtual.Timer{}, 0
 }
 
 // resume lets the process run on: what has arrived meanwhile happens now, in

@@ -135,7 +135,7 @@ type Stats struct {
 	Duplicated uint64
 	Delivered  uint64
 	Cut        uint64 // dropped on a cut link
-	Lost       uint64 // dropped by the network
+	Lost       uint64 // dropped by the network, or by a full backlog
 	Down       uint64 // the process that it was for was down
 	Calls      uint64 // requests of clients
 }

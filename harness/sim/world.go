@@ -174,6 +174,14 @@ func (w *World) happenAt(m *machine, slot uint32, it *virtual.Item) {
 			w.loop.Release(slot)
 			return
 		}
+		if most := w.cfg.Net.Backlog; m.paused && most > 0 {
+			if m.backlog == most {
+				w.dropped(&w.stats.Lost, "no room", from, m.id, it.ID, it.Msg)
+				w.loop.Release(slot)
+				return
+			}
+			m.backlog++
+		}
 	case kindRequest:
 		if it.Aux != arrived && !w.fromClients(m).passes() {
 			id, req := it.ID, it.Msg

@@ -165,6 +165,11 @@ func (s *Spec) start(ctx context.Context, system harness.System, faults []harnes
 // simulated describes the simulated world.
 func (s *Spec) simulated(system harness.System, spares int) sim.Config {
 	c := sim.Config{System: system.(sim.System), Nodes: s.Nodes, Spares: spares, Seed: s.Seed}
+	c.Net.Backlog = s.Backlog
+	if s.TailDelay > 0 {
+		c.Net.Latency = sim.DefaultLatency
+		c.Net.Latency.P99 = s.TailDelay
+	}
 	if s.PlainDelays {
 		// The medians of what is otherwise drawn.
 		c.Net.Latency = sim.Latency{Median: 500 * time.Microsecond}

@@ -38,6 +38,8 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	f.StringVar(&s.With, "with", s.With, "`list` of variations of the setting, where the subject has some")
 	f.BoolVar(&s.Freeze, "freeze", s.Freeze, "the last faults of the first half of the fault phase stay for all of the second")
 	f.BoolVar(&s.PlainDelays, "plain-delays", s.PlainDelays, "every message and every sync of the simulator takes the same time")
+	number(f, &s.TailDelay, "tail-delay", 0, time.Second, "0: as usual", "delay that one in a hundred messages between the simulator's nodes exceeds; 0: 5ms")
+	number(f, &s.Backlog, "backlog", 0, 1_000_000, "0: no bound", "messages that wait for a paused node of the simulator; later ones are lost (default: no bound)")
 	number(f, &s.OpTimeout, "op-timeout", time.Millisecond, time.Hour, "", "how long a client waits for an operation")
 	number(f, &s.Settle, "settle", 0, 24*time.Hour, "", "how long the replicas may take to agree at the end")
 	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "end the load as soon as linearizability or an isolation level is certainly broken")

@@ -19,7 +19,7 @@ func TestEveryFlagCounts(t *testing.T) {
 		"setting": "abd", "seed": "4", "nemesis": "pause", "duration": "1s", "nodes": "4", "workload": "counter", "n": "3", "r": "1", "w": "5",
 		"clients": "3", "rate": "100", "keys": "3", "max-ops": "50", "plain-delays": "true", "op-timeout": "50ms", "settle": "0s",
 		"deletes": "0.01", "skew": "0.5", "move-every": "2", "with": "request-quorums", "freeze": "true",
-		"stop-on-violation": "true", "claims": "converges",
+		"stop-on-violation": "true", "claims": "converges", "tail-delay": "50ms", "backlog": "16",
 	}
 	usual := func() experiment.Spec {
 		s := spec("majority-lww", "clock", 3)
@@ -51,6 +51,10 @@ func TestEveryFlagCounts(t *testing.T) {
 		s, before := usual(), before
 		if f.Name == "settle" {
 			s = apart
+			before, _ = run(s)
+		}
+		if f.Name == "backlog" {
+			s.Nemesis = "pause"
 			before, _ = run(s)
 		}
 		require.NoError(t, flagsOf(&s).Set(f.Name, values[f.Name]))

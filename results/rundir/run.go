@@ -82,6 +82,11 @@ type Plan struct {
 	// PlainDelays makes every message and every sync of the simulator take the same time,
 	// instead of some of them long.
 	PlainDelays bool `json:"plain_delays,omitempty"`
+	// TailDelay is the delay that one in a hundred messages between the simulator's nodes exceeds;
+	// 0: the usual one.
+	TailDelay time.Duration `json:"tail_delay_ns,omitempty"`
+	// Backlog is how many messages wait for a paused node of the simulator; 0: all.
+	Backlog int `json:"backlog,omitempty"`
 	// Seed is a string in JSON, where numbers end at 2^53.
 	Seed      uint64        `json:"seed,string"`
 	OpTimeout time.Duration `json:"op_timeout_ns"`

@@ -372,6 +372,12 @@ func testFacts(run *rundir.Run) []fact {
 	if t.PlainDelays {
 		add("delays", "all the same")
 	}
+	if t.TailDelay > 0 {
+		add("delays", "one in a hundred above %s", words.Span(t.TailDelay))
+	}
+	if t.Backlog > 0 {
+		add("backlog of a paused node", "%s at most", words.Plural(t.Backlog, "message"))
+	}
 	add("operation timeout", "%s", words.Span(t.OpTimeout))
 	add("before faults", "%s", words.Span(t.Before))
 	add("under faults", "%s", words.Span(t.During))
