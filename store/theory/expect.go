@@ -372,7 +372,7 @@ func (s Setting) converges(f Faults) subject.Expectation {
 	case s.Collects:
 		return breaks("a new epoch ends the sending of writes that are acknowledged, and %s", remedy)
 	case f.Pause:
-		return breaks("a coordinator that wakes up after its time limit no longer sends, and %s", remedy)
+		return breaks("a replica that was paused missed the writes that its buffers had no room for, and %s", remedy)
 	case f.Link:
 		return breaks("a replica behind a bad link missed writes, and %s", remedy)
 	case f.Timers:
