@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/assay-chaos/assay/internal/garbage"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/hunt"
@@ -95,6 +96,7 @@ func (h *huntFlags) run(c *cobra.Command, _ []string) error {
 	say := newTeller(c.Context(), os.Stderr, h.quiet || h.asJSON)
 	defer say.end()
 	h.Known, h.Run.Building, h.Progress = h.knownDir(), say.doing, h.progress(say)
+	defer garbage.LetWait()()
 	r, err := hunt.Run(c.Context(), h.Config)
 	if err != nil {
 		return err
