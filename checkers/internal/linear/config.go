@@ -105,8 +105,8 @@ func joined(a, b *config) *config {
 
 // front is a set of configurations, none of which can do all that another one can.
 type front struct {
-	of    map[int32][]*config
-	order []int32 // the states, in the order in which they came
+	lists [][]*config   // one for each state, in the order in which they came; none is empty
+	place map[int32]int // of a state's list
 	n     int
 	width int  // how many of one state there may be
 	merge bool // what is beyond the width is merged, not left out
@@ -115,12 +115,21 @@ type front struct {
 }
 
 func newFront(width int, merge bool) *front {
-	return &front{of: make(map[int32][]*config), width: width, merge: merge}
+	return &front{place: make(map[int32]int), width: width, merge: merge}
+}
+
+// reset empties the set and keeps its memory: a sweep needs three empty ones for each return.
+func (f *front) reset() {
+	for i, list := range f.lists {
+		delete(f.place, list[0].state)
+		f.lists[i] = slices.Delete(list, 0, len(list))
+	}
+	*f = front{lists: f.lists[:0], place: f.place, width: f.width, merge: f.merge}
 }
 
 func (f *front) each(do func(*config)) {
-	for _, s := range f.order {
-		for _, c := range f.of[s] {
+	for _, list := range f.lists {
+		for _, c := range list {
 			do(c)
 		}
 	}
@@ -128,14 +137,17 @@ func (f *front) each(do func(*config)) {
 
 // add returns the configuration that is new in the set, nil if there is none.
 func (f *front) add(c *config) *config {
-	list, known := f.of[c.state]
+	at, known := f.place[c.state]
+	if !known {
+		at = len(f.lists)
+		f.place[c.state] = at
+		f.lists = slices.Grow(f.lists, 1)[:at+1] // with the empty list that reset may have left there
+	}
+	list := f.lists[at]
 	for _, o := range list {
 		if o.covers(c) {
 			return nil
 		}
-	}
-	if !known {
-		f.order = append(f.order, c.state)
 	}
 	list = f.without(list, c)
 	if len(list) >= f.width {
@@ -151,7 +163,7 @@ func (f *front) add(c *config) *config {
 			list = f.without(list, c)
 		} else {
 			if list[worst].cost <= c.cost {
-				f.of[c.state] = list
+				f.lists[at] = list
 				return nil
 			}
 			list[worst].gone = true
@@ -159,7 +171,7 @@ func (f *front) add(c *config) *config {
 			f.n--
 		}
 	}
-	f.of[c.state] = append(list, c)
+	f.lists[at] = append(list, c)
 	f.n++
 	return c
 }

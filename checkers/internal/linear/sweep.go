@@ -62,6 +62,7 @@ type sweep struct {
 	known []int32 // the classes of which there are some, in the order in which they came
 	ways  []ways  // by state
 	tried []uint8 // by class, for one configuration
+	seen  *front  // by settle, for one return
 }
 
 // ways are those classes among the first so many known ones that lead somewhere from a
@@ -91,7 +92,7 @@ const (
 )
 
 func newSweep(m *models.Model, steps []models.Step, initial any, a *allowance) *sweep {
-	s := &sweep{m: m, steps: steps, kind: make([]int32, len(steps)), budget: a}
+	s := &sweep{m: m, steps: steps, kind: make([]int32, len(steps)), events: make([]event, 0, 2*len(steps)), budget: a}
 	classes := make(map[models.Effect]int32)
 	for i := range steps {
 		e := steps[i].Effect()
@@ -150,7 +151,8 @@ func (s *sweep) run(width int, merge bool) ending {
 		s.free = append(s.free, int32(i))
 	}
 	s.avail, s.tried = make([]int32, len(s.kinds)), make([]uint8, len(s.kinds))
-	now := newFront(width, merge)
+	s.seen = newFront(width, merge)
+	now, next := newFront(width, merge), newFront(width, merge)
 	now.add(&config{bits: make([]uint64, 2*s.words)})
 	lossy := false
 	for i := 0; i < len(s.events); {
@@ -164,7 +166,7 @@ func (s *sweep) run(width int, merge bool) ending {
 		first := i
 		for ; i < len(s.events) && s.events[i].ret && s.events[i].at == e.at; i++ {
 			x := s.events[i].step
-			next, why := s.settle(s.slotOf(x), now)
+			why := s.settle(s.slotOf(x), now, next)
 			lossy = lossy || next.lossy
 			if merge && next.cut { // no one may be left out
 				return ending{alive: true, lossy: true}
@@ -172,10 +174,11 @@ func (s *sweep) run(width int, merge bool) ending {
 			if why != "" || next.n == 0 {
 				return ending{lossy: lossy, step: x, why: why}
 			}
-			now = next
+			now, next = next, now
 		}
 		for _, e := range s.events[first:i] {
-			now = s.release(s.slotOf(e.step), now)
+			s.release(s.slotOf(e.step), now, next)
+			now, next = next, now
 		}
 	}
 	end := ending{alive: true, lossy: lossy}
@@ -217,24 +220,26 @@ func (s *sweep) call(step int32, now *front) {
 	})
 }
 
-// release forgets a step that has returned.
-func (s *sweep) release(i int, now *front) *front {
+// release forgets a step that has returned. What becomes of now replaces what is in after.
+func (s *sweep) release(i int, now, after *front) {
 	o := s.open[i]
 	s.open = slices.Delete(s.open, i, i+1)
 	s.free = append(s.free, o.at)
-	after := newFront(now.width, now.merge)
+	after.reset()
 	now.each(func(c *config) {
 		c.clear(int(o.at))
 		c.clear(s.words*64 + int(o.at))
 		c.clear(s.words*64 + late)
 		after.add(c)
 	})
-	return after
 }
 
-// settle continues every configuration until a step has taken effect.
-func (s *sweep) settle(x int, now *front) (*front, string) {
-	done, seen := newFront(now.width, now.merge), newFront(now.width, now.merge)
+// settle continues every configuration until a step has taken effect. What comes of them
+// replaces what is in done. If it was stopped it says why.
+func (s *sweep) settle(x int, now, done *front) string {
+	seen := s.seen
+	seen.reset()
+	done.reset()
 	next := &agenda{}
 	push := func(c *config) {
 		if c = seen.add(c); c != nil {
@@ -252,7 +257,7 @@ func (s *sweep) settle(x int, now *front) (*front, string) {
 			continue
 		}
 		if why := s.budget.spend(s.words, len(c.used), seen.n+done.n+now.n, s.space.size); why != "" {
-			return done, why
+			return why
 		}
 		if !s.owes(c, x) {
 			done.add(c.clone())
@@ -269,7 +274,7 @@ func (s *sweep) settle(x int, now *front) (*front, string) {
 		})
 	}
 	done.lossy = done.lossy || seen.lossy
-	return done, ""
+	return ""
 }
 
 // away says how far a configuration is from what somebody still has to see.

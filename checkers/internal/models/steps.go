@@ -165,7 +165,7 @@ func Tighten(steps []Step, initial history.Value) []Step {
 			}
 		})
 	}
-	kept := steps[:0:0]
+	kept := make([]Step, 0, len(steps))
 	for _, s := range steps {
 		if s.Known {
 			kept = append(kept, s)
