@@ -46,7 +46,7 @@ func (v volume) Flush() error {
 func (v volume) Create(name string, f damage.File) error {
 	data := make([]byte, f.Size)
 	copy(data, f.Data)
-	v.d.files[name] = &file{data: data}
+	v.d.files[name] = &file{data: content{last: data}}
 	return nil
 }
 

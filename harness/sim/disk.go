@@ -39,11 +39,9 @@ type Disk struct {
 	lastSync  int64    // when the last sync will be complete
 }
 
-// file is what a name stands for. Slices of data given out by Read stay as
-// they are: bytes once appended are never written again, since whatever
-// shortens data also limits its capacity.
+// file is what a name stands for.
 type file struct {
-	data []byte
+	data content
 	rand *rand.PCG // what a loss of power draws from for it; nil: that of the disk
 	// What the loss of power in progress does with the file.
 	mine       []outage.Extent
@@ -55,9 +53,9 @@ type file struct {
 type change struct {
 	seq   uint64
 	at    int64
-	file  *file  // whose content it changed; nil: it changed names
-	prev  []byte // the content before
-	added []byte // what an append added
+	file  *file   // whose content it changed; nil: it changed names
+	prev  content // what it held before
+	added []byte  // what an append added
 	names []binding
 }
 
@@ -77,12 +75,13 @@ func (d *Disk) Append(name string, p []byte) {
 		d.files[name] = f
 		d.note(change{names: []binding{{name, nil}}})
 	}
+	d.appendTo(f, p)
+}
+
+func (d *Disk) appendTo(f *file, p []byte) {
 	prev := f.data
-	if len(p) > cap(prev)-len(prev) {
-		f.data = slices.Grow(prev, len(prev)+len(p)) // doubles: append grows large slices by a quarter only
-	}
-	f.data = append(f.data, p...)
-	d.note(change{file: f, prev: prev, added: f.data[len(prev):]})
+	f.data = prev.plus(p)
+	d.note(change{file: f, prev: prev, added: f.data.part(prev.size(), f.data.size())})
 }
 
 // Sync makes everything durable that was done before the call. Node.Synced
@@ -110,16 +109,31 @@ func (d *Disk) Sync(token uint64) {
 // Read returns the whole content of a file, or nil when there is none. The result
 // must not be written to, and does not change when the file does.
 func (d *Disk) Read(name string) []byte {
-	if f := d.files[name]; f != nil {
-		return slices.Clip(f.data)
+	f := d.files[name]
+	if f == nil {
+		return nil
 	}
-	return nil
+	if f.data.before != nil {
+		f.data = f.data.joined()
+	}
+	return slices.Clip(f.data.last)
+}
+
+// ReadPart returns what Read(name)[from:to] would. Read may have to copy a file that has
+// grown; ReadPart copies nothing of what one Append has written.
+func (d *Disk) ReadPart(name string, from, to int64) []byte {
+	f := d.files[name]
+	if f == nil || from < 0 || from > to || to > int64(f.data.size()) {
+		d.m.fail(fmt.Errorf("disk: read %q from %d to %d: its size is %d (-1: no such file)", name, from, to, d.Size(name)))
+		return nil
+	}
+	return f.data.part(int(from), int(to))
 }
 
 // Size returns the length of a file in bytes, and -1 when there is none.
 func (d *Disk) Size(name string) int64 {
 	if f := d.files[name]; f != nil {
-		return int64(len(f.data))
+		return int64(f.data.size())
 	}
 	return -1
 }
@@ -137,12 +151,12 @@ func (d *Disk) Files() []string {
 // Truncate cuts a file to size bytes.
 func (d *Disk) Truncate(name string, size int64) {
 	f := d.files[name]
-	if f == nil || size < 0 || size > int64(len(f.data)) {
+	if f == nil || size < 0 || size > int64(f.data.size()) {
 		d.m.fail(fmt.Errorf("disk: truncate %q to %d bytes: its size is %d (-1: no such file)", name, size, d.Size(name)))
 		return
 	}
 	prev := f.data
-	f.data = prev[:size:size]
+	f.data = prev.cut(int(size))
 	d.note(change{file: f, prev: prev})
 }
 
@@ -260,7 +274,7 @@ func (d *Disk) losePower(loss harness.PowerLoss) {
 
 	for _, c := range slices.Backward(lost) {
 		if c.file != nil {
-			c.file.data = slices.Clip(c.prev)
+			c.file.data = c.prev.cut(c.prev.size())
 			continue
 		}
 		d.m.felt.LostNames++
@@ -273,7 +287,7 @@ func (d *Disk) losePower(loss harness.PowerLoss) {
 		}
 	}
 	for _, f := range hit {
-		f.data = append(slices.Clip(f.data), f.torn...)
+		f.data = f.data.plus(f.torn)
 		f.mine, f.keep, f.seen, f.torn = nil, 0, 0, nil
 	}
 	clear(d.changes)

@@ -133,10 +133,10 @@ func (d *Disk) durable(name string) int64 {
 	if f == nil {
 		return 0
 	}
-	n := len(f.data)
+	n := f.data.size()
 	for _, c := range d.changes[d.head:] {
 		if c.file == f {
-			n = min(n, len(c.prev))
+			n = min(n, c.prev.size())
 		} else if c.file == nil {
 			for _, b := range c.names {
 				if b.name == name {
@@ -151,10 +151,10 @@ func (d *Disk) durable(name string) int64 {
 // flip turns the bits of a mask in durable bytes. What Read has given out stays as it is.
 func (d *Disk) flip(name string, offset int64, mask []byte) {
 	f := d.files[name]
-	spoil := func(data []byte) []byte {
-		data = append(make([]byte, 0, cap(data)), data...)
+	spoil := func(data content) content {
+		data = data.joined()
 		for i, bits := range mask {
-			data[offset+int64(i)] ^= bits
+			data.last[offset+int64(i)] ^= bits
 		}
 		return data
 	}

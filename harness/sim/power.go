@@ -46,7 +46,8 @@ func gone(appends []change) (n uint64) {
 
 // missing counts the bytes of an append that cannot be read any more.
 func (c change) missing() uint64 {
-	return outage.Missing(c.added, c.file.data[min(len(c.prev), len(c.file.data)):])
+	from, now := c.prev.size(), c.file.data
+	return outage.Missing(c.added, now.part(min(from, now.size()), min(from+len(c.added), now.size())))
 }
 
 // extent is where an append went. The disk has no sectors: it can be torn anywhere.
@@ -92,9 +93,7 @@ func (d *Disk) trial() []change {
 	for range files {
 		f := &file{rand: &d.trialRand}
 		for range writes {
-			prev := f.data
-			f.data = append(f.data, 'x')
-			d.note(change{file: f, prev: prev, added: f.data[len(prev):]})
+			d.appendTo(f, []byte{'x'})
 		}
 	}
 	return slices.Clone(d.changes[before:])

@@ -3,20 +3,21 @@ package sut
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"strings"
 
 	"github.com/assay-chaos/assay/store/replica"
 )
 
-// messageNames are the messages that a key's reads and writes are made of.
-var messageNames = map[replica.MessageType]string{
+// messageNames are the messages that a key's reads and writes are made of, by their type.
+var messageNames = [math.MaxUint8 + 1]string{
 	replica.MsgQuery: "query", replica.MsgRecord: "record", replica.MsgStore: "store", replica.MsgStored: "stored", replica.MsgRefuse: "refuse",
 	replica.MsgPrepare: "prepare", replica.MsgPromise: "promise", replica.MsgAccept: "accept", replica.MsgAccepted: "accepted", replica.MsgConflict: "conflict",
 	replica.MsgVoid: "void", replica.MsgVoided: "voided", replica.MsgForget: "forget",
 	replica.MsgMint: "mint", replica.MsgMinted: "minted", replica.MsgCrowded: "crowded",
 }
 
-var requestNames = map[replica.Op]string{replica.Get: "get", replica.Put: "put", replica.Delete: "delete", replica.CAS: "cas"}
+var requestNames = [math.MaxUint8 + 1]string{replica.Get: "get", replica.Put: "put", replica.Delete: "delete", replica.CAS: "cas"}
 
 // Classify implements sim.Classifier. Gossip and the comparison of trees are left out.
 func (*System) Classify(msg any) (key, kind string) {

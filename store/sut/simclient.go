@@ -129,21 +129,30 @@ func inspectSim(w *sim.World, id int, keys []string) ([]harness.Replica, error) 
 		if errors.Is(err, replica.ErrCorrupt) || !found {
 			continue // what cannot be read is not there
 		}
-		out[i].Stamp = versionText(rec.Stamp, rec.Siblings)
-		if rec.Absent() {
-			continue
+		e := n.log.newest[key]
+		if e.shown == nil {
+			if e.shown, err = show(rec); err != nil {
+				return nil, fmt.Errorf("node %d, key %q: %w", id, key, err)
+			}
 		}
-		out[i].Present = true
-		if rec.Siblings != nil {
-			out[i].Values, err = listOf(valuesOf(rec.Siblings))
-		} else {
-			kv.Held(&out[i], string(rec.Value))
-		}
-		if err != nil {
-			return nil, fmt.Errorf("node %d, key %q: %w", id, key, err)
-		}
+		out[i] = *e.shown
 	}
 	return out, nil
+}
+
+// show returns a record in the terms of the harness.
+func show(rec replica.Record) (r *harness.Replica, err error) {
+	r = &harness.Replica{Stamp: versionText(rec.Stamp, rec.Siblings), Present: !rec.Absent()}
+	switch {
+	case !r.Present:
+	case rec.Siblings != nil:
+		if r.Values, err = listOf(valuesOf(rec.Siblings)); err != nil {
+			return nil, err
+		}
+	default:
+		kv.Held(r, string(rec.Value))
+	}
+	return r, nil
 }
 
 var errDown = errors.New("its process is down, so its replica cannot be read: start it first")

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/store/codec"
 	"github.com/assay-chaos/assay/store/replica"
@@ -44,6 +45,9 @@ type entry struct {
 	// others.
 	record replica.Record
 	read   *byte
+	// shown is the record as [inspectSim] has told it; nil if it has not. Replicas that do not
+	// agree are inspected dozens of times, and few of their records change meanwhile.
+	shown *harness.Replica
 }
 
 const (
@@ -153,15 +157,16 @@ func (l *simLog) append(writes ...replica.Write) {
 	}
 	l.disk.Append(logFile, b)
 	l.buf = b
-	data := l.disk.Read(logFile)
+	data := l.disk.ReadPart(logFile, int64(l.size), int64(l.size+len(b)))
 	for i := range writes {
 		w := &writes[i]
-		size := int(binary.LittleEndian.Uint32(data[l.size:]))
+		size := int(binary.LittleEndian.Uint32(data))
 		if w.Key != "" {
 			e := l.found(w.Key, l.size, size)
-			e.record, e.read = w.Record, &data[l.size]
+			e.record, e.read = w.Record, &data[0]
 		}
-		l.size += size + trailerSize(len(w.Key))
+		whole := size + trailerSize(len(w.Key))
+		l.size, data = l.size+whole, data[whole:]
 	}
 }
 
@@ -200,12 +205,12 @@ func (l *simLog) Get(key string) (replica.Record, bool, error) {
 
 // read returns the record of an entry, the zero one if it is damaged.
 func (l *simLog) read(key string, e *entry) (*replica.Record, error) {
-	if data := l.disk.Read(logFile)[e.from:e.to]; e.read != &data[0] {
+	if data := l.disk.ReadPart(logFile, int64(e.from), int64(e.to)); e.read != &data[0] {
 		_, rec, _, err := readEntry(data)
 		if err != nil {
 			return new(replica.Record), fmt.Errorf("the record of %q: %w", key, err)
 		}
-		e.record, e.read = rec, &data[0]
+		e.record, e.read, e.shown = rec, &data[0], nil
 	}
 	return &e.record, nil
 }

@@ -96,10 +96,13 @@ func (p *Profile) value(v history.Value) []byte {
 	}
 	size := 600 * int(v&3)
 	if v%32 == 0 {
-		size = 40 << 10
+		size = len(padding)
 	}
-	return append(bytes.Repeat([]byte{' '}, size), encode(v)...)
+	return slices.Concat(padding[:size], encode(v))
 }
+
+// padding is that of the largest values.
+var padding = bytes.Repeat([]byte{' '}, 40<<10)
 
 // unpadded returns a value without its padding, for people.
 func unpadded(value []byte) string { return string(bytes.TrimLeft(value, " ")) }
