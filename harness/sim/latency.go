@@ -95,6 +95,28 @@ type sampler struct {
 	at [octaves][steps + 1]int64
 }
 
+// samplers are kept from one world to the next, since to make them is a twentieth of a short run.
+var samplers = struct {
+	sync.Mutex
+	of map[Latency]*sampler
+}{of: map[Latency]*sampler{}}
+
+// mostSamplers bounds them, for those who give each world other latencies.
+const mostSamplers = 256
+
+// samplerOf returns a sampler that may be shared: none changes once it is made.
+func samplerOf(l Latency) *sampler {
+	samplers.Lock()
+	defer samplers.Unlock()
+	if samplers.of[l] == nil {
+		if len(samplers.of) == mostSamplers {
+			clear(samplers.of)
+		}
+		samplers.of[l] = newSampler(l)
+	}
+	return samplers.of[l]
+}
+
 func newSampler(l Latency) *sampler {
 	s := new(sampler)
 	for o, row := range normals() {

@@ -58,22 +58,15 @@ func New(cfg Config) (*World, error) {
 	if err != nil {
 		return nil, err
 	}
-	samplers := map[Latency]*sampler{}
-	compile := func(l Latency) *sampler {
-		if samplers[l] == nil {
-			samplers[l] = newSampler(l)
-		}
-		return samplers[l]
-	}
 	seed, places := cfg.Seed, cfg.Nodes+cfg.Spares
 	w := &World{
 		cfg:         cfg,
 		machines:    make([]machine, places),
 		links:       make([]link, places*(places+2)),
 		cuts:        map[string]*cut{},
-		syncDelay:   compile(cfg.Disk.Sync),
-		clientDelay: compile(cfg.Net.Client),
-		bootDelay:   compile(cfg.Boot),
+		syncDelay:   samplerOf(cfg.Disk.Sync),
+		clientDelay: samplerOf(cfg.Net.Client),
+		bootDelay:   samplerOf(cfg.Boot),
 		probeRand:   random.Stream(seed, forProbe, 0, 0),
 		moments:     moment.New(seed),
 	}
@@ -87,11 +80,11 @@ func New(cfg Config) (*World, error) {
 			if max(from, to) >= cfg.Nodes { // spares do not shift the draws of the others
 				name = uint64(1)<<32 | uint64(from)<<16 | uint64(to)
 			}
-			w.links[w.linkIndex(from, to)] = link{rand: random.Stream(seed, forLink, name, 0), delay: compile(cfg.Net.Latency)}
+			w.links[w.linkIndex(from, to)] = link{rand: random.Stream(seed, forLink, name, 0), delay: samplerOf(cfg.Net.Latency)}
 		}
 	}
 	for _, l := range cfg.Net.Links {
-		w.links[w.linkIndex(l.Link.From, l.Link.To)].delay = compile(l.Latency)
+		w.links[w.linkIndex(l.Link.From, l.Link.To)].delay = samplerOf(l.Latency)
 	}
 	for i := range w.machines {
 		m, id := &w.machines[i], uint64(i)

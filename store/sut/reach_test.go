@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/cputime"
+	"github.com/assay-chaos/assay/internal/garbage"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -45,6 +46,7 @@ func TestReachChangesNothing(t *testing.T) {
 
 // A run of 5 nodes, 10 virtual seconds and about 200 operations under all faults, judged.
 func BenchmarkJudgedRuns(b *testing.B) {
+	defer garbage.LetWait()() // as a hunt does; GOGC=100 shows the runs without
 	for _, name := range []string{"abd", "caspaxos", "abd+reach"} {
 		b.Run(name, func(b *testing.B) {
 			setting, reach := strings.CutSuffix(name, "+reach")
