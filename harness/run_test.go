@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -176,17 +177,19 @@ func TestClientSaysWhoServed(t *testing.T) {
 // A read that got no answer has not done anything. But its answer may still be
 // on the connection.
 func TestReadWithoutAnswerFails(t *testing.T) {
-	s := &memSystem{invoke: func(context.Context, int, string, *history.Op) error { return errors.New("timeout") }}
-	test := newTest(s)
-	test.Clients = 1
-	test.Workload.Generator = gen.Limit(3, gen.Repeat(gen.Op{F: history.Read}))
-	r, err := harness.Run(t.Context(), test, newMemWorld(t, 1), harness.Options{})
-	require.NoError(t, err)
-	require.Equal(t, 3, count(r.History, history.Read, history.Fail))
-	for _, o := range r.History.Ops {
-		require.Zero(t, o.Process)
-	}
-	require.EqualValues(t, 3, s.opened.Load())
+	synctest.Test(t, func(t *testing.T) {
+		s := &memSystem{invoke: func(context.Context, int, string, *history.Op) error { return errors.New("timeout") }}
+		test := newTest(s)
+		test.Clients = 1
+		test.Workload.Generator = gen.Limit(3, gen.Repeat(gen.Op{F: history.Read}))
+		r, err := harness.Run(t.Context(), test, newMemWorld(t, 1), harness.Options{})
+		require.NoError(t, err)
+		require.Equal(t, 3, count(r.History, history.Read, history.Fail))
+		for _, o := range r.History.Ops {
+			require.Zero(t, o.Process)
+		}
+		require.EqualValues(t, 3, s.opened.Load(), "each read needs a new connection")
+	})
 }
 
 // The clients connect, then the node is gone: what cannot be sent fails, and

@@ -212,7 +212,7 @@ func TestLimitOutlastsHealing(t *testing.T) {
 		damage := ofKind(eps, diskKind)[0]
 		for _, e := range eps {
 			require.True(t, e.Waits, "a healing may be slow")
-			require.True(t, e.At < damage.At || slices.Equal(e.Fault.Nodes(), damage.Fault.Nodes()), eps)
+			require.True(t, e.At < damage.At || slices.Equal(e.Fault.Nodes(), damage.Fault.Nodes()), "another node is struck after the damage: %v", eps)
 		}
 	})
 	forSeeds(t, "disk:lying,power,survivable", func(eps []harness.Episode) { require.NotEmpty(t, ofKind(eps, diskKind)) })

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -49,10 +50,11 @@ func undergo(t *testing.T, profile string, f harness.Fault) history.Fault {
 
 // Every fault is noticed by a system that has something to do.
 func TestFaultsAreFelt(t *testing.T) {
-	for name, make := range cases() {
+	for _, name := range slices.Sorted(maps.Keys(cases())) {
 		t.Run(name, func(t *testing.T) {
-			f := undergo(t, "abd", make())
-			for step, p := range map[string]history.Proof{"applied": f.Effect, "in force": f.InForce, "healed": f.Recovery} {
+			f := undergo(t, "abd", cases()[name]())
+			for i, p := range []history.Proof{f.Effect, f.InForce, f.Recovery} {
+				step := []string{"applied", "in force", "healed"}[i]
 				require.True(t, p.OK, "not proved: %s: %s", step, p.Evidence)
 				t.Log(step + ": " + p.Evidence)
 			}

@@ -72,7 +72,7 @@ func TestHashSeesEverything(t *testing.T) {
 		h := fresh()
 		change(h)
 		sum := h.Hash()
-		require.NotContains(t, seen, sum, "changes %d and %d", i, seen[sum])
+		require.NotContains(t, seen, sum, "the same hash after changes %d and %d", i, seen[sum])
 		seen[sum] = i
 	}
 }
@@ -153,7 +153,7 @@ func TestDecodeMissingChunks(t *testing.T) {
 			h, err := Decode(bytes.NewReader(append(appendHeader(nil), bytes.Join(of, nil)...)))
 			require.NoError(t, err)
 			var cut *CutError
-			require.ErrorAs(t, h.Cut, &cut, "chunk %d", i)
+			require.ErrorAs(t, h.Cut, &cut, "chunk %d is missing or there twice", i)
 			require.Equal(t, at+int64(n*len(chunks[i])), cut.Offset)
 		}
 		at += int64(len(chunks[i]))
@@ -172,7 +172,7 @@ func TestDecodeEveryCut(t *testing.T) {
 		}
 		require.NoError(t, err, "%d bytes", n)
 		var cut *CutError
-		require.ErrorAs(t, h.Cut, &cut, "%d bytes", n)
+		require.ErrorAs(t, h.Cut, &cut, "the first %d bytes pass for the whole", n)
 		require.LessOrEqual(t, cut.Offset, int64(n))
 		require.NoError(t, h.Validate())
 		require.GreaterOrEqual(t, len(h.Ops), ops)
@@ -206,7 +206,7 @@ func TestDecodeEveryDamage(t *testing.T) {
 			continue
 		}
 		require.NoError(t, err)
-		require.Error(t, h.Cut, "bit %d", i)
+		require.Error(t, h.Cut, "damage is not noticed in bit %d", i)
 		require.LessOrEqual(t, len(h.Ops), len(whole.Ops))
 		for j := range h.Ops {
 			require.Equal(t, whole.Ops[j].Call, h.Ops[j].Call)

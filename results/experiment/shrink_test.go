@@ -13,6 +13,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/store/sut"
 )
 
 // A run becomes far smaller, breaks the same claim, and nothing about the search
@@ -75,6 +77,24 @@ func TestShrinkKeepsToTheClaim(t *testing.T) {
 	out, err := small.Run(t.Context(), experiment.Options{})
 	require.NoError(t, err)
 	require.Equal(t, checkers.Broken, out.Result(checkers.NoCrash).Verdict)
+}
+
+// A broken promise is not shrunk to a run of which nothing was promised.
+func TestShrinkKeepsToThePromise(t *testing.T) {
+	for _, least := range []int{3, 5} { // nodes on which the claim is promised
+		s := spec("majority-lww", "clock", 3)
+		s.Nodes, s.Subject = 5, sut.Subject()
+		for i, set := range s.Subject.Settings {
+			s.Subject.Settings[i].Deploy = func(d subject.Deployment) subject.Deployed {
+				out := set.Deploy(d)
+				out.Expect = func(checkers.Claim) subject.Expectation { return subject.Expectation{Holds: d.Nodes >= least} }
+				return out
+			}
+		}
+		small, err := experiment.Shrink(t.Context(), s, checkers.Linearizable, experiment.ShrinkOptions{Time: time.Hour})
+		require.NoError(t, err)
+		require.Equal(t, least, small.Spec.Nodes, "the fewest nodes of which it is promised")
+	}
 }
 
 // A smaller run that breaks something else is not told as if it broke the claim.

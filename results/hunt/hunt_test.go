@@ -74,6 +74,7 @@ func TestShardsAndJobsChangeNoByte(t *testing.T) {
 	lost := merged(t, shards[1], shards[1])
 	require.Equal(t, []string{"there is no report of shard 1"}, lost.Doubts())
 	require.Equal(t, "unknown", merged(t, lost).Word())
+	require.Equal(t, bytesOf(t, lost), bytesOf(t, merged(t, lost)), "merging again changes nothing")
 
 	evicted := *shards[1]
 	evicted.Blocks = evicted.Blocks[:1]
@@ -94,6 +95,19 @@ func TestShardsAgreeOnFailures(t *testing.T) {
 		require.Equal(t, bytesOf(t, whole), bytesOf(t, merged(t, inShards(t, c, 3)...)))
 		require.Equal(t, c.KeepGoing, whole.Total().Runs == c.Seeds)
 		require.Equal(t, c.KeepGoing, slices.ContainsFunc(whole.Violations(), func(f Failure) bool { return f.Runs > 1 }))
+	}
+}
+
+// Where runs cannot be repeated, another attempt at a shard may miss what one has found.
+func TestNoAttemptHidesAViolation(t *testing.T) {
+	found := run(t, small("majority-lww", 12, 12))
+	require.Equal(t, "broken", found.Word())
+	for _, runs := range []int{0, found.Total().Runs, 100} {
+		missed := *found
+		missed.Blocks = []*Tally{{Runs: runs, Tested: runs}}
+		for _, attempts := range [][]*Report{{found, &missed}, {&missed, found}} {
+			require.Equal(t, "broken", merged(t, attempts...).Word(), "an attempt of %d runs hides the violation", runs)
+		}
 	}
 }
 

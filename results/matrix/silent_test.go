@@ -82,7 +82,7 @@ func TestClaimThatNobodyJudged(t *testing.T) {
 	}
 	m, err := Run(t.Context(), c)
 	require.NoError(t, err)
-	require.Equal(t, 1, m.Rows[0].Cells[0].Unknown)
+	require.Equal(t, 1, m.Rows[0].Cells[0].Unknown, "the run counts as unknown")
 }
 
 // What breaks as it should is no sentinel's business, and with too few runs nobody is

@@ -2,6 +2,7 @@ package minimal
 
 import (
 	"cmp"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -43,7 +44,7 @@ func minimized(t testing.TB, in verdict.Input, check verdict.Checker, opts verdi
 }
 
 func TestMinimalViolations(t *testing.T) {
-	for name, c := range map[string]struct {
+	cases := map[string]struct {
 		history string
 		check   verdict.Checker
 		opts    verdict.Options
@@ -101,7 +102,9 @@ func TestMinimalViolations(t *testing.T) {
 			"w1@1-2 r1@3-4 w2@5-6 r2@7-8 w3@7-9 r1@10-11 w8@1-2/1 r8@3-4/1",
 			weak.FreshReadsWith(verdict.Options{}), verdict.Options{}, "w1@1-2 w2@5-6 r1@10-11",
 		},
-	} {
+	}
+	for _, name := range slices.Sorted(maps.Keys(cases)) {
+		c := cases[name]
 		t.Run(name, func(t *testing.T) {
 			h := checktest.Parse(t, c.history)
 			if strings.Contains(c.history, "a@") {

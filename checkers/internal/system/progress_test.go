@@ -1,6 +1,8 @@
 package system
 
 import (
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -16,7 +18,7 @@ func TestProgresses(t *testing.T) {
 	kill := func(end int64, nodes ...int) history.Fault { return history.Fault{Nodes: nodes, Start: s, End: end} }
 	cut := history.Fault{Nodes: []int{0, 1, 2}, Start: s, End: 10 * s, Partition: &history.Partition{Links: []history.Link{{From: 0, To: 2}, {From: 1, To: 2}}}}
 	type op = history.Op
-	for name, c := range map[string]struct {
+	cases := map[string]struct {
 		fault  history.Fault
 		fails  func(op) bool
 		want   verdict.Verdict
@@ -29,7 +31,9 @@ func TestProgresses(t *testing.T) {
 		"one key takes no write": {cut, func(o op) bool { return o.Key == 4 && o.F == history.Write }, verdict.Broken, "writes was served"},
 		"no majority":            {kill(10*s, 1, 2), func(o op) bool { return o.Call < 10*s }, verdict.Unknown, "survivable"},
 		"healed too soon":        {kill(3*s, 2), func(op) bool { return false }, verdict.Unknown, "--freeze"},
-	} {
+	}
+	for _, name := range slices.Sorted(maps.Keys(cases)) {
+		c := cases[name]
 		h := &history.History{Keys: []string{"a", "b", "c", "d", "e"}, Faults: []history.Fault{c.fault}}
 		for i := range int64(1000) {
 			o := op{F: []history.F{history.Read, history.Write}[i%2], Node: int16(i % 3), Key: int32(i % 5), Call: i * s / 50, Return: i*s/50 + 1000, Outcome: history.OK}

@@ -66,7 +66,7 @@ func TestNothingHoldsOutOfTime(t *testing.T) {
 	a := analyze(load(h, verdict.Options{}, limits{}), h, nil, limits{})
 	a.limits = limits{Budget: verdict.Budget{Time: time.Second}} // begun long ago
 	r := a.survey().answer(verdict.StrictSerializable)
-	require.Equal(t, verdict.Unknown, r.Verdict)
+	require.Equal(t, verdict.Unknown, r.Verdict, "there was no time to search")
 	require.Contains(t, r.Reason, "time budget")
 }
 

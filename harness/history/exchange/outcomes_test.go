@@ -23,7 +23,7 @@ func TestWhatMayHaveHappenedIsUnknown(t *testing.T) {
 	} {
 		h := importText(t, in)
 		require.Len(t, h.Ops, 1, in)
-		require.Equal(t, history.Info, h.Ops[0].Outcome, in)
+		require.Equal(t, history.Info, h.Ops[0].Outcome, "it may have happened: %s", in)
 	}
 }
 

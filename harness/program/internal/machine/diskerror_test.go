@@ -81,6 +81,29 @@ func TestFailedSync(t *testing.T) {
 	}
 }
 
+// A sync keeps what was written unless the disk lies about that file, and each lie is counted.
+func TestLyingDisk(t *testing.T) {
+	for _, c := range []struct {
+		disk harness.Disk
+		kept string
+		lies int
+	}{
+		{harness.Disk{}, "new", 0},
+		{harness.Disk{Lying: true}, "old", 1},
+		{harness.Disk{Lying: true, Files: "*.log"}, "new", 0},
+	} {
+		w := newWriter(t)
+		w.write("old", 0)
+		require.Equal(t, success, w.sync())
+		w.p.m.SetDisk(c.disk)
+		w.write("new", 0)
+		require.Equal(t, success, w.sync())
+		require.EqualValues(t, c.lies, w.p.m.Felt().IgnoredSyncs)
+		w.p.m.Lose(harness.LoseUnsynced)
+		require.Equal(t, c.kept, w.text(), "what a loss of power leaves of a synced write, on %+v", c.disk)
+	}
+}
+
 func TestFullDisk(t *testing.T) {
 	w := newWriter(t)
 	w.write("old", 0)
