@@ -1,7 +1,6 @@
 package linear
 
 import (
-	"flag"
 	"math/rand/v2"
 	"testing"
 
@@ -11,7 +10,6 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/mutant"
 )
 
 // alteration is one change to the conditions of the zone decision.
@@ -113,67 +111,5 @@ func TestEveryConditionIsNeeded(t *testing.T) {
 	}
 	for name := range altered {
 		require.Greater(t, wrong[name], 10, "%s: not noticed", name)
-	}
-}
-
-var mutants = flag.Bool("mutants", false, "also break the checkers themselves, one place at a time, and see that their tests notice")
-
-// Every one of these changes to the checkers makes the comparison of the
-// decisions fail. It takes some minutes:
-//
-//	go test ./checkers/internal/linear -run '^TestMutants$' -mutants -timeout 0
-func TestMutants(t *testing.T) {
-	for _, m := range []struct{ file, from, to string }{
-		{"zone.go", "o.Return < w.Call {", "w.Call < w.Call {"},
-		{"zone.go", "o.Return < w.Call {", "o.Return <= w.Call {"},
-		{"zone.go", "if b.Finish < a.Start {", "if false {"},
-		{"zone.go", "if b.Finish < a.Start {", "if b.Finish <= a.Start {"},
-		{"zone.go", "c.Finish < f.Start {", "false {"},
-		{"zone.go", "c.Finish < f.Start {", "c.Finish <= f.Start {"},
-		{"zone.go", "return all[forward[i]].Finish < t", "return all[forward[i]].Finish <= t"},
-		{"zone.go", "if initially.Last != NoOp {", "if false {"},
-		{"zone.go", "initially := Cluster{Value: initial, Finish: view.Beginning, Start: view.Beginning,", "initially := Cluster{Value: initial, Finish: v.At(0).Call, Start: v.At(0).Call,"},
-		{"zone.go", "Value: o.Arg, Finish: o.End(), Start: o.Call,\n\t\t\tWrite:", "Value: o.Arg, Finish: o.Return, Start: o.Call,\n\t\t\tWrite:"},
-		{"zone.go", "c.unread = false", "c.unread = c.unread"},
-		{"chain.go", "if l.from == FromNothing {", "if l.from == FromNothing && false {"},
-		{"chain.go", "other != NoLink {", "false {"},
-		{"chain.go", "end < b.Start {", "false {"},
-		{"chain.go", "end < b.Start {", "end <= b.Start {"},
-		{"chain.go", "if seen < 0 {", "if false {"},
-		{"chain.go", "x = l.from\n", "break\n"},
-		{"../online/online.go", "if op.Return < l.call {", "if false {"},
-		{"../online/online.go", "case op.Return < o.bound:", "case true:"},
-		{"../online/onlinechain.go", "l.next != none && call > o.live[l.next].onward", "false"},
-		{"../online/unread.go", "delete(unread, valueOf{e.Op.Key, value})", "_ = value"},
-		{"../online/unread.go", "delete(unread, valueOf{e.Op.Key, e.Op.Arg})", "_ = unread"},
-		{"../online/onlinechain.go", "g.f < c.s && c.f < g.s {", "false {"},
-		{"../online/onlinechain.go", "g.f < c.s && c.f < g.s {", "g.f <= c.s && c.f < g.s {"},
-		{"../online/onlinechain.go", "g.f < c.s && c.f < g.s {", "g.f < c.s && c.f <= g.s {"},
-		{"../online/onlinechain.go", "&& r.window[i].top > c.f; i--", "&& r.window[i].top > c.s; i--"},
-		{"../online/online.go", "t = min(t, call)\n", "_ = call\n"},
-		{"../online/onlinechain.go", "if c.f >= t || c.f >= other {", "if c.f >= t || c.f > other {"},
-		{"../online/onlinechain.go", "case c.f >= t:", "case false:"},
-		{"../online/onlinechain.go", "if w.chain == who {", "if who == none {"},
-		{"../online/onlinechain.go", ".onward < t; x = c.head", ".onward <= t; x = c.head"},
-		{"../online/onlinechain.go", "if before.next != none {", "if false {"},
-		{"config.go", "if w&^o.bits[i] != 0 {", "if w&^o.bits[i] != 0 && i < 0 {"},
-		{"sweep.go", "case e.alive && !(merge && e.lossy):", "case e.alive:"},
-		{"sweep.go", "case !e.alive && !(!merge && e.lossy):", "case !e.alive:"},
-		{"sweep.go", "c.count(k) < s.avail[k]", "true"},
-		{"sweep.go", "if merge && next.cut", "if false"},
-		{"sweep.go", "done.lossy, done.cut = true, true", "done.cut = true"},
-		{"necessary.go", "o.since > s.End", "o.since >= s.End"},
-		{"necessary.go", "if n[at] > 1 ||", "if n[at] > 2 ||"},
-		{"../models/steps.go", "seen, end := blind, history.Never", "seen, end := false, history.Never"},
-	} {
-		t.Run(m.file+": "+m.to, func(t *testing.T) {
-			edits := []mutant.Edit{{File: m.file, From: m.from, To: m.to}}
-			mutant.Overlay(t, edits) // a change that does not fit is noticed at once
-			if !*mutants {
-				t.Skip("a build each: asked for with -mutants")
-			}
-			mutant.Test(t, edits,
-				"-run", "^Test(DecisionsAgree|OnlineSaysSo|SearchAgrees|Stream)", ".", "../online", "-args", "-histories", "20000")
-		})
 	}
 }

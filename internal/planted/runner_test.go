@@ -1,0 +1,38 @@
+package planted
+
+const history = "harness/history"
+
+// truthful is the test that holds a history against what its clients noted themselves.
+var truthful = guard{pkg: "harness", test: "TestHistoryIsWhatClientsSaw"}
+
+var inRunner = []bug{
+	{"a write that timed out is recorded as failed", truthful.saying("the outcome is not what the client knew"),
+		in("harness/load.go", "case IsDefinite(err), f.ReadOnly():", "case IsDefinite(err), f.ReadOnly(), errors.Is(err, context.DeadlineExceeded):")},
+	{"a process goes on after an unknown outcome", guard{pkg: "harness", test: "TestSimulatedRunsAreDeterministic", says: "was retired"},
+		in("harness/load.go", "s.process += int32(len(r.slots))", "")},
+	{"a connection is used again after a read without an answer", guard{pkg: "harness", test: "TestReadWithoutAnswerFails", says: "each read needs a new connection"},
+		in("harness/load.go", "s.broken || !IsDefinite(c.Err)", "s.broken || s.op.Outcome == history.Info")},
+	{"returns are stamped by the world's clock, calls by the run's", truthful.saying("the return is not stamped when it came"),
+		in("harness/load.go", "s.op.Return = c.At - r.start", "s.op.Return = c.At")},
+	{"a call is stamped with the return before it", truthful.saying("the call is not stamped when it was made"),
+		in("harness/load.go", "Call: now, Return: history.Never,", "Call: s.op.Return, Return: history.Never,")},
+	{"operations in flight at the end are not waited for", truthful.saying("a completion is missing, of a run that ended with <nil>"),
+		in("harness/run.go", "for r.inFlight > 0 && r.now() < end {", "for r.inFlight > 1 && r.now() < end {")},
+	{"what comes back with an interruption is dropped", truthful.saying("a completion is missing, of a run that ended with context canceled"),
+		in("harness/load.go", "\tr.noteStall(due)\n", "\tif err != nil {\n\t\treturn err\n\t}\n\tr.noteStall(due)\n")},
+	{"a fault's proof that says nothing counts", guard{pkg: "harness", test: "TestFaultThatDidNotBite"}.at("nothing said"),
+		in("harness/faults.go", `if err == nil && evidence == "" {`, "if false {")},
+}
+
+var inHistory = []bug{
+	{"a chunk's checksum is not compared", guard{pkg: history, test: "TestDecodeEveryDamage", says: "damage is not noticed"},
+		in(history+"/reader.go", "if chunkSum(head[:sum], c.payload.Bytes()) != binary.LittleEndian.Uint32(head[sum:]) {", "if sum < 0 {")},
+	{"a chunk may be missing from the middle of a file", guard{pkg: history, test: "TestDecodeMissingChunks", says: "is missing or there twice"},
+		in(history+"/reader.go", "c.numbered && n != c.number", "c.numbered && n < c.number")},
+	{"a file that ends between two chunks is whole", guard{pkg: history, test: "TestDecodeEveryCut", says: "bytes pass for the whole"},
+		in(history+"/reader.go", "if cut == nil && !d.ended {", "if false {")},
+	{"the hash leaves out what was read", guard{pkg: history, test: "TestHashSeesEverything", says: "the same hash after changes"},
+		in(history+"/hash.go", "int64(o.Arg2), int64(o.Out)}", "int64(o.Arg2), int64(o.Arg2)}")},
+	{"an unknown outcome is imported as a failure", guard{pkg: history + "/exchange", test: "TestWhatMayHaveHappenedIsUnknown", says: "it may have happened"},
+		in(history+"/exchange/builder.go", "return b.complete(e, history.Info, at)", "return b.complete(e, history.Fail, at)")},
+}

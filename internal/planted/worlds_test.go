@@ -1,0 +1,71 @@
+package planted
+
+const (
+	sim     = "harness/sim"
+	machine = "harness/program/internal/machine"
+)
+
+// felt is the test in which each fault has to prove itself on a store under load.
+var felt = guard{pkg: "nemesis", test: "TestFaultsAreFelt"}
+
+var badLinks = guard{pkg: sim, test: "TestBadLinks"}
+
+var inSimulator = []bug{
+	{"a cut drops probes, and the nodes' own messages pass", felt.saying(", which is cut"),
+		append(in(sim+"/net.go", "if l.cuts > 0 {", "if false {"), in(sim+"/world.go", "if l.cuts > 0 {", "if false {")...)},
+	{"a cut lets through what is on its way", felt.saying(", which is cut"),
+		in(sim+"/world.go", "if l.cuts > 0 {", "if false {")},
+	{"a cut heals before its lease is over", felt.saying("should be cut, but: "),
+		in(sim+"/net.go", "w.later(lease, ", "w.later(lease/30, ")},
+	{"a kill ends before its lease is over", felt.saying("in force: n0: its process still runs"),
+		in(sim+"/faults.go", "w.later(lease, m.startBoot)", "w.later(lease/30, m.startBoot)")},
+	{"a pause ends before its lease is over", felt.saying("in force: n1: is not paused"),
+		in(sim+"/faults.go", "w.later(lease, m.resume)", "w.later(lease/30, m.resume)")},
+	{"a clock is right before its lease is over", felt.saying("in force: n2: its clock is off by 0 s"),
+		in(sim+"/faults.go", "w.later(lease, func() { m.setClock", "w.later(lease/30, func() { m.setClock")},
+	{"a disk is healthy before its lease is over", felt.saying("in force: n1: its disk is healthy"),
+		in(sim+"/diskfault.go", "w.later(lease, ", "w.later(lease/30, ")},
+	{"a paused process works", felt.saying("went on working while paused"),
+		in(sim+"/world.go", "if m.paused {", "if false {")},
+	{"a clock is wrong for the probe only", felt.saying("as the node has read it: its clock is off by 0 s"),
+		in(sim+"/machine.go", "m.w.Now() + m.clockOffset()", "m.w.Now()")},
+	{"a disk is slow for the probe only", felt.saying("in force: n0: its own "),
+		in(sim+"/disk.go", "+int64(delay)", "")},
+	{"a spoiled record reads as before", felt.saying("every record reads as it was written"),
+		in(sim+"/diskfault.go", "^= bits", "^= bits & 0")},
+	{"a loss of power leaves the disk alone", felt.saying("none was both lied to and lost something"),
+		in(sim+"/power.go", "\tm.disk.losePower(loss)\n", "")},
+	{"a kill takes the power too", felt.saying("its machine has lost its power"),
+		in(sim+"/machine.go", "\tm.felt.Lost +=", "\tm.disk.losePower(\"\")\n\tm.felt.Lost +=")},
+	{"a loss of power undoes nothing", felt.saying("none was both lied to and lost something"),
+		in(sim+"/disk.go", "slices.Backward(lost)", "slices.Backward(lost[:0])")},
+	{"a loss of power keeps everything", felt.saying("none was both lied to and lost something"),
+		in(sim+"/disk.go", "f.keep = d.outageOf(", "f.keep, _ = len(f.mine), d.outageOf(")},
+	{"a bad link counts a loss, and delivers the message", badLinks.at("loss"),
+		in(sim+"/linkfault.go", "\"lost\", from, to, id, msg)\n\t\treturn\n", "\"lost\", from, to, id, msg)\n")},
+	{"a bad link counts a copy, and does not deliver it", badLinks.at("duplicate"),
+		in(sim+"/linkfault.go", "deliver(at+bad.Lateness(), func() { bad.Copies++ })", "bad.Copies++")},
+	{"a message that is held back holds up those behind it", badLinks.at("reorder"),
+		in(sim+"/linkfault.go", "inOrder && !heldBack", "inOrder || heldBack")},
+	{"a node that is killed while sending finishes its broadcast", guard{pkg: sim, test: "TestKillAtCutsABroadcastAnywhere", says: "{0x0:true}"},
+		in(sim+"/trap.go", "m.trap.moment == harness.WhileSending", "m.trap.moment == harness.WhileSyncing")},
+	{"a kill that waits for one moment takes any", guard{pkg: sim, test: "TestKillAtCutsABroadcastAnywhere", says: "{0x0:true, 0x1:true"},
+		in(sim+"/trap.go", "p != nil && p.moment == at && ", "p != nil && ")},
+	{"a kill that waits for a sync comes when the sync is over", guard{pkg: sim, test: "TestKillAtSaysWhetherItMetItsMoment", says: `does not contain "mark:ended-while-syncing"`},
+		append(in(sim+"/disk.go", "\td.m.passes(harness.WhileSyncing)\n", "\t_ = harness.WhileSyncing\n"),
+			in(sim+"/diskfault.go", "endSync(seq uint64) {\n", "endSync(seq uint64) {\n\td.m.passes(harness.WhileSyncing)\n")...)},
+}
+
+var inPrograms = []bug{
+	{"a sync that failed has written all the same", guard{pkg: machine, test: "TestFailedSync", says: `actual  : "new`},
+		in(machine+"/file.go", "done = func() { f.inode.syncFailed(written) }", "_ = written")},
+	{"a program's disk counts a lie, and syncs", guard{pkg: machine, test: "TestLyingDisk", says: "what a loss of power leaves of a synced write"},
+		in(machine+"/file.go", "IgnoredSyncs++\n\t\tdone = func() {}\n", "IgnoredSyncs++\n")},
+}
+
+var inNemesis = []bug{
+	{"a fault on the leader does not count towards the limit", guard{pkg: "nemesis", test: "TestLimitsOnFaultyNodes", says: "kill:leader@2s,partition,disk,survivable"},
+		in("nemesis/limit.go", "return leaders+len(faulty(known...))", "return len(faulty(known...))")},
+	{"a node with lasting damage counts as healthy once the fault is over", guard{pkg: "nemesis", test: "TestLimitOutlastsHealing", says: "another node is struck after the damage"},
+		in("nemesis/limit.go", " || p.at < q.at && lasts(p.fault) || q.at < p.at && lasts(q.fault)", "")},
+}
