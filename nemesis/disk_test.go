@@ -35,6 +35,7 @@ func TestDiskOptions(t *testing.T) {
 		"disk:slow:one:files=db":    `^slow n\d .* in db$`,
 		"disk:zero:all":             `^zero n0 n1 n2 every`,
 		"disk:lying:one:files=db":   `^lying n\d in db$`,
+		"disk:slow:all:15ms":        `^slow n0 n1 n2 \+15 ms$`,
 		"disk:truncate:100B":        `^truncate n\d by 100 bytes$`,
 		"disk:rollback:all:1s":      `^rollback n0 n1 n2 by 1 s$`,
 		"disk:slow:majority":        `^slow n\d n\d \+`,

@@ -20,14 +20,16 @@ type SlowDisk struct {
 	before []harness.Felt // when they became slow; nil: this world cannot see it
 }
 
+var syncDelay = Duration("DELAY", time.Millisecond, time.Minute)
+
 var slowDiskKind = Kind{
 	Name:    "slow",
 	Needs:   harness.CanDelayDisk,
 	On:      Disk,
-	Options: diskOptions,
+	Options: append([]Option{syncDelay.Option}, diskOptions...),
 	Draw: func(d Draw) harness.Fault {
 		if t := d.Targets(sizes...); t != nil {
-			return &SlowDisk{Targets: t, Delay: d.Between(20*time.Millisecond, time.Second), Files: d.files()}
+			return &SlowDisk{Targets: t, Delay: syncDelay.Or(d, d.Between(20*time.Millisecond, time.Second)), Files: d.files()}
 		}
 		return nil
 	},
