@@ -17,7 +17,7 @@ type CASRegisterOptions struct {
 	// whenever it changes, so a small Window is faster.
 	RegisterOptions
 	// CASFraction is the share of compare-and-sets, up to what reads and
-	// deletes leave; the rest are writes. 0 means three tenths, and a
+	// deletes leave; the rest are writes. 0 means three fifths of that, and a
 	// negative one means none.
 	CASFraction float64
 }
@@ -26,11 +26,12 @@ type CASRegisterOptions struct {
 // new value is unique in the run, as those of [Register] are. A compare-and-set
 // expects what clients have last seen of the key: read, written, or found when
 // another one failed. So it often succeeds, and fails where clients get into
-// each other's way. While nothing was seen of a key it is a write.
+// each other's way. While nothing was seen of a key it is a write. Where there are
+// deletes, it also expects a key to be absent that was last seen so.
 func CASRegister(o CASRegisterOptions) harness.Workload {
 	o.RegisterOptions.setDefaults()
 	if o.CASFraction == 0 {
-		o.CASFraction = 0.3
+		o.CASFraction = 0.6 * (1 - o.ReadFraction - o.DeleteFraction)
 	}
 	o.CASFraction = min(max(o.CASFraction, 0), 1-o.ReadFraction-o.DeleteFraction)
 	names := make([]string, o.Keys)
@@ -85,10 +86,10 @@ func (g *casRegister) Update(_ gen.Context, d gen.Completion) gen.Generator {
 	case d.Outcome == history.OK && d.F == history.CAS:
 		s.value = d.Arg2
 	case d.Outcome == history.OK && d.F == history.Delete:
-		s.known = false
+		s.value = history.Nil
 	case d.Outcome == history.OK, d.F == history.CAS && d.Outcome == history.Fail:
-		s.value, _ = d.Saw()
-		s.known = s.value != history.Nil
+		s.value, s.known = d.Saw()
+		s.known = s.known && (s.value != history.Nil || g.o.DeleteFraction > 0)
 	default:
 		return g
 	}

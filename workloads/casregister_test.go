@@ -88,6 +88,14 @@ func TestCASRegisterLearns(t *testing.T) {
 	require.Equal(t, history.Value(8), offered().Arg)
 	tell(history.Read, 0, 0, 4, history.OK)
 	require.Equal(t, history.Value(4), offered().Arg)
+
+	o.DeleteFraction = 1e-9
+	g = workloads.CASRegister(o).Generator
+	for _, absent := range []history.F{history.Delete, history.Read} {
+		tell(history.Write, 6, 0, history.Nil, history.OK)
+		tell(absent, 0, 0, history.Nil, history.OK)
+		require.Equal(t, []any{history.CAS, history.Nil}, []any{offered().F, offered().Arg}, "after a %v", absent)
+	}
 }
 
 func TestCASRegisterIsPure(t *testing.T) {

@@ -24,7 +24,7 @@ type Workload struct {
 	Claims, Also []checkers.Claim
 	// NeedsCAS says that it cannot do without compare-and-set.
 	NeedsCAS bool
-	// Tunable says that Make heeds the options DeleteFraction and Skew.
+	// Tunable says that Make heeds the options ReadFraction, DeleteFraction and Skew.
 	Tunable bool
 	// NeedsTxn says that it cannot do without transactions, see harness.Transactor.
 	NeedsTxn bool

@@ -32,6 +32,7 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	number(f, &s.Rate, "rate", 0, 1_000_000, "0: as fast as they go", "operations a second in all; 0: as fast as they go")
 	number(f, &s.Keys, "keys", 1, 1_000_000, "", "keys in use at a time")
 	number(f, &s.MaxOps, "max-ops", 0, 1_000_000_000, "0: no bound", "operations after which the clients stop; 0: no bound")
+	number(f, &s.Reads, "reads", 0, 0.95, "0: half", "share of the operations that read (default: half)")
 	number(f, &s.Deletes, "deletes", 0, 0.4, "", "share of the operations that delete their key, in place of writes")
 	number(f, &s.Skew, "skew", 0, 1, "", "share of the operations that go to one hot key; the rest is spread evenly")
 	number(f, &s.MoveEvery, "move-every", 0, 1_000_000, "0: clients stay", "operations after which a client goes on to the next node; 0: it stays")

@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -31,7 +32,7 @@ func (s *Spec) workload() (workloads.Layered, error) {
 		keys = min(keys, s.MaxOps/per)
 	}
 	made := w.Make(workloads.Options{
-		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate, DeleteFraction: s.Deletes, Skew: s.Skew},
+		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate, ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew},
 		Blind:           !d.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
 	})
 	if d.Native {
@@ -47,10 +48,15 @@ func (s *Spec) workload() (workloads.Layered, error) {
 // tunable refuses dials that the workload would ignore.
 func (s *Spec) tunable() error {
 	w, err := s.what()
-	if err == nil && !w.Tunable && (s.Deletes > 0 || s.Skew > 0) {
-		return fmt.Errorf("workload %s has neither deletes nor a hot key: leave out --deletes and --skew, or take workload register", w.Name)
+	switch {
+	case err != nil:
+		return err
+	case !w.Tunable && (s.Reads > 0 || s.Deletes > 0 || s.Skew > 0):
+		return fmt.Errorf("workload %s has its own mix of operations and keys: leave out --reads, --deletes and --skew, or take workload register", w.Name)
+	case s.Reads+s.Deletes >= 1:
+		return errors.New("--reads and --deletes leave no room for writes: take less of one")
 	}
-	return err
+	return nil
 }
 
 // Judging says what the checkers should ask for, beyond their defaults.

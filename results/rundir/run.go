@@ -68,8 +68,9 @@ type Plan struct {
 	Rate float64 `json:"rate"`
 	// MaxOps is after how many operations the clients stop; 0: no bound.
 	MaxOps int `json:"max_ops,omitempty"`
-	// Deletes is the share of the operations that delete, and Skew the share that goes to one
-	// hot key; see workloads.RegisterOptions.
+	// Reads is the share of the operations that read (0: half), Deletes the share that delete, and
+	// Skew the share that goes to one hot key; see workloads.RegisterOptions.
+	Reads   float64 `json:"reads,omitempty"`
 	Deletes float64 `json:"deletes,omitempty"`
 	Skew    float64 `json:"skew,omitempty"`
 	// MoveEvery is after how many operations a client goes on to the next node; 0: it stays.

@@ -92,7 +92,7 @@ func TestDimensionsThatWouldDoNothingAreRefused(t *testing.T) {
 		"--with collect --setting caspaxos":            "are kept",
 		"--with large-values --workload set":           "register",
 		"--with request-quorums --r 9":                 "R is 9",
-		"--deletes 0.1 --workload set":                 "neither deletes",
+		"--deletes 0.1 --workload set":                 "its own mix",
 		"--nemesis kill:syncing --setting abd-nofsync": "never syncs",
 		"--nemesis kill:sending --world program":       "only the world sim",
 	} {
