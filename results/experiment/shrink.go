@@ -117,7 +117,7 @@ func (s *Shrunk) Run(ctx context.Context, o Options) (*trial.Outcome, error) {
 
 // large is a run of which more is asked than its own seed can give, in operations: where
 // a violation is rare, a run with something changed mostly has none.
-const large = 100
+const large = 20
 
 type shrinker struct {
 	ctx      context.Context
@@ -350,6 +350,7 @@ func (k *shrinker) shorter() {
 // plainer turns the dials of the load back, and makes all delays the same.
 func (k *shrinker) plainer() {
 	reset(k, "", func(s *Spec) *string { return &s.With })
+	reset(k, 0, func(s *Spec) *float64 { return &s.Reads })
 	reset(k, 0, func(s *Spec) *float64 { return &s.Deletes })
 	reset(k, 0, func(s *Spec) *float64 { return &s.Skew })
 	reset(k, 0, func(s *Spec) *int { return &s.MoveEvery })
