@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"time"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/garbage"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -122,9 +122,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 			}
 			cfg.Building = say.doing
 			cfg.Progress = func(p matrix.Progress) { say.part(p.Work, p.String()) }
-			if cfg.Base.FitsMemory(100) == nil { // then garbage may wait, which saves a fifth of the time
-				defer debug.SetGCPercent(debug.SetGCPercent(400))
-			}
+			defer garbage.LetWait()()
 			if save = cmp.Or(save, cfg.Out); save != "" {
 				if err := canMake(save); err != nil { // not after all runs
 					return err
