@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -22,8 +23,9 @@ var dimensions = []dimension{
 	{"nodes", among("3", "3", "3", "4", "5", "5")},
 	{"n", among("0", "0", "3")},
 	{"clients", among("5", "8", "12", "24")},
-	{"keys", among("1", "1", "1", "2", "2", "4", "16", "300")},
+	{"keys", among("1", "1", "1", "2", "2", "4", "16", "100", "300")},
 	{"skew", among("0", "0", "0.8")},
+	{"reads", among("0", "0", "0.75", "0.9")},
 	{"deletes", deletes},
 	{"move-every", among("0", "0", "0", "1", "10")},
 	{"with", variations},
@@ -38,16 +40,16 @@ func deletes(s *experiment.Spec) []string {
 	if !s.Subject.Deletes {
 		return nil
 	}
-	return texts(0, 0, 0.2)
+	return texts(0, 0, 0, 0.05, 0.2)
 }
 
-// variations are the subject's, alone and in pairs, and as often none.
+// variations are the subject's, alone, in pairs and all but one, or none.
 func variations(s *experiment.Spec) (lists []string) {
 	names := s.Subject.VariationNames()
 	for i, name := range names {
-		lists = append(lists, "", name)
+		lists = append(lists, "", name, strings.Join(slices.Concat(names[:i], names[i+1:]), ","))
 		for _, other := range names[:i] {
-			lists = append(lists, "", other+","+name)
+			lists = append(lists, other+","+name)
 		}
 	}
 	return lists
@@ -75,6 +77,7 @@ type swarm struct {
 	free   []choice
 	grows  bool // nodes are added where a run needs them
 	faults pool
+	foci   []focus // those that the pool has faults for
 	// doubted are claims that were named, or that people make, though nothing promises them under
 	// the usual faults. They count in every run; others only where they are promised.
 	doubted []checkers.Claim
@@ -97,6 +100,7 @@ func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swar
 	if w.faults, err = w.newPool(ctx, calm); err != nil {
 		return nil, err
 	}
+	w.foci = slices.DeleteFunc(slices.Clone(foci), func(f focus) bool { return f.leading(&w.faults, base.During) == nil })
 	if base.R != 0 || base.W != 0 { // they would mean something else among more replicas
 		pinned = append(slices.Clone(pinned), "nodes", "n")
 	}
@@ -157,10 +161,29 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, parent *observation) (s experi
 	return s, fmt.Errorf("no run can be drawn: %w", err)
 }
 
+// focus draws that of a run; nil is none. Half of the runs have none, and more where few fit, so
+// that none takes over.
+func (w *swarm) focus(rng *rand.Rand) *focus {
+	if rng.IntN(2) == 0 {
+		return nil
+	}
+	if i := rng.IntN(max(len(w.foci), 4)); i < len(w.foci) {
+		return &w.foci[i]
+	}
+	return nil
+}
+
 func (w *swarm) draw(rng *rand.Rand, seed uint64) (experiment.Spec, error) {
 	s := w.base
-	s.Seed, s.Nemesis = seed, w.faults.draw(rng)
-	err := vary(rng, &s, w.free...)
+	s.Seed = seed
+	f := w.focus(rng)
+	if f == nil {
+		s.Nemesis = w.faults.draw(rng)
+		err := vary(rng, &s, w.free...)
+		return s, err
+	}
+	err := vary(rng, &s, f.narrow(w.free)...)
+	s.Nemesis = f.draw(rng, &w.faults, s.During)
 	return s, err
 }
 
