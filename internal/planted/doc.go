@@ -11,7 +11,7 @@
 //
 //	go test ./internal/planted                           every edit still fits
 //	go test ./internal/planted -v -timeout 0 -bugs       plant them all, and print the table
-//	… -bugs -run TestPlanted/caspaxos                    some of them
+//	… -bugs -run TestPlanted/store/caspaxos              some of them
 //	… -bugs -tenth 3                                     every tenth
 //
 // A bug that is not found is a gap in the load, the faults or a checker. Mend that, not the bug.

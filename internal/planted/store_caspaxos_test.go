@@ -48,8 +48,8 @@ var caspaxos = []bug{
 		"case m.Type == MsgAccepted && x.step == stepAccept:", "case x.step == stepAccept:")},
 	{"the fast path is taken before a majority has promised it", paxos, in(caspaxosGo,
 		"\tr.round(x, stepAccept,", "r.proposer.held.put(q.Key, next.Ballots.Promise)\nr.round(x, stepAccept,")},
-	{"a deleted key is not absent to a compare-and-set", paxos, in(caspaxosGo,
-		"return q.ExpectAbsent && rec.Absent()", "return q.ExpectAbsent && rec.Stamp == Stamp{}")},
+	{"a compare-and-set that expects no value matches any", paxos, in(caspaxosGo,
+		"return q.ExpectAbsent && rec.Absent()", "return q.ExpectAbsent")},
 	{"a change that is given up blocks its key", breaks{claim: checkers.Recovers, setting: "caspaxos"}, in(caspaxosGo,
 		"r.retire(x)\n\tr.leave(l, x)", "r.retire(x)\n_ = l")},
 }

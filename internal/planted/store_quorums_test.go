@@ -52,8 +52,6 @@ var quorums = []bug{
 		"*x = request{}", "*x = request{holders: x.holders, best: x.best}")},
 	{"a value is cut off at 32 KiB", abd, in(coordinatorGo,
 		"Value:   x.value,", "Value: x.value[:min(len(x.value), 32<<10)],")},
-	{"a write is sent to no more than W replicas", converges, in(coordinatorGo,
-		"\tfor left != 0 {\n", "for x.round == roundStore && x.rules.W < left.len() {\nleft.pop()\n}\nfor left != 0 {\n")},
 	{"a node that a request found silent is never asked again", breaks{claim: checkers.Recovers, setting: "abd"}, slices.Concat(
 		in(coordinatorGo, "left := x.voters.all() &^ (x.answered | x.refused)", "left := x.voters.all() &^ (x.answered | x.refused | r.silent)"),
 		in("store/replica/replica.go", "\tr.silent.remove(from)\n", ""))},

@@ -14,6 +14,9 @@ var inStore = []area{
 	{"engine", engine},
 }
 
+// missed are the bugs that a hunt does not find with its seeds: open gaps of the search.
+var missed = []string{}
+
 // What most of them break.
 var (
 	abd       = breaks{claim: checkers.Linearizable, setting: "abd"}

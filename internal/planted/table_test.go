@@ -12,9 +12,9 @@ import (
 	"github.com/assay-chaos/assay/internal/words"
 )
 
-// row is a bug that was planted.
+// row is a bug with its place in the catalogue, and what came of planting it.
 type row struct {
-	area string
+	part, area string
 	bug
 	found *finding // nil: it was not, or not as it has to be
 }
