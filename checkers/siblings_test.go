@@ -84,6 +84,19 @@ func TestLostSiblings(t *testing.T) {
 	}
 }
 
+// Without a read, only the replicas tell that a key can have several values.
+func TestSiblingsThatNobodyRead(t *testing.T) {
+	s := newSeveral()
+	s.write(1, 1)
+	s.write(2, 2)
+	judge := func(values ...history.Value) Result {
+		return NoLostWritesWith(DurabilityOptions{})(Input{History: &s.h, Replicas: [][]harness.Replica{holding(values...)}}, Budget{})
+	}
+	require.Equal(t, Held, judge(1, 2).Verdict)
+	require.Equal(t, Broken, judge(2).Verdict)
+	require.Equal(t, 1, judge(2).Violations)
+}
+
 func TestFreshSiblings(t *testing.T) {
 	for _, c := range []struct {
 		name    string

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/operation"
 )
@@ -65,11 +66,22 @@ func FailedWriter(h *history.History, v View, value history.Value) string {
 
 // SeveralValues reports whether the keys of a history can have several values at a
 // time, so that they are no registers and no model of [Models] can draw them.
-func SeveralValues(h *history.History) bool {
+func SeveralValues(h *history.History) bool { return several(h, false) }
+
+// SeveralValuesIn is [SeveralValues] that also looks at the replicas: a history without a
+// read does not tell by itself.
+func SeveralValuesIn(h *history.History, replicas [][]harness.Replica) bool {
+	return several(h, slices.ContainsFunc(replicas, func(row []harness.Replica) bool {
+		return slices.ContainsFunc(row, func(r harness.Replica) bool { return len(r.Values) > 0 })
+	}))
+}
+
+// several is told whether a list of values was read elsewhere than in the history.
+func several(h *history.History, reads bool) bool {
 	if h == nil {
 		return false
 	}
-	reads, writes := false, false
+	writes := false
 	for i := range h.Ops {
 		switch h.Ops[i].F {
 		case history.ReadAll:

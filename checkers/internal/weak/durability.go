@@ -2,6 +2,7 @@ package weak
 
 import (
 	"fmt"
+	"slices"
 	"sort"
 
 	"github.com/assay-chaos/assay/checkers/internal/view"
@@ -54,7 +55,7 @@ type DurabilityOptions struct {
 // Keys that can have several values are judged otherwise, see siblings.go.
 func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
-		if view.SeveralValues(in.History) {
+		if view.SeveralValuesIn(in.History, slices.Concat(in.Replicas, in.FinalReads)) {
 			return siblingsKept(in)
 		}
 		res := verdict.Result{Claim: verdict.NoLostWrites, Key: -1}
