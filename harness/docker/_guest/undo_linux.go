@@ -67,7 +67,7 @@ func undoIntercept(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Er
 		c.pointers[1], c.pointers[3], fd = unsafe.Pointer(a2), unsafe.Pointer(a4), a3
 	case SYS_SENDFILE:
 		c.pointers[2] = unsafe.Pointer(a3)
-	case SYS_TRUNCATE:
+	case SYS_TRUNCATE, SYS_CHROOT:
 		c.pointers[0] = unsafe.Pointer(a1)
 	case SYS_FTRUNCATE, SYS_FALLOCATE:
 	case SYS_IOCTL:
@@ -113,6 +113,10 @@ func undoSync(trap, a1, a2, a3, a4 uintptr) (r1, r2 uintptr, err Errno) {
 //
 //go:noinline
 func undoChange(c undoCall, fd int) (r1, r2 uintptr, err Errno) {
+	if c.trap == SYS_CHROOT { // the logs are out of reach from then on, and syncs could not be noted
+		undoGiveUp()
+		return c.run()
+	}
 	if c.trap == SYS_TRUNCATE {
 		undoKeepAll()
 		return c.run()
