@@ -43,16 +43,22 @@ func (b breaks) catch(t *testing.T, overlay string) finding {
 	t.Logf("%.1f CPU s, under %s: %s", r.cpu.Seconds(), cmp.Or(first.Test.Nemesis, "no fault"), &first)
 
 	// Guidance takes other ways without the bug, so the run that failed is repeated too.
-	clean, _ := b.hunter(t, "").hunt(t, known, "--seeds", strconv.Itoa(total.Runs))
-	require.Len(t, clean.Known, 1, "the run that failed was not repeated")
-	require.Empty(t, clean.Total().Failures, "it fails without the bug too")
-	require.Equal(t, total.Runs, clean.Total().Runs)
+	b.requireClean(t, known, total.Runs)
 
 	found := finding{cpu: r.cpu, seeds: total.Runs}
 	if *shrink > 0 {
 		found.small = buggy.shrink(t, known)
 	}
 	return found
+}
+
+// requireClean has a hunt without the bug run the one case in known, and so many seeds.
+func (b breaks) requireClean(t *testing.T, known string, seeds int) {
+	t.Helper()
+	clean, _ := b.hunter(t, "").hunt(t, known, "--seeds", strconv.Itoa(seeds))
+	require.Len(t, clean.Known, 1, "the run that failed was not repeated")
+	require.Empty(t, clean.Total().Failures, "it fails without the bug too")
+	require.Equal(t, seeds, clean.Total().Runs)
 }
 
 // hunter is the command assay, with a bug or without.
@@ -97,5 +103,11 @@ func (h hunter) shrink(t *testing.T, known string) *story {
 	i := slices.IndexFunc(small.Verdicts.Results, func(r checkers.Result) bool { return r.Claim == h.claim })
 	verdict := small.Verdicts.Results[i]
 	require.Equal(t, checkers.Broken, verdict.Verdict)
+
+	// Shrinking goes wherever the claim is broken, also to a false alarm.
+	cases := t.TempDir()
+	_, err = hunt.WriteCase(cases, small.Test)
+	require.NoError(t, err)
+	h.requireClean(t, cases, 1)
 	return &story{told: len(verdict.Minimal), ops: len(small.History.Ops), faults: len(small.History.Faults)}
 }
