@@ -180,7 +180,7 @@ func (l *plan) members(p *planned) []int {
 	}
 	for i := range l.out { // in the order of time, as far as they are changes
 		q := &l.out[i]
-		if q.at+q.length+l.margin <= p.at {
+		if l.through(q, p) {
 			there = slices.DeleteFunc(there, func(n int) bool { return slices.Contains(q.change().Remove, n) })
 		}
 		if q.at < p.at+p.length {
@@ -190,12 +190,18 @@ func (l *plan) members(p *planned) []int {
 	return there
 }
 
+// through reports whether the change of an episode is over when another begins. One change waits for
+// the other, however close they are.
+func (l *plan) through(change, p *planned) bool {
+	return change.at+change.length+l.margin <= p.at || change.at < p.at && p.kind.Needs == harness.CanReconfigure
+}
+
 // size is how large the cluster is when an episode begins; a change that is under
 // way does not count.
 func (l *plan) size(p *planned) int {
 	n := l.nodes
 	for i := range l.out {
-		if q := &l.out[i]; q.at+q.length+l.margin <= p.at {
+		if q := &l.out[i]; l.through(q, p) {
 			n += len(q.change().Add) - len(q.change().Remove)
 		}
 	}
