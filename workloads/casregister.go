@@ -17,9 +17,12 @@ type CASRegisterOptions struct {
 	// whenever it changes, so a small Window is faster.
 	RegisterOptions
 	// CASFraction is the share of compare-and-sets, up to what reads and
-	// deletes leave; the rest are writes. 0 means three fifths of that, and a
+	// deletes leave; the rest are writes. 0 means three fifths of that (nine tenths with Speculate), and a
 	// negative one means none.
 	CASFraction float64
+	// Speculate counts a value as seen as soon as its change begins. So changes build on others that
+	// are under way, have timed out or were refused.
+	Speculate bool
 }
 
 // CASRegister reads, writes, and compares and sets independent registers. Every
@@ -31,7 +34,11 @@ type CASRegisterOptions struct {
 func CASRegister(o CASRegisterOptions) harness.Workload {
 	o.RegisterOptions.setDefaults()
 	if o.CASFraction == 0 {
-		o.CASFraction = 0.6 * (1 - o.ReadFraction - o.DeleteFraction)
+		share := 0.6
+		if o.Speculate { // a write would settle what they have left open
+			share = 0.9
+		}
+		o.CASFraction = share * (1 - o.ReadFraction - o.DeleteFraction)
 	}
 	o.CASFraction = min(max(o.CASFraction, 0), 1-o.ReadFraction-o.DeleteFraction)
 	names := make([]string, o.Keys)
@@ -41,14 +48,15 @@ func CASRegister(o CASRegisterOptions) harness.Workload {
 	return harness.Workload{
 		Name:      "cas-register",
 		Keys:      names,
-		Generator: gen.Rate(o.Rate, &casRegister{register: register{o: &o.RegisterOptions}, cas: o.CASFraction}),
+		Generator: gen.Rate(o.Rate, &casRegister{register: register{o: &o.RegisterOptions}, cas: o.CASFraction, speculate: o.Speculate}),
 	}
 }
 
 type casRegister struct {
 	register
-	cas  float64
-	seen []sighting // of the keys in use, at the key modulo Window; never changed
+	cas       float64
+	speculate bool
+	seen      []sighting // of the keys in use, at the key modulo Window; never changed
 }
 
 // sighting is the value that was last seen of a key.
@@ -69,6 +77,9 @@ func (g *casRegister) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 	if op.F == history.Write {
 		// Of the operations that would be writes a part is made into others.
 		writes := 1 - g.o.ReadFraction - g.o.DeleteFraction
+		if g.speculate {
+			next.see(sighting{op.Key, true, op.Arg})
+		}
 		r := c.Rand(1)
 		if s := g.sighted(op.Key); s.known && r.Float64()*writes < g.cas {
 			op.F, op.Arg, op.Arg2 = history.CAS, s.value, op.Arg
@@ -97,11 +108,16 @@ func (g *casRegister) Update(_ gen.Context, d gen.Completion) gen.Generator {
 		return g
 	}
 	next := *g
-	if next.seen = slices.Clone(g.seen); next.seen == nil {
-		next.seen = make([]sighting, g.o.Window)
-	}
-	next.seen[g.place(d.Key)] = s
+	next.see(s)
 	return &next
+}
+
+// see notes a sighting, in a copy of what was seen before.
+func (g *casRegister) see(s sighting) {
+	if g.seen = slices.Clone(g.seen); g.seen == nil {
+		g.seen = make([]sighting, g.o.Window)
+	}
+	g.seen[g.place(s.key)] = s
 }
 
 // sighted gives what was seen of a key.

@@ -24,6 +24,8 @@ type RegisterOptions struct {
 	// Skew is the share of the operations that go to the first key in use, as with the
 	// hotspot distribution of YCSB. The rest is spread evenly over all of them.
 	Skew float64
+	// Reread is when all operations read one key.
+	Reread Reread
 	// Window is how many neighbouring keys are in use at a time. It moves
 	// on by one key every OpsPerKey operations, and from the last key to
 	// the first, so that a key gets OpsPerKey operations on average in one
@@ -86,6 +88,8 @@ func (g *register) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 	next.invoked++
 	op := gen.Op{Worker: c.Idle.Nth(r.IntN(n)), Time: c.Time, Key: g.key(&r)}
 	switch x := r.Float64(); {
+	case g.o.Reread.covers(c.Time):
+		op.F, op.Key = history.Read, int32(g.o.Reread.Key%g.o.Keys)
 	case x < g.o.ReadFraction:
 		op.F = history.Read
 	case x < g.o.ReadFraction+g.o.DeleteFraction:

@@ -24,7 +24,8 @@ type Workload struct {
 	Claims, Also []checkers.Claim
 	// NeedsCAS says that it cannot do without compare-and-set.
 	NeedsCAS bool
-	// Tunable says that Make heeds the options ReadFraction, DeleteFraction and Skew.
+	// Tunable says that Make heeds the options ReadFraction, DeleteFraction, Skew and Reread, and with
+	// NeedsCAS also Speculate.
 	Tunable bool
 	// NeedsTxn says that it cannot do without transactions, see harness.Transactor.
 	NeedsTxn bool
@@ -46,6 +47,8 @@ type Workload struct {
 type Options struct {
 	// RegisterOptions say how many keys there are, and how often they are used.
 	RegisterOptions
+	// Speculate: see [CASRegisterOptions].
+	Speculate bool
 	// Blind says that the store cannot compare and set.
 	Blind bool
 	// OpTimeout is how long a client waits for one operation.
@@ -169,7 +172,7 @@ var builtin = []Workload{
 	{Name: "cas-register", Doc: "the same with compare-and-set", Tunable: true, NeedsCAS: true,
 		Kinds: []history.F{history.Read, history.Write, history.CAS}, Judge: model(checkers.ModelCASRegister),
 		Make: func(o Options) Layered {
-			return Layered{Workload: CASRegister(CASRegisterOptions{RegisterOptions: o.RegisterOptions})}
+			return Layered{Workload: CASRegister(CASRegisterOptions{RegisterOptions: o.RegisterOptions, Speculate: o.Speculate})}
 		}},
 	{Name: "set", Doc: "elements join sets, which are read whole",
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelSet),

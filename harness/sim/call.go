@@ -134,6 +134,7 @@ func (w *World) serve(m *machine, id uint64, req any) {
 		w.trace(Event{Kind: EventRequest, Node: m.id, Peer: -1, ID: k.number, Msg: req})
 	}
 	w.reach.arrived(m, req)
+	w.watch.asked(m, slot, req)
 	m.work++
 	w.acting = m
 	m.node.Request(id, req)
@@ -159,6 +160,7 @@ func (w *World) reply(m *machine, id uint64, resp any) {
 	if w.cfg.Trace != nil {
 		w.trace(Event{Kind: EventReply, Node: m.id, Peer: -1, ID: k.number, Msg: resp})
 	}
+	w.watch.answered(m, uint32(slot), resp)
 	w.answer(m, id, resp, answered)
 }
 

@@ -26,7 +26,7 @@ type Config struct {
 	// MaxAwait is how much virtual time one Await may take before it is
 	// given up as stuck; by default an hour.
 	MaxAwait time.Duration
-	// Reach has the world note what [World.Reached] returns.
+	// Reach has the world note what [World.Reached] and [World.Exposures] return.
 	Reach bool
 	// Trace, when not nil, is told of everything that happens, in order. It
 	// must not call the world.
@@ -99,7 +99,7 @@ func (c Config) withDefaults() (Config, error) {
 		return c, fmt.Errorf("sim: Config.Spares is %d: with %d nodes it must be from 0 to %d", c.Spares, c.Nodes, most-c.Nodes)
 	}
 	c.Net.Latency = c.Net.Latency.orDefault(DefaultLatency)
-	c.Net.Client = c.Net.Client.orDefault(Latency{Min: 50 * time.Microsecond, Median: 200 * time.Microsecond, P99: time.Millisecond})
+	c.Net.Client = c.Net.Client.orDefault(DefaultClient)
 	c.Disk.Sync = c.Disk.Sync.orDefault(DefaultSync)
 	c.Boot = c.Boot.orDefault(Latency{Median: 50 * time.Millisecond})
 	if c.Disk.WriteBack == 0 {

@@ -29,6 +29,12 @@ func (l Latency) orDefault(d Latency) Latency {
 	return l
 }
 
+// Faster returns the distribution with every delay divided by a factor.
+func (l Latency) Faster(factor int) Latency {
+	by := time.Duration(factor)
+	return Latency{l.Min / by, l.Median / by, l.P99 / by, l.Max / by}
+}
+
 func (l Latency) validate(field string) error {
 	switch {
 	case l.Min < 0 || l.Median < 0 || l.P99 < 0 || l.Max < 0:
@@ -66,6 +72,9 @@ func (l Latency) quantile(z float64) int64 {
 
 // DefaultLatency is how long messages between nodes take unless a world is told otherwise.
 var DefaultLatency = Latency{Min: 50 * time.Microsecond, Median: 500 * time.Microsecond, P99: 5 * time.Millisecond}
+
+// DefaultClient is the same between clients and nodes.
+var DefaultClient = Latency{Min: 50 * time.Microsecond, Median: 200 * time.Microsecond, P99: time.Millisecond}
 
 // DefaultSync is how long disks take to make something durable unless a world is told
 // otherwise: mostly half a millisecond, and now and then many times longer.

@@ -21,6 +21,7 @@ type Classifier interface {
 //	order:A>B>C          three kinds of messages or requests about one key reached one node in
 //	                     a row; "boot" stands for a start of its process
 //	order:A>B>C+syncing  the same, while its disk had a sync under way
+//	copies:…             the name of one of [World.Exposures]
 //
 // Orders name neither nodes nor keys, so their number is bounded however long runs are. Mallory
 // abstracts timelines in a similar way (Meng et al., "Greybox Fuzzing of Distributed Systems", 2023).
@@ -36,8 +37,11 @@ func (w *World) Reached() []string {
 	for o := range r.orders {
 		all = append(all, "order:"+r.kinds[o[0]]+">"+r.kinds[o[1]]+">"+r.kinds[o[2]]+diskStates[o[3]])
 	}
+	for _, x := range w.Exposures() {
+		all = append(all, x.Name)
+	}
 	slices.Sort(all)
-	return all
+	return slices.Compact(all)
 }
 
 // An order is three indices of reach.kinds, and one of diskStates.

@@ -33,6 +33,7 @@ type World struct {
 	stats       Stats
 	crashes     []harness.Crash
 	reach       *reach // nil unless Config.Reach
+	watch       *watch // the same, and unless the system is a Replicator
 
 	calls     []call
 	observed  bool // nothing may happen, see Observe
@@ -71,7 +72,7 @@ func New(cfg Config) (*World, error) {
 		moments:     moment.New(seed),
 	}
 	if cfg.Reach {
-		w.reach = newReach(cfg.System)
+		w.reach, w.watch = newReach(cfg.System), newWatch(cfg.System)
 	}
 	w.loop.Init(virtual.Config{Name: "sim", Seed: seed, MaxAwait: cfg.MaxAwait, World: events{w}})
 	for from := range places {

@@ -22,13 +22,15 @@ import (
 
 const huntHelp = `Search a simulated world for a run that breaks a claim.
 
-Each seed draws its own faults, cluster and load. Runs that showed something
-rare are mutated. The first failure is shrunk, kept and told; the last line
-replays it, and later hunts run it first. A hunt that finds nothing says how
-much it may have missed.
+Each seed draws its own faults, cluster and load. A run in which an answer
+rested on too few replicas is repeated with faults that take those away, and
+runs that showed something rare are mutated. The first failure is shrunk, kept
+and told; the last line replays it, and later hunts run it first. A hunt that
+finds nothing says how much it may have missed.
 
 The flags of run that you give (see run --help) hold for every run. Nodes,
-clients, keys, rate, duration and the shape of the load are drawn otherwise.
+clients, keys, rate, duration, delays and the mix of operations are drawn
+otherwise.
 
 The result is the same whatever --jobs is, and after merge whatever the number
 of shards.

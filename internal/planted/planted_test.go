@@ -4,7 +4,6 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 	"time"
 
@@ -13,10 +12,9 @@ import (
 
 var (
 	plant = flag.Bool("bugs", false, "plant the bugs; without it they are only seen to fit")
-	retry = flag.Bool("missed", false, "also plant those that hunts are known to miss")
 	tenth = flag.Int("tenth", -1, "plant only every tenth bug, from this `number` modulo 10 on")
 	// A count, so that no verdict depends on the machine. They take about a minute of one processor.
-	seeds  = flag.Int("seeds", 1400, "how many `runs` a hunt has to find a bug")
+	seeds  = flag.Int("seeds", 1200, "how many `runs` a hunt has to find a bug")
 	shrink = flag.Duration("shrink", 0, "shrink what a hunt finds for so long")
 	write  = flag.String("write", "", "put the table into this Markdown `file`, from the module's root")
 )
@@ -65,9 +63,6 @@ func TestPlanted(t *testing.T) {
 			if !*plant || *tenth >= 0 && number%10 != *tenth%10 {
 				return
 			}
-			if slices.Contains(missed, r.name) && !*retry {
-				t.Skip("hunts are known to miss it: try with -missed")
-			}
 			rows = append(rows, r)
 			t.Parallel()
 			found := r.by.catch(t, overlay)
@@ -97,7 +92,6 @@ func TestNames(t *testing.T) {
 		require.NotContains(t, names, r.name)
 		names = append(names, r.name)
 	}
-	require.Subset(t, names, missed)
 }
 
 func report(t *testing.T, rows []*row) {

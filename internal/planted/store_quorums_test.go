@@ -87,7 +87,7 @@ var durability = []bug{
 }
 
 // abdWithRot names the faults, since the swarm damages no disk by itself.
-var abdWithRot = breaks{checkers.Linearizable, "abd", "--nemesis disk:bitflip,partition,kill,pause,link"}
+var abdWithRot = breaks{checkers.Linearizable, "abd", "--nemesis disk:bitflip,partition,kill,power,pause,link"}
 
 // engine has bugs around the protocol core, which only the real program of a node has.
 var engine = []bug{

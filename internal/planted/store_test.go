@@ -14,17 +14,6 @@ var inStore = []area{
 	{"engine", engine},
 }
 
-// missed are the bugs that a hunt does not find with its seeds: open gaps of the search.
-var missed = []string{
-	"a read whose write-back has failed answers all the same",
-	"a refusal counts as an acknowledgement",
-	"a mismatch is told while the own change is still about",
-	"during a change only the old replicas count",
-	"a change ends without waiting for records to be moved",
-	"a node starts in the first view",
-	"anti-entropy overwrites what was written while it fetched",
-}
-
 // What most of them break.
 var (
 	abd       = breaks{claim: checkers.Linearizable, setting: "abd"}

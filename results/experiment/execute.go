@@ -166,15 +166,15 @@ func (s *Spec) start(ctx context.Context, system harness.System, faults []harnes
 func (s *Spec) simulated(system harness.System, spares int) sim.Config {
 	c := sim.Config{System: system.(sim.System), Nodes: s.Nodes, Spares: spares, Seed: s.Seed}
 	c.Net.Backlog = s.Backlog
-	if s.TailDelay > 0 {
-		c.Net.Latency = sim.DefaultLatency
-		c.Net.Latency.P99 = s.TailDelay
+	delays := func(usual sim.Latency) sim.Latency {
+		if s.PlainDelays {
+			usual = sim.Latency{Median: usual.Median}
+		}
+		return usual.Faster(max(1, s.Faster))
 	}
-	if s.PlainDelays {
-		// The medians of what is otherwise drawn.
-		c.Net.Latency = sim.Latency{Median: 500 * time.Microsecond}
-		c.Net.Client = sim.Latency{Median: 200 * time.Microsecond}
-		c.Disk.Sync = sim.Latency{Median: 500 * time.Microsecond}
+	c.Net.Latency, c.Net.Client, c.Disk.Sync = delays(sim.DefaultLatency), delays(sim.DefaultClient), delays(sim.DefaultSync)
+	if s.TailDelay > 0 {
+		c.Net.Latency.P99 = s.TailDelay
 	}
 	return c
 }

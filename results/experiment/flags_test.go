@@ -20,6 +20,7 @@ func TestEveryFlagCounts(t *testing.T) {
 		"clients": "3", "rate": "100", "keys": "3", "max-ops": "50", "plain-delays": "true", "op-timeout": "50ms", "settle": "0s",
 		"reads": "0.8", "deletes": "0.01", "skew": "0.5", "move-every": "2", "with": "request-quorums", "freeze": "true",
 		"stop-on-violation": "true", "claims": "converges", "tail-delay": "50ms", "backlog": "16",
+		"faster": "5", "reread": "1@100ms-1s", "speculate": "true",
 	}
 	usual := func() experiment.Spec {
 		s := spec("majority-lww", "clock", 3)
@@ -51,6 +52,10 @@ func TestEveryFlagCounts(t *testing.T) {
 		s, before := usual(), before
 		if f.Name == "settle" {
 			s = apart
+			before, _ = run(s)
+		}
+		if f.Name == "speculate" {
+			s.Setting = "caspaxos"
 			before, _ = run(s)
 		}
 		if f.Name == "backlog" {

@@ -353,8 +353,11 @@ func (k *shrinker) plainer() {
 	reset(k, 0, func(s *Spec) *float64 { return &s.Reads })
 	reset(k, 0, func(s *Spec) *float64 { return &s.Deletes })
 	reset(k, 0, func(s *Spec) *float64 { return &s.Skew })
+	reset(k, "", func(s *Spec) *string { return &s.Reread })
+	reset(k, false, func(s *Spec) *bool { return &s.Speculate })
 	reset(k, 0, func(s *Spec) *int { return &s.MoveEvery })
 	reset(k, 0, func(s *Spec) *int { return &s.Backlog })
+	reset(k, 0, func(s *Spec) *int { return &s.Faster })
 	reset(k, 0, func(s *Spec) *time.Duration { return &s.TailDelay })
 	reset(k, true, func(s *Spec) *bool { return &s.PlainDelays })
 }

@@ -294,8 +294,8 @@ func (s *Spec) Validate() error {
 		return fmt.Errorf("%d replicas of a key on %d nodes: none of them can leave; take %d nodes, or fewer replicas", n, s.Nodes, s.Nodes+1)
 	case s.PlainDelays && s.World != Sim:
 		return fmt.Errorf("plain delays in the world %s: only those of %s can be chosen", s.World, Sim)
-	case (s.TailDelay > 0 || s.Backlog > 0) && s.World != Sim:
-		return fmt.Errorf("--tail-delay and --backlog are for the world %s: leave them out in the world %s", Sim, s.World)
+	case (s.TailDelay > 0 || s.Faster > 0 || s.Backlog > 0) && s.World != Sim:
+		return fmt.Errorf("--tail-delay, --faster and --backlog are for the world %s: leave them out in the world %s", Sim, s.World)
 	case s.TailDelay > 0 && s.PlainDelays:
 		return errors.New("plain delays are all the same: leave out --tail-delay or --plain-delays")
 	case s.TailDelay > 0 && s.TailDelay < sim.DefaultLatency.Median:

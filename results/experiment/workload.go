@@ -23,6 +23,10 @@ func (s *Spec) workload() (workloads.Layered, error) {
 	if err != nil {
 		return workloads.Layered{}, err
 	}
+	reread, err := workloads.ParseReread(s.Reread)
+	if err != nil {
+		return workloads.Layered{}, err
+	}
 	per := cmp.Or(w.OpsPerKey, 100)
 	keys := 1000
 	if s.Rate > 0 {
@@ -32,8 +36,8 @@ func (s *Spec) workload() (workloads.Layered, error) {
 		keys = min(keys, s.MaxOps/per)
 	}
 	made := w.Make(workloads.Options{
-		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate, ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew},
-		Blind:           !d.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
+		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate, ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread},
+		Speculate:       s.Speculate, Blind: !d.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
 	})
 	if d.Native {
 		made = workloads.Layered{Workload: made.Workload}
@@ -48,11 +52,20 @@ func (s *Spec) workload() (workloads.Layered, error) {
 // tunable refuses dials that the workload would ignore.
 func (s *Spec) tunable() error {
 	w, err := s.what()
+	reread, wrong := workloads.ParseReread(s.Reread)
 	switch {
 	case err != nil:
 		return err
+	case wrong != nil:
+		return fmt.Errorf("--reread: %w", wrong)
+	case reread.From >= s.Duration():
+		return fmt.Errorf("--reread begins at %v, when the run is over: take an earlier time, or a longer --duration", reread.From)
+	case !w.Tunable && s.Reread != "":
+		return fmt.Errorf("workload %s has its own mix of operations and keys: leave out --reread, or take workload register", w.Name)
 	case !w.Tunable && (s.Reads > 0 || s.Deletes > 0 || s.Skew > 0):
 		return fmt.Errorf("workload %s has its own mix of operations and keys: leave out --reads, --deletes and --skew, or take workload register", w.Name)
+	case s.Speculate && !(w.Tunable && w.NeedsCAS):
+		return fmt.Errorf("workload %s cannot choose what its compare-and-sets expect: leave out --speculate, or take workload cas-register", w.Name)
 	case s.Reads+s.Deletes >= 1:
 		return errors.New("--reads and --deletes leave no room for writes: take less of one")
 	}

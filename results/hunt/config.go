@@ -99,10 +99,10 @@ func (c *Config) numbers(yield func(int) bool) {
 }
 
 // drawn reports whether a run is independent of all others: the first ones of a block, and then
-// every third.
+// two in three.
 func (s *Search) drawn(number int) bool {
 	i := number % s.Block
-	return s.Unguided || i < MostJobs+MostJobs/2 || i%3 == 0
+	return s.Unguided || i < MostJobs || i%3 != 0
 }
 
 // The streams of a run's random numbers.

@@ -1,23 +1,31 @@
 package hunt
 
 import (
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results/subject"
 )
 
-// A focus is faults and a load that together bring one sort of bug to light. A swarm that draws
+// A recipe is faults and a load that together bring one sort of bug to light. A swarm that draws
 // each for itself meets such a combination once in some hundred runs. They were found by asking why
 // planted bugs (internal/planted) had stayed hidden.
-type focus struct {
+type recipe struct {
 	// faults has a row for each entry of the list, of which one is drawn; "" is none.
 	faults [][]string
-	// load narrows dimensions to some of their values; nil leaves one as the base has it.
+	// load has the values of some dimensions.
 	load map[string][]string
+	// needs are those of the dimensions without which it makes no sense.
+	needs []string
 }
+
+// asInBase are the dimensions that stay as the base has them unless a recipe has values for them: its
+// faults are made for that length and that pace.
+var asInBase = []string{"duration", "rate", "faster", "freeze"}
 
 // throughout stands for the times of an episode that lasts as long as the fault phase.
 const throughout = "@throughout"
@@ -28,75 +36,137 @@ const (
 	slowSyncs = "disk:slow:all:15ms" + throughout
 	// lossyLinks let replicas differ at any moment.
 	lossyLinks = "link:loss:all:60%" + throughout
+	// heavyLoss lets many requests time out half-way.
+	heavyLoss = "link:loss:all:70%" + throughout
+	// someLoss still lets exchanges of several messages through.
+	someLoss = "link:loss:all:30%" + throughout
+	// lameNode misses most, and is still taken for alive.
+	lameNode = "link:loss:one:90%" + throughout
+	// echoes arrive when what they were about is long over.
+	echoes = "link:duplicate:all:50%:20ms:jitter=150ms" + throughout
 )
 
-// coldKeys are read again long after they were written. Where few keys are in use, the next write
-// soon covers one that was lost.
-var coldKeys = map[string][]string{"keys": {"100"}, "skew": {"0"}, "reads": {"0.75", "0.9"}, "rate": nil}
+// cold returns a load in which keys are read again long after they were written. Where few keys are
+// in use, the next write soon covers one that was lost.
+func cold(load map[string][]string) map[string][]string {
+	all := map[string][]string{"keys": {"100"}, "skew": {"0"}, "reads": {"0.75", "0.9"}}
+	maps.Copy(all, load)
+	return all
+}
 
-var foci = []focus{
+var unrepaired = []string{subject.NoAntiEntropy}
+
+// duels are changes that build on others which never take effect. Even so few runs show anything, so
+// it is drawn twice as often as others.
+var duels = recipe{
+	faults: [][]string{{someLoss}},
+	load: map[string][]string{"nodes": {"7"}, "n": {"3"}, "keys": {"8"}, "clients": {"48"}, "skew": {"0"}, "reads": {"0.1"}, "deletes": {"0"},
+		"speculate": {"true"}, "tail-delay": {"0"}},
+	needs: []string{"speculate", "keys"},
+}
+
+var recipes = []recipe{
 	{ // What is told before it is durable.
-		[][]string{{"power:all:5ms@500ms", "power:unsynced:all:5ms@500ms", "power:unsynced:majority:5ms@500ms"}, {slowSyncs}, {"", "", lossyLinks}},
-		map[string][]string{"keys": {"1", "4", "16"}, "clients": {"12", "24"}, "rate": nil},
-	},
-	{ // Records that stay behind when the members change.
-		[][]string{{"replace", "replace", "leave", "join"}, {"partition:one@500ms", "partition@500ms", lossyLinks}},
-		coldKeys,
+		faults: [][]string{{"power:all:5ms@500ms", "power:unsynced:all:5ms@500ms", "power:unsynced:majority:5ms@500ms"}, {slowSyncs}, {"", "", lossyLinks}},
+		load:   map[string][]string{"keys": {"1", "4", "16"}, "clients": {"12", "24"}},
 	},
 	{ // Quorums that are none.
-		[][]string{{"partition:halves@500ms", "partition:bridge@500ms", "partition:one@500ms"}, {slowSyncs}},
-		map[string][]string{"nodes": {"3", "5", "5"}, "n": {"0"}, "keys": {"1", "4", "16"}},
+		faults: [][]string{{"partition:halves@500ms", "partition:halves@500ms", "partition:bridge@500ms", "partition:one@500ms"}, {"", slowSyncs}},
+		load:   map[string][]string{"nodes": {"3", "5", "5"}, "n": {"0"}, "keys": {"1", "4", "16"}, "tail-delay": {"0", "50ms", "50ms"}},
 	},
 	{ // Answers that come twice, late or never.
-		[][]string{{lossyLinks, "link:duplicate:all:50%:20ms:jitter=150ms" + throughout}, {"", slowSyncs, "kill:loop:majority@500ms"}},
-		map[string][]string{"reads": {"0.75", "0.9"}, "rate": nil},
+		faults: [][]string{{heavyLoss, heavyLoss, echoes}, {"", "", slowSyncs}},
+		load:   map[string][]string{"nodes": {"3", "3", "5"}, "keys": {"2", "4"}, "clients": {"24"}, "reads": {"0.75"}},
 	},
+	{ // What stays stuck after requests were given up. The clients must not get on to another key.
+		faults: [][]string{{heavyLoss}},
+		load:   map[string][]string{"nodes": {"3"}, "keys": {"1"}, "clients": {"5"}, "reads": {"0.1"}, "tail-delay": {"0"}},
+	},
+	{ // Answers that outlive the process that asked.
+		faults: [][]string{{"kill:loop:one@500ms"}, {"link:delay:all:1ms:jitter=60ms" + throughout}},
+		load:   map[string][]string{"keys": {"4", "16"}, "clients": {"24"}},
+	},
+	{ // Records that stay behind when the members change.
+		faults: [][]string{{"replace@500ms", "replace:live@500ms", "leave", "join"}, {"partition:one@500ms", "kill:one" + throughout}},
+		load:   cold(map[string][]string{"nodes": {"3"}, "n": {"3"}, "clients": {"24"}, "reads": {"0.75"}, "deletes": {"0", "0.2", "0.2"}, "with": unrepaired, "tail-delay": {"0", "50ms"}}),
+	},
+	{ // Requests that outlast a change of the members. Most wait, so it takes a crowd.
+		faults: [][]string{{"replace:live@500ms"}, {lossyLinks, heavyLoss}},
+		load:   cold(map[string][]string{"nodes": {"3"}, "n": {"3"}, "clients": {"100"}, "reads": {"0", "0.75"}, "with": unrepaired}),
+		needs:  []string{"keys", "reads"},
+	},
+	{ // Nodes that come back after a change of the members.
+		faults: [][]string{{"join"}, {"kill:minority@500ms"}, {slowSyncs}},
+		load:   cold(map[string][]string{"nodes": {"4"}, "n": {"3"}, "clients": {"24"}, "keys": {"16"}, "with": unrepaired}),
+	},
+	{ // Deleted values that come back.
+		faults: [][]string{{lameNode, echoes}},
+		load:   cold(map[string][]string{"nodes": {"3"}, "reads": {"0.75"}, "deletes": {"0.2"}, "with": {subject.Collect + "," + subject.NoAntiEntropy, subject.Collect}}),
+		needs:  []string{"deletes", "with"},
+	},
+	{ // Repairs that race with requests.
+		faults: [][]string{{someLoss}},
+		load:   map[string][]string{"nodes": {"3"}, "keys": {"16"}, "skew": {"0"}, "clients": {"24"}, "reads": {"0"}, "deletes": {"0"}, "with": {subject.EagerAntiEntropy}, "tail-delay": {"50ms"}},
+		needs:  []string{"with"},
+	},
+	duels, duels,
 	{ // Damage to the only copies that a quorum has.
-		[][]string{{"disk:bitflip"}, {"partition:one@500ms"}},
-		coldKeys,
+		faults: [][]string{{"disk:bitflip"}, {"partition:one@500ms"}},
+		load:   cold(nil),
+	},
+	{ // Writes to records that are being mended.
+		faults: [][]string{{"disk:bitflip"}, {lossyLinks}},
+		load:   cold(map[string][]string{"nodes": {"3"}, "clients": {"24"}, "keys": {"16"}, "reads": {"0"}}),
 	},
 }
 
-// narrow returns the dimensions as the focus varies them. Its values count only as far as the
-// subject takes them.
-func (f *focus) narrow(free []choice) (narrow []choice) {
-	for _, c := range free {
-		wanted, has := f.load[c.flag]
-		if has && wanted == nil {
+// A focus is a recipe, as far as the subject, the world and the user allow it.
+type focus struct {
+	faults [][]nemesis.Spec // the zero Spec is none
+	load   []choice
+}
+
+// focusOn returns the focus of a recipe; false if it lacks its first row of faults, or what it needs.
+func (w *swarm) focusOn(r *recipe) (f focus, ok bool) {
+	for i, row := range r.faults {
+		var entries []nemesis.Spec
+		for _, text := range row {
+			if entry, ok := w.faults.offers(text, w.base.During); ok || i > 0 {
+				entries = append(entries, entry)
+			}
+		}
+		f.faults = append(f.faults, entries)
+	}
+	lacks := len(r.needs)
+	for _, c := range w.free {
+		wanted, has := r.load[c.flag]
+		if !has && slices.Contains(asInBase, c.flag) {
 			continue
 		}
-		if own := slices.DeleteFunc(slices.Clone(wanted), func(v string) bool { return !slices.Contains(c.values, v) }); len(own) > 0 {
+		if own := w.possible(c.flag, wanted); len(own) > 0 {
 			c.values = own
+			if slices.Contains(r.needs, c.flag) {
+				lacks--
+			}
 		}
-		narrow = append(narrow, c)
+		f.load = append(f.load, c)
 	}
-	return narrow
+	return f, f.faults[0] != nil && lacks == 0
 }
 
-// draw returns a nemesis list for a fault phase of that length, with faults of the pool only. The
-// focus has to fit the pool.
-func (f *focus) draw(rng *rand.Rand, p *pool, phase time.Duration) string {
-	list := []nemesis.Spec{pick(rng, f.leading(p, phase))}
-	for _, row := range f.faults[1:] {
-		if entry, ok := p.offers(pick(rng, row), phase); ok {
+// draw returns a nemesis list.
+func (f *focus) draw(rng *rand.Rand) string {
+	var list []nemesis.Spec
+	for _, row := range f.faults {
+		if entry := pick(rng, row); entry != (nemesis.Spec{}) {
 			list = append(list, entry)
 		}
 	}
 	return nemesis.List(list)
 }
 
-// leading returns the entries of the first row that the pool has. Without any the focus does not fit.
-func (f *focus) leading(p *pool, phase time.Duration) (entries []nemesis.Spec) {
-	for _, text := range f.faults[0] {
-		if entry, ok := p.offers(text, phase); ok {
-			entries = append(entries, entry)
-		}
-	}
-	return entries
-}
-
-// offers returns an entry of a focus if the pool has its fault. What the user has named is taken as
-// it was named.
+// offers returns an entry of a recipe if the pool has its fault. What the user has named with more
+// than its kind is taken as it was named.
 func (p *pool) offers(text string, phase time.Duration) (entry nemesis.Spec, ok bool) {
 	list, _ := nemesis.Parse(strings.Replace(text, throughout, "@0s-"+phase.String(), 1)) // a test has parsed them
 	if len(list) == 0 {
@@ -104,8 +174,9 @@ func (p *pool) offers(text string, phase time.Duration) (entry nemesis.Spec, ok 
 	}
 	for _, f := range slices.Concat(p.groups...) {
 		switch {
-		case p.named && f.Told().Overlaps(list[0].Told()):
+		case p.named && f != nemesis.Spec{Kind: f.Kind} && f.Told().Overlaps(list[0].Told()):
 			return f, true
+		case p.named && f != nemesis.Spec{Kind: f.Kind}:
 		case f.Overlaps(list[0]):
 			return list[0], true
 		}

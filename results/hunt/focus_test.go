@@ -9,13 +9,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )
 
-func swarmOf(t *testing.T, faults string, pinned ...string) *swarm {
+func swarmOf(t *testing.T, setting, faults string, pinned ...string) *swarm {
 	base := Usual(sut.Subject(), experiment.Sim).Base
-	base.Setting, base.Nemesis = "abd", faults
+	base.Setting, base.Nemesis = setting, faults
 	w, err := newSwarm(t.Context(), base, pinned)
 	require.NoError(t, err)
 	return w
@@ -23,8 +25,8 @@ func swarmOf(t *testing.T, faults string, pinned ...string) *swarm {
 
 // drawnFrom returns some runs of a swarm.
 func drawnFrom(t *testing.T, w *swarm) (runs []experiment.Spec) {
-	for seed := range uint64(400) {
-		s, err := w.next(rand.New(rand.NewPCG(seed, 0)), seed, nil)
+	for seed := range uint64(600) {
+		s, err := w.next(rand.New(rand.NewPCG(seed, 0)), seed, lead{})
 		require.NoError(t, err)
 		runs = append(runs, s)
 	}
@@ -32,35 +34,49 @@ func drawnFrom(t *testing.T, w *swarm) (runs []experiment.Spec) {
 }
 
 // An entry or a value that the swarm cannot use is left out without a word.
-func TestEveryPartOfAFocusIsDrawn(t *testing.T) {
-	w := swarmOf(t, "")
-	runs := drawnFrom(t, w)
-	require.Len(t, w.foci, len(foci)-1, "all but the one that damages disks")
-	for _, f := range w.foci {
-		for _, text := range slices.Concat(f.faults...) {
-			entry, ok := w.faults.offers(text, w.base.During)
-			require.Equal(t, text != "", ok, text)
-			has := func(s experiment.Spec) bool { return slices.Contains(strings.Split(s.Nemesis, ","), entry.String()) }
-			require.True(t, !ok || slices.ContainsFunc(runs, has), "no run has %s", text)
-		}
+func TestEveryPartOfARecipeIsDrawn(t *testing.T) {
+	var runs []experiment.Spec
+	swarms := []*swarm{swarmOf(t, "abd", ""), swarmOf(t, "caspaxos", ""), swarmOf(t, "abd", "disk:bitflip,partition,link")}
+	for _, w := range swarms {
+		runs = append(runs, drawnFrom(t, w)...)
 	}
-	for _, f := range foci {
-		for flag, values := range f.load {
-			i := slices.IndexFunc(w.free, func(c choice) bool { return c.flag == flag })
-			require.GreaterOrEqual(t, i, 0, flag)
-			require.Subset(t, w.free[i].values, append([]string{}, values...), flag)
+	for _, r := range recipes {
+		for _, text := range slices.Concat(r.faults...) {
+			list, err := nemesis.Parse(strings.Replace(text, throughout, "@0s-"+runs[0].During.String(), 1))
+			require.NoError(t, err)
+			has := func(s experiment.Spec) bool {
+				all, _ := nemesis.Parse(s.Nemesis)
+				return slices.ContainsFunc(all, func(f nemesis.Spec) bool {
+					return f.Variant == list[0].Variant && f.Options == list[0].Options && f.Kind == list[0].Kind
+				})
+			}
+			require.True(t, text == "" || slices.ContainsFunc(runs, has), "no run has %s", text)
+		}
+		for flag, values := range r.load {
+			require.True(t, slices.ContainsFunc(dimensions, func(d dimension) bool { return d.flag == flag }), flag)
+			require.True(t, slices.ContainsFunc(swarms, func(w *swarm) bool { return slices.Equal(values, w.possible(flag, values)) }), "%s %v", flag, values)
 		}
 	}
 }
 
 func TestFocusKeepsToWhatWasAskedFor(t *testing.T) {
 	const asked = "disk:bitflip,partition:bridge,power@1s"
-	w := swarmOf(t, asked, "keys")
+	w := swarmOf(t, "abd", asked, "keys")
 	_, ok := w.faults.offers(slowSyncs, time.Second)
 	require.False(t, ok)
-	require.Len(t, w.foci, 3)
+	require.Len(t, w.foci, 4)
 	for _, s := range drawnFrom(t, w) {
 		require.Subset(t, strings.Split(asked, ","), strings.Split(s.Nemesis, ","))
 		require.Equal(t, w.base.Keys, s.Keys)
 	}
+}
+
+func TestNoPromiseAboutTimeCountsOnASlowNetwork(t *testing.T) {
+	w := swarmOf(t, "abd", "")
+	s := w.calm
+	require.True(t, w.counts(&s, checkers.Recovers))
+	s.TailDelay = 50 * time.Millisecond
+	require.False(t, w.counts(&s, checkers.Recovers))
+	require.True(t, w.counts(&s, checkers.Linearizable))
+	require.True(t, w.counts(&s, checkers.NoCrash))
 }

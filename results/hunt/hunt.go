@@ -4,8 +4,8 @@
 // The rules of a hunt:
 //
 //   - Runs have numbers. Run i takes its chances from the seed of the hunt plus i.
-//   - A run is drawn from the swarm (swarm.go), or is a mutant of an earlier one that showed a rare
-//     behaviour (guide.go). Its number says which. Only drawn runs count for bounds (verdict.go).
+//   - A run is drawn from the swarm (swarm.go), or is made from an earlier one that was exposed or showed a
+//     rare behaviour (guide.go). Its number says which. Only drawn runs count for bounds (verdict.go).
 //   - Runs come in blocks, which know nothing of each other. Shard s of n has the blocks s, s+n, …
 //   - Run i is guided by the runs of its block up to i-[MostJobs], and runs are counted in order.
 //   - Known failures come first (keep.go). The report ends with the first failure, unless the
@@ -57,7 +57,7 @@ type hunter struct {
 type task struct {
 	number int
 	corpus *corpus           // of its block
-	parent *observation      // nil: it is drawn
+	lead   lead              // the zero one: it is drawn
 	done   chan *observation // nil is received if the hunt ended first
 }
 
@@ -85,7 +85,7 @@ func (h *hunter) search(ctx context.Context) {
 		}
 		t := task{number: number, corpus: c, done: make(chan *observation, 1)}
 		if !h.drawn(number) {
-			t.parent = c.choose(h.chances(number, ofParents))
+			t.lead = c.choose(h.chances(number, ofParents))
 		}
 		pending = append(pending, t)
 		tasks <- t
@@ -117,7 +117,7 @@ func (h *hunter) dispatch(ctx context.Context, tasks <-chan task) {
 }
 
 func (h *hunter) try(ctx context.Context, t task) *observation {
-	s, err := h.swarm.next(h.chances(t.number, ofRuns), h.Base.Seed+uint64(t.number), t.parent)
+	s, err := h.swarm.next(h.chances(t.number, ofRuns), h.Base.Seed+uint64(t.number), t.lead)
 	if err != nil {
 		return &observation{failure: failed(s, err)}
 	}
@@ -130,7 +130,7 @@ func (h *hunter) count(ctx context.Context, t task) bool {
 	if o == nil || ctx.Err() != nil && (o.failure == nil || o.failure.Claim == "") {
 		return false
 	}
-	t.corpus.add(o)
+	t.corpus.add(o, t.lead)
 	h.report.add(t.number, o)
 	if h.Progress != nil {
 		h.Progress(h.report)

@@ -67,7 +67,7 @@ func TestShardsAndJobsChangeNoByte(t *testing.T) {
 	whole, shards := run(t, c), inShards(t, c, 2)
 	require.Equal(t, "held", whole.Word(), whole.Text(80))
 	require.Equal(t, bytesOf(t, whole), bytesOf(t, merged(t, shards...)))
-	require.Equal(t, 130-2*8, whole.Thoroughness().Drawn, "guided runs do not count")
+	require.Equal(t, 130-2*9, whole.Thoroughness().Drawn, "guided runs do not count")
 	answers := whole.Total().Claims[checkers.Linearizable]
 	require.Less(t, answers.Drawn, answers.Held)
 
@@ -180,32 +180,12 @@ func TestRunThatFailsIsNoVerdict(t *testing.T) {
 
 func TestRareBehavioursAreMutated(t *testing.T) {
 	c, rare := newCorpus(), &observation{behaviours: []string{"mark:common", "mark:rare"}}
-	c.add(rare)
+	c.add(rare, lead{})
 	for range 50 {
-		c.add(&observation{behaviours: []string{"mark:common"}})
+		c.add(&observation{behaviours: []string{"mark:common"}}, lead{})
 	}
-	c.add(&observation{behaviours: []string{"mark:idle"}, idle: "nobody was served"})
+	c.add(&observation{behaviours: []string{"mark:idle"}, idle: "nobody was served"}, lead{})
 	for i := range 10 {
-		require.Same(t, rare, c.choose(new(Config).chances(i, ofParents)))
-	}
-}
-
-// BenchmarkRunsToFailure reports the median over hunts, one an iteration. One that finds nothing
-// counts with all its runs.
-func BenchmarkRunsToFailure(b *testing.B) {
-	for _, setting := range []string{"majority-query-tag", "abd-nofsync"} {
-		for _, way := range []string{"guided", "unguided"} {
-			b.Run(setting+"/"+way, func(b *testing.B) {
-				c := Usual(sut.Subject(), experiment.Sim)
-				c.Base.Setting, c.Unguided = setting, way == "unguided"
-				var runs []int
-				for b.Loop() {
-					runs = append(runs, run(b, c).Total().Runs)
-					c.Base.Seed += uint64(c.Seeds)
-				}
-				slices.Sort(runs)
-				b.ReportMetric(float64(runs[len(runs)/2]), "runs")
-			})
-		}
+		require.Same(t, rare, c.choose(new(Config).chances(i, ofParents)).parent)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -22,7 +23,14 @@ type observation struct {
 	idle       string   // why it tested too little; "" if it did not
 	answers    []checkers.Result
 	behaviours []string
+	exposures  []exposure
 	failure    *Failure
+}
+
+// exposure is one whose time counts from the beginning of the fault phase.
+type exposure struct {
+	harness.Exposure
+	key int // its number in the workload; -1: the store's keys are not the workload's
 }
 
 // observe makes a run.
@@ -38,6 +46,10 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		return o
 	}
 	o.ops, o.behaviours = len(out.Run.History.Ops), Behaviours(out)
+	for _, x := range out.Exposures {
+		x.At -= out.Run.Start + int64(s.Before)
+		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
+	}
 	faults, _ := nemesis.Parse(s.Nemesis) // it has been run
 	for _, f := range faults {
 		if !slices.Contains(o.faults, f.Kind) {

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/results/experiment"
 )
 
 // pool is the faults that the swarm chooses among.
@@ -23,17 +22,17 @@ var onlyNamed = []string{
 	"resource", "power:names", "power:torn", "link:rate",
 }
 
-// newPool takes the faults of the base, or all that can be done to calm, which is the base without any.
-func (w *swarm) newPool(ctx context.Context, calm experiment.Spec) (p pool, err error) {
+// newPool takes the faults of the base, or all that can be done to it.
+func (w *swarm) newPool(ctx context.Context) (p pool, err error) {
 	if all := w.base; all.Nemesis != "" {
 		if nemesis.IsAll(all.Nemesis) {
 			all.Nemesis = all.Felt(all.Nemesis)
 		}
 		list, err := nemesis.Parse(all.Nemesis)
-		all.Claims = calm.Claimed() // there may be none under all of them at once
+		all.Claims = w.calm.Claimed() // there may be none under all of them at once
 		return pool{slices.Collect(slices.Chunk(list, 1)), true}, cmp.Or(err, w.fit(&all))
 	}
-	abilities, err := calm.Abilities(ctx)
+	abilities, err := w.calm.Abilities(ctx)
 	for _, a := range abilities {
 		if f := a.Fault; a.Refusal == nil && !slices.Contains(onlyNamed, f.Kind) && !slices.Contains(onlyNamed, f.String()) {
 			p.add(f)
@@ -110,4 +109,10 @@ func (p *pool) allows(faults string) bool {
 	return !p.named || !slices.ContainsFunc(list, func(f nemesis.Spec) bool {
 		return !slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0].Overlaps(f) })
 	})
+}
+
+// aims reports whether a fault may be aimed at any nodes at any time. One that the user has named with
+// a size, a time or a limit may not.
+func (p *pool) aims(f nemesis.Spec) bool {
+	return slices.ContainsFunc(slices.Concat(p.groups...), func(g nemesis.Spec) bool { return g == f || !p.named && g.Told() == f })
 }

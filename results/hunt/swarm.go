@@ -25,11 +25,15 @@ var dimensions = []dimension{
 	{"clients", among("5", "8", "12", "24")},
 	{"keys", among("1", "1", "1", "2", "2", "4", "16", "100", "300")},
 	{"skew", among("0", "0", "0.8")},
-	{"reads", among("0", "0", "0.75", "0.9")},
+	{"reads", among("0", "0", "0", "0.1", "0.75", "0.9")},
 	{"deletes", deletes},
+	{"speculate", among("false", "false", "true")},
 	{"move-every", among("0", "0", "0", "1", "10")},
 	{"with", variations},
 	{"freeze", among("false", "false", "false", "true")},
+	{"tail-delay", among("0", "0", "0", "0", "50ms")},
+	{"faster", among("0", "0", "0", "0", "5")},
+	{"backlog", among("0", "0", "16")},
 	{"rate", func(s *experiment.Spec) []string { return texts(s.Rate/5, s.Rate/5, s.Rate/2, s.Rate) }},
 	{"duration", func(s *experiment.Spec) []string {
 		return texts(s.Duration(), s.Duration(), s.Duration(), 2*s.Duration())
@@ -56,7 +60,7 @@ func variations(s *experiment.Spec) (lists []string) {
 }
 
 func among(values ...string) func(*experiment.Spec) []string {
-	return func(*experiment.Spec) []string { return slices.Clone(values) }
+	return func(*experiment.Spec) []string { return values }
 }
 
 func texts[T any](values ...T) (all []string) {
@@ -73,11 +77,13 @@ func pick[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }
 //
 // Source: Groce, Zhang, Eide, Chen, Regehr, Swarm testing, ISSTA 2012.
 type swarm struct {
-	base   experiment.Spec
-	free   []choice
-	grows  bool // nodes are added where a run needs them
-	faults pool
-	foci   []focus // those that the pool has faults for
+	base    experiment.Spec
+	calm    experiment.Spec // the base without faults
+	free    []choice
+	grows   bool // nodes are added where a run needs them
+	rereads bool // a strike may have the clients read its key
+	faults  pool
+	foci    []focus
 	// doubted are claims that were named, or that people make, though nothing promises them under
 	// the usual faults. They count in every run; others only where they are promised.
 	doubted []checkers.Claim
@@ -91,38 +97,51 @@ type choice struct {
 
 func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swarm, error) {
 	w := &swarm{base: base, grows: !slices.Contains(pinned, "nodes")}
-	calm := base
-	calm.Nemesis = ""
-	err := w.fit(&calm)
+	w.calm = base
+	w.calm.Nemesis = ""
+	err := w.fit(&w.calm)
 	if err != nil {
 		return nil, err
 	}
-	if w.faults, err = w.newPool(ctx, calm); err != nil {
+	if w.faults, err = w.newPool(ctx); err != nil {
 		return nil, err
 	}
-	w.foci = slices.DeleteFunc(slices.Clone(foci), func(f focus) bool { return f.leading(&w.faults, base.During) == nil })
 	if base.R != 0 || base.W != 0 { // they would mean something else among more replicas
 		pinned = append(slices.Clone(pinned), "nodes", "n")
 	}
 	for _, d := range dimensions {
-		values := slices.DeleteFunc(d.values(&base), func(v string) bool {
-			s := calm
-			return flagsOf(&s).Set(d.flag, v) != nil || w.fit(&s) != nil
-		})
-		if len(values) > 0 && !slices.Contains(pinned, d.flag) {
+		if values := w.possible(d.flag, d.values(&base)); len(values) > 0 && !slices.Contains(pinned, d.flag) {
 			w.free = append(w.free, choice{d.flag, values})
 		}
 	}
-	if usual := calm; !base.Promised {
+	w.rereads = base.Reread == "" && len(w.possible("reread", []string{"0@0s-1ms"})) > 0
+	for i := range recipes {
+		if f, ok := w.focusOn(&recipes[i]); ok {
+			w.foci = append(w.foci, f)
+		}
+	}
+	if usual := w.calm; !base.Promised {
 		usual.Nemesis = usual.Felt(cmp.Or(base.Nemesis, "all"))
 		w.doubted = slices.DeleteFunc(slices.Clone(usual.Claimed()), func(c checkers.Claim) bool { return w.counts(&usual, c) })
 	}
-	_, err = w.next(rand.New(rand.NewPCG(0, 0)), 0, nil)
+	_, err = w.next(rand.New(rand.NewPCG(0, 0)), 0, lead{})
 	return w, err
 }
 
-// counts reports whether it is a failure if a run breaks the claim.
+// possible returns those values of a flag that the subject and the world take.
+func (w *swarm) possible(flag string, values []string) []string {
+	return slices.DeleteFunc(slices.Clone(values), func(v string) bool {
+		s := w.calm
+		return flagsOf(&s).Set(flag, v) != nil || w.fit(&s) != nil
+	})
+}
+
+// counts reports whether it is a failure if a run breaks the claim. Where the swarm has made the
+// network slow for all of a run, nobody has promised to serve or to agree in time.
 func (w *swarm) counts(s *experiment.Spec, c checkers.Claim) bool {
+	if d, _ := checkers.Define(c); s.TailDelay > w.base.TailDelay && d.Models == nil && d.Always == "" {
+		return false
+	}
 	x, err := s.Expect(c)
 	return err == nil && x.Holds || slices.Contains(w.doubted, c)
 }
@@ -142,13 +161,16 @@ func (w *swarm) fit(s *experiment.Spec) (err error) {
 // attempts is how often a run is drawn before it is taken for impossible.
 const attempts = 200
 
-// next returns a run that can be made: a mutant of the parent, or without one a fresh draw.
-func (w *swarm) next(rng *rand.Rand, seed uint64, parent *observation) (s experiment.Spec, err error) {
-	for range attempts {
-		if parent == nil {
+// next returns a run that can be made: one that follows the lead, or without one a fresh draw.
+func (w *swarm) next(rng *rand.Rand, seed uint64, l lead) (s experiment.Spec, err error) {
+	for attempt := range attempts {
+		switch {
+		case l.parent == nil:
 			s, err = w.draw(rng, seed)
-		} else {
-			s, err = w.mutate(rng, seed, parent)
+		case l.exposure != nil && attempt == 0:
+			s, err = w.strike(l)
+		default:
+			s, err = w.mutate(rng, seed, l.parent)
 		}
 		if err = cmp.Or(err, w.fit(&s)); err != nil {
 			continue
@@ -161,13 +183,13 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, parent *observation) (s experi
 	return s, fmt.Errorf("no run can be drawn: %w", err)
 }
 
-// focus draws that of a run; nil is none. Half of the runs have none, and more where few fit, so
+// focus draws that of a run; nil is none. A third of the runs have none, and more where few fit, so
 // that none takes over.
 func (w *swarm) focus(rng *rand.Rand) *focus {
-	if rng.IntN(2) == 0 {
+	if rng.IntN(3) == 0 {
 		return nil
 	}
-	if i := rng.IntN(max(len(w.foci), 4)); i < len(w.foci) {
+	if i := rng.IntN(max(len(w.foci), 5)); i < len(w.foci) {
 		return &w.foci[i]
 	}
 	return nil
@@ -182,8 +204,8 @@ func (w *swarm) draw(rng *rand.Rand, seed uint64) (experiment.Spec, error) {
 		err := vary(rng, &s, w.free...)
 		return s, err
 	}
-	err := vary(rng, &s, f.narrow(w.free)...)
-	s.Nemesis = f.draw(rng, &w.faults, s.During)
+	s.Nemesis = f.draw(rng)
+	err := vary(rng, &s, f.load...)
 	return s, err
 }
 

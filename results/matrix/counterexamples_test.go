@@ -115,7 +115,7 @@ func (c referenceCell) hunt(t *testing.T) (found bool) {
 	case setting == "read-repair-only" && claim == checkers.Converges && c.Column == "pause":
 		cfg.Base.Backlog = 16
 	}
-	cfg.Seeds, cfg.Pinned = *find, []string{"nodes", "n", "with", "freeze"}
+	cfg.Seeds, cfg.Pinned = *find, []string{"nodes", "n", "with", "freeze", "tail-delay", "faster", "backlog"}
 
 	var report *hunt.Report
 	spent := cputime.Spent(func() { report, err = hunt.Run(t.Context(), cfg) })

@@ -73,6 +73,10 @@ type Plan struct {
 	Reads   float64 `json:"reads,omitempty"`
 	Deletes float64 `json:"deletes,omitempty"`
 	Skew    float64 `json:"skew,omitempty"`
+	// Reread is when clients read only one key, as workloads.ParseReread reads it; "": never.
+	Reread string `json:"reread,omitempty"`
+	// Speculate has compare-and-sets expect values that nobody was told yet; see workloads.CASRegisterOptions.
+	Speculate bool `json:"speculate,omitempty"`
 	// MoveEvery is after how many operations a client goes on to the next node; 0: it stays.
 	MoveEvery int `json:"move_every,omitempty"`
 	// With is a list of the subject's variations, as on the command line.
@@ -86,6 +90,8 @@ type Plan struct {
 	// TailDelay is the delay that one in a hundred messages between the simulator's nodes exceeds;
 	// 0: the usual one.
 	TailDelay time.Duration `json:"tail_delay_ns,omitempty"`
+	// Faster is by what factor the simulator's messages and syncs take less time than usual; 0: by none.
+	Faster int `json:"faster,omitempty"`
 	// Backlog is how many messages wait for a paused node of the simulator; 0: all.
 	Backlog int `json:"backlog,omitempty"`
 	// Seed is a string in JSON, where numbers end at 2^53.

@@ -14,6 +14,13 @@ type Variation struct {
 	Doc  string // one line of help
 }
 
+// Hunts know these variations by name, and draw them together with the faults that they go well with.
+const (
+	Collect          = "collect"            // tombstones are collected soon
+	NoAntiEntropy    = "no-anti-entropy"    // nothing repairs replicas in the background
+	EagerAntiEntropy = "eager-anti-entropy" // something does all the time
+)
+
 // VariationNames are the names of the variations, in their order.
 func (s *Subject) VariationNames() (names []string) {
 	for _, v := range s.Variations {

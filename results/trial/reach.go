@@ -29,3 +29,11 @@ func reached(w harness.World, h *history.History) (all []string) {
 	slices.Sort(all)
 	return all
 }
+
+// exposures returns [Outcome.Exposures].
+func exposures(w harness.World) []harness.Exposure {
+	if noting, ok := w.(interface{ Exposures() []harness.Exposure }); ok {
+		return noting.Exposures()
+	}
+	return nil
+}

@@ -75,6 +75,8 @@ type Outcome struct {
 	// has "mark:…" and "order:…" from a world that notes them (see sim.World.Reached), and
 	// "near:KIND<MARGIN" for each of [checkers.NearMisses].
 	Reached []string
+	// Exposures are those that the world has noted, see sim.World.Exposures; nil unless [Options.Reach].
+	Exposures []harness.Exposure
 
 	report results.Run
 }
@@ -136,11 +138,12 @@ func Run(ctx context.Context, test harness.Test, o Options) (*Outcome, error) {
 }
 
 type trial struct {
-	ctx     context.Context
-	test    harness.Test
-	opts    Options
-	record  results.Test
-	reached []string
+	ctx       context.Context
+	test      harness.Test
+	opts      Options
+	record    results.Test
+	reached   []string
+	exposures []harness.Exposure
 
 	observer func(*history.Event) bool   // may end the load; nil if nothing may
 	reviewer func(*history.History) bool // the same
@@ -280,7 +283,7 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	}
 	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer})
 	if t.opts.Reach && run != nil {
-		t.reached = reached(w, run.History)
+		t.reached, t.exposures = reached(w, run.History), exposures(w)
 	}
 	return run, errors.Join(err, t.keep(func(d *results.Dir) error { return t.writeLogs(d, w) }))
 }
@@ -305,7 +308,7 @@ func (t *trial) writeLogs(d *results.Dir, w harness.World) error {
 func (t *trial) outcome(run *harness.Result) *Outcome {
 	sum := run.History.Hash()
 	hash := hex.EncodeToString(sum[:])
-	out := &Outcome{Run: run, Hash: hash, Reached: t.reached, report: results.Run{
+	out := &Outcome{Run: run, Hash: hash, Reached: t.reached, Exposures: t.exposures, report: results.Run{
 		Test: t.record, History: run.History, Account: run.Account,
 		Replicas: &results.Replicas{Of: hash, Settled: run.Settled, States: run.Replicas, Samples: run.Samples, Reads: run.FinalReads,
 			ReadBack: run.ReadBack, ReadBackSettled: run.ReadBackSettled},

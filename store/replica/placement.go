@@ -87,7 +87,11 @@ func (p *Placement) Holds(n NodeID, key string) bool {
 
 // Replicas gives the nodes that hold a key, by number.
 func (p *Placement) Replicas(key string) []NodeID {
-	nodes := make([]NodeID, 0, p.cfg.rules(key).N)
+	return p.AppendReplicas(make([]NodeID, 0, p.cfg.rules(key).N), key)
+}
+
+// AppendReplicas appends the same to nodes.
+func (p *Placement) AppendReplicas(nodes []NodeID, key string) []NodeID {
 	for s := p.voters(key).all(); s != 0; {
 		nodes = append(nodes, s.pop())
 	}

@@ -3,6 +3,7 @@ package sut_test
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -150,4 +151,47 @@ func TestSyncThatOutlastsItsFaultAccusesNobody(t *testing.T) {
 	r := execute(t, s).Result(checkers.Recovers)
 	require.Equal(t, checkers.Unknown, r.Verdict)
 	require.Contains(t, r.Reason, "could still be felt")
+}
+
+func TestDimensionOfRereading(t *testing.T) {
+	within := 0
+	for _, op := range holds(t, "--setting caspaxos --reread 3@2s-3s").Run.History.Ops {
+		if at := time.Duration(op.Call); at >= 2*time.Second && at < 3*time.Second {
+			within++
+			require.Equal(t, [2]any{history.Read, int32(3)}, [2]any{op.F, op.Key})
+		}
+	}
+	require.Greater(t, within, 100)
+	for _, wrong := range []string{"--reread 3", "--reread -1@1s-2s", "--reread 3@2s-1s", "--reread 3@9s-10s", "--reread 3@1s-2s --setting caspaxos --workload counter", "--speculate"} {
+		s := specOf(t, wrong)
+		require.ErrorContains(t, s.Validate(), strings.Fields(wrong)[0])
+	}
+}
+
+func TestDimensionOfSpeculation(t *testing.T) {
+	// blind counts the compare-and-sets that expect a value whose change is still under way.
+	blind := func(args string) (n int) {
+		ends := map[history.Value]int64{}
+		for _, op := range holds(t, "--setting caspaxos --reads 0.1 --keys 1 "+args).Run.History.Ops {
+			if op.F == history.CAS && ends[op.Arg] > op.Call {
+				n++
+			}
+			if op.F == history.CAS {
+				ends[op.Arg2] = op.Return
+			}
+		}
+		return n
+	}
+	require.Greater(t, blind("--speculate"), 10*blind("")+100)
+}
+
+func TestDimensionOfEagerAntiEntropy(t *testing.T) {
+	period := func(args string) time.Duration {
+		s := specOf(t, "--op-timeout 200ms "+args)
+		d, err := s.Deployed()
+		require.NoError(t, err)
+		return d.System.(*sut.System).Profile().AntiEntropy
+	}
+	require.Equal(t, period("")/20, period("--with eager-anti-entropy"))
+	holds(t, "--op-timeout 200ms --nemesis link,partition --with eager-anti-entropy")
 }

@@ -24,7 +24,7 @@ import (
 var (
 	_ sim.System     = (*System)(nil)
 	_ sim.Describer  = (*System)(nil)
-	_ sim.Classifier = (*System)(nil)
+	_ sim.Replicator = (*System)(nil)
 	_ docker.System  = (*System)(nil)
 )
 

@@ -1,6 +1,7 @@
 package sut_test
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/cputime"
 	"github.com/assay-chaos/assay/internal/garbage"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -62,4 +64,44 @@ func BenchmarkJudgedRuns(b *testing.B) {
 			b.ReportMetric(float64(b.N)/spent.Seconds(), "runs/cpu-s")
 		})
 	}
+}
+
+func exposuresOf(t *testing.T, args string) []harness.Exposure {
+	out, err := experiment.Execute(t.Context(), specOf(t, args), experiment.Options{Reach: true})
+	require.NoError(t, err)
+	require.Greater(t, len(out.Run.History.Ops), 500)
+	return out.Exposures
+}
+
+// Otherwise hunts would spend their guided runs on nothing.
+func TestMajoritiesAreNeverExposed(t *testing.T) {
+	for _, args := range []string{
+		"--nemesis partition,power,kill,link,disk:slow",
+		"--nemesis partition,power,kill,link,disk:slow --setting caspaxos --nodes 5",
+		"--nemesis replace@1s,partition --nodes 4 --n 3 --op-timeout 200ms",
+		"--nemesis pause --deletes 0.3 --with collect --op-timeout 200ms --keys 100",
+		"--nemesis disk:bitflip,link",
+	} {
+		require.Empty(t, exposuresOf(t, args), args)
+	}
+}
+
+func TestOneCopyIsExposed(t *testing.T) {
+	names := map[string]bool{}
+	for _, x := range exposuresOf(t, "--w 1 --r 3 --rate 500 --keys 1 --claims linearizable") {
+		names[x.Name] = true
+		switch {
+		case strings.Contains(x.Name, "heard"):
+			require.Empty(t, slices.Concat(x.Holders, x.Unsynced, x.Others))
+			continue
+		case strings.Contains(x.Name, "synced"):
+			require.NotEmpty(t, x.Unsynced, x.Name)
+		default:
+			require.Empty(t, x.Unsynced, x.Name)
+		}
+		require.Len(t, x.Holders, 1, x.Name)
+		require.ElementsMatch(t, []int{0, 1, 2}, slices.Concat(x.Holders, x.Unsynced, x.Others))
+	}
+	require.ElementsMatch(t, []string{"copies:1 of 3 heard when told", "copies:1 of 3 synced when told", "copies:1 of 3 written when told",
+		"copies:1 of 3 synced later", "copies:1 of 3 written later"}, slices.Collect(maps.Keys(names)))
 }

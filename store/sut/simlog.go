@@ -35,6 +35,8 @@ type simLog struct {
 	boot   uint64            // the greatest in the log
 	booted int               // the size of the log with that
 	buf    []byte            // scratch of append
+
+	unsynced []replaced // in order, see spread.go
 }
 
 // entry is where an entry lies in the log, without its trailer.
@@ -162,8 +164,9 @@ func (l *simLog) append(writes ...replica.Write) {
 		w := &writes[i]
 		size := int(binary.LittleEndian.Uint32(data))
 		if w.Key != "" {
-			e := l.found(w.Key, l.size, size)
-			e.record, e.read = w.Record, &data[0]
+			e := l.entry(w.Key)
+			l.unsynced = append(l.unsynced, replaced{versionIn(&e.record), e, l.size + size})
+			*e = entry{from: l.size, to: l.size + size, record: w.Record, read: &data[0]}
 		}
 		whole := size + trailerSize(len(w.Key))
 		l.size, data = l.size+whole, data[whole:]
@@ -177,7 +180,12 @@ func (l *simLog) start() {
 }
 
 // found takes note of the newest entry of a key.
-func (l *simLog) found(key string, from, size int) *entry {
+func (l *simLog) found(key string, from, size int) {
+	*l.entry(key) = entry{from: from, to: from + size}
+}
+
+// entry returns that of a key, which is made if there is none.
+func (l *simLog) entry(key string) *entry {
 	e := l.newest[key]
 	if e == nil {
 		e = new(entry)
@@ -188,7 +196,6 @@ func (l *simLog) found(key string, from, size int) *entry {
 			l.order = slices.Insert(l.order, i, p)
 		}
 	}
-	*e = entry{from: from, to: from + size}
 	return e
 }
 

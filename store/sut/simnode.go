@@ -24,6 +24,7 @@ type node struct {
 	syncing bool
 	written uint64        // ticket of the last write in the log
 	asked   uint64        // ticket of the last sync
+	covered int           // the size of the log then
 	wake    time.Duration // when Wake comes; 0: never
 	slab    []replica.Message
 	spent   []*replica.Message // received, and free to be sent
@@ -96,6 +97,7 @@ func (n *node) Synced(token uint64) {
 		return
 	}
 	n.syncing = false
+	n.log.synced(n.covered)
 	n.core.Persisted(n.now(), token)
 	n.carry()
 }
@@ -146,6 +148,7 @@ func (n *node) carry() {
 		}
 		// Without fsync a write counts as durable when it was written. This
 		// is the choice that abd-nofsync is about.
+		n.log.synced(n.log.size)
 		n.core.Persisted(n.now(), out.Seq)
 	}
 	n.sync()
@@ -168,7 +171,7 @@ func (n *node) damaged(d *replica.Damage) {
 // one is under way: it will be asked for after that.
 func (n *node) sync() {
 	if n.fsync && !n.syncing && n.written > n.asked {
-		n.syncing, n.asked = true, n.written
+		n.syncing, n.asked, n.covered = true, n.written, n.log.size
 		n.disk.Sync(n.written)
 	}
 }

@@ -16,8 +16,9 @@ var variations = []struct {
 	name, doc string
 	apply     func(*Profile, subject.Deployment) string
 }{
-	{"collect", "tombstones are collected, often; goes with --deletes", withCollect},
-	{"no-anti-entropy", "nothing repairs what the protocol has left undone", withoutAntiEntropy},
+	{subject.Collect, "tombstones are collected, often; goes with --deletes", withCollect},
+	{subject.NoAntiEntropy, "nothing repairs what the protocol has left undone", withoutAntiEntropy},
+	{subject.EagerAntiEntropy, "replicas are compared all the time, while requests change them", withEagerAntiEntropy},
 	{"request-quorums", "requests bring their own R and W, some of them larger", withRequestQuorums},
 	{"large-values", "values of up to 40 KiB", withLargeValues},
 }
@@ -48,6 +49,14 @@ func withoutAntiEntropy(p *Profile, _ subject.Deployment) string {
 		return "it has none anyway"
 	}
 	p.AntiEntropy = 0
+	return ""
+}
+
+func withEagerAntiEntropy(p *Profile, _ subject.Deployment) string {
+	if p.AntiEntropy == 0 {
+		return "it has none"
+	}
+	p.AntiEntropy = p.Retry
 	return ""
 }
 

@@ -1,0 +1,90 @@
+package nemesis
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// Strike says how faults are added to a schedule that take away the few nodes of a
+// [harness.Exposure]. A simulated run with the same seed is the same up to then.
+//
+// Source: Alvaro, Rosen, Hellerstein, Lineage-driven fault injection, SIGMOD 2015: faults are aimed
+// at what supports a good outcome.
+type Strike struct {
+	harness.Exposure               // its time counts from the beginning of the fault phase
+	For              time.Duration // how long its holders stay away
+	// May reports whether faults of a kind and variant are allowed, on any nodes.
+	May func(Spec) bool
+}
+
+// atOnce is how long nodes stay down that are only to forget what they were doing.
+const atOnce = 5 * time.Millisecond
+
+// Into returns the schedule with those faults, and what they are. Later episodes that are in their
+// way are left out. It returns nil if no faults that are allowed fit beside those in force then. The
+// result shares its faults with the argument, so only one of the two may be run.
+func (s Strike) Into(schedule []harness.Episode) (struck []harness.Episode, added []Spec) {
+	if s.At < 0 || len(s.Holders)+len(s.Unsynced) == 0 {
+		return nil, nil
+	}
+	struck = slices.Clone(schedule)
+	// add takes the first fault that fits.
+	add := func(length time.Duration, faults ...harness.Fault) bool {
+		for _, f := range faults {
+			e := harness.Episode{At: s.Begin(), For: length, Fault: f}
+			stays := func(o harness.Episode) bool { return inTheWay(o, e) && (o.At <= e.At || reconfigures(o)) }
+			if len(f.Nodes()) > 0 && s.May(SpecOf(f)) && !slices.ContainsFunc(struck, stays) {
+				struck = append(slices.DeleteFunc(struck, func(o harness.Episode) bool { return inTheWay(o, e) }), e)
+				added = append(added, SpecOf(f))
+				return true
+			}
+		}
+		return false
+	}
+	if off := (Kill{Targets: s.Unsynced}); s.Unsynced != nil && !add(atOnce, &Power{off, harness.LoseUnsynced}, &Power{Kill: off}) {
+		return nil, nil
+	}
+	// A restart of the others loses the messages that are on their way to them, and ends the requests
+	// that would send them again. Without it only a partition stops those of the holders.
+	holders := []harness.Fault{&Kill{Targets: s.Holders}, s.partition(len(schedule)), &Pause{Targets: s.Holders}, &Power{Kill: Kill{Targets: s.Holders}}}
+	if !add(atOnce, &Kill{Targets: s.Others}) {
+		holders[0], holders[1] = holders[1], holders[0]
+	}
+	if add(s.For, holders...); added == nil {
+		return nil, nil
+	}
+	slices.SortStableFunc(struck, func(a, b harness.Episode) int { return cmp.Compare(a.At, b.At) })
+	return struck, added
+}
+
+// Begin is when the faults strike: just after the event that was exposed.
+func (s Strike) Begin() time.Duration { return time.Duration(s.At) + 1 }
+
+// partition cuts the holders off. It has no links if there are none, or nobody else.
+func (s Strike) partition(number int) *Partition {
+	rest := slices.Concat(s.Unsynced, s.Others)
+	p := &Partition{ID: fmt.Sprint("strike-", number), Shape: shapeIsolated, Among: sorted(slices.Concat(s.Holders, rest))}
+	p.split(s.Holders, rest)
+	return p
+}
+
+// inTheWay reports whether an episode would spoil the proofs of a new one, or the other way round.
+func inTheWay(old, e harness.Episode) bool {
+	if old.At+old.For <= e.At || e.At+e.For+briefest <= old.At {
+		return false
+	}
+	x, _ := kindNamed(old.Fault.Kind())
+	y, _ := kindNamed(e.Fault.Kind())
+	if part, ok := x.part(SpecOf(old.Fault).Variant); ok {
+		x = part
+	}
+	if y.On == Network {
+		return x.On == Network
+	}
+	meet := old.Aim != nil || slices.ContainsFunc(old.Fault.Nodes(), func(n int) bool { return slices.Contains(e.Fault.Nodes(), n) })
+	return meet && (x.On.shares(y.On) || reconfigures(old))
+}
