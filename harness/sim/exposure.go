@@ -6,21 +6,25 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/stack"
 )
 
 // Replicator is a [Classifier] that shows how far what it has told its clients has spread, for
 // [World.Exposures].
 type Replicator interface {
 	Classifier
-	// Spread compares the replicas of a key, as a node that runs places them, with an answer that some
-	// node has given about it. It reports false if the answer tells no version. It is called twice
-	// for each request, may use [World.Node], and must change nothing. It may append the copies to room.
+	// Spread compares the replicas of a key with the version that an answer has told, or reports false
+	// if it tells none. The answer is what some node gave to Host.Reply, now or earlier, and the key
+	// what Classify said of its request. Which nodes are replicas is for node to say, which runs.
+	//
+	// It is called twice for each request, and must change nothing. It looks at the nodes through
+	// [World.Node], which is nil for one that is down. It may append the copies to room.
 	Spread(w *World, node int, key string, answer any, room []Copy) (Spread, bool)
 }
 
 // Spread is how far a version of a key has come.
 type Spread struct {
-	Heard    int // how many replicas the answer rests on
+	Heard    int // how many replicas the answer rests on; 0: not known
 	Replicas []Copy
 }
 
@@ -30,12 +34,13 @@ type Copy struct {
 	State CopyState
 }
 
-// CopyState says what a replica would answer with.
+// CopyState says what a replica would answer with. One that is down, or would refuse, is Synced:
+// it misleads nobody.
 type CopyState uint8
 
 // The states of a copy.
 const (
-	Synced   CopyState = iota // that version or a newer one; or it would not answer at all
+	Synced   CopyState = iota // that version or a newer one
 	Unsynced                  // the same, until it loses its power
 	Stale                     // an older one
 )
@@ -71,12 +76,32 @@ type shortfall struct {
 
 const whenTold = "when told"
 
-func newWatch(s System) *watch {
-	r, ok := s.(Replicator)
-	if !ok {
-		return nil
+// newWatch returns nil for a system that does not mean to be a Replicator.
+func newWatch(s System) (*watch, error) {
+	if r, ok := s.(Replicator); ok {
+		return &watch{system: r, keys: map[uint32]string{}, told: map[string]any{}, quiet: map[shortfall]int64{}}, nil
 	}
-	return &watch{system: r, keys: map[uint32]string{}, told: map[string]any{}, quiet: map[shortfall]int64{}}
+	if _, half := s.(interface {
+		Spread(*World, int, string, any, []Copy) (Spread, bool)
+	}); half {
+		return nil, fmt.Errorf("sim: %T has a method Spread, but is no sim.Replicator: it needs Classify too", s)
+	}
+	return nil, nil
+}
+
+// spread asks the system. If that panics or answers nonsense the run fails: it is no node's fault.
+func (v *watch) spread(m *machine, key string, answer any) (s Spread, ok bool) {
+	defer func() {
+		if p := recover(); p != nil {
+			m.w.loop.Fail(fmt.Errorf("sim: Spread of %T panicked: %v%s", v.system, p, stack.Callers()))
+		}
+	}()
+	s, ok = v.system.Spread(m.w, m.id, key, answer, v.room[:0])
+	if slices.ContainsFunc(s.Replicas, func(c Copy) bool { return c.State > Stale || c.Node < 0 || c.Node >= len(m.w.machines) }) {
+		m.w.loop.Fail(fmt.Errorf("sim: Spread of %T names a node or a state that there is not: %v", v.system, s.Replicas))
+		return Spread{}, false
+	}
+	return s, ok
 }
 
 // asked is told of a request that a node is about to get.
@@ -87,8 +112,9 @@ func (v *watch) asked(m *machine, slot uint32, req any) {
 	key, _ := v.system.Classify(req)
 	v.keys[slot] = key
 	if answer := v.told[key]; answer != nil {
-		s, _ := v.system.Spread(m.w, m.id, key, answer, v.room[:0])
-		v.look(m.w, key, s.Replicas, -1)
+		if s, ok := v.spread(m, key, answer); ok {
+			v.look(m.w, key, s.Replicas, -1)
+		}
 	}
 }
 
@@ -98,12 +124,12 @@ func (v *watch) answered(m *machine, slot uint32, answer any) {
 		return
 	}
 	key := v.keys[slot]
-	s, ok := v.system.Spread(m.w, m.id, key, answer, v.room[:0])
+	s, ok := v.spread(m, key, answer)
 	if !ok {
 		return
 	}
 	v.told[key] = answer
-	if 2*s.Heard < len(s.Replicas) {
+	if s.Heard > 0 && 2*s.Heard < len(s.Replicas) {
 		v.note(m.w, key, shortfall{s.Heard, len(s.Replicas), "heard", whenTold})
 	}
 	v.look(m.w, key, s.Replicas, m.id)

@@ -72,7 +72,10 @@ func New(cfg Config) (*World, error) {
 		moments:     moment.New(seed),
 	}
 	if cfg.Reach {
-		w.reach, w.watch = newReach(cfg.System), newWatch(cfg.System)
+		w.reach = newReach(cfg.System)
+		if w.watch, err = newWatch(cfg.System); err != nil {
+			return nil, err
+		}
 	}
 	w.loop.Init(virtual.Config{Name: "sim", Seed: seed, MaxAwait: cfg.MaxAwait, World: events{w}})
 	for from := range places {

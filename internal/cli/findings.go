@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -72,13 +73,25 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 			hints = append(hints, hint{fmt.Sprint("Cause ", i+1), words.Command(results.CommandWith("replay", kept.Path()))})
 		}
 	}
+	if r.Regressions != nil {
+		hints = append(hints, hint{"Known", k.knownDir() + " (to hunt past them, give another --known)"})
+	}
+	again := slices.Clone(r.Args)
+	if r.Shard.Of > 1 {
+		hints = append(hints, hint{"With all shards", words.Command(results.CommandWith("merge", k.out))})
+		again = append(again, fmt.Sprintf("--shard=%d/%d", r.Shard.Index, r.Shard.Of))
+	}
 	switch {
 	case k.asJSON:
 		return err
 	case first == nil:
-		return errors.Join(err, answer(os.Stdout, "", append(hints, hint{"Hunt again", words.Command(results.CommandWith(r.Args...))})...))
+		return errors.Join(err, answer(os.Stdout, "", append(hints, hint{"Hunt again", words.Command(results.CommandWith(again...))})...))
 	}
-	return errors.Join(err, answer(os.Stdout, "", hints...), show(os.Stdout, "\n"), report(os.Stdout, first, false))
+	lead := "\n"
+	if k.shrink > 0 {
+		lead += "The first failure, shrunk; it may have another seed, key and values:\n\n"
+	}
+	return errors.Join(err, answer(os.Stdout, "", hints...), show(os.Stdout, lead), report(os.Stdout, first, false))
 }
 
 func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCase bool) (*results.Dir, error) {

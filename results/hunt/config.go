@@ -80,7 +80,7 @@ func (c *Config) validate() error {
 	case !experiment.Simulated(c.Base.World):
 		return fmt.Errorf("a hunt needs runs that can be repeated, and those %s cannot: take a simulated world, or the command nightly", experiment.Where(c.Base.World))
 	case (c.Seeds == 0) == (c.For == 0):
-		return errors.New("say how long to hunt: either --seeds or --for")
+		return errors.New("say how long to hunt: either --seeds, of at least 1, or --for, and not both")
 	case c.Seeds > 0 && (c.Shard.Of-1)*c.Block >= c.Seeds:
 		return fmt.Errorf("%s in blocks of %d leave some of %d shards without work: take more --seeds, or a smaller --block", words.Plural(c.Seeds, "seed"), c.Block, c.Shard.Of)
 	}

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -55,6 +56,9 @@ func (r *Report) Save(dir string) error {
 func Load(dir string) (*Report, error) {
 	path := filepath.Join(dir, jsonFile)
 	text, err := results.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%s has no %s: name the directory that a hunt has printed as its report", dir, jsonFile)
+	}
 	if err != nil {
 		return nil, err
 	}

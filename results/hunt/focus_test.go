@@ -26,7 +26,7 @@ func swarmOf(t *testing.T, setting, faults string, pinned ...string) *swarm {
 // drawnFrom returns some runs of a swarm.
 func drawnFrom(t *testing.T, w *swarm) (runs []experiment.Spec) {
 	for seed := range uint64(600) {
-		s, err := w.next(rand.New(rand.NewPCG(seed, 0)), seed, lead{})
+		s, err := w.next(rand.New(rand.NewPCG(seed, 0)), seed, &lead{})
 		require.NoError(t, err)
 		runs = append(runs, s)
 	}

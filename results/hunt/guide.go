@@ -55,9 +55,8 @@ func newCorpus() *corpus {
 	return &corpus{byName: map[string]*behaviour{}, members: map[string][]*behaviour{}}
 }
 
-// add takes a run, and the lead that it was made from.
-func (c *corpus) add(o *observation, from lead) {
-	if o.failure != nil || from.exposure != nil { // a strike repeats its parent
+func (c *corpus) add(o *observation) {
+	if o.failure != nil || o.from.exposure != nil { // a strike repeats its parent
 		return
 	}
 	c.addExposures(o)

@@ -54,15 +54,17 @@ func TestExposuresComeFirstAndNotForEver(t *testing.T) {
 	exposed := func(name string) *observation {
 		return &observation{exposures: []exposure{{Exposure: harness.Exposure{Name: name, Holders: []int{0}}}}}
 	}
-	c.add(plain, lead{})
+	c.add(plain)
 	for range mostFollowed {
-		c.add(exposed("copies:common"), lead{})
+		c.add(exposed("copies:common"))
 	}
 	first := c.choose(rng)
 	require.NotNil(t, first.exposure)
-	c.add(exposed("copies:of a strike"), first)
+	struck := exposed("copies:of a strike")
+	struck.from = first
+	c.add(struck)
 	rare := exposed("copies:rare")
-	c.add(rare, lead{})
+	c.add(rare)
 	require.Equal(t, lead{rare, &rare.exposures[0]}, c.choose(rng), "a new name has to wait for a common one")
 	for range mostFollowed - 2 {
 		require.NotSame(t, plain, c.choose(rng).parent)

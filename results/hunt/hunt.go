@@ -117,11 +117,13 @@ func (h *hunter) dispatch(ctx context.Context, tasks <-chan task) {
 }
 
 func (h *hunter) try(ctx context.Context, t task) *observation {
-	s, err := h.swarm.next(h.chances(t.number, ofRuns), h.Base.Seed+uint64(t.number), t.lead)
+	s, err := h.swarm.next(h.chances(t.number, ofRuns), h.Base.Seed+uint64(t.number), &t.lead)
 	if err != nil {
 		return &observation{failure: failed(s, err)}
 	}
-	return h.observe(ctx, s)
+	o := h.observe(ctx, s)
+	o.from = t.lead
+	return o
 }
 
 // count waits for a task, and reports whether the hunt goes on.
@@ -130,7 +132,7 @@ func (h *hunter) count(ctx context.Context, t task) bool {
 	if o == nil || ctx.Err() != nil && (o.failure == nil || o.failure.Claim == "") {
 		return false
 	}
-	t.corpus.add(o, t.lead)
+	t.corpus.add(o)
 	h.report.add(t.number, o)
 	if h.Progress != nil {
 		h.Progress(h.report)

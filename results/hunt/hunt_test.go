@@ -180,11 +180,11 @@ func TestRunThatFailsIsNoVerdict(t *testing.T) {
 
 func TestRareBehavioursAreMutated(t *testing.T) {
 	c, rare := newCorpus(), &observation{behaviours: []string{"mark:common", "mark:rare"}}
-	c.add(rare, lead{})
+	c.add(rare)
 	for range 50 {
-		c.add(&observation{behaviours: []string{"mark:common"}}, lead{})
+		c.add(&observation{behaviours: []string{"mark:common"}})
 	}
-	c.add(&observation{behaviours: []string{"mark:idle"}, idle: "nobody was served"}, lead{})
+	c.add(&observation{behaviours: []string{"mark:idle"}, idle: "nobody was served"})
 	for i := range 10 {
 		require.Same(t, rare, c.choose(new(Config).chances(i, ofParents)).parent)
 	}

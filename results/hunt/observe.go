@@ -25,6 +25,7 @@ type observation struct {
 	behaviours []string
 	exposures  []exposure
 	failure    *Failure
+	from       lead // what it was made from
 }
 
 // exposure is one whose time counts from the beginning of the fault phase.

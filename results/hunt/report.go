@@ -2,10 +2,14 @@ package hunt
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/thorough"
+	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -28,6 +32,10 @@ type Tally struct {
 	Runs   int `json:"runs"`
 	Ops    int `json:"operations"`
 	Tested int `json:"tested"` // runs that tested enough to count
+	// Exposed runs had an exposure. Strikes were aimed at one, and Mutants are the other guided runs.
+	Exposed int `json:"exposed,omitempty"`
+	Strikes int `json:"strikes,omitempty"`
+	Mutants int `json:"mutants,omitempty"`
 	// Idle is why the first of the others did not.
 	Idle     string                     `json:"idle,omitempty"`
 	Faults   map[string]int             `json:"faults"` // tested runs by kind; 0 for one that was tried in vain
@@ -51,8 +59,9 @@ type Failure struct {
 	Cause  string       `json:"cause"`
 	Reason string       `json:"reason"`
 	Runs   int          `json:"runs"`
-	Number int          `json:"number"`         // of the run, from 0
-	Case   string       `json:"case,omitempty"` // its file, if it was known
+	Number int          `json:"number"`           // of the run, from 0
+	Strike string       `json:"strike,omitempty"` // the exposure that it was aimed at, in words
+	Case   string       `json:"case,omitempty"`   // its file, if it was known
 	Test   results.Test `json:"test"`
 }
 
@@ -79,6 +88,15 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 	if o.idle == "" && o.ops > 0 {
 		t.Tested = 1
 	}
+	switch {
+	case o.from.exposure != nil:
+		t.Strikes = 1
+	case o.from.parent != nil:
+		t.Mutants = 1
+	}
+	if o.exposures != nil && t.Strikes == 0 {
+		t.Exposed = 1
+	}
 	for _, kind := range o.faults {
 		t.Faults[kind] = t.Tested
 	}
@@ -99,6 +117,9 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 	if o.failure != nil {
 		t.Failures = []Failure{*o.failure}
 		t.Failures[0].Number = number
+		if x := o.from.exposure; x != nil {
+			t.Failures[0].Strike = fmt.Sprintf("key %s at %s: %s", x.Key, words.Span(o.test.Before+time.Duration(x.At)), strings.Replace(x.Name, ":", ", ", 1))
+		}
 	}
 	return t
 }
@@ -108,6 +129,9 @@ func (t *Tally) add(later *Tally) {
 	t.Runs += later.Runs
 	t.Ops += later.Ops
 	t.Tested += later.Tested
+	t.Exposed += later.Exposed
+	t.Strikes += later.Strikes
+	t.Mutants += later.Mutants
 	t.Idle = cmp.Or(t.Idle, later.Idle)
 	for kind, n := range later.Faults {
 		t.Faults[kind] += n

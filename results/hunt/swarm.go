@@ -124,7 +124,7 @@ func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swar
 		usual.Nemesis = usual.Felt(cmp.Or(base.Nemesis, "all"))
 		w.doubted = slices.DeleteFunc(slices.Clone(usual.Claimed()), func(c checkers.Claim) bool { return w.counts(&usual, c) })
 	}
-	_, err = w.next(rand.New(rand.NewPCG(0, 0)), 0, lead{})
+	_, err = w.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{})
 	return w, err
 }
 
@@ -161,24 +161,25 @@ func (w *swarm) fit(s *experiment.Spec) (err error) {
 // attempts is how often a run is drawn before it is taken for impossible.
 const attempts = 200
 
-// next returns a run that can be made: one that follows the lead, or without one a fresh draw.
-func (w *swarm) next(rng *rand.Rand, seed uint64, l lead) (s experiment.Spec, err error) {
-	for attempt := range attempts {
+// next returns a run that can be made: one that follows the lead, or without one a fresh draw. Where
+// no strike fits, the lead loses its exposure, and the run is a mutant.
+func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, err error) {
+	for range attempts {
 		switch {
 		case l.parent == nil:
 			s, err = w.draw(rng, seed)
-		case l.exposure != nil && attempt == 0:
-			s, err = w.strike(l)
+		case l.exposure != nil:
+			s, err = w.strike(*l)
 		default:
 			s, err = w.mutate(rng, seed, l.parent)
 		}
-		if err = cmp.Or(err, w.fit(&s)); err != nil {
-			continue
+		if err = cmp.Or(err, w.fit(&s)); err == nil {
+			if slices.ContainsFunc(s.Claimed(), func(c checkers.Claim) bool { return w.counts(&s, c) }) {
+				return s, nil
+			}
+			err = fmt.Errorf("nothing promises %s", checkers.ListClaims(s.Claimed()))
 		}
-		if slices.ContainsFunc(s.Claimed(), func(c checkers.Claim) bool { return w.counts(&s, c) }) {
-			return s, nil
-		}
-		err = fmt.Errorf("nothing promises %s", checkers.ListClaims(s.Claimed()))
+		l.exposure = nil
 	}
 	return s, fmt.Errorf("no run can be drawn: %w", err)
 }

@@ -129,7 +129,10 @@ func (r *Report) Text(width int) string {
 	say("Hunted %s (%s, seed %d%s): %s, %s, %s.", r.Setting, r.World, r.Seed, part,
 		words.Plural(t.Runs, "run"), words.Plural(t.Ops, "operation"), words.Plural(len(r.Behaviours), "behaviour"))
 	if r.Known != nil {
-		say("Known failures were run first: %d of %d failed again.", len(r.Regressions), len(r.Known))
+		say("Known failures were run first: %d of %d failed again. They keep their own nodes and load.", len(r.Regressions), len(r.Known))
+	}
+	if t.Strikes+t.Mutants > 0 {
+		say("Guided: %s and %s; %s exposed.", words.Plural(t.Mutants, "mutant"), words.Plural(t.Strikes, "strike"), words.Counted(t.Exposed, "run was", "runs were"))
 	}
 	if bounds := r.Thoroughness(); bounds != nil && t.Runs > 0 {
 		say("%s tested enough to count%s.", words.Plural(t.Tested, "run"), t.underFaults())
@@ -153,6 +156,9 @@ func (r *Report) Text(width int) string {
 	}
 	for _, f := range t.Failures {
 		say("%s", &f)
+		if f.Strike != "" {
+			say("That run strikes where an earlier one was exposed: %s.", f.Strike)
+		}
 	}
 	return b.String()
 }

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -203,23 +204,27 @@ func Between(from, to int64, decimals int) string {
 	return write(from) + "–" + write(to) + " " + unit
 }
 
-// inForce names the faults between two times.
-func inForce(h *history.History, from, to int64, most, decimals int) []string {
-	var out []string
-	more := 0
+// inForce names the faults between two times. Of too many, those that began last are told in full:
+// they are the nearest to the operation that went wrong.
+func inForce(h *history.History, from, to int64, most, decimals int) (out []string) {
+	var all []*history.Fault
 	for i := range h.Faults {
-		f := &h.Faults[i]
-		if f.Start > to || f.End < from {
-			continue
+		if f := &h.Faults[i]; f.Start <= to && f.End >= from {
+			all = append(all, f)
 		}
-		if len(out) == most {
-			more++
-			continue
-		}
-		out = append(out, FaultName(f)+", "+Between(f.Start, f.End, faultDecimals(decimals)))
 	}
-	if more > 0 {
-		out = append(out, fmt.Sprintf("and %d more", more))
+	latest := slices.SortedStableFunc(slices.Values(all), func(a, b *history.Fault) int { return cmp.Compare(b.Start, a.Start) })
+	latest = latest[:min(most, len(latest))]
+	var others []string
+	for _, f := range all {
+		if slices.Contains(latest, f) {
+			out = append(out, FaultName(f)+", "+Between(f.Start, f.End, faultDecimals(decimals)))
+		} else if !slices.Contains(others, f.Kind) {
+			others = append(others, f.Kind)
+		}
+	}
+	if others != nil {
+		out = append(out, fmt.Sprintf("and %d more: %s", len(all)-len(latest), strings.Join(others, ", ")))
 	}
 	return out
 }
