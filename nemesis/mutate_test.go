@@ -46,6 +46,20 @@ func TestMutantsKeepWhatTheListAskedFor(t *testing.T) {
 	}
 }
 
+// More damage than was drawn may take every copy of a record, which no store survives.
+func TestMutantsRepeatNoDamage(t *testing.T) {
+	for _, list := range []string{"disk:bitflip", "disk:rollback"} {
+		specs, err := Parse(list)
+		require.NoError(t, err)
+		parent, err := Schedule(1, specs, 5, 10*time.Second)
+		require.NoError(t, err)
+		rng := rand.New(rand.NewPCG(1, 0))
+		for range 50 {
+			require.LessOrEqual(t, len(Mutate(rng, parent, time.Minute)), len(parent), "%s is repeated", list)
+		}
+	}
+}
+
 func requireCompatible(t *testing.T, a, b harness.Episode) {
 	x, _ := kindNamed(a.Fault.Kind())
 	y, _ := kindNamed(b.Fault.Kind())

@@ -25,6 +25,9 @@ func TestStrike(t *testing.T) {
 	pause := func(at time.Duration, node int) harness.Episode {
 		return harness.Episode{At: at, For: 200 * ms, Fault: &nemesis.Pause{Targets: []int{node}}}
 	}
+	leader := pause(900*ms, 1)
+	leader.Aim = &harness.Aim{Faults: []harness.Fault{pause(0, 0).Fault, leader.Fault, pause(0, 2).Fault}}
+	leave := harness.Episode{At: 1100 * ms, For: 200 * ms, Fault: &nemesis.Members{What: "leave", Of: []int{0, 1, 2}, Remove: []int{0}}}
 	for _, c := range []struct {
 		name     string
 		exposure harness.Exposure
@@ -39,6 +42,9 @@ func TestStrike(t *testing.T) {
 		{"another node is paused", written, "kill partition", []harness.Episode{pause(900*ms, 1)}, "900ms+200ms pause [1]; 1s+400ms partition [0 1 2]"},
 		{"later episodes give way", written, "pause", []harness.Episode{pause(0, 0), pause(1100*ms, 0), pause(1100*ms, 1), pause(2000*ms, 0)},
 			"0s+200ms pause [0]; 1s+400ms pause [0]; 1.1s+200ms pause [1]; 2s+200ms pause [0]"},
+		{"and leave the time to heal", written, "pause", []harness.Episode{pause(1410*ms, 0)}, "1s+400ms pause [0]"},
+		{"a change of the members stays", written, "pause", []harness.Episode{leave}, ""},
+		{"any node may be the leader", written, "pause", []harness.Episode{leader}, ""},
 		{"what is not synced is lost", synced, "power:unsynced power kill", nil, "1s+5ms power:unsynced [1]; 1s+5ms kill [2]; 1s+400ms kill [0]"},
 		{"and only by power", synced, "kill partition", nil, ""},
 		{"before the fault phase", early, "kill", nil, ""},

@@ -131,3 +131,18 @@ func BenchmarkRegister(b *testing.B) {
 		g = next
 	}
 }
+
+func TestRereadIsOfOneKeyAndOneTime(t *testing.T) {
+	r, err := workloads.ParseReread(workloads.Reread{Key: 7, From: 100 * time.Millisecond, To: 200 * time.Millisecond}.String())
+	require.NoError(t, err)
+	within := 0
+	for _, e := range play(t, workloads.RegisterOptions{Keys: 5, Window: 2, ReadFraction: -1, Rate: 1000, Reread: r}, gentest.Config{Workers: 5}) {
+		at := time.Duration(e.Time)
+		require.Equal(t, r.From <= at && at < r.To, e.F == history.Read, "at %v", at)
+		if e.F == history.Read {
+			require.EqualValues(t, 7%5, e.Key)
+			within++
+		}
+	}
+	require.Positive(t, within)
+}

@@ -19,6 +19,7 @@ var inAssay = []area{
 	{"system claims", inSystemClaims},
 	{"minimizing", inMinimizing},
 	{"results", inResults},
+	{"hunts", inHunts},
 }
 
 // saying returns the guard with the words that it has to fail with.

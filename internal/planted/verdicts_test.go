@@ -57,3 +57,29 @@ var inResults = []bug{
 	{"shrinking leaves the conditions under which a claim is promised", guard{pkg: "results/experiment", test: "TestShrinkKeepsToThePromise", says: "the fewest nodes of which it is promised"},
 		in("results/experiment/shrink.go", " || k.promised && !k.promises(&s)", "")},
 }
+
+var (
+	green     = guard{pkg: "results/hunt", test: "TestWhatItTakesToBeGreen"}
+	everySort = guard{pkg: "results/hunt", test: "TestEverySortOfRunKeepsToWhatWasAskedFor"}
+)
+
+var inHunts = []bug{
+	{"a hunt is green though its claim was seldom decided", green.at("as often undecided"),
+		in("results/hunt/report.go", "a.Unknown + b.Unknown", "b.Unknown")},
+	{"a fault counts as tested by runs that tested too little", green.at("a fault in idle runs"),
+		in("results/hunt/report.go", "t.Faults[kind] = t.Tested", "t.Faults[kind] = t.Runs")},
+	{"merging forgets that a shard was interrupted", guard{pkg: "results/hunt", test: "TestMergingKeepsWhatSpoilsAShard", says: "merging forgets what spoils shard"},
+		in("results/hunt/merge.go", "all.Interrupted || s.Interrupted", "s.Interrupted")},
+	{"guided runs count towards the bound on a rate", guard{pkg: "results/hunt", test: "TestBoundsRestOnDrawnRunsThatHeld", says: "other runs count for the rate"},
+		in("results/hunt/verdict.go", "Unseen(a.Drawn)", "Unseen(a.Held)")},
+	{"runs that count as drawn are guided", guard{pkg: "results/hunt", test: "TestDrawnRunsRestOnTheirSeedAlone", says: "rests on more than its seed"},
+		in("results/hunt/hunt.go", "if !h.drawn(number) {", "if !h.Unguided {")},
+	{"runs in which a claim cannot fail count for its rate", guard{pkg: "results/hunt", test: "TestWhatIsNotedOfARun", says: "counts for its rate"},
+		in("results/hunt/observe.go", " || !h.swarm.counts(&s, r.Claim)", "")},
+	{"the bound on a new behaviour is wrong twice as often", guard{pkg: "internal/thorough", test: "TestNovelty", says: "0.05^(1/100)"},
+		in("internal/thorough/thorough.go", "math.Log(risk)", "math.Log(2*risk)")},
+	{"a strike takes faults that the user has left out", everySort.at("faults"),
+		in("results/hunt/guide.go", "May: w.faults.aims", "May: func(nemesis.Spec) bool { return true }")},
+	{"the swarm damages disks unasked", everySort.at("no damage unless it is named"),
+		in("results/hunt/pool.go", " && !slices.Contains(onlyNamed, f.String())", "")},
+}

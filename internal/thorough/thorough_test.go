@@ -16,6 +16,21 @@ func TestUnseen(t *testing.T) {
 	require.Equal(t, 1.0, Discoveries{}.Novelty(nil))
 }
 
+// The test below tries a few distributions only, and a bound that is a third too low passes it.
+func TestNovelty(t *testing.T) {
+	d, runs := Discoveries{}, make([]int, 200)
+	for i := range runs {
+		runs[i] = 2 * i
+	}
+	d.Add(300, "early")
+	d.Add(198, "early")
+	d.Add(301, "guided")
+	require.InDelta(t, 0.0467, d.Novelty(runs), 1e-4, "(1 - 0.05^(1/100)) / (1 - 1/e)")
+	d.Add(200, "one", "run")
+	d.Add(398, "last", "early")
+	require.InDelta(t, 0.0771, d.Novelty(runs), 1e-4, "(1 - (0.05/e²)^(1/100)) / (1 - 1/e)")
+}
+
 // Behaviours have known chances here. Two runs in three are guided, and only repeat what is known.
 func TestNoveltyIsCalibrated(t *testing.T) {
 	const hunts, runs, behaviours = 200, 900, 200

@@ -32,25 +32,18 @@ func TestBoundsAreRight(t *testing.T) {
 	w, err := newSwarm(t.Context(), c.Base, c.Pinned)
 	require.NoError(t, err)
 	h := hunter{Config: c, swarm: w}
-	reportOf := func(runs []*observation) *Report {
-		r := newReport(c.question(), c.Shard)
-		for i, o := range runs {
-			r.add(i, o)
-		}
-		return r
-	}
 	var runs []*observation
 	for number := range c.numbers {
 		runs = append(runs, h.try(t.Context(), task{number: number}))
 	}
-	all := reportOf(runs).Total().Claims[claim]
+	all := reportOf(c.Search, runs).Total().Claims[claim]
 	require.Positive(t, all.Broken, "there is nothing to miss")
 	rate := float64(all.Broken) / float64(all.Broken+all.Held)
 
 	var hunts, silent, wrongRate, wrongNovelty int
 	for _, size := range []int{5, 10, 20, 50, 100} {
 		for first := 0; first+size <= len(runs); first += size {
-			r := reportOf(runs[first : first+size])
+			r := reportOf(c.Search, runs[first:first+size])
 			bounds, others, novel := r.Thoroughness(), slices.Concat(runs[:first], runs[first+size:]), 0.0
 			for _, o := range others {
 				if slices.ContainsFunc(o.behaviours, func(b string) bool { _, seen := r.Behaviours[b]; return !seen }) {

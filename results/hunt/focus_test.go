@@ -79,4 +79,6 @@ func TestNoPromiseAboutTimeCountsOnASlowNetwork(t *testing.T) {
 	require.False(t, w.counts(&s, checkers.Recovers))
 	require.True(t, w.counts(&s, checkers.Linearizable))
 	require.True(t, w.counts(&s, checkers.NoCrash))
+	w.base.TailDelay = s.TailDelay
+	require.True(t, w.counts(&s, checkers.Recovers), "the user has asked for that network")
 }

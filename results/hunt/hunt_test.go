@@ -87,6 +87,27 @@ func TestShardsAndJobsChangeNoByte(t *testing.T) {
 	require.ErrorContains(t, err, "not shards of one hunt")
 }
 
+// Bounds take the drawn runs for independent, and package planted cuts unguided hunts into steps.
+func TestDrawnRunsRestOnTheirSeedAlone(t *testing.T) {
+	// sizes returns how many operations each run has.
+	sizes := func(c Config) (ops []int) {
+		before := 0
+		c.Progress = func(r *Report) { ops, before = append(ops, r.Total().Ops-before), r.Total().Ops }
+		run(t, c)
+		return ops
+	}
+	const more = 12
+	c, later := small("abd", MostJobs+more, 100), small("abd", more, 1)
+	later.Base.Seed += MostJobs
+	guided, alone := sizes(c)[MostJobs:], sizes(later)
+	for i := range more {
+		if c.drawn(MostJobs + i) {
+			require.Equal(t, alone[i], guided[i], "a run that counts as drawn rests on more than its seed")
+		}
+	}
+	require.NotEqual(t, alone, guided, "no run is guided")
+}
+
 func TestShardsAgreeOnFailures(t *testing.T) {
 	c := small("majority-lww", 12, 2)
 	for _, c.KeepGoing = range []bool{false, true} {

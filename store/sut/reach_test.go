@@ -81,6 +81,8 @@ func TestMajoritiesAreNeverExposed(t *testing.T) {
 		"--nemesis replace@1s,partition --nodes 4 --n 3 --op-timeout 200ms",
 		"--nemesis pause --deletes 0.3 --with collect --op-timeout 200ms --keys 100",
 		"--nemesis disk:bitflip,link",
+		"--setting abd-nofsync --nemesis link", // what is written counts as durable there
+		"--setting causal-siblings --nemesis link",
 	} {
 		require.Empty(t, exposuresOf(t, args), args)
 	}

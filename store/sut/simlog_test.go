@@ -199,3 +199,19 @@ func FuzzLog(f *testing.F) {
 		require.Equal(t, first.boot, again.boot)
 	})
 }
+
+func TestLogKnowsWhatALossOfPowerLeaves(t *testing.T) {
+	l := logOn(someDisk(t), nil)
+	sizes := []int{0}
+	for counter := range int64(3) {
+		l.append(replica.Write{Key: "a", Record: replica.Record{Stamp: replica.Stamp{Counter: counter + 1}, Value: []byte("v")}})
+		sizes = append(sizes, l.size)
+	}
+	for writes, size := range sizes {
+		l.synced(size)
+		now, synced, err := l.versions("a")
+		require.NoError(t, err)
+		require.EqualValues(t, 3, now.stamp.Counter)
+		require.EqualValues(t, writes, synced.stamp.Counter, "after %d writes were synced", writes)
+	}
+}

@@ -1,0 +1,140 @@
+package hunt
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/workloads"
+)
+
+// asked returns the hunter of a command line, whose flags are pinned.
+func asked(t *testing.T, flags ...string) *hunter {
+	c := Usual(sut.Subject(), experiment.Sim)
+	c.Base.Setting = "abd"
+	for pair := range slices.Chunk(flags, 2) {
+		require.NoError(t, flagsOf(&c.Base).Set(pair[0], pair[1]))
+		c.Pinned = append(c.Pinned, pair[0])
+	}
+	w, err := newSwarm(t.Context(), c.Base, c.Pinned)
+	require.NoError(t, err)
+	return &hunter{Config: c, swarm: w, report: newReport(c.question(), c.Shard)}
+}
+
+// leadTo returns the lead to a strike at a run, in which only the first node has the key 7.
+func leadTo(s experiment.Spec, at time.Duration) lead {
+	return lead{&observation{test: Record(s)}, &exposure{harness.Exposure{At: int64(at), Holders: []int{0}, Others: []int{1, 2}}, 7}}
+}
+
+// everySort returns drawn runs, each followed by a mutant of it and by a strike at it.
+func everySort(t *testing.T, h *hunter) (runs []experiment.Spec) {
+	next := func(l lead) experiment.Spec {
+		s, err := h.swarm.next(h.chances(len(runs), ofRuns), uint64(len(runs)), l)
+		require.NoError(t, err)
+		runs = append(runs, s)
+		return s
+	}
+	for range 60 {
+		l := leadTo(next(lead{}), time.Second)
+		require.EqualValues(t, len(runs), next(lead{parent: l.parent}).Seed, "a mutant has not the seed of its number")
+		next(l)
+	}
+	return runs
+}
+
+// What is promised of a run is read from its list, so that has to tell all of its faults.
+func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
+	for name, c := range map[string]struct {
+		flags []string
+		keeps func(experiment.Spec) bool
+	}{
+		"no damage unless it is named": {nil, func(s experiment.Spec) bool {
+			return !slices.ContainsFunc(s.Schedule, func(e harness.Episode) bool { return slices.Contains(onlyNamed, nemesis.SpecOf(e.Fault).String()) })
+		}},
+		"faults": {[]string{"nemesis", "pause,clock"}, func(s experiment.Spec) bool {
+			return !slices.ContainsFunc(s.Schedule, func(e harness.Episode) bool { return e.Fault.Kind() != "pause" && e.Fault.Kind() != "clock" })
+		}},
+		"nodes":   {[]string{"nodes", "3"}, func(s experiment.Spec) bool { return s.Nodes == 3 }},
+		"quorums": {[]string{"r", "2", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Nodes == 3 }},
+		"reread":  {[]string{"reread", "1@1s-2s", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Reread == "1@1s-2s" }},
+		"claims":  {[]string{"claims", "recovers", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.TailDelay == 0 }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, s := range everySort(t, asked(t, c.flags...)) {
+				require.True(t, c.keeps(s), "%+v", s.Plan)
+				list, err := nemesis.Parse(s.Nemesis)
+				require.NoError(t, err)
+				for _, e := range s.Schedule {
+					require.True(t, slices.ContainsFunc(list, func(f nemesis.Spec) bool { return f.Kind == e.Fault.Kind() }), "%s is not in the list %q", e.Fault.Kind(), s.Nemesis)
+				}
+			}
+		})
+	}
+}
+
+func TestEveryFaultOfThePoolIsDrawn(t *testing.T) {
+	h := asked(t)
+	rng, drawn := h.chances(0, ofRuns), map[nemesis.Spec]bool{}
+	for range 3000 {
+		list, err := nemesis.Parse(h.swarm.faults.draw(rng))
+		require.NoError(t, err)
+		for _, f := range list {
+			drawn[f.Told()] = true
+		}
+	}
+	for _, f := range slices.Concat(h.swarm.faults.groups...) {
+		require.True(t, drawn[f.Told()], "%s is never drawn", f)
+	}
+}
+
+func TestStrikeHasItsTimeAndItsKey(t *testing.T) {
+	w := asked(t, "nemesis", "kill").swarm
+	for _, at := range []time.Duration{time.Second, w.calm.During - time.Millisecond} {
+		s, err := w.strike(leadTo(w.calm, at))
+		require.NoError(t, err)
+		require.NoError(t, s.Validate())
+		away := s.Schedule[len(s.Schedule)-1]
+		require.Greater(t, away.For, s.OpTimeout, "the holders are back before a read gives up")
+		require.Equal(t, workloads.Reread{Key: 7, From: s.Before + away.At, To: s.Before + away.At + away.For}.String(), s.Reread)
+	}
+}
+
+func TestWhatIsNotedOfARun(t *testing.T) {
+	h := asked(t, "duration", "1s", "rate", "250", "claims", "linearizable,recovers")
+	s := h.Base
+	s.Nemesis, s.TailDelay = "pause,clock", 50*time.Millisecond
+	o := h.observe(t.Context(), s)
+	require.Equal(t, []string{"pause", "clock"}, o.faults)
+	claims := o.tally(0, true).Claims
+	require.Contains(t, claims, checkers.Linearizable)
+	require.NotContains(t, claims, checkers.Recovers, "a run that cannot break a claim counts for its rate")
+}
+
+func TestKnownCasesAreOfWhatIsHunted(t *testing.T) {
+	s := asked(t).Base
+	s.Setting, s.Workload, s.Nemesis, s.R, s.W, s.Claims = "caspaxos", "cas-register", "kill", 2, 2, []checkers.Claim{checkers.Recovers}
+	kept := Record(s)
+	for _, c := range []struct {
+		flag, value string
+		covers      bool
+	}{
+		{"nemesis", "kill,pause", true}, {"nemesis", "pause", false},
+		{"workload", "cas-register", true}, {"workload", "counter", false},
+		{"claims", "recovers", true}, {"claims", "linearizable", false},
+		{"setting", "abd", false},
+	} {
+		require.Equal(t, c.covers, asked(t, "setting", s.Setting, c.flag, c.value).covers(&kept), "%+v", c)
+	}
+	kept.Setting, kept.Workload = "abd", "register"
+	for _, quorum := range []string{"r", "w"} {
+		require.True(t, asked(t, quorum, "2").covers(&kept), quorum)
+		require.False(t, asked(t, quorum, "3").covers(&kept), quorum)
+	}
+}
