@@ -288,6 +288,8 @@ func (s Setting) linearizable(f Faults) subject.Expectation {
 			return holds("quorums overlap, stamps come from a quorum, and a value once read is at W replicas before it is returned (ABD)")
 		}
 		return holds("quorums overlap, reads write back, and without clock faults stamps follow real time")
+	case s.R == s.N && f.members():
+		return breaks("a read may see a write that failed at the one replica that has it, and that is about to be none")
 	case s.R == s.N:
 		return holds("each read asks all replicas, so a value once seen is seen by every later read")
 	}
