@@ -428,9 +428,18 @@ func (s *Spec) test(system harness.System) (harness.Test, error) {
 		Before:    s.Before,
 		During:    s.During,
 		Recovery:  s.Recovery,
-		Settle:    s.Settle,
+		Settle:    s.Settle + s.outlasting(faults),
 		ReadBack:  s.readBack(),
 	}, nil
+}
+
+// outlasting is for how long faults can still be felt when the clients have stopped, as a very slow
+// sync is. Replicas are not to blame for that time.
+func (s *Spec) outlasting(faults []harness.Episode) (longest time.Duration) {
+	for _, lingers := range nemesis.Lingering(faults) {
+		longest = max(longest, lingers-s.Recovery)
+	}
+	return longest
 }
 
 // Faults returns the schedule that was given, or the one that the seed draws.

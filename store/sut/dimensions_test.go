@@ -195,3 +195,8 @@ func TestDimensionOfEagerAntiEntropy(t *testing.T) {
 	require.Equal(t, period("")/20, period("--with eager-anti-entropy"))
 	holds(t, "--op-timeout 200ms --nemesis link,partition --with eager-anti-entropy")
 }
+
+func TestReplicasHaveTheirTimeAfterAVerySlowSync(t *testing.T) {
+	out := execute(t, specOf(t, "--nemesis disk:slow:one:5s@1s-1.5s --duration 3s --settle 1s --claims converges"))
+	require.Equal(t, checkers.Held, out.Result(checkers.Converges).Verdict, out.Story())
+}
