@@ -1,6 +1,6 @@
 package harness
 
-// Exposure is a moment at which what a client has been told rests on fewer than a majority of a key's
+// Exposure is a moment at which what a client has been told rests on fewer than half of a key's
 // replicas. It is no violation, and some stores mean to be so. But a fault that takes those few away
 // just then may make it one, which is what a search can use it for.
 type Exposure struct {

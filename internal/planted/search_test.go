@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -89,9 +88,6 @@ func TestBounds(t *testing.T) {
 		const pkg = "results/hunt"
 		program := build(t, t.TempDir(), overlay, "./"+pkg, "test", "-c", "-vet=off")
 		r := run(t, filepath.Join(root, pkg), overlay, program, "-test.v", "-test.run", "^TestBoundsAreRight$", "-setting", b.setting, "-claim", string(b.claim))
-		if strings.Contains(r.stdout, "nothing to miss") || strings.Contains(r.stdout, "every hunt has found it") {
-			t.Skip("it is too rare or too common to try the bound of its rate")
-		}
 		require.Zero(t, r.status, r.stdout)
 		t.Log(r.stdout)
 	})

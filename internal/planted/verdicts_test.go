@@ -50,6 +50,8 @@ var inResults = []bug{
 		in("results/hunt/merge.go", "append(all.Lost, s.Lost...)", "all.Lost")},
 	{"a second attempt at a shard hides the violation of the first", guard{pkg: "results/hunt", test: "TestNoAttemptHidesAViolation", says: "runs hides the violation"},
 		in("results/hunt/merge.go", "len(r.Violations())-len(other.Violations()), ", "")},
+	{"the bound of a rate is half of what it has to be", guard{pkg: "results/hunt", test: "TestBoundsAreRight", says: "the rate is above its bound"},
+		in("results/hunt/verdict.go", "thorough.Unseen(a.Drawn)", "thorough.Unseen(2*a.Drawn)")},
 	{"guided runs count towards the bound on what was missed", guard{pkg: "results/hunt", test: "TestShardsAndJobsChangeNoByte", says: "guided runs do not count"},
 		in("results/hunt/verdict.go", "if r.drawn(i) {", "if true {")},
 	{"shrinking follows a violation of another claim", guard{pkg: "results/experiment", test: "TestShrinkKeepsToTheClaim", says: "a crash alone breaks no order"},

@@ -2,8 +2,10 @@ package hunt
 
 import (
 	"flag"
+	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -18,11 +20,10 @@ var (
 	broken     = flag.String("claim", string(checkers.Linearizable), "the claim that it breaks now and then")
 )
 
-// Runs of the swarm are cut into short hunts. The bounds of each are held against what the other runs
-// show, which it has not seen.
+// Short hunts are made of runs of the swarm. Their bounds are held against what all runs show.
 func TestBoundsAreRight(t *testing.T) {
 	c := small("majority-query-tag", 200, 200)
-	c.Base.Rate = 1500
+	c.Base.Rate, c.Base.TailDelay = 1000, 20*time.Millisecond
 	if *calibrated != "" {
 		c = Usual(sut.Subject(), experiment.Sim)
 		c.Base.Setting, c.Base.Promised, c.Seeds = *calibrated, true, 300
@@ -37,32 +38,38 @@ func TestBoundsAreRight(t *testing.T) {
 		runs = append(runs, h.try(t.Context(), task{number: number}))
 	}
 	all := reportOf(c.Search, runs).Total().Claims[claim]
-	require.Positive(t, all.Broken, "there is nothing to miss")
 	rate := float64(all.Broken) / float64(all.Broken+all.Held)
 
-	var hunts, silent, wrongRate, wrongNovelty int
-	for _, size := range []int{5, 10, 20, 50, 100} {
-		for first := 0; first+size <= len(runs); first += size {
-			r := reportOf(c.Search, runs[first:first+size])
-			bounds, others, novel := r.Thoroughness(), slices.Concat(runs[:first], runs[first+size:]), 0.0
-			for _, o := range others {
-				if slices.ContainsFunc(o.behaviours, func(b string) bool { _, seen := r.Behaviours[b]; return !seen }) {
-					novel++
-				}
-			}
-			hunts++
-			if novel/float64(len(others)) > bounds.Novelty {
-				wrongNovelty++
-			}
-			if bound, unseen := bounds.Rates[claim]; unseen {
-				if silent++; rate > bound {
-					wrongRate++
-				}
+	t.Logf("%d of %d runs break %s", all.Broken, all.Broken+all.Held, claim)
+	require.True(t, *calibrated != "" || rate > 0.04, "no hunt of these sizes could have too low a bound")
+
+	rng := rand.New(rand.NewPCG(1, 1))
+	var verdicts []*observation // without behaviours, which take long to add up
+	for _, o := range runs {
+		verdicts = append(verdicts, &observation{ops: o.ops, idle: o.idle, answers: o.answers})
+	}
+	for _, size := range []int{10, 20, 40, 80} {
+		const samples = 1000
+		wrongRate := 0
+		for range samples {
+			rng.Shuffle(len(verdicts), func(i, j int) { verdicts[i], verdicts[j] = verdicts[j], verdicts[i] })
+			if bound, unseen := reportOf(c.Search, verdicts[:size]).Thoroughness().Rates[claim]; unseen && rate > bound {
+				wrongRate++
 			}
 		}
+		wrongNovelty, windows := 0, len(runs)/size
+		for i := range windows {
+			r, others := reportOf(c.Search, runs[i*size:][:size]), slices.Concat(runs[:i*size], runs[(i+1)*size:])
+			all := len(others)
+			novel := slices.DeleteFunc(others, func(o *observation) bool {
+				return !slices.ContainsFunc(o.behaviours, func(b string) bool { _, seen := r.Behaviours[b]; return !seen })
+			})
+			if float64(len(novel))/float64(all) > r.Thoroughness().Novelty {
+				wrongNovelty++
+			}
+		}
+		t.Logf("hunts of %d runs: the bound of the rate is wrong in %d of %d, that of a new behaviour in %d of %d", size, wrongRate, samples, wrongNovelty, windows)
+		require.LessOrEqual(t, wrongRate, samples/20, "the rate is above its bound")
+		require.LessOrEqual(t, wrongNovelty, windows/20, "new behaviours are likelier than their bound")
 	}
-	t.Logf("rate %.1f %%; %d hunts, of which %d found nothing; wrong bounds: %d of the rate, %d of a new behaviour", 100*rate, hunts, silent, wrongRate, wrongNovelty)
-	require.Positive(t, silent, "every hunt has found it: no bound of its rate was tried")
-	require.LessOrEqual(t, wrongRate, hunts/20, "the rate is above its bound")
-	require.LessOrEqual(t, wrongNovelty, hunts/20, "new behaviours are likelier than their bound")
 }

@@ -9,8 +9,10 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/bound"
 	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/matrix"
@@ -123,9 +125,12 @@ type Question struct {
 	Seed    uint64 `json:"seed,string"`
 	Search
 	// Args are the arguments of the command that does the whole hunt.
-	Args  []string      `json:"args"`
-	Known []string      `json:"known,omitempty"` // the names of the cases that were run first
-	Assay results.Build `json:"assay"`
+	Args []string `json:"args"`
+	// Faults and Claims are those that were named. A hunt that tested one in no run is not green.
+	Faults []string         `json:"faults,omitempty"`
+	Claims []checkers.Claim `json:"claims,omitempty"`
+	Known  []string         `json:"known,omitempty"` // the names of the cases that were run first
+	Assay  results.Build    `json:"assay"`
 }
 
 func (c *Config) question() Question {
@@ -150,7 +155,21 @@ func (c *Config) question() Question {
 	add(c.Block != usual.Block, fmt.Sprint("--block=", c.Block))
 	add(c.Unguided, "--unguided")
 	add(c.KeepGoing, "--keep-going")
-	return Question{Subject: s.Subject.Name, Setting: s.Setting, World: s.World, Seed: s.Seed, Search: c.Search, Args: args, Assay: results.ThisBuild()}
+	return Question{Subject: s.Subject.Name, Setting: s.Setting, World: s.World, Seed: s.Seed, Search: c.Search, Args: args,
+		Faults: named(s.Nemesis), Claims: s.Claims, Assay: results.ThisBuild()}
+}
+
+// named returns the faults of a list, as far as runs tell them apart; none of "all".
+func named(faults string) (names []string) {
+	if nemesis.IsAll(faults) {
+		return nil
+	}
+	list, _ := nemesis.Parse(faults) // the swarm refuses a wrong one
+	for _, f := range list {
+		names = append(names, f.Told().String())
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // flagsOf returns flags that read and write a spec.

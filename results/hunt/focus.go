@@ -88,7 +88,12 @@ var recipes = []recipe{
 	},
 	{ // Records that stay behind when the members change.
 		faults: [][]string{{"replace@500ms", "replace:live@500ms", "leave", "join"}, {"partition:one@500ms", "kill:one" + throughout}},
-		load:   cold(map[string][]string{"nodes": {"3"}, "n": {"3"}, "clients": {"24"}, "reads": {"0.75"}, "deletes": {"0", "0.2", "0.2"}, "with": unrepaired, "tail-delay": {"0", "50ms"}}),
+		load:   cold(map[string][]string{"nodes": {"3", "3", "3", "5"}, "n": {"3"}, "clients": {"24"}, "reads": {"0.75"}, "deletes": {"0", "0.2", "0.2"}, "with": unrepaired, "tail-delay": {"0", "50ms"}}),
+	},
+	{ // The same with more records than are moved at a time.
+		faults: [][]string{{"replace:live@500ms"}, {"", "partition:halves@500ms"}},
+		load:   cold(map[string][]string{"nodes": {"3"}, "n": {"3"}, "keys": {"1000"}, "reads": {"0"}, "with": unrepaired}),
+		needs:  []string{"keys"},
 	},
 	{ // Requests that outlast a change of the members. Most wait, so it takes a crowd.
 		faults: [][]string{{"replace:live@500ms"}, {lossyLinks, heavyLoss}},
@@ -165,8 +170,8 @@ func (f *focus) draw(rng *rand.Rand) string {
 	return nemesis.List(list)
 }
 
-// offers returns an entry of a recipe if the pool has its fault. What the user has named with more
-// than its kind is taken as it was named.
+// offers returns an entry of a recipe if the pool has its fault. What the user has named with a size,
+// a strength or a time is taken as it was named.
 func (p *pool) offers(text string, phase time.Duration) (entry nemesis.Spec, ok bool) {
 	list, _ := nemesis.Parse(strings.Replace(text, throughout, "@0s-"+phase.String(), 1)) // a test has parsed them
 	if len(list) == 0 {
@@ -174,9 +179,9 @@ func (p *pool) offers(text string, phase time.Duration) (entry nemesis.Spec, ok 
 	}
 	for _, f := range slices.Concat(p.groups...) {
 		switch {
-		case p.named && f != nemesis.Spec{Kind: f.Kind} && f.Told().Overlaps(list[0].Told()):
+		case p.named && !plain(f) && f.Told().Overlaps(list[0].Told()):
 			return f, true
-		case p.named && f != nemesis.Spec{Kind: f.Kind}:
+		case p.named && !plain(f):
 		case f.Overlaps(list[0]):
 			return list[0], true
 		}

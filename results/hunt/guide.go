@@ -163,13 +163,16 @@ func (w *swarm) strike(l lead) (experiment.Spec, error) {
 		return s, err
 	}
 	strike := nemesis.Strike{Exposure: l.exposure.Exposure, For: 2 * s.OpTimeout, May: w.faults.aims}
+	if !w.lengthens {
+		strike.For = min(strike.For, s.During-strike.Begin())
+	}
 	schedule, added := strike.Into(s.Schedule)
-	if schedule == nil {
+	if schedule == nil || strike.For < s.OpTimeout {
 		return s, errors.New("no fault can strike at the exposure")
 	}
 	list, _ := nemesis.Parse(s.Nemesis) // it has been run
 	for _, f := range added {
-		if !slices.ContainsFunc(list, func(g nemesis.Spec) bool { return g.Told() == f }) {
+		if !slices.Contains(list, f) { // beside kill:one too: promises are read from the list
 			list = append(list, f)
 		}
 	}
@@ -196,7 +199,7 @@ func (w *swarm) mutate(rng *rand.Rand, seed uint64, parent *observation) (s expe
 		if was := &parent.test; s.Nodes != was.Nodes || s.N != was.N || s.During != was.During {
 			s.Schedule = nil
 		}
-	case way == 1 || len(s.Schedule) == 0:
+	case way == 1 || len(s.Schedule) == 0 || w.faults.timed():
 		s.Nemesis, s.Schedule = w.faults.toggle(rng, s.Nemesis), nil
 	default:
 		for range 1 + rng.IntN(4) {

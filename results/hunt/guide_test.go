@@ -18,7 +18,7 @@ import (
 func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 	c := small("majority-query-tag", 1, 1)
 	c.Base.Nemesis, c.Base.Rate, c.Base.Keys = "", 1000, 4
-	w, err := newSwarm(t.Context(), c.Base, c.Pinned)
+	w, err := newSwarm(t.Context(), c.Base, nil)
 	require.NoError(t, err)
 	h := hunter{Config: c, swarm: w}
 	execute := func(s experiment.Spec) []history.Op {

@@ -35,7 +35,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &hunter{Config: cfg, swarm: s, report: newReport(cfg.question(), cfg.Shard)}
+	h := &hunter{Config: cfg, swarm: s, named: named(cfg.Base.Nemesis), report: newReport(cfg.question(), cfg.Shard)}
 	if err := h.known(ctx); err != nil {
 		return nil, err
 	}
@@ -50,6 +50,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 type hunter struct {
 	Config
 	swarm  *swarm
+	named  []string // see Question.Faults
 	report *Report
 }
 

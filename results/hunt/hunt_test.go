@@ -158,11 +158,17 @@ func TestOnlyPromisesCountIfAskedSo(t *testing.T) {
 
 func TestLittleIsNeverGreen(t *testing.T) {
 	for doubt, change := range map[string]func(*Config){
-		"a hunt needs 10":             func(c *Config) { c.Seeds = 3 },
-		"UNKNOWN":                     func(c *Config) { c.Seeds, c.For = 0, 1 },
+		"a hunt needs 10": func(c *Config) { c.Seeds = 3 },
+		"UNKNOWN":         func(c *Config) { c.Seeds, c.For = 0, 1 },
+		"no run had the fault clock": func(c *Config) {
+			c.Base.Setting, c.Base.Promised, c.Base.Claims = "majority-lww", true, []checkers.Claim{checkers.FreshReads}
+		},
+		"linearizable counted in no run": func(c *Config) {
+			c.Base.Setting, c.Base.Promised, c.Base.Claims = "majority-lww", true, []checkers.Claim{checkers.Linearizable, checkers.Recovers}
+		},
 		"most runs tested too little": func(c *Config) { c.Base.Rate = 5 },
 	} {
-		c := small("abd", 12, 12)
+		c := small("abd", 20, 20)
 		change(&c)
 		r := run(t, c)
 		require.Equal(t, results.ExitUnknown, r.ExitStatus(), doubt)

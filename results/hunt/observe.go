@@ -19,7 +19,7 @@ import (
 type observation struct {
 	test       results.Test
 	ops        int
-	faults     []string // the kinds that it was asked to have
+	faults     []string // the kinds that it was asked to have, or the variants where the user has named those
 	idle       string   // why it tested too little; "" if it did not
 	answers    []checkers.Result
 	behaviours []string
@@ -53,8 +53,12 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	}
 	faults, _ := nemesis.Parse(s.Nemesis) // it has been run
 	for _, f := range faults {
-		if !slices.Contains(o.faults, f.Kind) {
-			o.faults = append(o.faults, f.Kind)
+		name := f.Kind
+		if variant := f.Told().String(); slices.Contains(h.named, variant) {
+			name = variant
+		}
+		if !slices.Contains(o.faults, name) {
+			o.faults = append(o.faults, name)
 		}
 	}
 	if r := out.Result(checkers.Tested); r.Verdict != checkers.Held {

@@ -103,12 +103,21 @@ func (p *pool) toggle(rng *rand.Rand, faults string) string {
 	return nemesis.List(append(slices.DeleteFunc(list, func(g nemesis.Spec) bool { return g.Kind == f.Kind }), f))
 }
 
-// allows reports whether a list has no fault that the user has left out.
+// allows reports whether a list has no fault that the user has left out, and none that is larger or
+// at other times than they said.
 func (p *pool) allows(faults string) bool {
 	list, _ := nemesis.Parse(faults) // its run refuses a wrong one
 	return !p.named || !slices.ContainsFunc(list, func(f nemesis.Spec) bool {
-		return !slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0].Overlaps(f) })
+		return !slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0] == f || plain(group[0]) && group[0].Overlaps(f) })
 	})
+}
+
+// plain reports whether an entry says which fault, but not whom it strikes, how hard or when.
+func plain(f nemesis.Spec) bool { return f == f.Told() }
+
+// timed reports whether the user has said when faults are, or how many.
+func (p *pool) timed() bool {
+	return p.named && slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0].When != nemesis.Timing{} })
 }
 
 // aims reports whether a fault may be aimed at any nodes at any time. One that the user has named with

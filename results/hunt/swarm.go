@@ -77,13 +77,14 @@ func pick[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }
 //
 // Source: Groce, Zhang, Eide, Chen, Regehr, Swarm testing, ISSTA 2012.
 type swarm struct {
-	base    experiment.Spec
-	calm    experiment.Spec // the base without faults
-	free    []choice
-	grows   bool // nodes are added where a run needs them
-	rereads bool // a strike may have the clients read its key
-	faults  pool
-	foci    []focus
+	base      experiment.Spec
+	calm      experiment.Spec // the base without faults
+	free      []choice
+	grows     bool // nodes are added where a run needs them
+	lengthens bool // a strike may make the fault phase longer
+	rereads   bool // a strike may have the clients read its key
+	faults    pool
+	foci      []focus
 	// doubted are claims that were named, or that people make, though nothing promises them under
 	// the usual faults. They count in every run; others only where they are promised.
 	doubted []checkers.Claim
@@ -96,7 +97,7 @@ type choice struct {
 }
 
 func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swarm, error) {
-	w := &swarm{base: base, grows: !slices.Contains(pinned, "nodes")}
+	w := &swarm{base: base, grows: !slices.Contains(pinned, "nodes"), lengthens: !slices.Contains(pinned, "duration")}
 	w.calm = base
 	w.calm.Nemesis = ""
 	err := w.fit(&w.calm)

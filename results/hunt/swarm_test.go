@@ -36,7 +36,7 @@ func leadTo(s experiment.Spec, at time.Duration) lead {
 // everySort returns drawn runs, each followed by a mutant of it and by a strike at it.
 func everySort(t *testing.T, h *hunter) (runs []experiment.Spec) {
 	next := func(l lead) experiment.Spec {
-		s, err := h.swarm.next(h.chances(len(runs), ofRuns), uint64(len(runs)), l)
+		s, err := h.swarm.next(h.chances(len(runs), ofRuns), uint64(len(runs)), &l)
 		require.NoError(t, err)
 		runs = append(runs, s)
 		return s
@@ -61,10 +61,14 @@ func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
 		"faults": {[]string{"nemesis", "pause,clock"}, func(s experiment.Spec) bool {
 			return !slices.ContainsFunc(s.Schedule, func(e harness.Episode) bool { return e.Fault.Kind() != "pause" && e.Fault.Kind() != "clock" })
 		}},
-		"nodes":   {[]string{"nodes", "3"}, func(s experiment.Spec) bool { return s.Nodes == 3 }},
-		"quorums": {[]string{"r", "2", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Nodes == 3 }},
-		"reread":  {[]string{"reread", "1@1s-2s", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Reread == "1@1s-2s" }},
-		"claims":  {[]string{"claims", "recovers", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.TailDelay == 0 }},
+		"times": {[]string{"nemesis", "partition@0s-300ms,kill@1x"}, func(s experiment.Spec) bool {
+			return len(s.Schedule) <= 2 && !slices.ContainsFunc(s.Schedule, func(e harness.Episode) bool { return e.Fault.Kind() == "partition" && e.At > 0 })
+		}},
+		"duration": {[]string{"duration", "2s", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Duration() == 2*time.Second }},
+		"nodes":    {[]string{"nodes", "3"}, func(s experiment.Spec) bool { return s.Nodes == 3 }},
+		"quorums":  {[]string{"r", "2", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Nodes == 3 }},
+		"reread":   {[]string{"reread", "1@1s-2s", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Reread == "1@1s-2s" }},
+		"claims":   {[]string{"claims", "recovers", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.TailDelay == 0 }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, s := range everySort(t, asked(t, c.flags...)) {
@@ -106,6 +110,16 @@ func TestStrikeHasItsTimeAndItsKey(t *testing.T) {
 	}
 }
 
+// A subject may promise something under kill:one that it does not under kill.
+func TestStrikeIsInTheListBesideSmallerFaults(t *testing.T) {
+	w := asked(t, "nemesis", "kill").swarm
+	parent := w.calm
+	parent.Nemesis = "kill:one@0s-100ms"
+	s, err := w.strike(leadTo(parent, time.Second))
+	require.NoError(t, err)
+	require.Equal(t, "kill:one@0s-100ms,kill", s.Nemesis)
+}
+
 func TestWhatIsNotedOfARun(t *testing.T) {
 	h := asked(t, "duration", "1s", "rate", "250", "claims", "linearizable,recovers")
 	s := h.Base
@@ -126,6 +140,7 @@ func TestKnownCasesAreOfWhatIsHunted(t *testing.T) {
 		covers      bool
 	}{
 		{"nemesis", "kill,pause", true}, {"nemesis", "pause", false},
+		{"nemesis", "kill:one", false}, {"nemesis", "kill@1s", false}, {"nemesis", "kill,survivable", false},
 		{"workload", "cas-register", true}, {"workload", "counter", false},
 		{"claims", "recovers", true}, {"claims", "linearizable", false},
 		{"setting", "abd", false},

@@ -36,6 +36,16 @@ func (r *Report) Doubts() []string {
 			all = append(all, fmt.Sprintf("no run with the fault %s tested enough", kind))
 		}
 	}
+	for _, f := range r.Faults {
+		if _, tried := t.Faults[f]; !tried {
+			all = append(all, fmt.Sprintf("no run had the fault %s: nothing is promised under it, or there were too few runs", f))
+		}
+	}
+	for _, c := range r.Claims {
+		if _, judged := t.Claims[c]; !judged && c != checkers.Tested {
+			all = append(all, fmt.Sprintf("%s counted in no run: nothing promises it, or there were too few runs", c))
+		}
+	}
 	return all
 }
 
