@@ -20,3 +20,8 @@ func TestPartitionMakesTwoPrimaries(t *testing.T) {
 func TestHuntFindsAFlaw(t *testing.T) {
 	assay.Hunt(t, subject, "register", assay.Breaks("linearizable"))
 }
+
+// A write is acknowledged before the backups have it. A hunt finds what that is good for.
+func TestHuntLosesAWrite(t *testing.T) {
+	assay.Hunt(t, subject, "register", assay.Nemesis("kill"), assay.Breaks("linearizable"))
+}

@@ -59,3 +59,29 @@ func TestExposures(t *testing.T) {
 		})
 	}
 }
+
+type panicky struct{ replicated }
+
+func (panicky) Spread(*World, int, string, any, []Copy) (Spread, bool) { panic("a slip") }
+
+type unclassified struct{ System }
+
+func (unclassified) Spread(*World, int, string, any, []Copy) (Spread, bool) { return Spread{}, false }
+
+// Guidance must not get a node accused, nor be left out in silence.
+func TestWrongReplicatorFailsTheRun(t *testing.T) {
+	for says, system := range map[string]System{
+		"Spread of sim.panicky panicked: a slip": panicky{replicated{System: echoSystem()}},
+		"a node or a state that there is not":    replicated{echoSystem(), []CopyState{Stale + 1}},
+		"it needs Classify too":                  unclassified{echoSystem()},
+	} {
+		cfg := still()
+		cfg.System, cfg.Nodes, cfg.Reach = system, 1, true
+		w, err := New(cfg)
+		if err == nil {
+			_, err = w.Call(bg, 0, "a")
+			require.Empty(t, w.crashes)
+		}
+		require.ErrorContains(t, err, says)
+	}
+}

@@ -41,7 +41,7 @@ func TestHuntRefuses(t *testing.T) {
 		"hunt --world docker":         "runs that can be repeated",
 		"hunt --setting adb":          "unknown setting",
 		"hunt --nemesis kil":          "unknown fault",
-		"hunt --seeds 5 --for 1s":     "either --seeds or --for",
+		"hunt --seeds 5 --for 1s":     "and not both",
 		"hunt --shard 2/2":            "shards count from 0",
 		"hunt --shard 2":              "write 0/8",
 		"hunt --shard 0/2 --seeds 10": "without work",

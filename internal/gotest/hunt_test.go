@@ -20,7 +20,7 @@ func TestHuntKeepsWhatItFinds(t *testing.T) {
 	require.Contains(t, out, "which every go test runs first")
 	out, _ = child(t, t.Name(), dir, "majority-lww")
 	require.Contains(t, out, "fails again")
-	out, passed = child(t, t.Name(), dir, "abd", "-assay.runs=14", "-assay.duration=1s")
+	out, passed = child(t, t.Name(), dir, "abd", "-assay.runs=14")
 	require.True(t, passed, out)
 	require.Contains(t, out, "rate at most")
 	out, passed = child(t, t.Name(), dir, "abd", "-assay.runs=1")

@@ -204,8 +204,8 @@ func Between(from, to int64, decimals int) string {
 	return write(from) + "–" + write(to) + " " + unit
 }
 
-// inForce names the faults between two times. Of too many, those that began last are told in full:
-// they are the nearest to the operation that went wrong.
+// inForce names the faults between two times. Of too many, the first and the last are told in full:
+// they are the nearest to what was written, and to what was seen of it.
 func inForce(h *history.History, from, to int64, most, decimals int) (out []string) {
 	var all []*history.Fault
 	for i := range h.Faults {
@@ -213,18 +213,19 @@ func inForce(h *history.History, from, to int64, most, decimals int) (out []stri
 			all = append(all, f)
 		}
 	}
-	latest := slices.SortedStableFunc(slices.Values(all), func(a, b *history.Fault) int { return cmp.Compare(b.Start, a.Start) })
-	latest = latest[:min(most, len(latest))]
+	told := slices.Clone(all)
+	slices.SortStableFunc(told[min(most/2, len(told)):], func(a, b *history.Fault) int { return cmp.Compare(b.Start, a.Start) })
+	told = told[:min(most, len(told))]
 	var others []string
 	for _, f := range all {
-		if slices.Contains(latest, f) {
+		if slices.Contains(told, f) {
 			out = append(out, FaultName(f)+", "+Between(f.Start, f.End, faultDecimals(decimals)))
 		} else if !slices.Contains(others, f.Kind) {
 			others = append(others, f.Kind)
 		}
 	}
 	if others != nil {
-		out = append(out, fmt.Sprintf("and %d more: %s", len(all)-len(latest), strings.Join(others, ", ")))
+		out = append(out, fmt.Sprintf("and %d more: %s", len(all)-len(told), strings.Join(others, ", ")))
 	}
 	return out
 }
