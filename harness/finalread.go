@@ -19,18 +19,23 @@ type lastWrites struct {
 
 // note takes an operation that was ok.
 func (l *lastWrites) note(op *history.Op) {
-	switch op.F {
-	case history.Read, history.ReadAll:
-		if l.read == 0 {
-			l.read = op.F
-		}
-	case history.CAS:
-		l.acked[op.Key] = op.Arg2
-	case history.Delete:
-		l.acked[op.Key] = history.Nil
-	default:
-		l.acked[op.Key] = op.Arg
+	switch {
+	case op.F != history.Read && op.F != history.ReadAll:
+		l.acked[op.Key] = leftBy(op)
+	case l.read == 0:
+		l.read = op.F
 	}
+}
+
+// leftBy returns what a change leaves, or adds.
+func leftBy(op *history.Op) history.Value {
+	switch op.F {
+	case history.CAS:
+		return op.Arg2
+	case history.Delete:
+		return history.Nil
+	}
+	return op.Arg
 }
 
 // shown says that a read saw the latest acknowledged change of a key.

@@ -118,7 +118,7 @@ type Test struct {
 	Before, During, Recovery time.Duration
 	// Settle bounds how long replicas may take to agree by themselves after
 	// the clients have stopped. The final replica states are taken as soon
-	// as all replicas agree, or when Settle is over.
+	// as all replicas agree and lack no acknowledged write of a register, or when Settle is over.
 	Settle time.Duration
 	// ReadBack, if not 0, is the function that reads a key (Read or ReadAll).
 	// Where replicas have not agreed within Settle, clients read the keys that

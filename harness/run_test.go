@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"runtime"
 	"slices"
 	"sync/atomic"
@@ -416,7 +417,7 @@ func (g userGen) Update(gen.Context, gen.Completion) gen.Generator { return g }
 
 func TestSettle(t *testing.T) {
 	row := func(v history.Value) []harness.Replica {
-		return []harness.Replica{{Present: true, Value: v, Stamp: "s"}, {}}
+		return []harness.Replica{{Present: true, Value: v, Stamp: "s"}, {Present: true, Value: -7}}
 	}
 	t.Run("never", func(t *testing.T) {
 		s := &memSystem{inspect: func(node int, _ []string) ([]harness.Replica, error) { return row(history.Value(node)), nil }}
@@ -440,6 +441,26 @@ func TestSettle(t *testing.T) {
 		require.Positive(t, r.Settled)
 		require.Equal(t, 8, reads)
 		require.Equal(t, [][]harness.Replica{row(0), row(0)}, r.Replicas)
+	})
+	// A node that stood in for the replicas may still have to hand it over.
+	t.Run("agree without an acknowledged write", func(t *testing.T) {
+		reads := 0
+		s := &memSystem{inspect: func(int, []string) ([]harness.Replica, error) {
+			if reads++; reads > 6 {
+				return row(-7), nil
+			}
+			return make([]harness.Replica, 2), nil
+		}}
+		test := newTest(s)
+		test.Settle = 10 * time.Second
+		r, err := harness.Run(t.Context(), test, newMemWorld(t, 2), harness.Options{})
+		require.NoError(t, err)
+		require.Equal(t, row(-7), r.Replicas[0], "the write was not waited for")
+
+		reads, test.Settle = math.MinInt, 5*ms
+		r, err = harness.Run(t.Context(), test, newMemWorld(t, 2), harness.Options{})
+		require.NoError(t, err)
+		require.GreaterOrEqual(t, r.Settled, time.Duration(0), "they did agree")
 	})
 	// Each key has two replicas on three nodes. The third one's value is of no
 	// interest, and a replica that lacks a key is not one that need not have it.

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
 )
 
 // settle reads the replicas until they agree or Test.Settle is over, and keeps
@@ -36,10 +38,12 @@ func (r *run) settle(ctx context.Context, stopped int64) error {
 
 // watch reads the replicas until they agree or Test.Settle is over, counted from
 // a time. It gives what they held at last, and how long it took them; negative if
-// they did not agree.
+// they did not agree. Replicas that agree on an outdated value get all of the time: the
+// write may be on its way from a node that stood in for them.
 func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled time.Duration, err error) {
 	end := from + int64(r.test.Settle)
 	pause := time.Millisecond
+	settled = -1
 	for {
 		replicas, err := r.inspectAll(ctx)
 		switch {
@@ -50,15 +54,20 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 		}
 		last = replicas
 		r.keepSample(replicas)
-		if err == nil && agree(replicas) {
+		switch {
+		case err != nil || !agree(replicas):
+			settled = -1
+		case !outdated(r.rec.History(), replicas):
 			return last, time.Duration(r.now() - from), nil
+		case settled < 0:
+			settled = time.Duration(r.now() - from)
 		}
 		left := time.Duration(end - r.now())
 		if left <= 0 {
 			if err != nil {
 				r.warn("the replicas could not be read: %v", err)
 			}
-			return last, -1, nil
+			return last, settled, nil
 		}
 		if err := errors.Join(r.lost(), r.world.Sleep(ctx, min(pause, left))); err != nil {
 			return last, -1, err
@@ -67,6 +76,38 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 		pause = min(pause*3/2, max(r.test.Settle/20, time.Millisecond))
 		r.progressNow()
 	}
+}
+
+// outdated reports whether the replicas of some register, which agree, hold what an acknowledged
+// change has replaced. It takes O(operations).
+func outdated(h *history.History, replicas [][]Replica) bool {
+	type register struct {
+		held     *Replica
+		since    int64 // when the last change that leaves what is held has ended
+		replaced int64 // when the last acknowledged change began
+	}
+	keys := make([]register, len(replicas[0]))
+	for key := range keys {
+		keys[key] = register{since: -1, replaced: -1}
+		if i := slices.IndexFunc(replicas, func(row []Replica) bool { return !row[key].Elsewhere }); i >= 0 && replicas[i][key].Values == nil {
+			keys[key].held = &replicas[i][key]
+		}
+	}
+	for i := range h.Ops {
+		op := &h.Ops[i]
+		k := &keys[op.Key]
+		if k.held == nil || op.Outcome == history.Fail || op.F != history.Write && op.F != history.CAS && op.F != history.Delete {
+			continue
+		}
+		end := history.Never
+		if op.Outcome == history.OK {
+			end, k.replaced = op.Return, max(k.replaced, op.Call)
+		}
+		if left := leftBy(op); left == k.held.Value && k.held.Present || left == history.Nil && !k.held.Present {
+			k.since = max(k.since, end)
+		}
+	}
+	return slices.ContainsFunc(keys, func(k register) bool { return k.replaced > k.since && (k.since >= 0 || !k.held.Present) })
 }
 
 // readBack reads the keys on which replicas differ through a client of each node.

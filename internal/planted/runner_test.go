@@ -22,6 +22,8 @@ var inRunner = []bug{
 		in("harness/load.go", "\tr.noteStall(due)\n", "\tif err != nil {\n\t\treturn err\n\t}\n\tr.noteStall(due)\n")},
 	{"a fault's proof that says nothing counts", guard{pkg: "harness", test: "TestFaultThatDidNotBite"}.at("nothing said"),
 		in("harness/faults.go", `if err == nil && evidence == "" {`, "if false {")},
+	{"replicas that agree are not given the time to get a hint", guard{pkg: "harness", test: "TestSettle", says: "the write was not waited for"},
+		in("harness/settle.go", "case !outdated(r.rec.History(), replicas):", "case true:")},
 }
 
 var inHistory = []bug{
