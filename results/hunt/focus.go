@@ -21,6 +21,8 @@ type recipe struct {
 	load map[string][]string
 	// needs are those of the dimensions without which it makes no sense.
 	needs []string
+	// again is how many times more often than others it is drawn.
+	again int
 }
 
 // asInBase are the dimensions that stay as the base has them unless a recipe has values for them: its
@@ -55,15 +57,6 @@ func cold(load map[string][]string) map[string][]string {
 }
 
 var unrepaired = []string{subject.NoAntiEntropy}
-
-// duels are changes that build on others which never take effect. Even so few runs show anything, so
-// it is drawn twice as often as others.
-var duels = recipe{
-	faults: [][]string{{someLoss}},
-	load: map[string][]string{"nodes": {"7"}, "n": {"3"}, "keys": {"8"}, "clients": {"48"}, "skew": {"0"}, "reads": {"0.1"}, "deletes": {"0"},
-		"speculate": {"true"}, "tail-delay": {"0"}},
-	needs: []string{"speculate", "keys"},
-}
 
 var recipes = []recipe{
 	{ // What is told before it is durable.
@@ -114,7 +107,20 @@ var recipes = []recipe{
 		load:   map[string][]string{"nodes": {"3"}, "keys": {"16"}, "skew": {"0"}, "clients": {"24"}, "reads": {"0"}, "deletes": {"0"}, "with": {subject.EagerAntiEntropy}, "tail-delay": {"50ms"}},
 		needs:  []string{"with"},
 	},
-	duels, duels,
+	{ // Changes that build on others which never take effect. Even so few runs show anything.
+		faults: [][]string{{someLoss}},
+		load: map[string][]string{"nodes": {"7"}, "n": {"3"}, "keys": {"8"}, "clients": {"48"}, "skew": {"0"}, "reads": {"0.1"}, "deletes": {"0"},
+			"speculate": {"true"}, "tail-delay": {"0"}},
+		needs: []string{"speculate", "keys"},
+		again: 3,
+	},
+	{ // Changes that build on others which have timed out.
+		faults: [][]string{{heavyLoss}},
+		load: map[string][]string{"nodes": {"3"}, "keys": {"4"}, "clients": {"24"}, "skew": {"0"}, "reads": {"0.75"}, "deletes": {"0"},
+			"speculate": {"true"}, "tail-delay": {"0"}},
+		needs: []string{"speculate"},
+		again: 1,
+	},
 	{ // Damage to the only copies that a quorum has.
 		faults: [][]string{{"disk:bitflip"}, {"partition:one@500ms"}},
 		load:   cold(nil),

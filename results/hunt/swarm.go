@@ -118,7 +118,7 @@ func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swar
 	w.rereads = base.Reread == "" && len(w.possible("reread", []string{"0@0s-1ms"})) > 0
 	for i := range recipes {
 		if f, ok := w.focusOn(&recipes[i]); ok {
-			w.foci = append(w.foci, f)
+			w.foci = append(w.foci, slices.Repeat([]focus{f}, 1+recipes[i].again)...)
 		}
 	}
 	if usual := w.calm; !base.Promised {
