@@ -36,7 +36,8 @@ const (
 	apart       = 100_000
 )
 
-// TestGuidance tells after how many runs hunts find a bug, with guidance and without.
+// TestGuidance tells after how many runs hunts find a bug, with guidance and without. A hard one
+// has to be found twice as soon with it. Some are not: see BENCH.md.
 func TestGuidance(t *testing.T) {
 	hunted(t, func(t *testing.T, b breaks, overlay string) {
 		h := b.hunter(t, overlay)
@@ -45,8 +46,9 @@ func TestGuidance(t *testing.T) {
 			t.Logf("not hard: %s runs without guidance", told)
 			return
 		}
-		_, guided := h.medianRuns(t, patience)
+		runs, guided := h.medianRuns(t, patience)
 		t.Logf("hard: %s runs without guidance, %s with it", told, guided)
+		require.LessOrEqual(t, 2*runs, alone, "guidance is not shown to halve the runs")
 	})
 }
 
