@@ -30,9 +30,7 @@ func TestBoundsAreRight(t *testing.T) {
 	}
 	claim := checkers.Claim(*broken)
 	c.Base.Claims, c.Unguided, c.KeepGoing = []checkers.Claim{claim}, true, true
-	w, err := newSwarm(t.Context(), c.Base, c.Pinned)
-	require.NoError(t, err)
-	h := hunter{Config: c, swarm: w}
+	h := hunterOf(t, c)
 	var runs []*observation
 	for number := range c.numbers {
 		runs = append(runs, h.try(t.Context(), task{number: number}))

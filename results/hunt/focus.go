@@ -184,11 +184,10 @@ func (p *pool) offers(text string, phase time.Duration) (entry nemesis.Spec, ok 
 		return entry, false
 	}
 	for _, f := range slices.Concat(p.groups...) {
-		switch {
-		case p.named && !plain(f) && f.Told().Overlaps(list[0].Told()):
+		switch asNamed := p.named && !plain(f); {
+		case asNamed && f.Told().Overlaps(list[0].Told()):
 			return f, true
-		case p.named && !plain(f):
-		case f.Overlaps(list[0]):
+		case !asNamed && f.Overlaps(list[0]):
 			return list[0], true
 		}
 	}

@@ -16,11 +16,9 @@ import (
 )
 
 func swarmOf(t *testing.T, setting, faults string, pinned ...string) *swarm {
-	base := Usual(sut.Subject(), experiment.Sim).Base
-	base.Setting, base.Nemesis = setting, faults
-	w, err := newSwarm(t.Context(), base, pinned)
-	require.NoError(t, err)
-	return w
+	c := Usual(sut.Subject(), experiment.Sim)
+	c.Base.Setting, c.Base.Nemesis, c.Pinned = setting, faults, pinned
+	return hunterOf(t, c).swarm
 }
 
 // drawnFrom returns some runs of a swarm.

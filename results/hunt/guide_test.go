@@ -18,9 +18,9 @@ import (
 func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 	c := small("majority-query-tag", 1, 1)
 	c.Base.Nemesis, c.Base.Rate, c.Base.Keys = "", 1000, 4
-	w, err := newSwarm(t.Context(), c.Base, nil)
-	require.NoError(t, err)
-	h := hunter{Config: c, swarm: w}
+	c.Pinned = nil // a strike may lengthen the run
+	h := hunterOf(t, c)
+	w := h.swarm
 	execute := func(s experiment.Spec) []history.Op {
 		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 		require.NoError(t, err)

@@ -31,11 +31,10 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	s, err := newSwarm(ctx, cfg.Base, cfg.Pinned)
+	h, err := newHunter(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
-	h := &hunter{Config: cfg, swarm: s, named: named(cfg.Base.Nemesis), report: newReport(cfg.question(), cfg.Shard)}
 	if err := h.known(ctx); err != nil {
 		return nil, err
 	}
@@ -50,8 +49,15 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 type hunter struct {
 	Config
 	swarm  *swarm
-	named  []string // see Question.Faults
 	report *Report
+}
+
+func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
+	s, err := newSwarm(ctx, cfg.Base, cfg.Pinned)
+	if err != nil {
+		return nil, err
+	}
+	return &hunter{Config: cfg, swarm: s, report: newReport(cfg.question(), cfg.Shard)}, nil
 }
 
 // task is one run on its way.

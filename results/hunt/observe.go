@@ -54,7 +54,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	faults, _ := nemesis.Parse(s.Nemesis) // it has been run
 	for _, f := range faults {
 		name := f.Kind
-		if variant := f.Told().String(); slices.Contains(h.named, variant) {
+		if variant := f.Told().String(); slices.Contains(h.report.Faults, variant) {
 			name = variant
 		}
 		if !slices.Contains(o.faults, name) {

@@ -23,9 +23,13 @@ func asked(t *testing.T, flags ...string) *hunter {
 		require.NoError(t, flagsOf(&c.Base).Set(pair[0], pair[1]))
 		c.Pinned = append(c.Pinned, pair[0])
 	}
-	w, err := newSwarm(t.Context(), c.Base, c.Pinned)
+	return hunterOf(t, c)
+}
+
+func hunterOf(t *testing.T, c Config) *hunter {
+	h, err := newHunter(t.Context(), c)
 	require.NoError(t, err)
-	return &hunter{Config: c, swarm: w, report: newReport(c.question(), c.Shard)}
+	return h
 }
 
 // leadTo returns the lead to a strike at a run, in which only the first node has the key 7.
