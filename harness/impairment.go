@@ -23,6 +23,11 @@ const (
 	LinkRate      LinkEffect = "rate"      // it waits its turn on a narrow link, or is dropped if too many do
 )
 
+// TCPBackoff is the longest that TCP waits before it sends a segment again, in every world whose
+// nodes have a kernel. With Linux's own two minutes a connection would stay silent after healing
+// for as long as the fault had lasted, and the system would be blamed for it.
+const TCPBackoff = time.Second
+
 // Impairment is what is wrong with a link.
 type Impairment struct {
 	Effect LinkEffect

@@ -319,9 +319,7 @@ func (w *World) startHolder(ctx context.Context, n *node, name string, ports []i
 	l[agent.LabelNode] = strconv.Itoa(n.number)
 	s := spec{name: name, image: w.agentImage, labels: l, network: w.prefix, addr: n.addr}
 	if w.rtoMax {
-		// After a partition TCP tries again within a second, rather than
-		// when its back-off of up to two minutes is over.
-		s.sysctls = map[string]string{"net.ipv4.tcp_rto_max_ms": "1000"}
+		s.sysctls = map[string]string{"net.ipv4.tcp_rto_max_ms": fmt.Sprint(harness.TCPBackoff.Milliseconds())}
 	}
 	host, loopback := w.engine.publicHost()
 	if !direct {

@@ -11,6 +11,8 @@ import (
 	"github.com/vishvananda/netlink"
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
+
+	"github.com/assay-chaos/assay/harness"
 )
 
 // bridge joins the containers that have an address, in the supervisor's network namespace.
@@ -24,9 +26,8 @@ func (b *bridge) create(gateway netip.Prefix) error {
 		return fmt.Errorf("make a bridge (kernel option BRIDGE): %w", err)
 	}
 	b.index, b.bits = link.Index, gateway.Bits()
-	// Clients' connections begin here: after a cut they try again within a second, as the nodes'
-	// do. Older kernels lack the setting.
-	_ = os.WriteFile(RTOMax, []byte("1000"), 0)
+	// Clients' connections begin here, and back off as the nodes' do. Older kernels lack the setting.
+	_ = os.WriteFile(RTOMax, fmt.Append(nil, harness.TCPBackoff.Milliseconds()), 0)
 	return configure(link.Name, gateway)
 }
 

@@ -243,7 +243,7 @@ func TestConnections(t *testing.T) {
 	require.Empty(t, log())
 	c.Restore(1, 0)
 	clock.run(9 * time.Second)
-	require.Contains(t, log(), "hello after 3s", "the fourth time that it is sent again")
+	require.Contains(t, log(), "hello after 2.4s", "the fourth time that it is sent again")
 
 	// The kernel tells of a process that has died, and nobody of a machine.
 	server.Kill()

@@ -89,12 +89,33 @@ func TestConnectFails(t *testing.T) {
 	c.Cut(2, 0) // of the answers
 	c.Machine(2).LosePower()
 	local, cut, nobody := connect(c.Machine(1).addr), connect(c.Machine(2).addr), connect(address(100))
-	clock.run(10 * time.Second)
+	clock.run(6 * time.Second)
 	require.Equal(t, eCONNREFUSED, local.state)
 	require.Equal(t, eHOSTUNREACH, nobody.state)
 	require.Equal(t, eINPROGRESS, cut.state)
-	clock.run(5 * time.Minute)
+	clock.run(8 * time.Second) // Linux 6.18 with the same back-off gives up after 7.2 s
 	require.Equal(t, eTIMEDOUT, cut.state)
+}
+
+// However long a link was cut, a connection goes on soon after it, unless it has failed:
+// on Linux 6.18 with the same back-off that takes 15 s.
+func TestConnectionAfterACut(t *testing.T) {
+	for cut := time.Second; cut <= 20*time.Second; cut += time.Second {
+		c, clock := newCluster(t, 2, 1)
+		client, server := connectTo(t, c, clock, 0, 1)
+		c.Cut(0, 1)
+		_, e := client.write(&process{now: clock.now}, []byte("hello"))
+		require.Equal(t, success, e)
+		healed := time.Duration(clock.now) + cut
+		clock.run(healed)
+		c.Restore(0, 1)
+		clock.run(healed + harness.TCPBackoff)
+		if cut < 14*time.Second {
+			require.Equal(t, "hello", string(server.received), "cut for %v", cut)
+		} else {
+			require.Equal(t, eTIMEDOUT, client.broken, "cut for %v", cut)
+		}
+	}
 }
 
 // One who only reads learns too that the other end has lost its power, when that is back.
