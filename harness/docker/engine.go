@@ -75,7 +75,7 @@ func connect(ctx context.Context) (*engine, error) {
 		}
 		cli.Close()
 	}
-	provider, err := newProvider()
+	provider, err := findProvider(ctx)
 	if err != nil {
 		return nil, noEngine(wanted, err)
 	}
@@ -99,6 +99,28 @@ func connect(ctx context.Context) (*engine, error) {
 		Client: cli, containers: provider, host: host, arch: version.Arch,
 		desktop: strings.Contains(version.Platform.Name, "Docker Desktop"),
 	}, nil
+}
+
+// findTimeout bounds the search for an engine, in which it is asked for all that it knows of itself.
+const findTimeout = time.Minute
+
+// findProvider is newProvider for an engine that may hang, for which testcontainers would wait for good.
+func findProvider(ctx context.Context) (*testcontainers.DockerProvider, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, findTimeout, fmt.Errorf("one has not answered for %v, and may need a restart", findTimeout))
+	defer cancel()
+	var provider *testcontainers.DockerProvider
+	found := make(chan error, 1)
+	go func() {
+		var err error
+		provider, err = newProvider()
+		found <- err
+	}()
+	select {
+	case err := <-found:
+		return provider, err
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
 }
 
 // newProvider lets testcontainers find the engine, without its banner.
