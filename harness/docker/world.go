@@ -318,6 +318,7 @@ func (w *World) startHolder(ctx context.Context, n *node, name string, ports []i
 	l := labels(w.run, agent.RoleHolder)
 	l[agent.LabelNode] = strconv.Itoa(n.number)
 	s := spec{name: name, image: w.agentImage, labels: l, network: w.prefix, addr: n.addr}
+	s.env = map[string]string{agent.EnvNode: l[agent.LabelNode]}
 	if w.rtoMax {
 		s.sysctls = map[string]string{"net.ipv4.tcp_rto_max_ms": fmt.Sprint(harness.TCPBackoff.Milliseconds())}
 	}

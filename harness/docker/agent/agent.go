@@ -92,7 +92,7 @@ func run(role string) int {
 func newRole(role string) (player, error) {
 	switch role {
 	case RoleHolder:
-		return &holder{}, nil
+		return &holder{node: number(os.Getenv(EnvNode))}, nil
 	case RoleLink:
 		return newLinks(os.Getenv(EnvNetwork))
 	case RoleHost:

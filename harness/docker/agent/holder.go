@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -16,10 +17,22 @@ const probeMagic = "assay-probe "
 // maxSeen bounds the memory for probes that nobody has asked about yet.
 const maxSeen = 4096
 
+// turn is the time between the ends of two holders that have lost their harness. Docker 20.10 can
+// deadlock for good, with all that it runs, if containers leave a network at the same moment:
+// https://github.com/moby/libnetwork/issues/2649.
+const turn = 300 * time.Millisecond
+
+// number is that of a node in a label or the environment, and 0 if there is none.
+func number(node string) int {
+	n, _ := strconv.Atoi(node)
+	return n
+}
+
 // holder owns a node's place in the network. A probe goes one way: the sender
 // sends, and the receiver's agent is asked over its own channel whether it
 // came. So a link that is cut in one direction only is seen as that.
 type holder struct {
+	node int
 	conn net.PacketConn
 
 	mu    sync.Mutex
@@ -133,6 +146,7 @@ func (h *holder) await(ctx context.Context, nonce string, d time.Duration) bool 
 func (h *holder) done() <-chan struct{} { return nil }
 
 func (h *holder) close() error {
+	time.Sleep(time.Duration(h.node) * turn)
 	if h.conn == nil {
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 const (
 	EnvTable   = "ASSAY_TABLE"   // host: name of its nftables table
 	EnvNetwork = "ASSAY_NETWORK" // host, link: the run's network, as ADDRESS/BITS
+	EnvNode    = "ASSAY_NODE"    // holder: the number of its node
 	EnvRun     = "ASSAY_RUN"     // reaper: value of LabelRun to remove
 )
 

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"sync"
 	"time"
 )
@@ -41,32 +42,38 @@ type sweeper struct {
 	run, keep string
 }
 
+// listed is a container.
+type listed struct {
+	ID     string `json:"Id"`
+	State  string
+	Labels map[string]string
+}
+
 // round removes what it finds and says how much that was.
 func (s sweeper) round() (found int, err error) {
-	var containers []struct {
-		ID     string `json:"Id"`
-		State  string
-		Labels map[string]string
-	}
+	var containers []listed
 	if err := s.list("/containers/json?all=1&", &containers); err != nil {
 		return 1, err
 	}
 	var all parallel
+	var holders []listed
 	for _, c := range containers {
 		if c.ID == s.keep {
 			continue
 		}
 		found++
-		all.do(func() error {
-			if c.Labels[LabelRole] == RoleHost && c.State == "running" {
-				if err := s.call(http.MethodPost, "/containers/"+c.ID+"/stop?t=2"); err != nil {
-					return err
-				}
-			}
-			return s.call(http.MethodDelete, "/containers/"+c.ID+"?force=1&v=1")
-		})
+		if c.Labels[LabelRole] == RoleHolder {
+			holders = append(holders, c)
+		} else {
+			all.do(func() error { return s.remove(c) })
+		}
 	}
-	if err := all.wait(); err != nil {
+	// One after the other, and in the order in which they end by themselves: see turn.
+	slices.SortFunc(holders, func(a, b listed) int { return number(a.Labels[LabelNode]) - number(b.Labels[LabelNode]) })
+	for _, c := range holders {
+		err = errors.Join(err, s.remove(c))
+	}
+	if err := errors.Join(err, all.wait()); err != nil {
 		return found, err
 	}
 
@@ -91,6 +98,15 @@ func (s sweeper) round() (found int, err error) {
 		all.do(func() error { return s.call(http.MethodDelete, "/volumes/"+url.PathEscape(v.Name)+"?force=1") })
 	}
 	return found, all.wait()
+}
+
+func (s sweeper) remove(c listed) error {
+	if c.Labels[LabelRole] == RoleHost && c.State == "running" {
+		if err := s.call(http.MethodPost, "/containers/"+c.ID+"/stop?t=2"); err != nil {
+			return err
+		}
+	}
+	return s.call(http.MethodDelete, "/containers/"+c.ID+"?force=1&v=1")
 }
 
 func (s sweeper) list(path string, into any) error {

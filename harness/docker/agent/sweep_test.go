@@ -3,9 +3,11 @@ package agent
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -109,6 +111,28 @@ func TestSweep(t *testing.T) {
 		}
 	}
 	require.True(t, stop >= 0 && stop < remove, "the host's agent takes its rules along: %v", f.calls)
+}
+
+// Holders leave their network in turn, whether they are removed or end by themselves.
+func TestHoldersLeaveInTurn(t *testing.T) {
+	f := newFakeEngine(t)
+	var want []string
+	for node := range 12 {
+		id := fmt.Sprint("holder", node)
+		f.containers[id] = map[string]string{LabelRun: "r1", LabelRole: RoleHolder, LabelNode: fmt.Sprint(node)}
+		want = append(want, "DELETE /containers/"+id)
+	}
+	require.NoError(t, Sweep(t.Context(), f.client(), "r1", "reaper"))
+	require.Equal(t, want, slices.DeleteFunc(f.calls, func(c string) bool { return !strings.Contains(c, "holder") }))
+
+	t.Setenv(EnvNode, "2")
+	synctest.Test(t, func(t *testing.T) {
+		h, err := newRole(RoleHolder)
+		require.NoError(t, err)
+		began := time.Now()
+		require.NoError(t, h.close())
+		require.Equal(t, 2*turn, time.Since(began))
+	})
 }
 
 func TestSweepSaysWhatIsLeft(t *testing.T) {
