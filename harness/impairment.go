@@ -23,6 +23,10 @@ const (
 	LinkRate      LinkEffect = "rate"      // it waits its turn on a narrow link, or is dropped if too many do
 )
 
+// TCPRetransmission is how long simulated TCP waits before it sends a lost segment again for the
+// first time: the least that Linux does. Each further wait is twice as long.
+const TCPRetransmission = 200 * time.Millisecond
+
 // TCPBackoff is the longest that TCP waits before it sends a segment again, in every world whose
 // nodes have a kernel. With Linux's own two minutes a connection would stay silent after healing
 // for as long as the fault had lasted, and the system would be blamed for it.

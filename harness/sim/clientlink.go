@@ -1,17 +1,10 @@
 package sim
 
-import (
-	"time"
-
-	"github.com/assay-chaos/assay/harness"
-)
+import "github.com/assay-chaos/assay/harness"
 
 // Clients have connections, unlike nodes: a request or an answer that is dropped is sent again,
 // later and later as TCP does it, and none arrives twice.
-const (
-	retransmission = 200 * time.Millisecond
-	maxBackoff     = 9
-)
+const maxBackoff = 9
 
 // indexOf returns where a link is in World.links. Those of the clients come last.
 func (w *World) indexOf(l harness.Link) int {
@@ -78,7 +71,7 @@ func (w *World) sendAnswer(m *machine, id uint64, resp any, how uint64) {
 func (w *World) retransmit(id uint64, send func()) {
 	slot := uint32(id & slotMask)
 	k := &w.calls[slot]
-	w.later(retransmission<<k.backoff, func() {
+	w.later(harness.TCPRetransmission<<k.backoff, func() {
 		if w.calls[slot].task == nil {
 			w.freeCall(slot)
 		} else {

@@ -10,6 +10,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"github.com/assay-chaos/assay/harness/docker/internal/local"
 )
 
 // EngineSocket is where the reaper's container has the engine's socket.
@@ -56,7 +58,7 @@ func (r *reaper) hello() (any, error) {
 		return nil, fmt.Errorf("reach the engine from its own container: %s", resp.Status)
 	}
 	r.timer = time.AfterFunc(r.lease, func() { r.once.Do(func() { close(r.expired) }) })
-	_, err = os.Stat("/proc/sys/net/ipv4/tcp_rto_max_ms")
+	_, err = os.Stat(local.RTOMax)
 	return ReaperHello{TCPRTOMax: err == nil}, nil
 }
 

@@ -31,9 +31,6 @@ func (b *bridge) create(gateway netip.Prefix) error {
 	return configure(link.Name, gateway)
 }
 
-// RTOMax is the file that bounds the time between TCP's retransmissions, in milliseconds.
-const RTOMax = "/proc/sys/net/ipv4/tcp_rto_max_ms"
-
 func linkAttrs(name string) netlink.LinkAttrs {
 	a := netlink.NewLinkAttrs()
 	a.Name, a.Flags = name, net.FlagUp

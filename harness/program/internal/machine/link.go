@@ -106,7 +106,7 @@ func (l *link) passImpaired(at int64, bytes int, done func(arrived bool)) {
 
 // What a kernel does about segments that are lost.
 const (
-	retransmission  = int64(200 * time.Millisecond) // until one is sent again; then it takes twice as long
+	retransmission  = int64(harness.TCPRetransmission)
 	longestWait     = int64(harness.TCPBackoff)
 	maxTries        = 15                 // then the connection has failed
 	connectAgain    = int64(time.Second) // as retransmission, for those that make a connection
