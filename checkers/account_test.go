@@ -458,6 +458,41 @@ func TestRecoversAsksForThreeTries(t *testing.T) {
 	}
 }
 
+// Three failures are no evidence where one call in five fails anywhere, as under contention.
+func TestRecoversTellsFailuresFromChance(t *testing.T) {
+	healed := accounted().History.Phases[2].Start
+	for name, c := range map[string]struct {
+		tries     int                      // writes at node 1, which all fail
+		elsewhere func(o *history.Op) bool // whether a call to another node fails
+		want      Verdict
+	}{
+		"writes fail everywhere": {3, func(o *history.Op) bool { return o.F == history.Write && o.Arg%5 == 0 }, Unknown},
+		"but not so many":        {20, func(o *history.Op) bool { return o.F == history.Write && o.Arg%5 == 0 }, Broken},
+		"reads do":               {3, func(o *history.Op) bool { return o.F == history.Read && o.Out%5 == 0 }, Broken},
+		"the others come late":   {3, func(o *history.Op) bool { return o.Call < healed+300e6 }, Broken},
+		"the others are stuck":   {3, func(*history.Op) bool { return true }, Broken},
+	} {
+		in, tries := accounted(), 0
+		for i := range in.History.Ops {
+			if o := &in.History.Ops[i]; o.Call >= healed && (o.Node == 1 && o.F == history.Write || o.Node != 1 && c.elsewhere(o)) {
+				o.Outcome = history.Fail
+			}
+		}
+		drop(in.History, func(o *history.Op) bool {
+			if o.Call < healed || o.Node != 1 || o.F != history.Write {
+				return false
+			}
+			tries++
+			return tries > c.tries
+		})
+		r := system.RecoversWith(RecoveryOptions{})(in, Budget{})
+		require.Equal(t, c.want, r.Verdict, "%s: %s", name, r.Reason)
+		if c.want == Unknown {
+			require.Contains(t, r.Reason, "3 write operations at node 1 failed after healing, which may be chance")
+		}
+	}
+}
+
 // Proofs of one variant do not count for another that was asked for by name.
 func TestTestedByVariant(t *testing.T) {
 	for _, c := range []struct {

@@ -278,6 +278,8 @@ type RecoveryOptions struct {
 // RecoversWith judges whether the system serves again after everything was
 // healed: at each node that belongs to the cluster, whether clients asked it or
 // not, an operation of each kind that the history has is ok within the bound.
+// Where calls keep failing at the nodes that do serve, as under contention, it takes more
+// failures to accuse a node: so many that chance does not explain them.
 func RecoversWith(opts RecoveryOptions) verdict.Checker {
 	if opts.MinTries == 0 {
 		opts.MinTries = 3
@@ -335,6 +337,14 @@ type nodeKind struct {
 	f    history.F
 }
 
+// seen is how the calls of one kind went at one node after healing.
+type seen struct {
+	tries int
+	first int64 // return of the first that was served; Never: none
+	last  int   // the latest that was not
+	took  int64 // the longest of these
+}
+
 // judgeIntact is judge without the nodes that have ended over damaged files, if it takes that:
 // they are right to wait for an operator. Whether the others can do without them depends on
 // the system, so they are not accused either.
@@ -365,12 +375,6 @@ func (r recovery) judgeIntact(blank verdict.Result, in verdict.Input) verdict.Re
 }
 
 func (r recovery) judge(res verdict.Result) verdict.Result {
-	type seen struct {
-		tries int
-		first int64 // return of the first that was served; Never: none
-		last  int   // the latest that was not
-		took  int64 // the longest of these
-	}
 	got := make(map[nodeKind]*seen)
 	var all []nodeKind // in the order of a report
 	for _, node := range append([]int{-1}, r.nodes...) {
@@ -422,6 +426,11 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 					few += fmt.Sprintf(", not counting the first %s, in which a fault could still be felt", view.Span(r.calm-r.start))
 				}
 			}
+		case math.Pow(r.failing(got, k.f.ReadOnly()), float64(s.tries)) > byChance:
+			if few == "" {
+				few = fmt.Sprintf("%s at %s failed after healing, which may be chance: so do %s of such calls where they are served again",
+					words.Plural(s.tries, k.f.String()+" operation"), name, percent(r.failing(got, k.f.ReadOnly())))
+			}
 		default:
 			limit = max(limit, s.took)
 			res.Violations++
@@ -456,6 +465,20 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 		res.Reason = fmt.Sprintf("every node served every kind of operation within %s after healing", view.Span(slowest))
 	}
 	return res
+}
+
+// byChance is how unlikely failures in a row have to be to accuse a node. A million runs have
+// some ten million such rows.
+const byChance = 1e-9
+
+// failing is the share of the reads, or of the other calls, that are not served although one of
+// their kind has been at their node since healing. It is 0 where nothing is served again.
+func (r recovery) failing(got map[nodeKind]*seen, reads bool) float64 {
+	a := AvailabilityOf(r.h, func(o *history.Op) bool {
+		s := got[nodeKind{int(max(o.Node, -1)), o.F}]
+		return s != nil && o.F.ReadOnly() == reads && max(s.first, r.calm) <= o.Call && o.Return <= r.end
+	})
+	return float64(a.Fail+a.Info) / float64(max(a.Total(), 1))
 }
 
 // patience is how many times as long as an operation usually takes clients have to wait for
