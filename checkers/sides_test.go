@@ -41,6 +41,8 @@ func TestServesBySide(t *testing.T) {
 		{"any node serves", 1, 1, SideOptions{Read: 1, Write: 1}, Held},
 		{"any node should serve", 1, 0, SideOptions{Read: 1, Write: 1}, Broken},
 		{"nobody can serve", 0, 0, SideOptions{Read: 3, Write: 3}, Held},
+		{"a minority may read", 1, 0, SideOptions{Read: 2, Write: 2, MayRead: 1}, Held},
+		{"but not write", 1, 1, SideOptions{Read: 2, Write: 2, MayRead: 1}, Broken},
 		{"nothing is predicted", 1, 0, SideOptions{}, Unknown},
 		{"too few operations", 1, 0, SideOptions{Read: 2, Write: 2, MinOps: 1000}, Unknown},
 	} {
@@ -54,6 +56,20 @@ func TestServesBySide(t *testing.T) {
 	require.Equal(t, "2 of 4 sides broken (15–85 %): in fault 1 n0 served 100.0 % of 100 reads, and should not: it takes 2", r.Reason)
 	r = system.ServesBySideWith(SideOptions{Read: 2, Write: 2})(Input{History: apart(1, 0)}, Budget{})
 	require.Equal(t, "as many as quorums allow: n0 served 0.0 % of 100 reads, n0 served 0.0 % of 100 writes, n1 n2 served 100.0 % of 200 reads, n1 n2 served 100.0 % of 200 writes", r.Reason)
+
+	// The side of one node serves reads, and no writes.
+	reads := apart(1, 1)
+	for i := range reads.Ops {
+		if o := &reads.Ops[i]; o.Node == 0 && o.F != history.Read {
+			o.Outcome = history.Fail
+		}
+	}
+	for may, want := range map[int]Verdict{0: Broken, 1: Held, 2: Broken} {
+		r = system.ServesBySideWith(SideOptions{Read: 2, Write: 2, MayRead: may})(Input{History: reads}, Budget{})
+		require.Equal(t, want, r.Verdict, "MayRead %d: %s", may, r.Reason)
+	}
+	r = system.ServesBySideWith(SideOptions{Read: 2, Write: 2, MayRead: 1})(Input{History: apart(0, 0)}, Budget{})
+	require.Equal(t, 2, r.Violations, "a side that is large enough has to serve reads too")
 
 	// In two partitions, each too short to tell of the side with one node.
 	for _, far := range []float64{0, 1} {

@@ -98,7 +98,7 @@ func (s *Spec) Judging() checkers.JudgeOptions {
 	if d.Survives != nil {
 		o.Progress.Survives = *d.Survives
 	}
-	o.Sides.Read, o.Sides.Write = d.SideReads, d.SideWrites
+	o.Sides.Read, o.Sides.Write, o.Sides.MayRead = d.SideReads, d.SideWrites, d.SideMayRead
 	// The delays are filled in by the world that has them; see start.
 	if slices.Contains(s.Claimed(), checkers.BoundedStaleness) && d.Partial {
 		o.Staleness.Model = &checkers.PBS{N: d.N, R: d.R, W: d.W, Seed: s.Seed}

@@ -156,6 +156,16 @@ func TestOnlyPromisesCountIfAskedSo(t *testing.T) {
 	require.Empty(t, run(t, c).Total().Failures)
 }
 
+// A side that is too small for a write-back serves the reads that find nothing.
+func TestReadsWithoutWriteBackAccuseNobody(t *testing.T) {
+	s := Usual(sut.Subject(), experiment.Sim).Base
+	require.NoError(t, flagsOf(&s).Parse(strings.Fields("--setting abd --nemesis partition --r 1 --w 3 --keys 100 --reads 0.9")))
+	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+	require.NoError(t, err)
+	r := out.Result(checkers.ServesBySide)
+	require.Equal(t, checkers.Held, r.Verdict, r.Reason)
+}
+
 func TestLittleIsNeverGreen(t *testing.T) {
 	for doubt, change := range map[string]func(*Config){
 		"a hunt needs 10": func(c *Config) { c.Seeds = 3 },

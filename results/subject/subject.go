@@ -134,6 +134,8 @@ type Deployed struct {
 	// SideReads and SideWrites are how many nodes a side of a partition must have to
 	// serve reads, and writes; 0: nobody can say.
 	SideReads, SideWrites int
+	// SideMayRead, if not 0, is from how many nodes on a smaller side serves some reads all the same.
+	SideMayRead int
 	// Survives is with how many faulty nodes at a time it claims to serve; nil: it does not say.
 	Survives *int
 	// Partial says that R and W of N replicas are asked, and nothing more is done for

@@ -87,6 +87,7 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 		Unfit: errors.Join(p.does(d), p.feels(d), unvaried),
 	}
 	out.SideReads, out.SideWrites = set.Sides()
+	out.SideMayRead = set.R // a key that was never written is not written back
 	survives := set.Survives()
 	out.Survives = &survives
 	system := New(p)

@@ -74,6 +74,9 @@ type SideOptions struct {
 	// writes: R and W where every node is a replica, and more if reads write
 	// back or writes ask for stamps. 0: nothing is predicted.
 	Read, Write int
+	// MayRead, if not 0, is from how many nodes on a side with fewer than Read serves some reads
+	// all the same: those that have nothing to write back. Its reads are not judged.
+	MayRead int
 	// Ratio is the least part that a side that can serve should, and 1 - Ratio
 	// the greatest part that one that cannot may; 0.9 when zero.
 	Ratio float64
@@ -142,8 +145,8 @@ func ServesBySideWith(opts SideOptions) verdict.Checker {
 
 // service is how the reads or the writes of a side, or of several of one size, went.
 type service struct {
-	when, who, what string
-	nodes, need     int
+	when, who, what  string
+	nodes, need, may int
 	Availability
 }
 
@@ -157,10 +160,13 @@ func (o SideOptions) judged(rows []Side) []service {
 	var enough, few []service
 	for _, row := range rows {
 		for _, s := range []service{
-			{what: "reads", need: o.Read, Availability: row.Reads},
+			{what: "reads", need: o.Read, may: o.MayRead, Availability: row.Reads},
 			{what: "writes", need: o.Write, Availability: row.Writes},
 		} {
 			s.when, s.who, s.nodes = fmt.Sprintf("fault %d", row.Fault), nodesText(row.Nodes), len(row.Nodes)
+			if 0 < s.may && s.may <= s.nodes && s.nodes < s.need {
+				continue
+			}
 			if s.Total() >= o.MinOps {
 				enough = append(enough, s)
 				continue
