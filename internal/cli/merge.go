@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 
 	"github.com/spf13/cobra"
@@ -43,6 +44,9 @@ func (p *Program) mergeCommand() *cobra.Command {
 			r, err := hunt.Merge(shards...)
 			if err != nil {
 				return err
+			}
+			if r.Assay != hunt.ThisBuild() && len(r.Violations()) > 0 {
+				complain(fmt.Errorf("the shards were run by %s, and this is %s: their failures may not show again", r.Assay, hunt.ThisBuild()))
 			}
 			return k.tell(c.Context(), r)
 		},

@@ -13,7 +13,6 @@ import (
 	"github.com/assay-chaos/assay/internal/bound"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/matrix"
 	"github.com/assay-chaos/assay/results/subject"
@@ -130,7 +129,7 @@ type Question struct {
 	Faults []string         `json:"faults,omitempty"`
 	Claims []checkers.Claim `json:"claims,omitempty"`
 	Known  []string         `json:"known,omitempty"` // the names of the cases that were run first
-	Assay  results.Build    `json:"assay"`
+	Assay  Build            `json:"assay"`
 }
 
 func (c *Config) question() Question {
@@ -156,7 +155,7 @@ func (c *Config) question() Question {
 	add(c.Unguided, "--unguided")
 	add(c.KeepGoing, "--keep-going")
 	return Question{Subject: s.Subject.Name, Setting: s.Setting, World: s.World, Seed: s.Seed, Search: c.Search, Args: args,
-		Faults: named(s.Nemesis), Claims: s.Claims, Assay: results.ThisBuild()}
+		Faults: named(s.Nemesis), Claims: s.Claims, Assay: ThisBuild()}
 }
 
 // named returns the faults of a list, as far as runs tell them apart; none of "all".

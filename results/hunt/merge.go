@@ -70,7 +70,7 @@ func (r *Report) belongsTo(other *Report) error {
 	case r.Shard.Of != other.Shard.Of:
 		a, b = words.Plural(r.Shard.Of, "shard"), other.Shard.Of
 	case r.Assay != other.Assay:
-		a, b = r.Assay.String()+" of "+r.Assay.Go, other.Assay.String()+" of "+other.Assay.Go
+		a, b = r.Assay, other.Assay
 	case !slices.Equal(r.Known, other.Known):
 		a, b = fmt.Sprint("the known failures ", r.Known), other.Known
 	case !reflect.DeepEqual(r.Question, other.Question):
