@@ -74,7 +74,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		}
 	}
 	if r.Regressions != nil {
-		hints = append(hints, hint{"Known", k.knownDir() + " (to hunt past them, give another --known)"})
+		hints = append(hints, hint{"Known", k.knownDir() + " (another --known hunts past them)"})
 	}
 	again := slices.Clone(r.Args)
 	if r.Shard.Of > 1 {

@@ -28,9 +28,9 @@ runs that showed something rare are mutated. The first failure is shrunk, kept
 and told; the last line replays it, and later hunts run it first. A hunt that
 finds nothing says how much it may have missed.
 
-The flags of run that you give (see run --help) hold for every run. Nodes,
-clients, keys, rate, duration, delays and the mix of operations are drawn
-otherwise.
+The flags of run that describe cluster and load (see run --help) hold for every
+run if you give them. Nodes, clients, keys, rate, duration, delays and the mix
+of operations are drawn otherwise.
 
 The result is the same whatever --jobs is, and after merge whatever the number
 of shards.

@@ -28,7 +28,7 @@ func (r *Report) Doubts() []string {
 	}
 	for _, c := range t.claims() {
 		if a := t.Claims[c]; a.Held <= a.Unknown {
-			all = append(all, fmt.Sprintf("%s was decided in %s only: %s", c, words.Plural(a.Held, "run"), cmp.Or(a.Why, "the others tested too little")))
+			all = append(all, fmt.Sprintf("%s was decided in %s only: %s", c, words.Plural(a.Held, "run"), cmp.Or(a.Why, "the others tested too little; take more runs")))
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
