@@ -156,14 +156,28 @@ func TestOnlyPromisesCountIfAskedSo(t *testing.T) {
 	require.Empty(t, run(t, c).Total().Failures)
 }
 
-// A side that is too small for a write-back serves the reads that find nothing.
-func TestReadsWithoutWriteBackAccuseNobody(t *testing.T) {
-	s := Usual(sut.Subject(), experiment.Sim).Base
-	require.NoError(t, flagsOf(&s).Parse(strings.Fields("--setting abd --nemesis partition --r 1 --w 3 --keys 100 --reads 0.9")))
-	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
-	require.NoError(t, err)
-	r := out.Result(checkers.ServesBySide)
-	require.Equal(t, checkers.Held, r.Verdict, r.Reason)
+// Runs in which theory was wrong about the reference store, as hunts have found.
+func TestTheoryAgreesWithRuns(t *testing.T) {
+	for _, c := range []struct {
+		flags string
+		claim checkers.Claim
+		want  checkers.Verdict
+	}{
+		// A side that is too small for a write-back serves the reads that find nothing.
+		{"--setting abd --nemesis partition --r 1 --w 3 --keys 100 --reads 0.9", checkers.ServesBySide, checkers.Held},
+		{"--setting causal-siblings --nemesis disk:slow:all:500ms --with no-anti-entropy --keys 100 --reads 0.9", checkers.Converges, checkers.Broken},
+	} {
+		s := Usual(sut.Subject(), experiment.Sim).Base
+		require.NoError(t, flagsOf(&s).Parse(strings.Fields(c.flags)))
+		s.Claims = []checkers.Claim{c.claim}
+		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+		require.NoError(t, err)
+		r := out.Result(c.claim)
+		require.Equal(t, c.want, r.Verdict, r.Reason)
+		x, err := s.Expect(c.claim)
+		require.NoError(t, err)
+		require.Equal(t, c.want == checkers.Held, x.Holds, x.Reason)
+	}
 }
 
 func TestLittleIsNeverGreen(t *testing.T) {

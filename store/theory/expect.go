@@ -379,6 +379,8 @@ func (s Setting) converges(f Faults) subject.Expectation {
 		return breaks("a replica behind a bad link missed writes, and %s", remedy)
 	case f.Timers:
 		return breaks("a coordinator whose time is over too early no longer sends, and %s", remedy)
+	case f.SlowDisk && s.Causal:
+		return breaks("a write is sent on once one replica has synced it, which may be after its time is over, and %s", remedy)
 	}
 	if s.Agreed {
 		return breaks("a change that met a rival and ran out of time stays at a minority, and there is no anti-entropy")
