@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -34,10 +35,19 @@ var dimensions = []dimension{
 	{"tail-delay", among("0", "0", "0", "0", "50ms")},
 	{"faster", among("0", "0", "0", "0", "5")},
 	{"backlog", among("0", "0", "16")},
-	{"rate", func(s *experiment.Spec) []string { return texts(s.Rate/5, s.Rate/5, s.Rate/2, s.Rate) }},
+	{"rate", rates},
 	{"duration", func(s *experiment.Spec) []string {
 		return texts(s.Duration(), s.Duration(), s.Duration(), 2*s.Duration())
 	}},
+}
+
+// fewestBefore is how many operations the phase before the faults is given at least. With fewer, most
+// runs have too few of some kind in it to count.
+const fewestBefore = 100
+
+func rates(s *experiment.Spec) []string {
+	least := min(s.Rate, math.Ceil(fewestBefore/s.Before.Seconds()))
+	return texts(max(s.Rate/5, least), max(s.Rate/5, least), max(s.Rate/2, least), s.Rate)
 }
 
 func deletes(s *experiment.Spec) []string {

@@ -87,6 +87,18 @@ func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
 	}
 }
 
+func TestNoRateIsTooLowToCount(t *testing.T) {
+	for world, want := range map[string][]string{
+		experiment.Sim:     {"300", "300", "750", "1500"},
+		experiment.Program: {"100", "100", "100", "200"},
+	} {
+		s := Usual(sut.Subject(), world).Base
+		require.Equal(t, want, rates(&s), world)
+		s.Rate = 10
+		require.Equal(t, []string{"10", "10", "10", "10"}, rates(&s), "none is above that of the base")
+	}
+}
+
 func TestEveryFaultOfThePoolIsDrawn(t *testing.T) {
 	h := asked(t)
 	rng, drawn := h.chances(0, ofRuns), map[nemesis.Spec]bool{}
