@@ -33,6 +33,17 @@ func TestHuntInShards(t *testing.T) {
 	whole, _ := os.ReadFile("whole" + name + "hunt.json")
 	merged, _ := os.ReadFile("merged" + name + "hunt.json")
 	require.Equal(t, string(whole), string(merged))
+
+	r.Assay.Hash = "another"
+	require.NoError(t, r.Save("whole"+name))
+	stderr, err := os.Create("stderr")
+	require.NoError(t, err)
+	defer func(was *os.File) { os.Stderr = was }(os.Stderr)
+	defer stderr.Close()
+	os.Stderr = stderr
+	require.Equal(t, broken, assay("merge whole --out again --shrink-time 0"))
+	said, _ := os.ReadFile("stderr")
+	require.Contains(t, string(said), "(program another), and this is")
 }
 
 func TestHuntRefuses(t *testing.T) {

@@ -1,13 +1,12 @@
 package hunt
 
 import (
-	"crypto/sha256"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 	"sync"
 
+	"github.com/assay-chaos/assay/internal/filesum"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -28,17 +27,9 @@ func identify(b results.Build, file func() (string, error)) Build {
 	if !b.Modified && (b.Revision != "" || strings.HasPrefix(b.Version, "v")) {
 		return Build{Build: b} // the same for every kind of processor
 	}
-	path, _ := file() // without one, opening fails
-	f, err := os.Open(path)
-	if err != nil {
-		return Build{Build: b}
-	}
-	defer f.Close()
-	h := sha256.New()
-	if _, err := io.Copy(h, f); err != nil {
-		return Build{Build: b}
-	}
-	return Build{b, fmt.Sprintf("%.8x", h.Sum(nil))}
+	path, _ := file()               // without one, reading fails
+	hash, _ := filesum.SHA256(path) // see Build.Hash
+	return Build{b, fmt.Sprintf("%.16s", hash)}
 }
 
 func (b Build) String() string {

@@ -4,12 +4,9 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"hash/crc32"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -19,6 +16,7 @@ import (
 
 	"golang.org/x/mod/semver"
 
+	"github.com/assay-chaos/assay/internal/filesum"
 	"github.com/assay-chaos/assay/internal/whole"
 )
 
@@ -144,14 +142,14 @@ func (l latest) put(name string) {
 func (l latest) keep(built string, from inputs) (file, hash string, err error) {
 	hash = l.read().Program
 	if !sameFile(built, l.program(hash)) { // or the go command has left it alone
-		if hash, err = hashOf(built); err != nil {
+		if hash, err = filesum.SHA256(built); err != nil {
 			return "", "", err
 		}
 		if err := os.Rename(built, l.program(hash)); err != nil {
 			return "", "", err
 		}
 	}
-	sum, err := checksum(l.program(hash))
+	sum, err := filesum.CRC32(l.program(hash))
 	if err != nil {
 		return "", "", err
 	}
@@ -169,29 +167,6 @@ func sameFile(a, b string) bool {
 	infoA, errA := os.Stat(a)
 	infoB, errB := os.Stat(b)
 	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
-}
-
-func hashOf(file string) (string, error) {
-	h := sha256.New()
-	err := copyFile(h, file)
-	return hex.EncodeToString(h.Sum(nil)), err
-}
-
-// checksum shows damage as the hash would, and is fast enough for every start.
-func checksum(file string) (uint32, error) {
-	h := crc32.NewIEEE()
-	err := copyFile(h, file)
-	return h.Sum32(), err
-}
-
-func copyFile(to io.Writer, file string) error {
-	f, err := os.Open(file)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	_, err = io.Copy(to, f)
-	return err
 }
 
 // nameOf is a file's name for what a text describes.

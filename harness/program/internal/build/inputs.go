@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/assay-chaos/assay/internal/filesum"
 )
 
 // To find out that there is nothing to do takes the go command a second for a large
@@ -161,7 +163,7 @@ func (l latest) read() (n note) {
 	if b, err := os.ReadFile(l.name()); err == nil {
 		_ = json.Unmarshal(b, &n) // then nothing is known
 	}
-	if sum, err := checksum(l.program(n.Program)); err != nil || sum != n.Sum {
+	if sum, err := filesum.CRC32(l.program(n.Program)); err != nil || sum != n.Sum {
 		return note{}
 	}
 	return n
