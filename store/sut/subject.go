@@ -86,8 +86,7 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 		Wrong: cmp.Or(p.Validate(d.Nodes), replaceable(d)),
 		Unfit: errors.Join(p.does(d), p.feels(d), unvaried),
 	}
-	out.SideReads, out.SideWrites = set.Sides()
-	out.SideMayRead = set.R // a key that was never written is not written back
+	out.SideReads, out.SideWrites, out.SideMayRead = set.Sides()
 	survives := set.Survives()
 	out.Survives = &survives
 	system := New(p)

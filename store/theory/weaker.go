@@ -162,12 +162,13 @@ func (s Setting) progresses(f Faults) subject.Expectation {
 
 // Sides is how many nodes a side of a partition must have to serve reads, and
 // writes; 0 where it depends on the key what a side has of it: with more nodes than
-// replicas, unless other nodes stand in.
-func (s Setting) Sides() (read, write int) {
+// replicas, unless other nodes stand in. From mayRead nodes on it serves the reads
+// that have nothing to write back, such as those of a key that was never written.
+func (s Setting) Sides() (read, write, mayRead int) {
 	if s.Nodes > s.N && !s.Sloppy || s.RequestQuorums {
-		return 0, 0
+		return 0, 0, 0
 	}
-	return s.NeedsRead(), s.NeedsWrite()
+	return s.NeedsRead(), s.NeedsWrite(), s.R
 }
 
 // Survives is how many nodes can be faulty while the others serve reads and writes of every key.
