@@ -34,7 +34,7 @@ func (w *World) Reached() []string {
 	for name := range r.marks {
 		all = append(all, "mark:"+name)
 	}
-	for o := range r.orders {
+	for _, o := range r.orders {
 		all = append(all, "order:"+r.kinds[o[0]]+">"+r.kinds[o[1]]+">"+r.kinds[o[2]]+diskStates[o[3]])
 	}
 	for _, x := range w.Exposures() {
@@ -55,14 +55,12 @@ const bootKind = 0
 type reach struct {
 	classify func(msg any) (key, kind string)
 	kinds    []string
-	latest   map[keyAt]*arrivals
+	latest   []map[string]*arrivals // by node and key
 	marks    map[string]struct{}
-	orders   map[order]struct{}
-}
-
-type keyAt struct {
-	node int
-	key  string
+	orders   []order
+	// seen has the same orders, by their four indices. Every message looks there, and hashing
+	// them took a twentieth of a hunt's time.
+	seen [][][][len(diskStates)]bool
 }
 
 // arrivals are the kinds of the last two messages about a key at a node.
@@ -72,8 +70,7 @@ type arrivals struct {
 }
 
 func newReach(s System) *reach {
-	r := &reach{classify: byType, kinds: []string{bootKind: "boot"},
-		latest: map[keyAt]*arrivals{}, marks: map[string]struct{}{}, orders: map[order]struct{}{}}
+	r := &reach{classify: byType, kinds: []string{bootKind: "boot"}, marks: map[string]struct{}{}}
 	if c, ok := s.(Classifier); ok {
 		r.classify = c.Classify
 	}
@@ -96,10 +93,13 @@ func (r *reach) arrived(m *machine, msg any) {
 	if kind == "" {
 		return
 	}
-	a := r.latest[keyAt{m.id, key}]
+	for len(r.latest) <= m.id {
+		r.latest = append(r.latest, map[string]*arrivals{})
+	}
+	a := r.latest[m.id][key]
 	if a == nil {
 		a = new(arrivals)
-		r.latest[keyAt{m.id, key}] = a
+		r.latest[m.id][key] = a
 	}
 	if a.inc != m.inc {
 		*a = arrivals{a.last, bootKind, m.inc}
@@ -108,8 +108,18 @@ func (r *reach) arrived(m *machine, msg any) {
 	if m.disk.syncing() {
 		o[3] = 1
 	}
-	r.orders[o] = struct{}{}
+	if seen := &element(element(element(&r.seen, o[0]), o[1]), o[2])[o[3]]; !*seen {
+		*seen, r.orders = true, append(r.orders, o)
+	}
 	a.before, a.last = o[1], o[2]
+}
+
+// element returns an element of a slice, which is made long enough to have it.
+func element[T any](s *[]T, i uint16) *T {
+	if lack := int(i) + 1 - len(*s); lack > 0 {
+		*s = append(*s, make([]T, lack)...)
+	}
+	return &(*s)[i]
 }
 
 func (r *reach) index(kind string) uint16 {
