@@ -35,7 +35,8 @@ import (
 //
 // One node works on one change to a key at a time: two would only undo each
 // other's ballots. Proposers of different nodes that do so wait for a time that
-// differs between them, see pause.
+// differs between them, see pause, and come back with a ballot that the other
+// has not reached meanwhile, see lead.
 //
 // # At most once
 //
@@ -210,7 +211,7 @@ func (r *Replica) prepare(x *proposal) {
 	if rec, _, err := r.current(x.request.Key); err == nil {
 		r.seeRecord(&rec)
 	}
-	if r.counter >= math.MaxInt64-1 { // one more goes with the accept
+	if r.counter >= math.MaxInt64-x.lead() { // one more goes with the accept
 		r.giveUp(x, &Error{Code: CodeInvalid, Definite: !x.changed,
 			Text: "no ballot is left above the highest one seen: a record was stored with a bad ballot"})
 		return
@@ -219,10 +220,17 @@ func (r *Replica) prepare(x *proposal) {
 		r.lastSeq++
 		x.seq = r.lastSeq
 	}
-	r.counter++
+	r.counter += x.lead()
 	x.ballot = Stamp{Counter: r.counter, Node: r.cfg.ID, Boot: r.boot, Seq: x.seq}
 	r.round(x, stepPrepare, &Message{Type: MsgPrepare, Record: Record{Ballots: &Ballots{Promise: x.ballot}}})
 }
+
+// lead is how far a ballot is above the highest one seen. What a proposer has
+// seen is as old as its last answer, unless it is a replica that hears the rival.
+// A rival on the fast path is one higher with every change, so that a ballot
+// just above the one that was in the way would lose again, for as long as the
+// rival has work. The lead grows faster than the pause does.
+func (x *proposal) lead() int64 { return 1 << (2 * min(x.tries, 8)) }
 
 // onVote takes a replica's answer. Late and repeated ones, and those to another
 // round or incarnation, change nothing.

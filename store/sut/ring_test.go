@@ -38,6 +38,18 @@ func TestThreeReplicasOfFive(t *testing.T) {
 	require.True(t, found, "no seed showed that clocks are not enough")
 }
 
+// A proposer that is no replica does not see the ballots of a busy key grow. With ballots just
+// above those that were in its way it got a quarter of its writes through.
+func TestNoProposerStarves(t *testing.T) {
+	for seed := range uint64(3) {
+		res := runSystem(t, onFive(t, "caspaxos"), 5, registers(1, 600), "", seed)
+		for node := range int16(5) {
+			writes := checkers.AvailabilityOf(res.History, func(o *history.Op) bool { return o.Node == node && o.F == history.Write })
+			require.Greater(t, writes.Ratio(), 0.5, "seed %d: node %d starves: %+v", seed, node, writes)
+		}
+	}
+}
+
 // Each key comes to lie on three nodes, the same at all of them, and these are
 // what convergence is judged by.
 func TestReplicasAgreeWithoutFaults(t *testing.T) {
