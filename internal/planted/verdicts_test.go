@@ -28,6 +28,8 @@ var inSystemClaims = []bug{
 		in(system+"/progress.go", "{{false, o.F.ReadOnly(), int32(o.Node)}, {true, o.F.ReadOnly(), o.Key}}", "{{false, false, int32(o.Node)}, {true, false, o.Key}}")},
 	{"progress is not asked for with as many faults as are survivable", guard{pkg: system, test: "TestProgresses", says: "an election: clients never called"},
 		in(system+"/progress.go", "len(s.faulty) <= opts.Survives", "len(s.faulty) < opts.Survives")},
+	{"calls that fail by chance are a node that is stuck", guard{pkg: system, test: "TestProgressIsWeighedAgainstChance", says: "bad luck: node 1 was stuck"},
+		in(system+"/progress.go", "p.weigh(u, usual[u.reads].failing())", "p.weigh(u, 0)")},
 	{"one crash that is excused excuses all", guard{pkg: "checkers", test: "TestNoCrash"}.at("that excuses no other"),
 		in(system+"/crash.go", "case len(crashed) > 0:", "case len(crashed) > 0 && len(crashed) == len(a.Crashes):")},
 }

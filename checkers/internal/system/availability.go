@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers/internal/view"
@@ -407,6 +408,11 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 	}
 	slowest, few := int64(0), r.notAsked()
 	limit := int64(0) // how long calls take that are not served
+
+	failing := map[bool]func() float64{ // by whether it is of reads
+		true:  sync.OnceValue(func() float64 { return r.failing(got, true) }),
+		false: sync.OnceValue(func() float64 { return r.failing(got, false) }),
+	}
 	for _, k := range all {
 		s := got[k]
 		if k.node < 0 && len(all) > len(kindsOf(r.h)) && s.tries == 0 {
@@ -426,10 +432,10 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 					few += fmt.Sprintf(", not counting the first %s, in which a fault could still be felt", view.Span(r.calm-r.start))
 				}
 			}
-		case math.Pow(r.failing(got, k.f.ReadOnly()), float64(s.tries)) > byChance:
+		case math.Pow(failing[k.f.ReadOnly()](), float64(s.tries)) > byChance:
 			if few == "" {
 				few = fmt.Sprintf("%s at %s failed after healing, which may be chance: so do %s of such calls where they are served again",
-					words.Plural(s.tries, k.f.String()+" operation"), name, percent(r.failing(got, k.f.ReadOnly())))
+					words.Plural(s.tries, k.f.String()+" operation"), name, percent(failing[k.f.ReadOnly()]()))
 			}
 		default:
 			limit = max(limit, s.took)

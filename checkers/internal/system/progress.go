@@ -3,6 +3,7 @@ package system
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -27,7 +28,9 @@ const stuckCalls = 4
 // still for long enough (Dwork, Lynch and Stockmeyer, JACM 1988). In each stretch in which no
 // fault begins or ends and few enough nodes are faulty, it looks at the calls to the healthy nodes.
 // The system is stuck if all reads, or all writes, at one node or of one key fail for as long as
-// the bound. A run with faults holds only if a stretch under faults was judged.
+// the bound. Where such calls fail now and then all over, as under contention, it takes so many
+// that chance does not explain them; with fewer the claim is unknown. A run with faults holds only
+// if a stretch under faults was judged.
 //
 // It takes one pass over the history for each such stretch.
 func ProgressesWith(opts ProgressOptions) verdict.Checker {
@@ -52,6 +55,8 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 		case p.stuck > 0:
 			res.Verdict, res.Checked, res.Violations = verdict.Broken, p.calls, p.stuck
 			p.tell(&res)
+		case p.doubt != "":
+			res.Reason = p.doubt
 		case p.calls == 0, p.frozen == 0 && len(p.h.Faults) > 0:
 			res.Reason = fmt.Sprintf("clients never called for %s while survivable faults stood still: take --freeze, survivable faults, or a longer run", view.Span(p.bound))
 		default:
@@ -67,8 +72,9 @@ type progress struct {
 	bound  int64
 	calls  int   // that were judged
 	frozen int64 // for how long that was under faults
-	stuck  int   // outages that reached the bound
+	stuck  int   // outages that reached the bound, and not by chance
 	first  *outage
+	doubt  string // of the first that may have reached it by chance
 }
 
 // A lane is the reads or the writes at one node, or of one key.
@@ -82,11 +88,38 @@ type outage struct {
 	lane
 	during stretch
 	ops    []int
-	stuck  bool
+	long   bool // it has reached the bound
 }
+
+// background is how the reads or the writes of a stretch went where nothing was stuck.
+type background struct {
+	served int
+	// soon has for each call that failed in how many of its two lanes another was served before
+	// the bound.
+	soon map[int]int
+	// failed counts those for which it was both.
+	failed int
+}
+
+// end takes note of an outage that a call has ended by being served; nil is none.
+func (b *background) end(u *outage) {
+	if u == nil || u.long {
+		return
+	}
+	for _, op := range u.ops {
+		if b.soon[op]++; b.soon[op] == 2 {
+			b.failed++
+		}
+	}
+}
+
+// failing is the share of the calls that failed.
+func (b *background) failing() float64 { return float64(b.failed) / float64(max(b.failed+b.served, 1)) }
 
 func (p *progress) judge(s stretch) {
 	open := map[lane]*outage{}
+	var long []*outage
+	usual := map[bool]*background{true: {soon: map[int]int{}}, false: {soon: map[int]int{}}} // by lane.reads
 	calls, served, first, last := 0, false, history.Never, int64(0)
 	for i := range p.h.Ops {
 		o := &p.h.Ops[i]
@@ -94,22 +127,43 @@ func (p *progress) judge(s stretch) {
 			continue
 		}
 		calls, served, first, last = calls+1, served || Served(o), min(first, o.Call), max(last, o.Call)
+		if Served(o) {
+			usual[o.F.ReadOnly()].served++
+		}
 		for _, l := range []lane{{false, o.F.ReadOnly(), int32(o.Node)}, {true, o.F.ReadOnly(), o.Key}} {
 			if Served(o) {
+				usual[l.reads].end(open[l])
 				delete(open, l)
 				continue
 			}
 			if open[l] == nil {
 				open[l] = &outage{lane: l, during: s}
 			}
-			p.extend(open[l], i)
+			if p.extend(open[l], i) {
+				long = append(long, open[l])
+			}
 		}
+	}
+	for _, u := range long {
+		p.weigh(u, usual[u.reads].failing())
 	}
 	if last-first >= p.bound && (served || p.stuck > 0) {
 		p.calls += calls
 		if len(s.faulty) > 0 {
 			p.frozen += s.to - s.from
 		}
+	}
+}
+
+// weigh accuses the system of a long outage, unless calls that each fail with the given chance
+// explain it.
+func (p *progress) weigh(u *outage, chance float64) {
+	if math.Pow(chance, float64(len(u.ops))) <= byChance {
+		p.stuck++
+		p.first = cmp.Or(p.first, u)
+	} else if p.doubt == "" {
+		p.doubt = fmt.Sprintf("%s had none of %s served for %s, which may be chance: %s of such calls failed where nothing was stuck",
+			u.name(p.h), u.calls(), view.Span(p.length(u)), percent(chance))
 	}
 }
 
@@ -120,33 +174,44 @@ func perhapsRefused(o *history.Op) bool {
 	return o.Outcome == history.Fail && !Served(o) && !unconditional
 }
 
-func (p *progress) extend(u *outage, op int) {
+// extend adds a call to an outage, and reports whether that makes it long.
+func (p *progress) extend(u *outage, op int) bool {
 	u.ops = append(u.ops, op)
-	if !u.stuck && len(u.ops) >= stuckCalls && p.length(u) >= p.bound {
-		u.stuck = true
-		p.stuck++
-		p.first = cmp.Or(p.first, u)
+	if u.long || len(u.ops) < stuckCalls || p.length(u) < p.bound {
+		return false
 	}
+	u.long = true
+	return true
 }
 
 func (p *progress) length(u *outage) int64 {
 	return p.h.Ops[u.ops[len(u.ops)-1]].Call - p.h.Ops[u.ops[0]].Call
 }
 
+func (l lane) name(h *history.History) string {
+	if l.ofKey {
+		return view.KeyText(h, l.number)
+	}
+	return fmt.Sprintf("node %d", l.number)
+}
+
+func (u *outage) calls() string {
+	if u.reads {
+		return words.Plural(len(u.ops), "read")
+	}
+	return words.Plural(len(u.ops), "write")
+}
+
 // tell puts the first outage into a result, with its first call, its last, and one between.
 func (p *progress) tell(res *verdict.Result) {
-	u := p.first
-	who, what, faulty := fmt.Sprintf("node %d", u.number), "write", "no node was"
+	u, faulty := p.first, "no node was"
 	if u.ofKey {
-		who, res.Key = view.KeyText(p.h, u.number), u.number
-	}
-	if u.reads {
-		what = "read"
+		res.Key = u.number
 	}
 	if len(u.during.faulty) > 0 {
 		faulty = "no node but " + nodesText(u.during.faulty) + " was"
 	}
 	res.Ops = []int{u.ops[0], u.ops[len(u.ops)/2], u.ops[len(u.ops)-1]}
 	res.Reason = fmt.Sprintf("%s was stuck for %s: none of %s was served, although %s faulty since %s",
-		who, view.Span(p.length(u)), words.Plural(len(u.ops), what), faulty, view.Clock(u.during.from))
+		u.name(p.h), view.Span(p.length(u)), u.calls(), faulty, view.Clock(u.during.from))
 }

@@ -47,3 +47,44 @@ func TestProgresses(t *testing.T) {
 		require.Contains(t, res.Reason, c.reason, name)
 	}
 }
+
+func TestProgressIsWeighedAgainstChance(t *testing.T) {
+	// A row is the calls at one node, one a second: "." is served, "x" fails, and "o" is a failure
+	// of the other kind of call.
+	const eighth = ".x......x......."
+	for _, c := range []struct {
+		name string
+		rows []string
+		want verdict.Verdict
+	}{
+		{"contention", []string{eighth, "xxx."}, verdict.Held},
+		{"bad luck", []string{eighth, "xxxxxxxxx"}, verdict.Unknown},
+		{"more than bad luck", []string{eighth, "xxxxxxxxxx"}, verdict.Broken},
+		{"both", []string{eighth, "xxxxxxxxx", "xxxxxxxxxx"}, verdict.Broken},
+		{"the other kind is unlucky", []string{eighth, "oooo"}, verdict.Broken},
+		{"an outage does not excuse itself", []string{"........", ".xxxx..."}, verdict.Broken},
+		{"nor do calls that are never served again", []string{"........", "xxxx", "xx"}, verdict.Broken},
+	} {
+		for _, kinds := range [][2]history.F{{history.Read, history.Write}, {history.Write, history.Read}} {
+			h := &history.History{Keys: []string{"a", "b", "c"}}
+			for second := range len(eighth) {
+				for node, row := range c.rows {
+					if second >= len(row) {
+						continue
+					}
+					at := int64(second) * int64(time.Second)
+					o := history.Op{F: kinds[0], Node: int16(node), Key: int32(node), Call: at, Return: at + 1000, Outcome: history.Fail}
+					switch row[second] {
+					case '.':
+						o.Outcome = history.OK
+					case 'o':
+						o.F = kinds[1]
+					}
+					h.Ops = append(h.Ops, o)
+				}
+			}
+			res := ProgressesWith(ProgressOptions{})(verdict.Input{History: h, Account: &harness.Account{OpTimeout: time.Second}}, verdict.Budget{})
+			require.Equal(t, c.want, res.Verdict, "%s: %s", c.name, res.Reason)
+		}
+	}
+}
