@@ -52,4 +52,6 @@ var caspaxos = []bug{
 		"return q.ExpectAbsent && rec.Absent()", "return q.ExpectAbsent")},
 	{"a change that is given up blocks its key", breaks{claim: checkers.Recovers, setting: "caspaxos"}, in(caspaxosGo,
 		"r.retire(x)\n\tr.leave(l, x)", "r.retire(x)\n_ = l")},
+	{"a lost ballot is tried again just above its rival", breaks{claim: checkers.Progresses, setting: "caspaxos"}, in(caspaxosGo,
+		"r.counter += x.lead()", "r.counter++")},
 }

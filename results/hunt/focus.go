@@ -23,6 +23,8 @@ type recipe struct {
 	needs []string
 	// again is how many times more often than others it is drawn.
 	again int
+	// stills says that it is for progresses alone, and is left out unless that is what is hunted.
+	stills bool
 }
 
 // asInBase are the dimensions that stay as the base has them unless a recipe has values for them: its
@@ -121,6 +123,12 @@ var recipes = []recipe{
 		needs: []string{"speculate"},
 		again: 1,
 	},
+	{ // Nodes that lose every race for a key, beside faults that stand still.
+		faults: [][]string{{"kill:one", "pause:one", "partition:one"}},
+		load: map[string][]string{"nodes": {"7"}, "n": {"3"}, "keys": {"1"}, "clients": {"8"}, "reads": {"0.1"}, "move-every": {"0"},
+			"rate": {"300"}, "tail-delay": {"0"}},
+		stills: true,
+	},
 	{ // Damage to the only copies that a quorum has.
 		faults: [][]string{{"disk:bitflip"}, {"partition:one@500ms"}},
 		load:   cold(nil),
@@ -162,7 +170,7 @@ func (w *swarm) focusOn(r *recipe) (f focus, ok bool) {
 		}
 		f.load = append(f.load, c)
 	}
-	return f, f.faults[0] != nil && lacks == 0
+	return f, f.faults[0] != nil && lacks == 0 && (w.stills || !r.stills)
 }
 
 // draw returns a nemesis list.

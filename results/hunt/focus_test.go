@@ -34,7 +34,7 @@ func drawnFrom(t *testing.T, w *swarm) (runs []experiment.Spec) {
 // An entry or a value that the swarm cannot use is left out without a word.
 func TestEveryPartOfARecipeIsDrawn(t *testing.T) {
 	var runs []experiment.Spec
-	swarms := []*swarm{swarmOf(t, "abd", ""), swarmOf(t, "caspaxos", ""), swarmOf(t, "abd", "disk:bitflip,partition,link")}
+	swarms := []*swarm{swarmOf(t, "abd", ""), swarmOf(t, "caspaxos", ""), swarmOf(t, "abd", "disk:bitflip,partition,link"), asked(t, "claims", "progresses").swarm}
 	for _, w := range swarms {
 		runs = append(runs, drawnFrom(t, w)...)
 	}

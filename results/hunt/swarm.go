@@ -3,6 +3,7 @@ package hunt
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/experiment"
 )
 
@@ -93,6 +95,7 @@ type swarm struct {
 	grows     bool // nodes are added where a run needs them
 	lengthens bool // a strike may make the fault phase longer
 	rereads   bool // a strike may have the clients read its key
+	stills    bool // progresses alone is hunted, so faults are to stand still
 	faults    pool
 	foci      []focus
 	// doubted are claims that were named, or that people make, though nothing promises them under
@@ -108,6 +111,7 @@ type choice struct {
 
 func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swarm, error) {
 	w := &swarm{base: base, grows: !slices.Contains(pinned, "nodes"), lengthens: !slices.Contains(pinned, "duration")}
+	w.stills = slices.Equal(base.Claims, []checkers.Claim{checkers.Progresses}) && (base.Freeze || !slices.Contains(pinned, "freeze"))
 	w.calm = base
 	w.calm.Nemesis = ""
 	err := w.fit(&w.calm)
@@ -175,7 +179,7 @@ const attempts = 200
 // next returns a run that can be made: one that follows the lead, or without one a fresh draw. Where
 // no strike fits, the lead loses its exposure, and the run is a mutant.
 func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, err error) {
-	for range attempts {
+	for attempt := range attempts {
 		switch {
 		case l.parent == nil:
 			s, err = w.draw(rng, seed)
@@ -183,6 +187,9 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 			s, err = w.strike(*l)
 		default:
 			s, err = w.mutate(rng, seed, l.parent)
+		}
+		if err == nil && w.stills && l.exposure == nil && attempt < attempts/2 { // there may be no such run
+			err = w.standStill(&s)
 		}
 		if err = cmp.Or(err, w.fit(&s)); err == nil {
 			if slices.ContainsFunc(s.Claimed(), func(c checkers.Claim) bool { return w.counts(&s, c) }) {
@@ -193,6 +200,21 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		l.exposure = nil
 	}
 	return s, fmt.Errorf("no run can be drawn: %w", err)
+}
+
+// standStill gives a run a new schedule, whose faults are survivable and freeze: few have such a
+// one by chance. The limit stays out of its list, since a strike does not keep to it.
+func (w *swarm) standStill(s *experiment.Spec) error {
+	list, _ := nemesis.Parse(s.Nemesis) // fit refuses a wrong one
+	if len(list) == 0 {
+		return errors.New("there is no fault to stand still")
+	}
+	defer func(list string) { s.Nemesis = list }(s.Nemesis)
+	if nemesis.LimitOf(list).Word == "" {
+		s.Nemesis += ",survivable"
+	}
+	s.Freeze, s.Schedule = true, nil
+	return w.fit(s)
 }
 
 // focus draws that of a run; nil is none. A third of the runs have none, and more where few fit, so

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -73,6 +74,7 @@ func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
 		"quorums":  {[]string{"r", "2", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Nodes == 3 }},
 		"reread":   {[]string{"reread", "1@1s-2s", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Reread == "1@1s-2s" }},
 		"claims":   {[]string{"claims", "recovers", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.TailDelay == 0 }},
+		"freeze":   {[]string{"claims", "progresses", "freeze", "false"}, func(s experiment.Spec) bool { return !s.Freeze }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, s := range everySort(t, asked(t, c.flags...)) {
@@ -84,6 +86,25 @@ func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// Few runs of the usual swarm can decide progresses. A hunt for it alone does, unless no fault is
+// survivable: runs without faults must not stand in then.
+func TestProgressIsDecidedUnderFaults(t *testing.T) {
+	for _, c := range []struct {
+		setting, faults string
+		unknown         string
+	}{
+		{"abd", "kill,pause", ""},
+		{"abd", "kill:all,pause", "no run had the fault kill"},
+		{"read-one-write-all", "kill,pause", "progresses was decided in"},
+	} {
+		config := asked(t, "setting", c.setting, "nemesis", c.faults, "claims", "progresses", "rate", "300").Config
+		config.Seeds = 40
+		why := strings.Join(run(t, config).Doubts(), "; ")
+		require.Contains(t, why, c.unknown, "%+v", c)
+		require.Equal(t, c.unknown == "", why == "", "%+v: %s", c, why)
 	}
 }
 
