@@ -56,7 +56,7 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 			res.Verdict, res.Checked, res.Violations = verdict.Broken, p.calls, p.stuck
 			p.tell(&res)
 		case p.doubt != "":
-			res.Reason = p.doubt
+			res.Checked, res.Reason = p.calls, p.doubt
 		case p.calls == 0, p.frozen == 0 && len(p.h.Faults) > 0:
 			res.Reason = fmt.Sprintf("clients never called for %s while survivable faults stood still: take --freeze, survivable faults, or a longer run", view.Span(p.bound))
 		default:

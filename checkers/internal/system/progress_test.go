@@ -85,6 +85,7 @@ func TestProgressIsWeighedAgainstChance(t *testing.T) {
 			}
 			res := ProgressesWith(ProgressOptions{})(verdict.Input{History: h, Account: &harness.Account{OpTimeout: time.Second}}, verdict.Budget{})
 			require.Equal(t, c.want, res.Verdict, "%s: %s", c.name, res.Reason)
+			require.Positive(t, res.Checked, "%s: a run would leave the claim out unless it was named", c.name)
 		}
 	}
 }
