@@ -432,7 +432,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 					few += fmt.Sprintf(", not counting the first %s, in which a fault could still be felt", view.Span(r.calm-r.start))
 				}
 			}
-		case math.Pow(failing[k.f.ReadOnly()](), float64(s.tries)) > byChance:
+		case mayBeChance(s.tries, failing[k.f.ReadOnly()]()):
 			if few == "" {
 				few = fmt.Sprintf("%s at %s failed after healing, which may be chance: so do %s of such calls where they are served again",
 					words.Plural(s.tries, k.f.String()+" operation"), name, percent(failing[k.f.ReadOnly()]()))
@@ -476,6 +476,12 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 // byChance is how unlikely failures in a row have to be to accuse a node. A million runs have
 // some ten million such rows.
 const byChance = 1e-9
+
+// mayBeChance reports whether so many failures in a row are too few to accuse anybody, where the
+// given share of all calls fail.
+func mayBeChance(failures int, share float64) bool {
+	return math.Pow(share, float64(failures)) > byChance
+}
 
 // failing is the share of the reads, or of the other calls, that are not served although one of
 // their kind has been at their node since healing. It is 0 where nothing is served again.

@@ -3,7 +3,6 @@ package system
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -158,7 +157,7 @@ func (p *progress) judge(s stretch) {
 // weigh accuses the system of a long outage, unless calls that each fail with the given chance
 // explain it.
 func (p *progress) weigh(u *outage, chance float64) {
-	if math.Pow(chance, float64(len(u.ops))) <= byChance {
+	if !mayBeChance(len(u.ops), chance) {
 		p.stuck++
 		p.first = cmp.Or(p.first, u)
 	} else if p.doubt == "" {
