@@ -30,6 +30,10 @@ var inSystemClaims = []bug{
 		in(system+"/progress.go", "len(s.faulty) <= opts.Survives", "len(s.faulty) < opts.Survives")},
 	{"calls that fail by chance are a node that is stuck", guard{pkg: system, test: "TestProgressIsWeighedAgainstChance", says: "bad luck: node 1 was stuck"},
 		in(system+"/progress.go", "p.weigh(u, usual[u.reads].failing())", "p.weigh(u, 0)")},
+	{"a stretch counts in which no call could have hung for long enough", guard{pkg: system, test: "TestAStuckNodeIsNeverHeld", says: "no healthy node and no key was stuck"},
+		in(system+"/progress.go", "o.Call+p.timeout <= s.to", "o.Call <= s.to")},
+	{"an outage is forgotten that is one call short when its stretch ends", guard{pkg: system, test: "TestAStuckNodeIsNeverHeld", says: "no healthy node and no key was stuck"},
+		in(system+"/progress.go", "== stuckCalls-1 {", "== stuckCalls {")},
 	{"one crash that is excused excuses all", guard{pkg: "checkers", test: "TestNoCrash"}.at("that excuses no other"),
 		in(system+"/crash.go", "case len(crashed) > 0:", "case len(crashed) > 0 && len(crashed) == len(a.Crashes):")},
 }

@@ -28,8 +28,9 @@ const stuckCalls = 4
 // fault begins or ends and few enough nodes are faulty, it looks at the calls to the healthy nodes.
 // The system is stuck if all reads, or all writes, at one node or of one key fail for as long as
 // the bound. Where such calls fail now and then all over, as under contention, it takes so many
-// that chance does not explain them; with fewer the claim is unknown. A run with faults holds only
-// if a stretch under faults was judged.
+// that chance does not explain them; with fewer the claim is unknown. So it is where a stretch
+// ends on an outage that is one call short. A stretch counts only if calls that hang could have
+// timed out in it for as long as the bound, and a run with faults holds only if one under faults does.
 //
 // It takes one pass over the history for each such stretch.
 func ProgressesWith(opts ProgressOptions) verdict.Checker {
@@ -42,7 +43,7 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 			res.Reason = "it is not known how long clients waited"
 			return res
 		}
-		p := progress{h: in.History, bound: int64(cmp.Or(opts.Within, 3*in.Account.OpTimeout))}
+		p := progress{h: in.History, timeout: int64(in.Account.OpTimeout), bound: int64(cmp.Or(opts.Within, 3*in.Account.OpTimeout))}
 		for _, s := range stretches(in, p.bound) {
 			if len(s.faulty) <= opts.Survives {
 				p.judge(s)
@@ -57,7 +58,7 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 		case p.doubt != "":
 			res.Checked, res.Reason = p.calls, p.doubt
 		case p.calls == 0, p.frozen == 0 && len(p.h.Faults) > 0:
-			res.Reason = fmt.Sprintf("clients never called for %s while survivable faults stood still: take --freeze, survivable faults, or a longer run", view.Span(p.bound))
+			res.Reason = fmt.Sprintf("clients never called for %s while survivable faults stood still: take --freeze, survivable faults, or a longer run", view.Span(p.bound+p.timeout))
 		default:
 			res.Verdict, res.Checked = verdict.Held, p.calls
 			res.Reason = fmt.Sprintf("no healthy node and no key was stuck for %s, in %s; faults stood still for %s", view.Span(p.bound), words.Plural(p.calls, "call"), view.Span(p.frozen))
@@ -67,13 +68,14 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 }
 
 type progress struct {
-	h      *history.History
-	bound  int64
-	calls  int   // that were judged
-	frozen int64 // for how long that was under faults
-	stuck  int   // outages that reached the bound, and not by chance
-	first  *outage
-	doubt  string // of the first that may have reached it by chance
+	h       *history.History
+	timeout int64 // of a call
+	bound   int64
+	calls   int   // that were judged
+	frozen  int64 // for how long that was under faults
+	stuck   int   // outages that reached the bound, and not by chance
+	first   *outage
+	doubt   string // of the first that may have reached it by chance, or was about to
 }
 
 // A lane is the reads or the writes at one node, or of one key.
@@ -117,7 +119,7 @@ func (b *background) failing() float64 { return float64(b.failed) / float64(max(
 
 func (p *progress) judge(s stretch) {
 	open := map[lane]*outage{}
-	var long []*outage
+	var long, nearly []*outage
 	usual := map[bool]*background{true: {soon: map[int]int{}}, false: {soon: map[int]int{}}} // by lane.reads
 	calls, served, first, last := 0, false, history.Never, int64(0)
 	for i := range p.h.Ops {
@@ -125,7 +127,10 @@ func (p *progress) judge(s stretch) {
 		if o.Call < s.from || o.Return > s.to || o.Node < 0 || slices.Contains(s.faulty, int(o.Node)) || perhapsRefused(o) {
 			continue
 		}
-		calls, served, first, last = calls+1, served || Served(o), min(first, o.Call), max(last, o.Call)
+		calls, served, first = calls+1, served || Served(o), min(first, o.Call)
+		if o.Call+p.timeout <= s.to { // it would be here if it had hung
+			last = max(last, o.Call)
+		}
 		if Served(o) {
 			usual[o.F.ReadOnly()].served++
 		}
@@ -141,10 +146,20 @@ func (p *progress) judge(s stretch) {
 			if p.extend(open[l], i) {
 				long = append(long, open[l])
 			}
+			if len(open[l].ops) == stuckCalls-1 {
+				nearly = append(nearly, open[l])
+			}
 		}
 	}
 	for _, u := range long {
 		p.weigh(u, usual[u.reads].failing())
+	}
+	for _, u := range nearly {
+		lasted := p.h.Ops[u.ops[len(u.ops)-1]].Return - p.h.Ops[u.ops[0]].Call
+		if open[u.lane] == u && !u.long && lasted >= p.bound && p.doubt == "" {
+			p.doubt = fmt.Sprintf("%s had none of %s served in the %s before %s, too few to say that it was stuck: take a longer run",
+				u.name(p.h), u.calls(), view.Span(lasted), view.Clock(s.to))
+		}
 	}
 	if last-first >= p.bound && (served || p.stuck > 0) {
 		p.calls += calls

@@ -89,3 +89,27 @@ func TestProgressIsWeighedAgainstChance(t *testing.T) {
 		}
 	}
 }
+
+// However long a fault stands, and whenever a client comes upon it.
+func TestAStuckNodeIsNeverHeld(t *testing.T) {
+	const timeout, tick = int64(time.Second), int64(time.Second / 10)
+	for _, hangs := range []int64{timeout, timeout / 2, tick} {
+		for stands := 2 * timeout; stands <= 6*timeout; stands += tick {
+			for late := int64(0); late < hangs; late += tick {
+				// Node 0 serves reads all the time; node 1 takes no write while node 2 is down.
+				h := &history.History{Keys: []string{"a", "b"}, Faults: []history.Fault{{Nodes: []int{2}, End: stands}}}
+				for at := int64(0); at < stands+timeout; at += tick {
+					h.Ops = append(h.Ops, history.Op{F: history.Read, Call: at, Return: at + 1000, Outcome: history.OK})
+					if at < stands && at%hangs == late {
+						h.Ops = append(h.Ops, history.Op{F: history.Write, Node: 1, Key: 1, Call: at, Return: at + hangs, Outcome: history.Fail})
+					}
+				}
+				res := ProgressesWith(ProgressOptions{Survives: 1})(verdict.Input{History: h, Account: &harness.Account{OpTimeout: time.Second}}, verdict.Budget{})
+				require.NotEqual(t, verdict.Held, res.Verdict, "stuck for %v: %s", time.Duration(stands), res.Reason)
+				if stands >= 5*timeout {
+					require.Equal(t, verdict.Broken, res.Verdict, res.Reason)
+				}
+			}
+		}
+	}
+}
