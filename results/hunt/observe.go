@@ -21,6 +21,7 @@ type observation struct {
 	ops        int
 	faults     []string // the kinds that it was asked to have, or the variants where the user has named those
 	idle       string   // why it tested too little; "" if it did not
+	moot       bool     // claims were named, and it decided none of them
 	answers    []checkers.Result
 	behaviours []string
 	exposures  []exposure
@@ -66,6 +67,9 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	}
 	o.answers = slices.DeleteFunc(slices.Clone(out.Results), func(r checkers.Result) bool {
 		return r.Claim == checkers.Tested || !h.swarm.counts(&s, r.Claim)
+	})
+	o.moot = len(s.Claims) > 0 && !slices.ContainsFunc(o.answers, func(r checkers.Result) bool {
+		return r.Verdict != checkers.Unknown && slices.Contains(s.Claims, r.Claim)
 	})
 	for _, r := range out.Broken() {
 		if h.swarm.counts(&s, r.Claim) {

@@ -38,7 +38,7 @@ type Tally struct {
 	Mutants int `json:"mutants,omitempty"`
 	// Idle is why the first of the others did not.
 	Idle     string                     `json:"idle,omitempty"`
-	Faults   map[string]int             `json:"faults"` // tested runs by kind; 0 for one that was tried in vain
+	Faults   map[string]int             `json:"faults"` // tested runs by kind, but for those that decided no named claim; 0: tried in vain
 	Claims   map[checkers.Claim]Answers `json:"claims"`
 	Failures []Failure                  `json:"failures,omitempty"` // one for each cause, in order
 }
@@ -99,6 +99,9 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 	}
 	for _, kind := range o.faults {
 		t.Faults[kind] = t.Tested
+		if o.moot {
+			t.Faults[kind] = 0
+		}
 	}
 	for _, r := range o.answers {
 		var a Answers

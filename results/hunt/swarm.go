@@ -111,7 +111,6 @@ type choice struct {
 
 func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swarm, error) {
 	w := &swarm{base: base, grows: !slices.Contains(pinned, "nodes"), lengthens: !slices.Contains(pinned, "duration")}
-	w.stills = slices.Equal(base.Claims, []checkers.Claim{checkers.Progresses}) && (base.Freeze || !slices.Contains(pinned, "freeze"))
 	w.calm = base
 	w.calm.Nemesis = ""
 	err := w.fit(&w.calm)
@@ -120,6 +119,15 @@ func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swar
 	}
 	if w.faults, err = w.newPool(ctx); err != nil {
 		return nil, err
+	}
+	if w.faults.timed() { // a fault that stays would outlast its time
+		pinned = append(slices.Clone(pinned), "freeze")
+	}
+	w.stills = slices.Equal(base.Claims, []checkers.Claim{checkers.Progresses}) && (base.Freeze || !slices.Contains(pinned, "freeze"))
+	if all := base; w.stills && named(all.Nemesis) != nil { // or the others would stand in for one that is never drawn
+		if err := w.standStill(&all); err != nil {
+			return nil, fmt.Errorf("progresses is hunted under survivable faults that stay: %w", err)
+		}
 	}
 	if base.R != 0 || base.W != 0 { // they would mean something else among more replicas
 		pinned = append(slices.Clone(pinned), "nodes", "n")
@@ -177,9 +185,13 @@ func (w *swarm) fit(s *experiment.Spec) (err error) {
 const attempts = 200
 
 // next returns a run that can be made: one that follows the lead, or without one a fresh draw. Where
-// no strike fits, the lead loses its exposure, and the run is a mutant.
+// no strike fits, the lead loses its exposure, and the run is a mutant; where none of these does, it
+// loses its parent.
 func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, err error) {
 	for attempt := range attempts {
+		if attempt == attempts/2 {
+			l.parent = nil
+		}
 		switch {
 		case l.parent == nil:
 			s, err = w.draw(rng, seed)
@@ -188,7 +200,7 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		default:
 			s, err = w.mutate(rng, seed, l.parent)
 		}
-		if err == nil && w.stills && l.exposure == nil && attempt < attempts/2 { // there may be no such run
+		if err == nil && w.stills && s.Schedule == nil { // strikes and most mutants have their own
 			err = w.standStill(&s)
 		}
 		if err = cmp.Or(err, w.fit(&s)); err == nil {
@@ -202,7 +214,7 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 	return s, fmt.Errorf("no run can be drawn: %w", err)
 }
 
-// standStill gives a run a new schedule, whose faults are survivable and freeze: few have such a
+// standStill gives a run a schedule whose faults are survivable and freeze: few have such a
 // one by chance. The limit stays out of its list, since a strike does not keep to it.
 func (w *swarm) standStill(s *experiment.Spec) error {
 	list, _ := nemesis.Parse(s.Nemesis) // fit refuses a wrong one
@@ -213,7 +225,7 @@ func (w *swarm) standStill(s *experiment.Spec) error {
 	if nemesis.LimitOf(list).Word == "" {
 		s.Nemesis += ",survivable"
 	}
-	s.Freeze, s.Schedule = true, nil
+	s.Freeze = true
 	return w.fit(s)
 }
 

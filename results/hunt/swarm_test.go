@@ -75,6 +75,8 @@ func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
 		"reread":   {[]string{"reread", "1@1s-2s", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Reread == "1@1s-2s" }},
 		"claims":   {[]string{"claims", "recovers", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.TailDelay == 0 }},
 		"freeze":   {[]string{"claims", "progresses", "freeze", "false"}, func(s experiment.Spec) bool { return !s.Freeze }},
+		"lengths":  {[]string{"claims", "progresses", "nemesis", "kill@0s-100ms"}, func(s experiment.Spec) bool { return !s.Freeze }},
+		"limit":    {[]string{"claims", "progresses", "nemesis", "kill,pause,faulty=1"}, func(s experiment.Spec) bool { return strings.Contains(s.Nemesis, "faulty=1") }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, s := range everySort(t, asked(t, c.flags...)) {
@@ -89,23 +91,45 @@ func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
 	}
 }
 
-// Few runs of the usual swarm can decide progresses. A hunt for it alone does, unless no fault is
-// survivable: runs without faults must not stand in then.
+// Few runs of the usual swarm can decide progresses. A hunt for it alone does, under each fault.
 func TestProgressIsDecidedUnderFaults(t *testing.T) {
 	for _, c := range []struct {
-		setting, faults string
-		unknown         string
+		faults, unknown string
 	}{
-		{"abd", "kill,pause", ""},
-		{"abd", "kill:all,pause", "no run had the fault kill"},
-		{"read-one-write-all", "kill,pause", "progresses was decided in"},
+		{"kill,pause", ""},
+		{"kill:quick", "no run with the fault kill:quick tested enough to decide a claim"},
 	} {
-		config := asked(t, "setting", c.setting, "nemesis", c.faults, "claims", "progresses", "rate", "300").Config
+		config := asked(t, "nemesis", c.faults, "claims", "progresses", "rate", "300").Config
 		config.Seeds = 40
 		why := strings.Join(run(t, config).Doubts(), "; ")
 		require.Contains(t, why, c.unknown, "%+v", c)
 		require.Equal(t, c.unknown == "", why == "", "%+v: %s", c, why)
 	}
+}
+
+// Neither runs without faults nor smaller faults may stand in.
+func TestProgressIsNotHuntedUnderFaultsThatNobodySurvives(t *testing.T) {
+	for _, c := range [][2]string{{"abd", "kill:all,kill:one"}, {"read-one-write-all", "kill,pause"}, {"read-one-write-all", ""}} {
+		config := asked(t, "setting", c[0], "nemesis", c[1]).Config
+		config.Base.Claims = []checkers.Claim{checkers.Progresses}
+		_, err := newHunter(t.Context(), config)
+		require.ErrorContains(t, err, "surviv", "%v", c)
+	}
+}
+
+func TestFaultsStandStillForProgressAlone(t *testing.T) {
+	require.False(t, asked(t, "claims", "progresses,linearizable").swarm.stills, "the other claim would see survivable faults only")
+	h := asked(t, "claims", "progresses", "freeze", "true", "nemesis", "kill,pause")
+	require.True(t, h.swarm.stills)
+	moved, focused := false, false
+	for runs := range slices.Chunk(everySort(t, h), 3) {
+		drawn, mutant := runs[0], runs[1]
+		last := mutant.Schedule[len(mutant.Schedule)-1]
+		moved = moved || last.At > mutant.During/2 // no frozen draw begins so late
+		focused = focused || drawn.Nodes == 7 && drawn.Keys == 1
+	}
+	require.True(t, moved, "mutants have their schedules drawn anew")
+	require.True(t, focused, "no run has nodes race for one key")
 }
 
 func TestNoRateIsTooLowToCount(t *testing.T) {

@@ -33,7 +33,7 @@ func (r *Report) Doubts() []string {
 	}
 	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
 		if t.Faults[kind] == 0 {
-			all = append(all, fmt.Sprintf("no run with the fault %s tested enough", kind))
+			all = append(all, fmt.Sprintf("no run with the fault %s tested enough to decide a claim", kind))
 		}
 	}
 	for _, f := range r.Faults {

@@ -40,7 +40,7 @@ func TestWhatItTakesToBeGreen(t *testing.T) {
 		"a run without operations": {[]*observation{{}}, held(9), []string{"9 runs tested enough, and a hunt needs 10"}},
 		"mostly decided":           {undecided(9), held(10), nil},
 		"as often undecided":       {undecided(10), held(10), []string{"linearizable was decided in 10 runs only: no memory"}},
-		"a fault in idle runs":     {idle(1, "clock"), held(10), []string{"no run with the fault clock tested enough"}},
+		"a fault in idle runs":     {idle(1, "clock"), held(10), []string{"no run with the fault clock tested enough to decide a claim"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.doubts, reportOf(Search{Block: 4}, c.first, c.then).Doubts())
