@@ -55,6 +55,7 @@ func breakInEveryWay(t *testing.T, w *docker.World) {
 		{"a killed node comes back with address and data", killAndStart},
 		{"a paused node stands still", pauseAndResume},
 		{"a paused node can be killed", killPaused},
+		{"pauses are over before the engine has heard of them", shortPauses},
 		{"a clock jumps and drifts", clockJump},
 		{"a restarted node keeps its wrong clock", clockRestart},
 		{"a clock drifts on while its node stands still", clockKeepsItsDrift},
@@ -239,6 +240,14 @@ func killPaused(t *testing.T, w *docker.World) {
 	require.False(t, down.Up || down.Paused, "%+v", down)
 	require.NoError(t, w.Start(t.Context(), 0))
 	serves(t, w, 0)
+}
+
+func shortPauses(t *testing.T, w *docker.World) {
+	for range 100 {
+		require.NoError(t, w.Pause(t.Context(), 1, lease))
+		require.NoError(t, w.Resume(t.Context(), 1))
+		serves(t, w, 1)
+	}
 }
 
 // requireOffset requires that a node's clock is wrong by this much, and all

@@ -195,7 +195,18 @@ func (w *World) seeNode(m events.Message) {
 	}
 	other, own := w.watcher.see(number, m.Action, w.Now(), m.TimeNano)
 	if other != nil {
-		w.losses.add(other.fatal, fmt.Sprintf("node %d was %s by somebody else (%s)", number, other.what, other.command))
+		blame := func() {
+			w.losses.add(other.fatal, fmt.Sprintf("node %d was %s by somebody else (%s)", number, other.what, other.command))
+		}
+		if n := w.nodes[number]; n.turned() && (m.Action == events.ActionPause || m.Action == events.ActionUnPause) {
+			go func() {
+				if !w.wasEcho(n) {
+					blame()
+				}
+			}()
+		} else {
+			blame()
+		}
 	}
 	if own != nil {
 		go w.tellCrash(own, m)

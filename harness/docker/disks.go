@@ -269,7 +269,7 @@ func (w *World) freeze(ctx context.Context, n *node) error {
 		}
 		return w.disks.call(ctx, agent.OpPausing, n, agent.DiskArgs{Pausing: pausing}, nil)
 	}
-	return n.mu.waiting(func() error { return errors.Join(tell(true), w.engine.ContainerPause(ctx, n.id()), tell(false)) })
+	return n.mu.waiting(func() error { return errors.Join(tell(true), w.turn(ctx, n, true), tell(false)) })
 }
 
 // revive starts a node that has ended over an error of its disk, if the disk works again.

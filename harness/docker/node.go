@@ -34,8 +34,9 @@ type node struct {
 	holder    *channel
 	probePort int
 	run       Container
-	container atomic.Pointer[box] // nil: the node is a spare
-	suspended atomic.Int64        // the main process that has got SIGSTOP; 0: none
+	container atomic.Pointer[box]  // nil: the node is a spare
+	suspended atomic.Int64         // the main process that has got SIGSTOP; 0: none
+	turn      atomic.Pointer[turn] // the last one; nil: none
 
 	mu     nodeLock // held over every change of the process
 	past   []byte   // what containers before this one have logged
@@ -129,6 +130,9 @@ func (w *World) killFor(ctx context.Context, n *node, lease time.Duration) error
 // signal sends a node's process, if there is one, a signal that is to end it.
 func (w *World) signal(ctx context.Context, n *node, name string) error {
 	w.watcher.expect(n.number, events.ActionKill)
+	if t := n.turn.Load(); t != nil && t.paused { // the engine resumes it first
+		n.turn.Store(&turn{false, time.Now()})
+	}
 	if n.clock.agent != nil {
 		n.clock.agent.released.Store(true) // it shares the node's process namespace, and dies with it
 	}
@@ -295,7 +299,7 @@ func (w *World) resume(ctx context.Context, n *node) error {
 		return fmt.Errorf("resume node %d: %w", n.number, err)
 	}
 	w.watcher.expect(n.number, events.ActionUnPause)
-	if err := w.engine.ContainerUnpause(ctx, n.id()); err != nil {
+	if err := w.turn(ctx, n, false); err != nil {
 		if s, _, statusErr := w.inspect(ctx, n); statusErr != nil || s.Paused {
 			return fmt.Errorf("resume node %d: %w", n.number, err)
 		} else if !s.Up {
@@ -358,18 +362,18 @@ func (w *World) inspect(ctx context.Context, n *node) (s harness.Status, pid int
 	if n.container.Load() == nil {
 		return s, 0, nil
 	}
-	c, err := w.engine.ContainerInspect(ctx, n.id())
+	c, err := w.state(ctx, n)
 	if err != nil {
 		return s, 0, fmt.Errorf("status of node %d: %w", n.number, err)
 	}
-	started, err := time.Parse(time.RFC3339Nano, c.State.StartedAt)
+	started, err := time.Parse(time.RFC3339Nano, c.StartedAt)
 	if err != nil {
 		return s, 0, fmt.Errorf("status of node %d: when it started: %w", n.number, err)
 	}
 	return harness.Status{
-		Up: c.State.Running, Paused: c.State.Paused || c.State.Running && n.suspended.Load() == int64(c.State.Pid),
+		Up: c.Running, Paused: c.Paused || c.Running && n.suspended.Load() == int64(c.Pid),
 		Incarnation: uint64(started.UnixNano()),
-	}, c.State.Pid, nil
+	}, c.Pid, nil
 }
 
 // Log implements [harness.World].
