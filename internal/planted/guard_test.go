@@ -21,7 +21,8 @@ func (g guard) catch(t *testing.T, overlay string) finding {
 	require.NotEmpty(t, g.says, "say with which words the test has to fail")
 	only := "^" + g.test + "$"
 	program := build(t, t.TempDir(), overlay, "./"+g.pkg, "test", "-c", "-vet=off")
-	r := run(t, filepath.Join(root, g.pkg), overlay, program, append([]string{"-test.run", only, "-test.failfast"}, g.flags...)...)
+	// Not only until the first subtest fails: their order may be that of a map.
+	r := run(t, filepath.Join(root, g.pkg), overlay, program, append([]string{"-test.run", only}, g.flags...)...)
 	out := r.stdout + r.stderr
 	require.NotZero(t, r.status, "not noticed:\n%s", out)
 	require.Equal(t, 1, r.status, "a crash does not count:\n%s", out)
