@@ -226,6 +226,9 @@ func (w *swarm) standStill(s *experiment.Spec) error {
 		s.Nemesis += ",survivable"
 	}
 	s.Freeze = true
+	if w.lengthens { // they stand for half of it at least, and a stuck node shows after four time limits
+		s.During = max(s.During, 9*s.OpTimeout)
+	}
 	return w.fit(s)
 }
 

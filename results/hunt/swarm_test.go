@@ -76,6 +76,7 @@ func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
 		"claims":   {[]string{"claims", "recovers", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.TailDelay == 0 }},
 		"freeze":   {[]string{"claims", "progresses", "freeze", "false"}, func(s experiment.Spec) bool { return !s.Freeze }},
 		"lengths":  {[]string{"claims", "progresses", "nemesis", "kill@0s-100ms"}, func(s experiment.Spec) bool { return !s.Freeze }},
+		"patience": {[]string{"claims", "progresses", "op-timeout", "1s", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.During/2 > 4*s.OpTimeout }},
 		"limit":    {[]string{"claims", "progresses", "nemesis", "kill,pause,faulty=1"}, func(s experiment.Spec) bool { return strings.Contains(s.Nemesis, "faulty=1") }},
 	} {
 		t.Run(name, func(t *testing.T) {
