@@ -24,6 +24,8 @@ type watcher struct {
 	mu      sync.Mutex
 	nodes   map[int]*asked
 	crashes []*crash // by time
+	// open are closed when it is known whether an event was somebody else's doing.
+	open []chan struct{}
 }
 
 // crash is one whose log is being read until told is closed.
@@ -71,6 +73,18 @@ func (s *watcher) expectStop(node int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.node(node).stopping = true
+}
+
+// ask runs f, which finds out about an event, without holding up those after it.
+func (s *watcher) ask(f func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	known := make(chan struct{})
+	s.open = append(s.open, known)
+	go func() {
+		defer close(known)
+		f()
+	}()
 }
 
 // met says whether an act was expected. The engine does one thing after the other, so
@@ -198,12 +212,12 @@ func (w *World) seeNode(m events.Message) {
 		blame := func() {
 			w.losses.add(other.fatal, fmt.Sprintf("node %d was %s by somebody else (%s)", number, other.what, other.command))
 		}
-		if n := w.nodes[number]; n.turned() && (m.Action == events.ActionPause || m.Action == events.ActionUnPause) {
-			go func() {
-				if !w.wasEcho(n) {
+		if paused, told := m.Action == events.ActionPause, time.Now(); paused || m.Action == events.ActionUnPause {
+			w.watcher.ask(func() {
+				if !w.wasEcho(w.nodes[number], paused, told) {
 					blame()
 				}
-			}()
+			})
 		} else {
 			blame()
 		}
@@ -270,8 +284,11 @@ func endOfLog(log string) (last, text string) {
 func (w *World) Crashes(ctx context.Context) ([]harness.Crash, error) {
 	err := w.awaitEvents(ctx)
 	w.watcher.mu.Lock()
-	seen := slices.Clone(w.watcher.crashes)
+	seen, open := slices.Clone(w.watcher.crashes), slices.Clone(w.watcher.open)
 	w.watcher.mu.Unlock()
+	for _, known := range open {
+		<-known // so that the losses are complete as well; its own time is bounded
+	}
 	var crashes []harness.Crash
 	for _, c := range seen {
 		<-c.told // its own time is bounded

@@ -4,30 +4,54 @@ package docker
 
 import (
 	"context"
+	"sync"
 	"time"
 
+	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 )
 
+// turns are the pauses and resumptions that the engine has made of a node for this process.
+//
 // Docker notes a pause twice: when it has asked its runtime for it, and when the runtime's event
 // arrives. If the node was resumed in between, the engine takes it for paused once more, tells of
 // that, and refuses to pause it, until the next event puts it right. A resumption echoes likewise.
-// So for a while after either, the engine is not believed where it contradicts it.
-const (
-	echoes   = time.Second
-	echoPoll = 5 * time.Millisecond
-)
-
-// turn is a pause or a resumption that the engine has made for this process.
-type turn struct {
-	paused bool
-	at     time.Time
+// So the engine is not believed where it goes back to a turn that is less than eventsTimeout old.
+type turns struct {
+	mu                  sync.Mutex
+	paused              bool // by the last one
+	pausedAt, resumedAt time.Time
 }
 
-// echoing reports whether an echo may make the engine say that the node is paused, or is not.
-func (n *node) echoing(paused bool) bool {
-	t := n.turn.Load()
-	return t != nil && t.paused != paused && time.Since(t.at) < echoes
+// echoPoll is how often the engine is asked whether an echo is over.
+const echoPoll = 5 * time.Millisecond
+
+// note takes a turn that has just been made.
+func (t *turns) note(paused bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.paused = paused; paused {
+		t.pausedAt = time.Now()
+	} else {
+		t.resumedAt = time.Now()
+	}
+}
+
+// last reports whether the last turn was a pause.
+func (t *turns) last() (paused bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.paused
+}
+
+// echo reports whether a pause, or a resumption, may still have echoed at some time.
+func (t *turns) echo(paused bool, at time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if paused {
+		return at.Sub(t.pausedAt) < eventsTimeout
+	}
+	return at.Sub(t.resumedAt) < eventsTimeout
 }
 
 // turn has the engine pause a node, or resume it.
@@ -37,41 +61,53 @@ func (w *World) turn(ctx context.Context, n *node, paused bool) error {
 		ask = w.engine.ContainerPause
 	}
 	for {
-		echoing := n.echoing(paused)
+		asked := time.Now()
 		err := ask(ctx, n.id())
 		if err == nil {
-			n.turn.Store(&turn{paused, time.Now()})
+			n.turns.note(paused)
+			return nil
 		}
-		if err == nil || !echoing || w.Sleep(ctx, echoPoll) != nil {
+		if n.turns.last() == paused || !n.turns.echo(paused, asked) {
+			return err
+		}
+		if s, stateErr := w.state(ctx, n); stateErr != nil || !s.Running || w.Sleep(ctx, echoPoll) != nil {
 			return err
 		}
 	}
 }
 
-// state is what the engine says of a node's container, when that is no echo.
+// state is what the engine says of a node's container, but for what may be an echo. It does not
+// wait for that to end: if it is none, the node's work shows it.
 func (w *World) state(ctx context.Context, n *node) (*container.State, error) {
-	for {
-		c, err := w.engine.ContainerInspect(ctx, n.id())
-		if err != nil {
-			return nil, err
-		}
-		if !c.State.Running || !n.echoing(c.State.Paused) {
-			return c.State, nil
-		}
-		if err := w.Sleep(ctx, echoPoll); err != nil {
-			return nil, err
-		}
+	asked := time.Now()
+	c, err := w.engine.ContainerInspect(ctx, n.id())
+	if err != nil {
+		return nil, err
 	}
+	if c.State.Running && n.turns.echo(c.State.Paused, asked) {
+		c.State.Paused = n.turns.last()
+	}
+	return c.State, nil
 }
 
-// wasEcho reports whether the engine takes back an event which nobody here had asked for, and which
-// came so soon after a turn that it may be its echo.
-func (w *World) wasEcho(n *node) bool {
+// wasEcho reports whether a pause or a resumption that nobody here had asked for, and of which the
+// engine told at some time, was an echo: one may have come then, and the engine takes it back.
+func (w *World) wasEcho(n *node, paused bool, told time.Time) bool {
+	n.mu.Lock() // the echo of a turn may overtake the engine's answer
+	may := n.turns.echo(paused, told)
+	n.mu.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
 	defer cancel()
-	s, err := w.state(ctx, n)
-	return err == nil && (!s.Running || s.Paused == n.turn.Load().paused || n.turned())
+	for may {
+		asked := time.Now()
+		c, err := w.engine.ContainerInspect(ctx, n.id())
+		if err != nil {
+			return cerrdefs.IsNotFound(err) // a removal has an event of its own
+		}
+		if !c.State.Running || c.State.Paused != paused || n.turns.last() == paused {
+			return true
+		}
+		may = n.turns.echo(paused, asked) && w.Sleep(ctx, echoPoll) == nil
+	}
+	return false
 }
-
-// turned reports whether a turn was made so lately that it may still echo.
-func (n *node) turned() bool { return n.echoing(true) || n.echoing(false) }

@@ -4,6 +4,7 @@ package docker_test
 
 import (
 	"context"
+	"errors"
 	"net/url"
 	"strconv"
 	"strings"
@@ -171,6 +172,15 @@ func TestSomebodyElse(t *testing.T) {
 			func(w *docker.World) error { return other.ContainerPause(ctx, id(w)) },
 			func(_, after harness.Status) bool { return after.Paused },
 			true, "node 0 was paused by somebody else",
+		},
+		{
+			"pauses a node while an echo may come",
+			func(w *docker.World) error { return errors.Join(w.Pause(ctx, 0, lease), w.Resume(ctx, 0)) },
+			func(w *docker.World) error {
+				eventually(t, "the engine takes the pause", func() bool { return other.ContainerPause(ctx, id(w)) == nil })
+				return nil
+			},
+			nil, true, "node 0 was paused by somebody else",
 		},
 		{
 			"removes a node",

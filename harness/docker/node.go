@@ -34,9 +34,9 @@ type node struct {
 	holder    *channel
 	probePort int
 	run       Container
-	container atomic.Pointer[box]  // nil: the node is a spare
-	suspended atomic.Int64         // the main process that has got SIGSTOP; 0: none
-	turn      atomic.Pointer[turn] // the last one; nil: none
+	container atomic.Pointer[box] // nil: the node is a spare
+	suspended atomic.Int64        // the main process that has got SIGSTOP; 0: none
+	turns     turns
 
 	mu     nodeLock // held over every change of the process
 	past   []byte   // what containers before this one have logged
@@ -130,8 +130,8 @@ func (w *World) killFor(ctx context.Context, n *node, lease time.Duration) error
 // signal sends a node's process, if there is one, a signal that is to end it.
 func (w *World) signal(ctx context.Context, n *node, name string) error {
 	w.watcher.expect(n.number, events.ActionKill)
-	if t := n.turn.Load(); t != nil && t.paused { // the engine resumes it first
-		n.turn.Store(&turn{false, time.Now()})
+	if n.turns.last() { // the engine resumes it first
+		n.turns.note(false)
 	}
 	if n.clock.agent != nil {
 		n.clock.agent.released.Store(true) // it shares the node's process namespace, and dies with it
