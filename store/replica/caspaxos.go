@@ -574,12 +574,14 @@ func (r *Replica) unavailable(x *proposal, n int, done string) {
 		// Nobody has been told the change before it was sent to be accepted.
 		// After that it can take effect at any time.
 		Definite: !x.changed,
-		Text:     fmt.Sprintf("%d of %d replicas %s; %d have to %s", n, x.voters.all().len(), done, x.voters.now.len()/2+1, verb),
+		Text:     x.voters.tooFew(n, done, x.voters.now.len()/2+1, verb),
 	}
 	switch {
 	case x.step == stepWaiting:
 		err.Text = fmt.Sprintf("earlier changes to the key took all of %v", r.cfg.Timeout)
-	case x.rivals != 0:
+	case x.step == stepQuery && x.paused:
+		err.Text += " alike, and they differ"
+	case x.rivals != 0, x.paused:
 		err.Text += "; others propose changes to the key"
 	}
 	if x.refused.has(r.cfg.ID) {

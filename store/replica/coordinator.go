@@ -379,7 +379,7 @@ func (r *Replica) fail(x *request, n int, done string) {
 		// effect at any time: a copy may be on its way, or on a disk, and
 		// a later read may find it.
 		Definite: x.op == Get || x.round == roundQuery,
-		Text:     fmt.Sprintf("%d of %d replicas %s; %d have to %s", n, x.voters.all().len(), done, need, verb),
+		Text:     x.voters.tooFew(n, done, need, verb),
 	}
 	if x.refused.has(r.cfg.ID) {
 		err.Code = CodeStorage

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"fmt"
 	"math/bits"
 
 	"github.com/assay-chaos/assay/store/ring"
@@ -164,6 +165,15 @@ func (v voters) hopeless(s nodeSet, size int) bool { return !v.enough(v.all()&^s
 // majority says that these nodes are a majority.
 func (v voters) majority(s nodeSet) bool {
 	return 2*(s&v.now).len() > v.now.len() && (v.before == v.now || 2*(s&v.before).len() > v.before.len())
+}
+
+// tooFew tells a client that n of the replicas have done something, and what it takes instead.
+func (v voters) tooFew(n int, done string, need int, verb string) string {
+	text := fmt.Sprintf("%d of %d replicas %s; %d have to %s", n, v.all().len(), done, need, verb)
+	if v.before != v.now {
+		text += "; the key is moving, and its old and its new replicas are counted apart"
+	}
+	return text
 }
 
 // nodeSet is a set of nodes, a bit each.
