@@ -145,7 +145,11 @@ func (r *Report) Text(width int) string {
 		say("Guided: %s and %s; %s exposed.", words.Plural(t.Mutants, "mutant"), words.Plural(t.Strikes, "strike"), words.Counted(t.Exposed, "run was", "runs were"))
 	}
 	if bounds := r.Thoroughness(); bounds != nil && t.Runs > 0 {
-		say("%s tested enough to count%s.", words.Plural(t.Tested, "run"), t.underFaults())
+		which := ""
+		if len(r.Claims) > 0 {
+			which = "of those that decided a named claim, "
+		}
+		say("%s tested enough to count; %swith %s.", words.Plural(t.Tested, "run"), which, t.underFaults())
 		b.WriteString("\n" + words.Columns(width, t.table(bounds)) + "\n")
 		for _, c := range t.claims() {
 			if a := t.Claims[c]; a.Unknown > 0 {
@@ -178,7 +182,7 @@ func (t *Tally) underFaults() string {
 	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
 		kinds = append(kinds, kind+" "+words.Count(t.Faults[kind]))
 	}
-	return "; with " + cmp.Or(strings.Join(kinds, ", "), "no fault")
+	return cmp.Or(strings.Join(kinds, ", "), "no fault")
 }
 
 func (t *Tally) table(bounds *Thoroughness) [][]string {
