@@ -2,6 +2,7 @@ package checkers
 
 import (
 	"slices"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers/internal/system"
 	"github.com/assay-chaos/assay/checkers/internal/weak"
@@ -54,6 +55,9 @@ type Definition struct {
 	// Incidental: how much there is to judge shows only when the run is over, so too
 	// little of it fails nobody who has not asked for the claim by name.
 	Incidental bool
+	// Stillness, of a claim that is decided only while survivable faults stand still, returns
+	// for how long they have to, given the clients' time limit.
+	Stillness func(opTimeout time.Duration) time.Duration
 	// Told: the reason of a violation is the whole story, and operations add nothing.
 	Told bool
 }
@@ -187,7 +191,7 @@ var registry = append([]Definition{
 	},
 	{
 		Claim: Progresses, Meaning: "while survivable faults stand still, no healthy node and no key is stuck",
-		Source: "Dwork, Lynch and Stockmeyer 1988", Symptom: 4, Incidental: true, Ending: true,
+		Source: "Dwork, Lynch and Stockmeyer 1988", Symptom: 4, Incidental: true, Ending: true, Stillness: ProgressOptions{}.Stillness,
 		Checker: func(o JudgeOptions) Checker { return system.ProgressesWith(o.Progress) },
 	},
 	{

@@ -62,8 +62,8 @@ func (s *Spec) Claimed() []checkers.Claim {
 	if s.CanJudge(checkers.ServesBySide) && s.keepsApart(&d) {
 		candidates = append(candidates, checkers.ServesBySide)
 	}
-	if s.Freeze && s.CanJudge(checkers.Progresses) {
-		candidates = append(candidates, checkers.Progresses)
+	if s.Freeze {
+		candidates = append(candidates, checkers.ClaimsWhere(func(d checkers.Definition) bool { return d.Stillness != nil && s.CanJudge(d.Claim) })...)
 	}
 	promised := slices.DeleteFunc(slices.Clone(candidates), func(c checkers.Claim) bool { return !d.Expect(c).Holds })
 	if s.Promised {

@@ -23,7 +23,7 @@ type recipe struct {
 	needs []string
 	// again is how many times more often than others it is drawn.
 	again int
-	// stills says that it is for progresses alone, and is left out unless that is what is hunted.
+	// stills says that it is for claims that need faults to stand still, and is left out unless they alone are hunted.
 	stills bool
 }
 

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/nemesis"
@@ -95,7 +96,7 @@ type swarm struct {
 	grows     bool // nodes are added where a run needs them
 	lengthens bool // a strike may make the fault phase longer
 	rereads   bool // a strike may have the clients read its key
-	stills    bool // progresses alone is hunted, so faults are to stand still
+	stills    bool // all claims that are hunted need faults that stand still
 	faults    pool
 	foci      []focus
 	// doubted are claims that were named, or that people make, though nothing promises them under
@@ -123,10 +124,10 @@ func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swar
 	if w.faults.timed() { // a fault that stays would outlast its time
 		pinned = append(slices.Clone(pinned), "freeze")
 	}
-	w.stills = slices.Equal(base.Claims, []checkers.Claim{checkers.Progresses}) && (base.Freeze || !slices.Contains(pinned, "freeze"))
+	w.stills = stillness(&base) > 0 && (base.Freeze || !slices.Contains(pinned, "freeze"))
 	if all := base; w.stills && named(all.Nemesis) != nil { // or the others would stand in for one that is never drawn
 		if err := w.standStill(&all); err != nil {
-			return nil, fmt.Errorf("progresses is hunted under survivable faults that stay: %w", err)
+			return nil, fmt.Errorf("%s is hunted under survivable faults that stay: %w", checkers.ListClaims(base.Claims), err)
 		}
 	}
 	if base.R != 0 || base.W != 0 { // they would mean something else among more replicas
@@ -226,10 +227,23 @@ func (w *swarm) standStill(s *experiment.Spec) error {
 		s.Nemesis += ",survivable"
 	}
 	s.Freeze = true
-	if w.lengthens { // they stand for half of it at least, and a stuck node shows after four time limits
-		s.During = max(s.During, 9*s.OpTimeout)
+	if w.lengthens { // they stand for half of it at least; the rest is for calls that were under way
+		s.During = max(s.During, 2*stillness(s)+s.OpTimeout)
 	}
 	return w.fit(s)
+}
+
+// stillness returns for how long faults have to stand still for the claims that a run names. It is
+// zero if one of them has no such need: that one is not to see survivable faults only.
+func stillness(s *experiment.Spec) (longest time.Duration) {
+	for _, c := range s.Claims {
+		d, _ := checkers.Define(c)
+		if d.Stillness == nil {
+			return 0
+		}
+		longest = max(longest, d.Stillness(s.OpTimeout))
+	}
+	return longest
 }
 
 // focus draws that of a run; nil is none. A third of the runs have none, and more where few fit, so

@@ -23,6 +23,17 @@ type ProgressOptions struct {
 // stuckCalls is how many calls in a row have to fail at least.
 const stuckCalls = 4
 
+// within is for how long every call may fail, given the clients' time limit.
+func (o ProgressOptions) within(timeout time.Duration) time.Duration {
+	return cmp.Or(o.Within, 3*timeout)
+}
+
+// Stillness is for how long faults have to stand still for a verdict, given the clients' time limit:
+// the bound, and the time in which the last call within it can time out.
+func (o ProgressOptions) Stillness(timeout time.Duration) time.Duration {
+	return o.within(timeout) + timeout
+}
+
 // ProgressesWith judges liveness under partial synchrony: progress is due whenever the world stands
 // still for long enough (Dwork, Lynch and Stockmeyer, JACM 1988). In each stretch in which no
 // fault begins or ends and few enough nodes are faulty, it looks at the calls to the healthy nodes.
@@ -43,7 +54,7 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 			res.Reason = "it is not known how long clients waited"
 			return res
 		}
-		p := progress{h: in.History, timeout: int64(in.Account.OpTimeout), bound: int64(cmp.Or(opts.Within, 3*in.Account.OpTimeout))}
+		p := progress{h: in.History, timeout: int64(in.Account.OpTimeout), bound: int64(opts.within(in.Account.OpTimeout))}
 		for _, s := range stretches(in, p.bound) {
 			if len(s.faulty) <= opts.Survives {
 				p.judge(s)
@@ -58,7 +69,8 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 		case p.doubt != "":
 			res.Checked, res.Reason = p.calls, p.doubt
 		case p.calls == 0, p.frozen == 0 && len(p.h.Faults) > 0:
-			res.Reason = fmt.Sprintf("clients never called for %s while survivable faults stood still: take --freeze, survivable faults, or a longer run", view.Span(p.bound+p.timeout))
+			res.Reason = fmt.Sprintf("clients never called for %s while survivable faults stood still, as they do with --freeze in a run that is long enough",
+				view.Span(int64(opts.Stillness(in.Account.OpTimeout))))
 		default:
 			res.Verdict, res.Checked = verdict.Held, p.calls
 			res.Reason = fmt.Sprintf("no healthy node and no key was stuck for %s, in %s; faults stood still for %s", view.Span(p.bound), words.Plural(p.calls, "call"), view.Span(p.frozen))
