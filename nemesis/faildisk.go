@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -129,13 +130,19 @@ func (f *FailingDisk) Apply(ctx context.Context, w harness.World, lease time.Dur
 	})
 }
 
-// diskPatience is how long the nodes may take to make a call that fails, and the world to
-// start again those that have ended.
+// diskPatience is how long a call that fails is waited for at first, and how long the world may
+// take to start again the nodes that have ended.
 const diskPatience = 2 * time.Second
 
-// ProveApplied waits until a call of one of the nodes has failed.
+// ProveApplied waits a while for a call of one of the nodes to fail. One that writes little may take
+// longer to fill its last block; then the disks' word stands until [FailingDisk.ProveInForce].
 func (f *FailingDisk) ProveApplied(ctx context.Context, w harness.World) (string, error) {
-	return proveOnceMet(ctx, w, f, diskPatience, f.failed)
+	var failed []string
+	err := watch(ctx, w, diskPatience, func() (met bool, err error) {
+		failed, err = f.failed(ctx, w)
+		return len(failed) > 0, err
+	})
+	return proved(err, cmp.Or(strings.Join(failed, "; "), "the disks of "+nodeList(f.Targets)+" say that they fail; no call has met that yet"))
 }
 
 // ProveInForce looks at all calls since the fault was applied. It does not ask for new

@@ -61,16 +61,3 @@ func watch(ctx context.Context, w harness.World, d time.Duration, f func() (bool
 		}
 	}
 }
-
-// proveOnceMet waits until met has evidence that a node met the fault, or patience is over, and
-// then proves that the fault is in force.
-func proveOnceMet(ctx context.Context, w harness.World, f harness.Fault, patience time.Duration, met func(context.Context, harness.World) ([]string, error)) (string, error) {
-	err := watch(ctx, w, patience, func() (bool, error) {
-		evidence, err := met(ctx, w)
-		return len(evidence) > 0, err
-	})
-	if err != nil {
-		return "", err
-	}
-	return f.ProveInForce(ctx, w)
-}

@@ -101,7 +101,14 @@ func (s *Shortage) Apply(ctx context.Context, w harness.World, lease time.Durati
 
 // ProveApplied waits until one of the nodes has met its limit.
 func (s *Shortage) ProveApplied(ctx context.Context, w harness.World) (string, error) {
-	return proveOnceMet(ctx, w, s, feltPatience, s.met)
+	err := watch(ctx, w, feltPatience, func() (bool, error) {
+		met, err := s.met(ctx, w)
+		return len(met) > 0, err
+	})
+	if err != nil {
+		return "", err
+	}
+	return s.ProveInForce(ctx, w)
 }
 
 // ProveInForce sees that the limits are still there, and counts how often they were met.

@@ -45,10 +45,11 @@ func TestFailingDiskIsProvedByCalls(t *testing.T) {
 		t.Run(call.String(), func(t *testing.T) {
 			c, f := start(t, Config{Nodes: 1, Seed: 1}), failing(call)
 			require.NoError(t, f.Apply(t.Context(), c.World, 10*time.Second))
-			c.refutes(f.ProveApplied, "no node noticed")
+			c.proves(f.ProveApplied, "no call has met that yet")
 			c.refutes(f.ProveInForce, "no node noticed")
 
 			require.ErrorContains(t, c.useDisk(), told)
+			c.proves(f.ProveInForce, "1 "+call.String()+" of n0 failed") // however late
 			c.proves(f.ProveApplied, "1 "+call.String()+" of n0 failed with "+call.Errno())
 			c.refutes(f.ProveHealed, "not as it should be")
 
@@ -64,7 +65,7 @@ func TestFailingDiskIsProvedByCalls(t *testing.T) {
 			f.Files = "*.log"
 			require.NoError(t, f.Apply(t.Context(), c.World, time.Minute))
 			require.NoError(t, c.useDisk())
-			c.refutes(f.ProveApplied, "no node noticed")
+			c.refutes(f.ProveInForce, "no node noticed")
 		})
 	}
 }

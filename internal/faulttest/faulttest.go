@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -61,21 +62,49 @@ func parse(t *testing.T, list string) []nemesis.Spec {
 	return faults
 }
 
+// enough is how many calls a system has to get under a fault before it has to notice: a full disk takes
+// short appends until the last block of the file is full. A busy machine needs longer for them.
+const (
+	enough  = 450
+	longest = 2 * time.Minute
+)
+
+// prove requires that a fault heals, and is felt by the time the clients have made enough calls.
 func prove(t *testing.T, s experiment.Spec, fault nemesis.Spec) {
-	s.Nemesis = fault.String() + "@0s-" + s.During.String()
-	switch fault.String() {
+	what, beside := fault.String(), ""
+	switch what {
 	case "leave":
 		s.N, s.Nodes = s.Nodes, s.Nodes+1
 	case "disk:lying": // only a loss of power shows it, and only one that is complete before the lying ends
 		s.During = 10 * time.Second
-		s.Nemesis = "disk:lying:all@0s-10s,power:unsynced:all@2s-3s"
+		what, beside = "disk:lying:all", ",power:unsynced:all@2s-3s"
 	}
-	out, err := experiment.Execute(t.Context(), s, experiment.Options{})
-	require.NoError(t, err)
-	require.NotEmpty(t, out.Run.History.Faults)
-	for _, f := range out.Run.History.Faults {
-		t.Logf("%s\nfelt: %s\nhealed: %s", f.Detail, f.Felt().Evidence, f.Recovery.Evidence)
-		assert.True(t, f.Effect.OK && f.InForce.OK, "it was not felt")
-		assert.True(t, f.Recovery.OK, "it did not heal")
+	for ; s.During <= longest; s.During *= 2 {
+		s.Nemesis = what + "@0s-" + s.During.String() + beside
+		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+		require.NoError(t, err)
+		h, felt := out.Run.History, true
+		require.NotEmpty(t, h.Faults)
+		for _, f := range h.Faults {
+			t.Logf("%s\nfelt: %s\nhealed: %s", f.Detail, f.Felt().Evidence, f.Recovery.Evidence)
+			assert.True(t, f.Recovery.OK, "it did not heal")
+			felt = felt && f.Effect.OK && f.InForce.OK
+		}
+		if felt {
+			return
+		}
+		calls := callsUnder(h, &h.Faults[0])
+		require.Less(t, calls, enough, "it was not felt")
+		t.Logf("only %d calls in %v", calls, s.During)
 	}
+	t.Fatalf("it was not felt, and the clients never made %d calls", enough)
+}
+
+func callsUnder(h *history.History, f *history.Fault) (calls int) {
+	for i := range h.Ops {
+		if o := &h.Ops[i]; f.Start <= o.Call && o.Call < f.End {
+			calls++
+		}
+	}
+	return calls
 }

@@ -210,7 +210,7 @@ func (c *Config) workers() int {
 func (r *judged) count(h *history.History) {
 	r.ops = len(h.Ops)
 	for i := range h.Faults {
-		if f := &h.Faults[i]; f.Effect.OK && f.Recovery.OK {
+		if f := &h.Faults[i]; f.Felt().OK && f.Recovery.OK {
 			r.proved = append(r.proved, f.Kind)
 		}
 	}
