@@ -20,6 +20,7 @@ import (
 // the command.
 type volumes struct {
 	mu   sync.Mutex
+	now  time.Time            // its clock stands still
 	runs map[string]time.Time // made when, by name of the run
 }
 
@@ -34,7 +35,7 @@ func (v *volumes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case path == "version":
 		answer = map[string]any{"ApiVersion": "1.41", "MinAPIVersion": "1.24", "Os": "linux", "Arch": "amd64"}
 	case path == "info":
-		answer = map[string]any{"SystemTime": time.Now().Format(time.RFC3339Nano)}
+		answer = map[string]any{"SystemTime": v.now.Format(time.RFC3339Nano)}
 	case strings.HasSuffix(r.URL.Path, "/volumes"):
 		all := []any{}
 		for run, made := range v.runs {
@@ -50,8 +51,8 @@ func (v *volumes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func TestCleanup(t *testing.T) {
-	// The young one stays young, however long the test takes.
-	engine := &volumes{runs: map[string]time.Time{"dead": time.Now().Add(-time.Hour), "young": time.Now().Add(time.Hour)}}
+	now := time.Now().Truncate(time.Second)
+	engine := &volumes{now: now, runs: map[string]time.Time{"dead": now.Add(-time.Hour), "young": now}}
 	server := httptest.NewServer(engine)
 	defer server.Close()
 	t.Setenv("DOCKER_HOST", "tcp://"+server.Listener.Addr().String())
