@@ -56,15 +56,19 @@ const handlerStack = 64 << 10
 
 // signalFrames returns the positions that the kernel has saved on a stack. In its struct
 // sigcontext rsp, rip and the flags are followed by the segment selectors, which are
-// constant. What an earlier signal has left behind may be among them.
+// constant. What an earlier signal has left behind on the same stack may be among them. A frame on an
+// alternate stack that the thread is not on is not: it stays there until the next signal, perhaps for ever.
 func (p *process) signalFrames(sp uint64) (saved []position) {
 	const selectors = 0x002b_0000_0000_0033 // ss, fs, gs, cs
 	stack := make([]byte, handlerStack)
 	n, _ := p.mem.ReadAt(stack, int64(sp&^7)) // it fails where the stack ends
 	word := func(i int) uint64 { return binary.LittleEndian.Uint64(stack[8*i:]) }
-	for i := 3; i < n/8; i++ {
-		if word(i) == selectors {
-			saved = append(saved, position{pc: word(i - 2), sp: word(i - 3)})
+	// How many words before the selectors the frame has the alternate stack, and the registers.
+	const altStart, altSize, rsp, rip = 21, 19, 3, 2
+	for i := altStart; i < n/8; i++ {
+		onAlt := func(at uint64) bool { return at-word(i-altStart) < word(i-altSize) }
+		if word(i) == selectors && (onAlt(sp) || !onAlt(sp+8*uint64(i))) {
+			saved = append(saved, position{pc: word(i - rip), sp: word(i - rsp)})
 		}
 	}
 	return saved

@@ -61,7 +61,15 @@ func TestLanguages(t *testing.T) {
 
 // TestSignalHandlerInTheWay has a handler wait that will return into the bytes of a jump.
 func TestSignalHandlerInTheWay(t *testing.T) {
-	child := start(t, exec.Command(compile(t, "gcc testdata/teller.c")))
+	program := compile(t, "gcc testdata/teller.c")
+	t.Run("on the thread's stack", func(t *testing.T) { handlerInTheWay(t, program, "clock_gettime") })
+	// There its frame stays when it has returned, and is in nobody's way.
+	t.Run("on a stack of its own", func(t *testing.T) { handlerInTheWay(t, program, "sigaltstack") })
+}
+
+func handlerInTheWay(t *testing.T, program, first string) {
+	child := start(t, exec.Command(program))
+	child.tell(first)
 	p, err := open(child.pid)
 	require.NoError(t, err)
 	defer p.mem.Close()

@@ -28,18 +28,19 @@ static void stepped(int sig, siginfo_t *info, void *context) {
 // step_through calls the function, with arguments that suit all three of the vDSO.
 static void step_through(void) {
 	struct timespec t;
-	sigaction(SIGTRAP, &(struct sigaction){.sa_sigaction = stepped, .sa_flags = SA_SIGINFO}, NULL);
+	sigaction(SIGTRAP, &(struct sigaction){.sa_sigaction = stepped, .sa_flags = SA_SIGINFO | SA_ONSTACK}, NULL);
 	__builtin_ia32_writeeflags_u64(__builtin_ia32_readeflags_u64() | TRAP_FLAG);
 	((int (*)(long, void *))function)(0, &t);
 	__builtin_ia32_writeeflags_u64(__builtin_ia32_readeflags_u64() & ~TRAP_FLAG);
 }
 
 int main(void) {
-	char way[64];
+	char way[64], aside[32 << 10]; // a stack for handlers, just above that of the thread, as Go's may be
 	while (fgets(way, sizeof way, stdin)) {
 		struct timespec t = {0};
 		struct timeval v = {0};
 		if (sscanf(way, "step through %lld", &function) == 1) step_through();
+		else if (!strcmp(way, "sigaltstack\n")) sigaltstack(&(stack_t){.ss_sp = aside, .ss_size = sizeof aside}, NULL);
 		else if (!strcmp(way, "gettimeofday\n")) gettimeofday(&v, NULL);
 		else if (!strcmp(way, "time\n")) t.tv_sec = time(NULL);
 		else if (!strcmp(way, "raw\n")) syscall(SYS_clock_gettime, CLOCK_REALTIME, &t);
