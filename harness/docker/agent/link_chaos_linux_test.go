@@ -157,6 +157,9 @@ func TestLinkMechanisms(t *testing.T) {
 		return
 	}
 	w := newWire(t)
+	// This comes first: a packet that an earlier fault still held would make up for the one that is lost.
+	queueFails(t, w)
+
 	jittery := testDelay
 	jittery.Jitter = testDelay.Delay
 	for _, i := range []harness.Impairment{jittery, testDelay} {
@@ -174,7 +177,6 @@ func TestLinkMechanisms(t *testing.T) {
 	w.echo(w.peer, 50_000)
 	w.await(testPeer, func(c harness.Carried) bool { return c.Rejected > 0 && c.Mechanism == byQueue })
 
-	queueFails(t, w)
 	if w.netem != nil {
 		netemFails(t, w)
 	} else if *needNetem {
