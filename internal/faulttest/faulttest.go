@@ -62,14 +62,14 @@ func parse(t *testing.T, list string) []nemesis.Spec {
 	return faults
 }
 
-// enough is how many calls a system has to get under a fault before it has to notice: a full disk takes
-// short appends until the last block of the file is full. A busy machine needs longer for them.
+// enough is how many calls a system has to get before it has to notice a full disk, which takes short
+// appends until the last block of the file is full. A busy machine needs longer for them.
 const (
 	enough  = 450
 	longest = 2 * time.Minute
 )
 
-// prove requires that a fault heals, and is felt by the time the clients have made enough calls.
+// prove requires that a fault heals, and is felt: a full disk by the time of enough calls, any other at once.
 func prove(t *testing.T, s experiment.Spec, fault nemesis.Spec) {
 	what, beside := fault.String(), ""
 	switch what {
@@ -93,6 +93,7 @@ func prove(t *testing.T, s experiment.Spec, fault nemesis.Spec) {
 		if felt {
 			return
 		}
+		require.Equal(t, "disk:full", what, "it was not felt")
 		calls := callsUnder(h, &h.Faults[0])
 		require.Less(t, calls, enough, "it was not felt")
 		t.Logf("only %d calls in %v", calls, s.During)
