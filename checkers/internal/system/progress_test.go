@@ -13,10 +13,38 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
+func TestACutLinkBelongsToBothEnds(t *testing.T) {
+	between := func(a, b []int) (links []history.Link) {
+		for _, from := range a {
+			for _, to := range b {
+				links = append(links, history.Link{From: from, To: to})
+			}
+		}
+		return links
+	}
+	for _, c := range []struct {
+		name         string
+		links        []history.Link
+		down, faulty []int
+	}{
+		{name: "none"},
+		{name: "one link", links: between([]int{3}, []int{1}), faulty: []int{1, 3}},
+		{name: "an isolated node", links: between([]int{0}, []int{1, 2, 3, 4}), faulty: []int{0}},
+		{name: "a minority", links: between([]int{2, 3, 4}, []int{0, 1}), faulty: []int{0, 1}},
+		{name: "a bridge", links: between([]int{0, 1}, []int{3, 4}), faulty: []int{0, 1, 3, 4}},
+		{name: "a link to a node that is down", links: between([]int{3}, []int{1}), down: []int{1}},
+		{name: "a link to the clients", links: between([]int{-1}, []int{2}), faulty: []int{2}},
+	} {
+		require.Equal(t, c.faulty, cutOff(c.links, c.down, []int{0, 1, 2, 3, 4}), c.name)
+	}
+}
+
 func TestProgresses(t *testing.T) {
 	const s = int64(time.Second)
 	kill := func(end int64, nodes ...int) history.Fault { return history.Fault{Nodes: nodes, Start: s, End: end} }
 	cut := history.Fault{Nodes: []int{0, 1, 2}, Start: s, End: 10 * s, Partition: &history.Partition{Links: []history.Link{{From: 0, To: 2}, {From: 1, To: 2}}}}
+	bridge := cut
+	bridge.Partition = &history.Partition{Links: []history.Link{{From: 0, To: 2}, {From: 2, To: 0}}}
 	type op = history.Op
 	cases := map[string]struct {
 		fault  history.Fault
@@ -29,6 +57,8 @@ func TestProgresses(t *testing.T) {
 		"waits for healing":      {cut, func(o op) bool { return o.Call < 10*s }, verdict.Broken, "no node but n2"},
 		"serves, then hangs":     {cut, func(o op) bool { return o.Node == 1 && o.Call > 12*s }, verdict.Broken, "node 1 was stuck"},
 		"one key takes no write": {cut, func(o op) bool { return o.Key == 4 && o.F == history.Write }, verdict.Broken, "writes was served"},
+		"one end of a bridge":    {bridge, func(o op) bool { return o.Node == 0 && o.Call < 10*s }, verdict.Unknown, "survivable"},
+		"its other end":          {bridge, func(o op) bool { return o.Node == 2 && o.Call < 10*s }, verdict.Unknown, "survivable"},
 		"no majority":            {kill(10*s, 1, 2), func(o op) bool { return o.Call < 10*s }, verdict.Unknown, "survivable"},
 		"healed too soon":        {kill(3*s, 2), func(op) bool { return false }, verdict.Unknown, "--freeze"},
 	}

@@ -30,9 +30,8 @@ func stretches(in verdict.Input, least int64) (all []stretch) {
 	return all
 }
 
-// faultyWithin returns the nodes that a fault strikes or that have ended by themselves, and an end
-// of each link that is cut or bad. The ends are chosen greedily: to blame too many only means that
-// less is judged.
+// faultyWithin returns the nodes that a fault targets or that have crashed, and those that cut or
+// impaired links make faulty: see cutOff.
 func faultyWithin(in verdict.Input, from, to int64) (nodes []int) {
 	var links []history.Link
 	for i := range in.History.Faults {
@@ -53,23 +52,47 @@ func faultyWithin(in verdict.Input, from, to int64) (nodes []int) {
 			nodes = append(nodes, c.Node)
 		}
 	}
-	covered := func(l history.Link) bool { return slices.Contains(nodes, l.From) || slices.Contains(nodes, l.To) }
-	for links = slices.DeleteFunc(links, covered); len(links) > 0; links = slices.DeleteFunc(links, covered) {
-		nodes = append(nodes, busiest(links))
-	}
+	nodes = append(nodes, cutOff(links, nodes, nodesIn(in))...)
 	slices.Sort(nodes)
 	return slices.Compact(nodes)
 }
 
-// busiest returns the node at the most of some links. The clients are none.
-func busiest(links []history.Link) int {
-	best, count := max(links[0].From, links[0].To), map[int]int{}
+// cutOff returns the nodes that bad links make faulty, given those that are down. Intact links divide
+// the cluster into groups, and every node outside the largest group is faulty. Within that group a
+// bad link belongs to both of its ends, as under partition:bridge: either end may be the leader
+// that the other needs. A bad link to the clients belongs to its node.
+func cutOff(links []history.Link, down, cluster []int) (faulty []int) {
+	bad := make(map[history.Link]bool)
+	cluster = slices.Clone(cluster)
 	for _, l := range links {
-		for _, n := range []int{l.From, l.To} {
-			if count[n]++; n >= 0 && count[n] > count[best] {
-				best = n
+		if min(l.From, l.To) < 0 {
+			faulty = append(faulty, max(l.From, l.To))
+			continue
+		}
+		bad[l], bad[history.Link{From: l.To, To: l.From}] = true, true
+		cluster = append(cluster, l.From, l.To)
+	}
+	slices.Sort(cluster)
+	up := slices.DeleteFunc(slices.Compact(cluster), func(n int) bool { return slices.Contains(down, n) })
+	var largest []int
+	for _, first := range up {
+		group := []int{first}
+		for i := 0; i < len(group); i++ {
+			for _, n := range up {
+				if !bad[history.Link{From: group[i], To: n}] && !slices.Contains(group, n) {
+					group = append(group, n)
+				}
 			}
 		}
+		if len(group) > len(largest) {
+			largest = group
+		}
 	}
-	return best
+	for _, n := range up {
+		cut := func(peer int) bool { return bad[history.Link{From: n, To: peer}] }
+		if !slices.Contains(largest, n) || slices.ContainsFunc(largest, cut) {
+			faulty = append(faulty, n)
+		}
+	}
+	return faulty
 }
