@@ -52,6 +52,7 @@ type (
 	NilRead    = verdict.NilRead
 	Rate       = verdict.Rate
 	Figure     = verdict.Figure
+	Cause      = verdict.Cause
 	Visibility = verdict.Visibility
 )
 

@@ -320,9 +320,9 @@ func TestTested(t *testing.T) {
 					o.Outcome = history.Fail
 				}
 			}
-		}, TestedOptions{}, `only 0 ok write operations in phase "faults", fewer than 5`},
+		}, TestedOptions{}, `no write operation was ok in phase "faults"`},
 		{"too few", func(*history.History) {}, TestedOptions{MinOK: 101}, `only 100 ok read operations in phase "before", fewer than 101`},
-		{"a kind that never came", func(*history.History) {}, TestedOptions{Kinds: []history.F{history.CAS}}, `only 0 ok cas operations in phase "before", fewer than 5`},
+		{"a kind that never came", func(*history.History) {}, TestedOptions{Kinds: []history.F{history.CAS}}, `only 0 ok cas operations in phases "before" and "faults", fewer than 5`},
 		{"one at a time", func(h *history.History) {
 			for i := range h.Ops {
 				h.Ops[i].Return = h.Ops[i].Call

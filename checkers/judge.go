@@ -30,6 +30,8 @@ type JudgeOptions struct {
 	Sides     SideOptions
 	Progress  ProgressOptions
 	Bank      BankOptions
+	// Informational lists the claims whose results are marked [Result.Informational].
+	Informational []Claim
 }
 
 // Judge answers the claims, Tested always first and then the others as they
@@ -38,9 +40,13 @@ type JudgeOptions struct {
 // did not test anything is Unknown; one that is Broken stays Broken, since a
 // counterexample needs no minimum.
 func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
+	claims = slices.DeleteFunc(slices.Clone(claims), func(c Claim) bool { return c == Tested })
+	needs := func(c Claim) bool { return needsOverlap(in, c) && !slices.Contains(opts.Informational, c) }
+	if opts.Tested.MinConcurrent == 0 && len(claims) > 0 && !slices.ContainsFunc(claims, needs) {
+		opts.Tested.MinConcurrent = -1
+	}
 	tested := system.TestedWith(opts.Tested)(in, b)
 	results := []Result{tested}
-	claims = slices.DeleteFunc(slices.Clone(claims), func(c Claim) bool { return c == Tested })
 	if in.Account != nil {
 		claims = append(claims, slices.DeleteFunc(AlwaysClaims()[1:], func(c Claim) bool { return slices.Contains(claims, c) })...)
 	}
@@ -56,6 +62,15 @@ func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 		results = append(results, r)
 	}
 	return results
+}
+
+// needsOverlap reports whether a claim is untested unless operations of different clients overlap.
+// A fault can make a read stale without any overlap, so the orders of single objects are tested by
+// several clients under faults at any rate.
+func needsOverlap(in Input, c Claim) bool {
+	d, _ := Define(c)
+	faults := in.History != nil && len(in.History.Faults) > 0 && in.Account != nil && in.Account.Clients > 1
+	return d.Concurrent && !(faults && (c == Linearizable || c == Sequential))
 }
 
 // Check answers the claims in the order in which they are given, each within the
@@ -88,9 +103,11 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 		results = append(results, answered(in, excuse(in, check(in, b))))
 	}
 	for i := range results {
-		if r := &results[i]; r.Claim == Linearizable && r.Verdict == Unknown {
+		r := &results[i]
+		if r.Claim == Linearizable && r.Verdict == Unknown {
 			opts.settle(in, r, results, b)
 		}
+		r.Informational = slices.Contains(opts.Informational, r.Claim)
 	}
 	return results
 }
@@ -111,14 +128,16 @@ func answered(in Input, r Result) Result {
 	return r
 }
 
-// Overall is the worst verdict of some results; Unknown for none.
+// Overall is the worst verdict of the results that are not informational; Unknown for none.
 func Overall(results []Result) Verdict {
-	if len(results) == 0 {
-		return Unknown
-	}
-	worst := Held
+	worst, counted := Held, false
 	for i := range results {
-		worst = Worst(worst, results[i].Verdict)
+		if !results[i].Informational {
+			worst, counted = Worst(worst, results[i].Verdict), true
+		}
+	}
+	if !counted {
+		return Unknown
 	}
 	return worst
 }

@@ -130,6 +130,12 @@ type Result struct {
 	// Reason is one sentence for people: why broken, or why unknown, or on
 	// what held rests ("4,213 operations on 8 keys").
 	Reason string `json:"reason"`
+	// Causes classifies the reasons why [Tested] is unknown, the main one first. It is nil for
+	// other claims.
+	Causes []Cause `json:"causes,omitempty"`
+	// Informational means that nobody promised, claimed or requested the claim. Its verdict is
+	// reported, and does not affect the verdict of the run.
+	Informational bool `json:"informational,omitempty"`
 	// Checked is how many operations the verdict rests on.
 	Checked int `json:"checked"`
 	// Violations counts what was found, as far as the checker looked.

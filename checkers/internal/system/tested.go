@@ -18,8 +18,8 @@ import (
 // TestedOptions say how much must have happened for a run to count as a test.
 type TestedOptions struct {
 	// MinOK is how many operations of each kind must have been ok in each
-	// phase. When zero it is two a second of the phase, at least 5 and at
-	// most 100.
+	// phase. When zero, 5 are required before recovery begins, one under the
+	// faults and one after them, however long the run is.
 	MinOK int
 	// Kinds are the kinds to ask for; those that occur when empty. Name
 	// them where a workload promises some: one that was never called
@@ -30,8 +30,7 @@ type TestedOptions struct {
 	OpenKinds []string
 	// MinConcurrent is how many operations must have overlapped an earlier one of
 	// another client on the same key, one of the two being no read; 5 when zero,
-	// negative for none. Without concurrency there is little that a history could
-	// show.
+	// negative for none. Judge requires none if no claim depends on concurrency.
 	MinConcurrent int
 	// MinFaults is how many fault episodes the history must hold.
 	MinFaults int
@@ -47,11 +46,11 @@ type TestedOptions struct {
 // It holds what happened against what was asked for, as far as the run's account
 // tells: the history is whole, with every operation that was invoked, and none of the
 // world was lost; each phase (before, during and after faults) was as long as planned,
-// enough operations of each kind were ok in it, and there was no long silence; every
+// and had no long silence; enough operations of each kind were ok (see MinOK); every
 // client worked, one operation at a time, and at the same time as others; every node
 // was asked; and each kind of fault took effect, lasted as long as planned, met clients
 // at the nodes that it struck and at others, and was healed. What transactions and transfers
-// wrote in each phase was read.
+// wrote was read.
 //
 // A single fault that was not proved among many does not spoil a run: the verdict
 // says on which it rests.
@@ -67,10 +66,21 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		}
 		busy := activityOf(in)
 		faults := injectedIn(in, busy, opts.FaultKinds)
-		why := slices.Concat(absent(in), cutShort(in), alone(in, opts), faults.missing(), tooFewFaults(h, opts), tooFewOps(h, opts), silent(in, busy), notAsked(in), unseen(h, opts))
+		var why []string
+		note := func(cause verdict.Cause, reasons ...[]string) {
+			if all := slices.Concat(reasons...); len(all) > 0 {
+				why, res.Causes = append(why, all...), append(res.Causes, cause)
+			}
+		}
+		note(verdict.IncompleteRun, absent(in), cutShort(in))
+		note(verdict.NoConcurrency, alone(in, opts))
+		note(verdict.UnverifiedFaults, faults.missing(), tooFewFaults(h, opts))
+		note(verdict.TooFewOperations, tooFewOps(h, opts))
+		note(verdict.IdleClients, silent(in, busy), notAsked(in))
+		note(verdict.UnobservedWrites, unseen(h, opts))
 		if len(why) > 0 {
 			if impatient := impatience(in); impatient != "" {
-				why = slices.Insert(why, 0, impatient)
+				why, res.Causes = slices.Insert(why, 0, impatient), slices.Insert(res.Causes, 0, verdict.ShortTimeout)
 			}
 		}
 		how := "ok"
@@ -145,34 +155,80 @@ func tooFewFaults(h *history.History, opts TestedOptions) []string {
 	return []string{fmt.Sprintf("%s happened, and %d were asked for", words.Plural(len(h.Faults), "fault"), opts.MinFaults)}
 }
 
-// tooFewOps asks for operations of each kind in each phase.
-func tooFewOps(h *history.History, opts TestedOptions) []string {
-	kinds := kindsAsked(h, opts)
-	var why []string
-	phases := phasesOf(h)
-	served := servedByPhase(h, phases)
-	for p := range phases {
-		length := phases[p].End - phases[p].Start
-		if len(h.Phases) > 0 && length <= 0 {
-			continue
+// minOK is how many operations of each kind must succeed before recovery begins.
+const minOK = 5
+
+// A quota is a number of operations that must have been called in some consecutive phases.
+type quota struct {
+	first, last int // indices of the phases
+	least       int
+}
+
+// quotas returns what the claims need: data that the faults can damage, an answer under the faults,
+// and an answer after them. The numbers do not grow with the length of a run, and a system
+// that starts slowly need not serve before the first fault. A positive perPhase is required of every
+// phase instead.
+func quotas(phases []history.Phase, perPhase int) (all []quota) {
+	for i, p := range phases {
+		switch {
+		case p.End <= p.Start:
+		case perPhase > 0:
+			all = append(all, quota{i, i, perPhase})
+		case p.Name == history.PhaseRecovery && len(all) > 0:
+			all = append(all, quota{i, i, 1})
+		case p.Name == history.PhaseFaults && len(all) == 1 && phases[all[0].first].Name == history.PhaseBefore:
+			all[0].last = i
+			all = append(all, quota{i, i, 1})
+		default:
+			all = append(all, quota{i, i, minOK})
 		}
-		least := opts.MinOK
-		if least == 0 {
-			if phases[p].End == history.Never || len(h.Phases) == 0 {
-				length = h.End() - max(phases[p].Start, 0)
-			}
-			least = int(min(max(2*length/1e9, 5), 100))
+	}
+	return all
+}
+
+// count returns how many of the calls are in the phases of the quota.
+func (q quota) count(phases []history.Phase, calls []int64) (n int) {
+	for _, call := range calls {
+		if p := phaseAt(phases, call); q.first <= p && p <= q.last {
+			n++
 		}
+	}
+	return n
+}
+
+// name names the phases of the quota.
+func (q quota) name(phases []history.Phase) string {
+	if q.first == q.last {
+		return fmt.Sprintf("phase %q", phases[q.first].Name)
+	}
+	return fmt.Sprintf("phases %q and %q", phases[q.first].Name, phases[q.last].Name)
+}
+
+// tooFewOps reports the quotas that the successful operations of some kind do not fill.
+func tooFewOps(h *history.History, opts TestedOptions) (why []string) {
+	kinds, phases := kindsAsked(h, opts), phasesOf(h)
+	served := make(map[string][]int64)
+	for i := range h.Ops {
+		if o := &h.Ops[i]; Served(o) {
+			kind := h.KindName(o)
+			served[kind] = append(served[kind], o.Call)
+		}
+	}
+	for _, q := range quotas(phases, opts.MinOK) {
 		for _, f := range kinds {
-			if n := served[p][f]; n < least {
-				why = append(why, fmt.Sprintf("only %s in phase %q, fewer than %d", words.Plural(n, "ok "+f+" operation"), phases[p].Name, least))
+			switch n := q.count(phases, served[f]); {
+			case n >= q.least:
+			case q.least == 1:
+				why = append(why, fmt.Sprintf("no %s operation was ok in %s", f, q.name(phases)))
+			default:
+				why = append(why, fmt.Sprintf("only %s in %s, fewer than %d", words.Plural(n, "ok "+f+" operation"), q.name(phases), q.least))
 			}
 		}
 	}
 	return why
 }
 
-// kindsAsked returns the names of the kinds of which each phase needs enough.
+// kindsAsked returns the names of the kinds of which a run needs enough.
 func kindsAsked(h *history.History, opts TestedOptions) []string {
 	functions, names := opts.Kinds, slices.Clone(opts.OpenKinds)
 	if len(functions) == 0 {
@@ -191,31 +247,18 @@ func kindsAsked(h *history.History, opts TestedOptions) []string {
 	return names
 }
 
-func servedByPhase(h *history.History, phases []history.Phase) []map[string]int {
-	n := make([]map[string]int, len(phases))
-	for i := range n {
-		n[i] = make(map[string]int)
-	}
-	for i := range h.Ops {
-		o := &h.Ops[i]
-		if p := phaseAt(phases, o.Call); p >= 0 && Served(o) {
-			n[p][h.KindName(o)]++
-		}
-	}
-	return n
-}
-
 // silent finds phases of which a quarter or more passed without an operation in
 // flight: clients that stood still, or a harness that did. The pauses of a low rate do
-// not count, only those of a tenth of the phase and more.
+// not count, only those of a tenth of the phase and of ten mean intervals between calls.
 func silent(in verdict.Input, busy activity) []string {
 	if in.Account == nil {
 		return nil
 	}
 	var why []string
+	interval := in.History.End() / int64(max(len(in.History.Ops), 1))
 	for _, p := range in.History.Phases {
 		length := min(p.End, in.History.End()) - p.Start
-		if quiet := busy.silence(p.Start, p.Start+length, length/10); length > 0 && 4*quiet >= length {
+		if quiet := busy.silence(p.Start, p.Start+length, max(length/10, 10*interval)); length > 0 && 4*quiet >= length {
 			why = append(why, fmt.Sprintf("no operation was in flight for %s of the %s of phase %q", view.Span(quiet), view.Span(length), p.Name))
 		}
 	}

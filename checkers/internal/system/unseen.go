@@ -1,7 +1,6 @@
 package system
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -9,22 +8,28 @@ import (
 	"github.com/assay-chaos/assay/internal/words"
 )
 
-// minSeen is how many writes of each kind have to be seen of each phase.
-const minSeen = 5
+// fewToBeSeen is the number of successful operations below which no write of a phase may have been
+// read by chance.
+const fewToBeSeen = 20
 
 // unseen finds phases in which transactions or transfers had too little effect that anybody saw.
 // To count ok operations is not enough for these: a store that forgets every write, or commits only
 // what does not read, conserves money and keeps most isolation levels.
 func unseen(h *history.History, opts TestedOptions) (why []string) {
-	least, phases := min(cmp.Or(opts.MinOK, minSeen), minSeen), phasesOf(h)
-	ask := func(what string, calls []int64) {
-		seen := make(map[int]int)
-		for _, call := range calls {
-			seen[phaseAt(phases, call)]++
+	phases := phasesOf(h)
+	var served []int64
+	for i := range h.Ops {
+		if o := &h.Ops[i]; Served(o) {
+			served = append(served, o.Call)
 		}
-		for i, p := range phases {
-			if seen[i] < least && p.End > p.Start {
-				why = append(why, fmt.Sprintf("reads saw only %s of phase %q, fewer than %d", words.Plural(seen[i], what), p.Name, least))
+	}
+	ask := func(what string, calls []int64) {
+		for _, q := range quotas(phases, min(opts.MinOK, minOK)) {
+			if opts.MinOK == 0 && q.least == 1 && q.count(phases, served) < fewToBeSeen {
+				continue
+			}
+			if n := q.count(phases, calls); n < q.least {
+				why = append(why, fmt.Sprintf("reads saw only %s of %s, fewer than %d", words.Plural(n, what), q.name(phases), q.least))
 			}
 		}
 	}

@@ -1,0 +1,17 @@
+package verdict
+
+// Cause is a kind of reason why a run does not count as a test. Unlike [Result.Reason] it has no
+// numbers or names in it, so that the causes of many runs can be counted. Its value is a phrase
+// that can be printed.
+type Cause string
+
+// The causes for which [Tested] is unknown.
+const (
+	ShortTimeout     Cause = "the operation timeout is too short"
+	IncompleteRun    Cause = "the run or its history is incomplete"
+	NoConcurrency    Cause = "too few operations were concurrent"
+	UnverifiedFaults Cause = "faults were not verified"
+	TooFewOperations Cause = "too few operations succeeded"
+	IdleClients      Cause = "clients were idle or did not reach every node"
+	UnobservedWrites Cause = "too few writes were observed by reads"
+)
