@@ -23,8 +23,9 @@ func Main(subjects ...*Subject) {
 // -assay.duration, -assay.world, -assay.nemesis, -assay.setting, -assay.claims,
 // -assay.twice and -assay.out.
 //
-// Unless a world is named, it runs in the simulator, or as programs if the subject
-// is not simulated; with the tag chaos also in containers.
+// A test runs in the first world that the setting supports: the simulator, the world of programs,
+// or containers. [Worlds] chooses others. Containers are started only with the build tag chaos.
+// The tag does not move a test into containers, unless the test's file is built only with the tag.
 func Test(t *testing.T, s *Subject, workload string, options ...Option) {
 	t.Helper()
 	gotest.Run(t, s, workload, options...)
@@ -58,3 +59,8 @@ func Nodes(n int) Option { return gotest.Nodes(n) }
 // Breaks turns the test round: it fails unless one of the runs breaks the claim. It shows
 // that a flaw which is known is found, and that the test can fail at all.
 func Breaks(claim checkers.Claim) Option { return gotest.Breaks(claim) }
+
+// Worlds chooses where the test runs: "sim", "program", "docker" or "local". It has to pass in each.
+// The last two are left out without the build tag chaos, and a test with no world left is skipped.
+// A [Hunt] uses the first.
+func Worlds(names ...string) Option { return gotest.Worlds(names...) }

@@ -11,5 +11,5 @@ func TestFailoverIsNotLinearizable(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the store is built for the simulator, which takes a minute at first")
 	}
-	assay.Test(t, subject, "register", assay.Nemesis("partition,kill"), assay.Breaks("linearizable"))
+	assay.Test(t, subject, "register", assay.Nemesis("partition,kill"), assay.Breaks("linearizable"), assay.Worlds("program", "docker"))
 }

@@ -37,7 +37,7 @@ func init() {
 	f.IntVar(&given.runs, "assay.runs", 0, "runs of each assay.Test (default: "+usually(func(u matrix.Usual) any { return u.Runs })+")")
 	f.DurationVar(&given.during, "assay.for", 0, "go on with further seeds for so long")
 	f.DurationVar(&given.duration, "assay.duration", 0, "length of a run (default: "+usually(func(u matrix.Usual) any { return u.Base.Duration() })+")")
-	f.StringVar(&given.world, "assay.world", "", "where to run: sim, program, docker, local (default: the first of these that the subject has, and with the tag chaos also docker)")
+	f.StringVar(&given.world, "assay.world", "", "where to run: sim, program, docker, local (default: the test's own, or the first of these that the subject has)")
 	f.StringVar(&given.nemesis, "assay.nemesis", "", "faults to inject, such as partition,kill (default: the test's own)")
 	f.StringVar(&given.setting, "assay.setting", "", "the subject's setting (default: the test's own)")
 	f.StringVar(&given.claims, "assay.claims", "", "claims to judge, such as linearizable (default: what the setting promises)")

@@ -30,13 +30,15 @@ type options struct {
 	nemesis, setting string
 	nodes            int // 0: as many as is usual
 	breaks           checkers.Claim
+	worlds           []string
 }
 
-// Nemesis, In, Nodes and Breaks are documented in the module's root package.
+// Nemesis, In, Nodes, Breaks and Worlds are documented in the module's root package.
 func Nemesis(list string) Option         { return func(o *options) { o.nemesis = list } }
 func In(setting string) Option           { return func(o *options) { o.setting = setting } }
 func Nodes(n int) Option                 { return func(o *options) { o.nodes = n } }
 func Breaks(claim checkers.Claim) Option { return func(o *options) { o.breaks = claim } }
+func Worlds(names ...string) Option      { return func(o *options) { o.worlds = names } }
 
 // usualNemesis are the faults that most stores can be put under. What a world cannot do is left
 // out of them.
@@ -61,7 +63,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	t.Helper()
 	k, worlds := begin(t, s, workload, opts)
 	if len(worlds) == 0 {
-		t.Skipf("%s runs in containers only: go test -tags chaos", s.Name)
+		t.Skipf("this test of %s needs containers: go test -tags chaos", s.Name)
 	}
 	for _, world := range worlds {
 		k.began = time.Now()
@@ -94,11 +96,10 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 	if err != nil {
 		t.Fatal(err)
 	}
-	worlds := experiment.Worlds(&subject.Subject{Settings: []subject.Setting{*set}})
-	if given.world != "" || len(worlds) == 0 {
-		worlds = []string{cmp.Or(given.world, experiment.Sim)} // Validate says what is wrong with it
-	} else {
-		worlds = experiment.UsualWorlds(worlds, chaos)
+	supported := experiment.Worlds(&subject.Subject{Settings: []subject.Setting{*set}})
+	worlds := worldChoice{flag: given.world, option: o.worlds, tag: chaos, taggedFile: chaos && callerIsTagged()}.among(supported)
+	if chaos && given.world == "" && o.worlds == nil && slices.Contains(supported, experiment.Docker) && !slices.Contains(worlds, experiment.Docker) {
+		t.Log(`not run in containers: add assay.Worlds("docker") or -assay.world=docker for that`)
 	}
 	return test{T: t, subject: s, call: name, opts: o, flags: &given}, worlds
 }

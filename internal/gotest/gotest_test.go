@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/gotest"
+	"github.com/assay-chaos/assay/internal/sources"
 	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -68,7 +70,8 @@ func again(t *testing.T, output string) []string {
 	require.Positive(t, at, output)
 	line, rest, _ := strings.Cut(output[at:], "\n")
 	require.True(t, strings.HasPrefix(strings.TrimSpace(rest), "--- FAIL"), "it is the last line: %s", rest)
-	require.Contains(t, line, "go test github.com/assay-chaos/assay/internal/gotest -run '^TestPlanted$'")
+	command := slices.Concat([]string{"go test github.com/assay-chaos/assay/internal/gotest"}, sources.Running().Flags(), []string{"-run '^TestPlanted$'"})
+	require.Contains(t, line, strings.Join(command, " "))
 	_, flags, _ := strings.Cut(line, "$'")
 	return strings.Fields(flags)
 }
