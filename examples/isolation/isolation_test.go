@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/results/experiment"
 )
@@ -44,7 +45,19 @@ func TestWorkloadsShowTheirAnomalies(t *testing.T) {
 		{"txn-wr", checkers.Serializable, checkers.StrictSerializable, "strict-serializable is broken"},
 	} {
 		t.Run(c.workload, func(t *testing.T) {
-			out, err := experiment.Execute(t.Context(), spec(c.weak, c.workload, "none"), experiment.Options{})
+			s := spec(c.weak, c.workload, "none")
+			out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+			require.NoError(t, err)
+			require.Equal(t, checkers.Held, out.Verdict, "every promise of the setting holds: %s", out.Story())
+			added := s.Informational()
+			require.Len(t, added, 1)
+			require.Equal(t, checkers.Broken, out.Result(added[0]).Verdict)
+			stored, err := experiment.FromRecord(out.Record(), []*assay.Subject{subject})
+			require.NoError(t, err)
+			require.Equal(t, added, stored.Informational())
+
+			s.Claims = added
+			out, err = experiment.Execute(t.Context(), s, experiment.Options{})
 			require.NoError(t, err)
 			require.Equal(t, checkers.Broken, out.Verdict, out.Story())
 			require.Contains(t, out.Story(), c.story)

@@ -1,7 +1,7 @@
 // Command isolation shows what isolation levels permit. Its subject is a toy database in the
 // simulator, with a setting for each level:
 //
-//	go run ./examples/isolation run --workload write-skew
+//	go run ./examples/isolation run --workload write-skew --claims serializable
 //
 // client.go is what any store with Begin and Commit needs. Nothing here is meant for use.
 package main

@@ -282,6 +282,9 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 	if k.of != nil {
 		judge = k.of.Judging()
 	}
+	if k.listed { // a requested claim counts
+		judge.Informational = nil
+	}
 	judge.Linearizable, judge.Fresh, judge.Values = k.opts, k.opts, k.opts
 	judge.Durability.Options, judge.Sessions.Options = k.opts, k.opts
 	judge.Staleness = checkers.StalenessOptions{Options: k.opts} // the delays of a run's world are not kept

@@ -15,7 +15,6 @@ import (
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/hunt"
-	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/results/trial"
 )
 
@@ -111,7 +110,6 @@ func (k *test) knownCases() {
 			k.Logf("left out, since nobody promises it any more: %s", file)
 			continue
 		}
-		s.Programs = results.Programs{} // it is about what is built now
 		out := k.execute(s, experiment.Options{Replay: k.caseCommand()})
 		ran++
 		for _, r := range out.Results {
@@ -156,7 +154,7 @@ func (k *test) readCase(file string) (experiment.Spec, error) {
 		k.other(file, t.Subject)
 		return experiment.Spec{}, errOther
 	}
-	s, err := experiment.FromRecord(t, []*subject.Subject{k.subject})
+	s, err := experiment.FromFailure(t, k.subject)
 	s.Budget = k.base.Budget
 	return s, bound.InFile(file, err)
 }

@@ -72,6 +72,30 @@ func (s *Spec) Claimed() []checkers.Claim {
 	return checkers.SortClaims(append(promised, said...))
 }
 
+// Informational returns the claims that only the workload adds to the run: the setting neither
+// promises nor claims them, and nobody requested them. They are checked and reported, and do not
+// affect the verdict. There are none if the setting lists no promises, or if no other claim is left
+// to decide the run.
+func (s *Spec) Informational() []checkers.Claim {
+	if s.Claims != nil {
+		return s.informational
+	}
+	set, err := s.setting()
+	if err != nil || set.Deploy == nil && set.Promises == nil {
+		return nil
+	}
+	d, err := s.Deployed()
+	if err != nil {
+		return nil
+	}
+	all := s.Claimed()
+	added := slices.DeleteFunc(slices.Clone(all), func(c checkers.Claim) bool { return d.Expect(c).Holds || slices.Contains(d.Claimed, c) })
+	if len(added) == 0 || len(added) == len(all) {
+		return nil
+	}
+	return added
+}
+
 // Answered gives the claims that the run will have an answer to.
 func (s *Spec) Answered() []checkers.Claim {
 	asked := s.Claimed()
@@ -122,8 +146,13 @@ func (s *Spec) theory(d *subject.Deployed) []results.Theory {
 		by = rundir.ByDefault
 	}
 	var all []results.Theory
+	informational := s.Informational()
 	for _, c := range s.Answered() {
 		x := d.Expect(c)
+		if slices.Contains(informational, c) {
+			all = append(all, results.Theory{Claim: c, By: by, Reason: x.Reason, Informational: true})
+			continue
+		}
 		if c == checkers.Tested || x.Unsaid {
 			continue // it is about the run, or there is nothing to tell of it
 		}

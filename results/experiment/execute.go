@@ -66,7 +66,7 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 		o.Replay = s.Command()
 	}
 	unasked := s.Claims == nil
-	s.Claims = s.Claimed()
+	s.Claims, s.informational = s.Claimed(), s.Informational()
 	test, err := s.test(s.inWorld(d.System))
 	if err != nil {
 		return nil, err

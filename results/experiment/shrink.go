@@ -68,6 +68,7 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 	k := &shrinker{ctx: ctx, opts: o, claim: claim, best: Shrunk{Claim: claim}}
 	k.promised = k.promises(&s)
 	judged := s.Claims
+	s.informational = slices.DeleteFunc(slices.Clone(s.Informational()), func(c checkers.Claim) bool { return c == claim })
 	s.Claims = []checkers.Claim{claim}
 	if !k.try(s) {
 		if err := cmp.Or(k.err, ctx.Err()); err != nil {

@@ -74,6 +74,8 @@ type Spec struct {
 	// not promise under these faults.
 	Promised bool
 	Budget   checkers.Budget // see trial.Options
+
+	informational []checkers.Claim // of Claims, where these were resolved and not requested
 }
 
 // Default is a spec that only lacks a setting.
@@ -528,10 +530,22 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 		return Spec{}, err
 	}
 	s := Spec{Subject: about, World: t.World, Plan: t.Plan, Programs: t.Programs}
+	for _, x := range t.Theory {
+		if x.Informational {
+			s.informational = append(s.informational, x.Claim)
+		}
+	}
 	if t.Schedule != nil {
 		if s.Schedule, err = nemesis.Decode(t.Schedule); err != nil {
 			return s, err
 		}
 	}
 	return s, s.Validate()
+}
+
+// FromFailure is [FromRecord] for a known failure or regression case. It runs the programs as they
+// are built now, since its purpose is to show whether an edit has fixed them.
+func FromFailure(t results.Test, of *subject.Subject) (Spec, error) {
+	t.Programs = results.Programs{}
+	return FromRecord(t, []*subject.Subject{of})
 }

@@ -74,7 +74,7 @@ func (s *Spec) tunable() error {
 
 // Judging says what the checkers should ask for, beyond their defaults.
 func (s *Spec) Judging() checkers.JudgeOptions {
-	var o checkers.JudgeOptions
+	o := checkers.JudgeOptions{Informational: s.Informational()}
 	// What no fault hinders succeeds; a loaded machine may delay one in a
 	// hundred past its time limit.
 	o.Availability.Default = 0.99

@@ -146,7 +146,9 @@ func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swar
 	}
 	if usual := w.calm; !base.Promised {
 		usual.Nemesis = usual.Felt(cmp.Or(base.Nemesis, "all"))
-		w.doubted = slices.DeleteFunc(slices.Clone(usual.Claimed()), func(c checkers.Claim) bool { return w.counts(&usual, c) })
+		w.doubted = slices.DeleteFunc(slices.Clone(usual.Claimed()), func(c checkers.Claim) bool {
+			return w.counts(&usual, c) || slices.Contains(usual.Informational(), c)
+		})
 	}
 	_, err = w.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{})
 	return w, err

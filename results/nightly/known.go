@@ -78,7 +78,7 @@ func (n *night) replay(ctx context.Context, known []*Known, until time.Time) {
 			continue
 		}
 		n.tell("earlier failures: %d of %d", i+1, len(known))
-		s, err := experiment.FromRecord(k.Test, []*subject.Subject{n.cfg.Subject})
+		s, err := experiment.FromFailure(k.Test, n.cfg.Subject)
 		if err != nil {
 			n.summary.note("a run that broke on %s cannot be run again: %v", k.First, bound.InFile(knownFile, err))
 			continue

@@ -13,6 +13,8 @@ type Theory struct {
 	// be broken sooner or later, and a run in which it held promises nothing.
 	Promised bool   `json:"promised"`
 	Reason   string `json:"reason"`
+	// Informational: only the workload added the claim, so it does not affect the verdict.
+	Informational bool `json:"informational,omitempty"`
 	// Broken of Runs runs of a claims matrix broke it; 0 of 0 where nobody has
 	// measured that. They are short, with much load on few keys.
 	Broken int `json:"matrix_broken,omitempty"`

@@ -86,6 +86,9 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 		Wrong: cmp.Or(p.Validate(d.Nodes), replaceable(d)),
 		Unfit: errors.Join(p.does(d), p.feels(d), unvaried),
 	}
+	if d.Workload != nil { // people expect of a quorum store whatever they build on it
+		out.Claimed = checkers.SortClaims(slices.Concat(out.Claimed, d.Workload.Claims))
+	}
 	out.SideReads, out.SideWrites, out.SideMayRead = set.Sides()
 	survives := set.Survives()
 	out.Survives = &survives

@@ -2,6 +2,7 @@ package story
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -22,12 +23,17 @@ func answer(run *rundir.Run) string {
 	return says + "."
 }
 
+// deciding returns the results that the verdict rests on.
+func deciding(v *rundir.Verdicts) []checkers.Result {
+	return slices.DeleteFunc(slices.Clone(v.Results), func(r checkers.Result) bool { return r.Informational })
+}
+
 // besides says what nobody should conclude from a run that held: that claims hold which nothing
 // promises, or that it is linearizable where that was not asked.
 func besides(test *rundir.Test, v *rundir.Verdicts) string {
 	var lucky []string
 	ordered := test.World == "" // a history from elsewhere is asked what its owner wants to know
-	for _, r := range v.Results {
+	for _, r := range deciding(v) {
 		if t := test.TheoryOf(r.Claim); t != nil && !t.Promised {
 			lucky = append(lucky, ClaimText(r.Claim))
 		}
@@ -47,14 +53,14 @@ func besides(test *rundir.Test, v *rundir.Verdicts) string {
 func claimsInShort(test *rundir.Test, v *rundir.Verdicts) string {
 	promised := false
 	var names []string
-	for _, r := range v.Results {
+	for _, r := range deciding(v) {
 		if r.Verdict == v.Verdict {
 			names = append(names, ClaimText(r.Claim))
 			t := test.TheoryOf(r.Claim)
 			promised = promised || t == nil || t.Promised
 		}
 	}
-	all := words.Plural(len(v.Results), "claim")
+	all := words.Plural(len(deciding(v)), "claim")
 	switch {
 	case v.Verdict == checkers.Held:
 		return "all of " + all + besides(test, v)
