@@ -1,5 +1,5 @@
-// Command polyglot puts two stores under test that are not written in Go and know nothing of
-// assay: Redis, and a small server on a JVM. Their images are made of what is installed on this
+// Command polyglot puts stores under test that are not written in Go and know nothing of assay:
+// Redis, PostgreSQL, and a small server on a JVM. Their images are made of what is installed on this
 // machine, so that no registry is needed.
 package main
 
@@ -29,4 +29,20 @@ var javaSubject = &assay.Subject{
 	}},
 }
 
-func main() { assay.Main(redisSubject, javaSubject) }
+var postgresSubject = &assay.Subject{
+	Name: "postgres", Doc: "a PostgreSQL primary with streaming standbys, and no failover",
+	Workloads: []string{"txn-append", "txn-wr", "txn-mixed", "txn-bank", "long-fork", "write-skew"},
+	Settings: []assay.Setting{
+		{
+			Name: "async-commit", Says: "a commit is a commit", System: Postgres{Isolation: "serializable", SynchronousCommit: "off"},
+			Promises: []assay.Promise{{Claim: "strict-serializable"}, {Claim: "recovers"}},
+		},
+		{
+			Name: "repeatable-read", Says: "REPEATABLE READ is snapshot isolation", System: Postgres{Isolation: "repeatable read", SynchronousCommit: "on"},
+			Promises: []assay.Promise{{Claim: "snapshot-isolation"}, {Claim: "converges"}, {Claim: "recovers"}},
+		},
+		{Name: "serializable", Says: "SERIALIZABLE is serializable", System: Postgres{Isolation: "serializable", SynchronousCommit: "on"}},
+	},
+}
+
+func main() { assay.Main(redisSubject, javaSubject, postgresSubject) }
