@@ -26,6 +26,8 @@ type Account struct {
 	Clients int   `json:"clients"`
 	// OpTimeout is how long a client waits for an operation. 0 where that is not known.
 	OpTimeout time.Duration `json:"op_timeout_ns,omitempty"`
+	// RecoverWithin is the bound up to which the recovery phase was extended. 0: it was not.
+	RecoverWithin time.Duration `json:"recover_within_ns,omitempty"`
 	// Invoked is how many operations were handed to clients, counted apart from the
 	// history. 0 where that is not known.
 	Invoked int `json:"invoked,omitempty"`
@@ -33,6 +35,8 @@ type Account struct {
 	Phases []PlannedPhase `json:"phases,omitempty"`
 	// Planned are the faults that were asked for, by time.
 	Planned []PlannedFault `json:"planned,omitempty"`
+	// Rejoins are the times that restarted nodes took to become ready.
+	Rejoins []Rejoin `json:"rejoins,omitempty"`
 	// Crashes are the processes that ended by themselves, by time.
 	Crashes []Crash `json:"crashes,omitempty"`
 	// Unwatched is why the world cannot tell of further crashes; empty if it can.
@@ -48,7 +52,7 @@ type Account struct {
 }
 
 // PlannedPhase is one phase as it was asked for. That of the faults lasts longer where
-// they take longer to heal.
+// they take longer to heal or nodes to become ready, and the recovery phase until the system serves.
 type PlannedPhase struct {
 	Name string        `json:"name"` // as in the history
 	For  time.Duration `json:"for_ns"`
@@ -64,6 +68,8 @@ type PlannedFault struct {
 	Nodes   []int         `json:"nodes,omitempty"`
 	At      time.Duration `json:"at_ns"` // from the start of the fault phase
 	For     time.Duration `json:"for_ns"`
+	// Late is by how much waits for restarted nodes have delayed it.
+	Late time.Duration `json:"late_ns,omitempty"`
 	// Leader is the node that an [Aim] has found; nil: none.
 	Leader *int `json:"leader,omitempty"`
 	// Entry is that of its [Episode].
@@ -165,8 +171,8 @@ func (r *run) noteStall(due int64) {
 func (r *run) account(ctx context.Context, interrupted bool) *Account {
 	a := &Account{
 		Nodes: r.world.Nodes(), Members: r.roster.members(), Clients: r.test.Clients, OpTimeout: r.test.OpTimeout,
-		Invoked: int(r.invoked), Phases: r.test.planned(),
-		Interrupted: interrupted || r.result.Stopped, Warnings: r.warnings,
+		Invoked: int(r.invoked), Phases: r.test.planned(), RecoverWithin: r.test.RecoverWithin, Rejoins: r.ready.all(),
+		Interrupted: interrupted || r.result.Stopped, Warnings: append(r.readyWarnings(), r.warnings...),
 	}
 	for i := range r.test.Faults {
 		a.Planned = append(a.Planned, r.plannedFault(i))
@@ -201,6 +207,10 @@ func (r *run) plannedFault(i int) PlannedFault {
 	}
 	if r.faults.ids != nil { // the fault phase began
 		p.ID = r.faults.ids[i].Load()
+		p.Late = r.faults.lateness(r.now())
+		if late := r.faults.episodes[i].late.Load(); late != nil {
+			p.Late = time.Duration(*late)
+		}
 	}
 	return p
 }

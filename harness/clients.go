@@ -16,8 +16,9 @@ type slot struct {
 	process  int32
 	client   Client // nil when there is no connection
 	broken   bool   // the client must be replaced
-	fails    int    // failures in a row
-	visited  int    // operations called at the node, see visit
+	conn     connection
+	fails    int // failures in a row
+	visited  int // operations called at the node, see visit
 	inFlight bool
 	open     openCall
 	txn      history.Txn // of op: as it was asked for, and when it is ok with what it read
@@ -82,6 +83,7 @@ func (r *run) invokeClient(ctx context.Context, c Client, key string, op *histor
 func (r *run) openClient(ctx context.Context, s *slot) error {
 	var c Client
 	r.steps.Add(1)
+	conn := connection{epoch: r.faults.epochs[s.node].Load()}
 	err := guard("System.Open", func() (err error) {
 		c, err = r.test.System.Open(ctx, r.world, s.node)
 		return err
@@ -92,7 +94,7 @@ func (r *run) openClient(ctx context.Context, s *slot) error {
 	case c == nil:
 		return clientBug{fmt.Errorf("System.Open of node %d gave neither a client nor an error", s.node)}
 	}
-	s.client, s.broken = c, false
+	s.client, s.broken, s.conn = c, false, conn
 	return nil
 }
 
@@ -106,8 +108,11 @@ func (r *run) closeClient(s *slot) {
 	}
 }
 
-// openClients connects all clients, and tries again while nodes are starting.
+// openClients waits for the cluster and connects all clients. It tries again while nodes are starting.
 func (r *run) openClients(ctx context.Context) error {
+	if err := r.awaitCluster(ctx); err != nil {
+		return err
+	}
 	return r.world.Await(ctx, func(ctx context.Context) error {
 		ctx, cancel := r.world.Timeout(ctx, r.opts.OpenTimeout)
 		defer cancel()
@@ -128,7 +133,7 @@ func (r *run) openPatiently(ctx context.Context, s *slot) error {
 			return err
 		}
 		if stop := r.world.Sleep(ctx, 50*time.Millisecond); stop != nil {
-			return fmt.Errorf("before any fault, within %s: %w (%w)", words.Span(r.opts.OpenTimeout), err, stop)
+			return fmt.Errorf("before any fault, within %s (--start-timeout): %w (%w)", words.Span(r.opts.OpenTimeout), err, stop)
 		}
 	}
 }

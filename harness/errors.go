@@ -14,7 +14,8 @@ func (d definite) Unwrap() error { return d.err }
 
 // Definite marks err: the operation certainly did not happen, now or later.
 // Mark an error at the lowest level that knows, for example a refused
-// connection. Definite(nil) is nil.
+// connection. A client whose connection is dead may return it for every operation:
+// the run replaces the client, see [System]. Definite(nil) is nil.
 func Definite(err error) error {
 	if err == nil {
 		return nil

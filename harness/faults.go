@@ -14,10 +14,24 @@ import (
 // healed. When one begins there is an order, see [run.before].
 type faults struct {
 	running   atomic.Int32
-	ended     []atomic.Bool              // by episode
+	episodes  []episodeState
 	ids       []atomic.Pointer[int]      // in the history, by episode; nil: it has not begun
 	elections []atomic.Pointer[election] // by episode
 	cancel    context.CancelFunc         // makes every episode heal now
+
+	epochs     epochs
+	inForce    atomic.Int32
+	lastHealed atomic.Int64 // when the latest fault ended
+	late       atomic.Int64 // by how much waits for readiness have delayed the plan
+	heldSince  atomic.Int64 // when the present wait began; history.Never: there is none
+}
+
+// episodeState is how far an episode has come.
+type episodeState struct {
+	ended   atomic.Bool           // it is healed, or will not begin
+	done    atomic.Bool           // and the wait for its nodes is over
+	readyAt atomic.Int64          // when that wait ended; 0: it restarted no node
+	late    atomic.Pointer[int64] // by how much it was delayed; nil: it was not launched
 }
 
 // over says that every episode is healed, or could not be.
@@ -26,28 +40,47 @@ func (f *faults) over() bool { return f.running.Load() == 0 }
 // startFaults starts the episodes; their time counts from begin.
 func (r *run) startFaults(ctx context.Context, begin int64) {
 	ctx, r.faults.cancel = context.WithCancel(ctx)
-	r.faults.running.Store(int32(len(r.test.Faults)))
-	r.faults.ended = make([]atomic.Bool, len(r.test.Faults))
+	r.faults.episodes = make([]episodeState, len(r.test.Faults))
 	r.faults.ids = make([]atomic.Pointer[int], len(r.test.Faults))
 	r.faults.elections = make([]atomic.Pointer[election], len(r.test.Faults))
-	for i, e := range r.test.Faults {
-		before := r.before(i)
-		r.world.Go(ctx, func(ctx context.Context) {
-			defer r.faults.running.Add(-1)
-			defer r.faults.ended[i].Store(true)
-			if r.sleepUntil(ctx, begin+int64(e.At)) != nil {
-				return // the run ended before it began
-			}
-			for _, j := range before {
-				for !r.faults.ended[j].Load() {
-					if r.world.Sleep(ctx, time.Duration(overPoll)) != nil {
-						return
-					}
+	if r.ready.world == nil || len(r.test.Faults) == 0 {
+		for i := range r.test.Faults {
+			r.launch(ctx, i, begin, 0)
+		}
+		return
+	}
+	r.faults.running.Add(1)
+	r.world.Go(ctx, func(ctx context.Context) {
+		defer r.faults.running.Add(-1)
+		r.dispatch(ctx, begin)
+	})
+}
+
+// launch starts the task of an episode, which is late by some nanoseconds.
+func (r *run) launch(ctx context.Context, i int, begin, late int64) {
+	before, state := r.before(i), &r.faults.episodes[i]
+	state.late.Store(&late)
+	r.faults.running.Add(1)
+	r.world.Go(ctx, func(ctx context.Context) {
+		defer r.faults.running.Add(-1)
+		defer state.done.Store(true)
+		defer state.ended.Store(true)
+		if r.sleepUntil(ctx, begin+late+int64(r.test.Faults[i].At)) != nil {
+			return // the run ended before it began
+		}
+		for _, j := range before {
+			for !r.faults.episodes[j].ended.Load() {
+				if r.world.Sleep(ctx, time.Duration(overPoll)) != nil {
+					return
 				}
 			}
-			r.episode(ctx, i, begin)
-		})
-	}
+		}
+		f, healed := r.episode(ctx, i, begin+late)
+		state.ended.Store(true)
+		if healed != history.Never && r.awaitRejoin(ctx, f, *r.faults.ids[i].Load(), healed) {
+			state.readyAt.Store(r.now())
+		}
+	})
 }
 
 // before gives the episodes for whose end an episode waits: those that were planned to be
@@ -130,13 +163,21 @@ const healAttempts = 3
 // most likely there is nothing left to heal.
 const lostPatience = 2 * time.Second
 
-// episode is one fault from start to end.
-func (r *run) episode(ctx context.Context, i int, begin int64) {
+// episode is one fault from start to end. It returns the fault and when it was healed, which is
+// history.Never if it was not, or never began.
+func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, healed int64) {
 	e := r.test.Faults[i]
 	f, detail := r.aim(ctx, i)
 	if f == nil {
-		return // the account tells why it never began
+		return nil, history.Never // the account tells why it never began
 	}
+	r.faults.inForce.Add(1)
+	r.faults.epochs.advance(f.Nodes())
+	defer func() {
+		r.faults.lastHealed.Store(r.now())
+		r.faults.inForce.Add(-1)
+	}()
+	step := r.stepOf(f)
 	started := r.now()
 	end := max(started, begin+int64(e.At)) + int64(min(e.For, r.test.During-e.At)) // it may have waited
 	lease := max(0, time.Duration(end-started)) + r.opts.LeaseMargin
@@ -152,13 +193,13 @@ func (r *run) episode(ctx context.Context, i int, begin int64) {
 
 	evidence, applied := "", false
 	change, _ := f.(Reconfiguration)
-	err := r.step(ctx, func(ctx context.Context) error { return f.Apply(ctx, r.world, lease) })
+	err := step(ctx, func(ctx context.Context) error { return f.Apply(ctx, r.world, lease) })
 	if err == nil {
 		applied = true
 		if change == nil { // that takes as long as it takes, and what it does lasts
 			end += r.now() - started // its length counts from now
 		}
-		err = r.step(ctx, func(ctx context.Context) (err error) {
+		err = step(ctx, func(ctx context.Context) (err error) {
 			evidence, err = f.ProveApplied(ctx, r.world)
 			return err
 		})
@@ -176,7 +217,7 @@ func (r *run) episode(ctx context.Context, i int, begin int64) {
 		// Also when the run is being stopped: what was in force until now counts.
 		lasted := context.WithoutCancel(ctx)
 		evidence = ""
-		err = r.step(lasted, func(ctx context.Context) (err error) {
+		err = step(lasted, func(ctx context.Context) (err error) {
 			evidence, err = f.ProveInForce(ctx, r.world)
 			return err
 		})
@@ -192,21 +233,22 @@ func (r *run) episode(ctx context.Context, i int, begin int64) {
 		if attempt > 0 && r.world.Sleep(ctx, 100*time.Millisecond) != nil {
 			break
 		}
-		err = r.step(ctx, func(ctx context.Context) error { return f.Heal(ctx, r.world) })
+		err = step(ctx, func(ctx context.Context) error { return f.Heal(ctx, r.world) })
 		if err == nil {
 			break
 		}
 	}
-	healed := history.Never
+	r.faults.epochs.advance(f.Nodes())
+	healed = history.Never
 	if err == nil {
 		healed = r.now()
-		err = r.step(ctx, func(ctx context.Context) (err error) {
+		err = step(ctx, func(ctx context.Context) (err error) {
 			evidence, err = f.ProveHealed(ctx, r.world)
 			return err
 		})
 	}
 	if err == nil && change != nil {
-		err = r.step(ctx, func(ctx context.Context) error {
+		err = step(ctx, func(ctx context.Context) error {
 			more, err := r.proveJoined(ctx, running, change.Change().Add)
 			r.roster.leave(change.Change().Remove) // the only member had to stay until now
 			evidence += more
@@ -214,11 +256,27 @@ func (r *run) episode(ctx context.Context, i int, begin int64) {
 		})
 	}
 	r.rec.FaultRecovery(id, r.proof(evidence, err), healed)
+	return f, healed
+}
+
+// stepOf returns the function that performs the steps of a fault. A step of a change of the members
+// may have to start a node.
+func (r *run) stepOf(f Fault) func(context.Context, func(context.Context) error) error {
+	if _, changes := f.(Reconfiguration); !changes {
+		return r.step
+	}
+	return func(ctx context.Context, step func(context.Context) error) error {
+		return r.stepWithin(ctx, max(r.opts.FaultTimeout, r.test.StartTimeout), step)
+	}
 }
 
 // step performs one step of a fault, within its time.
 func (r *run) step(ctx context.Context, f func(ctx context.Context) error) error {
-	ctx, cancel := r.world.Timeout(ctx, r.opts.FaultTimeout)
+	return r.stepWithin(ctx, r.opts.FaultTimeout, f)
+}
+
+func (r *run) stepWithin(ctx context.Context, limit time.Duration, f func(ctx context.Context) error) error {
+	ctx, cancel := r.world.Timeout(ctx, limit)
 	defer cancel()
 	return guard("a task", func() error { return f(ctx) })
 }

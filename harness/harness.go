@@ -30,6 +30,17 @@ type System interface {
 	Name() string
 	// Open connects a client to one node. The context bounds the opening
 	// only.
+	//
+	// Open is called for each client before the load begins, until it succeeds. A client is
+	// closed, and Open is called again within the time limit of its next operation,
+	//   - after an error that is not [Definite],
+	//   - after a Definite error, if a fault on its node has begun or ended since it was opened,
+	//   - after 3 Definite errors in a row for one kind of operation, or 10 for a kind that a
+	//     healthy system refuses too, such as a transaction; a [Mismatch] does not count,
+	//   - when it moves to another node.
+	//
+	// If that Open fails, the operation fails, and the next one calls Open again. The reads at the
+	// end of a run open clients of their own. A Client therefore need not reconnect by itself.
 	Open(ctx context.Context, w World, node int) (Client, error)
 	// Inspect reads what one replica itself holds for the keys, asking no
 	// other node and repairing nothing. The result is parallel to keys. Where
@@ -116,6 +127,17 @@ type Test struct {
 	// episodes' times count from the start of the second. Recovery starts
 	// when every fault is healed.
 	Before, During, Recovery time.Duration
+	// RecoverWithin is how long after the start of the recovery phase every node has to serve every
+	// kind of operation. The phase goes on until they do, or this bound has passed. 0: the phase has
+	// its planned length. See [DefaultRecoverWithin].
+	RecoverWithin time.Duration
+	// StartTimeout is how long a node may take to become ready, in a world that is a [ReadyChecker].
+	// A restarted node is faulty until then: later episodes and the recovery phase wait for it. After
+	// the timeout no further episode begins. 0: nothing waits. See [DefaultStartTimeout].
+	StartTimeout time.Duration
+	// KeepClients keeps a client whatever [Definite] errors it returns. Runs that were stored by
+	// earlier versions need it to be replayed.
+	KeepClients bool
 	// Settle bounds how long replicas may take to agree by themselves after
 	// the clients have stopped. The final replica states are taken as soon
 	// as all replicas agree and lack no acknowledged write of a register, or when Settle is over.
@@ -137,6 +159,9 @@ type Episode struct {
 	// Waits says that it begins only when all episodes are healed that were to be over by then.
 	// Otherwise it waits for those that would spoil its proofs.
 	Waits bool
+	// Eager says that it does not wait for restarted nodes to be ready, because it is meant to hit
+	// them before that, or to overlap with another episode.
+	Eager bool
 	// Entry, if not empty, names what was asked for more closely than the fault does, as
 	// "kill:all". The faults of one entry have to be proved apart from the rest of their kind.
 	Entry string

@@ -44,7 +44,7 @@ func (e Episode) Candidates() []Fault {
 const (
 	leaderAsk      = 500 * time.Millisecond // bounds one question to one node
 	leaderPoll     = 50 * time.Millisecond
-	leaderPatience = 10 * time.Second // for an election to end
+	leaderPatience = 10 * time.Second // for an election to end, unless Test.RecoverWithin is longer
 )
 
 // election is what an episode has found out about the leader.
@@ -101,7 +101,7 @@ func (r *run) elect(ctx context.Context, a *Aim) *election {
 	if err := CheckLed(system); err != nil {
 		return &election{err: err}
 	}
-	for end := r.now() + int64(leaderPatience); ; {
+	for end := r.now() + int64(max(leaderPatience, r.test.RecoverWithin)); ; {
 		leader, err := a.poll(ctx, r.world, system.(Led))
 		if err == nil || r.now() >= end || r.world.Sleep(ctx, leaderPoll) != nil {
 			return &election{leader, err}

@@ -114,6 +114,7 @@ func (r *run) offer(now int64) (next int64, err error) {
 func (r *run) genContext(now int64) gen.Context {
 	return gen.Context{
 		Time:    now,
+		Late:    r.faults.lateness(now),
 		Idle:    r.idle,
 		Workers: len(r.slots),
 		Seed:    gen.Derive(r.test.Seed, r.invoked),
@@ -177,6 +178,7 @@ func (r *run) invoke(op gen.Op, now int64) {
 		s.txn = op.Input.(history.Txn)
 		s.op.Arg = r.rec.Txn(s.txn)
 	}
+	r.recovery.invoked(&s.op)
 	s.sent = s.op
 	s.route = op.Route
 	s.id = r.rec.Invoke(s.op)
@@ -223,6 +225,7 @@ func (r *run) complete(c *Completion) error {
 		r.roster.serves(s.node)
 		r.last.note(&s.op)
 	}
+	r.recovery.completed(&s.op, r.test.Recovery)
 	r.observe(s, true)
 
 	if c.Err != nil {
@@ -230,16 +233,14 @@ func (r *run) complete(c *Completion) error {
 		if errors.As(c.Err, &bug) || errors.Is(c.Err, ErrNoTransactions) {
 			return fmt.Errorf("client of node %d, %v on key %q: %w", s.node, s.op.F, r.test.Workload.Keys[s.op.Key], bug.err)
 		}
-		// Unless the error is definite, the answer to this operation may still
-		// come, on this connection.
-		s.broken = s.broken || !IsDefinite(c.Err)
 	}
+	s.broken = s.broken || r.mustReopen(s, c.Err)
 	if s.op.Outcome == history.Info {
 		// The operation may still happen. A process does one thing at a
 		// time, so it can do nothing more; the worker goes on as another.
 		s.process += int32(len(r.slots))
 	}
-	if pause := s.backoff(c.Err); pause > 0 {
+	if pause := max(s.backoff(c.Err), r.pace(s.op.Return)); pause > 0 {
 		r.rest(c.Worker, s.op.Return+int64(pause))
 	} else {
 		r.idle.Add(c.Worker)

@@ -35,10 +35,11 @@ type Options struct {
 	// grown by a quarter. The load waits meanwhile.
 	Review func(*history.History) (stop bool)
 	// OpenTimeout bounds how long the clients may take to connect before
-	// the run starts. 0 means 30 s.
+	// the run starts. 0 means Test.StartTimeout, or 30 s without one.
 	OpenTimeout time.Duration
 	// FaultTimeout bounds each step of a fault: applying it, proving it,
-	// healing it, proving that. 0 means 30 s.
+	// healing it, proving that. 0 means 30 s. A step that changes the members gets
+	// Test.StartTimeout if that is longer.
 	FaultTimeout time.Duration
 	// Sample is how often the replicas are read while the clients run, to see
 	// how far they differ; 0: never. Where reading takes time, or loads the
@@ -124,7 +125,7 @@ func Run(ctx context.Context, t Test, w World, o Options) (*Result, error) {
 	if err := t.validate(w); err != nil {
 		return nil, err
 	}
-	o.setDefaults()
+	o.setDefaults(&t)
 	r := newRun(t, w, o)
 	whole := func() (*Result, error) { return r.whole(ctx) }
 	if w.Cooperative() {
@@ -181,12 +182,13 @@ func (r *run) stillborn(ctx context.Context) *Result {
 	return r.result
 }
 
-func (o *Options) setDefaults() {
+func (o *Options) setDefaults(t *Test) {
 	set := func(d *time.Duration, v time.Duration) {
 		if *d <= 0 {
 			*d = v
 		}
 	}
+	set(&o.OpenTimeout, t.StartTimeout)
 	set(&o.OpenTimeout, 30*time.Second)
 	set(&o.FaultTimeout, 30*time.Second)
 	set(&o.LeaseMargin, 10*time.Second)
@@ -220,6 +222,8 @@ type run struct {
 	buf      []Completion
 
 	faults   faults
+	ready    readiness
+	recovery recovery
 	last     lastWrites
 	stalls   []Loss // of the harness itself
 	warnings []string
@@ -240,6 +244,8 @@ func newRun(t Test, w World, o Options) *run {
 		buf:    make([]Completion, 0, t.Clients),
 		last:   lastWrites{acked: make(map[int32]history.Value)},
 	}
+	r.faults.epochs = make(epochs, w.Nodes()+w.Spares())
+	r.faults.heldSince.Store(history.Never)
 	r.roster.begin(w.Nodes(), t.Clients)
 	for i := range r.slots {
 		r.slots[i].node = r.roster.places[i]
@@ -287,8 +293,7 @@ func (r *run) phases(ctx context.Context) error {
 		}
 	}
 	if t.Recovery > 0 {
-		begin := r.phase(history.PhaseRecovery)
-		return r.load(ctx, begin+int64(t.Recovery), nil)
+		return r.recover(ctx)
 	}
 	return nil
 }

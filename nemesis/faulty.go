@@ -9,7 +9,7 @@ import (
 
 // MostFaulty returns the largest set of nodes that were faulty at one time in a run of the
 // episodes, ascending. A fault counts from when it was applied until it was healed, as far as it was
-// proved to take effect. Faulty are the nodes that a fault strikes, and the fewest others without
+// proved to take effect, and a restarted node until it was ready. Faulty are the nodes that a fault strikes, and the fewest others without
 // which no link is cut or bad: the minority of a partition, say. A node that may have
 // forgotten something, or has ended over damaged files, is faulty for the rest of the run.
 func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
@@ -29,6 +29,9 @@ func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 		if s.fault = tookEffect(s.fault, &run.History.Faults[at]); s.fault != nil {
 			spans = append(spans, s)
 		}
+	}
+	for _, j := range run.Account.Rejoins {
+		spans = append(spans, span{j.From, j.To, &Kill{Targets: []int{j.Node}}})
 	}
 	for _, c := range run.Account.Crashes {
 		if c.Damaged {

@@ -200,11 +200,22 @@ func (l *plan) episodes() ([]harness.Episode, error) {
 		}
 		episodes[i] = p.episode()
 		episodes[i].Waits = l.limit.caps() || p.follows != ""
+		episodes[i].Eager = l.eager(&p)
 		if s := l.specs[p.spec]; s.hidden(l.specs) {
 			episodes[i].Entry = s.what().String()
 		}
 	}
 	return episodes, nil
+}
+
+// eager reports whether an episode must not wait for restarted nodes to be ready: it follows another
+// one, exposes a lying disk, or helps to exceed a limit. Under a limit that is to be kept, all wait.
+func (l *plan) eager(p *planned) bool {
+	exposes := func(q planned) bool {
+		_, lying := q.fault.(*LyingDisk)
+		return lying && p.kind.Name == powerKind.Name && q.at <= p.at && p.at < q.at+q.length
+	}
+	return !l.limit.caps() && (p.follows != "" || l.limit.Beyond() || slices.ContainsFunc(l.out, exposes))
 }
 
 // split parts a list, in its order.
@@ -286,6 +297,7 @@ type stored struct {
 	Fault   json.RawMessage `json:"fault,omitempty"`
 	Leader  *storedAim      `json:"leader,omitempty"` // in place of Fault
 	Waits   bool            `json:"waits,omitempty"`
+	Eager   bool            `json:"eager,omitempty"`
 	Entry   string          `json:"entry,omitempty"`
 	Text    string          `json:"text"` // for people; ignored when read
 }
@@ -301,7 +313,7 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 	out := make([]stored, len(episodes))
 	for i, e := range episodes {
 		var err error
-		s := stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Waits: e.Waits, Entry: e.Entry, Text: e.Fault.String()}
+		s := stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Waits: e.Waits, Eager: e.Eager, Entry: e.Entry, Text: e.Fault.String()}
 		if e.Aim == nil {
 			s.Fault, err = json.Marshal(e.Fault)
 		} else {
@@ -352,7 +364,7 @@ func Decode(data []byte) ([]harness.Episode, error) {
 
 // readEpisode reads a stored episode of the kind.
 func (k *Kind) readEpisode(s stored) (e harness.Episode, err error) {
-	e = harness.Episode{At: s.At, For: s.For, Waits: s.Waits, Entry: s.Entry}
+	e = harness.Episode{At: s.At, For: s.For, Waits: s.Waits, Eager: s.Eager, Entry: s.Entry}
 	if s.Leader == nil {
 		e.Fault, err = k.read(s.Fault)
 		return e, err

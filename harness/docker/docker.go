@@ -69,7 +69,8 @@ type System interface {
 	// this one.
 	Container(node int, peers []Peer) Container
 	// Ready returns nil when the node at addr (its first port, reachable
-	// from here) serves. It is called again and again until then.
+	// from here) serves. It is called again and again until then, also after
+	// each restart: the node counts as faulty until it passes.
 	Ready(ctx context.Context, addr string) error
 }
 
@@ -164,7 +165,7 @@ type Config struct {
 	// at a run from outside. Empty means "assay".
 	Name string
 	// StartTimeout bounds the time until all nodes are ready, from when the
-	// images and the disks are there. Zero means one minute.
+	// images and the disks are there. Zero means [harness.DefaultStartTimeout].
 	StartTimeout time.Duration
 	// Publish makes clients use published ports even where the nodes'
 	// addresses can be reached directly. Elsewhere they do in any case.
@@ -233,7 +234,7 @@ func (c *Config) validate() error {
 		c.Name = "assay"
 	}
 	if c.StartTimeout == 0 {
-		c.StartTimeout = time.Minute
+		c.StartTimeout = harness.DefaultStartTimeout
 	}
 	if c.Logf == nil {
 		c.Logf = func(string, ...any) {}

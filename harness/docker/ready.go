@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/assay-chaos/assay/harness"
 )
 
 const (
@@ -86,4 +88,15 @@ func (w *World) notReady(ctx context.Context, n *node, dead bool, said error, si
 	}
 	logs, _ := w.Log(context.WithoutCancel(ctx), n.number)
 	return fmt.Errorf("node %d is not ready: %w (%s); its log ends: %s", n.number, why, last, lastBytes(logs, 2000))
+}
+
+var _ harness.ReadyChecker = (*World)(nil)
+
+// Ready implements [harness.ReadyChecker].
+func (w *World) Ready(ctx context.Context, number int) error {
+	n, err := w.node(number)
+	if err != nil {
+		return err
+	}
+	return w.askReady(ctx, n, w.cfg.StartTimeout)
 }

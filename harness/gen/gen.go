@@ -28,6 +28,7 @@ package gen
 
 import (
 	"reflect"
+	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -105,6 +106,9 @@ type Completion struct {
 type Context struct {
 	// Time is nanoseconds since the start of the run.
 	Time int64
+	// Late is by how much waits for restarted nodes have delayed the faults so far. A time in the
+	// test's plan, such as the end of the fault phase, comes that much later.
+	Late time.Duration
 	// Idle are the workers without an operation in flight, as far as the
 	// generator that is asked may use them.
 	Idle Set

@@ -1,0 +1,224 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// The default time bounds. They suit real systems, whose elections take many seconds and whose
+// starts take minutes. A run stops waiting as soon as the condition is met.
+const (
+	// DefaultRecoverWithin is the bound of the claim "recovers". See [Test.RecoverWithin].
+	DefaultRecoverWithin = time.Minute
+	// DefaultStartTimeout is how long a node may take to become ready. See [Test.StartTimeout].
+	DefaultStartTimeout = 5 * time.Minute
+)
+
+// A ReadyChecker is a [World] that can ask the system whether a node is ready to serve.
+type ReadyChecker interface {
+	// Ready asks once, and returns when ctx is done at the latest. The error wraps
+	// [errors.ErrUnsupported] if the system has no readiness check.
+	Ready(ctx context.Context, node int) error
+}
+
+// Rejoin is the time from the restart of a node until it was ready. The node counts as faulty
+// during that time.
+type Rejoin struct {
+	Node int `json:"node"`
+	// Fault is the ID of the fault whose healing began it.
+	Fault int `json:"fault"`
+	// From and To are nanoseconds on the history's clock. To is [history.Never] if the node did
+	// not become ready. If another fault stopped the node first, To is when that was noticed.
+	From int64 `json:"from"`
+	To   int64 `json:"to"`
+	// Error says why the node did not become ready. It is empty if it did.
+	Error string `json:"error,omitempty"`
+}
+
+const (
+	readyPoll = 50 * time.Millisecond
+	// firstReadyAttempt bounds the first readiness check. Each check that times out doubles the
+	// bound, so a lost connection is abandoned early and a slow check still gets its time.
+	firstReadyAttempt = time.Second
+)
+
+// readiness tracks which restarted nodes have become ready. The tasks of the faults share it.
+type readiness struct {
+	world    ReadyChecker // nil: the run does not wait for readiness
+	timedOut atomic.Bool  // a node has exceeded the start timeout
+
+	mu        sync.Mutex
+	confirmed map[int]uint64 // by node: the incarnation that was ready
+	rejoins   []Rejoin
+}
+
+func (y *readiness) confirm(node int, incarnation uint64) {
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	y.confirmed[node] = incarnation
+}
+
+func (y *readiness) isConfirmed(node int, incarnation uint64) bool {
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	was, ok := y.confirmed[node]
+	return ok && was == incarnation
+}
+
+func (y *readiness) record(j Rejoin) {
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	y.rejoins = append(y.rejoins, j)
+}
+
+// all returns the rejoins in the order in which they ended.
+func (y *readiness) all() []Rejoin {
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	return slices.Clone(y.rejoins)
+}
+
+// awaitCluster waits until all nodes are ready for the first time, if the test asks for readiness
+// and the system has a check.
+func (r *run) awaitCluster(ctx context.Context) error {
+	checker, ok := r.world.(ReadyChecker)
+	if !ok || r.test.StartTimeout == 0 {
+		return nil
+	}
+	return r.world.Await(ctx, func(ctx context.Context) error {
+		// Asked without a task for each node, so that a simulation without a check is not disturbed.
+		if errors.Is(r.askReady(ctx, checker, 0, firstReadyAttempt), errors.ErrUnsupported) {
+			return nil
+		}
+		r.ready.world, r.ready.confirmed = checker, map[int]uint64{}
+		return r.world.All(ctx, r.world.Nodes(), func(ctx context.Context, node int) error {
+			if err := r.awaitReady(ctx, node, r.now()); err != nil {
+				return fmt.Errorf("node %d %w", node, err)
+			}
+			return nil
+		})
+	})
+}
+
+// askReady checks a node once. The error is errNoAnswer if the limit ended the check.
+func (r *run) askReady(ctx context.Context, checker ReadyChecker, node int, limit time.Duration) error {
+	ctx, cancel := r.world.Timeout(ctx, limit)
+	defer cancel()
+	r.steps.Add(1)
+	err := guard("System.Ready", func() error { return checker.Ready(ctx, node) })
+	if err != nil && ctx.Err() != nil {
+		return fmt.Errorf("%w within %s: %w", errNoAnswer, words.Span(limit), err)
+	}
+	return err
+}
+
+var (
+	errNoAnswer = errors.New("no answer")
+	errStopped  = errors.New("stopped before it was ready")
+)
+
+// awaitReady polls a node that was started at a time until it is ready or has no process. The start
+// timeout runs only while no fault is in force: the node may need what that fault has taken away.
+func (r *run) awaitReady(ctx context.Context, node int, from int64) error {
+	limit, healed := firstReadyAttempt, r.faults.lastHealed.Load()
+	for {
+		status, err := r.status(ctx, node)
+		if err == nil && !status.Up || !slices.Contains(r.roster.members(), node) {
+			return errStopped
+		}
+		if latest := r.faults.lastHealed.Load(); latest != healed {
+			limit, healed, from = firstReadyAttempt, latest, max(from, latest)
+		}
+		left := r.test.StartTimeout - time.Duration(r.now()-from)
+		if err == nil {
+			err = r.askReady(ctx, r.ready.world, node, min(limit, max(left, firstReadyAttempt)))
+		}
+		switch {
+		case err == nil:
+			r.ready.confirm(node, status.Incarnation)
+			return nil
+		case errors.Is(err, errNoAnswer):
+			limit = min(2*limit, r.test.StartTimeout)
+		}
+		calm := r.faults.inForce.Load() == 0 && r.faults.lastHealed.Load() == healed
+		if calm && time.Duration(r.now()-from) >= r.test.StartTimeout && ctx.Err() == nil {
+			r.ready.timedOut.Store(true)
+			return fmt.Errorf("was not ready within %s (--start-timeout): %w", words.Span(r.test.StartTimeout), err)
+		}
+		if stop := errors.Join(r.lost(), r.world.Sleep(ctx, readyPoll)); stop != nil {
+			return fmt.Errorf("was not ready when the run ended: %w", stop)
+		}
+	}
+}
+
+func (r *run) status(ctx context.Context, node int) (s Status, err error) {
+	err = r.step(ctx, func(ctx context.Context) (err error) {
+		s, err = r.world.Status(ctx, node)
+		return err
+	})
+	return s, err
+}
+
+// mayRestart reports whether nodes may have a new process after a fault. A change of the members
+// waits for its new nodes by itself.
+func mayRestart(f Fault) bool {
+	_, changes := f.(Reconfiguration)
+	return !changes && !onLinks(f)
+}
+
+// awaitRejoin waits for the nodes of a fault that was healed at a time, if they have a process that
+// was not seen to be ready yet. It reports whether there were any.
+func (r *run) awaitRejoin(ctx context.Context, f Fault, id int, healed int64) bool {
+	if r.ready.world == nil || !mayRestart(f) {
+		return false
+	}
+	var waited atomic.Bool
+	nodes := f.Nodes()
+	_ = r.world.All(ctx, len(nodes), func(ctx context.Context, i int) error {
+		j := Rejoin{Node: nodes[i], Fault: id, From: healed, To: history.Never}
+		// A node that is down has crashed, or another fault holds it and waits for it later.
+		if s, err := r.status(ctx, j.Node); err != nil || !s.Up || r.ready.isConfirmed(j.Node, s.Incarnation) {
+			return nil
+		}
+		waited.Store(true)
+		err := r.awaitReady(ctx, j.Node, healed)
+		if err == nil || errors.Is(err, errStopped) && !r.crashedForGood(ctx, j.Node, healed) {
+			j.To = r.now()
+		}
+		if err != nil {
+			j.Error = errorText(err)
+		}
+		r.ready.record(j)
+		return nil
+	})
+	return waited.Load()
+}
+
+// crashedForGood reports whether a node has crashed since a time, and will not be restarted.
+func (r *run) crashedForGood(ctx context.Context, node int, since int64) bool {
+	crashes, _ := r.world.Crashes(ctx) // the account reports the error
+	return slices.ContainsFunc(crashes, func(c Crash) bool {
+		return c.Node == node && c.At-r.start >= since && c.DiskError == "" && c.OutOf == ""
+	})
+}
+
+// readyWarnings returns a line for each node that exceeded the start timeout.
+func (r *run) readyWarnings() (lines []string) {
+	if !r.ready.timedOut.Load() {
+		return nil
+	}
+	for _, j := range r.ready.all() {
+		if j.To == history.Never {
+			lines = append(lines, fmt.Sprintf("no further fault was injected, because the restarted node %d %s", j.Node, j.Error))
+		}
+	}
+	return lines
+}

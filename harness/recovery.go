@@ -1,0 +1,125 @@
+package harness
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// recovery decides when the recovery phase ends. It follows what the claim "recovers" asks for: every
+// member serves every kind of operation.
+type recovery struct {
+	kinds []history.F // that were invoked in the run
+
+	probes     map[probeKey]*probe // nil outside the phase, and where it is not extended
+	begin, end int64               // end grows when a node serves late
+	waiting    bool                // the phase is past its end, and a call is still unserved
+	retired    []int               // nodes that stay down because their files are damaged
+}
+
+type probeKey struct {
+	node int
+	f    history.F
+}
+
+// probe is how the calls of one kind have fared at one node since the phase began.
+type probe struct {
+	firstCall   int64
+	lastFailure int64
+	served      bool
+}
+
+// recover runs the recovery phase: for its planned length, and then until the system serves or
+// Test.RecoverWithin has passed.
+func (r *run) recover(ctx context.Context) error {
+	v := &r.recovery
+	v.begin = r.phase(history.PhaseRecovery)
+	v.end = v.begin + int64(r.test.Recovery)
+	if r.test.RecoverWithin > 0 {
+		v.probes = map[probeKey]*probe{}
+	}
+	defer func() { v.probes, v.waiting = nil, false }()
+	if err := r.load(ctx, v.end, nil); err != nil || v.probes == nil || r.result.Stopped || r.recovered() {
+		return err
+	}
+	crashes, _ := r.world.Crashes(ctx) // the account reports the error
+	for _, c := range crashes {
+		if c.Damaged {
+			v.retired = append(v.retired, c.Node)
+		}
+	}
+	return r.load(ctx, v.end, r.recovered)
+}
+
+// invoked notes a call.
+func (v *recovery) invoked(op *history.Op) {
+	if !slices.Contains(v.kinds, op.F) {
+		v.kinds = append(v.kinds, op.F)
+	}
+	if k := (probeKey{int(op.Node), op.F}); v.probes != nil && v.probes[k] == nil {
+		v.probes[k] = &probe{firstCall: op.Call}
+	}
+}
+
+// completed notes the outcome of a call. After an outage the load goes on for half of the planned
+// phase, because other claims need operations on the recovered system.
+func (v *recovery) completed(op *history.Op, planned time.Duration) {
+	if v.probes == nil || op.Call < v.begin {
+		return
+	}
+	switch p := v.probes[probeKey{int(op.Node), op.F}]; {
+	case p == nil || p.served:
+	case op.Outcome == history.OK || op.F == history.CAS && op.Outcome == history.Fail && op.Out != history.Nil:
+		p.served = true
+		if op.Return-p.firstCall > int64(planned/2) {
+			v.end = max(v.end, op.Return+int64(planned/2))
+		}
+	default:
+		p.lastFailure = op.Return
+	}
+}
+
+// recovered reports whether the recovery phase can end.
+//
+// A kind that is unserved at a node keeps the phase open until a call of it has failed after the
+// bound, which is the evidence against the claim. A kind that was not tried at a node keeps it open
+// for one more planned length at most, because the workload may never call it there.
+func (r *run) recovered() bool {
+	v, now := &r.recovery, r.now()
+	if v.waiting = false; r.genDone {
+		return true
+	}
+	bound := v.begin + int64(r.test.RecoverWithin)
+	last := bound + int64(max(r.test.RecoverWithin/10, 2*r.test.OpTimeout))
+	untried := false
+	for _, node := range r.roster.members() {
+		for _, f := range v.kinds {
+			switch p := v.probes[probeKey{node, f}]; {
+			case slices.Contains(v.retired, node):
+			case p == nil:
+				untried = true
+			case !p.served && p.lastFailure < bound && now < last:
+				v.waiting = true
+			}
+		}
+	}
+	return !v.waiting && now >= v.end && (!untried || now >= min(bound, v.end+int64(r.test.Recovery)))
+}
+
+// slowestPace is the longest rest of a worker while the run waits.
+const slowestPace = 200 * time.Millisecond
+
+// pace returns how long a worker rests after each operation while the run waits for a node to become
+// ready or to serve. The rest grows with the wait, so that a long one adds few operations.
+func (r *run) pace(now int64) time.Duration {
+	since := r.faults.heldSince.Load()
+	if r.recovery.waiting {
+		since = r.recovery.end
+	}
+	if now <= since {
+		return 0
+	}
+	return min(time.Duration(now-since)/50, slowestPace)
+}
