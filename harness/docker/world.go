@@ -87,6 +87,9 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 	w.unfollow = unfollow
 	go w.watch(follow)
 	if err := w.bringUp(ctx); err != nil {
+		if slices.ContainsFunc(w.nodes, func(n *node) bool { return n.container.Load() != nil }) {
+			err = harness.FailedStart(ctx, w, err)
+		}
 		return nil, errors.Join(err, w.abandon(context.WithoutCancel(ctx)))
 	}
 	go w.losses.watch(w.closed)

@@ -119,6 +119,9 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 	}
 	w := newWorld(cfg, programs.nodes)
 	if err := w.boot(ctx, programs.clients); err != nil {
+		if w.nodes[0].Status().Incarnation > 0 {
+			err = harness.FailedStart(ctx, w, err)
+		}
 		w.shut()
 		return nil, err
 	}

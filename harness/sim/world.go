@@ -112,7 +112,7 @@ func New(cfg Config) (*World, error) {
 	}
 	for i := range cfg.Nodes {
 		if err := w.firstStart(&w.machines[i]); err != nil {
-			return nil, err
+			return nil, harness.FailedStart(context.Background(), w, err)
 		}
 	}
 	return w, nil

@@ -130,7 +130,8 @@ func (o *Outcome) writePage(dir *results.Dir) error {
 // Run runs a test, judges it, and leaves its run directory.
 //
 // An error means that the run itself failed; the outcome is then nil if
-// nothing was recorded. If ctx is done the faults are healed, the world is
+// nothing was recorded. A failed start leaves the logs of all nodes, and its error names
+// their directory: see [SaveFailedStart] for a run without one. If ctx is done the faults are healed, the world is
 // closed, and what was recorded so far is still judged and kept.
 func Run(ctx context.Context, test harness.Test, o Options) (*Outcome, error) {
 	t := &trial{ctx: ctx, test: test, opts: o}
@@ -183,15 +184,18 @@ func (t *trial) run() (*Outcome, error) {
 		runErr = errors.Join(runErr, log.Close())
 	}
 	if run == nil {
-		return nil, errors.Join(runErr, t.keep(func(d *results.Dir) error {
-			return d.WriteVerdicts(results.Verdicts{Error: t.why(runErr)})
-		}))
+		return nil, t.notStarted(runErr)
 	}
 	out := t.outcome(run)
 	if t.opts.Known == nil {
 		t.judge(out, runErr)
 	} else if runErr = cmp.Or(runErr, t.recall(out)); runErr != nil {
 		return nil, runErr
+	}
+	if runErr == nil {
+		if runErr = t.keep(func(d *results.Dir) error { return d.VerifyHistory(out.Hash) }); runErr != nil {
+			out.report.Verdicts.Error = runErr.Error()
+		}
 	}
 	if t.opts.Trace != nil {
 		out.report.Trace = t.opts.Trace()
@@ -284,6 +288,9 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer})
 	if t.opts.Reach && run != nil {
 		t.reached, t.exposures = reached(w, run.History), exposures(w)
+	}
+	if run == nil && !errors.Is(err, harness.ErrStandstill) && !errors.Is(err, errors.ErrUnsupported) {
+		return nil, harness.FailedStart(t.ctx, w, err)
 	}
 	return run, errors.Join(err, t.keep(func(d *results.Dir) error { return t.writeLogs(d, w) }))
 }

@@ -1,0 +1,31 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+)
+
+// StartError is the error of a world whose nodes were started but did not become a cluster. The
+// world is gone by then, so the error carries what the nodes logged.
+type StartError struct {
+	Err  error
+	Logs [][]byte // by node, without the spares
+}
+
+// FailedStart returns a [StartError] with the logs of a world's nodes. Call it before the world is
+// closed. It fetches them even if ctx is done, and notes in a log why that log is incomplete.
+func FailedStart(ctx context.Context, w World, err error) *StartError {
+	logs := make([][]byte, w.Nodes())
+	for n := range logs {
+		var unread error
+		if logs[n], unread = w.Log(context.WithoutCancel(ctx), n); unread != nil {
+			logs[n] = fmt.Appendf(logs[n], "\nassay: this log could not be read in full: %v\n", unread)
+		}
+	}
+	return &StartError{Err: err, Logs: logs}
+}
+
+func (e *StartError) Error() string { return e.Err.Error() }
+
+// Unwrap returns why the start failed.
+func (e *StartError) Unwrap() error { return e.Err }
