@@ -18,7 +18,7 @@ func accounted() Input {
 	h := checktest.Run()
 	h.Faults[0].InForce = history.Proof{OK: true, At: 1_890_000_000, Evidence: "still gone"}
 	return Input{History: h, Account: &harness.Account{
-		Nodes: 3, Members: []int{0, 1, 2}, Clients: 2,
+		Nodes: 3, Members: []int{0, 1, 2}, Clients: 2, RecoverWithin: time.Second,
 		Planned: []harness.PlannedFault{{ID: &h.Faults[0].ID, Kind: "kill", Detail: "node 2", Nodes: []int{2}, For: 900 * time.Millisecond}},
 	}}
 }
@@ -416,12 +416,12 @@ func TestRecoversNeedsTime(t *testing.T) {
 		h := &history.History{Keys: []string{"x"}, Phases: []history.Phase{{Name: history.PhaseRecovery, Start: 100, End: 100 + c.recovery}}}
 		h.Ops = append(h.Ops, history.Op{F: history.Read, Outcome: history.OK, Call: 10, Return: 12, Out: history.Nil})
 		for i := range int64(3) { // one after the other would take a client each
-			h.Ops = append(h.Ops, history.Op{F: history.Read, Process: int32(i) + 1, Outcome: history.Fail, Call: 101 + i, Return: 102 + i, Out: history.Nil})
+			h.Ops = append(h.Ops, history.Op{F: history.Read, Process: int32(i) + 1, Outcome: history.Fail, Call: 97 + c.recovery + i, Return: 98 + c.recovery + i, Out: history.Nil})
 		}
 		h.Ops = append(h.Ops, history.Op{F: history.Read, Process: 9, Outcome: history.OK, Call: 20, Return: 22, Out: history.Nil},
 			history.Op{F: history.Read, Process: 9, Outcome: history.OK, Call: 30, Return: 32, Out: history.Nil},
 			history.Op{F: history.Read, Process: 9, Outcome: history.OK, Call: 40, Return: 42, Out: history.Nil})
-		r := Check(Input{History: h}, []Claim{Recovers}, Budget{}, JudgeOptions{})[0]
+		r := Check(Input{History: h}, []Claim{Recovers}, Budget{}, JudgeOptions{Recovery: RecoveryOptions{Within: time.Duration(c.recovery)}})[0]
 		require.Equal(t, c.want, r.Verdict, r.Reason)
 	}
 }
@@ -431,9 +431,9 @@ func TestRecoversNeedsSeveralTimeLimits(t *testing.T) {
 	for bound, want := range map[int64]Verdict{250: Unknown, 350: Broken} {
 		h := &history.History{Keys: []string{"x"}, Phases: []history.Phase{{Name: history.PhaseRecovery, Start: 100, End: 100 + bound}}}
 		for i := range int32(3) {
-			h.Ops = append(h.Ops, history.Op{F: history.Write, Arg: history.Value(i), Process: i, Outcome: history.Info, Call: 101, Return: 201, Out: history.Nil})
+			h.Ops = append(h.Ops, history.Op{F: history.Write, Arg: history.Value(i), Process: i, Outcome: history.Info, Call: bound, Return: 100 + bound, Out: history.Nil})
 		}
-		r := Check(Input{History: h}, []Claim{Recovers}, Budget{}, JudgeOptions{})[0]
+		r := Check(Input{History: h}, []Claim{Recovers}, Budget{}, JudgeOptions{Recovery: RecoveryOptions{Within: time.Duration(bound)}})[0]
 		require.Equal(t, want, r.Verdict, r.Reason)
 	}
 }
@@ -446,7 +446,7 @@ func TestRecoversAsksForThreeTries(t *testing.T) {
 		tried := func(o *history.Op) bool {
 			return o.Node == 1 && o.F == history.Write && o.Call >= in.History.Phases[2].Start
 		}
-		for i := range in.History.Ops {
+		for i := range slices.Backward(in.History.Ops) {
 			if o := &in.History.Ops[i]; tried(o) && left > 0 {
 				o.Outcome = history.Fail
 				left--
@@ -472,7 +472,7 @@ func TestRecoversTellsFailuresFromChance(t *testing.T) {
 		"the others come late":   {3, func(o *history.Op) bool { return o.Call < healed+300e6 }, Broken},
 		"the others are stuck":   {3, func(*history.Op) bool { return true }, Broken},
 	} {
-		in, tries := accounted(), 0
+		in := accounted()
 		for i := range in.History.Ops {
 			if o := &in.History.Ops[i]; o.Call >= healed && (o.Node == 1 && o.F == history.Write || o.Node != 1 && c.elsewhere(o)) {
 				o.Outcome = history.Fail
@@ -482,8 +482,7 @@ func TestRecoversTellsFailuresFromChance(t *testing.T) {
 			if o.Call < healed || o.Node != 1 || o.F != history.Write {
 				return false
 			}
-			tries++
-			return tries > c.tries
+			return o.Call < int64(3000-30*c.tries)*1e6 // the last ones stay
 		})
 		r := system.RecoversWith(RecoveryOptions{})(in, Budget{})
 		require.Equal(t, c.want, r.Verdict, "%s: %s", name, r.Reason)

@@ -89,6 +89,9 @@ var huntUsages = map[string]string{
 	"seed":     "of the first run; the others count up from it",
 	"nemesis":  "faults to choose among (default: those that the setting can feel, without damage to disks)",
 	"claims":   "claims to judge (default: what people claim or theory promises)",
+
+	"recover-within": "how long after the faults every node has to serve again (default: as the setting says, or 1m)",
+	"start-timeout":  "how long a started or restarted node may take to be ready (default: as the setting says, or 5m)",
 }
 
 func (h *huntFlags) run(c *cobra.Command, _ []string) error {

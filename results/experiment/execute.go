@@ -57,6 +57,7 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+	s = s.Resolved()
 	given := s
 	// The schedule and the claims are settled once: much of what follows asks for them.
 	if s.Schedule, err = s.Faults(); err != nil {
@@ -139,7 +140,7 @@ func (s *Spec) start(ctx context.Context, system harness.System, faults []harnes
 		disks := slices.ContainsFunc(faults, func(e harness.Episode) bool {
 			return docker.NeedsFaultyDisks(nemesis.SpecOf(e.Fault).Needs())
 		})
-		return docker.Start(ctx, docker.Config{System: system.(docker.System), Local: s.World == Local, Nodes: s.Nodes, Spares: spares, FaultyDisks: disks, Seed: s.Seed, Name: s.Setting, Logf: o.Logf})
+		return docker.Start(ctx, docker.Config{System: system.(docker.System), Local: s.World == Local, Nodes: s.Nodes, Spares: spares, FaultyDisks: disks, Seed: s.Seed, StartTimeout: s.StartTimeout, Name: s.Setting, Logf: o.Logf})
 	}
 	config := s.simulated(system, spares)
 	config.Reach = o.Reach
@@ -165,6 +166,7 @@ func (s *Spec) start(ctx context.Context, system harness.System, faults []harnes
 // simulated describes the simulated world.
 func (s *Spec) simulated(system harness.System, spares int) sim.Config {
 	c := sim.Config{System: system.(sim.System), Nodes: s.Nodes, Spares: spares, Seed: s.Seed}
+	c.MaxAwait = time.Hour + s.StartTimeout + 3*max(s.Settle, 0)
 	c.Net.Backlog = s.Backlog
 	delays := func(usual sim.Latency) sim.Latency {
 		if s.PlainDelays {

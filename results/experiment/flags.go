@@ -45,7 +45,7 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	number(f, &s.Faster, "faster", 0, 100, "0: as usual", "factor by which the simulator's messages and syncs are faster than usual, where half of them take 0.5 ms")
 	number(f, &s.Backlog, "backlog", 0, 1_000_000, "0: no bound", "messages that wait for a paused node of the simulator; later ones are lost (default: no bound)")
 	number(f, &s.OpTimeout, "op-timeout", time.Millisecond, time.Hour, "", "how long a client waits for an operation")
-	number(f, &s.Settle, "settle", 0, 24*time.Hour, "", "how long the replicas may take to agree at the end")
+	s.waitFlags(f)
 	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "end the load as soon as linearizability or an isolation level is certainly broken")
 	f.Var((*claimList)(s), "claims", "claims to judge, see above; all: each of them (default: what people claim or theory promises)")
 }
@@ -75,7 +75,12 @@ type bounded struct {
 
 // Command is the words that run it again: those flags whose value is not the default.
 func (s *Spec) Command() []string {
-	here, usual := *s, Default(s.Subject, s.World)
+	here, usual := s.Resolved(), Default(s.Subject, s.World)
+	// The default of a time bound depends on the rest of the spec.
+	implied := *s
+	implied.RecoverWithin, implied.StartTimeout = 0, 0
+	usual.RecoverWithin, usual.StartTimeout = implied.Resolved().RecoverWithin, implied.Resolved().StartTimeout
+	usual.Settle = max(here.RecoverWithin, leastAutoSettle)
 	here.Workload, usual.Clients = s.unusual(), s.UsualClients()
 	flags, defaults := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.SortFlags = false

@@ -20,7 +20,7 @@ func TestEveryFlagCounts(t *testing.T) {
 		"clients": "3", "rate": "100", "keys": "3", "max-ops": "50", "plain-delays": "true", "op-timeout": "50ms", "settle": "0s",
 		"reads": "0.8", "deletes": "0.01", "skew": "0.5", "move-every": "2", "with": "request-quorums", "freeze": "true",
 		"stop-on-violation": "true", "claims": "converges", "tail-delay": "50ms", "backlog": "16",
-		"faster": "5", "reread": "1@100ms-1s", "speculate": "true",
+		"faster": "5", "reread": "1@100ms-1s", "speculate": "true", "recover-within": "1ms", "start-timeout": "7m0s",
 	}
 	usual := func() experiment.Spec {
 		s := spec("majority-lww", "clock", 3)
@@ -64,7 +64,9 @@ func TestEveryFlagCounts(t *testing.T) {
 		}
 		require.NoError(t, flagsOf(&s).Set(f.Name, values[f.Name]))
 		other, record := run(s)
-		require.NotEqual(t, before, other, "--%s %s does nothing", f.Name, values[f.Name])
+		if f.Name != "start-timeout" { // this store starts at once: see TestNodeThatNeverBecomesReady
+			require.NotEqual(t, before, other, "--%s %s does nothing", f.Name, values[f.Name])
+		}
 
 		text, err := json.Marshal(record)
 		require.NoError(t, err)

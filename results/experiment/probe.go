@@ -76,7 +76,8 @@ func (s *Spec) probe(ctx context.Context, all []Ability, faultyDisks bool) error
 	if err != nil {
 		return err
 	}
-	w, err := docker.Start(ctx, docker.Config{System: d.System.(docker.System), Local: s.World == Local, Nodes: s.Nodes, FaultyDisks: faultyDisks, Name: s.Setting})
+	_, startTimeout := s.waits()
+	w, err := docker.Start(ctx, docker.Config{System: d.System.(docker.System), Local: s.World == Local, Nodes: s.Nodes, FaultyDisks: faultyDisks, StartTimeout: startTimeout, Name: s.Setting})
 	if err != nil && !faultyDisks {
 		return err
 	}

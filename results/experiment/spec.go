@@ -76,12 +76,15 @@ type Spec struct {
 	Budget   checkers.Budget // see trial.Options
 
 	informational []checkers.Claim // of Claims, where these were resolved and not requested
+	// fixedPhases marks the plan of an earlier version, which has no RecoverWithin. It runs as it did
+	// then: no phase is extended, and definite errors do not reopen a client.
+	fixedPhases bool
 }
 
 // Default is a spec that only lacks a setting.
 func Default(of *subject.Subject, world string) Spec {
 	s := Spec{Subject: of, World: world, Plan: results.Plan{
-		Nodes: 3, Clients: 6, Rate: 500, Keys: 5, OpTimeout: time.Second, Settle: 5 * time.Second,
+		Nodes: 3, Clients: 6, Rate: 500, Keys: 5, OpTimeout: time.Second, Settle: AutoSettle,
 	}}
 	s.SetDuration(30 * time.Second)
 	if world == Program { // it computes for as long, or longer
@@ -418,7 +421,7 @@ func (s *Spec) test(system harness.System) (harness.Test, error) {
 	if err != nil {
 		return harness.Test{}, err
 	}
-	return harness.Test{
+	t := harness.Test{
 		Name:      s.Name(),
 		Seed:      s.Seed,
 		System:    w.Over(system),
@@ -430,18 +433,10 @@ func (s *Spec) test(system harness.System) (harness.Test, error) {
 		Before:    s.Before,
 		During:    s.During,
 		Recovery:  s.Recovery,
-		Settle:    s.Settle + s.outlasting(faults),
 		ReadBack:  s.readBack(),
-	}, nil
-}
-
-// outlasting is for how long faults can still be felt when the clients have stopped, as a very slow
-// sync is. Replicas are not to blame for that time.
-func (s *Spec) outlasting(faults []harness.Episode) (longest time.Duration) {
-	for _, lingers := range nemesis.Lingering(faults) {
-		longest = max(longest, lingers-s.Recovery)
 	}
-	return longest
+	s.setWaits(&t)
+	return t, nil
 }
 
 // Faults returns the schedule that was given, or the one that the seed draws.
@@ -517,7 +512,7 @@ func (s *Spec) unusual() string {
 // record is what a run directory keeps of the spec: what is in force where the spec leaves
 // it to the setting.
 func (s *Spec) record(d *subject.Deployed, test *harness.Test) results.Test {
-	t := results.Test{Name: test.Name, World: s.World, System: test.System.Name(), Subject: s.Subject.Name, Plan: s.Plan, Theory: s.theory(d), Survives: d.Survives}
+	t := results.Test{Name: test.Name, World: s.World, System: test.System.Name(), Subject: s.Subject.Name, Plan: s.Resolved().Plan, Theory: s.theory(d), Survives: d.Survives}
 	t.N, t.R, t.W, t.Workload, t.Claims = d.N, d.R, d.W, test.Workload.Name, s.Claimed()
 	return t
 }
@@ -529,7 +524,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 	if err != nil {
 		return Spec{}, err
 	}
-	s := Spec{Subject: about, World: t.World, Plan: t.Plan, Programs: t.Programs}
+	s := Spec{Subject: about, World: t.World, Plan: t.Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
 	for _, x := range t.Theory {
 		if x.Informational {
 			s.informational = append(s.informational, x.Claim)
@@ -547,5 +542,6 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 // are built now, since its purpose is to show whether an edit has fixed them.
 func FromFailure(t results.Test, of *subject.Subject) (Spec, error) {
 	t.Programs = results.Programs{}
-	return FromRecord(t, []*subject.Subject{of})
+	s, err := FromRecord(t, []*subject.Subject{of})
+	return s.WithCurrentWaits(), err
 }

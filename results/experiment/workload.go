@@ -88,6 +88,7 @@ func (s *Spec) Judging() checkers.JudgeOptions {
 		o.Tested.Kinds = append(o.Tested.Kinds, history.Delete)
 	}
 	o.Tested.FaultKinds = s.faultKinds()
+	o.Recovery.Within, _ = s.waits()
 	if faults, err := s.Faults(); err == nil {
 		o.Recovery.Lingers = nemesis.Lingering(faults)
 	}

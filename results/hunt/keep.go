@@ -114,7 +114,7 @@ func (h *hunter) known(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("a known failure cannot be run again: %w (if what it is about is gone, delete it)", bound.InFile(file, err))
 		}
-		if !h.swarm.counts(&s, t.Claims[0]) {
+		if s = s.WithCurrentWaits(); !h.swarm.counts(&s, t.Claims[0]) {
 			continue
 		}
 		h.report.Known = append(h.report.Known, filepath.Base(file))

@@ -208,7 +208,7 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		}
 		if err = cmp.Or(err, w.fit(&s)); err == nil {
 			if slices.ContainsFunc(s.Claimed(), func(c checkers.Claim) bool { return w.counts(&s, c) }) {
-				return s, nil
+				return s.Resolved(), nil
 			}
 			err = fmt.Errorf("nothing promises %s", checkers.ListClaims(s.Claimed()))
 		}

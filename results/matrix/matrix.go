@@ -433,10 +433,20 @@ func Base(of *subject.Subject) experiment.Spec {
 	s.Rate = 1500
 	s.Keys = 2
 	s.OpTimeout = 200 * time.Millisecond
-	s.Settle = time.Second
+	if recoversWithin(of, time.Second, s.OpTimeout) {
+		s.Settle = time.Second
+	}
 	// No limit of time: what is decided must not depend on the machine.
 	s.Budget = checkers.Budget{Time: -1, Memory: 4 << 30}
 	return s
+}
+
+// recoversWithin reports whether every setting of a subject declares that it recovers within a time.
+func recoversWithin(of *subject.Subject, limit, opTimeout time.Duration) bool {
+	return of != nil && !slices.ContainsFunc(of.Settings, func(set subject.Setting) bool {
+		declared := set.In(subject.Deployment{Nodes: 3, OpTimeout: opTimeout}).RecoverWithin
+		return declared == 0 || declared > limit
+	})
 }
 
 // Usual is what a matrix and a go test do in a world unless they are told otherwise. It is
@@ -453,7 +463,7 @@ func UsualIn(world string, of *subject.Subject) Usual {
 	switch world {
 	case experiment.Program: // a run computes for seconds
 		s := Base(of)
-		s.World, s.Rate, s.Settle = world, 200, 5*time.Second
+		s.World, s.Rate, s.Settle = world, 200, experiment.AutoSettle
 		s.OpTimeout = time.Second
 		s.SetDuration(8 * time.Second) // servers elect leaders in a second or two
 		return Usual{s, 3, []int{3}, 2 * time.Minute}

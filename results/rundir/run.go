@@ -103,6 +103,11 @@ type Plan struct {
 	During   time.Duration `json:"during_ns"`
 	Recovery time.Duration `json:"recovery_ns"`
 	Settle   time.Duration `json:"settle_ns"`
+	// RecoverWithin is the bound of the claim "recovers", and StartTimeout how long a node may take
+	// to be ready; see harness.Test. 0 in a specification: as the setting says. 0 in test.json: the
+	// run is of an earlier version, which did not wait for either.
+	RecoverWithin time.Duration `json:"recover_within_ns,omitempty"`
+	StartTimeout  time.Duration `json:"start_timeout_ns,omitempty"`
 	// StopOnViolation ends the load when linearizability or an isolation level is certainly broken.
 	StopOnViolation bool `json:"stop_on_violation,omitempty"`
 	// Claims are what is judged; nil in a specification: what people claim of the setting.

@@ -82,7 +82,15 @@ type Setting struct {
 	// transactions to be strictly serializable.
 	Promises []Promise
 
-	// Deploy, if not nil, is asked instead of the fields from System on: what a setting
+	// RecoverWithin is how long after the last fault every node has to serve again: the bound of
+	// the claim "recovers", and at least the time that replicas have to converge. 0 means one
+	// minute. The flag --recover-within overrides it.
+	RecoverWithin time.Duration
+	// StartTimeout is how long a node may take from a start or restart until Ready passes. 0 means
+	// five minutes. The flag --start-timeout overrides it.
+	StartTimeout time.Duration
+
+	// Deploy, if not nil, is asked instead of the fields from System to Promises: what a setting
 	// is and promises may depend on the run. It must return the same for the same
 	// deployment.
 	Deploy func(Deployment) Deployed
@@ -138,6 +146,8 @@ type Deployed struct {
 	SideMayRead int
 	// Survives is with how many faulty nodes at a time it claims to serve; nil: it does not say.
 	Survives *int
+	// RecoverWithin and StartTimeout replace those of the [Setting] unless they are 0.
+	RecoverWithin, StartTimeout time.Duration
 	// Partial says that R and W of N replicas are asked, and nothing more is done for
 	// consistency, so that staleness can be predicted from their delays.
 	Partial bool
@@ -189,6 +199,9 @@ func (s *Subject) Validate() error {
 		}
 		if system := set.In(Deployment{Nodes: 3, OpTimeout: time.Second}).System; missing(system) {
 			return fmt.Errorf("setting %s of subject %s has no System (a %T without a value): say how it is started", set.Name, s.Name, system)
+		}
+		if set.RecoverWithin < 0 || set.StartTimeout < 0 {
+			return fmt.Errorf("setting %s of subject %s has a negative RecoverWithin or StartTimeout: use 0 for the default", set.Name, s.Name)
 		}
 		if _, err := nemesis.Parse(set.Unfelt); err != nil {
 			return fmt.Errorf("setting %s of subject %s, Unfelt: %w", set.Name, s.Name, err)
@@ -295,9 +308,17 @@ func (s *Subject) For(workload string) string {
 
 // In returns the setting as a run needs it.
 func (set *Setting) In(d Deployment) Deployed {
-	if set.Deploy != nil {
-		return set.Deploy(d)
+	deploy := set.Deploy
+	if deploy == nil {
+		deploy = set.fromFields
 	}
+	out := deploy(d)
+	out.RecoverWithin, out.StartTimeout = cmp.Or(out.RecoverWithin, set.RecoverWithin), cmp.Or(out.StartTimeout, set.StartTimeout)
+	return out
+}
+
+// fromFields deploys a setting that has no Deploy.
+func (set *Setting) fromFields(d Deployment) Deployed {
 	promises := set.promises(d.Workload)
 	use := workloads.UsePlain
 	native := d.Workload != nil && slices.Contains(set.Native, d.Workload.Name)

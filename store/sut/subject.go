@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
@@ -88,6 +89,11 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 	}
 	if d.Workload != nil { // people expect of a quorum store whatever they build on it
 		out.Claimed = checkers.SortClaims(slices.Concat(out.Claimed, d.Workload.Claims))
+	}
+	// The store has no elections and starts at once. Whole programs share their machine with others.
+	out.RecoverWithin, out.StartTimeout = max(5*d.OpTimeout, time.Second), 30*time.Second
+	if d.Programs {
+		out.RecoverWithin, out.StartTimeout = max(out.RecoverWithin, 5*time.Second), time.Minute
 	}
 	out.SideReads, out.SideWrites, out.SideMayRead = set.Sides()
 	survives := set.Survives()

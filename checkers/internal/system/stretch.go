@@ -21,6 +21,9 @@ func stretches(in verdict.Input, least int64) (all []stretch) {
 		f := &in.History.Faults[i]
 		edges = append(edges, min(f.Start, end), min(f.End, end))
 	}
+	for _, j := range in.Account.Rejoins {
+		edges = append(edges, min(j.From, end), min(j.To, end))
+	}
 	slices.Sort(edges)
 	for i, to := range edges[1:] {
 		if from := edges[i]; to-from >= least {
@@ -30,7 +33,7 @@ func stretches(in verdict.Input, least int64) (all []stretch) {
 	return all
 }
 
-// faultyWithin returns the nodes that a fault targets or that have crashed, and those that cut or
+// faultyWithin returns the nodes that a fault targets, that are not ready or that have crashed, and those that cut or
 // impaired links make faulty: see cutOff.
 func faultyWithin(in verdict.Input, from, to int64) (nodes []int) {
 	var links []history.Link
@@ -45,6 +48,11 @@ func faultyWithin(in verdict.Input, from, to int64) (nodes []int) {
 			nodes = append(nodes, nodesOf(in.History)...)
 		default:
 			nodes = append(nodes, f.Nodes...)
+		}
+	}
+	for _, j := range in.Account.Rejoins {
+		if j.From < to && from < j.To {
+			nodes = append(nodes, j.Node)
 		}
 	}
 	for _, c := range in.Account.Crashes {

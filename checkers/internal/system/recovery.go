@@ -1,0 +1,301 @@
+package system
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// RecoveryOptions bound the recovery.
+type RecoveryOptions struct {
+	// Within is how long after the start of the recovery phase every node
+	// must serve again. When zero it is the bound in the run's account, or
+	// [harness.DefaultRecoverWithin]. It is never shortened: if the clients stop
+	// before it and a node has not served, the verdict is unknown.
+	Within time.Duration
+	// MinTries is how many operations of a kind must have been called at a
+	// node, from its first call in the phase to the bound, before their
+	// failure counts against it; 3 when zero.
+	MinTries int
+	// Lingers is, by kind of fault, for how long one can be felt after it was healed, as a slow
+	// sync is that has begun before. Calls of that time are no tries, and the bound begins after it.
+	Lingers map[string]time.Duration
+}
+
+// RecoversWith judges whether the system serves again after everything was
+// healed: at each node that belongs to the cluster, whether clients asked it or
+// not, an operation of each kind that the history has is ok within the bound.
+// Where calls keep failing at the nodes that do serve, as under contention, it takes more
+// failures to accuse a node: so many that chance does not explain them.
+func RecoversWith(opts RecoveryOptions) verdict.Checker {
+	if opts.MinTries == 0 {
+		opts.MinTries = 3
+	}
+	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
+		h := in.History
+		res, fit := view.Answer(verdict.Recovers, h)
+		if !fit {
+			return res
+		}
+		var phase *history.Phase
+		for i := range h.Phases {
+			if h.Phases[i].Name == history.PhaseRecovery {
+				phase = &h.Phases[i]
+			}
+		}
+		if phase == nil {
+			res.Reason = "the history has no recovery phase"
+			return res
+		}
+		end := phase.End
+		if end == history.Never {
+			end = h.End()
+		}
+		within := opts.Within
+		if within == 0 && in.Account != nil {
+			within = in.Account.RecoverWithin
+		}
+		r := recovery{h: h, nodes: nodesIn(in), start: phase.Start, end: end, minTries: opts.MinTries}
+		for i := range h.Faults {
+			if f := &h.Faults[i]; opts.Lingers[f.Kind] > 0 {
+				r.calm = max(r.calm, min(f.End, end)+int64(opts.Lingers[f.Kind]))
+			}
+		}
+		r.bound = max(r.start, r.calm) + int64(cmp.Or(within, harness.DefaultRecoverWithin))
+		res = r.judgeIntact(res, in)
+		if res.Verdict != verdict.Held {
+			res.Reason += neverReady(in)
+		}
+		if res.Verdict == verdict.Broken {
+			if why := impatience(in); why != "" {
+				res.Verdict, res.Violations, res.Ops, res.Reason = verdict.Unknown, 0, nil, why
+			}
+		}
+		return res
+	}
+}
+
+type recovery struct {
+	h                 *history.History
+	nodes             []int // that must serve, ascending
+	start, end, bound int64
+	calm              int64 // from when no fault lingers
+	minTries          int
+}
+
+type nodeKind struct {
+	node int
+	f    history.F
+}
+
+// seen is how the calls of one kind went at one node after healing.
+type seen struct {
+	tries int
+	first int64 // return of the first that was served; Never: none
+	last  int   // the latest that was not
+	took  int64 // the longest of these
+	until int64 // up to when calls show that the node did not serve
+}
+
+// neverReady names the first restarted node that did not become ready, as the end of a reason.
+func neverReady(in verdict.Input) string {
+	if in.Account != nil {
+		for _, j := range in.Account.Rejoins {
+			if j.To == history.Never {
+				return fmt.Sprintf("; the restarted node %d %s", j.Node, j.Error)
+			}
+		}
+	}
+	return ""
+}
+
+// reachesBound reports whether calls show that a node did not serve for all of the bound. If it
+// never served, a failure in the last tenth of the bound is enough, because calls have gaps.
+func (r recovery) reachesBound(s *seen) bool {
+	return s.until >= r.bound || s.first == history.Never && r.end >= r.bound && s.until >= r.lastTenth()
+}
+
+func (r recovery) lastTenth() int64 { return r.bound - (r.bound-r.start)/10 }
+
+// judgeIntact is judge without the nodes that have ended over damaged files, if it takes that:
+// they are right to wait for an operator. Whether the others can do without them depends on
+// the system, so they are not accused either.
+func (r recovery) judgeIntact(blank verdict.Result, in verdict.Input) verdict.Result {
+	res := r.judge(blank)
+	if res.Verdict == verdict.Held || in.Account == nil {
+		return res
+	}
+	var intact, gone []int
+	for _, n := range r.nodes {
+		if slices.ContainsFunc(in.Account.Crashes, func(c harness.Crash) bool { return c.Node == n && c.Damaged }) {
+			gone = append(gone, n)
+		} else {
+			intact = append(intact, n)
+		}
+	}
+	if gone == nil {
+		return res
+	}
+	if r.nodes = intact; intact != nil {
+		res = r.judge(blank)
+	}
+	if res.Verdict == verdict.Broken {
+		res.Verdict, res.Violations, res.Ops = verdict.Unknown, 0, nil
+	}
+	res.Reason = fmt.Sprintf("without %s, which ended over damaged files: %s", nodesText(gone), res.Reason)
+	return res
+}
+
+func (r recovery) judge(res verdict.Result) verdict.Result {
+	got := make(map[nodeKind]*seen)
+	var all []nodeKind // in the order of a report
+	for _, node := range append([]int{-1}, r.nodes...) {
+		for _, f := range kindsOf(r.h) {
+			all = append(all, nodeKind{node, f})
+			got[nodeKind{node, f}] = &seen{first: history.Never}
+		}
+	}
+	for i := range r.h.Ops {
+		o := &r.h.Ops[i]
+		if o.Call < r.start || o.Call > r.end {
+			continue
+		}
+		s := got[nodeKind{int(max(o.Node, -1)), o.F}]
+		if s == nil {
+			continue
+		}
+		res.Checked++
+		if r.calm <= o.Call && o.Call <= r.bound {
+			s.tries++
+		}
+		switch {
+		case o.Return == history.Never:
+			s.until = max(s.until, o.Call)
+		case !Served(o) && o.Call < s.first, o.Call < r.lastTenth():
+			s.until = max(s.until, o.Return)
+		}
+		if Served(o) {
+			s.first = min(s.first, o.Return)
+		} else if o.Call <= r.bound {
+			s.last = i
+			if o.Return != history.Never {
+				s.took = max(s.took, o.Return-o.Call)
+			}
+		}
+	}
+	slowest, few := int64(0), r.notAsked()
+	watched := min(r.bound, r.end) - r.start
+	limit := int64(0) // how long calls take that are not served
+
+	failing := map[bool]func() float64{ // by whether it is of reads
+		true:  sync.OnceValue(func() float64 { return r.failing(got, true) }),
+		false: sync.OnceValue(func() float64 { return r.failing(got, false) }),
+	}
+	for _, k := range all {
+		s := got[k]
+		if k.node < 0 && len(all) > len(kindsOf(r.h)) && s.tries == 0 {
+			continue // every operation names its node
+		}
+		name := "a client"
+		if k.node >= 0 {
+			name = fmt.Sprintf("node %d", k.node)
+		}
+		switch {
+		case s.first <= r.bound:
+			slowest = max(slowest, s.first-r.start)
+		case s.tries < r.minTries:
+			if few == "" {
+				few = fmt.Sprintf("only %s at %s in the %s after healing, fewer than %d", words.Plural(s.tries, k.f.String()+" operation"), name, view.Span(watched), r.minTries)
+				if r.calm > r.start {
+					few += fmt.Sprintf(", not counting the first %s, in which a fault could still be felt", view.Span(r.calm-r.start))
+				}
+			}
+		case !r.reachesBound(s):
+			if few == "" {
+				few = fmt.Sprintf("no %s at %s was ok in the first %s after healing, but the calls do not cover the bound of %s (--recover-within)",
+					k.f, name, view.Span(s.until-r.start), view.Span(r.bound-r.start))
+			}
+		case mayBeChance(s.tries, failing[k.f.ReadOnly()]()):
+			if few == "" {
+				few = fmt.Sprintf("%s at %s failed after healing, which may be chance: so do %s of such calls where they are served again",
+					words.Plural(s.tries, k.f.String()+" operation"), name, percent(failing[k.f.ReadOnly()]()))
+			}
+		default:
+			limit = max(limit, s.took)
+			res.Violations++
+			if res.Violations == 1 {
+				when := "never was until the end"
+				if s.first != history.Never {
+					when = "first was after " + view.Span(s.first-r.start)
+				}
+				res.Ops = []int{s.last}
+				res.Reason = fmt.Sprintf("no %s at %s was ok within %s after healing, in %s calls; one %s", k.f, name, view.Span(r.bound-r.start), words.Count(s.tries), when)
+			}
+		}
+	}
+	usual := usualLatency(r.h)
+	switch {
+	case res.Violations > 0 && r.bound-r.start < 4*usual:
+		// Nobody could have been served much sooner.
+		res.Violations, res.Ops = 0, nil
+		res.Reason = fmt.Sprintf("only %s are given to serve again, and an operation usually takes %s: take a longer --recover-within", view.Span(r.bound-r.start), view.Span(usual))
+	case res.Violations > 0 && r.bound-max(r.start, r.calm) < 3*limit:
+		// Calls that wait for one thing, such as a key that many change, fail together.
+		res.Violations, res.Ops = 0, nil
+		res.Reason = fmt.Sprintf("only %s are given to serve again, and a call that is not served takes %s: take a longer --recover-within", view.Span(r.bound-max(r.start, r.calm)), view.Span(limit))
+	case res.Violations > 0:
+		res.Verdict = verdict.Broken
+	case few != "":
+		res.Reason = few
+	case res.Checked == 0:
+		res.Reason = "there are no operations in the recovery phase"
+	default:
+		res.Verdict = verdict.Held
+		res.Reason = fmt.Sprintf("every node served every kind of operation within %s after healing", view.Span(slowest))
+	}
+	return res
+}
+
+// byChance is how unlikely failures in a row have to be to accuse a node. A million runs have
+// some ten million such rows.
+const byChance = 1e-9
+
+// mayBeChance reports whether so many failures in a row are too few to accuse anybody, where the
+// given share of all calls fail.
+func mayBeChance(failures int, share float64) bool {
+	return math.Pow(share, float64(failures)) > byChance
+}
+
+// failing is the share of the reads, or of the other calls, that are not served although one of
+// their kind has been at their node since healing. It is 0 where nothing is served again.
+func (r recovery) failing(got map[nodeKind]*seen, reads bool) float64 {
+	a := AvailabilityOf(r.h, func(o *history.Op) bool {
+		s := got[nodeKind{int(max(o.Node, -1)), o.F}]
+		return s != nil && o.F.ReadOnly() == reads && max(s.first, r.calm) <= o.Call && o.Return <= r.end
+	})
+	return float64(a.Fail+a.Info) / float64(max(a.Total(), 1))
+}
+
+// notAsked names the nodes that no client talked to after healing, if there are any.
+func (r recovery) notAsked() string {
+	asked := make(map[int]bool)
+	for i := range r.h.Ops {
+		if o := &r.h.Ops[i]; o.Call >= r.start && o.Call <= r.end {
+			asked[int(o.Node)] = true
+		}
+	}
+	left := slices.DeleteFunc(slices.Clone(r.nodes), func(n int) bool { return asked[n] })
+	if len(left) == 0 || asked[-1] {
+		return ""
+	}
+	return fmt.Sprintf("nobody asked %s after healing, so whether they serve is not known", nodesText(left))
+}

@@ -1,0 +1,106 @@
+package experiment
+
+import (
+	"cmp"
+	"math"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// AutoSettle, as the Settle of a spec, gives replicas as long to agree as nodes have to recover, and
+// at least 5 s.
+const AutoSettle time.Duration = -math.MaxInt64
+
+const leastAutoSettle = 5 * time.Second
+
+// WaitFlags names the flags of [Spec.Flags] that bound how long a run waits for the system.
+func WaitFlags() []string { return []string{"recover-within", "start-timeout", "settle"} }
+
+// longestWait is the largest value of such a flag.
+const longestWait = 24 * time.Hour
+
+func (s *Spec) waitFlags(f *pflag.FlagSet) {
+	const ofSetting = "0: as the setting says"
+	number(f, &s.RecoverWithin, "recover-within", 0, longestWait, ofSetting, "how long after the faults every node has to serve again (default: as the setting says, or 1m)")
+	number(f, &s.StartTimeout, "start-timeout", 0, longestWait, ofSetting, "how long a started or restarted node may take to be ready (default: as the setting says, or 5m)")
+	f.Var(bounded{(*settleFlag)(&s.Settle), s.boundSettle}, "settle", "how long the replicas may take to agree at the end; auto: as --recover-within, and at least 5s")
+}
+
+func (s *Spec) boundSettle() error {
+	if s.Settle == AutoSettle {
+		return nil
+	}
+	return bound.Range[time.Duration]{Flag: "settle", Field: "settle_ns", Most: longestWait}.Check(s.Settle)
+}
+
+// settleFlag is a duration, or "auto".
+type settleFlag time.Duration
+
+func (*settleFlag) Type() string { return "duration" }
+
+func (d *settleFlag) String() string {
+	if time.Duration(*d) == AutoSettle {
+		return "auto"
+	}
+	return time.Duration(*d).String()
+}
+
+func (d *settleFlag) Set(text string) (err error) {
+	value := AutoSettle
+	if text != "auto" {
+		value, err = time.ParseDuration(text)
+	}
+	*d = settleFlag(value)
+	return err
+}
+
+// Resolved returns the spec with the time bounds that it leaves to the setting filled in. A stored
+// plan must have them: without them it is read as a plan of an earlier version.
+func (s *Spec) Resolved() Spec {
+	r := *s
+	if !s.fixedPhases {
+		r.RecoverWithin, r.StartTimeout = s.waits()
+	}
+	if s.Settle == AutoSettle {
+		r.Settle = max(r.RecoverWithin, leastAutoSettle)
+	}
+	return r
+}
+
+// waits returns the bounds in force: those of the spec, of the setting, or the defaults. The default
+// for recovery leaves time for several calls to time out.
+func (s *Spec) waits() (recoverWithin, startTimeout time.Duration) {
+	if s.RecoverWithin > 0 && s.StartTimeout > 0 {
+		return s.RecoverWithin, s.StartTimeout
+	}
+	d, _ := s.Deployed() // Validate reports the error
+	return cmp.Or(s.RecoverWithin, d.RecoverWithin, max(harness.DefaultRecoverWithin, 5*s.OpTimeout)),
+		cmp.Or(s.StartTimeout, d.StartTimeout, harness.DefaultStartTimeout)
+}
+
+// setWaits gives a test its time bounds. They count from when no fault has any effect left, as a very
+// slow sync has after it was healed.
+func (s *Spec) setWaits(t *harness.Test) {
+	var lingers time.Duration
+	for _, d := range nemesis.Lingering(t.Faults) {
+		lingers = max(lingers, d)
+	}
+	r := s.Resolved()
+	t.Settle = r.Settle + max(0, lingers-s.Recovery)
+	if t.KeepClients = s.fixedPhases; !s.fixedPhases {
+		t.RecoverWithin, t.StartTimeout = r.RecoverWithin+lingers, r.StartTimeout
+	}
+}
+
+// WithCurrentWaits returns the spec of a stored run as this version would make it. A plan of an
+// earlier version then waits for readiness and recovery too, so its history may differ.
+func (s *Spec) WithCurrentWaits() Spec {
+	current := *s
+	current.fixedPhases = false
+	return current.Resolved()
+}
