@@ -586,9 +586,9 @@ func (b *builder) key(d foreign.Datum) (int32, error) {
 	if d.IsNil() {
 		return b.keyNamed(foreign.KindText, ""), nil
 	}
-	text, ok := d.Scalar()
+	text, ok := d.Identity()
 	if !ok {
-		return 0, fmt.Errorf("a key is a string, a keyword or a number, not %v", d)
+		return 0, fmt.Errorf("the key %v is no value of EDN or JSON", d)
 	}
 	return b.keyNamed(d.Kind, text), nil
 }

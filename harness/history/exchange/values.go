@@ -10,19 +10,19 @@ import (
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
 )
 
-// value returns a number, a text's index, or Nil. A history has numbers or texts;
-// where it has both the numbers are texts too.
+// value interns any datum: structurally equal data get the same value. It returns a number, a
+// text's index, or Nil. A history has numbers or texts; if one value is no integer, all are texts.
 func (b *builder) value(d foreign.Datum) (history.Value, error) {
 	if d.IsNil() {
 		return history.Nil, nil
 	}
-	text, ok := d.Scalar()
-	if !ok {
-		return history.Nil, fmt.Errorf("%v is no value; a value is a number, a text, a keyword, true, false or nil", d)
-	}
 	if d.Kind == foreign.KindInt && !b.how.Texts && len(b.values.List) == 0 {
 		b.numbers = true
 		return history.Value(d.Num), nil
+	}
+	text, ok := d.Identity()
+	if !ok {
+		return history.Nil, fmt.Errorf("%v is no value of EDN or JSON", d)
 	}
 	if b.numbers {
 		b.how.Texts = true

@@ -71,8 +71,8 @@ func (d Datum) String() string {
 	return Short(d.Text)
 }
 
-// Canonical returns the whole datum as a text that equal data share, whatever the order of
-// their maps and sets.
+// Canonical returns the whole datum as a text that only equal data share, whatever the order
+// of their maps and sets.
 func (d Datum) Canonical() string {
 	var parts []string
 	for i, item := range d.Items {
@@ -84,16 +84,39 @@ func (d Datum) Canonical() string {
 	}
 	switch d.Kind {
 	case KindList:
-		return "[" + strings.Join(parts, " ") + "]"
-	case KindSet, KindMap:
+		return d.tag() + "[" + strings.Join(parts, " ") + "]"
+	case KindSet:
 		slices.Sort(parts)
-		return "{" + strings.Join(parts, ", ") + "}"
+		return d.tag() + "#{" + strings.Join(slices.Compact(parts), " ") + "}"
+	case KindMap:
+		slices.Sort(parts)
+		return d.tag() + "{" + strings.Join(parts, ", ") + "}"
 	case KindText, KindGarbled:
 		return strconv.Quote(d.Text)
 	case KindKeyword:
 		return ":" + d.Text
 	}
 	return cmp.Or(d.Text, d.String())
+}
+
+// tag returns what precedes a tagged collection in EDN.
+func (d Datum) tag() string {
+	if d.Text == "" {
+		return ""
+	}
+	return "#" + d.Text + " "
+}
+
+// Collection reports whether the datum is a list, a set or a map.
+func (d Datum) Collection() bool { return d.Kind == KindList || d.Kind == KindSet || d.Kind == KindMap }
+
+// Identity returns the name under which [Names] interns a datum: two data of one kind are equal
+// if their names are. It is false for nil and for what is no value, such as a malformed number.
+func (d Datum) Identity() (name string, ok bool) {
+	if d.Collection() {
+		return d.Canonical(), true
+	}
+	return d.Scalar()
 }
 
 func someOf(items []Datum, most int, sep string) string {
@@ -125,9 +148,15 @@ func (d Datum) Word() (string, bool) {
 	return d.Text, d.Kind == KindText || d.Kind == KindKeyword
 }
 
-// Equal reports whether two data are the same, wherever they stand.
+// Equal reports whether two data are structurally equal. Maps and sets have no order.
 func (d Datum) Equal(o Datum) bool {
-	return d.Kind == o.Kind && d.Num == o.Num && d.Text == o.Text && slices.EqualFunc(d.Items, o.Items, Datum.Equal)
+	switch {
+	case d.Kind != o.Kind || d.Num != o.Num || d.Text != o.Text:
+		return false
+	case d.Kind == KindMap || d.Kind == KindSet:
+		return d.Canonical() == o.Canonical()
+	}
+	return slices.EqualFunc(d.Items, o.Items, Datum.Equal)
 }
 
 // IsNil reports whether the datum is absent or nil.
