@@ -115,10 +115,11 @@ const (
 
 // What a failed compare-and-set tells, and a read of nil; see [Options].
 const (
-	DropFailedCAS    = verdict.DropFailedCAS
-	ObserveFailedCAS = verdict.ObserveFailedCAS
-	NilAbsent        = verdict.NilAbsent
-	NilAny           = verdict.NilAny
+	DropFailedCAS     = verdict.DropFailedCAS
+	ObserveFailedCAS  = verdict.ObserveFailedCAS
+	SpuriousFailedCAS = verdict.SpuriousFailedCAS
+	NilAbsent         = verdict.NilAbsent
+	NilAny            = verdict.NilAny
 )
 
 // The options of single checkers, for [JudgeOptions].

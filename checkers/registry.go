@@ -165,10 +165,14 @@ func (o JudgeOptions) understanding(c Claim) Options {
 
 // checker returns the checker of a claim, nil if there is none.
 func (o JudgeOptions) checker(c Claim) Checker {
-	if d, known := Define(c); known {
-		return d.Checker(o)
+	d, known := Define(c)
+	switch {
+	case !known:
+		return nil
+	case comparesIntervals(d):
+		return withProgramOrder(d.Checker(o))
 	}
-	return nil
+	return d.Checker(o)
 }
 
 // understood is the input as a claim about values has to see it: with the model kv

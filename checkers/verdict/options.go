@@ -21,6 +21,10 @@ const (
 	// at some instant between call and return. Right for logs in which
 	// "fail" means "compared and not equal" and nothing else.
 	ObserveFailedCAS FailedCAS = "observed"
+	// SpuriousFailedCAS is for stores whose compare-and-set may be refused although the key has
+	// the expected value. A reported value still counts as a read, and may be the expected one.
+	// Any other refusal says nothing about the value.
+	SpuriousFailedCAS FailedCAS = "spurious"
 )
 
 // NilRead says what an ok read of nil tells.
@@ -77,7 +81,20 @@ func (o Options) Observes(op *history.Op) (history.Value, bool) {
 // Differs reports whether an operation is a failed compare-and-set of which it is known
 // that it saw another value than the expected one, and not which.
 func (o Options) Differs(op *history.Op) bool {
-	return op.F == history.CAS && op.Outcome == history.Fail && (op.Out == history.Other || op.Out == history.Nil && o.FailedCAS == ObserveFailedCAS)
+	if op.F != history.CAS || op.Outcome != history.Fail || o.FailedCAS == SpuriousFailedCAS {
+		return false
+	}
+	return op.Out == history.Other || op.Out == history.Nil && o.FailedCAS == ObserveFailedCAS
+}
+
+// RefusedWrongly reports whether an operation is a compare-and-set that failed although it saw the
+// expected value, and the options do not allow that.
+func (o Options) RefusedWrongly(op *history.Op) bool {
+	if op.F != history.CAS || o.FailedCAS == SpuriousFailedCAS {
+		return false
+	}
+	v, saw := op.Saw()
+	return saw && v == op.Arg
 }
 
 // Validate names the first field that makes no sense, and what would.
@@ -97,9 +114,9 @@ func (o Options) Validate() error {
 		}
 	}
 	switch o.FailedCAS {
-	case "", DropFailedCAS, ObserveFailedCAS:
+	case "", DropFailedCAS, ObserveFailedCAS, SpuriousFailedCAS:
 	default:
-		return words.Unknown("meaning of a failed compare-and-set", string(o.FailedCAS), []string{string(ObserveFailedCAS), string(DropFailedCAS)})
+		return words.Unknown("meaning of a failed compare-and-set", string(o.FailedCAS), []string{string(ObserveFailedCAS), string(DropFailedCAS), string(SpuriousFailedCAS)})
 	}
 	switch o.NilRead {
 	case "", NilAbsent, NilAny:

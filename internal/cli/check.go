@@ -64,6 +64,7 @@ Claims about what replicas hold at the end need a run directory.
 Tools differ in what they write when nothing is known, so say what yours means:
   --failed-cas observed   a failed compare-and-set saw another value (etcd logs)
   --failed-cas dropped    it tells nothing (Knossos)
+  --failed-cas spurious   it may fail even though it saw the expected value
   --nil-read absent       a read of nil found nothing
   --nil-read any          the value read was not recorded (Knossos)
 
@@ -129,7 +130,7 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.StringVar(&claimed, "claims", "", "what to judge, see above; all: whatever can be judged of the history (default: what a run was judged by, else linearizable)")
 	f.StringVar(&k.initial, "initial", "", "the value of every key before the first operation, of registers, texts and counters: a number, a text, or nil (default nil)")
 	f.IntVar(&k.opts.Permits, "permits", 0, "how many may hold a semaphore at a time (default: as in its run, else 1)")
-	f.StringVar(&failedCAS, "failed-cas", string(checkers.DropFailedCAS), "what a failed compare-and-set tells: observed, dropped")
+	f.StringVar(&failedCAS, "failed-cas", string(checkers.DropFailedCAS), "what a failed compare-and-set tells: observed, dropped, spurious")
 	f.StringVar(&nilRead, "nil-read", string(checkers.NilAbsent), "what a read of nil tells: absent, any")
 	f.StringVar(&assumed, "assume", "", "what orders the versions of registers in transactions: "+strings.Join(checkers.Assumptions(), ", "))
 	importFlags(f, &k.how)

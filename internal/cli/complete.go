@@ -39,7 +39,7 @@ var completions = map[string]offer{
 	"nightly world":  {",", experiment.Worlds},
 	"assume":         {",", func(*subject.Subject) []string { return checkers.Assumptions() }},
 	"model":          {"", func(*subject.Subject) []string { return checkers.Models() }},
-	"failed-cas":     {"", some(checkers.ObserveFailedCAS, checkers.DropFailedCAS)},
+	"failed-cas":     {"", some(checkers.ObserveFailedCAS, checkers.DropFailedCAS, checkers.SpuriousFailedCAS)},
 	"nil-read":       {"", some(checkers.NilAbsent, checkers.NilAny)},
 	"order":          {"", some(exchange.OrderLines, exchange.OrderTime)},
 	"from":           {"", some(exchange.Assay, exchange.JSONL, exchange.EDN, exchange.Log)},

@@ -96,6 +96,11 @@ func (s *Spec) Judging() checkers.JudgeOptions {
 	if err != nil {
 		return o
 	}
+	if d.SpuriousCAS {
+		for _, reading := range []*checkers.Options{&o.Linearizable, &o.Fresh, &o.Values, &o.Durability.Options, &o.Sessions.Options, &o.Staleness.Options} {
+			reading.FailedCAS = checkers.SpuriousFailedCAS
+		}
+	}
 	if d.Survives != nil {
 		o.Progress.Survives = *d.Survives
 	}

@@ -67,6 +67,9 @@ type Setting struct {
 	System harness.System
 	// CAS says that its clients can compare and set.
 	CAS bool
+	// SpuriousCAS says that a compare-and-set may be refused although the key has the expected
+	// value. Otherwise such a refusal is a violation.
+	SpuriousCAS bool
 	// Native are the workloads whose operations its clients perform themselves, such as
 	// "queue" for a broker. Others are made of gets, puts and compare-and-sets.
 	Native []string
@@ -126,7 +129,9 @@ type Deployment struct {
 type Deployed struct {
 	System harness.System
 	CAS    bool // clients can compare and set
-	Native bool // clients perform the workload's operations themselves
+	// SpuriousCAS is as in [Setting].
+	SpuriousCAS bool
+	Native      bool // clients perform the workload's operations themselves
 	// N, R and W are the numbers in force; 0 where the store has no such numbers.
 	N, R, W int
 	// Nodes is the least number of nodes on which the setting shows what is said of it.
@@ -325,7 +330,7 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 	if d.Workload != nil && !native {
 		use = d.Workload.UseOf(set.CAS)
 	}
-	out := Deployed{System: set.System, CAS: set.CAS, Native: native, Survives: set.survives(d), Expect: func(c checkers.Claim) Expectation {
+	out := Deployed{System: set.System, CAS: set.CAS, SpuriousCAS: set.SpuriousCAS, Native: native, Survives: set.survives(d), Expect: func(c checkers.Claim) Expectation {
 		if why := use.Breaks(c); why != "" {
 			return Expectation{Reason: why}
 		}

@@ -307,7 +307,7 @@ func Oracle(ops []history.Op, opts verdict.Options) bool {
 				next = o.Arg
 			case o.F == history.CAS && o.Outcome == history.Fail:
 				if o.Out != history.Nil {
-					legal = o.Out == state
+					legal = o.Out == state && (o.Arg != state || opts.FailedCAS == verdict.SpuriousFailedCAS)
 				} else if opts.FailedCAS == verdict.ObserveFailedCAS {
 					legal = o.Arg != state
 				}

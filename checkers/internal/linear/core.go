@@ -26,6 +26,21 @@ import (
 // To the core are added the few operations that lead up to it, so that the story does not
 // seem to be of a value from nowhere.
 func Core(h *history.History, m *models.Model, culprit int, b verdict.Budget) (ops []int, complete bool, err error) {
+	ops, complete, err = coreByIntervals(h, m, culprit, b)
+	if err == nil {
+		return ops, complete, nil
+	}
+	// The violation may rest on program order. If a tick is contested, the core of the tightened
+	// history is only a candidate, which the caller has to judge.
+	if ties := view.TiesOf(h); ties != nil {
+		tight := ties.Tightened()
+		ops, complete, err = coreByIntervals(tight.History, m, tight.Index(culprit), b)
+		ops = view.Sorted(tight.Original(ops...)...)
+	}
+	return ops, complete, err
+}
+
+func coreByIntervals(h *history.History, m *models.Model, culprit int, b verdict.Budget) (ops []int, complete bool, err error) {
 	steps, err := models.Prepare(h, PartWith(h, m, culprit), m, verdict.Options{})
 	if err != nil {
 		return nil, false, err

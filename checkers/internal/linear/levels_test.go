@@ -114,7 +114,10 @@ func TestCollectionDecisionsAgree(t *testing.T) {
 					require.Equal(t, want, got.Verdict, "%s: %s on %s", got.rule, got.Why, checktest.TellAll(h))
 					require.Equal(t, want == verdict.Broken, len(got.Proof) > 0, "%s", got.Why)
 				}
-				require.Equal(t, want, CheckModel(h, model, opts, verdict.Budget{}).Verdict)
+				inOrder := checktest.InProgramOrder(h.Ops, func(ops []history.Op) bool {
+					return tryAll(&history.History{Ops: ops, Lists: h.Lists}, model)
+				})
+				require.Equal(t, checktest.VerdictOf(inOrder), CheckModel(h, model, opts, verdict.Budget{}).Verdict, "%s", checktest.TellAll(h))
 				seen[want]++
 			}
 			require.Greater(t, seen[verdict.Held], 3000)

@@ -11,6 +11,9 @@
 //	sweep.go      a search in the order of time, for everything else
 //	dive.go       before it, for users' models, a search for one order by their hints
 //
+// All of them compare intervals. Where a process has consecutive operations with equal
+// timestamps, programorder.go adds their order.
+//
 // [Witness] returns the order of a history that holds, and [Core] reduces a violation of a
 // user's model.
 //
@@ -70,23 +73,35 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 	if m.Name == etcdreport.Model {
 		return checkRevisions(h, b)
 	}
-	deadline := deadlineOf(b)
-	parts := split(h, m)
-	view.InParallel(len(parts), runtime.GOMAXPROCS(0), func(i int) {
-		p := &parts[i]
-		p.Ruling = DecideDirectly(h, p.View, m, opts)
-		p.byZones = p.Verdict != verdict.Unknown
-	})
-	searchParts(h, m, opts, parts, deadline, b)
-	if err := m.Err(); err != nil {
-		res.Reason = err.Error()
-		return res
+	j := judgement{m: m, opts: opts, budget: b, deadline: deadlineOf(b)}
+	if ties := view.TiesOf(h); ties != nil {
+		res = j.withTies(h, ties)
+	} else {
+		res = summarise(h, m, j.byIntervals(h))
 	}
-	if res = summarise(h, m, parts); res.Verdict == verdict.Broken {
+	if err := m.Err(); err != nil {
+		return verdict.Result{Claim: verdict.Linearizable, Key: -1, Reason: err.Error()}
+	}
+	if res.Work = j.work; res.Verdict == verdict.Broken {
 		opts.Model = m.Name
 		res.Rule = opts.Rule()
 	}
 	return res
+}
+
+// byIntervals decides each part of a history, taking equal timestamps for concurrent.
+func (j *judgement) byIntervals(h *history.History) []part {
+	parts := split(h, j.m)
+	view.InParallel(len(parts), runtime.GOMAXPROCS(0), func(i int) {
+		p := &parts[i]
+		p.Ruling = DecideDirectly(h, p.View, j.m, j.opts)
+		p.byZones = p.Verdict != verdict.Unknown
+	})
+	searchParts(h, j.m, j.opts, parts, j.deadline, j.budget)
+	for i := range parts {
+		j.work += parts[i].work
+	}
+	return parts
 }
 
 // deadlineOf returns when the time of a budget is over, zero for never.
@@ -126,10 +141,35 @@ func decideRegister(h *history.History, v view.View, m *models.Model, opts verdi
 			}
 		}
 	}
+	if r := WronglyRefused(h, v, opts); r.Verdict == verdict.Broken {
+		return r
+	}
 	if r := DecideZones(h, v, opts); r.Verdict != verdict.Unknown {
 		return r
 	}
 	return decideChains(h, v, opts)
+}
+
+// RefusedWrongly is the rule that a compare-and-set breaks by failing on the expected value.
+const RefusedWrongly Rule = "a compare-and-set was refused although it saw the expected value"
+
+// WhyRefusedWrongly returns the reason for that rule, given the description of the operation.
+func WhyRefusedWrongly(op string) string {
+	return op + " was refused although it saw the expected value; if this store's compare-and-set may fail spuriously, use --failed-cas spurious, or SpuriousCAS in its setting"
+}
+
+// WronglyRefused is Broken if an operation breaks [RefusedWrongly], and else Unknown.
+func WronglyRefused(h *history.History, v view.View, opts verdict.Options) (r Ruling) {
+	for i := range v.Len() {
+		if !opts.RefusedWrongly(v.At(i)) {
+			continue
+		}
+		if r.Violations++; r.Violations == 1 {
+			r.Verdict, r.rule, r.Proof = verdict.Broken, RefusedWrongly, []int{v.Index(i)}
+			r.Why = WhyRefusedWrongly(view.Describe(h, v.Index(i)))
+		}
+	}
+	return r
 }
 
 func split(h *history.History, m *models.Model) []part {
@@ -215,7 +255,6 @@ func summarise(h *history.History, m *models.Model, parts []part) verdict.Result
 		}
 		res.Verdict = verdict.Worst(res.Verdict, p.Verdict)
 		res.Violations += p.Violations
-		res.Work += p.work
 		switch p.Verdict {
 		case verdict.Broken:
 			broken = append(broken, p)

@@ -59,6 +59,9 @@ func Disputed(h *history.History, opts verdict.Options) bool {
 	if err != nil || view.SeveralValues(h) || m.Name == etcdreport.Model { // whose steps do not know past revisions
 		return false
 	}
+	if ties := view.TiesOf(h); ties != nil {
+		h = ties.Tightened().History // an order of this one keeps program order
+	}
 	deadline := time.Now().Add(time.Second)
 	for _, p := range split(h, m) {
 		steps, err := models.Prepare(h, p.View, m, opts)

@@ -33,6 +33,15 @@ func Witness(h *history.History, opts verdict.Options, b verdict.Budget) ([]int,
 		return nil, err
 	}
 	w := witness{h, m, opts, b, deadlineOf(b)}
+	if ties := view.TiesOf(h); ties != nil && m.Name != etcdreport.Model {
+		return tiedWitness(&w, ties)
+	}
+	return w.whole()
+}
+
+// whole merges the orders of all parts.
+func (w *witness) whole() ([]int, error) {
+	h, m := w.h, w.m
 	var all []int
 	instants := make([]int64, len(h.Ops))
 	for _, p := range split(h, m) {

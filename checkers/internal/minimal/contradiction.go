@@ -12,7 +12,7 @@ import (
 type Why uint8
 
 const (
-	// EndedBefore: it had ended when the other was called.
+	// EndedBefore: it had ended when the other was called, by the clock or by program order.
 	EndedBefore Why = iota + 1
 	// ReadsFrom: the other saw what it wrote.
 	ReadsFrom
@@ -113,10 +113,11 @@ func newContradiction(h *history.History, ops []int, opts verdict.Options) *cont
 	for i := range c.edges {
 		c.edges[i] = make([]Precedence, n)
 	}
+	ties := view.TiesOf(h)
 	for i := 1; i < n; i++ {
 		c.edge(0, i, EndedBefore, 0, 0)
 		for j := 1; j < n; j++ {
-			if i != j && h.Ops[c.ops[i]].End() < h.Ops[c.ops[j]].Call {
+			if i != j && h.Ops[c.ops[i]].End() < h.Ops[c.ops[j]].Call || ties.Precedes(c.ops[i], c.ops[j]) {
 				c.edge(i, j, EndedBefore, 0, 0)
 			}
 		}

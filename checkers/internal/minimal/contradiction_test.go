@@ -79,7 +79,7 @@ func TestContradictionsAgreeWithTheOracle(t *testing.T) {
 			if v, saw := (verdict.Options{}).Observes(&h.Ops[i]); saw && !written[v] {
 				nowhere = true
 			}
-			if o := &h.Ops[i]; o.F == history.CAS && o.Outcome != history.Fail && !written[o.Arg] {
+			if o := &h.Ops[i]; o.F == history.CAS && o.Outcome != history.Fail && !written[o.Arg] || (verdict.Options{}).RefusedWrongly(o) {
 				nowhere = true
 			}
 		}
@@ -87,7 +87,7 @@ func TestContradictionsAgreeWithTheOracle(t *testing.T) {
 			continue
 		}
 		circle := Contradiction(h, all, verdict.Options{})
-		ok := checktest.Oracle(h.Ops, verdict.Options{})
+		ok := checktest.ProgramOracle(h.Ops)
 		require.Equal(t, ok, circle == nil, "seed %d: %s: %s", seed, checktest.Notation(h.Ops), circleText(circle))
 		if ok {
 			continue

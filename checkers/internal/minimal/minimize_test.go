@@ -253,13 +253,13 @@ func TestMinimalPartsAreMinimal(t *testing.T) {
 		found++
 		m := minimized(t, verdict.Input{History: h}, check, verdict.Options{})
 		ops := m.Input.History.Ops
-		require.False(t, checktest.Oracle(ops, verdict.Options{}))
+		require.False(t, checktest.ProgramOracle(ops))
 		for i := range ops {
 			rest := slices.Delete(slices.Clone(ops), i, i+1)
 			if orphaned(ops[i], rest) || len(rest) == 0 {
 				continue
 			}
-			require.True(t, checktest.Oracle(rest, verdict.Options{}), "seed %d: of %s the part %s needs no %s", seed, checktest.Notation(h.Ops), checktest.Notation(ops), checktest.Notation(ops[i:i+1]))
+			require.True(t, checktest.ProgramOracle(rest), "seed %d: of %s the part %s needs no %s", seed, checktest.Notation(h.Ops), checktest.Notation(ops), checktest.Notation(ops[i:i+1]))
 		}
 	}
 	require.Greater(t, found, 2_000)

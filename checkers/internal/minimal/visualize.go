@@ -56,6 +56,15 @@ func Visualize(w io.Writer, h *history.History, key int32, ops []int, opts Visua
 			return fmt.Errorf("visualize key %d: there is no operation %d among %d", key, i, len(h.Ops))
 		}
 	}
+	number := func(op int) int { return op }
+	if ties := view.TiesOf(h); ties != nil { // Porcupine knows only intervals
+		tight := ties.Tightened()
+		h, ops, number = tight.History, slices.Clone(ops), func(op int) int { return tight.Original(op)[0] }
+		for i, op := range ops {
+			ops[i] = tight.Index(op)
+		}
+		slices.Sort(ops)
+	}
 	m, err := models.ModelFor(h, opts.Options)
 	if err != nil {
 		return fmt.Errorf("visualize key %d: %w", key, err)
@@ -86,7 +95,7 @@ func Visualize(w io.Writer, h *history.History, key int32, ops []int, opts Visua
 	for i := range drawn {
 		o := &h.Ops[shown[i].Op]
 		drawn[i].ClientId = lanes[o.Process]
-		drawn[i].Metadata = html.EscapeString(fmt.Sprintf("operation %d, process %d, node %s", shown[i].Op, o.Process, h.NodeName(int(o.Node))))
+		drawn[i].Metadata = html.EscapeString(fmt.Sprintf("operation %d, process %d, node %s", number(shown[i].Op), o.Process, h.NodeName(int(o.Node))))
 	}
 	_, info := porcupine.CheckOperationsVerbose(guarded, drawn, opts.Time)
 	info.AddAnnotations(annotations(h, shown, ops, all, fromUnknown))

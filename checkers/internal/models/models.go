@@ -104,6 +104,10 @@ func RegisterModel(name string, cas bool) *Model {
 		Hides:     func(x, u *Step) bool { return x.F == history.Write && u.F == history.Write },
 		Convert: func(_ *history.History, o *history.Op, opts verdict.Options) (Step, bool, error) {
 			s := Step{F: o.F, Known: o.Outcome == history.OK, Arg: o.Arg, Arg2: o.Arg2}
+			if cas && opts.RefusedWrongly(o) {
+				s.F, s.Known = illegal, true
+				return s, true, nil
+			}
 			if v, saw := opts.Observes(o); saw && (o.F == history.Read || cas) {
 				s.F, s.Known, s.Out, s.after = history.Read, true, v, cell{value: v}
 				return s, true, nil
@@ -139,6 +143,8 @@ func RegisterModel(name string, cas bool) *Model {
 				return c.any || c.value == s.Out, s.after
 			case history.Write:
 				return true, s.after
+			case illegal:
+				return false, state
 			case differs:
 				return c.any || c.value != s.Arg, state
 			}
@@ -206,9 +212,9 @@ func mutexModel() *Model {
 // ModelFor chooses the model that was asked for, or else by what occurs.
 func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 	switch opts.FailedCAS {
-	case "", verdict.DropFailedCAS, verdict.ObserveFailedCAS:
+	case "", verdict.DropFailedCAS, verdict.ObserveFailedCAS, verdict.SpuriousFailedCAS:
 	default:
-		return nil, fmt.Errorf("failed-cas %q is neither %q nor %q", opts.FailedCAS, verdict.ObserveFailedCAS, verdict.DropFailedCAS)
+		return nil, fmt.Errorf("failed-cas %q is neither %q nor %q nor %q", opts.FailedCAS, verdict.ObserveFailedCAS, verdict.DropFailedCAS, verdict.SpuriousFailedCAS)
 	}
 	switch opts.NilRead {
 	case "", verdict.NilAbsent, verdict.NilAny:

@@ -32,6 +32,9 @@ func noSize(*Step, any) uint64 { return 0 }
 // value was not.
 const differs history.F = 255
 
+// illegal is the function of an operation that no state explains.
+const illegal history.F = 254
+
 // Prepare turns a partition of a history into complete steps: those that say
 // nothing are left out, and those of unknown outcome get their end at Never.
 func Prepare(h *history.History, v view.View, m *Model, opts verdict.Options) ([]Step, error) {
@@ -87,7 +90,7 @@ func (s *Step) Observes() bool {
 	if s.Txn != nil {
 		return !slices.ContainsFunc(s.Txn, func(t mop) bool { return !t.Read })
 	}
-	return s.F == history.Read || s.F == history.Poll || s.F == differs
+	return s.F == history.Read || s.F == history.Poll || s.F == differs || s.F == illegal
 }
 
 // Truth returns 1 for true, and 0 for false.

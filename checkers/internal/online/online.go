@@ -39,6 +39,9 @@ import (
 // So the state is what is in flight, the newest values of every key, and every
 // write of unknown outcome that nobody has read, which may be read at any time
 // later. A value may be written again as soon as the old one is dead.
+//
+// Equal timestamps count as concurrent, also within a process. A violation that
+// rests on their program order is found when the whole history is judged.
 type Online struct {
 	opts verdict.Options
 	cas  bool // compare-and-set is in the model
@@ -322,6 +325,11 @@ func (o *Online) complete(e *history.Event) {
 	r := o.register(op.Key)
 	if !r.judged() {
 		delete(o.open, e.ID)
+		return
+	}
+	if o.opts.RefusedWrongly(op) {
+		delete(o.open, e.ID)
+		o.offend(r, offence{rule: linear.RefusedWrongly, op: e.ID, other: nobody, value: op.Arg})
 		return
 	}
 	if op.Outcome == history.Fail {

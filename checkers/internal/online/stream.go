@@ -39,7 +39,8 @@ const (
 // for the writes of unknown outcome that nobody ever reads, which then take a
 // bit each; then, if need be, for a part of the keys at a time. Keys that need a
 // search are loaded, about a million operations at a time, and searched within
-// the budget.
+// the budget. A history that holds is read again if some process has consecutive
+// operations with equal timestamps; see ties.go.
 //
 // Result.Ops are the numbers of operations in the order of the recording. Cut
 // says why the history ends early, as History.Cut does. The error is one of
@@ -68,8 +69,15 @@ func checkStream(read Source, opts verdict.Options, b verdict.Budget, lim limits
 	if b.Time > 0 {
 		s.deadline = time.Now().Add(b.Time)
 	}
-	err = s.run()
-	return s.res, s.cut, err
+	again := s
+	if err = s.run(); err != nil || s.res.Verdict != verdict.Held || !s.ties.found {
+		return s.res, s.cut, err
+	}
+	again.source = tightened(read)
+	if err = again.run(); err == nil && again.res.Verdict == verdict.Broken {
+		err = history.ErrNoStream
+	}
+	return again.res, again.cut, err
 }
 
 // streamed is one check.
@@ -83,6 +91,7 @@ type streamed struct {
 	lateness int64 // of calls
 	unread   bits  // once they were needed
 	sought   bool
+	ties     tieFinder
 
 	keys, checked, broken int
 	lowest                *offence
@@ -152,8 +161,10 @@ func (s *streamed) judge() (again bool, err error) {
 			o.mine = func(key int32) bool { return spread(key)%uint32(s.parts) == uint32(part) }
 		}
 		n := 0
+		clear(s.ties.returned)
 		err := s.read(history.Sink{Event: func(e *history.Event) error {
 			o.See(e)
+			s.ties.see(e)
 			if n++; n%s.lim.every == 0 && o.size() > s.lim.state {
 				return errState
 			}

@@ -124,6 +124,8 @@ func (t *teller) judge(z *linear.Zones, place map[int]int32) {
 		z.BeforeWrite(int(op), &linear.Cluster{Write: other})
 	case linear.ForwardOverlap, linear.BackwardInside:
 		contradict(z, f.a.cluster(place), f.b.cluster(place))
+	case linear.RefusedWrongly:
+		say([]int32{op}, "%s", linear.WhyRefusedWrongly(z.Tell(op)))
 	case linear.SetTwice:
 		say([]int32{op, other}, "both %s and %s took effect, but the value was there once", z.Tell(other), z.Tell(op))
 	case linear.SetInCircle:

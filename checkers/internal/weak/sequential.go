@@ -113,6 +113,9 @@ type blocks struct {
 }
 
 func sequential(h *history.History, r *register, opts verdict.Options) linear.Ruling {
+	if refused := linear.WronglyRefused(h, r.View, opts); refused.Verdict == verdict.Broken {
+		return refused
+	}
 	for v := range r.versions {
 		if x := &r.versions[v]; x.writes > 1 || int32(v) == initially && x.writes > 0 {
 			return linear.NotApplicable("%s was written more than once, or is also the initial value", x.value)

@@ -58,7 +58,7 @@ func sequentialOracle(ops []history.Op) bool {
 			case o.F == history.Write:
 				next = o.Arg
 			case o.F == history.Read || o.Outcome == history.Fail:
-				legal = state == o.Out
+				legal = state == o.Out && (o.F == history.Read || state != o.Arg)
 			case o.F == history.Delete:
 				next = history.Nil
 			default:

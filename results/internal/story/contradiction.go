@@ -44,6 +44,7 @@ type clauses struct {
 	told    []int // those of them that the story tells, so that it can point at them
 	origins map[place]origin
 	initial history.Value
+	reading checkers.Options
 	texts   bool // values are texts that grow
 	ruled   bool // the key is a structure, so reads and acquires are not those of a register or a mutex
 }
@@ -53,7 +54,7 @@ type clauses struct {
 // comes again elsewhere then has its one writer here.
 func newClauses(run *rundir.Run, ops, told []int, whole bool) *clauses {
 	h := run.History
-	c := &clauses{h: h, ops: ops, told: told, origins: map[place]origin{}, initial: history.Nil}
+	c := &clauses{h: h, ops: ops, told: told, origins: map[place]origin{}, initial: history.Nil, reading: run.Reading}
 	if run.Reading.Initial != nil {
 		c.initial = *run.Reading.Initial
 	}
@@ -121,6 +122,9 @@ func (c *clauses) clause(o *history.Op) string {
 	if !ok {
 		return ""
 	}
+	if c.reading.RefusedWrongly(o) {
+		return ", which is the value that it expected"
+	}
 	from := c.origins[place{o.Key, v}]
 	it := "it"
 	if o.F == history.CAS {
@@ -145,6 +149,12 @@ func (c *clauses) clause(o *history.Op) string {
 		w, ok := operation.Writes(p)
 		return ok && p.Outcome == history.OK && w != v && from.before(p.Call)
 	})
+	if acked != nil && acked.Return == o.Call {
+		if w, _ := operation.Writes(acked); acked.F != history.Delete {
+			return fmt.Sprintf(", although it had just written %s", operation.Value(c.h, w))
+		}
+		return ", although it had just deleted it"
+	}
 	if acked != nil {
 		ago := words.Span(time.Duration(o.Call - acked.Return))
 		if acked.F == history.Delete {
@@ -161,6 +171,9 @@ func (c *clauses) clause(o *history.Op) string {
 		return "" // it may have been written since
 	}
 	w, _ := seen.Saw()
+	if seen.Return == o.Call {
+		return ", just after it had read " + operation.Value(c.h, w)
+	}
 	return fmt.Sprintf(", %s after %s had read %s", words.Span(time.Duration(o.Call-seen.Return)), who(seen, o), operation.Value(c.h, w))
 }
 
@@ -240,11 +253,20 @@ func (c *clauses) latest(o *history.Op, match func(*history.Op) bool) *history.O
 	var last *history.Op
 	for _, j := range c.told {
 		p := &c.h.Ops[j]
-		if p.Key == o.Key && p.End() < o.Call && match(p) && (last == nil || last.Return < p.Return) {
+		if p.Key == o.Key && c.precedes(j, o) && match(p) && (last == nil || last.Return < p.Return) {
 			last = p
 		}
 	}
 	return last
+}
+
+// precedes reports whether operation j ended before o began, by the clock or by program order.
+func (c *clauses) precedes(j int, o *history.Op) bool {
+	p := &c.h.Ops[j]
+	if p.End() != o.Call || p.Process != o.Process {
+		return p.End() < o.Call
+	}
+	return slices.ContainsFunc(c.ops, func(i int) bool { return i > j && &c.h.Ops[i] == o })
 }
 
 func who(p, o *history.Op) string {
@@ -380,6 +402,9 @@ func because(h *history.History, o *checkers.Precedence, number map[int]int) str
 	case checkers.EndedBefore:
 		if o.Before == checkers.Initially {
 			return fmt.Sprintf("the start is before %s", name(o.After))
+		}
+		if h.Ops[o.After].Call == h.Ops[o.Before].Return {
+			return fmt.Sprintf("process %d completed %s before it began %s", h.Ops[o.After].Process, name(o.Before), name(o.After))
 		}
 		gap := words.Span(time.Duration(h.Ops[o.After].Call - h.Ops[o.Before].Return))
 		return fmt.Sprintf("%s had ended %s before %s began", name(o.Before), gap, name(o.After))

@@ -1,0 +1,306 @@
+package view
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"sort"
+
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// Ties is the part of program order that timestamps do not show: a process completes one
+// operation and calls the next in the same tick of the clock.
+//
+// Intervals are closed, so by their times the two operations are concurrent. Between them lies a
+// cut, and the cuts of one process in one tick form a chain. One chain in a tick can be expressed
+// with finer timestamps. Two cannot, because A < B and C < D without A < D or C < B is no interval
+// order. Ties therefore offers two kinds of retimed histories for checkers that compare intervals:
+//
+//   - [Ties.Tightened] keeps all cuts and so adds precedences. If it holds, the history does.
+//   - [Ties.Relaxed] keeps one chain per tick and adds none. If it is broken, the history is.
+//
+// The two are the same unless some tick is contested.
+type Ties struct {
+	h      *history.History
+	chains []chain
+	cuts   []int32 // the chain of each, in the order of the calls that follow them
+	// By operation: the cut before its call and the cut after its return, or NoCut.
+	before, after []int32
+
+	// Contested reports that some tick has the chains of several processes.
+	Contested bool
+	// SameKey reports that some chain may have two operations on one key.
+	SameKey bool
+}
+
+// NoCut marks a call or a return that is not tied to another operation.
+const NoCut = -1
+
+type chain struct {
+	tick    int64
+	process int32
+}
+
+// thread is the state of one process while ties are collected.
+type thread struct {
+	last     []int32 // its latest completed operation, or the parts of a batch
+	chain    int32   // 1 + its latest chain
+	keys     []int32 // of that chain
+	overlaps bool    // it has two operations in flight, so it has no program order
+}
+
+// TiesOf returns the ties of a history, or nil if it has none. Operations of one process with
+// equal timestamps are in the order of History.Ops.
+func TiesOf(h *history.History) *Ties {
+	numbers := SessionNumbers(h)
+	threads := make([]thread, numbers.N)
+	tied := false
+	for i := range h.Ops {
+		o, p := &h.Ops[i], &threads[numbers.Of(h.Ops[i].Process)]
+		if len(p.last) > 0 && !sameBatch(&h.Ops[p.last[0]], o) {
+			end := h.Ops[p.last[0]].Return
+			tied, p.overlaps = tied || end == o.Call, p.overlaps || end > o.Call
+		}
+		if o.Outcome != history.Info {
+			p.last = append(p.last[:0], int32(i))
+		}
+	}
+	if !tied {
+		return nil
+	}
+	t := &Ties{h: h, before: slices.Repeat([]int32{NoCut}, len(h.Ops)), after: slices.Repeat([]int32{NoCut}, len(h.Ops))}
+	for p := range threads {
+		threads[p].last = threads[p].last[:0]
+	}
+	for i := range h.Ops {
+		if p := &threads[numbers.Of(h.Ops[i].Process)]; !p.overlaps {
+			t.add(p, int32(i))
+		}
+	}
+	if len(t.cuts) == 0 {
+		return nil
+	}
+	ticks := t.ticks()
+	t.Contested = len(ticks) < len(t.chains)
+	return t
+}
+
+// sameBatch reports whether o is a further part of the request that first belongs to.
+func sameBatch(first, o *history.Op) bool {
+	return first.Call == o.Call && first.Return == o.Return && o.Call < o.Return
+}
+
+// add takes the next operation of a process.
+func (t *Ties) add(p *thread, i int32) {
+	o := &t.h.Ops[i]
+	if len(p.last) > 0 {
+		switch previous := &t.h.Ops[p.last[0]]; {
+		case sameBatch(previous, o):
+			t.before[i] = t.before[p.last[0]]
+			if t.before[i] != NoCut {
+				t.noteKey(p, o)
+			}
+			if o.Outcome != history.Info {
+				p.last = append(p.last, i)
+			}
+			return
+		case previous.Return == o.Call:
+			t.cut(p, i)
+		}
+	}
+	if o.Outcome != history.Info {
+		p.last = append(p.last[:0], i)
+	}
+}
+
+// cut separates operation i from the previous one of its process.
+func (t *Ties) cut(p *thread, i int32) {
+	o := &t.h.Ops[i]
+	if p.chain == 0 || t.chains[p.chain-1].tick != o.Call {
+		t.chains = append(t.chains, chain{o.Call, o.Process})
+		p.chain, p.keys = int32(len(t.chains)), p.keys[:0]
+		for _, j := range p.last {
+			t.noteKey(p, &t.h.Ops[j])
+		}
+	}
+	t.noteKey(p, o)
+	t.before[i] = int32(len(t.cuts))
+	t.cuts = append(t.cuts, p.chain-1)
+	for _, j := range p.last {
+		if t.after[j] == NoCut {
+			t.after[j] = t.before[i]
+		}
+	}
+}
+
+func (t *Ties) noteKey(p *thread, o *history.Op) {
+	const compared = 32 // keys of one chain
+	if t.SameKey = t.SameKey || o.F == history.Transact || len(p.keys) == compared || slices.Contains(p.keys, o.Key); !t.SameKey {
+		p.keys = append(p.keys, o.Key)
+	}
+}
+
+// ticks returns the times that have chains, ascending.
+func (t *Ties) ticks() []int64 {
+	ticks := make([]int64, len(t.chains))
+	for i, c := range t.chains {
+		ticks[i] = c.tick
+	}
+	slices.Sort(ticks)
+	return slices.Compact(ticks)
+}
+
+// Cuts returns the cut before the call of an operation and the cut after its return. The cuts of
+// one chain ascend.
+func (t *Ties) Cuts(op int) (before, after int32) { return t.before[op], t.after[op] }
+
+// Chain returns the number of the chain that has a cut, and its tick.
+func (t *Ties) Chain(cut int32) (number int32, tick int64) {
+	return t.cuts[cut], t.chains[t.cuts[cut]].tick
+}
+
+// Precedes reports whether a chain puts operation a before operation b. A nil Ties has no chains.
+func (t *Ties) Precedes(a, b int) bool {
+	return t != nil && t.after[a] != NoCut && t.after[a] <= t.before[b] && t.cuts[t.after[a]] == t.cuts[t.before[b]]
+}
+
+// Retimed is a history whose ticks are divided so that cuts show in the timestamps.
+type Retimed struct {
+	*history.History
+	original []int32 // by operation: its index in the original history
+}
+
+// Original returns the indices that some operations have in the original history.
+func (r Retimed) Original(ops ...int) []int {
+	ops = slices.Clone(ops)
+	for i, op := range ops {
+		ops[i] = int(r.original[op])
+	}
+	return ops
+}
+
+// Index returns the index that an operation of the original history has in r.
+func (r Retimed) Index(op int) int { return slices.Index(r.original, int32(op)) }
+
+// Tightened returns the history with all cuts, in the order of the recording. If calls were
+// recorded in their true order, every precedence that this adds is true as well.
+func (t *Ties) Tightened() Retimed { return t.retime(func(chain) bool { return true }) }
+
+// Relaxed yields histories with at most one chain per tick. For every process one of them has all
+// of its chains.
+func (t *Ties) Relaxed() iter.Seq[Retimed] {
+	return func(yield func(Retimed) bool) {
+		var waiting []int32
+		ticksOf := make(map[int32][]int64)
+		for _, c := range t.chains {
+			if ticksOf[c.process] == nil {
+				waiting = append(waiting, c.process)
+			}
+			ticksOf[c.process] = append(ticksOf[c.process], c.tick)
+		}
+		for len(waiting) > 0 {
+			owner := make(map[int64]int32)
+			waiting = slices.DeleteFunc(waiting, func(p int32) bool {
+				if slices.ContainsFunc(ticksOf[p], func(tick int64) bool { _, taken := owner[tick]; return taken }) {
+					return false
+				}
+				for _, tick := range ticksOf[p] {
+					owner[tick] = p
+				}
+				return true
+			})
+			if !yield(t.retime(func(c chain) bool { p, taken := owner[c.tick]; return taken && p == c.process })) {
+				return
+			}
+		}
+	}
+}
+
+// retime divides a tick with n kept cuts into the instants 0 to n. Cut s lies between the instants
+// s-1 and s. Other calls are at instant 0 and other returns at instant n, where they overlap most.
+func (t *Ties) retime(keep func(chain) bool) Retimed {
+	ticks := t.ticks()
+	width, slot := make([]int64, len(ticks)), make([]int64, len(t.cuts))
+	for cut, c := range t.cuts {
+		if keep(t.chains[c]) {
+			i, _ := slices.BinarySearch(ticks, t.chains[c].tick)
+			width[i]++
+			slot[cut] = width[i]
+		}
+	}
+	clock := newDividedClock(t.h, ticks, width)
+	ops := slices.Clone(t.h.Ops)
+	original := make([]int32, len(ops))
+	for i := range ops {
+		o := &ops[i]
+		o.Call, _ = clock.span(o.Call)
+		if cut := t.before[i]; cut != NoCut {
+			o.Call += slot[cut]
+		}
+		first, last := clock.span(o.Return)
+		if cut := t.after[i]; cut != NoCut && slot[cut] > 0 {
+			last = first + slot[cut] - 1
+		}
+		o.Return, original[i] = last, int32(i)
+	}
+	slices.SortStableFunc(original, func(a, b int32) int { return cmp.Compare(ops[a].Call, ops[b].Call) })
+	h := *t.h
+	h.Ops, h.Phases, h.Faults = make([]history.Op, len(ops)), slices.Clone(h.Phases), slices.Clone(h.Faults)
+	for i, op := range original {
+		h.Ops[i] = ops[op]
+	}
+	for i := range h.Phases {
+		clock.move(&h.Phases[i].Start, &h.Phases[i].End)
+	}
+	for i := range h.Faults {
+		clock.move(&h.Faults[i].Start, &h.Faults[i].End)
+	}
+	return Retimed{&h, original}
+}
+
+// dividedClock maps times to a clock on which some ticks take several nanoseconds.
+type dividedClock struct {
+	ticks, width []int64
+	shift        []int64 // by tick, and after the last: how much later it begins
+}
+
+// newDividedClock moves no other time if the gaps after the ticks are wide enough, so that reports
+// show the times of the file.
+func newDividedClock(h *history.History, ticks, width []int64) dividedClock {
+	c := dividedClock{ticks, width, make([]int64, len(ticks)+1)}
+	collides := func(t int64) bool {
+		i := c.next(t) - 1
+		return i >= 0 && t <= ticks[i]+width[i]
+	}
+	if slices.ContainsFunc(h.Ops, func(o history.Op) bool { return collides(o.Call) || collides(o.Return) }) {
+		for i, w := range width {
+			c.shift[i+1] = c.shift[i] + w
+		}
+	}
+	return c
+}
+
+// next returns the index of the first tick that is not before t.
+func (c dividedClock) next(t int64) int {
+	return sort.Search(len(c.ticks), func(i int) bool { return c.ticks[i] >= t })
+}
+
+// span returns the first and the last instant that a time becomes.
+func (c dividedClock) span(t int64) (first, last int64) {
+	i := c.next(t)
+	if t > history.Never-c.shift[i] {
+		return history.Never, history.Never
+	}
+	first = t + c.shift[i]
+	if i < len(c.ticks) && c.ticks[i] == t {
+		return first, first + min(c.width[i], history.Never-first)
+	}
+	return first, first
+}
+
+func (c dividedClock) move(times ...*int64) {
+	for _, t := range times {
+		*t, _ = c.span(*t)
+	}
+}

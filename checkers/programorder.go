@@ -1,0 +1,56 @@
+package checkers
+
+import (
+	"time"
+
+	"github.com/assay-chaos/assay/checkers/internal/linear"
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// comparesIntervals reports whether a claim's checker orders operations by their timestamps alone.
+// The checkers of linearizability, of sequential consistency and of isolation levels know program
+// order themselves, and staleness is a length of time.
+func comparesIntervals(d Definition) bool {
+	return d.Models != nil && d.Claim != Linearizable && d.Claim != Sequential && d.Claim != BoundedStaleness && !IsLevel(d.Claim)
+}
+
+// withProgramOrder makes a checker of intervals find the violations that rest on the order of one
+// process's operations with equal timestamps; see [view.Ties].
+func withProgramOrder(check Checker) Checker {
+	type key struct{ h *history.History }
+	type tied struct {
+		*view.Ties
+		tightened Input
+	}
+	return func(in Input, b Budget) Result {
+		began := time.Now()
+		res := check(in, b)
+		if res.Verdict != Held || in.History == nil {
+			return res
+		}
+		retimed := func(r view.Retimed) Input {
+			other := in.Shared()
+			other.History = r.History
+			return other
+		}
+		ties := in.Common(key{in.History}, func() any {
+			if t := view.TiesOf(in.History); t != nil && t.SameKey {
+				return tied{t, retimed(t.Tightened())}
+			}
+			return tied{}
+		}).(tied)
+		if ties.Ties == nil || check(ties.tightened, b).Verdict != Broken {
+			return res
+		}
+		for relaxed := range ties.Relaxed() {
+			if b.Time > 0 && time.Since(began) > b.Time {
+				return Result{Claim: res.Claim, Key: -1, Reason: "the time budget ran out while operations with equal timestamps were put in program order"}
+			}
+			if found := check(retimed(relaxed), b); found.Verdict == Broken {
+				return linear.ByProgramOrder(linear.Restored(found, relaxed))
+			}
+		}
+		return res
+	}
+}
