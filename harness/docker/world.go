@@ -249,7 +249,7 @@ func (w *World) bringUp(ctx context.Context) error {
 
 func (w *World) withStartTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, w.cfg.StartTimeout,
-		fmt.Errorf("the cluster was not ready within %s (Config.StartTimeout)", words.Span(w.cfg.StartTimeout)))
+		fmt.Errorf("the cluster was not ready within %s (--start-timeout, Config.StartTimeout)", words.Span(w.cfg.StartTimeout)))
 }
 
 // images finds or makes the two images.

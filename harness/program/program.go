@@ -86,6 +86,9 @@ type Config struct {
 	// Spares is how many nodes may come later, see [harness.World].
 	Spares int
 	Seed   uint64
+	// StartTimeout is how much virtual time the nodes have to be ready. 0 means
+	// [harness.DefaultStartTimeout].
+	StartTimeout time.Duration
 	// Args and Env are for the program that has System's clients: the running one, which
 	// calls assay.Main or assay.Test with it, or see [WithClients].
 	Args, Env []string
@@ -102,7 +105,9 @@ type Config struct {
 // Record keeps the text of the host calls with the numbers From to To-1.
 type Record = machine.Record
 
-// StartTimeout is how much virtual time the nodes have to be ready.
+// StartTimeout was the fixed time that the nodes had to be ready.
+//
+// Deprecated: set [Config.StartTimeout].
 const StartTimeout = time.Minute
 
 // Start builds the programs, boots the nodes, and returns when all are ready.
@@ -113,6 +118,7 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 	case cfg.Nodes < 1 || cfg.Spares < 0:
 		return nil, fmt.Errorf("program: %d nodes and %d spares: there must be a node", cfg.Nodes, cfg.Spares)
 	}
+	cfg.StartTimeout = cmp.Or(cfg.StartTimeout, harness.DefaultStartTimeout)
 	programs, err := Build(ctx, cfg.System, cfg.Building)
 	if err != nil {
 		return nil, err
@@ -208,7 +214,7 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 		}
 	}
 	return w.Await(ctx, func(ctx context.Context) (err error) {
-		ctx, cancel := w.Timeout(ctx, StartTimeout)
+		ctx, cancel := w.Timeout(ctx, w.cfg.StartTimeout)
 		defer cancel()
 		if clients != nil {
 			if w.remote, err = remote.Connect(ctx, line{w}, cluster); err != nil {
@@ -254,7 +260,7 @@ func (w *World) awaitReady(ctx context.Context, i int) error {
 			return fmt.Errorf("program: node %d %s before it was ready; its log ends:\n%s", i, n.ended.How, tail(n.Log()))
 		}
 		if err := w.Sleep(ctx, 50*time.Millisecond); errors.Is(err, context.DeadlineExceeded) {
-			return fmt.Errorf("program: node %d was not ready after %v: %w; its log ends:\n%s", i, StartTimeout, said, tail(n.Log()))
+			return fmt.Errorf("program: node %d was not ready after %v (--start-timeout): %w; its log ends:\n%s", i, w.cfg.StartTimeout, said, tail(n.Log()))
 		} else if err != nil {
 			return err
 		}
@@ -264,6 +270,16 @@ func (w *World) awaitReady(ctx context.Context, i int) error {
 func (w *World) ready(ctx context.Context, node int) error {
 	ctx, cancel := w.Timeout(ctx, 5*time.Second)
 	defer cancel()
+	return w.Ready(ctx, node)
+}
+
+var _ harness.ReadyChecker = (*World)(nil)
+
+// Ready implements [harness.ReadyChecker].
+func (w *World) Ready(ctx context.Context, node int) error {
+	if _, err := w.node(node); err != nil {
+		return err
+	}
 	if s, ok := w.cfg.System.(Direct); ok {
 		return s.Serves(ctx, w, node)
 	}

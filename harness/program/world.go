@@ -60,7 +60,7 @@ func (c clock) At(at int64, f func()) { c.Loop.At(at, f) }
 func newWorld(cfg Config, server *machine.Executable) *World {
 	w := &World{cfg: cfg, server: server, cuts: map[string]*cut{}, badLinks: map[harness.Link]virtual.Timer{}, moments: moment.New(cfg.Seed)}
 	w.Executor = &w.loop
-	w.loop.Init(virtual.Config{Name: "program", Seed: cfg.Seed, MaxAwait: time.Hour})
+	w.loop.Init(virtual.Config{Name: "program", Seed: cfg.Seed, MaxAwait: time.Hour + cfg.StartTimeout})
 	var names []string
 	for i := range cfg.Nodes + cfg.Spares {
 		names = append(names, fmt.Sprintf("node%d", i))

@@ -61,7 +61,7 @@ func (s *Spec) program(ctx context.Context, system program.System, spares int, o
 		return nil, err
 	}
 	w, err := program.Start(ctx, program.Config{
-		System: system, Nodes: s.Nodes, Spares: spares, Seed: s.Seed,
+		System: system, Nodes: s.Nodes, Spares: spares, Seed: s.Seed, StartTimeout: s.StartTimeout,
 		Args: o.Clients, Env: []string{told.Env()}, Record: o.record, Trace: messages.ofPrograms(),
 	})
 	if err == nil && o.started != nil {
