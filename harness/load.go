@@ -114,10 +114,11 @@ func (r *run) offer(now int64) (next int64, err error) {
 func (r *run) genContext(now int64) gen.Context {
 	return gen.Context{
 		Time:    now,
-		Late:    r.faults.lateness(now),
 		Idle:    r.idle,
 		Workers: len(r.slots),
 		Seed:    gen.Derive(r.test.Seed, r.invoked),
+
+		FaultsPending: r.ready.world != nil && !r.faults.over(),
 	}
 }
 

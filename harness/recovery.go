@@ -14,6 +14,7 @@ type recovery struct {
 	kinds []history.F // that were invoked in the run
 
 	probes     map[probeKey]*probe // nil outside the phase, and where it is not extended
+	answered   map[int]bool        // nodes that have served anything
 	begin, end int64               // end grows when a node serves late
 	waiting    bool                // the phase is past its end, and a call is still unserved
 	retired    []int               // nodes that stay down because their files are damaged
@@ -38,7 +39,7 @@ func (r *run) recover(ctx context.Context) error {
 	v.begin = r.phase(history.PhaseRecovery)
 	v.end = v.begin + int64(r.test.Recovery)
 	if r.test.RecoverWithin > 0 {
-		v.probes = map[probeKey]*probe{}
+		v.probes, v.answered = map[probeKey]*probe{}, map[int]bool{}
 	}
 	defer func() { v.probes, v.waiting = nil, false }()
 	if err := r.load(ctx, v.end, nil); err != nil || v.probes == nil || r.result.Stopped || r.recovered() {
@@ -72,8 +73,12 @@ func (v *recovery) completed(op *history.Op, planned time.Duration) {
 	switch p := v.probes[probeKey{int(op.Node), op.F}]; {
 	case p == nil || p.served:
 	case op.Outcome == history.OK || op.F == history.CAS && op.Outcome == history.Fail && op.Out != history.Nil:
-		p.served = true
-		if op.Return-p.firstCall > int64(planned/2) {
+		since := p.firstCall
+		if !v.answered[int(op.Node)] { // its clients may have been blocked in earlier calls
+			since = v.begin
+		}
+		p.served, v.answered[int(op.Node)] = true, true
+		if op.Return-since > int64(planned/2) {
 			v.end = max(v.end, op.Return+int64(planned/2))
 		}
 	default:
@@ -84,8 +89,8 @@ func (v *recovery) completed(op *history.Op, planned time.Duration) {
 // recovered reports whether the recovery phase can end.
 //
 // A kind that is unserved at a node keeps the phase open until a call of it has failed after the
-// bound, which is the evidence against the claim. A kind that was not tried at a node keeps it open
-// for one more planned length at most, because the workload may never call it there.
+// bound, which is the evidence against the claim. A kind that was not tried at a node that serves
+// keeps it open for one more planned length at most: the workload may never call it there.
 func (r *run) recovered() bool {
 	v, now := &r.recovery, r.now()
 	if v.waiting = false; r.genDone {
@@ -98,6 +103,8 @@ func (r *run) recovered() bool {
 		for _, f := range v.kinds {
 			switch p := v.probes[probeKey{node, f}]; {
 			case slices.Contains(v.retired, node):
+			case p == nil && !v.answered[node] && now < bound:
+				v.waiting = true
 			case p == nil:
 				untried = true
 			case !p.served && p.lastFailure < bound && now < last:

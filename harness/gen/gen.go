@@ -28,7 +28,6 @@ package gen
 
 import (
 	"reflect"
-	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -106,9 +105,9 @@ type Completion struct {
 type Context struct {
 	// Time is nanoseconds since the start of the run.
 	Time int64
-	// Late is by how much waits for restarted nodes have delayed the faults so far. A time in the
-	// test's plan, such as the end of the fault phase, comes that much later.
-	Late time.Duration
+	// FaultsPending says that the fault phase goes on whatever its planned end, because the run
+	// waits for restarted nodes. It is false in a run that never waits for them.
+	FaultsPending bool
 	// Idle are the workers without an operation in flight, as far as the
 	// generator that is asked may use them.
 	Idle Set

@@ -106,7 +106,7 @@ func (p *Program) checkCommand() *cobra.Command {
 			if err == nil {
 				err = bound.Range[time.Duration]{Flag: "time", Most: bound.Longest, Or: "0: no bound"}.Check(k.budget.Time)
 			}
-			if err != nil {
+			if err = cmp.Or(err, bound.Range[time.Duration]{Flag: "recover-within", Most: bound.Longest}.Check(k.recoverWithin)); err != nil {
 				return err
 			}
 			k.budget.Memory, k.timed = bytes, c.Flags().Changed("time")
@@ -134,6 +134,7 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.StringVar(&nilRead, "nil-read", string(checkers.NilAbsent), "what a read of nil tells: absent, any")
 	f.StringVar(&assumed, "assume", "", "what orders the versions of registers in transactions: "+strings.Join(checkers.Assumptions(), ", "))
 	importFlags(f, &k.how)
+	f.DurationVar(&k.recoverWithin, "recover-within", 0, "the bound of the claim recovers (default: that of the run, or 1m)")
 	f.DurationVar(&k.budget.Time, "time", time.Minute, "how long one file may take before the answer is unknown; 0: no bound")
 	f.StringVar(&memory, "memory", "4GiB", "how much memory one file may take before the answer is unknown; 0: no bound")
 	f.StringVar(&k.out, "out", "", "keep a directory for each file in this one: the history, the verdicts, a page, and the smallest violation")
@@ -151,6 +152,7 @@ type check struct {
 	opts            checkers.Options
 	initial         string // the value of every key at first, as it was given
 	budget          checkers.Budget
+	recoverWithin   time.Duration // 0: as the run says, or the default
 	claims          []checkers.Claim
 	of              *experiment.Spec // the run that is judged again; nil: the history is from elsewhere
 	record          results.Test     // of that run
@@ -283,6 +285,7 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 	if k.of != nil {
 		judge = k.of.Judging()
 	}
+	judge.Recovery.Within = cmp.Or(k.recoverWithin, judge.Recovery.Within)
 	if k.listed { // a requested claim counts
 		judge.Informational = nil
 	}

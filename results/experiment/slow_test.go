@@ -226,7 +226,7 @@ func TestHuntsOfSlowSystems(t *testing.T) {
 		{rejoin: forever}:                                results.ExitBroken,
 	} {
 		c := hunt.Usual(how.subject(), experiment.Sim)
-		c.Base.Setting, c.Base.Nemesis, c.Seeds = "only", "kill", 6
+		c.Base.Setting, c.Base.Nemesis, c.Seeds = "only", "kill", 10
 		r, err := hunt.Run(t.Context(), c)
 		require.NoError(t, err)
 		require.Equal(t, want, r.ExitStatus(), "%+v: %+v", how, r.Total())

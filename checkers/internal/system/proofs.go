@@ -155,7 +155,7 @@ func outOfTime(f *history.Fault, asked harness.PlannedFault, phase history.Phase
 	if phase.Start == history.Never {
 		return ""
 	}
-	missing := phase.Start + int64(asked.At+asked.For) - min(f.InForce.At, f.End)
+	missing := phase.Start + int64(asked.At+asked.Late+asked.For) - min(f.InForce.At, f.End)
 	switch {
 	case 10*missing > int64(asked.For):
 		return fmt.Sprintf("was not seen in force for the last %s of the %s that were asked for", view.Span(missing), view.Span(int64(asked.For)))
@@ -195,9 +195,9 @@ func planOf(in verdict.Input, begin int64) plan {
 	if n := len(in.History.Ops); n > 0 {
 		end = max(begin, in.History.Ops[n-1].Call)
 	}
-	all = slices.DeleteFunc(all, func(p harness.PlannedFault) bool { return begin+int64(p.At) >= end })
+	all = slices.DeleteFunc(all, func(p harness.PlannedFault) bool { return begin+int64(p.At+p.Late) >= end })
 	for i := range all {
-		all[i].For = min(all[i].For, time.Duration(end-begin)-all[i].At)
+		all[i].For = min(all[i].For, time.Duration(end-begin)-all[i].At-all[i].Late)
 	}
 	return all
 }
