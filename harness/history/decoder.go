@@ -289,7 +289,7 @@ func (d *decoder) list() {
 	if d.err != nil {
 		return
 	}
-	if err := d.h.validList(l); err != nil {
+	if err := d.h.validStoredList(l); err != nil {
 		d.fail("list %d: %v", len(d.h.Lists), err)
 		return
 	}

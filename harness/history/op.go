@@ -131,8 +131,8 @@ type Op struct {
 	Arg    Value // see F
 	Arg2   Value
 	Out    Value
-	// Process is a logical thread: it has one operation in flight at most,
-	// and is retired after an Info.
+	// Process is a logical thread: it has one operation or one batch (see Op.Part) in flight
+	// at most, and is retired after an Info.
 	Process int32
 	Key     int32 // index into History.Keys
 	Node    int16 // the node the client talked to; -1 when unknown

@@ -26,7 +26,7 @@ func (r Records) At(i int) (offset, value Value) {
 	return r[2*i], r[2*i+1]
 }
 
-// Polled returns the records that an ok [Poll] saw, and whether it says that the log had
+// Polled returns the records that a [Poll] saw, and whether it says that the log had
 // no more: it does if it returned fewer than it asked for.
 func (h *History) Polled(o *Op) (r Records, end bool) {
 	if o.Out >= 0 && int64(o.Out) < int64(len(h.Lists)) {
@@ -38,11 +38,13 @@ func (h *History) Polled(o *Op) (r Records, end bool) {
 // validArguments judges the arguments of an operation on a container, a log or a max-register.
 func (h *History) validArguments(o *Op) error {
 	switch {
-	case !o.F.Inserts() && len(h.Texts) > 0:
+	case o.F == Raise && len(h.Texts) > 0:
 		return fmt.Errorf("a %v is of numbers, and the history has texts", o.F)
-	case o.F == Poll && (o.Arg < 0 || o.Arg2 < 0):
+	case o.F == Poll && (o.Arg < 0 || o.Arg2 < 0 && o.Part() == 0):
 		return fmt.Errorf("polls %v records from offset %v; neither may be below 0", o.Arg2, o.Arg)
-	case o.Arg == Nil:
+	case o.F == Poll:
+		return nil
+	case o.Arg == Nil && o.F != Send: // a record may have no value
 		return fmt.Errorf("%v of nil, which is no value", o.F)
 	}
 	return h.validValue(o.Arg)

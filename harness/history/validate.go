@@ -31,7 +31,7 @@ func (h *History) Validate() error {
 		}
 	}
 	for i, l := range h.Lists {
-		if err := h.validList(l); err != nil {
+		if err := h.validStoredList(l); err != nil {
 			return fmt.Errorf("list %d: %w", i, err)
 		}
 	}
@@ -127,15 +127,10 @@ func (h *History) validComplete(o *Op) error {
 		return h.validOpen(o.Out)
 	case o.Out == Nil:
 		return nil
-	case !hasOut(o.F, o.Outcome):
+	case !hasOut(o.F, o.Outcome) && !o.keepsOut():
 		return fmt.Errorf("%v: a %v has no output", o.Outcome, o.F)
-	case o.F.ReturnsList():
-		if o.Out < 0 || int64(o.Out) >= int64(len(h.Lists)) {
-			return fmt.Errorf("answers with list %v, but there are %d", o.Out, len(h.Lists))
-		}
-		return nil
 	case o.F != Transact:
-		return h.validValue(o.Out)
+		return h.validOutput(o)
 	case o.Out < 0 || int64(o.Out) >= int64(h.txnCount()):
 		return fmt.Errorf("answers with transaction %v, but there are %d", o.Out, h.txnCount())
 	}

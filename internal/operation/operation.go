@@ -41,7 +41,7 @@ func formsOf(h *history.History, o *history.Op) forms {
 	case history.Pop:
 		return answered(h, o, "popped", name)
 	case history.Send:
-		return sendForms(o)
+		return sendForms(h, o)
 	case history.Poll:
 		return pollForms(h, o)
 	case history.Generate:
@@ -94,6 +94,9 @@ func DidAt(h *history.History, o *history.Op, place string) string {
 	f := formsOf(h, o)
 	if v, saw := o.Saw(); saw && o.F == history.CAS {
 		return "tried to " + f.infinitive + place + " and saw " + Value(h, v)
+	}
+	if how := ending(o); how != "" {
+		return f.past + place + how
 	}
 	switch o.Outcome {
 	case history.OK:

@@ -24,7 +24,7 @@ func logModel() *Model {
 		return true, append(all, s.Out, s.Arg)
 	})
 	m.Convert = func(h *history.History, o *history.Op, _ verdict.Options) (Step, bool, error) {
-		s := Step{F: o.F, Known: o.Outcome == history.OK, Arg: o.Arg, Arg2: o.Arg2}
+		s := Step{F: o.F, Known: o.Outcome == history.OK, Arg: o.Arg, Arg2: max(0, o.Arg2)}
 		switch o.F {
 		case history.Send:
 			s.Out = o.Out
@@ -37,9 +37,9 @@ func logModel() *Model {
 		return s, false, unsupported(m.Name, o)
 	}
 	m.Infer = inferOffsets
-	m.Print = func(_ *history.History, state any) string {
+	m.Print = func(h *history.History, state any) string {
 		if g := state.(gathered); !g.any {
-			return operation.Records(history.Records(g.all))
+			return operation.Records(h, history.Records(g.all))
 		}
 		return "?"
 	}

@@ -186,7 +186,7 @@ func (l *offsetLog) unsent(r *record, others []record) bool {
 			proof, why = append(proof, other.send, other.told), "its send went to offset "+other.offset.String()
 		}
 	}
-	return l.fail(proof, "%s saw %v at offset %v, but %s", l.describe(r.told), r.value, r.offset, why)
+	return l.fail(proof, "%s saw %s at offset %v, but %s", l.describe(r.told), l.History.ValueText(r.value), r.offset, why)
 }
 
 // contiguous checks (3) of one poll, and notes its bounds for (4).
@@ -202,7 +202,7 @@ func (l *offsetLog) contiguous(poll int32, seen history.Records, end bool) bool 
 			return l.fail([]int32{poll}, "%s goes back to offset %v", l.describe(poll), offset)
 		}
 		if r := &l.records[at]; r.offset != offset || r.value != value {
-			return l.fail([]int32{poll, r.send, r.told}, "%s lacks %v at offset %v, which %s reported", l.describe(poll), r.value, r.offset, l.describe(r.told))
+			return l.fail([]int32{poll, r.send, r.told}, "%s lacks %s at offset %v, which %s reported", l.describe(poll), l.History.ValueText(r.value), r.offset, l.describe(r.told))
 		}
 		at++
 	}

@@ -2,10 +2,8 @@ package exchange
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
@@ -20,13 +18,16 @@ import (
 type batches struct {
 	alone     int                 // events of operations since the last batch was invoked
 	last      int32               // the process of that batch
-	beside    [][]int             // places of operations that one process has in flight at once
 	drains    []history.Op        // of unknown outcome
 	consumers map[int32]*consumer // by process
 	steered   pending             // the last operation that steered one of them
 }
 
-func isBatch(e *foreign.Event) bool { return e.F == "drain" || ofKafka(e) }
+// dequeues is the function of concurrent removals by one process. Unlike a drain they need not
+// empty the queue, so Export can write any part of a drain as such.
+const dequeues = "dequeues"
+
+func isBatch(e *foreign.Event) bool { return e.F == "drain" || e.F == dequeues || ofKafka(e) }
 
 func (b *builder) invokeBatch(e foreign.Event, at int64) (err error) {
 	if b.to != nil {
@@ -34,8 +35,11 @@ func (b *builder) invokeBatch(e foreign.Event, at int64) (err error) {
 	}
 	p := pending{line: e.Line, f: e.F, apart: e.Apart, asked: e.Value,
 		op: history.Op{Process: e.Process, Key: -1, Node: b.node(e.Node), Call: at, Return: history.Never, Out: history.Nil}}
-	if e.F == "drain" {
+	switch e.F {
+	case "drain", dequeues:
 		p.op.Key, err = b.key(e.Key)
+	case "assign":
+		b.consumer(e.Process).seeks = seeksToBeginning(&e)
 	}
 	b.open[e.Process], b.batches.alone, b.batches.last = p, 0, e.Process
 	return cmp.Or(err, b.clock.Agrees(&e, p.op.Key, true, false))
@@ -45,22 +49,40 @@ func (b *builder) invokeBatch(e foreign.Event, at int64) (err error) {
 func (b *builder) completeBatch(e foreign.Event, p pending) error {
 	delete(b.open, p.op.Process)
 	p.op.Err, _ = b.h.AddError(b.errors, e.Err)
-	if p.f == "drain" {
+	switch p.f {
+	case "drain":
 		return b.drain(e.Value, p.op)
+	case dequeues:
+		return b.dequeues(e.Value, p)
 	}
 	return b.kafka(e, p)
 }
 
-// together adds operations that are concurrent, and are of one process.
+// together adds the parts of a batch. A single dequeue is an ordinary operation.
 func (b *builder) together(ops ...history.Op) {
-	var places []int
-	for _, o := range ops {
-		places, b.h.Ops = append(places, b.ops), append(b.h.Ops, o)
+	for i, o := range ops {
+		if len(ops) > 1 || o.F != history.Dequeue {
+			o.SetPart(i + 1)
+		}
+		b.h.Ops = append(b.h.Ops, o)
 		b.ops++
 	}
-	if len(ops) > 1 {
-		b.batches.beside = append(b.batches.beside, places)
+}
+
+// dequeues adds the removals of a batch in the form that Export writes.
+func (b *builder) dequeues(took foreign.Datum, p pending) (err error) {
+	p.op.F = history.Dequeue
+	ops := slices.Repeat([]history.Op{p.op}, len(p.asked.Items))
+	if len(ops) == 0 || p.op.Outcome == history.OK && len(took.Items) != len(ops) {
+		return fmt.Errorf("%s are invoked with a nil for each removal, like [nil nil], and complete with as many elements, like [1 nil]", dequeues)
 	}
+	for i := 0; i < len(ops) && p.op.Outcome == history.OK; i++ {
+		if ops[i].Out, err = b.value(took.Items[i]); err != nil {
+			return err
+		}
+	}
+	b.together(ops...)
+	return nil
 }
 
 // drain adds a dequeue for each element, and one that found the queue empty. Nobody knows when
@@ -112,7 +134,8 @@ func (b *builder) endBatches() (line int, err error) {
 		return p.line, fmt.Errorf("%s is known only among the sends and polls of Kafka; other functions are %s", p.f, functionNames)
 	}
 	b.unknownDrains()
-	return 1, b.ownProcesses()
+	markEmptyRemovals(b.h)
+	return 1, nil
 }
 
 // unknownDrains lets the first drain of unknown outcome take all that nobody else took.
@@ -139,26 +162,38 @@ func (b *builder) unknownDrains() {
 	}
 }
 
-// ownProcesses gives all but the first of concurrent operations a process that the file does
-// not have, since a process does one thing at a time.
-func (b *builder) ownProcesses() error {
-	last := int32(0)
-	for i := range b.h.Ops {
-		last = max(last, b.h.Ops[i].Process)
+// batchEvent makes the event of an operation that begins a batch, and reports whether it does.
+func (x *exporter) batchEvent(m moment) bool {
+	o, returned := &x.h.Ops[m.index], m.kind == returns
+	if o.Part() == 0 {
+		return false
 	}
-	helpers := make(map[int32][]int32)
-	for _, places := range b.batches.beside {
-		of := b.h.Ops[places[0]].Process
-		for n, i := range places[1:] {
-			if n == len(helpers[of]) {
-				if last == math.MaxInt32 {
-					return errors.New("the process numbers leave no room for new ones")
-				}
-				last++
-				helpers[of] = append(helpers[of], last)
-			}
-			b.h.Ops[i].Process = helpers[of][n]
+	parts, typ := x.h.Batch(int(m.index)), m.typ(o)
+	if returned && o.F == history.Send && o.Out == history.Absent {
+		typ = history.OK.String()
+	}
+	x.field("process", number(int64(m.process)))
+	x.field("type", keyword(typ))
+	if o.F == history.Dequeue {
+		took := list()
+		for i := range parts {
+			took.Items = append(took.Items, x.of(&parts[i], returned))
 		}
+		x.field("f", keyword(dequeues))
+		x.field("value", took)
+		if name := x.h.KeyName(o.Key); name != "" {
+			x.field("key", text(name))
+		}
+	} else {
+		x.field("f", keyword("txn"))
+		x.field("value", x.kafkaValue(parts, returned))
 	}
-	return nil
+	if o.Node != -1 {
+		x.field("node", named(x.h.Nodes, int(o.Node)))
+	}
+	if returned && o.Err != 0 {
+		x.field("error", text(x.h.Error(o)))
+	}
+	x.field("time", number(m.time))
+	return true
 }

@@ -240,7 +240,7 @@ func (b *builder) growing() {
 }
 
 var functions = map[string]history.F{
-	"read": history.Read, "get": history.Read, "r": history.Read,
+	"read": history.Read, "get": history.Read, "r": history.Read, "final-read": history.Read,
 	"write": history.Write, "put": history.Write, "w": history.Write,
 	"cas": history.CAS, "delete": history.Delete, "append": history.Append, "txn": history.Transact,
 	"acquire": history.Acquire, "release": history.Release,
@@ -296,6 +296,7 @@ func (b *builder) invoke(e foreign.Event, at int64) error {
 	if err := b.arguments(&p, e); err != nil {
 		return err
 	}
+	markFinal(&p.op, &e)
 	b.ops++
 	b.open[e.Process] = p
 	return b.emit(p, false)
@@ -316,7 +317,9 @@ func (b *builder) arguments(p *pending, e foreign.Event) (err error) {
 	switch p.op.F {
 	case history.Write, history.Add, history.Enqueue, history.Push:
 		p.op.Arg, err = b.written(e.Value)
-	case history.Send, history.Raise:
+	case history.Send:
+		p.op.Arg, err = b.value(e.Value)
+	case history.Raise:
 		p.op.Arg, err = numberOf(p.op.F, e.Value)
 	case history.Poll:
 		p.op.Arg, p.op.Arg2, err = pollArguments(e.Value)
@@ -374,6 +377,7 @@ func (b *builder) complete(e foreign.Event, outcome history.Outcome, at int64) e
 	if p.op.F == 0 {
 		return b.completeBatch(e, p)
 	}
+	markFinal(&p.op, &e)
 	b.reason(&e, p, outcome)
 	var err error
 	if p.op.Out, err = b.output(e, p, outcome); err != nil {
@@ -467,7 +471,7 @@ func (b *builder) output(e foreign.Event, p pending, outcome history.Outcome) (h
 	case history.Generate:
 		return b.identifier(e.Value)
 	case history.Send:
-		return offsetOf(e.Value, p.op.Arg)
+		return acknowledgedAt(e.Value, p.asked)
 	case history.Poll:
 		return b.records(e.Value)
 	case history.Write, history.CAS, history.Append, history.Add, history.Transfer, history.Enqueue, history.Push, history.Raise:

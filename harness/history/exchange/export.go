@@ -79,7 +79,7 @@ func (x *exporter) of(o *history.Op, returned bool) foreign.Datum {
 	switch {
 	case o.F.Open():
 		return x.openValue(o, returned)
-	case (o.F == history.Read || o.F.Removes() || o.F == history.Generate) && returned:
+	case (o.F == history.Read || o.F.Removes() || o.F == history.Generate) && returned && o.Outcome == history.OK:
 		return x.value(o.Out)
 	case o.F == history.ReadAll && returned && o.Out != history.Nil:
 		return x.list(x.h.Lists[o.Out])
@@ -190,6 +190,9 @@ func (x *exporter) ednFault(m moment) {
 }
 
 func (x *exporter) ednOp(m moment, lists map[int32]bool) {
+	if x.batchEvent(m) {
+		return
+	}
 	o := &x.h.Ops[m.index]
 	returned := m.kind == returns
 	f := o.F
@@ -199,6 +202,7 @@ func (x *exporter) ednOp(m moment, lists map[int32]bool) {
 	x.field("process", number(int64(m.process)))
 	x.field("type", keyword(m.typ(o)))
 	x.function(o, f)
+	x.final(o)
 	if o.F.Open() && !returned {
 		x.field(ednModel, text(x.h.Model))
 	}
@@ -299,11 +303,15 @@ func writeJSONL(b *bufio.Writer, h *history.History) error {
 
 // jsonOp makes the line of an event. A completion has only what is new in it.
 func (x *exporter) jsonOp(m moment) {
+	if x.batchEvent(m) {
+		return
+	}
 	o := &x.h.Ops[m.index]
 	x.field("type", keyword(m.typ(o)))
 	x.field("time", number(m.time))
 	x.field("process", number(int64(m.process)))
 	x.function(o, o.F)
+	x.final(o)
 	if m.kind == invokes {
 		// Without a key an event has the key "".
 		if name := x.h.KeyName(o.Key); name != "" {

@@ -13,10 +13,8 @@ import (
 //	[[:send key value] …]  completes as  [[:send key [offset value]] …]
 //	[[:poll] …]            completes as  [[:poll {key [[offset value] …] …}] …]
 //
-// Each becomes a send or a poll for each key. That those of one operation are atomic is lost.
-
-// steering are the operations that only say from where a consumer polls.
-var steering = []string{"assign", "subscribe", "crash", "debug-topic-partitions"}
+// Each becomes a batch with a send or a poll for each key. A poll does not say from which offset
+// it reads, so consumer.go works that out. Export writes it down: [:poll {key records} offset].
 
 func ofKafka(e *foreign.Event) bool {
 	if v := e.Value; v.Kind == foreign.KindList && len(v.Items) > 0 && kafkaFunction(v.Items[0]) != 0 {
@@ -33,66 +31,57 @@ func kafkaFunction(m foreign.Datum) history.F {
 	switch word, _ := m.Items[0].Word(); {
 	case word == "send" && len(m.Items) == 3:
 		return history.Send
-	case word == "poll" && len(m.Items) <= 2:
+	case word == "poll" && (len(m.Items) <= 2 || len(m.Items) == 3 && m.Items[2].Kind == foreign.KindInt):
 		return history.Poll
 	}
 	return 0
 }
 
-// consumer is where the polls of a process go on, by the names of keys, as far as that is
-// certain: a poll does not say from which offset it reads.
-type consumer struct {
-	next       map[string]history.Value
-	subscribed bool // then a rebalance may move it at any time
-}
-
-func (b *builder) consumer(process int32) *consumer {
-	if b.batches.consumers[process] == nil {
-		b.batches.consumers[process] = &consumer{next: make(map[string]history.Value)}
-	}
-	return b.batches.consumers[process]
-}
-
-func (c *consumer) steer(e foreign.Event, p pending) {
-	clear(c.next)
-	c.subscribed = p.f == "subscribe" || c.subscribed && (p.f != "assign" || p.op.Outcome != history.OK)
-	if p.op.Outcome == history.OK && e.Whole.Get("seek-to-beginning?").Text == "true" {
-		for _, key := range p.asked.Items {
-			name, _ := key.Scalar()
-			c.next[name] = 0
-		}
-	}
-}
-
 // kafka adds the sends and polls of a batch.
 func (b *builder) kafka(e foreign.Event, p pending) error {
-	c, done := b.consumer(p.op.Process), e.Value.Items
+	c, asked, done := b.consumer(p.op.Process), p.asked.Items, e.Value.Items
 	if slices.Contains(steering, p.f) {
-		c.steer(e, p)
 		b.batches.steered = p
+		c.steer(&e, p)
 		return nil
 	}
 	if p.op.Outcome != history.OK {
-		done = p.asked.Items
-		clear(c.next)
+		done = asFarAsDone(asked, done)
 	}
-	if !slices.EqualFunc(p.asked.Items, done, sameKafka) {
+	if !slices.EqualFunc(asked, done, sameKafka) {
 		return fmt.Errorf("%v are not the sends and polls that line %d invoked, like [[:send key value] [:poll]]", list(done...), p.line)
 	}
+	c.begin(&e)
 	var ops []history.Op
 	for i, m := range done {
 		var err error
-		if kafkaFunction(m) == history.Send {
-			ops, err = b.kafkaSend(ops, p.op, p.asked.Items[i], m.Items[2])
-		} else if p.op.Outcome == history.OK && len(m.Items) == 2 { // a bare [:poll] saw nothing
-			ops, err = b.kafkaPoll(ops, p.op, c, m.Items[1])
+		switch {
+		case kafkaFunction(m) == history.Send:
+			ops, err = b.kafkaSend(ops, p.op, asked[i], m.Items[2])
+		case len(m.Items) > 1 && !m.Items[1].IsNil():
+			ops, err = b.kafkaPoll(ops, p.op, c, m)
+		case p.op.Outcome != history.OK: // a bare [:poll] that is ok saw nothing
+			ops = b.unansweredPoll(ops, p.op, c)
 		}
 		if err != nil {
 			return err
 		}
 	}
+	if p.op.Outcome != history.OK {
+		c.mayRewind()
+	}
 	b.together(ops...)
 	return nil
+}
+
+// asFarAsDone returns the micro-operations of a transaction that did not end well: those of its
+// completion as far as it has them, and then those that were invoked.
+func asFarAsDone(asked, done []foreign.Datum) []foreign.Datum {
+	n := 0
+	for n < min(len(asked), len(done)) && sameKafka(asked[n], done[n]) {
+		n++
+	}
+	return slices.Concat(done[:n], asked[n:])
 }
 
 func sameKafka(asked, done foreign.Datum) bool {
@@ -101,55 +90,108 @@ func sameKafka(asked, done foreign.Datum) bool {
 }
 
 func (b *builder) kafkaSend(ops []history.Op, o history.Op, asked, answer foreign.Datum) (_ []history.Op, err error) {
-	o.F = history.Send
-	if o.Key, err = b.logKey(asked.Items[1]); err != nil {
+	o.F, o.Key = history.Send, b.logKey(asked.Items[1])
+	sent := asked.Items[2]
+	if o.Arg, err = b.value(sent); err != nil {
 		return nil, err
 	}
-	o.Arg, err = numberOf(o.F, asked.Items[2])
-	switch {
-	case err != nil || o.Outcome != history.OK:
-	case len(answer.Items) == 2 && answer.Items[0].IsNil():
-		o.Outcome = history.Info // without acknowledgements a producer hears no offset
-	default:
-		o.Out, err = offsetOf(answer, o.Arg)
+	if o.Outcome == history.Fail {
+		return append(ops, o), nil
 	}
-	return append(ops, o), err
+	// A producer that waits for no acknowledgement reports no offset, nil or -1.
+	if !answer.Equal(sent) {
+		offset, err := offsetOf(answer, sent)
+		if err != nil && o.Outcome == history.OK {
+			return nil, err
+		}
+		if err == nil && offset != -1 && !answer.Items[0].IsNil() {
+			o.Out = offset
+		}
+	}
+	if o.Outcome == history.OK && o.Out == history.Nil {
+		o.Outcome, o.Out = history.Info, history.Absent
+	}
+	return append(ops, o), nil
 }
 
-// kafkaPoll adds a poll for each key of which records were seen: from the consumer's position
-// or, where that is not known, from the first of them.
-func (b *builder) kafkaPoll(ops []history.Op, o history.Op, c *consumer, seen foreign.Datum) (_ []history.Op, err error) {
-	if seen.Kind != foreign.KindMap && !seen.IsNil() {
-		return nil, fmt.Errorf("a poll that is ok is [:poll {key [[offset value] …]}], and does not end in %v", seen)
+// kafkaPoll adds a poll for each key of which records were seen.
+func (b *builder) kafkaPoll(ops []history.Op, o history.Op, c *consumer, m foreign.Datum) (_ []history.Op, err error) {
+	seen, stated := m.Items[1], len(m.Items) == 3
+	if seen.Kind != foreign.KindMap {
+		return nil, fmt.Errorf("a poll that returned is [:poll {key [[offset value] …]}], and does not end in %v", seen)
 	}
 	o.F = history.Poll
 	for entry := range slices.Chunk(seen.Items, 2) {
-		if o.Out, err = b.records(entry[len(entry)-1]); err != nil {
+		records, err := b.recordsOf(entry[len(entry)-1])
+		if err != nil {
 			return nil, err
 		}
-		records, _ := b.h.Polled(&o)
-		if len(records) == 0 {
+		if len(records) == 0 && !stated {
 			continue
 		}
-		if o.Key, err = b.logKey(entry[0]); err != nil {
-			return nil, err
+		o.Key = b.logKey(entry[0])
+		if stated {
+			if o.Arg, o.Out = max(0, history.Value(m.Items[2].Num)), history.Nil; len(records) > 0 {
+				o.Out = b.keepRecords(records)
+			}
+			ops = append(ops, o)
+			continue
 		}
-		name := b.keys.List[o.Key]
-		from, known := c.next[name]
-		if !known || c.subscribed {
-			from = records[0]
+		name := logName(entry[0])
+		for _, run := range c.runs(name, records) {
+			o.Arg, o.Out = c.advance(name, run), b.keepRecords(run)
+			ops = append(ops, o)
 		}
-		o.Arg, c.next[name] = max(0, from), records[len(records)-2]+1
-		ops = append(ops, o)
 	}
 	return ops, nil
 }
 
-// logKey numbers the key of a log by its name alone: in JSON, the number that a send has is a
-// text in a poll.
-func (b *builder) logKey(d foreign.Datum) (int32, error) {
-	if name, ok := d.Scalar(); ok {
-		d = text(name)
+// unansweredPoll accounts for a poll whose result was not recorded. One of unknown outcome may
+// have consumed records, so it is added for each assigned key. Where the keys are not known it
+// gets the key "", which stands for all.
+func (b *builder) unansweredPoll(ops []history.Op, o history.Op, c *consumer) []history.Op {
+	clear(c.positions)
+	if o.Outcome != history.Info {
+		return ops
 	}
-	return b.key(d)
+	o.F = history.Poll
+	names := c.assigned
+	if names == nil {
+		names = []string{""}
+	}
+	for _, name := range names {
+		o.Key = b.keyNamed(foreign.KindText, name)
+		ops = append(ops, o)
+	}
+	return ops
+}
+
+// logName returns the name that identifies the key of a log. Its kind does not count: in JSON,
+// the number that a send has is a text in a poll.
+func logName(d foreign.Datum) string {
+	if name, ok := d.Identity(); ok || d.IsNil() {
+		return name
+	}
+	return d.Canonical()
+}
+
+func (b *builder) logKey(d foreign.Datum) int32 { return b.keyNamed(foreign.KindText, logName(d)) }
+
+// kafkaValue returns the micro-operations of a batch as they were invoked, or as they completed.
+func (x *exporter) kafkaValue(parts []history.Op, returned bool) foreign.Datum {
+	all := list()
+	for i := range parts {
+		o := &parts[i]
+		key := text(x.h.KeyName(o.Key))
+		m := list(keyword(o.F.String()))
+		switch {
+		case o.F == history.Send:
+			m.Items = append(m.Items, key, x.ofLog(o, returned && o.Out != history.Nil && o.Out != history.Absent))
+		case returned || o.Return == history.Never:
+			seen := foreign.Datum{Kind: foreign.KindMap, Items: []foreign.Datum{key, x.ofLog(o, true)}}
+			m.Items = append(m.Items, seen, number(int64(o.Arg)))
+		}
+		all.Items = append(all.Items, m)
+	}
+	return all
 }

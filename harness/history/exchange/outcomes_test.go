@@ -30,20 +30,20 @@ func TestWhatMayHaveHappenedIsUnknown(t *testing.T) {
 func TestAnswersFitWhatWasAsked(t *testing.T) {
 	const txn = "0 invoke txn [[:append 1 1] [:r 2 nil]]"
 	for in, says := range map[string]string{
-		events(txn, "0 ok txn [[:append 1 1]]"):                "not the one of line 1",
-		events(txn, "0 ok txn [[:append 1 2] [:r 2 nil]]"):     "not the one of line 1",
-		events(txn, "0 ok txn [[:append 1 1] [:r 3 nil]]"):     "not the one of line 1",
-		events(txn, "0 ok txn nil"):                            "nobody knows what it read",
-		events("0 invoke send 7", "0 ok send [0 8]"):           "[offset 7]",
-		events("0 invoke poll 0", `0 ok poll [[0 "a"] [1 2]]`): "records of whole numbers",
+		events(txn, "0 ok txn [[:append 1 1]]"):            "not the one of line 1",
+		events(txn, "0 ok txn [[:append 1 2] [:r 2 nil]]"): "not the one of line 1",
+		events(txn, "0 ok txn [[:append 1 1] [:r 3 nil]]"): "not the one of line 1",
+		events(txn, "0 ok txn nil"):                        "nobody knows what it read",
+		events("0 invoke send 7", "0 ok send [0 8]"):       "[offset 7]",
+		events("0 invoke poll 0", "0 ok poll [[0 7] 8]"):   "[[offset value] …]",
 	} {
 		_, err := Import(strings.NewReader(in), "h")
 		require.ErrorContains(t, err, says, in)
 	}
 }
 
-func TestAnAssignmentForgetsThePosition(t *testing.T) {
+func TestAnAssignmentKeepsThePosition(t *testing.T) {
 	h := importText(t, events("0 invoke poll [[:poll]]", "0 ok poll [[:poll {1 [[1 8]]}]]",
 		"0 invoke assign [1]", "0 ok assign [1]", "0 invoke poll [[:poll]]", "0 ok poll [[:poll {1 [[5 9]]}]]"))
-	require.Equal(t, history.Value(5), h.Ops[1].Arg)
+	require.Equal(t, history.Value(2), h.Ops[1].Arg)
 }

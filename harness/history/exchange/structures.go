@@ -3,6 +3,10 @@ package exchange
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
@@ -53,42 +57,102 @@ func pollArguments(d foreign.Datum) (from, limit history.Value, err error) {
 	return from, limit, err
 }
 
-// offsetOf reads the [offset value] with which a send of a value completes.
-func offsetOf(d foreign.Datum, sent history.Value) (history.Value, error) {
-	offset, value, ok := twoNumbers(d)
-	if !ok || value != sent {
-		return history.Nil, fmt.Errorf("a send of %v that is ok has the value [offset %[1]v], not %v", sent, d)
+// offsetIn returns the offset that a store reported, or history.Garbage if it is no whole number.
+// JavaScript writes large numbers as texts.
+func offsetIn(d foreign.Datum) history.Value {
+	if d.Kind == foreign.KindInt {
+		return history.Value(d.Num)
 	}
-	return offset, nil
+	if n, err := strconv.ParseUint(d.Text, 10, 63); err == nil && d.Kind == foreign.KindText {
+		return history.Value(n)
+	}
+	return history.Garbage
 }
 
-// records keeps the [[offset value] …] that a poll saw; Nil if there are none.
-func (b *builder) records(d foreign.Datum) (history.Value, error) {
-	var l history.List
-	good := d.Kind == foreign.KindList || d.IsNil()
+func isPair(d foreign.Datum) bool { return d.Kind == foreign.KindList && len(d.Items) == 2 }
+
+// offsetOf reads the [offset value] with which a send of a value completes.
+func offsetOf(d, sent foreign.Datum) (history.Value, error) {
+	if !isPair(d) || !d.Items[1].Equal(sent) && !(sent.IsNil() && d.Items[1].IsNil()) {
+		return history.Nil, fmt.Errorf("a send of %v that is ok has the value [offset %[1]v], not %v", sent, d)
+	}
+	return offsetIn(d.Items[0]), nil
+}
+
+// acknowledgedAt returns the offset of a send that is ok and no part of a batch.
+func acknowledgedAt(d, sent foreign.Datum) (history.Value, error) {
+	if isPair(d) && d.Items[0].IsNil() {
+		return history.Nil, fmt.Errorf("a send of %v is ok and has no offset: write it as an info", sent)
+	}
+	return offsetOf(d, sent)
+}
+
+// recordsOf reads the [[offset value] …] that a poll saw.
+func (b *builder) recordsOf(d foreign.Datum) (history.List, error) {
+	if d.Kind != foreign.KindList && !d.IsNil() || slices.ContainsFunc(d.Items, func(r foreign.Datum) bool { return !isPair(r) }) {
+		return nil, fmt.Errorf("a poll sees records, [[offset value] …], not %v", d)
+	}
+	l := make(history.List, 0, 2*len(d.Items))
 	for _, record := range d.Items {
-		offset, value, ok := twoNumbers(record)
-		l, good = append(l, offset, value), good && ok
+		value, err := b.value(record.Items[1])
+		if err != nil {
+			return nil, err
+		}
+		l = append(l, offsetIn(record.Items[0]), value)
 	}
-	switch {
-	case !good:
-		return history.Nil, fmt.Errorf("a poll sees records of whole numbers, [[offset value] …], not %v", d)
-	case d.IsNil():
-		return history.Nil, nil
-	}
+	return l, nil
+}
+
+func (b *builder) keepRecords(l history.List) history.Value {
 	b.h.Lists = append(b.h.Lists, l)
-	return history.Value(len(b.h.Lists) - 1), nil
+	return history.Value(len(b.h.Lists) - 1)
+}
+
+// records keeps the records that a poll saw; Nil if it has no value.
+func (b *builder) records(d foreign.Datum) (history.Value, error) {
+	l, err := b.recordsOf(d)
+	if err != nil || d.IsNil() {
+		return history.Nil, err
+	}
+	return b.keepRecords(l), nil
+}
+
+// emptyErrors are the errors by which clients say that a removal found nothing, in lower case.
+var emptyErrors = []string{"empty", "exhausted", "queue empty", "empty queue", "queue is empty", "stack empty", "empty stack", "stack is empty", "no message", "no messages"}
+
+// markEmptyRemovals marks the removals that failed because the container was empty.
+func markEmptyRemovals(h *history.History) {
+	empty := make([]bool, len(h.Errors))
+	for i, e := range h.Errors {
+		words := strings.FieldsFunc(strings.ToLower(e), func(r rune) bool { return !unicode.IsLetter(r) })
+		empty[i] = slices.Contains(emptyErrors, strings.Join(words, " "))
+	}
+	if !slices.Contains(empty, true) {
+		return
+	}
+	for i := range h.Ops {
+		if o := &h.Ops[i]; o.F.Removes() && o.Outcome == history.Fail && empty[o.Err] {
+			o.Out = history.Absent
+		}
+	}
+}
+
+func offsetDatum(offset history.Value) foreign.Datum {
+	if offset == history.Garbage {
+		return keyword(offset.String())
+	}
+	return number(int64(offset))
 }
 
 // ofLog returns the value of a send or a poll.
 func (x *exporter) ofLog(o *history.Op, answered bool) foreign.Datum {
 	switch {
 	case o.F == history.Send && answered:
-		return list(x.value(o.Out), x.value(o.Arg))
+		return list(offsetDatum(o.Out), x.value(o.Arg))
 	case o.F == history.Send:
 		return x.value(o.Arg)
 	case !answered:
-		return list(x.value(o.Arg), x.value(o.Arg2))
+		return list(number(int64(o.Arg)), number(int64(o.Arg2)))
 	case o.Out == history.Nil:
 		return x.value(o.Out)
 	}
@@ -96,7 +160,7 @@ func (x *exporter) ofLog(o *history.Op, answered bool) foreign.Datum {
 	records, _ := x.h.Polled(o)
 	for i := range records.Len() {
 		offset, value := records.At(i)
-		all.Items = append(all.Items, list(x.value(offset), x.value(value)))
+		all.Items = append(all.Items, list(offsetDatum(offset), x.value(value)))
 	}
 	return all
 }

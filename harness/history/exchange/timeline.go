@@ -39,6 +39,9 @@ func timeline(h *history.History) ([]moment, error) {
 	ms := make([]moment, 0, 2*len(h.Ops))
 	busy := make(map[int32]int)
 	for i := range h.Ops {
+		if h.ContinuesBatch(i) {
+			continue // written with the first part
+		}
 		o := &h.Ops[i]
 		if j, ok := busy[o.Process]; ok && h.Ops[j].Return > o.Call {
 			return nil, fmt.Errorf("process %d invokes operation %d while its operation %d is in flight", o.Process, i, j)

@@ -26,6 +26,7 @@ func TestWorkloadsComeBack(t *testing.T) {
 	inputs := []string{
 		events("0 invoke push 1", "0 ok push 1", "0 invoke pop nil", "0 ok pop 1", "0 invoke pop nil", "0 ok pop nil", "0 invoke pop nil", "0 info pop nil"),
 		events(`0 invoke enqueue "a"`, `0 ok enqueue "a"`, "0 invoke dequeue nil", "0 fail dequeue :empty"),
+		events(`0 invoke send "a"`, `0 ok send [70 "a"]`, "0 invoke poll [60 5]", `0 ok poll [[70 "a"]]`),
 		events("0 invoke raise 4", "0 ok raise 4", "0 invoke read nil", "0 ok read 4"),
 		events("0 invoke send 7", "0 ok send [0 7]", "0 invoke poll [0 5]", "0 ok poll [[0 7]]", "0 invoke poll 1", "0 ok poll []", "0 invoke poll 1", "0 fail poll 1"),
 		events("0 invoke txn [[:w 1 1] [:r 2 nil] [:r 3 nil]]", "0 ok txn [[:w 1 1] [:r 2 nil] [:r 3 nil]]", "0 invoke txn [[:append 2 1] [:read-all 4 nil]]"),
@@ -58,7 +59,7 @@ func TestConcurrentDrain(t *testing.T) {
 	for _, o := range h.Ops {
 		got = append(got, fmt.Sprint(o.Process, o.Call, o.Return, o.Out))
 	}
-	require.Equal(t, []string{"0 0 3 1", "2 0 3 3", "3 0 3 nil", "1 1 2 2"}, got)
+	require.Equal(t, []string{"0 0 3 1", "0 0 3 3", "0 0 3 nil", "1 1 2 2"}, got)
 }
 
 func TestPositionOfAConsumer(t *testing.T) {
@@ -147,4 +148,14 @@ func TestDrainOfUnknownOutcome(t *testing.T) {
 		got = append(got, fmt.Sprint(o.Outcome, o.Out))
 	}
 	require.Equal(t, []string{"info nil", "info nil"}, got)
+}
+
+func TestFinalReadsComeBack(t *testing.T) {
+	h := importText(t, events("0 invoke read nil", "0 ok read 1", "0 invoke read nil", "0 ok read 1 :final? true", "0 invoke final-read nil", "0 ok final-read 1"))
+	for _, f := range []Format{Assay, JSONL, EDN} {
+		var b bytes.Buffer
+		require.NoError(t, Export(&b, h, f))
+		ops := importText(t, b.String()).Ops
+		require.Equal(t, []bool{false, true, true}, []bool{ops[0].Final(), ops[1].Final(), ops[2].Final()}, f)
+	}
 }

@@ -11,11 +11,11 @@ import (
 // structure is clause for the operations of queues, logs and the other structures.
 func (c *clauses) structure(o *history.Op) string {
 	switch {
-	case o.Outcome != history.OK:
-	case o.F.Removes() && o.Out == history.Nil:
+	case o.FoundEmpty():
 		return c.although(o, func(p *history.Op) bool { return p.F.Inserts() && !c.removed(p, o.Return) })
+	case o.Outcome != history.OK:
 	case o.F == history.Poll:
-		return c.although(o, func(p *history.Op) bool { return p.F == history.Send && c.lacks(o, p) })
+		return c.although(o, func(p *history.Op) bool { return p.F == history.Send && p.Key == o.Key && c.lacks(o, p) })
 	case o.F == history.Read:
 		return c.although(o, func(p *history.Op) bool {
 			return p.F == history.Raise && p.Arg > o.Out || p.F == history.Read && p.Out > o.Out
@@ -66,7 +66,7 @@ func (c *clauses) twin(o *history.Op, format string) string {
 		if p == o {
 			break
 		}
-		if p.F == o.F && p.Out == o.Out {
+		if p.F == o.F && p.Key == o.Key && p.Out == o.Out {
 			return fmt.Sprintf(format, p.Process)
 		}
 	}
