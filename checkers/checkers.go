@@ -20,6 +20,8 @@
 //	internal/monitor   the same of queues, stacks and other structures
 //	internal/serial    a serial order of transactions, as a witness
 //	internal/online    the same while the run goes on, and of files longer than memory
+//	internal/kafka     logs with transactions and consumers
+//	internal/eventual  eventually consistent counters
 //	internal/weak      weaker promises about values: sessions, staleness, durability
 //	internal/txn       isolation levels of transactions
 //	internal/system    promises about the system: convergence, availability, crashes
@@ -89,6 +91,8 @@ const (
 	NoLostElements    = verdict.NoLostElements
 	Counted           = verdict.Counted
 	Conserved         = verdict.Conserved
+	ConsistentLog     = verdict.ConsistentLog
+	EventuallyCounted = verdict.EventuallyCounted
 )
 
 // The models; see [Options].
@@ -111,6 +115,9 @@ const (
 	ModelUniqueIDs     = verdict.ModelUniqueIDs
 	ModelSemaphore     = verdict.ModelSemaphore
 	ModelMaxRegister   = verdict.ModelMaxRegister
+
+	ModelGCounter  = verdict.ModelGCounter
+	ModelPNCounter = verdict.ModelPNCounter
 )
 
 // What a failed compare-and-set tells, and a read of nil; see [Options].

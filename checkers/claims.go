@@ -4,8 +4,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/eventual"
+	"github.com/assay-chaos/assay/checkers/internal/kafka"
 	"github.com/assay-chaos/assay/checkers/internal/system"
 	"github.com/assay-chaos/assay/checkers/internal/weak"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -60,6 +63,12 @@ type Definition struct {
 	Stillness func(opTimeout time.Duration) time.Duration
 	// Told: the reason of a violation is the whole story, and operations add nothing.
 	Told bool
+
+	// evidence is set where the checker names the few operations of a violation itself, so that
+	// there is nothing to minimize. It adds what it takes to judge them by themselves.
+	evidence func(h *history.History, ops []int) []int
+	// suits reports whether the claim is among all that can be judged of a history; nil: it is.
+	suits func(*history.History) bool
 }
 
 // Of what a claim about values can be judged: of whole values, and of elements too.
@@ -71,7 +80,9 @@ var (
 )
 
 // sequentialModels are those that have a sequential specification.
-var sequentialModels = slices.DeleteFunc(Models(), func(m string) bool { return m == ModelTxn })
+var sequentialModels = slices.DeleteFunc(Models(), func(m string) bool {
+	return m == ModelTxn || slices.Contains(verdict.EventualCounters(), m)
+})
 
 func anything(*history.Op) bool { return true }
 func reads(o *history.Op) bool  { return o.F.ReadOnly() }
@@ -214,6 +225,18 @@ var registry = append([]Definition{
 		Claim: Conserved, Meaning: "every read of a bank sees the same total",
 		Source: "Jepsen's bank", Models: []string{ModelBank}, Concurrent: true,
 		Checker: func(o JudgeOptions) Checker { return weak.BankWith(o.Bank) },
+	},
+	{
+		Claim: ConsistentLog, Meaning: "every committed record has one offset, and consumers receive all records in the order of their offsets",
+		Source: "Jepsen's kafka", Models: []string{ModelLog}, Ending: true,
+		Checker:  func(JudgeOptions) Checker { return kafka.Check },
+		evidence: kafka.Evidence, suits: kafka.Recorded,
+	},
+	{
+		Claim: EventuallyCounted, Meaning: "a counter shows a sum of additions, and in the end every acknowledged one",
+		Source: "Shapiro et al. 2011", Models: verdict.EventualCounters(), Ending: true,
+		Checker:  func(o JudgeOptions) Checker { return eventual.CheckCounters(o.Values) },
+		evidence: eventual.Evidence,
 	},
 }, isolationLevels()...)
 

@@ -154,6 +154,10 @@ func (o JudgeOptions) Minimize(in Input, results []Result, opts MinimizeOptions)
 		if r.Verdict != Broken || check == nil {
 			continue
 		}
+		if d, _ := Define(shown.Claim); d.evidence != nil {
+			r.Minimal = d.evidence(in.History, r.Ops)
+			continue
+		}
 		opts.Options = o.understanding(shown.Claim)
 		if r.Isolation != nil {
 			txn.Minimize(in.History, r, opts.Options, Budget{Time: cmp.Or(opts.Time, minimal.DefaultTime)})

@@ -137,7 +137,10 @@ func (o JudgeOptions) Judgeable(in Input) []Claim {
 	if o.Linearizable.Model == "" && in.History != nil {
 		o.Linearizable.Model = ModelOf(in.History)
 	}
-	return ClaimsWhere(func(d Definition) bool { return o.beside(d.Claim) == "" && (d.Models != nil || in.Account != nil) })
+	return ClaimsWhere(func(d Definition) bool {
+		suits := d.suits == nil || in.History != nil && d.suits(in.History)
+		return suits && o.beside(d.Claim) == "" && (d.Models != nil || in.Account != nil)
+	})
 }
 
 // beside returns why a claim is not about the model that a history is of; empty if it is,

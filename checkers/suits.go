@@ -3,9 +3,12 @@ package checkers
 import (
 	"errors"
 	"fmt"
+	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/eventual"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/openmodel"
 )
@@ -17,6 +20,9 @@ func ModelOf(h *history.History) string { return models.GuessModel(h) }
 // operation that the model does not know, and which model does. To judge it all the
 // same would say nothing of the history.
 func Suits(h *history.History, opts Options) error {
+	if slices.Contains(verdict.EventualCounters(), opts.Model) {
+		return eventual.Suits(h, opts)
+	}
 	m, err := models.ModelFor(h, opts)
 	if err != nil {
 		return err

@@ -31,4 +31,7 @@ const (
 	NoLostElements Claim = "no-lost-element"
 	Counted        Claim = "counted"
 	Conserved      Claim = "conserved"
+
+	ConsistentLog     Claim = "consistent-log"
+	EventuallyCounted Claim = "eventually-counted"
 )

@@ -145,5 +145,6 @@ func Models() []string { return append(builtinModels(), openmodel.Names()...) }
 func builtinModels() []string {
 	return []string{ModelRegister, ModelCASRegister, ModelKV, ModelMultiRegister, ModelMutex,
 		ModelSet, ModelList, ModelCounter, ModelBank,
-		ModelQueue, ModelStack, ModelPriorityQueue, ModelMultiset, ModelLog, ModelUniqueIDs, ModelSemaphore, ModelMaxRegister, ModelTxn}
+		ModelQueue, ModelStack, ModelPriorityQueue, ModelMultiset, ModelLog, ModelUniqueIDs, ModelSemaphore, ModelMaxRegister, ModelTxn,
+		ModelGCounter, ModelPNCounter}
 }

@@ -15,6 +15,16 @@ const (
 	ModelMaxRegister   = "max-register"   // raise, and read, which sees the greatest value so far
 )
 
+// The models of eventually consistent counters: add, and read, which may lag. They have no
+// sequential specification, and are judged by [EventuallyCounted].
+const (
+	ModelGCounter  = "g-counter"  // it only grows
+	ModelPNCounter = "pn-counter" // additions may be negative
+)
+
+// EventualCounters lists the models of eventually consistent counters.
+func EventualCounters() []string { return []string{ModelGCounter, ModelPNCounter} }
+
 // Containers lists the models whose elements are inserted and removed.
 func Containers() []string {
 	return []string{ModelQueue, ModelStack, ModelPriorityQueue, ModelMultiset}

@@ -48,7 +48,8 @@ history is of, any history is judged by whether it is linearizable.
 Transactions (--model txn) are judged by strict-serializable, and the strongest
 level that they do not refute is named. They need no --model, nor do logs, unique
 identifiers and reports of etcd. It also takes the names list-append, rw-register,
-kafka, broadcast and total-queue.
+kafka, broadcast and total-queue. The operations of Kafka clients are judged by
+consistent-log, and the models g-counter and pn-counter by eventually-counted.
 
 Of a history that is broken, -v tells the smallest violation: operations none of
 which can be left out. --json has them too, and --out keeps them as a history of
@@ -259,6 +260,9 @@ func (all *check) file(name string) (*results.Run, error) {
 		}
 	}
 	if err := k.begin(run.History); err != nil {
+		return nil, err
+	}
+	if err := k.fitClaims(name, run.History); err != nil {
 		return nil, err
 	}
 	if slices.Contains(k.claims, checkers.Linearizable) && !checkers.SeveralValues(run.History) {

@@ -146,7 +146,8 @@ func (k *check) understand(name string) (check, error) {
 	if openmodel.Named(one.opts.Model) != nil {
 		one.how.Model = one.opts.Model
 	}
-	counts := one.opts.Model == checkers.ModelCounter || !one.every && slices.Contains(one.claims, checkers.Counted)
+	eventual := slices.Contains(verdict.EventualCounters(), one.opts.Model) || !one.every && slices.Contains(one.claims, checkers.EventuallyCounted)
+	counts := eventual || one.opts.Model == checkers.ModelCounter || !one.every && slices.Contains(one.claims, checkers.Counted)
 	one.how.Collections = !counts
 	return one, nil
 }

@@ -1,6 +1,7 @@
 package linear
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -74,11 +75,15 @@ func TestRegisterModels(t *testing.T) {
 
 func TestModelsAreListed(t *testing.T) {
 	require.Equal(t, []string{"register", "cas-register", "kv", "multi-register", "mutex", "set", "list", "counter", "bank",
-		"queue", "stack", "priority-queue", "multiset", "log", "unique-ids", "semaphore", "max-register", "txn", "etcd"}, verdict.Models())
+		"queue", "stack", "priority-queue", "multiset", "log", "unique-ids", "semaphore", "max-register", "txn", "g-counter", "pn-counter", "etcd"}, verdict.Models())
 	for _, name := range verdict.Models() {
 		m, err := models.ModelFor(&history.History{}, verdict.Options{Model: name})
 		if name == verdict.ModelTxn {
 			require.ErrorContains(t, err, "isolation levels")
+			continue
+		}
+		if slices.Contains(verdict.EventualCounters(), name) {
+			require.ErrorContains(t, err, "eventually-counted")
 			continue
 		}
 		require.NoError(t, err)

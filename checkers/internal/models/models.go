@@ -239,6 +239,8 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 		return multiRegisterModel(), nil
 	case verdict.ModelTxn:
 		return nil, fmt.Errorf("the model %s is judged by isolation levels: ask for %s", name, verdict.StrictSerializable)
+	case verdict.ModelGCounter, verdict.ModelPNCounter:
+		return nil, fmt.Errorf("the model %s is judged by %s; a linearizable one is the model %s", name, verdict.EventuallyCounted, verdict.ModelCounter)
 	case verdict.ModelMutex:
 		return mutexModel(), nil
 	case verdict.ModelSet:

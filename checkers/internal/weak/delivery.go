@@ -48,7 +48,7 @@ func offersOf(k view.KeyView) map[history.Value]offer {
 func eachDelivery(h *history.History, k view.KeyView, f func(op int, offset, value history.Value)) {
 	for i := range k.Len() {
 		switch o := k.At(i); {
-		case o.Outcome != history.OK || o.Out == history.Nil:
+		case o.Out == history.Nil || o.Outcome != history.OK && o.F != history.Poll: // an aborted poll may have records
 		case o.F.Removes() || o.F == history.Generate:
 			f(k.Index(i), history.Nil, o.Out)
 		case o.F == history.Poll:

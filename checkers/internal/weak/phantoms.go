@@ -173,12 +173,12 @@ func phantomElements(h *history.History, k view.KeyView) tally {
 			t.add(k.Key, func() ([]int, string) {
 				at := k.Index(i)
 				if _, known := called[e]; known {
-					return []int{at}, fmt.Sprintf("%s saw %s before it was added", view.Describe(h, at), e)
+					return []int{at}, fmt.Sprintf("%s saw %s before it was added", view.Describe(h, at), h.ValueText(e))
 				}
 				if f, known := failed[e]; known {
 					return view.Sorted(at, k.Index(int(f))), fmt.Sprintf("%s saw %s: %s was reported as not done", view.Describe(h, at), h.ValueText(e), view.Describe(h, k.Index(int(f))))
 				}
-				return []int{at}, fmt.Sprintf("%s saw %s, which nobody added", view.Describe(h, at), e)
+				return []int{at}, fmt.Sprintf("%s saw %s, which nobody added", view.Describe(h, at), h.ValueText(e))
 			})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/assay-chaos/assay/checkers/internal/kafka"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -32,6 +33,9 @@ func checkUndelivered(h *history.History) verdict.Result {
 		return lostInserts(h, k, healed)
 	})
 	res := together(h, verdict.NoLostElements, found, "element", "none lost", "nothing was drained at the end, so nobody knows what is lost")
+	if res.Verdict != verdict.Broken && kafka.Recorded(h) {
+		return kafka.CheckLost(h)
+	}
 	acknowledged := 0
 	for i := range h.Ops {
 		if o := &h.Ops[i]; (o.F.Inserts() || o.F == history.Send) && o.Outcome == history.OK && o.Return < due {
@@ -47,29 +51,65 @@ func checkUndelivered(h *history.History) verdict.Result {
 	return res
 }
 
-// lostInserts judges a container whose last answered removal found it empty: what was
-// acknowledged before must have been removed. Each removal of unknown outcome may have
-// taken one element. O(n).
+// drainOf returns the last removal that found a container empty, or -1. A removal does not count
+// if an element that was acknowledged before it came out afterwards: the container was hiding
+// elements then, and may hide more.
+func drainOf(k view.KeyView) int {
+	last, inserted := -1, make(map[history.Value]int64) // when each value was first acknowledged
+	for i := range k.Len() {
+		o := k.At(i)
+		if _, again := inserted[o.Arg]; o.F.Inserts() && o.Outcome == history.OK && !again {
+			inserted[o.Arg] = o.Return
+		}
+		switch at, known := inserted[o.Out]; {
+		case o.FoundEmpty():
+			last = i
+		case last < 0 || !o.F.Removes() || o.Outcome != history.OK:
+		case known && at < k.At(last).Call && o.Call > k.At(last).Return:
+			last = -1
+		}
+	}
+	if last < 0 {
+		return -1
+	}
+	return k.Index(last)
+}
+
+// lostInserts judges a container that was drained: what was acknowledged before must have been
+// removed. Each removal of unknown outcome may have taken one element. A history without a
+// recovery phase needs no drain if every element came out. O(n).
 func lostInserts(h *history.History, k view.KeyView, healed int64) (t tally) {
-	last, removed := -1, make(map[history.Value]int)
+	last, due := drainOf(k), history.Never
+	if last >= 0 {
+		due = h.Ops[last].Call
+	}
+	if due < healed || last < 0 && healed != view.Beginning {
+		return t
+	}
+	removed := make(map[history.Value]int)
 	var unknown, missing []int
 	for i := range k.Len() {
 		if o := k.At(i); o.F.Removes() && o.Outcome == history.OK {
-			last = k.Index(i)
 			removed[o.Out]++
 		} else if o.F.Removes() && o.Outcome == history.Info {
 			unknown = append(unknown, k.Index(i))
 		}
 	}
-	if last < 0 || h.Ops[last].Out != history.Nil || h.Ops[last].Call < healed {
-		return t
-	}
 	for i := range k.Len() {
-		if o := k.At(i); o.F.Inserts() && o.Outcome == history.OK && o.Return < h.Ops[last].Call {
+		if o := k.At(i); o.F.Inserts() && o.Outcome == history.OK && o.Return < due {
 			t.checked++
 			if removed[o.Arg]--; removed[o.Arg] < 0 {
 				missing = append(missing, k.Index(i))
 			}
+		}
+	}
+	if last < 0 && missing != nil {
+		return tally{}
+	}
+	for i := 0; i < k.Len() && healed == view.Beginning; i++ {
+		if o := k.At(i); o.F.Inserts() && o.Outcome == history.OK && o.Return >= due && removed[o.Arg] > 0 {
+			removed[o.Arg]--
+			t.checked++
 		}
 	}
 	excused := min(len(missing), len(unknown))

@@ -1,0 +1,104 @@
+package eventual
+
+import (
+	"slices"
+	"sort"
+	"time"
+)
+
+// subsetSums decides whether some of a growing list of additions, of either sign, have a given sum.
+//
+// Every such sum lies between least and most, the sums of the negative and of the positive
+// additions. It is least plus a subset sum of the magnitudes, and equally most minus one, so only
+// the distance to the nearer bound has to be looked up. Subset sums are kept as runs of consecutive
+// multiples of the magnitudes' greatest common divisor. With the small additions of a test they
+// soon merge into a few runs. Additions are merged in only until the sum in question is found.
+type subsetSums struct {
+	least, most int64
+	unit        int64   // divides every addition
+	pending     []int64 // magnitudes, in units, that are not yet merged into runs
+	runs, spare []run
+	exactBelow  int64 // runs has every subset sum below this, in units
+	deadline    time.Time
+}
+
+// run is the numbers from lo to hi.
+type run struct{ lo, hi int64 }
+
+// maxRuns bounds the memory and the work per addition. The highest runs are dropped beyond it.
+const maxRuns = 1 << 16
+
+// maxTotal bounds the sum of all magnitudes, so that nothing overflows.
+const maxTotal = 1 << 61
+
+// answer is what is known of a sum.
+type answer uint8
+
+const (
+	undecided answer = iota
+	possible
+	impossible
+)
+
+func newSubsetSums(unit int64, deadline time.Time) *subsetSums {
+	return &subsetSums{unit: max(1, unit), runs: []run{{}}, exactBelow: maxTotal + 1, deadline: deadline}
+}
+
+func (s *subsetSums) add(delta int64) {
+	s.least, s.most = s.least+min(0, delta), s.most+max(0, delta)
+	s.pending = append(s.pending, max(delta, -delta)/s.unit)
+}
+
+// has answers whether base and some of the additions sum to n.
+func (s *subsetSums) has(base, n int64) answer {
+	if n < base+s.least || n > base+s.most || (n-base)%s.unit != 0 {
+		return impossible
+	}
+	distance := min(n-base-s.least, base+s.most-n) / s.unit
+	for !s.contains(distance) {
+		switch {
+		case len(s.pending) == 0 && distance < s.exactBelow:
+			return impossible
+		case len(s.pending) == 0, !s.deadline.IsZero() && time.Now().After(s.deadline):
+			return undecided
+		}
+		s.merge(s.pending[0])
+		s.pending = s.pending[1:]
+	}
+	return possible
+}
+
+func (s *subsetSums) contains(n int64) bool {
+	at := sort.Search(len(s.runs), func(i int) bool { return s.runs[i].hi >= n })
+	return at < len(s.runs) && s.runs[at].lo <= n
+}
+
+// merge unites the runs with a copy of them that is shifted by a magnitude.
+func (s *subsetSums) merge(by int64) {
+	old, merged := s.runs, slices.Grow(s.spare[:0], len(s.runs))
+	for i, k := 0, 0; k < len(old); {
+		next := run{old[k].lo + by, old[k].hi + by}
+		if i < len(old) && old[i].lo <= next.lo {
+			next = old[i]
+			i++
+		} else {
+			k++
+		}
+		if n := len(merged); n > 0 && next.lo <= merged[n-1].hi+1 {
+			merged[n-1].hi = max(merged[n-1].hi, next.hi)
+		} else if n < maxRuns {
+			merged = append(merged, next)
+		} else {
+			s.exactBelow = min(s.exactBelow, next.lo)
+			break
+		}
+	}
+	s.runs, s.spare = merged, old
+}
+
+func gcd(a, b int64) int64 {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return max(a, -a)
+}

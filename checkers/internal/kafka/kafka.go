@@ -1,0 +1,233 @@
+// Package kafka judges logs that are used like Kafka's partitions: producers send records, alone
+// or in transactions, and consumers poll from a position that they do not choose.
+//
+// The checker first rebuilds each log from every offset that a client reported (records.go), and
+// then compares polls (polls.go) and the order of sends and commits (order.go) with it. An offset
+// that nobody reported is a gap, as transaction markers and aborted records leave them. Time is
+// O((n + m) log n) for n operations and m polled records.
+//
+// The anomalies have the names that Jepsen's workload (jepsen.tests.kafka) gives them.
+package kafka
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// anomaly is a kind of violation. The first kind that occurs is reported, since the later ones
+// often follow from it.
+type anomaly int
+
+const (
+	invalidOffset anomaly = iota
+	inconsistentOffsets
+	duplicate
+	abortedRead
+	phantom
+	precommittedRead
+	circularRead
+	nonmonotonicPollInside
+	nonmonotonicPoll
+	skipInside
+	skip
+	lostWrite
+	nonmonotonicSendInside
+	nonmonotonicSend
+	anomalies // their number
+)
+
+var definitions = [anomalies]struct{ name, rule string }{
+	invalidOffset:          {"invalid-offset", "an offset is a whole number from 0 up"},
+	inconsistentOffsets:    {"inconsistent-offsets", "an offset holds one record"},
+	duplicate:              {"duplicate", "a send appends its record once"},
+	abortedRead:            {"G1a", "a record whose send failed is never delivered"},
+	phantom:                {"phantom", "a poll returns only records that were sent"},
+	precommittedRead:       {"precommitted-read", "a record is not delivered before its transaction commits"},
+	circularRead:           {"G1c", "a transaction commits before any other one receives its records"},
+	nonmonotonicPollInside: {"int-nonmonotonic-poll", "the offsets that one transaction polls ascend"},
+	nonmonotonicPoll:       {"nonmonotonic-poll", "a consumer continues where its last poll ended"},
+	skipInside:             {"int-poll-skip", "a poll skips no record"},
+	skip:                   {"poll-skip", "a consumer skips no record between two polls"},
+	lostWrite:              {"lost-write", "consumers do not move past a committed record before one of them has received it"},
+	nonmonotonicSendInside: {"int-nonmonotonic-send", "the sends of one transaction are appended in their order"},
+	nonmonotonicSend:       {"nonmonotonic-send", "a send gets an offset above all that were reported before it began"},
+}
+
+// finding counts the violations of one kind and keeps the first.
+type finding struct {
+	count int
+	key   int32
+	ops   []int
+	why   string
+}
+
+// none stands for no operation, and for no transaction.
+const none = -1
+
+// transaction is a batch, or an operation that belongs to none.
+type transaction struct {
+	first int // operation
+	// A transaction of unknown outcome has committed if one of its records was delivered:
+	// proof is then that send and the poll.
+	committed bool
+	proof     []int
+}
+
+type analysis struct {
+	h     *history.History
+	txns  []transaction
+	txnOf []int // by operation
+	logs  []*partition
+	found [anomalies]finding
+	// unanswered are the polls of unknown outcome and result that may have read any key.
+	unanswered []int
+
+	committed, delivered int // records
+	unseen               finding
+}
+
+// Recorded reports whether a history has operations in the form of a Kafka client's.
+func Recorded(h *history.History) bool {
+	return slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.Part() > 0 && o.F != history.Dequeue })
+}
+
+// Check is the checker of [verdict.ConsistentLog]. A committed record that no consumer has reached
+// makes the verdict unknown: it may be lost, or the consumers may be behind.
+func Check(in verdict.Input, _ verdict.Budget) verdict.Result {
+	res, a := analyze(verdict.ConsistentLog, in.History)
+	if a == nil {
+		return res
+	}
+	return a.result(res)
+}
+
+// CheckLost judges [verdict.NoLostElements]: whether every committed record was delivered.
+func CheckLost(h *history.History) verdict.Result {
+	res, a := analyze(verdict.NoLostElements, h)
+	if a == nil {
+		return res
+	}
+	a.found = [anomalies]finding{lostWrite: a.found[lostWrite]}
+	return a.result(res)
+}
+
+// analyze returns no analysis if the history cannot be judged. The result then says why.
+func analyze(claim verdict.Claim, h *history.History) (verdict.Result, *analysis) {
+	res, fit := view.Answer(claim, h)
+	if !fit {
+		return res, nil
+	}
+	a := &analysis{h: h, txnOf: make([]int, len(h.Ops))}
+	for i := range h.Ops {
+		o := &h.Ops[i]
+		if o.F != history.Send && o.F != history.Poll {
+			res.Reason = fmt.Sprintf("operation %d is a %s: only the sends and polls of logs can be judged", i, o.F)
+			return res, nil
+		}
+		if !h.ContinuesBatch(i) {
+			a.txns = append(a.txns, transaction{first: i})
+		}
+		a.txnOf[i] = len(a.txns) - 1
+		if o.Outcome == history.OK || o.Out == history.Absent {
+			a.txn(i).committed = true
+		}
+		if unanswered(o) && h.KeyName(o.Key) == "" {
+			a.unanswered = append(a.unanswered, i)
+		}
+	}
+	for _, k := range view.ByKey(h.Ops) {
+		a.logs = append(a.logs, a.rebuild(k))
+	}
+	for _, l := range a.logs { // only now is it known which transactions committed
+		l.complete()
+		l.checkPolls()
+		l.checkDelivery()
+		l.checkSendOrder()
+	}
+	a.checkCommitOrder()
+	return res, a
+}
+
+func (a *analysis) txn(op int) *transaction { return &a.txns[a.txnOf[op]] }
+
+// add counts a violation. Only the first one is put into words.
+func (f *finding) add(key int32, report func() (ops []int, why string)) {
+	if f.count++; f.count == 1 {
+		f.key = key
+		f.ops, f.why = report()
+	}
+}
+
+func (a *analysis) result(res verdict.Result) verdict.Result {
+	res.Checked = a.committed
+	var others []string
+	for kind := range anomalies {
+		f, d := &a.found[kind], definitions[kind]
+		switch res.Violations += f.count; {
+		case f.count == 0:
+		case res.Verdict == verdict.Broken:
+			others = append(others, words.Count(f.count)+" "+d.name)
+		default:
+			res.Verdict, res.Key, res.Rule = verdict.Broken, f.key, d.rule+" ("+d.name+")"
+			res.Ops = view.Sorted(slices.DeleteFunc(f.ops, func(op int) bool { return op == none })...)
+			res.Reason = fmt.Sprintf("%s on %s: %s", d.name, view.KeyText(a.h, f.key), f.why)
+			if f.count > 1 {
+				others = append(others, words.Count(f.count-1)+" more "+d.name)
+			}
+		}
+	}
+	switch {
+	case others != nil:
+		res.Reason += "; also " + words.List(others)
+	case res.Verdict == verdict.Broken:
+	case a.unseen.count > 0:
+		res.Reason = fmt.Sprintf("unseen: no committed poll returned %s of %s, first on %s: %s", words.Count(a.unseen.count),
+			words.Plural(a.committed, "committed record"), view.KeyText(a.h, a.unseen.key), a.unseen.why)
+	case a.delivered == 0:
+		res.Reason = "no record was committed and polled"
+	default:
+		res.Verdict, res.Reason = verdict.Held, words.Plural(a.committed, "committed record")+", all delivered"
+		if res.Claim == verdict.ConsistentLog {
+			res.Reason += " in order, each at one offset"
+		}
+	}
+	return res
+}
+
+// did says what an operation did: "process 0 sent 21 to offset 1".
+func (a *analysis) did(op int) string {
+	o := &a.h.Ops[op]
+	return fmt.Sprintf("process %d %s", o.Process, operation.Did(a.h, o))
+}
+
+// Evidence returns the operations of a violation and what it takes to judge them by themselves:
+// the sends of the records that they polled.
+func Evidence(h *history.History, ops []int) []int {
+	type sent struct {
+		key   int32
+		value history.Value
+	}
+	polled := make(map[sent]bool)
+	for _, i := range ops {
+		if o := &h.Ops[i]; o.F == history.Poll {
+			seen, _ := h.Polled(o)
+			for n := range seen.Len() {
+				_, value := seen.At(n)
+				polled[sent{o.Key, value}] = true
+			}
+		}
+	}
+	all := slices.Clone(ops)
+	for i := range h.Ops {
+		if o := &h.Ops[i]; o.F == history.Send && polled[sent{o.Key, o.Arg}] {
+			all = append(all, i)
+		}
+	}
+	return view.Sorted(all...)
+}
