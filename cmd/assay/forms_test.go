@@ -49,7 +49,7 @@ var forms = []form{
 	{"nemesis-no-time.edn", "--model register --order time", broken, []string{"read 2, which"}, ""},
 	{"nemesis-no-index.edn", "--model register", broken, []string{"read 7, which"}, ""},
 	{"index-backwards.edn", "--model register", broken, []string{"read nothing, although 1"}, ""},
-	{"time-in-seconds.jsonl", "--model register", refused, []string{":1: :time is a whole number of nanoseconds, not 1700000000.25", "--order lines"}, ""},
+	{"time-in-seconds.jsonl", "--model register", broken, []string{"read nothing, although 1 had been acknowledged 250 ms earlier"}, ""},
 	{"time-in-seconds.jsonl", "--model register --order lines", broken, []string{"read nothing, although 1"}, ""},
 	{"time-as-text.jsonl", "--model register", refused, []string{":3: time 9007199254740994 is before that of line 2, 9007199254740995"}, ""},
 	{"time-as-text.jsonl", "--model register --order time", held, nil, ""},

@@ -36,6 +36,9 @@ type builder struct {
 	own      ownLines
 	txns     transactions
 	batches  batches
+	pairs    pairs
+	reads    reads
+	event    history.Event            // for the sink
 	texts    map[string]history.Value // of open operations, instead of values
 	// lists are what reads saw that turned out to be reads of all, by operation;
 	// collections are the keys of those, with the first that was seen there.
@@ -46,6 +49,7 @@ type builder struct {
 // origin is where a text came first, and whether it was ever written.
 type origin struct {
 	line    int
+	kind    foreign.Kind
 	written bool
 }
 
@@ -53,7 +57,8 @@ type origin struct {
 type pending struct {
 	id, line int
 	op       history.Op
-	f        string        // as the file calls it
+	f        string // as the file calls it
+	key      foreign.Datum
 	apart    foreign.Datum // see foreign.Event
 	asked    foreign.Datum // its value, without that key
 	txn      history.Txn
@@ -78,55 +83,54 @@ func newBuilder(to *history.Sink, how foreign.Reading, ties bool) *builder {
 
 // build reads a whole source. The line is that of an error.
 func (b *builder) build(from foreign.Source) (h *history.History, line int, err error) {
-	for {
-		d, err := from.Next()
-		if err == io.EOF {
-			if line, err := b.endBatches(); err != nil {
-				return nil, line, err
+	events := foreign.NewEvents(from, &b.how, b.known)
+	for err == nil {
+		var e *foreign.Event
+		switch e, err = events.Next(); {
+		case err != nil:
+		case e.Own:
+			err = b.ownLine(e.Whole)
+		default:
+			if err = b.add(e); err == foreign.ErrEarly {
+				err = b.fromEarliest(events, e)
 			}
-			if line, err := b.oneKind(); err != nil {
-				return nil, line, err
-			}
-			if line, err := b.oneValue(); err != nil {
-				return nil, line, err
-			}
-			h, err := b.history()
-			return h, from.Line(), err
-		}
-		if err != nil {
-			return nil, from.Line(), err
-		}
-		if foreign.OwnLine(d) {
-			err = b.ownLine(d)
-		} else {
-			err = b.add(d)
-		}
-		if err == foreign.ErrEarly {
-			err = b.fromEarliest(from, d)
 		}
 		b.own.any = true
-		if err != nil {
-			return nil, d.Line, err
+	}
+	if p := &b.pairs; p.certain || err == io.EOF && p.doubt != nil && !p.values {
+		return nil, p.line, p.doubt
+	} else if err != io.EOF {
+		return nil, events.Line(), err
+	}
+	for _, end := range []func() (int, error){b.endBatches, b.settleReads, b.oneKind} {
+		if line, err := end(); err != nil {
+			return nil, line, err
 		}
 	}
+	h, err = b.history()
+	return h, from.Line(), err
 }
 
-func (b *builder) add(d foreign.Datum) error {
-	e, err := foreign.EventOf(d, b.how)
-	if err != nil {
-		return err
+// known reports whether an event has the function of an operation.
+func (b *builder) known(e *foreign.Event) bool {
+	if b.h.Model != "" || !e.Whole.Get(ednModel).IsNil() {
+		return e.Type == "invoke" || e.Type == "ok" || e.Type == "fail" || e.Type == "info" && e.Name != ""
 	}
+	return functions[e.F] != 0 || isTxn(e.Value) || isBatch(e) && e.Type != "info"
+}
+
+func (b *builder) add(e *foreign.Event) error {
 	if e.Anonymous && !isTxn(e.Value) {
-		return foreign.NoProcess(d)
+		return foreign.NoProcess(e.Whole)
 	}
 	if b.own.ended {
 		return errors.New("an event after the end")
 	}
 	if b.ops == 0 {
-		b.h.Model = cmp.Or(d.Get(ednModel).Text, b.h.Model)
+		b.h.Model = cmp.Or(e.Whole.Get(ednModel).Text, b.h.Model)
 	}
-	e.Query = b.h.Model != "" && d.Get("query").Text == "true"
-	if err := b.number(&e); err != nil {
+	e.Query = b.h.Model != "" && e.Whole.Get("query").Text == "true"
+	if err := b.number(e); err != nil {
 		return err
 	}
 	at, err := b.clock.At(e.Order, e.Nemesis)
@@ -147,7 +151,7 @@ func (b *builder) add(d foreign.Datum) error {
 		if b.txns.idle != nil {
 			return errors.New("an invocation, but the first transaction has none: give one to all or to none")
 		}
-		return b.invoke(e, at)
+		return b.invoke(*e, at)
 	case "ok":
 		return b.complete(e, history.OK, at)
 	case "fail":
@@ -210,10 +214,11 @@ func (b *builder) history() (*history.History, error) {
 }
 
 // emit takes an operation that was invoked or has completed.
-func (b *builder) emit(p pending, done bool) error {
+func (b *builder) emit(p *pending, done bool) error {
 	switch {
 	case b.to != nil:
-		return b.to.Event(&history.Event{ID: p.id, Done: done, Op: p.op, Txn: b.readsOfLists(p.txn)})
+		b.event = history.Event{ID: p.id, Done: done, Op: p.op, Txn: b.readsOfLists(p.txn)}
+		return b.to.Event(&b.event)
 	case done:
 		b.h.Ops[p.id] = p.op
 	default:
@@ -261,7 +266,7 @@ func function(e *foreign.Event) (history.F, error) {
 		return history.Transact, nil
 	}
 	if e.F == "" {
-		return 0, errors.New("the event has no function; :f is a keyword like :read")
+		return 0, errors.New("the event has no function; :f is a keyword like :read; if another field has it, say --field NAME=f")
 	}
 	if f, ok := functions[e.F]; ok {
 		return f, nil
@@ -271,7 +276,7 @@ func function(e *foreign.Event) (history.F, error) {
 
 func (b *builder) invoke(e foreign.Event, at int64) error {
 	if p, ok := b.open[e.Process]; ok {
-		return b.unpaired(e, fmt.Errorf("process %d invokes %s while its %s of line %d has no completion: write an info where nobody knows how it ended",
+		return b.unpaired(&e, fmt.Errorf("process %d invokes %s while its %s of line %d has no completion: write an info where nobody knows how it ended",
 			e.Process, foreign.Short(e.F), p.f, p.line))
 	}
 	if err := b.split(&e, true); err != nil {
@@ -291,15 +296,15 @@ func (b *builder) invoke(e foreign.Event, at int64) error {
 	if err != nil {
 		return err
 	}
-	p := pending{id: b.ops, line: e.Line, f: e.F, apart: e.Apart, asked: e.Value,
+	p := pending{id: b.ops, line: e.Line, f: e.F, key: e.Key, apart: e.Apart, asked: e.Value,
 		op: history.Op{F: f, Process: e.Process, Key: key, Node: b.node(e.Node), Call: at, Return: history.Never, Out: history.Nil}}
-	if err := b.arguments(&p, e); err != nil {
+	if err := b.arguments(&p, &e); err != nil {
 		return err
 	}
 	markFinal(&p.op, &e)
 	b.ops++
 	b.open[e.Process] = p
-	return b.emit(p, false)
+	return b.emit(&p, false)
 }
 
 // placeOf returns the key on which it matters what came first. Transactions reach the
@@ -313,7 +318,7 @@ func placeOf(f history.F, key int32, apart foreign.Datum) int32 {
 }
 
 // arguments sets what the operation is asked to do.
-func (b *builder) arguments(p *pending, e foreign.Event) (err error) {
+func (b *builder) arguments(p *pending, e *foreign.Event) (err error) {
 	switch p.op.F {
 	case history.Write, history.Add, history.Enqueue, history.Push:
 		p.op.Arg, err = b.written(e.Value)
@@ -327,27 +332,30 @@ func (b *builder) arguments(p *pending, e foreign.Event) (err error) {
 		p.op.Arg, p.op.Arg2, err = b.pair(e.Value)
 	case history.Transfer:
 		p.op.Arg, p.op.Arg2, err = b.transfer(e.Value)
-		if err == nil && (len(b.values.List) > 0 || p.op.Arg2 <= 0) {
+		if err == nil && len(b.values.List) > 0 && !b.reads.spelled && !b.reads.written.other {
+			b.how.Numeric, b.how.Lists = true, true // garbage was read
+			err = foreign.Again{How: b.how}
+		} else if err == nil && (len(b.values.List) > 0 || p.op.Arg2 <= 0) {
 			err = fmt.Errorf("transfers %v; an amount is a number above 0", p.op.Arg2)
 		}
 	case history.Update, history.Query:
-		err = b.openInput(p, e)
+		err = b.openInput(p, *e)
 	case history.Append:
 		if e.Value.Kind != foreign.KindText {
 			return fmt.Errorf("append needs a text, not %v", e.Value)
 		}
 		p.op.Arg, err = b.value(e.Value)
 	case history.Transact:
-		if p.txn, err = b.txn(e); err == nil {
+		if p.txn, err = b.txn(*e); err == nil {
 			p.op.Arg = b.recordTxn(p.txn)
 		}
 	}
 	return err
 }
 
-func (b *builder) complete(e foreign.Event, outcome history.Outcome, at int64) error {
+func (b *builder) complete(e *foreign.Event, outcome history.Outcome, at int64) error {
 	if len(b.open) == 0 {
-		if err := b.uninvoked(&e, at); err != nil {
+		if err := b.uninvoked(e, at); err != nil {
 			return err
 		}
 	}
@@ -358,12 +366,12 @@ func (b *builder) complete(e foreign.Event, outcome history.Outcome, at int64) e
 	if e.F = cmp.Or(e.F, p.f); e.F != p.f {
 		return fmt.Errorf("process %d completes %s, but line %d invoked %s", e.Process, foreign.Short(e.F), p.line, p.f)
 	}
-	if outcome == history.OK || !isReason(e.Value, p) {
-		if err := b.split(&e, outcome == history.OK); err != nil {
+	if outcome == history.OK || !isReason(e.Value, &p) {
+		if err := b.split(e, outcome == history.OK); err != nil {
 			return err
 		}
 	}
-	if !e.Key.IsNil() {
+	if !e.Key.IsNil() && !repeatsKey(&e.Key, &p.key) {
 		if key, err := b.key(e.Key); err != nil {
 			return err
 		} else if key != p.op.Key {
@@ -371,16 +379,16 @@ func (b *builder) complete(e foreign.Event, outcome history.Outcome, at int64) e
 		}
 	}
 	p.op.Outcome, p.op.Return = outcome, at
-	if err := b.clock.Agrees(&e, placeOf(p.op.F, p.op.Key, p.apart), false, binds(&p.op)); err != nil {
+	if err := b.clock.Agrees(e, placeOf(p.op.F, p.op.Key, p.apart), false, binds(&p.op)); err != nil {
 		return err
 	}
 	if p.op.F == 0 {
-		return b.completeBatch(e, p)
+		return b.completeBatch(*e, p)
 	}
-	markFinal(&p.op, &e)
-	b.reason(&e, p, outcome)
+	markFinal(&p.op, e)
+	b.reason(e, &p, outcome)
 	var err error
-	if p.op.Out, err = b.output(e, p, outcome); err != nil {
+	if p.op.Out, err = b.output(e, &p, outcome); err != nil {
 		return err
 	}
 	if at < p.op.Call {
@@ -397,12 +405,12 @@ func (b *builder) complete(e foreign.Event, outcome history.Outcome, at int64) e
 	if p.op.F == history.Transact && outcome == history.OK && p.op.Out != p.op.Arg {
 		p.txn = b.txns.last
 	}
-	return b.emit(p, true)
+	return b.emit(&p, true)
 }
 
 // unpaired returns the error of an event that has no other half where it stands, unless an :index
 // may put the events into another order.
-func (b *builder) unpaired(e foreign.Event, err error) error {
+func (b *builder) unpaired(e *foreign.Event, err error) error {
 	if e.Order.Indexed && b.how.Order == "" && !b.how.Sorted {
 		b.how.Sorted = true
 		return foreign.Again{How: b.how}
@@ -413,14 +421,14 @@ func (b *builder) unpaired(e foreign.Event, err error) error {
 // reason takes what stands where the value would be after a failure: nothing, the
 // arguments again, or why it failed. A reason is no value of the history, so it must
 // not be read as one: a text would make texts of all its numbers.
-func (b *builder) reason(e *foreign.Event, p pending, outcome history.Outcome) {
+func (b *builder) reason(e *foreign.Event, p *pending, outcome history.Outcome) {
 	if outcome == history.OK {
 		return
 	}
 	switch said := e.Value; {
 	case e.Err != "" || said.IsNil() || p.op.F == history.Transact:
 	case p.op.F.ReadOnly() && p.op.F != history.Poll || said.Kind == foreign.KindKeyword || !said.Equal(p.asked):
-		if e.Err = said.Text; e.Err == "" {
+		if e.Err = said.Text; e.Err == "" || said.Collection() {
 			e.Err = said.String()
 		}
 	}
@@ -429,7 +437,7 @@ func (b *builder) reason(e *foreign.Event, p pending, outcome history.Outcome) {
 
 // output returns what a completion adds to its invocation, and refuses one
 // that contradicts it.
-func (b *builder) output(e foreign.Event, p pending, outcome history.Outcome) (history.Value, error) {
+func (b *builder) output(e *foreign.Event, p *pending, outcome history.Outcome) (history.Value, error) {
 	if !e.Seen.IsNil() || !e.Refused.IsNil() {
 		if p.op.F != history.CAS || outcome != history.Fail {
 			return history.Nil, errors.New("only a cas that failed can tell the value it has seen")
@@ -444,24 +452,13 @@ func (b *builder) output(e foreign.Event, p pending, outcome history.Outcome) (h
 	}
 	switch p.op.F {
 	case history.Read:
-		if k := e.Value.Kind; k == foreign.KindList || k == foreign.KindSet || k == foreign.KindMap {
-			if b.to != nil {
-				return history.Nil, foreign.Again{How: b.how} // reads that were passed on are reads of all
-			}
-			l, err := b.list(e.Value)
-			b.lists[p.id] = l
-			if _, known := b.collections[p.op.Key]; !known {
-				b.collections[p.op.Key] = e.Value
-			}
-			return history.Nil, err
-		}
-		return b.value(e.Value)
+		return b.read(e.Value, p)
 	case history.Update, history.Query:
-		return b.openOutput(e)
+		return b.openOutput(*e)
 	case history.ReadAll:
 		return b.list(e.Value)
 	case history.Transact:
-		return b.answer(e, p)
+		return b.answer(*e, *p)
 	case history.Dequeue, history.Pop:
 		return b.value(e.Value)
 	case history.Acquire, history.Release:
@@ -481,7 +478,7 @@ func (b *builder) output(e foreign.Event, p pending, outcome history.Outcome) (h
 }
 
 // saw returns what a compare-and-set saw that was refused.
-func (b *builder) saw(e foreign.Event) (history.Value, error) {
+func (b *builder) saw(e *foreign.Event) (history.Value, error) {
 	if e.Refused.IsNil() {
 		v, err := b.value(e.Seen)
 		if b.numbers && (v == history.Absent || v == history.Other) { // a number that means something else here
@@ -501,7 +498,7 @@ func (b *builder) saw(e foreign.Event) (history.Value, error) {
 
 // echo checks that a completion that repeats the arguments repeats the right
 // ones.
-func (b *builder) echo(e foreign.Event, p pending) error {
+func (b *builder) echo(e *foreign.Event, p *pending) error {
 	if e.Value.IsNil() || e.Value.Equal(p.asked) || acknowledges(e.Value, p.asked) {
 		return nil
 	}
@@ -525,14 +522,8 @@ func acknowledges(said, asked foreign.Datum) bool {
 	return ok && (word == "" || strings.EqualFold(word, "ok"))
 }
 
-// isReason reports whether a pair in the place of an independent key and its value is
-// neither, as it has another key.
-func isReason(said foreign.Datum, p pending) bool {
-	return !p.apart.IsNil() && (len(said.Items) != 2 || !said.Items[0].Equal(p.apart))
-}
-
 // repeated reads the arguments of an operation from its completion.
-func (b *builder) repeated(d foreign.Datum, p pending) (arg, arg2 history.Value, err error) {
+func (b *builder) repeated(d foreign.Datum, p *pending) (arg, arg2 history.Value, err error) {
 	switch p.op.F {
 	case history.CAS:
 		return b.pair(d)
@@ -541,48 +532,6 @@ func (b *builder) repeated(d foreign.Datum, p pending) (arg, arg2 history.Value,
 	}
 	arg, err = b.value(d)
 	return arg, 0, err
-}
-
-// split takes apart the [key value] of Jepsen's independent keys, if they are that.
-func (b *builder) split(e *foreign.Event, whole bool) error {
-	d := e.Value
-	pair := d.Kind == foreign.KindList && len(d.Items) == 2
-	switch {
-	case !b.how.Independent && !(d.Tuple && pair):
-		if pair && e.Type == "invoke" && b.h.Model == "" && looksLikeTuple(e) {
-			return fmt.Errorf("%s of %v: if that is a key and a value, as of Jepsen's independent keys, say so with --independent", foreign.Short(e.F), d)
-		}
-		return nil
-	case pair:
-		if _, scalar := d.Items[0].Scalar(); !scalar && whole {
-			return fmt.Errorf("%v is no [key value], whose key is a number, a text or a keyword", d)
-		} else if scalar {
-			e.Key, e.Apart, e.Value = d.Items[0], d.Items[0], d.Items[1]
-		}
-		return nil
-	case whole && !(d.IsNil() && e.Type != "invoke"):
-		return fmt.Errorf("%s of %v, which is no [key value]: leave out --independent if the keys are not independent ones of Jepsen", foreign.Short(e.F), d)
-	}
-	return nil
-}
-
-// looksLikeTuple reports whether a pair makes no sense as the value of what is invoked, but
-// does so as a key and a value.
-func looksLikeTuple(e *foreign.Event) bool {
-	first, second := e.Value.Items[0], e.Value.Items[1]
-	if _, scalar := first.Scalar(); !scalar {
-		return false
-	}
-	switch functions[e.F] {
-	case history.Read, history.Write, history.Add, history.Append, history.Transfer, history.Acquire, history.Release, history.Delete,
-		history.Enqueue, history.Dequeue, history.Push, history.Pop, history.Generate, history.Raise:
-		return true
-	case history.CAS:
-		return second.Kind == foreign.KindList
-	case history.Transact:
-		return second.Kind == foreign.KindList
-	}
-	return false
 }
 
 // key numbers an event's key.
@@ -626,17 +575,18 @@ func (b *builder) node(d foreign.Datum) int16 {
 
 // fromEarliest reads on to the least time, and returns that the file has to be read again
 // with that as 0.
-func (b *builder) fromEarliest(from foreign.Source, d foreign.Datum) error {
+func (b *builder) fromEarliest(events *foreign.Events, e *foreign.Event) error {
 	if b.how.Shift > 0 {
 		return foreign.ErrEarly
 	}
+	var shift int64
 	for {
-		// An event that is wrong is refused when it is read again.
-		if e, err := foreign.EventOf(d, b.how); err == nil && e.Order.Timed {
-			b.how.Shift = max(b.how.Shift, -e.Order.Time)
+		if e.Order.Timed {
+			shift = max(shift, -e.Order.Time)
 		}
 		var err error
-		if d, err = from.Next(); err == io.EOF {
+		if e, err = events.Next(); err == io.EOF {
+			b.how.Shift = shift
 			return foreign.Again{How: b.how}
 		} else if err != nil {
 			return err

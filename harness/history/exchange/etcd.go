@@ -93,7 +93,7 @@ func importReport(dir string, clients []string) (*history.History, error) {
 		if err != nil {
 			return nil, fmt.Errorf("import history: %w", err)
 		}
-		calls, line, err := readCalls(foreign.Open(foreign.JSON, bufio.NewReader(f)), etcdreport.Model)
+		calls, line, err := readCalls(foreign.Open(foreign.JSON, bufio.NewReader(f), nil), etcdreport.Model)
 		f.Close()
 		if err != nil {
 			return nil, &ImportError{File: f.Name(), Line: line, Err: err}

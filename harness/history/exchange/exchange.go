@@ -1,6 +1,6 @@
 // Package exchange reads and writes histories as other tools do: JSON lines, the EDN of
-// Jepsen, Elle and Knossos, Jepsen's text logs, and the operations of Porcupine and of etcd's
-// robustness tests.
+// Jepsen, Elle and Knossos, Jepsen's text logs, CSV and TSV, and the operations of Porcupine and
+// of etcd's robustness tests. What is read may be compressed with gzip or zstd.
 //
 // [Import] reads a history in any of them, and recognises which by its content; an
 // [Importer] has the options, and reads one that does not fit in memory. [Export] writes
@@ -32,6 +32,8 @@ const (
 	JSONL Format = "jsonl" // JSON lines, see docs/history.md; nothing is lost
 	EDN   Format = "edn"   // Jepsen's and Knossos'; see Lost
 	Log   Format = "log"   // Jepsen's text log; it can only be read
+	CSV   Format = "csv"   // a table with a header, see docs/history.md; it can only be read
+	TSV   Format = "tsv"   // the same; the header of either shows which separator it has
 	// Porcupine is porcupine.Operation as JSON, also of etcd's robustness tests; it can only be read.
 	Porcupine Format = "porcupine"
 )
@@ -43,12 +45,12 @@ func FormatOf(name string) (Format, bool) {
 	case "ndjson":
 		return JSONL, true
 	default:
-		return f, slices.Contains([]Format{Assay, JSONL, EDN, Log}, f)
+		return f, slices.Contains([]Format{Assay, JSONL, EDN, Log, CSV, TSV}, f)
 	}
 }
 
 func unknownFormat(f Format) error {
-	return words.Unknown("format", string(f), []string{string(Assay), string(JSONL), string(EDN), string(Log), string(Porcupine)})
+	return words.Unknown("format", string(f), []string{string(Assay), string(JSONL), string(EDN), string(Log), string(CSV), string(TSV), string(Porcupine)})
 }
 
 // InStore returns the path of the history in a directory of Jepsen's store, as Jepsen and
@@ -67,6 +69,8 @@ func Export(w io.Writer, h *history.History, f Format) error {
 		write, name = writeEDN, "EDN"
 	case Log:
 		return fmt.Errorf("histories are not written as Jepsen's text log; write %s", EDN)
+	case CSV, TSV:
+		return fmt.Errorf("histories are not written as tables; write %s", JSONL)
 	case Porcupine:
 		return fmt.Errorf("histories are not written as Porcupine's operations; write %s", JSONL)
 	default:

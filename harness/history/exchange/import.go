@@ -2,6 +2,7 @@ package exchange
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
+	"github.com/assay-chaos/assay/internal/unpack"
 )
 
 // ImportError is what is wrong with a file, and on which line.
@@ -49,7 +51,26 @@ type Importer struct {
 	// Model names the user's model of a file that does not name it itself. Its operations are
 	// then open ones, whatever they are called.
 	Model string
+	// Fields names the fields of a file that has its own names for them. It may be nil.
+	Fields *Fields
 }
+
+// Fields says what the fields of events, or the columns of a table, mean. Names are compared
+// without regard to case. In a file that assay wrote, its own fields keep their meaning.
+type Fields struct {
+	// Roles maps the name of a field to what it stands for, one of [Roles]. Several fields may
+	// together be the key or the process.
+	Roles map[string]string
+	// Ignore lists fields that decide nothing. Without it, an unknown field that may be a time,
+	// a key or a process is an error.
+	Ignore []string
+}
+
+// Roles returns what a field can stand for: process, type, f, key, value, time and so on.
+func Roles() []string { return foreign.Roles() }
+
+// Validate returns an error for an unknown role, and for a field that is both mapped and ignored.
+func (fs *Fields) Validate() error { return (*foreign.Fields)(fs).Valid() }
 
 // Import reads a history in any [Format]. The name is used in messages.
 //
@@ -57,14 +78,17 @@ type Importer struct {
 // except that our own format is read up to a cut (see [history.History.Cut]).
 //
 // Fields that do not matter for a verdict, such as those that a tool adds, may have any
-// form. What matters and is not understood is an error.
+// form. What matters and is not understood is an error, and so is an unknown field that may be
+// a time, a key or a process (see [Fields]). Events that belong to no client are skipped.
 //
 // In EDN and text events have no ties: every event gets an instant of its own, in the order
 // of the lines, or that of :index where there is one; a :time is kept as far as it ascends.
-// In JSON times count, and equal ones are concurrent.
+// In JSON and tables times count, and equal ones are concurrent.
 //
-// Values are either all numbers or all texts; where a file has both, the numbers become
-// texts. An operation that names no key has the key "". What the nemesis did becomes faults
+// Keys and values may be any value of EDN or JSON, and are compared structurally. Unless all values
+// are integers, they become texts.
+//
+// An operation that names no key has the key "". What the nemesis did becomes faults
 // as far as its words are known; their proofs are what the nemesis reported and not OK, as
 // nobody observed them.
 func Import(r io.Reader, name string) (*history.History, error) { return Importer{}.Import(r, name) }
@@ -132,18 +156,28 @@ func (im Importer) Stream(r io.Reader, name string, to history.Sink) (cut, err e
 }
 
 func (im Importer) reading() foreign.Reading {
-	return foreign.Reading{Model: im.Model, Order: im.Order, Independent: im.Independent, Collections: im.Collections, Sorted: im.Order == OrderTime}
+	return foreign.Reading{Model: im.Model, Order: im.Order, Independent: im.Independent, Collections: im.Collections, Sorted: im.Order == OrderTime,
+		Fields: (*foreign.Fields)(im.Fields)}
 }
 
 // read reads a history once; with a sink its operations go there. The line is that of an
 // error.
 func (im Importer) read(r *bufio.Reader, how foreign.Reading, to *history.Sink) (h *history.History, line int, err error) {
+	if err := cmp.Or(how.Order.Valid(), how.Fields.Valid()); err != nil {
+		return nil, 1, err
+	}
+	r, release, err := unpack.Reader(r)
+	if err != nil {
+		return nil, 1, err
+	}
+	defer release()
 	r = utf8Of(r)
 	f := im.Format
 	if f == "" {
-		// An error of reading comes again when the format's reader is there.
-		head, _ := r.Peek(64 << 10)
-		if f, line, err = detectFormat(head); err != nil {
+		head, failed := r.Peek(foreign.HeadSize)
+		if f, line, err = detectFormat(head, how.Fields); failed != nil && failed != io.EOF && f != Assay {
+			return nil, 1, failed
+		} else if err != nil {
 			return nil, line, err
 		}
 	}
@@ -157,23 +191,17 @@ func (im Importer) read(r *bufio.Reader, how foreign.Reading, to *history.Sink) 
 	case f == Porcupine && to != nil:
 		return nil, 1, foreign.Again{How: how}
 	case f == Porcupine:
-		calls, line, err := readCalls(foreign.Open(foreign.JSON, r), how.Model)
+		calls, line, err := readCalls(foreign.Open(foreign.JSON, r, nil), how.Model)
 		if err != nil {
 			return nil, line, err
 		}
 		return buildCalls(calls, how)
 	}
-	from := foreign.Open(foreign.Notation(f), r)
+	from := foreign.Open(foreign.Notation(f), r, how.Fields)
 	if from == nil {
 		return nil, 1, unknownFormat(f)
 	}
-	if err := how.Order.Valid(); err != nil {
-		return nil, 1, err
-	}
-	if how.Sorted {
-		from = foreign.Sorted(from, how)
-	}
-	return newBuilder(to, how, f == JSONL).build(from)
+	return newBuilder(to, how, f != EDN && f != Log).build(from)
 }
 
 // utf8Of decodes a text that begins with the byte order mark of UTF-16, as Windows
@@ -186,11 +214,11 @@ func utf8Of(r *bufio.Reader) *bufio.Reader {
 }
 
 // detectFormat returns the format of a file that begins so. The line is that of an error.
-func detectFormat(head []byte) (f Format, line int, err error) {
+func detectFormat(head []byte, fields *foreign.Fields) (f Format, line int, err error) {
 	if len(head) > 0 && head[0] == history.Magic[0] {
 		return Assay, 1, nil
 	}
-	n, line, err := foreign.Detect(head)
+	n, line, err := foreign.Detect(head, fields)
 	if n == foreign.JSON && ofPorcupine(head) {
 		return Porcupine, line, nil
 	}

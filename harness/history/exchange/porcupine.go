@@ -20,6 +20,7 @@ import (
 
 var (
 	callField    = regexp.MustCompile(`(?i)"call"\s*:\s*-?\d`)
+	inputField   = regexp.MustCompile(`(?i)"(?:input|output)"\s*:`)
 	processField = regexp.MustCompile(`(?i)"process"\s*:`)
 )
 
@@ -27,7 +28,7 @@ var (
 func ofPorcupine(head []byte) bool {
 	head = head[:min(len(head), 16<<10)]
 	call, process := callField.FindIndex(head), processField.FindIndex(head)
-	return call != nil && process == nil
+	return call != nil && process == nil && inputField.Match(head)
 }
 
 // call is one operation of Porcupine.
@@ -79,6 +80,8 @@ func callOf(d foreign.Datum, model string) (c call, err error) {
 	switch {
 	case at.Kind != foreign.KindInt || end.Kind != foreign.KindInt && end.Kind != foreign.KindNil || c.in.Kind == foreign.KindAbsent:
 		return c, errors.New("an operation of Porcupine has an Input, and whole numbers as Call and Return")
+	case !field(d, "key", "topic", "partition").IsNil():
+		return c, errors.New("an operation of Porcupine has its key in the Input, not beside it")
 	case end.IsNil() || c.end == -1 && c.at >= 0 || c.end >= math.MaxInt64/2:
 		c.end, c.outcome = history.Never, history.Info
 	case c.end < c.at:
@@ -185,7 +188,8 @@ type callSource struct {
 }
 
 // newCallSource gives an operation its ClientId as process. Porcupine uses that for pictures
-// only, so where it is busy, or retired by an unknown outcome, another number stands in.
+// only, so where it is busy, or retired by an unknown outcome, another number stands in. A
+// ClientId that is no process does not order operations that meet in one instant either.
 func newCallSource(calls []call) *callSource {
 	slices.SortStableFunc(calls, func(a, b call) int { return cmp.Compare(a.at, b.at) })
 	s := &callSource{calls: calls}
@@ -194,10 +198,10 @@ func newCallSource(calls []call) *callSource {
 	for _, c := range calls {
 		fresh = max(fresh, int32(min(max(c.client, 0), mostClients))+1)
 	}
-	busy := make(map[int32]int64)
+	busy, shared := make(map[int32]int64), sharedClients(calls)
 	for i, c := range calls {
 		process := int32(min(max(c.client, 0), mostClients))
-		if until, known := busy[process]; known && until > c.at {
+		if until, known := busy[process]; known && (until > c.at || until == c.at && shared[c.client]) {
 			process, fresh = fresh, fresh+1
 		}
 		if busy[process] = c.end; c.outcome == history.Info && !c.query {
@@ -210,6 +214,22 @@ func newCallSource(calls []call) *callSource {
 	}
 	slices.SortStableFunc(s.moments, func(a, b moment) int { return cmp.Compare(a.time, b.time) })
 	return s
+}
+
+// sharedClients returns the ClientIds that are not those of one process: such as have operations
+// that overlap, and 0 if no other occurs. The calls are in their order.
+func sharedClients(calls []call) map[int64]bool {
+	shared, until := make(map[int64]bool), make(map[int64]int64)
+	for _, c := range calls {
+		if end, known := until[c.client]; known && end > c.at {
+			shared[c.client] = true
+		}
+		if until[c.client] = c.end; c.outcome == history.Info {
+			until[c.client] = c.at
+		}
+	}
+	shared[0] = shared[0] || len(until) == 1
+	return shared
 }
 
 func (s *callSource) Line() int { return s.line }
@@ -244,6 +264,6 @@ func (s *callSource) Next() (foreign.Datum, error) {
 
 // buildCalls makes a history of operations, in which their times count whatever they are.
 func buildCalls(calls []call, how foreign.Reading) (h *history.History, line int, err error) {
-	how.Order = OrderTime
+	how.Order, how.Sorted, how.Fields = OrderTime, false, nil
 	return newBuilder(nil, how, true).build(newCallSource(calls))
 }

@@ -16,13 +16,19 @@ func (b *builder) value(d foreign.Datum) (history.Value, error) {
 	if d.IsNil() {
 		return history.Nil, nil
 	}
-	if d.Kind == foreign.KindInt && !b.how.Texts && len(b.values.List) == 0 {
+	if d.Kind == foreign.KindInt && (b.how.Numeric || !b.how.Texts && len(b.values.List) == 0) {
 		b.numbers = true
 		return history.Value(d.Num), nil
 	}
 	text, ok := d.Identity()
-	if !ok {
-		return history.Nil, fmt.Errorf("%v is no value of EDN or JSON", d)
+	switch {
+	case d.Kind == foreign.KindGarbled: // it cannot have been written, so it is garbage
+		text = d.Canonical()
+	case !ok:
+		return history.Nil, noValue(d)
+	}
+	if b.how.Numeric {
+		return history.Garbage, nil
 	}
 	if b.numbers {
 		b.how.Texts = true
@@ -30,7 +36,8 @@ func (b *builder) value(d foreign.Datum) (history.Value, error) {
 	}
 	v, fresh := b.values.Index(d.Kind, text)
 	if fresh {
-		b.origins = append(b.origins, origin{line: d.Line})
+		b.origins = append(b.origins, origin{line: d.Line, kind: d.Kind})
+		b.reads.spelled = b.reads.spelled || spellsNumber(d)
 	}
 	if fresh && b.to != nil && b.to.Text != nil {
 		b.to.Text(history.Value(v), b.values.List[v])
@@ -38,13 +45,20 @@ func (b *builder) value(d foreign.Datum) (history.Value, error) {
 	return history.Value(v), nil
 }
 
+func noValue(d foreign.Datum) error { return fmt.Errorf("%v is no value of EDN or JSON", d) }
+
 // written returns a value that is written, so is one.
 func (b *builder) written(d foreign.Datum) (history.Value, error) {
 	if d.IsNil() {
 		return history.Nil, errors.New("a write of no value: one that removes the key is a delete")
 	}
+	if d.Kind == foreign.KindGarbled {
+		return history.Nil, noValue(d)
+	}
 	v, err := b.value(d)
 	if err == nil && len(b.origins) > 0 {
+		w := &b.reads.written
+		w.other, w.collection = w.other || d.Kind != foreign.KindInt, w.collection || d.Collection()
 		b.origins[v].written = true
 	}
 	return v, err
@@ -67,29 +81,6 @@ func (b *builder) oneKind() (line int, err error) {
 		return 0, nil
 	}
 	return b.origins[first].line, fmt.Errorf("%s is seen as one kind of value and written as another (a number, a text or a keyword): write both the same way", b.values.List[first])
-}
-
-// oneValue refuses a history in which a read of a register saw several values, or one of a set
-// a map. They may be a value and its version, or elements and how often each is there: taken for
-// values, some would have been written by nobody. The line is that of the read.
-func (b *builder) oneValue() (line int, err error) {
-	for i := range b.h.Ops {
-		o := &b.h.Ops[i]
-		saw := b.collections[o.Key]
-		if saw.IsNil() || line > 0 && saw.Line >= line {
-			continue
-		}
-		switch o.F {
-		case history.Write, history.CAS, history.Append:
-			line = saw.Line
-			err = fmt.Errorf("a read of %v, where one value is written: give that value alone, or call the read read-all if a key can have several", saw)
-		case history.Add:
-			if saw.Kind == foreign.KindMap {
-				line, err = saw.Line, fmt.Errorf("a read of %v, where elements are added: give them as a list", saw)
-			}
-		}
-	}
-	return line, err
 }
 
 // pair returns the values of a compare-and-set. It may expect nothing to be
@@ -159,7 +150,12 @@ func (b *builder) balances(d foreign.Datum) (history.List, error) {
 			return nil, foreign.Again{How: b.how}
 		}
 		balance := d.Items[i+1]
-		if balance.Kind != foreign.KindInt && !balance.IsNil() {
+		switch {
+		case balance.Kind == foreign.KindInt || balance.IsNil():
+		case b.how.Numeric:
+			balance.Num = int64(history.Garbage)
+		default:
+			b.reads.spelled = b.reads.spelled || spellsNumber(balance) || balance.Kind == foreign.KindNumber
 			return nil, fmt.Errorf("%v is no balance of account %v: a map that is read is one of accounts and balances, which are whole numbers", balance, d.Items[i])
 		}
 		for len(l) <= account {
@@ -190,13 +186,15 @@ func (b *builder) list(d foreign.Datum) (history.Value, error) {
 	}
 	l := make(history.List, 0, len(d.Items))
 	var err error
-	switch d.Kind {
-	case foreign.KindMap:
-		l, err = b.balances(d)
-	case foreign.KindList, foreign.KindSet:
+	switch {
+	case d.Kind == foreign.KindList || d.Kind == foreign.KindSet:
 		l, err = b.elements(l, d)
-	default:
-		err = fmt.Errorf("read-all sees a list like [1 2], not %v", d)
+	case d.Kind == foreign.KindMap && (!b.how.Lists || b.how.Numeric):
+		l, err = b.balances(d)
+	case d.Kind == foreign.KindOther:
+		err = noValue(d)
+	default: // garbage, which is one element that nobody added
+		l, err = b.elements(l, list(foreign.Datum{Kind: foreign.KindSymbol, Line: d.Line, Text: "no list: " + d.Canonical()}))
 	}
 	if err != nil {
 		return history.Nil, err

@@ -55,6 +55,9 @@ func (d Datum) JSON() (string, error) {
 
 func (d Datum) forJSON() (plain Datum, ok bool) {
 	plain = Datum{Kind: max(d.Kind, KindNil), Num: d.Num, Text: d.Text}
+	if d.Kind == KindSymbol {
+		plain.Kind = KindText
+	}
 	for i, item := range d.Items {
 		if name, scalar := item.Scalar(); scalar && d.Kind == KindMap && i%2 == 0 {
 			item = Datum{Kind: KindText, Text: name}

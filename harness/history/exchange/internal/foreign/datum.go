@@ -25,6 +25,7 @@ const (
 	KindMap     // keys and values in turn
 	KindOther   // of no use in a history; text as written
 	KindGarbled // a string that is no text: two such could be taken for equal
+	KindSymbol  // EDN only; also a tagged scalar
 	KindJSON    // any value, as a text of JSON that need not be taken apart
 )
 
@@ -38,7 +39,7 @@ type Datum struct {
 	Tuple bool // a list that is tagged as a pair of key and value
 	Line  int
 	Num   int64
-	Text  string
+	Text  string // of a collection, its tag
 	Items []Datum
 }
 
@@ -57,7 +58,7 @@ func (d Datum) String() string {
 		return ":" + Short(d.Text)
 	case KindGarbled:
 		_, why := checkText([]byte(d.Text+" "), 1)
-		if why == nil {
+		if why == nil || hasHalfPair(d.Text) {
 			return `a string with half of a pair of surrogates, such as \ud800 alone,`
 		}
 		return fmt.Sprintf("a string where %v", why)
@@ -114,9 +115,13 @@ func (d Datum) Collection() bool { return d.Kind == KindList || d.Kind == KindSe
 // if their names are. It is false for nil and for what is no value, such as a malformed number.
 func (d Datum) Identity() (name string, ok bool) {
 	if d.Collection() {
-		return d.Canonical(), true
+		return d.Canonical(), !d.malformed()
 	}
 	return d.Scalar()
+}
+
+func (d Datum) malformed() bool {
+	return d.Kind == KindOther || slices.ContainsFunc(d.Items, Datum.malformed)
 }
 
 func someOf(items []Datum, most int, sep string) string {
@@ -167,7 +172,7 @@ func (d Datum) Scalar() (string, bool) {
 	switch d.Kind {
 	case KindInt:
 		return strconv.FormatInt(d.Num, 10), true
-	case KindNumber, KindBool, KindText, KindKeyword:
+	case KindNumber, KindBool, KindText, KindKeyword, KindSymbol:
 		return d.Text, true
 	}
 	return "", false
@@ -184,96 +189,4 @@ func (d Datum) Get(name string) Datum {
 		}
 	}
 	return Datum{}
-}
-
-// first returns the first of some names that is something in a map.
-func (d Datum) first(names []string) (found Datum) {
-	for _, n := range names {
-		if found = d.Get(n); !found.IsNil() {
-			break
-		}
-	}
-	return found
-}
-
-// whole returns the whole number that a text writes, as JavaScript has to write those beyond
-// 2^53, and any other datum as it is.
-func (d Datum) whole() Datum {
-	if n := d; d.Kind == KindText && n.setNumber(d.Text) && n.Kind == KindInt {
-		return n
-	}
-	return d
-}
-
-// setNumber makes the datum the number that a text writes, in the notations of
-// EDN and JSON, and reports whether it writes one. Equal numbers become equal
-// data, also where one is written 5 and the other 5.0.
-func (d *Datum) setNumber(s string) bool {
-	s = strings.TrimPrefix(s, "+")
-	if n, err := strconv.ParseInt(strings.TrimSuffix(s, "N"), 10, 64); err == nil && n != noNumber {
-		d.Kind, d.Num = KindInt, n
-		return true
-	}
-	if ratio(s) {
-		d.Kind, d.Text = KindNumber, s
-		return true
-	}
-	s = strings.TrimSuffix(strings.TrimSuffix(s, "N"), "M")
-	if s == "" || strings.Trim(s, "+-.0123456789eE") != "" {
-		return false
-	}
-	if _, err := strconv.ParseFloat(s, 64); err != nil && !isRange(err) {
-		return false
-	}
-	d.Kind, d.Text = KindNumber, plainest(s)
-	if n, err := strconv.ParseInt(d.Text, 10, 64); err == nil && n != noNumber {
-		d.Kind, d.Num, d.Text = KindInt, n, ""
-	}
-	return true
-}
-
-// plainest writes a decimal number the one way that all its notations share: 1e-7 and
-// 0.00000010 are 1e-7, 1.50 and 15e-1 are 1.5.
-func plainest(s string) string {
-	mantissa, exponent, _ := strings.Cut(strings.ToLower(s), "e")
-	digits, sign := strings.CutPrefix(strings.TrimPrefix(mantissa, "+"), "-")
-	whole, part, _ := strings.Cut(digits, ".")
-	e, err := strconv.ParseInt(cmp.Or(exponent, "0"), 10, 32)
-	if err != nil {
-		return s // larger or smaller than anything that is counted
-	}
-	point := int(e) - len(part) // the number is digits·10^point
-	digits = strings.TrimLeft(whole+part, "0")
-	point += len(digits)
-	digits = strings.TrimRight(digits, "0")
-	point -= len(digits)
-	minus := ""
-	if sign {
-		minus = "-"
-	}
-	switch n := len(digits); {
-	case n == 0:
-		return "0"
-	case point >= 0 && n+point <= 40:
-		return minus + digits + strings.Repeat("0", point)
-	case point < 0 && n+point > 0:
-		return minus + digits[:n+point] + "." + digits[n+point:]
-	case point < 0 && n+point > -6:
-		return minus + "0." + strings.Repeat("0", -n-point) + digits
-	default:
-		return minus + digits + "e" + strconv.Itoa(point)
-	}
-}
-
-func isRange(err error) bool {
-	e, ok := err.(*strconv.NumError)
-	return ok && e.Err == strconv.ErrRange
-}
-
-// ratio reports whether the text is a number with a denominator, 2/3.
-func ratio(s string) bool {
-	over, under, ok := strings.Cut(s, "/")
-	_, err1 := strconv.ParseInt(over, 10, 64)
-	_, err2 := strconv.ParseUint(under, 10, 64)
-	return ok && err1 == nil && err2 == nil
 }

@@ -1,7 +1,6 @@
 package foreign
 
 import (
-	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
@@ -21,20 +20,9 @@ const (
 	JSON Notation = "jsonl" // objects, one after another or in an array
 	EDN  Notation = "edn"   // maps, as Jepsen and Knossos have them
 	Log  Notation = "log"   // Jepsen's text histories and logs
+	CSV  Notation = "csv"   // a table with a header; the header shows the separator
+	TSV  Notation = "tsv"   // the same
 )
-
-// Open returns the events of a file, nil for a notation that is not known.
-func Open(n Notation, r *bufio.Reader) Source {
-	switch n {
-	case JSON:
-		return newJSONSource(r)
-	case EDN:
-		return newEDNSource(r)
-	case Log:
-		return newLogSource(r)
-	}
-	return nil
-}
 
 var (
 	// ednHistory is how EDN begins: a map, or a list of maps, which may be tagged
@@ -45,13 +33,14 @@ var (
 	jsonObject = regexp.MustCompile(`^(?:\[\s*)?\{\s*["}]`)
 )
 
-// packed are compressed files, and what writes out what is in them.
-var packed = []struct{ begins, unpack string }{
-	{"\x1f\x8b", "gunzip -c"}, {"PK\x03\x04", "unzip -p"}, {"\x28\xb5\x2f\xfd", "zstd -dc"}, {"\xfd7zXZ", "xz -dc"}, {"BZh", "bunzip2 -c"},
-}
+// packed are the compressed files that are not read directly, and the commands that unpack them.
+var packed = []struct{ begins, unpack string }{{"PK\x03\x04", "unzip -p"}, {"\xfd7zXZ", "xz -dc"}, {"BZh", "bunzip2 -c"}}
+
+// HeadSize is how many bytes from the beginning of a file [Detect] needs.
+const HeadSize = 64 << 10
 
 // Detect returns the notation of a file that begins so. The line is that of an error.
-func Detect(head []byte) (f Notation, line int, err error) {
+func Detect(head []byte, fields *Fields) (f Notation, line int, err error) {
 	switch {
 	case len(head) == 0:
 		return "", 1, errors.New("the file is empty")
@@ -64,10 +53,15 @@ func Detect(head []byte) (f Notation, line int, err error) {
 		}
 	}
 	text := bytes.TrimPrefix(head, []byte(bom))
+	if h, ok := findHeader(text, fields); ok && h.separator == '\t' {
+		return TSV, h.line, nil
+	} else if ok {
+		return CSV, h.line, nil
+	}
 	garbledAt, garbled := checkText(text, 1)
 	text, line = beginning(text)
 	switch {
-	case garbled != nil && (binary(text) || !jsonObject.Match(text)) && !(ednHistory.Match(text) && !noMap.Match(text) && !jsonObject.Match(text)) && !logEvent.Match(text):
+	case garbled != nil && (binary(text) || !jsonObject.Match(text)) && !(ednHistory.Match(text) && !noMap.Match(text) && !jsonObject.Match(text)) && logEventAt(text) < 0:
 		// In a history such bytes may stand in an error, which decides nothing.
 		return "", garbledAt, fmt.Errorf("no history in a format known here: %w", garbled)
 	case len(text) == 0:
@@ -76,10 +70,10 @@ func Detect(head []byte) (f Notation, line int, err error) {
 		return JSON, line, nil
 	case ednHistory.Match(text) && !noMap.Match(text):
 		return EDN, line, nil
-	case logEvent.Match(text), bytes.Contains(text, []byte("jepsen")):
+	case logEventAt(text) >= 0, bytes.Contains(text, []byte("jepsen")):
 		return Log, line, nil
 	}
-	return "", line, errors.New("no history in a format known here: neither assay's own, nor JSON, nor Jepsen's EDN or text")
+	return "", line, errors.New("no history in a format known here: neither assay's own, nor JSON, nor Jepsen's EDN or text, nor CSV or TSV with a header such as process,type,f,value")
 }
 
 // binary reports whether a text has control characters that JSON can have nowhere.
@@ -117,8 +111,11 @@ var inStore = []string{"history.edn", "history.txt", "jepsen.log"}
 // Maelstrom leave one for each test.
 func InStore(dir string) (path string, err error) {
 	for _, name := range inStore {
-		if info, err := os.Stat(filepath.Join(dir, name)); err == nil && info.Mode().IsRegular() {
-			return filepath.Join(dir, name), nil
+		for _, extension := range []string{"", ".gz", ".zst"} {
+			path = filepath.Join(dir, name+extension)
+			if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+				return path, nil
+			}
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, "latest")); err == nil {

@@ -1,12 +1,14 @@
 package foreign
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf16"
 	"unicode/utf8"
 )
 
@@ -15,140 +17,13 @@ import (
 // It is our own because the input is hostile and messages must name lines:
 // olympos.io/encoding/edn gives no positions for values, and recurses and
 // buffers without bound, so that a megabyte of brackets ends the process.
-type ednReader struct {
-	r     *bufio.Reader
-	line  int // of the next byte, from 1
-	size  int // bytes since the last whole form
-	items int // data of this form so far
-	tok   []byte
-	raw   bool // the string at hand holds a control byte that is not escaped
-}
-
-const (
-	maxDepth = 64      // of nested forms
-	maxItems = 1 << 20 // data in one form
-)
-
-func newEDNReader(r *bufio.Reader) *ednReader { return &ednReader{r: r, line: 1} }
-
-// peek returns the next byte without taking it.
-func (e *ednReader) peek() (byte, error) {
-	p, err := e.r.Peek(1)
-	if err != nil {
-		return 0, err
-	}
-	return p[0], nil
-}
-
-// take takes the byte that was peeked at, which must be one of a text.
-func (e *ednReader) take() (byte, error) {
-	c, err := e.takeAny()
-	if err == nil && badControl(c) {
-		return 0, fmt.Errorf("byte %#02x is no text", c)
-	}
-	return c, err
-}
-
-func (e *ednReader) takeAny() (byte, error) {
-	c, err := e.r.ReadByte()
-	if err != nil {
-		return 0, err
-	}
-	e.size++
-	if c == '\n' {
-		e.line++
-	}
-	return c, e.limits()
-}
-
-func (e *ednReader) limits() error {
-	if e.size > MaxLine {
-		return fmt.Errorf("one form is longer than %d MiB", MaxLine>>20)
-	}
-	return nil
-}
-
-// stops are the bytes that end a run of bytes of one sort. Line ends and
-// control characters end every run: take looks after them.
-type stops [256]bool
-
-func stopAt(stop func(c byte) bool) *stops {
-	var s stops
-	for i := range s {
-		c := byte(i)
-		s[i] = c == '\n' || badControl(c) || stop(c)
-	}
-	return &s
-}
+type ednReader struct{ *scanner }
 
 var (
-	endOfSpace   = stopAt(func(c byte) bool { return !isSpace(c) })
-	endOfComment = stopAt(func(byte) bool { return false })
-	endOfToken   = stopAt(delimiter)
-	endOfText    = stopAt(func(c byte) bool { return c == '"' || c == '\\' })
+	endOfLine  = stopAt(func(byte) bool { return false })
+	endOfToken = stopAt(delimiter)
+	endOfText  = stopAt(func(c byte) bool { return c == '"' || c == '\\' })
 )
-
-// run takes bytes up to a stop or the end of the input, and keeps them if asked.
-func (e *ednReader) run(stop *stops, keep bool) error {
-	for {
-		if _, err := e.peek(); err == io.EOF {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		p, _ := e.r.Peek(e.r.Buffered())
-		n := 0
-		for n < len(p) && !stop[p[n]] {
-			n++
-		}
-		if keep {
-			e.tok = append(e.tok, p[:n]...)
-		}
-		more := n == len(p)
-		e.r.Discard(n)
-		e.size += n
-		if err := e.limits(); err != nil || !more {
-			return err
-		}
-	}
-}
-
-// space skips white space, commas, comments and discarded forms, and gives the
-// byte after them.
-func (e *ednReader) space(depth int) (byte, error) {
-	for {
-		c, err := e.peek()
-		if err != nil {
-			return 0, err
-		}
-		switch {
-		case isSpace(c):
-			if _, err = e.take(); err == nil {
-				err = e.run(endOfSpace, false)
-			}
-		case c == ';':
-			err = e.run(endOfComment, false)
-			// What ended the comment is a line end or no text.
-			if err == nil {
-				_, err = e.take()
-			}
-		case c == '#':
-			p, _ := e.r.Peek(2)
-			if len(p) < 2 || p[1] != '_' {
-				return c, nil
-			}
-			e.take()
-			e.take()
-			_, err = e.form(depth + 1)
-			err = cutOff(err)
-		default:
-			return c, nil
-		}
-		if err != nil {
-			return 0, err
-		}
-	}
-}
 
 func isSpace(c byte) bool {
 	return c == ' ' || c == '\n' || c == '\t' || c == '\r' || c == '\f' || c == ','
@@ -158,145 +33,233 @@ func delimiter(c byte) bool {
 	return isSpace(c) || strings.IndexByte(`()[]{}";`, c) >= 0
 }
 
-var errCutOff = errors.New("the file ends in the middle")
+// ednSource reads EDN: a list or a vector of maps, or maps one after another.
+type ednSource struct {
+	e       ednReader
+	begun   bool
+	closing byte // 0 for bare maps
+	opened  int  // line
+}
 
-// cutOff turns the end of the input into an error where it must not end.
-func cutOff(err error) error {
-	if err == io.EOF {
-		return errCutOff
+func (s *ednSource) Line() int { return s.e.line }
+
+func (s *ednSource) Next() (Datum, error) {
+	if !s.begun {
+		s.begun = true
+		if err := s.e.parse(s.begin); err != nil {
+			return Datum{}, err
+		}
+	}
+	if err := s.e.parse(s.event); err != nil {
+		return Datum{}, err
+	}
+	return s.e.stack[0], nil
+}
+
+func (s *ednSource) begin() error {
+	c, err := s.e.space(0)
+	if c == '[' || c == '(' {
+		s.opened, s.closing = s.e.line, closing(c)
+		s.e.pos++
 	}
 	return err
 }
 
-// Next reads the next form; io.EOF if there is none.
-func (e *ednReader) Next() (Datum, error) {
-	e.items = 0
-	d, err := e.form(0)
-	e.size = 0
-	return d, err
+func (s *ednSource) event() error {
+	c, err := s.e.space(0)
+	switch {
+	case err == io.EOF && s.closing != 0:
+		return fmt.Errorf("%w: the list of line %d is not closed", errCutOff, s.opened)
+	case err != nil:
+		return err
+	case s.closing == 0 || c != s.closing:
+		return cutOff(s.e.formAt(c, 0))
+	}
+	s.e.pos++
+	if _, err := s.e.space(0); err != nil {
+		return err
+	}
+	return fmt.Errorf("the list of line %d is closed, and something follows it", s.opened)
 }
 
-func (e *ednReader) form(depth int) (Datum, error) {
-	if depth > maxDepth {
-		return Datum{}, fmt.Errorf("more than %d forms inside each other", maxDepth)
+func closing(open byte) byte {
+	switch open {
+	case '[':
+		return ']'
+	case '(':
+		return ')'
+	}
+	return '}'
+}
+
+// space skips white space, commas, comments and discarded forms, and returns the byte after them.
+func (e ednReader) space(depth int) (byte, error) {
+	for e.pos < len(e.buf) {
+		switch c := e.buf[e.pos]; c {
+		case '\n':
+			e.line++
+			e.pos++
+		case ' ', ',', '\t', '\r', '\f':
+			e.pos++
+		case ';':
+			e.run(endOfLine)
+		case '#':
+			if next, _ := e.at(1); next != '_' {
+				return c, nil
+			}
+			e.pos += 2
+			kept := len(e.stack)
+			if err := e.form(depth + 1); err != nil {
+				return 0, cutOff(err)
+			}
+			e.stack = e.stack[:kept]
+		default:
+			if c < ' ' {
+				return 0, noText(c)
+			}
+			return c, nil
+		}
+	}
+	e.short = true
+	return 0, io.EOF
+}
+
+// form pushes the next form; io.EOF if there is none.
+func (e ednReader) form(depth int) error {
+	if err := e.within(depth); err != nil {
+		return err
 	}
 	c, err := e.space(depth)
 	if err != nil {
-		return Datum{}, err
+		return err
 	}
-	if e.items++; e.items > maxItems {
-		return Datum{}, fmt.Errorf("one form holds more than %d parts", maxItems)
+	return e.formAt(c, depth)
+}
+
+// formAt pushes the form that begins with c, the byte at the position.
+func (e ednReader) formAt(c byte, depth int) error {
+	if err := e.within(depth); err != nil {
+		return err
 	}
-	d := Datum{Line: e.line}
 	switch c {
 	case '"':
-		d.Kind = KindText
-		if d.Text, err = e.quoted(); err == nil && e.garbled() {
-			d.Kind = KindGarbled
-		}
-		return d, err
+		return e.quoted()
 	case '[', '(':
-		e.take()
-		d.Kind = KindList
-		return e.collection(c, d, depth)
+		return e.collection(KindList, c, depth)
 	case '{':
-		e.take()
-		d.Kind = KindMap
-		d, err = e.collection(c, d, depth)
-		if err == nil && len(d.Items)%2 == 1 {
-			err = fmt.Errorf("the map that opens on line %d has a key without a value", d.Line)
-		}
-		return d, err
+		return e.collection(KindMap, c, depth)
 	case ']', ')', '}':
-		return d, fmt.Errorf("%q closes nothing", c)
+		return fmt.Errorf("%q closes nothing", c)
 	case '#':
-		e.take()
-		return e.tagged(d, depth)
+		e.pos++
+		return e.tagged(depth)
+	case '\\':
+		return e.character()
 	}
-	if err := e.token(); err != nil {
-		return d, err
-	}
-	atom(&d, string(e.tok))
-	return d, nil
+	return e.atom(e.run(endOfToken))
 }
 
-// collection reads up to the bracket that closes the given one.
-func (e *ednReader) collection(open byte, d Datum, depth int) (Datum, error) {
-	closing := map[byte]byte{'[': ']', '(': ')', '{': '}'}[open]
+// collection reads up to the bracket that closes the one at the position.
+func (e ednReader) collection(kind Kind, open byte, depth int) error {
+	at, line, end := len(e.stack), e.line, closing(open)
+	e.push(kind)
+	e.pos++
 	for {
 		c, err := e.space(depth + 1)
-		if err == nil && c == closing {
-			e.take()
-			return d, nil
+		if err == nil && c == end {
+			break
 		}
-		var item Datum
 		if err == nil {
-			item, err = e.form(depth + 1)
+			err = e.formAt(c, depth+1)
 		}
 		if err == io.EOF {
-			return d, fmt.Errorf("%w: the %q of line %d is not closed", errCutOff, open, d.Line)
+			return fmt.Errorf("%w: the %q of line %d is not closed", errCutOff, open, line)
+		} else if err != nil {
+			return err
 		}
-		if err != nil {
-			return d, err
-		}
-		d.Items = append(d.Items, item)
 	}
+	e.pos++
+	e.close(at)
+	if kind == KindMap && len(e.stack[at].Items)%2 == 1 {
+		return fmt.Errorf("the map that opens on line %d has a key without a value", line)
+	}
+	return nil
 }
 
-// tagged reads what stands after a #: a set, or a tag and its form. Of tags only
-// those of pairs of key and value mean something here. What Clojure prints of
-// things that cannot be read back is skipped.
-func (e *ednReader) tagged(d Datum, depth int) (Datum, error) {
-	c, err := e.peek()
-	if err != nil {
-		return d, cutOff(err)
-	}
+// tagged reads what follows a #: a set, or a tag and its form. What Clojure prints of things
+// that cannot be read back is skipped.
+func (e ednReader) tagged(depth int) error {
+	c, ok := e.at(0)
 	switch {
+	case !ok:
+		return errCutOff
 	case c == '{':
-		e.take()
-		d.Kind = KindSet
-		return e.collection(c, d, depth)
-	case c == '"' || c == '(':
-		// #"a regular expression", #(a function)
-		_, err := e.form(depth + 1)
-		d.Kind, d.Text = KindOther, "#"
-		return d, cutOff(err)
-	case c == '<':
-		d.Kind, d.Text = KindOther, "#<…>"
-		return d, e.unreadable()
-	case c == '#' || c == '\'':
-		// ##Inf, #'a.var
-		e.take()
-		if err := e.token(); err != nil {
-			return d, err
+		return e.collection(KindSet, c, depth)
+	case c == '"' || c == '(': // #"a regular expression", #(a function)
+		if err := e.formAt(c, depth+1); err != nil {
+			return err
 		}
-		d.Kind, d.Text = KindOther, "#"+string(c)+string(e.tok)
-		return d, nil
-	case delimiter(c):
-		return d, errors.New("# stands alone")
+		e.stack = e.stack[:len(e.stack)-1]
+		e.push(KindOther).Text = "#"
+		return nil
+	case c == '<':
+		e.push(KindOther).Text = "#<…>"
+		return e.unreadable()
+	case endOfToken[c]:
+		return errors.New("# stands alone")
 	}
-	if err := e.token(); err != nil {
-		return d, err
+	tag := e.word(e.run(endOfToken))
+	if c == '#' || c == '\'' { // ##Inf, #'a.var
+		if d := e.push(KindOther); !d.setSpecial(tag[1:]) {
+			d.Text = "#" + tag
+		}
+		return nil
 	}
-	tag := strings.ToLower(string(e.tok))
-	d, err = e.form(depth + 1)
-	d.Tuple = strings.HasSuffix(tag, "tuple") || strings.HasSuffix(tag, "mapentry")
-	return d, cutOff(err)
+	if err := e.form(depth + 1); err != nil {
+		return cutOff(err)
+	}
+	if depth > 0 { // the tag of an event is the name of a record type
+		e.stack[len(e.stack)-1].applyTag(tag)
+	}
+	return nil
+}
+
+// applyTag makes a tag part of the datum's identity, unless it only says how to read the datum.
+func (d *Datum) applyTag(tag string) {
+	switch lower := strings.ToLower(tag); {
+	case strings.HasSuffix(lower, "tuple") || strings.HasSuffix(lower, "mapentry"):
+		d.Tuple = true
+	case tag[0] == ':' && d.Kind == KindMap: // #:a{:b 1} is {:a/b 1}
+		for i := 0; i < len(d.Items); i += 2 {
+			if key := &d.Items[i]; key.Kind == KindKeyword && !strings.Contains(key.Text, "/") {
+				key.Text = tag[1:] + "/" + key.Text
+			}
+		}
+	case d.Collection():
+		d.Text = strings.TrimSpace(tag + " " + d.tag())
+	case tag != "inst" && tag != "uuid" && d.Kind != KindOther && d.Kind != KindGarbled:
+		*d = Datum{Kind: KindSymbol, Line: d.Line, Text: "#" + tag + " " + d.Canonical()}
+	}
 }
 
 // unreadable skips #<Error java.lang.Error: gone>, which older versions of
 // Clojure print. There is no rule for what stands inside, except that these nest.
-func (e *ednReader) unreadable() error {
+func (e ednReader) unreadable() error {
 	open := 0
 	for before := byte('#'); ; {
-		c, err := e.take()
-		if err != nil {
-			return cutOff(err)
+		c, ok := e.at(0)
+		if !ok {
+			return errCutOff
 		}
-		switch next, err := e.peek(); {
+		e.pos++
+		switch next, more := e.at(0); {
+		case badControl(c):
+			return noText(c)
+		case c == '\n':
+			e.line++
 		case c == '<' && before == '#':
 			open++
-		case c == '>' && before != '-' && (err != nil || delimiter(next) || next == '>'):
+		case c == '>' && before != '-' && (!more || delimiter(next) || next == '>'):
 			if open--; open == 0 {
 				return nil
 			}
@@ -305,119 +268,149 @@ func (e *ednReader) unreadable() error {
 	}
 }
 
-// token reads up to the next delimiter.
-func (e *ednReader) token() error {
-	c, err := e.take()
-	if err != nil {
-		return cutOff(err)
+var namedCharacters = map[string]string{"newline": "\n", "return": "\r", "space": " ", "tab": "\t", "formfeed": "\f", "backspace": "\b"}
+
+// character reads \a, \newline or \u0041 as a string of one character.
+func (e ednReader) character() error {
+	c, ok := e.at(1)
+	if !ok {
+		return errCutOff
+	} else if badControl(c) {
+		return noText(c)
 	}
-	e.tok = append(e.tok[:0], c)
-	// A character: what follows the backslash belongs to it.
-	if c == '\\' {
-		if c, err = e.take(); err != nil {
-			return cutOff(err)
-		}
-		e.tok = append(e.tok, c)
+	start, d := e.pos+1, e.push(KindText)
+	if c == '\n' {
+		e.line++
 	}
-	if err := e.run(endOfToken, true); err != nil {
-		return err
-	}
-	if c, err := e.peek(); err == nil && badControl(c) {
-		_, err = e.take()
-		return err
-	}
-	if !utf8.Valid(e.tok) {
-		return errors.New("a word that is no UTF-8 text")
+	e.pos += 2
+	e.run(endOfToken)
+	name := string(e.buf[start:e.pos])
+	code, err := strconv.ParseUint(name[1:], 16, 16)
+	switch {
+	case !utf8.ValidString(name):
+		return errNoUTF8
+	case utf8.RuneCountInString(name) == 1:
+		d.Text = name
+	case namedCharacters[name] != "":
+		d.Text = namedCharacters[name]
+	case c == 'u' && len(name) == 5 && err == nil && utf8.ValidRune(rune(code)):
+		d.Text = string(rune(code))
+	default:
+		d.Kind, d.Text = KindOther, `\`+name
 	}
 	return nil
 }
 
-// atom gives a token its meaning. What has none may stand where nobody asks.
-func atom(d *Datum, tok string) {
-	c := tok[0]
-	digits := strings.TrimLeft(tok, "+-")
+var (
+	errNoUTF8 = errors.New("a word that is no UTF-8 text")
+	symbol    = regexp.MustCompile(`^(?:[-+.]?[\pL*!_?$%&=<>/][\pL\pN*!_?$%&=<>/:#'.+-]*|[-+.])$`)
+	// foreignLiterals are how other languages write nil and booleans. As symbols they would be
+	// values that nobody wrote.
+	foreignLiterals = []string{"nil", "null", "none", "undefined", "true", "false"}
+)
+
+// atom pushes a token. One that has no meaning may stand in a field that is not read.
+func (e ednReader) atom(tok []byte) error {
+	d := e.push(KindOther)
 	switch {
-	case tok == "nil":
+	case d.setSmallInt(tok):
+	case !utf8.Valid(tok):
+		return errNoUTF8
+	case tok[0] == ':' && len(tok) > 1:
+		d.Kind, d.Text = KindKeyword, e.word(tok[1:])
+	case string(tok) == "nil":
 		d.Kind = KindNil
-	case tok == "true" || tok == "false":
-		d.Kind, d.Text = KindBool, tok
-	case c == ':' && len(tok) > 1:
-		d.Kind, d.Text = KindKeyword, tok[1:]
-	case c == '\\' && utf8.RuneCountInString(tok) == 2:
-		d.Kind, d.Text = KindText, tok[1:]
-	case digits != "" && digits[0] >= '0' && digits[0] <= '9' && d.setNumber(tok):
+	case string(tok) == "true" || string(tok) == "false":
+		d.Kind, d.Text = KindBool, e.word(tok)
 	default:
-		d.Kind, d.Text = KindOther, tok
-	}
-}
-
-// quoted reads a string. An error's may hold any bytes: see garbled.
-func (e *ednReader) quoted() (string, error) {
-	start := e.line
-	e.take()
-	e.tok, e.raw = e.tok[:0], false
-	for {
-		err := e.run(endOfText, true)
-		var c byte
-		if err == nil {
-			c, err = e.takeAny()
-			e.raw = e.raw || badControl(c)
-		}
-		if err == nil && c == '\\' {
-			err = e.escape()
-		} else if err == nil && c == '"' {
-			break
-		} else {
-			e.tok = append(e.tok, c)
-		}
-		if err == io.EOF {
-			return "", fmt.Errorf("%w: the string of line %d is not closed", errCutOff, start)
-		}
-		if err != nil {
-			return "", err
-		}
-	}
-	return string(e.tok), nil
-}
-
-// garbled reports whether the string read last holds bytes that are no text as they stand.
-func (e *ednReader) garbled() bool { return e.raw || !utf8.Valid(e.tok) }
-
-// escape reads what stands after a backslash in a string.
-func (e *ednReader) escape() error {
-	c, err := e.take()
-	if err != nil {
-		return err
-	}
-	switch c {
-	case 't':
-		c = '\t'
-	case 'r':
-		c = '\r'
-	case 'n':
-		c = '\n'
-	case 'b':
-		c = '\b'
-	case 'f':
-		c = '\f'
-	case '\\', '"':
-	case 'u':
-		var hex [4]byte
-		for i := range hex {
-			if hex[i], err = e.take(); err != nil {
-				return err
+		if word := string(tok); !d.setEDNNumber(word) {
+			if d.Text = word; symbol.MatchString(word) && !slices.Contains(foreignLiterals, strings.ToLower(word)) {
+				d.Kind = KindSymbol
 			}
 		}
-		u, err := strconv.ParseUint(string(hex[:]), 16, 16)
-		if err != nil || !utf8.ValidRune(rune(u)) {
-			return fmt.Errorf(`\u%q is no character`, hex)
-		}
-		e.tok = utf8.AppendRune(e.tok, rune(u))
-		return nil
-	default:
-		// A pattern or a path that somebody printed as it is.
-		e.tok = append(e.tok, '\\')
 	}
-	e.tok = append(e.tok, c)
 	return nil
+}
+
+// quoted pushes a string. An error's may hold any bytes, which make it [KindGarbled].
+func (e ednReader) quoted() error {
+	d := e.push(KindText)
+	e.pos++
+	e.text = e.text[:0]
+	for {
+		e.text = append(e.text, e.run(endOfText)...)
+		c, ok := e.at(0)
+		if !ok {
+			return fmt.Errorf("%w: the string of line %d is not closed", errCutOff, d.Line)
+		}
+		e.pos++
+		switch c {
+		case '"':
+			if d.Text = e.word(e.text); !utf8.Valid(e.text) {
+				d.Kind = KindGarbled
+			}
+			return nil
+		case '\\':
+			if err := e.escape(); err != nil {
+				return err
+			}
+			continue
+		case '\n':
+			e.line++
+		default:
+			d.Kind = KindGarbled
+		}
+		e.text = append(e.text, c)
+	}
+}
+
+// escape reads what follows a backslash in a string.
+func (e ednReader) escape() error {
+	c, _ := e.at(0)
+	if plain, ok := unescaped(c); ok {
+		e.text = append(e.text, plain)
+		e.pos++
+	} else if c != 'u' {
+		e.text = append(e.text, '\\') // a pattern or a path that was printed as it is
+	} else if r, err := e.codePoint(); err != nil {
+		return err
+	} else if utf16.IsSurrogate(r) {
+		return fmt.Errorf(`\u%x is no character`, r)
+	} else {
+		e.text = utf8.AppendRune(e.text, r)
+	}
+	return nil
+}
+
+// unescaped returns the byte that EDN and JSON write as a backslash and c.
+func unescaped(c byte) (byte, bool) {
+	i := strings.IndexByte(`trnbf\"`, c)
+	return "\t\r\n\b\f\\\""[max(i, 0)], i >= 0
+}
+
+// codePoint reads the u0041 of an escape, and with the first half of a surrogate pair the second.
+func (s *scanner) codePoint() (rune, error) {
+	hex := func(offset int) (rune, error) {
+		if _, ok := s.at(offset + 3); !ok {
+			return 0, errCutOff
+		}
+		digits := s.buf[s.pos+offset:][:4]
+		u, err := strconv.ParseUint(string(digits), 16, 16)
+		if err != nil {
+			return 0, fmt.Errorf(`\u%q is no character`, digits)
+		}
+		return rune(u), nil
+	}
+	r, err := hex(1)
+	if err != nil {
+		return 0, err
+	}
+	s.pos += 5
+	if u, _ := s.at(1); u == 'u' && s.buf[s.pos] == '\\' {
+		if low, err := hex(2); err == nil && utf16.DecodeRune(r, low) != utf8.RuneError {
+			s.pos += 6
+			return utf16.DecodeRune(r, low), nil
+		}
+	}
+	return r, nil
 }

@@ -33,191 +33,69 @@ type Event struct {
 	Nemesis   bool  // no operation; process means nothing
 	Fault     Datum // what the nemesis did: a word or a list of words
 	Anonymous bool  // it names no process, as transactions of Elle need not
-	Whole     Datum // the map, with the fields that only one workload has
+	Own       bool  // a line of our JSON that is no operation; only Line and Whole are set
+	Whole     Datum // the map, with the fields that only one workload has; see [Source.Next]
 }
 
-// Stamp is the place of an event among the others, as far as the file has it.
-type Stamp struct {
-	Time, index    int64 // nanoseconds; place in the history
-	Timed, Indexed bool
-	// hinted is set where Time is of one of otherTimes. Its unit is not known, so it is no
-	// time, but lines must not contradict it.
-	hinted bool
-}
-
-// otherTimes are names that the time has in files of some tools.
-var otherTimes = []string{"time_ns", "time-ns", "timestamp"}
-
-// fields are the parts of an event as they stand in the file.
-type fields struct {
-	process, typ, f, value, key, time, otherTime, index, err, seen, refused, node, server Datum
-}
-
-func (fs *fields) field(name string) *Datum {
-	switch name {
-	case "process":
-		return &fs.process
-	case "type":
-		return &fs.typ
-	case "f":
-		return &fs.f
-	case "value":
-		return &fs.value
-	case "key":
-		return &fs.key
-	case "time":
-		return &fs.time
-	case "index":
-		return &fs.index
-	case "error":
-		return &fs.err
-	case "seen":
-		return &fs.seen
-	case "refused":
-		return &fs.refused
-	case "node":
-		return &fs.node
-	case "server":
-		return &fs.server
+// fill sets what can be copied from the fields of an event without being checked.
+func (e *Event) fill(d *Datum, r *record) {
+	*e = Event{}
+	e.Whole, e.Line = *d, d.Line
+	e.Key, e.Value = *r.compound(roleKey), *r.value(roleValue)
+	for _, optional := range [...]struct {
+		to *Datum
+		of role
+	}{{&e.Seen, roleSeen}, {&e.Refused, roleRefused}, {&e.Node, roleNode}, {&e.Server, roleServer}} {
+		if v := r.slots[optional.of].value; v != nil {
+			*optional.to = *v
+		}
 	}
-	if slices.Contains(otherTimes, name) {
-		return &fs.otherTime
+	e.Type, _ = r.value(roleType).Word()
+	e.Kind, _ = r.value(roleF).Word()
+	e.Type, e.F = strings.ToLower(e.Type), strings.ToLower(e.Kind)
+	if out := r.slots[roleOutput].value; out != nil && e.Type != "invoke" {
+		e.Value = *out
+	}
+	switch why := r.value(roleError); why.Kind {
+	case KindAbsent, KindNil:
+	case KindText, KindKeyword, KindGarbled:
+		e.Err = strings.ToValidUTF8(why.Text, "\uFFFD")
+	default:
+		e.Err = why.String()
+	}
+}
+
+// who sets the process of an event that is not the nemesis'.
+func (e *Event) who(process *Datum) error {
+	d := process.whole()
+	switch {
+	case d.Kind == KindInt && d.Num >= 0 && d.Num <= math.MaxInt32:
+		e.Process = int32(d.Num)
+	case d.Kind == KindAbsent && e.Value.Kind == KindList:
+		e.Anonymous = true
+	case d.Kind == KindAbsent:
+		return NoProcess(e.Whole)
+	case d.Kind == KindInt || d.Kind == KindText || d.Kind == KindKeyword || d.Kind == KindMap:
+		if e.Name, _ = d.Identity(); e.Name != "" {
+			break
+		}
+		fallthrough
+	default:
+		return fmt.Errorf("a process is a number, a name or :nemesis, not %v", d)
 	}
 	return nil
 }
 
-// decisive are the fields that must not be lost to a slip of the pen.
-var decisive = []string{"process", "type", "value"}
-
-func fieldsOf(d Datum) (fs fields, err error) {
-	if d.Kind != KindMap {
-		return fs, fmt.Errorf("an operation is a map like {:process 0, :type :invoke, :f :read, :value nil}, not %v", d)
-	}
-	var others []string
-	for i := 0; i+1 < len(d.Items); i += 2 {
-		name, ok := d.Items[i].Word()
-		if !ok {
-			continue
-		}
-		to := fs.field(strings.ToLower(name))
-		if to == nil {
-			others = append(others, name)
-			continue
-		}
-		switch {
-		case to.Kind != KindAbsent && (to == &fs.err || to == &fs.node || to == &fs.server || to == &fs.otherTime):
-			if !to.IsNil() {
-				continue // "Error" beside "error", which decides nothing
-			}
-		case to.Kind != KindAbsent:
-			return fs, fmt.Errorf("the map has :%s twice", name)
-		}
-		*to = d.Items[i+1]
-	}
-	for _, name := range others {
-		for _, meant := range decisive {
-			if fs.field(meant).Kind == KindAbsent && misspelt(name, meant) {
-				return fs, fmt.Errorf("unknown field %q: is it %q? Other fields are left out", Short(name), meant)
-			}
-		}
-	}
-	return fs, nil
-}
-
-// misspelt reports whether two neighbouring letters changed places, or that one is
-// missing.
-func misspelt(word, meant string) bool {
-	i := 0
-	for i < len(word) && i < len(meant) && word[i] == meant[i] {
-		i++
-	}
-	a, b := word[i:], meant[i:]
-	if len(a) == len(b) {
-		return len(a) > 1 && a[0] == b[1] && a[1] == b[0] && a[2:] == b[2:]
-	}
-	return len(b) > 0 && a == b[1:]
-}
-
-// EventOf returns the event that a map stands for.
-func EventOf(d Datum, how Reading) (Event, error) {
-	fs, err := fieldsOf(d)
-	if err != nil {
-		return Event{}, err
-	}
-	e := Event{Whole: d, Line: d.Line, Key: fs.key, Value: fs.value, Seen: fs.seen, Refused: fs.refused, Node: fs.node, Server: fs.server}
-	var timeless error
-	e.Order, timeless = fs.stamp(how)
-	if err := e.who(d, fs.process); err != nil {
-		return e, err
-	}
-	if !fs.err.IsNil() {
-		if e.Err = fs.err.String(); fs.err.Kind == KindText || fs.err.Kind == KindKeyword {
-			e.Err = fs.err.Text
-		} else if fs.err.Kind == KindGarbled {
-			e.Err = strings.ToValidUTF8(fs.err.Text, "\uFFFD")
-		}
-	}
-	typ, ok := fs.typ.Word()
-	if !ok && !e.Nemesis {
-		if fs.typ.IsNil() {
-			return e, errors.New("the event has no type; :type is :invoke, :ok, :fail or :info")
-		}
-		return e, fmt.Errorf(":type is :invoke, :ok, :fail or :info, not %v", fs.typ)
-	}
-	e.Type = strings.ToLower(typ)
-	if e.Nemesis {
-		e.Fault = fs.f
-		return e, nil
-	}
-	if e.F, ok = fs.f.Word(); !ok && !fs.f.IsNil() {
-		return e, fmt.Errorf(":f is a keyword like :read, not %v", fs.f)
-	}
-	e.Kind, e.F = e.F, strings.ToLower(e.F)
-	return e, timeless
-}
-
-// stamp reads :index and :time, which is a number of nanoseconds. Jepsen's may be below 0,
-// before its clock was set. The error is about a time that is needed and is none.
-func (fs *fields) stamp(how Reading) (s Stamp, err error) {
-	index, t := fs.index.whole(), fs.time.whole()
-	s.index, s.Indexed = index.Num, index.Kind == KindInt && !how.Unindexed
-	s.hinted = t.IsNil()
-	if s.hinted {
-		t = fs.otherTime.whole()
-	}
+// wellFormed returns an error if the type or the function of a client's event is no word.
+func wellFormed(r *record) error {
+	typ, f := r.value(roleType), r.value(roleF)
 	switch {
-	case t.Kind == KindInt && t.Num <= maxTime && t.Num >= -maxTime && !how.Still:
-		s.Time, s.Timed = t.Num, !s.hinted || how.Order == OrderTime
-		return s, nil
-	case t.IsNil(), s.hinted, how.Still, how.Order == OrderLines, how.Order == "" && s.Indexed:
-	case t.Kind == KindInt:
-		err = fmt.Errorf("time %d is out of range", t.Num)
-	default:
-		err = fmt.Errorf(":time is a whole number of nanoseconds, not %v: if the lines are in order, say so with --order lines", t)
-	}
-	s.hinted = false
-	return s, err
-}
-
-// who sets the process, or that it is the nemesis.
-func (e *Event) who(whole, d Datum) error {
-	if ofNemesis(d) {
-		e.Nemesis = true
-		return nil
-	}
-	d = d.whole()
-	name, _ := d.Scalar()
-	switch {
-	case d.Kind == KindAbsent && e.Value.Kind == KindList:
-		e.Anonymous = true
-	case d.Kind == KindAbsent:
-		return NoProcess(whole)
-	case d.Kind == KindInt && d.Num >= 0 && d.Num <= math.MaxInt32:
-		e.Process = int32(d.Num)
-	case name != "" && (d.Kind == KindInt || d.Kind == KindText || d.Kind == KindKeyword):
-		e.Name = name
-	default:
-		return fmt.Errorf("a process is a number, a name or :nemesis, not %v", d)
+	case typ.IsNil():
+		return errors.New("the event has no type; :type is :invoke, :ok, :fail or :info; if another field has it, say --field NAME=type")
+	case typ.Kind != KindText && typ.Kind != KindKeyword:
+		return fmt.Errorf(":type is :invoke, :ok, :fail or :info, not %v", *typ)
+	case f.Kind != KindText && f.Kind != KindKeyword && !f.IsNil():
+		return fmt.Errorf(":f is a keyword like :read, not %v", *f)
 	}
 	return nil
 }
@@ -249,17 +127,17 @@ func NoProcess(d Datum) error {
 			return fmt.Errorf("the events are in a list under %v: write that list alone into a file", name)
 		}
 	}
-	return errors.New("the event has no process: a process is a number, a name or :nemesis, not nothing")
+	return errors.New("the event has no process: a process is a number, a name or :nemesis, not nothing; if another field has it, say --field NAME=process")
 }
 
-// OwnLine reports whether a datum is a line of our JSON format that is no operation.
-func OwnLine(d Datum) bool {
+// ownLine reports whether a datum is a line of our JSON format that is no operation.
+func ownLine(d Datum) bool {
 	t := d.Get("type")
 	return t.Kind == KindText && d.Get("process").Kind == KindAbsent && slices.Contains([]string{"history", "phase", "fault", "end"}, t.Text)
 }
 
 // ofNemesis reports whether a process is a nemesis.
-func ofNemesis(process Datum) bool {
+func ofNemesis(process *Datum) bool {
 	word, _ := process.Word()
-	return strings.HasPrefix(word, "nemesis")
+	return len(word) >= len("nemesis") && strings.EqualFold(word[:len("nemesis")], "nemesis")
 }

@@ -53,29 +53,38 @@ type ident struct {
 	text string
 }
 
+// Lookup returns the number of a thing, and whether it has one.
+func (n *Names) Lookup(kind Kind, text string) (i int32, known bool) {
+	if p, taken := n.plain[n.spelling(kind, text)]; !taken || p.kind == kind {
+		return p.index, taken
+	}
+	i, known = n.odd[ident{kind, text}]
+	return i, known
+}
+
 // Index returns the number of a thing, and whether it is a new one.
 func (n *Names) Index(kind Kind, text string) (i int32, fresh bool) {
+	if i, known := n.Lookup(kind, text); known {
+		return i, false
+	}
 	if n.plain == nil {
 		n.plain, n.odd = make(map[string]named), make(map[ident]int32)
 	}
-	name := text
-	if kind == KindKeyword && n.Colons {
-		name = ":" + text
-	}
-	p, taken := n.plain[name]
-	if taken && p.kind == kind {
-		return p.index, false
-	}
-	if !taken {
+	name := n.spelling(kind, text)
+	if _, taken := n.plain[name]; !taken {
 		return n.add(kind, name), true
 	}
 	id := ident{kind, text}
-	if i, known := n.odd[id]; known {
-		return i, false
-	}
 	i = n.add(KindOther, n.other(id))
 	n.odd[id] = i
 	return i, true
+}
+
+func (n *Names) spelling(kind Kind, text string) string {
+	if kind == KindKeyword && n.Colons {
+		return ":" + text
+	}
+	return text
 }
 
 // Alike calls f for every two things of different kinds that are spelled with one word, as 1

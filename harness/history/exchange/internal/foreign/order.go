@@ -3,6 +3,7 @@ package foreign
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/assay-chaos/assay/internal/words"
 )
@@ -34,15 +35,14 @@ type Clock struct {
 	// ties is set where times are to be taken as they are. Otherwise every event
 	// gets an instant of its own, in the order of the lines.
 	ties   bool
-	sorted bool  // the events come in their order, whatever they say
-	shift  int64 // added to times that are taken as they are: none may be below 0
-	events int   // of operations
-	timed  bool  // of the first event
-	first  int64 // its time
-	moves  bool  // another has another time
-	last   int64 // the greatest instant so far
-	index  int64 // of the event before
-	latest map[int32]*latest
+	sorted bool            // the events come in their order, whatever they say
+	shift  int64           // added to times that are taken as they are: none may be below 0
+	events int             // of operations
+	first  Stamp           // of the first event
+	moves  bool            // another has another time
+	last   int64           // the greatest instant so far
+	index  int64           // of the event before
+	latest []latest        // by key, from -1
 	own    map[int32]int64 // time of each process's last event, where times are taken as they are
 }
 
@@ -57,7 +57,7 @@ type stampedLine struct {
 // NewClock returns the clock of one reading. With ties times are taken as they are.
 func NewClock(how Reading, ties bool) Clock {
 	return Clock{order: how.Order, ties: ties || how.Order == OrderTime, sorted: how.Sorted, shift: how.Shift, last: -1, index: -1,
-		latest: make(map[int32]*latest), own: make(map[int32]int64)}
+		own: make(map[int32]int64)}
 }
 
 var (
@@ -80,12 +80,12 @@ func (c *Clock) At(s Stamp, nemesis bool) (int64, error) {
 	ties := c.ties && !indexed && c.order != OrderLines
 	if ties && !nemesis {
 		if c.events == 0 {
-			c.timed, c.first = s.Timed, s.Time
+			c.first = s
 		}
-		if s.Timed != c.timed {
-			return 0, errors.New("some events have a time and some have none: give it to all or to none, or say --order lines")
+		if s.Timed != c.first.Timed {
+			return 0, fmt.Errorf("some events have a time and some have none%s: give it to all or to none, or say --order lines", s.origin()+c.first.origin())
 		}
-		c.moves = c.moves || s.Time != c.first
+		c.moves = c.moves || s.Time != c.first.Time
 		c.events++
 	}
 	switch {
@@ -107,7 +107,7 @@ func (c *Clock) At(s Stamp, nemesis bool) (int64, error) {
 }
 
 // Exact reports whether the times of operations are taken as they are.
-func (c *Clock) Exact() bool { return c.timed }
+func (c *Clock) Exact() bool { return c.first.Timed }
 
 // Tick returns an instant between the events so far and those to come. A clock that is exact
 // has none.
@@ -118,7 +118,7 @@ func (c *Clock) Tick() int64 {
 
 // Still reports whether all events had one and the same time, as where nobody has set it.
 func (c *Clock) Still() bool {
-	return c.events > 2 && c.timed && !c.moves && c.order == ""
+	return c.events > 2 && c.first.Timed && !c.moves && c.order == ""
 }
 
 // Agrees looks for a time that contradicts the order of the lines so that it
@@ -126,21 +126,20 @@ func (c *Clock) Still() bool {
 // lines, and not by the times, or the other way round. An operation
 // from whose end nothing can be concluded contradicts nothing.
 func (c *Clock) Agrees(e *Event, key int32, call, binds bool) error {
-	if c.order != "" || c.sorted || e.Order.Indexed || !e.Order.Timed && !e.Order.hinted {
+	if c.order != "" || c.sorted || e.Order.Indexed || !e.Order.Timed {
 		return nil
 	}
 	t := stampedLine{e.Order.Time, e.Line}
 	if c.ties {
 		if own, known := c.own[e.Process]; known && t.time < own {
-			return c.contradiction(t, stampedLine{own, 0})
+			return contradiction(e.Order, stampedLine{own, 0})
 		}
 		c.own[e.Process] = t.time
 	}
-	l := c.latest[key]
-	if l == nil {
-		l = &latest{}
-		c.latest[key] = l
+	for len(c.latest) <= int(key)+1 {
+		c.latest = append(c.latest, latest{})
 	}
+	l := &c.latest[key+1]
 	mine, other := &l.call, &l.end
 	if !call {
 		mine, other = other, mine
@@ -149,7 +148,7 @@ func (c *Clock) Agrees(e *Event, key int32, call, binds bool) error {
 		return nil
 	}
 	if other.line > 0 && other.time > t.time {
-		return c.contradiction(t, *other)
+		return contradiction(e.Order, *other)
 	}
 	if mine.line == 0 || t.time > mine.time {
 		*mine = t
@@ -157,12 +156,13 @@ func (c *Clock) Agrees(e *Event, key int32, call, binds bool) error {
 	return nil
 }
 
-func (c *Clock) contradiction(t, other stampedLine) error {
+func contradiction(s Stamp, other stampedLine) error {
 	of := "an event above"
 	if other.line > 0 {
 		of = fmt.Sprintf("line %d", other.line)
 	}
-	return fmt.Errorf("time %d is before that of %s, %d, so lines and times disagree on what came first: say which counts with --order lines or --order time", t.time, of, other.time)
+	return fmt.Errorf("time %s is before that of %s, %s, so lines and times disagree on what came first%s: say which counts with --order lines or --order time",
+		s.format(s.Time), of, s.format(other.time), s.origin())
 }
 
 // Reading is how a file is read. What stands in the middle of it can make it necessary to
@@ -180,6 +180,13 @@ type Reading struct {
 	Still       bool  // no :time counts
 	Named       bool  // processes have names
 	Shift       int64 // nanoseconds to add to all times
+	Fields      *Fields
+	Unit        time.Duration // of times whose field names none; 0 until one has a fraction
+	Spans       bool          // each event is a whole operation, with its start and its end
+	AllClients  bool          // every process that invokes or completes something is a client
+	Lists       bool          // every read is one of all values, and what is no collection is garbage
+	Opaque      bool          // a collection that a read returns is one value
+	Numeric     bool          // values are numbers, and anything else that is read is garbage
 }
 
 // Again is the error of a file that has to be read from its beginning in another way.

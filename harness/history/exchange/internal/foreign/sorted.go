@@ -8,104 +8,112 @@ import (
 	"slices"
 )
 
-// sortedSource returns the events of another source in their order.
-type sortedSource struct {
-	Source
-	how    Reading
-	events []placed
-	read   bool
-	at     int // line
-}
-
 // placed is an event and its place among the others.
 type placed struct {
-	at int64
-	Datum
+	at, start int64
+	client    bool
+	invokes   bool  // it stands for the invocation of a whole operation
+	number    int32 // of a whole operation
+	*Datum
 }
 
-// Sorted returns the events of a source by the order that counts: by time, or by :index.
-func Sorted(from Source, how Reading) Source { return &sortedSource{Source: from, how: how} }
-
-func (s *sortedSource) Line() int {
-	if s.read {
-		return s.at
-	}
-	return s.Source.Line()
-}
-
-func (s *sortedSource) Next() (Datum, error) {
-	if !s.read {
-		if err := s.sort(); err != nil {
-			return Datum{}, err
+func (s *Events) nextSorted() (*Event, error) {
+	if !s.drained {
+		var err error
+		if s.sorted, err = s.sort(); err != nil {
+			return nil, err
 		}
-		s.read = true
+		s.drained = true
 	}
-	if len(s.events) == 0 {
-		return Datum{}, io.EOF
+	if len(s.sorted) == 0 {
+		return nil, io.EOF
 	}
-	d := s.events[0].Datum
-	s.events, s.at = s.events[1:], d.Line
-	return d, nil
+	p, e := s.sorted[0], &s.event
+	s.datum, s.sorted[0].Datum, s.sorted = *p.Datum, nil, s.sorted[1:]
+	_, err := s.decode(false)
+	if s.how.Spans && e.Anonymous {
+		e.Process = p.number
+	}
+	if p.invokes {
+		e.Type, e.Order, e.Value = "invoke", s.start, *s.record.value(roleValue)
+	}
+	return e, err
 }
 
-// sort reads all events. What is no operation may have no place of its own: then it
-// stays behind the event of the line above.
-func (s *sortedSource) sort() error {
-	fields := []string{"index"}
-	if s.how.Order == OrderTime {
-		fields = append([]string{"time"}, otherTimes...)
-	}
+// sort reads all events, and sorts them by time or by :index. What is no operation may have no
+// place of its own: then it stays behind the event of the line above.
+func (s *Events) sort() (events []placed, err error) {
+	byTime, timed := s.how.Order == OrderTime, true
 	at := int64(math.MinInt64)
 	for {
-		d, err := s.Source.Next()
+		e, err := s.nextInFile()
 		if err == io.EOF {
 			break
+		} else if err != nil {
+			return nil, err
 		}
-		if err != nil {
-			return err
-		}
-		switch place := d.first(fields).whole(); {
-		case place.Kind == KindInt:
-			at = place.Num
-		case OwnLine(d) && d.Get("type").Text == "end":
+		client := !e.Own && !e.Nemesis
+		switch {
+		case byTime && e.Order.Timed:
+			at = e.Order.Time
+		case !byTime && e.Order.Indexed:
+			at = e.Order.index
+		case e.Own && e.Whole.Get("type").Text == "end":
 			at = math.MaxInt64
-		case !OwnLine(d) && !ofNemesis(d.Get("process")):
-			return s.wrong(d, fmt.Errorf("an event without :%s, and that is the order that counts", fields[0]))
+		case client && byTime:
+			return nil, fmt.Errorf("an event without :%v, and that is the order that counts", roleTime)
+		case client:
+			return nil, fmt.Errorf("an event without :%v, and that is the order that counts", roleIndex)
 		}
-		s.events = append(s.events, placed{at, d})
+		kept := e.Whole
+		kept.Items = slices.Clone(kept.Items)
+		p := placed{at: at, start: at, client: client, number: int32(s.count - 1), Datum: &kept}
+		if client && s.how.Spans {
+			p.start = s.start.Time
+		}
+		events, timed = append(events, p), timed && (!client || e.Order.hasTime)
 	}
-	slices.SortStableFunc(s.events, func(a, b placed) int { return cmp.Compare(a.at, b.at) })
-	if s.how.Order != OrderTime {
-		return s.unique()
+	if s.how.Spans {
+		events = withInvocations(events)
 	}
-	return nil
+	slices.SortStableFunc(events, func(a, b placed) int { return cmp.Compare(a.at, b.at) })
+	if byTime {
+		return events, nil
+	}
+	return events, s.unique(events, timed)
 }
 
-func (s *sortedSource) wrong(d Datum, err error) error {
-	s.read, s.at = true, d.Line
-	return err
+// withInvocations puts an invocation before each whole operation. It orders them so that a stable
+// sort by time lets a process complete one operation before it invokes the next at the same time.
+func withInvocations(whole []placed) (events []placed) {
+	slices.SortStableFunc(whole, func(a, b placed) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.at, b.at)) })
+	for _, p := range whole {
+		if p.client {
+			invocation := p
+			invocation.at, invocation.invokes = p.start, true
+			events = append(events, invocation)
+		}
+		events = append(events, p)
+	}
+	return events
 }
 
 // unique looks for an index that occurs twice, as where every process counts for
 // itself. Then the indices are no order; times may be one.
-func (s *sortedSource) unique() error {
+func (s *Events) unique(events []placed, timed bool) error {
 	var before *placed
-	var twice error
-	timed := true
-	for i := range s.events {
-		e := &s.events[i]
-		if OwnLine(e.Datum) || ofNemesis(e.Get("process")) {
-			continue
+	for i := range events {
+		switch e := &events[i]; {
+		case !e.client:
+		case before == nil || before.at != e.at:
+			before = e
+		case timed:
+			s.how.Sorted, s.how.Unindexed = false, true
+			return Again{*s.how}
+		default:
+			s.line = e.Line
+			return fmt.Errorf(":index %d stands on line %d too, so it does not tell the order: say what does with --order lines or --order time", e.at, before.Line)
 		}
-		timed = timed && e.Get("time").Kind == KindInt
-		if before != nil && before.at == e.at && twice == nil {
-			twice = s.wrong(e.Datum, fmt.Errorf(":index %d stands on line %d too, so it does not tell the order: say what does with --order lines or --order time", e.at, before.Line))
-		}
-		before = e
 	}
-	if twice != nil && timed {
-		s.how.Sorted, s.how.Unindexed = false, true
-		return Again{s.how}
-	}
-	return twice
+	return nil
 }

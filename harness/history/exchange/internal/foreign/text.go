@@ -31,7 +31,7 @@ func checkText(b []byte, line int) (int, error) {
 			line++
 			i++
 		case badControl(c):
-			return line, fmt.Errorf("byte %#02x is no text", c)
+			return line, noText(c)
 		case c < utf8.RuneSelf:
 			i++
 		case !utf8.FullRune(b[i:]):
