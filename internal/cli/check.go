@@ -24,6 +24,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
 	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/unpack"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -34,10 +35,14 @@ import (
 const checkHelp = `Judge histories that were recorded elsewhere, or by an earlier run.
 
 The files may be assay's own (history.assay or JSON), the EDN of Jepsen, Elle,
-Maelstrom or Knossos, Jepsen's text histories and logs, or Porcupine's operations
-as JSON; the format is recognised from the content. A run directory, one of
-Jepsen's store or a report of etcd's robustness tests stands for the history in
-it, and "-" for standard input.
+Maelstrom or Knossos, Jepsen's text histories and logs, CSV or TSV with a header,
+or Porcupine's operations as JSON, also compressed with gzip or zstd; the format
+is recognised from the content. A run directory, one of Jepsen's store or a
+report of etcd's robustness tests stands for the history in it, and "-" for
+standard input.
+
+An unknown field that may be a time, a key or a process is an error: say what it
+is with --field NAME=ROLE, or that it decides nothing with --ignore-field NAME.
 
 For each file one line is printed: FILE: held|broken|unknown.
 The worst of them is the exit status. With --claims there is a line for each
@@ -120,7 +125,7 @@ func (p *Program) checkCommand() *cobra.Command {
 			}
 			c.Flags().Visit(func(f *pflag.Flag) {
 				if f.Name != "out" && f.Name != "witness" && f.Name != "json" && f.Name != "verbose" && f.Name != "color" {
-					k.flags = append(k.flags, "--"+f.Name, f.Value.String())
+					k.flags = append(k.flags, flagWords(f)...)
 				}
 			})
 			return interruptible(c.Context(), func() error { return k.all(c.Context(), c.OutOrStdout(), files) })
@@ -353,8 +358,7 @@ func (k *check) long(name string) (path string, ok bool) {
 	if err != nil {
 		return name, false
 	}
-	info, err := os.Stat(name)
-	return name, err == nil && info.Mode().IsRegular() && info.Size() >= StreamFrom
+	return name, unpack.Size(name) >= StreamFrom
 }
 
 // levels returns the claims if all of them are isolation levels, and else nil.
@@ -430,8 +434,8 @@ func (k *check) keepViolations(name string, read func(history.Sink) (cut, err er
 // the default grows with the file.
 func (k *check) txnBudget(path string) checkers.Budget {
 	b := k.budget
-	if info, err := os.Stat(path); err == nil && !k.timed {
-		b.Time *= time.Duration(1 + info.Size()/StreamFrom)
+	if !k.timed {
+		b.Time *= time.Duration(1 + unpack.Size(path)/StreamFrom)
 	}
 	return b
 }

@@ -91,7 +91,7 @@ func (k *check) inherit(name string) {
 // kept; false if the directory is that of a run.
 func checkedBefore(t *results.Test) (opts checkers.Options, initial string, ok bool) {
 	if at := commandAt(t.Replay); at > 0 && t.Replay[at] == "check" {
-		for i := at + 1; i+1 < len(t.Replay); i += 2 {
+		for i := at + 1; i+1 < len(t.Replay); i++ {
 			switch word := t.Replay[i+1]; t.Replay[i] {
 			case "--model":
 				opts.Model = word

@@ -42,7 +42,7 @@ var completions = map[string]offer{
 	"failed-cas":     {"", some(checkers.ObserveFailedCAS, checkers.DropFailedCAS, checkers.SpuriousFailedCAS)},
 	"nil-read":       {"", some(checkers.NilAbsent, checkers.NilAny)},
 	"order":          {"", some(exchange.OrderLines, exchange.OrderTime)},
-	"from":           {"", some(exchange.Assay, exchange.JSONL, exchange.EDN, exchange.Log)},
+	"from":           {"", some(exchange.Assay, exchange.JSONL, exchange.EDN, exchange.Log, exchange.CSV, exchange.TSV)},
 	"to":             {"", some(exchange.Assay, exchange.JSONL, exchange.EDN)},
 	"format":         {"", some(formats...)},
 }

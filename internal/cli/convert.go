@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
@@ -23,8 +22,8 @@ import (
 const convertHelp = `Write a history in another format.
 
 The formats are assay (our own), jsonl (JSON lines) and edn (Jepsen's); log,
-Jepsen's text log, and porcupine, its operations as JSON, can be read only.
-What IN is in is recognised from its
+Jepsen's text log, porcupine, its operations as JSON, csv and tsv can be read
+only. IN may be compressed with gzip or zstd. Its format is recognised from its
 content, and OUT's format from the end of its name; --from and --to say it
 otherwise. A run directory, or one of Jepsen's store, stands for the history in it,
 and "-" for standard input or output.
@@ -80,7 +79,7 @@ func convertCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar((*string)(&how.Format), "from", "", "the format of IN: assay, jsonl, edn, log, porcupine (default: as its content says)")
+	f.StringVar((*string)(&how.Format), "from", "", "the format of IN: assay, jsonl, edn, log, csv, tsv, porcupine (default: as its content says)")
 	f.StringVar(&to, "to", "", "the format of OUT: assay, jsonl, edn (default: as its name says)")
 	importFlags(f, &how)
 	f.BoolVar(&force, "force", false, "replace OUT if it is there")
@@ -116,12 +115,6 @@ func importFrom(name string, how exchange.Importer) (*history.History, error) {
 	}
 	defer f.Close()
 	return how.Import(f, name)
-}
-
-// importFlags are the options of how foreign histories are read.
-func importFlags(f *pflag.FlagSet, how *exchange.Importer) {
-	f.BoolVar(&how.Independent, "independent", false, "values are [key value], as of Jepsen's independent keys")
-	f.StringVar((*string)(&how.Order), "order", "", "which order counts where lines and times disagree: lines, time")
 }
 
 // writeTo makes a file, or writes to standard output.
