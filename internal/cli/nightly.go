@@ -96,6 +96,8 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	f.StringVar(&settings, "settings", "", "settings of the store (default: all)")
 	f.StringVar(&cfg.DockerNemesis, "docker-nemesis", cfg.DockerNemesis, "faults in docker or local")
 	f.DurationVar(&cfg.DockerDuration, "docker-duration", cfg.DockerDuration, "length of a run in docker or local")
+	f.DurationVar(&cfg.RecoverWithin, "recover-within", 0, huntUsages["recover-within"])
+	f.DurationVar(&cfg.StartTimeout, "start-timeout", 0, huntUsages["start-timeout"])
 	f.IntVar(&cfg.Workers, "workers", 0, "simulated runs at a time (default: one a processor)")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
 	return c

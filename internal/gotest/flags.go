@@ -21,6 +21,7 @@ type flags struct {
 	seed                            uint64
 	runs                            int
 	during, duration                time.Duration
+	recoverWithin, startTimeout     time.Duration
 	world, nemesis, setting, claims string
 	out                             string
 	twice                           bool
@@ -37,6 +38,8 @@ func init() {
 	f.IntVar(&given.runs, "assay.runs", 0, "runs of each assay.Test (default: "+usually(func(u matrix.Usual) any { return u.Runs })+")")
 	f.DurationVar(&given.during, "assay.for", 0, "go on with further seeds for so long")
 	f.DurationVar(&given.duration, "assay.duration", 0, "length of a run (default: "+usually(func(u matrix.Usual) any { return u.Base.Duration() })+")")
+	f.DurationVar(&given.recoverWithin, "assay.recover-within", 0, "how long after the faults every node has to serve again (default: as the setting says, or 1m)")
+	f.DurationVar(&given.startTimeout, "assay.start-timeout", 0, "how long a started or restarted node may take to be ready (default: as the setting says, or 5m)")
 	f.StringVar(&given.world, "assay.world", "", "where to run: sim, program, docker, local (default: the test's own, or the first of these that the subject has)")
 	f.StringVar(&given.nemesis, "assay.nemesis", "", "faults to inject, such as partition,kill (default: the test's own)")
 	f.StringVar(&given.setting, "assay.setting", "", "the subject's setting (default: the test's own)")
@@ -46,7 +49,7 @@ func init() {
 }
 
 // sameFlag is a flag of the command that go test has too.
-var sameFlag = regexp.MustCompile(`--(seed|duration|world|nemesis|setting|claims)\b`)
+var sameFlag = regexp.MustCompile(`--(seed|duration|world|nemesis|setting|claims|recover-within|start-timeout)\b`)
 
 // advice is what an error says, with the flags of go test where it names those of the command.
 func advice(err error) string { return sameFlag.ReplaceAllString(err.Error(), "-assay.$1") }
@@ -59,7 +62,7 @@ func (f *flags) artifacts() bool {
 
 // otherTest reports whether the flags change what is tested.
 func (f *flags) otherTest() bool {
-	return f.world != "" || f.nemesis != "" || f.setting != "" || f.claims != "" || f.duration > 0
+	return f.world != "" || f.nemesis != "" || f.setting != "" || f.claims != "" || f.duration > 0 || f.recoverWithin > 0 || f.startTimeout > 0
 }
 
 // replays reports whether the flags ask for one run that is known, as the printed command
@@ -107,8 +110,13 @@ func (f *flags) words(seed uint64, runs int) []string {
 			words = append(words, "-assay."+x.name+"="+x.value)
 		}
 	}
-	if f.duration > 0 {
-		words = append(words, "-assay.duration="+f.duration.String())
+	for _, x := range []struct {
+		name  string
+		value time.Duration
+	}{{"duration", f.duration}, {"recover-within", f.recoverWithin}, {"start-timeout", f.startTimeout}} {
+		if x.value > 0 {
+			words = append(words, "-assay."+x.name+"="+x.value.String())
+		}
 	}
 	return words
 }

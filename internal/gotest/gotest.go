@@ -135,6 +135,7 @@ func (k *test) prepare(world, workload string) error {
 func (k *test) choose(s *experiment.Spec, workload string) error {
 	s.Workload, s.Setting, s.Nemesis, s.Seed = workload, k.opts.setting, k.opts.nemesis, k.flags.seed
 	s.Nodes = cmp.Or(k.opts.nodes, s.Nodes)
+	s.RecoverWithin, s.StartTimeout = k.flags.recoverWithin, k.flags.startTimeout
 	if k.flags.duration > 0 {
 		s.SetDuration(k.flags.duration)
 	}

@@ -50,7 +50,9 @@ type Config struct {
 	// DockerNemesis and DockerDuration are those of a run in containers.
 	DockerNemesis  string
 	DockerDuration time.Duration
-	Workers        int // simulated runs at a time; 0: one a processor
+	// RecoverWithin and StartTimeout replace those of every setting unless they are 0.
+	RecoverWithin, StartTimeout time.Duration
+	Workers                     int // simulated runs at a time; 0: one a processor
 	// Progress is told now and then how much of the budget is used up, of 1, and on what;
 	// never concurrently.
 	Progress func(used float64, on string)
@@ -156,6 +158,12 @@ func (c *Config) validate() error {
 	if simulated > 1 {
 		return fmt.Errorf("nightly: a night has one simulated world: take one of %s", words.List(c.Worlds))
 	}
+	wait := func(flag string, d time.Duration) error {
+		return bound.Range[time.Duration]{Flag: flag, Most: 24 * time.Hour}.Check(d)
+	}
+	if err := bound.First(wait("recover-within", c.RecoverWithin), wait("start-timeout", c.StartTimeout)); err != nil {
+		return err
+	}
 	c.Settings = slices.DeleteFunc(slices.Clone(c.Settings), func(p string) bool {
 		s := matrix.Base(c.Subject)
 		s.Setting = p
@@ -207,7 +215,15 @@ func (n *night) real() string {
 }
 
 // base is what its simulated runs have in common.
-func (n *night) base() experiment.Spec { return matrix.UsualIn(n.simulated(), n.cfg.Subject).Base }
+func (n *night) base() experiment.Spec {
+	return n.cfg.withWaits(matrix.UsualIn(n.simulated(), n.cfg.Subject).Base)
+}
+
+// withWaits returns a spec with the time bounds of the configuration.
+func (c *Config) withWaits(s experiment.Spec) experiment.Spec {
+	s.RecoverWithin, s.StartTimeout = c.RecoverWithin, c.StartTimeout
+	return s
+}
 
 // stages does the night's work.
 func (n *night) stages(ctx context.Context, known []*Known) error {

@@ -134,7 +134,7 @@ func (n *night) contain(ctx context.Context, until time.Time) {
 			}
 			break
 		}
-		s := experiment.Default(n.cfg.Subject, n.real())
+		s := n.cfg.withWaits(experiment.Default(n.cfg.Subject, n.real()))
 		s.SetDuration(n.cfg.DockerDuration)
 		s.Seed = n.seed(900_000 + i)
 		s.Setting = settings[i%len(settings)]
