@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/hunt"
 	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/results/trial"
 )
 
 // findings is how hunt and merge keep and tell a report.
@@ -63,6 +64,15 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		return err
 	}
 	hints := []hint{{"Report", dir.Path()}}
+	for _, f := range r.Total().Failures {
+		path, failed := trial.SaveFailedStart(f.Err(), dir.Path())
+		if err = errors.Join(err, failed); path == "" {
+			continue
+		}
+		if hints = append(hints, hint{"Failed start", path + " (the full logs of all nodes)"}); k.asJSON {
+			fmt.Fprintln(os.Stderr, "assay: a start failed; the full logs of all nodes are in the run directory", words.Printable(path))
+		}
+	}
 	var first *results.Dir
 	for i, f := range r.Violations() {
 		// Shards leave the known failures alone: all of them have to see the same.

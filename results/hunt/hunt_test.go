@@ -3,6 +3,8 @@ package hunt
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/results/trial"
 	"github.com/assay-chaos/assay/store/sut"
 )
 
@@ -227,6 +230,13 @@ func TestRunThatFailsIsNoVerdict(t *testing.T) {
 	r := run(t, c)
 	require.Equal(t, "failed", r.Word())
 	require.Contains(t, r.Text(200), "no licence")
+	require.Contains(t, r.Text(200), "1 run did not count:\n  1: the run itself failed")
+
+	path, err := trial.SaveFailedStart(r.Total().Failures[0].Err(), t.TempDir())
+	require.NoError(t, err)
+	log, err := os.ReadFile(filepath.Join(path, "logs", "node-0.log"))
+	require.NoError(t, err)
+	require.Contains(t, string(log), "no licence")
 }
 
 func TestRareBehavioursAreMutated(t *testing.T) {

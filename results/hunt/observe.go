@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"regexp"
 	"slices"
@@ -19,9 +20,10 @@ import (
 type observation struct {
 	test       results.Test
 	ops        int
-	faults     []string // the kinds that it was asked to have, or the variants where the user has named those
-	idle       string   // why it tested too little; "" if it did not
-	moot       bool     // claims were named, and it decided none of them
+	faults     []string       // the kinds that it was asked to have, or the variants where the user has named those
+	idle       string         // why it tested too little; "" if it did not
+	cause      checkers.Cause // the kind of that reason
+	moot       bool           // claims were named, and it decided none of them
 	answers    []checkers.Result
 	behaviours []string
 	exposures  []exposure
@@ -63,7 +65,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		}
 	}
 	if r := out.Result(checkers.Tested); r.Verdict != checkers.Held {
-		o.idle = r.Reason
+		o.idle, o.cause = r.Reason, cmp.Or(r.Causes...)
 	}
 	o.answers = slices.DeleteFunc(slices.Clone(out.Results), func(r checkers.Result) bool {
 		return r.Claim == checkers.Tested || !h.swarm.counts(&s, r.Claim)
@@ -88,7 +90,15 @@ func Record(s experiment.Spec) results.Test {
 
 func failed(s experiment.Spec, err error) *Failure {
 	reason, _, _ := strings.Cut(err.Error(), "\n") // a stack has addresses
-	return &Failure{Cause: cause(reason), Reason: reason, Runs: 1, Test: Record(s)}
+	return &Failure{Cause: cause(reason), Reason: reason, Runs: 1, Test: Record(s), start: unsaved(err)}
+}
+
+// unsaved returns an error if it holds the logs of a failed start.
+func unsaved(err error) error {
+	if trial.UnsavedStart(err) {
+		return err
+	}
+	return nil
 }
 
 var (

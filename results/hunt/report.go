@@ -32,11 +32,13 @@ type Tally struct {
 	Runs   int `json:"runs"`
 	Ops    int `json:"operations"`
 	Tested int `json:"tested"` // runs that tested enough to count
+	// Uncounted is why the others did not, the most frequent cause first.
+	Uncounted []Uncounted `json:"uncounted,omitempty"`
 	// Exposed runs had an exposure. Strikes were aimed at one, and Mutants are the other guided runs.
 	Exposed int `json:"exposed,omitempty"`
 	Strikes int `json:"strikes,omitempty"`
 	Mutants int `json:"mutants,omitempty"`
-	// Idle is why the first of the others did not.
+	// Idle is why the first run that did not count tested too little.
 	Idle     string                     `json:"idle,omitempty"`
 	Faults   map[string]int             `json:"faults"` // tested runs by kind, but for those that decided no named claim; 0: tried in vain
 	Claims   map[checkers.Claim]Answers `json:"claims"`
@@ -63,7 +65,13 @@ type Failure struct {
 	Strike string       `json:"strike,omitempty"` // the exposure that it was aimed at, in words
 	Case   string       `json:"case,omitempty"`   // its file, if it was known
 	Test   results.Test `json:"test"`
+
+	start error
 }
+
+// Err returns the error of a run that failed to start, for [trial.SaveFailedStart]. It is nil for
+// all other failures, and for those that were read from a file.
+func (f *Failure) Err() error { return f.start }
 
 func newReport(q Question, shard Shard) *Report {
 	return &Report{Schema: results.Schema, Question: q, Shard: shard, Behaviours: thorough.Discoveries{}}
@@ -87,6 +95,8 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 	t.Runs, t.Ops, t.Idle = 1, o.ops, o.idle
 	if o.idle == "" && o.ops > 0 {
 		t.Tested = 1
+	} else {
+		t.Uncounted = []Uncounted{o.uncounted(number)}
 	}
 	switch {
 	case o.from.exposure != nil:
@@ -132,6 +142,7 @@ func (t *Tally) add(later *Tally) {
 	t.Runs += later.Runs
 	t.Ops += later.Ops
 	t.Tested += later.Tested
+	t.addUncounted(later.Uncounted)
 	t.Exposed += later.Exposed
 	t.Strikes += later.Strikes
 	t.Mutants += later.Mutants

@@ -159,6 +159,13 @@ func (r *Report) Text(width int) string {
 		say("One more drawn run shows a new behaviour with a chance of at most %s.", thorough.Percent(bounds.Novelty))
 		say("Bounds have 95 %% confidence, and rest on the %s drawn at random.", words.Plural(bounds.Drawn, "run"))
 	}
+	if t.Uncounted != nil {
+		say("%s did not count:", words.Plural(t.Runs-t.Tested, "run"))
+	}
+	for _, u := range t.Uncounted {
+		line := fmt.Sprintf("%s: %s (first in run %s: %s)", words.Count(u.Runs), u.Cause, words.Count(u.Number+1), u.Reason)
+		b.WriteString(words.Wrap(width, "  ", "    ", words.Printable(line)))
+	}
 	doubts := r.gaps()
 	if t.Failures == nil {
 		if doubts = r.Doubts(); doubts == nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/trial"
 )
 
 // campaign is a matrix while it is made, one setting after the other.
@@ -56,6 +57,9 @@ func (p *campaign) run(ctx context.Context, rows []row, cells []*cell) error {
 		})
 	}
 	wg.Wait()
+	if err := p.saveFailedStart(p.refused); err != nil {
+		return errors.Join(p.refused, err)
+	}
 	if err := cmp.Or(p.refused, errors.Join(errs...)); err != nil {
 		return err
 	}
@@ -65,6 +69,15 @@ func (p *campaign) run(ctx context.Context, rows []row, cells []*cell) error {
 	p.m.Tested, p.m.Interrupted = tested(cells), ctx.Err() != nil
 	var err error
 	p.m.Prices, err = priceTable(rows, p.prices)
+	return err
+}
+
+// saveFailedStart keeps the logs of a simulated run that did not start. Its error then names their directory.
+func (p *campaign) saveFailedStart(runErr error) error {
+	if p.Out == "" {
+		return nil
+	}
+	_, err := trial.SaveFailedStart(runErr, p.Out)
 	return err
 }
 
@@ -115,6 +128,17 @@ func (p *campaign) setting(ctx context.Context, i int, cells []*cell) (err error
 	})
 	if p.Insist {
 		p.insist(ctx, i, fit)
+	}
+	for _, cl := range fit {
+		for _, r := range slices.Backward(cl.runs) { // a cell reports its last failure
+			if r.err != nil && ctx.Err() == nil {
+				err = errors.Join(err, p.saveFailedStart(r.err))
+				break
+			}
+		}
+	}
+	if err != nil {
+		return err
 	}
 	var examples []*example
 	p.crew.locked(func() {

@@ -1,0 +1,44 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+)
+
+// Uncounted is the runs that did not count for one cause. A run with several causes is counted for
+// its main one.
+type Uncounted struct {
+	Cause checkers.Cause `json:"cause"`
+	Runs  int            `json:"runs"`
+	// Number and Reason are those of the first such run.
+	Number int    `json:"number"`
+	Reason string `json:"reason"`
+}
+
+// The causes that the claim tested does not know.
+const (
+	runFailed    checkers.Cause = "the run itself failed"
+	unclassified checkers.Cause = "too little was tested"
+)
+
+// uncounted returns why a run did not count.
+func (o *observation) uncounted(number int) Uncounted {
+	if f := o.failure; f != nil && f.Claim == "" {
+		return Uncounted{Cause: runFailed, Runs: 1, Number: number, Reason: f.Reason}
+	}
+	return Uncounted{Cause: cmp.Or(o.cause, unclassified), Runs: 1, Number: number, Reason: o.idle}
+}
+
+// addUncounted adds later runs, and keeps the most frequent cause first.
+func (t *Tally) addUncounted(later []Uncounted) {
+	for _, u := range later {
+		if i := slices.IndexFunc(t.Uncounted, func(v Uncounted) bool { return v.Cause == u.Cause }); i >= 0 {
+			t.Uncounted[i].Runs += u.Runs
+		} else {
+			t.Uncounted = append(t.Uncounted, u)
+		}
+	}
+	slices.SortFunc(t.Uncounted, func(a, b Uncounted) int { return cmp.Or(cmp.Compare(b.Runs, a.Runs), cmp.Compare(a.Number, b.Number)) })
+}
