@@ -43,6 +43,9 @@ type Account struct {
 	Unwatched string `json:"unwatched,omitempty"`
 	// Losses are the parts of the world itself that were lost, by time.
 	Losses []Loss `json:"losses,omitempty"`
+	// Disks are, by node, what the load wrote to the files that faults act on. They are nil
+	// for a run without faults, and unless the world is a [FileWatcher].
+	Disks []DiskUse `json:"disks,omitempty"`
 	// Interrupted says that the run was ended before its time, by its user or by
 	// Options.Observe: then less happened than was asked for.
 	Interrupted bool `json:"interrupted,omitempty"`
@@ -74,6 +77,8 @@ type PlannedFault struct {
 	Leader *int `json:"leader,omitempty"`
 	// Entry is that of its [Episode].
 	Entry string `json:"entry,omitempty"`
+	// Lost are the files from which a loss of power took data; nil: none, or unknown.
+	Lost *DataLoss `json:"lost,omitempty"`
 }
 
 // VariantOf returns which variant of its kind a fault is, if it tells that by a method
@@ -185,6 +190,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 		c.At -= r.start
 		a.Crashes = append(a.Crashes, c)
 	}
+	a.Disks = r.diskUse(ctx)
 	a.Losses = r.stalls
 	for _, l := range r.world.Losses() {
 		l.At -= r.start
@@ -211,6 +217,9 @@ func (r *run) plannedFault(i int) PlannedFault {
 		if late := r.faults.episodes[i].late.Load(); late != nil {
 			p.Late = time.Duration(*late)
 		}
+	}
+	if p.ID != nil && r.faults.episodes[i].ended.Load() {
+		p.Lost = dataLossOf(f)
 	}
 	return p
 }

@@ -143,6 +143,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 		return r.stillborn(ctx), fmt.Errorf("test %q in world %q: %w", t.Name, w.Name(), errors.Join(r.lost(), err))
 	}
 
+	r.watchFiles(ctx)
 	r.begin()
 	err := r.phases(ctx)
 	r.stopFaults(ctx)
@@ -229,6 +230,8 @@ type run struct {
 	warnings []string
 	progress progress
 	sampled  int64 // when the replicas were last sampled
+
+	watchesFiles bool // the world is a FileWatcher, and does
 }
 
 func newRun(t Test, w World, o Options) *run {

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,8 @@ type Power struct {
 	Kill
 	// Loss says what is gone.
 	Loss harness.PowerLoss `json:",omitempty"`
+
+	lost *harness.DataLoss
 }
 
 // losses are the variants that choose what is gone.
@@ -73,11 +76,45 @@ func (p *Power) Validate() error { return errors.Join(p.Kill.Validate(), p.Loss.
 
 // Apply implements harness.Fault.
 func (p *Power) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
+	p.lost = nil
 	if err := p.note(ctx, w); err != nil {
 		return err
 	}
-	return w.LosePower(ctx, p.Targets, p.Loss, lease)
+	if err := w.LosePower(ctx, p.Targets, p.Loss, lease); err != nil {
+		return err
+	}
+	return p.noteLostFiles(ctx, w)
 }
+
+// mostLostFiles is how many files a loss of power names.
+const mostLostFiles = 10
+
+// noteLostFiles records which files have lost data, if the world can see that.
+func (p *Power) noteLostFiles(ctx context.Context, w harness.World) error {
+	watcher, ok := w.(harness.FileWatcher)
+	if !ok {
+		return nil
+	}
+	var all []harness.LostFile
+	for _, n := range p.Targets {
+		lost, err := watcher.LostFiles(ctx, n)
+		if errors.Is(err, errors.ErrUnsupported) {
+			return nil
+		} else if err != nil {
+			return fmt.Errorf("listing the files that node %d has lost: %w", n, err)
+		}
+		all = append(all, lost...)
+	}
+	slices.SortStableFunc(all, func(a, b harness.LostFile) int { return cmp.Compare(b.Bytes, a.Bytes) })
+	if named := min(len(all), mostLostFiles); named > 0 {
+		p.lost = &harness.DataLoss{Files: all[:named:named], More: len(all) - named}
+	}
+	return nil
+}
+
+// DataLoss returns the files that lost data when the fault was last applied; nil if none did. They
+// are no part of the evidence, which is in the hashes by which stored runs are replayed.
+func (p *Power) DataLoss() *harness.DataLoss { return p.lost }
 
 // ProveApplied sees that the processes are gone, and that a chosen loss has taken something of
 // its sort from them.

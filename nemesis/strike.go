@@ -45,7 +45,7 @@ func (s Strike) Into(schedule []harness.Episode) (struck []harness.Episode, adde
 		}
 		return false
 	}
-	if off := (Kill{Targets: s.Unsynced}); s.Unsynced != nil && !add(atOnce, &Power{off, harness.LoseUnsynced}, &Power{Kill: off}) {
+	if off := (Kill{Targets: s.Unsynced}); s.Unsynced != nil && !add(atOnce, &Power{Kill: off, Loss: harness.LoseUnsynced}, &Power{Kill: off}) {
 		return nil, nil
 	}
 	// A restart of the others loses the messages that are on their way to them, and ends the requests

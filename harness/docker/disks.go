@@ -86,6 +86,9 @@ func (w *World) startDisks(ctx context.Context) error {
 		}
 		binds = append(binds, name+":"+path.Join(agent.DiskVolumes, strconv.Itoa(n.number)))
 	}
+	if err := w.checkVolumes(ctx); err != nil {
+		return err
+	}
 	d, err := w.chooseDisks(ctx, spec{
 		name: w.prefix + "-disks", image: w.agentImage, labels: l, binds: binds,
 		network: "none", users: "host",

@@ -32,7 +32,7 @@ func (v volume) Load(pattern harness.Files) (map[string]damage.File, error) {
 	files := map[string]damage.File{}
 	for name := range v.d.files {
 		if pattern.Match(name) {
-			files[name] = damage.File{Size: v.d.Size(name), Data: v.d.Read(name)}
+			files[name] = damage.File{Size: v.d.Size(name), Data: v.d.peek(name)}
 		}
 	}
 	return files, nil
@@ -46,7 +46,7 @@ func (v volume) Flush() error {
 func (v volume) Create(name string, f damage.File) error {
 	data := make([]byte, f.Size)
 	copy(data, f.Data)
-	v.d.files[name] = &file{data: content{last: data}}
+	v.d.files[name] = &file{name: name, data: content{last: data}}
 	return nil
 }
 

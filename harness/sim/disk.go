@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/ledger"
 	"github.com/assay-chaos/assay/harness/internal/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
@@ -37,11 +38,14 @@ type Disk struct {
 	probeRand rand.PCG
 	trialRand rand.PCG // of what they leave of a trial
 	lastSync  int64    // when the last sync will be complete
+	ledger    ledger.Ledger
 }
 
 // file is what a name stands for.
 type file struct {
 	data content
+	name string // the latest that it was given
+	use  ledger.File
 	rand *rand.PCG // what a loss of power draws from for it; nil: that of the disk
 	// What the loss of power in progress does with the file.
 	mine       []outage.Extent
@@ -71,10 +75,11 @@ type binding struct {
 func (d *Disk) Append(name string, p []byte) {
 	f := d.files[name]
 	if f == nil {
-		f = new(file)
+		f = &file{name: name}
 		d.files[name] = f
 		d.note(change{names: []binding{{name, nil}}})
 	}
+	d.ledger.Write(d.m.w.Now(), &f.use, len(p), func() string { return name })
 	d.appendTo(f, p)
 }
 
@@ -109,6 +114,14 @@ func (d *Disk) Sync(token uint64) {
 // Read returns the whole content of a file, or nil when there is none. The result
 // must not be written to, and does not change when the file does.
 func (d *Disk) Read(name string) []byte {
+	if f := d.files[name]; f != nil {
+		d.ledger.Read(&f.use)
+	}
+	return d.peek(name)
+}
+
+// peek is Read for the simulator itself.
+func (d *Disk) peek(name string) []byte {
 	f := d.files[name]
 	if f == nil {
 		return nil
@@ -127,6 +140,7 @@ func (d *Disk) ReadPart(name string, from, to int64) []byte {
 		d.m.fail(fmt.Errorf("disk: read %q from %d to %d: its size is %d (-1: no such file)", name, from, to, d.Size(name)))
 		return nil
 	}
+	d.ledger.Read(&f.use)
 	return f.data.part(int(from), int(to))
 }
 
@@ -172,7 +186,7 @@ func (d *Disk) Rename(from, to string) {
 	}
 	d.note(change{names: []binding{{from, f}, {to, d.files[to]}}})
 	delete(d.files, from)
-	d.files[to] = f
+	d.files[to], f.name = f, to
 }
 
 // Remove removes a file. It is no error when there is none.
@@ -278,11 +292,12 @@ func (d *Disk) losePower(loss harness.PowerLoss) {
 			continue
 		}
 		d.m.felt.LostNames++
+		d.ledger.Undo(c.names[len(c.names)-1].name)
 		for _, b := range c.names {
 			if b.file == nil {
 				delete(d.files, b.name)
 			} else {
-				d.files[b.name] = b.file
+				d.files[b.name], b.file.name = b.file, b.name
 			}
 		}
 	}

@@ -111,7 +111,7 @@ func (m *machine) spoil() {
 	}
 	x := at[random.UpTo(&m.disk.rotRand, len(at)-1)]
 	offset := x.From + int64(random.UpTo(&m.disk.rotRand, int(x.To-x.From)-1))
-	before := m.disk.Read(x.File)
+	before := m.disk.peek(x.File)
 	mask := []byte{1 << random.UpTo(&m.disk.rotRand, 7)}
 	if m.bad.Zero {
 		offset -= offset % harness.PageSize
@@ -119,7 +119,7 @@ func (m *machine) spoil() {
 	}
 	m.disk.flip(x.File, offset, mask)
 	m.spoiled++
-	if n := damage.Differing(before[offset:][:len(mask)], m.disk.Read(x.File)[offset:][:len(mask)]); n > 0 {
+	if n := damage.Differing(before[offset:][:len(mask)], m.disk.peek(x.File)[offset:][:len(mask)]); n > 0 {
 		m.felt.AddDamage(1, n)
 	}
 	if m.w.cfg.Trace != nil {

@@ -165,6 +165,7 @@ func (m *machine) start() {
 	w.loop.Cancel(m.downLease)
 	w.loop.Cancel(m.boot)
 	m.boot, m.downLease = virtual.Timer{}, virtual.Timer{}
+	m.disk.noteStart()
 	m.inc++
 	m.up, m.ended = true, ""
 	if m.off {

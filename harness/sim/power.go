@@ -15,11 +15,18 @@ func (m *machine) losePower(loss harness.PowerLoss) {
 	m.off = true
 	m.end()
 	own, trial := m.disk.unsynced(), m.disk.trial()
+	names := make([]string, len(own))
+	for i, c := range own {
+		names[i] = c.file.name
+	}
+	m.disk.ledger.LosePower()
 	m.disk.losePower(loss)
 	m.felt.Unsynced += uint64(len(own))
 	m.felt.Lost += gone(own)
-	for _, c := range own {
-		m.felt.LostBytes += c.missing()
+	for i, c := range own {
+		missing := c.missing()
+		m.felt.LostBytes += missing
+		m.disk.ledger.Lose(names[i], missing)
 	}
 	if len(trial) > 0 && gone(trial) == 0 {
 		m.spared++

@@ -62,6 +62,7 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 	h, lasts := in.History, provesLasting(in)
 	phase := faultPhase(h)
 	plan, clients := planOf(in, phase.Start), askedIn(in)
+	disks := diskEvidence{in: in, missed: map[int]string{}}
 	happened := map[string]int{} // by kind, and by variant too
 	count := func(kind string, asked harness.PlannedFault, why string) {
 		happened[kind]++
@@ -77,6 +78,9 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		asked, known := plan.take(f)
 		if why == "" && known {
 			why = outOfTime(f, asked, phase)
+		}
+		if why == "" {
+			why = disks.unreached(f)
 		}
 		felt := withAftermath(*f, asked)
 		if why == "" && !busy.during(felt.Start, felt.End) {

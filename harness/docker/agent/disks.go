@@ -32,6 +32,10 @@ const (
 	OpProbeDisk = "probe-disk" // → harness.DiskProbe
 	OpDiskFelt  = "disk-felt"  // → harness.Felt
 	OpRefused   = "refused"    // Ended → string, the error over which a process may have ended
+
+	OpWatchFiles = "watch-files" // Dir → nil: the load begins
+	OpDiskUse    = "disk-use"    // → harness.DiskUse
+	OpLostFiles  = "lost-files"  // → []harness.LostFile
 )
 
 // DiskArgs are the arguments of the operations on disks.

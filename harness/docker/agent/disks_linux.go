@@ -66,6 +66,9 @@ func (s *disks) handle(_ context.Context, op string, raw json.RawMessage) (resul
 		switch d := s.byNode[node]; op {
 		case OpMount:
 			err = d.Mount(a.Dir)
+			d.Files.Start(a.Dir)
+		case OpWatchFiles, OpDiskUse, OpLostFiles:
+			result = handleFiles(&d.Files, op, a)
 		case OpHold:
 			held = append(held, d)
 		case OpLosePower:
@@ -95,6 +98,18 @@ func (s *disks) handle(_ context.Context, op string, raw json.RawMessage) (resul
 		faultfs.Hold(held, a.Loss)
 	}
 	return result, nil
+}
+
+// handleFiles does an operation on the record of a node's files, which every mechanism has.
+func handleFiles(f *faultfs.Files, op string, a DiskArgs) any {
+	switch op {
+	case OpDiskUse:
+		return f.Use()
+	case OpLostFiles:
+		return f.Lost()
+	}
+	f.Watch(a.Dir)
+	return nil
 }
 
 func (s *disks) done() <-chan struct{} { return nil }

@@ -29,7 +29,10 @@ func (s *ext4Disks) handle(_ context.Context, op string, raw json.RawMessage) (a
 	}
 	switch d := s.byNode[a.Nodes[0]]; op {
 	case OpMount:
+		defer d.Files.Start(a.Dir)
 		return nil, d.Mount()
+	case OpWatchFiles, OpDiskUse, OpLostFiles:
+		return handleFiles(&d.Files, op, a), nil
 	case OpLosePower:
 		return nil, d.LosePower()
 	case OpWipe:

@@ -32,6 +32,9 @@ func (s *loggedDisks) handle(_ context.Context, op string, raw json.RawMessage) 
 		}
 		switch d := s.byNode[node]; op {
 		case OpMount:
+			d.Files.Start(a.Dir)
+		case OpWatchFiles, OpDiskUse, OpLostFiles:
+			result = handleFiles(&d.Files, op, a)
 		case OpHold:
 			err = d.Hold()
 		case OpLosePower:

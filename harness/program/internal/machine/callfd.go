@@ -285,6 +285,7 @@ func mmap(p *process, m memory, a []uint64) errno {
 	}
 	b := m.bytes(a[1], a[2])
 	p.c.trail.addBytes(b[:f.inode.readAt(b, int64(a[3]))])
+	p.m.disk.ledger.Read(&f.inode.use)
 	p.views = append(p.views, view{f.inode, a[1], a[2], int64(a[3])})
 	return success
 }

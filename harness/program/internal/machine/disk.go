@@ -6,6 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/damage"
+	"github.com/assay-chaos/assay/harness/internal/ledger"
 	"github.com/assay-chaos/assay/harness/internal/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
@@ -25,6 +26,7 @@ type disk struct {
 	spoiled  int
 	spared   int
 	alterer  damage.Alterer
+	ledger   ledger.Ledger
 }
 
 // rename is a change of names that a loss of power may undo.
@@ -122,6 +124,7 @@ func (d *disk) losePower(now int64, loss harness.PowerLoss, trials []*inode, fel
 	felt.UnsyncedNames += uint64(len(d.renames))
 	for keep := outage.New(loss, &d.power).Names(len(d.renames)); len(d.renames) > keep; d.renames = d.renames[:len(d.renames)-1] {
 		felt.LostNames++
+		d.ledger.Undo(d.renames[len(d.renames)-1].file.path())
 		for _, p := range d.renames[len(d.renames)-1].before {
 			bind(p)
 		}
@@ -195,17 +198,27 @@ func trials(now int64) (files []*inode) {
 func (d *disk) lose(now int64, felt *harness.Felt, do func()) (unsynced int) {
 	var own []remnant
 	d.root.walk(func(f *inode) { own = append(own, f.remnants(now)...) })
+	names := map[*inode]string{}
+	for _, w := range own {
+		if names[w.file] == "" {
+			names[w.file] = w.file.path()
+		}
+	}
 	do()
 	there := map[*inode]bool{}
 	d.root.walk(func(f *inode) { there[f] = true })
-	lost, bytes := gone(own, func(f *inode) bool { return there[f] })
-	felt.Lost += lost
-	felt.LostBytes += bytes
+	for i, w := range own {
+		lost, bytes := gone(own[i:i+1], func(f *inode) bool { return there[f] })
+		felt.Lost += lost
+		felt.LostBytes += bytes
+		d.ledger.Lose(names[w.file], bytes)
+	}
 	return len(own)
 }
 
 // crash is a loss of power. It counts in felt what that takes.
 func (d *disk) crash(now int64, loss harness.PowerLoss, felt *harness.Felt) {
+	d.ledger.LosePower()
 	var trial []remnant
 	files := trials(now)
 	for _, f := range files {
@@ -215,6 +228,19 @@ func (d *disk) crash(now int64, loss harness.PowerLoss, felt *harness.Felt) {
 	if lost, _ := gone(trial, func(*inode) bool { return true }); lost == 0 {
 		d.spared++
 	}
+}
+
+// Ledger returns the record of what the machine's programs do with its files.
+func (m *Machine) Ledger() *ledger.Ledger { return &m.disk.ledger }
+
+// noteStart records that a process starts, and which files it finds.
+func (d *disk) noteStart(now int64) {
+	d.ledger.Start(now)
+	d.root.walk(func(f *inode) {
+		if f.size > 0 {
+			d.ledger.Survived(&f.use, f.path)
+		}
+	})
 }
 
 // victim draws a byte that is durable and not zero, in a file that a program has

@@ -83,6 +83,7 @@ func (f *openFile) readAt(p *process, b []byte, off int64) (int, errno) {
 			return 0, e
 		}
 	}
+	p.m.disk.ledger.Read(&f.inode.use)
 	return f.inode.readAt(b, off), success
 }
 
@@ -117,6 +118,7 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 		}
 	}
 	f.inode.write(p.now, b, off)
+	p.m.disk.ledger.Write(p.now, &f.inode.use, len(b), f.inode.path)
 	f.inode.modified = p.m.wall(p.now)
 	p.show(f.inode, b, off)
 	return len(b), success

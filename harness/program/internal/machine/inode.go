@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/ledger"
 	"github.com/assay-chaos/assay/harness/internal/outage"
 )
 
@@ -37,6 +38,7 @@ type inode struct {
 	unsynced []write // not durable, in their order
 	writes   uint64  // how many there ever were
 	given    bool    // it came with the machine, and no program has written to it
+	use      ledger.File
 
 	dir  *inode // in which it got its latest name; nil: it is the root
 	name string

@@ -88,6 +88,7 @@ func (m *Machine) Start(x *Executable, p Program) error {
 	}
 	m.off, m.paused, m.limit = false, false, nil
 	m.starts++
+	m.disk.noteStart(m.c.clock.Now())
 	m.fault(sim.EventBoot, "")
 	m.process = newProcess(m, x, p)
 	return nil
@@ -225,7 +226,7 @@ func (m *Machine) format() {
 		probe: random.Stream(seed, forDisk, id, n),
 	}
 	if m.disk != nil {
-		d.spoiled, d.spared = m.disk.spoiled, m.disk.spared
+		d.spoiled, d.spared, d.ledger = m.disk.spoiled, m.disk.spared, m.disk.ledger
 	}
 	d.root = d.inode(directory, 0)
 	m.disk = d

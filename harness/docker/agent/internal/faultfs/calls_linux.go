@@ -118,8 +118,8 @@ func (n *node) WrapChild(_ context.Context, child fs.InodeEmbedder) fs.InodeEmbe
 	return child // the sentinel
 }
 
-// Open ignores the flags: the kernel sees to them, and the undo log has to read.
-func (n *node) Open(ctx context.Context, _ uint32) (fs.FileHandle, uint32, syscall.Errno) {
+// Open opens for reading and writing: the kernel enforces the flags, and the undo log has to read.
+func (n *node) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, syscall.Errno) {
 	f, _, errno := n.LoopbackNode.Open(ctx, syscall.O_RDWR)
 	if errno == syscall.ENOENT {
 		f, errno = n.reopen()
@@ -131,6 +131,9 @@ func (n *node) Open(ctx context.Context, _ uint32) (fs.FileHandle, uint32, sysca
 	if errno := n.Getattr(ctx, h, &fuse.AttrOut{}); errno != fs.OK {
 		n.Release(ctx, h)
 		return nil, 0, errno
+	}
+	if flags&syscall.O_ACCMODE == syscall.O_RDONLY { // An empty file is read without a request.
+		n.disk.Files.read(h.ino)
 	}
 	return h, 0, fs.OK
 }
@@ -193,6 +196,7 @@ func (n *node) Create(ctx context.Context, name string, _, mode uint32, out *fus
 	if errno != fs.OK {
 		return nil, nil, 0, errno
 	}
+	n.disk.Files.created(child.StableAttr().Ino)
 	return child, child.Operations().(*node).opened(f), 0, fs.OK
 }
 
@@ -230,6 +234,7 @@ func (n *node) Read(ctx context.Context, f fs.FileHandle, into []byte, off int64
 	if errno := n.admit(harness.DiskRead, ""); errno != fs.OK {
 		return nil, errno
 	}
+	n.disk.Files.read(f.(*handle).ino)
 	return f.(*handle).Read(ctx, into, off)
 }
 
@@ -257,13 +262,14 @@ func (n *node) Write(_ context.Context, f fs.FileHandle, data []byte, off int64)
 		return 0, fs.ToErrno(err)
 	}
 	written, err := u.write(data, off, size)
+	d.Files.wrote(h.ino, written, func() string { return n.Path(n.Root()) })
 	return uint32(written), fs.ToErrno(err)
 }
 
 func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut) syscall.Errno {
 	if f == nil && n.Mode() == syscall.S_IFREG { // it may have no name, and the undo log needs it open
 		var errno syscall.Errno
-		if f, _, errno = n.Open(ctx, 0); errno != fs.OK {
+		if f, _, errno = n.Open(ctx, syscall.O_RDWR); errno != fs.OK {
 			return errno
 		}
 		defer n.Release(ctx, f)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/damage"
+	"github.com/assay-chaos/assay/harness/internal/ledger"
 )
 
 const (
@@ -32,6 +33,8 @@ const (
 // A Disk is the disk of one node. Its methods may be called concurrently, except that only
 // one of Mount, Unmount, LosePower, Alter and Wipe may run at a time.
 type Disk struct {
+	Files Files
+
 	backing, mountpoint string
 	sentinel            *sentinel    // of the latest mount
 	server              *fuse.Server // nil: it is not mounted
@@ -64,7 +67,7 @@ type refusal struct {
 
 // New returns a disk that keeps its files in the directory backing. It is not mounted yet.
 func New(backing, mountpoint string) *Disk {
-	return &Disk{backing: backing, mountpoint: mountpoint, logs: map[uint64]*undoLog{}, changed: make(chan struct{})}
+	return &Disk{Files: Files{root: backing, ledger: ledger.Ledger{NeedsReadBack: true}}, backing: backing, mountpoint: mountpoint, logs: map[uint64]*undoLog{}, changed: make(chan struct{})}
 }
 
 // Mount makes the disk ready for a new process, which sees it at dir. It may be mounted already.

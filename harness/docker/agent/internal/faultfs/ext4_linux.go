@@ -29,6 +29,8 @@ const ext4Size = 4 << 30
 // can only lose its power, and the kernel decides what that takes. Its methods may be called
 // concurrently.
 type Ext4 struct {
+	Files Files
+
 	backing, mountpoint string
 
 	mu      sync.Mutex
@@ -42,7 +44,7 @@ type Ext4 struct {
 // NewExt4 returns a disk that begins with a copy of the directory backing, where it also keeps its
 // image, without a name. It is not mounted yet.
 func NewExt4(backing, mountpoint string) *Ext4 {
-	return &Ext4{backing: backing, mountpoint: mountpoint}
+	return &Ext4{Files: Files{root: mountpoint, polled: true}, backing: backing, mountpoint: mountpoint}
 }
 
 // Mount makes the disk ready for a new process. It may be mounted already.
@@ -193,6 +195,7 @@ func (e *Ext4) shutDown() error {
 func (e *Ext4) LosePower() error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	e.Files.suspend()
 	before, err := surveyOf(e.mountpoint)
 	if err != nil {
 		return err
@@ -211,7 +214,7 @@ func (e *Ext4) LosePower() error {
 		return err
 	}
 	after, err := surveyOf(e.mountpoint)
-	before.countLost(after, &e.felt)
+	before.countLost(after, &e.felt, &e.Files)
 	written, _ := before.pagesNotIn(e.given)
 	e.felt.Served[harness.DiskWrite] += written
 	return err
@@ -224,6 +227,7 @@ func (e *Ext4) Wipe() error {
 	if e.image == nil {
 		return nil
 	}
+	e.Files.suspend()
 	err := errors.Join(e.shutDown(), e.image.Close())
 	e.image = nil
 	return err

@@ -26,6 +26,8 @@ import (
 // time again. The file "synced" has the times at which all files were synced; a program that cannot
 // keep its logs removes it. Numbers are 64 bits, little-endian; times are ns of CLOCK_MONOTONIC.
 type Logged struct {
+	Files Files
+
 	volume, logs string
 
 	mu     sync.Mutex
@@ -35,7 +37,9 @@ type Logged struct {
 }
 
 // NewLogged returns the disk of a volume whose logs are in another directory. Call Reset first.
-func NewLogged(volume, logs string) *Logged { return &Logged{volume: volume, logs: logs} }
+func NewLogged(volume, logs string) *Logged {
+	return &Logged{Files: Files{root: volume, polled: true}, volume: volume, logs: logs}
+}
 
 func (l *Logged) synced() string { return filepath.Join(l.logs, "synced") }
 
@@ -58,6 +62,8 @@ func (l *Logged) Hold() error {
 func (l *Logged) LosePower(rng *rand.Rand) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.Files.suspend()
+	l.Files.losePower()
 	times, err := os.ReadFile(l.synced())
 	if errors.Is(err, fs.ErrNotExist) {
 		l.spared++
@@ -93,7 +99,10 @@ func (l *Logged) rollBack(path string, info fs.FileInfo, durable time.Time, o ou
 	if u.file, err = os.OpenFile(path, os.O_RDWR, 0); err != nil {
 		return err
 	}
-	return errors.Join(u.losePower(o, &l.felt), u.file.Close(), os.Remove(name))
+	before := l.felt.LostBytes
+	err = u.losePower(o, &l.felt)
+	l.Files.lose(path, l.felt.LostBytes-before)
+	return errors.Join(err, u.file.Close(), os.Remove(name))
 }
 
 func number(b []byte, i int) int64 { return int64(binary.LittleEndian.Uint64(b[8*i:])) }

@@ -1,6 +1,7 @@
 package faultfs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -89,6 +90,16 @@ func (j *journal) commit(ino uint64, t time.Time) {
 			return
 		}
 	}
+}
+
+// lastName returns the latest path that the journal has of a file; "": none.
+func (j journal) lastName(ino uint64) string {
+	for _, c := range slices.Backward(j) {
+		if c.ino == ino {
+			return cmp.Or(c.to, c.from)
+		}
+	}
+	return ""
 }
 
 // forget makes the n oldest changes durable.

@@ -1,6 +1,7 @@
 package faultfs
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"math/rand/v2"
@@ -82,12 +83,21 @@ func (d *Disk) LosePower(loss harness.PowerLoss, rng *rand.Rand) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	o := newOutage(loss, rng)
+	d.Files.losePower()
+	names := d.Files.names()
 	for _, ino := range slices.Sorted(maps.Keys(d.logs)) {
+		before := d.felt.LostBytes
 		err = errors.Join(err, d.logs[ino].losePower(o, &d.felt))
+		if name := cmp.Or(names[ino], d.names.lastName(ino)); name != "" {
+			d.Files.lose(name, d.felt.LostBytes-before)
+		}
 	}
 	d.felt.UnsyncedNames += uint64(len(d.names))
 	d.names.forget(o.Names(len(d.names)))
 	d.felt.LostNames += uint64(len(d.names))
+	for _, c := range d.names {
+		d.Files.undo(cmp.Or(c.to, c.from))
+	}
 	d.held = time.Time{}
 	d.wake()
 	return errors.Join(err, d.names.undo(), d.forget())

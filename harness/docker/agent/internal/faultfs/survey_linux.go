@@ -56,27 +56,39 @@ func pageSums(path string) (sums []pageSum, err error) {
 // pagesNotIn counts the pages that are missing or different in the other, and their bytes.
 func (s survey) pagesNotIn(other survey) (pages, bytes uint64) {
 	for ino, sums := range s.pages {
-		for i, sum := range sums {
-			if theirs := other.pages[ino]; i >= len(theirs) || theirs[i] != sum {
-				pages, bytes = pages+1, bytes+uint64(sum.length)
-			}
+		p, b := differing(sums, other.pages[ino])
+		pages, bytes = pages+p, bytes+b
+	}
+	return pages, bytes
+}
+
+// differing is pagesNotIn for one file.
+func differing(ours, theirs []pageSum) (pages, bytes uint64) {
+	for i, sum := range ours {
+		if i >= len(theirs) || theirs[i] != sum {
+			pages, bytes = pages+1, bytes+uint64(sum.length)
 		}
 	}
 	return pages, bytes
 }
 
-// countLost adds the difference to felt. What was not durable and has survived cannot be seen.
-func (s survey) countLost(after survey, felt *harness.Felt) {
+// countLost adds the difference to felt and files. What was not durable and has survived cannot be seen.
+func (s survey) countLost(after survey, felt *harness.Felt, files *Files) {
+	files.losePower()
 	pages, bytes := s.pagesNotIn(after)
 	var names uint64
 	for path, ino := range s.inodes {
+		_, lost := differing(s.pages[ino], after.pages[ino])
+		files.lose(path, lost)
 		if after.inodes[path] != ino {
 			names++
+			files.undo(path)
 		}
 	}
 	for path := range after.inodes {
 		if s.inodes[path] == 0 {
 			names++
+			files.undo(path)
 		}
 	}
 	felt.Unsynced += pages

@@ -1,0 +1,131 @@
+package system
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// The least that a node's files must receive for the writes that it acknowledges. A real record is
+// much longer, which leaves room for compression and for nodes that hold only some keys.
+const (
+	bytesPerWrite = 4
+	// fewestFileWrites keeps one large write, such as a late preallocation, from counting as the load.
+	fewestFileWrites = 3
+)
+
+// diskEvidence decides whether power and disk faults could reach the nodes' data. It looks at the
+// whole run, so that a node which is idle during one fault is no objection.
+type diskEvidence struct {
+	in     verdict.Input
+	missed map[int]string // by node: why its files do not hold its data; "" if they do
+}
+
+// unreached returns why a fault on disks could not reach data on any of its nodes. It returns ""
+// if it could, for faults of other kinds, and if the world did not watch the files.
+func (d *diskEvidence) unreached(f *history.Fault) string {
+	if d.in.Account == nil || f.Kind != "power" && f.Kind != "disk" {
+		return ""
+	}
+	first := ""
+	for _, n := range f.Nodes {
+		i := slices.IndexFunc(d.in.Account.Disks, func(u harness.DiskUse) bool { return u.Node == n })
+		if i < 0 {
+			return ""
+		}
+		use := &d.in.Account.Disks[i]
+		if f.Kind == "power" && use.Dir == "" && use.Untouched {
+			return "" // A simulated node without files has lost all that it had.
+		}
+		why, known := d.missed[n]
+		if !known {
+			why = d.judge(use)
+			d.missed[n] = why
+		}
+		if why == "" {
+			return ""
+		}
+		first = cmp.Or(first, why)
+	}
+	return first
+}
+
+// judge compares what a node wrote to its files with the writes that were acknowledged meanwhile.
+func (d *diskEvidence) judge(use *harness.DiskUse) string {
+	acks := d.acknowledged(use)
+	rounds := (acks + d.in.Account.Clients - 1) / max(d.in.Account.Clients, 1) // of group commits
+	enough := use.Bytes >= uint64(bytesPerWrite*acks) || 2*use.Writes >= uint64(acks)
+	if enough && use.Writes >= uint64(min(fewestFileWrites, rounds)) {
+		return ""
+	}
+	wrote := "nothing"
+	if use.Bytes > 0 {
+		wrote = fmt.Sprintf("only %s in %s", words.Plural(int(use.Bytes), "byte"), words.Plural(int(use.Writes), "write"))
+	}
+	if use.Written != nil {
+		wrote += " (" + quoted(use.Written) + ")"
+	}
+	why := fmt.Sprintf("did not reach the data: under a load of %s, node %d wrote %s to %s, not counting its start-up",
+		words.Plural(acks, "acknowledged write"), use.Node, wrote, cmp.Or(use.Dir, "its disk"))
+	if use.Unread != nil {
+		why += " and files that it never read back (" + quoted(use.Unread) + ")"
+	}
+	if use.Links != nil {
+		why += "; symbolic links lead out of that directory (" + quoted(use.Links) + ")"
+	}
+	if use.Dir == "" {
+		return why + "; leave this fault out if the system keeps its data in memory"
+	}
+	return why + "; set DataDir to the directory that holds the data"
+}
+
+// acknowledged counts the writes that a node acknowledged while its files were watched. For a node
+// that acknowledged none, such as a read-only replica, it returns an equal share of all.
+func (d *diskEvidence) acknowledged(use *harness.DiskUse) int {
+	h := d.in.History
+	var restarts []history.Phase
+	for i := range h.Faults {
+		f := &h.Faults[i]
+		if slices.Contains([]string{"kill", "power", "disk", "resource"}, f.Kind) && slices.Contains(f.Nodes, use.Node) {
+			restarts = append(restarts, history.Phase{Start: f.Start, End: min(f.End, history.Never-int64(use.StartUp)) + int64(use.StartUp)})
+		}
+	}
+	own, all := 0, 0
+	for i := range h.Ops {
+		o := &h.Ops[i]
+		if !changesData(h, o) || slices.ContainsFunc(restarts, func(p history.Phase) bool { return o.Return >= p.Start && o.Call <= p.End }) {
+			continue
+		}
+		if all++; int(o.Node) == use.Node {
+			own++
+		}
+	}
+	return cmp.Or(own, all/max(d.in.Account.Nodes, 1))
+}
+
+// changesData reports whether an operation was acknowledged and left something to store.
+func changesData(h *history.History, o *history.Op) bool {
+	switch {
+	case o.Outcome != history.OK || o.F.ReadOnly():
+		return false
+	case o.F == history.Transact:
+		return slices.ContainsFunc(h.TxnOf(o), func(m history.Mop) bool { return !m.F.ReadOnly() })
+	case o.F == history.Dequeue || o.F == history.Pop:
+		return o.Out != history.Nil
+	}
+	return o.F != history.Generate // Identifiers are often reserved in large blocks.
+}
+
+func quoted(names []string) string {
+	all := make([]string, len(names))
+	for i, name := range names {
+		all[i] = fmt.Sprintf("%q", words.Clip(name, 120))
+	}
+	return strings.Join(all, ", ")
+}

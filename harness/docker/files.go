@@ -1,0 +1,90 @@
+//go:build !wasip1
+
+package docker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/ledger"
+)
+
+var _ harness.FileWatcher = (*World)(nil)
+
+// WatchFiles implements [harness.FileWatcher]. It needs [Config.FaultyDisks].
+func (w *World) WatchFiles(ctx context.Context) error {
+	for i := range w.nodes {
+		if err := w.askFiles(ctx, agent.OpWatchFiles, i, nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// DiskUse implements [harness.FileWatcher].
+func (w *World) DiskUse(ctx context.Context, number int) (use harness.DiskUse, err error) {
+	err = w.askFiles(ctx, agent.OpDiskUse, number, &use)
+	use.Node = number
+	return use, err
+}
+
+// LostFiles implements [harness.FileWatcher].
+func (w *World) LostFiles(ctx context.Context, number int) (lost []harness.LostFile, err error) {
+	err = w.askFiles(ctx, agent.OpLostFiles, number, &lost)
+	return ledger.Of(number, lost), err
+}
+
+func (w *World) askFiles(ctx context.Context, op string, number int, into any) error {
+	if err := w.disks.usable(); err != nil {
+		return fmt.Errorf("%w: %w", errors.ErrUnsupported, err)
+	}
+	n, err := w.node(number)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, healTimeout)
+	defer cancel()
+	return w.disks.call(ctx, op, n, agent.DiskArgs{Dir: n.run.DataDir}, into)
+}
+
+// checkVolumes refuses an image that declares a volume below a node's DataDir. The engine would
+// mount it over the faulty disk, and no fault would reach its files. Only an image of an
+// engine can declare one; [Container.Validate] refuses Mounts at such a place.
+func (w *World) checkVolumes(ctx context.Context) error {
+	e, ok := w.engine.daemon()
+	if !ok || w.image.Ref == "" {
+		return nil
+	}
+	image, err := e.ImageInspect(ctx, w.nodeImage)
+	if err != nil {
+		return fmt.Errorf("docker: volumes of the image %s: %w", w.nodeImage, err)
+	}
+	if image.Config == nil {
+		return nil
+	}
+	for _, n := range w.nodes {
+		if nested := below(n.run.DataDir, slices.Sorted(maps.Keys(image.Config.Volumes))); nested != nil {
+			return fmt.Errorf("%s: the image %s declares VOLUME %q below the DataDir %q of node %d, and the faults power and disk would miss the files there: "+
+				"set DataDir to the volume that holds the data, or use an image without that volume", w.cfg.System.Name(), w.nodeImage, nested, n.run.DataDir, n.number)
+		}
+	}
+	return nil
+}
+
+// below returns the paths that are inside a directory. The engine takes relative ones from the root.
+func below(dir string, paths []string) (inside []string) {
+	prefix := strings.TrimSuffix(path.Join("/", dir), "/") + "/"
+	for _, p := range paths {
+		if p = path.Join("/", p); strings.HasPrefix(p, prefix) {
+			inside = append(inside, p)
+		}
+	}
+	return inside
+}

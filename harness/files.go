@@ -1,0 +1,94 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// A FileWatcher is a [World] that sees what nodes do with their files. Its methods return
+// [errors.ErrUnsupported] while it does not.
+type FileWatcher interface {
+	// WatchFiles marks the beginning of the load: all earlier writes belong to the start-up.
+	WatchFiles(ctx context.Context) error
+	// DiskUse returns what a node has written since WatchFiles.
+	DiskUse(ctx context.Context, node int) (DiskUse, error)
+	// LostFiles returns what a node's latest loss of power took, the largest loss first.
+	LostFiles(ctx context.Context, node int) ([]LostFile, error)
+}
+
+// DiskUse is what a node wrote under load to the files that disk faults act on. It shows whether
+// such a fault could reach the node's data.
+type DiskUse struct {
+	Node int `json:"node"`
+	// Dir is the directory that holds these files. It is empty if faults act on all files.
+	Dir string `json:"dir,omitempty"`
+	// Untouched reports that the node never wrote at all, not even at its start.
+	Untouched bool `json:"untouched,omitempty"`
+	// Writes and Bytes exclude the Unread files, and the first StartUp of each restarted process.
+	// They are 0 for a node that restarted and read none of its files back.
+	Writes  uint64        `json:"writes"`
+	Bytes   uint64        `json:"bytes"`
+	StartUp time.Duration `json:"start_up_ns"`
+	// Written names the first few files that these writes went to.
+	Written []string `json:"written,omitempty"`
+	// Unread names a few files that were written under load, and that the node did not read
+	// although it restarted: logs, for example.
+	Unread []string `json:"unread,omitempty"`
+	// Links are a few symbolic links that lead out of Dir, as "name -> target".
+	Links []string `json:"links,omitempty"`
+}
+
+// LostFile is what one loss of power took from one file.
+type LostFile struct {
+	Node int    `json:"node"`
+	Name string `json:"name"`
+	// Bytes is how much of what was written to the file is gone.
+	Bytes uint64 `json:"bytes"`
+	// Undone reports that the creation, renaming or removal of this name was undone.
+	Undone bool `json:"undone,omitempty"`
+}
+
+// DataLoss lists the files from which one fault took data.
+type DataLoss struct {
+	// Files are the largest losses, in descending order. More counts the other files.
+	Files []LostFile `json:"files"`
+	More  int        `json:"more,omitempty"`
+}
+
+// dataLossOf returns what a fault has taken, if it reports that by a method DataLoss() *DataLoss.
+func dataLossOf(f Fault) *DataLoss {
+	if l, ok := f.(interface{ DataLoss() *DataLoss }); ok {
+		return l.DataLoss()
+	}
+	return nil
+}
+
+// watchFiles reports the beginning of the load to a world that watches files.
+func (r *run) watchFiles(ctx context.Context) {
+	w, ok := r.world.(FileWatcher)
+	if !ok || len(r.test.Faults) == 0 {
+		return
+	}
+	err := w.WatchFiles(ctx)
+	if r.watchesFiles = err == nil; err != nil && !errors.Is(err, errors.ErrUnsupported) {
+		r.stalls = append(r.stalls, Loss{What: "the nodes' files could not be watched: " + errorText(err)})
+	}
+}
+
+// diskUse returns [Account.Disks].
+func (r *run) diskUse(ctx context.Context) (all []DiskUse) {
+	if !r.watchesFiles || r.lost() != nil {
+		return nil
+	}
+	for n := range r.world.Nodes() + r.world.Spares() {
+		use, err := r.world.(FileWatcher).DiskUse(ctx, n)
+		if err != nil {
+			r.stalls = append(r.stalls, Loss{At: r.now(), What: "the record of the nodes' files could not be read: " + errorText(err)})
+			return nil
+		}
+		use.Node = n
+		all = append(all, use)
+	}
+	return all
+}
