@@ -81,7 +81,7 @@ type Outcome struct {
 	report results.Run
 }
 
-// Story tells the run in about 25 lines of plain text.
+// Story tells the run in about 30 lines of plain text.
 func (o *Outcome) Story() string { return results.Story(&o.report) }
 
 // Broken returns what is broken, the gravest first.

@@ -44,7 +44,6 @@ func parsePage() *template.Template {
 		"breakable": plot.Breakable,
 		"count":     words.Count,
 		"span":      words.Span,
-		"mark":      story.MarkOf,
 		"stamp":     func(t int64) string { return story.Stamp(t, 3) },
 		"nodes":     nodeList,
 		"add":       func(a, b float64) float64 { return plot.Round1(a + b) },
@@ -80,9 +79,11 @@ type pageModel struct {
 	First        *pictures.Excerpt
 	Explorer     *Explorer
 	ExplorerPart template.HTML
-	Faults       []history.Fault
-	OtherFaults  []history.Fault // folded away
-	MoreFaults   int             // not listed
+	Errors       []story.ErrorGroup
+	OtherErrors  int // operations with an error that is not listed
+	Faults       []faultRow
+	OtherFaults  []faultRow // folded away
+	MoreFaults   int        // not listed
 	Phases       []phaseRow
 	PhaseParts   []phaseRow // of parts of the operations, folded away
 	Replicas     *replicaTable
@@ -96,14 +97,14 @@ type pageModel struct {
 
 type claimRow struct {
 	checkers.Result
-	Class   string
-	Theory  string // "promised" or "not promised"
-	Why     string // it is, and what that makes of the verdict
-	Key     string
-	KeyPage string // Porcupine's picture of the key
-	Anchor  string // of the violation in this page
-	Told    bool   // the reason stands there
-	Breach  bool   // it was promised, and is broken
+	Class, Mark string
+	Theory      string // "promised" or "not promised"
+	Why         string // it is, and what that makes of the verdict
+	Key         string
+	KeyPage     string // Porcupine's picture of the key
+	Anchor      string // of the violation in this page
+	Told        bool   // the reason stands there
+	Breach      bool   // it was promised, and is broken
 }
 
 type violation struct {
@@ -116,6 +117,11 @@ type violation struct {
 	Space     *pictures.Spacetime
 	KeyPage   string
 	File      string // the smallest violation as a history
+}
+
+type faultRow struct {
+	history.Fault
+	Lost string // the files that lost data
 }
 
 type phaseRow struct {
@@ -135,6 +141,8 @@ const (
 	mostSteps      = 20 // told of each
 	mostFaults     = 6  // named with them
 	openFaults     = 10 // listed at once
+	mostErrors     = 10 // groups of client errors
+	mostLostFiles  = 10 // named with a fault
 )
 
 // Page draws a run as one HTML file that needs no other file and no network.
@@ -189,7 +197,11 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 		}
 		m.Overview = pictures.DrawOverview(h, &t, drawn)
 		m.Reach, m.Divergence = pictures.DrawReach(run), pictures.DrawDivergence(run)
-		listed := h.Faults[:min(len(h.Faults), pictures.MostFaults)]
+		m.Errors, m.OtherErrors = story.ClientErrors(h, mostErrors)
+		var listed []faultRow
+		for _, f := range h.Faults[:min(len(h.Faults), pictures.MostFaults)] {
+			listed = append(listed, faultRow{f, story.LostFiles(run, f.ID, mostLostFiles)})
+		}
 		open := min(len(listed), openFaults)
 		m.Faults, m.OtherFaults, m.MoreFaults = listed[:open], listed[open:], len(h.Faults)-len(listed)
 		if h.Cut != nil {
@@ -290,13 +302,17 @@ func (m *pageModel) addClaims(run *rundir.Run, keyPages map[int32]string, anchor
 		if story.Silent(&run.Test, r) {
 			continue
 		}
-		row := claimRow{Result: *r, Class: r.Verdict.String(), Anchor: anchors[r]}
+		row := claimRow{Result: *r, Class: r.Verdict.String(), Mark: story.ResultMark(r), Anchor: anchors[r]}
 		row.Reason = story.Reason(run.Verdicts.Results, i)
 		row.Told = slices.ContainsFunc(m.Violations, func(v violation) bool { return v.Result == r })
 		if t := run.Test.TheoryOf(r.Claim); t != nil {
 			row.Theory, row.Why = story.TheoryWord(t), t.Reason+story.TheoryOdds(t)
 			row.Breach = t.Promised && r.Verdict == checkers.Broken
 			m.Promiser = cmp.Or(t.By, "theory")
+		}
+		if r.Informational {
+			row.Class, row.Theory = checkers.Unknown.String(), "information only"
+			m.Promiser = cmp.Or(m.Promiser, "theory")
 		}
 		if r.Verdict == checkers.Broken {
 			if run.History != nil {

@@ -29,7 +29,7 @@ func (t *text) wrap(head, indent, s string) { t.WriteString(words.Wrap(t.width, 
 // mostStorySteps is how many operations a story tells.
 const mostStorySteps = 8
 
-// Story tells a run in about 25 lines of plain text, for the end of a command:
+// Story tells a run in about 30 lines of plain text, for the end of a command:
 // the verdict, what was done and broken, the claims, the first violation step
 // by step, the answer in a sentence, and how to go on. The command to replay is the last
 // line.
@@ -47,12 +47,10 @@ func In(run *rundir.Run, width int) string {
 		b.WriteString("\nClaims\n")
 		storyClaims(&b, &run.Test, v.Results)
 	}
-	for _, r := range BrokenResults(run) {
-		if t := Tell(run, r, mostStorySteps, 2); t.Steps != nil || t.Ending != "" {
-			storyViolation(&b, t)
-			break
-		}
+	if run.History != nil && run.Test.World != "" {
+		storyErrors(&b, run.History)
 	}
+	storyViolations(&b, run)
 	b.WriteString("\n")
 	b.wrap("", "  ", answer(run))
 	if run.Path != "" {
@@ -62,6 +60,34 @@ func In(run *rundir.Run, width int) string {
 		fmt.Fprintf(&b, "Run it again:   %s\n", words.Printable(run.Test.ReplayCommand()))
 	}
 	return b.String()
+}
+
+// storyViolations reports the gravest violation. Of the other ones it reports those that are about
+// a lagging node, by that node's faults alone.
+func storyViolations(b *text, run *rundir.Run) {
+	reported := false
+	for _, r := range BrokenResults(run) {
+		if reported && r.Claim != checkers.Converges && r.Claim != checkers.Recovers {
+			continue
+		}
+		switch t := Tell(run, r, mostStorySteps, 2); {
+		case !reported && (t.Steps != nil || t.Ending != ""):
+			storyViolation(b, t)
+			reported = true
+		case t.Meanwhile != nil || t.Earlier != nil:
+			fmt.Fprintf(b, "\nFaults before %s broke\n", ClaimText(r.Claim))
+			storyFaults(b, t)
+		}
+	}
+}
+
+func storyFaults(b *text, t Telling) {
+	for _, f := range t.Earlier {
+		b.wrap("  preceded by  ", words.Spaces(15), f)
+	}
+	for _, f := range t.Meanwhile {
+		b.wrap("  meanwhile  ", words.Spaces(13), words.Printable(f))
+	}
 }
 
 // VerdictText is the verdict in a word or two.
@@ -166,11 +192,13 @@ func Facts(run *rundir.Run) []string {
 	n := tallyOf(h)
 	lines = append(lines, fmt.Sprintf("%s: %s.", words.Plural(len(h.Ops), "operation"), &n.Tally))
 	lines = append(lines, n.faults(len(h.Faults), cut))
+	lines = append(lines, allLostFiles(run)...)
 	lines = append(lines, Severity(run)...)
 	if run.Account != nil {
 		for _, w := range run.Account.Warnings {
 			lines = append(lines, "Warning: "+words.Printable(w))
 		}
+		lines = append(lines, linksOut(run.Account)...)
 	}
 	if h.Cut != nil {
 		lines = append(lines, "The history is cut off: "+words.Printable(h.Cut.Error()))
@@ -261,6 +289,17 @@ func MarkOf(v checkers.Verdict) string {
 	return "?"
 }
 
+// ResultMark is [MarkOf] for a result, which may be no more than information.
+func ResultMark(r *checkers.Result) string {
+	if r.Informational {
+		return "·"
+	}
+	return MarkOf(r.Verdict)
+}
+
+// InformationOnly explains an informational result.
+const InformationOnly = "Information only: the setting does not promise this claim. Add it to --claims to make it count."
+
 // ClaimText is a claim's name, which a user's own checker may have given.
 func ClaimText(c checkers.Claim) string { return words.Clip(words.Printable(string(c)), 40) }
 
@@ -277,10 +316,12 @@ func storyClaims(b *text, test *rundir.Test, results []checkers.Result) {
 			}
 			continue
 		}
-		head := fmt.Sprintf("  %s %-*s  %-7s  ", MarkOf(r.Verdict), width, ClaimText(r.Claim), r.Verdict)
+		head := fmt.Sprintf("  %s %-*s  %-7s  ", ResultMark(r), width, ClaimText(r.Claim), r.Verdict)
 		indent := words.Spaces(4 + width + 11)
 		b.wrap(head, indent, words.Printable(Reason(results, i)))
-		if s := theoryComment(test.TheoryOf(r.Claim), r.Verdict); s != "" {
+		if r.Informational {
+			b.wrap(indent, indent, InformationOnly)
+		} else if s := theoryComment(test.TheoryOf(r.Claim), r.Verdict); s != "" {
 			b.wrap(indent, indent, s)
 		}
 		for _, f := range r.Figures {
@@ -339,7 +380,7 @@ func BrokenResults(run *rundir.Run) []*checkers.Result {
 	}
 	var broken []*checkers.Result
 	for i := range run.Verdicts.Results {
-		if r := &run.Verdicts.Results[i]; r.Verdict == checkers.Broken {
+		if r := &run.Verdicts.Results[i]; r.Verdict == checkers.Broken && !r.Informational {
 			broken = append(broken, r)
 		}
 	}
@@ -385,9 +426,7 @@ func storyViolation(b *text, t Telling) {
 	case t.NoOrder():
 		b.WriteString("  but no order of these operations explains what was seen\n")
 	}
-	for _, f := range t.Meanwhile {
-		b.wrap("  meanwhile  ", words.Spaces(13), words.Printable(f))
-	}
+	storyFaults(b, t)
 	if t.Ending != "" {
 		b.wrap("  ", "  ", t.Ending)
 	}
@@ -442,7 +481,7 @@ func unpromised(run *rundir.Run) bool {
 		return false
 	}
 	for _, r := range run.Verdicts.Results {
-		if t := run.Test.TheoryOf(r.Claim); t != nil && !t.Promised {
+		if t := run.Test.TheoryOf(r.Claim); t != nil && !t.Promised && !r.Informational {
 			return true
 		}
 	}

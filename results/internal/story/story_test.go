@@ -27,7 +27,7 @@ func TestStoryGolden(t *testing.T) {
 			story := Story(run)
 			sample.Golden(t, name, story)
 			lines := strings.Split(strings.TrimSuffix(story, "\n"), "\n")
-			require.LessOrEqual(t, len(lines), 30)
+			require.LessOrEqual(t, len(lines), 35)
 			require.Contains(t, lines[len(lines)-1], "--seed 42", "the command to replay comes last")
 		})
 	}

@@ -25,6 +25,8 @@ type Telling struct {
 	More   int // operations that the told ones rest on, and that are not told
 	// Meanwhile are the faults in force between the first and the last step.
 	Meanwhile []string
+	// Earlier are the other faults that precede the violation on the nodes involved.
+	Earlier []string
 	// Because are the orders that contradict each other, each in a sentence
 	// with the numbers of the steps; Circle are the same for the diagram.
 	Because []string
@@ -68,10 +70,13 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	claim, _ := checkers.Define(r.Claim)
 	if claim.Told {
 		t.Ending = words.Printable(r.Reason)
-		return t
 	}
 	h := run.History
 	if h == nil {
+		return t
+	}
+	if claim.Told {
+		t.Earlier = earlier(run, sceneOf(run, r, nil), nil, clockDecimals)
 		return t
 	}
 	if r.Key >= 0 && int(r.Key) < len(h.Keys) {
@@ -106,10 +111,14 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	} else {
 		t.explain(h)
 	}
+	var shown []*history.Fault
 	if len(ops) > 0 {
 		from, to := extent(h, ops)
-		t.Meanwhile = inForce(h, from, to, mostFaults, decimals)
+		t.Meanwhile, shown = inForce(run, from, to, mostFaults, decimals)
+	} else {
+		decimals = clockDecimals
 	}
+	t.Earlier = earlier(run, sceneOf(run, r, all), shown, decimals)
 	if t.HasKey && claim.Replicas {
 		t.Ending = endStates(run, r.Key)
 	}
@@ -206,20 +215,21 @@ func Between(from, to int64, decimals int) string {
 
 // inForce names the faults between two times. Of too many, the first and the last are told in full:
 // they are the nearest to what was written, and to what was seen of it.
-func inForce(h *history.History, from, to int64, most, decimals int) (out []string) {
+func inForce(run *rundir.Run, from, to int64, most, decimals int) (out []string, told []*history.Fault) {
+	h := run.History
 	var all []*history.Fault
 	for i := range h.Faults {
 		if f := &h.Faults[i]; f.Start <= to && f.End >= from {
 			all = append(all, f)
 		}
 	}
-	told := slices.Clone(all)
+	told = slices.Clone(all)
 	slices.SortStableFunc(told[min(most/2, len(told)):], func(a, b *history.Fault) int { return cmp.Compare(b.Start, a.Start) })
 	told = told[:min(most, len(told))]
 	var others []string
 	for _, f := range all {
 		if slices.Contains(told, f) {
-			out = append(out, FaultName(f)+", "+Between(f.Start, f.End, faultDecimals(decimals)))
+			out = append(out, faultLine(run, f, "", decimals))
 		} else if !slices.Contains(others, f.Kind) {
 			others = append(others, f.Kind)
 		}
@@ -227,8 +237,11 @@ func inForce(h *history.History, from, to int64, most, decimals int) (out []stri
 	if others != nil {
 		out = append(out, fmt.Sprintf("and %d more: %s", len(all)-len(told), strings.Join(others, ", ")))
 	}
-	return out
+	return out, told
 }
+
+// clockDecimals are the decimals of seconds that show milliseconds.
+const clockDecimals = 3
 
 // faultDecimals are those of a fault's times beside operations that need so many:
 // milliseconds, where there is a clock.
@@ -236,7 +249,7 @@ func faultDecimals(decimals int) int {
 	if decimals == 9 {
 		return decimals
 	}
-	return min(3, decimals)
+	return min(clockDecimals, decimals)
 }
 
 // FaultName is a fault in a few words: "partition #2 (halves: 0 1 | 2 3)".

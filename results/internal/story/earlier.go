@@ -1,0 +1,190 @@
+package story
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/results/rundir"
+)
+
+// scene is where and when a violation showed.
+type scene struct {
+	nodes []int // nil: any node
+	at    int64
+	// written is when the key that replicas lack was last written; Never if that is not the point.
+	written int64
+}
+
+// sceneOf returns the scene of a broken result with these operations.
+func sceneOf(run *rundir.Run, r *checkers.Result, ops []int) scene {
+	h, s := run.History, scene{at: history.Never, written: history.Never}
+	if r.Claim == checkers.NoCrash && run.Account != nil && len(run.Account.Crashes) > 0 {
+		crashes := run.Account.Crashes
+		c := crashes[max(0, slices.IndexFunc(crashes, func(c harness.Crash) bool { return c.DiskError == "" && c.OutOf == "" && !c.Damaged }))]
+		s.nodes, s.at = []int{c.Node}, c.At
+		return s
+	}
+	if claim, _ := checkers.Define(r.Claim); claim.Replicas && (len(ops) == 0 || claim.Ending) {
+		s.nodes, s.written = lagging(run, r)
+		if len(ops) > 0 {
+			_, s.written = extent(h, ops[:1])
+		}
+		return s
+	}
+	if len(ops) > 0 {
+		_, s.at = extent(h, ops)
+	}
+	for _, i := range ops {
+		o := &h.Ops[i]
+		if o.Node >= 0 {
+			s.nodes = append(s.nodes, int(o.Node))
+		}
+		if server, known := o.Server(); known {
+			s.nodes = append(s.nodes, server)
+		}
+	}
+	slices.Sort(s.nodes)
+	s.nodes = slices.Compact(s.nodes)
+	return s
+}
+
+// lagging returns the replicas that lack the newest value of a result's key, and when that value
+// was written. If the history cannot order the values, they are the replicas outside the one
+// largest group that agrees. It returns nil if that singles out no node.
+func lagging(run *rundir.Run, r *checkers.Result) (nodes []int, written int64) {
+	held := replicasOf(run, r)
+	all := slices.Sorted(maps.Keys(held))
+	outside := func(x harness.Replica) []int {
+		return slices.DeleteFunc(slices.Clone(all), func(n int) bool { y := held[n]; return x.Agrees(&y) })
+	}
+	written = history.Never
+	for i := len(run.History.Ops) - 1; i >= 0; i-- {
+		o := &run.History.Ops[i]
+		if o.Key != r.Key || o.Outcome == history.Fail || o.F.ReadOnly() {
+			continue
+		}
+		if written == history.Never {
+			written = o.Call
+		}
+		value, plain := resultOf(o)
+		if nodes = outside(value); plain && len(nodes) < len(all) {
+			return nonEmpty(nodes), o.Call
+		}
+	}
+	nodes, tied := all, false
+	for _, n := range all {
+		if others := outside(held[n]); len(others) < len(nodes) {
+			nodes, tied = others, false
+		} else if len(others) == len(nodes) && !slices.Equal(others, nodes) {
+			tied = true
+		}
+	}
+	if tied {
+		return all, written
+	}
+	return nonEmpty(nodes), written
+}
+
+func nonEmpty(nodes []int) []int { return append([]int(nil), nodes...) }
+
+// replicasOf returns, by node, what the replicas that could be read held of a result's key.
+func replicasOf(run *rundir.Run, r *checkers.Result) map[int]harness.Replica {
+	if run.Replicas == nil || r.Key < 0 {
+		return nil
+	}
+	states := run.Replicas.States
+	if r.Claim == checkers.ConvergesWhenRead && run.Replicas.ReadBack != nil {
+		states = run.Replicas.ReadBack
+	}
+	held := map[int]harness.Replica{}
+	for node, row := range states {
+		if int(r.Key) < len(row) && !row[r.Key].Elsewhere {
+			held[node] = row[r.Key]
+		}
+	}
+	return held
+}
+
+// resultOf returns what a replica holds after an operation, if the operation alone decides that.
+func resultOf(o *history.Op) (_ harness.Replica, plain bool) {
+	switch o.F {
+	case history.Write:
+		return harness.Replica{Present: true, Value: o.Arg}, true
+	case history.CAS:
+		return harness.Replica{Present: true, Value: o.Arg2}, true
+	}
+	return harness.Replica{Value: history.Nil}, o.F == history.Delete
+}
+
+// touches reports whether a fault acted on a node, or on a link that ends there. Any node will do for -1.
+func touches(f *history.Fault, node int) bool {
+	ends := func(l history.Link) bool { return l.From == node || l.To == node }
+	return node < 0 || slices.Contains(f.Nodes, node) || slices.ContainsFunc(f.Impaired, ends) ||
+		f.Partition != nil && slices.ContainsFunc(f.Partition.Links, ends)
+}
+
+// suspects returns the faults that precede a scene on one node: the last one, the last one that
+// was not on links, which touch most nodes, and the first one that the missing write can have met.
+func (s scene) suspects(h *history.History, node int) []*history.Fault {
+	var last, lastOwn, atWrite *history.Fault
+	for i := range h.Faults {
+		f := &h.Faults[i]
+		if f.Start > s.at || !touches(f, node) {
+			continue
+		}
+		if last == nil || f.End >= last.End {
+			last = f
+		}
+		if f.Partition == nil && f.Impaired == nil && (lastOwn == nil || f.End >= lastOwn.End) {
+			lastOwn = f
+		}
+		if atWrite == nil && s.written != history.Never && f.End >= s.written {
+			atWrite = f
+		}
+	}
+	return slices.DeleteFunc([]*history.Fault{last, lastOwn, atWrite}, func(f *history.Fault) bool { return f == nil })
+}
+
+// earlier describes the faults that precede a violation on the nodes involved, in order of time and
+// without those that are shown already. If these nodes had none, it takes the last ones of the run.
+func earlier(run *rundir.Run, s scene, shown []*history.Fault, decimals int) (out []string) {
+	involved := map[*history.Fault][]int{}
+	for _, n := range s.nodes {
+		for _, f := range s.suspects(run.History, n) {
+			involved[f] = slices.Compact(append(involved[f], n))
+		}
+	}
+	if len(involved) == 0 {
+		for _, f := range s.suspects(run.History, -1) {
+			involved[f] = nil
+		}
+	}
+	byTime := func(a, b *history.Fault) int { return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.ID, b.ID)) }
+	for _, f := range slices.SortedFunc(maps.Keys(involved), byTime) {
+		if slices.Contains(shown, f) {
+			continue
+		}
+		where := ""
+		if nodes := involved[f]; nodes != nil {
+			where = ", on " + nodesText(nodes)
+		} else if s.nodes != nil {
+			where = ", not on " + nodesText(s.nodes)
+		}
+		out = append(out, faultLine(run, f, where, decimals))
+	}
+	return out
+}
+
+// faultLine is a fault with its time, and the files that it took data from.
+func faultLine(run *rundir.Run, f *history.Fault, where string, decimals int) string {
+	line := words.Printable(FaultName(f)) + ", " + Between(f.Start, f.End, faultDecimals(decimals)) + where
+	if lost := LostFiles(run, f.ID, mostStoryFiles); lost != "" {
+		line += "; lost: " + lost
+	}
+	return line
+}

@@ -1,0 +1,62 @@
+package story
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/results/rundir"
+)
+
+func TestFaultsThatPrecedeAViolation(t *testing.T) {
+	const s = int64(1e9)
+	h := &history.History{
+		Keys: []string{"k"},
+		Ops: []history.Op{
+			{F: history.Write, Arg: 1, Call: 0, Return: 1, Outcome: history.OK},
+			{F: history.Write, Arg: 2, Call: 3 * s, Return: 3*s + s/1000, Outcome: history.OK},
+			{F: history.Read, Node: 1, Call: 7 * s, Return: 7*s + s/1000, Outcome: history.Fail},
+			{F: history.Read, Node: 3, Call: 20 * s, Return: 20*s + s/1000, Outcome: history.Fail},
+		},
+		Faults: []history.Fault{
+			{ID: 0, Kind: "pause", Nodes: []int{2}, Start: s, End: 2 * s},
+			{ID: 1, Kind: "power", Nodes: []int{2}, Start: 3 * s, End: 4 * s},
+			{ID: 2, Kind: "kill", Nodes: []int{1}, Start: 5 * s, End: 6 * s},
+			{ID: 3, Kind: "kill", Nodes: []int{2}, Start: 8 * s, End: 9 * s},
+			{ID: 4, Kind: "partition", Nodes: []int{0}, Start: 10 * s, End: 11 * s, Partition: &history.Partition{Links: []history.Link{{From: 0, To: 1}}}},
+			{ID: 5, Kind: "clock", Nodes: []int{0}, Start: 12 * s, End: 13 * s},
+		},
+	}
+	account := &harness.Account{
+		Planned: []harness.PlannedFault{{ID: new(1), Lost: &harness.DataLoss{Files: []harness.LostFile{{Node: 2, Name: "wal", Bytes: 1200}}}}},
+		Crashes: []harness.Crash{{Node: 2, At: 5 * s}},
+	}
+	const power = `power #1, 3.000–4.000 s, on node 2; lost: 1,200 bytes of "wal" on node 2`
+	converges := checkers.Result{Claim: checkers.Converges}
+	for _, c := range []struct {
+		name   string
+		result checkers.Result
+		held   []history.Value
+		want   []string
+	}{
+		{"one replica lags", converges, []history.Value{2, 2, 1}, []string{power, "kill #3, 8.000–9.000 s, on node 2"}},
+		{"most replicas lag", converges, []history.Value{2, 1, 1}, []string{power, "kill #2, 5.000–6.000 s, on node 1", "kill #3, 8.000–9.000 s, on node 2", "partition #4, 10.000–11.000 s, on node 1"}},
+		{"values that no write explains", converges, []history.Value{7, 7, 8}, []string{power, "kill #3, 8.000–9.000 s, on node 2"}},
+		{"a node does not serve", checkers.Result{Claim: checkers.Recovers, Key: -1, Ops: []int{2}}, nil, []string{"kill #2, 5.000–6.000 s, on node 1"}},
+		{"a node that had no fault", checkers.Result{Claim: checkers.Recovers, Key: -1, Ops: []int{3}}, nil, []string{"clock #5, 12.000–13.000 s, not on node 3"}},
+		{"a crash", checkers.Result{Claim: checkers.NoCrash, Key: -1, Reason: "it panicked"}, nil, []string{power}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			c.result.Verdict = checkers.Broken
+			run := &rundir.Run{History: h, Account: account, Replicas: &rundir.Replicas{}, Verdicts: &rundir.Verdicts{Results: []checkers.Result{c.result}}}
+			for _, v := range c.held {
+				run.Replicas.States = append(run.Replicas.States, []harness.Replica{{Present: true, Value: v}})
+			}
+			require.Equal(t, c.want, Tell(run, &c.result, 8, 2).Earlier)
+			require.Contains(t, Story(run), "preceded by  "+c.want[0])
+		})
+	}
+}
