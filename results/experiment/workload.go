@@ -89,6 +89,7 @@ func (s *Spec) Judging() checkers.JudgeOptions {
 	}
 	o.Tested.FaultKinds = s.faultKinds()
 	o.Recovery.Within, _ = s.waits()
+	o.Progress.Recovery = o.Recovery.Within
 	if faults, err := s.Faults(); err == nil {
 		o.Recovery.Lingers = nemesis.Lingering(faults)
 	}

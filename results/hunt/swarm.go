@@ -243,7 +243,8 @@ func stillness(s *experiment.Spec) (longest time.Duration) {
 		if d.Stillness == nil {
 			return 0
 		}
-		longest = max(longest, d.Stillness(s.OpTimeout))
+		recovery := checkers.ProgressOptions{Recovery: s.Resolved().RecoverWithin}
+		longest = max(longest, d.Stillness(s.OpTimeout), recovery.Stillness(s.OpTimeout))
 	}
 	return longest
 }

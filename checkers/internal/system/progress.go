@@ -18,6 +18,9 @@ type ProgressOptions struct {
 	Survives int
 	// Within is for how long every call may fail; three times the clients' time limit when zero.
 	Within time.Duration
+	// Recovery is how long the system may take to serve again after a change, such as the loss of
+	// its leader. An outage that is longer than Within and shorter than Recovery is no violation.
+	Recovery time.Duration
 }
 
 // stuckCalls is how many calls in a row have to fail at least.
@@ -28,10 +31,16 @@ func (o ProgressOptions) within(timeout time.Duration) time.Duration {
 	return cmp.Or(o.Within, 3*timeout)
 }
 
-// Stillness is for how long faults have to stand still for a verdict, given the clients' time limit:
+// limit is the length of an outage that is a violation. It is measured between the first and the last
+// failed call, so the outage may be longer by a timeout at each end.
+func (o ProgressOptions) limit(timeout time.Duration) time.Duration {
+	return max(o.within(timeout), o.Recovery-2*timeout)
+}
+
+// Stillness is for how long faults have to stand still for either verdict, given the clients' time limit:
 // the bound, and the time in which the last call within it can time out.
 func (o ProgressOptions) Stillness(timeout time.Duration) time.Duration {
-	return o.within(timeout) + timeout
+	return o.limit(timeout) + timeout
 }
 
 // ProgressesWith judges liveness under partial synchrony: progress is due whenever the world stands
@@ -54,7 +63,7 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 			res.Reason = "it is not known how long clients waited"
 			return res
 		}
-		p := progress{h: in.History, timeout: int64(in.Account.OpTimeout), bound: int64(opts.within(in.Account.OpTimeout))}
+		p := progress{h: in.History, timeout: int64(in.Account.OpTimeout), bound: int64(opts.within(in.Account.OpTimeout)), limit: int64(opts.limit(in.Account.OpTimeout))}
 		for _, s := range stretches(in, p.bound) {
 			if len(s.faulty) <= opts.Survives {
 				p.judge(s)
@@ -70,10 +79,10 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 			res.Checked, res.Reason = p.calls, p.doubt
 		case p.calls == 0, p.frozen == 0 && len(p.h.Faults) > 0:
 			res.Reason = fmt.Sprintf("clients never called for %s while survivable faults stood still, as they do with --freeze in a run that is long enough",
-				view.Span(int64(opts.Stillness(in.Account.OpTimeout))))
+				view.Span(p.bound+p.timeout))
 		default:
 			res.Verdict, res.Checked = verdict.Held, p.calls
-			res.Reason = fmt.Sprintf("no healthy node and no key was stuck for %s, in %s; faults stood still for %s", view.Span(p.bound), words.Plural(p.calls, "call"), view.Span(p.frozen))
+			res.Reason = fmt.Sprintf("no healthy node and no key was stuck for %s, in %s; faults stood still for %s", view.Span(p.limit), words.Plural(p.calls, "call"), view.Span(p.frozen))
 		}
 		return res
 	}
@@ -82,7 +91,8 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 type progress struct {
 	h       *history.History
 	timeout int64 // of a call
-	bound   int64
+	bound   int64 // of an outage that is noticed
+	limit   int64 // of one that is a violation
 	calls   int   // that were judged
 	frozen  int64 // for how long that was under faults
 	stuck   int   // outages that reached the bound, and not by chance
@@ -163,12 +173,25 @@ func (p *progress) judge(s stretch) {
 			}
 		}
 	}
+	resumed := int64(0) // the end of the latest long outage of a node that was served again
 	for _, u := range long {
-		p.weigh(u, usual[u.reads].failing())
+		if !u.ofKey && open[u.lane] != u {
+			resumed = max(resumed, p.lastCall(u)+p.timeout)
+		}
+	}
+	for _, u := range long {
+		switch {
+		case p.length(u) >= p.limit:
+			p.weigh(u, usual[u.reads].failing())
+		case open[u.lane] != u, u.ofKey && p.lastCall(u) <= resumed: // the load may have left the key meanwhile
+		case p.doubt == "":
+			p.doubt = fmt.Sprintf("%s had none of %s served in the %s before %s, and may take %s to recover: use a longer run, or a shorter --recover-within",
+				u.name(p.h), u.calls(), view.Span(p.length(u)), view.Clock(p.lastCall(u)), view.Span(p.limit+2*p.timeout))
+		}
 	}
 	for _, u := range nearly {
 		lasted := p.h.Ops[u.ops[len(u.ops)-1]].Return - p.h.Ops[u.ops[0]].Call
-		if open[u.lane] == u && !u.long && lasted >= p.bound && p.doubt == "" {
+		if open[u.lane] == u && !u.long && !(u.ofKey && p.lastCall(u) <= resumed) && lasted >= p.bound && p.doubt == "" {
 			p.doubt = fmt.Sprintf("%s had none of %s served in the %s before %s, too few to say that it was stuck: take a longer run",
 				u.name(p.h), u.calls(), view.Span(lasted), view.Clock(s.to))
 		}
@@ -210,9 +233,9 @@ func (p *progress) extend(u *outage, op int) bool {
 	return true
 }
 
-func (p *progress) length(u *outage) int64 {
-	return p.h.Ops[u.ops[len(u.ops)-1]].Call - p.h.Ops[u.ops[0]].Call
-}
+func (p *progress) lastCall(u *outage) int64 { return p.h.Ops[u.ops[len(u.ops)-1]].Call }
+
+func (p *progress) length(u *outage) int64 { return p.lastCall(u) - p.h.Ops[u.ops[0]].Call }
 
 func (l lane) name(h *history.History) string {
 	if l.ofKey {

@@ -143,3 +143,28 @@ func TestAStuckNodeIsNeverHeld(t *testing.T) {
 		}
 	}
 }
+
+func TestASlowElectionIsNoViolation(t *testing.T) {
+	const s = int64(time.Second)
+	for _, c := range []struct {
+		name           string
+		outage, healed int64
+		want           verdict.Verdict
+	}{
+		{"service resumes within the bound", 7 * s, 30 * s, verdict.Held},
+		{"the fault ends first", 30 * s, 8 * s, verdict.Unknown},
+		{"the bound passes", 25 * s, 30 * s, verdict.Broken},
+	} {
+		h := &history.History{Faults: []history.Fault{{Nodes: []int{2}, Start: s, End: c.healed}}}
+		for i := range int64(2000) {
+			o := history.Op{F: []history.F{history.Read, history.Write}[i%2], Node: int16(i % 3), Key: int32(i / 340), Call: i * s / 50, Return: i*s/50 + 1000, Outcome: history.OK}
+			if o.Call > s && o.Call < min(c.outage, c.healed) {
+				o.Outcome = history.Fail
+			}
+			h.Ops, h.Keys = append(h.Ops, o), append(h.Keys, "k")
+		}
+		in := verdict.Input{History: h, Account: &harness.Account{OpTimeout: time.Second}}
+		res := ProgressesWith(ProgressOptions{Survives: 1, Recovery: 20 * time.Second})(in, verdict.Budget{})
+		require.Equal(t, c.want, res.Verdict, "%s: %s", c.name, res.Reason)
+	}
+}
