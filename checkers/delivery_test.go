@@ -45,6 +45,7 @@ func TestClaimsOfBrokers(t *testing.T) {
 		"lost, then used again":  {ops{enq(1), empty, enq(2), deq(2)}, Broken, Held, Held},
 		"drained by a failure":   {ops{enq(1), enq(2), deq(2), {F: history.Dequeue, Outcome: history.Fail, Out: history.Absent}}, Broken, Held, Held},
 		"a failure is no drain":  {ops{enq(1), enq(2), deq(2), ended(history.Fail, empty)}, Unknown, Held, Held},
+		"left after the drain":   {ops{enq(1), deq(1), empty, enq(2), enq(3), deq(3)}, Unknown, Held, Held},
 		"perhaps taken":          {ops{enq(1), enq(2), unanswered, deq(2), empty}, Held, Held, Held},
 		"most perhaps taken":     {ops{enq(1), enq(2), enq(3), unanswered, unanswered, deq(3), empty}, Unknown, Held, Held},
 		"more lost than taken":   {ops{enq(1), enq(2), unanswered, empty}, Broken, Unknown, Unknown},

@@ -76,9 +76,13 @@ func (l *partition) checkPoll(poll, before int, seen history.Records) {
 func (l *partition) checkDelivery() {
 	passed := l.passedBy()
 	excuse := l.firstUnanswered()
+	guessed := make(map[history.Value]bool) // these records may belong to any send of their value
 	for at, r := range l.records {
 		if r.send == none {
 			continue
+		}
+		if r.guessed {
+			guessed[r.value] = true
 		}
 		l.committed++
 		switch poll := passed[at]; {
@@ -99,18 +103,13 @@ func (l *partition) checkDelivery() {
 		}
 	}
 	for _, send := range l.sends {
-		if o := &l.h.Ops[send]; o.Outcome == history.Info && l.txn(send).committed && l.ofSend[send] == nil && !l.mayBeGuessed(o.Arg) {
+		if o := &l.h.Ops[send]; o.Outcome == history.Info && l.txn(send).committed && l.ofSend[send] == nil && !guessed[o.Arg] {
 			l.committed++
 			l.unseen.add(l.key, func() ([]int, string) {
 				return nil, fmt.Sprintf("%s; its transaction committed, and no poll returned the record", l.did(send))
 			})
 		}
 	}
-}
-
-// mayBeGuessed reports whether a record of a value may belong to another send than it was given.
-func (l *partition) mayBeGuessed(value history.Value) bool {
-	return slices.ContainsFunc(l.byValue[value], func(send int) bool { return l.ofSend[send] != nil && l.ofSend[send].guessed })
 }
 
 // passedBy returns for each record the first committed poll to return a higher offset. A poll

@@ -48,7 +48,49 @@ func checkUndelivered(h *history.History) verdict.Result {
 			res.Verdict = verdict.Unknown
 		}
 	}
+	if res.Verdict != verdict.Broken && len(h.Phases) == 0 {
+		if n, first := leftInside(h); n > 0 {
+			res.Verdict = verdict.Unknown
+			res.Reason = fmt.Sprintf("%s never came out, first %s, and nothing was drained afterwards, so nobody knows what is lost: end with a drain, or with a removal that returns nil or fails with the error :empty",
+				words.Plural(n, "element"), view.Describe(h, first))
+		}
+	}
 	return res
+}
+
+// leftInside counts the acknowledged elements that no removal can have taken, and returns the
+// first insert of one. A run leaves some behind by design, but a history from elsewhere does not
+// hold while any is unaccounted for.
+func leftInside(h *history.History) (n, first int) {
+	for _, k := range view.ByKey(h.Ops) {
+		removed, unknown := removalsOf(k)
+		var missing []int
+		for i := range k.Len() {
+			if o := k.At(i); o.F.Inserts() && o.Outcome == history.OK {
+				if removed[o.Arg]--; removed[o.Arg] < 0 {
+					missing = append(missing, k.Index(i))
+				}
+			}
+		}
+		if len(missing) > len(unknown) && n == 0 {
+			first = missing[0]
+		}
+		n += max(0, len(missing)-len(unknown))
+	}
+	return n, first
+}
+
+// removalsOf returns how often each value was removed, and the removals of unknown outcome.
+func removalsOf(k view.KeyView) (removed map[history.Value]int, unknown []int) {
+	removed = make(map[history.Value]int)
+	for i := range k.Len() {
+		if o := k.At(i); o.F.Removes() && o.Outcome == history.OK {
+			removed[o.Out]++
+		} else if o.F.Removes() && o.Outcome == history.Info {
+			unknown = append(unknown, k.Index(i))
+		}
+	}
+	return removed, unknown
 }
 
 // drainOf returns the last removal that found a container empty, or -1. A removal does not count
@@ -76,25 +118,18 @@ func drainOf(k view.KeyView) int {
 }
 
 // lostInserts judges a container that was drained: what was acknowledged before must have been
-// removed. Each removal of unknown outcome may have taken one element. A history without a
-// recovery phase needs no drain if every element came out. O(n).
+// removed. Each removal of unknown outcome may have taken one element. A history from
+// elsewhere, which has no phases, needs no drain if every element came out. O(n).
 func lostInserts(h *history.History, k view.KeyView, healed int64) (t tally) {
 	last, due := drainOf(k), history.Never
 	if last >= 0 {
 		due = h.Ops[last].Call
 	}
-	if due < healed || last < 0 && healed != view.Beginning {
+	if due < healed || last < 0 && len(h.Phases) > 0 {
 		return t
 	}
-	removed := make(map[history.Value]int)
-	var unknown, missing []int
-	for i := range k.Len() {
-		if o := k.At(i); o.F.Removes() && o.Outcome == history.OK {
-			removed[o.Out]++
-		} else if o.F.Removes() && o.Outcome == history.Info {
-			unknown = append(unknown, k.Index(i))
-		}
-	}
+	removed, unknown := removalsOf(k)
+	var missing []int
 	for i := range k.Len() {
 		if o := k.At(i); o.F.Inserts() && o.Outcome == history.OK && o.Return < due {
 			t.checked++
@@ -106,7 +141,7 @@ func lostInserts(h *history.History, k view.KeyView, healed int64) (t tally) {
 	if last < 0 && missing != nil {
 		return tally{}
 	}
-	for i := 0; i < k.Len() && healed == view.Beginning; i++ {
+	for i := 0; i < k.Len() && len(h.Phases) == 0; i++ {
 		if o := k.At(i); o.F.Inserts() && o.Outcome == history.OK && o.Return >= due && removed[o.Arg] > 0 {
 			removed[o.Arg]--
 			t.checked++

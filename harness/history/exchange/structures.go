@@ -118,7 +118,8 @@ func (b *builder) records(d foreign.Datum) (history.Value, error) {
 }
 
 // emptyErrors are the errors by which clients say that a removal found nothing, in lower case.
-var emptyErrors = []string{"empty", "exhausted", "queue empty", "empty queue", "queue is empty", "stack empty", "empty stack", "stack is empty", "no message", "no messages"}
+var emptyErrors = []string{"empty", "exhausted", "queue empty", "empty queue", "queue is empty", "stack empty", "empty stack", "stack is empty",
+	"no message", "no messages", "no element", "no elements", "no such element", "type empty", "error empty"}
 
 // markEmptyRemovals marks the removals that failed because the container was empty.
 func markEmptyRemovals(h *history.History) {
