@@ -118,7 +118,7 @@ func (c *counter) collect(k view.KeyView) bool {
 			if _, saw := models.CountOf(o, c.opts); saw {
 				c.reads = append(c.reads, k.Index(i))
 			}
-		} else if delta, _ := number(c.h, o.Arg); o.Outcome != history.Fail && delta != 0 {
+		} else if delta, _ := number(c.h, o.Arg); o.Outcome != history.Fail {
 			if delta > maxTotal-total || delta < total-maxTotal {
 				return false
 			}
@@ -201,16 +201,20 @@ func (s *settled) String() string {
 // additions, the last reads of the processes can show that the counter converged, but never that
 // it did not.
 func (c *counter) checkFinalReads(out *outcome) {
-	acknowledged, invoked := int64(view.Beginning), int64(view.Beginning) // the last ones
+	// The last acknowledgement of a change, and the last event of any addition.
+	acknowledged, quiet := int64(view.Beginning), int64(view.Beginning)
 	for _, add := range c.adds {
 		o := &c.h.Ops[add.op]
-		if invoked = o.Call; o.Outcome == history.OK {
+		if quiet = max(quiet, o.Call); o.Outcome != history.OK {
+			continue
+		}
+		if quiet = max(quiet, o.Return); add.delta != 0 {
 			acknowledged = max(acknowledged, o.Return)
 		}
 	}
 	var atEnd settled // the same for all reads that follow every addition
 	settledAt := func(read *history.Op) settled {
-		if read.Call <= max(acknowledged, invoked) {
+		if read.Call <= quiet {
 			return c.settledAt(read)
 		}
 		if atEnd.sums == nil {

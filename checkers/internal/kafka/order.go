@@ -32,7 +32,7 @@ func (l *partition) checkSendOrder() {
 	for _, r := range l.records {
 		if by := l.firstReport(r); latest != nil && l.h.Ops[by].Return < l.h.Ops[latest.send].Call {
 			l.found[nonmonotonicSend].add(l.key, func() ([]int, string) {
-				return l.withProof(by, latest.send, latest.source), fmt.Sprintf("%s, but the later send of process %d appended %s",
+				return l.withProof(by, r.source, latest.send, latest.source), fmt.Sprintf("%s, but the later send of process %d appended %s",
 					l.did(by), l.h.Ops[latest.send].Process, l.text(latest))
 			})
 		}
@@ -44,10 +44,14 @@ func (l *partition) checkSendOrder() {
 
 // firstReport returns the operation by whose return a record was in the log.
 func (l *partition) firstReport(r *record) int {
-	if r.firstPoll != none && l.h.Ops[r.firstPoll].Return < l.h.Ops[r.source].Return {
-		return r.firstPoll
+	first := r.source
+	if r.firstPoll != none && l.h.Ops[r.firstPoll].Return < l.h.Ops[first].Return {
+		first = r.firstPoll
 	}
-	return r.source
+	if r.send != none && !r.guessed && l.h.Ops[r.send].Out == r.offset && l.h.Ops[r.send].Return < l.h.Ops[first].Return {
+		first = r.send
+	}
+	return first
 }
 
 // read says that a poll returned the record of a send.

@@ -269,7 +269,7 @@ func logNeeds(in Input) Needs {
 		}
 	}
 	return func(op int32, _ []int32) (needs []int32) {
-		if o := &in.Ops[op]; o.F == history.Poll && o.Outcome == history.OK {
+		if o := &in.Ops[op]; o.F == history.Poll {
 			seen, _ := in.History.Polled(o)
 			for k := range seen.Len() {
 				_, value := seen.At(k)

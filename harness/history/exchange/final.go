@@ -8,9 +8,21 @@ import (
 // markFinal marks a read that an event calls final: by :final? true, as Maelstrom does, or by
 // the function :final-read.
 func markFinal(o *history.Op, e *foreign.Event) {
-	if o.F == history.Read && (e.F == "final-read" || e.Whole.Get("final?").Text == "true" || e.Whole.Get("final").Text == "true") {
+	if o.F == history.Read && (e.F == "final-read" || saysFinal(e.Whole.Items)) {
 		o.SetFinal()
 	}
+}
+
+// saysFinal runs for every read of a file, so it looks at names only where a value is a boolean.
+func saysFinal(fields []foreign.Datum) bool {
+	for i := 1; i < len(fields); i += 2 {
+		if fields[i].Kind == foreign.KindBool && fields[i].Text == "true" {
+			if name, _ := fields[i-1].Word(); name == "final?" || name == "final" {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // final adds the mark of a final read.
