@@ -248,6 +248,7 @@ func (k *test) execute(s experiment.Spec, o experiment.Options) *trial.Outcome {
 		out, err = experiment.Execute(k.Context(), s, k.with(o))
 	}
 	if err != nil {
+		k.saveFailedStart(err) // err names the directory from now on
 		k.Fatalf("assay: the run with seed %d failed: %v", s.Seed, err)
 	}
 	if different != "" {
@@ -268,10 +269,7 @@ func (k *test) with(o experiment.Options) experiment.Options {
 // it cannot be made fails the test, and hides nothing that the run has to tell.
 func (k *test) directory(s *experiment.Spec) *results.Dir {
 	k.Helper()
-	root := k.flags.out
-	if root == "" && k.flags.artifacts() {
-		root = k.ArtifactDir()
-	}
+	root := k.runsRoot()
 	if root == "" {
 		return nil
 	}

@@ -54,6 +54,11 @@ func (k *test) prepareHunt(world, workload string) (cfg hunt.Config, err error) 
 func (k *test) hunted(r *hunt.Report) {
 	k.Helper()
 	text, found := r.Text(words.Width), r.Violations()
+	for _, f := range r.Total().Failures {
+		if path := k.saveFailedStart(f.Err()); path != "" {
+			text += "The full logs of all nodes are in the run directory " + path + "\n"
+		}
+	}
 	switch {
 	case len(found) > 0 && found[0].Claim == k.opts.breaks:
 		k.Logf("as expected:\n%s", text)

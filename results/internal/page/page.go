@@ -399,6 +399,10 @@ func testFacts(run *rundir.Run) []fact {
 	add("under faults", "%s", words.Span(t.During))
 	add("recovery", "%s", words.Span(t.Recovery))
 	add("replicas settle in", "%s at most", words.Span(t.Settle))
+	if t.RecoverWithin > 0 {
+		add("recovers within", "%s", words.Span(t.RecoverWithin))
+		add("start timeout", "%s", words.Span(t.StartTimeout))
+	}
 	if !t.Started.IsZero() {
 		add("started", "%s", t.Started.UTC().Format(time.RFC3339))
 	}

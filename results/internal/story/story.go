@@ -192,6 +192,7 @@ func Facts(run *rundir.Run) []string {
 	n := tallyOf(h)
 	lines = append(lines, fmt.Sprintf("%s: %s.", words.Plural(len(h.Ops), "operation"), &n.Tally))
 	lines = append(lines, n.faults(len(h.Faults), cut))
+	lines = append(lines, restarts(run.Account)...)
 	lines = append(lines, allLostFiles(run)...)
 	lines = append(lines, Severity(run)...)
 	if run.Account != nil {

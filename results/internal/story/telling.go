@@ -89,6 +89,9 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	ops := all
 	if len(ops) > mostSteps {
 		ops = mainSteps(all, t.Circle, mostSteps)
+		if r.Rule != "" && r.Claim != checkers.Linearizable && len(r.Ops) > 0 && len(r.Ops) <= mostSteps {
+			ops = OpsOf(h, &checkers.Result{Ops: r.Ops}) // the checker names the operations that matter
+		}
 		t.More = len(all) - len(ops)
 	}
 	var times []int64

@@ -1,0 +1,34 @@
+package story
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// restarts is the sentence about how long restarted nodes took to be ready, if any were waited for.
+func restarts(a *harness.Account) []string {
+	if a == nil || len(a.Rejoins) == 0 {
+		return nil
+	}
+	slowest, unready := int64(-1), 0
+	for _, r := range a.Rejoins {
+		switch {
+		case r.To == history.Never:
+			unready++
+		case r.Error == "":
+			slowest = max(slowest, r.To-r.From)
+		}
+	}
+	line := words.Plural(len(a.Rejoins), "restart")
+	if slowest >= 0 {
+		line += "; the slowest node was ready after " + words.Span(time.Duration(slowest))
+	}
+	if unready > 0 {
+		line += fmt.Sprintf("; after %s the node never became ready", words.Count(unready))
+	}
+	return []string{line + "."}
+}
