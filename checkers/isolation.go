@@ -17,6 +17,8 @@ const (
 	ReadUncommitted           = verdict.ReadUncommitted
 	ReadCommitted             = verdict.ReadCommitted
 	MonotonicAtomicView       = verdict.MonotonicAtomicView
+	ReadAtomic                = verdict.ReadAtomic
+	Causal                    = verdict.Causal
 	RepeatableRead            = verdict.RepeatableRead
 	ParallelSnapshotIsolation = verdict.ParallelSnapshotIsolation
 	SnapshotIsolation         = verdict.SnapshotIsolation
@@ -44,8 +46,12 @@ func isolationLevels() (all []Definition) {
 			Source: "Adya 1999", Implies: []Claim{ReadUncommitted}},
 		{Claim: MonotonicAtomicView, Meaning: "a transaction that has seen one write of another sees its others",
 			Source: "Bailis et al. 2014", Implies: []Claim{ReadCommitted}},
+		{Claim: ReadAtomic, Meaning: "a transaction sees all writes of another or none, whatever the order of its reads",
+			Source: "Bailis et al. 2014", Implies: []Claim{MonotonicAtomicView}},
+		{Claim: Causal, Meaning: "a transaction that sees another also sees all that the other had seen",
+			Source: "Cerone, Bernardi and Gotsman 2015", Implies: []Claim{ReadAtomic}},
 		{Claim: ParallelSnapshotIsolation, Meaning: "transactions read causal snapshots and lose no update: no G-single",
-			Source: "Sovran et al. 2011", Implies: []Claim{MonotonicAtomicView}},
+			Source: "Sovran et al. 2011", Implies: []Claim{Causal}},
 		{Claim: SnapshotIsolation, Meaning: "transactions read snapshots of one order of commits: no G-nonadjacent",
 			Source: "Berenson et al. 1995", Implies: []Claim{ParallelSnapshotIsolation}},
 		{Claim: RepeatableRead, Meaning: "no cycle of dependencies on single keys: no G2-item",

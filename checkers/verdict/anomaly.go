@@ -14,24 +14,26 @@ type AnomalyName string
 
 // The anomalies.
 const (
-	G0                AnomalyName = "G0"                  // a cycle of ww edges
-	G1a               AnomalyName = "G1a"                 // a read of an aborted write
-	G1b               AnomalyName = "G1b"                 // a read of an intermediate write
-	G1c               AnomalyName = "G1c"                 // a cycle of ww and wr edges
-	GSingle           AnomalyName = "G-single"            // a cycle with one rw edge
-	GNonadjacent      AnomalyName = "G-nonadjacent"       // a cycle with several rw edges, no two in a row
-	G2Item            AnomalyName = "G2-item"             // a cycle with two rw edges in a row
-	LostUpdate        AnomalyName = "lost-update"         // two transactions read one version, and both change it
-	DirtyUpdate       AnomalyName = "dirty-update"        // a committed append on top of an aborted one
-	Internal          AnomalyName = "internal"            // a transaction does not read its own writes
-	IncompatibleOrder AnomalyName = "incompatible-order"  // no one order of a list's elements fits what was seen
-	FutureRead        AnomalyName = "future-read"         // a transaction reads what it writes only later
-	GarbageRead       AnomalyName = "garbage-read"        // a read of what nobody wrote
-	DuplicateElements AnomalyName = "duplicate-elements"  // a list has an element twice
-	FracturedRead     AnomalyName = "fractured-read"      // one write of a transaction is seen, and then another is missed
-	NonRepeatableRead AnomalyName = "non-repeatable-read" // a transaction reads two versions of a key
-	CyclicVersions    AnomalyName = "cyclic-versions"     // the inferred order of versions contradicts itself
-	NoVersionOrder    AnomalyName = "no-version-order"    // each order of the versions closes some forbidden cycle
+	G0                 AnomalyName = "G0"                  // a cycle of ww edges
+	G1a                AnomalyName = "G1a"                 // a read of an aborted write
+	G1b                AnomalyName = "G1b"                 // a read of an intermediate write
+	G1c                AnomalyName = "G1c"                 // a cycle of ww and wr edges
+	GSingle            AnomalyName = "G-single"            // a cycle with one rw edge
+	GNonadjacent       AnomalyName = "G-nonadjacent"       // a cycle with several rw edges, no two in a row
+	G2Item             AnomalyName = "G2-item"             // a cycle with two rw edges in a row
+	LostUpdate         AnomalyName = "lost-update"         // two transactions read one version, and both change it
+	DirtyUpdate        AnomalyName = "dirty-update"        // a committed append on top of an aborted one
+	Internal           AnomalyName = "internal"            // a transaction does not read its own writes
+	IncompatibleOrder  AnomalyName = "incompatible-order"  // no one order of a list's elements fits what was seen
+	FutureRead         AnomalyName = "future-read"         // a transaction reads what it writes only later
+	GarbageRead        AnomalyName = "garbage-read"        // a read of what nobody wrote
+	DuplicateElements  AnomalyName = "duplicate-elements"  // a list has an element twice
+	FracturedRead      AnomalyName = "fractured-read"      // one write of a transaction is seen, and then another is missed
+	NonRepeatableRead  AnomalyName = "non-repeatable-read" // a transaction reads two versions of a key
+	StaleRead          AnomalyName = "stale-read"          // a transaction misses a write that precedes it in its process or in real time
+	CausalityViolation AnomalyName = "causality-violation" // a transaction misses a write that it depends on through others
+	CyclicVersions     AnomalyName = "cyclic-versions"     // the inferred order of versions contradicts itself
+	NoVersionOrder     AnomalyName = "no-version-order"    // each order of the versions closes some forbidden cycle
 )
 
 // Base returns the name without "-process" or "-realtime".
@@ -79,6 +81,9 @@ type Edge struct {
 	// Witnesses are the transactions that show that Next is later than Value: one that read,
 	// or for sequential and linearizable keys one that met Value and one that then met Next.
 	Witnesses []int `json:"witnesses,omitempty"`
+	// Via, where read atomic or causal consistency orders the versions, is the chain of edges by
+	// which From is visible to the witness that read Next.
+	Via []Edge `json:"via,omitempty"`
 	// Evidence is what Explain returns where transaction 7 is called "T7".
 	Evidence string `json:"evidence"`
 }
@@ -99,6 +104,13 @@ func (e Edge) Explain(h *history.History, name func(op int) string) string {
 		return fmt.Sprintf("%s had ended before %s began", from, to)
 	case e.Kind == EdgeWR:
 		return fmt.Sprintf("%s %s %s to %s, and %s read it", from, wrote, value, key, to)
+	case len(e.Via) > 0:
+		var chain []string
+		for _, by := range e.Via {
+			chain = append(chain, by.Explain(h, name))
+		}
+		return fmt.Sprintf("%s wrote %s to %s before %s wrote %s (%s read %[5]s although it depends on %[1]s: %[7]s)",
+			from, value, key, to, next, name(e.Via[len(e.Via)-1].To), strings.Join(chain, "; "))
 	case e.Kind == EdgeWW:
 		return fmt.Sprintf("%s %s %s to %s before %s %s %s%s", from, wrote, value, key, to, wrote, next, e.grounds(value, next, name))
 	case e.List:

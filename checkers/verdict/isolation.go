@@ -9,6 +9,8 @@ const (
 	ReadUncommitted           Claim = "read-uncommitted"
 	ReadCommitted             Claim = "read-committed"
 	MonotonicAtomicView       Claim = "monotonic-atomic-view"
+	ReadAtomic                Claim = "read-atomic"
+	Causal                    Claim = "causal"
 	RepeatableRead            Claim = "repeatable-read"
 	ParallelSnapshotIsolation Claim = "parallel-snapshot-isolation"
 	SnapshotIsolation         Claim = "snapshot-isolation"
@@ -31,7 +33,7 @@ func (c Claim) Strict() Claim { return "strict-" + c }
 type Assumption string
 
 const (
-	// UniqueValues: no value is written twice to one key. It is always needed, and is checked.
+	// UniqueValues: a value that is read has one writer that did not fail. It is always needed, and is checked.
 	UniqueValues Assumption = "unique-values"
 	// WritesFollowReadsInTxn: what a transaction writes to a key is newer than what it read there.
 	WritesFollowReadsInTxn Assumption = "writes-follow-reads"

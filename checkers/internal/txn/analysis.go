@@ -38,11 +38,15 @@ type analysis struct {
 	implicated        paged[levelSet] // by transaction: the weakest levels that it breaks
 	refuted           levelSet
 	proved            levelSet // hold under some order of versions, unless a pattern is yet to be found
+	visible           levelSet // pass the test of visibility.go
 	interrupted       bool     // time ran out in the search for such orders
+
+	readRetry map[int32]bool // keys from which a retried value was read
+	excused   bool           // that may explain an anomaly of read uncommitted
 
 	usedKeys  int
 	unordered bool   // two appenders of a list were never read
-	skipped   string // why a key was left out
+	skipped   string // why a key or a value was left out
 	failed    string // why the analysis did not finish
 }
 
@@ -56,6 +60,10 @@ type finding struct {
 	txns     []int32
 	evidence string
 	told     *verdict.Anomaly
+
+	// ofVisibility marks a finding of visibility.go. Stronger levels have other names for the same.
+	ofVisibility bool
+	via          map[link][]arc // for a sawCause edge, how its source is visible to the reader
 }
 
 // limits is a budget that has begun.
@@ -91,7 +99,8 @@ func analyze(x *index, names *history.History, numbers []int, l limits) *analysi
 	if err := x.opts.Validate(); err != nil {
 		a.failed = err.Error()
 	}
-	for _, phase := range []func(){a.findCommitted, a.inspectLists, a.inspectReads, a.orderRegisters, a.join, a.findCore, a.inspectSuspects, a.prepareSearches} {
+	for _, phase := range []func(){a.dropAmbiguous, a.noteMixedKeys, a.findRetries, a.findCommitted, a.inspectLists, a.inspectReads,
+		a.orderRegisters, a.join, a.findCore, a.inspectSuspects, a.prepareSearches} {
 		if a.affords(0) {
 			phase()
 		}
@@ -121,16 +130,8 @@ func (a *analysis) findCommitted() {
 		}
 	}
 	for id := range a.keys.n {
-		k := a.keys.at(id)
-		if len(k.versions) > 0 {
+		if len(a.keys.at(id).versions) > 0 {
 			a.usedKeys++
-		}
-		switch {
-		case a.skipped != "" || !k.ambiguous():
-		case k.repeated != 0:
-			a.skipped = fmt.Sprintf("%s gets the value %s more than once, and isolation can be judged only with %s", a.keyText(id), a.valueText(id, k.repeated), verdict.UniqueValues)
-		default:
-			a.skipped = a.keyText(id) + " is used both as a list and as a register"
 		}
 	}
 }
@@ -204,6 +205,11 @@ func (a *analysis) prepareSearches() {
 	if a.core.nodes() > 0 && a.affords(3*a.core.bytes()+40*int(a.core.nodes())) {
 		a.nonadjacent, a.patterns = a.core.nonadjacent(), patterns(a.declared, a.registers)
 	}
+	for i := range a.patterns {
+		if p := &a.patterns[i]; p.level.tier == readUncommitted && len(a.readRetry) > 0 {
+			p.first, p.rest = p.first&^a.declared, p.rest&^a.declared
+		}
+	}
 }
 
 func (a *analysis) refutes(l level) bool { return a.refuted&l.implied() != 0 }
@@ -220,10 +226,15 @@ func (a *analysis) decide(l level) (why string) {
 			}
 		}
 	}
+	if l.tier.hasVisibility() {
+		if why := a.inspectVisibility(l, true); why != "" {
+			return why
+		}
+	}
 	if a.interrupted && !a.exact(l) {
 		return a.limits.outOfTime()
 	}
-	return cmp.Or(a.failed, a.skipped)
+	return cmp.Or(a.failed, a.skipped, a.dependsOnRetry(l))
 }
 
 // survey searches for every pattern, as far as linear work allows, and then for orders of versions.
@@ -234,5 +245,6 @@ func (a *analysis) survey() *analysis {
 		}
 	}
 	a.solve()
+	a.surveyVisibility()
 	return a
 }

@@ -130,10 +130,10 @@ func (a *analysis) dataArcs(visit func(link, precedence)) {
 			if k.ambiguous() || !a.lists[id].shows(n) {
 				continue
 			}
-			before, from := int32(initial), int32(nobody)
+			before, from, kind := int32(initial), int32(nobody), a.ordering(id)
 			for _, v := range o.versions {
 				if w := k.version(v).writer; a.isCommitted(w) {
-					emit(from, w, ww, precedence{id, before, v, [2]int32{o.reader, nobody}, ww})
+					emit(from, w, kind, precedence{id, before, v, [2]int32{o.reader, nobody}, ww})
 					before, from = v, w
 				}
 			}

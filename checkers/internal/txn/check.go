@@ -159,6 +159,9 @@ func (o *Online) See(e *history.Event) {
 				a.search(p, false) // the run is waiting
 			}
 		}
+		if levels[c].tier.hasVisibility() {
+			a.inspectVisibility(levels[c], false)
+		}
 		if a.refutes(levels[c]) {
 			o.broken = c
 			return

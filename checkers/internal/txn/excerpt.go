@@ -36,12 +36,12 @@ func Excerpt(read func(history.Sink) (cut, err error), ops []int) (*history.Hist
 	if err != nil {
 		return nil, err
 	}
-	others, err := otherWrites(read, ops, keys)
+	others, failed, err := otherWrites(read, ops, keys)
 	if err != nil {
 		return nil, err
 	}
 	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
-	h.Ops = append(h.Ops, with(history.Op{}, others)) // all in one, to be erased
+	h.Ops = append(h.Ops, with(history.Op{}, others), with(history.Op{Outcome: history.Fail}, failed)) // to be erased
 	places := make([]int, len(ops))
 	for i := range places {
 		places[i] = i
@@ -49,18 +49,27 @@ func Excerpt(read func(history.Sink) (cut, err error), ops []int) (*history.Hist
 	return Project(h, places), nil
 }
 
-// otherWrites returns what other operations than ops were asked to write to some keys.
-func otherWrites(read func(history.Sink) (cut, err error), ops []int, keys map[int32]bool) (writes history.Txn, err error) {
+// otherWrites returns what other operations than ops were asked to write to some keys, with the
+// writes of those that failed apart.
+func otherWrites(read func(history.Sink) (cut, err error), ops []int, keys map[int32]bool) (writes, failed history.Txn, err error) {
+	asked := make(map[int]history.Txn)
 	_, err = read(history.Sink{Txns: true, Event: func(e *history.Event) error {
-		if _, kept := slices.BinarySearch(ops, e.ID); kept || e.Done {
-			return nil
-		}
-		for _, m := range mopsOf(&e.Op, e.Txn) {
-			if keys[m.Key] && !m.F.ReadOnly() {
-				writes = append(writes, m)
+		switch _, kept := slices.BinarySearch(ops, e.ID); {
+		case kept:
+		case !e.Done:
+			for _, m := range mopsOf(&e.Op, e.Txn) {
+				if keys[m.Key] && !m.F.ReadOnly() {
+					asked[e.ID] = append(asked[e.ID], m)
+				}
 			}
+		case e.Op.Outcome == history.Fail:
+			failed = append(failed, asked[e.ID]...)
+			delete(asked, e.ID)
 		}
 		return nil
 	}})
-	return writes, err
+	for _, mops := range asked {
+		writes = append(writes, mops...)
+	}
+	return writes, failed, err
 }

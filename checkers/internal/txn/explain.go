@@ -71,13 +71,18 @@ func (a *analysis) classify(cycle []arc) (name verdict.AnomalyName) {
 	default:
 		name = verdict.G0
 	}
+	return name + suffix(used)
+}
+
+// suffix returns the end of an anomaly's name that says which order it needs beside the data.
+func suffix(used labels) verdict.AnomalyName {
 	switch {
 	case used&(1<<realTime|1<<realTimeRead|1<<realTimeWrite) != 0:
-		name += "-realtime"
+		return "-realtime"
 	case used&(1<<process|1<<processRead|1<<processWrite) != 0:
-		name += "-process"
+		return "-process"
 	}
-	return name
+	return ""
 }
 
 // tell returns a finding with its words, and with all transactions that it takes to show it.
@@ -89,7 +94,10 @@ func (a *analysis) tell(f *finding) verdict.Anomaly {
 	const most = 8 // edges in a sentence
 	var says []string
 	for i, c := range f.cycle {
-		e := a.edge(c)
+		e := a.edge(c, f.via[c.link])
+		for _, by := range f.via[c.link] {
+			f.txns = append(f.txns, by.from)
+		}
 		f.told.Cycle = append(f.told.Cycle, e)
 		f.txns = append(f.txns, c.from)
 		f.told.Ops = append(f.told.Ops, e.Witnesses...)
@@ -120,7 +128,7 @@ func (a *analysis) tell(f *finding) verdict.Anomaly {
 
 var edgeKinds = [...]verdict.EdgeKind{wr: verdict.EdgeWR, rw: verdict.EdgeRW, process: verdict.EdgeProcess, realTime: verdict.EdgeRealTime, ww: verdict.EdgeWW}
 
-func (a *analysis) edge(c arc) verdict.Edge {
+func (a *analysis) edge(c arc, via []arc) verdict.Edge {
 	e := verdict.Edge{From: a.number(c.from), To: a.number(c.to), Kind: edgeKinds[min(c.label, ww)], Key: c.key, By: c.rule.assumption()}
 	if c.key >= 0 {
 		e.List, e.Value = a.keys.at(c.key).list, a.value(c.key, c.before)
@@ -132,6 +140,9 @@ func (a *analysis) edge(c arc) verdict.Edge {
 		if t != nobody && (!e.List || c.label != rw) { // what a list lacks, its reader shows
 			e.Witnesses = append(e.Witnesses, a.number(t))
 		}
+	}
+	for _, by := range via {
+		e.Via = append(e.Via, a.edge(by, nil))
 	}
 	e.Evidence = e.Explain(a.names, opName)
 	return e

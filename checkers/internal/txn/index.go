@@ -4,6 +4,7 @@ import (
 	"iter"
 	"unsafe"
 
+	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -17,6 +18,9 @@ type index struct {
 	inFlight map[int32]history.Txn // what they asked for
 	free     []history.Txn         // memory for inFlight
 	misreads []misread
+	// Values that were written more than once; see repeats.go.
+	repeated map[view.ValueAt]bool // by writers that did not fail, or the initial value by one
+	retried  map[versionOf]int32   // also by a failed transaction: the first of those
 
 	ok        int    // transactions
 	keyBytes  int    // of versions and orders
@@ -81,12 +85,11 @@ type order struct {
 }
 
 type key struct {
-	versions []version
-	byValue  map[history.Value]int32 // once they are too many to scan
-	orders   []order                 // several if reads disagree
-	// repeated is a version that was written twice, so that a read does not tell by whom.
-	repeated       int32
+	versions       []version
+	byValue        map[history.Value]int32 // once they are too many to scan
+	orders         []order                 // several if reads disagree
 	list, register bool
+	readInitial    bool // a transaction read the initial value
 	// Of the transaction being added: its writes so far, and the last of them.
 	writes, last int32
 }
@@ -97,7 +100,7 @@ const scanned = 128
 func (k *key) version(v int32) *version { return &k.versions[v-1] }
 
 // ambiguous reports whether nothing can be inferred from the key.
-func (k *key) ambiguous() bool { return k.repeated != 0 || k.list && k.register }
+func (k *key) ambiguous() bool { return k.list && k.register }
 
 // elements returns the versions that a read of a list saw.
 func (k *key) elements(r access) []int32 {
@@ -118,14 +121,20 @@ func (x *index) intern(k *key, value history.Value) int32 {
 	} else if v, ok := k.byValue[value]; ok {
 		return v
 	}
+	return x.addVersion(k, value)
+}
+
+// addVersion adds a version without a writer. If another has the same value, intern finds the new one.
+func (x *index) addVersion(k *key, value history.Value) int32 {
 	before := cap(k.versions)
 	k.versions = append(k.versions, version{value: value, writer: nobody})
 	x.keyBytes += (cap(k.versions) - before) * int(unsafe.Sizeof(version{}))
 	if len(k.versions) > scanned {
+		i := len(k.versions) - 1
 		if k.byValue == nil {
-			k.byValue = make(map[history.Value]int32)
+			k.byValue, i = make(map[history.Value]int32), 0
 		}
-		for i := len(k.byValue); i < len(k.versions); i++ {
+		for ; i < len(k.versions); i++ {
 			k.byValue[k.versions[i].value] = int32(i + 1)
 			x.keyBytes += 32
 		}
@@ -155,7 +164,7 @@ func (x *index) writer(key, v int32) int32 {
 }
 
 func (x *index) bytes() int {
-	return x.txns.bytes() + x.accesses.bytes() + x.keys.bytes() + x.keyBytes
+	return x.txns.bytes() + x.accesses.bytes() + x.keys.bytes() + x.keyBytes + 32*(len(x.repeated)+len(x.retried))
 }
 
 // paged is an array that grows without being copied, and so never needs twice its memory.

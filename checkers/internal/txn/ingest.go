@@ -116,15 +116,26 @@ func (x *index) rewind(mops history.Txn) {
 func (x *index) write(t int32, m *history.Mop) int32 {
 	k := x.keys.at(m.Key)
 	id := x.intern(k, m.Value)
-	v := k.version(id)
 	if m.F == history.Append {
 		k.list = true
 	} else {
 		k.register, x.registers = true, true
 	}
-	if v.writer != nobody || k.register && m.Value == x.opts.Begins() {
-		k.repeated = id
+	switch other := k.version(id).writer; {
+	case other == nobody:
+	case x.aborted(t):
+		x.noteRetry(versionOf{m.Key, id}, t)
+		return id
+	case x.aborted(other):
+		x.noteRetry(versionOf{m.Key, id}, other)
+	default:
+		x.noteRepeat(m.Key, m.Value)
+		id = x.addVersion(k, m.Value)
 	}
+	if k.register && m.Value == x.opts.Begins() && !x.aborted(t) {
+		x.noteRepeat(m.Key, m.Value)
+	}
+	v := k.version(id)
 	if k.writes > math.MaxUint16 {
 		x.unfit = tooLarge
 	}
@@ -138,7 +149,13 @@ func (x *index) write(t int32, m *history.Mop) int32 {
 
 func (x *index) readRegister(t int32, k *key, m *history.Mop) {
 	r := misread{access: access{key: m.Key, kind: read}, txn: t, writes: k.writes}
-	if m.Value != x.opts.Begins() {
+	if k.writes > 0 && k.register && k.version(k.last).value == m.Value { // its own write, which tells nothing
+		k.version(k.last).seen = true
+		return
+	}
+	if m.Value == x.opts.Begins() {
+		k.readInitial = true
+	} else {
 		k.register, x.registers = true, true
 		r.at = x.intern(k, m.Value)
 		v := k.version(r.at)
@@ -147,9 +164,7 @@ func (x *index) readRegister(t int32, k *key, m *history.Mop) {
 			r.future = r.at
 		}
 	}
-	if k.writes == 0 || r.at != k.last { // a read of its own write tells nothing
-		x.addRead(r, k.writes == 0)
-	}
+	x.addRead(r, k.writes == 0)
 }
 
 func (x *index) readList(t int32, k *key, m *history.Mop) {

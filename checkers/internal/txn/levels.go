@@ -13,6 +13,8 @@ const (
 	readUncommitted tier = iota
 	readCommitted
 	atomicView
+	readAtomic
+	causal
 	parallelSnapshot
 	snapshot
 	serializable
@@ -20,7 +22,7 @@ const (
 )
 
 var tierClaims = [tiers]verdict.Claim{verdict.ReadUncommitted, verdict.ReadCommitted, verdict.MonotonicAtomicView,
-	verdict.ParallelSnapshotIsolation, verdict.SnapshotIsolation, verdict.Serializable}
+	verdict.ReadAtomic, verdict.Causal, verdict.ParallelSnapshotIsolation, verdict.SnapshotIsolation, verdict.Serializable}
 
 // form is which orders count as dependencies beside those through data.
 type form uint8
@@ -93,6 +95,7 @@ const (
 	ww // shown by a list, or from the initial version
 	// lacked is a ww edge to an element that a list lacks, where either outcome is unknown. Under
 	// read uncommitted it says nothing: that transaction may have been seen, and then rolled back.
+	// So it is with all ww edges of a list from which a retried value was read.
 	lacked
 
 	// The others are ww edges of registers, by the rule that infers them.
@@ -103,6 +106,7 @@ const (
 	realTimeRead  // or read it
 	sawBefore     // a transaction saw the writer of one version, and then read the other
 	sawAfter      // or had read it
+	sawCause      // the writer of one version was visible to a reader of the other; see visibility.go
 )
 
 // labels is a set of them.

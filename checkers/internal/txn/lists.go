@@ -175,7 +175,7 @@ func (a *analysis) orderUnread(id int32) {
 		}
 		a.unordered, facts.unread = a.unordered || facts.unread, true
 		if a.isOK(v.writer) {
-			a.precedences = append(a.precedences, precedence{id, lastOK, int32(i + 1), witnesses, ww})
+			a.precedences = append(a.precedences, precedence{id, lastOK, int32(i + 1), witnesses, a.ordering(id)})
 		}
 		if !a.isOK(v.writer) || lastOK != facts.last {
 			a.precedences = append(a.precedences, precedence{id, facts.last, int32(i + 1), witnesses, lacked})

@@ -11,8 +11,8 @@ import (
 // Project returns the history of some operations (indices into Ops, ascending; those that lead
 // nowhere are skipped) as if the others had never run: their elements leave the lists that were
 // read, and reads of their register values leave the transactions. Keeping their writers instead
-// would keep most of the history. Keys from which nothing can be inferred leave altogether, since a
-// part of their writes would look like all of them.
+// would keep most of the history. Reads of values that have several writers leave too, and so do
+// keys that are both list and register, since a part of their writes would look like all of them.
 //
 // An execution that keeps a level still does when transactions are erased from it in this way, so
 // a projection that is broken proves that the whole is.
@@ -28,12 +28,13 @@ func Project(h *history.History, ops []int) *history.History {
 			}
 		}
 	}
-	erased, ambiguous := erasures(h, ops, keys)
+	erased, ambiguous, mixed := erasures(h, ops, keys)
 	for i := range part.Ops {
 		o := &part.Ops[i]
 		var asked, done history.Txn
 		for _, m := range mopsOf(o, h.TxnOf(o)).Clone() {
-			if ambiguous[m.Key] || m.F == history.Read && erased[view.ValueAt{Key: m.Key, Value: m.Value}] {
+			at := view.ValueAt{Key: m.Key, Value: m.Value}
+			if mixed[m.Key] || m.F == history.Read && erased[at] || m.F == history.Append && ambiguous[at] {
 				continue
 			}
 			m.List = slices.DeleteFunc(m.List, func(v history.Value) bool { return erased[view.ValueAt{Key: m.Key, Value: v}] })
@@ -52,11 +53,15 @@ func Project(h *history.History, ops []int) *history.History {
 	return &part
 }
 
-// erasures returns the values of some keys that were written by other operations than ops, and
-// which of the keys get a value twice or are both list and register.
-func erasures(h *history.History, ops []int, keys map[int32]bool) (erased map[view.ValueAt]bool, ambiguous map[int32]bool) {
-	erased, ambiguous = make(map[view.ValueAt]bool), make(map[int32]bool)
-	isList := make(map[int32]bool)
+// erasures returns the values of some keys whose reads a projection on ops leaves out, those of
+// them whose appends it leaves out too, and the keys that are both list and register.
+func erasures(h *history.History, ops []int, keys map[int32]bool) (erased, ambiguous map[view.ValueAt]bool, mixed map[int32]bool) {
+	type fate struct {
+		writers           int  // that did not fail
+		kept, keptFailure bool // one of those is among ops, or a failed one
+	}
+	fates, isList := make(map[view.ValueAt]fate), make(map[int32]bool)
+	erased, ambiguous, mixed = make(map[view.ValueAt]bool), make(map[view.ValueAt]bool), make(map[int32]bool)
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		_, kept := slices.BinarySearch(ops, i)
@@ -65,14 +70,31 @@ func erasures(h *history.History, ops []int, keys map[int32]bool) (erased map[vi
 				continue
 			}
 			at, appends := view.ValueAt{Key: m.Key, Value: m.Value}, m.F == history.Append
-			_, twice := erased[at]
-			if was, known := isList[m.Key]; twice || known && was != appends {
-				ambiguous[m.Key] = true
+			f := fates[at]
+			if o.Outcome == history.Fail {
+				f.keptFailure = f.keptFailure || kept
+			} else {
+				f.writers, f.kept = f.writers+1, f.kept || kept
 			}
-			erased[at], isList[m.Key] = !kept, appends
+			if was, known := isList[m.Key]; known && was != appends {
+				mixed[m.Key] = true
+			}
+			fates[at], isList[m.Key] = f, appends
 		}
 	}
-	return erased, ambiguous
+	for at, f := range fates {
+		erased[at] = f.writers > 1 || !f.kept && (f.writers == 1 || !f.keptFailure)
+	}
+	for i := range h.Ops {
+		for _, m := range h.TxnOf(&h.Ops[i]) {
+			for j := 0; keys[m.Key] && j < len(m.List); j++ {
+				if at := (view.ValueAt{Key: m.Key, Value: m.List[j]}); fates[at].writers > 1 {
+					ambiguous[at] = true
+				}
+			}
+		}
+	}
+	return erased, ambiguous, mixed
 }
 
 // Minimize sets r.Minimal of a broken result to transactions whose projection is broken too, and of

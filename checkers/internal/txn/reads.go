@@ -30,6 +30,12 @@ func (a *analysis) inspectRead(t int32, r access, k *key) {
 	if !k.list && r.at != initial {
 		a.noteSeen(k.version(r.at).writer, t)
 		a.inspectSource(t, r.key, r.at)
+		a.inspectRetry(t, r.key, r.at)
+	}
+	if k.list && a.readRetry[r.key] {
+		for _, v := range k.elements(r) {
+			a.inspectRetry(t, r.key, v)
+		}
 	}
 	switch v, next, ok := a.observed(t, r, k); {
 	case !ok:
@@ -69,7 +75,7 @@ func (a *analysis) reportFlaws(t int32, r access, at flaws) {
 	}
 	if at.duplicate < r.at {
 		v := seen[at.duplicate]
-		if f := a.report(verdict.DuplicateElements, readUncommitted, t, k.version(v).writer); f != nil {
+		if f := a.reportOn(r.key, verdict.DuplicateElements, readUncommitted, t, k.version(v).writer); f != nil {
 			f.evidence = a.readText(t, r.key, v) + " twice in one list"
 		}
 	}
@@ -88,14 +94,14 @@ func (a *analysis) reportFlaws(t int32, r access, at flaws) {
 }
 
 func (a *analysis) reportFork(from tier, r, s reader) {
-	if f := a.report(verdict.IncompatibleOrder, from, r.txn, s.txn, a.writer(r.key, r.version), a.writer(s.key, s.version)); f != nil {
+	if f := a.reportOn(r.key, verdict.IncompatibleOrder, from, r.txn, s.txn, a.writer(r.key, r.version), a.writer(s.key, s.version)); f != nil {
 		f.evidence = fmt.Sprintf("%s where %s read %s, so neither list is a prefix of the other", a.readText(r.txn, r.key, r.version), a.name(s.txn), a.valueText(s.key, s.version))
 	}
 }
 
 func (a *analysis) reportSkip(from tier, r reader) {
 	w := a.writer(r.key, r.version)
-	if f := a.report(verdict.IncompatibleOrder, from, r.txn, w); f != nil {
+	if f := a.reportOn(r.key, verdict.IncompatibleOrder, from, r.txn, w); f != nil {
 		f.evidence = fmt.Sprintf("%s, but not after the element that %s had appended before it", a.readText(r.txn, r.key, r.version), a.name(w))
 	}
 }

@@ -74,8 +74,8 @@ func (a *analysis) noteUses(t int32, uses [][]use) {
 		case u.read == unused:
 			u.read = c.at
 		case u.read != c.at:
-			// Whichever of the two is newer, its writer closes a G-single.
-			if f := a.report(verdict.NonRepeatableRead, parallelSnapshot, t, a.writer(c.key, u.read), a.writer(c.key, c.at)); f != nil {
+			// Both writers are visible, so neither version can be the older.
+			if f := a.report(verdict.NonRepeatableRead, readAtomic, t, a.writer(c.key, u.read), a.writer(c.key, c.at)); f != nil {
 				f.evidence = a.readText(t, c.key, u.read) + ", and then " + a.valueText(c.key, c.at)
 			}
 		}
@@ -124,14 +124,14 @@ func (a *analysis) follow(key int32, p, u use, byRead, byWrite label) {
 	a.precede(precedence{key, p.left(), u.read, both, byRead})
 	a.precede(precedence{key, p.left(), u.wrote, both, byWrite})
 	if u.wrote == p.left() && a.declared.has(byWrite) {
-		if f := a.report(verdict.CyclicVersions, readUncommitted, p.txn, u.txn); f != nil {
+		if f := a.reportOn(key, verdict.CyclicVersions, readUncommitted, p.txn, u.txn); f != nil {
 			f.evidence = fmt.Sprintf("%s before %s began to write it, which contradicts %s", a.readText(p.txn, key, u.wrote), a.name(u.txn), byWrite.assumption())
 		}
 	}
 	if u.read != initial || p.left() == initial || !a.declared.has(byRead) {
 		return
 	}
-	if f := a.report(verdict.CyclicVersions, readUncommitted, u.txn, p.txn, a.writer(key, p.left())); f != nil {
+	if f := a.reportOn(key, verdict.CyclicVersions, readUncommitted, u.txn, p.txn, a.writer(key, p.left())); f != nil {
 		f.evidence = fmt.Sprintf("%s, its initial value, after %s had met %s, which contradicts %s",
 			a.readText(u.txn, key, initial), a.name(p.txn), a.valueText(key, p.left()), byRead.assumption())
 	}

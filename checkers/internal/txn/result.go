@@ -82,6 +82,9 @@ func list[S ~string](names []S) string {
 func (a *analysis) anomalies(l level) (all []verdict.Anomaly) {
 	a.recoverCycles()
 	found := slices.DeleteFunc(slices.Clone(a.findings), func(f *finding) bool { return !l.implies(f.level) })
+	if l.tier > causal && slices.ContainsFunc(found, func(f *finding) bool { return !f.indirect && !f.ofVisibility }) {
+		found = slices.DeleteFunc(found, func(f *finding) bool { return f.ofVisibility })
+	}
 	if slices.ContainsFunc(found, func(f *finding) bool { return !f.indirect }) {
 		found = slices.DeleteFunc(found, func(f *finding) bool { return f.indirect })
 	}
@@ -103,12 +106,14 @@ func (a *analysis) anomalies(l level) (all []verdict.Anomaly) {
 	return all
 }
 
-// strongest returns the maximal levels among those that nothing found refutes.
+// strongest returns the maximal levels among those that nothing found refutes. It leaves out read
+// atomic and causal consistency where they were not examined.
 func (a *analysis) strongest() (claims []verdict.Claim) {
+	stands := func(l level) bool { return !a.refutes(l) && (!l.tier.hasVisibility() || a.keepsVisibility(l)) }
 	reached := plain // the weakest form that all higher tiers fail
 	for t, c := range slices.Backward(tierClaims[:]) {
 		from := reached
-		for reached < forms && !a.refutes(level{tier(t), reached}) {
+		for reached < forms && stands(level{tier(t), reached}) {
 			reached++
 		}
 		if reached > from {
@@ -132,8 +137,10 @@ func (a *analysis) exact(l level) bool {
 	switch {
 	case a.proved&l.bit() != 0:
 		return true
-	case a.registers && (l.tier > atomicView || a.declared != 0):
+	case a.registers && (l.tier > causal || a.declared != 0):
 		return false
+	case l.tier.hasVisibility():
+		return a.keepsVisibility(l)
 	case l.tier == readUncommitted:
 		return !a.dropped
 	case l.tier == parallelSnapshot || l.tier == snapshot:

@@ -205,7 +205,7 @@ func TestWhatCannotBeJudgedIsUnknown(t *testing.T) {
 	for why, h := range map[string]*history.History{
 		"no history":               nil,
 		"no transaction committed": serial(),
-		"more than once":           serial(one, one),
+		"more than once":           serial(one, one, history.Txn{listOf(1)}),
 		"both as a list":           serial(one, history.Txn{{F: history.Write, Value: 2}}),
 		"damaged":                  serial(history.Txn{{F: history.Write, Key: 7}}),
 		"not in the model":         {Ops: []history.Op{{F: history.CAS}}},

@@ -48,7 +48,7 @@ func tangled(r *rand.Rand) txns {
 }
 
 // A stream is judged as the history in memory is, also if it is cut off, and so is the smallest
-// violation. That has nothing to say about a key which got a value twice.
+// violation, also where a key gets a value twice.
 func TestEveryWayOfJudgingAgrees(t *testing.T) {
 	r := rand.New(rand.NewPCG(*seed, 2))
 	opts := verdict.Options{Model: verdict.ModelTxn}
@@ -78,9 +78,6 @@ func TestEveryWayOfJudgingAgrees(t *testing.T) {
 		again := checkers.Check(checkers.PartOf(in, want[0]), asked, verdict.Budget{}, judge)[0]
 		require.Equal(t, verdict.Broken, again.Verdict, "%s: %s\n%v", asked, want[0].Reason, all)
 		require.Contains(t, anomalies(again), anomalies(want[0])[0], "%s: %v", asked, all)
-		if twice.Key < keys {
-			require.NotContains(t, want[0].Reason, `key "`+keyNames[twice.Key], "%s: %v", asked, all)
-		}
 	}
 }
 

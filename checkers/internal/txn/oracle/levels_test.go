@@ -13,6 +13,8 @@ const (
 	ru
 	rc
 	mav
+	ra
+	cc
 	psi
 	si
 	ser
@@ -39,7 +41,7 @@ func (l levels) hold(c claim) bool { return l[c.form] >= c.level }
 
 var claims = func() (all []claim) {
 	for i, c := range []verdict.Claim{verdict.ReadUncommitted, verdict.ReadCommitted, verdict.MonotonicAtomicView,
-		verdict.ParallelSnapshotIsolation, verdict.SnapshotIsolation, verdict.RepeatableRead, verdict.Serializable} {
+		verdict.ReadAtomic, verdict.Causal, verdict.ParallelSnapshotIsolation, verdict.SnapshotIsolation, verdict.RepeatableRead, verdict.Serializable} {
 		level := min(ru+i, ser)
 		all = append(all, claim{c, level, plain}, claim{c.Session(), level, session}, claim{c.Strict(), level, strict})
 	}
@@ -74,12 +76,14 @@ func (r relation) cyclic() bool { return r.closure()&identity != 0 }
 // graph is Adya's serialization graph under one order of versions.
 type graph struct {
 	ww, wr, rw relation
-	dirty      bool // a read is of no committed version, or not of the transaction's own
-	fractured  bool // a read misses a transaction that an earlier read has shown
+	saw        relation // wr, and from the writers of all elements of a list to its reader
+	dirty      bool     // a read is of no committed version, or not of the transaction's own
+	fractured  bool     // a read misses a transaction that an earlier read has shown
 }
 
 // level is the definitions: Adya (1999) for read uncommitted, read committed and serializable,
-// Bailis et al. (VLDB 2014) for monotonic atomic view, Cerone and Gotsman (Analysing Snapshot
+// Bailis et al. (VLDB 2014) for monotonic atomic view, Biswas and Enea (OOPSLA 2019) for read atomic
+// and causal consistency (no rw edge leads to a visible transaction), Cerone and Gotsman (Analysing Snapshot
 // Isolation, JACM 2018) for the two kinds of snapshots.
 func (g graph) level(order relation) int {
 	switch depends := g.ww | g.wr | order; {
@@ -89,8 +93,12 @@ func (g graph) level(order relation) int {
 		return ru
 	case g.fractured:
 		return rc
-	case depends.closure().then(g.rw)&identity != 0:
+	case (g.saw|order).then(g.rw)&identity != 0:
 		return mav
+	case (g.saw|order).closure().then(g.rw)&identity != 0:
+		return ra
+	case depends.closure().then(g.rw)&identity != 0:
+		return cc
 	case (depends | depends.then(g.rw)).cyclic():
 		return psi
 	case (depends | g.rw).cyclic():

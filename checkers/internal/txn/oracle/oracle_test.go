@@ -114,14 +114,25 @@ func (o *oracle) explain(key int32, writers []int) (versionOrder, bool) {
 			v.dirty, seen[i] = true, -1
 		case r.own != nil:
 			v.dirty = v.dirty || n != ends[own-1]+len(r.own)
+			v.see(r, writers[:own-1])
 		case !whole || own > 0 && version == own:
 			v.dirty = true
 		default:
 			v.read(r.txn, writers[:version], writers[version:])
+			v.see(r, writers[:version])
 		}
 	}
 	v.writers, v.seen = slices.Clone(writers), seen
 	return v, true
+}
+
+// see makes the writers that a read shows visible to its transaction.
+func (g *graph) see(r read, earlier []int) {
+	for i, w := range earlier {
+		if r.F == history.ReadAll || r.own == nil && i == len(earlier)-1 {
+			g.saw |= pair(w, r.txn)
+		}
+	}
 }
 
 func (g *graph) read(reader int, earlier, later []int) {
@@ -196,7 +207,7 @@ func (o *oracle) levels() (best levels) {
 		for i := range o.orders[key] {
 			if v := &o.orders[key][i]; best[strict] < ser && !(g.ww | v.ww).cyclic() {
 				chosen[key] = v
-				choose(key+1, graph{ww: g.ww | v.ww, wr: g.wr | v.wr, rw: g.rw | v.rw, dirty: g.dirty || v.dirty})
+				choose(key+1, graph{ww: g.ww | v.ww, wr: g.wr | v.wr, rw: g.rw | v.rw, saw: g.saw | v.saw, dirty: g.dirty || v.dirty})
 			}
 		}
 	}
