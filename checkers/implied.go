@@ -24,13 +24,13 @@ func (o JudgeOptions) settle(in Input, r *Result, judged []Result, b Budget) {
 		if i := slices.IndexFunc(judged, func(r Result) bool { return r.Claim == c }); i >= 0 {
 			weaker = judged[i]
 		} else if c != Sequential && o.beside(c) == "" {
-			weaker = o.checker(c)(o.understood(c, in), b)
+			weaker = withinDeadline(c, o.checker(c))(o.understood(c, in), b)
 		}
 		if weaker.Verdict != Broken {
 			continue
 		}
 		r.Verdict, r.By, r.Checked, r.Violations = Broken, c, weaker.Checked, weaker.Violations
-		r.Key, r.Ops = weaker.Key, slices.Clone(weaker.Ops)
+		r.Key, r.Ops, r.RanOut = weaker.Key, slices.Clone(weaker.Ops), ""
 		r.Reason = fmt.Sprintf("%s is broken, which every linearizable history keeps: %s", c, weaker.Reason)
 		return
 	}

@@ -95,7 +95,7 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 			results = append(results, Result{Claim: c, Key: -1, Reason: why})
 			continue
 		}
-		in := opts.understood(c, in)
+		in, check := opts.understood(c, in), withinDeadline(c, check)
 		if in.History != nil && in.History.Cut != nil {
 			results = append(results, answered(in, unfinished(c, in, b, check)))
 			continue

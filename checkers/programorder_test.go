@@ -171,3 +171,19 @@ func TestRefusalOfTheExpectedValue(t *testing.T) {
 	r := Check(Input{History: checktest.Parse(t, "w4@1-2 c4>9=4@3-4!")}, []Claim{Sequential}, Budget{}, JudgeOptions{})[0]
 	require.Equal(t, Broken, r.Verdict, r.Reason)
 }
+
+func TestPartsOfABatchAreNotOrdered(t *testing.T) {
+	h := &history.History{Keys: []string{"a"}}
+	for _, part := range []int{0, 1, 2, 0} {
+		o := history.Op{F: history.Send, Call: 5, Return: 5, Outcome: history.OK}
+		o.SetPart(part)
+		h.Ops = append(h.Ops, o)
+	}
+	ties := view.TiesOf(h)
+	for a := range h.Ops {
+		for b := range h.Ops {
+			require.Equal(t, a < b && (a != 1 || b != 2), ties.Precedes(a, b), "%d before %d", a, b)
+		}
+	}
+	require.Len(t, ties.Tightened().Batch(1), 2)
+}

@@ -121,6 +121,10 @@ type Budget struct {
 	// Work is how many configurations the search of one key may continue. Unlike Time
 	// it is the same on every machine.
 	Work int
+
+	// Deadline is when all claims of one call of checkers.Check or checkers.Judge must be answered.
+	// A checker that is still running then is abandoned. Single checkers keep only Time.
+	Deadline time.Time
 }
 
 // Result is a checker's answer.
@@ -157,6 +161,9 @@ type Result struct {
 	Visibility []Visibility `json:"visibility,omitempty"`
 	// Isolation is what was found of transactions; nil unless the claim is an isolation level.
 	Isolation *Isolation `json:"isolation,omitempty"`
+
+	// RanOut is the bound of the budget that made the verdict unknown, if one did.
+	RanOut Limit `json:"ran_out,omitempty"`
 
 	// By is the weaker claim that was found broken, if its checker decided it.
 	By Claim `json:"-"`

@@ -141,7 +141,7 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.StringVar(&assumed, "assume", "", "what orders the versions of registers in transactions: "+strings.Join(checkers.Assumptions(), ", "))
 	importFlags(f, &k.how)
 	f.DurationVar(&k.recoverWithin, "recover-within", 0, "the bound of the claim recovers (default: that of the run, or 1m)")
-	f.DurationVar(&k.budget.Time, "time", time.Minute, "how long one file may take before the answer is unknown; 0: no bound")
+	f.DurationVar(&k.budget.Time, "time", time.Minute, "how long reading and judging one file may take before the answer is unknown; 0: no bound")
 	f.StringVar(&memory, "memory", "4GiB", "how much memory one file may take before the answer is unknown; 0: no bound")
 	f.StringVar(&k.out, "out", "", "keep a directory for each file in this one: the history, the verdicts, a page, and the smallest violation")
 	f.StringVar(&k.witness, "witness", "", "print the order that explains a history that holds; --witness=FILE writes it there")
@@ -249,16 +249,22 @@ func (all *check) file(name string) (*results.Run, error) {
 	if err != nil {
 		return nil, err
 	}
+	if k.timed {
+		k.startClock()
+	}
 	if path, ok := k.long(name); ok && k.witness == "" {
 		run, err := k.stream(name, path)
 		if !errors.Is(err, history.ErrNoStream) {
 			return run, err
 		}
 	}
-	run, err := k.read(name)
-	if err != nil {
+	run, err := inTime(&k, func(k *check) (*results.Run, error) { return k.read(name) })
+	if errors.Is(err, errLate) {
+		return k.unread(), nil
+	} else if err != nil {
 		return nil, err
 	}
+	k.startClock()
 	if k.unnamed {
 		if err := k.guess(name, run.History); err != nil {
 			return nil, err
@@ -312,10 +318,11 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 	for i := range run.Verdicts.Results {
 		asFarAsRead(&run.Verdicts.Results[i], run.History.Cut)
 	}
+	k.advise(run.Verdicts.Results)
 	k.weighFaults(run)
 	run.Verdicts.Verdict = checkers.Overall(run.Verdicts.Results)
 	if k.asJSON || k.verbose || k.out != "" {
-		judge.Minimize(in, run.Verdicts.Results, checkers.MinimizeOptions{})
+		k.minimize(judge, in, run.Verdicts.Results)
 	}
 	if k.out == "" {
 		return run, nil
@@ -389,19 +396,26 @@ func (k *check) stream(name, path string) (*results.Run, error) {
 		defer f.Close()
 		return k.how.Stream(f, path, to)
 	}
-	var cut, err error
-	found := make([]checkers.Result, 1)
-	if levels := k.levels(); levels != nil {
-		found, cut, err = checkers.CheckTxnStream(read, levels, k.opts, k.txnBudget(path))
-	} else {
-		found[0], cut, err = checkers.CheckStream(read, k.opts, k.budget)
-	}
-	if err != nil {
+	budget := k.streamBudget(path)
+	found, err := inTime(k, func(k *check) (found []checkers.Result, err error) {
+		var cut error
+		if levels := k.levels(); levels != nil {
+			found, cut, err = checkers.CheckTxnStream(read, levels, k.opts, budget)
+		} else {
+			found = make([]checkers.Result, 1)
+			found[0], cut, err = checkers.CheckStream(read, k.opts, budget)
+		}
+		for i := range found {
+			asFarAsRead(&found[i], cut)
+		}
+		return found, err
+	})
+	if errors.Is(err, errLate) {
+		return k.unread(), nil
+	} else if err != nil {
 		return nil, err
 	}
-	for i := range found {
-		asFarAsRead(&found[i], cut)
-	}
+	k.advise(found)
 	run := &results.Run{Verdicts: &results.Verdicts{Verdict: checkers.Overall(found), Results: found}}
 	if k.out != "" {
 		run.Path, err = k.keepViolations(name, read, found)
@@ -417,27 +431,21 @@ func (k *check) keepViolations(name string, read func(history.Sink) (cut, err er
 		complain(fmt.Errorf("%s: nothing is kept: of so long a history --out keeps only violations", name))
 		return "", nil
 	}
-	h, err := checkers.PartOfStream(read, broken)
-	if err != nil {
+	h, err := inTime(k, func(*check) (*history.History, error) { return checkers.PartOfStream(read, broken) })
+	if errors.Is(err, errLate) {
+		complain(fmt.Errorf("%s: nothing is kept: the time ran out while the violations were read again; try a longer --time", name))
+		return "", nil
+	} else if err != nil {
 		return "", err
 	}
 	part := *k
+	part.budget.Deadline = time.Time{}   // it is small, and its verdicts must be those of the whole
 	part.every, part.claims = false, nil // that a part keeps the other claims says nothing
 	for _, r := range broken {
 		part.claims = append(part.claims, r.Claim)
 	}
 	run, err := part.judge(name, &results.Run{History: h, Test: results.Test{Name: "an excerpt of " + name}})
 	return run.Path, err
-}
-
-// txnBudget returns the budget for a stream of transactions. Judging it takes linear time, so
-// the default grows with the file.
-func (k *check) txnBudget(path string) checkers.Budget {
-	b := k.budget
-	if !k.timed {
-		b.Time *= time.Duration(1 + unpack.Size(path)/StreamFrom)
-	}
-	return b
 }
 
 // keep leaves a directory of one file's history, like that of a run.

@@ -19,14 +19,8 @@ func InProgramOrder(ops []history.Op, holds func([]history.Op) bool) bool {
 	for i, o := range ops {
 		if p, ok := last[o.Process]; ok && ops[p].Return == o.Call {
 			ties = append(ties, [2]int{p, i})
-		} else if ok && ops[p].Return > o.Call && (ops[p].Call != o.Call || ops[p].Return != o.Return) {
+		} else if ok && ops[p].Return > o.Call {
 			overlaps[o.Process] = true
-		} else if ok && ops[p].Return > o.Call { // a batch
-			for _, t := range ties {
-				if t[1] == p {
-					ties = append(ties, [2]int{t[0], i})
-				}
-			}
 		}
 		if o.Outcome != history.Info {
 			last[o.Process] = i
@@ -52,11 +46,7 @@ func InProgramOrder(ops []history.Op, holds func([]history.Op) bool) bool {
 			}
 			next := slices.Clone(ops)
 			next[b].Call += int64(len(ties) - len(left) + 1)
-			for k := range next[:b] { // a, and the rest of its batch
-				if next[k].Process == ops[a].Process && next[k].Outcome != history.Info {
-					next[k].Return = min(next[k].Return, next[b].Call-1)
-				}
-			}
+			next[a].Return = min(next[a].Return, next[b].Call-1)
 			if try(next, slices.Concat(left[:i], left[i+1:])) {
 				return true
 			}

@@ -82,6 +82,9 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 	if err := m.Err(); err != nil {
 		return verdict.Result{Claim: verdict.Linearizable, Key: -1, Reason: err.Error()}
 	}
+	if _, left := Remaining(j.deadline); !left && res.Verdict == verdict.Unknown && res.RanOut == "" {
+		res.RanOut = verdict.TimeLimit
+	}
 	if res.Work = j.work; res.Verdict == verdict.Broken {
 		opts.Model = m.Name
 		res.Rule = opts.Rule()
@@ -214,6 +217,10 @@ func searchParts(h *history.History, m *models.Model, opts verdict.Options, part
 }
 
 func (p *part) search(h *history.History, m *models.Model, opts verdict.Options, deadline time.Time, b verdict.Budget) {
+	if _, left := Remaining(deadline); !left {
+		p.Ruling = NotApplicable("the time budget ran out")
+		return
+	}
 	steps, err := models.Prepare(h, p.View, m, opts)
 	if err != nil {
 		p.Ruling = Ruling{Verdict: verdict.Unknown, Why: err.Error()}
@@ -286,7 +293,9 @@ func summarise(h *history.History, m *models.Model, parts []part) verdict.Result
 		}
 	case verdict.Unknown:
 		p := unknown[0]
-		res.Key = p.key
+		if res.Key = p.key; p.noMemory {
+			res.RanOut = verdict.MemoryLimit
+		}
 		res.Reason = fmt.Sprintf("%s%s; %s of %s %ss were decided, and hold", name(p), p.Why, words.Count(len(parts)-len(unknown)), words.Count(len(parts)), unit)
 		if p.key < 0 {
 			res.Reason = p.Why

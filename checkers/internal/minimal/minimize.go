@@ -176,10 +176,11 @@ func (m *minimizer) confirm(set opSet, r verdict.Result) (Minimal, error) {
 }
 
 // saysNothing reports whether an operation bears on no verdict: it has no answer and cannot have
-// changed anything. (A failed write says where a value may have come from.)
+// changed anything. (A failed write says where a value may have come from, and a poll of an
+// aborted transaction keeps its records.)
 func saysNothing(o *history.Op) bool {
 	failed := o.Outcome == history.Fail && (o.F == history.Acquire || o.F == history.Release)
-	return failed || o.Outcome != history.OK && o.F.ReadOnly()
+	return failed || o.Outcome != history.OK && o.F.ReadOnly() && (o.F != history.Poll || o.Out == history.Nil)
 }
 
 // pin finds out whether the claim is about what replicas hold at the end, and

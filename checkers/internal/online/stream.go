@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/deadline"
 	"github.com/assay-chaos/assay/internal/words"
 )
 
@@ -41,6 +42,8 @@ const (
 // search are loaded, about a million operations at a time, and searched within
 // the budget. A history that holds is read again if some process has consecutive
 // operations with equal timestamps; see ties.go.
+//
+// Budget.Time bounds all passes together.
 //
 // Result.Ops are the numbers of operations in the order of the recording. Cut
 // says why the history ends early, as History.Cut does. The error is one of
@@ -92,6 +95,7 @@ type streamed struct {
 	unread   bits  // once they were needed
 	sought   bool
 	ties     tieFinder
+	events   int // of the present pass
 
 	keys, checked, broken int
 	lowest                *offence
@@ -106,7 +110,11 @@ type unjudged struct {
 	why string
 }
 
-var errState = errors.New("the state outgrew its limit")
+var (
+	errState  = errors.New("the state outgrew its limit")
+	errLate   = errors.New("the time budget ran out")
+	errEnough = errors.New("the rest of the history is not needed")
+)
 
 func (s *streamed) read(to history.Sink) error {
 	// Where values are texts the initial one is a text's index, which nobody knows yet.
@@ -120,12 +128,35 @@ func (s *streamed) read(to history.Sink) error {
 			return event(e)
 		}
 	}
-	var err error
-	s.cut, err = s.source(to)
+	event := to.Event
+	s.events = 0
+	to.Event = func(e *history.Event) error {
+		if s.events%s.lim.every == 0 && deadline.Passed(s.deadline) {
+			return errLate
+		}
+		s.events++
+		return event(e)
+	}
+	cut, err := s.source(to)
+	if err == nil {
+		s.cut = cut
+	}
 	return err
 }
 
+// run sets the result. A history that was not read to its end has no verdict, because what follows
+// may change the meaning of what came before.
 func (s *streamed) run() error {
+	err := s.passes()
+	if !errors.Is(err, errLate) {
+		return err
+	}
+	s.res = verdict.OutOfTime(verdict.Linearizable)
+	s.res.Reason += fmt.Sprintf(" after %s of a pass over the history", words.Plural(s.events, "event"))
+	return nil
+}
+
+func (s *streamed) passes() error {
 	for {
 		again, err := s.judge()
 		if err != nil {
@@ -227,7 +258,7 @@ func (s *streamed) rest() error {
 		r := verdict.Result{Key: group[0].key, Reason: fmt.Sprintf("%s; to search its %s operations they would have to be in memory", group[0].why, words.Count(ops))}
 		if ops <= s.lim.load {
 			h, ids, err := s.load(group)
-			if err != nil {
+			if err != nil && !errors.Is(err, errLate) {
 				return err
 			}
 			b := s.budget
@@ -239,7 +270,7 @@ func (s *streamed) rest() error {
 					r.Ops[i] = ids[r.Ops[i]]
 				}
 			} else {
-				r.Reason = "the time budget ran out"
+				r, from = verdict.OutOfTime(verdict.Linearizable), len(s.open1)
 			}
 		}
 		s.checked += r.Checked
@@ -327,11 +358,18 @@ func sortByCall(ops []history.Op, ids []int) {
 func (s *streamed) tell() error {
 	t := teller{f: s.lowest, opts: s.opts, ids: make(map[int]bool)}
 	for _, id := range []int{t.f.op, t.f.other, t.f.a.write, t.f.a.first, t.f.a.last, t.f.b.write, t.f.b.first, t.f.b.last} {
-		t.ids[id] = true
+		if id != nobody {
+			t.ids[id] = true
+		}
 	}
 	name := ""
 	err := s.read(history.Sink{
-		Event: func(e *history.Event) error { t.see(e); return nil },
+		Event: func(e *history.Event) error {
+			if t.see(e); t.hasAll(e, s.lateness) {
+				return errEnough
+			}
+			return nil
+		},
 		Key: func(k int32, n string) {
 			if k == t.f.key {
 				name = n
@@ -339,12 +377,16 @@ func (s *streamed) tell() error {
 		},
 		Text: func(_ history.Value, text string) { t.texts = append(t.texts, text) },
 	})
-	if err != nil {
+	if err != nil && !errors.Is(err, errEnough) && !errors.Is(err, errLate) {
 		return err
 	}
 	s.res.Verdict, s.res.Violations, s.res.Checked = verdict.Broken, s.broken, s.checked
 	s.res.Key = t.f.key
-	s.res.Reason, s.res.Ops = t.tell()
+	if errors.Is(err, errLate) {
+		s.res.Reason = fmt.Sprintf("%s; the time budget ran out before the operations that show it were read again", t.f.rule)
+	} else {
+		s.res.Reason, s.res.Ops = t.tell()
+	}
 	if name != "" {
 		s.res.Reason = fmt.Sprintf("key %q: ", name) + s.res.Reason
 	} else {

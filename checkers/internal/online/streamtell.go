@@ -15,7 +15,7 @@ import (
 type teller struct {
 	f     *offence
 	opts  verdict.Options
-	ids   map[int]bool
+	ids   map[int]bool // the operations that are wanted and have not completed
 	texts []string
 	ops   []numbered // the collected, by number
 
@@ -42,7 +42,9 @@ func (t *teller) see(e *history.Event) {
 		return
 	}
 	if t.ids[e.ID] {
-		t.keep(numbered{e.ID, true, *op})
+		if t.keep(numbered{e.ID, true, *op}); e.Done {
+			delete(t.ids, e.ID)
+		}
 	}
 	if !t.f.absent() {
 		return
@@ -75,6 +77,14 @@ func (t *teller) see(e *history.Event) {
 			t.last = n
 		}
 	}
+}
+
+// hasAll reports whether nothing after an event bears on the offence.
+func (t *teller) hasAll(e *history.Event, lateness int64) bool {
+	if len(t.ids) > 0 || !t.f.absent() {
+		return len(t.ids) == 0
+	}
+	return !e.Done && e.Op.Call-lateness > t.f.end && (!t.writer.known || t.writer.op.Return != history.Never)
 }
 
 func (t *teller) keep(n numbered) {

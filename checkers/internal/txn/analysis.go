@@ -69,10 +69,11 @@ type finding struct {
 // limits is a budget that has begun.
 type limits struct {
 	verdict.Budget
-	began time.Time
+	began  time.Time
+	passed *verdict.Limit // the bound that has run out, if any
 }
 
-func begin(b verdict.Budget) limits { return limits{b, time.Now()} }
+func begin(b verdict.Budget) limits { return limits{b, time.Now(), new(verdict.Limit)} }
 
 func (l limits) late() bool { return l.Time > 0 && time.Since(l.began) > l.Time }
 
@@ -80,6 +81,7 @@ func (l limits) late() bool { return l.Time > 0 && time.Since(l.began) > l.Time 
 func (l limits) exceeded(bytes int) string {
 	switch {
 	case l.Memory > 0 && uint64(bytes) > l.Memory:
+		l.pass(verdict.MemoryLimit)
 		return fmt.Sprintf("the memory budget of %s ran out", words.Bytes(l.Memory))
 	case l.late():
 		return l.outOfTime()
@@ -88,7 +90,14 @@ func (l limits) exceeded(bytes int) string {
 }
 
 func (l limits) outOfTime() string {
-	return fmt.Sprintf("the time budget of %s ran out", words.Span(l.Time))
+	l.pass(verdict.TimeLimit)
+	return "the time budget ran out"
+}
+
+func (l limits) pass(bound verdict.Limit) {
+	if l.passed != nil {
+		*l.passed = bound
+	}
 }
 
 // stride is after how many transactions a long loop looks at the budget.

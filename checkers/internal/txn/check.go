@@ -22,6 +22,7 @@ func Checker(c verdict.Claim, opts verdict.Options) verdict.Checker {
 		a := in.Common(reading{opts.Begins(), opts.NilRead, declaredBy(opts)}, func() any {
 			return analyze(load(in.History, opts, l), in.History, nil, l).survey()
 		}).(*analysis)
+		l.passed = a.limits.passed // the analysis may have ended at a bound
 		a.limits = l
 		return a.answer(c)
 	}

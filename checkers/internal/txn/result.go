@@ -17,6 +17,9 @@ func (a *analysis) answer(c verdict.Claim) verdict.Result {
 		r.Reason = a.vacuous()
 	}
 	if r.Reason != "" && !a.refutes(l) {
+		if a.limits.passed != nil {
+			r.RanOut = *a.limits.passed
+		}
 		return r
 	}
 	forbidden := l.implied()

@@ -45,6 +45,7 @@ type chain struct {
 // thread is the state of one process while ties are collected.
 type thread struct {
 	last     []int32 // its latest completed operation, or the parts of a batch
+	batch    int32   // the first part of its latest request
 	chain    int32   // 1 + its latest chain
 	keys     []int32 // of that chain
 	overlaps bool    // it has two operations in flight, so it has no program order
@@ -58,7 +59,7 @@ func TiesOf(h *history.History) *Ties {
 	tied := false
 	for i := range h.Ops {
 		o, p := &h.Ops[i], &threads[numbers.Of(h.Ops[i].Process)]
-		if len(p.last) > 0 && !sameBatch(&h.Ops[p.last[0]], o) {
+		if len(p.last) > 0 && !h.ContinuesBatch(i) {
 			end := h.Ops[p.last[0]].Return
 			tied, p.overlaps = tied || end == o.Call, p.overlaps || end > o.Call
 		}
@@ -86,32 +87,23 @@ func TiesOf(h *history.History) *Ties {
 	return t
 }
 
-// sameBatch reports whether o is a further part of the request that first belongs to.
-func sameBatch(first, o *history.Op) bool {
-	return first.Call == o.Call && first.Return == o.Return && o.Call < o.Return
-}
-
-// add takes the next operation of a process.
+// add takes the next operation of a process. The parts of a batch are not ordered.
 func (t *Ties) add(p *thread, i int32) {
 	o := &t.h.Ops[i]
-	if len(p.last) > 0 {
-		switch previous := &t.h.Ops[p.last[0]]; {
-		case sameBatch(previous, o):
-			t.before[i] = t.before[p.last[0]]
-			if t.before[i] != NoCut {
-				t.noteKey(p, o)
-			}
-			if o.Outcome != history.Info {
-				p.last = append(p.last, i)
-			}
-			return
-		case previous.Return == o.Call:
+	if !t.h.ContinuesBatch(int(i)) {
+		if p.batch = i; len(p.last) > 0 && t.h.Ops[p.last[0]].Return == o.Call {
 			t.cut(p, i)
 		}
+	} else if t.before[i] = t.before[i-1]; t.before[i] != NoCut {
+		t.noteKey(p, o)
 	}
-	if o.Outcome != history.Info {
-		p.last = append(p.last[:0], i)
+	if o.Outcome == history.Info {
+		return
 	}
+	if len(p.last) > 0 && p.last[0] < p.batch {
+		p.last = p.last[:0]
+	}
+	p.last = append(p.last, i)
 }
 
 // cut separates operation i from the previous one of its process.
@@ -243,6 +235,14 @@ func (t *Ties) retime(keep func(chain) bool) Retimed {
 			last = first + slot[cut] - 1
 		}
 		o.Return, original[i] = last, int32(i)
+	}
+	for i := 0; i < len(ops); { // the parts of a batch keep one interval
+		batch := ops[i : i+len(t.h.Batch(i))]
+		end := slices.MinFunc(batch, func(a, b history.Op) int { return cmp.Compare(a.Return, b.Return) }).Return
+		for j := range batch {
+			batch[j].Return = end
+		}
+		i += len(batch)
 	}
 	slices.SortStableFunc(original, func(a, b int32) int { return cmp.Compare(ops[a].Call, ops[b].Call) })
 	h := *t.h

@@ -15,26 +15,48 @@ type transactions struct {
 	count  int
 	last   history.Txn
 	isList map[int32]bool // of the keys that have shown whether they are lists or registers
+	// guessed has those of them that only reads have shown, with the reads unless it is a stream.
+	guessed map[int32][]guessedRead
 	// idle is since when each process has been, in a file without invocations; else it is nil.
 	idle map[int32]int64
 }
 
-// isTxn reports whether a value is a list of [function key value], so a transaction.
+// guessedRead is a read of a key that nothing had written yet, so that only the shape of what it
+// saw suggests whether the key is a list.
+type guessedRead struct {
+	mop *history.Mop
+	saw foreign.Datum
+}
+
+// isTxn reports whether a value is a list of micro-operations, so a transaction.
 func isTxn(d foreign.Datum) bool {
 	if d.Kind != foreign.KindList || len(d.Items) == 0 {
 		return false
 	}
-	for _, m := range d.Items {
-		if m.Kind != foreign.KindList || len(m.Items) != 3 {
-			return false
-		}
-		switch f, _ := m.Items[0].Word(); functions[strings.ToLower(f)] {
-		case history.Read, history.ReadAll, history.Write, history.Append:
-		default:
+	for i := range d.Items {
+		if _, _, ok := partsOfMop(d.Items[i]); !ok {
 			return false
 		}
 	}
 	return true
+}
+
+// partsOfMop takes apart [function key value]. As in Elle, a read may leave out its nil.
+func partsOfMop(d foreign.Datum) (f history.F, value foreign.Datum, ok bool) {
+	if d.Kind != foreign.KindList || len(d.Items) != 2 && len(d.Items) != 3 {
+		return 0, value, false
+	}
+	if len(d.Items) == 3 {
+		value = d.Items[2]
+	}
+	word, _ := d.Items[0].Word()
+	switch f = functions[strings.ToLower(word)]; f {
+	case history.Read, history.ReadAll:
+		return f, value, true
+	case history.Write, history.Append:
+		return f, value, len(d.Items) == 3
+	}
+	return 0, value, false
 }
 
 func (b *builder) txn(e foreign.Event) (history.Txn, error) {
@@ -42,58 +64,102 @@ func (b *builder) txn(e foreign.Event) (history.Txn, error) {
 	if d.Kind != foreign.KindList {
 		return nil, fmt.Errorf("a txn is a list like [[:read :x nil] [:write :y 2]], not %v", d)
 	}
-	t := make(history.Txn, 0, len(d.Items))
-	for _, item := range d.Items {
-		m, err := b.mop(item, e)
-		if err != nil {
+	if b.txns.guessed == nil {
+		b.txns.guessed = make(map[int32][]guessedRead)
+	}
+	t := make(history.Txn, len(d.Items))
+	for i := range t {
+		if err := b.mop(&t[i], d.Items[i], &e); err != nil {
 			return nil, err
 		}
-		t = append(t, m)
 	}
 	return t, nil
 }
 
-// mop reads one part of a transaction.
-func (b *builder) mop(d foreign.Datum, e foreign.Event) (m history.Mop, err error) {
-	if d.Kind != foreign.KindList || len(d.Items) != 3 {
-		return m, fmt.Errorf("a part of a txn is a list like [:write :y 2], not %v", d)
+// mop reads one part of a transaction into m.
+func (b *builder) mop(m *history.Mop, d foreign.Datum, e *foreign.Event) (err error) {
+	f, value, ok := partsOfMop(d)
+	if !ok {
+		return fmt.Errorf("a part of a txn is a read, a write or an append, like [:r :x nil], [:w :y 2] or [:append :z 3], not %v", d)
 	}
-	word, _ := d.Items[0].Word()
-	m.F = functions[strings.ToLower(word)]
 	if m.Key, err = b.registerOf(d.Items[1], e); err != nil {
-		return m, err
+		return err
 	}
-	switch value := d.Items[2]; {
-	case m.F == history.Write || m.F == history.Append:
-		m.Value, err = b.written(value)
-	case m.F != history.Read && m.F != history.ReadAll:
-		return m, fmt.Errorf("a part of a txn is a read, a write or an append, not %v", d.Items[0])
-	case value.Kind == foreign.KindList || m.F == history.ReadAll && value.IsNil():
-		m.F, m.Value = history.ReadAll, history.Nil
-		m.List, err = b.elements(nil, value)
-	case value.Kind == foreign.KindSet || m.F == history.ReadAll:
-		return m, fmt.Errorf("%v: a txn reads a list in its order, like [1 2]", d)
+	if m.F, m.Value = f, history.Nil; f != history.Read {
+		if err := b.settleKind(m.Key, f != history.Write, d); err != nil {
+			return err
+		}
+	}
+	switch {
 	case value.IsNil(): // of a list or a register
-		m.Value = history.Nil
-		return m, nil
+	case !f.ReadOnly():
+		m.Value, err = b.written(value)
 	default:
-		m.Value, err = b.value(value)
+		if _, known := b.txns.isList[m.Key]; !known {
+			b.txns.isList[m.Key], b.txns.guessed[m.Key] = value.Kind == foreign.KindList, nil
+		}
+		if earlier, guessed := b.txns.guessed[m.Key]; guessed && b.to == nil {
+			b.txns.guessed[m.Key] = append(earlier, guessedRead{m, value})
+		}
+		err = b.txnRead(m, value)
 	}
-	isList := m.F == history.Append || m.F == history.ReadAll
-	if was, known := b.txns.isList[m.Key]; known && was != isList {
-		return m, fmt.Errorf("%v: the key %v is used both as a list and as a register", d, d.Items[1])
+	return err
+}
+
+// settleKind notes that a key is a list or a register. If reads had suggested the other, they are
+// read again.
+func (b *builder) settleKind(key int32, isList bool, d foreign.Datum) error {
+	was, known := b.txns.isList[key]
+	reads, guessed := b.txns.guessed[key]
+	if !known || guessed {
+		b.txns.isList[key] = isList
+		delete(b.txns.guessed, key)
 	}
-	b.txns.isList[m.Key] = isList
-	return m, err
+	switch {
+	case !known || was == isList:
+		return nil
+	case !guessed:
+		return fmt.Errorf("%v: the key %v is used both as a list and as a register", d, d.Items[1])
+	case b.to != nil:
+		return foreign.Again{How: b.how}
+	}
+	for _, r := range reads {
+		if err := b.txnRead(r.mop, r.saw); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// txnRead fills in what a read saw. A register may hold any value. If a read of a list returned
+// something else, that becomes an element which nobody has appended.
+func (b *builder) txnRead(m *history.Mop, saw foreign.Datum) (err error) {
+	if !b.txns.isList[m.Key] {
+		m.F, m.List = history.Read, nil
+		m.Value, err = b.value(saw)
+		return err
+	}
+	switch saw.Kind {
+	case foreign.KindList:
+	case foreign.KindSet:
+		return fmt.Errorf("%v: a txn reads a list in its order, like [1 2]", saw)
+	default:
+		garbage := text("not a list: " + saw.Canonical())
+		garbage.Line = saw.Line
+		saw = list(garbage)
+	}
+	m.F, m.Value = history.ReadAll, history.Nil
+	m.List, err = b.elements(nil, saw)
+	return err
 }
 
 // registerOf numbers a key of a transaction. Where there are independent keys each
 // has registers of its own.
-func (b *builder) registerOf(d foreign.Datum, e foreign.Event) (int32, error) {
-	if _, ok := d.Scalar(); e.Apart.IsNil() || !ok {
+func (b *builder) registerOf(d foreign.Datum, e *foreign.Event) (int32, error) {
+	if e.Apart.IsNil() {
 		return b.key(d)
 	}
-	return b.keyNamed(foreign.KindOther, e.Apart.String()+" "+d.String()), nil
+	return b.keyNamed(foreign.KindOther, e.Apart.Canonical()+" "+d.Canonical()), nil
 }
 
 func (b *builder) recordTxn(t history.Txn) history.Value {

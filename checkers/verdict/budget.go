@@ -1,0 +1,30 @@
+package verdict
+
+import "time"
+
+// Limit names a bound of a [Budget].
+type Limit string
+
+// The limits that a user can raise.
+const (
+	TimeLimit   Limit = "time"
+	MemoryLimit Limit = "memory"
+)
+
+// Next returns the budget of the next check under b.Deadline. Its Time is at most nine tenths of
+// what is left, so that a checker which uses it all can still report how far it came, and cheap
+// checks can follow.
+func (b Budget) Next() Budget {
+	if b.Deadline.IsZero() {
+		return b
+	}
+	if share := max(time.Until(b.Deadline)/10*9, 1); b.Time == 0 || share < b.Time {
+		b.Time = share
+	}
+	return b
+}
+
+// OutOfTime returns the result of a claim that was not decided in time.
+func OutOfTime(c Claim) Result {
+	return Result{Claim: c, Key: -1, Reason: "the time budget ran out", RanOut: TimeLimit}
+}
