@@ -23,7 +23,14 @@ type Mop struct {
 	Key   string
 	Value history.Value
 	List  history.List `json:",omitempty"`
+	// Server is the node that performed it, nil if that is not known. See [Mop.ServedBy].
+	Server *int `json:",omitempty"`
 }
+
+// ServedBy records which node performed the transaction, as [history.Op.ServedBy] does for other
+// operations. A client calls it on any micro-operation, in Transact or in Do, also if the
+// transaction fails. If micro-operations name different nodes, the last of them is recorded.
+func (m *Mop) ServedBy(node int) { m.Server = &node }
 
 // A Transactor is a [Client] with one-shot transactions: it gets each as a whole.
 type Transactor interface {
@@ -126,7 +133,13 @@ func (r *run) transact(ctx context.Context, s *slot, op *history.Op) error {
 	for i, m := range asked {
 		mops[i] = Mop{F: m.F, Key: keys[m.Key], Value: m.Value}
 	}
-	switch err := guard("the client's transaction", func() error { return Transact(ctx, s.client, mops) }); {
+	err := guard("the client's transaction", func() error { return Transact(ctx, s.client, mops) })
+	for _, m := range mops {
+		if m.Server != nil {
+			op.ServedBy(*m.Server)
+		}
+	}
+	switch {
 	case errors.Is(err, ErrGarbled): // as a failure it would be judged by nobody
 		return clientBug{fmt.Errorf("%v: in a transaction, give that read the value history.Garbage and go on", err)}
 	case err != nil:

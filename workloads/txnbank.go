@@ -19,24 +19,49 @@ func TxnBank(o BankOptions) Layered {
 // txnAccounts is the layer of a TxnBank.
 type txnAccounts struct{ accounts }
 
-func (l txnAccounts) front(c harness.Client) harness.Lister {
-	return plain{
-		invoke: func(ctx context.Context, key string, op *history.Op) error {
-			if op.F != history.Transfer {
-				return cannot("txn-bank", op.F)
-			}
-			return harness.Within(ctx, c, func(tx harness.Tx) error { return l.transfer(ctx, tx, key, op) })
-		},
-		all: func(ctx context.Context, key string) (history.List, error) {
-			all := make(history.List, len(l.initial))
-			return all, harness.Within(ctx, c, func(tx harness.Tx) (err error) {
-				for i := 0; i < len(all) && err == nil; i++ {
-					all[i], err = l.balance(ctx, tx, key, i)
-				}
-				return err
-			})
-		},
+func (l txnAccounts) front(c harness.Client) harness.Lister { return txnTeller{l, c} }
+
+// txnTeller is the client of a TxnBank.
+type txnTeller struct {
+	txnAccounts
+	store harness.Client
+}
+
+// Invoke implements [harness.Client].
+func (t txnTeller) Invoke(ctx context.Context, key string, op *history.Op) error {
+	if op.F != history.Transfer {
+		return cannot("txn-bank", op.F)
 	}
+	return harness.Within(ctx, t.store, func(tx harness.Tx) error { return t.transfer(ctx, servedTx{tx, op}, key, op) })
+}
+
+// InvokeAll implements [harness.Lister].
+func (t txnTeller) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {
+	all := make(history.List, len(t.initial))
+	return all, harness.Within(ctx, t.store, func(tx harness.Tx) (err error) {
+		for i := 0; i < len(all) && err == nil; i++ {
+			all[i], err = t.balance(ctx, servedTx{tx, op}, key, i)
+		}
+		return err
+	})
+}
+
+// Close implements [harness.Client].
+func (txnTeller) Close() error { return nil }
+
+// servedTx records in an operation which node served its transaction.
+type servedTx struct {
+	harness.Tx
+	op *history.Op
+}
+
+// Do implements [harness.Tx].
+func (t servedTx) Do(ctx context.Context, m *harness.Mop) error {
+	err := t.Tx.Do(ctx, m)
+	if m.Server != nil {
+		t.op.ServedBy(*m.Server)
+	}
+	return err
 }
 
 func (l txnAccounts) transfer(ctx context.Context, tx harness.Tx, key string, op *history.Op) error {

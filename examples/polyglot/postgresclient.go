@@ -70,6 +70,7 @@ func (c postgresClient) Begin(ctx context.Context) (harness.Tx, error) {
 type postgresTx struct{ pgx.Tx }
 
 func (t postgresTx) Do(ctx context.Context, m *harness.Mop) (err error) {
+	m.ServedBy(0)
 	switch m.F {
 	case history.Write:
 		_, err = t.Exec(ctx, "INSERT INTO kv (k, register) VALUES ($1, $2) ON CONFLICT (k) DO UPDATE SET register = $2", m.Key, int64(m.Value))

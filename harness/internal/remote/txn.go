@@ -14,8 +14,13 @@ func (c *client) Transact(ctx context.Context, txn []harness.Mop) error {
 
 func (c *client) mops(ctx context.Context, how verb, mops []harness.Mop) error {
 	a, err := c.call(ctx, &request{Do: how, Mops: mops})
-	if err == nil {
+	switch {
+	case err == nil:
 		copy(mops, a.Mops)
+	case a != nil:
+		for i := range min(len(mops), len(a.Mops)) {
+			mops[i].Server = a.Mops[i].Server
+		}
 	}
 	return err
 }
