@@ -79,6 +79,10 @@ var (
 	brokerModels   = []string{ModelQueue, ModelStack, ModelPriorityQueue, ModelMultiset, ModelLog}
 )
 
+// durableModels are those in which lost writes can be found.
+var durableModels = slices.Concat(valueModels, brokerModels, verdict.EventualCounters(),
+	[]string{ModelCounter, ModelBank, ModelTxn, ModelMultiRegister, ModelUniqueIDs, ModelSemaphore, ModelMaxRegister})
+
 // sequentialModels are those that have a sequential specification.
 var sequentialModels = slices.DeleteFunc(Models(), func(m string) bool {
 	return m == ModelTxn || slices.Contains(verdict.EventualCounters(), m)
@@ -86,7 +90,11 @@ var sequentialModels = slices.DeleteFunc(Models(), func(m string) bool {
 
 func anything(*history.Op) bool { return true }
 func reads(o *history.Op) bool  { return o.F.ReadOnly() }
-func writes(o *history.Op) bool { return !o.F.ReadOnly() }
+
+// writes reports whether NoLostWrites is certain to judge an operation. A transaction may only read.
+func writes(o *history.Op) bool {
+	return !o.F.ReadOnly() && !o.F.Removes() && o.F != history.Transact && o.F != history.Transfer
+}
 
 // registry has the claims in the order of tables. Register adds to it.
 var registry = append([]Definition{
@@ -114,8 +122,8 @@ var registry = append([]Definition{
 	},
 	{
 		Claim: NoLostWrites, Meaning: "an acknowledged write is never missing at the end",
-		Source: "Haerder and Reuter 1983", Usual: true, Models: valueModels, Replicas: true, Ending: true, Counts: writes,
-		Checker: func(o JudgeOptions) Checker { return NoLostWritesWith(o.Durability) },
+		Source: "Haerder and Reuter 1983", Usual: true, Models: durableModels, Replicas: true, Ending: true, Counts: writes,
+		Checker: func(o JudgeOptions) Checker { return NoLostWritesWith(o.durability()) },
 		Reading: func(o JudgeOptions) Options { return o.Durability.Options },
 	},
 	{

@@ -361,7 +361,7 @@ func TestJudge(t *testing.T) {
 	// What did not test anything holds nothing, and still breaks.
 	in.History.Faults[0].Effect.OK = false
 	in.Replicas = checktest.ReplicasOf("299", "299", "299")
-	results = Judge(in, []Claim{Tested, Linearizable, NoLostWrites, "faster"}, Budget{}, JudgeOptions{})
+	results = Judge(in, []Claim{Tested, Sequential, NoLostWrites, "faster"}, Budget{}, JudgeOptions{})
 	require.Len(t, results, 4)
 	require.Equal(t, Unknown, results[0].Verdict)
 	require.Equal(t, Unknown, results[1].Verdict)

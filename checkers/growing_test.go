@@ -94,9 +94,9 @@ func TestLostElementsAreLookedForAtReplicas(t *testing.T) {
 		want     Verdict
 		why      string
 	}{
-		{"all have all", [][]harness.Replica{holds(1, 2), holds(1, 2)}, Held, "2 acknowledged additions, none is missing"},
+		{"all have all", [][]harness.Replica{holds(1, 2), holds(1, 2)}, Held, "2 acknowledged additions; none is missing"},
 		{"one has it", [][]harness.Replica{holds(1), holds(2)}, Held, ""},
-		{"nobody has it", [][]harness.Replica{holds(1), holds(1, 3)}, Broken, "add of 2 (3 ns to 4 ns) was acknowledged, and at the end no replica has it"},
+		{"nobody has it", [][]harness.Replica{holds(1), holds(1, 3)}, Broken, "add of 2 (3 ns to 4 ns) was acknowledged and lost: at the end no replica has it"},
 		{"who has it may be silent", [][]harness.Replica{holds(1), nil}, Unknown, "1 replica could not be read"},
 		{"nobody was asked", nil, Unknown, "no replica was read"},
 	} {

@@ -107,7 +107,10 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 		if r.Claim == Linearizable && r.Verdict == Unknown {
 			opts.settle(in, r, results, b)
 		}
-		r.Informational = slices.Contains(opts.Informational, r.Claim)
+	}
+	opts.requireDurability(in, results)
+	for i := range results {
+		results[i].Informational = slices.Contains(opts.Informational, results[i].Claim)
 	}
 	return results
 }
@@ -151,7 +154,7 @@ func (o JudgeOptions) Minimize(in Input, results []Result, opts MinimizeOptions)
 		shown := *r
 		shown.Claim = cmp.Or(r.By, r.Claim)
 		check := o.checker(shown.Claim)
-		if r.Verdict != Broken || check == nil {
+		if r.Verdict != Broken || check == nil || o.restsOnEnding(in, r) {
 			continue
 		}
 		if d, _ := Define(shown.Claim); d.evidence != nil {

@@ -75,7 +75,7 @@ func TestMinimumsDoNotGrowWithDuration(t *testing.T) {
 
 func TestInformationalClaimsDoNotDecideARun(t *testing.T) {
 	in := Input{History: checktest.Run(), Replicas: checktest.ReplicasOf("299", "299", "299")}
-	all := Judge(in, []Claim{Linearizable, NoLostWrites}, Budget{}, JudgeOptions{Informational: []Claim{NoLostWrites}})
+	all := Judge(in, []Claim{Sequential, NoLostWrites}, Budget{}, JudgeOptions{Informational: []Claim{NoLostWrites}})
 	require.Equal(t, Broken, all[2].Verdict)
 	require.True(t, all[2].Informational)
 	require.Equal(t, Held, Overall(all))

@@ -138,6 +138,9 @@ func (o JudgeOptions) Judgeable(in Input) []Claim {
 		o.Linearizable.Model = ModelOf(in.History)
 	}
 	return ClaimsWhere(func(d Definition) bool {
+		if d.Claim == NoLostWrites && !hasEnding(in) && !slices.Contains(valueModels, o.Linearizable.Model) {
+			return false
+		}
 		suits := d.suits == nil || in.History != nil && d.suits(in.History)
 		return suits && o.beside(d.Claim) == "" && (d.Models != nil || in.Account != nil)
 	})

@@ -213,7 +213,8 @@ func TestFinalReads(t *testing.T) {
 
 	r, err = harness.Run(t.Context(), newTest(&memSystem{}), newMemWorld(t, 3), harness.Options{})
 	require.NoError(t, err)
-	require.Nil(t, r.FinalReads, "the replicas were read")
+	require.NotNil(t, r.Replicas)
+	require.Len(t, r.FinalReads, 3, "keys are read back although the replicas were read")
 }
 
 // blindWorld cannot tell of crashes.

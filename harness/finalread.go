@@ -10,152 +10,203 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// lastWrites is what the run keeps of each key to know, at its end, what to look for
-// in which way.
-type lastWrites struct {
-	read  history.F               // the function that the workload reads with; 0: none
-	acked map[int32]history.Value // by key: what the latest acknowledged change left or added
-}
-
-// note takes an operation that was ok.
-func (l *lastWrites) note(op *history.Op) {
-	switch {
-	case op.F != history.Read && op.F != history.ReadAll:
-		l.acked[op.Key] = leftBy(op)
-	case l.read == 0:
-		l.read = op.F
-	}
-}
-
-// leftBy returns what a change leaves, or adds.
-func leftBy(op *history.Op) history.Value {
-	switch op.F {
-	case history.CAS:
-		return op.Arg2
-	case history.Delete:
-		return history.Nil
-	}
-	return op.Arg
-}
-
-// shown says that a read saw the latest acknowledged change of a key.
-func (l *lastWrites) shown(key int32, seen *Replica) bool {
-	last := l.acked[key]
-	if seen.Values != nil {
-		return slices.Contains(seen.Values, last)
-	}
-	return seen.Present == (last != history.Nil) && (!seen.Present || seen.Value == last)
-}
-
-// moreReads is how many times more a key is read, at every member, whose latest
-// change not everybody shows. A weak store may ask any one replica, and so miss the
-// only one that has it: with three of them, all of these reads do so once in 50,000
+// moreReads is how many more times a key is read, at every member, that still lacks an
+// acknowledged write when the time is over. A weak store may ask any one replica, and so miss the
+// only one that has the write: with three of them, all of these reads do so once in 50,000
 // times.
 const moreReads = 8
 
-// finalReads has clients read every key that was changed, at every member, where the
-// replicas themselves cannot be looked at. Nothing else happens by then. It waits as
-// long as the replicas may take to agree, unless the answers agree before that and
-// stay the same.
-func (r *run) finalReads(ctx context.Context, stopped int64) error {
-	if r.last.read == 0 || len(r.last.acked) == 0 {
+// mostFailures is after how many failed probes in a row a member is left alone until the next sweep.
+const mostFailures = 3
+
+// firstPause bounds the time between the first two sweeps. Later pauses grow.
+const firstPause = 250 * time.Millisecond
+
+// finalReads has clients read back every key that was written. Nothing else happens by then. Keys
+// that lack an acknowledged write, or that could not be read, are read again for as long as the
+// replicas may take to agree, so that a lagging replica can catch up. Unless the replicas were
+// inspected, so are keys on which the members differ, and every key is read at least twice: a write
+// may still disappear when a node resynchronizes.
+func (r *run) finalReads(ctx context.Context, stopped int64, inspected bool) error {
+	f := &finalRead{run: r, h: r.rec.History(), members: r.roster.members(), inspected: inspected}
+	if f.probes = probesOf(f.h, &r.test.Workload); len(f.probes) == 0 {
 		return nil
 	}
-	keys := make([]int32, 0, len(r.last.acked))
-	for key := range r.last.acked {
-		keys = append(keys, key)
+	for range f.members {
+		f.rows = append(f.rows, f.unreadRow())
 	}
-	slices.Sort(keys)
-	rows, err := r.steadyReads(ctx, keys, stopped+int64(r.test.Settle))
-	if err != nil {
+	f.failed = make([]error, len(f.members))
+	if err := f.untilComplete(ctx, stopped+int64(r.test.Settle)); err != nil {
 		return err
 	}
-	r.result.FinalReads = rows
-	keys = slices.DeleteFunc(keys, func(key int32) bool {
-		return !slices.ContainsFunc(rows, func(row []Replica) bool { return row != nil && !r.last.shown(key, &row[key]) })
-	})
-	for n := 0; n < moreReads && len(keys) > 0; n++ {
-		again, _ := r.sweep(ctx, keys)
-		for i, row := range again {
-			if row != nil && !agree([][]Replica{row, rows[i]}) {
-				r.result.FinalReads = append(r.result.FinalReads, row)
-			}
+	f.searchReplicas(ctx)
+	for i, row := range f.rows[:len(f.members)] {
+		if !slices.ContainsFunc(row, func(seen Replica) bool { return seen.Unanswered }) {
+			continue
+		}
+		r.warn("not every key could be read back at the end: %v", f.failed[i])
+		if !slices.ContainsFunc(row, func(seen Replica) bool { return !seen.Elsewhere }) {
+			f.rows[i] = nil
 		}
 	}
+	r.result.FinalReads = f.rows
 	return ctx.Err()
 }
 
-// steadyReads reads until all members answer the same, twice, or the time is over. It
-// returns the last answers.
-func (r *run) steadyReads(ctx context.Context, keys []int32, end int64) (rows [][]Replica, err error) {
-	pause := max(r.test.Settle/20, time.Millisecond)
-	for {
-		before := rows
-		var failed error
-		if rows, failed = r.sweep(ctx, keys); ctx.Err() != nil {
-			return nil, ctx.Err()
+// finalRead is the state of [run.finalReads].
+type finalRead struct {
+	*run
+	h         *history.History
+	members   []int
+	inspected bool
+	probes    []*keyProbe
+	rows      [][]Replica // as in Result.FinalReads
+	failed    []error     // by member: its latest error
+}
+
+func (f *finalRead) unreadRow() []Replica {
+	return slices.Repeat([]Replica{{Elsewhere: true}}, len(f.test.Workload.Keys))
+}
+
+// untilComplete sweeps until no key is pending. After the time end it goes on only while sweeps
+// get answers that earlier ones did not.
+func (f *finalRead) untilComplete(ctx context.Context, end int64) error {
+	pause := max(min(f.test.Settle/20, firstPause), time.Millisecond)
+	for round, pending := 0, f.probes; ; round++ {
+		before := f.answers()
+		f.sweep(ctx, func(member int) []*keyProbe { return f.share(pending, member, round) }, f.replace)
+		if err := errors.Join(ctx.Err(), f.lost()); err != nil {
+			return err
 		}
-		steady := failed == nil && before != nil && agree(rows) && agree([][]Replica{before[0], rows[0]})
-		left := time.Duration(end - r.now())
-		if steady || left <= 0 {
-			if failed != nil {
-				r.warn("not every node could be read through at the end: %v", failed)
-			}
-			return rows, nil
+		left := time.Duration(end - f.now())
+		if pending = f.pending(round); len(pending) == 0 || left <= 0 && round > 0 && f.answers() == before {
+			return nil
 		}
-		if err := errors.Join(r.lost(), r.world.Sleep(ctx, min(pause, left))); err != nil {
-			return nil, err
+		if err := f.world.Sleep(ctx, max(min(pause, left), 0)); err != nil {
+			return err
 		}
-		r.progressNow()
+		pause = min(2*pause, max(f.test.Settle/8, time.Millisecond))
+		f.progressNow()
 	}
 }
 
-// sweep reads keys at every member, all members at the same time. A row is nil if its
-// member did not answer; keys that were not read are elsewhere.
-func (r *run) sweep(ctx context.Context, keys []int32) ([][]Replica, error) {
-	members := r.roster.members()
-	rows := make([][]Replica, len(members))
-	err := r.world.All(ctx, len(members), func(ctx context.Context, i int) error {
-		s := slot{node: members[i]}
-		if err := r.openClient(ctx, &s); err != nil {
-			return err
+// share returns the probes of a member in a round. In the first round one member is enough for a
+// key whose replicas were compared already, or that probing changes, provided that
+// Options.Missing can decide whether its answer is complete. Later rounds begin at different keys,
+// so that a few unreadable keys do not keep the others from being read.
+func (f *finalRead) share(pending []*keyProbe, member, round int) (mine []*keyProbe) {
+	if round > 0 {
+		first := (round - 1) * mostFailures % len(pending)
+		return slices.Concat(pending[first:], pending[:first])
+	}
+	for i, p := range pending {
+		if f.opts.Missing == nil || !f.inspected && !p.changes() || i%len(f.members) == member {
+			mine = append(mine, p)
 		}
-		defer r.closeClient(&s)
-		row := slices.Repeat([]Replica{{Elsewhere: true}}, len(r.test.Workload.Keys))
-		for _, key := range keys {
-			var err error
-			if row[key], err = r.readKey(ctx, s.client, r.last.read, key); err != nil {
-				return fmt.Errorf("reading at node %d: %w", s.node, err)
+	}
+	return mine
+}
+
+// answers counts the keys that were read at some time, for each member.
+func (f *finalRead) answers() (n int) {
+	for _, row := range f.rows {
+		for _, p := range f.probes {
+			if !row[p.key].Elsewhere {
+				n++
 			}
 		}
-		rows[i] = row
+	}
+	return n
+}
+
+// pending returns the probes that have to be repeated after a round.
+func (f *finalRead) pending(round int) []*keyProbe {
+	missing := f.missing()
+	return slices.DeleteFunc(slices.Clone(f.probes), func(p *keyProbe) bool {
+		unanswered := slices.ContainsFunc(f.rows, func(row []Replica) bool { return row[p.key].Unanswered })
+		unsettled := !f.inspected && !p.changes() && (round == 0 || !agreeOn(f.rows, int(p.key)))
+		return !missing[p.key] && !unanswered && !unsettled
+	})
+}
+
+// missing returns the keys whose answers so far lack an acknowledged write.
+func (f *finalRead) missing() map[int32]bool {
+	keys := make(map[int32]bool)
+	if f.opts.Missing != nil {
+		for _, key := range f.opts.Missing(f.h, f.rows) {
+			keys[key] = true
+		}
+		return keys
+	}
+	for _, p := range f.probes {
+		keys[p.key] = !slices.ContainsFunc(f.rows, func(row []Replica) bool { return !row[p.key].Elsewhere && p.shownBy(&row[p.key]) })
+	}
+	return keys
+}
+
+// searchReplicas reads the keys that still lack a write some more times, at the members that
+// answered for them. It keeps the answers that are new in further rows.
+func (f *finalRead) searchReplicas(ctx context.Context) {
+	for grown, n := true, 0; n < moreReads; n++ {
+		if grown {
+			missing := f.missing()
+			f.probes = slices.DeleteFunc(f.probes, func(p *keyProbe) bool { return !missing[p.key] || p.changes() })
+		}
+		if len(f.probes) == 0 {
+			return
+		}
+		others, before := make([][]Replica, len(f.members)), len(f.rows)
+		f.sweep(ctx, func(member int) []*keyProbe {
+			return slices.DeleteFunc(slices.Clone(f.probes), func(p *keyProbe) bool { return f.rows[member][p.key].Unanswered })
+		}, func(member int, p *keyProbe, seen Replica, err error) {
+			if err != nil || slices.ContainsFunc(f.rows, func(row []Replica) bool { return !row[p.key].Elsewhere && row[p.key].Agrees(&seen) }) {
+				return
+			}
+			if others[member] == nil {
+				others[member] = f.unreadRow()
+			}
+			others[member][p.key] = seen
+		})
+		f.rows = append(f.rows, slices.DeleteFunc(others, func(row []Replica) bool { return row == nil })...)
+		grown = len(f.rows) > before
+	}
+}
+
+// replace makes the outcome of a probe the latest of its member. What probes have taken from a
+// key adds up.
+func (f *finalRead) replace(member int, p *keyProbe, seen Replica, err error) {
+	at := &f.rows[member][p.key]
+	if p.changes() && (err == nil || seen.Present) {
+		taken := slices.Concat(at.Values, seen.Values)
+		*at = Replica{Present: len(taken) > 0, Values: taken}
+	} else if err == nil {
+		*at = seen
+	}
+	if at.Unanswered = err != nil; err != nil {
+		f.failed[member] = err
+	}
+}
+
+// sweep performs probes at all members at the same time, and passes each outcome to keep.
+func (f *finalRead) sweep(ctx context.Context, of func(member int) []*keyProbe, keep func(member int, p *keyProbe, seen Replica, err error)) {
+	_ = f.world.All(ctx, len(f.members), func(ctx context.Context, member int) error { // keep has the errors
+		b := f.newProber(f.members[member])
+		defer b.close()
+		var err error
+		failures := 0
+		for _, p := range of(member) {
+			var seen Replica
+			if failures < mostFailures {
+				if seen, err = b.perform(ctx, p); err != nil {
+					err = fmt.Errorf("key %q at node %d: %w", f.test.Workload.Keys[p.key], f.members[member], err)
+					failures++
+					b.close()
+				} else {
+					failures = 0
+				}
+			}
+			keep(member, p, seen, err)
+		}
 		return nil
 	})
-	return rows, err
-}
-
-// readKey reads one key, within the time limit of an operation.
-func (r *run) readKey(ctx context.Context, c Client, f history.F, key int32) (seen Replica, err error) {
-	ctx, cancel := r.world.Timeout(ctx, r.test.OpTimeout)
-	defer cancel()
-	name := r.test.Workload.Keys[key]
-	op := history.Op{F: f, Key: key, Arg: history.Nil, Arg2: history.Nil, Out: history.Nil}
-	r.steps.Add(1)
-	err = guard("Client.Invoke", func() error {
-		if all, ok := c.(Lister); ok && f == history.ReadAll {
-			list, err := all.InvokeAll(ctx, name, &op)
-			if list != nil {
-				seen = Replica{Present: true, Values: slices.Clone(list)}
-				slices.Sort(seen.Values)
-			}
-			return err
-		}
-		err := c.Invoke(ctx, name, &op)
-		seen = Replica{Present: op.Out != history.Nil, Value: op.Out}
-		return err
-	})
-	if errors.Is(err, ErrGarbled) {
-		return Replica{Present: true, Value: history.Garbage}, nil
-	}
-	return seen, err
 }

@@ -85,6 +85,9 @@ type Replica struct {
 	// other nodes, and what this one holds does not matter. A replica that
 	// should have the key and lacks it is not Elsewhere, it is not Present.
 	Elsewhere bool
+	// Unanswered, in [Result.FinalReads], says that the last attempt to read the key at this
+	// member failed. The other fields are what earlier attempts found.
+	Unanswered bool
 }
 
 // Agrees says that two replicas of a key show the same. Stamps are not compared:
@@ -105,6 +108,9 @@ type Workload struct {
 	Keys      []string // names of the keys, indexed by Op.Key
 	Generator gen.Generator
 	Model     string // of its open operations, if it has such: see [OpenClient]
+	// Permits is how many clients may hold each of its semaphores, if it has such. With 0 they
+	// are not read back at the end.
+	Permits int
 }
 
 // Test is one test, a value: the same Test runs in every world.

@@ -224,7 +224,6 @@ func (r *run) complete(c *Completion) error {
 	r.rec.Complete(s.id, s.op.Out, s.op.Outcome, s.op.Return, text)
 	if s.op.Outcome == history.OK {
 		r.roster.serves(s.node)
-		r.last.note(&s.op)
 	}
 	r.recovery.completed(&s.op, r.test.Recovery)
 	r.observe(s, true)

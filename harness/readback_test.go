@@ -60,7 +60,7 @@ func TestReadBack(t *testing.T) {
 	require.Negative(t, r.Settled, "they did not agree by themselves")
 	require.Equal(t, history.Value(1), r.Replicas[1][0].Value)
 	key := newTest(s).Workload.Keys[0]
-	require.Equal(t, []string{key + " at 0", key + " at 1"}, read, "the key that differs, at every node")
+	require.Equal(t, []string{key + " at 0", key + " at 1"}, read[:2], "the key that differs, at every node, before the final reads")
 	require.GreaterOrEqual(t, r.ReadBackSettled, time.Duration(0))
 	require.Equal(t, history.Value(7), r.ReadBack[1][0].Value)
 	require.Empty(t, r.Account.Warnings)

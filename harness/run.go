@@ -34,6 +34,10 @@ type Options struct {
 	// Review is like Observe, but is given the whole history so far, whenever that has
 	// grown by a quarter. The load waits meanwhile.
 	Review func(*history.History) (stop bool)
+	// Missing returns the keys of which the final reads so far do not show every acknowledged
+	// write. These are read again until Test.Settle is over. If it is nil, a key is read again
+	// unless some answer shows its latest acknowledged write. See checkers.JudgeOptions.Missing.
+	Missing func(h *history.History, reads [][]Replica) []int32
 	// OpenTimeout bounds how long the clients may take to connect before
 	// the run starts. 0 means Test.StartTimeout, or 30 s without one.
 	OpenTimeout time.Duration
@@ -95,12 +99,16 @@ type Result struct {
 	Samples []Sample
 	// Account is what was asked of the run, and what its world saw.
 	Account *Account
-	// FinalReads are what clients read at the very end of every key that was
-	// changed, where the replicas could not be read themselves: FinalReads[i][key]
-	// with a row for each member, nil if it did not answer. Keys that did not show
-	// what was expected are read more often, since a weak store may ask another
-	// replica each time; rows of other answers follow. Keys that were not read are Elsewhere. nil where
-	// replicas were read, and where the workload reads nothing.
+	// FinalReads are what clients read back at the very end of every key that was written:
+	// FinalReads[i][key], with a row for each member, nil if it never answered. Keys that do not
+	// show what was acknowledged are read more often, since a weak store may ask another replica
+	// each time; rows of other answers follow. Keys that were not read are Elsewhere. It is nil if
+	// the workload has no way to read its keys.
+	//
+	// Values are the elements of a set or list, the balances of a bank, or the offsets and records
+	// of a log. Structures without a read are probed: Values are the elements that were drained, the
+	// identifiers that were generated, or a 1 for each permit that was granted, with a
+	// history.Other for each probe whose outcome is unknown.
 	FinalReads [][]Replica
 	// Start is the world's time at the history's time 0.
 	Start int64
@@ -225,7 +233,6 @@ type run struct {
 	faults   faults
 	ready    readiness
 	recovery recovery
-	last     lastWrites
 	stalls   []Loss // of the harness itself
 	warnings []string
 	progress progress
@@ -245,7 +252,6 @@ func newRun(t Test, w World, o Options) *run {
 		slots:  make([]slot, t.Clients),
 		idle:   gen.NewSet(t.Clients),
 		buf:    make([]Completion, 0, t.Clients),
-		last:   lastWrites{acked: make(map[int32]history.Value)},
 	}
 	r.faults.epochs = make(epochs, w.Nodes()+w.Spares())
 	r.faults.heldSince.Store(history.Never)

@@ -17,22 +17,22 @@ import (
 // Replicas that did not may be read back: clients read every key on which they
 // differ, at every node, and the replicas are watched once more. What converges
 // then converges when it is read.
+//
+// Last of all, clients read back every key that was written.
 func (r *run) settle(ctx context.Context, stopped int64) error {
 	r.report(PhaseSettle)
 	return r.world.Await(ctx, func(ctx context.Context) (err error) {
 		if r.result.Replicas, r.result.Settled, err = r.watch(ctx, stopped); err != nil {
 			return err
 		}
-		before := r.result.Replicas
-		if !slices.ContainsFunc(before, func(row []Replica) bool { return row != nil }) {
-			return r.finalReads(ctx, stopped)
+		inspected := slices.ContainsFunc(r.result.Replicas, func(row []Replica) bool { return row != nil })
+		if inspected && r.test.ReadBack != 0 && r.result.Settled < 0 {
+			r.readBack(ctx, r.result.Replicas)
+			if r.result.ReadBack, r.result.ReadBackSettled, err = r.watch(ctx, r.now()); err != nil {
+				return err
+			}
 		}
-		if r.test.ReadBack == 0 || r.result.Settled >= 0 {
-			return nil
-		}
-		r.readBack(ctx, before)
-		r.result.ReadBack, r.result.ReadBackSettled, err = r.watch(ctx, r.now())
-		return err
+		return r.finalReads(ctx, stopped, inspected)
 	})
 }
 
@@ -124,7 +124,7 @@ func (r *run) readBack(ctx context.Context, replicas [][]Replica) {
 			if agreeOn(replicas, key) {
 				continue
 			}
-			if _, err := r.readKey(ctx, s.client, r.test.ReadBack, int32(key)); err != nil {
+			if _, err := r.readKey(ctx, &s, r.test.ReadBack, int32(key)); err != nil {
 				failed = errors.Join(failed, fmt.Errorf("reading back at node %d: %w", node, err))
 				break // a node that does not answer one will hardly answer others
 			}

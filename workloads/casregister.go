@@ -2,7 +2,6 @@ package workloads
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
@@ -41,13 +40,9 @@ func CASRegister(o CASRegisterOptions) harness.Workload {
 		o.CASFraction = share * (1 - o.ReadFraction - o.DeleteFraction)
 	}
 	o.CASFraction = min(max(o.CASFraction, 0), 1-o.ReadFraction-o.DeleteFraction)
-	names := make([]string, o.Keys)
-	for i := range names {
-		names[i] = "c" + strconv.Itoa(i)
-	}
 	return harness.Workload{
 		Name:      "cas-register",
-		Keys:      names,
+		Keys:      keyNames("c", o.allKeys()),
 		Generator: gen.Rate(o.Rate, &casRegister{register: register{o: &o.RegisterOptions}, cas: o.CASFraction, speculate: o.Speculate}),
 	}
 }
@@ -74,7 +69,7 @@ func (g *casRegister) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 	}
 	next := *g
 	next.register = *plain.(*register)
-	if op.F == history.Write {
+	if op.F == history.Write && !g.o.writtenOnce(op.Key) {
 		// Of the operations that would be writes a part is made into others.
 		writes := 1 - g.o.ReadFraction - g.o.DeleteFraction
 		if g.speculate {
@@ -92,6 +87,8 @@ func (g *casRegister) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 func (g *casRegister) Update(_ gen.Context, d gen.Completion) gen.Generator {
 	s := sighting{key: d.Key, known: true}
 	switch {
+	case g.o.writtenOnce(d.Key):
+		return g
 	case d.Outcome == history.OK && d.F == history.Write:
 		s.value = d.Arg
 	case d.Outcome == history.OK && d.F == history.CAS:

@@ -127,7 +127,7 @@ func reshaped(name, prefix string, o *RegisterOptions, f func(op gen.Op, r *gen.
 	o.setDefaults()
 	return harness.Workload{
 		Name:      name,
-		Keys:      keyNames(prefix, o.Keys),
+		Keys:      keyNames(prefix, o.allKeys()),
 		Generator: gen.Rate(o.Rate, &reshape{register{o: o}, f}),
 	}
 }

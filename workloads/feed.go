@@ -30,7 +30,7 @@ func Feed(o FeedOptions) Layered {
 	if o.Posts <= 0 {
 		o.Posts = 10
 	}
-	o.DeleteFraction = 0
+	o.DeleteFraction, o.WriteOnce = 0, WriteOnce{} // every post is written once
 	o.setDefaults()
 	return Layered{
 		Workload: harness.Workload{

@@ -1,8 +1,6 @@
 package workloads
 
 import (
-	"strconv"
-
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
@@ -34,6 +32,8 @@ type RegisterOptions struct {
 	Window int
 	// OpsPerKey goes with Window. 0 means 200.
 	OpsPerKey int
+	// WriteOnce adds keys that are written once and then left alone.
+	WriteOnce WriteOnce
 }
 
 // Register reads and writes independent registers. Every value written is
@@ -41,13 +41,9 @@ type RegisterOptions struct {
 // that a read tells which write it saw.
 func Register(o RegisterOptions) harness.Workload {
 	o.setDefaults()
-	names := make([]string, o.Keys)
-	for i := range names {
-		names[i] = "r" + strconv.Itoa(i)
-	}
 	return harness.Workload{
 		Name:      "register",
-		Keys:      names,
+		Keys:      keyNames("r", o.allKeys()),
 		Generator: gen.Rate(o.Rate, &register{o: &o}),
 	}
 }
@@ -75,6 +71,7 @@ type register struct {
 	o       *RegisterOptions // never changed
 	invoked int
 	written history.Value // the last value
+	once    int           // write-once keys used so far
 }
 
 // Next implements [gen.Generator].
@@ -89,14 +86,15 @@ func (g *register) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 	op := gen.Op{Worker: c.Idle.Nth(r.IntN(n)), Time: c.Time, Key: g.key(&r)}
 	switch x := r.Float64(); {
 	case g.o.Reread.covers(c.Time):
-		op.F, op.Key = history.Read, int32(g.o.Reread.Key%g.o.Keys)
+		op.F, op.Key = history.Read, int32(g.o.Reread.Key%g.o.allKeys())
 	case x < g.o.ReadFraction:
 		op.F = history.Read
 	case x < g.o.ReadFraction+g.o.DeleteFraction:
 		op.F = history.Delete
 	default:
 		next.written++
-		op.F, op.Arg = history.Write, next.written
+		once := c.Rand(streamOnce)
+		op.F, op.Arg, op.Key = history.Write, next.written, next.target(op.Key, c.Time, &once)
 	}
 	return op, gen.Ready, &next
 }

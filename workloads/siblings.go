@@ -1,8 +1,6 @@
 package workloads
 
 import (
-	"strconv"
-
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
@@ -30,13 +28,9 @@ func Siblings(o SiblingsOptions) harness.Workload {
 	if o.BlindFraction == 0 {
 		o.BlindFraction = 0.25
 	}
-	names := make([]string, o.Keys)
-	for i := range names {
-		names[i] = "s" + strconv.Itoa(i)
-	}
 	return harness.Workload{
 		Name:      "siblings",
-		Keys:      names,
+		Keys:      keyNames("s", o.allKeys()),
 		Generator: gen.Rate(o.Rate, &siblings{register: register{o: &o.RegisterOptions}, blind: o.BlindFraction}),
 	}
 }

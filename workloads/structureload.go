@@ -13,7 +13,7 @@ import (
 // script makes the reads and writes of [Register] into other operations, by what became of
 // earlier ones. Like a generator it is a pure value.
 type script interface {
-	next(op gen.Op, r *gen.Rand) (gen.Op, script)
+	next(c gen.Context, op gen.Op, r *gen.Rand) (gen.Op, script)
 	update(d gen.Completion) script
 }
 
@@ -36,7 +36,7 @@ func (g *following) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 		return op, st, g
 	}
 	r := c.Rand(1)
-	op, s := g.script.next(op, &r)
+	op, s := g.script.next(c, op, &r)
 	return op, gen.Ready, &following{next, s}
 }
 
@@ -61,7 +61,7 @@ func (k keyOf) without(worker int) keyOf {
 	return next
 }
 
-// broker is the script of containers and logs. From Options.Healed on, consumers drain the
+// broker is the script of containers and logs. Once the faults are healed, consumers drain the
 // keys that were used until then, round after round, and producers go on with others.
 type broker struct {
 	o     *Options
@@ -73,13 +73,15 @@ type broker struct {
 
 func brokerLoad(name, prefix string, o Options, shape func(gen.Op, bool, *gen.Rand) gen.Op) harness.Workload {
 	w := scripted(name, prefix, &o.RegisterOptions, broker{o: &o, shape: shape, used: 1})
-	w.Keys = keyNames(prefix, o.Keys+o.Window)
+	w.Keys = keyNames(prefix, o.allKeys()+o.Window)
 	return w
 }
 
-func (b broker) next(op gen.Op, r *gen.Rand) (gen.Op, script) {
-	draining := b.o.Healed > 0 && op.Time >= int64(b.o.Healed)
+func (b broker) next(c gen.Context, op gen.Op, r *gen.Rand) (gen.Op, script) {
+	draining := b.o.Healed > 0 && op.Time >= int64(b.o.Healed) && !c.FaultsPending
 	switch key, busy := b.busy[op.Worker]; {
+	case b.o.writtenOnce(op.Key):
+		op.Key += int32(b.o.Window) // past the keys that producers use during the drain
 	case !draining:
 		b.used = max(b.used, op.Key+1)
 	case op.F == history.Write:
@@ -156,14 +158,20 @@ func maxRegisterLoad(o Options) harness.Workload {
 }
 
 func semaphoreLoad(o Options) harness.Workload {
-	return scripted(checkers.ModelSemaphore, "p", &o.RegisterOptions, holders{})
+	w := scripted(checkers.ModelSemaphore, "p", &o.RegisterOptions, holders{o: &o.RegisterOptions})
+	w.Permits = Permits
+	return w
 }
 
 // holders is the script of semaphores: a worker that has acquired a permit tries once to
-// release it. Permits that faults leave taken stay behind when the load moves on.
-type holders struct{ keyOf }
+// release it. Permits that faults leave taken stay behind when the load moves on. The
+// permit of a write-once key is never released.
+type holders struct {
+	keyOf
+	o *RegisterOptions
+}
 
-func (h holders) next(op gen.Op, _ *gen.Rand) (gen.Op, script) {
+func (h holders) next(_ gen.Context, op gen.Op, _ *gen.Rand) (gen.Op, script) {
 	op.F, op.Arg = history.Acquire, 0
 	if key, holds := h.keyOf[op.Worker]; holds {
 		op.F, op.Key = history.Release, key
@@ -173,7 +181,7 @@ func (h holders) next(op gen.Op, _ *gen.Rand) (gen.Op, script) {
 }
 
 func (h holders) update(d gen.Completion) script {
-	if d.F == history.Acquire && d.Outcome == history.OK {
+	if d.F == history.Acquire && d.Outcome == history.OK && !h.o.writtenOnce(d.Key) {
 		h.keyOf = h.with(d.Worker, d.Key)
 	}
 	return h

@@ -12,7 +12,7 @@ const Permits = 2
 var brokerClaims = []checkers.Claim{checkers.Linearizable, checkers.Recovers, checkers.NoPhantoms, checkers.NoDuplicates, checkers.NoLostElements}
 
 // structures are the workloads of data structures, each with the name of its model.
-var structures = []Workload{
+var structures = durable([]Workload{
 	container(checkers.ModelQueue, "elements pass through queues, first in, first out", history.Dequeue, history.Enqueue),
 	container(checkers.ModelStack, "elements pass through stacks, last in, first out", history.Pop, history.Push),
 	container(checkers.ModelPriorityQueue, "elements pass through queues, the least first", history.Dequeue, history.Enqueue),
@@ -26,7 +26,7 @@ var structures = []Workload{
 		Kinds: []history.F{history.Acquire, history.Release}, Claims: []checkers.Claim{checkers.Linearizable}}),
 	structure(maxRegisterLoad, Workload{Name: checkers.ModelMaxRegister, Doc: "registers keep the greatest value, and are read",
 		Kinds: []history.F{history.Read, history.Raise}, Claims: []checkers.Claim{checkers.Linearizable, checkers.Recovers}}),
-}
+})
 
 func container(name, doc string, remove, insert history.F) Workload {
 	load := func(o Options) harness.Workload { return containerLoad(name, remove, insert, o) }

@@ -8,7 +8,7 @@ import (
 )
 
 // transactional are the built-in workloads that need transactions.
-var transactional = []Workload{
+var transactional = durable([]Workload{
 	isolated("txn-append", "transactions append to lists, and read them", TxnAppend, checkers.StrictSerializable),
 	isolated("txn-wr", "transactions write registers, and read them", TxnWR, checkers.StrictSerializable),
 	isolated("txn-mixed", "transactions on lists and registers at once", TxnMixed, checkers.StrictSerializable),
@@ -18,7 +18,7 @@ var transactional = []Workload{
 		Make: func(o Options) Layered { return TxnBank(BankOptions{RegisterOptions: o.RegisterOptions}) }},
 	isolated("long-fork", "transactions append to one list, or read two", LongFork, checkers.SnapshotIsolation),
 	isolated("write-skew", "transactions read two lists, and append to one", WriteSkew, checkers.Serializable),
-}
+})
 
 // isolated returns a workload that is judged by an isolation level, and can be by all others.
 func isolated(name, doc string, make func(RegisterOptions) harness.Workload, level checkers.Claim) Workload {
@@ -63,7 +63,7 @@ func LongFork(o RegisterOptions) harness.Workload {
 		if r.Float64() < g.o.ReadFraction {
 			return history.Txn{g.read(onList, x), g.read(onList, y)}
 		}
-		return history.Txn{g.write(onList, x)}
+		return history.Txn{g.write(onList, g.orOnce(x))}
 	})
 }
 
@@ -72,7 +72,7 @@ func LongFork(o RegisterOptions) harness.Workload {
 func WriteSkew(o RegisterOptions) harness.Workload {
 	return transactions("write-skew", o, func(g *txns, r *gen.Rand) history.Txn {
 		x, y := g.pair(r)
-		return history.Txn{g.read(onList, x), g.read(onList, y), g.write(onList, x)}
+		return history.Txn{g.read(onList, x), g.read(onList, y), g.write(onList, g.orOnce(x))}
 	})
 }
 
@@ -94,6 +94,7 @@ func random(typeOf func(key int32) datatype) shape {
 			if key := g.key(r); r.Float64() < g.o.ReadFraction {
 				txn[i] = g.read(typeOf(key), key)
 			} else {
+				key = g.orOnce(key)
 				txn[i] = g.write(typeOf(key), key)
 			}
 		}
@@ -104,13 +105,17 @@ func random(typeOf func(key int32) datatype) shape {
 func transactions(name string, o RegisterOptions, draw shape) harness.Workload {
 	o.setDefaults()
 	o.Keys, o.Window = max(o.Keys, 2), max(o.Window, 2)
-	return harness.Workload{Name: name, Keys: keyNames("k", o.Keys), Generator: gen.Rate(o.Rate, &txns{register{o: &o}, draw})}
+	return harness.Workload{Name: name, Keys: keyNames("k", o.allKeys()), Generator: gen.Rate(o.Rate, &txns{register: register{o: &o}, draw: draw})}
 }
 
 // txns is the generator. Its keys and values are those of register.
 type txns struct {
 	register
 	draw shape
+
+	// The time of the transaction that is being drawn, and its stream for write-once keys.
+	now    int64
+	chance gen.Rand
 }
 
 // Next implements [gen.Generator].
@@ -120,6 +125,7 @@ func (g *txns) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 		return gen.Op{}, gen.Pending, g
 	}
 	r, next := c.Rand(0), *g
+	next.now, next.chance = c.Time, c.Rand(streamOnce)
 	txn := g.draw(&next, &r)
 	next.invoked++
 	return gen.Op{F: history.Transact, Key: txn[0].Key, Input: txn, Worker: c.Idle.Nth(r.IntN(n)), Time: c.Time}, gen.Ready, &next
@@ -131,6 +137,9 @@ func (g *txns) Update(gen.Context, gen.Completion) gen.Generator { return g }
 func (g *txns) read(d datatype, key int32) history.Mop {
 	return history.Mop{F: d.read, Key: key, Value: history.Nil}
 }
+
+// orOnce returns the key for a write: the given one, or the next write-once key.
+func (g *txns) orOnce(key int32) int32 { return g.target(key, g.now, &g.chance) }
 
 func (g *txns) write(d datatype, key int32) history.Mop {
 	g.written++

@@ -8,7 +8,7 @@ func (u Use) Breaks(c checkers.Claim) string {
 	switch u {
 	case UseBlind:
 		switch c {
-		case checkers.Linearizable, checkers.NoLostElements, checkers.Counted:
+		case checkers.Linearizable, checkers.NoLostWrites, checkers.NoLostElements, checkers.Counted:
 			return "two clients read one value, and the put of one overwrites what the other has added"
 		case checkers.NoDuplicates:
 			return "two clients read one value, and both take the same from it"
@@ -17,6 +17,8 @@ func (u Use) Breaks(c checkers.Claim) string {
 		switch c {
 		case checkers.Linearizable:
 			return "a transfer changes two keys one after the other, and others come between"
+		case checkers.NoLostWrites:
+			return "two transfers read one account, and the put of one overwrites that of the other"
 		case checkers.Conserved:
 			return "a read sees one account before a transfer and another after it, and of two transfers at a time one account keeps half"
 		}
@@ -42,7 +44,7 @@ func (u Use) Breaks(c checkers.Claim) string {
 // Outlived returns why a fault can break a claim although the store keeps its promises: a
 // lock that is a lease can end before its holder knows; "" if none can.
 func (u Use) Outlived(c checkers.Claim) string {
-	if u == UseLeased && (c == checkers.Linearizable || c == checkers.NoLostElements) {
+	if u == UseLeased && (c == checkers.Linearizable || c == checkers.NoLostWrites || c == checkers.NoLostElements) {
 		return "a write that a fault holds up lands after its lease has ended, on top of the next holder's"
 	}
 	return ""

@@ -27,6 +27,8 @@ type Workload struct {
 	// Tunable says that Make heeds the options ReadFraction, DeleteFraction, Skew and Reread, and with
 	// NeedsCAS also Speculate.
 	Tunable bool
+	// WritesOnce says that Make heeds the option WriteOnce. A run sets that option only then.
+	WritesOnce bool
 	// NeedsTxn says that it cannot do without transactions, see harness.Transactor.
 	NeedsTxn bool
 	// OpsPerKey is how many operations a key gets before the clients move on from it;
@@ -163,8 +165,21 @@ func judgeBank(o *checkers.JudgeOptions) {
 	}
 }
 
+// durable completes built-in workloads with what all of them have: write-once keys, and a check
+// for lost writes.
+func durable(all []Workload) []Workload {
+	for i := range all {
+		w := &all[i]
+		w.WritesOnce = true
+		if !w.CanJudge(checkers.NoLostWrites) {
+			w.Also = append(slices.Clip(w.Also), checkers.NoLostWrites)
+		}
+	}
+	return all
+}
+
 // builtin are in the order of the documentation.
-var builtin = []Workload{
+var builtin = durable([]Workload{
 	{Name: "register", Doc: "reads and writes of registers", Tunable: true,
 		// The model has all of the register's operations.
 		Kinds: []history.F{history.Read, history.Write}, Judge: model(checkers.ModelCASRegister),
@@ -203,6 +218,7 @@ var builtin = []Workload{
 		Kinds:  []history.F{history.Read, history.Write},
 		Claims: []checkers.Claim{checkers.Converges, checkers.Recovers, checkers.ConvergesWhenRead},
 		Also:   []checkers.Claim{checkers.Linearizable, checkers.FreshReads},
+		Judge:  func(o *checkers.JudgeOptions) { o.Durability.Caches = true },
 		Make:   func(o Options) Layered { return Balance(BalanceOptions{RegisterOptions: o.RegisterOptions}) },
 		Use:    UseCached, Blind: UseCached},
 	{Name: "lock", Doc: "elements join lists under locks that are leases", NeedsCAS: true,
@@ -220,4 +236,4 @@ var builtin = []Workload{
 		Make: func(o Options) Layered {
 			return Layered{Workload: Siblings(SiblingsOptions{RegisterOptions: o.RegisterOptions})}
 		}},
-}
+})

@@ -144,6 +144,9 @@ type Result struct {
 	Checked int `json:"checked"`
 	// Violations counts what was found, as far as the checker looked.
 	Violations int `json:"violations"`
+	// Lost is how many acknowledged writes, at least, are missing at the end, if the claim is broken
+	// for that reason.
+	Lost int `json:"lost,omitempty"`
 	// Key and Ops point at the first violation: the offending key (-1:
 	// none) and operations, as indices into History.Ops.
 	Key int32 `json:"key"`

@@ -12,7 +12,7 @@ var inWeakClaims = []bug{
 	{"of two writes that touch the first is older", guard{pkg: weak, test: "TestSessionsAgreeWithOracle", says: "older than its own"},
 		in(weak+"/sessions.go", "return a.last < b.first", "return a.last <= b.first")},
 	{"a write is lost though a replica that may have it was not read", guard{pkg: "checkers", test: "TestLostWrites"}.at("a replica could not be read"),
-		in(weak+"/durability.go", "case missing > 0 && !d.certain:", "case missing == len(final) && !d.certain:")},
+		in(weak+"/ending.go", "answered && end.silent == 0", "answered && end.silent < len(rows)")},
 }
 
 var inSystemClaims = []bug{

@@ -35,6 +35,7 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	number(f, &s.Reads, "reads", 0, 0.95, "0: half", "share of the operations that read (default: half)")
 	number(f, &s.Deletes, "deletes", 0, 0.4, "", "share of the operations that delete their key, in place of writes")
 	number(f, &s.Skew, "skew", 0, 1, "", "share of the operations that go to one hot key; the rest is spread evenly")
+	number(f, &s.WriteOnce, "write-once", 0, 0.5, "", "share of the writes that go to keys which are written once and then left alone")
 	f.StringVar(&s.Reread, "reread", s.Reread, "`key@from-to`, such as 17@1.2s-1.6s: for that part of the run clients only read the key of that number")
 	f.BoolVar(&s.Speculate, "speculate", s.Speculate, "compare-and-sets expect the value of the last change that began, which may never take effect")
 	number(f, &s.MoveEvery, "move-every", 0, 1_000_000, "0: clients stay", "operations after which a client goes on to the next node; 0: it stays")

@@ -18,7 +18,7 @@ func TestEveryFlagCounts(t *testing.T) {
 	values := map[string]string{
 		"setting": "abd", "seed": "4", "nemesis": "pause", "duration": "1s", "nodes": "4", "workload": "counter", "n": "3", "r": "1", "w": "5",
 		"clients": "3", "rate": "100", "keys": "3", "max-ops": "50", "plain-delays": "true", "op-timeout": "50ms", "settle": "0s",
-		"reads": "0.8", "deletes": "0.01", "skew": "0.5", "move-every": "2", "with": "request-quorums", "freeze": "true",
+		"reads": "0.8", "write-once": "0", "deletes": "0.01", "skew": "0.5", "move-every": "2", "with": "request-quorums", "freeze": "true",
 		"stop-on-violation": "true", "claims": "converges", "tail-delay": "50ms", "backlog": "16",
 		"faster": "5", "reread": "1@100ms-1s", "speculate": "true", "recover-within": "1ms", "start-timeout": "7m0s",
 	}

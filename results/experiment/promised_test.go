@@ -25,7 +25,7 @@ func TestEveryPromiseIsJudged(t *testing.T) {
 			{Claim: checkers.MonotonicReads}, {Claim: checkers.Linearizable, Except: "clock"}, {Claim: checkers.Recovers},
 		},
 	}}}
-	require.Equal(t, []checkers.Claim{checkers.Linearizable, checkers.Recovers, checkers.MonotonicReads}, s.Claimed())
+	require.Equal(t, []checkers.Claim{checkers.Linearizable, checkers.NoLostWrites, checkers.Recovers, checkers.MonotonicReads}, s.Claimed(), "durability follows from linearizable")
 	require.Equal(t, s.Claimed(), s.Judged(), "in a matrix too")
 	s.Nemesis = "clock"
 	require.Equal(t, []checkers.Claim{checkers.Recovers, checkers.MonotonicReads}, s.Claimed())

@@ -354,6 +354,7 @@ func (k *shrinker) plainer() {
 	reset(k, 0, func(s *Spec) *float64 { return &s.Reads })
 	reset(k, 0, func(s *Spec) *float64 { return &s.Deletes })
 	reset(k, 0, func(s *Spec) *float64 { return &s.Skew })
+	reset(k, 0, func(s *Spec) *float64 { return &s.WriteOnce })
 	reset(k, "", func(s *Spec) *string { return &s.Reread })
 	reset(k, false, func(s *Spec) *bool { return &s.Speculate })
 	reset(k, 0, func(s *Spec) *int { return &s.MoveEvery })

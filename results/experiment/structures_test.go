@@ -31,7 +31,7 @@ func TestStructuresHoldOverCompareAndSet(t *testing.T) {
 func TestStructuresBreakOverPuts(t *testing.T) {
 	for _, workload := range verdict.Structures() {
 		s := of(t, workload, "", 1)
-		s.Setting = "abd"
+		s.Setting, s.WriteOnce = "abd", 0 // the length of a counterexample depends on the history
 		out := execute1(t, s)
 		require.Equal(t, checkers.Broken, out.Result(checkers.Linearizable).Verdict, workload)
 		s.Judging().Minimize(checkers.Input{History: out.Run.History}, out.Results, checkers.MinimizeOptions{})

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -36,7 +37,7 @@ func (s *Spec) workload() (workloads.Layered, error) {
 		keys = min(keys, s.MaxOps/per)
 	}
 	made := w.Make(workloads.Options{
-		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate, ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread},
+		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate, ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread, WriteOnce: s.writeOnce(&w)},
 		Speculate:       s.Speculate, Blind: !d.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
 	})
 	if d.Native {
@@ -47,6 +48,20 @@ func (s *Spec) workload() (workloads.Layered, error) {
 		made.Workload.Generator = gen.Limit(s.MaxOps, made.Workload.Generator)
 	}
 	return made, nil
+}
+
+// mostWriteOnce bounds the keys that are written once, since each is read back at the end.
+const mostWriteOnce = 1000
+
+// writeOnce sizes the part of the load that writes keys once.
+func (s *Spec) writeOnce(w *workloads.Workload) workloads.WriteOnce {
+	if !w.WritesOnce || s.WriteOnce == 0 {
+		return workloads.WriteOnce{}
+	}
+	unlimited := *s
+	unlimited.MaxOps = 0 // a run that is cut short by --max-ops is a prefix of the whole one
+	planned := int(min(math.Ceil(unlimited.mostOps()*(1-cmp.Or(s.Reads, 0.5))*s.WriteOnce), mostWriteOnce*4/5))
+	return workloads.WriteOnce{Share: s.WriteOnce, Keys: planned + planned/4, Over: s.Duration()}
 }
 
 // tunable refuses dials that the workload would ignore.
@@ -101,6 +116,9 @@ func (s *Spec) Judging() checkers.JudgeOptions {
 		for _, reading := range []*checkers.Options{&o.Linearizable, &o.Fresh, &o.Values, &o.Durability.Options, &o.Sessions.Options, &o.Staleness.Options} {
 			reading.FailedCAS = checkers.SpuriousFailedCAS
 		}
+	}
+	if w, err := s.what(); err == nil && w.NeedsTxn {
+		o.Durability.LostUpdates = !d.Expect(checkers.Conserved).Holds
 	}
 	if d.Survives != nil {
 		o.Progress.Survives = *d.Survives

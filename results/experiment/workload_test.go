@@ -240,7 +240,7 @@ func TestUnfitWorkloads(t *testing.T) {
 	require.ErrorContains(t, s.Validate(), "lock-fenced")
 	s = of(t, "bank", "", 1)
 	s.Claims = []checkers.Claim{checkers.Counted}
-	require.ErrorContains(t, s.Validate(), "cannot be judged of workload bank; these can: linearizable, recovers, conserved")
+	require.ErrorContains(t, s.Validate(), "cannot be judged of workload bank; these can: linearizable, no-lost-write, recovers, conserved")
 }
 
 // Theory has something to say of every claim that a workload is judged by.

@@ -75,6 +75,9 @@ type Plan struct {
 	Skew    float64 `json:"skew,omitempty"`
 	// Reread is when clients read only one key, as workloads.ParseReread reads it; "": never.
 	Reread string `json:"reread,omitempty"`
+	// WriteOnce is the share of the writes that go to keys of their own; 0: none, as in the plans of
+	// older versions. See workloads.WriteOnce.
+	WriteOnce float64 `json:"write_once,omitempty"`
 	// Speculate has compare-and-sets expect values that nobody was told yet; see workloads.CASRegisterOptions.
 	Speculate bool `json:"speculate,omitempty"`
 	// MoveEvery is after how many operations a client goes on to the next node; 0: it stays.
@@ -247,7 +250,7 @@ type Replicas struct {
 	States [][]harness.Replica
 	// Samples are how far they differed, by time.
 	Samples []harness.Sample
-	// Reads are what clients read at the end where replicas could not be, see
+	// Reads are what clients read back at the end, see
 	// harness.Result.FinalReads.
 	Reads [][]harness.Replica
 	// ReadBack and ReadBackSettled are States and Settled after clients had read the keys on
@@ -314,7 +317,7 @@ func toJSON(rows [][]harness.Replica) [][]replicaJSON {
 		}
 		out[i] = make([]replicaJSON, len(row))
 		for key, s := range row {
-			j := replicaJSON{Values: s.Values, Stamp: s.Stamp, Elsewhere: s.Elsewhere}
+			j := replicaJSON{Values: s.Values, Stamp: s.Stamp, Elsewhere: s.Elsewhere, Unanswered: s.Unanswered}
 			if s.Present {
 				v := int64(s.Value)
 				j.Value = &v
@@ -336,7 +339,7 @@ func fromJSON(rows [][]replicaJSON) [][]harness.Replica {
 		}
 		out[i] = make([]harness.Replica, len(row))
 		for key, j := range row {
-			s := harness.Replica{Value: history.Nil, Values: j.Values, Stamp: j.Stamp, Elsewhere: j.Elsewhere}
+			s := harness.Replica{Value: history.Nil, Values: j.Values, Stamp: j.Stamp, Elsewhere: j.Elsewhere, Unanswered: j.Unanswered}
 			if j.Value != nil {
 				s.Present, s.Value = true, history.Value(*j.Value)
 			}
@@ -363,6 +366,8 @@ type replicaJSON struct {
 	Values    []history.Value `json:"values,omitempty"` // all of a key that can have several
 	Stamp     string          `json:"stamp,omitempty"`
 	Elsewhere bool            `json:"elsewhere,omitempty"` // the node is no replica of the key
+
+	Unanswered bool `json:"unanswered,omitempty"` // the last attempt to read it back failed
 }
 
 // WritePicture has the messages behind a violation drawn as a file of its own, where there

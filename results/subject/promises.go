@@ -26,6 +26,11 @@ func (set *Setting) promises(w *workloads.Workload) []Promise {
 		promises = append(promises, Promise{Claim: checkers.Conserved, Except: promises[i].Except,
 			Because: "it follows from " + string(promises[i].Claim) + ", where that is promised"})
 	}
+	if i := slices.IndexFunc(promises, func(p Promise) bool { return checkers.ImpliesDurability(p.Claim) }); i >= 0 && w != nil &&
+		!slices.ContainsFunc(promises, func(p Promise) bool { return p.Claim == checkers.NoLostWrites }) {
+		promises = append(promises, Promise{Claim: checkers.NoLostWrites, Except: promises[i].Except,
+			Because: "it follows from " + string(promises[i].Claim) + ", where that is promised"})
+	}
 	return promises
 }
 

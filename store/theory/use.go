@@ -44,7 +44,7 @@ func (s Setting) used(claim checkers.Claim, f Faults) (subject.Expectation, bool
 		}
 		return breaks("opening the details fetches the balance from a ledger that tells different things at different nodes"), true
 
-	case of{workloads.UseLeased, checkers.Linearizable}, of{workloads.UseLeased, checkers.NoLostElements}:
+	case of{workloads.UseLeased, checkers.Linearizable}, of{workloads.UseLeased, checkers.NoLostWrites}, of{workloads.UseLeased, checkers.NoLostElements}:
 		switch {
 		case f.Pause:
 			return breaks("a write waits in a paused node, the lease ends, and it lands on top of the next holder's"), true

@@ -86,62 +86,24 @@ func (c *causes) accounted(seen history.List, until int64) []bool {
 	return done
 }
 
-// siblingsKept judges NoLostWrites: an acknowledged write is lost if all values
-// that the replicas hold in the end do not account for it.
-func siblingsKept(in verdict.Input) verdict.Result {
-	h := in.History
-	res, fit := view.Answer(verdict.NoLostWrites, h)
-	if !fit {
-		return res
+// siblings judges NoLostWrites: an acknowledged write is lost if all values
+// that are found in the end do not account for it.
+func (d *durability) siblings(k view.KeyView, l *keyLoss) {
+	c := causesOf(d.h, k)
+	if c.twice >= 0 {
+		twice := twiceWritten(verdict.Result{}, c)
+		l.proof, l.unfit = twice.Ops, twice.Reason
+		return
 	}
-	replicas, src := finalStates(in)
-	missing := view.Unread(replicas)
-	if replicas == nil {
-		res.Reason = "the replicas were not there to look for the writes in"
-		return res
-	}
-	why := ""
-	for _, k := range view.ByKey(h.Ops) {
-		c := causesOf(h, k)
-		if c.twice >= 0 {
-			return twiceWritten(res, c)
-		}
-		var final history.List
-		for _, row := range replicas {
-			if k.Key >= 0 && int(k.Key) < len(row) && row[k.Key].Present && !row[k.Key].Elsewhere {
-				final = append(final, row[k.Key].Values...)
-			}
-		}
-		slices.Sort(final)
-		final = slices.Compact(final)
-		there := c.accounted(final, history.Never)
-		for i, n := 0, k.Len(); i < n; i++ {
-			if !c.acknowledged(i) {
-				continue
-			}
-			res.Checked++
-			if there[i] {
-				continue
-			}
-			if res.Violations++; res.Violations == 1 {
-				res.Key, res.Ops = k.Key, []int{k.Index(i)}
-				why = fmt.Sprintf("%s was acknowledged, and at the end the replicas that were read hold %s: neither it nor a write that has replaced it", view.Describe(h, k.Index(i)), h.ListText(final, h.ValueText))
-			}
+	final := slices.Compact(slices.Sorted(slices.Values(l.end.values())))
+	there := c.accounted(final, history.Never)
+	for i := range k.Len() {
+		if c.acknowledged(i) && l.expect(1) && !there[i] {
+			l.miss(k.Index(i), func() string {
+				return fmt.Sprintf("at the end the nodes have %s: neither it nor a write that has replaced it", d.h.ListText(final, d.h.ValueText))
+			})
 		}
 	}
-	switch {
-	case res.Checked == 0:
-		res.Reason = "no write was acknowledged"
-	case res.Violations > 0 && missing > 0:
-		res.Reason = fmt.Sprintf("%s at the replicas that could be read, but %s could not be: %s", missingText(res.Violations), words.Plural(missing, "replica"), why)
-	case res.Violations > 0:
-		res.Verdict = verdict.Broken
-		res.Reason = fmt.Sprintf("%s of %s lost, first on %s: %s", words.Count(res.Violations), words.Plural(res.Checked, "acknowledged write"), view.KeyText(h, res.Key), why)
-	default:
-		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("%s, or what replaced them; %s", words.Plural(res.Checked, "acknowledged write"), src.none(replicas, view.ByKey(h.Ops)))
-	}
-	return res
 }
 
 func (c *causes) acknowledged(i int) bool {

@@ -15,12 +15,26 @@ import (
 func answer(run *rundir.Run) string {
 	says := strings.ToUpper(VerdictText(run))
 	if v := run.Verdicts; v != nil && len(v.Results) > 0 {
-		says += ": " + claimsInShort(&run.Test, v)
+		says += ": " + claimsInShort(&run.Test, v) + lostInShort(v)
 	}
 	if h := run.History; h != nil {
 		says += fmt.Sprintf(". %s, %s", words.Plural(len(h.Ops), "operation"), words.Plural(len(h.Faults), "fault"))
 	}
 	return says + "."
+}
+
+// lostInShort says how many acknowledged writes were lost, if any were.
+func lostInShort(v *rundir.Verdicts) string {
+	most := 0
+	for _, r := range deciding(v) {
+		if r.Verdict == checkers.Broken {
+			most = max(most, r.Lost)
+		}
+	}
+	if most == 0 {
+		return ""
+	}
+	return "; " + words.Plural(most, "write") + " acknowledged and lost"
 }
 
 // deciding returns the results that the verdict rests on.

@@ -1,0 +1,136 @@
+package checkers
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/internal/weak"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// ImpliesDurability reports whether a claim cannot hold once an acknowledged write is lost: a read
+// after the end of the history would violate it.
+func ImpliesDurability(c Claim) bool {
+	switch c {
+	case Linearizable, FreshReads, Counted, ParallelSnapshotIsolation.Strict(), RepeatableRead.Strict():
+		return true
+	}
+	d, _ := Define(c)
+	return slices.ContainsFunc(d.Implies, ImpliesDurability)
+}
+
+// Missing returns the keys of which final reads do not show every acknowledged write of a
+// history. It is made for harness.Options.Missing.
+func (o JudgeOptions) Missing(h *history.History, reads [][]harness.Replica) []int32 {
+	l := o.losses(Input{History: h, FinalReads: reads}, false)
+	return slices.Concat(l.Keys, l.Undecided)
+}
+
+// durability returns the options of NoLostWrites. The model is that of Linearizable unless they
+// name one.
+func (o JudgeOptions) durability() DurabilityOptions {
+	d := o.Durability
+	if d.Model == "" {
+		d.Model, d.Balances, d.Permits = o.Linearizable.Model, o.Linearizable.Balances, o.Linearizable.Permits
+	}
+	return d
+}
+
+func (o JudgeOptions) losses(in Input, fresh bool) weak.Losses {
+	opts := o.durability()
+	opts.Overlap = false // only the end of the run counts
+	return weak.FindLosses(o.understood(NoLostWrites, in), opts, fresh)
+}
+
+// hasEnding reports whether replicas or final reads were taken.
+func hasEnding(in Input) bool {
+	return in.FinalReads != nil || view.Unread(in.Replicas) < len(in.Replicas)
+}
+
+// requireDurability corrects the results of the claims that imply durability by how the run ended.
+// Their checkers see only the history, in which nobody need have read a lost write again.
+func (o JudgeOptions) requireDurability(in Input, results []Result) {
+	if in.History == nil || in.History.Cut != nil || !hasEnding(in) {
+		return
+	}
+	fresh := sync.OnceValue(func() weak.Losses { return o.losses(in, true) })
+	for i := range results {
+		switch r := &results[i]; {
+		case o.beside(r.Claim) != "":
+		case r.Verdict == Broken && r.Isolation != nil:
+			explainByLoss(in.History, r, fresh())
+		case r.Verdict == Broken:
+		case ImpliesDurability(r.Claim):
+			applyLosses(in, r, fresh())
+		case r.Claim == NoLostElements:
+			applyLosses(in, r, o.losses(in, false))
+		}
+	}
+}
+
+// applyLosses breaks a claim if writes were lost, and makes it unknown if keys could not be read back.
+func applyLosses(in Input, r *Result, l weak.Losses) {
+	switch {
+	case l.Verdict == Broken:
+		*r = lossOf(r.Claim, l)
+	case r.Verdict == Held && in.FinalReads != nil && len(l.Undecided) > 0:
+		r.Verdict = Unknown
+		r.Reason = fmt.Sprintf("the history does not violate it (%s), but %s", r.Reason, l.Reason)
+	}
+}
+
+// lossOf returns the result of a claim that is broken by lost writes.
+func lossOf(c Claim, l weak.Losses) Result {
+	r := l.Result
+	r.Claim, r.By = c, NoLostWrites
+	return r
+}
+
+// notFromLoss are the anomalies that a lost commit cannot cause.
+var notFromLoss = []verdict.AnomalyName{verdict.G1a, verdict.G1b, verdict.DirtyUpdate, verdict.Internal,
+	verdict.FutureRead, verdict.GarbageRead, verdict.DuplicateElements}
+
+// explainByLoss reports a lost commit as such, in place of the anomalies that follow from it. A
+// write that nobody reads any more seems to come after all others on its key, which closes cycles,
+// and reads before and after the loss disagree. In a run without faults the anomaly, such as a lost
+// update, is the cause and is kept.
+func explainByLoss(h *history.History, r *Result, l weak.Losses) {
+	if l.Verdict != Broken {
+		return
+	}
+	onLostKey := func(op int) bool {
+		return slices.ContainsFunc(h.TxnOf(&h.Ops[op]), func(m history.Mop) bool {
+			_, lost := slices.BinarySearch(l.Keys, m.Key)
+			return lost
+		})
+	}
+	others := slices.DeleteFunc(slices.Clone(r.Isolation.Anomalies), func(a Anomaly) bool {
+		follows := a.Name.Base() == verdict.G0 || len(h.Faults) > 0 && !slices.Contains(notFromLoss, a.Name)
+		return follows && slices.ContainsFunc(a.Ops, onLostKey)
+	})
+	switch {
+	case len(others) == len(r.Isolation.Anomalies):
+	case len(others) == 0:
+		*r = lossOf(r.Claim, l)
+	default:
+		names := make([]string, len(others))
+		for i, a := range others {
+			names[i] = string(a.Name)
+		}
+		isolation := *r.Isolation
+		isolation.Anomalies = others
+		r.Isolation, r.Key, r.Ops, r.Lost = &isolation, -1, others[0].Ops, l.Lost
+		r.Reason = fmt.Sprintf("%s; the history also has %s", l.Reason, strings.Join(names, ", "))
+	}
+}
+
+// restsOnEnding reports whether a broken result has no smaller counterexample, because no part of
+// the history shows the violation by itself.
+func (o JudgeOptions) restsOnEnding(in Input, r *Result) bool {
+	return r.Lost > 0 && (r.Claim != NoLostWrites || !o.losses(in, false).Minimizable)
+}
