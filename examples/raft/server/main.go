@@ -121,8 +121,20 @@ func (s *server) receive() error {
 		if err := proto.Unmarshal(buf[:n], m); err != nil {
 			return err
 		}
+		if m.GetType() == raftpb.MsgProp {
+			go s.stepProposal(m)
+			continue
+		}
 		_ = s.node.Step(context.Background(), m) // what raft has no use for it drops
 	}
+}
+
+// stepProposal hands a forwarded proposal to raft. Step blocks on one while this node knows no
+// leader, so it must not run in receive: the node would never hear of the next leader.
+func (s *server) stepProposal(m *raftpb.Message) {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	_ = s.node.Step(ctx, m) // the proposer times out
 }
 
 // run does what raft asks for.
