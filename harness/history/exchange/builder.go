@@ -557,6 +557,9 @@ func (b *builder) keyNamed(kind foreign.Kind, text string) int32 {
 // node returns the number of the node that an operation went to, -1 for what names
 // none.
 func (b *builder) node(d foreign.Datum) int16 {
+	if d.IsNil() {
+		return -1
+	}
 	name, ok := d.Scalar()
 	if !ok {
 		return -1

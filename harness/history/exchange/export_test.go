@@ -401,9 +401,15 @@ func FuzzImport(f *testing.F) {
 		"{:process 0 :type :invoke :f :add :value 1}{:process 0 :type :ok :f :add}{:process 0 :type :invoke :f :read}{:process 0 :type :ok :f :read :value #{1 2}}",
 		"INFO  jepsen.util - 3\t:invoke\t:append\t\"a\\n\\u0041\"\nINFO  jepsen.util - 3\t:info\t:append\t:timed-out\n",
 		`{"type":"history","version":1,"keys":["x"]}` + "\n" + `{"type":"invoke","process":3,"f":"write","value":1,"time":5}` + "\n" + `{"type":"ok","process":3,"f":"write","time":6}`,
+		"title\n\nProcess;Type;F;Key;Value;time_ms\r\n0;invoke;cas;x;\"[1, \"\"a\"\"]\";1.5\r\n0;fail;cas;x;;2\r\n",
+		"process\ttype\tf\tvalue\tstart\tend\na\tok\ttxn\t[[\"append\",1,{\"b\":null}]]\t2026-02-03 08:15:00+01\t2026-02-03T08:15:00.5Z\n",
+		"{:process :db :type :info :f :grow}{:process 0 :type :invoke :f :write :key #:a{:b 0x1F} :value #x[2r11 -3/6 ##NaN \\space s] :ts 1e-3 :id 1}",
 		`{"type":"fault","kind":"kill","start":3,"end":2}` + "\n" + `{"type":"phase","name":"a","start":3}` + "\n" + `{"type":"end","time":9}`,
 	} {
 		f.Add([]byte(s))
+	}
+	for _, file := range compressed(f, []byte(events("0 invoke write 1"))) {
+		f.Add(file)
 	}
 	forms, err := filepath.Glob("../testdata/forms/*.*")
 	require.NoError(f, err)
@@ -418,7 +424,9 @@ func FuzzImport(f *testing.F) {
 			var ie *ImportError
 			require.ErrorAs(t, err, &ie)
 			require.GreaterOrEqual(t, ie.Line, 1)
-			require.LessOrEqual(t, ie.Line, bytes.Count(in, []byte("\n"))+1)
+			if !bytes.ContainsAny(in[:min(4, len(in))], "\x1f\x28\x18") { // not compressed
+				require.LessOrEqual(t, ie.Line, bytes.Count(in, []byte("\n"))+bytes.Count(in, []byte("\r"))+1)
+			}
 			return
 		}
 		require.NoError(t, h.Validate())

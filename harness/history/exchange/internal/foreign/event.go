@@ -81,7 +81,7 @@ func (e *Event) who(process *Datum) error {
 		}
 		fallthrough
 	default:
-		return fmt.Errorf("a process is a number, a name or :nemesis, not %v", d)
+		return fmt.Errorf("a process is a number, a name or :nemesis, not %v", *d)
 	}
 	return nil
 }

@@ -94,7 +94,7 @@ func (s *Events) decode(fresh bool) (skip bool, err error) {
 	process := r.compound(roleProcess)
 	if process.Kind != KindInt && ofNemesis(process) {
 		e.Nemesis, e.Fault = true, *r.value(roleF)
-		if err := s.stamp(); errors.As(err, new(Again)) {
+		if err := s.stamp(); isAgain(err) {
 			return false, err
 		}
 		return false, nil // the time of a nemesis decides nothing
@@ -127,8 +127,8 @@ func (s *Events) decode(fresh bool) (skip bool, err error) {
 // cannot be read.
 func (s *Events) stamp() error {
 	r, e, how := &s.record, &s.event, s.how
-	if r.has(roleIndex) && !how.Unindexed {
-		index := r.value(roleIndex).whole()
+	if index := r.value(roleIndex); !how.Unindexed {
+		index = index.whole()
 		e.Order.index, e.Order.Indexed = index.Num, index.Kind == KindInt
 	}
 	if how.Still {
@@ -159,7 +159,7 @@ func (s *Events) stamp() error {
 	if e.Order.hasTime = true; !needed && r.slots[from].rank == byAlias {
 		return nil // it may be a time of the system under test
 	}
-	if err := s.read(from, &e.Order); err != nil && (needed || errors.As(err, new(Again))) {
+	if err := s.read(from, &e.Order); err != nil && (needed || isAgain(err)) {
 		return err
 	}
 	return nil

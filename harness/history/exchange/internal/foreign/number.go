@@ -99,9 +99,11 @@ func (d *Datum) setRatio(numerator, denominator string) bool {
 
 // whole returns the whole number that a text writes, as JavaScript has to write those beyond
 // 2^53, and any other datum as it is.
-func (d Datum) whole() Datum {
-	if n := d; d.Kind == KindText && n.setNumber(d.Text) && n.Kind == KindInt {
-		return n
+func (d *Datum) whole() *Datum {
+	if d.Kind == KindText {
+		if n := *d; n.setNumber(d.Text) && n.Kind == KindInt {
+			return &n
+		}
 	}
 	return d
 }

@@ -192,4 +192,6 @@ type Reading struct {
 // Again is the error of a file that has to be read from its beginning in another way.
 type Again struct{ How Reading }
 
+func isAgain(err error) bool { return err != nil && errors.As(err, new(Again)) }
+
 func (Again) Error() string { return "the history has to be read in another way" }

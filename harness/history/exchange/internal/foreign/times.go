@@ -70,7 +70,7 @@ func (ts *times) read(from slot) (ns int64, unit time.Duration, err error) {
 	switch {
 	case err == errRange:
 		return 0, 0, fmt.Errorf("time %v is %w", d, err)
-	case errors.As(err, new(Again)):
+	case isAgain(err):
 		return 0, 0, err
 	case err != nil:
 		return 0, 0, fmt.Errorf("the time in %q is a number or a date like 2026-02-03T08:15:00.01Z, not %v: if the lines are in order, say so with --order lines", Short(from.name), d)
