@@ -8,11 +8,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/results"
 )
 
 // TestCases runs check on the files that testdata/cases/TOPIC/cases.tsv lists. A row has the
 // file, the flags, the wanted result ("a|b" if either is right) and any number of texts that
-// the output of check -v must contain or, after a "!", must not contain.
+// the output of check -v must contain or, after a "!", must not contain. See also
+// checkCounterexamples.
 func TestCases(t *testing.T) {
 	manifests, err := filepath.Glob("testdata/cases/*/cases.tsv")
 	require.NoError(t, err)
@@ -55,11 +58,50 @@ func checkCase(t *testing.T, dir, file string, flags, wanted, texts []string) {
 	result := map[int]string{held: "held", broken: "broken", unknown: "unknown", refused: "error"}[code]
 	require.Contains(t, wanted, result, "%s%s", stdout, stderr)
 	output := strings.ReplaceAll(stdout+stderr, file, "")
+	if code == broken {
+		checkCounterexamples(t, dir, file, flags)
+	}
 	for _, text := range texts {
 		if absent, ok := strings.CutPrefix(text, "!"); ok {
 			require.NotContains(t, output, absent)
 		} else {
 			require.Contains(t, output, text)
 		}
+	}
+}
+
+// checkCounterexamples saves the counterexamples of a broken file and judges them with the same
+// flags, if one of these changes how a file is read.
+func checkCounterexamples(t *testing.T, dir, file string, flags []string) {
+	reading := []string{"--independent", "--order", "--field", "--ignore-field", "--initial"}
+	if !slices.ContainsFunc(flags, func(f string) bool { return slices.Contains(reading, f) }) {
+		return
+	}
+	out := t.TempDir()
+	_, stderr, code := assay(t, dir, slices.Concat([]string{"check", "--out", out}, flags, []string{file})...)
+	require.Equal(t, broken, code, stderr)
+	saved, err := filepath.Glob(filepath.Join(out, "*", "counterexample-*"))
+	require.NoError(t, err)
+	require.NotEmpty(t, saved)
+	for _, name := range saved {
+		stdout, stderr, code := assay(t, dir, slices.Concat([]string{"check"}, flags, []string{name})...)
+		require.Equal(t, broken, code, "%s%s", stdout, stderr)
+	}
+}
+
+// The command that a saved check records gives the same verdict, and so does its directory.
+func TestSavedCheckIsRepeated(t *testing.T) {
+	const dir = "testdata/cases/fields"
+	out := t.TempDir()
+	_, stderr, code := assay(t, dir, "check", "--out", out, "--model", "register", "--independent", "--order", "time",
+		"--field", "who=process", "--field", "status=type,op=f", "--ignore-field", "latency", "own-names.csv")
+	require.Equal(t, broken, code, stderr)
+	saved := filepath.Join(out, "own-names.csv")
+	run, err := results.Peek(saved)
+	require.NoError(t, err)
+	for _, args := range [][]string{run.Test.Replay[slices.Index(run.Test.Replay, "check"):], {"check", saved}} {
+		stdout, stderr, code := assay(t, dir, args...)
+		require.Equal(t, broken, code, "%s%s", stdout, stderr)
+		require.Empty(t, stderr)
 	}
 }

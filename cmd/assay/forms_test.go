@@ -215,6 +215,9 @@ func TestFormsThatPeopleHave(t *testing.T) {
 			for _, say := range f.says {
 				require.Contains(t, stdout+stderr, say)
 			}
+			if code == broken {
+				checkCounterexamples(t, formsDir, f.file, strings.Fields(f.args))
+			}
 			if f.never != "" {
 				require.NotContains(t, strings.ReplaceAll(stdout, f.file, ""), f.never)
 			}

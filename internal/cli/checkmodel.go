@@ -148,7 +148,7 @@ func (k *check) understand(name string) (check, error) {
 	}
 	eventual := slices.Contains(verdict.EventualCounters(), one.opts.Model) || !one.every && slices.Contains(one.claims, checkers.EventuallyCounted)
 	counts := eventual || one.opts.Model == checkers.ModelCounter || !one.every && slices.Contains(one.claims, checkers.Counted)
-	one.how.Collections = !counts
+	one.how.Collections, one.how.Integers = !counts, one.opts.Model == checkers.ModelPriorityQueue
 	return one, nil
 }
 
@@ -159,7 +159,7 @@ func (k *check) begin(h *history.History) error {
 		return nil
 	}
 	v, err := parseInitial(k.initial)
-	if len(h.Texts) > 0 && k.initial != "nil" {
+	if (len(h.Texts) > 0 || err != nil && readsOnlyNil(h)) && k.initial != "nil" {
 		at := slices.Index(h.Texts, k.initial)
 		if at < 0 {
 			at = len(h.Texts)
@@ -177,6 +177,17 @@ func (k *check) begin(h *history.History) error {
 		return fmt.Errorf("--initial %s: %w", k.initial, err)
 	}
 	return nil
+}
+
+// readsOnlyNil reports whether a history has operations but no value, so that it may be one of
+// texts. The counterexample of a read that missed the initial value is such a history.
+func readsOnlyNil(h *history.History) bool {
+	return len(h.Ops) > 0 && !slices.ContainsFunc(h.Ops, func(o history.Op) bool {
+		if o.F == history.Transact {
+			return slices.ContainsFunc(h.TxnOf(&o), func(m history.Mop) bool { return m.F != history.Read || m.Value != history.Nil })
+		}
+		return o.F != history.Read && o.F != history.Delete || o.Out != history.Nil
+	})
 }
 
 // perhapsFirst returns the one value that reads of registers saw and no operation writes, if

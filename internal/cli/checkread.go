@@ -14,7 +14,9 @@ import (
 // read reads a file, or a run directory with what its replicas held.
 func (k *check) read(name string) (*results.Run, error) {
 	if _, ok := openRun(name); !ok {
-		h, err := importFrom(name, k.how)
+		how := k.how
+		how.Deadline = k.budget.Deadline
+		h, err := importFrom(name, how)
 		if err != nil {
 			return nil, err
 		}

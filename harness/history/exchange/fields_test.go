@@ -91,7 +91,7 @@ func TestFieldsThatMayDecideAreNamed(t *testing.T) {
 		{`{"type":"invoke","f":"read","clientId":1}`, "--field clientId=process"},
 		{txn + `"session":1}`, "--field session=process"},
 		{txn + `"time":5,"latency_ms":1}`, `"latency_ms" may tell when`},
-		{txn + `"start_ts":5,"commit_ts":6}`, `its start in "start_ts", and no end`},
+		{txn + `"start_ts":5,"commit_ts":6,"time":900}`, `its start in "start_ts", and no end`},
 		{txn + `"start":5,"end":4}`, "before its start"},
 		{txn + `"start":5,"end":6}` + txn + `"end":7}`, "has no start"},
 		{"{:index 0 :time 0 :process 0 :type :invoke :f :send :value 1 :topic :a}", "--field topic=key"},
@@ -148,6 +148,10 @@ func TestWholeOperations(t *testing.T) {
 	require.Equal(t, []string{"0 x 1-5", "0 x 5-5", "0 x 5-9"}, spansOf(h))
 	require.Equal(t, []string{"x failed to change from 2 to 3", "x wrote 1", "x read 1"}, deedsOf(h))
 
+	for _, end := range []string{"", "-1", "9223372036854775807", "never"} {
+		require.Equal(t, []string{"0  3-3"}, spansOf(importText(t, "process,type,f,value,start,end\n0,info,write,1,3,"+end+"\n")), end)
+	}
+
 	const txn = `{"type":"ok","value":[["append",1,%d]],"start":%d,"time":9}`
 	require.Equal(t, []string{"1  2-9", "0  3-9"}, spansOf(importText(t, fmt.Sprintf(txn+txn, 1, 3, 2, 2))))
 }
@@ -194,6 +198,7 @@ func TestTables(t *testing.T) {
 		"BOM and CR LF":     "\xef\xbb\xbf" + strings.ReplaceAll(header+rows, "\n", "\r\n"),
 		"CR":                strings.ReplaceAll(header+rows, "\n", "\r"),
 		"title, empty rows": "Run 7, by client\n# process and type, time\n\n" + header + ",,,,,\n\n" + rows + "# end\n",
+		"spreadsheet":       "process;type;f;key;value;time_ns\n0;invoke;cas;a b;[1,\"x\"];1,0\n0;ok;cas;;-;2\n1;invoke;read;007;NA;2\n1;ok;read;007;#N/A;3\n",
 		"joined":            header + strings.Replace(rows, "1,invoke", header+"1,invoke", 1),
 		"semicolons":        "sep=;\n\"Process\" ; Type ;F;Key;Value;Time;\n0;invoke;cas; a b ;[1,\"x\"];1.0;\n0;OK;cas;;;2;\n1;invoke;read;\"007\";NULL;2;\n1;ok;read;007;null;3;\n",
 		"tabs and EDN":      ":process\t:type\t:f\t:value\t:key\t:time\n0\t:invoke\t:cas\t[1 \"x\"]\ta b\t1\n0\t:ok\t:cas\t\t\t2\n1\t:invoke\t:read\tnil\t007\t2\n1\t:ok\t:read\tnil\t007\t3\n",
@@ -204,12 +209,15 @@ func TestTables(t *testing.T) {
 		}
 	}
 	for in, says := range map[string]string{
-		header + "0,invoke,cas,x,[1,2],1\n":             "h:2: the row has 7 cells",
-		header + "0,invoke,write,x,1\n":                 "h:2: the row has 5 cells",
-		header + "0,invoke,write,x,1,\"1\n0,ok,,,,2\n":  "h:2: the file ends in the middle: the quote",
-		header + "0,invoke,write,x,\"a\"b,1\n":          "follows the closing quote",
-		"process,type,f,value\n0,invoke,read,\n0,ok,re": "h:3: the row has 3 cells",
-		"0,invoke,write,1\n0,ok,write,1\n":              "with a header",
+		header + "0,invoke,cas,x,[1,2],1\n":                      "h:2: the row has 7 cells",
+		header + "0,invoke,write,x,1\n":                          "h:2: the row has 5 cells",
+		header + "0,invoke,write,x,1,\"1\n0,ok,,,,2\n":           "h:2: the file ends in the middle: the quote",
+		header + "0,invoke,write,x,\"a\"b,1\n":                   "follows the closing quote",
+		"process,type,f,value\n0,invoke,read,\n0,ok,re":          "h:3: the row has 3 cells",
+		header + "0,invoke,write,x,\"1,500\",1\n":                "thousands separator",
+		"process;type;f;value\n0;invoke;add;1.500\n":             "thousands separator",
+		"process,type,f,value,start,end\n0,ok,write,1,#REF!,2\n": "no start that is a time",
+		"0,invoke,write,1\n0,ok,write,1\n":                       "with a header",
 	} {
 		_, err := Import(strings.NewReader(in), "h")
 		assert.ErrorContains(t, err, says, in)

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"time"
 
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
+	"github.com/assay-chaos/assay/internal/deadline"
 	"github.com/assay-chaos/assay/internal/unpack"
 )
 
@@ -48,11 +50,16 @@ type Importer struct {
 	// Collections is set where what is added to are sets and lists, not counters, also
 	// if no read shows it.
 	Collections bool
+	// Integers is set where the model holds integers only, as a priority queue does. Any other
+	// value that is returned is then [history.Garbage].
+	Integers bool
 	// Model names the user's model of a file that does not name it itself. Its operations are
 	// then open ones, whatever they are called.
 	Model string
 	// Fields names the fields of a file that has its own names for them. It may be nil.
 	Fields *Fields
+	// Deadline is when reading ends with [os.ErrDeadlineExceeded]; the zero time is never.
+	Deadline time.Time
 }
 
 // Fields says what the fields of events, or the columns of a table, mean. Names are compared
@@ -157,7 +164,7 @@ func (im Importer) Stream(r io.Reader, name string, to history.Sink) (cut, err e
 
 func (im Importer) reading() foreign.Reading {
 	return foreign.Reading{Model: im.Model, Order: im.Order, Independent: im.Independent, Collections: im.Collections, Sorted: im.Order == OrderTime,
-		Fields: (*foreign.Fields)(im.Fields)}
+		Integers: im.Integers, Fields: (*foreign.Fields)(im.Fields)}
 }
 
 // read reads a history once; with a sink its operations go there. The line is that of an
@@ -171,6 +178,9 @@ func (im Importer) read(r *bufio.Reader, how foreign.Reading, to *history.Sink) 
 		return nil, 1, err
 	}
 	defer release()
+	if !im.Deadline.IsZero() {
+		r = bufio.NewReaderSize(timely{r, im.Deadline}, r.Size())
+	}
 	r = utf8Of(r)
 	f := im.Format
 	if f == "" {
@@ -202,6 +212,19 @@ func (im Importer) read(r *bufio.Reader, how foreign.Reading, to *history.Sink) 
 		return nil, 1, unknownFormat(f)
 	}
 	return newBuilder(to, how, f != EDN && f != Log).build(from)
+}
+
+// timely is a reader that fails once a deadline has passed.
+type timely struct {
+	from  io.Reader
+	until time.Time
+}
+
+func (t timely) Read(p []byte) (int, error) {
+	if deadline.Passed(t.until) {
+		return 0, os.ErrDeadlineExceeded
+	}
+	return t.from.Read(p)
 }
 
 // utf8Of decodes a text that begins with the byte order mark of UTF-16, as Windows

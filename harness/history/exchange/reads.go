@@ -108,6 +108,8 @@ func (b *builder) settleReads() (line int, err error) {
 	single, numeric := c.integers+c.others, !r.written.other && !r.spelled
 	collections := len(b.lists)
 	switch {
+	case how.Integers:
+		how.Numeric = numeric
 	case r.written.collection && collections > 0 && !c.adds:
 		how.Opaque = true
 	case !c.ofRegister.IsNil():
@@ -121,7 +123,7 @@ func (b *builder) settleReads() (line int, err error) {
 	case c.raises:
 		how.Numeric = numeric && collections+c.others > 0
 	case !c.adds:
-	case c.integers > r.lists || !how.Collections && r.lists == 0 && c.ofAdded.IsNil(): // a counter
+	case c.integers > r.lists || !how.Collections && (c.integers > 0 || collections == 0): // a counter
 		how.Numeric = numeric && collections+c.others > 0 && b.sharesKeys()
 	case !c.ofAdded.IsNil() && r.lists == 0 && b.wrapsElements(c.ofAdded):
 		return c.ofAdded.Line, fmt.Errorf("a read of %v, where elements are added: give them as a list", c.ofAdded)

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
@@ -96,6 +98,13 @@ func TestDamagedCompressedFileIsAnError(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestImportEndsAtItsDeadline(t *testing.T) {
+	for _, l := range layouts {
+		_, err := Importer{Deadline: time.Unix(1, 0)}.Import(bytes.NewReader(registerFile(l.header, l.event, 2)), "h")
+		require.ErrorIs(t, err, os.ErrDeadlineExceeded, l.name)
 	}
 }
 

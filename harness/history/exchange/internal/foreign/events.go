@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 )
 
 // Events returns the events of clients and of the nemesis from a source, in the order that counts.
@@ -151,6 +152,9 @@ func (s *Events) stamp() error {
 		from = roleEnd
 	case needed && r.has(roleStart):
 		return mayBe(r.slots[roleStart].name, roleTime)
+	case needed && r.has(roleEnd) && e.Type != "invoke" && !s.invoked:
+		name := r.slots[roleEnd].name
+		return fmt.Errorf("the operation has its end in %q, and no start that is a time: name that with --field NAME=start, or say --ignore-field %s", Short(name), shellWord(name))
 	case needed && r.has(roleEnd):
 		return mayBe(r.slots[roleEnd].name, roleTime)
 	default:
@@ -172,7 +176,7 @@ func (s *Events) stampSpan() error {
 	case e.Type == "invoke":
 		return errors.New("an invocation, but the first event is a whole operation with its start: write all alike")
 	case !r.has(roleStart):
-		return errors.New("the operation has no start, and the first one has: give it to all")
+		return errors.New("the operation has no start that is a time, and the first one has: give it to all")
 	}
 	if err := s.read(roleStart, &s.start); err != nil {
 		return err
@@ -181,22 +185,24 @@ func (s *Events) stampSpan() error {
 	switch {
 	case r.has(roleEnd):
 		err = s.read(roleEnd, &e.Order)
-	case r.has(roleTime):
+	case r.has(roleTime) && !ofDatabase(r.slots[roleStart].field):
 		err = s.read(roleTime, &e.Order)
-	case e.Type == "info":
-		e.Order = s.start
 	default:
 		name := r.slots[roleStart].name
 		err = fmt.Errorf("the operation has its start in %q, and no end: name that with --field NAME=end, or say --ignore-field %s", Short(name), shellWord(name))
 	}
-	if err == nil && e.Order.Time < s.start.Time {
-		if e.Type != "info" {
-			return fmt.Errorf("the operation ends at %s, before its start at %s", e.Order.format(e.Order.Time), s.start.format(s.start.Time))
-		}
-		e.Order = s.start // 0 or -1 stands for no end
+	switch early := e.Order.Time < s.start.Time; {
+	case e.Type == "info" && (early || err != nil) && !isAgain(err): // 0, -1 or a huge number stands for no end
+		e.Order, err = s.start, nil
+	case err == nil && early:
+		err = fmt.Errorf("the operation ends at %s, before its start at %s", e.Order.format(e.Order.Time), s.start.format(s.start.Time))
 	}
 	return err
 }
+
+// ofDatabase reports whether a field, such as start_ts, may hold a timestamp of the system under
+// test, which cannot be compared with the client's time.
+func ofDatabase(f *field) bool { return f.rank == byAlias && slices.Contains(wordsOf(f.name), "ts") }
 
 // read sets the time of a stamp from the field that has a role.
 func (s *Events) read(from role, to *Stamp) (err error) {

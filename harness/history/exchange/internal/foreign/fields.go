@@ -186,7 +186,7 @@ var (
 	processWords = vocabularyOf("client clientid thread threadid worker proc process pid tid conn connection actor goroutine caller consumer producer user")
 	sessionWords = vocabularyOf("session sessionid sess sid")
 
-	keyWords   = vocabularyOf("k key keys register reg object obj resource lock mutex row entity variable var document doc")
+	keyWords   = vocabularyOf("k key register reg object obj resource lock mutex row entity variable var document doc")
 	logWords   = vocabularyOf("topic queue stream channel")
 	scopeWords = vocabularyOf("table bucket namespace keyspace collection database db tenant partition shard subject")
 	nameWords  = vocabularyOf("id name item target account cell slot addr address location loc column record path file url uri group counter set log")
@@ -211,7 +211,7 @@ func alias(parts []string) role {
 // suspicion returns the role that a field of an unknown name may have, and when to say so.
 func suspicion(name string, parts []string) (role, doubt) {
 	for _, r := range []role{roleProcess, roleType, roleValue, roleKey, roleTime, roleIndex} {
-		if misspelt(name, r.String()) {
+		if misspelt(name, r.String()) && name != "keys" { // Jepsen's Kafka tests have :keys
 			return r, ifMisspelt
 		}
 	}

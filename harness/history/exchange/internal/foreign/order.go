@@ -173,6 +173,7 @@ type Reading struct {
 	Order       Order
 	Independent bool
 	Collections bool
+	Integers    bool  // the model has no other values
 	Sorted      bool  // sort by order, or without one by :index
 	Texts       bool  // numbers are texts
 	Accounts    bool  // accounts have names, also where these are numbers

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -198,10 +199,41 @@ func (s *tableSource) event(cells []string) (Datum, error) {
 	for i, cell := range cells[:shared] {
 		// A table cannot tell a value that is missing from one that is nil.
 		if c := &s.columns[i]; cell != "" || c.role == roleValue || c.role == roleOutput {
+			cell, err := s.plain(cell, c)
+			if err != nil {
+				return Datum{}, err
+			}
 			s.items = append(s.items, Datum{Kind: KindText, Text: c.name}, s.datum(cell))
 		}
 	}
 	return Datum{Kind: KindMap, Line: s.t.rowLine, Items: s.items}, nil
+}
+
+var (
+	grouped      = regexp.MustCompile(`^-?[1-9]\d{0,2}(?:[,' \x{a0}\x{202f}\x{fffd}]\d{3})+(?:[.,]\d+)?$`)
+	pointGrouped = regexp.MustCompile(`^-?[1-9]\d{0,2}(?:\.\d{3})+(?:,\d+)?$`)
+	decimalComma = regexp.MustCompile(`^-?\d+,\d+$`)
+)
+
+// plain undoes what spreadsheets and data frames do to values and times. It returns an error
+// for a number that can be read in two ways.
+func (s *tableSource) plain(cell string, c *field) (string, error) {
+	isTime := c.role == roleTime || c.role == roleStart || c.role == roleEnd
+	if !isTime && c.role != roleValue && c.role != roleOutput && c.role != roleSeen {
+		return cell, nil
+	}
+	switch cell {
+	case "NA", "N/A", "n/a", "#N/A", "<NA>", "NaN", "nan", "NaT", "-":
+		return "", nil
+	}
+	switch {
+	case cell == "" || cell[0] > '9' || strings.TrimLeft(cell, "0123456789") == "":
+	case grouped.MatchString(cell), s.header.separator == ';' && pointGrouped.MatchString(cell):
+		return "", fmt.Errorf("%q in the column %q may have a thousands separator: write numbers without one, and fractions with a point and not three decimals", Short(cell), Short(c.name))
+	case isTime && decimalComma.MatchString(cell):
+		return strings.Replace(cell, ",", ".", 1), nil
+	}
+	return cell, nil
 }
 
 // datum returns the value of a cell: what it is in JSON or EDN, or else its text. Digits with a
