@@ -73,20 +73,21 @@ func (o JudgeOptions) requireDurability(in Input, results []Result) {
 	}
 }
 
-// applyLosses breaks a claim if writes were lost, and makes it unknown if keys could not be read back.
+// applyLosses breaks a claim if writes are missing at the end, and makes it unknown if keys could not be read back.
 func applyLosses(in Input, r *Result, l weak.Losses) {
 	switch {
 	case l.Verdict == Broken:
-		*r = lossOf(r.Claim, l)
+		*r = decidedBy(r.Claim, l.Result)
+	case l.Stale != nil:
+		*r = decidedBy(r.Claim, *l.Stale)
 	case r.Verdict == Held && in.FinalReads != nil && len(l.Undecided) > 0:
 		r.Verdict = Unknown
 		r.Reason = fmt.Sprintf("the history does not violate it (%s), but %s", r.Reason, l.Reason)
 	}
 }
 
-// lossOf returns the result of a claim that is broken by lost writes.
-func lossOf(c Claim, l weak.Losses) Result {
-	r := l.Result
+// decidedBy returns the result of a claim that the end of the run has broken.
+func decidedBy(c Claim, r Result) Result {
 	r.Claim, r.By = c, NoLostWrites
 	return r
 }
@@ -116,7 +117,7 @@ func explainByLoss(h *history.History, r *Result, l weak.Losses) {
 	switch {
 	case len(others) == len(r.Isolation.Anomalies):
 	case len(others) == 0:
-		*r = lossOf(r.Claim, l)
+		*r = decidedBy(r.Claim, l.Result)
 	default:
 		names := make([]string, len(others))
 		for i, a := range others {
@@ -132,5 +133,5 @@ func explainByLoss(h *history.History, r *Result, l weak.Losses) {
 // restsOnEnding reports whether a broken result has no smaller counterexample, because no part of
 // the history shows the violation by itself.
 func (o JudgeOptions) restsOnEnding(in Input, r *Result) bool {
-	return r.Lost > 0 && (r.Claim != NoLostWrites || !o.losses(in, false).Minimizable)
+	return r.By == NoLostWrites || r.Lost > 0 && (r.Claim != NoLostWrites || !o.losses(in, false).Minimizable)
 }

@@ -132,6 +132,7 @@ func TestClaimsThatImplyDurability(t *testing.T) {
 		"it is gone, in an older directory":  {checktest.ReplicasOf("1", "1"), nil, false, Broken, Broken},
 		"only an unreachable replica has it": {checktest.ReplicasOf("1", "2"), checktest.ReplicasOf("1", "1"), false, Held, Broken},
 		"one answer lacks it, one is absent": {nil, checktest.ReplicasOf("1", "-"), false, Unknown, Broken},
+		"one node answers out of date":       {nil, checktest.ReplicasOf("2", "1"), false, Held, Broken},
 		"nobody answers":                     {nil, checktest.ReplicasOf("-", "-"), false, Unknown, Unknown},
 		"it is gone, and reads are refused":  {checktest.ReplicasOf("1", "1"), checktest.ReplicasOf("-", "-"), false, Broken, Unknown},
 		"only a cache has it":                {checktest.ReplicasOf("2", "2"), checktest.ReplicasOf("1", "1"), true, Broken, Broken},

@@ -58,6 +58,9 @@ type Losses struct {
 	// Keys are those with lost writes, and Undecided those with writes that could not be looked for
 	// everywhere. Both are ascending.
 	Keys, Undecided []int32
+	// Stale, where reads have to be fresh, is the first write that one final read lacks although
+	// another shows it; nil if there is none.
+	Stale *verdict.Result
 	// Minimizable reports whether the checker finds a loss again in a part of the history.
 	Minimizable bool
 }
@@ -85,6 +88,7 @@ func FindLosses(in verdict.Input, opts DurabilityOptions, fresh bool) Losses {
 		d.src = nowhere
 	}
 	var all []keyLoss
+	var stale *verdict.Result
 	for _, k := range t.keys(h) {
 		l := keyLoss{h: h, key: k.Key, end: end.of(k.Key)}
 		t.judge(d, k, &l)
@@ -92,9 +96,28 @@ func FindLosses(in verdict.Input, opts DurabilityOptions, fresh bool) Losses {
 			res.Key, res.Ops, res.Reason = l.key, l.proof, l.unfit
 			return Losses{Result: res}
 		}
-		all = append(all, l)
+		if all = append(all, l); fresh && stale == nil && !t.additive {
+			stale = d.staleRead(t, k, l.end)
+		}
 	}
-	return d.sum(t, all)
+	out := d.sum(t, all)
+	out.Stale = stale
+	return out
+}
+
+// staleRead judges each final read of a key by itself, and returns the first that lacks a write.
+func (d *durability) staleRead(t datatype, k view.KeyView, end ending) *verdict.Result {
+	if !end.differ || end.src != byClients {
+		return nil
+	}
+	for i := range end.states {
+		l := keyLoss{h: d.h, key: k.Key, end: ending{states: end.states[i : i+1], src: byClients}}
+		if t.judge(d, k, &l); l.missing > 0 {
+			return &verdict.Result{Verdict: verdict.Broken, Checked: l.acknowledged, Violations: l.missing, Key: k.Key, Ops: l.proof,
+				Reason: fmt.Sprintf("the nodes give different answers for %s at the end: %s was acknowledged, and one answer lacks it", view.KeyText(d.h, k.Key), l.what)}
+		}
+	}
+	return nil
 }
 
 // durability is one search for lost writes.
@@ -114,7 +137,9 @@ type datatype struct {
 	inspectable bool
 	// readInRecovery: the reads of the recovery phase can stand in for the end.
 	readInRecovery bool
-	minimizable    bool
+	// additive: probes change the key, so that their answers only count together.
+	additive    bool
+	minimizable bool
 }
 
 func opsByKey(h *history.History) []view.KeyView { return view.ByKey(h.Ops) }
@@ -122,7 +147,7 @@ func opsByKey(h *history.History) []view.KeyView { return view.ByKey(h.Ops) }
 // datatype returns what the history is of, or why lost writes cannot be found in it.
 func (d *durability) datatype(in verdict.Input) (datatype, string) {
 	h := d.h
-	probed := func(noun string, judge func(*durability, view.KeyView, *keyLoss)) (datatype, string) {
+	read := func(noun string, judge func(*durability, view.KeyView, *keyLoss)) (datatype, string) {
 		return datatype{noun: noun, keys: opsByKey, judge: judge}, ""
 	}
 	for i := range h.Ops {
@@ -130,23 +155,23 @@ func (d *durability) datatype(in verdict.Input) (datatype, string) {
 		case f == history.Transact:
 			return datatype{noun: "write", keys: txnWritesByKey, judge: (*durability).transactions, inspectable: true}, ""
 		case f == history.Transfer:
-			return probed("transfer", (*durability).bank)
+			return read("transfer", (*durability).bank)
 		case f.Inserts():
-			return probed("insertion", (*durability).container)
+			return datatype{noun: "insertion", keys: opsByKey, judge: (*durability).container, additive: true}, ""
 		case f == history.Send:
-			return probed("record", (*durability).log)
+			return read("record", (*durability).log)
 		case f == history.Generate:
-			return probed("identifier", (*durability).identifiers)
+			return datatype{noun: "identifier", keys: opsByKey, judge: (*durability).identifiers, additive: true}, ""
 		case f == history.Acquire:
-			return probed("operation", (*durability).semaphore)
+			return datatype{noun: "operation", keys: opsByKey, judge: (*durability).semaphore, additive: true}, ""
 		case f == history.Raise:
-			return probed("write", (*durability).maxRegister)
+			return read("write", (*durability).maxRegister)
 		}
 	}
 	t := datatype{noun: "write", keys: opsByKey, inspectable: true, minimizable: true}
 	switch {
 	case d.opts.counts(h):
-		return probed("addition", (*durability).counter)
+		return read("addition", (*durability).counter)
 	case view.SeveralValuesIn(h, slices.Concat(in.Replicas, in.FinalReads)):
 		t.judge = (*durability).siblings
 	case growing(h):

@@ -9,7 +9,6 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
 )
 
 // What sessions see of sets and lists that grow, how soon, and what is left of
@@ -138,53 +137,4 @@ func elementSamples(h *history.History, k view.KeyView) (samples []sample) {
 		}
 	}
 	return samples
-}
-
-// lostElements judges NoLostWrites of sets and lists: an acknowledged addition is
-// lost if at the end no replica has the element. It also measures how soon
-// elements were seen, see [MeasureVisibility] and [MeasureSets].
-func lostElements(in verdict.Input) verdict.Result {
-	h := in.History
-	final, src := finalStates(in)
-	if final == nil {
-		return verdict.Result{Claim: verdict.NoLostWrites, Key: -1, Reason: "no replica was read to look for the elements in"}
-	}
-	where := "no replica has it"
-	if src == byClients {
-		where = "no client read it at any node"
-	}
-	found := perCollection(h, func(k view.KeyView) tally {
-		t := tally{key: k.Key}
-		held := make(map[history.Value]bool)
-		for _, row := range final {
-			if k.Key >= 0 && int(k.Key) < len(row) {
-				for _, v := range row[k.Key].Values {
-					held[v] = true
-				}
-			}
-		}
-		for i := range k.Len() {
-			o := k.At(i)
-			if o.F != history.Add || o.Outcome != history.OK {
-				continue
-			}
-			if t.checked++; !held[o.Arg] {
-				t.add(k.Key, func() ([]int, string) {
-					at := k.Index(i)
-					return []int{at}, view.Describe(h, at) + " was acknowledged, and at the end " + where
-				})
-			}
-		}
-		return t
-	})
-	res := together(h, verdict.NoLostWrites, found, "acknowledged addition", src.none(final, view.ByKey(h.Ops)), "no addition was acknowledged")
-	if missing := view.Unread(final); res.Verdict == verdict.Broken && missing > 0 {
-		res.Verdict = verdict.Unknown
-		res.Reason = fmt.Sprintf("%s could not be read; at the others: %s", words.Plural(missing, "replica"), res.Reason)
-	}
-	if f := MeasureSets(h).StableLatency; f.N > 0 {
-		res.Figures = append(res.Figures, f)
-	}
-	res.Visibility = visibilityOfElements(h)
-	return res
 }

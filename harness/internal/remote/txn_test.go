@@ -53,6 +53,27 @@ func TestTransactions(t *testing.T) {
 	})
 }
 
+// served is a client that says which node serves its transactions.
+type served struct{ interactive }
+
+func (c *served) Transact(ctx context.Context, txn []harness.Mop) error {
+	txn[0].ServedBy(2)
+	return c.Do(ctx, &txn[0])
+}
+
+func TestTransactionsKeepTheirServer(t *testing.T) {
+	connected(t, store{open: func(int) (harness.Client, error) { return &served{}, nil }}, func(t *testing.T, s *System) {
+		c, err := s.Open(t.Context(), nil, 0)
+		require.NoError(t, err)
+		for _, key := range []string{"k", "locked"} {
+			txn := []harness.Mop{{F: history.ReadAll, Key: key}}
+			require.Equal(t, key == "locked", harness.Transact(t.Context(), c, txn) != nil)
+			require.NotNil(t, txn[0].Server, key)
+			require.Equal(t, 2, *txn[0].Server)
+		}
+	})
+}
+
 // uncommitted is a client whose commits fail.
 type uncommitted struct {
 	interactive
