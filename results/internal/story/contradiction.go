@@ -394,7 +394,7 @@ func because(h *history.History, o *checkers.Precedence, number map[int]int) str
 	}
 	seen := func() string {
 		if o.Writer == checkers.Initially {
-			return "the initial value"
+			return "the initial value" + ofKey(h, o.Reader, number)
 		}
 		return "what " + name(o.Writer) + " wrote"
 	}
@@ -421,6 +421,17 @@ func because(h *history.History, o *checkers.Precedence, number map[int]int) str
 		return fmt.Sprintf("%s saw %s, which %s replaced%s, so %[1]s is before %[3]s", name(o.Before), seen(), name(o.After), after)
 	}
 	return fmt.Sprintf("%s, which comes after %s, saw %s, so %[2]s is before %s", name(o.Reader), name(o.Before), seen(), name(o.After))
+}
+
+// ofKey names the key of an operation if the numbered operations are on several.
+func ofKey(h *history.History, op int, number map[int]int) string {
+	o := &h.Ops[op]
+	for i := range number {
+		if i != checkers.Initially && o.F != history.Transact && h.Ops[i].Key != o.Key {
+			return " of key " + words.Printable(words.Clip(h.KeyName(o.Key), 20))
+		}
+	}
+	return ""
 }
 
 // seenBefore returns the number of an operation that shows that a value was there
