@@ -2,6 +2,7 @@ package checkers
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"io"
 	"math/rand/v2"
@@ -13,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/checktest"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/etcdreport"
 )
 
 func TestProgramOrderAtEqualTimes(t *testing.T) {
@@ -186,4 +188,26 @@ func TestPartsOfABatchAreNotOrdered(t *testing.T) {
 		}
 	}
 	require.Len(t, ties.Tightened().Batch(1), 2)
+}
+
+func TestProgramOrderInAReportOfEtcd(t *testing.T) {
+	put := etcdreport.Request{Type: etcdreport.TypeTxn}
+	put.Txn.OperationsOnSuccess = []etcdreport.Action{{Type: etcdreport.ActionPut, Put: etcdreport.Put{Key: "a", Value: etcdreport.Value{Value: "1"}}}}
+	var texts []string
+	for _, message := range []any{
+		put, etcdreport.Response{Revision: 2, Txn: etcdreport.TxnResult{Results: make([]etcdreport.Result, 1)}},
+		etcdreport.Request{Type: etcdreport.TypeRange, Range: etcdreport.Range{Start: "a"}}, etcdreport.Response{Revision: 1},
+	} {
+		text, err := json.Marshal(message)
+		require.NoError(t, err)
+		texts = append(texts, string(text))
+	}
+	for reader, want := range []Verdict{Broken, Held} {
+		h := &history.History{Model: etcdreport.Model, Keys: []string{""}, Texts: texts, Ops: []history.Op{
+			{F: history.Update, Arg: 0, Out: 1, Call: 1, Return: 2, Outcome: history.OK},
+			{F: history.Query, Arg: 2, Out: 3, Call: 2, Return: 3, Outcome: history.OK, Process: int32(reader)},
+		}}
+		r := CheckModel(h, etcdreport.Model, Options{}, Budget{})
+		require.Equal(t, want, r.Verdict, r.Reason)
+	}
 }

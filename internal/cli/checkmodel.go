@@ -37,6 +37,9 @@ func (k *check) ofRun(name string) error {
 		if k.opts.Assume != nil {
 			opts.Assume = k.opts.Assume
 		}
+		if k.opts.FailedCAS == checkers.SpuriousFailedCAS {
+			opts.FailedCAS = k.opts.FailedCAS
+		}
 		k.opts, k.initial = opts, cmp.Or(k.initial, initial)
 		if earlier := run.Test.Replay; ok && !k.listed { // what is kept of this check has to be read alike
 			k.flags = slices.Concat(earlier[commandAt(earlier)+1:len(earlier)-1], k.flags)

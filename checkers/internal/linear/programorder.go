@@ -61,7 +61,10 @@ func (j *judgement) withTies(h *history.History, ties *view.Ties) verdict.Result
 
 // Restored returns a result about a retimed history with the operations of the original one.
 func Restored(res verdict.Result, from view.Retimed) verdict.Result {
-	res.Ops = view.Sorted(from.Original(res.Ops...)...)
+	ascending := slices.IsSorted(res.Ops)
+	if res.Ops = from.Original(res.Ops...); ascending {
+		slices.Sort(res.Ops)
+	}
 	return res
 }
 
