@@ -42,7 +42,7 @@ func CASRegister(o CASRegisterOptions) harness.Workload {
 	o.CASFraction = min(max(o.CASFraction, 0), 1-o.ReadFraction-o.DeleteFraction)
 	return harness.Workload{
 		Name:      "cas-register",
-		Keys:      keyNames("c", o.allKeys()),
+		Keys:      o.WriteOnce.names("c", o.Keys),
 		Generator: gen.Rate(o.Rate, &casRegister{register: register{o: &o.RegisterOptions}, cas: o.CASFraction, speculate: o.Speculate}),
 	}
 }

@@ -127,7 +127,7 @@ func reshaped(name, prefix string, o *RegisterOptions, f func(op gen.Op, r *gen.
 	o.setDefaults()
 	return harness.Workload{
 		Name:      name,
-		Keys:      keyNames(prefix, o.allKeys()),
+		Keys:      o.WriteOnce.names(prefix, o.Keys),
 		Generator: gen.Rate(o.Rate, &reshape{register{o: o}, f}),
 	}
 }

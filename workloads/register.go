@@ -43,7 +43,7 @@ func Register(o RegisterOptions) harness.Workload {
 	o.setDefaults()
 	return harness.Workload{
 		Name:      "register",
-		Keys:      keyNames("r", o.allKeys()),
+		Keys:      o.WriteOnce.names("r", o.Keys),
 		Generator: gen.Rate(o.Rate, &register{o: &o}),
 	}
 }
@@ -86,7 +86,7 @@ func (g *register) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 	op := gen.Op{Worker: c.Idle.Nth(r.IntN(n)), Time: c.Time, Key: g.key(&r)}
 	switch x := r.Float64(); {
 	case g.o.Reread.covers(c.Time):
-		op.F, op.Key = history.Read, int32(g.o.Reread.Key%g.o.allKeys())
+		op.F, op.Key = history.Read, int32(g.o.Reread.Key%(g.o.Keys+g.o.WriteOnce.Keys))
 	case x < g.o.ReadFraction:
 		op.F = history.Read
 	case x < g.o.ReadFraction+g.o.DeleteFraction:
@@ -94,7 +94,7 @@ func (g *register) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 	default:
 		next.written++
 		once := c.Rand(streamOnce)
-		op.F, op.Arg, op.Key = history.Write, next.written, next.target(op.Key, c.Time, &once)
+		op.F, op.Arg, op.Key = history.Write, next.written, next.target(op.Key, &once)
 	}
 	return op, gen.Ready, &next
 }

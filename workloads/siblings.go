@@ -30,7 +30,7 @@ func Siblings(o SiblingsOptions) harness.Workload {
 	}
 	return harness.Workload{
 		Name:      "siblings",
-		Keys:      keyNames("s", o.allKeys()),
+		Keys:      o.WriteOnce.names("s", o.Keys),
 		Generator: gen.Rate(o.Rate, &siblings{register: register{o: &o.RegisterOptions}, blind: o.BlindFraction}),
 	}
 }

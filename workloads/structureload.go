@@ -73,7 +73,7 @@ type broker struct {
 
 func brokerLoad(name, prefix string, o Options, shape func(gen.Op, bool, *gen.Rand) gen.Op) harness.Workload {
 	w := scripted(name, prefix, &o.RegisterOptions, broker{o: &o, shape: shape, used: 1})
-	w.Keys = keyNames(prefix, o.allKeys()+o.Window)
+	w.Keys = o.WriteOnce.names(prefix, o.Keys+o.Window)
 	return w
 }
 

@@ -49,7 +49,8 @@ func TxnWR(o RegisterOptions) harness.Workload {
 	return transactions("txn-wr", o, random(func(int32) datatype { return onRegister }))
 }
 
-// TxnMixed is [TxnAppend] on the even keys and [TxnWR] on the odd ones.
+// TxnMixed is [TxnAppend] on the even keys and [TxnWR] on the odd ones. A write-once key can be of
+// either type.
 func TxnMixed(o RegisterOptions) harness.Workload {
 	return transactions("txn-mixed", o, random(func(key int32) datatype { return [...]datatype{onList, onRegister}[key%2] }))
 }
@@ -94,8 +95,7 @@ func random(typeOf func(key int32) datatype) shape {
 			if key := g.key(r); r.Float64() < g.o.ReadFraction {
 				txn[i] = g.read(typeOf(key), key)
 			} else {
-				key = g.orOnce(key)
-				txn[i] = g.write(typeOf(key), key)
+				txn[i] = g.write(typeOf(key), g.orOnce(key))
 			}
 		}
 		return txn
@@ -105,17 +105,14 @@ func random(typeOf func(key int32) datatype) shape {
 func transactions(name string, o RegisterOptions, draw shape) harness.Workload {
 	o.setDefaults()
 	o.Keys, o.Window = max(o.Keys, 2), max(o.Window, 2)
-	return harness.Workload{Name: name, Keys: keyNames("k", o.allKeys()), Generator: gen.Rate(o.Rate, &txns{register: register{o: &o}, draw: draw})}
+	return harness.Workload{Name: name, Keys: o.WriteOnce.names("k", o.Keys), Generator: gen.Rate(o.Rate, &txns{register: register{o: &o}, draw: draw})}
 }
 
 // txns is the generator. Its keys and values are those of register.
 type txns struct {
 	register
-	draw shape
-
-	// The time of the transaction that is being drawn, and its stream for write-once keys.
-	now    int64
-	chance gen.Rand
+	draw   shape
+	chance gen.Rand // selects the write-once keys of the transaction that is being drawn
 }
 
 // Next implements [gen.Generator].
@@ -125,7 +122,7 @@ func (g *txns) Next(c gen.Context) (gen.Op, gen.State, gen.Generator) {
 		return gen.Op{}, gen.Pending, g
 	}
 	r, next := c.Rand(0), *g
-	next.now, next.chance = c.Time, c.Rand(streamOnce)
+	next.chance = c.Rand(streamOnce)
 	txn := g.draw(&next, &r)
 	next.invoked++
 	return gen.Op{F: history.Transact, Key: txn[0].Key, Input: txn, Worker: c.Idle.Nth(r.IntN(n)), Time: c.Time}, gen.Ready, &next
@@ -139,7 +136,7 @@ func (g *txns) read(d datatype, key int32) history.Mop {
 }
 
 // orOnce returns the key for a write: the given one, or the next write-once key.
-func (g *txns) orOnce(key int32) int32 { return g.target(key, g.now, &g.chance) }
+func (g *txns) orOnce(key int32) int32 { return g.target(key, &g.chance) }
 
 func (g *txns) write(d datatype, key int32) history.Mop {
 	g.written++

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -50,18 +49,25 @@ func (s *Spec) workload() (workloads.Layered, error) {
 	return made, nil
 }
 
-// mostWriteOnce bounds the keys that are written once, since each is read back at the end.
-const mostWriteOnce = 1000
-
 // writeOnce sizes the part of the load that writes keys once.
 func (s *Spec) writeOnce(w *workloads.Workload) workloads.WriteOnce {
-	if !w.WritesOnce || s.WriteOnce == 0 {
+	if !w.WritesOnce {
 		return workloads.WriteOnce{}
 	}
-	unlimited := *s
-	unlimited.MaxOps = 0 // a run that is cut short by --max-ops is a prefix of the whole one
-	planned := int(min(math.Ceil(unlimited.mostOps()*(1-cmp.Or(s.Reads, 0.5))*s.WriteOnce), mostWriteOnce*4/5))
-	return workloads.WriteOnce{Share: s.WriteOnce, Keys: planned + planned/4, Over: s.Duration()}
+	writes := s.mostOps() * (1 - cmp.Or(s.Reads, 0.5))
+	if w.NeedsTxn {
+		writes *= 2.5 // micro-operations of a transaction
+	}
+	return workloads.WriteOnceFor(s.WriteOnce, writes)
+}
+
+// KeyNumber returns the number of a key, as Reread takes it, or -1 if the run has no such key.
+func (s *Spec) KeyNumber(name string) int {
+	w, err := s.workload()
+	if err != nil {
+		return -1
+	}
+	return slices.Index(w.Keys, name)
 }
 
 // tunable refuses dials that the workload would ignore.

@@ -179,9 +179,9 @@ func (w *swarm) strike(l lead) (experiment.Spec, error) {
 	s.Nemesis, s.Schedule = nemesis.List(list), schedule
 	at := strike.Begin()
 	s.During = max(s.During, at+strike.For)
-	reread := workloads.Reread{Key: l.exposure.key, From: s.Before + at, To: s.Before + at + strike.For}.String()
 	if w.rereads && l.exposure.key >= 0 {
-		s.Reread = reread
+		key := s.KeyNumber(l.exposure.Key) // in a longer run a write-once key has another number
+		s.Reread = workloads.Reread{Key: key, From: s.Before + at, To: s.Before + at + strike.For}.String()
 	}
 	return s, nil
 }

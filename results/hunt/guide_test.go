@@ -21,10 +21,19 @@ func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 	c.Pinned = nil // a strike may lengthen the run
 	h := hunterOf(t, c)
 	w := h.swarm
+	var names []string
 	execute := func(s experiment.Spec) []history.Op {
 		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 		require.NoError(t, err)
-		return out.Run.History.Ops
+		h := out.Run.History
+		for i := range h.Ops { // a longer run has the same keys under other numbers
+			name := h.Keys[h.Ops[i].Key]
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+			h.Ops[i].Key = int32(slices.Index(names, name))
+		}
+		return h.Ops
 	}
 	struck, broken := 0, 0
 	for calm := w.calm; calm.Seed <= 10; calm.Seed++ {

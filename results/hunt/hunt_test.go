@@ -171,6 +171,7 @@ func TestTheoryAgreesWithRuns(t *testing.T) {
 		{"--setting causal-siblings --nemesis disk:slow:all:500ms --with no-anti-entropy --keys 100 --reads 0.9", checkers.Converges, checkers.Broken},
 	} {
 		s := Usual(sut.Subject(), experiment.Sim).Base
+		s.WriteOnce = 0 // as in the runs that were found
 		require.NoError(t, flagsOf(&s).Parse(strings.Fields(c.flags)))
 		s.Claims = []checkers.Claim{c.claim}
 		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
