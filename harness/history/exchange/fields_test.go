@@ -140,6 +140,9 @@ func TestMappedFields(t *testing.T) {
 	h, err := Importer{Independent: true}.Import(strings.NewReader(events("0 invoke write [1 2] :key :a", "0 ok write [1 2]", "0 invoke write [1 3] :key :b")), "h")
 	require.NoError(t, err)
 	require.Len(t, h.Keys, 2, "a key beside an independent key is part of it")
+
+	_, err = Importer{Fields: &Fields{Roles: map[string]string{"topic": "key"}}}.Import(strings.NewReader(events("0 invoke send [[:send 1 2]] :topic :a")), "h")
+	require.ErrorContains(t, err, "name their own keys")
 }
 
 // A process may begin an operation in the instant in which its last one ended, on any line.

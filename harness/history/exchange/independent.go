@@ -26,6 +26,11 @@ func (b *builder) split(e *foreign.Event, whole bool) error {
 	}
 	switch {
 	case !b.how.Independent && !(d.Tuple && pair):
+		if e.Mapped && ofKafka(e) {
+			return fmt.Errorf("the parts of %v name their own keys, so no field can be the key: put it into them", *d)
+		} else if e.Mapped && isTxn(*d) {
+			e.Apart = e.Key
+		}
 		if e.Type == "invoke" && b.h.Model == "" {
 			return b.doubtPair(e, pair)
 		}
@@ -50,21 +55,21 @@ func (b *builder) doubtPair(e *foreign.Event, pair bool) error {
 	}
 	first, second := e.Value.Items[0], e.Value.Items[1]
 	_, scalar := first.Scalar()
-	certain := false
+	keyed, certain := !first.IsNil(), false
 	switch functions[e.F] {
 	case history.Write, history.Add, history.Enqueue, history.Push:
 	case history.CAS:
-		scalar = scalar && second.Kind == foreign.KindList
+		keyed = scalar && second.Kind == foreign.KindList
 	case history.Read, history.Dequeue, history.Pop, history.Generate:
 		certain = second.IsNil()
 	case history.Append, history.Transfer, history.Acquire, history.Release, history.Delete, history.Raise:
 		certain = true
 	case history.Transact:
-		certain, scalar = true, scalar && second.Kind == foreign.KindList
+		certain, keyed = true, scalar && second.Kind == foreign.KindList
 	default:
-		scalar = false
+		keyed = false
 	}
-	if !scalar || !certain && (b.pairs.values || !e.Key.IsNil()) {
+	if !keyed || !certain && (b.pairs.values || !e.Key.IsNil()) {
 		b.pairs.values = true
 		return nil
 	}

@@ -62,7 +62,7 @@ func TestMalformedValuesAreErrors(t *testing.T) {
 func TestPairsAsValues(t *testing.T) {
 	h := importText(t, events("0 invoke write [1 2]", "0 ok write [1 2]", "0 invoke read nil", "0 ok read [1 2]"))
 	require.Equal(t, h.Ops[0].Arg, h.Ops[1].Out)
-	for _, last := range []string{"0 invoke write [1 3]", "0 invoke read [1 nil]"} {
+	for _, last := range []string{"0 invoke write [1 3]", "0 invoke read [1 nil]", "0 invoke read [[:a 1] nil]"} {
 		_, err := Import(strings.NewReader(events("0 invoke write [1 2]", "0 ok write [1 2]", last)), "h")
 		require.ErrorContains(t, err, "h:1: write of [1 2]: if that is a key and a value")
 	}

@@ -22,6 +22,7 @@ type Event struct {
 	Kind      string // F as it is written
 	Query     bool   // it is marked as read-only, in a history of a user's model
 	Key       Datum
+	Mapped    bool  // the user has named a field of the key
 	Apart     Datum // the key where it is one of Jepsen's independent keys
 	Value     Datum
 	Seen      Datum // what a failed compare-and-set saw
@@ -42,6 +43,7 @@ func (e *Event) fill(d *Datum, r *record) {
 	*e = Event{}
 	e.Whole, e.Line = *d, d.Line
 	e.Key, e.Value = *r.compound(roleKey), *r.value(roleValue)
+	e.Mapped = r.fields != nil && !e.Key.IsNil() && r.mapped(roleKey)
 	for _, optional := range [...]struct {
 		to *Datum
 		of role

@@ -116,6 +116,12 @@ func (r *record) rival(of role) (slot, bool) {
 	return r.further[i], true
 }
 
+// mapped reports whether the user has given a role to one of the fields that have it.
+func (r *record) mapped(of role) bool {
+	byTheUser := func(s slot) bool { return s.field != nil && s.role == of && s.rank == byUser }
+	return byTheUser(r.slots[of]) || slices.ContainsFunc(r.further, byTheUser)
+}
+
 // compound returns the value of a role: of several fields, a map of them all.
 func (r *record) compound(of role) *Datum {
 	all := r.value(of)

@@ -51,10 +51,12 @@ func (s *suspects) check(r *record, e *Event, how *Reading, unpaired bool) error
 func (s *suspects) mayBeKey(u slot, e *Event, how *Reading, unpaired bool) bool {
 	keyed := !e.Key.IsNil() || how.Independent || e.Value.Tuple
 	switch {
-	case u.value.Kind == KindBool || hasParts(&e.Value):
+	case u.value.Kind == KindBool:
 		return false
 	case e.Type != "invoke" && !unpaired: // clients add all sorts of things to a completion
 		return u.doubt == ifMisspelt && !s.keyed && !keyed
+	case hasParts(&e.Value):
+		return (u.doubt == ifPresent || u.doubt == ifDividing) && s.divides(u.name, "of", &absent, u.value)
 	case u.doubt == ifPresent:
 		return true
 	case keyed && u.doubt == ifDividing:
