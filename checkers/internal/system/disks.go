@@ -89,17 +89,11 @@ func (d *diskEvidence) judge(use *harness.DiskUse) string {
 // that acknowledged none, such as a read-only replica, it returns an equal share of all.
 func (d *diskEvidence) acknowledged(use *harness.DiskUse) int {
 	h := d.in.History
-	var restarts []history.Phase
-	for i := range h.Faults {
-		f := &h.Faults[i]
-		if slices.Contains([]string{"kill", "power", "disk", "resource"}, f.Kind) && slices.Contains(f.Nodes, use.Node) {
-			restarts = append(restarts, history.Phase{Start: f.Start, End: min(f.End, history.Never-int64(use.StartUp)) + int64(use.StartUp)})
-		}
-	}
+	absent := d.absences(use)
 	own, all := 0, 0
 	for i := range h.Ops {
 		o := &h.Ops[i]
-		if !changesData(h, o) || slices.ContainsFunc(restarts, func(p history.Phase) bool { return o.Return >= p.Start && o.Call <= p.End }) {
+		if !changesData(h, o) || slices.ContainsFunc(absent, func(a absence) bool { return o.Return >= a.from && o.Call <= a.to }) {
 			continue
 		}
 		if all++; int(o.Node) == use.Node {
@@ -107,6 +101,37 @@ func (d *diskEvidence) acknowledged(use *harness.DiskUse) int {
 		}
 	}
 	return cmp.Or(own, all/max(d.in.Account.Nodes, 1))
+}
+
+// absence is a time in which a node need not store anything, or in which its writes are not counted.
+type absence struct{ from, to int64 }
+
+// absences returns when a node was down, starting, or no member of the cluster.
+func (d *diskEvidence) absences(use *harness.DiskUse) (all []absence) {
+	a, joined := d.in.Account, use.Node < d.in.Account.Nodes
+	for i := range d.in.History.Faults {
+		f := &d.in.History.Faults[i]
+		if !slices.Contains(f.Nodes, use.Node) {
+			continue
+		}
+		started := min(f.End, history.Never-int64(use.StartUp)) + int64(use.StartUp)
+		switch f.Kind {
+		case "kill", "power", "disk", "resource":
+			all = append(all, absence{f.Start, started})
+		case "join", "leave", "replace":
+			if !joined {
+				all, joined = append(all, absence{0, started}), true
+			} else if !slices.Contains(a.Members, use.Node) {
+				all = append(all, absence{f.Start, history.Never})
+			}
+		}
+	}
+	for _, c := range a.Crashes {
+		if c.Node == use.Node && c.DiskError == "" && c.OutOf == "" { // Nobody restarts it.
+			all = append(all, absence{c.At, history.Never})
+		}
+	}
+	return all
 }
 
 // changesData reports whether an operation was acknowledged and left something to store.

@@ -29,10 +29,11 @@ func sceneOf(run *rundir.Run, r *checkers.Result, ops []int) scene {
 		s.nodes, s.at = []int{c.Node}, c.At
 		return s
 	}
-	if claim, _ := checkers.Define(r.Claim); claim.Replicas && (len(ops) == 0 || claim.Ending) {
+	claim, _ := checkers.Define(r.Claim)
+	if r.Claim == checkers.Converges || r.Claim == checkers.ConvergesWhenRead || claim.Replicas && claim.Ending {
 		s.nodes, s.written = lagging(run, r)
-		if len(ops) > 0 {
-			_, s.written = extent(h, ops[:1])
+		if claim.Ending && len(ops) > 0 { // a lost write, which need not be the newest
+			s.written = min(s.written, h.Ops[ops[0]].Call)
 		}
 		return s
 	}

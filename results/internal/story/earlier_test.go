@@ -16,7 +16,7 @@ func TestFaultsThatPrecedeAViolation(t *testing.T) {
 	h := &history.History{
 		Keys: []string{"k"},
 		Ops: []history.Op{
-			{F: history.Write, Arg: 1, Call: 0, Return: 1, Outcome: history.OK},
+			{F: history.Write, Arg: 1, Call: 0, Return: s / 1000, Outcome: history.OK},
 			{F: history.Write, Arg: 2, Call: 3 * s, Return: 3*s + s/1000, Outcome: history.OK},
 			{F: history.Read, Node: 1, Call: 7 * s, Return: 7*s + s/1000, Outcome: history.Fail},
 			{F: history.Read, Node: 3, Call: 20 * s, Return: 20*s + s/1000, Outcome: history.Fail},
@@ -43,6 +43,7 @@ func TestFaultsThatPrecedeAViolation(t *testing.T) {
 		want   []string
 	}{
 		{"one replica lags", converges, []history.Value{2, 2, 1}, []string{power, "kill #3, 8.000–9.000 s, on node 2"}},
+		{"with the writes as a counterexample", checkers.Result{Claim: checkers.Converges, Minimal: []int{0, 1}}, []history.Value{2, 2, 1}, []string{"kill #3, 8.000–9.000 s, on node 2"}},
 		{"most replicas lag", converges, []history.Value{2, 1, 1}, []string{power, "kill #2, 5.000–6.000 s, on node 1", "kill #3, 8.000–9.000 s, on node 2", "partition #4, 10.000–11.000 s, on node 1"}},
 		{"values that no write explains", converges, []history.Value{7, 7, 8}, []string{power, "kill #3, 8.000–9.000 s, on node 2"}},
 		{"a node does not serve", checkers.Result{Claim: checkers.Recovers, Key: -1, Ops: []int{2}}, nil, []string{"kill #2, 5.000–6.000 s, on node 1"}},

@@ -1,0 +1,43 @@
+package system
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+func TestANodeIsHeldOnlyToTheWritesThatItCouldStore(t *testing.T) {
+	const s = int64(time.Second)
+	on := func(kind string, from, to int64, nodes ...int) history.Fault {
+		return history.Fault{Kind: kind, Start: from * s, End: to * s, Nodes: nodes}
+	}
+	for _, c := range []struct {
+		name    string
+		node    int
+		fault   history.Fault
+		members []int
+		crashes []harness.Crash
+		want    int
+	}{
+		{"the leader", 0, on("pause", 1, 9, 0), []int{0, 1}, nil, 100},
+		{"a follower", 1, on("kill", 1, 9, 0), []int{0, 1}, nil, 50},
+		{"a restart", 0, on("power", 2, 4, 0), []int{0, 1}, nil, 70},
+		{"a node that joins", 2, on("replace", 4, 5, 1, 2), []int{0, 2}, nil, 20},
+		{"a node that leaves", 1, on("replace", 4, 5, 1, 2), []int{0, 2}, nil, 20},
+		{"a crash", 1, on("pause", 1, 2, 0), []int{0, 1}, []harness.Crash{{Node: 1, At: 2 * s}}, 10},
+	} {
+		h := &history.History{Faults: []history.Fault{c.fault}}
+		for i := range int64(100) { // ten per second, all at node 0
+			at := i*s/10 + 1
+			h.Ops = append(h.Ops, history.Op{F: history.Write, Outcome: history.OK, Call: at, Return: at + 1},
+				history.Op{F: history.Read, Outcome: history.OK, Call: at, Return: at + 1})
+		}
+		d := diskEvidence{in: verdict.Input{History: h, Account: &harness.Account{Nodes: 2, Members: c.members, Crashes: c.crashes}}}
+		require.Equal(t, c.want, d.acknowledged(&harness.DiskUse{Node: c.node, StartUp: time.Second}), c.name)
+	}
+}
