@@ -87,7 +87,7 @@ func (p *Power) Apply(ctx context.Context, w harness.World, lease time.Duration)
 }
 
 // mostLostFiles is how many files a loss of power names.
-const mostLostFiles = 10
+const mostLostFiles = 50
 
 // noteLostFiles records which files have lost data, if the world can see that.
 func (p *Power) noteLostFiles(ctx context.Context, w harness.World) error {

@@ -189,11 +189,13 @@ func TestPowerNamesTheFilesThatLostData(t *testing.T) {
 		for range 50 {
 			appends(hostile, false)(h)
 		}
-		appends(fmt.Sprint("segment-", h.Rand().IntN(20)), false)(h)
+		for i := range 60 {
+			appends(fmt.Sprint("segment-", i), false)(h)
+		}
 	}}.run(t, "power:unsynced:one@1x", dir)
 	require.NoError(t, err)
 	fault := out.Run.Account.Planned[0]
-	require.Len(t, fault.Lost.Files, 10)
+	require.Len(t, fault.Lost.Files, 50)
 	require.Equal(t, 11, fault.Lost.More)
 	largest := fault.Lost.Files[0]
 	require.Equal(t, hostile, largest.Name)
@@ -206,7 +208,7 @@ func TestPowerNamesTheFilesThatLostData(t *testing.T) {
 	require.Contains(t, results.Story(saved), `"<b>wal\x1b[2J"`)
 	page, err := os.ReadFile(dir.PagePath())
 	require.NoError(t, err)
-	require.Contains(t, string(page), "and 11 more files")
+	require.Contains(t, string(page), "and 51 more files")
 	require.NotContains(t, string(page), "<b>wal")
 }
 
