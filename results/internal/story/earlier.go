@@ -153,7 +153,8 @@ func (s scene) suspects(h *history.History, node int) []*history.Fault {
 
 // earlier describes the faults that precede a violation on the nodes involved, in order of time and
 // without those that are shown already. If these nodes had none, it takes the last ones of the run.
-func earlier(run *rundir.Run, s scene, shown []*history.Fault, decimals int) (out []string) {
+// Faults that began after the last step, and before the violation showed, are returned apart.
+func earlier(run *rundir.Run, s scene, shown []*history.Fault, lastStep int64, decimals int) (before, after []string) {
 	involved := map[*history.Fault][]int{}
 	for _, n := range s.nodes {
 		for _, f := range s.suspects(run.History, n) {
@@ -176,9 +177,13 @@ func earlier(run *rundir.Run, s scene, shown []*history.Fault, decimals int) (ou
 		} else if s.nodes != nil {
 			where = ", not on " + nodesText(s.nodes)
 		}
-		out = append(out, faultLine(run, f, where, decimals))
+		if line := faultLine(run, f, where, decimals); f.Start > lastStep {
+			after = append(after, line)
+		} else {
+			before = append(before, line)
+		}
 	}
-	return out
+	return before, after
 }
 
 // faultLine is a fault with its time, and the files that it took data from.

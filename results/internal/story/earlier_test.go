@@ -56,8 +56,13 @@ func TestFaultsThatPrecedeAViolation(t *testing.T) {
 			for _, v := range c.held {
 				run.Replicas.States = append(run.Replicas.States, []harness.Replica{{Present: true, Value: v}})
 			}
-			require.Equal(t, c.want, Tell(run, &c.result, 8, 2).Earlier)
-			require.Contains(t, Story(run), "preceded by  "+c.want[0])
+			telling := Tell(run, &c.result, 8, 2)
+			got, label := telling.Earlier, "preceded by  "
+			if c.result.Minimal != nil {
+				got, label = telling.Later, "followed by  "
+			}
+			require.Equal(t, c.want, got)
+			require.Contains(t, Story(run), label+c.want[0])
 		})
 	}
 }

@@ -74,7 +74,7 @@ func storyViolations(b *text, run *rundir.Run) {
 		case !reported && (t.Steps != nil || t.Ending != ""):
 			storyViolation(b, t)
 			reported = true
-		case t.Meanwhile != nil || t.Earlier != nil:
+		case t.Meanwhile != nil || t.Earlier != nil || t.Later != nil:
 			fmt.Fprintf(b, "\nFaults before %s broke\n", ClaimText(r.Claim))
 			storyFaults(b, t)
 		}
@@ -87,6 +87,9 @@ func storyFaults(b *text, t Telling) {
 	}
 	for _, f := range t.Meanwhile {
 		b.wrap("  meanwhile  ", words.Spaces(13), words.Printable(f))
+	}
+	for _, f := range t.Later {
+		b.wrap("  followed by  ", words.Spaces(15), f)
 	}
 }
 

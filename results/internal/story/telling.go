@@ -25,8 +25,9 @@ type Telling struct {
 	More   int // operations that the told ones rest on, and that are not told
 	// Meanwhile are the faults in force between the first and the last step.
 	Meanwhile []string
-	// Earlier are the other faults that precede the violation on the nodes involved.
-	Earlier []string
+	// Earlier are the other faults that precede the violation on the nodes involved. Later
+	// are those of them that began after the last step, if the violation shows at the end of the run.
+	Earlier, Later []string
 	// Because are the orders that contradict each other, each in a sentence
 	// with the numbers of the steps; Circle are the same for the diagram.
 	Because []string
@@ -76,7 +77,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		return t
 	}
 	if claim.Told {
-		t.Earlier = earlier(run, sceneOf(run, r, nil), nil, clockDecimals)
+		t.Earlier, _ = earlier(run, sceneOf(run, r, nil), nil, history.Never, clockDecimals)
 		return t
 	}
 	if r.Key >= 0 && int(r.Key) < len(h.Keys) {
@@ -115,13 +116,15 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		t.explain(h)
 	}
 	var shown []*history.Fault
+	lastStep := history.Never
 	if len(ops) > 0 {
 		from, to := extent(h, ops)
+		lastStep = to
 		t.Meanwhile, shown = inForce(run, from, to, mostFaults, decimals)
 	} else {
 		decimals = clockDecimals
 	}
-	t.Earlier = earlier(run, sceneOf(run, r, all), shown, decimals)
+	t.Earlier, t.Later = earlier(run, sceneOf(run, r, all), shown, lastStep, decimals)
 	if t.HasKey && claim.Replicas {
 		t.Ending = endStates(run, r.Key)
 	}
