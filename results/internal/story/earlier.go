@@ -30,9 +30,10 @@ func sceneOf(run *rundir.Run, r *checkers.Result, ops []int) scene {
 		return s
 	}
 	claim, _ := checkers.Define(r.Claim)
-	if r.Claim == checkers.Converges || r.Claim == checkers.ConvergesWhenRead || claim.Replicas && claim.Ending {
+	lost := r.Lost > 0 || claim.Replicas && claim.Ending
+	if lost || r.Claim == checkers.Converges || r.Claim == checkers.ConvergesWhenRead {
 		s.nodes, s.written = lagging(run, r)
-		if claim.Ending && len(ops) > 0 { // a lost write, which need not be the newest
+		if lost && len(ops) > 0 { // The lost write need not be the newest
 			s.written = min(s.written, h.Ops[ops[0]].Call)
 		}
 		return s

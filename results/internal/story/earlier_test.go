@@ -66,3 +66,18 @@ func TestFaultsThatPrecedeAViolation(t *testing.T) {
 		})
 	}
 }
+
+func TestALostWriteIsFollowedByItsFault(t *testing.T) {
+	const ms = int64(1e6)
+	run := &rundir.Run{
+		History: &history.History{
+			Keys:   []string{"k"},
+			Ops:    []history.Op{{F: history.Write, Arg: 1, Call: ms, Return: 2 * ms, Outcome: history.OK}},
+			Faults: []history.Fault{{Kind: "power", Nodes: []int{0}, Start: 10 * ms, End: 20 * ms}},
+		},
+		Replicas: &rundir.Replicas{Reads: [][]harness.Replica{{{}}, nil, {{}}, {{Elsewhere: true}}}},
+	}
+	telling := Tell(run, &checkers.Result{Claim: checkers.Linearizable, Verdict: checkers.Broken, Lost: 1, Ops: []int{0}}, 8, 2)
+	require.Equal(t, []string{"power #0, 0.010–0.020 s"}, telling.Later)
+	require.Equal(t, "At the end clients read nothing.", telling.Ending)
+}

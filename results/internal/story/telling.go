@@ -125,7 +125,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		decimals = clockDecimals
 	}
 	t.Earlier, t.Later = earlier(run, sceneOf(run, r, all), shown, lastStep, decimals)
-	if t.HasKey && claim.Replicas {
+	if t.HasKey && (claim.Replicas || r.Lost > 0) {
 		t.Ending = endStates(run, r.Key)
 	}
 	return t
@@ -135,7 +135,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 // shows why none does.
 func (t *Telling) NoOrder() bool {
 	claim, _ := checkers.Define(t.Result.Claim)
-	return claim.Order && len(t.Because) == 0 && len(t.Steps) > 1
+	return claim.Order && t.Result.Lost == 0 && len(t.Because) == 0 && len(t.Steps) > 1
 }
 
 // mainSteps chooses what is told of many operations: those of the circle if they
@@ -272,6 +272,9 @@ func endStates(run *rundir.Run, key int32) string {
 	if run.Replicas == nil || run.History == nil {
 		return ""
 	}
+	if run.Replicas.States == nil {
+		return endReads(run, key)
+	}
 	var parts []string
 	for node, row := range run.Replicas.States {
 		switch {
@@ -288,4 +291,25 @@ func endStates(run *rundir.Run, key int32) string {
 		return ""
 	}
 	return "At the end " + strings.Join(parts, ", ") + "."
+}
+
+// endReads says what clients read of a key at the end, each different answer once.
+func endReads(run *rundir.Run, key int32) string {
+	var seen []string
+	for _, row := range run.Replicas.Reads {
+		if int(key) >= len(row) || row[key].Elsewhere {
+			continue
+		}
+		text := "nothing"
+		if row[key].Present {
+			text = HeldText(run.History, &row[key])
+		}
+		if !slices.Contains(seen, text) {
+			seen = append(seen, text)
+		}
+	}
+	if seen == nil {
+		return ""
+	}
+	return "At the end clients read " + words.List(seen) + "."
 }
