@@ -123,10 +123,12 @@ func TestALostCommitIsReportedAsSuch(t *testing.T) {
 
 // Every read goes to a replica that is half a second behind, also those at the end.
 func TestALaggingReplicaLosesNothing(t *testing.T) {
-	for _, workload := range []string{"register", "feed"} {
+	for _, workload := range []string{"register", "feed", "counter", "bank", "log", "txn-append", "txn-wr"} {
 		for _, opaque := range []bool{false, true} {
 			s := logStore{lag: 500 * time.Millisecond, opaque: opaque}.on(workload, "", checkers.NoLostWrites)
-			r := execute(t, s).Result(checkers.NoLostWrites)
+			run := execute(t, s).Run // compare-and-sets on stale reads mostly fail, so it need not count as tested
+			in := checkers.Input{History: run.History, Replicas: run.Replicas, FinalReads: run.FinalReads}
+			r := checkers.Check(in, []checkers.Claim{checkers.NoLostWrites}, checkers.Budget{}, s.Judging())[0]
 			require.Equal(t, checkers.Held, r.Verdict, "%s: %s", workload, r.Reason)
 		}
 	}

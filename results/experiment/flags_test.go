@@ -43,7 +43,7 @@ func TestEveryFlagCounts(t *testing.T) {
 	before, _ := run(s)
 	apart := usual() // its replicas differ when the clients stop
 	apart.Setting, apart.Nemesis = "read-repair-only", "partition"
-	apart.Nodes = 3
+	apart.Nodes, apart.WriteOnce = 3, 0
 	flagsOf(&s).VisitAll(func(f *pflag.Flag) {
 		if f.Name == "world" {
 			return // there is no other one without containers
