@@ -31,17 +31,20 @@ type Subject = subject.Subject
 
 // Setting is one configuration of a [Subject]. It is a struct:
 //
-//	Name         string         // one word
-//	Says, Source string         // what people say of it, and where
-//	Workload     string         // what clients do unless something else is asked for
-//	Shows        []string       // the workloads for which it is taken if no setting is named
-//	System       harness.System // starts the nodes and connects clients: a System of sim, program or docker, or of several
-//	CAS          bool           // its clients can compare and set
-//	Native       []string       // workloads whose operations its clients perform themselves
-//	Unfelt       string         // the kinds of faults that it cannot feel, such as "clock"
-//	Survives     func(int) int  // with how many faulty nodes of so many it claims to serve, such as Minority
-//	Promises     []Promise      // nil: linearizable, no-lost-write, converges, recovers, strict-serializable
-//	Deploy       func(subject.Deployment) subject.Deployed // instead of System and what follows it
+//	Name          string         // one word
+//	Says, Source  string         // what people say of it, and where
+//	Workload      string         // what clients do unless something else is asked for
+//	Shows         []string       // the workloads for which it is taken if no setting is named
+//	System        harness.System // starts the nodes and connects clients: a System of sim, program or docker, or of several
+//	CAS           bool           // its clients can compare and set
+//	SpuriousCAS   bool           // a compare-and-set may be refused although the value matches
+//	Native        []string       // workloads whose operations its clients perform themselves
+//	Unfelt        string         // the kinds of faults that it cannot feel, such as "clock"
+//	Survives      func(int) int  // with how many faulty nodes of so many it claims to serve, such as Minority
+//	Promises      []Promise      // nil: linearizable, no-lost-write, converges, recovers, strict-serializable
+//	RecoverWithin time.Duration  // how long after the faults every node has to serve again; 0: one minute
+//	StartTimeout  time.Duration  // how long a node may take to be ready; 0: five minutes
+//	Deploy        func(subject.Deployment) subject.Deployed // instead of the fields from System to Promises
 //
 // [subject.Setting] says more of each field.
 type Setting = subject.Setting

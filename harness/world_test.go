@@ -154,7 +154,7 @@ func (s *memSystem) Open(_ context.Context, w harness.World, node int) (harness.
 		return s.open(node)
 	}
 	if w.(*memWorld).isDown(node) {
-		return nil, fmt.Errorf("node %d is down", node)
+		return nil, fmt.Errorf("node %d is down: connection refused", node)
 	}
 	s.opened.Add(1)
 	return &memClient{s, w.(*memWorld), node}, nil

@@ -56,7 +56,7 @@ func TestTestedAsksForEachKind(t *testing.T) {
 	}
 	require.Equal(t, checkers.Held, tested(1).Verdict)
 	require.Contains(t, tested(2).Reason, "only 1 ok query operation")
-	require.Contains(t, tested(1, "clear").Reason, "only 0 ok clear operations")
+	require.Contains(t, tested(1, "clear").Reason, "no clear operation was ok")
 }
 
 // revisions remembers all writes, and answers with a revision that it does not check.

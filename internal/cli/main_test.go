@@ -89,12 +89,18 @@ func TestFlagsOfTheRunsOfAMatrix(t *testing.T) {
 	cfg := matrix.Config{Base: experiment.Default(sut.Subject(), experiment.Sim)}
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	cfg.Base.Flags(flags)
+	two := func(name string) string {
+		if flags.Lookup(name).Value.Type() == "duration" {
+			return "2s"
+		}
+		return "2"
+	}
 	for _, name := range ofRuns {
-		require.NoError(t, flags.Set(name, "2"))
+		require.NoError(t, flags.Set(name, two(name)))
 	}
 	usual(&cfg, flags)
 	for _, name := range ofRuns {
-		require.Equal(t, "2", flags.Lookup(name).Value.String(), "--%s", name)
+		require.Equal(t, two(name), flags.Lookup(name).Value.String(), "--%s", name)
 	}
 }
 

@@ -164,6 +164,7 @@ func (system) AtRest(d *sim.Disk) (all []sim.Extent) {
 func (system) Boot(h sim.Host) (sim.Node, error) {
 	n := &twin{Host: h, syncing: map[uint64]witness.Reply{}}
 	n.witness = witness.New(n, h.ID(), h.Nodes(), h.Rand().Uint64())
+	h.Disk().Read(witness.Journal)
 	h.Disk().Append(witness.Starts, []byte{1})
 	h.WakeAt(h.Now())
 	return n, nil

@@ -24,5 +24,5 @@ func TestCaseIsTheSameRun(t *testing.T) {
 	require.NoError(t, err)
 	again, err := k.readCase(file)
 	require.NoError(t, err)
-	require.Equal(t, s, again)
+	require.Equal(t, s.Resolved(), again)
 }

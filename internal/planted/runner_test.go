@@ -11,7 +11,7 @@ var inRunner = []bug{
 	{"a process goes on after an unknown outcome", guard{pkg: "harness", test: "TestSimulatedRunsAreDeterministic", says: "was retired"},
 		in("harness/load.go", "s.process += int32(len(r.slots))", "")},
 	{"a connection is used again after a read without an answer", guard{pkg: "harness", test: "TestReadWithoutAnswerFails", says: "each read needs a new connection"},
-		in("harness/load.go", "s.broken || !IsDefinite(c.Err)", "s.broken || s.op.Outcome == history.Info")},
+		in("harness/reopen.go", "case !IsDefinite(err):", "case s.op.Outcome == history.Info:")},
 	{"returns are stamped by the world's clock, calls by the run's", truthful.saying("the return is not stamped when it came"),
 		in("harness/load.go", "s.op.Return = c.At - r.start", "s.op.Return = c.At")},
 	{"a call is stamped with the return before it", truthful.saying("the call is not stamped when it was made"),

@@ -23,7 +23,7 @@ var inSystemClaims = []bug{
 	{"convergence is judged though a replica could not be read", guard{pkg: "checkers", test: "TestConverges"}.at("one was not read"),
 		in(system+"/convergence.go", "case silent > 0:", "case silent > len(replicas)/2:")},
 	{"a node that serves only after the bound has recovered", guard{pkg: "checkers", test: "TestRecovers", says: "too late"},
-		in(system+"/availability.go", "case s.first <= r.bound:", "case s.first <= r.end:")},
+		in(system+"/recovery.go", "case s.first <= r.bound:", "case s.first <= r.end:")},
 	{"reads that are served hide writes that are stuck", guard{pkg: system, test: "TestProgresses", says: "one key takes no write: no healthy node and no key was stuck"},
 		in(system+"/progress.go", "{{false, o.F.ReadOnly(), int32(o.Node)}, {true, o.F.ReadOnly(), o.Key}}", "{{false, false, int32(o.Node)}, {true, false, o.Key}}")},
 	{"progress is not asked for with as many faults as are survivable", guard{pkg: system, test: "TestProgresses", says: "an election: clients never called"},

@@ -24,7 +24,7 @@ const (
 	// RecordSize is two sectors of a disk, so that a record can be torn.
 	RecordSize = 1024
 
-	// Journal is the file of the periodic writes.
+	// Journal is the file of the periodic writes. A node reads it when it starts, which makes it data and no log.
 	Journal = "journal"
 	// Scratch is a file that is made and removed with each of them.
 	Scratch = "scratch"

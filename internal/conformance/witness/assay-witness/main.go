@@ -49,6 +49,7 @@ func main() {
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, syscall.SIGTERM)
 
+	n.do(witness.Request{Op: witness.Read, Name: witness.Journal})
 	n.do(witness.Request{Op: witness.Append, Name: witness.Starts, Data: []byte{1}})
 	go n.hear()
 	go every(witness.Period, n.tick)
