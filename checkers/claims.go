@@ -232,7 +232,8 @@ var registry = append([]Definition{
 	{
 		Claim: Conserved, Meaning: "every read of a bank sees the same total",
 		Source: "Jepsen's bank", Models: []string{ModelBank}, Concurrent: true,
-		Checker: func(o JudgeOptions) Checker { return weak.BankWith(o.Bank) },
+		Checker:  func(o JudgeOptions) Checker { return weak.BankWith(o.Bank) },
+		evidence: func(_ *history.History, ops []int) []int { return slices.Clone(ops) },
 	},
 	{
 		Claim: ConsistentLog, Meaning: "every committed record has one offset, and consumers receive all records in the order of their offsets",

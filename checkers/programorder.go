@@ -26,7 +26,7 @@ func withProgramOrder(check Checker) Checker {
 	return func(in Input, b Budget) Result {
 		began := time.Now()
 		res := check(in, b)
-		if res.Verdict != Held || in.History == nil {
+		if res.Verdict == Broken || in.History == nil || res.Verdict == Unknown && (res.RanOut != "" || view.Malformed(in.History) != "") {
 			return res
 		}
 		retimed := func(r view.Retimed) Input {
@@ -40,7 +40,13 @@ func withProgramOrder(check Checker) Checker {
 			}
 			return tied{}
 		}).(tied)
-		if ties.Ties == nil || check(ties.tightened, b).Verdict != Broken {
+		if ties.Ties == nil {
+			return res
+		}
+		switch tight := check(ties.tightened, b); {
+		case tight.Verdict == Held && res.Verdict == Unknown && !ties.Contested && len(tight.Ops) == 0:
+			return tight // program order shows that a read came after the last write
+		case tight.Verdict != Broken:
 			return res
 		}
 		for relaxed := range ties.Relaxed() {

@@ -31,9 +31,20 @@ type History struct {
 	// Cut is why the history ends before the run did (a damaged or cut-off
 	// file), nil for a whole one. Operations without completion are Info.
 	Cut error
+	// Recorded is set only in a copy whose times were changed, as checkers do to order operations
+	// with equal timestamps. It maps such a time back, for reports, and is not stored.
+	Recorded func(int64) int64 `json:"-"`
 
 	// unkeptTxns counts the transactions that a recorder or a stream has numbered and not kept.
 	unkeptTxns int
+}
+
+// RecordedTime returns a time of the history as it was recorded; see [History.Recorded].
+func (h *History) RecordedTime(t int64) int64 {
+	if h.Recorded == nil {
+		return t
+	}
+	return h.Recorded(t)
 }
 
 // List is the values that one operation saw, in the order in which the system returned

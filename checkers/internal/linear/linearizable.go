@@ -247,7 +247,7 @@ func (p *part) search(h *history.History, m *models.Model, opts verdict.Options,
 			p.Why += "; without it the history up to then can be explained"
 		}
 	case out.Verdict == verdict.Unknown && out.step > 0:
-		p.Why += fmt.Sprintf("; up to %s, of %s operations, an order was found", view.Clock(steps[out.step].End), words.Count(n))
+		p.Why += fmt.Sprintf("; up to %s, of %s operations, an order was found", view.Clock(h.RecordedTime(steps[out.step].End)), words.Count(n))
 	}
 }
 

@@ -246,6 +246,7 @@ func (t *Ties) retime(keep func(chain) bool) Retimed {
 	}
 	slices.SortStableFunc(original, func(a, b int32) int { return cmp.Compare(ops[a].Call, ops[b].Call) })
 	h := *t.h
+	h.Recorded = func(at int64) int64 { return t.h.RecordedTime(clock.undivided(at)) }
 	h.Ops, h.Phases, h.Faults = make([]history.Op, len(ops)), slices.Clone(h.Phases), slices.Clone(h.Faults)
 	for i, op := range original {
 		h.Ops[i] = ops[op]
@@ -297,6 +298,18 @@ func (c dividedClock) span(t int64) (first, last int64) {
 		return first, first + min(c.width[i], history.Never-first)
 	}
 	return first, first
+}
+
+// undivided returns the time of which an instant is a part.
+func (c dividedClock) undivided(at int64) int64 {
+	if at == history.Never || at == Beginning {
+		return at
+	}
+	begun := sort.Search(len(c.ticks), func(i int) bool { return c.ticks[i] > at-c.shift[i] })
+	if i := begun - 1; i >= 0 && at-c.shift[i]-c.ticks[i] <= c.width[i] {
+		return c.ticks[i]
+	}
+	return at - c.shift[begun]
 }
 
 func (c dividedClock) move(times ...*int64) {

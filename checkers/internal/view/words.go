@@ -2,6 +2,7 @@ package view
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -45,6 +46,11 @@ func Evidence(p history.Proof) string {
 // NotNumbers returns why a history of texts cannot be one of what is added up: its values
 // are the texts' numbers, which mean nothing.
 func NotNumbers(what string, h *history.History) string {
+	for _, text := range h.Texts {
+		if f, err := strconv.ParseFloat(text, 64); err == nil && f != math.Trunc(f) {
+			return fmt.Sprintf("a %s holds only whole numbers, and the history has the value %s", what, text)
+		}
+	}
 	return fmt.Sprintf("a %s is of numbers, and the history has the value %q", what, h.Texts[0])
 }
 
@@ -72,9 +78,9 @@ func Describe(h *history.History, i int) string {
 	what := operation.Noun(h, o)
 	switch {
 	case o.Outcome == history.Info:
-		return fmt.Sprintf("process %d's %s called at %s, outcome unknown", o.Process, what, Clock(o.Call))
+		return fmt.Sprintf("process %d's %s called at %s, outcome unknown", o.Process, what, Clock(h.RecordedTime(o.Call)))
 	case o.Outcome == history.Fail:
-		return fmt.Sprintf("process %d's failed %s (%s to %s)", o.Process, what, Clock(o.Call), Clock(o.Return))
+		return fmt.Sprintf("process %d's failed %s (%s to %s)", o.Process, what, Clock(h.RecordedTime(o.Call)), Clock(h.RecordedTime(o.Return)))
 	}
-	return fmt.Sprintf("process %d's %s (%s to %s)", o.Process, what, Clock(o.Call), Clock(o.Return))
+	return fmt.Sprintf("process %d's %s (%s to %s)", o.Process, what, Clock(h.RecordedTime(o.Call)), Clock(h.RecordedTime(o.Return)))
 }

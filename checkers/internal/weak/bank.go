@@ -77,7 +77,11 @@ func bank(h *history.History, k view.KeyView, opts BankOptions) tally {
 		switch at := k.Index(i); {
 		case sum != total:
 			t.add(k.Key, func() ([]int, string) {
-				return []int{at}, fmt.Sprintf("%s, which are %s in all and should be %s", view.Describe(h, at), sum, total)
+				proof := []int{at}
+				if opts.Total == 0 {
+					proof = view.Sorted(append(readsOfTotal(h, k, total, at), at)...)
+				}
+				return proof, fmt.Sprintf("%s, which are %s in all and should be %s", view.Describe(h, at), sum, total)
 			})
 		case low >= 0 && !opts.Overdraft:
 			t.add(k.Key, func() ([]int, string) {
@@ -86,6 +90,20 @@ func bank(h *history.History, k view.KeyView, opts BankOptions) tally {
 		}
 	}
 	return t
+}
+
+// readsOfTotal returns the fewest reads that make a total the usual one beside a read that
+// deviates: one that precedes it, or else two.
+func readsOfTotal(h *history.History, k view.KeyView, total history.Value, deviating int) (reads []int) {
+	for i := 0; i < k.Len() && len(reads) < 2; i++ {
+		balances, _ := seenList(h, k.At(i))
+		if sum, _ := models.SumOf(balances); len(balances) > 0 && sum == total {
+			if reads = append(reads, k.Index(i)); k.Index(i) < deviating {
+				break
+			}
+		}
+	}
+	return reads
 }
 
 func usualTotal(h *history.History, k view.KeyView) history.Value {

@@ -203,7 +203,7 @@ func readsOf(h *history.History, k view.KeyView, opts verdict.Options) staleness
 		if end >= o.Call {
 			continue
 		}
-		age := o.Call - end
+		age := h.RecordedTime(o.Call) - h.RecordedTime(end)
 		s.age = max(s.age, age)
 		s.add(func() ([]int, string) {
 			why := fmt.Sprintf("%s saw an old value: %s had completed %s earlier", view.Describe(h, at), view.Describe(h, newer), view.Span(age))

@@ -144,7 +144,7 @@ func siblingsFresh(in verdict.Input) verdict.Result {
 				}
 				if res.Violations++; res.Violations == 1 {
 					res.Key, res.Ops = k.Key, view.Sorted(k.Index(w), k.Index(i))
-					why = fmt.Sprintf("%s saw neither the value of %s, which had completed %s earlier, nor a write that has replaced it", view.Describe(h, k.Index(i)), view.Describe(h, k.Index(w)), view.Span(read.Call-c.At(w).Return))
+					why = fmt.Sprintf("%s saw neither the value of %s, which had completed %s earlier, nor a write that has replaced it", view.Describe(h, k.Index(i)), view.Describe(h, k.Index(w)), view.Span(h.RecordedTime(read.Call)-h.RecordedTime(c.At(w).Return)))
 				}
 				break
 			}

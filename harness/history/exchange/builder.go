@@ -83,7 +83,7 @@ func newBuilder(to *history.Sink, how foreign.Reading, ties bool) *builder {
 
 // build reads a whole source. The line is that of an error.
 func (b *builder) build(from foreign.Source) (h *history.History, line int, err error) {
-	events := foreign.NewEvents(from, &b.how, b.known)
+	events := foreign.NewEvents(from, &b.how, b.known, b.returnsValue)
 	for err == nil {
 		var e *foreign.Event
 		switch e, err = events.Next(); {
@@ -117,6 +117,12 @@ func (b *builder) known(e *foreign.Event) bool {
 		return e.Type == "invoke" || e.Type == "ok" || e.Type == "fail" || e.Type == "info" && e.Name != ""
 	}
 	return functions[e.F] != 0 || isTxn(e.Value) || isBatch(e) && e.Type != "info"
+}
+
+// returnsValue reports whether the function of an event has its result in place of an argument.
+func (b *builder) returnsValue(e *foreign.Event) bool {
+	f := functions[e.F]
+	return b.h.Model == "" && (f.ReadOnly() || f.Removes() || f == history.Generate || e.F == "drain")
 }
 
 func (b *builder) add(e *foreign.Event) error {
@@ -281,6 +287,11 @@ func (b *builder) invoke(e foreign.Event, at int64) error {
 	}
 	if err := b.split(&e, true); err != nil {
 		return err
+	}
+	if e.Copied && b.h.Model == "" {
+		if err := withoutOffsets(&e); err != nil {
+			return err
+		}
 	}
 	if b.h.Model == "" && isBatch(&e) {
 		return b.invokeBatch(e, at)
@@ -540,8 +551,10 @@ func (b *builder) key(d foreign.Datum) (int32, error) {
 		return b.keyNamed(foreign.KindText, ""), nil
 	}
 	text, ok := d.Identity()
-	if !ok {
-		return 0, fmt.Errorf("the key %v is no value of EDN or JSON", d)
+	if !ok && d.Kind == foreign.KindGarbled {
+		return 0, fmt.Errorf("the key is %v%s", d, encodingAdvice(d))
+	} else if !ok {
+		return 0, fmt.Errorf("the key %v is no value of EDN or JSON%s", d, encodingAdvice(d))
 	}
 	return b.keyNamed(d.Kind, text), nil
 }

@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -35,6 +36,32 @@ func kafkaFunction(m foreign.Datum) history.F {
 		return history.Poll
 	}
 	return 0
+}
+
+// withoutOffsets turns the value of a whole operation on logs into that of its invocation: the
+// [offset value] of a send becomes the value.
+func withoutOffsets(e *foreign.Event) error {
+	sent := func(d foreign.Datum) foreign.Datum {
+		if isPair(d) && (d.Items[0].IsNil() || offsetIn(d.Items[0]) != history.Garbage) {
+			return d.Items[1]
+		}
+		return d
+	}
+	switch v := e.Value; {
+	case ofKafka(e):
+		e.Value.Items = slices.Clone(v.Items)
+		for i, m := range v.Items {
+			if kafkaFunction(m) == history.Send {
+				e.Value.Items[i].Items = []foreign.Datum{m.Items[0], m.Items[1], sent(m.Items[2])}
+			}
+		}
+	case functions[e.F] == history.Send:
+		e.Value = sent(v)
+	case functions[e.F] == history.Poll && v.Kind == foreign.KindList && (len(v.Items) == 0 || isPair(v.Items[0])):
+		return errors.New("the poll has its records, but not the offset from which it read: write that offset as the value, " +
+			"put the records into another field, and name it with --field NAME=output")
+	}
+	return nil
 }
 
 // kafka adds the sends and polls of a batch.

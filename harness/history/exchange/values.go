@@ -45,7 +45,17 @@ func (b *builder) value(d foreign.Datum) (history.Value, error) {
 	return history.Value(v), nil
 }
 
-func noValue(d foreign.Datum) error { return fmt.Errorf("%v is no value of EDN or JSON", d) }
+func noValue(d foreign.Datum) error {
+	return fmt.Errorf("%v is no value of EDN or JSON%s", d, encodingAdvice(d))
+}
+
+// encodingAdvice returns what to do about a datum that holds bytes in another encoding.
+func encodingAdvice(d foreign.Datum) string {
+	if d.Kind == foreign.KindGarbled || slices.ContainsFunc(d.Items, func(item foreign.Datum) bool { return encodingAdvice(item) != "" }) {
+		return "; save the file as UTF-8"
+	}
+	return ""
+}
 
 // written returns a value that is written, so is one.
 func (b *builder) written(d foreign.Datum) (history.Value, error) {

@@ -124,4 +124,5 @@ func TestDecimalsFor(t *testing.T) {
 	require.Equal(t, 3, DecimalsFor([]int64{1 * sample.MS, 2 * sample.MS, 2 * sample.MS}))
 	require.Equal(t, 6, DecimalsFor([]int64{1 * sample.MS, 1*sample.MS + 2000}))
 	require.Equal(t, 9, DecimalsFor([]int64{1, 2}))
+	require.Equal(t, 9, DecimalsFor([]int64{5, 5}))
 }

@@ -19,6 +19,12 @@ func Stamp(t int64, decimals int) string {
 // DecimalsFor is how many decimals it takes, from milliseconds on, to tell the
 // times apart.
 func DecimalsFor(times []int64) int {
+	latest := int64(0)
+	for _, t := range times {
+		if t != history.Never {
+			latest = max(latest, t)
+		}
+	}
 	for _, d := range []struct {
 		decimals int
 		unit     int64
@@ -28,6 +34,9 @@ func DecimalsFor(times []int64) int {
 		for _, t := range times {
 			rounded := (t + d.unit/2) / d.unit
 			if other, ok := seen[rounded]; ok && other != t {
+				told = false
+			}
+			if t > 0 && latest < d.unit/2 { // all would be written as 0
 				told = false
 			}
 			seen[rounded] = t

@@ -25,6 +25,7 @@ type Event struct {
 	Mapped    bool  // the user has named a field of the key
 	Apart     Datum // the key where it is one of Jepsen's independent keys
 	Value     Datum
+	Copied    bool  // an invocation whose value is that of its completion: the two are one line
 	Seen      Datum // what a failed compare-and-set saw
 	Refused   Datum // the same where that is no value, or is not known
 	Err       string

@@ -12,6 +12,8 @@ type Events struct {
 	from     Source
 	how      *Reading
 	known    func(*Event) bool
+	answers  func(*Event) bool
+	evidence evidence
 	record   record
 	times    times
 	suspects suspects
@@ -29,9 +31,9 @@ type Events struct {
 }
 
 // NewEvents returns the events of a source. It may change the reading. Known reports whether an
-// event has the function of an operation.
-func NewEvents(from Source, how *Reading, known func(*Event) bool) *Events {
-	return &Events{from: from, how: how, known: known, record: record{fields: how.Fields}, times: times{how: how}}
+// event has the function of an operation, and answers whether that function returns a value.
+func NewEvents(from Source, how *Reading, known, answers func(*Event) bool) *Events {
+	return &Events{from: from, how: how, known: known, answers: answers, record: record{fields: how.Fields}, times: times{how: how}}
 }
 
 // Line returns the line of the latest event or error.
@@ -71,6 +73,10 @@ func (s *Events) end() error {
 	case s.count > 0:
 		if err := s.record.unused(); err != nil {
 			s.line = 1
+			return err
+		}
+		if line, err := s.evidence.conclude(s.count, s.how); err != nil {
+			s.line = line
 			return err
 		}
 	}
@@ -115,6 +121,9 @@ func (s *Events) decode(fresh bool) (skip bool, err error) {
 			return false, err
 		}
 	}
+	if !r.own {
+		s.evidence.note(r, e, s.isAnswer(e), !s.invoked)
+	}
 	s.suspects.keyed = s.suspects.keyed || e.Key.Kind != KindAbsent
 	if anonymous != nil {
 		return false, anonymous
@@ -122,6 +131,11 @@ func (s *Events) decode(fresh bool) (skip bool, err error) {
 		return false, err
 	}
 	return false, timeless
+}
+
+// isAnswer reports whether the value of an event should hold a result.
+func (s *Events) isAnswer(e *Event) bool {
+	return e.Type == "ok" && (s.answers(e) || hasParts(&e.Value) && slices.ContainsFunc(e.Value.Items, isRead))
 }
 
 // stamp sets the event's place in the order. The error is about a time that is needed and

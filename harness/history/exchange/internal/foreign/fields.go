@@ -191,6 +191,8 @@ var (
 	scopeWords = vocabularyOf("table bucket namespace keyspace collection database db tenant partition shard subject")
 	nameWords  = vocabularyOf("id name item target account cell slot addr address location loc column record path file url uri group counter set log")
 
+	resultWords = vocabularyOf("output out result res response resp reply answer ret retval return returned value val observed got")
+
 	identifierWords = vocabularyOf("id name no num number")
 )
 
@@ -215,6 +217,36 @@ func suspicion(name string, parts []string) (role, doubt) {
 			return r, ifMisspelt
 		}
 	}
+	if r, when := suggested(name, parts); r != noRole {
+		return r, when
+	}
+	return nearly(parts), ifMisspelt
+}
+
+// nearly returns the role that a name would have if one slip in one of its words were corrected.
+func nearly(parts []string) role {
+	joined := strings.Join(parts, "")
+	for _, r := range []role{roleSeen, roleRefused, roleError, roleOutput} {
+		if misspelt(joined, r.String()) {
+			return r
+		}
+	}
+	const shortest = 3 // anything is one slip away from a shorter word
+	for _, meant := range slices.Concat(timeWords, startWords, endWords) {
+		for i, word := range parts {
+			if len(meant) < shortest || !misspelt(word, meant) {
+				continue
+			}
+			if r := alias(slices.Replace(slices.Clone(parts), i, i+1, meant)); r != noRole {
+				return r
+			}
+		}
+	}
+	return noRole
+}
+
+// suggested returns the role that the words of a name suggest.
+func suggested(name string, parts []string) (role, doubt) {
 	if len(parts) == 0 {
 		return noRole, ifMissing
 	}
@@ -242,6 +274,8 @@ func suspicion(name string, parts []string) (role, doubt) {
 		return roleKey, ifMissing
 	case keyWords.has(noun), nameWords.has(noun):
 		return roleKey, ifGrouping
+	case resultWords.has(noun):
+		return roleOutput, ifMissing
 	}
 	return noRole, ifMissing
 }

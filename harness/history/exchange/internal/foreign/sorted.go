@@ -36,6 +36,7 @@ func (s *Events) nextSorted() (*Event, error) {
 	}
 	if p.invokes {
 		e.Type, e.Order, e.Value = "invoke", s.start, *s.record.value(roleValue)
+		e.Copied = !s.record.has(roleOutput)
 	}
 	return e, err
 }

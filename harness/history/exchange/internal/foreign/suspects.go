@@ -30,6 +30,8 @@ func (s *suspects) check(r *record, e *Event, how *Reading, unpaired bool) error
 				return fmt.Errorf("field %q may tell when the operation began, which is not read from a duration: give each operation a start and an end, or say --ignore-field %s",
 					Short(u.name), shellWord(u.name))
 			}
+		case (suspect == roleStart || suspect == roleEnd) && isNumeric(u.value):
+			reported = timeCounts && !e.Order.Timed && !how.Still || suspect == roleStart && unpaired && !how.Spans && how.Order != OrderLines
 		case timeCounts && !e.Order.Timed && !how.Still && (isDate(u.value) || (suspect == roleTime || suspect == roleIndex) && isNumeric(u.value)):
 			if reported = true; suspect != roleIndex {
 				suspect = roleTime
@@ -40,12 +42,30 @@ func (s *suspects) check(r *record, e *Event, how *Reading, unpaired bool) error
 			reported = u.doubt == ifDividing && (s.divides(u.name, "of", r.value(roleProcess), u.value) || s.divides(u.name, "by", u.value, r.value(roleProcess)))
 		case suspect == roleProcess || suspect == roleType || suspect == roleValue:
 			reported = r.slots[suspect].value == nil
+		case suspect == roleSeen || suspect == roleRefused:
+			reported = e.Type == "fail" && e.F == "cas" && !r.has(roleSeen) && !r.has(roleRefused)
+		case suspect == roleError: // it may say that a removal found nothing
+			reported = e.Type == "fail" && (e.F == "dequeue" || e.F == "pop") && !r.has(roleError)
+		case suspect == roleOutput:
+			reported = e.Type == "ok" && !r.has(roleOutput) && contradicts(u, e)
 		}
 		if reported {
 			return mayBe(u.name, suspect)
 		}
 	}
 	return nil
+}
+
+// contradicts reports whether a field that is named like a result disagrees with a completion that
+// is ok: it denies a conditional operation, or it is called output and differs from what was read.
+func contradicts(u slot, e *Event) bool {
+	switch e.F {
+	case "cas", "acquire":
+		return u.value.Kind == KindBool && u.value.Text == "false"
+	case "read", "get", "r", "dequeue", "pop":
+		return strings.EqualFold(u.name, roleOutput.String()) && (e.Value.IsNil() || e.Value.Kind == u.value.Kind) && !u.value.Equal(e.Value)
+	}
+	return false
 }
 
 func (s *suspects) mayBeKey(u slot, e *Event, how *Reading, unpaired bool) bool {
