@@ -60,6 +60,7 @@ func (v *evidence) note(r *record, e *Event, answer, unpaired bool) {
 		switch {
 		case e.Type == "invoke":
 			u.invoked = true
+		case hasParts(s.value) && !hasResult(s.value): // it only repeats the request
 		case !answer:
 			u.otherKinds |= 1 << s.value.Kind
 		case !empty:
