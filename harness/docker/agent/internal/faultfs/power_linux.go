@@ -76,6 +76,17 @@ func newOutage(loss harness.PowerLoss, rng *rand.Rand) outage.Outage {
 	return outage.Outage{Loss: loss, UpTo: func(n int) int { return int(rng.Float64() * float64(n+1)) }}
 }
 
+// fewWrites is the number of unsynced writes up to which a random loss is likely to spare them all.
+// A real run has too few faults to leave that to chance, so each file then loses at least its last one.
+const fewWrites = 20
+
+func (d *Disk) unsyncedWrites() (n int) {
+	for _, log := range d.logs {
+		n += len(log.pending)
+	}
+	return n
+}
+
 // LosePower unmounts the disk and takes of what is not durable. The node's processes
 // must be gone.
 func (d *Disk) LosePower(loss harness.PowerLoss, rng *rand.Rand) error {
@@ -85,9 +96,13 @@ func (d *Disk) LosePower(loss harness.PowerLoss, rng *rand.Rand) error {
 	o := newOutage(loss, rng)
 	d.Files.losePower()
 	names := d.Files.names()
+	ofWrites := o
+	if loss == harness.LoseAny && d.unsyncedWrites() <= fewWrites {
+		ofWrites.Loss = harness.LoseSuffix
+	}
 	for _, ino := range slices.Sorted(maps.Keys(d.logs)) {
 		before := d.felt.LostBytes
-		err = errors.Join(err, d.logs[ino].losePower(o, &d.felt))
+		err = errors.Join(err, d.logs[ino].losePower(ofWrites, &d.felt))
 		if name := cmp.Or(names[ino], d.names.lastName(ino)); name != "" {
 			d.Files.lose(name, d.felt.LostBytes-before)
 		}
