@@ -81,3 +81,12 @@ func TestInformationalClaimsDoNotDecideARun(t *testing.T) {
 	require.Equal(t, Held, Overall(all))
 	require.Equal(t, Unknown, Overall(all[2:]), "nothing that counts was checked")
 }
+
+func TestDurabilityIsUnknownIfEveryWriteWasOverwritten(t *testing.T) {
+	for faultEnd, want := range map[int64]Verdict{5: Unknown, 15: Held} {
+		h := checktest.Parse(t, "w1@1-2 w2@10-11")
+		h.Faults = []history.Fault{{Kind: "kill", Start: 3, End: faultEnd}}
+		r := NoLostWritesWith(DurabilityOptions{})(Input{History: h, Account: accounted().Account, Replicas: checktest.ReplicasOf("2", "2")}, Budget{})
+		require.Equal(t, want, r.Verdict, r.Reason)
+	}
+}

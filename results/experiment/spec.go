@@ -84,7 +84,7 @@ type Spec struct {
 // Default is a spec that only lacks a setting.
 func Default(of *subject.Subject, world string) Spec {
 	s := Spec{Subject: of, World: world, Plan: results.Plan{
-		Nodes: 3, Clients: 6, Rate: 500, Keys: 5, WriteOnce: 0.1, OpTimeout: time.Second, Settle: AutoSettle,
+		Nodes: 3, Clients: 6, Rate: 500, Keys: 5, WriteOnce: defaultWriteOnce, OpTimeout: time.Second, Settle: AutoSettle,
 	}}
 	s.SetDuration(30 * time.Second)
 	if world == Program { // it computes for as long, or longer

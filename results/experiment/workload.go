@@ -49,6 +49,9 @@ func (s *Spec) workload() (workloads.Layered, error) {
 	return made, nil
 }
 
+// defaultWriteOnce is the share of writes to write-once keys at 50 operations per second and more.
+const defaultWriteOnce = 0.1
+
 // writeOnce sizes the part of the load that writes keys once.
 func (s *Spec) writeOnce(w *workloads.Workload) workloads.WriteOnce {
 	if !w.WritesOnce {
@@ -58,7 +61,11 @@ func (s *Spec) writeOnce(w *workloads.Workload) workloads.WriteOnce {
 	if w.NeedsTxn {
 		writes *= 2.5 // micro-operations of a transaction
 	}
-	return workloads.WriteOnceFor(s.WriteOnce, writes)
+	share := s.WriteOnce
+	if share == defaultWriteOnce && s.Rate > 0 { // a slow load needs such keys before its first fault too
+		share = min(max(share, 5/s.Rate), 0.5)
+	}
+	return workloads.WriteOnceFor(share, writes)
 }
 
 // KeyNumber returns the number of a key, as Reread takes it, or -1 if the run has no such key.

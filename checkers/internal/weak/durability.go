@@ -42,6 +42,10 @@ type DurabilityOptions struct {
 func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		res := FindLosses(in, opts, false).Result
+		if res.Verdict == verdict.Held && in.Account != nil && allOverwritten(in.History) {
+			res.Verdict = verdict.Unknown
+			res.Reason = "every write from before the end of the faults was overwritten, so its loss would not show: use a higher --rate or --write-once"
+		}
 		if res.Checked > 0 && growing(in.History) && !opts.counts(in.History) {
 			if f := MeasureSets(in.History).StableLatency; f.N > 0 {
 				res.Figures = append(res.Figures, f)
@@ -50,6 +54,31 @@ func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
 		}
 		return res
 	}
+}
+
+// allOverwritten reports whether a history of registers has faults, and no key whose last
+// acknowledged write began before the last fault ended.
+func allOverwritten(h *history.History) bool {
+	end := int64(view.Beginning)
+	for i := range h.Faults {
+		end = max(end, h.Faults[i].End)
+	}
+	last := make(map[int32]int64)
+	for i := range h.Ops {
+		switch o := &h.Ops[i]; {
+		case o.F.ReadOnly():
+		case o.F != history.Write && o.F != history.CAS && o.F != history.Delete:
+			return false
+		case o.Outcome == history.OK:
+			last[o.Key] = o.Call
+		}
+	}
+	for _, call := range last {
+		if call < end {
+			return false
+		}
+	}
+	return len(h.Faults) > 0
 }
 
 // Losses is what became of the acknowledged writes of a history.
