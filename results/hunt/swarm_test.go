@@ -35,7 +35,7 @@ func hunterOf(t *testing.T, c Config) *hunter {
 
 // leadTo returns the lead to a strike at a run, in which only the first node has the key 7.
 func leadTo(s experiment.Spec, at time.Duration) lead {
-	return lead{&observation{test: Record(s)}, &exposure{harness.Exposure{At: int64(at), Holders: []int{0}, Others: []int{1, 2}}, 7}}
+	return lead{&observation{test: Record(s)}, &exposure{harness.Exposure{At: int64(at), Holders: []int{0}, Others: []int{1, 2}, Key: "r7"}, 7}}
 }
 
 // everySort returns drawn runs, each followed by a mutant of it and by a strike at it.

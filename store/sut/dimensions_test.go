@@ -149,8 +149,7 @@ func TestSyncThatOutlastsItsFaultAccusesNobody(t *testing.T) {
 	const length = 100 * time.Millisecond
 	s.Schedule = []harness.Episode{{At: s.During - length, For: length, Fault: &nemesis.SlowDisk{Targets: []int{0, 1, 2}, Delay: time.Second}}}
 	r := execute(t, s).Result(checkers.Recovers)
-	require.Equal(t, checkers.Unknown, r.Verdict)
-	require.Contains(t, r.Reason, "could still be felt")
+	require.Equal(t, checkers.Held, r.Verdict, "the run waits for the sync to end: %s", r.Reason)
 }
 
 func TestDimensionOfRereading(t *testing.T) {
