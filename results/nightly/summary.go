@@ -39,9 +39,11 @@ type Summary struct {
 	// Thoroughness is nil for a night without simulated runs.
 	Thoroughness *Thoroughness `json:"thoroughness,omitempty"`
 	// Doubts are why the night may have missed something, as sentences.
-	Doubts []string      `json:"doubts"`
-	Assay  results.Build `json:"assay"`
-	Path   string        `json:"path"`
+	Doubts []string `json:"doubts"`
+	// Notes are remarks that do not affect the verdict, as sentences.
+	Notes []string      `json:"notes,omitempty"`
+	Assay results.Build `json:"assay"`
+	Path  string        `json:"path"`
 }
 
 // Stage is one kind of work, by cells.
@@ -308,6 +310,12 @@ func (s *Summary) Markdown(w io.Writer, nights []*Summary) error {
 		b.WriteString("\n**Not green because**\n\n")
 		for _, d := range s.Doubts {
 			fmt.Fprintf(&b, "- %s\n", results.MarkdownText(d))
+		}
+	}
+	if len(s.Notes) > 0 {
+		b.WriteString("\n**Notes**\n\n")
+		for _, n := range s.Notes {
+			fmt.Fprintf(&b, "- %s\n", results.MarkdownText(n))
 		}
 	}
 	if len(s.Failures) > 0 {
