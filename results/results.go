@@ -37,7 +37,8 @@ type (
 // Interrupted is the Error in the [Verdicts] of a run that was ended early.
 const Interrupted = rundir.Interrupted
 
-// Schema is the version of the JSON files of a run directory.
+// Schema is the first version of the JSON files. Each file has a version of its own; see
+// docs/formats.md.
 const Schema = rundir.Schema
 
 // ThisBuild describes the running program.

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+
+	"github.com/assay-chaos/assay/internal/formats"
 )
 
 // # The file format
@@ -65,7 +67,6 @@ const (
 	// Magic begins every file.
 	Magic = "\x89assay\r\n"
 
-	version         = 2
 	headerSize      = len(Magic) + 4
 	chunkHeaderSize = 16
 	maxPayload      = 1 << 30
@@ -98,7 +99,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // appendHeader appends the file's header.
 func appendHeader(b []byte) []byte {
-	return binary.LittleEndian.AppendUint32(append(b, Magic...), version)
+	return binary.LittleEndian.AppendUint32(append(b, Magic...), uint32(formats.History.Current))
 }
 
 // chunk is a sealed run of events.

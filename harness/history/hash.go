@@ -4,6 +4,9 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"hash"
+	"slices"
+
+	"github.com/assay-chaos/assay/internal/formats"
 )
 
 // Hash is the SHA-256 of everything the history holds: operations, names,
@@ -11,7 +14,24 @@ import (
 // is cut. Two simulated runs of one test and seed have the same hash. The links of faults are
 // left out, so that a replay has the hash that was stored by a version without them; the
 // Detail of a fault says the same in words.
-func (h *History) Hash() [32]byte {
+//
+// Compare a stored hash with [History.HasHash], which also knows earlier versions of the hash.
+func (h *History) Hash() [32]byte { return h.hash(formats.HistoryHash.Current) }
+
+// HasHash reports whether sum is the hash of the history, as this or an earlier release
+// computed it.
+func (h *History) HasHash(sum [32]byte) bool {
+	if h.Hash() == sum {
+		return true
+	}
+	// Version 1 does not cover Fault.InForce, so it cannot vouch for a history that has one.
+	inForce := slices.ContainsFunc(h.Faults, func(f Fault) bool { return f.InForce != Proof{} })
+	return len(h.Faults) > 0 && !inForce && h.hash(1) == sum
+}
+
+// hash computes a version of the hash. Version 2 added Fault.InForce. Everything else that was
+// added since version 1 is hashed only where it is present.
+func (h *History) hash(version int) [32]byte {
 	s := summer{h: sha256.New(), buf: make([]byte, 0, 8<<10)}
 	for _, table := range [][]string{h.Keys, h.Texts, h.Errors} {
 		s.int(int64(len(table)))
@@ -48,7 +68,7 @@ func (h *History) Hash() [32]byte {
 	}
 	s.int(int64(len(h.Faults)))
 	for i := range h.Faults {
-		s.fault(&h.Faults[i])
+		s.fault(&h.Faults[i], version)
 	}
 	s.int(int64(len(h.Phases)))
 	for i := range h.Phases {
@@ -124,7 +144,7 @@ func (s *summer) op(o *Op) {
 	s.buf = b
 }
 
-func (s *summer) fault(f *Fault) {
+func (s *summer) fault(f *Fault, version int) {
 	s.int(int64(f.ID))
 	s.string(f.Kind)
 	s.string(f.Detail)
@@ -134,9 +154,15 @@ func (s *summer) fault(f *Fault) {
 	}
 	s.int(f.Start)
 	s.int(f.End)
-	for _, p := range [...]Proof{f.Effect, f.InForce, f.Recovery} {
-		s.bool(p.OK)
-		s.int(p.At)
-		s.string(p.Evidence)
+	s.proof(f.Effect)
+	if version >= 2 {
+		s.proof(f.InForce)
 	}
+	s.proof(f.Recovery)
+}
+
+func (s *summer) proof(p Proof) {
+	s.bool(p.OK)
+	s.int(p.At)
+	s.string(p.Evidence)
 }

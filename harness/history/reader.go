@@ -9,6 +9,8 @@ import (
 	"io"
 	"os"
 	"slices"
+
+	"github.com/assay-chaos/assay/internal/formats"
 )
 
 // Decode reads a history in the file format. What a file holds up to a cut or a
@@ -49,8 +51,8 @@ func newChunkReader(r io.Reader) (*chunkReader, error) {
 		return nil, errors.New("read history: this is no assay history file (wrong first bytes)")
 	}
 	v := binary.LittleEndian.Uint32(head[len(Magic):])
-	if v == 0 || v > version {
-		return nil, fmt.Errorf("read history: format version %d; this assay reads versions 1 to %d", v, version)
+	if err := formats.History.Check("the file", int(v)); err != nil {
+		return nil, fmt.Errorf("read history: %w", err)
 	}
 	return &chunkReader{r: r, offset: int64(headerSize), numbered: v > 1}, nil
 }

@@ -114,7 +114,7 @@ func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCas
 		return nil, err
 	}
 	if asCase {
-		_, err = hunt.WriteCase(k.knownDir(), out.Record())
+		_, err = hunt.WriteCase(k.knownDir(), hunt.CaseOf(out))
 	}
 	return dir, err
 }

@@ -115,6 +115,9 @@ func tellNight(w io.Writer, s *nightly.Summary, word string) error {
 	for _, d := range s.Doubts {
 		b.WriteString(words.Wrap(width, "  ? ", "    ", words.Printable(d)))
 	}
+	for _, note := range s.Notes {
+		b.WriteString(words.Wrap(width, "  - ", "    ", words.Printable(note)))
+	}
 	if err := show(w, b.String()); err != nil {
 		return err
 	}

@@ -1,7 +1,7 @@
 package cli
 
 import (
-	"encoding/hex"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/bound"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results"
@@ -23,13 +24,13 @@ is the same.
 A stored history that is not the one that was judged, since it was cut off or
 changed, is an error.
 
-The same version of assay always gives the same history. Another version may
-not: a change to the store, the simulator or a generator changes what happens.
-In the world of programs these have to be built as they were then: others are
-refused.
+The same build of assay always gives the same history. Another build may not: a
+change to the store, the simulator or a generator changes what happens. Replay
+then says so, and checks the new history. In the world program, the build that
+recorded the run refuses programs that have changed since.
 
-Exit status: that of the run's verdict (0 held, 1 broken, 2 unknown) if the
-history is the same, 3 if it is not or the run failed.`
+Exit status: that of the verdict (0 held, 1 broken, 2 unknown); 3 if the run
+failed, or if one build gives two different histories.`
 
 func (p *Program) replayCommand() *cobra.Command {
 	var quiet bool
@@ -57,38 +58,57 @@ func (p *Program) replayCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			say := newTeller(c.Context(), os.Stderr, quiet)
-			say.update(fmt.Sprintf("starting %s", words.Plural(spec.Nodes, "node")))
-			out, err := experiment.Execute(c.Context(), spec, experiment.Options{Progress: say.snapshot, Building: say.doing})
-			if err != nil {
-				say.end()
-				return sameAgain(before, err)
-			}
-			first := ""
-			if out.Hash != before.Verdicts.HistoryHash && spec.World == experiment.Program {
-				say.update("another history: running it twice more, to see where runs part")
-				_, first, err = experiment.Twice(c.Context(), spec, experiment.Options{})
-			}
-			say.end()
-			if err != nil {
-				return err
-			}
-			if out.Hash != before.Verdicts.HistoryHash {
-				says := fmt.Sprintf("%s: another history (%.16s, was %.16s)", args[0], out.Hash, before.Verdicts.HistoryHash)
-				if now := results.ThisBuild(); now != before.Test.Assay {
-					says += fmt.Sprintf("; it was recorded by %s, this is %s", before.Test.Assay, now)
-				}
-				if first != "" {
-					says += "; two runs differ now too, which is a fault of assay, and first in " + first
-				}
-				return ended(results.ExitFailed, answer(os.Stdout, says, hint{"Run it anew", before.Test.ReplayCommand()}))
-			}
-			says := fmt.Sprintf("%s: the same history, %s (%.16s): %s", args[0], words.Plural(len(out.Run.History.Ops), "operation"), out.Hash, out.Verdict)
-			return exit(out.Verdict, answer(os.Stdout, says, hint{"Page", filepath.Join(args[0], "index.html")}))
+			return replay(c.Context(), before, spec, quiet)
 		},
 	}
 	c.Flags().BoolVarP(&quiet, "quiet", "q", false, "print no progress")
 	return c
+}
+
+// replay runs the spec of a stored run, and reports how the result compares.
+func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quiet bool) error {
+	sameBuild := before.Test.Assay == results.ThisBuild()
+	say := newTeller(ctx, os.Stderr, quiet)
+	say.update(fmt.Sprintf("starting %s", words.Plural(spec.Nodes, "node")))
+	out, err := experiment.Execute(ctx, spec, experiment.Options{Progress: say.snapshot, Building: say.doing})
+	if err != nil {
+		say.end()
+		return sameAgain(before, err)
+	}
+	same, divergence := before.Verdicts.Judged(out.Run.History), ""
+	if !same && (spec.World == experiment.Program || !sameBuild) {
+		say.update("another history: running it twice more, to see whether this build repeats itself")
+		_, divergence, err = experiment.Twice(ctx, spec, experiment.Options{})
+	}
+	say.end()
+	if err != nil {
+		return err
+	}
+	ops := words.Plural(len(out.Run.History.Ops), "operation")
+	if same {
+		says := fmt.Sprintf("%s: the same history, %s (%.16s): %s", before.Path, ops, before.Verdicts.HistoryHash, out.Verdict)
+		return exit(out.Verdict, answer(os.Stdout, says, hint{"Page", filepath.Join(before.Path, "index.html")}))
+	}
+	says := fmt.Sprintf("%s: another history (%.16s, was %.16s)", before.Path, out.Hash, before.Verdicts.HistoryHash)
+	anew := hint{"Run it anew", before.Test.ReplayCommand()}
+	switch {
+	case divergence != "":
+		says += "; two runs differ now too, which is a bug in assay, and first in " + divergence
+		return ended(results.ExitFailed, answer(os.Stdout, says, anew))
+	case sameBuild:
+		return ended(results.ExitFailed, answer(os.Stdout, says+" from the build that recorded it", anew))
+	}
+	says += fmt.Sprintf(": it was recorded by another build (%s; this is %s). The new history was checked, %s: %s (recorded: %s).",
+		words.Printable(before.Test.Assay.String()), results.ThisBuild(), ops, out.Verdict, before.Verdicts.Verdict)
+	var hints []hint
+	for _, r := range out.Broken() {
+		hints = append(hints, hint{"Broken", words.Printable(fmt.Sprintf("%s: %s", r.Claim, r.Reason))})
+	}
+	if len(hints) == 0 && before.Verdicts.Verdict == checkers.Broken {
+		says += " This does not prove that the bug is fixed."
+	}
+	stored := hint{"Check the stored history", words.Command(results.CommandWith("check", before.Path))}
+	return exit(out.Verdict, answer(os.Stdout, says, append(hints, stored, anew)...))
 }
 
 // sameAgain says what to do where a run cannot be made again, since its programs are others.
@@ -109,7 +129,7 @@ func unchanged(name string, run *results.Run) error {
 	if h == nil {
 		return fmt.Errorf("%s holds no history, and it had one when it was judged", name)
 	}
-	if sum := h.Hash(); hex.EncodeToString(sum[:]) == run.Verdicts.HistoryHash {
+	if run.Verdicts.Judged(h) {
 		return nil
 	}
 	if h.Cut != nil {
@@ -122,5 +142,8 @@ func unchanged(name string, run *results.Run) error {
 // file.
 func storedSpec(run *results.Run, of []*subject.Subject) (experiment.Spec, error) {
 	s, err := experiment.FromRecord(run.Test, of)
+	if run.Test.Assay != results.ThisBuild() {
+		s.Programs = results.Programs{} // they contain assay, so every upgrade changes them
+	}
 	return s, bound.InFile(filepath.Join(run.Path, "test.json"), err)
 }

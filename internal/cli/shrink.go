@@ -76,6 +76,9 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	}
 	say := newTeller(ctx, os.Stderr, k.quiet || k.asJSON)
 	defer say.end()
+	if err := noteChange(ctx, before, spec, say); err != nil {
+		return err
+	}
 	say.update(fmt.Sprintf("looking for a smaller run that breaks %s, for %s at most", claim, words.Span(k.limit)))
 	small, err := experiment.Shrink(ctx, spec, claim, experiment.ShrinkOptions{Time: k.limit, Run: experiment.Options{Building: say.doing}, Progress: say.shrunk})
 	interrupted := ctx.Err() != nil && small.Runs > 0
@@ -116,6 +119,21 @@ func (k *shrink) run(ctx context.Context, path string) error {
 		words.Count(was), words.Plural(small.Ops, "operation"), len(spec.Schedule), words.Plural(small.Faults, "fault"),
 		words.Span(spec.Duration()), words.Span(small.Spec.Duration()), more)
 	return exit(out.Verdict, report(os.Stdout, dir, k.asJSON))
+}
+
+// noteChange reports if a run that another build recorded has another history now.
+func noteChange(ctx context.Context, before *results.Run, spec experiment.Spec, say *teller) error {
+	if before.Test.Assay == results.ThisBuild() || !experiment.Simulated(spec.World) {
+		return nil
+	}
+	out, err := experiment.Execute(ctx, spec, experiment.Options{Building: say.doing})
+	if err != nil {
+		return err
+	}
+	if !before.Verdicts.Judged(out.Run.History) {
+		complain(fmt.Errorf("%s was recorded by another build (%s) and has another history now; the new history is used", before.Path, words.Printable(before.Test.Assay.String())))
+	}
+	return nil
 }
 
 // broken chooses the claim.

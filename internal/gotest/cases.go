@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -52,7 +53,7 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 		note = "not kept as a case, since flags have made another test of it"
 	} else if !promised(&small.Spec) {
 		note = "not kept as a case, since nobody promises it"
-	} else if file, err := hunt.WriteCase(k.caseDir(), told.Record()); err != nil {
+	} else if file, err := hunt.WriteCase(k.caseDir(), hunt.CaseOf(told)); err != nil {
 		note = fmt.Sprintf("and it cannot be kept as a case: %v (run it with %s)", ofFile(err), words.Command(seeded))
 	} else {
 		note = "kept in " + file + ", which every go test runs first"
@@ -99,7 +100,7 @@ func (k *test) knownCases() {
 	}
 	ran := 0
 	for _, file := range files {
-		s, err := k.readCase(file)
+		s, recorded, err := k.readCase(file)
 		if errors.Is(err, errOther) {
 			continue
 		}
@@ -112,6 +113,9 @@ func (k *test) knownCases() {
 		}
 		out := k.execute(s, experiment.Options{Replay: k.caseCommand()})
 		ran++
+		if change := formats.HistoryChange(recorded, out.Hash); change != "" {
+			k.Logf("%s: %s", file, change)
+		}
 		for _, r := range out.Results {
 			if r.Verdict == checkers.Broken {
 				k.Fatalf("a case that failed earlier fails again: %s\n%s", file, k.tell(s, k.caseCommand()).Story())
@@ -145,18 +149,19 @@ func (k *test) other(file, subject string) {
 	})
 }
 
-func (k *test) readCase(file string) (experiment.Spec, error) {
+// readCase returns the run of a case, and the hash of its history if the case records it.
+func (k *test) readCase(file string) (s experiment.Spec, hash string, err error) {
 	t, err := results.ReadTest(file)
 	if err != nil {
-		return experiment.Spec{}, err
+		return s, "", err
 	}
 	if t.Subject != "" && t.Subject != k.subject.Name {
 		k.other(file, t.Subject)
-		return experiment.Spec{}, errOther
+		return s, "", errOther
 	}
-	s, err := experiment.FromFailure(t, k.subject)
+	s, err = experiment.FromFailure(t, k.subject)
 	s.Budget = k.base.Budget
-	return s, bound.InFile(file, err)
+	return s, t.HistoryHash, bound.InFile(file, err)
 }
 
 // ofFile is what went wrong with a file, without the flags of the command that would help.

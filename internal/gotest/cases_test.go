@@ -22,7 +22,7 @@ func TestCaseIsTheSameRun(t *testing.T) {
 	s.Setting, s.Workload, s.Nemesis, s.Seed, s.Claims = "abd", "register", "clock", 7, []checkers.Claim{checkers.Linearizable}
 	file, err := hunt.WriteCase(k.caseDir(), results.Test{Subject: k.subject.Name, World: s.World, Plan: s.Plan})
 	require.NoError(t, err)
-	again, err := k.readCase(file)
+	again, _, err := k.readCase(file)
 	require.NoError(t, err)
 	require.Equal(t, s.Resolved(), again)
 }

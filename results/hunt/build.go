@@ -24,6 +24,7 @@ func ThisBuild() Build { return thisBuild() }
 var thisBuild = sync.OnceValue(func() Build { return identify(results.ThisBuild(), os.Executable) })
 
 func identify(b results.Build, file func() (string, error)) Build {
+	b.Executable = "" // a report has Hash in its place
 	if !b.Modified && (b.Revision != "" || strings.HasPrefix(b.Version, "v")) {
 		return Build{Build: b} // the same for every kind of processor
 	}

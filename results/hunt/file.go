@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results"
 )
@@ -63,8 +64,8 @@ func Load(dir string) (*Report, error) {
 		return nil, err
 	}
 	r := new(Report)
-	if err := json.Unmarshal(text, r); err != nil {
-		return nil, fmt.Errorf("%s is no report of a hunt: %w", path, err)
+	if err := formats.Hunt.DecodeJSON(path, text, r); err != nil {
+		return nil, err
 	}
 	return r, bound.InFile(path, r.check())
 }
@@ -84,8 +85,8 @@ func LoadAll(dir string) (all []*Report, err error) {
 
 // check refuses what no hunt writes.
 func (r *Report) check() error {
-	if r.Schema != results.Schema || len(r.Args) == 0 || r.Args[0] != "hunt" {
-		return fmt.Errorf("it is no report of a hunt with schema %d", results.Schema)
+	if len(r.Args) == 0 || r.Args[0] != "hunt" {
+		return errors.New("it is no report of a hunt")
 	}
 	if err := r.bounds(r.Shard); err != nil {
 		return err

@@ -15,6 +15,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -64,15 +65,25 @@ func (f *Failure) Keep(ctx context.Context, of []*subject.Subject, root string, 
 	return o.Run.Dir, out, err
 }
 
+// CaseOf returns a run as [WriteCase] takes it, with the hash of its history.
+func CaseOf(out *trial.Outcome) results.Test {
+	t := out.Record()
+	t.HistoryHash = out.Hash
+	return t
+}
+
 // WriteCase keeps a run that broke the first of its claims in a directory, and returns the file.
+// With t.HistoryHash set, a later run of the case reports whether its history has changed.
 func WriteCase(dir string, t results.Test) (string, error) {
 	// Only what decides the run: the file is meant to be committed.
-	t.Schema, t.Started, t.Assay, t.Theory, t.Replay, t.Small = results.Schema, time.Time{}, results.Build{}, nil, nil, false
+	t.Schema, t.Started, t.Assay, t.Theory, t.Replay, t.Small = formats.Case.Current, time.Time{}, results.Build{}, nil, nil, false
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", err
 	}
 	// Another failure of the same seed is another case, and the same one is the same.
-	text, err := json.Marshal(t)
+	plan := t
+	plan.HistoryHash = ""
+	text, err := json.Marshal(plan)
 	if err != nil {
 		return "", err
 	}
@@ -118,7 +129,11 @@ func (h *hunter) known(ctx context.Context) error {
 			continue
 		}
 		h.report.Known = append(h.report.Known, filepath.Base(file))
-		if f := h.observe(ctx, s).failure; f != nil && ctx.Err() == nil {
+		o := h.observe(ctx, s)
+		if change := formats.HistoryChange(t.HistoryHash, o.hash); change != "" && o.hash != "" && ctx.Err() == nil {
+			h.report.Notes = append(h.report.Notes, fmt.Sprintf("Known failure %s: %s.", filepath.Base(file), change))
+		}
+		if f := o.failure; f != nil && ctx.Err() == nil {
 			f.Case = filepath.Base(file)
 			h.report.Regressions = append(h.report.Regressions, *f)
 		}

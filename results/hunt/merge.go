@@ -36,6 +36,9 @@ func Merge(shards ...*Report) (*Report, error) {
 		if all.Regressions == nil { // every shard runs them
 			all.Regressions = s.Regressions
 		}
+		if all.Notes == nil {
+			all.Notes = s.Notes
+		}
 		all.Lost, all.Interrupted = append(all.Lost, s.Lost...), all.Interrupted || s.Interrupted
 		all.Blocks = append(all.Blocks, s.Blocks...)
 		for name, run := range s.Behaviours {

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -20,6 +21,7 @@ import (
 type observation struct {
 	test       results.Test
 	ops        int
+	hash       string         // of the history; "" if the run failed before it had one
 	faults     []string       // the kinds that it was asked to have, or the variants where the user has named those
 	idle       string         // why it tested too little; "" if it did not
 	cause      checkers.Cause // the kind of that reason
@@ -49,7 +51,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	if out == nil {
 		return o
 	}
-	o.ops, o.behaviours = len(out.Run.History.Ops), Behaviours(out)
+	o.ops, o.hash, o.behaviours = len(out.Run.History.Ops), out.Hash, Behaviours(out)
 	for _, x := range out.Exposures {
 		x.At -= out.Run.Start + int64(s.Before)
 		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
@@ -85,7 +87,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 // Record returns what decides a run, as [experiment.FromRecord] reads it.
 func Record(s experiment.Spec) results.Test {
 	schedule, _ := nemesis.Encode(s.Schedule) // a fault that cannot be stored is not drawn
-	return results.Test{Schema: results.Schema, Name: s.Name(), World: s.World, Subject: s.Subject.Name, Plan: s.Resolved().Plan, Schedule: schedule}
+	return results.Test{Schema: formats.Test.Current, Name: s.Name(), World: s.World, Subject: s.Subject.Name, Plan: s.Resolved().Plan, Schedule: schedule}
 }
 
 func failed(s experiment.Spec, err error) *Failure {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/internal/thorough"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results"
@@ -21,9 +22,11 @@ type Report struct {
 	Lost        []int `json:"lost,omitempty"` // shards that [Merge] did not get
 	Interrupted bool  `json:"interrupted,omitempty"`
 	// Regressions are the known cases that fail again.
-	Regressions []Failure            `json:"regressions,omitempty"`
-	Blocks      []*Tally             `json:"blocks"` // in order
-	Behaviours  thorough.Discoveries `json:"behaviours"`
+	Regressions []Failure `json:"regressions,omitempty"`
+	// Notes are remarks that do not affect the verdict, as sentences.
+	Notes      []string             `json:"notes,omitempty"`
+	Blocks     []*Tally             `json:"blocks"` // in order
+	Behaviours thorough.Discoveries `json:"behaviours"`
 }
 
 // Tally counts runs.
@@ -74,7 +77,7 @@ type Failure struct {
 func (f *Failure) Err() error { return f.start }
 
 func newReport(q Question, shard Shard) *Report {
-	return &Report{Schema: results.Schema, Question: q, Shard: shard, Behaviours: thorough.Discoveries{}}
+	return &Report{Schema: formats.Hunt.Current, Question: q, Shard: shard, Behaviours: thorough.Discoveries{}}
 }
 
 func newTally(first int) *Tally {

@@ -141,6 +141,9 @@ func (r *Report) Text(width int) string {
 	if r.Known != nil {
 		say("Known failures were run first: %d of %d failed again. They keep their own nodes and load.", len(r.Regressions), len(r.Known))
 	}
+	for _, note := range r.Notes {
+		say("%s", words.Printable(note))
+	}
 	if t.Strikes+t.Mutants > 0 {
 		say("Guided: %s and %s; %s exposed.", words.Plural(t.Mutants, "mutant"), words.Plural(t.Strikes, "strike"), words.Counted(t.Exposed, "run was", "runs were"))
 	}

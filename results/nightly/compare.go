@@ -2,12 +2,12 @@ package nightly
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"slices"
 	"strconv"
 
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -18,11 +18,8 @@ func Load(dir string) (*Summary, error) {
 		return nil, fmt.Errorf("nightly: %s is no night's directory: %w", dir, err)
 	}
 	s := new(Summary)
-	if err := json.Unmarshal(text, s); err != nil {
-		return nil, fmt.Errorf("nightly: the summary in %s cannot be read: %w", dir, err)
-	}
-	if s.Schema != results.Schema {
-		return nil, fmt.Errorf("nightly: the summary in %s has schema %d, this assay reads %d: take the version that wrote it", dir, s.Schema, results.Schema)
+	if err := formats.Nightly.DecodeJSON(filepath.Join(dir, summaryFile), text, s); err != nil {
+		return nil, fmt.Errorf("nightly: %w", err)
 	}
 	return s, nil
 }

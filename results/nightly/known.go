@@ -2,7 +2,6 @@ package nightly
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -46,11 +46,13 @@ func readKnown(dir string) ([]*Known, error) {
 		return nil, fmt.Errorf("nightly: what broke in earlier nights cannot be read: %w", err)
 	}
 	var in knownJSON
-	if err := json.Unmarshal(text, &in); err != nil {
-		return nil, fmt.Errorf("nightly: %s cannot be read: %w (mend it, or move it away to begin anew)", path, err)
-	}
-	if in.Schema != results.Schema {
-		return nil, fmt.Errorf("nightly: %s has schema %d; this assay reads %d", path, in.Schema, results.Schema)
+	switch err := formats.KnownFailures.DecodeJSON(path, text, &in); {
+	case errors.Is(err, formats.ErrLater):
+		return nil, fmt.Errorf("nightly: %w", err)
+	case err != nil:
+		return nil, fmt.Errorf("nightly: the known failures cannot be read: %w (repair the file, or move it away to start again)", err)
+	case slices.Contains(in.Runs, nil):
+		return nil, fmt.Errorf("nightly: %s is damaged: one of its runs is null (repair the file, or move it away to start again)", path)
 	}
 	return in.Runs, nil
 }
@@ -59,7 +61,7 @@ func writeKnown(dir string, known []*Known) error {
 	if len(known) == 0 {
 		return nil
 	}
-	return results.WriteJSON(filepath.Join(dir, knownFile), knownJSON{Schema: results.Schema, Runs: known})
+	return results.WriteJSON(filepath.Join(dir, knownFile), knownJSON{Schema: formats.KnownFailures.Current, Runs: known})
 }
 
 // replay runs again what broke earlier, until the time is over.
@@ -93,6 +95,11 @@ func (n *night) replay(ctx context.Context, known []*Known, until time.Time) {
 		}
 		s.Budget = checkers.Budget{Time: -1, Memory: 4 << 30}
 		out, err := experiment.Execute(ctx, s, experiment.Options{})
+		if out != nil && ctx.Err() == nil {
+			if change := formats.HistoryChange(k.Test.HistoryHash, out.Hash); change != "" {
+				n.summary.Notes = append(n.summary.Notes, fmt.Sprintf("known failure %s of %s: %s", s.Name(), k.First, change))
+			}
+		}
 		worse, e := stage.add(&s, out, err)
 		if e == nil && worse {
 			e = n.keep(ctx, stage, &s)
@@ -128,7 +135,7 @@ func (n *night) learn(known []*Known) []*Known {
 			at = len(known)
 			known = append(known, &Known{Test: f.Test, First: n.cfg.Date, Command: f.Command})
 		}
-		known[at].Last, known[at].Claims = n.cfg.Date, f.Claims
+		known[at].Last, known[at].Claims, known[at].Test.HistoryHash = n.cfg.Date, f.Claims, f.Test.HistoryHash
 	}
 	return known
 }

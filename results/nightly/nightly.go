@@ -24,6 +24,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -103,7 +104,7 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	n.summary = Summary{Schema: results.Schema, Date: cfg.Date, Started: n.start.UTC(), Budget: cfg.Budget, Assay: results.ThisBuild(), Path: n.dir}
+	n.summary = Summary{Schema: formats.Nightly.Current, Date: cfg.Date, Started: n.start.UTC(), Budget: cfg.Budget, Assay: results.ThisBuild(), Path: n.dir}
 	err = n.stages(ctx, known)
 	if err != nil {
 		why := err.Error()

@@ -246,7 +246,7 @@ func TestFailuresAreRunAgain(t *testing.T) {
 
 	require.NoError(t, os.WriteFile(filepath.Join(cfg.Dir, knownFile), []byte("{"), 0o644))
 	_, err = Run(t.Context(), cfg)
-	require.ErrorContains(t, err, "failing.json cannot be read")
+	require.ErrorContains(t, err, "failing.json is damaged")
 }
 
 // One flaw that many seeds find is told once, with the run to look at, and fills no later

@@ -97,6 +97,9 @@ func (n *night) fail(stage *Stage, s *experiment.Spec, out *trial.Outcome, err e
 	f := Failure{Stage: stage.Name, Cell: cellName(s), Command: results.JoinCommand(s.Command()), Path: filepath.ToSlash(dir.Path())}
 	if run, e := results.Load(dir.Path()); e == nil {
 		f.Test = run.Test
+		if out != nil && experiment.Simulated(s.World) {
+			f.Test.HistoryHash = out.Hash
+		}
 	}
 	if err != nil {
 		f.Reason = "the run failed: " + err.Error()

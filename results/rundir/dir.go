@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/internal/whole"
 	"github.com/assay-chaos/assay/internal/words"
 )
@@ -227,9 +228,8 @@ func (d *Dir) writeJSON(name string, v any) error {
 	return d.write(name, encodeJSON(v))
 }
 
-// readJSON fills v, and reports whether the file is there. The schema is
-// looked at first: a newer one may not fit v at all.
-func (d *Dir) readJSON(name string, v any) (bool, error) {
+// readJSON fills v, and reports whether the file is there.
+func (d *Dir) readJSON(name string, format formats.Format, v any) (bool, error) {
 	most := int64(mostData)
 	if name == TestFile || name == VerdictsFile {
 		most = mostJSON
@@ -241,18 +241,8 @@ func (d *Dir) readJSON(name string, v any) (bool, error) {
 	if err != nil {
 		return false, unread("reading "+name, err)
 	}
-	var head struct {
-		Schema int `json:"schema"`
-	}
-	if err := json.Unmarshal(p, &head); err != nil {
-		return false, fmt.Errorf("results: %s is damaged: %w", filepath.Join(d.path, name), err)
-	}
-	if head.Schema < 1 || head.Schema > Schema {
-		return false, fmt.Errorf("results: %s has schema %d, this assay knows 1 to %d: read it with the version that wrote it",
-			filepath.Join(d.path, name), head.Schema, Schema)
-	}
-	if err := json.Unmarshal(p, v); err != nil {
-		return false, fmt.Errorf("results: %s is damaged: %w", filepath.Join(d.path, name), err)
+	if err := format.DecodeJSON(filepath.Join(d.path, name), p, v); err != nil {
+		return false, fmt.Errorf("results: %w", err)
 	}
 	return true, nil
 }

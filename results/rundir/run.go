@@ -7,18 +7,18 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
-	"runtime/debug"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/internal/words"
 )
 
-// Schema is the version of the JSON files that this package writes. It grows
-// when a reader of the older files could misunderstand the newer ones.
+// Schema is the first version of the JSON files. Each file has a version of its own; see
+// docs/formats.md.
 const Schema = 1
 
 // Run is all that is known of one run.
@@ -142,6 +142,9 @@ type Test struct {
 	Programs Programs `json:"programs,omitzero"`
 	// Replay are the words of the command that runs it again.
 	Replay []string `json:"replay,omitempty"`
+	// HistoryHash is the hash of the history that failed, in a regression case or a known failure
+	// that records it. A run directory has it in [Verdicts].
+	HistoryHash string `json:"history_hash,omitempty"`
 }
 
 // ReplayCommand is the command that runs the test again, quoted for a shell.
@@ -151,43 +154,6 @@ func (t *Test) ReplayCommand() string { return words.Command(t.Replay) }
 type Programs struct {
 	Nodes   string `json:"nodes"`
 	Clients string `json:"clients"`
-}
-
-// Build is which assay ran the test.
-type Build struct {
-	Version  string `json:"version"`
-	Revision string `json:"revision,omitempty"` // of the version control system
-	Modified bool   `json:"modified,omitempty"` // with changes that no revision has
-	Go       string `json:"go"`
-}
-
-// ThisBuild describes the running program.
-func ThisBuild() Build {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return Build{Version: "unknown"}
-	}
-	b := Build{Version: info.Main.Version, Go: info.GoVersion}
-	for _, s := range info.Settings {
-		switch s.Key {
-		case "vcs.revision":
-			b.Revision = s.Value
-		case "vcs.modified":
-			b.Modified = s.Value == "true"
-		}
-	}
-	return b
-}
-
-func (b Build) String() string {
-	s := "assay " + b.Version
-	if b.Revision != "" {
-		s += " " + b.Revision[:min(12, len(b.Revision))]
-	}
-	if b.Modified {
-		s += " with local changes"
-	}
-	return s
 }
 
 // Verdicts are the answers to the claims.
@@ -272,19 +238,24 @@ func (r *Run) Input() checkers.Input {
 // WriteTest stores what is run. Write it first: it makes the directory a run
 // directory.
 func (d *Dir) WriteTest(t Test) error {
-	t.Schema = Schema
+	t.Schema = formats.Test.Current
 	return d.writeJSON(TestFile, t)
 }
 
 // WriteVerdicts stores the answers.
 func (d *Dir) WriteVerdicts(v Verdicts) error {
-	v.Schema = Schema
-	return d.writeJSON(VerdictsFile, v)
+	v.Schema = formats.Verdicts.Current
+	return d.writeJSON(VerdictsFile, verdictsJSON{v, versionOf(v.HistoryHash)})
+}
+
+type verdictsJSON struct {
+	Verdicts
+	hashVersion
 }
 
 // WriteAccount stores what is known of a run beside its history.
 func (d *Dir) WriteAccount(a *harness.Account) error {
-	return d.writeJSON(accountFile, accountJSON{Schema, *a})
+	return d.writeJSON(accountFile, accountJSON{formats.Account.Current, *a})
 }
 
 type accountJSON struct {
@@ -294,7 +265,7 @@ type accountJSON struct {
 
 func (d *Dir) readAccount() (*harness.Account, error) {
 	var a accountJSON
-	there, err := d.readJSON(accountFile, &a)
+	there, err := d.readJSON(accountFile, formats.Account, &a)
 	if err != nil || !there {
 		return nil, err
 	}
@@ -304,7 +275,8 @@ func (d *Dir) readAccount() (*harness.Account, error) {
 // WriteReplicas stores the final states of the replicas.
 func (d *Dir) WriteReplicas(r Replicas) error {
 	return d.writeJSON(ReplicasFile, replicasJSON{
-		Schema: Schema, Of: r.Of, Settled: r.Settled, Samples: r.Samples, Nodes: toJSON(r.States), Reads: toJSON(r.Reads),
+		Schema: formats.Replicas.Current, Of: r.Of, hashVersion: versionOf(r.Of),
+		Settled: r.Settled, Samples: r.Samples, Nodes: toJSON(r.States), Reads: toJSON(r.Reads),
 		ReadBack: toJSON(r.ReadBack), ReadBackSettled: r.ReadBackSettled,
 	})
 }
@@ -359,6 +331,7 @@ type replicasJSON struct {
 
 	ReadBack        [][]replicaJSON `json:"read_back,omitempty"`
 	ReadBackSettled time.Duration   `json:"read_back_settled_ns,omitempty"`
+	hashVersion
 }
 
 type replicaJSON struct {
@@ -435,13 +408,13 @@ func (d *Dir) list(run *Run) (err error) {
 
 // WriteTrace stores what happened between the nodes around a violation.
 func (d *Dir) WriteTrace(t Trace) error {
-	t.Schema = Schema
+	t.Schema = formats.Trace.Current
 	return d.writeJSON(TraceFile, t)
 }
 
 func (d *Dir) readTrace() (*Trace, error) {
 	var t Trace
-	there, err := d.readJSON(TraceFile, &t)
+	there, err := d.readJSON(TraceFile, formats.Trace, &t)
 	if err != nil || !there {
 		return nil, err
 	}
@@ -461,7 +434,7 @@ func Peek(path string) (*Run, error) {
 // ReadTest reads a test that was kept by itself, in a file that is like [TestFile].
 func ReadTest(path string) (t Test, err error) {
 	d := Dir{path: filepath.Dir(path)}
-	if there, err := d.readJSON(filepath.Base(path), &t); err != nil || there {
+	if there, err := d.readJSON(filepath.Base(path), formats.Case, &t); err != nil || there {
 		return t, err
 	}
 	return t, fmt.Errorf("results: there is no file %s", path)
@@ -469,7 +442,7 @@ func ReadTest(path string) (t Test, err error) {
 
 func (d *Dir) peek() (run *Run, err error) {
 	run = &Run{Path: d.Path()}
-	if _, err := d.readJSON(TestFile, &run.Test); err != nil {
+	if _, err := d.readJSON(TestFile, formats.Test, &run.Test); err != nil {
 		return nil, err
 	}
 	if err := run.Test.numbers(); err != nil {
@@ -496,18 +469,24 @@ func (d *Dir) readHistory() (*history.History, error) {
 }
 
 func (d *Dir) readVerdicts() (*Verdicts, error) {
-	var v Verdicts
-	there, err := d.readJSON(VerdictsFile, &v)
+	var v verdictsJSON
+	there, err := d.readJSON(VerdictsFile, formats.Verdicts, &v)
 	if err != nil || !there {
 		return nil, err
 	}
-	return &v, nil
+	if err := v.check(filepath.Join(d.path, VerdictsFile)); err != nil {
+		return nil, err
+	}
+	return &v.Verdicts, nil
 }
 
 func (d *Dir) readReplicas() (*Replicas, error) {
 	var in replicasJSON
-	there, err := d.readJSON(ReplicasFile, &in)
+	there, err := d.readJSON(ReplicasFile, formats.Replicas, &in)
 	if err != nil || !there {
+		return nil, err
+	}
+	if err := in.check(filepath.Join(d.path, ReplicasFile)); err != nil {
 		return nil, err
 	}
 	return &Replicas{Of: in.Of, Settled: in.Settled, Samples: in.Samples, States: fromJSON(in.Nodes), Reads: fromJSON(in.Reads),

@@ -1,7 +1,6 @@
 package rundir
 
 import (
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -73,7 +72,7 @@ func isOf(of string, h *history.History) error {
 	if of == "" || h == nil || h.Cut != nil {
 		return nil
 	}
-	if sum := h.Hash(); of != hex.EncodeToString(sum[:]) {
+	if !hasHash(h, of) {
 		return errors.New("it is of another history than the one beside it")
 	}
 	return nil

@@ -34,6 +34,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/store/codec"
 	"github.com/assay-chaos/assay/store/replica"
 )
@@ -335,12 +336,12 @@ func (e *Engine) claim(owner string) error {
 	if err != nil {
 		return fmt.Errorf("engine: read layout of %s: %w", e.dir, err)
 	}
-	switch {
-	case v != nil && string(l) != fmt.Sprint(layout):
-		return fmt.Errorf("engine: data directory %s has layout %q, and this program only reads layout %d: another version of it has written the directory; use that version, or give an empty directory to start with nothing", e.dir, l, layout)
+	switch layoutErr := checkLayout(e.dir, string(l)); {
+	case v != nil && layoutErr != nil:
+		return fmt.Errorf("engine: %w; an empty directory starts the node without data", layoutErr)
 	case v == nil:
 		// The layout first: a directory with an owner has one.
-		if err := e.db.setMeta(layoutKey, fmt.Append(nil, layout)); err != nil {
+		if err := e.db.setMeta(layoutKey, fmt.Append(nil, formats.DataDirectory.Current)); err != nil {
 			return fmt.Errorf("engine: write layout of %s: %w", e.dir, err)
 		}
 		if err := e.db.setMeta(ownerKey, []byte(owner)); err != nil {

@@ -1,8 +1,12 @@
 package engine
 
 import (
+	"cmp"
 	"encoding/binary"
+	"fmt"
+	"strconv"
 
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/store/replica"
 )
 
@@ -10,7 +14,7 @@ import (
 // the one that the core repairs.
 var ErrCorrupt = replica.ErrCorrupt
 
-// The layout of the database.
+// checkLayout refuses a directory whose layout this program cannot read. The layout of the database:
 //
 //	"k" hash key   a record; hash is the key's replica.KeyHash, 8 bytes, big endian
 //	"m" name       something about the store itself
@@ -22,11 +26,17 @@ var ErrCorrupt = replica.ErrCorrupt
 // its blocks and its log. The seal is end to end: it also catches what is damaged in
 // memory, or filed under the wrong key.
 //
-// layout is the number of the layout above. It is kept in the directory.
+// The directory holds the number of its layout, see formats.DataDirectory.
 //
 //	1  records under "k" key; not kept
 //	2  records in order of the key's hash
-const layout = 2
+func checkLayout(dir, stored string) error {
+	layout, err := strconv.Atoi(cmp.Or(stored, "1"))
+	if err != nil {
+		return fmt.Errorf("data directory %s is damaged: its layout %q is not a number", dir, stored)
+	}
+	return formats.DataDirectory.Check("data directory "+dir, layout)
+}
 
 var (
 	bootKey   = []byte("mboot")

@@ -187,7 +187,7 @@ func TestOtherLayoutIsRefused(t *testing.T) {
 	require.NoError(t, e.db.setMeta(layoutKey, []byte("3")))
 	require.NoError(t, e.Close())
 	_, err = Open("data", Options{FS: fs, Owner: "c/0"})
-	require.ErrorContains(t, err, `data directory data has layout "3", and this program only reads layout 2`)
+	require.ErrorContains(t, err, `data directory data has layout 3, and this assay reads version 2 of the data directory format: upgrade assay`)
 
 	// Layout 1 did not say so.
 	fs = vfs.NewMem()
@@ -196,7 +196,7 @@ func TestOtherLayoutIsRefused(t *testing.T) {
 	require.NoError(t, e.db.Delete(layoutKey, pebble.Sync))
 	require.NoError(t, e.Close())
 	_, err = Open("data", Options{FS: fs, Owner: "c/0"})
-	require.ErrorContains(t, err, `has layout ""`)
+	require.ErrorContains(t, err, `has layout 1`)
 }
 
 var restartKeys = flag.Int("keys", 1_000_000, "keys of BenchmarkRestart")

@@ -9,6 +9,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/store/httpapi"
 	"github.com/assay-chaos/assay/store/replica"
 )
@@ -22,10 +23,7 @@ import (
 // A context that is not what the store has given, or that of another key or
 // cluster, could hide what nobody has seen. The sum keeps such mistakes out; it
 // keeps nobody out who means it.
-const (
-	tokenVersion = 1
-	tokenHead    = 1 + 8
-)
+const tokenHead = 1 + 8
 
 // contextToken gives a context of a key as a token.
 func contextToken(cluster, key string, c replica.Context) string {
@@ -36,7 +34,7 @@ func contextToken(cluster, key string, c replica.Context) string {
 	if err != nil {
 		panic("node: a context cannot be encoded: " + err.Error()) // it has plain fields only
 	}
-	token := append(make([]byte, 0, tokenHead+len(body)), tokenVersion)
+	token := append(make([]byte, 0, tokenHead+len(body)), byte(formats.ContextToken.Current))
 	token = binary.BigEndian.AppendUint64(token, tokenSum(cluster, key, body))
 	return base64.RawURLEncoding.EncodeToString(append(token, body...))
 }
@@ -52,9 +50,11 @@ func parseContext(cluster, key, token string) (replica.Context, error) {
 		return wrong("it is no base64")
 	case len(data) < tokenHead:
 		return wrong("it is too short")
-	case data[0] != tokenVersion:
-		return wrong(fmt.Sprintf("it has version %d, and this node knows %d", data[0], tokenVersion))
-	case binary.BigEndian.Uint64(data[1:]) != tokenSum(cluster, key, data[tokenHead:]):
+	}
+	if err := formats.ContextToken.Check("it", int(data[0])); err != nil {
+		return wrong(err.Error())
+	}
+	if binary.BigEndian.Uint64(data[1:]) != tokenSum(cluster, key, data[tokenHead:]) {
 		return wrong("it was changed, or is of another key or cluster")
 	}
 	c := replica.Context{}

@@ -5,15 +5,20 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/assay-chaos/assay/internal/formats"
 )
 
 // A settings file is a YAML mapping. Its fields are the flags, by their names,
 // so whatever can be said on the command line can be said in a file, and means
-// the same there.
+// the same there. One more field, "version", is optional: a file without it has
+// version 1. It is not written, because the first releases refuse it.
 
 // loadFile sets the flags that a settings file has values for. What was given
 // on the command line stays. An error names the file, the line, the field and
@@ -48,6 +53,9 @@ func readSettings(r io.Reader, flags *pflag.FlagSet) error {
 	if err := d.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
 		return wrong(root, "a second document begins after this one: a file holds the settings of one node")
 	}
+	if err := takeVersion(root); err != nil {
+		return err
+	}
 	seen := make(map[string]int)
 	for i := 0; i < len(root.Content); i += 2 {
 		name, value := root.Content[i], root.Content[i+1]
@@ -65,6 +73,27 @@ func readSettings(r io.Reader, flags *pflag.FlagSet) error {
 		if err := set(flag, value); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// takeVersion checks the version of a settings file and removes the field. It comes before all
+// other fields, which a later version may have changed.
+func takeVersion(root *yaml.Node) error {
+	for i := 0; i < len(root.Content); i += 2 {
+		if root.Content[i].Value != "version" {
+			continue
+		}
+		value := root.Content[i+1]
+		version, err := strconv.Atoi(value.Value)
+		if err != nil {
+			return wrong(value, "version cannot be %q: give a whole number", value.Value)
+		}
+		if err := formats.NodeConfig.Check("the file", version); err != nil {
+			return fmt.Errorf("%d: %w", value.Line, err)
+		}
+		root.Content = slices.Delete(root.Content, i, i+2)
+		break
 	}
 	return nil
 }

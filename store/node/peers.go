@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/store/replica"
 )
 
@@ -79,6 +80,7 @@ func newPeer(cfg *Config, id int, addr string, who *identity, log *slog.Logger) 
 		out:  newOutbox(),
 		conn: conn,
 		header: metadata.Pairs(
+			metaVersion, strconv.Itoa(formats.Peer.Current),
 			metaCluster, cfg.Cluster,
 			metaFrom, strconv.Itoa(cfg.ID),
 			metaTo, strconv.Itoa(id),
@@ -240,6 +242,18 @@ func newPeerServer(cfg *Config, members *roster, who *identity, log *slog.Logger
 	return s
 }
 
+// checkPeerVersion checks the values of metaVersion, which the first releases do not send.
+func checkPeerVersion(values []string) error {
+	if len(values) == 0 {
+		return nil
+	}
+	version, err := strconv.Atoi(values[0])
+	if err != nil || len(values) > 1 {
+		return fmt.Errorf("the sender's protocol version %q is not one number", values)
+	}
+	return formats.Peer.Check("the sender", version)
+}
+
 // admit checks a stream's metadata and gives the sender. Where members come and
 // go it may be one that this node does not know yet, or not any more; the core
 // tells them from the others.
@@ -250,6 +264,9 @@ func admit(cfg *Config, members *roster, ctx context.Context) (replica.NodeID, e
 			return v[0]
 		}
 		return ""
+	}
+	if err := checkPeerVersion(md.Get(metaVersion)); err != nil {
+		return 0, status.Errorf(codes.FailedPrecondition, "node %d refuses the stream: %v", cfg.ID, err)
 	}
 	if c := get(metaCluster); c != cfg.Cluster {
 		return 0, status.Errorf(codes.PermissionDenied, "node %d is of cluster %q, and the sender of %q: check --cluster and --peers", cfg.ID, cfg.Cluster, c)

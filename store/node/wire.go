@@ -28,6 +28,7 @@ const (
 	metaFrom     = "assay-from"
 	metaTo       = "assay-to"
 	metaSettings = "assay-settings"
+	metaVersion  = "assay-version" // of the protocol; a sender without it speaks version 1
 )
 
 // maxSiblings bounds the values of one record on the wire, in bytes. It is what

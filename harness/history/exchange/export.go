@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
+	"github.com/assay-chaos/assay/internal/formats"
 )
 
 // exportable returns an error if JSON and EDN cannot hold the history.
@@ -272,7 +273,7 @@ func writeJSONL(b *bufio.Writer, h *history.History) error {
 		return err
 	}
 	lines := json.NewEncoder(b)
-	head := headLine{Type: "history", Version: 1, Model: h.Model, Keys: append([]string{}, h.Keys...), Nodes: h.Nodes, Accounts: h.Accounts}
+	head := headLine{Type: "history", Version: formats.HistoryLines.Current, Model: h.Model, Keys: append([]string{}, h.Keys...), Nodes: h.Nodes, Accounts: h.Accounts}
 	if h.Cut != nil {
 		head.Cut = h.Cut.Error()
 	}

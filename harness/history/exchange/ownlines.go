@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
+	"github.com/assay-chaos/assay/internal/formats"
 )
 
 // ownLines is the state of the lines of our JSON that are no operations: history, phase,
@@ -45,8 +46,12 @@ func (b *builder) header(d foreign.Datum) error {
 	if b.own.any {
 		return errors.New("the history event is not on the first line")
 	}
-	if v := d.Get("version"); v.Kind != foreign.KindInt || v.Num != 1 {
-		return fmt.Errorf("version %v; this assay reads version 1", v)
+	v := d.Get("version")
+	if v.Kind != foreign.KindInt {
+		return fmt.Errorf("version %v is not a number; this assay reads %s", v, formats.HistoryLines.Versions())
+	}
+	if err := formats.HistoryLines.Check("the file", int(v.Num)); err != nil {
+		return err
 	}
 	b.h.Model = cmp.Or(d.Get("model").Text, b.h.Model)
 	b.own.ours, b.own.cut = true, d.Get("cut").Text

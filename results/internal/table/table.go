@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/formats"
 	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -283,7 +284,7 @@ func (m *Matrix) JSON(w io.Writer) error {
 		Cells   []cell  `json:"cells"`
 		Priced  string  `json:"prices_title,omitempty"`
 		Prices  []price `json:"prices,omitempty"`
-	}{Schema: rundir.Schema, Title: m.Title, Command: m.Command, Exit: m.ExitStatus(), Cells: []cell{}}
+	}{Schema: formats.Matrix.Current, Title: m.Title, Command: m.Command, Exit: m.ExitStatus(), Cells: []cell{}}
 	m.each(func(row *Row, column string, c *Cell) {
 		j := cell{Group: row.Group, Row: row.Name, Column: column, Expected: c.Expected.String(), Observed: c.Observed(), State: c.State(),
 			Runs: c.Runs, Ops: c.Ops, Broken: c.Broken, Unknown: c.Unknown, Failed: c.Failed, Sentinel: c.Enough > 0, Note: c.Note, Path: c.Path}
