@@ -43,6 +43,8 @@ func (n *Node) serveHTTP(w http.ResponseWriter, r *http.Request) {
 		n.serveLocal(w, r)
 	case path == httpapi.PathMembers:
 		n.serveMembers(w, r)
+	case path == pathStream:
+		n.serveStream(w, r)
 	case path == httpapi.PathHealth:
 		n.serveHealth(w, r)
 	case path == httpapi.PathMetrics:

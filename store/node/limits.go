@@ -162,6 +162,8 @@ func watchClients(s *http.Server, log *slog.Logger) {
 		switch state {
 		case http.StateActive:
 			unread.Store(true)
+		case http.StateHijacked:
+			open.Delete(c)
 		case http.StateClosed:
 			open.Delete(c)
 			if unread.Load() {

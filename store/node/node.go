@@ -46,6 +46,7 @@ type Node struct {
 	peerListener, clientListener net.Listener
 	peerServer                   *grpc.Server
 	clientServer                 *http.Server
+	streams                      streams
 	budget                       budget
 	received                     [replica.MaxNodes]atomic.Uint64 // messages, by node
 	metrics                      *metrics
@@ -175,10 +176,12 @@ func (n *Node) Serve(ctx context.Context) error {
 	n.stopping.Store(true)
 	grace, cancel := context.WithTimeout(context.Background(), n.cfg.Timeout+time.Second)
 	defer cancel()
+	n.streams.stopReading()
 	if e := n.clientServer.Shutdown(grace); e != nil {
 		n.log.Warn("clients did not leave in time", "error", e)
 		_ = n.clientServer.Close() // Shutdown has told what there is to tell
 	}
+	n.streams.wait(grace)
 	close(n.loop.stop)
 	<-n.loop.done
 	stopSending()
