@@ -15,18 +15,19 @@ import (
 	"sync"
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/internal/prebuilt"
 	"github.com/assay-chaos/assay/internal/sources"
 	"github.com/assay-chaos/assay/internal/whole"
 )
 
-const agentPackage = "github.com/assay-chaos/assay/harness/docker/agent/assay-agent"
+const agentPackage = prebuilt.Agent
 
-// agentBinary finds the program of the agents. The running program itself is
-// best, as it cannot be of another version; it must be one that can play the
-// part and that runs in an empty image. Otherwise the agent is built.
+// agentBinary returns the program of the agents. A release binary has it embedded. Any other
+// program is its own agent if it calls agent.MaybeMain and runs in an empty image. Otherwise
+// the agent is built.
 func agentBinary(ctx context.Context, arch string) ([]byte, error) {
 	selfErr := errors.New("it does not call agent.MaybeMain")
-	if agent.SelfIsAgent() {
+	if agent.SelfIsAgent() && !prebuilt.Has(agentPackage, arch) {
 		var self []byte
 		if self, selfErr = SelfBinary(arch); selfErr == nil {
 			return self, nil
@@ -100,25 +101,39 @@ type goBinary struct {
 }
 
 // GoBinary builds a static Linux program from a Go main package with the go
-// command, from within the current directory's module, or else from the sources that
-// this program was built of, if they are there and the package is one of them. The
-// architecture is as Go names it. It is meant for [System.Image] too.
+// command, in the current directory's module. If that fails and the package is a part of
+// assay, or of a program that was installed with go install, it is built from the sources
+// of the running program. A release binary of assay returns its embedded programs and needs
+// no go command. The architecture is as Go names it. It is meant for [System.Image] too.
 func GoBinary(ctx context.Context, pkg, arch string) ([]byte, error) {
 	entry, _ := goBinaries.LoadOrStore(goTarget{pkg, arch, WantsUndoLog(ctx)}, &goBinary{})
 	b := entry.(*goBinary)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.program == nil {
-		program, err := goBuild(ctx, "", pkg, arch)
-		if own := sources.Of(pkg); err != nil && own != "" {
-			program, err = goBuild(ctx, own, pkg, arch)
-		}
+		program, err := obtainProgram(ctx, pkg, arch)
 		if err != nil {
 			return nil, err
 		}
 		b.program = program
 	}
 	return b.program, nil
+}
+
+// obtainProgram is [GoBinary] without the cache.
+func obtainProgram(ctx context.Context, pkg, arch string) ([]byte, error) {
+	if prebuilt.Has(pkg, arch) && !WantsUndoLog(ctx) {
+		return prebuilt.Program(pkg, arch)
+	}
+	program, err := goBuild(ctx, "", pkg, arch)
+	if err == nil || ctx.Err() != nil || errors.Is(err, exec.ErrNotFound) {
+		return program, err
+	}
+	dir, findErr := sources.Find(ctx, pkg)
+	if dir == "" {
+		return nil, errors.Join(err, findErr)
+	}
+	return goBuild(ctx, dir, pkg, arch)
 }
 
 // goBuild builds in a directory; "" is the current one.

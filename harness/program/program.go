@@ -169,9 +169,13 @@ var loading sync.Mutex
 // load builds a program and compiles it for this computer.
 func load(ctx context.Context, p Program, building func(string)) (x *machine.Executable, hash string, err error) {
 	file, hash, err := build.Build(ctx, p, building)
-	if own := sources.Of(p.Package); err != nil && ctx.Err() == nil && p.Dir == "" && own != "" {
-		p.Dir = own
-		file, hash, err = build.Build(ctx, p, building)
+	if err != nil && ctx.Err() == nil && p.Dir == "" && !errors.Is(err, build.ErrNoGo) {
+		var findErr error
+		if p.Dir, findErr = sources.Find(ctx, p.Package); findErr != nil {
+			err = errors.Join(err, findErr)
+		} else if p.Dir != "" {
+			file, hash, err = build.Build(ctx, p, building)
+		}
 	}
 	if err != nil {
 		return nil, "", err

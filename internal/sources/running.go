@@ -5,6 +5,9 @@ import (
 	"strings"
 )
 
+// EmbedTag is the build tag of release binaries, which contain prebuilt programs.
+const EmbedTag = "assay_embed"
+
 // Program is what the go command was asked to build.
 type Program struct {
 	Package string // an import path; "" if files were named, or nothing is known
@@ -23,7 +26,11 @@ func Running() (p Program) {
 	}
 	for _, s := range info.Settings {
 		if s.Key == "-tags" {
-			p.Tags = strings.Split(s.Value, ",")
+			for tag := range strings.SplitSeq(s.Value, ",") {
+				if tag != EmbedTag { // The embedded files are not among the sources.
+					p.Tags = append(p.Tags, tag)
+				}
+			}
 		}
 	}
 	return p

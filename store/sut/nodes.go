@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/prebuilt"
 	storenode "github.com/assay-chaos/assay/store/node"
 	"github.com/assay-chaos/assay/store/replica"
 )
@@ -94,14 +95,14 @@ func (s *System) Boot(h sim.Host) (sim.Node, error) {
 
 // What a node's container looks like.
 const (
-	nodePackage = "github.com/assay-chaos/assay/store/node/assay-node"
+	nodePackage = prebuilt.Node
 	nodePath    = "/assay-node"
 	nodeData    = "/data"
 )
 
 // Image is the program of a node and nothing else: the running program, if
 // [System.RunSelf] says that it can be one and it is static, or else assay-node,
-// which needs the go command to be built.
+// which needs the go command to be built. A release binary uses its embedded assay-node.
 func (s *System) Image(ctx context.Context, arch string) (docker.Image, error) {
 	image := func(program []byte, args ...string) docker.Image {
 		return docker.Image{
@@ -110,7 +111,7 @@ func (s *System) Image(ctx context.Context, arch string) (docker.Image, error) {
 		}
 	}
 	var selfErr error
-	if s.self != nil && !docker.WantsUndoLog(ctx) {
+	if s.self != nil && !docker.WantsUndoLog(ctx) && !prebuilt.Has(nodePackage, arch) {
 		self, err := docker.SelfBinary(arch)
 		if err == nil {
 			return image(self, s.self...), nil

@@ -52,6 +52,15 @@ func openCache() (cache, error) {
 	return c, c.prune(cacheFiles, cacheBytes, time.Now().Add(-cacheUse))
 }
 
+// link returns a symbolic link to dir. Its name is the same in every process.
+func (c cache) link(dir string) (string, error) {
+	link := filepath.Join(c.dir, "link-"+nameOf(dir)[:16])
+	if err := os.Symlink(dir, link); err != nil && !errors.Is(err, fs.ErrExist) {
+		return "", fmt.Errorf("a build from the module cache needs a symbolic link (on Windows, enable Developer Mode): %w", err)
+	}
+	return link, nil
+}
+
 // prune removes the oldest files beyond a number and a size, but none used since.
 func (c cache) prune(files int, bytes int64, since time.Time) error {
 	type entry struct {
@@ -60,7 +69,8 @@ func (c cache) prune(files int, bytes int64, since time.Time) error {
 	}
 	var all []entry
 	err := filepath.WalkDir(c.dir, func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
+		// A link is small, and its age does not show whether a build is using it.
+		if err != nil || d.IsDir() || d.Type()&fs.ModeSymlink != 0 {
 			return gone(err)
 		}
 		info, err := d.Info()

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,6 +16,9 @@ import (
 
 	"golang.org/x/mod/modfile"
 )
+
+// ErrNoGo is the error of a build on a computer without Go.
+var ErrNoGo = errors.New("there is no go command in PATH: install Go from https://go.dev/dl")
 
 // goEnv is the go command as it is in a directory.
 type goEnv struct {
@@ -40,17 +42,45 @@ func (e *goEnv) load(ctx context.Context, c cache) error {
 	if e.GOWORK == "off" {
 		e.GOWORK = ""
 	}
-	if !strings.HasPrefix(e.GOROOT, e.GOMODCACHE) {
-		return nil
+	// The go command refuses an overlay for any file in the module cache, but accepts one for the
+	// same file under another name. A downloaded toolchain is in that cache, and so is the module
+	// of a program that was installed with go install.
+	if e.inModuleCache(e.GOROOT) {
+		if e.GOROOT, err = c.link(e.GOROOT); err != nil {
+			return err
+		}
+		e.linked = true
 	}
-	// A release that the go command has fetched lies in the cache of modules. There an
-	// overlay must not replace anything, but by another name it may.
-	link := filepath.Join(c.dir, filepath.Base(e.GOROOT))
-	if err := os.Symlink(e.GOROOT, link); err != nil && !errors.Is(err, fs.ErrExist) {
-		return err
+	if e.inModuleCache(e.GOMOD) {
+		root := filepath.Dir(e.GOMOD)
+		link, err := c.link(root)
+		if err != nil {
+			return err
+		}
+		below, err := relative(root, e.dir)
+		if err != nil {
+			return err
+		}
+		e.dir, e.GOMOD = filepath.Join(link, below), filepath.Join(link, "go.mod")
+		e.GOWORK, e.alone = "", true
 	}
-	e.GOROOT, e.linked = link, true
 	return nil
+}
+
+// inModuleCache reports whether a file is in the go command's module cache.
+func (e *goEnv) inModuleCache(file string) bool {
+	rel, err := filepath.Rel(e.GOMODCACHE, file)
+	return err == nil && e.GOMODCACHE != "" && filepath.IsLocal(rel)
+}
+
+// relative is [filepath.Rel] for directories whose names may contain symbolic links.
+func relative(base, dir string) (string, error) {
+	base, errBase := filepath.EvalSymlinks(base)
+	dir, errDir := filepath.EvalSymlinks(dir)
+	if err := errors.Join(errBase, errDir); err != nil {
+		return "", err
+	}
+	return filepath.Rel(base, dir)
 }
 
 // overlay returns the file that GOFLAGS names with -overlay, or "". Our own -overlay would
@@ -67,6 +97,7 @@ func (e *goEnv) overlay() (file string) {
 // command is for the simulated host. It can be interrupted.
 func (e *goEnv) command(ctx context.Context, args ...string) *exec.Cmd {
 	name, env := "go", append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0", "GOTMPDIR="+e.tmp)
+	env = append(env, "PWD="+e.dir) // Otherwise the go command resolves the links in its directory.
 	if e.linked {
 		name, env = filepath.Join(e.GOROOT, "bin", "go"), append(env, "GOROOT="+e.GOROOT, "GOTOOLCHAIN=local")
 	}
@@ -87,7 +118,7 @@ func (e *goEnv) output(ctx context.Context, args ...string) ([]byte, error) {
 		return out, err
 	}
 	if errors.Is(err, exec.ErrNotFound) {
-		return nil, errors.New("there is no go command in PATH: install Go from https://go.dev/dl")
+		return nil, ErrNoGo
 	}
 	var exit *exec.ExitError
 	if errors.As(err, &exit) && len(exit.Stderr) > 0 {

@@ -96,7 +96,7 @@ func (e *goEnv) inputs(ctx context.Context, overlay string, p Program, began tim
 	for line := range strings.Lines(string(out)) {
 		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		dir := f[0]
-		if len(f) < 2 || strings.HasPrefix(dir, e.GOMODCACHE) || strings.Contains(dir, nowhere) {
+		if len(f) < 2 || e.inModuleCache(dir) || strings.Contains(dir, nowhere) {
 			continue
 		}
 		names[f[1]] = true

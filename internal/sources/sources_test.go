@@ -1,0 +1,55 @@
+package sources
+
+import (
+	"path/filepath"
+	"runtime/debug"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestProvider(t *testing.T) {
+	const agent, clients = Module + "/agent", "example.org/kv/cmd/chaos"
+	release := debug.Module{Path: Module, Version: "v1.2.0"}
+	fork := debug.Module{Path: "example.org/fork", Version: "v1.2.1"}
+	installed := debug.Module{Path: "example.org/kv", Version: "v0.3.0", Sum: "h1:x"}
+	checkout := debug.Module{Path: "example.org/kv", Version: "v0.3.0"}
+	deps := []*debug.Module{{Path: Module + "-other", Version: "v9.0.0"}, &release}
+	for name, c := range map[string]struct {
+		info debug.BuildInfo
+		pkg  string
+		want *debug.Module
+	}{
+		"a release of assay":            {debug.BuildInfo{Main: release}, agent, &release},
+		"assay as a dependency":         {debug.BuildInfo{Main: checkout, Deps: deps}, agent, &release},
+		"assay replaced":                {debug.BuildInfo{Main: checkout, Deps: []*debug.Module{{Path: Module, Replace: &fork}}}, agent, &fork},
+		"an installed program":          {debug.BuildInfo{Main: installed, Deps: deps}, clients, &installed},
+		"its root package":              {debug.BuildInfo{Main: installed, Deps: deps}, installed.Path, &installed},
+		"a program from a checkout":     {debug.BuildInfo{Main: checkout, Deps: deps}, clients, nil},
+		"a module with a similar path":  {debug.BuildInfo{Main: installed, Deps: deps}, Module + "-other/x", nil},
+		"a program without information": {debug.BuildInfo{}, agent, nil},
+	} {
+		require.Equal(t, c.want, provider(&c.info, c.pkg), name)
+	}
+}
+
+func TestFind(t *testing.T) {
+	if compiledIn() == "" {
+		t.Skip("built with -trimpath")
+	}
+	t.Chdir(t.TempDir())
+	dir, err := Find(t.Context(), Module+"/cmd/assay")
+	require.NoError(t, err)
+	require.FileExists(t, filepath.Join(dir, "cmd", "assay", "main.go"))
+
+	dir, err = Find(t.Context(), "example.org/kv")
+	require.NoError(t, err)
+	require.Empty(t, dir)
+}
+
+func TestDownloadReportsTheCause(t *testing.T) {
+	t.Setenv("GOPROXY", "off")
+	_, err := download(t.Context(), "example.org/absent@v1.0.0")
+	require.ErrorContains(t, err, "example.org/absent@v1.0.0")
+	require.ErrorContains(t, err, "GOPROXY=off")
+}
