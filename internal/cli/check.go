@@ -520,7 +520,7 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 	}
 	width := lineWidth(w)
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s: %s\n", name, run.Verdicts.Verdict)
+	fmt.Fprintf(&b, "%s: %s\n", words.Printable(name), run.Verdicts.Verdict)
 	all := run.Verdicts.Results
 	switch {
 	case k.listed || len(all) > 1 && k.verbose:

@@ -39,14 +39,17 @@ func compareCommand() *cobra.Command {
 				}
 			}
 			width, _ := columns(c.OutOrStdout())
-			if err := cmp.Text(c.OutOrStdout(), width); err != nil {
+			var text strings.Builder
+			if err := cmp.Text(&text, width); err != nil {
 				return err
 			}
 			as := hint{"As a page", "add --html FILE"}
 			if page != "" {
 				as.text = page
 			}
-			fmt.Fprintln(c.OutOrStdout())
+			if _, err := fmt.Fprintln(c.OutOrStdout(), words.Terminal(text.String())); err != nil {
+				return err
+			}
 			return answer(c.OutOrStdout(), differ(cmp), as)
 		},
 	}

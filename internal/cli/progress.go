@@ -84,7 +84,7 @@ func (t *teller) line(format string, args ...any) {
 		if t.screen != nil {
 			text = words.Fold(text, t.screen())
 		}
-		fmt.Fprint(t.w, text)
+		fmt.Fprint(t.w, words.Terminal(text))
 	}
 }
 
@@ -138,7 +138,7 @@ func (t *teller) draw() {
 	defer t.mu.Unlock()
 	if t.screen != nil && t.text != "" {
 		t.clear()
-		fmt.Fprint(t.w, t.says(time.Now(), t.screen()-1))
+		fmt.Fprint(t.w, words.Printable(t.says(time.Now(), t.screen()-1)))
 		t.live = true
 	}
 }

@@ -46,9 +46,10 @@ const clearLine = "\r\x1b[K"
 func complain(err error) {
 	text := "assay: " + err.Error()
 	if width, terminal := columns(os.Stderr); terminal {
-		text = clearLine + strings.TrimSuffix(words.Fold(text, width), "\n")
+		fmt.Fprint(os.Stderr, clearLine+words.Terminal(words.Fold(text, width)))
+		return
 	}
-	fmt.Fprintln(os.Stderr, text)
+	fmt.Fprintln(os.Stderr, words.Terminal(text))
 }
 
 // hint is a line below an answer: where to look, or what to type next.
@@ -62,13 +63,14 @@ func answer(w io.Writer, sentence string, hints ...hint) error {
 		b.WriteString(words.Wrap(lineWidth(w), "", "  ", sentence))
 	}
 	for _, h := range hints {
-		fmt.Fprintf(&b, "%-15s %s\n", h.label+":", h.text)
+		fmt.Fprintf(&b, "%-15s %s\n", h.label+":", words.Printable(h.text))
 	}
 	return show(w, b.String())
 }
 
 // show prints text for people, in colours where w takes them.
 func show(w io.Writer, text string) error {
+	text = words.Terminal(text)
 	if _, terminal := columns(w); words.Colored(terminal) {
 		text = words.Color(text)
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/internal/sources"
+	"github.com/assay-chaos/assay/internal/words"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/matrix"
 )
@@ -52,7 +53,9 @@ func init() {
 var sameFlag = regexp.MustCompile(`--(seed|duration|world|nemesis|setting|claims|recover-within|start-timeout)\b`)
 
 // advice is what an error says, with the flags of go test where it names those of the command.
-func advice(err error) string { return sameFlag.ReplaceAllString(err.Error(), "-assay.$1") }
+func advice(err error) string {
+	return words.Terminal(sameFlag.ReplaceAllString(err.Error(), "-assay.$1"))
+}
 
 // artifacts reports whether go test keeps what a test puts into its ArtifactDir.
 func (f *flags) artifacts() bool {

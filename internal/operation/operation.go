@@ -175,7 +175,7 @@ func Mop(h *history.History, m history.Mop) string {
 	case history.Append:
 		verb = "append"
 	}
-	return verb + " " + words.Clip(h.KeyName(m.Key), 20) + " " + what
+	return verb + " " + words.Printable(words.Clip(h.KeyName(m.Key), 20)) + " " + what
 }
 
 // Text returns the text that a value stands for, "" if it has none.

@@ -52,16 +52,16 @@ func Clip(s string, runes int) string {
 
 // Printable replaces whatever could move the cursor or hide text: control
 // characters, escapes, and marks of writing direction.
-func Printable(s string) string {
-	return strings.Map(func(r rune) rune {
-		if r == ' ' || unicode.IsPrint(r) {
-			return r
-		}
-		if unicode.IsSpace(r) {
-			return ' '
-		}
-		return '\uFFFD'
-	}, s)
+func Printable(s string) string { return strings.Map(printable, s) }
+
+func printable(r rune) rune {
+	switch {
+	case unicode.IsPrint(r):
+		return r
+	case unicode.IsSpace(r):
+		return ' '
+	}
+	return '\uFFFD'
 }
 
 // Spaces returns so many spaces, none for a number below 0.
@@ -114,11 +114,11 @@ const narrowest = 16
 
 // Wrap writes text after head in lines of at most so many characters, broken at spaces, the
 // further lines after indent. A longer word stays whole, and so does a number with its unit.
-// It ends with the end of a line.
+// It ends with the end of a line. The text is made [Printable], so it cannot start a line itself.
 func Wrap(width int, head, indent, text string) string {
 	var b strings.Builder
 	line, used, fresh := head, utf8.RuneCountInString(head), true
-	for _, word := range together(strings.Split(strings.TrimSpace(text), " ")) {
+	for _, word := range together(strings.Split(strings.TrimSpace(Printable(text)), " ")) {
 		n := utf8.RuneCountInString(word)
 		if !fresh && used+1+n > width {
 			b.WriteString(line + "\n")

@@ -59,7 +59,7 @@ func In(run *rundir.Run, width int) string {
 	if len(run.Test.Replay) > 0 {
 		fmt.Fprintf(&b, "Run it again:   %s\n", words.Printable(run.Test.ReplayCommand()))
 	}
-	return b.String()
+	return words.Terminal(b.String())
 }
 
 // storyViolations reports the gravest violation. Of the other ones it reports those that are about

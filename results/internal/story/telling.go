@@ -195,11 +195,11 @@ func tellStep(h *history.History, i int, decimals int) Step {
 	s := Step{Op: i, When: Between(o.Call, o.Return, decimals)}
 	place := ""
 	if o.Node >= 0 {
-		place = " through node " + h.NodeName(int(o.Node))
+		place = " through node " + words.Printable(h.NodeName(int(o.Node)))
 	}
 	s.Text = fmt.Sprintf("process %d %s", o.Process, operation.DidAt(h, o, place))
 	if node, known := o.Server(); known && node != int(o.Node) {
-		s.Text += ", served by node " + h.NodeName(node)
+		s.Text += ", served by node " + words.Printable(h.NodeName(node))
 	}
 	if e := h.Error(o); e != "" {
 		s.Text += " (" + words.Clip(words.Printable(e), 60) + ")"

@@ -1,0 +1,30 @@
+package gotest
+
+import (
+	"fmt"
+
+	"github.com/assay-chaos/assay/internal/words"
+)
+
+// These methods shadow those of testing.T, so that everything a test prints is safe for a terminal.
+// Errors and reports contain keys, server errors and the logs of nodes.
+
+func (k *test) Log(args ...any) {
+	k.Helper()
+	k.T.Log(words.Terminal(fmt.Sprint(args...)))
+}
+
+func (k *test) Logf(format string, args ...any) {
+	k.Helper()
+	k.T.Log(words.Terminal(fmt.Sprintf(format, args...)))
+}
+
+func (k *test) Errorf(format string, args ...any) {
+	k.Helper()
+	k.T.Error(words.Terminal(fmt.Sprintf(format, args...)))
+}
+
+func (k *test) Fatalf(format string, args ...any) {
+	k.Helper()
+	k.T.Fatal(words.Terminal(fmt.Sprintf(format, args...)))
+}
