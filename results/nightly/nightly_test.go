@@ -169,7 +169,8 @@ func TestStageCounts(t *testing.T) {
 		require.Equal(t, c.worse, worse)
 	}
 	require.Len(t, st.Cells, 2)
-	require.Equal(t, Cell{Name: "abd 3/2/2 under kill", Runs: 5, Ops: 28, Promises: 7, Broken: 1, Unknown: 1, Failed: 1, Why: "seed 7: linearizable broken: because"}, *st.Cells[0])
+	require.Equal(t, Cell{Name: "abd 3/2/2 under kill", Runs: 5, Ops: 28, Promises: 7, Broken: 1, Unknown: 1, Failed: 1, Why: "seed 7: linearizable broken: because",
+		Command: results.JoinCommand(s.Command())}, *st.Cells[0])
 	require.Equal(t, Cell{Name: "majority-lww 3/2/2 under kill", Runs: 1, Ops: 7, Promises: 1}, *st.Cells[1])
 }
 

@@ -47,7 +47,9 @@ func (n *night) simulate(ctx context.Context, until time.Time) error {
 					mu.Unlock()
 					return
 				}
-				longest = max(longest, n.cfg.now().Sub(start))
+				took := n.cfg.now().Sub(start)
+				longest = max(longest, took)
+				stage.cell(cellName(&s)).Took += took
 				worse, e := stage.add(&s, out, err)
 				if e != nil {
 					failed = e
@@ -164,6 +166,7 @@ func (n *night) containOne(ctx context.Context, stage *Stage, s *experiment.Spec
 		n.summary.note("%v", err)
 		return false
 	}
+	start := time.Now()
 	out, err := experiment.Execute(ctx, *s, experiment.Options{Dir: dir})
 	if errors.Is(err, docker.ErrNoEngine) || errors.Is(err, docker.ErrNoNamespaces) {
 		n.summary.note("%v", err)
@@ -172,6 +175,7 @@ func (n *night) containOne(ctx context.Context, stage *Stage, s *experiment.Spec
 	if ctx.Err() != nil {
 		return false
 	}
+	stage.cell(cellName(s)).Took += time.Since(start)
 	worse, e := stage.add(s, out, err)
 	if e == nil && worse {
 		e = n.fail(stage, s, out, err, dir)

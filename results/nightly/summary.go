@@ -2,7 +2,6 @@ package nightly
 
 import (
 	"cmp"
-	"encoding/xml"
 	"fmt"
 	"io"
 	"os"
@@ -64,8 +63,25 @@ type Cell struct {
 	Broken   int `json:"broken"`
 	Unknown  int `json:"unknown"`
 	Failed   int `json:"failed"` // runs that failed themselves
-	// Why is the first thing that went wrong.
-	Why string `json:"why,omitempty"`
+	// Why describes the first of the gravest problems: a broken promise, then a failed run, then
+	// an unknown answer. Command repeats that run, if it is known.
+	Why     string `json:"why,omitempty"`
+	Command string `json:"command,omitempty"`
+	// Took is the sum of the runs' wall-clock times. It is 0 where they were not measured.
+	Took time.Duration `json:"took_ns,omitempty"`
+}
+
+// gravity ranks the cell's worst problem. It is 0 if there is none.
+func (c *Cell) gravity() int {
+	switch {
+	case c.Broken > 0:
+		return 3
+	case c.Failed > 0:
+		return 2
+	case c.Unknown > 0:
+		return 1
+	}
+	return 0
 }
 
 // Failure is a run that broke a promise, or failed.
@@ -142,14 +158,15 @@ func (st *Stage) cell(name string) *Cell {
 func (st *Stage) add(s *experiment.Spec, out *trial.Outcome, runErr error) (worse bool, err error) {
 	c := st.cell(cellName(s))
 	c.Runs++
-	why := func(format string, args ...any) {
-		if c.Why == "" {
+	problem := func(count *int, format string, args ...any) {
+		before := c.gravity()
+		if *count++; c.gravity() > before {
 			c.Why = fmt.Sprintf("seed %d: ", s.Seed) + fmt.Sprintf(format, args...)
+			c.Command = results.JoinCommand(s.Command())
 		}
 	}
 	if runErr != nil {
-		c.Failed++
-		why("%v", runErr)
+		problem(&c.Failed, "%v", runErr)
 		worse = true
 	}
 	if out == nil {
@@ -167,12 +184,10 @@ func (st *Stage) add(s *experiment.Spec, out *trial.Outcome, runErr error) (wors
 		c.Promises++
 		switch r.Verdict {
 		case checkers.Broken:
-			c.Broken++
-			why("%s broken: %s", r.Claim, r.Reason)
+			problem(&c.Broken, "%s broken: %s", r.Claim, r.Reason)
 			worse = true
 		case checkers.Unknown:
-			c.Unknown++
-			why("%s unknown: %s", r.Claim, r.Reason)
+			problem(&c.Unknown, "%s unknown: %s", r.Claim, r.Reason)
 		}
 	}
 	return worse, nil
@@ -192,6 +207,7 @@ func (s *Summary) addMatrix(m *results.Matrix, took time.Duration) {
 				continue
 			}
 			cell := st.cell(row.Name + under + m.Columns[j])
+			before := cell.gravity()
 			cell.Runs = max(cell.Runs, c.Runs+c.Failed)
 			cell.Ops = max(cell.Ops, c.Ops)
 			cell.Promises += c.Runs
@@ -204,11 +220,11 @@ func (s *Summary) addMatrix(m *results.Matrix, took time.Duration) {
 					f.Test, f.Command = run.Test, run.Test.ReplayCommand()
 				}
 				s.Failures = append(s.Failures, f)
-				if cell.Why == "" {
-					cell.Why = f.Reason
+				if cell.gravity() > before {
+					cell.Why, cell.Command = f.Reason, f.Command
 				}
-			} else if c.Unknown+c.Failed > 0 && cell.Why == "" {
-				cell.Why = c.Note
+			} else if cell.gravity() > before {
+				cell.Why, cell.Command = c.Note, ""
 			}
 		}
 	}
@@ -342,7 +358,7 @@ func (s *Summary) Markdown(w io.Writer, nights []*Summary) error {
 			fmt.Fprintf(&b, "| %s | %s | %s |\n", n.Date, n.Word(), counts(t.Runs, t.Ops, t.Broken, t.Unknown, t.Failed))
 		}
 	}
-	_, err := io.WriteString(w, b.String())
+	_, err := io.WriteString(w, words.Terminal(b.String())) // It is also printed to the log of a CI job.
 	return err
 }
 
@@ -369,77 +385,4 @@ func alike(all []Failure) [][]Failure {
 		groups[i] = append(groups[i], f)
 	}
 	return groups
-}
-
-// JUnit writes the summary as CI systems read it: a test case for each cell. What
-// is unknown is a failure too.
-func (s *Summary) JUnit(w io.Writer) error {
-	type problem struct {
-		Message string `xml:"message,attr"`
-		Type    string `xml:"type,attr"`
-		Text    string `xml:",chardata"`
-	}
-	type testcase struct {
-		Class   string   `xml:"classname,attr"`
-		Name    string   `xml:"name,attr"`
-		Failure *problem `xml:"failure"`
-		Error   *problem `xml:"error"`
-	}
-	type testsuite struct {
-		Name     string     `xml:"name,attr"`
-		Tests    int        `xml:"tests,attr"`
-		Failures int        `xml:"failures,attr"`
-		Errors   int        `xml:"errors,attr"`
-		Time     string     `xml:"time,attr"`
-		Cases    []testcase `xml:"testcase"`
-	}
-	out := struct {
-		XMLName xml.Name    `xml:"testsuites"`
-		Name    string      `xml:"name,attr"`
-		Suites  []testsuite `xml:"testsuite"`
-	}{Name: "assay nightly " + s.Date}
-	suite := func(name string, took time.Duration, cases []testcase) {
-		u := testsuite{Name: name, Tests: len(cases), Time: fmt.Sprintf("%.3f", took.Seconds()), Cases: cases}
-		for _, c := range cases {
-			if c.Failure != nil {
-				u.Failures++
-			}
-			if c.Error != nil {
-				u.Errors++
-			}
-		}
-		out.Suites = append(out.Suites, u)
-	}
-	for _, st := range s.Stages {
-		var cases []testcase
-		for _, c := range st.Cells {
-			k := testcase{Class: "assay." + st.Name, Name: c.Name}
-			text := fmt.Sprintf("%s, %s: %d broken, %d unknown; %s failed", words.Plural(c.Runs, "run"), words.Plural(c.Promises, "answer"), c.Broken, c.Unknown, words.Plural(c.Failed, "run"))
-			switch {
-			case c.Broken > 0:
-				k.Failure = &problem{c.Why, "broken", text}
-			case c.Failed > 0:
-				k.Error = &problem{c.Why, "failed", text}
-			case c.Unknown > 0:
-				k.Failure = &problem{c.Why, "unknown", text}
-			}
-			cases = append(cases, k)
-		}
-		suite(st.Name, st.Took, cases)
-	}
-	whole := []testcase{{Class: "assay.night", Name: "did all that it was asked for"}}
-	if len(s.Doubts) > 0 {
-		whole[0].Failure = &problem{s.Doubts[0], "unknown", strings.Join(s.Doubts, "\n")}
-	}
-	suite("night", s.Took, whole)
-	if _, err := io.WriteString(w, xml.Header); err != nil {
-		return err
-	}
-	enc := xml.NewEncoder(w)
-	enc.Indent("", "  ")
-	if err := enc.Encode(out); err != nil {
-		return err
-	}
-	_, err := io.WriteString(w, "\n")
-	return err
 }
