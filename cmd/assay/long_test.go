@@ -1,3 +1,5 @@
+//go:build linux
+
 package main
 
 import (
@@ -7,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"syscall"
 	"testing"
 	"time"
@@ -25,14 +26,13 @@ var (
 	longKeys = flag.Int("long-keys", 1, "keys of the long history")
 )
 
+// This file is for Linux, because other systems report peak memory in other units or not at all.
+
 // A history larger than memory is judged in at most 512 MB, however long. The
 // same with any length, for example
 //
 //	go test ./cmd/assay -run '^TestLongHistory$' -v -timeout 0 -long-ops 100000000
 func TestLongHistory(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("the peak of a process is in other units elsewhere")
-	}
 	path := filepath.Join(t.TempDir(), "history.assay")
 	f, err := os.Create(path)
 	require.NoError(t, err)
