@@ -7,6 +7,8 @@ on:
   workflow_dispatch:
 permissions:
   contents: read
+env:
+  PROGRAM: ./cmd/assay # your main package, which calls assay.Main
 jobs:
   shard:
     runs-on: ubuntu-latest
@@ -16,16 +18,20 @@ jobs:
       matrix:
         shard: [0, 1, 2, 3]
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      - run: CGO_ENABLED=0 go build -o assay ./cmd/assay
-      - run: >-
-          ./assay hunt --seed ${{ github.run_number }}000000 --seeds 100000 --shrink-time 0
-          --shard ${{ strategy.job-index }}/${{ strategy.job-total }} --known testdata/known --out shards
+      - run: CGO_ENABLED=0 go build -o assay "$PROGRAM"
+      # A shard writes its report when it ends. The interrupt ends it before the job is killed.
+      - env:
+          SHARD: ${{ strategy.job-index }}/${{ strategy.job-total }}
+        run: >-
+          timeout --foreground --preserve-status --signal INT 50m
+          ./assay hunt --seed "${GITHUB_RUN_NUMBER}000000" --seeds 100000 --shrink-time 0
+          --shard "$SHARD" --known testdata/known --out shards
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: shard-${{ matrix.shard }}
           path: shards
@@ -35,18 +41,18 @@ jobs:
     if: always()
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      - run: CGO_ENABLED=0 go build -o assay ./cmd/assay
-      - uses: actions/download-artifact@v4
+      - run: CGO_ENABLED=0 go build -o assay "$PROGRAM"
+      - uses: actions/download-artifact@v8
         with:
           pattern: shard-*
           path: shards
       - run: ./assay merge shards --out merged
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: hunt
           path: merged

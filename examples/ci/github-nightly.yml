@@ -11,32 +11,45 @@ on:
         default: 30m
 permissions:
   contents: read
+env:
+  PROGRAM: ./cmd/assay # your main package, which calls assay.Main
 jobs:
   nightly:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      # What broke in earlier nights is run again first.
-      - uses: actions/cache/restore@v4
+      # The cache has the known failures, which run first, and the summaries for the trend.
+      - uses: actions/cache/restore@v5
         with:
-          path: results/nightly
-          key: nightly-${{ github.run_id }}
+          path: |
+            results/nightly/failing.json
+            results/nightly/*/summary.json
+          key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: nightly-
+      - name: Keep the last 13 summaries
+        run: |
+          mkdir -p results/nightly
+          find results/nightly -mindepth 1 -maxdepth 1 -type d | sort | head -n -13 | xargs -r rm -r
       - name: Build
-        run: CGO_ENABLED=0 go build -o assay ./cmd/assay
+        run: CGO_ENABLED=0 go build -o assay "$PROGRAM"
       - name: Nightly
-        run: ./assay nightly --budget "${{ inputs.budget || '30m' }}" >> "$GITHUB_STEP_SUMMARY"
+        env:
+          BUDGET: ${{ inputs.budget || '30m' }}
+        run: ./assay nightly --budget "$BUDGET" >> "$GITHUB_STEP_SUMMARY"
       - if: always()
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v5
         with:
-          path: results/nightly
-          key: nightly-${{ github.run_id }}
+          path: |
+            results/nightly/failing.json
+            results/nightly/*/summary.json
+          key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: nightly
           path: results/nightly
+          overwrite: true

@@ -4,8 +4,10 @@
   image: golang:1.26
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
+  variables:
+    PROGRAM: ./cmd/assay # your main package, which calls assay.Main
   before_script:
-    - CGO_ENABLED=0 go build -o assay ./cmd/assay
+    - CGO_ENABLED=0 go build -o assay "$PROGRAM"
 
 hunt-shard:
   extends: .hunt
@@ -13,7 +15,9 @@ hunt-shard:
   timeout: 1h
   allow_failure: true # the verdict is that of hunt-merge
   script:
+    # A shard writes its report when it ends. The interrupt ends it before the job is killed.
     - >-
+      timeout --foreground --preserve-status --signal INT 50m
       ./assay hunt --seed "${CI_PIPELINE_IID}000000" --seeds 100000 --shrink-time 0
       --shard "$((CI_NODE_INDEX - 1))/$CI_NODE_TOTAL" --known testdata/known --out shards
   artifacts:

@@ -10,16 +10,22 @@ nightly:
     DOCKER_HOST: tcp://docker:2375
     DOCKER_TLS_CERTDIR: ""
     BUDGET: 30m
+    PROGRAM: ./cmd/assay # your main package, which calls assay.Main
   timeout: 1h
-  # What broke in earlier nights is run again first.
+  # The cache has the known failures, which run first, and the summaries for the trend. It has no
+  # reports and no run directories, so only those of this job become artifacts.
   cache:
-    key: nightly
+    key: nightly-summaries
     when: always
     paths:
-      - results/nightly
+      - results/nightly/failing.json
+      - results/nightly/*/summary.json
   script:
-    - CGO_ENABLED=0 go build -o assay ./cmd/assay
-    - ./assay nightly --budget "$BUDGET" | tee nightly.md
+    - mkdir -p results/nightly
+    # Keep the last 13 summaries.
+    - find results/nightly -mindepth 1 -maxdepth 1 -type d | sort | head -n -13 | xargs -r rm -r
+    - CGO_ENABLED=0 go build -o assay "$PROGRAM"
+    - ./assay nightly --budget "$BUDGET"
   artifacts:
     when: always
     paths:
