@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/minimal"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/testsize"
 )
 
 // Files of other people's kind: many operations of unknown outcome, and what is
@@ -97,7 +98,8 @@ func TestWhatIsImpliedBreaksIt(t *testing.T) {
 	for _, model := range crashedModels {
 		t.Run(model, func(t *testing.T) {
 			broken, seen := map[Claim]int{}, map[Verdict]int{}
-			for seed := range uint64(3_000) {
+			n := testsize.Pick(750, 3_000)
+			for seed := range uint64(n) {
 				r := checktest.Crashed{Rand: rand.New(rand.NewPCG(seed, 3)), Model: model, Ops: 6 + int(seed%20), Clients: 1 + int(seed%4), Info: float64(seed%8) / 10, Values: 3 + int(seed%30), Late: 10}
 				h := r.History()
 				for range seed % 4 {
@@ -121,8 +123,8 @@ func TestWhatIsImpliedBreaksIt(t *testing.T) {
 					}
 				}
 			}
-			require.Greater(t, seen[Held], 500)
-			require.Greater(t, seen[Broken], 80)
+			require.Greater(t, seen[Held], n/6)
+			require.Greater(t, seen[Broken], n*8/300)
 			t.Log(seen, broken)
 		})
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/testsize"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -135,7 +136,7 @@ func TestStopOnViolationOfWhatHolds(t *testing.T) {
 func TestSameSeedSameHistory(t *testing.T) {
 	hashes := map[string]uint64{}
 	settings := []string{"one-one", "read-one-write-all", "majority-lww", "abd", "abd-nofsync"}
-	for seed := range uint64(100) {
+	for seed := range testsize.Pick[uint64](20, 100) {
 		s := spec(settings[seed%5], "all", seed)
 		s.SetDuration(time.Second)
 		s.OpTimeout = 200 * time.Millisecond
@@ -161,7 +162,7 @@ func TestSameSeedSameHistory(t *testing.T) {
 // has to pass.
 func TestABDHoldsInTheSimulator(t *testing.T) {
 	for _, nodes := range []int{3, 5} {
-		for seed := range uint64(40) {
+		for seed := range testsize.Pick[uint64](10, 40) {
 			s := spec("abd", "all", seed)
 			s.Nodes = nodes
 			out, err := experiment.Execute(t.Context(), s, experiment.Options{})
@@ -177,7 +178,7 @@ func TestABDHoldsInTheSimulator(t *testing.T) {
 // the replicas agree. Only a register they are not.
 func TestCausalSiblingsHoldInTheSimulator(t *testing.T) {
 	for _, nodes := range []int{3, 5} {
-		for seed := range uint64(20) {
+		for seed := range testsize.Pick[uint64](4, 20) {
 			s := spec("causal-siblings", "all", seed)
 			s.Nodes, s.Rate = nodes, 1000 // so that every node gets some of each operation after healing
 			out, err := experiment.Execute(t.Context(), s, experiment.Options{})

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/trial"
@@ -37,7 +38,7 @@ func TestWorkloadsHold(t *testing.T) {
 	for _, workload := range []string{"set", "counter", "append", "bank", "feed", "lock-fenced"} {
 		t.Run(workload, func(t *testing.T) {
 			for _, nodes := range []int{3, 5} {
-				for seed := range uint64(5) {
+				for seed := range testsize.Pick[uint64](1, 5) {
 					s := of(t, workload, "all", seed)
 					if workload == "lock-fenced" {
 						// It is slow, and each node has to be asked often enough.
@@ -116,7 +117,7 @@ func TestFeedBreaks(t *testing.T) {
 		"read-repair-only": {"partition", checkers.Converges},
 		"abd-nofsync":      {"kill", checkers.NoLostWrites},
 	} {
-		require.NotZero(t, brokenIn(t, 10, func(seed uint64) experiment.Spec {
+		require.NotZero(t, brokenIn(t, testsize.Pick(4, 10), func(seed uint64) experiment.Spec {
 			s := of(t, "feed", c.faults, seed)
 			s.Setting = setting
 			return s
@@ -148,7 +149,7 @@ func locked(t *testing.T, workload, faults string, seed uint64) experiment.Spec 
 // A lease is broken by what time can do, and a fencing token is not. Without faults
 // the lease holds.
 func TestLeasesBreak(t *testing.T) {
-	const runs = 12
+	runs := testsize.Pick(4, 12)
 	lease := func(workload, faults string) int {
 		return brokenIn(t, runs, func(seed uint64) experiment.Spec { return locked(t, workload, faults, seed) })[checkers.Linearizable]
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/testsize"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -47,7 +48,7 @@ func TestBoundsAreRight(t *testing.T) {
 		verdicts = append(verdicts, &observation{ops: o.ops, idle: o.idle, answers: o.answers})
 	}
 	for _, size := range []int{10, 20, 40, 80} {
-		const samples = 1000
+		samples := testsize.Pick(200, 1000)
 		wrongRate := 0
 		for range samples {
 			rng.Shuffle(len(verdicts), func(i, j int) { verdicts[i], verdicts[j] = verdicts[j], verdicts[i] })

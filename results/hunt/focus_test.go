@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
@@ -22,8 +23,8 @@ func swarmOf(t *testing.T, setting, faults string, pinned ...string) *swarm {
 }
 
 // drawnFrom returns some runs of a swarm.
-func drawnFrom(t *testing.T, w *swarm) (runs []experiment.Spec) {
-	for seed := range uint64(600) {
+func drawnFrom(t *testing.T, w *swarm, n uint64) (runs []experiment.Spec) {
+	for seed := range n {
 		s, err := w.next(rand.New(rand.NewPCG(seed, 0)), seed, &lead{})
 		require.NoError(t, err)
 		runs = append(runs, s)
@@ -34,10 +35,13 @@ func drawnFrom(t *testing.T, w *swarm) (runs []experiment.Spec) {
 // An entry or a value that the swarm cannot use is left out without a word.
 func TestEveryPartOfARecipeIsDrawn(t *testing.T) {
 	var runs []experiment.Spec
-	swarms := []*swarm{swarmOf(t, "abd", ""), swarmOf(t, "caspaxos", ""), swarmOf(t, "abd", "disk:bitflip,partition,link"), asked(t, "claims", "progresses").swarm}
+	swarms := []*swarm{swarmOf(t, "abd", ""), swarmOf(t, "caspaxos", ""), swarmOf(t, "abd", "disk:bitflip,partition,link")}
 	for _, w := range swarms {
-		runs = append(runs, drawnFrom(t, w)...)
+		runs = append(runs, drawnFrom(t, w, 600)...)
 	}
+	// These runs are costly to draw: many fault lists have no survivable schedule, which takes every draft to find out.
+	still := asked(t, "claims", "progresses").swarm
+	swarms, runs = append(swarms, still), append(runs, drawnFrom(t, still, testsize.Pick[uint64](30, 600))...)
 	for _, r := range recipes {
 		for _, text := range slices.Concat(r.faults...) {
 			list, err := nemesis.Parse(strings.Replace(text, throughout, "@0s-"+runs[0].During.String(), 1))
@@ -63,7 +67,7 @@ func TestFocusKeepsToWhatWasAskedFor(t *testing.T) {
 	_, ok := w.faults.offers(slowSyncs, time.Second)
 	require.False(t, ok)
 	require.Len(t, w.foci, 4)
-	for _, s := range drawnFrom(t, w) {
+	for _, s := range drawnFrom(t, w, 600) {
 		require.Subset(t, strings.Split(asked, ","), strings.Split(s.Nemesis, ","))
 		require.Equal(t, w.base.Keys, s.Keys)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/experiment"
 )
@@ -36,7 +37,7 @@ func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 		return h.Ops
 	}
 	struck, broken := 0, 0
-	for calm := w.calm; calm.Seed <= 10; calm.Seed++ {
+	for calm := w.calm; calm.Seed <= 10 && (struck < 10 || testsize.Full()); calm.Seed++ {
 		parent := h.observe(t.Context(), calm)
 		for i, x := range parent.exposures {
 			if parent.failure != nil || x.At < 0 || x.Holders == nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/testsize"
 	"github.com/assay-chaos/assay/results/matrix"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -51,6 +52,7 @@ func TestReference(t *testing.T) {
 	}
 
 	cfg := matrix.Config{Base: matrix.Base(sut.Subject()), Settings: []string{"majority-lww", "abd", "caspaxos"}, Nodes: []int{3, 5}, Claims: checkers.UsualClaims(), Runs: 20}
+	cfg.Settings = testsize.Pick(cfg.Settings[:1], cfg.Settings)
 	cfg.Base.Seed = 1
 	var err error
 	cfg.Mixes, err = matrix.ParseMixes("none,clock")
@@ -66,7 +68,7 @@ func TestReference(t *testing.T) {
 			compared++
 		}
 	}
-	require.Equal(t, 3*2*2*len(checkers.UsualClaims()), compared)
+	require.Equal(t, len(cfg.Settings)*len(cfg.Nodes)*len(cfg.Mixes)*len(checkers.UsualClaims()), compared)
 }
 
 // The grid has every R and W, and what theory expects of them.

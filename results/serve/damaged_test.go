@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/testsize"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
@@ -31,8 +33,12 @@ func TestChangedFiles(t *testing.T) {
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
 		shown := 0
-		for change, damaged := range changes(t, text) {
-			require.NoError(t, os.WriteFile(path, damaged, 0o644))
+		all := changes(t, text)
+		for i, change := range slices.Sorted(maps.Keys(all)) {
+			if i%testsize.Pick(7, 1) != 0 {
+				continue
+			}
+			require.NoError(t, os.WriteFile(path, all[change], 0o644))
 			t.Run(name+" "+change, func(t *testing.T) {
 				if show(t, dir, sound) {
 					shown++

@@ -182,14 +182,15 @@ func TestCausalSchedules(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			operations, siblings := 0, 0
-			for seed := range c.seeds {
+			seeds := schedules(c.seeds)
+			for seed := range seeds {
 				o, s := causalRun(t, c.cfg, seed, c.damage)
 				operations += o
 				siblings += s
 			}
-			require.Greater(t, operations, int(c.seeds)*15, "too few operations to show anything")
-			require.Greater(t, siblings, int(c.seeds)/10, "too few siblings to show anything")
-			t.Logf("%d operations, %d keys with siblings in the end, in %d runs", operations, siblings, c.seeds)
+			require.Greater(t, operations, int(seeds)*15, "too few operations to show anything")
+			require.Greater(t, siblings, int(seeds)/10, "too few siblings to show anything")
+			t.Logf("%d operations, %d keys with siblings in the end, in %d runs", operations, siblings, seeds)
 		})
 	}
 }

@@ -45,7 +45,8 @@ func TestRandomCollection(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			operations, collected, wild := 0, uint64(0), uint64(0)
-			for seed := range c.seeds * *moreSeeds {
+			seeds := schedules(c.seeds)
+			for seed := range seeds {
 				run := newCollectRun(t, collecting(c.cfg), seed)
 				if c.cfg.Stamps == Causal {
 					run.told = newLedger(t, seed)
@@ -76,7 +77,7 @@ func TestRandomCollection(t *testing.T) {
 				}
 			}
 			t.Logf("%d operations; %d tombstones taken out, %d of them among the faults", operations, collected, wild)
-			require.Greater(t, wild, c.seeds**moreSeeds*5, "too few collections to show anything")
+			require.Greater(t, wild, seeds*5, "too few collections to show anything")
 		})
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/testsize"
 )
 
 // sloppy is three replicas of a key on five nodes, with sloppy quorums.
@@ -44,16 +46,17 @@ func TestRandomHandoff(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var total handoffRun
-			for seed := range uint64(200) {
+			seeds := testsize.Pick(40, 200)
+			for seed := range uint64(seeds) {
 				run := randomHandoff(t, c.cfg, c.damage, seed)
 				total.strays += run.strays
 				total.acked += run.acked
 				total.elsewhere += run.elsewhere
 			}
 			t.Logf("%+v", total)
-			require.Greater(t, total.acked, 1000, "acknowledged writes")
-			require.Greater(t, total.strays, uint64(1000), "strays that were handed off")
-			require.Greater(t, total.elsewhere, 30, "writes whose quorum had a fallback in it")
+			require.Greater(t, total.acked, 5*seeds, "acknowledged writes")
+			require.Greater(t, total.strays, uint64(5*seeds), "strays that were handed off")
+			require.Greater(t, total.elsewhere, seeds*15/100, "writes whose quorum had a fallback in it")
 		})
 	}
 }

@@ -11,9 +11,14 @@ import (
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/testsize"
 )
 
 var moreSeeds = flag.Uint64("seeds", 1, "how many times the usual number of random schedules to try")
+
+// schedules returns how many random schedules to try, given the full count.
+func schedules(full uint64) uint64 { return testsize.Pick(full/20, full) * *moreSeeds }
 
 // gossiping is a setting with members that come and go.
 func gossiping(cfg Config) Config {
@@ -70,7 +75,11 @@ func TestRandomChanges(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			operations, changes, repaired := 0, 0, 0
-			for seed := range c.seeds * *moreSeeds {
+			seeds := schedules(c.seeds)
+			if c.damaged { // they have barely one change and one repair per run
+				seeds = max(seeds, c.seeds/5)
+			}
+			for seed := range seeds {
 				run := newChangeRun(t, gossiping(c.cfg), seed)
 				run.c.onDamage = func(d Damage) {
 					if d.Repaired {
@@ -105,12 +114,12 @@ func TestRandomChanges(t *testing.T) {
 					}
 				}
 			}
-			require.Greater(t, operations, int(c.seeds)*10, "too few operations to show anything")
-			require.Greater(t, changes, int(c.seeds), "too few changes to show anything")
+			require.Greater(t, operations, int(seeds)*10, "too few operations to show anything")
+			require.Greater(t, changes, int(seeds), "too few changes to show anything")
 			if c.damaged {
-				require.Greater(t, repaired, int(c.seeds), "too few repairs to show anything")
+				require.Greater(t, repaired, int(seeds), "too few repairs to show anything")
 			}
-			t.Logf("%d operations, %d changes of the members, %d repairs in %d runs", operations, changes, repaired, c.seeds**moreSeeds)
+			t.Logf("%d operations, %d changes of the members, %d repairs in %d runs", operations, changes, repaired, seeds)
 		})
 	}
 }

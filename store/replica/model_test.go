@@ -84,7 +84,11 @@ func TestRandomSchedules(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			broken, operations := 0, 0
-			for seed := range c.seeds {
+			seeds := schedules(c.seeds)
+			if c.broken { // violations are rare
+				seeds = max(seeds, c.seeds)
+			}
+			for seed := range seeds {
 				ops := randomRun(t, c.cfg, seed, c.skew, c.min, c.damage)
 				operations += len(ops)
 				switch porcupine.CheckOperationsTimeout(register, ops, 10*time.Second) {
@@ -95,11 +99,11 @@ func TestRandomSchedules(t *testing.T) {
 					t.Fatalf("seed %d: Porcupine did not finish", seed)
 				}
 			}
-			require.Greater(t, operations, int(c.seeds)*5, "too few operations to show anything")
+			require.Greater(t, operations, int(seeds)*5, "too few operations to show anything")
 			if c.broken {
-				require.NotZero(t, broken, "no schedule of %d showed that this setting is not linearizable", c.seeds)
+				require.NotZero(t, broken, "no schedule of %d showed that this setting is not linearizable", seeds)
 			}
-			t.Logf("%d of %d runs not linearizable, %d operations", broken, c.seeds, operations)
+			t.Logf("%d of %d runs not linearizable, %d operations", broken, seeds, operations)
 		})
 	}
 }

@@ -35,7 +35,8 @@ func TestLostPromises(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			damaged, repaired, done := 0, 0, 0
-			for seed := range c.seeds * *moreSeeds {
+			seeds := schedules(c.seeds)
+			for seed := range seeds {
 				run, err := bareRun(t, c.cfg, seed)
 				require.NoError(t, err)
 				lost, mended := run.losePromises()
@@ -48,8 +49,8 @@ func TestLostPromises(t *testing.T) {
 				}
 			}
 			t.Logf("%d records found damaged, %d repaired, %d operations done", damaged, repaired, done)
-			require.Greater(t, repaired, int(c.seeds), "too few repairs to show anything")
-			require.Greater(t, done, int(c.seeds)*10, "too few operations to show anything")
+			require.Greater(t, repaired, int(seeds), "too few repairs to show anything")
+			require.Greater(t, done, int(seeds)*10, "too few operations to show anything")
 		})
 	}
 }

@@ -12,6 +12,8 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/testsize"
 )
 
 // All nodes of a cluster, and all disks, must agree on these for ever.
@@ -331,14 +333,15 @@ func TestRandomRepair(t *testing.T) {
 	}
 	for _, cfg := range []Config{abd(3), threeOfFive()} {
 		without := 0
-		for seed := range uint64(200) {
+		seeds := testsize.Pick(40, 200)
+		for seed := range uint64(seeds) {
 			require.False(t, differ(cfg, 1, time.Second, seed), "%d of %d, seed %d: replicas still differ", cfg.N, cfg.Nodes, seed)
 			require.False(t, differ(cfg, 2, time.Second, seed), "%d of %d, records damaged, seed %d: replicas still differ", cfg.N, cfg.Nodes, seed)
 			if differ(cfg, 1, 0, seed) {
 				without++
 			}
 		}
-		require.Greater(t, without, 50, "too few runs needed a repair")
+		require.Greater(t, without, seeds/4, "too few runs needed a repair")
 	}
 }
 

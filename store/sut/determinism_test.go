@@ -1,6 +1,7 @@
 package sut_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"testing"
@@ -8,15 +9,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/testsize"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )
 
-var seeds = flag.Uint64("seeds", 2, "how many seeds TestSameSeedSameCalls runs twice")
+var seeds = flag.Uint64("seeds", 0, "how many seeds TestSameSeedSameCalls runs twice (default: by the test size)")
 
 // A cluster of the store's own program does the same to the last call of its host, whatever fails.
 func TestSameSeedSameCalls(t *testing.T) {
-	for seed := uint64(1); seed <= *seeds; seed++ {
+	for seed := uint64(1); seed <= cmp.Or(*seeds, testsize.Pick[uint64](1, 2)); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			s := experiment.Default(sut.Subject(), experiment.Program)

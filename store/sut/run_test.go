@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/workloads"
@@ -131,7 +132,7 @@ func TestStrongProfilesHold(t *testing.T) {
 		{"write-one-read-all", 3, calm, everything, 10},
 		{"majority-lww-writeback", 3, busy, "partition,kill,pause", 5},
 	} {
-		for seed := range c.seeds {
+		for seed := range testsize.Pick(c.seeds/5, c.seeds) {
 			got := verdict(t, run(t, c.profile, c.nodes, c.load, c.faults, seed))
 			require.Equal(t, checkers.Held, got, "%s, %d nodes, %s, seed %d", c.profile, c.nodes, c.faults, seed)
 		}

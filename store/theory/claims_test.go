@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/testsize"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/store/sut"
@@ -105,7 +106,7 @@ func TestMoreNodesThanReplicas(t *testing.T) {
 // More faults never make a promise.
 func TestFaultsOnlyTakeAway(t *testing.T) {
 	kinds := []string{"partition", "power", "pause", "clock", "link", "clock:timer-drift", "join", "leave", "replace", "disk:bitflip", "disk:slow", "disk:eio"}
-	const most = 3 // kinds at a time
+	most := testsize.Pick(2, 3) // kinds at a time
 	all := 1 << len(kinds)
 	faults := make([]theory.Faults, all)
 	for mask := range faults {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/testsize"
 )
 
 // VerdictOf returns what a checker should say.
@@ -18,19 +19,19 @@ func VerdictOf(linearizable bool) verdict.Verdict {
 	return verdict.Broken
 }
 
-// The decisions are compared on some 100,000 random histories in every run, and
-// on as many as one likes with
+// The decisions are compared on 20,000 random histories, on 100,000 at the full
+// test size, and on as many as one likes with
 //
 //	go test ./checkers/... -run '^TestDecisionsAgree' -timeout 0 -histories 1000000 -seed 2
 var (
-	histories = flag.Int("histories", 100_000, "how many random histories the decisions are compared on")
+	histories = flag.Int("histories", 0, "how many random histories the decisions are compared on (default: by the test size)")
 	seed      = flag.Uint64("seed", 1, "of the random histories")
 )
 
 // Share is a part of the histories, and a generator of its own for them.
 func Share(percent int, r Small) (int, Small) {
 	r.Rand = rand.New(rand.NewPCG(*seed, uint64(percent)))
-	return *histories * percent / 100, r
+	return cmp.Or(*histories, testsize.Pick(20_000, 100_000)) * percent / 100, r
 }
 
 // Compared calls f for all histories that decisions are compared on.

@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/testsize"
 )
 
 // tryAll decides by trying every order: an opinion that shares no code with the
@@ -97,7 +98,8 @@ func TestCollectionDecisionsAgree(t *testing.T) {
 		t.Run(model, func(t *testing.T) {
 			r := checktest.Gathering{Rand: rand.New(rand.NewPCG(9, 7)), Model: model}
 			seen, direct := map[verdict.Verdict]int{}, 0
-			for range 15_000 {
+			n := testsize.Pick(1_500, 15_000)
+			for range n {
 				h := r.History()
 				opts := r.Options()
 				m, err := models.ModelFor(h, opts)
@@ -120,13 +122,13 @@ func TestCollectionDecisionsAgree(t *testing.T) {
 				require.Equal(t, checktest.VerdictOf(inOrder), CheckModel(h, model, opts, verdict.Budget{}).Verdict, "%s", checktest.TellAll(h))
 				seen[want]++
 			}
-			require.Greater(t, seen[verdict.Held], 3000)
-			require.Greater(t, seen[verdict.Broken], 2000)
+			require.Greater(t, seen[verdict.Held], n/5)
+			require.Greater(t, seen[verdict.Broken], n*2/15)
 			switch model {
 			case verdict.ModelSet:
-				require.Equal(t, 15_000, direct)
+				require.Equal(t, n, direct)
 			case verdict.ModelList, verdict.ModelCounter:
-				require.Greater(t, direct, 8_000)
+				require.Greater(t, direct, n*8/15)
 			}
 		})
 	}

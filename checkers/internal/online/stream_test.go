@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
 	"github.com/assay-chaos/assay/internal/synthetic"
+	"github.com/assay-chaos/assay/internal/testsize"
 )
 
 func stored(file []byte) Source {
@@ -133,7 +134,8 @@ func TestStreamAgrees(t *testing.T) {
 	} {
 		c.r.Rand = rand.New(rand.NewPCG(31, 1))
 		seen, often := map[verdict.Verdict]int{}, 0
-		for i := range 600 {
+		n := testsize.Pick(120, 600)
+		for i := range n {
 			h := manyKeys(c.r, 1+i%3)
 			want := linear.CheckModel(h, c.opts.Model, c.opts, verdict.Budget{})
 			file, lines := record(t, h)
@@ -166,9 +168,9 @@ func TestStreamAgrees(t *testing.T) {
 			}
 			seen[want.Verdict]++
 		}
-		require.Greater(t, often, 50)
-		require.Greater(t, seen[verdict.Held], 60)
-		require.Greater(t, seen[verdict.Broken], 120)
+		require.Greater(t, often, n/12)
+		require.Greater(t, seen[verdict.Held], n/10)
+		require.Greater(t, seen[verdict.Broken], n/5)
 	}
 }
 

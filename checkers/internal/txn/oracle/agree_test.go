@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"flag"
 	"math/rand/v2"
 	"testing"
@@ -9,16 +10,19 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/testsize"
 )
 
 var (
-	histories = flag.Int("histories", 100_000, "how many random histories are compared with the oracle")
-	seed      = flag.Uint64("seed", 1, "of the random histories")
+	count = flag.Int("histories", 0, "how many random histories are compared with the oracle (default: by the test size)")
+	seed  = flag.Uint64("seed", 1, "of the random histories")
 )
+
+func histories() int { return cmp.Or(*count, testsize.Pick(20_000, 100_000)) }
 
 func TestOracleAgreesWithSerialExecution(t *testing.T) {
 	r := rand.New(rand.NewPCG(*seed, 1))
-	for range *histories / 20 {
+	for range histories() / 20 {
 		all := small(r)
 		for form, level := range newOracle(all, "").levels() {
 			require.Equal(t, serial(all, [keys]history.List{}, form), level == ser, "form %d: %v", form, all)
@@ -33,7 +37,7 @@ func TestDecisionsAgree(t *testing.T) {
 	assumptions := [12]verdict.Assumption{verdict.WritesFollowReadsInTxn, verdict.SequentialKeys, verdict.LinearizableKeys}
 	var drawn [ser + 1]int
 	var wrong, missed int
-	for n := 0; n < *histories && wrong < 10; n++ {
+	for n := 0; n < histories() && wrong < 10; n++ {
 		all, assume := small(r), assumptions[r.IntN(len(assumptions))]
 		o := newOracle(all, assume)
 		want := o.levels()
@@ -62,7 +66,7 @@ func TestDecisionsAgree(t *testing.T) {
 	}
 	t.Logf("histories by level: %v; violations that need not be inferred, and were not: %d", drawn, missed)
 	for level, n := range drawn {
-		require.Greater(t, n, *histories/1000, "histories of level %d", level)
+		require.Greater(t, n, histories()/1000, "histories of level %d", level)
 	}
 }
 

@@ -53,7 +53,7 @@ func TestEveryWayOfJudgingAgrees(t *testing.T) {
 	r := rand.New(rand.NewPCG(*seed, 2))
 	opts := verdict.Options{Model: verdict.ModelTxn}
 	judge := checkers.JudgeOptions{Linearizable: opts, Values: opts}
-	for n := range *histories / 50 {
+	for n := range histories() / 50 {
 		all, asked := tangled(r), []verdict.Claim{claims[n%len(claims)].name}
 		twice := all[r.IntN(len(all))].mops[0]
 		if to := &all[r.IntN(len(all))]; n%4 == 0 && !twice.F.ReadOnly() {

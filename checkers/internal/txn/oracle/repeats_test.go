@@ -69,7 +69,7 @@ func renamed(all txns, key int32, from, to history.Value) txns {
 func TestRepeatedValuesAgree(t *testing.T) {
 	r := rand.New(rand.NewPCG(*seed, 3))
 	stillBroken := 0
-	for n := range *histories / 10 {
+	for n := range histories() / 10 {
 		all := []func(*rand.Rand) txns{small, tangled}[n%2](r)
 		want := newOracle(all, "").levels()
 		asked := border(want, n%len(want))
@@ -100,7 +100,7 @@ func TestRepeatedValuesAgree(t *testing.T) {
 			}
 		}
 	}
-	require.Greater(t, stillBroken, *histories/200)
+	require.Greater(t, stillBroken, histories()/200)
 }
 
 // readsTheFuture reports whether a value was read before its writer began. The plain levels allow
