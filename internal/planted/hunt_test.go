@@ -67,7 +67,7 @@ type hunter struct {
 	program, overlay string
 }
 
-func (b breaks) hunter(t *testing.T, overlay string) hunter {
+func (b breaks) hunter(t testing.TB, overlay string) hunter {
 	dir := t.TempDir()
 	if overlay == "" { // one for all bugs: the go command leaves it alone once it is there
 		unchanged.Lock()
@@ -84,7 +84,7 @@ var unchanged struct {
 }
 
 // hunt runs the failures in known first, and adds the one that it finds.
-func (h hunter) hunt(t *testing.T, known string, more ...string) (*hunt.Report, ran) {
+func (h hunter) hunt(t testing.TB, known string, more ...string) (*hunt.Report, ran) {
 	t.Helper()
 	args := []string{"hunt", "--setting", h.setting, "--claims", string(h.claim), "--promised",
 		"--jobs", "1", "--json", "--shrink-time", "0", "--known", known, "--out", t.TempDir()}

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/testsize"
 )
 
 // An edit replaces text that occurs once in a file, which is named from the module's root.
@@ -26,7 +28,7 @@ func in(file string, pairs ...string) (edits []edit) {
 }
 
 // overlay makes the edits, and returns a file for go build -overlay that shows them.
-func overlay(t *testing.T, edits []edit) (file string) {
+func overlay(t testing.TB, edits []edit) (file string) {
 	t.Helper()
 	require.NotEmpty(t, edits)
 	dir, replace := t.TempDir(), map[string]string{}
@@ -57,12 +59,13 @@ type ran struct {
 }
 
 // run runs a program in a directory. Whatever it builds is built with the overlay; "" is none.
-func run(t *testing.T, dir, overlay, program string, args ...string) ran {
+func run(t testing.TB, dir, overlay, program string, args ...string) ran {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
 	c := exec.CommandContext(t.Context(), program, args...)
 	c.Dir, c.Stdout, c.Stderr = dir, &stdout, &stderr
-	c.Env = append(os.Environ(), "CGO_ENABLED=0") // linking with C takes as long as all the rest
+	c.Env = append(os.Environ(), "CGO_ENABLED=0")    // linking with C takes as long as all the rest
+	c.Env = append(c.Env, testsize.Variable+"=full") // a guard may need all of its cases
 	if overlay != "" {
 		c.Env = append(c.Env, "GOFLAGS="+os.Getenv("GOFLAGS")+" -overlay="+overlay)
 	}
@@ -72,7 +75,7 @@ func run(t *testing.T, dir, overlay, program string, args ...string) ran {
 }
 
 // build returns the program that a go command, "build" or "test -c", makes of a package in a directory.
-func build(t *testing.T, dir, overlay, pkg string, command ...string) string {
+func build(t testing.TB, dir, overlay, pkg string, command ...string) string {
 	t.Helper()
 	program := filepath.Join(dir, "program")
 	r := run(t, root, overlay, "go", append(command, "-buildvcs=false", "-ldflags=-s -w", "-o", program, pkg)...)

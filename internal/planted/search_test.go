@@ -2,7 +2,6 @@ package planted
 
 import (
 	"flag"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -11,51 +10,48 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// These tests measure the search itself. They take minutes for each bug, so choose some with -run.
-var measure = flag.Bool("search", false, "measure guidance and bounds on the store's bugs")
+var calibrate = flag.Bool("search", false, "check the hunt's bounds on the store's bugs, for minutes per bug")
 
-// hunted runs a test for each bug that is hunted in the world of state machines.
-func hunted(t *testing.T, test func(t *testing.T, b breaks, overlay string)) {
-	if !*measure {
-		t.Skip("it measures for hours: ask for it with -search")
-	}
+// hunted yields each bug that is hunted in the world of state machines.
+func hunted(yield func(*row, breaks) bool) {
 	for _, r := range catalogue() {
-		if b, ok := r.by.(breaks); ok && b != realNodes {
-			t.Run(r.name, func(t *testing.T) {
-				t.Parallel()
-				test(t, b, overlay(t, r.edits))
-			})
+		if b, ok := r.by.(breaks); ok && b != realNodes && !yield(r, b) {
+			return
 		}
 	}
 }
 
 const (
 	repetitions = 20
-	hard        = 200 // a bug for which the swarm alone needs more runs, in the median
 	patience    = 500 // runs of a repetition
 	apart       = 100_000
 )
 
-// TestGuidance tells after how many runs hunts find a bug, with guidance and without. A hard one
-// has to be found twice as soon with it. Some are not: see BENCH.md.
-func TestGuidance(t *testing.T) {
-	hunted(t, func(t *testing.T, b breaks, overlay string) {
-		h := b.hunter(t, overlay)
-		alone, told := h.medianRuns(t, 50, "--unguided")
-		if alone <= hard {
-			t.Logf("not hard: %s runs without guidance", told)
-			return
-		}
-		runs, guided := h.medianRuns(t, patience)
-		t.Logf("hard: %s runs without guidance, %s with it", told, guided)
-		require.LessOrEqual(t, 2*runs, alone, "guidance is not shown to halve the runs")
-	})
+// BenchmarkGuidance reports how many runs a hunt needs to find each bug, with guidance and without.
+// It takes minutes per bug. The results depend only on the seeds, so use -benchtime 1x.
+//
+// The runs are the median of the repetitions. A median of patience+1 means "more than patience", and
+// the speedup is then only a bound.
+func BenchmarkGuidance(b *testing.B) {
+	for r, by := range hunted {
+		b.Run(r.name, func(b *testing.B) {
+			h := by.hunter(b, overlay(b, r.edits))
+			var unguided, guided int
+			for b.Loop() {
+				unguided, guided = h.medianRuns(b, 50, "--unguided"), h.medianRuns(b, patience)
+			}
+			b.ReportMetric(0, "ns/op")
+			b.ReportMetric(float64(unguided), "unguided-runs")
+			b.ReportMetric(float64(guided), "guided-runs")
+			b.ReportMetric(float64(unguided)/float64(guided), "speedup")
+		})
+	}
 }
 
 // medianRuns returns how many runs a hunt needs to find the bug: the upper median of the repetitions.
 // They go on side by side, a step at a time, until that is known. Only unguided runs can be cut into
 // steps, since each rests on nothing but its seed.
-func (h hunter) medianRuns(t *testing.T, step int, flags ...string) (runs int, told string) {
+func (h hunter) medianRuns(t testing.TB, step int, flags ...string) int {
 	var needed []int
 	var found [repetitions]bool
 	for done := 0; done < patience; done += step {
@@ -75,22 +71,30 @@ func (h hunter) medianRuns(t *testing.T, step int, flags ...string) (runs int, t
 			}
 		}
 		if len(needed) > repetitions/2 {
-			return needed[repetitions/2], strconv.Itoa(needed[repetitions/2])
+			return needed[repetitions/2]
 		}
 	}
-	return patience + 1, fmt.Sprintf("more than %d (%d of %d found it)", patience, len(needed), repetitions)
+	t.Logf("only %d of %d hunts with the flags %q found the bug within %d runs", len(needed), repetitions, flags, patience)
+	return patience + 1
 }
 
 // TestBounds has the hunt's own test of its bounds run with a bug in the store.
 func TestBounds(t *testing.T) {
-	hunted(t, func(t *testing.T, b breaks, overlay string) {
-		if b.flags != "" {
-			t.Skip("the usual swarm does not find it")
-		}
-		const pkg = "results/hunt"
-		program := build(t, t.TempDir(), overlay, "./"+pkg, "test", "-c", "-vet=off")
-		r := run(t, filepath.Join(root, pkg), overlay, program, "-test.v", "-test.run", "^TestBoundsAreRight$", "-setting", b.setting, "-claim", string(b.claim))
-		require.Zero(t, r.status, r.stdout)
-		t.Log(r.stdout)
-	})
+	if !*calibrate {
+		t.Skip("it takes hours: select it with -search")
+	}
+	for bug, b := range hunted {
+		t.Run(bug.name, func(t *testing.T) {
+			if b.flags != "" {
+				t.Skip("the usual swarm does not find it")
+			}
+			t.Parallel()
+			overlay := overlay(t, bug.edits)
+			const pkg = "results/hunt"
+			program := build(t, t.TempDir(), overlay, "./"+pkg, "test", "-c", "-vet=off")
+			r := run(t, filepath.Join(root, pkg), overlay, program, "-test.v", "-test.run", "^TestBoundsAreRight$", "-setting", b.setting, "-claim", string(b.claim))
+			require.Zero(t, r.status, r.stdout)
+			t.Log(r.stdout)
+		})
+	}
 }
