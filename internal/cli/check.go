@@ -299,6 +299,9 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 	var judge checkers.JudgeOptions
 	if k.of != nil {
 		judge = k.of.Judging()
+		if run.Account == nil {
+			adaptToOlderRun(k.of, &in, &judge)
+		}
 	}
 	judge.Recovery.Within = cmp.Or(k.recoverWithin, judge.Recovery.Within)
 	if k.listed { // a requested claim counts

@@ -525,6 +525,9 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 		return Spec{}, err
 	}
 	s := Spec{Subject: about, World: t.World, Plan: t.Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
+	if t.Subject == "" && t.Schedule != nil {
+		s.Nemesis = firstReleaseNemesis(s.Nemesis)
+	}
 	for _, x := range t.Theory {
 		if x.Informational {
 			s.informational = append(s.informational, x.Claim)
@@ -536,6 +539,18 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 		}
 	}
 	return s, s.Validate()
+}
+
+// firstReleaseNemesis spells out what "all" meant in the first release, whose records name no
+// subject. Its schedules have none of the kinds that were added later.
+func firstReleaseNemesis(list string) string {
+	entries := strings.Split(list, ",")
+	for i, entry := range entries {
+		if entry = strings.TrimSpace(entry); entry == "all" || entry == "mix" {
+			entries[i] = "partition,kill,pause,clock"
+		}
+	}
+	return strings.Join(entries, ",")
 }
 
 // FromFailure is [FromRecord] for a known failure or regression case. It runs the programs as they
