@@ -21,9 +21,9 @@ run() {
 	judged assay run -q --seed 1 --duration 4s --rate 100 --keys 2 --out new $setting "${@:2}"
 	mkdir -p runs && mv new/* "runs/$1" && rmdir new
 }
-run held abd --nemesis partition,kill,pause,clock --duration 8s
+run held abd --nemesis all --duration 12s --rate 60
 run broken majority-lww --nemesis clock
-run calm abd --duration 2s
+run calm abd
 run bank caspaxos --workload bank --nemesis partition
 run siblings causal-siblings --workload siblings --nemesis kill
 run members abd --nodes 4 --n 3 --nemesis join,leave,slowdisk,bitflip --duration 12s --rate 40
@@ -34,7 +34,7 @@ for format in assay jsonl edn; do assay convert -q runs/broken "histories/broken
 judged assay matrix -q ${setting}s one-one,abd --nemesis none,partition --nodes 3 --runs 2 --duration 2s \
 	--claims linearizable --prices=false --out '' --save matrix
 
-PATH=$tmp/buggy:$PATH judged assay nightly -q --world sim ${setting}s abd --budget "${BUDGET:-10s}" --workers 1 --date 2026-01-01 --dir nightly
+PATH=$tmp/buggy:$PATH judged assay nightly -q --world sim ${setting}s abd --budget "${BUDGET:-20s}" --workers 1 --date 2026-01-01 --dir nightly
 test -s nightly/failing.json
 rm -rf nightly/*/runs nightly/*/matrix.*
 
