@@ -47,6 +47,7 @@ type server struct {
 
 	mu      sync.Mutex
 	data    map[string]string
+	written map[uint64]bool          // the ids of the writes in data
 	applied uint64                   // the last entry that is in data
 	waiting map[uint64]chan struct{} // requests, by an id that each gets
 }
@@ -66,7 +67,7 @@ func main() {
 	flag.Parse()
 	s := &server{
 		storage: raft.NewMemoryStorage(), alone: *reads == "leader",
-		data: map[string]string{}, waiting: map[uint64]chan struct{}{},
+		data: map[string]string{}, written: map[uint64]bool{}, waiting: map[uint64]chan struct{}{},
 	}
 	if err := s.start(*id, strings.Split(*peers, ","), *dir, *reads == "lease"); err != nil {
 		log.Fatal(err)
@@ -167,9 +168,11 @@ func (s *server) run() error {
 func (s *server) apply(committed []*raftpb.Entry) {
 	for _, c := range committed {
 		var e entry
-		if json.Unmarshal(c.Data, &e) == nil { // a new leader's first entry is empty
+		// A new leader's first entry is empty. A forwarded proposal is in the log twice if the network
+		// has duplicated it, and its second copy would undo later writes.
+		if json.Unmarshal(c.Data, &e) == nil && !s.written[e.ID] {
 			s.mu.Lock()
-			s.data[e.Key] = e.Value
+			s.data[e.Key], s.written[e.ID] = e.Value, true
 			s.mu.Unlock()
 			s.done(e.ID)
 		}
