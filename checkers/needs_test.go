@@ -90,3 +90,18 @@ func TestDurabilityIsUnknownIfEveryWriteWasOverwritten(t *testing.T) {
 		require.Equal(t, want, r.Verdict, r.Reason)
 	}
 }
+
+func TestASampledRunNeedsOneVerifiedFault(t *testing.T) {
+	in := accounted()
+	opts := JudgeOptions{Tested: TestedOptions{FaultKinds: []string{"kill", "link"}}}
+	require.Equal(t, Unknown, Judge(in, nil, Budget{}, opts)[0].Verdict)
+
+	opts.Tested.Sampled = true
+	drop(in.History, func(o *history.Op) bool { return o.F == history.Write && o.Call >= 1e9 && o.Call < 2e9 })
+	r := Judge(in, nil, Budget{}, opts)[0]
+	require.Equal(t, Held, r.Verdict, r.Reason)
+	require.Equal(t, []string{"link"}, r.Unverified)
+
+	in.History.Faults[0].Effect.OK = false
+	require.Equal(t, []Cause{verdict.UnverifiedFaults}, Judge(in, nil, Budget{}, opts)[0].Causes)
+}

@@ -137,6 +137,9 @@ type Result struct {
 	// Causes classifies the reasons why [Tested] is unknown, the main one first. It is nil for
 	// other claims.
 	Causes []Cause `json:"causes,omitempty"`
+	// Unverified lists, in the result of [Tested], the kinds of fault that were requested and of
+	// which none was verified.
+	Unverified []string `json:"unverified,omitempty"`
 	// Informational means that nobody promised, claimed or requested the claim. Its verdict is
 	// reported, and does not affect the verdict of the run.
 	Informational bool `json:"informational,omitempty"`

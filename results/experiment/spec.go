@@ -74,6 +74,8 @@ type Spec struct {
 	// not promise under these faults.
 	Promised bool
 	Budget   checkers.Budget // see trial.Options
+	// Sampled says that the run is one of many with randomly chosen faults: see checkers.TestedOptions.
+	Sampled bool
 
 	informational []checkers.Claim // of Claims, where these were resolved and not requested
 	// fixedPhases marks the plan of an earlier version, which has no RecoverWithin. It runs as it did

@@ -115,7 +115,7 @@ func (s *Spec) Judging() checkers.JudgeOptions {
 	if s.Deletes > 0 {
 		o.Tested.Kinds = append(o.Tested.Kinds, history.Delete)
 	}
-	o.Tested.FaultKinds = s.faultKinds()
+	o.Tested.FaultKinds, o.Tested.Sampled = s.faultKinds(), s.Sampled
 	o.Recovery.Within, _ = s.waits()
 	o.Progress.Recovery = o.Recovery.Within
 	if faults, err := s.Faults(); err == nil {

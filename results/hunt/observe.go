@@ -43,7 +43,7 @@ type exposure struct {
 func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	o := &observation{test: Record(s)}
 	options := h.Run
-	options.Reach = true
+	options.Reach, s.Sampled = true, true
 	out, err := experiment.Execute(ctx, s, options)
 	if err != nil {
 		o.failure = failed(s, err)
@@ -57,7 +57,12 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
 	}
 	faults, _ := nemesis.Parse(s.Nemesis) // it has been run
+	tested := out.Result(checkers.Tested)
 	for _, f := range faults {
+		unverified := func(name string) bool { return name == f.Kind || strings.HasPrefix(name, f.Told().String()) }
+		if tested.Verdict == checkers.Held && slices.ContainsFunc(tested.Unverified, unverified) {
+			continue
+		}
 		name := f.Kind
 		if variant := f.Told().String(); slices.Contains(h.report.Faults, variant) {
 			name = variant
@@ -66,8 +71,8 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 			o.faults = append(o.faults, name)
 		}
 	}
-	if r := out.Result(checkers.Tested); r.Verdict != checkers.Held {
-		o.idle, o.cause = r.Reason, cmp.Or(r.Causes...)
+	if tested.Verdict != checkers.Held {
+		o.idle, o.cause = tested.Reason, cmp.Or(tested.Causes...)
 	}
 	o.answers = slices.DeleteFunc(slices.Clone(out.Results), func(r checkers.Result) bool {
 		return r.Claim == checkers.Tested || !h.swarm.counts(&s, r.Claim)

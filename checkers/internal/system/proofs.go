@@ -218,11 +218,14 @@ func (p *plan) take(f *history.Fault) (asked harness.PlannedFault, known bool) {
 }
 
 // missing says which kinds the run cannot rest on, and why.
-func (i *injected) missing() []string {
+func (i *injected) missing(sampled bool) []string {
 	var why []string
 	// One may be missed by chance: whoever asks a node waits for other faults too.
 	if n := len(i.missed); 2*n > i.all {
 		why = append(why, fmt.Sprintf("clients left out nodes in %s of %s: %s", words.Count(n), words.Plural(i.all, "fault"), i.missed[0]))
+	}
+	if sampled && slices.ContainsFunc(i.kinds, func(k kindOfFault) bool { return k.proved > 0 }) {
+		return why
 	}
 	for n := range i.kinds {
 		k := &i.kinds[n]
@@ -235,6 +238,16 @@ func (i *injected) missing() []string {
 		}
 	}
 	return why
+}
+
+// unverified returns the kinds, or the variants and entries that were named, without a verified fault.
+func (i *injected) unverified() (names []string) {
+	for _, k := range i.kinds {
+		if k.proved == 0 {
+			names = append(names, k.kind)
+		}
+	}
+	return names
 }
 
 // text says what a run rests on.

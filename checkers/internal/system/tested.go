@@ -38,6 +38,11 @@ type TestedOptions struct {
 	// episode that there must be at least. A variant, as in "disk:bitflip", is judged
 	// apart from the rest of its kind, where an account tells which faults are of it.
 	FaultKinds []string
+	// Sampled says that the run is one of many whose faults were drawn at random, as in a hunt. Some
+	// of them may not apply to the system, as duplicated packets do not to TCP, and together they may
+	// leave it no time to serve. One verified fault is then enough, and no operation has to succeed in
+	// the fault phase. The caller has to track [verdict.Result.Unverified] across its runs.
+	Sampled bool
 }
 
 // TestedWith judges whether the run tested anything. It is Held or Unknown,
@@ -66,6 +71,7 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		}
 		busy := activityOf(in)
 		faults := injectedIn(in, busy, opts.FaultKinds)
+		res.Unverified = faults.unverified()
 		var why []string
 		note := func(cause verdict.Cause, reasons ...[]string) {
 			if all := slices.Concat(reasons...); len(all) > 0 {
@@ -74,7 +80,7 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		}
 		note(verdict.IncompleteRun, absent(in), cutShort(in))
 		note(verdict.NoConcurrency, alone(in, opts))
-		note(verdict.UnverifiedFaults, faults.missing(), tooFewFaults(h, opts))
+		note(verdict.UnverifiedFaults, faults.missing(opts.Sampled), tooFewFaults(h, opts))
 		note(verdict.TooFewOperations, tooFewOps(h, opts))
 		note(verdict.IdleClients, silent(in, busy), notAsked(in))
 		note(verdict.UnobservedWrites, unseen(h, opts))
@@ -217,7 +223,7 @@ func tooFewOps(h *history.History, opts TestedOptions) (why []string) {
 	for _, q := range quotas(phases, opts.MinOK) {
 		for _, f := range kinds {
 			switch n := q.count(phases, served[f]); {
-			case n >= q.least:
+			case n >= q.least, opts.Sampled && q.least == 1 && phases[q.first].Name == history.PhaseFaults:
 			case q.least == 1:
 				why = append(why, fmt.Sprintf("no %s operation was ok in %s", f, q.name(phases)))
 			default:
