@@ -114,6 +114,11 @@ type Result struct {
 	Start int64
 	// Stopped says that Options.Observe or Review ended the load.
 	Stopped bool
+
+	// Warnings is the same as Account.Warnings.
+	//
+	// Deprecated: Use Account.Warnings.
+	Warnings []string
 }
 
 // Run runs one test in a world, once: a world takes no second run.
@@ -172,6 +177,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	r.closeClients(ctx)
 
 	r.result.Account = r.account(context.WithoutCancel(ctx), err != nil)
+	r.result.Warnings = r.result.Account.Warnings
 	r.result.Members = r.roster.changedMembers()
 	r.result.History = r.rec.History()
 	if err != nil {
@@ -184,6 +190,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 // nodes had ended by themselves. That is a state of the system, and is judged.
 func (r *run) stillborn(ctx context.Context) *Result {
 	r.result.Account = r.account(context.WithoutCancel(ctx), true)
+	r.result.Warnings = r.result.Account.Warnings
 	if len(r.result.Account.Crashes) == 0 {
 		return nil
 	}

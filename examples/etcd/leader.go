@@ -8,12 +8,11 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
 )
 
 // Leader lets faults be aimed at the leader. etcd tells its ID; its name has its number.
 func (s System) Leader(ctx context.Context, w harness.World, node int) (int, error) {
-	addr := w.(*docker.World).Addr(node)
+	addr := harness.Addr(w, node)
 	store, err := s.dial(addr)
 	if err != nil {
 		return 0, err

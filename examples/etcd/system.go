@@ -72,12 +72,12 @@ func (System) Ready(ctx context.Context, addr string) error {
 }
 
 func (s System) Open(_ context.Context, w harness.World, node int) (harness.Client, error) {
-	return kv.Dial(s.dial).Open(w.(*docker.World).Addr(node))
+	return kv.Dial(s.dial).Open(harness.Addr(w, node))
 }
 
 // Inspect reads what the node has applied of the agreed log: a serializable read shows that.
 func (System) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
-	return kv.Dial(System{Serializable: true}.dial).Inspect(ctx, w.(*docker.World).Addr(node), keys)
+	return kv.Dial(System{Serializable: true}.dial).Inspect(ctx, harness.Addr(w, node), keys)
 }
 
 // client is a kv.Store.

@@ -71,7 +71,7 @@ func (System) Ready(ctx context.Context, addr string) error {
 }
 
 func (System) Open(_ context.Context, w harness.World, node int) (harness.Client, error) {
-	return kv.Dial(dial).Open(w.(*docker.World).Addr(node))
+	return kv.Dial(dial).Open(harness.Addr(w, node))
 }
 
 // Inspect cannot be done: whoever has a copy answers a read, and not the node that is asked.

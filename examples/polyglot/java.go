@@ -46,11 +46,11 @@ func (Java) Container(node int, peers []docker.Peer) docker.Container {
 func (Java) Ready(ctx context.Context, addr string) error { return javaAPI.Ready(ctx, addr) }
 
 func (Java) Open(_ context.Context, w harness.World, node int) (harness.Client, error) {
-	return javaAPI.Open(w.(*docker.World).Addr(node))
+	return javaAPI.Open(harness.Addr(w, node))
 }
 
 func (Java) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
-	return javaAPI.Inspect(ctx, w.(*docker.World).Addr(node), keys)
+	return javaAPI.Inspect(ctx, harness.Addr(w, node), keys)
 }
 
 // javaFiles are the compiled server, a runtime with the one module that it needs, and the libraries of that.

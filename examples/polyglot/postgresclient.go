@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -28,12 +27,12 @@ func (Postgres) Ready(ctx context.Context, addr string) error {
 
 // Open connects to the primary, whichever node the client belongs to.
 func (p Postgres) Open(ctx context.Context, w harness.World, _ int) (harness.Client, error) {
-	conn, err := connectPostgres(ctx, w.(*docker.World).Addr(0))
+	conn, err := connectPostgres(ctx, harness.Addr(w, 0))
 	return postgresClient{conn, pgx.TxIsoLevel(p.Isolation)}, err
 }
 
 func (Postgres) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
-	conn, err := connectPostgres(ctx, w.(*docker.World).Addr(node))
+	conn, err := connectPostgres(ctx, harness.Addr(w, node))
 	if err != nil {
 		return nil, err
 	}

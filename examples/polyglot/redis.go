@@ -42,12 +42,11 @@ func (r Redis) Container(node int, peers []docker.Peer) docker.Container {
 func (Redis) Ready(ctx context.Context, addr string) error { return dialRedis(addr).Ready(ctx, addr) }
 
 func (Redis) Open(_ context.Context, w harness.World, node int) (harness.Client, error) {
-	cluster := w.(*docker.World)
-	return dialRedis(cluster.Addr(0)).Open(cluster.Addr(node))
+	return dialRedis(harness.Addr(w, 0)).Open(harness.Addr(w, node))
 }
 
 func (Redis) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
-	addr := w.(*docker.World).Addr(node)
+	addr := harness.Addr(w, node)
 	return dialRedis(addr).Inspect(ctx, addr, keys)
 }
 

@@ -53,10 +53,10 @@ func (System) Ready(ctx context.Context, addr string) error { return api.Ready(c
 
 // Open returns a client of one node.
 func (System) Open(_ context.Context, w harness.World, node int) (harness.Client, error) {
-	return api.Open(w.(*docker.World).Addr(node))
+	return api.Open(harness.Addr(w, node))
 }
 
 // Inspect reads what one node itself holds.
 func (System) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
-	return api.Inspect(ctx, w.(*docker.World).Addr(node), keys)
+	return api.Inspect(ctx, harness.Addr(w, node), keys)
 }

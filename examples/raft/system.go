@@ -46,14 +46,14 @@ func (s System) Container(node int, peers []docker.Peer) docker.Container {
 func (System) Ready(ctx context.Context, addr string) error { return api.Ready(ctx, addr) }
 
 func (System) Open(_ context.Context, w harness.World, node int) (harness.Client, error) {
-	return api.Open(w.(*docker.World).Addr(node))
+	return api.Open(harness.Addr(w, node))
 }
 
 func (System) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
-	return api.Inspect(ctx, w.(*docker.World).Addr(node), keys)
+	return api.Inspect(ctx, harness.Addr(w, node), keys)
 }
 
 // Leader lets faults be aimed at the leader.
 func (System) Leader(ctx context.Context, w harness.World, node int) (int, error) {
-	return api.Leader(ctx, w.(*docker.World).Addr(node), "/leader")
+	return api.Leader(ctx, harness.Addr(w, node), "/leader")
 }

@@ -84,6 +84,11 @@ type DiskConfig struct {
 	// NoTornWrites makes a loss of power take or leave each write as a whole, unless
 	// [harness.LoseTorn] is asked for.
 	NoTornWrites bool
+
+	// KeepUnsynced makes every write survive a loss of power.
+	//
+	// Deprecated: A kill keeps unsynced writes. Inject kill instead of power.
+	KeepUnsynced bool
 }
 
 // withDefaults fills in what was left out and checks the rest.

@@ -201,6 +201,9 @@ func (d *Disk) Remove(name string) {
 
 // note records a change so that a loss of power can undo it.
 func (d *Disk) note(c change) {
+	if d.m.w.cfg.Disk.KeepUnsynced {
+		return
+	}
 	d.writeBack()
 	d.seq++
 	c.seq, c.at = d.seq, d.m.w.Now()

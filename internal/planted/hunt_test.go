@@ -40,7 +40,7 @@ func (b breaks) catch(t *testing.T, overlay string) finding {
 	first := total.Failures[0]
 	require.Equal(t, b.claim, first.Claim, "this does not count: %s", &first)
 	require.Equal(t, results.ExitBroken, r.status, r.stderr)
-	t.Logf("%.1f CPU s, under %s: %s", r.cpu.Seconds(), cmp.Or(first.Test.Nemesis, "no fault"), &first)
+	t.Logf("%.1f CPU s, under %s: %s", r.cpu.Seconds(), cmp.Or(first.Test.Plan.Nemesis, "no fault"), &first)
 
 	// Guidance takes other ways without the bug, so the run that failed is repeated too.
 	b.requireClean(t, known, total.Runs)

@@ -46,6 +46,11 @@ type Options struct {
 	// In the world of programs: see program.Config, and who gets the world.
 	record  *program.Record
 	started func(*program.World)
+
+	// Self are the arguments that make the running program a node of the reference store.
+	//
+	// Deprecated: Pass them to sut.Subject.
+	Self []string
 }
 
 // Execute runs a spec in its world and judges it; see [trial.Run].
@@ -57,6 +62,7 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+	o.runSelf(d.System)
 	s = s.Resolved()
 	given := s
 	// The schedule and the claims are settled once: much of what follows asks for them.

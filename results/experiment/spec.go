@@ -81,6 +81,11 @@ type Spec struct {
 	// fixedPhases marks the plan of an earlier version, which has no RecoverWithin. It runs as it did
 	// then: no phase is extended, and definite errors do not reopen a client.
 	fixedPhases bool
+
+	// Profile overrides Setting if it is not empty.
+	//
+	// Deprecated: Use Setting.
+	Profile string
 }
 
 // Default is a spec that only lacks a setting.
@@ -142,7 +147,7 @@ func (s *Spec) drawn() string {
 
 // choice is what the spec asks of its subject.
 func (s *Spec) choice() subject.Choice {
-	return subject.Choice{Subject: s.Subject.Name, Setting: s.Setting, Workload: s.Workload, Nemesis: s.Nemesis,
+	return subject.Choice{Subject: s.Subject.Name, Setting: s.settingName(), Workload: s.Workload, Nemesis: s.Nemesis,
 		Nodes: s.Nodes, N: s.N, R: s.R, W: s.W, OpTimeout: s.OpTimeout, With: s.With, Programs: s.World != Sim}
 }
 
@@ -150,7 +155,7 @@ func (s *Spec) setting() (*subject.Setting, error) {
 	if s.Subject == nil {
 		return nil, errors.New("the spec has no subject: say what is under test")
 	}
-	return s.Subject.Setting(s.Setting)
+	return s.Subject.Setting(s.settingName())
 }
 
 // what is the workload of the run.
@@ -488,7 +493,7 @@ var unfitForNames = regexp.MustCompile(`[^\w.+-]`)
 func (s *Spec) Name() string {
 	faults := strings.NewReplacer(",", "+", ":", "-", "=", "-", "/", "-", "@", "-").Replace(cmp.Or(s.Nemesis, "none"))
 	faults = unfitForNames.ReplaceAllString(faults, "")
-	name := s.Setting
+	name := s.settingName()
 	if w := s.unusual(); w != "" {
 		name += "-" + w
 	}
@@ -526,7 +531,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 	if err != nil {
 		return Spec{}, err
 	}
-	s := Spec{Subject: about, World: t.World, Plan: t.Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
+	s := Spec{Subject: about, World: t.World, Plan: t.Synced().Plan, Programs: t.Programs, fixedPhases: t.RecoverWithin == 0}
 	if t.Subject == "" && t.Schedule != nil {
 		s.Nemesis = firstReleaseNemesis(s.Nemesis)
 	}

@@ -63,6 +63,7 @@ func (d *settleFlag) Set(text string) (err error) {
 // plan must have them: without them it is read as a plan of an earlier version.
 func (s *Spec) Resolved() Spec {
 	r := *s
+	r.Setting, r.Profile = s.settingName(), ""
 	if !s.fixedPhases {
 		r.RecoverWithin, r.StartTimeout = s.waits()
 	}

@@ -12,6 +12,9 @@
 //     hunt is to keep going.
 //
 // So a [Report] depends neither on the number of jobs nor, after [Merge], on that of shards.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package hunt
 
 import (

@@ -92,7 +92,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 // Record returns what decides a run, as [experiment.FromRecord] reads it.
 func Record(s experiment.Spec) results.Test {
 	schedule, _ := nemesis.Encode(s.Schedule) // a fault that cannot be stored is not drawn
-	return results.Test{Schema: formats.Test.Current, Name: s.Name(), World: s.World, Subject: s.Subject.Name, Plan: s.Resolved().Plan, Schedule: schedule}
+	return results.Test{Schema: formats.Test.Current, Name: s.Name(), World: s.World, Subject: s.Subject.Name, Plan: s.Resolved().Plan, Schedule: schedule}.Synced()
 }
 
 func failed(s experiment.Spec, err error) *Failure {

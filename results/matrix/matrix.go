@@ -4,6 +4,9 @@
 // A cell that is broken gets a counterexample: its first broken run is run
 // again, which in the simulator gives the same history, and this time leaves a
 // run directory.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package matrix
 
 import (
@@ -82,6 +85,15 @@ type Config struct {
 
 	// execute does one run; nil: experiment.Execute.
 	execute func(context.Context, experiment.Spec, experiment.Options) (*trial.Outcome, error)
+
+	// Profiles is used if Settings is empty.
+	//
+	// Deprecated: Use Settings.
+	Profiles []string
+	// Self are the arguments that make the running program a node of the reference store.
+	//
+	// Deprecated: Pass them to sut.Subject.
+	Self []string
 }
 
 // Progress is how far a matrix is.
@@ -139,6 +151,7 @@ type judged struct {
 // is a matter of its cell. If ctx is done early, Run returns its error and the matrix of
 // the runs that had ended by then.
 func Run(ctx context.Context, c Config) (*results.Matrix, error) {
+	c.applyDeprecated()
 	if err := c.bounds(); err != nil {
 		return nil, err
 	}

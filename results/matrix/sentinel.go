@@ -74,6 +74,7 @@ type Measured struct {
 // which it knows too little. Run i of a cell has the seed first + i. One that could
 // not tell counts as one that broke nothing.
 func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
+	c.applyDeprecated()
 	rows, err := c.rows()
 	if err != nil {
 		return nil, err

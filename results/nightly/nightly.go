@@ -12,6 +12,9 @@
 //
 // What theory expects to break is no news here; package matrix shows it. A night
 // that could not do all that it was asked for is unknown, never green.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package nightly
 
 import (
@@ -59,6 +62,15 @@ type Config struct {
 	Progress func(used float64, on string)
 	// clock tells the time, for tests; nil: the system's clock.
 	clock func() time.Time
+
+	// Profiles is used if Settings is empty.
+	//
+	// Deprecated: Use Settings.
+	Profiles []string
+	// Self are the arguments that make the running program a node of the reference store.
+	//
+	// Deprecated: Pass them to sut.Subject.
+	Self []string
 }
 
 func (c *Config) now() time.Time {
@@ -93,6 +105,7 @@ type night struct {
 // Run spends the budget. The summary is never nil when the directory of the night
 // could be made, and is written there, also when ctx is done or something fails.
 func Run(ctx context.Context, cfg Config) (*Summary, error) {
+	cfg.applyDeprecated()
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}

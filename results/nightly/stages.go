@@ -167,7 +167,7 @@ func (n *night) containOne(ctx context.Context, stage *Stage, s *experiment.Spec
 		return false
 	}
 	start := time.Now()
-	out, err := experiment.Execute(ctx, *s, experiment.Options{Dir: dir})
+	out, err := experiment.Execute(ctx, *s, n.cfg.withSelf(experiment.Options{Dir: dir}))
 	if errors.Is(err, docker.ErrNoEngine) || errors.Is(err, docker.ErrNoNamespaces) {
 		n.summary.note("%v", err)
 		return false

@@ -16,4 +16,7 @@
 //
 // The history grows while the run goes on; everything else appears whole or
 // not at all. Every JSON file carries the version of its schema.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package rundir

@@ -145,6 +145,17 @@ type Test struct {
 	// HistoryHash is the hash of the history that failed, in a regression case or a known failure
 	// that records it. A run directory has it in [Verdicts].
 	HistoryHash string `json:"history_hash,omitempty"`
+
+	// Nemesis and Profile mirror Plan.Nemesis and Plan.Setting; see [Test.Synced].
+	//
+	// Deprecated: Use Plan.Nemesis and Plan.Setting.
+	Nemesis, Profile string `json:"-"`
+	// Cuts are the links that the partitions of the schedule cut.
+	//
+	// Deprecated: Use the field Partition of the faults in the history.
+	Cuts []Cut `json:"cuts,omitempty"`
+
+	synced struct{ nemesis, profile string } // the mirrors after the last Synced
 }
 
 // ReplayCommand is the command that runs the test again, quoted for a shell.

@@ -101,7 +101,7 @@ func sorted(runs []found, q url.Values) []column {
 }
 
 func verdictOf(f *found) string { return cmp.Or(f.Verdict, "not judged") }
-func faultsOf(f *found) string  { return cmp.Or(f.Test.Nemesis, "none") }
+func faultsOf(f *found) string  { return cmp.Or(f.Test.Plan.Nemesis, "none") }
 
 // runLink is the address of a run's page. The folder may be a run directory itself.
 func runLink(rel string) string {

@@ -2,6 +2,9 @@
 // the nights in it, and each run with its operations to move through. It reads,
 // and does nothing else: no path leads out of the folder, nothing is executed, and
 // nothing is changed.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package serve
 
 import (

@@ -26,7 +26,7 @@ func SeverityOf(t *results.Test, schedule []harness.Episode, run *harness.Result
 
 // DemandBeyond lets nothing hold in a run that was to get beyond what is survivable, and did not.
 func DemandBeyond(t *results.Test, all []checkers.Result, s *results.Severity) {
-	asked, _ := nemesis.Parse(t.Nemesis) // what is no list asks for nothing
+	asked, _ := nemesis.Parse(t.Synced().Plan.Nemesis) // what is no list asks for nothing
 	if !nemesis.LimitOf(asked).Beyond() || s != nil && !s.Survivable {
 		return
 	}

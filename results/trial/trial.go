@@ -62,6 +62,11 @@ type Options struct {
 	// Trace returns the messages around a violation, once the run is over; nil if they were
 	// not noted.
 	Trace func() *results.Trace
+
+	// Describe is used if Record is nil. Its empty fields are filled in from the test.
+	//
+	// Deprecated: Use Record.
+	Describe results.Test
 }
 
 // Outcome is a run that was judged.
@@ -79,6 +84,12 @@ type Outcome struct {
 	Exposures []harness.Exposure
 
 	report results.Run
+
+	// Phases are the statistics of each phase. They are set if Options.Record is nil
+	// or Options.Dir is not.
+	//
+	// Deprecated: Use Verdicts.Phases of the run directory.
+	Phases []results.PhaseStats
 }
 
 // Story tells the run in about 30 lines of plain text.
@@ -167,9 +178,11 @@ func (t *trial) run() (*Outcome, error) {
 		return nil, errors.New("trial: Options.Judge.FailedCAS is for histories of other tools: a failure may also be a refused connection; let the client return harness.Mismatch where the store has compared")
 	}
 	if t.opts.Record == nil {
-		t.opts.Record = t.described()
+		t.record = overlaid(*t.described(), t.opts.Describe)
+	} else {
+		t.record = t.opts.Record.Synced()
 	}
-	t.record = *t.opts.Record
+	recordCuts(&t.record, t.test.Faults)
 	t.record.Claims, t.record.Assay, t.record.Started = t.opts.Claims, results.ThisBuild(), time.Now().UTC()
 	var err error
 	if t.record.Schedule, err = nemesis.Encode(t.test.Faults); err != nil {
@@ -187,6 +200,9 @@ func (t *trial) run() (*Outcome, error) {
 		return nil, t.notStarted(runErr)
 	}
 	out := t.outcome(run)
+	if t.opts.Record == nil || t.opts.Dir != nil {
+		out.Phases = phaseStats(run.History)
+	}
 	if t.opts.Known == nil {
 		t.judge(out, runErr)
 	} else if runErr = cmp.Or(runErr, t.recall(out)); runErr != nil {
@@ -411,7 +427,7 @@ func (t *trial) finish(d *results.Dir, out *Outcome) error {
 	if err := d.WriteTest(t.record); err != nil {
 		return err
 	}
-	out.report.Verdicts.Phases = phaseStats(out.Run.History)
+	out.report.Verdicts.Phases = out.Phases
 	if err := d.WriteVerdicts(*out.report.Verdicts); err != nil {
 		return err
 	}

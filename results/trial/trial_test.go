@@ -61,7 +61,7 @@ func TestRunJudgesAndKeeps(t *testing.T) {
 		require.Equal(t, "sim", run.Test.World)
 		require.Equal(t, 3, run.Test.Nodes)
 		require.Equal(t, 4, run.Test.Keys)
-		require.Equal(t, "clock", run.Test.Nemesis, "as its faults say, since its caller does not")
+		require.Equal(t, "clock", run.Test.Plan.Nemesis, "as its faults say, since its caller does not")
 		require.Equal(t, out.Hash, run.Verdicts.HistoryHash)
 		require.Equal(t, out.Results, run.Verdicts.Results)
 		require.Equal(t, want == checkers.Broken, len(run.KeyPages) == 1)

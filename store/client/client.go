@@ -26,14 +26,14 @@ import (
 // kept and used again.
 type Client struct {
 	addr string
-	pool pool
+	pool *pool
 }
 
 // New makes a client of the node whose client address is addr, host:port. It
 // does not connect yet.
 func New(addr string) *Client {
 	d := net.Dialer{KeepAlive: keepAlive}
-	return &Client{addr: addr, pool: pool{addr: addr, dial: d.DialContext}}
+	return &Client{addr: addr, pool: &pool{addr: addr, dial: d.DialContext}}
 }
 
 // keepAlive is how often a silent connection is probed.

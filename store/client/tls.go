@@ -16,5 +16,5 @@ import (
 // was done.
 func NewTLS(addr string, id *trust.Identity) *Client {
 	d := tls.Dialer{NetDialer: &net.Dialer{KeepAlive: keepAlive, Timeout: 5 * time.Second}, Config: id.Client()}
-	return &Client{addr: addr, pool: pool{addr: addr, dial: d.DialContext}}
+	return &Client{addr: addr, pool: &pool{addr: addr, dial: d.DialContext}}
 }

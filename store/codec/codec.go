@@ -19,6 +19,9 @@
 // and a stamp is counter, node, boot and seq. With CASPaxos the ballots stand
 // before it: promise, accepted, and the versions before with their number. With
 // causal stamps the body is the siblings, and the stamp follows from them.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package codec
 
 import (

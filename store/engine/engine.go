@@ -18,6 +18,9 @@
 // Nothing about quorums, peers or clients may enter here, and nothing may
 // report a write as durable that a crash could still take back, unless fsync
 // was switched off by configuration.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package engine
 
 import (

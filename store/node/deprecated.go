@@ -17,8 +17,14 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/logging"
 	"github.com/assay-chaos/assay/store/httpapi"
 )
+
+// LogConfig is the format and level of a node's log.
+//
+// Deprecated: Use the field Log of [CommandLine] without naming its type.
+type LogConfig = logging.Config
 
 const pathStream = httpapi.PathStream
 

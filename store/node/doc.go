@@ -27,4 +27,7 @@
 //
 // Decisions about replication belong into the core, not here. Nothing here
 // knows of being tested.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package node

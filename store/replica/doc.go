@@ -139,4 +139,7 @@
 //
 // The stories in testdata show the protocol at work: commands to a small
 // cluster, and the messages, disk writes and replies that follow.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package replica

@@ -20,6 +20,9 @@
 //
 // What belongs here is where keys go. Who is a member, and what lies at a node,
 // belongs elsewhere.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package ring
 
 import (

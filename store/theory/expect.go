@@ -1,6 +1,9 @@
 // Package theory is what people claim of a quorum setting, and what theory says
 // of it under given faults, with the reason in words. It knows settings and
 // kinds of faults; what runs showed is compared with it elsewhere.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package theory
 
 import (

@@ -28,6 +28,9 @@
 // Only mechanism belongs here: what to break and when is decided elsewhere.
 // The package must stay small and must not import an engine's client library,
 // because it is built into every image.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/packages.md.
 package agent
 
 import (

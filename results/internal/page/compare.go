@@ -87,7 +87,7 @@ func compareTests(a, b *rundir.Run) ComparisonPart {
 // compareSchedules says that two runs had other faults although they were to have the
 // same, as a run has that was made smaller.
 func compareSchedules(a, b *rundir.Test) []ComparisonRow {
-	if a.Seed != b.Seed || a.Nemesis != b.Nemesis {
+	if a.Seed != b.Seed || a.Synced().Plan.Nemesis != b.Synced().Plan.Nemesis {
 		return nil // then they differ anyway
 	}
 	read := func(t *rundir.Test) (episodes []any) {

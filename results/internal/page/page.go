@@ -369,10 +369,10 @@ func testFacts(run *rundir.Run) []fact {
 		add("N / R / W", "%d / %d / %d", t.N, t.R, t.W)
 	}
 	text("workload", t.Workload)
-	if t.Nemesis == "" {
+	if t.Synced().Plan.Nemesis == "" {
 		add("faults", "none")
 	}
-	text("faults", t.Nemesis)
+	text("faults", t.Synced().Plan.Nemesis)
 	add("seed", "%d", t.Seed)
 	add("nodes", "%d", t.Nodes)
 	add("clients", "%d", t.Clients)

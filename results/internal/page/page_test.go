@@ -198,7 +198,7 @@ func TestPageEscapesEverything(t *testing.T) {
 			run.Replicas.States[node][k].Stamp = evil
 		}
 	}
-	run.Test.Name, run.Test.System, run.Test.Setting, run.Test.Nemesis, run.Test.World, run.Test.Workload = evil, evil, evil, evil, evil, evil
+	run.Test.Name, run.Test.System, run.Test.Setting, run.Test.Plan.Nemesis, run.Test.World, run.Test.Workload = evil, evil, evil, evil, evil, evil
 	run.Test.Replay = []string{"assay", evil}
 	run.Test.Assay.Version = evil
 	run.Logs, run.KeyPages = []rundir.NumberedFile{{N: 0, File: evil}}, []rundir.NumberedFile{{N: 5, File: "javascript:" + evil}}

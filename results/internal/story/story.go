@@ -117,7 +117,7 @@ func Title(t *rundir.Test) string {
 	if t.World == "" { // a history from elsewhere
 		return what
 	}
-	under := t.Nemesis
+	under := t.Synced().Plan.Nemesis
 	if under == "" || under == "none" {
 		under = "no fault"
 	}
