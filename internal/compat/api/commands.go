@@ -1,0 +1,103 @@
+package api
+
+import (
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// programs are the packages whose command lines users depend on.
+var programs = []string{"./cmd/assay", "./store/node/assay-node"}
+
+// buildPrograms builds the programs of a tree into bin. With reuse, it keeps those that exist.
+func buildPrograms(t *tree, bin string, reuse bool) error {
+	for _, p := range programs {
+		file := filepath.Join(bin, path.Base(p))
+		if _, err := os.Stat(file); err == nil && reuse {
+			continue
+		}
+		if _, err := run(t.dir, "go", "build", "-buildvcs=false", "-ldflags=-w", "-o", file, p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var (
+	flagLine    = regexp.MustCompile(`(?m)^ {2,6}(?:(-\w), )?(--\w[\w.-]*)`)
+	commandList = regexp.MustCompile(`(?m)^\S.*:\n((?:  [a-z][\w-]* +\S.*\n)+)`)
+)
+
+// help is what a command prints for --help.
+type help string
+
+func helpOf(program string, command []string, extra ...string) (help, error) {
+	out, err := run(os.TempDir(), program, slices.Concat(command, []string{"--help"}, extra)...)
+	return help(out), err
+}
+
+// reference returns the part from the usage line on, without the description.
+func (h help) reference() string {
+	if _, after, ok := strings.Cut(string(h), "Usage:\n"); ok {
+		return after
+	}
+	return string(h)
+}
+
+func (h help) flags() (all []string) {
+	for _, m := range flagLine.FindAllStringSubmatch(h.reference(), -1) {
+		all = append(all, strings.Fields(m[1]+" "+m[2])...)
+	}
+	return all
+}
+
+func (h help) commands() (all []string) {
+	for _, m := range commandList.FindAllStringSubmatch(h.reference(), -1) {
+		if strings.HasPrefix(m[0], "Examples:") || strings.HasPrefix(m[0], "Aliases:") {
+			continue
+		}
+		for line := range strings.Lines(m[1]) {
+			all = append(all, strings.Fields(line)[0])
+		}
+	}
+	return all
+}
+
+// commandBreaks adds to b the flags and subcommands of the program old that the
+// program now rejects, and returns how many it compared. Hidden ones count as present.
+func commandBreaks(b breaks, old, now string, command ...string) (compared int, err error) {
+	name := strings.Join(append([]string{filepath.Base(old)}, command...), " ")
+	before, err := helpOf(old, command)
+	if err != nil {
+		return 0, err
+	}
+	after, err := helpOf(now, command)
+	if err != nil {
+		return 0, err
+	}
+	for _, flag := range before.flags() {
+		compared++
+		if slices.Contains(after.flags(), flag) {
+			continue
+		}
+		if _, err := helpOf(now, command, flag); err != nil && !strings.Contains(err.Error(), "needs an argument") {
+			b[name+" "+flag] = "flag removed"
+		}
+	}
+	for _, sub := range before.commands() {
+		compared++
+		full := append(slices.Clone(command), sub)
+		if h, err := helpOf(now, full); err != nil || h == after {
+			b[name+" "+sub] = "command removed"
+			continue
+		}
+		n, err := commandBreaks(b, old, now, full...)
+		if compared += n; err != nil {
+			return compared, err
+		}
+	}
+	return compared, nil
+}
