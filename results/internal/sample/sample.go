@@ -146,7 +146,7 @@ func sampleTest(o Options) rundir.Test {
 			Nodes: 5, N: 5, R: 3, W: 3, Clients: o.Clients, Keys: 8, Rate: 500, Seed: 42, OpTimeout: time.Second,
 			Before: 5 * time.Second, During: 20 * time.Second, Recovery: 5 * time.Second, Settle: 10 * time.Second},
 		Started: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC), Assay: rundir.Build{Version: "v0.1.0", Revision: "0123456789abcdef", Go: "go1.26.0"},
-		Replay: []string{"assay", "run", "--world", "sim", "--setting", "majority-lww", "--nemesis", "partition,kill,pause,clock", "--duration", "30s", "--seed", "42"}}
+		Replay: []string{"assay", "run", "--world", "sim", "--setting", "majority-lww", "--nemesis", "partition,kill,pause,clock", "--duration", "30s", "--seed", "42"}}.Synced()
 }
 
 // sampleVerdicts plants what is asked for, and judges.
