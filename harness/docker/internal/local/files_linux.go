@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
+	"github.com/assay-chaos/assay/internal/usercache"
 )
 
 // imageAge is how long an image must have been unused to be removed when another is unpacked.
@@ -23,11 +24,11 @@ const imageAge = 3 * 24 * time.Hour
 // Unpack returns the directory of an image in the user's cache. The key stands for its content;
 // the tar archive is asked for only if the key is new.
 func Unpack(key string, archive func() ([]byte, error)) (string, error) {
-	cache, err := os.UserCacheDir()
+	cache, err := usercache.Dir()
 	if err != nil {
 		return "", err
 	}
-	cache = filepath.Join(cache, "assay", "images")
+	cache = filepath.Join(cache, "images")
 	dir := filepath.Join(cache, key)
 	use := func() error { return os.Chtimes(dir, time.Time{}, time.Now()) }
 	if use() == nil {
