@@ -5,4 +5,6 @@ type Ending struct {
 	How string // as in "exited with status 0"
 	// Signalled says that the process has taken the signal, or was ended by it.
 	Signalled bool
+	// Signal is the signal that was sent, such as "SIGINT". Empty means SIGTERM.
+	Signal string
 }

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -165,10 +166,11 @@ func (k *Kill) ProveApplied(ctx context.Context, w harness.World) (string, error
 // signalled sees that SIGTERM, if it was sent, has reached each process.
 func (k *Kill) signalled() (evidence string, err error) {
 	for i, e := range k.ended {
+		signal := cmp.Or(e.Signal, "SIGTERM")
 		if !e.Signalled {
-			return "", fmt.Errorf("n%d: SIGTERM never reached its process, which %s", k.Targets[i], e.How)
+			return "", fmt.Errorf("n%d: %s never reached its process, which %s", k.Targets[i], signal, e.How)
 		}
-		evidence += fmt.Sprintf("; n%d got SIGTERM and %s", k.Targets[i], e.How)
+		evidence += fmt.Sprintf("; n%d got %s and %s", k.Targets[i], signal, e.How)
 	}
 	return evidence, nil
 }

@@ -58,7 +58,7 @@ func benchmarkStartBare(b *testing.B, containers int) {
 	engine, err := dockerclient.NewClientWithOpts(dockerclient.FromEnv, dockerclient.WithAPIVersionNegotiation())
 	require.NoError(b, err)
 	defer engine.Close()
-	images, err := engine.ImageList(b.Context(), image.ListOptions{Filters: filters.NewArgs(filters.Arg("reference", "assay/agent"))})
+	images, err := engine.ImageList(b.Context(), image.ListOptions{Filters: filters.NewArgs(filters.Arg("reference", "assay.invalid/agent"))})
 	require.NoError(b, err)
 	require.NotEmpty(b, images)
 	var up time.Duration

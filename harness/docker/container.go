@@ -4,6 +4,7 @@ package docker
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -69,10 +70,12 @@ func (s spec) equip(h *container.HostConfig) {
 // create makes a container through testcontainers; it is not started.
 func (e *engine) create(ctx context.Context, s spec) (created, error) {
 	req := testcontainers.ContainerRequest{
-		Name: s.name, Image: s.image, Labels: maps.Clone(s.labels), Env: s.env,
+		// Testcontainers would add the Docker Hub prefix to the name of a local image, and pull the
+		// result. So it is shown the agents' image, and the real one is filled in afterwards.
+		Name: s.name, Image: cmp.Or(e.agentImage, s.image), Labels: maps.Clone(s.labels), Env: s.env,
 		Entrypoint: s.entrypoint, Cmd: s.cmd,
 		ConfigModifier: func(c *container.Config) {
-			c.User = s.user
+			c.Image, c.User = s.image, s.user
 			// The namespace is as empty, but the engine starts no helper to set it up.
 			c.NetworkDisabled = s.network == "none"
 			if s.agent {
@@ -95,6 +98,10 @@ func (e *engine) create(ctx context.Context, s spec) (created, error) {
 				h.ReadonlyRootfs = true
 				h.IpcMode = container.IPCModeNone // no /dev/shm
 				h.LogConfig.Type = "none"         // all that it says goes over its channel
+			}
+			if s.agent && len(s.binds) > 0 {
+				// SELinux denies a confined container the engine's socket and the machine's files.
+				h.SecurityOpt = append(h.SecurityOpt, "label=disable")
 			}
 			if s.fuse {
 				h.Devices = []container.DeviceMapping{{PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rw"}}

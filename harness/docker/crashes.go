@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -172,7 +173,7 @@ func (w *World) see(m events.Message) {
 	switch {
 	case w.closing.Load():
 	case m.Type == events.NetworkEventType:
-		if m.Action == events.ActionDisconnect && about["name"] == w.prefix {
+		if m.Action == events.ActionDisconnect && strings.TrimPrefix(about["name"], guestPrefix) == w.prefix {
 			go w.tellDisconnected(about["container"])
 		}
 	case about[agent.LabelRun] != w.run:

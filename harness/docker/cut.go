@@ -77,6 +77,9 @@ func (w *World) Cut(ctx context.Context, id string, links []harness.Link, lease 
 		if had {
 			w.cuts.byID[id] = before
 		}
+		if w.filters != nil {
+			_ = w.applyCuts(ctx) // some of them may have succeeded; if this fails too, the lease ends the cut
+		}
 		return fmt.Errorf("cut %s: %w", id, err)
 	}
 	return nil
@@ -98,16 +101,18 @@ func (w *World) Restore(ctx context.Context, id string) error {
 
 func (w *World) applyCuts(ctx context.Context) error {
 	links, left := w.cuts.union(w.Now())
-	args := agent.CutArgs{Links: make([]agent.CutLink, len(links))}
-	for i, l := range links {
-		args.Links[i] = agent.CutLink{
-			From: w.endAddr(l.From).String(),
-			To:   w.endAddr(l.To).String(),
-			// Rounded up: a lease of less than a millisecond is one.
-			MS: int64((left[i] + time.Millisecond - 1) / time.Millisecond),
+	return w.onFilters(links, func(filter *channel, own []int) error {
+		var args agent.CutArgs
+		for _, i := range own {
+			args.Links = append(args.Links, agent.CutLink{
+				From: w.endAddr(links[i].From).String(),
+				To:   w.endAddr(links[i].To).String(),
+				// Rounded up: a lease of less than a millisecond is one.
+				MS: int64((left[i] + time.Millisecond - 1) / time.Millisecond),
+			})
 		}
-	}
-	return w.host.call(ctx, agent.OpCut, args, nil)
+		return filter.call(ctx, agent.OpCut, args, nil)
+	})
 }
 
 // checkEnds refuses a link with an end that is neither a node nor the clients.

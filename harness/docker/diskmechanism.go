@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -62,10 +63,36 @@ func (w *World) tryDisks(ctx context.Context, m DiskMechanism, s spec) (d disks,
 		return d, err
 	}
 	s.binds = append(binds, s.binds...)
+	_, isDaemon := w.engine.daemon()
+	probe := isDaemon && m != UndoLog
+	if probe {
+		s.env[agent.EnvProbeMount] = "1"
+	}
 	ctx, cancel := w.withStartTimeout(ctx)
 	defer cancel()
-	d.agent, _, err = w.engine.startAgent(ctx, s, agent.RoleDisks, nil)
+	if d.agent, _, err = w.engine.startAgent(ctx, disksSpec(s), agent.RoleDisks, nil); err != nil || !probe {
+		return d, err
+	}
+	if err = w.probePropagation(ctx, s.name+"-probe", d.mounts); err != nil {
+		d.agent.close()
+	}
 	return d, err
+}
+
+// disksSpec returns the container of the agent of the disks. Tests keep its mounts from propagating.
+var disksSpec = func(s spec) spec { return s }
+
+// probePropagation checks that another container sees what the agent mounts in dir. An engine may
+// accept a shared bind and not propagate, and the nodes would then write past their disks.
+func (w *World) probePropagation(ctx context.Context, name, dir string) error {
+	probe, _, err := w.engine.startAgent(ctx, spec{
+		name: name, image: w.agentImage, labels: labels(w.run, agent.RoleMountProbe), network: "none", autoRemove: true,
+		binds: []string{path.Join(dir, agent.ProbeMount) + ":" + path.Join(agent.DiskMounts, agent.ProbeMount)},
+	}, agent.RoleMountProbe, nil)
+	if err == nil {
+		probe.close()
+	}
+	return err
 }
 
 // shareMounts makes the volume in which the agent mounts the disks. It returns where that is on

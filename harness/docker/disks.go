@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/netip"
 	"path"
 	"slices"
 	"strconv"
@@ -195,12 +196,19 @@ func (w *World) silence(ctx context.Context, numbers []int, lease time.Duration)
 	if w.cutErr != nil || len(numbers) == 0 {
 		return nil
 	}
-	a := agent.SilenceArgs{Lease: lease}
+	shares := map[*channel][]netip.Addr{}
 	for _, number := range numbers {
 		w.nodes[number].silent = lease > 0
-		a.Nodes = append(a.Nodes, w.nodes[number].addr)
+		filter := w.filterOf(number)
+		shares[filter] = append(shares[filter], w.nodes[number].addr)
 	}
-	return w.host.call(ctx, agent.OpSilence, a, nil)
+	var tasks []func() error
+	for filter, nodes := range shares {
+		tasks = append(tasks, func() error {
+			return filter.call(ctx, agent.OpSilence, agent.SilenceArgs{Nodes: nodes, Lease: lease}, nil)
+		})
+	}
+	return all(tasks...)
 }
 
 // checkWritten fails if the system keeps its data where no loss of power reaches it.

@@ -80,6 +80,9 @@ type Image struct {
 	Ref        string
 	Files      []File
 	Entrypoint []string // for Files
+	// Platform selects a variant of Ref, such as "linux/amd64". Empty means the engine's own.
+	// The engine must be able to emulate any other.
+	Platform string
 }
 
 // File is one file of a node. Its content is Data or, if that is nil, what the file

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -29,30 +30,31 @@ type engine struct {
 	host       *url.URL // where the engine listens
 	arch       string   // as Go names it
 	desktop    bool     // the engine runs in Docker Desktop's virtual machine
+	podman     bool
+	self       ownContainer
+	auth       func(ctx context.Context, ref string) (string, error) // see registryAuth
+	hubPrefix  string                                                // replaces Docker Hub, if not empty
+	agentImage string                                                // set before the first container is created
 }
 
 // prepareEnv sets what testcontainers reads from the environment, once, before
-// its first call. A variable that the user has set stays.
-var prepareEnv = sync.OnceValue(func() error {
-	defaults := map[string]string{
-		// Testcontainers' own reaper would have to be pulled, and knows
-		// neither leases nor rules. This package has a reaper.
-		"TESTCONTAINERS_RYUK_DISABLED": "true",
-	}
-	if _, err := os.Stat("/.dockerenv"); err == nil && os.Getenv("DOCKER_HOST") == "" {
-		// Testcontainers would take itself for a container's inhabitant and
-		// talk to the bridge's gateway, where nobody listens.
-		defaults["TESTCONTAINERS_HOST_OVERRIDE"] = "127.0.0.1"
-	}
-	for name, value := range defaults {
-		if _, set := os.LookupEnv(name); set {
-			continue
-		}
-		if err := os.Setenv(name, value); err != nil {
-			return err
+// its first call. It returns the Docker context that it has selected, if any.
+var prepareEnv = sync.OnceValues(func() (dockerContext, error) {
+	// Testcontainers' own reaper would have to be pulled, and knows
+	// neither leases nor rules. This package has a reaper.
+	if _, set := os.LookupEnv("TESTCONTAINERS_RYUK_DISABLED"); !set {
+		if err := os.Setenv("TESTCONTAINERS_RYUK_DISABLED", "true"); err != nil {
+			return dockerContext{}, err
 		}
 	}
-	return nil
+	if testcontainers.ReadConfig().Config.TestcontainersHost != "" {
+		return dockerContext{}, nil // tc.host takes precedence
+	}
+	c, err := currentContext()
+	if err != nil || c.host == "" {
+		return c, err
+	}
+	return c, c.export()
 })
 
 // pingTimeout bounds how long an engine may take to answer that it is there.
@@ -62,15 +64,20 @@ const pingTimeout = 10 * time.Second
 var connecting sync.Mutex
 
 func connect(ctx context.Context) (*engine, error) {
-	if err := prepareEnv(); err != nil {
+	selected, err := prepareEnv()
+	if err != nil {
 		return nil, fmt.Errorf("docker: %w", err)
 	}
 	// Testcontainers quietly takes another engine if the one in DOCKER_HOST
 	// does not answer. Faults must not go where nobody meant them to go.
 	wanted := os.Getenv(client.EnvOverrideHost)
+	fromContext := wanted != "" && wanted == selected.host
 	if wanted != "" {
 		cli, _, err := dial(ctx, wanted)
-		if err != nil {
+		if err != nil && fromContext {
+			return nil, fmt.Errorf("docker: %w reachable at %s, which is the Docker context %q: %w\n"+
+				"Start that engine, or select another with `docker context use`, DOCKER_CONTEXT or DOCKER_HOST", ErrNoEngine, wanted, selected.name, err)
+		} else if err != nil {
 			return nil, noEngine(wanted, err)
 		}
 		cli.Close()
@@ -80,7 +87,11 @@ func connect(ctx context.Context) (*engine, error) {
 		return nil, noEngine(wanted, err)
 	}
 	address := provider.Client().DaemonHost()
-	if wanted != "" && address != wanted {
+	// Testcontainers keeps the engine that it found first, which the program may have used already.
+	if fromContext && address != wanted && !sameEngine(ctx, address, wanted) {
+		return nil, fmt.Errorf("docker: the Docker context %q is %s, but testcontainers already uses %s in this process: set DOCKER_HOST", selected.name, wanted, address)
+	}
+	if !fromContext && wanted != "" && address != wanted {
 		return nil, fmt.Errorf("docker: DOCKER_HOST is %s, but testcontainers is set to use %s: make ~/.testcontainers.properties and DOCKER_HOST agree", wanted, address)
 	}
 	host, err := client.ParseHostURL(address)
@@ -95,10 +106,33 @@ func connect(ctx context.Context) (*engine, error) {
 		cli.Close()
 		return nil, fmt.Errorf("docker: the engine at %s runs %s containers: switch it to Linux containers", address, version.Os)
 	}
-	return &engine{
-		Client: cli, containers: provider, host: host, arch: version.Arch,
-		desktop: strings.Contains(version.Platform.Name, "Docker Desktop"),
-	}, nil
+	e := &engine{
+		Client: cli, containers: provider, host: host, arch: version.Arch, auth: registryAuth,
+		desktop:   strings.Contains(version.Platform.Name, "Docker Desktop"),
+		podman:    slices.ContainsFunc(version.Components, func(c types.ComponentVersion) bool { return c.Name == "Podman Engine" }),
+		hubPrefix: testcontainers.ReadConfig().Config.HubImageNamePrefix,
+	}
+	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
+	defer cancel()
+	e.self = e.findSelf(ctx, selfCandidates())
+	return e, nil
+}
+
+// sameEngine reports whether two addresses lead to one engine.
+func sameEngine(ctx context.Context, a, b string) bool {
+	ctx, cancel := context.WithTimeout(ctx, findTimeout)
+	defer cancel()
+	id := func(address string) string {
+		cli, _, err := dial(ctx, address)
+		if err != nil {
+			return ""
+		}
+		defer cli.Close()
+		info, _ := cli.Info(ctx) // no ID on failure
+		return info.ID
+	}
+	first := id(a)
+	return first != "" && first == id(b)
 }
 
 // findTimeout bounds the search for an engine, in which it is asked for all that it knows of itself.
@@ -168,25 +202,9 @@ func (e *engine) socketPath() string {
 	// On Linux the engine listens where we reach it, rootless ones in the
 	// user's own directory. Anywhere else a virtual machine is between.
 	if e.host.Scheme == "unix" && runtime.GOOS == "linux" && !e.desktop {
-		return e.host.Path + e.host.Host
+		return e.self.outside(e.host.Path + e.host.Host)
 	}
 	return "/var/run/docker.sock"
-}
-
-// publicHost is the host name under which ports that the engine publishes are
-// reached from here, and loopback says that publishing on the engine's loopback
-// address is enough.
-func (e *engine) publicHost() (name string, loopback bool) {
-	if e.host.Scheme == "tcp" || e.host.Scheme == "http" || e.host.Scheme == "https" {
-		name, _, err := net.SplitHostPort(e.host.Host)
-		if err != nil {
-			name = e.host.Host
-		}
-		if ip := net.ParseIP(name); name != "localhost" && (ip == nil || !ip.IsLoopback()) {
-			return name, false
-		}
-	}
-	return "127.0.0.1", true
 }
 
 // http is a client for the engine's plain API, whatever host its requests name.

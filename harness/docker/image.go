@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"path"
 	"slices"
@@ -17,13 +16,16 @@ import (
 	"time"
 
 	"github.com/cespare/xxhash/v2"
-	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/filters"
 	"github.com/docker/docker/api/types/image"
 )
 
 // labelImage marks the images that this package makes.
 const labelImage = "assay.image"
+
+// imageRegistry begins the names of these images. RFC 2606 reserves the domain, so no image is
+// ever pulled in place of one of them. That matters because the reaper gets the engine's socket.
+const imageRegistry = "assay.invalid"
 
 // imageAge is how old an image of ours must be to be removed when another is
 // made: a run that is about to use it must not lose it.
@@ -36,26 +38,18 @@ func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf f
 		if len(img.Files) > 0 {
 			return "", fmt.Errorf("docker: image %s: both Ref and Files are given: want one of them", img.Ref)
 		}
-		if _, err := e.ImageInspect(ctx, img.Ref); err == nil {
-			return img.Ref, nil
-		} else if !cerrdefs.IsNotFound(err) {
-			return "", fmt.Errorf("docker: image %s: %w", img.Ref, err)
-		}
-		logf("pulling image %s", img.Ref)
-		if err := e.containers.PullImage(ctx, img.Ref); err != nil {
-			return "", fmt.Errorf("docker: image %s is not on the engine and cannot be pulled: %w", img.Ref, err)
-		}
-		return img.Ref, nil
+		return e.findOrPull(ctx, img, logf)
+	}
+	if img.Platform != "" {
+		return "", fmt.Errorf("docker: image %s: Platform is given without Ref: an image of Files has the engine's platform", name)
 	}
 	key, err := img.key()
 	if err != nil {
 		return "", fmt.Errorf("docker: image %s: %w", name, err)
 	}
-	ref := "assay/" + name + ":" + key
-	if _, err := e.ImageInspect(ctx, ref); err == nil {
-		return ref, nil
-	} else if !cerrdefs.IsNotFound(err) {
-		return "", fmt.Errorf("docker: image %s: %w", ref, err)
+	ref := imageRegistry + "/" + name + ":" + key
+	if found, err := e.hasImage(ctx, ref, ""); found || err != nil {
+		return ref, err
 	}
 	archive, err := imageTar(img.Files)
 	if err != nil {
@@ -131,17 +125,7 @@ func (e *engine) importImage(ctx context.Context, ref string, archive []byte, ch
 		return err
 	}
 	defer resp.Close()
-	for d := json.NewDecoder(resp); ; {
-		var progress struct{ Error string }
-		if err := d.Decode(&progress); errors.Is(err, io.EOF) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		if progress.Error != "" {
-			return errors.New(progress.Error)
-		}
-	}
+	return readProgress(resp, func(int, int) {})
 }
 
 // removeOldImages keeps the cache small. What fails here fails again, and is

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"net/netip"
 	"os"
@@ -52,13 +53,29 @@ func startLocal(ctx context.Context) (backend, error) {
 		return b, err
 	}
 	if r.Runtime, err = local.Start(ctx, filepath.Join(r.images[ref].dir, agentPath)); err != nil && ctx.Err() == nil {
-		err = fmt.Errorf("local: %w can be made here: %w\n"+
-			"An ordinary user needs user namespaces: see the sysctls user.max_user_namespaces, kernel.unprivileged_userns_clone and "+
-			"kernel.apparmor_restrict_unprivileged_userns. A container has to be privileged. Or take --world docker", ErrNoNamespaces, err)
+		err = fmt.Errorf("local: %w can be made here: %w\n%s. Or use --world docker", ErrNoNamespaces, err, namespaceRemedy(os.DirFS("/proc/sys")))
 	}
 	_, statErr := os.Stat(local.RTOMax)
 	b.rtoMax = statErr == nil
 	return b, err
+}
+
+// namespaceRemedy returns how to get user namespaces on a machine with these sysctls.
+func namespaceRemedy(sysctls fs.FS) string {
+	var settings []string
+	for _, s := range []struct{ name, forbids, permits string }{
+		{"kernel.apparmor_restrict_unprivileged_userns", "1", "0"}, // Ubuntu 24.04
+		{"kernel.unprivileged_userns_clone", "0", "1"},
+		{"user.max_user_namespaces", "0", "15000"},
+	} {
+		if value, err := fs.ReadFile(sysctls, strings.ReplaceAll(s.name, ".", "/")); err == nil && string(bytes.TrimSpace(value)) == s.forbids {
+			settings = append(settings, s.name+"="+s.permits)
+		}
+	}
+	if len(settings) == 0 {
+		return "An ordinary user needs user namespaces, and a container has to be privileged"
+	}
+	return "This machine restricts user namespaces. To permit them for all users until the next boot, run `sudo sysctl -w " + strings.Join(settings, " ") + "`"
 }
 
 // ensureImage takes the name for the reference: a run has one image of each.
@@ -82,15 +99,15 @@ func (r *localRuntime) ensureImage(_ context.Context, name string, img Image, _ 
 
 // createNetwork gives all runs the same subnet, since none sees another. No engine has it
 // for a run, so a client that dials a node's own address reaches nobody else's.
-func (r *localRuntime) createNetwork(ctx context.Context, _ string, _ map[string]string) (netip.Prefix, error) {
+func (r *localRuntime) createNetwork(ctx context.Context, _ string, _ map[string]string, gateway int) (netip.Prefix, error) {
 	p := netip.MustParsePrefix("198.18.255.0/24")
-	if err := r.Bridge(ctx, netip.PrefixFrom(hostIn(p, 1), p.Bits())); err != nil {
+	if err := r.Bridge(ctx, netip.PrefixFrom(hostIn(p, gateway), p.Bits())); err != nil {
 		return p, fmt.Errorf("local: %w", err)
 	}
 	return p, nil
 }
 
-func (r *localRuntime) publicHost() (string, bool) { return "127.0.0.1", true }
+func (r *localRuntime) publishedRoute() route { return loopbackRoute }
 
 func (r *localRuntime) VolumeCreate(ctx context.Context, o volume.CreateOptions) (volume.Volume, error) {
 	dir, err := r.Volume(ctx, o.Name, o.DriverOpts["type"] == "tmpfs")

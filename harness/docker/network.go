@@ -4,10 +4,12 @@ package docker
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"github.com/docker/docker/api/types/network"
@@ -18,12 +20,32 @@ import (
 // Each run has a bridge network with a /24 of its own, as an engine gives
 // static addresses only in networks with a chosen subnet. They come from the
 // upper half of 198.18.0.0/15, which RFC 2544 sets aside for testing networks,
-// so that they collide with no real one.
+// so that they rarely collide with a real one.
 const (
 	subnetBase  = "198.19.%d.0/24"
 	subnetCount = 256
+	clientsHost = 1  // see [agent.ClientsAddr]
 	firstHost   = 10 // node 0
+	lastHost    = 254
 )
+
+// orbStack holds the addresses of OrbStack's Linux machines, which its engine does not refuse.
+var orbStack = netip.MustParsePrefix("198.19.249.0/24")
+
+// freeSubnets returns the subnets from number start on that neither OrbStack nor an interface
+// of this process uses.
+func freeSubnets(start int, interfaces []net.Addr) (free []netip.Prefix) {
+	for i := range subnetCount {
+		p := subnet((start + i) % subnetCount)
+		if p != orbStack && !slices.ContainsFunc(interfaces, func(a net.Addr) bool {
+			own, err := netip.ParsePrefix(a.String())
+			return err == nil && p.Contains(own.Addr())
+		}) {
+			free = append(free, p)
+		}
+	}
+	return free
+}
 
 func subnet(i int) netip.Prefix {
 	return netip.MustParsePrefix(fmt.Sprintf(subnetBase, i))
@@ -38,13 +60,13 @@ func hostIn(p netip.Prefix, n int) netip.Addr {
 
 // createNetwork makes the run's network in the first subnet that is free,
 // starting anywhere, so that concurrent runs seldom try the same.
-func (e *engine) createNetwork(ctx context.Context, name string, labels map[string]string) (used netip.Prefix, err error) {
-	start := rand.IntN(subnetCount)
-	for i := range subnetCount {
-		p := subnet((start + i) % subnetCount)
+func (e *engine) createNetwork(ctx context.Context, name string, labels map[string]string, gateway int) (used netip.Prefix, err error) {
+	interfaces, _ := net.InterfaceAddrs() // without them, the engine's own check remains
+	err = errors.New("no subnet is free")
+	for _, p := range freeSubnets(rand.IntN(subnetCount), interfaces) {
 		_, err = e.NetworkCreate(ctx, name, network.CreateOptions{
 			Driver: "bridge",
-			IPAM:   &network.IPAM{Driver: "default", Config: []network.IPAMConfig{{Subnet: p.String(), Gateway: hostIn(p, 1).String()}}},
+			IPAM:   &network.IPAM{Driver: "default", Config: []network.IPAMConfig{{Subnet: p.String(), Gateway: hostIn(p, gateway).String()}}},
 			Labels: labels,
 		})
 		if err == nil {
@@ -60,8 +82,8 @@ func (e *engine) createNetwork(ctx context.Context, name string, labels map[stri
 // isOverlap recognises the engines' texts for a subnet that is taken; they have
 // no code of their own.
 func isOverlap(err error) bool {
-	text := err.Error()
-	return strings.Contains(text, "overlap") || strings.Contains(text, "Address already in use") || strings.Contains(text, "conflicts with network")
+	return slices.ContainsFunc([]string{"overlap", "Address already in use", "conflicts with network", "is already used on the host"},
+		func(text string) bool { return strings.Contains(err.Error(), text) })
 }
 
 // isLocal says whether this process lives in the engine's network namespace: it

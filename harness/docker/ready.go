@@ -86,6 +86,9 @@ func (w *World) notReady(ctx context.Context, n *node, dead bool, said error, si
 			last += fmt.Sprintf("; the %d attempts after that had none", silent)
 		}
 	}
+	if !dead {
+		last += w.routeHint(context.WithoutCancel(ctx), n)
+	}
 	logs, _ := w.Log(context.WithoutCancel(ctx), n.number)
 	return fmt.Errorf("node %d is not ready: %w (%s); its log ends: %s", n.number, why, last, lastBytes(logs, 2000))
 }

@@ -135,6 +135,11 @@ func (w *World) shut(ctx context.Context, remove func(context.Context) error) er
 				n.holder.close()
 			}
 		}
+		for _, c := range w.filters {
+			if c != nil {
+				c.close()
+			}
+		}
 		if w.disks.agent != nil {
 			w.disks.agent.close()
 		}

@@ -26,7 +26,7 @@ func Requirement(c harness.Capability) string {
 	case harness.CanLimitDescriptors:
 		return "Linux 5.8 with tracepoints of system calls; BPF and PERFMON (or SYS_ADMIN), SYS_PTRACE, DAC_OVERRIDE, SETUID, SETGID"
 	case harness.CanCut, harness.CanCutClients:
-		return "Linux 4.18 with NF_TABLES_BRIDGE; NET_ADMIN"
+		return "Linux 4.18 with NF_TABLES_BRIDGE or NF_TABLES_IPV4; NET_ADMIN"
 	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:
 		return "NETFILTER_NETLINK_QUEUE, NFT_COMPAT, NETFILTER_XT_TARGET_NFQUEUE; NET_ADMIN, NET_RAW"
 	case harness.CanClock:

@@ -16,8 +16,8 @@ import (
 // exported methods are those of the engine's API, with its meanings and its classes of errors.
 type containerRuntime interface {
 	ensureImage(ctx context.Context, name string, img Image, logf func(string, ...any)) (string, error)
-	createNetwork(ctx context.Context, name string, labels map[string]string) (netip.Prefix, error)
-	publicHost() (name string, loopback bool)
+	createNetwork(ctx context.Context, name string, labels map[string]string, gateway int) (netip.Prefix, error)
+	publishedRoute() route
 	VolumeCreate(ctx context.Context, o volume.CreateOptions) (volume.Volume, error)
 	VolumeRemove(ctx context.Context, name string, force bool) error
 

@@ -18,26 +18,34 @@ func (w *World) Traffic(ctx context.Context, links []harness.Link) ([]harness.Tr
 	if w.countErr != nil {
 		return nil, w.countErr
 	}
-	args := agent.TrafficArgs{Links: make([]agent.TrafficLink, len(links))}
-	for i, l := range links {
+	for _, l := range links {
 		if err := w.checkEnds(l); err != nil {
 			return nil, fmt.Errorf("traffic: %w", err)
 		}
-		args.Links[i] = agent.TrafficLink{From: w.endAddr(l.From).String(), To: w.endAddr(l.To).String()}
 	}
 	if w.closing.Load() {
 		return nil, harness.ErrClosed
 	}
-	var r agent.TrafficResult
-	if err := w.host.call(ctx, agent.OpCount, args, &r); err != nil {
-		return nil, err
-	}
-	if len(r.Links) != len(links) {
-		return nil, fmt.Errorf("traffic: %d counts for %d links", len(r.Links), len(links))
-	}
 	counts := make([]harness.Traffic, len(links))
-	for i, t := range r.Links {
-		counts[i] = harness.Traffic(t)
+	err := w.onFilters(links, func(filter *channel, own []int) error {
+		var args agent.TrafficArgs
+		for _, i := range own {
+			args.Links = append(args.Links, agent.TrafficLink{From: w.endAddr(links[i].From).String(), To: w.endAddr(links[i].To).String()})
+		}
+		var r agent.TrafficResult
+		if err := filter.call(ctx, agent.OpCount, args, &r); err != nil {
+			return err
+		}
+		if len(r.Links) != len(own) {
+			return fmt.Errorf("traffic: %d counts for %d links", len(r.Links), len(own))
+		}
+		for j, i := range own {
+			counts[i] = harness.Traffic(r.Links[j])
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
 	}
 	return counts, nil
 }

@@ -29,6 +29,9 @@ type World struct {
 	run    string // label of everything that belongs to this run
 	prefix string // of the containers' names
 
+	network string // name of the run's network
+	route   route
+
 	image                 Image // of the nodes
 	agentImage, nodeImage string
 	nodes                 []*node
@@ -38,8 +41,9 @@ type World struct {
 	reaper   *channel
 	rtoMax   bool // the kernel has net.ipv4.tcp_rto_max_ms
 	host     *channel
-	cutErr   error // why links cannot be cut
-	countErr error // why packets cannot be counted
+	filters  []*channel // by node; nil if the host's agent cuts the links
+	cutErr   error      // why links cannot be cut
+	countErr error      // why packets cannot be counted
 	cuts     cuts
 	links    linkAgents
 
@@ -205,12 +209,11 @@ func (w *World) bringUp(ctx context.Context) error {
 	if err := w.startReaper(ctx); err != nil {
 		return err
 	}
-	subnet, err := w.engine.createNetwork(ctx, w.prefix, labels(w.run, "network"))
+	subnet, err := w.openNetwork(ctx)
 	if err != nil {
 		return err
 	}
 	w.links.network = subnet
-	direct := !w.cfg.Local && !w.cfg.Publish && isLocal(hostIn(subnet, 1))
 
 	w.nodes = make([]*node, w.cfg.Nodes+w.cfg.Spares)
 	peers := make([]Peer, len(w.nodes))
@@ -219,9 +222,10 @@ func (w *World) bringUp(ctx context.Context) error {
 		peers[i] = Peer{Node: i, Addr: addr, Spare: i >= w.cfg.Nodes}
 		w.nodes[i] = &node{number: i, name: fmt.Sprintf("%s-node%d", w.prefix, i), addr: addr}
 	}
+	var host agent.HostHello
 	tasks := make([]func() error, 0, len(w.nodes)+2)
 	tasks = append(tasks,
-		func() error { return w.startHost(ctx, subnet) },
+		func() (err error) { host, err = w.startHost(ctx, subnet); return err },
 		func() error { w.cleanUp(ctx); return nil })
 	for i, n := range w.nodes {
 		known := slices.Clone(peers[:w.cfg.Nodes])
@@ -232,7 +236,7 @@ func (w *World) bringUp(ctx context.Context) error {
 		if err := n.run.Validate(); err != nil {
 			return fmt.Errorf("%s: Container(%d): %w", w.cfg.System.Name(), i, err)
 		}
-		tasks = append(tasks, func() error { return w.startNode(ctx, n, direct) })
+		tasks = append(tasks, func() error { return w.startNode(ctx, n) })
 	}
 	if len(w.openDataDirs()) > 0 { // they were not known when the image was made
 		if err := w.useImage(unbounded, w.image); err != nil {
@@ -244,7 +248,12 @@ func (w *World) bringUp(ctx context.Context) error {
 	}
 	ctx, cancel = w.withStartTimeout(unbounded) // for the tasks
 	defer cancel()
-	return all(tasks...)
+	if err := all(tasks...); err != nil {
+		return err
+	}
+	ctx, cancel = w.withStartTimeout(unbounded)
+	defer cancel()
+	return w.chooseFilters(ctx, host)
 }
 
 func (w *World) withStartTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
@@ -257,6 +266,9 @@ func (w *World) images(ctx context.Context) error {
 	return all(
 		func() (err error) {
 			w.agentImage, err = w.engine.ensureAgentImage(ctx, w.cfg.Logf)
+			if e, ok := w.engine.daemon(); ok {
+				e.agentImage = w.agentImage
+			}
 			return err
 		},
 		func() error {
@@ -269,42 +281,23 @@ func (w *World) images(ctx context.Context) error {
 	)
 }
 
-// startHost starts the agent on the engine's machine. A cluster without
-// partitions is still worth something; a test that asks for them learns why
-// there are none.
-func (w *World) startHost(ctx context.Context, subnet netip.Prefix) error {
-	var hello agent.HostHello
-	host, _, err := w.engine.startAgent(ctx, spec{
-		name: w.prefix + "-host", image: w.agentImage, labels: labels(w.run, agent.RoleHost),
-		env:     map[string]string{agent.EnvTable: "assay_" + w.run, agent.EnvNetwork: subnet.String()},
-		network: "host", pid: "host", users: "host", caps: []string{"NET_ADMIN"},
-	}, agent.RoleHost, &hello)
-	if err != nil {
-		return err
-	}
-	w.host = host
-	go w.mind(host, agent.RoleHost, "")
-	if hello.CutError != "" {
-		w.cutErr = fmt.Errorf("links cannot be cut here, so partitions are not tested: %s", hello.CutError)
-		w.cfg.Logf("%v", w.cutErr)
-		hello.CountError = hello.CutError
-	}
-	if hello.CountError != "" {
-		w.countErr = noCount(hello.CountError)
-	}
-	return nil
-}
-
 // startNode starts one node and its holder; of a spare only the holder. Both
 // containers are made at once: only the starts have an order.
-func (w *World) startNode(ctx context.Context, n *node, direct bool) error {
+func (w *World) startNode(ctx context.Context, n *node) error {
 	ports := n.run.Ports
 	if len(ports) == 0 {
 		return fmt.Errorf("%s: Container(%d) has no port: clients need one", w.cfg.System.Name(), n.number)
 	}
-	holder := func() error { return w.startHolder(ctx, n, w.holderName(n), ports, direct) }
+	holder := func() error { return w.startHolder(ctx, n, w.holderName(n), ports) }
 	if n.number >= w.cfg.Nodes {
 		return holder()
+	}
+	if e, ok := w.engine.daemon(); ok && e.podman {
+		// Podman looks up the owner of a network namespace when it creates a container.
+		if err := holder(); err != nil {
+			return err
+		}
+		holder = func() error { return nil }
 	}
 	if err := all(holder, func() error { return w.createNode(ctx, n) }); err != nil {
 		return err
@@ -317,21 +310,16 @@ func (w *World) startNode(ctx context.Context, n *node, direct bool) error {
 
 func (w *World) holderName(n *node) string { return fmt.Sprintf("%s-holder%d", w.prefix, n.number) }
 
-func (w *World) startHolder(ctx context.Context, n *node, name string, ports []int, direct bool) error {
+func (w *World) startHolder(ctx context.Context, n *node, name string, ports []int) error {
 	l := labels(w.run, agent.RoleHolder)
 	l[agent.LabelNode] = strconv.Itoa(n.number)
-	s := spec{name: name, image: w.agentImage, labels: l, network: w.prefix, addr: n.addr}
+	s := spec{name: name, image: w.agentImage, labels: l, network: w.network, addr: n.addr}
 	s.env = map[string]string{agent.EnvNode: l[agent.LabelNode]}
 	if w.rtoMax {
 		s.sysctls = map[string]string{"net.ipv4.tcp_rto_max_ms": fmt.Sprint(harness.TCPBackoff.Milliseconds())}
 	}
-	host, loopback := w.engine.publicHost()
-	if !direct {
-		s.publish = ports
-		s.publishOn = netip.IPv4Unspecified()
-		if loopback {
-			s.publishOn = netip.AddrFrom4([4]byte{127, 0, 0, 1})
-		}
+	if !w.route.direct {
+		s.publish, s.publishOn = ports, w.route.bind
 	}
 	var hello agent.HolderHello
 	holder, c, err := w.engine.startAgent(ctx, s, agent.RoleHolder, &hello)
@@ -341,7 +329,7 @@ func (w *World) startHolder(ctx context.Context, n *node, name string, ports []i
 	n.holder, n.probePort = holder, hello.ProbePort
 	go w.mind(holder, agent.RoleHolder, l[agent.LabelNode])
 	n.ports = map[int]string{}
-	if direct {
+	if w.route.direct {
 		for _, port := range ports {
 			n.ports[port] = net.JoinHostPort(n.addr.String(), strconv.Itoa(port))
 		}
@@ -353,7 +341,7 @@ func (w *World) startHolder(ctx context.Context, n *node, name string, ports []i
 		published := map[int]string{}
 		for port, bindings := range inspect.NetworkSettings.Ports {
 			if len(bindings) > 0 {
-				published[port.Int()] = net.JoinHostPort(host, bindings[0].HostPort)
+				published[port.Int()] = net.JoinHostPort(w.route.host, bindings[0].HostPort)
 			}
 		}
 		for _, port := range ports {

@@ -10,6 +10,9 @@
 //   - [RoleHost] sits in the network and process namespaces of the engine's
 //     machine, cuts links between nodes, counts their packets, and reads how
 //     long they ran (CAP_NET_ADMIN);
+//   - [RoleFilter] cuts and counts the links of one node in its holder's namespace,
+//     where the host's agent cannot do so on the bridge (CAP_NET_ADMIN);
+//   - [RoleMountProbe] checks that mounts propagate between containers;
 //   - [RoleClock] joins one node's process namespace and sets the wall clock
 //     that its processes see (CAP_SYS_PTRACE, and CAP_DAC_OVERRIDE for those of
 //     other users);
@@ -52,6 +55,7 @@ const (
 	RoleHolder = "holder"
 	RoleLink   = "link"
 	RoleHost   = "host"
+	RoleFilter = "filter"
 	RoleClock  = "clock"
 	RoleReaper = "reaper"
 )
@@ -100,6 +104,10 @@ func newRole(role string) (player, error) {
 		return newLinks(os.Getenv(EnvNetwork))
 	case RoleHost:
 		return &host{fabric: fabric{name: os.Getenv(EnvTable), network: os.Getenv(EnvNetwork)}}, nil
+	case RoleFilter:
+		return &filter{host{fabric: fabric{name: os.Getenv(EnvTable), network: os.Getenv(EnvNetwork), atNode: true}}}, nil
+	case RoleMountProbe:
+		return mountProbe{}, nil
 	case RoleClock:
 		return &clock{}, nil
 	case RoleDisks:
@@ -109,5 +117,5 @@ func newRole(role string) (player, error) {
 	case RoleReaper:
 		return newReaper(os.Getenv(EnvRun)), nil
 	}
-	return nil, fmt.Errorf("unknown role %q in %s: want holder, link, host, clock, disks, process or reaper", role, EnvRole)
+	return nil, fmt.Errorf("unknown role %q in %s: want holder, link, host, filter, clock, disks, mount-probe, process or reaper", role, EnvRole)
 }

@@ -19,6 +19,11 @@ import (
 type disks struct{ byNode []*faultfs.Disk }
 
 func newDisks() (player, error) {
+	if os.Getenv(EnvProbeMount) != "" {
+		if err := mountForProbe(); err != nil {
+			return nil, fmt.Errorf("mount %s: %w", probeDir, err)
+		}
+	}
 	switch os.Getenv(EnvDisks) {
 	case "ext4":
 		return &ext4Disks{}, nil
@@ -26,6 +31,17 @@ func newDisks() (player, error) {
 		return &loggedDisks{}, nil
 	}
 	return &disks{}, nil
+}
+
+// mountForProbe makes the mount that [RoleMountProbe] looks for.
+func mountForProbe() error {
+	if err := os.MkdirAll(probeDir, 0o755); err != nil {
+		return err
+	}
+	if err := syscall.Mount("tmpfs", probeDir, "tmpfs", 0, "size=4k"); err != nil {
+		return err
+	}
+	return os.WriteFile(probeMarker, nil, 0o644)
 }
 
 func (s *disks) hello() (_ any, err error) {

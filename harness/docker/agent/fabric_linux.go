@@ -30,8 +30,11 @@ import (
 // whatever becomes of the agent. With flag owner (Linux 5.12 and later) the
 // kernel removes the table with the agent's socket. The same chain at the hooks
 // input and output cuts the links of the clients.
+//
+// In a node's namespace the table has family ip instead: see [atNode].
 type fabric struct {
 	name, network string
+	atNode        bool
 
 	mu     sync.Mutex
 	conn   *nftables.Conn
@@ -39,6 +42,47 @@ type fabric struct {
 	set    *nftables.Set
 	silent *nftables.Set
 	meter  meter
+}
+
+// A stage is a place in a packet's path.
+type stage struct {
+	priority nftables.ChainPriority
+	hooks    []*nftables.ChainHook
+}
+
+// A layout places the chains of a fabric. A packet passes the stages in the order of the fields.
+type layout struct {
+	family                       nftables.TableFamily
+	option                       string // of the kernel
+	silent, sent, cut, delivered stage
+}
+
+func at(priority nftables.ChainPriority, hooks ...*nftables.ChainHook) stage {
+	return stage{priority, hooks}
+}
+
+var onBridge = layout{
+	family: nftables.TableFamilyBridge, option: "NF_TABLES_BRIDGE",
+	silent:    at(-400, nftables.ChainHookPrerouting),
+	sent:      at(-300, nftables.ChainHookPrerouting, nftables.ChainHookOutput),
+	cut:       at(-200, nftables.ChainHookForward, nftables.ChainHookInput, nftables.ChainHookOutput),
+	delivered: at(300, nftables.ChainHookPostrouting, nftables.ChainHookInput),
+}
+
+// atNode filters packets as they enter or leave a node, before the queue of [RoleLink].
+var atNode = layout{
+	family: nftables.TableFamilyIPv4, option: "NF_TABLES_IPV4",
+	silent:    at(queuePriority-4, nftables.ChainHookPostrouting),
+	sent:      at(queuePriority-3, nftables.ChainHookPrerouting, nftables.ChainHookPostrouting),
+	cut:       at(queuePriority-2, nftables.ChainHookPrerouting, nftables.ChainHookPostrouting),
+	delivered: at(queuePriority-1, nftables.ChainHookPrerouting, nftables.ChainHookPostrouting),
+}
+
+func (f *fabric) layout() layout {
+	if f.atNode {
+		return atNode
+	}
+	return onBridge
 }
 
 // start makes the table, with nothing cut. Owner says that the kernel removes
@@ -52,7 +96,7 @@ func (f *fabric) start() (owner bool, err error) {
 		return false, err
 	}
 	if err := f.build(); err != nil {
-		return false, errors.Join(fmt.Errorf("set up table bridge %s: %w (partitions need nftables with the bridge family: kernel option NF_TABLES_BRIDGE, Linux 4.18 or later)", f.name, err), f.close())
+		return false, errors.Join(fmt.Errorf("set up table %s: %w (this needs Linux 4.18 with the option %s)", f.name, err, f.layout().option), f.close())
 	}
 	return owner, nil
 }
@@ -64,7 +108,7 @@ func (f *fabric) open() (owner bool, err error) {
 		return false, fmt.Errorf("open nftables: %w", err)
 	}
 	f.conn = conn
-	f.tbl = &nftables.Table{Family: nftables.TableFamilyBridge, Name: f.name}
+	f.tbl = &nftables.Table{Family: f.layout().family, Name: f.name}
 	err = createOwnedTable(socket, f.tbl)
 	switch {
 	case err == nil:
@@ -73,7 +117,7 @@ func (f *fabric) open() (owner bool, err error) {
 		f.conn.AddTable(f.tbl) // an older kernel
 		return false, nil
 	}
-	return false, errors.Join(fmt.Errorf("create table bridge %s: %w", f.name, err), f.conn.CloseLasting())
+	return false, errors.Join(fmt.Errorf("create table %s: %w", f.name, err), f.conn.CloseLasting())
 }
 
 func (f *fabric) build() error {
@@ -90,12 +134,12 @@ func (f *fabric) build() error {
 		return err
 	}
 	drop := append(inSet(f.set), &expr.Counter{}, &expr.Verdict{Kind: expr.VerdictDrop})
-	addChains(f.conn, f.tbl, "cut", -200, onLinks(network, drop), nftables.ChainHookForward, nftables.ChainHookInput, nftables.ChainHookOutput)
+	addChains(f.conn, f.tbl, "cut", f.layout().cut.priority, onLinks(network, drop), f.layout().cut.hooks...)
 	return errors.Join(f.buildSilence(), f.conn.Flush())
 }
 
 // count begins to count packets, in the same table.
-func (f *fabric) count() error { return f.meter.start(f.conn, f.tbl, f.network) }
+func (f *fabric) count() error { return f.meter.start(f.conn, f.tbl, f.network, f.layout()) }
 
 // traffic returns what was counted on links.
 func (f *fabric) traffic(links []TrafficLink) ([]Traffic, error) {

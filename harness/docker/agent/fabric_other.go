@@ -5,7 +5,10 @@ package agent
 import "errors"
 
 // fabric exists on Linux only, where agents run.
-type fabric struct{ name, network string }
+type fabric struct {
+	name, network string
+	atNode        bool
+}
 
 var errNotLinux = errors.New("agents run in Linux containers only")
 

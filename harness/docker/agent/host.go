@@ -3,6 +3,10 @@ package agent
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"net"
+	"net/netip"
+	"slices"
 
 	"github.com/assay-chaos/assay/harness/docker/internal/proctree"
 )
@@ -14,17 +18,20 @@ type host struct {
 	usable bool
 }
 
-func (h *host) hello() (any, error) {
+func (h *host) hello() (any, error) { return h.greeting(), nil }
+
+// greeting sets up the rules, and says what they cannot do.
+func (h *host) greeting() HostHello {
 	owner, err := h.fabric.start()
 	if err != nil {
-		return HostHello{CutError: err.Error()}, nil
+		return HostHello{CutError: err.Error()}
 	}
 	h.usable = true
 	hello := HostHello{Owner: owner}
 	if err := h.fabric.count(); err != nil {
 		hello.CountError = err.Error()
 	}
-	return hello, nil
+	return hello
 }
 
 func (h *host) handle(_ context.Context, op string, raw json.RawMessage) (any, error) {
@@ -49,11 +56,13 @@ func (h *host) handle(_ context.Context, op string, raw json.RawMessage) (any, e
 		links, err := h.fabric.traffic(a.Links)
 		return TrafficResult{Links: links}, err
 	case OpHeeds:
-		pid, err := args[int](op, raw)
+		a, err := args[HeedsArgs](op, raw)
 		if err != nil {
 			return nil, err
 		}
-		return heedsTerm("/proc", pid)
+		return heeds(a)
+	case OpOnBridge:
+		return hasAddressIn(h.fabric.network)
 	case OpWork:
 		a, err := args[WorkArgs](op, raw)
 		if err != nil {
@@ -67,6 +76,30 @@ func (h *host) handle(_ context.Context, op string, raw json.RawMessage) (any, e
 		return WorkResult{NS: ns}, err
 	}
 	return nil, unknownOp(op)
+}
+
+// hasAddressIn reports whether an interface of this namespace has an address in a network.
+func hasAddressIn(network string) (bool, error) {
+	prefix, err := netip.ParsePrefix(network)
+	if err != nil {
+		return false, err
+	}
+	addrs, err := net.InterfaceAddrs()
+	return slices.ContainsFunc(addrs, func(a net.Addr) bool {
+		own, err := netip.ParsePrefix(a.String())
+		return err == nil && own.Masked() == prefix
+	}), err
+}
+
+// filter plays [RoleFilter]. It has the host's operations on links, and no purpose without them.
+type filter struct{ host }
+
+func (f *filter) hello() (any, error) {
+	hello := f.greeting()
+	if hello.CutError != "" {
+		return nil, errors.New(hello.CutError)
+	}
+	return hello, nil
 }
 
 func (h *host) done() <-chan struct{} { return nil }

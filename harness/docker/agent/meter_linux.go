@@ -36,17 +36,16 @@ type meter struct {
 const maxLinks = 1 << 16
 
 // start adds the counters to the table.
-func (m *meter) start(conn *nftables.Conn, table *nftables.Table, network string) error {
+func (m *meter) start(conn *nftables.Conn, table *nftables.Table, network string, l layout) error {
 	prefix, err := parseNetwork(network)
 	if err != nil {
 		return err
 	}
-	// The first and the last places in a bridge's path.
-	m.sent, err = count(conn, table, prefix, "sent", -300, nil, nftables.ChainHookPrerouting, nftables.ChainHookOutput)
+	m.sent, err = count(conn, table, prefix, "sent", l.sent.priority, nil, l.sent.hooks...)
 	if err != nil {
 		return err
 	}
-	m.delivered, err = count(conn, table, prefix, "delivered", 300, nil, nftables.ChainHookPostrouting, nftables.ChainHookInput)
+	m.delivered, err = count(conn, table, prefix, "delivered", l.delivered.priority, nil, l.delivered.hooks...)
 	if err != nil {
 		return err
 	}

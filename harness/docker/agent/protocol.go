@@ -18,6 +18,8 @@ const (
 	LabelRun  = "assay.run"
 	LabelRole = "assay.role"
 	LabelNode = "assay.node"
+	// LabelGuest on a network is the ID of the harness's own container, which has joined it.
+	LabelGuest = "assay.guest"
 )
 
 // Request is one line from the harness to an agent.
@@ -47,6 +49,8 @@ const (
 	OpSet   = "set"   // clock: SetArgs → nil
 	OpRead  = "read"  // clock: nil → ReadResult
 	OpBeat  = "beat"  // reaper: nil → nil
+
+	OpOnBridge = "on-bridge" // host: nil → bool, whether its namespace has the run's bridge
 )
 
 // HolderHello greets from a holder.

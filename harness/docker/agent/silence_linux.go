@@ -24,7 +24,7 @@ func (f *fabric) buildSilence() error {
 		return err
 	}
 	drop := slices.Concat(isIPv4, loadHeader(sourceAt, 4), inSet(f.silent), rule{&expr.Verdict{Kind: expr.VerdictDrop}})
-	addChains(f.conn, f.tbl, "silent", -400, []rule{skipProbes, drop}, nftables.ChainHookPrerouting)
+	addChains(f.conn, f.tbl, "silent", f.layout().silent.priority, []rule{skipProbes, drop}, f.layout().silent.hooks...)
 	return nil
 }
 

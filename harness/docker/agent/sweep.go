@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -78,14 +79,22 @@ func (s sweeper) round() (found int, err error) {
 	}
 
 	var networks []struct {
-		ID string `json:"Id"`
+		ID     string `json:"Id"`
+		Labels map[string]string
 	}
 	if err := s.list("/networks?", &networks); err != nil {
 		return found + 1, err
 	}
 	for _, n := range networks {
 		found++
-		all.do(func() error { return s.call(http.MethodDelete, "/networks/"+n.ID) })
+		all.do(func() error {
+			if guest := n.Labels[LabelGuest]; guest != "" {
+				// This fails if the guest has left already. If it has not, the removal fails too.
+				body, _ := json.Marshal(map[string]any{"Container": guest, "Force": true})
+				_ = s.send(http.MethodPost, "/networks/"+n.ID+"/disconnect", bytes.NewReader(body))
+			}
+			return s.call(http.MethodDelete, "/networks/"+n.ID)
+		})
 	}
 	var volumes struct {
 		Volumes []struct{ Name string }
@@ -132,11 +141,15 @@ func (s sweeper) list(path string, into any) error {
 
 // call does one change. That the object is gone, or going, is success; that a
 // network or volume is still in use shows in the next round.
-func (s sweeper) call(method, path string) error {
-	req, err := http.NewRequestWithContext(s.ctx, method, "http://engine"+path, nil)
+func (s sweeper) call(method, path string) error { return s.send(method, path, nil) }
+
+// send is call with a body of JSON.
+func (s sweeper) send(method, path string, content io.Reader) error {
+	req, err := http.NewRequestWithContext(s.ctx, method, "http://engine"+path, content)
 	if err != nil {
 		return err
 	}
+	req.Header.Set("Content-Type", "application/json")
 	resp, err := s.engine.Do(req)
 	if err != nil {
 		return err

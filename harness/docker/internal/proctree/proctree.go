@@ -83,6 +83,18 @@ func (p Process) Tree() []Process {
 	return tree
 }
 
+// OldestChild returns the child that was started first. Those of process 1 include orphans.
+func (p Process) OldestChild() (oldest Process, found bool) {
+	for _, c := range readAll("/proc/[0-9]*/stat") {
+		// The times are decimal numbers, so the shorter one is the earlier.
+		earlier := cmp.Or(cmp.Compare(len(c.started), len(oldest.started)), cmp.Compare(c.started, oldest.started), cmp.Compare(c.PID, oldest.PID)) < 0
+		if c.Parent == p.PID && (!found || earlier) {
+			oldest, found = c, true
+		}
+	}
+	return oldest, found
+}
+
 // Stopped reports whether each of its threads is stopped, or has ended.
 func (p Process) Stopped() bool {
 	for _, thread := range readAll(p.Path("task/*/stat")) {

@@ -1,0 +1,127 @@
+//go:build !wasip1
+
+package docker
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/netip"
+	"strconv"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker/agent"
+)
+
+// Links are cut and counted by filters. Normally the only one is the host's agent, on the bridge.
+// Where that cannot work, each holder's network namespace gets a filter of its own.
+
+// hostSpec returns the container of the host's agent. Tests take its access to the bridge away.
+var hostSpec = func(s spec) spec { return s }
+
+// startHost starts the agent on the engine's machine.
+func (w *World) startHost(ctx context.Context, subnet netip.Prefix) (hello agent.HostHello, err error) {
+	w.host, _, err = w.engine.startAgent(ctx, hostSpec(spec{
+		name: w.prefix + "-host", image: w.agentImage, labels: labels(w.run, agent.RoleHost),
+		env:     map[string]string{agent.EnvTable: "assay_" + w.run, agent.EnvNetwork: subnet.String()},
+		network: "host", pid: "host", users: "host", caps: []string{"NET_ADMIN"},
+	}), agent.RoleHost, &hello)
+	if err == nil {
+		go w.mind(w.host, agent.RoleHost, "")
+	}
+	return hello, err
+}
+
+// chooseFilters decides where links are cut. The holders must be running, since Podman creates
+// a bridge only for its first container. A cluster without partitions is still useful, so only
+// a test that asks for them gets the error.
+func (w *World) chooseFilters(ctx context.Context, hello agent.HostHello) error {
+	if hello.CutError == "" {
+		var onBridge bool
+		if err := w.host.call(ctx, agent.OpOnBridge, nil, &onBridge); err != nil {
+			return err
+		}
+		if !onBridge {
+			hello.CutError = "the bridge is not in the network namespace of the engine's machine"
+		}
+	}
+	if reason := hello.CutError; reason != "" {
+		var err error
+		if hello, err = w.startFilters(ctx); err != nil {
+			if ctx.Err() != nil {
+				return err
+			}
+			w.cutErr = fmt.Errorf("links cannot be cut here, so partitions are not tested: %s; nor in the nodes' namespaces: %w", reason, err)
+			w.cfg.Logf("%v", w.cutErr)
+			hello.CountError = reason
+		} else {
+			w.cfg.Logf("links are cut in each node's network namespace: %s", reason)
+		}
+	}
+	if hello.CountError != "" {
+		w.countErr = noCount(hello.CountError)
+	}
+	return nil
+}
+
+// startFilters starts a filter for each node.
+func (w *World) startFilters(ctx context.Context) (hello agent.HostHello, err error) {
+	w.filters = make([]*channel, len(w.nodes))
+	hellos, errs := make([]agent.HostHello, len(w.nodes)), make([]error, len(w.nodes))
+	tasks := make([]func() error, len(w.nodes))
+	for i, n := range w.nodes {
+		tasks[i] = func() error {
+			l := labels(w.run, agent.RoleFilter)
+			l[agent.LabelNode] = strconv.Itoa(i)
+			w.filters[i], _, errs[i] = w.engine.startAgent(ctx, spec{
+				name: fmt.Sprintf("%s-filter%d", w.prefix, i), image: w.agentImage, labels: l,
+				env:     map[string]string{agent.EnvTable: "assay_cuts", agent.EnvNetwork: w.links.network.String()},
+				network: "container:" + w.holderName(n), caps: []string{"NET_ADMIN"},
+			}, agent.RoleFilter, &hellos[i])
+			return nil
+		}
+	}
+	_ = all(tasks...)
+	if err := cmp.Or(errs...); err != nil { // one is enough: they share a kernel
+		return hello, err
+	}
+	for i, c := range w.filters {
+		go w.mind(c, agent.RoleFilter, strconv.Itoa(i))
+		hello.CountError = cmp.Or(hello.CountError, hellos[i].CountError)
+	}
+	return hello, nil
+}
+
+// filterOf returns the agent that filters the packets of a node.
+func (w *World) filterOf(node int) *channel {
+	if w.filters == nil {
+		return w.host
+	}
+	return w.filters[node]
+}
+
+// onFilters calls f for every filter concurrently, with the indices of the links that are its
+// own. A link belongs to its receiver, because a sender would see a dropped packet as an error.
+// The clients have no filter, so a link to them belongs to its sender.
+func (w *World) onFilters(links []harness.Link, f func(filter *channel, own []int) error) error {
+	shares := map[*channel][]int{}
+	for i := range w.nodes {
+		shares[w.filterOf(i)] = nil
+	}
+	for i, l := range links {
+		owner := l.To
+		if owner == harness.Clients {
+			owner = l.From
+		}
+		if owner == harness.Clients { // no packet takes this link, so any filter will do
+			owner = 0
+		}
+		filter := w.filterOf(owner)
+		shares[filter] = append(shares[filter], i)
+	}
+	var tasks []func() error
+	for filter, own := range shares {
+		tasks = append(tasks, func() error { return f(filter, own) })
+	}
+	return all(tasks...)
+}

@@ -1,0 +1,172 @@
+//go:build !wasip1
+
+package docker
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net"
+	"net/netip"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/docker/docker/api/types/container"
+	"github.com/docker/docker/api/types/network"
+	"github.com/docker/docker/api/types/versions"
+
+	"github.com/assay-chaos/assay/harness/docker/agent"
+)
+
+// envHostOverride names the host under which the engine's published ports are reached.
+const envHostOverride = "TESTCONTAINERS_HOST_OVERRIDE"
+
+// A route says how clients in this process reach the nodes.
+type route struct {
+	direct bool       // at the nodes' own addresses; otherwise at published ports
+	host   string     // under which published ports are dialed
+	bind   netip.Addr // on which the engine publishes them
+}
+
+var loopbackRoute = route{host: "127.0.0.1", bind: netip.AddrFrom4([4]byte{127, 0, 0, 1})}
+
+// publishedRoute returns the route through published ports. They are published on all of the
+// engine's addresses only if no narrower one is known to work.
+func (e *engine) publishedRoute() route {
+	name := os.Getenv(envHostOverride)
+	if name == "" && slices.Contains([]string{"tcp", "http", "https"}, e.host.Scheme) {
+		name = e.host.Hostname()
+	}
+	addr, _ := netip.ParseAddr(name)
+	switch {
+	case name != "" && name != "localhost" && !addr.IsLoopback():
+		return route{host: name, bind: netip.IPv4Unspecified()}
+	case os.Getenv(envHostOverride) == "" && e.self.gateway.IsValid():
+		return route{host: e.self.gateway.String(), bind: e.self.gateway}
+	}
+	return loopbackRoute
+}
+
+// ownContainer is the engine's container in which this process runs, as in a CI job or a dev
+// container that has the engine's socket. It is zero if there is none.
+type ownContainer struct {
+	id      string
+	gateway netip.Addr // of one of its networks; invalid if it has no network of its own
+	mounts  []container.MountPoint
+}
+
+// findSelf looks for this process among the engine's containers. A candidate must have an
+// address of this network namespace, or share the namespace of the engine's machine.
+func (e *engine) findSelf(ctx context.Context, candidates []string) ownContainer {
+	for _, id := range candidates {
+		c, err := e.ContainerInspect(ctx, id)
+		if err != nil || c.ContainerJSONBase == nil || c.NetworkSettings == nil {
+			continue
+		}
+		if c.ID == id && c.HostConfig != nil && c.HostConfig.NetworkMode.IsHost() {
+			return ownContainer{mounts: c.Mounts}
+		}
+		for _, name := range slices.Sorted(maps.Keys(c.NetworkSettings.Networks)) {
+			n := c.NetworkSettings.Networks[name]
+			if addr, err := netip.ParseAddr(n.IPAddress); err == nil && isLocal(addr) {
+				gateway, _ := netip.ParseAddr(n.Gateway)
+				return ownContainer{id: c.ID, gateway: gateway, mounts: c.Mounts}
+			}
+		}
+	}
+	return ownContainer{}
+}
+
+// selfCandidates returns what may name the container of this process; nothing outside of Linux.
+func selfCandidates() []string {
+	mountinfo, err := os.ReadFile("/proc/self/mountinfo")
+	if err != nil {
+		return nil
+	}
+	candidates := containerIDs(string(mountinfo))
+	if name, err := os.Hostname(); err == nil {
+		candidates = append(candidates, name) // by default the beginning of the ID
+	}
+	return candidates
+}
+
+// Docker and Podman mount these files from a directory that is named after the container.
+var networkFile = regexp.MustCompile(`/([0-9a-f]{64})/\S+ /etc/(?:hostname|hosts|resolv\.conf) `)
+
+// containerIDs returns the IDs of containers that a mountinfo file mentions.
+func containerIDs(mountinfo string) (ids []string) {
+	for _, m := range networkFile.FindAllStringSubmatch(mountinfo, -1) {
+		if !slices.Contains(ids, m[1]) {
+			ids = append(ids, m[1])
+		}
+	}
+	return ids
+}
+
+// outside returns the path that a file of this process has on the engine's machine.
+func (c ownContainer) outside(file string) string {
+	// /var/run is usually a link to /run, and the engine reports the path that it was given.
+	resolve := func(p string) string {
+		if rest, ok := strings.CutPrefix(p, "/var/run/"); ok {
+			return "/run/" + rest
+		}
+		return p
+	}
+	found, longest := file, 0
+	for _, m := range c.mounts {
+		target := resolve(m.Destination + "/")
+		if rest, ok := strings.CutPrefix(resolve(file+"/"), target); ok && len(target) > longest {
+			found, longest = path.Join(m.Source, rest), len(target)
+		}
+	}
+	return found
+}
+
+// guestPrefix begins the name of a network that this process's container joins. Docker gives a
+// container the default route of the network whose name sorts first, and that route must not change.
+const guestPrefix = "zz-"
+
+// openNetwork creates the run's network, and finds the route of the clients into it.
+func (w *World) openNetwork(ctx context.Context) (subnet netip.Prefix, err error) {
+	e, isDaemon := w.engine.daemon()
+	l := labels(w.run, "network")
+	w.network, w.route = w.prefix, w.engine.publishedRoute()
+	if !isDaemon || e.self.id == "" || w.cfg.Publish || os.Getenv(envHostOverride) != "" {
+		if subnet, err = w.engine.createNetwork(ctx, w.network, l, clientsHost); err == nil {
+			w.route.direct = isDaemon && !w.cfg.Publish && isLocal(hostIn(subnet, clientsHost))
+		}
+		return subnet, err
+	}
+	// This process's container joins the network. It takes the address that the agents attribute
+	// to the clients, so the gateway needs another.
+	w.network, w.route.direct = guestPrefix+w.prefix, true
+	l[agent.LabelGuest] = e.self.id
+	if subnet, err = e.createNetwork(ctx, w.network, l, lastHost); err != nil {
+		return subnet, err
+	}
+	endpoint := &network.EndpointSettings{IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: agent.ClientsAddr(subnet).String()}}
+	if !versions.LessThan(e.ClientVersion(), "1.48") {
+		endpoint.GwPriority = -1
+	}
+	if err := e.NetworkConnect(ctx, w.network, e.self.id, endpoint); err != nil {
+		return subnet, fmt.Errorf("docker: this process runs in container %.12s, which cannot join the network of the nodes: %w; "+
+			"set %s to a host under which the engine's published ports are reached", e.self.id, err, envHostOverride)
+	}
+	return subnet, nil
+}
+
+// routeHint names the route as a possible cause when a running node was never reached.
+func (w *World) routeHint(ctx context.Context, n *node) string {
+	if w.cfg.Local || w.route.direct {
+		return ""
+	}
+	conn, err := (&net.Dialer{Timeout: firstAttempt}).DialContext(ctx, "tcp", n.first)
+	if err == nil {
+		conn.Close()
+		return ""
+	}
+	return fmt.Sprintf("; its published port %s accepts no connection: if the engine's ports are reached under another host from here, set %s to that host", n.first, envHostOverride)
+}
