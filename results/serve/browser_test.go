@@ -38,7 +38,7 @@ func browser(t *testing.T) (ctx context.Context, console func() []string) {
 		}
 		t.Skip(remedy)
 	}
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.WindowSize(1300, 900), chromedp.WSURLReadTimeout(time.Minute))
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.WindowSize(1300, 900))
 	ctx, cancel := chromedp.NewExecAllocator(t.Context(), options...)
 	t.Cleanup(cancel)
 	ctx, cancel = chromedp.NewContext(ctx)
@@ -47,26 +47,39 @@ func browser(t *testing.T) (ctx context.Context, console func() []string) {
 	t.Cleanup(cancel)
 	var mu sync.Mutex
 	var said []string
-	chromedp.ListenTarget(ctx, func(e any) {
+	err := chromedp.Listen(ctx, func(e any) {
 		mu.Lock()
 		defer mu.Unlock()
 		switch e := e.(type) {
 		case *runtime.EventConsoleAPICalled:
 			said = append(said, fmt.Sprint(e.Type, e.Args))
 		case *runtime.EventExceptionThrown:
-			said = append(said, e.ExceptionDetails.Error())
+			said = append(said, fmt.Sprint(e.ExceptionDetails.Text, e.ExceptionDetails.Exception))
 		case *log.EventEntryAdded:
 			if !strings.Contains(e.Entry.URL, "favicon") {
 				said = append(said, e.Entry.Text+" "+e.Entry.URL)
 			}
 		}
 	})
-	require.NoError(t, chromedp.Run(ctx, log.Enable()))
+	require.NoError(t, err)
 	return ctx, func() []string {
 		mu.Lock()
 		defer mu.Unlock()
 		return said
 	}
+}
+
+// into returns a step that stores the result of an action.
+func into[T any](result *T, action chromedp.Action[T]) chromedp.Action[chromedp.Void] {
+	return chromedp.Func(func(ctx context.Context, target *chromedp.Target) (err error) {
+		*result, err = action(ctx, target)
+		return err
+	})
+}
+
+// evaluate returns a step that stores the value of a JavaScript expression.
+func evaluate[T any](expression string, result *T) chromedp.Action[chromedp.Void] {
+	return into(result, chromedp.Evaluate[T](expression))
 }
 
 // The index fits a laptop and a phone, and no line of it ends within a word.
@@ -91,9 +104,9 @@ func TestIndexBreaksNoWord(t *testing.T) {
 		var text string
 		var broken []string
 		var hidden int
-		require.NoError(t, chromedp.Run(ctx, chromedp.EmulateViewport(width, 800), chromedp.Navigate(web.URL),
-			chromedp.Text("tbody", &text, chromedp.ByQuery), chromedp.Evaluate(brokenWords, &broken),
-			chromedp.Evaluate(`(s => s.scrollWidth - s.clientWidth)(document.querySelector(".scroll"))`, &hidden)))
+		require.NoError(t, chromedp.Do(ctx, chromedp.EmulateViewport(width, 800), chromedp.Navigate(web.URL),
+			into(&text, chromedp.Text(chromedp.CSS("tbody"))), evaluate(brokenWords, &broken),
+			evaluate(`(s => s.scrollWidth - s.clientWidth)(document.querySelector(".scroll"))`, &hidden)))
 		require.Contains(t, text, "20261124001")
 		require.Empty(t, broken, "at %d pixels", width)
 		require.Zero(t, hidden, "out of sight at %d pixels", width)
@@ -104,57 +117,57 @@ func TestIndexBreaksNoWord(t *testing.T) {
 func TestBrowser(t *testing.T) {
 	web := start(t, folder(t))
 	ctx, console := browser(t)
-	run := func(actions ...chromedp.Action) {
+	run := func(actions ...chromedp.Action[chromedp.Void]) {
 		t.Helper()
-		require.NoError(t, chromedp.Run(ctx, actions...))
+		require.NoError(t, chromedp.Do(ctx, actions...))
 	}
 	var title, text string
 	var n int
 	run(chromedp.Navigate(web.URL+"/"),
-		chromedp.Text("h1", &title),
-		chromedp.Evaluate(`document.querySelectorAll("tbody tr").length`, &n))
+		into(&title, chromedp.Text("h1")),
+		evaluate(`document.querySelectorAll("tbody tr").length`, &n))
 	require.Equal(t, "Runs", title)
 	require.Equal(t, 2, n)
-	run(chromedp.Click(".compare button"), chromedp.WaitVisible("svg.picture", chromedp.ByQuery),
-		chromedp.Evaluate(`document.querySelectorAll("svg.picture").length`, &n))
+	run(chromedp.Click(".compare button"), chromedp.WaitVisible(chromedp.CSS("svg.picture")),
+		evaluate(`document.querySelectorAll("svg.picture").length`, &n))
 	require.Equal(t, 2, n, "the two that were marked, above each other")
 	run(chromedp.Navigate(web.URL+"/"), chromedp.SetValue(`select[name=verdict]`, "broken"), chromedp.Click("form.filter button"), chromedp.WaitReady("option[selected]"), // in the page that answers
-		chromedp.Evaluate(`document.querySelectorAll("tbody tr").length`, &n))
+		evaluate(`document.querySelectorAll("tbody tr").length`, &n))
 	require.Equal(t, 1, n, "the filter")
-	run(chromedp.Click("tbody a"), chromedp.WaitVisible("#explore-view svg"), chromedp.Text("h1", &title))
+	run(chromedp.Click("tbody a"), chromedp.WaitVisible("#explore-view svg"), into(&title, chromedp.Text("h1")))
 	require.Contains(t, title, "majority-lww")
 
 	var height float64
 	for _, id := range []string{"claims", "violation-1", "overview", "explore", "divergence", "faults", "phases", "replicas", "test", "files"} {
-		run(chromedp.Evaluate(fmt.Sprintf(`document.getElementById(%q)?.getBoundingClientRect().height ?? 0`, id), &height))
+		run(evaluate(fmt.Sprintf(`document.getElementById(%q)?.getBoundingClientRect().height ?? 0`, id), &height))
 		require.Positive(t, height, id)
 	}
-	run(chromedp.Evaluate(`document.querySelectorAll("svg.spacetime .t-arrow").length`, &n))
+	run(evaluate(`document.querySelectorAll("svg.spacetime .t-arrow").length`, &n))
 	require.Greater(t, n, 5, "arrows of the space-time diagram")
-	run(chromedp.Evaluate(`[...document.querySelectorAll("svg.picture")].filter(s => !s.getAttribute("aria-label") && !s.querySelector("desc")).length`, &n))
+	run(evaluate(`[...document.querySelectorAll("svg.picture")].filter(s => !s.getAttribute("aria-label") && !s.querySelector("desc")).length`, &n))
 	require.Zero(t, n, "pictures without words")
 
 	// Closer until single operations are there, by link and by keys, then back.
 	caption := func() string {
-		run(chromedp.Text("#explore-view figcaption", &text))
+		run(into(&text, chromedp.Text("#explore-view figcaption")))
 		return text
 	}
 	require.Contains(t, caption(), "darker where there were more")
-	changed := func(action chromedp.Action) {
+	changed := func(action chromedp.Action[chromedp.Void]) {
 		t.Helper()
 		before := caption()
-		run(action, chromedp.Poll(fmt.Sprintf(`document.querySelector("#explore-view figcaption").textContent !== %q`, before), nil))
+		run(action, chromedp.Poll[chromedp.Void](fmt.Sprintf(`document.querySelector("#explore-view figcaption").textContent !== %q`, before)))
 	}
 	changed(chromedp.Click(`a[data-go=in]`))
 	run(chromedp.Focus("#explore-view"))
 	for strings.Contains(caption(), "darker") {
 		changed(chromedp.KeyEvent("+"))
 	}
-	run(chromedp.Evaluate(`document.querySelectorAll("#explore-view rect.bar").length`, &n))
+	run(evaluate(`document.querySelectorAll("#explore-view rect.bar").length`, &n))
 	require.Greater(t, n, 20, "bars of single operations")
 	changed(chromedp.KeyEvent(kb.ArrowRight))
 	var at string
-	run(chromedp.Location(&at))
+	run(into(&at, chromedp.Location()))
 	u, err := url.Parse(at)
 	require.NoError(t, err)
 	require.NotEmpty(t, u.Query().Get("from"), "the place is in the address")
@@ -166,8 +179,9 @@ func TestBrowser(t *testing.T) {
 
 	// Dark and light differ, and neither is unreadable.
 	colors := func(scheme string) (ink, paper string) {
-		run(emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}),
-			chromedp.Evaluate(`getComputedStyle(document.body).color`, &ink), chromedp.Evaluate(`getComputedStyle(document.body).backgroundColor`, &paper))
+		_, err := chromedp.Call(ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}})
+		require.NoError(t, err)
+		run(evaluate(`getComputedStyle(document.body).color`, &ink), evaluate(`getComputedStyle(document.body).backgroundColor`, &paper))
 		require.NotEqual(t, ink, paper)
 		return ink, paper
 	}
@@ -177,13 +191,13 @@ func TestBrowser(t *testing.T) {
 	require.NotEqual(t, paper, darkPaper)
 
 	// Nothing is wider than a laptop's window, but what scrolls by itself.
-	run(chromedp.Evaluate(`document.documentElement.scrollWidth - document.documentElement.clientWidth`, &n))
+	run(evaluate(`document.documentElement.scrollWidth - document.documentElement.clientWidth`, &n))
 	require.LessOrEqual(t, n, 0)
 
-	run(chromedp.Navigate(web.URL+"/file/reference/matrix.html"), chromedp.Text("h1", &title))
+	run(chromedp.Navigate(web.URL+"/file/reference/matrix.html"), into(&title, chromedp.Text("h1")))
 	require.Equal(t, "a matrix", title)
-	run(chromedp.Focus("td .cell"), chromedp.KeyEvent(kb.Enter), chromedp.Poll(`document.querySelector(":popover-open")?.innerText`, &text))
+	run(chromedp.Focus("td .cell"), chromedp.KeyEvent(kb.Enter), into(&text, chromedp.Poll[string](`document.querySelector(":popover-open")?.innerText`)))
 	require.Contains(t, text, "held in 1 run", "what is known of a cell")
-	run(chromedp.KeyEvent(kb.Escape), chromedp.Poll(`!document.querySelector(":popover-open")`, nil))
+	run(chromedp.KeyEvent(kb.Escape), chromedp.Poll[chromedp.Void](`!document.querySelector(":popover-open")`))
 	require.Empty(t, console())
 }
