@@ -101,7 +101,8 @@ func (o TableOptions) paint(color, s string) string {
 
 // clean makes text that came from elsewhere safe to print on one line.
 func (o TableOptions) clean(s string) string {
-	s = words.Printable(s)
+	// The table is coloured as it is written, so its parts are escaped. Any word may start a line.
+	s = strings.ReplaceAll(words.Terminal(words.Printable(s)), " ::", ` \::`)
 	if !o.ASCII {
 		return s
 	}
