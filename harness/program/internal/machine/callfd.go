@@ -53,7 +53,7 @@ func fdSetFlags(p *process, _ memory, a []uint64) errno {
 		return eBADF
 	}
 	if f, ok := f.(*openFile); ok {
-		f.append = a[1]&flagAppend != 0
+		f.append, f.polled = a[1]&flagAppend != 0, a[1]&flagNonblock != 0
 	}
 	return success
 }
@@ -161,9 +161,60 @@ func fdWrite(p *process, m memory, a []uint64) errno {
 	if f == nil {
 		return eBADF
 	}
+	if f, ok := f.(*openFile); ok && f.sync && a[2] == 1 {
+		if e, handled := p.writePolled(f, m, a[1], a[3]); handled {
+			return e
+		}
+	}
 	e := transfer(p, m, a[1], a[2], a[3], func(b []byte) (int, errno) { return f.write(p, b) })
 	return p.written(f, e)
 }
+
+// syncedWrite is a write with O_SYNC whose result the program has not received yet.
+type syncedWrite struct {
+	data    []byte // by which the repeated call is recognized
+	written uint32
+	result  errno
+	done    bool
+}
+
+// writePolled is a write with O_SYNC that blocks only its goroutine. It writes, starts the sync and
+// returns EAGAIN. Package os then waits until the file is ready and repeats the call, which gets
+// the result. It does that only for files that it has made non-blocking, and not for pwrite.
+func (p *process) writePolled(f *openFile, m memory, list, total uint64) (e errno, handled bool) {
+	var data []byte
+	_, _ = m.each(list, 1, func(b []byte) (int, errno) { data = b; return len(b), success })
+	w := f.pending
+	if w == nil && f.polled && len(data) > 0 {
+		var written int
+		if e := transfer(p, m, list, 1, total, func(b []byte) (n int, e errno) {
+			written, e = f.write(p, b)
+			return written, e
+		}); e != success {
+			return e, true
+		}
+		at, done, result := p.sync(f)
+		w = &syncedWrite{data: slices.Clone(data), written: uint32(written), result: result}
+		f.pending = w
+		p.c.at(at, func() {
+			done()
+			w.done = true
+			p.notify()
+		})
+	}
+	switch {
+	case w == nil || !slices.Equal(w.data, data):
+		return success, false
+	case !w.done:
+		m.putUint32(total, 0)
+		return eAGAIN, true
+	}
+	f.pending = nil
+	m.putUint32(total, w.written)
+	return w.result, true
+}
+
+func (f *openFile) ready(write bool) bool { return !write || f.pending == nil || f.pending.done }
 
 // written ends a write. With O_SYNC that is when it is durable.
 func (p *process) written(f file, e errno) errno {

@@ -61,6 +61,9 @@ type openFile struct {
 	sync   bool   // each write is durable when it returns
 	told   int    // how many of the inode's failed syncs are no news to it
 	lock   uint64 // lockShared, lockExclusive, or 0
+
+	polled  bool // the program has made it non-blocking
+	pending *syncedWrite
 }
 
 func (f *openFile) kind() filetype { return f.inode.kind }
