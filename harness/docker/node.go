@@ -139,6 +139,10 @@ func (w *World) signal(ctx context.Context, n *node, name string) error {
 	// The engine says "conflict" for a container that does not run.
 	err := n.mu.waiting(func() error { return w.engine.ContainerKill(ctx, n.id(), name) })
 	if err != nil && !cerrdefs.IsConflict(err) {
+		// Podman may report an internal error instead.
+		if c, statusErr := w.engine.ContainerInspect(ctx, n.id()); statusErr == nil && !c.State.Running && !c.State.Paused {
+			return nil
+		}
 		return fmt.Errorf("kill node %d: %w", n.number, err)
 	}
 	return nil
