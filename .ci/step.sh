@@ -23,6 +23,7 @@ commit=$(git rev-parse --short HEAD)
 sources=$commit-$({ git diff HEAD; git ls-files -z --others --exclude-standard | xargs -0r git hash-object; } | git hash-object --stdin)
 state=${ASSAY_CI_DIR:-results/ci}/$(basename "$0")
 mkdir -p "$state"
+out=$(realpath "$state")/runs # for the run directories of steps
 
 # step NAME COMMAND... runs one step. It fails if -run matches no test, which go test accepts.
 step() {
@@ -64,7 +65,7 @@ never() {
 	[[ ! $found ]] || { echo "this step did not test what it is for: $found" >&2; return 1; }
 }
 
-# packages COMMAND=PACKAGE... installs the Debian packages of the commands that are missing.
+# packages FILE=PACKAGE... installs the Debian packages of the commands or files that are missing.
 packages() {
 	local pair missing=()
 	for pair; do

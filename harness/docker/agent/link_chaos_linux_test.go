@@ -151,7 +151,7 @@ func (w *wire) await(from netip.Addr, enough func(harness.Carried) bool) (c harn
 	return c
 }
 
-// TestLinkMechanisms needs no engine, so that it can run under any kernel: .ci/nightly netem boots one with netem.
+// TestLinkMechanisms needs no engine, so that it can run under any kernel: .ci/release netem boots one with netem.
 func TestLinkMechanisms(t *testing.T) {
 	if !inNamespaces(t) {
 		return
