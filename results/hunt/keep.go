@@ -151,5 +151,5 @@ func (h *hunter) covers(t *results.Test) bool {
 	ours, _ := s.Subject.Workload(s.Workload, set)
 	its, _ := s.Subject.Workload(t.Workload, set)
 	quorums := (s.R == 0 || s.R == t.R) && (s.W == 0 || s.W == t.W)
-	return ours.Name == its.Name && quorums && h.swarm.faults.allows(t.Nemesis) && (s.Claims == nil || slices.Contains(s.Answered(), t.Claims[0]))
+	return ours.Name == its.Name && quorums && h.swarm.faults.allows(t.Plan.Nemesis) && (s.Claims == nil || slices.Contains(s.Answered(), t.Claims[0]))
 }

@@ -125,7 +125,7 @@ func (n *night) learn(known []*Known) []*Known {
 		if at < 0 {
 			alike := 0
 			for _, k := range known {
-				if k.Test.Setting == f.Test.Setting && k.Test.Nemesis == f.Test.Nemesis && slices.Equal(k.Claims, f.Claims) {
+				if k.Test.Setting == f.Test.Setting && k.Test.Plan.Nemesis == f.Test.Plan.Nemesis && slices.Equal(k.Claims, f.Claims) {
 					alike++
 				}
 			}
