@@ -1,7 +1,9 @@
 package api
 
 import (
+	"fmt"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -35,7 +37,11 @@ var (
 type help string
 
 func helpOf(program string, command []string, extra ...string) (help, error) {
-	out, err := run(os.TempDir(), program, slices.Concat(command, []string{"--help"}, extra)...)
+	cmd := exec.Command(program, slices.Concat(command, []string{"--help"}, extra)...)
+	out, err := cmd.CombinedOutput() // assay-node prints its help to standard error.
+	if err != nil {
+		err = fmt.Errorf("%s: %w: %s", cmd, err, out)
+	}
 	return help(out), err
 }
 
