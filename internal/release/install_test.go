@@ -46,7 +46,7 @@ func runInEmptyDirectory(t *testing.T, program string, env []string, names ...st
 
 // publish commits the working tree to a new repository, and tags it. It returns the repository and
 // an environment in which the go command has an empty module cache, fetches assay from that
-// repository, and fetches all other modules from the user's module cache.
+// repository, and fetches all other modules from the user's module cache if they are there.
 func publish(t *testing.T) (repo string, env []string) {
 	repo = t.TempDir()
 	for name := range strings.SplitSeq(run(t, root, nil, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"), "\x00") {
@@ -62,14 +62,15 @@ func publish(t *testing.T) (repo string, env []string) {
 	run(t, root, nil, "go", "mod", "download")
 	env = []string{
 		"CGO_ENABLED=0", "GOFLAGS=", "GOWORK=off", "GOSUMDB=off", "GOPRIVATE=" + sources.Module, "GOMODCACHE=" + t.TempDir(),
-		"GOPROXY=file://" + filepath.Join(run(t, root, nil, "go", "env", "GOMODCACHE"), "cache", "download"),
+		"GOPROXY=file://" + filepath.Join(run(t, root, nil, "go", "env", "GOMODCACHE"), "cache", "download") + "," + run(t, root, nil, "go", "env", "GOPROXY"),
 		"GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_ALLOW_PROTOCOL=file", "GIT_CONFIG_COUNT=1",
 		"GIT_CONFIG_KEY_0=url.file://" + repo + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + sources.Module,
 	}
 	t.Cleanup(func() { // The module cache is read-only.
 		clean := exec.Command("go", "clean", "-modcache")
 		clean.Env = append(os.Environ(), env...)
-		require.NoError(t, clean.Run())
+		out, err := clean.CombinedOutput()
+		require.NoError(t, err, "%s", out)
 	})
 	run(t, repo, env, "git", "init", "--quiet")
 	run(t, repo, env, "git", "add", "--all")
@@ -129,8 +130,9 @@ func TestInstall(t *testing.T) {
 		text := "package main\n\nimport _ \"" + sources.Module + "/store/sut\"\n\nfunc main() {}\n"
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(text), 0o644))
 		run(t, dir, env, "go", "mod", "init", "example.org/vendored")
-		run(t, dir, env, "go", "get", sources.Module+"@v"+version)
-		run(t, dir, slices.Concat(env, []string{"GOFLAGS=-mod=mod"}), "go", "mod", "vendor")
+		run(t, dir, env, "go", "mod", "edit", "-require", sources.Module+"@v"+version)
+		run(t, dir, env, "go", "mod", "tidy")
+		run(t, dir, env, "go", "mod", "vendor")
 		for _, pkg := range []string{"harness/docker/agent/assay-agent", "store/node/assay-node", "store/sut/assay-clients"} {
 			run(t, dir, env, "go", "list", "-mod=vendor", "-deps", sources.Module+"/"+pkg)
 		}
