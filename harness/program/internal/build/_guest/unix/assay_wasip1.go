@@ -2,7 +2,10 @@
 // often, on the simulated host.
 package unix
 
-import "syscall"
+import (
+	"os"
+	"syscall"
+)
 
 type (
 	Errno    = syscall.Errno
@@ -82,7 +85,6 @@ func FcntlFlock(fd uintptr, cmd int, lk *Flock_t) error { return nil }
 
 func Flock(fd int, how int) error                 { return syscall.Flock(fd, how) }
 func Fsync(fd int) error                          { return syscall.Fsync(fd) }
-func Fdatasync(fd int) error                      { return syscall.Fsync(fd) }
 func Ftruncate(fd int, length int64) error        { return syscall.Ftruncate(fd, length) }
 func Getpagesize() int                            { return syscall.Getpagesize() }
 func Getrlimit(resource int, rlim *Rlimit) error  { return syscall.Getrlimit(resource, rlim) }
@@ -99,3 +101,33 @@ func Munmap(b []byte) error              { return syscall.Munmap(b) }
 func Madvise(b []byte, advice int) error { return syscall.Madvise(b, advice) }
 func Mlock(b []byte) error               { return syscall.Mlock(b) }
 func Munlock(b []byte) error             { return syscall.Munlock(b) }
+
+//go:wasmimport sim fsync
+//go:noescape
+func sim_fsync(fd int32, done *int32) syscall.Errno
+
+//go:wasmimport sim fsynced
+func sim_fsynced(done int32) syscall.Errno
+
+// Fdatasync parks the goroutine, as os.File.Sync does. The system call would stop all of them.
+func Fdatasync(fd int) error {
+	var sysfd int32
+	if errno := sim_fsync(int32(fd), &sysfd); errno != 0 {
+		return errno
+	}
+	done := os.NewFile(uintptr(sysfd), "sync")
+	defer done.Close()
+	conn, err := done.SyscallConn()
+	if err != nil {
+		return err
+	}
+	var errno syscall.Errno
+	err = conn.Read(func(uintptr) bool {
+		errno = sim_fsynced(sysfd)
+		return errno != syscall.EAGAIN
+	})
+	if err == nil && errno != 0 {
+		err = errno
+	}
+	return err
+}

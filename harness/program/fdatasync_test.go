@@ -1,0 +1,20 @@
+package program
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+type fdatasync struct{ kv }
+
+func (fdatasync) Program() Program { return Program{Package: "./testdata/fdatasync"} }
+
+func TestFdatasyncBlocksOnlyItsGoroutine(t *testing.T) {
+	_, err := Start(t.Context(), Config{System: fdatasync{}, Nodes: 1, Seed: 1})
+	var failed *harness.StartError
+	require.ErrorAs(t, err, &failed)
+	require.Contains(t, string(failed.Logs[0]), "error <nil>, others ran: true")
+}
