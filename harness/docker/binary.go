@@ -17,6 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker/agent"
 	"github.com/assay-chaos/assay/internal/prebuilt"
 	"github.com/assay-chaos/assay/internal/sources"
+	"github.com/assay-chaos/assay/internal/usercache"
 	"github.com/assay-chaos/assay/internal/whole"
 )
 
@@ -179,8 +180,8 @@ func goBuild(ctx context.Context, from, pkg, arch string) ([]byte, error) {
 
 // keptProgram is the file for the last build of a package, or "" if the user has no cache.
 func keptProgram(pkg, arch string) string {
-	cache, err := os.UserCacheDir()
-	dir := filepath.Join(cache, "assay", "programs")
+	cache, err := usercache.Dir()
+	dir := filepath.Join(cache, "programs")
 	if err != nil || os.MkdirAll(dir, 0o755) != nil {
 		return ""
 	}

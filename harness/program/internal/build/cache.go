@@ -17,6 +17,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/assay-chaos/assay/internal/filesum"
+	"github.com/assay-chaos/assay/internal/usercache"
 	"github.com/assay-chaos/assay/internal/whole"
 )
 
@@ -35,11 +36,11 @@ const (
 // CacheDir is where programs are kept, and what is made from them may be: files there
 // are removed, the oldest first, when there are too many.
 func CacheDir() (string, error) {
-	dir, err := os.UserCacheDir()
+	dir, err := usercache.Dir()
 	if err != nil {
 		return "", fmt.Errorf("no directory to keep programs in: %w", err)
 	}
-	dir = filepath.Join(dir, "assay", "program")
+	dir = filepath.Join(dir, "program")
 	return dir, os.MkdirAll(dir, 0o755)
 }
 
