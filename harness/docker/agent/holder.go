@@ -92,6 +92,8 @@ func (h *holder) handle(ctx context.Context, op string, raw json.RawMessage) (an
 			return nil, err
 		}
 		return nil, h.send(ctx, a)
+	case OpTime:
+		return TimeResult{UnixNano: time.Now().UnixNano()}, nil
 	case OpAwait:
 		a, err := args[AwaitArgs](op, raw)
 		if err != nil {
