@@ -17,6 +17,7 @@ import (
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/events"
+	"github.com/docker/docker/api/types/filters"
 	"github.com/docker/docker/pkg/stdcopy"
 
 	"github.com/assay-chaos/assay/harness"
@@ -247,6 +248,9 @@ func (w *World) Wipe(ctx context.Context, number int) error {
 	if n.past, err = w.logOf(ctx, n); err != nil {
 		return err
 	}
+	if err := w.removeDependents(ctx, n); err != nil {
+		return fmt.Errorf("remove the clock agents of node %d: %w", number, err)
+	}
 	w.watcher.expect(number, events.ActionDestroy)
 	if err := w.engine.ContainerRemove(ctx, n.id(), container.RemoveOptions{Force: true, RemoveVolumes: true}); err != nil {
 		return fmt.Errorf("remove node %d: %w", number, err)
@@ -262,6 +266,24 @@ func (w *World) Wipe(ctx context.Context, number int) error {
 		return fmt.Errorf("remove the disk of node %d: %w", number, err)
 	}
 	return nil
+}
+
+// removeDependents removes the containers that have joined a node's process namespace. Podman
+// refuses to remove the node while one of them exists.
+func (w *World) removeDependents(ctx context.Context, n *node) error {
+	e, ok := w.engine.daemon()
+	if !ok || !e.podman {
+		return nil
+	}
+	agents, err := e.ContainerList(ctx, container.ListOptions{All: true, Filters: filters.NewArgs(filters.Arg("label", agent.LabelRun+"="+w.run))})
+	for _, c := range agents {
+		if c.Labels[agent.LabelRole] == agent.RoleClock && c.Labels[agent.LabelNode] == strconv.Itoa(n.number) {
+			if removeErr := e.ContainerRemove(ctx, c.ID, container.RemoveOptions{Force: true}); !cerrdefs.IsNotFound(removeErr) {
+				err = errors.Join(err, removeErr)
+			}
+		}
+	}
+	return err
 }
 
 // Pause implements [harness.World].
