@@ -13,6 +13,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/testsize"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
@@ -22,7 +23,7 @@ import (
 // may be anything.
 var unbounded = map[string][]string{
 	"int":      {"-1", "1000000000000000", "-9223372036854775808", "9223372036854775807"},
-	"intSlice": {"3,-1", "3,1000000000000000", "0"},
+	"intSlice": {"3,-1", "0", "3,1000000000000000"},
 	"float64":  {"-1", "NaN", "Inf", "-Inf", "1e300"},
 	"duration": {"-1s", "-2562047h", "2562047h"},
 }
@@ -43,7 +44,11 @@ func TestEveryNumberOfAFlagIsBounded(t *testing.T) {
 		c, _, err := root.Find(args)
 		require.NoError(t, err)
 		c.Flags().VisitAll(func(f *pflag.Flag) {
-			for _, value := range unbounded[f.Value.Type()] {
+			values := unbounded[f.Value.Type()]
+			if len(values) > 0 && !testsize.Full() { // one that is too small and one that is too large
+				values = []string{values[0], values[len(values)-1]}
+			}
+			for _, value := range values {
 				root := program().Root()
 				root.SetArgs(append(append([]string{}, args...), "--"+f.Name+"="+value))
 				var out *bound.Error
