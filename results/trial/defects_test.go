@@ -153,7 +153,7 @@ func (c forgetful) Invoke(ctx context.Context, key string, op *history.Op) error
 func TestLostWritesWithoutInspect(t *testing.T) {
 	run := func(forgets func(*history.Op, harness.World) bool) (checkers.Result, string) {
 		tst, o := test(t, "abd", "kill")
-		tst.System = closed{tst.System, forgets}
+		tst.System, tst.Workload = closed{tst.System, forgets}, withWriteOnceKeys()
 		dir, err := results.Create(t.TempDir(), "run")
 		require.NoError(t, err)
 		o.Dir = dir

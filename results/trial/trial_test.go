@@ -46,6 +46,7 @@ func test(t *testing.T, setting, faults string) (harness.Test, trial.Options) {
 func TestRunJudgesAndKeeps(t *testing.T) {
 	for setting, want := range map[string]checkers.Verdict{"abd": checkers.Held, "majority-lww": checkers.Broken} {
 		tst, o := test(t, setting, "clock")
+		tst.Workload = withWriteOnceKeys()
 		dir, err := results.Create(t.TempDir(), "run")
 		require.NoError(t, err)
 		o.Dir = dir
@@ -60,7 +61,7 @@ func TestRunJudgesAndKeeps(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, "sim", run.Test.World)
 		require.Equal(t, 3, run.Test.Nodes)
-		require.Equal(t, 4, run.Test.Keys)
+		require.Equal(t, 4+100, run.Test.Keys)
 		require.Equal(t, "clock", run.Test.Plan.Nemesis, "as its faults say, since its caller does not")
 		require.Equal(t, out.Hash, run.Verdicts.HistoryHash)
 		require.Equal(t, out.Results, run.Verdicts.Results)
@@ -160,4 +161,9 @@ func TestEachNodeHasItsOwnLog(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, n, strings.Count(string(log), "boot "), "node %d: %s", node, log)
 	}
+}
+
+// withWriteOnceKeys returns a load in which a lost write is not always overwritten.
+func withWriteOnceKeys() harness.Workload {
+	return workloads.Register(workloads.RegisterOptions{Keys: 4, Rate: 300, WriteOnce: workloads.WriteOnce{Share: 0.1, Keys: 100}})
 }
