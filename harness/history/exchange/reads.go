@@ -86,8 +86,9 @@ func (b *builder) census() (c census) {
 			c.transfers = true
 		case history.Read:
 			if o.Out == history.Nil {
-				break
-			} else if len(b.origins) == 0 || b.origins[o.Out].kind == foreign.KindInt {
+				continue
+			}
+			if len(b.origins) == 0 || b.origins[o.Out].kind == foreign.KindInt {
 				c.integers++
 			} else {
 				c.others++
