@@ -74,6 +74,16 @@ packages() {
 	[[ ${#missing[@]} == 0 ]] || { apt-get update -q; apt-get install -y -q --no-install-recommends "${missing[@]}"; }
 }
 
+# modules COMMAND... runs a command in every module of the repository.
+modules() {
+	local file status=0
+	for file in $(git ls-files '*go.mod' ':!*/testdata/*'); do
+		echo "--- $file"
+		(cd "$(dirname "$file")" && "$@") || status=1
+	done
+	return $status
+}
+
 # fuzz EXECUTIONS runs every fuzz target. The bound is a count, because the fuzzer may report the end
 # of a time limit as a failure.
 fuzz() {
