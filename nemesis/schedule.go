@@ -398,6 +398,9 @@ func (k *Kind) read(data []byte) (harness.Fault, error) {
 	if v, ok := f.(validated); ok && err == nil {
 		err = v.Validate()
 	}
+	if err == nil && f.Kind() != k.Name {
+		err = fmt.Errorf("the fields of the %s fault describe a fault of the kind %s", k.Name, f.Kind())
+	}
 	return f, err
 }
 

@@ -121,24 +121,19 @@ const everyPart = 4*3 + 1 + 5 + 4
 // TestHarnessDies kills a harness in two ways with every fault in force, and
 // requires that nothing of its run remains.
 func TestHarnessDies(t *testing.T) {
-	for name, c := range map[string]struct {
-		signal syscall.Signal
-		within time.Duration
-	}{
-		"killed":       {syscall.SIGKILL, agent.RunLease},
-		"stopped dead": {syscall.SIGSTOP, 2 * agent.RunLease},
-	} {
+	for name, signal := range map[string]syscall.Signal{"killed": syscall.SIGKILL, "stopped dead": syscall.SIGSTOP} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			victim := startVictim(t)
 			run := victim.run
 			require.Len(t, leftOf(t, run), everyPart)
 
-			require.NoError(t, victim.Process.Signal(c.signal))
+			require.NoError(t, victim.Process.Signal(signal))
 			began := time.Now()
-			require.Eventually(t, func() bool { return len(leftOf(t, run)) == 0 }, c.within, 100*time.Millisecond)
+			// The faults are leased for an hour, so only the run's lease can have removed them.
+			require.Eventually(t, func() bool { return len(leftOf(t, run)) == 0 }, agent.RunLease+patience, 100*time.Millisecond)
 			t.Logf("nothing left after %v", time.Since(began).Round(time.Millisecond))
-			if c.signal != syscall.SIGSTOP {
+			if signal != syscall.SIGSTOP {
 				return
 			}
 			// A laptop's lid opens again. The very first look must see it: the next
