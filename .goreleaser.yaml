@@ -4,7 +4,7 @@ project_name: assay
 
 before:
   hooks:
-    - go run ./internal/prebuilt/generate
+    - go run ./internal/packaging/prebuilt/generate
 
 builds:
   - main: ./cmd/assay
@@ -19,7 +19,7 @@ builds:
     ldflags: [-s -w]
     mod_timestamp: "{{ .CommitTimestamp }}"
 
-# internal/release/install.sh depends on the names of the archives and of the checksum file.
+# internal/packaging/release/install.sh depends on the names of the archives and of the checksum file.
 archives:
   - name_template: "assay_{{ .Version }}_{{ .Os }}_{{ .Arch }}"
     formats: [tar.gz]

@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/system"
 	"github.com/assay-chaos/assay/checkers/internal/txn"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/openmodel"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
 // JudgeOptions are the options of all checkers.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/internal/openmodel"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Register adds a claim, which can then be asked for like those of this package. It
@@ -17,7 +17,7 @@ func Register(d Definition) {
 		panic(fmt.Sprintf("checkers: the claim %q needs a meaning and a checker", d.Claim))
 	}
 	for _, name := range append([]string{string(d.Claim)}, d.Aliases...) {
-		if err := words.CheckName("a claim", name); err != nil {
+		if err := textfmt.CheckName("a claim", name); err != nil {
 			panic(fmt.Sprintf("checkers: %v", err))
 		}
 		if name == everyClaim {
@@ -84,7 +84,7 @@ const everyClaim = "all"
 // names. They are returned in the order of the list, each once; "all" stands for the
 // given ones.
 func ParseClaims(list string, all []Claim) ([]Claim, error) {
-	listed, err := words.Names(list)
+	listed, err := textfmt.Names(list)
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func ParseClaims(list string, all []Claim) ([]Claim, error) {
 		if word != everyClaim {
 			c, known := named(word)
 			if !known || c == Tested {
-				return nil, words.Unknown("claim", word, append(claimNames(Claims()), everyClaim))
+				return nil, textfmt.Unknown("claim", word, append(claimNames(Claims()), everyClaim))
 			}
 			found = []Claim{c}
 		}

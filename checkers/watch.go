@@ -7,7 +7,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/txn"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/openmodel"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
 // Watch returns a function that takes the events of a run as they are recorded, and reports whether

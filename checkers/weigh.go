@@ -5,7 +5,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // weigh says what a claim that holds rests on: how much of what was recorded was
@@ -22,11 +22,11 @@ func weigh(in Input, r Result, met func() int) Result {
 	}
 	if all := judgeable(in.History, d.Counts); 2*r.Checked < all {
 		r.Verdict = Unknown
-		r.Reason = fmt.Sprintf("only %s of %s that the claim is about were judged: %s", words.Count(r.Checked), words.Plural(all, "ok operation"), r.Reason)
+		r.Reason = fmt.Sprintf("only %s of %s that the claim is about were judged: %s", textfmt.Count(r.Checked), textfmt.Plural(all, "ok operation"), r.Reason)
 		return r
 	}
 	if d.Concurrent {
-		r.Reason += fmt.Sprintf("; %s overlapped another client's", words.Count(met()))
+		r.Reason += fmt.Sprintf("; %s overlapped another client's", textfmt.Count(met()))
 	}
 	return r
 }

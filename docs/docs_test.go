@@ -23,7 +23,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/testsize"
+	"github.com/assay-chaos/assay/internal/testutil/testsize"
 )
 
 var update = flag.Bool("update", false, "write the output of the commands into the pages")

@@ -11,7 +11,7 @@ import (
 	"unicode"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Account is what is known of a run beside its history: what was asked of it, and
@@ -122,7 +122,7 @@ func LastWords(log string) (at int, line string) {
 	for line := range strings.Lines(log) {
 		what, _, _ := strings.Cut(line, ": ")
 		if what == "panic" || what == "fatal error" || strings.HasPrefix(what, "SIG") && !strings.ContainsFunc(what, unicode.IsLower) {
-			return at, words.Clip(strings.TrimSpace(line), 200)
+			return at, textfmt.Clip(strings.TrimSpace(line), 200)
 		}
 		at += len(line)
 	}
@@ -168,7 +168,7 @@ func (r *run) lost() error {
 func (r *run) noteStall(due int64) {
 	now := r.now()
 	if late := time.Duration(now - due); late > max(2*time.Second, 2*r.test.OpTimeout) {
-		r.stalls = append(r.stalls, Loss{At: now, What: fmt.Sprintf("the harness itself stood still for %s", words.Span(late))})
+		r.stalls = append(r.stalls, Loss{At: now, What: fmt.Sprintf("the harness itself stood still for %s", textfmt.Span(late))})
 	}
 }
 

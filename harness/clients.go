@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // slot is what a worker has.
@@ -133,7 +133,7 @@ func (r *run) openPatiently(ctx context.Context, s *slot) error {
 			return err
 		}
 		if stop := r.world.Sleep(ctx, 50*time.Millisecond); stop != nil {
-			return fmt.Errorf("before any fault, within %s (--start-timeout): %w (%w)", words.Span(r.opts.OpenTimeout), err, stop)
+			return fmt.Errorf("before any fault, within %s (--start-timeout): %w (%w)", textfmt.Span(r.opts.OpenTimeout), err, stop)
 		}
 	}
 }

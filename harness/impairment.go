@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 )
 
 // LinkEffect is what a bad link does to a message.
@@ -55,7 +55,7 @@ func (i Impairment) Validate() error {
 		if i.Share != 1 || i.Delay != 0 || i.Jitter != 0 {
 			return errors.New("a Rate is for all messages: want a Share of 1, and no Delay or Jitter")
 		}
-		return bound.Range[int64]{Field: "Rate", Least: 1e3, Most: 1e11}.Check(i.Rate)
+		return rangecheck.Range[int64]{Field: "Rate", Least: 1e3, Most: 1e11}.Check(i.Rate)
 	case LinkDelay, LinkDuplicate, LinkReorder:
 		if i.Delay == 0 {
 			return fmt.Errorf("the Effect %s needs a Delay", i.Effect)
@@ -67,10 +67,10 @@ func (i Impairment) Validate() error {
 	default:
 		return fmt.Errorf("a link cannot have the Effect %q", i.Effect)
 	}
-	return bound.First(
-		bound.Range[float64]{Field: "Share", Least: 0.001, Most: 1}.Check(i.Share),
-		bound.Range[time.Duration]{Field: "Delay", Most: time.Hour}.Check(i.Delay),
-		bound.Range[time.Duration]{Field: "Jitter", Most: time.Hour}.Check(i.Jitter),
+	return rangecheck.First(
+		rangecheck.Range[float64]{Field: "Share", Least: 0.001, Most: 1}.Check(i.Share),
+		rangecheck.Range[time.Duration]{Field: "Delay", Most: time.Hour}.Check(i.Delay),
+		rangecheck.Range[time.Duration]{Field: "Jitter", Most: time.Hour}.Check(i.Jitter),
 	)
 }
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Resource is something that a node's processes can run short of.
@@ -76,11 +76,11 @@ func (l Limit) String() string {
 	case l.Of == CPU:
 		return fmt.Sprintf("%.4g %% of a processor", 100*l.Share)
 	case l.Of == Memory && l.Bytes > 0:
-		return words.Bytes(uint64(l.Bytes)) + " of memory"
+		return textfmt.Bytes(uint64(l.Bytes)) + " of memory"
 	case l.Of == Memory:
 		return fmt.Sprintf("%.4g %% of the memory in use", 100*l.Share)
 	case l.Of == Descriptors:
-		return words.Plural(l.Spare, "spare descriptor")
+		return textfmt.Plural(l.Spare, "spare descriptor")
 	}
 	return "no limit"
 }

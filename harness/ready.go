@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The default time bounds. They suit real systems, whose elections take many seconds and whose
@@ -115,7 +115,7 @@ func (r *run) askReady(ctx context.Context, checker ReadyChecker, node int, limi
 	r.steps.Add(1)
 	err := guard("System.Ready", func() error { return checker.Ready(ctx, node) })
 	if err != nil && ctx.Err() != nil {
-		return fmt.Errorf("%w within %s: %w", errNoAnswer, words.Span(limit), err)
+		return fmt.Errorf("%w within %s: %w", errNoAnswer, textfmt.Span(limit), err)
 	}
 	return err
 }
@@ -151,7 +151,7 @@ func (r *run) awaitReady(ctx context.Context, node int, from int64) error {
 		calm := r.faults.inForce.Load() == 0 && r.faults.lastHealed.Load() == healed
 		if calm && time.Duration(r.now()-from) >= r.test.StartTimeout && ctx.Err() == nil {
 			r.ready.timedOut.Store(true)
-			return fmt.Errorf("was not ready within %s (--start-timeout): %w", words.Span(r.test.StartTimeout), err)
+			return fmt.Errorf("was not ready within %s (--start-timeout): %w", textfmt.Span(r.test.StartTimeout), err)
 		}
 		if stop := errors.Join(r.lost(), r.world.Sleep(ctx, readyPoll)); stop != nil {
 			return fmt.Errorf("was not ready when the run ended: %w", stop)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Options are the things about a run that do not change what it does. The zero
@@ -335,7 +335,7 @@ func (r *run) drain(ctx context.Context) error {
 		}
 	}
 	if r.inFlight > 0 {
-		r.warn("%d operations were still in flight %s after their time limit of %s: Client.Invoke should return when its context is done", r.inFlight, words.Span(drainGrace), words.Span(r.test.OpTimeout))
+		r.warn("%d operations were still in flight %s after their time limit of %s: Client.Invoke should return when its context is done", r.inFlight, textfmt.Span(drainGrace), textfmt.Span(r.test.OpTimeout))
 	}
 	return nil
 }

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Amnesia kills nodes, takes from their files a part of what was durable, and starts them
@@ -75,9 +75,9 @@ func (a *Amnesia) op() harness.AlterOp {
 }
 
 func (a *Amnesia) String() string {
-	by := words.Plural(int(a.Bytes), "byte")
+	by := textfmt.Plural(int(a.Bytes), "byte")
 	if a.Age > 0 {
-		by = words.Span(a.Age)
+		by = textfmt.Span(a.Age)
 	}
 	return fmt.Sprintf("%s %s by %s%s", a.Variant(), nodeList(a.Targets), by, inFiles(a.Files))
 }
@@ -117,9 +117,9 @@ func (a *Amnesia) ProveApplied(ctx context.Context, w harness.World) (string, er
 		if d.Bytes == 0 && a.op() == harness.Truncate { // a rollback takes nothing from an idle node
 			return "", fmt.Errorf("no file of n%d was cut", a.Targets[i])
 		}
-		evidence += fmt.Sprintf("; n%d lost %s", a.Targets[i], words.Plural(int(d.Bytes), "byte"))
+		evidence += fmt.Sprintf("; n%d lost %s", a.Targets[i], textfmt.Plural(int(d.Bytes), "byte"))
 		if d.Files != nil {
-			evidence += " of " + words.Clip(strings.Join(d.Files, ", "), 100)
+			evidence += " of " + textfmt.Clip(strings.Join(d.Files, ", "), 100)
 		}
 	}
 	return proved(err, evidence)
@@ -144,5 +144,5 @@ func (a *Amnesia) Validate() error {
 	if a.Bytes < 0 || (a.Bytes > 0) == (a.Age > 0) {
 		return errors.New("a disk loses either Bytes or what is younger than Age: one of them must be positive")
 	}
-	return errors.Join(a.Files.Validate(), bound.Range[time.Duration]{Field: "Age", Most: time.Hour}.Check(a.Age))
+	return errors.Join(a.Files.Validate(), rangecheck.Range[time.Duration]{Field: "Age", Most: time.Hour}.Check(a.Age))
 }

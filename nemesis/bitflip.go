@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Bitflip has a disk spoil records that are at rest on it: one at once, and
@@ -74,7 +74,7 @@ func (b *Bitflip) Variant() string {
 }
 
 func (b *Bitflip) String() string {
-	return fmt.Sprintf("%s %s every %s%s", b.Variant(), nodeList(b.Nodes()), words.Span(b.Every), inFiles(b.Files))
+	return fmt.Sprintf("%s %s every %s%s", b.Variant(), nodeList(b.Nodes()), textfmt.Span(b.Every), inFiles(b.Files))
 }
 
 // Nodes implements harness.Fault.
@@ -118,11 +118,11 @@ func (b *Bitflip) tell(find func(node int) (rotten, error)) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("n%d: %w", n, err)
 		}
-		bytes := " (" + words.Plural(r.bytes, "byte") + ")"
+		bytes := " (" + textfmt.Plural(r.bytes, "byte") + ")"
 		if r.unseen {
 			bytes = unseen
 		}
-		evidence = append(evidence, fmt.Sprintf("the disk of n%d has spoiled %s%s", n, words.Plural(r.places, unit), bytes))
+		evidence = append(evidence, fmt.Sprintf("the disk of n%d has spoiled %s%s", n, textfmt.Plural(r.places, unit), bytes))
 	}
 	return strings.Join(evidence, "; "), nil
 }
@@ -175,5 +175,5 @@ func (b *Bitflip) Validate() error {
 	if err := b.Files.Validate(); err != nil {
 		return err
 	}
-	return bound.Range[time.Duration]{Field: "Every", Least: time.Millisecond, Most: bound.Longest}.Check(b.Every)
+	return rangecheck.Range[time.Duration]{Field: "Every", Least: time.Millisecond, Most: rangecheck.Longest}.Check(b.Every)
 }

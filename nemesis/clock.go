@@ -9,8 +9,8 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Clock makes the wall clocks of nodes wrong, or their monotonic clocks.
@@ -35,8 +35,8 @@ const driftWatch = 300 * time.Millisecond
 
 // The amounts that an entry may give.
 var (
-	clockOffset = nonZero(Duration("OFFSET", -bound.Longest, bound.Longest), leastOffset)
-	timerOffset = Duration("OFFSET", leastOffset, bound.Longest)
+	clockOffset = nonZero(Duration("OFFSET", -rangecheck.Longest, rangecheck.Longest), leastOffset)
+	timerOffset = Duration("OFFSET", leastOffset, rangecheck.Longest)
 	clockDrift  = nonZero(Percent("RATE", -0.99, 100), 0.01)
 	clockPeriod = Duration("period=PERIOD", leastPeriod, mostPeriod)
 )
@@ -128,9 +128,9 @@ func (c *Clock) String() string {
 		sign = "+"
 	}
 	if c.Period != 0 {
-		return fmt.Sprintf("%s strobe %s%s every %s", whose, sign, words.Span(c.Offset), words.Span(c.Period))
+		return fmt.Sprintf("%s strobe %s%s every %s", whose, sign, textfmt.Span(c.Offset), textfmt.Span(c.Period))
 	}
-	return whose + " " + sign + words.Span(c.Offset)
+	return whose + " " + sign + textfmt.Span(c.Offset)
 }
 
 // Nodes implements harness.Fault.
@@ -209,7 +209,7 @@ func (c *Clock) compare(ctx context.Context, w harness.World, asked harness.Cloc
 			return err
 		}
 		own, err := c.own(ctx, w, n, asked, felt)
-		evidence[i] = fmt.Sprintf("clock of n%d observed off by %s (±%s)%s", n, words.Span(got), words.Span(within), own)
+		evidence[i] = fmt.Sprintf("clock of n%d observed off by %s (±%s)%s", n, textfmt.Span(got), textfmt.Span(within), own)
 		return err
 	})
 	return proved(err, strings.Join(evidence, "; "))
@@ -242,7 +242,7 @@ func (c *Clock) own(ctx context.Context, w harness.World, n int, asked harness.C
 		}
 		return ", as it reads it itself", nil
 	case must:
-		return "", fmt.Errorf("has not read its clock for %s: it did not notice", words.Span(wait))
+		return "", fmt.Errorf("has not read its clock for %s: it did not notice", textfmt.Span(wait))
 	}
 	return "", nil
 }
@@ -259,9 +259,9 @@ func (c *Clock) fits(asked harness.Clock, got, within time.Duration, after, unti
 	lo, hi := min(least, most)-within-time.Millisecond, max(least, most)+within+time.Millisecond
 	switch {
 	case got < lo || got > hi:
-		return fmt.Errorf("its clock is off by %s (±%s), which is %s from what it should be", words.Span(got), words.Span(within), words.Span(max(min(least, most)-got, got-max(least, most))))
+		return fmt.Errorf("its clock is off by %s (±%s), which is %s from what it should be", textfmt.Span(got), textfmt.Span(within), textfmt.Span(max(min(least, most)-got, got-max(least, most))))
 	case asked != harness.Clock{} && lo <= 0 && hi >= 0:
-		return fmt.Errorf("reading its clock took too long (±%s) to tell an offset of %s from none", words.Span(within), words.Span(least))
+		return fmt.Errorf("reading its clock took too long (±%s) to tell an offset of %s from none", textfmt.Span(within), textfmt.Span(least))
 	}
 	return nil
 }
@@ -274,9 +274,9 @@ func (c *Clock) Validate() error {
 	if c.Monotonic && c.Offset < 0 {
 		return errors.New("a monotonic clock cannot jump back: Offset must not be negative")
 	}
-	return bound.First(
+	return rangecheck.First(
 		c.validateStrobe(),
-		bound.Range[time.Duration]{Field: "Offset", Least: -bound.Longest, Most: bound.Longest}.Check(c.Offset),
-		bound.Range[float64]{Field: "Drift", Least: -0.99, Most: 100}.Check(c.Drift),
+		rangecheck.Range[time.Duration]{Field: "Offset", Least: -rangecheck.Longest, Most: rangecheck.Longest}.Check(c.Offset),
+		rangecheck.Range[float64]{Field: "Drift", Least: -0.99, Most: 100}.Check(c.Drift),
 	)
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // FailingDisk has calls of the nodes to their disks fail: reads, writes or syncs with EIO,
@@ -170,10 +170,10 @@ func (f *FailingDisk) failed(ctx context.Context, w harness.World) (evidence []s
 			before := f.before[i]
 			// The counts are of all files, and those outside a pattern are served.
 			if k := now.Served[c] - before.Served[c]; k > 0 && f.Files == "" {
-				return nil, fmt.Errorf("%s of n%d did not fail", words.Plural(int(k), c.String()), n)
+				return nil, fmt.Errorf("%s of n%d did not fail", textfmt.Plural(int(k), c.String()), n)
 			}
 			if k := now.Failed[c] - before.Failed[c]; k > 0 {
-				evidence = append(evidence, fmt.Sprintf("%s of n%d failed with %s", words.Plural(int(k), c.String()), n, c.Errno()))
+				evidence = append(evidence, fmt.Sprintf("%s of n%d failed with %s", textfmt.Plural(int(k), c.String()), n, c.Errno()))
 			}
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 )
 
 // Kill ends processes and starts them again on their disks.
@@ -237,5 +237,5 @@ func (k *Kill) restarted(ctx context.Context, w harness.World) (evidence string,
 
 // Validate refuses a stored fault that could not have been drawn.
 func (k *Kill) Validate() error {
-	return errors.Join(bound.Range[time.Duration]{Field: "Grace", Most: time.Hour}.Check(k.Grace), k.validateRestart(), k.validateMoment())
+	return errors.Join(rangecheck.Range[time.Duration]{Field: "Grace", Most: time.Hour}.Check(k.Grace), k.validateRestart(), k.validateMoment())
 }

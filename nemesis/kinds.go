@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Kind is one sort of fault that a schedule can draw.
@@ -65,7 +65,7 @@ func kindOf(name, doc string, parts ...Kind) Kind {
 func (k *Kind) as(variant string) (Kind, error) {
 	part, ok := k.part(variant)
 	if !ok {
-		return part, words.Unknown("variant of "+k.Name, variant, k.Variants)
+		return part, textfmt.Unknown("variant of "+k.Name, variant, k.Variants)
 	}
 	return part, nil
 }
@@ -138,7 +138,7 @@ func Register(k Kind) {
 
 func (k *Kind) usable() error {
 	for _, word := range append([]string{k.Name}, k.Variants...) {
-		if err := words.CheckName("a kind of fault", word); err != nil {
+		if err := textfmt.CheckName("a kind of fault", word); err != nil {
 			return err
 		}
 	}
@@ -216,7 +216,7 @@ func kindNamed(name string) (Kind, error) {
 	for _, k := range registered {
 		names = append(names, k.Name)
 	}
-	return Kind{}, words.Unknown("fault", name, append(names, "all", "none", survivable, beyond))
+	return Kind{}, textfmt.Unknown("fault", name, append(names, "all", "none", survivable, beyond))
 }
 
 // Draw is what a kind may use to draw a fault.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Limit says how many nodes a schedule has faulty at a time; see [MostFaulty] for how they are
@@ -136,5 +136,5 @@ func (l *plan) fallsShort() error {
 		return nil
 	}
 	return fmt.Errorf("these faults do not get beyond the %s that the setting survives: add one that strikes more, such as kill:all",
-		words.Plural(l.limit.Nodes, "faulty node"))
+		textfmt.Plural(l.limit.Nodes, "faulty node"))
 }

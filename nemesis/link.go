@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Link makes links bad, between nodes or from the clients to nodes, without cutting them.
@@ -61,13 +61,13 @@ func (l *Link) String() string {
 		fmt.Fprintf(&b, " %.3g %%", 100*l.Share)
 	}
 	if l.Delay > 0 {
-		b.WriteString(" +" + words.Span(l.Delay))
+		b.WriteString(" +" + textfmt.Span(l.Delay))
 	}
 	if l.Jitter > 0 {
-		b.WriteString(" to " + words.Span(l.Delay+l.Jitter))
+		b.WriteString(" to " + textfmt.Span(l.Delay+l.Jitter))
 	}
 	if l.Rate > 0 {
-		fmt.Fprintf(&b, " %s kbit/s", words.Count(int(l.Rate/1000)))
+		fmt.Fprintf(&b, " %s kbit/s", textfmt.Count(int(l.Rate/1000)))
 	}
 	b.WriteByte(':')
 	for _, k := range l.Links {
@@ -157,7 +157,7 @@ func (l *Link) fits(c harness.Carried, want harness.Impairment, now int64) error
 	case loses && tooMany(c.Lost, c.Sent, want.Share):
 		return fmt.Errorf("%d of %s own %d messages got lost, more than their share", c.Lost, whose(l), c.Sent)
 	case want.Effect == harness.LinkRate && 8*float64(c.Bytes) > rateSlack*float64(want.Rate)*lasted.Seconds():
-		return fmt.Errorf("%d bytes have arrived in %s, more than the rate allows", c.Bytes, words.Span(lasted))
+		return fmt.Errorf("%d bytes have arrived in %s, more than the rate allows", c.Bytes, textfmt.Span(lasted))
 	case c.Bypassed > 0:
 		return fmt.Errorf("%d of %s own %d messages have bypassed %s", c.Bypassed, whose(l), c.Sent, c.Mechanism)
 	}
@@ -223,7 +223,7 @@ func (t tally) String() string {
 		text += fmt.Sprintf(", and %d found the queue full", t.overflow)
 	}
 	if t.transit > 0 { // not every world times a healthy link
-		text += fmt.Sprintf("; the way took %s on average", words.Span(t.transit/time.Duration(t.arrived)))
+		text += fmt.Sprintf("; the way took %s on average", textfmt.Span(t.transit/time.Duration(t.arrived)))
 	}
 	if t.mechanism != "" {
 		text += " (by " + t.mechanism + ")"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // LyingDisk has syncs succeed and make nothing durable. It takes a [Power] meanwhile to show
@@ -116,9 +116,9 @@ func (l *LyingDisk) own(ctx context.Context, w harness.World) (met lies, err err
 
 func (l *LyingDisk) tell(met lies) string {
 	text := fmt.Sprintf("%s of %s did nothing, and losses of power took %s (%s)",
-		words.Plural(met.ignored, "sync"), nodeList(l.Targets), words.Plural(met.lost, "write"), words.Plural(met.bytes, "byte"))
+		textfmt.Plural(met.ignored, "sync"), nodeList(l.Targets), textfmt.Plural(met.lost, "write"), textfmt.Plural(met.bytes, "byte"))
 	if met.names > 0 {
-		text += " and " + words.Plural(met.names, "name")
+		text += " and " + textfmt.Plural(met.names, "name")
 	}
 	return text
 }

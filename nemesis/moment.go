@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The variants of a kill that wait for a moment. Their restart is quick, so that the next process
@@ -46,7 +46,7 @@ func (k *Kill) met() (evidence string, err error) {
 	case k.Moment == "":
 		return "", nil
 	case k.caught < 0:
-		return "", fmt.Errorf("no node was caught %s within %s", k.Moment, words.Span(momentPatience))
+		return "", fmt.Errorf("no node was caught %s within %s", k.Moment, textfmt.Span(momentPatience))
 	}
 	return fmt.Sprintf("; n%d was %s", k.caught, k.Moment), nil
 }
@@ -56,7 +56,7 @@ func (k *Kill) validateMoment() error {
 	case k.Moment == "":
 		return nil
 	case !slices.Contains(moments, string(k.Moment)):
-		return words.Unknown("moment", string(k.Moment), moments)
+		return textfmt.Unknown("moment", string(k.Moment), moments)
 	case k.Grace > 0 || k.Restart != "":
 		return errors.New("a kill at a Moment has no Grace and no Restart")
 	}

@@ -36,7 +36,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Spares is how many spare nodes a cluster of that many nodes needs for a
@@ -129,7 +129,7 @@ func (s Spec) LosesDisk() bool { return s.Kind == replaces && s.Variant != repla
 // The others have to be named, see Kinds. An entry may end in a [Timing], and one word
 // of the list may be a [Limit].
 func Parse(list string) ([]Spec, error) {
-	listed, err := words.Names(list)
+	listed, err := textfmt.Names(list)
 	if err != nil {
 		return nil, err
 	}
@@ -188,7 +188,7 @@ func List(specs []Spec) string {
 
 // IsAll reports whether a list names no fault but by "all".
 func IsAll(list string) bool {
-	listed, _ := words.Names(list) // Parse refuses it
+	listed, _ := textfmt.Names(list) // Parse refuses it
 	return slices.Equal(slices.DeleteFunc(listed, isLimit), []string{"all"})
 }
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Option is something that an entry of a list may say beside its variant, once and in any
@@ -108,7 +108,7 @@ func (a Amount[T]) Or(d Draw, usual T) T {
 
 // Duration returns an amount such as 50ms or -3s, in [least, most].
 func Duration(form string, least, most time.Duration) Amount[time.Duration] {
-	return ranged(form, least, most, func(d time.Duration) string { return bound.Text(d) }, time.ParseDuration)
+	return ranged(form, least, most, func(d time.Duration) string { return rangecheck.Text(d) }, time.ParseDuration)
 }
 
 // Percent returns an amount such as 20%. Its value and its bounds are fractions: 0.2.
@@ -244,13 +244,13 @@ func (k *Kind) noOption(variant, word string) error {
 	case variant == "" && others != nil:
 		return fmt.Errorf("the option %s of %s needs a variant: %s", word, s, strings.Join(others, ", "))
 	case variant == "" && k.Variants != nil:
-		return words.Unknown("variant of "+k.Name, word, k.Variants)
+		return textfmt.Unknown("variant of "+k.Name, word, k.Variants)
 	case variant == "" && forms == nil:
 		return fmt.Errorf("the fault %s has no variants", s)
 	case forms == nil:
 		return fmt.Errorf("the fault %s has no options", s)
 	}
-	return words.Unknown("option of "+s.String(), word, forms)
+	return textfmt.Unknown("option of "+s.String(), word, forms)
 }
 
 // optionHelp returns a line with the options of all variants, and one for each group of variants

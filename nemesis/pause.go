@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Pause stops processes from running, without their noticing: what a long
@@ -114,7 +114,7 @@ func (p *Pause) ProveInForce(ctx context.Context, w harness.World) (string, erro
 		}
 		return nil
 	})
-	return proved(err, fmt.Sprintf("%s did nothing for %s", nodeList(p.Targets), words.Span(time.Duration(w.Now()-p.since))))
+	return proved(err, fmt.Sprintf("%s did nothing for %s", nodeList(p.Targets), textfmt.Span(time.Duration(w.Now()-p.since))))
 }
 
 // paused gives the state of a process that must be paused.

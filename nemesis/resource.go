@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Shortage leaves nodes too little processor time, memory or descriptors. A process may end
@@ -138,7 +138,7 @@ func (s *Shortage) met(ctx context.Context, w harness.World) (evidence []string,
 			evidence = append(evidence, pressureText(n, p))
 		}
 		if at := slices.IndexFunc(crashes, s.ended(n)); at >= 0 {
-			evidence = append(evidence, fmt.Sprintf("n%d %s after %s", n, crashes[at].How, words.Span(time.Duration(crashes[at].At-s.since))))
+			evidence = append(evidence, fmt.Sprintf("n%d %s after %s", n, crashes[at].How, textfmt.Span(time.Duration(crashes[at].At-s.since))))
 		}
 	}
 	return evidence, nil
@@ -148,13 +148,13 @@ func pressureText(node int, p harness.Pressure) string {
 	hits := int(p.Hits)
 	switch p.Limit.Of {
 	case harness.CPU:
-		return fmt.Sprintf("n%d was throttled in %s, for %s", node, words.Plural(hits, "period"), words.Span(p.Throttled))
+		return fmt.Sprintf("n%d was throttled in %s, for %s", node, textfmt.Plural(hits, "period"), textfmt.Span(p.Throttled))
 	case harness.Descriptors:
-		return fmt.Sprintf("%s of n%d failed with EMFILE (assay made one connection to it)", words.Plural(hits, "call"), node)
+		return fmt.Sprintf("%s of n%d failed with EMFILE (assay made one connection to it)", textfmt.Plural(hits, "call"), node)
 	}
-	text := fmt.Sprintf("n%d met its limit of %s %s", node, words.Bytes(uint64(p.Bytes)), words.Times(hits))
+	text := fmt.Sprintf("n%d met its limit of %s %s", node, textfmt.Bytes(uint64(p.Bytes)), textfmt.Times(hits))
 	if p.OOMKills > 0 {
-		text += ", with " + words.Plural(int(p.OOMKills), "OOM kill")
+		text += ", with " + textfmt.Plural(int(p.OOMKills), "OOM kill")
 	}
 	return text
 }

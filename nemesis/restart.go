@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The variants of a kill that say when the nodes are started again.
@@ -100,7 +100,7 @@ func (k *Kill) loop(ctx context.Context, w harness.World, i int, lease time.Dura
 		if err := w.Sleep(ctx, life); err != nil {
 			return err
 		}
-		k.lived[i] = append(k.lived[i], words.Span(time.Duration(w.Now()-began)))
+		k.lived[i] = append(k.lived[i], textfmt.Span(time.Duration(w.Now()-began)))
 		if err := w.Kill(ctx, n, lease); err != nil {
 			return err
 		}
@@ -121,7 +121,7 @@ func (k *Kill) loop(ctx context.Context, w harness.World, i int, lease time.Dura
 func (k *Kill) looped() (evidence string) {
 	for i, ages := range k.lived {
 		if ages != nil {
-			evidence += fmt.Sprintf("; n%d had %s more, killed after %s", k.Targets[i], words.Counted(len(ages), "process", "processes"), strings.Join(ages, ", "))
+			evidence += fmt.Sprintf("; n%d had %s more, killed after %s", k.Targets[i], textfmt.Counted(len(ages), "process", "processes"), strings.Join(ages, ", "))
 		}
 	}
 	return evidence
@@ -132,20 +132,20 @@ func (k *Kill) downtime() string {
 	if k.Restart == "" {
 		return ""
 	}
-	return ", " + words.Span(time.Duration(k.back-k.gone)) + " after the kill"
+	return ", " + textfmt.Span(time.Duration(k.back-k.gone)) + " after the kill"
 }
 
 func (k *Kill) validateRestart() error {
 	switch {
 	case k.Restart != "" && !slices.Contains(restartVariants, k.Restart):
-		return words.Unknown("restart", k.Restart, restartVariants)
+		return textfmt.Unknown("restart", k.Restart, restartVariants)
 	case k.Restart != "" && k.Grace > 0:
 		return errors.New("a kill has a Grace or a Restart, not both")
 	case (k.Restart == restartLoop) != (len(k.Lives) > 0), len(k.Lives) > mostLives:
 		return fmt.Errorf("a kill in a loop has 1 to %d Lives, and no other kill has any", mostLives)
 	}
 	for _, life := range k.Lives {
-		if err := (bound.Range[time.Duration]{Field: "Lives", Most: longestLife}).Check(life); err != nil {
+		if err := (rangecheck.Range[time.Duration]{Field: "Lives", Most: longestLife}).Check(life); err != nil {
 			return err
 		}
 	}

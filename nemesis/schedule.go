@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Schedule draws the episodes of a fault phase: a pure function of its
@@ -178,7 +178,7 @@ func (l *plan) leftOut(strict bool) error {
 		}
 		why := "the cluster is too small for it"
 		if l.limit.caps() {
-			why = fmt.Sprintf("more than %s would be faulty at a time (%s)", words.Plural(l.limit.Nodes, "node"), l.limit.Word)
+			why = fmt.Sprintf("more than %s would be faulty at a time (%s)", textfmt.Plural(l.limit.Nodes, "node"), l.limit.Word)
 		}
 		if s.Has(same) {
 			why += ", or nobody was struck before it"

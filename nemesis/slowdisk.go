@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // SlowDisk makes syncs take longer.
@@ -43,7 +43,7 @@ func (s *SlowDisk) Kind() string { return diskKind }
 func (s *SlowDisk) Variant() string { return slowDiskKind.Name }
 
 func (s *SlowDisk) String() string {
-	return fmt.Sprintf("%s %s +%s%s", s.Variant(), nodeList(s.Targets), words.Span(s.Delay), inFiles(s.Files))
+	return fmt.Sprintf("%s %s +%s%s", s.Variant(), nodeList(s.Targets), textfmt.Span(s.Delay), inFiles(s.Files))
 }
 
 // Nodes implements harness.Fault.
@@ -96,12 +96,12 @@ func (s *SlowDisk) own(ctx context.Context, w harness.World) (syncs uint64, evid
 			k, t = now[i].SlowSyncs-s.before[i].SlowSyncs, now[i].SlowSyncTime-s.before[i].SlowSyncTime
 		}
 		if t < time.Duration(k)*s.Delay {
-			return 0, "", fmt.Errorf("n%d: its own %d syncs took %s on average", n, k, words.Span(t/time.Duration(k)))
+			return 0, "", fmt.Errorf("n%d: its own %d syncs took %s on average", n, k, textfmt.Span(t/time.Duration(k)))
 		}
 		syncs, took = syncs+k, took+t
 	}
 	if syncs > 0 {
-		evidence = fmt.Sprintf("; %d of their own took %s on average", syncs, words.Span(took/time.Duration(syncs)))
+		evidence = fmt.Sprintf("; %d of their own took %s on average", syncs, textfmt.Span(took/time.Duration(syncs)))
 	}
 	return syncs, evidence, nil
 }
@@ -147,9 +147,9 @@ func (s *SlowDisk) probe(ctx context.Context, w harness.World, fits func(time.Du
 			}
 		}
 		if !fits(fastest) {
-			return fmt.Errorf("the fastest of %d syncs took %s", probes, words.Span(fastest))
+			return fmt.Errorf("the fastest of %d syncs took %s", probes, textfmt.Span(fastest))
 		}
-		evidence[i] = fmt.Sprintf("the fastest of %d syncs on n%d took %s", probes, n, words.Span(fastest))
+		evidence[i] = fmt.Sprintf("the fastest of %d syncs on n%d took %s", probes, n, textfmt.Span(fastest))
 		return nil
 	})
 	return proved(err, strings.Join(evidence, "; "))
@@ -160,5 +160,5 @@ func (s *SlowDisk) Validate() error {
 	if err := s.Files.Validate(); err != nil {
 		return err
 	}
-	return bound.Range[time.Duration]{Field: "Delay", Least: time.Millisecond, Most: time.Hour}.Check(s.Delay)
+	return rangecheck.Range[time.Duration]{Field: "Delay", Least: time.Millisecond, Most: time.Hour}.Check(s.Delay)
 }

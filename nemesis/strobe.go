@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // strobe is the variant of a clock fault in which the clock flips between an offset and the
@@ -33,7 +33,7 @@ func (c *Clock) validateStrobe() error {
 	case c.Monotonic || c.Drift != 0:
 		return errors.New("a clock with a Period can neither be Monotonic nor have a Drift")
 	}
-	return bound.Range[time.Duration]{Field: "Period", Least: leastPeriod, Most: mostPeriod}.Check(c.Period)
+	return rangecheck.Range[time.Duration]{Field: "Period", Least: leastPeriod, Most: mostPeriod}.Check(c.Period)
 }
 
 // sides counts readings of a clock that strobes.
@@ -54,7 +54,7 @@ func (s *sides) add(got, within, offset time.Duration) error {
 		s.wrong++
 		s.flipped = s.right > 0
 	default:
-		return fmt.Errorf("its clock is off by %s, not by %s", words.Span(got), words.Span(offset))
+		return fmt.Errorf("its clock is off by %s, not by %s", textfmt.Span(got), textfmt.Span(offset))
 	}
 	return nil
 }
@@ -135,7 +135,7 @@ func (s *strobeWatch) String() string {
 	if s.offset == 0 {
 		return fmt.Sprintf("clock of n%d right for a whole period, in %d probes and %d of its own readings", s.node, s.probes.right, s.own.right)
 	}
-	text := fmt.Sprintf("clock of n%d flips by %s: probes %s", s.node, words.Span(s.offset), s.probes)
+	text := fmt.Sprintf("clock of n%d flips by %s: probes %s", s.node, textfmt.Span(s.offset), s.probes)
 	if s.felt == nil {
 		return text + unseen
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The variants of a [Clock] that act on the monotonic clock.
@@ -33,9 +33,9 @@ func (c *Clock) timers(ctx context.Context, w harness.World, ended int64) (strin
 		got := felt.MonotonicLead - c.before[i].MonotonicLead
 		want := c.Offset + time.Duration(c.Drift*float64(min(felt.MonotonicAt, ended)-c.began))
 		if slack := time.Duration(float64(time.Millisecond) * max(1, c.Drift)); (got - want).Abs() > slack {
-			return fmt.Errorf("its monotonic clock has gained %s as it reads it, and not %s", words.Span(got), words.Span(want))
+			return fmt.Errorf("its monotonic clock has gained %s as it reads it, and not %s", textfmt.Span(got), textfmt.Span(want))
 		}
-		evidence[i] = fmt.Sprintf("monotonic clock of n%d has gained %s, as it reads it itself", n, words.Span(got))
+		evidence[i] = fmt.Sprintf("monotonic clock of n%d has gained %s, as it reads it itself", n, textfmt.Span(got))
 		if felt.MonotonicAt > ended {
 			evidence[i] += ", and goes at the true rate"
 		}
@@ -56,7 +56,7 @@ func nextMonotonic(ctx context.Context, w harness.World, node int) (harness.Felt
 		return felt.MonotonicAt > last, err
 	})
 	if err == nil && felt.MonotonicAt == last {
-		err = fmt.Errorf("has not read its monotonic clock for %s: it did not notice", words.Span(feltPatience))
+		err = fmt.Errorf("has not read its monotonic clock for %s: it did not notice", textfmt.Span(feltPatience))
 	}
 	return felt, err
 }

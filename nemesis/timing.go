@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Timing says when the episodes of a [Spec] are. The zero value leaves that to the seed.
@@ -146,9 +146,9 @@ func (s Spec) once() bool {
 func (s Spec) fits(phase time.Duration) error {
 	switch t := s.When; {
 	case max(t.To, t.Every) > phase, t.spread() && t.period(phase) < shortestPeriod:
-		return fmt.Errorf("%s does not fit into a fault phase of %s: take a longer --duration", s, words.Span(phase))
+		return fmt.Errorf("%s does not fit into a fault phase of %s: take a longer --duration", s, textfmt.Span(phase))
 	case t.Every > 0 && phase/t.Every > mostPeriods, t.Times > mostPeriods:
-		return fmt.Errorf("%s is more than %s in a fault phase of %s: take a longer period", s, words.Plural(mostPeriods, "fault"), words.Span(phase))
+		return fmt.Errorf("%s is more than %s in a fault phase of %s: take a longer period", s, textfmt.Plural(mostPeriods, "fault"), textfmt.Span(phase))
 	}
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/internal/page"
 	"github.com/assay-chaos/assay/results/internal/pictures"
@@ -199,4 +199,4 @@ func Program() []string { return command.Program() }
 func CommandWith(args ...string) []string { return command.With(args...) }
 
 // JoinCommand writes a command, quoted for a shell.
-func JoinCommand(args []string) string { return words.Command(args) }
+func JoinCommand(args []string) string { return textfmt.Command(args) }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Workload is a workload with a name, and everything that has to be known of it: what
@@ -109,7 +109,7 @@ var defined []Workload
 // Define adds a workload, which then can be named like the built-in ones. It is for
 // init functions, and panics if the workload lacks something or the name is taken.
 func Define(w Workload) {
-	if err := words.CheckName("a workload", w.Name); err != nil {
+	if err := textfmt.CheckName("a workload", w.Name); err != nil {
 		panic(fmt.Sprintf("workloads: %v", err))
 	}
 	if w.Make == nil || len(w.Kinds) == 0 {
@@ -138,7 +138,7 @@ func ByName(name string) (Workload, error) {
 	for _, w := range All() {
 		names = append(names, w.Name)
 	}
-	return Workload{}, words.Unknown("workload", name, names)
+	return Workload{}, textfmt.Unknown("workload", name, names)
 }
 
 func collectionOf(make func(CollectionOptions) Layered) func(Options) Layered {

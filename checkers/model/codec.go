@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // codec keeps values of a type as JSON.
@@ -48,7 +48,7 @@ func (c codec[T]) decode(text string) (T, error) {
 		err = c.faithful(v, text)
 	}
 	if err != nil {
-		return v, fmt.Errorf("%s is no %v: %w", words.Clip(text, 60), reflect.TypeFor[T](), err)
+		return v, fmt.Errorf("%s is no %v: %w", textfmt.Clip(text, 60), reflect.TypeFor[T](), err)
 	}
 	return v, nil
 }

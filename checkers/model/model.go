@@ -21,8 +21,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/openmodel"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Spec is a sequential specification with states S, inputs I and outputs O. Every key has a
@@ -98,7 +98,7 @@ func (s *Spec[S, I, O]) validate() error {
 	case slices.Contains(verdict.Models(), s.Name):
 		return errors.New("there is a model of this name already")
 	}
-	return words.CheckName("a model", s.Name)
+	return textfmt.CheckName("a model", s.Name)
 }
 
 // Name returns the name of the specification.

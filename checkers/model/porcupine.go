@@ -5,7 +5,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/assay-chaos/assay/internal/openmodel"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
 // FromPorcupine returns the specification of a model of Porcupine whose inputs are of type I

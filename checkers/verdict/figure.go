@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Figure is the distribution of something that was measured.
@@ -62,7 +62,7 @@ func (f Figure) String() string {
 		}
 		s += ","
 	}
-	return fmt.Sprintf("%s max %s %s, of %s", s, short(f.Max), f.Unit, words.Count(f.N))
+	return fmt.Sprintf("%s max %s %s, of %s", s, short(f.Max), f.Unit, textfmt.Count(f.N))
 }
 
 // short prints three digits that mean something.
@@ -88,9 +88,9 @@ type Visibility struct {
 
 // String returns "2 ms–5 ms: 96.1 % (94–97 %) of 840, predicted 95.2 %".
 func (v Visibility) String() string {
-	s := fmt.Sprintf("%s–%s: %s %% (%s–%s %%) of %s", words.Span(v.From), words.Span(v.To), words.Percent(float64(v.Seen)/float64(v.Of)), words.Percent(v.Low), words.Percent(v.High), words.Count(v.Of))
+	s := fmt.Sprintf("%s–%s: %s %% (%s–%s %%) of %s", textfmt.Span(v.From), textfmt.Span(v.To), textfmt.Percent(float64(v.Seen)/float64(v.Of)), textfmt.Percent(v.Low), textfmt.Percent(v.High), textfmt.Count(v.Of))
 	if v.Predicted >= 0 {
-		s += fmt.Sprintf(", predicted %s %%", words.Percent(v.Predicted))
+		s += fmt.Sprintf(", predicted %s %%", textfmt.Percent(v.Predicted))
 	}
 	return s
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // z95 is the 97.5 % quantile of the normal distribution: two-sided 95 %.
@@ -58,7 +58,7 @@ func RateOf(broken, of int, what string) *Rate {
 
 // String returns "12 of 430 reads broken (1.6–4.8 %)".
 func (r *Rate) String() string {
-	return fmt.Sprintf("%s of %s broken (%s)", words.Count(r.Broken), words.Plural(r.Of, r.What), r.Interval())
+	return fmt.Sprintf("%s of %s broken (%s)", textfmt.Count(r.Broken), textfmt.Plural(r.Of, r.What), r.Interval())
 }
 
 // Interval returns "1.6–4.8 %": two digits that mean something.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/openmodel"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // FailedCAS says what a failed compare-and-set tells that did not report the
@@ -100,7 +100,7 @@ func (o Options) RefusedWrongly(op *history.Op) bool {
 // Validate names the first field that makes no sense, and what would.
 func (o Options) Validate() error {
 	if o.Model != "" && !slices.Contains(Models(), o.Model) {
-		return fmt.Errorf("%w (one of your own needs a program that imports it: docs/your-model.md)", words.Unknown("model", o.Model, Models()))
+		return fmt.Errorf("%w (one of your own needs a program that imports it: docs/your-model.md)", textfmt.Unknown("model", o.Model, Models()))
 	}
 	if o.Initial != nil && o.Model != ModelMaxRegister && slices.Contains(append(slices.Concat(Structures(), openmodel.Names()), ModelMutex, ModelSet, ModelList, ModelBank), o.Model) {
 		return fmt.Errorf("an initial value is one of a register or a counter, and the model is %s: leave it out", o.Model)
@@ -110,18 +110,18 @@ func (o Options) Validate() error {
 	}
 	for _, a := range o.Assume {
 		if !slices.Contains(Assumptions(), string(a)) {
-			return words.Unknown("assumption", string(a), Assumptions())
+			return textfmt.Unknown("assumption", string(a), Assumptions())
 		}
 	}
 	switch o.FailedCAS {
 	case "", DropFailedCAS, ObserveFailedCAS, SpuriousFailedCAS:
 	default:
-		return words.Unknown("meaning of a failed compare-and-set", string(o.FailedCAS), []string{string(ObserveFailedCAS), string(DropFailedCAS), string(SpuriousFailedCAS)})
+		return textfmt.Unknown("meaning of a failed compare-and-set", string(o.FailedCAS), []string{string(ObserveFailedCAS), string(DropFailedCAS), string(SpuriousFailedCAS)})
 	}
 	switch o.NilRead {
 	case "", NilAbsent, NilAny:
 	default:
-		return words.Unknown("meaning of a read of nil", string(o.NilRead), []string{string(NilAbsent), string(NilAny)})
+		return textfmt.Unknown("meaning of a read of nil", string(o.NilRead), []string{string(NilAbsent), string(NilAny)})
 	}
 	return nil
 }

@@ -1,6 +1,6 @@
 package verdict
 
-import "github.com/assay-chaos/assay/internal/words"
+import "github.com/assay-chaos/assay/internal/util/textfmt"
 
 // The models of data structures. The first four are containers: a removal that is ok with
 // history.Nil found the container empty.
@@ -47,7 +47,7 @@ func (o Options) Rule() string {
 		ModelMultiset:      "a multiset returns each element once, and nothing only when it is empty",
 		ModelLog:           "a log gives each send a higher offset, and a poll skips no record",
 		ModelUniqueIDs:     "no identifier is generated twice",
-		ModelSemaphore:     "the semaphore has " + words.Plural(o.Capacity(), "permit") + ", and the earlier operations that are not shown cancel out",
+		ModelSemaphore:     "the semaphore has " + textfmt.Plural(o.Capacity(), "permit") + ", and the earlier operations that are not shown cancel out",
 		ModelMaxRegister:   "a max-register holds the greatest value that it was raised to",
 	}[o.Model]
 }

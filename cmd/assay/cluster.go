@@ -17,8 +17,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/logging"
+	"github.com/assay-chaos/assay/internal/util/logging"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/node"
@@ -75,12 +75,12 @@ func clusterCommand() *cobra.Command {
 // bounded checks the numbers each for itself.
 func (l *localCluster) bounded() error {
 	const lastPort = 1<<16 - 1
-	return bound.First(
-		bound.Range[int]{Flag: "nodes", Least: 1, Most: experiment.MaxNodes}.Check(l.nodes),
-		bound.Range[int]{Flag: "n", Most: experiment.MaxNodes, Or: "0: all nodes"}.Check(l.n),
-		bound.Range[int]{Flag: "port", Most: lastPort, Or: "0: whatever is free"}.Check(l.port),
-		bound.Range[time.Duration]{Flag: "gossip", Most: bound.Longest, Or: "0: never"}.Check(l.gossip),
-		bound.Range[time.Duration]{Flag: "collect", Most: bound.Longest, Or: "0: never"}.Check(l.collect),
+	return rangecheck.First(
+		rangecheck.Range[int]{Flag: "nodes", Least: 1, Most: experiment.MaxNodes}.Check(l.nodes),
+		rangecheck.Range[int]{Flag: "n", Most: experiment.MaxNodes, Or: "0: all nodes"}.Check(l.n),
+		rangecheck.Range[int]{Flag: "port", Most: lastPort, Or: "0: whatever is free"}.Check(l.port),
+		rangecheck.Range[time.Duration]{Flag: "gossip", Most: rangecheck.Longest, Or: "0: never"}.Check(l.gossip),
+		rangecheck.Range[time.Duration]{Flag: "collect", Most: rangecheck.Longest, Or: "0: never"}.Check(l.collect),
 	)
 }
 

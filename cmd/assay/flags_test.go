@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/testsize"
+	"github.com/assay-chaos/assay/internal/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
@@ -51,7 +51,7 @@ func TestEveryNumberOfAFlagIsBounded(t *testing.T) {
 			for _, value := range values {
 				root := program().Root()
 				root.SetArgs(append(append([]string{}, args...), "--"+f.Name+"="+value))
-				var out *bound.Error
+				var out *rangecheck.Error
 				require.ErrorAs(t, root.ExecuteContext(ctx), &out, "%s --%s %s", args[0], f.Name, value)
 				require.Equal(t, f.Name, out.Flag)
 			}

@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/httpapi"
 	"github.com/assay-chaos/assay/store/trust"
@@ -117,7 +117,7 @@ func parseChange(remove, add []string) (httpapi.Change, error) {
 
 // client connects to the node.
 func (m *membersFlags) client() (*client.Client, error) {
-	if err := (bound.Range[time.Duration]{Flag: "timeout", Least: time.Millisecond, Most: bound.Longest}).Check(m.limit); err != nil {
+	if err := (rangecheck.Range[time.Duration]{Flag: "timeout", Least: time.Millisecond, Most: rangecheck.Longest}).Check(m.limit); err != nil {
 		return nil, fmt.Errorf("members: %w", err)
 	}
 	if err := m.tls.Validate(); err != nil {
@@ -215,7 +215,7 @@ func (m *membersFlags) change(ctx context.Context, out io.Writer, change httpapi
 		select {
 		case <-time.After(membersPoll):
 		case <-ctx.Done():
-			return fmt.Errorf("members: the change is certain, and not through after %s: %s", words.Span(m.limit), told)
+			return fmt.Errorf("members: the change is certain, and not through after %s: %s", textfmt.Span(m.limit), told)
 		}
 	}
 }

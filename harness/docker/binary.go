@@ -15,10 +15,10 @@ import (
 	"sync"
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
-	"github.com/assay-chaos/assay/internal/prebuilt"
-	"github.com/assay-chaos/assay/internal/sources"
-	"github.com/assay-chaos/assay/internal/usercache"
-	"github.com/assay-chaos/assay/internal/whole"
+	"github.com/assay-chaos/assay/internal/packaging/prebuilt"
+	"github.com/assay-chaos/assay/internal/packaging/sources"
+	"github.com/assay-chaos/assay/internal/util/atomicfile"
+	"github.com/assay-chaos/assay/internal/util/usercache"
 )
 
 const agentPackage = prebuilt.Agent
@@ -173,7 +173,7 @@ func goBuild(ctx context.Context, from, pkg, arch string) ([]byte, error) {
 	}
 	program, err := os.ReadFile(out)
 	if err == nil && kept != "" && !bytes.Equal(program, last) {
-		_ = whole.WriteSynced(kept, whole.Bytes(program)) // or else the next build links again
+		_ = atomicfile.WriteSynced(kept, atomicfile.Bytes(program)) // or else the next build links again
 	}
 	return program, err
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/docker/docker/api/types/volume"
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Leftover is what a run has left on the engine because both its harness and its reaper
@@ -44,7 +44,7 @@ func (l Leftover) String() string {
 			parts = append(parts, fmt.Sprintf("%d %ss", p.n, p.what))
 		}
 	}
-	return fmt.Sprintf("run %s (%s, %s old): %s", l.Run, l.Name, words.Span(l.Age), strings.Join(parts, ", "))
+	return fmt.Sprintf("run %s (%s, %s old): %s", l.Run, l.Name, textfmt.Span(l.Age), strings.Join(parts, ", "))
 }
 
 // Cleanup finds what dead runs have left on the engine and, unless dry, removes it.

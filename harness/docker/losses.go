@@ -15,7 +15,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // losses are the parts of the world that were lost, and whether this process itself
@@ -105,7 +105,7 @@ func (l *losses) look() {
 func (l *losses) lookLocked() {
 	now := l.now()
 	if still := time.Duration(now - l.awake.Load()); still > standstill {
-		l.note(true, fmt.Sprintf("this program itself stood still for %s (it was stopped, or got no processor time): nobody saw what happened meanwhile", words.Span(still)))
+		l.note(true, fmt.Sprintf("this program itself stood still for %s (it was stopped, or got no processor time): nobody saw what happened meanwhile", textfmt.Span(still)))
 	}
 	l.awake.Store(now)
 }
@@ -211,7 +211,7 @@ func duty(role, node string) (what string, vital bool) {
 // endOf says how an agent ended, as far as the engine knows.
 func (w *World) endOf(ctx context.Context, c *channel) string {
 	if c.parted.Load() {
-		return fmt.Sprintf("it had not heard of this program for %s, and removes the cluster", words.Span(agent.RunLease))
+		return fmt.Sprintf("it had not heard of this program for %s, and removes the cluster", textfmt.Span(agent.RunLease))
 	}
 	s, err := w.engine.ContainerInspect(ctx, c.name)
 	switch {

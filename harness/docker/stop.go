@@ -14,7 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // statusKilled is the exit status that the engine reports after SIGKILL.
@@ -119,7 +119,7 @@ func (w *World) terminate(ctx context.Context, n *node, grace, lease time.Durati
 		e.How, e.Signalled = ending(c.State), true
 		return e, nil
 	}
-	e.How, e.Signalled = "was killed after "+words.Span(grace), heeds
+	e.How, e.Signalled = "was killed after "+textfmt.Span(grace), heeds
 	if !heeds {
 		e.How = "had no handler for it and " + e.How
 	}

@@ -17,7 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // World is a cluster of containers. It implements [harness.World].
@@ -258,7 +258,7 @@ func (w *World) bringUp(ctx context.Context) error {
 
 func (w *World) withStartTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, w.cfg.StartTimeout,
-		fmt.Errorf("the cluster was not ready within %s (--start-timeout, Config.StartTimeout)", words.Span(w.cfg.StartTimeout)))
+		fmt.Errorf("the cluster was not ready within %s (--start-timeout, Config.StartTimeout)", textfmt.Span(w.cfg.StartTimeout)))
 }
 
 // images finds or makes the two images.

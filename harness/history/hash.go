@@ -6,7 +6,7 @@ import (
 	"hash"
 	"slices"
 
-	"github.com/assay-chaos/assay/internal/formats"
+	"github.com/assay-chaos/assay/internal/domain/formats"
 )
 
 // Hash is the SHA-256 of everything the history holds: operations, names,

@@ -10,7 +10,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/assay-chaos/assay/internal/formats"
+	"github.com/assay-chaos/assay/internal/domain/formats"
 )
 
 // Decode reads a history in the file format. What a file holds up to a cut or a

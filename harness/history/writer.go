@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/assay-chaos/assay/internal/whole"
+	"github.com/assay-chaos/assay/internal/util/atomicfile"
 )
 
 // encoder turns events into payload bytes. It checks nothing: see Recorder and
@@ -260,7 +260,7 @@ func (o *Op) completed() bool {
 // WriteFile writes a whole history to a file, which appears complete or not at
 // all.
 func WriteFile(path string, h *History) error {
-	if err := whole.Write(path, func(w io.Writer) error { return Encode(w, h) }); err != nil {
+	if err := atomicfile.Write(path, func(w io.Writer) error { return Encode(w, h) }); err != nil {
 		return fmt.Errorf("write history %s: %w", path, err)
 	}
 	return nil

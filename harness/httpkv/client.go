@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/httpkv/internal/httponce"
 	"github.com/assay-chaos/assay/harness/kv"
-	"github.com/assay-chaos/assay/internal/httponce"
 )
 
 // Open returns a client of the node at addr, host:port. It performs reads, writes,

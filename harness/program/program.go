@@ -31,7 +31,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
-	"github.com/assay-chaos/assay/internal/sources"
+	"github.com/assay-chaos/assay/internal/packaging/sources"
 )
 
 // Program says what is built. It is a struct:

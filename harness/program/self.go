@@ -3,7 +3,7 @@ package program
 import (
 	"errors"
 
-	"github.com/assay-chaos/assay/internal/sources"
+	"github.com/assay-chaos/assay/internal/packaging/sources"
 )
 
 // WithClients is a [System] whose clients are in another program than the running one.

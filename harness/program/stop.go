@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // sigterm is the number of SIGTERM on the simulated host.
@@ -49,7 +49,7 @@ func (w *World) Terminate(ctx context.Context, i int, grace, lease time.Duration
 	n.stop = s
 	w.lease(&n.down, grace, func() {
 		n.Machine.Kill()
-		w.stopped(i, "was killed after "+words.Span(grace))
+		w.stopped(i, "was killed after "+textfmt.Span(grace))
 	})
 	err = w.loop.Task(ctx, func(ctx context.Context, t *virtual.Task) error {
 		c, err := t.Enter(ctx)

@@ -14,9 +14,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/bisect"
-	"github.com/assay-chaos/assay/internal/sources"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/cli/bisect"
+	"github.com/assay-chaos/assay/internal/packaging/sources"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/hunt"
 )
@@ -72,9 +72,9 @@ func (b *bisection) run(ctx context.Context, dir string) error {
 	b.failure.Claims = []checkers.Claim{b.claim}
 	say := newTeller(ctx, os.Stderr, false)
 	suspects, err := bisect.Run(ctx, ".", b.good, b.bad, func(commit, dir string) bisect.Answer {
-		say.update("hunting at " + words.Printable(commit))
+		say.update("hunting at " + textfmt.Printable(commit))
 		is, err := b.judge(ctx, dir)
-		if say.line("%-9s  %s", is, words.Printable(commit)); err != nil {
+		if say.line("%-9s  %s", is, textfmt.Printable(commit)); err != nil {
 			say.line("  %v", err)
 		}
 		return is
@@ -84,9 +84,9 @@ func (b *bisection) run(ctx context.Context, dir string) error {
 	case err != nil:
 		return err
 	case len(suspects) > 1:
-		return ended(results.ExitUnknown, answer(os.Stdout, words.Printable(fmt.Sprintf("UNKNOWN: %s first breaks at one of: %s", b.claim, strings.Join(suspects, "; ")))))
+		return ended(results.ExitUnknown, answer(os.Stdout, textfmt.Printable(fmt.Sprintf("UNKNOWN: %s first breaks at one of: %s", b.claim, strings.Join(suspects, "; ")))))
 	}
-	return answer(os.Stdout, words.Printable(fmt.Sprintf("%s first breaks at %s", b.claim, suspects[0])))
+	return answer(os.Stdout, textfmt.Printable(fmt.Sprintf("%s first breaks at %s", b.claim, suspects[0])))
 }
 
 // judge hunts in a checkout. The error is why the commit is skipped.
@@ -117,7 +117,7 @@ func (b *bisection) hunt(ctx context.Context, checkout string) (*hunt.Report, er
 		cmd := exec.CommandContext(ctx, name, slices.Concat(args...)...)
 		cmd.Dir = checkout
 		if said, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("%s: %w: %s", args[0][0], err, words.Clip(strings.TrimSpace(string(said)), 400))
+			return fmt.Errorf("%s: %w: %s", args[0][0], err, textfmt.Clip(strings.TrimSpace(string(said)), 400))
 		}
 		return nil
 	}

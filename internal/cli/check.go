@@ -23,9 +23,9 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/unpack"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/decompress"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -95,7 +95,7 @@ func (p *Program) checkCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, files []string) error {
 			k.opts.FailedCAS, k.opts.NilRead = checkers.FailedCAS(failedCAS), checkers.NilRead(nilRead)
 			k.opts.Assume = parseAssumptions(assumed)
-			permits := bound.Range[int]{Flag: "permits", Least: 1, Most: 1_000_000}
+			permits := rangecheck.Range[int]{Flag: "permits", Least: 1, Most: 1_000_000}
 			if err := permits.Check(k.opts.Permits); err != nil && c.Flags().Changed("permits") {
 				return err
 			}
@@ -110,9 +110,9 @@ func (p *Program) checkCommand() *cobra.Command {
 			}
 			bytes, err := parseBytes(memory)
 			if err == nil {
-				err = bound.Range[time.Duration]{Flag: "time", Most: bound.Longest, Or: "0: no bound"}.Check(k.budget.Time)
+				err = rangecheck.Range[time.Duration]{Flag: "time", Most: rangecheck.Longest, Or: "0: no bound"}.Check(k.budget.Time)
 			}
-			if err = cmp.Or(err, bound.Range[time.Duration]{Flag: "recover-within", Most: bound.Longest}.Check(k.recoverWithin)); err != nil {
+			if err = cmp.Or(err, rangecheck.Range[time.Duration]{Flag: "recover-within", Most: rangecheck.Longest}.Check(k.recoverWithin)); err != nil {
 				return err
 			}
 			k.budget.Memory, k.timed = bytes, c.Flags().Changed("time")
@@ -226,12 +226,12 @@ func (k *check) sum(files []string, count map[checkers.Verdict]int) error {
 	}
 	var says string
 	if len(files) > 1 {
-		says = words.Plural(len(files), "file") + ":"
+		says = textfmt.Plural(len(files), "file") + ":"
 		for _, v := range []checkers.Verdict{checkers.Held, checkers.Broken, checkers.Unknown} {
-			says += fmt.Sprintf(" %s %s,", words.Count(count[v]), v)
+			says += fmt.Sprintf(" %s %s,", textfmt.Count(count[v]), v)
 			files = files[count[v]:]
 		}
-		says += fmt.Sprintf(" %s could not be judged.", words.Count(len(files)))
+		says += fmt.Sprintf(" %s could not be judged.", textfmt.Count(len(files)))
 	}
 	var hints []hint
 	if count[checkers.Broken] > 0 && !k.verbose {
@@ -368,7 +368,7 @@ func (k *check) long(name string) (path string, ok bool) {
 	if err != nil {
 		return name, false
 	}
-	return name, unpack.Size(name) >= StreamFrom
+	return name, decompress.Size(name) >= StreamFrom
 }
 
 // levels returns the claims if all of them are isolation levels, and else nil.
@@ -523,7 +523,7 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 	}
 	width := lineWidth(w)
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s: %s\n", words.Printable(name), run.Verdicts.Verdict)
+	fmt.Fprintf(&b, "%s: %s\n", textfmt.Printable(name), run.Verdicts.Verdict)
 	all := run.Verdicts.Results
 	switch {
 	case k.listed || len(all) > 1 && k.verbose:
@@ -531,13 +531,13 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 	case len(all) > 1:
 		printClaims(&b, width, slices.DeleteFunc(slices.Clone(all), func(r checkers.Result) bool { return r.Verdict == checkers.Held }), false)
 	case all[0].Isolation != nil:
-		b.WriteString(words.Wrap(width, "  ", "    ", fmt.Sprintf("%s: %s", all[0].Claim, all[0].Reason)))
+		b.WriteString(textfmt.Wrap(width, "  ", "    ", fmt.Sprintf("%s: %s", all[0].Claim, all[0].Reason)))
 	case k.verbose:
-		b.WriteString(words.Wrap(width, "  ", "  ", all[0].Reason))
+		b.WriteString(textfmt.Wrap(width, "  ", "  ", all[0].Reason))
 	}
 	if k.verbose {
 		for _, line := range results.SeverityStory(run) {
-			b.WriteString(words.Wrap(width, "  ", "  ", line))
+			b.WriteString(textfmt.Wrap(width, "  ", "  ", line))
 		}
 	}
 	for i := range all {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // claimHelp has a line for each claim that can be asked for.
@@ -31,17 +31,17 @@ func printClaims(b *strings.Builder, width int, found []checkers.Result, figures
 	for _, r := range found {
 		longest = max(longest, len(r.Claim))
 	}
-	indent := words.Spaces(longest + 12)
+	indent := textfmt.Spaces(longest + 12)
 	for _, r := range found {
-		b.WriteString(words.Wrap(width, fmt.Sprintf("  %-*s %-7s  ", longest, r.Claim, r.Verdict), indent, r.Reason))
+		b.WriteString(textfmt.Wrap(width, fmt.Sprintf("  %-*s %-7s  ", longest, r.Claim, r.Verdict), indent, r.Reason))
 		if !figures {
 			continue
 		}
 		for _, f := range r.Figures {
-			b.WriteString(words.Wrap(width, indent, indent+"  ", f.String()))
+			b.WriteString(textfmt.Wrap(width, indent, indent+"  ", f.String()))
 		}
 		for _, v := range r.Visibility {
-			b.WriteString(words.Wrap(width, indent, indent+"  ", "seen "+v.String()))
+			b.WriteString(textfmt.Wrap(width, indent, indent+"  ", "seen "+v.String()))
 		}
 	}
 }

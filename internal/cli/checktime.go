@@ -8,9 +8,9 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
-	"github.com/assay-chaos/assay/internal/deadline"
-	"github.com/assay-chaos/assay/internal/unpack"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/deadline"
+	"github.com/assay-chaos/assay/internal/util/decompress"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -32,7 +32,7 @@ func (k *check) startClock() {
 func (k *check) streamBudget(path string) checkers.Budget {
 	b := k.budget
 	if !k.timed {
-		b.Time *= time.Duration(1 + unpack.Size(path)/StreamFrom)
+		b.Time *= time.Duration(1 + decompress.Size(path)/StreamFrom)
 	}
 	return b.Next()
 }
@@ -80,7 +80,7 @@ func (k *check) advise(found []checkers.Result) {
 				r.Reason += ", or fewer --claims"
 			}
 		case verdict.MemoryLimit:
-			r.Reason += fmt.Sprintf("; try a --memory above %s (0: no bound)", words.Bytes(k.budget.Memory))
+			r.Reason += fmt.Sprintf("; try a --memory above %s (0: no bound)", textfmt.Bytes(k.budget.Memory))
 		default:
 			continue
 		}

@@ -11,9 +11,9 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/whole"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/atomicfile"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -69,7 +69,7 @@ func (k *check) witnessOf(run *results.Run) (*witness, error) {
 		if k.witness == printed {
 			return w, nil
 		}
-		return nil, whole.Write(k.witness, w.writeLines)
+		return nil, atomicfile.Write(k.witness, w.writeLines)
 	}
 	if run.Verdicts.Verdict != checkers.Held {
 		return nil, nil
@@ -81,7 +81,7 @@ func newWitness(h *history.History, c checkers.Claim, order []int) *witness {
 	w := &witness{Claim: c, Order: make([]witnessStep, len(order))}
 	for n, i := range order {
 		o := &h.Ops[i]
-		w.Order[n] = witnessStep{Op: i, Process: o.Process, Text: operation.Did(h, o)}
+		w.Order[n] = witnessStep{Op: i, Process: o.Process, Text: optext.Did(h, o)}
 		if o.F != history.Transact { // which names its keys itself
 			w.Order[n].Key = h.KeyName(o.Key)
 		}
@@ -106,12 +106,12 @@ func (w *witness) tell(b *strings.Builder, width int) {
 	if w == nil {
 		return
 	}
-	b.WriteString(words.Wrap(width, "  ", "  ", fmt.Sprintf("%s in this order (#: the place in the history):", w.Claim)))
+	b.WriteString(textfmt.Wrap(width, "  ", "  ", fmt.Sprintf("%s in this order (#: the place in the history):", w.Claim)))
 	for _, s := range w.Order {
 		text := fmt.Sprintf("process %d %s", s.Process, s.Text)
 		if s.Key != "" {
 			text = fmt.Sprintf("key %q: %s", s.Key, text)
 		}
-		b.WriteString(words.Wrap(width, fmt.Sprintf("  #%-6d ", s.Op), words.Spaces(10), words.Printable(text)))
+		b.WriteString(textfmt.Wrap(width, fmt.Sprintf("  #%-6d ", s.Op), textfmt.Spaces(10), textfmt.Printable(text)))
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/docker/agent"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 const cleanupHelp = `Remove what killed runs have left on the container engine.
@@ -44,7 +44,7 @@ func cleanupCommand() *cobra.Command {
 				fmt.Fprintln(out, "no killed run has left anything")
 			}
 			if alive > 0 {
-				fmt.Fprintf(out, "left alone: %d that run now, or ended less than %s ago\n", alive, words.Span(agent.RunLease))
+				fmt.Fprintf(out, "left alone: %d that run now, or ended less than %s ago\n", alive, textfmt.Span(agent.RunLease))
 			}
 			return nil
 		},

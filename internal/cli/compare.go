@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/nightly"
 )
@@ -47,7 +47,7 @@ func compareCommand() *cobra.Command {
 			if page != "" {
 				as.text = page
 			}
-			if _, err := fmt.Fprintln(c.OutOrStdout(), words.Terminal(text.String())); err != nil {
+			if _, err := fmt.Fprintln(c.OutOrStdout(), textfmt.Terminal(text.String())); err != nil {
 				return err
 			}
 			return answer(c.OutOrStdout(), differ(cmp), as)
@@ -75,7 +75,7 @@ func differ(c *results.Comparison) string {
 	if n == 0 {
 		return "Nothing that matters differs."
 	}
-	return words.Counted(n, "row differs", "rows differ") + ", in: " + strings.Join(where, "; ") + "."
+	return textfmt.Counted(n, "row differs", "rows differ") + ", in: " + strings.Join(where, "; ") + "."
 }
 
 // compare compares two runs, or two nights.

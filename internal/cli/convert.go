@@ -15,7 +15,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -74,8 +74,8 @@ func convertCommand() *cobra.Command {
 			if err := writeTo(c.OutOrStdout(), args[1], b.Bytes(), force); err != nil || args[1] == "-" || quiet {
 				return err
 			}
-			return answer(c.OutOrStdout(), fmt.Sprintf("%s has %s on %s.", args[1], words.Plural(len(h.Ops), "operation"), words.Plural(len(h.Keys), "key")),
-				hint{"Judge it", words.Command(results.CommandWith("check", "--model", cmp.Or(checkers.ModelOf(h), "MODEL"), args[1]))})
+			return answer(c.OutOrStdout(), fmt.Sprintf("%s has %s on %s.", args[1], textfmt.Plural(len(h.Ops), "operation"), textfmt.Plural(len(h.Keys), "key")),
+				hint{"Judge it", textfmt.Command(results.CommandWith("check", "--model", cmp.Or(checkers.ModelOf(h), "MODEL"), args[1]))})
 		},
 	}
 	f := c.Flags()

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -62,18 +62,18 @@ func listFaults(out io.Writer, s *experiment.Spec, all []experiment.Ability) err
 	var text strings.Builder
 	width := min(lineWidth(out), faultsWidth)
 	for _, k := range nemesis.Kinds() {
-		text.WriteString(words.Wrap(width, k.Name+": ", "    ", k.Doc))
+		text.WriteString(textfmt.Wrap(width, k.Name+": ", "    ", k.Doc))
 		for _, g := range groupVariants(k.Name, all) {
 			text.WriteString(g.text(width, s.World))
 		}
 	}
 	text.WriteString("\n")
 	if experiment.Simulated(s.World) {
-		text.WriteString(words.Wrap(width, "", "  ", "The needs are those on a real kernel: a simulator takes no privilege."))
+		text.WriteString(textfmt.Wrap(width, "", "  ", "The needs are those on a real kernel: a simulator takes no privilege."))
 	}
 	possible := slices.DeleteFunc(slices.Clone(all), func(a experiment.Ability) bool { return a.Refusal != nil })
-	text.WriteString(words.Wrap(width, "", "  ", fmt.Sprintf("%d of %s can be done to %s in the world %s. Name them in --nemesis, as KIND or KIND:VARIANT.",
-		len(possible), words.Plural(len(all), "fault"), s.Setting, s.World)))
+	text.WriteString(textfmt.Wrap(width, "", "  ", fmt.Sprintf("%d of %s can be done to %s in the world %s. Name them in --nemesis, as KIND or KIND:VARIANT.",
+		len(possible), textfmt.Plural(len(all), "fault"), s.Setting, s.World)))
 	return show(out, text.String())
 }
 
@@ -104,9 +104,9 @@ func (g variantGroup) text(width int, world string) string {
 	} else if g.Mechanism != "" {
 		line += "; on " + g.Mechanism
 	}
-	text := words.Wrap(width, mark, "    ", line)
+	text := textfmt.Wrap(width, mark, "    ", line)
 	if needs := g.Requirement(); needs != "" {
-		text += words.Wrap(width, "    needs ", "      ", needs)
+		text += textfmt.Wrap(width, "    needs ", "      ", needs)
 	}
 	return text
 }

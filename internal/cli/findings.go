@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/hunt"
@@ -38,7 +38,7 @@ func (k *findings) flags(f *pflag.FlagSet) {
 }
 
 func (k *findings) check() error {
-	return bound.Range[time.Duration]{Flag: "shrink-time", Most: bound.Longest}.Check(k.shrink)
+	return rangecheck.Range[time.Duration]{Flag: "shrink-time", Most: rangecheck.Longest}.Check(k.shrink)
 }
 
 func (k *findings) knownDir() string { return cmp.Or(k.known, filepath.Join(k.out, "known")) }
@@ -70,7 +70,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 			continue
 		}
 		if hints = append(hints, hint{"Failed start", path + " (the full logs of all nodes)"}); k.asJSON {
-			fmt.Fprintln(os.Stderr, "assay: a start failed; the full logs of all nodes are in the run directory", words.Printable(path))
+			fmt.Fprintln(os.Stderr, "assay: a start failed; the full logs of all nodes are in the run directory", textfmt.Printable(path))
 		}
 	}
 	var first *results.Dir
@@ -80,7 +80,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		if err = errors.Join(err, failed); first == nil {
 			first = kept
 		} else if kept != nil {
-			hints = append(hints, hint{fmt.Sprint("Cause ", i+1), words.Command(results.CommandWith("replay", kept.Path()))})
+			hints = append(hints, hint{fmt.Sprint("Cause ", i+1), textfmt.Command(results.CommandWith("replay", kept.Path()))})
 		}
 	}
 	if r.Regressions != nil {
@@ -88,14 +88,14 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 	}
 	again := slices.Clone(r.Args)
 	if r.Shard.Of > 1 {
-		hints = append(hints, hint{"With all shards", words.Command(results.CommandWith("merge", k.out))})
+		hints = append(hints, hint{"With all shards", textfmt.Command(results.CommandWith("merge", k.out))})
 		again = append(again, fmt.Sprintf("--shard=%d/%d", r.Shard.Index, r.Shard.Of))
 	}
 	switch {
 	case k.asJSON:
 		return err
 	case first == nil:
-		return errors.Join(err, answer(os.Stdout, "", append(hints, hint{"Hunt again", words.Command(results.CommandWith(again...))})...))
+		return errors.Join(err, answer(os.Stdout, "", append(hints, hint{"Hunt again", textfmt.Command(results.CommandWith(again...))})...))
 	}
 	lead := "\n"
 	if k.shrink > 0 {

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // strict is the value of a flag that refuses what can only be a slip.
@@ -28,7 +28,7 @@ func (s strict) Set(text string) error {
 	case text == "" && s.Type() == "string":
 		return errors.New("it is empty: give it a value, or leave it out")
 	case offers(s.command, s.flag).between != "":
-		if _, err := words.Names(text); err != nil {
+		if _, err := textfmt.Names(text); err != nil {
 			return err
 		}
 	}
@@ -36,7 +36,7 @@ func (s strict) Set(text string) error {
 		return err
 	}
 	if s.Type() == "int" && s.String() == "0" && slices.Contains(chosen, s.flag) {
-		return &bound.Error{Flag: s.flag, Value: "0", Allowed: "1 or more, or leave it out"}
+		return &rangecheck.Error{Flag: s.flag, Value: "0", Allowed: "1 or more, or leave it out"}
 	}
 	return nil
 }
@@ -46,7 +46,7 @@ var kindsOfValues = map[string]string{
 	"int":      "a whole number",
 	"uint64":   "a whole number from 0",
 	"float64":  "a number",
-	"duration": "a time of up to " + bound.Text(bound.Longest) + " with its unit, as in 90s or 1m30s",
+	"duration": "a time of up to " + rangecheck.Text(rangecheck.Longest) + " with its unit, as in 90s or 1m30s",
 	"bool":     "true or false",
 	"intSlice": "whole numbers, with commas between",
 }
@@ -56,14 +56,14 @@ var kindsOfValues = map[string]string{
 func flagError(c *cobra.Command, err error) error {
 	var (
 		unknown *pflag.NotExistError
-		outside *bound.Error
+		outside *rangecheck.Error
 		bad     *pflag.InvalidValueError
 	)
 	switch {
 	case errors.As(err, &unknown):
 		var names []string
 		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-		if meant := words.Nearest(unknown.GetSpecifiedName(), names); meant != "" && unknown.GetSpecifiedShortnames() == "" {
+		if meant := textfmt.Nearest(unknown.GetSpecifiedName(), names); meant != "" && unknown.GetSpecifiedShortnames() == "" {
 			return fmt.Errorf("%w: did you mean --%s?", err, meant)
 		}
 		return err

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/assay-chaos/assay/internal/garbage"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/cli/gctuning"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/hunt"
 	"github.com/assay-chaos/assay/results/subject"
@@ -101,7 +101,7 @@ func (h *huntFlags) run(c *cobra.Command, _ []string) error {
 	say := newTeller(c.Context(), os.Stderr, h.quiet || h.asJSON)
 	defer say.end()
 	h.Known, h.Run.Building, h.Progress = h.knownDir(), say.doing, h.progress(say)
-	defer garbage.LetWait()()
+	defer gctuning.LetWait()()
 	r, err := hunt.Run(c.Context(), h.Config)
 	if err != nil {
 		return err
@@ -182,8 +182,8 @@ func (h *huntFlags) progress(say *teller) func(*hunt.Report) {
 		if h.For == 0 {
 			done = float64(t.Runs) * float64(h.Shard.Of) / float64(h.Seeds)
 		}
-		tell(done, fmt.Sprintf("%s, %.1f/s, %s broken, %s (+%d)", words.Plural(t.Runs, "run"), float64(t.Runs)/took,
-			words.Count(failures), words.Plural(len(r.Behaviours), "behaviour"), len(r.Behaviours)-seen))
+		tell(done, fmt.Sprintf("%s, %.1f/s, %s broken, %s (+%d)", textfmt.Plural(t.Runs, "run"), float64(t.Runs)/took,
+			textfmt.Count(failures), textfmt.Plural(len(r.Behaviours), "behaviour"), len(r.Behaviours)-seen))
 		last, seen = time.Now(), len(r.Behaviours)
 	}
 }

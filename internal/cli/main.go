@@ -19,7 +19,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker/agent"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -78,7 +78,7 @@ func misspelt(root *cobra.Command, err error) error {
 	if n, _ := fmt.Sscanf(err.Error(), "unknown command %q for", &name); n == 0 {
 		return err
 	}
-	return words.Unknown("command", name, commandNames(root))
+	return textfmt.Unknown("command", name, commandNames(root))
 }
 
 func commandNames(root *cobra.Command) []string {

@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/garbage"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/cli/gctuning"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/matrix"
@@ -84,10 +84,10 @@ func (p *Program) matrixCommand() *cobra.Command {
 			if flags.Changed("duration") {
 				cfg.Base.SetDuration(duration)
 			}
-			if cfg.Settings, err = words.Names(settings); err != nil {
+			if cfg.Settings, err = textfmt.Names(settings); err != nil {
 				return err
 			}
-			if cfg.Workloads, err = words.Names(workloads); err != nil {
+			if cfg.Workloads, err = textfmt.Names(workloads); err != nil {
 				return err
 			}
 			switch {
@@ -114,7 +114,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				if inContainers(&cfg) > 10*time.Minute && !flags.Changed("nemesis") {
 					cfg.Mixes, _ = matrix.ParseMixes("none,all")
 				}
-				say.line("runs %s, one after the other: about %s in all", experiment.Where(cfg.Base.World), words.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
+				say.line("runs %s, one after the other: about %s in all", experiment.Where(cfg.Base.World), textfmt.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
 			}
 			print, err := printer(&cfg, format, verbose, say)
 			if err != nil {
@@ -122,7 +122,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 			}
 			cfg.Building = say.doing
 			cfg.Progress = func(p matrix.Progress) { say.part(p.Work, p.String()) }
-			defer garbage.LetWait()()
+			defer gctuning.LetWait()()
 			if save = cmp.Or(save, cfg.Out); save != "" {
 				if err := canMake(save); err != nil { // not after all runs
 					return err
@@ -204,7 +204,7 @@ func printer(cfg *matrix.Config, format string, verbose bool, say *teller) (prin
 	case "json":
 		return func(m *results.Matrix, _ string) error { return m.JSON(os.Stdout) }, nil
 	}
-	return nil, words.Unknown("format", format, formats)
+	return nil, textfmt.Unknown("format", format, formats)
 }
 
 const quickRuns = 5
@@ -275,5 +275,5 @@ func commandLine(c *cobra.Command) string {
 		}
 		line = append(line, "--"+f.Name, value)
 	})
-	return words.Command(line)
+	return textfmt.Command(line)
 }

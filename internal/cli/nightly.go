@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/nightly"
@@ -54,10 +54,10 @@ func (p *Program) nightlyCommand() *cobra.Command {
 				return err
 			}
 			cfg.Others = p.Subjects
-			if cfg.Worlds, err = words.Names(worlds); err != nil {
+			if cfg.Worlds, err = textfmt.Names(worlds); err != nil {
 				return err
 			}
-			if cfg.Settings, err = words.Names(settings); err != nil {
+			if cfg.Settings, err = textfmt.Names(settings); err != nil {
 				return err
 			}
 			if !c.Flags().Changed("world") {
@@ -109,18 +109,18 @@ func tellNight(w io.Writer, s *nightly.Summary, word string) error {
 	width, _ := columns(w)
 	var b strings.Builder
 	for _, f := range s.Failures {
-		b.WriteString(words.Wrap(width, "  ✗ ", "    ", words.Printable(f.Cell+": "+f.Reason)))
-		fmt.Fprintf(&b, "    %s\n", words.Printable(f.Path))
+		b.WriteString(textfmt.Wrap(width, "  ✗ ", "    ", textfmt.Printable(f.Cell+": "+f.Reason)))
+		fmt.Fprintf(&b, "    %s\n", textfmt.Printable(f.Path))
 	}
 	for _, d := range s.Doubts {
-		b.WriteString(words.Wrap(width, "  ? ", "    ", words.Printable(d)))
+		b.WriteString(textfmt.Wrap(width, "  ? ", "    ", textfmt.Printable(d)))
 	}
 	for _, note := range s.Notes {
-		b.WriteString(words.Wrap(width, "  - ", "    ", words.Printable(note)))
+		b.WriteString(textfmt.Wrap(width, "  - ", "    ", textfmt.Printable(note)))
 	}
 	if err := show(w, b.String()); err != nil {
 		return err
 	}
 	return answer(w, strings.ToUpper(word)+": "+s.Counts(), hint{"Night", s.Path + " (open index.html)"},
-		hint{"In a browser", words.Command(results.CommandWith("serve", filepath.Dir(s.Path)))})
+		hint{"In a browser", textfmt.Command(results.CommandWith("serve", filepath.Dir(s.Path)))})
 }

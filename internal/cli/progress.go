@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -82,9 +82,9 @@ func (t *teller) line(format string, args ...any) {
 		t.clear()
 		text := fmt.Sprintf(format+"\n", args...)
 		if t.screen != nil {
-			text = words.Fold(text, t.screen())
+			text = textfmt.Fold(text, t.screen())
 		}
-		fmt.Fprint(t.w, words.Terminal(text))
+		fmt.Fprint(t.w, textfmt.Terminal(text))
 	}
 }
 
@@ -138,7 +138,7 @@ func (t *teller) draw() {
 	defer t.mu.Unlock()
 	if t.screen != nil && t.text != "" {
 		t.clear()
-		fmt.Fprint(t.w, words.Printable(t.says(time.Now(), t.screen()-1)))
+		fmt.Fprint(t.w, textfmt.Printable(t.says(time.Now(), t.screen()-1)))
 		t.live = true
 	}
 }
@@ -164,16 +164,16 @@ func (p *pace) tell(now time.Time, done float64, text string) {
 
 // says is the line at a time, in so many characters.
 func (p *pace) says(now time.Time, width int) string {
-	s := words.Count(int(now.Sub(p.began).Seconds())) + " s  " + p.text
+	s := textfmt.Count(int(now.Sub(p.began).Seconds())) + " s  " + p.text
 	if p.done > 0 {
 		s = fmt.Sprintf("%3.0f %%  %s", 100*p.done, s)
 	}
 	if p.done > p.first && p.done < 1 {
 		took := p.at.Sub(p.from)
 		left := time.Duration(float64(took)*(1-p.done)/(p.done-p.first)) - now.Sub(p.at)
-		s = fmt.Sprintf("%3.0f %%  about %s left  %s", 100*p.done, words.Span(max(left, time.Second).Round(time.Second)), p.text)
+		s = fmt.Sprintf("%3.0f %%  about %s left  %s", 100*p.done, textfmt.Span(max(left, time.Second).Round(time.Second)), p.text)
 	}
-	return words.Clip(s, width-1)
+	return textfmt.Clip(s, width-1)
 }
 
 // again tells how much, of 1, is done of the second run that a diagram is made of.
@@ -189,7 +189,7 @@ func (t *teller) snapshot(s harness.Snapshot) {
 		t.part(1, "the clients have stopped: replicas settle, claims are judged")
 		return
 	}
-	text := fmt.Sprintf("%-8s  %s, %s fail, %s info", s.Phase, words.Plural(s.Invoked, "operation"), words.Count(s.Fail), words.Count(s.Info))
+	text := fmt.Sprintf("%-8s  %s, %s fail, %s info", s.Phase, textfmt.Plural(s.Invoked, "operation"), textfmt.Count(s.Fail), textfmt.Count(s.Info))
 	if len(s.InForce) > 0 {
 		text += "; " + strings.Join(s.InForce, " + ")
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -69,7 +69,7 @@ func (p *Program) replayCommand() *cobra.Command {
 func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quiet bool) error {
 	sameBuild := before.Test.Assay == results.ThisBuild()
 	say := newTeller(ctx, os.Stderr, quiet)
-	say.update(fmt.Sprintf("starting %s", words.Plural(spec.Nodes, "node")))
+	say.update(fmt.Sprintf("starting %s", textfmt.Plural(spec.Nodes, "node")))
 	out, err := experiment.Execute(ctx, spec, experiment.Options{Progress: say.snapshot, Building: say.doing})
 	if err != nil {
 		say.end()
@@ -84,7 +84,7 @@ func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quie
 	if err != nil {
 		return err
 	}
-	ops := words.Plural(len(out.Run.History.Ops), "operation")
+	ops := textfmt.Plural(len(out.Run.History.Ops), "operation")
 	if same {
 		says := fmt.Sprintf("%s: the same history, %s (%.16s): %s", before.Path, ops, before.Verdicts.HistoryHash, out.Verdict)
 		return exit(out.Verdict, answer(os.Stdout, says, hint{"Page", filepath.Join(before.Path, "index.html")}))
@@ -99,15 +99,15 @@ func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quie
 		return ended(results.ExitFailed, answer(os.Stdout, says+" from the build that recorded it", anew))
 	}
 	says += fmt.Sprintf(": it was recorded by another build (%s; this is %s). The new history was checked, %s: %s (recorded: %s).",
-		words.Printable(before.Test.Assay.String()), results.ThisBuild(), ops, out.Verdict, before.Verdicts.Verdict)
+		textfmt.Printable(before.Test.Assay.String()), results.ThisBuild(), ops, out.Verdict, before.Verdicts.Verdict)
 	var hints []hint
 	for _, r := range out.Broken() {
-		hints = append(hints, hint{"Broken", words.Printable(fmt.Sprintf("%s: %s", r.Claim, r.Reason))})
+		hints = append(hints, hint{"Broken", textfmt.Printable(fmt.Sprintf("%s: %s", r.Claim, r.Reason))})
 	}
 	if len(hints) == 0 && before.Verdicts.Verdict == checkers.Broken {
 		says += " This does not prove that the bug is fixed."
 	}
-	stored := hint{"Check the stored history", words.Command(results.CommandWith("check", before.Path))}
+	stored := hint{"Check the stored history", textfmt.Command(results.CommandWith("check", before.Path))}
 	return exit(out.Verdict, answer(os.Stdout, says, append(hints, stored, anew)...))
 }
 
@@ -145,5 +145,5 @@ func storedSpec(run *results.Run, of []*subject.Subject) (experiment.Spec, error
 	if run.Test.Assay != results.ThisBuild() {
 		s.Programs = results.Programs{} // they contain assay, so every upgrade changes them
 	}
-	return s, bound.InFile(filepath.Join(run.Path, "test.json"), err)
+	return s, rangecheck.InFile(filepath.Join(run.Path, "test.json"), err)
 }

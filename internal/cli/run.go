@@ -18,7 +18,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -176,7 +176,7 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	if f.chosen {
 		say.line("no --setting given: taking %s", s.Setting)
 	}
-	say.update(fmt.Sprintf("starting %s", words.Plural(s.Nodes, "node")))
+	say.update(fmt.Sprintf("starting %s", textfmt.Plural(s.Nodes, "node")))
 	out, err := experiment.Execute(ctx, s, experiment.Options{Dir: dir, Progress: say.snapshot, Again: say.again, Logf: say.line, Building: say.doing})
 	say.end()
 	interrupted := errors.Is(err, context.Canceled) && ctx.Err() != nil
@@ -200,7 +200,7 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	}
 	err = errors.Join(err, report(os.Stdout, dir, f.asJSON))
 	if err == nil && !f.asJSON && out.Verdict == checkers.Broken && experiment.Simulated(s.World) {
-		err = answer(os.Stdout, "", hint{"Shrink it", words.Command(results.CommandWith("shrink", dir.Path()))})
+		err = answer(os.Stdout, "", hint{"Shrink it", textfmt.Command(results.CommandWith("shrink", dir.Path()))})
 	}
 	if note := results.Thoroughness(out.Verdict); note != "" && err == nil {
 		say.line("%s", note)

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // columns returns how wide the terminal is that somebody writes to, and false if it is none, or
@@ -19,11 +19,11 @@ import (
 func columns(w io.Writer) (int, bool) {
 	f, ok := w.(*os.File)
 	if !ok || !term.IsTerminal(int(f.Fd())) || os.Getenv("TERM") == "dumb" {
-		return words.Width, false
+		return textfmt.Width, false
 	}
 	width, _, err := term.GetSize(int(f.Fd()))
 	if err != nil || width < narrowest {
-		return words.Width, true
+		return textfmt.Width, true
 	}
 	return width, true
 }
@@ -46,10 +46,10 @@ const clearLine = "\r\x1b[K"
 func complain(err error) {
 	text := "assay: " + err.Error()
 	if width, terminal := columns(os.Stderr); terminal {
-		fmt.Fprint(os.Stderr, clearLine+words.Terminal(words.Fold(text, width)))
+		fmt.Fprint(os.Stderr, clearLine+textfmt.Terminal(textfmt.Fold(text, width)))
 		return
 	}
-	fmt.Fprintln(os.Stderr, words.Terminal(text))
+	fmt.Fprintln(os.Stderr, textfmt.Terminal(text))
 }
 
 // hint is a line below an answer: where to look, or what to type next.
@@ -60,19 +60,19 @@ type hint struct{ label, text string }
 func answer(w io.Writer, sentence string, hints ...hint) error {
 	var b strings.Builder
 	if sentence != "" {
-		b.WriteString(words.Wrap(lineWidth(w), "", "  ", sentence))
+		b.WriteString(textfmt.Wrap(lineWidth(w), "", "  ", sentence))
 	}
 	for _, h := range hints {
-		fmt.Fprintf(&b, "%-15s %s\n", h.label+":", words.Printable(h.text))
+		fmt.Fprintf(&b, "%-15s %s\n", h.label+":", textfmt.Printable(h.text))
 	}
 	return show(w, b.String())
 }
 
 // show prints text for people, in colours where w takes them.
 func show(w io.Writer, text string) error {
-	text = words.Terminal(text)
-	if _, terminal := columns(w); words.Colored(terminal) {
-		text = words.Color(text)
+	text = textfmt.Terminal(text)
+	if _, terminal := columns(w); textfmt.Colored(terminal) {
+		text = textfmt.Color(text)
 	}
 	_, err := io.WriteString(w, text)
 	return err
@@ -95,7 +95,7 @@ func (c *colorFlag) Set(when string) error {
 	case "never":
 		return os.Setenv("NO_COLOR", "1")
 	}
-	return words.Unknown("choice", when, strings.Split(c.Type(), "|"))
+	return textfmt.Unknown("choice", when, strings.Split(c.Type(), "|"))
 }
 
 // helpWidth is the most that help takes of a terminal.
@@ -155,7 +155,7 @@ func nameCobras(root *cobra.Command) {
 			explain := c.Run
 			c.Run, c.RunE = nil, func(c *cobra.Command, args []string) error {
 				if found, _, err := root.Find(args); err != nil || len(args) > 0 && found == root {
-					return words.Unknown("command", args[0], commandNames(root))
+					return textfmt.Unknown("command", args[0], commandNames(root))
 				}
 				explain(c, args)
 				return nil
@@ -180,7 +180,7 @@ func nameCobras(root *cobra.Command) {
 				if len(args) == 0 {
 					return c.Help()
 				}
-				return words.Unknown("shell", args[0], shells)
+				return textfmt.Unknown("shell", args[0], shells)
 			}
 		}
 	}
@@ -196,6 +196,6 @@ func foldHelp(root *cobra.Command) {
 		help(c, args)
 		c.SetOut(out)
 		width, _ := columns(out)
-		fmt.Fprint(out, words.Fold(b.String(), min(width, helpWidth)))
+		fmt.Fprint(out, textfmt.Fold(b.String(), min(width, helpWidth)))
 	})
 }

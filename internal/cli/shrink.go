@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -79,7 +79,7 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	if err := noteChange(ctx, before, spec, say); err != nil {
 		return err
 	}
-	say.update(fmt.Sprintf("looking for a smaller run that breaks %s, for %s at most", claim, words.Span(k.limit)))
+	say.update(fmt.Sprintf("looking for a smaller run that breaks %s, for %s at most", claim, textfmt.Span(k.limit)))
 	small, err := experiment.Shrink(ctx, spec, claim, experiment.ShrinkOptions{Time: k.limit, Run: experiment.Options{Building: say.doing}, Progress: say.shrunk})
 	interrupted := ctx.Err() != nil && small.Runs > 0
 	if interrupted { // what was found by then is told
@@ -115,9 +115,9 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	if before.History != nil {
 		was = len(before.History.Ops)
 	}
-	say.line("%s: from %s to %s, from %d to %s, from %s to %s%s", words.Plural(small.Runs, "run"),
-		words.Count(was), words.Plural(small.Ops, "operation"), len(spec.Schedule), words.Plural(small.Faults, "fault"),
-		words.Span(spec.Duration()), words.Span(small.Spec.Duration()), more)
+	say.line("%s: from %s to %s, from %d to %s, from %s to %s%s", textfmt.Plural(small.Runs, "run"),
+		textfmt.Count(was), textfmt.Plural(small.Ops, "operation"), len(spec.Schedule), textfmt.Plural(small.Faults, "fault"),
+		textfmt.Span(spec.Duration()), textfmt.Span(small.Spec.Duration()), more)
 	return exit(out.Verdict, report(os.Stdout, dir, k.asJSON))
 }
 
@@ -131,7 +131,7 @@ func noteChange(ctx context.Context, before *results.Run, spec experiment.Spec, 
 		return err
 	}
 	if !before.Verdicts.Judged(out.Run.History) {
-		complain(fmt.Errorf("%s was recorded by another build (%s) and has another history now; the new history is used", before.Path, words.Printable(before.Test.Assay.String())))
+		complain(fmt.Errorf("%s was recorded by another build (%s) and has another history now; the new history is used", before.Path, textfmt.Printable(before.Test.Assay.String())))
 	}
 	return nil
 }
@@ -160,6 +160,6 @@ func (k *shrink) broken(run *results.Run) (checkers.Claim, error) {
 
 // shrunk tells how far the search for a smaller run is.
 func (t *teller) shrunk(s experiment.Shrunk) {
-	t.update(fmt.Sprintf("%s; the smallest has %s, %s and takes %s", words.Plural(s.Runs, "run"),
-		words.Plural(s.Ops, "operation"), words.Plural(s.Faults, "fault"), words.Span(s.Spec.Duration())))
+	t.update(fmt.Sprintf("%s; the smallest has %s, %s and takes %s", textfmt.Plural(s.Runs, "run"),
+		textfmt.Plural(s.Ops, "operation"), textfmt.Plural(s.Faults, "fault"), textfmt.Span(s.Spec.Duration())))
 }

@@ -10,9 +10,9 @@ import (
 	"sync"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/formats"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/hunt"
@@ -54,13 +54,13 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 	} else if !promised(&small.Spec) {
 		note = "not kept as a case, since nobody promises it"
 	} else if file, err := hunt.WriteCase(k.caseDir(), hunt.CaseOf(told)); err != nil {
-		note = fmt.Sprintf("and it cannot be kept as a case: %v (run it with %s)", ofFile(err), words.Command(seeded))
+		note = fmt.Sprintf("and it cannot be kept as a case: %v (run it with %s)", ofFile(err), textfmt.Command(seeded))
 	} else {
 		note = "kept in " + file + ", which every go test runs first"
 	}
 	found := ""
 	if !small.Complete {
-		found = fmt.Sprintf(" and was found within %s", words.Span(k.shrink))
+		found = fmt.Sprintf(" and was found within %s", textfmt.Span(k.shrink))
 	}
 	k.Fatalf("%s is broken with seed %d; what follows is the smallest run that breaks it%s, %s\n\n%s", claim, s.Seed, found, note, told.Story())
 }
@@ -123,7 +123,7 @@ func (k *test) knownCases() {
 		}
 	}
 	if ran > 0 {
-		k.Logf("%s in %s: none fails again", words.Plural(ran, "earlier failure"), k.caseDir())
+		k.Logf("%s in %s: none fails again", textfmt.Plural(ran, "earlier failure"), k.caseDir())
 	}
 }
 
@@ -161,7 +161,7 @@ func (k *test) readCase(file string) (s experiment.Spec, hash string, err error)
 	}
 	s, err = experiment.FromFailure(t, k.subject)
 	s.Budget = k.base.Budget
-	return s, t.HistoryHash, bound.InFile(file, err)
+	return s, t.HistoryHash, rangecheck.InFile(file, err)
 }
 
 // ofFile is what went wrong with a file, without the flags of the command that would help.

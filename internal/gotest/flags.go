@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/sources"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/packaging/sources"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/matrix"
 )
@@ -54,7 +54,7 @@ var sameFlag = regexp.MustCompile(`--(seed|duration|world|nemesis|setting|claims
 
 // advice is what an error says, with the flags of go test where it names those of the command.
 func advice(err error) string {
-	return words.Terminal(sameFlag.ReplaceAllString(err.Error(), "-assay.$1"))
+	return textfmt.Terminal(sameFlag.ReplaceAllString(err.Error(), "-assay.$1"))
 }
 
 // artifacts reports whether go test keeps what a test puts into its ArtifactDir.

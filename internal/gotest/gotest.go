@@ -14,7 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/gotest/call"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -200,14 +200,14 @@ func (k *test) all() {
 	}
 	if len(unknown) > 0 {
 		out := k.tell(unknown[0], k.command(&unknown[0]))
-		k.Fatalf("%d of %s could not be decided, and none broke a promise; the first is that of seed %d\n\n%s", len(unknown), words.Plural(n, "run"), unknown[0].Seed, out.Story())
+		k.Fatalf("%d of %s could not be decided, and none broke a promise; the first is that of seed %d\n\n%s", len(unknown), textfmt.Plural(n, "run"), unknown[0].Seed, out.Story())
 	}
 	if k.opts.breaks != "" {
 		k.Fatalf("none of %s broke %s, which was expected: seeds %d to %d in the world %s, %s under %s",
-			words.Plural(n, "run"), k.opts.breaks, k.base.Seed, k.base.Seed+uint64(n)-1, k.base.World, words.Plural(ops, "operation"), words.Plural(faults, "fault"))
+			textfmt.Plural(n, "run"), k.opts.breaks, k.base.Seed, k.base.Seed+uint64(n)-1, k.base.World, textfmt.Plural(ops, "operation"), textfmt.Plural(faults, "fault"))
 	}
 	k.Logf("%s in the world %s, seeds %d to %d, %s under %s of %s: held %s",
-		words.Plural(n-idle, "run"), k.base.World, k.base.Seed, k.base.Seed+uint64(n)-1, words.Plural(ops, "operation"), words.Plural(faults, "fault"), k.base.Nemesis, checkers.ListClaims(checkers.SortClaims(held)))
+		textfmt.Plural(n-idle, "run"), k.base.World, k.base.Seed, k.base.Seed+uint64(n)-1, textfmt.Plural(ops, "operation"), textfmt.Plural(faults, "fault"), k.base.Nemesis, checkers.ListClaims(checkers.SortClaims(held)))
 	if left := k.unpromised(); len(left) > 0 {
 		k.Logf("not judged, since the setting does not promise it under these faults: %s", checkers.ListClaims(left))
 	}

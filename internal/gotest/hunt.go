@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"testing"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/hunt"
@@ -53,7 +53,7 @@ func (k *test) prepareHunt(world, workload string) (cfg hunt.Config, err error) 
 // hunted passes or fails the test.
 func (k *test) hunted(r *hunt.Report) {
 	k.Helper()
-	text, found := r.Text(words.Width), r.Violations()
+	text, found := r.Text(textfmt.Width), r.Violations()
 	for _, f := range r.Total().Failures {
 		if path := k.saveFailedStart(f.Err()); path != "" {
 			text += "The full logs of all nodes are in the run directory " + path + "\n"

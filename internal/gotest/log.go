@@ -3,7 +3,7 @@ package gotest
 import (
 	"fmt"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // These methods shadow those of testing.T, so that everything a test prints is safe for a terminal.
@@ -11,20 +11,20 @@ import (
 
 func (k *test) Log(args ...any) {
 	k.Helper()
-	k.T.Log(words.Terminal(fmt.Sprint(args...)))
+	k.T.Log(textfmt.Terminal(fmt.Sprint(args...)))
 }
 
 func (k *test) Logf(format string, args ...any) {
 	k.Helper()
-	k.T.Log(words.Terminal(fmt.Sprintf(format, args...)))
+	k.T.Log(textfmt.Terminal(fmt.Sprintf(format, args...)))
 }
 
 func (k *test) Errorf(format string, args ...any) {
 	k.Helper()
-	k.T.Error(words.Terminal(fmt.Sprintf(format, args...)))
+	k.T.Error(textfmt.Terminal(fmt.Sprintf(format, args...)))
 }
 
 func (k *test) Fatalf(format string, args ...any) {
 	k.Helper()
-	k.T.Fatal(words.Terminal(fmt.Sprintf(format, args...)))
+	k.T.Fatal(textfmt.Terminal(fmt.Sprintf(format, args...)))
 }

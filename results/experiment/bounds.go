@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -15,7 +15,7 @@ import (
 const MaxNodes = 64
 
 // Workers is how many simulated runs may go on at a time.
-var Workers = bound.Range[int]{Flag: "workers", Most: 1024, Or: "0: one a processor"}
+var Workers = rangecheck.Range[int]{Flag: "workers", Most: 1024, Or: "0: one a processor"}
 
 // bounds refuses the first number that makes no sense by itself: of those with a flag,
 // which are also those of a run directory, and of the schedule.
@@ -28,7 +28,7 @@ func (s *Spec) bounds() error {
 			errs = append(errs, v.check())
 		}
 	})
-	return bound.First(append(errs, s.boundSchedule())...)
+	return rangecheck.First(append(errs, s.boundSchedule())...)
 }
 
 // boundSchedule refuses a schedule that no nemesis draws: faults outside the fault
@@ -49,9 +49,9 @@ func (s *Spec) boundSchedule() error {
 }
 
 func (s *Spec) boundEpisode(e harness.Episode, last time.Duration, nodes int) error {
-	at := bound.Range[time.Duration]{Field: "at_ns", Least: last, Most: s.During}
-	length := bound.Range[time.Duration]{Field: "for_ns", Least: 1, Most: s.During - e.At}
-	if err := bound.First(at.Check(e.At), length.Check(e.For)); err != nil {
+	at := rangecheck.Range[time.Duration]{Field: "at_ns", Least: last, Most: s.During}
+	length := rangecheck.Range[time.Duration]{Field: "for_ns", Least: 1, Most: s.During - e.At}
+	if err := rangecheck.First(at.Check(e.At), length.Check(e.For)); err != nil {
 		return err
 	}
 	var struck []int
@@ -97,7 +97,7 @@ func (s *Spec) mostOps() float64 {
 // FitsMemory refuses what could only end in the middle, for want of memory: runs is how
 // many go on at a time.
 func (s *Spec) FitsMemory(runs int) error {
-	need, have := s.Memory()*float64(runs), float64(bound.Memory())
+	need, have := s.Memory()*float64(runs), float64(rangecheck.Memory())
 	if need <= have {
 		return nil
 	}

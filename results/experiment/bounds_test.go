@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -37,7 +37,7 @@ func TestEveryNumberIsBounded(t *testing.T) {
 		for _, v := range bad {
 			s := spec("abd", "kill", 1)
 			reflect.ValueOf(&s).Elem().FieldByIndex(f.Index).Set(reflect.ValueOf(v))
-			var out *bound.Error
+			var out *rangecheck.Error
 			require.ErrorAs(t, s.Validate(), &out, "%s is %v", f.Name, v)
 		}
 	}
@@ -53,7 +53,7 @@ func TestRecordedNumbersAreBounded(t *testing.T) {
 		require.NoError(t, json.Unmarshal([]byte(sound), &rec))
 		require.NoError(t, json.Unmarshal([]byte(change), &rec))
 		_, err := experiment.FromRecord(rec, subjects)
-		return bound.InFile("x/test.json", err)
+		return rangecheck.InFile("x/test.json", err)
 	}
 	require.NoError(t, read(`{}`))
 	for change, says := range map[string]string{

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -54,7 +54,7 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 // number adds the flag of a number that can be from least to most; or says what else one of
 // these means. In test.json the number has the same name.
 func number[T int | float64 | time.Duration](f *pflag.FlagSet, at *T, name string, least, most T, or, help string) {
-	r := bound.Range[T]{Flag: name, Field: strings.ReplaceAll(name, "-", "_"), Least: least, Most: most, Or: or}
+	r := rangecheck.Range[T]{Flag: name, Field: strings.ReplaceAll(name, "-", "_"), Least: least, Most: most, Or: or}
 	switch at := any(at).(type) {
 	case *int:
 		f.IntVar(at, name, *at, help)
@@ -121,10 +121,10 @@ func (d *wholeDuration) Set(text string) error {
 // boundPhases looks at each phase too, since a run directory has them: the flag is their sum.
 func (s *Spec) boundPhases() error {
 	phase := func(field string, length time.Duration) error {
-		return bound.Range[time.Duration]{Field: field, Least: 1, Most: bound.Longest}.Check(length)
+		return rangecheck.Range[time.Duration]{Field: field, Least: 1, Most: rangecheck.Longest}.Check(length)
 	}
-	whole := bound.Range[time.Duration]{Flag: "duration", Field: "before_ns + during_ns + recovery_ns", Least: time.Millisecond, Most: bound.Longest}
-	return bound.First(whole.Check(s.Duration()), phase("before_ns", s.Before), phase("during_ns", s.During), phase("recovery_ns", s.Recovery))
+	whole := rangecheck.Range[time.Duration]{Flag: "duration", Field: "before_ns + during_ns + recovery_ns", Least: time.Millisecond, Most: rangecheck.Longest}
+	return rangecheck.First(whole.Check(s.Duration()), phase("before_ns", s.Before), phase("during_ns", s.During), phase("recovery_ns", s.Recovery))
 }
 
 // ParseClaims reads a list of claims, and returns them in the order of tables; "all" are

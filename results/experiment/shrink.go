@@ -11,7 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/trial"
 )
@@ -33,7 +33,7 @@ type ShrinkOptions struct {
 }
 
 // shrinkRange is what Time may be.
-var shrinkRange = bound.Range[time.Duration]{Flag: "time", Least: time.Millisecond, Most: bound.Longest}
+var shrinkRange = rangecheck.Range[time.Duration]{Flag: "time", Least: time.Millisecond, Most: rangecheck.Longest}
 
 // Shrunk is a smaller run that breaks the same claim.
 type Shrunk struct {

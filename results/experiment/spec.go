@@ -21,7 +21,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/sim"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/subject"
@@ -344,7 +344,7 @@ func CheckWorld(name string) error {
 	if slices.Contains(worlds, name) {
 		return nil
 	}
-	return words.Unknown("world", name, worlds)
+	return textfmt.Unknown("world", name, worlds)
 }
 
 // UsualWorlds are those to run in if none is named, of those that there are: the first one that

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -35,7 +35,7 @@ func (s *Spec) boundSettle() error {
 	if s.Settle == AutoSettle {
 		return nil
 	}
-	return bound.Range[time.Duration]{Flag: "settle", Field: "settle_ns", Most: longestWait}.Check(s.Settle)
+	return rangecheck.Range[time.Duration]{Flag: "settle", Field: "settle_ns", Most: longestWait}.Check(s.Settle)
 }
 
 // settleFlag is a duration, or "auto".

@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/cputime"
-	"github.com/assay-chaos/assay/internal/garbage"
+	"github.com/assay-chaos/assay/internal/cli/gctuning"
+	"github.com/assay-chaos/assay/internal/testutil/cputime"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -14,7 +14,7 @@ import (
 // BenchmarkHunt is the first b.N runs of "assay hunt --promised --jobs 1". Runs differ widely in
 // size, so compare only figures of the same count, such as -benchtime 300x.
 func BenchmarkHunt(b *testing.B) {
-	defer garbage.LetWait()()
+	defer gctuning.LetWait()()
 	for _, setting := range []string{"abd", "caspaxos"} {
 		b.Run(setting, func(b *testing.B) {
 			c := Usual(sut.Subject(), experiment.Sim)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/assay-chaos/assay/internal/filesum"
+	"github.com/assay-chaos/assay/internal/util/filehash"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -28,8 +28,8 @@ func identify(b results.Build, file func() (string, error)) Build {
 	if !b.Modified && (b.Revision != "" || strings.HasPrefix(b.Version, "v")) {
 		return Build{Build: b} // the same for every kind of processor
 	}
-	path, _ := file()               // without one, reading fails
-	hash, _ := filesum.SHA256(path) // see Build.Hash
+	path, _ := file()                // without one, reading fails
+	hash, _ := filehash.SHA256(path) // see Build.Hash
 	return Build{b, fmt.Sprintf("%.16s", hash)}
 }
 

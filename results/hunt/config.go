@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/matrix"
@@ -65,17 +65,17 @@ func Usual(of *subject.Subject, world string) Config {
 }
 
 func (s *Search) bounds(shard Shard) error {
-	return bound.First(
-		bound.Range[int]{Flag: "seeds", Field: "seeds", Most: 100_000_000}.Check(s.Seeds),
-		bound.Range[time.Duration]{Flag: "for", Field: "for_ns", Most: bound.Longest}.Check(s.For),
-		bound.Range[int]{Flag: "block", Field: "block", Least: 1, Most: 100_000}.Check(s.Block),
-		bound.Range[int]{Flag: "shards", Field: "of", Least: 1, Most: MostShards}.Check(shard.Of),
-		bound.Range[int]{Flag: "shard", Field: "index", Most: shard.Of - 1, Or: "shards count from 0"}.Check(shard.Index))
+	return rangecheck.First(
+		rangecheck.Range[int]{Flag: "seeds", Field: "seeds", Most: 100_000_000}.Check(s.Seeds),
+		rangecheck.Range[time.Duration]{Flag: "for", Field: "for_ns", Most: rangecheck.Longest}.Check(s.For),
+		rangecheck.Range[int]{Flag: "block", Field: "block", Least: 1, Most: 100_000}.Check(s.Block),
+		rangecheck.Range[int]{Flag: "shards", Field: "of", Least: 1, Most: MostShards}.Check(shard.Of),
+		rangecheck.Range[int]{Flag: "shard", Field: "index", Most: shard.Of - 1, Or: "shards count from 0"}.Check(shard.Index))
 }
 
 func (c *Config) validate() error {
-	jobs := bound.Range[int]{Flag: "jobs", Most: MostJobs, Or: "0: one a processor; for more take shards"}
-	switch err := bound.First(c.bounds(c.Shard), jobs.Check(c.Jobs)); {
+	jobs := rangecheck.Range[int]{Flag: "jobs", Most: MostJobs, Or: "0: one a processor; for more take shards"}
+	switch err := rangecheck.First(c.bounds(c.Shard), jobs.Check(c.Jobs)); {
 	case err != nil:
 		return err
 	case !experiment.Simulated(c.Base.World):
@@ -83,7 +83,7 @@ func (c *Config) validate() error {
 	case (c.Seeds == 0) == (c.For == 0):
 		return errors.New("say how long to hunt: either --seeds, of at least 1, or --for, and not both")
 	case c.Seeds > 0 && (c.Shard.Of-1)*c.Block >= c.Seeds:
-		return fmt.Errorf("%s in blocks of %d leave some of %d shards without work: take more --seeds, or a smaller --block", words.Plural(c.Seeds, "seed"), c.Block, c.Shard.Of)
+		return fmt.Errorf("%s in blocks of %d leave some of %d shards without work: take more --seeds, or a smaller --block", textfmt.Plural(c.Seeds, "seed"), c.Block, c.Shard.Of)
 	}
 	return nil
 }
@@ -150,7 +150,7 @@ func (c *Config) question() Question {
 	})
 	add(s.Promised, "--promised")
 	add(c.Seeds > 0, fmt.Sprint("--seeds=", c.Seeds))
-	add(c.For > 0, "--for="+bound.Text(c.For))
+	add(c.For > 0, "--for="+rangecheck.Text(c.For))
 	add(c.Block != usual.Block, fmt.Sprint("--block=", c.Block))
 	add(c.Unguided, "--unguided")
 	add(c.KeepGoing, "--keep-going")

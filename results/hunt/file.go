@@ -8,9 +8,9 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/formats"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -48,7 +48,7 @@ func (r *Report) Save(dir string) error {
 		return err
 	}
 	return results.WriteFile(filepath.Join(dir, textFile), func(w io.Writer) error {
-		_, err := io.WriteString(w, r.Text(words.Width))
+		_, err := io.WriteString(w, r.Text(textfmt.Width))
 		return err
 	})
 }
@@ -67,7 +67,7 @@ func Load(dir string) (*Report, error) {
 	if err := formats.Hunt.DecodeJSON(path, text, r); err != nil {
 		return nil, err
 	}
-	return r, bound.InFile(path, r.check())
+	return r, rangecheck.InFile(path, r.check())
 }
 
 // LoadAll reads the reports in a directory and below it.

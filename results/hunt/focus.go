@@ -13,7 +13,7 @@ import (
 
 // A recipe is faults and a load that together bring one sort of bug to light. A swarm that draws
 // each for itself meets such a combination once in some hundred runs. They were found by asking why
-// planted bugs (internal/planted) had stayed hidden.
+// planted bugs (internal/suites/planted) had stayed hidden.
 type recipe struct {
 	// faults has a row for each entry of the list, of which one is drawn; "" is none.
 	faults [][]string

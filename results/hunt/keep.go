@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/formats"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -123,7 +123,7 @@ func (h *hunter) known(ctx context.Context) error {
 		t.Programs = results.Programs{} // it is about what is built now
 		s, err := (&Failure{Test: t}).Spec(h.Base.Subject)
 		if err != nil {
-			return fmt.Errorf("a known failure cannot be run again: %w (if what it is about is gone, delete it)", bound.InFile(file, err))
+			return fmt.Errorf("a known failure cannot be run again: %w (if what it is about is gone, delete it)", rangecheck.InFile(file, err))
 		}
 		if s = s.WithCurrentWaits(); !h.swarm.counts(&s, t.Claims[0]) {
 			continue

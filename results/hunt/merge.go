@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Merge returns the report that one shard would have made of the whole hunt. The order of the shards
@@ -71,13 +71,13 @@ func (r *Report) belongsTo(other *Report) error {
 	var a, b any
 	switch {
 	case r.Shard.Of != other.Shard.Of:
-		a, b = words.Plural(r.Shard.Of, "shard"), other.Shard.Of
+		a, b = textfmt.Plural(r.Shard.Of, "shard"), other.Shard.Of
 	case r.Assay != other.Assay:
 		a, b = r.Assay, other.Assay
 	case !slices.Equal(r.Known, other.Known):
 		a, b = fmt.Sprint("the known failures ", r.Known), other.Known
 	case !reflect.DeepEqual(r.Question, other.Question):
-		a, b = r.Subject+" "+words.Command(r.Args), other.Subject+" "+words.Command(other.Args)
+		a, b = r.Subject+" "+textfmt.Command(r.Args), other.Subject+" "+textfmt.Command(other.Args)
 	default:
 		return nil
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/thorough"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/confidence"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -24,11 +24,11 @@ func (r *Report) Doubts() []string {
 	case 2*t.Tested < t.Runs:
 		return append(all, fmt.Sprintf("most runs tested too little, the first because: %s", t.Idle))
 	case t.Tested < fewestTested:
-		return append(all, fmt.Sprintf("%s tested enough, and a hunt needs %d", words.Plural(t.Tested, "run"), fewestTested))
+		return append(all, fmt.Sprintf("%s tested enough, and a hunt needs %d", textfmt.Plural(t.Tested, "run"), fewestTested))
 	}
 	for _, c := range t.claims() {
 		if a := t.Claims[c]; a.Held <= a.Unknown {
-			all = append(all, fmt.Sprintf("%s was decided in %s only: %s", c, words.Plural(a.Held, "run"), cmp.Or(a.Why, "the others tested too little; take more runs")))
+			all = append(all, fmt.Sprintf("%s was decided in %s only: %s", c, textfmt.Plural(a.Held, "run"), cmp.Or(a.Why, "the others tested too little; take more runs")))
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
@@ -52,13 +52,13 @@ func (r *Report) Doubts() []string {
 // gaps returns what is missing of the runs that were asked for.
 func (r *Report) gaps() (all []string) {
 	if r.Lost != nil {
-		all = append(all, "there is no report of shard "+words.List(texts(r.Lost...)))
+		all = append(all, "there is no report of shard "+textfmt.List(texts(r.Lost...)))
 	}
 	if r.Interrupted {
 		all = append(all, "the hunt was "+results.Interrupted)
 	}
 	if runs := r.Total().Runs; all == nil && r.Shard.Of == 1 && runs < r.Seeds && !r.over() {
-		all = append(all, fmt.Sprintf("%s of %s were run", words.Count(runs), words.Plural(r.Seeds, "seed")))
+		all = append(all, fmt.Sprintf("%s of %s were run", textfmt.Count(runs), textfmt.Plural(r.Seeds, "seed")))
 	}
 	return all
 }
@@ -120,7 +120,7 @@ func (r *Report) Thoroughness() *Thoroughness {
 	t := &Thoroughness{len(drawn), up(r.Behaviours.Novelty(drawn)), map[checkers.Claim]float64{}}
 	for c, a := range r.Total().Claims {
 		if a.Broken == 0 && !slices.ContainsFunc(r.Regressions, func(f Failure) bool { return f.Claim == c }) {
-			t.Rates[c] = up(thorough.Unseen(a.Drawn))
+			t.Rates[c] = up(confidence.Unseen(a.Drawn))
 		}
 	}
 	return t
@@ -130,49 +130,49 @@ func (r *Report) Thoroughness() *Thoroughness {
 func (r *Report) Text(width int) string {
 	var b strings.Builder
 	say := func(format string, args ...any) {
-		b.WriteString(words.Wrap(width, "", "  ", words.Printable(fmt.Sprintf(format, args...))))
+		b.WriteString(textfmt.Wrap(width, "", "  ", textfmt.Printable(fmt.Sprintf(format, args...))))
 	}
 	t, part := r.Total(), ""
 	if r.Shard.Of > 1 {
 		part = fmt.Sprintf(", shard %d/%d", r.Shard.Index, r.Shard.Of)
 	}
 	say("Hunted %s (%s, seed %d%s): %s, %s, %s.", r.Setting, r.World, r.Seed, part,
-		words.Plural(t.Runs, "run"), words.Plural(t.Ops, "operation"), words.Plural(len(r.Behaviours), "behaviour"))
+		textfmt.Plural(t.Runs, "run"), textfmt.Plural(t.Ops, "operation"), textfmt.Plural(len(r.Behaviours), "behaviour"))
 	if r.Known != nil {
 		say("Known failures were run first: %d of %d failed again. They keep their own nodes and load.", len(r.Regressions), len(r.Known))
 	}
 	for _, note := range r.Notes {
-		say("%s", words.Printable(note))
+		say("%s", textfmt.Printable(note))
 	}
 	if t.Strikes+t.Mutants > 0 {
-		say("Guided: %s and %s; %s exposed.", words.Plural(t.Mutants, "mutant"), words.Plural(t.Strikes, "strike"), words.Counted(t.Exposed, "run was", "runs were"))
+		say("Guided: %s and %s; %s exposed.", textfmt.Plural(t.Mutants, "mutant"), textfmt.Plural(t.Strikes, "strike"), textfmt.Counted(t.Exposed, "run was", "runs were"))
 	}
 	if bounds := r.Thoroughness(); bounds != nil && t.Runs > 0 {
 		which := ""
 		if len(r.Claims) > 0 {
 			which = "of those that decided a named claim, "
 		}
-		say("%s tested enough to count; %swith %s.", words.Plural(t.Tested, "run"), which, t.underFaults())
-		b.WriteString("\n" + words.Columns(width, t.table(bounds)) + "\n")
+		say("%s tested enough to count; %swith %s.", textfmt.Plural(t.Tested, "run"), which, t.underFaults())
+		b.WriteString("\n" + textfmt.Columns(width, t.table(bounds)) + "\n")
 		for _, c := range t.claims() {
 			if a := t.Claims[c]; a.Unknown > 0 {
-				say("%s could not be decided in %s, first: %s.", c, words.Plural(a.Unknown, "run"), a.Why)
+				say("%s could not be decided in %s, first: %s.", c, textfmt.Plural(a.Unknown, "run"), a.Why)
 			}
 		}
-		say("One more drawn run shows a new behaviour with a chance of at most %s.", thorough.Percent(bounds.Novelty))
-		say("Bounds have 95 %% confidence, and rest on the %s drawn at random.", words.Plural(bounds.Drawn, "run"))
+		say("One more drawn run shows a new behaviour with a chance of at most %s.", confidence.Percent(bounds.Novelty))
+		say("Bounds have 95 %% confidence, and rest on the %s drawn at random.", textfmt.Plural(bounds.Drawn, "run"))
 	}
 	if t.Uncounted != nil {
-		say("%s did not count:", words.Plural(t.Runs-t.Tested, "run"))
+		say("%s did not count:", textfmt.Plural(t.Runs-t.Tested, "run"))
 	}
 	for _, u := range t.Uncounted {
-		line := fmt.Sprintf("%s: %s (first in run %s: %s)", words.Count(u.Runs), u.Cause, words.Count(u.Number+1), u.Reason)
-		b.WriteString(words.Wrap(width, "  ", "    ", words.Printable(line)))
+		line := fmt.Sprintf("%s: %s (first in run %s: %s)", textfmt.Count(u.Runs), u.Cause, textfmt.Count(u.Number+1), u.Reason)
+		b.WriteString(textfmt.Wrap(width, "  ", "    ", textfmt.Printable(line)))
 	}
 	doubts := r.gaps()
 	if t.Failures == nil {
 		if doubts = r.Doubts(); doubts == nil {
-			say("HELD: all of %s.", words.Plural(len(t.Claims), "claim"))
+			say("HELD: all of %s.", textfmt.Plural(len(t.Claims), "claim"))
 		}
 	}
 	for _, d := range doubts {
@@ -190,7 +190,7 @@ func (r *Report) Text(width int) string {
 func (t *Tally) underFaults() string {
 	var kinds []string
 	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
-		kinds = append(kinds, kind+" "+words.Count(t.Faults[kind]))
+		kinds = append(kinds, kind+" "+textfmt.Count(t.Faults[kind]))
 	}
 	return cmp.Or(strings.Join(kinds, ", "), "no fault")
 }
@@ -200,18 +200,18 @@ func (t *Tally) table(bounds *Thoroughness) [][]string {
 	for _, c := range t.claims() {
 		a, rate := t.Claims[c], "—"
 		if p, ok := bounds.Rates[c]; ok {
-			rate = thorough.Percent(p)
+			rate = confidence.Percent(p)
 		}
-		rows = append(rows, []string{words.Printable(string(c)), words.Count(a.Held), words.Count(a.Unknown), words.Count(a.Broken), rate})
+		rows = append(rows, []string{textfmt.Printable(string(c)), textfmt.Count(a.Held), textfmt.Count(a.Unknown), textfmt.Count(a.Broken), rate})
 	}
 	return rows
 }
 
 // String tells the failure in a sentence.
 func (f *Failure) String() string {
-	where := cmp.Or(f.Case, "run "+words.Count(f.Number+1))
+	where := cmp.Or(f.Case, "run "+textfmt.Count(f.Number+1))
 	if f.Runs > 1 {
-		where += fmt.Sprintf(" and %s more like it", words.Count(f.Runs-1))
+		where += fmt.Sprintf(" and %s more like it", textfmt.Count(f.Runs-1))
 	}
 	if f.Claim == "" {
 		return fmt.Sprintf("FAILED: %s (%s): %s", where, f.Test.Name, f.Reason)

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/thorough"
+	"github.com/assay-chaos/assay/internal/domain/confidence"
 )
 
 // answered returns n runs that had one kind of fault, and answered so to one claim.
@@ -53,7 +53,7 @@ func TestBoundsRestOnDrawnRunsThatHeld(t *testing.T) {
 	for unguided, drawn := range map[bool]int{true: 100, false: 100 - 2*6} {
 		bounds := reportOf(Search{Block: 50, Unguided: unguided}, runs).Thoroughness()
 		require.Equal(t, drawn, bounds.Drawn)
-		require.InDelta(t, thorough.Unseen(drawn-5), bounds.Rates[checkers.Linearizable], 1e-8, "other runs count for the rate")
+		require.InDelta(t, confidence.Unseen(drawn-5), bounds.Rates[checkers.Linearizable], 1e-8, "other runs count for the rate")
 	}
 
 	r := reportOf(Search{Block: 50, KeepGoing: true}, runs)

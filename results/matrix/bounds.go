@@ -6,14 +6,14 @@ import (
 	"math"
 	"slices"
 
-	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/results/experiment"
 )
 
 // What the numbers of a matrix may be; those of its runs are experiment's.
 var (
-	runsRange = bound.Range[int]{Flag: "runs", Least: 1, Most: mostRuns}
-	gridRange = bound.Range[int]{Flag: "grid", Most: experiment.MaxNodes, Or: "0: no grid"}
+	runsRange = rangecheck.Range[int]{Flag: "runs", Least: 1, Most: mostRuns}
+	gridRange = rangecheck.Range[int]{Flag: "grid", Most: experiment.MaxNodes, Or: "0: no grid"}
 )
 
 // mostRuns is how many runs a matrix can have in all: about a day's work, and their
@@ -25,7 +25,7 @@ func (c *Config) bounds() error {
 	if len(c.Settings) == 0 {
 		return errors.New("no setting given: name at least one with --settings")
 	}
-	if err := bound.First(runsRange.Check(c.Runs), gridRange.Check(c.Grid), experiment.Workers.Check(c.Workers)); err != nil {
+	if err := rangecheck.First(runsRange.Check(c.Runs), gridRange.Check(c.Grid), experiment.Workers.Check(c.Workers)); err != nil {
 		return err
 	}
 	for i, m := range c.Mixes {
@@ -34,7 +34,7 @@ func (c *Config) bounds() error {
 		}
 	}
 	// Seeds count up from the first.
-	return bound.Range[uint64]{Flag: "seed", Most: math.MaxUint64 - uint64(c.Runs)}.Check(c.Base.Seed)
+	return rangecheck.Range[uint64]{Flag: "seed", Most: math.MaxUint64 - uint64(c.Runs)}.Check(c.Base.Seed)
 }
 
 // affordable refuses a matrix that is too large for the time or the memory that there is.

@@ -26,7 +26,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -104,9 +104,9 @@ type Progress struct {
 
 func (p Progress) String() string {
 	if p.Runs == p.Of {
-		return words.Plural(p.Of, "run") + "; now counterexamples and prices"
+		return textfmt.Plural(p.Of, "run") + "; now counterexamples and prices"
 	}
-	return words.Count(p.Runs) + " of " + words.Plural(p.Of, "run")
+	return textfmt.Count(p.Runs) + " of " + textfmt.Plural(p.Of, "run")
 }
 
 // cell is one setting under one mix: all its runs, judged.
@@ -244,14 +244,14 @@ func tested(cells []*cell) string {
 			}
 		}
 	}
-	text := words.Plural(runs, "run") + ", " + words.Plural(ops, "operation")
+	text := textfmt.Plural(runs, "run") + ", " + textfmt.Plural(ops, "operation")
 	for i, kind := range slices.Sorted(maps.Keys(faults)) {
 		if i == 0 {
 			text += "; faults seen to bite and to heal:"
 		} else {
 			text += ","
 		}
-		text += " " + words.Count(faults[kind]) + " " + kind
+		text += " " + textfmt.Count(faults[kind]) + " " + kind
 	}
 	return text
 }
@@ -323,7 +323,7 @@ func (c *Config) unfelt(cells []*cell) (says string) {
 // begin returns the matrix before the first run.
 func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	all := c.sizes()
-	sizes, others := words.Plural(all[len(all)-1], "node"), ""
+	sizes, others := textfmt.Plural(all[len(all)-1], "node"), ""
 	for _, n := range slices.Backward(all[:len(all)-1]) {
 		sizes = strconv.Itoa(n) + " or " + sizes
 	}
@@ -340,12 +340,12 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	if c.Runs == 1 {
 		seeds = fmt.Sprintf("seed %d", c.Base.Seed)
 	}
-	runs := words.Plural(c.Runs, "simulated run")
+	runs := textfmt.Plural(c.Runs, "simulated run")
 	if !experiment.Simulated(c.Base.World) {
-		runs = words.Plural(c.Runs, "run") + " " + experiment.Where(c.Base.World)
+		runs = textfmt.Plural(c.Runs, "run") + " " + experiment.Where(c.Base.World)
 	}
 	m := &results.Matrix{Command: c.Command, Simulated: experiment.Simulated(c.Base.World), Title: fmt.Sprintf("Claims and what %s a cell showed (%s, %s each, %s%s)",
-		runs, sizes, words.Span(c.Base.Duration()), seeds, others)}
+		runs, sizes, textfmt.Span(c.Base.Duration()), seeds, others)}
 	for _, mix := range c.Mixes {
 		m.Columns = append(m.Columns, mix.Name)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -159,7 +159,7 @@ func stale(h *history.History, of func(*history.Op) bool) (missed, served int) {
 // and is nil if there is none.
 func priceTable(rows []row, runs [][]priceRun) (*results.Prices, error) {
 	t := &results.Prices{
-		Title: fmt.Sprintf("What it costs: served operations, latency p50 and p99 (%s of simulated time each, %d operations a second on %d keys)", words.Span(priceDuration), priceRate, priceKeys)}
+		Title: fmt.Sprintf("What it costs: served operations, latency p50 and p99 (%s of simulated time each, %d operations a second on %d keys)", textfmt.Span(priceDuration), priceRate, priceKeys)}
 	for _, s := range situations {
 		t.Columns = append(t.Columns, s.near)
 		if s.far != "" {

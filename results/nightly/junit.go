@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // JUnit writes the summary as CI systems read it: a test case for each cell. What
@@ -95,7 +95,7 @@ func (c *Cell) details() string {
 		b.WriteString("Run it again: " + c.Command + "\n")
 	}
 	fmt.Fprintf(&b, "%s, %s: %d broken, %d unknown; %s failed",
-		words.Plural(c.Runs, "run"), words.Plural(c.Promises, "answer"), c.Broken, c.Unknown, words.Plural(c.Failed, "run"))
+		textfmt.Plural(c.Runs, "run"), textfmt.Plural(c.Promises, "answer"), c.Broken, c.Unknown, textfmt.Plural(c.Failed, "run"))
 	return b.String()
 }
 

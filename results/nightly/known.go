@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/formats"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -82,7 +82,7 @@ func (n *night) replay(ctx context.Context, known []*Known, until time.Time) {
 		n.tell("earlier failures: %d of %d", i+1, len(known))
 		s, err := experiment.FromFailure(k.Test, n.cfg.Subject)
 		if err != nil {
-			n.summary.note("a run that broke on %s cannot be run again: %v", k.First, bound.InFile(knownFile, err))
+			n.summary.note("a run that broke on %s cannot be run again: %v", k.First, rangecheck.InFile(knownFile, err))
 			continue
 		}
 		if !n.has(s.World) {

@@ -26,9 +26,9 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/formats"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -131,8 +131,8 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 
 // What the numbers of a night may be.
 var (
-	budgetRange = bound.Range[time.Duration]{Flag: "budget", Least: 5 * time.Second, Most: bound.Longest}
-	dockerRange = bound.Range[time.Duration]{Flag: "docker-duration", Least: time.Second, Most: bound.Longest}
+	budgetRange = rangecheck.Range[time.Duration]{Flag: "budget", Least: 5 * time.Second, Most: rangecheck.Longest}
+	dockerRange = rangecheck.Range[time.Duration]{Flag: "docker-duration", Least: time.Second, Most: rangecheck.Longest}
 )
 
 // validate says what makes no sense, and leaves out the settings that promise nothing.
@@ -140,7 +140,7 @@ func (c *Config) validate() error {
 	if _, err := time.Parse(time.DateOnly, c.Date); err != nil {
 		return fmt.Errorf("nightly: the date is %q: write it as in 2026-11-25", c.Date)
 	}
-	if err := bound.First(budgetRange.Check(c.Budget), dockerRange.Check(c.DockerDuration), experiment.Workers.Check(c.Workers)); err != nil {
+	if err := rangecheck.First(budgetRange.Check(c.Budget), dockerRange.Check(c.DockerDuration), experiment.Workers.Check(c.Workers)); err != nil {
 		return fmt.Errorf("nightly: %w", err)
 	}
 	if _, err := nemesis.Parse(c.DockerNemesis); err != nil {
@@ -170,12 +170,12 @@ func (c *Config) validate() error {
 		return fmt.Errorf("nightly: a night has one real world: take %s or %s", experiment.Docker, experiment.Local)
 	}
 	if simulated > 1 {
-		return fmt.Errorf("nightly: a night has one simulated world: take one of %s", words.List(c.Worlds))
+		return fmt.Errorf("nightly: a night has one simulated world: take one of %s", textfmt.List(c.Worlds))
 	}
 	wait := func(flag string, d time.Duration) error {
-		return bound.Range[time.Duration]{Flag: flag, Most: 24 * time.Hour}.Check(d)
+		return rangecheck.Range[time.Duration]{Flag: flag, Most: 24 * time.Hour}.Check(d)
 	}
-	if err := bound.First(wait("recover-within", c.RecoverWithin), wait("start-timeout", c.StartTimeout)); err != nil {
+	if err := rangecheck.First(wait("recover-within", c.RecoverWithin), wait("start-timeout", c.StartTimeout)); err != nil {
 		return err
 	}
 	c.Settings = slices.DeleteFunc(slices.Clone(c.Settings), func(p string) bool {
@@ -324,7 +324,7 @@ func (n *night) compare(ctx context.Context, until time.Time) error {
 		}
 	}
 	if cfg.Runs < 1 {
-		n.summary.note("there was no time for the matrix: one run a cell takes about %s, and there were %s", words.Span((time.Duration(2*cells) * n.pace).Round(time.Second)), words.Span(n.left(until)))
+		n.summary.note("there was no time for the matrix: one run a cell takes about %s, and there were %s", textfmt.Span((time.Duration(2*cells) * n.pace).Round(time.Second)), textfmt.Span(n.left(until)))
 		return nil
 	}
 	cfg.Command = results.JoinCommand(results.CommandWith("matrix", "--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)))

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/matrix"
@@ -104,7 +104,7 @@ func mixOf(faults string) (name string, place int) {
 }
 
 func drawStage(st *Stage) pageStage {
-	out := pageStage{Name: st.Name, Took: words.Span(st.Took.Round(time.Second))}
+	out := pageStage{Name: st.Name, Took: textfmt.Span(st.Took.Round(time.Second))}
 	place := map[string]int{} // of the mixes
 	split := func(c *Cell) (setting, mix string) {
 		setting, faults, _ := strings.Cut(c.Name, under)
@@ -122,7 +122,7 @@ func drawStage(st *Stage) pageStage {
 		if n := len(out.Rows); n == 0 || out.Rows[n-1].Setting != setting {
 			out.Rows = append(out.Rows, pageRow{setting, make([]*pageCell, len(out.Mixes))})
 		}
-		title := fmt.Sprintf("%s, %s", words.Plural(c.Runs, "run"), words.Plural(c.Promises, "answer"))
+		title := fmt.Sprintf("%s, %s", textfmt.Plural(c.Runs, "run"), textfmt.Plural(c.Promises, "answer"))
 		if c.Why != "" {
 			title += "; " + c.Why
 		}

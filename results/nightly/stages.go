@@ -12,7 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/trial"
@@ -62,7 +62,7 @@ func (n *night) simulate(ctx context.Context, until time.Time) error {
 					broken = append(broken, s)
 				}
 				done++
-				n.tell("simulator: %s, %s of them broke a promise", words.Plural(n.next-first, "run"), words.Count(len(broken)))
+				n.tell("simulator: %s, %s of them broke a promise", textfmt.Plural(n.next-first, "run"), textfmt.Count(len(broken)))
 				mu.Unlock()
 			}
 		})
@@ -135,7 +135,7 @@ func (n *night) contain(ctx context.Context, until time.Time) {
 	for i := 0; ctx.Err() == nil; i++ {
 		if n.cfg.now().Add(longest).After(until) {
 			if i == 0 {
-				n.summary.note("there was no time for containers: a run takes about %s, and there were %s", words.Span(longest), words.Span(n.left(until)))
+				n.summary.note("there was no time for containers: a run takes about %s, and there were %s", textfmt.Span(longest), textfmt.Span(n.left(until)))
 			}
 			break
 		}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -313,8 +313,8 @@ const trend = 14
 func (s *Summary) Counts() string {
 	t := s.total()
 	return fmt.Sprintf("%s with %s in %s of %s; %s to claims that should hold: %s broken, %s unknown. %s failed.",
-		words.Plural(t.Runs, "run"), words.Plural(t.Ops, "operation"), words.Span(s.Took.Round(time.Second)), words.Span(s.Budget),
-		words.Plural(t.Promises, "answer"), words.Count(t.Broken), words.Count(t.Unknown), words.Plural(t.Failed, "run")) + s.Thoroughness.sentence()
+		textfmt.Plural(t.Runs, "run"), textfmt.Plural(t.Ops, "operation"), textfmt.Span(s.Took.Round(time.Second)), textfmt.Span(s.Budget),
+		textfmt.Plural(t.Promises, "answer"), textfmt.Count(t.Broken), textfmt.Count(t.Unknown), textfmt.Plural(t.Failed, "run")) + s.Thoroughness.sentence()
 }
 
 // Markdown writes the summary for the page of a CI job; nights are the earlier
@@ -339,7 +339,7 @@ func (s *Summary) Markdown(w io.Writer, nights []*Summary) error {
 		for _, same := range alike(s.Failures) {
 			f, more := same[0], ""
 			if n := len(same) - 1; n > 0 {
-				more = fmt.Sprintf(", with %s more like it", words.Count(n))
+				more = fmt.Sprintf(", with %s more like it", textfmt.Count(n))
 			}
 			fmt.Fprintf(&b, "- %s (%s): %s  \n  `%s`  \n  kept in %s%s\n", results.MarkdownText(f.Cell), f.Stage, results.MarkdownText(f.Reason),
 				strings.ReplaceAll(f.Command, "`", "'"), results.MarkdownText(f.Path), more)
@@ -349,7 +349,7 @@ func (s *Summary) Markdown(w io.Writer, nights []*Summary) error {
 	for _, st := range s.Stages {
 		one := Summary{Stages: []*Stage{st}}
 		t := one.total()
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", st.Name, counts(len(st.Cells), t.Runs, t.Ops, t.Promises, t.Broken, t.Unknown, t.Failed), words.Span(st.Took.Round(time.Second)))
+		fmt.Fprintf(&b, "| %s | %s | %s |\n", st.Name, counts(len(st.Cells), t.Runs, t.Ops, t.Promises, t.Broken, t.Unknown, t.Failed), textfmt.Span(st.Took.Round(time.Second)))
 	}
 	if len(nights) > 0 {
 		b.WriteString("\n**The last nights**\n\n| night | verdict | runs | operations | broken | unknown | failed |\n|---|---|---|---|---|---|---|\n")
@@ -358,7 +358,7 @@ func (s *Summary) Markdown(w io.Writer, nights []*Summary) error {
 			fmt.Fprintf(&b, "| %s | %s | %s |\n", n.Date, n.Word(), counts(t.Runs, t.Ops, t.Broken, t.Unknown, t.Failed))
 		}
 	}
-	_, err := io.WriteString(w, words.Terminal(b.String())) // It is also printed to the log of a CI job.
+	_, err := io.WriteString(w, textfmt.Terminal(b.String())) // It is also printed to the log of a CI job.
 	return err
 }
 
@@ -366,7 +366,7 @@ func (s *Summary) Markdown(w io.Writer, nights []*Summary) error {
 func counts(numbers ...int) string {
 	cells := make([]string, len(numbers))
 	for i, n := range numbers {
-		cells[i] = words.Count(n)
+		cells[i] = textfmt.Count(n)
 	}
 	return strings.Join(cells, " | ")
 }

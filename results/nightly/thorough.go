@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/thorough"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/confidence"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/hunt"
 	"github.com/assay-chaos/assay/results/trial"
 )
@@ -24,9 +24,9 @@ func (t *Thoroughness) sentence() string {
 	if t == nil {
 		return ""
 	}
-	text := fmt.Sprintf(" After %s, one more shows a new behaviour with a chance of at most %s", words.Plural(t.Runs, "fresh simulated run"), thorough.Percent(t.Novelty))
+	text := fmt.Sprintf(" After %s, one more shows a new behaviour with a chance of at most %s", textfmt.Plural(t.Runs, "fresh simulated run"), confidence.Percent(t.Novelty))
 	if t.Rate > 0 {
-		text += ", and breaks a promise with at most " + thorough.Percent(t.Rate)
+		text += ", and breaks a promise with at most " + confidence.Percent(t.Rate)
 	}
 	return text + " (95 % confidence)."
 }
@@ -34,7 +34,7 @@ func (t *Thoroughness) sentence() string {
 // survey is what the fresh runs have shown.
 type survey struct {
 	runs []int
-	seen thorough.Discoveries
+	seen confidence.Discoveries
 }
 
 func (s *survey) see(run int, out *trial.Outcome) {
@@ -42,7 +42,7 @@ func (s *survey) see(run int, out *trial.Outcome) {
 		return
 	}
 	if s.seen == nil {
-		s.seen = thorough.Discoveries{}
+		s.seen = confidence.Discoveries{}
 	}
 	s.runs = append(s.runs, run)
 	s.seen.Add(run, hunt.Behaviours(out)...)
@@ -56,7 +56,7 @@ func (s *survey) bounds(total Cell) *Thoroughness {
 	slices.Sort(s.runs)
 	t := &Thoroughness{Runs: len(s.runs), Novelty: s.seen.Novelty(s.runs)}
 	if total.Broken+total.Unknown+total.Failed == 0 {
-		t.Rate = thorough.Unseen(t.Runs)
+		t.Rate = confidence.Unseen(t.Runs)
 	}
 	return t
 }

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/assay-chaos/assay/internal/formats"
+	"github.com/assay-chaos/assay/internal/domain/formats"
 )
 
 // Damage says why a run's history is not the one that was judged, and what beside it cannot be

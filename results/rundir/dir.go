@@ -19,9 +19,9 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
-	"github.com/assay-chaos/assay/internal/formats"
-	"github.com/assay-chaos/assay/internal/whole"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/atomicfile"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The files of a run directory.
@@ -134,7 +134,7 @@ func (d *Dir) WriteLog(node int, log []byte) error {
 		return explain("making the directory for logs", err)
 	}
 	name := filepath.Join(logsDir, "node-"+strconv.Itoa(node)+".log")
-	return d.write(name, whole.Bytes(log))
+	return d.write(name, atomicfile.Bytes(log))
 }
 
 // WriteKeyPage stores a picture of one key that render draws, and gives the
@@ -162,7 +162,7 @@ func (d *Dir) writeCounterexamples(run *Run) error {
 		err := exchange.Export(&text, h, exchange.JSONL)
 		name := CounterexamplePrefix + FileWord(string(r.Claim))
 		if err == nil {
-			err = d.write(name+".jsonl", whole.Bytes(text.Bytes()))
+			err = d.write(name+".jsonl", atomicfile.Bytes(text.Bytes()))
 		} else {
 			err = d.write(name+".assay", func(w io.Writer) error { return history.Encode(w, h) })
 		}
@@ -180,7 +180,7 @@ func FileWord(s string) string {
 			return r
 		}
 		return '-'
-	}, words.Clip(s, 60))
+	}, textfmt.Clip(s, 60))
 }
 
 // counterexamples lists what writeCounterexamples left, by name.
@@ -200,16 +200,16 @@ func (d *Dir) counterexamples() ([]string, error) {
 
 // write makes a file appear whole or not at all, replacing an older one.
 func (d *Dir) write(name string, render func(io.Writer) error) error {
-	write := whole.WriteSynced
+	write := atomicfile.WriteSynced
 	if d.NoSync {
-		write = whole.Write
+		write = atomicfile.Write
 	}
 	return explain("writing "+name, write(filepath.Join(d.path, name), render))
 }
 
 // WriteFile writes a file that appears complete or not at all.
 func WriteFile(path string, render func(io.Writer) error) error {
-	return explain("writing "+filepath.Base(path), whole.WriteSynced(path, render))
+	return explain("writing "+filepath.Base(path), atomicfile.WriteSynced(path, render))
 }
 
 // WriteJSON writes such a file, for people and programs.

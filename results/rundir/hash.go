@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/formats"
+	"github.com/assay-chaos/assay/internal/domain/formats"
 )
 
 // hashVersion accompanies a history hash in a file. Files without it have a hash of version 1 or 2.

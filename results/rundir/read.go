@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 )
 
 // What a file of a results folder may have in bytes. Whoever can write there can make
@@ -45,4 +45,4 @@ func regular(path string, most int64) (int64, error) {
 }
 
 // mostHistory is the size of the largest history that fits into memory.
-func mostHistory() int64 { return int64(min(bound.Memory()/historyGrows, 1<<62)) }
+func mostHistory() int64 { return int64(min(rangecheck.Memory()/historyGrows, 1<<62)) }

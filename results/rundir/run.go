@@ -12,9 +12,9 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/bound"
-	"github.com/assay-chaos/assay/internal/formats"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Schema is the first version of the JSON files. Each file has a version of its own; see
@@ -159,7 +159,7 @@ type Test struct {
 }
 
 // ReplayCommand is the command that runs the test again, quoted for a shell.
-func (t *Test) ReplayCommand() string { return words.Command(t.Replay) }
+func (t *Test) ReplayCommand() string { return textfmt.Command(t.Replay) }
 
 // Programs are the hashes of the WebAssembly that nodes and clients were.
 type Programs struct {
@@ -457,7 +457,7 @@ func (d *Dir) peek() (run *Run, err error) {
 		return nil, err
 	}
 	if err := run.Test.numbers(); err != nil {
-		return nil, bound.InFile(filepath.Join(d.path, TestFile), err)
+		return nil, rangecheck.InFile(filepath.Join(d.path, TestFile), err)
 	}
 	run.Verdicts, err = d.readVerdicts()
 	return run, err

@@ -8,7 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/bound"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
 )
 
 // The files of a run directory belong together: verdicts and replicas point into the
@@ -24,9 +24,9 @@ const (
 // numbers refuses a test that cannot be shown. What a run can have is narrower, and said
 // where runs are made.
 func (t *Test) numbers() error {
-	return bound.First(
-		bound.Range[int]{Field: "nodes", Most: mostNodes}.Check(t.Nodes),
-		bound.Range[int]{Field: "clients", Most: mostClients}.Check(t.Clients),
+	return rangecheck.First(
+		rangecheck.Range[int]{Field: "nodes", Most: mostNodes}.Check(t.Nodes),
+		rangecheck.Range[int]{Field: "clients", Most: mostClients}.Check(t.Clients),
 	)
 }
 
@@ -34,12 +34,12 @@ func (t *Test) numbers() error {
 func (d *Dir) fit(run *Run) error {
 	if run.Verdicts != nil {
 		if err := run.Verdicts.fit(run.History); err != nil {
-			return bound.InFile(filepath.Join(d.path, VerdictsFile), err)
+			return rangecheck.InFile(filepath.Join(d.path, VerdictsFile), err)
 		}
 	}
 	if run.Replicas != nil {
 		if err := run.Replicas.fit(run.History); err != nil {
-			return bound.InFile(filepath.Join(d.path, ReplicasFile), err)
+			return rangecheck.InFile(filepath.Join(d.path, ReplicasFile), err)
 		}
 	}
 	return nil

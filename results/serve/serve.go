@@ -24,7 +24,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/origin"
+	"github.com/assay-chaos/assay/internal/util/sameorigin"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -65,7 +65,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("X-Frame-Options", "DENY")
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
-	if !origin.ByAddress(r.Host) {
+	if !sameorigin.ByAddress(r.Host) {
 		// A page of another site that made its name lead here would be able to
 		// read everything.
 		http.Error(w, "this server is called by the address that it listens on, or localhost", http.StatusMisdirectedRequest)

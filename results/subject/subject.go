@@ -20,7 +20,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/workloads"
 )
@@ -178,7 +178,7 @@ func (s *Subject) Validate() error {
 	if s == nil {
 		return errors.New("the subject is nil: say what is under test")
 	}
-	if err := words.CheckName("a subject", s.Name); err != nil {
+	if err := textfmt.CheckName("a subject", s.Name); err != nil {
 		return err
 	}
 	if len(s.Settings) == 0 {
@@ -196,7 +196,7 @@ func (s *Subject) Validate() error {
 		}
 	}
 	for i, set := range s.Settings {
-		if err := words.CheckName("a setting of "+s.Name, set.Name); err != nil {
+		if err := textfmt.CheckName("a setting of "+s.Name, set.Name); err != nil {
 			return err
 		}
 		if slices.ContainsFunc(s.Settings[:i], func(x Setting) bool { return x.Name == set.Name }) {
@@ -257,7 +257,7 @@ func (s *Subject) Setting(name string) (*Setting, error) {
 			return &s.Settings[i], nil
 		}
 	}
-	return nil, words.Unknown("setting", name, s.Names())
+	return nil, textfmt.Unknown("setting", name, s.Names())
 }
 
 // Names are those of the settings, in their order.
@@ -451,5 +451,5 @@ func Named(of []*Subject, name string) (*Subject, error) {
 		}
 		names = append(names, s.Name)
 	}
-	return nil, words.Unknown("subject", name, names)
+	return nil, textfmt.Unknown("subject", name, names)
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Variation is a change to a setting, of its nodes or of its clients, that reaches code which the
@@ -38,10 +38,10 @@ func (s *Subject) variations(list string) ([]string, error) {
 	if known == nil {
 		return nil, fmt.Errorf("subject %s has no variations: leave out --with", s.Name)
 	}
-	names, err := words.Names(list)
+	names, err := textfmt.Names(list)
 	for _, name := range names {
 		if !slices.Contains(known, name) {
-			return nil, words.Unknown("variation", name, known)
+			return nil, textfmt.Unknown("variation", name, known)
 		}
 	}
 	return names, err

@@ -37,7 +37,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/assay-chaos/assay/internal/formats"
+	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/store/codec"
 	"github.com/assay-chaos/assay/store/replica"
 )

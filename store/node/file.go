@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/assay-chaos/assay/internal/formats"
+	"github.com/assay-chaos/assay/internal/domain/formats"
 )
 
 // A settings file is a YAML mapping. Its fields are the flags, by their names,

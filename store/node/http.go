@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/origin"
+	"github.com/assay-chaos/assay/internal/util/sameorigin"
 	"github.com/assay-chaos/assay/store/httpapi"
 	"github.com/assay-chaos/assay/store/replica"
 )
@@ -27,7 +27,7 @@ const (
 // store that happens to listen where they are open. It routes by hand:
 // http.ServeMux cleans paths, and a key may look like one that needs cleaning.
 func (n *Node) serveHTTP(w http.ResponseWriter, r *http.Request) {
-	if err := origin.Check(r); err != nil {
+	if err := sameorigin.Check(r); err != nil {
 		refuse(w, httpapi.CodeForbidden, err.Error())
 		return
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/sim"
-	"github.com/assay-chaos/assay/internal/prebuilt"
+	"github.com/assay-chaos/assay/internal/packaging/prebuilt"
 	storenode "github.com/assay-chaos/assay/store/node"
 	"github.com/assay-chaos/assay/store/replica"
 )

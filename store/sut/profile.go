@@ -3,7 +3,7 @@ package sut
 import (
 	"time"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/store/replica"
 )
 
@@ -130,7 +130,7 @@ func ProfileByName(name string) (Profile, error) {
 		}
 		names = append(names, p.Name)
 	}
-	return Profile{}, words.Unknown("setting", name, names)
+	return Profile{}, textfmt.Unknown("setting", name, names)
 }
 
 // For fits the profile to n replicas of a key: R and W keep their meaning (one,

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/cputime"
-	"github.com/assay-chaos/assay/internal/garbage"
+	"github.com/assay-chaos/assay/internal/cli/gctuning"
+	"github.com/assay-chaos/assay/internal/testutil/cputime"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -48,7 +48,7 @@ func TestReachChangesNothing(t *testing.T) {
 
 // A run of 5 nodes, 10 virtual seconds and about 200 operations under all faults, judged.
 func BenchmarkJudgedRuns(b *testing.B) {
-	defer garbage.LetWait()() // as a hunt does; GOGC=100 shows the runs without
+	defer gctuning.LetWait()() // as a hunt does; GOGC=100 shows the runs without
 	for _, name := range []string{"abd", "caspaxos", "abd+reach"} {
 		b.Run(name, func(b *testing.B) {
 			setting, reach := strings.CutSuffix(name, "+reach")

@@ -9,7 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
 // Gathering makes small random histories of one set, list, counter or bank:
@@ -178,7 +178,7 @@ func (r Gathering) spoil(h *history.History) {
 func TellAll(h *history.History) string {
 	var b strings.Builder
 	for i, o := range h.Ops {
-		fmt.Fprintf(&b, "\n%s %s %d-%d", operation.Noun(h, &h.Ops[i]), o.Outcome, o.Call, o.End())
+		fmt.Fprintf(&b, "\n%s %s %d-%d", optext.Noun(h, &h.Ops[i]), o.Outcome, o.Call, o.End())
 	}
 	return b.String()
 }

@@ -21,8 +21,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/model"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/etcdreport"
-	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/domain/etcdreport"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
 func init() {
@@ -122,10 +122,10 @@ func requestOf(h *history.History, i int) (*request, error) {
 	if !r.F.Open() || r.Key != h.Ops[0].Key {
 		return nil, fmt.Errorf("a %v on key %q is no request of one report of etcd", r.F, h.KeyName(r.Key))
 	}
-	err := json.Unmarshal([]byte(operation.Text(h, r.Arg)), &r.in)
+	err := json.Unmarshal([]byte(optext.Text(h, r.Arg)), &r.in)
 	if err == nil && r.Outcome == history.OK {
 		r.out = new(etcdreport.Response)
-		err = json.Unmarshal([]byte(operation.Text(h, r.Out)), r.out)
+		err = json.Unmarshal([]byte(optext.Text(h, r.Out)), r.out)
 	}
 	if err = cmp.Or(err, r.in.Validate(r.out)); err != nil || r.out == nil || !r.in.Judged(r.out) {
 		return r, err

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/monitor"
-	"github.com/assay-chaos/assay/internal/etcdreport"
+	"github.com/assay-chaos/assay/internal/domain/etcdreport"
 )
 
 // againstTime looks for revisions that cannot be the order of the answered requests.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/internal/monitor"
 	"github.com/assay-chaos/assay/checkers/verdict"
-	"github.com/assay-chaos/assay/internal/etcdreport"
+	"github.com/assay-chaos/assay/internal/domain/etcdreport"
 )
 
 // replay is a depth-first search for the request that made each revision, among those of the

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/internal/etcdreport"
+	"github.com/assay-chaos/assay/internal/domain/etcdreport"
 )
 
 // store is etcd's key space at one revision. It is never changed in place.

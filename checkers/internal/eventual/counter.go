@@ -18,8 +18,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // addition is an add that did not fail.
@@ -88,7 +88,7 @@ func Suits(h *history.History, opts verdict.Options) error {
 		case o.F != history.Add:
 			return fmt.Errorf("the wrong model: operation %d is a %s, and a counter has only add and read", i, o.F)
 		case !ok:
-			return fmt.Errorf("the wrong model: operation %d adds %s, which is no whole number", i, operation.Value(h, o.Arg))
+			return fmt.Errorf("the wrong model: operation %d adds %s, which is no whole number", i, optext.Value(h, o.Arg))
 		case delta < 0 && o.Outcome != history.Fail && opts.Model == verdict.ModelGCounter:
 			return fmt.Errorf("the wrong model: operation %d adds %d, and a %s only grows; try --model %s", i, delta, opts.Model, verdict.ModelPNCounter)
 		}
@@ -101,7 +101,7 @@ func number(h *history.History, v history.Value) (int64, bool) {
 	if len(h.Texts) == 0 {
 		return int64(v), v != history.Nil && v != history.Garbage
 	}
-	n, err := strconv.ParseInt(operation.Text(h, v), 10, 64)
+	n, err := strconv.ParseInt(optext.Text(h, v), 10, 64)
 	return n, err == nil
 }
 
@@ -163,7 +163,7 @@ func (c *counter) checkLaggingReads(out *outcome) {
 				return fmt.Sprintf("the counter starts at %d, and nothing had been added", c.initial())
 			}
 			return fmt.Sprintf("no choice among the %s invoked by then gives that value (the least is %d, the greatest %d)",
-				words.Plural(invoked, "addition"), c.initial()+sums.least, c.initial()+sums.most)
+				textfmt.Plural(invoked, "addition"), c.initial()+sums.least, c.initial()+sums.most)
 		})
 	}
 }
@@ -189,10 +189,10 @@ func (c *counter) settledAt(read *history.Op) settled {
 }
 
 func (s *settled) String() string {
-	text := fmt.Sprintf("the %s acknowledged before this final read should give %d", words.Plural(s.required, "addition"), s.sum)
+	text := fmt.Sprintf("the %s acknowledged before this final read should give %d", textfmt.Plural(s.required, "addition"), s.sum)
 	if s.optional > 0 {
 		text += fmt.Sprintf(", and no choice among %s that may have taken effect (%+d to %+d in all) explains the difference",
-			words.Plural(s.optional, "other"), s.sums.least, s.sums.most)
+			textfmt.Plural(s.optional, "other"), s.sums.least, s.sums.most)
 	}
 	return text
 }
@@ -279,14 +279,14 @@ func (out *outcome) result() verdict.Result {
 	switch {
 	case res.Violations > 0:
 		res.Verdict = verdict.Broken
-		res.Reason = fmt.Sprintf("%s of %s broken, %s", words.Count(res.Violations), words.Plural(res.Checked, "read"), res.Reason)
+		res.Reason = fmt.Sprintf("%s of %s broken, %s", textfmt.Count(res.Violations), textfmt.Plural(res.Checked, "read"), res.Reason)
 	case out.unknown != "":
 		res.Reason = out.unknown
 	case out.final == 0:
 		res.Reason = "no addition was acknowledged that changes a counter"
 	default:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("%s, each a sum of additions; %s with every acknowledged addition", words.Plural(res.Checked, "read"), words.Plural(out.final, "final read"))
+		res.Reason = fmt.Sprintf("%s, each a sum of additions; %s with every acknowledged addition", textfmt.Plural(res.Checked, "read"), textfmt.Plural(out.final, "final read"))
 	}
 	return res
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // anomaly is a kind of violation. The first kind that occurs is reported, since the later ones
@@ -172,27 +172,27 @@ func (a *analysis) result(res verdict.Result) verdict.Result {
 		switch res.Violations += f.count; {
 		case f.count == 0:
 		case res.Verdict == verdict.Broken:
-			others = append(others, words.Count(f.count)+" "+d.name)
+			others = append(others, textfmt.Count(f.count)+" "+d.name)
 		default:
 			res.Verdict, res.Key, res.Rule = verdict.Broken, f.key, d.rule+" ("+d.name+")"
 			res.Ops = view.Sorted(slices.DeleteFunc(f.ops, func(op int) bool { return op == none })...)
 			res.Reason = fmt.Sprintf("%s on %s: %s", d.name, view.KeyText(a.h, f.key), f.why)
 			if f.count > 1 {
-				others = append(others, words.Count(f.count-1)+" more "+d.name)
+				others = append(others, textfmt.Count(f.count-1)+" more "+d.name)
 			}
 		}
 	}
 	switch {
 	case others != nil:
-		res.Reason += "; also " + words.List(others)
+		res.Reason += "; also " + textfmt.List(others)
 	case res.Verdict == verdict.Broken:
 	case a.unseen.count > 0:
-		res.Reason = fmt.Sprintf("unseen: no committed poll returned %s of %s, first on %s: %s", words.Count(a.unseen.count),
-			words.Plural(a.committed, "committed record"), view.KeyText(a.h, a.unseen.key), a.unseen.why)
+		res.Reason = fmt.Sprintf("unseen: no committed poll returned %s of %s, first on %s: %s", textfmt.Count(a.unseen.count),
+			textfmt.Plural(a.committed, "committed record"), view.KeyText(a.h, a.unseen.key), a.unseen.why)
 	case a.delivered == 0:
 		res.Reason = "no record was committed and polled"
 	default:
-		res.Verdict, res.Reason = verdict.Held, words.Plural(a.committed, "committed record")+", all delivered"
+		res.Verdict, res.Reason = verdict.Held, textfmt.Plural(a.committed, "committed record")+", all delivered"
 		if res.Claim == verdict.ConsistentLog {
 			res.Reason += " in order, each at one offset"
 		}
@@ -203,7 +203,7 @@ func (a *analysis) result(res verdict.Result) verdict.Result {
 // did says what an operation did: "process 0 sent 21 to offset 1".
 func (a *analysis) did(op int) string {
 	o := &a.h.Ops[op]
-	return fmt.Sprintf("process %d %s", o.Process, operation.Did(a.h, o))
+	return fmt.Sprintf("process %d %s", o.Process, optext.Did(a.h, o))
 }
 
 // Evidence returns the operations of a violation and what it takes to judge them by themselves:

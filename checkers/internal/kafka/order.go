@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
 // checkSendOrder checks that offsets follow the order of the sends of a transaction, and real time.
@@ -192,5 +192,5 @@ func (a *analysis) value(v history.Value) string {
 	if v == history.Nil {
 		return v.String()
 	}
-	return operation.Value(a.h, v)
+	return optext.Value(a.h, v)
 }

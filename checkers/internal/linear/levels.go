@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The decision by levels: is the history of one set, list or counter
@@ -185,7 +185,7 @@ func (g *collection) origins() bool {
 			case len(a) == 0:
 				g.broken(SeenFromNowhere, []int32{g.reads[i]}, "%s saw %s, which nobody added%s", g.tell(g.reads[i]), g.h.ValueText(e), g.failed(e))
 			case seen[e] == len(a)+1:
-				g.broken(SeenTwice, append([]int32{g.reads[i]}, a...), "%s saw %s %s, and it was added %s", g.tell(g.reads[i]), g.h.ValueText(e), words.Times(seen[e]), words.Times(len(a)))
+				g.broken(SeenTwice, append([]int32{g.reads[i]}, a...), "%s saw %s %s, and it was added %s", g.tell(g.reads[i]), g.h.ValueText(e), textfmt.Times(seen[e]), textfmt.Times(len(a)))
 			}
 		}
 	}

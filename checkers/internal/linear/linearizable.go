@@ -33,8 +33,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/etcdreport"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/etcdreport"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // part is what is judged on its own: one key, or everything.
@@ -247,7 +247,7 @@ func (p *part) search(h *history.History, m *models.Model, opts verdict.Options,
 			p.Why += "; without it the history up to then can be explained"
 		}
 	case out.Verdict == verdict.Unknown && out.step > 0:
-		p.Why += fmt.Sprintf("; up to %s, of %s operations, an order was found", view.Clock(h.RecordedTime(steps[out.step].End)), words.Count(n))
+		p.Why += fmt.Sprintf("; up to %s, of %s operations, an order was found", view.Clock(h.RecordedTime(steps[out.step].End)), textfmt.Count(n))
 	}
 }
 
@@ -289,21 +289,21 @@ func summarise(h *history.History, m *models.Model, parts []part) verdict.Result
 		res.Key, res.Ops = p.key, slices.Clone(p.Proof)
 		res.Reason = name(p) + p.Why
 		if len(broken) > 1 {
-			res.Reason += fmt.Sprintf(" (and %s more %ss are broken)", words.Count(len(broken)-1), unit)
+			res.Reason += fmt.Sprintf(" (and %s more %ss are broken)", textfmt.Count(len(broken)-1), unit)
 		}
 	case verdict.Unknown:
 		p := unknown[0]
 		if res.Key = p.key; p.noMemory {
 			res.RanOut = verdict.MemoryLimit
 		}
-		res.Reason = fmt.Sprintf("%s%s; %s of %s %ss were decided, and hold", name(p), p.Why, words.Count(len(parts)-len(unknown)), words.Count(len(parts)), unit)
+		res.Reason = fmt.Sprintf("%s%s; %s of %s %ss were decided, and hold", name(p), p.Why, textfmt.Count(len(parts)-len(unknown)), textfmt.Count(len(parts)), unit)
 		if p.key < 0 {
 			res.Reason = p.Why
 		}
 	default:
-		res.Reason = fmt.Sprintf("%s on %s", words.Plural(res.Checked, "operation"), words.Plural(len(parts), unit))
+		res.Reason = fmt.Sprintf("%s on %s", textfmt.Plural(res.Checked, "operation"), textfmt.Plural(len(parts), unit))
 		if !m.PerKey {
-			res.Reason = words.Plural(res.Checked, "operation")
+			res.Reason = textfmt.Plural(res.Checked, "operation")
 		}
 		if searched > 0 {
 			res.Reason += ", decided by search"

@@ -13,8 +13,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/etcdreport"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/etcdreport"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Search is the budget of one call of Porcupine, and how it is kept.
@@ -81,7 +81,7 @@ func NewSearch(steps int, limit uint64) *Search {
 // run is the search itself, from one state.
 func (s *Search) run(m *models.Model, steps []models.Step, state any, deadline time.Time) outcome {
 	if s.limit > 0 && s.used > s.limit {
-		return outcome{noMemory: true, Why: fmt.Sprintf("%d operations do not fit the memory budget of %s", len(steps), words.Bytes(s.limit))}
+		return outcome{noMemory: true, Why: fmt.Sprintf("%d operations do not fit the memory budget of %s", len(steps), textfmt.Bytes(s.limit))}
 	}
 	timeout, ok := Remaining(deadline)
 	if !ok {
@@ -94,7 +94,7 @@ func (s *Search) run(m *models.Model, steps []models.Step, state any, deadline t
 		if !s.exhausted.Load() {
 			return outcome{Verdict: verdict.Broken}
 		}
-		return outcome{noMemory: true, Why: fmt.Sprintf("the search outgrew the memory budget of %s", words.Bytes(s.limit))}
+		return outcome{noMemory: true, Why: fmt.Sprintf("the search outgrew the memory budget of %s", textfmt.Bytes(s.limit))}
 	}
 	return outcome{Why: "the time budget ran out"}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // checkRevisions judges a report of etcd. Unlike after a monitor no search follows an unknown
@@ -38,7 +38,7 @@ func revisionsByIntervals(h *history.History, b verdict.Budget) verdict.Result {
 	res := verdict.Result{Claim: verdict.Linearizable, Verdict: r.Verdict, Reason: r.Why, Key: -1, Ops: r.Proof,
 		Checked: len(r.Order) + len(r.Proof), Violations: models.Truth(r.Verdict == verdict.Broken)}
 	if r.Verdict == verdict.Held {
-		res.Reason = words.Plural(res.Checked, "request") + " in the order of their revisions; watches and compaction are not judged"
+		res.Reason = textfmt.Plural(res.Checked, "request") + " in the order of their revisions; watches and compaction are not judged"
 	}
 	return res
 }

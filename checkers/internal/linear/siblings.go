@@ -6,7 +6,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // LinearizableWith judges whether every operation takes effect at one instant
@@ -37,7 +37,7 @@ func siblingsLinearizable(in verdict.Input, opts verdict.Options, b verdict.Budg
 	return verdict.Result{
 		Claim: verdict.Linearizable, Verdict: verdict.Broken, Checked: len(h.Ops), Violations: several,
 		Key: h.Ops[first].Key, Ops: []int{first},
-		Reason: fmt.Sprintf("%s: %s saw several values at once, and a register has one (and so did %s)", view.KeyText(h, h.Ops[first].Key), view.Describe(h, first), words.Plural(several-1, "other read")),
+		Reason: fmt.Sprintf("%s: %s saw several values at once, and a register has one (and so did %s)", view.KeyText(h, h.Ops[first].Key), view.Describe(h, first), textfmt.Plural(several-1, "other read")),
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The search for an order of operations, where no decision without one applies.
@@ -446,7 +446,7 @@ func (a *allowance) spend(width, used, configs int, states uint64) string {
 	}
 	if need := uint64(configs)*uint64(96+16*width+8*used+4*len(block{})) + states; a.memory > 0 && need > a.memory {
 		a.full = true
-		return fmt.Sprintf("the search outgrew the memory budget of %s", words.Bytes(a.memory))
+		return fmt.Sprintf("the search outgrew the memory budget of %s", textfmt.Bytes(a.memory))
 	}
 	return ""
 }
@@ -494,7 +494,7 @@ func orderedWithin(m *models.Model, steps []models.Step, initial any, deadline t
 // order decides whether steps can be ordered, within what is allowed.
 func (a *allowance) order(m *models.Model, steps []models.Step, initial any, e effort) outcome {
 	if need := uint64(len(steps)) * heapPerStep; a.memory > 0 && need > a.memory {
-		return outcome{noMemory: true, Why: fmt.Sprintf("%d operations do not fit the memory budget of %s", len(steps), words.Bytes(a.memory))}
+		return outcome{noMemory: true, Why: fmt.Sprintf("%d operations do not fit the memory budget of %s", len(steps), textfmt.Bytes(a.memory))}
 	}
 	return newSweep(m, steps, initial, a).decide(e)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
 // What an operation rests on. A part of a history is worth judging only if
@@ -382,7 +382,7 @@ func (g *grounds) text(v history.Value) string {
 	if v == history.Nil {
 		return ""
 	}
-	return operation.Text(g.h, v)
+	return optext.Text(g.h, v)
 }
 
 // nearest is the write of a value that comes nearest to being the one that was

@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/etcdreport"
+	"github.com/assay-chaos/assay/internal/domain/etcdreport"
 )
 
 // coreWork is how many configurations a search for a core may continue beyond those of the

@@ -15,8 +15,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // VisualizeOptions bound a page. Zero fields mean the defaults.
@@ -105,9 +105,9 @@ func Visualize(w io.Writer, h *history.History, key int32, ops []int, opts Visua
 		DescribeOperation: func(input, _ any) string {
 			o := &h.Ops[input.(*models.Step).Op]
 			if o.Outcome == history.Info {
-				return operation.Noun(h, o) + " (outcome unknown)"
+				return optext.Noun(h, o) + " (outcome unknown)"
 			}
-			return operation.Noun(h, o)
+			return optext.Noun(h, o)
 		},
 		// The page puts these into its tooltips as HTML.
 		DescribeState:             func(state any) string { return html.EscapeString(m.Print(h, state)) },
@@ -265,7 +265,7 @@ func annotations(h *history.History, shown []models.Step, ops []int, all int, fr
 		o := &h.Ops[i]
 		list = append(list, porcupine.Annotation{
 			Tag: fmt.Sprintf("violation %d", n+1), Start: o.Call, End: min(o.End(), max(end, o.Call)),
-			Description: operation.Noun(h, o), Details: view.Describe(h, i), BackgroundColor: "#f4b6b0",
+			Description: optext.Noun(h, o), Details: view.Describe(h, i), BackgroundColor: "#f4b6b0",
 		})
 	}
 	for i := range h.Faults {
@@ -288,7 +288,7 @@ func annotations(h *history.History, shown []models.Step, ops []int, all int, fr
 		}
 		list = append(list, porcupine.Annotation{
 			Tag: "excerpt", Start: start, End: end,
-			Description: fmt.Sprintf("%s of %s operations", words.Count(len(shown)), words.Count(all)), Details: text, BackgroundColor: "#dddddd",
+			Description: fmt.Sprintf("%s of %s operations", textfmt.Count(len(shown)), textfmt.Count(all)), Details: text, BackgroundColor: "#dddddd",
 		})
 	}
 	return list

@@ -13,8 +13,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/cputime"
-	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/testutil/cputime"
 )
 
 func page(t *testing.T, h *history.History, key int32, ops []int, opts VisualizeOptions) string {
@@ -55,7 +55,7 @@ func TestVisualizeKeepsItsBounds(t *testing.T) {
 	require.Less(t, len(got), 5<<20)
 	require.Contains(t, got, "excerpt")
 	for _, i := range r.Ops {
-		require.Contains(t, got, operation.Noun(h, &h.Ops[i]))
+		require.Contains(t, got, optext.Noun(h, &h.Ops[i]))
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
 // logModel keeps the records as history.Records. Offsets begin at 0 or above and ascend,
@@ -39,7 +39,7 @@ func logModel() *Model {
 	m.Infer = inferOffsets
 	m.Print = func(h *history.History, state any) string {
 		if g := state.(gathered); !g.any {
-			return operation.Records(h, history.Records(g.all))
+			return optext.Records(h, history.Records(g.all))
 		}
 		return "?"
 	}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/openmodel"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Model is a sequential specification over one partition of a history.
@@ -258,7 +258,7 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 	if name == h.Model {
 		return nil, openmodel.Missing(name)
 	}
-	return nil, words.Unknown("model", name, verdict.Models())
+	return nil, textfmt.Unknown("model", name, verdict.Models())
 }
 
 // GuessModel returns the model that the functions of a history suggest.

@@ -10,8 +10,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/openmodel"
-	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
 // open runs a user's model. A nondeterministic one becomes deterministic by the powerset
@@ -75,7 +75,7 @@ func (u *open) guard(what string, op *history.Op) {
 		return
 	}
 	if op != nil {
-		what += " " + operation.Noun(u.h, op)
+		what += " " + optext.Noun(u.h, op)
 	}
 	err := fmt.Errorf("the model %s failed %s: %v", u.Name, what, p)
 	u.mu.Lock()
@@ -90,8 +90,8 @@ func (u *open) convert(h *history.History, o *history.Op, _ verdict.Options) (s 
 		return s, false, unsupported(u.Name, o)
 	}
 	defer u.guard("to read", o)
-	s = Step{F: history.Update, Known: o.Outcome == history.OK, text: operation.Text(h, o.Arg), Out: o.Out}
-	output := operation.Text(h, o.Out)
+	s = Step{F: history.Update, Known: o.Outcome == history.OK, text: optext.Text(h, o.Arg), Out: o.Out}
+	output := optext.Text(h, o.Out)
 	if s.Known == (output == "") {
 		return s, false, errors.New("an open operation has an output if it is ok, and only then")
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // What the monitors of queue, stack, priority queue and multiset share.
@@ -166,7 +166,7 @@ func (c *container) blocked(v, x int32, reason string, others []int32) Ruling {
 		fate = "that value stayed until " + c.describe(e.removal)
 	}
 	if n := stampsUpTo(c.wildcards, c.elements[v].d); n > 0 && orphans > 0 {
-		fate += fmt.Sprintf("; %s of unknown outcome cannot have taken the %s in time", words.Plural(n, "removal"), words.Plural(orphans, "missing value"))
+		fate += fmt.Sprintf("; %s of unknown outcome cannot have taken the %s in time", textfmt.Plural(n, "removal"), textfmt.Plural(orphans, "missing value"))
 	}
 	return c.broken(ops, "%s %s: %s had ended, and %s", c.describe(c.elements[v].removal), reason, c.describe(c.elements[x].insertion), fate)
 }

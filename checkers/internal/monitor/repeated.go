@@ -6,7 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // copies are the operations of a value that was inserted more than once.
@@ -72,5 +72,5 @@ func (p *pairing) overdrawn(same *copies, k int) Ruling {
 	for i := range k {
 		ops = append(ops, same.removals[i].of, p.elements[same.insertions[i].of].insertion)
 	}
-	return p.broken(ops, "with %s, %s had returned that value, and %s of it had begun", p.describe(last), words.Plural(k+1, "removal"), words.Plural(k, "insertion"))
+	return p.broken(ops, "with %s, %s had returned that value, and %s of it had begun", p.describe(last), textfmt.Plural(k+1, "removal"), textfmt.Plural(k, "insertion"))
 }

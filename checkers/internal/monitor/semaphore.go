@@ -6,7 +6,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The semaphore with p permits, which anybody may release.
@@ -140,10 +140,10 @@ func (s *semaphore) violation(x int32) Ruling {
 	releases := (len(s.order) - s.held) / 2
 	if s.op(x).F == history.Release {
 		return s.broken(proof, "nobody held a permit for %s: %s must have happened by its end, and at most %s can have",
-			s.describe(x), words.Plural(releases+1, "release"), words.Plural(releases, "acquire"))
+			s.describe(x), textfmt.Plural(releases+1, "release"), textfmt.Plural(releases, "acquire"))
 	}
 	return s.broken(proof, "%s exceeds %s: %s must have happened by its end, and at most %s can have",
-		s.describe(x), words.Plural(s.held, "permit"), words.Plural(releases+s.held+1, "acquire"), words.Plural(releases, "release"))
+		s.describe(x), textfmt.Plural(s.held, "permit"), textfmt.Plural(releases+s.held+1, "acquire"), textfmt.Plural(releases, "release"))
 }
 
 // semaphoreNeeds keeps the monitor's proof together. Permits have no names, so to leave out

@@ -11,8 +11,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/deadline"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/deadline"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Source reads a stored history, from its beginning every time, as [history.Stream] does.
@@ -152,7 +152,7 @@ func (s *streamed) run() error {
 		return err
 	}
 	s.res = verdict.OutOfTime(verdict.Linearizable)
-	s.res.Reason += fmt.Sprintf(" after %s of a pass over the history", words.Plural(s.events, "event"))
+	s.res.Reason += fmt.Sprintf(" after %s of a pass over the history", textfmt.Plural(s.events, "event"))
 	return nil
 }
 
@@ -166,7 +166,7 @@ func (s *streamed) passes() error {
 			break
 		}
 		if s.parts > maxParts {
-			s.res.Reason = fmt.Sprintf("what is in flight on one key needs more than %s of memory", words.Bytes(uint64(s.lim.state)))
+			s.res.Reason = fmt.Sprintf("what is in flight on one key needs more than %s of memory", textfmt.Bytes(uint64(s.lim.state)))
 			return nil
 		}
 	}
@@ -255,7 +255,7 @@ func (s *streamed) rest() error {
 		}
 		group := s.open1[from:to]
 		from = to
-		r := verdict.Result{Key: group[0].key, Reason: fmt.Sprintf("%s; to search its %s operations they would have to be in memory", group[0].why, words.Count(ops))}
+		r := verdict.Result{Key: group[0].key, Reason: fmt.Sprintf("%s; to search its %s operations they would have to be in memory", group[0].why, textfmt.Count(ops))}
 		if ops <= s.lim.load {
 			h, ids, err := s.load(group)
 			if err != nil && !errors.Is(err, errLate) {
@@ -293,7 +293,7 @@ func (s *streamed) rest() error {
 		return nil
 	}
 	s.res.Verdict, s.res.Checked = verdict.Held, s.checked
-	s.res.Reason = fmt.Sprintf("%s on %s", words.Plural(s.checked, "operation"), words.Plural(s.keys, "key"))
+	s.res.Reason = fmt.Sprintf("%s on %s", textfmt.Plural(s.checked, "operation"), textfmt.Plural(s.keys, "key"))
 	if searched > 0 {
 		s.res.Reason += ", decided by search"
 	}
@@ -393,7 +393,7 @@ func (s *streamed) tell() error {
 		s.res.Reason = fmt.Sprintf("key %d: ", t.f.key) + s.res.Reason
 	}
 	if s.broken > 1 {
-		s.res.Reason += fmt.Sprintf(" (and %s more keys are broken)", words.Count(s.broken-1))
+		s.res.Reason += fmt.Sprintf(" (and %s more keys are broken)", textfmt.Count(s.broken-1))
 	}
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Availability is how a store served in one phase.
@@ -219,14 +219,14 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 			}
 			if row.Total() < opts.MinOps {
 				if few == "" {
-					few = fmt.Sprintf("only %s in phase %q, fewer than %d", words.Plural(row.Total(), "operation"), row.Phase, opts.MinOps)
+					few = fmt.Sprintf("only %s in phase %q, fewer than %d", textfmt.Plural(row.Total(), "operation"), row.Phase, opts.MinOps)
 				}
 				continue
 			}
 			if row.Ratio() < want {
 				res.Violations++
 				if res.Violations == 1 {
-					res.Reason = fmt.Sprintf("in phase %q %s of %s operations were ok, where %s or more was expected", row.Phase, percent(row.Ratio()), words.Count(row.Total()), percent(want))
+					res.Reason = fmt.Sprintf("in phase %q %s of %s operations were ok, where %s or more was expected", row.Phase, percent(row.Ratio()), textfmt.Count(row.Total()), percent(want))
 				}
 			}
 			if text != "" {

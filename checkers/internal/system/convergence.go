@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // CheckConverges judges whether the replicas, left alone, came to hold the
@@ -57,13 +57,13 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 	if len(c.siblings) > 0 {
 		res.Figures = append(res.Figures, verdict.FigureOf("values at a replica of a key", "values", c.siblings, 1))
 	}
-	used := words.Plural(len(c.used), "key")
+	used := textfmt.Plural(len(c.used), "key")
 	switch {
 	case res.Violations > 0:
 		res.Verdict = verdict.Broken
-		res.Reason = fmt.Sprintf("replicas differ on %s of %s, first on %s: %s", words.Count(res.Violations), used, nameOf(in.History, res.Key), c.why)
+		res.Reason = fmt.Sprintf("replicas differ on %s of %s, first on %s: %s", textfmt.Count(res.Violations), used, nameOf(in.History, res.Key), c.why)
 	case silent > 0:
-		res.Reason = fmt.Sprintf("%s could not be read", words.Plural(silent, "replica"))
+		res.Reason = fmt.Sprintf("%s could not be read", textfmt.Plural(silent, "replica"))
 	case len(c.used) == 0:
 		res.Reason = "no replica holds anything, and no key was written"
 	case c.fewest == 0:
@@ -81,7 +81,7 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 		res.Reason = "the replicas did not agree within the bound"
 	default:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("%s on %s agree, %s %s", words.Plural(c.fewest, "replica"), used, view.Span(int64(settled)), since)
+		res.Reason = fmt.Sprintf("%s on %s agree, %s %s", textfmt.Plural(c.fewest, "replica"), used, view.Span(int64(settled)), since)
 	}
 	return res
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // CheckNoCrash judges whether every process of the system lived until the run
@@ -41,10 +41,10 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 		res.Reason = "a process served on damaged files before it ended, so they need not be the cause: " + crashes(doubted)
 	case len(a.Crashes) > 0:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("a process ended only over a fault (%s): %s", words.Plural(len(a.Crashes), "time"), excuses(a.Crashes))
+		res.Reason = fmt.Sprintf("a process ended only over a fault (%s): %s", textfmt.Plural(len(a.Crashes), "time"), excuses(a.Crashes))
 	default:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("no process of %s ended by itself", words.Plural(a.Nodes, "node"))
+		res.Reason = fmt.Sprintf("no process of %s ended by itself", textfmt.Plural(a.Nodes, "node"))
 	}
 	return res
 }
@@ -121,14 +121,14 @@ func crashes(all []harness.Crash) string {
 	for i := range all {
 		nodes[all[i].Node] = true
 	}
-	return fmt.Sprintf("%s (the first of %s, of %s)", text, crashCount(len(all)), words.Plural(len(nodes), "node"))
+	return fmt.Sprintf("%s (the first of %s, of %s)", text, crashCount(len(all)), textfmt.Plural(len(nodes), "node"))
 }
 
 func crashCount(n int) string {
 	if n == 1 {
 		return "1 crash"
 	}
-	return words.Count(n) + " crashes"
+	return textfmt.Count(n) + " crashes"
 }
 
 // panickedIn returns the call in which a simulated node has panicked, "" if its log does not
@@ -150,5 +150,5 @@ func endOfLog(log string) string {
 		return last
 	}
 	lines := strings.Split(strings.TrimSpace(log), "\n")
-	return words.Clip(strings.TrimSpace(lines[len(lines)-1]), 200)
+	return textfmt.Clip(strings.TrimSpace(lines[len(lines)-1]), 200)
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The least that a node's files must receive for the writes that it acknowledges. A real record is
@@ -66,13 +66,13 @@ func (d *diskEvidence) judge(use *harness.DiskUse) string {
 	}
 	wrote := "nothing"
 	if use.Bytes > 0 {
-		wrote = fmt.Sprintf("only %s in %s", words.Plural(int(use.Bytes), "byte"), words.Plural(int(use.Writes), "write"))
+		wrote = fmt.Sprintf("only %s in %s", textfmt.Plural(int(use.Bytes), "byte"), textfmt.Plural(int(use.Writes), "write"))
 	}
 	if use.Written != nil {
 		wrote += " (" + quoted(use.Written) + ")"
 	}
 	why := fmt.Sprintf("did not reach the data: under a load of %s, node %d wrote %s to %s, not counting its start-up",
-		words.Plural(acks, "acknowledged write"), use.Node, wrote, cmp.Or(use.Dir, "its disk"))
+		textfmt.Plural(acks, "acknowledged write"), use.Node, wrote, cmp.Or(use.Dir, "its disk"))
 	if use.Unread != nil {
 		why += " and files that it never read back (" + quoted(use.Unread) + ")"
 	}
@@ -150,7 +150,7 @@ func changesData(h *history.History, o *history.Op) bool {
 func quoted(names []string) string {
 	all := make([]string, len(names))
 	for i, name := range names {
-		all[i] = fmt.Sprintf("%q", words.Clip(name, 120))
+		all[i] = fmt.Sprintf("%q", textfmt.Clip(name, 120))
 	}
 	return strings.Join(all, ", ")
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // ProgressOptions say when a system is stuck.
@@ -82,7 +82,7 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 				view.Span(p.bound+p.timeout))
 		default:
 			res.Verdict, res.Checked = verdict.Held, p.calls
-			res.Reason = fmt.Sprintf("no healthy node and no key was stuck for %s, in %s; faults stood still for %s", view.Span(p.limit), words.Plural(p.calls, "call"), view.Span(p.frozen))
+			res.Reason = fmt.Sprintf("no healthy node and no key was stuck for %s, in %s; faults stood still for %s", view.Span(p.limit), textfmt.Plural(p.calls, "call"), view.Span(p.frozen))
 		}
 		return res
 	}
@@ -246,9 +246,9 @@ func (l lane) name(h *history.History) string {
 
 func (u *outage) calls() string {
 	if u.reads {
-		return words.Plural(len(u.ops), "read")
+		return textfmt.Plural(len(u.ops), "read")
 	}
-	return words.Plural(len(u.ops), "write")
+	return textfmt.Plural(len(u.ops), "write")
 }
 
 // tell puts the first outage into a result, with its first call, its last, and one between.

@@ -11,7 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // kindOfFault is what a run can rest on of one kind of fault, or of a variant or entry that was
@@ -122,7 +122,7 @@ func (i *injected) countAbsent(a *harness.Account, kinds []string, happened map[
 			}
 		}
 		if happened[kind] < asked[kind] {
-			why := fmt.Sprintf("%s asked for, and %d happened", words.Plural(asked[kind], kind+" fault"), happened[kind])
+			why := fmt.Sprintf("%s asked for, and %d happened", textfmt.Plural(asked[kind], kind+" fault"), happened[kind])
 			if a != nil && a.Interrupted {
 				why += " before the run was ended"
 			}
@@ -222,7 +222,7 @@ func (i *injected) missing(sampled bool) []string {
 	var why []string
 	// One may be missed by chance: whoever asks a node waits for other faults too.
 	if n := len(i.missed); 2*n > i.all {
-		why = append(why, fmt.Sprintf("clients left out nodes in %s of %s: %s", words.Count(n), words.Plural(i.all, "fault"), i.missed[0]))
+		why = append(why, fmt.Sprintf("clients left out nodes in %s of %s: %s", textfmt.Count(n), textfmt.Plural(i.all, "fault"), i.missed[0]))
 	}
 	if sampled && slices.ContainsFunc(i.kinds, func(k kindOfFault) bool { return k.proved > 0 }) {
 		return why
@@ -234,7 +234,7 @@ func (i *injected) missing(sampled bool) []string {
 		case k.asked == 1:
 			why = append(why, k.why)
 		default:
-			why = append(why, fmt.Sprintf("only %d of %s count, first %s", k.proved, words.Plural(k.asked, k.kind+" fault"), k.why))
+			why = append(why, fmt.Sprintf("only %d of %s count, first %s", k.proved, textfmt.Plural(k.asked, k.kind+" fault"), k.why))
 		}
 	}
 	return why
@@ -257,7 +257,7 @@ func (i *injected) text() string {
 	for n := range i.kinds {
 		k := &i.kinds[n]
 		asked, proved = asked+k.asked, proved+k.proved
-		kinds = append(kinds, fmt.Sprintf("%s %s", words.Count(k.proved), k.kind))
+		kinds = append(kinds, fmt.Sprintf("%s %s", textfmt.Count(k.proved), k.kind))
 		if why == "" {
 			why = k.why
 		}
@@ -266,8 +266,8 @@ func (i *injected) text() string {
 	case asked == 0:
 		return "no fault asked for"
 	case asked == proved:
-		return words.Plural(asked, "fault") + " that took effect and healed"
+		return textfmt.Plural(asked, "fault") + " that took effect and healed"
 	}
 	return fmt.Sprintf("resting on %s that took effect and healed (%s), and not on %s more: %s",
-		words.Plural(proved, "fault"), strings.Join(kinds, ", "), words.Count(asked-proved), why)
+		textfmt.Plural(proved, "fault"), strings.Join(kinds, ", "), textfmt.Count(asked-proved), why)
 }

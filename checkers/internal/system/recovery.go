@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // RecoveryOptions bound the recovery.
@@ -214,7 +214,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 			slowest = max(slowest, s.first-r.start)
 		case s.tries < r.minTries:
 			if few == "" {
-				few = fmt.Sprintf("only %s at %s in the %s after healing, fewer than %d", words.Plural(s.tries, k.f.String()+" operation"), name, view.Span(watched), r.minTries)
+				few = fmt.Sprintf("only %s at %s in the %s after healing, fewer than %d", textfmt.Plural(s.tries, k.f.String()+" operation"), name, view.Span(watched), r.minTries)
 				if r.calm > r.start {
 					few += fmt.Sprintf(", not counting the first %s, in which a fault could still be felt", view.Span(r.calm-r.start))
 				}
@@ -227,7 +227,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 		case mayBeChance(s.tries, failing[k.f.ReadOnly()]()):
 			if few == "" {
 				few = fmt.Sprintf("%s at %s failed after healing, which may be chance: so do %s of such calls where they are served again",
-					words.Plural(s.tries, k.f.String()+" operation"), name, percent(failing[k.f.ReadOnly()]()))
+					textfmt.Plural(s.tries, k.f.String()+" operation"), name, percent(failing[k.f.ReadOnly()]()))
 			}
 		default:
 			limit = max(limit, s.took)
@@ -238,7 +238,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 					when = "first was after " + view.Span(s.first-r.start)
 				}
 				res.Ops = []int{s.last}
-				res.Reason = fmt.Sprintf("no %s at %s was ok within %s after healing, in %s calls; one %s", k.f, name, view.Span(r.bound-r.start), words.Count(s.tries), when)
+				res.Reason = fmt.Sprintf("no %s at %s was ok within %s after healing, in %s calls; one %s", k.f, name, view.Span(r.bound-r.start), textfmt.Count(s.tries), when)
 			}
 		}
 	}

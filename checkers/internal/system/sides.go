@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Side is how one side of a partition served, while it was in force.
@@ -151,7 +151,7 @@ type service struct {
 }
 
 func (s service) String() string {
-	return fmt.Sprintf("%s served %s of %s %s", s.who, percent(s.Ratio()), words.Count(s.Total()), s.what)
+	return fmt.Sprintf("%s served %s of %s %s", s.who, percent(s.Ratio()), textfmt.Count(s.Total()), s.what)
 }
 
 // judged returns what there is to judge: the sides that were asked for enough, and then
@@ -177,7 +177,7 @@ func (o SideOptions) judged(rows []Side) []service {
 				continue
 			}
 			f := &few[i]
-			f.when, f.who = "several partitions", fmt.Sprintf("sides of %s", words.Plural(s.nodes, "node"))
+			f.when, f.who = "several partitions", fmt.Sprintf("sides of %s", textfmt.Plural(s.nodes, "node"))
 			f.OK, f.Fail, f.Info = f.OK+s.OK, f.Fail+s.Fail, f.Info+s.Info
 		}
 	}

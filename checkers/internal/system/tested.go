@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // TestedOptions say how much must have happened for a run to count as a test.
@@ -101,11 +101,11 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		switch {
 		case len(why) == 0:
 			res.Verdict = verdict.Held
-			res.Reason = fmt.Sprintf("%s %s, %s", words.Plural(res.Checked, "operation"), how, faults.text())
+			res.Reason = fmt.Sprintf("%s %s, %s", textfmt.Plural(res.Checked, "operation"), how, faults.text())
 		case len(why) == 1:
 			res.Reason = why[0]
 		default:
-			res.Reason = fmt.Sprintf("%s (and %s)", why[0], words.Plural(len(why)-1, "more reason"))
+			res.Reason = fmt.Sprintf("%s (and %s)", why[0], textfmt.Plural(len(why)-1, "more reason"))
 		}
 		return res
 	}
@@ -126,7 +126,7 @@ func absent(in verdict.Input) []string {
 		why = append(why, "there are no operations")
 	}
 	if a := in.Account; a != nil && a.Invoked > 0 && a.Invoked != len(in.History.Ops) && in.History.Cut == nil {
-		why = append(why, fmt.Sprintf("the history has %s, and %s were invoked", words.Plural(len(in.History.Ops), "operation"), words.Count(a.Invoked)))
+		why = append(why, fmt.Sprintf("the history has %s, and %s were invoked", textfmt.Plural(len(in.History.Ops), "operation"), textfmt.Count(a.Invoked)))
 	}
 	return why
 }
@@ -158,7 +158,7 @@ func tooFewFaults(h *history.History, opts TestedOptions) []string {
 	if len(h.Faults) >= opts.MinFaults {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s happened, and %d were asked for", words.Plural(len(h.Faults), "fault"), opts.MinFaults)}
+	return []string{fmt.Sprintf("%s happened, and %d were asked for", textfmt.Plural(len(h.Faults), "fault"), opts.MinFaults)}
 }
 
 // minOK is how many operations of each kind must succeed before recovery begins.
@@ -227,7 +227,7 @@ func tooFewOps(h *history.History, opts TestedOptions) (why []string) {
 			case q.least == 1:
 				why = append(why, fmt.Sprintf("no %s operation was ok in %s", f, q.name(phases)))
 			default:
-				why = append(why, fmt.Sprintf("only %s in %s, fewer than %d", words.Plural(n, "ok "+f+" operation"), q.name(phases), q.least))
+				why = append(why, fmt.Sprintf("only %s in %s, fewer than %d", textfmt.Plural(n, "ok "+f+" operation"), q.name(phases), q.least))
 			}
 		}
 	}
@@ -298,7 +298,7 @@ func notAsked(in verdict.Input) []string {
 	}
 	var why []string
 	if a.Clients-len(worked) > idleByChance(a.Clients, operations) && !a.Interrupted {
-		why = append(why, fmt.Sprintf("only %d of %s were ever served", len(worked), words.Plural(a.Clients, "client")))
+		why = append(why, fmt.Sprintf("only %d of %s were ever served", len(worked), textfmt.Plural(a.Clients, "client")))
 	}
 	if left := slices.DeleteFunc(slices.Clone(a.Members), func(n int) bool { return asked[n] }); len(left) > 0 && !asked[-1] {
 		why = append(why, fmt.Sprintf("no client ever asked %s", nodesText(left)))
@@ -319,7 +319,7 @@ func alone(in verdict.Input, opts TestedOptions) []string {
 		return append(why, "one client does one thing at a time, so no two operations ever overlapped: take more clients")
 	}
 	if n := Overlaps(in); n < opts.MinConcurrent {
-		why = append(why, fmt.Sprintf("only %s overlapped another client's on the same key, fewer than %d", words.Plural(n, "operation"), opts.MinConcurrent))
+		why = append(why, fmt.Sprintf("only %s overlapped another client's on the same key, fewer than %d", textfmt.Plural(n, "operation"), opts.MinConcurrent))
 	}
 	return why
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // fewToBeSeen is the number of successful operations below which no write of a phase may have been
@@ -29,7 +29,7 @@ func unseen(h *history.History, opts TestedOptions) (why []string) {
 				continue
 			}
 			if n := q.count(phases, calls); n < q.least {
-				why = append(why, fmt.Sprintf("reads saw only %s of %s, fewer than %d", words.Plural(n, what), q.name(phases), q.least))
+				why = append(why, fmt.Sprintf("reads saw only %s of %s, fewer than %d", textfmt.Plural(n, what), q.name(phases), q.least))
 			}
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // analysis is what follows from an index, for all levels at once. It does not change the index.
@@ -82,7 +82,7 @@ func (l limits) exceeded(bytes int) string {
 	switch {
 	case l.Memory > 0 && uint64(bytes) > l.Memory:
 		l.pass(verdict.MemoryLimit)
-		return fmt.Sprintf("the memory budget of %s ran out", words.Bytes(l.Memory))
+		return fmt.Sprintf("the memory budget of %s ran out", textfmt.Bytes(l.Memory))
 	case l.late():
 		return l.outOfTime()
 	}

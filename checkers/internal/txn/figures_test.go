@@ -13,7 +13,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/cputime"
+	"github.com/assay-chaos/assay/internal/testutil/cputime"
 )
 
 var (

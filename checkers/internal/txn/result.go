@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/verdict"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // answer judges one claim.
@@ -36,7 +36,7 @@ func (a *analysis) answer(c verdict.Claim) verdict.Result {
 		return r
 	}
 	r.Verdict = verdict.Held
-	r.Reason = words.Plural(a.judged, "transaction") + " on " + words.Plural(a.usedKeys, "written key")
+	r.Reason = textfmt.Plural(a.judged, "transaction") + " on " + textfmt.Plural(a.usedKeys, "written key")
 	if !a.anySeen() {
 		r.Reason += ", every read empty"
 	}
@@ -78,7 +78,7 @@ func list[S ~string](names []S) string {
 	for i, name := range names {
 		all[i] = string(name)
 	}
-	return words.List(all)
+	return textfmt.List(all)
 }
 
 // anomalies returns the smallest example of each anomaly that breaks a level, the smallest first.

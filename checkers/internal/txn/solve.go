@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/verdict"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The search for orders of versions is bounded by work, so that its answer is the same on every
@@ -276,12 +276,12 @@ func (s *solver) refute(l level, proof *choice) {
 	const most = 4 // pairs in a sentence
 	slices.Sort(tried)
 	if tried = slices.Compact(tried); len(tried) > most {
-		tried = append(tried[:most], "of "+words.Plural(len(tried)-most, "more pair"))
+		tried = append(tried[:most], "of "+textfmt.Plural(len(tried)-most, "more pair"))
 	}
 	if tried == nil { // a G-single that the survey left undecided
 		tried = []string{"of any two writes"}
 	}
-	f.evidence = "whichever came first " + words.List(tried) + ", there is a cycle that the level forbids"
+	f.evidence = "whichever came first " + textfmt.List(tried) + ", there is a cycle that the level forbids"
 	s.findings = append(s.findings, f)
 }
 

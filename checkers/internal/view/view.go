@@ -11,7 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
 // ValueAt is a value of a register.
@@ -36,7 +36,7 @@ func Writes(o *history.Op) (history.Value, bool) {
 	if o.Outcome == history.Fail {
 		return history.Nil, false
 	}
-	return operation.Writes(o)
+	return optext.Writes(o)
 }
 
 // FailedWriter tells of a write of the value that was reported as failed.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // ReplicaAt returns what a replica held of a key; nothing where it was not asked.
@@ -65,17 +65,17 @@ func Clock(t int64) string {
 	if t > -1000 && t < 1000 { // histories without a clock count events
 		return strconv.FormatInt(t, 10) + " ns"
 	}
-	return words.Seconds(t, 6) + " s"
+	return textfmt.Seconds(t, 6) + " s"
 }
 
 // Span prints a length of time.
-func Span(ns int64) string { return words.Span(time.Duration(ns)) }
+func Span(ns int64) string { return textfmt.Span(time.Duration(ns)) }
 
 // Describe names one operation with its time: "process 3's read of 7 (1.204000 s to
 // 1.206000 s)".
 func Describe(h *history.History, i int) string {
 	o := &h.Ops[i]
-	what := operation.Noun(h, o)
+	what := optext.Noun(h, o)
 	switch {
 	case o.Outcome == history.Info:
 		return fmt.Sprintf("process %d's %s called at %s, outcome unknown", o.Process, what, Clock(h.RecordedTime(o.Call)))

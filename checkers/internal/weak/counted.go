@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // CountedWith judges whether every read of a counter lies between the sum of the
@@ -67,10 +67,10 @@ func counted(in verdict.Input, opts verdict.Options) verdict.Result {
 	case res.Violations > 0:
 		res.Verdict = verdict.Broken
 		res.Reason = fmt.Sprintf("%s of %s broken, first on %s: %s; at most %s too little and %s too much",
-			words.Count(res.Violations), words.Plural(res.Checked, "read"), view.KeyText(h, res.Key), res.Reason, least, most)
+			textfmt.Count(res.Violations), textfmt.Plural(res.Checked, "read"), view.KeyText(h, res.Key), res.Reason, least, most)
 	default:
 		res.Verdict = verdict.Held
-		res.Reason = words.Plural(res.Checked, "read") + ", all between the certain and the possible additions"
+		res.Reason = textfmt.Plural(res.Checked, "read") + ", all between the certain and the possible additions"
 	}
 	return res
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // NoDuplicatesWith judges whether no operation took effect twice, where that can
@@ -126,7 +126,7 @@ func seenTwice(h *history.History, k view.KeyView) tally {
 			e.twice = true
 			t.add(k.Key, func() ([]int, string) {
 				at := k.Index(i)
-				return []int{at}, fmt.Sprintf("%s saw %s twice or more, and it was added %s", view.Describe(h, at), h.ValueText(v), words.Times(int(e.adds)))
+				return []int{at}, fmt.Sprintf("%s saw %s twice or more, and it was added %s", view.Describe(h, at), h.ValueText(v), textfmt.Times(int(e.adds)))
 			})
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // DurabilityOptions say how lost writes are looked for.
@@ -254,7 +254,7 @@ func (l *keyLoss) missSome(n int, among []int, noun, why string) {
 	if len(among) == 1 {
 		l.proof, l.what = among, view.Describe(l.h, among[0])
 	} else {
-		l.what = "at least one of " + words.Plural(len(among), noun)
+		l.what = "at least one of " + textfmt.Plural(len(among), noun)
 	}
 }
 
@@ -292,33 +292,33 @@ func (d *durability) sum(t datatype, all []keyLoss) Losses {
 	case lost != nil:
 		out.Verdict, out.Key, out.Ops = verdict.Broken, lost.key, lost.proof
 		out.Reason = fmt.Sprintf("%s of %s lost (%s), first on %s: %s was acknowledged and lost: %s",
-			words.Count(out.Lost), words.Plural(out.Checked, noun), out.Rate.Interval(), view.KeyText(d.h, lost.key), lost.what, lost.why)
+			textfmt.Count(out.Lost), textfmt.Plural(out.Checked, noun), out.Rate.Interval(), view.KeyText(d.h, lost.key), lost.what, lost.why)
 	case doubtful != nil:
 		out.Key, out.Ops = doubtful.key, doubtful.proof
 		out.Reason = fmt.Sprintf("%s missing, but %s: %s was acknowledged, and %s", countedAre(inDoubt, noun), doubtful.end.doubt(), doubtful.what, doubtful.why)
 	case d.src == nowhere:
 		out.Reason = "no replica was read and no key was read back: neither replicas nor reads at the end were there to look for the writes in"
 	case unseen != nil:
-		out.Reason = fmt.Sprintf("%s could not be read back at the end, first on %s", words.Plural(notSeen, noun), view.KeyText(d.h, unseen.key))
+		out.Reason = fmt.Sprintf("%s could not be read back at the end, first on %s", textfmt.Plural(notSeen, noun), view.KeyText(d.h, unseen.key))
 	default:
 		out.Verdict = verdict.Held
-		out.Reason = words.Plural(out.Checked, noun) + "; " + d.src.noneMissing(apart, len(all))
+		out.Reason = textfmt.Plural(out.Checked, noun) + "; " + d.src.noneMissing(apart, len(all))
 	}
 	return out
 }
 
 func countedAre(n int, noun string) string {
 	if n == 1 {
-		return words.Plural(n, noun) + " is"
+		return textfmt.Plural(n, noun) + " is"
 	}
-	return words.Plural(n, noun) + " are"
+	return textfmt.Plural(n, noun) + " are"
 }
 
 // doubt says why an ending is not conclusive.
 func (e *ending) doubt() string {
 	switch {
 	case e.silent > 0:
-		return words.Plural(e.silent, "replica") + " could not be read"
+		return textfmt.Plural(e.silent, "replica") + " could not be read"
 	case e.src == byClients:
 		return "the nodes give different answers"
 	}
@@ -335,5 +335,5 @@ func (s source) noneMissing(apart, keys int) string {
 	if s == byClients {
 		where = "each is shown by one node at least"
 	}
-	return fmt.Sprintf("%s, but they differ on %s of %s", where, words.Count(apart), words.Plural(keys, "key"))
+	return fmt.Sprintf("%s, but they differ on %s of %s", where, textfmt.Count(apart), textfmt.Plural(keys, "key"))
 }

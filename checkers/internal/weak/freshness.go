@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // FreshReadsWith judges whether every read saw the last write that had
@@ -69,7 +69,7 @@ func FreshReadsWith(opts verdict.Options) verdict.Checker {
 			res.Reason = "there are no ok reads"
 		case res.Violations == 0:
 			res.Verdict = verdict.Held
-			res.Reason = words.Plural(res.Checked, "read") + ", each of a value that was current"
+			res.Reason = textfmt.Plural(res.Checked, "read") + ", each of a value that was current"
 		default:
 			res.Verdict = verdict.Broken
 			res.Reason = fmt.Sprintf("%s, first on %s: %s", res.Rate, view.KeyText(h, res.Key), res.Reason)

@@ -7,7 +7,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // This file finds lost writes in everything but registers. harness.Result.FinalReads says what
@@ -127,7 +127,7 @@ func (d *durability) semaphore(k view.KeyView, l *keyLoss) {
 	case leastHeld > 0 && leastHeld+granted > permits:
 		l.end.conclusive = true
 		l.missSome(min(leastHeld+granted-permits, leastHeld), acquired, "acquisition",
-			fmt.Sprintf("%d of %s were still held, and at the end %d more were granted", leastHeld, words.Plural(permits, "permit"), granted))
+			fmt.Sprintf("%d of %s were still held, and at the end %d more were granted", leastHeld, textfmt.Plural(permits, "permit"), granted))
 	case mostHeld+len(probes) < permits:
 		l.unseen = l.acknowledged
 	}
@@ -221,7 +221,7 @@ func (d *durability) bank(k view.KeyView, l *keyLoss) {
 	l.end.conclusive = l.end.conclusive && (d.fresh || !l.end.differ)
 	why := fmt.Sprintf("at the end the balances are %s, and acknowledged transfers leave %s", d.h.ListText(l.end.states[0].Values, history.Value.String), d.h.ListText(want, history.Value.String))
 	if len(open) > 0 {
-		why += fmt.Sprintf("; %s of unknown outcome cannot explain that", words.Plural(len(open), "transfer"))
+		why += fmt.Sprintf("; %s of unknown outcome cannot explain that", textfmt.Plural(len(open), "transfer"))
 	}
 	l.missSome(1, done, "transfer", why)
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // register is one key as the checkers of weaker promises see it: which version
@@ -266,7 +266,7 @@ func together(h *history.History, claim verdict.Claim, all []tally, what, held, 
 		res.Reason = none
 	default:
 		res.Verdict = verdict.Held
-		res.Reason = words.Plural(res.Checked, what) + ", " + held
+		res.Reason = textfmt.Plural(res.Checked, what) + ", " + held
 	}
 	return res
 }
@@ -287,7 +287,7 @@ func sessionsOverlap(h *history.History) string {
 		o := &h.Ops[i]
 		p := &ends[number.Of(o.Process)]
 		if o.Call < p.end {
-			return "operations " + words.Count(p.op) + " and " + words.Count(i) + " are of one process and overlap, so its sessions have no order"
+			return "operations " + textfmt.Count(p.op) + " and " + textfmt.Count(i) + " are of one process and overlap, so its sessions have no order"
 		}
 		end := o.Return
 		if end == history.Never {

@@ -11,7 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The search for an order of one key that suits all sessions, for registers whose
@@ -77,7 +77,7 @@ func searchSequential(h *history.History, r *register, opts verdict.Options, dea
 		}
 	}
 	if len(s.free) > 64 {
-		return linear.NotApplicable("%s of unknown outcome are too many to search through", words.Plural(len(s.free), "write"))
+		return linear.NotApplicable("%s of unknown outcome are too many to search through", textfmt.Plural(len(s.free), "write"))
 	}
 	s.next = make([]int, len(s.sessions))
 	switch {
@@ -202,7 +202,7 @@ func (s *seqSearch) over() bool {
 	switch {
 	case s.stop != "":
 	case len(s.dead) >= mostSeqStates:
-		s.stop = fmt.Sprintf("no order was found in %s states, and not all were tried", words.Count(mostSeqStates))
+		s.stop = fmt.Sprintf("no order was found in %s states, and not all were tried", textfmt.Count(mostSeqStates))
 	case len(s.dead)%1024 == 0 && !s.deadline.IsZero() && time.Now().After(s.deadline):
 		s.stop = "no order was found within the time limit"
 	}

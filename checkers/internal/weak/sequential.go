@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Sequential consistency of each key on its own: is there one order of all
@@ -95,10 +95,10 @@ func sequentially(index *registerIndex, found []linear.Ruling, res verdict.Resul
 	case len(found) == 0:
 		res.Reason = "there are no operations"
 	case undecided > 0:
-		res.Reason = fmt.Sprintf("%s; %s of %s were decided, and hold", why, words.Count(decided), words.Plural(len(found), "key"))
+		res.Reason = fmt.Sprintf("%s; %s of %s were decided, and hold", why, textfmt.Count(decided), textfmt.Plural(len(found), "key"))
 	default:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("%s on %s, each of which has an order that all its sessions agree with", words.Plural(res.Checked, "operation"), words.Plural(len(found), "key"))
+		res.Reason = fmt.Sprintf("%s on %s, each of which has an order that all its sessions agree with", textfmt.Plural(res.Checked, "operation"), textfmt.Plural(len(found), "key"))
 	}
 	return res
 }
@@ -285,7 +285,7 @@ func tellCycle(h *history.History, r *register, cycle []seqEdge) linear.Ruling {
 		}
 	}
 	if len(cycle) > 3 {
-		text += fmt.Sprintf(" (and %s more steps that lead back to the first)", words.Count(len(cycle)-3))
+		text += fmt.Sprintf(" (and %s more steps that lead back to the first)", textfmt.Count(len(cycle)-3))
 	}
 	f.Proof, f.Why = view.Sorted(f.Proof...), "no order of the values suits all sessions: "+text
 	return f

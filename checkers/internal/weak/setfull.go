@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Sets that grow and are read whole: what becomes of each element.
@@ -222,7 +222,7 @@ func CheckSets(in verdict.Input, _ verdict.Budget) verdict.Result {
 		tallies[i] = found[i].tally
 	}
 	all := gather(found)
-	res := together(h, verdict.NoLostElements, tallies, "element", fmt.Sprintf("none lost; %s never read, %s of the others missed by a read at first", words.Count(all.NeverRead), words.Count(all.Stale)),
+	res := together(h, verdict.NoLostElements, tallies, "element", fmt.Sprintf("none lost; %s never read, %s of the others missed by a read at first", textfmt.Count(all.NeverRead), textfmt.Count(all.Stale)),
 		"no element's fate can be told: none was read, or missed, after it was known")
 	for _, f := range []verdict.Figure{all.StableLatency, all.LostLatency} {
 		if f.N > 0 {

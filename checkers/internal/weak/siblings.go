@@ -7,7 +7,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // causes is what happened to one key with several values, by place in its view.
@@ -155,10 +155,10 @@ func siblingsFresh(in verdict.Input) verdict.Result {
 		res.Reason = "there are no ok reads"
 	case res.Violations == 0:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("%s saw every write that had completed, or one that has replaced it", words.Plural(res.Checked, "read"))
+		res.Reason = fmt.Sprintf("%s saw every write that had completed, or one that has replaced it", textfmt.Plural(res.Checked, "read"))
 	default:
 		res.Verdict = verdict.Broken
-		res.Reason = fmt.Sprintf("%s of %s broken, first on %s: %s", words.Count(res.Violations), words.Plural(res.Checked, "read"), view.KeyText(h, res.Key), why)
+		res.Reason = fmt.Sprintf("%s of %s broken, first on %s: %s", textfmt.Count(res.Violations), textfmt.Plural(res.Checked, "read"), view.KeyText(h, res.Key), why)
 	}
 	return res
 }

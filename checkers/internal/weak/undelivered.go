@@ -11,7 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // checkUndelivered judges whether containers or logs lost what they had acknowledged.
@@ -43,7 +43,7 @@ func checkUndelivered(h *history.History) verdict.Result {
 		}
 	}
 	if rest := acknowledged - res.Checked; res.Verdict == verdict.Held && rest > 0 {
-		res.Reason += fmt.Sprintf("; %s more not drained, or perhaps taken without an answer", words.Count(rest))
+		res.Reason += fmt.Sprintf("; %s more not drained, or perhaps taken without an answer", textfmt.Count(rest))
 		if rest > res.Checked {
 			res.Verdict = verdict.Unknown
 		}
@@ -52,7 +52,7 @@ func checkUndelivered(h *history.History) verdict.Result {
 		if n, first := leftInside(h); n > 0 {
 			res.Verdict = verdict.Unknown
 			res.Reason = fmt.Sprintf("%s never came out, first %s, and nothing was drained afterwards, so nobody knows what is lost: end with a drain, or with a removal that returns nil or fails with the error :empty",
-				words.Plural(n, "element"), view.Describe(h, first))
+				textfmt.Plural(n, "element"), view.Describe(h, first))
 		}
 	}
 	return res

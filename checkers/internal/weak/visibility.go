@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // t-visibility: how likely it is that a read that begins t after a write was
@@ -146,10 +146,10 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 		s := stalenessOf(lags)
 		held := "none of a value out of date for more than " + view.Span(int64(opts.Age))
 		if opts.Versions > 0 {
-			held += " or " + words.Plural(opts.Versions, "version")
+			held += " or " + textfmt.Plural(opts.Versions, "version")
 		}
 		if s.Stale.Broken > 0 {
-			held += fmt.Sprintf("; %s stale at all (%s)", words.Plural(s.Stale.Broken, "read"), s.Stale.Interval())
+			held += fmt.Sprintf("; %s stale at all (%s)", textfmt.Plural(s.Stale.Broken, "read"), s.Stale.Interval())
 		}
 		res := together(index.h, verdict.BoundedStaleness, tallies, "read", held, "there are no ok reads")
 		if s.Reads > 0 {
@@ -179,7 +179,7 @@ func (opts *StalenessOptions) judge(h *history.History, r *register, lags []lag)
 		t.add(r.Key, func() ([]int, string) {
 			newer, _ := over.after(l.last)
 			return view.Sorted(append(r.proof(l.read, r.versions[r.ver[l.read]].write), newer)...), fmt.Sprintf("%s saw a value that was out of date for %s, %s behind: %s had replaced it",
-				view.Describe(h, r.Index(int(l.read))), view.Span(l.age), words.Plural(int(l.versions), "version"), view.Describe(h, newer))
+				view.Describe(h, r.Index(int(l.read))), view.Span(l.age), textfmt.Plural(int(l.versions), "version"), view.Describe(h, newer))
 		})
 	}
 	return t

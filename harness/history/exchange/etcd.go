@@ -12,7 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
-	"github.com/assay-chaos/assay/internal/etcdreport"
+	"github.com/assay-chaos/assay/internal/domain/etcdreport"
 )
 
 // ofEtcd reports whether an input of Porcupine is a request of etcd's robustness tests.

@@ -20,7 +20,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Format is a file format for histories.
@@ -50,7 +50,7 @@ func FormatOf(name string) (Format, bool) {
 }
 
 func unknownFormat(f Format) error {
-	return words.Unknown("format", string(f), []string{string(Assay), string(JSONL), string(EDN), string(Log), string(CSV), string(TSV), string(Porcupine)})
+	return textfmt.Unknown("format", string(f), []string{string(Assay), string(JSONL), string(EDN), string(Log), string(CSV), string(TSV), string(Porcupine)})
 }
 
 // InStore returns the path of the history in a directory of Jepsen's store, as Jepsen and

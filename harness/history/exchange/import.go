@@ -13,8 +13,8 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
-	"github.com/assay-chaos/assay/internal/deadline"
-	"github.com/assay-chaos/assay/internal/unpack"
+	"github.com/assay-chaos/assay/internal/util/deadline"
+	"github.com/assay-chaos/assay/internal/util/decompress"
 )
 
 // ImportError is what is wrong with a file, and on which line.
@@ -173,7 +173,7 @@ func (im Importer) read(r *bufio.Reader, how foreign.Reading, to *history.Sink) 
 	if err := cmp.Or(how.Order.Valid(), how.Fields.Valid()); err != nil {
 		return nil, 1, err
 	}
-	r, release, err := unpack.Reader(r)
+	r, release, err := decompress.Reader(r)
 	if err != nil {
 		return nil, 1, err
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
-	"github.com/assay-chaos/assay/internal/formats"
+	"github.com/assay-chaos/assay/internal/domain/formats"
 )
 
 // ownLines is the state of the lines of our JSON that are no operations: history, phase,

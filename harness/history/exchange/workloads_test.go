@@ -11,13 +11,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
 func deedsOf(h *history.History) (all []string) {
 	for i := range h.Ops {
 		o := &h.Ops[i]
-		all = append(all, h.KeyName(o.Key)+" "+operation.Did(h, o)+h.Error(o))
+		all = append(all, h.KeyName(o.Key)+" "+optext.Did(h, o)+h.Error(o))
 	}
 	return all
 }

@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/sources"
+	"github.com/assay-chaos/assay/internal/packaging/sources"
 )
 
 // Program returns the words that call the running program, for the commands that are

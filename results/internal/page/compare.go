@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/pictures"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
@@ -98,11 +98,11 @@ func compareSchedules(a, b *rundir.Test) []ComparisonRow {
 	if reflect.DeepEqual(x, y) {
 		return nil
 	}
-	second := words.Plural(len(y), "fault")
+	second := textfmt.Plural(len(y), "fault")
 	if len(x) == len(y) {
 		second += ", but others"
 	}
-	return []ComparisonRow{{Cells: []string{"schedule", words.Plural(len(x), "fault"), second}}}
+	return []ComparisonRow{{Cells: []string{"schedule", textfmt.Plural(len(x), "fault"), second}}}
 }
 
 // compareClaims lists the answers.
@@ -135,7 +135,7 @@ func compareClaims(a, b *rundir.Run) ComparisonPart {
 		if r == nil || r.Checked == 0 {
 			return "—"
 		}
-		return fmt.Sprintf("%s of %s", words.Count(r.Violations), words.Count(r.Checked))
+		return fmt.Sprintf("%s of %s", textfmt.Count(r.Violations), textfmt.Count(r.Checked))
 	}
 	if a.Verdicts.Error != "" || b.Verdicts.Error != "" {
 		ended := func(r *rundir.Run) string {
@@ -173,14 +173,14 @@ func comparePhases(a, b *rundir.Run) ComparisonPart {
 				continue
 			}
 			p.Rows = append(p.Rows,
-				ComparisonRow{Cells: []string{x.Phase, "operations", words.Count(n), words.Count(m), ratioText(float64(m), float64(n))}},
-				ComparisonRow{Cells: []string{"", "ok", words.Share(x.OK, n), words.Share(y.OK, m), ratioText(float64(y.OK)/float64(m), float64(x.OK)/float64(n))}},
+				ComparisonRow{Cells: []string{x.Phase, "operations", textfmt.Count(n), textfmt.Count(m), ratioText(float64(m), float64(n))}},
+				ComparisonRow{Cells: []string{"", "ok", textfmt.Share(x.OK, n), textfmt.Share(y.OK, m), ratioText(float64(y.OK)/float64(m), float64(x.OK)/float64(n))}},
 			)
 			for _, q := range []struct {
 				name string
 				x, y time.Duration
 			}{{"p50", x.P50, y.P50}, {"p99", x.P99, y.P99}, {"max", x.Max, y.Max}} {
-				p.Rows = append(p.Rows, ComparisonRow{Cells: []string{"", q.name, words.Span(q.x), words.Span(q.y), ratioText(float64(q.y), float64(q.x))}})
+				p.Rows = append(p.Rows, ComparisonRow{Cells: []string{"", q.name, textfmt.Span(q.x), textfmt.Span(q.y), ratioText(float64(q.y), float64(q.x))}})
 			}
 		}
 	}
@@ -197,14 +197,14 @@ func ratioText(a, b float64) string {
 // Text writes the comparison in lines of so many characters. Rows that matter have a mark.
 func (c *Comparison) Text(w io.Writer, width int) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n  first:  %s\n  second: %s\n", c.Title, words.Printable(c.Names[0]), words.Printable(c.Names[1]))
+	fmt.Fprintf(&b, "%s\n  first:  %s\n  second: %s\n", c.Title, textfmt.Printable(c.Names[0]), textfmt.Printable(c.Names[1]))
 	for _, p := range c.Parts {
 		fmt.Fprintf(&b, "\n%s\n", p.Heading)
 		rows := [][]string{slices.Clone(p.Columns)}
 		for _, r := range p.Rows {
 			row := make([]string, len(r.Cells))
 			for i, text := range r.Cells {
-				row[i] = words.Printable(text)
+				row[i] = textfmt.Printable(text)
 			}
 			rows = append(rows, row)
 		}
@@ -215,7 +215,7 @@ func (c *Comparison) Text(w io.Writer, width int) error {
 			}
 			row[0] = mark + row[0]
 		}
-		b.WriteString(words.Columns(width, rows))
+		b.WriteString(textfmt.Columns(width, rows))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

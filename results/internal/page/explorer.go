@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/pictures"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -95,7 +95,7 @@ func numberText(n int64) string {
 	return strconv.FormatInt(n, 10)
 }
 
-func secondsText(t int64) string { return words.Seconds(t, -1) }
+func secondsText(t int64) string { return textfmt.Seconds(t, -1) }
 
 // Link is where a step leads: left, right, in, out, or all.
 func (x *Explorer) Link(step string) string {

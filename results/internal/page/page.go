@@ -19,7 +19,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/pictures"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
@@ -42,8 +42,8 @@ func parsePage() *template.Template {
 	return template.Must(template.New("page.html").Funcs(template.FuncMap{
 		"code":      plot.Code,
 		"breakable": plot.Breakable,
-		"count":     words.Count,
-		"span":      words.Span,
+		"count":     textfmt.Count,
+		"span":      textfmt.Span,
 		"stamp":     func(t int64) string { return story.Stamp(t, 3) },
 		"nodes":     nodeList,
 		"add":       func(a, b float64) float64 { return plot.Round1(a + b) },
@@ -277,7 +277,7 @@ func (m *pageModel) addViolations(run *rundir.Run, t *pictures.Timeline, keyPage
 				v.Diagram = pictures.DrawDiagram(run, &v.Telling, v.Number)
 			}
 		}
-		v.Sentences = []string{words.Printable(r.Reason)}
+		v.Sentences = []string{textfmt.Printable(r.Reason)}
 		if v.Ending != "" && v.Ending != v.Sentences[0] {
 			v.Sentences = append(v.Sentences, v.Ending)
 		}
@@ -316,7 +316,7 @@ func (m *pageModel) addClaims(run *rundir.Run, keyPages map[int32]string, anchor
 		}
 		if r.Verdict == checkers.Broken {
 			if run.History != nil {
-				row.Key = words.Clip(run.History.KeyName(r.Key), 60)
+				row.Key = textfmt.Clip(run.History.KeyName(r.Key), 60)
 			}
 			row.KeyPage = keyPages[r.Key]
 		}
@@ -334,7 +334,7 @@ func (m *pageModel) addPhases(run *rundir.Run) {
 		row := phaseRow{PhaseStats: p, All: p.OK + p.Fail + p.Info, Ratio: "—"}
 		if row.All > 0 {
 			share := float64(p.OK) / float64(row.All)
-			row.Ratio = words.Share(p.OK, row.All)
+			row.Ratio = textfmt.Share(p.OK, row.All)
 			row.Width = plot.Round1(100 * share)
 		}
 		rows := parts[whole && p.Group != wholeGroup]
@@ -383,25 +383,25 @@ func testFacts(run *rundir.Run) []fact {
 		add("rate", "as fast as they go")
 	}
 	if t.MaxOps > 0 {
-		add("operations at most", "%s", words.Count(t.MaxOps))
+		add("operations at most", "%s", textfmt.Count(t.MaxOps))
 	}
 	if t.PlainDelays {
 		add("delays", "all the same")
 	}
 	if t.TailDelay > 0 {
-		add("delays", "one in a hundred above %s", words.Span(t.TailDelay))
+		add("delays", "one in a hundred above %s", textfmt.Span(t.TailDelay))
 	}
 	if t.Backlog > 0 {
-		add("backlog of a paused node", "%s at most", words.Plural(t.Backlog, "message"))
+		add("backlog of a paused node", "%s at most", textfmt.Plural(t.Backlog, "message"))
 	}
-	add("operation timeout", "%s", words.Span(t.OpTimeout))
-	add("before faults", "%s", words.Span(t.Before))
-	add("under faults", "%s", words.Span(t.During))
-	add("recovery", "%s", words.Span(t.Recovery))
-	add("replicas settle in", "%s at most", words.Span(t.Settle))
+	add("operation timeout", "%s", textfmt.Span(t.OpTimeout))
+	add("before faults", "%s", textfmt.Span(t.Before))
+	add("under faults", "%s", textfmt.Span(t.During))
+	add("recovery", "%s", textfmt.Span(t.Recovery))
+	add("replicas settle in", "%s at most", textfmt.Span(t.Settle))
 	if t.RecoverWithin > 0 {
-		add("recovers within", "%s", words.Span(t.RecoverWithin))
-		add("start timeout", "%s", words.Span(t.StartTimeout))
+		add("recovers within", "%s", textfmt.Span(t.RecoverWithin))
+		add("start timeout", "%s", textfmt.Span(t.StartTimeout))
 	}
 	if !t.Started.IsZero() {
 		add("started", "%s", t.Started.UTC().Format(time.RFC3339))
@@ -432,7 +432,7 @@ func runFiles(run *rundir.Run) []file {
 	for _, p := range run.KeyPages {
 		what := "Porcupine's picture of a key"
 		if run.History != nil {
-			what = "Porcupine's picture of key " + words.Clip(run.History.KeyName(int32(p.N)), 60)
+			what = "Porcupine's picture of key " + textfmt.Clip(run.History.KeyName(int32(p.N)), 60)
 		}
 		files = append(files, file{p.File, what})
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/cputime"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/testutil/cputime"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/sample"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -289,7 +289,7 @@ func TestPageOfAMillionOperations(t *testing.T) {
 	took := cputime.Spent(func() { require.NoError(t, Page(&b, run)) })
 	require.Less(t, b.Len(), 10<<20)
 	require.Less(t, took, 10*time.Second, "of processor time; the figure is 3 s, see BenchmarkPage")
-	t.Logf("%s: %v, %s bytes", words.Plural(len(run.History.Ops), "operation"), took.Round(time.Millisecond), words.Count(b.Len()))
+	t.Logf("%s: %v, %s bytes", textfmt.Plural(len(run.History.Ops), "operation"), took.Round(time.Millisecond), textfmt.Count(b.Len()))
 }
 
 func BenchmarkPage(b *testing.B) {

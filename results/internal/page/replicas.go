@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -69,14 +69,14 @@ func replicasOf(run *rundir.Run) *replicaTable {
 	}
 	switch settled := run.Replicas.Settled; {
 	case differing > 0:
-		t.Sentence = fmt.Sprintf("The replicas differ on %d of %s.", differing, words.Plural(len(h.Keys), "key"))
+		t.Sentence = fmt.Sprintf("The replicas differ on %d of %s.", differing, textfmt.Plural(len(h.Keys), "key"))
 	case settled < 0:
 		t.Sentence = "The replicas did not come to agree within the time they had."
 	default:
-		t.Sentence = fmt.Sprintf("The replicas that could be read agree on all %s, %s after the clients had stopped.", words.Plural(len(h.Keys), "key"), words.Span(settled))
+		t.Sentence = fmt.Sprintf("The replicas that could be read agree on all %s, %s after the clients had stopped.", textfmt.Plural(len(h.Keys), "key"), textfmt.Span(settled))
 	}
 	if unread > 0 {
-		t.Sentence += fmt.Sprintf(" %s could not be read.", words.Plural(unread, "node"))
+		t.Sentence += fmt.Sprintf(" %s could not be read.", textfmt.Plural(unread, "node"))
 	}
 	return t
 }
@@ -100,7 +100,7 @@ func differ(states [][]harness.Replica, key int) bool {
 
 func replicaRowOf(run *rundir.Run, key int) replicaRow {
 	h, states := run.History, run.Replicas.States
-	row := replicaRow{Key: words.Clip(h.Keys[key], 60), Differ: differ(states, key)}
+	row := replicaRow{Key: textfmt.Clip(h.Keys[key], 60), Differ: differ(states, key)}
 	votes := map[string]int{}
 	for _, s := range states {
 		c := replicaCell{Unread: key >= len(s)}

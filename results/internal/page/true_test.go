@@ -13,7 +13,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/sample"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -120,7 +120,7 @@ func TestTablesSayWhatTheRunHas(t *testing.T) {
 	for _, key := range under(t, doc, "replicas", "key") {
 		differ += strings.Count(key, "≠")
 	}
-	require.Contains(t, text(doc), "The replicas differ on "+strconv.Itoa(differ)+" of "+words.Plural(len(run.History.Keys), "key"))
+	require.Contains(t, text(doc), "The replicas differ on "+strconv.Itoa(differ)+" of "+textfmt.Plural(len(run.History.Keys), "key"))
 }
 
 // What is the first run's stands under first, and what is the second's under second.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
 )
@@ -56,13 +56,13 @@ func DrawCycle(h *history.History, t *story.Telling) *Cycle {
 		return nil
 	}
 	edges := t.Anomaly.Cycle
-	c := &Cycle{Width: plot.Width, Height: 6, Title: fmt.Sprintf("%s, a cycle of %s", t.Anomaly.Name, words.Plural(len(edges), "transaction"))}
+	c := &Cycle{Width: plot.Width, Height: 6, Title: fmt.Sprintf("%s, a cycle of %s", t.Anomaly.Name, textfmt.Plural(len(edges), "transaction"))}
 	for i, e := range edges {
 		box := drawTxn(h, edges[(i+len(edges)-1)%len(edges)], e, c.Height)
 		c.Boxes = append(c.Boxes, box)
 		x, y := cycleLeft+32, box.Y+box.H
 		edge := txnEdge{Class: edgeClass(e.Kind), Path: fmt.Sprintf("M%g %gv%g", x, y, cycleGap-2), X: x + 14, Y: y + cycleGap/2 + 2,
-			Kind: string(e.Kind), Evidence: words.Clip(words.Printable(e.Evidence), 240)}
+			Kind: string(e.Kind), Evidence: textfmt.Clip(textfmt.Printable(e.Evidence), 240)}
 		if i == len(edges)-1 {
 			edge.Path = fmt.Sprintf("M%g %gv32q0 10 -10 10H22q-10 0 -10 -10V40q0 -10 10 -10H%g", x, y, cycleLeft-2)
 		}
@@ -108,7 +108,7 @@ func drawTxn(h *history.History, in, out verdict.Edge, top float64) txnBox {
 func mopLabels(h *history.History, t history.Txn, in, out verdict.Edge) (labels []mopLabel) {
 	for _, m := range t {
 		reads := m.F.ReadOnly()
-		labels = append(labels, mopLabel{Text: words.Clip(words.Printable(operation.Mop(h, m)), 100),
+		labels = append(labels, mopLabel{Text: textfmt.Clip(textfmt.Printable(optext.Mop(h, m)), 100),
 			Involved: m.Key == in.Key && reads == (in.Kind == verdict.EdgeWR) || m.Key == out.Key && reads == (out.Kind == verdict.EdgeRW)})
 	}
 	if len(labels) <= mostMopsEach {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -98,13 +98,13 @@ func ends(o *history.Op) (int64, int64) {
 }
 
 func drawnLabel(h *history.History, o *history.Op, number int) string {
-	label := fmt.Sprintf("%d  %s", number, operation.Brief(h, o))
+	label := fmt.Sprintf("%d  %s", number, optext.Brief(h, o))
 	if o.F == history.Transact {
 		v := o.Arg
 		if o.Out != history.Nil {
 			v = o.Out
 		}
-		label = fmt.Sprintf("%d  %s", number, words.Clip(operation.Txn(h, v), 30))
+		label = fmt.Sprintf("%d  %s", number, textfmt.Clip(optext.Txn(h, v), 30))
 	}
 	return label
 }
@@ -223,7 +223,7 @@ func (d *Diagram) drawOp(h *history.History, op, number int, s plot.Scale, y flo
 	b := bar{X: plot.Round1(x0), Y: y + (diagramLane-diagramBar)/2, W: plot.Round1(x1 - x0), H: diagramBar, Number: number,
 		Class: functionClass(o.F) + " " + o.Outcome.String(), Outcome: o.Outcome.String(), Label: label}
 	b.LabelX, b.LabelY = plot.Round1(b.X+7), b.Y+16
-	b.Title = fmt.Sprintf("%d: process %d %s\n%s–%s s", number, o.Process, operation.Did(h, o), story.Stamp(o.Call, 6), story.Stamp(o.Return, 6)) + place(h, o)
+	b.Title = fmt.Sprintf("%d: process %d %s\n%s–%s s", number, o.Process, optext.Did(h, o), story.Stamp(o.Call, 6), story.Stamp(o.Return, 6)) + place(h, o)
 	return b
 }
 
@@ -335,12 +335,12 @@ func (a *orderArrow) draw(from, to *bar) {
 
 // describe says in words what the picture shows.
 func (d *Diagram) describe(t *story.Telling) {
-	d.Title = fmt.Sprintf("The %s of the violation of %s", words.Plural(len(d.Bars), "operation"), story.ClaimText(t.Result.Claim))
+	d.Title = fmt.Sprintf("The %s of the violation of %s", textfmt.Plural(len(d.Bars), "operation"), story.ClaimText(t.Result.Claim))
 	var steps []string
 	for i, s := range t.Steps {
 		steps = append(steps, fmt.Sprintf("%d: %s", i+1, s.Text))
 	}
-	d.Description = fmt.Sprintf("%s in %s, from left to right in time. %s.", words.Plural(len(d.Bars), "bar"), words.Plural(len(d.Lanes), "lane"), strings.Join(steps, ". "))
+	d.Description = fmt.Sprintf("%s in %s, from left to right in time. %s.", textfmt.Plural(len(d.Bars), "bar"), textfmt.Plural(len(d.Lanes), "lane"), strings.Join(steps, ". "))
 	if len(d.Arrows) > 0 {
 		d.Description += " Arrows: " + strings.Join(t.Because, "; ") + "."
 	}

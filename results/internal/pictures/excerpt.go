@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -107,7 +107,7 @@ func DrawExcerpt(run *rundir.Run, t *story.Telling, latency int64) *Excerpt {
 	}
 	if t == nil {
 		n := beginning(h, run.Test.Clients, latency)
-		e := &Excerpt{end: h.End(), Caption: "The first " + words.Plural(n, "operation") + " of " + words.Count(len(h.Ops)) + "."}
+		e := &Excerpt{end: h.End(), Caption: "The first " + textfmt.Plural(n, "operation") + " of " + textfmt.Count(len(h.Ops)) + "."}
 		from, to := h.Ops[0].Call, h.Ops[n-1].Call
 		if n == len(h.Ops) {
 			to = e.end // nothing follows the last operation, so show how it ended
@@ -234,10 +234,10 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 	}
 	e.keepApart()
 	if len(e.Bars) < seen {
-		e.Caption += fmt.Sprintf(" %s of the %s here are drawn.", words.Count(len(e.Bars)), words.Plural(seen, "operation"))
+		e.Caption += fmt.Sprintf(" %s of the %s here are drawn.", textfmt.Count(len(e.Bars)), textfmt.Plural(seen, "operation"))
 	}
-	e.Description = fmt.Sprintf("%s of %s from %s s to %s s.", words.Plural(len(e.Bars), "operation"),
-		words.Plural(len(lanes), "client"), story.Stamp(e.from, 3), story.Stamp(e.to, 3))
+	e.Description = fmt.Sprintf("%s of %s from %s s to %s s.", textfmt.Plural(len(e.Bars), "operation"),
+		textfmt.Plural(len(lanes), "client"), story.Stamp(e.from, 3), story.Stamp(e.to, 3))
 	e.list(h, shown, involved, key, decimals)
 }
 
@@ -296,7 +296,7 @@ func newBreak(before, after plot.Segment, top, bottom float64) timeBreak {
 			p.To('L', edge+float64(i%2)*4-2, y)
 		}
 	}
-	return timeBreak{plot.Round1(x), words.Span(time.Duration(after.From - before.To)), p.String()}
+	return timeBreak{plot.Round1(x), textfmt.Span(time.Duration(after.From - before.To)), p.String()}
 }
 
 // pickOps returns the operations to draw, by call: the involved ones always, then
@@ -404,7 +404,7 @@ func (e *Excerpt) drawBar(h *history.History, i int, s plot.Scale, y float64, nu
 	if number > 0 {
 		b.Class += " involved"
 	}
-	if label := operation.Brief(h, o); !pale {
+	if label := optext.Brief(h, o); !pale {
 		b.LabelX, b.LabelY = plot.Round1(b.X+4), b.Y+11.5
 		b.Label = plot.Fit(label, b.W)
 		// Beside a bar at the right edge there is no room either.
@@ -415,11 +415,11 @@ func (e *Excerpt) drawBar(h *history.History, i int, s plot.Scale, y float64, nu
 	}
 	b.Title = "#" + strconv.Itoa(i) + "  " + story.Stamp(o.Call, decimals) + "–" + story.Stamp(o.Return, decimals) + " s"
 	if o.Return != history.Never {
-		b.Title += " (" + words.Span(time.Duration(o.Return-o.Call)) + ")"
+		b.Title += " (" + textfmt.Span(time.Duration(o.Return-o.Call)) + ")"
 	}
-	b.Title += fmt.Sprintf("\nprocess %d %s", o.Process, operation.Did(h, o)) + place(h, o)
+	b.Title += fmt.Sprintf("\nprocess %d %s", o.Process, optext.Did(h, o)) + place(h, o)
 	if text := h.Error(o); text != "" {
-		b.Title += "\n" + words.Clip(text, 120)
+		b.Title += "\n" + textfmt.Clip(text, 120)
 	}
 	return b
 }
@@ -427,7 +427,7 @@ func (e *Excerpt) drawBar(h *history.History, i int, s plot.Scale, y float64, nu
 // place is the key and the node of an operation, as lines of a title.
 func place(h *history.History, o *history.Op) (lines string) {
 	if name := h.KeyName(o.Key); name != "" {
-		lines = "\nkey " + words.Clip(name, 60)
+		lines = "\nkey " + textfmt.Clip(name, 60)
 	}
 	if o.Node >= 0 {
 		lines += "\nthrough node " + h.NodeName(int(o.Node))
@@ -448,12 +448,12 @@ func (e *Excerpt) list(h *history.History, shown []int, involved map[int]int, ke
 			continue
 		}
 		l := listedOp{Index: i, Number: involved[i], When: story.Stamp(o.Call, decimals) + "–" + story.Stamp(o.Return, decimals),
-			Process: o.Process, Deed: operation.Did(h, o), Outcome: o.Outcome.String(), Error: words.Clip(h.Error(o), 120), Involved: involved[i] > 0}
+			Process: o.Process, Deed: optext.Did(h, o), Outcome: o.Outcome.String(), Error: textfmt.Clip(h.Error(o), 120), Involved: involved[i] > 0}
 		if o.Node >= 0 {
 			l.Node = h.NodeName(int(o.Node))
 		}
 		if key < 0 {
-			l.Deed += ", key " + words.Clip(h.KeyName(o.Key), 40)
+			l.Deed += ", key " + textfmt.Clip(h.KeyName(o.Key), 40)
 		}
 		e.Listed = append(e.Listed, l)
 	}

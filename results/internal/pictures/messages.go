@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -76,7 +76,7 @@ func instant(at int64) string { return story.Stamp(at, 6) + " s" }
 // in its version.
 func (p *Spacetime) labelOf(e *rundir.TraceEvent) (whole, short string) {
 	version := " " + p.versions.text(e.Version)
-	return strings.TrimSpace(e.Label + version), strings.TrimSpace(words.Clip(e.Label, 36) + version)
+	return strings.TrimSpace(e.Label + version), strings.TrimSpace(textfmt.Clip(e.Label, 36) + version)
 }
 
 // drawCall draws the way of a client's request to a node, or of the answer back.
@@ -119,7 +119,7 @@ func (p *Spacetime) drawMessage(e *rundir.TraceEvent, changed bool) {
 	p.HasVersion = p.HasVersion || from.Version != ""
 	x0, y0, x1, y1 := p.scale.X(from.At), p.nodes[e.Peer], p.scale.X(e.At), p.nodes[e.Node]
 	p.arrow(class, x0, y0, x1, y1, fmt.Sprintf("%s from node %d to node %d\n%s–%s (%s)%s", label, e.Peer, e.Node,
-		story.Stamp(from.At, 6), instant(e.At), words.Span(time.Duration(e.At-from.At)), end))
+		story.Stamp(from.At, 6), instant(e.At), textfmt.Span(time.Duration(e.At-from.At)), end))
 	p.labelMessage(spaceLabel{text: spaceText{Class: class, Text: short}, once: fmt.Sprint(e.Peer, from.At, label), version: from.Version != ""}, x0, y0, x1, y1)
 	if has := p.holds[e.Node]; class == "" && !changed && p.versions.older(from.Version, has.Version) {
 		has.At, p.HasKept = e.At, true
@@ -152,7 +152,7 @@ func (p *Spacetime) labelMessage(l spaceLabel, x0, y0, x1, y1 float64) {
 // drawHeld marks what a node holds from then on, or still.
 func (p *Spacetime) drawHeld(e *rundir.TraceEvent, class, still string) {
 	p.HasVersion = p.HasVersion || e.Version != ""
-	text := strings.TrimSpace(still + words.Clip(e.Label, 24) + " " + p.versions.text(e.Version))
+	text := strings.TrimSpace(still + textfmt.Clip(e.Label, 24) + " " + p.versions.text(e.Version))
 	title := fmt.Sprintf("node %d holds %s from %s on", e.Node, text, instant(e.At))
 	if still != "" {
 		title = fmt.Sprintf("node %d %s at %s: what came is older", e.Node, text, instant(e.At))

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
 )
@@ -119,7 +119,7 @@ func DrawOverview(h *history.History, t *Timeline, violations []Marked) *Overvie
 	o.drawDelay(t, s)
 	o.Height = y + 24
 	o.Description = fmt.Sprintf("%s over %s, with %s. Phases and faults are on top; below, operations a second by outcome, and latency quantiles.",
-		words.Plural(len(h.Ops), "operation"), words.Span(time.Duration(t.end)), words.Plural(len(h.Faults), "fault"))
+		textfmt.Plural(len(h.Ops), "operation"), textfmt.Span(time.Duration(t.end)), textfmt.Plural(len(h.Faults), "fault"))
 	return o
 }
 
@@ -184,9 +184,9 @@ func (o *Overview) drawFaults(h *history.History, s plot.Scale, y float64) float
 			r.lane.Kind = ""
 		} else {
 			previous = r.lane.Kind
-			o.Kinds = append(o.Kinds, kindKey{words.Clip(r.lane.Kind, 20), kindPattern(r.lane.Kind)})
+			o.Kinds = append(o.Kinds, kindKey{textfmt.Clip(r.lane.Kind, 20), kindPattern(r.lane.Kind)})
 		}
-		r.lane.Kind = words.Clip(r.lane.Kind, 12)
+		r.lane.Kind = textfmt.Clip(r.lane.Kind, 12)
 		o.FaultRows = append(o.FaultRows, r.lane)
 		y += faultRow
 	}

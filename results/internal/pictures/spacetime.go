@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -104,7 +104,7 @@ func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 	p.draw(h, events)
 	p.ByClock = p.HasVersion && p.versions.byClock
 	p.Vectors = p.versions.vectors
-	p.Description = fmt.Sprintf("%s between %s; the list below says the same.", words.Plural(len(p.Arrows), "message"), words.Plural(run.Test.Nodes, "node"))
+	p.Description = fmt.Sprintf("%s between %s; the list below says the same.", textfmt.Plural(len(p.Arrows), "message"), textfmt.Plural(run.Test.Nodes, "node"))
 	p.Some = len(steps) < len(t.Steps)
 	return p
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -147,7 +147,7 @@ func DrawReach(run *rundir.Run) *Strips {
 		y += stripHeight
 	}
 	p.AxisY, p.Height = y, y+24
-	p.Description = fmt.Sprintf("Links that were cut or bad and nodes that did not run, over %s: %s. The faults below say the same in words.", words.Span(time.Duration(end)), words.Plural(len(keys), "row"))
+	p.Description = fmt.Sprintf("Links that were cut or bad and nodes that did not run, over %s: %s. The faults below say the same in words.", textfmt.Span(time.Duration(end)), textfmt.Plural(len(keys), "row"))
 	p.edges(h, s)
 	return p
 }
@@ -236,7 +236,7 @@ func DrawDivergence(run *rundir.Run) *Strips {
 	}
 	last := samples[len(samples)-1]
 	p.Description = fmt.Sprintf("Replicas differed on %s at most, and on %s at the end (%s).",
-		words.Plural(most, "key"), words.Plural(last.Differ, "key"), words.Span(time.Duration(last.At)))
+		textfmt.Plural(most, "key"), textfmt.Plural(last.Differ, "key"), textfmt.Span(time.Duration(last.At)))
 	p.edges(h, s)
 	return p
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/results/internal/plot"
 )
 
@@ -48,7 +48,7 @@ func (t *Timeline) most() (rate float64) {
 // bin counts what completed in it. An operation that never did counts where it
 // was called.
 type bin struct {
-	operation.Tally
+	optext.Tally
 	p50, p99 int64 // nanoseconds, latencies of the ok ones; -1 without any
 }
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -70,7 +70,7 @@ func (v versions) text(version string) string {
 		return "@" + version
 	}
 	parts := strings.Split(version, ".")
-	return "@" + words.Clip(strings.Join(parts[:min(len(parts), cmp.Or(v.parts, 1))], "."), 16)
+	return "@" + textfmt.Clip(strings.Join(parts[:min(len(parts), cmp.Or(v.parts, 1))], "."), 16)
 }
 
 // older reports whether a version is certainly older than another one: both begin with a

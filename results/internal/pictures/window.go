@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -70,7 +70,7 @@ func (e *Excerpt) density(run *rundir.Run, v Window, n int) {
 	e.Frame, e.Dense = plot.NewFrame(), true
 	e.drawFaults(h, s)
 	lanes, per := v.lanes(h, clients)
-	table := make([]operation.Tally, len(lanes)*cellColumns)
+	table := make([]optext.Tally, len(lanes)*cellColumns)
 	perNano := float64(cellColumns) / float64(v.To-v.From)
 	for i := range h.Ops {
 		o := &h.Ops[i]
@@ -96,7 +96,7 @@ func (e *Excerpt) density(run *rundir.Run, v Window, n int) {
 		row := table[i*cellColumns : (i+1)*cellColumns]
 		for c := 0; c < cellColumns; {
 			// Neighbours that look alike are one.
-			class, sum, from := densityClass(&row[c], busiest), operation.Tally{}, c
+			class, sum, from := densityClass(&row[c], busiest), optext.Tally{}, c
 			for ; c < cellColumns && densityClass(&row[c], busiest) == class; c++ {
 				sum.OK, sum.Fail, sum.Info = sum.OK+row[c].OK, sum.Fail+row[c].Fail, sum.Info+row[c].Info
 			}
@@ -112,13 +112,13 @@ func (e *Excerpt) density(run *rundir.Run, v Window, n int) {
 	}
 	e.AxisY, e.LanesHeight, e.Height = top, top-e.Top, top+26
 	e.Ticks = s.TimeTicks(110)
-	e.Caption = fmt.Sprintf("%s from %s s to %s s: darker where there were more. Zoom in to see each.", words.Plural(n, "operation"), story.Stamp(v.From, 3), story.Stamp(v.To, 3))
+	e.Caption = fmt.Sprintf("%s from %s s to %s s: darker where there were more. Zoom in to see each.", textfmt.Plural(n, "operation"), story.Stamp(v.From, 3), story.Stamp(v.To, 3))
 	e.Description = e.Caption
 }
 
 // densityClass says what a cell looks like: how it ended for the worst, and how many there
 // were in four steps.
-func densityClass(t *operation.Tally, busiest int) string {
+func densityClass(t *optext.Tally, busiest int) string {
 	n := t.Total()
 	if n == 0 {
 		return ""
@@ -177,7 +177,7 @@ func DrawWindow(run *rundir.Run, v Window) *Excerpt {
 	e := &Excerpt{end: h.End()}
 	if n <= mostBars {
 		e.only = func(o *history.Op) bool { return v.counts(o, clients) }
-		e.Caption = fmt.Sprintf("%s from %s s to %s s.", words.Plural(n, "operation"), story.Stamp(v.From, 3), story.Stamp(v.To, 3))
+		e.Caption = fmt.Sprintf("%s from %s s to %s s.", textfmt.Plural(n, "operation"), story.Stamp(v.From, 3), story.Stamp(v.To, 3))
 		e.draw(run, [][2]int64{{v.From, v.To}}, nil, -1)
 	} else {
 		e.density(run, v, n)

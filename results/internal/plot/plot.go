@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The paper of the pictures, in points of their own coordinates.
@@ -91,7 +91,7 @@ func (s Scale) TimeTicks(apart float64) []Tick {
 		decimals := max(0, 9-int(math.Floor(math.Log10(step)+1e-9)))
 		for i := math.Ceil(float64(g.From) / step); i*step <= float64(g.To); i++ {
 			t := int64(i * step)
-			tick := Tick{Round1(s.X(t)), words.Seconds(t, min(9, decimals))}
+			tick := Tick{Round1(s.X(t)), textfmt.Seconds(t, min(9, decimals))}
 			if len(out) == 0 {
 				tick.Label += " s"
 			}
@@ -168,7 +168,7 @@ func (c *Chart) Linear(most, ticks float64) (y func(value float64) float64) {
 	height := c.Bottom - c.Top
 	y = func(value float64) float64 { return c.Bottom - value/top*height }
 	for v := 0.0; v <= top+step/2; v += step {
-		c.Ticks = append(c.Ticks, Tick{Round1(y(v)), words.Count(int(v))})
+		c.Ticks = append(c.Ticks, Tick{Round1(y(v)), textfmt.Count(int(v))})
 	}
 	return y
 }
@@ -182,7 +182,7 @@ func (c *Chart) Decades(low, high int) (y func(ns int64) float64) {
 	}
 	for d := low; d <= high; d++ {
 		ns := int64(math.Pow(10, float64(d)))
-		c.Ticks = append(c.Ticks, Tick{Round1(y(ns)), words.Span(time.Duration(ns))})
+		c.Ticks = append(c.Ticks, Tick{Round1(y(ns)), textfmt.Span(time.Duration(ns))})
 	}
 	return y
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -163,7 +163,7 @@ func sampleVerdicts(run *rundir.Run, o Options) {
 		r.Claim, r.Reason, r.Violations = checkers.FreshReads, "A read returned a value older than a write that had been acknowledged before the read began.", 1
 		v.Results = append(v.Results, r)
 	} else {
-		held(checkers.Linearizable, fmt.Sprintf("%s operations on 8 keys, each in some order that explains it.", words.Count(len(h.Ops))))
+		held(checkers.Linearizable, fmt.Sprintf("%s operations on 8 keys, each in some order that explains it.", textfmt.Count(len(h.Ops))))
 	}
 	if o.Lost {
 		w := slices.IndexFunc(h.Ops, func(p history.Op) bool {

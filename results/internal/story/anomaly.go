@@ -7,7 +7,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // meanings say what an anomaly is, to somebody who has not read Adya.
@@ -58,12 +58,12 @@ func (t *Telling) explainAnomaly() {
 		t.Steps[i].Text = TxnName(s.Op) + ": " + s.Text
 	}
 	for _, e := range t.Anomaly.Cycle {
-		t.Because = append(t.Because, fmt.Sprintf("%s → %s (%s): %s", TxnName(e.From), TxnName(e.To), e.Kind, words.Printable(e.Evidence)))
+		t.Because = append(t.Because, fmt.Sprintf("%s → %s (%s): %s", TxnName(e.From), TxnName(e.To), e.Kind, textfmt.Printable(e.Evidence)))
 	}
 	if t.Because == nil {
-		t.Because = []string{words.Printable(t.Anomaly.Evidence)}
+		t.Because = []string{textfmt.Printable(t.Anomaly.Evidence)}
 	}
-	t.Ending = "This is " + words.Printable(string(t.Anomaly.Name))
+	t.Ending = "This is " + textfmt.Printable(string(t.Anomaly.Name))
 	if meaning := meanings[t.Anomaly.Name.Base()]; meaning != "" {
 		t.Ending += ": " + meaning
 	}
@@ -76,10 +76,10 @@ const mostStoryEdges = 12
 func storyAnomaly(b *text, t Telling) {
 	head := "  but  "
 	for _, why := range t.Because[:min(len(t.Because), mostStoryEdges)] {
-		b.wrap(head, words.Spaces(9), why)
-		head = words.Spaces(7)
+		b.wrap(head, textfmt.Spaces(9), why)
+		head = textfmt.Spaces(7)
 	}
 	if more := len(t.Because) - mostStoryEdges; more > 0 {
-		fmt.Fprintf(b, "%s… and %s back to %s\n", head, words.Plural(more, "edge"), TxnName(t.Anomaly.Cycle[0].From))
+		fmt.Fprintf(b, "%s… and %s back to %s\n", head, textfmt.Plural(more, "edge"), TxnName(t.Anomaly.Cycle[0].From))
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -18,7 +18,7 @@ func answer(run *rundir.Run) string {
 		says += ": " + claimsInShort(&run.Test, v) + lostInShort(v)
 	}
 	if h := run.History; h != nil {
-		says += fmt.Sprintf(". %s, %s", words.Plural(len(h.Ops), "operation"), words.Plural(len(h.Faults), "fault"))
+		says += fmt.Sprintf(". %s, %s", textfmt.Plural(len(h.Ops), "operation"), textfmt.Plural(len(h.Faults), "fault"))
 	}
 	return says + "."
 }
@@ -34,7 +34,7 @@ func lostInShort(v *rundir.Verdicts) string {
 	if most == 0 {
 		return ""
 	}
-	return "; " + words.Plural(most, "write") + " acknowledged and lost"
+	return "; " + textfmt.Plural(most, "write") + " acknowledged and lost"
 }
 
 // deciding returns the results that the verdict rests on.
@@ -56,7 +56,7 @@ func besides(test *rundir.Test, v *rundir.Verdicts) string {
 	}
 	switch {
 	case len(lucky) > 0:
-		return ", though nothing promises " + words.List(lucky)
+		return ", though nothing promises " + textfmt.List(lucky)
 	case !ordered:
 		return fmt.Sprintf("; %s was not judged", checkers.Linearizable)
 	}
@@ -74,7 +74,7 @@ func claimsInShort(test *rundir.Test, v *rundir.Verdicts) string {
 			promised = promised || t == nil || t.Promised
 		}
 	}
-	all := words.Plural(len(deciding(v)), "claim")
+	all := textfmt.Plural(len(deciding(v)), "claim")
 	switch {
 	case v.Verdict == checkers.Held:
 		return "all of " + all + besides(test, v)

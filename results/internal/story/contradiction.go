@@ -9,8 +9,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -63,13 +63,13 @@ func newClauses(run *rundir.Run, ops, told []int, whole bool) *clauses {
 		if v, ok := saw(o); ok {
 			c.origins[place{o.Key, v}] = nil
 		}
-		if v, ok := operation.Writes(o); ok {
+		if v, ok := optext.Writes(o); ok {
 			c.origins[place{o.Key, v}] = nil
 		}
 		c.texts = c.texts || o.F == history.Append
 	}
 	add := func(o *history.Op) {
-		v, ok := operation.Writes(o)
+		v, ok := optext.Writes(o)
 		if !ok {
 			return
 		}
@@ -128,7 +128,7 @@ func (c *clauses) clause(o *history.Op) string {
 	from := c.origins[place{o.Key, v}]
 	it := "it"
 	if o.F == history.CAS {
-		it = operation.Value(c.h, v)
+		it = optext.Value(c.h, v)
 	}
 	if v != c.initial {
 		switch {
@@ -142,26 +142,26 @@ func (c *clauses) clause(o *history.Op) string {
 			return c.failed(o, from[0], it)
 		case len(from) > 0 && from.after(o.Return):
 			first := slices.MinFunc(from, func(a, b *history.Op) int { return cmp.Compare(a.Call, b.Call) })
-			return fmt.Sprintf(", %s before anyone began to write %s", words.Span(time.Duration(first.Call-o.Return)), it)
+			return fmt.Sprintf(", %s before anyone began to write %s", textfmt.Span(time.Duration(first.Call-o.Return)), it)
 		}
 	}
 	acked := c.latest(o, func(p *history.Op) bool {
-		w, ok := operation.Writes(p)
+		w, ok := optext.Writes(p)
 		return ok && p.Outcome == history.OK && w != v && from.before(p.Call)
 	})
 	if acked != nil && acked.Return == o.Call {
-		if w, _ := operation.Writes(acked); acked.F != history.Delete {
-			return fmt.Sprintf(", although it had just written %s", operation.Value(c.h, w))
+		if w, _ := optext.Writes(acked); acked.F != history.Delete {
+			return fmt.Sprintf(", although it had just written %s", optext.Value(c.h, w))
 		}
 		return ", although it had just deleted it"
 	}
 	if acked != nil {
-		ago := words.Span(time.Duration(o.Call - acked.Return))
+		ago := textfmt.Span(time.Duration(o.Call - acked.Return))
 		if acked.F == history.Delete {
 			return fmt.Sprintf(", although it had been deleted %s earlier", ago)
 		}
-		w, _ := operation.Writes(acked)
-		return fmt.Sprintf(", although %s had been acknowledged %s earlier", operation.Value(c.h, w), ago)
+		w, _ := optext.Writes(acked)
+		return fmt.Sprintf(", although %s had been acknowledged %s earlier", optext.Value(c.h, w), ago)
 	}
 	seen := c.latest(o, func(p *history.Op) bool {
 		w, ok := p.Saw()
@@ -172,16 +172,16 @@ func (c *clauses) clause(o *history.Op) string {
 	}
 	w, _ := seen.Saw()
 	if seen.Return == o.Call {
-		return ", just after it had read " + operation.Value(c.h, w)
+		return ", just after it had read " + optext.Value(c.h, w)
 	}
-	return fmt.Sprintf(", %s after %s had read %s", words.Span(time.Duration(o.Call-seen.Return)), who(seen, o), operation.Value(c.h, w))
+	return fmt.Sprintf(", %s after %s had read %s", textfmt.Span(time.Duration(o.Call-seen.Return)), who(seen, o), optext.Value(c.h, w))
 }
 
 // failed tells of a value whose only writer failed.
 func (c *clauses) failed(o, writer *history.Op, it string) string {
 	switch {
 	case writer.Call > o.Return:
-		return fmt.Sprintf(", which no operation had written: one tried to %s later, and failed", words.Span(time.Duration(writer.Call-o.Return)))
+		return fmt.Sprintf(", which no operation had written: one tried to %s later, and failed", textfmt.Span(time.Duration(writer.Call-o.Return)))
 	case writer.Return >= o.Call:
 		return fmt.Sprintf(", although writing %s failed", it)
 	}
@@ -289,7 +289,7 @@ func (c *clauses) lock(o *history.Op) string {
 	if between {
 		return ""
 	}
-	ago, undone := words.Span(time.Duration(o.Call-before.Return)), "released it since"
+	ago, undone := textfmt.Span(time.Duration(o.Call-before.Return)), "released it since"
 	if o.F == history.Release {
 		undone = "acquired it since"
 	}
@@ -306,12 +306,12 @@ func (c *clauses) text(o *history.Op) string {
 		return ""
 	}
 	missing := c.latest(o, func(p *history.Op) bool {
-		return p.F == history.Append && p.Outcome == history.OK && !strings.Contains(operation.Text(c.h, o.Out), operation.Text(c.h, p.Arg))
+		return p.F == history.Append && p.Outcome == history.OK && !strings.Contains(optext.Text(c.h, o.Out), optext.Text(c.h, p.Arg))
 	})
 	if missing == nil {
 		return ""
 	}
-	return fmt.Sprintf(", although %s had been appended %s earlier", operation.Value(c.h, missing.Arg), words.Span(time.Duration(o.Call-missing.Return)))
+	return fmt.Sprintf(", although %s had been appended %s earlier", optext.Value(c.h, missing.Arg), textfmt.Span(time.Duration(o.Call-missing.Return)))
 }
 
 // txn tells of a transaction that read what nobody wrote.
@@ -328,11 +328,11 @@ func (c *clauses) txn(o *history.Op) string {
 		}
 		wrote := func(w history.Mop) bool { return w.F == history.Write && w.Key == m.Key && w.Value == m.Value }
 		known := slices.ContainsFunc(c.h.Ops, func(p history.Op) bool {
-			v, ok := operation.Writes(&p)
+			v, ok := optext.Writes(&p)
 			return ok && p.Key == m.Key && v == m.Value || p.F == history.Transact && slices.ContainsFunc(txn(p.Arg), wrote)
 		})
 		if !known {
-			return fmt.Sprintf(", where no operation had written %s to %s", operation.Value(c.h, m.Value), words.Clip(c.h.KeyName(m.Key), 20))
+			return fmt.Sprintf(", where no operation had written %s to %s", optext.Value(c.h, m.Value), textfmt.Clip(c.h.KeyName(m.Key), 20))
 		}
 	}
 	return ""
@@ -348,11 +348,11 @@ func (c *clauses) all(o *history.Op) string {
 	for _, v := range list {
 		added := slices.ContainsFunc(c.ops, func(j int) bool {
 			p := &c.h.Ops[j]
-			w, wrote := operation.Writes(p)
+			w, wrote := optext.Writes(p)
 			return p.Key == o.Key && (p.F == history.Add && p.Arg == v || wrote && w == v)
 		})
 		if !added {
-			return fmt.Sprintf(", in which nobody had put %s", operation.Value(c.h, v))
+			return fmt.Sprintf(", in which nobody had put %s", optext.Value(c.h, v))
 		}
 	}
 	missing := c.latest(o, func(p *history.Op) bool {
@@ -361,7 +361,7 @@ func (c *clauses) all(o *history.Op) string {
 	if missing == nil {
 		return ""
 	}
-	return fmt.Sprintf(", although %s had been added %s earlier", operation.Value(c.h, missing.Arg), words.Span(time.Duration(o.Call-missing.Return)))
+	return fmt.Sprintf(", although %s had been added %s earlier", optext.Value(c.h, missing.Arg), textfmt.Span(time.Duration(o.Call-missing.Return)))
 }
 
 // explain puts the circle into words, where all of it is among the steps.
@@ -406,7 +406,7 @@ func because(h *history.History, o *checkers.Precedence, number map[int]int) str
 		if h.Ops[o.After].Call == h.Ops[o.Before].Return {
 			return fmt.Sprintf("process %d completed %s before it began %s", h.Ops[o.After].Process, name(o.Before), name(o.After))
 		}
-		gap := words.Span(time.Duration(h.Ops[o.After].Call - h.Ops[o.Before].Return))
+		gap := textfmt.Span(time.Duration(h.Ops[o.After].Call - h.Ops[o.Before].Return))
 		return fmt.Sprintf("%s had ended %s before %s began", name(o.Before), gap, name(o.After))
 	case checkers.ReadsFrom:
 		if o.Before == o.After {
@@ -428,7 +428,7 @@ func ofKey(h *history.History, op int, number map[int]int) string {
 	o := &h.Ops[op]
 	for i := range number {
 		if i != checkers.Initially && o.F != history.Transact && h.Ops[i].Key != o.Key {
-			return " of key " + words.Printable(words.Clip(h.KeyName(o.Key), 20))
+			return " of key " + textfmt.Printable(textfmt.Clip(h.KeyName(o.Key), 20))
 		}
 	}
 	return ""
@@ -441,7 +441,7 @@ func seenBefore(h *history.History, o *checkers.Precedence, number map[int]int) 
 		return 0
 	}
 	w := &h.Ops[o.Writer]
-	value, _ := operation.Writes(w)
+	value, _ := optext.Writes(w)
 	first := 0
 	for i, n := range number {
 		if i == checkers.Initially {

@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -189,7 +189,7 @@ func earlier(run *rundir.Run, s scene, shown []*history.Fault, lastStep int64, d
 
 // faultLine is a fault with its time, and the files that it took data from.
 func faultLine(run *rundir.Run, f *history.Fault, where string, decimals int) string {
-	line := words.Printable(FaultName(f)) + ", " + Between(f.Start, f.End, faultDecimals(decimals)) + where
+	line := textfmt.Printable(FaultName(f)) + ", " + Between(f.Start, f.End, faultDecimals(decimals)) + where
 	if lost := LostFiles(run, f.ID, mostStoryFiles); lost != "" {
 		line += "; lost: " + lost
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // ErrorGroup is the client errors of a run that differ only in addresses, numbers and the like.
@@ -47,7 +47,7 @@ func ClientErrors(h *history.History, most int) (groups []ErrorGroup, others int
 		at, known := byPattern[pattern]
 		if !known {
 			at, byPattern[pattern] = len(groups), len(groups)
-			groups = append(groups, ErrorGroup{Text: shorten(words.Printable(h.Errors[e]))})
+			groups = append(groups, ErrorGroup{Text: shorten(textfmt.Printable(h.Errors[e]))})
 		}
 		g := &groups[at]
 		g.Count, g.Texts = g.Count+counts[e], g.Texts+1
@@ -104,7 +104,7 @@ func (g ErrorGroup) Where() string {
 		parts = append(parts, "at "+nodesText(g.Nodes))
 	}
 	if g.Texts > 1 {
-		parts = append(parts, words.Count(g.Texts)+" similar texts")
+		parts = append(parts, textfmt.Count(g.Texts)+" similar texts")
 	}
 	return strings.Join(parts, "; ")
 }
@@ -117,7 +117,7 @@ func nodesText(nodes []int) string {
 	if len(nodes) == 1 {
 		return "node " + names[0]
 	}
-	return "nodes " + words.List(names)
+	return "nodes " + textfmt.List(names)
 }
 
 // mostStoryErrors is how many groups of errors a summary lists.
@@ -129,9 +129,9 @@ func storyErrors(b *text, h *history.History) {
 		return
 	}
 	b.WriteString("\nMost frequent client errors\n")
-	width := max(len(words.Count(groups[0].Count)), len(words.Count(others)))
+	width := max(len(textfmt.Count(groups[0].Count)), len(textfmt.Count(others)))
 	row := func(count int, text string) {
-		b.wrap(fmt.Sprintf("  %*s  ", width, words.Count(count)), words.Spaces(width+4), text)
+		b.wrap(fmt.Sprintf("  %*s  ", width, textfmt.Count(count)), textfmt.Spaces(width+4), text)
 	}
 	for _, g := range groups {
 		if where := g.Where(); where != "" {

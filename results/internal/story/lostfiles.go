@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -62,7 +62,7 @@ func lostText(files []harness.LostFile, more, most int) string {
 	parts := make([]string, most)
 	for i, f := range files[:most] {
 		name := fmt.Sprintf("%q on node %d", shorten(f.Name), f.Node)
-		switch bytes := words.Plural(int(f.Bytes), "byte"); {
+		switch bytes := textfmt.Plural(int(f.Bytes), "byte"); {
 		case !f.Undone:
 			parts[i] = bytes + " of " + name
 		case f.Bytes > 0:
@@ -72,7 +72,7 @@ func lostText(files []harness.LostFile, more, most int) string {
 		}
 	}
 	if more += len(files) - most; more > 0 {
-		parts = append(parts, "and "+words.Plural(more, "more file"))
+		parts = append(parts, "and "+textfmt.Plural(more, "more file"))
 	}
 	return strings.Join(parts, ", ")
 }

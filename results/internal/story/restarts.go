@@ -6,7 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // restarts is the sentence about how long restarted nodes took to be ready, if any were waited for.
@@ -23,12 +23,12 @@ func restarts(a *harness.Account) []string {
 			slowest = max(slowest, r.To-r.From)
 		}
 	}
-	line := words.Plural(len(a.Rejoins), "restart")
+	line := textfmt.Plural(len(a.Rejoins), "restart")
 	if slowest >= 0 {
-		line += "; the slowest node was ready after " + words.Span(time.Duration(slowest))
+		line += "; the slowest node was ready after " + textfmt.Span(time.Duration(slowest))
 	}
 	if unready > 0 {
-		line += fmt.Sprintf("; after %s the node never became ready", words.Count(unready))
+		line += fmt.Sprintf("; after %s the node never became ready", textfmt.Count(unready))
 	}
 	return []string{line + "."}
 }

@@ -13,8 +13,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -24,7 +24,7 @@ type text struct {
 	width int
 }
 
-func (t *text) wrap(head, indent, s string) { t.WriteString(words.Wrap(t.width, head, indent, s)) }
+func (t *text) wrap(head, indent, s string) { t.WriteString(textfmt.Wrap(t.width, head, indent, s)) }
 
 // mostStorySteps is how many operations a story tells.
 const mostStorySteps = 8
@@ -33,12 +33,12 @@ const mostStorySteps = 8
 // the verdict, what was done and broken, the claims, the first violation step
 // by step, the answer in a sentence, and how to go on. The command to replay is the last
 // line.
-func Story(run *rundir.Run) string { return In(run, words.Width) }
+func Story(run *rundir.Run) string { return In(run, textfmt.Width) }
 
 // In is [Story] in lines of a width, which only commands and names of files exceed.
 func In(run *rundir.Run, width int) string {
 	b := text{width: width}
-	b.wrap(strings.ToUpper(VerdictText(run))+"  ", "  ", words.Printable(Title(&run.Test)))
+	b.wrap(strings.ToUpper(VerdictText(run))+"  ", "  ", textfmt.Printable(Title(&run.Test)))
 	b.WriteString("\n")
 	for _, line := range Facts(run) {
 		b.wrap("", "  ", line)
@@ -54,12 +54,12 @@ func In(run *rundir.Run, width int) string {
 	b.WriteString("\n")
 	b.wrap("", "  ", answer(run))
 	if run.Path != "" {
-		fmt.Fprintf(&b, "Run directory:  %s (open %s)\n", words.Printable(run.Path), rundir.PageFile)
+		fmt.Fprintf(&b, "Run directory:  %s (open %s)\n", textfmt.Printable(run.Path), rundir.PageFile)
 	}
 	if len(run.Test.Replay) > 0 {
-		fmt.Fprintf(&b, "Run it again:   %s\n", words.Printable(run.Test.ReplayCommand()))
+		fmt.Fprintf(&b, "Run it again:   %s\n", textfmt.Printable(run.Test.ReplayCommand()))
 	}
-	return words.Terminal(b.String())
+	return textfmt.Terminal(b.String())
 }
 
 // storyViolations reports the gravest violation. Of the other ones it reports those that are about
@@ -83,13 +83,13 @@ func storyViolations(b *text, run *rundir.Run) {
 
 func storyFaults(b *text, t Telling) {
 	for _, f := range t.Earlier {
-		b.wrap("  preceded by  ", words.Spaces(15), f)
+		b.wrap("  preceded by  ", textfmt.Spaces(15), f)
 	}
 	for _, f := range t.Meanwhile {
-		b.wrap("  meanwhile  ", words.Spaces(13), words.Printable(f))
+		b.wrap("  meanwhile  ", textfmt.Spaces(13), textfmt.Printable(f))
 	}
 	for _, f := range t.Later {
-		b.wrap("  followed by  ", words.Spaces(15), f)
+		b.wrap("  followed by  ", textfmt.Spaces(15), f)
 	}
 }
 
@@ -126,7 +126,7 @@ func Title(t *rundir.Test) string {
 
 // tally counts what a history holds.
 type tally struct {
-	operation.Tally
+	optext.Tally
 	byKind []kindCount // faults, in order of first appearance
 	// noEffect, notLasting and notHealed are the faults without proof.
 	noEffect, notLasting, notHealed []*history.Fault
@@ -171,7 +171,7 @@ func Facts(run *rundir.Run) []string {
 	if v := run.Verdicts; cut {
 		lines = append(lines, "The run was interrupted. What follows is of what was done till then.")
 	} else if v != nil && v.Error != "" {
-		lines = append(lines, "The run failed: "+words.Printable(v.Error))
+		lines = append(lines, "The run failed: "+textfmt.Printable(v.Error))
 	}
 	if h == nil {
 		return append(lines, "No history was recorded.")
@@ -179,12 +179,12 @@ func Facts(run *rundir.Run) []string {
 	if t.World == "" {
 		return append(lines, elsewhere(h)...)
 	}
-	ran := fmt.Sprintf("Ran %s on %s with %s on %s", words.Span(time.Duration(h.End())), words.Plural(t.Nodes, "node"),
-		words.Plural(t.Clients, "client"), words.Plural(max(t.Keys, len(h.Keys)), "key"))
+	ran := fmt.Sprintf("Ran %s on %s with %s on %s", textfmt.Span(time.Duration(h.End())), textfmt.Plural(t.Nodes, "node"),
+		textfmt.Plural(t.Clients, "client"), textfmt.Plural(max(t.Keys, len(h.Keys)), "key"))
 	if len(h.Phases) > 0 {
 		var phases []string
 		for _, p := range h.Phases {
-			phases = append(phases, words.Printable(p.Name)+" "+words.Span(time.Duration(min(p.End, h.End())-p.Start)))
+			phases = append(phases, textfmt.Printable(p.Name)+" "+textfmt.Span(time.Duration(min(p.End, h.End())-p.Start)))
 		}
 		ran += ": " + strings.Join(phases, ", ")
 	}
@@ -193,19 +193,19 @@ func Facts(run *rundir.Run) []string {
 		lines = append(lines, "The load ended at the first violation, as was asked for.")
 	}
 	n := tallyOf(h)
-	lines = append(lines, fmt.Sprintf("%s: %s.", words.Plural(len(h.Ops), "operation"), &n.Tally))
+	lines = append(lines, fmt.Sprintf("%s: %s.", textfmt.Plural(len(h.Ops), "operation"), &n.Tally))
 	lines = append(lines, n.faults(len(h.Faults), cut))
 	lines = append(lines, restarts(run.Account)...)
 	lines = append(lines, allLostFiles(run)...)
 	lines = append(lines, Severity(run)...)
 	if run.Account != nil {
 		for _, w := range run.Account.Warnings {
-			lines = append(lines, "Warning: "+words.Printable(w))
+			lines = append(lines, "Warning: "+textfmt.Printable(w))
 		}
 		lines = append(lines, linksOut(run.Account)...)
 	}
 	if h.Cut != nil {
-		lines = append(lines, "The history is cut off: "+words.Printable(h.Cut.Error()))
+		lines = append(lines, "The history is cut off: "+textfmt.Printable(h.Cut.Error()))
 	}
 	return lines
 }
@@ -219,7 +219,7 @@ func Severity(run *rundir.Run) []string {
 	if s.Survivable {
 		word = "Survivable"
 	}
-	return []string{fmt.Sprintf("%s: up to %s faulty at a time; the setting tolerates %d.", word, words.Plural(len(s.Faulty), "node"), *run.Test.Survives)}
+	return []string{fmt.Sprintf("%s: up to %s faulty at a time; the setting tolerates %d.", word, textfmt.Plural(len(s.Faulty), "node"), *run.Test.Survives)}
 }
 
 // elsewhere is what is known of a history that another tool recorded.
@@ -229,13 +229,13 @@ func elsewhere(h *history.History) []string {
 		processes[h.Ops[i].Process] = true
 	}
 	n := tallyOf(h)
-	lines := []string{fmt.Sprintf("%s by %s on %s: %s.", words.Plural(len(h.Ops), "operation"),
-		words.Counted(len(processes), "process", "processes"), words.Plural(len(h.Keys), "key"), &n.Tally)}
+	lines := []string{fmt.Sprintf("%s by %s on %s: %s.", textfmt.Plural(len(h.Ops), "operation"),
+		textfmt.Counted(len(processes), "process", "processes"), textfmt.Plural(len(h.Keys), "key"), &n.Tally)}
 	if len(h.Faults) > 0 {
 		lines = append(lines, n.faults(len(h.Faults), false))
 	}
 	if h.Cut != nil {
-		lines = append(lines, "The history is cut off: "+words.Printable(h.Cut.Error()))
+		lines = append(lines, "The history is cut off: "+textfmt.Printable(h.Cut.Error()))
 	}
 	return lines
 }
@@ -248,9 +248,9 @@ func (t *tally) faults(all int, cut bool) string {
 	}
 	var kinds []string
 	for _, k := range t.byKind {
-		kinds = append(kinds, words.Count(k.n)+" "+words.Printable(k.kind))
+		kinds = append(kinds, textfmt.Count(k.n)+" "+textfmt.Printable(k.kind))
 	}
-	s := words.Plural(all, "fault") + ": " + words.List(kinds)
+	s := textfmt.Plural(all, "fault") + ": " + textfmt.List(kinds)
 	if cut {
 		return s + "."
 	}
@@ -268,7 +268,7 @@ func (t *tally) faults(all int, cut bool) string {
 	} {
 		if n := len(lack.from); n > 0 {
 			f := lack.from[0]
-			s += fmt.Sprintf("; %d NOT PROVED TO %s, first %s: %s", n, lack.of, words.Printable(FaultName(f)), ProofText(lack.proof(f)))
+			s += fmt.Sprintf("; %d NOT PROVED TO %s, first %s: %s", n, lack.of, textfmt.Printable(FaultName(f)), ProofText(lack.proof(f)))
 		}
 	}
 	return s + "."
@@ -279,7 +279,7 @@ func ProofText(p history.Proof) string {
 	if p.Evidence == "" {
 		return "no evidence"
 	}
-	return words.Clip(words.Printable(p.Evidence), 100)
+	return textfmt.Clip(textfmt.Printable(p.Evidence), 100)
 }
 
 // MarkOf gives verdicts a shape besides their word.
@@ -305,7 +305,7 @@ func ResultMark(r *checkers.Result) string {
 const InformationOnly = "Information only: the setting does not promise this claim. Add it to --claims to make it count."
 
 // ClaimText is a claim's name, which a user's own checker may have given.
-func ClaimText(c checkers.Claim) string { return words.Clip(words.Printable(string(c)), 40) }
+func ClaimText(c checkers.Claim) string { return textfmt.Clip(textfmt.Printable(string(c)), 40) }
 
 func storyClaims(b *text, test *rundir.Test, results []checkers.Result) {
 	width, silent := 0, []checkers.Claim{}
@@ -321,15 +321,15 @@ func storyClaims(b *text, test *rundir.Test, results []checkers.Result) {
 			continue
 		}
 		head := fmt.Sprintf("  %s %-*s  %-7s  ", ResultMark(r), width, ClaimText(r.Claim), r.Verdict)
-		indent := words.Spaces(4 + width + 11)
-		b.wrap(head, indent, words.Printable(Reason(results, i)))
+		indent := textfmt.Spaces(4 + width + 11)
+		b.wrap(head, indent, textfmt.Printable(Reason(results, i)))
 		if r.Informational {
 			b.wrap(indent, indent, InformationOnly)
 		} else if s := theoryComment(test.TheoryOf(r.Claim), r.Verdict); s != "" {
 			b.wrap(indent, indent, s)
 		}
 		for _, f := range r.Figures {
-			b.wrap(indent, indent+"  ", words.Printable(f.String()))
+			b.wrap(indent, indent+"  ", textfmt.Printable(f.String()))
 		}
 		if len(r.Visibility) > 0 {
 			b.wrap(indent, indent, "seen by reads that began so long after the acknowledgement:")
@@ -347,7 +347,7 @@ func storyClaims(b *text, test *rundir.Test, results []checkers.Result) {
 	case all[0].By == rundir.ByDefault:
 		b.wrap("", "  ", "The setting lists no promises, so by default it promises "+promised(test, results)+".")
 	default:
-		b.wrap("", "  ", words.Printable(cmp.Or(all[0].By, "Theory"))+" promises "+promised(test, results)+" for this setting, under these faults.")
+		b.wrap("", "  ", textfmt.Printable(cmp.Or(all[0].By, "Theory"))+" promises "+promised(test, results)+" for this setting, under these faults.")
 	}
 }
 
@@ -361,7 +361,7 @@ func promised(test *rundir.Test, results []checkers.Result) string {
 	for _, t := range test.Theory {
 		names = append(names, ClaimText(t.Claim))
 	}
-	return words.List(names)
+	return textfmt.List(names)
 }
 
 // Reason is why a result has its verdict. Why too little was tested is said once, by the
@@ -405,28 +405,28 @@ func storyViolation(b *text, t Telling) {
 	}
 	fmt.Fprintf(b, "\nWhy %s is broken", ClaimText(t.Result.Claim))
 	if t.Key != "" {
-		fmt.Fprintf(b, ", on key %s", words.Printable(words.Clip(t.Key, 40)))
+		fmt.Fprintf(b, ", on key %s", textfmt.Printable(textfmt.Clip(t.Key, 40)))
 	}
 	b.WriteString("\n")
 	if t.More > 0 {
-		fmt.Fprintf(b, "     … and %s that these rest on\n", words.Plural(t.More, "operation"))
+		fmt.Fprintf(b, "     … and %s that these rest on\n", textfmt.Plural(t.More, "operation"))
 	}
 	width := 0
 	for _, s := range t.Steps {
 		width = max(width, len([]rune(s.When)))
 	}
 	for i, s := range t.Steps {
-		head := fmt.Sprintf("  %d. %s%s  ", i+1, s.When, words.Spaces(width-len([]rune(s.When))))
-		b.wrap(head, words.Spaces(len([]rune(head))), s.Text)
+		head := fmt.Sprintf("  %d. %s%s  ", i+1, s.When, textfmt.Spaces(width-len([]rune(s.When))))
+		b.wrap(head, textfmt.Spaces(len([]rune(head))), s.Text)
 	}
 	switch {
 	case t.Result.Rule != "":
-		b.wrap("  but  ", words.Spaces(7), words.Printable(t.Result.Rule))
+		b.wrap("  but  ", textfmt.Spaces(7), textfmt.Printable(t.Result.Rule))
 	case t.Plain:
 	case t.Anomaly != nil:
 		storyAnomaly(b, t)
 	case len(t.Because) > 0:
-		b.wrap("  but  ", words.Spaces(7), strings.Join(t.Because, "; ")+": no order explains that")
+		b.wrap("  but  ", textfmt.Spaces(7), strings.Join(t.Because, "; ")+": no order explains that")
 	case t.NoOrder():
 		b.WriteString("  but no order of these operations explains what was seen\n")
 	}

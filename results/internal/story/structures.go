@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
 // structure is clause for the operations of queues, logs and the other structures.
@@ -34,7 +34,7 @@ func (c *clauses) although(o *history.Op, match func(*history.Op) bool) string {
 	if p == nil {
 		return ""
 	}
-	return fmt.Sprintf(", although %s had already %s", who(p, o), operation.Did(c.h, p))
+	return fmt.Sprintf(", although %s had already %s", who(p, o), optext.Did(c.h, p))
 }
 
 // removed reports whether what an operation inserted may have been removed by a time.

@@ -9,8 +9,8 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -70,7 +70,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	t := Telling{Result: r}
 	claim, _ := checkers.Define(r.Claim)
 	if claim.Told {
-		t.Ending = words.Printable(r.Reason)
+		t.Ending = textfmt.Printable(r.Reason)
 	}
 	h := run.History
 	if h == nil {
@@ -195,14 +195,14 @@ func tellStep(h *history.History, i int, decimals int) Step {
 	s := Step{Op: i, When: Between(o.Call, o.Return, decimals)}
 	place := ""
 	if o.Node >= 0 {
-		place = " through node " + words.Printable(h.NodeName(int(o.Node)))
+		place = " through node " + textfmt.Printable(h.NodeName(int(o.Node)))
 	}
-	s.Text = fmt.Sprintf("process %d %s", o.Process, operation.DidAt(h, o, place))
+	s.Text = fmt.Sprintf("process %d %s", o.Process, optext.DidAt(h, o, place))
 	if node, known := o.Server(); known && node != int(o.Node) {
-		s.Text += ", served by node " + words.Printable(h.NodeName(node))
+		s.Text += ", served by node " + textfmt.Printable(h.NodeName(node))
 	}
 	if e := h.Error(o); e != "" {
-		s.Text += " (" + words.Clip(words.Printable(e), 60) + ")"
+		s.Text += " (" + textfmt.Clip(textfmt.Printable(e), 60) + ")"
 	}
 	return s
 }
@@ -311,5 +311,5 @@ func endReads(run *rundir.Run, key int32) string {
 	if seen == nil {
 		return ""
 	}
-	return "At the end clients read " + words.List(seen) + "."
+	return "At the end clients read " + textfmt.List(seen) + "."
 }

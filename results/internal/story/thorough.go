@@ -2,7 +2,7 @@ package story
 
 import (
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/thorough"
+	"github.com/assay-chaos/assay/internal/domain/confidence"
 )
 
 // Thoroughness says in a sentence how little one run with that verdict rules out; "" unless it held.
@@ -11,5 +11,5 @@ func Thoroughness(v checkers.Verdict) string {
 	if v != checkers.Held {
 		return ""
 	}
-	return "One run says little: up to " + thorough.Percent(thorough.Unseen(1)) + " of other seeds may still break a claim."
+	return "One run says little: up to " + confidence.Percent(confidence.Unseen(1)) + " of other seeds may still break a claim."
 }

@@ -3,8 +3,8 @@ package story
 import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/operation"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Stamp writes a point in time as seconds since the start of the run, with so
@@ -13,7 +13,7 @@ func Stamp(t int64, decimals int) string {
 	if t == history.Never {
 		return "the end"
 	}
-	return words.Seconds(t, decimals)
+	return textfmt.Seconds(t, decimals)
 }
 
 // DecimalsFor is how many decimals it takes, from milliseconds on, to tell the
@@ -51,7 +51,7 @@ func DecimalsFor(times []int64) int {
 // HeldText writes what a replica has that has something.
 func HeldText(h *history.History, r *harness.Replica) string {
 	if r.Values != nil {
-		return operation.List(h, r.Values)
+		return optext.List(h, r.Values)
 	}
-	return operation.Value(h, r.Value)
+	return optext.Value(h, r.Value)
 }

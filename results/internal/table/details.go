@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // details prints what the grid leaves out: what was run, rates, reasons, prices, and all
 // counterexamples.
 func (m *Matrix) details(b *strings.Builder, o TableOptions) {
 	if _, about := titleParts(o.clean(m.Title)); about != "" {
-		b.WriteString("\n" + words.Wrap(o.Width, "", "", about))
+		b.WriteString("\n" + textfmt.Wrap(o.Width, "", "", about))
 	}
 	m.rates(b, o)
 	m.reasons(b, o)
@@ -24,7 +24,7 @@ func (m *Matrix) details(b *strings.Builder, o TableOptions) {
 }
 
 func (o TableOptions) heading(b *strings.Builder, text string) {
-	text = strings.TrimSuffix(words.Wrap(o.Width, "", "", o.clean(text)), "\n")
+	text = strings.TrimSuffix(textfmt.Wrap(o.Width, "", "", o.clean(text)), "\n")
 	fmt.Fprintf(b, "\n%s\n\n", o.paint("1", text))
 }
 
@@ -62,7 +62,7 @@ func (m *Matrix) rates(b *strings.Builder, o TableOptions) {
 	for _, n := range slices.SortedFunc(maps.Keys(seen), func(x, y [2]int) int { return slices.Compare(x[:], y[:]) }) {
 		rates = append(rates, fmt.Sprintf("%d/%d: %s", n[1], n[0], Cell{Runs: n[0], Broken: n[1]}.rate()))
 	}
-	b.WriteString("\n" + words.Wrap(o.Width, "", "  ", o.clean("95 % intervals of the rate: "+strings.Join(rates, ", "))))
+	b.WriteString("\n" + textfmt.Wrap(o.Width, "", "  ", o.clean("95 % intervals of the rate: "+strings.Join(rates, ", "))))
 }
 
 // reasons prints why theory expects each claim to hold or to break, and where.
@@ -102,8 +102,8 @@ func (m *Matrix) reasons(b *strings.Builder, o TableOptions) {
 			b.WriteString(o.paint("1", o.clean(claim)) + "\n")
 		}
 		for _, x := range all {
-			b.WriteString(words.Wrap(o.Width, "  ", "    ", o.clean(x.text)))
-			b.WriteString(words.Wrap(o.Width, "      ", "      ", o.clean(strings.Join(x.where, ", "))))
+			b.WriteString(textfmt.Wrap(o.Width, "  ", "    ", o.clean(x.text)))
+			b.WriteString(textfmt.Wrap(o.Width, "      ", "      ", o.clean(strings.Join(x.where, ", "))))
 		}
 	}
 }
@@ -126,6 +126,6 @@ func (m *Matrix) paths(b *strings.Builder, o TableOptions) {
 	}
 	o.heading(b, "Counterexamples")
 	for _, dir := range dirs {
-		b.WriteString(words.Wrap(o.Width, "  ", "      ", o.clean(dir+": "+strings.Join(breaks[dir], ", "))))
+		b.WriteString(textfmt.Wrap(o.Width, "  ", "      ", o.clean(dir+": "+strings.Join(breaks[dir], ", "))))
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Grid prints a matrix at a glance, also while it is still being made: a line for each
@@ -43,7 +43,7 @@ func (m *Matrix) Grid(w io.Writer, o TableOptions) *Grid {
 	g.lay(m.claims())
 	var b strings.Builder
 	if title, _ := titleParts(o.clean(m.Title)); title != "" {
-		b.WriteString(words.Wrap(o.Width, "", "", title) + "\n")
+		b.WriteString(textfmt.Wrap(o.Width, "", "", title) + "\n")
 	}
 	g.head(&b, g.grids[0])
 	g.print(&b)
@@ -100,14 +100,14 @@ func (g *Grid) head(b *strings.Builder, claims []string) {
 }
 
 // spaced puts the signs of a block together.
-func (g *Grid) spaced(signs []string) string { return strings.Join(signs, words.Spaces(g.step-1)) }
+func (g *Grid) spaced(signs []string) string { return strings.Join(signs, textfmt.Spaces(g.step-1)) }
 
 // line prints the name of a setting, and a text at the place of each claim.
 func (g *Grid) line(b *strings.Builder, name string, claims []string, text func(i int) string) {
 	line := name
 	for i := range claims {
 		if s := text(i); s != "" {
-			line += words.Spaces(g.name+(i+1)*g.pitch-g.block-visible(line)) + s
+			line += textfmt.Spaces(g.name+(i+1)*g.pitch-g.block-visible(line)) + s
 		}
 	}
 	b.WriteString(line + "\n")

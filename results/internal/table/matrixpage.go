@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -26,7 +26,7 @@ var (
 	pictureTemplate = template.Must(template.New("matrix.svg").Parse(pictureSource))
 	matrixTemplate  = template.Must(template.New("matrix.html").Funcs(template.FuncMap{
 		"code":  plot.Code,
-		"count": words.Count,
+		"count": textfmt.Count,
 		"add":   func(a, b float64) float64 { return plot.Round1(a + b) },
 	}).Parse(matrixSource))
 )
@@ -202,9 +202,9 @@ func pageCell(row *Row, j int, column, dir string) *matrixCell {
 	c.look = c.Cell.look()
 	switch {
 	case c.Broken > 0:
-		c.Short, c.Rate = fmt.Sprintf("broken in %d of %s", c.Broken, words.Plural(c.Runs, "run")), c.rate()
+		c.Short, c.Rate = fmt.Sprintf("broken in %d of %s", c.Broken, textfmt.Plural(c.Runs, "run")), c.rate()
 	case c.Runs > 0:
-		c.Short = fmt.Sprintf("%s in %s", c.Observed(), words.Plural(c.Runs, "run"))
+		c.Short = fmt.Sprintf("%s in %s", c.Observed(), textfmt.Plural(c.Runs, "run"))
 	}
 	for _, n := range []struct {
 		count int

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Prices are what settings cost: a row a setting, a column a situation.
@@ -41,7 +41,7 @@ func priceText(a checkers.Availability) string {
 	if a.OK == 0 {
 		return "none served"
 	}
-	return fmt.Sprintf("%s  %s / %s ms", words.Share(a.OK, a.Total()), millis(a.P50), millis(a.P99))
+	return fmt.Sprintf("%s  %s / %s ms", textfmt.Share(a.OK, a.Total()), millis(a.P50), millis(a.P99))
 }
 
 // millis keeps two or three digits.
@@ -62,7 +62,7 @@ func (p Price) staleText() string {
 		return ""
 	}
 	lo, hi := checkers.Wilson(p.Stale, p.StaleOf)
-	return fmt.Sprintf("%s %% stale (%s–%s %%)", words.Rate(float64(p.Stale)/float64(p.StaleOf)), words.Rate(lo), words.Rate(hi))
+	return fmt.Sprintf("%s %% stale (%s–%s %%)", textfmt.Rate(float64(p.Stale)/float64(p.StaleOf)), textfmt.Rate(lo), textfmt.Rate(hi))
 }
 
 // lines are what a cell shows.

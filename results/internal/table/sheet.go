@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // sheetRow is a row of a table of words and numbers. group is a heading over it and its
@@ -39,10 +39,10 @@ func (o TableOptions) sheet(b *strings.Builder, columns []string, rows []sheetRo
 			b.WriteString("\n")
 		}
 		line := func(head string, cell func(j int) (text, color string)) {
-			l := head + words.Spaces(name-utf8.RuneCountInString(head))
+			l := head + textfmt.Spaces(name-utf8.RuneCountInString(head))
 			for _, j := range block {
 				text, color := cell(j)
-				l += "  " + o.paint(color, text) + words.Spaces(widths[j]-utf8.RuneCountInString(text))
+				l += "  " + o.paint(color, text) + textfmt.Spaces(widths[j]-utf8.RuneCountInString(text))
 			}
 			b.WriteString(strings.TrimRight(l, " ") + "\n")
 		}

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/command"
 )
 
@@ -78,12 +78,12 @@ func (c *Cell) add(s State, o *Cell) {
 func (t *tale) print(b *strings.Builder, o TableOptions, s State) {
 	what := t.sum.happened(s)
 	if s == Surprise { // the heading says the rest
-		what = fmt.Sprintf("%d of %s", t.sum.Broken, words.Plural(t.sum.Runs, "run"))
+		what = fmt.Sprintf("%d of %s", t.sum.Broken, textfmt.Plural(t.sum.Runs, "run"))
 	} else if t.sum.Cause != "" && s != Silent {
 		what += "; " + t.sum.Cause
 	}
 	line := fmt.Sprintf("%s: %s under %s: %s", strings.Join(t.claims, ", "), strings.Join(t.settings, ", "), strings.Join(t.columns, ", "), what)
-	b.WriteString(words.Wrap(o.Width, "  ", "    ", o.clean(line)))
+	b.WriteString(textfmt.Wrap(o.Width, "  ", "    ", o.clean(line)))
 	if t.sum.Path != "" {
 		fmt.Fprintf(b, "    %s\n", o.clean(t.sum.Path))
 	}
@@ -103,7 +103,7 @@ func (m *Matrix) notable(b *strings.Builder, o TableOptions) {
 		if s == Surprise {
 			sign = alarmMark
 		}
-		b.WriteString("\n" + o.sign(sign) + words.Wrap(o.Width-1, " ", "  ", o.clean(fmt.Sprintf("%s: %s", headings[s], words.Plural(cells, "cell")))))
+		b.WriteString("\n" + o.sign(sign) + textfmt.Wrap(o.Width-1, " ", "  ", o.clean(fmt.Sprintf("%s: %s", headings[s], textfmt.Plural(cells, "cell")))))
 		told := len(all)
 		if !o.Verbose {
 			told = min(told, mostTales)
@@ -121,9 +121,9 @@ func (m *Matrix) notable(b *strings.Builder, o TableOptions) {
 // type next.
 func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string) {
 	word, color, says := m.verdict()
-	b.WriteString("\n" + o.paint(color, word) + words.Wrap(o.Width-len(word), ": ", "  ", says+"."))
+	b.WriteString("\n" + o.paint(color, word) + textfmt.Wrap(o.Width-len(word), ": ", "  ", says+"."))
 	if m.Tested != "" {
-		b.WriteString(words.Wrap(o.Width, "", "  ", o.clean(m.Tested)))
+		b.WriteString(textfmt.Wrap(o.Width, "", "  ", o.clean(m.Tested)))
 	}
 	hint := func(label, text string) { fmt.Fprintf(b, "%-17s %s\n", label+":", o.clean(text)) }
 	if dir != "" {
@@ -131,10 +131,10 @@ func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string) {
 	}
 	paths, next := m.counterexamples()
 	if len(paths) > 0 {
-		hint("Counterexamples", words.Counted(len(paths), "run directory", "run directories")+" in "+path.Dir(next))
+		hint("Counterexamples", textfmt.Counted(len(paths), "run directory", "run directories")+" in "+path.Dir(next))
 	}
 	if next != "" && m.Simulated {
-		hint("Make one smaller", words.Command(command.With("shrink", next)))
+		hint("Make one smaller", textfmt.Command(command.With("shrink", next)))
 	}
 	if o.Verbose && m.Command != "" {
 		hint("Make it again", m.Command)
@@ -159,17 +159,17 @@ func (m *Matrix) verdict() (word, color, says string) {
 	kept := "no promise was broken"
 	switch status := m.ExitStatus(); {
 	case status == command.ExitBroken:
-		return "BROKEN", "1;91", fmt.Sprintf("%s of %s", words.Count(in[Surprise]), words.Plural(promised, "promise"))
+		return "BROKEN", "1;91", fmt.Sprintf("%s of %s", textfmt.Count(in[Surprise]), textfmt.Plural(promised, "promise"))
 	case status == command.ExitInterrupted:
-		return "INTERRUPTED", "1;33", fmt.Sprintf("%s in the %s that had runs", kept, words.Plural(tried, "cell"))
+		return "INTERRUPTED", "1;33", fmt.Sprintf("%s in the %s that had runs", kept, textfmt.Plural(tried, "cell"))
 	case status == command.ExitFailed:
-		return "FAILED", "1;33", fmt.Sprintf("runs of %s of %s; %s", words.Count(in[RunFailed]), words.Plural(tried, "cell"), kept)
+		return "FAILED", "1;33", fmt.Sprintf("runs of %s of %s; %s", textfmt.Count(in[RunFailed]), textfmt.Plural(tried, "cell"), kept)
 	case status == command.ExitUnknown:
-		return "UNKNOWN", "1;33", fmt.Sprintf("%s of %s; %s", words.Count(in[Undecided]+in[Silent]), words.Plural(tried, "cell"), kept)
+		return "UNKNOWN", "1;33", fmt.Sprintf("%s of %s; %s", textfmt.Count(in[Undecided]+in[Silent]), textfmt.Plural(tried, "cell"), kept)
 	}
-	says = "all of " + words.Plural(promised, "promise")
+	says = "all of " + textfmt.Plural(promised, "promise")
 	if others := tried - promised; others > 0 {
-		says += fmt.Sprintf("; %s of %s without a promise broke", words.Count(broken), words.Plural(others, "cell"))
+		says += fmt.Sprintf("; %s of %s without a promise broke", textfmt.Count(broken), textfmt.Plural(others, "cell"))
 	}
 	return "HELD", "1;32", says
 }
@@ -207,16 +207,16 @@ func (c Cell) Tell() string {
 func (c *Cell) happened(s State) string {
 	switch s {
 	case Surprise:
-		return fmt.Sprintf("%d of %s broke it", c.Broken, words.Plural(c.Runs, "run"))
+		return fmt.Sprintf("%d of %s broke it", c.Broken, textfmt.Plural(c.Runs, "run"))
 	case RunFailed:
-		return fmt.Sprintf("%d of %s failed", c.Failed, words.Plural(c.Runs+c.Failed, "run"))
+		return fmt.Sprintf("%d of %s failed", c.Failed, textfmt.Plural(c.Runs+c.Failed, "run"))
 	case Undecided:
-		return fmt.Sprintf("%d of %s could not tell", c.Unknown, words.Plural(c.Runs, "run"))
+		return fmt.Sprintf("%d of %s could not tell", c.Unknown, textfmt.Plural(c.Runs, "run"))
 	case Silent:
 		return fmt.Sprintf("0 of %d runs broke it, and %d are too many for chance: look for a fault that no longer bites, or a check that no longer sees", c.Runs, c.Enough)
 	case NotSeen:
 		_, hi := checkers.Wilson(c.Broken, c.Runs)
-		return fmt.Sprintf("0 of %s broke it, so fewer than %s %% do (95 %%)", words.Plural(c.Runs, "run"), words.Rate(hi))
+		return fmt.Sprintf("0 of %s broke it, so fewer than %s %% do (95 %%)", textfmt.Plural(c.Runs, "run"), textfmt.Rate(hi))
 	}
 	return ""
 }

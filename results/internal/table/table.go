@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/formats"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -247,7 +247,7 @@ func where(row *Row, column string) string {
 // rate is the share of broken runs with its interval, in percent.
 func (c Cell) rate() string {
 	lo, hi := checkers.Wilson(c.Broken, c.Runs)
-	return fmt.Sprintf("%s–%s %%", words.Rate(lo), words.Rate(hi))
+	return fmt.Sprintf("%s–%s %%", textfmt.Rate(lo), textfmt.Rate(hi))
 }
 
 // JSON writes the matrix for machines: one object a cell, rates in [0, 1].

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // TableOptions say what the reader's screen can do, and what is wanted. The zero value is
@@ -25,7 +25,7 @@ type TableOptions struct {
 // not if NO_COLOR is set (https://no-color.org).
 func OptionsFor(f *os.File) TableOptions {
 	terminal := term.IsTerminal(int(f.Fd()))
-	o := TableOptions{Color: words.Colored(terminal)}
+	o := TableOptions{Color: textfmt.Colored(terminal)}
 	if !terminal {
 		return o
 	}
@@ -102,7 +102,7 @@ func (o TableOptions) paint(color, s string) string {
 // clean makes text that came from elsewhere safe to print on one line.
 func (o TableOptions) clean(s string) string {
 	// The table is coloured as it is written, so its parts are escaped. Any word may start a line.
-	s = strings.ReplaceAll(words.Terminal(words.Printable(s)), " ::", ` \::`)
+	s = strings.ReplaceAll(textfmt.Terminal(textfmt.Printable(s)), " ::", ` \::`)
 	if !o.ASCII {
 		return s
 	}

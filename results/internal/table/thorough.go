@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/assay-chaos/assay/internal/thorough"
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/domain/confidence"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Thoroughness says in a sentence how often a promise that held may still break; "" if none held.
@@ -20,5 +20,5 @@ func (m *Matrix) Thoroughness() string {
 		return ""
 	}
 	n := slices.Min(held)
-	return fmt.Sprintf("What held in %s may still break in up to %s of runs (95 %% confidence).", words.Plural(n, "run"), thorough.Percent(thorough.Unseen(n)))
+	return fmt.Sprintf("What held in %s may still break in up to %s of runs (95 %% confidence).", textfmt.Plural(n, "run"), confidence.Percent(confidence.Unseen(n)))
 }

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
-	"github.com/assay-chaos/assay/internal/usercache"
+	"github.com/assay-chaos/assay/internal/util/usercache"
 )
 
 // imageAge is how long an image must have been unused to be removed when another is unpacked.

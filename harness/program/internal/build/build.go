@@ -51,7 +51,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Program says what to build.
@@ -190,7 +190,7 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 	args = append(args, p.Flags...)
 	building := paced(progress)
 	output, err := env.run(ctx, func(packages int) {
-		building(fmt.Sprintf("building for the simulator, %s so far: %s", words.Plural(packages, "package"), p.Package))
+		building(fmt.Sprintf("building for the simulator, %s so far: %s", textfmt.Plural(packages, "package"), p.Package))
 	}, append(args, p.Package)...)
 	if err != nil {
 		if ctx.Err() != nil {

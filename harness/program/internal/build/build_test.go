@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/filesum"
+	"github.com/assay-chaos/assay/internal/util/filehash"
 )
 
 func TestBuild(t *testing.T) {
@@ -22,7 +22,7 @@ func TestBuild(t *testing.T) {
 	file, hash, err := Build(t.Context(), program, nil)
 	require.NoError(t, err)
 	require.Equal(t, hash+".wasm", filepath.Base(file))
-	got, err := filesum.SHA256(file)
+	got, err := filehash.SHA256(file)
 	require.NoError(t, err)
 	require.Equal(t, hash, got)
 	b, err := os.ReadFile(file)
@@ -80,7 +80,7 @@ func TestChangesAreSeen(t *testing.T) {
 	require.NotContains(t, []string{first, second}, hash())
 	require.Len(t, files, 3)
 	for file, hash := range files {
-		got, err := filesum.SHA256(file)
+		got, err := filehash.SHA256(file)
 		require.NoError(t, err)
 		require.Equal(t, hash, got, "what was built before stays as it was")
 	}

@@ -16,9 +16,9 @@ import (
 
 	"golang.org/x/mod/semver"
 
-	"github.com/assay-chaos/assay/internal/filesum"
-	"github.com/assay-chaos/assay/internal/usercache"
-	"github.com/assay-chaos/assay/internal/whole"
+	"github.com/assay-chaos/assay/internal/util/atomicfile"
+	"github.com/assay-chaos/assay/internal/util/filehash"
+	"github.com/assay-chaos/assay/internal/util/usercache"
 )
 
 // cache is a directory that all processes of a user share. A file there is complete
@@ -153,14 +153,14 @@ func (l latest) put(name string) {
 func (l latest) keep(built string, from inputs) (file, hash string, err error) {
 	hash = l.read().Program
 	if !sameFile(built, l.program(hash)) { // or the go command has left it alone
-		if hash, err = filesum.SHA256(built); err != nil {
+		if hash, err = filehash.SHA256(built); err != nil {
 			return "", "", err
 		}
 		if err := os.Rename(built, l.program(hash)); err != nil {
 			return "", "", err
 		}
 	}
-	sum, err := filesum.CRC32(l.program(hash))
+	sum, err := filehash.CRC32(l.program(hash))
 	if err != nil {
 		return "", "", err
 	}
@@ -168,7 +168,7 @@ func (l latest) keep(built string, from inputs) (file, hash string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	if err := whole.Write(l.name(), whole.Bytes(b)); err != nil {
+	if err := atomicfile.Write(l.name(), atomicfile.Bytes(b)); err != nil {
 		return "", "", err
 	}
 	return l.program(hash), hash, l.use(hash)

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/internal/whole"
+	"github.com/assay-chaos/assay/internal/util/atomicfile"
 )
 
 // explain makes an error of what the go command printed: the package that failed, what
@@ -20,7 +20,7 @@ func (e *goEnv) explain(c cache, output string, err error) error {
 		return fmt.Errorf("the go command failed, and did not say why: %w", err)
 	}
 	log := filepath.Join(c.dir, nameOf(output)+".log")
-	if err := whole.Write(log, whole.Bytes([]byte(output+"\n"))); err != nil {
+	if err := atomicfile.Write(log, atomicfile.Bytes([]byte(output+"\n"))); err != nil {
 		return err
 	}
 	f := firstFailure(output)

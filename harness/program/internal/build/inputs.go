@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/filesum"
+	"github.com/assay-chaos/assay/internal/util/filehash"
 )
 
 // To find out that there is nothing to do takes the go command a second for a large
@@ -163,7 +163,7 @@ func (l latest) read() (n note) {
 	if b, err := os.ReadFile(l.name()); err == nil {
 		_ = json.Unmarshal(b, &n) // then nothing is known
 	}
-	if sum, err := filesum.CRC32(l.program(n.Program)); err != nil || sum != n.Sum {
+	if sum, err := filehash.CRC32(l.program(n.Program)); err != nil || sum != n.Sum {
 		return note{}
 	}
 	return n

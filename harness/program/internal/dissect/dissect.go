@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/net/http2"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Part is what one end says in one exchange: a request, its answer, or more of one of them.
@@ -30,7 +30,7 @@ type Part struct {
 
 // String is the name, or of data where it belongs.
 func (p Part) String() string {
-	switch size := words.Bytes(uint64(p.Bytes)); {
+	switch size := textfmt.Bytes(uint64(p.Bytes)); {
 	case p.Name != "":
 		return p.Name
 	case p.Asked == "":

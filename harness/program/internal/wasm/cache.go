@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"sync"
 
-	"github.com/assay-chaos/assay/internal/whole"
+	"github.com/assay-chaos/assay/internal/util/atomicfile"
 )
 
 //go:embed *.go
@@ -44,5 +44,5 @@ func AdaptFile(file, cacheDir string) ([]byte, error) {
 	if module, err = Adapt(module); err != nil {
 		return nil, err
 	}
-	return module, whole.Write(kept, whole.Bytes(binary.BigEndian.AppendUint32(module, crc32.ChecksumIEEE(module))))
+	return module, atomicfile.Write(kept, atomicfile.Bytes(binary.BigEndian.AppendUint32(module, crc32.ChecksumIEEE(module))))
 }

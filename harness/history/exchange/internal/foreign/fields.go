@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Fields says what the fields of a file mean; package exchange documents it.
@@ -56,7 +56,7 @@ func (fs *Fields) Valid() error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(fs.Roles)) {
 		if roleNamed(fs.Roles[name]) == noRole {
-			return fmt.Errorf("field %q: %w", name, words.Unknown("role", fs.Roles[name], Roles()))
+			return fmt.Errorf("field %q: %w", name, textfmt.Unknown("role", fs.Roles[name], Roles()))
 		}
 		if fs.ignores(name) {
 			return fmt.Errorf("field %q is both mapped and ignored", name)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/words"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Order is which order of events counts in a foreign history.
@@ -23,7 +23,7 @@ func (o Order) Valid() error {
 	case "", OrderLines, OrderTime:
 		return nil
 	}
-	return words.Unknown("order", string(o), []string{string(OrderLines), string(OrderTime)})
+	return textfmt.Unknown("order", string(o), []string{string(OrderLines), string(OrderTime)})
 }
 
 // maxTime leaves room for the ticks that break ties.

@@ -1,0 +1,60 @@
+// Package confidence bounds what runs may have missed. Each bound holds with 95 % confidence, and
+// counts only runs that were drawn independently of what earlier ones showed.
+package confidence
+
+import (
+	"math"
+	"strconv"
+)
+
+// risk is how often a bound may be wrong.
+const risk = 0.05
+
+// Unseen bounds the chance, 0 to 1, that a run shows what none of n runs has shown. Where the runs
+// are of different kinds it bounds the mean of their chances. It is about 3/n.
+//
+// Source: C. J. Clopper, E. S. Pearson, Biometrika 26 (1934), one-sided at no success.
+func Unseen(n int) float64 { return 1 - math.Pow(risk, 1/float64(n)) }
+
+// Discoveries has, for each behaviour, the number of the first run that showed it.
+type Discoveries map[string]int
+
+// Add notes what a run has shown. Runs may be added in any order.
+func (d Discoveries) Add(run int, behaviours ...string) {
+	for _, b := range behaviours {
+		if first, seen := d[b]; !seen || run < first {
+			d[b] = run
+		}
+	}
+}
+
+// Novelty bounds the chance, 0 to 1, that one more independent run shows a behaviour that is not in
+// d. independent are the numbers of such runs so far, ascending. Others, such as guided ones, may
+// lie between them.
+//
+// Let k of the last m independent runs have discovered something, run i with the chance p(i) given
+// all before it. The product of exp(-[i discovered]) / (1 - p(i)(1-1/e)) is a martingale of mean 1,
+// so it stays below 1/risk (J. Ville, Étude critique de la notion de collectif, 1939). What is known
+// only grows, so the chance that is asked for is at most every p(i); solving for it gives the bound.
+// The Good–Turing estimate is no bound, and is too low under guidance (Böhme, Liyanage,
+// Wüstholz, Estimating residual risk in greybox fuzzing, ESEC/FSE 2021).
+func (d Discoveries) Novelty(independent []int) float64 {
+	discovered := map[int]bool{}
+	for _, run := range d {
+		discovered[run] = true
+	}
+	last, k := independent[len(independent)/2:], 0.0
+	for _, run := range last {
+		if discovered[run] {
+			k++
+		}
+	}
+	return min(1, math.Expm1((math.Log(risk)-k)/float64(len(last)))/math.Expm1(-1))
+}
+
+// Percent writes a bound above 0, rounded up to two digits: "0.31 %".
+func Percent(bound float64) string {
+	decimals := max(0, 1-int(math.Floor(math.Log10(100*bound))))
+	scale := math.Pow10(decimals)
+	return strconv.FormatFloat(math.Ceil(100*bound*scale-1e-9)/scale, 'f', decimals, 64) + " %"
+}

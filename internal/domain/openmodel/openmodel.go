@@ -1,0 +1,67 @@
+// Package openmodel is the registry of users' models, without their types. Package model
+// fills it, the checkers judge by it, and package optext takes its words from it.
+package openmodel
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// Model is a sequential specification of open operations. Its functions run a user's code,
+// so each of them may panic.
+type Model struct {
+	Name string
+	// Decode reads an operation from JSON; output is "" if the outcome is unknown.
+	Decode func(input, output string) (*Op, error)
+	// Partition divides the operations of a key into independent parts, as places in ops.
+	// It may be nil.
+	Partition func(ops []Timed) [][]int
+	Init      func() State
+	// Step returns the states that an operation can lead to: none if it is impossible.
+	Step          func(State, *Op) []State
+	Equal         func(a, b State) bool
+	Describe      func(*Op) string // may be nil
+	DescribeState func(State) string
+}
+
+// Op is an operation as the user's types have it.
+type Op struct {
+	Input, Output any
+	ReadOnly      bool
+	Sum           uint64 // of input and output when they were read, to notice that they were changed
+	// Rank is the hint, if it is Ranked: lower ones are tried first.
+	Rank   int64
+	Ranked bool
+}
+
+// Timed is an operation with its place in a history.
+type Timed struct {
+	*Op
+	Process   int
+	Call, End int64
+}
+
+// State is one state of a model.
+type State struct {
+	Value any
+	Hash  uint64 // equal states have the same
+	Sum   uint64 // of the contents when it was made, to notice that they were changed
+	Size  uint64 // in bytes, roughly
+}
+
+var registry = map[string]*Model{}
+
+// Register adds a model, before anything is judged.
+func Register(m *Model) { registry[m.Name] = m }
+
+// Named returns the model of a name, nil if there is none.
+func Named(name string) *Model { return registry[name] }
+
+// Names returns the names of all, sorted.
+func Names() []string { return slices.Sorted(maps.Keys(registry)) }
+
+// Missing is the error for a history of a model that is not registered.
+func Missing(name string) error {
+	return fmt.Errorf("the history is of the model %q, which this program does not have: judge it with one that imports the package that defines it, and calls assay.Main (docs/your-model.md)", name)
+}

@@ -1,0 +1,106 @@
+// Package sources finds what programs are built from: the running one, and parts of assay
+// itself outside a checkout.
+package sources
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"strings"
+
+	"golang.org/x/mod/semver"
+)
+
+// Module is the path of assay's module.
+const Module = "github.com/assay-chaos/assay"
+
+// Find returns the directory in which to build pkg after the build has failed in the current
+// directory. That is a checkout or a directory in the module cache, with the sources of the running
+// program. They are downloaded if necessary. Find returns "" and no error if pkg is neither a part of
+// assay nor a part of a program that was installed with go install PACKAGE@VERSION.
+func Find(ctx context.Context, pkg string) (string, error) {
+	if dir := compiledIn(); dir != "" && contains(Module, pkg) {
+		return dir, nil
+	}
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return "", nil
+	}
+	m := provider(info, pkg)
+	switch {
+	case m == nil:
+		return "", nil
+	case !contains(Module, pkg) && exec.CommandContext(ctx, "go", "list", "-find", pkg).Run() == nil:
+		return "", nil // The user's own copy does not build. Another version must not hide that.
+	case filepath.IsAbs(m.Path):
+		return m.Path, nil
+	case !semver.IsValid(m.Version) || strings.HasSuffix(m.Version, "+dirty"):
+		return "", fmt.Errorf("this program does not record where the sources of %s are: "+
+			"run it inside its Go module, build it without -trimpath, or install a released version", pkg)
+	}
+	return download(ctx, m.Path+"@"+m.Version)
+}
+
+// compiledIn returns the directory that assay was compiled in. It returns "" if the directory is
+// gone, is a vendor directory, or was not recorded because of -trimpath.
+func compiledIn() string {
+	_, file, _, _ := runtime.Caller(0)
+	root := filepath.Join(filepath.Dir(file), "..", "..", "..")
+	if _, err := os.Stat(filepath.Join(root, "go.mod")); err != nil || !filepath.IsAbs(file) {
+		return ""
+	}
+	return root
+}
+
+// contains reports whether pkg is at or below the path of a module.
+func contains(module, pkg string) bool { return strings.HasPrefix(pkg+"/", module+"/") }
+
+// provider returns the module that the program's copy of pkg came from, or nil if [Find] does not
+// look for pkg.
+func provider(info *debug.BuildInfo, pkg string) *debug.Module {
+	// Only a main module that came from the module cache has a checksum.
+	if info.Main.Sum != "" && contains(info.Main.Path, pkg) {
+		return &info.Main
+	}
+	if !contains(Module, pkg) {
+		return nil
+	}
+	for _, m := range info.Deps {
+		if m.Path == Module {
+			return cmp.Or(m.Replace, m)
+		}
+	}
+	if info.Main.Path == Module {
+		return &info.Main
+	}
+	return nil
+}
+
+// download returns the directory of module, given as path@version, in the module cache.
+func download(ctx context.Context, module string) (string, error) {
+	// Outside every module, the go command changes nobody's go.sum.
+	empty, err := os.MkdirTemp("", "assay-sources-")
+	if err != nil {
+		return "", err
+	}
+	defer os.RemoveAll(empty)
+	cmd := exec.CommandContext(ctx, "go", "mod", "download", "-json", module)
+	cmd.Dir, cmd.Env = empty, append(os.Environ(), "GOWORK=off")
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
+	out, runErr := cmd.Output()
+	var result struct{ Dir, Error string }
+	if err := json.Unmarshal(out, &result); err != nil || runErr != nil {
+		if why := cmp.Or(result.Error, strings.TrimSpace(stderr.String())); why != "" {
+			return "", fmt.Errorf("downloading the sources of %s: %s", module, why)
+		}
+		return "", fmt.Errorf("downloading the sources of %s: %w", module, cmp.Or(runErr, err))
+	}
+	return result.Dir, nil
+}

@@ -1,0 +1,75 @@
+package textfmt
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Unknown is the error for a name that is none of those known, of a kind such as "setting".
+// It asks whether the nearest one was meant, where one is near.
+func Unknown(kind, name string, known []string) error {
+	list := strings.Join(known, ", ")
+	if meant := Nearest(name, known); meant != "" {
+		return fmt.Errorf("unknown %s %q: did you mean %s? There are: %s", kind, name, meant, list)
+	}
+	return fmt.Errorf("unknown %s %q; there are: %s", kind, name, list)
+}
+
+// Names reads a list of names with commas between. An empty list has none; a name in it
+// that is empty is an error.
+func Names(list string) ([]string, error) {
+	if strings.TrimSpace(list) == "" {
+		return nil, nil
+	}
+	names := strings.Split(list, ",")
+	for i := range names {
+		if names[i] = strings.TrimSpace(names[i]); names[i] == "" {
+			return nil, fmt.Errorf("the list %q has an empty name: is there a comma too many?", list)
+		}
+	}
+	return names, nil
+}
+
+// Nearest returns the known name that a slip of the pen turns into the given one, or else the
+// first that the given one is a part of; "" if there is neither.
+func Nearest(name string, known []string) string {
+	name = strings.ToLower(name)
+	best, least := "", max(1, len(name)/3)+1
+	for _, k := range known {
+		if d := slips(name, strings.ToLower(k)); d < least {
+			best, least = k, d
+		}
+	}
+	for _, k := range known {
+		if best == "" && len(name) > 1 && strings.Contains(strings.ToLower(k), name) {
+			best = k
+		}
+	}
+	return best
+}
+
+// slips counts the letters that are missing, too many, wrong, or in each other's places
+// (the distance of Damerau and Levenshtein, where no place is changed twice).
+func slips(a, b string) int {
+	var before []int
+	last := make([]int, len(b)+1)
+	for j := range last {
+		last[j] = j
+	}
+	for i := range len(a) {
+		row := make([]int, len(b)+1)
+		row[0] = i + 1
+		for j := range len(b) {
+			wrong := 1
+			if a[i] == b[j] {
+				wrong = 0
+			}
+			row[j+1] = min(last[j]+wrong, last[j+1]+1, row[j]+1)
+			if i > 0 && j > 0 && a[i] == b[j-1] && a[i-1] == b[j] {
+				row[j+1] = min(row[j+1], before[j-1]+1)
+			}
+		}
+		before, last = last, row
+	}
+	return last[len(b)]
+}

@@ -1,0 +1,181 @@
+package textfmt
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// longestName is how many bytes a name can have, so that a file's name can be made of several.
+const longestName = 60
+
+// CheckName refuses what cannot name a thing that people choose on a command line, such as a
+// setting, a workload or a fault: it stands in lists, and in names of files. what says which
+// thing it is, as in "a workload".
+func CheckName(what, name string) error {
+	plain := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+	odd := func(r rune) bool { return !plain(r) && !strings.ContainsRune("-_.", r) }
+	if name == "" || strings.IndexFunc(name, plain) != 0 || strings.ContainsFunc(name, odd) {
+		return fmt.Errorf("%q is no name for %s: take one word of letters, digits and hyphens", name, what)
+	}
+	if len(name) > longestName {
+		return fmt.Errorf("%q is too long a name for %s: it has %d bytes, and can have %d", Clip(name, 20), what, len(name), longestName)
+	}
+	return nil
+}
+
+// List joins words as a sentence does.
+func List(words []string) string {
+	switch n := len(words); n {
+	case 0:
+		return ""
+	case 1:
+		return words[0]
+	default:
+		return strings.Join(words[:n-1], ", ") + " and " + words[n-1]
+	}
+}
+
+// Clip keeps the beginning of a long text.
+func Clip(s string, runes int) string {
+	n := 0
+	for i := range s {
+		if n == runes {
+			return s[:i] + "…"
+		}
+		n++
+	}
+	return s
+}
+
+// Printable replaces whatever could move the cursor or hide text: control
+// characters, escapes, and marks of writing direction.
+func Printable(s string) string { return strings.Map(printable, s) }
+
+func printable(r rune) rune {
+	switch {
+	case unicode.IsPrint(r):
+		return r
+	case unicode.IsSpace(r):
+		return ' '
+	}
+	return '\uFFFD'
+}
+
+// Spaces returns so many spaces, none for a number below 0.
+func Spaces(n int) string { return strings.Repeat(" ", max(0, n)) }
+
+// Columns writes rows of cells below each other, two spaces apart. Where they are wider than
+// width, the widest cells go on in further lines, as far as their words allow it.
+func Columns(width int, rows [][]string) string {
+	wide, all := []int{}, -2
+	for _, r := range rows {
+		for i, text := range r {
+			if i == len(wide) {
+				wide = append(wide, 0)
+			}
+			wide[i] = max(wide[i], utf8.RuneCountInString(text))
+		}
+	}
+	for _, w := range wide {
+		all += w + 2
+	}
+	for widest := slices.Max(wide); all > width && widest > narrowest; widest = slices.Max(wide) {
+		wide[slices.Index(wide, widest)]--
+		all--
+	}
+	var b strings.Builder
+	for _, r := range rows {
+		var lines []string
+		at := 0 // where the cell begins
+		for i, text := range r {
+			if utf8.RuneCountInString(text) > wide[i] {
+				text = strings.TrimSuffix(Wrap(wide[i], "", "", text), "\n")
+			}
+			for k, part := range strings.Split(text, "\n") {
+				if k == len(lines) {
+					lines = append(lines, "")
+				}
+				lines[k] += Spaces(at-utf8.RuneCountInString(lines[k])) + part
+			}
+			at += wide[i] + 2
+		}
+		for _, line := range lines {
+			b.WriteString(strings.TrimRight(line, " ") + "\n")
+		}
+	}
+	return b.String()
+}
+
+// narrowest is the least that Columns leaves of a column.
+const narrowest = 16
+
+// Wrap writes text after head in lines of at most so many characters, broken at spaces, the
+// further lines after indent. A longer word stays whole, and so does a number with its unit.
+// It ends with the end of a line. The text is made [Printable], so it cannot start a line itself.
+func Wrap(width int, head, indent, text string) string {
+	var b strings.Builder
+	line, used, fresh := head, utf8.RuneCountInString(head), true
+	for _, word := range together(strings.Split(strings.TrimSpace(Printable(text)), " ")) {
+		n := utf8.RuneCountInString(word)
+		if !fresh && used+1+n > width {
+			b.WriteString(line + "\n")
+			line, used, fresh = indent, utf8.RuneCountInString(indent), true
+		}
+		if !fresh {
+			line += " "
+			used++
+		}
+		line += word
+		used += n
+		fresh = false
+	}
+	return b.String() + strings.TrimRight(line, " ") + "\n"
+}
+
+// together puts a number and its unit into one word.
+func together(fields []string) []string {
+	var out []string
+	for i, f := range fields {
+		if i > 0 && unit(strings.TrimRight(f, ").,;:")) && endsInDigit(fields[i-1]) {
+			out[len(out)-1] += " " + f
+			continue
+		}
+		out = append(out, f)
+	}
+	return out
+}
+
+func endsInDigit(word string) bool {
+	return word != "" && '0' <= word[len(word)-1] && word[len(word)-1] <= '9'
+}
+
+// unit reports whether a word is one of those that [Span] and [Share] write after a number.
+func unit(word string) bool {
+	return slices.Contains([]string{"ns", "µs", "ms", "s", "min", "%"}, word)
+}
+
+// Command writes a command, quoted for a shell.
+func Command(args []string) string {
+	quoted := make([]string, len(args))
+	for i, w := range args {
+		quoted[i] = shellQuote(w)
+	}
+	return strings.Join(quoted, " ")
+}
+
+// shellQuote leaves plain words alone and puts others between single quotes.
+func shellQuote(s string) string {
+	plain := s != ""
+	for _, r := range s {
+		if (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') && !strings.ContainsRune("-_=+,./:@%", r) {
+			plain = false
+		}
+	}
+	if plain {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
