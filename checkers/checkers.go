@@ -54,6 +54,7 @@ type (
 	NilRead    = verdict.NilRead
 	Rate       = verdict.Rate
 	Figure     = verdict.Figure
+	Code       = verdict.Code
 	Cause      = verdict.Cause
 	Visibility = verdict.Visibility
 )
@@ -64,6 +65,10 @@ const (
 	Held    = verdict.Held
 	Broken  = verdict.Broken
 )
+
+// Untested is the [Code] of a result that is unknown because the run did not test enough. Package
+// verdict defines the other codes.
+const Untested = verdict.Untested
 
 // The claims of assay; [Define] says what each means.
 const (

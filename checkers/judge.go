@@ -46,6 +46,9 @@ func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 		opts.Tested.MinConcurrent = -1
 	}
 	tested := system.TestedWith(opts.Tested)(in, b)
+	if tested.Verdict == Unknown {
+		tested.Code = Untested
+	}
 	results := []Result{tested}
 	if in.Account != nil {
 		claims = append(claims, slices.DeleteFunc(AlwaysClaims()[1:], func(c Claim) bool { return slices.Contains(claims, c) })...)
@@ -56,7 +59,7 @@ func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 			r = weigh(in, r, met)
 		}
 		if r.Verdict == Held && tested.Verdict != Held {
-			r.Verdict = Unknown
+			r.Verdict, r.Code = Unknown, Untested
 			r.Reason = fmt.Sprintf("nothing speaks against it (%s), but the run did not test enough: %s", r.Reason, tested.Reason)
 		}
 		results = append(results, r)

@@ -131,6 +131,12 @@ type Budget struct {
 type Result struct {
 	Claim   Claim   `json:"claim"`
 	Verdict Verdict `json:"verdict"`
+	// Code classifies a broken or unknown verdict. It is empty if the claim held, and in results
+	// stored by versions that had no codes.
+	Code Code `json:"code,omitempty"`
+	// Detail tells apart failures that share a claim and a code, and is equal for repetitions of
+	// one failure. For a crash it identifies how and where the process ended. It is often empty.
+	Detail string `json:"detail,omitempty"`
 	// Reason is one sentence for people: why broken, or why unknown, or on
 	// what held rests ("4,213 operations on 8 keys").
 	Reason string `json:"reason"`
