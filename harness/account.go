@@ -67,6 +67,7 @@ type PlannedFault struct {
 	ID      *int          `json:"id,omitempty"`
 	Kind    string        `json:"kind"`
 	Variant string        `json:"variant,omitempty"` // see [VariantOf]
+	Traits  Traits        `json:"traits,omitempty"`  // see [Account.Traits]
 	Detail  string        `json:"detail"`
 	Nodes   []int         `json:"nodes,omitempty"`
 	At      time.Duration `json:"at_ns"` // from the start of the fault phase
@@ -204,7 +205,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 func (r *run) plannedFault(i int) PlannedFault {
 	e := r.test.Faults[i]
 	f, detail := r.aimed(i)
-	p := PlannedFault{Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Entry: e.Entry, Detail: detail, At: e.At, For: min(e.For, r.test.During-e.At)}
+	p := PlannedFault{Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Traits: e.Traits, Entry: e.Entry, Detail: detail, At: e.At, For: min(e.For, r.test.During-e.At)}
 	if f != nil {
 		p.Nodes = f.Nodes()
 	}

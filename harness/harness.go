@@ -171,6 +171,8 @@ type Episode struct {
 	// Entry, if not empty, names what was asked for more closely than the fault does, as
 	// "kill:all". The faults of one entry have to be proved apart from the rest of their kind.
 	Entry string
+	// Traits are those of the fault's kind and variant. They are recorded in the [Account].
+	Traits Traits
 }
 
 // Fault is one fault of one kind on chosen targets, in terms of what a world

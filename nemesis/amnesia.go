@@ -32,19 +32,20 @@ var (
 	truncateBytes = Bytes("BYTES", 1, 1<<30)
 	rollbackAge   = Duration("AGE", 10*time.Millisecond, 5*time.Second)
 
-	truncateKind = amnesiaKind(harness.Truncate, truncateBytes.Option, func(d Draw, a *Amnesia) {
+	truncateKind = amnesiaKind(harness.Truncate, harness.Truncates, truncateBytes.Option, func(d Draw, a *Amnesia) {
 		// From a part of a record to many of them.
 		a.Bytes, a.Seed = truncateBytes.Or(d, 1+d.Rand.Int64N(16<<d.Rand.IntN(11))), uint64(d.Rand.Uint32())
 	})
-	rollbackKind = amnesiaKind(harness.Rollback, rollbackAge.Option, func(d Draw, a *Amnesia) {
+	rollbackKind = amnesiaKind(harness.Rollback, harness.RollsBack, rollbackAge.Option, func(d Draw, a *Amnesia) {
 		a.Age = rollbackAge.Or(d, d.Between(200*time.Millisecond, 500*time.Millisecond))
 	})
 )
 
-func amnesiaKind(op harness.AlterOp, amount Option, extent func(Draw, *Amnesia)) Kind {
+func amnesiaKind(op harness.AlterOp, effect harness.Traits, amount Option, extent func(Draw, *Amnesia)) Kind {
 	return Kind{
 		Name:    string(op),
 		Needs:   harness.CanAlterDisk,
+		Traits:  diskTraits | harness.Kills | effect | harness.NotHunted,
 		On:      Machine,
 		Stops:   true,
 		Once:    true, // a node may be gone for good after it

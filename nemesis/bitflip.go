@@ -38,14 +38,15 @@ type rotten struct {
 const rotWatch = 10 * time.Millisecond
 
 var (
-	bitflipKind = rotKind("bitflip", false)
-	zeroKind    = rotKind("zero", true)
+	bitflipKind = rotKind("bitflip", harness.Corrupts)
+	zeroKind    = rotKind("zero", harness.Corrupts|harness.Zeroes)
 )
 
-func rotKind(name string, zero bool) Kind {
+func rotKind(name string, effect harness.Traits) Kind {
 	return Kind{
 		Name:    name,
 		Needs:   harness.CanRot,
+		Traits:  diskTraits | effect | harness.NotHunted,
 		On:      Disk,
 		Once:    true,
 		Options: diskOptions,
@@ -54,7 +55,7 @@ func rotKind(name string, zero bool) Kind {
 			if t == nil {
 				return nil
 			}
-			b := &Bitflip{Target: t[0], Every: d.Between(20*time.Millisecond, 100*time.Millisecond), Zero: zero, Files: d.files()}
+			b := &Bitflip{Target: t[0], Every: d.Between(20*time.Millisecond, 100*time.Millisecond), Zero: effect.Any(harness.Zeroes), Files: d.files()}
 			b.Others = append(b.Others, t[1:]...)
 			return b
 		},

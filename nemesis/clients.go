@@ -16,7 +16,7 @@ const ofClients = "clients"
 
 // StrikesClients says that it is a fault between the clients and nodes, and none among nodes.
 func (s Spec) StrikesClients() bool {
-	return (s.Kind == partitionKind.Name || s.Kind == linkKind.Name) && s.Has(ofClients)
+	return s.Has(ofClients) && s.Traits().Any(harness.Partitions|harness.ImpairsLinks)
 }
 
 // NewClientPartition cuts all clients from some of the members, in both directions.

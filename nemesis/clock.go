@@ -56,17 +56,19 @@ func nonZero[T time.Duration | float64](a Amount[T], least T) Amount[T] {
 }
 
 var clockKind = Kind{
-	Name:         "clock",
-	Doc:          "make wall clocks or timers jump, or run fast or slow",
-	Variants:     []string{"jump", "drift", strobe, timerJump, timerDrift},
-	OnlyNamed:    []string{strobe, timerJump, timerDrift},
-	Options:      []Option{Target, clockOffset.For("jump", strobe), timerOffset.For(timerJump), clockDrift.For("drift", timerDrift), clockPeriod.For(strobe)},
-	Needs:        harness.CanClock,
-	VariantNeeds: map[string]harness.Capability{timerJump: harness.CanSkewTimers, timerDrift: harness.CanSkewTimers},
-	On:           Process,
-	InAll:        true,
-	Draw:         drawClock,
-	New:          func() harness.Fault { return &Clock{} },
+	Name:          "clock",
+	Doc:           "make wall clocks or timers jump, or run fast or slow",
+	Variants:      []string{"jump", "drift", strobe, timerJump, timerDrift},
+	OnlyNamed:     []string{strobe, timerJump, timerDrift},
+	Options:       []Option{Target, clockOffset.For("jump", strobe), timerOffset.For(timerJump), clockDrift.For("drift", timerDrift), clockPeriod.For(strobe)},
+	Needs:         harness.CanClock,
+	VariantNeeds:  map[string]harness.Capability{timerJump: harness.CanSkewTimers, timerDrift: harness.CanSkewTimers},
+	Traits:        harness.SkewsClock,
+	VariantTraits: map[string]harness.Traits{timerJump: harness.SkewsTimers, timerDrift: harness.SkewsTimers},
+	On:            Process,
+	InAll:         true,
+	Draw:          drawClock,
+	New:           func() harness.Fault { return &Clock{} },
 }
 
 func init() { Register(clockKind) }

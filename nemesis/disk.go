@@ -11,18 +11,19 @@ import (
 
 const diskKind = "disk"
 
-// forgetting are the variants after which a node may lack what it acknowledged, and cannot tell.
-var forgetting = []string{zeroKind.Name, lyingKind.Name, truncateKind.Name, rollbackKind.Name}
+// diskTraits are the traits that every variant has.
+const diskTraits = harness.OnFiles | harness.Restarts
+
+// forgetting are the effects after which a node may lack what it acknowledged, and cannot tell.
+const forgetting = harness.Zeroes | harness.IgnoresSyncs | harness.Truncates | harness.RollsBack
 
 // lasts reports whether the nodes of a fault stay faulty when it is healed.
-func lasts(f harness.Fault) bool {
-	return f.Kind() == diskKind && slices.Contains(forgetting, harness.VariantOf(f))
-}
+func lasts(f harness.Fault) bool { return traitsOf(f).Any(forgetting) }
 
 func init() {
 	k := kindOf(diskKind, "have disks fail, fill up, sync slowly or not at all, spoil or lose what they hold",
 		eioKind, fullKind, bitflipKind, slowDiskKind, zeroKind, lyingKind, truncateKind, rollbackKind)
-	k.OnlyNamed = forgetting
+	k.OnlyNamed = slices.DeleteFunc(slices.Clone(k.Variants), func(v string) bool { return !k.VariantTraits[v].Any(forgetting) })
 	k.Options = diskOptions
 	Register(k)
 }

@@ -36,6 +36,7 @@ var ioCalls = []harness.DiskCall{harness.DiskRead, harness.DiskWrite, harness.Di
 
 var eioKind = Kind{
 	Name:    eio,
+	Traits:  diskTraits | harness.FailsDisk | harness.NotHunted,
 	Needs:   harness.CanFailDisk,
 	On:      Machine,
 	Options: []Option{OneOf(harness.DiskRead.String()), OneOf(harness.DiskWrite.String()), OneOf(harness.DiskSync.String()), Target, filesOption.Option},
@@ -53,6 +54,7 @@ var eioKind = Kind{
 
 var fullKind = Kind{
 	Name:    full,
+	Traits:  eioKind.Traits,
 	Needs:   harness.CanFailDisk,
 	On:      Machine,
 	Options: diskOptions,

@@ -3,6 +3,7 @@ package nemesis
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -26,6 +27,12 @@ type Kind struct {
 	// VariantNeeds is what some variants need instead. All faults of such a kind tell which
 	// variant they are by a method Variant() string, unless that is a size, see [Draw.Targets].
 	VariantNeeds map[string]harness.Capability
+	// Traits describe the fault to schedules, checkers, reports and hunts. Declare all of its
+	// effects or none: what the reference store is expected to survive is derived from them.
+	Traits harness.Traits
+	// VariantTraits are the traits that some variants have instead. As with VariantNeeds, the
+	// faults of such a kind report their variant.
+	VariantTraits map[string]harness.Traits
 	// On is what the fault acts on. A schedule never lets two faults act on the same
 	// thing at a time, since their proofs would contradict each other: on the process or
 	// the disk of one node, or on the network. Where it is none of these, no two faults
@@ -53,10 +60,11 @@ type Kind struct {
 // kindOf makes a kind whose variants have nothing in common but its name. Each of them is
 // described as a kind is, and is drawn, planned and read back by that description.
 func kindOf(name, doc string, parts ...Kind) Kind {
-	k := Kind{Name: name, Doc: doc, VariantNeeds: map[string]harness.Capability{}, parts: parts}
+	k := Kind{Name: name, Doc: doc, VariantNeeds: map[string]harness.Capability{}, VariantTraits: map[string]harness.Traits{}, parts: parts}
 	for _, p := range parts {
 		k.Variants = append(k.Variants, p.Name)
 		k.VariantNeeds[p.Name] = p.Needs
+		k.VariantTraits[p.Name] = p.Traits
 	}
 	return k
 }
@@ -140,6 +148,11 @@ func (k *Kind) usable() error {
 	for _, word := range append([]string{k.Name}, k.Variants...) {
 		if err := textfmt.CheckName("a kind of fault", word); err != nil {
 			return err
+		}
+	}
+	for _, variant := range slices.Sorted(maps.Keys(k.VariantTraits)) {
+		if !slices.Contains(k.Variants, variant) {
+			return fmt.Errorf("the kind of fault %q has traits for %q, which is not one of its Variants", k.Name, variant)
 		}
 	}
 	switch {

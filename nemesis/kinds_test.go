@@ -71,6 +71,7 @@ func (f *forgetful) Validate() error { return nil }
 func (f *forgetful) Kind() string    { return f.Name }
 func (f *forgetful) Nodes() []int    { return []int{f.node} }
 func (f *forgetful) String() string  { return "it" }
+func (f *forgetful) Variant() string { return "" }
 
 // A fault that would be another one in a replay is refused when it is drawn.
 func TestFaultsHaveToBeStored(t *testing.T) {

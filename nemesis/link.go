@@ -33,17 +33,19 @@ const (
 )
 
 var linkKind = Kind{
-	Name:         "link",
-	Doc:          "make links slow or unreliable",
-	Variants:     []string{linkDelay, linkLoss, linkReset, linkDuplicate, linkReorder, linkCorrupt, linkRate},
-	OnlyNamed:    []string{linkDuplicate, linkReorder, linkCorrupt, linkRate}, // over TCP they are nothing, a loss or a delay
-	Options:      linkOptions,
-	conflicts:    linkConflicts,
-	Needs:        harness.CanImpair,
-	VariantNeeds: map[string]harness.Capability{linkReset: harness.CanReset, linkDuplicate: harness.CanDuplicate},
-	On:           Network,
-	Draw:         drawLink,
-	New:          func() harness.Fault { return &Link{} },
+	Name:          "link",
+	Doc:           "make links slow or unreliable",
+	Variants:      []string{linkDelay, linkLoss, linkReset, linkDuplicate, linkReorder, linkCorrupt, linkRate},
+	OnlyNamed:     []string{linkDuplicate, linkReorder, linkCorrupt, linkRate}, // over TCP they are nothing, a loss or a delay
+	Options:       linkOptions,
+	conflicts:     linkConflicts,
+	Needs:         harness.CanImpair,
+	VariantNeeds:  map[string]harness.Capability{linkReset: harness.CanReset, linkDuplicate: harness.CanDuplicate},
+	Traits:        harness.ImpairsLinks,
+	VariantTraits: map[string]harness.Traits{linkRate: harness.ImpairsLinks | harness.NotHunted},
+	On:            Network,
+	Draw:          drawLink,
+	New:           func() harness.Fault { return &Link{} },
 }
 
 func init() { Register(linkKind) }

@@ -23,6 +23,7 @@ type LyingDisk struct {
 var lyingKind = Kind{
 	Name:    "lying",
 	Needs:   harness.CanIgnoreSyncs,
+	Traits:  diskTraits | harness.IgnoresSyncs | harness.NotHunted,
 	On:      Disk,
 	Options: diskOptions,
 	Draw: func(d Draw) harness.Fault {
@@ -36,11 +37,11 @@ var lyingKind = Kind{
 
 // Noticeable refuses a list with a fault that no system could notice without another one.
 func Noticeable(specs []Spec) error {
-	has := func(f harness.Fault) bool {
-		return slices.ContainsFunc(specs, func(s Spec) bool { return s.Overlaps(SpecOf(f)) })
+	index := func(t harness.Traits) int {
+		return slices.IndexFunc(specs, func(s Spec) bool { return s.Traits().Any(t) })
 	}
-	if has(&LyingDisk{}) && !has(&Power{}) {
-		return errors.New("only a loss of power shows that a disk has lied, so disk:lying alone tests nothing: take disk:lying,power")
+	if i := index(harness.IgnoresSyncs); i >= 0 && index(harness.LosesUnsynced) < 0 {
+		return fmt.Errorf("only a loss of power shows that a disk has lied, so %[1]s alone tests nothing: take %[1]s,power", specs[i].Told())
 	}
 	return nil
 }

@@ -39,17 +39,21 @@ const (
 	replaceLive = "live" // the old node serves until the new one has taken over
 )
 
+// LosesDisk says that it may take the disk of a member away for good.
+func (s Spec) LosesDisk() bool { return s.Kind == replaces && s.Variant != replaceLive }
+
 func init() {
-	Register(membersKind(joins, "let a node with an empty disk join"))
-	Register(membersKind(leaves, "let a node leave"))
-	Register(membersKind(replaces, "put a node with an empty disk in the place of another", replaceLost, replaceLive))
+	Register(membersKind(joins, harness.AddsNode, "let a node with an empty disk join"))
+	Register(membersKind(leaves, harness.RemovesNode, "let a node leave"))
+	Register(membersKind(replaces, harness.AddsNode|harness.RemovesNode, "put a node with an empty disk in the place of another", replaceLost, replaceLive))
 }
 
-func membersKind(name, doc string, variants ...string) Kind {
+func membersKind(name string, traits harness.Traits, doc string, variants ...string) Kind {
 	return Kind{
 		Name:     name,
 		Doc:      doc,
 		Variants: variants,
+		Traits:   traits,
 		Needs:    harness.CanReconfigure,
 		Once:     name != replaces, // the cluster keeps about its size
 		Draw: func(d Draw) harness.Fault {

@@ -93,7 +93,7 @@ func SpecOf(f harness.Fault) Spec { return Spec{Kind: f.Kind(), Variant: harness
 // Told returns as much of a spec as its faults tell of themselves, see [SpecOf]. None tells its
 // options, or a variant that is only a size.
 func (s Spec) Told() Spec {
-	if k, err := kindNamed(s.Kind); err != nil || k.VariantNeeds == nil || slices.Contains(k.untold, s.Variant) || slices.Contains(sizes, s.Variant) {
+	if k, err := kindNamed(s.Kind); err != nil || k.VariantNeeds == nil && k.VariantTraits == nil || slices.Contains(k.untold, s.Variant) || slices.Contains(sizes, s.Variant) {
 		return Spec{Kind: s.Kind}
 	}
 	return Spec{Kind: s.Kind, Variant: s.Variant}
@@ -115,14 +115,31 @@ func (s Spec) Needs() harness.Capability {
 	return cmp.Or(k.VariantNeeds[s.Variant], k.Needs)
 }
 
+// Traits returns the traits of the entry's kind and variant. For an entry without a variant it
+// returns the traits of all variants that may be drawn.
+func (s Spec) Traits() (all harness.Traits) {
+	k, _ := kindNamed(s.Kind) // an unknown kind has no traits
+	if s.Variant != "" {
+		return cmp.Or(k.VariantTraits[s.Variant], k.Traits)
+	}
+	for _, v := range k.Variants {
+		if !slices.Contains(k.OnlyNamed, v) {
+			all |= cmp.Or(k.VariantTraits[v], k.Traits)
+		}
+	}
+	return cmp.Or(all, k.Traits)
+}
+
+// traitsOf returns the traits of a fault.
+func traitsOf(f harness.Fault) harness.Traits { return SpecOf(f).Traits() }
+
 // Reconfigures says that it changes the members.
 func (s Spec) Reconfigures() bool { return s.Needs() == harness.CanReconfigure }
 
 // Leaves says that a node leaves for good, and no other comes in its place.
-func (s Spec) Leaves() bool { return s.Kind == leaves }
-
-// LosesDisk says that it may take the disk of a member away for good.
-func (s Spec) LosesDisk() bool { return s.Kind == replaces && s.Variant != replaceLive }
+func (s Spec) Leaves() bool {
+	return s.Traits()&(harness.AddsNode|harness.RemovesNode) == harness.RemovesNode
+}
 
 // Parse reads a list such as "partition,kill,clock:jump". An empty list and
 // "none" are no faults; "all" is every kind that any system can be put under.

@@ -200,6 +200,21 @@ func (k *Kind) spec(fields []string) (Spec, error) {
 	return s, k.checkOptions(s, fields)
 }
 
+// With returns the entry with one more option, such as "majority" or "5ms". If the kind does not
+// accept the option beside those that the entry has, With returns the entry unchanged and false.
+func (s Spec) With(option string) (_ Spec, ok bool) {
+	k, err := kindNamed(s.Kind)
+	if err != nil {
+		return s, false
+	}
+	extended, err := k.spec(append(strings.FieldsFunc(s.Variant+":"+s.Options, func(r rune) bool { return r == ':' }), option))
+	extended.When, extended.Limit = s.When, s.Limit
+	if err != nil || extended.checkTiming(extended.String()) != nil {
+		return s, false
+	}
+	return extended, true
+}
+
 // checkOptions refuses what cannot stand beside the variant.
 func (k *Kind) checkOptions(s Spec, given []string) error {
 	options := k.optionsOf(s.Variant)

@@ -48,6 +48,7 @@ var partitionKind = Kind{
 	VariantNeeds: map[string]harness.Capability{ofClients: harness.CanCutClients},
 	untold:       nodeShapes, // one may become another
 	Needs:        harness.CanCut,
+	Traits:       harness.Partitions,
 	On:           Network,
 	InAll:        true,
 	Draw:         drawPartition,

@@ -36,6 +36,7 @@ var pauseKind = Kind{
 	Options:      []Option{Target},
 	Needs:        harness.CanPause,
 	VariantNeeds: map[string]harness.Capability{sigstop: harness.CanSuspend},
+	Traits:       harness.Pauses,
 	On:           Process,
 	Stops:        true,
 	InAll:        true,

@@ -71,14 +71,13 @@ func (p *planned) end() time.Duration {
 // first honest sync makes up for all lies. One that finds none is left out. Those whose times
 // were given or that others rely on stay, and so do all in a schedule without a loss of power.
 func (l *plan) exposeLies() {
-	outages, _ := split(l.out, func(p planned) bool { return p.kind.Name == powerKind.Name })
+	outages, _ := split(l.out, func(p planned) bool { return traitsOf(p.fault).Any(harness.LosesUnsynced) })
 	if outages == nil {
 		return
 	}
 	var lies []planned
 	lies, l.out = split(l.out, func(p planned) bool {
-		_, lying := p.fault.(*LyingDisk)
-		return lying && p.when == Timing{} && !l.reliedOn(p.name)
+		return traitsOf(p.fault).Any(harness.IgnoresSyncs) && p.when == Timing{} && !l.reliedOn(p.name)
 	})
 	for _, p := range lies {
 		for _, outage := range outages {

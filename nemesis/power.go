@@ -32,6 +32,8 @@ func lossNeeds() map[string]harness.Capability {
 	return needs
 }
 
+const powerTraits = killTraits | harness.LosesUnsynced | harness.OnFiles
+
 var powerKind = Kind{
 	Name:         "power",
 	Doc:          "switch machines off, often during a sync: what was not synced may be gone (containers: only when named)",
@@ -40,9 +42,14 @@ var powerKind = Kind{
 	VariantNeeds: lossNeeds(),
 	Options:      []Option{Target, quickDown.Option},
 	Needs:        harness.CanLosePower,
-	On:           Process,
-	Stops:        true,
-	InAll:        true,
+	Traits:       powerTraits,
+	VariantTraits: map[string]harness.Traits{
+		string(harness.LoseTorn):  powerTraits | harness.NotHunted,
+		string(harness.LoseNames): powerTraits | harness.NotHunted,
+	},
+	On:    Process,
+	Stops: true,
+	InAll: true,
 	Draw: func(d Draw) harness.Fault {
 		var loss harness.PowerLoss
 		if slices.Contains(losses, d.Variant) {

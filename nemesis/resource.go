@@ -33,9 +33,9 @@ var (
 
 func init() {
 	k := kindOf(resourceKind, "leave nodes little processor time, memory or few file descriptors",
-		shortageOf(harness.CPU, drawCPU, cpuQuota.Option),
-		shortageOf(harness.Memory, drawMemory, either(memoryShare.Option, memoryBytes.Option)),
-		shortageOf(harness.Descriptors, drawDescriptors, spareFiles.Option))
+		shortageOf(harness.CPU, harness.LimitsCPU, drawCPU, cpuQuota.Option),
+		shortageOf(harness.Memory, harness.LimitsMemory, drawMemory, either(memoryShare.Option, memoryBytes.Option)),
+		shortageOf(harness.Descriptors, harness.LimitsDescriptors, drawDescriptors, spareFiles.Option))
 	k.Options = []Option{Target}
 	Register(k)
 }
@@ -56,10 +56,11 @@ func drawDescriptors(d Draw) harness.Limit {
 }
 
 // shortageOf describes the variant for one resource.
-func shortageOf(r harness.Resource, limit func(Draw) harness.Limit, amount Option) Kind {
+func shortageOf(r harness.Resource, effect harness.Traits, limit func(Draw) harness.Limit, amount Option) Kind {
 	return Kind{
 		Name:    string(r),
 		Needs:   r.Capability(),
+		Traits:  effect | harness.Restarts | harness.NotHunted,
 		On:      Machine, // a process that crawls or ends could not prove a fault of its disk
 		Stops:   r == harness.Memory,
 		Options: []Option{Target, amount},

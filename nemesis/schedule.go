@@ -200,6 +200,7 @@ func (l *plan) episodes() ([]harness.Episode, error) {
 		}
 		episodes[i] = p.episode()
 		episodes[i].Waits = l.limit.caps() || p.follows != ""
+		episodes[i].Traits = traitsOf(p.fault)
 		episodes[i].Eager = l.eager(&p)
 		if s := l.specs[p.spec]; s.hidden(l.specs) {
 			episodes[i].Entry = s.what().String()
@@ -212,8 +213,7 @@ func (l *plan) episodes() ([]harness.Episode, error) {
 // one, exposes a lying disk, or helps to exceed a limit. Under a limit that is to be kept, all wait.
 func (l *plan) eager(p *planned) bool {
 	exposes := func(q planned) bool {
-		_, lying := q.fault.(*LyingDisk)
-		return lying && p.kind.Name == powerKind.Name && q.at <= p.at && p.at < q.at+q.length
+		return q.at <= p.at && p.at < q.at+q.length && traitsOf(q.fault).Any(harness.IgnoresSyncs) && traitsOf(p.fault).Any(harness.LosesUnsynced)
 	}
 	return !l.limit.caps() && (p.follows != "" || l.limit.Beyond() || slices.ContainsFunc(l.out, exposes))
 }
@@ -358,6 +358,7 @@ func Decode(data []byte) ([]harness.Episode, error) {
 		if out[i], err = k.readEpisode(s); err != nil {
 			return nil, fmt.Errorf("episode %d of the schedule: %w", i, err)
 		}
+		out[i].Traits = traitsOf(out[i].Fault)
 	}
 	return out, nil
 }

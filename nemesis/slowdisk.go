@@ -25,6 +25,7 @@ var syncDelay = Duration("DELAY", time.Millisecond, time.Minute)
 var slowDiskKind = Kind{
 	Name:    "slow",
 	Needs:   harness.CanDelayDisk,
+	Traits:  diskTraits | harness.SlowsDisk,
 	On:      Disk,
 	Options: append([]Option{syncDelay.Option}, diskOptions...),
 	Draw: func(d Draw) harness.Fault {

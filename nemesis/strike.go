@@ -35,7 +35,7 @@ func (s Strike) Into(schedule []harness.Episode) (struck []harness.Episode, adde
 	// add takes the first fault that fits.
 	add := func(length time.Duration, faults ...harness.Fault) bool {
 		for _, f := range faults {
-			e := harness.Episode{At: s.Begin(), For: length, Fault: f}
+			e := harness.Episode{At: s.Begin(), For: length, Fault: f, Traits: traitsOf(f)}
 			stays := func(o harness.Episode) bool { return inTheWay(o, e) && (o.At <= e.At || reconfigures(o)) }
 			if len(f.Nodes()) > 0 && s.May(SpecOf(f)) && !slices.ContainsFunc(struck, stays) {
 				struck = append(slices.DeleteFunc(struck, func(o harness.Episode) bool { return inTheWay(o, e) }), e)

@@ -133,6 +133,16 @@ func (s Spec) checkTiming(entry string) error {
 	return nil
 }
 
+// Every returns the entry with one episode in each period, in place of its timing. If the period is
+// too short or the fault cannot be repeated, Every returns the entry unchanged and false.
+func (s Spec) Every(period time.Duration) (_ Spec, ok bool) {
+	if period < shortestPeriod || s.once() {
+		return s, false
+	}
+	s.When = Timing{Every: period}
+	return s, true
+}
+
 // once reports whether a schedule has one episode of it at most.
 func (s Spec) once() bool {
 	k, _ := kindNamed(s.Kind) // it was parsed

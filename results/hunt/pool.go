@@ -5,7 +5,9 @@ import (
 	"context"
 	"math/rand/v2"
 	"slices"
+	"time"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -13,13 +15,6 @@ import (
 type pool struct {
 	groups [][]nemesis.Spec // each is drawn as often as any other
 	named  bool             // by the user: each entry is a group, and is taken as it is
-}
-
-// onlyNamed are faults that the swarm does not take by itself. After the first ones a node lacks
-// what it had synced, which few stores claim to survive; the others are seldom felt.
-var onlyNamed = []string{
-	"disk:bitflip", "disk:zero", "disk:lying", "disk:truncate", "disk:rollback", "disk:eio", "disk:full",
-	"resource", "power:names", "power:torn", "link:rate",
 }
 
 // newPool takes the faults of the base, or all that can be done to it.
@@ -34,7 +29,7 @@ func (w *swarm) newPool(ctx context.Context) (p pool, err error) {
 	}
 	abilities, err := w.calm.Abilities(ctx)
 	for _, a := range abilities {
-		if f := a.Fault; a.Refusal == nil && !slices.Contains(onlyNamed, f.Kind) && !slices.Contains(onlyNamed, f.String()) {
+		if f := a.Fault; a.Refusal == nil && !f.Traits().Any(harness.NotHunted) {
 			p.add(f)
 		}
 	}
@@ -77,14 +72,19 @@ func (p *pool) entry(rng *rand.Rand, group []nemesis.Spec) nemesis.Spec {
 	if p.named || f.Reconfigures() {
 		return f
 	}
-	down := []string{""}
-	if f.Kind == "power" { // back while the requests that it has answered are alive
-		down = append(down, ":5ms")
+	// Not every kind accepts these: f then stays as it is.
+	if target := pick(rng, []string{"", "", "majority", "all"}); target != "" {
+		f, _ = f.With(target)
 	}
-	for _, suffixes := range [][]string{{"", "", ":majority", ":all"}, down, {"", "", "@500ms"}} {
-		if stronger, err := nemesis.Parse(f.String() + pick(rng, suffixes)); err == nil { // not every kind takes them
-			f = stronger[0]
-		}
+	downtimes := []string{""}
+	if f.Traits().Any(harness.LosesUnsynced) { // restart while the requests that the node has answered are in flight
+		downtimes = append(downtimes, "5ms")
+	}
+	if downtime := pick(rng, downtimes); downtime != "" {
+		f, _ = f.With(downtime)
+	}
+	if period := pick(rng, []time.Duration{0, 0, 500 * time.Millisecond}); period > 0 {
+		f, _ = f.Every(period)
 	}
 	return f
 }
