@@ -38,6 +38,8 @@ const (
 	Restarts
 	// OnFiles means that the fault counts only if the load has written data to the files of its nodes.
 	OnFiles
+	// OnSyncs means that the fault has no effect on a system that never syncs.
+	OnSyncs
 	// Brief means that the fault may fit between two operations, and tests what follows it.
 	// Operations in the second after it is healed count as having run under it.
 	Brief
@@ -51,7 +53,7 @@ var traitNames = []string{
 	"partitions", "impairs-links", "kills", "pauses", "skews-clock", "skews-timers",
 	"loses-unsynced", "slows-disk", "fails-disk", "ignores-syncs", "corrupts", "zeroes", "truncates", "rolls-back",
 	"limits-cpu", "limits-memory", "limits-descriptors", "adds-node", "removes-node",
-	"restarts", "on-files", "brief", "not-hunted",
+	"restarts", "on-files", "on-syncs", "brief", "not-hunted",
 }
 
 // Any reports whether t contains at least one of the given traits.

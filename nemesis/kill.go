@@ -49,18 +49,21 @@ const (
 )
 
 var killKind = Kind{
-	Name:          "kill",
-	Doc:           "kill -9 nodes (stop: SIGTERM first), and restart them on the same disk",
-	Variants:      slices.Concat(sizes, []string{killStop}, restartVariants, moments),
-	OnlyNamed:     slices.Concat([]string{killStop}, restartVariants, moments),
-	Options:       []Option{Target, quickDown.For(restartQuick, killSyncing, killSending), loopTimes.For(restartLoop), loopLife.For(restartLoop)},
-	Needs:         harness.CanKill,
-	VariantNeeds:  map[string]harness.Capability{killStop: harness.CanTerminate, killSyncing: harness.CanChooseMoment, killSending: harness.CanChooseMoment},
-	Traits:        killTraits,
-	VariantTraits: map[string]harness.Traits{restartNow: briefKillTraits, restartQuick: briefKillTraits, restartLoop: briefKillTraits},
-	On:            Process,
-	Stops:         true,
-	InAll:         true,
+	Name:         "kill",
+	Doc:          "kill -9 nodes (stop: SIGTERM first), and restart them on the same disk",
+	Variants:     slices.Concat(sizes, []string{killStop}, restartVariants, moments),
+	OnlyNamed:    slices.Concat([]string{killStop}, restartVariants, moments),
+	Options:      []Option{Target, quickDown.For(restartQuick, killSyncing, killSending), loopTimes.For(restartLoop), loopLife.For(restartLoop)},
+	Needs:        harness.CanKill,
+	VariantNeeds: map[string]harness.Capability{killStop: harness.CanTerminate, killSyncing: harness.CanChooseMoment, killSending: harness.CanChooseMoment},
+	Traits:       killTraits,
+	VariantTraits: map[string]harness.Traits{
+		restartNow: briefKillTraits, restartQuick: briefKillTraits, restartLoop: briefKillTraits,
+		killSyncing: killTraits | harness.OnSyncs,
+	},
+	On:    Process,
+	Stops: true,
+	InAll: true,
 	Draw: func(d Draw) harness.Fault {
 		var grace time.Duration
 		if d.Variant == killStop {

@@ -50,6 +50,7 @@ func TestRegister(t *testing.T) {
 		`"" is no name for a kind of fault`:         func(k *Kind) { k.Name = "" },
 		`"a,b" is no name for a kind of fault`:      func(k *Kind) { k.Variants = []string{"a,b"} },
 		`the kind of fault "comet" needs both Draw`: func(k *Kind) { k.Name, k.Draw = "comet", nil },
+		`the kind of fault "hail" has traits for`:   func(k *Kind) { k.Name, k.VariantTraits = "hail", map[string]harness.Traits{"big": harness.Kills} },
 	} {
 		k := usable
 		change(&k)

@@ -23,7 +23,7 @@ type LyingDisk struct {
 var lyingKind = Kind{
 	Name:    "lying",
 	Needs:   harness.CanIgnoreSyncs,
-	Traits:  diskTraits | harness.IgnoresSyncs | harness.NotHunted,
+	Traits:  diskTraits | harness.IgnoresSyncs | harness.OnSyncs | harness.NotHunted,
 	On:      Disk,
 	Options: diskOptions,
 	Draw: func(d Draw) harness.Fault {

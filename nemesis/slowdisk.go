@@ -25,7 +25,7 @@ var syncDelay = Duration("DELAY", time.Millisecond, time.Minute)
 var slowDiskKind = Kind{
 	Name:    "slow",
 	Needs:   harness.CanDelayDisk,
-	Traits:  diskTraits | harness.SlowsDisk,
+	Traits:  diskTraits | harness.SlowsDisk | harness.OnSyncs,
 	On:      Disk,
 	Options: append([]Option{syncDelay.Option}, diskOptions...),
 	Draw: func(d Draw) harness.Fault {

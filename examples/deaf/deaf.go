@@ -21,6 +21,7 @@ func init() {
 		Doc:     "let one node hear none of the others",
 		Options: []nemesis.Option{nemesis.OneTarget},
 		Needs:   harness.CanCut,
+		Traits:  harness.Partitions,
 		On:      nemesis.Network,
 		Draw: func(d nemesis.Draw) harness.Fault {
 			if node := d.Pick(1); node != nil && len(d.Members) > 1 {

@@ -135,11 +135,10 @@ func (p Profile) does(d subject.Deployment) error {
 // feels refuses a fault that the profile cannot feel: its run could never be decided.
 func (p Profile) feels(d subject.Deployment) error {
 	for _, f := range d.Faults {
-		if !p.Fsync && f.Variant == string(harness.WhileSyncing) {
+		// An entry without a variant is refused only if it has no other variant to draw.
+		onSyncs := func(f nemesis.Spec) bool { return f.Traits().Any(harness.OnSyncs) }
+		if !p.Fsync && onSyncs(f) && !slices.ContainsFunc(f.Variants(), func(v nemesis.Spec) bool { return !onSyncs(v) }) {
 			return fmt.Errorf("the setting %s never syncs: leave %s out of --nemesis, or take a setting with fsync, such as --setting abd", p.Name, f.Told())
-		}
-		if needs := f.Needs(); !p.Fsync && (needs == harness.CanDelayDisk || needs == harness.CanIgnoreSyncs) {
-			return fmt.Errorf("the setting %s never syncs, so it cannot feel a %s disk: leave %s out of --nemesis, or take a setting with fsync, such as --setting abd", p.Name, f.Variant, f.Told())
 		}
 	}
 	return nil

@@ -4,30 +4,31 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/subject"
 )
 
 const lastBlock = "at a restart damage in the last block of the engine's log looks like a torn write"
 
-// readDamage notes the faults of a list that take what was durable.
-func (f *Faults) readDamage(specs []nemesis.Spec) {
+// readDamage notes the faults of a list that take what was durable. all are the traits of the list.
+func (f *Faults) readDamage(specs []nemesis.Spec, all harness.Traits) {
 	rots := 0
 	for _, s := range specs {
-		is := func(variant string) bool { return s.Overlaps(nemesis.Spec{Kind: "disk", Variant: variant}) }
-		if is("bitflip") || is("zero") {
+		t := s.Traits()
+		if t.Any(harness.Corrupts | harness.Zeroes) {
 			rots++
 			f.Bitflip = true
 			f.RotSpreads = rots > 1 || slices.ContainsFunc([]string{"minority", "majority", "all", "same"}, s.Has)
 		}
 		switch {
-		case is("truncate"):
-			f.Kill, f.Amnesia = true, "a log that was cut short looks like one whose last write was torn"
-		case is("rollback"):
-			f.Kill, f.Amnesia = true, "nothing in an older snapshot says that there was more"
-		case is("lying") && slices.ContainsFunc(specs, func(s nemesis.Spec) bool { return s.Kind == "power" }):
+		case t.Any(harness.Truncates):
+			f.Amnesia = "a log that was cut short looks like one whose last write was torn"
+		case t.Any(harness.RollsBack):
+			f.Amnesia = "nothing in an older snapshot says that there was more"
+		case t.Any(harness.IgnoresSyncs) && all.Any(harness.LosesUnsynced):
 			f.Amnesia = "a loss of power takes what a lying disk has called durable"
-		case is("zero") && (f.Kill || f.DiskFails):
+		case t.Any(harness.Zeroes) && (f.Kill || f.DiskFails):
 			f.Amnesia = "at a restart zeros at the end of a log look like a torn write"
 		case f.RotSpreads && (f.Kill || f.DiskFails):
 			f.Amnesia = lastBlock

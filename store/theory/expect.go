@@ -111,8 +111,7 @@ type Faults struct {
 	DiskFails bool
 	// The members change. DiskLost: the disk of one that is replaced is gone.
 	Join, Leave, Replace, DiskLost bool
-	// Unknown is a kind that theory does not know, such as one of another module; "":
-	// there is none.
+	// Unknown is a kind whose traits name no effect; "": there is none.
 	Unknown string
 }
 
@@ -124,56 +123,43 @@ func (f Faults) locksOut() bool { return f.Bitflip && f.DiskFails }
 
 const lockedOut = "after an error of its disk a replica opens its files again, and takes no more writes if what it needs for that is spoiled"
 
-// FaultsOf reads the kinds out of a nemesis list.
-func FaultsOf(specs []nemesis.Spec) Faults {
-	unknown := slices.DeleteFunc(slices.Clone(specs), nemesis.Spec.StrikesClients)
-	has := func(kind string) bool {
-		before := len(unknown)
-		unknown = slices.DeleteFunc(unknown, func(s nemesis.Spec) bool { return s.Kind == kind })
-		return len(unknown) < before
-	}
-	disks := has("disk")
-	disk := func(variant string) bool {
-		return disks && slices.ContainsFunc(specs, nemesis.Spec{Kind: "disk", Variant: variant}.Overlaps)
-	}
-	kill, power := has("kill"), has("power")
-	f := Faults{Partition: has("partition"), Kill: kill || power, Pause: has("pause"), Link: has("link"),
-		SlowDisk: disk("slow"), DiskFails: disk("eio") || disk("full"),
-		Join: has("join"), Leave: has("leave"), Replace: has("replace"),
-		DiskLost: slices.ContainsFunc(specs, nemesis.Spec.LosesDisk)}
-	f.Clients = slices.ContainsFunc(specs, nemesis.Spec.StrikesClients)
-	needs := func(c harness.Capability) bool {
-		return slices.ContainsFunc(specs, func(s nemesis.Spec) bool { return s.Needs() == c })
-	}
-	if has("clock") {
-		f.Clock, f.Timers = needs(harness.CanClock), needs(harness.CanSkewTimers)
-	}
-	if has("resource") {
-		f.addShortages(specs)
-	}
-	f.readDamage(specs)
-	if len(unknown) > 0 {
-		f.Unknown = unknown[0].Kind
-	}
-	return f
-}
+// modelled are the traits that theory can reason about.
+const modelled = harness.Partitions | harness.ImpairsLinks | harness.Kills | harness.Pauses | harness.SkewsClock | harness.SkewsTimers |
+	harness.LosesUnsynced | harness.SlowsDisk | harness.FailsDisk | harness.IgnoresSyncs | harness.Corrupts | harness.Zeroes | harness.Truncates | harness.RollsBack |
+	harness.LimitsCPU | harness.LimitsMemory | harness.LimitsDescriptors | harness.AddsNode | harness.RemovesNode
 
-// addShortages adds the faults that limits come to. A node that is throttled, or waits for
-// memory, is paused again and again. One without memory is killed. One without descriptors can
-// open neither connections nor files.
-func (f *Faults) addShortages(specs []nemesis.Spec) {
-	short := func(r harness.Resource) bool {
-		return slices.ContainsFunc(specs, nemesis.Spec{Kind: "resource", Variant: string(r)}.Overlaps)
+// FaultsOf derives the faults from the traits of a nemesis list.
+func FaultsOf(specs []nemesis.Spec) Faults {
+	f := Faults{DiskLost: slices.ContainsFunc(specs, nemesis.Spec.LosesDisk)}
+	var all harness.Traits
+	for _, s := range specs {
+		t := s.Traits()
+		if !t.Any(modelled) && f.Unknown == "" {
+			f.Unknown = s.Kind
+		}
+		if s.StrikesClients() {
+			f.Clients, t = true, t&^(harness.Partitions|harness.ImpairsLinks)
+		}
+		switch t & (harness.AddsNode | harness.RemovesNode) {
+		case harness.AddsNode:
+			f.Join = true
+		case harness.RemovesNode:
+			f.Leave = true
+		case harness.AddsNode | harness.RemovesNode:
+			f.Replace = true
+		}
+		all |= t
 	}
-	if short(harness.CPU) {
-		f.Pause = true
-	}
-	if short(harness.Memory) {
-		f.Pause, f.Kill = true, true
-	}
-	if short(harness.Descriptors) {
-		f.Link, f.DiskFails = true, true
-	}
+	f.Partition, f.SlowDisk = all.Any(harness.Partitions), all.Any(harness.SlowsDisk)
+	f.Clock, f.Timers = all.Any(harness.SkewsClock), all.Any(harness.SkewsTimers)
+	// A node that is throttled, or waits for memory, is paused again and again. One without memory
+	// is killed. One without descriptors can open neither connections nor files.
+	f.Pause = all.Any(harness.Pauses | harness.LimitsCPU | harness.LimitsMemory)
+	f.Kill = all.Any(harness.Kills | harness.LosesUnsynced | harness.Truncates | harness.RollsBack | harness.LimitsMemory)
+	f.Link = all.Any(harness.ImpairsLinks | harness.LimitsDescriptors)
+	f.DiskFails = all.Any(harness.FailsDisk | harness.LimitsDescriptors)
+	f.readDamage(specs, all)
+	return f
 }
 
 func holds(format string, args ...any) subject.Expectation {

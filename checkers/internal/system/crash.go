@@ -61,22 +61,16 @@ func doubtful(in verdict.Input, c harness.Crash) bool {
 		if f.Start > c.At || !slices.Contains(f.Nodes, c.Node) {
 			continue
 		}
-		if spoils(in.Account, f.ID) {
+		traits := in.Account.Traits(&f)
+		if traits.Any(harness.Corrupts) {
 			return false
 		}
-		if slices.Contains([]string{"kill", "power", "disk", "resource"}, f.Kind) { // healing may start a process
+		if traits.Any(harness.Restarts) {
 			started = max(started, f.End)
 		}
 	}
 	return slices.ContainsFunc(in.History.Ops, func(o history.Op) bool {
 		return int(o.Node) == c.Node && Served(&o) && o.Call > started && o.Return < c.At-int64(harness.GivingUp)
-	})
-}
-
-// spoils reports whether a fault damages records in place, which shows only when they are read.
-func spoils(a *harness.Account, fault int) bool {
-	return slices.ContainsFunc(a.Planned, func(p harness.PlannedFault) bool {
-		return p.ID != nil && *p.ID == fault && (p.Variant == "bitflip" || p.Variant == "zero")
 	})
 }
 

@@ -30,7 +30,8 @@ type diskEvidence struct {
 // unreached returns why a fault on disks could not reach data on any of its nodes. It returns ""
 // if it could, for faults of other kinds, and if the world did not watch the files.
 func (d *diskEvidence) unreached(f *history.Fault) string {
-	if d.in.Account == nil || f.Kind != "power" && f.Kind != "disk" {
+	traits := d.in.Account.Traits(f)
+	if d.in.Account == nil || !traits.Any(harness.OnFiles) {
 		return ""
 	}
 	first := ""
@@ -40,7 +41,7 @@ func (d *diskEvidence) unreached(f *history.Fault) string {
 			return ""
 		}
 		use := &d.in.Account.Disks[i]
-		if f.Kind == "power" && use.Dir == "" && use.Untouched {
+		if traits.Any(harness.LosesUnsynced) && use.Dir == "" && use.Untouched {
 			return "" // A simulated node without files has lost all that it had.
 		}
 		why, known := d.missed[n]
@@ -115,10 +116,10 @@ func (d *diskEvidence) absences(use *harness.DiskUse) (all []absence) {
 			continue
 		}
 		started := min(f.End, history.Never-int64(use.StartUp)) + int64(use.StartUp)
-		switch f.Kind {
-		case "kill", "power", "disk", "resource":
+		switch traits := a.Traits(f); {
+		case traits.Any(harness.Restarts):
 			all = append(all, absence{f.Start, started})
-		case "join", "leave", "replace":
+		case traits.Any(harness.AddsNode | harness.RemovesNode):
 			if !joined {
 				all, joined = append(all, absence{0, started}), true
 			} else if !slices.Contains(a.Members, use.Node) {

@@ -82,7 +82,7 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		if why == "" {
 			why = disks.unreached(f)
 		}
-		felt := withAftermath(*f, asked)
+		felt := withAftermath(*f, in.Account.Traits(f))
 		if why == "" && !busy.during(felt.Start, felt.End) {
 			why = "was in force while no operation was in flight"
 		}
@@ -103,8 +103,8 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 
 // withAftermath returns a fault with the end of the time in which clients can meet it. A kill
 // that was meant to be short may fit between two operations: what it tests is the new process.
-func withAftermath(f history.Fault, asked harness.PlannedFault) history.Fault {
-	if f.Kind == "kill" && slices.Contains([]string{"now", "quick", "loop"}, asked.Variant) && f.End != history.Never {
+func withAftermath(f history.Fault, traits harness.Traits) history.Fault {
+	if traits.Any(harness.Brief) && f.End != history.Never {
 		f.End += int64(time.Second)
 	}
 	return f

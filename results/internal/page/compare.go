@@ -275,7 +275,7 @@ func drawAlike(runs []*rundir.Run) (all []*pageModel) {
 		m := &pageModel{Title: story.Title(&r.Test), VerdictWord: story.VerdictText(r)}
 		m.setVerdict(r)
 		if r.History != nil {
-			m.Overview = pictures.DrawOverview(r.History, &lines[i], marksOf(r, &lines[i]))
+			m.Overview = pictures.DrawOverview(r, &lines[i], marksOf(r, &lines[i]))
 		}
 		all = append(all, m)
 	}

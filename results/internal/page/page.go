@@ -195,7 +195,7 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 		} else if len(drawn) == 0 {
 			m.First = pictures.DrawExcerpt(run, nil, t.TypicalLatency())
 		}
-		m.Overview = pictures.DrawOverview(h, &t, drawn)
+		m.Overview = pictures.DrawOverview(run, &t, drawn)
 		m.Reach, m.Divergence = pictures.DrawReach(run), pictures.DrawDivergence(run)
 		m.Errors, m.OtherErrors = story.ClientErrors(h, mostErrors)
 		var listed []faultRow

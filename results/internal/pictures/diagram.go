@@ -73,7 +73,7 @@ func DrawDiagram(run *rundir.Run, t *story.Telling, number int) *Diagram {
 	d.Right = s[len(s)-1].X1
 	d.Width = d.Right + 36 // half a label of the axis
 	from, to := s[0].From, s[len(s)-1].To
-	d.drawFaults(h, s, from, to)
+	d.drawFaults(run, s, from, to)
 	y := d.drawLanes(h, ops)
 	for i, op := range ops {
 		d.Bars = append(d.Bars, d.drawOp(h, op, i+1, s, y[h.Ops[op].Process]))
@@ -166,8 +166,8 @@ func (d *Diagram) layOut(h *history.History, ops []int) plot.Scale {
 }
 
 // drawFaults puts the faults in force above the lanes.
-func (d *Diagram) drawFaults(h *history.History, s plot.Scale, from, to int64) {
-	y := 4.0
+func (d *Diagram) drawFaults(run *rundir.Run, s plot.Scale, from, to int64) {
+	h, y := run.History, 4.0
 	last := int64(beginningOfTime)
 	for i := range s {
 		if s[i].To != history.Never {
@@ -179,7 +179,7 @@ func (d *Diagram) drawFaults(h *history.History, s plot.Scale, from, to int64) {
 		if f.Start > min(to, max(last, from)) || f.End < from || len(d.Bands) == 6 {
 			continue
 		}
-		b := faultBand(f, s, f.End)
+		b := faultBand(run, f, s, f.End)
 		if f.End >= to {
 			b.W = plot.Round1(d.Right - b.X)
 		}

@@ -197,7 +197,7 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 	e.from, e.to = stretches[0][0], stretches[len(stretches)-1][1]
 	e.Frame = plot.NewFrame()
 	e.HasKey = key >= 0
-	e.drawFaults(h, s)
+	e.drawFaults(run, s)
 	shown, seen := pickOps(h, s, involved, key, e.only)
 	// A process has a name of its own in every picture. In a part of a run that somebody
 	// chose there may be any number of them, and they share the lane of their client.
@@ -260,15 +260,15 @@ func (e *Excerpt) keepApart() {
 }
 
 // drawFaults puts the faults in force over the lanes.
-func (e *Excerpt) drawFaults(h *history.History, s plot.Scale) {
-	e.Bands, e.Top = faultBands(h, s, e.to)
+func (e *Excerpt) drawFaults(run *rundir.Run, s plot.Scale) {
+	e.Bands, e.Top = faultBands(run, s, e.to)
 }
 
 // faultBands draws the faults in force, up to some time, one below the other, and returns
 // where there is room below them.
-func faultBands(h *history.History, s plot.Scale, until int64) (bands []band, below float64) {
+func faultBands(run *rundir.Run, s plot.Scale, until int64) (bands []band, below float64) {
 	const most = 8
-	y := 4.0
+	h, y := run.History, 4.0
 	for i := range h.Faults {
 		f := &h.Faults[i]
 		if !s.Shows(f.Start, f.End) {
@@ -277,7 +277,7 @@ func faultBands(h *history.History, s plot.Scale, until int64) (bands []band, be
 		if len(bands) == most {
 			break
 		}
-		b := faultBand(f, s, min(f.End, until))
+		b := faultBand(run, f, s, min(f.End, until))
 		b.Y = y
 		b.nameFault(f)
 		bands = append(bands, b)

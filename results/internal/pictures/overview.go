@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
+	"github.com/assay-chaos/assay/results/rundir"
 )
 
 const (
@@ -61,7 +63,7 @@ type band struct {
 	X, Y, W float64
 	Label   string // "" where there is no room
 	Title   string
-	Kind    int // which pattern, see kindPattern
+	Kind    int // which pattern, see pattern
 	Proved  bool
 }
 
@@ -73,24 +75,24 @@ type mark struct {
 	Before  bool // the label stands before it, for want of room behind it
 }
 
-// kindPattern gives the known kinds of faults a pattern each. Power looks as a kill does: there
-// is no process. Bad links look as a partition does, which they never overlap.
-func kindPattern(kind string) int {
-	switch kind {
-	case "power":
-		kind = "kill"
-	case "link":
-		kind = "partition"
-	}
-	for i, k := range []string{"partition", "kill", "pause", "clock"} {
-		if k == kind {
-			return i + 1
-		}
+// pattern returns the number of the fill pattern for a fault, or 0 for the plain one. A loss of power
+// looks like a kill, and bad links look like a partition, which they never overlap.
+func pattern(t harness.Traits) int {
+	switch {
+	case t.Any(harness.Partitions | harness.ImpairsLinks):
+		return 1
+	case t.Any(harness.Kills) && !t.Any(harness.Truncates|harness.RollsBack): // those look like other disk faults
+		return 2
+	case t.Any(harness.Pauses):
+		return 3
+	case t.Any(harness.SkewsClock | harness.SkewsTimers):
+		return 4
 	}
 	return 0
 }
 
-func DrawOverview(h *history.History, t *Timeline, violations []Marked) *Overview {
+func DrawOverview(run *rundir.Run, t *Timeline, violations []Marked) *Overview {
+	h := run.History
 	s := plot.NewScale([][2]int64{{0, t.until()}}, plot.Left, plot.Right, 0)
 	o := &Overview{Frame: plot.NewFrame()}
 	y := 6.0
@@ -104,7 +106,7 @@ func DrawOverview(h *history.History, t *Timeline, violations []Marked) *Overvie
 		}
 		y += 22
 	}
-	y = o.drawFaults(h, s, y)
+	y = o.drawFaults(run, s, y)
 	y = o.markViolations(violations, s, y)
 	o.BandTop = y
 	y += 26
@@ -147,8 +149,8 @@ func (o *Overview) markViolations(violations []Marked, s plot.Scale, y float64) 
 
 // drawFaults fills the rows of faults: a kind has as many rows as it has faults
 // at once. It returns the y below them.
-func (o *Overview) drawFaults(h *history.History, s plot.Scale, y float64) float64 {
-	end := s[len(s)-1].To
+func (o *Overview) drawFaults(run *rundir.Run, s plot.Scale, y float64) float64 {
+	h, end := run.History, s[len(s)-1].To
 	type row struct {
 		lane  faultLane
 		until int64
@@ -156,7 +158,7 @@ func (o *Overview) drawFaults(h *history.History, s plot.Scale, y float64) float
 	var rows []row
 	for i := range h.Faults[:min(len(h.Faults), MostFaults)] {
 		f := &h.Faults[i]
-		b := faultBand(f, s, min(f.End, end))
+		b := faultBand(run, f, s, min(f.End, end))
 		o.Bands = append(o.Bands, b)
 		o.Unproved = o.Unproved || !b.Proved
 		at, last := -1, len(rows) // a further row of a kind goes under its others
@@ -184,7 +186,7 @@ func (o *Overview) drawFaults(h *history.History, s plot.Scale, y float64) float
 			r.lane.Kind = ""
 		} else {
 			previous = r.lane.Kind
-			o.Kinds = append(o.Kinds, kindKey{textfmt.Clip(r.lane.Kind, 20), kindPattern(r.lane.Kind)})
+			o.Kinds = append(o.Kinds, kindKey{textfmt.Clip(r.lane.Kind, 20), r.lane.Bars[0].Kind})
 		}
 		r.lane.Kind = textfmt.Clip(r.lane.Kind, 12)
 		o.FaultRows = append(o.FaultRows, r.lane)
@@ -193,9 +195,9 @@ func (o *Overview) drawFaults(h *history.History, s plot.Scale, y float64) float
 	return y
 }
 
-func faultBand(f *history.Fault, s plot.Scale, end int64) band {
+func faultBand(run *rundir.Run, f *history.Fault, s plot.Scale, end int64) band {
 	x0, x1 := s.X(f.Start), s.X(end)
-	b := band{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Kind: kindPattern(f.Kind), Proved: f.Felt().OK}
+	b := band{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Kind: pattern(run.Account.Traits(f)), Proved: f.Felt().OK}
 	label := fmt.Sprintf("#%d", f.ID)
 	if !b.Proved {
 		label += " !"

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
@@ -94,7 +95,7 @@ func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 		began: map[string]rundir.TraceEvent{}, holds: map[int]rundir.TraceEvent{},
 	}
 	p.layOut(h, steps, events)
-	p.drawLines(h, run.Test.Nodes, steps)
+	p.drawLines(run, steps)
 	for i, st := range steps {
 		o := &h.Ops[st.Op]
 		b := (&Excerpt{end: h.End()}).drawBar(h, st.Op, p.scale, p.lanes[o.Process]-laneHeight/2, numbers[i], o.Key, 6)
@@ -131,9 +132,10 @@ func mainOps(t *story.Telling) (steps []story.Step, numbers []int) {
 }
 
 // drawLines draws a lane for each process and a line for each node, below the faults.
-func (p *Spacetime) drawLines(h *history.History, nodes int, steps []story.Step) {
+func (p *Spacetime) drawLines(run *rundir.Run, steps []story.Step) {
+	h, nodes := run.History, run.Test.Nodes
 	until := p.scale[len(p.scale)-1].To
-	p.Bands, p.Top = faultBands(h, p.scale, until)
+	p.Bands, p.Top = faultBands(run, p.scale, until)
 	y := p.Top + 4
 	for _, st := range steps {
 		process := h.Ops[st.Op].Process
@@ -151,12 +153,12 @@ func (p *Spacetime) drawLines(h *history.History, nodes int, steps []story.Step)
 	p.AxisY, p.Height = y, y+24
 	for i := range h.Faults {
 		f := &h.Faults[i]
-		if f.Partition != nil || f.Kind == "partition" || !p.scale.Shows(f.Start, f.End) {
+		if f.Partition != nil || run.Account.Traits(f).Any(harness.Partitions) || !p.scale.Shows(f.Start, f.End) {
 			continue
 		}
 		for _, n := range f.Nodes {
 			if n < nodes {
-				b := faultBand(f, p.scale, min(f.End, until))
+				b := faultBand(run, f, p.scale, min(f.End, until))
 				b.Y = p.nodes[n] - 9
 				p.Struck = append(p.Struck, b)
 			}

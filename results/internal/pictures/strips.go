@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
@@ -75,7 +76,7 @@ func DrawReach(run *rundir.Run) *Strips {
 		f := &h.Faults[i]
 		x0, x1 := s.X(f.Start), s.X(min(f.End, end))
 		bar := stripBar{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Title: story.FaultName(f) + ", " + story.Between(f.Start, f.End, 3) + "\nfelt: " + proofWord(f.Felt()), Unproved: !f.Felt().OK}
-		if stopsNodes(f) {
+		if run.Account.Traits(f).Any(harness.Kills | harness.Pauses) {
 			for _, n := range f.Nodes {
 				bar.Class = "down"
 				r := row(n, n)
@@ -152,17 +153,6 @@ func DrawReach(run *rundir.Run) *Strips {
 	return p
 }
 
-// stopsNodes reports whether the nodes of a fault do not run while it is in force.
-func stopsNodes(f *history.Fault) bool {
-	switch f.Kind {
-	case "kill", "power", "pause":
-		return true
-	case "disk":
-		return strings.HasPrefix(f.Detail, "truncate ") || strings.HasPrefix(f.Detail, "rollback ")
-	}
-	return false
-}
-
 // impaired makes a fault's bar that of one of its bad links. Its arrow is for a row that names the lower
 // end first. A link has no bar of its own if it is drawn with the other way.
 func (b stripBar) impaired(f *history.Fault, l history.Link) (_ stripBar, own bool) {
@@ -232,7 +222,7 @@ func DrawDivergence(run *rundir.Run) *Strips {
 	p.Line, p.Unread = line.String(), unread.String()
 	for i := range h.Faults[:min(len(h.Faults), MostFaults)] {
 		f := &h.Faults[i]
-		p.Bands = append(p.Bands, faultBand(f, s, min(f.End, end)))
+		p.Bands = append(p.Bands, faultBand(run, f, s, min(f.End, end)))
 	}
 	last := samples[len(samples)-1]
 	p.Description = fmt.Sprintf("Replicas differed on %s at most, and on %s at the end (%s).",

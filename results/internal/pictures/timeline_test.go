@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/results/rundir"
 )
 
 // Runs that are compared have the same axes, however long and busy they were.
@@ -16,9 +17,9 @@ func TestSameScales(t *testing.T) {
 		long.Ops = append(long.Ops, history.Op{Call: i * 1e7, Return: i*1e7 + 1e6})
 	}
 	a, b := TimelineOf(short), TimelineOf(long)
-	alone := DrawOverview(short, &a, nil)
+	alone := DrawOverview(&rundir.Run{History: short}, &a, nil)
 	SameScales(&a, &b)
-	first, second := DrawOverview(short, &a, nil), DrawOverview(long, &b, nil)
+	first, second := DrawOverview(&rundir.Run{History: short}, &a, nil), DrawOverview(&rundir.Run{History: long}, &b, nil)
 	require.NotEqual(t, alone.Ticks, first.Ticks)
 	require.Equal(t, first.Ticks, second.Ticks)
 	require.Equal(t, first.Rate.Ticks, second.Rate.Ticks)
@@ -28,13 +29,13 @@ func TestSameScales(t *testing.T) {
 func TestEmptyChartsSayWhy(t *testing.T) {
 	h := &history.History{}
 	line := TimelineOf(h)
-	o := DrawOverview(h, &line, nil)
+	o := DrawOverview(&rundir.Run{History: h}, &line, nil)
 	require.Equal(t, "no operation was recorded", o.Rate.Empty)
 	require.Equal(t, "no operation ended ok", o.Delay.Empty)
 
 	h.Ops = []history.Op{{Call: 1, Return: 2, Outcome: history.Fail}}
 	line = TimelineOf(h)
-	o = DrawOverview(h, &line, nil)
+	o = DrawOverview(&rundir.Run{History: h}, &line, nil)
 	require.Empty(t, o.Rate.Empty)
 	require.Equal(t, "no operation ended ok", o.Delay.Empty)
 }

@@ -71,7 +71,7 @@ func TestChartsAreTrueToTheirAxes(t *testing.T) {
 		h.Ops = append(h.Ops, o)
 	}
 	line := TimelineOf(h)
-	o := DrawOverview(h, &line, []Marked{{first: 2000 * ms, last: 4000 * ms}})
+	o := DrawOverview(&rundir.Run{History: h}, &line, []Marked{{first: 2000 * ms, last: 4000 * ms}})
 	require.InEpsilon(t, 600, read(t, o.Rate.Ticks, highest(t, o.OK)), 0.1)
 	require.InEpsilon(t, 900, read(t, o.Rate.Ticks, highest(t, o.Info)), 0.1)
 	require.InEpsilon(t, 1000, read(t, o.Rate.Ticks, highest(t, o.Fail)), 0.1)

@@ -68,7 +68,7 @@ func (e *Excerpt) density(run *rundir.Run, v Window, n int) {
 	s := plot.NewScale([][2]int64{{v.From, v.To}}, plot.Left, plot.Right, 0)
 	e.from, e.to = v.From, v.To
 	e.Frame, e.Dense = plot.NewFrame(), true
-	e.drawFaults(h, s)
+	e.drawFaults(run, s)
 	lanes, per := v.lanes(h, clients)
 	table := make([]optext.Tally, len(lanes)*cellColumns)
 	perNano := float64(cellColumns) / float64(v.To-v.From)
