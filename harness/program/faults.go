@@ -9,8 +9,6 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
-	"github.com/assay-chaos/assay/harness/internal/virtual"
-	"github.com/assay-chaos/assay/harness/program/internal/machine"
 )
 
 // Supports implements [harness.World].
@@ -37,189 +35,73 @@ func Supports(s harness.System, c harness.Capability) error {
 	return fmt.Errorf("program: %q: no such capability is known", c)
 }
 
-// lease has f called when a fault ends by itself, in place of what t stands for.
-func (w *World) lease(t *virtual.Timer, d time.Duration, f func()) {
-	w.loop.Cancel(*t)
-	*t = w.loop.At(w.loop.After(d), f)
-}
-
-// leased finds a node for a fault.
-func (w *World) leased(i int, lease time.Duration) (*node, error) {
-	if err := refuse.Lease(lease); err != nil {
-		return nil, fmt.Errorf("program: %w", err)
-	}
-	return w.node(i)
-}
-
 // Cut implements [harness.World]. TCP sends again what was dropped, later and later, so
 // that nothing is lost of a connection that lives longer than the cut. Datagrams are lost.
 func (w *World) Cut(_ context.Context, id string, links []harness.Link, lease time.Duration) error {
-	if err := w.check(links); err != nil {
-		return err
-	}
-	if err := refuse.Lease(lease); err != nil {
-		return fmt.Errorf("program: %w", err)
-	}
-	w.restore(id)
-	c := &cut{links: slices.Clone(links)}
-	for _, l := range links {
-		w.cluster.Cut(w.ends(l))
-	}
-	w.lease(&c.lease, lease, func() { w.restore(id) })
-	w.cuts[id] = c
-	return nil
+	return w.life.Cut(id, links, lease)
 }
 
 // Restore implements [harness.World].
-func (w *World) Restore(_ context.Context, id string) error {
-	w.restore(id)
-	return w.loop.Closed()
+func (w *World) Restore(_ context.Context, id string) error { return w.life.Restore(id) }
+
+// SetLink implements [harness.World].
+func (w *World) SetLink(_ context.Context, l harness.Link, i harness.Impairment, lease time.Duration) error {
+	return w.life.SetLink(l, i, lease)
 }
 
-func (w *World) restore(id string) {
-	c := w.cuts[id]
-	if c == nil {
-		return
+// network implements [lifecycle.Network].
+type network struct{ *World }
+
+func (w network) Cut(_ string, links []harness.Link) {
+	for _, l := range links {
+		w.cluster.Cut(w.ends(l))
 	}
-	delete(w.cuts, id)
-	w.loop.Cancel(c.lease)
-	for _, l := range c.links {
+}
+
+func (w network) Restore(_ string, links []harness.Link) {
+	for _, l := range links {
 		w.cluster.Restore(w.ends(l))
 	}
 }
 
-// SetLink implements [harness.World].
-func (w *World) SetLink(_ context.Context, l harness.Link, i harness.Impairment, lease time.Duration) error {
-	if err := w.check([]harness.Link{l}); err != nil {
-		return err
-	}
-	if err := refuse.Impairment(l, i, lease); err != nil {
-		return fmt.Errorf("program: %w", err)
-	}
-	w.loop.Cancel(w.badLinks[l])
+func (w network) SetLink(l harness.Link, i harness.Impairment) {
 	from, to := w.ends(l)
 	w.cluster.SetLink(from, to, i)
-	if i != (harness.Impairment{}) {
-		w.badLinks[l] = w.loop.At(w.loop.After(lease), func() { w.cluster.SetLink(from, to, harness.Impairment{}) })
-	}
-	return nil
 }
 
 // Kill implements [harness.World].
 func (w *World) Kill(_ context.Context, i int, lease time.Duration) error {
-	n, err := w.leased(i, lease)
-	if err != nil {
-		return err
-	}
-	n.Machine.Kill()
-	w.stayDown(i, lease)
-	return nil
+	return w.life.Kill(i, lease)
 }
 
 // LosePower implements [harness.World].
 func (w *World) LosePower(ctx context.Context, nodes []int, loss harness.PowerLoss, lease time.Duration) error {
-	for _, i := range nodes {
-		if _, err := w.leased(i, lease); err != nil {
-			return err
-		}
-	}
-	syncing := func() bool { return slices.ContainsFunc(nodes, func(i int) bool { return w.nodes[i].Syncing() }) }
-	exposed := func() bool { return slices.ContainsFunc(nodes, func(i int) bool { return w.nodes[i].Exposed(loss) }) }
-	if err := w.moments.Await(ctx, w, loss, syncing, exposed); err != nil {
-		return err
-	}
-	for _, i := range nodes {
-		w.nodes[i].Machine.Lose(loss)
-		w.stayDown(i, lease)
-	}
-	return nil
+	return w.life.LosePower(ctx, nodes, loss, lease)
 }
 
-// stayDown keeps a node without a process until the lease is over.
-func (w *World) stayDown(i int, lease time.Duration) {
-	n := &w.nodes[i]
-	n.stop.end(killedMeanwhile)
-	w.loop.Cancel(n.boot)
-	n.boot, n.ended = virtual.Timer{}, machine.Exit{}
-	w.lease(&n.down, lease, func() { w.bootLater(i) })
-	w.wakeWaiting(n)
-}
+// sigterm is the number of SIGTERM on the simulated host.
+const sigterm = 15
 
-// bootTime is how long a machine takes until its program starts.
-const bootTime = 50 * time.Millisecond
-
-func (w *World) bootLater(i int) {
-	if n := &w.nodes[i]; !n.Machine.Status().Up && n.boot == (virtual.Timer{}) {
-		w.lease(&n.boot, bootTime, func() {
-			if err := w.start(i); err != nil {
-				w.loop.Fail(err)
-			}
-		})
+// Terminate implements [harness.World]. The process ends also if ctx is done first.
+func (w *World) Terminate(ctx context.Context, i int, grace, lease time.Duration) (harness.Ending, error) {
+	n, err := w.node(i)
+	if err != nil {
+		return harness.Ending{}, err
 	}
-}
-
-// wakeWaiting lets those see what became of a node who wait for it to start or to stop.
-func (w *World) wakeWaiting(n *node) {
-	for _, t := range n.waiting {
-		w.loop.Wake(t)
-	}
-	n.waiting = nil
+	before := n.Felt().Signals
+	how, err := w.life.Terminate(ctx, i, grace, lease, func() error { return n.Signal(sigterm) })
+	return harness.Ending{How: how, Signalled: n.Felt().Signals > before}, err
 }
 
 // Start implements [harness.World].
-func (w *World) Start(ctx context.Context, i int) error {
-	n, err := w.node(i)
-	if err != nil || n.Machine.Status().Up {
-		return err
-	}
-	return w.loop.Task(ctx, func(ctx context.Context, t *virtual.Task) error {
-		c, err := t.Enter(ctx)
-		if err != nil {
-			return err
-		}
-		defer t.Leave(c)
-		w.bootLater(i)
-		for !n.Machine.Status().Up && c.Err() == nil {
-			if n.boot == (virtual.Timer{}) {
-				return fmt.Errorf("program: node %d %s", i, cmp.Or(n.ended.How, "was killed again while it was starting"))
-			}
-			n.waiting = append(n.waiting, t)
-			t.Park("a node to start")
-		}
-		if !n.Machine.Status().Up {
-			return fmt.Errorf("program: node %d is still starting: %w", i, c.Err())
-		}
-		return nil
-	})
-}
+func (w *World) Start(ctx context.Context, i int) error { return w.life.Start(ctx, i) }
 
 // Wipe implements [harness.World].
-func (w *World) Wipe(_ context.Context, i int) error {
-	n, err := w.node(i)
-	if err != nil {
-		return err
-	}
-	n.stop.end(killedMeanwhile)
-	w.loop.Cancel(n.boot)
-	w.loop.Cancel(n.down)
-	n.boot, n.down, n.ended = virtual.Timer{}, virtual.Timer{}, machine.Exit{}
-	w.wakeWaiting(n)
-	n.Machine.Wipe()
-	return nil
-}
+func (w *World) Wipe(_ context.Context, i int) error { return w.life.Wipe(i) }
 
 // Pause implements [harness.World].
 func (w *World) Pause(_ context.Context, i int, lease time.Duration) error {
-	n, err := w.leased(i, lease)
-	if err != nil {
-		return err
-	}
-	if !n.Machine.Status().Up {
-		return fmt.Errorf("program: node %d is down: there is no process to pause", i)
-	}
-	n.Machine.Pause()
-	w.lease(&n.pause, lease, n.Machine.Resume)
-	return nil
+	return w.life.Pause(i, lease)
 }
 
 // Suspend implements [harness.World]. Here it is the same as Pause.
@@ -228,58 +110,16 @@ func (w *World) Suspend(ctx context.Context, node int, lease time.Duration) erro
 }
 
 // Resume implements [harness.World].
-func (w *World) Resume(_ context.Context, i int) error {
-	n, err := w.node(i)
-	if err != nil {
-		return err
-	}
-	w.loop.Cancel(n.pause)
-	n.Machine.Resume()
-	return nil
-}
+func (w *World) Resume(_ context.Context, i int) error { return w.life.Resume(i) }
 
 // SetClock implements [harness.World].
 func (w *World) SetClock(_ context.Context, i int, c harness.Clock, lease time.Duration) error {
-	n, err := w.node(i)
-	if err != nil {
-		return err
-	}
-	if c == (harness.Clock{}) {
-		w.loop.Cancel(n.clock)
-		n.Machine.SetClock(c)
-		return nil
-	}
-	if _, err := w.leased(i, lease); err != nil {
-		return err
-	}
-	if err := refuse.Clock(c); err != nil {
-		return fmt.Errorf("program: %w", err)
-	}
-	n.Machine.SetClock(c)
-	w.lease(&n.clock, lease, func() { n.Machine.SetClock(harness.Clock{}) })
-	return nil
+	return w.life.SetClock(i, c, lease)
 }
 
 // SetDisk implements [harness.World].
 func (w *World) SetDisk(_ context.Context, i int, d harness.Disk, lease time.Duration) error {
-	n, err := w.node(i)
-	if err != nil {
-		return err
-	}
-	if d == (harness.Disk{}) {
-		w.loop.Cancel(n.disk)
-		w.setDisk(i, d)
-		return nil
-	}
-	if _, err := w.leased(i, lease); err != nil {
-		return err
-	}
-	if err := refuse.Disk(d); err != nil {
-		return fmt.Errorf("program: %w", err)
-	}
-	w.setDisk(i, d)
-	w.lease(&n.disk, lease, func() { w.setDisk(i, harness.Disk{}) })
-	return nil
+	return w.life.SetDisk(i, d, lease)
 }
 
 // AlterDisk implements [harness.World].
@@ -289,22 +129,6 @@ func (w *World) AlterDisk(_ context.Context, i int, a harness.Alteration) (harne
 		return harness.Damage{}, err
 	}
 	return n.Machine.AlterDisk(a)
-}
-
-// setDisk changes what is wrong with a disk.
-func (w *World) setDisk(i int, d harness.Disk) {
-	w.nodes[i].Machine.SetDisk(d)
-	w.revive(i)
-}
-
-// revive starts a node that has ended over an error of its disk or a limit, if that is healed,
-// as its operator would. A node that was killed or wiped since stays down.
-func (w *World) revive(i int) {
-	n := &w.nodes[i]
-	lifted := n.ended.OutOf != "" && n.Machine.Pressure().Limit == harness.Limit{}
-	if n.down == (virtual.Timer{}) && (lifted || n.ended.DiskError != "" && !n.DiskFails()) {
-		w.bootLater(i)
-	}
 }
 
 const (

@@ -66,7 +66,7 @@ func TestKillWhileStopping(t *testing.T) {
 		ended, err = c.Terminate(ctx, 0, time.Second, time.Minute)
 		return err
 	}))
-	require.Equal(t, killedMeanwhile, ended.How)
+	require.Equal(t, "was killed meanwhile", ended.How)
 }
 
 // An operation that the clients' program has not answered may still take effect: its process

@@ -21,28 +21,29 @@ func (w *World) SetLimit(_ context.Context, i int, l harness.Limit, lease time.D
 		return err
 	case l == harness.Limit{}:
 		w.loop.Cancel(n.limit)
-		w.lift(i)
+		n.lift()
 		return nil
 	case l.Of == harness.CPU:
 		return errCPU
-	case !n.Machine.Status().Up:
-		return fmt.Errorf("program: node %d is down: there is no process to limit", i)
+	}
+	if err := w.life.CheckUp(i, "limit"); err != nil {
+		return err
 	}
 	if err := errors.Join(l.Validate(), refuse.Lease(lease)); err != nil {
 		return fmt.Errorf("program: %w", err)
 	}
 	n.Machine.SetLimit(l)
-	w.lease(&n.limit, lease, func() { w.lift(i) })
+	w.loop.Reset(&n.limit, lease, n.lift)
 	if ports := w.container(i).Ports; l.Of == harness.Descriptors && len(ports) > 0 {
 		n.Knock(netip.AddrPortFrom(n.Addr(), uint16(ports[0])))
 	}
 	return nil
 }
 
-// lift ends a node's limit, and starts the node again if it has ended over it.
-func (w *World) lift(i int) {
-	w.nodes[i].Machine.SetLimit(harness.Limit{})
-	w.revive(i)
+// lift ends the node's limit, and restarts the node if the limit made it crash.
+func (n *node) lift() {
+	n.SetLimit(harness.Limit{})
+	n.revive()
 }
 
 // Pressure implements [harness.World].

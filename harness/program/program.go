@@ -213,7 +213,7 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 		}
 	}
 	for i := range w.cfg.Nodes {
-		if err := w.start(i); err != nil {
+		if err := w.nodes[i].life.Boot(); err != nil {
 			return err
 		}
 	}
@@ -260,8 +260,8 @@ func (w *World) awaitReady(ctx context.Context, i int) error {
 		if ctx.Err() == nil {
 			said = err
 		}
-		if n.ended.How != "" {
-			return fmt.Errorf("program: node %d %s before it was ready; its log ends:\n%s", i, n.ended.How, tail(n.Log()))
+		if how := n.life.Crash().How; how != "" {
+			return fmt.Errorf("program: node %d %s before it was ready; its log ends:\n%s", i, how, tail(n.Log()))
 		}
 		if err := w.Sleep(ctx, 50*time.Millisecond); errors.Is(err, context.DeadlineExceeded) {
 			return fmt.Errorf("program: node %d was not ready after %v (--start-timeout): %w; its log ends:\n%s", i, w.cfg.StartTimeout, said, tail(n.Log()))

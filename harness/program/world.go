@@ -4,13 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/internal/moment"
-	"github.com/assay-chaos/assay/harness/internal/refuse"
+	"github.com/assay-chaos/assay/harness/internal/lifecycle"
 	"github.com/assay-chaos/assay/harness/internal/remote"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
@@ -26,31 +24,11 @@ type World struct {
 	nodes            []node // those that may come later last
 	clients          *machine.Machine
 	remote           *remote.System
-	cuts             map[string]*cut
-	badLinks         map[harness.Link]virtual.Timer // when each is healthy again by itself
-	moments          moment.Moments
-	crashes          []harness.Crash
+	life             *lifecycle.Cluster
 	tracer           *tracer // nil: nobody follows operations
 }
 
 var _ harness.World = (*World)(nil)
-
-// node is a machine, and the leases of what was done to it.
-type node struct {
-	*machine.Machine
-	down, pause, clock, disk virtual.Timer // when each fault ends by itself
-	limit                    virtual.Timer // likewise
-	boot                     virtual.Timer // when its process starts
-	waiting                  []*virtual.Task
-	ended                    machine.Exit // how its latest process has ended by itself
-	stop                     *stop        // nil: its latest process was not asked to end
-}
-
-// cut is what one id has cut.
-type cut struct {
-	links []harness.Link
-	lease virtual.Timer
-}
 
 // clock is a loop as machines see it.
 type clock struct{ *virtual.Loop }
@@ -58,7 +36,7 @@ type clock struct{ *virtual.Loop }
 func (c clock) At(at int64, f func()) { c.Loop.At(at, f) }
 
 func newWorld(cfg Config, server *machine.Executable) *World {
-	w := &World{cfg: cfg, server: server, cuts: map[string]*cut{}, badLinks: map[harness.Link]virtual.Timer{}, moments: moment.New(cfg.Seed)}
+	w := &World{cfg: cfg, server: server}
 	w.Executor = &w.loop
 	w.loop.Init(virtual.Config{Name: "program", Seed: cfg.Seed, MaxAwait: time.Hour + cfg.StartTimeout})
 	var names []string
@@ -75,8 +53,10 @@ func newWorld(cfg Config, server *machine.Executable) *World {
 		on.Observer = w.tracer
 	}
 	w.cluster = machine.New(on)
+	w.life = lifecycle.New("program", cfg.Seed, &w.loop, network{w})
 	for i := range w.nodes {
-		w.nodes[i].Machine = w.cluster.Machine(i)
+		n := &w.nodes[i]
+		*n = node{Machine: w.cluster.Machine(i), w: w, id: i, life: w.life.Add(n)}
 	}
 	w.clients = w.cluster.Machine(len(names))
 	return w
@@ -91,72 +71,6 @@ func (w *World) container(i int) docker.Container {
 		}
 	}
 	return w.cfg.System.Container(i, peers)
-}
-
-// honours refuses a container that needs what no simulated machine has.
-func honours(c docker.Container) error {
-	if len(c.Mounts)+len(c.Devices) > 0 {
-		return errors.New("a simulated machine has no Mounts or Devices: give it Files, or use containers")
-	}
-	return c.Validate()
-}
-
-// start runs a node's program now.
-func (w *World) start(i int) error {
-	n, c := &w.nodes[i], w.container(i)
-	if err := honours(c); err != nil {
-		return fmt.Errorf("program: Container(%d): %w", i, err)
-	}
-	w.loop.Cancel(n.boot)
-	w.loop.Cancel(n.down)
-	n.boot, n.down, n.ended, n.stop = virtual.Timer{}, virtual.Timer{}, machine.Exit{}, nil
-	if c.DataDir != "" {
-		if err := n.MkdirAll(c.DataDir); err != nil {
-			return err
-		}
-	}
-	for _, f := range c.Files {
-		if err := n.provide(f); err != nil {
-			return fmt.Errorf("program: node %d: file %q: %w", i, f.Path, err)
-		}
-	}
-	env := []string{"HOME=/tmp"}
-	for name, value := range c.Env {
-		env = append(env, name+"="+value)
-	}
-	slices.Sort(env)
-	entrypoint := c.Entrypoint
-	if len(entrypoint) == 0 {
-		entrypoint = []string{"server"}
-	}
-	err := n.Start(w.server, machine.Program{
-		Args: slices.Concat(entrypoint, c.Cmd), Env: env,
-		Exited: func(e machine.Exit) {
-			if n.stop == nil || harness.Panicked(e.Status, string(e.Log)) {
-				w.crashes = append(w.crashes, harness.Crash{Node: i, At: w.Now(), How: e.How, Log: string(e.Log), DiskError: e.DiskError, Damaged: e.Damaged, OutOf: e.OutOf})
-			}
-			if n.stop != nil {
-				w.stopped(i, e.How)
-				return
-			}
-			n.ended = e
-			w.revive(i)
-		},
-	})
-	w.wakeWaiting(n)
-	return err
-}
-
-// provide puts a file on the node's disk, unless the node has one of that name already.
-func (n *node) provide(f docker.File) error {
-	if _, err := n.ReadFile(f.Path); err == nil {
-		return nil
-	}
-	content, err := f.Content()
-	if err != nil {
-		return err
-	}
-	return n.WriteFile(f.Path, content)
 }
 
 // Name implements [harness.World].
@@ -194,11 +108,8 @@ func (w *World) shut() {
 
 // node finds a node.
 func (w *World) node(i int) (*node, error) {
-	if err := w.loop.Closed(); err != nil {
+	if err := w.life.Check(i); err != nil {
 		return nil, err
-	}
-	if i < 0 || i >= len(w.nodes) {
-		return nil, fmt.Errorf("program: node %d: the nodes are 0 to %d", i, len(w.nodes)-1)
 	}
 	return &w.nodes[i], nil
 }
@@ -214,14 +125,7 @@ func (w *World) Status(_ context.Context, i int) (harness.Status, error) {
 
 // ClockOffset implements [harness.World]. It is exact: what the process reads is known.
 func (w *World) ClockOffset(_ context.Context, i int) (offset, within time.Duration, err error) {
-	n, err := w.node(i)
-	if err == nil && !n.Machine.Status().Up {
-		err = fmt.Errorf("program: node %d is down: there is no process to read its clock", i)
-	}
-	if err != nil {
-		return 0, 0, err
-	}
-	return n.Machine.ClockOffset(), 0, nil
+	return w.life.ClockOffset(i)
 }
 
 // ProbeDisk implements [harness.World].
@@ -236,7 +140,7 @@ func (w *World) ProbeDisk(_ context.Context, i int) (harness.DiskProbe, error) {
 // Traffic implements [harness.World]. Messages are the segments of TCP and the datagrams of
 // UDP.
 func (w *World) Traffic(_ context.Context, links []harness.Link) ([]harness.Traffic, error) {
-	if err := w.check(links); err != nil {
+	if err := w.life.CheckLinks(links...); err != nil {
 		return nil, err
 	}
 	traffic := make([]harness.Traffic, len(links))
@@ -248,7 +152,7 @@ func (w *World) Traffic(_ context.Context, links []harness.Link) ([]harness.Traf
 
 // Carried implements [harness.World].
 func (w *World) Carried(_ context.Context, l harness.Link) (harness.Carried, error) {
-	if err := w.check([]harness.Link{l}); err != nil {
+	if err := w.life.CheckLinks(l); err != nil {
 		return harness.Carried{}, err
 	}
 	return w.cluster.Carried(w.ends(l)), nil
@@ -265,7 +169,7 @@ func (w *World) Felt(_ context.Context, i int) (harness.Felt, error) {
 
 // Crashes implements [harness.World]. It can be asked after Close too.
 func (w *World) Crashes(context.Context) ([]harness.Crash, error) {
-	return slices.Clone(w.crashes), nil
+	return w.life.Crashes(), nil
 }
 
 // Losses implements [harness.World]: nothing of a simulated world can be lost.
@@ -274,10 +178,10 @@ func (w *World) Losses() []harness.Loss { return nil }
 // Log implements [harness.World]. Of a long log it is the end. It can be read after Close
 // too.
 func (w *World) Log(_ context.Context, i int) ([]byte, error) {
-	if i < 0 || i >= len(w.nodes) {
-		return nil, fmt.Errorf("program: node %d: the nodes are 0 to %d", i, len(w.nodes)-1)
+	if err := w.life.CheckIndex(i); err != nil {
+		return nil, err
 	}
-	return w.nodes[i].Machine.Log(), nil
+	return w.nodes[i].Log(), nil
 }
 
 // ends returns the machines of a link. That of the clients comes after the nodes.
@@ -289,16 +193,6 @@ func (w *World) ends(l harness.Link) (from, to int) {
 		return l.From, len(w.nodes)
 	}
 	return l.From, l.To
-}
-
-// check says what is wrong with links.
-func (w *World) check(links []harness.Link) error {
-	for _, l := range links {
-		if err := refuse.Link(l, len(w.nodes)); err != nil {
-			return fmt.Errorf("program: %w", err)
-		}
-	}
-	return w.loop.Closed()
 }
 
 // Clients gives the system of a test in this world: its clients are those of the clients'

@@ -32,8 +32,11 @@ func TestCallErrors(t *testing.T) {
 		}, nil
 	}}
 	kill := func(w *World) { require.NoError(t, w.Kill(bg, 0, time.Hour)) }
-	power := func(w *World) { w.machines[0].losePower(harness.LoseAny) } // at once
-	again := func(w *World) { power(w); w.later(time.Second, w.machines[0].start) }
+	power := func(w *World) { w.machines[0].PowerOff(harness.LoseAny) } // at once
+	again := func(w *World) {
+		power(w)
+		w.later(time.Second, func() { require.NoError(t, w.machines[0].life.Boot()) })
+	}
 	for _, c := range []struct {
 		name     string
 		end      func(*World) // of the process; nil: it goes on

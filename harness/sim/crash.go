@@ -1,11 +1,11 @@
 package sim
 
 import (
-	"bytes"
 	"fmt"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/nodelog"
 	"github.com/assay-chaos/assay/harness/internal/stack"
 )
 
@@ -35,22 +35,7 @@ func (m *machine) crashed(how, stack string) {
 	m.end()
 	m.Logf("%s%s", how, stack)
 	how, _, _ = strings.Cut(how, "\n")
-	m.ended = how
 	damaged := m.felt.Betrayed() && !strings.HasPrefix(how, "panicked: runtime error")
-	m.w.crashes = append(m.w.crashes, harness.Crash{Node: m.id, At: m.w.Now(), How: how, Log: string(m.log.tail(crashLog)), Damaged: damaged})
+	m.life.Exited(harness.Crash{How: how, Log: string(m.log.Tail(nodelog.CrashLimit)), Damaged: damaged}, stack != "")
 	m.w.trace(Event{Kind: EventCrash, Node: m.id, Peer: -1, ID: uint64(m.inc), Note: how})
-	m.wakeBooters()
-}
-
-// crashLog is how much of its log is told of a process that has crashed, in bytes.
-const crashLog = 4 << 10
-
-// tail returns the last lines, of n bytes at most.
-func (l *nodeLog) tail(n int) []byte {
-	b := l.buf
-	if len(b) > n {
-		b = b[len(b)-n:]
-		b = b[bytes.IndexByte(b, '\n')+1:]
-	}
-	return b
 }

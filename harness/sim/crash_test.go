@@ -106,6 +106,6 @@ func TestDamageExcusesNoRuntimeError(t *testing.T) {
 		w, d := diskWorld(t, 1, DiskConfig{})
 		d.m.felt.AddDamage(1, 1)
 		d.m.crashed(how, "")
-		require.Equal(t, excused, w.crashes[0].Excused(), how)
+		require.Equal(t, excused, w.life.Crashes()[0].Excused(), how)
 	}
 }

@@ -223,9 +223,6 @@ func (d *Disk) writeBack() {
 	}
 }
 
-// syncing reports whether a sync is under way.
-func (d *Disk) syncing() bool { return d.lastSync > d.m.w.Now() }
-
 // synced makes the changes up to seq durable.
 func (d *Disk) synced(seq uint64) {
 	for d.head < len(d.changes) && d.changes[d.head].seq <= seq {

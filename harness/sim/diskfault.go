@@ -10,8 +10,6 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/damage"
 	"github.com/assay-chaos/assay/harness/internal/random"
-	"github.com/assay-chaos/assay/harness/internal/refuse"
-	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
 // Recorder is a [System] that tells what lies where on its disks, so that damage
@@ -42,20 +40,6 @@ var errFailDisk = errors.New("sim: the calls of a sim.Disk return no errors, so 
 
 // SetDisk implements [harness.World].
 func (w *World) SetDisk(_ context.Context, node int, d harness.Disk, lease time.Duration) error {
-	m, err := w.machine(node)
-	if err != nil {
-		return err
-	}
-	if d == (harness.Disk{}) {
-		m.setDisk(d)
-		return nil
-	}
-	if err := w.usableFor(lease); err != nil {
-		return err
-	}
-	if err := refuse.Disk(d); err != nil {
-		return fmt.Errorf("sim: %w", err)
-	}
 	if d.Failing() {
 		return errFailDisk
 	}
@@ -64,9 +48,7 @@ func (w *World) SetDisk(_ context.Context, node int, d harness.Disk, lease time.
 			return err
 		}
 	}
-	m.setDisk(d)
-	m.diskLease = w.later(lease, func() { m.setDisk(harness.Disk{}) })
-	return nil
+	return w.life.SetDisk(node, d, lease)
 }
 
 // ProbeDisk implements [harness.World].
@@ -84,11 +66,10 @@ func (w *World) ProbeDisk(_ context.Context, node int) (harness.DiskProbe, error
 	}, nil
 }
 
-// setDisk changes what is wrong with the disk.
-func (m *machine) setDisk(d harness.Disk) {
-	m.w.loop.Cancel(m.diskLease)
-	m.w.loop.Cancel(m.rot)
-	m.bad, m.diskLease, m.rot = d, virtual.Timer{}, virtual.Timer{}
+// SetDisk implements [lifecycle.Machine].
+func (m *machine) SetDisk(d harness.Disk) {
+	m.w.loop.Stop(&m.rot)
+	m.bad = d
 	if m.w.cfg.Trace != nil {
 		m.w.trace(Event{Kind: EventDisk, Node: m.id, Peer: -1, Note: d.String()})
 	}

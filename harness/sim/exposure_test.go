@@ -80,7 +80,7 @@ func TestWrongReplicatorFailsTheRun(t *testing.T) {
 		w, err := New(cfg)
 		if err == nil {
 			_, err = w.Call(bg, 0, "a")
-			require.Empty(t, w.crashes)
+			require.Empty(t, w.life.Crashes())
 		}
 		require.ErrorContains(t, err, says)
 	}

@@ -3,7 +3,6 @@ package sim
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 	"time"
 
@@ -301,15 +300,6 @@ func TestLog(t *testing.T) {
 	log, err := w.Log(bg, 2)
 	require.NoError(t, err)
 	require.Equal(t, "0.001000000 request x\n", string(log))
-
-	var l nodeLog
-	for range 100_000 {
-		l.add(0, "%s", []any{"a line of a log that is too long to be kept"})
-	}
-	require.LessOrEqual(t, len(l.buf), logLimit)
-	lines := strings.Split(string(l.bytes()), "\n")
-	require.Contains(t, lines[0], "earlier bytes dropped")
-	require.Equal(t, "0.000000000 a line of a log that is too long to be kept", lines[1])
 }
 
 func TestNoSuchNode(t *testing.T) {

@@ -2,11 +2,8 @@ package sim
 
 import (
 	"context"
-	"fmt"
-	"slices"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 
 // This file tells what the system itself met of the world. It is counted where the
@@ -16,14 +13,11 @@ import (
 // Traffic implements [harness.World]. A message that the network has doubled counts
 // once for each arrival.
 func (w *World) Traffic(_ context.Context, links []harness.Link) ([]harness.Traffic, error) {
-	if err := w.loop.Closed(); err != nil {
+	if err := w.life.CheckLinks(links...); err != nil {
 		return nil, err
 	}
 	traffic := make([]harness.Traffic, len(links))
 	for i, l := range links {
-		if err := refuse.Link(l, len(w.machines)); err != nil {
-			return nil, fmt.Errorf("sim: traffic: %w", err)
-		}
 		traffic[i] = w.links[w.indexOf(l)].traffic
 	}
 	return traffic, nil
@@ -41,7 +35,7 @@ func (w *World) Felt(_ context.Context, node int) (harness.Felt, error) {
 // Crashes implements [harness.World]: nodes that panicked, and nodes that refused to
 // start. It can be asked after Close too.
 func (w *World) Crashes(context.Context) ([]harness.Crash, error) {
-	return slices.Clone(w.crashes), nil
+	return w.life.Crashes(), nil
 }
 
 // Losses implements [harness.World]: nothing of a simulated world can be lost.

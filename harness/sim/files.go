@@ -11,31 +11,22 @@ var _ harness.FileWatcher = (*World)(nil)
 
 // WatchFiles implements [harness.FileWatcher].
 func (w *World) WatchFiles(context.Context) error {
-	for i := range w.machines {
-		w.machines[i].disk.ledger.Load(w.Now())
-	}
+	w.life.WatchFiles()
 	return nil
 }
 
 // DiskUse implements [harness.FileWatcher].
 func (w *World) DiskUse(_ context.Context, node int) (harness.DiskUse, error) {
-	m, err := w.machine(node)
-	if err != nil {
-		return harness.DiskUse{}, err
-	}
-	use := m.disk.ledger.Use()
-	use.Node = node
-	return use, nil
+	return w.life.DiskUse(node)
 }
 
 // LostFiles implements [harness.FileWatcher].
 func (w *World) LostFiles(_ context.Context, node int) ([]harness.LostFile, error) {
-	m, err := w.machine(node)
-	if err != nil {
-		return nil, err
-	}
-	return ledger.Of(node, m.disk.ledger.Lost()), nil
+	return w.life.LostFiles(node)
 }
+
+// Ledger implements [lifecycle.Machine].
+func (m *machine) Ledger() *ledger.Ledger { return &m.disk.ledger }
 
 // noteStart records that a process starts, and which files it finds.
 func (d *Disk) noteStart() {

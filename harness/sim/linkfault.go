@@ -3,13 +3,11 @@ package sim
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/impair"
 	"github.com/assay-chaos/assay/harness/internal/random"
-	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 
 var (
@@ -22,44 +20,26 @@ const messageBytes = 128
 
 // SetLink implements [harness.World].
 func (w *World) SetLink(_ context.Context, k harness.Link, i harness.Impairment, lease time.Duration) error {
-	l, err := w.link(k)
 	switch {
-	case err != nil:
-		return err
 	case i.Effect == harness.LinkReset:
 		return errNoConnections
 	case i.Effect == harness.LinkDuplicate && !w.cfg.Net.duplicates():
 		return errUnshared
 	}
-	if err := refuse.Impairment(k, i, lease); err != nil {
-		return fmt.Errorf("sim: %w", err)
-	}
-	set := func(i harness.Impairment) {
-		l.bad = impair.New(w.Now(), i, random.Stream(w.cfg.Seed, forImpair, uint64(k.From)<<16|uint64(k.To), uint64(w.Now())))
-	}
-	w.loop.Cancel(l.lease)
-	set(i)
-	if i != (harness.Impairment{}) {
-		l.lease = w.later(lease, func() { set(harness.Impairment{}) })
-	}
-	return nil
+	return w.life.SetLink(k, i, lease)
+}
+
+func (w network) SetLink(k harness.Link, i harness.Impairment) {
+	r := random.Stream(w.cfg.Seed, forImpair, uint64(k.From)<<16|uint64(k.To), uint64(w.Now()))
+	w.links[w.indexOf(k)].bad = impair.New(w.Now(), i, r)
 }
 
 // Carried implements [harness.World].
 func (w *World) Carried(_ context.Context, k harness.Link) (harness.Carried, error) {
-	l, err := w.link(k)
-	if err != nil {
+	if err := w.life.CheckLinks(k); err != nil {
 		return harness.Carried{}, err
 	}
-	return l.bad.Report(), nil
-}
-
-// link finds a link.
-func (w *World) link(k harness.Link) (*link, error) {
-	if err := refuse.Link(k, len(w.machines)); err != nil {
-		return nil, fmt.Errorf("sim: %w", err)
-	}
-	return &w.links[w.indexOf(k)], w.loop.Closed()
+	return w.links[w.indexOf(k)].bad.Report(), nil
 }
 
 // sendImpaired takes a message over a link that has been set. It is counted by an event of its

@@ -1,13 +1,14 @@
 package sim
 
 import (
-	"bytes"
 	"fmt"
 	"math/rand/v2"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/damage"
+	"github.com/assay-chaos/assay/harness/internal/lifecycle"
+	"github.com/assay-chaos/assay/harness/internal/nodelog"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/skew"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
@@ -24,7 +25,8 @@ type machine struct {
 	w    *World
 	id   int
 	disk Disk
-	log  nodeLog
+	log  nodelog.Log
+	life *lifecycle.Node
 
 	// The process.
 	off      bool // without power, until the next one starts
@@ -41,23 +43,16 @@ type machine struct {
 	paused   bool
 	held     []uint32 // slots of what has arrived while it was paused
 	backlog  int      // how many of them are messages
-	ended    string   // how the last one ended by itself; "": it did not
 	felt     harness.Felt
 
-	// Faults and their leases.
-	trap       *trap         // nil: no kill waits for a moment
-	boot       virtual.Timer // the end of the restart in progress
-	booters    []*virtual.Task
-	downLease  virtual.Timer
-	pauseLease virtual.Timer
+	// Faults.
+	trap       *trap // nil: no kill waits for a moment
 	clocks     skew.Clocks
-	clockLease virtual.Timer
 	bad        harness.Disk
 	spoiled    int           // records, since the world began
 	spared     int           // see harness.DiskProbe
 	rot        virtual.Timer // the next one
 	alterer    damage.Alterer
-	diskLease  virtual.Timer
 	bootRand   rand.PCG
 	toRand     rand.PCG // delays from clients
 	fromRand   rand.PCG // delays to clients
@@ -82,14 +77,14 @@ func (m *machine) Now() time.Duration {
 
 // Wall also notes what the process was told: the truth about a wrong clock.
 func (m *machine) Wall() int64 {
-	wall := epoch + m.w.Now() + m.clockOffset()
+	wall := epoch + m.w.Now() + int64(m.ClockOffset())
 	m.felt.ClockReads++
 	m.felt.ClockOffset = time.Duration(wall - epoch - m.w.Now())
 	return wall
 }
 
-// clockOffset is how far the wall clock is from the truth.
-func (m *machine) clockOffset() int64 { return int64(m.clocks.WallOffset(m.w.Now())) }
+// ClockOffset implements [lifecycle.Machine].
+func (m *machine) ClockOffset() time.Duration { return m.clocks.WallOffset(m.w.Now()) }
 
 func (m *machine) Send(to int, msg any) {
 	if to < 0 || to >= len(m.w.machines) || to == m.id {
@@ -152,22 +147,29 @@ func (m *machine) wakeDue() {
 	}
 }
 
-func (m *machine) Logf(format string, args ...any) { m.log.add(m.w.Now(), format, args) }
+func (m *machine) Logf(format string, args ...any) { m.log.Printf(m.w.Now(), format, args...) }
 
 // fail ends the run because the node did something that no node may.
 func (m *machine) fail(err error) {
 	m.w.loop.Fail(fmt.Errorf("node %d (incarnation %d): %w", m.id, m.inc, err))
 }
 
-// start runs the process. One that refuses to start is down.
-func (m *machine) start() {
+// Status implements [lifecycle.Machine].
+func (m *machine) Status() harness.Status {
+	return harness.Status{Up: m.up, Paused: m.paused, Incarnation: uint64(m.inc), Work: m.work}
+}
+
+// BootDelay implements [lifecycle.Machine].
+func (m *machine) BootDelay() time.Duration {
+	return time.Duration(m.w.bootDelay.draw(m.bootRand.Uint64()))
+}
+
+// Boot implements [lifecycle.Machine]. A node that refuses to start has crashed.
+func (m *machine) Boot() error {
 	w := m.w
-	w.loop.Cancel(m.downLease)
-	w.loop.Cancel(m.boot)
-	m.boot, m.downLease = virtual.Timer{}, virtual.Timer{}
 	m.disk.noteStart()
 	m.inc++
-	m.up, m.ended = true, ""
+	m.up = true
 	if m.off {
 		m.off = false
 		w.breakSilence(m)
@@ -181,23 +183,19 @@ func (m *machine) start() {
 	switch {
 	case err != nil:
 		m.crashed("refused to start: "+err.Error(), "")
-		return
+		return nil
 	case node == nil:
 		m.fail(fmt.Errorf("boot: System.Boot returned no node and no error"))
 	}
 	m.node, m.up = node, node != nil
-	m.wakeBooters()
+	return nil
 }
 
-func (m *machine) wakeBooters() {
-	for _, t := range m.booters {
-		m.w.loop.Wake(t)
+// Kill implements [lifecycle.Machine].
+func (m *machine) Kill() {
+	if !m.up {
+		return
 	}
-	m.booters = m.booters[:0]
-}
-
-// kill ends the process as SIGKILL does.
-func (m *machine) kill() {
 	written := m.disk.unsynced()
 	m.end()
 	m.felt.Lost += gone(written)
@@ -209,7 +207,7 @@ func (m *machine) kill() {
 func (m *machine) end() {
 	w := m.w
 	m.markEnd()
-	m.unpause()
+	m.paused, m.backlog = false, 0
 	for _, slot := range m.held {
 		it := w.loop.Item(slot)
 		switch it.Kind {
@@ -237,19 +235,28 @@ func (m *machine) end() {
 	m.up, m.node = false, nil
 }
 
-// unpause ends a pause without letting what was held go.
-func (m *machine) unpause() {
-	m.w.loop.Cancel(m.pauseLease)
-	m.paused, m.pauseLease, m.backlog = false, virtual.Timer{}, 0
+// Wipe implements [lifecycle.Machine].
+func (m *machine) Wipe() {
+	m.end()
+	m.disk.wipe()
+	m.SetDisk(harness.Disk{})
+	m.w.trace(Event{Kind: EventWipe, Node: m.id, Peer: -1})
 }
 
-// resume lets the process run on: what has arrived meanwhile happens now, in
-// its order.
-func (m *machine) resume() {
+// Pause implements [lifecycle.Machine].
+func (m *machine) Pause() {
+	if m.up && !m.paused {
+		m.paused = true
+		m.w.trace(Event{Kind: EventPause, Node: m.id, Peer: -1})
+	}
+}
+
+// Resume implements [lifecycle.Machine]. Events that arrived during the pause happen now, in order.
+func (m *machine) Resume() {
 	if !m.paused {
 		return
 	}
-	m.unpause()
+	m.paused, m.backlog = false, 0
 	m.work++ // if only to notice the time
 	m.w.trace(Event{Kind: EventResume, Node: m.id, Peer: -1})
 	for _, slot := range m.held {
@@ -261,10 +268,8 @@ func (m *machine) resume() {
 	m.held = m.held[:0]
 }
 
-// setClock changes the clocks, and with them when the node is woken.
-func (m *machine) setClock(c harness.Clock) {
-	m.w.loop.Cancel(m.clockLease)
-	m.clockLease = virtual.Timer{}
+// SetClock implements [lifecycle.Machine]. It reschedules the node's timer.
+func (m *machine) SetClock(c harness.Clock) {
 	m.clocks.Set(m.w.Now(), c)
 	if m.wakeAt >= 0 {
 		m.WakeAt(m.wakeFor)
@@ -272,36 +277,4 @@ func (m *machine) setClock(c harness.Clock) {
 	if m.w.cfg.Trace != nil {
 		m.w.trace(Event{Kind: EventClock, Node: m.id, Peer: -1, Note: c.String()})
 	}
-}
-
-// logLimit is how much of a node's log is kept, in bytes.
-const logLimit = 1 << 20
-
-// nodeLog keeps the end of what a node has logged.
-type nodeLog struct {
-	buf []byte
-	cut int // bytes dropped
-}
-
-func (l *nodeLog) add(at int64, format string, args []any) {
-	l.buf = append(stamp(l.buf, at), ' ')
-	l.buf = append(fmt.Appendf(l.buf, format, args...), '\n')
-	if len(l.buf) <= logLimit {
-		return
-	}
-	// Half at a time, so that the cost of a line stays small.
-	n := len(l.buf) - logLimit/2
-	if i := bytes.IndexByte(l.buf[n:], '\n'); i >= 0 {
-		n += i + 1
-	}
-	l.cut += n
-	l.buf = append(l.buf[:0], l.buf[n:]...)
-}
-
-func (l *nodeLog) bytes() []byte {
-	var b []byte
-	if l.cut > 0 {
-		b = fmt.Appendf(b, "(%d earlier bytes dropped)\n", l.cut)
-	}
-	return append(b, l.buf...)
 }

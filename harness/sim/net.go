@@ -12,7 +12,6 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/impair"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
-	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
 // link is one direction between two nodes.
@@ -24,14 +23,7 @@ type link struct {
 
 	traffic harness.Traffic
 
-	bad   *impair.Link // nil: it was never set
-	lease virtual.Timer
-}
-
-// cut is what one id has cut.
-type cut struct {
-	links []int // indices into World.links
-	lease virtual.Timer
+	bad *impair.Link // nil: it was never set
 }
 
 func (w *World) linkIndex(from, to int) int { return from*len(w.machines) + to }
@@ -105,24 +97,19 @@ func (w *World) dropped(count *uint64, why string, from, to int, id uint64, msg 
 // is cut do not arrive either while it is. A second Cut of the same id replaces
 // the first.
 func (w *World) Cut(_ context.Context, id string, links []harness.Link, lease time.Duration) error {
-	if err := w.usableFor(lease); err != nil {
-		return err
-	}
-	c := &cut{links: make([]int, 0, len(links))}
+	return w.life.Cut(id, links, lease)
+}
+
+// Restore implements [harness.World].
+func (w *World) Restore(_ context.Context, id string) error { return w.life.Restore(id) }
+
+// network implements [lifecycle.Network].
+type network struct{ *World }
+
+func (w network) Cut(id string, links []harness.Link) {
 	for _, l := range links {
-		if err := refuse.Link(l, len(w.machines)); err != nil {
-			return fmt.Errorf("sim: cut %q: %w", id, err)
-		}
-		c.links = append(c.links, w.indexOf(l))
+		w.links[w.indexOf(l)].cuts++
 	}
-	slices.Sort(c.links)
-	c.links = slices.Compact(c.links)
-	w.restore(id)
-	for _, i := range c.links {
-		w.links[i].cuts++
-	}
-	c.lease = w.later(lease, func() { w.restore(id) })
-	w.cuts[id] = c
 	if w.cfg.Trace != nil {
 		note := id + ":"
 		for _, l := range links {
@@ -130,27 +117,11 @@ func (w *World) Cut(_ context.Context, id string, links []harness.Link, lease ti
 		}
 		w.trace(Event{Kind: EventCut, Node: -1, Peer: -1, Note: note})
 	}
-	return nil
 }
 
-// Restore implements [harness.World].
-func (w *World) Restore(_ context.Context, id string) error {
-	if err := w.loop.Closed(); err != nil {
-		return err
-	}
-	w.restore(id)
-	return nil
-}
-
-func (w *World) restore(id string) {
-	c := w.cuts[id]
-	if c == nil {
-		return
-	}
-	delete(w.cuts, id)
-	w.loop.Cancel(c.lease)
-	for _, i := range c.links {
-		w.links[i].cuts--
+func (w network) Restore(id string, links []harness.Link) {
+	for _, l := range links {
+		w.links[w.indexOf(l)].cuts--
 	}
 	w.trace(Event{Kind: EventRestore, Node: -1, Peer: -1, Note: id})
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/outage"
 )
 
-// losePower switches the machine off. It takes from the disk what was not synced, and notes
+// PowerOff implements [lifecycle.Machine]. It takes from the disk what was not synced, and notes
 // what has become of it: of what the node had written, and of a trial, since a node that
 // syncs everything has hardly ever something to lose.
-func (m *machine) losePower(loss harness.PowerLoss) {
+func (m *machine) PowerOff(loss harness.PowerLoss) {
 	m.off = true
 	m.end()
 	own, trial := m.disk.unsynced(), m.disk.trial()
@@ -60,8 +60,12 @@ func (c change) missing() uint64 {
 // extent is where an append went. The disk has no sectors: it can be torn anywhere.
 func (c change) extent() outage.Extent { return outage.Extent{Length: len(c.added), Sector: 1} }
 
-// exposed reports whether the loss would take something now.
-func (d *Disk) exposed(loss harness.PowerLoss) bool {
+// Syncing implements [lifecycle.Machine].
+func (m *machine) Syncing() bool { return m.disk.lastSync > m.w.Now() }
+
+// Exposed implements [lifecycle.Machine]. A truncation alone does not count.
+func (m *machine) Exposed(loss harness.PowerLoss) bool {
+	d := &m.disk
 	d.writeBack()
 	o := outage.Mildest(loss)
 	return slices.ContainsFunc(d.changes[d.head:], func(c change) bool {

@@ -105,7 +105,7 @@ func (r *reach) arrived(m *machine, msg any) {
 		*a = arrivals{a.last, bootKind, m.inc}
 	}
 	o := order{a.before, a.last, r.index(kind)}
-	if m.disk.syncing() {
+	if m.Syncing() {
 		o[3] = 1
 	}
 	if seen := &element(element(element(&r.seen, o[0]), o[1]), o[2])[o[3]]; !*seen {
@@ -138,7 +138,7 @@ func (m *machine) Mark(name string) {
 
 // markEnd notes what a process is in the middle of when it ends.
 func (m *machine) markEnd() {
-	if m.up && m.disk.syncing() {
+	if m.up && m.Syncing() {
 		m.Mark("ended-while-syncing")
 	}
 	if len(m.requests) > 0 {

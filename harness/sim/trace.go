@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/assay-chaos/assay/harness/internal/nodelog"
 )
 
 // EventKind says what an [Event] is.
@@ -75,7 +77,7 @@ type Event struct {
 //
 //	0.001234567 n2 deliver from n0 #17 {…}
 func (e Event) String() string {
-	s := string(stamp(nil, e.At))
+	s := string(nodelog.Stamp(nil, e.At))
 	if e.Node >= 0 {
 		s += fmt.Sprintf(" n%d", e.Node)
 	}
@@ -101,11 +103,6 @@ func (e Event) String() string {
 		s += " (" + e.Note + ")"
 	}
 	return s
-}
-
-// stamp appends virtual time in seconds.
-func stamp(b []byte, at int64) []byte {
-	return fmt.Appendf(b, "%d.%09d", at/int64(time.Second), at%int64(time.Second))
 }
 
 // trace tells the listener, if there is one. Callers on the message path ask

@@ -71,7 +71,7 @@ func (w *World) lurk(ctx context.Context, p *trap, nodes []int, patience time.Du
 
 // passes tells the machine's trap, if it has one, of a moment.
 func (m *machine) passes(at harness.Moment) {
-	if p := m.trap; p != nil && p.moment == at && p.caught < 0 && (m.w.Now() >= p.choosy || m.w.moments.Toss()) {
+	if p := m.trap; p != nil && p.moment == at && p.caught < 0 && (m.w.Now() >= p.choosy || m.w.life.Moments.Toss()) {
 		p.caught = m.id
 		m.w.loop.Wake(p.task)
 	}

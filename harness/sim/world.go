@@ -8,9 +8,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/moment"
+	"github.com/assay-chaos/assay/harness/internal/lifecycle"
 	"github.com/assay-chaos/assay/harness/internal/random"
-	"github.com/assay-chaos/assay/harness/internal/refuse"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
@@ -23,15 +22,13 @@ type World struct {
 	loop        virtual.Loop
 	machines    []machine
 	links       []link // by indexOf
-	cuts        map[string]*cut
+	life        *lifecycle.Cluster
 	syncDelay   *sampler
 	clientDelay *sampler
 	bootDelay   *sampler
 	probeRand   rand.PCG
-	moments     moment.Moments
 	messages    uint64 // ids given to messages
 	stats       Stats
-	crashes     []harness.Crash
 	reach       *reach // nil unless Config.Reach
 	watch       *watch // the same, and unless the system is a Replicator
 
@@ -64,12 +61,10 @@ func New(cfg Config) (*World, error) {
 		cfg:         cfg,
 		machines:    make([]machine, places),
 		links:       make([]link, places*(places+2)),
-		cuts:        map[string]*cut{},
 		syncDelay:   samplerOf(cfg.Disk.Sync),
 		clientDelay: samplerOf(cfg.Net.Client),
 		bootDelay:   samplerOf(cfg.Boot),
 		probeRand:   random.Stream(seed, forProbe, 0, 0),
-		moments:     moment.New(seed),
 	}
 	if cfg.Reach {
 		w.reach = newReach(cfg.System)
@@ -78,6 +73,7 @@ func New(cfg Config) (*World, error) {
 		}
 	}
 	w.loop.Init(virtual.Config{Name: "sim", Seed: seed, MaxAwait: cfg.MaxAwait, World: events{w}})
+	w.life = lifecycle.New("sim", seed, &w.loop, network{w})
 	for from := range places {
 		for to := range places {
 			name := uint64(from*cfg.Nodes + to)
@@ -100,6 +96,7 @@ func New(cfg Config) (*World, error) {
 			errRefused: harness.Definite(fmt.Errorf("sim: node %d: %w", i, ErrRefused)),
 			errReset:   fmt.Errorf("sim: node %d: %w", i, ErrReset),
 		}
+		m.life = w.life.Add(m)
 		m.disk = Disk{
 			m: m, files: map[string]*file{},
 			syncRand: random.Stream(seed, forSync, id, 0),
@@ -121,9 +118,9 @@ func New(cfg Config) (*World, error) {
 // firstStart starts a node when the world begins. There is no cluster, and nothing
 // to be judged, if one refuses then.
 func (w *World) firstStart(m *machine) error {
-	w.guard(m.start)
+	w.guard(func() { _ = m.life.Boot() }) // machine.Boot reports failures through the loop
 	if w.loop.Err() == nil && !m.up {
-		m.fail(errors.New(m.ended + "\n" + w.crashes[0].Log))
+		m.fail(errors.New(m.life.Crash().How + "\n" + m.life.Crash().Log))
 	}
 	return w.loop.Err()
 }
@@ -232,24 +229,10 @@ func (w *World) happenAt(m *machine, slot uint32, it *virtual.Item) {
 // later has f called after d.
 func (w *World) later(d time.Duration, f func()) virtual.Timer { return w.loop.At(w.loop.After(d), f) }
 
-// usableFor says why no fault can be made now.
-func (w *World) usableFor(lease time.Duration) error {
-	if err := w.loop.Closed(); err != nil {
-		return err
-	}
-	if err := refuse.Lease(lease); err != nil {
-		return fmt.Errorf("sim: %w", err)
-	}
-	return nil
-}
-
 // machine finds a node's machine.
 func (w *World) machine(node int) (*machine, error) {
-	if err := w.loop.Closed(); err != nil {
+	if err := w.life.Check(node); err != nil {
 		return nil, err
-	}
-	if node < 0 || node >= len(w.machines) {
-		return nil, fmt.Errorf("sim: node %d: the nodes are 0 to %d", node, len(w.machines)-1)
 	}
 	return &w.machines[node], nil
 }

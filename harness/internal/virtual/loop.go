@@ -201,6 +201,18 @@ func (l *Loop) At(at int64, f func()) Timer {
 	return t
 }
 
+// Reset cancels the event of *t, if any, and schedules f to be called after d in its place.
+func (l *Loop) Reset(t *Timer, d time.Duration, f func()) {
+	l.Cancel(*t)
+	*t = l.At(l.After(d), f)
+}
+
+// Stop cancels the event of *t, if any, and zeroes *t.
+func (l *Loop) Stop(t *Timer) {
+	l.Cancel(*t)
+	*t = Timer{}
+}
+
 // Fail ends the run. The first reason counts.
 func (l *Loop) Fail(err error) {
 	if l.err == nil {

@@ -1,8 +1,9 @@
 package planted
 
 const (
-	sim     = "harness/sim"
-	machine = "harness/program/internal/machine"
+	sim       = "harness/sim"
+	lifecycle = "harness/internal/lifecycle"
+	machine   = "harness/program/internal/machine"
 )
 
 // felt is the test in which each fault has to prove itself on a store under load.
@@ -16,19 +17,19 @@ var inSimulator = []bug{
 	{"a cut lets through what is on its way", felt.saying(", which is cut"),
 		in(sim+"/world.go", "if l.cuts > 0 {", "if false {")},
 	{"a cut heals before its lease is over", felt.saying("should be cut, but: "),
-		in(sim+"/net.go", "w.later(lease, ", "w.later(lease/30, ")},
+		in(lifecycle+"/network.go", "After(lease)", "After(lease/30)")},
 	{"a kill ends before its lease is over", felt.saying("in force: n0: its process still runs"),
-		in(sim+"/faults.go", "w.later(lease, m.startBoot)", "w.later(lease/30, m.startBoot)")},
+		in(lifecycle+"/node.go", "lease, n.scheduleBoot)", "lease/30, n.scheduleBoot)")},
 	{"a pause ends before its lease is over", felt.saying("in force: n1: is not paused"),
-		in(sim+"/faults.go", "w.later(lease, m.resume)", "w.later(lease/30, m.resume)")},
+		in(lifecycle+"/process.go", "lease, n.machine.Resume)", "lease/30, n.machine.Resume)")},
 	{"a clock is right before its lease is over", felt.saying("in force: n2: its clock is off by 0 s"),
-		in(sim+"/faults.go", "w.later(lease, func() { m.setClock", "w.later(lease/30, func() { m.setClock")},
+		in(lifecycle+"/cluster.go", "clockLease, fault, lease,", "clockLease, fault, lease/30,")},
 	{"a disk is healthy before its lease is over", felt.saying("in force: n1: its disk is healthy"),
-		in(sim+"/diskfault.go", "w.later(lease, ", "w.later(lease/30, ")},
+		in(lifecycle+"/cluster.go", "diskLease, fault, lease,", "diskLease, fault, lease/30,")},
 	{"a paused process works", felt.saying("went on working while paused"),
 		in(sim+"/world.go", "if m.paused {", "if false {")},
 	{"a clock is wrong for the probe only", felt.saying("as the node has read it: its clock is off by 0 s"),
-		in(sim+"/machine.go", "m.w.Now() + m.clockOffset()", "m.w.Now()")},
+		in(sim+"/machine.go", "m.w.Now() + int64(m.ClockOffset())", "m.w.Now()")},
 	{"a disk is slow for the probe only", felt.saying("in force: n0: its own "),
 		in(sim+"/disk.go", "+int64(delay)", "")},
 	{"a spoiled record reads as before", felt.saying("every record reads as it was written"),

@@ -14,7 +14,7 @@ func (p *process) admit(call harness.DiskCall, f *inode) errno {
 		return success
 	}
 	p.m.felt.Failed[call]++
-	p.refused = refusal{errno: call.Errno(), at: p.now, fault: p.m.disk.faults, logged: p.m.log.len()}
+	p.refused = refusal{errno: call.Errno(), at: p.now, fault: p.m.disk.faults, logged: p.m.log.Len()}
 	if call == harness.DiskAllocate {
 		return eNOSPC
 	}
@@ -36,7 +36,7 @@ type refusal struct {
 func (p *process) diskError() string {
 	r := p.refused
 	recent := r.errno != "" && (r.fault == p.m.disk.faults || p.now-r.at <= int64(harness.GivingUp))
-	if !recent || harness.Unintended(p.m.log.since(r.logged)) {
+	if !recent || harness.Unintended(p.m.log.Since(r.logged)) {
 		return ""
 	}
 	return r.errno

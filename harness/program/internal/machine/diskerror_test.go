@@ -99,7 +99,7 @@ func TestLyingDisk(t *testing.T) {
 		w.write("new", 0)
 		require.Equal(t, success, w.sync())
 		require.EqualValues(t, c.lies, w.p.m.Felt().IgnoredSyncs)
-		w.p.m.Lose(harness.LoseUnsynced)
+		w.p.m.PowerOff(harness.LoseUnsynced)
 		require.Equal(t, c.kept, w.text(), "what a loss of power leaves of a synced write, on %+v", c.disk)
 	}
 }
@@ -153,12 +153,12 @@ func TestWhatAnErrorExcuses(t *testing.T) {
 		"an earlier process's bug": {before: "panic: runtime error: index out of range", want: "EIO"},
 	} {
 		w := newWriter(t)
-		w.p.m.log.line(0, c.before)
+		w.p.m.log.Line(0, c.before)
 		w.fail("", harness.DiskSync)
 		require.Equal(t, eIO, w.sync())
 		w.fail("")
 		w.p.now += int64(c.later)
-		w.p.m.log.line(w.p.now, c.after)
+		w.p.m.log.Line(w.p.now, c.after)
 		require.Equal(t, c.want, w.p.diskError(), name)
 	}
 }

@@ -46,7 +46,7 @@ type console struct {
 }
 
 func (c console) write(p *process, b []byte) (int, errno) {
-	c.m.log.write(p.now, b)
+	c.m.log.Write(p.now, b)
 	return len(b), success
 }
 

@@ -88,14 +88,14 @@ func (p *process) checkMemory() {
 
 func (p *process) meet(l *limit) {
 	l.Hits++
-	p.short = shortage{of: l.Limit.Of, under: l, at: p.now, logged: p.m.log.len()}
+	p.short = shortage{of: l.Limit.Of, under: l, at: p.now, logged: p.m.log.Len()}
 }
 
 // blameLimit notes in the exit of a process that it has ended over a limit, if it has.
 func (p *process) blameLimit(e *Exit) {
 	s := p.short
 	recent := s.under != nil && (s.under == p.m.limit || p.now-s.at <= int64(harness.GivingUp))
-	if !recent || e.Status < 0 || harness.Unintended(p.m.log.since(s.logged)) {
+	if !recent || e.Status < 0 || harness.Unintended(p.m.log.Since(s.logged)) {
 		return
 	}
 	if e.OutOf = s.of; s.of == harness.Memory {

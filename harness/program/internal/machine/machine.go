@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/nodelog"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/skew"
 	"github.com/assay-chaos/assay/harness/sim"
@@ -30,7 +31,7 @@ type Machine struct {
 	paused  bool
 	limit   *limit // nil: there is none
 	work    uint64
-	log     log
+	log     nodelog.Log
 	ops     ops
 	felt    harness.Felt
 
@@ -119,10 +120,10 @@ func (m *Machine) Kill() {
 
 // LosePower ends the process and switches the machine off. What was not synced may be
 // gone, and other machines hear nothing any more.
-func (m *Machine) LosePower() { m.Lose(harness.LoseAny) }
+func (m *Machine) LosePower() { m.PowerOff(harness.LoseAny) }
 
-// Lose is LosePower with a choice of what is gone.
-func (m *Machine) Lose(loss harness.PowerLoss) {
+// PowerOff is LosePower with a choice of what is gone.
+func (m *Machine) PowerOff(loss harness.PowerLoss) {
 	p := m.process
 	m.off = true
 	m.boots++
@@ -203,7 +204,7 @@ func (m *Machine) Felt() harness.Felt { return m.felt }
 
 // Log is what the programs wrote to standard output and standard error: the end of it,
 // with the time of each line.
-func (m *Machine) Log() []byte { return m.log.bytes() }
+func (m *Machine) Log() []byte { return m.log.Bytes() }
 
 // Memory is how many bytes the process has.
 func (m *Machine) Memory() int {

@@ -20,7 +20,7 @@ func TestChosenLoss(t *testing.T) {
 		}
 		m.disk.change(clock.now, f, place{dir: root, name: "old"}, place{root, "new", f})
 		require.True(t, m.Exposed(loss))
-		m.Lose(loss)
+		m.PowerOff(loss)
 		return outagetest.Left{Bytes: int(f.size), Renamed: root.entries["old"] == nil, Felt: m.Felt()}
 	})
 }

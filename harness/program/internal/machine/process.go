@@ -88,7 +88,7 @@ var killed = sys.NewExitError(137)
 
 // run runs the program to its end.
 func (p *process) run(x *Executable, exited func(Exit)) {
-	logged := p.m.log.len()
+	logged := p.m.log.Len()
 	err := x.run(context.WithValue(context.Background(), processKey{}, p), p)
 	if p.ended {
 		return
@@ -104,13 +104,13 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 	p.blameLimit(&exit)
 	p.m.fault(sim.EventCrash, exit.How)
 	if exit.Status < 0 {
-		p.m.log.line(p.now, err.Error()) // with the functions that it was in
+		p.m.log.Line(p.now, err.Error()) // with the functions that it was in
 	} else {
 		exit.DiskError = p.diskError()
-		exit.Damaged = exit.DiskError == "" && p.m.felt.Betrayed() && !harness.Unintended(p.m.log.since(logged))
+		exit.Damaged = exit.DiskError == "" && p.m.felt.Betrayed() && !harness.Unintended(p.m.log.Since(logged))
 	}
-	exit.Log = p.m.log.ending(logged)
-	p.m.log.line(p.now, exit.How)
+	exit.Log = ending(&p.m.log, logged)
+	p.m.log.Line(p.now, exit.How)
 	if exited != nil {
 		p.c.at(p.now, func() { exited(exit) })
 	}

@@ -1,0 +1,89 @@
+// Package nodelog keeps the end of a simulated node's log, stamped with virtual time.
+package nodelog
+
+import (
+	"bytes"
+	"fmt"
+	"time"
+)
+
+const (
+	// Limit is how many bytes a log keeps.
+	Limit = 1 << 20
+	// CrashLimit is how many bytes of a log are reported with a crash.
+	CrashLimit = 4 << 10
+)
+
+// A Log is the output of all processes of one node. The zero value is empty.
+type Log struct {
+	buf     []byte
+	dropped int // bytes
+}
+
+// Stamp appends a virtual time, given in nanoseconds, to b as seconds.
+func Stamp(b []byte, at int64) []byte {
+	return fmt.Appendf(b, "%d.%09d", at/int64(time.Second), at%int64(time.Second))
+}
+
+// Printf adds an entry and a newline. Only the first line of the entry is stamped.
+func (l *Log) Printf(now int64, format string, args ...any) {
+	l.buf = append(Stamp(l.buf, now), ' ')
+	l.buf = append(fmt.Appendf(l.buf, format, args...), '\n')
+	l.trim()
+}
+
+// Write adds raw output. Each line is stamped with the time of its first byte.
+func (l *Log) Write(now int64, b []byte) {
+	for line := range bytes.Lines(b) {
+		if !l.midLine() {
+			l.buf = append(Stamp(l.buf, now), ' ')
+		}
+		l.buf = append(l.buf, line...)
+	}
+	l.trim()
+}
+
+// Line ends an unfinished line, then writes text and a newline.
+func (l *Log) Line(now int64, text string) {
+	if l.midLine() {
+		l.buf = append(l.buf, '\n')
+	}
+	l.Write(now, []byte(text+"\n"))
+}
+
+func (l *Log) midLine() bool { return len(l.buf) > 0 && l.buf[len(l.buf)-1] != '\n' }
+
+// trim enforces Limit. It drops half of the log at a time, so that the cost per line stays constant.
+func (l *Log) trim() {
+	if len(l.buf) > Limit {
+		keep := l.Tail(Limit / 2)
+		l.dropped += len(l.buf) - len(keep)
+		l.buf = append(l.buf[:0], keep...)
+	}
+}
+
+// Tail returns at most the last n bytes, without a partial first line if another line follows.
+// The result is valid until the next write.
+func (l *Log) Tail(n int) []byte {
+	if len(l.buf) <= n {
+		return l.buf
+	}
+	b := l.buf[len(l.buf)-n:]
+	return b[bytes.IndexByte(b, '\n')+1:]
+}
+
+// Len returns how many bytes were ever added.
+func (l *Log) Len() int { return l.dropped + len(l.buf) }
+
+// Since returns what remains of the bytes added since Len returned n. The result is valid until
+// the next write.
+func (l *Log) Since(n int) []byte { return l.buf[max(0, n-l.dropped):] }
+
+// Bytes returns a copy of the log, preceded by a note if bytes were dropped.
+func (l *Log) Bytes() []byte {
+	var b []byte
+	if l.dropped > 0 {
+		b = fmt.Appendf(b, "(%d earlier bytes dropped)\n", l.dropped)
+	}
+	return append(b, l.buf...)
+}
