@@ -12,6 +12,7 @@
 // (claim, verdict, result, options) are in package verdict, and are the same types here.
 // Behind the door, each importing only those above it:
 //
+//	internal/code      the codes of broken and unknown results, and their names
 //	verdict            what is asked and answered, with rates and their intervals
 //	internal/view      the operations of a key, and operations in words
 //	internal/models    sequential specifications: what each model's operations do
@@ -66,8 +67,8 @@ const (
 	Broken  = verdict.Broken
 )
 
-// Untested is the [Code] of a result that is unknown because the run did not test enough. Package
-// verdict defines the other codes.
+// Untested is the [Code] of a result that is unknown because the run did not test enough.
+// docs/result-codes.md lists the other codes.
 const Untested = verdict.Untested
 
 // The claims of assay; [Define] says what each means.

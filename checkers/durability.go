@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/internal/weak"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -81,7 +82,7 @@ func applyLosses(in Input, r *Result, l weak.Losses) {
 	case l.Stale != nil:
 		*r = decidedBy(r.Claim, *l.Stale)
 	case r.Verdict == Held && in.FinalReads != nil && len(l.Undecided) > 0:
-		r.Verdict = Unknown
+		r.Verdict, r.Code = Unknown, code.NoEvidence
 		r.Reason = fmt.Sprintf("the history does not violate it (%s), but %s", r.Reason, l.Reason)
 	}
 }
@@ -126,6 +127,7 @@ func explainByLoss(h *history.History, r *Result, l weak.Losses) {
 		isolation := *r.Isolation
 		isolation.Anomalies = others
 		r.Isolation, r.Key, r.Ops, r.Lost = &isolation, -1, others[0].Ops, l.Lost
+		r.Code, r.Detail = code.LostWrite, ""
 		r.Reason = fmt.Sprintf("%s; the history also has %s", l.Reason, strings.Join(names, ", "))
 	}
 }

@@ -3,6 +3,7 @@ package checkers
 import (
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -28,7 +29,7 @@ func excuse(in Input, r Result) Result {
 		}
 	}
 	if why != "" {
-		r.Verdict = Unknown
+		r.Verdict, r.Code, r.Detail = Unknown, code.Environment, ""
 		r.Reason = fmt.Sprintf("%s; that need not be the system's fault: %s", why, r.Reason)
 	}
 	return r

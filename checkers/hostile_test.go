@@ -117,6 +117,7 @@ func FuzzNonsense(f *testing.F) {
 		require.Len(t, results, 1+len(Claims()))
 		for _, r := range results {
 			require.NotEmpty(t, r.Reason, r.Claim)
+			requireSpecificCode(t, r)
 			if r.Verdict == Broken {
 				require.Positive(t, r.Violations, r.Reason)
 			}

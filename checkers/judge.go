@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/linear"
 	"github.com/assay-chaos/assay/checkers/internal/minimal"
 	"github.com/assay-chaos/assay/checkers/internal/system"
@@ -46,9 +47,6 @@ func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 		opts.Tested.MinConcurrent = -1
 	}
 	tested := system.TestedWith(opts.Tested)(in, b)
-	if tested.Verdict == Unknown {
-		tested.Code = Untested
-	}
 	results := []Result{tested}
 	if in.Account != nil {
 		claims = append(claims, slices.DeleteFunc(AlwaysClaims()[1:], func(c Claim) bool { return slices.Contains(claims, c) })...)
@@ -88,14 +86,14 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	for _, c := range claims {
 		check := opts.checker(c)
 		if check == nil {
-			results = append(results, Result{Claim: c, Key: -1, Reason: fmt.Sprintf("there is no checker for the claim %q; there are %v", c, Claims())})
+			results = append(results, Result{Claim: c, Key: -1, Code: code.NotJudged, Reason: fmt.Sprintf("there is no checker for the claim %q; there are %v", c, Claims())})
 			continue
 		}
 		if why := opts.beside(c); why != "" {
 			if h := in.History; h != nil && h.Model != "" && openmodel.Named(h.Model) == nil {
 				why = openmodel.Missing(h.Model).Error()
 			}
-			results = append(results, Result{Claim: c, Key: -1, Reason: why})
+			results = append(results, Result{Claim: c, Key: -1, Code: code.Unsuitable, Reason: why})
 			continue
 		}
 		in, check := opts.understood(c, in), withinDeadline(c, check)
@@ -113,9 +111,25 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	}
 	opts.requireDurability(in, results)
 	for i := range results {
+		ensureCode(&results[i])
 		results[i].Informational = slices.Contains(opts.Informational, results[i].Claim)
 	}
 	return results
+}
+
+// ensureCode makes the code fit the verdict. A registered checker may set no code, or may change
+// the verdict of another checker and leave its code.
+func ensureCode(r *Result) {
+	switch {
+	case r.Verdict == Held:
+		r.Code, r.Detail = "", ""
+	case r.Verdict == Broken && (r.Code == "" || code.Unknowns[r.Code] != ""):
+		r.Code = code.Violation
+	case r.Verdict == Unknown && r.RanOut != "":
+		r.Code = code.Budget
+	case r.Verdict == Unknown && (r.Code == "" || code.Anomalies[r.Code] != ""):
+		r.Code, r.Detail = code.Undecided, ""
+	}
 }
 
 // answered lets no claim about values hold where nobody was ever told one.
@@ -127,9 +141,9 @@ func answered(in Input, r Result) Result {
 	switch d, _ := Define(r.Claim); {
 	case r.Verdict != Held || d.Models == nil:
 	case !slices.ContainsFunc(in.History.Ops, served):
-		r.Verdict, r.Reason = Unknown, "no operation was ever answered"
+		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "no operation was ever answered"
 	case r.Claim == Linearizable && !slices.ContainsFunc(in.History.Ops, looked):
-		r.Verdict, r.Reason = Unknown, "values went in, but no answer tells what became of them"
+		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "values went in, but no answer tells what became of them"
 	}
 	return r
 }
@@ -173,7 +187,7 @@ func (o JudgeOptions) Minimize(in Input, results []Result, opts MinimizeOptions)
 		case err == nil:
 			r.Minimal = m.Ops
 		case errors.Is(err, linear.ErrDisputed):
-			r.Verdict, r.Reason = Unknown, err.Error()
+			r.Verdict, r.Code, r.Reason = Unknown, code.CheckerError, err.Error()
 		}
 	}
 }

@@ -3,6 +3,7 @@ package checkers
 import (
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/linear"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness/history"
@@ -51,7 +52,7 @@ func withProgramOrder(check Checker) Checker {
 		}
 		for relaxed := range ties.Relaxed() {
 			if b.Time > 0 && time.Since(began) > b.Time {
-				return Result{Claim: res.Claim, Key: -1, Reason: "the time budget ran out while operations with equal timestamps were put in program order"}
+				return Result{Claim: res.Claim, Key: -1, Code: code.Budget, Reason: "the time budget ran out while operations with equal timestamps were put in program order"}
 			}
 			if found := check(retimed(relaxed), b); found.Verdict == Broken {
 				return linear.ByProgramOrder(linear.Restored(found, relaxed))

@@ -3,6 +3,7 @@ package checkers
 import (
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
@@ -17,11 +18,11 @@ func weigh(in Input, r Result, met func() int) Result {
 	}
 	d, _ := Define(r.Claim)
 	if d.Models != nil && r.Checked == 0 { // it is about operations
-		r.Verdict, r.Reason = Unknown, "no operation was judged: "+r.Reason
+		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "no operation was judged: "+r.Reason
 		return r
 	}
 	if all := judgeable(in.History, d.Counts); 2*r.Checked < all {
-		r.Verdict = Unknown
+		r.Verdict, r.Code = Unknown, code.NoEvidence
 		r.Reason = fmt.Sprintf("only %s of %s that the claim is about were judged: %s", textfmt.Count(r.Checked), textfmt.Plural(all, "ok operation"), r.Reason)
 		return r
 	}

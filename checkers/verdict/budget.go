@@ -1,6 +1,10 @@
 package verdict
 
-import "time"
+import (
+	"time"
+
+	"github.com/assay-chaos/assay/checkers/internal/code"
+)
 
 // Limit names a bound of a [Budget].
 type Limit string
@@ -26,5 +30,5 @@ func (b Budget) Next() Budget {
 
 // OutOfTime returns the result of a claim that was not decided in time.
 func OutOfTime(c Claim) Result {
-	return Result{Claim: c, Key: -1, Reason: "the time budget ran out", RanOut: TimeLimit}
+	return Result{Claim: c, Key: -1, Code: code.Budget, Reason: "the time budget ran out", RanOut: TimeLimit}
 }

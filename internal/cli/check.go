@@ -318,9 +318,7 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 		check = checkers.Judge
 	}
 	run.Reading, run.Verdicts = k.opts, &results.Verdicts{Results: check(in, k.claims, k.budget, judge)}
-	for i := range run.Verdicts.Results {
-		asFarAsRead(&run.Verdicts.Results[i], run.History.Cut)
-	}
+	checkers.MarkTruncated(run.Verdicts.Results, run.History.Cut)
 	k.advise(run.Verdicts.Results)
 	k.weighFaults(run)
 	run.Verdicts.Verdict = checkers.Overall(run.Verdicts.Results)
@@ -343,14 +341,6 @@ func (k *check) weighFaults(run *results.Run) {
 	v.Severity = trial.SeverityOf(&k.record, k.of.Schedule, &harness.Result{History: run.History, Account: run.Account})
 	if !k.listed {
 		trial.DemandBeyond(&k.record, v.Results, v.Severity)
-	}
-}
-
-// asFarAsRead makes nothing held of which only a part could be read.
-func asFarAsRead(r *checkers.Result, cut error) {
-	if cut != nil && r.Verdict == checkers.Held {
-		r.Verdict = checkers.Unknown
-		r.Reason = fmt.Sprintf("held as far as it can be read: %v", cut)
 	}
 }
 
@@ -408,9 +398,7 @@ func (k *check) stream(name, path string) (*results.Run, error) {
 			found = make([]checkers.Result, 1)
 			found[0], cut, err = checkers.CheckStream(read, k.opts, budget)
 		}
-		for i := range found {
-			asFarAsRead(&found[i], cut)
-		}
+		checkers.MarkTruncated(found, cut)
 		return found, err
 	})
 	if errors.Is(err, errLate) {

@@ -6,7 +6,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 )
 
@@ -22,8 +22,11 @@ func adaptToOlderRun(s *experiment.Spec, in *checkers.Input, judge *checkers.Jud
 func recordedKinds(requested []string, faults []history.Fault) []string {
 	kinds := slices.Clone(requested)
 	for _, f := range faults {
-		now, err := nemesis.Parse(f.Kind)
-		if err != nil || len(now) != 1 || now[0].Kind == f.Kind {
+		now, err := (&results.Plan{Nemesis: f.Kind}).FaultList()
+		if err != nil {
+			continue // a kind that this program has not registered cannot have been renamed
+		}
+		if len(now) != 1 || now[0].Kind == f.Kind {
 			continue
 		}
 		if i := slices.Index(kinds, now[0].Told().String()); i >= 0 {

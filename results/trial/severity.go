@@ -24,15 +24,17 @@ func SeverityOf(t *results.Test, schedule []harness.Episode, run *harness.Result
 	return &results.Severity{Survivable: len(faulty) <= *t.Survives, Faulty: faulty}
 }
 
-// DemandBeyond lets nothing hold in a run that was to get beyond what is survivable, and did not.
+// DemandBeyond makes held results unknown if the faults of a test were meant to exceed what its
+// setting survives, and did not.
 func DemandBeyond(t *results.Test, all []checkers.Result, s *results.Severity) {
-	asked, _ := nemesis.Parse(t.Synced().Plan.Nemesis) // what is no list asks for nothing
-	if !nemesis.LimitOf(asked).Beyond() || s != nil && !s.Survivable {
+	plan := t.Synced().Plan
+	faults, err := plan.FaultList()
+	if err != nil {
+		// A test that is built in Go records the kinds of its faults, which need not be
+		// registered. Such a record is valid, and sets no limit.
 		return
 	}
-	for i := range all {
-		if r := &all[i]; r.Verdict == checkers.Held {
-			r.Verdict, r.Reason = checkers.Unknown, "the faults were to get beyond what the setting survives, and did not"
-		}
+	if nemesis.LimitOf(faults).Beyond() && (s == nil || s.Survivable) {
+		checkers.MarkSurvivable(all)
 	}
 }

@@ -102,14 +102,7 @@ func (o *Outcome) Broken() []*checkers.Result { return results.Broken(&o.report)
 func (o *Outcome) Record() results.Test { return o.report.Test }
 
 // Result is the answer to one claim; Unknown if it was not judged.
-func (o *Outcome) Result(c checkers.Claim) checkers.Result {
-	for _, r := range o.Results {
-		if r.Claim == c {
-			return r
-		}
-	}
-	return checkers.Result{Claim: c, Key: -1, Reason: "it was not judged"}
-}
+func (o *Outcome) Result(c checkers.Claim) checkers.Result { return checkers.ResultOf(o.Results, c) }
 
 // Shown is the gravest broken answer that operations show, and these operations; nil if
 // there is none.
@@ -368,11 +361,16 @@ func (t *trial) judge(out *Outcome, runErr error) {
 	}
 	in := out.report.Input()
 	in.Members = run.Members
-	out.Results = t.withoutIdle(checkers.Judge(in, t.opts.Claims, b, t.opts.Judge))
+	out.Results = checkers.Judge(in, t.opts.Claims, b, t.opts.Judge)
+	if t.opts.Unasked {
+		var dropped []checkers.Claim
+		out.Results, dropped = checkers.DropIncidental(out.Results)
+		t.removeClaims(dropped)
+	}
 	severity := SeverityOf(&t.record, t.test.Faults, run)
 	DemandBeyond(&t.record, out.Results, severity)
 	if t.interrupted(runErr) {
-		asFarAsItWent(out.Results)
+		checkers.MarkInterrupted(out.Results)
 	}
 	out.report.Test = t.record
 	out.Verdict = checkers.Overall(out.Results)
@@ -384,28 +382,12 @@ func (t *trial) judge(out *Outcome, runErr error) {
 	out.report.Verdicts = v
 }
 
-// asFarAsItWent leaves of the answers about an interrupted run what is broken. What else they
-// say, such as that a fault was not proved to bite, comes of its end.
-func asFarAsItWent(all []checkers.Result) {
-	for i := range all {
-		if r := &all[i]; r.Verdict != checkers.Broken {
-			r.Verdict, r.Reason = checkers.Unknown, "interrupted; not broken by then"
-		}
+// removeClaims removes claims and their expectations from the record of the test.
+func (t *trial) removeClaims(claims []checkers.Claim) {
+	for _, claim := range claims {
+		t.record.Claims = slices.DeleteFunc(slices.Clone(t.record.Claims), func(c checkers.Claim) bool { return c == claim })
+		t.record.Theory = slices.DeleteFunc(slices.Clone(t.record.Theory), func(x results.Theory) bool { return x.Claim == claim })
 	}
-}
-
-// withoutIdle drops the answers to claims that nobody named and that nothing in the
-// run could be judged by, and takes these claims off its record.
-func (t *trial) withoutIdle(all []checkers.Result) []checkers.Result {
-	return slices.DeleteFunc(all, func(r checkers.Result) bool {
-		d, _ := checkers.Define(r.Claim)
-		idle := r.Verdict == checkers.Unknown && r.Checked == 0 && d.Incidental && t.opts.Unasked
-		if idle {
-			t.record.Claims = slices.DeleteFunc(slices.Clone(t.record.Claims), func(c checkers.Claim) bool { return c == r.Claim })
-			t.record.Theory = slices.DeleteFunc(slices.Clone(t.record.Theory), func(x results.Theory) bool { return x.Claim == r.Claim })
-		}
-		return idle
-	})
 }
 
 // phaseStats gives the figures of each phase, for all operations and by node.

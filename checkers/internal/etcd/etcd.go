@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/monitor"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/model"
@@ -73,10 +74,10 @@ type report struct {
 func Decide(h *history.History, b verdict.Budget) monitor.Ruling {
 	rep, err := decode(h)
 	if err != nil {
-		return monitor.Ruling{Why: err.Error()}
+		return monitor.Ruling{Code: code.Unsuitable, Why: err.Error()}
 	}
 	if len(rep.answered) == 0 {
-		return monitor.Ruling{Why: "no request was answered with a revision"}
+		return monitor.Ruling{Code: code.NoEvidence, Why: "no request was answered with a revision"}
 	}
 	known := newKnowledge(rep)
 	if r := cmp.Or(rep.againstTime(), known.contradiction()); r != nil {
@@ -136,8 +137,8 @@ func requestOf(h *history.History, i int) (*request, error) {
 	return r, nil
 }
 
-func broken(by []*request, format string, args ...any) *monitor.Ruling {
-	return &monitor.Ruling{Verdict: verdict.Broken, Why: fmt.Sprintf(format, args...), Proof: slices.Compact(view.Sorted(indices(by)...))}
+func broken(c code.Code, by []*request, format string, args ...any) *monitor.Ruling {
+	return &monitor.Ruling{Verdict: verdict.Broken, Code: c, Why: fmt.Sprintf(format, args...), Proof: slices.Compact(view.Sorted(indices(by)...))}
 }
 
 func indices(all []*request) []int {

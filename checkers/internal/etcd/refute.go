@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/monitor"
 	"github.com/assay-chaos/assay/internal/domain/etcdreport"
 )
@@ -16,13 +17,13 @@ func (rep *report) againstTime() *monitor.Ruling {
 	for _, r := range rep.answered {
 		switch at := r.out.Revision; {
 		case r.reads() > at || r.reads() < 1:
-			return broken([]*request{r}, "process %d saw revision %d of a store at revision %d", r.Process, r.reads(), at)
+			return broken(code.FutureRead, []*request{r}, "process %d saw revision %d of a store at revision %d", r.Process, r.reads(), at)
 		case r.writes && rep.writers[at] != r:
-			return broken([]*request{r, rep.writers[at]}, "two changes were both acknowledged as revision %d", at)
+			return broken(code.DuplicateID, []*request{r, rep.writers[at]}, "two changes were both acknowledged as revision %d", at)
 		case r.Return < latest.Call && latest.out.Revision == at:
-			return broken([]*request{r, latest}, "revision %d was seen before the change that made it was requested", at)
+			return broken(code.FutureRead, []*request{r, latest}, "revision %d was seen before the change that made it was requested", at)
 		case r.Return < latest.Call:
-			return broken([]*request{r, latest}, "the revision went back from %d to %d", at, latest.out.Revision)
+			return broken(code.StaleRead, []*request{r, latest}, "the revision went back from %d to %d", at, latest.out.Revision)
 		case r.Call > latest.Call:
 			latest = r
 		}
@@ -131,17 +132,17 @@ func (k *knowledge) learn(f fact) {
 	switch maker := k.writers[f.ModRevision]; {
 	case k.wrong != nil:
 	case f.ModRevision > f.at || f.ModRevision < 0:
-		k.wrong = broken([]*request{f.by}, "key %q was %v", f.Key, f)
+		k.wrong = broken(code.FutureRead, []*request{f.by}, "key %q was %v", f.Key, f)
 	case f.ModRevision > was.at:
 		if maker != nil {
-			k.wrong = broken([]*request{maker, f.by}, "key %q was %v, but revision %d did not write it", f.Key, f, f.ModRevision)
+			k.wrong = broken(code.UnwrittenValue, []*request{maker, f.by}, "key %q was %v, but revision %d did not write it", f.Key, f, f.ModRevision)
 		}
 	case f.ModRevision == was.ModRevision && (!f.valued || !was.valued || f.Value == was.Value):
 	case f.ModRevision > 0:
-		k.wrong = broken([]*request{was.by, f.by}, "key %q was %v, and %v", f.Key, was, f)
+		k.wrong = broken(code.NotLinearizable, []*request{was.by, f.by}, "key %q was %v, and %v", f.Key, was, f)
 	default:
 		if between, all := k.writersOf(was.at+1, f.at); all {
-			k.wrong = broken(append(between, was.by, f.by), "key %q was %v and %v, but nothing had deleted it", f.Key, was, f)
+			k.wrong = broken(code.LostWrite, append(between, was.by, f.by), "key %q was %v and %v, but nothing had deleted it", f.Key, was, f)
 		}
 	}
 	k.note(f)

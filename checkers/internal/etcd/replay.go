@@ -7,6 +7,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/monitor"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/internal/domain/etcdreport"
@@ -60,15 +61,15 @@ func (p *replay) decide() monitor.Ruling {
 	writers, certain := p.writersOf(2, p.furthest)
 	switch {
 	case p.spent:
-		return monitor.Ruling{Why: fmt.Sprintf("the budget ran out in the search for the requests of unknown outcome that took effect; up to revision %d an order was found", p.furthest)}
+		return monitor.Ruling{Code: code.Budget, Why: fmt.Sprintf("the budget ran out in the search for the requests of unknown outcome that took effect; up to revision %d an order was found", p.furthest)}
 	case certain && p.stuck != nil:
-		return *broken(append(writers, p.stuck), "%s", why)
+		return *broken(code.NotLinearizable, append(writers, p.stuck), "%s", why)
 	case !p.whole:
-		return monitor.Ruling{Why: "no answers contradict each other, but " + why + ": if there were other clients, give the directory of the report"}
+		return monitor.Ruling{Code: code.NoEvidence, Why: "no answers contradict each other, but " + why + ": if there were other clients, give the directory of the report"}
 	case p.answered[0].reads() > 1:
-		return monitor.Ruling{Why: "no answers contradict each other, but " + why + ", and nothing shows that the store was empty at first"}
+		return monitor.Ruling{Code: code.NoEvidence, Why: "no answers contradict each other, but " + why + ", and nothing shows that the store was empty at first"}
 	}
-	return *broken(p.beginning(), "%s, unless the report lacks a client", why)
+	return *broken(code.NotLinearizable, p.beginning(), "%s, unless the report lacks a client", why)
 }
 
 // beginning returns the requests up to a revision, soon after the furthest, that cannot be

@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -41,9 +42,10 @@ type counter struct {
 
 // outcome is what was found on all keys.
 type outcome struct {
-	res     verdict.Result
-	final   int    // final reads that include every acknowledged addition
-	unknown string // the first reason why the claim cannot hold
+	res         verdict.Result
+	final       int    // final reads that include every acknowledged addition
+	unknown     string // the first reason why the claim cannot hold
+	unknownCode code.Code
 }
 
 // CheckCounters returns the checker of [verdict.EventuallyCounted]. The claim holds only if every
@@ -56,7 +58,7 @@ func CheckCounters(opts verdict.Options) verdict.Checker {
 			return res
 		}
 		if err := Suits(h, opts); err != nil {
-			res.Reason = err.Error()
+			res.Code, res.Reason = code.Unsuitable, err.Error()
 			return res
 		}
 		var deadline time.Time
@@ -67,7 +69,7 @@ func CheckCounters(opts verdict.Options) verdict.Checker {
 		for _, k := range view.ByKey(h.Ops) {
 			c := &counter{h: h, opts: opts, deadline: deadline, key: k.Key}
 			if !c.collect(k) {
-				out.cannotHold("the additions to %s are too large to be summed", view.KeyText(h, k.Key))
+				out.cannotHold(code.Unsuitable, "the additions to %s are too large to be summed", view.KeyText(h, k.Key))
 				continue
 			}
 			c.checkFinalReads(&out)
@@ -240,11 +242,11 @@ func (c *counter) checkFinalReads(out *outcome) {
 	case acknowledged == view.Beginning:
 		return
 	case len(last) == 0:
-		out.cannotHold("no read of %s began after its last acknowledged addition, so a lost addition would not show", view.KeyText(c.h, c.key))
+		out.cannotHold(code.NoEvidence, "no read of %s began after its last acknowledged addition, so a lost addition would not show", view.KeyText(c.h, c.key))
 	case final == 0:
 		for _, read := range slices.Sorted(maps.Values(last)) {
 			if s := settledAt(&c.h.Ops[read]); c.explains(read, s.sum, s.sums) != possible {
-				out.cannotHold("%s is its last read of %s, and the acknowledged additions give %d; it may only lag, since it is not marked :final? true",
+				out.cannotHold(code.NoEvidence, "%s is its last read of %s, and the acknowledged additions give %d; it may only lag, since it is not marked :final? true",
 					view.Describe(c.h, read), view.KeyText(c.h, c.key), s.sum)
 			}
 		}
@@ -253,9 +255,9 @@ func (c *counter) checkFinalReads(out *outcome) {
 	out.final += final
 }
 
-func (out *outcome) cannotHold(format string, args ...any) {
+func (out *outcome) cannotHold(c code.Code, format string, args ...any) {
 	if out.unknown == "" {
-		out.unknown = fmt.Sprintf(format, args...)
+		out.unknownCode, out.unknown = c, fmt.Sprintf(format, args...)
 	}
 }
 
@@ -265,11 +267,11 @@ func (out *outcome) count(c *counter, read int, a answer, why func() string) {
 	res.Checked++
 	switch a {
 	case undecided:
-		out.cannotHold("the additions have too many different sums to decide %s; smaller additions, or more time, would do", view.Describe(c.h, read))
+		out.cannotHold(code.Budget, "the additions have too many different sums to decide %s; smaller additions, or more time, would do", view.Describe(c.h, read))
 	case impossible:
 		if res.Violations++; res.Violations == 1 {
 			res.Key, res.Ops, res.Rule = c.key, []int{read}, why()
-			res.Reason = fmt.Sprintf("first on %s: %s, but %s", view.KeyText(c.h, c.key), view.Describe(c.h, read), res.Rule)
+			res.Code, res.Reason = code.WrongCount, fmt.Sprintf("first on %s: %s, but %s", view.KeyText(c.h, c.key), view.Describe(c.h, read), res.Rule)
 		}
 	}
 }
@@ -281,9 +283,9 @@ func (out *outcome) result() verdict.Result {
 		res.Verdict = verdict.Broken
 		res.Reason = fmt.Sprintf("%s of %s broken, %s", textfmt.Count(res.Violations), textfmt.Plural(res.Checked, "read"), res.Reason)
 	case out.unknown != "":
-		res.Reason = out.unknown
+		res.Code, res.Reason = out.unknownCode, out.unknown
 	case out.final == 0:
-		res.Reason = "no addition was acknowledged that changes a counter"
+		res.Code, res.Reason = code.NoEvidence, "no addition was acknowledged that changes a counter"
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("%s, each a sum of additions; %s with every acknowledged addition", textfmt.Plural(res.Checked, "read"), textfmt.Plural(out.final, "final read"))

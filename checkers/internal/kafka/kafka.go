@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -42,21 +43,24 @@ const (
 	anomalies // their number
 )
 
-var definitions = [anomalies]struct{ name, rule string }{
-	invalidOffset:          {"invalid-offset", "an offset is a whole number from 0 up"},
-	inconsistentOffsets:    {"inconsistent-offsets", "an offset holds one record"},
-	duplicate:              {"duplicate", "a send appends its record once"},
-	abortedRead:            {"G1a", "a record whose send failed is never delivered"},
-	phantom:                {"phantom", "a poll returns only records that were sent"},
-	precommittedRead:       {"precommitted-read", "a record is not delivered before its transaction commits"},
-	circularRead:           {"G1c", "a transaction commits before any other one receives its records"},
-	nonmonotonicPollInside: {"int-nonmonotonic-poll", "the offsets that one transaction polls ascend"},
-	nonmonotonicPoll:       {"nonmonotonic-poll", "a consumer continues where its last poll ended"},
-	skipInside:             {"int-poll-skip", "a poll skips no record"},
-	skip:                   {"poll-skip", "a consumer skips no record between two polls"},
-	lostWrite:              {"lost-write", "consumers do not move past a committed record before one of them has received it"},
-	nonmonotonicSendInside: {"int-nonmonotonic-send", "the sends of one transaction are appended in their order"},
-	nonmonotonicSend:       {"nonmonotonic-send", "a send gets an offset above all that were reported before it began"},
+var definitions = [anomalies]struct {
+	code       code.Code
+	name, rule string
+}{
+	invalidOffset:          {code.InvalidOffset, "invalid-offset", "an offset is a whole number from 0 up"},
+	inconsistentOffsets:    {code.DuplicateOffset, "inconsistent-offsets", "an offset holds one record"},
+	duplicate:              {code.Duplicate, "duplicate", "a send appends its record once"},
+	abortedRead:            {code.G1a, "G1a", "a record whose send failed is never delivered"},
+	phantom:                {code.UnwrittenValue, "phantom", "a poll returns only records that were sent"},
+	precommittedRead:       {code.DirtyRead, "precommitted-read", "a record is not delivered before its transaction commits"},
+	circularRead:           {code.G1c, "G1c", "a transaction commits before any other one receives its records"},
+	nonmonotonicPollInside: {code.NonMonotonicRead, "int-nonmonotonic-poll", "the offsets that one transaction polls ascend"},
+	nonmonotonicPoll:       {code.NonMonotonicRead, "nonmonotonic-poll", "a consumer continues where its last poll ended"},
+	skipInside:             {code.SkippedRecord, "int-poll-skip", "a poll skips no record"},
+	skip:                   {code.SkippedRecord, "poll-skip", "a consumer skips no record between two polls"},
+	lostWrite:              {code.LostWrite, "lost-write", "consumers do not move past a committed record before one of them has received it"},
+	nonmonotonicSendInside: {code.OutOfOrder, "int-nonmonotonic-send", "the sends of one transaction are appended in their order"},
+	nonmonotonicSend:       {code.OutOfOrder, "nonmonotonic-send", "a send gets an offset above all that were reported before it began"},
 }
 
 // finding counts the violations of one kind and keeps the first.
@@ -127,7 +131,7 @@ func analyze(claim verdict.Claim, h *history.History) (verdict.Result, *analysis
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		if o.F != history.Send && o.F != history.Poll {
-			res.Reason = fmt.Sprintf("operation %d is a %s: only the sends and polls of logs can be judged", i, o.F)
+			res.Code, res.Reason = code.Unsuitable, fmt.Sprintf("operation %d is a %s: only the sends and polls of logs can be judged", i, o.F)
 			return res, nil
 		}
 		if !h.ContinuesBatch(i) {
@@ -176,7 +180,7 @@ func (a *analysis) result(res verdict.Result) verdict.Result {
 		default:
 			res.Verdict, res.Key, res.Rule = verdict.Broken, f.key, d.rule+" ("+d.name+")"
 			res.Ops = view.Sorted(slices.DeleteFunc(f.ops, func(op int) bool { return op == none })...)
-			res.Reason = fmt.Sprintf("%s on %s: %s", d.name, view.KeyText(a.h, f.key), f.why)
+			res.Code, res.Reason = d.code, fmt.Sprintf("%s on %s: %s", d.name, view.KeyText(a.h, f.key), f.why)
 			if f.count > 1 {
 				others = append(others, textfmt.Count(f.count-1)+" more "+d.name)
 			}
@@ -187,10 +191,10 @@ func (a *analysis) result(res verdict.Result) verdict.Result {
 		res.Reason += "; also " + textfmt.List(others)
 	case res.Verdict == verdict.Broken:
 	case a.unseen.count > 0:
-		res.Reason = fmt.Sprintf("unseen: no committed poll returned %s of %s, first on %s: %s", textfmt.Count(a.unseen.count),
+		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("unseen: no committed poll returned %s of %s, first on %s: %s", textfmt.Count(a.unseen.count),
 			textfmt.Plural(a.committed, "committed record"), view.KeyText(a.h, a.unseen.key), a.unseen.why)
 	case a.delivered == 0:
-		res.Reason = "no record was committed and polled"
+		res.Code, res.Reason = code.NoEvidence, "no record was committed and polled"
 	default:
 		res.Verdict, res.Reason = verdict.Held, textfmt.Plural(a.committed, "committed record")+", all delivered"
 		if res.Claim == verdict.ConsistentLog {

@@ -3,6 +3,7 @@ package linear
 import (
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -51,7 +52,7 @@ func boundedCounter(h *history.History, v view.View, opts verdict.Options) Rulin
 		reads = append(reads, seenSum{o, int32(i), n})
 		low, high := s.Bounds(o)
 		if low, high = low+opts.CountsFrom(), high+opts.CountsFrom(); n < low || n > high {
-			l.broken(OutOfBounds, []int32{int32(i)}, "%s, which should be at least %s and at most %s", l.tell(int32(i)), low, high)
+			l.broken(code.WrongCount, OutOfBounds, []int32{int32(i)}, "%s, which should be at least %s and at most %s", l.tell(int32(i)), low, high)
 		}
 	}
 	l.compared(&s, reads, remainder{rest: opts.CountsFrom(), read: NoOp}, "the counter")
@@ -64,14 +65,14 @@ func (l *levels) compared(s *Sums, reads []seenSum, begins remainder, what strin
 		return
 	}
 	if a, b, found := s.drift(reads); found {
-		l.broken(OutOfBounds, []int32{a, b}, "%s after %s: nothing that may have happened in between changes %s by so much", l.tell(b), l.tell(a), what)
+		l.broken(code.WrongCount, OutOfBounds, []int32{a, b}, "%s after %s: nothing that may have happened in between changes %s by so much", l.tell(b), l.tell(a), what)
 		return
 	}
 	switch a, b, found := s.parity(reads, begins); {
 	case found && a == NoOp:
-		l.broken(OutOfBounds, []int32{b}, "%s: what may have happened before changes %s in steps that never lead there", l.tell(b), what)
+		l.broken(code.WrongCount, OutOfBounds, []int32{b}, "%s: what may have happened before changes %s in steps that never lead there", l.tell(b), what)
 	case found:
-		l.broken(OutOfBounds, []int32{a, b}, "%s and %s: what may have happened changes %s in steps that never lead from one to the other", l.tell(a), l.tell(b), what)
+		l.broken(code.WrongCount, OutOfBounds, []int32{a, b}, "%s and %s: what may have happened changes %s in steps that never lead from one to the other", l.tell(a), l.tell(b), what)
 	}
 }
 
@@ -115,7 +116,7 @@ func (l *levels) overdrawn(reads []int32, opts verdict.Options) {
 	for _, p := range reads {
 		list, _, _ := models.ListOf(l.h, l.v.At(int(p)), opts)
 		if _, low := models.SumOf(list); low >= 0 {
-			l.broken(OutOfBounds, []int32{p}, "%s, of which account %d is below zero", l.tell(p), low)
+			l.broken(code.NegativeBalance, OutOfBounds, []int32{p}, "%s, of which account %d is below zero", l.tell(p), low)
 		}
 	}
 }
@@ -134,9 +135,9 @@ func (l *levels) totals(reads []int32, opts verdict.Options) bool {
 		switch {
 		case sum == total:
 		case first == NoOp:
-			l.broken(OtherTotal, []int32{p}, "%s, which are %s in all and should be %s", l.tell(p), sum, total)
+			l.broken(code.WrongTotal, OtherTotal, []int32{p}, "%s, which are %s in all and should be %s", l.tell(p), sum, total)
 		default:
-			l.broken(OtherTotal, []int32{first, p}, "%s, which are %s in all, and %s, which are %s", l.tell(first), total, l.tell(p), sum)
+			l.broken(code.WrongTotal, OtherTotal, []int32{first, p}, "%s, which are %s in all, and %s, which are %s", l.tell(first), total, l.tell(p), sum)
 		}
 	}
 	return l.Verdict != verdict.Broken
@@ -181,10 +182,10 @@ func (l *levels) outOfBounds(account int, b *bounded, read int32) {
 	}
 	what := fmt.Sprintf("%s: no transfers can have made the balance of account %d", l.tell(read), account)
 	if other == NoOp || other == read {
-		l.broken(OutOfBounds, []int32{read}, "%s", what)
+		l.broken(code.WrongCount, OutOfBounds, []int32{read}, "%s", what)
 		return
 	}
-	l.broken(OutOfBounds, []int32{other, read}, "%s of what %s", what, l.tell(other))
+	l.broken(code.WrongCount, OutOfBounds, []int32{other, read}, "%s of what %s", what, l.tell(other))
 }
 
 // flows are the sums that went to an account and from it.

@@ -3,6 +3,7 @@ package linear
 import (
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -162,16 +163,16 @@ func (c *chains) join() bool {
 			set := c.cl.all[x].Write
 			if l.from == FromNothing {
 				whole = false
-				c.First(SetFromNowhere, []int32{set}, func() string {
-					return fmt.Sprintf("%s took effect, from a value that nobody wrote", c.Tell(set))
+				c.First(SetFromNowhere, []int32{set}, func() (code.Code, string) {
+					return view.Unwritten(c.View, c.View.At(int(set)).Arg), fmt.Sprintf("%s took effect, from a value that nobody wrote", c.Tell(set))
 				})
 				break
 			}
 			if other := c.links[l.from].next; other != NoLink {
 				whole = false
 				rival := c.cl.all[other].Write
-				c.First(SetTwice, []int32{rival, set}, func() string {
-					return fmt.Sprintf("both %s and %s took effect, but the value was there once", c.Tell(rival), c.Tell(set))
+				c.First(SetTwice, []int32{rival, set}, func() (code.Code, string) {
+					return code.LostUpdate, fmt.Sprintf("both %s and %s took effect, but the value was there once", c.Tell(rival), c.Tell(set))
 				})
 				break
 			}
@@ -200,8 +201,8 @@ func (c *chains) walk() {
 		for i := range c.links {
 			if l := &c.links[i]; l.effective && l.from != NoLink && c.inCircle(int32(i)) {
 				set := c.cl.all[i].Write
-				c.First(SetInCircle, []int32{set}, func() string {
-					return fmt.Sprintf("%s took effect, but its value goes back to itself by compare-and-sets alone", c.Tell(set))
+				c.First(SetInCircle, []int32{set}, func() (code.Code, string) {
+					return code.NotLinearizable, fmt.Sprintf("%s took effect, but its value goes back to itself by compare-and-sets alone", c.Tell(set))
 				})
 				break
 			}
@@ -226,8 +227,8 @@ func (c *chains) block(root int32, seen *int) Cluster {
 	add := func(first int32, end int64, last int32, call int64) {
 		if first != NoOp && end < b.Start {
 			late := b.Last
-			c.First(ChainOrder, []int32{first, late}, func() string {
-				return fmt.Sprintf("%s ended before %s was called, but depends on it", c.Tell(first), c.Tell(late))
+			c.First(ChainOrder, []int32{first, late}, func() (code.Code, string) {
+				return c.Inverted(late), fmt.Sprintf("%s ended before %s was called, but depends on it", c.Tell(first), c.Tell(late))
 			})
 		}
 		if end < b.Finish {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -61,12 +62,12 @@ func newLevels(h *history.History, v view.View) *levels {
 }
 
 // broken records the first violation.
-func (l *levels) broken(rule Rule, places []int32, format string, args ...any) {
+func (l *levels) broken(c code.Code, rule Rule, places []int32, format string, args ...any) {
 	l.Violations++
 	if l.Violations > 1 {
 		return
 	}
-	l.Verdict, l.rule, l.Why = verdict.Broken, rule, fmt.Sprintf(format, args...)
+	l.Verdict, l.Code, l.rule, l.Why = verdict.Broken, c, rule, fmt.Sprintf(format, args...)
 	for _, p := range places {
 		l.Proof = append(l.Proof, l.v.Index(int(p)))
 	}
@@ -76,24 +77,27 @@ func (l *levels) broken(rule Rule, places []int32, format string, args ...any) {
 
 func (l *levels) tell(place int32) string { return view.Describe(l.h, l.v.Index(int(place))) }
 
-// contrast says what is wrong with an operation that is over when the one is called
+// contrast classifies and describes an operation that is over when the one is called
 // that it has to follow.
-func (l *levels) contrast(place int32) string {
+func (l *levels) contrast(place int32) (code.Code, string) {
 	first, second := l.v.At(int(place)).F == history.Add, l.v.At(int(l.last)).F == history.Add
 	switch {
+	case first && second:
+		return code.OutOfOrder, "but has to come after it by what was read"
 	case second:
-		return "but has to come after it by what was read"
+		return code.FutureRead, "but has to come after it by what was read"
 	case first:
-		return "which did not see it"
+		return code.StaleRead, "which did not see it"
 	}
-	return "and saw more"
+	return code.StaleRead, "and saw more"
 }
 
 // after says that operations come after all groups so far.
 func (l *levels) after(places []int32) {
 	for _, p := range places {
 		if o := l.v.At(int(p)); o.End() < l.call {
-			l.broken(LevelOrder, []int32{p, l.last}, "%s had ended before %s was called, %s", l.tell(p), l.tell(l.last), l.contrast(p))
+			c, how := l.contrast(p)
+			l.broken(c, LevelOrder, []int32{p, l.last}, "%s had ended before %s was called, %s", l.tell(p), l.tell(l.last), how)
 		}
 	}
 }
@@ -183,23 +187,24 @@ func (g *collection) origins() bool {
 			a := g.adds[e]
 			switch {
 			case len(a) == 0:
-				g.broken(SeenFromNowhere, []int32{g.reads[i]}, "%s saw %s, which nobody added%s", g.tell(g.reads[i]), g.h.ValueText(e), g.failed(e))
+				c, failed := g.failed(e)
+				g.broken(c, SeenFromNowhere, []int32{g.reads[i]}, "%s saw %s, which nobody added%s", g.tell(g.reads[i]), g.h.ValueText(e), failed)
 			case seen[e] == len(a)+1:
-				g.broken(SeenTwice, append([]int32{g.reads[i]}, a...), "%s saw %s %s, and it was added %s", g.tell(g.reads[i]), g.h.ValueText(e), textfmt.Times(seen[e]), textfmt.Times(len(a)))
+				g.broken(code.Duplicate, SeenTwice, append([]int32{g.reads[i]}, a...), "%s saw %s %s, and it was added %s", g.tell(g.reads[i]), g.h.ValueText(e), textfmt.Times(seen[e]), textfmt.Times(len(a)))
 			}
 		}
 	}
 	return g.Verdict != verdict.Broken
 }
 
-// failed tells of an addition of the element that was reported as failed.
-func (g *collection) failed(e history.Value) string {
+// failed classifies the read of an element that nobody added, and describes a failed addition of it.
+func (g *collection) failed(e history.Value) (code.Code, string) {
 	for i := range g.v.Len() {
 		if o := g.v.At(i); o.F == history.Add && o.Arg == e {
-			return ": " + g.tell(int32(i)) + " was reported as not done"
+			return code.FailedWriteRead, ": " + g.tell(int32(i)) + " was reported as not done"
 		}
 	}
-	return ""
+	return code.UnwrittenValue, ""
 }
 
 // list: every read is the beginning of the longest one.
@@ -211,7 +216,7 @@ func (g *collection) list() {
 	}
 	for i, list := range g.lists {
 		if !slices.Equal(list, longest[:len(list)]) {
-			g.broken(NoOneOrder, []int32{g.reads[i], g.reads[last]}, "%s and %s disagree: neither is the beginning of the other", g.tell(g.reads[i]), g.tell(g.reads[last]))
+			g.broken(code.IncompatibleOrder, NoOneOrder, []int32{g.reads[i], g.reads[last]}, "%s and %s disagree: neither is the beginning of the other", g.tell(g.reads[i]), g.tell(g.reads[last]))
 			return
 		}
 	}
@@ -238,7 +243,7 @@ func (g *collection) set() {
 	for i := 0; i < len(g.lists); {
 		list, first := g.lists[i], i
 		if !models.ContainsAll(list, before) {
-			g.broken(NoOneOrder, []int32{g.reads[i-1], g.reads[i]}, "%s and %s disagree: each lacks an element of the other", g.tell(g.reads[i-1]), g.tell(g.reads[i]))
+			g.broken(code.IncompatibleOrder, NoOneOrder, []int32{g.reads[i-1], g.reads[i]}, "%s and %s disagree: each lacks an element of the other", g.tell(g.reads[i-1]), g.tell(g.reads[i]))
 			return
 		}
 		var fresh []int32
@@ -255,7 +260,7 @@ func (g *collection) set() {
 		g.group(fresh)
 		for ; i < len(g.lists) && len(g.lists[i]) == len(list); i++ {
 			if !slices.Equal(g.lists[i], list) {
-				g.broken(NoOneOrder, []int32{g.reads[first], g.reads[i]}, "%s and %s disagree: each lacks an element of the other", g.tell(g.reads[first]), g.tell(g.reads[i]))
+				g.broken(code.IncompatibleOrder, NoOneOrder, []int32{g.reads[first], g.reads[i]}, "%s and %s disagree: each lacks an element of the other", g.tell(g.reads[first]), g.tell(g.reads[i]))
 				return
 			}
 		}
@@ -331,7 +336,7 @@ func decideCounter(h *history.History, v view.View, opts verdict.Options) Ruling
 	slices.SortStableFunc(reads, func(a, b int32) int { return cmp.Compare(value(a), value(b)) })
 	for _, p := range reads {
 		if n := value(p); n < 0 || grows == 0 && n != 0 || grows != 0 && n%grows != 0 {
-			l.broken(SeenFromNowhere, []int32{p}, "%s, and the counter grows by %s from %s", l.tell(p), grows, opts.CountsFrom())
+			l.broken(code.WrongCount, SeenFromNowhere, []int32{p}, "%s, and the counter grows by %s from %s", l.tell(p), grows, opts.CountsFrom())
 			return l.Ruling
 		}
 	}
@@ -358,7 +363,7 @@ func decideCounter(h *history.History, v view.View, opts verdict.Options) Ruling
 		var group []int32
 		for ; placed < value(reads[first]); placed += grows {
 			if open.Len() == 0 {
-				l.broken(TooMany, []int32{reads[first]}, "%s, but only %s could have been added before it, or before a read of more that ended earlier", l.tell(reads[first]), placed)
+				l.broken(code.WrongCount, TooMany, []int32{reads[first]}, "%s, but only %s could have been added before it, or before a read of more that ended earlier", l.tell(reads[first]), placed)
 				return l.Ruling
 			}
 			group = append(group, heap.Pop(open).(int32))

@@ -22,12 +22,14 @@
 package linear
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 	"slices"
 	"strconv"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/monitor"
 	"github.com/assay-chaos/assay/checkers/internal/view"
@@ -63,11 +65,11 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 	}
 	m, err := models.ModelFor(h, opts)
 	if err != nil {
-		res.Reason = err.Error()
+		res.Code, res.Reason = code.Unsuitable, err.Error()
 		return res
 	}
 	if len(h.Ops) == 0 {
-		res.Reason = "there are no operations"
+		res.Code, res.Reason = code.NoEvidence, "there are no operations"
 		return res
 	}
 	if m.Name == etcdreport.Model {
@@ -80,10 +82,10 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 		res = summarise(h, m, j.byIntervals(h))
 	}
 	if err := m.Err(); err != nil {
-		return verdict.Result{Claim: verdict.Linearizable, Key: -1, Reason: err.Error()}
+		return verdict.Result{Claim: verdict.Linearizable, Key: -1, Code: code.CheckerError, Reason: err.Error()}
 	}
 	if _, left := Remaining(j.deadline); !left && res.Verdict == verdict.Unknown && res.RanOut == "" {
-		res.RanOut = verdict.TimeLimit
+		res.Code, res.RanOut = code.Budget, verdict.TimeLimit
 	}
 	if res.Work = j.work; res.Verdict == verdict.Broken {
 		opts.Model = m.Name
@@ -129,7 +131,7 @@ func DecideDirectly(h *history.History, v view.View, m *models.Model, opts verdi
 	}
 	if mon, ok := monitor.For(m.Name); ok {
 		r := mon.Decide(monitor.Input{History: h, View: v, Options: opts})
-		return Ruling{Verdict: r.Verdict, Why: r.Why, Proof: r.Proof, Violations: models.Truth(r.Verdict == verdict.Broken)}
+		return Ruling{Verdict: r.Verdict, Code: r.Code, Why: r.Why, Proof: r.Proof, Violations: models.Truth(r.Verdict == verdict.Broken)}
 	}
 	return NotApplicable("there is none for the model %s", m.Name)
 }
@@ -169,7 +171,7 @@ func WronglyRefused(h *history.History, v view.View, opts verdict.Options) (r Ru
 		}
 		if r.Violations++; r.Violations == 1 {
 			r.Verdict, r.rule, r.Proof = verdict.Broken, RefusedWrongly, []int{v.Index(i)}
-			r.Why = WhyRefusedWrongly(view.Describe(h, v.Index(i)))
+			r.Code, r.Why = code.SpuriousCASFailure, WhyRefusedWrongly(view.Describe(h, v.Index(i)))
 		}
 	}
 	return r
@@ -223,7 +225,7 @@ func (p *part) search(h *history.History, m *models.Model, opts verdict.Options,
 	}
 	steps, err := models.Prepare(h, p.View, m, opts)
 	if err != nil {
-		p.Ruling = Ruling{Verdict: verdict.Unknown, Why: err.Error()}
+		p.Ruling = Ruling{Verdict: verdict.Unknown, Code: code.Unsuitable, Why: err.Error()}
 		return
 	}
 	n := len(steps)
@@ -241,7 +243,7 @@ func (p *part) search(h *history.History, m *models.Model, opts verdict.Options,
 	p.Ruling = Ruling{Verdict: out.Verdict, Why: out.Why}
 	switch {
 	case out.Verdict == verdict.Broken:
-		p.Violations, p.Proof = 1, []int{steps[out.step].Op}
+		p.Code, p.Violations, p.Proof = code.NotLinearizable, 1, []int{steps[out.step].Op}
 		p.Why = fmt.Sprintf("no order of the operations explains %s", view.Describe(h, steps[out.step].Op))
 		if out.exact {
 			p.Why += "; without it the history up to then can be explained"
@@ -287,12 +289,13 @@ func summarise(h *history.History, m *models.Model, parts []part) verdict.Result
 	case verdict.Broken:
 		p := broken[0]
 		res.Key, res.Ops = p.key, slices.Clone(p.Proof)
-		res.Reason = name(p) + p.Why
+		res.Code, res.Reason = p.Code, name(p)+p.Why
 		if len(broken) > 1 {
 			res.Reason += fmt.Sprintf(" (and %s more %ss are broken)", textfmt.Count(len(broken)-1), unit)
 		}
 	case verdict.Unknown:
 		p := unknown[0]
+		res.Code = cmp.Or(p.Code, code.Budget) // a search that has begun ends only at a limit
 		if res.Key = p.key; p.noMemory {
 			res.RanOut = verdict.MemoryLimit
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -29,8 +30,8 @@ func necessary(h *history.History, v view.View, steps []models.Step, initial his
 	for i := range steps {
 		if key, is := contradictsItself(&steps[i]); is {
 			op := steps[i].Op
-			z.First(ReadFromNowhere, []int32{int32(op)}, func() string {
-				return fmt.Sprintf("%s saw another value of %s than it had written or seen itself", view.Describe(h, op), view.KeyText(h, key))
+			z.First(ReadFromNowhere, []int32{int32(op)}, func() (code.Code, string) {
+				return code.Internal, fmt.Sprintf("%s saw another value of %s than it had written or seen itself", view.Describe(h, op), view.KeyText(h, key))
 			})
 		}
 	}
@@ -42,8 +43,8 @@ func necessary(h *history.History, v view.View, steps []models.Step, initial his
 			switch {
 			case wrote || !sure || at.Value == initial:
 			case !known:
-				z.First(ReadFromNowhere, []int32{int32(s.Op)}, func() string {
-					return view.Describe(h, s.Op) + " saw a value that nobody can have written" + view.FailedWriter(h, v, at.Value)
+				z.First(ReadFromNowhere, []int32{int32(s.Op)}, func() (code.Code, string) {
+					return view.Unwritten(v, at.Value), view.Describe(h, s.Op) + " saw a value that nobody can have written" + view.FailedWriter(h, v, at.Value)
 				})
 			case o.since > s.End:
 				z.BeforeWrite(s.Op, &Cluster{Write: o.op})

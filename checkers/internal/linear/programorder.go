@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -100,7 +101,7 @@ func (j *judgement) searchTied(h *history.History, ties *view.Ties, doubtful map
 func (j *judgement) rule(h *history.History, ties *view.Ties, p *part, of []part) {
 	s, err := j.newTiedSearch(h, ties, of)
 	if err != nil {
-		p.Ruling = NotApplicable("%v", err)
+		p.Ruling = Ruling{Code: code.Unsuitable, Why: err.Error()}
 		return
 	}
 	out := s.run()
@@ -109,7 +110,7 @@ func (j *judgement) rule(h *history.History, ties *view.Ties, p *part, of []part
 	switch out.Verdict {
 	case verdict.Broken:
 		op := s.steps[out.step].Op
-		p.Violations, p.Proof = 1, []int{op}
+		p.Code, p.Violations, p.Proof = code.NotLinearizable, 1, []int{op}
 		p.Why = fmt.Sprintf("no order of the operations keeps program order where timestamps are equal; none gets past %s", view.Describe(h, op))
 	case verdict.Unknown:
 		p.Why = "several processes have consecutive operations with equal timestamps, and in the search for their order " + out.Why

@@ -3,6 +3,7 @@ package linear
 import (
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -35,7 +36,7 @@ func siblingsLinearizable(in verdict.Input, opts verdict.Options, b verdict.Budg
 		return CheckModel(plain, opts.Model, opts, b)
 	}
 	return verdict.Result{
-		Claim: verdict.Linearizable, Verdict: verdict.Broken, Checked: len(h.Ops), Violations: several,
+		Claim: verdict.Linearizable, Verdict: verdict.Broken, Code: code.ConflictingValues, Checked: len(h.Ops), Violations: several,
 		Key: h.Ops[first].Key, Ops: []int{first},
 		Reason: fmt.Sprintf("%s: %s saw several values at once, and a register has one (and so did %s)", view.KeyText(h, h.Ops[first].Key), view.Describe(h, first), textfmt.Plural(several-1, "other read")),
 	}

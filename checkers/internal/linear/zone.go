@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -46,6 +47,7 @@ const (
 type Ruling struct {
 	// Verdict is Unknown where the procedure does not apply, see why.
 	Verdict    verdict.Verdict
+	Code       code.Code
 	rule       Rule
 	Why        string
 	Violations int
@@ -334,13 +336,13 @@ func lastBefore(forward []int32, all []Cluster, near int, t int64) int {
 }
 
 // First records a violation; only the first one is told in words.
-func (z *Zones) First(rule Rule, places []int32, why func() string) {
+func (z *Zones) First(rule Rule, places []int32, why func() (code.Code, string)) {
 	z.Found.Violations++
 	if z.Found.Violations > 1 {
 		return
 	}
 	z.Found.rule = rule
-	z.Found.Why = why()
+	z.Found.Code, z.Found.Why = why()
 	for _, p := range places {
 		if p != NoOp {
 			z.Found.Proof = append(z.Found.Proof, z.View.Index(int(p)))
@@ -363,15 +365,15 @@ func (z *Zones) Tell(place int32) string { return view.Describe(z.History, z.Vie
 
 // FromNowhere notes a read of a value that nobody wrote.
 func (z *Zones) FromNowhere(read int, value history.Value) {
-	z.First(ReadFromNowhere, []int32{int32(read)}, func() string {
-		return z.Tell(int32(read)) + " saw a value that nobody wrote" + view.FailedWriter(z.History, z.View, value)
+	z.First(ReadFromNowhere, []int32{int32(read)}, func() (code.Code, string) {
+		return view.Unwritten(z.View, value), z.Tell(int32(read)) + " saw a value that nobody wrote" + view.FailedWriter(z.History, z.View, value)
 	})
 }
 
 // BeforeWrite notes a read that ended before the write of its value was called.
 func (z *Zones) BeforeWrite(read int, c *Cluster) {
-	z.First(ReadBeforeWrite, []int32{int32(read), c.Write}, func() string {
-		return fmt.Sprintf("%s saw a value before it was written by %s", z.Tell(int32(read)), z.Tell(c.Write))
+	z.First(ReadBeforeWrite, []int32{int32(read), c.Write}, func() (code.Code, string) {
+		return code.FutureRead, fmt.Sprintf("%s saw a value before it was written by %s", z.Tell(int32(read)), z.Tell(c.Write))
 	})
 }
 
@@ -391,16 +393,37 @@ func (z *Zones) inForce(c *Cluster) string {
 	return fmt.Sprintf("%s was in force when %s ended, and still when %s began", z.name(c), z.Tell(c.First), z.Tell(c.Last))
 }
 
+// outdated classifies the last use of a value that had been replaced before: a read is stale, and a
+// compare-and-set overwrites the newer value.
+func (z *Zones) outdated(c *Cluster) code.Code {
+	if _, wrote := view.Writes(z.View.At(int(c.Last))); wrote {
+		return code.LostUpdate
+	}
+	return code.StaleRead
+}
+
+// Inverted classifies an operation that was called after a later link of its chain had ended.
+func (z *Zones) Inverted(late int32) code.Code {
+	if _, wrote := view.Writes(z.View.At(int(late))); wrote {
+		return code.FutureRead
+	}
+	return code.StaleRead
+}
+
 // Overlap notes two values that had to be in force at one time.
 func (z *Zones) Overlap(a, b *Cluster) {
-	z.First(ForwardOverlap, []int32{a.Write, a.First, a.Last, b.Write, b.First, b.Last}, func() string {
-		return fmt.Sprintf("two values had to be in force at one time: %s; but %s", z.inForce(a), z.inForce(b))
+	z.First(ForwardOverlap, []int32{a.Write, a.First, a.Last, b.Write, b.First, b.Last}, func() (code.Code, string) {
+		older := a
+		if b.Finish < a.Finish {
+			older = b
+		}
+		return z.outdated(older), fmt.Sprintf("two values had to be in force at one time: %s; but %s", z.inForce(a), z.inForce(b))
 	})
 }
 
 // Inside notes a value that had to be written while another, f, was in force.
 func (z *Zones) Inside(b, f *Cluster) {
-	z.First(BackwardInside, []int32{b.Write, b.First, b.Last, f.Write, f.First, f.Last}, func() string {
+	z.First(BackwardInside, []int32{b.Write, b.First, b.Last, f.Write, f.First, f.Last}, func() (code.Code, string) {
 		seen := ""
 		switch {
 		case b.First != b.Write:
@@ -408,6 +431,6 @@ func (z *Zones) Inside(b, f *Cluster) {
 		case b.Last != b.Write:
 			seen = ", seen by " + z.Tell(b.Last)
 		}
-		return fmt.Sprintf("%s; but in between %s was in force: %s%s", z.inForce(f), z.name(b), z.Tell(b.Write), seen)
+		return z.outdated(f), fmt.Sprintf("%s; but in between %s was in force: %s%s", z.inForce(f), z.name(b), z.Tell(b.Write), seen)
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
@@ -158,8 +159,9 @@ func (c *container) blocked(v, x int32, reason string, others []int32) Ruling {
 		ops = append(ops, w.of)
 	}
 	ops = slices.DeleteFunc(ops, func(i int32) bool { return i == none })
+	anomaly := code.OutOfOrder
 	if v >= c.n {
-		reason = "missed a value, for at every moment of it one was there"
+		anomaly, reason = code.MissedElement, "missed a value, for at every moment of it one was there"
 	}
 	fate := "no removal returned that value"
 	if e := &c.elements[x]; !e.orphan() {
@@ -168,5 +170,5 @@ func (c *container) blocked(v, x int32, reason string, others []int32) Ruling {
 	if n := stampsUpTo(c.wildcards, c.elements[v].d); n > 0 && orphans > 0 {
 		fate += fmt.Sprintf("; %s of unknown outcome cannot have taken the %s in time", textfmt.Plural(n, "removal"), textfmt.Plural(orphans, "missing value"))
 	}
-	return c.broken(ops, "%s %s: %s had ended, and %s", c.describe(c.elements[v].removal), reason, c.describe(c.elements[x].insertion), fate)
+	return c.broken(anomaly, ops, "%s %s: %s had ended, and %s", c.describe(c.elements[v].removal), reason, c.describe(c.elements[x].insertion), fate)
 }

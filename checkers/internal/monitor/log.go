@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/harness/history"
 )
@@ -64,8 +65,8 @@ func decideLog(in Input) Ruling {
 	return l.ruling
 }
 
-func (l *offsetLog) fail(ops []int32, format string, args ...any) bool {
-	l.ruling = l.broken(ops, format, args...)
+func (l *offsetLog) fail(c code.Code, ops []int32, format string, args ...any) bool {
+	l.ruling = l.broken(c, ops, format, args...)
 	return false
 }
 
@@ -91,10 +92,10 @@ func (l *offsetLog) acknowledged() bool {
 	sortRecords(l.records)
 	for k, r := range l.records {
 		if r.offset < 0 {
-			return l.fail([]int32{r.send}, "%s got an offset below 0", l.describe(r.send))
+			return l.fail(code.InvalidOffset, []int32{r.send}, "%s got an offset below 0", l.describe(r.send))
 		}
 		if other := l.records[max(0, k-1)]; k > 0 && other.offset == r.offset {
-			return l.fail([]int32{other.send, r.send}, "%s got the same offset as %s", l.describe(r.send), l.describe(other.send))
+			return l.fail(code.DuplicateOffset, []int32{other.send, r.send}, "%s got the same offset as %s", l.describe(r.send), l.describe(other.send))
 		}
 	}
 	return true
@@ -180,29 +181,30 @@ func (l *offsetLog) recovered() bool {
 
 // unsent tells of a record for which the others leave no send.
 func (l *offsetLog) unsent(r *record, others []record) bool {
-	proof, why := []int32{r.told}, "nobody sent it"
+	anomaly, proof, why := code.UnwrittenValue, []int32{r.told}, "nobody sent it"
 	for _, other := range others {
 		if other.value == r.value {
+			anomaly = code.Duplicate
 			proof, why = append(proof, other.send, other.told), "its send went to offset "+other.offset.String()
 		}
 	}
-	return l.fail(proof, "%s saw %s at offset %v, but %s", l.describe(r.told), l.History.ValueText(r.value), r.offset, why)
+	return l.fail(anomaly, proof, "%s saw %s at offset %v, but %s", l.describe(r.told), l.History.ValueText(r.value), r.offset, why)
 }
 
 // contiguous checks (3) of one poll, and notes its bounds for (4).
 func (l *offsetLog) contiguous(poll int32, seen history.Records, end bool) bool {
 	o := l.op(poll)
 	if o.Arg2 > 0 && history.Value(seen.Len()) > o.Arg2 {
-		return l.fail([]int32{poll}, "%s has more records than the %v that it asked for", l.describe(poll), o.Arg2)
+		return l.fail(code.NotLinearizable, []int32{poll}, "%s has more records than the %v that it asked for", l.describe(poll), o.Arg2)
 	}
 	at := l.seek(max(0, o.Arg))
 	for k := range seen.Len() {
 		offset, value := seen.At(k)
 		if at == len(l.records) || offset < l.records[at].offset {
-			return l.fail([]int32{poll}, "%s goes back to offset %v", l.describe(poll), offset)
+			return l.fail(code.NonMonotonicRead, []int32{poll}, "%s goes back to offset %v", l.describe(poll), offset)
 		}
 		if r := &l.records[at]; r.offset != offset || r.value != value {
-			return l.fail([]int32{poll, r.send, r.told}, "%s lacks %s at offset %v, which %s reported", l.describe(poll), l.History.ValueText(r.value), r.offset, l.describe(r.told))
+			return l.fail(code.SkippedRecord, []int32{poll, r.send, r.told}, "%s lacks %s at offset %v, which %s reported", l.describe(poll), l.History.ValueText(r.value), r.offset, l.describe(r.told))
 		}
 		at++
 	}
@@ -226,9 +228,9 @@ func (l *offsetLog) inTime() bool {
 		if l.op(i.from).Call <= l.op(j.by).End() {
 			continue
 		}
-		what := "wrote"
+		anomaly, what := code.OutOfOrder, "wrote"
 		if i.from != i.send {
-			what = "found the log to end before"
+			anomaly, what = code.StaleRead, "found the log to end before"
 		}
 		proof := []int32{i.from, i.send, j.by, j.send}
 		for _, r := range l.records {
@@ -236,7 +238,7 @@ func (l *offsetLog) inTime() bool {
 				proof = append(proof, r.told)
 			}
 		}
-		return l.fail(proof, "%s %s offset %v, although %s had reached offset %v before it began",
+		return l.fail(anomaly, proof, "%s %s offset %v, although %s had reached offset %v before it began",
 			l.describe(i.from), what, i.offset, l.describe(j.by), j.offset)
 	}
 	return true

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -66,9 +67,9 @@ func decideMaxRegister(in Input) Ruling {
 		case !matters:
 			continue
 		case o.F == history.Read && v < m.floor && m.by < 0:
-			return in.broken([]int32{i}, "%s is below the initial value %v", in.describe(i), initial)
+			return in.broken(code.UnwrittenValue, []int32{i}, "%s is below the initial value %v", in.describe(i), initial)
 		case o.F == history.Read && v < m.floor:
-			return in.broken([]int32{m.by, i}, "%s began after %s had ended", in.describe(i), in.describe(m.by))
+			return in.broken(code.StaleRead, []int32{m.by, i}, "%s began after %s had ended", in.describe(i), in.describe(m.by))
 		case o.F == history.Raise && v <= m.floor:
 			continue
 		case o.F == history.Raise:
@@ -118,14 +119,14 @@ func (m *maxRegister) unexplained(read int32) Ruling {
 	v := m.op(read).Out
 	raise, ok := firstRaises(m.Input)[v]
 	if !ok {
-		return m.broken([]int32{read}, "%s saw a value that nobody raised it to", m.describe(read))
+		return m.broken(code.UnwrittenValue, []int32{read}, "%s saw a value that nobody raised it to", m.describe(read))
 	}
 	for i := range raise {
 		if w, matters := m.level(i); matters && w > v && m.op(i).End() < m.op(raise).Call {
-			return m.broken([]int32{i, raise, read}, "%s saw %s, which began after %s had ended", m.describe(read), m.describe(raise), m.describe(i))
+			return m.broken(code.NotLinearizable, []int32{i, raise, read}, "%s saw %s, which began after %s had ended", m.describe(read), m.describe(raise), m.describe(i))
 		}
 	}
-	return m.broken([]int32{read, raise}, "%s had ended before %s", m.describe(read), m.describe(raise))
+	return m.broken(code.FutureRead, []int32{read, raise}, "%s had ended before %s", m.describe(read), m.describe(raise))
 }
 
 // firstRaises returns, by value, the first raise that did not fail.

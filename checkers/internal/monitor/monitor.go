@@ -10,6 +10,7 @@ package monitor
 import (
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -31,6 +32,8 @@ func (in Input) describe(i int32) string { return view.Describe(in.History, in.I
 type Ruling struct {
 	// Verdict is Unknown where the monitor leaves the history to the search.
 	Verdict verdict.Verdict
+	// Code classifies the violation.
+	Code code.Code
 	// Why tells the violation, or why the monitor does not decide.
 	Why string
 	// Proof are the operations of the violation, as places in History.Ops, ascending.
@@ -47,12 +50,12 @@ func undecided(format string, args ...any) Ruling {
 }
 
 // broken reports a violation by some operations, which are places in the view.
-func (in Input) broken(ops []int32, format string, args ...any) Ruling {
+func (in Input) broken(c code.Code, ops []int32, format string, args ...any) Ruling {
 	proof := make([]int, len(ops))
 	for k, i := range ops {
 		proof[k] = in.Index(int(i))
 	}
-	return Ruling{Verdict: verdict.Broken, Why: fmt.Sprintf(format, args...), Proof: view.Sorted(proof...)}
+	return Ruling{Verdict: verdict.Broken, Code: c, Why: fmt.Sprintf(format, args...), Proof: view.Sorted(proof...)}
 }
 
 // Needs returns the operations that a part of a history must have if it has op. All are

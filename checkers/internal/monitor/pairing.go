@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -94,9 +95,9 @@ func (p *pairing) readRemovals(table *valueTable) Ruling {
 				return p.fromNowhere(i)
 			}
 			if e := &p.elements[x]; !e.orphan() {
-				return p.broken([]int32{e.insertion, e.removal, i}, "%s and %s returned a value that was inserted once", p.describe(e.removal), p.describe(i))
+				return p.broken(code.Duplicate, []int32{e.insertion, e.removal, i}, "%s and %s returned a value that was inserted once", p.describe(e.removal), p.describe(i))
 			} else if o.Return < e.a {
-				return p.broken([]int32{e.insertion, i}, "%s had ended before %s began", p.describe(i), p.describe(e.insertion))
+				return p.broken(code.FutureRead, []int32{e.insertion, i}, "%s had ended before %s began", p.describe(i), p.describe(e.insertion))
 			}
 			p.join(x, i)
 		}
@@ -114,10 +115,10 @@ func (p *pairing) fromNowhere(removal int32) Ruling {
 	const why = "%s returned a value that nobody inserted"
 	for i := range int32(p.Len()) {
 		if o := p.At(int(i)); o.F.Inserts() && o.Arg == p.At(int(removal)).Out {
-			return p.broken([]int32{i, removal}, why+": %s was reported as not done", p.describe(removal), p.describe(i))
+			return p.broken(code.FailedWriteRead, []int32{i, removal}, why+": %s was reported as not done", p.describe(removal), p.describe(i))
 		}
 	}
-	return p.broken([]int32{removal}, why, p.describe(removal))
+	return p.broken(code.UnwrittenValue, []int32{removal}, why, p.describe(removal))
 }
 
 // container sorts the elements, and uses them up.

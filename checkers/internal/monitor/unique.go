@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/bits"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -24,7 +25,7 @@ func decideUnique(in Input) Ruling {
 	table := newValueTable(len(suspects), math.MinInt64, math.MaxInt64, func(k int32) history.Value { return in.op(suspects[k]).Out })
 	for k, i := range suspects {
 		if first := suspects[table.add(in.op(i).Out, int32(k))]; first != i {
-			return in.broken([]int32{first, i}, "%s returned the same identifier as %s", in.describe(i), in.describe(first))
+			return in.broken(code.DuplicateID, []int32{first, i}, "%s returned the same identifier as %s", in.describe(i), in.describe(first))
 		}
 	}
 	return in.heldAt(func() (all []instant) {

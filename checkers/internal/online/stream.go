@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/linear"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -61,11 +62,11 @@ func checkStream(read Source, opts verdict.Options, b verdict.Budget, lim limits
 	s.res = verdict.Result{Claim: verdict.Linearizable, Key: -1}
 	m, err := models.ModelFor(&history.History{}, opts)
 	if err != nil {
-		s.res.Reason = err.Error()
+		s.res.Code, s.res.Reason = code.Unsuitable, err.Error()
 		return s.res, nil, nil
 	}
 	if !m.Registers || !m.PerKey {
-		s.res.Reason = fmt.Sprintf("the model %s cannot be judged as a stream", m.Name)
+		s.res.Code, s.res.Reason = code.Unsuitable, fmt.Sprintf("the model %s cannot be judged as a stream", m.Name)
 		return s.res, nil, nil
 	}
 	s.opts.Model = m.Name
@@ -166,12 +167,12 @@ func (s *streamed) passes() error {
 			break
 		}
 		if s.parts > maxParts {
-			s.res.Reason = fmt.Sprintf("what is in flight on one key needs more than %s of memory", textfmt.Bytes(uint64(s.lim.state)))
+			s.res.Code, s.res.Reason = code.Budget, fmt.Sprintf("what is in flight on one key needs more than %s of memory", textfmt.Bytes(uint64(s.lim.state)))
 			return nil
 		}
 	}
 	if s.keys == 0 {
-		s.res.Reason = "there are no operations"
+		s.res.Code, s.res.Reason = code.NoEvidence, "there are no operations"
 		return nil
 	}
 	if s.broken > 0 {
@@ -255,7 +256,7 @@ func (s *streamed) rest() error {
 		}
 		group := s.open1[from:to]
 		from = to
-		r := verdict.Result{Key: group[0].key, Reason: fmt.Sprintf("%s; to search its %s operations they would have to be in memory", group[0].why, textfmt.Count(ops))}
+		r := verdict.Result{Key: group[0].key, Code: code.Budget, Reason: fmt.Sprintf("%s; to search its %s operations they would have to be in memory", group[0].why, textfmt.Count(ops))}
 		if ops <= s.lim.load {
 			h, ids, err := s.load(group)
 			if err != nil && !errors.Is(err, errLate) {
@@ -383,9 +384,9 @@ func (s *streamed) tell() error {
 	s.res.Verdict, s.res.Violations, s.res.Checked = verdict.Broken, s.broken, s.checked
 	s.res.Key = t.f.key
 	if errors.Is(err, errLate) {
-		s.res.Reason = fmt.Sprintf("%s; the time budget ran out before the operations that show it were read again", t.f.rule)
+		s.res.Code, s.res.Reason = code.NotLinearizable, fmt.Sprintf("%s; the time budget ran out before the operations that show it were read again", t.f.rule)
 	} else {
-		s.res.Reason, s.res.Ops = t.tell()
+		s.res.Code, s.res.Reason, s.res.Ops = t.tell()
 	}
 	if name != "" {
 		s.res.Reason = fmt.Sprintf("key %q: ", name) + s.res.Reason

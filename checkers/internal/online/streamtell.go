@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/linear"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -97,8 +98,8 @@ func (t *teller) keep(n numbered) {
 	t.ops = append(t.ops, n)
 }
 
-// tell returns the reason, and the numbers of the operations that show it.
-func (t *teller) tell() (string, []int) {
+// tell returns the code, the reason, and the numbers of the operations that show it.
+func (t *teller) tell() (code.Code, string, []int) {
 	if t.f.absent() {
 		for _, n := range []numbered{t.writer, t.first, t.replaced, t.failed} {
 			if n.known {
@@ -120,14 +121,14 @@ func (t *teller) tell() (string, []int) {
 	for i, p := range z.Found.Proof {
 		ids[i] = t.ops[p].id
 	}
-	return z.Found.Why, ids
+	return z.Found.Code, z.Found.Why, ids
 }
 
 func (t *teller) judge(z *linear.Zones, place map[int]int32) {
 	f := t.f
 	op, other := place[f.op], place[f.other]
-	say := func(places []int32, format string, args ...any) {
-		z.First(f.rule, places, func() string { return fmt.Sprintf(format, args...) })
+	say := func(c code.Code, places []int32, format string, args ...any) {
+		z.First(f.rule, places, func() (code.Code, string) { return c, fmt.Sprintf(format, args...) })
 	}
 	switch f.rule {
 	case linear.ReadBeforeWrite:
@@ -135,26 +136,26 @@ func (t *teller) judge(z *linear.Zones, place map[int]int32) {
 	case linear.ForwardOverlap, linear.BackwardInside:
 		contradict(z, f.a.cluster(place), f.b.cluster(place))
 	case linear.RefusedWrongly:
-		say([]int32{op}, "%s", linear.WhyRefusedWrongly(z.Tell(op)))
+		say(code.SpuriousCASFailure, []int32{op}, "%s", linear.WhyRefusedWrongly(z.Tell(op)))
 	case linear.SetTwice:
-		say([]int32{op, other}, "both %s and %s took effect, but the value was there once", z.Tell(other), z.Tell(op))
+		say(code.LostUpdate, []int32{op, other}, "both %s and %s took effect, but the value was there once", z.Tell(other), z.Tell(op))
 	case linear.SetInCircle:
-		say([]int32{op}, "%s took effect, but its value goes back to itself by compare-and-sets alone", z.Tell(op))
+		say(code.NotLinearizable, []int32{op}, "%s took effect, but its value goes back to itself by compare-and-sets alone", z.Tell(op))
 	case linear.ChainOrder:
-		say([]int32{op, other}, "%s ended before %s was called, but depends on it", z.Tell(op), z.Tell(other))
+		say(z.Inverted(other), []int32{op, other}, "%s ended before %s was called, but depends on it", z.Tell(op), z.Tell(other))
 	case linear.SetFromNowhere:
 		if !f.absent() {
-			say([]int32{op, other}, "%s took effect, but %s was reported as not done", z.Tell(op), z.Tell(other))
+			say(code.FailedWriteRead, []int32{op, other}, "%s took effect, but %s was reported as not done", z.Tell(op), z.Tell(other))
 		} else if !t.writer.known {
-			say([]int32{op}, "%s took effect, from a value that nobody wrote", z.Tell(op))
+			say(view.Unwritten(z.View, f.value), []int32{op}, "%s took effect, from a value that nobody wrote", z.Tell(op))
 		} else {
 			w := place[t.writer.id]
-			say([]int32{op, w}, "%s took effect, but the value of %s was in force no more", z.Tell(op), z.Tell(w))
+			say(code.LostUpdate, []int32{op, w}, "%s took effect, but the value of %s was in force no more", z.Tell(op), z.Tell(w))
 		}
 	case linear.ReadFromNowhere:
 		switch {
 		case other != linear.NoOp:
-			say([]int32{op, other}, "%s saw a value that nobody wrote: %s was reported as not done", z.Tell(op), z.Tell(other))
+			say(code.FailedWriteRead, []int32{op, other}, "%s saw a value that nobody wrote: %s was reported as not done", z.Tell(op), z.Tell(other))
 		case !t.writer.known && f.value != t.opts.Begins():
 			z.FromNowhere(int(op), f.value)
 		default:
@@ -177,14 +178,14 @@ func (t *teller) stale(z *linear.Zones, place map[int]int32, read int32) {
 	set := place[t.replaced.id]
 	switch other := t.f.b.cluster(place); {
 	case t.replaced.known && t.replaced.op.Return < o.Call:
-		z.First(linear.ChainOrder, []int32{seen.Write, set, read}, func() string {
-			return fmt.Sprintf("%s saw a value that %s had replaced", z.Tell(read), z.Tell(set))
+		z.First(linear.ChainOrder, []int32{seen.Write, set, read}, func() (code.Code, string) {
+			return code.StaleRead, fmt.Sprintf("%s saw a value that %s had replaced", z.Tell(read), z.Tell(set))
 		})
 	case other.Finish < seen.Start && seen.Finish < other.Start:
 		contradict(z, &seen, other)
 	default:
-		z.First(linear.ReadFromNowhere, []int32{seen.Write, read}, func() string {
-			return z.Tell(read) + " saw a value that was in force no more"
+		z.First(linear.ReadFromNowhere, []int32{seen.Write, read}, func() (code.Code, string) {
+			return code.StaleRead, z.Tell(read) + " saw a value that was in force no more"
 		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -240,11 +241,11 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 		}
 		switch {
 		case impatient != "":
-			res.Violations, res.Reason = 0, impatient
+			res.Violations, res.Code, res.Reason = 0, code.ShortTimeout, impatient
 		case res.Violations > 0:
-			res.Verdict = verdict.Broken
+			res.Verdict, res.Code = verdict.Broken, code.Unavailable
 		case few != "":
-			res.Reason = few
+			res.Code, res.Reason = code.NoEvidence, few
 		default:
 			res.Verdict = verdict.Held
 			res.Reason = "ok by phase: " + text

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
@@ -33,7 +34,7 @@ func CheckConvergesWhenRead(in verdict.Input, _ verdict.Budget) verdict.Result {
 	res := converged(verdict.ConvergesWhenRead, in, in.Replicas, in.Settled, "after the clients had stopped, without being read")
 	if res.Verdict == verdict.Broken {
 		res.Verdict, res.Violations, res.Rate = verdict.Unknown, 0, nil
-		res.Reason = "nobody read the keys that differ: " + res.Reason
+		res.Code, res.Reason = code.NoEvidence, "nobody read the keys that differ: "+res.Reason
 	}
 	return res
 }
@@ -43,7 +44,7 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 	res := verdict.Result{Claim: claim, Key: -1}
 	silent := view.Unread(replicas)
 	if silent == len(replicas) {
-		res.Reason = "no replica was read"
+		res.Code, res.Reason = code.NoEvidence, "no replica was read"
 		return res
 	}
 	c := comparison{used: usedKeys(in.History, replicas), first: -1}
@@ -60,23 +61,23 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 	used := textfmt.Plural(len(c.used), "key")
 	switch {
 	case res.Violations > 0:
-		res.Verdict = verdict.Broken
+		res.Verdict, res.Code = verdict.Broken, code.DivergedReplicas
 		res.Reason = fmt.Sprintf("replicas differ on %s of %s, first on %s: %s", textfmt.Count(res.Violations), used, nameOf(in.History, res.Key), c.why)
 	case silent > 0:
-		res.Reason = fmt.Sprintf("%s could not be read", textfmt.Plural(silent, "replica"))
+		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("%s could not be read", textfmt.Plural(silent, "replica"))
 	case len(c.used) == 0:
-		res.Reason = "no replica holds anything, and no key was written"
+		res.Code, res.Reason = code.NoEvidence, "no replica holds anything, and no key was written"
 	case c.fewest == 0:
-		res.Reason = fmt.Sprintf("every node says that %s lives on another", nameOf(in.History, c.lonely))
+		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("every node says that %s lives on another", nameOf(in.History, c.lonely))
 	case c.present == 0:
-		res.Reason = "no replica holds anything"
+		res.Code, res.Reason = code.NoEvidence, "no replica holds anything"
 	case len(replicas) == 1:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("one node has the only replica of %s, so there is nothing that it could differ from", used)
 	case c.fewest == 1:
-		res.Reason = fmt.Sprintf("there is one replica only of %s", nameOf(in.History, c.lonely))
+		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("there is one replica only of %s", nameOf(in.History, c.lonely))
 	case settled < 0:
-		res.Verdict = verdict.Broken
+		res.Verdict, res.Code = verdict.Broken, code.SlowConvergence
 		res.Violations = 1
 		res.Reason = "the replicas did not agree within the bound"
 	default:

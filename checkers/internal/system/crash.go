@@ -3,9 +3,11 @@ package system
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
@@ -26,7 +28,7 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 	res := verdict.Result{Claim: verdict.NoCrash, Key: -1}
 	a := in.Account
 	if a == nil {
-		res.Reason = "nobody watched the processes: only a run of assay tells whether one ended by itself"
+		res.Code, res.Reason = code.Unsuitable, "nobody watched the processes: only a run of assay tells whether one ended by itself"
 		return res
 	}
 	crashed := slices.DeleteFunc(slices.Clone(a.Crashes), harness.Crash.Excused)
@@ -34,11 +36,11 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 	switch {
 	case len(crashed) > 0:
 		res.Verdict, res.Violations = verdict.Broken, len(crashed)
-		res.Reason = crashes(crashed)
+		res.Code, res.Detail, res.Reason = code.Crash, signature(&crashed[0]), crashes(crashed)
 	case a.Unwatched != "":
-		res.Reason = "whether a process ended by itself could not be found out: " + a.Unwatched
+		res.Code, res.Reason = code.NoEvidence, "whether a process ended by itself could not be found out: "+a.Unwatched
 	case len(doubted) > 0:
-		res.Reason = "a process served on damaged files before it ended, so they need not be the cause: " + crashes(doubted)
+		res.Code, res.Reason = code.Environment, "a process served on damaged files before it ended, so they need not be the cause: "+crashes(doubted)
 	case len(a.Crashes) > 0:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("a process ended only over a fault (%s): %s", textfmt.Plural(len(a.Crashes), "time"), excuses(a.Crashes))
@@ -118,6 +120,25 @@ func crashes(all []harness.Crash) string {
 	return fmt.Sprintf("%s (the first of %s, of %s)", text, crashCount(len(all)), textfmt.Plural(len(nodes), "node"))
 }
 
+// variable matches what differs between repetitions of one message of the system under test:
+// quoted strings, and words with digits.
+var variable = regexp.MustCompile(`"[^"]*"|\S*\d\S*`)
+
+// signature identifies a crash regardless of its node, its time and the values in its message.
+func signature(c *harness.Crash) string {
+	text, message, ok := strings.Cut(c.How, ": ")
+	if ok {
+		text += ": " + variable.ReplaceAllString(message, "#")
+	}
+	if call := panickedIn(c); call != "" {
+		return text + "; " + call
+	}
+	if end := endOfLog(c.Log); !strings.Contains(c.How, end) {
+		return text + "; " + variable.ReplaceAllString(end, "#")
+	}
+	return text
+}
+
 func crashCount(n int) string {
 	if n == 1 {
 		return "1 crash"
@@ -129,7 +150,7 @@ func crashCount(n int) string {
 // say it: the stack follows the message, each call on a line that begins with a tab.
 func panickedIn(c *harness.Crash) string {
 	at := strings.LastIndex(c.Log, c.How)
-	if at < 0 || !strings.HasPrefix(c.How, "panicked: ") {
+	if at < 0 {
 		return ""
 	}
 	_, stack, _ := strings.Cut(c.Log[at:], "\n\t")

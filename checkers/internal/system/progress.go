@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -60,7 +61,7 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 			return res
 		}
 		if in.Account == nil || in.Account.OpTimeout == 0 {
-			res.Reason = "it is not known how long clients waited"
+			res.Code, res.Reason = code.Unsuitable, "it is not known how long clients waited"
 			return res
 		}
 		p := progress{h: in.History, timeout: int64(in.Account.OpTimeout), bound: int64(opts.within(in.Account.OpTimeout)), limit: int64(opts.limit(in.Account.OpTimeout))}
@@ -71,14 +72,14 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 		}
 		switch impatient := impatience(in); {
 		case p.stuck > 0 && impatient != "":
-			res.Reason = impatient
+			res.Code, res.Reason = code.ShortTimeout, impatient
 		case p.stuck > 0:
 			res.Verdict, res.Checked, res.Violations = verdict.Broken, p.calls, p.stuck
 			p.tell(&res)
 		case p.doubt != "":
-			res.Checked, res.Reason = p.calls, p.doubt
+			res.Checked, res.Code, res.Reason = p.calls, code.NoEvidence, p.doubt
 		case p.calls == 0, p.frozen == 0 && len(p.h.Faults) > 0:
-			res.Reason = fmt.Sprintf("clients never called for %s while survivable faults stood still, as they do with --freeze in a run that is long enough",
+			res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("clients never called for %s while survivable faults stood still, as they do with --freeze in a run that is long enough",
 				view.Span(p.bound+p.timeout))
 		default:
 			res.Verdict, res.Checked = verdict.Held, p.calls
@@ -261,6 +262,6 @@ func (p *progress) tell(res *verdict.Result) {
 		faulty = "no node but " + nodesText(u.during.faulty) + " was"
 	}
 	res.Ops = []int{u.ops[0], u.ops[len(u.ops)/2], u.ops[len(u.ops)-1]}
-	res.Reason = fmt.Sprintf("%s was stuck for %s: none of %s was served, although %s faulty since %s",
+	res.Code, res.Reason = code.Stall, fmt.Sprintf("%s was stuck for %s: none of %s was served, although %s faulty since %s",
 		u.name(p.h), view.Span(p.length(u)), u.calls(), faulty, view.Clock(u.during.from))
 }

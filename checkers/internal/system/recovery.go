@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
@@ -53,7 +54,7 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 			}
 		}
 		if phase == nil {
-			res.Reason = "the history has no recovery phase"
+			res.Code, res.Reason = code.Unsuitable, "the history has no recovery phase"
 			return res
 		}
 		end := phase.End
@@ -77,7 +78,7 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 		}
 		if res.Verdict == verdict.Broken {
 			if why := impatience(in); why != "" {
-				res.Verdict, res.Violations, res.Ops, res.Reason = verdict.Unknown, 0, nil, why
+				res.Verdict, res.Violations, res.Ops, res.Code, res.Reason = verdict.Unknown, 0, nil, code.ShortTimeout, why
 			}
 		}
 		return res
@@ -149,7 +150,7 @@ func (r recovery) judgeIntact(blank verdict.Result, in verdict.Input) verdict.Re
 		res = r.judge(blank)
 	}
 	if res.Verdict == verdict.Broken {
-		res.Verdict, res.Violations, res.Ops = verdict.Unknown, 0, nil
+		res.Verdict, res.Code, res.Violations, res.Ops = verdict.Unknown, code.Environment, 0, nil
 	}
 	res.Reason = fmt.Sprintf("without %s, which ended over damaged files: %s", nodesText(gone), res.Reason)
 	return res
@@ -233,12 +234,12 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 			limit = max(limit, s.took)
 			res.Violations++
 			if res.Violations == 1 {
-				when := "never was until the end"
+				anomaly, when := code.NoRecovery, "never was until the end"
 				if s.first != history.Never {
-					when = "first was after " + view.Span(s.first-r.start)
+					anomaly, when = code.SlowRecovery, "first was after "+view.Span(s.first-r.start)
 				}
 				res.Ops = []int{s.last}
-				res.Reason = fmt.Sprintf("no %s at %s was ok within %s after healing, in %s calls; one %s", k.f, name, view.Span(r.bound-r.start), textfmt.Count(s.tries), when)
+				res.Code, res.Reason = anomaly, fmt.Sprintf("no %s at %s was ok within %s after healing, in %s calls; one %s", k.f, name, view.Span(r.bound-r.start), textfmt.Count(s.tries), when)
 			}
 		}
 	}
@@ -247,17 +248,17 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 	case res.Violations > 0 && r.bound-r.start < 4*usual:
 		// Nobody could have been served much sooner.
 		res.Violations, res.Ops = 0, nil
-		res.Reason = fmt.Sprintf("only %s are given to serve again, and an operation usually takes %s: take a longer --recover-within", view.Span(r.bound-r.start), view.Span(usual))
+		res.Code, res.Reason = code.ShortTimeout, fmt.Sprintf("only %s are given to serve again, and an operation usually takes %s: take a longer --recover-within", view.Span(r.bound-r.start), view.Span(usual))
 	case res.Violations > 0 && r.bound-max(r.start, r.calm) < 3*limit:
 		// Calls that wait for one thing, such as a key that many change, fail together.
 		res.Violations, res.Ops = 0, nil
-		res.Reason = fmt.Sprintf("only %s are given to serve again, and a call that is not served takes %s: take a longer --recover-within", view.Span(r.bound-max(r.start, r.calm)), view.Span(limit))
+		res.Code, res.Reason = code.ShortTimeout, fmt.Sprintf("only %s are given to serve again, and a call that is not served takes %s: take a longer --recover-within", view.Span(r.bound-max(r.start, r.calm)), view.Span(limit))
 	case res.Violations > 0:
 		res.Verdict = verdict.Broken
 	case few != "":
-		res.Reason = few
+		res.Code, res.Reason = code.NoEvidence, few
 	case res.Checked == 0:
-		res.Reason = "there are no operations in the recovery phase"
+		res.Code, res.Reason = code.NoEvidence, "there are no operations in the recovery phase"
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("every node served every kind of operation within %s after healing", view.Span(slowest))

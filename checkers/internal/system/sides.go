@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -105,7 +106,7 @@ func ServesBySideWith(opts SideOptions) verdict.Checker {
 			return res
 		}
 		if opts.Read == 0 || opts.Write == 0 {
-			res.Reason = "nothing predicts what a side can serve: it depends on which keys have how many replicas there"
+			res.Code, res.Reason = code.Unsuitable, "nothing predicts what a side can serve: it depends on which keys have how many replicas there"
 			return res
 		}
 		rows := AvailabilityBySide(in)
@@ -117,6 +118,9 @@ func ServesBySideWith(opts SideOptions) verdict.Checker {
 			if should, wrong := opts.wrong(s); wrong {
 				if res.Violations++; res.Violations == 1 {
 					why = fmt.Sprintf("in %s %s, and %s: it takes %d", s.when, s, should, s.need)
+					if res.Code = code.Unavailable; s.nodes < s.need {
+						res.Code = code.ServedWithoutQuorum
+					}
 				}
 			}
 		}
@@ -128,9 +132,9 @@ func ServesBySideWith(opts SideOptions) verdict.Checker {
 			res.Verdict = verdict.Broken
 			res.Reason = fmt.Sprintf("%s: %s", res.Rate, why)
 		case len(rows) == 0:
-			res.Reason = "no partition was proved to keep two sides apart until it was healed"
+			res.Code, res.Reason = code.NoEvidence, "no partition was proved to keep two sides apart until it was healed"
 		case res.Checked == 0:
-			res.Reason = fmt.Sprintf("no side was asked for %d reads or writes while nothing else was broken", opts.MinOps)
+			res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("no side was asked for %d reads or writes while nothing else was broken", opts.MinOps)
 		default:
 			const most = 4
 			if len(told) > most {

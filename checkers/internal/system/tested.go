@@ -9,6 +9,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -66,7 +67,7 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		h := in.History
 		res, fit := view.Answer(verdict.Tested, h)
-		if !fit {
+		if res.Code = code.Untested; !fit {
 			return res
 		}
 		busy := activityOf(in)
@@ -100,7 +101,7 @@ func TestedWith(opts TestedOptions) verdict.Checker {
 		}
 		switch {
 		case len(why) == 0:
-			res.Verdict = verdict.Held
+			res.Verdict, res.Code = verdict.Held, ""
 			res.Reason = fmt.Sprintf("%s %s, %s", textfmt.Plural(res.Checked, "operation"), how, faults.text())
 		case len(why) == 1:
 			res.Reason = why[0]

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
@@ -12,14 +13,16 @@ import (
 // answer judges one claim.
 func (a *analysis) answer(c verdict.Claim) verdict.Result {
 	l := levels[c]
-	r := verdict.Result{Claim: c, Key: -1, Reason: a.decide(l)}
-	if r.Reason == "" {
-		r.Reason = a.vacuous()
+	r := verdict.Result{Claim: c, Key: -1}
+	kind, undecided := code.Unsuitable, a.decide(l)
+	if undecided == "" {
+		kind, undecided = code.NoEvidence, a.vacuous()
 	}
-	if r.Reason != "" && !a.refutes(l) {
-		if a.limits.passed != nil {
-			r.RanOut = *a.limits.passed
+	if undecided != "" && !a.refutes(l) {
+		if a.limits.passed != nil && *a.limits.passed != "" {
+			kind, r.RanOut = code.Budget, *a.limits.passed
 		}
+		r.Code, r.Reason = kind, undecided
 		return r
 	}
 	forbidden := l.implied()
@@ -29,7 +32,7 @@ func (a *analysis) answer(c verdict.Claim) verdict.Result {
 		}
 	}
 	r.Checked, r.Rate = a.judged, verdict.RateOf(r.Violations, a.judged, "transaction")
-	r.Isolation = &verdict.Isolation{Strongest: a.strongest(), Assumed: a.assumed(), Exact: r.Reason == "" && a.exact(l)}
+	r.Isolation = &verdict.Isolation{Strongest: a.strongest(), Assumed: a.assumed(), Exact: undecided == "" && a.exact(l)}
 	if a.refutes(l) {
 		r.Verdict, r.Isolation.Anomalies = verdict.Broken, a.anomalies(l)
 		describeBroken(&r)
@@ -47,10 +50,11 @@ func (a *analysis) answer(c verdict.Claim) verdict.Result {
 	return r
 }
 
-// describeBroken sets Ops and Reason from the anomalies.
+// describeBroken sets Ops, the code and Reason from the anomalies.
 func describeBroken(r *verdict.Result) {
 	first := r.Isolation.Anomalies[0]
 	r.Ops = slices.Clone(first.Ops)
+	r.Code, r.Detail = classify(first)
 	r.Reason = string(first.Name) + ": " + first.Evidence + "; " + r.Rate.String()
 	var others []verdict.AnomalyName
 	for _, x := range r.Isolation.Anomalies[1:] {

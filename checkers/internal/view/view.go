@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
@@ -41,13 +42,29 @@ func Writes(o *history.Op) (history.Value, bool) {
 
 // FailedWriter tells of a write of the value that was reported as failed.
 func FailedWriter(h *history.History, v View, value history.Value) string {
+	if i := failedWrite(v, value); i >= 0 {
+		return ": " + Describe(h, v.Index(i)) + " was reported as not done"
+	}
+	return ""
+}
+
+// Unwritten classifies the read of a value that no write of the view can have stored.
+func Unwritten(v View, value history.Value) code.Code {
+	if failedWrite(v, value) >= 0 {
+		return code.FailedWriteRead
+	}
+	return code.UnwrittenValue
+}
+
+// failedWrite returns the place in the view of a failed write of the value, or -1.
+func failedWrite(v View, value history.Value) int {
 	for i, n := 0, v.Len(); i < n; i++ {
 		o := v.At(i)
 		if o.Outcome == history.Fail && (o.F == history.Write && o.Arg == value || o.F == history.CAS && o.Arg2 == value) {
-			return ": " + Describe(h, v.Index(i)) + " was reported as not done"
+			return i
 		}
 	}
-	return ""
+	return -1
 }
 
 // This file judges keys that can have several values at a time: a write replaces
@@ -179,8 +196,15 @@ func ByKey(ops []history.Op) []KeyView {
 // Answer begins the answer to a claim about a history. It is all of the answer if the
 // history is unfit for judging.
 func Answer(c verdict.Claim, h *history.History) (res verdict.Result, fit bool) {
-	why := Malformed(h)
-	return verdict.Result{Claim: c, Key: -1, Reason: why}, why == ""
+	if why := Malformed(h); why != "" {
+		return Unsuitable(c, why), false
+	}
+	return verdict.Result{Claim: c, Key: -1}, true
+}
+
+// Unsuitable returns the result of a claim that cannot be judged of a history.
+func Unsuitable(c verdict.Claim, why string) verdict.Result {
+	return verdict.Result{Claim: c, Key: -1, Code: code.Unsuitable, Reason: why}
 }
 
 // Malformed says what makes a history unfit for judging, "" if nothing does.

@@ -3,6 +3,7 @@ package weak
 import (
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -30,7 +31,7 @@ func BankWith(opts BankOptions) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		h := in.History
 		if why := unfitForBanks(h); why != "" {
-			return verdict.Result{Claim: verdict.Conserved, Key: -1, Reason: why}
+			return view.Unsuitable(verdict.Conserved, why)
 		}
 		keys := view.ByKey(h.Ops)
 		found := make([]tally, len(keys))
@@ -76,16 +77,16 @@ func bank(h *history.History, k view.KeyView, opts BankOptions) tally {
 		sum, low := models.SumOf(balances)
 		switch at := k.Index(i); {
 		case sum != total:
-			t.add(k.Key, func() ([]int, string) {
+			t.add(k.Key, func() (code.Code, []int, string) {
 				proof := []int{at}
 				if opts.Total == 0 {
 					proof = view.Sorted(append(readsOfTotal(h, k, total, at), at)...)
 				}
-				return proof, fmt.Sprintf("%s, which are %s in all and should be %s", view.Describe(h, at), sum, total)
+				return code.WrongTotal, proof, fmt.Sprintf("%s, which are %s in all and should be %s", view.Describe(h, at), sum, total)
 			})
 		case low >= 0 && !opts.Overdraft:
-			t.add(k.Key, func() ([]int, string) {
-				return []int{at}, fmt.Sprintf("%s, of which account %d is below zero", view.Describe(h, at), low)
+			t.add(k.Key, func() (code.Code, []int, string) {
+				return code.NegativeBalance, []int{at}, fmt.Sprintf("%s, of which account %d is below zero", view.Describe(h, at), low)
 			})
 		}
 	}

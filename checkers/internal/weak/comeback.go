@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -40,7 +41,7 @@ func comebackChecker(claim verdict.Claim, opts verdict.Options, deletes bool) ve
 	}
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		if why := unfitForRegisters(in.History); why != "" {
-			return verdict.Result{Claim: claim, Key: -1, Reason: why}
+			return view.Unsuitable(claim, why)
 		}
 		index := registersOf(in, opts)
 		found := make([]tally, len(index.keys))
@@ -59,6 +60,10 @@ type replaced struct {
 
 func comebacks(h *history.History, r *register, deletes bool) tally {
 	var t tally
+	anomaly := code.RevertedWrite
+	if deletes {
+		anomaly = code.Resurrection
+	}
 	all := replacements(r, deletes)
 	if len(all) == 0 {
 		return t
@@ -89,8 +94,8 @@ func comebacks(h *history.History, r *register, deletes bool) tally {
 			continue
 		}
 		by := all[k]
-		t.add(r.Key, func() ([]int, string) {
-			return r.proof(int32(i), by.write, by.seen, v.write), fmt.Sprintf("%s saw %s, which %s had replaced, as %s had seen",
+		t.add(r.Key, func() (code.Code, []int, string) {
+			return anomaly, r.proof(int32(i), by.write, by.seen, v.write), fmt.Sprintf("%s saw %s, which %s had replaced, as %s had seen",
 				view.Describe(h, r.Index(i)), r.name(h, ver), view.Describe(h, r.Index(int(by.write))), view.Describe(h, r.Index(int(by.seen))))
 		})
 	}

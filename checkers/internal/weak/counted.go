@@ -3,6 +3,7 @@ package weak
 import (
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/linear"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
@@ -31,14 +32,14 @@ func counted(in verdict.Input, opts verdict.Options) verdict.Result {
 		return res
 	}
 	if len(h.Texts) > 0 {
-		res.Reason = view.NotNumbers("counter", h)
+		res.Code, res.Reason = code.Unsuitable, view.NotNumbers("counter", h)
 		return res
 	}
 	least, most := history.Value(0), history.Value(0) // how far off reads were
 	for _, k := range view.ByKey(h.Ops) {
 		sums, why := linear.SumsOf(h, k)
 		if why != "" {
-			res.Verdict, res.Reason = verdict.Unknown, why
+			res.Verdict, res.Code, res.Reason = verdict.Unknown, code.Unsuitable, why
 			return res
 		}
 		for i := range k.Len() {
@@ -63,9 +64,9 @@ func counted(in verdict.Input, opts verdict.Options) verdict.Result {
 	}
 	switch {
 	case res.Checked == 0:
-		res.Reason = "no counter was read"
+		res.Code, res.Reason = code.NoEvidence, "no counter was read"
 	case res.Violations > 0:
-		res.Verdict = verdict.Broken
+		res.Verdict, res.Code = verdict.Broken, code.WrongCount
 		res.Reason = fmt.Sprintf("%s of %s broken, first on %s: %s; at most %s too little and %s too much",
 			textfmt.Count(res.Violations), textfmt.Plural(res.Checked, "read"), view.KeyText(h, res.Key), res.Reason, least, most)
 	default:

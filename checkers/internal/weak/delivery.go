@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -70,8 +71,8 @@ func phantomDeliveries(h *history.History, k view.KeyView) (t tally) {
 		}
 		t.checked++
 		if o := offers[value]; o.times == 0 || o.call > h.Ops[op].Return {
-			t.add(k.Key, func() ([]int, string) {
-				return []int{op}, fmt.Sprintf("%s returned %s, which nobody had put there", view.Describe(h, op), h.ValueText(value))
+			t.add(k.Key, func() (code.Code, []int, string) {
+				return code.UnwrittenValue, []int{op}, fmt.Sprintf("%s returned %s, which nobody had put there", view.Describe(h, op), h.ValueText(value))
 			})
 		}
 	})
@@ -94,8 +95,12 @@ func repeatedDeliveries(h *history.History, k view.KeyView) (t tally) {
 		t.checked++
 		ops := append(deliveries[value], op)
 		if deliveries[value] = ops; len(ops) > max(1, offers[value].times) {
-			t.add(k.Key, func() ([]int, string) {
-				return view.Sorted(slices.Clone(ops)...), fmt.Sprintf("%s has a duplicate of %s, beside that of %s", view.Describe(h, op), h.ValueText(value), view.Describe(h, ops[0]))
+			t.add(k.Key, func() (code.Code, []int, string) {
+				anomaly := code.Duplicate
+				if h.Ops[op].F == history.Generate {
+					anomaly = code.DuplicateID
+				}
+				return anomaly, view.Sorted(slices.Clone(ops)...), fmt.Sprintf("%s has a duplicate of %s, beside that of %s", view.Describe(h, op), h.ValueText(value), view.Describe(h, ops[0]))
 			})
 		}
 	}
@@ -112,8 +117,8 @@ func repeatedDeliveries(h *history.History, k view.KeyView) (t tally) {
 			continue
 		}
 		t.checked++
-		t.add(k.Key, func() ([]int, string) {
-			return []int{first, op}, fmt.Sprintf("%s got the same offset as %s", view.Describe(h, op), view.Describe(h, first))
+		t.add(k.Key, func() (code.Code, []int, string) {
+			return code.DuplicateOffset, []int{first, op}, fmt.Sprintf("%s got the same offset as %s", view.Describe(h, op), view.Describe(h, first))
 		})
 	}
 	eachDelivery(h, k, deliver)

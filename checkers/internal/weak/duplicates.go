@@ -3,6 +3,7 @@ package weak
 import (
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -42,7 +43,7 @@ func NoDuplicatesWith(opts verdict.Options) verdict.Checker {
 			found := tallyKeys(h, seenTwice)
 			return together(h, verdict.NoDuplicates, found, "element", "none of which was seen twice at once", "no element was seen")
 		}
-		return verdict.Result{Claim: verdict.NoDuplicates, Key: -1, Reason: why}
+		return view.Unsuitable(verdict.NoDuplicates, why)
 	}
 }
 
@@ -79,8 +80,8 @@ func takenTwice(h *history.History, r *register) tally {
 			first[o.Arg] = int32(i)
 			continue
 		}
-		t.add(r.Key, func() ([]int, string) {
-			return r.proof(other, int32(i)), fmt.Sprintf("%s and %s both took effect, on one value", view.Describe(h, r.Index(int(other))), view.Describe(h, r.Index(i)))
+		t.add(r.Key, func() (code.Code, []int, string) {
+			return code.LostUpdate, r.proof(other, int32(i)), fmt.Sprintf("%s and %s both took effect, on one value", view.Describe(h, r.Index(int(other))), view.Describe(h, r.Index(i)))
 		})
 	}
 	return t
@@ -124,9 +125,9 @@ func seenTwice(h *history.History, k view.KeyView) tally {
 				continue
 			}
 			e.twice = true
-			t.add(k.Key, func() ([]int, string) {
+			t.add(k.Key, func() (code.Code, []int, string) {
 				at := k.Index(i)
-				return []int{at}, fmt.Sprintf("%s saw %s twice or more, and it was added %s", view.Describe(h, at), h.ValueText(v), textfmt.Times(int(e.adds)))
+				return code.Duplicate, []int{at}, fmt.Sprintf("%s saw %s twice or more, and it was added %s", view.Describe(h, at), h.ValueText(v), textfmt.Times(int(e.adds)))
 			})
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -44,7 +45,7 @@ func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
 		res := FindLosses(in, opts, false).Result
 		if res.Verdict == verdict.Held && in.Account != nil && allOverwritten(in.History) {
 			res.Verdict = verdict.Unknown
-			res.Reason = "every write from before the end of the faults was overwritten, so its loss would not show: use a higher --rate or --write-once"
+			res.Code, res.Reason = code.NoEvidence, "every write from before the end of the faults was overwritten, so its loss would not show: use a higher --rate or --write-once"
 		}
 		if res.Checked > 0 && growing(in.History) && !opts.counts(in.History) {
 			if f := MeasureSets(in.History).StableLatency; f.N > 0 {
@@ -106,7 +107,7 @@ func FindLosses(in verdict.Input, opts DurabilityOptions, fresh bool) Losses {
 	d := &durability{h: h, opts: opts, fresh: fresh}
 	t, why := d.datatype(in)
 	if why != "" {
-		res.Reason = why
+		res.Code, res.Reason = code.Unsuitable, why
 		return Losses{Result: res}
 	}
 	end := evidence{replicas: in.Replicas, reads: in.FinalReads, fresh: fresh}
@@ -122,7 +123,7 @@ func FindLosses(in verdict.Input, opts DurabilityOptions, fresh bool) Losses {
 		l := keyLoss{h: h, key: k.Key, end: end.of(k.Key)}
 		t.judge(d, k, &l)
 		if l.unfit != "" {
-			res.Key, res.Ops, res.Reason = l.key, l.proof, l.unfit
+			res.Key, res.Ops, res.Code, res.Reason = l.key, l.proof, code.Unsuitable, l.unfit
 			return Losses{Result: res}
 		}
 		if all = append(all, l); fresh && stale == nil && !t.additive {
@@ -142,7 +143,7 @@ func (d *durability) staleRead(t datatype, k view.KeyView, end ending) *verdict.
 	for i := range end.states {
 		l := keyLoss{h: d.h, key: k.Key, end: ending{states: end.states[i : i+1], src: byClients}}
 		if t.judge(d, k, &l); l.missing > 0 {
-			return &verdict.Result{Verdict: verdict.Broken, Checked: l.acknowledged, Violations: l.missing, Key: k.Key, Ops: l.proof,
+			return &verdict.Result{Verdict: verdict.Broken, Code: code.StaleRead, Checked: l.acknowledged, Violations: l.missing, Key: k.Key, Ops: l.proof,
 				Reason: fmt.Sprintf("the nodes give different answers for %s at the end: %s was acknowledged, and one answer lacks it", view.KeyText(d.h, k.Key), l.what)}
 		}
 	}
@@ -288,18 +289,18 @@ func (d *durability) sum(t datatype, all []keyLoss) Losses {
 	}
 	switch {
 	case out.Checked == 0:
-		out.Reason = "no " + t.noun + " was acknowledged"
+		out.Code, out.Reason = code.NoEvidence, "no "+t.noun+" was acknowledged"
 	case lost != nil:
 		out.Verdict, out.Key, out.Ops = verdict.Broken, lost.key, lost.proof
-		out.Reason = fmt.Sprintf("%s of %s lost (%s), first on %s: %s was acknowledged and lost: %s",
+		out.Code, out.Reason = code.LostWrite, fmt.Sprintf("%s of %s lost (%s), first on %s: %s was acknowledged and lost: %s",
 			textfmt.Count(out.Lost), textfmt.Plural(out.Checked, noun), out.Rate.Interval(), view.KeyText(d.h, lost.key), lost.what, lost.why)
 	case doubtful != nil:
 		out.Key, out.Ops = doubtful.key, doubtful.proof
-		out.Reason = fmt.Sprintf("%s missing, but %s: %s was acknowledged, and %s", countedAre(inDoubt, noun), doubtful.end.doubt(), doubtful.what, doubtful.why)
+		out.Code, out.Reason = code.NoEvidence, fmt.Sprintf("%s missing, but %s: %s was acknowledged, and %s", countedAre(inDoubt, noun), doubtful.end.doubt(), doubtful.what, doubtful.why)
 	case d.src == nowhere:
-		out.Reason = "no replica was read and no key was read back: neither replicas nor reads at the end were there to look for the writes in"
+		out.Code, out.Reason = code.NoEvidence, "no replica was read and no key was read back: neither replicas nor reads at the end were there to look for the writes in"
 	case unseen != nil:
-		out.Reason = fmt.Sprintf("%s could not be read back at the end, first on %s", textfmt.Plural(notSeen, noun), view.KeyText(d.h, unseen.key))
+		out.Code, out.Reason = code.NoEvidence, fmt.Sprintf("%s could not be read back at the end, first on %s", textfmt.Plural(notSeen, noun), view.KeyText(d.h, unseen.key))
 	default:
 		out.Verdict = verdict.Held
 		out.Reason = textfmt.Plural(out.Checked, noun) + "; " + d.src.noneMissing(apart, len(all))

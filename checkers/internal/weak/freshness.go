@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -40,7 +41,7 @@ func FreshReadsWith(opts verdict.Options) verdict.Checker {
 		res := verdict.Result{Claim: verdict.FreshReads, Key: -1}
 		h := in.History
 		if why := unfitForRegisters(h); why != "" {
-			res.Reason = why
+			res.Code, res.Reason = code.Unsuitable, why
 			return res
 		}
 		keys := view.ByKey(h.Ops)
@@ -55,7 +56,7 @@ func FreshReadsWith(opts verdict.Options) verdict.Checker {
 				continue
 			}
 			if res.Key < 0 {
-				res.Key, res.Ops, res.Reason = keys[i].Key, f.proof, f.why
+				res.Key, res.Ops, res.Code, res.Reason = keys[i].Key, f.proof, f.code, f.why
 			}
 			if worst == nil || f.age > worst.age {
 				worst = f
@@ -66,7 +67,7 @@ func FreshReadsWith(opts verdict.Options) verdict.Checker {
 		}
 		switch {
 		case res.Checked == 0:
-			res.Reason = "there are no ok reads"
+			res.Code, res.Reason = code.NoEvidence, "there are no ok reads"
 		case res.Violations == 0:
 			res.Verdict = verdict.Held
 			res.Reason = textfmt.Plural(res.Checked, "read") + ", each of a value that was current"
@@ -169,6 +170,7 @@ func (w *overwriters) after(t int64) (int, int64) {
 // staleness is what was found of the reads of one key.
 type staleness struct {
 	reads, violations int
+	code              code.Code
 	proof             []int
 	why               string
 	age               int64 // of the most stale read, in ns
@@ -188,14 +190,14 @@ func readsOf(h *history.History, k view.KeyView, opts verdict.Options) staleness
 		at := k.Index(i)
 		w, known := from[value]
 		if !known {
-			s.add(func() ([]int, string) {
-				return []int{at}, view.Describe(h, at) + " saw a value that nobody wrote" + view.FailedWriter(h, k.View, value)
+			s.add(func() (code.Code, []int, string) {
+				return view.Unwritten(k.View, value), []int{at}, view.Describe(h, at) + " saw a value that nobody wrote" + view.FailedWriter(h, k.View, value)
 			})
 			continue
 		}
 		if w.first > o.Return {
-			s.add(func() ([]int, string) {
-				return view.Sorted(at, w.write), fmt.Sprintf("%s saw a value before it was written by %s", view.Describe(h, at), view.Describe(h, w.write))
+			s.add(func() (code.Code, []int, string) {
+				return code.FutureRead, view.Sorted(at, w.write), fmt.Sprintf("%s saw a value before it was written by %s", view.Describe(h, at), view.Describe(h, w.write))
 			})
 			continue
 		}
@@ -205,21 +207,21 @@ func readsOf(h *history.History, k view.KeyView, opts verdict.Options) staleness
 		}
 		age := h.RecordedTime(o.Call) - h.RecordedTime(end)
 		s.age = max(s.age, age)
-		s.add(func() ([]int, string) {
+		s.add(func() (code.Code, []int, string) {
 			why := fmt.Sprintf("%s saw an old value: %s had completed %s earlier", view.Describe(h, at), view.Describe(h, newer), view.Span(age))
 			if w.write < 0 {
-				return view.Sorted(at, newer), why
+				return code.StaleRead, view.Sorted(at, newer), why
 			}
-			return view.Sorted(at, newer, w.write), why
+			return code.StaleRead, view.Sorted(at, newer, w.write), why
 		})
 	}
 	return s
 }
 
 // add counts a violation; the first one is kept in full.
-func (s *staleness) add(tell func() ([]int, string)) {
+func (s *staleness) add(tell func() (code.Code, []int, string)) {
 	s.violations++
 	if s.violations == 1 {
-		s.proof, s.why = tell()
+		s.code, s.proof, s.why = tell()
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -35,7 +36,7 @@ func perCollection(h *history.History, judge func(k view.KeyView) tally) []tally
 // sessionsOfCollections makes a checker of what one client may rely on.
 func sessionsOfCollections(h *history.History, claim verdict.Claim) verdict.Result {
 	if why := sessionsOverlap(h); why != "" {
-		return verdict.Result{Claim: claim, Key: -1, Reason: why}
+		return view.Unsuitable(claim, why)
 	}
 	if claim == verdict.ReadYourWrites {
 		return together(h, claim, perCollection(h, func(k view.KeyView) tally { return seenBefore(h, k, false, true) }),
@@ -48,7 +49,10 @@ func sessionsOfCollections(h *history.History, claim verdict.Claim) verdict.Resu
 // seenBefore counts the reads that lack an element which their session had seen,
 // or had added and been told so.
 func seenBefore(h *history.History, k view.KeyView, reads, adds bool) tally {
-	t := tally{key: k.Key}
+	t, anomaly := tally{key: k.Key}, code.MissedOwnWrite
+	if reads {
+		anomaly = code.NonMonotonicRead
+	}
 	type session struct {
 		known []history.Value // in the order in which they became so
 		by    map[history.Value]int
@@ -72,9 +76,9 @@ func seenBefore(h *history.History, k view.KeyView, reads, adds bool) tally {
 			if len(s.known) > 0 {
 				t.checked++
 				if missed, found := lacks(list, s.known); found {
-					t.add(k.Key, func() ([]int, string) {
+					t.add(k.Key, func() (code.Code, []int, string) {
 						at, by := k.Index(i), s.by[missed]
-						return []int{by, at}, fmt.Sprintf("%s does not see %s, which its session knew from %s", view.Describe(h, at), h.ValueText(missed), view.Describe(h, by))
+						return anomaly, []int{by, at}, fmt.Sprintf("%s does not see %s, which its session knew from %s", view.Describe(h, at), h.ValueText(missed), view.Describe(h, by))
 					})
 				}
 			}

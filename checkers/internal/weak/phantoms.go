@@ -3,6 +3,7 @@ package weak
 import (
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -35,7 +36,7 @@ func NoPhantomsWith(opts verdict.Options) verdict.Checker {
 		case ofDeliveries:
 			found = tallyKeys(h, phantomDeliveries)
 		default:
-			return verdict.Result{Claim: verdict.NoPhantoms, Key: -1, Reason: why}
+			return view.Unsuitable(verdict.NoPhantoms, why)
 		}
 		return together(h, verdict.NoPhantoms, found, "seen value", "each written by somebody", "no value was seen")
 	}
@@ -93,9 +94,9 @@ func phantoms(in verdict.Input, index *registerIndex, r *register, opts verdict.
 	for i, n := 0, r.Len(); i < n; i++ {
 		if r.ver[i] == sawUnknown {
 			t.checked++
-			t.add(r.Key, func() ([]int, string) {
+			t.add(r.Key, func() (code.Code, []int, string) {
 				saw, _ := opts.Observes(r.At(i))
-				return r.proof(int32(i)), view.Describe(h, r.Index(i)) + " saw a value that nobody wrote" + view.FailedWriter(h, r.View, saw)
+				return view.Unwritten(r.View, saw), r.proof(int32(i)), view.Describe(h, r.Index(i)) + " saw a value that nobody wrote" + view.FailedWriter(h, r.View, saw)
 			})
 			continue
 		}
@@ -104,8 +105,8 @@ func phantoms(in verdict.Input, index *registerIndex, r *register, opts verdict.
 		}
 		t.checked++
 		if v := &r.versions[r.ver[i]]; v.first > r.At(i).Return {
-			t.add(r.Key, func() ([]int, string) {
-				return r.proof(int32(i), v.write), fmt.Sprintf("%s saw a value before it was written by %s", view.Describe(h, r.Index(i)), view.Describe(h, r.Index(int(v.write))))
+			t.add(r.Key, func() (code.Code, []int, string) {
+				return code.FutureRead, r.proof(int32(i), v.write), fmt.Sprintf("%s saw a value before it was written by %s", view.Describe(h, r.Index(i)), view.Describe(h, r.Index(int(v.write))))
 			})
 		}
 	}
@@ -137,8 +138,8 @@ func (t *tally) heldPhantoms(in verdict.Input, r *register, opts verdict.Options
 		for _, v := range values {
 			t.checked++
 			if !written[v] {
-				t.add(r.Key, func() ([]int, string) {
-					return nil, fmt.Sprintf("node %d holds %s at the end, which nobody wrote%s", node, in.History.ValueText(v), view.FailedWriter(in.History, r.View, v))
+				t.add(r.Key, func() (code.Code, []int, string) {
+					return view.Unwritten(r.View, v), nil, fmt.Sprintf("node %d holds %s at the end, which nobody wrote%s", node, in.History.ValueText(v), view.FailedWriter(in.History, r.View, v))
 				})
 			}
 		}
@@ -170,15 +171,15 @@ func phantomElements(h *history.History, k view.KeyView) tally {
 			if at, known := called[e]; known && at <= o.Return {
 				continue
 			}
-			t.add(k.Key, func() ([]int, string) {
+			t.add(k.Key, func() (code.Code, []int, string) {
 				at := k.Index(i)
 				if _, known := called[e]; known {
-					return []int{at}, fmt.Sprintf("%s saw %s before it was added", view.Describe(h, at), h.ValueText(e))
+					return code.FutureRead, []int{at}, fmt.Sprintf("%s saw %s before it was added", view.Describe(h, at), h.ValueText(e))
 				}
 				if f, known := failed[e]; known {
-					return view.Sorted(at, k.Index(int(f))), fmt.Sprintf("%s saw %s: %s was reported as not done", view.Describe(h, at), h.ValueText(e), view.Describe(h, k.Index(int(f))))
+					return code.FailedWriteRead, view.Sorted(at, k.Index(int(f))), fmt.Sprintf("%s saw %s: %s was reported as not done", view.Describe(h, at), h.ValueText(e), view.Describe(h, k.Index(int(f))))
 				}
-				return []int{at}, fmt.Sprintf("%s saw %s, which nobody added", view.Describe(h, at), h.ValueText(e))
+				return code.UnwrittenValue, []int{at}, fmt.Sprintf("%s saw %s, which nobody added", view.Describe(h, at), h.ValueText(e))
 			})
 		}
 	}

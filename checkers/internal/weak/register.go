@@ -11,6 +11,7 @@ package weak
 import (
 	"sync"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -225,16 +226,17 @@ func (r *register) proof(places ...int32) []int {
 type tally struct {
 	checked, violations int
 	key                 int32
+	code                code.Code
 	proof               []int
 	why                 string
 }
 
 // add counts a violation; the first one is kept in full.
-func (t *tally) add(key int32, tell func() ([]int, string)) {
+func (t *tally) add(key int32, tell func() (code.Code, []int, string)) {
 	t.violations++
 	if t.violations == 1 {
 		t.key = key
-		t.proof, t.why = tell()
+		t.code, t.proof, t.why = tell()
 	}
 }
 
@@ -257,13 +259,13 @@ func together(h *history.History, claim verdict.Claim, all []tally, what, held, 
 	case res.Violations > 0:
 		t := &all[first]
 		res.Verdict, res.Key, res.Ops = verdict.Broken, t.key, t.proof
-		res.Reason = res.Rate.String()
+		res.Code, res.Reason = t.code, res.Rate.String()
 		if t.key >= 0 {
 			res.Reason += ", first on " + view.KeyText(h, t.key)
 		}
 		res.Reason += ": " + t.why
 	case res.Checked == 0:
-		res.Reason = none
+		res.Code, res.Reason = code.NoEvidence, none
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = textfmt.Plural(res.Checked, what) + ", " + held

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/linear"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -86,7 +87,7 @@ func searchSequential(h *history.History, r *register, opts verdict.Options, dea
 	case s.stop != "":
 		return linear.NotApplicable("%s", s.stop)
 	}
-	f := linear.Ruling{Verdict: verdict.Broken, Violations: 1, Proof: r.proof(s.stuck...), Why: "no order of its operations suits all sessions"}
+	f := linear.Ruling{Verdict: verdict.Broken, Code: code.NotSequential, Violations: 1, Proof: r.proof(s.stuck...), Why: "no order of its operations suits all sessions"}
 	if len(s.stuck) > 0 {
 		f.Why += fmt.Sprintf("; none was found that goes on to %s", view.Describe(h, r.Index(int(s.stuck[0]))))
 	}

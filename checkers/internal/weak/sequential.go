@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/linear"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -49,7 +50,7 @@ func SequentialWith(opts verdict.Options) verdict.Checker {
 	return func(in verdict.Input, b verdict.Budget) verdict.Result {
 		res := verdict.Result{Claim: verdict.Sequential, Key: -1}
 		if why := unfitForSessions(in.History); why != "" {
-			res.Reason = why
+			res.Code, res.Reason = code.Unsuitable, why
 			return res
 		}
 		index := registersOf(in, opts)
@@ -79,7 +80,7 @@ func sequentially(index *registerIndex, found []linear.Ruling, res verdict.Resul
 			continue
 		case verdict.Broken:
 			if res.Violations++; res.Violations == 1 {
-				res.Key, res.Ops, res.Reason = r.Key, f.Proof, f.Why
+				res.Key, res.Ops, res.Code, res.Reason = r.Key, f.Proof, f.Code, f.Why
 			}
 		}
 		res.Checked += r.Len()
@@ -93,9 +94,9 @@ func sequentially(index *registerIndex, found []linear.Ruling, res verdict.Resul
 		res.Verdict = verdict.Broken
 		res.Reason = fmt.Sprintf("%s, first %s: %s", res.Rate, view.KeyText(index.h, res.Key), res.Reason)
 	case len(found) == 0:
-		res.Reason = "there are no operations"
+		res.Code, res.Reason = code.NoEvidence, "there are no operations"
 	case undecided > 0:
-		res.Reason = fmt.Sprintf("%s; %s of %s were decided, and hold", why, textfmt.Count(decided), textfmt.Plural(len(found), "key"))
+		res.Code, res.Reason = code.Budget, fmt.Sprintf("%s; %s of %s were decided, and hold", why, textfmt.Count(decided), textfmt.Plural(len(found), "key"))
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("%s on %s, each of which has an order that all its sessions agree with", textfmt.Plural(res.Checked, "operation"), textfmt.Plural(len(found), "key"))
@@ -127,7 +128,7 @@ func sequential(h *history.History, r *register, opts verdict.Options) linear.Ru
 			return linear.NotApplicable("a failed compare-and-set says only what the value was not")
 		}
 		if r.ver[i] == sawUnknown {
-			return linear.Ruling{Verdict: verdict.Broken, Violations: 1, Proof: []int{r.Index(i)},
+			return linear.Ruling{Verdict: verdict.Broken, Code: view.Unwritten(r.View, o.Out), Violations: 1, Proof: []int{r.Index(i)},
 				Why: view.Describe(h, r.Index(i)) + " saw a value that nobody wrote" + view.FailedWriter(h, r.View, o.Out)}
 		}
 	}
@@ -195,11 +196,11 @@ func tie(h *history.History, r *register) (*blocks, *linear.Ruling) {
 		}
 		w := r.versions[v].write
 		if from == linear.FromNothing {
-			return nil, &linear.Ruling{Verdict: verdict.Broken, Violations: 1, Proof: r.proof(w), Why: view.Describe(h, r.Index(int(w))) + " started from a value that nobody wrote"}
+			return nil, &linear.Ruling{Verdict: verdict.Broken, Code: code.UnwrittenValue, Violations: 1, Proof: r.proof(w), Why: view.Describe(h, r.Index(int(w))) + " started from a value that nobody wrote"}
 		}
 		if next[from] != linear.NoLink {
 			other := r.versions[next[from]].write
-			return nil, &linear.Ruling{Verdict: verdict.Broken, Violations: 1, Proof: r.proof(w, other),
+			return nil, &linear.Ruling{Verdict: verdict.Broken, Code: code.LostUpdate, Violations: 1, Proof: r.proof(w, other),
 				Why: fmt.Sprintf("%s and %s started from the same value", view.Describe(h, r.Index(int(other))), view.Describe(h, r.Index(int(w))))}
 		}
 		next[from] = int32(v)
@@ -216,7 +217,7 @@ func tie(h *history.History, r *register) (*blocks, *linear.Ruling) {
 	for v := range n {
 		if b.live[v] && !walked[v] {
 			w := r.versions[v].write
-			return nil, &linear.Ruling{Verdict: verdict.Broken, Violations: 1, Proof: r.proof(w, r.versions[b.from[v]].write),
+			return nil, &linear.Ruling{Verdict: verdict.Broken, Code: code.NotSequential, Violations: 1, Proof: r.proof(w, r.versions[b.from[v]].write),
 				Why: view.Describe(h, r.Index(int(w))) + " is one of a circle of compare-and-sets, each of which started from another's value"}
 		}
 	}
@@ -250,11 +251,11 @@ func precedence(h *history.History, r *register, b *blocks) ([][]seqEdge, *linea
 		case from == to:
 			// In one block: no way back, and no read before its write.
 			if b.place[ver] < b.place[old] || old == ver && r.wrote(i) {
-				return nil, &linear.Ruling{Verdict: verdict.Broken, Violations: 1, Proof: r.proof(before, int32(i), r.versions[old].write, r.versions[ver].write),
+				return nil, &linear.Ruling{Verdict: verdict.Broken, Code: code.NotSequential, Violations: 1, Proof: r.proof(before, int32(i), r.versions[old].write, r.versions[ver].write),
 					Why: fmt.Sprintf("%s comes before %s in its session, and must come after it", view.Describe(h, r.Index(int(before))), view.Describe(h, r.Index(i)))}
 			}
 		case to == first:
-			return nil, &linear.Ruling{Verdict: verdict.Broken, Violations: 1, Proof: r.proof(before, int32(i), r.versions[old].write),
+			return nil, &linear.Ruling{Verdict: verdict.Broken, Code: code.NotSequential, Violations: 1, Proof: r.proof(before, int32(i), r.versions[old].write),
 				Why: fmt.Sprintf("%s comes after %s in its session, and the initial value comes before all others", view.Describe(h, r.Index(i)), view.Describe(h, r.Index(int(before))))}
 		case from != first:
 			edges[from] = append(edges[from], seqEdge{to: to, first: before, then: int32(i)})
@@ -270,7 +271,7 @@ func (b *blocks) counts(r *register, i int) bool {
 }
 
 func tellCycle(h *history.History, r *register, cycle []seqEdge) linear.Ruling {
-	f := linear.Ruling{Verdict: verdict.Broken, Violations: 1}
+	f := linear.Ruling{Verdict: verdict.Broken, Code: code.NotSequential, Violations: 1}
 	text := ""
 	for i, e := range cycle {
 		f.Proof = append(f.Proof, r.Index(int(e.first)), r.Index(int(e.then)))

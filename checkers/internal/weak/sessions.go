@@ -3,6 +3,7 @@ package weak
 import (
 	"fmt"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -90,7 +91,7 @@ func bySession(claim verdict.Claim, opts SessionOptions, rule func(h *history.Hi
 			return sessionsOfCollections(in.History, claim)
 		}
 		if why := unfitForSessions(in.History); why != "" {
-			return verdict.Result{Claim: claim, Key: -1, Reason: why}
+			return view.Unsuitable(claim, why)
 		}
 		index := registersOf(in, opts.Options)
 		found := make([]tally, len(index.keys))
@@ -129,8 +130,8 @@ func readYourWrites(h *history.History, r *register, order Order) tally {
 		w := own[s]
 		mine := version{first: r.At(int(w)).Call, write: w, writes: 1, session: s}
 		if v := &r.versions[ver]; order.older(v, &mine) {
-			t.add(r.Key, func() ([]int, string) {
-				return r.proof(int32(i), w, v.write), fmt.Sprintf("%s saw %s, older than its own %s", view.Describe(h, r.Index(i)), r.name(h, ver), view.Describe(h, r.Index(int(w))))
+			t.add(r.Key, func() (code.Code, []int, string) {
+				return code.MissedOwnWrite, r.proof(int32(i), w, v.write), fmt.Sprintf("%s saw %s, older than its own %s", view.Describe(h, r.Index(i)), r.name(h, ver), view.Describe(h, r.Index(int(w))))
 			})
 		}
 	}
@@ -170,9 +171,9 @@ func monotonicReads(h *history.History, r *register, order Order) tally {
 
 // wentBack adds a read that saw something older than an earlier one.
 func (t *tally) wentBack(h *history.History, r *register, i int, before int32) {
-	t.add(r.Key, func() ([]int, string) {
+	t.add(r.Key, func() (code.Code, []int, string) {
 		v, u := r.ver[i], r.ver[before]
-		return r.proof(int32(i), before, r.versions[v].write, r.versions[u].write),
+		return code.NonMonotonicRead, r.proof(int32(i), before, r.versions[v].write, r.versions[u].write),
 			fmt.Sprintf("%s saw %s, although %s had seen %s, which is newer", view.Describe(h, r.Index(i)), r.name(h, v), view.Describe(h, r.Index(int(before))), r.name(h, u))
 	})
 }

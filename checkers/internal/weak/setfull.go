@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -158,7 +159,10 @@ func fatesOf(h *history.History, k view.KeyView) setFates {
 		case f.lost(h, reads):
 			s.Lost++
 			s.lost = append(s.lost, late)
-			s.add(k.Key, func() ([]int, string) { return f.tell(h, reads) })
+			s.add(k.Key, func() (code.Code, []int, string) {
+				proof, why := f.tell(h, reads)
+				return code.LostWrite, proof, why
+			})
 		default:
 			s.NeverRead++
 		}
@@ -214,7 +218,7 @@ func CheckSets(in verdict.Input, _ verdict.Budget) verdict.Result {
 		if why == "" {
 			why = "the history is of registers: only sets and lists have elements"
 		}
-		return verdict.Result{Claim: verdict.NoLostElements, Key: -1, Reason: why}
+		return view.Unsuitable(verdict.NoLostElements, why)
 	}
 	found := setsOf(h)
 	tallies := make([]tally, len(found))

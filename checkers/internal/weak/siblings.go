@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -113,7 +114,7 @@ func (c *causes) acknowledged(i int) bool {
 
 func twiceWritten(res verdict.Result, c *causes) verdict.Result {
 	res.Verdict, res.Key, res.Ops = verdict.Unknown, c.Key, []int{c.Index(c.twice)}
-	res.Reason = fmt.Sprintf("%s: %s writes a value that was written before, so that nobody can tell them apart", view.KeyText(c.h, c.Key), view.Describe(c.h, c.Index(c.twice)))
+	res.Code, res.Reason = code.Unsuitable, fmt.Sprintf("%s: %s writes a value that was written before, so that nobody can tell them apart", view.KeyText(c.h, c.Key), view.Describe(c.h, c.Index(c.twice)))
 	return res
 }
 
@@ -152,12 +153,12 @@ func siblingsFresh(in verdict.Input) verdict.Result {
 	}
 	switch {
 	case res.Checked == 0:
-		res.Reason = "there are no ok reads"
+		res.Code, res.Reason = code.NoEvidence, "there are no ok reads"
 	case res.Violations == 0:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("%s saw every write that had completed, or one that has replaced it", textfmt.Plural(res.Checked, "read"))
 	default:
-		res.Verdict = verdict.Broken
+		res.Verdict, res.Code = verdict.Broken, code.StaleRead
 		res.Reason = fmt.Sprintf("%s of %s broken, first on %s: %s", textfmt.Count(res.Violations), textfmt.Plural(res.Checked, "read"), view.KeyText(h, res.Key), why)
 	}
 	return res

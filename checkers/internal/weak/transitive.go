@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -137,7 +138,7 @@ func (r *registerIndex) places() *places {
 func acrossSessions(claim verdict.Claim, opts SessionOptions, factsOf func(r *register) []fact, held, none string) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		if why := unfitForSessions(in.History); why != "" {
-			return verdict.Result{Claim: claim, Key: -1, Reason: why}
+			return view.Unsuitable(claim, why)
 		}
 		index := registersOf(in, opts.Options)
 		c := &crossing{registerIndex: index, order: opts.Order, claim: claim, places: index.places(), facts: make([]facts, len(index.keys)), global: make([][]int32, len(index.keys))}
@@ -266,14 +267,14 @@ func (k *knowledge) missed(key int32, r *register, i int, v *version) *fact {
 }
 
 func (k *knowledge) tell(t *tally, key int32, r *register, i int, ver int32, f *fact) {
-	t.add(r.Key, func() ([]int, string) {
+	t.add(r.Key, func() (code.Code, []int, string) {
 		s := k.global[key][f.session]
 		proof := append(r.proof(int32(i), r.versions[ver].write, f.place, r.versions[f.ver].write), int(k.last[s]), int(k.by[s]))
-		did := "had written"
+		anomaly, did := code.NonMonotonicWrite, "had written"
 		if !r.wrote(int(f.place)) {
-			did = "had read"
+			anomaly, did = code.CausalityViolation, "had read"
 		}
-		return view.Sorted(proof...), fmt.Sprintf("%s saw %s; but its session had seen %s, before which that one's session %s something newer: %s",
+		return anomaly, view.Sorted(proof...), fmt.Sprintf("%s saw %s; but its session had seen %s, before which that one's session %s something newer: %s",
 			view.Describe(k.h, r.Index(i)), r.name(k.h, ver), view.Describe(k.h, int(k.last[s])), did, view.Describe(k.h, r.Index(int(f.place))))
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/kafka"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -45,12 +46,12 @@ func checkUndelivered(h *history.History) verdict.Result {
 	if rest := acknowledged - res.Checked; res.Verdict == verdict.Held && rest > 0 {
 		res.Reason += fmt.Sprintf("; %s more not drained, or perhaps taken without an answer", textfmt.Count(rest))
 		if rest > res.Checked {
-			res.Verdict = verdict.Unknown
+			res.Verdict, res.Code = verdict.Unknown, code.NoEvidence
 		}
 	}
 	if res.Verdict != verdict.Broken && len(h.Phases) == 0 {
 		if n, first := leftInside(h); n > 0 {
-			res.Verdict = verdict.Unknown
+			res.Verdict, res.Code = verdict.Unknown, code.NoEvidence
 			res.Reason = fmt.Sprintf("%s never came out, first %s, and nothing was drained afterwards, so nobody knows what is lost: end with a drain, or with a removal that returns nil or fails with the error :empty",
 				textfmt.Plural(n, "element"), view.Describe(h, first))
 		}
@@ -150,12 +151,12 @@ func lostInserts(h *history.History, k view.KeyView, healed int64) (t tally) {
 	excused := min(len(missing), len(unknown))
 	t.checked -= excused
 	for range missing[excused:] {
-		t.add(k.Key, func() ([]int, string) {
+		t.add(k.Key, func() (code.Code, []int, string) {
 			why := fmt.Sprintf("%s never came out, and %s found it empty", view.Describe(h, missing[0]), view.Describe(h, last))
 			if excused > 0 {
 				why += fmt.Sprintf("; %d are missing, and removals of unknown outcome explain only %d", len(missing), excused)
 			}
-			return view.Sorted(slices.Concat(missing[:excused+1], unknown, []int{last})...), why
+			return code.LostWrite, view.Sorted(slices.Concat(missing[:excused+1], unknown, []int{last})...), why
 		})
 	}
 	return t
@@ -185,8 +186,8 @@ func lostRecords(h *history.History, k view.KeyView, healed int64) (t tally) {
 				t.checked++
 			} else if send.Return < poll.Call {
 				t.checked++
-				t.add(k.Key, func() ([]int, string) {
-					return view.Sorted(sends[at], k.Index(i)), fmt.Sprintf("%s is missing in the last poll of its offset, %s", view.Describe(h, sends[at]), view.Describe(h, k.Index(i)))
+				t.add(k.Key, func() (code.Code, []int, string) {
+					return code.LostWrite, view.Sorted(sends[at], k.Index(i)), fmt.Sprintf("%s is missing in the last poll of its offset, %s", view.Describe(h, sends[at]), view.Describe(h, k.Index(i)))
 				})
 			}
 		}

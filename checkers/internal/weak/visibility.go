@@ -7,6 +7,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
@@ -135,7 +136,7 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 	}
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		if why := unfitForRegisters(in.History); why != "" {
-			return verdict.Result{Claim: verdict.BoundedStaleness, Key: -1, Reason: why}
+			return view.Unsuitable(verdict.BoundedStaleness, why)
 		}
 		index := registersOf(in, opts.Options)
 		lags := allLags(index)
@@ -176,9 +177,9 @@ func (opts *StalenessOptions) judge(h *history.History, r *register, lags []lag)
 		if l.age <= int64(opts.Age) && (opts.Versions == 0 || l.versions <= int64(opts.Versions)) {
 			continue
 		}
-		t.add(r.Key, func() ([]int, string) {
+		t.add(r.Key, func() (code.Code, []int, string) {
 			newer, _ := over.after(l.last)
-			return view.Sorted(append(r.proof(l.read, r.versions[r.ver[l.read]].write), newer)...), fmt.Sprintf("%s saw a value that was out of date for %s, %s behind: %s had replaced it",
+			return code.StaleRead, view.Sorted(append(r.proof(l.read, r.versions[r.ver[l.read]].write), newer)...), fmt.Sprintf("%s saw a value that was out of date for %s, %s behind: %s had replaced it",
 				view.Describe(h, r.Index(int(l.read))), view.Span(l.age), textfmt.Plural(int(l.versions), "version"), view.Describe(h, newer))
 		})
 	}

@@ -364,9 +364,12 @@ func promised(test *rundir.Test, results []checkers.Result) string {
 	return textfmt.List(names)
 }
 
-// Reason is why a result has its verdict. Why too little was tested is said once, by the
-// first one.
+// Reason returns the reason of a result for display. An untested result quotes the reason of the
+// first result, which is shown only once. A result stored without a code may be untested too.
 func Reason(results []checkers.Result, i int) string {
+	if r := &results[i]; r.Code != checkers.Untested && r.Code != "" {
+		return r.Reason
+	}
 	return strings.TrimSuffix(results[i].Reason, ": "+results[0].Reason)
 }
 
