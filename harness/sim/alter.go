@@ -39,7 +39,7 @@ func (v volume) Load(pattern harness.Files) (map[string]damage.File, error) {
 }
 
 func (v volume) Flush() error {
-	v.d.synced(v.d.seq)
+	v.d.journal.Clear()
 	return nil
 }
 

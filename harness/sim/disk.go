@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/journal"
 	"github.com/assay-chaos/assay/harness/internal/ledger"
 	"github.com/assay-chaos/assay/harness/internal/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
@@ -29,9 +30,7 @@ import (
 type Disk struct {
 	m         *machine
 	files     map[string]*file
-	changes   []change // not durable, in order; the first head of them are done with
-	head      int
-	seq       uint64 // of the last change
+	journal   journal.Journal[change] // one for all files, because a sync covers the whole disk
 	syncRand  rand.PCG
 	rand      rand.PCG // of losses of power
 	rotRand   rand.PCG // of what is spoiled
@@ -47,16 +46,10 @@ type file struct {
 	name string // the latest that it was given
 	use  ledger.File
 	rand *rand.PCG // what a loss of power draws from for it; nil: that of the disk
-	// What the loss of power in progress does with the file.
-	mine       []outage.Extent
-	keep, seen int
-	torn       []byte
 }
 
 // change is something that a loss of power may undo.
 type change struct {
-	seq   uint64
-	at    int64
 	file  *file   // whose content it changed; nil: it changed names
 	prev  content // what it held before
 	added []byte  // what an append added
@@ -105,7 +98,7 @@ func (d *Disk) Sync(token uint64) {
 		felt.SlowSyncTime += time.Duration(at - w.Now())
 	}
 	it, _ := w.loop.Push(at, kindSynced)
-	it.Node, it.Inc, it.ID, it.Aux = int32(d.m.id), d.m.inc, token, d.seq
+	it.Node, it.Inc, it.ID, it.Aux = int32(d.m.id), d.m.inc, token, d.journal.Seq()
 	if w.cfg.Trace != nil {
 		w.trace(Event{Kind: EventSync, Node: d.m.id, Peer: -1, ID: token})
 	}
@@ -205,108 +198,67 @@ func (d *Disk) note(c change) {
 		return
 	}
 	d.writeBack()
-	d.seq++
-	c.seq, c.at = d.seq, d.m.w.Now()
-	d.changes = append(d.changes, c)
+	d.journal.Add(d.m.w.Now(), c)
 }
 
 // writeBack makes durable what is old enough. It is done when somebody looks,
 // which is the same as in the background.
 func (d *Disk) writeBack() {
-	age := d.m.w.cfg.Disk.WriteBack
-	if age < 0 {
-		return
-	}
-	old := d.m.w.Now() - int64(age)
-	for d.head < len(d.changes) && d.changes[d.head].at < old {
-		d.forget()
-	}
-}
-
-// synced makes the changes up to seq durable.
-func (d *Disk) synced(seq uint64) {
-	for d.head < len(d.changes) && d.changes[d.head].seq <= seq {
-		d.forget()
-	}
-}
-
-// forget makes the oldest change durable.
-func (d *Disk) forget() {
-	d.changes[d.head] = change{}
-	d.head++
-	switch {
-	case d.head == len(d.changes):
-		d.changes, d.head = d.changes[:0], 0
-	case d.head > 64 && d.head > len(d.changes)/2:
-		n := copy(d.changes, d.changes[d.head:])
-		clear(d.changes[n:])
-		d.changes, d.head = d.changes[:n], 0
+	if age := d.m.w.cfg.Disk.WriteBack; age >= 0 {
+		d.journal.CommitBefore(d.m.w.Now()-int64(age), nil)
 	}
 }
 
 // losePower undoes what does not survive.
 func (d *Disk) losePower(loss harness.PowerLoss) {
 	d.writeBack()
-	changes := d.changes[d.head:]
-
-	// How much there is to lose of each file, and of the names.
-	names := 0
-	for _, c := range changes {
-		if c.file != nil {
-			c.file.mine = append(c.file.mine, c.extent())
-		} else {
-			names++
+	var names journal.Journal[change]
+	writes := map[*file]*journal.Journal[change]{nil: &names}
+	for _, e := range d.journal.Pending() {
+		f := e.Change.file
+		if writes[f] == nil {
+			writes[f] = new(journal.Journal[change])
 		}
+		writes[f].Add(e.At, e.Change)
 	}
-	keepNames, seenNames := outage.New(loss, &d.rand).Names(names), 0
-	d.m.felt.UnsyncedNames += uint64(names)
 
-	// What is lost, in order; of each file the first loss may be torn.
-	var lost []change
-	var hit []*file
-	for _, c := range changes {
-		f := c.file
+	d.m.felt.UnsyncedNames += uint64(names.Len())
+	for _, c := range slices.Backward(journal.LoseNames(&names, outage.New(loss, &d.rand), nil)) {
+		d.undoNames(c.names)
+	}
+
+	// Seeded runs depend on the order of the random draws: a file's survivors are drawn at its first
+	// write, and the tear at its first lost write. Draws for other files may come in between.
+	survivors := map[*file]int{} // not yet visited; negative after the first lost write
+	for _, e := range d.journal.Pending() {
+		c, f := e.Change, e.Change.file
 		if f == nil {
-			if seenNames >= keepNames {
-				lost = append(lost, c)
-			}
-			seenNames++
 			continue
 		}
-		if f.seen == 0 {
-			f.keep = d.outageOf(f, loss).Writes(len(f.mine), func(i int) outage.Extent { return f.mine[i] })
-			hit = append(hit, f)
+		if n := writes[f].Len(); n > 0 {
+			survivors[f] = n - len(journal.LoseWrites(writes[f], d.outageOf(f, loss), nil))
 		}
-		if f.seen >= f.keep {
-			lost = append(lost, c)
-			if f.seen == f.keep {
-				f.torn = d.remains(c, loss)
-			}
+		if survivors[f] == 0 {
+			durable := c.prev.cut(c.prev.size())
+			f.data = durable.plus(d.remains(c, loss))
 		}
-		f.seen++
+		survivors[f]--
 	}
+	d.journal.Clear()
+	d.lastSync = 0
+}
 
-	for _, c := range slices.Backward(lost) {
-		if c.file != nil {
-			c.file.data = c.prev.cut(c.prev.size())
-			continue
-		}
-		d.m.felt.LostNames++
-		d.ledger.Undo(c.names[len(c.names)-1].name)
-		for _, b := range c.names {
-			if b.file == nil {
-				delete(d.files, b.name)
-			} else {
-				d.files[b.name], b.file.name = b.file, b.name
-			}
+// undoNames restores the bindings that one change replaced.
+func (d *Disk) undoNames(before []binding) {
+	d.m.felt.LostNames++
+	d.ledger.Undo(before[len(before)-1].name)
+	for _, b := range before {
+		if b.file == nil {
+			delete(d.files, b.name)
+		} else {
+			d.files[b.name], b.file.name = b.file, b.name
 		}
 	}
-	for _, f := range hit {
-		f.data = f.data.plus(f.torn)
-		f.mine, f.keep, f.seen, f.torn = nil, 0, 0, nil
-	}
-	clear(d.changes)
-	d.changes, d.head, d.lastSync = d.changes[:0], 0, 0
 }
 
 // tear returns what is left of a write that was under way: in half of the cases
@@ -329,5 +281,6 @@ func tear(r *rand.PCG, p []byte) []byte {
 
 // wipe makes it another disk, an empty one.
 func (d *Disk) wipe() {
-	d.files, d.changes, d.head = map[string]*file{}, nil, 0
+	d.files = map[string]*file{}
+	d.journal.Clear()
 }

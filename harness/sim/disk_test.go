@@ -145,7 +145,7 @@ func TestWriteBack(t *testing.T) {
 		d.Append("log", []byte("old"))
 		pass(t, w, 1100*time.Millisecond)
 		d.Append("log", []byte("new"))
-		require.Len(t, d.changes[d.head:], 1)
+		require.Len(t, d.journal.Pending(), 1)
 		crash(t, w)
 		require.True(t, bytes.HasPrefix(d.Read("log"), []byte("old")))
 	}
@@ -154,7 +154,7 @@ func TestWriteBack(t *testing.T) {
 		d.Append("log", []byte("x"))
 		pass(t, w, time.Minute)
 	}
-	require.Len(t, d.changes[d.head:], 101)
+	require.Len(t, d.journal.Pending(), 101)
 }
 
 // Names and truncations come back when they were not synced, and stay changed
@@ -221,5 +221,5 @@ func TestSyncCoversWhatCameBefore(t *testing.T) {
 	pass(t, w, time.Second)
 	require.Len(t, tokens, 100)
 	require.IsIncreasing(t, tokens)
-	require.Len(t, d.changes[d.head:], 1)
+	require.Len(t, d.journal.Pending(), 1)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/damage"
+	"github.com/assay-chaos/assay/harness/internal/journal"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
@@ -115,8 +116,8 @@ func (d *Disk) durable(name string) int64 {
 		return 0
 	}
 	n := f.data.size()
-	for _, c := range d.changes[d.head:] {
-		if c.file == f {
+	for _, e := range d.journal.Pending() {
+		if c := e.Change; c.file == f {
 			n = min(n, c.prev.size())
 		} else if c.file == nil {
 			for _, b := range c.names {
@@ -140,27 +141,27 @@ func (d *Disk) flip(name string, offset int64, mask []byte) {
 		return data
 	}
 	f.data = spoil(f.data)
-	for i := range d.changes[d.head:] {
-		if c := &d.changes[d.head+i]; c.file == f {
+	for i := range d.journal.Pending() {
+		if c := &d.journal.Pending()[i].Change; c.file == f {
 			c.prev = spoil(c.prev)
 		}
 	}
 }
 
 // struck returns whether a change is one of the files that the disk's fault is about.
-func (d *Disk) struck() func(change) bool {
+func (d *Disk) struck() func(journal.Entry[change]) bool {
 	pattern := d.m.bad.Files
 	files := map[*file]bool{}
 	for name, f := range d.files {
 		files[f] = pattern.Match(name)
 	}
-	return func(c change) bool { return pattern == "" || files[c.file] }
+	return func(e journal.Entry[change]) bool { return pattern == "" || files[e.Change.file] }
 }
 
 // strikesSync reports whether the disk's fault is about a sync now. A sync is of the whole
 // disk, so it is enough that one of the fault's files has something to write.
 func (d *Disk) strikesSync() bool {
-	return d.m.bad.Files == "" || slices.ContainsFunc(d.changes[d.head:], d.struck())
+	return d.m.bad.Files == "" || slices.ContainsFunc(d.journal.Pending(), d.struck())
 }
 
 // delay returns how much longer a sync takes that begins now.
@@ -174,13 +175,12 @@ func (d *Disk) delay() time.Duration {
 // endSync makes the changes up to seq durable, except those about which the disk lies.
 func (d *Disk) endSync(seq uint64) {
 	if !d.m.bad.Lying || !d.strikesSync() {
-		d.synced(seq)
+		d.journal.CommitThrough(seq, nil)
 		return
 	}
 	d.m.felt.IgnoredSyncs++
 	if d.m.bad.Files != "" {
 		struck := d.struck()
-		left := slices.DeleteFunc(d.changes[d.head:], func(c change) bool { return c.seq <= seq && !struck(c) })
-		d.changes = d.changes[:d.head+len(left)]
+		d.journal.Remove(func(e journal.Entry[change]) bool { return e.Seq <= seq && !struck(e) })
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/journal"
 	"github.com/assay-chaos/assay/harness/internal/outage"
 )
 
@@ -37,7 +38,17 @@ func (m *machine) PowerOff(loss harness.PowerLoss) {
 // unsynced returns the appends that a loss of power could take away now.
 func (d *Disk) unsynced() []change {
 	d.writeBack()
-	return slices.DeleteFunc(slices.Clone(d.changes[d.head:]), func(c change) bool { return len(c.added) == 0 })
+	return appendsOf(d.journal.Pending())
+}
+
+// appendsOf returns the changes that added bytes to a file.
+func appendsOf(entries []journal.Entry[change]) (appends []change) {
+	for _, e := range entries {
+		if len(e.Change.added) > 0 {
+			appends = append(appends, e.Change)
+		}
+	}
+	return appends
 }
 
 // gone counts the appends that cannot be read any more. It looks at the files, and
@@ -57,8 +68,8 @@ func (c change) missing() uint64 {
 	return outage.Missing(c.added, now.part(min(from, now.size()), min(from+len(c.added), now.size())))
 }
 
-// extent is where an append went. The disk has no sectors: it can be torn anywhere.
-func (c change) extent() outage.Extent { return outage.Extent{Length: len(c.added), Sector: 1} }
+// Extent implements [journal.Write]. The disk has no sectors: it can be torn anywhere.
+func (c change) Extent() outage.Extent { return outage.Extent{Length: len(c.added), Sector: 1} }
 
 // Syncing implements [lifecycle.Machine].
 func (m *machine) Syncing() bool { return m.disk.lastSync > m.w.Now() }
@@ -68,11 +79,12 @@ func (m *machine) Exposed(loss harness.PowerLoss) bool {
 	d := &m.disk
 	d.writeBack()
 	o := outage.Mildest(loss)
-	return slices.ContainsFunc(d.changes[d.head:], func(c change) bool {
+	return slices.ContainsFunc(d.journal.Pending(), func(e journal.Entry[change]) bool {
+		c := e.Change
 		if c.file == nil {
 			return o.Names(1) == 0
 		}
-		return len(c.added) > 0 && o.Writes(1, func(int) outage.Extent { return c.extent() }) == 0
+		return len(c.added) > 0 && o.Writes(1, func(int) outage.Extent { return c.Extent() }) == 0
 	})
 }
 
@@ -88,7 +100,7 @@ func (d *Disk) outageOf(f *file, loss harness.PowerLoss) outage.Outage {
 func (d *Disk) remains(c change, loss harness.PowerLoss) []byte {
 	switch o := d.outageOf(c.file, loss); {
 	case o.Loss == harness.LoseTorn:
-		return c.added[:o.Tear(c.extent())]
+		return c.added[:o.Tear(c.Extent())]
 	case o.Loss == harness.LoseAny && !d.m.w.cfg.Disk.NoTornWrites:
 		return tear(cmp.Or(c.file.rand, &d.rand), c.added)
 	}
@@ -100,12 +112,12 @@ func (d *Disk) remains(c change, loss harness.PowerLoss) []byte {
 // what is left of its own files is the same as without.
 func (d *Disk) trial() []change {
 	const files, writes = 32, 3 // that all survive has a chance of 4^-32
-	before := len(d.changes)
+	before := d.journal.Len()
 	for range files {
 		f := &file{rand: &d.trialRand}
 		for range writes {
 			d.appendTo(f, []byte{'x'})
 		}
 	}
-	return slices.Clone(d.changes[before:])
+	return appendsOf(d.journal.Pending()[before:])
 }

@@ -14,7 +14,7 @@ func TestChosenLoss(t *testing.T) {
 	outagetest.Run(t, func(t *testing.T, loss harness.PowerLoss) outagetest.Left {
 		w, d := diskWorld(t, 1, DiskConfig{})
 		d.Append("old", nil)
-		d.synced(d.seq)
+		d.journal.Clear()
 		for range outagetest.Writes {
 			d.Append("old", make([]byte, outagetest.Size))
 		}
@@ -29,7 +29,7 @@ func TestLieSparesOtherFiles(t *testing.T) {
 	require.NoError(t, w.SetDisk(bg, 0, harness.Disk{Lying: true, Files: "lied"}, time.Minute))
 	d.Append("lied", []byte("x"))
 	d.Append("other", []byte("x"))
-	d.endSync(d.seq)
+	d.endSync(d.journal.Seq())
 	require.NoError(t, w.LosePower(bg, []int{0}, harness.LoseUnsynced, time.Minute))
 	require.Empty(t, d.Read("lied"))
 	require.Equal(t, "x", string(d.Read("other")))

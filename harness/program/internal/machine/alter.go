@@ -39,8 +39,8 @@ func (v volume) Load(pattern harness.Files) (map[string]damage.File, error) {
 }
 
 func (v volume) Flush() error {
-	v.m.disk.renames = nil
-	v.m.disk.root.walk(func(f *inode) { f.synced(f.writes) })
+	v.m.disk.renames.Clear()
+	v.m.disk.root.walk(func(f *inode) { f.synced(f.unsynced.Seq()) })
 	return nil
 }
 

@@ -2,10 +2,12 @@ package machine
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/damage"
+	"github.com/assay-chaos/assay/harness/internal/journal"
 	"github.com/assay-chaos/assay/harness/internal/ledger"
 	"github.com/assay-chaos/assay/harness/internal/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
@@ -15,8 +17,7 @@ import (
 type disk struct {
 	root    *inode
 	inodes  uint64
-	renames []rename // not durable, in their order
-	changes uint64   // of names, that there ever were
+	renames journal.Journal[rename]
 
 	power, trial, rot, sync, probe rand.PCG
 
@@ -31,8 +32,6 @@ type disk struct {
 
 // rename is a change of names that a loss of power may undo.
 type rename struct {
-	number uint64
-	at     int64
 	before []place
 	file   *inode // whose name it changed
 }
@@ -63,19 +62,16 @@ func bind(p place) {
 // change gives names new meanings, all at once. It is about file.
 func (d *disk) change(now int64, file *inode, places ...place) {
 	d.age(now)
-	d.changes++
-	r := rename{number: d.changes, at: now, file: file}
+	r := rename{file: file}
 	for _, p := range places {
 		r.before = append(r.before, place{p.dir, p.name, p.dir.entries[p.name]})
 		bind(p)
 	}
-	d.renames = append(d.renames, r)
+	d.renames.Add(now, r)
 }
 
 // age makes durable what is old enough.
-func (d *disk) age(now int64) {
-	d.renames = drop(d.renames, func(r *rename) bool { return r.at < now-writeBack })
-}
+func (d *disk) age(now int64) { d.renames.CommitBefore(now-writeBack, nil) }
 
 // queueSync returns when a sync of a file ends that would at the given time on a healthy, idle
 // disk. Syncs wait for each other, but not for the delay of some files only.
@@ -94,26 +90,22 @@ func (d *disk) queueSync(at int64, f *inode) int64 {
 // when that will be done, and what to call then.
 func (d *disk) startSync(now int64, delay Delay, f *inode) (at int64, done func()) {
 	at = d.queueSync(now+delay(d.sync.Uint64()), f)
-	written, named := f.writes, uint64(0)
-	for i := range d.renames {
-		if r := &d.renames[i]; f.kind == directory || r.file == f {
-			named = r.number
-		}
-	}
+	written := f.unsynced.Seq()
+	named := d.renames.Last(func(e journal.Entry[rename]) bool { return f.kind == directory || e.Change.file == f }).Seq
 	return at, func() {
 		f.synced(written)
-		d.renames = drop(d.renames, func(r *rename) bool { return r.number <= named })
+		d.renames.CommitThrough(named, nil)
 	}
 }
 
 // Exposed reports whether the loss would take something now.
 func (m *Machine) Exposed(loss harness.PowerLoss) bool {
-	d, o, now := m.disk, outage.Mildest(loss), m.c.clock.Now()
+	d, now := m.disk, m.c.clock.Now()
 	d.age(now)
-	exposed := o.Names(len(d.renames)) < len(d.renames)
+	exposed := journal.NamesAtRisk(&d.renames, loss)
 	d.root.walk(func(f *inode) {
 		f.age(now)
-		exposed = exposed || o.Writes(len(f.unsynced), f.extent) < len(f.unsynced)
+		exposed = exposed || journal.WritesAtRisk(&f.unsynced, loss)
 	})
 	return exposed
 }
@@ -121,15 +113,14 @@ func (m *Machine) Exposed(loss harness.PowerLoss) bool {
 // losePower undoes what does not survive, and counts the names. Trials are files without one.
 func (d *disk) losePower(now int64, loss harness.PowerLoss, trials []*inode, felt *harness.Felt) {
 	d.age(now)
-	felt.UnsyncedNames += uint64(len(d.renames))
-	for keep := outage.New(loss, &d.power).Names(len(d.renames)); len(d.renames) > keep; d.renames = d.renames[:len(d.renames)-1] {
+	felt.UnsyncedNames += uint64(d.renames.Len())
+	for _, r := range slices.Backward(journal.LoseNames(&d.renames, outage.New(loss, &d.power), nil)) {
 		felt.LostNames++
-		d.ledger.Undo(d.renames[len(d.renames)-1].file.path())
-		for _, p := range d.renames[len(d.renames)-1].before {
+		d.ledger.Undo(r.file.path())
+		for _, p := range r.before {
 			bind(p)
 		}
 	}
-	d.renames = nil
 	d.root.walk(func(f *inode) {
 		f.age(now)
 		f.losePower(loss, &d.power)
@@ -150,8 +141,8 @@ type remnant struct {
 // remnants returns the writes to a file that a loss of power could take away now.
 func (f *inode) remnants(now int64) (writes []remnant) {
 	f.age(now)
-	for _, w := range f.unsynced {
-		if w.length > 0 {
+	for _, e := range f.unsynced.Pending() {
+		if w := e.Change; w.length > 0 {
 			b := make([]byte, w.length)
 			writes = append(writes, remnant{f, w.off, b[:f.readAt(b, w.off)]})
 		}
@@ -250,7 +241,7 @@ func (d *disk) victim(now int64) (*inode, int64) {
 	total := int64(0)
 	d.root.walk(func(f *inode) {
 		f.age(now)
-		if f.kind == regularFile && !f.given && len(f.unsynced) == 0 && f.written() > 0 && d.strikes(f) {
+		if f.kind == regularFile && !f.given && f.unsynced.Len() == 0 && f.written() > 0 && d.strikes(f) {
 			files = append(files, f)
 			total += f.written()
 		}

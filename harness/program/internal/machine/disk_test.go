@@ -34,7 +34,7 @@ func TestFileContent(t *testing.T) {
 				grow(size)
 				latest = latest[:size]
 			case 1:
-				f.synced(f.writes)
+				f.synced(f.unsynced.Seq())
 				states = nil
 			case 2:
 				f.losePower(harness.LoseAny, &r)

@@ -1,6 +1,8 @@
 package machine
 
 import (
+	"slices"
+
 	"github.com/assay-chaos/assay/harness"
 )
 
@@ -59,10 +61,12 @@ func (f *inode) syncFailed(number uint64) {
 	if f.stale == nil {
 		f.stale = map[int64][]byte{}
 	}
-	failed := func(w *write) bool { return w.number <= number }
 	cut := int64(never) // the disk has nothing behind it
-	for i := 0; i < len(f.unsynced) && failed(&f.unsynced[i]); i++ {
-		w := &f.unsynced[i]
+	for _, e := range f.unsynced.Pending() {
+		if e.Seq > number {
+			break
+		}
+		w := e.Change
 		if w.length == 0 {
 			cut = min(cut, w.off)
 			continue
@@ -76,15 +80,15 @@ func (f *inode) syncFailed(number uint64) {
 	for at, page := range f.stale {
 		clear(from(page, cut-at))
 	}
-	f.unsynced = drop(f.unsynced, failed)
+	f.unsynced.CommitThrough(number, nil)
 }
 
 // durablePage returns the page at an offset as it was before the writes that are not durable.
 func (f *inode) durablePage(at int64) []byte {
 	page := make([]byte, pageSize)
 	f.readAt(page, at)
-	for i := len(f.unsynced) - 1; i >= 0; i-- {
-		w := &f.unsynced[i]
+	for _, e := range slices.Backward(f.unsynced.Pending()) {
+		w := e.Change
 		clear(from(page, w.size-at))
 		copy(from(page, w.off-at), from(w.old, at-w.off))
 		for off, b := range w.cut {

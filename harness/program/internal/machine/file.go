@@ -208,7 +208,7 @@ func (p *process) sync(f *openFile) (at int64, done func(), result errno) {
 	if p.admit(harness.DiskSync, f.inode) != success {
 		f.inode.age(p.now)
 		f.inode.failedSyncs++
-		written := f.inode.writes
+		written := f.inode.unsynced.Seq()
 		done = func() { f.inode.syncFailed(written) }
 	}
 	if f.told != f.inode.failedSyncs {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/journal"
 	"github.com/assay-chaos/assay/harness/internal/ledger"
 	"github.com/assay-chaos/assay/harness/internal/outage"
 )
@@ -35,9 +36,8 @@ type inode struct {
 	target   string            // of a symbolic link
 	device   file              // of a character device
 	content
-	unsynced []write // not durable, in their order
-	writes   uint64  // how many there ever were
-	given    bool    // it came with the machine, and no program has written to it
+	unsynced journal.Journal[write]
+	given    bool // it came with the machine, and no program has written to it
 	use      ledger.File
 
 	dir  *inode // in which it got its latest name; nil: it is the root
@@ -57,8 +57,6 @@ func (f *inode) path() string {
 
 // write is a change of a file's content that a loss of power may undo.
 type write struct {
-	number uint64
-	at     int64
 	off    int64
 	length int              // what it wrote; 0: it only changed the size
 	size   int64            // of the file before
@@ -73,61 +71,30 @@ func (f *inode) write(now int64, b []byte, off int64) {
 	}
 	old := make([]byte, max(0, min(int64(len(b)), f.size-off)))
 	f.readAt(old, off)
-	f.note(write{at: now, off: off, length: len(b), size: f.size, old: old})
+	f.note(now, write{off: off, length: len(b), size: f.size, old: old})
 	f.writeAt(b, off)
 }
 
 // truncate changes the file's size, as a program does.
 func (f *inode) truncate(now int64, size int64) {
-	f.note(write{at: now, off: size, size: f.size, cut: f.behind(size)})
+	f.note(now, write{off: size, size: f.size, cut: f.behind(size)})
 	f.resize(size)
 }
 
 // writeBack is the age at which everything is durable without a sync.
 const writeBack = int64(5 * time.Second)
 
-func (f *inode) note(w write) {
+func (f *inode) note(now int64, w write) {
 	f.given = false
-	f.age(w.at)
-	f.writes++
-	w.number = f.writes
-	f.unsynced = append(f.unsynced, w)
+	f.age(now)
+	f.unsynced.Add(now, w)
 }
 
 // age makes durable what is old enough.
-func (f *inode) age(now int64) {
-	f.settle(func(w *write) bool { return w.at < now-writeBack })
-}
+func (f *inode) age(now int64) { f.unsynced.CommitBefore(now-writeBack, f.reached) }
 
-// synced makes the writes up to a number durable.
-func (f *inode) synced(number uint64) {
-	f.settle(func(w *write) bool { return w.number <= number })
-}
-
-// settle makes the first writes durable, as long as they are due.
-func (f *inode) settle(due func(*write) bool) {
-	f.unsynced = drop(f.unsynced, func(w *write) bool {
-		if !due(w) {
-			return false
-		}
-		f.reached(w)
-		return true
-	})
-}
-
-// drop takes away the first changes, as long as they are durable.
-func drop[T any](changes []T, durable func(*T) bool) []T {
-	n := 0
-	for n < len(changes) && durable(&changes[n]) {
-		n++
-	}
-	if n == len(changes) {
-		clear(changes)
-		return changes[:0]
-	}
-	clear(changes[:n]) // what they hold can be large
-	return changes[n:]
-}
+// synced makes the writes up to a sequence number durable.
+func (f *inode) synced(seq uint64) { f.unsynced.CommitThrough(seq, f.reached) }
 
 // undo takes back the latest write.
 func (f *inode) undo(w *write) {
@@ -138,37 +105,31 @@ func (f *inode) undo(w *write) {
 	}
 }
 
-// extent is where one of the unsynced writes went.
-func (f *inode) extent(i int) outage.Extent {
-	return outage.Extent{Offset: f.unsynced[i].off, Length: f.unsynced[i].length, Sector: sector}
+// Extent implements [journal.Write].
+func (w write) Extent() outage.Extent {
+	return outage.Extent{Offset: w.off, Length: w.length, Sector: sector}
 }
 
 // losePower keeps a prefix of the writes that are not durable, and perhaps a part of
 // the next one.
 func (f *inode) losePower(loss harness.PowerLoss, r *rand.PCG) {
 	defer f.forget()
-	if len(f.unsynced) == 0 {
+	if f.unsynced.Len() == 0 {
 		return
 	}
 	o := outage.New(loss, r)
-	keep := o.Writes(len(f.unsynced), f.extent)
-	for i := len(f.unsynced) - 1; i >= keep; i-- {
-		w := &f.unsynced[i]
+	for i, w := range slices.Backward(journal.LoseWrites(&f.unsynced, o, f.reached)) {
 		torn := make([]byte, w.length)
 		f.readAt(torn, w.off)
-		f.undo(w)
+		f.undo(&w)
 		switch {
-		case i > keep:
+		case i > 0:
 		case loss == harness.LoseTorn:
-			f.writeAt(torn[:o.Tear(f.extent(i))], w.off)
+			f.writeAt(torn[:o.Tear(w.Extent())], w.off)
 		case loss == harness.LoseAny && r.Uint64()%2 == 0:
 			f.tear(r, torn, w.off)
 		}
 	}
-	for i := range keep {
-		f.reached(&f.unsynced[i])
-	}
-	f.unsynced = nil
 }
 
 const sector = 512

@@ -357,18 +357,18 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, _ uint32) syscall.Err
 	h, isFile := f.(*handle)
 	if !isFile {
 		if errno == fs.OK {
-			d.names.commit(anyFile, began)
+			d.names.commit(anyFile, onClock(began))
 		}
 		return errno
 	}
 	if errno == fs.OK {
-		d.names.commit(h.ino, began)
+		d.names.commit(h.ino, onClock(began))
 	}
 	switch u := d.logs[h.ino]; {
 	case u == nil:
 	case errno == fs.OK:
-		u.commit(u.until(began))
-	case len(u.pending) > 0:
+		u.commit(onClock(began))
+	case u.pending.Len() > 0:
 		u.drop()
 		n.failedSyncs++
 	}

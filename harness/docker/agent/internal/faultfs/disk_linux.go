@@ -43,7 +43,7 @@ type Disk struct {
 	mu      sync.Mutex
 	dir     string              // where the node sees it
 	logs    map[uint64]*undoLog // by inode, of the files with something to lose
-	names   journal
+	names   nameLog
 	ambush  ambush
 	aged    time.Time     // when old writes were last written back
 	held    time.Time     // since when no sync ends; zero: they do
@@ -145,7 +145,7 @@ func (d *Disk) forget() (err error) {
 		err = errors.Join(err, u.file.Close())
 	}
 	clear(d.logs)
-	d.names.forget(len(d.names))
+	d.names.Commit(d.names.Len(), (*nameChange).release)
 	return err
 }
 
@@ -164,10 +164,10 @@ func (d *Disk) age() {
 
 // commit makes durable all that was done no later than t, and ends the logs that are empty.
 func (d *Disk) commit(t time.Time) {
-	d.names.commit(anyFile, t)
+	d.names.commit(anyFile, onClock(t))
 	for ino, u := range d.logs {
-		u.commit(u.until(t))
-		if len(u.pending)+len(u.dropped) == 0 {
+		u.commit(onClock(t))
+		if u.pending.Len()+len(u.dropped) == 0 {
 			u.file.Close()
 			delete(d.logs, ino)
 		}

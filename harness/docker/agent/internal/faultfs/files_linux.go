@@ -33,10 +33,12 @@ type Files struct {
 
 type stamp struct{ size, modified int64 }
 
-// origin is time 0 of the ledger's clock.
+// origin is time 0 of the clock of the ledger and the journals.
 var origin = time.Now()
 
-func sinceOrigin() int64 { return int64(time.Since(origin)) }
+func sinceOrigin() int64 { return onClock(time.Now()) }
+
+func onClock(t time.Time) int64 { return int64(t.Sub(origin)) }
 
 // walk visits all files below the root with their paths from there. It skips what vanishes meanwhile.
 func (f *Files) walk(visit func(name string, ino uint64, info fs.FileInfo)) {

@@ -79,13 +79,13 @@ func (l *Logged) LosePower(rng *rand.Rand) error {
 		if err != nil || !info.Mode().IsRegular() {
 			return err
 		}
-		return l.rollBack(path, info, time.Unix(0, durable), newOutage(harness.LoseAny, rng))
+		return l.rollBack(path, info, durable, newOutage(harness.LoseAny, rng))
 	})
 	return errors.Join(err, l.Reset())
 }
 
 // rollBack uses up the log of a file, which may have other names.
-func (l *Logged) rollBack(path string, info fs.FileInfo, durable time.Time, o outage.Outage) error {
+func (l *Logged) rollBack(path string, info fs.FileInfo, durable int64, o outage.Outage) error {
 	name := filepath.Join(l.logs, strconv.FormatUint(info.Sys().(*syscall.Stat_t).Ino, 10))
 	log, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -93,9 +93,12 @@ func (l *Logged) rollBack(path string, info fs.FileInfo, durable time.Time, o ou
 	} else if err != nil {
 		return err
 	}
-	u := undoLog{pending: leadingTo(info.Size(), parseLog(log))}
-	l.felt.Served[harness.DiskWrite] += uint64(max(len(u.pending), 1)) // at least
-	u.commit(u.until(durable))
+	var u undoLog
+	for _, w := range leadingTo(info.Size(), parseLog(log)) {
+		u.pending.Add(w.at, w.write)
+	}
+	l.felt.Served[harness.DiskWrite] += uint64(max(u.pending.Len(), 1)) // at least
+	u.commit(durable)
 	if u.file, err = os.OpenFile(path, os.O_RDWR, 0); err != nil {
 		return err
 	}
@@ -107,8 +110,14 @@ func (l *Logged) rollBack(path string, info fs.FileInfo, durable time.Time, o ou
 
 func number(b []byte, i int) int64 { return int64(binary.LittleEndian.Uint64(b[8*i:])) }
 
+// A loggedWrite is a record of a log.
+type loggedWrite struct {
+	write
+	at int64 // Unix nanoseconds
+}
+
 // parseLog returns the writes of a log; none, if a kill has torn one of its records.
-func parseLog(log []byte) (writes []write) {
+func parseLog(log []byte) (writes []loggedWrite) {
 	const header, trailer, longest = 32, 8, 64 << 20
 	for len(log) > 0 {
 		if len(log) < header {
@@ -121,7 +130,7 @@ func parseLog(log []byte) (writes []write) {
 		}
 		old := make([]byte, length)
 		copy(old, log[header:end])
-		writes = append(writes, write{patch: patch{off, old}, size: size, at: time.Unix(0, at)})
+		writes = append(writes, loggedWrite{write{patch: patch{off, old}, size: size}, at})
 		log = log[end+trailer:]
 	}
 	return writes
@@ -129,7 +138,7 @@ func parseLog(log []byte) (writes []write) {
 
 // leadingTo returns the latest writes that explain a file's size without a gap. At a gap the file
 // was opened with O_TRUNC, or its inode was another file's, or a write fell short.
-func leadingTo(size int64, writes []write) []write {
+func leadingTo(size int64, writes []loggedWrite) []loggedWrite {
 	if last := len(writes) - 1; last >= 0 && writes[last].size == size && writes[last].end() > size {
 		writes = writes[:last] // the process was killed before it
 	}

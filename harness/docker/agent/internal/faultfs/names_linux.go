@@ -10,24 +10,24 @@ import (
 	"path/filepath"
 	"slices"
 	"syscall"
-	"time"
 
 	"github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
 	"golang.org/x/sys/unix"
+
+	"github.com/assay-chaos/assay/harness/internal/journal"
 )
 
-// A journal holds the changes of names that are not durable, oldest first. As on a journaling
+// A nameLog holds the changes of names that are not durable, oldest first. As on a journaling
 // file system they become durable in their order: by a sync of any directory, or of the file that
 // they are about. So they are undone from the end, and each finds the paths as it left them.
-type journal []nameChange
+type nameLog struct{ journal.Journal[nameChange] }
 
 // A nameChange gives a file a name, takes one away, or both.
 type nameChange struct {
 	from, to string // paths in the backing directory; "": none
 	exchange bool   // the two have swapped their files
 
-	at      time.Time
 	ino     uint64   // of the file
 	removed *os.File // what has lost its name by it, opened with O_PATH; nil: nothing
 }
@@ -43,14 +43,14 @@ func (c nameChange) victim() string {
 	return ""
 }
 
-func (c nameChange) release() {
+func (c *nameChange) release() {
 	if c.removed != nil {
 		c.removed.Close()
 	}
 }
 
 // record makes a change by calling do, and notes it if that succeeds.
-func (j *journal) record(c nameChange, do func() syscall.Errno) syscall.Errno {
+func (j *nameLog) record(c nameChange, do func() syscall.Errno) syscall.Errno {
 	if victim := c.victim(); victim != "" {
 		var err error
 		if c.removed, err = os.OpenFile(victim, unix.O_PATH|unix.O_NOFOLLOW, 0); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -65,8 +65,7 @@ func (j *journal) record(c nameChange, do func() syscall.Errno) syscall.Errno {
 	if c.from == "" {
 		c.ino = inodeAt(c.to)
 	}
-	c.at = time.Now()
-	*j = append(*j, c)
+	j.Add(sinceOrigin(), c)
 	return fs.OK
 }
 
@@ -83,38 +82,26 @@ func inodeAt(path string) uint64 {
 const anyFile = 0
 
 // commit makes durable the changes up to the last one about a file that was made no later than t.
-func (j *journal) commit(ino uint64, t time.Time) {
-	for i, c := range slices.Backward(*j) {
-		if !c.at.After(t) && (ino == anyFile || ino == c.ino) {
-			j.forget(i + 1)
-			return
-		}
-	}
+func (j *nameLog) commit(ino uint64, t int64) {
+	last := j.Last(func(e journal.Entry[nameChange]) bool { return e.At <= t && (ino == anyFile || ino == e.Change.ino) })
+	j.CommitThrough(last.Seq, (*nameChange).release)
 }
 
 // lastName returns the latest path that the journal has of a file; "": none.
-func (j journal) lastName(ino uint64) string {
-	for _, c := range slices.Backward(j) {
-		if c.ino == ino {
-			return cmp.Or(c.to, c.from)
-		}
-	}
-	return ""
+func (j *nameLog) lastName(ino uint64) string {
+	c := j.Last(func(e journal.Entry[nameChange]) bool { return e.Change.ino == ino }).Change
+	return cmp.Or(c.to, c.from)
 }
 
-// forget makes the n oldest changes durable.
-func (j *journal) forget(n int) {
-	for _, c := range (*j)[:n] {
-		c.release()
-	}
-	*j = slices.Delete(*j, 0, n)
-}
-
-// undo takes back all changes. The content of files must be final by then.
-func (j journal) undo() error {
+// undoNames takes back changes, given oldest first, and releases them. The content of files must
+// be final by then.
+func undoNames(changes []nameChange) error {
 	copies := copies{}
 	defer copies.close()
-	for _, c := range slices.Backward(j) {
+	for _, c := range changes {
+		defer c.release()
+	}
+	for _, c := range slices.Backward(changes) {
 		var err error
 		switch {
 		case c.exchange:

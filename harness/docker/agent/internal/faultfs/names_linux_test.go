@@ -12,6 +12,10 @@ import (
 	"github.com/hanwen/go-fuse/v2/fs"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/journal"
+	"github.com/assay-chaos/assay/harness/internal/outage"
 )
 
 // listing describes all that is below a directory.
@@ -31,7 +35,7 @@ func TestNamesAreUndone(t *testing.T) {
 	dir, rng := t.TempDir(), rand.New(rand.NewPCG(1, 0))
 	path := func() string { return filepath.Join(dir, []string{"a", "b", "c", "a/a", "b/a"}[rng.IntN(5)]) }
 	for range 100 {
-		var j journal
+		var j nameLog
 		moments := [][]string{listing(t, dir)}
 		for i := range 30 {
 			a, b := path(), path()
@@ -60,9 +64,8 @@ func TestNamesAreUndone(t *testing.T) {
 			}
 		}
 		kept := rng.IntN(len(moments))
-		j.forget(kept)
-		require.NoError(t, j.undo())
-		j.forget(len(j))
+		o := outage.Outage{Loss: harness.LoseAny, UpTo: func(int) int { return kept }}
+		require.NoError(t, undoNames(journal.LoseNames(&j.Journal, o, (*nameChange).release)))
 		require.Equal(t, moments[kept], listing(t, dir))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/journal"
 	"github.com/assay-chaos/assay/harness/internal/outage"
 )
 
@@ -62,13 +63,12 @@ func (d *Disk) spring() {
 // exposed reports whether the loss would take something now.
 func (d *Disk) exposed(loss harness.PowerLoss) bool {
 	d.age()
-	o := outage.Mildest(loss)
 	for _, u := range d.logs {
-		if o.Writes(len(u.pending), u.extent) < len(u.pending) {
+		if journal.WritesAtRisk(&u.pending, loss) {
 			return true
 		}
 	}
-	return o.Names(len(d.names)) < len(d.names)
+	return journal.NamesAtRisk(&d.names.Journal, loss)
 }
 
 // newOutage draws the same share of the writes, however many they are.
@@ -82,7 +82,7 @@ const fewWrites = 20
 
 func (d *Disk) unsyncedWrites() (n int) {
 	for _, log := range d.logs {
-		n += len(log.pending)
+		n += log.pending.Len()
 	}
 	return n
 }
@@ -107,13 +107,13 @@ func (d *Disk) LosePower(loss harness.PowerLoss, rng *rand.Rand) error {
 			d.Files.lose(name, d.felt.LostBytes-before)
 		}
 	}
-	d.felt.UnsyncedNames += uint64(len(d.names))
-	d.names.forget(o.Names(len(d.names)))
-	d.felt.LostNames += uint64(len(d.names))
-	for _, c := range d.names {
+	d.felt.UnsyncedNames += uint64(d.names.Len())
+	lost := journal.LoseNames(&d.names.Journal, o, (*nameChange).release)
+	d.felt.LostNames += uint64(len(lost))
+	for _, c := range lost {
 		d.Files.undo(cmp.Or(c.to, c.from))
 	}
 	d.held = time.Time{}
 	d.wake()
-	return errors.Join(err, d.names.undo(), d.forget())
+	return errors.Join(err, undoNames(lost), d.forget())
 }

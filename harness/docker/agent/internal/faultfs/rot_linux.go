@@ -13,6 +13,7 @@ import (
 	fusefs "github.com/hanwen/go-fuse/v2/fs"
 
 	"github.com/assay-chaos/assay/harness/internal/damage"
+	"github.com/assay-chaos/assay/harness/internal/journal"
 )
 
 // rot spoils something, and again and again while the fault of that number is in force. What
@@ -71,7 +72,9 @@ func (d *Disk) spoil(rng *rand.Rand) (name string, page int64, bytes uint64) {
 // dirty reports whether a page of a file has writes that are not durable.
 func (d *Disk) dirty(ino uint64, page int64) bool {
 	u := d.logs[ino]
-	return u != nil && slices.ContainsFunc(u.pending, func(w write) bool { return w.off < page+pageSize && w.end() > page })
+	return u != nil && slices.ContainsFunc(u.pending.Pending(), func(e journal.Entry[write]) bool {
+		return e.Change.off < page+pageSize && e.Change.end() > page
+	})
 }
 
 // spoilPage zeroes a page, or turns a bit of one of its bytes that are not zero.

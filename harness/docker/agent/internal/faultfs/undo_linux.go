@@ -8,9 +8,9 @@ import (
 	"math"
 	"os"
 	"slices"
-	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/journal"
 	"github.com/assay-chaos/assay/harness/internal/outage"
 )
 
@@ -49,14 +49,13 @@ func (p patch) pages(yield func(int64) bool) {
 type write struct {
 	patch
 	size   int64 // of the file before it
-	at     time.Time
-	resize bool // it has only changed the size; the patch is what it has cut off
+	resize bool  // it has only changed the size; the patch is what it has cut off
 }
 
 // An undoLog is the way back from what a file holds to what is durable of it.
 type undoLog struct {
 	file    *os.File
-	pending []write           // oldest first
+	pending journal.Journal[write]
 	dropped map[int64][]patch // by page, oldest first: what failed syncs have given up
 }
 
@@ -68,7 +67,7 @@ func (u *undoLog) write(data []byte, off, size int64) (int, error) {
 			return 0, err
 		}
 	}
-	u.pending = append(u.pending, write{patch: patch{off, old}, size: size, at: time.Now()})
+	u.pending.Add(sinceOrigin(), write{patch: patch{off, old}, size: size})
 	return u.file.WriteAt(data, off)
 }
 
@@ -85,83 +84,66 @@ func (u *undoLog) resizing(from, to int64) error {
 	if _, err := u.file.ReadAt(cut, to); err != nil {
 		return err
 	}
-	u.pending = append(u.pending, write{patch: patch{to, cut}, size: from, at: time.Now(), resize: true})
+	u.pending.Add(sinceOrigin(), write{patch: patch{to, cut}, size: from, resize: true})
 	return nil
 }
 
-// writes counts the pending writes that have written something.
-func (u *undoLog) writes() (n int) {
-	for _, w := range u.pending {
-		if !w.resize {
-			n++
-		}
-	}
-	return n
-}
+// commit makes durable the writes that were made no later than t.
+func (u *undoLog) commit(t int64) { u.pending.CommitBefore(t+1, u.committed) }
 
-// until returns how many of the pending writes were made no later than t.
-func (u *undoLog) until(t time.Time) int {
-	if i := slices.IndexFunc(u.pending, func(w write) bool { return w.at.After(t) }); i >= 0 {
-		return i
+// committed notes that a write is durable, and with it all of the pages that it touches.
+func (u *undoLog) committed(w *write) {
+	for page := range w.pages {
+		delete(u.dropped, page)
 	}
-	return len(u.pending)
-}
-
-// commit makes the n oldest writes durable, and so all of the pages that they touch.
-func (u *undoLog) commit(n int) {
-	for _, w := range u.pending[:n] {
-		for page := range w.pages {
-			delete(u.dropped, page)
-		}
-	}
-	u.pending = slices.Delete(u.pending, 0, n)
 }
 
 // cleared notes that a range of the file was cut off or zeroed, for good.
 func (u *undoLog) cleared(from, to int64) {
-	u.commit(len(u.pending))
+	u.pending.Commit(u.pending.Len(), u.committed)
 	maps.DeleteFunc(u.dropped, func(page int64, _ []patch) bool { return page+pageSize > from && page < to })
 }
 
 // drop gives up the pending writes, as Linux does when a sync fails: see [harness.DiskSync].
 // The size of the file becomes durable, and so does all up to the last truncation.
 func (u *undoLog) drop() {
-	for i, w := range slices.Backward(u.pending) {
-		if w.resize {
-			u.commit(i + 1)
-			break
-		}
-	}
-	for _, w := range u.pending {
+	resized := u.pending.Last(func(e journal.Entry[write]) bool { return e.Change.resize })
+	u.pending.CommitThrough(resized.Seq, u.committed)
+	u.pending.Commit(u.pending.Len(), func(w *write) {
 		for page := range w.pages {
 			u.dropped[page] = append(u.dropped[page], w.within(page, page+pageSize))
 		}
-	}
-	u.pending = nil
+	})
 }
 
-// extent is where one of the pending writes went.
-func (u *undoLog) extent(i int) outage.Extent {
-	if u.pending[i].resize {
+// Extent implements [journal.Write].
+func (w write) Extent() outage.Extent {
+	if w.resize {
 		return outage.Extent{Sector: sectorSize}
 	}
-	return outage.Extent{Offset: u.pending[i].off, Length: len(u.pending[i].old), Sector: sectorSize}
+	return outage.Extent{Offset: w.off, Length: len(w.old), Sector: sectorSize}
 }
 
 // losePower keeps a prefix of the pending writes and perhaps some sectors of the next one, and
 // counts in felt what is gone. A page that was given up counts as one write.
 func (u *undoLog) losePower(o outage.Outage, felt *harness.Felt) (err error) {
-	unsynced := u.writes()
-	u.commit(o.Writes(len(u.pending), u.extent))
-	if len(u.pending) > 0 {
-		u.tear(o)
-		size := u.pending[0].size
-		for i, w := range slices.Backward(u.pending) {
-			felt.LostBytes += uint64(u.extent(i).Length)
+	for _, e := range u.pending.Pending() {
+		if !e.Change.resize {
+			felt.Unsynced++
+		}
+	}
+	if lost := journal.LoseWrites(&u.pending, o, u.committed); len(lost) > 0 {
+		lost[0].tear(o)
+		size := lost[0].size
+		for _, w := range slices.Backward(lost) {
+			if !w.resize {
+				felt.Lost++
+				felt.LostBytes += uint64(len(w.old))
+			}
 			err = errors.Join(err, u.restore(w.within(0, size)))
 		}
 		err = errors.Join(err, u.file.Truncate(size))
-		err = errors.Join(err, u.checkUndone(u.pending[0]))
+		err = errors.Join(err, u.checkUndone(lost[0]))
 	}
 	for _, patches := range u.dropped {
 		for _, p := range slices.Backward(patches) {
@@ -169,8 +151,8 @@ func (u *undoLog) losePower(o outage.Outage, felt *harness.Felt) (err error) {
 			err = errors.Join(err, u.restore(p))
 		}
 	}
-	felt.Unsynced += uint64(unsynced + len(u.dropped))
-	felt.Lost += uint64(u.writes() + len(u.dropped))
+	felt.Unsynced += uint64(len(u.dropped))
+	felt.Lost += uint64(len(u.dropped))
 	return err
 }
 
@@ -189,9 +171,9 @@ func (u *undoLog) checkUndone(w write) error {
 	return nil
 }
 
-// tear makes the first sectors of the oldest pending write durable, if the outage has it so.
-func (u *undoLog) tear(o outage.Outage) {
-	w, e := &u.pending[0], u.extent(0)
+// tear shrinks a lost write by the leading sectors that survive the outage.
+func (w *write) tear(o outage.Outage) {
+	e := w.Extent()
 	var at int64
 	switch o.Loss {
 	case harness.LoseTorn:

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/journal"
 )
 
 func resized(b []byte, size int) []byte {
@@ -33,7 +34,7 @@ func TestPowerLeavesAPrefix(t *testing.T) {
 		for range 12 {
 			switch off := rng.IntN(3 * pageSize); rng.IntN(8) {
 			case 0:
-				u.commit(len(u.pending))
+				u.commit(sinceOrigin())
 				moments = [][]byte{now}
 			case 1:
 				require.NoError(t, u.resizing(int64(len(now)), int64(off)))
@@ -52,13 +53,14 @@ func TestPowerLeavesAPrefix(t *testing.T) {
 				}
 			}
 		}
+		resizes := u.pending.Last(func(e journal.Entry[write]) bool { return e.Change.resize }).Seq > 0
 		var felt harness.Felt
 		require.NoError(t, u.losePower(newOutage(harness.LoseAny, rng), &felt))
 		left, err := os.ReadFile(file.Name())
 		require.NoError(t, err)
 		require.True(t, slices.ContainsFunc(moments, func(m []byte) bool { return bytes.Equal(m, left) }), "seed %d", seed)
 		if !bytes.Equal(left, now) {
-			require.NotEmpty(t, u.pending, "seed %d", seed)
+			require.True(t, felt.Lost > 0 || resizes, "seed %d", seed)
 			changed++
 		}
 		now = left
@@ -76,7 +78,7 @@ func TestDroppedPageIsSavedByWritingItAgain(t *testing.T) {
 	u.drop()
 	_, err = u.write([]byte("e"), pageSize+2, pageSize+2)
 	require.NoError(t, err)
-	u.commit(1)
+	u.commit(sinceOrigin())
 	var felt harness.Felt
 	require.NoError(t, u.losePower(newOutage(harness.LoseAny, rand.New(rand.NewPCG(1, 0))), &felt))
 	require.EqualValues(t, 1, felt.Lost)
