@@ -9,10 +9,10 @@
 // Anything else does not count: a build that fails, a panic, another claim, too few operations.
 // The same seeds, or the same test, have to pass without the bug.
 //
-//	go test ./internal/suites/planted                           every edit still fits
-//	go test ./internal/suites/planted -v -timeout 0 -bugs       plant them all, and print the table
-//	… -bugs -run TestPlanted/store/caspaxos              some of them
-//	… -bugs -tenth 3                                     every tenth
+//	go test ./internal/suites/planted                      every edit still fits
+//	go test ./internal/suites/planted -v -timeout 0 -bugs  plant them all, and print the table
+//	… -bugs -run TestPlanted/store/caspaxos                some of them
+//	… -bugs -day 3                                         one of 30 shares
 //
 // A bug that is not found is a gap in the load, the faults or a checker. Mend that, not the bug.
 // docs/planted.md has the table, and says how to add one.

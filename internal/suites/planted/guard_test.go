@@ -1,7 +1,9 @@
 package planted
 
 import (
+	"bytes"
 	"fmt"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -16,6 +18,20 @@ type guard struct {
 }
 
 func (g guard) String() string { return fmt.Sprintf("`%s` of `%s`", g.test, g.pkg) }
+
+// requireExists fails if the test was renamed or moved.
+func (g guard) requireExists(t *testing.T) {
+	files, err := filepath.Glob(filepath.Join(root, g.pkg, "*_test.go"))
+	require.NoError(t, err)
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		require.NoError(t, err)
+		if bytes.Contains(source, []byte("\nfunc "+g.test+"(")) {
+			return
+		}
+	}
+	t.Fatalf("package %s has no test %s", g.pkg, g.test)
+}
 
 func (g guard) catch(t *testing.T, overlay string) finding {
 	require.NotEmpty(t, g.says, "say with which words the test has to fail")

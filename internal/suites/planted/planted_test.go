@@ -12,12 +12,15 @@ import (
 
 var (
 	plant = flag.Bool("bugs", false, "plant the bugs; without it they are only seen to fit")
-	tenth = flag.Int("tenth", -1, "plant only every tenth bug, from this `number` modulo 10 on")
+	day   = flag.Int("day", -1, "plant only the share of the day with this `number`; 30 consecutive days cover all bugs")
 	// A count, so that no verdict depends on the machine. They take about a minute of one processor.
 	seeds  = flag.Int("seeds", 1200, "how many `runs` a hunt has to find a bug")
 	shrink = flag.Duration("shrink", 0, "shrink what a hunt finds for so long")
 	write  = flag.String("write", "", "put the table into this Markdown `file`, from the module's root")
 )
+
+// cycle is the number of days among which -day divides the bugs.
+const cycle = 30
 
 // root is the module's directory.
 var root, _ = filepath.Abs("../../..")
@@ -60,7 +63,10 @@ func TestPlanted(t *testing.T) {
 	for number, r := range catalogue() {
 		t.Run(r.part+"/"+r.area+"/"+r.name, func(t *testing.T) {
 			overlay := overlay(t, r.edits)
-			if !*plant || *tenth >= 0 && number%10 != *tenth%10 {
+			if g, ok := r.by.(guard); ok {
+				g.requireExists(t)
+			}
+			if !*plant || *day >= 0 && number%cycle != *day%cycle {
 				return
 			}
 			rows = append(rows, r)
