@@ -37,6 +37,7 @@ const (
 // TestWorld breaks one cluster in every way, one after the other; each part
 // leaves it whole.
 func TestWorld(t *testing.T) {
+	t.Parallel()
 	w := start(t, docker.Config{Nodes: nodes, Spares: 1})
 	breakInEveryWay(t, w)
 	require.Empty(t, leftOf(t, w.Run()))
@@ -81,6 +82,9 @@ func breakInEveryWay(t *testing.T, w *docker.World) {
 
 var allLocal = flag.Bool("local", false, "start clusters in the world local; tests that ask the engine fail then")
 
+// start starts a world that lasts as long as the test. Tests are parallel, so that the package stays
+// within go test's default timeout, unless they change a global, measure a CPU limit, or lose
+// unsynced data, which the removal of any container may write back.
 func start(t testing.TB, cfg docker.Config) *docker.World {
 	t.Helper()
 	if cfg.System == nil {
@@ -427,6 +431,7 @@ func spare(t *testing.T, w *docker.World) {
 
 // TestPublishedPorts is how nodes are reached where the engine is elsewhere.
 func TestPublishedPorts(t *testing.T) {
+	t.Parallel()
 	w := start(t, docker.Config{Nodes: 1, Publish: true})
 	addr := w.Addr(0)
 	require.True(t, strings.HasPrefix(addr, "127.0.0.1:"), addr)
@@ -438,6 +443,7 @@ func TestPublishedPorts(t *testing.T) {
 
 // TestFiveNodes is the size of a usual run, and ends it by its context.
 func TestFiveNodes(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	began := time.Now()
 	w, err := docker.Start(ctx, docker.Config{System: testSystem{}, Nodes: 5, Logf: t.Logf})
@@ -454,6 +460,7 @@ func TestFiveNodes(t *testing.T) {
 
 // TestStartFails leaves nothing behind either.
 func TestStartFails(t *testing.T) {
+	t.Parallel()
 	var seen []string
 	system := brokenSystem{run: func(peers []docker.Peer) { seen = append(seen, peers[0].Addr.String()) }}
 	_, err := docker.Start(t.Context(), docker.Config{System: system, Nodes: 1, Name: "assay-broken"})

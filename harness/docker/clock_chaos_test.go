@@ -77,6 +77,7 @@ func (s shellSystem) Image(ctx context.Context, arch string) (docker.Image, erro
 }
 
 func TestClockBehindAShell(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	w := start(t, docker.Config{Nodes: 1, System: shellSystem{}})
 	require.NoError(t, w.Supports(harness.CanClock))
@@ -170,6 +171,7 @@ const sysWrite, sysPoll, sysPause, sysFork, sysPtrace, sysTime = 1, 7, 34, 57, 1
 
 // TestClockBySystemCall is about a program that asks the kernel itself for the time.
 func TestClockBySystemCall(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	code := forever(systemCall(sysTime, 0, 0, 0), systemCall(sysPoll, 0, 0, 3))
 	w := start(t, docker.Config{Nodes: 1, System: bareSystem{code: code}})
@@ -192,6 +194,7 @@ func TestClockBySystemCall(t *testing.T) {
 
 // TestClockThatDoesNotBite is unproved: the program never asks for the time.
 func TestClockThatDoesNotBite(t *testing.T) {
+	t.Parallel()
 	code := forever(systemCall(sysPoll, 0, 0, 10))
 	w := start(t, docker.Config{Nodes: 1, System: bareSystem{code: code}})
 	require.NoError(t, w.Supports(harness.CanClock))
@@ -203,6 +206,7 @@ func TestClockThatDoesNotBite(t *testing.T) {
 
 // TestClockOfATracedProgram is refused before a run, and not found out in the middle.
 func TestClockOfATracedProgram(t *testing.T) {
+	t.Parallel()
 	newline := []byte{0xb0, '\n'}                                                                      // mov al: it is only there to be printed
 	child := slices.Concat(systemCall(sysPtrace, 0, 0, 0), systemCall(sysWrite, 1, base+headers+1, 1)) // PTRACE_TRACEME
 	parentSkips := []byte{0x85, 0xc0, 0x75, byte(len(child))}                                          // test eax, eax; jnz

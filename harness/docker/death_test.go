@@ -121,6 +121,7 @@ const everyPart = 4*3 + 1 + 5 + 4
 // TestHarnessDies kills a harness in two ways with every fault in force, and
 // requires that nothing of its run remains.
 func TestHarnessDies(t *testing.T) {
+	t.Parallel()
 	for name, signal := range map[string]syscall.Signal{"killed": syscall.SIGKILL, "stopped dead": syscall.SIGSTOP} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -149,6 +150,7 @@ func TestHarnessDies(t *testing.T) {
 
 // TestEngineLost cuts a harness off from its engine.
 func TestEngineLost(t *testing.T) {
+	t.Parallel()
 	cli, err := dockerclient.NewClientWithOpts(dockerclient.FromEnv)
 	require.NoError(t, err)
 	defer cli.Close()

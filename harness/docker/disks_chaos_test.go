@@ -325,6 +325,7 @@ func (s notRoot) Container(node int, peers []docker.Peer) docker.Container {
 }
 
 func TestAnyUserWritesItsDataDir(t *testing.T) {
+	t.Parallel()
 	for _, faulty := range []bool{false, true} {
 		d := onDisk{t, start(t, docker.Config{Nodes: 1, System: notRoot{}, FaultyDisks: faulty})}
 		require.NoError(t, d.append("a", "", 1))

@@ -87,10 +87,12 @@ func TestMountsThatDoNotPropagate(t *testing.T) {
 }
 
 func TestStopUnderAnInit(t *testing.T) {
+	t.Parallel()
 	tini, err := exec.LookPath("tini-static")
-	if err != nil {
+	if err != nil && os.Getenv("CI") == "" {
 		t.Skip("needs tini-static")
 	}
+	require.NoError(t, err)
 	image, err := testSystem{}.Image(t.Context(), runtime.GOARCH)
 	require.NoError(t, err)
 	image.Files = append(image.Files, docker.File{Path: "/tini", Source: tini})
@@ -108,6 +110,7 @@ func TestStopUnderAnInit(t *testing.T) {
 }
 
 func TestStopSignalOfTheImage(t *testing.T) {
+	t.Parallel()
 	image, err := testSystem{}.Image(t.Context(), runtime.GOARCH)
 	require.NoError(t, err)
 	ref := docker.ImportImage(t, image.Files, "/testnode", "SIGINT")
@@ -135,6 +138,7 @@ func init() {
 // TestHarnessInAContainer runs this test binary as a node that has the engine's socket. There it
 // starts clusters of its own, and becomes ready if they work.
 func TestHarnessInAContainer(t *testing.T) {
+	t.Parallel()
 	if os.Getenv(envInside) != "" {
 		if clustersFromInside(t); !t.Failed() {
 			t.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})))
@@ -145,6 +149,7 @@ func TestHarnessInAContainer(t *testing.T) {
 	require.NoError(t, err)
 	program, err := elf.Open(self)
 	if err != nil || program.Section(".interp") != nil {
+		require.Empty(t, os.Getenv("CI"), "CI must run this test: set CGO_ENABLED=0")
 		t.Skip("needs a static test binary for Linux: set CGO_ENABLED=0")
 	}
 	defer program.Close()

@@ -35,6 +35,7 @@ const burst = 64
 // TestLinks holds the world's counts against what the nodes' processes get. The parts that count
 // datagrams come before those with connections, whose upkeep would be counted too.
 func TestLinks(t *testing.T) {
+	t.Parallel()
 	w := start(t, docker.Config{Nodes: 2})
 	without := len(leftOf(t, w.Run()))
 	require.NoError(t, w.Supports(harness.CanImpair))
@@ -249,6 +250,7 @@ func linkClients(t *testing.T, w *docker.World) {
 }
 
 func TestClientLinksThroughPublishedPorts(t *testing.T) {
+	t.Parallel()
 	linkClients(t, start(t, docker.Config{Nodes: 2, Publish: true}))
 }
 
@@ -304,6 +306,7 @@ func linkAgentLost(t *testing.T, w *docker.World) {
 
 // TestLinksAreRefused has the kernel deny the agent its queue, by taking that first.
 func TestLinksAreRefused(t *testing.T) {
+	t.Parallel()
 	w, ctx, other := start(t, docker.Config{Nodes: 1}), t.Context(), another(t)
 	holder, err := other.ContainerInspect(ctx, other.container(w.Run(), agent.RoleHolder, 0))
 	require.NoError(t, err)

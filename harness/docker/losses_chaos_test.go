@@ -79,6 +79,7 @@ func requireLoss(t *testing.T, w *docker.World, fatal bool, words ...string) {
 
 // TestAgentsAreKilled kills what belongs to the world, and not to the system.
 func TestAgentsAreKilled(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name, role string
 		node       int
@@ -123,6 +124,7 @@ func TestAgentsAreKilled(t *testing.T) {
 // TestSomebodyElse does to nodes what the run does not know, each time in the middle
 // of a fault that it undoes or disturbs.
 func TestSomebodyElse(t *testing.T) {
+	t.Parallel()
 	other := another(t)
 	id := func(w *docker.World) string { return other.container(w.Run(), "node", 0) }
 	status := func(t *testing.T, w *docker.World) harness.Status {
@@ -211,6 +213,7 @@ func TestSomebodyElse(t *testing.T) {
 // TestSomebodyElseAndTheWorld does to what belongs to the world, and not to the system,
 // what does not end it: it is as good as before when the run ends.
 func TestSomebodyElseAndTheWorld(t *testing.T) {
+	t.Parallel()
 	other := another(t)
 	ctx := t.Context()
 	pauses := func(role string, node int) func(*docker.World) error {
@@ -257,6 +260,7 @@ func TestSomebodyElseAndTheWorld(t *testing.T) {
 
 // TestCrashes lets nodes end by themselves, and not.
 func TestCrashes(t *testing.T) {
+	t.Parallel()
 	w := start(t, docker.Config{Nodes: 4})
 	ctx := t.Context()
 	require.NoError(t, w.Kill(ctx, 0, lease))

@@ -114,6 +114,7 @@ func limits(n soleNode) {
 
 // The server is neither process 1 nor root.
 func TestProcessesBehindAShell(t *testing.T) {
+	t.Parallel()
 	n, ctx := soleNode{t, start(t, docker.Config{Nodes: 1, System: shellSystem{}})}, t.Context()
 	before := n.own("/proc/self/limits")
 	f := n.shortOf(harness.Limit{Of: harness.Descriptors})
@@ -158,6 +159,7 @@ func (s equippedSystem) Container(node int, peers []docker.Peer) docker.Containe
 }
 
 func TestEquippedContainer(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	n, ctx := soleNode{t, start(t, docker.Config{Nodes: 1, System: equippedSystem{dir: dir}})}, t.Context()
 	equipped(n, dir)

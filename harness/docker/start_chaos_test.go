@@ -24,6 +24,7 @@ func (s slowSystem) Ready(ctx context.Context, addr string) error { return s.rea
 // TestReadyIsAskedAgain: one question that nobody answers, as when a connection was made
 // into nowhere, does not take the whole time of the start.
 func TestReadyIsAskedAgain(t *testing.T) {
+	t.Parallel()
 	var asked atomic.Int32
 	start(t, docker.Config{Nodes: 1, System: slowSystem{ready: func(ctx context.Context, addr string) error {
 		if asked.Add(1) == 1 {
@@ -35,6 +36,7 @@ func TestReadyIsAskedAgain(t *testing.T) {
 }
 
 func TestNotReadySaysTheLastAnswer(t *testing.T) {
+	t.Parallel()
 	var asked atomic.Int32
 	_, err := docker.Start(t.Context(), docker.Config{Nodes: 1, StartTimeout: patience, System: slowSystem{ready: func(ctx context.Context, _ string) error {
 		if asked.Add(1) == 1 {

@@ -14,6 +14,7 @@ import (
 )
 
 func TestStop(t *testing.T) {
+	t.Parallel()
 	w, ctx := start(t, docker.Config{Nodes: 1}), t.Context()
 	serves := func() bool { return testSystem{}.Ready(ctx, w.Addr(0)) == nil }
 	for _, c := range []struct {
