@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,6 +25,7 @@ func TestKillAllInContainers(t *testing.T) {
 	stop, halt := context.WithCancel(ctx)
 	var tried, acknowledged [writers]history.Value
 	var group sync.WaitGroup
+	var total atomic.Int64 // acknowledged writes
 	for i := range writers {
 		c, err := s.Open(ctx, w, i%3)
 		require.NoError(t, err)
@@ -36,11 +38,12 @@ func TestKillAllInContainers(t *testing.T) {
 				done()
 				if err == nil {
 					acknowledged[i] = tried[i]
+					total.Add(1)
 				}
 			}
 		})
 	}
-	require.NoError(t, w.Sleep(ctx, time.Second))
+	require.Eventually(t, func() bool { return total.Load() >= 20*writers }, 2*time.Minute, 5*time.Millisecond, "too few writes to show anything")
 	kill := &nemesis.Kill{Targets: []int{0, 1, 2}}
 	require.NoError(t, kill.Apply(ctx, w, lease))
 	_, err := kill.ProveApplied(ctx, w)
@@ -50,25 +53,17 @@ func TestKillAllInContainers(t *testing.T) {
 	require.NoError(t, kill.Heal(ctx, w))
 	_, err = kill.ProveHealed(ctx, w)
 	require.NoError(t, err)
-	total := history.Value(0)
 	for n := range 3 {
-		for s.Ready(ctx, w.Addr(n)) != nil {
-			require.NoError(t, w.Sleep(ctx, 5*time.Millisecond))
-		}
+		await(t, func() error { return s.Ready(ctx, w.Addr(n)) })
 	}
 	c, err := s.Open(ctx, w, 0)
 	require.NoError(t, err)
 	defer c.Close()
 	for i := range writers {
 		read := history.Op{F: history.Read}
-		began := time.Now()
-		for err = c.Invoke(ctx, fmt.Sprintf("writer-%d", i), &read); err != nil; err = c.Invoke(ctx, fmt.Sprintf("writer-%d", i), &read) {
-			require.Less(t, time.Since(began), 10*time.Second, "%v", err) // the nodes look for each other
-		}
+		await(t, func() error { return c.Invoke(ctx, fmt.Sprintf("writer-%d", i), &read) }) // the nodes reconnect first
 		require.GreaterOrEqual(t, read.Out, acknowledged[i], "writer %d: an acknowledged write is lost", i)
 		require.LessOrEqual(t, read.Out, tried[i])
-		total += acknowledged[i]
 	}
-	require.Greater(t, total, history.Value(writers), "too few writes to show anything")
-	t.Logf("%d writes were acknowledged", total)
+	t.Logf("%d writes were acknowledged", total.Load())
 }

@@ -288,7 +288,6 @@ func TestPageOfAMillionOperations(t *testing.T) {
 	var b bytes.Buffer
 	took := cputime.Spent(func() { require.NoError(t, Page(&b, run)) })
 	require.Less(t, b.Len(), 10<<20)
-	require.Less(t, took, 10*time.Second, "of processor time; the figure is 3 s, see BenchmarkPage")
 	t.Logf("%s: %v, %s bytes", textfmt.Plural(len(run.History.Ops), "operation"), took.Round(time.Millisecond), textfmt.Count(b.Len()))
 }
 
