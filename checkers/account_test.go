@@ -36,6 +36,20 @@ func manyFaults(in *Input, n int) {
 	}
 }
 
+func idle(in *Input, fault int) {
+	in.History.Faults[fault].InForce.OK, in.Account.Planned[fault].Idle = false, true
+}
+
+func TestIdleFaultsDoNotOutweighVerifiedOnes(t *testing.T) {
+	in := accounted()
+	manyFaults(&in, 3)
+	idle(&in, 0)
+	idle(&in, 2)
+	r := system.TestedWith(TestedOptions{})(in, Budget{})
+	require.Equal(t, Held, r.Verdict, r.Reason)
+	require.Contains(t, r.Reason, "resting on 1 fault that took effect and healed (1 kill), and not on 2 more")
+}
+
 func drop(h *history.History, gone func(o *history.Op) bool) {
 	h.Ops = slices.DeleteFunc(h.Ops, func(o history.Op) bool { return gone(&o) })
 }
@@ -112,6 +126,16 @@ func TestTestedAgainstTheAccount(t *testing.T) {
 			manyFaults(in, 2)
 			in.History.Faults[1].InForce = history.Proof{Evidence: "the process runs"}
 		}, TestedOptions{}, "1 of 2 kill faults count, first fault 1 (kill node 2) was not seen to be in force until it was healed"},
+		{"only idle faults", func(in *Input) {
+			manyFaults(in, 2)
+			idle(in, 0)
+			idle(in, 1)
+		}, TestedOptions{}, "0 of 2 kill faults count"},
+		{"an idle fault that was not healed", func(in *Input) {
+			manyFaults(in, 2)
+			idle(in, 1)
+			in.History.Faults[1].Recovery.OK = false
+		}, TestedOptions{}, "1 of 2 kill faults count"},
 		{"an agent that died", func(in *Input) {
 			in.Account.Losses = []harness.Loss{{At: 1_500_000_000, What: "the host agent ended"}}
 		}, TestedOptions{}, "a part of the world was lost at 1.500000 s, and what it did is in doubt: the host agent ended"},

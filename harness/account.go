@@ -80,6 +80,9 @@ type PlannedFault struct {
 	Entry string `json:"entry,omitempty"`
 	// Lost are the files from which a loss of power took data; nil: none, or unknown.
 	Lost *DataLoss `json:"lost,omitempty"`
+	// Idle says that the fault was in force and had nothing to act on, like a cut between two
+	// followers or around a node that is still starting. It counts neither as verified nor as failed.
+	Idle bool `json:"idle,omitempty"`
 }
 
 // VariantOf returns which variant of its kind a fault is, if it tells that by a method
@@ -220,7 +223,7 @@ func (r *run) plannedFault(i int) PlannedFault {
 		}
 	}
 	if p.ID != nil && r.faults.episodes[i].ended.Load() {
-		p.Lost = dataLossOf(f)
+		p.Lost, p.Idle = dataLossOf(f), r.faults.episodes[i].idle.Load()
 	}
 	return p
 }

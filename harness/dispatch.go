@@ -14,7 +14,7 @@ import (
 //
 // Only the start of a fault waits, never its healing. A node that needs another fault to be healed
 // before it can become ready therefore causes no deadlock.
-func (r *run) dispatch(ctx context.Context, begin int64) {
+func (r *run) dispatch(ctx context.Context, begin int64, launch func(episode int, late int64)) {
 	order := make([]int, len(r.test.Faults))
 	for i := range order {
 		order[i] = i
@@ -32,7 +32,7 @@ func (r *run) dispatch(ctx context.Context, begin int64) {
 		if ctx.Err() != nil || r.ready.timedOut.Load() {
 			return
 		}
-		r.launch(ctx, i, begin, r.faults.late.Load())
+		launch(i, r.faults.late.Load())
 		if mayRestart(e.Fault) {
 			pending = append(pending, i)
 		}

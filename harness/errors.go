@@ -66,6 +66,10 @@ func Saw(err error) (saw history.Value, ok bool) {
 // is with a removal from a container. A transaction has to say which of its reads it was: see [Mop].
 var ErrGarbled = errors.New("no client wrote what was read")
 
+// ErrIdle is wrapped by the error of [Fault.ProveInForce] if probes have verified the fault, but the
+// system did nothing that it could affect. See [PlannedFault.Idle].
+var ErrIdle = errors.New("it did not notice")
+
 // refusal is what a failed operation tells, for its Out: what a [Mismatch] saw, else
 // nothing, whatever the client left there.
 func refusal(f history.F, err error) history.Value {

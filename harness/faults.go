@@ -30,6 +30,7 @@ type faults struct {
 type episodeState struct {
 	ended   atomic.Bool           // it is healed, or will not begin
 	done    atomic.Bool           // and the wait for its nodes is over
+	idle    atomic.Bool           // see PlannedFault.Idle
 	readyAt atomic.Int64          // when that wait ended; 0: it restarted no node
 	late    atomic.Pointer[int64] // by how much it was delayed; nil: it was not launched
 }
@@ -50,9 +51,10 @@ func (r *run) startFaults(ctx context.Context, begin int64) {
 		return
 	}
 	r.faults.running.Add(1)
-	r.world.Go(ctx, func(ctx context.Context) {
+	r.world.Go(ctx, func(task context.Context) {
 		defer r.faults.running.Add(-1)
-		r.dispatch(ctx, begin)
+		// The context of a task may end with the task, and an episode may outlast this one.
+		r.dispatch(task, begin, func(i int, late int64) { r.launch(ctx, i, begin, late) })
 	})
 }
 
@@ -221,6 +223,7 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, healed 
 			evidence, err = f.ProveInForce(ctx, r.world)
 			return err
 		})
+		r.faults.episodes[i].idle.Store(errors.Is(err, ErrIdle))
 		r.rec.FaultInForce(id, r.proof(evidence, err))
 	}
 

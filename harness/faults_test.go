@@ -117,6 +117,32 @@ func TestFaultsOfOneNodeFollowEachOther(t *testing.T) {
 	})
 }
 
+// A fault that is late keeps its length after the planned end of the phase, also in a run that waits
+// for readiness. The partition is the last episode, and no restart holds the phase open for it.
+func TestLateFaultOutlastsThePlan(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		slow := &fault{kind: "partition", apply: func(ctx context.Context, w harness.World) error { return w.Sleep(ctx, 50*ms) }}
+		test := newTest(&memSystem{})
+		test.During, test.StartTimeout = 40*ms, time.Second
+		test.Faults = []harness.Episode{{For: 20 * ms, Fault: cutting{slow}}}
+		r, err := harness.Run(t.Context(), test, newMemWorld(t, 2), harness.Options{})
+		require.NoError(t, err)
+		f := r.History.Faults[0]
+		require.True(t, f.Effect.OK, f.Effect.Evidence)
+		require.EqualValues(t, 70*ms, f.End-f.Start)
+		require.True(t, r.Account.Planned[0].Idle)
+	})
+}
+
+// cutting is a partition over whose links nothing is sent.
+type cutting struct{ harness.Fault }
+
+func (cutting) Partition() *history.Partition { return nil }
+
+func (cutting) ProveInForce(context.Context, harness.World) (string, error) {
+	return "", harness.ErrIdle
+}
+
 // Faults are healed when the fault phase is over, whatever they were to last.
 func TestFaultsEndWithTheirPhase(t *testing.T) {
 	test := newTest(&memSystem{})

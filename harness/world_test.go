@@ -43,6 +43,9 @@ func (w *memWorld) Nodes() int   { return w.nodes }
 func (w *memWorld) System() harness.System { return &memSystem{} }
 func (w *memWorld) Spares() int            { return w.spares }
 
+// Ready is called only in tests that set a start timeout.
+func (w *memWorld) Ready(context.Context, int) error { return nil }
+
 func (w *memWorld) Wipe(context.Context, int) error { return errors.ErrUnsupported }
 
 func (w *memWorld) Supports(c harness.Capability) error {

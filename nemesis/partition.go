@@ -227,7 +227,7 @@ func (p *Partition) ProveInForce(ctx context.Context, w harness.World) (string, 
 	}
 	evidence, stopped, err := p.inForce(ctx, w)
 	if err == nil && p.cut != nil && stopped == 0 {
-		err = errors.New("the system has sent nothing over the links that are cut: it did not notice")
+		err = fmt.Errorf("the system has sent nothing over the links that are cut: %w", harness.ErrIdle)
 	}
 	return proved(err, evidence)
 }

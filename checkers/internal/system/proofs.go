@@ -19,12 +19,14 @@ import (
 type kindOfFault struct {
 	kind          string
 	asked, proved int
+	idle          int    // of those asked; see harness.PlannedFault.Idle
 	why           string // the first that was not proved is not
 }
 
 // mostlyProved reports whether a run can rest on a kind. One that hardly happened proves
-// nothing: whatever holds then, holds without it.
-func (k *kindOfFault) mostlyProved() bool { return 2*k.proved > k.asked }
+// nothing: whatever holds then, holds without it. Idle faults are left out, but at least one
+// fault must be verified.
+func (k *kindOfFault) mostlyProved() bool { return 2*k.proved > k.asked-k.idle }
 
 // injected is what the faults of a run were, held against what was asked for.
 type injected struct {
@@ -70,12 +72,17 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 			happened[named]++
 			kind = named
 		}
-		found.count(cmp.Or(asked.Entry, kind), why)
+		kind = cmp.Or(asked.Entry, kind)
+		found.count(kind, why)
+		if asked.Idle {
+			found.of(kind).idle++
+		}
 	}
 	for n := range h.Faults {
 		f := &h.Faults[n]
 		why := unproved(f, lasts)
 		asked, known := plan.take(f)
+		asked.Idle = asked.Idle && f.Effect.OK && !f.InForce.OK && f.Recovery.OK
 		if why == "" && known {
 			why = outOfTime(f, asked, phase)
 		}
