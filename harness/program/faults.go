@@ -35,22 +35,11 @@ func Supports(s harness.System, c harness.Capability) error {
 	return fmt.Errorf("program: %q: no such capability is known", c)
 }
 
-// Cut implements [harness.World]. TCP sends again what was dropped, later and later, so
-// that nothing is lost of a connection that lives longer than the cut. Datagrams are lost.
-func (w *World) Cut(_ context.Context, id string, links []harness.Link, lease time.Duration) error {
-	return w.life.Cut(id, links, lease)
-}
-
-// Restore implements [harness.World].
-func (w *World) Restore(_ context.Context, id string) error { return w.life.Restore(id) }
-
-// SetLink implements [harness.World].
-func (w *World) SetLink(_ context.Context, l harness.Link, i harness.Impairment, lease time.Duration) error {
-	return w.life.SetLink(l, i, lease)
-}
-
 // network implements [lifecycle.Network].
 type network struct{ *World }
+
+func (w network) Traffic(l harness.Link) harness.Traffic { return w.cluster.Traffic(w.ends(l)) }
+func (w network) Carried(l harness.Link) harness.Carried { return w.cluster.Carried(w.ends(l)) }
 
 func (w network) Cut(_ string, links []harness.Link) {
 	for _, l := range links {
@@ -69,16 +58,6 @@ func (w network) SetLink(l harness.Link, i harness.Impairment) {
 	w.cluster.SetLink(from, to, i)
 }
 
-// Kill implements [harness.World].
-func (w *World) Kill(_ context.Context, i int, lease time.Duration) error {
-	return w.life.Kill(i, lease)
-}
-
-// LosePower implements [harness.World].
-func (w *World) LosePower(ctx context.Context, nodes []int, loss harness.PowerLoss, lease time.Duration) error {
-	return w.life.LosePower(ctx, nodes, loss, lease)
-}
-
 // sigterm is the number of SIGTERM on the simulated host.
 const sigterm = 15
 
@@ -91,44 +70,6 @@ func (w *World) Terminate(ctx context.Context, i int, grace, lease time.Duration
 	before := n.Felt().Signals
 	how, err := w.life.Terminate(ctx, i, grace, lease, func() error { return n.Signal(sigterm) })
 	return harness.Ending{How: how, Signalled: n.Felt().Signals > before}, err
-}
-
-// Start implements [harness.World].
-func (w *World) Start(ctx context.Context, i int) error { return w.life.Start(ctx, i) }
-
-// Wipe implements [harness.World].
-func (w *World) Wipe(_ context.Context, i int) error { return w.life.Wipe(i) }
-
-// Pause implements [harness.World].
-func (w *World) Pause(_ context.Context, i int, lease time.Duration) error {
-	return w.life.Pause(i, lease)
-}
-
-// Suspend implements [harness.World]. Here it is the same as Pause.
-func (w *World) Suspend(ctx context.Context, node int, lease time.Duration) error {
-	return w.Pause(ctx, node, lease)
-}
-
-// Resume implements [harness.World].
-func (w *World) Resume(_ context.Context, i int) error { return w.life.Resume(i) }
-
-// SetClock implements [harness.World].
-func (w *World) SetClock(_ context.Context, i int, c harness.Clock, lease time.Duration) error {
-	return w.life.SetClock(i, c, lease)
-}
-
-// SetDisk implements [harness.World].
-func (w *World) SetDisk(_ context.Context, i int, d harness.Disk, lease time.Duration) error {
-	return w.life.SetDisk(i, d, lease)
-}
-
-// AlterDisk implements [harness.World].
-func (w *World) AlterDisk(_ context.Context, i int, a harness.Alteration) (harness.Damage, error) {
-	n, err := w.node(i)
-	if err != nil {
-		return harness.Damage{}, err
-	}
-	return n.Machine.AlterDisk(a)
 }
 
 const (

@@ -45,12 +45,3 @@ func (n *node) lift() {
 	n.SetLimit(harness.Limit{})
 	n.revive()
 }
-
-// Pressure implements [harness.World].
-func (w *World) Pressure(_ context.Context, i int) (harness.Pressure, error) {
-	n, err := w.node(i)
-	if err != nil {
-		return harness.Pressure{}, err
-	}
-	return n.Machine.Pressure(), nil
-}

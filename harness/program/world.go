@@ -15,7 +15,16 @@ import (
 )
 
 // World is a cluster of programs on simulated machines.
+//
+// A World has all methods of [harness.World] and [harness.FileWatcher]. In this world:
+//
+//   - TCP retransmits what Cut drops, so a connection that outlives the cut loses nothing.
+//     Datagrams are lost. Traffic counts TCP segments and UDP datagrams.
+//   - Disk faults act on all files of a machine, also on those outside its DataDir.
+//   - Suspend is the same as Pause, and ClockOffset is exact.
+//   - Crashes and Log work after Close.
 type World struct {
+	controls         // life
 	harness.Executor // the loop
 	loop             virtual.Loop
 	cfg              Config
@@ -28,7 +37,13 @@ type World struct {
 	tracer           *tracer // nil: nobody follows operations
 }
 
-var _ harness.World = (*World)(nil)
+// controls gives the embedded field an unexported name.
+type controls = lifecycle.Controls
+
+var (
+	_ harness.World       = (*World)(nil)
+	_ harness.FileWatcher = (*World)(nil)
+)
 
 // clock is a loop as machines see it.
 type clock struct{ *virtual.Loop }
@@ -54,6 +69,7 @@ func newWorld(cfg Config, server *machine.Executable) *World {
 	}
 	w.cluster = machine.New(on)
 	w.life = lifecycle.New("program", cfg.Seed, &w.loop, network{w})
+	w.controls = w.life
 	for i := range w.nodes {
 		n := &w.nodes[i]
 		*n = node{Machine: w.cluster.Machine(i), w: w, id: i, life: w.life.Add(n)}
@@ -112,76 +128,6 @@ func (w *World) node(i int) (*node, error) {
 		return nil, err
 	}
 	return &w.nodes[i], nil
-}
-
-// Status implements [harness.World].
-func (w *World) Status(_ context.Context, i int) (harness.Status, error) {
-	n, err := w.node(i)
-	if err != nil {
-		return harness.Status{}, err
-	}
-	return n.Machine.Status(), nil
-}
-
-// ClockOffset implements [harness.World]. It is exact: what the process reads is known.
-func (w *World) ClockOffset(_ context.Context, i int) (offset, within time.Duration, err error) {
-	return w.life.ClockOffset(i)
-}
-
-// ProbeDisk implements [harness.World].
-func (w *World) ProbeDisk(_ context.Context, i int) (harness.DiskProbe, error) {
-	n, err := w.node(i)
-	if err != nil {
-		return harness.DiskProbe{}, err
-	}
-	return n.Machine.ProbeDisk(), nil
-}
-
-// Traffic implements [harness.World]. Messages are the segments of TCP and the datagrams of
-// UDP.
-func (w *World) Traffic(_ context.Context, links []harness.Link) ([]harness.Traffic, error) {
-	if err := w.life.CheckLinks(links...); err != nil {
-		return nil, err
-	}
-	traffic := make([]harness.Traffic, len(links))
-	for i, l := range links {
-		traffic[i] = w.cluster.Traffic(w.ends(l))
-	}
-	return traffic, nil
-}
-
-// Carried implements [harness.World].
-func (w *World) Carried(_ context.Context, l harness.Link) (harness.Carried, error) {
-	if err := w.life.CheckLinks(l); err != nil {
-		return harness.Carried{}, err
-	}
-	return w.cluster.Carried(w.ends(l)), nil
-}
-
-// Felt implements [harness.World].
-func (w *World) Felt(_ context.Context, i int) (harness.Felt, error) {
-	n, err := w.node(i)
-	if err != nil {
-		return harness.Felt{}, err
-	}
-	return n.Machine.Felt(), nil
-}
-
-// Crashes implements [harness.World]. It can be asked after Close too.
-func (w *World) Crashes(context.Context) ([]harness.Crash, error) {
-	return w.life.Crashes(), nil
-}
-
-// Losses implements [harness.World]: nothing of a simulated world can be lost.
-func (w *World) Losses() []harness.Loss { return nil }
-
-// Log implements [harness.World]. Of a long log it is the end. It can be read after Close
-// too.
-func (w *World) Log(_ context.Context, i int) ([]byte, error) {
-	if err := w.life.CheckIndex(i); err != nil {
-		return nil, err
-	}
-	return w.nodes[i].Log(), nil
 }
 
 // ends returns the machines of a link. That of the clients comes after the nodes.

@@ -1,26 +1,21 @@
 package sim
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/damage"
 )
 
-// AlterDisk implements [harness.World].
-func (w *World) AlterDisk(_ context.Context, node int, a harness.Alteration) (harness.Damage, error) {
-	m, err := w.machine(node)
-	if err != nil {
-		return harness.Damage{}, err
-	}
+// AlterDisk implements [lifecycle.Machine].
+func (m *machine) AlterDisk(a harness.Alteration) (harness.Damage, error) {
 	if m.up && a.Op != harness.TakeSnapshot {
-		return harness.Damage{}, fmt.Errorf("sim: node %d: %w", node, damage.ErrRunning)
+		return harness.Damage{}, fmt.Errorf("sim: node %d: %w", m.id, damage.ErrRunning)
 	}
 	d, err := m.alterer.Alter(volume{&m.disk}, a)
 	m.felt.AddDamage(len(d.Files), d.Bytes)
 	for _, name := range d.Files {
-		w.trace(Event{Kind: EventSpoil, Node: node, Peer: -1, Note: fmt.Sprintf("%s: %s", name, a.Op)})
+		m.w.trace(Event{Kind: EventSpoil, Node: m.id, Peer: -1, Note: fmt.Sprintf("%s: %s", name, a.Op)})
 	}
 	return d, err
 }

@@ -106,6 +106,8 @@ func TestDamageExcusesNoRuntimeError(t *testing.T) {
 		w, d := diskWorld(t, 1, DiskConfig{})
 		d.m.felt.AddDamage(1, 1)
 		d.m.crashed(how, "")
-		require.Equal(t, excused, w.life.Crashes()[0].Excused(), how)
+		crashes, err := w.Crashes(bg)
+		require.NoError(t, err)
+		require.Equal(t, excused, crashes[0].Excused(), how)
 	}
 }

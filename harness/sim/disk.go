@@ -284,3 +284,16 @@ func (d *Disk) wipe() {
 	d.files = map[string]*file{}
 	d.journal.Clear()
 }
+
+// Ledger implements [lifecycle.Machine].
+func (m *machine) Ledger() *ledger.Ledger { return &m.disk.ledger }
+
+// noteStart records that a process starts, and which files it finds.
+func (d *Disk) noteStart() {
+	d.ledger.Start(d.m.w.Now())
+	for name, f := range d.files {
+		if f.data.size() > 0 {
+			d.ledger.Survived(&f.use, func() string { return name })
+		}
+	}
+}

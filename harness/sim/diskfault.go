@@ -40,7 +40,7 @@ func supportsRot(s harness.System) error {
 var errFailDisk = errors.New("sim: the calls of a sim.Disk return no errors, so a node could not be told of one: take --world program")
 
 // SetDisk implements [harness.World].
-func (w *World) SetDisk(_ context.Context, node int, d harness.Disk, lease time.Duration) error {
+func (w *World) SetDisk(ctx context.Context, node int, d harness.Disk, lease time.Duration) error {
 	if d.Failing() {
 		return errFailDisk
 	}
@@ -49,22 +49,17 @@ func (w *World) SetDisk(_ context.Context, node int, d harness.Disk, lease time.
 			return err
 		}
 	}
-	return w.life.SetDisk(node, d, lease)
+	return w.life.SetDisk(ctx, node, d, lease)
 }
 
-// ProbeDisk implements [harness.World].
-func (w *World) ProbeDisk(_ context.Context, node int) (harness.DiskProbe, error) {
-	m, err := w.machine(node)
-	if err != nil {
-		return harness.DiskProbe{}, err
-	}
-	d := &m.disk
+// ProbeDisk implements [lifecycle.Machine].
+func (m *machine) ProbeDisk() harness.DiskProbe {
 	return harness.DiskProbe{
 		Disk:    m.bad,
-		Sync:    time.Duration(w.syncDelay.draw(d.probeRand.Uint64())) + m.bad.Delay,
+		Sync:    time.Duration(m.w.syncDelay.draw(m.disk.probeRand.Uint64())) + m.bad.Delay,
 		Spoiled: m.spoiled,
 		Spared:  m.spared,
-	}, nil
+	}
 }
 
 // SetDisk implements [lifecycle.Machine].

@@ -42,14 +42,14 @@
 // goroutines, read the time or use global random numbers, and must not let the
 // order of a map decide what it sends: any of these breaks replay. A node that
 // panics, or refuses to start, is down from then on; the run goes on, and
-// [World.Crashes] tells of it. Misuse of the Host fails the run with an error that
+// [harness.World.Crashes] tells of it. Misuse of the Host fails the run with an error that
 // names the node, the seed and the virtual time.
 //
 // # Clients and tasks
 //
 // Whatever waits (clients, the nemesis, probes) is plain blocking Go code. It
 // runs as a task: a coroutine that has control until it calls something that
-// waits ([World.Call], [World.Sleep], [World.Start], [World.Probe]), while the
+// waits ([World.Call], [World.Sleep], [harness.World.Start], [World.Probe]), while the
 // world goes on. Tasks run one at a time, so they need no locks among
 // themselves. A task must not wait for anything real: a channel, a mutex that
 // another task holds across a wait, a network.
@@ -68,8 +68,8 @@
 //	         │ clock: offset, drift                    │
 //	         └─────────────────────────────────────────┘
 //
-// [World.Kill] takes the process with everything in its memory, its timers and its
-// syncs under way. [World.LosePower] also takes what was not synced ([Disk] says how
+// [harness.World.Kill] takes the process with everything in its memory, its timers and its
+// syncs under way. [harness.World.LosePower] also takes what was not synced ([Disk] says how
 // much of it), and tells no client. A pause holds back everything for the process, which notices
 // nothing; time, network and disk go on, and messages beyond [NetConfig.Backlog] are lost.
 // A cut drops what is on a link, at its

@@ -80,7 +80,9 @@ func TestWrongReplicatorFailsTheRun(t *testing.T) {
 		w, err := New(cfg)
 		if err == nil {
 			_, err = w.Call(bg, 0, "a")
-			require.Empty(t, w.life.Crashes())
+			crashes, err := w.Crashes(bg)
+			require.NoError(t, err)
+			require.Empty(t, crashes)
 		}
 		require.ErrorContains(t, err, says)
 	}

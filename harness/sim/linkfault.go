@@ -19,14 +19,14 @@ var (
 const messageBytes = 128
 
 // SetLink implements [harness.World].
-func (w *World) SetLink(_ context.Context, k harness.Link, i harness.Impairment, lease time.Duration) error {
+func (w *World) SetLink(ctx context.Context, k harness.Link, i harness.Impairment, lease time.Duration) error {
 	switch {
 	case i.Effect == harness.LinkReset:
 		return errNoConnections
 	case i.Effect == harness.LinkDuplicate && !w.cfg.Net.duplicates():
 		return errUnshared
 	}
-	return w.life.SetLink(k, i, lease)
+	return w.life.SetLink(ctx, k, i, lease)
 }
 
 func (w network) SetLink(k harness.Link, i harness.Impairment) {
@@ -34,13 +34,7 @@ func (w network) SetLink(k harness.Link, i harness.Impairment) {
 	w.links[w.indexOf(k)].bad = impair.New(w.Now(), i, r)
 }
 
-// Carried implements [harness.World].
-func (w *World) Carried(_ context.Context, k harness.Link) (harness.Carried, error) {
-	if err := w.life.CheckLinks(k); err != nil {
-		return harness.Carried{}, err
-	}
-	return w.links[w.indexOf(k)].bad.Report(), nil
-}
+func (w network) Carried(k harness.Link) harness.Carried { return w.links[w.indexOf(k)].bad.Report() }
 
 // sendImpaired takes a message over a link that has been set. It is counted by an event of its
 // own as it arrives, so that messages on other links pay nothing for that.

@@ -159,6 +159,11 @@ func (m *machine) Status() harness.Status {
 	return harness.Status{Up: m.up, Paused: m.paused, Incarnation: uint64(m.inc), Work: m.work}
 }
 
+// Pressure, Felt and Log implement [lifecycle.Machine].
+func (m *machine) Pressure() harness.Pressure { return harness.Pressure{} }
+func (m *machine) Felt() harness.Felt         { return m.felt }
+func (m *machine) Log() []byte                { return m.log.Bytes() }
+
 // BootDelay implements [lifecycle.Machine].
 func (m *machine) BootDelay() time.Duration {
 	return time.Duration(m.w.bootDelay.draw(m.bootRand.Uint64()))

@@ -93,18 +93,10 @@ func (w *World) dropped(count *uint64, why string, from, to int, id uint64, msg 
 	}
 }
 
-// Cut implements [harness.World]. Messages that are on the way when their link
-// is cut do not arrive either while it is. A second Cut of the same id replaces
-// the first.
-func (w *World) Cut(_ context.Context, id string, links []harness.Link, lease time.Duration) error {
-	return w.life.Cut(id, links, lease)
-}
-
-// Restore implements [harness.World].
-func (w *World) Restore(_ context.Context, id string) error { return w.life.Restore(id) }
-
 // network implements [lifecycle.Network].
 type network struct{ *World }
+
+func (w network) Traffic(l harness.Link) harness.Traffic { return w.links[w.indexOf(l)].traffic }
 
 func (w network) Cut(id string, links []harness.Link) {
 	for _, l := range links {

@@ -17,7 +17,17 @@ import (
 // time, under [World.Wait] or [World.Await]; between these it stands still. Its
 // methods may be called from its tasks, and from outside while it stands still,
 // but not from other goroutines and not by nodes.
+//
+// A World has all methods of [harness.World] and [harness.FileWatcher]. In this world:
+//
+//   - After Kill, messages that the node has sent are still delivered. Messages to it are lost
+//     if they arrive while it is down.
+//   - After LosePower, calls to the node block until it is on again or their contexts are done.
+//   - Cut also drops messages that are in flight. Traffic counts each arrival of a duplicate.
+//   - Suspend is the same as Pause, and ClockOffset is exact.
+//   - Crashes reports nodes that panicked or refused to start. Crashes and Log work after Close.
 type World struct {
+	controls    // life
 	cfg         Config
 	loop        virtual.Loop
 	machines    []machine
@@ -39,7 +49,13 @@ type World struct {
 	acting *machine // whose node is being called; nil: none
 }
 
-var _ harness.World = (*World)(nil)
+// controls gives the embedded field an unexported name.
+type controls = lifecycle.Controls
+
+var (
+	_ harness.World       = (*World)(nil)
+	_ harness.FileWatcher = (*World)(nil)
+)
 
 // The kinds of items that a world has.
 const (
@@ -74,6 +90,7 @@ func New(cfg Config) (*World, error) {
 	}
 	w.loop.Init(virtual.Config{Name: "sim", Seed: seed, MaxAwait: cfg.MaxAwait, World: events{w}})
 	w.life = lifecycle.New("sim", seed, &w.loop, network{w})
+	w.controls = w.life
 	for from := range places {
 		for to := range places {
 			name := uint64(from*cfg.Nodes + to)

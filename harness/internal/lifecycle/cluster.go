@@ -2,19 +2,48 @@ package lifecycle
 
 import (
 	"cmp"
+	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/ledger"
 	"github.com/assay-chaos/assay/harness/internal/moment"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
-// A Cluster holds the nodes of a world and the leases of its faults. Methods that share a name
-// with a method of [harness.World] or [harness.FileWatcher] are specified there.
+// Controls is the part of [harness.World] that is the same in both simulators. A world embeds this
+// interface and not its [Cluster], whose other methods are not for users.
+type Controls interface {
+	harness.FileWatcher
+
+	Kill(ctx context.Context, node int, lease time.Duration) error
+	Start(ctx context.Context, node int) error
+	LosePower(ctx context.Context, nodes []int, loss harness.PowerLoss, lease time.Duration) error
+	Wipe(ctx context.Context, node int) error
+	Pause(ctx context.Context, node int, lease time.Duration) error
+	Suspend(ctx context.Context, node int, lease time.Duration) error
+	Resume(ctx context.Context, node int) error
+	SetClock(ctx context.Context, node int, c harness.Clock, lease time.Duration) error
+	SetDisk(ctx context.Context, node int, d harness.Disk, lease time.Duration) error
+	AlterDisk(ctx context.Context, node int, a harness.Alteration) (harness.Damage, error)
+	Cut(ctx context.Context, id string, links []harness.Link, lease time.Duration) error
+	Restore(ctx context.Context, id string) error
+	SetLink(ctx context.Context, l harness.Link, i harness.Impairment, lease time.Duration) error
+
+	Status(ctx context.Context, node int) (harness.Status, error)
+	Pressure(ctx context.Context, node int) (harness.Pressure, error)
+	ClockOffset(ctx context.Context, node int) (offset, within time.Duration, err error)
+	ProbeDisk(ctx context.Context, node int) (harness.DiskProbe, error)
+	Felt(ctx context.Context, node int) (harness.Felt, error)
+	Traffic(ctx context.Context, links []harness.Link) ([]harness.Traffic, error)
+	Carried(ctx context.Context, l harness.Link) (harness.Carried, error)
+	Log(ctx context.Context, node int) ([]byte, error)
+	Crashes(ctx context.Context) ([]harness.Crash, error)
+	Losses() []harness.Loss
+}
+
+// A Cluster holds the nodes of a world and the leases of its faults. It implements [Controls].
 type Cluster struct {
 	// Moments chooses when power fails. A world may draw from it for faults of its own.
 	Moments moment.Moments
@@ -51,8 +80,8 @@ func (c *Cluster) wrap(err error) error {
 	return fmt.Errorf("%s: %w", c.name, err)
 }
 
-// CheckIndex returns an error if there is no node i.
-func (c *Cluster) CheckIndex(i int) error {
+// checkIndex returns an error if there is no node i.
+func (c *Cluster) checkIndex(i int) error {
 	if i < 0 || i >= len(c.nodes) {
 		return fmt.Errorf("%s: node %d: the nodes are 0 to %d", c.name, i, len(c.nodes)-1)
 	}
@@ -60,7 +89,7 @@ func (c *Cluster) CheckIndex(i int) error {
 }
 
 // Check returns an error if the world is closed or there is no node i.
-func (c *Cluster) Check(i int) error { return cmp.Or(c.loop.Closed(), c.CheckIndex(i)) }
+func (c *Cluster) Check(i int) error { return cmp.Or(c.loop.Closed(), c.checkIndex(i)) }
 
 // checkFault is Check for a fault with a lease.
 func (c *Cluster) checkFault(i int, lease time.Duration) error {
@@ -76,7 +105,7 @@ func (c *Cluster) CheckUp(i int, action string) error {
 }
 
 // SetClock sets a clock fault, or ends it if fault is zero.
-func (c *Cluster) SetClock(i int, fault harness.Clock, lease time.Duration) error {
+func (c *Cluster) SetClock(_ context.Context, i int, fault harness.Clock, lease time.Duration) error {
 	if err := cmp.Or(c.Check(i), c.wrap(refuse.Clock(fault))); err != nil {
 		return err
 	}
@@ -84,11 +113,19 @@ func (c *Cluster) SetClock(i int, fault harness.Clock, lease time.Duration) erro
 }
 
 // SetDisk sets a disk fault, or ends it if fault is zero.
-func (c *Cluster) SetDisk(i int, fault harness.Disk, lease time.Duration) error {
+func (c *Cluster) SetDisk(_ context.Context, i int, fault harness.Disk, lease time.Duration) error {
 	if err := cmp.Or(c.Check(i), c.wrap(refuse.Disk(fault))); err != nil {
 		return err
 	}
 	return setFault(c, &c.nodes[i].diskLease, fault, lease, c.nodes[i].machine.SetDisk)
+}
+
+// AlterDisk changes a node's files.
+func (c *Cluster) AlterDisk(_ context.Context, i int, a harness.Alteration) (harness.Damage, error) {
+	if err := c.Check(i); err != nil {
+		return harness.Damage{}, err
+	}
+	return c.nodes[i].machine.AlterDisk(a)
 }
 
 // setFault applies a fault now, and the zero fault when the lease expires. The zero fault needs no lease.
@@ -105,40 +142,4 @@ func setFault[F comparable](c *Cluster, timer *virtual.Timer, fault F, lease tim
 	apply(fault)
 	c.loop.Reset(timer, lease, func() { apply(healthy) })
 	return nil
-}
-
-// ClockOffset returns the exact error of a node's wall clock, also while the node is paused.
-func (c *Cluster) ClockOffset(i int) (offset, within time.Duration, err error) {
-	if err := c.CheckUp(i, "read its clock"); err != nil {
-		return 0, 0, err
-	}
-	return c.nodes[i].machine.ClockOffset(), 0, nil
-}
-
-// Crashes returns the crashes so far, oldest first.
-func (c *Cluster) Crashes() []harness.Crash { return slices.Clone(c.crashes) }
-
-// WatchFiles records on every disk that the load begins.
-func (c *Cluster) WatchFiles() {
-	for _, n := range c.nodes {
-		n.machine.Ledger().Load(c.loop.Now())
-	}
-}
-
-// DiskUse returns what a node has written since WatchFiles.
-func (c *Cluster) DiskUse(i int) (harness.DiskUse, error) {
-	if err := c.Check(i); err != nil {
-		return harness.DiskUse{}, err
-	}
-	use := c.nodes[i].machine.Ledger().Use()
-	use.Node = i
-	return use, nil
-}
-
-// LostFiles returns what a node lost in its latest power loss.
-func (c *Cluster) LostFiles(i int) ([]harness.LostFile, error) {
-	if err := c.Check(i); err != nil {
-		return nil, err
-	}
-	return ledger.Of(i, c.nodes[i].machine.Ledger().Lost()), nil
 }

@@ -2,7 +2,7 @@
 // faults, ends each fault when its lease expires, restarts nodes and records their crashes.
 //
 // A world implements [Machine] and [Network], which apply a change immediately and know nothing
-// of leases, and forwards the methods of [harness.World] to a [Cluster].
+// of leases, and embeds a [Cluster] as its [Controls].
 //
 // A node is in one of these states:
 //

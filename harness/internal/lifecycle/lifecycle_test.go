@@ -65,7 +65,18 @@ func (fakeMachine) Syncing() bool                  { return false }
 func (fakeMachine) Exposed(harness.PowerLoss) bool { return true }
 func (fakeMachine) Ledger() *ledger.Ledger         { return &ledger.Ledger{} }
 
+func (fakeMachine) Log() []byte                  { return []byte("output") }
+func (fakeMachine) Pressure() harness.Pressure   { return harness.Pressure{} }
+func (fakeMachine) Felt() harness.Felt           { return harness.Felt{} }
+func (fakeMachine) ProbeDisk() harness.DiskProbe { return harness.DiskProbe{} }
+func (fakeMachine) AlterDisk(harness.Alteration) (harness.Damage, error) {
+	return harness.Damage{}, nil
+}
+
 type fakeNetwork struct{ *world }
+
+func (fakeNetwork) Traffic(harness.Link) harness.Traffic { return harness.Traffic{} }
+func (fakeNetwork) Carried(harness.Link) harness.Carried { return harness.Carried{} }
 
 func (n fakeNetwork) Cut(id string, links []harness.Link) { n.record("cut %s %d", id, len(links)) }
 func (n fakeNetwork) Restore(id string, links []harness.Link) {
@@ -89,33 +100,37 @@ func TestTransitions(t *testing.T) {
 		want []string
 	}{
 		{"a second kill replaces the lease",
-			func(w *world) error { return errors.Join(w.Kill(0, long), w.Kill(0, short)) },
+			func(w *world) error { return errors.Join(w.Kill(bg, 0, long), w.Kill(bg, 0, short)) },
 			[]string{"0s kill", "0s kill", "6s boot"}},
 		{"power loss",
 			func(w *world) error { return w.LosePower(bg, []int{0}, harness.LoseUnsynced, short) },
 			[]string{"0s power off", "6s boot"}},
 		{"start ends the lease",
-			func(w *world) error { return errors.Join(w.Kill(0, short), w.Start(bg, 0), w.Start(bg, 0)) },
+			func(w *world) error { return errors.Join(w.Kill(bg, 0, short), w.Start(bg, 0), w.Start(bg, 0)) },
 			[]string{"0s kill", "1s boot"}},
 		{"wipe ends the leases of the process and the disk",
-			func(w *world) error { return errors.Join(w.SetDisk(0, lying, short), w.Kill(0, short), w.Wipe(0)) },
+			func(w *world) error {
+				return errors.Join(w.SetDisk(bg, 0, lying, short), w.Kill(bg, 0, short), w.Wipe(bg, 0))
+			},
 			[]string{"0s disk lying", "0s kill", "0s wipe"}},
 		{"a second pause replaces the lease",
-			func(w *world) error { return errors.Join(w.Pause(0, short), w.Pause(0, long)) },
+			func(w *world) error { return errors.Join(w.Pause(bg, 0, short), w.Pause(bg, 0, long)) },
 			[]string{"0s pause", "0s pause", "9s resume"}},
 		{"resume ends the lease",
-			func(w *world) error { return errors.Join(w.Pause(0, short), w.Resume(0)) },
+			func(w *world) error { return errors.Join(w.Pause(bg, 0, short), w.Resume(bg, 0)) },
 			[]string{"0s pause", "0s resume"}},
 		{"a pause ends with its process",
-			func(w *world) error { return errors.Join(w.Pause(0, long), w.Kill(0, short)) },
+			func(w *world) error { return errors.Join(w.Pause(bg, 0, long), w.Kill(bg, 0, short)) },
 			[]string{"0s pause", "0s kill", "6s boot"}},
 		{"a clock fault outlasts the process",
 			func(w *world) error {
-				return errors.Join(w.SetClock(0, harness.Clock{Offset: time.Hour}, long), w.Kill(0, short))
+				return errors.Join(w.SetClock(bg, 0, harness.Clock{Offset: time.Hour}, long), w.Kill(bg, 0, short))
 			},
 			[]string{"0s clock 1h0m0s", "0s kill", "6s boot", "9s clock 0s"}},
 		{"healing needs no lease",
-			func(w *world) error { return errors.Join(w.SetDisk(0, lying, short), w.SetDisk(0, harness.Disk{}, 0)) },
+			func(w *world) error {
+				return errors.Join(w.SetDisk(bg, 0, lying, short), w.SetDisk(bg, 0, harness.Disk{}, 0))
+			},
 			[]string{"0s disk lying", "0s disk healthy"}},
 		{"a crashed node stays down",
 			func(w *world) error { w.exit("failed", false); return nil },
@@ -124,16 +139,16 @@ func TestTransitions(t *testing.T) {
 			func(w *world) error { w.exit("failed", false); w.node.Restart(); w.node.Restart(); return nil },
 			[]string{"1s boot"}},
 		{"restart respects a lease",
-			func(w *world) error { defer w.node.Restart(); return w.Kill(0, short) },
+			func(w *world) error { defer w.node.Restart(); return w.Kill(bg, 0, short) },
 			[]string{"0s kill", "6s boot"}},
 		{"a cut replaces one of the same id",
 			func(w *world) error {
-				return errors.Join(w.Cut("a", links, short), w.Cut("b", links, short), w.Cut("a", links[:1], long), w.Restore("c"))
+				return errors.Join(w.Cut(bg, "a", links, short), w.Cut(bg, "b", links, short), w.Cut(bg, "a", links[:1], long), w.Restore(bg, "c"))
 			},
 			[]string{"0s cut a 2", "0s cut b 2", "0s restore a 2", "0s cut a 1", "5s restore b 2", "9s restore a 1"}},
 		{"a second impairment replaces the lease",
 			func(w *world) error {
-				return errors.Join(w.SetLink(links[0], lossy, short), w.SetLink(links[0], lossy, long))
+				return errors.Join(w.SetLink(bg, links[0], lossy, short), w.SetLink(bg, links[0], lossy, long))
 			},
 			[]string{"0s link 0.5", "0s link 0.5", "9s link 0"}},
 	} {
@@ -156,7 +171,7 @@ func TestTerminate(t *testing.T) {
 		{"exited", func(w *world) { w.exit("exited", false) }, 0, []string{"7s boot"}},
 		{"panicked", func(w *world) { w.exit("panicked", true) }, 1, []string{"7s boot"}},
 		{"was killed after 2 s", func(*world) {}, 0, []string{"2s kill", "8s boot"}},
-		{"was killed meanwhile", func(w *world) { require.NoError(t, w.Kill(0, long)) }, 0, []string{"1s kill", "11s boot"}},
+		{"was killed meanwhile", func(w *world) { require.NoError(t, w.Kill(bg, 0, long)) }, 0, []string{"1s kill", "11s boot"}},
 	} {
 		w := newWorld(t)
 		how, err := w.Terminate(bg, 0, 2*time.Second, short, func() error {
@@ -167,20 +182,20 @@ func TestTerminate(t *testing.T) {
 		require.Equal(t, c.how, how)
 		require.NoError(t, w.loop.Sleep(bg, time.Minute))
 		require.Equal(t, c.want, w.calls, c.how)
-		require.Len(t, w.Crashes(), c.crashes, c.how)
+		require.Len(t, w.crashes, c.crashes, c.how)
 	}
 }
 
 func TestStartFails(t *testing.T) {
 	w := newWorld(t)
 	w.exit("failed", false)
-	require.Equal(t, []harness.Crash{{How: "failed"}}, w.Crashes())
+	require.Equal(t, []harness.Crash{{How: "failed"}}, w.crashes)
 
 	ctx, cancel := w.loop.Timeout(bg, time.Millisecond)
 	defer cancel()
 	require.EqualError(t, w.Start(ctx, 0), "test: node 0 is still starting: context deadline exceeded")
 
-	w.after(time.Millisecond, func() { require.NoError(t, w.Kill(0, long)) })
+	w.after(time.Millisecond, func() { require.NoError(t, w.Kill(bg, 0, long)) })
 	require.EqualError(t, w.Start(bg, 0), "test: node 0 was killed again while it was starting")
 	require.Empty(t, w.node.waiters)
 
@@ -192,18 +207,22 @@ func TestInvalidFaultsChangeNothing(t *testing.T) {
 	w := newWorld(t)
 	for want, err := range map[string]error{
 		"node 2: the nodes are 0 to 1":   w.LosePower(bg, []int{0, 2}, harness.LoseAny, short),
-		"node -1: the nodes are 0 to 1":  w.SetDisk(-1, lying, short),
-		"the lease of a fault is 0s":     w.Kill(0, 0),
-		"the lease of a fault is -1ns":   w.SetDisk(0, lying, -1),
-		"a clock's drift":                w.SetClock(0, harness.Clock{Drift: -2}, short),
-		"node 1 is down":                 w.Pause(1, short),
-		"link 0→2: the nodes are 0 to 1": w.Cut("a", []harness.Link{links[0], {To: 2}}, short),
+		"node -1: the nodes are 0 to 1":  w.SetDisk(bg, -1, lying, short),
+		"the lease of a fault is 0s":     w.Kill(bg, 0, 0),
+		"the lease of a fault is -1ns":   w.SetDisk(bg, 0, lying, -1),
+		"a clock's drift":                w.SetClock(bg, 0, harness.Clock{Drift: -2}, short),
+		"node 1 is down":                 w.Pause(bg, 1, short),
+		"link 0→2: the nodes are 0 to 1": w.Cut(bg, "a", []harness.Link{links[0], {To: 2}}, short),
 	} {
 		require.ErrorContains(t, err, "test: "+want)
 	}
 	w.loop.Close()
-	require.ErrorIs(t, w.Kill(0, short), harness.ErrClosed)
-	require.ErrorIs(t, w.Cut("a", nil, short), harness.ErrClosed)
-	require.NoError(t, w.CheckIndex(0), "logs are read after Close")
+	require.ErrorIs(t, w.Kill(bg, 0, short), harness.ErrClosed)
+	require.ErrorIs(t, w.Cut(bg, "a", nil, short), harness.ErrClosed)
+	_, err := w.Status(bg, 0)
+	require.ErrorIs(t, err, harness.ErrClosed)
+	log, err := w.Log(bg, 0)
+	require.NoError(t, err)
+	require.Equal(t, "output", string(log))
 	require.Empty(t, w.calls)
 }

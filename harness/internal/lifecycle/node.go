@@ -15,6 +15,10 @@ import (
 // Kill, PowerOff or Wipe.
 type Machine interface {
 	Status() harness.Status
+	Pressure() harness.Pressure
+	Felt() harness.Felt
+	Log() []byte
+
 	// BootDelay returns the duration of the next restart.
 	BootDelay() time.Duration
 	// Boot starts a process. An error is a failure of the run, not a crash of the node.
@@ -32,6 +36,8 @@ type Machine interface {
 	ClockOffset() time.Duration
 
 	SetDisk(harness.Disk)
+	AlterDisk(harness.Alteration) (harness.Damage, error)
+	ProbeDisk() harness.DiskProbe
 	// Syncing reports whether a sync is in progress.
 	Syncing() bool
 	// Exposed reports whether the power loss would certainly discard something now.

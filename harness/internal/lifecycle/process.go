@@ -13,7 +13,7 @@ import (
 )
 
 // Kill ends a node's process, and keeps the node down until the lease expires.
-func (c *Cluster) Kill(i int, lease time.Duration) error {
+func (c *Cluster) Kill(_ context.Context, i int, lease time.Duration) error {
 	if err := c.checkFault(i, lease); err != nil {
 		return err
 	}
@@ -26,7 +26,7 @@ func (c *Cluster) Kill(i int, lease time.Duration) error {
 func (c *Cluster) LosePower(ctx context.Context, nodes []int, loss harness.PowerLoss, lease time.Duration) error {
 	err := cmp.Or(c.loop.Closed(), c.wrap(refuse.Lease(lease)))
 	for _, i := range nodes {
-		err = cmp.Or(err, c.CheckIndex(i))
+		err = cmp.Or(err, c.checkIndex(i))
 	}
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ func (c *Cluster) Start(ctx context.Context, i int) error {
 }
 
 // Wipe ends a node's process and empties its disk. The node stays down until Start.
-func (c *Cluster) Wipe(i int) error {
+func (c *Cluster) Wipe(_ context.Context, i int) error {
 	if err := c.Check(i); err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (c *Cluster) Wipe(i int) error {
 }
 
 // Pause freezes a node's process until the lease expires.
-func (c *Cluster) Pause(i int, lease time.Duration) error {
+func (c *Cluster) Pause(_ context.Context, i int, lease time.Duration) error {
 	if err := cmp.Or(c.checkFault(i, lease), c.CheckUp(i, "pause")); err != nil {
 		return err
 	}
@@ -105,8 +105,13 @@ func (c *Cluster) Pause(i int, lease time.Duration) error {
 	return nil
 }
 
+// Suspend is the same as Pause.
+func (c *Cluster) Suspend(ctx context.Context, i int, lease time.Duration) error {
+	return c.Pause(ctx, i, lease)
+}
+
 // Resume ends a pause.
-func (c *Cluster) Resume(i int) error {
+func (c *Cluster) Resume(_ context.Context, i int) error {
 	if err := c.Check(i); err != nil {
 		return err
 	}
