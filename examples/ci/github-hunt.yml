@@ -28,7 +28,7 @@ jobs:
           SHARD: ${{ strategy.job-index }}/${{ strategy.job-total }}
         run: >-
           timeout --foreground --preserve-status --signal INT 50m
-          ./assay hunt --seed "${GITHUB_RUN_NUMBER}000000" --seeds 100000 --shrink-time 0
+          ./assay hunt --seed "${GITHUB_RUN_NUMBER}000000" --runs 100000 --shrink-time 0
           --shard "$SHARD" --known testdata/known --out shards
       - if: always()
         uses: actions/upload-artifact@v7

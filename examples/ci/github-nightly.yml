@@ -39,7 +39,7 @@ jobs:
       - name: Nightly
         env:
           BUDGET: ${{ inputs.budget || '30m' }}
-        run: ./assay nightly --budget "$BUDGET" >> "$GITHUB_STEP_SUMMARY"
+        run: ./assay nightly --for "$BUDGET" >> "$GITHUB_STEP_SUMMARY"
       - if: always()
         uses: actions/cache/save@v5
         with:

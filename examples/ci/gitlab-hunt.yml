@@ -18,7 +18,7 @@ hunt-shard:
     # A shard writes its report when it ends. The interrupt ends it before the job is killed.
     - >-
       timeout --foreground --preserve-status --signal INT 50m
-      ./assay hunt --seed "${CI_PIPELINE_IID}000000" --seeds 100000 --shrink-time 0
+      ./assay hunt --seed "${CI_PIPELINE_IID}000000" --runs 100000 --shrink-time 0
       --shard "$((CI_NODE_INDEX - 1))/$CI_NODE_TOTAL" --known testdata/known --out shards
   artifacts:
     when: always

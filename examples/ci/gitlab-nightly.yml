@@ -25,7 +25,7 @@ nightly:
     # Keep the last 13 summaries.
     - find results/nightly -mindepth 1 -maxdepth 1 -type d | sort | head -n -13 | xargs -r rm -r
     - CGO_ENABLED=0 go build -o assay "$PROGRAM"
-    - ./assay nightly --budget "$BUDGET"
+    - ./assay nightly --for "$BUDGET"
   artifacts:
     when: always
     paths:

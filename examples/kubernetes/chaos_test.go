@@ -32,7 +32,7 @@ func TestImageShardByShard(t *testing.T) {
 			"-v", results + ":/results", "-e", "JOB_COMPLETION_INDEX=" + index, image}, args...)...)
 	}
 	job, merge := jobIn(t, "job.yaml"), jobIn(t, "merge.yaml").Template.Spec.Containers[0].Args
-	fewer := []string{fmt.Sprint("--seeds=", 40**job.Completions), "--block=40", "--nemesis=partition,kill"}
+	fewer := []string{fmt.Sprint("--runs=", 40**job.Completions), "--block=40", "--nemesis=partition,kill"}
 	for i := range *job.Completions {
 		if i == 1 {
 			pod(2, "", append(merge, "--out=/results/early"))

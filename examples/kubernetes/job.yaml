@@ -40,7 +40,7 @@ spec:
       containers:
         - name: hunt
           image: registry.example.org/assay:1
-          args: [hunt, --seeds=100000, --shards=8, --jobs=2, --out=/results/shards, --known=/results/known]
+          args: [hunt, --runs=100000, --shards=8, --jobs=2, --out=/results/shards, --known=/results/known]
           resources:
             requests: {cpu: "2", memory: 1Gi}
           volumeMounts: [{name: results, mountPath: /results}]

@@ -321,10 +321,10 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 	checkers.MarkTruncated(run.Verdicts.Results, run.History.Cut)
 	k.advise(run.Verdicts.Results)
 	k.weighFaults(run)
-	run.Verdicts.Verdict = checkers.Overall(run.Verdicts.Results)
 	if k.asJSON || k.verbose || k.out != "" {
-		k.minimize(judge, in, run.Verdicts.Results)
+		k.minimize(judge, in, run.Verdicts.Results) // it may withdraw a violation
 	}
+	run.Verdicts.Verdict = checkers.Overall(run.Verdicts.Results)
 	if k.out == "" {
 		return run, nil
 	}

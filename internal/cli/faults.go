@@ -41,7 +41,7 @@ func (p *Program) faultsCommand() *cobra.Command {
 		}
 		s := experiment.Default(of, cmp.Or(*world, experiment.Worlds(of)[0]))
 		s.Setting = cmp.Or(*setting, of.For(s.Workload))
-		s.MakeRoom()
+		s.Adjust(experiment.AddNodes)
 		say := newTeller(c.Context(), os.Stderr, false)
 		say.update("trying what can be done")
 		all, err := s.Abilities(c.Context())

@@ -7,11 +7,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
 
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
@@ -41,7 +42,7 @@ func (k *findings) check() error {
 	return rangecheck.Range[time.Duration]{Flag: "shrink-time", Most: rangecheck.Longest}.Check(k.shrink)
 }
 
-func (k *findings) knownDir() string { return cmp.Or(k.known, filepath.Join(k.out, "known")) }
+func (k *findings) knownDir() string { return cmp.Or(k.known, filepath.Join(k.out, campaign.CasesDir)) }
 
 // tell ends the command. The report is printed even if it cannot be kept.
 func (k *findings) tell(ctx context.Context, r *hunt.Report) error {
@@ -86,7 +87,10 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 	if r.Regressions != nil {
 		hints = append(hints, hint{"Known", k.knownDir() + " (another --known hunts past them)"})
 	}
-	again := slices.Clone(r.Args)
+	var again []string
+	for _, arg := range r.Args {
+		again = append(again, strings.Replace(arg, "--seeds=", "--runs=", 1))
+	}
 	if r.Shard.Of > 1 {
 		hints = append(hints, hint{"With all shards", textfmt.Command(results.CommandWith("merge", k.out))})
 		again = append(again, fmt.Sprintf("--shard=%d/%d", r.Shard.Index, r.Shard.Of))
@@ -114,7 +118,7 @@ func (k *findings) keep(ctx context.Context, f *hunt.Failure, root string, asCas
 		return nil, err
 	}
 	if asCase {
-		_, err = hunt.WriteCase(k.knownDir(), hunt.CaseOf(out))
+		_, err = campaign.WriteCase(k.knownDir(), campaign.CaseOf(out))
 	}
 	return dir, err
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -57,7 +56,7 @@ func (p *Program) huntCommand() *cobra.Command {
 		Long:  huntHelp,
 		Example: `  assay hunt --setting SETTING --for 10m
   assay hunt --setting SETTING --nemesis partition,kill --keep-going
-  assay hunt --setting SETTING --seeds 100000 --shard 0/8`,
+  assay hunt --setting SETTING --runs 100000 --shard 0/8`,
 		Args: cobra.NoArgs,
 		RunE: h.run,
 	}
@@ -69,8 +68,8 @@ func (p *Program) huntCommand() *cobra.Command {
 		flag.Hidden = huntUsages[flag.Name] == "" && flag.Name != "subject"
 	})
 	f.BoolVar(&h.Base.Promised, "promised", false, "judge only what is promised under the faults of each run")
-	f.IntVar(&h.Seeds, "seeds", h.Seeds, "runs, of all shards together")
-	f.DurationVar(&h.For, "for", 0, "hunt for so long, in place of --seeds")
+	f.IntVar(&h.Seeds, "runs", h.Seeds, "runs, of all shards together")
+	f.DurationVar(&h.For, "for", 0, "hunt for so long, in place of --runs")
 	f.IntVar(&h.Jobs, "jobs", 0, "runs at a time (default: one a processor)")
 	f.IntVar(&h.Block, "block", h.Block, "runs that guide each other; shards take whole blocks")
 	f.BoolVar(&h.Unguided, "unguided", false, "draw every run at random")
@@ -129,13 +128,11 @@ func (h *huntFlags) complete(given *pflag.FlagSet) error {
 		}
 	})
 	s.Setting, s.Promised = cmp.Or(s.Setting, of.For(s.Workload)), h.Base.Promised
-	if slices.Contains(s.Claims, experiment.AllClaims) {
-		s.Claims = s.Judged()
-	}
+	s.Adjust(0)
 	if given.Changed("for") {
 		usual.Seeds = 0
 	}
-	if h.Base = *s; !given.Changed("seeds") {
+	if h.Base = *s; !given.Changed("runs") {
 		h.Seeds = usual.Seeds
 	}
 	return err

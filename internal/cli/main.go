@@ -174,7 +174,6 @@ func (p *Program) Root() *cobra.Command {
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		return fmt.Errorf("%w (see %s --help)", flagError(c, err), c.CommandPath())
 	})
-	root.SetGlobalNormalizationFunc(renamed)
 	root.SetUsageFunc(usage)
 	foldHelp(root)
 	root.PersistentFlags().BoolP("help", "h", false, "print this")
@@ -190,18 +189,25 @@ func (p *Program) Root() *cobra.Command {
 	return root
 }
 
-// formerFlags are the names that flags had in earlier versions. Run directories keep them, in
-// the command that runs a run again.
-var formerFlags = map[string]string{"profile": "setting", "profiles": "settings"}
+// formerFlags maps the names that flags had in earlier versions to the present ones. They keep
+// working, and are not listed. A name may be qualified by its command.
+var formerFlags = map[string]string{
+	"profile": "setting", "profiles": "settings",
+	"matrix workers": "jobs", "nightly workers": "jobs", "hunt seeds": "runs",
+	"nightly budget": "for", "shrink time": "for", "nightly dir": "out",
+}
 
-func renamed(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-	return pflag.NormalizedName(cmp.Or(formerFlags[name], name))
+func renamedIn(command string) func(*pflag.FlagSet, string) pflag.NormalizedName {
+	return func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		return pflag.NormalizedName(cmp.Or(formerFlags[command+" "+name], formerFlags[name], name))
+	}
 }
 
 // finish gives commands, and those below them, what all have.
 func (p *Program) finish(commands []*cobra.Command) {
 	for _, c := range commands {
 		c.Example = p.example(c.Example)
+		c.Flags().SetNormalizeFunc(renamedIn(c.Name()))
 		if takes := c.Args; takes != nil {
 			c.Args = func(c *cobra.Command, args []string) error {
 				needed := slices.DeleteFunc(strings.Fields(c.Use)[1:], func(w string) bool { return w[0] == '[' })

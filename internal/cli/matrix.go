@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/cli/gctuning"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
@@ -167,7 +168,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 	for _, name := range ofRuns {
 		f.AddFlag(ofRun.Lookup(name))
 	}
-	f.IntVar(&cfg.Workers, "workers", 0, "runs at a time (default: one a processor)")
+	f.IntVar(&cfg.Workers, "jobs", 0, "runs at a time (default: one a processor)")
 	f.StringVar(&cfg.Out, "out", runsDir+"/matrix", "directory for the page and counterexamples; '' keeps none")
 	f.StringVar(&format, "format", formats[0], strings.Join(formats, ", "))
 	f.StringVar(&save, "save", "", "another directory for the matrix in all these formats (default: that of --out)")
@@ -215,9 +216,8 @@ var ofRuns = append([]string{"n", "clients", "rate", "keys"}, experiment.WaitFla
 // usual gives what was not given by a flag the value that is fit for the world. Prices are
 // not measured in containers unless they were asked for.
 func usual(cfg *matrix.Config, given *pflag.FlagSet) {
-	u := matrix.UsualIn(cfg.Base.World, cfg.Base.Subject)
-	base := u.Base
-	base.World, base.Seed = cfg.Base.World, cfg.Base.Seed
+	base, u := campaign.Defaults(cfg.Base.Subject, cfg.Base.World)
+	base.Seed = cfg.Base.Seed
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	base.Flags(flags)
 	for _, name := range ofRuns {
@@ -230,7 +230,7 @@ func usual(cfg *matrix.Config, given *pflag.FlagSet) {
 		cfg.Runs = u.Runs
 	}
 	if !given.Changed("prices") {
-		cfg.Prices = base.World == experiment.Sim
+		cfg.Prices = experiment.WorldNamed(base.World).StateMachines
 	}
 	if !given.Changed("nodes") {
 		cfg.Nodes = u.Nodes
@@ -262,7 +262,7 @@ func commandLine(c *cobra.Command) string {
 	line := strings.Fields(c.CommandPath())
 	c.Flags().Visit(func(f *pflag.Flag) {
 		switch f.Name {
-		case "format", "quiet", "save", "workers", "out", "verbose", "color":
+		case "format", "quiet", "save", "jobs", "out", "verbose", "color":
 			return
 		}
 		value := f.Value.String()

@@ -12,7 +12,7 @@ import (
 
 const mergeHelp = `Put the shards of a hunt together, from their directories or one above them.
 
-For a hunt of so many --seeds the report is the same to the byte whatever the
+For a hunt of so many --runs the report is the same to the byte whatever the
 number of shards. Its failures are shrunk, kept and told as hunt does it.
 
 Exit status: as of hunt. A shard that is missing or was interrupted makes it 2,

@@ -22,13 +22,13 @@ import (
 const nightlyHelp = `Spend a given time on looking for broken promises, as a nightly CI job does.
 
 First what broke in earlier nights is run again; then come fresh seeds in the
-simulator, drawn from the date, over all settings and mixes of faults; runs in
-containers under a mix of faults; the claims matrix; and, until the budget is used
+simulator, drawn from the date, over all settings and mixes of faults; a hunt of
+each setting; runs in containers; the claims matrix; and, until the budget is used
 up, more fresh seeds. Claims that theory expects to break are no news here.
 
-DIR/DATE gets summary.md for the job's page, summary.json, junit.xml, the matrix,
-and a run directory for every broken promise. DIR/failing.json lists what broke:
-keep DIR between nights.
+OUT/DATE gets summary.md for the job's page, summary.json, junit.xml, the matrix,
+and a run directory for every broken promise. OUT/failing.json lists what broke:
+keep --out between nights.
 
 Exit status: 0 all promises held, 1 one was broken, 2 unknown (something that was
 asked for could not be done or decided), 3 a run failed.`
@@ -45,8 +45,8 @@ func (p *Program) nightlyCommand() *cobra.Command {
 		Use:   "nightly",
 		Short: "spend a given time on looking for broken promises",
 		Long:  nightlyHelp,
-		Example: `  assay nightly --budget 30m
-  assay nightly --budget 5m --world sim`,
+		Example: `  assay nightly --for 30m
+  assay nightly --for 5m --world sim`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			var err error
@@ -89,16 +89,16 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	}
 	f := c.Flags()
 	about = p.subjectFlag(f)
-	f.DurationVar(&cfg.Budget, "budget", cfg.Budget, "how long it may take, in all")
+	f.DurationVar(&cfg.Budget, "for", cfg.Budget, "how long it may take, in all")
 	f.StringVar(&cfg.Date, "date", cfg.Date, "the night; it decides the seeds")
-	f.StringVar(&cfg.Dir, "dir", cfg.Dir, "where the nights are kept")
+	f.StringVar(&cfg.Dir, "out", cfg.Dir, "where the nights are kept")
 	f.StringVar(&worlds, "world", "", "where to run, such as sim,local (default: a simulator and docker)")
 	f.StringVar(&settings, "settings", "", "settings of the store (default: all)")
 	f.StringVar(&cfg.DockerNemesis, "docker-nemesis", cfg.DockerNemesis, "faults in docker or local")
 	f.DurationVar(&cfg.DockerDuration, "docker-duration", cfg.DockerDuration, "length of a run in docker or local")
 	f.DurationVar(&cfg.RecoverWithin, "recover-within", 0, huntUsages["recover-within"])
 	f.DurationVar(&cfg.StartTimeout, "start-timeout", 0, huntUsages["start-timeout"])
-	f.IntVar(&cfg.Workers, "workers", 0, "simulated runs at a time (default: one a processor)")
+	f.IntVar(&cfg.Workers, "jobs", 0, "simulated runs at a time (default: one a processor)")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
 	return c
 }

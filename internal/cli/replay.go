@@ -76,7 +76,7 @@ func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quie
 		return sameAgain(before, err)
 	}
 	same, divergence := before.Verdicts.Judged(out.Run.History), ""
-	if !same && (spec.World == experiment.Program || !sameBuild) {
+	if !same && (experiment.WorldNamed(spec.World).Compiled || !sameBuild) {
 		say.update("another history: running it twice more, to see whether this build repeats itself")
 		_, divergence, err = experiment.Twice(ctx, spec, experiment.Options{})
 	}

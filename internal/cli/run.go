@@ -9,7 +9,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -132,7 +131,7 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 		s.Seed = rand.Uint64() >> 20 // short enough to type
 	}
 	if nemesis.IsAll(s.Nemesis) {
-		s.Nemesis = s.Felt(s.Nemesis)
+		s.Adjust(experiment.DropFaults)
 	}
 	if flags.Changed("schedule") {
 		list, err := readSchedule(f.schedule)
@@ -141,15 +140,14 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 		}
 		s.Nemesis = strings.TrimPrefix(s.Nemesis+","+list, ",")
 	}
+	var adjust experiment.Adjustments
 	if !flags.Changed("nodes") {
-		s.MakeRoom()
+		adjust |= experiment.AddNodes
 	}
 	if !flags.Changed("clients") {
-		s.Clients = s.UsualClients()
+		adjust |= experiment.AddClients
 	}
-	if slices.Contains(s.Claims, experiment.AllClaims) {
-		s.Claims = s.Judged()
-	}
+	s.Adjust(adjust)
 	return s.Validate()
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -40,13 +41,13 @@ func (p *Program) shrinkCommand() *cobra.Command {
 		Short: "look for a smaller run that breaks the same claim",
 		Long:  shrinkHelp,
 		Example: `  assay shrink results/runs/sim-majority-lww-clock-3
-  assay shrink --time 5m results/runs/sim-majority-lww-clock-3`,
+  assay shrink --for 5m results/runs/sim-majority-lww-clock-3`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error { return k.run(c.Context(), args[0]) },
 	}
 	f := c.Flags()
 	f.StringVar(&k.claim, "claim", "", "the claim to go on breaking (default: the gravest that is broken)")
-	f.DurationVar(&k.limit, "time", shrinkTime, "how long the search may take")
+	f.DurationVar(&k.limit, "for", shrinkTime, "how long the search may take")
 	f.StringVar(&k.root, "out", runsDir, "where the directory of the smallest run goes")
 	f.BoolVar(&k.asJSON, "json", false, "print the verdicts as JSON, and no progress")
 	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
@@ -80,33 +81,19 @@ func (k *shrink) run(ctx context.Context, path string) error {
 		return err
 	}
 	say.update(fmt.Sprintf("looking for a smaller run that breaks %s, for %s at most", claim, textfmt.Span(k.limit)))
-	small, err := experiment.Shrink(ctx, spec, claim, experiment.ShrinkOptions{Time: k.limit, Run: experiment.Options{Building: say.doing}, Progress: say.shrunk})
-	interrupted := ctx.Err() != nil && small.Runs > 0
-	if interrupted { // what was found by then is told
-		ctx, err = context.WithoutCancel(ctx), nil
-	}
+	small, err := campaign.Save(ctx, spec, campaign.SaveOptions{
+		Claim: claim, MustShrink: true, Root: k.root, Name: func(s *experiment.Spec) string { return s.Name() + "-small" },
+		ShrinkOptions: experiment.ShrinkOptions{Time: k.limit, Progress: say.shrunk, Run: experiment.Options{Building: say.doing, Again: say.again}},
+	})
+	say.end()
 	if err != nil {
 		return sameAgain(before, err)
 	}
-	dir, err := results.Create(k.root, small.Spec.Name()+"-small")
-	if err != nil {
-		return err
-	}
-	say.update("the smallest run is made once more, to be kept")
-	o := experiment.Options{Dir: dir, Again: say.again}
-	if !small.Spec.Told() {
-		o.Replay = results.CommandWith("replay", dir.Path())
-	}
-	out, err := small.Run(ctx, o)
-	say.end()
-	if err != nil {
-		return err
-	}
 	more := ""
-	if interrupted {
+	if ctx.Err() != nil {
 		more = "; the search was interrupted, so there may be an even smaller one"
 	} else if !small.Complete {
-		more = "; the time ran out, so an even smaller one may be found with more --time"
+		more = "; the time ran out, so an even smaller one may be found with more --for"
 	}
 	if small.Faults == 0 && len(spec.Schedule) > 0 {
 		more = "; it breaks the claim without any fault" + more
@@ -118,7 +105,7 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	say.line("%s: from %s to %s, from %d to %s, from %s to %s%s", textfmt.Plural(small.Runs, "run"),
 		textfmt.Count(was), textfmt.Plural(small.Ops, "operation"), len(spec.Schedule), textfmt.Plural(small.Faults, "fault"),
 		textfmt.Span(spec.Duration()), textfmt.Span(small.Spec.Duration()), more)
-	return exit(out.Verdict, report(os.Stdout, dir, k.asJSON))
+	return exit(small.Outcome.Verdict, report(os.Stdout, small.Dir, k.asJSON))
 }
 
 // noteChange reports if a run that another build recorded has another history now.

@@ -10,8 +10,7 @@ import (
 	"sync"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/domain/formats"
-	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -19,56 +18,65 @@ import (
 	"github.com/assay-chaos/assay/results/trial"
 )
 
-// failed tells of a run that did not hold, and ends the test.
+// failed reports a run that broke a claim, and ends the test.
 func (k *test) failed(s experiment.Spec, out *trial.Outcome) {
 	k.Helper()
 	if !experiment.Simulated(s.World) {
-		k.Fatalf("\n%s", out.Story()) // it cannot be had again
+		k.Fatalf("\n%s", out.Story()) // it cannot be repeated
 	}
 	k.broke(s, out.Broken()[0].Claim)
 }
 
-// broke shrinks, keeps and tells a simulated run that broke a claim, and ends the test.
+// broke shrinks, saves and reports a simulated run that broke a claim, and ends the test.
 func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 	k.Helper()
-	seeded := k.command(&s)
-	again, note := seeded, ""
-	o := experiment.ShrinkOptions{Time: k.shrink, Run: k.with(experiment.Options{})}
-	if k.hunts {
+	s.Claims = []checkers.Claim{claim}
+	seeded, asCase := k.command(&s), !k.flags.otherTest() && promised(&s)
+	o := k.saveOptions(seeded)
+	if asCase {
+		o = k.saveOptions(k.caseCommand())
+	}
+	if o.Claim, o.Time = claim, k.shrink; k.hunts {
 		o.Seeds = hunt.ShrinkSeeds
 	}
-	small, err := experiment.Shrink(k.Context(), s, claim, o)
+	saved, err := campaign.Save(k.Context(), s, o)
 	if err != nil {
-		k.Fatalf("\n%s\nassay: it could not be made smaller: %v", k.tell(s, again).Story(), err)
+		k.Fatalf("assay: %s is broken with seed %d, and the run cannot be saved: %v", claim, s.Seed, err)
 	}
-	small.Spec.Claims = []checkers.Claim{claim}
-	if !k.flags.otherTest() && promised(&small.Spec) {
-		again = k.caseCommand() // as it is kept
-	}
-	told, err := small.Run(k.Context(), k.with(experiment.Options{Dir: k.directory(&small.Spec), Replay: again}))
-	if err != nil {
-		k.Fatalf("assay: the smallest run: %v", err)
-	}
+	var note string
 	if k.flags.otherTest() {
 		note = "not kept as a case, since flags have made another test of it"
-	} else if !promised(&small.Spec) {
+	} else if !asCase {
 		note = "not kept as a case, since nobody promises it"
-	} else if file, err := hunt.WriteCase(k.caseDir(), hunt.CaseOf(told)); err != nil {
+	} else if file, err := campaign.WriteCase(k.caseDir(), campaign.CaseOf(saved.Outcome)); err != nil {
 		note = fmt.Sprintf("and it cannot be kept as a case: %v (run it with %s)", ofFile(err), textfmt.Command(seeded))
 	} else {
 		note = "kept in " + file + ", which every go test runs first"
 	}
-	found := ""
-	if !small.Complete {
-		found = fmt.Sprintf(" and was found within %s", textfmt.Span(k.shrink))
+	which := "the smallest run that breaks it"
+	if saved.ShrinkErr != nil {
+		which = fmt.Sprintf("the original run (shrinking failed: %v)", saved.ShrinkErr)
+	} else if !saved.Complete {
+		which += " and was found within " + textfmt.Span(k.shrink)
 	}
-	k.Fatalf("%s is broken with seed %d; what follows is the smallest run that breaks it%s, %s\n\n%s", claim, s.Seed, found, note, told.Story())
+	k.Fatalf("%s is broken with seed %d; what follows is %s, %s\n\n%s", claim, s.Seed, which, note, saved.Outcome.Story())
 }
 
-// tell runs a simulated run again, for its story and its directory.
-func (k *test) tell(s experiment.Spec, again []string) *trial.Outcome {
+// report repeats a simulated run to save it, and returns its failure report.
+func (k *test) report(s experiment.Spec, replay []string) string {
 	k.Helper()
-	return k.execute(s, experiment.Options{Dir: k.directory(&s), Replay: again})
+	saved, err := campaign.Save(k.Context(), s, k.saveOptions(replay))
+	if err != nil {
+		k.Fatalf("assay: the run with seed %d failed: %v", s.Seed, err)
+	}
+	return saved.Outcome.Story()
+}
+
+func (k *test) saveOptions(replay []string) campaign.SaveOptions {
+	k.Helper()
+	o := campaign.SaveOptions{Root: k.usableRoot(), Replay: func(*experiment.Spec, *results.Dir) []string { return replay }}
+	o.Run = k.with(experiment.Options{})
+	return o
 }
 
 // caseDir is where the cases of this test are kept.
@@ -94,32 +102,33 @@ func promised(s *experiment.Spec) bool {
 // by itself: what counts is that it no longer breaks the claim that it broke.
 func (k *test) knownCases() {
 	k.Helper()
-	files, err := hunt.Cases(k.caseDir())
+	corpus, err := campaign.ReadCorpus(k.caseDir())
+	const stale = "assay: a case that failed earlier cannot be run again: %v (if what it is about is gone, delete it)"
 	if err != nil {
-		k.Fatalf("assay: %v", err)
+		k.Fatalf(stale, err)
 	}
 	ran := 0
-	for _, file := range files {
-		s, recorded, err := k.readCase(file)
-		if errors.Is(err, errOther) {
+	for _, c := range corpus {
+		if c.Test.Subject != "" && c.Test.Subject != k.subject.Name {
+			k.other(c.File, c.Test.Subject)
 			continue
 		}
+		c.Test.Claims = c.Claims
+		s, err := c.Spec(k.subject, k.base.Budget)
 		if err != nil {
-			k.Fatalf("assay: a case that failed earlier cannot be run again: %v (if what it is about is gone, delete it)", err)
+			k.Fatalf(stale, err)
 		}
 		if !promised(&s) {
-			k.Logf("left out, since nobody promises it any more: %s", file)
+			k.Logf("left out, since nobody promises it any more: %s", c.File)
 			continue
 		}
-		out := k.execute(s, experiment.Options{Replay: k.caseCommand()})
+		out := k.execute(k.Context(), s, experiment.Options{Replay: k.caseCommand()})()
 		ran++
-		if change := formats.HistoryChange(recorded, out.Hash); change != "" {
-			k.Logf("%s: %s", file, change)
+		if change := c.Change(out.Hash); change != "" {
+			k.Logf("%s: %s", c.File, change)
 		}
-		for _, r := range out.Results {
-			if r.Verdict == checkers.Broken {
-				k.Fatalf("a case that failed earlier fails again: %s\n%s", file, k.tell(s, k.caseCommand()).Story())
-			}
+		if len(out.Broken()) > 0 {
+			k.Fatalf("a case that failed earlier fails again: %s\n%s", c.File, k.report(s, k.caseCommand()))
 		}
 	}
 	if ran > 0 {
@@ -133,9 +142,6 @@ func (k *test) caseCommand() []string {
 	return words[:slices.IndexFunc(words, func(w string) bool { return strings.HasPrefix(w, "-assay.") })]
 }
 
-// errOther says that a case is of another subject.
-var errOther = errors.New("it is of another subject")
-
 // ran has what each test has run: its name and that of the subject.
 var ran sync.Map
 
@@ -147,21 +153,6 @@ func (k *test) other(file, subject string) {
 			k.Errorf("assay: %s is a case of subject %s, which this test does not run: name the subject as it is called now, or delete the file", file, subject)
 		}
 	})
-}
-
-// readCase returns the run of a case, and the hash of its history if the case records it.
-func (k *test) readCase(file string) (s experiment.Spec, hash string, err error) {
-	t, err := results.ReadTest(file)
-	if err != nil {
-		return s, "", err
-	}
-	if t.Subject != "" && t.Subject != k.subject.Name {
-		k.other(file, t.Subject)
-		return s, "", errOther
-	}
-	s, err = experiment.FromFailure(t, k.subject)
-	s.Budget = k.base.Budget
-	return s, t.HistoryHash, rangecheck.InFile(file, err)
 }
 
 // ofFile is what went wrong with a file, without the flags of the command that would help.

@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/hunt"
 	"github.com/assay-chaos/assay/results/matrix"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -20,9 +20,11 @@ func TestCaseIsTheSameRun(t *testing.T) {
 	k.base = matrix.Base(k.subject)
 	s := k.base
 	s.Setting, s.Workload, s.Nemesis, s.Seed, s.Claims = "abd", "register", "clock", 7, []checkers.Claim{checkers.Linearizable}
-	file, err := hunt.WriteCase(k.caseDir(), results.Test{Subject: k.subject.Name, World: s.World, Plan: s.Plan})
+	_, err := campaign.WriteCase(k.caseDir(), results.Test{Subject: k.subject.Name, World: s.World, Plan: s.Plan})
 	require.NoError(t, err)
-	again, _, err := k.readCase(file)
+	corpus, err := campaign.ReadCorpus(k.caseDir())
 	require.NoError(t, err)
-	require.Equal(t, s.Resolved(), again)
+	again, err := corpus[0].Spec(k.subject, k.base.Budget)
+	require.NoError(t, err)
+	require.Equal(t, s.WithWaits(), again)
 }

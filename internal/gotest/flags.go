@@ -14,13 +14,12 @@ import (
 	"github.com/assay-chaos/assay/internal/packaging/sources"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/matrix"
 )
 
 // flags are those of go test that change every test.
 type flags struct {
 	seed                            uint64
-	runs                            int
+	runs, jobs                      int
 	during, duration                time.Duration
 	recoverWithin, startTimeout     time.Duration
 	world, nemesis, setting, claims string
@@ -28,7 +27,7 @@ type flags struct {
 	twice                           bool
 }
 
-var given flags
+var given = flags{jobs: 1}
 
 func init() {
 	if !testing.Testing() {
@@ -36,9 +35,10 @@ func init() {
 	}
 	f := flag.CommandLine
 	f.Uint64Var(&given.seed, "assay.seed", 1, "seed of the first run of each assay.Test; the others count up from it")
-	f.IntVar(&given.runs, "assay.runs", 0, "runs of each assay.Test (default: "+usually(func(u matrix.Usual) any { return u.Runs })+")")
+	f.IntVar(&given.runs, "assay.runs", 0, "runs of each assay.Test (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
+	f.IntVar(&given.jobs, "assay.jobs", 1, "simulated runs at a time in each assay.Test")
 	f.DurationVar(&given.during, "assay.for", 0, "go on with further seeds for so long")
-	f.DurationVar(&given.duration, "assay.duration", 0, "length of a run (default: "+usually(func(u matrix.Usual) any { return u.Base.Duration() })+")")
+	f.DurationVar(&given.duration, "assay.duration", 0, "length of a run (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Duration })+")")
 	f.DurationVar(&given.recoverWithin, "assay.recover-within", 0, "how long after the faults every node has to serve again (default: as the setting says, or 1m)")
 	f.DurationVar(&given.startTimeout, "assay.start-timeout", 0, "how long a started or restarted node may take to be ready (default: as the setting says, or 5m)")
 	f.StringVar(&given.world, "assay.world", "", "where to run: sim, program, docker, local (default: the test's own, or the first of these that the subject has)")
@@ -125,10 +125,10 @@ func (f *flags) words(seed uint64, runs int) []string {
 }
 
 // usually says what is taken in each world if nobody says otherwise.
-func usually(what func(matrix.Usual) any) string {
+func usually(what func(experiment.CampaignDefaults) any) string {
 	var all []string
-	for _, world := range []string{experiment.Sim, experiment.Program, experiment.Docker, experiment.Local} {
-		all = append(all, fmt.Sprintf("%v in %s", what(matrix.UsualIn(world, nil)), world))
+	for _, w := range experiment.AllWorlds() {
+		all = append(all, fmt.Sprintf("%v in %s", what(w.Campaign), w.Name))
 	}
 	return strings.Join(all, ", ")
 }

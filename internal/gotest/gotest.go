@@ -8,19 +8,18 @@ package gotest
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/gotest/call"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/matrix"
 	"github.com/assay-chaos/assay/results/subject"
-	"github.com/assay-chaos/assay/results/trial"
 )
 
 // Option changes a test.
@@ -70,7 +69,7 @@ func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 		if err := k.prepare(world, workload); err != nil {
 			t.Fatalf("assay: %s", advice(err))
 		}
-		k.all()
+		k.runAll()
 	}
 }
 
@@ -106,8 +105,7 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 
 // prepare makes the spec that all runs share.
 func (k *test) prepare(world, workload string) error {
-	u := matrix.UsualIn(world, k.subject)
-	s := u.Base
+	s, u := campaign.Defaults(k.subject, world)
 	k.runs, k.shrink = u.Runs, u.Shrink
 	if k.opts.breaks != "" {
 		k.runs = max(k.runs, 3) // the first that breaks it is the last
@@ -118,15 +116,17 @@ func (k *test) prepare(world, workload string) error {
 	if k.runs < 1 {
 		return fmt.Errorf("-assay.runs %d: take at least one run", k.runs)
 	}
-	s.World = world
+	if k.flags.jobs < 1 {
+		return fmt.Errorf("-assay.jobs %d: use at least 1", k.flags.jobs)
+	}
 	if err := k.choose(&s, workload); err != nil {
 		return err
 	}
-	if s.Nemesis == "" || nemesis.IsAll(s.Nemesis) { // nobody named one that it cannot feel
-		s.Nemesis = s.Usual(cmp.Or(s.Nemesis, usualNemesis))
+	adjust := experiment.AddNodes | experiment.AddClients
+	if s.Nemesis == "" || nemesis.IsAll(s.Nemesis) { // no fault was named
+		s.Nemesis, adjust = cmp.Or(s.Nemesis, usualNemesis), adjust|experiment.DropDefaultFaults
 	}
-	s.MakeRoom()
-	s.Clients = max(s.Clients, s.UsualClients())
+	s.Adjust(adjust)
 	k.base = s
 	return s.Validate()
 }
@@ -154,109 +154,6 @@ func (k *test) choose(s *experiment.Spec, workload string) error {
 	return nil
 }
 
-// all does the runs.
-func (k *test) all() {
-	k.Helper()
-	if k.opts.breaks == "" && experiment.Simulated(k.base.World) && !k.flags.replays() {
-		k.knownCases()
-	}
-	ops, faults, n := 0, 0, 0
-	var unknown []experiment.Spec
-	idle := 0 // of these, such as tested too little, and had nothing else against them
-	var held []checkers.Claim
-	for ; n < k.runs || time.Since(k.began) < k.flags.during; n++ {
-		s := k.base
-		s.Seed += uint64(n)
-		out := k.one(s)
-		ops += len(out.Run.History.Ops)
-		faults += len(out.Run.History.Faults)
-		if k.opts.breaks != "" {
-			if r := out.Result(k.opts.breaks); r.Verdict == checkers.Broken {
-				k.Logf("as expected, %s is broken with seed %d: %s", r.Claim, s.Seed, r.Reason)
-				return
-			}
-			continue
-		}
-		for _, r := range out.Results {
-			if r.Verdict == checkers.Held {
-				held = append(held, r.Claim)
-			}
-		}
-		switch {
-		case out.Verdict == checkers.Broken || out.Verdict != checkers.Held && !experiment.Simulated(s.World):
-			k.failed(s, out)
-		case out.Verdict != checkers.Held:
-			unknown = append(unknown, s) // a later run may say more
-			if out.Result(checkers.Tested).Verdict == checkers.Unknown {
-				idle++
-			}
-		}
-	}
-	if excused(len(unknown), idle, n) {
-		for _, s := range unknown {
-			k.Logf("the run with seed %d tested too little, and counts for nothing", s.Seed)
-		}
-		unknown = nil
-	}
-	if len(unknown) > 0 {
-		out := k.tell(unknown[0], k.command(&unknown[0]))
-		k.Fatalf("%d of %s could not be decided, and none broke a promise; the first is that of seed %d\n\n%s", len(unknown), textfmt.Plural(n, "run"), unknown[0].Seed, out.Story())
-	}
-	if k.opts.breaks != "" {
-		k.Fatalf("none of %s broke %s, which was expected: seeds %d to %d in the world %s, %s under %s",
-			textfmt.Plural(n, "run"), k.opts.breaks, k.base.Seed, k.base.Seed+uint64(n)-1, k.base.World, textfmt.Plural(ops, "operation"), textfmt.Plural(faults, "fault"))
-	}
-	k.Logf("%s in the world %s, seeds %d to %d, %s under %s of %s: held %s",
-		textfmt.Plural(n-idle, "run"), k.base.World, k.base.Seed, k.base.Seed+uint64(n)-1, textfmt.Plural(ops, "operation"), textfmt.Plural(faults, "fault"), k.base.Nemesis, checkers.ListClaims(checkers.SortClaims(held)))
-	if left := k.unpromised(); len(left) > 0 {
-		k.Logf("not judged, since the setting does not promise it under these faults: %s", checkers.ListClaims(left))
-	}
-}
-
-// excused reports whether runs that could not be decided count for nothing. Now and then a
-// schedule leaves nobody alive to feel a fault: one run in twenty may be such, if that is all
-// there is to say of it, and the others were tested.
-func excused(unknown, idle, runs int) bool { return idle == unknown && idle <= runs/20 }
-
-// unpromised are the claims that are made of the setting, but not under these faults.
-func (k *test) unpromised() []checkers.Claim {
-	d, err := k.base.Deployed()
-	if err != nil || !k.base.Promised {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(d.Claimed), func(c checkers.Claim) bool { return d.Expect(c).Holds || !k.base.CanJudge(c) })
-}
-
-// one does one run. In the simulator what it leaves can be had later.
-func (k *test) one(s experiment.Spec) *trial.Outcome {
-	k.Helper()
-	o := experiment.Options{Replay: k.command(&s)}
-	if !experiment.Simulated(s.World) {
-		o.Dir = k.directory(&s)
-	}
-	return k.execute(s, o)
-}
-
-func (k *test) execute(s experiment.Spec, o experiment.Options) *trial.Outcome {
-	k.Helper()
-	var out *trial.Outcome
-	var different string
-	var err error
-	if k.flags.twice && experiment.Simulated(s.World) {
-		out, different, err = experiment.Twice(k.Context(), s, k.with(o))
-	} else {
-		out, err = experiment.Execute(k.Context(), s, k.with(o))
-	}
-	if err != nil {
-		k.saveFailedStart(err) // err names the directory from now on
-		k.Fatalf("assay: the run with seed %d failed: %v", s.Seed, err)
-	}
-	if different != "" {
-		k.Fatalf("assay: two runs with seed %d are not the same; the first that differs is %s", s.Seed, different)
-	}
-	return out
-}
-
 // with adds to the options of a run what all runs have.
 func (k *test) with(o experiment.Options) experiment.Options {
 	o.Logf, o.Building = k.Logf, func(doing string) { k.Log(doing) }
@@ -265,11 +162,22 @@ func (k *test) with(o experiment.Options) experiment.Options {
 	return o
 }
 
-// directory is where a run leaves its page and its history, nil if nobody wants them. That
-// it cannot be made fails the test, and hides nothing that the run has to tell.
-func (k *test) directory(s *experiment.Spec) *results.Dir {
+// usableRoot returns where run directories go, or "" if none are wanted. A root that cannot be
+// created fails the test, but does not hide the failure report.
+func (k *test) usableRoot() string {
 	k.Helper()
 	root := k.runsRoot()
+	if err := os.MkdirAll(cmp.Or(root, "."), 0o755); err != nil {
+		k.Errorf("assay: no run directory can be made: %v: choose another place with -assay.out", err)
+		return ""
+	}
+	return root
+}
+
+// directory creates the directory of a run. It returns nil if none is wanted or possible.
+func (k *test) directory(s *experiment.Spec) *results.Dir {
+	k.Helper()
+	root := k.usableRoot()
 	if root == "" {
 		return nil
 	}

@@ -137,7 +137,7 @@ func TestFailureLeavesItsDirectory(t *testing.T) {
 // What was not tested does not pass, nor does a flag that makes no sense.
 func TestTooLittleFails(t *testing.T) {
 	for flag, says := range map[string]string{
-		"-assay.duration=20ms":     "UNKNOWN",
+		"-assay.duration=5ms":      "UNKNOWN",
 		"-assay.setting=best":      `unknown setting "best"; there are: only`,
 		"-assay.nemesis=meteor":    "unknown fault",
 		"-assay.world=moon":        "unknown world",

@@ -15,11 +15,10 @@ import (
 const MaxNodes = 64
 
 // Workers is how many simulated runs may go on at a time.
-var Workers = rangecheck.Range[int]{Flag: "workers", Most: 1024, Or: "0: one a processor"}
+var Workers = rangecheck.Range[int]{Flag: "jobs", Most: 1024, Or: "0: one a processor"}
 
-// bounds refuses the first number that makes no sense by itself: of those with a flag,
-// which are also those of a run directory, and of the schedule.
-func (s *Spec) bounds() error {
+// checkRanges returns an error for the first number of a flag or of the schedule that is out of range.
+func (s *Spec) checkRanges() error {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	s.Flags(flags)
 	var errs []error

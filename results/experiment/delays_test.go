@@ -14,10 +14,8 @@ func TestFasterDividesEveryDelayButTheTail(t *testing.T) {
 	const us = time.Microsecond
 	s := Default(sut.Subject(), Sim)
 	s.Setting, s.Faster = "abd", 5
-	d, err := s.Deployed()
-	require.NoError(t, err)
 	delays := func() []sim.Latency {
-		c := s.simulated(d.System, 0)
+		c := s.simConfig()
 		return []sim.Latency{c.Net.Latency, c.Net.Client, c.Disk.Sync}
 	}
 	want := []sim.Latency{{Min: 10 * us, Median: 100 * us, P99: 1000 * us}, {Min: 10 * us, Median: 40 * us, P99: 200 * us}, {Min: 20 * us, Median: 100 * us, P99: 1000 * us}}

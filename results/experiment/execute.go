@@ -8,42 +8,36 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
-	"github.com/assay-chaos/assay/harness/sim"
-	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/trial"
 )
 
-// Options of one execution.
+// Options are the options of one execution. They do not change the run.
 type Options struct {
-	// Dir takes what the run leaves behind; nil to keep nothing.
+	// Dir receives the run's files. If it is nil, nothing is saved.
 	Dir *results.Dir
-	// Progress is called now and then while the clients run.
+	// Progress is called periodically while the clients run.
 	Progress func(harness.Snapshot)
-	// Again is told now and then how much, of 1, is done of the second run that the diagram of
-	// messages needs.
+	// Again reports the progress, from 0 to 1, of the second run that records the message diagram.
 	Again func(done float64)
-	// Logf takes what the user should know, such as a slow image build.
+	// Logf receives notices for the user, such as a slow image build.
 	Logf func(format string, args ...any)
-	// Building is told every few seconds how far the build of programs for the simulator is.
+	// Building reports the progress of building programs for the simulator.
 	Building func(doing string)
-	// Clients are the arguments of the program that has the system's clients, in the world of
-	// programs.
+	// Clients are the arguments of the clients' program in the world program.
 	Clients []string
-	// Replay are the words of the command that runs it again, where those of
-	// the spec do not say it all.
+	// Replay is the command that repeats the run. It defaults to [Spec.Command].
 	Replay []string
-	// Reach asks for trial.Outcome.Reached. The run is the same with and without.
+	// Reach requests trial.Outcome.Reached.
 	Reach bool
-	// Small: see rundir.Test.
+	// Small marks a shrunk run; see rundir.Test.
 	Small bool
-	// Known is what came of the same spec before, if that was simulated: the run is then not
-	// judged again, but its messages are noted.
+	// Known is the outcome of an earlier execution of the same simulated run. The claims are then
+	// not checked again, and the messages around the violation are recorded.
 	Known *trial.Outcome
 
-	// In the world of programs: see program.Config, and who gets the world.
+	// For Twice: the host calls to record, and a function that receives the world.
 	record  *program.Record
 	started func(*program.World)
 
@@ -53,136 +47,93 @@ type Options struct {
 	Self []string
 }
 
-// Execute runs a spec in its world and judges it; see [trial.Run].
+// Execute resolves a spec and executes it; see [Run.Execute].
 func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
-	if err := s.Validate(); err != nil {
-		return nil, err
-	}
-	d, err := s.Deployed()
+	r, err := s.Resolve()
 	if err != nil {
 		return nil, err
 	}
-	o.runSelf(d.System)
-	s = s.Resolved()
-	given := s
-	// The schedule and the claims are settled once: much of what follows asks for them.
-	if s.Schedule, err = s.Faults(); err != nil {
-		return nil, err
-	}
-	if o.Replay == nil {
-		o.Replay = s.Command()
-	}
-	unasked := s.Claims == nil
-	s.Claims, s.informational = s.Claimed(), s.Informational()
-	test, err := s.test(s.inWorld(d.System))
-	if err != nil {
-		return nil, err
-	}
-	record := s.record(&d, &test)
-	if s.World == Program {
-		if record.Programs, err = s.build(ctx, d.System, o.Building); err != nil {
-			return nil, err
-		}
-	}
-	record.Replay, record.Small = o.Replay, o.Small
-	judge := s.Judging()
-	messages := s.collector(o.Known, &d, &test)
-	out, err := trial.Run(ctx, test, trial.Options{
-		Start: func(ctx context.Context) (harness.World, error) {
-			return s.start(ctx, d.System, test.Faults, o, judge.Staleness.Model, messages)
-		},
-		Claims:   record.Claims,
-		Unasked:  unasked,
-		Judge:    judge,
-		Budget:   s.Budget,
-		Dir:      o.Dir,
-		Record:   &record,
-		Progress: o.Progress,
-		Sample:   s.sample(o),
-		Known:    o.Known,
-		Reach:    o.Reach,
-		Trace:    messages.noted(),
+	return r.Execute(ctx, o)
+}
 
-		StopOnViolation: s.StopOnViolation,
-	})
-	if err != nil || o.Dir == nil || o.Known != nil || !Simulated(s.World) {
+// Execute starts the world, runs the workload under the faults and checks the claims; see
+// [trial.Run]. A simulated violation that is saved is run a second time for its message diagram.
+func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
+	out, err := r.executeOnce(ctx, o)
+	if err != nil || o.Dir == nil || o.Known != nil || !r.world.Simulated {
 		return out, err
 	}
-	if r, _ := out.Shown(); r == nil {
+	if violation, _ := out.Shown(); violation == nil {
 		return out, nil
 	}
 	second := Options{Known: out, Clients: o.Clients}
 	if o.Again != nil {
 		second.Progress = func(s harness.Snapshot) { o.Again(min(1, s.Elapsed.Seconds()/s.Total.Seconds())) }
 	}
-	again, err := Execute(ctx, given, second)
+	again, err := Execute(ctx, r.spec, second)
 	if err != nil {
 		return out, fmt.Errorf("running it again for the diagram of its messages: %w", err)
 	}
 	return out, out.AddTrace(o.Dir, again)
 }
 
-// samples is how many times the replicas are looked at while the clients run.
-const samples = 200
+// replicaSamples is how many times the replicas are read while the clients run.
+const replicaSamples = 200
 
-// sample is how often that is. Where it costs nothing and changes nothing it is
-// done for everybody who will look at the run; in containers it would load the
-// nodes.
-func (s *Spec) sample(o Options) time.Duration {
-	if s.World != Sim || o.Dir == nil {
-		return 0
-	}
-	return s.Duration() / samples
-}
-
-// start makes the world, and tells a model of it the delays that it knows; the
-// model may be nil, and so may be who notes the messages.
-func (s *Spec) start(ctx context.Context, system harness.System, faults []harness.Episode, o Options, model *checkers.PBS, messages *collector) (harness.World, error) {
-	spares := nemesis.Spares(s.Nodes, faults)
-	switch s.World {
-	case Program:
-		return s.program(ctx, system.(program.System), spares, o, messages)
-	case Docker, Local:
-		disks := slices.ContainsFunc(faults, func(e harness.Episode) bool {
-			return docker.NeedsFaultyDisks(nemesis.SpecOf(e.Fault).Needs())
-		})
-		return docker.Start(ctx, docker.Config{System: system.(docker.System), Local: s.World == Local, Nodes: s.Nodes, Spares: spares, FaultyDisks: disks, Seed: s.Seed, StartTimeout: s.StartTimeout, Name: s.Setting, Logf: o.Logf})
-	}
-	config := s.simulated(system, spares)
-	config.Reach = o.Reach
-	config.Net.MayDuplicate = slices.ContainsFunc(faults, func(e harness.Episode) bool {
-		return nemesis.SpecOf(e.Fault).Needs() == harness.CanDuplicate
-	})
-	if messages != nil {
-		config.Trace = messages.take
-	}
-	w, err := sim.New(config)
+func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, err error) {
+	o.runSelf(r.deployed.System)
+	test, err := r.harnessTest()
 	if err != nil {
 		return nil, err
 	}
-	if messages != nil {
-		messages.world = w
+	record := r.record(&test)
+	if record.Replay, record.Small = o.Replay, o.Small; o.Replay == nil {
+		record.Replay = r.spec.Command()
 	}
-	if model != nil && s.Nodes > 1 {
-		predictFrom(model, w)
+	if r.world.Compiled {
+		if record.Programs, err = r.build(ctx, o.Building); err != nil {
+			return nil, err
+		}
 	}
-	return w, nil
+	var sampleInterval time.Duration
+	if r.world.StateMachines && o.Dir != nil { // elsewhere sampling would load the nodes
+		sampleInterval = r.spec.Duration() / replicaSamples
+	}
+	judge := r.judgeOptions()
+	start := startOptions{o, judge.Staleness.Model, r.collector(o.Known, &test)}
+	return trial.Run(ctx, test, trial.Options{
+		Start:    func(ctx context.Context) (harness.World, error) { return r.world.start(r, ctx, start) },
+		Claims:   record.Claims,
+		Unasked:  r.spec.Claims == nil,
+		Judge:    judge,
+		Budget:   r.spec.Budget,
+		Dir:      o.Dir,
+		Record:   &record,
+		Progress: o.Progress,
+		Sample:   sampleInterval,
+		Known:    o.Known,
+		Reach:    o.Reach,
+		Trace:    start.messages.noted(),
+
+		StopOnViolation: r.spec.StopOnViolation,
+	})
 }
 
-// simulated describes the simulated world.
-func (s *Spec) simulated(system harness.System, spares int) sim.Config {
-	c := sim.Config{System: system.(sim.System), Nodes: s.Nodes, Spares: spares, Seed: s.Seed}
-	c.MaxAwait = time.Hour + s.StartTimeout + 3*max(s.Settle, 0)
-	c.Net.Backlog = s.Backlog
-	delays := func(usual sim.Latency) sim.Latency {
-		if s.PlainDelays {
-			usual = sim.Latency{Median: usual.Median}
-		}
-		return usual.Faster(max(1, s.Faster))
+// harnessTest returns the run as the runner needs it.
+func (r *Run) harnessTest() (harness.Test, error) {
+	w, err := r.makeWorkload()
+	if err != nil {
+		return harness.Test{}, err
 	}
-	c.Net.Latency, c.Net.Client, c.Disk.Sync = delays(sim.DefaultLatency), delays(sim.DefaultClient), delays(sim.DefaultSync)
-	if s.TailDelay > 0 {
-		c.Net.Latency.P99 = s.TailDelay
+	s, system := &r.spec, r.deployed.System
+	if r.world.Compiled {
+		system = program.Clients(system.(program.System))
 	}
-	return c
+	t := harness.Test{Name: s.Name(), Seed: s.Seed, System: w.Over(system), Workload: w.Workload, Faults: r.schedule,
+		Clients: s.Clients, MoveEvery: s.MoveEvery, OpTimeout: s.OpTimeout, Before: s.Before, During: s.During, Recovery: s.Recovery}
+	if slices.Contains(r.claims, checkers.ConvergesWhenRead) {
+		t.ReadBack = r.workload.Kinds[0]
+	}
+	r.setWaits(&t)
+	return t, nil
 }

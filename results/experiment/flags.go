@@ -76,13 +76,13 @@ type bounded struct {
 
 // Command is the words that run it again: those flags whose value is not the default.
 func (s *Spec) Command() []string {
-	here, usual := s.Resolved(), Default(s.Subject, s.World)
+	here, usual := s.WithWaits(), Default(s.Subject, s.World)
 	// The default of a time bound depends on the rest of the spec.
 	implied := *s
 	implied.RecoverWithin, implied.StartTimeout = 0, 0
-	usual.RecoverWithin, usual.StartTimeout = implied.Resolved().RecoverWithin, implied.Resolved().StartTimeout
+	usual.RecoverWithin, usual.StartTimeout = implied.WithWaits().RecoverWithin, implied.WithWaits().StartTimeout
 	usual.Settle = max(here.RecoverWithin, leastAutoSettle)
-	here.Workload, usual.Clients = s.unusual(), s.UsualClients()
+	here.Workload, usual.Clients = s.nonDefaultWorkload(), s.UsualClients()
 	flags, defaults := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.SortFlags = false
 	here.Flags(flags)

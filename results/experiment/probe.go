@@ -3,7 +3,6 @@ package experiment
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/nemesis"
@@ -31,21 +30,13 @@ func (a Ability) Reason() string {
 	return a.Refusal.Error()
 }
 
-// faultError is why a fault cannot be done.
-type faultError struct {
-	fault nemesis.Spec
-	err   error
-}
-
-func (e *faultError) Error() string { return fmt.Sprintf("the fault %s: %v", e.fault, e.err) }
-func (e *faultError) Unwrap() error { return e.err }
-
 // Abilities returns one for each variant of each kind of fault, whatever the spec's own faults are.
 // In a real world the kernel is asked too, by starting the cluster; the error is why that failed.
 func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
 	alone := *s
 	alone.Nemesis = ""
-	if err := alone.Validate(); err != nil {
+	r, err := alone.Resolve()
+	if err != nil {
 		return nil, err
 	}
 	var all []Ability
@@ -56,14 +47,14 @@ func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
 		}
 		for _, v := range variants {
 			f := nemesis.Spec{Kind: k.Name, Variant: v}
-			all = append(all, Ability{Fault: f, Refusal: s.refusal(f)})
+			all = append(all, Ability{Fault: f, Refusal: s.checkFaultAlone(f)})
 		}
 	}
-	if Simulated(s.World) {
+	if r.world.Simulated {
 		return all, nil
 	}
 	for _, faultyDisks := range []bool{false, true} {
-		if err := alone.probe(ctx, all, faultyDisks); err != nil {
+		if err := r.probe(ctx, all, faultyDisks); err != nil {
 			return nil, err
 		}
 	}
@@ -71,13 +62,10 @@ func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
 }
 
 // probe asks a real cluster for the faults that need faulty disks, or for all others.
-func (s *Spec) probe(ctx context.Context, all []Ability, faultyDisks bool) error {
-	d, err := s.Deployed()
-	if err != nil {
-		return err
-	}
-	_, startTimeout := s.waits()
-	w, err := docker.Start(ctx, docker.Config{System: d.System.(docker.System), Local: s.World == Local, Nodes: s.Nodes, FaultyDisks: faultyDisks, StartTimeout: startTimeout, Name: s.Setting})
+func (r *Run) probe(ctx context.Context, all []Ability, faultyDisks bool) error {
+	config := r.processConfig()
+	config.FaultyDisks = faultyDisks
+	w, err := docker.Start(ctx, config)
 	if err != nil && !faultyDisks {
 		return err
 	}
@@ -98,19 +86,4 @@ func (s *Spec) probe(ctx context.Context, all []Ability, faultyDisks bool) error
 		return nil // it starts on plain disks, so only these faults are lost
 	}
 	return w.Close(context.WithoutCancel(ctx))
-}
-
-// refusal is why the setting cannot feel a fault, or the world can never do it.
-func (s *Spec) refusal(f nemesis.Spec) error {
-	alone := *s
-	f.When = nemesis.Timing{} // it may follow another entry
-	alone.Nemesis = f.String()
-	d, err := alone.Deployed()
-	if err != nil {
-		return err
-	}
-	if d.Unfit != nil {
-		return fmt.Errorf("the setting %s cannot feel it", s.Setting)
-	}
-	return s.lacks(d.System, f)
 }

@@ -33,7 +33,7 @@ type ShrinkOptions struct {
 }
 
 // shrinkRange is what Time may be.
-var shrinkRange = rangecheck.Range[time.Duration]{Flag: "time", Least: time.Millisecond, Most: rangecheck.Longest}
+var shrinkRange = rangecheck.Range[time.Duration]{Flag: "for", Least: time.Millisecond, Most: rangecheck.Longest}
 
 // Shrunk is a smaller run that breaks the same claim.
 type Shrunk struct {
@@ -66,7 +66,11 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 		return Shrunk{}, err
 	}
 	k := &shrinker{ctx: ctx, opts: o, claim: claim, best: Shrunk{Claim: claim}}
-	k.promised = k.promises(&s)
+	x, err := s.Expect(claim)
+	if err != nil {
+		return Shrunk{}, err
+	}
+	k.promised = x.Holds
 	judged := s.Claims
 	s.informational = slices.DeleteFunc(slices.Clone(s.Informational()), func(c checkers.Claim) bool { return c == claim })
 	s.Claims = []checkers.Claim{claim}
@@ -127,9 +131,10 @@ type shrinker struct {
 	promised bool      // in the run that is shrunk, and so in every smaller one
 	deadline time.Time // zero until the search begins
 	best     Shrunk
-	last     int    // place of the last operation of the violation, in its history
-	helped   bool   // something became smaller
-	seeds    uint64 // how many are tried for each change
+	faults   []nemesis.Spec // the fault list of best
+	last     int            // place of the last operation of the violation, in its history
+	helped   bool           // something became smaller
+	seeds    uint64         // how many are tried for each change
 	err      error
 }
 
@@ -137,18 +142,17 @@ func (k *shrinker) over() bool {
 	return k.err != nil || k.ctx.Err() != nil || !k.deadline.IsZero() && !time.Now().Before(k.deadline)
 }
 
-func (k *shrinker) promises(s *Spec) bool {
-	x, err := s.Expect(k.claim)
-	return err == nil && x.Holds
-}
-
 // try runs a spec, and keeps it if the claim is broken by no more operations
 // than so far.
 func (k *shrinker) try(s Spec) bool {
-	if k.over() || s.Validate() != nil || k.promised && !k.promises(&s) {
+	if k.over() {
 		return false
 	}
-	out, err := Execute(k.ctx, s, k.opts.Run)
+	run, err := s.Resolve()
+	if err != nil || k.promised && !run.deployed.Expect(k.claim).Holds {
+		return false
+	}
+	out, err := run.Execute(k.ctx, k.opts.Run)
 	if err != nil {
 		if k.ctx.Err() == nil {
 			k.err = err
@@ -160,7 +164,7 @@ func (k *shrinker) try(s Spec) bool {
 	ops := len(out.Run.History.Ops)
 	broken := r.Verdict == checkers.Broken && (k.best.Runs == 1 || ops <= k.best.Ops)
 	if broken {
-		k.best.Spec, k.best.Ops, k.best.Faults = s, ops, len(s.Schedule)
+		k.best.Spec, k.best.Ops, k.best.Faults, k.faults = s, ops, len(s.Schedule), run.faults
 		k.last = ops - 1
 		if n := len(r.Minimal); n > 0 {
 			k.last = r.Minimal[n-1]
@@ -252,7 +256,7 @@ func (k *shrinker) fewerFaults() {
 		}
 	}
 	// Only kinds that are left are asked for. Programs are told of them, so that is a change too.
-	if left := kindsLeft(k.best.Spec.Nemesis, k.best.Spec.Schedule); left != k.best.Spec.Nemesis {
+	if left := kindsLeft(k.faults, k.best.Spec.Schedule); left != k.best.Spec.Nemesis {
 		k.vary(func(s *Spec) { s.Nemesis = left })
 	}
 	for i := range k.best.Spec.Schedule {
@@ -278,11 +282,7 @@ func (k *shrinker) earlier(by time.Duration) bool {
 }
 
 // kindsLeft is a nemesis list without the kinds that a schedule does not have.
-func kindsLeft(list string, schedule []harness.Episode) string {
-	specs, err := nemesis.Parse(list)
-	if err != nil {
-		return list
-	}
+func kindsLeft(specs []nemesis.Spec, schedule []harness.Episode) string {
 	var left []nemesis.Spec
 	for _, s := range specs {
 		means := func(e harness.Episode) bool {
@@ -318,9 +318,8 @@ func (k *shrinker) fewerNodes() {
 
 // steadyMembers does without changes of the members.
 func (k *shrinker) steadyMembers() {
-	if s := k.best.Spec; s.hasFault(nemesis.Spec.Reconfigures) {
-		faults, _ := nemesis.Parse(s.Nemesis) // it has been run
-		s.Nemesis = nemesis.List(slices.DeleteFunc(faults, nemesis.Spec.Reconfigures))
+	if s := k.best.Spec; slices.ContainsFunc(k.faults, nemesis.Spec.Reconfigures) {
+		s.Nemesis = nemesis.List(slices.DeleteFunc(slices.Clone(k.faults), nemesis.Spec.Reconfigures))
 		k.redraw(s)
 	}
 }

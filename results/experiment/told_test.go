@@ -13,16 +13,15 @@ import (
 func TestClientsAreToldTheSame(t *testing.T) {
 	s := Default(sut.Subject(), Program)
 	s.Setting, s.Nemesis, s.Seed = "abd", "kill", 1
-	d, err := s.Deployed()
+	run, err := s.Resolve()
 	require.NoError(t, err)
-	test, err := s.test(d.System)
+	test, err := run.harnessTest()
 	require.NoError(t, err)
-	again, err := FromRecord(s.record(&d, &test), []*subject.Subject{s.Subject})
+	stored, err := FromRecord(run.record(&test), []*subject.Subject{s.Subject})
 	require.NoError(t, err)
-	first, err := s.told()
+	again, err := stored.Resolve()
 	require.NoError(t, err)
-	second, err := again.told()
-	require.NoError(t, err)
+	first, second := run.clientsChoice(), again.clientsChoice()
 	require.Equal(t, first, second)
 	require.NotEmpty(t, first.Workload)
 }

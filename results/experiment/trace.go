@@ -16,7 +16,6 @@ import (
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/internal/story"
-	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/results/trial"
 )
 
@@ -31,20 +30,20 @@ const (
 
 // collector returns what notes the messages around a violation that is known; nil if there is
 // none that operations show.
-func (s *Spec) collector(known *trial.Outcome, d *subject.Deployed, test *harness.Test) *collector {
+func (r *Run) collector(known *trial.Outcome, test *harness.Test) *collector {
 	if known == nil {
 		return nil
 	}
-	r, ops := known.Shown()
-	if r == nil {
+	v, ops := known.Shown()
+	if v == nil {
 		return nil
 	}
-	c := newCollector(known.Run, r.Key, ops, s.Clients)
-	if claim, _ := checkers.Define(r.Claim); claim.Replicas {
+	c := newCollector(known.Run, v.Key, ops, r.spec.Clients)
+	if claim, _ := checkers.Define(v.Claim); claim.Replicas {
 		c.to, c.end = math.MaxInt64, math.MaxInt64 // what was written may be lost long after
 	}
 	c.system = test.System
-	if d, ok := d.System.(sim.Describer); ok {
+	if d, ok := r.deployed.System.(sim.Describer); ok {
 		c.describe = d.Describe
 	}
 	return c

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results/subject"
 )
 
 // AutoSettle, as the Settle of a spec, gives replicas as long to agree as nodes have to recover, and
@@ -59,49 +60,45 @@ func (d *settleFlag) Set(text string) (err error) {
 	return err
 }
 
-// Resolved returns the spec with the time bounds that it leaves to the setting filled in. A stored
+// WithWaits returns the spec with the time bounds that it leaves to the setting filled in. A stored
 // plan must have them: without them it is read as a plan of an earlier version.
-func (s *Spec) Resolved() Spec {
-	r := *s
-	r.Setting, r.Profile = s.settingName(), ""
+func (s *Spec) WithWaits() Spec {
+	var d subject.Deployed
+	if s.RecoverWithin == 0 || s.StartTimeout == 0 {
+		d, _ = s.Deployed() // an invalid spec gets the defaults, and cannot run
+	}
+	return s.withWaitsOf(&d)
+}
+
+func (s *Spec) withWaitsOf(d *subject.Deployed) Spec {
+	filled := *s
+	filled.Setting, filled.Profile = s.settingName(), ""
 	if !s.fixedPhases {
-		r.RecoverWithin, r.StartTimeout = s.waits()
+		filled.RecoverWithin, filled.StartTimeout = s.waits(d)
 	}
 	if s.Settle == AutoSettle {
-		r.Settle = max(r.RecoverWithin, leastAutoSettle)
+		filled.Settle = max(filled.RecoverWithin, leastAutoSettle)
 	}
-	return r
+	return filled
 }
 
 // waits returns the bounds in force: those of the spec, of the setting, or the defaults. The default
 // for recovery leaves time for several calls to time out.
-func (s *Spec) waits() (recoverWithin, startTimeout time.Duration) {
-	if s.RecoverWithin > 0 && s.StartTimeout > 0 {
-		return s.RecoverWithin, s.StartTimeout
-	}
-	d, _ := s.Deployed() // Validate reports the error
+func (s *Spec) waits(d *subject.Deployed) (recoverWithin, startTimeout time.Duration) {
 	return cmp.Or(s.RecoverWithin, d.RecoverWithin, max(harness.DefaultRecoverWithin, 5*s.OpTimeout)),
 		cmp.Or(s.StartTimeout, d.StartTimeout, harness.DefaultStartTimeout)
 }
 
 // setWaits gives a test its time bounds. They count from when no fault has any effect left, as a very
 // slow sync has after it was healed.
-func (s *Spec) setWaits(t *harness.Test) {
+func (r *Run) setWaits(t *harness.Test) {
 	var lingers time.Duration
 	for _, d := range nemesis.Lingering(t.Faults) {
 		lingers = max(lingers, d)
 	}
-	r := s.Resolved()
-	t.Settle = r.Settle + max(0, lingers-s.Recovery)
+	s := &r.spec
+	t.Settle = s.Settle + max(0, lingers-s.Recovery)
 	if t.KeepClients = s.fixedPhases; !s.fixedPhases {
-		t.RecoverWithin, t.StartTimeout = r.RecoverWithin+lingers, r.StartTimeout
+		t.RecoverWithin, t.StartTimeout = s.RecoverWithin+lingers, s.StartTimeout
 	}
-}
-
-// WithCurrentWaits returns the spec of a stored run as this version would make it. A plan of an
-// earlier version then waits for readiness and recovery too, so its history may differ.
-func (s *Spec) WithCurrentWaits() Spec {
-	current := *s
-	current.fixedPhases = false
-	return current.Resolved()
 }

@@ -6,23 +6,13 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/gen"
-	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/workloads"
 )
 
-// workload is the workload with Keys keys in use at a time.
-func (s *Spec) workload() (workloads.Layered, error) {
-	w, err := s.what()
-	if err != nil {
-		return workloads.Layered{}, err
-	}
-	d, err := s.Deployed()
-	if err != nil {
-		return workloads.Layered{}, err
-	}
+// makeWorkload builds the workload with the spec's load parameters.
+func (d *deployment) makeWorkload() (workloads.Layered, error) {
+	s, w := &d.given, &d.workload
 	reread, err := workloads.ParseReread(s.Reread)
 	if err != nil {
 		return workloads.Layered{}, err
@@ -36,10 +26,10 @@ func (s *Spec) workload() (workloads.Layered, error) {
 		keys = min(keys, s.MaxOps/per)
 	}
 	made := w.Make(workloads.Options{
-		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate, ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread, WriteOnce: s.writeOnce(&w)},
-		Speculate:       s.Speculate, Blind: !d.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
+		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate, ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread, WriteOnce: s.writeOnce(w)},
+		Speculate:       s.Speculate, Blind: !d.deployed.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
 	})
-	if d.Native {
+	if d.deployed.Native {
 		made = workloads.Layered{Workload: made.Workload}
 	}
 	made.Workload.Name = w.Name // by which a stored run finds it again
@@ -70,22 +60,24 @@ func (s *Spec) writeOnce(w *workloads.Workload) workloads.WriteOnce {
 
 // KeyNumber returns the number of a key, as Reread takes it, or -1 if the run has no such key.
 func (s *Spec) KeyNumber(name string) int {
-	w, err := s.workload()
+	d, err := s.deploy()
+	if err != nil {
+		return -1
+	}
+	w, err := d.makeWorkload()
 	if err != nil {
 		return -1
 	}
 	return slices.Index(w.Keys, name)
 }
 
-// tunable refuses dials that the workload would ignore.
-func (s *Spec) tunable() error {
-	w, err := s.what()
-	reread, wrong := workloads.ParseReread(s.Reread)
+// checkLoad rejects load parameters that the workload would ignore.
+func (d *deployment) checkLoad() error {
+	s, w := &d.given, &d.workload
+	reread, err := workloads.ParseReread(s.Reread)
 	switch {
 	case err != nil:
-		return err
-	case wrong != nil:
-		return fmt.Errorf("--reread: %w", wrong)
+		return fmt.Errorf("--reread: %w", err)
 	case reread.From >= s.Duration():
 		return fmt.Errorf("--reread begins at %v, when the run is over: take an earlier time, or a longer --duration", reread.From)
 	case !w.Tunable && s.Reread != "":
@@ -98,48 +90,4 @@ func (s *Spec) tunable() error {
 		return errors.New("--reads and --deletes leave no room for writes: take less of one")
 	}
 	return nil
-}
-
-// Judging says what the checkers should ask for, beyond their defaults.
-func (s *Spec) Judging() checkers.JudgeOptions {
-	o := checkers.JudgeOptions{Informational: s.Informational()}
-	// What no fault hinders succeeds; a loaded machine may delay one in a
-	// hundred past its time limit.
-	o.Availability.Default = 0.99
-	if w, err := s.what(); err == nil {
-		o.Tested.Kinds = slices.Clone(w.Kinds)
-		if w.Judge != nil {
-			w.Judge(&o)
-		}
-	}
-	if s.Deletes > 0 {
-		o.Tested.Kinds = append(o.Tested.Kinds, history.Delete)
-	}
-	o.Tested.FaultKinds, o.Tested.Sampled = s.faultKinds(), s.Sampled
-	o.Recovery.Within, _ = s.waits()
-	o.Progress.Recovery = o.Recovery.Within
-	if faults, err := s.Faults(); err == nil {
-		o.Recovery.Lingers = nemesis.Lingering(faults)
-	}
-	d, err := s.Deployed()
-	if err != nil {
-		return o
-	}
-	if d.SpuriousCAS {
-		for _, reading := range []*checkers.Options{&o.Linearizable, &o.Fresh, &o.Values, &o.Durability.Options, &o.Sessions.Options, &o.Staleness.Options} {
-			reading.FailedCAS = checkers.SpuriousFailedCAS
-		}
-	}
-	if w, err := s.what(); err == nil && w.NeedsTxn {
-		o.Durability.LostUpdates = !d.Expect(checkers.Conserved).Holds
-	}
-	if d.Survives != nil {
-		o.Progress.Survives = *d.Survives
-	}
-	o.Sides.Read, o.Sides.Write, o.Sides.MayRead = d.SideReads, d.SideWrites, d.SideMayRead
-	// The delays are filled in by the world that has them; see start.
-	if slices.Contains(s.Claimed(), checkers.BoundedStaleness) && d.Partial {
-		o.Staleness.Model = &checkers.PBS{N: d.N, R: d.R, W: d.W, Seed: s.Seed}
-	}
-	return o
 }

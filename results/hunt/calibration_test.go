@@ -34,7 +34,7 @@ func TestBoundsAreRight(t *testing.T) {
 	h := hunterOf(t, c)
 	var runs []*observation
 	for number := range c.numbers {
-		runs = append(runs, h.try(t.Context(), task{number: number}))
+		runs = append(runs, h.try(t.Context(), number, lead{}))
 	}
 	all := reportOf(c.Search, runs).Total().Claims[claim]
 	rate := float64(all.Broken) / float64(all.Broken+all.Held)

@@ -10,11 +10,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
-	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/matrix"
 	"github.com/assay-chaos/assay/results/subject"
 )
 
@@ -54,19 +53,17 @@ const MostShards = 10_000
 
 // Usual returns a hunt of about a minute in a world. Its Base lacks a setting.
 func Usual(of *subject.Subject, world string) Config {
-	c := Config{Base: matrix.UsualIn(world, of).Base, Search: Search{Seeds: 2000, Block: 500}, Shard: Shard{Of: 1}}
-	c.Base.World, c.Base.Seed = world, 1
+	base, d := campaign.Defaults(of, world)
+	c := Config{Base: base, Search: Search{Seeds: d.HuntRuns, Block: 500}, Shard: Shard{Of: 1}}
+	c.Base.Seed = 1
 	// One history that is hard to decide must not take the time of a thousand others.
 	c.Base.Budget.Work, c.Base.Budget.Memory = 50_000, 512<<20
-	if world == experiment.Program {
-		c.Seeds = 30
-	}
 	return c
 }
 
 func (s *Search) bounds(shard Shard) error {
 	return rangecheck.First(
-		rangecheck.Range[int]{Flag: "seeds", Field: "seeds", Most: 100_000_000}.Check(s.Seeds),
+		rangecheck.Range[int]{Flag: "runs", Field: "seeds", Most: 100_000_000}.Check(s.Seeds),
 		rangecheck.Range[time.Duration]{Flag: "for", Field: "for_ns", Most: rangecheck.Longest}.Check(s.For),
 		rangecheck.Range[int]{Flag: "block", Field: "block", Least: 1, Most: 100_000}.Check(s.Block),
 		rangecheck.Range[int]{Flag: "shards", Field: "of", Least: 1, Most: MostShards}.Check(shard.Of),
@@ -81,9 +78,9 @@ func (c *Config) validate() error {
 	case !experiment.Simulated(c.Base.World):
 		return fmt.Errorf("a hunt needs runs that can be repeated, and those %s cannot: take a simulated world, or the command nightly", experiment.Where(c.Base.World))
 	case (c.Seeds == 0) == (c.For == 0):
-		return errors.New("say how long to hunt: either --seeds, of at least 1, or --for, and not both")
+		return errors.New("say how long to hunt: either --runs, of at least 1, or --for, and not both")
 	case c.Seeds > 0 && (c.Shard.Of-1)*c.Block >= c.Seeds:
-		return fmt.Errorf("%s in blocks of %d leave some of %d shards without work: take more --seeds, or a smaller --block", textfmt.Plural(c.Seeds, "seed"), c.Block, c.Shard.Of)
+		return fmt.Errorf("%s in blocks of %d leave some of %d shards without work: take more --runs, or a smaller --block", textfmt.Plural(c.Seeds, "seed"), c.Block, c.Shard.Of)
 	}
 	return nil
 }
@@ -123,7 +120,8 @@ type Question struct {
 	World   string `json:"world"`
 	Seed    uint64 `json:"seed,string"`
 	Search
-	// Args are the arguments of the command that does the whole hunt.
+	// Args are the arguments of the command that does the whole hunt. They spell --runs as --seeds,
+	// so that bisect can pass them to earlier versions.
 	Args []string `json:"args"`
 	// Faults and Claims are those that were named. A hunt that tested one in no run is not green.
 	Faults []string         `json:"faults,omitempty"`
@@ -155,20 +153,7 @@ func (c *Config) question() Question {
 	add(c.Unguided, "--unguided")
 	add(c.KeepGoing, "--keep-going")
 	return Question{Subject: s.Subject.Name, Setting: s.Setting, World: s.World, Seed: s.Seed, Search: c.Search, Args: args,
-		Faults: named(s.Nemesis), Claims: s.Claims, Assay: ThisBuild()}
-}
-
-// named returns the faults of a list, as far as runs tell them apart; none of "all".
-func named(faults string) (names []string) {
-	if nemesis.IsAll(faults) {
-		return nil
-	}
-	list, _ := nemesis.Parse(faults) // the swarm refuses a wrong one
-	for _, f := range list {
-		names = append(names, f.Told().String())
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
+		Claims: s.Claims, Assay: ThisBuild()}
 }
 
 // flagsOf returns flags that read and write a spec.

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -187,17 +188,30 @@ func (f *focus) draw(rng *rand.Rand) string {
 // offers returns an entry of a recipe if the pool has its fault. What the user has named with a size,
 // a strength or a time is taken as it was named.
 func (p *pool) offers(text string, phase time.Duration) (entry nemesis.Spec, ok bool) {
-	list, _ := nemesis.Parse(strings.Replace(text, throughout, "@0s-"+phase.String(), 1)) // a test has parsed them
-	if len(list) == 0 {
+	if text == "" {
 		return entry, false
 	}
+	wanted := recipeEntry(text, phase)
 	for _, f := range slices.Concat(p.groups...) {
 		switch asNamed := p.named && !plain(f); {
-		case asNamed && f.Told().Overlaps(list[0].Told()):
+		case asNamed && f.Told().Overlaps(wanted.Told()):
 			return f, true
-		case !asNamed && f.Overlaps(list[0]):
-			return list[0], true
+		case !asNamed && f.Overlaps(wanted):
+			return wanted, true
 		}
 	}
 	return entry, false
+}
+
+// recipeEntry parses one fault of a recipe. Recipes are constants, so an error is a bug.
+func recipeEntry(text string, phase time.Duration) nemesis.Spec {
+	text, whole := strings.CutSuffix(text, throughout)
+	list, err := nemesis.Parse(text)
+	if err != nil {
+		panic(fmt.Sprintf("the recipe fault %s: %v", text, err))
+	}
+	if whole {
+		list[0].When = nemesis.Timing{To: phase}
+	}
+	return list[0]
 }

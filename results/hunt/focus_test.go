@@ -76,11 +76,16 @@ func TestFocusKeepsToWhatWasAskedFor(t *testing.T) {
 func TestNoPromiseAboutTimeCountsOnASlowNetwork(t *testing.T) {
 	w := swarmOf(t, "abd", "")
 	s := w.calm
-	require.True(t, w.counts(&s, checkers.Recovers))
+	counts := func(c checkers.Claim) bool {
+		run, err := s.Resolve()
+		require.NoError(t, err)
+		return w.counts(run, c)
+	}
+	require.True(t, counts(checkers.Recovers))
 	s.TailDelay = 50 * time.Millisecond
-	require.False(t, w.counts(&s, checkers.Recovers))
-	require.True(t, w.counts(&s, checkers.Linearizable))
-	require.True(t, w.counts(&s, checkers.NoCrash))
+	require.False(t, counts(checkers.Recovers))
+	require.True(t, counts(checkers.Linearizable))
+	require.True(t, counts(checkers.NoCrash))
 	w.base.TailDelay = s.TailDelay
-	require.True(t, w.counts(&s, checkers.Recovers), "the user has asked for that network")
+	require.True(t, counts(checkers.Recovers), "the user has asked for that network")
 }

@@ -170,7 +170,7 @@ func (w *swarm) strike(l lead) (experiment.Spec, error) {
 	if schedule == nil || strike.For < s.OpTimeout {
 		return s, errors.New("no fault can strike at the exposure")
 	}
-	list, _ := nemesis.Parse(s.Nemesis) // it has been run
+	list := slices.Clone(l.parent.listed)
 	for _, f := range added {
 		if !slices.Contains(list, f) { // beside kill:one too: promises are read from the list
 			list = append(list, f)
@@ -200,7 +200,7 @@ func (w *swarm) mutate(rng *rand.Rand, seed uint64, parent *observation) (s expe
 			s.Schedule = nil
 		}
 	case way == 1 || len(s.Schedule) == 0 || w.faults.timed():
-		s.Nemesis, s.Schedule = w.faults.toggle(rng, s.Nemesis), nil
+		s.Nemesis, s.Schedule = w.faults.toggle(rng, parent.listed), nil
 	default:
 		for range 1 + rng.IntN(4) {
 			s.Schedule = nemesis.Mutate(rng, s.Schedule, s.During)

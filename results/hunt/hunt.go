@@ -18,11 +18,11 @@
 package hunt
 
 import (
-	"cmp"
 	"context"
-	"runtime"
-	"sync"
+	"iter"
 	"time"
+
+	"github.com/assay-chaos/assay/internal/campaign"
 )
 
 // MostJobs is how many runs can be under way in one shard: guidance lags by so many.
@@ -60,92 +60,60 @@ func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &hunter{Config: cfg, swarm: s, report: newReport(cfg.question(), cfg.Shard)}, nil
-}
-
-// task is one run on its way.
-type task struct {
-	number int
-	corpus *corpus           // of its block
-	lead   lead              // the zero one: it is drawn
-	done   chan *observation // nil is received if the hunt ended first
+	q := cfg.question()
+	q.Faults = s.faults.requested
+	return &hunter{Config: cfg, swarm: s, report: newReport(q, cfg.Shard)}, nil
 }
 
 // search plans runs and counts them, both in order and exactly MostJobs apart.
 func (h *hunter) search(ctx context.Context) {
-	ctx, cancel := context.WithCancel(ctx)
-	tasks := make(chan task, MostJobs)
-	var wg sync.WaitGroup
-	wg.Go(func() { h.dispatch(ctx, tasks) })
-	defer wg.Wait()
-	defer close(tasks)
-	defer cancel()
-
-	var pending []task
+	numbers, stop := iter.Pull(h.numbers)
+	defer stop()
+	began := time.Now()
 	var c *corpus
-	for number := range h.numbers {
-		if len(pending) == MostJobs {
-			if !h.count(ctx, pending[0]) {
-				return
-			}
-			pending = pending[1:]
+	campaign.Pool{Jobs: h.Jobs, Window: MostJobs}.Run(ctx, func() campaign.Job {
+		number, ok := numbers()
+		if !ok {
+			return nil
 		}
 		if number%h.Block == 0 {
 			c = newCorpus()
 		}
-		t := task{number: number, corpus: c, done: make(chan *observation, 1)}
+		var from lead // the zero lead draws a run
 		if !h.drawn(number) {
-			t.lead = c.choose(h.chances(number, ofParents))
+			from = c.choose(h.chances(number, ofParents))
 		}
-		pending = append(pending, t)
-		tasks <- t
-	}
-	for _, t := range pending {
-		if !h.count(ctx, t) {
-			return
-		}
-	}
+		return h.job(number, from, c, began)
+	})
 }
 
-// dispatch begins tasks in order, while there is time. Those that have begun are finished.
-func (h *hunter) dispatch(ctx context.Context, tasks <-chan task) {
-	var wg sync.WaitGroup
-	defer wg.Wait()
-	busy := make(chan struct{}, cmp.Or(h.Jobs, runtime.GOMAXPROCS(0)))
-	began := time.Now()
-	for t := range tasks {
-		busy <- struct{}{}
-		late := ctx.Err() != nil || h.For > 0 && time.Since(began) >= h.For
-		wg.Go(func() {
-			if !late {
-				t.done <- h.try(ctx, t)
+// job executes a run, and adds it to the report and to the corpus of its block.
+func (h *hunter) job(number int, from lead, c *corpus, began time.Time) campaign.Job {
+	return func(ctx context.Context) campaign.Delivery {
+		if h.For > 0 && time.Since(began) >= h.For {
+			return nil
+		}
+		o := h.try(ctx, number, from)
+		return func() bool {
+			if ctx.Err() != nil && (o.failure == nil || o.failure.Claim == "") {
+				return false
 			}
-			close(t.done)
-			<-busy
-		})
+			c.add(o)
+			h.report.add(number, o)
+			if h.Progress != nil {
+				h.Progress(h.report)
+			}
+			return !h.report.over()
+		}
 	}
 }
 
-func (h *hunter) try(ctx context.Context, t task) *observation {
-	s, err := h.swarm.next(h.chances(t.number, ofRuns), h.Base.Seed+uint64(t.number), &t.lead)
+func (h *hunter) try(ctx context.Context, number int, from lead) *observation {
+	s, err := h.swarm.next(h.chances(number, ofRuns), h.Base.Seed+uint64(number), &from)
 	if err != nil {
 		return &observation{failure: failed(s, err)}
 	}
 	o := h.observe(ctx, s)
-	o.from = t.lead
+	o.from = from
 	return o
-}
-
-// count waits for a task, and reports whether the hunt goes on.
-func (h *hunter) count(ctx context.Context, t task) bool {
-	o := <-t.done
-	if o == nil || ctx.Err() != nil && (o.failure == nil || o.failure.Claim == "") {
-		return false
-	}
-	t.corpus.add(o)
-	h.report.add(t.number, o)
-	if h.Progress != nil {
-		h.Progress(h.report)
-	}
-	return !h.report.over()
 }

@@ -194,7 +194,7 @@ func TestLittleIsNeverGreen(t *testing.T) {
 		"linearizable counted in no run": func(c *Config) {
 			c.Base.Setting, c.Base.Promised, c.Base.Claims = "majority-lww", true, []checkers.Claim{checkers.Linearizable, checkers.Recovers}
 		},
-		"most runs tested too little": func(c *Config) { c.Base.Rate = 5 },
+		"20 of 20 runs undecided": func(c *Config) { c.Base.Rate = 5 },
 	} {
 		c := small("abd", 20, 20)
 		change(&c)

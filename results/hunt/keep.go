@@ -3,19 +3,13 @@ package hunt
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/domain/formats"
-	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -47,94 +41,56 @@ func (f *Failure) Keep(ctx context.Context, of []*subject.Subject, root string, 
 	if err != nil {
 		return nil, nil, err
 	}
-	small := experiment.Shrunk{Spec: s, Claim: f.Claim}
-	if o.Seeds = ShrinkSeeds; o.Time > 0 {
-		smaller, err := experiment.Shrink(ctx, s, f.Claim, o)
-		if smaller.Runs > 0 {
-			small = smaller
-		}
-		if !smaller.Complete && ctx.Err() == nil && o.Run.Logf != nil {
-			o.Run.Logf("there may be a smaller run: %v", cmp.Or(err, errors.New("the time to shrink it ran out")))
-		}
+	o.Seeds = ShrinkSeeds
+	saved, err := campaign.Save(ctx, s, campaign.SaveOptions{
+		Claim: f.Claim, ShrinkOptions: o, Root: cmp.Or(root, "."),
+		Name:   func(*experiment.Spec) string { return string(f.Claim) },
+		Replay: func(_ *experiment.Spec, dir *results.Dir) []string { return results.CommandWith("replay", dir.Path()) },
+	})
+	if o.Time > 0 && !saved.Complete && ctx.Err() == nil && o.Run.Logf != nil {
+		o.Run.Logf("there may be a smaller run: %v", cmp.Or(saved.ShrinkErr, errors.New("the time to shrink it ran out")))
 	}
-	if o.Run.Dir, err = results.Create(root, string(f.Claim)); err != nil {
-		return nil, nil, err
-	}
-	o.Run.Replay = results.CommandWith("replay", o.Run.Dir.Path())
-	out, err := small.Run(context.WithoutCancel(ctx), o.Run)
-	return o.Run.Dir, out, err
+	return saved.Dir, saved.Outcome, err
 }
 
-// CaseOf returns a run as [WriteCase] takes it, with the hash of its history.
-func CaseOf(out *trial.Outcome) results.Test {
-	t := out.Record()
-	t.HistoryHash = out.Hash
-	return t
-}
-
-// WriteCase keeps a run that broke the first of its claims in a directory, and returns the file.
+// WriteCase saves a run that broke the first of its claims in a directory, and returns the file.
 // With t.HistoryHash set, a later run of the case reports whether its history has changed.
-func WriteCase(dir string, t results.Test) (string, error) {
-	// Only what decides the run: the file is meant to be committed.
-	t.Schema, t.Started, t.Assay, t.Theory, t.Replay, t.Small = formats.Case.Current, time.Time{}, results.Build{}, nil, nil, false
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", err
-	}
-	// Another failure of the same seed is another case, and the same one is the same.
-	plan := t
-	plan.HistoryHash = ""
-	text, err := json.Marshal(plan)
-	if err != nil {
-		return "", err
-	}
-	file := filepath.Join(dir, fmt.Sprintf("%s-%d-%.3x.json", t.Claims[0], t.Seed, sha256.Sum256(text)))
-	return file, results.WriteJSON(file, t)
-}
+func WriteCase(dir string, t results.Test) (string, error) { return campaign.WriteCase(dir, t) }
 
 // Cases returns the files of the cases in a directory, by name; none if there is no such directory.
-func Cases(dir string) ([]string, error) {
-	entries, err := os.ReadDir(dir) // no pattern: a test may be called R[1]
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	var files []string
-	for _, e := range entries {
-		if filepath.Ext(e.Name()) == ".json" {
-			files = append(files, filepath.Join(dir, e.Name()))
-		}
-	}
-	return files, err
-}
+func Cases(dir string) ([]string, error) { return campaign.CorpusFiles(dir) }
 
-// known runs the cases that the hunt is about.
+// known runs the known failures that the hunt is about.
 func (h *hunter) known(ctx context.Context) error {
-	files, err := Cases(h.Known)
+	corpus, err := campaign.ReadCorpus(h.Known)
 	if err != nil {
-		return fmt.Errorf("reading the known failures: %w", err)
+		return err
 	}
-	for _, file := range files {
-		t, err := results.ReadTest(file)
-		if err != nil {
-			return err
-		}
-		if !h.covers(&t) {
+	for _, k := range corpus {
+		if k.Test.Claims = k.Claims; !h.covers(&k.Test) {
 			continue
 		}
-		t.Programs = results.Programs{} // it is about what is built now
-		s, err := (&Failure{Test: t}).Spec(h.Base.Subject)
-		if err != nil {
-			return fmt.Errorf("a known failure cannot be run again: %w (if what it is about is gone, delete it)", rangecheck.InFile(file, err))
+		var run *experiment.Run
+		s, err := k.Spec(h.Base.Subject, h.Base.Budget)
+		if err == nil {
+			run, err = s.Resolve()
 		}
-		if s = s.WithCurrentWaits(); !h.swarm.counts(&s, t.Claims[0]) {
+		if err != nil {
+			return fmt.Errorf("a known failure cannot be run again: %w (if what it is about is gone, delete it)", err)
+		}
+		if !h.swarm.counts(run, k.Claims[0]) {
 			continue
 		}
-		h.report.Known = append(h.report.Known, filepath.Base(file))
+		h.report.Known = append(h.report.Known, k.Name)
 		o := h.observe(ctx, s)
-		if change := formats.HistoryChange(t.HistoryHash, o.hash); change != "" && o.hash != "" && ctx.Err() == nil {
-			h.report.Notes = append(h.report.Notes, fmt.Sprintf("Known failure %s: %s.", filepath.Base(file), change))
+		if ctx.Err() != nil {
+			return nil
 		}
-		if f := o.failure; f != nil && ctx.Err() == nil {
-			f.Case = filepath.Base(file)
+		if change := k.Change(o.hash); change != "" {
+			h.report.Notes = append(h.report.Notes, fmt.Sprintf("Known failure %s: %s.", k.Name, change))
+		}
+		if f := o.failure; f != nil {
+			f.Case = k.Name
 			h.report.Regressions = append(h.report.Regressions, *f)
 		}
 	}
@@ -151,5 +107,6 @@ func (h *hunter) covers(t *results.Test) bool {
 	ours, _ := s.Subject.Workload(s.Workload, set)
 	its, _ := s.Subject.Workload(t.Workload, set)
 	quorums := (s.R == 0 || s.R == t.R) && (s.W == 0 || s.W == t.W)
-	return ours.Name == its.Name && quorums && h.swarm.faults.allows(t.Plan.Nemesis) && (s.Claims == nil || slices.Contains(s.Answered(), t.Claims[0]))
+	faults, invalid := t.FaultList() // an invalid list is reported when the case is run
+	return ours.Name == its.Name && quorums && (invalid != nil || h.swarm.faults.allows(faults)) && (s.Claims == nil || slices.Contains(s.Answered(), t.Claims[0]))
 }

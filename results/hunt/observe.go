@@ -3,7 +3,7 @@ package hunt
 import (
 	"cmp"
 	"context"
-	"regexp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -20,6 +20,7 @@ import (
 // observation is what a hunt keeps of a run.
 type observation struct {
 	test       results.Test
+	listed     []nemesis.Spec // its fault list
 	ops        int
 	hash       string         // of the history; "" if the run failed before it had one
 	faults     []string       // the kinds that it was asked to have, or the variants where the user has named those
@@ -44,7 +45,11 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	o := &observation{test: Record(s)}
 	options := h.Run
 	options.Reach, s.Sampled = true, true
-	out, err := experiment.Execute(ctx, s, options)
+	run, err := s.Resolve()
+	var out *trial.Outcome
+	if err == nil {
+		out, err = run.Execute(ctx, options)
+	}
 	if err != nil {
 		o.failure = failed(s, err)
 	}
@@ -56,9 +61,9 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		x.At -= out.Run.Start + int64(s.Before)
 		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
 	}
-	faults, _ := nemesis.Parse(s.Nemesis) // it has been run
+	o.listed = run.Faults()
 	tested := out.Result(checkers.Tested)
-	for _, f := range faults {
+	for _, f := range o.listed {
 		unverified := func(name string) bool { return name == f.Kind || strings.HasPrefix(name, f.Told().String()) }
 		if tested.Verdict == checkers.Held && slices.ContainsFunc(tested.Unverified, unverified) {
 			continue
@@ -75,14 +80,14 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		o.idle, o.cause = tested.Reason, cmp.Or(tested.Causes...)
 	}
 	o.answers = slices.DeleteFunc(slices.Clone(out.Results), func(r checkers.Result) bool {
-		return r.Claim == checkers.Tested || !h.swarm.counts(&s, r.Claim)
+		return r.Claim == checkers.Tested || !h.swarm.counts(run, r.Claim)
 	})
 	o.moot = len(s.Claims) > 0 && !slices.ContainsFunc(o.answers, func(r checkers.Result) bool {
 		return r.Verdict != checkers.Unknown && slices.Contains(s.Claims, r.Claim)
 	})
 	for _, r := range out.Broken() {
-		if h.swarm.counts(&s, r.Claim) {
-			o.failure = &Failure{Claim: r.Claim, Cause: cause(r.Reason), Reason: r.Reason, Runs: 1, Test: o.test}
+		if h.swarm.counts(run, r.Claim) {
+			o.failure = &Failure{Claim: r.Claim, Cause: strings.TrimSuffix(string(r.Code)+": "+r.Detail, ": "), Reason: r.Reason, Runs: 1, Test: o.test}
 			break
 		}
 	}
@@ -92,31 +97,20 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 // Record returns what decides a run, as [experiment.FromRecord] reads it.
 func Record(s experiment.Spec) results.Test {
 	schedule, _ := nemesis.Encode(s.Schedule) // a fault that cannot be stored is not drawn
-	return results.Test{Schema: formats.Test.Current, Name: s.Name(), World: s.World, Subject: s.Subject.Name, Plan: s.Resolved().Plan, Schedule: schedule}.Synced()
+	return results.Test{Schema: formats.Test.Current, Name: s.Name(), World: s.World, Subject: s.Subject.Name, Plan: s.WithWaits().Plan, Schedule: schedule}.Synced()
 }
 
+// failed describes a run that could not be carried out.
 func failed(s experiment.Spec, err error) *Failure {
 	reason, _, _ := strings.Cut(err.Error(), "\n") // a stack has addresses
-	return &Failure{Cause: cause(reason), Reason: reason, Runs: 1, Test: Record(s), start: unsaved(err)}
-}
-
-// unsaved returns an error if it holds the logs of a failed start.
-func unsaved(err error) error {
-	if trial.UnsavedStart(err) {
-		return err
+	f := &Failure{Cause: "run-failed", Reason: reason, Runs: 1, Test: Record(s)}
+	switch {
+	case trial.UnsavedStart(err):
+		f.Cause, f.start = "failed-start", err
+	case errors.Is(err, harness.ErrStandstill):
+		f.Cause = "standstill"
 	}
-	return nil
-}
-
-var (
-	// particulars are the numbers of a reason with their units, names with digits, quotations and asides.
-	particulars = regexp.MustCompile(`"[^"]*"|\([^)]*\)|\S*\d\S*( (ns|µs|ms|s|%)\b)?`)
-	plurals     = regexp.MustCompile(`s\b`)
-)
-
-// cause is what remains of a reason without the particulars of one run.
-func cause(reason string) string {
-	return strings.Join(strings.Fields(plurals.ReplaceAllString(particulars.ReplaceAllString(reason, ""), "")), " ")
+	return f
 }
 
 // Behaviours returns what a run has shown, sorted: what its world reports as reached, and how each

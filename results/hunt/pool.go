@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"context"
 	"math/rand/v2"
 	"slices"
@@ -9,23 +8,38 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results/experiment"
 )
 
 // pool is the faults that the swarm chooses among.
 type pool struct {
 	groups [][]nemesis.Spec // each is drawn as often as any other
 	named  bool             // by the user: each entry is a group, and is taken as it is
+	// requested are the faults that the user listed by name, as far as runs tell them apart.
+	requested []string
 }
 
 // newPool takes the faults of the base, or all that can be done to it.
 func (w *swarm) newPool(ctx context.Context) (p pool, err error) {
 	if all := w.base; all.Nemesis != "" {
-		if nemesis.IsAll(all.Nemesis) {
-			all.Nemesis = all.Felt(all.Nemesis)
+		byName := !nemesis.IsAll(all.Nemesis)
+		if !byName {
+			all.Adjust(experiment.DropFaults)
 		}
-		list, err := nemesis.Parse(all.Nemesis)
 		all.Claims = w.calm.Claimed() // there may be none under all of them at once
-		return pool{slices.Collect(slices.Chunk(list, 1)), true}, cmp.Or(err, w.fit(&all))
+		run, err := w.fit(&all)
+		if err != nil {
+			return p, err
+		}
+		p = pool{groups: slices.Collect(slices.Chunk(run.Faults(), 1)), named: true}
+		for _, f := range run.Faults() {
+			if byName {
+				p.requested = append(p.requested, f.Told().String())
+			}
+		}
+		slices.Sort(p.requested)
+		p.requested = slices.Compact(p.requested)
+		return p, nil
 	}
 	abilities, err := w.calm.Abilities(ctx)
 	for _, a := range abilities {
@@ -90,11 +104,11 @@ func (p *pool) entry(rng *rand.Rand, group []nemesis.Spec) nemesis.Spec {
 }
 
 // toggle returns a list with an entry less, or with a fresh one of some kind.
-func (p *pool) toggle(rng *rand.Rand, faults string) string {
+func (p *pool) toggle(rng *rand.Rand, list []nemesis.Spec) string {
 	if p.named || p.groups == nil {
 		return p.draw(rng)
 	}
-	list, _ := nemesis.Parse(faults) // it has been run
+	list = slices.Clone(list)
 	if len(list) > 1+rng.IntN(3) {
 		i := rng.IntN(len(list))
 		return nemesis.List(slices.Delete(list, i, i+1))
@@ -105,8 +119,7 @@ func (p *pool) toggle(rng *rand.Rand, faults string) string {
 
 // allows reports whether a list has no fault that the user has left out, and none that is larger or
 // at other times than they said.
-func (p *pool) allows(faults string) bool {
-	list, _ := nemesis.Parse(faults) // its run refuses a wrong one
+func (p *pool) allows(list []nemesis.Spec) bool {
 	return !p.named || !slices.ContainsFunc(list, func(f nemesis.Spec) bool {
 		return !slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0] == f || plain(group[0]) && group[0].Overlaps(f) })
 	})

@@ -60,7 +60,7 @@ type Answers struct {
 // Failure is the first of the runs that broke a claim, or could not be made, for one cause.
 type Failure struct {
 	Claim checkers.Claim `json:"claim,omitempty"` // "": the run itself failed
-	// Cause is a key for grouping: the Reason without its particulars.
+	// Cause is the key by which failures are grouped: the code and detail of the result, or the kind of error.
 	Cause  string       `json:"cause"`
 	Reason string       `json:"reason"`
 	Runs   int          `json:"runs"`

@@ -114,7 +114,7 @@ func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swar
 	w := &swarm{base: base, grows: !slices.Contains(pinned, "nodes"), lengthens: !slices.Contains(pinned, "duration")}
 	w.calm = base
 	w.calm.Nemesis = ""
-	err := w.fit(&w.calm)
+	_, err := w.fit(&w.calm)
 	if err != nil {
 		return nil, err
 	}
@@ -125,7 +125,7 @@ func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swar
 		pinned = append(slices.Clone(pinned), "freeze")
 	}
 	w.stills = stillness(&base) > 0 && (base.Freeze || !slices.Contains(pinned, "freeze"))
-	if all := base; w.stills && named(all.Nemesis) != nil { // or the others would stand in for one that is never drawn
+	if all := base; w.stills && w.faults.requested != nil { // or the others would stand in for one that is never drawn
 		if err := w.standStill(&all); err != nil {
 			return nil, fmt.Errorf("%s is hunted under survivable faults that stay: %w", checkers.ListClaims(base.Claims), err)
 		}
@@ -146,8 +146,13 @@ func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swar
 	}
 	if usual := w.calm; !base.Promised {
 		usual.Nemesis = usual.Felt(cmp.Or(base.Nemesis, "all"))
+		d, err := usual.Deployed()
+		if err != nil {
+			return nil, err
+		}
+		informational := usual.Informational()
 		w.doubted = slices.DeleteFunc(slices.Clone(usual.Claimed()), func(c checkers.Claim) bool {
-			return w.counts(&usual, c) || slices.Contains(usual.Informational(), c)
+			return d.Expect(c).Holds || slices.Contains(informational, c)
 		})
 	}
 	_, err = w.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{})
@@ -158,30 +163,33 @@ func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swar
 func (w *swarm) possible(flag string, values []string) []string {
 	return slices.DeleteFunc(slices.Clone(values), func(v string) bool {
 		s := w.calm
-		return flagsOf(&s).Set(flag, v) != nil || w.fit(&s) != nil
+		if flagsOf(&s).Set(flag, v) != nil {
+			return true
+		}
+		_, err := w.fit(&s)
+		return err != nil
 	})
 }
 
 // counts reports whether it is a failure if a run breaks the claim. Where the swarm has made the
 // network slow for all of a run, nobody has promised to serve or to agree in time.
-func (w *swarm) counts(s *experiment.Spec, c checkers.Claim) bool {
-	if d, _ := checkers.Define(c); s.TailDelay > w.base.TailDelay && d.Models == nil && d.Always == "" {
+func (w *swarm) counts(run *experiment.Run, c checkers.Claim) bool {
+	if d, _ := checkers.Define(c); run.Spec().TailDelay > w.base.TailDelay && d.Models == nil && d.Always == "" {
 		return false
 	}
-	x, err := s.Expect(c)
-	return err == nil && x.Holds || slices.Contains(w.doubted, c)
+	return run.Deployed().Expect(c).Holds || slices.Contains(w.doubted, c)
 }
 
-// fit makes room for a run, draws its schedule if it has none, and validates it.
-func (w *swarm) fit(s *experiment.Spec) (err error) {
+// fit adds the nodes that a spec needs, resolves it, and fixes its schedule.
+func (w *swarm) fit(s *experiment.Spec) (*experiment.Run, error) {
 	if w.grows {
-		s.MakeRoom()
+		s.Adjust(experiment.AddNodes)
 	}
-	if err := s.Validate(); err != nil {
-		return err
+	run, err := s.Resolve()
+	if err == nil {
+		s.Schedule = run.Schedule()
 	}
-	s.Schedule, err = s.Faults()
-	return err
+	return run, err
 }
 
 // attempts is how often a run is drawn before it is taken for impossible.
@@ -206,11 +214,17 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		if err == nil && w.stills && s.Schedule == nil { // strikes and most mutants have their own
 			err = w.standStill(&s)
 		}
-		if err = cmp.Or(err, w.fit(&s)); err == nil {
-			if slices.ContainsFunc(s.Claimed(), func(c checkers.Claim) bool { return w.counts(&s, c) }) {
-				return s.Resolved(), nil
+		var run *experiment.Run
+		if err == nil {
+			run, err = w.fit(&s)
+		}
+		if err == nil {
+			if slices.ContainsFunc(run.Claims(), func(c checkers.Claim) bool { return w.counts(run, c) }) {
+				s = run.Spec()
+				s.Schedule = run.Schedule()
+				return s, nil
 			}
-			err = fmt.Errorf("nothing promises %s", checkers.ListClaims(s.Claimed()))
+			err = fmt.Errorf("nothing promises %s", checkers.ListClaims(run.Claims()))
 		}
 		l.exposure = nil
 	}
@@ -220,9 +234,9 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 // standStill gives a run a schedule whose faults are survivable and freeze: few have such a
 // one by chance. The limit stays out of its list, since a strike does not keep to it.
 func (w *swarm) standStill(s *experiment.Spec) error {
-	list, _ := nemesis.Parse(s.Nemesis) // fit refuses a wrong one
+	list, err := s.FaultList()
 	if len(list) == 0 {
-		return errors.New("there is no fault to stand still")
+		return cmp.Or(err, errors.New("there is no fault to stand still"))
 	}
 	defer func(list string) { s.Nemesis = list }(s.Nemesis)
 	if nemesis.LimitOf(list).Word == "" {
@@ -232,7 +246,8 @@ func (w *swarm) standStill(s *experiment.Spec) error {
 	if w.lengthens { // they stand for half of it at least; the rest is for calls that were under way
 		s.During = max(s.During, 2*stillness(s)+s.OpTimeout)
 	}
-	return w.fit(s)
+	_, err = w.fit(s)
+	return err
 }
 
 // stillness returns for how long faults have to stand still for the claims that a run names. It is
@@ -243,7 +258,7 @@ func stillness(s *experiment.Spec) (longest time.Duration) {
 		if d.Stillness == nil {
 			return 0
 		}
-		recovery := checkers.ProgressOptions{Recovery: s.Resolved().RecoverWithin}
+		recovery := checkers.ProgressOptions{Recovery: s.WithWaits().RecoverWithin}
 		longest = max(longest, d.Stillness(s.OpTimeout), recovery.Stillness(s.OpTimeout))
 	}
 	return longest

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
@@ -21,13 +22,13 @@ const fewestTested = 10
 func (r *Report) Doubts() []string {
 	all, t := r.gaps(), r.Total()
 	switch {
-	case 2*t.Tested < t.Runs:
-		return append(all, fmt.Sprintf("most runs tested too little, the first because: %s", t.Idle))
+	case !tally.Tolerated(t.Runs-t.Tested, t.Runs):
+		return append(all, fmt.Sprintf("%s, and %s; the first tested too little: %s", tally.Tally{Runs: t.Runs, Undecided: t.Runs - t.Tested}, tally.Policy, t.Idle))
 	case t.Tested < fewestTested:
 		return append(all, fmt.Sprintf("%s tested enough, and a hunt needs %d", textfmt.Plural(t.Tested, "run"), fewestTested))
 	}
 	for _, c := range t.claims() {
-		if a := t.Claims[c]; a.Held <= a.Unknown {
+		if a := t.Claims[c]; (tally.Tally{Runs: a.Held + a.Unknown, Undecided: a.Unknown}).Status() != tally.Held {
 			all = append(all, fmt.Sprintf("%s was decided in %s only: %s", c, textfmt.Plural(a.Held, "run"), cmp.Or(a.Why, "the others tested too little; take more runs")))
 		}
 	}
@@ -74,21 +75,16 @@ func (r *Report) Violations() []Failure {
 
 // ExitStatus is as for all commands that judge; see package results.
 func (r *Report) ExitStatus() int {
-	switch {
-	case len(r.Violations()) > 0:
-		return results.ExitBroken
-	case len(r.Total().Failures) > 0:
-		return results.ExitFailed
-	case r.Doubts() != nil:
-		return results.ExitUnknown
+	violations := len(r.Violations())
+	status := tally.Tally{Runs: 1, Broken: violations, Failed: len(r.Total().Failures) - violations}.Status()
+	if r.Doubts() != nil {
+		return tally.Worst(status, tally.Unknown)
 	}
-	return results.ExitHeld
+	return status
 }
 
 // Word is the verdict.
-func (r *Report) Word() string {
-	return [...]string{results.ExitHeld: "held", results.ExitBroken: "broken", results.ExitUnknown: "unknown", results.ExitFailed: "failed"}[r.ExitStatus()]
-}
+func (r *Report) Word() string { return tally.Word(r.ExitStatus()) }
 
 // Thoroughness has upper bounds from 0 to 1, each with 95 % confidence. They are about runs as the
 // swarm draws them, and say nothing of what it cannot draw.
@@ -152,7 +148,7 @@ func (r *Report) Text(width int) string {
 		if len(r.Claims) > 0 {
 			which = "of those that decided a named claim, "
 		}
-		say("%s tested enough to count; %swith %s.", textfmt.Plural(t.Tested, "run"), which, t.underFaults())
+		say("%s tested enough to count (%s undecided); %swith %s.", textfmt.Plural(t.Tested, "run"), textfmt.Count(t.Runs-t.Tested), which, t.underFaults())
 		b.WriteString("\n" + textfmt.Columns(width, t.table(bounds)) + "\n")
 		for _, c := range t.claims() {
 			if a := t.Claims[c]; a.Unknown > 0 {

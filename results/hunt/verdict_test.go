@@ -35,12 +35,12 @@ func TestWhatItTakesToBeGreen(t *testing.T) {
 		first, then []*observation
 		doubts      []string
 	}{
-		"half tested enough":       {idle(10, "kill"), held(10), nil},
-		"fewer than half did":      {idle(11, "kill"), held(10), []string{"most runs tested too little, the first because: nobody was served"}},
-		"a run without operations": {[]*observation{{}}, held(9), []string{"9 runs tested enough, and a hunt needs 10"}},
-		"mostly decided":           {undecided(9), held(10), nil},
-		"as often undecided":       {undecided(10), held(10), []string{"linearizable was decided in 10 runs only: no memory"}},
-		"a fault in idle runs":     {idle(1, "clock"), held(10), []string{"no run with the fault clock tested enough to decide a claim"}},
+		"three quarters tested enough": {idle(4, "kill"), held(12), nil},
+		"fewer did":                    {idle(5, "kill"), held(12), []string{"5 of 17 runs undecided, and at most 1 in 4 may be; the first tested too little: nobody was served"}},
+		"a run without operations":     {[]*observation{{}}, held(9), []string{"9 runs tested enough, and a hunt needs 10"}},
+		"mostly decided":               {undecided(3), held(10), nil},
+		"too often undecided":          {undecided(4), held(10), []string{"linearizable was decided in 10 runs only: no memory"}},
+		"a fault in idle runs":         {idle(1, "clock"), held(10), []string{"no run with the fault clock tested enough to decide a claim"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.doubts, reportOf(Search{Block: 4}, c.first, c.then).Doubts())

@@ -10,22 +10,18 @@
 package matrix
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -83,7 +79,8 @@ type Config struct {
 	// Building: see experiment.Options.
 	Building func(doing string)
 
-	// execute does one run; nil: experiment.Execute.
+	// Tests replace these; nil means experiment.Execute and campaign.Save.
+	save    func(context.Context, experiment.Spec, campaign.SaveOptions) (campaign.Saved, error)
 	execute func(context.Context, experiment.Spec, experiment.Options) (*trial.Outcome, error)
 
 	// Profiles is used if Settings is empty.
@@ -111,11 +108,9 @@ func (p Progress) String() string {
 
 // cell is one setting under one mix: all its runs, judged.
 type cell struct {
-	row  row
-	mix  Mix
-	runs []judged // by seed; none where the setting cannot feel the faults
-
-	mu    sync.Mutex
+	row   row
+	mix   Mix
+	runs  []judged                   // by seed; none where the setting cannot feel the faults
 	first map[checkers.Claim]witness // the first run that broke a claim, if it may be kept
 }
 
@@ -125,12 +120,10 @@ type witness struct {
 	out *trial.Outcome
 }
 
-// testify notes which claims a run was the first to break. Later ones may have ended before.
-func (cl *cell) testify(run int, out *trial.Outcome) {
-	cl.mu.Lock()
-	defer cl.mu.Unlock()
+// noteViolations records the claims that a run is the first of its cell to break.
+func (cl *cell) noteViolations(run int, out *trial.Outcome) {
 	for _, r := range out.Results {
-		if w, ok := cl.first[r.Claim]; r.Verdict == checkers.Broken && (!ok || run < w.run) {
+		if _, seen := cl.first[r.Claim]; r.Verdict == checkers.Broken && !seen {
 			cl.first[r.Claim] = witness{run, out}
 		}
 	}
@@ -162,7 +155,7 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := c.affordable(rows, c.workers()); err != nil {
+	if err := c.affordable(rows, c.pool().Workers()); err != nil {
 		return nil, err
 	}
 	cells := c.cells(rows)
@@ -173,7 +166,10 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	if c.execute == nil {
 		c.execute = experiment.Execute
 	}
-	p := campaign{Config: &c}
+	if c.save == nil {
+		c.save = campaign.Save
+	}
+	p := sweep{Config: &c}
 	p.m = c.begin(rows, cells)
 	cells = slices.DeleteFunc(cells, func(cl *cell) bool { return !slices.Contains(c.Mixes, cl.mix) })
 	if err := p.run(ctx, rows, cells); err != nil {
@@ -205,19 +201,13 @@ func tried(cells []*cell) []*cell {
 // spec is run i of a cell.
 func (c *Config) spec(r row, m Mix, i int) experiment.Spec {
 	s := r.spec
-	s.Nemesis, s.Claims = s.Felt(m.Nemesis), c.judged(&r)
+	s.Nemesis, s.Claims = m.Nemesis, c.judged(&r)
 	s.Seed += uint64(i)
-	s.MakeRoom() // a mix may need some too
+	s.Adjust(experiment.DropFaults | experiment.AddNodes)
 	return s
 }
 
-// workers is how many runs go on at a time.
-func (c *Config) workers() int {
-	if !experiment.Simulated(c.Base.World) {
-		return 1 // they would slow each other down
-	}
-	return cmp.Or(c.Workers, runtime.GOMAXPROCS(0))
-}
+func (c *Config) pool() campaign.Pool { return campaign.PoolFor(c.Base.World, c.Workers) }
 
 // count keeps how much was tested.
 func (r *judged) count(h *history.History) {
@@ -231,7 +221,7 @@ func (r *judged) count(h *history.History) {
 
 // tested tells how much was tested in all runs.
 func tested(cells []*cell) string {
-	runs, ops, faults := 0, 0, map[string]int{}
+	runs, undecided, ops, faults := 0, 0, 0, map[string]int{}
 	for _, cl := range cells {
 		for _, r := range cl.runs {
 			if !r.done {
@@ -239,12 +229,15 @@ func tested(cells []*cell) string {
 			}
 			runs++
 			ops += r.ops
+			if slices.ContainsFunc(r.results, func(x checkers.Result) bool { return x.Verdict == checkers.Unknown }) {
+				undecided++
+			}
 			for _, kind := range r.proved {
 				faults[kind]++
 			}
 		}
 	}
-	text := textfmt.Plural(runs, "run") + ", " + textfmt.Plural(ops, "operation")
+	text := textfmt.Plural(runs, "run") + " (" + textfmt.Count(undecided) + " undecided), " + textfmt.Plural(ops, "operation")
 	for i, kind := range slices.Sorted(maps.Keys(faults)) {
 		if i == 0 {
 			text += "; faults seen to bite and to heal:"
@@ -256,28 +249,23 @@ func tested(cells []*cell) string {
 	return text
 }
 
-// runCell does run i of a cell. In a world where no run can be had again its
-// directory is made now.
-func (c *Config) runCell(ctx context.Context, cl *cell, i int) judged {
-	r, o := judged{done: true}, experiment.Options{Building: c.Building}
+// runCell executes run i of a cell. A run in real time cannot be repeated, so it is saved at once.
+func (c *Config) runCell(ctx context.Context, cl *cell, i int) (r judged, out *trial.Outcome) {
+	r.done = true
 	if !experiment.Simulated(c.Base.World) && c.Out != "" {
 		if r.dir, r.err = results.Create(c.Out, cl.name(c, i)); r.err != nil {
-			return r
+			return r, nil
 		}
-		o.Dir = r.dir
 	}
-	out, err := c.execute(ctx, c.spec(cl.row, cl.mix, i), o)
-	if r.err = err; err != nil && ctx.Err() != nil {
-		return judged{}
+	out, r.err = c.execute(ctx, c.spec(cl.row, cl.mix, i), experiment.Options{Dir: r.dir, Building: c.Building})
+	if r.err != nil && ctx.Err() != nil {
+		return judged{}, nil
 	}
 	if out != nil {
 		r.results = out.Results
 		r.count(out.Run.History)
-		if err == nil && c.Out != "" {
-			cl.testify(i, out)
-		}
 	}
-	return r
+	return r, out
 }
 
 // result is the answer to one claim; unknown if there is none.
@@ -398,8 +386,8 @@ func (c *Config) entry(cl *cell, claim checkers.Claim) (e results.Cell, err erro
 		case checkers.Unknown:
 			e.Unknown++
 			why := res.Reason
-			if t := r.result(checkers.Tested); strings.HasSuffix(why, t.Reason) { // the same for all claims
-				why = "the run did not test enough: " + t.Reason
+			if res.Code == checkers.Untested { // the same for all claims
+				why = "the run did not test enough: " + r.result(checkers.Tested).Reason
 			}
 			e.Cause = fmt.Sprintf("seed %d: %s", s.Seed+uint64(i), why)
 		}
@@ -410,57 +398,8 @@ func (c *Config) entry(cl *cell, claim checkers.Claim) (e results.Cell, err erro
 	return e, nil
 }
 
-// counterexample runs a run again and keeps it. It returns the run directory.
-func (c *Config) counterexample(ctx context.Context, cl *cell, w witness) (string, error) {
-	if dir := cl.runs[w.run].dir; dir != nil {
-		return filepath.ToSlash(dir.Path()), nil
-	}
-	s, name := c.spec(cl.row, cl.mix, w.run), cl.name(c, w.run)
-	// The same matrix gives the same table, so its directories keep their
-	// names: an earlier matrix's is replaced.
-	if old, err := results.Open(filepath.Join(c.Out, name)); err == nil {
-		if err := os.RemoveAll(old.Path()); err != nil {
-			return "", fmt.Errorf("replacing the run directory of an earlier matrix: %w", err)
-		}
-	}
-	dir, err := results.Create(c.Out, name)
-	if err != nil {
-		return "", err
-	}
-	dir.NoSync = true
-	_, err = c.execute(ctx, s, experiment.Options{Dir: dir, Known: w.out})
-	if ctx.Err() != nil {
-		return "", errors.Join(ctx.Err(), os.RemoveAll(dir.Path())) // half a counterexample is none
-	} else if err != nil {
-		return "", fmt.Errorf("running %s again for its counterexample: %w", name, err)
-	}
-	return filepath.ToSlash(dir.Path()), nil
-}
-
-// Base is the spec of a matrix run: short, with few keys under much load, so
-// that operations on a key overlap, and time limits that faults outlast.
-func Base(of *subject.Subject) experiment.Spec {
-	s := experiment.Default(of, experiment.Sim)
-	s.SetDuration(3 * time.Second)
-	s.Clients = 12
-	s.Rate = 1500
-	s.Keys = 2
-	s.OpTimeout = 200 * time.Millisecond
-	if recoversWithin(of, time.Second, s.OpTimeout) {
-		s.Settle = time.Second
-	}
-	// No limit of time: what is decided must not depend on the machine.
-	s.Budget = checkers.Budget{Time: -1, Memory: 4 << 30}
-	return s
-}
-
-// recoversWithin reports whether every setting of a subject declares that it recovers within a time.
-func recoversWithin(of *subject.Subject, limit, opTimeout time.Duration) bool {
-	return of != nil && !slices.ContainsFunc(of.Settings, func(set subject.Setting) bool {
-		declared := set.In(subject.Deployment{Nodes: 3, OpTimeout: opTimeout}).RecoverWithin
-		return declared == 0 || declared > limit
-	})
-}
+// Base returns the spec of a matrix run in the world sim.
+func Base(of *subject.Subject) experiment.Spec { return UsualIn(experiment.Sim, of).Base }
 
 // Usual is what a matrix and a go test do in a world unless they are told otherwise. It is
 // what can be done in some minutes.
@@ -471,21 +410,10 @@ type Usual struct {
 	Shrink time.Duration   // for the search for a smaller run that fails
 }
 
-// UsualIn returns it for a world.
+// UsualIn returns the defaults of a world.
 func UsualIn(world string, of *subject.Subject) Usual {
-	switch world {
-	case experiment.Program: // a run computes for seconds
-		s := Base(of)
-		s.World, s.Rate, s.Settle = world, 200, experiment.AutoSettle
-		s.OpTimeout = time.Second
-		s.SetDuration(8 * time.Second) // servers elect leaders in a second or two
-		return Usual{s, 3, []int{3}, 2 * time.Minute}
-	case experiment.Docker, experiment.Local: // time is real: longer runs, with less load
-		s := experiment.Default(of, world)
-		s.SetDuration(16 * time.Second)
-		return Usual{s, 1, []int{3}, 0}
-	}
-	return Usual{Base(of), 20, []int{3, 5}, 20 * time.Second}
+	base, d := campaign.Defaults(of, world)
+	return Usual{base, d.Runs, d.Nodes, d.Shrink}
 }
 
 // ParseMixes reads a list of mixes. Beside the names of Mixes a mix can be kinds of faults

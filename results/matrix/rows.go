@@ -34,7 +34,7 @@ func (c *Config) rows() ([]row, error) {
 				if c.Grid > 0 {
 					s.N = c.Grid
 				}
-				s.MakeRoom()
+				s.Adjust(experiment.AddNodes)
 				if len(s.Claimed()) == 0 { // it promises nothing, so that only what is named can be judged
 					if s.Claims = c.judged(&row{spec: s}); len(s.Claims) == 0 && len(c.Settings) > 1 {
 						continue

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -36,23 +37,6 @@ func likeMeasured(s *experiment.Spec) bool {
 	return reflect.DeepEqual(&like, s)
 }
 
-// insist runs cells of a setting on in which a sentinel is silent, each until all of its
-// sentinels have spoken or are silent beyond doubt.
-func (p *campaign) insist(ctx context.Context, setting int, cells []*cell) {
-	for {
-		silent := slices.DeleteFunc(slices.Clone(cells), func(cl *cell) bool { return !p.inDoubt(cl) })
-		if len(silent) == 0 || ctx.Err() != nil {
-			return
-		}
-		p.crew.expect(len(silent))
-		p.crew.locked(func() { p.ran.Of += len(silent) })
-		p.crew.do(ctx, setting, len(silent), func(j int) {
-			cl := silent[j]
-			cl.runs = append(cl.runs, p.one(ctx, cl, len(cl.runs)))
-		})
-	}
-}
-
 // inDoubt says that some sentinel of a cell is silent, and that it may be chance.
 func (c *Config) inDoubt(cl *cell) bool {
 	s := c.spec(cl.row, cl.mix, 0)
@@ -81,19 +65,21 @@ func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
 	}
 	c.execute = experiment.Execute
 	cells := c.cells(rows)
-	var vague []*cell
+	var jobs []campaign.Job
 	for _, cl := range cells {
 		known, enough := c.known(cl)
 		cl.row.spec.Seed = first + uint64(known)
 		if cl.runs = nil; !enough {
 			cl.runs = make([]judged, c.Runs)
-			vague = append(vague, cl)
+		}
+		for i := range cl.runs {
+			jobs = append(jobs, func(ctx context.Context) campaign.Delivery {
+				cl.runs[i], _ = c.runCell(ctx, cl, i)
+				return func() bool { return true }
+			})
 		}
 	}
-	newCrew(c.workers(), 1, nil).do(ctx, 0, len(vague)*c.Runs, func(j int) {
-		cl, i := vague[j/c.Runs], j%c.Runs
-		cl.runs[i] = c.runCell(ctx, cl, i)
-	})
+	c.pool().Run(ctx, campaign.Each(jobs))
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/internal/sample"
 	"github.com/assay-chaos/assay/results/trial"
@@ -33,13 +35,17 @@ func TestWhatIsToldOfRunsIsTheirs(t *testing.T) {
 		}
 		return out, nil
 	}
+	c.save = func(_ context.Context, s experiment.Spec, o campaign.SaveOptions) (campaign.Saved, error) {
+		dir, err := results.Create(o.Root, o.Name(&s))
+		return campaign.Saved{Dir: dir}, err
+	}
 	var last Progress
 	c.Progress = func(p Progress) { last = p }
 	m, err := Run(t.Context(), c)
 	require.NoError(t, err)
 	require.Equal(t, Progress{Runs: 3, Of: 3, Work: 1}, last, "as many as the matrix tells of")
 	require.Contains(t, m.Title, "seeds 1 to 3")
-	require.Equal(t, "3 runs, 21 operations; faults seen to bite and to heal: 3 clock", m.Tested)
+	require.Equal(t, "3 runs (1 undecided), 21 operations; faults seen to bite and to heal: 3 clock", m.Tested)
 	for _, r := range m.Rows {
 		switch cell := r.Cells[0]; checkers.Claim(r.Group) {
 		case checkers.Linearizable:

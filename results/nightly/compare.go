@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/results"
 )
@@ -83,15 +84,8 @@ func (s *Summary) cells() map[string]Cell {
 
 // word is the verdict of a cell.
 func (c Cell) word() string {
-	switch {
-	case c.Runs == 0:
+	if c.Runs == 0 {
 		return "not run"
-	case c.Broken > 0:
-		return "broken"
-	case c.Failed > 0:
-		return "failed"
-	case c.Unknown > 0:
-		return "unknown"
 	}
-	return "held"
+	return tally.Word(c.status())
 }

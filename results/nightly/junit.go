@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
@@ -55,13 +56,11 @@ func (s *Summary) JUnit(w io.Writer) error {
 		for _, c := range st.Cells {
 			k := testcase{Class: "assay." + st.Name, Name: c.Name, Time: seconds(st.timeOf(c))}
 			text := c.details()
-			switch {
-			case c.Broken > 0:
-				k.Failure = &problem{c.Why, "broken", text}
-			case c.Failed > 0:
-				k.Error = &problem{c.Why, "failed", text}
-			case c.Unknown > 0:
-				k.Failure = &problem{c.Why, "unknown", text}
+			switch status := c.status(); status {
+			case tally.Failed:
+				k.Error = &problem{c.Why, tally.Word(status), text}
+			case tally.Broken, tally.Unknown:
+				k.Failure = &problem{c.Why, tally.Word(status), text}
 			}
 			cases = append(cases, k)
 		}

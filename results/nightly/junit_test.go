@@ -19,8 +19,8 @@ func TestJUnitReportsTheGravestProblem(t *testing.T) {
 	add := func(seed uint64, v checkers.Verdict, runErr error) experiment.Spec {
 		s := abd("kill")
 		s.Seed = seed
-		_, err := st.add(&s, outcome(v, checkers.Linearizable), runErr)
-		require.NoError(t, err)
+		r := newExecuted(s, outcome(v, checkers.Linearizable), runErr)
+		st.add(&r)
 		return s
 	}
 	add(1, checkers.Unknown, nil)

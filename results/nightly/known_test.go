@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 )
@@ -20,7 +21,7 @@ func TestKnownFailureRunsOnEditedPrograms(t *testing.T) {
 	s.SetDuration(3 * time.Second)
 	before := results.Test{Subject: s.Subject.Name, World: s.World, Plan: s.Plan, Programs: results.Programs{Nodes: "before the fix", Clients: "before the fix"}}
 
-	n.replay(t.Context(), []*Known{{Test: before, Claims: s.Claims}}, n.cfg.now().Add(time.Hour))
+	n.replay(t.Context(), []campaign.Known{{Test: before, Claims: s.Claims}}, n.cfg.now().Add(time.Hour))
 	require.Empty(t, n.summary.Doubts)
 	require.Equal(t, 1, n.summary.runs("known"))
 	require.Equal(t, results.ExitHeld, n.summary.ExitStatus())

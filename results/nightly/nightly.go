@@ -1,38 +1,34 @@
-// Package nightly spends a given time on looking for broken promises: fresh seeds
-// in the simulator over all settings and mixes of faults, runs in containers, and
-// the claims matrix. It leaves a directory for the night with a summary for
-// people, one for machines, JUnit XML for a CI job, and a run directory for every
-// broken promise.
+// Package nightly spends a time budget on looking for broken promises. It writes a directory with
+// summaries for people and programs, JUnit XML, and a run directory for every failure. Its stages:
 //
-//	known     what broke in earlier nights, again
-//	sim       fresh seeds, drawn from the date
-//	docker    the mix of all faults, in containers (or local: in plain processes)
-//	matrix    as many runs a cell as there is time for
+//	known     the failures of earlier nightly runs and hunts
+//	sim       fresh seeds from the date, over all settings and mixes of faults
+//	hunt      a guided search of each setting
+//	docker    runs in containers (or local: in plain processes)
+//	matrix    as many runs per cell as there is time for
 //	sim       the rest of the time
 //
-// What theory expects to break is no news here; package matrix shows it. A night
-// that could not do all that it was asked for is unknown, never green.
+// Only promised claims affect the verdict. A nightly run that could not do all that it was asked
+// for is unknown, never green.
 //
 // This package is part of assay's implementation. It keeps working for existing
 // programs, but new code should not use it; see docs/packages.md.
 package nightly
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
-	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/matrix"
 	"github.com/assay-chaos/assay/results/subject"
 )
 
@@ -80,26 +76,16 @@ func (c *Config) now() time.Time {
 	return time.Now()
 }
 
-// The parts of the budget, of 100, by which a stage has to end.
-const (
-	knownUntil     = 20
-	simUntil       = 45 // with containers; else simAloneUntil
-	dockerUntil    = 80
-	matrixUntil    = 92
-	simAloneUntil  = 60
-	mostMatrixRuns = 20
-)
-
 // night is a night under way.
 type night struct {
-	cfg     Config
-	start   time.Time
-	summary Summary
-	dir     string // of this night
-	pace    time.Duration
-	next    int // of the fresh seeds
-	watch   sentinels
-	survey  survey
+	cfg      Config
+	start    time.Time
+	summary  Summary
+	dir      string // of this night
+	pace     time.Duration
+	next     int // of the fresh seeds
+	canaries canaries
+	survey   survey
 }
 
 // Run spends the budget. The summary is never nil when the directory of the night
@@ -109,29 +95,29 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	n := &night{cfg: cfg, start: cfg.now(), pace: 50 * time.Millisecond, watch: sentinels{}}
+	n := &night{cfg: cfg, start: cfg.now(), pace: 50 * time.Millisecond, canaries: canaries{}}
 	if err := n.makeDir(); err != nil {
 		return nil, err
 	}
-	known, err := readKnown(cfg.Dir)
+	known, cases, err := readKnown(cfg.Dir)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("nightly: %w", err)
 	}
 	n.summary = Summary{Schema: formats.Nightly.Current, Date: cfg.Date, Started: n.start.UTC(), Budget: cfg.Budget, Assay: results.ThisBuild(), Path: n.dir}
-	err = n.stages(ctx, known)
+	err = n.runStages(ctx, slices.Concat(known, cases))
 	if err != nil {
 		why := err.Error()
 		if errors.Is(err, context.Canceled) {
 			why = "it was " + results.Interrupted
 		}
-		n.summary.note("the night was cut short: %s", why)
+		n.summary.doubt("the night was cut short: %s", why)
 	}
 	return n.finish(known, err)
 }
 
 // What the numbers of a night may be.
 var (
-	budgetRange = rangecheck.Range[time.Duration]{Flag: "budget", Least: 5 * time.Second, Most: rangecheck.Longest}
+	budgetRange = rangecheck.Range[time.Duration]{Flag: "for", Least: 5 * time.Second, Most: rangecheck.Longest}
 	dockerRange = rangecheck.Range[time.Duration]{Flag: "docker-duration", Least: time.Second, Most: rangecheck.Longest}
 )
 
@@ -143,7 +129,7 @@ func (c *Config) validate() error {
 	if err := rangecheck.First(budgetRange.Check(c.Budget), dockerRange.Check(c.DockerDuration), experiment.Workers.Check(c.Workers)); err != nil {
 		return fmt.Errorf("nightly: %w", err)
 	}
-	if _, err := nemesis.Parse(c.DockerNemesis); err != nil {
+	if _, err := (&results.Plan{Nemesis: c.DockerNemesis}).FaultList(); err != nil {
 		return fmt.Errorf("nightly: --docker-nemesis: %w", err)
 	}
 	switch {
@@ -179,7 +165,7 @@ func (c *Config) validate() error {
 		return err
 	}
 	c.Settings = slices.DeleteFunc(slices.Clone(c.Settings), func(p string) bool {
-		s := matrix.Base(c.Subject)
+		s, _ := campaign.Defaults(c.Subject, experiment.Sim)
 		s.Setting = p
 		return len(s.Judged()) == 0
 	})
@@ -210,8 +196,6 @@ func (n *night) left(until time.Time) time.Duration {
 	return max(0, until.Sub(n.cfg.now()).Round(time.Second))
 }
 
-func (n *night) has(world string) bool { return slices.Contains(n.cfg.Worlds, world) }
-
 // simulated is the simulated world of the night, "" for none.
 func (n *night) simulated() string {
 	if i := slices.IndexFunc(n.cfg.Worlds, experiment.Simulated); i >= 0 {
@@ -220,8 +204,8 @@ func (n *night) simulated() string {
 	return ""
 }
 
-// real is the other world of the night, "" for none.
-func (n *night) real() string {
+// realTime is the other world of the night, "" for none.
+func (n *night) realTime() string {
 	if i := slices.IndexFunc(n.cfg.Worlds, func(w string) bool { return !experiment.Simulated(w) }); i >= 0 {
 		return n.cfg.Worlds[i]
 	}
@@ -230,7 +214,8 @@ func (n *night) real() string {
 
 // base is what its simulated runs have in common.
 func (n *night) base() experiment.Spec {
-	return n.cfg.withWaits(matrix.UsualIn(n.simulated(), n.cfg.Subject).Base)
+	s, _ := campaign.Defaults(n.cfg.Subject, cmp.Or(n.simulated(), experiment.Sim))
+	return n.cfg.withWaits(s)
 }
 
 // withWaits returns a spec with the time bounds of the configuration.
@@ -239,133 +224,32 @@ func (c *Config) withWaits(s experiment.Spec) experiment.Spec {
 	return s
 }
 
-// stages does the night's work.
-func (n *night) stages(ctx context.Context, known []*Known) error {
-	if len(known) > 0 {
-		n.replay(ctx, known, n.until(knownUntil))
-	}
-	sim, docker := n.simulated() != "", n.real() != ""
-	if sim {
-		first := simUntil
-		if !docker {
-			first = simAloneUntil
-		}
-		if err := n.simulate(ctx, n.until(first)); err != nil {
-			return err
-		}
-	}
-	if docker {
-		until := dockerUntil
-		if !sim {
-			until = 100
-		}
-		n.contain(ctx, n.until(until))
-	}
-	if sim {
-		if err := n.compare(ctx, n.until(matrixUntil)); err != nil {
-			return err
-		}
-		if err := n.simulate(ctx, n.until(100)); err != nil {
-			return err
-		}
-	}
-	return ctx.Err()
-}
-
 // seeds of a night are those of its date, so that no two nights have the same.
 func (n *night) seed(i int) uint64 {
 	day, _ := time.Parse(time.DateOnly, n.cfg.Date)
 	return uint64(day.Year()*10_000+int(day.Month())*100+day.Day())*1_000_000 + uint64(i)
 }
 
-// fresh is the spec of the i-th simulated run: all settings on three and five
-// nodes under all mixes take turns, and then begin again with other seeds.
-func (n *night) fresh(i int) experiment.Spec {
-	s, sizes := n.base(), []int{3, 5}
-	mixes := matrix.Mixes(s.World)
-	s.Seed = n.seed(i)
-	mix := mixes[i%len(mixes)].Nemesis
-	i /= len(mixes)
-	s.Setting = n.cfg.Settings[i%len(n.cfg.Settings)]
-	if s.Nemesis = s.Felt(mix); s.Unfit() {
-		s.Nemesis = "" // it feels nothing of the mix
-	}
-	s.Nodes = sizes[i/len(n.cfg.Settings)%len(sizes)]
-	s.MakeRoom()
-	s.Claims = s.Judged()
-	return s
-}
-
-func (n *night) tell(format string, args ...any) {
+func (n *night) progress(format string, args ...any) {
 	if n.cfg.Progress != nil {
 		n.cfg.Progress(float64(n.cfg.now().Sub(n.start))/float64(n.cfg.Budget), fmt.Sprintf(format, args...))
 	}
 }
 
-// compare makes the claims matrix, with as many runs a cell as there is time for,
-// and with clusters of three nodes only where that helps.
-func (n *night) compare(ctx context.Context, until time.Time) error {
-	base := n.base()
-	cfg := matrix.Config{
-		Base: base, Settings: n.cfg.Settings, Mixes: matrix.Mixes(base.World),
-		Out: filepath.Join(n.dir, "runs"), Workers: n.cfg.Workers, Prices: true,
-		Progress: func(p matrix.Progress) { n.tell("matrix: %s", p) },
-	}
-	cfg.Base.Seed = n.seed(500_000)
-	cells := 0
-	for _, cfg.Nodes = range [][]int{{3, 5}, {3}} {
-		rows := len(cfg.Settings) * len(cfg.Nodes)
-		cells = rows * len(cfg.Mixes)
-		// Prices take three runs a row that are three times as long;
-		// counterexamples are run again and written.
-		room := int(float64(until.Sub(n.cfg.now())) / float64(n.pace))
-		if cfg.Runs = min((room-9*rows)/(cells+cells/4), mostMatrixRuns); cfg.Runs > 0 {
-			break
-		}
-	}
-	if cfg.Runs < 1 {
-		n.summary.note("there was no time for the matrix: one run a cell takes about %s, and there were %s", textfmt.Span((time.Duration(2*cells) * n.pace).Round(time.Second)), textfmt.Span(n.left(until)))
-		return nil
-	}
-	cfg.Command = results.JoinCommand(results.CommandWith("matrix", "--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)))
-	began := n.cfg.now()
-	m, err := matrix.Run(ctx, cfg)
-	if m == nil {
-		return fmt.Errorf("the matrix: %w", err)
-	}
-	n.summary.addMatrix(m, n.cfg.now().Sub(began)) // if it was interrupted, what there is of it
-	return errors.Join(err, m.Save(n.dir))
-}
-
 // finish writes what the night leaves.
-func (n *night) finish(known []*Known, err error) (*Summary, error) {
+func (n *night) finish(known []campaign.Known, err error) (*Summary, error) {
 	s := &n.summary
 	if w := n.simulated(); w != "" && s.runs(w) == 0 {
-		s.note("nothing was run in the world %s", w)
+		s.doubt("nothing was run in the world %s", w)
 	}
-	if w := n.real(); w != "" && s.runs(w) == 0 {
-		s.note("nothing was run %s", experiment.Where(w))
+	if w := n.realTime(); w != "" && s.runs(w) == 0 {
+		s.doubt("nothing was run %s", experiment.Where(w))
 	}
-	for _, d := range n.watch.doubts() {
-		s.note("%s", d)
+	for _, d := range n.canaries.doubts() {
+		s.doubt("%s", d)
 	}
 	s.Took = n.cfg.now().Sub(n.start)
 	s.Thoroughness = n.survey.bounds(s.total())
 	known = n.learn(known)
-	return s, errors.Join(err, writeKnown(n.cfg.Dir, known), s.write(n.cfg.Dir, n.dir))
-}
-
-// promised gives the claims that theory expects to hold for a spec.
-func promised(s *experiment.Spec) (map[checkers.Claim]string, error) {
-	p := map[checkers.Claim]string{}
-	for _, c := range s.Answered() {
-		x, err := s.Expect(c)
-		if err != nil {
-			return nil, err
-		}
-		if x.Holds {
-			p[c] = x.Reason
-		}
-	}
-	return p, nil
+	return s, errors.Join(err, campaign.WriteList(n.cfg.Dir, known), s.write(n.cfg.Dir, n.dir))
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/matrix"
@@ -46,6 +47,7 @@ func TestNight(t *testing.T) {
 	require.Positive(t, s.runs("matrix"))
 	require.FileExists(t, filepath.Join(s.Path, "matrix.html"))
 	require.Positive(t, s.runs("sim"))
+	require.Positive(t, s.runs("hunt"))
 	require.Greater(t, s.total().Ops, 10_000)
 	require.Greater(t, s.Took, cfg.Budget*9/10)
 	for _, f := range []string{"summary.json", "summary.md", "junit.xml", "index.html"} {
@@ -62,14 +64,14 @@ func TestMatrixOfANight(t *testing.T) {
 	n := &night{cfg: config(t), pace: time.Hour}
 	n.start = n.cfg.now()
 	require.NoError(t, n.makeDir())
-	require.NoError(t, n.compare(t.Context(), n.start.Add(40*time.Hour))) // 40 runs
+	require.NoError(t, n.runMatrix(t.Context(), n.start.Add(40*time.Hour))) // 40 runs
 	require.Empty(t, n.summary.Doubts)
 	require.Equal(t, 12, n.summary.runs("matrix"), "two sizes, six mixes, one run each")
 	require.Greater(t, n.summary.total().Ops, 12*100, "a run has more than a hundred operations")
 	require.FileExists(t, filepath.Join(n.dir, "matrix.html"))
 	require.Equal(t, results.ExitHeld, n.summary.ExitStatus())
 
-	require.NoError(t, n.compare(t.Context(), n.cfg.now().Add(time.Minute)))
+	require.NoError(t, n.runMatrix(t.Context(), n.cfg.now().Add(time.Minute)))
 	require.Len(t, n.summary.Doubts, 1)
 }
 
@@ -130,7 +132,7 @@ func TestSeeds(t *testing.T) {
 		require.NoError(t, a.Validate())
 		require.False(t, seen[a.Seed] || seen[b.Seed] || a.Seed == b.Seed)
 		seen[a.Seed], seen[b.Seed] = true, true
-		cells[cellName(&a)] = true
+		cells[newExecuted(a, nil, nil).cell] = true
 	}
 	require.Len(t, cells, 2*2*len(matrix.Mixes(experiment.Sim)), "settings, sizes and mixes")
 }
@@ -164,12 +166,11 @@ func TestStageCounts(t *testing.T) {
 		{&lww, outcome(checkers.Broken, checkers.Linearizable), nil, false},
 		{&s, nil, errors.New("no room"), true},
 	} {
-		worse, err := st.add(c.spec, c.out, c.err)
-		require.NoError(t, err)
-		require.Equal(t, c.worse, worse)
+		r := newExecuted(*c.spec, c.out, c.err)
+		require.Equal(t, c.worse, st.add(&r))
 	}
 	require.Len(t, st.Cells, 2)
-	require.Equal(t, Cell{Name: "abd 3/2/2 under kill", Runs: 5, Ops: 28, Promises: 7, Broken: 1, Unknown: 1, Failed: 1, Why: "seed 7: linearizable broken: because",
+	require.Equal(t, Cell{Name: "abd 3/2/2 under kill", Runs: 5, Ops: 28, Promises: 7, Broken: 1, Unknown: 1, Undecided: 1, Failed: 1, Why: "seed 7: linearizable broken: because",
 		Command: results.JoinCommand(s.Command())}, *st.Cells[0])
 	require.Equal(t, Cell{Name: "majority-lww 3/2/2 under kill", Runs: 1, Ops: 7, Promises: 1}, *st.Cells[1])
 }
@@ -182,6 +183,10 @@ func TestExitStatus(t *testing.T) {
 		results.ExitUnknown: {Promises: 3, Unknown: 1},
 	} {
 		s := Summary{Stages: []*Stage{{Cells: []*Cell{&c}}}}
+		require.Equal(t, want, s.ExitStatus())
+	}
+	for undecided, want := range map[int]int{5: results.ExitHeld, 6: results.ExitUnknown} {
+		s := Summary{Stages: []*Stage{{Cells: []*Cell{{Runs: 20, Promises: 60, Unknown: 3 * undecided, Undecided: undecided}}}}}
 		require.Equal(t, want, s.ExitStatus())
 	}
 	require.Equal(t, results.ExitUnknown, (&Summary{}).ExitStatus(), "a night that tested nothing")
@@ -202,15 +207,15 @@ func TestFailuresAreRunAgain(t *testing.T) {
 	_, err = experiment.Execute(t.Context(), s, experiment.Options{Dir: dir})
 	require.NoError(t, err)
 	stage := first.summary.stage("sim")
-	_, err = stage.add(&s, outcome(checkers.Broken, checkers.Linearizable), nil)
-	require.NoError(t, err)
-	require.NoError(t, first.fail(stage, &s, outcome(checkers.Broken, checkers.Linearizable), nil, dir))
+	broken := newExecuted(s, outcome(checkers.Broken, checkers.Linearizable), nil)
+	require.True(t, stage.add(&broken))
+	first.addFailure(stage, &broken, dir)
 	require.Len(t, first.summary.Failures, 1)
 	_, err = first.finish(nil, nil)
 	require.NoError(t, err)
 	require.Equal(t, results.ExitBroken, first.summary.ExitStatus())
 
-	known, err := readKnown(cfg.Dir)
+	known, _, err := readKnown(cfg.Dir)
 	require.NoError(t, err)
 	require.Len(t, known, 1)
 	require.Equal(t, []checkers.Claim{checkers.Linearizable}, known[0].Claims)
@@ -233,7 +238,7 @@ func TestFailuresAreRunAgain(t *testing.T) {
 	b.Reset()
 	require.NoError(t, second.HTML(&b, nights[:1]))
 	require.Contains(t, b.String(), `<a class="pill broken" href="../2026-11-25/index.html">`)
-	again, err := readKnown(cfg.Dir)
+	again, _, err := readKnown(cfg.Dir)
 	require.NoError(t, err)
 	require.Len(t, again, 1, "it is kept")
 
@@ -245,7 +250,7 @@ func TestFailuresAreRunAgain(t *testing.T) {
 		require.Equal(t, others == nil, len(n.summary.Doubts) == 1, "%v", n.summary.Doubts)
 	}
 
-	require.NoError(t, os.WriteFile(filepath.Join(cfg.Dir, knownFile), []byte("{"), 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(cfg.Dir, campaign.ListFile), []byte("{"), 0o644))
 	_, err = Run(t.Context(), cfg)
 	require.ErrorContains(t, err, "failing.json is damaged")
 }
@@ -329,11 +334,11 @@ func TestInterrupted(t *testing.T) {
 
 func TestMistakes(t *testing.T) {
 	for want, change := range map[string]func(*Config){
-		"the date is":             func(c *Config) { c.Date = "yesterday" },
-		"--budget 1s: take 5s to": func(c *Config) { c.Budget = time.Second },
-		"no world":                func(c *Config) { c.Worlds = nil },
-		"unknown world":           func(c *Config) { c.Worlds = []string{"moon"} },
-		"no setting":              func(c *Config) { c.Settings = nil },
+		"the date is":          func(c *Config) { c.Date = "yesterday" },
+		"--for 1s: take 5s to": func(c *Config) { c.Budget = time.Second },
+		"no world":             func(c *Config) { c.Worlds = nil },
+		"unknown world":        func(c *Config) { c.Worlds = []string{"moon"} },
+		"no setting":           func(c *Config) { c.Settings = nil },
 	} {
 		cfg := config(t)
 		change(&cfg)
@@ -360,12 +365,12 @@ func TestSilentSentinel(t *testing.T) {
 	s := abd("clock")
 	s.Setting = "majority-lww"
 	for _, verdict := range []checkers.Verdict{checkers.Held, checkers.Broken, checkers.Unknown} {
-		watch := sentinels{}
+		watch, run := canaries{}, newExecuted(s, outcome(verdict, checkers.NoLostWrites), nil)
 		for range matrix.Enough(&s, checkers.NoLostWrites) - 1 {
-			watch.see(&s, outcome(verdict, checkers.NoLostWrites))
+			watch.see(&run)
 		}
 		require.Empty(t, watch.doubts(), "too few runs")
-		watch.see(&s, outcome(verdict, checkers.NoLostWrites))
+		watch.see(&run)
 		doubts := strings.Join(watch.doubts(), "\n")
 		if verdict == checkers.Held {
 			require.Contains(t, doubts, "no-lost-write of majority-lww 3/2/2 under clock is silent")
@@ -390,11 +395,43 @@ func TestANightIsToldAsItWas(t *testing.T) {
 		require.Equal(t, c.Word == "held", c.Mark == "✓" || c.Class == "held", c.Word)
 	}
 	require.Equal(t, map[string]string{"clock": "broken", "kill": "unknown", "none": "held", "pause": "failed"}, got)
-	require.Contains(t, s.Counts(), ": 1 broken, 2 unknown. 3 runs failed.")
+	require.Contains(t, s.Counts(), ": 1 broken, 2 unknown. 3 runs failed, 9 undecided.")
 	rows := map[string][]string{}
 	for _, r := range Compare(s, &Summary{}).Parts[0].Rows {
 		rows[r.Cells[0]] = r.Cells[1:]
 	}
 	require.Equal(t, []string{"1", "0"}, rows["broken"])
 	require.Equal(t, []string{"2", "0"}, rows["unknown"])
+}
+
+// A failure is shrunk, becomes known, and fails again on the next night without being listed twice.
+func TestFailuresAreShrunkAndRemembered(t *testing.T) {
+	cfg := config(t)
+	cfg.Subject = &subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "stale", System: sut.New(sut.Profiles()[0]),
+		Promises: []subject.Promise{{Claim: checkers.Linearizable}}}}}
+	cfg.Settings, cfg.Budget = cfg.Subject.Names(), time.Hour
+	tonight := func() *night {
+		n := &night{cfg: cfg, start: cfg.now()}
+		require.NoError(t, n.makeDir())
+		return n
+	}
+	first := tonight()
+	require.NoError(t, first.hunt(t.Context(), first.until(100)))
+	require.Equal(t, results.ExitBroken, first.summary.ExitStatus())
+	require.Len(t, first.summary.Failures, 1)
+	run, err := results.Load(first.summary.Failures[0].Path)
+	require.NoError(t, err)
+	require.True(t, run.Test.Small)
+	require.Less(t, len(run.History.Ops), 100)
+	require.NoError(t, campaign.WriteList(cfg.Dir, first.learn(nil)))
+
+	cfg.Date = "2026-11-26"
+	known, _, err := readKnown(cfg.Dir)
+	require.NoError(t, err)
+	second := tonight()
+	second.replay(t.Context(), known, second.until(100))
+	require.Equal(t, results.ExitBroken, second.summary.ExitStatus())
+	known = second.learn(known)
+	require.Len(t, known, 1)
+	require.Equal(t, []string{"2026-11-25", "2026-11-26"}, []string{known[0].First, known[0].Last})
 }

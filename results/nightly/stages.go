@@ -1,206 +1,292 @@
 package nightly
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
-	"runtime"
-	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/trial"
+	"github.com/assay-chaos/assay/results/hunt"
+	"github.com/assay-chaos/assay/results/matrix"
 )
 
-// simulate runs fresh seeds until the time is over.
-func (n *night) simulate(ctx context.Context, until time.Time) error {
-	began := n.cfg.now()
-	stage := n.summary.stage(n.simulated())
-	first, done := n.next, 0
-	var mu sync.Mutex // of everything below, and of n
-	var wg sync.WaitGroup
-	var broken []experiment.Spec
-	var failed error
-	longest := time.Duration(0)
-	for range cmp.Or(n.cfg.Workers, runtime.GOMAXPROCS(0)) {
-		wg.Go(func() {
-			for {
-				mu.Lock()
-				if ctx.Err() != nil || failed != nil || !n.cfg.now().Add(longest/2).Before(until) {
-					mu.Unlock()
-					return
-				}
-				i := n.next
-				n.next++
-				mu.Unlock()
-				s := n.fresh(i)
-				start := n.cfg.now()
-				out, err := experiment.Execute(ctx, s, experiment.Options{Reach: true})
-				mu.Lock()
-				if err != nil && ctx.Err() != nil {
-					mu.Unlock()
-					return
-				}
-				took := n.cfg.now().Sub(start)
-				longest = max(longest, took)
-				stage.cell(cellName(&s)).Took += took
-				worse, e := stage.add(&s, out, err)
-				if e != nil {
-					failed = e
-				}
-				if out != nil {
-					n.watch.see(&s, out)
-					n.survey.see(i, out)
-				}
-				if worse {
-					broken = append(broken, s)
-				}
-				done++
-				n.tell("simulator: %s, %s of them broke a promise", textfmt.Plural(n.next-first, "run"), textfmt.Count(len(broken)))
-				mu.Unlock()
-			}
-		})
+// The stages that are not named after their world.
+const (
+	knownStage  = "known"
+	huntStage   = "hunt"
+	matrixStage = "matrix"
+)
+
+// Each stage draws its seeds from its own range of the date's million.
+const (
+	matrixSeeds   = 500_000
+	huntSeeds     = 600_000
+	realTimeSeeds = 900_000
+)
+
+// runStages spends the budget. Each stage ends when a given percentage of it is used, so a stage
+// inherits the time that earlier ones left.
+func (n *night) runStages(ctx context.Context, known []campaign.Known) error {
+	type step struct {
+		run     func(ctx context.Context, until time.Time) error
+		percent int
 	}
-	wg.Wait()
-	took := n.cfg.now().Sub(began)
-	stage.Took += took
-	if done > 0 {
-		n.pace = took / time.Duration(done)
+	var steps []step
+	switch {
+	case n.simulated() == "":
+		steps = []step{{n.runInRealTime, 100}}
+	case n.realTime() == "":
+		steps = []step{{n.simulate, 30}, {n.hunt, 60}, {n.runMatrix, 92}, {n.simulate, 100}}
+	default:
+		steps = []step{{n.simulate, 25}, {n.hunt, 45}, {n.runInRealTime, 80}, {n.runMatrix, 92}, {n.simulate, 100}}
 	}
-	for i := range broken {
-		if err := n.keep(ctx, stage, &broken[i]); err != nil {
+	if len(known) > 0 {
+		n.replay(ctx, known, n.until(20))
+	}
+	for _, s := range steps {
+		if ctx.Err() != nil {
+			break
+		}
+		if err := s.run(ctx, n.until(s.percent)); err != nil {
 			return err
 		}
 	}
-	return failed
+	return ctx.Err()
 }
 
-// keep runs a simulated run again, which gives the same history, and keeps it.
-func (n *night) keep(ctx context.Context, stage *Stage, s *experiment.Spec) error {
-	dir, err := results.Create(filepath.Join(n.dir, "runs"), s.Name())
-	if err != nil {
-		return err
-	}
-	out, err := experiment.Execute(ctx, *s, experiment.Options{Dir: dir})
-	if out == nil {
-		return fmt.Errorf("running %s again for its counterexample: %w", s.Name(), err)
-	}
-	return n.fail(stage, s, out, err, dir)
+// begin returns a stage, and a function that adds the time since now to it.
+func (n *night) begin(name string) (stage *Stage, end func()) {
+	stage, began := n.summary.stage(name), n.cfg.now()
+	return stage, func() { stage.Took += n.cfg.now().Sub(began) }
 }
 
-// fail takes note of the promises that a run broke, or that the run failed.
-func (n *night) fail(stage *Stage, s *experiment.Spec, out *trial.Outcome, err error, dir *results.Dir) error {
-	f := Failure{Stage: stage.Name, Cell: cellName(s), Command: results.JoinCommand(s.Command()), Path: filepath.ToSlash(dir.Path())}
-	if run, e := results.Load(dir.Path()); e == nil {
-		f.Test = run.Test
-		if out != nil && experiment.Simulated(s.World) {
-			f.Test.HistoryHash = out.Hash
-		}
-	}
-	if err != nil {
-		f.Reason = "the run failed: " + err.Error()
-	}
-	promises, e := promised(s)
-	if e != nil {
-		return e
-	}
-	if out != nil {
-		for _, r := range out.Results {
-			if why, ok := promises[r.Claim]; ok && r.Verdict == checkers.Broken {
-				f.Claims = append(f.Claims, r.Claim)
-				if f.Reason == "" {
-					f.Reason = fmt.Sprintf("%s: %s (it should hold: %s)", r.Claim, r.Reason, why)
+// simulate runs fresh seeds until the time is up, and saves the failures.
+func (n *night) simulate(ctx context.Context, until time.Time) (err error) {
+	stage, end := n.begin(n.simulated())
+	defer end()
+	began, done := n.cfg.now(), 0
+	var longest time.Duration
+	var failures []executed
+	campaign.PoolFor(n.simulated(), n.cfg.Workers).Run(ctx, func() campaign.Job {
+		i, lastStart := n.next, until.Add(-longest/2)
+		n.next++
+		return func(ctx context.Context) campaign.Delivery {
+			if !n.cfg.now().Before(lastStart) {
+				return nil
+			}
+			r := n.execute(ctx, n.fresh(i), experiment.Options{Reach: true})
+			if r.err != nil && ctx.Err() != nil {
+				return nil
+			}
+			return func() bool {
+				if r.out != nil {
+					n.canaries.see(&r)
+					n.survey.see(i, r.out)
 				}
+				if stage.add(&r) {
+					r.out = nil // saving runs it again
+					failures = append(failures, r)
+				}
+				done, longest = done+1, max(longest, r.took)
+				n.progress("simulator: %s, %s of them broke a promise", textfmt.Plural(done, "run"), textfmt.Count(len(failures)))
+				return true
 			}
 		}
+	})
+	if done > 0 {
+		n.pace = n.cfg.now().Sub(began) / time.Duration(done)
 	}
-	if f.Reason != "" {
-		n.summary.Failures = append(n.summary.Failures, f)
+	for i := range failures {
+		if err := n.save(ctx, stage, &failures[i]); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// contain runs in containers until the time is over. Settings take turns.
-func (n *night) contain(ctx context.Context, until time.Time) {
-	began := n.cfg.now()
-	stage := n.summary.stage(n.real())
-	settings := n.promising()
-	longest := n.cfg.DockerDuration + 30*time.Second
+// fresh returns the i-th simulated run. The mixes of faults, the settings and the cluster sizes take turns.
+func (n *night) fresh(i int) experiment.Spec {
+	s, sizes := n.base(), []int{3, 5}
+	mixes := matrix.Mixes(s.World)
+	s.Seed = n.seed(i)
+	s.Nemesis, i = mixes[i%len(mixes)].Nemesis, i/len(mixes)
+	s.Setting, i = n.cfg.Settings[i%len(n.cfg.Settings)], i/len(n.cfg.Settings)
+	if s.Adjust(experiment.DropFaults); s.Unfit() {
+		s.Nemesis = "" // no fault of the mix applies
+	}
+	s.Nodes, s.Claims = sizes[i%len(sizes)], []checkers.Claim{experiment.AllClaims}
+	s.Adjust(experiment.AddNodes)
+	return s
+}
+
+// hunt gives each setting an equal share of the time for a guided search.
+func (n *night) hunt(ctx context.Context, until time.Time) error {
+	stage, end := n.begin(huntStage)
+	defer end()
+	for i, setting := range n.cfg.Settings {
+		began := n.cfg.now()
+		share := until.Sub(began) / time.Duration(len(n.cfg.Settings)-i)
+		if share <= 0 || ctx.Err() != nil {
+			break
+		}
+		report, err := n.huntSetting(ctx, setting, began.Add(share))
+		if err != nil {
+			if ctx.Err() == nil {
+				n.summary.Notes = append(n.summary.Notes, fmt.Sprintf("%s was not hunted: %v", setting, err))
+			}
+			continue
+		}
+		cell := stage.addHunt(setting, report, n.cfg.now().Sub(began))
+		for _, f := range report.Total().Failures {
+			r := executed{cell: cell.Name}
+			if r.spec, err = f.Spec(n.cfg.Subject); err != nil {
+				return err
+			}
+			if f.Claim != "" {
+				r.broken = []checkers.Claim{f.Claim}
+			}
+			if err := n.save(ctx, stage, &r); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// huntSetting hunts until the first failure, or until the time is up.
+func (n *night) huntSetting(ctx context.Context, setting string, until time.Time) (*hunt.Report, error) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	cfg := hunt.Usual(n.cfg.Subject, n.simulated())
+	cfg.Base = n.cfg.withWaits(cfg.Base)
+	cfg.Base.Setting, cfg.Base.Seed, cfg.Base.Promised = setting, n.seed(huntSeeds), true
+	cfg.Seeds, cfg.Jobs = realTimeSeeds-huntSeeds, min(n.cfg.Workers, hunt.MostJobs)
+	runs := 0
+	cfg.Progress = func(*hunt.Report) {
+		runs++
+		if n.progress("hunt: %s, %s", setting, textfmt.Plural(runs, "run")); !n.cfg.now().Before(until) {
+			stop()
+		}
+	}
+	return hunt.Run(ctx, cfg)
+}
+
+// runInRealTime runs the settings in turn, in containers or local processes, until the time is up.
+func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
+	stage, end := n.begin(n.realTime())
+	defer end()
+	settings := n.linearizableSettings()
+	needed := n.cfg.DockerDuration + 30*time.Second
 	for i := 0; ctx.Err() == nil; i++ {
-		if n.cfg.now().Add(longest).After(until) {
+		if n.cfg.now().Add(needed).After(until) {
 			if i == 0 {
-				n.summary.note("there was no time for containers: a run takes about %s, and there were %s", textfmt.Span(longest), textfmt.Span(n.left(until)))
+				n.summary.doubt("there was no time for containers: a run takes about %s, and there were %s", textfmt.Span(needed), textfmt.Span(n.left(until)))
 			}
 			break
 		}
-		s := n.cfg.withWaits(experiment.Default(n.cfg.Subject, n.real()))
-		s.SetDuration(n.cfg.DockerDuration)
-		s.Seed = n.seed(900_000 + i)
-		s.Setting = settings[i%len(settings)]
-		s.Nemesis = s.Felt(n.cfg.DockerNemesis)
-		s.MakeRoom()
+		s := n.realTimeSpec(settings[i%len(settings)])
+		s.Seed = n.seed(realTimeSeeds + i)
 		if err := s.Validate(); err != nil {
-			n.summary.note("%s was not run %s: %v", s.Setting, experiment.Where(s.World), err)
+			n.summary.doubt("%s was not run %s: %v", s.Setting, experiment.Where(s.World), err)
 			break
 		}
-		n.tell("%s: run %d, %s", s.World, i+1, s.Setting)
-		start := n.cfg.now()
-		if !n.containOne(ctx, stage, &s) {
+		n.progress("%s: run %d, %s", s.World, i+1, s.Setting)
+		took, ok := n.runOnceInRealTime(ctx, stage, s)
+		if !ok {
 			break
 		}
-		longest = n.cfg.now().Sub(start) + 5*time.Second
+		needed = took + 5*time.Second
 	}
-	stage.Took += n.cfg.now().Sub(began)
+	return nil
 }
 
-// containOne does one run in containers. It says no when there is no engine.
-func (n *night) containOne(ctx context.Context, stage *Stage, s *experiment.Spec) bool {
-	dir, err := results.Create(filepath.Join(n.dir, "runs"), s.Name())
+func (n *night) realTimeSpec(setting string) experiment.Spec {
+	s := n.cfg.withWaits(experiment.Default(n.cfg.Subject, n.realTime()))
+	s.SetDuration(n.cfg.DockerDuration)
+	s.Setting, s.Nemesis = setting, n.cfg.DockerNemesis
+	s.Adjust(experiment.DropFaults | experiment.AddNodes)
+	return s
+}
+
+// runOnceInRealTime executes a run that cannot be repeated, so it saves the run as it goes. It
+// reports false if no further run can succeed.
+func (n *night) runOnceInRealTime(ctx context.Context, stage *Stage, s experiment.Spec) (took time.Duration, ok bool) {
+	dir, err := results.Create(n.runsDir(), s.Name())
 	if err != nil {
-		n.summary.note("%v", err)
-		return false
+		n.summary.doubt("%v", err)
+		return 0, false
 	}
-	start := time.Now()
-	out, err := experiment.Execute(ctx, *s, n.cfg.withSelf(experiment.Options{Dir: dir}))
-	if errors.Is(err, docker.ErrNoEngine) || errors.Is(err, docker.ErrNoNamespaces) {
-		n.summary.note("%v", err)
-		return false
+	r := n.execute(ctx, s, n.cfg.withSelf(experiment.Options{Dir: dir}))
+	if errors.Is(r.err, docker.ErrNoEngine) || errors.Is(r.err, docker.ErrNoNamespaces) {
+		n.summary.doubt("%v", r.err)
+		return 0, false
 	}
 	if ctx.Err() != nil {
-		return false
+		return 0, false
 	}
-	stage.cell(cellName(s)).Took += time.Since(start)
-	worse, e := stage.add(s, out, err)
-	if e == nil && worse {
-		e = n.fail(stage, s, out, err, dir)
+	if stage.add(&r) {
+		n.addFailure(stage, &r, dir)
 	}
-	if e != nil {
-		n.summary.note("%v", e)
-	}
-	return e == nil
+	return r.took, true
 }
 
-// promising are the settings that promise to be linearizable under everything that
-// is done in containers; all if there is none. Runs there are too long to spend
-// them on what is expected to break.
-func (n *night) promising() []string {
-	var out []string
-	for _, p := range n.cfg.Settings {
-		s := experiment.Default(n.cfg.Subject, n.real())
-		s.Setting, s.Claims = p, checkers.UsualClaims()
-		s.Nemesis = s.Felt(n.cfg.DockerNemesis)
-		if held, err := promised(&s); err == nil && held[checkers.Linearizable] != "" {
-			out = append(out, p)
+// linearizableSettings returns the settings that promise linearizability under the real-time faults,
+// or all settings if none does. Real-time runs are too long to spend on what is expected to break.
+func (n *night) linearizableSettings() (settings []string) {
+	for _, name := range n.cfg.Settings {
+		s := n.realTimeSpec(name)
+		if x, err := s.Expect(checkers.Linearizable); err == nil && x.Holds {
+			settings = append(settings, name)
 		}
 	}
-	if out == nil {
+	if settings == nil {
 		return n.cfg.Settings
 	}
-	return out
+	return settings
 }
+
+// maxMatrixRuns bounds the runs per cell.
+const maxMatrixRuns = 20
+
+// runMatrix makes the claims matrix with as many runs per cell as there is time for. If time is
+// short, it leaves out the clusters of five nodes.
+func (n *night) runMatrix(ctx context.Context, until time.Time) error {
+	base := n.base()
+	cfg := matrix.Config{
+		Base: base, Settings: n.cfg.Settings, Mixes: matrix.Mixes(base.World),
+		Out: n.runsDir(), Workers: n.cfg.Workers, Prices: true,
+		Progress: func(p matrix.Progress) { n.progress("matrix: %s", p) },
+	}
+	cfg.Base.Seed = n.seed(matrixSeeds)
+	cells := 0
+	for _, cfg.Nodes = range [][]int{{3, 5}, {3}} {
+		rows := len(cfg.Settings) * len(cfg.Nodes)
+		cells = rows * len(cfg.Mixes)
+		// A row's prices cost about nine runs, and a quarter of the cells need a counterexample.
+		affordable := int(float64(until.Sub(n.cfg.now())) / float64(n.pace))
+		if cfg.Runs = min((affordable-9*rows)/(cells+cells/4), maxMatrixRuns); cfg.Runs > 0 {
+			break
+		}
+	}
+	if cfg.Runs < 1 {
+		n.summary.doubt("there was no time for the matrix: one run a cell takes about %s, and there were %s", textfmt.Span((time.Duration(2*cells) * n.pace).Round(time.Second)), textfmt.Span(n.left(until)))
+		return nil
+	}
+	cfg.Command = results.JoinCommand(results.CommandWith("matrix", "--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)))
+	began := n.cfg.now()
+	m, err := matrix.Run(ctx, cfg)
+	if m == nil {
+		return fmt.Errorf("the matrix: %w", err)
+	}
+	n.summary.addMatrix(m, n.cfg.now().Sub(began)) // after an interruption, the part that was done
+	return errors.Join(err, m.Save(n.dir))
+}
+
+func (n *night) runsDir() string { return filepath.Join(n.dir, "runs") }

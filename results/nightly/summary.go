@@ -1,7 +1,6 @@
 package nightly
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -11,11 +10,11 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/rundir"
-	"github.com/assay-chaos/assay/results/trial"
 )
 
 // The files of a night.
@@ -52,38 +51,6 @@ type Stage struct {
 	Cells []*Cell       `json:"cells"`
 }
 
-// Cell is the runs of one setting under one mix of faults.
-type Cell struct {
-	Name string `json:"name"`
-	Runs int    `json:"runs"`
-	Ops  int    `json:"operations"`
-	// Promises is how many answers there were to claims that should hold,
-	// Broken and Unknown how many of these were bad.
-	Promises int `json:"promises"`
-	Broken   int `json:"broken"`
-	Unknown  int `json:"unknown"`
-	Failed   int `json:"failed"` // runs that failed themselves
-	// Why describes the first of the gravest problems: a broken promise, then a failed run, then
-	// an unknown answer. Command repeats that run, if it is known.
-	Why     string `json:"why,omitempty"`
-	Command string `json:"command,omitempty"`
-	// Took is the sum of the runs' wall-clock times. It is 0 where they were not measured.
-	Took time.Duration `json:"took_ns,omitempty"`
-}
-
-// gravity ranks the cell's worst problem. It is 0 if there is none.
-func (c *Cell) gravity() int {
-	switch {
-	case c.Broken > 0:
-		return 3
-	case c.Failed > 0:
-		return 2
-	case c.Unknown > 0:
-		return 1
-	}
-	return 0
-}
-
 // Failure is a run that broke a promise, or failed.
 type Failure struct {
 	Stage   string           `json:"stage"`
@@ -93,9 +60,11 @@ type Failure struct {
 	Command string           `json:"command"`
 	Path    string           `json:"path"`
 	Test    results.Test     `json:"test"`
+
+	known *campaign.Known // the known failure that it repeats, if any
 }
 
-func (s *Summary) note(format string, args ...any) {
+func (s *Summary) doubt(format string, args ...any) {
 	s.Doubts = append(s.Doubts, fmt.Sprintf(format, args...))
 }
 
@@ -123,113 +92,6 @@ func (s *Summary) runs(stage string) int {
 	return n
 }
 
-// matrixStage is the name of the claims matrix among the stages.
-const matrixStage = "matrix"
-
-// under stands in the name of a cell between the setting and its faults.
-const under = " under "
-
-// noFault stands there for none.
-const noFault = "no fault"
-
-func cellName(s *experiment.Spec) string {
-	faults := cmp.Or(s.Nemesis, noFault)
-	name := s.Setting
-	if d, err := s.Deployed(); err == nil && d.N > 0 {
-		name += fmt.Sprintf(" %d/%d/%d", d.N, d.R, d.W)
-		if s.Nodes > d.N {
-			name += fmt.Sprintf(" on %d nodes", s.Nodes)
-		}
-	}
-	return name + under + faults
-}
-
-// cell gives a cell by name, and begins it if it is new.
-func (st *Stage) cell(name string) *Cell {
-	at, found := slices.BinarySearchFunc(st.Cells, name, func(c *Cell, name string) int { return strings.Compare(c.Name, name) })
-	if !found {
-		st.Cells = slices.Insert(st.Cells, at, &Cell{Name: name})
-	}
-	return st.Cells[at]
-}
-
-// add counts a run. It says whether the run has to be kept: a promise was broken,
-// or the run failed in a world where it cannot be had again.
-func (st *Stage) add(s *experiment.Spec, out *trial.Outcome, runErr error) (worse bool, err error) {
-	c := st.cell(cellName(s))
-	c.Runs++
-	problem := func(count *int, format string, args ...any) {
-		before := c.gravity()
-		if *count++; c.gravity() > before {
-			c.Why = fmt.Sprintf("seed %d: ", s.Seed) + fmt.Sprintf(format, args...)
-			c.Command = results.JoinCommand(s.Command())
-		}
-	}
-	if runErr != nil {
-		problem(&c.Failed, "%v", runErr)
-		worse = true
-	}
-	if out == nil {
-		return worse, nil
-	}
-	c.Ops += len(out.Run.History.Ops)
-	promises, err := promised(s)
-	if err != nil {
-		return worse, err
-	}
-	for _, r := range out.Results {
-		if promises[r.Claim] == "" {
-			continue
-		}
-		c.Promises++
-		switch r.Verdict {
-		case checkers.Broken:
-			problem(&c.Broken, "%s broken: %s", r.Claim, r.Reason)
-			worse = true
-		case checkers.Unknown:
-			problem(&c.Unknown, "%s unknown: %s", r.Claim, r.Reason)
-		}
-	}
-	return worse, nil
-}
-
-// addMatrix takes the cells of the matrix whose claims should hold, and tells of
-// silent sentinels.
-func (s *Summary) addMatrix(m *results.Matrix, took time.Duration) {
-	st := s.stage(matrixStage)
-	st.Took += took
-	for _, row := range m.Rows {
-		for j, c := range row.Cells {
-			if c.State() == results.Silent {
-				s.note("%s of %s under %s is silent: %s", row.Group, row.Name, m.Columns[j], c.Tell())
-			}
-			if c.Expected != results.Holds {
-				continue
-			}
-			cell := st.cell(row.Name + under + m.Columns[j])
-			before := cell.gravity()
-			cell.Runs = max(cell.Runs, c.Runs+c.Failed)
-			cell.Ops = max(cell.Ops, c.Ops)
-			cell.Promises += c.Runs
-			cell.Broken += c.Broken
-			cell.Unknown += c.Unknown
-			cell.Failed = max(cell.Failed, c.Failed)
-			if c.State() == results.Surprise {
-				f := Failure{Stage: st.Name, Cell: cell.Name, Claims: []checkers.Claim{checkers.Claim(row.Group)}, Reason: fmt.Sprintf("%s: %d of %d runs broke it; %s", row.Group, c.Broken, c.Runs, c.Note), Path: c.Path}
-				if run, err := results.Load(c.Path); err == nil {
-					f.Test, f.Command = run.Test, run.Test.ReplayCommand()
-				}
-				s.Failures = append(s.Failures, f)
-				if cell.gravity() > before {
-					cell.Why, cell.Command = f.Reason, f.Command
-				}
-			} else if cell.gravity() > before {
-				cell.Why, cell.Command = c.Note, ""
-			}
-		}
-	}
-}
-
 // total adds all cells up.
 func (s *Summary) total() (t Cell) {
 	for _, st := range s.Stages {
@@ -240,6 +102,7 @@ func (s *Summary) total() (t Cell) {
 			t.Broken += c.Broken
 			t.Unknown += c.Unknown
 			t.Failed += c.Failed
+			t.Undecided += c.undecided()
 		}
 	}
 	return t
@@ -247,29 +110,20 @@ func (s *Summary) total() (t Cell) {
 
 // ExitStatus is as for all commands that judge; see package results.
 func (s *Summary) ExitStatus() int {
-	switch t := s.total(); {
-	case t.Broken > 0:
-		return results.ExitBroken
-	case t.Failed > 0:
-		return results.ExitFailed
-	case t.Unknown > 0 || len(s.Doubts) > 0 || t.Promises == 0:
-		return results.ExitUnknown
+	statuses := []int{tally.Held}
+	for _, st := range s.Stages {
+		for _, c := range st.Cells {
+			statuses = append(statuses, c.status())
+		}
 	}
-	return results.ExitHeld
+	if len(s.Doubts) > 0 || s.total().Promises == 0 {
+		statuses = append(statuses, tally.Unknown)
+	}
+	return tally.Worst(statuses...)
 }
 
 // Word is the verdict of the night.
-func (s *Summary) Word() string {
-	switch s.ExitStatus() {
-	case results.ExitHeld:
-		return "held"
-	case results.ExitBroken:
-		return "broken"
-	case results.ExitFailed:
-		return "failed"
-	}
-	return "unknown"
-}
+func (s *Summary) Word() string { return tally.Word(s.ExitStatus()) }
 
 // write leaves the summary in all its forms.
 func (s *Summary) write(all, dir string) error {
@@ -312,9 +166,9 @@ const trend = 14
 // Counts says in a sentence or two what was done, and what came of it.
 func (s *Summary) Counts() string {
 	t := s.total()
-	return fmt.Sprintf("%s with %s in %s of %s; %s to claims that should hold: %s broken, %s unknown. %s failed.",
+	return fmt.Sprintf("%s with %s in %s of %s; %s to claims that should hold: %s broken, %s unknown. %s failed, %s undecided.",
 		textfmt.Plural(t.Runs, "run"), textfmt.Plural(t.Ops, "operation"), textfmt.Span(s.Took.Round(time.Second)), textfmt.Span(s.Budget),
-		textfmt.Plural(t.Promises, "answer"), textfmt.Count(t.Broken), textfmt.Count(t.Unknown), textfmt.Plural(t.Failed, "run")) + s.Thoroughness.sentence()
+		textfmt.Plural(t.Promises, "answer"), textfmt.Count(t.Broken), textfmt.Count(t.Unknown), textfmt.Plural(t.Failed, "run"), textfmt.Count(t.Undecided)) + s.Thoroughness.sentence()
 }
 
 // Markdown writes the summary for the page of a CI job; nights are the earlier

@@ -300,9 +300,9 @@ func explain(doing string, err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return fmt.Errorf("results: %s: %w: free some space there, or choose another place with --out (nightly: --dir)", doing, err)
+		return fmt.Errorf("results: %s: %w: free some space there, or choose another place with --out", doing, err)
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS), errors.Is(err, syscall.ENOTDIR):
-		return fmt.Errorf("results: %s: %w: choose a writable directory with --out (nightly: --dir)", doing, err)
+		return fmt.Errorf("results: %s: %w: choose a writable directory with --out", doing, err)
 	}
 	return fmt.Errorf("results: %s: %w", doing, err)
 }

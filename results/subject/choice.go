@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"os"
 	"time"
-
-	"github.com/assay-chaos/assay/nemesis"
 )
 
 // Choice says in plain values which setting a run has, and what it asks of it: a
@@ -59,7 +57,7 @@ func (s *Subject) Deployed(c Choice) (Deployed, error) {
 	if d.With, err = s.variations(c.With); err != nil {
 		return Deployed{}, err
 	}
-	if d.Faults, err = nemesis.Parse(c.Nemesis); err != nil {
+	if d.Faults, err = parseFaults(c.Nemesis); err != nil {
 		return Deployed{}, err
 	}
 	w, err := s.Workload(c.Workload, set)

@@ -1,9 +1,12 @@
 package subject
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/workloads"
 )
 
@@ -38,4 +41,42 @@ func (set *Setting) promises(w *workloads.Workload) []Promise {
 func conserves(p Promise) bool {
 	return slices.ContainsFunc([]checkers.Claim{checkers.ParallelSnapshotIsolation, checkers.RepeatableRead},
 		func(c checkers.Claim) bool { return p.Claim == c || implies(p.Claim, c) })
+}
+
+// appliedPromise is a promise under the faults of one run.
+type appliedPromise struct {
+	claim checkers.Claim
+	Expectation
+}
+
+func (set *Setting) promisesUnder(w *workloads.Workload, faults []nemesis.Spec) (all []appliedPromise, err error) {
+	for _, p := range set.promises(w) {
+		except, parseErr := parseFaults(p.Except)
+		if parseErr != nil {
+			err = fmt.Errorf("setting %s promises %s except under %q: %w", set.Name, p.Claim, p.Except, parseErr)
+		}
+		x := Expectation{Holds: true, Reason: cmp.Or(p.Because, "the setting's own list of promises says so")}
+		if i := slices.IndexFunc(faults, overlapsAny(except)); i >= 0 {
+			x = Expectation{Reason: cmp.Or(p.Because, "the setting's own list of promises leaves out "+faults[i].Kind)}
+		}
+		all = append(all, appliedPromise{p.Claim, x})
+	}
+	return all, err
+}
+
+// expect looks a claim up among the promises.
+func expect(promises []appliedPromise, c checkers.Claim) Expectation {
+	if d, _ := checkers.Define(c); d.Always != "" {
+		return Expectation{Holds: true, Reason: d.Always}
+	}
+	if i := slices.IndexFunc(promises, func(p appliedPromise) bool { return p.claim == c }); i >= 0 {
+		return promises[i].Expectation
+	}
+	// What a promise implies is promised too, and need not be checked separately.
+	for _, p := range promises {
+		if p.Holds && (implies(p.claim, c) || p.claim == checkers.Linearizable && c == checkers.NoLostElements) {
+			return Expectation{Holds: true, Reason: string(p.claim) + " is promised, and implies it", Unsaid: true}
+		}
+	}
+	return Expectation{Reason: "nobody says anything of it", Unsaid: true}
 }

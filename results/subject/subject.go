@@ -208,7 +208,7 @@ func (s *Subject) Validate() error {
 		if set.RecoverWithin < 0 || set.StartTimeout < 0 {
 			return fmt.Errorf("setting %s of subject %s has a negative RecoverWithin or StartTimeout: use 0 for the default", set.Name, s.Name)
 		}
-		if _, err := nemesis.Parse(set.Unfelt); err != nil {
+		if _, err := parseFaults(set.Unfelt); err != nil {
 			return fmt.Errorf("setting %s of subject %s, Unfelt: %w", set.Name, s.Name, err)
 		}
 		for i, p := range set.Promises {
@@ -221,7 +221,7 @@ func (s *Subject) Validate() error {
 			if !slices.ContainsFunc(s.Offers(), func(w workloads.Workload) bool { return w.CanJudge(p.Claim) }) {
 				return fmt.Errorf("setting %s of subject %s promises %s, which cannot be judged of any of its workloads (%s): name one among the subject's Workloads that has the claim", set.Name, s.Name, p.Claim, strings.Join(s.workloads(), ", "))
 			}
-			if _, err := nemesis.Parse(p.Except); err != nil {
+			if _, err := parseFaults(p.Except); err != nil {
 				return fmt.Errorf("setting %s of subject %s promises %s except under %q: %w", set.Name, s.Name, p.Claim, p.Except, err)
 			}
 		}
@@ -324,24 +324,26 @@ func (set *Setting) In(d Deployment) Deployed {
 
 // fromFields deploys a setting that has no Deploy.
 func (set *Setting) fromFields(d Deployment) Deployed {
-	promises := set.promises(d.Workload)
+	promises, wrong := set.promisesUnder(d.Workload, d.Faults)
+	never, err := parseFaults(set.Unfelt)
+	wrong = cmp.Or(wrong, err)
 	use := workloads.UsePlain
 	native := d.Workload != nil && slices.Contains(set.Native, d.Workload.Name)
 	if d.Workload != nil && !native {
 		use = d.Workload.UseOf(set.CAS)
 	}
-	out := Deployed{System: set.System, CAS: set.CAS, SpuriousCAS: set.SpuriousCAS, Native: native, Survives: set.survives(d), Expect: func(c checkers.Claim) Expectation {
+	out := Deployed{System: set.System, CAS: set.CAS, SpuriousCAS: set.SpuriousCAS, Native: native, Survives: set.survives(d), Wrong: wrong, Expect: func(c checkers.Claim) Expectation {
 		if why := use.Breaks(c); why != "" {
 			return Expectation{Reason: why}
 		}
 		if why := use.Outlived(c); why != "" && len(d.Faults) > 0 {
 			return Expectation{Reason: why}
 		}
-		return expect(promises, c, d.Faults)
+		return expect(promises, c)
 	}}
 	for _, p := range promises {
-		if p.under(d.Faults).Holds {
-			out.Claimed = append(out.Claimed, p.Claim)
+		if p.Holds {
+			out.Claimed = append(out.Claimed, p.claim)
 		}
 	}
 	if d.N != 0 || d.R != 0 || d.W != 0 {
@@ -353,8 +355,8 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 	if len(d.With) > 0 {
 		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("setting %s has no variations: leave out --with", set.Name))
 	}
-	if f, ok := set.unfelt(d.Faults); ok {
-		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("setting %s cannot feel the fault %s: leave it out of --nemesis, or name a variant that it feels", set.Name, f))
+	if i := slices.IndexFunc(d.Faults, overlapsAny(never)); i >= 0 {
+		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("setting %s cannot feel the fault %s: leave it out of --nemesis, or name a variant that it feels", set.Name, d.Faults[i]))
 	}
 	return out
 }
@@ -373,67 +375,33 @@ func (set *Setting) survives(d Deployment) *int {
 	return &n
 }
 
-// unfelt returns the first fault that the setting cannot feel.
-func (set *Setting) unfelt(faults []nemesis.Spec) (nemesis.Spec, bool) {
-	never, _ := nemesis.Parse(set.Unfelt) // Validate has seen it
-	for _, f := range faults {
-		if slices.ContainsFunc(never, f.Overlaps) {
-			return f, true
-		}
-	}
-	return nemesis.Spec{}, false
-}
-
-// Felt returns a nemesis list without what the setting cannot feel; the whole list if
-// nothing else is in it. Of a kind that it feels in some variants these are left.
+// Felt returns a fault list without the faults that do not apply to the setting. Of a kind that
+// applies in some variants, these variants remain. If nothing would remain, or if either list is
+// invalid, the list is returned unchanged.
 func (set *Setting) Felt(list string) string {
-	faults, err := nemesis.Parse(list)
-	if err != nil || set.Unfelt == "" {
+	faults, err := parseFaults(list)
+	never, unfeltErr := parseFaults(set.Unfelt)
+	if err != nil || unfeltErr != nil || set.Unfelt == "" {
 		return list
 	}
+	excluded := overlapsAny(never)
 	var felt []nemesis.Spec
 	for _, f := range faults {
-		draws := []nemesis.Spec{f}
-		if _, not := set.unfelt(draws); not {
-			draws = f.Variants()
+		if !excluded(f) {
+			felt = append(felt, f)
+			continue
 		}
-		for _, x := range draws {
-			if _, not := set.unfelt([]nemesis.Spec{x}); !not && (x == f || !slices.Contains(faults, x)) {
-				felt = append(felt, x)
-			}
-		}
+		felt = append(felt, slices.DeleteFunc(f.Variants(), func(v nemesis.Spec) bool { return excluded(v) || slices.Contains(faults, v) })...)
 	}
 	return cmp.Or(nemesis.List(felt), list)
 }
 
-// expect looks a claim up in the table.
-func expect(promises []Promise, c checkers.Claim, faults []nemesis.Spec) Expectation {
-	if d, _ := checkers.Define(c); d.Always != "" {
-		return Expectation{Holds: true, Reason: d.Always}
-	}
-	for _, p := range promises {
-		if p.Claim == c {
-			return p.under(faults)
-		}
-	}
-	// What a promise implies is promised too, and need not be judged beside it.
-	for _, p := range promises {
-		if x := p.under(faults); x.Holds && (implies(p.Claim, c) || p.Claim == checkers.Linearizable && c == checkers.NoLostElements) {
-			return Expectation{Holds: true, Reason: string(p.Claim) + " is promised, and implies it", Unsaid: true}
-		}
-	}
-	return Expectation{Reason: "nobody says anything of it", Unsaid: true}
-}
+// parseFaults reads the fault lists of subjects.
+func parseFaults(list string) ([]nemesis.Spec, error) { return nemesis.Parse(list) }
 
-// under is what the promise comes to under faults.
-func (p *Promise) under(faults []nemesis.Spec) Expectation {
-	except, _ := nemesis.Parse(p.Except) // Validate has seen it
-	for _, f := range faults {
-		if slices.ContainsFunc(except, f.Overlaps) {
-			return Expectation{Reason: cmp.Or(p.Because, "the setting's own list of promises leaves out "+f.Kind)}
-		}
-	}
-	return Expectation{Holds: true, Reason: cmp.Or(p.Because, "the setting's own list of promises says so")}
+// overlapsAny returns a predicate for the faults that may be among those of a list.
+func overlapsAny(list []nemesis.Spec) func(nemesis.Spec) bool {
+	return func(f nemesis.Spec) bool { return slices.ContainsFunc(list, f.Overlaps) }
 }
 
 // implies reports whether a claim holds wherever a stronger one does.

@@ -373,8 +373,8 @@ func (t *trial) judge(out *Outcome, runErr error) {
 		checkers.MarkInterrupted(out.Results)
 	}
 	out.report.Test = t.record
+	t.opts.Judge.Minimize(in, out.Results, checkers.MinimizeOptions{}) // it may withdraw a violation
 	out.Verdict = checkers.Overall(out.Results)
-	t.opts.Judge.Minimize(in, out.Results, checkers.MinimizeOptions{})
 	v := &results.Verdicts{Verdict: out.Verdict, Results: out.Results, HistoryHash: out.Hash, Stopped: run.Stopped, Severity: severity}
 	if runErr != nil {
 		v.Error = t.why(runErr)

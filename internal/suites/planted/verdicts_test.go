@@ -63,7 +63,7 @@ var inResults = []bug{
 	{"shrinking follows a violation of another claim", guard{pkg: "results/experiment", test: "TestShrinkKeepsToTheClaim", says: "a crash alone breaks no order"},
 		in("results/experiment/shrink.go", "broken := r.Verdict == checkers.Broken &&", "broken := out.Verdict == checkers.Broken &&")},
 	{"shrinking leaves the conditions under which a claim is promised", guard{pkg: "results/experiment", test: "TestShrinkKeepsToThePromise", says: "the fewest nodes of which it is promised"},
-		in("results/experiment/shrink.go", " || k.promised && !k.promises(&s)", "")},
+		in("results/experiment/shrink.go", " || k.promised && !run.deployed.Expect(k.claim).Holds", "")},
 }
 
 var (
@@ -72,7 +72,7 @@ var (
 )
 
 var inHunts = []bug{
-	{"a hunt is green though its claim was seldom decided", green.at("as often undecided"),
+	{"a hunt is green though its claim was seldom decided", green.at("too often undecided"),
 		in("results/hunt/report.go", "a.Unknown + b.Unknown", "b.Unknown")},
 	{"a fault counts as tested by runs that tested too little", green.at("a fault in idle runs"),
 		in("results/hunt/report.go", "t.Faults[kind] = t.Tested", "t.Faults[kind] = t.Runs")},
@@ -83,7 +83,7 @@ var inHunts = []bug{
 	{"runs that count as drawn are guided", guard{pkg: "results/hunt", test: "TestDrawnRunsRestOnTheirSeedAlone", says: "rests on more than its seed"},
 		in("results/hunt/hunt.go", "if !h.drawn(number) {", "if !h.Unguided {")},
 	{"runs in which a claim cannot fail count for its rate", guard{pkg: "results/hunt", test: "TestWhatIsNotedOfARun", says: "counts for its rate"},
-		in("results/hunt/observe.go", " || !h.swarm.counts(&s, r.Claim)", "")},
+		in("results/hunt/observe.go", " || !h.swarm.counts(run, r.Claim)", "")},
 	{"the bound on a new behaviour is wrong twice as often", guard{pkg: "internal/domain/confidence", test: "TestNovelty", says: "0.05^(1/100)"},
 		in("internal/domain/confidence/confidence.go", "math.Log(risk)", "math.Log(2*risk)")},
 	{"a strike takes faults that the user has left out", everySort.at("faults"),

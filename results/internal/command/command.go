@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/packaging/sources"
 )
 
@@ -42,12 +43,11 @@ func programOf(file string, of sources.Program) []string {
 
 // The exit statuses of every command that judges.
 const (
-	ExitHeld    = 0
-	ExitBroken  = 1
-	ExitUnknown = 2
-	ExitFailed  = 3 // the run itself failed
-
-	ExitInterrupted = 130 // before a claim was broken; as of shells: 128 and SIGINT
+	ExitHeld        = tally.Held
+	ExitBroken      = tally.Broken
+	ExitUnknown     = tally.Unknown
+	ExitFailed      = tally.Failed
+	ExitInterrupted = tally.Interrupted
 )
 
 // ExitStatus is what a command that found v, in a run that failed with err (nil

@@ -12,9 +12,9 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
-	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -141,12 +141,13 @@ type Cell struct {
 // Tried reports whether there is anything in the cell.
 func (c Cell) Tried() bool { return c.Runs+c.Failed > 0 }
 
-// Observed is the verdict of all runs of the cell together: the worst.
+// Observed returns the verdict of all runs of the cell together. It tolerates as many undecided
+// runs as every campaign does.
 func (c Cell) Observed() checkers.Verdict {
 	switch {
 	case c.Broken > 0:
 		return checkers.Broken
-	case c.Unknown > 0 || c.Failed > 0 || c.Runs == 0:
+	case c.Failed > 0 || c.Runs == 0 || !tally.Tolerated(c.Unknown, c.Runs):
 		return checkers.Unknown
 	}
 	return checkers.Held
@@ -161,7 +162,7 @@ const (
 	Surprise State = "surprise"
 	// RunFailed: a run failed, and nothing worse was seen.
 	RunFailed State = "run failed"
-	// Undecided: a run could not tell.
+	// Undecided: too many runs were undecided.
 	Undecided State = "undecided"
 	// Silent: no run broke a claim that most runs used to break. What breaks it
 	// no longer does, or nobody notices it any more: the test tests nothing.
@@ -204,20 +205,20 @@ func (c Cell) State() State {
 // [ExitUnknown] if a cell that was tried is undecided or silent or none was tried,
 // else [ExitHeld].
 func (m *Matrix) ExitStatus() int {
-	seen := m.states()
-	delete(seen, NotTried)
-	switch {
-	case seen[Surprise]:
-		return command.ExitBroken
-	case m.Interrupted:
-		return command.ExitInterrupted
-	case seen[RunFailed]:
-		return command.ExitFailed
-	case seen[Undecided] || seen[Silent] || len(seen) == 0:
-		return command.ExitUnknown
+	var statuses []int
+	for state := range m.states() {
+		if state != NotTried {
+			statuses = append(statuses, statusOf[state])
+		}
 	}
-	return command.ExitHeld
+	if m.Interrupted {
+		statuses = append(statuses, tally.Interrupted)
+	}
+	return tally.Worst(statuses...)
 }
+
+// statusOf has the states that are not green.
+var statusOf = map[State]int{Surprise: tally.Broken, RunFailed: tally.Failed, Undecided: tally.Unknown, Silent: tally.Unknown}
 
 // states are those that cells are in.
 func (m *Matrix) states() map[State]bool {

@@ -33,7 +33,7 @@ func sampleMatrix() *Matrix {
 			{Group: "majority-lww", Name: "clock", Cells: []Cell{
 				{Expected: Breaks, Runs: 50, Broken: 41, Path: "runs/lww-clock-1"},
 				{Expected: Breaks, Runs: 50, Note: "a clock that is ahead wins over later writes"},
-				{Expected: Holds, Runs: 50, Unknown: 3, Note: "hints and anti-entropy spread every write"},
+				{Expected: Holds, Runs: 50, Unknown: 13, Note: "hints and anti-entropy spread every write"},
 			}},
 			{Group: "abd", Name: "mix of all", Cells: []Cell{
 				{Expected: Holds, Runs: 50, Broken: 1, Note: "quorums overlap and reads write back", Path: "runs/abd-mix-9"},
@@ -176,7 +176,8 @@ func TestCellStates(t *testing.T) {
 		{Cell{Expected: Breaks, Runs: 5, Broken: 1}, checkers.Broken, AsExpected, command.ExitHeld},
 		{Cell{Expected: Breaks, Runs: 5}, checkers.Held, NotSeen, command.ExitHeld},
 		{Cell{Runs: 5, Broken: 1}, checkers.Broken, Noted, command.ExitHeld},
-		{Cell{Expected: Holds, Runs: 5, Unknown: 1}, checkers.Unknown, Undecided, command.ExitUnknown},
+		{Cell{Expected: Holds, Runs: 4, Unknown: 1}, checkers.Held, AsExpected, command.ExitHeld},
+		{Cell{Expected: Holds, Runs: 5, Unknown: 2}, checkers.Unknown, Undecided, command.ExitUnknown},
 		{Cell{Expected: Breaks, Runs: 5, Broken: 1, Unknown: 4}, checkers.Broken, AsExpected, command.ExitHeld},
 		{Cell{Expected: Holds, Runs: 5, Failed: 1}, checkers.Unknown, RunFailed, command.ExitFailed},
 		{Cell{Expected: Holds, Runs: 5, Broken: 1, Failed: 1, Unknown: 1}, checkers.Broken, Surprise, command.ExitBroken},

@@ -1,0 +1,168 @@
+package campaign
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/results/trial"
+)
+
+// A corpus is a directory of failures that campaigns run again before anything else. It has two
+// formats, and every campaign reads both. Hunts and Go tests write one regression case per file.
+// Nightly runs keep a list, which also records when each failure was seen.
+const (
+	// ListFile is the name of the list.
+	ListFile = "failing.json"
+	// CasesDir is where regression cases are kept below the --out of a command.
+	CasesDir = "known"
+)
+
+// Known is a run that broke a claim in an earlier campaign.
+type Known struct {
+	Test   results.Test     `json:"test"`
+	Claims []checkers.Claim `json:"claims"` // those that were broken
+	// First and Last are the dates of the first and last nightly run in which it failed, and
+	// Command repeats it. A regression case has none of them.
+	First   string `json:"first"`
+	Last    string `json:"last"`
+	Command string `json:"command"`
+
+	// File is where it was read from, and Name identifies it within the corpus.
+	File, Name string `json:"-"`
+}
+
+// Spec returns the run, for the subject as it is built now.
+func (k *Known) Spec(of *subject.Subject, budget checkers.Budget) (experiment.Spec, error) {
+	s, err := experiment.FromFailure(k.Test, of)
+	s.Budget = budget
+	return s, rangecheck.InFile(k.File, err)
+}
+
+// Change describes how a new history differs from the recorded one. It is "" if they are the same,
+// or if one of them is not known.
+func (k *Known) Change(hash string) string {
+	if hash == "" {
+		return ""
+	}
+	return formats.HistoryChange(k.Test.HistoryHash, hash)
+}
+
+// ReadCorpus returns the failures in a directory, ordered by file name. A missing directory has none.
+func ReadCorpus(dir string) (all []Known, err error) {
+	files, err := CorpusFiles(dir)
+	if err != nil {
+		return nil, fmt.Errorf("reading the known failures: %w", err)
+	}
+	for _, file := range files {
+		if filepath.Base(file) == ListFile {
+			list, err := ReadList(dir)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, list...)
+			continue
+		}
+		t, err := results.ReadTest(file)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, Known{Test: t, Claims: t.Claims, File: file, Name: filepath.Base(file)})
+	}
+	return all, nil
+}
+
+// CorpusFiles returns the files of a corpus, ordered by name.
+func CorpusFiles(dir string) (files []string, err error) {
+	entries, err := os.ReadDir(dir) // not Glob: a test may be called R[1]
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, e := range entries {
+		if filepath.Ext(e.Name()) == ".json" {
+			files = append(files, filepath.Join(dir, e.Name()))
+		}
+	}
+	return files, err
+}
+
+type listJSON struct {
+	Schema int      `json:"schema"`
+	Runs   []*Known `json:"runs"`
+}
+
+// ReadList returns only the failures in the [ListFile] of a directory.
+func ReadList(dir string) (all []Known, err error) {
+	const remedy = "(repair the file, or move it away to start again)"
+	path := filepath.Join(dir, ListFile)
+	text, err := results.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("reading the known failures: %w", err)
+	}
+	var list listJSON
+	switch err := formats.KnownFailures.DecodeJSON(path, text, &list); {
+	case errors.Is(err, formats.ErrLater):
+		return nil, err
+	case err != nil:
+		return nil, fmt.Errorf("the known failures cannot be read: %w %s", err, remedy)
+	case slices.Contains(list.Runs, nil):
+		return nil, fmt.Errorf("%s is damaged: one of its runs is null %s", path, remedy)
+	}
+	for i, k := range list.Runs {
+		k.File, k.Name = path, fmt.Sprintf("%s#%d", ListFile, i+1)
+		all = append(all, *k)
+	}
+	return all, nil
+}
+
+// WriteList replaces the [ListFile] of a directory. It writes nothing for an empty list.
+func WriteList(dir string, all []Known) error {
+	if len(all) == 0 {
+		return nil
+	}
+	list := listJSON{Schema: formats.KnownFailures.Current}
+	for i := range all {
+		list.Runs = append(list.Runs, &all[i])
+	}
+	return results.WriteJSON(filepath.Join(dir, ListFile), list)
+}
+
+// CaseOf returns the record of a run with the hash of its history.
+func CaseOf(out *trial.Outcome) results.Test {
+	t := out.Record()
+	t.HistoryHash = out.Hash
+	return t
+}
+
+// WriteCase saves a run that broke the first of its claims as a regression case, and returns the file.
+func WriteCase(dir string, t results.Test) (string, error) {
+	// The file is meant to be committed, so it has only what determines the run.
+	t.Schema, t.Started, t.Assay, t.Theory, t.Replay, t.Small = formats.Case.Current, time.Time{}, results.Build{}, nil, nil, false
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", err
+	}
+	// The name depends on the plan alone: saving a failure again replaces its file.
+	plan := t
+	plan.HistoryHash = ""
+	text, err := json.Marshal(plan)
+	if err != nil {
+		return "", err
+	}
+	file := filepath.Join(dir, fmt.Sprintf("%s-%d-%.3x.json", t.Claims[0], t.Seed, sha256.Sum256(text)))
+	return file, results.WriteJSON(file, t)
+}

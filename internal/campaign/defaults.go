@@ -1,0 +1,39 @@
+package campaign
+
+import (
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/subject"
+)
+
+// RepeatableBudget bounds the checks of a simulated run. It has no time limit, so that verdicts do
+// not depend on the machine.
+var RepeatableBudget = checkers.Budget{Time: -1, Memory: 4 << 30}
+
+// Defaults returns the spec that the runs of a campaign start from, and the world's other defaults.
+// The caller chooses the setting, the faults and the seed.
+func Defaults(of *subject.Subject, world string) (experiment.Spec, experiment.CampaignDefaults) {
+	w := experiment.WorldNamed(world)
+	s, d := experiment.Default(of, world), w.Campaign
+	s.SetDuration(d.Duration)
+	s.Clients, s.Keys, s.Rate, s.OpTimeout = d.Clients, d.Keys, d.Rate, d.OpTimeout
+	if w.Simulated {
+		s.Budget = RepeatableBudget
+	}
+	if w.StateMachines && recoversWithin(of, time.Second, s.OpTimeout) {
+		s.Settle = time.Second
+	}
+	d.Nodes = slices.Clone(d.Nodes)
+	return s, d
+}
+
+// recoversWithin reports whether every setting of a subject declares that it recovers within limit.
+func recoversWithin(of *subject.Subject, limit, opTimeout time.Duration) bool {
+	return of != nil && !slices.ContainsFunc(of.Settings, func(set subject.Setting) bool {
+		declared := set.In(subject.Deployment{Nodes: 3, OpTimeout: opTimeout}).RecoverWithin
+		return declared == 0 || declared > limit
+	})
+}

@@ -1,0 +1,9 @@
+// Package campaign is the engine behind every series of runs. A matrix, a hunt, a nightly run and
+// a Go test each supply runs and render the results. They share the rest:
+//
+//   - [Defaults], the size of a campaign in each world;
+//   - [Pool], which executes runs in parallel and delivers their results in order;
+//   - [ReadCorpus], the failures that earlier campaigns saved;
+//   - [Save], which shrinks a failure and gives it a run directory;
+//   - package tally, which turns counts of runs into an exit status.
+package campaign

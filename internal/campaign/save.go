@@ -1,0 +1,101 @@
+package campaign
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/trial"
+)
+
+// SaveOptions says how a simulated run is shrunk and saved.
+type SaveOptions struct {
+	// Claim is the claim that the run breaks. If it is "", the run is saved as it is, whatever its verdict.
+	Claim checkers.Claim
+	// ShrinkOptions bound the search for a smaller run; there is none if their Time is 0. Their Run
+	// options also apply to the run that is saved.
+	experiment.ShrinkOptions
+	// MustShrink makes a failed search an error. By default the original run is saved instead.
+	MustShrink bool
+	// Root is the parent of the run directory. If it is "", the run is only executed.
+	Root string
+	// Name names the run directory. The default is the name of the saved spec.
+	Name func(saved *experiment.Spec) string
+	// Replace removes an earlier run directory of that name, and does not sync the new one. It is for
+	// runs that are cheaper to repeat than to sync.
+	Replace bool
+	// Replay returns the command that repeats the saved run; dir may be nil. The default is a run
+	// command if flags can express the run, and a replay of its directory otherwise.
+	Replay func(saved *experiment.Spec, dir *results.Dir) []string
+}
+
+// Saved is a run that [Save] has executed again.
+type Saved struct {
+	// Shrunk has the spec of the saved run. Its Runs is 0 if the run was not shrunk.
+	experiment.Shrunk
+	// ShrinkErr is why the search for a smaller run failed. The original run was saved instead.
+	ShrinkErr error
+	Dir       *results.Dir
+	Outcome   *trial.Outcome
+}
+
+// Save shrinks a simulated run and executes the result once more to write its run directory. If ctx
+// ends the search, the smallest run so far is still saved.
+func Save(ctx context.Context, s experiment.Spec, o SaveOptions) (saved Saved, err error) {
+	saved.Shrunk = experiment.Shrunk{Spec: s, Claim: o.Claim}
+	if o.Claim != "" && (o.Time != 0 || o.MustShrink) {
+		switch smaller, err := experiment.Shrink(ctx, s, o.Claim, o.ShrinkOptions); {
+		case smaller.Runs > 0:
+			saved.Shrunk = smaller
+		case o.MustShrink:
+			return saved, err
+		default:
+			saved.ShrinkErr = err
+		}
+	}
+	run := o.Run
+	if saved.Dir, err = o.createDir(&saved.Spec); err != nil {
+		return saved, err
+	}
+	switch run.Dir = saved.Dir; {
+	case o.Replay != nil:
+		run.Replay = o.Replay(&saved.Spec, saved.Dir)
+	case saved.Dir != nil && !saved.Spec.Told():
+		run.Replay = results.CommandWith("replay", saved.Dir.Path())
+	}
+	if o.Claim != "" {
+		saved.Outcome, err = saved.Run(context.WithoutCancel(ctx), run)
+		return saved, err
+	}
+	saved.Outcome, err = experiment.Execute(ctx, saved.Spec, run)
+	if err != nil && ctx.Err() != nil && saved.Dir != nil { // a part of the run shows nothing
+		return Saved{}, errors.Join(ctx.Err(), os.RemoveAll(saved.Dir.Path()))
+	}
+	return saved, err
+}
+
+func (o *SaveOptions) createDir(s *experiment.Spec) (*results.Dir, error) {
+	if o.Root == "" {
+		return nil, nil
+	}
+	name := s.Name()
+	if o.Name != nil {
+		name = o.Name(s)
+	}
+	if old, err := results.Open(filepath.Join(o.Root, name)); err == nil && o.Replace {
+		if err := os.RemoveAll(old.Path()); err != nil {
+			return nil, fmt.Errorf("replacing an earlier run directory: %w", err)
+		}
+	}
+	dir, err := results.Create(o.Root, name)
+	if err != nil {
+		return nil, err
+	}
+	dir.NoSync = o.Replace
+	return dir, nil
+}

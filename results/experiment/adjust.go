@@ -1,0 +1,98 @@
+package experiment
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/subject"
+)
+
+// Adjustments is a set of changes that [Spec.Adjust] may make to values that the user did not choose.
+type Adjustments uint8
+
+const (
+	// DropFaults removes the faults that do not apply; see [Spec.Felt].
+	DropFaults Adjustments = 1 << iota
+	// DropDefaultFaults does the same for a list of defaults; see [Spec.Usual].
+	DropDefaultFaults
+	// AddNodes grows the cluster as far as necessary; see [Spec.MakeRoom].
+	AddNodes
+	// AddClients gives every node a client.
+	AddClients
+)
+
+// Adjust fits the spec to its setting and world, in the order in which the adjustments depend on
+// each other. It also expands [AllClaims]. It leaves errors to [Spec.Validate].
+func (s *Spec) Adjust(allowed Adjustments) {
+	if allowed&DropFaults != 0 {
+		s.Nemesis = s.Felt(s.Nemesis)
+	}
+	if allowed&DropDefaultFaults != 0 {
+		s.Nemesis = s.Usual(s.Nemesis)
+	}
+	if allowed&AddNodes != 0 {
+		s.MakeRoom()
+	}
+	if allowed&AddClients != 0 {
+		s.Clients = max(s.Clients, s.UsualClients())
+	}
+	if slices.Contains(s.Claims, AllClaims) {
+		s.Claims = s.Judged()
+	}
+}
+
+// MakeRoom adds nodes if the setting or the faults need more nodes than a key has replicas. The
+// number of replicas stays the same. An invalid spec is not changed.
+func (s *Spec) MakeRoom() {
+	d, err := s.deploy()
+	if err != nil {
+		return
+	}
+	need := d.deployed.Nodes
+	if slices.ContainsFunc(d.faults, nemesis.Spec.Leaves) {
+		need = max(need, d.replicas()+1)
+	}
+	if s.Nodes < need {
+		s.Nodes = need
+		if d.deployed.N > 0 {
+			s.N = d.deployed.N
+		}
+	}
+}
+
+// UsualClients returns the default number of clients, which is at least one per node. Fewer clients
+// rotate among the nodes, and may miss one during a short recovery.
+func (s *Spec) UsualClients() int { return max(defaultClients, min(s.Nodes, MaxNodes)) }
+
+// Felt returns a fault list without the faults that do not apply to the setting, or that the world
+// cannot inject. It never removes all of them. Not every container engine supports FUSE, so
+// faults that need it remain only if the list names them. An invalid list is returned unchanged.
+func (s *Spec) Felt(list string) string { return s.applicable(list, list) }
+
+// Usual is [Spec.Felt] for a list of defaults, in which the user has named nothing.
+func (s *Spec) Usual(list string) string { return s.applicable(list, "") }
+
+func (s *Spec) applicable(list, named string) string {
+	set, err := s.setting()
+	if err != nil {
+		return list
+	}
+	plan := results.Plan{Nemesis: set.Felt(list)}
+	faults, err := plan.FaultList()
+	if err != nil {
+		return list
+	}
+	world, system := WorldNamed(s.World), set.In(subject.Deployment{Nodes: s.Nodes, OpTimeout: s.OpTimeout}).System
+	drop := func(f nemesis.Spec) bool {
+		needsFUSE := !world.Simulated && docker.NeedsFaultyDisks(f.Needs())
+		return needsFUSE && !strings.Contains(named, f.Kind) || world.checkFault(system, f) != nil
+	}
+	if !slices.ContainsFunc(faults, drop) {
+		return plan.Nemesis
+	}
+	return cmp.Or(nemesis.List(slices.DeleteFunc(faults, drop)), plan.Nemesis)
+}

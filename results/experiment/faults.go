@@ -1,0 +1,125 @@
+package experiment
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// Faults returns the spec's Schedule, or draws one from its seed if that is nil.
+func (s *Spec) Faults() ([]harness.Episode, error) {
+	if s.Schedule != nil {
+		return s.Schedule, nil
+	}
+	d, err := s.deploy()
+	if err != nil {
+		return nil, err
+	}
+	return d.drawSchedule()
+}
+
+func (d *deployment) newSchedule() ([]harness.Episode, error) {
+	s := &d.given
+	if s.Schedule != nil {
+		return s.Schedule, nil
+	}
+	faults, err := nemesis.Surviving(slices.Clone(d.faults), d.deployed.Survives)
+	if err != nil {
+		return nil, err
+	}
+	known := map[nemesis.Spec]bool{} // the planner asks about the same variants many times
+	possible := func(f nemesis.Spec) bool {
+		if _, ok := known[f]; !ok {
+			known[f] = s.checkFaultAlone(f) == nil
+		}
+		return known[f]
+	}
+	if !s.Freeze {
+		return nemesis.ScheduleOf(possible, s.Seed, faults, s.Nodes, s.During)
+	}
+	episodes, err := nemesis.ScheduleOf(possible, s.Seed, faults, s.Nodes, s.During/2)
+	if err != nil {
+		return nil, fmt.Errorf("with --freeze faults begin in the first half of their phase: %w", err)
+	}
+	return nemesis.Freeze(episodes, s.During), nil
+}
+
+// drawableFaults replaces each kind whose variants have their own requirements with the variants
+// that are possible.
+func (d *deployment) drawableFaults() (list []nemesis.Spec) {
+	for _, f := range d.faults {
+		variants := slices.DeleteFunc(f.Variants(), func(v nemesis.Spec) bool { return f.Needs() != "" || d.given.checkFaultAlone(v) != nil })
+		if len(variants) == 0 {
+			list = append(list, f)
+		}
+		for _, v := range variants {
+			if !slices.Contains(d.faults, v) && !slices.Contains(list, v) {
+				list = append(list, v)
+			}
+		}
+	}
+	return list
+}
+
+// checkFaults returns an error if the fault list can never be injected into the system.
+func (d *deployment) checkFaults() error {
+	for _, f := range d.faults {
+		if err := d.world.checkFault(d.deployed.System, f); err != nil {
+			return err
+		}
+		if err := harness.CheckLed(d.deployed.System); err != nil && f.NeedsLeader() {
+			return &faultError{f, err}
+		}
+	}
+	_, err := nemesis.Surviving(slices.Clone(d.faults), d.deployed.Survives)
+	return cmp.Or(err, nemesis.Noticeable(d.faults))
+}
+
+// checkFault returns an error if the world cannot inject f. A kind whose variants have their own
+// requirements needs one possible variant.
+func (w *World) checkFault(system harness.System, f nemesis.Spec) (err error) {
+	switch needs := f.Needs(); needs {
+	case "":
+		for _, v := range f.Variants() {
+			if err = w.checkFault(system, v); err == nil {
+				break
+			}
+		}
+		return err
+	case harness.CanReconfigure:
+		err = harness.CheckReconfigurable(system)
+	default:
+		err = w.supports(system, needs)
+	}
+	if err != nil {
+		return &faultError{f, err}
+	}
+	return nil
+}
+
+// checkFaultAlone returns an error if a run cannot have f as its only fault.
+func (s *Spec) checkFaultAlone(f nemesis.Spec) error {
+	alone := *s
+	f.When = nemesis.Timing{} // the timing may refer to another entry
+	alone.Nemesis = f.String()
+	d, err := alone.deploy()
+	if err != nil {
+		return err
+	}
+	if d.deployed.Unfit != nil {
+		return fmt.Errorf("the setting %s cannot feel it", s.Setting)
+	}
+	return d.world.checkFault(d.deployed.System, f)
+}
+
+// faultError says why a fault cannot be injected.
+type faultError struct {
+	fault nemesis.Spec
+	err   error
+}
+
+func (e *faultError) Error() string { return fmt.Sprintf("the fault %s: %v", e.fault, e.err) }
+func (e *faultError) Unwrap() error { return e.err }

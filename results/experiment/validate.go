@@ -1,0 +1,87 @@
+package experiment
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// Validate returns an error that names the first invalid field and how to correct it.
+func (s *Spec) Validate() error {
+	_, _, err := s.validate()
+	return err
+}
+
+// Unfit reports whether the setting cannot run the workload, or a fault does not apply to it.
+func (s *Spec) Unfit() bool {
+	d, err := s.deploy()
+	return err == nil && (d.deployed.Unfit != nil || d.checkFaults() != nil)
+}
+
+// validate also returns what it had to derive.
+func (s *Spec) validate() (*deployment, []checkers.Claim, error) {
+	if _, err := s.setting(); err != nil {
+		return nil, nil, err
+	}
+	if err := cmp.Or(s.checkRanges(), CheckWorld(s.World)); err != nil {
+		return nil, nil, err
+	}
+	d, err := s.deploy()
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := cmp.Or(d.checkCluster(), d.checkDelays()); err != nil {
+		return nil, nil, err
+	}
+	claims := d.selectClaims()
+	return d, claims, cmp.Or(s.checkSelection(claims), d.world.checkSystem(d.deployed.System), d.checkLoad(), d.checkRequestedClaims(),
+		d.deployed.Wrong, d.deployed.Unfit, d.checkFaults(), s.FitsMemory(1))
+}
+
+func (d *deployment) checkCluster() error {
+	switch n, nodes := d.replicas(), d.given.Nodes; {
+	case n < 1 || n > nodes:
+		return fmt.Errorf("%d replicas of a key on %d nodes: take 1 to %d", n, nodes, nodes)
+	case d.deployed.N > 0 && n == nodes && slices.ContainsFunc(d.faults, nemesis.Spec.Leaves):
+		return fmt.Errorf("%d replicas of a key on %d nodes: none of them can leave; take %d nodes, or fewer replicas", n, nodes, nodes+1)
+	}
+	return nil
+}
+
+func (d *deployment) checkDelays() error {
+	switch s := &d.given; {
+	case s.PlainDelays && !d.world.StateMachines:
+		return fmt.Errorf("plain delays in the world %s: only those of %s can be chosen", s.World, Sim)
+	case (s.TailDelay > 0 || s.Faster > 0 || s.Backlog > 0) && !d.world.StateMachines:
+		return fmt.Errorf("--tail-delay, --faster and --backlog are for the world %s: leave them out in the world %s", Sim, s.World)
+	case s.TailDelay > 0 && s.PlainDelays:
+		return errors.New("plain delays are all the same: leave out --tail-delay or --plain-delays")
+	case s.TailDelay > 0 && s.TailDelay < sim.DefaultLatency.Median:
+		return fmt.Errorf("--tail-delay is %v, and half of the messages take more than %v: give at least that", s.TailDelay, sim.DefaultLatency.Median)
+	}
+	return nil
+}
+
+func (s *Spec) checkSelection(claims []checkers.Claim) error {
+	switch {
+	case s.StopOnViolation && !slices.Contains(claims, checkers.Linearizable) && !slices.ContainsFunc(claims, checkers.IsLevel):
+		return fmt.Errorf("to stop at a violation of %s or of an isolation level, it has to be among the claims", checkers.Linearizable)
+	case len(claims) == 0:
+		return fmt.Errorf("nothing is claimed of the setting %s under these faults: name claims to judge", s.Setting)
+	}
+	return nil
+}
+
+func (d *deployment) checkRequestedClaims() error {
+	for _, c := range d.given.Claims {
+		if w := &d.workload; !w.CanJudge(c) {
+			return fmt.Errorf("the claim %s cannot be judged of workload %s; these can: %s", c, w.Name, checkers.ListClaims(w.Judgeable()))
+		}
+	}
+	return nil
+}
