@@ -1,0 +1,126 @@
+package docs
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/testutil/testsize"
+)
+
+func TestCommandsPrintWhatThePagesShow(t *testing.T) {
+	bin := built(t)
+	root, err := filepath.Abs("..")
+	require.NoError(t, err)
+	for _, page := range pages(t) {
+		t.Run(pageName(page), func(t *testing.T) {
+			t.Parallel()
+			all := readBlocks(t, page)
+			s := session{t: t, bin: bin, root: root, expensive: *update || testsize.Full()}
+			if slices.ContainsFunc(all, func(b block) bool { return b.option("file") != "" }) {
+				if !s.expensive {
+					t.Skipf("builds a module: set %s=full", testsize.Variable)
+				}
+				s.module = t.TempDir()
+			}
+			var want, got string
+			for _, b := range all {
+				want += b.fence + b.body
+				got += b.fence + s.run(b)
+			}
+			if *update && got != want {
+				require.NoError(t, os.WriteFile(page, []byte(got), 0o644))
+				return
+			}
+			if s.module != "" {
+				want, got = number.ReplaceAllString(want, "N"), number.ReplaceAllString(got, "N")
+			}
+			require.Equal(t, want, got, "the page is out of date: go test ./docs -update")
+		})
+	}
+}
+
+var (
+	// number matches what may differ in the output of a module: go test prints elapsed times, and a run
+	// in the program world depends on the Go version.
+	number = regexp.MustCompile(`\d[\d,.]*( [nµm]?s\b)?`)
+	// buildProgress matches the lines that depend on the state of the caches.
+	buildProgress = regexp.MustCompile(`(?mi)^(go: (downloading|finding|found) |\s+\S+\.go:\d+: (building|compiling) ).*\n`)
+)
+
+// A session runs the blocks of one page.
+type session struct {
+	t         *testing.T
+	bin, root string
+	module    string // the directory of the page's module, if it has one
+	expensive bool
+}
+
+// run executes a block, and returns the body that the page should show.
+func (s session) run(b block) string {
+	if name := b.option("file"); name != "" {
+		path := filepath.Join(s.module, name)
+		var old []byte
+		if b.language() == "diff" {
+			var err error
+			old, err = os.ReadFile(path)
+			require.NoError(s.t, err)
+		}
+		require.NoError(s.t, os.MkdirAll(filepath.Dir(path), 0o755))
+		require.NoError(s.t, os.WriteFile(path, []byte(b.apply(s.t, string(old))), 0o644))
+	}
+	if b.language() != "console" || !s.expensive && strings.Contains(b.body, "$ assay matrix ") {
+		return b.body
+	}
+	var body string
+	dir, status := s.directory(), 0
+	for line := range strings.Lines(b.body) {
+		if command, ok := strings.CutPrefix(line, "$ "); ok {
+			var out string
+			out, status = s.shell(strings.TrimSpace(command), dir, status)
+			if omit := b.option("omit"); omit != "" {
+				out = regexp.MustCompile(omit).ReplaceAllString(out, "…\n")
+			}
+			body += line + out
+		}
+	}
+	return body
+}
+
+// directory returns where a console block runs. A fresh directory has the repository's sample histories.
+func (s session) directory() string {
+	if s.module != "" {
+		return s.module
+	}
+	dir := s.t.TempDir()
+	for _, name := range []string{"harness", "docs"} {
+		require.NoError(s.t, os.Symlink(filepath.Join(s.root, name), filepath.Join(dir, name)))
+	}
+	return dir
+}
+
+// shell runs a command, in which $? is the status of the previous one.
+func (s session) shell(command, dir string, previous int) (out string, status int) {
+	// A page's module replaces assay with a checkout. The real path lets it share the build cache.
+	command = strings.ReplaceAll(command, "=../assay", "='"+s.root+"'")
+	cmd := exec.Command("sh", "-c", "(exit "+strconv.Itoa(previous)+"); "+command)
+	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "PATH="+s.bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	text, err := cmd.CombinedOutput()
+	if exit := new(exec.ExitError); !errors.As(err, &exit) {
+		require.NoError(s.t, err, command)
+	}
+	var b strings.Builder
+	for line := range strings.Lines(buildProgress.ReplaceAllString(string(text), "")) {
+		b.WriteString(strings.TrimRight(line, " \n") + "\n")
+	}
+	return b.String(), cmd.ProcessState.ExitCode()
+}
