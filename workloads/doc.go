@@ -1,8 +1,48 @@
-// Package workloads holds what clients do in a test: ready-made
-// [harness.Workload] values, one file each. A workload is a generator with the
-// names of its keys, and a pure value: it knows no system, no world and no
-// clock, and the same seed gives the same operations.
+// Package workloads defines what clients do in a test. [All] lists the workloads, [ByName] finds one,
+// and [Define] adds one. A workload is a generator with the names of its keys. It depends on no system,
+// world or clock, and the same seed gives the same operations. Package checkers checks the resulting
+// history. docs/reference/workloads.md describes the built-in workloads.
 //
-// What a workload's history shows is judged by package checkers. The names of
-// workloads are those of the field: register, bank, set, and so on.
+// # Using a workload with harness.Test
+//
+// A workload that is built from gets, puts and compare-and-sets runs on any system whose clients
+// implement [KV]. It wraps the system:
+//
+//	bank := workloads.Bank(workloads.BankOptions{})
+//	test := harness.Test{System: bank.Over(system), Workload: bank.Workload}
+//
+// Check these claims:
+//
+//	set           linearizable with the model set; no-lost-element
+//	append, lock  linearizable with the model list; no-lost-element
+//	counter       linearizable with the model counter; counted
+//	bank          linearizable with the model bank and the options' Balances; conserved
+//	feed          converges and no-lost-write; the system must implement Inspect
+//	balance       converges and converges-when-read; set Test.ReadBack to history.Read
+//
+// # How the workloads use keys
+//
+// A set, list, counter or bank is the value of one key. A change reads the value, replaces it by
+// compare-and-set, and starts again after a conflict. Elements are unique within a run, so a read shows
+// which additions it saw. A transfer that exceeds the balance is refused. Without compare-and-set, a
+// bank keeps each account in its own key and changes them one after the other.
+//
+// In feed, each post is a key that its author writes once, and a follower reads a timeline through one
+// node. In balance, each node has a cache that is refreshed only when a client opens an account's
+// details, and the caches are compared at the end. Even converges-when-read breaks if the underlying
+// replicas do not converge. Under CASPaxos, for example, a partly failed write can take effect between
+// the reads at two nodes.
+//
+// In lock, a client acquires a lock, reads a list, checks its lease, works, writes the list with a plain
+// put, and releases the lock. The lock is a key with a token, a holder and an expiry time. It is acquired
+// by compare-and-set when it is free or has expired by the node's wall clock; see [Clock]. Work begins
+// only if enough of the lease remains. The lock is linearizable, but leases assume bounds on time
+// (Kleppmann, "How to do distributed locking", 2016), and three faults break them:
+//
+//   - A fast clock makes a valid lease look expired.
+//   - A write waits in a paused node and overwrites the next holder's write.
+//   - Rarely, after a crash or partition, a failed write at a minority takes effect when it is read.
+//
+// In lock-fenced, the list stores the highest token that wrote it, and rejects late writes by
+// compare-and-set.
 package workloads

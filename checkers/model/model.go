@@ -1,16 +1,3 @@
-// Package model lets a workload bring operations of its own, and the sequential
-// specification by which they are judged.
-//
-// A [Spec] says what operations do, one at a time, to the state of one key; [FromPorcupine]
-// makes one of a porcupine.Model. [Define] registers it, and returns the [Model] with which
-// generators and clients pass Go values through a run. workloads.Open makes a workload of
-// that. docs/your-model.md goes through it.
-//
-// Inputs and outputs are kept as JSON, unexported fields too. A value that would not come
-// back as it was, such as a number in an interface, is an error: its type needs MarshalJSON
-// and UnmarshalJSON.
-//
-// Nothing is judged here: that is what package checkers is for.
 package model
 
 import (

@@ -1,9 +1,3 @@
-// Package theory is what people claim of a quorum setting, and what theory says
-// of it under given faults, with the reason in words. It knows settings and
-// kinds of faults; what runs showed is compared with it elsewhere.
-//
-// This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/packages.md.
 package theory
 
 import (
@@ -176,7 +170,7 @@ func breaks(format string, args ...any) subject.Expectation {
 //
 // Sources: Gifford 1979 (overlapping quorums), Attiya, Bar-Noy and Dolev 1995
 // (why reads must write back), Vogels 2009 and Bailis et al. 2012 (partial
-// quorums), and the arguments in docs/claims.md.
+// quorums), and the arguments in the package comment.
 func Expect(s Setting, claim checkers.Claim, f Faults) subject.Expectation {
 	x := s.expect(claim, f)
 	if x.Holds {

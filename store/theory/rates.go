@@ -11,7 +11,7 @@ import (
 	"github.com/assay-chaos/assay/results/subject"
 )
 
-// The table is made by a test that runs what it tells of; see docs/claims.md,
+// The table is made by a test that runs what it tells of; see the package comment,
 // "Sentinels".
 //
 //go:embed rates.txt

@@ -1,9 +1,3 @@
-// Package eventual judges eventually consistent counters, such as the grow-only and the
-// positive-negative counter of Shapiro et al., "Conflict-free replicated data types", 2011.
-//
-// A read may lag by any amount, so it is the sum of some of the additions that were invoked before
-// it returned and did not fail. A final read also includes every addition that was acknowledged
-// before it began.
 package eventual
 
 import (

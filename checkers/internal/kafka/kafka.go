@@ -1,12 +1,3 @@
-// Package kafka judges logs that are used like Kafka's partitions: producers send records, alone
-// or in transactions, and consumers poll from a position that they do not choose.
-//
-// The checker first rebuilds each log from every offset that a client reported (records.go), and
-// then compares polls (polls.go) and the order of sends and commits (order.go) with it. An offset
-// that nobody reported is a gap, as transaction markers and aborted records leave them. Time is
-// O((n + m) log n) for n operations and m polled records.
-//
-// The anomalies have the names that Jepsen's workload (jepsen.tests.kafka) gives them.
 package kafka
 
 import (

@@ -1,6 +1,3 @@
-// Package minimal explains violations. [Minimize] finds the smallest part of a history that
-// breaks the claim too (needs.go says which parts prove anything), [Contradiction] why no
-// order explains it, and [Visualize] draws it.
 package minimal
 
 import (

@@ -1,10 +1,3 @@
-// Package monitor decides without search whether the history of one queue, stack, log or
-// other structure is linearizable. [For] returns the [Monitor] of a model. Each has a file,
-// which begins with its proof and says what it leaves to the search of package linear. All
-// are compared with an oracle that tries every order, in agree_test.go.
-//
-// Intervals are closed: a precedes b iff a.End() < b.Call. An operation of unknown outcome
-// takes effect at any time from its call on, or never.
 package monitor
 
 import (

@@ -1,6 +1,3 @@
-// Package online decides linearizability of registers event by event. [Online] sees a run
-// as it goes on, and [CheckStream] a stored history that need not fit in memory. Both keep
-// only what the future can still depend on.
 package online
 
 import (

@@ -1,7 +1,3 @@
-// Package system judges promises about the system and not about values: that it answers
-// ([AvailableWith], [ServesBySideWith], [ProgressesWith]), recovers ([RecoversWith]), converges
-// ([CheckConverges]) and lives ([CheckNoCrash]). [TestedWith] judges the run itself: whether
-// it did enough to say anything.
 package system
 
 import (

@@ -37,4 +37,59 @@
 // exactly if each list has at most one such appender. For registers the levels above causal
 // consistency are NP-complete (Papadimitriou 1979; Biswas and Enea 2019). What is left open
 // is decided by a complete search, unless that runs out of work; then the verdict is not exact.
+//
+// A read that misses a visible write violates read-atomic or causal (Cerone, Bernardi and Gotsman
+// 2015; Biswas and Enea 2019). A transaction is visible to those that read from it, and a read of a
+// list reads from all its appenders. Under causal, visibility is transitive. In the session and strict
+// forms, process and real-time edges also make a transaction visible. Both levels allow lost updates
+// and are decided exactly; higher levels report the same violation as G-single. Above 50,000
+// transactions they are examined only on request.
+//
+// A held verdict is not exact in three cases:
+//
+//   - The search gave up, which can happen from a few thousand transactions, or was skipped, above
+//     50,000. Its bound is about one second of work, and is the same on every machine.
+//   - The level is below parallel snapshot isolation, registers have declared assumptions, and no
+//     higher level holds.
+//   - The level is read-uncommitted, and one list was read in more than 65,536 conflicting ways.
+//
+// A history does not hold if it has no anomaly of any level and no committed transaction read a key
+// that another one wrote. A store that forgets every write satisfies most plain levels, because all
+// readers may have come first; the verdict then says that every read was empty. A run counts as tested
+// only if, in each phase, other transactions read five appends and five writes (where the workload has
+// them), or the balances were seen to change five times.
+//
+// # Unknown outcomes and repeated values
+//
+// A transaction of unknown outcome has no end time, and its reads are unknown. Under read-uncommitted
+// it may have been read and then rolled back, so its appends count only in the lists that show them.
+//
+// A value that failed transactions and at most one other wrote to a key, as in a retry, belongs to
+// that other transaction. A read that ended before the retry began is a G1a. Only read-uncommitted,
+// which may read either attempt, can become unknown. A value that several possibly committed
+// transactions wrote is harmless unless it is read. Then those register reads, or that list element,
+// are omitted, and the verdict is broken if the rest has an anomaly and unknown otherwise. The initial
+// value of a register counts as written once.
+//
+// # Reports
+//
+// Breadth-first search finds the shortest cycle of each kind; in a very large component it keeps the
+// best one found after linear work. Transactions are then removed, together with their elements in
+// other transactions' reads, while the anomaly remains. no-version-order has a minimal history but no
+// single cycle to draw.
+//
+// The rate counts committed transactions that show a forbidden anomaly or lie on a forbidden cycle.
+// One very stale read can put many on a cycle. For G-single, no-version-order, read-atomic and causal,
+// the rate counts only the cycles or readers that were found, and is a lower bound.
+//
+// # Cost
+//
+// All levels share one analysis, which takes near-linear time. Two steps can be quadratic, and run only
+// for the levels that need them: excluding G-single among long forks (parallel snapshot isolation), and
+// very stale reads (read-atomic and causal).
+//
+// A stream keeps about 170 bytes per short transaction on lists, whatever the length of the lists.
+// Registers, and histories that are mostly cycles, take several times as much. To save a report, a broken
+// stream is read twice more, and only the transactions of the violations are kept, renumbered. [Online]
+// repeats the analysis whenever a quarter more transactions have completed; the load waits meanwhile.
 package txn

@@ -1,11 +1,3 @@
-// Package weak judges promises about values that are weaker than linearizability: what
-// sessions see, how stale reads are, what is lost, comes back or was never written. Each
-// claim has a function that returns its checker, such as [FreshReadsWith] or
-// [ReadYourWritesWith].
-//
-// Those about registers share one index of the history (register.go), which says for each
-// operation which version it wrote or saw, and in which session. Each is compared with an
-// oracle that follows its definition, in weakoracle_test.go.
 package weak
 
 import (

@@ -1,13 +1,3 @@
-// Package exchange reads and writes histories as other tools do: JSON lines, the EDN of
-// Jepsen, Elle and Knossos, Jepsen's text logs, CSV and TSV, and the operations of Porcupine and
-// of etcd's robustness tests. What is read may be compressed with gzip or zstd.
-//
-// [Import] reads a history in any of them, and recognises which by its content; an
-// [Importer] has the options, and reads one that does not fit in memory. [Export] writes
-// one.
-//
-// What an operation, a fault and a value are in these formats is known here. Their syntax
-// is known to internal/foreign, and package history knows nothing of either.
 package exchange
 
 import (

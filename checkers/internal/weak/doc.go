@@ -1,0 +1,58 @@
+// Package weak checks claims about values that are weaker than linearizability: session guarantees,
+// staleness, and values that are lost, reappear or were never written. Each claim has a function that
+// returns its checker, such as [FreshReadsWith] or [ReadYourWritesWith].
+//
+// The register checkers share one index of the history (register.go), which records the version that
+// each operation wrote or read, and its session. weakoracle_test.go compares each checker with an
+// oracle that follows its definition.
+//
+// # Regular registers and sessions
+//
+// no-stale-read is Lamport's regular register ("On interprocess communication", 1986), in the weakest
+// multi-writer form, MWReg (Shao, Welch, Pierce and Lee, "Multiwriter consistency conditions for
+// shared memory registers", 2011): each read, taken alone, can be ordered among the writes so that it
+// returns the last one before it.
+//
+// A session is a process. The session guarantees (Terry et al., "Session guarantees for weakly
+// consistent replicated data", 1994) need an order of versions, which a history lacks. The checkers
+// use real time: of two writes that do not overlap, the later one is newer. A read is a violation only
+// if its version is older in every order that agrees with real time. Sequential consistency ignores
+// real time, so it implies the session guarantees only where sessions alone determine the order.
+//
+// # Staleness
+//
+// bounded-staleness reports three distributions: how many versions a read was behind (k), for how
+// long (Δ), and the share of reads that see a write when they begin t after its acknowledgement
+// (t-visibility). The share is an upper bound, because a read of a concurrently written version counts
+// as having seen the write. The report adds the prediction of the WARS model (Bailis et al.,
+// "Probabilistically bounded staleness for practical partial quorums", 2012), which ignores faults.
+// Its delays are the simulator's or, in containers, a rough estimate: half the operation latency.
+//
+// # Durability
+//
+// After a run, clients read back every written key. A write is lost if:
+//
+//	register         only older values are found
+//	set, list, feed  no answer has the element
+//	siblings         no answer has the value or one that replaced it
+//	transactions     as for lists and registers, with one transaction per key
+//	counter          the value is outside the range that acknowledged and unknown additions allow
+//	bank             no subset of unknown transfers, with the acknowledged ones, gives the balances
+//	queue, stack     the drain never returns the element, and no unknown removal can have taken it
+//	log              no poll from offset 0 returns the record
+//	unique-ids       a newly generated identifier had been returned before
+//	semaphore        more permits are granted than can be free
+//	max-register     the value is below the raised one
+//
+// A lost release of a semaphore makes the claim unknown, because a refused acquire looks like an
+// outage. Under an isolation level that allows lost updates, txn-bank checks only banks with a single
+// transfer. A lost commit is reported instead of the dependency cycles that follow from it.
+//
+// # Delivery
+//
+// Only a drain shows that a container lost an element. In the recovery phase, consumers empty the keys
+// that were used while producers move to other keys. A key is drained if a removal found it empty and
+// no older element was removed afterwards. Each removal of unknown outcome excuses one missing element.
+// no-lost-element is unknown if the drains account for less than half of the elements. An imported
+// history needs no drain if every element was removed, and does not hold while one remains.
+package weak
