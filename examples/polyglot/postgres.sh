@@ -4,7 +4,10 @@ set -e
 for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:/bin; done
 if [ ! -d /data/pg ]; then
 	if [ -n "$PRIMARY" ]; then
-		until rm -rf /data/new && pg_basebackup -h "$PRIMARY" -D /data/new --write-recovery-conf --checkpoint=fast; do sleep 0.2; done
+		# A power loss resets no connection. Without keepalives, a standby that is in the middle of
+		# connecting waits for the primary's answer for two hours.
+		source="host=$PRIMARY keepalives_idle=2 keepalives_interval=2 keepalives_count=3"
+		until rm -rf /data/new && pg_basebackup -d "$source" -D /data/new --write-recovery-conf --checkpoint=fast; do sleep 0.2; done
 	else
 		rm -rf /data/new
 		initdb -D /data/new --locale=C --wal-segsize=1 --auth=trust
