@@ -13,8 +13,8 @@ import (
 var (
 	plant = flag.Bool("bugs", false, "plant the bugs; without it they are only seen to fit")
 	day   = flag.Int("day", -1, "plant only the share of the day with this `number`; 30 consecutive days cover all bugs")
-	// A count, so that no verdict depends on the machine. They take about a minute of one processor.
-	seeds  = flag.Int("seeds", 1200, "how many `runs` a hunt has to find a bug")
+	// A count, so that no verdict depends on the machine. They take about three minutes of one processor.
+	seeds  = flag.Int("seeds", 3000, "how many `runs` a hunt has to find a bug")
 	shrink = flag.Duration("shrink", 0, "shrink what a hunt finds for so long")
 	write  = flag.String("write", "", "put the table into this Markdown `file`, from the module's root")
 )
