@@ -1,31 +1,3 @@
-// Package nemesis is the policy of breaking things: kinds of faults, their
-// targets, seeded schedules, and the proof that each fault took effect and
-// went away again.
-//
-// A fault is written once, against harness.World, and so runs in every world.
-// All are of one shape (harness.Fault): apply, prove, prove again just before it
-// is healed, heal, prove. felt.go says what a proof rests on. Kinds are open: any
-// module can [Register] one of its own. There is one file a kind, here as elsewhere:
-//
-//	partition.go  links cut, in six shapes
-//	clients.go    the clients are cut from some nodes
-//	link.go       links that delay, lose, corrupt, throttle, reset, duplicate or reorder
-//	kill.go       SIGKILL, or SIGTERM first, and restart on the same disk
-//	restart.go    that restart at once, quickly, late or in a loop
-//	power.go      machines lose their power, and with it what was not synced
-//	pause.go      the process stands still, and does not know it
-//	clock.go      the wall clock jumps or drifts
-//	timers.go     the monotonic clock does, and timers with it
-//	disk.go       what is wrong with a disk, which is one of the next five
-//	faildisk.go   calls fail, with EIO or ENOSPC
-//	bitflip.go    a disk spoils records that are stored on it
-//	slowdisk.go   syncs take longer
-//	lyingdisk.go  syncs do nothing
-//	amnesia.go    files are truncated or rolled back while their node is down
-//	resource.go   too little processor time, memory or descriptors
-//	members.go    a node joins, leaves, or is replaced
-//
-// How a world does any of this does not belong here.
 package nemesis
 
 import (

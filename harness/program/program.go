@@ -1,20 +1,3 @@
-// Package program is the world of whole programs: unmodified Go servers on simulated
-// machines, on virtual time, from one seed.
-//
-// Each node is the server's own program, built for a host that is this package: clocks,
-// random numbers, files and the network are the simulator's. Its clients are one more program, in
-// which the user's own client code runs. Machines take turns, so a run is a function of the
-// programs, the test and the seed.
-//
-//	harness ──▶ World ── /dev/ops ──▶ clients ── TCP ──▶ node 0 … node n-1
-//	            time, faults          a program          programs
-//
-// A computation takes no virtual time, each call to the host a little.
-// What a program cannot do here: use cgo, start other programs, have more than
-// 2 GiB of memory, or run on more than one thread.
-//
-// Only mechanism belongs here: which fault, on whom and when is decided in nemesis.
-// How programs are built is in internal/build, and what they run on in internal/machine.
 package program
 
 import (

@@ -82,4 +82,20 @@
 // seed. A fault, or one more message somewhere, does not change what is drawn
 // elsewhere: two runs that differ in one fault stay comparable, which is what
 // makes failures shrink.
+//
+// # Faults
+//
+// A kill breaks the node's client connections, as a panic does. After a power loss, a random prefix
+// of each file's unsynced writes survives and the last write may be torn; data older than 5 s is
+// durable. The fate of a message on an impaired link is drawn when it is sent, and duplication
+// requires [NetConfig.MayDuplicate]. Clock faults change Host.Wall. Timer faults change Host.Now,
+// and with it Host.WakeAt, including alarms already set.
+//
+// Record corruption requires a [Recorder], which reports where the system's records are. A sync
+// covers the whole disk, so a slow disk restricted to some files is slow whenever one of them has
+// unsynced data. A [Disk] returns no errors, and a node has no signals, connections or resource
+// limits. A joining node boots with an empty disk, and a removed node's disk is emptied.
+//
+// [Config] sets the conditions that apply outside faults: message delay, loss, duplication and
+// reordering, disk latency, and NoTornWrites.
 package sim

@@ -1,6 +1,3 @@
-// Package page writes HTML, each page one file that needs no other file and no network:
-// [Page] is that of a run, [ExplorePage] the same with a window that can be moved, and
-// [CompareRuns] puts two runs side by side.
 package page
 
 import (

@@ -1,0 +1,49 @@
+// Package program implements the program world, which runs unmodified Go servers on simulated
+// machines in virtual time.
+//
+// Each node is the server's own program, compiled to WebAssembly. This package supplies its clocks,
+// random numbers, files and network. The user's client code runs as one more program, which reads
+// operations from a device file and writes their results to another. Machines run one at a time, so
+// the programs, the test and the seed determine the run.
+//
+//	harness ──▶ World ── /dev/ops ──▶ clients ── TCP ──▶ node 0 … node n-1
+//	            time, faults          a program          programs
+//
+// Computation takes no virtual time, and each host call takes a little. A program cannot use cgo,
+// start other programs, use more than 2 GiB of memory, or run on more than one thread.
+//
+// # Faults
+//
+//   - partition: TCP segments on a cut link are retransmitted with backoff, at least once per
+//     second, and connections survive a cut of 13 s. UDP datagrams are lost.
+//   - link: a sender blocks when 256 KiB are in flight or unread.
+//   - kill: the kernel closes the process's connections. kill:stop delivers SIGTERM through
+//     os/signal; a program without a handler exits immediately.
+//   - power: unsynced data is lost, and peers are not notified that their connections are gone.
+//   - pause: incoming data waits in the machine.
+//   - clock: time.Now is wrong. The timer variants affect time.Since, time.Sleep, tickers and
+//     deadlines, including those already running.
+//   - disk:eio, disk:full: the program's calls fail. Mapped memory and the files that came with the
+//     machine stay readable.
+//   - resource:memory: nothing can be reclaimed, so a limit below 100% kills the process
+//     immediately.
+//
+// File.Sync, unix.Fdatasync, and File.Write with O_SYNC block only their goroutine. syscall.Fsync
+// and unix.Fsync stop the whole process until the file is durable. With O_SYNC, so do WriteAt and
+// any write after File.Fd.
+//
+// # Implementation
+//
+// Package internal/build compiles for wasip1 with an overlay that replaces a few functions of the
+// standard library. Each edit must match exactly once, so an unsupported Go version causes an
+// error. The user's module is not modified. Package internal/wasm adds a counter to each loop,
+// which ends a program that never yields, and optimizes the code for wazero. Package
+// internal/machine is the host. The Go scheduler draws its random numbers from the host, so the
+// seed also determines the order of goroutines. All host calls and their arguments are hashed, and
+// two runs with one seed have the same hash.
+//
+// For diagrams, a trace attributes what a program sends to the input that it received since it last
+// waited, and package internal/dissect recognizes HTTP and gRPC in the bytes.
+//
+// This package contains only mechanisms. Package nemesis decides which faults to inject.
+package program

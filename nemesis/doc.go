@@ -1,0 +1,209 @@
+// Package nemesis defines the kinds of fault, draws seeded schedules of them, and verifies that
+// each fault took effect and was healed.
+//
+// A fault is written once, against [harness.World], and runs in every world that supports it. The
+// world supplies the mechanism; this package decides what to inject, on which nodes, and when.
+// [Parse] reads a fault list, [Schedule] turns it into episodes, and [Register] adds a kind from
+// any module. docs/reference/faults.md has the list syntax. The rest of this comment has the
+// details.
+//
+// # Verification
+//
+// Every [harness.Fault] has five steps: apply, verify, verify again just before healing, heal, and
+// verify. The evidence must come from the system's own messages, syncs or clock readings, because a
+// probe may take a different path. Probes alone count only where a world cannot observe the system.
+// Nothing observed during the fault may contradict it, so a fault that lapsed and returned is
+// unverified.
+//
+//   - partition: probes fail on exactly the cut links. The nodes sent messages over those links and
+//     none arrived. After healing, probes and the nodes' messages arrive on all links.
+//   - link: some of the nodes' messages were late, lost, rejected, duplicated or overtaken, or a
+//     node saw a reset, in numbers that agree with the configured share. On a real kernel no packet
+//     bypassed the queue, and the kernel's counters confirm losses and copies. No message is
+//     affected after healing.
+//   - link:rate: messages were held for at least 1 ms, and no more bytes arrived than the rate
+//     allows. A rate far above the system's traffic is therefore unverified.
+//   - faults on client links: client traffic was stopped, none arrived, and some arrives after
+//     healing. No probe takes this path. A cut from nodes without clients is unverified, and so is
+//     reordering at a node with one client.
+//   - kill: no process runs until healing. Then a new incarnation runs, and no written data is
+//     missing. For kill:stop, the process must also have handled the signal or been ended by it.
+//   - power: as for kill, but unsynced data, or a trial write, is missing. A chosen loss such as
+//     power:torn must have removed some of the nodes' own writes or names.
+//   - pause: the process does no work for 50 ms and none until healing, and then works again.
+//   - clock: the offset from true time is as requested, in probes and in the node's own readings,
+//     and is zero after healing. A drift grows for 0.3 s first. A strobe must be seen both right
+//     and wrong, and right for a whole period after healing. A timer fault compares consecutive
+//     monotonic readings. A reading too slow to distinguish the fault from its absence is no
+//     evidence.
+//   - disk:eio, disk:full: one of the nodes' own calls failed and no such call has succeeded since
+//     (not checked with files=). After healing no call fails for 0.1 s, and exited processes are
+//     restarted.
+//   - disk:lying: one node both had syncs ignored and lost writes or names.
+//   - disk:truncate, disk:rollback: the files, read before and after, lost bytes while the node was
+//     down.
+//   - disk:bitflip, disk:zero: bytes on each disk differ from what was written, whether or not the
+//     node read them.
+//   - disk:slow: the fastest of three probes, and the nodes' own syncs on average, take as much
+//     longer as requested.
+//   - resource: within 3 s a node was throttled, reached its memory limit or got EMFILE. The limits
+//     stay until healing and are then restored.
+//   - join, leave, replace: a member reports the new membership. At the end all members agree, a
+//     removed node has no process, and a new node holds records and has served a client.
+//
+// A partition is idle if the probes confirm it but the system sent nothing over its links. Idle
+// faults do not count for or against the claim tested.
+//
+// # Schedules
+//
+// Each entry of a list has its own timeline, so different kinds overlap. Faults that would
+// invalidate each other's evidence never do: two network faults; two of kill, power, pause and
+// clock on one node; or two faults of one disk. disk:eio and disk:full need a running process and
+// may end it, so they count as both process and disk faults. A node that is joining or leaving gets
+// no other fault. Faults on client links never overlap a membership change or another fault that
+// targets the leader, because the harness queries nodes over the clients' path.
+//
+// Every entry gets at least one episode. join, leave and the faults that damage files get exactly
+// one. A schedule has no network fault whose senders are all down or paused, and no slow, failing
+// or rolled-back disk on nodes that are down, paused or without a majority. Fixed times are placed
+// first, and a fixed time that cannot be placed is an error. A periodic or following episode that
+// cannot be placed is omitted. A period is at least 500 ms, and its fault is in force for a quarter
+// to a half of it. An episode with after= starts within 0.1 s of the verified healing of its
+// predecessor and lasts half as long.
+//
+// Without a variant, kill and power usually select one node, pause never selects all nodes, clock
+// draws three jumps per drift, and replace draws two lost disks per live node. Without a target, at
+// most a minority of clocks is wrong at a time. disk draws among those of eio, full, bitflip and
+// slow that the world supports and the setting can observe.
+//
+// At run time each fault is its own task, so a stuck fault does not delay the healing of another. A
+// fault starts late if an overdue fault on the same nodes or links, or a membership change, is
+// still in force. Only changes to one node's process are serialized.
+//
+// # Targets
+//
+// For the target leader, all running nodes are queried. The leader must name itself, and a majority
+// of those that answer must agree. Without a leader in 10 s the episode does not start and is
+// unverified. Any node may be the leader, so the schedule reserves all nodes for the episode:
+// kill:leader overlaps no pause. The schedule stores a fault for each possible leader, and a replay
+// queries the nodes again.
+//
+// The target same selects the nodes of the episode that it follows by after=, or else those of the
+// latest episode of the previous entry. In the first entry it selects one node repeatedly.
+//
+// A partition separates its target from the rest; with the target all, it isolates every node.
+// Combined with a shape, the target is on the smaller side, is the bridge, or is the node that is
+// not heard. A shape that needs more nodes than exist becomes the nearest smaller one: on three
+// nodes, ring equals bridge.
+//
+// # Limits and readiness
+//
+// A [Limit] counts a node as faulty from the start of any fault on it until the fault is healed and
+// the node is ready; see [MostFaulty]. A member whose disk is lost also counts. After disk:zero,
+// lying, truncate or rollback, or after exiting on damaged files, a node is faulty for the rest of
+// the run. A crashed node counts only if it was still rejoining. An unverified power loss counts,
+// because its nodes were down. For the reference store, survivable means N minus the greater of R
+// and W; sloppy quorums use the cluster size in place of N.
+//
+// A restarted node is ready when the system's Ready check passes. In the sim world that check is
+// Serves of a sim.SlowStarter, and other systems are ready once booted.
+//
+//   - A fault waits until the nodes restarted by earlier faults are ready, and then for half of its
+//     planned gap. Later faults and the end of the phase move by the same amount.
+//   - Entries with after=, faults under beyond, and a power loss that exposes a lying disk need the
+//     overlap and do not wait. Under survivable and faulty=N every fault waits, also for overdue
+//     healings.
+//   - Healing never waits, and the start timeout does not run while a fault is in force.
+//   - After the start timeout no further fault starts. The recovery phase begins, and recovers is
+//     broken unless the node serves within its bound.
+//
+// During a long wait the load slows to 5 operations per second per client. account.json lists each
+// wait under rejoins.
+//
+// # Links
+//
+// An episode affects the links between one node and each other node, in one or both directions.
+// delay and rate affect every message. The other variants affect the first message and then 5% to
+// 50%. The default delay is 20 to 300 ms plus as much jitter; an explicit delay has no jitter by
+// default. The default rate is 32 to 512 kbit/s including IP headers, and a link drops a message
+// when one second of traffic is already queued. A message in the sim world counts as 128 bytes.
+//
+// Over TCP a lost or corrupted segment is retransmitted after 200 ms, 400 ms and so on, duplicates
+// are invisible, and reordering occurs only between connections. link:reset gives both ends
+// ECONNRESET and does not affect datagrams. link:corrupt never delivers wrong bytes: containers
+// flip a real bit and count the receiver's InCsumErrors, dropping a packet instead if its checksum
+// might miss the flip, and the simulated worlds model a loss.
+//
+// partition:clients drops both directions, while a link fault affects only the direction toward the
+// nodes. Dropped requests are retransmitted: in the sim world while the client waits, and elsewhere
+// even after it gives up. Such a partition has no sides for serves-by-side. In a history the
+// clients' end of a link is -1.
+//
+// # Restarts and power loss
+//
+// Startup adds 50 ms to a restart in the simulated worlds and a few tenths of a second in
+// containers. kill:loop kills a node 2 to 4 more times, each 2 to 200 ms after it starts. Recovery
+// is not visible from outside, so a store that starts slowly needs a longer lifetime, as in
+// kill:loop:2s. A brief restart counts as tested if clients arrive within a second. kill:late
+// occurs once per run, unless the entry gives times. kill:syncing and kill:sending wait up to one
+// second for their moment, then kill anyway and are unverified.
+//
+// Half of all plain power losses wait about 50 ms for a moment at which one of the targets is
+// syncing. A chosen loss waits up to 500 ms for a moment at which it would remove something. A
+// write tears at a 512-byte sector boundary, or anywhere on a sim.Disk. Changes of names become
+// durable in order, through a sync of any directory or of the affected file. power:names is
+// unverified for a store that changes no names at the time, which is usual for the reference store,
+// and power:torn for one whose writes never span two sectors.
+//
+// # Disks
+//
+// By default disk:eio fails writes, syncs, or all calls. Reads alone must be requested, because a
+// store that serves from memory would not observe the fault. A failed sync behaves as on Linux: its
+// pages are marked clean and stay readable, the next sync succeeds without writing them, and only a
+// power loss reveals the gap. Each open descriptor reports the failure once.
+//
+// On a full disk no file can be created or grow beyond its last 4 KiB page, and the write that
+// reaches that limit is short. Overwriting, syncing, renaming and removing work. Freed space does
+// not become available, and statfs reports none.
+//
+// disk:bitflip corrupts one durable record that is in use immediately, and another every 20 to 100
+// ms. The damage outlasts the fault. Data that a lying disk withheld becomes durable after 5 s, or
+// at the file's first sync after the fault, so the schedule places each such episode around a power
+// loss unless the entry gives times. disk:truncate prefers files with more data and ignores
+// trailing zeros, because logs are often preallocated. disk:rollback restores an in-memory snapshot
+// that was taken while the node ran. Symbolic links are not touched, and a replaced file loses its
+// other hard links. The former kind names bitflip and slowdisk are still accepted in lists and
+// stored schedules.
+//
+// # Resources and membership
+//
+// A resource fault never raises an existing limit. An idle server may not need a new descriptor for
+// minutes, so resource:files connects once to the node's first port, which makes accept fail. Add
+// link:reset to make nodes reconnect to each other.
+//
+// A membership change is in force from when it is committed until every member has completed it.
+// Nothing is undone: healing waits for completion. The change is retried until a majority is
+// reachable, so other faults extend it and the fault phase. Changes never overlap. New nodes are
+// spares that the world holds ready; see [Spares]. Clients of a departing node move when the change
+// is committed, and a new node gets its share of clients on completion. The assignment depends only
+// on the order of events. The final replica check covers the current members only.
+//
+// # Nodes that exit
+//
+// A process that exits or calls panic does not break no-crash in these cases, which the verdict
+// reports:
+//
+//   - It received an error from disk:eio or disk:full, and the fault is in force or the error is
+//     less than a second old. It must start again on the healed disk.
+//   - It was killed at a memory limit, or gave up after ENOMEM or EMFILE, under a resource fault.
+//   - Its files were corrupted, truncated or rolled back, or its lying disk lost writes. After
+//     truncate, rollback or lying, no-crash is unknown if the process had served a client more than
+//     a second before it exited.
+//
+// A runtime error such as a nil dereference is always a crash. A node that refuses damaged files
+// stays down: recovers is checked without it and is unknown if the others do not serve, converges
+// cannot hold, and later faults on that node alone are unverified. The reference store refuses to
+// start if its membership record is damaged, or if an unreadable part of its log does not identify
+// its records. disk:bitflip with kill or power sometimes causes this; replace such a node with an
+// empty one.
+package nemesis
