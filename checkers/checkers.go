@@ -68,7 +68,7 @@ const (
 )
 
 // Untested is the [Code] of a result that is unknown because the run did not test enough.
-// docs/result-codes.md lists the other codes.
+// docs/reference/claims.md lists the other codes.
 const Untested = verdict.Untested
 
 // The claims of assay; [Define] says what each means.

@@ -169,9 +169,9 @@ func TestDropIncidental(t *testing.T) {
 }
 
 func TestCodesAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../docs/result-codes.md")
+	page, err := os.ReadFile("../docs/reference/claims.md")
 	require.NoError(t, err)
-	_, tables, _ := strings.Cut(string(page), "\n## Broken")
+	_, tables, _ := strings.Cut(string(page), "\n### Broken")
 	documented := map[Code]string{}
 	for _, m := range regexp.MustCompile("(?m)^\\| `([a-z0-9-]+)` \\| ([^|]+) \\|").FindAllStringSubmatch(tables, -1) {
 		documented[Code(m[1])] = m[2]

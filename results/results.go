@@ -38,7 +38,7 @@ type (
 const Interrupted = rundir.Interrupted
 
 // Schema is the first version of the JSON files. Each file has a version of its own; see
-// docs/formats.md.
+// docs/reference/formats.md.
 const Schema = rundir.Schema
 
 // ThisBuild describes the running program.

@@ -1,4 +1,4 @@
-// Package recipe follows CONTRIBUTING.md from outside: what it says is enough has to be.
+// Package recipe follows docs/how-to/extend.md from outside: what it says is enough has to be.
 package recipe
 
 import (
@@ -109,9 +109,9 @@ func TestRegisterRefuses(t *testing.T) {
 	}
 }
 
-// CONTRIBUTING.md shows what this file does.
+// docs/how-to/extend.md shows what this file does.
 func TestRecipeIsThisFile(t *testing.T) {
-	page, err := os.ReadFile("../../CONTRIBUTING.md")
+	page, err := os.ReadFile("../../docs/how-to/extend.md")
 	require.NoError(t, err)
 	_, shown, found := strings.Cut(string(page), "## Add a claim\n")
 	require.True(t, found)

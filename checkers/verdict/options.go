@@ -100,7 +100,7 @@ func (o Options) RefusedWrongly(op *history.Op) bool {
 // Validate names the first field that makes no sense, and what would.
 func (o Options) Validate() error {
 	if o.Model != "" && !slices.Contains(Models(), o.Model) {
-		return fmt.Errorf("%w (one of your own needs a program that imports it: docs/your-model.md)", textfmt.Unknown("model", o.Model, Models()))
+		return fmt.Errorf("%w (one of your own needs a program that imports it: docs/how-to/extend.md)", textfmt.Unknown("model", o.Model, Models()))
 	}
 	if o.Initial != nil && o.Model != ModelMaxRegister && slices.Contains(append(slices.Concat(Structures(), openmodel.Names()), ModelMutex, ModelSet, ModelList, ModelBank), o.Model) {
 		return fmt.Errorf("an initial value is one of a register or a counter, and the model is %s: leave it out", o.Model)

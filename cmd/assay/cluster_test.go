@@ -29,7 +29,7 @@ import (
 	"github.com/assay-chaos/assay/store/trust"
 )
 
-var update = flag.Bool("update", false, "write the output of the commands into store/README.md")
+var update = flag.Bool("update", false, "write the output of the commands into docs/reference/store.md")
 
 // cluster is a running `assay cluster`.
 type cluster struct {
@@ -226,7 +226,7 @@ func TestClusterMistakes(t *testing.T) {
 //
 //	go test ./cmd/assay -run StorePage -update
 func TestStorePage(t *testing.T) {
-	const page = "../../store/README.md"
+	const page = "../../docs/reference/store.md"
 	text, err := os.ReadFile(page)
 	require.NoError(t, err)
 	// By profile: ports as on the page to those of the cluster, and back.

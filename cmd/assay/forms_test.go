@@ -285,9 +285,9 @@ func TestRunWhoseHistoryIsCut(t *testing.T) {
 	require.Contains(t, stderr, "the stored history is short")
 }
 
-// The table of tools in docs/history.md names no file that nothing is known of.
+// The table of tools in docs/how-to/check-history.md names no file that nothing is known of.
 func TestDocumentedFormsAreTried(t *testing.T) {
-	doc, err := os.ReadFile("../../docs/history.md")
+	doc, err := os.ReadFile("../../docs/how-to/check-history.md")
 	require.NoError(t, err)
 	named := regexp.MustCompile(`testdata/forms/([\w.-]+)\)`).FindAllStringSubmatch(string(doc), -1)
 	require.Greater(t, len(named), 10)

@@ -18,7 +18,7 @@ import (
 )
 
 // Schema is the first version of the JSON files. Each file has a version of its own; see
-// docs/formats.md.
+// docs/reference/formats.md.
 const Schema = 1
 
 // Run is all that is known of one run.

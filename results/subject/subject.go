@@ -292,7 +292,7 @@ func (s *Subject) Workload(name string, set *Setting) (workloads.Workload, error
 	name = cmp.Or(name, set.Workload, s.workloads()[0])
 	w, err := workloads.ByName(name)
 	if w.NeedsTxn && !slices.ContainsFunc(s.Offers(), func(x workloads.Workload) bool { return x.NeedsTxn }) {
-		return w, fmt.Errorf("workload %s needs transactions, and subject %s offers none: docs/transactions.md says how a subject does, and examples/isolation is one", name, s.Name)
+		return w, fmt.Errorf("workload %s needs transactions, and subject %s offers none: docs/reference/workloads.md says how a subject does, and examples/isolation is one", name, s.Name)
 	}
 	if err == nil && !slices.Contains(s.workloads(), name) {
 		return w, fmt.Errorf("subject %s has no workload %s; it has: %s (if its clients can do it, name it among the subject's Workloads)", s.Name, name, strings.Join(s.workloads(), ", "))

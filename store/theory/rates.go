@@ -12,7 +12,7 @@ import (
 )
 
 // The table is made by a test that runs what it tells of; see the package comment,
-// "Sentinels".
+// "Canaries".
 //
 //go:embed rates.txt
 var measured string

@@ -19,10 +19,10 @@ type Format string
 // The formats.
 const (
 	Assay Format = "assay" // that of package history
-	JSONL Format = "jsonl" // JSON lines, see docs/history.md; nothing is lost
+	JSONL Format = "jsonl" // JSON lines, see docs/reference/formats.md; nothing is lost
 	EDN   Format = "edn"   // Jepsen's and Knossos'; see Lost
 	Log   Format = "log"   // Jepsen's text log; it can only be read
-	CSV   Format = "csv"   // a table with a header, see docs/history.md; it can only be read
+	CSV   Format = "csv"   // a table with a header, see docs/reference/formats.md; it can only be read
 	TSV   Format = "tsv"   // the same; the header of either shows which separator it has
 	// Porcupine is porcupine.Operation as JSON, also of etcd's robustness tests; it can only be read.
 	Porcupine Format = "porcupine"

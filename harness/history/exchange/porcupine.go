@@ -105,7 +105,7 @@ func (c *call) builtIn() error {
 	}
 	err := cmp.Or(onlyFields(in, "op", "key", "value", "arg1", "arg2"), onlyFields(out, "value", "ok", "exists", "unknown", "error"), c.input(in))
 	if err != nil {
-		return fmt.Errorf("%w; for operations of your own, define their model and name it with --model (docs/your-model.md)", err)
+		return fmt.Errorf("%w; for operations of your own, define their model and name it with --model (docs/how-to/extend.md)", err)
 	}
 	if out.Kind == foreign.KindMap {
 		c.out = field(out, "value")
@@ -121,7 +121,7 @@ func (c *call) builtIn() error {
 	case isFalse(ok) && (field(in, "arg1").IsNil() || f != history.Read && f != history.Write):
 		return fmt.Errorf("a %s that is not Ok may mean several things: give its Output an Error, or Exists", c.f)
 	case !answers(f) && f != history.CAS && !c.out.Equal(c.in) && !acknowledges(c.out, c.in) && (!isZero(c.out) || isFalse(out)):
-		return fmt.Errorf("%s answers %v, which no built-in model judges: define your own (docs/your-model.md)", c.f, c.out)
+		return fmt.Errorf("%s answers %v, which no built-in model judges: define your own (docs/how-to/extend.md)", c.f, c.out)
 	case !answers(f):
 		c.out = foreign.Datum{}
 	case field(out, "exists").Text == "false":

@@ -1,6 +1,6 @@
 // Package formats holds the version of every format that assay stores or sends, and the rule
 // for reading them: a reader accepts every released version up to its own, and refuses a later
-// one. docs/formats.md has the same table for users.
+// one. docs/reference/formats.md has the same table for users.
 //
 // Raise a version when an older reader would misread the new data. A field that an older reader
 // can ignore needs no new version.
@@ -45,7 +45,7 @@ var (
 	Peer          = Format{"peer protocol", "version", 1, 1}
 )
 
-// All lists the formats in the order of docs/formats.md.
+// All lists the formats in the order of docs/reference/formats.md.
 var All = []Format{
 	History, HistoryHash, HistoryLines, Test, Verdicts, Replicas, Account, Trace,
 	Matrix, Nightly, KnownFailures, Hunt, Case, DataDirectory, NodeConfig, ContextToken, Peer,

@@ -63,5 +63,5 @@ func Names() []string { return slices.Sorted(maps.Keys(registry)) }
 
 // Missing is the error for a history of a model that is not registered.
 func Missing(name string) error {
-	return fmt.Errorf("the history is of the model %q, which this program does not have: judge it with one that imports the package that defines it, and calls assay.Main (docs/your-model.md)", name)
+	return fmt.Errorf("the history is of the model %q, which this program does not have: judge it with one that imports the package that defines it, and calls assay.Main (docs/how-to/extend.md)", name)
 }
