@@ -21,16 +21,16 @@ import (
 	"github.com/assay-chaos/assay/results/hunt"
 )
 
-const bisectHelp = `Find the commit that brought in what a hunt has found.
+const bisectHelp = `Find the commit that introduced a failure.
 
-DIR is the directory of a hunt that broke a claim. Call it within the module of
-this program. At each commit the program is built in a clone, and runs first the
-failure and then the whole hunt: any change may move a bug to other seeds. A
-commit is bad if the same claim breaks, and good if the hunt holds. Others, such
-as one that does not build, are skipped.
+DIR is the directory of a hunt that broke a claim. Run the command inside this
+program's module. At each commit it builds the program in a clone, runs the
+failure, and then runs the whole hunt, because any change may move a bug to other
+seeds. A commit is bad if the same claim breaks, and good if the hunt holds.
+Other commits, such as those that do not build, are skipped.
 
-Exit status: 0 the commit was found, 2 skipped commits leave several, 3 the
-search failed, or --good and --bad are not what they are said to be.`
+Exit status: 0 the commit was found, 2 skipped commits leave several candidates,
+3 the search failed, or --good or --bad is wrong.`
 
 // bisection is one call of the command.
 type bisection struct {

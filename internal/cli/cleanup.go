@@ -12,12 +12,10 @@ import (
 
 const cleanupHelp = `Remove what killed runs have left on the container engine.
 
-A run in containers cleans up after itself, also when it is killed: a container of
-its own, the reaper, does it then. Something stays only where both were killed. The
-next run in containers removes that too, and this command does it now.
-
-Only containers, networks and volumes with the label assay.run are touched, and only
-those of runs that are dead. A run that is alive is left alone, whoever started it.`
+A run normally cleans up even if it is killed, through its reaper container.
+Resources remain only if the reaper was killed too. The next run in containers
+removes them, and this command does so at once. It touches only containers,
+networks and volumes with the label assay.run, and never those of a live run.`
 
 func cleanupCommand() *cobra.Command {
 	var dry bool

@@ -13,11 +13,11 @@ import (
 	"github.com/assay-chaos/assay/results/nightly"
 )
 
-const compareHelp = `Put two runs, or two nights, side by side: what differs in the test, the answers,
-availability and latency by phase; of nights, the settings that went from good to
-bad or back. Rows that matter are marked ≠.
+const compareHelp = `Compare two runs or two nightly runs. Significant differences are marked ≠.
 
-The arguments are run directories, or directories of nights (results/nightly/DATE).`
+For run directories it shows the tests, the verdicts, and availability and
+latency by phase. For nightly directories it shows the settings whose verdict
+changed.`
 
 func compareCommand() *cobra.Command {
 	var page string

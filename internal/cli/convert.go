@@ -19,18 +19,15 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-const convertHelp = `Write a history in another format.
+const convertHelp = `Convert a history to another format.
 
-The formats are assay (our own), jsonl (JSON lines) and edn (Jepsen's); log,
-Jepsen's text log, porcupine, its operations as JSON, csv and tsv can be read
-only. IN may be compressed with gzip or zstd. Its format is recognised from its
-content, and OUT's format from the end of its name; --from and --to say it
-otherwise. A run directory, or one of Jepsen's store, stands for the history in it,
-and "-" for standard input or output.
+The formats assay, jsonl and edn (Jepsen) can be read and written. log (Jepsen's
+text log), porcupine, csv and tsv can only be read. IN may be compressed with
+gzip or zstd, and may be a run directory or a directory of Jepsen's store. "-"
+means standard input or output.
 
-No operation is lost, nor anything of one: times are in nanoseconds, and values,
-texts, transactions and lists stay what they are. EDN cannot say everything else
-(phases, proofs of faults, equal times); what is lost so is told.`
+Every operation is preserved. EDN cannot express phases, fault evidence or equal
+timestamps, and the command reports what is lost.`
 
 func convertCommand() *cobra.Command {
 	var to string

@@ -16,12 +16,12 @@ import (
 	"github.com/assay-chaos/assay/results/subject"
 )
 
-const faultsHelp = `List every kind of fault, whether it can be done to a setting in a world, and
-why not; and what it needs on a real kernel: features, and the privileges that
-its agent is given.
+const faultsHelp = `List the faults that can be injected into a setting in a world, why others
+cannot, and which kernel features and privileges each needs. For the syntax of
+--nemesis, see "help faults".
 
-With --world docker or local the cluster is started, to see what the engine and
-kernel can do. That takes some seconds.`
+With --world docker or local, the command starts a cluster to probe the engine
+and the kernel. That takes a few seconds.`
 
 func (p *Program) faultsCommand() *cobra.Command {
 	c := &cobra.Command{

@@ -21,21 +21,18 @@ import (
 
 const huntHelp = `Search a simulated world for a run that breaks a claim.
 
-Each seed draws its own faults, cluster and load. A run in which an answer
-rested on too few replicas is repeated with faults that take those away, and
-runs that showed something rare are mutated. The first failure is shrunk, kept
-and told; the last line replays it, and later hunts run it first. A hunt that
-finds nothing says how much it may have missed.
+Each run draws its own faults, cluster and load. In --nemesis, a comma separates
+the faults to draw from. Runs that came close to a violation are repeated with
+targeted faults, and runs with rare behaviour are mutated. The first failure is
+shrunk and saved, and later hunts run it first. A hunt that finds nothing
+reports how much it may have missed.
 
-The flags of run that describe cluster and load (see run --help) hold for every
-run if you give them. Nodes, clients, keys, rate, duration, delays and the mix
-of operations are drawn otherwise.
+The hunt also accepts the flags of run for the cluster and the load. A value
+that you give applies to every run; the others are drawn. The result does not
+depend on --jobs or, after merge, on the number of shards.
 
-The result is the same whatever --jobs is, and after merge whatever the number
-of shards.
-
-Exit status: 0 held, 1 broken, 2 unknown (too little was tested), 3 a run or
-the hunt itself failed, 130 interrupted before a claim was broken.`
+Exit status: 0 held, 1 broken, 2 unknown (too little was tested), 3 a run could
+not be carried out, 130 interrupted before a claim was broken.`
 
 // indexVariable is where an Indexed Job of Kubernetes tells a pod which one it is.
 const indexVariable = "JOB_COMPLETION_INDEX"

@@ -142,18 +142,15 @@ func ended(code int, err error) error {
 	return nil
 }
 
-const rootHelp = `assay tests what a replicated store really promises.
-
-It runs a store, breaks the machines and the network under it, records every
-operation, and answers each claim with held, broken or unknown.
+const rootHelp = `assay tests whether a replicated store keeps its promises. It runs the store,
+injects faults, records every operation, and reports each claim as held, broken
+or unknown.
 
 This program tests:
 %s
-Exit status of the commands that judge, such as run: 0 everything held, 1 a
-claim was broken, 2 unknown (nothing or too little was tested, a fault did not
-bite, a budget ran out), 3 the run itself failed or could not be made, 130 it was
-interrupted before a claim was broken. Any other status is a crash of assay
-itself, and no verdict.`
+Exit status: 0 held, 1 broken, 2 unknown (too little was tested, a fault had no
+effect, or a budget ran out), 3 a run could not be carried out, 130 interrupted
+before a claim was broken. Any other status is a crash of assay.`
 
 // Root is the command that all others are below.
 func (p *Program) Root() *cobra.Command {
@@ -167,6 +164,7 @@ func (p *Program) Root() *cobra.Command {
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: strings.Join(program, " ")},
 		Short:         "chaos and linearizability tests for replicated stores",
 		Long:          fmt.Sprintf(rootHelp, about.String()),
+		Example:       p.example("  assay run --setting SETTING --nemesis partition,kill\n  assay hunt --setting SETTING\n  assay help faults"),
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Version:       results.ThisBuild().String(),
@@ -174,8 +172,6 @@ func (p *Program) Root() *cobra.Command {
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		return fmt.Errorf("%w (see %s --help)", flagError(c, err), c.CommandPath())
 	})
-	root.SetUsageFunc(usage)
-	foldHelp(root)
 	root.PersistentFlags().BoolP("help", "h", false, "print this")
 	root.Flags().BoolP("version", "v", false, "print the version")
 	root.PersistentFlags().Var(&colorFlag{"auto"}, "color", "when to print in colours; auto: on a terminal, unless NO_COLOR is set")
@@ -185,7 +181,8 @@ func (p *Program) Root() *cobra.Command {
 	root.AddCommand(p.huntCommand(), p.mergeCommand(), bisectCommand())
 	root.AddCommand(p.Commands...)
 	p.finish(root.Commands())
-	nameCobras(root)
+	p.installHelp(root)
+	addCompletionCommand(root)
 	return root
 }
 

@@ -23,34 +23,23 @@ import (
 	"github.com/assay-chaos/assay/results/subject"
 )
 
-const matrixHelp = `Compare what theory expects of quorum settings with what runs show.
+const matrixHelp = `Run every setting under every mix of faults, and show which claims hold.
 
-Every setting is put under every mix of faults, in the simulator, with many
-seeds, and every claim is judged in every run. The grid has a line for each
-setting, in it a block for each claim, and in that a sign for each mix of
-faults: was the claim broken, and was that to be expected? A line is printed as
-soon as its runs are done.
+In --nemesis, a comma separates mixes, and + joins the faults of one mix. A cell
+is one claim of one setting under one mix. The same --seed gives the same result.
 
-Below the grid stands what was not expected, and the answer. The page, the same
-as text, Markdown and JSON, and a run directory for each broken cell are kept in
---out. They also say why theory expects what it does, how often each cell was
-broken (with a 95 % interval), and what each setting costs: operations served
-and their latency, with no fault, with a node down and at either side of a
-partition. -v prints that.
+--out receives a page, the matrix as text, Markdown and JSON, and a run directory
+for each broken cell. These and -v add the reasons, the rates of violation, and
+each setting's cost in latency and availability.
 
-With the same --seed the result is the same to the byte. --grid 3 takes every R
-and W of N = 3 instead of the settings' own. A run of whole programs (--world
-program) computes for about five seconds, so there are three a cell. In
-containers (--world docker) there is one run a cell, one after the other. Where
-that takes more than ten minutes, the mixes of faults are none and all, unless
---nemesis names others.
+A cell that most runs used to break is a canary. If enough runs no longer break
+it, the test has lost its power, and the verdict is unknown.
 
-What most runs used to break is a sentinel. Where no run breaks it any more, it
-is run on, until one does or so many have not that it is no chance: then the
-test no longer tests, and the cell is SILENT.
+Runs in containers are sequential, one per cell. If they would take over ten
+minutes, the default mixes are only none and all.
 
-Exit status: 0 no claim that theory expects to hold was broken, 1 one was, 2 a
-cell could not be decided or is silent, 3 a run failed, 130 it was interrupted.`
+Exit status: 0 every promise held, 1 one was broken, 2 unknown, 3 a run could
+not be carried out, 130 interrupted.`
 
 func (p *Program) matrixCommand() *cobra.Command {
 	cfg := matrix.Config{Base: experiment.Default(p.Subjects[0], p.world()), Insist: true}

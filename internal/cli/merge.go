@@ -10,13 +10,13 @@ import (
 	"github.com/assay-chaos/assay/results/hunt"
 )
 
-const mergeHelp = `Put the shards of a hunt together, from their directories or one above them.
+const mergeHelp = `Combine the shards of a hunt. Each DIR is a shard's directory, or one above it.
 
-For a hunt of so many --runs the report is the same to the byte whatever the
-number of shards. Its failures are shrunk, kept and told as hunt does it.
+For a given --runs, the report does not depend on the number of shards. Failures
+are shrunk and saved as in a hunt.
 
-Exit status: as of hunt. A shard that is missing or was interrupted makes it 2,
-unknown, unless another one has found a failure.`
+Exit status: as for hunt. A missing or interrupted shard makes it 2, unless
+another shard found a failure.`
 
 func (p *Program) mergeCommand() *cobra.Command {
 	k := findings{subjects: p.Subjects}

@@ -19,19 +19,19 @@ import (
 	"github.com/assay-chaos/assay/results/subject"
 )
 
-const nightlyHelp = `Spend a given time on looking for broken promises, as a nightly CI job does.
+const nightlyHelp = `Spend a fixed time on looking for broken promises, for a nightly CI job.
 
-First what broke in earlier nights is run again; then come fresh seeds in the
-simulator, drawn from the date, over all settings and mixes of faults; a hunt of
-each setting; runs in containers; the claims matrix; and, until the budget is used
-up, more fresh seeds. Claims that theory expects to break are no news here.
+The stages are: known failures, simulated runs with seeds from the date, a hunt
+of each setting, runs in containers, and the claims matrix. New failures are
+shrunk. Only promised claims affect the verdict.
 
-OUT/DATE gets summary.md for the job's page, summary.json, junit.xml, the matrix,
-and a run directory for every broken promise. OUT/failing.json lists what broke:
-keep --out between nights.
+OUT/DATE receives summary.md, summary.json, junit.xml, the matrix, and a run
+directory for every failure. OUT/failing.json lists the known failures, so keep
+--out between nightly runs. In --docker-nemesis, a comma adds faults to the same
+run.
 
-Exit status: 0 all promises held, 1 one was broken, 2 unknown (something that was
-asked for could not be done or decided), 3 a run failed.`
+Exit status: 0 every promise held, 1 one was broken, 2 unknown (something could
+not be done or decided), 3 a run could not be carried out.`
 
 func (p *Program) nightlyCommand() *cobra.Command {
 	cfg := nightly.Config{

@@ -18,27 +18,25 @@ import (
 	"github.com/assay-chaos/assay/results/subject"
 )
 
-const replayHelp = `Run a simulated run again, from its run directory, and say whether the history
-is the same.
+const replayHelp = `Repeat a simulated run from its directory, and compare the histories.
 
-A stored history that is not the one that was judged, since it was cut off or
-changed, is an error.
+One build of assay always produces the same history. A different build may not,
+because the store, the simulator or a workload may have changed. Replay then
+reports the difference and checks the new history. In the program world, the
+build that recorded the run rejects programs that have changed since. A stored
+history that was truncated or edited is an error.
 
-The same build of assay always gives the same history. Another build may not: a
-change to the store, the simulator or a generator changes what happens. Replay
-then says so, and checks the new history. In the world program, the build that
-recorded the run refuses programs that have changed since.
-
-Exit status: that of the verdict (0 held, 1 broken, 2 unknown); 3 if the run
-failed, or if one build gives two different histories.`
+Exit status: 0 held, 1 broken, 2 unknown, 3 if the run failed or one build
+produced two different histories.`
 
 func (p *Program) replayCommand() *cobra.Command {
 	var quiet bool
 	c := &cobra.Command{
-		Use:   "replay DIR",
-		Short: "run a simulated run again and compare",
-		Long:  replayHelp,
-		Args:  cobra.ExactArgs(1),
+		Use:     "replay DIR",
+		Short:   "run a simulated run again and compare",
+		Long:    replayHelp,
+		Example: "  assay replay results/runs/sim-SETTING-partition-1",
+		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			before, err := results.Load(args[0])
 			if err != nil {

@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -27,35 +26,17 @@ import (
 // runsDir is where runs go unless the user says otherwise.
 const runsDir = "results/runs"
 
-const runHelp = `Run one test: a store in one of its settings, in a world, under faults.
+const runHelp = `Run one test: a store in one setting and one world, under the given faults.
 
-Judged are the claims that people make of the setting, and those that theory
-promises of it under these faults (--claims to choose others). What happened is
-kept in a run directory: the history, the verdicts, the nodes' logs, and a page
-to open in a browser.
+By default it checks what the setting promises under these faults, and what
+people claim of it. The run directory has the history, the verdicts, the nodes'
+logs and a page for the browser.
 
-Settings for --setting, with N/R/W and what people say of them:
-%s
-Worlds for --world:
-%s
-Workloads for --workload (by default all that the setting can do with registers),
-each with the setting that is taken where none is named:
-%s
-Faults for --nemesis: "all", or a list of KIND[:VARIANT][:OPTION]...[@WHEN], as
-in kill:quick:majority,link:delay:50ms@5s. See also assay faults.
-%s
-The seed decides when, unless the entry does: kill@2s is one every 2 s,
-kill@5s-15s is one from 5 s to 15 s of the fault phase, kill@3x are three, and
-kill@after=partition strikes while nodes catch up after each partition. The
-target same is whom that fault, or the entry before, has struck.
+In --nemesis, a comma adds faults to the same run. The command help has lists:
+help settings, help worlds, help workloads, help faults, help claims, and
+help tuning for further flags.
 
-One word of the list may limit how many nodes are faulty at a time: faulty=2,
-survivable (as many as the setting claims to survive) or beyond (more).
-
-Claims for --claims:
-%s
-Exit status: 0 held, 1 broken, 2 unknown (nothing or too little was tested, a
-fault did not bite, a budget ran out), 3 the run itself failed.`
+Exit status: 0 held, 1 broken, 2 unknown, 3 the run could not be carried out.`
 
 func (p *Program) runCommand() *cobra.Command {
 	spec := experiment.Default(p.Subjects[0], p.world())
@@ -63,7 +44,7 @@ func (p *Program) runCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run",
 		Short: "run one test and judge it",
-		Long:  fmt.Sprintf(runHelp, p.settingHelp()+p.variationHelp(), worldHelp(p.Subjects[0]), p.workloadHelp(), nemesis.Help(), claimHelp()),
+		Long:  runHelp,
 		Example: `  assay run --setting SETTING --nemesis partition
   assay run --setting SETTING --nemesis partition,kill,pause --duration 1m
   assay run --setting SETTING --nodes 5 --nemesis partition:ring --json`,
@@ -84,20 +65,6 @@ func (p *Program) runCommand() *cobra.Command {
 	fl.BoolVar(&f.asJSON, "json", false, "print the verdicts as JSON, and no progress")
 	fl.BoolVarP(&f.quiet, "quiet", "q", false, "print no progress")
 	return c
-}
-
-// variationHelp has a block for each subject that has variations.
-func (p *Program) variationHelp() string {
-	var b strings.Builder
-	for _, s := range p.Subjects {
-		if len(s.Variations) > 0 {
-			fmt.Fprintf(&b, "\nVariations of %s for --with:\n", s.Name)
-		}
-		for _, v := range s.Variations {
-			fmt.Fprintf(&b, "  %-16s  %s\n", v.Name, v.Doc)
-		}
-	}
-	return b.String()
 }
 
 // runFlags are the flags of run that are no part of the spec.
@@ -224,55 +191,4 @@ func report(w io.Writer, dir *results.Dir, asJSON bool) error {
 		Test results.Test `json:"test"`
 		*results.Verdicts
 	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts})
-}
-
-func (p *Program) settingHelp() string {
-	var b strings.Builder
-	for _, s := range p.Subjects {
-		if len(p.Subjects) > 1 {
-			fmt.Fprintf(&b, "  of --subject %s:\n", s.Name)
-		}
-		width := 0
-		for _, name := range s.Names() {
-			width = max(width, len(name))
-		}
-		for i := range s.Settings {
-			set := &s.Settings[i]
-			numbers := ""
-			if d := set.In(subject.Deployment{Nodes: 3, OpTimeout: time.Second}); d.N > 0 {
-				numbers = fmt.Sprintf("%d/%d/%d ", d.N, d.R, d.W)
-			}
-			says := set.Says
-			if says != "" {
-				says = " “" + says + "”"
-			}
-			fmt.Fprintln(&b, strings.TrimRight(fmt.Sprintf("  %-*s  %s%s", width, set.Name, numbers, says), " "))
-		}
-	}
-	return b.String()
-}
-
-func worldHelp(of *subject.Subject) string {
-	var b strings.Builder
-	for _, world := range experiment.Worlds(of) {
-		fmt.Fprintf(&b, "  %-7s  %s\n", world, experiment.AboutWorld(world))
-	}
-	return b.String()
-}
-
-func (p *Program) workloadHelp() string {
-	var b strings.Builder
-	for _, s := range p.Subjects {
-		if len(p.Subjects) > 1 {
-			fmt.Fprintf(&b, "  of --subject %s:\n", s.Name)
-		}
-		for _, w := range s.Offers() {
-			fmt.Fprintf(&b, "  %-14s  %s", w.Name, w.Doc)
-			if len(s.Settings) > 1 {
-				fmt.Fprintf(&b, " [%s]", s.For(w.Name))
-			}
-			b.WriteByte('\n')
-		}
-	}
-	return b.String()
 }

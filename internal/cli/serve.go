@@ -8,15 +8,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/assay-chaos/assay/internal/util/logging"
+	"github.com/assay-chaos/assay/internal/logging"
 	"github.com/assay-chaos/assay/results/serve"
 )
 
-const serveHelp = `Show a results folder in a browser: the runs with filters, the matrices and the
-nights, and of each run its operations to move through.
+const serveHelp = `Browse a results directory: its runs, their operations, matrices and nightly runs.
 
-Nothing is executed or changed, and no path leads out of the folder. It listens on
-this machine only, unless --listen says otherwise; there is no password.`
+The server only reads, and only within the directory. It has no password, so it
+listens on loopback unless --listen says otherwise.`
 
 func serveCommand() *cobra.Command {
 	listen := "127.0.0.1:7900"

@@ -17,19 +17,14 @@ import (
 	"github.com/assay-chaos/assay/results/subject"
 )
 
-const shrinkHelp = `Look for a smaller run that breaks the same claim, by running again.
+const shrinkHelp = `Search for a smaller simulated run that breaks the same claim.
 
-The run of the directory must be a simulated one that broke a claim. It is run
-again with the same seed and with fewer operations, keys and clients, then with
-fewer and shorter faults and fewer nodes, then for a shorter time and with plain
-delays. Each step is kept if the claim is still broken. Where the run stays
-large, other seeds are tried as well. The smallest run is left in a directory of
-its own and told; what is told last is how to run it again.
+The search removes operations, keys, clients, faults, nodes and time, and keeps
+each change after which the claim is still broken. If the run stays large, it
+also tries other seeds. The smallest run gets its own directory, and the last
+line of its report repeats it.
 
-This makes the run smaller. Which operations of a run contradict each other is
-told by every run: see the counterexample in its directory.
-
-Exit status: 1, as a claim is broken; 3 if the run cannot be made again.`
+Exit status: 1, because a claim is broken; 3 if the run cannot be repeated.`
 
 // shrinkTime is how long the search may take unless the user says otherwise.
 const shrinkTime = time.Minute

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/bound"
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -15,7 +16,7 @@ import (
 const MaxNodes = 64
 
 // Workers is how many simulated runs may go on at a time.
-var Workers = rangecheck.Range[int]{Flag: "jobs", Most: 1024, Or: "0: one a processor"}
+var Workers = bound.Range[int]{Flag: "jobs", Most: 1024, Or: "0: one a processor"}
 
 // checkRanges returns an error for the first number of a flag or of the schedule that is out of range.
 func (s *Spec) checkRanges() error {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/thorough"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 )
@@ -24,9 +24,9 @@ type Report struct {
 	// Regressions are the known cases that fail again.
 	Regressions []Failure `json:"regressions,omitempty"`
 	// Notes are remarks that do not affect the verdict, as sentences.
-	Notes      []string               `json:"notes,omitempty"`
-	Blocks     []*Tally               `json:"blocks"` // in order
-	Behaviours confidence.Discoveries `json:"behaviours"`
+	Notes      []string             `json:"notes,omitempty"`
+	Blocks     []*Tally             `json:"blocks"` // in order
+	Behaviours thorough.Discoveries `json:"behaviours"`
 }
 
 // Tally counts runs.
@@ -77,7 +77,7 @@ type Failure struct {
 func (f *Failure) Err() error { return f.start }
 
 func newReport(q Question, shard Shard) *Report {
-	return &Report{Schema: formats.Hunt.Current, Question: q, Shard: shard, Behaviours: confidence.Discoveries{}}
+	return &Report{Schema: formats.Hunt.Current, Question: q, Shard: shard, Behaviours: thorough.Discoveries{}}
 }
 
 func newTally(first int) *Tally {

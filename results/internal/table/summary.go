@@ -99,11 +99,8 @@ func (m *Matrix) notable(b *strings.Builder, o TableOptions) {
 		if cells == 0 {
 			continue
 		}
-		sign := marks[s]
-		if s == Surprise {
-			sign = alarmMark
-		}
-		b.WriteString("\n" + o.sign(sign) + textfmt.Wrap(o.Width-1, " ", "  ", o.clean(fmt.Sprintf("%s: %s", headings[s], textfmt.Plural(cells, "cell")))))
+		heading := textfmt.Wrap(o.Width, "", "  ", fmt.Sprintf("%s: %s", headings[s], textfmt.Plural(cells, "cell")))
+		b.WriteString("\n" + o.paint(marks[s].color, strings.TrimSuffix(heading, "\n")) + "\n")
 		told := len(all)
 		if !o.Verbose {
 			told = min(told, mostTales)

@@ -136,7 +136,7 @@ func TestGridWhileItGrows(t *testing.T) {
 	m.Rows = nil
 	g := m.Grid(&parts, TableOptions{})
 	g.Show(0)
-	require.Contains(t, parts.String(), "majority-lww", "the claims are there at once")
+	require.Contains(t, parts.String(), "Claims", "the title is there at once")
 	require.NotContains(t, parts.String(), "no fault")
 	m.Rows = complete
 	g.Show(1)

@@ -48,48 +48,35 @@ func (m *Matrix) Table(w io.Writer, o TableOptions) error {
 	return m.Grid(w, o).End("")
 }
 
-// mark is what a cell looks like. Its shape says it all, and the colour says it again.
-type mark struct{ unicode, ascii, color, meaning string }
+// mark is how a kind of cell is shown: on pages with a sign and its meaning, and on terminals as a
+// coloured word.
+type mark struct{ unicode, meaning, word, color string }
 
 // marks are those of cells that are not as expected.
 var marks = map[State]*mark{
-	Surprise:  {unicode: "✗", meaning: "BROKEN, though it should hold"}, // on pages
-	RunFailed: {"E", "E", "1;33", "a run failed"},
-	Undecided: {"?", "?", "1;33", "undecided"},
-	Silent:    {"!", "!", "1;33", "SILENT: most runs used to break it, now none does"},
-	NotSeen:   {"○", "o", "36", "held, though not promised (no proof)"},
-	NotTried:  {"-", "-", "2", "not tried"},
+	Surprise:  alarmMark,
+	RunFailed: {"E", "a run failed", "a run failed", "1;33"},
+	Undecided: {"?", "undecided", "undecided", "1;33"},
+	Silent:    {"!", "SILENT: most runs used to break it, and now none does", "NO LONGER BROKEN", "1;33"},
+	NotSeen:   {"○", "held, but not promised", "held (not promised)", "36"},
+	NotTried:  {"-", "not run", "not run", "2"},
 }
 
-// In the grid a broken cell looks broken, also where that was expected. One that should have
-// held stands out.
 var (
-	heldMark   = &mark{"·", ".", "32", "held"}
-	brokenMark = &mark{"✗", "x", "31", "broken, and not promised"}
-	alarmMark  = &mark{"█", "#", "1;91", "BROKEN, THOUGH PROMISED"}
-
-	gridMarks = []*mark{heldMark, brokenMark, marks[NotSeen], marks[NotTried], marks[Undecided], marks[Silent], marks[RunFailed], alarmMark}
+	heldMark   = &mark{word: "held", color: "32"}
+	brokenMark = &mark{word: "broken", color: "31"} // and not promised
+	alarmMark  = &mark{"✗", "BROKEN, although promised", "PROMISE BROKEN", "1;91"}
 )
 
 // mark is what the cell looks like in the grid.
 func (c Cell) mark() *mark {
 	switch s := c.State(); {
-	case s == Surprise:
-		return alarmMark
 	case s != AsExpected && s != Noted:
 		return marks[s]
 	case c.Broken > 0:
 		return brokenMark
 	}
 	return heldMark
-}
-
-// sign is the painted shape.
-func (o TableOptions) sign(m *mark) string {
-	if o.ASCII {
-		return o.paint(m.color, m.ascii)
-	}
-	return o.paint(m.color, m.unicode)
 }
 
 func (o TableOptions) paint(color, s string) string {

@@ -1,0 +1,200 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/subject"
+)
+
+// helpWidth is the greatest width of help.
+const helpWidth = 80
+
+// topic is a catalogue that "help NAME" prints.
+type topic struct {
+	about string
+	text  func(*Program) string
+}
+
+var topics = map[string]topic{
+	"settings":  {"the configurations for --setting", (*Program).settingHelp},
+	"worlds":    {"the environments for --world", (*Program).worldHelp},
+	"workloads": {"the client workloads for --workload", (*Program).workloadHelp},
+	"faults":    {"the faults and timings for --nemesis", func(*Program) string { return fmt.Sprintf(faultTopic, nemesis.Help()) }},
+	"claims":    {"the claims for --claims", func(*Program) string { return "Claims for --claims:\n\n" + claimHelp() }},
+	"tuning":    {"further flags of run and hunt, for the load and the simulator", (*Program).tuningHelp},
+}
+
+const faultTopic = `Faults for --nemesis: "all", or a list of KIND[:VARIANT][:OPTION]...[@WHEN],
+such as kill:quick:majority,link:delay:50ms@5s. The command "faults" shows which
+of them work in a given world.
+
+%s
+The seed chooses when a fault occurs, unless the entry has a timing:
+  kill@2s               once every 2 s
+  kill@5s-15s           from 5 s to 15 s of the fault phase
+  kill@3x               three times
+  kill@after=partition  while the nodes catch up after each partition
+The target "same" means the nodes of that fault, or of the previous entry.
+
+One word of the list may limit how many nodes are faulty at a time: faulty=2,
+survivable (as many as the setting claims to survive) or beyond (more).
+
+A comma in --nemesis means:
+  run     every listed fault is injected into the same run
+  hunt    each run draws some of the listed faults
+  matrix  each entry is a separate mix; join the faults of one mix with +
+`
+
+// tuningFlags are the flags of run that its own help omits.
+var tuningFlags = []string{"max-ops", "reads", "deletes", "skew", "write-once", "reread", "speculate", "move-every", "with",
+	"freeze", "plain-delays", "tail-delay", "faster", "backlog", "settle", "stop-on-violation"}
+
+func (p *Program) tuningHelp() string {
+	s := experiment.Default(p.Subjects[0], p.world())
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	s.Flags(flags)
+	return "Further flags of run and hunt:\n\n" + flagUsages(flags, func(f *pflag.Flag) bool { return slices.Contains(tuningFlags, f.Name) })
+}
+
+func flagUsages(all *pflag.FlagSet, keep func(*pflag.Flag) bool) string {
+	kept := pflag.NewFlagSet("", pflag.ContinueOnError)
+	all.VisitAll(func(f *pflag.Flag) {
+		if keep(f) {
+			kept.AddFlag(f)
+		}
+	})
+	return kept.FlagUsages()
+}
+
+// perSubject joins a catalogue of each subject.
+func (p *Program) perSubject(heading string, list func(*strings.Builder, *subject.Subject)) string {
+	var b strings.Builder
+	b.WriteString(heading + "\n")
+	for _, s := range p.Subjects {
+		if b.WriteByte('\n'); len(p.Subjects) > 1 {
+			fmt.Fprintf(&b, "With --subject %s:\n", s.Name)
+		}
+		list(&b, s)
+	}
+	return b.String()
+}
+
+func (p *Program) settingHelp() string {
+	return p.perSubject("Settings for --setting, with their N/R/W and what people claim of them:", func(b *strings.Builder, s *subject.Subject) {
+		width := len(slices.MaxFunc(s.Names(), func(a, b string) int { return len(a) - len(b) }))
+		for _, set := range s.Settings {
+			line := fmt.Sprintf("  %-*s  ", width, set.Name)
+			if d := set.In(subject.Deployment{Nodes: 3, OpTimeout: time.Second}); d.N > 0 {
+				line += fmt.Sprintf("%d/%d/%d  ", d.N, d.R, d.W)
+			}
+			if set.Says != "" {
+				line += "“" + set.Says + "”"
+			}
+			fmt.Fprintln(b, strings.TrimRight(line, " "))
+		}
+		if len(s.Variations) > 0 {
+			b.WriteString("\nVariations for --with:\n")
+		}
+		for _, v := range s.Variations {
+			fmt.Fprintf(b, "  %-18s  %s\n", v.Name, v.Doc)
+		}
+	})
+}
+
+func (p *Program) worldHelp() string {
+	return p.perSubject("Worlds for --world; the first is the default:", func(b *strings.Builder, s *subject.Subject) {
+		for _, world := range experiment.Worlds(s) {
+			fmt.Fprintf(b, "  %-7s  %s\n", world, experiment.AboutWorld(world))
+		}
+	})
+}
+
+func (p *Program) workloadHelp() string {
+	return p.perSubject("Workloads for --workload, each with its default setting:", func(b *strings.Builder, s *subject.Subject) {
+		for _, w := range s.Offers() {
+			fmt.Fprintf(b, "  %-14s  %s [%s]\n", w.Name, w.Doc, s.For(w.Name))
+		}
+	})
+}
+
+// usage writes a command's help: usage and examples first, then the description and the flags.
+func usage(c *cobra.Command) string {
+	var b strings.Builder
+	if c.IsAdditionalHelpTopicCommand() {
+		return strings.TrimSpace(c.Long) + "\n"
+	}
+	b.WriteString("Usage:\n")
+	if c.Runnable() {
+		fmt.Fprintf(&b, "  %s\n", c.UseLine())
+	}
+	if c.HasAvailableSubCommands() {
+		fmt.Fprintf(&b, "  %s COMMAND\n", c.CommandPath())
+	}
+	if c.HasExample() {
+		fmt.Fprintf(&b, "\nExamples:\n%s\n", c.Example)
+	}
+	fmt.Fprintf(&b, "\n%s\n", strings.TrimSpace(cmp.Or(c.Long, c.Short)))
+	if c.HasAvailableSubCommands() {
+		b.WriteString("\nCommands:\n")
+		for _, sub := range c.Commands() {
+			if sub.IsAvailableCommand() {
+				fmt.Fprintf(&b, "  %-11s  %s\n", sub.Name(), sub.Short)
+			}
+		}
+	}
+	if !c.HasParent() {
+		b.WriteString("\nTopics for the command help:\n")
+		for _, name := range slices.Sorted(maps.Keys(topics)) {
+			fmt.Fprintf(&b, "  %-11s  %s\n", name, topics[name].about)
+		}
+		for _, sub := range c.Commands() {
+			if sub.IsAdditionalHelpTopicCommand() {
+				fmt.Fprintf(&b, "  %-11s  %s\n", sub.Name(), sub.Short)
+			}
+		}
+	}
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.AddFlagSet(c.LocalFlags())
+	flags.AddFlagSet(c.InheritedFlags())
+	return b.String() + "\nFlags:\n" + flagUsages(flags, func(f *pflag.Flag) bool { return c.Name() != "run" || !slices.Contains(tuningFlags, f.Name) })
+}
+
+func printHelp(w io.Writer, text string) error {
+	width, _ := columns(w)
+	_, err := io.WriteString(w, textfmt.Fold(text, min(width, helpWidth)))
+	return err
+}
+
+// installHelp replaces Cobra's help.
+func (p *Program) installHelp(root *cobra.Command) {
+	root.SetUsageFunc(func(c *cobra.Command) error { return printHelp(c.OutOrStderr(), usage(c)) })
+	root.SetHelpFunc(func(c *cobra.Command, _ []string) { _ = printHelp(c.OutOrStdout(), usage(c)) }) // Cobra takes no error
+	root.SetHelpCommand(&cobra.Command{
+		Use:       "help [COMMAND | TOPIC]",
+		Short:     "explain a command or a topic",
+		ValidArgs: slices.Concat(commandNames(root), slices.Sorted(maps.Keys(topics))),
+		RunE: func(c *cobra.Command, args []string) error {
+			if t, ok := topics[strings.Join(args, " ")]; ok {
+				return printHelp(c.OutOrStdout(), t.text(p))
+			}
+			found, _, err := root.Find(args)
+			if err != nil || len(args) > 0 && found == root {
+				return textfmt.Unknown("command", args[0], c.ValidArgs)
+			}
+			return printHelp(c.OutOrStdout(), usage(found))
+		},
+	})
+	root.InitDefaultHelpCmd()
+}
