@@ -34,7 +34,7 @@ type (
 	Damage     = rundir.Damage
 )
 
-// Interrupted is the Error in the [Verdicts] of a run that was ended early.
+// Interrupted is the Error in the [Verdicts] of a run that was cancelled.
 const Interrupted = rundir.Interrupted
 
 // Schema is the first version of the JSON files. Each file has a version of its own; see
@@ -44,31 +44,29 @@ const Schema = rundir.Schema
 // ThisBuild describes the running program.
 func ThisBuild() Build { return rundir.ThisBuild() }
 
-// Create makes a new, empty run directory called name under root, or name-2, name-3, …
-// where the name is taken.
+// Create makes an empty run directory called name under root. If the name is taken, it uses
+// name-2, name-3 and so on.
 func Create(root, name string) (*Dir, error) { return rundir.Create(root, name) }
 
-// Open takes an existing run directory. The error says so if path is none.
+// Open opens an existing run directory.
 func Open(path string) (*Dir, error) { return rundir.Open(path) }
 
-// Load reads a run directory back. What a crashed harness could not write is nil; a file
-// that is there and damaged is an error, but for the history, which is read up to where it
-// ends.
+// Load reads a run directory. Parts that a crashed harness did not write are nil. A damaged file
+// is an error, except that a truncated history is read up to its end.
 func Load(path string) (*Run, error) { return rundir.Load(path) }
 
-// Peek reads what was run and what came of it, without the history.
+// Peek reads the test and the verdicts of a run, without its history.
 func Peek(path string) (*Run, error) { return rundir.Peek(path) }
 
-// ReadTest reads a test that was kept by itself, in a file like the test.json of a run.
+// ReadTest reads a regression case, which has the format of a run's test.json.
 func ReadTest(path string) (Test, error) { return rundir.ReadTest(path) }
 
-// LoadHistory reads a run's history, its replicas and its account, for judging it anew.
-// That the latter two are damaged is no error.
+// LoadHistory reads what is needed to check a run again: its history, replica states and run
+// manifest. Damage to the last two is reported, and is not an error.
 func LoadHistory(path string) (*Run, Damage, error) { return rundir.LoadHistory(path) }
 
-// WritePage stores the smallest violations as files of their own and draws the page of a
-// run, with links to them and to the logs and key pages that are in the directory: call it
-// last.
+// WritePage saves the minimal counterexamples and renders the run's page. The page links to the
+// files in the directory, so call it last.
 func WritePage(d *Dir, run *Run) error {
 	if err := d.WritePicture(run, page.Picture); err != nil {
 		return err
@@ -76,75 +74,76 @@ func WritePage(d *Dir, run *Run) error {
 	return d.WritePage(run, page.Page)
 }
 
-// ReadFile reads a file of a results folder whole. It refuses what is no regular file, and
-// what is too large to be one of ours.
+// ReadFile reads a file of a results directory. It rejects special files and oversized ones.
 func ReadFile(path string) ([]byte, error) { return rundir.ReadFile(path) }
 
-// WriteFile writes a file that appears complete or not at all.
+// WriteFile writes a file atomically.
 func WriteFile(path string, render func(io.Writer) error) error {
 	return rundir.WriteFile(path, render)
 }
 
-// WriteJSON writes such a file, for people and programs.
+// WriteJSON writes indented JSON atomically.
 func WriteJSON(path string, v any) error { return rundir.WriteJSON(path, v) }
 
-// Story tells a run in about 25 lines of plain text. The command to replay is the last line.
+// Story returns a run's report, about 25 lines of plain text. The last line is the command that
+// repeats the run.
 func Story(run *Run) string { return story.Story(run) }
 
-// StoryIn tells the same in lines that are as wide as somebody's screen, in characters.
+// StoryIn is like [Story], with lines of the given width.
 func StoryIn(run *Run, width int) string { return story.In(run, width) }
 
-// SeverityStory is the line of [Story] that says whether the faults were survivable; none if that is not known.
+// SeverityStory returns the line of [Story] that says whether the faults were survivable, if that
+// is known.
 func SeverityStory(run *Run) []string { return story.Severity(run) }
 
-// Thoroughness says in a sentence how little one run with that verdict rules out; "" unless it held.
+// Thoroughness returns a sentence on how little one run that held rules out. It is empty for other
+// verdicts.
 func Thoroughness(v checkers.Verdict) string { return story.Thoroughness(v) }
 
-// Broken returns what is broken in a run, the gravest first: what a story begins with.
+// Broken returns the broken results of a run, the most serious first.
 func Broken(run *Run) []*checkers.Result { return story.BrokenResults(run) }
 
-// Step is one operation of a violation in words.
+// Step describes one operation of a counterexample.
 type Step = story.Step
 
-// Violation tells why a result of the run is broken: its operations in words, and the
-// orders that contradict each other. Both are empty for what no operations show.
+// Violation explains a broken result: its operations, and the ordering constraints that contradict
+// each other. Both are empty if no operations show the violation.
 func Violation(run *Run, r *checkers.Result) (steps []Step, because []string) {
 	return story.Violation(run, r)
 }
 
-// ViolationStory tells the same in lines of plain text of a width.
+// ViolationStory returns the same explanation as plain text of the given width.
 func ViolationStory(run *Run, r *checkers.Result, width int) string {
 	return story.ViolationStory(run, r, width)
 }
 
-// ExplorePage draws the page of a run with a window on its operations that can be moved.
-// part is a URL that answers to the query of [ParseWindow] with what [Explore] writes.
+// ExplorePage renders a run's page with a movable window on its operations. The URL part must
+// answer a [ParseWindow] query with the output of [Explore].
 func ExplorePage(w io.Writer, run *Run, query url.Values, part string) error {
 	return page.ExplorePage(w, run, query, part)
 }
 
-// Window is a part of a run to look at: a time, and which operations.
+// Window selects a time range and a subset of a run's operations.
 type Window = pictures.Window
 
-// Explore draws the operations of a window, as a part of an HTML page.
+// Explore renders the operations of a window as an HTML fragment.
 func Explore(w io.Writer, run *Run, v Window) error { return page.Explore(w, run, v) }
 
-// ParseWindow reads a window from a query: from and to in seconds, key by name, node and
-// client by number. What makes no sense is left out.
+// ParseWindow reads a window from a query: from and to in seconds, key by name, and node and
+// client by number. It ignores invalid values.
 func ParseWindow(h *history.History, q url.Values) Window { return page.ParseWindow(h, q) }
 
-// Two things side by side: two runs, or two nights.
+// A comparison of two runs or two nightly runs.
 type (
 	Comparison     = page.Comparison
 	ComparisonPart = page.ComparisonPart
 	ComparisonRow  = page.ComparisonRow
 )
 
-// CompareRuns puts two runs side by side: what differs in the test, the answers, and
-// availability and latency by phase. It refuses runs that were not judged.
+// CompareRuns compares the tests, verdicts, availability and latency of two checked runs.
 func CompareRuns(a, b *Run) (*Comparison, error) { return page.CompareRuns(a, b) }
 
-// The claims matrix: what theory expects beside what runs showed, and what settings cost.
+// The claims matrix: expected and observed verdicts, and the cost of each setting.
 type (
 	Matrix       = table.Matrix
 	Row          = table.Row
@@ -162,7 +161,7 @@ const (
 	Breaks = table.Breaks // nothing promises it
 )
 
-// What an observation means beside that, as State of a [Cell] returns it.
+// The states of a [Cell], which compare the observation with the expectation.
 const (
 	Surprise   = table.Surprise
 	Silent     = table.Silent
@@ -171,13 +170,13 @@ const (
 	NotTried   = table.NotTried
 )
 
-// OptionsFor returns what the screen can do to which a table goes.
+// OptionsFor returns the table options that suit a terminal or file.
 func OptionsFor(f *os.File) TableOptions { return table.OptionsFor(f) }
 
-// MarkdownText makes any text stand in Markdown as it is.
+// MarkdownText escapes text for Markdown.
 func MarkdownText(s string) string { return table.MarkdownText(s) }
 
-// The exit statuses of every command that judges.
+// The exit statuses of every command that checks claims.
 const (
 	ExitHeld    = command.ExitHeld
 	ExitBroken  = command.ExitBroken
@@ -187,16 +186,14 @@ const (
 	ExitInterrupted = command.ExitInterrupted // before a claim was broken
 )
 
-// ExitStatus is what a command that found v, in a run that failed with err (nil if it did
-// not), exits with.
+// ExitStatus returns the exit status for a verdict and the run's error, which may be nil.
 func ExitStatus(v checkers.Verdict, err error) int { return command.ExitStatus(v, err) }
 
-// Program returns the words that call the running program, for the commands that are
-// printed.
+// Program returns the words that invoke the running program, for printed commands.
 func Program() []string { return command.Program() }
 
-// CommandWith returns these words with arguments after them.
+// CommandWith returns [Program] followed by args.
 func CommandWith(args ...string) []string { return command.With(args...) }
 
-// JoinCommand writes a command, quoted for a shell.
+// JoinCommand quotes a command for a shell.
 func JoinCommand(args []string) string { return textfmt.Command(args) }

@@ -230,7 +230,7 @@ func TestReplicasOfAnotherRun(t *testing.T) {
 	require.NoError(t, d.WriteReplicas(*run.Replicas))
 	got, lost, err := rundir.LoadHistory(d.Path())
 	require.NoError(t, err)
-	require.ErrorContains(t, lost.Replicas, "it is of another history than the one beside it")
+	require.ErrorContains(t, lost.Replicas, "it belongs to a different history")
 	require.Nil(t, got.Replicas)
 }
 

@@ -59,7 +59,7 @@ func TestCleanup(t *testing.T) {
 	for _, c := range []struct{ args, want string }{
 		{"cleanup --dry-run", "would remove run dead (data-dead, 60 min old)"},
 		{"cleanup", "removed run dead (data-dead, 60 min old)"},
-		{"cleanup", "no killed run has left anything\n"},
+		{"cleanup", "nothing to remove\n"},
 	} {
 		stdout, stderr, code := assay(t, t.TempDir(), strings.Fields(c.args)...)
 		require.Zero(t, code, stderr)

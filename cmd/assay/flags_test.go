@@ -99,7 +99,7 @@ func TestWrongValuesOfFlags(t *testing.T) {
 		"run --duration 5":                   `--duration "5": take a time`,
 		"run --rate fast":                    `--rate "fast": take a number`,
 		"run --json=maybe":                   `--json "maybe": take true or false`,
-		"matrix --nodes 3,x":                 `--nodes "3,x": take whole numbers, with commas between`,
+		"matrix --nodes 3,x":                 `--nodes "3,x": take whole numbers separated by commas`,
 		"matrix --workers -1":                `--jobs -1: take 0 to 1024`,
 		"members --timeout -1s":              `--timeout -1s: take 1ms to 720h`,
 		"serve --log-level loud":             `--log-level: "loud" is none of`,

@@ -44,21 +44,21 @@ func bisectCommand() *cobra.Command {
 	var b bisection
 	c := &cobra.Command{
 		Use:     "bisect DIR",
-		Short:   "find the commit that brought in what a hunt has found",
+		Short:   "find the commit that introduced a hunt's failure",
 		Long:    bisectHelp,
 		Example: "  assay bisect results/runs/hunt/sim-SETTING-1 --good v1.2.0",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(c *cobra.Command, args []string) error { return b.run(c.Context(), args[0]) },
 	}
 	c.Flags().StringVar(&b.good, "good", "", "a commit without the failure")
-	c.Flags().StringVar(&b.bad, "bad", "HEAD", "a later one with it")
+	c.Flags().StringVar(&b.bad, "bad", "HEAD", "a later commit with the failure")
 	c.Flags().StringVar(&b.pkg, "package", "", "the main package to build (default: that of this program)")
 	return c
 }
 
 func (b *bisection) run(ctx context.Context, dir string) error {
 	if b.good == "" {
-		return errors.New("name a commit without the failure, as in --good HEAD~20")
+		return errors.New("--good is missing: give a commit without the failure, such as --good HEAD~20")
 	}
 	r, err := hunt.Load(dir)
 	if err != nil {
@@ -66,7 +66,7 @@ func (b *bisection) run(ctx context.Context, dir string) error {
 	}
 	found := r.Violations()
 	if len(found) == 0 {
-		return fmt.Errorf("the hunt in %s broke no claim: there is nothing to look for", dir)
+		return fmt.Errorf("the hunt in %s broke no claim: there is nothing to bisect", dir)
 	}
 	b.args, b.claim, b.failure = r.Args, found[0].Claim, found[0].Test
 	b.failure.Claims = []checkers.Claim{b.claim}
@@ -100,7 +100,7 @@ func (b *bisection) judge(ctx context.Context, checkout string) (bisect.Answer, 
 	case r.ExitStatus() == results.ExitHeld:
 		return bisect.Good, nil
 	}
-	return bisect.Skipped, fmt.Errorf("the verdict is %s, though %s was not broken", r.Word(), b.claim)
+	return bisect.Skipped, fmt.Errorf("the verdict is %s, although %s was not broken", r.Word(), b.claim)
 }
 
 func (b *bisection) hunt(ctx context.Context, checkout string) (*hunt.Report, error) {

@@ -22,7 +22,7 @@ func cleanupCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "cleanup",
 		Aliases: []string{"prune"},
-		Short:   "remove what killed runs have left on the container engine",
+		Short:   "remove the containers of killed runs",
 		Long:    cleanupHelp,
 		Example: "  assay cleanup --dry-run\n  assay cleanup",
 		Args:    cobra.NoArgs,
@@ -39,10 +39,10 @@ func cleanupCommand() *cobra.Command {
 				fmt.Fprintf(out, "%s %v\n", did, l)
 			}
 			if len(dead) == 0 {
-				fmt.Fprintln(out, "no killed run has left anything")
+				fmt.Fprintln(out, "nothing to remove")
 			}
 			if alive > 0 {
-				fmt.Fprintf(out, "left alone: %d that run now, or ended less than %s ago\n", alive, textfmt.Span(agent.RunLease))
+				fmt.Fprintf(out, "skipped %d runs that are live or ended less than %s ago\n", alive, textfmt.Span(agent.RunLease))
 			}
 			return nil
 		},

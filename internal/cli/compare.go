@@ -23,7 +23,7 @@ func compareCommand() *cobra.Command {
 	var page string
 	c := &cobra.Command{
 		Use:   "compare FIRST SECOND",
-		Short: "put two runs or two nights side by side",
+		Short: "compare two runs or two nightly runs",
 		Long:  compareHelp,
 		Example: `  assay compare results/runs/sim-abd-kill-1 results/runs/sim-abd-kill-2
   assay compare results/nightly/2026-11-24 results/nightly/2026-11-25`,
@@ -53,7 +53,7 @@ func compareCommand() *cobra.Command {
 			return answer(c.OutOrStdout(), differ(cmp), as)
 		},
 	}
-	c.Flags().StringVar(&page, "html", "", "file that also takes it as a page")
+	c.Flags().StringVar(&page, "html", "", "also write the comparison to this file as a page")
 	return c
 }
 
@@ -73,7 +73,7 @@ func differ(c *results.Comparison) string {
 		}
 	}
 	if n == 0 {
-		return "Nothing that matters differs."
+		return "There is no significant difference."
 	}
 	return textfmt.Counted(n, "row differs", "rows differ") + ", in: " + strings.Join(where, "; ") + "."
 }
@@ -85,7 +85,7 @@ func compare(first, second string) (*results.Comparison, error) {
 		return err == nil
 	}
 	if a, b := isNight(first), isNight(second); a != b {
-		return nil, fmt.Errorf("%s and %s are a run and a night: give two of a kind", first, second)
+		return nil, fmt.Errorf("%s and %s are a run and a nightly run: give two of the same kind", first, second)
 	} else if a {
 		x, err := nightly.Load(first)
 		if err != nil {

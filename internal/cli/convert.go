@@ -35,7 +35,7 @@ func convertCommand() *cobra.Command {
 	var force, quiet bool
 	c := &cobra.Command{
 		Use:   "convert IN OUT",
-		Short: "write a history in another format",
+		Short: "convert a history to another format",
 		Long:  convertHelp,
 		Example: `  assay convert results/runs/abd-1 abd.edn
   assay convert store.edn store.jsonl
@@ -46,7 +46,7 @@ func convertCommand() *cobra.Command {
 			if to == "" {
 				var told bool
 				if format, told = exchange.FormatOf(args[1]); !told {
-					return fmt.Errorf("%s does not tell its format: name it *.assay, *.jsonl or *.edn, or say which with --to", args[1])
+					return fmt.Errorf("%s has no known extension: name it *.assay, *.jsonl or *.edn, or use --to", args[1])
 				}
 			}
 			var h *history.History
@@ -63,7 +63,7 @@ func convertCommand() *cobra.Command {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}
 			if lost := exchange.Lost(h, format); len(lost) > 0 && !quiet {
-				complain(fmt.Errorf("%s cannot say %s", format, strings.Join(lost, ", nor ")))
+				complain(fmt.Errorf("%s cannot express %s", format, strings.Join(lost, ", nor ")))
 			}
 			if h.Cut != nil && !quiet {
 				complain(fmt.Errorf("%s is converted as far as it can be read: %w", args[0], h.Cut))
@@ -72,14 +72,14 @@ func convertCommand() *cobra.Command {
 				return err
 			}
 			return answer(c.OutOrStdout(), fmt.Sprintf("%s has %s on %s.", args[1], textfmt.Plural(len(h.Ops), "operation"), textfmt.Plural(len(h.Keys), "key")),
-				hint{"Judge it", textfmt.Command(results.CommandWith("check", "--model", cmp.Or(checkers.ModelOf(h), "MODEL"), args[1]))})
+				hint{"Check it", textfmt.Command(results.CommandWith("check", "--model", cmp.Or(checkers.ModelOf(h), "MODEL"), args[1]))})
 		},
 	}
 	f := c.Flags()
-	f.StringVar((*string)(&how.Format), "from", "", "the format of IN: assay, jsonl, edn, log, csv, tsv, porcupine (default: as its content says)")
-	f.StringVar(&to, "to", "", "the format of OUT: assay, jsonl, edn (default: as its name says)")
+	f.StringVar((*string)(&how.Format), "from", "", "the format of IN: assay, jsonl, edn, log, csv, tsv, porcupine (default: detected)")
+	f.StringVar(&to, "to", "", "the format of OUT: assay, jsonl, edn (default: from its extension)")
 	importFlags(f, &how)
-	f.BoolVar(&force, "force", false, "replace OUT if it is there")
+	f.BoolVar(&force, "force", false, "replace OUT if it exists")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print nothing but errors")
 	return c
 }
@@ -126,7 +126,7 @@ func writeTo(stdout io.Writer, name string, content []byte, force bool) error {
 	}
 	f, err := os.OpenFile(name, flags, 0o644)
 	if errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("%s is there already: give another name, or --force to replace it", name)
+		return fmt.Errorf("%s already exists: use another name, or --force to replace it", name)
 	}
 	if err != nil {
 		return err

@@ -26,7 +26,7 @@ and the kernel. That takes a few seconds.`
 func (p *Program) faultsCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "faults",
-		Short:   "list the faults, and which of them can be done here",
+		Short:   "list the faults that work in a world",
 		Long:    faultsHelp,
 		Example: "  assay faults\n  assay faults --world docker",
 		Args:    cobra.NoArgs,
@@ -43,7 +43,7 @@ func (p *Program) faultsCommand() *cobra.Command {
 		s.Setting = cmp.Or(*setting, of.For(s.Workload))
 		s.Adjust(experiment.AddNodes)
 		say := newTeller(c.Context(), os.Stderr, false)
-		say.update("trying what can be done")
+		say.update("probing the faults")
 		all, err := s.Abilities(c.Context())
 		say.end()
 		if err != nil {
@@ -69,10 +69,10 @@ func listFaults(out io.Writer, s *experiment.Spec, all []experiment.Ability) err
 	}
 	text.WriteString("\n")
 	if experiment.Simulated(s.World) {
-		text.WriteString(textfmt.Wrap(width, "", "  ", "The needs are those on a real kernel: a simulator takes no privilege."))
+		text.WriteString(textfmt.Wrap(width, "", "  ", "The requirements apply to a real kernel; a simulator needs no privileges."))
 	}
 	possible := slices.DeleteFunc(slices.Clone(all), func(a experiment.Ability) bool { return a.Refusal != nil })
-	text.WriteString(textfmt.Wrap(width, "", "  ", fmt.Sprintf("%d of %s can be done to %s in the world %s. Name them in --nemesis, as KIND or KIND:VARIANT.",
+	text.WriteString(textfmt.Wrap(width, "", "  ", fmt.Sprintf("%d of %s can be injected into %s in the %s world. List them in --nemesis as KIND or KIND:VARIANT.",
 		len(possible), textfmt.Plural(len(all), "fault"), s.Setting, s.World)))
 	return show(out, text.String())
 }

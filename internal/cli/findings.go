@@ -31,9 +31,9 @@ type findings struct {
 }
 
 func (k *findings) flags(f *pflag.FlagSet) {
-	f.StringVar(&k.out, "out", runsDir+"/hunt", "where the directory of the hunt goes")
-	f.StringVar(&k.known, "known", "", "the directory of failures that hunts run first (default: known, in --out)")
-	f.DurationVar(&k.shrink, "shrink-time", hunt.ShrinkTime, "how long a failure is shrunk at most; 0: not at all")
+	f.StringVar(&k.out, "out", runsDir+"/hunt", "parent of the hunt's directory")
+	f.StringVar(&k.known, "known", "", "directory of known failures, which run first (default: OUT/known)")
+	f.DurationVar(&k.shrink, "shrink-time", hunt.ShrinkTime, "time limit for shrinking a failure; 0: no shrinking")
 	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")
 	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
 }
@@ -85,7 +85,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		}
 	}
 	if r.Regressions != nil {
-		hints = append(hints, hint{"Known", k.knownDir() + " (another --known hunts past them)"})
+		hints = append(hints, hint{"Known", k.knownDir() + " (use another --known to hunt past them)"})
 	}
 	var again []string
 	for _, arg := range r.Args {
@@ -103,7 +103,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 	}
 	lead := "\n"
 	if k.shrink > 0 {
-		lead += "The first failure, shrunk; it may have another seed, key and values:\n\n"
+		lead += "The first failure after shrinking; its seed, keys and values may differ:\n\n"
 	}
 	return errors.Join(err, answer(os.Stdout, "", hints...), show(os.Stdout, lead), report(os.Stdout, first, false))
 }

@@ -26,7 +26,7 @@ func (s strict) Set(text string) error {
 	switch {
 	case text == "" && s.command == "matrix" && s.flag == "out": // no counterexamples
 	case text == "" && s.Type() == "string":
-		return errors.New("it is empty: give it a value, or leave it out")
+		return errors.New("the value is empty: give one, or omit the flag")
 	case offers(s.command, s.flag).between != "":
 		if _, err := textfmt.Names(text); err != nil {
 			return err
@@ -36,7 +36,7 @@ func (s strict) Set(text string) error {
 		return err
 	}
 	if s.Type() == "int" && s.String() == "0" && slices.Contains(chosen, s.flag) {
-		return &rangecheck.Error{Flag: s.flag, Value: "0", Allowed: "1 or more, or leave it out"}
+		return &rangecheck.Error{Flag: s.flag, Value: "0", Allowed: "1 or more, or omit the flag"}
 	}
 	return nil
 }
@@ -46,9 +46,9 @@ var kindsOfValues = map[string]string{
 	"int":      "a whole number",
 	"uint64":   "a whole number from 0",
 	"float64":  "a number",
-	"duration": "a time of up to " + rangecheck.Text(rangecheck.Longest) + " with its unit, as in 90s or 1m30s",
+	"duration": "a duration of up to " + rangecheck.Text(rangecheck.Longest) + " with a unit, as in 90s or 1m30s",
 	"bool":     "true or false",
-	"intSlice": "whole numbers, with commas between",
+	"intSlice": "whole numbers separated by commas",
 }
 
 // flagError says in plain words what is wrong with a flag or its value, where the flag
@@ -80,5 +80,5 @@ func flagError(c *cobra.Command, err error) error {
 	case errors.Is(err, strconv.ErrRange):
 		return fmt.Errorf("--%s %s: the number is too large", f.Name, bad.GetValue())
 	}
-	return fmt.Errorf("--%s %q: take %s", f.Name, bad.GetValue(), kind)
+	return fmt.Errorf("--%s %q: use %s", f.Name, bad.GetValue(), kind)
 }

@@ -64,15 +64,15 @@ func (p *Program) huntCommand() *cobra.Command {
 		flag.Usage = cmp.Or(huntUsages[flag.Name], flag.Usage)
 		flag.Hidden = huntUsages[flag.Name] == "" && flag.Name != "subject"
 	})
-	f.BoolVar(&h.Base.Promised, "promised", false, "judge only what is promised under the faults of each run")
-	f.IntVar(&h.Seeds, "runs", h.Seeds, "runs, of all shards together")
-	f.DurationVar(&h.For, "for", 0, "hunt for so long, in place of --runs")
-	f.IntVar(&h.Jobs, "jobs", 0, "runs at a time (default: one a processor)")
-	f.IntVar(&h.Block, "block", h.Block, "runs that guide each other; shards take whole blocks")
+	f.BoolVar(&h.Base.Promised, "promised", false, "check only what is promised under each run's faults")
+	f.IntVar(&h.Seeds, "runs", h.Seeds, "number of runs, in all shards together")
+	f.DurationVar(&h.For, "for", 0, "hunt for this long instead of --runs")
+	f.IntVar(&h.Jobs, "jobs", 0, "runs at a time (default: one per processor)")
+	f.IntVar(&h.Block, "block", h.Block, "runs that guide each other; a shard gets whole blocks")
 	f.BoolVar(&h.Unguided, "unguided", false, "draw every run at random")
-	f.BoolVar(&h.KeepGoing, "keep-going", false, "go on after a failure, and group failures by cause")
-	f.StringVar(&h.shard, "shard", "", "do only the part `i/n` of the hunt, from 0/n on; see merge")
-	f.IntVar(&h.Shard.Of, "shards", 1, "the same, with i from $"+indexVariable)
+	f.BoolVar(&h.KeepGoing, "keep-going", false, "continue after a failure, and group failures by cause")
+	f.StringVar(&h.shard, "shard", "", "run only shard `i/n`, counted from 0; see merge")
+	f.IntVar(&h.Shard.Of, "shards", 1, "number of shards, with the index from $"+indexVariable)
 	h.findings.flags(f)
 	return c
 }
@@ -80,14 +80,14 @@ func (p *Program) huntCommand() *cobra.Command {
 // huntUsages are the flags of run that the help of hunt lists.
 var huntUsages = map[string]string{
 	"world":    "where to hunt: sim or program",
-	"setting":  "the subject's setting (default: the one that shows the workload, or the strongest)",
+	"setting":  "the configuration under test (default: the workload's, or the strongest)",
 	"workload": "what clients do",
-	"seed":     "of the first run; the others count up from it",
-	"nemesis":  "faults to choose among (default: those that the setting can feel, without damage to disks)",
-	"claims":   "claims to judge (default: what people claim or theory promises)",
+	"seed":     "seed of the first run; the others count up from it",
+	"nemesis":  "faults to draw from (default: all that apply, except disk damage)",
+	"claims":   "claims to check (default: those promised or claimed)",
 
-	"recover-within": "how long after the faults every node has to serve again (default: as the setting says, or 1m)",
-	"start-timeout":  "how long a started or restarted node may take to be ready (default: as the setting says, or 5m)",
+	"recover-within": "time for every node to serve again after the faults (default: the setting's, or 1m)",
+	"start-timeout":  "time for a started node to become ready (default: the setting's, or 5m)",
 }
 
 func (h *huntFlags) run(c *cobra.Command, _ []string) error {
@@ -138,7 +138,7 @@ func (h *huntFlags) complete(given *pflag.FlagSet) error {
 func (h *huntFlags) chooseShard(given *pflag.FlagSet) (err error) {
 	switch index := os.Getenv(indexVariable); {
 	case h.shard != "" && given.Changed("shards"):
-		return errors.New("take either --shard or --shards")
+		return errors.New("use either --shard or --shards")
 	case h.shard != "":
 		i, n, _ := strings.Cut(h.shard, "/")
 		if h.Shard.Index, err = strconv.Atoi(i); err == nil {
@@ -148,10 +148,10 @@ func (h *huntFlags) chooseShard(given *pflag.FlagSet) (err error) {
 			return fmt.Errorf("--shard %s: write 0/8 for the first of eight", h.shard)
 		}
 	case index != "" && !given.Changed("shards"):
-		return fmt.Errorf("%s is set: say with --shards how many there are, or each would do the same", indexVariable)
+		return fmt.Errorf("%s is set: give the number of shards with --shards, or all would do the same work", indexVariable)
 	case index != "" || h.Shard.Of > 1 && h.Shard.Of <= hunt.MostShards:
 		if h.Shard.Index, err = strconv.Atoi(index); err != nil {
-			return fmt.Errorf("--shards needs a number in %s, which is %q: set it, or take --shard i/n", indexVariable, index)
+			return fmt.Errorf("--shards needs a number in %s, which is %q: set it, or use --shard i/n", indexVariable, index)
 		}
 	}
 	return nil

@@ -14,10 +14,10 @@ import (
 // importFlags are the options of how foreign histories are read.
 func importFlags(f *pflag.FlagSet, how *exchange.Importer) {
 	how.Fields = &exchange.Fields{Roles: make(map[string]string)}
-	f.BoolVar(&how.Independent, "independent", false, "values are [key value], as of Jepsen's independent keys")
+	f.BoolVar(&how.Independent, "independent", false, "values are [key value], as with Jepsen's independent keys")
 	f.StringVar((*string)(&how.Order), "order", "", "which order counts where lines and times disagree: lines, time")
 	f.Var(fieldRoles{how.Fields}, "field", "what a field or column stands for, as in ts=time,client=process; the roles are "+strings.Join(exchange.Roles(), ", "))
-	f.Var(ignoredFields{how.Fields}, "ignore-field", "fields or columns that decide nothing, whatever their names suggest")
+	f.Var(ignoredFields{how.Fields}, "ignore-field", "fields or columns to ignore")
 }
 
 // fieldRoles is the value of --field. Like that of --ignore-field, it can be given again as String
@@ -44,7 +44,7 @@ func (v fieldRoles) Set(list string) error {
 		case given && before != role:
 			return fmt.Errorf("field %q cannot be both the %s and the %s", name, before, role)
 		case slices.Contains(exchange.Roles(), name) && !slices.Contains(exchange.Roles(), role):
-			return fmt.Errorf("%q is no role: the field comes first, as in %q", role, role+"="+name)
+			return fmt.Errorf("%q is not a role: the field comes first, as in %q", role, role+"="+name)
 		}
 		v.Roles[name] = role
 	}

@@ -1,6 +1,5 @@
-// Package cli is the command: run, matrix, shrink, replay and the others, over whatever
-// subjects the program brings. A main hands it a [Program]; what the commands do belongs
-// to the packages under results.
+// Package cli implements the assay command for the subjects of a [Program]. It parses flags and
+// prints results; the packages under results do the work.
 package cli
 
 import (
@@ -94,17 +93,17 @@ func commandNames(root *cobra.Command) []string {
 // validate says what a subject lacks, before any command asks it for something.
 func (p *Program) validate() error {
 	if len(p.Subjects) == 0 {
-		return errors.New("this program has no subject: hand one to assay.Main")
+		return errors.New("this program has no subject: pass one to assay.Main")
 	}
 	for i, s := range p.Subjects {
 		if err := s.Validate(); err != nil {
 			return err
 		}
 		if _, err := subject.Named(p.Subjects[:i], s.Name); err == nil {
-			return fmt.Errorf("this program has two subjects %s", s.Name)
+			return fmt.Errorf("this program has two subjects named %s", s.Name)
 		}
 		if len(experiment.Worlds(s)) == 0 {
-			return fmt.Errorf("subject %s runs in no world: a System has to be a sim.System, a program.System or a docker.System", s.Name)
+			return fmt.Errorf("subject %s runs in no world: a System must be a sim.System, a program.System or a docker.System", s.Name)
 		}
 		s.Beside = i > 0
 	}
@@ -172,9 +171,9 @@ func (p *Program) Root() *cobra.Command {
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		return fmt.Errorf("%w (see %s --help)", flagError(c, err), c.CommandPath())
 	})
-	root.PersistentFlags().BoolP("help", "h", false, "print this")
+	root.PersistentFlags().BoolP("help", "h", false, "print this help")
 	root.Flags().BoolP("version", "v", false, "print the version")
-	root.PersistentFlags().Var(&colorFlag{"auto"}, "color", "when to print in colours; auto: on a terminal, unless NO_COLOR is set")
+	root.PersistentFlags().Var(&colorFlag{"auto"}, "color", "use colours; auto honours NO_COLOR")
 	p.offer(root, root.PersistentFlags().Lookup("color"))
 	root.AddCommand(p.matrixCommand(), p.runCommand(), p.replayCommand(), p.shrinkCommand(), p.checkCommand(), p.faultsCommand(),
 		convertCommand(), p.nightlyCommand(), serveCommand(), compareCommand(), cleanupCommand())
@@ -212,9 +211,9 @@ func (p *Program) finish(commands []*cobra.Command) {
 				case takes(c, args) == nil:
 					return nil
 				case len(args) < len(needed):
-					return fmt.Errorf("%s is missing: it is called as %s", strings.TrimSuffix(needed[len(args)], "…"), c.UseLine())
+					return fmt.Errorf("%s is missing; usage: %s", strings.TrimSuffix(needed[len(args)], "…"), c.UseLine())
 				}
-				return fmt.Errorf("%q does not fit: it is called as %s", strings.Join(args, " "), c.UseLine())
+				return fmt.Errorf("unexpected arguments %q; usage: %s", strings.Join(args, " "), c.UseLine())
 			}
 		}
 		if c.Name() != "node" { // whose flags programs write, all of them
@@ -245,7 +244,7 @@ func (p *Program) subjectFlag(f *pflag.FlagSet) *string {
 		for _, s := range p.Subjects {
 			names = append(names, s.Name)
 		}
-		f.StringVar(name, "subject", names[0], "what is tested: "+strings.Join(names, ", "))
+		f.StringVar(name, "subject", names[0], "the subject under test: "+strings.Join(names, ", "))
 	}
 	return name
 }

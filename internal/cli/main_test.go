@@ -228,7 +228,7 @@ func TestInterruptedStart(t *testing.T) {
 	s.Setting = "abd"
 	out := t.TempDir()
 	err := runOne(ctx, s, runFlags{out: out, quiet: true})
-	require.ErrorContains(t, err, "interrupted before there were any nodes")
+	require.ErrorContains(t, err, "interrupted before any node started")
 	require.NoDirExists(t, filepath.Join(out, s.Name()))
 }
 

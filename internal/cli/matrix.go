@@ -13,7 +13,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/cli/gctuning"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
@@ -51,7 +50,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 	var quiet, quick, verbose bool
 	c := &cobra.Command{
 		Use:   "matrix",
-		Short: "compare claims with what simulated runs show",
+		Short: "show which claims each setting keeps",
 		Long:  matrixHelp,
 		Example: `  assay matrix
   assay matrix --settings SETTING --nemesis none,clock --runs 200
@@ -104,7 +103,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				if inContainers(&cfg) > 10*time.Minute && !flags.Changed("nemesis") {
 					cfg.Mixes, _ = matrix.ParseMixes("none,all")
 				}
-				say.line("runs %s, one after the other: about %s in all", experiment.Where(cfg.Base.World), textfmt.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
+				say.line("runs %s, one at a time: about %s in total", experiment.Where(cfg.Base.World), textfmt.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
 			}
 			print, err := printer(&cfg, format, verbose, say)
 			if err != nil {
@@ -141,27 +140,27 @@ func (p *Program) matrixCommand() *cobra.Command {
 	f := c.Flags()
 	about = p.subjectFlag(f)
 	f.StringVar(&settings, "settings", "", "settings of the store (default: all)")
-	f.StringVar(&mixes, "nemesis", strings.Join(mixNames, ","), "mixes of faults; beside these, kinds with a + between, see assay run --help")
-	f.StringVar(&claimList, "claims", experiment.AllClaims, "claims to judge: "+checkers.ListClaims(checkers.Claims())+", all")
-	f.IntVar(&cfg.Runs, "runs", cfg.Runs, "runs a cell, each with its own seed")
+	f.StringVar(&mixes, "nemesis", strings.Join(mixNames, ","), "mixes of faults; + joins faults into a mix")
+	f.StringVar(&claimList, "claims", experiment.AllClaims, "claims to check; see help claims")
+	f.IntVar(&cfg.Runs, "runs", cfg.Runs, "runs per cell, each with its own seed")
 	f.Uint64Var(&cfg.Base.Seed, "seed", cfg.Base.Seed, "seed of the first run; the others count up from it")
 	f.DurationVar(&duration, "duration", cfg.Base.Duration(), "length of a run")
 	f.StringVar(&cfg.Base.World, "world", cfg.Base.World, strings.Join(experiment.Worlds(p.Subjects[0]), ", "))
-	f.IntSliceVar(&cfg.Nodes, "nodes", cfg.Nodes, "nodes in the cluster, one or more sizes")
-	f.IntVar(&cfg.Grid, "grid", 0, "every R and W of that many replicas, for the settings given")
-	f.StringVar(&workloads, "workloads", "", "what clients do (default: as fits each setting)")
-	f.BoolVar(&quick, "quick", false, fmt.Sprintf("%d runs a cell: a first look", quickRuns))
+	f.IntSliceVar(&cfg.Nodes, "nodes", cfg.Nodes, "one or more cluster sizes")
+	f.IntVar(&cfg.Grid, "grid", 0, "compare every R and W for this N")
+	f.StringVar(&workloads, "workloads", "", "workloads (default: each setting's)")
+	f.BoolVar(&quick, "quick", false, fmt.Sprintf("only %d runs per cell", quickRuns))
 	f.BoolVar(&cfg.Prices, "prices", cfg.Prices, "measure what the settings cost")
 	ofRun := pflag.NewFlagSet("", pflag.ContinueOnError)
 	cfg.Base.Flags(ofRun)
 	for _, name := range ofRuns {
 		f.AddFlag(ofRun.Lookup(name))
 	}
-	f.IntVar(&cfg.Workers, "jobs", 0, "runs at a time (default: one a processor)")
-	f.StringVar(&cfg.Out, "out", runsDir+"/matrix", "directory for the page and counterexamples; '' keeps none")
+	f.IntVar(&cfg.Workers, "jobs", 0, "runs at a time (default: one per processor)")
+	f.StringVar(&cfg.Out, "out", runsDir+"/matrix", "directory for the page and counterexamples; '' saves none")
 	f.StringVar(&format, "format", formats[0], strings.Join(formats, ", "))
-	f.StringVar(&save, "save", "", "another directory for the matrix in all these formats (default: that of --out)")
-	f.BoolVarP(&verbose, "verbose", "v", false, "print rates, reasons and prices too")
+	f.StringVar(&save, "save", "", "directory for the matrix files (default: --out)")
+	f.BoolVarP(&verbose, "verbose", "v", false, "also print rates, reasons and costs")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
 	return c
 }
@@ -238,7 +237,7 @@ func canMake(dir string) error {
 	info, err := os.Stat(dir)
 	switch up := filepath.Dir(dir); {
 	case err == nil && !info.IsDir():
-		return fmt.Errorf("%s is a file, and has to be a directory", dir)
+		return fmt.Errorf("%s is a file, not a directory", dir)
 	case errors.Is(err, fs.ErrNotExist) && up != dir:
 		return canMake(up)
 	}

@@ -22,7 +22,7 @@ func (p *Program) mergeCommand() *cobra.Command {
 	k := findings{subjects: p.Subjects}
 	c := &cobra.Command{
 		Use:     "merge DIR…",
-		Short:   "put the shards of a hunt together",
+		Short:   "combine the shards of a hunt",
 		Long:    mergeHelp,
 		Example: "  assay merge shards",
 		Args:    cobra.MinimumNArgs(1),
@@ -46,7 +46,7 @@ func (p *Program) mergeCommand() *cobra.Command {
 				return err
 			}
 			if r.Assay != hunt.ThisBuild() && len(r.Violations()) > 0 {
-				complain(fmt.Errorf("the shards were run by %s, and this is %s: their failures may not show again", r.Assay, hunt.ThisBuild()))
+				complain(fmt.Errorf("the shards were run by %s, and this is %s: their failures may not recur", r.Assay, hunt.ThisBuild()))
 			}
 			return k.tell(c.Context(), r)
 		},

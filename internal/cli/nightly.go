@@ -43,7 +43,7 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	var about *string
 	c := &cobra.Command{
 		Use:   "nightly",
-		Short: "spend a given time on looking for broken promises",
+		Short: "search for broken promises within a time budget",
 		Long:  nightlyHelp,
 		Example: `  assay nightly --for 30m
   assay nightly --for 5m --world sim`,
@@ -89,16 +89,16 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	}
 	f := c.Flags()
 	about = p.subjectFlag(f)
-	f.DurationVar(&cfg.Budget, "for", cfg.Budget, "how long it may take, in all")
-	f.StringVar(&cfg.Date, "date", cfg.Date, "the night; it decides the seeds")
-	f.StringVar(&cfg.Dir, "out", cfg.Dir, "where the nights are kept")
+	f.DurationVar(&cfg.Budget, "for", cfg.Budget, "the time budget")
+	f.StringVar(&cfg.Date, "date", cfg.Date, "the date, which determines the seeds")
+	f.StringVar(&cfg.Dir, "out", cfg.Dir, "directory of all nightly runs")
 	f.StringVar(&worlds, "world", "", "where to run, such as sim,local (default: a simulator and docker)")
 	f.StringVar(&settings, "settings", "", "settings of the store (default: all)")
 	f.StringVar(&cfg.DockerNemesis, "docker-nemesis", cfg.DockerNemesis, "faults in docker or local")
 	f.DurationVar(&cfg.DockerDuration, "docker-duration", cfg.DockerDuration, "length of a run in docker or local")
 	f.DurationVar(&cfg.RecoverWithin, "recover-within", 0, huntUsages["recover-within"])
 	f.DurationVar(&cfg.StartTimeout, "start-timeout", 0, huntUsages["start-timeout"])
-	f.IntVar(&cfg.Workers, "jobs", 0, "simulated runs at a time (default: one a processor)")
+	f.IntVar(&cfg.Workers, "jobs", 0, "simulated runs at a time (default: one per processor)")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
 	return c
 }
@@ -121,6 +121,6 @@ func tellNight(w io.Writer, s *nightly.Summary, word string) error {
 	if err := show(w, b.String()); err != nil {
 		return err
 	}
-	return answer(w, strings.ToUpper(word)+": "+s.Counts(), hint{"Night", s.Path + " (open index.html)"},
+	return answer(w, strings.ToUpper(word)+": "+s.Counts(), hint{"Summary", s.Path + " (open index.html)"},
 		hint{"In a browser", textfmt.Command(results.CommandWith("serve", filepath.Dir(s.Path)))})
 }

@@ -111,7 +111,7 @@ func (t *teller) doing(text string) {
 // stopping tells that the work was interrupted, as long as it takes to end it.
 func (t *teller) stopping() {
 	t.set(func(p *pace) {
-		*p = pace{began: time.Now(), text: results.Interrupted + ": what was begun is being ended"}
+		*p = pace{began: time.Now(), text: results.Interrupted + ": cleaning up"}
 	})
 	t.mu.Lock()
 	t.over = true
@@ -179,14 +179,14 @@ func (p *pace) says(now time.Time, width int) string {
 // again tells how much, of 1, is done of the second run that a diagram is made of.
 func (t *teller) again(done float64) {
 	t.set(func(p *pace) {
-		*p = pace{began: p.began, text: fmt.Sprintf("judged; run again to draw its messages, %.0f %% of that", 100*done)}
+		*p = pace{began: p.began, text: fmt.Sprintf("checked; repeating the run for its message diagram, %.0f %%", 100*done)}
 	})
 }
 
 // snapshot tells how a run goes.
 func (t *teller) snapshot(s harness.Snapshot) {
 	if s.Phase == harness.PhaseSettle {
-		t.part(1, "the clients have stopped: replicas settle, claims are judged")
+		t.part(1, "waiting for the replicas, then checking the claims")
 		return
 	}
 	text := fmt.Sprintf("%-8s  %s, %s fail, %s info", s.Phase, textfmt.Plural(s.Invoked, "operation"), textfmt.Count(s.Fail), textfmt.Count(s.Info))

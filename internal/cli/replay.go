@@ -33,7 +33,7 @@ func (p *Program) replayCommand() *cobra.Command {
 	var quiet bool
 	c := &cobra.Command{
 		Use:     "replay DIR",
-		Short:   "run a simulated run again and compare",
+		Short:   "repeat a simulated run and compare the histories",
 		Long:    replayHelp,
 		Example: "  assay replay results/runs/sim-SETTING-partition-1",
 		Args:    cobra.ExactArgs(1),
@@ -43,7 +43,7 @@ func (p *Program) replayCommand() *cobra.Command {
 				return err
 			}
 			if !experiment.Simulated(before.Test.World) {
-				return fmt.Errorf("%s is a run in the world %q: only simulated runs can be replayed; run the same test again with: %s",
+				return fmt.Errorf("%s ran in the %s world, and only simulated runs can be replayed; run the same test again with: %s",
 					args[0], before.Test.World, before.Test.ReplayCommand())
 			}
 			if before.Verdicts == nil || before.Verdicts.HistoryHash == "" {
@@ -75,7 +75,7 @@ func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quie
 	}
 	same, divergence := before.Verdicts.Judged(out.Run.History), ""
 	if !same && (experiment.WorldNamed(spec.World).Compiled || !sameBuild) {
-		say.update("another history: running it twice more, to see whether this build repeats itself")
+		say.update("the history differs: running twice more to check determinism")
 		_, divergence, err = experiment.Twice(ctx, spec, experiment.Options{})
 	}
 	say.end()
@@ -87,11 +87,11 @@ func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quie
 		says := fmt.Sprintf("%s: the same history, %s (%.16s): %s", before.Path, ops, before.Verdicts.HistoryHash, out.Verdict)
 		return exit(out.Verdict, answer(os.Stdout, says, hint{"Page", filepath.Join(before.Path, "index.html")}))
 	}
-	says := fmt.Sprintf("%s: another history (%.16s, was %.16s)", before.Path, out.Hash, before.Verdicts.HistoryHash)
-	anew := hint{"Run it anew", before.Test.ReplayCommand()}
+	says := fmt.Sprintf("%s: a different history (%.16s, was %.16s)", before.Path, out.Hash, before.Verdicts.HistoryHash)
+	anew := hint{"Run it again", before.Test.ReplayCommand()}
 	switch {
 	case divergence != "":
-		says += "; two runs differ now too, which is a bug in assay, and first in " + divergence
+		says += "; two runs of this build also differ, which is a bug in assay, first in " + divergence
 		return ended(results.ExitFailed, answer(os.Stdout, says, anew))
 	case sameBuild:
 		return ended(results.ExitFailed, answer(os.Stdout, says+" from the build that recorded it", anew))
@@ -114,9 +114,9 @@ func sameAgain(run *results.Run, err error) error {
 	if !errors.Is(err, experiment.ErrPrograms) {
 		return err
 	}
-	anew := "run the test anew with: " + run.Test.ReplayCommand()
+	anew := "run the test again with: " + run.Test.ReplayCommand()
 	if slices.Contains(run.Test.Replay, "replay") { // which would be refused too
-		anew = "run the test anew that this one was shrunk from"
+		anew = "run the original test again"
 	}
 	return fmt.Errorf("%s: %w: check out what they were built from (it was recorded by %s), or %s", run.Path, err, run.Test.Assay, anew)
 }
@@ -125,15 +125,15 @@ func sameAgain(run *results.Run, err error) error {
 func unchanged(name string, run *results.Run) error {
 	h := run.History
 	if h == nil {
-		return fmt.Errorf("%s holds no history, and it had one when it was judged", name)
+		return fmt.Errorf("%s has no history, although it had one when it was checked", name)
 	}
 	if run.Verdicts.Judged(h) {
 		return nil
 	}
 	if h.Cut != nil {
-		return fmt.Errorf("%s: the stored history is short: it has %d operations, and %w", name, len(h.Ops), h.Cut)
+		return fmt.Errorf("%s: the stored history is truncated after %d operations: %w", name, len(h.Ops), h.Cut)
 	}
-	return fmt.Errorf("%s: the stored history is not the one that was judged", name)
+	return fmt.Errorf("%s: the stored history is not the one that was checked", name)
 }
 
 // storedSpec returns the spec of a run that was read from its directory. An error names the

@@ -43,7 +43,7 @@ func (p *Program) runCommand() *cobra.Command {
 	f := runFlags{subjects: p.Subjects}
 	c := &cobra.Command{
 		Use:   "run",
-		Short: "run one test and judge it",
+		Short: "run one test and check its claims",
 		Long:  runHelp,
 		Example: `  assay run --setting SETTING --nemesis partition
   assay run --setting SETTING --nemesis partition,kill,pause --duration 1m
@@ -59,9 +59,9 @@ func (p *Program) runCommand() *cobra.Command {
 	fl := c.Flags()
 	f.subject = p.subjectFlag(fl)
 	spec.Flags(fl)
-	fl.StringVar(&f.schedule, "schedule", "", "more faults, from a `file` with lines such as \"at 5s for 10s partition majority\" or \"every 2s kill\"")
-	fl.StringVar(&f.out, "out", runsDir, "where the run directory goes")
-	fl.BoolVar(&f.shrink, "shrink", false, "of a simulated run that broke a claim, look for a smaller one that breaks it too, and tell that; see assay shrink")
+	fl.StringVar(&f.schedule, "schedule", "", "`file` of further faults, with lines such as \"at 5s for 10s partition majority\"")
+	fl.StringVar(&f.out, "out", runsDir, "parent of the run directory")
+	fl.BoolVar(&f.shrink, "shrink", false, "shrink a simulated run that breaks a claim")
 	fl.BoolVar(&f.asJSON, "json", false, "print the verdicts as JSON, and no progress")
 	fl.BoolVarP(&f.quiet, "quiet", "q", false, "print no progress")
 	return c
@@ -139,7 +139,7 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	}
 	say := newTeller(ctx, os.Stderr, f.quiet || f.asJSON)
 	if f.chosen {
-		say.line("no --setting given: taking %s", s.Setting)
+		say.line("no --setting given: using %s", s.Setting)
 	}
 	say.update(fmt.Sprintf("starting %s", textfmt.Plural(s.Nodes, "node")))
 	out, err := experiment.Execute(ctx, s, experiment.Options{Dir: dir, Progress: say.snapshot, Again: say.again, Logf: say.line, Building: say.doing})
@@ -150,9 +150,9 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	case interrupted && out != nil: // the story says so
 		return ended(results.ExitStatus(out.Verdict, err), report(os.Stdout, dir, f.asJSON))
 	case interrupted && logs != nil:
-		return errors.New("interrupted before the clients began; what there is of the nodes is in " + dir.Path())
+		return errors.New("interrupted before the clients started; the nodes' logs are in " + dir.Path())
 	case interrupted:
-		return errors.Join(errors.New("interrupted before there were any nodes"), os.RemoveAll(dir.Path()))
+		return errors.Join(errors.New("interrupted before any node started"), os.RemoveAll(dir.Path()))
 	case out == nil && !errors.Is(err, harness.ErrStandstill) && (logs == nil || errors.Is(err, errors.ErrUnsupported)):
 		return errors.Join(err, os.RemoveAll(dir.Path())) // it was refused
 	}

@@ -51,7 +51,7 @@ func TestCheckOfAMixedRun(t *testing.T) {
 		_ = call(t, p, "run", "-q", "--setting", "abd", "--seed", seed, "--duration", "2s", "--out", "runs")
 	}
 	const run, other = "runs/sim-abd-none-1", "runs/sim-abd-none-2"
-	for file, says := range map[string]string{"replicas.json": "", "account.json": "", "history.assay": "is not the history that was judged"} {
+	for file, says := range map[string]string{"replicas.json": "", "account.json": "", "history.assay": "is not the history that was checked"} {
 		k := check{subjects: p.Subjects, claims: []checkers.Claim{checkers.Linearizable}}
 		whole, err := os.ReadFile(filepath.Join(run, file))
 		require.NoError(t, err)

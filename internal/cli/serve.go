@@ -22,7 +22,7 @@ func serveCommand() *cobra.Command {
 	var log logging.Config
 	c := &cobra.Command{
 		Use:     "serve [DIR]",
-		Short:   "show a results folder in a browser",
+		Short:   "browse results",
 		Long:    serveHelp,
 		Example: "  assay serve\n  assay serve results/nightly --listen 127.0.0.1:0",
 		Args:    cobra.MaximumNArgs(1),
@@ -38,25 +38,25 @@ func serveCommand() *cobra.Command {
 			}
 			defer s.Close()
 			if _, _, err := net.SplitHostPort(listen); err != nil {
-				return fmt.Errorf("--listen %q: take a host and a port, as in 127.0.0.1:7900", listen)
+				return fmt.Errorf("--listen %q: use a host and a port, as in 127.0.0.1:7900", listen)
 			}
 			l, err := net.Listen("tcp", listen)
 			if errors.Is(err, syscall.EADDRINUSE) {
-				return fmt.Errorf("%s is in use: take another port, or --listen 127.0.0.1:0 for one that is free", listen)
+				return fmt.Errorf("%s is in use: use another port, or --listen 127.0.0.1:0 for a free one", listen)
 			} else if err != nil {
 				return fmt.Errorf("serve: --listen: %w", err)
 			}
 			if a, ok := l.Addr().(*net.TCPAddr); ok && !a.IP.IsLoopback() {
-				logger.Warn("whoever reaches this address can read the results: there is no password", "listen", l.Addr().String())
+				logger.Warn("anyone who reaches this address can read the results: there is no password", "listen", l.Addr().String())
 			}
-			fmt.Fprintf(c.OutOrStdout(), "http://%s shows %s; Ctrl-C ends it\n", l.Addr(), dir)
+			fmt.Fprintf(c.OutOrStdout(), "http://%s shows %s; press Ctrl-C to stop\n", l.Addr(), dir)
 			if err := s.Listen(c.Context(), l); err != nil {
 				return fmt.Errorf("serve: %w", err)
 			}
 			return nil
 		},
 	}
-	c.Flags().StringVar(&listen, "listen", listen, "host:port; port 0: whatever is free")
+	c.Flags().StringVar(&listen, "listen", listen, "host:port; port 0 chooses a free one")
 	log.RegisterFlags(c.Flags())
 	return c
 }

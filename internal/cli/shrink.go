@@ -33,7 +33,7 @@ func (p *Program) shrinkCommand() *cobra.Command {
 	k := shrink{subjects: p.Subjects}
 	c := &cobra.Command{
 		Use:   "shrink DIR",
-		Short: "look for a smaller run that breaks the same claim",
+		Short: "find a smaller run that breaks the same claim",
 		Long:  shrinkHelp,
 		Example: `  assay shrink results/runs/sim-majority-lww-clock-3
   assay shrink --for 5m results/runs/sim-majority-lww-clock-3`,
@@ -41,9 +41,9 @@ func (p *Program) shrinkCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error { return k.run(c.Context(), args[0]) },
 	}
 	f := c.Flags()
-	f.StringVar(&k.claim, "claim", "", "the claim to go on breaking (default: the gravest that is broken)")
-	f.DurationVar(&k.limit, "for", shrinkTime, "how long the search may take")
-	f.StringVar(&k.root, "out", runsDir, "where the directory of the smallest run goes")
+	f.StringVar(&k.claim, "claim", "", "the claim that must stay broken (default: the most serious)")
+	f.DurationVar(&k.limit, "for", shrinkTime, "time limit of the search")
+	f.StringVar(&k.root, "out", runsDir, "parent of the smallest run's directory")
 	f.BoolVar(&k.asJSON, "json", false, "print the verdicts as JSON, and no progress")
 	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
 	return c
@@ -75,7 +75,7 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	if err := noteChange(ctx, before, spec, say); err != nil {
 		return err
 	}
-	say.update(fmt.Sprintf("looking for a smaller run that breaks %s, for %s at most", claim, textfmt.Span(k.limit)))
+	say.update(fmt.Sprintf("shrinking the run that breaks %s, for at most %s", claim, textfmt.Span(k.limit)))
 	small, err := campaign.Save(ctx, spec, campaign.SaveOptions{
 		Claim: claim, MustShrink: true, Root: k.root, Name: func(s *experiment.Spec) string { return s.Name() + "-small" },
 		ShrinkOptions: experiment.ShrinkOptions{Time: k.limit, Progress: say.shrunk, Run: experiment.Options{Building: say.doing, Again: say.again}},
@@ -88,7 +88,7 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	if ctx.Err() != nil {
 		more = "; the search was interrupted, so there may be an even smaller one"
 	} else if !small.Complete {
-		more = "; the time ran out, so an even smaller one may be found with more --for"
+		more = "; the time ran out, so a longer --for may find a smaller one"
 	}
 	if small.Faults == 0 && len(spec.Schedule) > 0 {
 		more = "; it breaks the claim without any fault" + more
@@ -113,7 +113,7 @@ func noteChange(ctx context.Context, before *results.Run, spec experiment.Spec, 
 		return err
 	}
 	if !before.Verdicts.Judged(out.Run.History) {
-		complain(fmt.Errorf("%s was recorded by another build (%s) and has another history now; the new history is used", before.Path, textfmt.Printable(before.Test.Assay.String())))
+		complain(fmt.Errorf("%s was recorded by another build (%s) and now has a different history; the new history is used", before.Path, textfmt.Printable(before.Test.Assay.String())))
 	}
 	return nil
 }
@@ -121,7 +121,7 @@ func noteChange(ctx context.Context, before *results.Run, spec experiment.Spec, 
 // broken chooses the claim.
 func (k *shrink) broken(run *results.Run) (checkers.Claim, error) {
 	if run.Verdicts == nil {
-		return "", errors.New("the run was never judged")
+		return "", errors.New("the run was never checked")
 	}
 	if all := results.Broken(run); k.claim == "" && len(all) > 0 {
 		return all[0].Claim, nil
@@ -129,19 +129,19 @@ func (k *shrink) broken(run *results.Run) (checkers.Claim, error) {
 	for _, r := range run.Verdicts.Results {
 		switch {
 		case k.claim == string(r.Claim) && r.Verdict != checkers.Broken:
-			return "", fmt.Errorf("%s is %s in that run: there is nothing to make smaller", r.Claim, r.Verdict)
+			return "", fmt.Errorf("%s is %s in that run: there is nothing to shrink", r.Claim, r.Verdict)
 		case k.claim == string(r.Claim):
 			return r.Claim, nil
 		}
 	}
 	if k.claim != "" {
-		return "", fmt.Errorf("the claim %q was not judged in that run", k.claim)
+		return "", fmt.Errorf("the claim %q was not checked in that run", k.claim)
 	}
-	return "", errors.New("no claim is broken in that run: there is nothing to make smaller")
+	return "", errors.New("no claim is broken in that run: there is nothing to shrink")
 }
 
 // shrunk tells how far the search for a smaller run is.
 func (t *teller) shrunk(s experiment.Shrunk) {
-	t.update(fmt.Sprintf("%s; the smallest has %s, %s and takes %s", textfmt.Plural(s.Runs, "run"),
+	t.update(fmt.Sprintf("shrinking: %s; the smallest has %s and %s, and lasts %s", textfmt.Plural(s.Runs, "run"),
 		textfmt.Plural(s.Ops, "operation"), textfmt.Plural(s.Faults, "fault"), textfmt.Span(s.Spec.Duration())))
 }

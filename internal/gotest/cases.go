@@ -45,21 +45,21 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 	}
 	var note string
 	if k.flags.otherTest() {
-		note = "not kept as a case, since flags have made another test of it"
+		note = "not saved as a regression case, because flags changed the test"
 	} else if !asCase {
-		note = "not kept as a case, since nobody promises it"
+		note = "not saved as a regression case, because the claim is not promised"
 	} else if file, err := campaign.WriteCase(k.caseDir(), campaign.CaseOf(saved.Outcome)); err != nil {
-		note = fmt.Sprintf("and it cannot be kept as a case: %v (run it with %s)", ofFile(err), textfmt.Command(seeded))
+		note = fmt.Sprintf("which cannot be saved as a regression case: %v (run it with %s)", ofFile(err), textfmt.Command(seeded))
 	} else {
-		note = "kept in " + file + ", which every go test runs first"
+		note = "saved in " + file + ", which every go test runs first"
 	}
-	which := "the smallest run that breaks it"
+	which := "the smallest failing run"
 	if saved.ShrinkErr != nil {
 		which = fmt.Sprintf("the original run (shrinking failed: %v)", saved.ShrinkErr)
 	} else if !saved.Complete {
-		which += " and was found within " + textfmt.Span(k.shrink)
+		which += " found within " + textfmt.Span(k.shrink)
 	}
-	k.Fatalf("%s is broken with seed %d; what follows is %s, %s\n\n%s", claim, s.Seed, which, note, saved.Outcome.Story())
+	k.Fatalf("%s is broken with seed %d; below is %s, %s\n\n%s", claim, s.Seed, which, note, saved.Outcome.Story())
 }
 
 // report repeats a simulated run to save it, and returns its failure report.
@@ -103,7 +103,7 @@ func promised(s *experiment.Spec) bool {
 func (k *test) knownCases() {
 	k.Helper()
 	corpus, err := campaign.ReadCorpus(k.caseDir())
-	const stale = "assay: a case that failed earlier cannot be run again: %v (if what it is about is gone, delete it)"
+	const stale = "assay: a regression case cannot be run: %v (delete the file if it no longer applies)"
 	if err != nil {
 		k.Fatalf(stale, err)
 	}
@@ -119,7 +119,7 @@ func (k *test) knownCases() {
 			k.Fatalf(stale, err)
 		}
 		if !promised(&s) {
-			k.Logf("left out, since nobody promises it any more: %s", c.File)
+			k.Logf("skipped, because the claim is no longer promised: %s", c.File)
 			continue
 		}
 		out := k.execute(k.Context(), s, experiment.Options{Replay: k.caseCommand()})()
@@ -128,11 +128,11 @@ func (k *test) knownCases() {
 			k.Logf("%s: %s", c.File, change)
 		}
 		if len(out.Broken()) > 0 {
-			k.Fatalf("a case that failed earlier fails again: %s\n%s", c.File, k.report(s, k.caseCommand()))
+			k.Fatalf("a regression case fails again: %s\n%s", c.File, k.report(s, k.caseCommand()))
 		}
 	}
 	if ran > 0 {
-		k.Logf("%s in %s: none fails again", textfmt.Plural(ran, "earlier failure"), k.caseDir())
+		k.Logf("%s in %s: none fails again", textfmt.Plural(ran, "regression case"), k.caseDir())
 	}
 }
 
@@ -150,7 +150,7 @@ var ran sync.Map
 func (k *test) other(file, subject string) {
 	k.Cleanup(func() {
 		if _, ok := ran.Load([2]string{k.Name(), subject}); !ok && !k.Failed() {
-			k.Errorf("assay: %s is a case of subject %s, which this test does not run: name the subject as it is called now, or delete the file", file, subject)
+			k.Errorf("assay: %s belongs to subject %s, which this test does not run: correct the subject's name in the file, or delete the file", file, subject)
 		}
 	})
 }

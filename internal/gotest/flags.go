@@ -37,15 +37,15 @@ func init() {
 	f.Uint64Var(&given.seed, "assay.seed", 1, "seed of the first run of each assay.Test; the others count up from it")
 	f.IntVar(&given.runs, "assay.runs", 0, "runs of each assay.Test (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
 	f.IntVar(&given.jobs, "assay.jobs", 1, "simulated runs at a time in each assay.Test")
-	f.DurationVar(&given.during, "assay.for", 0, "go on with further seeds for so long")
+	f.DurationVar(&given.during, "assay.for", 0, "continue with further seeds for this long")
 	f.DurationVar(&given.duration, "assay.duration", 0, "length of a run (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Duration })+")")
-	f.DurationVar(&given.recoverWithin, "assay.recover-within", 0, "how long after the faults every node has to serve again (default: as the setting says, or 1m)")
-	f.DurationVar(&given.startTimeout, "assay.start-timeout", 0, "how long a started or restarted node may take to be ready (default: as the setting says, or 5m)")
+	f.DurationVar(&given.recoverWithin, "assay.recover-within", 0, "time for every node to serve again after the faults (default: the setting's, or 1m)")
+	f.DurationVar(&given.startTimeout, "assay.start-timeout", 0, "time for a started node to become ready (default: the setting's, or 5m)")
 	f.StringVar(&given.world, "assay.world", "", "where to run: sim, program, docker, local (default: the test's own, or the first of these that the subject has)")
 	f.StringVar(&given.nemesis, "assay.nemesis", "", "faults to inject, such as partition,kill (default: the test's own)")
 	f.StringVar(&given.setting, "assay.setting", "", "the subject's setting (default: the test's own)")
-	f.StringVar(&given.claims, "assay.claims", "", "claims to judge, such as linearizable (default: what the setting promises)")
-	f.BoolVar(&given.twice, "assay.twice", false, "in the simulated worlds run every seed twice, and fail at the first thing that is not the same")
+	f.StringVar(&given.claims, "assay.claims", "", "claims to check, such as linearizable (default: what the setting promises)")
+	f.BoolVar(&given.twice, "assay.twice", false, "run every simulated seed twice, and fail at the first difference")
 	f.StringVar(&given.out, "assay.out", "", "directory for the run directories of failures (default: the test's artifacts, with -artifacts)")
 }
 
@@ -80,7 +80,7 @@ func (f *flags) replays() bool {
 // them with a panic.
 func (f *flags) fits(t *testing.T) error {
 	if end, bounded := t.Deadline(); bounded && f.during > 0 && time.Until(end) < f.during {
-		return fmt.Errorf("-assay.for=%v is more than the time that is left to the tests: add a longer -timeout, or -timeout=0 for none", f.during)
+		return fmt.Errorf("-assay.for=%v exceeds the time left for the tests: use a longer -timeout, or -timeout=0 for none", f.during)
 	}
 	return nil
 }

@@ -1,8 +1,7 @@
-// Package gotest puts a subject under faults inside go test: it is what assay.Test does.
+// Package gotest implements assay.Test and assay.Hunt.
 //
-// First come the cases that failed earlier, from testdata/assay/NAME, then runs with
-// seeds that count up from one. A run that breaks a promise in the simulator is made
-// smaller, kept as such a case, and told; the last line is the command that runs it again.
+// A test first runs its regression cases from testdata/assay/NAME, and then consecutive seeds. A
+// simulated run that breaks a promise is shrunk, saved as a regression case, and reported.
 package gotest
 
 import (
@@ -114,7 +113,7 @@ func (k *test) prepare(world, workload string) error {
 		k.runs = k.flags.runs
 	}
 	if k.runs < 1 {
-		return fmt.Errorf("-assay.runs %d: take at least one run", k.runs)
+		return fmt.Errorf("-assay.runs %d: use at least one run", k.runs)
 	}
 	if k.flags.jobs < 1 {
 		return fmt.Errorf("-assay.jobs %d: use at least 1", k.flags.jobs)
@@ -168,7 +167,7 @@ func (k *test) usableRoot() string {
 	k.Helper()
 	root := k.runsRoot()
 	if err := os.MkdirAll(cmp.Or(root, "."), 0o755); err != nil {
-		k.Errorf("assay: no run directory can be made: %v: choose another place with -assay.out", err)
+		k.Errorf("assay: cannot create the run directory: %v: choose another place with -assay.out", err)
 		return ""
 	}
 	return root
@@ -183,7 +182,7 @@ func (k *test) directory(s *experiment.Spec) *results.Dir {
 	}
 	dir, err := results.Create(root, s.Name())
 	if err != nil {
-		k.Errorf("assay: no run directory can be made: %v: choose another place with -assay.out", ofFile(err))
+		k.Errorf("assay: cannot create the run directory: %v: choose another place with -assay.out", ofFile(err))
 	}
 	return dir
 }

@@ -91,7 +91,7 @@ func TestFailureIsKeptAndReplayed(t *testing.T) {
 
 	second, passed := planted(t, dir, "majority-lww")
 	require.False(t, passed, second)
-	require.Contains(t, second, "a case that failed earlier fails again: testdata/assay/TestPlanted/linearizable-1-")
+	require.Contains(t, second, "a regression case fails again: testdata/assay/TestPlanted/linearizable-1-")
 	require.Empty(t, again(t, second))
 
 	third, passed := planted(t, dir, "majority-lww", "-assay.seed=1", "-assay.runs=1")
@@ -246,7 +246,7 @@ func TestCaseIsFoundAgain(t *testing.T) {
 	require.Contains(t, out, "kept in ")
 	out, passed = child(t, "TestOdd", dir, "majority-lww")
 	require.False(t, passed, out)
-	require.Contains(t, out, "a case that failed earlier fails again")
+	require.Contains(t, out, "a regression case fails again")
 	out, passed = child(t, "TestOdd", dir, "abd")
 	require.True(t, passed, out)
 	require.Contains(t, out, "1 earlier failure in")
@@ -260,7 +260,7 @@ func TestCaseOfNoPromise(t *testing.T) {
 	dir := t.TempDir()
 	out, passed := planted(t, dir, "majority-lww", "-assay.claims=no-lost-write")
 	require.False(t, passed, out)
-	require.Contains(t, out, "not kept as a case, since flags have made another test of it")
+	require.Contains(t, out, "not saved as a regression case, because flags changed the test")
 	require.NoDirExists(t, filepath.Join(dir, "testdata"))
 
 	_, passed = planted(t, dir, "majority-lww")
@@ -268,7 +268,7 @@ func TestCaseOfNoPromise(t *testing.T) {
 	t.Setenv(exceptIs, "clock")
 	out, passed = planted(t, dir, "majority-lww", "-assay.nemesis=none", "-assay.claims=recovers")
 	require.True(t, passed, out)
-	require.Contains(t, out, "left out, since nobody promises it any more")
+	require.Contains(t, out, "skipped, because the claim is no longer promised")
 }
 
 // One run alone is no replay unless its seed is named, and no time is asked for that go
@@ -279,7 +279,7 @@ func TestFlagsTogether(t *testing.T) {
 	require.False(t, passed)
 	out, passed := planted(t, dir, "majority-lww", "-assay.runs=1")
 	require.False(t, passed)
-	require.Contains(t, out, "a case that failed earlier fails again")
+	require.Contains(t, out, "a regression case fails again")
 	out, passed = planted(t, dir, "abd", "-assay.runs=21", "-assay.claims=recovers")
 	require.True(t, passed, out)
 	require.Regexp(t, "21 runs in the world sim, seeds 1 to 21, .*: held recovers, no-crash\n", out)

@@ -87,23 +87,23 @@ func (k *test) conclude(all *series) {
 	runs, ops, faults := textfmt.Plural(all.Runs, "run"), textfmt.Plural(all.ops, "operation"), textfmt.Plural(all.faults, "fault")
 	first, last := k.base.Seed, k.base.Seed+uint64(all.Runs)-1
 	if k.opts.breaks != "" {
-		k.Fatalf("none of %s broke %s, which was expected: seeds %d to %d in the world %s, %s under %s; %d undecided", runs, k.opts.breaks, first, last, k.base.World, ops, faults, all.Undecided)
+		k.Fatalf("none of %s broke %s, which was expected: seeds %d to %d in the %s world, %s under %s; %d undecided", runs, k.opts.breaks, first, last, k.base.World, ops, faults, all.Undecided)
 	}
 	if all.Status() != tally.Held {
 		report := all.outcome.Story()
 		if experiment.Simulated(k.base.World) {
 			report = k.report(all.undecided, k.command(&all.undecided))
 		}
-		k.Fatalf("%d of %s could not be decided (%s), and none broke a promise; the first is that of seed %d\n\n%s", all.Undecided, runs, tally.Policy, all.undecided.Seed, report)
+		k.Fatalf("%d of %s could not be decided (%s), and none broke a promise; the first has seed %d\n\n%s", all.Undecided, runs, tally.Policy, all.undecided.Seed, report)
 	}
-	k.Logf("%s in the world %s, seeds %d to %d, %s under %s of %s: held %s", runs, k.base.World, first, last, ops, faults, k.base.Nemesis, checkers.ListClaims(checkers.SortClaims(all.held)))
+	k.Logf("%s in the %s world, seeds %d to %d, %s under %s of %s: held %s", runs, k.base.World, first, last, ops, faults, k.base.Nemesis, checkers.ListClaims(checkers.SortClaims(all.held)))
 	if all.Undecided == 0 {
 		k.Log(all.Tally)
 	} else {
 		k.Logf("%s (%s); the first has seed %d", all.Tally, tally.Policy, all.undecided.Seed)
 	}
 	if left := k.unpromised(); len(left) > 0 {
-		k.Logf("not judged, since the setting does not promise it under these faults: %s", checkers.ListClaims(left))
+		k.Logf("not checked, because the setting does not promise it under these faults: %s", checkers.ListClaims(left))
 	}
 }
 
@@ -134,7 +134,7 @@ func (k *test) execute(ctx context.Context, s experiment.Spec, o experiment.Opti
 			k.Fatalf("assay: the run with seed %d failed: %v", s.Seed, err)
 		}
 		if different != "" {
-			k.Fatalf("assay: two runs with seed %d are not the same; the first that differs is %s", s.Seed, different)
+			k.Fatalf("assay: two runs with seed %d differ, first in %s", s.Seed, different)
 		}
 		return out
 	}

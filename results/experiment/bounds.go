@@ -12,11 +12,11 @@ import (
 	"github.com/assay-chaos/assay/nemesis"
 )
 
-// MaxNodes is how many nodes a cluster can have.
+// MaxNodes is the size of the largest cluster.
 const MaxNodes = 64
 
-// Workers is how many simulated runs may go on at a time.
-var Workers = bound.Range[int]{Flag: "jobs", Most: 1024, Or: "0: one a processor"}
+// Workers is the valid range for the number of concurrent runs.
+var Workers = bound.Range[int]{Flag: "jobs", Most: 1024, Or: "0: one per processor"}
 
 // checkRanges returns an error for the first number of a flag or of the schedule that is out of range.
 func (s *Spec) checkRanges() error {
@@ -36,7 +36,7 @@ func (s *Spec) checkRanges() error {
 func (s *Spec) boundSchedule() error {
 	nodes := s.Nodes + nemesis.Spares(s.Nodes, s.Schedule)
 	if nodes > MaxNodes {
-		return fmt.Errorf("the schedule has nodes up to number %d: there can be %d nodes", nodes-1, MaxNodes)
+		return fmt.Errorf("the schedule uses node %d, but a cluster has at most %d nodes", nodes-1, MaxNodes)
 	}
 	last := time.Duration(0)
 	for i, e := range s.Schedule {
@@ -60,7 +60,7 @@ func (s *Spec) boundEpisode(e harness.Episode, last time.Duration, nodes int) er
 	}
 	for _, n := range struck {
 		if n < 0 || n >= nodes {
-			return fmt.Errorf("%s is on node %d, and the nodes are 0 to %d", e.Fault.Kind(), n, nodes-1)
+			return fmt.Errorf("%s targets node %d, but the nodes are 0 to %d", e.Fault.Kind(), n, nodes-1)
 		}
 	}
 	return nil
@@ -76,7 +76,7 @@ const (
 	opsPerClient = 2000
 )
 
-// Memory is about how many bytes a run will need.
+// Memory estimates how many bytes the run needs.
 func (s *Spec) Memory() float64 {
 	return float64(s.Clients)*bytesPerClient + float64(s.Keys)*float64(s.Nodes)*bytesPerRecord + s.mostOps()*bytesPerOp
 }
@@ -94,8 +94,7 @@ func (s *Spec) mostOps() float64 {
 	return ops
 }
 
-// FitsMemory refuses what could only end in the middle, for want of memory: runs is how
-// many go on at a time.
+// FitsMemory returns an error if this many concurrent runs would exhaust the machine's memory.
 func (s *Spec) FitsMemory(runs int) error {
 	need, have := s.Memory()*float64(runs), float64(rangecheck.Memory())
 	if need <= have {
@@ -106,6 +105,6 @@ func (s *Spec) FitsMemory(runs int) error {
 	if runs > 1 {
 		at = fmt.Sprintf(", %d of them at a time", runs)
 	}
-	return fmt.Errorf("up to %.0f operations on %d keys%s need about %.0f GiB of memory, and this machine has %.0f: take a shorter --duration, a lower --rate, fewer --keys, or a bound with --max-ops",
+	return fmt.Errorf("up to %.0f operations on %d keys%s need about %.0f GiB of memory, but this machine has %.0f: use a shorter --duration, a lower --rate, fewer --keys, or --max-ops",
 		s.mostOps(), s.Keys, at, need/gib, have/gib)
 }

@@ -72,7 +72,7 @@ func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 	}
 	again, err := Execute(ctx, r.spec, second)
 	if err != nil {
-		return out, fmt.Errorf("running it again for the diagram of its messages: %w", err)
+		return out, fmt.Errorf("repeating the run for its message diagram: %w", err)
 	}
 	return out, out.AddTrace(o.Dir, again)
 }

@@ -42,7 +42,7 @@ func (d *deployment) newSchedule() ([]harness.Episode, error) {
 	}
 	episodes, err := nemesis.ScheduleOf(possible, s.Seed, faults, s.Nodes, s.During/2)
 	if err != nil {
-		return nil, fmt.Errorf("with --freeze faults begin in the first half of their phase: %w", err)
+		return nil, fmt.Errorf("with --freeze, faults start in the first half of the fault phase: %w", err)
 	}
 	return nemesis.Freeze(episodes, s.During), nil
 }
@@ -110,7 +110,7 @@ func (s *Spec) checkFaultAlone(f nemesis.Spec) error {
 		return err
 	}
 	if d.deployed.Unfit != nil {
-		return fmt.Errorf("the setting %s cannot feel it", s.Setting)
+		return fmt.Errorf("it does not apply to the setting %s", s.Setting)
 	}
 	return d.world.checkFault(d.deployed.System, f)
 }

@@ -11,44 +11,43 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// AllClaims stands for each claim that can be judged of a run.
+// AllClaims stands for every claim that a run can check. [Spec.Adjust] expands it.
 const AllClaims = "all"
 
-// Flags adds a flag for everything that a user may decide of the spec. They write into
-// it, and [Spec.Command] and the bounds of [Spec.Validate] are made of them: a field that
-// has no flag here can neither be asked for nor be told.
+// Flags adds a flag for each field that a user can choose. [Spec.Command] and the ranges of
+// [Spec.Validate] are derived from these flags, so a new field needs one.
 func (s *Spec) Flags(f *pflag.FlagSet) {
-	f.StringVar(&s.World, "world", s.World, "where to run, see above")
-	f.StringVar(&s.Setting, "setting", s.Setting, "the subject's setting, see above (default: the one that shows the workload, or the strongest)")
-	f.Uint64Var(&s.Seed, "seed", s.Seed, "decides everything that is left to chance (default: a fresh one)")
-	f.StringVar(&s.Nemesis, "nemesis", s.Nemesis, "faults to inject, see above")
-	f.Var(bounded{(*wholeDuration)(s), s.boundPhases}, "duration", "length of the run (in the world program 10s unless given); an eighth of it comes before the faults, a quarter after them")
-	number(f, &s.Nodes, "nodes", 1, MaxNodes, "", "nodes in the cluster; if not given, more for a setting that needs them")
-	f.StringVar(&s.Workload, "workload", s.Workload, "what clients do, see above")
+	f.StringVar(&s.World, "world", s.World, "where to run; see help worlds")
+	f.StringVar(&s.Setting, "setting", s.Setting, "the configuration under test (default: the workload's, or the strongest)")
+	f.Uint64Var(&s.Seed, "seed", s.Seed, "seed of all random choices (default: random)")
+	f.StringVar(&s.Nemesis, "nemesis", s.Nemesis, "faults to inject; see help faults")
+	f.Var(bounded{(*wholeDuration)(s), s.boundPhases}, "duration", "length of the run; 10s in the program world")
+	number(f, &s.Nodes, "nodes", 1, MaxNodes, "", "cluster size; grows if the setting needs more")
+	f.StringVar(&s.Workload, "workload", s.Workload, "what the clients do; see help workloads")
 	number(f, &s.N, "n", 0, MaxNodes, "0: all nodes", "replicas of a key (default: all nodes)")
-	number(f, &s.R, "r", 0, MaxNodes, "0: as the setting says", "replicas that a read waits for (default: as the setting says, for that many replicas)")
-	number(f, &s.W, "w", 0, MaxNodes, "0: as the setting says", "replicas that a write waits for (default: as the setting says, for that many replicas)")
-	number(f, &s.Clients, "clients", 1, 10_000, "", "operations in flight at most; in a run, if not given, at least one for each node")
-	number(f, &s.Rate, "rate", 0, 1_000_000, "0: as fast as they go", "operations a second in all; 0: as fast as they go")
+	number(f, &s.R, "r", 0, MaxNodes, "0: the setting's default", "read quorum (default: the setting's)")
+	number(f, &s.W, "w", 0, MaxNodes, "0: the setting's default", "write quorum (default: the setting's)")
+	number(f, &s.Clients, "clients", 1, 10_000, "", "concurrent clients")
+	number(f, &s.Rate, "rate", 0, 1_000_000, "0: unlimited", "operations per second in total; 0: unlimited")
 	number(f, &s.Keys, "keys", 1, 1_000_000, "", "keys in use at a time")
-	number(f, &s.MaxOps, "max-ops", 0, 1_000_000_000, "0: no bound", "operations after which the clients stop; 0: no bound")
+	number(f, &s.MaxOps, "max-ops", 0, 1_000_000_000, "0: unlimited", "operations after which the clients stop; 0: unlimited")
 	number(f, &s.Reads, "reads", 0, 0.95, "0: half", "share of the operations that read (default: half)")
-	number(f, &s.Deletes, "deletes", 0, 0.4, "", "share of the operations that delete their key, in place of writes")
+	number(f, &s.Deletes, "deletes", 0, 0.4, "", "share of the operations that delete their key instead of writing it")
 	number(f, &s.Skew, "skew", 0, 1, "", "share of the operations that go to one hot key; the rest is spread evenly")
 	number(f, &s.WriteOnce, "write-once", 0, 0.5, "", "share of the writes that go to keys which are written once and then left alone")
-	f.StringVar(&s.Reread, "reread", s.Reread, "`key@from-to`, such as 17@1.2s-1.6s: for that part of the run clients only read the key of that number")
-	f.BoolVar(&s.Speculate, "speculate", s.Speculate, "compare-and-sets expect the value of the last change that began, which may never take effect")
-	number(f, &s.MoveEvery, "move-every", 0, 1_000_000, "0: clients stay", "operations after which a client goes on to the next node; 0: it stays")
-	f.StringVar(&s.With, "with", s.With, "`list` of variations of the setting, where the subject has some")
-	f.BoolVar(&s.Freeze, "freeze", s.Freeze, "the last faults of the first half of the fault phase stay for all of the second")
-	f.BoolVar(&s.PlainDelays, "plain-delays", s.PlainDelays, "every message and every sync of the simulator takes the same time")
-	number(f, &s.TailDelay, "tail-delay", 0, time.Second, "0: as usual", "delay that one in a hundred messages between the simulator's nodes exceeds; 0: 5ms")
-	number(f, &s.Faster, "faster", 0, 100, "0: as usual", "factor by which the simulator's messages and syncs are faster than usual, where half of them take 0.5 ms")
-	number(f, &s.Backlog, "backlog", 0, 1_000_000, "0: no bound", "messages that wait for a paused node of the simulator; later ones are lost (default: no bound)")
+	f.StringVar(&s.Reread, "reread", s.Reread, "`key@from-to`, such as 17@1.2s-1.6s: during that time, clients read only that key")
+	f.BoolVar(&s.Speculate, "speculate", s.Speculate, "compare-and-sets expect the latest value sent, which may never take effect")
+	number(f, &s.MoveEvery, "move-every", 0, 1_000_000, "0: never", "operations after which a client moves to the next node; 0: never")
+	f.StringVar(&s.With, "with", s.With, "`list` of variations of the setting; see help settings")
+	f.BoolVar(&s.Freeze, "freeze", s.Freeze, "keep the faults unchanged during the second half of the fault phase")
+	f.BoolVar(&s.PlainDelays, "plain-delays", s.PlainDelays, "give every simulated message and sync a constant delay")
+	number(f, &s.TailDelay, "tail-delay", 0, time.Second, "0: the default", "99th percentile of the simulated network delay; 0: 5ms")
+	number(f, &s.Faster, "faster", 0, 100, "0: the default", "divide simulated network and sync delays (median 0.5 ms) by this factor")
+	number(f, &s.Backlog, "backlog", 0, 1_000_000, "0: unlimited", "messages queued for a paused simulated node; later ones are dropped (default: unlimited)")
 	number(f, &s.OpTimeout, "op-timeout", time.Millisecond, time.Hour, "", "how long a client waits for an operation")
 	s.waitFlags(f)
-	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "end the load as soon as linearizability or an isolation level is certainly broken")
-	f.Var((*claimList)(s), "claims", "claims to judge, see above; all: each of them (default: what people claim or theory promises)")
+	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "stop the load at the first certain violation of linearizability or of an isolation level")
+	f.Var((*claimList)(s), "claims", "claims to check, or all (default: those promised or claimed); see help claims")
 }
 
 // number adds the flag of a number that can be from least to most; or says what else one of
@@ -74,7 +73,7 @@ type bounded struct {
 	check func() error
 }
 
-// Command is the words that run it again: those flags whose value is not the default.
+// Command returns the command that repeats the run. It omits flags that have their default value.
 func (s *Spec) Command() []string {
 	here, usual := s.WithWaits(), Default(s.Subject, s.World)
 	// The default of a time bound depends on the rest of the spec.
@@ -127,8 +126,8 @@ func (s *Spec) boundPhases() error {
 	return rangecheck.First(whole.Check(s.Duration()), phase("before_ns", s.Before), phase("during_ns", s.During), phase("recovery_ns", s.Recovery))
 }
 
-// ParseClaims reads a list of claims, and returns them in the order of tables; "all" are
-// the usual ones.
+// ParseClaims parses a list of claims, and returns them in table order. "all" means the default
+// claims.
 func ParseClaims(list string) ([]checkers.Claim, error) {
 	found, err := checkers.ParseClaims(list, checkers.UsualClaims())
 	return checkers.SortClaims(found), err

@@ -8,17 +8,17 @@ import (
 	"github.com/assay-chaos/assay/nemesis"
 )
 
-// Ability is whether a fault can be done to a setting in a world.
+// Ability says whether a fault can be injected into a setting in a world.
 type Ability struct {
 	Fault     nemesis.Spec // with its variant, if the kind has any
 	Refusal   error        // nil: it can
 	Mechanism string       // by which it is done, where the world has a choice
 }
 
-// Requirement says what the fault takes on a real kernel, see [docker.Requirement].
+// Requirement returns what the fault needs from a real kernel; see [docker.Requirement].
 func (a Ability) Requirement() string { return docker.Requirement(a.Fault.Needs()) }
 
-// Reason is the refusal without the name of the fault; "" if there is none.
+// Reason returns the text of Refusal without the fault's name, or "".
 func (a Ability) Reason() string {
 	var named *faultError
 	switch {
@@ -30,8 +30,8 @@ func (a Ability) Reason() string {
 	return a.Refusal.Error()
 }
 
-// Abilities returns one for each variant of each kind of fault, whatever the spec's own faults are.
-// In a real world the kernel is asked too, by starting the cluster; the error is why that failed.
+// Abilities reports on every variant of every fault, regardless of the spec's own faults. In a
+// real-time world it starts the cluster to probe the kernel, and returns an error if that fails.
 func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
 	alone := *s
 	alone.Nemesis = ""

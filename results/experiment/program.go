@@ -11,8 +11,8 @@ import (
 	"github.com/assay-chaos/assay/results/trial"
 )
 
-// ErrPrograms says that a stored run is of other programs than those that are built now.
-var ErrPrograms = errors.New("it ran other programs than are built now, so nothing would happen in the same way")
+// ErrPrograms means that the programs have changed since a run was stored.
+var ErrPrograms = errors.New("the programs have changed since the run, so it cannot be repeated")
 
 // build builds the system's programs. It returns ErrPrograms if the spec requires other ones.
 func (r *Run) build(ctx context.Context, building func(string)) (results.Programs, error) {
@@ -25,7 +25,7 @@ func (r *Run) build(ctx context.Context, building func(string)) (results.Program
 		{"nodes", r.spec.Programs.Nodes, built.Nodes}, {"clients", r.spec.Programs.Clients, built.Clients},
 	} {
 		if x.was != "" && x.was != x.is {
-			return built, fmt.Errorf("%w: that of the %s was %.12s, and is %.12s", ErrPrograms, x.whose, x.was, x.is)
+			return built, fmt.Errorf("%w: the hash of the %s was %.12s and is now %.12s", ErrPrograms, x.whose, x.was, x.is)
 		}
 	}
 	return built, nil
@@ -39,9 +39,8 @@ func (d *deployment) clientsChoice() subject.Choice {
 	return c
 }
 
-// Twice runs a spec of a simulated world twice. It returns what came of the first run, and what
-// is the first thing that was different in the second, "" if nothing was: of whole programs a
-// host call.
+// Twice executes a simulated spec twice. It returns the first outcome and a description of the
+// first difference, or "". In the program world it compares every host call.
 func Twice(ctx context.Context, s Spec, o Options) (out *trial.Outcome, different string, err error) {
 	var worlds []*program.World
 	o.started = func(w *program.World) { worlds = append(worlds, w) }

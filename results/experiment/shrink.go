@@ -18,15 +18,14 @@ import (
 
 // ShrinkOptions bound the search for a smaller run.
 type ShrinkOptions struct {
-	// Time bounds the search, which begins when the run itself has been built and repeated.
-	// What was found by then is the answer.
+	// Time bounds the search, which starts after the original run was built and repeated.
 	Time time.Duration
-	// Seeds is with how many a step is tried in the end, while the run stays large: a power of 5,
-	// and 5 if zero. Rare violations need more.
+	// Seeds is how many seeds each step may try while the run stays large. It is a power of 5, and
+	// zero means 5. Rare violations need more.
 	Seeds uint64
 	// SameNodes keeps the size of the cluster.
 	SameNodes bool
-	// Progress is told after every run.
+	// Progress is called after every run.
 	Progress func(Shrunk)
 	// Run are the options of every run.
 	Run Options
@@ -42,21 +41,18 @@ type Shrunk struct {
 	Ops    int // operations that it invokes
 	Faults int // episodes in its schedule
 	Runs   int // how many were tried
-	// Complete says that no further step makes it smaller. It is false if the
-	// time ran out first.
+	// Complete means that no further step helps. It is false if the time ran out first.
 	Complete bool
 }
 
-// Shrink looks for a smaller simulated run that breaks a claim: by running
-// again, with the same seed, with fewer nodes, operations, keys and clients, then with
-// fewer and shorter faults, then for a shorter time and with plain delays. Every
-// step is kept if the claim is still broken, and all are tried again until none
-// helps. Of a run that is still large, each step is tried with a few other seeds too.
-// The spec must break the claim; its answer does so too. Runs are
-// deterministic, so the answer is the same wherever the time suffices.
+// Shrink searches for a smaller simulated run that breaks the claim, which the spec must break. It
+// tries fewer nodes, operations, keys, clients and faults, shorter faults and phases, and constant
+// delays. It keeps each step after which the claim is still broken, and repeats until none helps.
+// While the run is large, each step also tries other seeds. The result is deterministic unless the
+// time runs out.
 func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) (Shrunk, error) {
 	if !Simulated(s.World) {
-		return Shrunk{}, fmt.Errorf("a run in the world %s cannot be made smaller by running it again: nothing would happen in the same way", s.World)
+		return Shrunk{}, fmt.Errorf("a run in the %s world cannot be shrunk, because it cannot be repeated", s.World)
 	}
 	if err := shrinkRange.Check(o.Time); err != nil {
 		return Shrunk{}, err
@@ -78,7 +74,7 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 		if err := cmp.Or(k.err, ctx.Err()); err != nil {
 			return Shrunk{}, err
 		}
-		return Shrunk{}, fmt.Errorf("%s is not broken by this run, so there is nothing to make smaller", claim)
+		return Shrunk{}, fmt.Errorf("%s is not broken by this run, so there is nothing to shrink", claim)
 	}
 	k.deadline = time.Now().Add(o.Time)
 	for k.seeds, k.helped = 1, true; !k.over(); {
@@ -106,8 +102,8 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 	return k.best, ctx.Err()
 }
 
-// Run runs it once more, to keep and to tell it. That the claim is not broken this time is an
-// error.
+// Run executes the smaller run again, to save or report it. It returns an error if the claim is
+// not broken this time.
 func (s *Shrunk) Run(ctx context.Context, o Options) (*trial.Outcome, error) {
 	o.Small = true
 	out, err := Execute(ctx, s.Spec, o)
@@ -115,7 +111,7 @@ func (s *Shrunk) Run(ctx context.Context, o Options) (*trial.Outcome, error) {
 		return out, err
 	}
 	if r := out.Result(s.Claim); r.Verdict != checkers.Broken {
-		return out, fmt.Errorf("%s was broken and is %s when it is run again: the run is not deterministic, which is a fault of assay", s.Claim, r.Verdict)
+		return out, fmt.Errorf("%s was broken, but is %s when the run is repeated: this nondeterminism is a bug in assay", s.Claim, r.Verdict)
 	}
 	return out, nil
 }
@@ -370,8 +366,8 @@ func reset[T comparable](k *shrinker, plain T, of func(*Spec) *T) {
 	}
 }
 
-// Told says whether Command says all of the spec: its phases are those of its
-// duration, and its schedule is the one that seed and nemesis draw.
+// Told reports whether [Spec.Command] reproduces the spec exactly: its phases follow from its
+// duration, and its schedule from its seed.
 func (s *Spec) Told() bool {
 	usual := *s
 	usual.SetDuration(s.Duration())

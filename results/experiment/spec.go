@@ -95,7 +95,7 @@ func (s *Spec) Name() string {
 
 func (s *Spec) setting() (*subject.Setting, error) {
 	if s.Subject == nil {
-		return nil, errors.New("the spec has no subject: say what is under test")
+		return nil, errors.New("the spec has no subject: set Spec.Subject")
 	}
 	return s.Subject.Setting(s.settingName())
 }

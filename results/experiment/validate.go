@@ -46,9 +46,9 @@ func (s *Spec) validate() (*deployment, []checkers.Claim, error) {
 func (d *deployment) checkCluster() error {
 	switch n, nodes := d.replicas(), d.given.Nodes; {
 	case n < 1 || n > nodes:
-		return fmt.Errorf("%d replicas of a key on %d nodes: take 1 to %d", n, nodes, nodes)
+		return fmt.Errorf("%d replicas of a key do not fit on %d nodes: use 1 to %d", n, nodes, nodes)
 	case d.deployed.N > 0 && n == nodes && slices.ContainsFunc(d.faults, nemesis.Spec.Leaves):
-		return fmt.Errorf("%d replicas of a key on %d nodes: none of them can leave; take %d nodes, or fewer replicas", n, nodes, nodes+1)
+		return fmt.Errorf("no node can leave with %d replicas of a key on %d nodes: use %d nodes, or fewer replicas", n, nodes, nodes+1)
 	}
 	return nil
 }
@@ -56,13 +56,13 @@ func (d *deployment) checkCluster() error {
 func (d *deployment) checkDelays() error {
 	switch s := &d.given; {
 	case s.PlainDelays && !d.world.StateMachines:
-		return fmt.Errorf("plain delays in the world %s: only those of %s can be chosen", s.World, Sim)
+		return fmt.Errorf("--plain-delays does not work in the %s world, only in %s", s.World, Sim)
 	case (s.TailDelay > 0 || s.Faster > 0 || s.Backlog > 0) && !d.world.StateMachines:
-		return fmt.Errorf("--tail-delay, --faster and --backlog are for the world %s: leave them out in the world %s", Sim, s.World)
+		return fmt.Errorf("--tail-delay, --faster and --backlog work only in the %s world: omit them in the %s world", Sim, s.World)
 	case s.TailDelay > 0 && s.PlainDelays:
-		return errors.New("plain delays are all the same: leave out --tail-delay or --plain-delays")
+		return errors.New("--tail-delay contradicts --plain-delays: omit one of them")
 	case s.TailDelay > 0 && s.TailDelay < sim.DefaultLatency.Median:
-		return fmt.Errorf("--tail-delay is %v, and half of the messages take more than %v: give at least that", s.TailDelay, sim.DefaultLatency.Median)
+		return fmt.Errorf("--tail-delay %v is below the median delay: use at least %v", s.TailDelay, sim.DefaultLatency.Median)
 	}
 	return nil
 }
@@ -70,9 +70,9 @@ func (d *deployment) checkDelays() error {
 func (s *Spec) checkSelection(claims []checkers.Claim) error {
 	switch {
 	case s.StopOnViolation && !slices.Contains(claims, checkers.Linearizable) && !slices.ContainsFunc(claims, checkers.IsLevel):
-		return fmt.Errorf("to stop at a violation of %s or of an isolation level, it has to be among the claims", checkers.Linearizable)
+		return fmt.Errorf("--stop-on-violation needs %s or an isolation level among the claims", checkers.Linearizable)
 	case len(claims) == 0:
-		return fmt.Errorf("nothing is claimed of the setting %s under these faults: name claims to judge", s.Setting)
+		return fmt.Errorf("the setting %s claims nothing under these faults: choose claims with --claims", s.Setting)
 	}
 	return nil
 }
@@ -80,7 +80,7 @@ func (s *Spec) checkSelection(claims []checkers.Claim) error {
 func (d *deployment) checkRequestedClaims() error {
 	for _, c := range d.given.Claims {
 		if w := &d.workload; !w.CanJudge(c) {
-			return fmt.Errorf("the claim %s cannot be judged of workload %s; these can: %s", c, w.Name, checkers.ListClaims(w.Judgeable()))
+			return fmt.Errorf("the claim %s cannot be checked on the workload %s; these can: %s", c, w.Name, checkers.ListClaims(w.Judgeable()))
 		}
 	}
 	return nil

@@ -26,10 +26,10 @@ func WaitFlags() []string { return []string{"recover-within", "start-timeout", "
 const longestWait = 24 * time.Hour
 
 func (s *Spec) waitFlags(f *pflag.FlagSet) {
-	const ofSetting = "0: as the setting says"
-	number(f, &s.RecoverWithin, "recover-within", 0, longestWait, ofSetting, "how long after the faults every node has to serve again (default: as the setting says, or 1m)")
-	number(f, &s.StartTimeout, "start-timeout", 0, longestWait, ofSetting, "how long a started or restarted node may take to be ready (default: as the setting says, or 5m)")
-	f.Var(bounded{(*settleFlag)(&s.Settle), s.boundSettle}, "settle", "how long the replicas may take to agree at the end; auto: as --recover-within, and at least 5s")
+	const ofSetting = "0: the setting's default"
+	number(f, &s.RecoverWithin, "recover-within", 0, longestWait, ofSetting, "time for every node to serve again after the faults (default: the setting's, or 1m)")
+	number(f, &s.StartTimeout, "start-timeout", 0, longestWait, ofSetting, "time for a started node to become ready (default: the setting's, or 5m)")
+	f.Var(bounded{(*settleFlag)(&s.Settle), s.boundSettle}, "settle", "time for the replicas to converge at the end; auto: --recover-within, at least 5s")
 }
 
 func (s *Spec) boundSettle() error {

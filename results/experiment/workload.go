@@ -58,7 +58,7 @@ func (s *Spec) writeOnce(w *workloads.Workload) workloads.WriteOnce {
 	return workloads.WriteOnceFor(share, writes)
 }
 
-// KeyNumber returns the number of a key, as Reread takes it, or -1 if the run has no such key.
+// KeyNumber returns the number of a key for use in Reread, or -1 if the run has no such key.
 func (s *Spec) KeyNumber(name string) int {
 	d, err := s.deploy()
 	if err != nil {
@@ -79,15 +79,15 @@ func (d *deployment) checkLoad() error {
 	case err != nil:
 		return fmt.Errorf("--reread: %w", err)
 	case reread.From >= s.Duration():
-		return fmt.Errorf("--reread begins at %v, when the run is over: take an earlier time, or a longer --duration", reread.From)
+		return fmt.Errorf("--reread starts at %v, after the end of the run: use an earlier time, or a longer --duration", reread.From)
 	case !w.Tunable && s.Reread != "":
-		return fmt.Errorf("workload %s has its own mix of operations and keys: leave out --reread, or take workload register", w.Name)
+		return fmt.Errorf("workload %s has its own mix of operations and keys: omit --reread, or use the workload register", w.Name)
 	case !w.Tunable && (s.Reads > 0 || s.Deletes > 0 || s.Skew > 0):
-		return fmt.Errorf("workload %s has its own mix of operations and keys: leave out --reads, --deletes and --skew, or take workload register", w.Name)
+		return fmt.Errorf("workload %s has its own mix of operations and keys: omit --reads, --deletes and --skew, or use the workload register", w.Name)
 	case s.Speculate && !(w.Tunable && w.NeedsCAS):
-		return fmt.Errorf("workload %s cannot choose what its compare-and-sets expect: leave out --speculate, or take workload cas-register", w.Name)
+		return fmt.Errorf("workload %s cannot choose what its compare-and-sets expect: omit --speculate, or use the workload cas-register", w.Name)
 	case s.Reads+s.Deletes >= 1:
-		return errors.New("--reads and --deletes leave no room for writes: take less of one")
+		return errors.New("--reads and --deletes leave no room for writes: reduce one of them")
 	}
 	return nil
 }

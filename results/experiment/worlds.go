@@ -59,27 +59,27 @@ type CampaignDefaults struct {
 
 // worlds is the only place that says how the worlds differ. The fastest comes first.
 var worlds = []World{{
-	Name: Sim, About: "a simulator, for stores that are written as state machines", Where: "in the world sim",
+	Name: Sim, About: "a simulator for stores that are written as state machines", Where: "in the sim world",
 	Simulated: true, StateMachines: true, Duration: 30 * time.Second,
 	// Few keys and a high rate make operations overlap, and faults outlast the timeout.
 	Campaign: CampaignDefaults{Duration: 3 * time.Second, OpTimeout: 200 * time.Millisecond, Clients: 12, Keys: 2, Rate: 1500,
 		Runs: 20, HuntRuns: 2000, Nodes: []int{3, 5}, Shrink: 20 * time.Second},
 	accepts: implements[sim.System], supports: sim.Supports, start: (*Run).startSim,
 }, {
-	Name: Program, About: "a simulator for whole Go programs, which are built for it at first", Where: "in the world program",
+	Name: Program, About: "a simulator for unmodified Go programs; the first build takes minutes", Where: "in the program world",
 	Simulated: true, Compiled: true, Duration: 10 * time.Second,
 	// A run costs seconds of CPU time, and servers need a second or two to elect a leader.
 	Campaign: CampaignDefaults{Duration: 8 * time.Second, OpTimeout: time.Second, Clients: 12, Keys: 2, Rate: 200,
 		Runs: 3, HuntRuns: 30, Nodes: []int{3}, Shrink: 2 * time.Minute},
 	accepts: implements[program.System], supports: program.Supports, start: (*Run).startPrograms,
 }, {
-	Name: Docker, About: "containers, for any store; it needs a container engine", Where: "in containers",
+	Name: Docker, About: "containers, for any store; needs a container engine", Where: "in containers",
 	Containers: true, Duration: 30 * time.Second, Campaign: realTimeCampaign,
 	accepts: implements[docker.System], supports: kernelSupports("in containers"), start: (*Run).startProcesses,
 }, {
-	Name: Local, About: "the same as plain processes, without an engine; it needs Linux", Where: "in the world local",
+	Name: Local, About: "the same images as local processes, without an engine; needs Linux", Where: "in the local world",
 	Duration: 30 * time.Second, Campaign: realTimeCampaign,
-	accepts: implements[docker.System], supports: kernelSupports("in the world local"), start: (*Run).startProcesses,
+	accepts: implements[docker.System], supports: kernelSupports("in the local world"), start: (*Run).startProcesses,
 }}
 
 var realTimeCampaign = CampaignDefaults{Duration: 16 * time.Second, OpTimeout: time.Second, Clients: defaultClients, Keys: 5, Rate: 500,
@@ -94,7 +94,7 @@ func implements[T any](system harness.System) bool {
 func kernelSupports(where string) func(harness.System, harness.Capability) error {
 	return func(_ harness.System, c harness.Capability) error {
 		if c == harness.CanSkewTimers || c == harness.CanChooseMoment {
-			return fmt.Errorf("it cannot be done %s: take --world %s, or leave it out of --nemesis", where, Sim)
+			return fmt.Errorf("it cannot be injected %s: use --world %s, or remove it from --nemesis", where, Sim)
 		}
 		return nil
 	}
@@ -110,7 +110,7 @@ func WorldNamed(name string) World {
 		return worlds[i]
 	}
 	w := worlds[0]
-	w.Name, w.About, w.Where = name, "", "in the world "+name
+	w.Name, w.About, w.Where = name, "", "in the "+name+" world"
 	return w
 }
 
@@ -165,7 +165,7 @@ func (w *World) checkSystem(system harness.System) error {
 	}
 	others := worldsWhere(func(w World) bool { return w.accepts(system) })
 	if others == nil {
-		return fmt.Errorf("%s (a %T) runs in no world: it has to be a sim.System, a program.System or a docker.System", system.Name(), system)
+		return fmt.Errorf("%s (a %T) runs in no world: it must be a sim.System, a program.System or a docker.System", system.Name(), system)
 	}
-	return fmt.Errorf("%s does not run in the world %s: take --world %s", system.Name(), w.Name, others[0])
+	return fmt.Errorf("%s does not run in the %s world: use --world %s", system.Name(), w.Name, others[0])
 }

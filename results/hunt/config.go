@@ -26,7 +26,7 @@ type Config struct {
 	Pinned []string
 	Search
 	Shard Shard
-	Jobs  int                // runs at a time, up to MostJobs; 0: one a processor
+	Jobs  int                // runs at a time, up to MostJobs; 0: one per processor
 	Known string             // a directory of cases to run first, see [WriteCase]; "": none
 	Run   experiment.Options // of every run
 	// Progress is called after each run, never concurrently. It must not keep the report.
@@ -71,16 +71,16 @@ func (s *Search) bounds(shard Shard) error {
 }
 
 func (c *Config) validate() error {
-	jobs := rangecheck.Range[int]{Flag: "jobs", Most: MostJobs, Or: "0: one a processor; for more take shards"}
+	jobs := rangecheck.Range[int]{Flag: "jobs", Most: MostJobs, Or: "0: one per processor; use shards for more"}
 	switch err := rangecheck.First(c.bounds(c.Shard), jobs.Check(c.Jobs)); {
 	case err != nil:
 		return err
 	case !experiment.Simulated(c.Base.World):
-		return fmt.Errorf("a hunt needs runs that can be repeated, and those %s cannot: take a simulated world, or the command nightly", experiment.Where(c.Base.World))
+		return fmt.Errorf("a hunt needs repeatable runs, and runs %s are not: use a simulated world, or the command nightly", experiment.Where(c.Base.World))
 	case (c.Seeds == 0) == (c.For == 0):
-		return errors.New("say how long to hunt: either --runs, of at least 1, or --for, and not both")
+		return errors.New("a hunt needs either --runs, of at least 1, or --for, and not both")
 	case c.Seeds > 0 && (c.Shard.Of-1)*c.Block >= c.Seeds:
-		return fmt.Errorf("%s in blocks of %d leave some of %d shards without work: take more --runs, or a smaller --block", textfmt.Plural(c.Seeds, "seed"), c.Block, c.Shard.Of)
+		return fmt.Errorf("%s in blocks of %d leave some of %d shards without work: use more --runs, or a smaller --block", textfmt.Plural(c.Seeds, "seed"), c.Block, c.Shard.Of)
 	}
 	return nil
 }

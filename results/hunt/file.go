@@ -58,7 +58,7 @@ func Load(dir string) (*Report, error) {
 	path := filepath.Join(dir, jsonFile)
 	text, err := results.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s has no %s: name the directory that a hunt has printed as its report", dir, jsonFile)
+		return nil, fmt.Errorf("%s has no %s: use the directory that the hunt printed as its report", dir, jsonFile)
 	}
 	if err != nil {
 		return nil, err
@@ -86,7 +86,7 @@ func LoadAll(dir string) (all []*Report, err error) {
 // check refuses what no hunt writes.
 func (r *Report) check() error {
 	if len(r.Args) == 0 || r.Args[0] != "hunt" {
-		return errors.New("it is no report of a hunt")
+		return errors.New("it is not a hunt report")
 	}
 	if err := r.bounds(r.Shard); err != nil {
 		return err
@@ -94,7 +94,7 @@ func (r *Report) check() error {
 	last := -1
 	for i, b := range r.Blocks {
 		if b == nil || b.First <= last || b.First%(r.Block*r.Shard.Of) != r.Block*r.Shard.Index || b.Runs < 1 || b.Runs > r.Block {
-			return fmt.Errorf("block %d is not one of this shard", i)
+			return fmt.Errorf("block %d does not belong to this shard", i)
 		}
 		last = b.First
 	}

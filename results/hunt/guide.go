@@ -168,7 +168,7 @@ func (w *swarm) strike(l lead) (experiment.Spec, error) {
 	}
 	schedule, added := strike.Into(s.Schedule)
 	if schedule == nil || strike.For < s.OpTimeout {
-		return s, errors.New("no fault can strike at the exposure")
+		return s, errors.New("no fault can target the exposure")
 	}
 	list := slices.Clone(l.parent.listed)
 	for _, f := range added {

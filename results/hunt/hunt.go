@@ -1,17 +1,14 @@
-// Package hunt searches a simulated world for a run that breaks a claim, and says how hard it
-// looked. It knows no subject by name, and judges nothing itself.
+// Package hunt searches a simulated world for a run that breaks a claim, and bounds what it may
+// have missed.
 //
-// The rules of a hunt:
-//
-//   - Runs have numbers. Run i takes its chances from the seed of the hunt plus i.
-//   - A run is drawn from the swarm (swarm.go), or is made from an earlier one that was exposed or showed a
-//     rare behaviour (guide.go). Its number says which. Only drawn runs count for bounds (verdict.go).
-//   - Runs come in blocks, which know nothing of each other. Shard s of n has the blocks s, s+n, …
+//   - Run i takes its random choices from the hunt's seed plus i.
+//   - A run is either drawn at random (swarm.go), or derived from an earlier run that was close to a
+//     violation or showed rare behaviour (guide.go). Only drawn runs count for bounds (verdict.go).
+//   - Runs form independent blocks. Shard s of n has the blocks s, s+n, and so on.
 //   - Run i is guided by the runs of its block up to i-[MostJobs], and runs are counted in order.
-//   - Known failures come first (keep.go). The report ends with the first failure, unless the
-//     hunt is to keep going.
+//   - Known failures run first (keep.go). The first failure ends the hunt, unless KeepGoing is set.
 //
-// So a [Report] depends neither on the number of jobs nor, after [Merge], on that of shards.
+// A [Report] therefore depends neither on the number of jobs nor, after [Merge], on that of shards.
 //
 // This package is part of assay's implementation. It keeps working for existing
 // programs, but new code should not use it; see docs/packages.md.

@@ -76,7 +76,7 @@ func (h *hunter) known(ctx context.Context) error {
 			run, err = s.Resolve()
 		}
 		if err != nil {
-			return fmt.Errorf("a known failure cannot be run again: %w (if what it is about is gone, delete it)", err)
+			return fmt.Errorf("a known failure cannot be run again: %w (delete the file if it no longer applies)", err)
 		}
 		if !h.swarm.counts(run, k.Claims[0]) {
 			continue

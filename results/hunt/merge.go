@@ -81,5 +81,5 @@ func (r *Report) belongsTo(other *Report) error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("these are not shards of one hunt: one has %v, another %v", a, b)
+	return fmt.Errorf("these are not shards of one hunt: one has %v, and another has %v", a, b)
 }

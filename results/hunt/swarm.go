@@ -127,7 +127,7 @@ func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swar
 	w.stills = stillness(&base) > 0 && (base.Freeze || !slices.Contains(pinned, "freeze"))
 	if all := base; w.stills && w.faults.requested != nil { // or the others would stand in for one that is never drawn
 		if err := w.standStill(&all); err != nil {
-			return nil, fmt.Errorf("%s is hunted under survivable faults that stay: %w", checkers.ListClaims(base.Claims), err)
+			return nil, fmt.Errorf("%s needs survivable faults that can be frozen: %w", checkers.ListClaims(base.Claims), err)
 		}
 	}
 	if base.R != 0 || base.W != 0 { // they would mean something else among more replicas
@@ -236,7 +236,7 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 func (w *swarm) standStill(s *experiment.Spec) error {
 	list, err := s.FaultList()
 	if len(list) == 0 {
-		return cmp.Or(err, errors.New("there is no fault to stand still"))
+		return cmp.Or(err, errors.New("there is no fault to freeze"))
 	}
 	defer func(list string) { s.Nemesis = list }(s.Nemesis)
 	if nemesis.LimitOf(list).Word == "" {

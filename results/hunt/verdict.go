@@ -29,7 +29,7 @@ func (r *Report) Doubts() []string {
 	}
 	for _, c := range t.claims() {
 		if a := t.Claims[c]; (tally.Tally{Runs: a.Held + a.Unknown, Undecided: a.Unknown}).Status() != tally.Held {
-			all = append(all, fmt.Sprintf("%s was decided in %s only: %s", c, textfmt.Plural(a.Held, "run"), cmp.Or(a.Why, "the others tested too little; take more runs")))
+			all = append(all, fmt.Sprintf("%s was decided in only %s: %s", c, textfmt.Plural(a.Held, "run"), cmp.Or(a.Why, "the others tested too little; use more runs")))
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
@@ -39,12 +39,12 @@ func (r *Report) Doubts() []string {
 	}
 	for _, f := range r.Faults {
 		if _, tried := t.Faults[f]; !tried {
-			all = append(all, fmt.Sprintf("no run had the fault %s: nothing is promised under it, or there were too few runs", f))
+			all = append(all, fmt.Sprintf("no run had the fault %s: nothing is promised under it, or the hunt was too short", f))
 		}
 	}
 	for _, c := range r.Claims {
 		if _, judged := t.Claims[c]; !judged && c != checkers.Tested {
-			all = append(all, fmt.Sprintf("%s counted in no run: nothing promises it, or there were too few runs", c))
+			all = append(all, fmt.Sprintf("%s counted in no run: it is not promised, or the hunt was too short", c))
 		}
 	}
 	return all
@@ -141,22 +141,22 @@ func (r *Report) Text(width int) string {
 		say("%s", textfmt.Printable(note))
 	}
 	if t.Strikes+t.Mutants > 0 {
-		say("Guided: %s and %s; %s exposed.", textfmt.Plural(t.Mutants, "mutant"), textfmt.Plural(t.Strikes, "strike"), textfmt.Counted(t.Exposed, "run was", "runs were"))
+		say("Guided: %s and %s; %s close to a violation.", textfmt.Plural(t.Mutants, "mutated run"), textfmt.Plural(t.Strikes, "targeted run"), textfmt.Counted(t.Exposed, "run was", "runs were"))
 	}
 	if bounds := r.Thoroughness(); bounds != nil && t.Runs > 0 {
 		which := ""
 		if len(r.Claims) > 0 {
-			which = "of those that decided a named claim, "
+			which = "among those that decided a requested claim, "
 		}
-		say("%s tested enough to count (%s undecided); %swith %s.", textfmt.Plural(t.Tested, "run"), textfmt.Count(t.Runs-t.Tested), which, t.underFaults())
+		say("%s tested enough to count (%s undecided); %sruns per fault: %s.", textfmt.Plural(t.Tested, "run"), textfmt.Count(t.Runs-t.Tested), which, t.underFaults())
 		b.WriteString("\n" + textfmt.Columns(width, t.table(bounds)) + "\n")
 		for _, c := range t.claims() {
 			if a := t.Claims[c]; a.Unknown > 0 {
-				say("%s could not be decided in %s, first: %s.", c, textfmt.Plural(a.Unknown, "run"), a.Why)
+				say("%s was undecided in %s; the first reason: %s.", c, textfmt.Plural(a.Unknown, "run"), a.Why)
 			}
 		}
-		say("One more drawn run shows a new behaviour with a chance of at most %s.", confidence.Percent(bounds.Novelty))
-		say("Bounds have 95 %% confidence, and rest on the %s drawn at random.", textfmt.Plural(bounds.Drawn, "run"))
+		say("The probability that another random run shows new behaviour is at most %s.", confidence.Percent(bounds.Novelty))
+		say("Bounds have 95 %% confidence, based on the %s drawn at random.", textfmt.Plural(bounds.Drawn, "run"))
 	}
 	if t.Uncounted != nil {
 		say("%s did not count:", textfmt.Plural(t.Runs-t.Tested, "run"))
@@ -168,7 +168,7 @@ func (r *Report) Text(width int) string {
 	doubts := r.gaps()
 	if t.Failures == nil {
 		if doubts = r.Doubts(); doubts == nil {
-			say("HELD: all of %s.", textfmt.Plural(len(t.Claims), "claim"))
+			say("HELD: all %s.", textfmt.Plural(len(t.Claims), "claim"))
 		}
 	}
 	for _, d := range doubts {
@@ -177,7 +177,7 @@ func (r *Report) Text(width int) string {
 	for _, f := range t.Failures {
 		say("%s", &f)
 		if f.Strike != "" {
-			say("That run strikes where an earlier one was exposed: %s.", f.Strike)
+			say("That run targeted a moment at which an earlier run was close to a violation: %s.", f.Strike)
 		}
 	}
 	return b.String()

@@ -23,14 +23,14 @@ const mostRuns = 1_000_000
 // bounds refuses numbers that make no sense by themselves.
 func (c *Config) bounds() error {
 	if len(c.Settings) == 0 {
-		return errors.New("no setting given: name at least one with --settings")
+		return errors.New("no setting was given: choose at least one with --settings")
 	}
 	if err := rangecheck.First(runsRange.Check(c.Runs), gridRange.Check(c.Grid), experiment.Workers.Check(c.Workers)); err != nil {
 		return err
 	}
 	for i, m := range c.Mixes {
 		if slices.ContainsFunc(c.Mixes[:i], func(o Mix) bool { return o.Name == m.Name }) {
-			return fmt.Errorf("the faults %s are there twice: name each mix once", m.Name)
+			return fmt.Errorf("the mix %s is listed twice: list each mix once", m.Name)
 		}
 	}
 	// Seeds count up from the first.
@@ -40,7 +40,7 @@ func (c *Config) bounds() error {
 // affordable refuses a matrix that is too large for the time or the memory that there is.
 func (c *Config) affordable(rows []row, workers int) error {
 	if cells := len(rows) * len(c.Mixes); cells > mostRuns/c.Runs {
-		return fmt.Errorf("--runs %d: %d cells of that many are more than %d runs: take at most %d, or fewer cells", c.Runs, cells, mostRuns, mostRuns/cells)
+		return fmt.Errorf("--runs %d in %d cells exceeds the limit of %d runs: use at most %d, or fewer cells", c.Runs, cells, mostRuns, mostRuns/cells)
 	}
 	for i := range rows {
 		if err := rows[i].spec.FitsMemory(workers); err != nil {

@@ -1,12 +1,8 @@
-// Package matrix compares what theory expects of quorum settings with what
-// simulated runs show: claims × settings × mixes of faults, many seeds each.
+// Package matrix runs every setting under every mix of faults with many seeds, and compares the
+// verdicts with what is promised. The first run that breaks a cell is saved as its counterexample.
 //
-// A cell that is broken gets a counterexample: its first broken run is run
-// again, which in the simulator gives the same history, and this time leaves a
-// run directory.
-//
-// This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/packages.md.
+// This package is part of assay's implementation. It keeps working for existing programs, but new
+// code should not use it; see docs/reference/packages.md.
 package matrix
 
 import (
@@ -101,7 +97,7 @@ type Progress struct {
 
 func (p Progress) String() string {
 	if p.Runs == p.Of {
-		return textfmt.Plural(p.Of, "run") + "; now counterexamples and prices"
+		return textfmt.Plural(p.Of, "run") + "; now counterexamples and costs"
 	}
 	return textfmt.Count(p.Runs) + " of " + textfmt.Plural(p.Of, "run")
 }
@@ -149,7 +145,7 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 		return nil, err
 	}
 	if len(c.Mixes) == 0 {
-		return nil, errors.New("no mix of faults: take at least one, such as none")
+		return nil, errors.New("no mix of faults was given: use at least one, such as none")
 	}
 	rows, err := c.rows()
 	if err != nil {
@@ -240,7 +236,7 @@ func tested(cells []*cell) string {
 	text := textfmt.Plural(runs, "run") + " (" + textfmt.Count(undecided) + " undecided), " + textfmt.Plural(ops, "operation")
 	for i, kind := range slices.Sorted(maps.Keys(faults)) {
 		if i == 0 {
-			text += "; faults seen to bite and to heal:"
+			text += "; faults that took effect and were healed:"
 		} else {
 			text += ","
 		}
@@ -299,9 +295,9 @@ func (c *Config) unfelt(cells []*cell) (says string) {
 		}
 		switch {
 		case !felt:
-			says += fmt.Sprintf("; left out: %s, which no setting can feel", m.Name)
+			says += fmt.Sprintf("; omitted: %s, which applies to no setting", m.Name)
 		case len(deaf) > 0:
-			says += fmt.Sprintf("; left out: %s under %s, which cannot be felt", strings.Join(deaf, ", "), m.Name)
+			says += fmt.Sprintf("; omitted: %s under %s, which does not apply", strings.Join(deaf, ", "), m.Name)
 		}
 	}
 	c.Mixes = left
@@ -332,7 +328,7 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	if !experiment.Simulated(c.Base.World) {
 		runs = textfmt.Plural(c.Runs, "run") + " " + experiment.Where(c.Base.World)
 	}
-	m := &results.Matrix{Command: c.Command, Simulated: experiment.Simulated(c.Base.World), Title: fmt.Sprintf("Claims and what %s a cell showed (%s, %s each, %s%s)",
+	m := &results.Matrix{Command: c.Command, Simulated: experiment.Simulated(c.Base.World), Title: fmt.Sprintf("Claims, checked with %s per cell (%s, %s each, %s%s)",
 		runs, sizes, textfmt.Span(c.Base.Duration()), seeds, others)}
 	for _, mix := range c.Mixes {
 		m.Columns = append(m.Columns, mix.Name)
@@ -433,7 +429,7 @@ func ParseMixes(list string) ([]Mix, error) {
 			for _, m := range all {
 				names = append(names, m.Name)
 			}
-			return nil, fmt.Errorf("unknown mix of faults %q: %w; there are the mixes %s, and kinds of faults with a + between", word, err, strings.Join(names, ", "))
+			return nil, fmt.Errorf("unknown mix of faults %q: %w; use the mixes %s, or faults joined with +", word, err, strings.Join(names, ", "))
 		}
 		out = append(out, Mix{word, faults})
 	}

@@ -109,7 +109,7 @@ func (p *priceRun) measure(ctx context.Context) error {
 	from, to := int64(0), h.End()
 	if p.situation.fault != nil {
 		if len(h.Faults) != 1 || !h.Faults[0].Effect.OK {
-			return errors.New("the fault was not proved to take effect")
+			return errors.New("the fault was not verified")
 		}
 		// What is called just before the end may be served after it.
 		from, to = h.Faults[0].Effect.At, h.Faults[0].Start+int64(p.spec.During-p.spec.OpTimeout)
@@ -130,7 +130,7 @@ func (p *priceRun) measure(ctx context.Context) error {
 	}
 	p.near, p.far = price(false), price(true)
 	if p.near.Reads.Total() == 0 || p.near.Writes.Total() == 0 {
-		return errors.New("no operation was called")
+		return errors.New("no operation was invoked")
 	}
 	return nil
 }
@@ -159,7 +159,7 @@ func stale(h *history.History, of func(*history.Op) bool) (missed, served int) {
 // and is nil if there is none.
 func priceTable(rows []row, runs [][]priceRun) (*results.Prices, error) {
 	t := &results.Prices{
-		Title: fmt.Sprintf("What it costs: served operations, latency p50 and p99 (%s of simulated time each, %d operations a second on %d keys)", textfmt.Span(priceDuration), priceRate, priceKeys)}
+		Title: fmt.Sprintf("Cost: operations served, and latency p50 and p99 (%s of simulated time each, %d operations per second on %d keys)", textfmt.Span(priceDuration), priceRate, priceKeys)}
 	for _, s := range situations {
 		t.Columns = append(t.Columns, s.near)
 		if s.far != "" {
@@ -173,7 +173,7 @@ func priceTable(rows []row, runs [][]priceRun) (*results.Prices, error) {
 		r := results.PriceRow{Name: rows[i].label}
 		for _, p := range runs[i] {
 			if p.err != nil {
-				return nil, fmt.Errorf("what %s costs: %w", r.Name, p.err)
+				return nil, fmt.Errorf("measuring the cost of %s: %w", r.Name, p.err)
 			}
 			r.Cells = append(r.Cells, p.near)
 			if p.situation.far != "" {

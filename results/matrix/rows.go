@@ -63,10 +63,10 @@ func (c *Config) rows() ([]row, error) {
 	rows = slices.DeleteFunc(rows, func(r row) bool { return len(c.judged(&r)) == 0 })
 	rows = distinct(rows)
 	if len(rows) == 0 && len(c.Claims) > 0 {
-		return nil, fmt.Errorf("none of the claims %s can be judged of the workloads %s, or no setting can do these", checkers.ListClaims(c.Claims), strings.Join(works, ", "))
+		return nil, fmt.Errorf("none of the claims %s can be checked on the workloads %s, or no setting supports those workloads", checkers.ListClaims(c.Claims), strings.Join(works, ", "))
 	}
 	if len(rows) == 0 {
-		return nil, fmt.Errorf("none of the settings promises anything of the workloads %s, or can do them", strings.Join(works, ", "))
+		return nil, fmt.Errorf("no setting supports the workloads %s and promises something about them", strings.Join(works, ", "))
 	}
 	return rows, nil
 }

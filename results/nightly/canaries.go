@@ -39,7 +39,7 @@ func (all canaries) doubts() []string {
 	var out []string
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if c := all[name]; c.State() == results.Silent {
-			out = append(out, name+" is silent: "+c.Tell())
+			out = append(out, name+" is no longer broken: "+c.Tell())
 		}
 	}
 	return out

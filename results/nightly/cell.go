@@ -154,7 +154,7 @@ func (s *Summary) addMatrix(m *results.Matrix, took time.Duration) {
 	for _, row := range m.Rows {
 		for j, c := range row.Cells {
 			if c.State() == results.Silent {
-				s.doubt("%s of %s under %s is silent: %s", row.Group, row.Name, m.Columns[j], c.Tell())
+				s.doubt("%s of %s under %s is no longer broken: %s", row.Group, row.Name, m.Columns[j], c.Tell())
 			}
 			if c.Expected != results.Holds {
 				continue

@@ -16,7 +16,7 @@ import (
 func Load(dir string) (*Summary, error) {
 	text, err := results.ReadFile(filepath.Join(dir, summaryFile))
 	if err != nil {
-		return nil, fmt.Errorf("nightly: %s is no night's directory: %w", dir, err)
+		return nil, fmt.Errorf("nightly: %s is not the directory of a nightly run: %w", dir, err)
 	}
 	s := new(Summary)
 	if err := formats.Nightly.DecodeJSON(filepath.Join(dir, summaryFile), text, s); err != nil {
@@ -28,20 +28,20 @@ func Load(dir string) (*Summary, error) {
 // Compare puts two nights side by side: the sums, and the cells that went from good
 // to bad or back.
 func Compare(a, b *Summary) *results.Comparison {
-	c := &results.Comparison{Title: "Two nights", Names: [2]string{a.Path, b.Path}}
-	sums := results.ComparisonPart{Heading: "In all", Columns: []string{"what", "first", "second"}}
+	c := &results.Comparison{Title: "Two nightly runs", Names: [2]string{a.Path, b.Path}}
+	sums := results.ComparisonPart{Heading: "Total", Columns: []string{"what", "first", "second"}}
 	x, y := a.total(), b.total()
 	row := func(name, first, second string, matters bool) {
 		sums.Rows = append(sums.Rows, results.ComparisonRow{Cells: []string{name, first, second}, Changed: matters && first != second})
 	}
-	row("night", a.Date, b.Date, false)
+	row("date", a.Date, b.Date, false)
 	row("verdict", a.Word(), b.Word(), true)
 	for _, n := range []struct {
 		name          string
 		first, second int
 		matters       bool
 	}{
-		{"runs", x.Runs, y.Runs, false}, {"operations", x.Ops, y.Ops, false}, {"answers", x.Promises, y.Promises, false},
+		{"runs", x.Runs, y.Runs, false}, {"operations", x.Ops, y.Ops, false}, {"checks", x.Promises, y.Promises, false},
 		{"broken", x.Broken, y.Broken, true}, {"unknown", x.Unknown, y.Unknown, true}, {"failed", x.Failed, y.Failed, true},
 	} {
 		row(n.name, strconv.Itoa(n.first), strconv.Itoa(n.second), n.matters)

@@ -91,7 +91,7 @@ func (n *night) addFailure(stage *Stage, r *executed, dir *results.Dir) {
 		f.Reason = "the run failed: " + r.err.Error()
 	case len(r.broken) > 0:
 		claim := r.broken[0]
-		f.Reason = fmt.Sprintf("%s: %s (it should hold: %s)", claim, r.out.Result(claim).Reason, r.expect(claim).Reason)
+		f.Reason = fmt.Sprintf("%s: %s (promised: %s)", claim, r.out.Result(claim).Reason, r.expect(claim).Reason)
 	default:
 		return
 	}

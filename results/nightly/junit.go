@@ -66,7 +66,7 @@ func (s *Summary) JUnit(w io.Writer) error {
 		}
 		suite(st.Name, st.Took, cases)
 	}
-	whole := []testcase{{Class: "assay.night", Name: "did all that it was asked for", Time: seconds(0)}}
+	whole := []testcase{{Class: "assay.night", Name: "completed every stage", Time: seconds(0)}}
 	if len(s.Doubts) > 0 {
 		whole[0].Failure = &problem{s.Doubts[0], "unknown", strings.Join(s.Doubts, "\n")}
 	}
@@ -94,7 +94,7 @@ func (c *Cell) details() string {
 		b.WriteString("Run it again: " + c.Command + "\n")
 	}
 	fmt.Fprintf(&b, "%s, %s: %d broken, %d unknown; %s failed",
-		textfmt.Plural(c.Runs, "run"), textfmt.Plural(c.Promises, "answer"), c.Broken, c.Unknown, textfmt.Plural(c.Failed, "run"))
+		textfmt.Plural(c.Runs, "run"), textfmt.Plural(c.Promises, "check"), c.Broken, c.Unknown, textfmt.Plural(c.Failed, "run"))
 	return b.String()
 }
 

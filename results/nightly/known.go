@@ -40,14 +40,14 @@ func (n *night) replay(ctx context.Context, known []campaign.Known, until time.T
 	defer end()
 	for i := 0; i < len(known) && ctx.Err() == nil; i++ {
 		if n.cfg.now().After(until) {
-			n.summary.doubt("%d of %d runs that broke in earlier nights were not run again: there was no time", len(known)-i, len(known))
+			n.summary.doubt("%d of %d known failures were not run again: there was no time", len(known)-i, len(known))
 			break
 		}
 		k := &known[i]
 		if k.Test.Subject != n.cfg.Subject.Name && slices.ContainsFunc(n.cfg.Others, func(s *subject.Subject) bool { return s.Name == k.Test.Subject }) {
 			continue
 		}
-		n.progress("earlier failures: %d of %d", i+1, len(known))
+		n.progress("known failures: %d of %d", i+1, len(known))
 		if err := n.replayOne(ctx, stage, k); err != nil {
 			n.summary.doubt("%v", err)
 		}
@@ -61,7 +61,7 @@ func (n *night) replayOne(ctx context.Context, stage *Stage, k *campaign.Known) 
 	case err != nil:
 		return fmt.Errorf("the known failure of %s cannot be run again: %w", origin, err)
 	case !slices.Contains(n.cfg.Worlds, s.World):
-		return fmt.Errorf("the known failure of %s was not run again: it needs the world %s", origin, s.World)
+		return fmt.Errorf("the known failure of %s was not run again: it needs the %s world", origin, s.World)
 	case !experiment.Simulated(s.World):
 		s.Budget = checkers.Budget{}
 		n.runOnceInRealTime(ctx, stage, s)

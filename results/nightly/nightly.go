@@ -52,7 +52,7 @@ type Config struct {
 	DockerDuration time.Duration
 	// RecoverWithin and StartTimeout replace those of every setting unless they are 0.
 	RecoverWithin, StartTimeout time.Duration
-	Workers                     int // simulated runs at a time; 0: one a processor
+	Workers                     int // simulated runs at a time; 0: one per processor
 	// Progress is told now and then how much of the budget is used up, of 1, and on what;
 	// never concurrently.
 	Progress func(used float64, on string)
@@ -110,7 +110,7 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 		if errors.Is(err, context.Canceled) {
 			why = "it was " + results.Interrupted
 		}
-		n.summary.doubt("the night was cut short: %s", why)
+		n.summary.doubt("the nightly run was cut short: %s", why)
 	}
 	return n.finish(known, err)
 }
@@ -124,7 +124,7 @@ var (
 // validate says what makes no sense, and leaves out the settings that promise nothing.
 func (c *Config) validate() error {
 	if _, err := time.Parse(time.DateOnly, c.Date); err != nil {
-		return fmt.Errorf("nightly: the date is %q: write it as in 2026-11-25", c.Date)
+		return fmt.Errorf("nightly: --date %q is not a date: use the form 2026-11-25", c.Date)
 	}
 	if err := rangecheck.First(budgetRange.Check(c.Budget), dockerRange.Check(c.DockerDuration), experiment.Workers.Check(c.Workers)); err != nil {
 		return fmt.Errorf("nightly: %w", err)
@@ -153,10 +153,10 @@ func (c *Config) validate() error {
 		}
 	}
 	if len(c.Worlds)-simulated > 1 {
-		return fmt.Errorf("nightly: a night has one real world: take %s or %s", experiment.Docker, experiment.Local)
+		return fmt.Errorf("nightly: only one real-time world is allowed: use %s or %s", experiment.Docker, experiment.Local)
 	}
 	if simulated > 1 {
-		return fmt.Errorf("nightly: a night has one simulated world: take one of %s", textfmt.List(c.Worlds))
+		return fmt.Errorf("nightly: only one simulated world is allowed: use one of %s", textfmt.List(c.Worlds))
 	}
 	wait := func(flag string, d time.Duration) error {
 		return rangecheck.Range[time.Duration]{Flag: flag, Most: 24 * time.Hour}.Check(d)
@@ -170,7 +170,7 @@ func (c *Config) validate() error {
 		return len(s.Judged()) == 0
 	})
 	if len(c.Settings) == 0 {
-		return errors.New("nightly: no setting promises anything, so that there is nothing to judge")
+		return errors.New("nightly: no setting promises anything, so there is nothing to check")
 	}
 	return nil
 }
@@ -240,7 +240,7 @@ func (n *night) progress(format string, args ...any) {
 func (n *night) finish(known []campaign.Known, err error) (*Summary, error) {
 	s := &n.summary
 	if w := n.simulated(); w != "" && s.runs(w) == 0 {
-		s.doubt("nothing was run in the world %s", w)
+		s.doubt("nothing was run in the %s world", w)
 	}
 	if w := n.realTime(); w != "" && s.runs(w) == 0 {
 		s.doubt("nothing was run %s", experiment.Where(w))

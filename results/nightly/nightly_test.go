@@ -356,7 +356,7 @@ func TestCompareNights(t *testing.T) {
 		{Cells: []string{"sim: y", "held", "not run", ""}, Changed: true},
 	}, c.Parts[1].Rows)
 	_, err := Load(t.TempDir())
-	require.ErrorContains(t, err, "is no night's directory")
+	require.ErrorContains(t, err, "is not the directory of a nightly run")
 }
 
 // A sentinel that is silent over more runs than chance explains makes the night

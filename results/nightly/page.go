@@ -86,7 +86,7 @@ func (s *Summary) HTML(w io.Writer, nights []*Summary) error {
 		m.Nights = append(m.Nights, pageNight{looks[n.Word()], n.Date, n.Word(), "../" + n.Date + "/" + pageFile})
 	}
 	if err := pageTemplate.Execute(w, &m); err != nil {
-		return fmt.Errorf("nightly: drawing the night: %w", err)
+		return fmt.Errorf("nightly: rendering the summary: %w", err)
 	}
 	return nil
 }
@@ -122,7 +122,7 @@ func drawStage(st *Stage) pageStage {
 		if n := len(out.Rows); n == 0 || out.Rows[n-1].Setting != setting {
 			out.Rows = append(out.Rows, pageRow{setting, make([]*pageCell, len(out.Mixes))})
 		}
-		title := fmt.Sprintf("%s, %s", textfmt.Plural(c.Runs, "run"), textfmt.Plural(c.Promises, "answer"))
+		title := fmt.Sprintf("%s, %s", textfmt.Plural(c.Runs, "run"), textfmt.Plural(c.Promises, "check"))
 		if c.Why != "" {
 			title += "; " + c.Why
 		}

@@ -187,7 +187,7 @@ func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
 	for i := 0; ctx.Err() == nil; i++ {
 		if n.cfg.now().Add(needed).After(until) {
 			if i == 0 {
-				n.summary.doubt("there was no time for containers: a run takes about %s, and there were %s", textfmt.Span(needed), textfmt.Span(n.left(until)))
+				n.summary.doubt("there was no time for containers: a run takes about %s, and %s were left", textfmt.Span(needed), textfmt.Span(n.left(until)))
 			}
 			break
 		}
@@ -276,7 +276,7 @@ func (n *night) runMatrix(ctx context.Context, until time.Time) error {
 		}
 	}
 	if cfg.Runs < 1 {
-		n.summary.doubt("there was no time for the matrix: one run a cell takes about %s, and there were %s", textfmt.Span((time.Duration(2*cells) * n.pace).Round(time.Second)), textfmt.Span(n.left(until)))
+		n.summary.doubt("there was no time for the matrix: one run per cell takes about %s, and %s were left", textfmt.Span((time.Duration(2*cells) * n.pace).Round(time.Second)), textfmt.Span(n.left(until)))
 		return nil
 	}
 	cfg.Command = results.JoinCommand(results.CommandWith("matrix", "--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)))

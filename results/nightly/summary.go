@@ -148,7 +148,7 @@ func (s *Summary) write(all, dir string) error {
 func Nights(dir string) ([]*Summary, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return nil, fmt.Errorf("nightly: reading the earlier nights: %w", err)
+		return nil, fmt.Errorf("nightly: reading the earlier nightly runs: %w", err)
 	}
 	var nights []*Summary
 	for _, e := range entries {
@@ -166,18 +166,18 @@ const trend = 14
 // Counts says in a sentence or two what was done, and what came of it.
 func (s *Summary) Counts() string {
 	t := s.total()
-	return fmt.Sprintf("%s with %s in %s of %s; %s to claims that should hold: %s broken, %s unknown. %s failed, %s undecided.",
+	return fmt.Sprintf("%s with %s in %s of %s; %s of promised claims: %s broken, %s unknown. %s failed, %s undecided.",
 		textfmt.Plural(t.Runs, "run"), textfmt.Plural(t.Ops, "operation"), textfmt.Span(s.Took.Round(time.Second)), textfmt.Span(s.Budget),
-		textfmt.Plural(t.Promises, "answer"), textfmt.Count(t.Broken), textfmt.Count(t.Unknown), textfmt.Plural(t.Failed, "run"), textfmt.Count(t.Undecided)) + s.Thoroughness.sentence()
+		textfmt.Plural(t.Promises, "check"), textfmt.Count(t.Broken), textfmt.Count(t.Unknown), textfmt.Plural(t.Failed, "run"), textfmt.Count(t.Undecided)) + s.Thoroughness.sentence()
 }
 
 // Markdown writes the summary for the page of a CI job; nights are the earlier
 // ones.
 func (s *Summary) Markdown(w io.Writer, nights []*Summary) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "## Night of %s: %s\n\n%s\n", s.Date, s.Word(), s.Counts())
+	fmt.Fprintf(&b, "## Nightly run of %s: %s\n\n%s\n", s.Date, s.Word(), s.Counts())
 	if len(s.Doubts) > 0 {
-		b.WriteString("\n**Not green because**\n\n")
+		b.WriteString("\n**Why the run is not green**\n\n")
 		for _, d := range s.Doubts {
 			fmt.Fprintf(&b, "- %s\n", results.MarkdownText(d))
 		}
@@ -189,24 +189,24 @@ func (s *Summary) Markdown(w io.Writer, nights []*Summary) error {
 		}
 	}
 	if len(s.Failures) > 0 {
-		b.WriteString("\n**What broke**\n\n")
+		b.WriteString("\n**Failures**\n\n")
 		for _, same := range alike(s.Failures) {
 			f, more := same[0], ""
 			if n := len(same) - 1; n > 0 {
 				more = fmt.Sprintf(", with %s more like it", textfmt.Count(n))
 			}
-			fmt.Fprintf(&b, "- %s (%s): %s  \n  `%s`  \n  kept in %s%s\n", results.MarkdownText(f.Cell), f.Stage, results.MarkdownText(f.Reason),
+			fmt.Fprintf(&b, "- %s (%s): %s  \n  `%s`  \n  saved in %s%s\n", results.MarkdownText(f.Cell), f.Stage, results.MarkdownText(f.Reason),
 				strings.ReplaceAll(f.Command, "`", "'"), results.MarkdownText(f.Path), more)
 		}
 	}
-	b.WriteString("\n| stage | cells | runs | operations | answers | broken | unknown | failed | time |\n|---|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("\n| stage | cells | runs | operations | checks | broken | unknown | failed | time |\n|---|---|---|---|---|---|---|---|---|\n")
 	for _, st := range s.Stages {
 		one := Summary{Stages: []*Stage{st}}
 		t := one.total()
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", st.Name, counts(len(st.Cells), t.Runs, t.Ops, t.Promises, t.Broken, t.Unknown, t.Failed), textfmt.Span(st.Took.Round(time.Second)))
 	}
 	if len(nights) > 0 {
-		b.WriteString("\n**The last nights**\n\n| night | verdict | runs | operations | broken | unknown | failed |\n|---|---|---|---|---|---|---|\n")
+		b.WriteString("\n**Recent nightly runs**\n\n| date | verdict | runs | operations | broken | unknown | failed |\n|---|---|---|---|---|---|---|\n")
 		for _, n := range append(nights[max(0, len(nights)-trend+1):], s) {
 			t := n.total()
 			fmt.Fprintf(&b, "| %s | %s | %s |\n", n.Date, n.Word(), counts(t.Runs, t.Ops, t.Broken, t.Unknown, t.Failed))

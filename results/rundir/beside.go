@@ -29,7 +29,7 @@ func LoadHistory(path string) (*Run, Damage, error) {
 	var lost Damage
 	v, unreadable := d.readVerdicts()
 	if v != nil && isOf(v.HistoryHash, run.History) != nil {
-		lost.History = fmt.Errorf("%s is not the history that was judged", d.HistoryPath())
+		lost.History = fmt.Errorf("%s is not the history that was checked", d.HistoryPath())
 	}
 	run.Account, lost.Account = d.readAccount()
 	if run.Replicas, lost.Replicas = d.readReplicas(); lost.Replicas == nil {

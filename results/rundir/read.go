@@ -37,9 +37,9 @@ func regular(path string, most int64) (int64, error) {
 	case err != nil:
 		return 0, err
 	case !info.Mode().IsRegular():
-		return 0, &fs.PathError{Op: "read", Path: path, Err: errors.New("it is no regular file")}
+		return 0, &fs.PathError{Op: "read", Path: path, Err: errors.New("it is not a regular file")}
 	case info.Size() > most:
-		return 0, &fs.PathError{Op: "read", Path: path, Err: fmt.Errorf("it has %d bytes, and can have %d", info.Size(), most)}
+		return 0, &fs.PathError{Op: "read", Path: path, Err: fmt.Errorf("it has %d bytes, and the limit is %d", info.Size(), most)}
 	}
 	return info.Size(), nil
 }

@@ -73,7 +73,7 @@ func isOf(of string, h *history.History) error {
 		return nil
 	}
 	if !hasHash(h, of) {
-		return errors.New("it is of another history than the one beside it")
+		return errors.New("it belongs to a different history")
 	}
 	return nil
 }
@@ -85,11 +85,11 @@ func (r *Replicas) fit(h *history.History) error {
 	}
 	for _, states := range [][][]harness.Replica{r.States, r.ReadBack} {
 		if len(states) > mostNodes {
-			return fmt.Errorf("it has %d nodes: there can be %d", len(states), mostNodes)
+			return fmt.Errorf("it has %d nodes, and the limit is %d", len(states), mostNodes)
 		}
 		for node, row := range states {
 			if row != nil && h != nil && h.Cut == nil && len(row) != len(h.Keys) {
-				return fmt.Errorf("node %d has %d keys, and the history %d", node, len(row), len(h.Keys))
+				return fmt.Errorf("node %d has %d keys, but the history has %d", node, len(row), len(h.Keys))
 			}
 		}
 	}

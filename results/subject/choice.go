@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// Choice says in plain values which setting a run has, and what it asks of it: a
-// [Deployment] that can be told to another program.
+// Choice is a [Deployment] in plain values, so that it can be passed to another program.
 type Choice struct {
 	Subject   string        `json:"subject,omitempty"`  // by name; "" is the usual one
 	Setting   string        `json:"setting"`            // by name
@@ -33,13 +32,13 @@ func (c Choice) Env() string {
 	return env + "=" + string(text)
 }
 
-// ChoiceFromEnv returns the choice that this program was started with. The error says so if
-// it was started by itself.
+// ChoiceFromEnv returns the choice that the harness passed to this program, or an error if the
+// harness did not start it.
 func ChoiceFromEnv() (c Choice, err error) {
 	text := os.Getenv(env)
 	if text == "" {
 		return c, errors.New("this program was built for GOOS=wasip1, to be the clients of a simulated cluster: " +
-			"that is started by assay run --world program. To run tests, build it for this machine")
+			"assay run --world program starts it. To run tests, build it for this machine")
 	}
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
 		return c, fmt.Errorf("read %s=%s: %w", env, text, err)
@@ -47,7 +46,7 @@ func ChoiceFromEnv() (c Choice, err error) {
 	return c, nil
 }
 
-// Deployed returns the setting of the subject as a run with the choice has it.
+// Deployed configures the chosen setting for a run.
 func (s *Subject) Deployed(c Choice) (Deployed, error) {
 	set, err := s.Setting(c.Setting)
 	if err != nil {
@@ -67,7 +66,7 @@ func (s *Subject) Deployed(c Choice) (Deployed, error) {
 	d.Workload = &w
 	out := set.In(d)
 	if out.System == nil || out.Expect == nil {
-		return out, fmt.Errorf("setting %s of subject %s: its Deploy has to return a System, and Expect", set.Name, s.Name)
+		return out, fmt.Errorf("setting %s of subject %s: its Deploy must return a System and an Expect function", set.Name, s.Name)
 	}
 	return out, nil
 }

@@ -20,7 +20,7 @@ func (set *Setting) promises(w *workloads.Workload) []Promise {
 			usual = append(usual, checkers.StrictSerializable)
 		}
 		for _, c := range usual {
-			promises = append(promises, Promise{Claim: c, Because: "a setting that lists no promises makes this one"})
+			promises = append(promises, Promise{Claim: c, Because: "it is a default promise of a setting that lists none"})
 		}
 	}
 	// The history of a bank has transfers and no micro-operations, so a level is judged by
@@ -55,9 +55,9 @@ func (set *Setting) promisesUnder(w *workloads.Workload, faults []nemesis.Spec) 
 		if parseErr != nil {
 			err = fmt.Errorf("setting %s promises %s except under %q: %w", set.Name, p.Claim, p.Except, parseErr)
 		}
-		x := Expectation{Holds: true, Reason: cmp.Or(p.Because, "the setting's own list of promises says so")}
+		x := Expectation{Holds: true, Reason: cmp.Or(p.Because, "the setting promises it")}
 		if i := slices.IndexFunc(faults, overlapsAny(except)); i >= 0 {
-			x = Expectation{Reason: cmp.Or(p.Because, "the setting's own list of promises leaves out "+faults[i].Kind)}
+			x = Expectation{Reason: cmp.Or(p.Because, "the setting does not promise it under "+faults[i].Kind)}
 		}
 		all = append(all, appliedPromise{p.Claim, x})
 	}
@@ -78,5 +78,5 @@ func expect(promises []appliedPromise, c checkers.Claim) Expectation {
 			return Expectation{Holds: true, Reason: string(p.claim) + " is promised, and implies it", Unsaid: true}
 		}
 	}
-	return Expectation{Reason: "nobody says anything of it", Unsaid: true}
+	return Expectation{Reason: "the setting does not mention it", Unsaid: true}
 }

@@ -1,12 +1,8 @@
-// Package subject says what is under test, in one value: a [Subject] with its named
-// settings, how each is started, what people say of it and what it promises, and what
-// its clients can do. All that assay does takes a subject, and knows none by name.
+// Package subject describes a store under test. A [Subject] has named settings; each [Setting]
+// says how the store is started, what people claim of it, and what it promises.
 //
-// A store of one's own is a few lines, see examples/simulated. One whose numbers can be
-// chosen (replicas, quorums) or whose promises follow from theory has [Setting.Deploy];
-// see store/sut.
-//
-// Nothing here runs or judges anything: that is done by the packages that take a subject.
+// Most stores need only the plain fields; see examples/simulated. A store whose quorums are
+// configurable, or whose promises depend on the run, uses [Setting.Deploy]; see store/sut.
 package subject
 
 import (
@@ -25,28 +21,28 @@ import (
 	"github.com/assay-chaos/assay/workloads"
 )
 
-// Subject is a replicated store under test. It is not changed once it is in use.
+// Subject describes a replicated store under test. It must not be modified once it is in use.
 type Subject struct {
-	// Name is one word, for commands and run directories.
+	// Name is one word, used in commands and run directories.
 	Name string
-	// Doc is one line about it.
+	// Doc is a one-line description.
 	Doc string
-	// Settings are the configurations that it is tested in, the weakest first. There is
-	// at least one. Where none is named the last is taken, see [Subject.For].
+	// Settings are the configurations to test, the weakest first. There must be at least one.
+	// [Subject.For] chooses the default.
 	Settings []Setting
-	// Workloads are the names of what its clients can do, the usual one first; none:
-	// register. What needs gets, puts and compare-and-sets can be done by clients that
-	// are a workloads.KV, and transactions by a harness.Transactor or a harness.Beginner.
+	// Workloads names the workloads that the clients support, the default first. Nil means register.
+	// Key-value workloads need clients that implement workloads.KV, and transactional ones need
+	// harness.Transactor or harness.Beginner.
 	Workloads []string
-	// Deletes says that its clients can delete keys, so that a hunt tries that unasked.
+	// Deletes means that the clients can delete keys, so hunts include deletions.
 	Deletes bool
-	// Variations are what a run may change of a setting that has Deploy.
+	// Variations are optional changes to the settings that have a Deploy function.
 	Variations []Variation
-	// Grid is the setting on which all R and W are compared if none is named; "": there
-	// are no such numbers to choose.
+	// Grid is the default setting on which a matrix compares all R and W. It is empty if the store has
+	// no configurable quorums.
 	Grid string
-	// Beside says that the program has a usual subject and this is another one, so that
-	// commands have to name it. assay.Main sets it.
+	// Beside means that this is not the program's default subject, so commands must name it.
+	// assay.Main sets it.
 	Beside bool
 }
 
@@ -54,35 +50,33 @@ type Subject struct {
 type Setting struct {
 	// Name is one word, for commands, tables and run directories.
 	Name string
-	// Says is what people say of the setting, which may be wrong, and Source where.
+	// Says is what people claim of the setting, which may be wrong. Source is where they claim it.
 	Says, Source string
-	// Workload is what clients do unless something else is asked for; "": the first of
-	// the subject's.
+	// Workload is the setting's default workload. Empty means the subject's default.
 	Workload string
-	// Shows are the workloads for which this setting is taken if none is named.
+	// Shows lists the workloads for which this is the default setting.
 	Shows []string
 
-	// System starts the nodes and connects clients. It has to have what a world asks of
-	// it, see sim.System, program.System and docker.System. One value serves many runs, also at a time.
+	// System starts nodes and connects clients. It must implement sim.System, program.System or
+	// docker.System. One value serves many runs, including concurrent ones.
 	System harness.System
-	// CAS says that its clients can compare and set.
+	// CAS means that the clients support compare-and-set.
 	CAS bool
-	// SpuriousCAS says that a compare-and-set may be refused although the key has the expected
-	// value. Otherwise such a refusal is a violation.
+	// SpuriousCAS means that a compare-and-set may fail although the key has the expected value.
+	// Otherwise such a failure is a violation.
 	SpuriousCAS bool
-	// Native are the workloads whose operations its clients perform themselves, such as
-	// "queue" for a broker. Others are made of gets, puts and compare-and-sets.
+	// Native lists the workloads whose operations the clients implement directly, such as "queue" for
+	// a broker. Other workloads are built from get, put and compare-and-set.
 	Native []string
-	// Unfelt is a list of the kinds of faults that it cannot feel, such as "clock" for a
-	// store that never reads it. They are refused, and left out of mixes with others: a
-	// run in which a fault did nothing would show nothing.
+	// Unfelt lists the faults that do not apply, such as "clock" for a store that never reads the
+	// time. A run with such a fault would test nothing, so the fault is rejected when requested by
+	// name, and omitted from default lists.
 	Unfelt string
-	// Survives returns with how many faulty nodes at a time a cluster of so many claims to
-	// serve; nil: it does not say. See nemesis.Limit.
+	// Survives returns how many faulty nodes a cluster of the given size tolerates while still
+	// serving. It may be nil. See nemesis.Limit.
 	Survives func(nodes int) int
-	// Promises is what the setting promises; nil: to be linearizable, to lose no
-	// acknowledged write, to converge and to recover, whatever happens, and of
-	// transactions to be strictly serializable.
+	// Promises lists what the setting guarantees. Nil means linearizable, no-lost-write, converges,
+	// recovers and, for transactions, strict-serializable, under all faults.
 	Promises []Promise
 
 	// RecoverWithin is how long after the last fault every node has to serve again: the bound of
@@ -93,39 +87,36 @@ type Setting struct {
 	// five minutes. The flag --start-timeout overrides it.
 	StartTimeout time.Duration
 
-	// Deploy, if not nil, is asked instead of the fields from System to Promises: what a setting
-	// is and promises may depend on the run. It must return the same for the same
-	// deployment.
+	// Deploy, if set, replaces the fields from System to Promises, so that they can depend on the run.
+	// It must be deterministic.
 	Deploy func(Deployment) Deployed
 }
 
-// Promise is a row in the table of what a setting promises.
+// Promise is a claim that a setting guarantees.
 type Promise struct {
 	Claim checkers.Claim
-	// Except is a list of the kinds of faults under which nobody promises it, such as
-	// "clock,kill"; "": it holds whatever happens.
+	// Except lists the faults under which the claim is not promised, such as "clock,kill".
 	Except string
-	// Because is one sentence: why it holds, or why it does not under those faults.
+	// Because says in one sentence why the claim holds, or why it does not under those faults.
 	Because string
 }
 
-// Deployment is what a run asks of a setting.
+// Deployment is what a run requests from a setting.
 type Deployment struct {
 	Nodes int // in the cluster
-	// N is how many replicas a key has, R and W how many of them a read and a write wait
-	// for; 0: as the setting says.
+	// N is the number of replicas of a key, and R and W are the read and write quorums. Zero means the
+	// setting's default.
 	N, R, W   int
 	Workload  *workloads.Workload
 	Faults    []nemesis.Spec
 	OpTimeout time.Duration // how long a client waits for one operation
-	// With are names of the subject's Variations. Deploy reports those that a setting cannot have
-	// as Unfit.
+	// With names the requested Variations. Deploy reports an unsupported one in [Deployed.Unfit].
 	With []string
-	// Programs says that the nodes are whole programs, and no state machines in the world sim.
+	// Programs means that the nodes are whole programs, as in every world but sim.
 	Programs bool
 }
 
-// Deployed is a setting as one run has it.
+// Deployed is a setting as configured for one run.
 type Deployed struct {
 	System harness.System
 	CAS    bool // clients can compare and set
@@ -136,53 +127,52 @@ type Deployed struct {
 	N, R, W int
 	// Nodes is the least number of nodes on which the setting shows what is said of it.
 	Nodes int
-	// Claimed are the claims that people make of the setting under these faults, which may
-	// be wrong.
+	// Claimed lists what people claim of the setting under these faults, which may be wrong.
 	Claimed []checkers.Claim
-	// Expect says what is promised of a claim, under the faults of the deployment.
+	// Expect returns what is promised of a claim under the deployment's faults.
 	Expect func(checkers.Claim) Expectation
-	// Measured, if not nil, reports how often runs of a claims matrix broke a claim that
-	// is not promised, and how the table of such rates calls the case.
+	// Measured, if set, returns how often matrix runs broke a claim that is not promised, and the key
+	// of that rate in the subject's table.
 	Measured func(checkers.Claim) (key string, r Rate)
-	// SideReads and SideWrites are how many nodes a side of a partition must have to
-	// serve reads, and writes; 0: nobody can say.
+	// SideReads and SideWrites are how many nodes one side of a partition needs to serve reads and
+	// writes. Zero means unknown.
 	SideReads, SideWrites int
-	// SideMayRead, if not 0, is from how many nodes on a smaller side serves some reads all the same.
+	// SideMayRead, if not zero, is the size from which a smaller side may still serve some reads.
 	SideMayRead int
-	// Survives is with how many faulty nodes at a time it claims to serve; nil: it does not say.
+	// Survives is how many faulty nodes the cluster tolerates. It may be nil.
 	Survives *int
 	// RecoverWithin and StartTimeout replace those of the [Setting] unless they are 0.
 	RecoverWithin, StartTimeout time.Duration
-	// Partial says that R and W of N replicas are asked, and nothing more is done for
-	// consistency, so that staleness can be predicted from their delays.
+	// Partial means that operations wait for R or W of N replicas and do nothing more for consistency,
+	// so staleness can be predicted from the delays.
 	Partial bool
-	// Wrong says that the numbers make no sense together, and what would.
+	// Wrong reports an invalid configuration, such as inconsistent numbers.
 	Wrong error
-	// Unfit says that the setting cannot do the workload, or cannot feel one of the
-	// faults. A matrix leaves such runs out.
+	// Unfit reports that the workload is unsupported, or that a fault does not apply. A matrix omits
+	// such runs.
 	Unfit error
 }
 
-// Expectation is what theory, or the store's author, says of a claim.
+// Expectation is what theory or the store's author says about a claim.
 type Expectation struct {
-	// Holds: the claim is a promise, and one violation is one too many. Otherwise
-	// nothing promises it, and it is expected to be broken sooner or later.
+	// Holds means that the claim is promised, so any violation is a bug. Otherwise the claim is
+	// expected to break sooner or later.
 	Holds  bool
 	Reason string // one sentence
-	// Unsaid: nobody speaks of the claim itself. It is judged only if it is asked for.
+	// Unsaid means that the setting does not mention the claim. It is checked only on request.
 	Unsaid bool
 }
 
-// Validate says what the subject lacks. It is called once, before anything runs.
+// Validate returns an error if the subject is incomplete or inconsistent.
 func (s *Subject) Validate() error {
 	if s == nil {
-		return errors.New("the subject is nil: say what is under test")
+		return errors.New("the subject is nil: pass the subject under test")
 	}
 	if err := textfmt.CheckName("a subject", s.Name); err != nil {
 		return err
 	}
 	if len(s.Settings) == 0 {
-		return fmt.Errorf("subject %s has no setting: give it one, with its System", s.Name)
+		return fmt.Errorf("subject %s has no setting: add one with a System", s.Name)
 	}
 	for _, name := range s.workloads() {
 		w, err := workloads.ByName(name)
@@ -191,7 +181,7 @@ func (s *Subject) Validate() error {
 		}
 		for _, c := range slices.Concat(w.Claims, w.Also) {
 			if _, known := checkers.Define(c); !known {
-				return fmt.Errorf("workload %s of subject %s is to be judged by %q, which is no claim; there are: %s", name, s.Name, c, checkers.ListClaims(checkers.Claims()))
+				return fmt.Errorf("workload %s of subject %s checks %q, which is not a claim; the claims are: %s", name, s.Name, c, checkers.ListClaims(checkers.Claims()))
 			}
 		}
 	}
@@ -200,10 +190,10 @@ func (s *Subject) Validate() error {
 			return err
 		}
 		if slices.ContainsFunc(s.Settings[:i], func(x Setting) bool { return x.Name == set.Name }) {
-			return fmt.Errorf("subject %s has two settings %s", s.Name, set.Name)
+			return fmt.Errorf("subject %s has two settings named %s", s.Name, set.Name)
 		}
 		if system := set.In(Deployment{Nodes: 3, OpTimeout: time.Second}).System; missing(system) {
-			return fmt.Errorf("setting %s of subject %s has no System (a %T without a value): say how it is started", set.Name, s.Name, system)
+			return fmt.Errorf("setting %s of subject %s has no System (a nil %T): set Setting.System", set.Name, s.Name, system)
 		}
 		if set.RecoverWithin < 0 || set.StartTimeout < 0 {
 			return fmt.Errorf("setting %s of subject %s has a negative RecoverWithin or StartTimeout: use 0 for the default", set.Name, s.Name)
@@ -213,13 +203,13 @@ func (s *Subject) Validate() error {
 		}
 		for i, p := range set.Promises {
 			if slices.ContainsFunc(set.Promises[:i], func(x Promise) bool { return x.Claim == p.Claim }) {
-				return fmt.Errorf("setting %s of subject %s promises %s twice: say it once, with all faults that it leaves out in Except", set.Name, s.Name, p.Claim)
+				return fmt.Errorf("setting %s of subject %s promises %s twice: list it once, with all excluded faults in Except", set.Name, s.Name, p.Claim)
 			}
 			if _, known := checkers.Define(p.Claim); !known {
-				return fmt.Errorf("setting %s of subject %s promises %q, which is no claim; there are: %s", set.Name, s.Name, p.Claim, checkers.ListClaims(checkers.Claims()))
+				return fmt.Errorf("setting %s of subject %s promises %q, which is not a claim; the claims are: %s", set.Name, s.Name, p.Claim, checkers.ListClaims(checkers.Claims()))
 			}
 			if !slices.ContainsFunc(s.Offers(), func(w workloads.Workload) bool { return w.CanJudge(p.Claim) }) {
-				return fmt.Errorf("setting %s of subject %s promises %s, which cannot be judged of any of its workloads (%s): name one among the subject's Workloads that has the claim", set.Name, s.Name, p.Claim, strings.Join(s.workloads(), ", "))
+				return fmt.Errorf("setting %s of subject %s promises %s, which none of its workloads (%s) can check: add one that can to the subject's Workloads", set.Name, s.Name, p.Claim, strings.Join(s.workloads(), ", "))
 			}
 			if _, err := parseFaults(p.Except); err != nil {
 				return fmt.Errorf("setting %s of subject %s promises %s except under %q: %w", set.Name, s.Name, p.Claim, p.Except, err)
@@ -260,7 +250,7 @@ func (s *Subject) Setting(name string) (*Setting, error) {
 	return nil, textfmt.Unknown("setting", name, s.Names())
 }
 
-// Names are those of the settings, in their order.
+// Names returns the names of the settings, in order.
 func (s *Subject) Names() []string {
 	names := make([]string, len(s.Settings))
 	for i := range s.Settings {
@@ -276,7 +266,7 @@ func (s *Subject) workloads() []string {
 	return s.Workloads
 }
 
-// Offers returns what its clients can do, the usual workload first.
+// Offers returns the supported workloads, the default first.
 func (s *Subject) Offers() []workloads.Workload {
 	var all []workloads.Workload
 	for _, name := range s.workloads() {
@@ -287,21 +277,20 @@ func (s *Subject) Offers() []workloads.Workload {
 	return all
 }
 
-// Workload returns one of Offers. "" is the usual one of the setting.
+// Workload returns a supported workload by name. The empty name means the setting's default.
 func (s *Subject) Workload(name string, set *Setting) (workloads.Workload, error) {
 	name = cmp.Or(name, set.Workload, s.workloads()[0])
 	w, err := workloads.ByName(name)
 	if w.NeedsTxn && !slices.ContainsFunc(s.Offers(), func(x workloads.Workload) bool { return x.NeedsTxn }) {
-		return w, fmt.Errorf("workload %s needs transactions, and subject %s offers none: docs/reference/workloads.md says how a subject does, and examples/isolation is one", name, s.Name)
+		return w, fmt.Errorf("workload %s needs transactions, and subject %s offers none: see docs/reference/workloads.md and examples/isolation", name, s.Name)
 	}
 	if err == nil && !slices.Contains(s.workloads(), name) {
-		return w, fmt.Errorf("subject %s has no workload %s; it has: %s (if its clients can do it, name it among the subject's Workloads)", s.Name, name, strings.Join(s.workloads(), ", "))
+		return w, fmt.Errorf("subject %s has no workload %s; it has: %s (if its clients support it, add it to the subject's Workloads)", s.Name, name, strings.Join(s.workloads(), ", "))
 	}
 	return w, err
 }
 
-// For returns the setting that is taken for a workload if none is named: the first that
-// shows it, or else the last, which is the strongest.
+// For returns the default setting for a workload: the first that shows it, or else the last.
 func (s *Subject) For(workload string) string {
 	for i := range s.Settings {
 		if slices.Contains(s.Settings[i].Shows, workload) {
@@ -311,7 +300,7 @@ func (s *Subject) For(workload string) string {
 	return s.Settings[len(s.Settings)-1].Name
 }
 
-// In returns the setting as a run needs it.
+// In configures the setting for a run.
 func (set *Setting) In(d Deployment) Deployed {
 	deploy := set.Deploy
 	if deploy == nil {
@@ -347,16 +336,16 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 		}
 	}
 	if d.N != 0 || d.R != 0 || d.W != 0 {
-		out.Wrong = errors.New("this store has no N, R and W that could be chosen: leave out --n, --r and --w")
+		out.Wrong = errors.New("this store has no configurable N, R and W: omit --n, --r and --w")
 	}
 	if w := d.Workload; w != nil && w.NeedsCAS && !set.CAS {
-		out.Unfit = fmt.Errorf("workload %s compares and sets, which setting %s cannot: take another workload, or say CAS in the setting if its clients can", w.Name, set.Name)
+		out.Unfit = fmt.Errorf("workload %s needs compare-and-set, which setting %s lacks: use another workload, or set CAS in the setting if its clients support it", w.Name, set.Name)
 	}
 	if len(d.With) > 0 {
-		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("setting %s has no variations: leave out --with", set.Name))
+		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("setting %s has no variations: omit --with", set.Name))
 	}
 	if i := slices.IndexFunc(d.Faults, overlapsAny(never)); i >= 0 {
-		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("setting %s cannot feel the fault %s: leave it out of --nemesis, or name a variant that it feels", set.Name, d.Faults[i]))
+		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("the fault %s does not apply to setting %s: remove it from --nemesis, or use a variant that applies", d.Faults[i], set.Name))
 	}
 	return out
 }
@@ -410,7 +399,7 @@ func implies(strong, weak checkers.Claim) bool {
 	return slices.ContainsFunc(d.Implies, func(c checkers.Claim) bool { return c == weak || implies(c, weak) })
 }
 
-// Named returns one of some subjects by name; "" is the first of them.
+// Named returns the subject with the given name. The empty name means the first.
 func Named(of []*Subject, name string) (*Subject, error) {
 	var names []string
 	for _, s := range of {

@@ -7,8 +7,8 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Variation is a change to a setting, of its nodes or of its clients, that reaches code which the
-// setting alone does not. A run names it in --with, and a hunt draws it.
+// Variation is an optional change to a setting that exercises further code in its nodes or
+// clients. A run requests it with --with, and hunts draw it.
 type Variation struct {
 	Name string // one word
 	Doc  string // one line of help
@@ -21,7 +21,7 @@ const (
 	EagerAntiEntropy = "eager-anti-entropy" // something does all the time
 )
 
-// VariationNames are the names of the variations, in their order.
+// VariationNames returns the names of the variations, in order.
 func (s *Subject) VariationNames() (names []string) {
 	for _, v := range s.Variations {
 		names = append(names, v.Name)
@@ -36,7 +36,7 @@ func (s *Subject) variations(list string) ([]string, error) {
 	}
 	known := s.VariationNames()
 	if known == nil {
-		return nil, fmt.Errorf("subject %s has no variations: leave out --with", s.Name)
+		return nil, fmt.Errorf("subject %s has no variations: omit --with", s.Name)
 	}
 	names, err := textfmt.Names(list)
 	for _, name := range names {

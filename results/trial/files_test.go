@@ -277,7 +277,7 @@ func TestSavedHistoryIsVerified(t *testing.T) {
 				}
 			}
 			out, err := trial.Run(t.Context(), tst, o)
-			require.ErrorContains(t, err, o.Dir.HistoryPath()+" does not hold the history that was judged")
+			require.ErrorContains(t, err, o.Dir.HistoryPath()+" does not contain the history that was checked")
 			require.True(t, strings.HasPrefix(out.Story(), "RUN FAILED"), out.Story())
 		})
 	}

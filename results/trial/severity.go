@@ -7,12 +7,12 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// Severity tells whether the faults kept within what the setting claims to survive. It is nil
-// if no node was faulty, or the setting does not say.
+// Severity reports whether the faults stayed within what the setting claims to survive. It is nil
+// if no node was faulty, or if the setting makes no such claim.
 func (o *Outcome) Severity() *results.Severity { return o.report.Verdicts.Severity }
 
-// SeverityOf holds the faults that happened in a run of a schedule against what its test claims
-// to survive. See [Outcome.Severity].
+// SeverityOf compares the faults that occurred with what the test claims to survive; see
+// [Outcome.Severity].
 func SeverityOf(t *results.Test, schedule []harness.Episode, run *harness.Result) *results.Severity {
 	if t.Survives == nil {
 		return nil
@@ -24,8 +24,8 @@ func SeverityOf(t *results.Test, schedule []harness.Episode, run *harness.Result
 	return &results.Severity{Survivable: len(faulty) <= *t.Survives, Faulty: faulty}
 }
 
-// DemandBeyond makes held results unknown if the faults of a test were meant to exceed what its
-// setting survives, and did not.
+// DemandBeyond turns Held into Unknown if the faults were to exceed what is survivable, and did
+// not.
 func DemandBeyond(t *results.Test, all []checkers.Result, s *results.Severity) {
 	plan := t.Synced().Plan
 	faults, err := plan.FaultList()

@@ -1,9 +1,7 @@
-// Package trial runs one test in a world, has it judged, and keeps what it
-// left: what a test of one's own store needs, in one call.
+// Package trial executes one harness.Test in a world, checks its claims and saves a run directory.
+// It combines harness.Run, checkers.Judge and package results.
 //
-// It adds nothing of its own. The runner is harness.Run, the answers are
-// checkers.Judge's, the directory and the page are of package results. It knows
-// no store and no world; the caller starts one.
+// Use it to build a test by hand. To run a subject, use package experiment or assay.Test.
 package trial
 
 import (
@@ -25,42 +23,38 @@ import (
 	"github.com/assay-chaos/assay/results/internal/story"
 )
 
-// Options of one trial. Start and Claims must be given.
+// Options configures a trial. Start and Claims are required.
 type Options struct {
 	// Start starts the world. Run closes it.
 	Start func(ctx context.Context) (harness.World, error)
-	// Claims are judged, beside checkers.Tested and checkers.NoCrash.
+	// Claims are checked in addition to checkers.Tested and checkers.NoCrash.
 	Claims []checkers.Claim
-	// Unasked: nobody named the claims. Where the run has nothing to judge an incidental
-	// one by, it is as if it had not been among them.
+	// Unasked means that the claims are defaults. An incidental claim is then omitted if the run has
+	// no evidence about it.
 	Unasked bool
 	Judge   checkers.JudgeOptions
-	// Budget bounds each check; the zero Budget is two minutes and 4 GiB.
-	// With negative Time there is no bound of time.
+	// Budget bounds each check. The zero value is two minutes and 4 GiB. A negative Time is unlimited.
 	Budget checkers.Budget
-	// Dir takes what the run leaves behind; nil to keep nothing.
+	// Dir receives the run's files. If it is nil, nothing is saved.
 	Dir *results.Dir
-	// Record is what readers should know of the run, and how to run it again; nil: what
-	// the test and its world say.
+	// Record describes the run and how to repeat it. If it is nil, it is derived from the test and the
+	// world.
 	Record *results.Test
-	// StopOnViolation ends the load at the first moment at which it is certain
-	// that a register is not linearizable. The run is then healed, settled and
-	// judged like any other. It needs checkers.Linearizable among the claims,
-	// and a model of registers in Judge.Linearizable; or else an isolation level, a structure
-	// or a user's model, whose violation is noticed within a quarter more operations.
+	// StopOnViolation stops the load at the first certain violation. The run is then healed and
+	// checked as usual. The claims must include checkers.Linearizable or an isolation level. For
+	// registers the load stops at once; otherwise it stops within 25 % more operations.
 	StopOnViolation bool
-	// Progress is called now and then while the clients run.
+	// Progress is called periodically while the clients run.
 	Progress func(harness.Snapshot)
-	// Sample is how often the replicas are read while the clients run, to show
-	// how far they differ; see harness.Options.
+	// Sample is the interval at which the replicas are compared while the clients run; see
+	// harness.Options.
 	Sample time.Duration
 	// Reach asks for [Outcome.Reached].
 	Reach bool
-	// Known is what came of the same test before, in a world where it can be run again. Its
-	// answers are taken over, and that the history is another one is an error.
+	// Known is the outcome of an earlier execution of the same simulated test. Its results are reused,
+	// and a different history is an error.
 	Known *Outcome
-	// Trace returns the messages around a violation, once the run is over; nil if they were
-	// not noted.
+	// Trace, if set, returns the messages around a violation after the run.
 	Trace func() *results.Trace
 
 	// Describe is used if Record is nil. Its empty fields are filled in from the test.
@@ -69,18 +63,18 @@ type Options struct {
 	Describe results.Test
 }
 
-// Outcome is a run that was judged.
+// Outcome is a checked run.
 type Outcome struct {
 	// Verdict is the worst of Results.
 	Verdict checkers.Verdict
 	Results []checkers.Result // checkers.Tested first
 	Run     *harness.Result
 	Hash    string // of the history, in hexadecimal
-	// Reached is what the run came across, sorted and distinct; nil unless [Options.Reach]. It
-	// has "mark:…" and "order:…" from a world that notes them (see sim.World.Reached), and
-	// "near:KIND<MARGIN" for each of [checkers.NearMisses].
+	// Reached lists the run's behaviours, sorted, if [Options.Reach] is set. It has "mark:…" and
+	// "order:…" from sim.World.Reached, and "near:KIND<MARGIN" from [checkers.NearMisses].
 	Reached []string
-	// Exposures are those that the world has noted, see sim.World.Exposures; nil unless [Options.Reach].
+	// Exposures are the moments at which the run was close to a violation, if [Options.Reach] is set;
+	// see sim.World.Exposures.
 	Exposures []harness.Exposure
 
 	report results.Run
@@ -92,20 +86,19 @@ type Outcome struct {
 	Phases []results.PhaseStats
 }
 
-// Story tells the run in about 30 lines of plain text.
+// Story returns the run's report, about 30 lines of plain text.
 func (o *Outcome) Story() string { return results.Story(&o.report) }
 
-// Broken returns what is broken, the gravest first.
+// Broken returns the broken results, the most serious first.
 func (o *Outcome) Broken() []*checkers.Result { return results.Broken(&o.report) }
 
-// Record is what was run, as a run directory keeps it.
+// Record returns the test as a run directory stores it.
 func (o *Outcome) Record() results.Test { return o.report.Test }
 
-// Result is the answer to one claim; Unknown if it was not judged.
+// Result returns the result of a claim. It is Unknown if the claim was not checked.
 func (o *Outcome) Result(c checkers.Claim) checkers.Result { return checkers.ResultOf(o.Results, c) }
 
-// Shown is the gravest broken answer that operations show, and these operations; nil if
-// there is none.
+// Shown returns the most serious violation that has a counterexample, and its operations, or nil.
 func (o *Outcome) Shown() (*checkers.Result, []int) {
 	for _, r := range story.BrokenResults(&o.report) {
 		if ops := story.OpsOf(o.report.History, r); len(ops) > 0 {
@@ -115,8 +108,7 @@ func (o *Outcome) Shown() (*checkers.Result, []int) {
 	return nil, nil
 }
 
-// AddTrace keeps the messages that were noted when the test was run again, and draws the
-// page with them.
+// AddTrace saves the messages that a second execution recorded, and renders the page with them.
 func (o *Outcome) AddTrace(dir *results.Dir, again *Outcome) error {
 	o.report.Trace = again.report.Trace
 	return o.writePage(dir)
@@ -131,12 +123,12 @@ func (o *Outcome) writePage(dir *results.Dir) error {
 	return results.WritePage(dir, &o.report)
 }
 
-// Run runs a test, judges it, and leaves its run directory.
+// Run executes a test, checks it and saves its run directory.
 //
-// An error means that the run itself failed; the outcome is then nil if
-// nothing was recorded. A failed start leaves the logs of all nodes, and its error names
-// their directory: see [SaveFailedStart] for a run without one. If ctx is done the faults are healed, the world is
-// closed, and what was recorded so far is still judged and kept.
+// An error means that the run itself failed, and the outcome is nil if nothing was recorded. A
+// failed start saves the logs of all nodes, and its error names their directory; see also
+// [SaveFailedStart]. If ctx is cancelled, Run heals the faults, closes the world, and checks and
+// saves what was recorded.
 func Run(ctx context.Context, test harness.Test, o Options) (*Outcome, error) {
 	t := &trial{ctx: ctx, test: test, opts: o}
 	return t.run()
@@ -156,7 +148,7 @@ type trial struct {
 
 func (t *trial) run() (*Outcome, error) {
 	if t.opts.Start == nil {
-		return nil, errors.New("trial: Options.Start is nil: say how to start the world")
+		return nil, errors.New("trial: Options.Start is nil: it must start the world")
 	}
 	if t.opts.StopOnViolation {
 		var err error
@@ -339,7 +331,7 @@ func (t *trial) outcome(run *harness.Result) *Outcome {
 func (t *trial) recall(out *Outcome) error {
 	known := t.opts.Known
 	if out.Hash != known.Hash {
-		return fmt.Errorf("%s gave another history the second time (%.12s, then %.12s): the simulation is not deterministic, please report this", t.test.Name, known.Hash, out.Hash)
+		return fmt.Errorf("%s produced a different history the second time (%.12s, then %.12s): the simulation is not deterministic, please report this", t.test.Name, known.Hash, out.Hash)
 	}
 	out.Verdict, out.Results = known.Verdict, known.Results
 	verdicts := *known.report.Verdicts

@@ -85,7 +85,7 @@ func TestKnownRun(t *testing.T) {
 	require.Equal(t, first.Results, again.Results)
 	tst.Seed++
 	_, err = trial.Run(t.Context(), tst, o)
-	require.ErrorContains(t, err, "gave another history the second time")
+	require.ErrorContains(t, err, "produced a different history the second time")
 }
 
 // A failure may be a refused connection, so it says nothing of a value by itself.

@@ -39,7 +39,7 @@ func Run(ctx context.Context, dir, good, bad string, test Test) ([]string, error
 	good, bad = s.resolve(good), s.resolve(bad)
 	s.dir = filepath.Join(clone, s.git("rev-parse", "--show-prefix"))
 	if s.git("merge-base", good, bad) != good && s.err == nil {
-		return nil, fmt.Errorf("the good commit %.12s is no ancestor of the bad one %.12s", good, bad)
+		return nil, fmt.Errorf("the good commit %.12s is not an ancestor of the bad commit %.12s", good, bad)
 	}
 	s.git("clone", "--quiet", "--shared", "--no-checkout", s.git("rev-parse", "--show-toplevel"), clone)
 	s.repo = clone
@@ -98,7 +98,7 @@ func (s *search) try(commit string) Answer {
 
 func (s *search) expect(commit string, want Answer) {
 	if got := s.try(commit); got != want && s.err == nil {
-		s.err = fmt.Errorf("the commit %.12s was to be %s, and is %s: name another one with --%[2]s", commit, want, got)
+		s.err = fmt.Errorf("the commit %.12s should be %s, but is %s: choose another one with --%[2]s", commit, want, got)
 	}
 }
 

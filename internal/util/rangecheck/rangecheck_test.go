@@ -19,9 +19,9 @@ func TestRange(t *testing.T) {
 	require.EqualError(t, keys.Check(0), "--keys 0: take 1 to 1000000")
 	require.EqualError(t, rangecheck.InFile("a/test.json", keys.Check(0)), `a/test.json: "keys" is 0: it can be 1 to 1000000`)
 
-	rate := rangecheck.Range[float64]{Flag: "rate", Most: 1e6, Or: "0: as fast as they go"}
-	require.EqualError(t, rate.Check(math.NaN()), "--rate NaN: take 0 to 1000000 (0: as fast as they go)")
-	require.EqualError(t, rate.Check(math.Inf(1)), "--rate +Inf: take 0 to 1000000 (0: as fast as they go)")
+	rate := rangecheck.Range[float64]{Flag: "rate", Most: 1e6, Or: "0: unlimited"}
+	require.EqualError(t, rate.Check(math.NaN()), "--rate NaN: take 0 to 1000000 (0: unlimited)")
+	require.EqualError(t, rate.Check(math.Inf(1)), "--rate +Inf: take 0 to 1000000 (0: unlimited)")
 	require.Error(t, rate.Check(-1e-9))
 
 	settle := rangecheck.Range[time.Duration]{Flag: "settle", Most: 90 * time.Minute}

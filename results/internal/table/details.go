@@ -55,7 +55,7 @@ func (m *Matrix) rates(b *strings.Builder, o TableOptions) {
 		}
 	}
 	if rows != nil {
-		o.heading(b, "Broken runs of all, where there were any")
+		o.heading(b, "Broken runs out of all runs, for rows with any")
 		o.sheet(b, m.Columns, rows)
 	}
 	var rates []string
@@ -71,7 +71,7 @@ func (m *Matrix) reasons(b *strings.Builder, o TableOptions) {
 		text  string
 		where []string
 	}
-	o.heading(b, "Why they should hold or break")
+	o.heading(b, "Why each claim should hold or break")
 	for _, claim := range m.groups() {
 		var all []*reason
 		for i := range m.Rows {

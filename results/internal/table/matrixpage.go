@@ -148,7 +148,7 @@ func (m *Matrix) answer() (word, mark, class string) {
 		return "a run failed", "!", "broken"
 	case command.ExitUnknown:
 		if m.states()[Silent] {
-			return "the test no longer tests", "?", "unknown"
+			return "a canary is no longer broken", "?", "unknown"
 		}
 		return "undecided", "?", "unknown"
 	}
@@ -209,7 +209,7 @@ func pageCell(row *Row, j int, column, dir string) *matrixCell {
 	for _, n := range []struct {
 		count int
 		word  string
-	}{{c.Unknown, "could not tell"}, {c.Failed, "failed"}} {
+	}{{c.Unknown, "were undecided"}, {c.Failed, "failed"}} {
 		if n.count > 0 {
 			c.Short = strings.TrimPrefix(fmt.Sprintf("%s, %d %s", c.Short, n.count, n.word), ", ")
 		}
@@ -227,7 +227,7 @@ func pageCell(row *Row, j int, column, dir string) *matrixCell {
 }
 
 // expectation says what theory expects, before its reason.
-var expectation = map[Expected]string{Holds: "It should hold", Breaks: "Nobody promises it"}
+var expectation = map[Expected]string{Holds: "It is promised", Breaks: "It is not promised"}
 
 // look chooses by what was observed: what is broken looks broken, also where that was
 // expected, and the more runs broke it, the stronger.
@@ -262,7 +262,7 @@ var shades = []float64{.1, .4, .8, 1}
 func legendOf(cells []*matrixCell) []legendEntry {
 	all := []legendEntry{
 		{look: look{"good", ""}, Meaning: "held"},
-		{look: look{"bad r4", marks[Surprise].unicode}, Meaning: "broken, and nobody promises it; the stronger the colour, the more runs"},
+		{look: look{"bad r4", marks[Surprise].unicode}, Meaning: "broken, and not promised; the stronger the colour, the more runs"},
 	}
 	for _, s := range []State{NotSeen, Undecided, Silent, RunFailed, Surprise} {
 		all = append(all, legendEntry{look: stateLook(s), Meaning: marks[s].meaning})

@@ -131,10 +131,10 @@ func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string) {
 		hint("Counterexamples", textfmt.Counted(len(paths), "run directory", "run directories")+" in "+path.Dir(next))
 	}
 	if next != "" && m.Simulated {
-		hint("Make one smaller", textfmt.Command(command.With("shrink", next)))
+		hint("Shrink one", textfmt.Command(command.With("shrink", next)))
 	}
 	if o.Verbose && m.Command != "" {
-		hint("Make it again", m.Command)
+		hint("Run it again", m.Command)
 	}
 }
 
@@ -164,9 +164,9 @@ func (m *Matrix) verdict() (word, color, says string) {
 	case status == command.ExitUnknown:
 		return "UNKNOWN", "1;33", fmt.Sprintf("%s of %s; %s", textfmt.Count(in[Undecided]+in[Silent]), textfmt.Plural(tried, "cell"), kept)
 	}
-	says = "all of " + textfmt.Plural(promised, "promise")
+	says = "all " + textfmt.Plural(promised, "promise")
 	if others := tried - promised; others > 0 {
-		says += fmt.Sprintf("; %s of %s without a promise broke", textfmt.Count(broken), textfmt.Plural(others, "cell"))
+		says += fmt.Sprintf("; %s of %s without a promise were broken", textfmt.Count(broken), textfmt.Plural(others, "cell"))
 	}
 	return "HELD", "1;32", says
 }
@@ -208,9 +208,9 @@ func (c *Cell) happened(s State) string {
 	case RunFailed:
 		return fmt.Sprintf("%d of %s failed", c.Failed, textfmt.Plural(c.Runs+c.Failed, "run"))
 	case Undecided:
-		return fmt.Sprintf("%d of %s could not tell", c.Unknown, textfmt.Plural(c.Runs, "run"))
+		return fmt.Sprintf("%d of %s were undecided", c.Unknown, textfmt.Plural(c.Runs, "run"))
 	case Silent:
-		return fmt.Sprintf("0 of %d runs broke it, and %d are too many for chance: look for a fault that no longer bites, or a check that no longer sees", c.Runs, c.Enough)
+		return fmt.Sprintf("0 of %d runs broke it, and %d such runs cannot be chance: look for a fault that no longer takes effect, or a check that no longer detects the violation", c.Runs, c.Enough)
 	case NotSeen:
 		_, hi := checkers.Wilson(c.Broken, c.Runs)
 		return fmt.Sprintf("0 of %s broke it, so fewer than %s %% do (95 %%)", textfmt.Plural(c.Runs, "run"), textfmt.Rate(hi))

@@ -111,9 +111,9 @@ var surprising = []State{Surprise, Silent, NotSeen}
 
 // headings are over the cells that need a look.
 var headings = map[State]string{
-	Surprise:  "Broken, though they should hold",
+	Surprise:  "Broken promises",
 	RunFailed: "Runs that failed",
 	Undecided: "Undecided",
-	Silent:    "Silent, though most runs used to break them: the test no longer tests",
-	NotSeen:   "Expected to break, but not seen to (no proof that they hold)",
+	Silent:    "Canaries that are no longer broken, so the test has lost its power",
+	NotSeen:   "Not promised, and not seen to break (which is no proof that they hold)",
 }

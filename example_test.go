@@ -1,0 +1,41 @@
+package assay_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/store/sut"
+)
+
+// A subject lists its settings. Each has a System that starts the nodes, and its promises.
+func ExampleSubject() {
+	store := &assay.Subject{Name: "kv", Settings: []assay.Setting{{
+		Name:     "fast",
+		System:   sut.New(sut.Profiles()[0]),
+		Survives: assay.Minority,
+		Promises: []assay.Promise{{Claim: checkers.NoLostWrites, Except: "clock", Because: "timestamps order the writes"}},
+	}}}
+	fmt.Println(store.Validate(), store.For("register"))
+	// Output: <nil> fast
+}
+
+func ExampleTest() {
+	// The body of a test function:
+	_ = func(t *testing.T) {
+		assay.Test(t, sut.Subject(), "register", assay.In("abd"), assay.Nemesis("partition,kill"))
+	}
+}
+
+func ExampleHunt() {
+	// This test passes only if the hunt finds the known weakness of last-writer-wins.
+	_ = func(t *testing.T) {
+		assay.Hunt(t, sut.Subject(), "register", assay.In("majority-lww"), assay.Breaks(checkers.NoLostWrites))
+	}
+}
+
+func ExampleMain() {
+	// The body of func main:
+	assay.Main(sut.Subject())
+}
