@@ -201,7 +201,7 @@ func TestOneCauseIsToldOnce(t *testing.T) {
 	var b strings.Builder
 	require.NoError(t, m.Table(&b, TableOptions{Width: 200}))
 	require.Equal(t, 1, strings.Count(b.String(), cell.Cause), b.String())
-	require.Contains(t, b.String(), "converges, recovers: abd, caspaxos under none, kill: 4 of 8 runs could not tell")
+	require.Contains(t, b.String(), "converges, recovers: abd, caspaxos under none, kill: 4 of 8 runs were undecided")
 }
 
 // The last sentence counts the cells that it speaks of, and what it says to type next is about
