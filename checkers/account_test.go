@@ -47,7 +47,7 @@ func TestIdleFaultsDoNotOutweighVerifiedOnes(t *testing.T) {
 	idle(&in, 2)
 	r := system.TestedWith(TestedOptions{})(in, Budget{})
 	require.Equal(t, Held, r.Verdict, r.Reason)
-	require.Contains(t, r.Reason, "resting on 1 fault that took effect and healed (1 kill), and not on 2 more")
+	require.Contains(t, r.Reason, "resting on 1 fault that took effect and healed (1 kill), excluding 2 more")
 }
 
 func drop(h *history.History, gone func(o *history.Op) bool) {
@@ -70,9 +70,9 @@ func TestTestedAgainstTheAccount(t *testing.T) {
 		opts   TestedOptions
 		why    string
 	}{
-		{"a client alone", func(in *Input) { in.Account.Clients = 1 }, TestedOptions{}, "one client does one thing at a time"},
+		{"a client alone", func(in *Input) { in.Account.Clients = 1 }, TestedOptions{}, "a single client has no concurrent operations"},
 		{"a client that was never served", func(in *Input) { in.Account.Clients = 3 }, TestedOptions{}, "only 2 of 3 clients were ever served"},
-		{"a node that nobody asked", func(in *Input) { in.Account.Nodes, in.Account.Members = 4, []int{0, 1, 2, 3} }, TestedOptions{}, "no client ever asked n3"},
+		{"a node that nobody asked", func(in *Input) { in.Account.Nodes, in.Account.Members = 4, []int{0, 1, 2, 3} }, TestedOptions{}, "no client sent a request to n3"},
 		{"clients that take turns", func(in *Input) {
 			for i := range in.History.Ops {
 				o := &in.History.Ops[i]
@@ -98,30 +98,30 @@ func TestTestedAgainstTheAccount(t *testing.T) {
 		}, TestedOptions{}, `no operation was in flight for 396 ms of the 1 s of phase "faults"`},
 		{"a fault undone half-way", func(in *Input) {
 			in.History.Faults[0].InForce = history.Proof{At: 1_890_000_000, Evidence: "the process runs"}
-		}, TestedOptions{}, "fault 1 (kill node 2) was not seen to be in force until it was healed: the process runs"},
+		}, TestedOptions{}, "fault 1 (kill node 2) was not verified to stay active until it was healed: the process runs"},
 		{"a fault that was never looked at again", func(in *Input) { in.History.Faults[0].InForce = history.Proof{} }, TestedOptions{},
-			"was not seen to be in force until it was healed: no observation"},
+			"was not verified to stay active until it was healed: no evidence"},
 		{"a fault healed right after its proof", func(in *Input) { in.History.Faults[0].End = 1_100_000_000 }, TestedOptions{},
-			"was not seen in force for the last 800 ms of the 900 ms that were asked for"},
+			"was not observed for the last 800 ms of the 900 ms"},
 		{"a fault that was looked at again too soon", func(in *Input) { in.History.Faults[0].InForce.At = 1_700_000_000 }, TestedOptions{},
-			"was not seen in force for the last 200 ms of the 900 ms that were asked for"},
+			"was not observed for the last 200 ms of the 900 ms"},
 		{"a recovery that begins under a fault", func(in *Input) { in.History.Faults[0].End = 2_100_000_000 }, TestedOptions{},
-			"was healed 100 ms after the phase of the faults"},
+			"was healed 100 ms after the fault phase"},
 		{"a fault that nobody met", func(in *Input) {
 			f := &in.History.Faults[0]
 			f.Start, f.Effect.At, f.End = 1_006_000_000, 1_006_000_000, 1_009_000_000
 			in.Account.Planned[0].For = 3 * time.Millisecond
-		}, TestedOptions{}, "was in force while no operation was in flight"},
+		}, TestedOptions{}, "was active while no operation was in flight"},
 		{"a fault that never began", func(in *Input) {
 			in.Account.Planned = append(in.Account.Planned, harness.PlannedFault{Kind: "clock", Detail: "n1 +1s", At: time.Second})
-		}, TestedOptions{}, "a fault (clock n1 +1s) was asked for at 1 s of the fault phase, and never began"},
-		{"a kind that the schedule left out", func(*Input) {}, TestedOptions{FaultKinds: []string{"kill", "pause"}}, "1 pause fault asked for, and 0 happened"},
+		}, TestedOptions{}, "a fault (clock n1 +1s) was scheduled at 1 s of the fault phase, but never began"},
+		{"a kind that the schedule left out", func(*Input) {}, TestedOptions{FaultKinds: []string{"kill", "pause"}}, "1 pause fault requested, but 0 happened"},
 		{"mostly unproved", func(in *Input) {
 			manyFaults(in, 5)
 			for i := range 3 {
 				in.History.Faults[i].Effect.OK = false
 			}
-		}, TestedOptions{}, "2 of 5 kill faults count, first fault 0 (kill node 2) was not seen to take effect"},
+		}, TestedOptions{}, "2 of 5 kill faults count, first fault 0 (kill node 2) was not verified to take effect"},
 		{"half of a kind unproved", func(in *Input) {
 			manyFaults(in, 2)
 			in.History.Faults[1].InForce = history.Proof{Evidence: "the process runs"}
@@ -138,7 +138,7 @@ func TestTestedAgainstTheAccount(t *testing.T) {
 		}, TestedOptions{}, "1 of 2 kill faults count"},
 		{"an agent that died", func(in *Input) {
 			in.Account.Losses = []harness.Loss{{At: 1_500_000_000, What: "the host agent ended"}}
-		}, TestedOptions{}, "a part of the world was lost at 1.500000 s, and what it did is in doubt: the host agent ended"},
+		}, TestedOptions{}, "part of the test environment failed at 1.500000 s, so its behaviour is uncertain: the host agent ended"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			in := accounted()
@@ -188,21 +188,21 @@ func TestTestedAgainstWhatWasInvoked(t *testing.T) {
 					o.Node = 0
 				}
 			}
-		}, "was in force while no client asked n2, which it struck"},
+		}, "was active while no client sent a request to n2, which it affected"},
 		{"clients talk to the node that is struck only", func(in *Input) {
 			for i := range in.History.Ops {
 				if o := &in.History.Ops[i]; inForce(in, o) {
 					o.Node = 2
 				}
 			}
-		}, "was in force while no client asked n0 n1, which it spared"},
+		}, "was active while no client sent a request to n0 n1, which it did not affect"},
 		{"clients leave the node that is struck", func(in *Input) {
 			for i := range in.History.Ops {
 				if o := &in.History.Ops[i]; inForce(in, o) && o.Node == 2 {
 					o.Node = 1
 				}
 			}
-		}, "was in force while no client asked n2, which it struck"},
+		}, "was active while no client sent a request to n2, which it affected"},
 		{"a client waits for a paused node", func(in *Input) {
 			drop(in.History, func(o *history.Op) bool { return o.Node == 2 && inForce(in, o) })
 			in.Account.Invoked = len(in.History.Ops)
@@ -219,8 +219,8 @@ func TestTestedAgainstWhatWasInvoked(t *testing.T) {
 			in.History.Phases = in.History.Phases[1:]
 			drop(in.History, func(o *history.Op) bool { return o.Call < begin })
 			in.Account.Invoked = len(in.History.Ops)
-		}, `phase "before" was asked for, and never began`},
-		{"a phase is too short", func(in *Input) { in.Account.Phases[2].For = time.Minute }, `phase "recovery" lasted 1 s of the 60 s that were asked for`},
+		}, `phase "before" was requested, but never began`},
+		{"a phase is too short", func(in *Input) { in.Account.Phases[2].For = time.Minute }, `phase "recovery" lasted 1 s of the 60 s`},
 		{"a client never works", func(in *Input) {
 			drop(in.History, func(o *history.Op) bool { return o.Process == 9 })
 			in.Account.Invoked = len(in.History.Ops)
@@ -248,8 +248,8 @@ func TestOneUnprovedFaultOfMany(t *testing.T) {
 	in.History.Faults[7].Effect = history.Proof{Evidence: "the pid is the same"}
 	r := system.TestedWith(TestedOptions{})(in, Budget{})
 	require.Equal(t, Held, r.Verdict, r.Reason)
-	require.Equal(t, "600 operations ok, resting on 110 faults that took effect and healed (110 kill), and not on 1 more: "+
-		"fault 7 (kill node 2) was not seen to take effect: the pid is the same", r.Reason)
+	require.Equal(t, "600 operations ok, resting on 110 faults that took effect and healed (110 kill), excluding 1 more: "+
+		"fault 7 (kill node 2) was not verified to take effect: the pid is the same", r.Reason)
 }
 
 // A run that was ended before its time is held against what was due by then.
@@ -280,7 +280,7 @@ func TestRecoversAsksForEveryMember(t *testing.T) {
 	drop(in.History, func(o *history.Op) bool { return o.Node != 0 })
 	r := recovers(in, Budget{})
 	require.Equal(t, Unknown, r.Verdict)
-	require.Equal(t, "nobody asked n1 n2 after healing, so whether they serve is not known", r.Reason)
+	require.Equal(t, "nobody asked n1 n2 after healing, so recovery was not tested", r.Reason)
 	in.Account.Members = []int{0}
 	require.Equal(t, Held, recovers(in, Budget{}).Verdict, "the others have left")
 	in.Account, in.Replicas = nil, checktest.ReplicasOf("1", "1", "1")
@@ -325,7 +325,7 @@ func TestHeldClaimsSayWhatTheyRestOn(t *testing.T) {
 	require.Equal(t, "fine; 300 overlapped another client's", r.Reason)
 	r = weigh(in, Result{Claim: Linearizable, Verdict: Held, Checked: 12, Reason: "fine"}, met)
 	require.Equal(t, Unknown, r.Verdict)
-	require.Equal(t, "only 12 of 600 ok operations that the claim is about were judged: fine", r.Reason)
+	require.Equal(t, "only 12 of 600 ok operations relevant to the claim were checked: fine", r.Reason)
 	require.Equal(t, Unknown, weigh(in, Result{Claim: NoLostWrites, Verdict: Held, Checked: 12}, met).Verdict)
 	require.Equal(t, Held, weigh(in, Result{Claim: Converges, Verdict: Held, Checked: 1}, met).Verdict)
 	in.History.Ops = slices.Clone(in.History.Ops)
@@ -345,13 +345,13 @@ func TestLostWritesByFinalReads(t *testing.T) {
 		want          Verdict
 		reason        string
 	}{
-		{"everybody shows it", "w1@1-2 w2@3-4", checktest.ReplicasOf("2", "2"), Held, "none is missing from what clients read at the end"},
+		{"everybody shows it", "w1@1-2 w2@3-4", checktest.ReplicasOf("2", "2"), Held, "none is missing from the final reads"},
 		{"everything is gone", "w1@1-2 w2@3-4", checktest.ReplicasOf("nil", "nil"), Broken, "2 of 2 acknowledged writes lost"},
 		{"an older one is back", "w1@1-2 w2@3-4", checktest.ReplicasOf("1", "1"), Broken, "1 of 2 acknowledged writes lost"},
-		{"a node is out of date", "w1@1-2 w2@3-4", checktest.ReplicasOf("1", "2"), Held, "each is shown by one node at least, but they differ on 1 of 1 key"},
+		{"a node is out of date", "w1@1-2 w2@3-4", checktest.ReplicasOf("1", "2"), Held, "each is returned by at least one node, but they differ on 1 of 1 key"},
 		{"a second look found it", "w1@1-2 w2@3-4", checktest.ReplicasOf("1", "1", "2"), Held, "they differ on 1 of 1 key"},
 		{"who has it may not have answered", "w1@1-2 w2@3-4", checktest.ReplicasOf("1", "-"), Unknown, "1 acknowledged write is missing"},
-		{"nobody answered", "w1@1-2 w2@3-4", checktest.ReplicasOf("-", "-"), Unknown, "neither replicas nor reads"},
+		{"nobody answered", "w1@1-2 w2@3-4", checktest.ReplicasOf("-", "-"), Unknown, "no replica was inspected and no key"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := NoLostWritesWith(DurabilityOptions{})(Input{History: checktest.Parse(t, c.history), FinalReads: c.reads}, Budget{})
@@ -361,7 +361,7 @@ func TestLostWritesByFinalReads(t *testing.T) {
 	}
 	// Replicas that differ everywhere miss something, and that is said.
 	r := NoLostWritesWith(DurabilityOptions{})(Input{History: checktest.Parse(t, "w1@1-2 w2@3-4"), Replicas: checktest.ReplicasOf("1", "2")}, Budget{})
-	require.Equal(t, "2 acknowledged writes; each is at one replica at least, but they differ on 1 of 1 key", r.Reason)
+	require.Equal(t, "2 acknowledged writes; each is on at least one replica, but they differ on 1 of 1 key", r.Reason)
 }
 
 // Keys that nobody used agree without having done anything.
@@ -526,9 +526,9 @@ func TestTestedByVariant(t *testing.T) {
 	}{
 		{[]string{"kill"}, "stop", "", Held, "(9 kill)"},
 		{[]string{"kill", "kill:stop"}, "stop", "stop", Held, "(9 kill:stop)"},
-		{[]string{"kill", "kill:stop"}, "stop", "", Unknown, "was not seen to take effect"},
-		{[]string{"kill", "kill:stop"}, "", "stop", Unknown, "was not seen to take effect"},
-		{[]string{"kill", "kill:stop"}, "", "", Unknown, "1 kill:stop fault asked for, and 0 happened"},
+		{[]string{"kill", "kill:stop"}, "stop", "", Unknown, "was not verified to take effect"},
+		{[]string{"kill", "kill:stop"}, "", "stop", Unknown, "was not verified to take effect"},
+		{[]string{"kill", "kill:stop"}, "", "", Unknown, "1 kill:stop fault requested, but 0 happened"},
 	} {
 		in := accounted()
 		manyFaults(&in, 10)

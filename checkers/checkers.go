@@ -1,32 +1,30 @@
-// Package checkers judges histories. A checker is a pure function of a history and the
-// final replica states: it never sees a cluster, a world or a clock, and its answer is
-// three-valued. What needs one of those does not belong here.
+// Package checkers checks histories against consistency claims. A checker is a pure function of a
+// history and the final replica states: it has no access to a cluster or a world. Its verdict is [Held],
+// [Broken] or [Unknown].
 //
-// Start with [Judge], which answers several claims about one run, or with [Check] for a
-// history from elsewhere. [Claims] lists what can be asked, [Define] says what a claim
-// means, and [Register] adds one. [JudgeOptions.Minimize] reduces a violation to the
-// operations that it cannot do without, [Contradiction] says why no order explains them,
-// and [Visualize] draws them. [Witness] returns the order that explains a history that holds.
+// Use [Judge] for a run of assay, and [Check] for a history from a different tool. [Claims] lists the
+// claims, [Define] describes one, and [Register] adds one. [JudgeOptions.Minimize] reduces a violation
+// to its essential operations, [Contradiction] explains why they have no valid order, and [Visualize]
+// draws them. [Witness] returns a valid order for a history that holds.
 //
-// This package is the door, and has the registry of claims. The words that all share
-// (claim, verdict, result, options) are in package verdict, and are the same types here.
-// Behind the door, each importing only those above it:
+// The shared types are aliases of those in package verdict. The checkers are implemented in internal
+// packages, each of which imports only those listed before it:
 //
-//	internal/code      the codes of broken and unknown results, and their names
-//	verdict            what is asked and answered, with rates and their intervals
-//	internal/view      the operations of a key, and operations in words
-//	internal/models    sequential specifications: what each model's operations do
-//	internal/etcd      reports of etcd's robustness tests, by their revisions
-//	internal/linear    linearizability, without search where that is possible
-//	internal/monitor   the same of queues, stacks and other structures
-//	internal/serial    a serial order of transactions, as a witness
-//	internal/online    the same while the run goes on, and of files longer than memory
+//	internal/code      codes of broken and unknown results
+//	verdict            claims, options, results and statistics
+//	internal/view      operations by key, and their descriptions
+//	internal/models    sequential specifications
+//	internal/etcd      reports of etcd's robustness tests
+//	internal/linear    linearizability, without search where possible
+//	internal/monitor   linearizability of queues, stacks and other structures
+//	internal/serial    serial orders of transactions, as witnesses
+//	internal/online    linearizability during a run, and of files larger than memory
 //	internal/kafka     logs with transactions and consumers
 //	internal/eventual  eventually consistent counters
-//	internal/weak      weaker promises about values: sessions, staleness, durability
-//	internal/txn       isolation levels of transactions
-//	internal/system    promises about the system: convergence, availability, crashes
-//	internal/minimal   the smallest violation, why it is one, and its picture
+//	internal/weak      session guarantees, staleness and durability
+//	internal/txn       isolation levels
+//	internal/system    convergence, availability and crashes
+//	internal/minimal   minimal violations, their explanations and visualizations
 package checkers
 
 import (
@@ -42,7 +40,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// What is asked and answered; see package verdict.
+// The types that all checkers share. Package verdict documents them.
 type (
 	Claim      = verdict.Claim
 	Verdict    = verdict.Verdict
@@ -71,7 +69,7 @@ const (
 // docs/reference/claims.md lists the other codes.
 const Untested = verdict.Untested
 
-// The claims of assay; [Define] says what each means.
+// The built-in claims. [Define] returns the definition of each.
 const (
 	Tested            = verdict.Tested
 	Linearizable      = verdict.Linearizable
@@ -126,7 +124,7 @@ const (
 	ModelPNCounter = verdict.ModelPNCounter
 )
 
-// What a failed compare-and-set tells, and a read of nil; see [Options].
+// The interpretations of a failed compare-and-set and of a read of nil; see [Options].
 const (
 	DropFailedCAS     = verdict.DropFailedCAS
 	ObserveFailedCAS  = verdict.ObserveFailedCAS
@@ -135,7 +133,7 @@ const (
 	NilAny            = verdict.NilAny
 )
 
-// The options of single checkers, for [JudgeOptions].
+// The options of individual checkers, for [JudgeOptions].
 type (
 	DurabilityOptions   = weak.DurabilityOptions
 	SessionOptions      = weak.SessionOptions
@@ -149,19 +147,19 @@ type (
 	ProgressOptions     = system.ProgressOptions
 )
 
-// Order says what is certain of the order of a key's versions; see [SessionOptions].
+// Order selects which writes to a key are known to be ordered; see [SessionOptions].
 type Order = weak.Order
 
-// The orders: of writes that do not overlap, or of one session's writes alone.
+// The orders: all non-overlapping writes, or only the writes of one session.
 const (
 	RealTime     = weak.RealTime
 	SessionOrder = weak.SessionOrder
 )
 
-// Availability is how much of what clients asked for succeeded, and how fast.
+// Availability is the success rate and latency of a set of operations.
 type Availability = system.Availability
 
-// AvailabilityByPhase measures each phase of a run, and if asked each node in it.
+// AvailabilityByPhase measures each phase of a run and, if byNode is set, each node in each phase.
 func AvailabilityByPhase(h *history.History, byNode bool) []Availability {
 	return system.AvailabilityByPhase(h, byNode)
 }
@@ -171,20 +169,20 @@ func AvailabilityOf(h *history.History, counts func(*history.Op) bool) Availabil
 	return system.AvailabilityOf(h, counts)
 }
 
-// Online judges linearizability event by event, as a run goes on.
+// Online checks linearizability event by event, during a run.
 type Online = online.Online
 
-// NewOnline returns a judge that has seen nothing yet.
+// NewOnline returns an online checker with an empty history.
 func NewOnline(opts Options) *Online { return online.NewOnline(opts) }
 
-// CheckStream judges linearizability of a stored history of registers without holding
-// it in memory. It returns where the history was cut off, if it was, and an error if it
-// cannot be judged so.
+// CheckStream checks a stored history of registers for linearizability without loading it into memory.
+// It returns where the history was truncated, if it was, and an error if the history cannot be checked
+// as a stream.
 func CheckStream(read func(history.Sink) (cut, err error), opts Options, b Budget) (res Result, cut, err error) {
 	return online.CheckStream(read, opts, b)
 }
 
-// CheckModel judges whether a history is linearizable with respect to one of [Models].
+// CheckModel checks whether a history is linearizable with respect to one of [Models].
 func CheckModel(h *history.History, model string, opts Options, b Budget) Result {
 	return linear.CheckModel(h, model, opts, b)
 }
@@ -192,11 +190,11 @@ func CheckModel(h *history.History, model string, opts Options, b Budget) Result
 // LinearizableWith returns the checker of [Linearizable].
 func LinearizableWith(opts Options) Checker { return linear.LinearizableWith(opts) }
 
-// NearMiss is how close a history came to one way of not being linearizable.
+// NearMiss measures how close a history came to one kind of linearizability violation.
 type NearMiss = linear.NearMiss
 
-// NearMisses returns the closest miss of each kind among a history's registers, by kind. It is
-// for guiding a search, and is no verdict. O(n log n).
+// NearMisses returns the closest miss of each kind among a history's registers, ordered by kind. It
+// guides a search and is not a verdict. It takes O(n log n) time.
 func NearMisses(h *history.History) []NearMiss { return linear.NearMisses(h) }
 
 // FreshReadsWith returns the checker of [FreshReads].
@@ -208,16 +206,16 @@ func NoLostWritesWith(opts DurabilityOptions) Checker { return weak.NoLostWrites
 // CheckConverges is the checker of [Converges].
 func CheckConverges(in Input, b Budget) Result { return system.CheckConverges(in, b) }
 
-// MinimizeOptions bound the search for the smallest violation.
+// MinimizeOptions limits the search for a minimal violation.
 type MinimizeOptions = minimal.MinimizeOptions
 
-// Part makes a history of its own of some operations, the offending key first.
+// Part returns an input whose history has only the given operations, with key as its first key.
 func Part(in Input, ops []int, key int32) Input { return minimal.Part(in, ops, key) }
 
-// Precedence is that one operation certainly comes before another, and why.
+// Precedence records that one operation must precede a second one, and why.
 type Precedence = minimal.Precedence
 
-// Why an operation comes before another.
+// The reasons for a [Precedence].
 const (
 	EndedBefore = minimal.EndedBefore
 	ReadsFrom   = minimal.ReadsFrom
@@ -225,29 +223,27 @@ const (
 	Hidden      = minimal.Hidden
 )
 
-// Initially stands for the initial state in a [Precedence].
+// Initially represents the initial state in a [Precedence].
 const Initially = minimal.Initially
 
-// Contradiction returns a circle of orders each of which is certain, so that no order
-// explains the operations; nil if there is none.
+// Contradiction returns a cycle of precedences, which proves that the operations have no valid order. It
+// returns nil if it finds no cycle.
 func Contradiction(h *history.History, ops []int, opts Options) []Precedence {
 	return minimal.Contradiction(h, ops, opts)
 }
 
-// VisualizeOptions bound what [Visualize] draws.
+// VisualizeOptions limits what [Visualize] draws.
 type VisualizeOptions = minimal.VisualizeOptions
 
-// Visualize writes a page on which the operations of a key are drawn, with the violation
-// in the middle.
+// Visualize writes an HTML page that shows the operations on a key, centered on the violation.
 func Visualize(w io.Writer, h *history.History, key int32, ops []int, opts VisualizeOptions) error {
 	return minimal.Visualize(w, h, key, ops, opts)
 }
 
-// SeveralValues reports whether the keys of a history can have several values at a time,
-// so that they are no registers.
+// SeveralValues reports whether a key of the history can hold several values at once, unlike a register.
 func SeveralValues(h *history.History) bool { return view.SeveralValues(h) }
 
-// Models lists what a history can be of.
+// Models returns the names of all data models.
 func Models() []string { return verdict.Models() }
 
 // Worst returns the worse of two verdicts: Broken > Unknown > Held.

@@ -12,56 +12,51 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// Definition is all there is to know of a claim. Help, tables, pages and --claims are
-// made from it.
+// Definition describes a claim. Help, tables, pages and --claims are generated from definitions.
 type Definition struct {
 	Claim   Claim
-	Aliases []string // other names by which it can be asked for
-	Meaning string   // one line, as in "an acknowledged write is never missing at the end"
-	Source  string   // who defined it: "Lamport 1979"; empty if the meaning is all there is
+	Aliases []string // alternative names
+	Meaning string   // one line, such as "no acknowledged write is missing at the end of the run"
+	Source  string   // a citation, such as "Lamport 1979"; may be empty
 
-	// Checker returns the checker, given the options of all.
+	// Checker returns the claim's checker.
 	Checker func(JudgeOptions) Checker
-	// Reading returns which of the options say how the checker understands the
-	// operations; nil: Values.
+	// Reading selects the options by which the checker interprets operations. Nil selects Values.
 	Reading func(JudgeOptions) Options
 
-	// Usual claims are judged where nobody names others: a matrix has a table of each.
+	// Usual claims are checked by default, and a matrix has a table for each.
 	Usual bool
-	// Models are the models whose operations the claim is about. Nil: it is about the
-	// system and not about values, so it needs the account of a run.
+	// Models lists the models that the claim applies to. Nil means that the claim is about the system, not
+	// about values, and needs a run manifest.
 	Models []string
-	// Concurrent: one client alone could not break it, so it says how many operations
-	// of different clients overlapped.
+	// Concurrent means that a single client cannot break the claim, so its result reports how many
+	// operations of different clients overlapped.
 	Concurrent bool
-	// Replicas: what replicas hold at the end is part of the evidence.
+	// Replicas means that the final state of the replicas is part of the evidence.
 	Replicas bool
-	// Ending: it compares what happened with how the run ended, so nothing can be said
-	// of a history that was cut off.
+	// Ending means that the claim depends on the end of the run, so a truncated history cannot decide it.
 	Ending bool
-	// Implies are the weaker claims that hold wherever this one does.
+	// Implies lists the weaker claims that hold whenever this one does.
 	Implies []Claim
-	// FormOf is the isolation level of which this is the session or the strict form.
+	// FormOf is the isolation level whose session or strict form this claim is.
 	FormOf Claim
-	// Always is why every system is held to it: every run is judged by it, asked for or
-	// not. Empty: it is judged where somebody claims it.
+	// Always, if not empty, is the reason why the claim is checked in every run, even if not requested.
 	Always string
-	// Symptom, of a claim about the system, says how little a violation explains: one with
-	// a higher number may only follow from those with a lower one, and all of them from
-	// wrong data. It decides what is told first.
+	// Symptom ranks claims about the system for reporting. A violation may be a consequence of one with a
+	// lower rank, or of wrong data, which is therefore reported first.
 	Symptom int
-	// Order: it says that one order of the operations explains all that was seen.
+	// Order means that the claim requires one order of the operations to explain all results.
 	Order bool
-	// Counts are the ok operations that the claim is about; nil: that depends on more than
-	// the operation itself. A claim that could judge few of them has not held.
+	// Counts selects the ok operations that the claim applies to. It is nil if that depends on other
+	// operations. The verdict is unknown if the checker covered too few of them.
 	Counts func(*history.Op) bool
-	// Incidental: how much there is to judge shows only when the run is over, so too
-	// little of it fails nobody who has not asked for the claim by name.
+	// Incidental means that the amount of evidence is known only after the run. Too little evidence fails
+	// the run only if the claim was requested by name.
 	Incidental bool
-	// Stillness, of a claim that is decided only while survivable faults stand still, returns
-	// for how long they have to, given the clients' time limit.
+	// Stillness is set for a claim that is decided only while survivable faults remain unchanged. It returns
+	// how long they must remain so, given the operation timeout.
 	Stillness func(opTimeout time.Duration) time.Duration
-	// Told: the reason of a violation is the whole story, and operations add nothing.
+	// Told means that the reason describes a violation completely, so reports list no operations.
 	Told bool
 
 	// evidence is set where the checker names the few operations of a violation itself, so that
@@ -99,9 +94,9 @@ func writes(o *history.Op) bool {
 // registry has the claims in the order of tables. Register adds to it.
 var registry = append([]Definition{
 	{
-		Claim: Tested, Meaning: "the run did test something: enough operations, and faults that took effect",
+		Claim: Tested, Meaning: "the run had enough operations, and its faults took effect",
 		Checker: func(o JudgeOptions) Checker { return system.TestedWith(o.Tested) },
-		Always:  "a run that tested nothing proves nothing",
+		Always:  "a run without enough activity cannot support a verdict",
 	},
 	{
 		Claim: Linearizable, Meaning: "every operation takes effect at one instant between its call and its return",
@@ -114,135 +109,135 @@ var registry = append([]Definition{
 	},
 	{
 		Claim: FreshReads, Aliases: []string{"regular"},
-		Meaning: "a read sees the last write that was completed before it began, or a later one",
+		Meaning: "a read returns the last write that completed before it began, or a later one",
 		Source:  "Lamport 1986", Usual: true, Models: registerModels, Counts: reads,
 		Checker: func(o JudgeOptions) Checker { return FreshReadsWith(o.Fresh) },
 		Reading: func(o JudgeOptions) Options { return o.Fresh },
 		Implies: []Claim{ReadYourWrites, BoundedStaleness, NoPhantoms, NoComebacks, NoResurrections},
 	},
 	{
-		Claim: NoLostWrites, Meaning: "an acknowledged write is never missing at the end",
+		Claim: NoLostWrites, Meaning: "no acknowledged write is missing at the end of the run",
 		Source: "Haerder and Reuter 1983", Usual: true, Models: durableModels, Replicas: true, Ending: true, Counts: writes,
 		Checker: func(o JudgeOptions) Checker { return NoLostWritesWith(o.durability()) },
 		Reading: func(o JudgeOptions) Options { return o.Durability.Options },
 	},
 	{
-		Claim: Converges, Meaning: "replicas that are left alone come to agree",
+		Claim: Converges, Meaning: "replicas converge after the clients stop",
 		Source: "Vogels 2009", Usual: true, Replicas: true, Symptom: 2,
 		Checker: func(JudgeOptions) Checker { return CheckConverges },
 	},
 	{
-		Claim: Available, Meaning: "operations succeed in every phase, faults or not",
+		Claim: Available, Meaning: "operations succeed in every phase, including during faults",
 		Source: "Gilbert and Lynch 2002", Usual: true, Symptom: 6,
 		Checker: func(o JudgeOptions) Checker { return system.AvailableWith(o.Availability) },
 	},
 	{
-		Claim: Recovers, Meaning: "after healing, every node serves again within a bound",
+		Claim: Recovers, Meaning: "every node serves requests within a time limit after faults are healed",
 		Usual: true, Ending: true, Symptom: 5,
 		Checker: func(o JudgeOptions) Checker { return system.RecoversWith(o.Recovery) },
 	},
 
 	{
-		Claim: Sequential, Meaning: "each key has one order of operations that all its sessions agree with",
+		Claim: Sequential, Meaning: "each key has one order of operations that is consistent with every session",
 		Source: "Lamport 1979", Models: registerModels, Concurrent: true, Counts: anything,
 		Checker: func(o JudgeOptions) Checker { return weak.SequentialWith(o.Values) },
 		Implies: []Claim{NoDuplicates},
 	},
 	{
-		Claim: ReadYourWrites, Meaning: "a session sees what it wrote, or something newer",
+		Claim: ReadYourWrites, Meaning: "a session reads its own last write, or a newer one",
 		Source: "Terry et al. 1994", Models: valueModels,
 		Checker: func(o JudgeOptions) Checker { return weak.ReadYourWritesWith(o.Sessions) },
 		Reading: readingOfSessions,
 	},
 	{
-		Claim: MonotonicReads, Meaning: "a session never reads something older than before",
+		Claim: MonotonicReads, Meaning: "a session never reads a value older than one it has already read",
 		Source: "Terry et al. 1994", Models: valueModels,
 		Checker: func(o JudgeOptions) Checker { return weak.MonotonicReadsWith(o.Sessions) },
 		Reading: readingOfSessions,
 	},
 	{
-		Claim: MonotonicWrites, Meaning: "who sees a write sees what its session had written before, of any key",
+		Claim: MonotonicWrites, Meaning: "a session that sees a write also sees the writer's earlier writes, on any key",
 		Source: "Terry et al. 1994", Models: registerModels,
 		Checker: func(o JudgeOptions) Checker { return weak.MonotonicWritesWith(o.Sessions) },
 		Reading: readingOfSessions,
 	},
 	{
-		Claim: WritesFollowReads, Meaning: "who sees a write sees what its session had read before, of any key",
+		Claim: WritesFollowReads, Meaning: "a session that sees a write also sees the writer's earlier reads, on any key",
 		Source: "Terry et al. 1994", Models: registerModels,
 		Checker: func(o JudgeOptions) Checker { return weak.WritesFollowReadsWith(o.Sessions) },
 		Reading: readingOfSessions,
 	},
 	{
-		Claim: BoundedStaleness, Meaning: "no read sees a value that had been out of date for more than 500 ms",
+		Claim: BoundedStaleness, Meaning: "no read returns a value that was replaced more than 500 ms earlier",
 		Source: "Bailis et al. 2012", Models: registerModels,
 		Checker: func(o JudgeOptions) Checker { return weak.BoundedStalenessWith(o.Staleness) },
 		Reading: func(o JudgeOptions) Options { return o.Staleness.Options },
 	},
 	{
-		Claim: NoPhantoms, Meaning: "nothing is seen that nobody wrote",
+		Claim: NoPhantoms, Meaning: "every value that is read was written",
 		Models: slices.Concat(valueModels, brokerModels), Replicas: true,
 		Checker: func(o JudgeOptions) Checker { return weak.NoPhantomsWith(o.Values) },
 	},
 	{
-		Claim: NoComebacks, Meaning: "a value that was seen replaced does not come back",
+		Claim: NoComebacks, Meaning: "a value never reappears after its replacement was observed",
 		Models:  registerModels,
 		Checker: func(o JudgeOptions) Checker { return weak.NoComebacksWith(o.Values) },
 	},
 	{
-		Claim: NoResurrections, Meaning: "a value that was seen deleted does not come back",
+		Claim: NoResurrections, Meaning: "a value never reappears after its deletion was observed",
 		Models:  registerModels,
 		Checker: func(o JudgeOptions) Checker { return weak.NoResurrectionsWith(o.Values) },
 	},
 	{
-		Claim: NoDuplicates, Meaning: "no compare-and-set takes a value that another one took; no element is listed or delivered twice",
+		Claim: NoDuplicates, Meaning: "no two compare-and-sets replace the same value; no element is listed or delivered twice",
 		Models: slices.Concat(valueModels, brokerModels, []string{ModelUniqueIDs}), Concurrent: true,
 		Checker: func(o JudgeOptions) Checker { return weak.NoDuplicatesWith(o.Values) },
 	},
 	{
-		Claim: ConvergesWhenRead, Meaning: "replicas agree, at the latest when clients have read every key at every node",
+		Claim: ConvergesWhenRead, Meaning: "replicas converge once clients have read every key at every node",
 		Replicas: true, Symptom: 3,
 		Checker: func(JudgeOptions) Checker { return system.CheckConvergesWhenRead },
 	},
 	{
-		Claim: ServesBySide, Meaning: "the sides of a partition serve what their number of replicas allows, and nothing else",
+		Claim: ServesBySide, Meaning: "each side of a partition serves exactly the operations for which it has a quorum",
 		Source: "Gifford 1979", Symptom: 4, Incidental: true,
 		Checker: func(o JudgeOptions) Checker { return system.ServesBySideWith(o.Sides) },
 	},
 	{
-		Claim: Progresses, Meaning: "while survivable faults stand still, no healthy node and no key is stuck",
+		Claim: Progresses, Meaning: "no healthy node or key stalls while survivable faults remain unchanged",
 		Source: "Dwork, Lynch and Stockmeyer 1988", Symptom: 4, Incidental: true, Ending: true, Stillness: ProgressOptions{}.Stillness,
 		Checker: func(o JudgeOptions) Checker { return system.ProgressesWith(o.Progress) },
 	},
 	{
-		Claim: NoCrash, Meaning: "no process of the system ends by itself",
+		Claim: NoCrash, Meaning: "no process of the system crashes",
 		Checker: func(JudgeOptions) Checker { return system.CheckNoCrash },
-		Always:  "no fault ends a process but those that are asked to", Symptom: 1, Told: true,
+		Always:  "a process may stop only when a fault kills it", Symptom: 1, Told: true,
 	},
 
 	{
-		Claim: NoLostElements, Meaning: "an element that is known to be there stays until somebody takes it",
+		Claim: NoLostElements, Meaning: "an acknowledged or observed element remains until it is removed",
 		Source: "Jepsen's set-full", Models: slices.Concat(elementModels, brokerModels), Ending: true,
 		Checker: func(JudgeOptions) Checker { return weak.CheckSets },
 	},
 	{
-		Claim: Counted, Meaning: "a counter shows every addition that is certain, and none that is impossible",
+		Claim: Counted, Meaning: "a counter includes every acknowledged addition, and none that cannot have happened",
 		Source: "Jepsen's counter", Models: []string{ModelCounter}, Concurrent: true,
 		Checker: func(o JudgeOptions) Checker { return weak.CountedWith(o.Values) },
 	},
 	{
-		Claim: Conserved, Meaning: "every read of a bank sees the same total",
+		Claim: Conserved, Meaning: "every read of a bank returns the same total",
 		Source: "Jepsen's bank", Models: []string{ModelBank}, Concurrent: true,
 		Checker:  func(o JudgeOptions) Checker { return weak.BankWith(o.Bank) },
 		evidence: func(_ *history.History, ops []int) []int { return slices.Clone(ops) },
 	},
 	{
-		Claim: ConsistentLog, Meaning: "every committed record has one offset, and consumers receive all records in the order of their offsets",
+		Claim: ConsistentLog, Meaning: "every committed record has one offset, and consumers receive all records in offset order",
 		Source: "Jepsen's kafka", Models: []string{ModelLog}, Ending: true,
 		Checker:  func(JudgeOptions) Checker { return kafka.Check },
 		evidence: kafka.Evidence, suits: kafka.Recorded,
 	},
 	{
-		Claim: EventuallyCounted, Meaning: "a counter shows a sum of additions, and in the end every acknowledged one",
+		Claim: EventuallyCounted, Meaning: "a counter is always a sum of additions, and eventually includes every acknowledged one",
 		Source: "Shapiro et al. 2011", Models: verdict.EventualCounters(), Ending: true,
 		Checker:  func(o JudgeOptions) Checker { return eventual.CheckCounters(o.Values) },
 		evidence: eventual.Evidence,

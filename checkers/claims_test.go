@@ -56,7 +56,7 @@ func TestFreshReads(t *testing.T) {
 func TestFreshReadsReason(t *testing.T) {
 	h := checktest.Parse(t, "w1@1000000-2000000 w2@3000000-4000000 r1@9000000-9500000 r1@14000000-15000000 r2@16000000-16000001")
 	r := FreshReadsWith(Options{})(Input{History: h}, Budget{})
-	require.Equal(t, `2 of 3 reads broken (21–94 %), first on key "k0": process 2's read of 1 (0.009000 s to 0.009500 s) saw an old value: process 1's write of 2 (0.003000 s to 0.004000 s) had completed 5 ms earlier; the most stale by 10 ms`, r.Reason)
+	require.Equal(t, `2 of 3 reads broken (21–94 %), first on key "k0": process 2's read of 1 (0.009000 s to 0.009500 s) saw a stale value: process 1's write of 2 (0.003000 s to 0.004000 s) had completed 5 ms earlier; maximum staleness 10 ms`, r.Reason)
 }
 
 func TestLostWrites(t *testing.T) {
@@ -67,7 +67,7 @@ func TestLostWrites(t *testing.T) {
 		violations    int
 	}{
 		{"there", "w1@1-2 w2@3-4", checktest.ReplicasOf("2", "2"), Held, 0},
-		{"at one replica", "w1@1-2 w2@3-4", checktest.ReplicasOf("1", "2"), Held, 0},
+		{"on at least one replica", "w1@1-2 w2@3-4", checktest.ReplicasOf("1", "2"), Held, 0},
 		{"beaten by an older one", "w1@1-2 w2@3-4", checktest.ReplicasOf("1", "1"), Broken, 1},
 		{"both gone", "w1@1-2 w2@3-4", checktest.ReplicasOf("nil", "nil"), Broken, 2},
 		{"older ones are not missed", "w1@1-2 w2@3-4 w3@5-6", checktest.ReplicasOf("3"), Held, 0},
@@ -189,7 +189,7 @@ func TestConverges(t *testing.T) {
 	r = CheckConverges(Input{History: h, Replicas: checktest.ReplicasOf("~", "1", "1", "~"), Settled: time.Second}, Budget{})
 	require.Equal(t, "2 replicas on 1 key agree, 1 s after the clients had stopped", r.Reason)
 	r = CheckConverges(Input{History: h, Replicas: checktest.ReplicasOf("~", "~"), Settled: time.Second}, Budget{})
-	require.Equal(t, `every node says that key "k0" lives on another`, r.Reason)
+	require.Equal(t, `every node reports that key "k0" is stored on a different node`, r.Reason)
 }
 
 func TestAvailabilityByPhase(t *testing.T) {
@@ -242,7 +242,7 @@ func TestImpatientClients(t *testing.T) {
 	}
 	for _, r := range judge(10 * time.Millisecond)[:3] {
 		require.Equal(t, Unknown, r.Verdict, r.Claim)
-		require.Contains(t, r.Reason, "clients waited 10 ms at most, which is too short: half of the operations that were served took longer than 4 ms; take a longer --op-timeout")
+		require.Contains(t, r.Reason, "the operation timeout of 10 ms is too short: half of the served operations took longer than 4 ms; use a longer --op-timeout")
 	}
 	for _, r := range judge(time.Second)[1:3] {
 		require.Equal(t, Broken, r.Verdict, r.Claim)
@@ -269,12 +269,12 @@ func TestRecovers(t *testing.T) {
 	r = check(change(func(o *history.Op) bool { return o.Node == 2 && o.F == history.Write }, history.Info))
 	require.Equal(t, Broken, r.Verdict)
 	require.Contains(t, r.Reason, "no write at node 2 was ok within 500 ms after healing")
-	require.Contains(t, r.Reason, "never was until the end")
+	require.Contains(t, r.Reason, "none succeeded by the end of the run")
 	require.Len(t, r.Ops, 1)
 
 	r = check(change(func(o *history.Op) bool { return o.Node == 1 && o.Call < 2_700_000_000 }, history.Fail))
 	require.Equal(t, Broken, r.Verdict, "too late")
-	require.Contains(t, r.Reason, "one first was after 7")
+	require.Contains(t, r.Reason, "one the first succeeded after 7")
 
 	h := checktest.Run()
 	h.Phases = h.Phases[:2]
@@ -307,13 +307,13 @@ func TestTested(t *testing.T) {
 		opts   TestedOptions
 		why    string
 	}{
-		{"cut off", func(h *history.History) { h.Cut = errors.New("damaged at byte 17") }, TestedOptions{}, "the history is cut off: damaged at byte 17"},
-		{"empty", func(h *history.History) { h.Ops = nil }, TestedOptions{}, "there are no operations"},
+		{"cut off", func(h *history.History) { h.Cut = errors.New("damaged at byte 17") }, TestedOptions{}, "the history is truncated: damaged at byte 17"},
+		{"empty", func(h *history.History) { h.Ops = nil }, TestedOptions{}, "the history has no operations"},
 		{"fault did not bite", func(h *history.History) {
 			h.Faults[0].Effect = history.Proof{Evidence: "the pid is the same"}
-		}, TestedOptions{}, "fault 1 (kill node 2) was not seen to take effect: the pid is the same"},
-		{"fault not healed", func(h *history.History) { h.Faults[0].Recovery = history.Proof{} }, TestedOptions{}, "fault 1 (kill node 2) was not seen to be healed: no observation"},
-		{"no fault", func(h *history.History) { h.Faults = nil }, TestedOptions{MinFaults: 1}, "0 faults happened, and 1 were asked for"},
+		}, TestedOptions{}, "fault 1 (kill node 2) was not verified to take effect: the pid is the same"},
+		{"fault not healed", func(h *history.History) { h.Faults[0].Recovery = history.Proof{} }, TestedOptions{}, "fault 1 (kill node 2) was not verified: no evidence"},
+		{"no fault", func(h *history.History) { h.Faults = nil }, TestedOptions{MinFaults: 1}, "0 faults injected, but 1 requested"},
 		{"no writes during faults", func(h *history.History) {
 			for i := range h.Ops {
 				if o := &h.Ops[i]; o.F == history.Write && o.Call >= h.Phases[1].Start && o.Call < h.Phases[1].End {

@@ -38,7 +38,7 @@ func TestConvergesWhenRead(t *testing.T) {
 		})
 	}
 	r := system.CheckConvergesWhenRead(Input{History: h, Replicas: checktest.ReplicasOf("1", "nil"), Settled: -1}, Budget{})
-	require.Equal(t, `nobody read the keys that differ: replicas differ on 1 of 1 key, first on key "k0": node 0 holds 1 and node 1 holds nothing`, r.Reason)
+	require.Equal(t, `no client read the keys that differ: replicas differ on 1 of 1 key, first on key "k0": node 0 holds 1 and node 1 holds nothing`, r.Reason)
 }
 
 // Keys that differ are a rate, and values side by side a figure.
@@ -49,5 +49,5 @@ func TestConvergesFigures(t *testing.T) {
 	}
 	r := CheckConverges(Input{History: h, Replicas: [][]harness.Replica{row(2), row(3)}, Settled: -1}, Budget{})
 	require.Equal(t, "1 of 2 keys broken (9.5–91 %)", r.Rate.String())
-	require.Equal(t, "values at a replica of a key: p50 2, p95 2, p99 2, max 2 values, of 2", r.Figures[0].String())
+	require.Equal(t, "values per key and replica: p50 2, p95 2, p99 2, max 2 values, of 2", r.Figures[0].String())
 }

@@ -26,8 +26,8 @@ func TestCounted(t *testing.T) {
 		why  string
 	}{
 		{"all seen", []history.Op{add(2, 1, 2), add(3, 3, 4), read(5, 5, 6)}, Held, "1 read, all between"},
-		{"one lost", []history.Op{add(2, 1, 2), add(3, 3, 4), read(2, 5, 6)}, Broken, "at least 5 and at most 5; at most 3 too little and 0 too much"},
-		{"too much", []history.Op{add(2, 1, 2), read(3, 5, 6)}, Broken, "0 too little and 1 too much"},
+		{"one lost", []history.Op{add(2, 1, 2), add(3, 3, 4), read(2, 5, 6)}, Broken, "at least 5 and at most 5; at most 3 too low and 0 too much"},
+		{"too high", []history.Op{add(2, 1, 2), read(3, 5, 6)}, Broken, "0 too low and 1 too much"},
 		{"not yet", []history.Op{add(2, 1, 5), read(0, 5, 6)}, Held, ""},
 		{"already", []history.Op{add(2, 6, 9), read(2, 5, 6)}, Held, ""},
 		{"too early", []history.Op{add(2, 7, 9), read(2, 5, 6)}, Broken, ""},

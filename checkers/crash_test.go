@@ -22,10 +22,10 @@ func TestNoCrash(t *testing.T) {
 		want    Verdict
 		reason  string
 	}{
-		{"a history from elsewhere", nil, Unknown, "nobody watched the processes: only a run of assay tells whether one ended by itself"},
-		{"none", &harness.Account{Nodes: 3}, Held, "no process of 3 nodes ended by itself"},
+		{"a history from elsewhere", nil, Unknown, "the processes were not monitored: crashes are detected only in a run of assay"},
+		{"none", &harness.Account{Nodes: 3}, Held, "no process of 3 nodes"},
 		{"a world that cannot tell", &harness.Account{Nodes: 3, Unwatched: "no engine"}, Unknown,
-			"whether a process ended by itself could not be found out: no engine"},
+			"crash detection failed: no engine"},
 		{"a panic", &harness.Account{Nodes: 3, Crashes: []harness.Crash{panicked}}, Broken,
 			"node 2 exited with status 2, 3.2 s into the run; its log ends: panic: index out of range [3]"},
 		{"a signal that is told already", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, At: 1e9, How: "exited with status 2: SIGABRT: abort",
@@ -37,11 +37,11 @@ func TestNoCrash(t *testing.T) {
 		{"a node that does not start, and says why", &harness.Account{Nodes: 3, Crashes: []harness.Crash{refused, panicked, panicked}}, Broken,
 			"node 0 refused to start, 4 s into the run; its log ends: record 7 is damaged (the first of 3 crashes, of 2 nodes)"},
 		{"a node that stops when its disk fails", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped}}, Held,
-			"a process ended only over a fault (1 time): after EIO node 1 exited with status 1, 1 s into the run"},
+			"processes stopped only because of faults (1 time): after EIO node 1 exited with status 1, 1 s into the run"},
 		{"a node that refuses damaged files", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, At: 1e9, How: "refused to start", Damaged: true}}}, Held,
-			"a process ended only over a fault (1 time): after damage to its files node 1 refused to start, 1 s into the run"},
+			"processes stopped only because of faults (1 time): after damage to its files node 1 refused to start, 1 s into the run"},
 		{"each excuse is told", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped, {Node: 1, At: 2e9, How: harness.OOMKilled, OutOf: harness.Memory}, stopped}}, Held,
-			"a process ended only over a fault (3 times): after EIO node 1 exited with status 1, 1 s into the run (the first of 2 crashes, of 1 node); " +
+			"processes stopped only because of faults (3 times): after EIO node 1 exited with status 1, 1 s into the run (the first of 2 crashes, of 1 node); " +
 				"under a limit of memory node 1 was killed for want of memory, 2 s into the run"},
 		{"that excuses no other", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped, refused}}, Broken,
 			"node 0 refused to start, 4 s into the run; its log ends: record 7 is damaged"},

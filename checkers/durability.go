@@ -14,8 +14,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// ImpliesDurability reports whether a claim cannot hold once an acknowledged write is lost: a read
-// after the end of the history would violate it.
+// ImpliesDurability reports whether losing an acknowledged write breaks a claim, because a read after
+// the end of the history would violate it.
 func ImpliesDurability(c Claim) bool {
 	switch c {
 	case Linearizable, FreshReads, Counted, ParallelSnapshotIsolation.Strict(), RepeatableRead.Strict():
@@ -25,8 +25,8 @@ func ImpliesDurability(c Claim) bool {
 	return slices.ContainsFunc(d.Implies, ImpliesDurability)
 }
 
-// Missing returns the keys of which final reads do not show every acknowledged write of a
-// history. It is made for harness.Options.Missing.
+// Missing returns the keys whose final reads lack an acknowledged write. It is intended for
+// harness.Options.Missing.
 func (o JudgeOptions) Missing(h *history.History, reads [][]harness.Replica) []int32 {
 	l := o.losses(Input{History: h, FinalReads: reads}, false)
 	return slices.Concat(l.Keys, l.Undecided)

@@ -30,7 +30,7 @@ func excuse(in Input, r Result) Result {
 	}
 	if why != "" {
 		r.Verdict, r.Code, r.Detail = Unknown, code.Environment, ""
-		r.Reason = fmt.Sprintf("%s; that need not be the system's fault: %s", why, r.Reason)
+		r.Reason = fmt.Sprintf("%s; the system may not be the cause: %s", why, r.Reason)
 	}
 	return r
 }
@@ -43,7 +43,7 @@ func lostWorld(in Input, fatal bool) string {
 	}
 	for _, l := range in.Account.Losses {
 		if l.Fatal || !fatal {
-			return fmt.Sprintf("a part of the world was lost at %s: %s", view.Clock(l.At), l.What)
+			return fmt.Sprintf("part of the test environment failed at %s: %s", view.Clock(l.At), l.What)
 		}
 	}
 	return ""
@@ -55,7 +55,7 @@ func notHealed(in Input) string {
 	for i := range in.History.Faults {
 		f := &in.History.Faults[i]
 		if none := (history.Proof{}); !f.Recovery.OK && (in.Account != nil || f.Recovery != none || f.Effect != none) {
-			return fmt.Sprintf("fault %d (%s %s) was not seen to be healed: %s", f.ID, f.Kind, f.Detail, view.Evidence(f.Recovery))
+			return fmt.Sprintf("the healing of fault %d (%s %s) was not verified: %s", f.ID, f.Kind, f.Detail, view.Evidence(f.Recovery))
 		}
 	}
 	return ""

@@ -47,7 +47,7 @@ func TestSessionsOfCollections(t *testing.T) {
 	require.Equal(t, Held, got.Verdict, "two sessions see different things")
 	h = one(checktest.ParseCollection(t, "[1,3]@3-4 [3]@5-6"))
 	got = weak.MonotonicReadsWith(SessionOptions{})(Input{History: h}, Budget{})
-	require.Contains(t, got.Reason, "does not see 1, which its session knew from")
+	require.Contains(t, got.Reason, "does not see 1, which its session had observed in")
 	require.Equal(t, []int{0, 1}, got.Ops)
 }
 

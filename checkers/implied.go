@@ -31,7 +31,7 @@ func (o JudgeOptions) settle(in Input, r *Result, judged []Result, b Budget) {
 		}
 		r.Verdict, r.By, r.Checked, r.Violations = Broken, c, weaker.Checked, weaker.Violations
 		r.Key, r.Ops, r.RanOut = weaker.Key, slices.Clone(weaker.Ops), ""
-		r.Code, r.Reason = weaker.Code, fmt.Sprintf("%s is broken, which every linearizable history keeps: %s", c, weaker.Reason)
+		r.Code, r.Reason = weaker.Code, fmt.Sprintf("linearizability implies %s, which is broken: %s", c, weaker.Reason)
 		return
 	}
 }

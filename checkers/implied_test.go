@@ -16,7 +16,7 @@ func TestWhatIsImpliedSettlesIt(t *testing.T) {
 	in, opts := Input{History: h}, ofModel(Options{Model: ModelKV})
 	results := Check(in, []Claim{Linearizable}, Budget{Memory: 1}, opts) // too little for any search
 	require.Equal(t, Broken, results[0].Verdict, results[0].Reason)
-	require.Contains(t, results[0].Reason, "every linearizable history keeps")
+	require.Contains(t, results[0].Reason, "linearizability implies")
 	opts.Minimize(in, results, MinimizeOptions{})
 	require.NotEmpty(t, results[0].Minimal)
 }

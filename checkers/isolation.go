@@ -26,7 +26,7 @@ const (
 	StrictSerializable        = verdict.StrictSerializable
 )
 
-// What is assumed and found of transactions; package verdict has their constants.
+// The assumptions and findings for transactions. Package verdict defines their constants.
 type (
 	Assumption = verdict.Assumption
 	Isolation  = verdict.Isolation
@@ -34,7 +34,7 @@ type (
 	Edge       = verdict.Edge
 )
 
-// Assumptions lists what can be declared about the registers of transactions.
+// Assumptions returns the assumptions that can be declared for the registers of transactions.
 func Assumptions() []string { return verdict.Assumptions() }
 
 // isolationLevels defines each level in its three forms.
@@ -42,28 +42,28 @@ func isolationLevels() (all []Definition) {
 	for _, d := range []Definition{
 		{Claim: ReadUncommitted, Meaning: "transactions write all keys in one order: no G0",
 			Source: "Adya 1999"},
-		{Claim: ReadCommitted, Meaning: "transactions read only what is committed: no G0, G1a, G1b or G1c",
+		{Claim: ReadCommitted, Meaning: "transactions read only committed data: no G0, G1a, G1b or G1c",
 			Source: "Adya 1999", Implies: []Claim{ReadUncommitted}},
-		{Claim: MonotonicAtomicView, Meaning: "a transaction that has seen one write of another sees its others",
+		{Claim: MonotonicAtomicView, Meaning: "a transaction that has seen one write of a transaction sees its other writes",
 			Source: "Bailis et al. 2014", Implies: []Claim{ReadCommitted}},
-		{Claim: ReadAtomic, Meaning: "a transaction sees all writes of another or none, whatever the order of its reads",
+		{Claim: ReadAtomic, Meaning: "a transaction sees all or none of a transaction's writes, in any order of reads",
 			Source: "Bailis et al. 2014", Implies: []Claim{MonotonicAtomicView}},
-		{Claim: Causal, Meaning: "a transaction that sees another also sees all that the other had seen",
+		{Claim: Causal, Meaning: "a transaction that sees a write also sees everything that its writer had seen",
 			Source: "Cerone, Bernardi and Gotsman 2015", Implies: []Claim{ReadAtomic}},
 		{Claim: ParallelSnapshotIsolation, Meaning: "transactions read causal snapshots and lose no update: no G-single",
 			Source: "Sovran et al. 2011", Implies: []Claim{Causal}},
-		{Claim: SnapshotIsolation, Meaning: "transactions read snapshots of one order of commits: no G-nonadjacent",
+		{Claim: SnapshotIsolation, Meaning: "transactions read snapshots of a single commit order: no G-nonadjacent",
 			Source: "Berenson et al. 1995", Implies: []Claim{ParallelSnapshotIsolation}},
-		{Claim: RepeatableRead, Meaning: "no cycle of dependencies on single keys: no G2-item",
+		{Claim: RepeatableRead, Meaning: "no dependency cycle on individual keys: no G2-item",
 			Source: "Adya 1999", Implies: []Claim{MonotonicAtomicView}},
 		{Claim: Serializable, Meaning: "transactions take effect one at a time, in some order",
 			Source: "Papadimitriou 1979", Implies: []Claim{SnapshotIsolation, RepeatableRead}},
 	} {
 		name := string(d.Claim)
 		session := Definition{Claim: d.Claim.Session(), Aliases: []string{"strong-session-" + name}, FormOf: d.Claim,
-			Meaning: name + ", in the order of each process", Implies: []Claim{d.Claim}}
+			Meaning: name + ", respecting the order of each process", Implies: []Claim{d.Claim}}
 		strict := Definition{Claim: d.Claim.Strict(), Aliases: []string{"strong-" + name}, FormOf: d.Claim,
-			Meaning: name + ", in the order of real time", Implies: []Claim{session.Claim}}
+			Meaning: name + ", respecting real-time order", Implies: []Claim{session.Claim}}
 		for _, weaker := range d.Implies {
 			session.Implies, strict.Implies = append(session.Implies, weaker.Session()), append(strict.Implies, weaker.Strict())
 		}
@@ -79,15 +79,15 @@ func isolationLevels() (all []Definition) {
 // IsLevel reports whether a claim is an isolation level, in any of its forms.
 func IsLevel(c Claim) bool { return txn.IsLevel(c) }
 
-// CheckTxnStream judges isolation levels of a stored history in one pass, with about 170 bytes for
-// a short transaction on lists. It returns where the history was cut off, if it was. The error is
-// one of reading, or [history.ErrNoStream] if the history or a claim needs all of it in memory.
+// CheckTxnStream checks a stored history for isolation levels in one pass, using about 170 bytes per
+// short list transaction. It returns where the history was truncated, if it was. The error is a read
+// error, or [history.ErrNoStream] if the history or a claim cannot be streamed.
 func CheckTxnStream(read func(history.Sink) (cut, err error), claims []Claim, opts Options, b Budget) (results []Result, cut, err error) {
 	return txn.CheckStream(read, claims, opts, b)
 }
 
-// PartOfStream returns the transactions of the violations that [CheckTxnStream] has found, as a
-// history of their own. It reads the stored history twice more.
+// PartOfStream returns a history of the transactions in the violations that [CheckTxnStream] found. It
+// reads the stored history two more times.
 func PartOfStream(read func(history.Sink) (cut, err error), broken []Result) (*history.History, error) {
 	var ops []int
 	for _, r := range broken {
@@ -101,8 +101,8 @@ func PartOfStream(read func(history.Sink) (cut, err error), broken []Result) (*h
 	return pruned(h).History, nil
 }
 
-// PartOf returns the smallest violation of a minimized result as a history of its own, which is
-// judged the same. What transactions read from those that are left out is left out with them.
+// PartOf returns the minimal violation of a minimized result as a separate history with the same
+// verdict. Values written by omitted transactions are removed from the reads.
 func PartOf(in Input, r Result) Input {
 	if r.Isolation == nil {
 		return Part(in, r.Minimal, r.Key)

@@ -16,7 +16,7 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
-// JudgeOptions are the options of all checkers.
+// JudgeOptions holds the options of all checkers. The zero value selects the defaults.
 type JudgeOptions struct {
 	Linearizable Options
 	Fresh        Options
@@ -24,7 +24,7 @@ type JudgeOptions struct {
 	Availability AvailabilityOptions
 	Recovery     RecoveryOptions
 	Tested       TestedOptions
-	// Values is for the claims about values beside those above.
+	// Values applies to the claims about values that have no field of their own.
 	Values    Options
 	Sessions  SessionOptions
 	Staleness StalenessOptions
@@ -35,11 +35,9 @@ type JudgeOptions struct {
 	Informational []Claim
 }
 
-// Judge answers the claims, Tested always first and then the others as they
-// are given, each within the budget. The other AlwaysClaims are judged of every run that has
-// an account, last if they are not among them. A claim that would be Held by a run that
-// did not test anything is Unknown; one that is Broken stays Broken, since a
-// counterexample needs no minimum.
+// Judge checks the claims of a run, each within the budget. The results start with [Tested], followed by
+// the claims in order and, if the input has a run manifest, the remaining [AlwaysClaims]. If the run did
+// not test enough, Held becomes Unknown. Broken stays Broken, because one counterexample is sufficient.
 func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	claims = slices.DeleteFunc(slices.Clone(claims), func(c Claim) bool { return c == Tested })
 	needs := func(c Claim) bool { return needsOverlap(in, c) && !slices.Contains(opts.Informational, c) }
@@ -58,7 +56,7 @@ func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 		}
 		if r.Verdict == Held && tested.Verdict != Held {
 			r.Verdict, r.Code = Unknown, Untested
-			r.Reason = fmt.Sprintf("nothing speaks against it (%s), but the run did not test enough: %s", r.Reason, tested.Reason)
+			r.Reason = fmt.Sprintf("no violation was found (%s), but the run did not test enough: %s", r.Reason, tested.Reason)
 		}
 		results = append(results, r)
 	}
@@ -74,9 +72,8 @@ func needsOverlap(in Input, c Claim) bool {
 	return d.Concurrent && !(faults && (c == Linearizable || c == Sequential))
 }
 
-// Check answers the claims in the order in which they are given, each within the
-// budget, without asking whether a run tested anything: right for histories of
-// other tools.
+// Check checks the claims in order, each within the budget. Unlike [Judge], it does not require that the
+// run tested enough, so it suits histories from other tools.
 func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	in = in.Shared()
 	if in.History != nil {
@@ -86,7 +83,7 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	for _, c := range claims {
 		check := opts.checker(c)
 		if check == nil {
-			results = append(results, Result{Claim: c, Key: -1, Code: code.NotJudged, Reason: fmt.Sprintf("there is no checker for the claim %q; there are %v", c, Claims())})
+			results = append(results, Result{Claim: c, Key: -1, Code: code.NotJudged, Reason: fmt.Sprintf("the claim %q has no checker: use one of %v", c, Claims())})
 			continue
 		}
 		if why := opts.beside(c); why != "" {
@@ -141,14 +138,14 @@ func answered(in Input, r Result) Result {
 	switch d, _ := Define(r.Claim); {
 	case r.Verdict != Held || d.Models == nil:
 	case !slices.ContainsFunc(in.History.Ops, served):
-		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "no operation was ever answered"
+		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "no operation received a response"
 	case r.Claim == Linearizable && !slices.ContainsFunc(in.History.Ops, looked):
-		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "values went in, but no answer tells what became of them"
+		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "values were inserted, but no response shows what happened to them"
 	}
 	return r
 }
 
-// Overall is the worst verdict of the results that are not informational; Unknown for none.
+// Overall returns the worst verdict of the non-informational results, or Unknown if there are none.
 func Overall(results []Result) Verdict {
 	worst, counted := Held, false
 	for i := range results {
@@ -162,9 +159,8 @@ func Overall(results []Result) Verdict {
 	return worst
 }
 
-// Minimize finds the smallest part of each broken result and notes its
-// operations in the result. A result whose claim has none stays as it is, and so
-// does one for which none is found in time.
+// Minimize sets [Result.Minimal] of each broken result to a minimal violation. It leaves a result
+// unchanged if the claim cannot be minimized or time runs out.
 func (o JudgeOptions) Minimize(in Input, results []Result, opts MinimizeOptions) {
 	for i := range results {
 		r := &results[i]

@@ -52,7 +52,7 @@ func withProgramOrder(check Checker) Checker {
 		}
 		for relaxed := range ties.Relaxed() {
 			if b.Time > 0 && time.Since(began) > b.Time {
-				return Result{Claim: res.Claim, Key: -1, Code: code.Budget, Reason: "the time budget ran out while operations with equal timestamps were put in program order"}
+				return Result{Claim: res.Claim, Key: -1, Code: code.Budget, Reason: "the time budget ran out while putting operations with equal timestamps in program order"}
 			}
 			if found := check(retimed(relaxed), b); found.Verdict == Broken {
 				return linear.ByProgramOrder(linear.Restored(found, relaxed))

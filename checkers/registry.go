@@ -9,9 +9,8 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Register adds a claim, which can then be asked for like those of this package. It
-// is called before anything is judged, from an init function; a definition that is
-// incomplete, or whose name is taken, panics.
+// Register adds a claim, which can then be requested like a built-in one. Call it from an init function.
+// It panics if the definition is incomplete or its name is taken.
 func Register(d Definition) {
 	if d.Meaning == "" || d.Checker == nil {
 		panic(fmt.Sprintf("checkers: the claim %q needs a meaning and a checker", d.Claim))
@@ -21,7 +20,7 @@ func Register(d Definition) {
 			panic(fmt.Sprintf("checkers: %v", err))
 		}
 		if name == everyClaim {
-			panic(fmt.Sprintf("checkers: no claim can be called %q, which stands for several", name))
+			panic(fmt.Sprintf("checkers: the claim name %q is reserved", name))
 		}
 		if other, taken := named(name); taken {
 			panic(fmt.Sprintf("checkers: the claim %s cannot be named %q, as %s is", d.Claim, name, other))
@@ -39,11 +38,11 @@ func Define(c Claim) (d Definition, ok bool) {
 	return registry[i], true
 }
 
-// Claims returns all claims that can be asked for, in the order of tables. Tested is
-// not among them: every run is judged by it.
+// Claims returns all claims that can be requested, in table order. It omits Tested, which is checked in
+// every run.
 func Claims() []Claim { return ClaimsWhere(func(Definition) bool { return true }) }
 
-// ClaimsWhere returns those of Claims whose definition is as asked for.
+// ClaimsWhere returns the [Claims] whose definition satisfies keep.
 func ClaimsWhere(keep func(Definition) bool) []Claim {
 	var all []Claim
 	for _, d := range registry {
@@ -54,25 +53,25 @@ func ClaimsWhere(keep func(Definition) bool) []Claim {
 	return all
 }
 
-// UsualClaims returns those that are judged where nobody names others.
+// UsualClaims returns the claims that are checked by default.
 func UsualClaims() []Claim { return ClaimsWhere(func(d Definition) bool { return d.Usual }) }
 
-// AlwaysClaims returns those by which every run is judged, asked for or not: Tested first.
+// AlwaysClaims returns the claims that are checked in every run, starting with Tested.
 func AlwaysClaims() []Claim {
 	return append([]Claim{Tested}, ClaimsWhere(func(d Definition) bool { return d.Always != "" })...)
 }
 
-// ClaimsAbout returns those that can be judged of a history of the model.
+// ClaimsAbout returns the claims that apply to a model.
 func ClaimsAbout(model string) []Claim {
 	return ClaimsWhere(func(d Definition) bool { return d.About(model) })
 }
 
-// SortClaims returns claims in the order of tables, each once.
+// SortClaims returns the claims in table order, without duplicates.
 func SortClaims(cs []Claim) []Claim {
 	return ClaimsWhere(func(d Definition) bool { return slices.Contains(cs, d.Claim) })
 }
 
-// About reports whether the claim can be judged of a history of the model.
+// About reports whether the claim applies to a model.
 func (d Definition) About(model string) bool {
 	return d.Models == nil || slices.Contains(d.Models, model) || d.Claim == Linearizable && openmodel.Named(model) != nil
 }
@@ -80,9 +79,8 @@ func (d Definition) About(model string) bool {
 // everyClaim stands for several claims in a list.
 const everyClaim = "all"
 
-// ParseClaims reads a list of claims such as "linearizable,converges", by any of their
-// names. They are returned in the order of the list, each once; "all" stands for the
-// given ones.
+// ParseClaims parses a list of claim names or aliases, such as "linearizable,converges". It keeps their
+// order and removes duplicates. The name "all" expands to the argument all.
 func ParseClaims(list string, all []Claim) ([]Claim, error) {
 	listed, err := textfmt.Names(list)
 	if err != nil {
@@ -105,7 +103,7 @@ func ParseClaims(list string, all []Claim) ([]Claim, error) {
 		}
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("no claim given: name at least one of %s", ListClaims(Claims()))
+		return nil, fmt.Errorf("no claim given: use at least one of %s", ListClaims(Claims()))
 	}
 	return out, nil
 }
@@ -120,7 +118,7 @@ func named(name string) (Claim, bool) {
 	return "", false
 }
 
-// ListClaims writes claims for people, as ParseClaims reads them.
+// ListClaims formats claims as a list of names.
 func ListClaims(cs []Claim) string { return strings.Join(claimNames(cs), ", ") }
 
 func claimNames(cs []Claim) []string {
@@ -131,8 +129,7 @@ func claimNames(cs []Claim) []string {
 	return names
 }
 
-// Judgeable returns the claims that can be judged of a history, given what is known of
-// the run beside it.
+// Judgeable returns the claims that can be checked for an input.
 func (o JudgeOptions) Judgeable(in Input) []Claim {
 	if o.Linearizable.Model == "" && in.History != nil {
 		o.Linearizable.Model = ModelOf(in.History)
@@ -156,7 +153,7 @@ func (o JudgeOptions) beside(c Claim) string {
 		model = o.Linearizable.Model
 	}
 	if d, known := Define(c); known && model != "" && !d.About(model) {
-		return fmt.Sprintf("the claim %s says nothing of the model %s", c, model)
+		return fmt.Sprintf("the claim %s does not apply to the model %s", c, model)
 	}
 	return ""
 }

@@ -15,7 +15,7 @@ import (
 func MarkInterrupted(results []Result) {
 	for i := range results {
 		if r := &results[i]; r.Verdict != Broken {
-			r.Verdict, r.Code, r.Reason = Unknown, code.Interrupted, "interrupted; not broken by then"
+			r.Verdict, r.Code, r.Reason = Unknown, code.Interrupted, "interrupted before any violation was found"
 		}
 	}
 }
@@ -24,14 +24,14 @@ func MarkInterrupted(results []Result) {
 // error that ended the reading, or nil.
 func MarkTruncated(results []Result, cut error) {
 	if cut != nil {
-		withhold(results, code.Truncated, fmt.Sprintf("held as far as it can be read: %v", cut))
+		withhold(results, code.Truncated, fmt.Sprintf("no violation in the readable part of the history: %v", cut))
 	}
 }
 
 // MarkSurvivable makes held results unknown. It is for a run whose faults were meant to exceed what
 // its setting survives, and did not.
 func MarkSurvivable(results []Result) {
-	withhold(results, code.Survivable, "the faults were to get beyond what the setting survives, and did not")
+	withhold(results, code.Survivable, "the faults were meant to exceed what the setting survives, but did not")
 }
 
 // withhold makes held results unknown.
@@ -43,8 +43,8 @@ func withhold(results []Result, c Code, reason string) {
 	}
 }
 
-// DropIncidental removes the results of [Definition.Incidental] claims for which the run had nothing
-// to judge, and returns those claims too. It is for claims that nobody requested by name. Like
+// DropIncidental removes the results of [Definition.Incidental] claims for which the run had no
+// evidence, and also returns those claims. Use it for claims that were not requested by name. Like
 // [slices.DeleteFunc], it modifies its argument.
 func DropIncidental(results []Result) (kept []Result, dropped []Claim) {
 	kept = slices.DeleteFunc(results, func(r Result) bool {
@@ -58,12 +58,12 @@ func DropIncidental(results []Result) (kept []Result, dropped []Claim) {
 	return kept, dropped
 }
 
-// ResultOf returns the result of a claim, which is unknown if the claim was not judged.
+// ResultOf returns the result of a claim, which is unknown if the claim was not checked.
 func ResultOf(results []Result, c Claim) Result {
 	for _, r := range results {
 		if r.Claim == c {
 			return r
 		}
 	}
-	return Result{Claim: c, Key: -1, Code: code.NotJudged, Reason: "it was not judged"}
+	return Result{Claim: c, Key: -1, Code: code.NotJudged, Reason: "the claim was not checked"}
 }

@@ -55,7 +55,7 @@ func TestServesBySide(t *testing.T) {
 	r := system.ServesBySideWith(SideOptions{Read: 2, Write: 2})(Input{History: apart(1, 1)}, Budget{})
 	require.Equal(t, "2 of 4 sides broken (15–85 %): in fault 1 n0 served 100.0 % of 100 reads, and should not: it takes 2", r.Reason)
 	r = system.ServesBySideWith(SideOptions{Read: 2, Write: 2})(Input{History: apart(1, 0)}, Budget{})
-	require.Equal(t, "as many as quorums allow: n0 served 0.0 % of 100 reads, n0 served 0.0 % of 100 writes, n1 n2 served 100.0 % of 200 reads, n1 n2 served 100.0 % of 200 writes", r.Reason)
+	require.Equal(t, "availability matches the quorums: n0 served 0.0 % of 100 reads, n0 served 0.0 % of 100 writes, n1 n2 served 100.0 % of 200 reads, n1 n2 served 100.0 % of 200 writes", r.Reason)
 
 	// The side of one node serves reads, and no writes.
 	reads := apart(1, 1)
@@ -111,7 +111,7 @@ func TestServesBySideRestsOnProvedCuts(t *testing.T) {
 			in.History.Faults[0].InForce = history.Proof{At: 4900, Evidence: "n0→n1 delivered"}
 		}, Unknown},
 		{"nobody looked again", func(in *Input) { in.History.Faults[0].InForce = history.Proof{} }, Unknown},
-		{"not seen to be healed", func(in *Input) { in.History.Faults[0].Recovery = history.Proof{} }, Unknown},
+		{"not verified to be healed", func(in *Input) { in.History.Faults[0].Recovery = history.Proof{} }, Unknown},
 		{"an agent was lost", func(in *Input) { in.Account.Losses = []harness.Loss{{What: "the agent of n0 ended"}} }, Unknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {

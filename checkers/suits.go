@@ -16,9 +16,8 @@ import (
 // ModelOf returns the model that the operations of a history suggest.
 func ModelOf(h *history.History) string { return models.GuessModel(h) }
 
-// Suits returns why a history is not one of the model that the options name: the first
-// operation that the model does not know, and which model does. To judge it all the
-// same would say nothing of the history.
+// Suits returns an error if a history does not fit the model in opts, in which case a verdict would be
+// meaningless. The error names the first foreign operation and a model that has it.
 func Suits(h *history.History, opts Options) error {
 	if slices.Contains(verdict.EventualCounters(), opts.Model) {
 		return eventual.Suits(h, opts)
@@ -36,12 +35,12 @@ func Suits(h *history.History, opts Options) error {
 			return openmodel.Missing(h.Model)
 		}
 		if other := models.GuessModel(h); other != m.Name {
-			return fmt.Errorf("the wrong model: operation %d is a %s, which is not in the model %s; try --model %s", i, o.F, m.Name, other)
+			return fmt.Errorf("wrong model: operation %d is a %s, which is not in the model %s; try --model %s", i, o.F, m.Name, other)
 		}
-		return fmt.Errorf("the wrong model: operation %d is a %s, which is not in the model %s", i, o.F, m.Name)
+		return fmt.Errorf("wrong model: operation %d is a %s, which is not in the model %s", i, o.F, m.Name)
 	}
 	if len(h.Texts) > 0 && (m.Name == ModelCounter || m.Name == ModelBank || m.Name == ModelPriorityQueue) {
-		return errors.New("the wrong model: " + view.NotNumbers(m.Name, h))
+		return errors.New("wrong model: " + view.NotNumbers(m.Name, h))
 	}
 	return nil
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
-// Watch returns a function that takes the events of a run as they are recorded, and reports whether
-// one of the claims has been found broken. It fails if none of them can be judged in that way.
+// Watch returns a function that receives the events of a run as they are recorded, and reports whether
+// one of the claims is broken. It returns an error if none of the claims can be checked online.
 func (o JudgeOptions) Watch(claims []Claim) (func(*history.Event) bool, error) {
 	switch m := o.Linearizable.Model; {
 	case (m == ModelRegister || m == ModelCASRegister) && slices.Contains(claims, Linearizable):
@@ -19,16 +19,16 @@ func (o JudgeOptions) Watch(claims []Claim) (func(*history.Event) bool, error) {
 	case slices.ContainsFunc(claims, IsLevel):
 		return watchWith(txn.NewOnline(claims, o.Values)), nil
 	}
-	return nil, fmt.Errorf("while a run goes on only isolation levels can be judged, and %s of registers, of queues and other structures, and of your own models", Linearizable)
+	return nil, fmt.Errorf("during a run, only isolation levels can be checked, and %s for registers, data structures and custom models", Linearizable)
 }
 
 // reviewWork bounds the search of a key while a run waits. A bound of time would make the run depend
 // on the machine.
 const reviewWork = 10_000
 
-// Review stands in for [JudgeOptions.Watch] where the model is a structure or a user's, and else
-// returns nil. Its function reports whether the history so far is certainly not linearizable, which
-// nothing that follows can mend.
+// Review replaces [JudgeOptions.Watch] for data structures and custom models, and returns nil for other
+// models. The function reports whether the history so far is not linearizable, regardless of later
+// operations.
 func (o JudgeOptions) Review(claims []Claim) func(*history.History) bool {
 	m := o.Linearizable.Model
 	if !slices.Contains(claims, Linearizable) || !slices.Contains(verdict.Structures(), m) && openmodel.Named(m) == nil {

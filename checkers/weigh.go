@@ -18,12 +18,12 @@ func weigh(in Input, r Result, met func() int) Result {
 	}
 	d, _ := Define(r.Claim)
 	if d.Models != nil && r.Checked == 0 { // it is about operations
-		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "no operation was judged: "+r.Reason
+		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "no operation was checked: "+r.Reason
 		return r
 	}
 	if all := judgeable(in.History, d.Counts); 2*r.Checked < all {
 		r.Verdict, r.Code = Unknown, code.NoEvidence
-		r.Reason = fmt.Sprintf("only %s of %s that the claim is about were judged: %s", textfmt.Count(r.Checked), textfmt.Plural(all, "ok operation"), r.Reason)
+		r.Reason = fmt.Sprintf("only %s of %s relevant to the claim were checked: %s", textfmt.Count(r.Checked), textfmt.Plural(all, "ok operation"), r.Reason)
 		return r
 	}
 	if d.Concurrent {

@@ -11,17 +11,17 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// WitnessClaims returns the claims that have a [Witness], the stronger ones first.
+// WitnessClaims returns the claims that have a [Witness], strongest first.
 func WitnessClaims() []Claim {
 	return []Claim{Linearizable, verdict.StrictSerializable, verdict.Serializable.Session(), verdict.Serializable}
 }
 
-// Witness returns an order that explains a history by one of [WitnessClaims], as places in
-// History.Ops. Operations that say nothing are not in it, nor those of unknown outcome that are
-// taken not to have happened. It has been replayed on the model, and held against real time and
-// sessions where the claim is about those.
+// Witness returns an order of the operations that satisfies c, one of [WitnessClaims], as indices into
+// History.Ops. It omits uninformative operations, and those of unknown outcome that are assumed not to
+// have happened. The order is verified against the model and, if the claim requires it, against real
+// time and sessions.
 //
-// The error says that there is none, or that the budget ran out first.
+// It returns an error if no order exists or the budget runs out.
 func Witness(h *history.History, c Claim, opts Options, b Budget) ([]int, error) {
 	if why := view.Malformed(h); why != "" {
 		return nil, errors.New(why)
@@ -32,5 +32,5 @@ func Witness(h *history.History, c Claim, opts Options, b Budget) ([]int, error)
 	case verdict.StrictSerializable, verdict.Serializable.Session(), verdict.Serializable:
 		return serial.Witness(h, opts, serial.Respect{Sessions: c != verdict.Serializable, RealTime: c == verdict.StrictSerializable}, b)
 	}
-	return nil, fmt.Errorf("%s has no witness; these have: %s", c, ListClaims(WitnessClaims()))
+	return nil, fmt.Errorf("%s has no witness: use one of %s", c, ListClaims(WitnessClaims()))
 }

@@ -47,7 +47,7 @@ func TestFaultThatDidNotBite(t *testing.T) {
 			history.Proof{Evidence: "the fault does not say what was seen of it, which proves nothing"}, history.Proof{OK: true, Evidence: "it is gone"}},
 		{"not healed", &fault{kind: "kill", heal: failed},
 			history.Proof{OK: true, Evidence: "it bit"}, history.Proof{Evidence: "permission denied"}},
-		{"not seen to be healed", &fault{kind: "kill", proveHealed: noProof},
+		{"not verified to be healed", &fault{kind: "kill", proveHealed: noProof},
 			history.Proof{OK: true, Evidence: "it bit"}, history.Proof{Evidence: "still the same pid"}},
 	}
 	for _, tt := range tests {

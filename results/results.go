@@ -112,7 +112,10 @@ func Violation(run *Run, r *checkers.Result) (steps []Step, because []string) {
 	return story.Violation(run, r)
 }
 
-// ViolationStory returns the same explanation as plain text of the given width.
+// Headline returns the line that summarizes a result. For a broken claim it names the anomaly.
+func Headline(run *Run, r *checkers.Result) string { return story.Headline(run, r) }
+
+// ViolationStory returns the explanation of a violation as plain text of the given width.
 func ViolationStory(run *Run, r *checkers.Result, width int) string {
 	return story.ViolationStory(run, r, width)
 }

@@ -38,7 +38,7 @@ func (c codec[T]) encode(v T) (string, error) {
 }
 
 func notKept(v any, text []byte) error {
-	return fmt.Errorf("%#v does not come back from its JSON, %s: give its type MarshalJSON and UnmarshalJSON", v, text)
+	return fmt.Errorf("%#v does not survive a round trip through JSON (%s): implement MarshalJSON and UnmarshalJSON for its type", v, text)
 }
 
 // decode returns the value of a text, which another program may have written.
@@ -48,7 +48,7 @@ func (c codec[T]) decode(text string) (T, error) {
 		err = c.faithful(v, text)
 	}
 	if err != nil {
-		return v, fmt.Errorf("%s is no %v: %w", textfmt.Clip(text, 60), reflect.TypeFor[T](), err)
+		return v, fmt.Errorf("%s is not a valid %v: %w", textfmt.Clip(text, 60), reflect.TypeFor[T](), err)
 	}
 	return v, nil
 }

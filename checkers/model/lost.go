@@ -28,7 +28,7 @@ func lost(t reflect.Type, v any) error {
 	case json.Number:
 		f, _ := v.Float64()
 		if whole := !strings.ContainsAny(v.String(), ".eE"); whole && t.Kind() == reflect.Interface && strconv.FormatFloat(f, 'f', -1, 64) != v.String() {
-			return fmt.Errorf("in an interface %v would be rounded", v)
+			return fmt.Errorf("%v would be rounded in an interface value", v)
 		}
 	case []any:
 		if t.Kind() == reflect.Array && len(v) != t.Len() {

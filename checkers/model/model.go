@@ -12,49 +12,49 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Spec is a sequential specification with states S, inputs I and outputs O. Every key has a
-// state of its own. It needs a Name, and one of Apply and Step.
+// Spec is a sequential specification with states S, inputs I and outputs O. Each key has its own state.
+// Name and exactly one of Apply and Step are required.
 //
-// Its functions have to be pure, and are called concurrently. If one of them panics, or
-// changes what it was given, the verdict is unknown and says so.
+// The functions must be pure, and are called concurrently. If one panics or modifies its arguments, the
+// verdict is unknown and the reason reports it.
 type Spec[S, I, O any] struct {
-	// Name is the word for it in history files and after --model.
+	// Name identifies the model in history files and for --model.
 	Name string
-	// Init returns the first state; nil: the zero value.
+	// Init returns the initial state. The default is the zero value.
 	Init func() S
 
-	// Apply performs an operation of a deterministic model. What it returns is compared
-	// with the recorded output by contents; an empty slice or map equals a nil one.
+	// Apply performs an operation of a deterministic model. Its output is compared with the recorded output
+	// by contents; an empty slice or map equals a nil one.
 	Apply func(state S, in I) (S, O)
-	// Step returns every state that an operation can have led to, and none if it cannot
-	// have had this output. out is nil if nobody heard the answer: then it returns the
-	// states of all outputs. That it may not have happened at all is the checker's affair.
+	// Step returns every state that an operation with this output can lead to, or none if the output is
+	// impossible. If the outcome is unknown, out is nil and Step returns the states for all outputs. The
+	// checker handles the case that the operation did not happen.
 	Step func(state S, in I, out *O) []S
 
-	// Kind names the kind of an input, such as "reserve". A run has tested something only
-	// if enough of each kind succeeded. nil: "update" or "query".
+	// Kind classifies an input, such as "reserve". A run counts as tested only if enough operations of each
+	// kind succeeded. The default kinds are "update" and "query".
 	Kind func(in I) string
-	// ReadOnly reports whether an input never changes a state; nil: each may.
+	// ReadOnly reports whether an input never changes the state. By default any input may.
 	ReadOnly func(in I) bool
-	// Partition names the part of a key that an input is about. Each part has a state of
-	// its own, and is judged apart. nil: there is one.
+	// Partition names the part of a key that an input applies to. Each part has its own state and is checked
+	// separately. By default a key has one part.
 	Partition func(in I) string
-	// Equal and Hash tell states apart; nil: by their contents. Equal states should have
-	// equal hashes, and an Equal without a Hash is slow.
+	// Equal and Hash compare states, by default by contents. Equal states should have equal hashes. Setting
+	// Equal without Hash is slow.
 	Equal func(a, b S) bool
 	Hash  func(state S) uint64
-	// Hint says where an operation probably stands in the order, for example by a revision
-	// in its output, which is nil if it is unknown. Lower ranks are tried first. A wrong
-	// hint costs time, and never turns held into broken or broken into held.
+	// Hint estimates an operation's position in the order, for example from a revision in its output (nil if
+	// unknown). Lower ranks are tried first. A wrong hint costs time, but never turns held into broken or
+	// broken into held.
 	Hint func(in I, out *O) (rank int64, ok bool)
-	// Describe and DescribeState write for stories and pages; nil: as JSON, and with %+v.
+	// Describe and DescribeState format for reports and pages. The defaults are JSON and %+v.
 	Describe      func(in I, out *O) string
 	DescribeState func(state S) string
 
 	split func([]openmodel.Timed) [][]int // instead of Partition
 }
 
-// Model is a specification that was defined, as generators and clients need it.
+// Model is a registered specification, for use by generators and clients.
 type Model[I, O any] struct {
 	name     string
 	kind     func(I) string
@@ -63,9 +63,8 @@ type Model[I, O any] struct {
 	out      codec[O]
 }
 
-// Define registers a specification, which can then be named like the built-in models. It is
-// for package variables and init functions, and panics if the specification is incomplete
-// or its name is taken.
+// Define registers a specification, which can then be selected by name like a built-in model. Call it
+// during package initialization. It panics if the specification is incomplete or its name is taken.
 func Define[S, I, O any](s Spec[S, I, O]) *Model[I, O] {
 	if err := s.validate(); err != nil {
 		panic(fmt.Sprintf("model %s: %v", s.Name, err))
@@ -81,9 +80,9 @@ func Define[S, I, O any](s Spec[S, I, O]) *Model[I, O] {
 func (s *Spec[S, I, O]) validate() error {
 	switch {
 	case (s.Apply == nil) == (s.Step == nil):
-		return errors.New("it needs either Apply or Step")
+		return errors.New("set either Apply or Step")
 	case slices.Contains(verdict.Models(), s.Name):
-		return errors.New("there is a model of this name already")
+		return errors.New("the name is already registered")
 	}
 	return textfmt.CheckName("a model", s.Name)
 }
@@ -91,12 +90,12 @@ func (s *Spec[S, I, O]) validate() error {
 // Name returns the name of the specification.
 func (m *Model[I, O]) Name() string { return m.name }
 
-// Op returns the operation of an input, for a generator to offer. It panics if the input
-// cannot be kept, which ends a run with an error.
+// Op returns the operation for an input, for use in a generator. It panics if the input cannot be
+// stored, which ends the run with an error.
 func (m *Model[I, O]) Op(in I) gen.Op {
 	input, err := m.in.encode(in)
 	if err != nil {
-		panic(fmt.Sprintf("model %s: an input: %v", m.name, err))
+		panic(fmt.Sprintf("model %s: input: %v", m.name, err))
 	}
 	f := history.Update
 	if m.readOnly(in) {
@@ -115,20 +114,20 @@ func (m *Model[I, O]) Output(c gen.Completion) (out O, ok bool) {
 	return out, err == nil
 }
 
-// Serve is the body of a client's InvokeOpen (see harness.OpenClient): it has do perform the
-// input, and returns its output or its error. It panics if the input is not of this model or
-// the output cannot be kept, which ends a run with an error.
+// Serve implements a client's InvokeOpen (see harness.OpenClient): it decodes the input, calls do, and
+// returns the encoded output or the error. It panics if the input does not belong to this model or the
+// output cannot be stored, which ends the run with an error.
 func (m *Model[I, O]) Serve(input string, do func(I) (O, error)) (output string, err error) {
 	in, err := m.in.decode(input)
 	if err != nil {
-		panic(fmt.Sprintf("model %s: an input: %v", m.name, err))
+		panic(fmt.Sprintf("model %s: input: %v", m.name, err))
 	}
 	out, err := do(in)
 	if err != nil {
 		return "", err
 	}
 	if output, err = m.out.encode(out); err != nil {
-		panic(fmt.Sprintf("model %s: an output: %v", m.name, err))
+		panic(fmt.Sprintf("model %s: output: %v", m.name, err))
 	}
 	return output, nil
 }

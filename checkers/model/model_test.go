@@ -109,8 +109,8 @@ func flawed(name string, flaw func(*listSpec)) string {
 
 var flaws = map[string]string{
 	flawed("in-apply", func(s *listSpec) { s.Apply = func(l []int, _ int) ([]int, int) { return l, l[7] } }):      "failed at update(1) → 0: runtime error: index out of range",
-	flawed("in-place", func(s *listSpec) { s.Apply = func(l []int, _ int) ([]int, int) { l[0]++; return l, 0 } }): "changed in place",
-	flawed("in-query", func(s *listSpec) { s.ReadOnly = func(int) bool { return true } }):                         "ReadOnly led to another state",
+	flawed("in-place", func(s *listSpec) { s.Apply = func(l []int, _ int) ([]int, int) { l[0]++; return l, 0 } }): "modified in place",
+	flawed("in-query", func(s *listSpec) { s.ReadOnly = func(int) bool { return true } }):                         "ReadOnly operation changed the state",
 	flawed("in-init", func(s *listSpec) { s.Init = func() []int { panic("oh") } }):                                "first state: oh",
 	flawed("in-hash", func(s *listSpec) { s.Hash = func([]int) uint64 { panic("oh") } }):                          ": oh",
 	flawed("in-equal", func(s *listSpec) { s.Equal = func(_, _ []int) bool { panic("oh") } }):                     "compare states: oh",

@@ -8,13 +8,13 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
-// FromPorcupine returns the specification of a model of Porcupine whose inputs are of type I
-// and whose outputs are of type O. Of a NondeterministicModel take its ToModel. Kind, ReadOnly
-// and Hint can be set before it is defined.
+// FromPorcupine converts a Porcupine model with inputs of type I and outputs of type O. For a
+// NondeterministicModel, pass the result of its ToModel. Kind, ReadOnly and Hint can be set before
+// calling [Define].
 //
-// Porcupine leaves unknown outcomes to its models. unknown is the output by which this one is
-// told of them: with it, its Step has to accept every input that may change the state. A Step
-// that refuses it leaves the verdict unknown.
+// Porcupine models handle unknown outcomes themselves. The output unknown represents such an outcome,
+// and Step must accept it for every input that may change the state. If Step rejects it, the verdict is
+// unknown.
 func FromPorcupine[I, O any](name string, m porcupine.Model, unknown O) Spec[any, I, O] {
 	output := func(out *O) O {
 		if out == nil {
@@ -33,7 +33,7 @@ func FromPorcupine[I, O any](name string, m porcupine.Model, unknown O) Spec[any
 			return []any{next}
 		case out == nil:
 			// To go on would rule out that it happened, and raise a false alarm.
-			panic("Step refuses the output that stands for an unknown outcome: accept it, or say with ReadOnly that the input changes nothing")
+			panic("Step rejects the output that represents an unknown outcome: accept it, or mark the input as ReadOnly")
 		}
 		return nil
 	}
@@ -49,7 +49,7 @@ func FromPorcupine[I, O any](name string, m porcupine.Model, unknown O) Spec[any
 			return places(m.Partition(all))
 		}
 	} else if m.PartitionEvent != nil {
-		panic("model " + name + ": it has PartitionEvent, and needs Partition")
+		panic("model " + name + ": PartitionEvent is not supported: set Partition")
 	}
 	return s
 }

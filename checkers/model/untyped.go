@@ -35,13 +35,13 @@ func as[T any](v any) T {
 func (u untyped[S, I, O]) decode(input, output string) (*openmodel.Op, error) {
 	in, err := u.m.in.decode(input)
 	if err != nil {
-		return nil, fmt.Errorf("its input: %w", err)
+		return nil, fmt.Errorf("input: %w", err)
 	}
 	op := &openmodel.Op{Input: in, ReadOnly: u.m.readOnly(in)}
 	if output != "" {
 		out, err := u.m.out.decode(output)
 		if err != nil {
-			return nil, fmt.Errorf("its output: %w", err)
+			return nil, fmt.Errorf("output: %w", err)
 		}
 		op.Output = &out
 	}
@@ -99,11 +99,11 @@ func (u untyped[S, I, O]) step(from openmodel.State, op *openmodel.Op) (to []ope
 	}
 	unchanged(from)
 	if sumOf(op) != op.Sum { // a search tries an operation many times
-		panic("an input or an output was changed in place: clone it first")
+		panic("an input or output was modified in place: clone it first")
 	}
 	for _, next := range to {
 		if op.ReadOnly && !u.equal(from, next) {
-			panic("an operation that is ReadOnly led to another state")
+			panic("a ReadOnly operation changed the state")
 		}
 	}
 	return to
@@ -113,7 +113,7 @@ func (u untyped[S, I, O]) step(from openmodel.State, op *openmodel.Op) (to []ope
 // its states, so its verdict would mean nothing.
 func unchanged(s openmodel.State) {
 	if xxhash.Sum64(contents(s.Value)) != s.Sum {
-		panic("a state was changed in place: clone a map or a slice before changing it or appending to it")
+		panic("a state was modified in place: clone a map or slice before changing it or appending to it")
 	}
 }
 

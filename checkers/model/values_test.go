@@ -51,13 +51,13 @@ var oddValues = []struct {
 	{function("array", identity[map[string][1]int]), `{"a":[1,2]}`, `{"a":[1,3]}`, checkers.Unknown, "2 elements"},
 	{function("rounded", identity[any]), `[9007199254740992]`, `[9007199254740993]`, checkers.Unknown, "rounded"},
 	{"rounded", `{"b":0.1,"a":1}`, `{"a":1,"b":0.1}`, checkers.Held, ""},
-	{function("boxed", func(n int) any { return n }), `1`, `1`, checkers.Unknown, "does not come back"},
+	{function("boxed", func(n int) any { return n }), `1`, `1`, checkers.Unknown, "does not survive a round trip"},
 	{"boxed", `1`, `2`, checkers.Broken, ""},
 	{function("negated", func(x float64) float64 { return -x }), `0`, `0`, checkers.Held, ""},
-	{function("dated", func(n int) dated { return dated{N: n} }), `1`, `"0001-01-01T00:00:00Z"`, checkers.Unknown, "does not come back"},
-	{function("used-up", func(l []int) int { l[0]--; return 0 }), `[1]`, `0`, checkers.Unknown, "input or an output was changed"},
+	{function("dated", func(n int) dated { return dated{N: n} }), `1`, `"0001-01-01T00:00:00Z"`, checkers.Unknown, "does not survive a round trip"},
+	{function("used-up", func(l []int) int { l[0]--; return 0 }), `[1]`, `0`, checkers.Unknown, "input or output was modified"},
 	{still("nan", math.NaN()), `1`, `1`, checkers.Held, ""},
-	{still("with-func", struct{ f func() any }{ring}), `1`, `1`, checkers.Unknown, "another state"},
+	{still("with-func", struct{ f func() any }{ring}), `1`, `1`, checkers.Unknown, "changed the state"},
 	{still("ring", ring()), `1`, `1`, checkers.Held, ""},
 }
 

@@ -24,9 +24,9 @@ const (
 	LostUpdate         AnomalyName = "lost-update"         // two transactions read one version, and both change it
 	DirtyUpdate        AnomalyName = "dirty-update"        // a committed append on top of an aborted one
 	Internal           AnomalyName = "internal"            // a transaction does not read its own writes
-	IncompatibleOrder  AnomalyName = "incompatible-order"  // no one order of a list's elements fits what was seen
-	FutureRead         AnomalyName = "future-read"         // a transaction reads what it writes only later
-	GarbageRead        AnomalyName = "garbage-read"        // a read of what nobody wrote
+	IncompatibleOrder  AnomalyName = "incompatible-order"  // no single order of a list's elements fits all reads
+	FutureRead         AnomalyName = "future-read"         // a transaction reads a value before writing it
+	GarbageRead        AnomalyName = "garbage-read"        // a read of a value that was never written
 	DuplicateElements  AnomalyName = "duplicate-elements"  // a list has an element twice
 	FracturedRead      AnomalyName = "fractured-read"      // one write of a transaction is seen, and then another is missed
 	NonRepeatableRead  AnomalyName = "non-repeatable-read" // a transaction reads two versions of a key
@@ -41,20 +41,19 @@ func (n AnomalyName) Base() AnomalyName {
 	return AnomalyName(strings.TrimSuffix(strings.TrimSuffix(string(n), "-process"), "-realtime"))
 }
 
-// Anomaly is one violation of an isolation level. Transactions are indices into History.Ops,
-// and texts call transaction 7 "T7".
+// Anomaly is one violation of an isolation level. Transactions are indices into History.Ops; text refers
+// to transaction 7 as "T7".
 type Anomaly struct {
 	Name AnomalyName `json:"name"`
-	// Ops are the transactions that show it, ascending: those of the cycle, and witnesses.
+	// Ops lists the transactions of the cycle and their witnesses, in ascending order.
 	Ops []int `json:"ops"`
-	// Cycle has edges each of which begins where the one before it ends. It is nil for an
-	// anomaly that is no cycle.
+	// Cycle lists the edges in order. It is nil if the anomaly is not a cycle.
 	Cycle []Edge `json:"cycle,omitempty"`
-	// Evidence says what happened, in one sentence.
+	// Evidence describes the anomaly in one sentence.
 	Evidence string `json:"evidence"`
 }
 
-// EdgeKind is why one transaction comes before another.
+// EdgeKind is the kind of dependency between two transactions.
 type EdgeKind string
 
 // The kinds of edges, with the meaning of Edge.Value and Edge.Next.
@@ -78,18 +77,18 @@ type Edge struct {
 	// By is the rule by which Next is later than Value in a register, declared or implied by
 	// the claim; empty if none is needed.
 	By Assumption `json:"by,omitempty"`
-	// Witnesses are the transactions that show that Next is later than Value: one that read,
-	// or for sequential and linearizable keys one that met Value and one that then met Next.
+	// Witnesses are the transactions that prove Next later than Value: a reader or, for sequential and
+	// linearizable keys, one that observed Value and one that then observed Next.
 	Witnesses []int `json:"witnesses,omitempty"`
 	// Via, where read atomic or causal consistency orders the versions, is the chain of edges by
 	// which From is visible to the witness that read Next.
 	Via []Edge `json:"via,omitempty"`
-	// Evidence is what Explain returns where transaction 7 is called "T7".
+	// Evidence is the result of Explain with names such as "T7".
 	Evidence string `json:"evidence"`
 }
 
-// Explain says why From comes before To, calling transactions by name. Of the history it
-// uses only the names of keys and the texts.
+// Explain describes why From precedes To, using name to refer to transactions. It uses only the key
+// names and strings of the history.
 func (e Edge) Explain(h *history.History, name func(op int) string) string {
 	from, to := name(e.From), name(e.To)
 	key, value, next := fmt.Sprintf("key %q", h.KeyName(e.Key)), h.ValueText(e.Value), h.ValueText(e.Next)
@@ -127,7 +126,7 @@ func (e Edge) grounds(value, next string, name func(op int) string) string {
 	case e.List:
 		return fmt.Sprintf(" (%s read %s with no %s before it)", name(w[0]), value, next)
 	case len(w) > 1:
-		return fmt.Sprintf(" (%s: %s met %s, then %s met %s)", e.By, name(w[0]), value, name(w[1]), next)
+		return fmt.Sprintf(" (%s: %s observed %s, then %s observed %s)", e.By, name(w[0]), value, name(w[1]), next)
 	case e.By != "":
 		return fmt.Sprintf(" (%s: %s had read %s)", e.By, name(w[0]), value)
 	default:

@@ -15,9 +15,8 @@ const (
 	MemoryLimit Limit = "memory"
 )
 
-// Next returns the budget of the next check under b.Deadline. Its Time is at most nine tenths of
-// what is left, so that a checker which uses it all can still report how far it came, and cheap
-// checks can follow.
+// Next returns the budget of the next check under b.Deadline. Its Time is at most 90 % of the remaining
+// time, so that a checker can still report its progress and cheap checks can follow.
 func (b Budget) Next() Budget {
 	if b.Deadline.IsZero() {
 		return b

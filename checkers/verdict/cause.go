@@ -1,8 +1,7 @@
 package verdict
 
-// Cause is a kind of reason why a run does not count as a test. Unlike [Result.Reason] it has no
-// numbers or names in it, so that the causes of many runs can be counted. Its value is a phrase
-// that can be printed.
+// Cause classifies why a run does not count as a test. Unlike [Result.Reason] it contains no numbers or
+// names, so causes can be counted across runs. Its value is a printable phrase.
 type Cause string
 
 // The causes for which [Tested] is unknown.

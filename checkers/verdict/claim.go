@@ -1,9 +1,9 @@
 package verdict
 
-// Claim names a promise that people make for a store. [Define] returns what it means.
+// Claim names a property that a system may guarantee. checkers.Define returns its definition.
 type Claim string
 
-// The claims of this package.
+// The built-in claims.
 const (
 	Tested       Claim = "tested"
 	Linearizable Claim = "linearizable"

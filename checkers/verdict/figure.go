@@ -10,19 +10,18 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Figure is the distribution of something that was measured.
+// Figure is the distribution of a measured quantity.
 type Figure struct {
 	Name string `json:"name"`
 	Unit string `json:"unit"` // "ms", "versions"
 	N    int    `json:"n"`
-	// The quantiles are nearest-rank. Low and High are their 95 % intervals, by
-	// the band of Dvoretzky, Kiefer, Wolfowitz and Massart, which holds for all
-	// of them at once; High is Max where the band reaches beyond what was seen.
+	// Quantiles are nearest-rank. Low and High are simultaneous 95 % confidence bounds, from the
+	// Dvoretzky–Kiefer–Wolfowitz–Massart band. High is Max where the band exceeds the observed range.
 	Quantiles []Quantile `json:"quantiles"`
 	Max       float64    `json:"max"`
 }
 
-// Quantile is one of a figure's.
+// Quantile is one quantile of a [Figure].
 type Quantile struct {
 	Q     float64 `json:"q"` // 0.5: the median
 	Value float64 `json:"value"`
@@ -30,7 +29,7 @@ type Quantile struct {
 	High  float64 `json:"high"`
 }
 
-// FigureOf measures some values, which it sorts, in units of unit.
+// FigureOf returns the distribution of values, in multiples of unit. It sorts values in place.
 func FigureOf(name, unitName string, values []int64, unit float64) Figure {
 	slices.Sort(values)
 	f := Figure{Name: name, Unit: unitName, N: len(values)}
@@ -73,8 +72,8 @@ func short(x float64) string {
 	return strconv.FormatFloat(x, 'g', 3, 64)
 }
 
-// Visibility is how many of the reads that began so long after a write was acknowledged
-// saw it: one span of t-visibility (P. Bailis et al., VLDB 2012).
+// Visibility is the fraction of reads that saw a write, among those that began in a given interval after
+// its acknowledgement: one bucket of t-visibility (P. Bailis et al., VLDB 2012).
 type Visibility struct {
 	From time.Duration `json:"from_ns"`
 	To   time.Duration `json:"to_ns"` // exclusive; the last span's is the greatest t, inclusive

@@ -10,15 +10,13 @@ import (
 // z95 is the 97.5 % quantile of the normal distribution: two-sided 95 %.
 const z95 = 1.959963984540054
 
-// Wilson returns the 95 % score interval of the rate broken/runs, both ends in
-// [0, 1]. Without runs nothing is known: (0, 1). Unlike the textbook interval
-// it is right at 0 of n, where most cells of a matrix are: 0 of 50 means below
-// 7.1 %, not 0 %.
+// Wilson returns the 95 % score interval of the rate broken/runs, with both ends in [0, 1]. For no runs
+// it returns (0, 1). Unlike the normal approximation it is valid at 0 of n, the usual case in a matrix:
+// 0 of 50 means below 7.1 %, not 0 %.
 //
-// Source: E. B. Wilson, Probable inference, the law of succession, and
-// statistical inference, JASA 22 (1927), 209–212; why it is the one to use for
-// small n: Brown, Cai, DasGupta, Interval estimation for a binomial proportion,
-// Statistical Science 16 (2001).
+// See E. B. Wilson, Probable inference, the law of succession, and statistical inference, JASA 22
+// (1927), 209–212, and, for small n, Brown, Cai, DasGupta, Interval estimation for a binomial
+// proportion, Statistical Science 16 (2001).
 func Wilson(broken, runs int) (lo, hi float64) {
 	if runs <= 0 {
 		return 0, 1
@@ -38,18 +36,17 @@ func Wilson(broken, runs int) (lo, hi float64) {
 	return lo, hi
 }
 
-// Rate is how often something was broken, with the 95 % interval of what it
-// would be in the long run. The interval takes the cases for independent, which
-// those of one run are not quite: bursts make it too narrow.
+// Rate is a violation rate with its 95 % confidence interval. The interval assumes independent cases, so
+// it is too narrow when the violations of a run come in bursts.
 type Rate struct {
-	What   string  `json:"what"` // of what, in the singular: "read"
+	What   string  `json:"what"` // the unit, in the singular: "read"
 	Broken int     `json:"broken"`
 	Of     int     `json:"of"`
 	Low    float64 `json:"low"`  // of the interval, 0 to 1
 	High   float64 `json:"high"` // see [Wilson]
 }
 
-// RateOf returns a rate with its interval; what is counted is named in the singular.
+// RateOf returns a rate with its interval. The unit what is in the singular.
 func RateOf(broken, of int, what string) *Rate {
 	r := &Rate{What: what, Broken: broken, Of: of}
 	r.Low, r.High = Wilson(broken, of)
@@ -61,7 +58,7 @@ func (r *Rate) String() string {
 	return fmt.Sprintf("%s of %s broken (%s)", textfmt.Count(r.Broken), textfmt.Plural(r.Of, r.What), r.Interval())
 }
 
-// Interval returns "1.6–4.8 %": two digits that mean something.
+// Interval formats the interval with two significant digits: "1.6–4.8 %".
 func (r *Rate) Interval() string {
 	return percentDigits(r.Low) + "–" + percentDigits(r.High) + " %"
 }

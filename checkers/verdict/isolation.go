@@ -1,7 +1,6 @@
 package verdict
 
-// ModelTxn is the model of transactions over lists and registers, which are judged by
-// isolation levels.
+// ModelTxn is the model of transactions over lists and registers. Its claims are isolation levels.
 const ModelTxn = "txn"
 
 // The isolation levels. Each has two stronger forms: [Claim.Session] and [Claim.Strict].
@@ -28,8 +27,8 @@ func (c Claim) Session() Claim { return "session-" + c }
 // that had ended before it began.
 func (c Claim) Strict() Claim { return "strict-" + c }
 
-// Assumption is something declared about a database, from which the order of a register's
-// versions is inferred. Lists need none: a read shows the order.
+// Assumption is a declared property of a database, from which the order of a register's versions is
+// inferred. Lists need none, because a read reveals their order.
 type Assumption string
 
 const (
@@ -37,28 +36,28 @@ const (
 	UniqueValues Assumption = "unique-values"
 	// WritesFollowReadsInTxn: what a transaction writes to a key is newer than what it read there.
 	WritesFollowReadsInTxn Assumption = "writes-follow-reads"
-	// SequentialKeys: the transactions of a process meet the versions of a key in their order.
+	// SequentialKeys: the transactions of a process observe the versions of a key in order.
 	SequentialKeys Assumption = "sequential-keys"
-	// LinearizableKeys: so do all transactions that do not overlap in time.
+	// LinearizableKeys: non-overlapping transactions observe the versions of a key in order.
 	LinearizableKeys Assumption = "linearizable-keys"
 )
 
-// Assumptions lists what [Options.Assume] may hold.
+// Assumptions returns the valid elements of [Options.Assume].
 func Assumptions() []string {
 	return []string{string(UniqueValues), string(WritesFollowReadsInTxn), string(SequentialKeys), string(LinearizableKeys)}
 }
 
-// Isolation is what a [Result] says about transactions beside its verdict.
+// Isolation holds the details of a [Result] for an isolation level.
 type Isolation struct {
-	// Anomalies has one example of each kind that was found and that the claim forbids. The
-	// first is the smallest, and is the one that the result's Reason and Ops are about.
+	// Anomalies has one example of each forbidden anomaly that was found. The first is the smallest, and the
+	// result's Reason and Ops describe it.
 	Anomalies []Anomaly `json:"anomalies,omitempty"`
-	// Strongest are the levels that the history does not refute and that no other such level
-	// implies, the highest first. There are none if it refutes read-uncommitted.
+	// Strongest lists the maximal levels that the history does not refute, highest first. It is empty if the
+	// history refutes read-uncommitted.
 	Strongest []Claim `json:"strongest,omitempty"`
-	// Assumed is what the verdict rests on; nothing if the history has only lists.
+	// Assumed lists the assumptions behind the verdict. It is empty if the history has only lists.
 	Assumed []Assumption `json:"assumed,omitempty"`
-	// Exact reports that no violation of the claim can have been missed. Without it, held means
-	// that no anomaly can be inferred, and that a bounded search found none.
+	// Exact means that no violation can have been missed. Otherwise, held means that no anomaly can be
+	// inferred and that a bounded search found none.
 	Exact bool `json:"exact"`
 }

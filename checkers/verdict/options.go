@@ -9,50 +9,46 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// FailedCAS says what a failed compare-and-set tells that did not report the
-// value it saw. One that did report it counts as a read of it in any case.
+// FailedCAS selects the meaning of a failed compare-and-set that did not report the current value. One
+// that did report it always counts as a read.
 type FailedCAS string
 
 const (
-	// DropFailedCAS: nothing; it may have failed for any reason. The
-	// default, also when empty.
+	// DropFailedCAS ignores the operation, which may have failed for any reason. It is the default.
 	DropFailedCAS FailedCAS = "dropped"
-	// ObserveFailedCAS: that the value was another than the expected one,
-	// at some instant between call and return. Right for logs in which
-	// "fail" means "compared and not equal" and nothing else.
+	// ObserveFailedCAS means that the value differed from the expected one at some instant between call and
+	// return. Use it for logs in which "fail" always means a failed comparison.
 	ObserveFailedCAS FailedCAS = "observed"
-	// SpuriousFailedCAS is for stores whose compare-and-set may be refused although the key has
-	// the expected value. A reported value still counts as a read, and may be the expected one.
-	// Any other refusal says nothing about the value.
+	// SpuriousFailedCAS is for stores whose compare-and-set may fail although the key has the expected
+	// value. A reported value still counts as a read, and may be the expected one. Other failures are
+	// ignored.
 	SpuriousFailedCAS FailedCAS = "spurious"
 )
 
-// NilRead says what an ok read of nil tells.
+// NilRead selects the meaning of an ok read of nil.
 type NilRead string
 
 const (
-	// NilAbsent: that the key was absent. The default, also when empty.
+	// NilAbsent means that the key was absent. It is the default.
 	NilAbsent NilRead = "absent"
-	// NilAny: nothing; the output was not recorded.
+	// NilAny means that the output was not recorded.
 	NilAny NilRead = "any"
 )
 
-// Options say how the operations of a history are to be understood.
+// Options selects how the operations of a history are interpreted.
 type Options struct {
-	// Model is one of Models, or empty to choose by the functions that
-	// occur.
+	// Model is one of [Models]. If it is empty, the model is inferred from the operations.
 	Model string
-	// Initial is the value of every register or counter before the first
-	// operation; nil means absent (history.Nil), and 0 of a counter.
+	// Initial is the initial value of every register or counter. Nil means absent (history.Nil) for a
+	// register, and 0 for a counter.
 	Initial *history.Value
-	// Balances are those of every bank before the first transfer; nil: nobody
-	// knows.
+	// Balances holds the initial balances of every bank, or nil if they are unknown.
 	Balances  history.List
 	FailedCAS FailedCAS
 	NilRead   NilRead
-	// Permits is how many may hold a semaphore at a time; 0 means 1.
+	// Permits is the capacity of a semaphore; 0 means 1.
 	Permits int
-	// Assume is what is declared about the registers of transactions.
+	// Assume lists the assumptions about the registers of transactions.
 	Assume []Assumption `json:",omitempty"`
 }
 
@@ -78,8 +74,8 @@ func (o Options) Observes(op *history.Op) (history.Value, bool) {
 	return v, saw && (v != history.Nil || op.F != history.Read || o.NilRead != NilAny)
 }
 
-// Differs reports whether an operation is a failed compare-and-set of which it is known
-// that it saw another value than the expected one, and not which.
+// Differs reports whether an operation is a failed compare-and-set that saw an unreported value
+// different from the expected one.
 func (o Options) Differs(op *history.Op) bool {
 	if op.F != history.CAS || op.Outcome != history.Fail || o.FailedCAS == SpuriousFailedCAS {
 		return false
@@ -97,16 +93,16 @@ func (o Options) RefusedWrongly(op *history.Op) bool {
 	return saw && v == op.Arg
 }
 
-// Validate names the first field that makes no sense, and what would.
+// Validate returns an error that names the first invalid field and its valid values.
 func (o Options) Validate() error {
 	if o.Model != "" && !slices.Contains(Models(), o.Model) {
-		return fmt.Errorf("%w (one of your own needs a program that imports it: docs/how-to/extend.md)", textfmt.Unknown("model", o.Model, Models()))
+		return fmt.Errorf("%w (a custom model needs a program that imports it: see docs/how-to/extend.md)", textfmt.Unknown("model", o.Model, Models()))
 	}
 	if o.Initial != nil && o.Model != ModelMaxRegister && slices.Contains(append(slices.Concat(Structures(), openmodel.Names()), ModelMutex, ModelSet, ModelList, ModelBank), o.Model) {
-		return fmt.Errorf("an initial value is one of a register or a counter, and the model is %s: leave it out", o.Model)
+		return fmt.Errorf("an initial value applies only to registers and counters, not to the model %s: omit it", o.Model)
 	}
 	if o.Permits < 0 || o.Permits > 0 && o.Model != ModelSemaphore {
-		return fmt.Errorf("%d permits: only the model %s has permits, 1 or more", o.Permits, ModelSemaphore)
+		return fmt.Errorf("%d permits: permits apply only to the model %s, and must be at least 1", o.Permits, ModelSemaphore)
 	}
 	for _, a := range o.Assume {
 		if !slices.Contains(Assumptions(), string(a)) {
@@ -130,7 +126,7 @@ func (o Options) Validate() error {
 const (
 	ModelRegister      = "register"       // read, write, delete
 	ModelCASRegister   = "cas-register"   // register with compare-and-set
-	ModelKV            = "kv"             // texts: get (read), put (write), append, delete; absent reads as ""
+	ModelKV            = "kv"             // strings: get (read), put (write), append, delete; absent reads as ""
 	ModelMultiRegister = "multi-register" // transactions over several registers
 	ModelMutex         = "mutex"          // acquire, release
 	ModelSet           = "set"            // add, and read-all, which sees the elements in any order
@@ -139,7 +135,7 @@ const (
 	ModelBank          = "bank"           // transfer, and read-all, which sees the balances
 )
 
-// Models lists what a history can be of: the built-in models, and then those of users.
+// Models returns the names of the built-in models, followed by those of custom models.
 func Models() []string { return append(builtinModels(), openmodel.Names()...) }
 
 func builtinModels() []string {

@@ -15,10 +15,10 @@ const (
 	ModelMaxRegister   = "max-register"   // raise, and read, which sees the greatest value so far
 )
 
-// The models of eventually consistent counters: add, and read, which may lag. They have no
-// sequential specification, and are judged by [EventuallyCounted].
+// The models of eventually consistent counters: add, and read, which may lag. They have no sequential
+// specification, and their claim is [EventuallyCounted].
 const (
-	ModelGCounter  = "g-counter"  // it only grows
+	ModelGCounter  = "g-counter"  // only grows
 	ModelPNCounter = "pn-counter" // additions may be negative
 )
 
@@ -38,12 +38,12 @@ func Structures() []string {
 // Capacity returns how many permits a semaphore has.
 func (o Options) Capacity() int { return max(1, o.Permits) }
 
-// Rule returns what the model demands, for [Result.Rule].
+// Rule returns the model's invariant in a sentence, for [Result.Rule].
 func (o Options) Rule() string {
 	return map[string]string{
-		ModelQueue:         "a queue returns each element once, the oldest first",
-		ModelStack:         "a stack returns each element once, the newest first",
-		ModelPriorityQueue: "a priority queue returns each element once, the least first",
+		ModelQueue:         "a queue returns each element once, oldest first",
+		ModelStack:         "a stack returns each element once, newest first",
+		ModelPriorityQueue: "a priority queue returns each element once, smallest first",
 		ModelMultiset:      "a multiset returns each element once, and nothing only when it is empty",
 		ModelLog:           "a log gives each send a higher offset, and a poll skips no record",
 		ModelUniqueIDs:     "no identifier is generated twice",

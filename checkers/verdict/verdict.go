@@ -1,10 +1,8 @@
-// Package verdict has the words that all checkers share: an [Input] is judged by a
-// [Checker] within a [Budget], and the [Result] is a [Verdict] on one [Claim]. [Options]
-// say how the operations of a history are to be understood, and which model they are of.
-// [Rate] and [Figure] are what was measured on the way, with their intervals.
+// Package verdict defines the types that all checkers share. A [Checker] checks an [Input] within a
+// [Budget], and its [Result] has a [Verdict] on one [Claim]. [Options] selects the data model and the
+// interpretation of operations. [Rate] and [Figure] are measurements with confidence intervals.
 //
-// It judges nothing: that is what package checkers is for, where these types have the same
-// names.
+// To check a history, use package checkers, which has aliases of these types.
 package verdict
 
 import (
@@ -16,11 +14,11 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// Verdict answers one claim. Worst wins: Broken, then Unknown, then Held.
+// Verdict is the outcome of checking one claim. Broken is worse than Unknown, which is worse than Held.
 type Verdict uint8
 
 const (
-	// Unknown is the zero value: nothing is held until it was shown.
+	// Unknown is the zero value, so a claim never holds by default.
 	Unknown Verdict = iota
 	Held
 	Broken
@@ -37,10 +35,10 @@ func (v Verdict) String() string {
 	return "unknown"
 }
 
-// MarshalText writes the verdict as its word.
+// MarshalText implements encoding.TextMarshaler.
 func (v Verdict) MarshalText() ([]byte, error) { return []byte(v.String()), nil }
 
-// UnmarshalText reads the word.
+// UnmarshalText implements encoding.TextUnmarshaler.
 func (v *Verdict) UnmarshalText(text []byte) error {
 	for _, known := range []Verdict{Unknown, Held, Broken} {
 		if string(text) == known.String() {
@@ -48,10 +46,10 @@ func (v *Verdict) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%q is no verdict: want held, broken or unknown", text)
+	return fmt.Errorf("%q is not a verdict: use held, broken or unknown", text)
 }
 
-// GoString is the word too, for the messages of failing tests.
+// GoString returns the same as String, for readable test failures.
 func (v Verdict) GoString() string { return v.String() }
 
 // Worst returns the worse of two verdicts: Broken > Unknown > Held.
@@ -63,28 +61,27 @@ func Worst(a, b Verdict) Verdict {
 	return b
 }
 
-// Input is what a checker may see.
+// Input is everything that a checker may inspect.
 type Input struct {
 	History *history.History
-	// Replicas are the final states, Replicas[node][key]; nil if they were
-	// not taken, a nil row for a node that could not be read.
+	// Replicas holds the final states as Replicas[node][key]. It is nil if they were not read, and has a nil
+	// row for an unreadable node.
 	Replicas [][]harness.Replica
-	// Settled is how long the replicas took to agree after the clients had
-	// stopped; negative if they never did within the bound.
+	// Settled is how long the replicas took to converge after the clients stopped. It is negative if they
+	// did not converge in time.
 	Settled time.Duration
-	// ReadBack and ReadBackSettled are the same after clients had read the
-	// keys on which replicas differed; nil if they had not.
+	// ReadBack and ReadBackSettled are the same measurements after clients read the keys on which replicas
+	// differed. ReadBack is nil if they did not.
 	ReadBack        [][]harness.Replica
 	ReadBackSettled time.Duration
-	// Members are the nodes that belonged to the cluster at the end; nil if
-	// that never changed. Nobody asks the others to recover.
+	// Members lists the nodes in the cluster at the end, or is nil if membership never changed. Only members
+	// must recover.
 	Members []int
 
-	// Account is what was asked of the run and what its world saw; nil for a
-	// history from elsewhere.
+	// Account is the run manifest: what was requested, and what the world observed. It is nil for an
+	// imported history.
 	Account *harness.Account
-	// FinalReads are what clients read at the very end, see harness.Result; nil
-	// if they did not.
+	// FinalReads holds the clients' reads at the end of the run, if any; see harness.Result.
 	FinalReads [][]harness.Replica
 
 	shared *sync.Map // of *shared; may be nil
@@ -96,13 +93,13 @@ type shared struct {
 	value any
 }
 
-// Shared returns the input with room for what its checkers have in common.
+// Shared returns the input with a cache that its checkers share through [Input.Common].
 func (in Input) Shared() Input {
 	in.shared = new(sync.Map)
 	return in
 }
 
-// Common returns what the first caller with a key made, for all checkers of a shared input.
+// Common returns the value for key, calling make only once per key if the input is shared.
 func (in Input) Common(key any, make func() any) any {
 	if in.shared == nil {
 		return make()
@@ -113,32 +110,32 @@ func (in Input) Common(key any, make func() any) any {
 	return s.value
 }
 
-// Budget bounds one check. Zero fields mean no bound.
+// Budget limits one check. A zero field means no limit.
 type Budget struct {
 	Time   time.Duration
 	Memory uint64 // bytes of heap that the check may add
 
-	// Work is how many configurations the search of one key may continue. Unlike Time
-	// it is the same on every machine.
+	// Work limits how many configurations the search of one key may expand. Unlike Time, it is independent
+	// of the machine.
 	Work int
 
-	// Deadline is when all claims of one call of checkers.Check or checkers.Judge must be answered.
-	// A checker that is still running then is abandoned. Single checkers keep only Time.
+	// Deadline limits a whole call of checkers.Check or checkers.Judge, which abandons a checker that is
+	// still running then. Individual checkers observe only Time.
 	Deadline time.Time
 }
 
-// Result is a checker's answer.
+// Result is the outcome of one checker.
 type Result struct {
 	Claim   Claim   `json:"claim"`
 	Verdict Verdict `json:"verdict"`
 	// Code classifies a broken or unknown verdict. It is empty if the claim held, and in results
 	// stored by versions that had no codes.
 	Code Code `json:"code,omitempty"`
-	// Detail tells apart failures that share a claim and a code, and is equal for repetitions of
-	// one failure. For a crash it identifies how and where the process ended. It is often empty.
+	// Detail distinguishes failures that share a claim and a code, and is equal for repetitions of one
+	// failure. For a crash it identifies how and where the process ended. It is often empty.
 	Detail string `json:"detail,omitempty"`
-	// Reason is one sentence for people: why broken, or why unknown, or on
-	// what held rests ("4,213 operations on 8 keys").
+	// Reason explains the verdict in one sentence: the violation, why the claim is undecided, or what was
+	// checked ("4,213 operations on 8 keys"). Its wording may change.
 	Reason string `json:"reason"`
 	// Causes classifies the reasons why [Tested] is unknown, the main one first. It is nil for
 	// other claims.
@@ -146,42 +143,40 @@ type Result struct {
 	// Unverified lists, in the result of [Tested], the kinds of fault that were requested and of
 	// which none was verified.
 	Unverified []string `json:"unverified,omitempty"`
-	// Informational means that nobody promised, claimed or requested the claim. Its verdict is
-	// reported, and does not affect the verdict of the run.
+	// Informational means that the claim was not promised, claimed or requested. Its verdict is reported,
+	// but does not affect the verdict of the run.
 	Informational bool `json:"informational,omitempty"`
-	// Checked is how many operations the verdict rests on.
+	// Checked is the number of operations that the verdict is based on.
 	Checked int `json:"checked"`
-	// Violations counts what was found, as far as the checker looked.
+	// Violations is the number of violations found. The checker may have stopped early.
 	Violations int `json:"violations"`
-	// Lost is how many acknowledged writes, at least, are missing at the end, if the claim is broken
-	// for that reason.
+	// Lost is a lower bound on the acknowledged writes missing at the end, if they broke the claim.
 	Lost int `json:"lost,omitempty"`
-	// Key and Ops point at the first violation: the offending key (-1:
-	// none) and operations, as indices into History.Ops.
+	// Key and Ops identify the first violation: its key (-1 for none), and its operations as indices into
+	// History.Ops.
 	Key int32 `json:"key"`
 	Ops []int `json:"ops,omitempty"`
-	// Minimal are the operations of the smallest violation, where it was
-	// looked for: see [Minimize].
+	// Minimal lists the operations of a minimal violation. checkers.JudgeOptions.Minimize sets it.
 	Minimal []int `json:"minimal,omitempty"`
-	// Rule is what the structure that is not linearizable demands, in a sentence; empty for
-	// models that are not among [Structures].
+	// Rule states the invariant of a data structure that is not linearizable. It is empty for models that
+	// are not among [Structures].
 	Rule string `json:"rule,omitempty"`
-	// Rate is how often it was broken, where that can be counted.
+	// Rate is the violation rate, if violations can be counted.
 	Rate *Rate `json:"rate,omitempty"`
-	// Figures and Visibility are what was measured on the way.
+	// Figures and Visibility are measurements made during the check.
 	Figures    []Figure     `json:"figures,omitempty"`
 	Visibility []Visibility `json:"visibility,omitempty"`
-	// Isolation is what was found of transactions; nil unless the claim is an isolation level.
+	// Isolation is nil unless the claim is an isolation level.
 	Isolation *Isolation `json:"isolation,omitempty"`
 
-	// RanOut is the bound of the budget that made the verdict unknown, if one did.
+	// RanOut is the limit of the budget that made the verdict unknown, if any.
 	RanOut Limit `json:"ran_out,omitempty"`
 
 	// By is the weaker claim that was found broken, if its checker decided it.
 	By Claim `json:"-"`
-	// Work is how many configurations searches continued.
+	// Work is the number of configurations that searches expanded.
 	Work int `json:"-"`
 }
 
-// Checker judges one claim.
+// Checker checks one claim.
 type Checker func(in Input, b Budget) Result

@@ -71,8 +71,8 @@ var forms = []form{
 	{"value-keyword.edn", "--model register --independent", refused, []string{"leave out --independent"}, ""},
 
 	// Banks.
-	{"bank-map-broken.edn", "--model bank", broken, []string{"read [23 20], 43 in all, where it had seen 50"}, ""},
-	{"bank-map-broken.edn", "--claims conserved", broken, []string{"43 in all and should be 50"}, ""},
+	{"bank-map-broken.edn", "--model bank", broken, []string{"read [23 20], 43, but it had seen 50"}, ""},
+	{"bank-map-broken.edn", "--claims conserved", broken, []string{"43 instead of 50"}, ""},
 	{"bank-map-held.edn", "--model bank", held, nil, ""},
 	{"bank-map-held.edn", "--claims conserved", held, nil, ""},
 	{"bank-named-accounts.edn", "--model bank", broken, []string{"{savings 23, checking 20}"}, ""},
@@ -108,7 +108,7 @@ var forms = []form{
 	{"error-control-byte.edn", "--model register", held, nil, ""},
 	{"error-latin-1.edn", "--model register", held, nil, ""},
 	{"value-latin-1.edn", "--model register", refused, []string{":1: ", "byte 0xe9 is no UTF-8"}, ""},
-	{"error-latin-1.jsonl", "--model register", unknown, []string{"no operation was ever answered"}, ""},
+	{"error-latin-1.jsonl", "--model register", unknown, []string{"no operation received a response"}, ""},
 	{"value-latin-1.jsonl", "--model register", refused, []string{":1: ", "byte 0xe9 is no UTF-8"}, ""},
 	{"error-twice.jsonl", "--model register", broken, []string{"read 2, which"}, ""},
 	{"nemesis-unreadable.txt", "--model register", held, nil, ""},
@@ -124,7 +124,7 @@ var forms = []form{
 	{"nemesis-stop-first.edn", "--model register", broken, nil, "meanwhile"},
 
 	// Words.
-	{"story-later-failed-write.edn", "--model register", broken, []string{"read 7, which no operation had written: one tried to 60 s later, and failed"}, "had failed"},
+	{"story-later-failed-write.edn", "--model register", broken, []string{"read 7, which no operation had written: an attempt 60 s later failed"}, "had failed"},
 	{"story-counter.edn", "--model counter", broken, []string{"read 5, where 2 had been added"}, "had written"},
 
 	// Values.
@@ -153,9 +153,9 @@ var forms = []form{
 
 	// Sets.
 	{"set-reads-failed.edn", "--model set", held, nil, ""},
-	{"set-reads-failed.edn", "--claims no-lost-element", unknown, []string{"none was read"}, ""},
-	{"set-no-answer.edn", "--model set", unknown, []string{"no operation was ever answered"}, ""},
-	{"set-no-answer.edn", "--model list", unknown, []string{"no operation was ever answered"}, ""},
+	{"set-reads-failed.edn", "--claims no-lost-element", unknown, []string{"no read began after an element"}, ""},
+	{"set-no-answer.edn", "--model set", unknown, []string{"no operation received a response"}, ""},
+	{"set-no-answer.edn", "--model list", unknown, []string{"no operation received a response"}, ""},
 	{"set-read-nothing.edn", "--model set", broken, []string{"1 had been added"}, ""},
 	{"jepsen-set.edn", "--model set", broken, []string{"read [2], although 1 had been added"}, ""},
 
@@ -174,10 +174,10 @@ var forms = []form{
 	{"elle-stale-register.edn", "--assume linear", refused, []string{"unknown assumption"}, ""},
 
 	// Queues, logs, identifiers and broadcasts.
-	{"queue.edn", "--model register", refused, []string{"the wrong model"}, ""},
+	{"queue.edn", "--model register", refused, []string{"wrong model"}, ""},
 	{"queue.edn", "--model queue", broken, nil, ""},
 	{"drain-reordered.edn", "--model queue", broken, nil, ""},
-	{"drain-reordered.edn", "", held, []string{"say --model queue"}, ""},
+	{"drain-reordered.edn", "", held, []string{"use --model queue"}, ""},
 	{"drain-reordered.edn", "--model total-queue", held, nil, ""},
 	{"drain-lost.edn", "--model total-queue", broken, nil, ""},
 	{"drain-unknown.edn", "--model queue", held, nil, ""},
@@ -198,7 +198,7 @@ var forms = []form{
 
 	{"jepsen-0.3.edn", "--model cas-register", held, nil, ""},
 	{"knossos.edn", "--model cas-register --initial 0", broken, nil, ""},
-	{"bank-map-held.edn", "--model register", refused, []string{"the wrong model", "try --model bank"}, ""},
+	{"bank-map-held.edn", "--model register", refused, []string{"wrong model", "try --model bank"}, ""},
 }
 
 // What people have is judged rightly or refused with what to do, never judged by a
@@ -275,7 +275,7 @@ func TestRunWhoseHistoryIsCut(t *testing.T) {
 	stdout, _, code := assay(t, dir, "check", "--claims", "no-lost-write,recovers,no-phantom,linearizable", run)
 	require.Equal(t, unknown, code, stdout)
 	require.NotContains(t, stdout, "broken")
-	require.Contains(t, stdout, "rests on how the run ended")
+	require.Contains(t, stdout, "depends on the end of the run")
 	for _, part := range [][]string{{"--claims", "no-phantom", run}, {"--model", "register", file}} {
 		stdout, _, code = assay(t, dir, append([]string{"check"}, part...)...)
 		require.Equal(t, unknown, code, "what holds up to the cut: %s", stdout)

@@ -55,7 +55,7 @@ func TestLongHistory(t *testing.T) {
 	require.NoError(t, os.Truncate(path, info.Size()/10*9))
 	r = checkInChild(t, path, results.ExitUnknown)
 	require.Equal(t, checkers.Unknown, r.Verdict, "a part that holds is not all of it")
-	require.Contains(t, r.Reason, "held as far as it can be read: history is cut at byte ")
+	require.Contains(t, r.Reason, "no violation in the readable part of the history: history is cut at byte ")
 }
 
 // checkInChild judges a file in a process of its own, and bounds its memory.

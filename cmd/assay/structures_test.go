@@ -37,7 +37,7 @@ func TestKeptFilesOfAQueueAreNoMultiset(t *testing.T) {
 		endsWith(t, dir, results.ExitBroken, "check --claims linearizable kept/h.edn/"+file)
 		endsWith(t, dir, results.ExitHeld, "check --model multiset kept/h.edn/"+file)
 	}
-	require.Contains(t, endsWith(t, dir, results.ExitHeld, "check --claims linearizable h.edn"), "say --model queue")
+	require.Contains(t, endsWith(t, dir, results.ExitHeld, "check --claims linearizable h.edn"), "use --model queue")
 }
 
 func TestASemaphoreHasThePermitsOfItsRun(t *testing.T) {
@@ -65,7 +65,7 @@ func TestAWitnessDoesNotReplaceItsHistory(t *testing.T) {
 }
 
 func TestStructuresStopOnAViolation(t *testing.T) {
-	const stopped = "The load ended at the first violation"
+	const stopped = "The load stopped at the first violation"
 	for _, w := range verdict.Structures() {
 		dir, run := t.TempDir(), "run -q --stop-on-violation --duration 2s --seed 1 --out . --workload "+w
 		require.Contains(t, endsWith(t, dir, results.ExitBroken, run+" --setting one-one"), stopped)

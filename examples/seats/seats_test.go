@@ -117,6 +117,6 @@ func TestCheckNamesTheModelThatItLacks(t *testing.T) {
 
 func TestStopOnViolation(t *testing.T) {
 	run := []string{"run", "-q", "--stop-on-violation", "--duration", "2s", "--seed", "1", "--out", t.TempDir(), "--workload"}
-	require.Contains(t, command(t, 1, append(run, "careless-seats")...), "The load ended")
-	require.NotContains(t, command(t, 0, append(run, "seats")...), "The load ended")
+	require.Contains(t, command(t, 1, append(run, "careless-seats")...), "The load stopped")
+	require.NotContains(t, command(t, 0, append(run, "seats")...), "The load stopped")
 }

@@ -32,63 +32,26 @@ import (
 	"github.com/assay-chaos/assay/results/trial"
 )
 
-const checkHelp = `Judge histories that were recorded elsewhere, or by an earlier run.
+const checkHelp = `Check histories that assay or a different tool recorded. FILE is a history,
+a run directory, or "-" for standard input. The format is detected.
 
-The files may be assay's own (history.assay or JSON), the EDN of Jepsen, Elle,
-Maelstrom or Knossos, Jepsen's text histories and logs, CSV or TSV with a header,
-or Porcupine's operations as JSON, also compressed with gzip or zstd; the format
-is recognised from the content. A run directory, one of Jepsen's store or a
-report of etcd's robustness tests stands for the history in it, and "-" for
-standard input.
+For each file, check prints "FILE: held|broken|unknown". The worst verdict is
+the exit status. A run directory is checked against the claims of its run, and
+any other history for linearizability, unless --claims is given.
 
-An unknown field that may be a time, a key or a process is an error: say what it
-is with --field NAME=ROLE, or that it decides nothing with --ignore-field NAME.
-
-For each file one line is printed: FILE: held|broken|unknown.
-The worst of them is the exit status. With --claims there is a line for each
-claim below it. Without, a run directory is judged by what its run was judged by,
-with a line for each claim that did not hold. With --model, which says what a
-history is of, any history is judged by whether it is linearizable.
-
-Transactions (--model txn) are judged by strict-serializable, and the strongest
-level that they do not refute is named. They need no --model, nor do logs, unique
-identifiers and reports of etcd. It also takes the names list-append, rw-register,
-kafka, broadcast and total-queue. The operations of Kafka clients are judged by
-consistent-log, and the models g-counter and pn-counter by eventually-counted.
-
-Of a history that is broken, -v tells the smallest violation: operations none of
-which can be left out. --json has them too, and --out keeps them as a history of
-its own, which check judges the same with the same flags, beside a page with a
-diagram.
-
-Of a history that holds, --witness prints an order that explains it, after
-replaying that on the model; --witness=FILE writes it as JSON lines. If none is
-found the exit status is that of unknown.
-
-Claims about what replicas hold at the end need a run directory.
-
-Tools differ in what they write when nothing is known, so say what yours means:
-  --failed-cas observed   a failed compare-and-set saw another value (etcd logs)
-  --failed-cas dropped    it tells nothing (Knossos)
-  --failed-cas spurious   it may fail even though it saw the expected value
-  --nil-read absent       a read of nil found nothing
-  --nil-read any          the value read was not recorded (Knossos)
-
-Claims for --claims:
-%s`
+See "help histories" for formats, "help models" for --model and "help claims"
+for --claims.`
 
 func (p *Program) checkCommand() *cobra.Command {
 	k := check{subjects: p.Subjects}
 	var failedCAS, nilRead, memory, claimed, assumed string
 	c := &cobra.Command{
 		Use:   "check FILE…",
-		Short: "judge recorded histories",
-		Long:  fmt.Sprintf(checkHelp, claimHelp()),
+		Short: "check recorded histories",
+		Long:  checkHelp,
 		Example: `  assay check --model cas-register --failed-cas observed etcd_000.log
-  assay check --model kv -v history.edn
   assay check --model txn --claims snapshot-isolation -v history.edn
   assay check --model register --out results/checked history.jsonl
-  assay check --model register results/runs/abd-1/history.assay
   assay check results/runs/sim-abd-kill-1
   assay check --claims no-stale-read,monotonic-reads history.jsonl`,
 		Args: cobra.MinimumNArgs(1),
@@ -110,7 +73,7 @@ func (p *Program) checkCommand() *cobra.Command {
 			}
 			bytes, err := parseBytes(memory)
 			if err == nil {
-				err = rangecheck.Range[time.Duration]{Flag: "time", Most: rangecheck.Longest, Or: "0: no bound"}.Check(k.budget.Time)
+				err = rangecheck.Range[time.Duration]{Flag: "time", Most: rangecheck.Longest, Or: "0: no limit"}.Check(k.budget.Time)
 			}
 			if err = cmp.Or(err, rangecheck.Range[time.Duration]{Flag: "recover-within", Most: rangecheck.Longest}.Check(k.recoverWithin)); err != nil {
 				return err
@@ -132,22 +95,22 @@ func (p *Program) checkCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&k.opts.Model, "model", "", "what the history is of: "+strings.Join(checkers.Models(), ", "))
-	f.StringVar(&claimed, "claims", "", "what to judge, see above; all: whatever can be judged of the history (default: what a run was judged by, else linearizable)")
-	f.StringVar(&k.initial, "initial", "", "the value of every key before the first operation, of registers, texts and counters: a number, a text, or nil (default nil)")
-	f.IntVar(&k.opts.Permits, "permits", 0, "how many may hold a semaphore at a time (default: as in its run, else 1)")
-	f.StringVar(&failedCAS, "failed-cas", string(checkers.DropFailedCAS), "what a failed compare-and-set tells: observed, dropped, spurious")
-	f.StringVar(&nilRead, "nil-read", string(checkers.NilAbsent), "what a read of nil tells: absent, any")
-	f.StringVar(&assumed, "assume", "", "what orders the versions of registers in transactions: "+strings.Join(checkers.Assumptions(), ", "))
+	f.StringVar(&k.opts.Model, "model", "", `data model of the history (see "help models")`)
+	f.StringVar(&claimed, "claims", "", `claims to check, or "all" (default: those of the run, or linearizable)`)
+	f.StringVar(&k.initial, "initial", "", "initial value of every register, string or counter: a number, a string or nil (default nil)")
+	f.IntVar(&k.opts.Permits, "permits", 0, "number of permits of a semaphore (default: that of the run, or 1)")
+	f.StringVar(&failedCAS, "failed-cas", string(checkers.DropFailedCAS), "meaning of a failed compare-and-set: observed, dropped or spurious")
+	f.StringVar(&nilRead, "nil-read", string(checkers.NilAbsent), "meaning of a read of nil: absent or any")
+	f.StringVar(&assumed, "assume", "", "assumptions that order register versions in transactions: "+strings.Join(checkers.Assumptions(), ", "))
 	importFlags(f, &k.how)
-	f.DurationVar(&k.recoverWithin, "recover-within", 0, "the bound of the claim recovers (default: that of the run, or 1m)")
-	f.DurationVar(&k.budget.Time, "time", time.Minute, "how long reading and judging one file may take before the answer is unknown; 0: no bound")
-	f.StringVar(&memory, "memory", "4GiB", "how much memory one file may take before the answer is unknown; 0: no bound")
-	f.StringVar(&k.out, "out", "", "keep a directory for each file in this one: the history, the verdicts, a page, and the smallest violation")
-	f.StringVar(&k.witness, "witness", "", "print the order that explains a history that holds; --witness=FILE writes it there")
+	f.DurationVar(&k.recoverWithin, "recover-within", 0, "time limit of the claim recovers (default: that of the run, or 1m)")
+	f.DurationVar(&k.budget.Time, "time", time.Minute, "time limit per file, after which the verdict is unknown; 0: no limit")
+	f.StringVar(&memory, "memory", "4GiB", "memory limit per file, after which the verdict is unknown; 0: no limit")
+	f.StringVar(&k.out, "out", "", "save each file's history, verdicts, page and minimal violation under this directory")
+	f.StringVar(&k.witness, "witness", "", "print an order that explains a history that holds; --witness=FILE saves it as JSON lines")
 	f.Lookup("witness").NoOptDefVal = printed
-	f.BoolVar(&k.asJSON, "json", false, "print one JSON object a file")
-	f.BoolVarP(&k.verbose, "verbose", "v", false, "print the reason too, and of what is broken the smallest violation")
+	f.BoolVar(&k.asJSON, "json", false, "print one JSON object per file")
+	f.BoolVarP(&k.verbose, "verbose", "v", false, "also print the reason and the minimal violation")
 	return c
 }
 
@@ -179,7 +142,7 @@ func (k *check) all(ctx context.Context, w io.Writer, files []string) error {
 	say := newTeller(ctx, os.Stderr, k.asJSON)
 	defer say.end()
 	for i, name := range files {
-		say.part(float64(i)/float64(len(files)), "judging "+name)
+		say.part(float64(i)/float64(len(files)), "checking "+name)
 		run, err := k.file(name)
 		if err != nil {
 			failed = true
@@ -198,7 +161,7 @@ func (k *check) all(ctx context.Context, w io.Writer, files []string) error {
 				return err
 			}
 			if first, ok := perhapsFirst(run.History); ok {
-				complain(fmt.Errorf("%s: no operation writes %s; if every key begins with it, say --initial %s", name, first, first))
+				complain(fmt.Errorf("%s: no operation writes %s; if that is the initial value of every key, use --initial %s", name, first, first))
 			}
 			return nil
 		})
@@ -231,7 +194,7 @@ func (k *check) sum(files []string, count map[checkers.Verdict]int) error {
 			says += fmt.Sprintf(" %s %s,", textfmt.Count(count[v]), v)
 			files = files[count[v]:]
 		}
-		says += fmt.Sprintf(" %s could not be judged.", textfmt.Count(len(files)))
+		says += fmt.Sprintf(" %s could not be checked.", textfmt.Count(len(files)))
 	}
 	var hints []hint
 	if count[checkers.Broken] > 0 && !k.verbose {
@@ -419,12 +382,12 @@ func (k *check) stream(name, path string) (*results.Run, error) {
 func (k *check) keepViolations(name string, read func(history.Sink) (cut, err error), found []checkers.Result) (string, error) {
 	broken := slices.DeleteFunc(slices.Clone(found), func(r checkers.Result) bool { return r.Verdict != checkers.Broken })
 	if len(broken) == 0 {
-		complain(fmt.Errorf("%s: nothing is kept: of so long a history --out keeps only violations", name))
+		complain(fmt.Errorf("%s: nothing was saved: for a history this long, --out saves only violations", name))
 		return "", nil
 	}
 	h, err := inTime(k, func(*check) (*history.History, error) { return checkers.PartOfStream(read, broken) })
 	if errors.Is(err, errLate) {
-		complain(fmt.Errorf("%s: nothing is kept: the time ran out while the violations were read again; try a longer --time", name))
+		complain(fmt.Errorf("%s: nothing was saved: the time ran out while rereading the violations; use a longer --time", name))
 		return "", nil
 	} else if err != nil {
 		return "", err
@@ -515,13 +478,13 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 	all := run.Verdicts.Results
 	switch {
 	case k.listed || len(all) > 1 && k.verbose:
-		printClaims(&b, width, all, k.verbose)
+		k.printClaims(&b, width, run, all)
 	case len(all) > 1:
-		printClaims(&b, width, slices.DeleteFunc(slices.Clone(all), func(r checkers.Result) bool { return r.Verdict == checkers.Held }), false)
+		k.printClaims(&b, width, run, slices.DeleteFunc(slices.Clone(all), func(r checkers.Result) bool { return r.Verdict == checkers.Held }))
 	case all[0].Isolation != nil:
-		b.WriteString(textfmt.Wrap(width, "  ", "    ", fmt.Sprintf("%s: %s", all[0].Claim, all[0].Reason)))
+		b.WriteString(textfmt.Wrap(width, "  ", "    ", fmt.Sprintf("%s: %s", all[0].Claim, k.reason(run, &all[0]))))
 	case k.verbose:
-		b.WriteString(textfmt.Wrap(width, "  ", "  ", all[0].Reason))
+		b.WriteString(textfmt.Wrap(width, "  ", "  ", k.reason(run, &all[0])))
 	}
 	if k.verbose {
 		for _, line := range results.SeverityStory(run) {
@@ -537,7 +500,7 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 	}
 	order.tell(&b, width)
 	if run.Path != "" && k.verbose {
-		fmt.Fprintf(&b, "  kept in %s\n", run.Path)
+		fmt.Fprintf(&b, "  saved in %s\n", run.Path)
 	}
 	if err := show(w, b.String()); err != nil {
 		return err
@@ -586,7 +549,7 @@ func parseBytes(s string) (uint64, error) {
 	}
 	n, err := strconv.ParseUint(num, 10, 64)
 	if err != nil || n > 1<<63>>shift {
-		return 0, fmt.Errorf("%q is not a size: write for example 512MiB or 4GiB", s)
+		return 0, fmt.Errorf("%q is not a size: use a value such as 512MiB or 4GiB", s)
 	}
 	return n << shift, nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/results"
 )
 
 // claimHelp has a line for each claim that can be asked for.
@@ -19,22 +20,29 @@ func claimHelp() string {
 		}
 		b.WriteByte('\n')
 	}
-	b.WriteString("\nAn isolation level, such as serializable, has two stronger forms: with the order\n" +
-		"of each process, session-serializable, and of real time, strict-serializable.\n")
+	b.WriteString("\nEach isolation level has two stronger forms. For example, session-serializable\nadds the order of each process, and strict-serializable adds real-time order.\n")
 	return b.String()
 }
 
-// printClaims prints a line for each claim, and if asked what was measured on the
-// way.
-func printClaims(b *strings.Builder, width int, found []checkers.Result, figures bool) {
+// reason returns the line for a result. Without --verbose no failure report follows, so the line
+// has the checker's full reason.
+func (k *check) reason(run *results.Run, r *checkers.Result) string {
+	if !k.verbose {
+		run = &results.Run{}
+	}
+	return results.Headline(run, r)
+}
+
+// printClaims prints a line for each claim, and with --verbose its measurements.
+func (k *check) printClaims(b *strings.Builder, width int, run *results.Run, found []checkers.Result) {
 	longest := 19
 	for _, r := range found {
 		longest = max(longest, len(r.Claim))
 	}
 	indent := textfmt.Spaces(longest + 12)
 	for _, r := range found {
-		b.WriteString(textfmt.Wrap(width, fmt.Sprintf("  %-*s %-7s  ", longest, r.Claim, r.Verdict), indent, r.Reason))
-		if !figures {
+		b.WriteString(textfmt.Wrap(width, fmt.Sprintf("  %-*s %-7s  ", longest, r.Claim, r.Verdict), indent, k.reason(run, &r)))
+		if !k.verbose {
 			continue
 		}
 		for _, f := range r.Figures {

@@ -55,7 +55,7 @@ func (k *check) guess(name string, h *history.History) error {
 	case len(h.Txns) > 0:
 		model = verdict.ModelTxn
 	case h.Model == "" && !slices.Contains(verdict.Structures(), model):
-		return fmt.Errorf("%s: say what the history is of with --model (%s), or what to judge with --claims; its operations fit --model %s",
+		return fmt.Errorf("%s: specify the data model with --model (%s), or the claims with --claims; the operations fit --model %s",
 			name, strings.Join(checkers.Models(), ", "), model)
 	}
 	k.opts.Model, k.claims, k.flags = model, defaultClaims(model), slices.Concat(k.flags, []string{"--model", model})
@@ -68,9 +68,9 @@ func (k *check) guess(name string, h *history.History) error {
 // tellGuess says which model was taken for a file that names none.
 func tellGuess(name, model string) {
 	if model == verdict.ModelMultiset {
-		model += "; if the order matters, say --model queue"
+		model += "; if the order matters, use --model queue"
 	}
-	complain(fmt.Errorf("%s: judged as --model %s", name, model))
+	complain(fmt.Errorf("%s: checked as --model %s", name, model))
 }
 
 // parseAssumptions reads the value of --assume. Options.Validate judges the names.

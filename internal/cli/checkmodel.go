@@ -127,7 +127,7 @@ func commandAt(words []string) int {
 
 // byItself adds what to do where a history can be judged, but not as that of its run.
 func byItself(err error) error {
-	return fmt.Errorf("%w (to judge the history by itself, say with --model what it is of, or with --claims what to judge)", err)
+	return fmt.Errorf("%w (to check the history alone, use --model or --claims)", err)
 }
 
 // understand settles how one file's operations are to be read.

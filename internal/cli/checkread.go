@@ -27,13 +27,13 @@ func (k *check) read(name string) (*results.Run, error) {
 	case err != nil:
 		return nil, err
 	case run.History == nil:
-		return nil, fmt.Errorf("%s holds no history", name)
+		return nil, fmt.Errorf("%s contains no history", name)
 	case lost.History != nil && k.of != nil && !k.listed:
 		return nil, byItself(lost.History)
 	}
 	for _, damage := range []error{lost.Replicas, lost.Account} {
 		if damage != nil {
-			complain(fmt.Errorf("%w: judged without it", damage))
+			complain(fmt.Errorf("%w: checking without it", damage))
 		}
 	}
 	if lost.Account != nil && !k.listed {

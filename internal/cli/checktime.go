@@ -75,12 +75,12 @@ func (k *check) advise(found []checkers.Result) {
 	for i := range found {
 		switch r := &found[i]; r.RanOut {
 		case verdict.TimeLimit:
-			r.Reason += fmt.Sprintf("; try a --time above %s (0: no bound)", k.budget.Time)
+			r.Reason += fmt.Sprintf("; try a --time above %s (0: no limit)", k.budget.Time)
 			if len(found) > 1 {
 				r.Reason += ", or fewer --claims"
 			}
 		case verdict.MemoryLimit:
-			r.Reason += fmt.Sprintf("; try a --memory above %s (0: no bound)", textfmt.Bytes(k.budget.Memory))
+			r.Reason += fmt.Sprintf("; try a --memory above %s (0: no limit)", textfmt.Bytes(k.budget.Memory))
 		default:
 			continue
 		}

@@ -39,13 +39,13 @@ func (k *check) witnessFits(files []string) error {
 		return nil
 	}
 	if len(files) > 1 {
-		return fmt.Errorf("--witness=%s holds the order of one history, and there are %d", k.witness, len(files))
+		return fmt.Errorf("--witness=%s takes the order of one history, but %d were given", k.witness, len(files))
 	}
 	// What is missing is not the same file, and is reported when it is read.
 	path, _ := historyFile(files[0])
 	from, _ := os.Stat(path)
 	if to, _ := os.Stat(k.witness); os.SameFile(from, to) {
-		return fmt.Errorf("--witness=%s would overwrite the history: name another file", k.witness)
+		return fmt.Errorf("--witness=%s would overwrite the history: use a different file", k.witness)
 	}
 	return nil
 }
@@ -74,7 +74,7 @@ func (k *check) witnessOf(run *results.Run) (*witness, error) {
 	if run.Verdicts.Verdict != checkers.Held {
 		return nil, nil
 	}
-	return nil, fmt.Errorf("only these claims have one: %s", checkers.ListClaims(checkers.WitnessClaims()))
+	return nil, fmt.Errorf("only these claims have a witness: %s", checkers.ListClaims(checkers.WitnessClaims()))
 }
 
 func newWitness(h *history.History, c checkers.Claim, order []int) *witness {
@@ -106,7 +106,7 @@ func (w *witness) tell(b *strings.Builder, width int) {
 	if w == nil {
 		return
 	}
-	b.WriteString(textfmt.Wrap(width, "  ", "  ", fmt.Sprintf("%s in this order (#: the place in the history):", w.Claim)))
+	b.WriteString(textfmt.Wrap(width, "  ", "  ", fmt.Sprintf("%s in this order (#: index in the history):", w.Claim)))
 	for _, s := range w.Order {
 		text := fmt.Sprintf("process %d %s", s.Process, s.Text)
 		if s.Key != "" {

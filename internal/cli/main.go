@@ -179,6 +179,7 @@ func (p *Program) Root() *cobra.Command {
 		convertCommand(), p.nightlyCommand(), serveCommand(), compareCommand(), cleanupCommand())
 	root.AddCommand(p.huntCommand(), p.mergeCommand(), bisectCommand())
 	root.AddCommand(p.Commands...)
+	root.AddCommand(checkTopics()...)
 	p.finish(root.Commands())
 	p.installHelp(root)
 	addCompletionCommand(root)

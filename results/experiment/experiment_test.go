@@ -102,7 +102,7 @@ func TestStopOnViolation(t *testing.T) {
 	for i, o := range out.Run.History.Ops[:n-s.Clients] {
 		require.Equal(t, o, whole.Run.History.Ops[i], "up to the stop it is the same run")
 	}
-	require.Contains(t, out.Story(), "The load ended at the first violation")
+	require.Contains(t, out.Story(), "The load stopped at the first violation")
 
 	run, err := results.Load(dir.Path())
 	require.NoError(t, err)
@@ -388,7 +388,7 @@ func TestTheOnlyNodeIsReplacedAlive(t *testing.T) {
 	s.Nodes, s.Rate = 1, 1000
 	out := executed(t, s)
 	require.Equal(t, checkers.Held, out.Result(checkers.Recovers).Verdict, out.Story())
-	require.Contains(t, out.Result(checkers.Converges).Reason, "one replica only", "who has left is not asked")
+	require.Contains(t, out.Result(checkers.Converges).Reason, "only one replica", "who has left is not asked")
 }
 
 func TestCommandNamesFewerClientsThanNodes(t *testing.T) {

@@ -152,7 +152,7 @@ func TestBrowser(t *testing.T) {
 		run(into(&text, chromedp.Text("#explore-view figcaption")))
 		return text
 	}
-	require.Contains(t, caption(), "darker where there were more")
+	require.Contains(t, caption(), "darker cells have more operations")
 	changed := func(action chromedp.Action[chromedp.Void]) {
 		t.Helper()
 		before := caption()

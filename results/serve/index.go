@@ -100,7 +100,7 @@ func sorted(runs []found, q url.Values) []column {
 	return heads
 }
 
-func verdictOf(f *found) string { return cmp.Or(f.Verdict, "not judged") }
+func verdictOf(f *found) string { return cmp.Or(f.Verdict, "not checked") }
 func faultsOf(f *found) string  { return cmp.Or(f.Test.Plan.Nemesis, "none") }
 
 // runLink is the address of a run's page. The folder may be a run directory itself.

@@ -16,7 +16,7 @@ import (
 )
 
 // errOutside is for paths that would lead out of the folder.
-var errOutside = errors.New("outside the results folder")
+var errOutside = errors.New("outside the results directory")
 
 // outside makes one error of all that os.Root says of such paths.
 func outside(err error) error {

@@ -1,10 +1,9 @@
-// Package serve shows a results folder in a browser: the runs, the matrices and
-// the nights in it, and each run with its operations to move through. It reads,
-// and does nothing else: no path leads out of the folder, nothing is executed, and
-// nothing is changed.
+// Package serve serves a results directory over HTTP: its runs, matrices and nightly runs, with an
+// interactive view of each run's operations. The server is read-only, executes nothing, and serves no
+// file outside the directory.
 //
-// This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/packages.md.
+// This package is part of assay's implementation. It keeps working for existing programs, but new code
+// should not use it; see docs/reference/packages.md.
 package serve
 
 import (
@@ -43,7 +42,7 @@ type Server struct {
 func New(dir string, log *slog.Logger) (*Server, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return nil, fmt.Errorf("serve: the results folder cannot be opened: %w", err)
+		return nil, fmt.Errorf("serve: opening the results directory: %w", err)
 	}
 	s := &Server{dir: dir, root: root, log: log, mux: http.NewServeMux(), runs: newRuns(dir, root), patience: patience}
 	s.mux.HandleFunc("GET /{$}", s.index)
@@ -68,12 +67,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !sameorigin.ByAddress(r.Host) {
 		// A page of another site that made its name lead here would be able to
 		// read everything.
-		http.Error(w, "this server is called by the address that it listens on, or localhost", http.StatusMisdirectedRequest)
+		http.Error(w, "invalid Host header: use the server's listen address or localhost", http.StatusMisdirectedRequest)
 		return
 	}
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
 		h.Set("Allow", "GET, HEAD")
-		http.Error(w, "nothing can be changed here", http.StatusMethodNotAllowed)
+		http.Error(w, "this server is read-only", http.StatusMethodNotAllowed)
 		return
 	}
 	s.mux.ServeHTTP(w, r)
@@ -82,10 +81,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // fail answers with what went wrong.
 func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrInvalid) || errors.Is(err, errOutside) {
-		http.Error(w, "there is nothing here: "+r.URL.Path, http.StatusNotFound)
+		http.Error(w, "not found: "+r.URL.Path, http.StatusNotFound)
 		return
 	}
-	s.log.Warn("a page cannot be shown", "path", r.URL.Path, "error", err)
+	s.log.Warn("rendering a page failed", "path", r.URL.Path, "error", err)
 	http.Error(w, err.Error(), http.StatusInternalServerError)
 }
 

@@ -137,7 +137,7 @@ func TestOnlyReadsAndOnlyHere(t *testing.T) {
 		require.Equal(t, http.StatusMethodNotAllowed, do(m, "localhost"), m)
 	}
 	_, err := New(filepath.Join(t.TempDir(), "nonesuch"), nil)
-	require.ErrorContains(t, err, "the results folder cannot be opened")
+	require.ErrorContains(t, err, "opening the results directory")
 }
 
 // What is broken in one directory hides nothing else.

@@ -44,7 +44,7 @@ func TestPromises(t *testing.T) {
 		{checkers.NoPhantoms, "partition", true, true, "linearizable is promised, and implies it"},
 		{checkers.FreshReads, "clock", false, true, "nobody says anything"},
 		{checkers.NoLostWrites, "", false, true, "nobody says anything"},
-		{checkers.NoCrash, "kill", true, false, "no fault ends a process"},
+		{checkers.NoCrash, "kill", true, false, "a process may stop only when a fault kills it"},
 	} {
 		d := set.In(subject.Deployment{Nodes: 3, Faults: faults(t, c.faults)})
 		x := d.Expect(c.claim)

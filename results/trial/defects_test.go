@@ -116,7 +116,7 @@ func TestFaultUndoneHalfWay(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, checkers.Unknown, out.Verdict)
 	require.Contains(t, out.Result(checkers.Tested).Reason, "the process runs again")
-	require.Contains(t, out.Story(), "NOT PROVED TO LAST")
+	require.Contains(t, out.Story(), "NOT VERIFIED TO LAST")
 }
 
 // closed is a store whose replicas cannot be looked at, and forgetful one that has
@@ -163,7 +163,7 @@ func TestLostWritesWithoutInspect(t *testing.T) {
 	}
 	r, _ := run(nil)
 	require.Equal(t, checkers.Held, r.Verdict, r.Reason)
-	require.Contains(t, r.Reason, "none is missing from what clients read at the end")
+	require.Contains(t, r.Reason, "none is missing from the final reads")
 
 	var start int64
 	r, path := run(func(_ *history.Op, w harness.World) bool {

@@ -160,7 +160,7 @@ func TestDiskFaultsCountOnlyWhereTheLoadWrote(t *testing.T) {
 		}}, ""},
 		{"no files at all", "power", journal{}, ""},
 		{"a fault that is not on the disk", "kill", journal{boot: banner}, ""},
-		{"start-up writes", "power", journal{boot: banner}, "wrote nothing to its disk, not counting its start-up"},
+		{"start-up writes", "power", journal{boot: banner}, "wrote nothing to its disk, excluding start-up"},
 		{"start-up writes that are cut", "disk:truncate", journal{boot: banner}, "wrote nothing to its disk"},
 		{"one line", "power", journal{boot: reads("wal"), write: once()}, `wrote only 20 bytes in 1 write ("wal")`},
 		{"a line for each request", "power", journal{write: appends("log", true)}, `files that it never read back ("log")`},
@@ -171,11 +171,11 @@ func TestDiskFaultsCountOnlyWhereTheLoadWrote(t *testing.T) {
 			tested := out.Result(checkers.Tested)
 			if c.reason == "" {
 				require.Equal(t, checkers.Held, tested.Verdict, tested.Reason)
-				require.NotContains(t, tested.Reason, "did not reach the data")
+				require.NotContains(t, tested.Reason, "did not affect the data")
 				return
 			}
 			require.Equal(t, checkers.Unknown, out.Verdict)
-			require.Contains(t, tested.Reason, "did not reach the data")
+			require.Contains(t, tested.Reason, "did not affect the data")
 			require.Contains(t, tested.Reason, c.reason)
 		})
 	}

@@ -44,7 +44,7 @@ func TestRefusingDamagedFiles(t *testing.T) {
 	for size, want := range map[string]checkers.Verdict{"one": checkers.Held, "majority": checkers.Unknown, "all": checkers.Unknown} {
 		out := underDamage(t, "abd", "disk:zero:"+size+"@1s-1050ms,kill:all@3s-4s", 1)
 		require.Contains(t, out.Result(checkers.NoCrash).Reason, "after damage to its files")
-		require.Contains(t, out.Result(checkers.Recovers).Reason, "ended over damaged files")
+		require.Contains(t, out.Result(checkers.Recovers).Reason, "stopped because of damaged files")
 		require.Equal(t, want, out.Result(checkers.Recovers).Verdict, out.Story())
 	}
 }

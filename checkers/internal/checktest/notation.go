@@ -1,6 +1,6 @@
-// Package checktest makes histories for the tests of the checkers: from a short notation
-// ([Parse]), and at random ([Small], [Crashed], [Weak], [Gathering], [Load]). [Oracle]
-// tries every order of a few operations.
+// Package checktest builds histories for the checkers' tests, from a compact notation ([Parse]) or at
+// random ([Small], [Crashed], [Weak], [Gathering], [Load]). [Oracle] tries every order of a few
+// operations.
 package checktest
 
 import (

@@ -166,7 +166,7 @@ var (
 		Environment:  "possible environment failure",
 		Survivable:   "faults within tolerance",
 		CheckerError: "checker error",
-		NotJudged:    "not judged",
+		NotJudged:    "not checked",
 	}
 )
 

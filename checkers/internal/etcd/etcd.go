@@ -1,13 +1,12 @@
-// Package etcd judges the client reports of etcd's robustness tests.
+// Package etcd checks the client reports of etcd's robustness tests.
 //
-// A response names the revision of the store, and every change makes exactly one. So the
-// order of the answered requests needs no search: by revision, the change before the reads.
-// [Decide] looks for answers that contradict real time or each other in this order
-// (refute.go), which holds of any part of a report. Then it replays the requests on an empty
-// store (replay.go), and searches only for those of unknown outcome that made the revisions
-// that nobody was told of.
+// Each response carries the store's revision, and each change creates exactly one revision. Answered
+// requests can therefore be ordered without search: by revision, with the change before the reads.
+// [Decide] first looks for responses that contradict real time or each other in this order (refute.go),
+// which is valid for any part of a report. It then replays the requests on an empty store (replay.go),
+// searching only for the requests of unknown outcome that created unreported revisions.
 //
-// Not judged are watches, compaction, defragmentation, and whether a lease existed.
+// Watches, compaction, defragmentation and the existence of leases are not checked.
 package etcd
 
 import (
@@ -77,7 +76,7 @@ func Decide(h *history.History, b verdict.Budget) monitor.Ruling {
 		return monitor.Ruling{Code: code.Unsuitable, Why: err.Error()}
 	}
 	if len(rep.answered) == 0 {
-		return monitor.Ruling{Code: code.NoEvidence, Why: "no request was answered with a revision"}
+		return monitor.Ruling{Code: code.NoEvidence, Why: "no response has a revision"}
 	}
 	known := newKnowledge(rep)
 	if r := cmp.Or(rep.againstTime(), known.contradiction()); r != nil {
@@ -121,7 +120,7 @@ func writerFirst(a, b *request) int {
 func requestOf(h *history.History, i int) (*request, error) {
 	r := &request{Op: &h.Ops[i], index: i}
 	if !r.F.Open() || r.Key != h.Ops[0].Key {
-		return nil, fmt.Errorf("a %v on key %q is no request of one report of etcd", r.F, h.KeyName(r.Key))
+		return nil, fmt.Errorf("a %v on key %q is not a request from a single etcd report", r.F, h.KeyName(r.Key))
 	}
 	err := json.Unmarshal([]byte(optext.Text(h, r.Arg)), &r.in)
 	if err == nil && r.Outcome == history.OK {

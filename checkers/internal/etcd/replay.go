@@ -56,20 +56,20 @@ func (p *replay) decide() monitor.Ruling {
 	}
 	why := fmt.Sprintf("no request explains revision %d", p.furthest+1)
 	if r := p.stuck; r != nil {
-		why = fmt.Sprintf("the requests up to revision %d do not explain the answer to process %d's %v", p.furthest, r.Process, r.in)
+		why = fmt.Sprintf("the requests up to revision %d do not explain the response to process %d's %v", p.furthest, r.Process, r.in)
 	}
 	writers, certain := p.writersOf(2, p.furthest)
 	switch {
 	case p.spent:
-		return monitor.Ruling{Code: code.Budget, Why: fmt.Sprintf("the budget ran out in the search for the requests of unknown outcome that took effect; up to revision %d an order was found", p.furthest)}
+		return monitor.Ruling{Code: code.Budget, Why: fmt.Sprintf("the budget ran out while searching for the requests of unknown outcome that took effect; an order was found up to revision %d", p.furthest)}
 	case certain && p.stuck != nil:
 		return *broken(code.NotLinearizable, append(writers, p.stuck), "%s", why)
 	case !p.whole:
-		return monitor.Ruling{Code: code.NoEvidence, Why: "no answers contradict each other, but " + why + ": if there were other clients, give the directory of the report"}
+		return monitor.Ruling{Code: code.NoEvidence, Why: "the responses are consistent with each other, but " + why + ": if there were other clients, check the whole report directory"}
 	case p.answered[0].reads() > 1:
-		return monitor.Ruling{Code: code.NoEvidence, Why: "no answers contradict each other, but " + why + ", and nothing shows that the store was empty at first"}
+		return monitor.Ruling{Code: code.NoEvidence, Why: "the responses are consistent with each other, but " + why + ", and the store may not have been empty initially"}
 	}
-	return *broken(code.NotLinearizable, p.beginning(), "%s, unless the report lacks a client", why)
+	return *broken(code.NotLinearizable, p.beginning(), "%s, unless a client is missing from the report", why)
 }
 
 // beginning returns the requests up to a revision, soon after the furthest, that cannot be

@@ -63,7 +63,7 @@ func CheckCounters(opts verdict.Options) verdict.Checker {
 		for _, k := range view.ByKey(h.Ops) {
 			c := &counter{h: h, opts: opts, deadline: deadline, key: k.Key}
 			if !c.collect(k) {
-				out.cannotHold(code.Unsuitable, "the additions to %s are too large to be summed", view.KeyText(h, k.Key))
+				out.cannotHold(code.Unsuitable, "the sum of the additions to %s overflows", view.KeyText(h, k.Key))
 				continue
 			}
 			c.checkFinalReads(&out)
@@ -82,11 +82,11 @@ func Suits(h *history.History, opts verdict.Options) error {
 		}
 		switch delta, ok := number(h, o.Arg); {
 		case o.F != history.Add:
-			return fmt.Errorf("the wrong model: operation %d is a %s, and a counter has only add and read", i, o.F)
+			return fmt.Errorf("wrong model: operation %d is a %s, but a counter has only add and read", i, o.F)
 		case !ok:
-			return fmt.Errorf("the wrong model: operation %d adds %s, which is no whole number", i, optext.Value(h, o.Arg))
+			return fmt.Errorf("wrong model: operation %d adds %s, which is not an integer", i, optext.Value(h, o.Arg))
 		case delta < 0 && o.Outcome != history.Fail && opts.Model == verdict.ModelGCounter:
-			return fmt.Errorf("the wrong model: operation %d adds %d, and a %s only grows; try --model %s", i, delta, opts.Model, verdict.ModelPNCounter)
+			return fmt.Errorf("wrong model: operation %d adds %d, but a %s only grows; use --model %s", i, delta, opts.Model, verdict.ModelPNCounter)
 		}
 	}
 	return nil
@@ -158,7 +158,7 @@ func (c *counter) checkLaggingReads(out *outcome) {
 			if invoked == 0 {
 				return fmt.Sprintf("the counter starts at %d, and nothing had been added", c.initial())
 			}
-			return fmt.Sprintf("no choice among the %s invoked by then gives that value (the least is %d, the greatest %d)",
+			return fmt.Sprintf("no subset of the %s invoked by then sums to that value (minimum %d, maximum %d)",
 				textfmt.Plural(invoked, "addition"), c.initial()+sums.least, c.initial()+sums.most)
 		})
 	}
@@ -185,9 +185,9 @@ func (c *counter) settledAt(read *history.Op) settled {
 }
 
 func (s *settled) String() string {
-	text := fmt.Sprintf("the %s acknowledged before this final read should give %d", textfmt.Plural(s.required, "addition"), s.sum)
+	text := fmt.Sprintf("the %s acknowledged before this final read sum to %d", textfmt.Plural(s.required, "addition"), s.sum)
 	if s.optional > 0 {
-		text += fmt.Sprintf(", and no choice among %s that may have taken effect (%+d to %+d in all) explains the difference",
+		text += fmt.Sprintf(", and no subset of the %s that may have taken effect (%+d to %+d in total) explains the difference",
 			textfmt.Plural(s.optional, "other"), s.sums.least, s.sums.most)
 	}
 	return text
@@ -236,11 +236,11 @@ func (c *counter) checkFinalReads(out *outcome) {
 	case acknowledged == view.Beginning:
 		return
 	case len(last) == 0:
-		out.cannotHold(code.NoEvidence, "no read of %s began after its last acknowledged addition, so a lost addition would not show", view.KeyText(c.h, c.key))
+		out.cannotHold(code.NoEvidence, "no read of %s began after its last acknowledged addition, so a lost addition would go undetected", view.KeyText(c.h, c.key))
 	case final == 0:
 		for _, read := range slices.Sorted(maps.Values(last)) {
 			if s := settledAt(&c.h.Ops[read]); c.explains(read, s.sum, s.sums) != possible {
-				out.cannotHold(code.NoEvidence, "%s is its last read of %s, and the acknowledged additions give %d; it may only lag, since it is not marked :final? true",
+				out.cannotHold(code.NoEvidence, "%s is its last read of %s, and the acknowledged additions sum to %d; the read may be lagging, because it is not marked :final? true",
 					view.Describe(c.h, read), view.KeyText(c.h, c.key), s.sum)
 			}
 		}
@@ -261,7 +261,7 @@ func (out *outcome) count(c *counter, read int, a answer, why func() string) {
 	res.Checked++
 	switch a {
 	case undecided:
-		out.cannotHold(code.Budget, "the additions have too many different sums to decide %s; smaller additions, or more time, would do", view.Describe(c.h, read))
+		out.cannotHold(code.Budget, "the additions have too many distinct sums to decide %s; use smaller additions or allow more time", view.Describe(c.h, read))
 	case impossible:
 		if res.Violations++; res.Violations == 1 {
 			res.Key, res.Ops, res.Rule = c.key, []int{read}, why()
@@ -279,7 +279,7 @@ func (out *outcome) result() verdict.Result {
 	case out.unknown != "":
 		res.Code, res.Reason = out.unknownCode, out.unknown
 	case out.final == 0:
-		res.Code, res.Reason = code.NoEvidence, "no addition was acknowledged that changes a counter"
+		res.Code, res.Reason = code.NoEvidence, "no acknowledged addition changed a counter"
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("%s, each a sum of additions; %s with every acknowledged addition", textfmt.Plural(res.Checked, "read"), textfmt.Plural(out.final, "final read"))

@@ -38,20 +38,20 @@ var definitions = [anomalies]struct {
 	code       code.Code
 	name, rule string
 }{
-	invalidOffset:          {code.InvalidOffset, "invalid-offset", "an offset is a whole number from 0 up"},
+	invalidOffset:          {code.InvalidOffset, "invalid-offset", "an offset is a non-negative integer"},
 	inconsistentOffsets:    {code.DuplicateOffset, "inconsistent-offsets", "an offset holds one record"},
 	duplicate:              {code.Duplicate, "duplicate", "a send appends its record once"},
 	abortedRead:            {code.G1a, "G1a", "a record whose send failed is never delivered"},
 	phantom:                {code.UnwrittenValue, "phantom", "a poll returns only records that were sent"},
 	precommittedRead:       {code.DirtyRead, "precommitted-read", "a record is not delivered before its transaction commits"},
 	circularRead:           {code.G1c, "G1c", "a transaction commits before any other one receives its records"},
-	nonmonotonicPollInside: {code.NonMonotonicRead, "int-nonmonotonic-poll", "the offsets that one transaction polls ascend"},
+	nonmonotonicPollInside: {code.NonMonotonicRead, "int-nonmonotonic-poll", "offsets increase within the polls of one transaction"},
 	nonmonotonicPoll:       {code.NonMonotonicRead, "nonmonotonic-poll", "a consumer continues where its last poll ended"},
 	skipInside:             {code.SkippedRecord, "int-poll-skip", "a poll skips no record"},
 	skip:                   {code.SkippedRecord, "poll-skip", "a consumer skips no record between two polls"},
 	lostWrite:              {code.LostWrite, "lost-write", "consumers do not move past a committed record before one of them has received it"},
-	nonmonotonicSendInside: {code.OutOfOrder, "int-nonmonotonic-send", "the sends of one transaction are appended in their order"},
-	nonmonotonicSend:       {code.OutOfOrder, "nonmonotonic-send", "a send gets an offset above all that were reported before it began"},
+	nonmonotonicSendInside: {code.OutOfOrder, "int-nonmonotonic-send", "the sends of one transaction are appended in order"},
+	nonmonotonicSend:       {code.OutOfOrder, "nonmonotonic-send", "a send gets an offset above every offset reported before it began"},
 }
 
 // finding counts the violations of one kind and keeps the first.
@@ -122,7 +122,7 @@ func analyze(claim verdict.Claim, h *history.History) (verdict.Result, *analysis
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		if o.F != history.Send && o.F != history.Poll {
-			res.Code, res.Reason = code.Unsuitable, fmt.Sprintf("operation %d is a %s: only the sends and polls of logs can be judged", i, o.F)
+			res.Code, res.Reason = code.Unsuitable, fmt.Sprintf("operation %d is a %s, but this claim applies only to the sends and polls of logs", i, o.F)
 			return res, nil
 		}
 		if !h.ContinuesBatch(i) {

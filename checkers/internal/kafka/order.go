@@ -168,7 +168,7 @@ func (c *commitOrder) follow(r *read) {
 				chain = append(chain, *at)
 			}
 			ops, text := c.describe(chain)
-			return ops, text + "; that last send began after the first of these polls had returned"
+			return ops, text + "; the last send began after the first of these polls had returned"
 		})
 	}
 }

@@ -90,7 +90,7 @@ func (l *partition) checkDelivery() {
 			l.delivered++
 		case poll == none:
 			l.unseen.add(l.key, func() ([]int, string) {
-				return nil, fmt.Sprintf("%s, and no committed poll reached offset %v, so the record is lost or the consumers are behind; end the test by polling every key from the beginning to the end", l.did(r.source), r.offset)
+				return nil, fmt.Sprintf("%s, and no committed poll reached offset %v, so the record is lost or the consumers are behind; end the test by polling every key from beginning to end", l.did(r.source), r.offset)
 			})
 		case r.perhaps || excuse <= l.h.Ops[poll].Return:
 			l.unseen.add(l.key, func() ([]int, string) {

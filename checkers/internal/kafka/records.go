@@ -188,7 +188,7 @@ func (l *partition) unexplained(r *record) {
 		})
 	default:
 		l.found[phantom].add(l.key, func() ([]int, string) {
-			return []int{r.source}, fmt.Sprintf("%s, but nobody sent %s", l.did(r.source), l.text(r))
+			return []int{r.source}, fmt.Sprintf("%s, but no producer sent %s", l.did(r.source), l.text(r))
 		})
 	}
 }
@@ -196,9 +196,9 @@ func (l *partition) unexplained(r *record) {
 // twice says that the value of a record is also at the offset that another operation reported.
 func (l *partition) twice(r *record, other int) string {
 	if other == r.source {
-		return fmt.Sprintf("%s is in the log once too often: %s", l.value(r.value), l.did(other))
+		return fmt.Sprintf("%s is duplicated in the log: %s", l.value(r.value), l.did(other))
 	}
-	return fmt.Sprintf("%s is in the log once too often: %s, and %s", l.value(r.value), l.did(other), l.did(r.source))
+	return fmt.Sprintf("%s is duplicated in the log: %s, and %s", l.value(r.value), l.did(other), l.did(r.source))
 }
 
 // text names a record: "21 at offset 1".

@@ -52,11 +52,11 @@ func boundedCounter(h *history.History, v view.View, opts verdict.Options) Rulin
 		reads = append(reads, seenSum{o, int32(i), n})
 		low, high := s.Bounds(o)
 		if low, high = low+opts.CountsFrom(), high+opts.CountsFrom(); n < low || n > high {
-			l.broken(code.WrongCount, OutOfBounds, []int32{int32(i)}, "%s, which should be at least %s and at most %s", l.tell(int32(i)), low, high)
+			l.broken(code.WrongCount, OutOfBounds, []int32{int32(i)}, "%s, but the value must be between %s and %s", l.tell(int32(i)), low, high)
 		}
 	}
 	l.compared(&s, reads, remainder{rest: opts.CountsFrom(), read: NoOp}, "the counter")
-	return l.orSearch("the counter grows by different steps")
+	return l.orSearch("the counter has additions of different sizes")
 }
 
 // compared looks at the reads of one sum together.
@@ -65,14 +65,14 @@ func (l *levels) compared(s *Sums, reads []seenSum, begins remainder, what strin
 		return
 	}
 	if a, b, found := s.drift(reads); found {
-		l.broken(code.WrongCount, OutOfBounds, []int32{a, b}, "%s after %s: nothing that may have happened in between changes %s by so much", l.tell(b), l.tell(a), what)
+		l.broken(code.WrongCount, OutOfBounds, []int32{a, b}, "%s after %s: the operations between them cannot change %s by that much", l.tell(b), l.tell(a), what)
 		return
 	}
 	switch a, b, found := s.parity(reads, begins); {
 	case found && a == NoOp:
-		l.broken(code.WrongCount, OutOfBounds, []int32{b}, "%s: what may have happened before changes %s in steps that never lead there", l.tell(b), what)
+		l.broken(code.WrongCount, OutOfBounds, []int32{b}, "%s: no subset of the earlier changes to %s produces that value", l.tell(b), what)
 	case found:
-		l.broken(code.WrongCount, OutOfBounds, []int32{a, b}, "%s and %s: what may have happened changes %s in steps that never lead from one to the other", l.tell(a), l.tell(b), what)
+		l.broken(code.WrongCount, OutOfBounds, []int32{a, b}, "%s and %s: no subset of the changes to %s produces the difference", l.tell(a), l.tell(b), what)
 	}
 }
 
@@ -93,7 +93,7 @@ func decideBank(h *history.History, v view.View, opts verdict.Options) Ruling {
 	for i := range v.Len() {
 		o := v.At(i)
 		if o.F != history.ReadAll && o.F != history.Transfer {
-			return NotApplicable("%s is neither a transfer nor a read of all", o.F)
+			return NotApplicable("%s is neither a transfer nor a read-all", o.F)
 		}
 		_, ok, err := models.ListOf(h, o, opts)
 		if err != nil {
@@ -107,7 +107,7 @@ func decideBank(h *history.History, v view.View, opts verdict.Options) Ruling {
 	if l.Verdict != verdict.Broken && l.totals(reads, opts) {
 		l.accounts(reads, opts)
 	}
-	return l.orSearch("all balances are possible by themselves")
+	return l.orSearch("each balance is possible in isolation")
 }
 
 // overdrawn finds an account below zero: a transfer of more than there is does not
@@ -116,7 +116,7 @@ func (l *levels) overdrawn(reads []int32, opts verdict.Options) {
 	for _, p := range reads {
 		list, _, _ := models.ListOf(l.h, l.v.At(int(p)), opts)
 		if _, low := models.SumOf(list); low >= 0 {
-			l.broken(code.NegativeBalance, OutOfBounds, []int32{p}, "%s, of which account %d is below zero", l.tell(p), low)
+			l.broken(code.NegativeBalance, OutOfBounds, []int32{p}, "%s, in which account %d is negative", l.tell(p), low)
 		}
 	}
 }
@@ -135,9 +135,9 @@ func (l *levels) totals(reads []int32, opts verdict.Options) bool {
 		switch {
 		case sum == total:
 		case first == NoOp:
-			l.broken(code.WrongTotal, OtherTotal, []int32{p}, "%s, which are %s in all and should be %s", l.tell(p), sum, total)
+			l.broken(code.WrongTotal, OtherTotal, []int32{p}, "%s, with a total of %s instead of %s", l.tell(p), sum, total)
 		default:
-			l.broken(code.WrongTotal, OtherTotal, []int32{first, p}, "%s, which are %s in all, and %s, which are %s", l.tell(first), total, l.tell(p), sum)
+			l.broken(code.WrongTotal, OtherTotal, []int32{first, p}, "%s, with a total of %s, and %s, with a total of %s", l.tell(first), total, l.tell(p), sum)
 		}
 	}
 	return l.Verdict != verdict.Broken
@@ -180,7 +180,7 @@ func (l *levels) outOfBounds(account int, b *bounded, read int32) {
 	if other == read {
 		other = b.highFrom
 	}
-	what := fmt.Sprintf("%s: no transfers can have made the balance of account %d", l.tell(read), account)
+	what := fmt.Sprintf("%s: no subset of the transfers produces the balance of account %d", l.tell(read), account)
 	if other == NoOp || other == read {
 		l.broken(code.WrongCount, OutOfBounds, []int32{read}, "%s", what)
 		return

@@ -54,7 +54,7 @@ type chains struct {
 // decideChains judges one register. Its answer is Unknown where the decision
 // does not apply.
 func decideChains(h *history.History, v view.View, opts verdict.Options) Ruling {
-	c := chains{Zones: Zones{History: h, View: v, Chained: true}}
+	c := chains{Zones: Zones{History: h, View: v}}
 	if r := c.writers(opts); r.Why != "" {
 		return r
 	}
@@ -72,7 +72,7 @@ func (c *chains) writers(opts verdict.Options) Ruling {
 		o := c.View.At(i)
 		switch {
 		case opts.Differs(o):
-			return NotApplicable("a failed compare-and-set says only what the value was not")
+			return NotApplicable("a failed compare-and-set shows only what the value was not")
 		case o.Outcome == history.Fail || o.F == history.Read:
 		case o.F == history.Write:
 			written.add(o.Arg)
@@ -164,7 +164,7 @@ func (c *chains) join() bool {
 			if l.from == FromNothing {
 				whole = false
 				c.First(SetFromNowhere, []int32{set}, func() (code.Code, string) {
-					return view.Unwritten(c.View, c.View.At(int(set)).Arg), fmt.Sprintf("%s took effect, from a value that nobody wrote", c.Tell(set))
+					return view.Unwritten(c.View, c.View.At(int(set)).Arg), fmt.Sprintf("%s succeeded, but its expected value was never written", c.Tell(set))
 				})
 				break
 			}
@@ -172,7 +172,7 @@ func (c *chains) join() bool {
 				whole = false
 				rival := c.cl.all[other].Write
 				c.First(SetTwice, []int32{rival, set}, func() (code.Code, string) {
-					return code.LostUpdate, fmt.Sprintf("both %s and %s took effect, but the value was there once", c.Tell(rival), c.Tell(set))
+					return code.LostUpdate, fmt.Sprintf("both %s and %s succeeded, but their expected value was written only once", c.Tell(rival), c.Tell(set))
 				})
 				break
 			}
@@ -202,7 +202,7 @@ func (c *chains) walk() {
 			if l := &c.links[i]; l.effective && l.from != NoLink && c.inCircle(int32(i)) {
 				set := c.cl.all[i].Write
 				c.First(SetInCircle, []int32{set}, func() (code.Code, string) {
-					return code.NotLinearizable, fmt.Sprintf("%s took effect, but its value goes back to itself by compare-and-sets alone", c.Tell(set))
+					return code.NotLinearizable, fmt.Sprintf("%s succeeded, but is part of a cycle of compare-and-sets", c.Tell(set))
 				})
 				break
 			}

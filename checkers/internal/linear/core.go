@@ -54,7 +54,7 @@ func coreByIntervals(h *history.History, m *models.Model, culprit int, b verdict
 		r.optional[i] = steps[i].End > end
 	}
 	if r.judge(r.sweep).Verdict != verdict.Broken {
-		return nil, false, fmt.Errorf("the operations up to %s are not found broken within the budget", view.Clock(end))
+		return nil, false, fmt.Errorf("the violation in the operations up to %s was not confirmed within the budget", view.Clock(end))
 	}
 	r.relax(r.required(func(i int) bool { return steps[i].Observes() && steps[i].Op != culprit }))
 	r.relax(r.required(nil))

@@ -40,7 +40,7 @@ func TestSumsThatNoSearchDecides(t *testing.T) {
 		{"and is even after an odd step", verdict.ModelCounter, checktest.Tried(40, add(2, 4, -6), history.Op{F: history.Add, Arg: 3, Out: history.Nil}, saw(8)), 1},
 		{"an account that only receives loses", verdict.ModelBank, checktest.Tried(40, move(round(1), is(0), 1), all(1), all(2)), 2},
 		{"transfers of tens move one", verdict.ModelBank, checktest.Tried(40, move(round(0), round(1), 10), all(0), all(3)), 2},
-		{"an account is below zero", verdict.ModelBank, checktest.Tried(40, move(round(0), round(1), 1), all(0), all(4)), 1},
+		{"an account is negative", verdict.ModelBank, checktest.Tried(40, move(round(0), round(1), 1), all(0), all(4)), 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.h.Lists = lists

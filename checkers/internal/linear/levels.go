@@ -83,9 +83,9 @@ func (l *levels) contrast(place int32) (code.Code, string) {
 	first, second := l.v.At(int(place)).F == history.Add, l.v.At(int(l.last)).F == history.Add
 	switch {
 	case first && second:
-		return code.OutOfOrder, "but has to come after it by what was read"
+		return code.OutOfOrder, "but the values read require the opposite order"
 	case second:
-		return code.FutureRead, "but has to come after it by what was read"
+		return code.FutureRead, "but the values read require the opposite order"
 	case first:
 		return code.StaleRead, "which did not see it"
 	}
@@ -164,7 +164,7 @@ func (g *collection) gather(ordered bool, opts verdict.Options) Ruling {
 				reads = append(reads, read{int32(i), list})
 			}
 		case o.F != history.Add:
-			return NotApplicable("%s is neither an addition nor a read of all", o.F)
+			return NotApplicable("%s is neither an addition nor a read-all", o.F)
 		case o.Outcome != history.Fail:
 			g.twice = g.twice || len(g.adds[o.Arg]) > 0
 			g.adds[o.Arg] = append(g.adds[o.Arg], int32(i))
@@ -188,9 +188,9 @@ func (g *collection) origins() bool {
 			switch {
 			case len(a) == 0:
 				c, failed := g.failed(e)
-				g.broken(c, SeenFromNowhere, []int32{g.reads[i]}, "%s saw %s, which nobody added%s", g.tell(g.reads[i]), g.h.ValueText(e), failed)
+				g.broken(c, SeenFromNowhere, []int32{g.reads[i]}, "%s saw %s, which was never added%s", g.tell(g.reads[i]), g.h.ValueText(e), failed)
 			case seen[e] == len(a)+1:
-				g.broken(code.Duplicate, SeenTwice, append([]int32{g.reads[i]}, a...), "%s saw %s %s, and it was added %s", g.tell(g.reads[i]), g.h.ValueText(e), textfmt.Times(seen[e]), textfmt.Times(len(a)))
+				g.broken(code.Duplicate, SeenTwice, append([]int32{g.reads[i]}, a...), "%s saw %s %s, but it was added %s", g.tell(g.reads[i]), g.h.ValueText(e), textfmt.Times(seen[e]), textfmt.Times(len(a)))
 			}
 		}
 	}
@@ -201,7 +201,7 @@ func (g *collection) origins() bool {
 func (g *collection) failed(e history.Value) (code.Code, string) {
 	for i := range g.v.Len() {
 		if o := g.v.At(i); o.F == history.Add && o.Arg == e {
-			return code.FailedWriteRead, ": " + g.tell(int32(i)) + " was reported as not done"
+			return code.FailedWriteRead, ": " + g.tell(int32(i)) + " was reported as failed"
 		}
 	}
 	return code.UnwrittenValue, ""
@@ -216,7 +216,7 @@ func (g *collection) list() {
 	}
 	for i, list := range g.lists {
 		if !slices.Equal(list, longest[:len(list)]) {
-			g.broken(code.IncompatibleOrder, NoOneOrder, []int32{g.reads[i], g.reads[last]}, "%s and %s disagree: neither is the beginning of the other", g.tell(g.reads[i]), g.tell(g.reads[last]))
+			g.broken(code.IncompatibleOrder, NoOneOrder, []int32{g.reads[i], g.reads[last]}, "%s and %s disagree: neither is a prefix of the other", g.tell(g.reads[i]), g.tell(g.reads[last]))
 			return
 		}
 	}
@@ -336,7 +336,7 @@ func decideCounter(h *history.History, v view.View, opts verdict.Options) Ruling
 	slices.SortStableFunc(reads, func(a, b int32) int { return cmp.Compare(value(a), value(b)) })
 	for _, p := range reads {
 		if n := value(p); n < 0 || grows == 0 && n != 0 || grows != 0 && n%grows != 0 {
-			l.broken(code.WrongCount, SeenFromNowhere, []int32{p}, "%s, and the counter grows by %s from %s", l.tell(p), grows, opts.CountsFrom())
+			l.broken(code.WrongCount, SeenFromNowhere, []int32{p}, "%s, but the counter grows in steps of %s from %s", l.tell(p), grows, opts.CountsFrom())
 			return l.Ruling
 		}
 	}
@@ -363,7 +363,7 @@ func decideCounter(h *history.History, v view.View, opts verdict.Options) Ruling
 		var group []int32
 		for ; placed < value(reads[first]); placed += grows {
 			if open.Len() == 0 {
-				l.broken(code.WrongCount, TooMany, []int32{reads[first]}, "%s, but only %s could have been added before it, or before a read of more that ended earlier", l.tell(reads[first]), placed)
+				l.broken(code.WrongCount, TooMany, []int32{reads[first]}, "%s, but only %s could have been added before it, or before a larger read that ended earlier", l.tell(reads[first]), placed)
 				return l.Ruling
 			}
 			group = append(group, heap.Pop(open).(int32))

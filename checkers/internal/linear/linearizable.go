@@ -1,5 +1,5 @@
 // Package linear decides whether a history is linearizable. [CheckModel] splits it by key
-// and tries, from the cheapest to the dearest:
+// and tries, in order of cost:
 //
 //	zone.go       registers whose values are written once, without search
 //	chain.go      the same with compare-and-sets
@@ -7,9 +7,9 @@
 //	bounds.go     counters and banks, by the sums that are possible
 //	../monitor    queues, stacks, logs and other structures
 //	revisions.go  reports of etcd, by their revisions
-//	necessary.go  what every right history keeps, whatever is unknown
+//	necessary.go  necessary conditions, regardless of unknown outcomes
 //	sweep.go      a search in the order of time, for everything else
-//	dive.go       before it, for users' models, a search for one order by their hints
+//	dive.go       for custom models, a search guided by their hints, before sweep.go
 //
 // All of them compare intervals. Where a process has consecutive operations with equal
 // timestamps, programorder.go adds their order.
@@ -17,8 +17,8 @@
 // [Witness] returns the order of a history that holds, and [Core] reduces a violation of a
 // user's model.
 //
-// Porcupine (porcupine.go) is not asked for a verdict, but judges every counterexample. All
-// are compared with each other, and with an oracle that tries every order, in agree_test.go.
+// Porcupine (porcupine.go) gives no verdict, but confirms every counterexample. agree_test.go
+// compares all procedures with each other, and with an oracle that tries every order.
 package linear
 
 import (
@@ -69,7 +69,7 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 		return res
 	}
 	if len(h.Ops) == 0 {
-		res.Code, res.Reason = code.NoEvidence, "there are no operations"
+		res.Code, res.Reason = code.NoEvidence, "the history has no operations"
 		return res
 	}
 	if m.Name == etcdreport.Model {
@@ -133,7 +133,7 @@ func DecideDirectly(h *history.History, v view.View, m *models.Model, opts verdi
 		r := mon.Decide(monitor.Input{History: h, View: v, Options: opts})
 		return Ruling{Verdict: r.Verdict, Code: r.Code, Why: r.Why, Proof: r.Proof, Violations: models.Truth(r.Verdict == verdict.Broken)}
 	}
-	return NotApplicable("there is none for the model %s", m.Name)
+	return NotApplicable("the model %s has no direct decision procedure", m.Name)
 }
 
 // decideRegister tries the decisions that need no search.
@@ -156,11 +156,11 @@ func decideRegister(h *history.History, v view.View, m *models.Model, opts verdi
 }
 
 // RefusedWrongly is the rule that a compare-and-set breaks by failing on the expected value.
-const RefusedWrongly Rule = "a compare-and-set was refused although it saw the expected value"
+const RefusedWrongly Rule = "a compare-and-set failed although it saw the expected value"
 
 // WhyRefusedWrongly returns the reason for that rule, given the description of the operation.
 func WhyRefusedWrongly(op string) string {
-	return op + " was refused although it saw the expected value; if this store's compare-and-set may fail spuriously, use --failed-cas spurious, or SpuriousCAS in its setting"
+	return op + " failed although it saw the expected value; if this store's compare-and-set may fail spuriously, use --failed-cas spurious, or set SpuriousCAS in its setting"
 }
 
 // WronglyRefused is Broken if an operation breaks [RefusedWrongly], and else Unknown.
@@ -246,10 +246,10 @@ func (p *part) search(h *history.History, m *models.Model, opts verdict.Options,
 		p.Code, p.Violations, p.Proof = code.NotLinearizable, 1, []int{steps[out.step].Op}
 		p.Why = fmt.Sprintf("no order of the operations explains %s", view.Describe(h, steps[out.step].Op))
 		if out.exact {
-			p.Why += "; without it the history up to then can be explained"
+			p.Why += "; the history up to that point is valid without it"
 		}
 	case out.Verdict == verdict.Unknown && out.step > 0:
-		p.Why += fmt.Sprintf("; up to %s, of %s operations, an order was found", view.Clock(h.RecordedTime(steps[out.step].End)), textfmt.Count(n))
+		p.Why += fmt.Sprintf("; an order was found up to %s, of %s operations", view.Clock(h.RecordedTime(steps[out.step].End)), textfmt.Count(n))
 	}
 }
 
@@ -299,7 +299,7 @@ func summarise(h *history.History, m *models.Model, parts []part) verdict.Result
 		if res.Key = p.key; p.noMemory {
 			res.RanOut = verdict.MemoryLimit
 		}
-		res.Reason = fmt.Sprintf("%s%s; %s of %s %ss were decided, and hold", name(p), p.Why, textfmt.Count(len(parts)-len(unknown)), textfmt.Count(len(parts)), unit)
+		res.Reason = fmt.Sprintf("%s%s; %s of %s %ss were decided and held", name(p), p.Why, textfmt.Count(len(parts)-len(unknown)), textfmt.Count(len(parts)), unit)
 		if p.key < 0 {
 			res.Reason = p.Why
 		}

@@ -192,7 +192,7 @@ func TestMultiRegisterModel(t *testing.T) {
 		h := &history.History{Ops: []history.Op{{F: history.Transact, Arg: 5, Out: 5, Call: 1, Return: 2, Outcome: history.OK}}}
 		r := CheckModel(h, verdict.ModelMultiRegister, zero, verdict.Budget{})
 		require.Equal(t, verdict.Unknown, r.Verdict)
-		require.Contains(t, r.Reason, "txn names transaction 5")
+		require.Contains(t, r.Reason, "txn refers to transaction 5")
 	})
 }
 

@@ -31,7 +31,7 @@ func necessary(h *history.History, v view.View, steps []models.Step, initial his
 		if key, is := contradictsItself(&steps[i]); is {
 			op := steps[i].Op
 			z.First(ReadFromNowhere, []int32{int32(op)}, func() (code.Code, string) {
-				return code.Internal, fmt.Sprintf("%s saw another value of %s than it had written or seen itself", view.Describe(h, op), view.KeyText(h, key))
+				return code.Internal, fmt.Sprintf("%s saw a value of %s different from the one that it had written or read", view.Describe(h, op), view.KeyText(h, key))
 			})
 		}
 	}
@@ -44,7 +44,7 @@ func necessary(h *history.History, v view.View, steps []models.Step, initial his
 			case wrote || !sure || at.Value == initial:
 			case !known:
 				z.First(ReadFromNowhere, []int32{int32(s.Op)}, func() (code.Code, string) {
-					return view.Unwritten(v, at.Value), view.Describe(h, s.Op) + " saw a value that nobody can have written" + view.FailedWriter(h, v, at.Value)
+					return view.Unwritten(v, at.Value), view.Describe(h, s.Op) + " saw a value that no operation could have written" + view.FailedWriter(h, v, at.Value)
 				})
 			case o.since > s.End:
 				z.BeforeWrite(s.Op, &Cluster{Write: o.op})
@@ -59,7 +59,7 @@ func necessary(h *history.History, v view.View, steps []models.Step, initial his
 	if r := z.ruling(); r.Verdict == verdict.Broken {
 		return r
 	}
-	return NotApplicable("every value that was seen can have been there")
+	return NotApplicable("every value that was read could have been written")
 }
 
 // contradictsItself finds a register of which a transaction saw another value than it

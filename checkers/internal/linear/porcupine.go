@@ -50,7 +50,7 @@ func Decide(m *models.Model, steps []models.Step, opts verdict.Options, deadline
 
 // ErrDisputed is why a violation is none: Porcupine finds an order of its smallest
 // part.
-var ErrDisputed = errors.New("assay's search finds no order of some operations, and Porcupine finds one; this is a defect of assay: please report it with the history")
+var ErrDisputed = errors.New("assay's search rejects operations that Porcupine accepts; this is a bug in assay: please report it with the history")
 
 // Disputed reports whether Porcupine finds an order for each key of a counterexample. It
 // has a second for it, and what it cannot decide it does not dispute.
@@ -81,7 +81,7 @@ func NewSearch(steps int, limit uint64) *Search {
 // run is the search itself, from one state.
 func (s *Search) run(m *models.Model, steps []models.Step, state any, deadline time.Time) outcome {
 	if s.limit > 0 && s.used > s.limit {
-		return outcome{noMemory: true, Why: fmt.Sprintf("%d operations do not fit the memory budget of %s", len(steps), textfmt.Bytes(s.limit))}
+		return outcome{noMemory: true, Why: fmt.Sprintf("%d operations exceed the memory budget of %s", len(steps), textfmt.Bytes(s.limit))}
 	}
 	timeout, ok := Remaining(deadline)
 	if !ok {
@@ -94,7 +94,7 @@ func (s *Search) run(m *models.Model, steps []models.Step, state any, deadline t
 		if !s.exhausted.Load() {
 			return outcome{Verdict: verdict.Broken}
 		}
-		return outcome{noMemory: true, Why: fmt.Sprintf("the search outgrew the memory budget of %s", textfmt.Bytes(s.limit))}
+		return outcome{noMemory: true, Why: fmt.Sprintf("the search exceeded the memory budget of %s", textfmt.Bytes(s.limit))}
 	}
 	return outcome{Why: "the time budget ran out"}
 }

@@ -99,7 +99,7 @@ func TestHistoryThatDoesNotFitIsUnknown(t *testing.T) {
 	m, steps := hard(t, 2_000)
 	out := Decide(m, steps, verdict.Options{}, time.Time{}, 1000)
 	require.Equal(t, verdict.Unknown, out.Verdict)
-	require.Equal(t, "1959 operations do not fit the memory budget of 1000 bytes", out.Why)
+	require.Equal(t, "1959 operations exceed the memory budget of 1000 bytes", out.Why)
 }
 
 func TestBudgetOnManyKeys(t *testing.T) {
@@ -117,7 +117,7 @@ func TestBudgetOnManyKeys(t *testing.T) {
 	require.Equal(t, verdict.Unknown, r.Verdict, r.Reason)
 	require.Equal(t, int32(0), r.Key)
 	require.Equal(t, 2, r.Checked)
-	require.Regexp(t, "the search outgrew the memory budget of 4 MiB; .*1 of 2 keys were decided, and hold", r.Reason)
+	require.Regexp(t, "the search exceeded the memory budget of 4 MiB; .*1 of 2 keys were decided and held", r.Reason)
 	require.Equal(t, r, CheckModel(h, verdict.ModelCounter, verdict.Options{}, budget))
 
 	swapped := &history.History{Keys: h.Keys, Ops: slices.Clone(h.Ops)}

@@ -71,7 +71,7 @@ func Restored(res verdict.Result, from view.Retimed) verdict.Result {
 
 // ByProgramOrder adds to the reason of a violation that timestamps alone do not show it.
 func ByProgramOrder(res verdict.Result) verdict.Result {
-	res.Reason += "; where timestamps are equal, the operations of one process count in program order"
+	res.Reason += "; operations of one process with equal timestamps are taken in program order"
 	return res
 }
 
@@ -111,9 +111,9 @@ func (j *judgement) rule(h *history.History, ties *view.Ties, p *part, of []part
 	case verdict.Broken:
 		op := s.steps[out.step].Op
 		p.Code, p.Violations, p.Proof = code.NotLinearizable, 1, []int{op}
-		p.Why = fmt.Sprintf("no order of the operations keeps program order where timestamps are equal; none gets past %s", view.Describe(h, op))
+		p.Why = fmt.Sprintf("no order of the operations preserves program order where timestamps are equal; every order fails at %s", view.Describe(h, op))
 	case verdict.Unknown:
-		p.Why = "several processes have consecutive operations with equal timestamps, and in the search for their order " + out.Why
+		p.Why = "several processes have consecutive operations with equal timestamps, and while searching for their order " + out.Why
 	}
 }
 

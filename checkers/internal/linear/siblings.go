@@ -38,7 +38,7 @@ func siblingsLinearizable(in verdict.Input, opts verdict.Options, b verdict.Budg
 	return verdict.Result{
 		Claim: verdict.Linearizable, Verdict: verdict.Broken, Code: code.ConflictingValues, Checked: len(h.Ops), Violations: several,
 		Key: h.Ops[first].Key, Ops: []int{first},
-		Reason: fmt.Sprintf("%s: %s saw several values at once, and a register has one (and so did %s)", view.KeyText(h, h.Ops[first].Key), view.Describe(h, first), textfmt.Plural(several-1, "other read")),
+		Reason: fmt.Sprintf("%s: %s saw several values at once, but a register has only one (as did %s)", view.KeyText(h, h.Ops[first].Key), view.Describe(h, first), textfmt.Plural(several-1, "other read")),
 	}
 }
 

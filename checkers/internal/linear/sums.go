@@ -31,7 +31,7 @@ func SumsOf(h *history.History, k view.KeyView) (s Sums, why string) {
 		case o.F == history.Read || o.Outcome == history.Fail && o.F == history.Add:
 			continue
 		case o.F != history.Add:
-			return s, fmt.Sprintf("operation %d is a %s: only additions and reads of counters can be judged", k.Index(i), o.F)
+			return s, fmt.Sprintf("operation %d is a %s, but this claim applies only to additions and reads of counters", k.Index(i), o.F)
 		}
 		s.add(o, o.Arg)
 	}

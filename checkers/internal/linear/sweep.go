@@ -439,14 +439,14 @@ type allowance struct {
 func (a *allowance) spend(width, used, configs int, states uint64) string {
 	a.steps++
 	if a.most > 0 && a.steps > a.most {
-		return "the search took more steps than it may"
+		return "the search reached its step limit"
 	}
 	if a.steps%256 == 0 && !a.deadline.IsZero() && time.Now().After(a.deadline) {
 		return "the time budget ran out"
 	}
 	if need := uint64(configs)*uint64(96+16*width+8*used+4*len(block{})) + states; a.memory > 0 && need > a.memory {
 		a.full = true
-		return fmt.Sprintf("the search outgrew the memory budget of %s", textfmt.Bytes(a.memory))
+		return fmt.Sprintf("the search exceeded the memory budget of %s", textfmt.Bytes(a.memory))
 	}
 	return ""
 }
@@ -494,7 +494,7 @@ func orderedWithin(m *models.Model, steps []models.Step, initial any, deadline t
 // order decides whether steps can be ordered, within what is allowed.
 func (a *allowance) order(m *models.Model, steps []models.Step, initial any, e effort) outcome {
 	if need := uint64(len(steps)) * heapPerStep; a.memory > 0 && need > a.memory {
-		return outcome{noMemory: true, Why: fmt.Sprintf("%d operations do not fit the memory budget of %s", len(steps), textfmt.Bytes(a.memory))}
+		return outcome{noMemory: true, Why: fmt.Sprintf("%d operations exceed the memory budget of %s", len(steps), textfmt.Bytes(a.memory))}
 	}
 	return newSweep(m, steps, initial, a).decide(e)
 }

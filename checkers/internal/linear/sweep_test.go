@@ -73,5 +73,5 @@ func TestUnknownTellsWhatWasEstablished(t *testing.T) {
 	unsolvable(h, 0, 1e9)
 	r := CheckModel(h, verdict.ModelCounter, verdict.Options{}, verdict.Budget{Memory: 4 << 20})
 	require.Equal(t, verdict.Unknown, r.Verdict, r.Reason)
-	require.Contains(t, r.Reason, "up to 1.000000 s, of 162 operations, an order was found")
+	require.Contains(t, r.Reason, "up to 1.000000 s, of 162 operations")
 }

@@ -141,7 +141,7 @@ func (w *witness) replay(steps []models.Step, order []int) error {
 		}
 		i, ok := stepOf(steps, op)
 		if !ok || done[i] {
-			return fmt.Errorf("the order has %s once too often", view.Describe(w.h, op))
+			return fmt.Errorf("the order contains %s twice", view.Describe(w.h, op))
 		}
 		if done[i] = apply(&steps[i]); !done[i] {
 			return fmt.Errorf("the order does not explain %s", view.Describe(w.h, op))
@@ -149,7 +149,7 @@ func (w *witness) replay(steps []models.Step, order []int) error {
 	}
 	for i := range steps {
 		if !done[i] && w.h.Ops[steps[i].Op].Outcome != history.Info {
-			return fmt.Errorf("the order lacks %s", view.Describe(w.h, steps[i].Op))
+			return fmt.Errorf("the order omits %s", view.Describe(w.h, steps[i].Op))
 		}
 	}
 	return view.InRealTime(w.h, order)

@@ -178,7 +178,7 @@ func DecideZones(h *history.History, v view.View, opts verdict.Options) Ruling {
 				return NotApplicable("a compare-and-set may have taken effect")
 			}
 			if opts.Differs(o) {
-				return NotApplicable("a failed compare-and-set says only what the value was not")
+				return NotApplicable("a failed compare-and-set shows only what the value was not")
 			}
 		default:
 			if o.Outcome != history.Fail {
@@ -239,8 +239,6 @@ type Zones struct {
 	History *history.History
 	View    view.View
 	Found   Ruling
-	// Chained says that clusters stand for chains of values.
-	Chained bool
 }
 
 func (z *Zones) decide(all []Cluster) {
@@ -366,7 +364,7 @@ func (z *Zones) Tell(place int32) string { return view.Describe(z.History, z.Vie
 // FromNowhere notes a read of a value that nobody wrote.
 func (z *Zones) FromNowhere(read int, value history.Value) {
 	z.First(ReadFromNowhere, []int32{int32(read)}, func() (code.Code, string) {
-		return view.Unwritten(z.View, value), z.Tell(int32(read)) + " saw a value that nobody wrote" + view.FailedWriter(z.History, z.View, value)
+		return view.Unwritten(z.View, value), z.Tell(int32(read)) + " saw a value that was never written" + view.FailedWriter(z.History, z.View, value)
 	})
 }
 
@@ -377,20 +375,12 @@ func (z *Zones) BeforeWrite(read int, c *Cluster) {
 	})
 }
 
-// name tells which value a cluster is of.
-func (z *Zones) name(c *Cluster) string {
-	if z.Chained {
-		return z.History.ValueText(c.Value) + " (or what compare-and-sets made of it)"
+// replaced explains that the last use of a value began after an operation on a newer value had ended.
+func (z *Zones) replaced(older, newer *Cluster) (code.Code, string) {
+	if newer.First == NoOp {
+		return z.outdated(older), z.Tell(older.Last) + " saw a replaced value"
 	}
-	return z.History.ValueText(c.Value)
-}
-
-// inForce returns why a value had to be in force without a break.
-func (z *Zones) inForce(c *Cluster) string {
-	if c.Write == NoOp {
-		return fmt.Sprintf("the initial value %s was still seen by %s", z.name(c), z.Tell(c.Last))
-	}
-	return fmt.Sprintf("%s was in force when %s ended, and still when %s began", z.name(c), z.Tell(c.First), z.Tell(c.Last))
+	return z.outdated(older), fmt.Sprintf("%s saw a replaced value: %s had already completed", z.Tell(older.Last), z.Tell(newer.First))
 }
 
 // outdated classifies the last use of a value that had been replaced before: a read is stale, and a
@@ -413,24 +403,16 @@ func (z *Zones) Inverted(late int32) code.Code {
 // Overlap notes two values that had to be in force at one time.
 func (z *Zones) Overlap(a, b *Cluster) {
 	z.First(ForwardOverlap, []int32{a.Write, a.First, a.Last, b.Write, b.First, b.Last}, func() (code.Code, string) {
-		older := a
 		if b.Finish < a.Finish {
-			older = b
+			return z.replaced(b, a)
 		}
-		return z.outdated(older), fmt.Sprintf("two values had to be in force at one time: %s; but %s", z.inForce(a), z.inForce(b))
+		return z.replaced(a, b)
 	})
 }
 
 // Inside notes a value that had to be written while another, f, was in force.
 func (z *Zones) Inside(b, f *Cluster) {
 	z.First(BackwardInside, []int32{b.Write, b.First, b.Last, f.Write, f.First, f.Last}, func() (code.Code, string) {
-		seen := ""
-		switch {
-		case b.First != b.Write:
-			seen = ", seen by " + z.Tell(b.First)
-		case b.Last != b.Write:
-			seen = ", seen by " + z.Tell(b.Last)
-		}
-		return z.outdated(f), fmt.Sprintf("%s; but in between %s was in force: %s%s", z.inForce(f), z.name(b), z.Tell(b.Write), seen)
+		return z.replaced(f, b)
 	})
 }

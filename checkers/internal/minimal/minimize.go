@@ -52,7 +52,7 @@ type Minimal struct {
 
 // ErrNotMinimizable is why a violation has no smallest part: it is not broken,
 // or its claim is about how much happened, not about single operations.
-var ErrNotMinimizable = errors.New("not a violation by single operations")
+var ErrNotMinimizable = errors.New("the violation does not consist of individual operations")
 
 // Minimize finds a smallest part of a history that breaks the claim of the
 // result too, as the checker judges it. The checker must be the one that gave
@@ -140,7 +140,7 @@ func (m *minimizer) run(r verdict.Result) (Minimal, error) {
 	m.pin(r.Key, all)
 	set, ok := m.start(all)
 	if !ok {
-		return Minimal{}, fmt.Errorf("minimize %s: no part of %d operations is found broken within the budget, and the whole is", r.Claim, len(all))
+		return Minimal{}, fmt.Errorf("minimize %s: no subset of the %d operations was found broken within the budget", r.Claim, len(all))
 	}
 	for _, group := range []func(*history.Op) int64{
 		func(o *history.Op) int64 { return int64(o.Key) },
@@ -164,7 +164,7 @@ func (m *minimizer) confirm(set opSet, r verdict.Result) (Minimal, error) {
 	// Judged once more, for the words and numbers of the part itself.
 	res := m.check(part, verdict.Budget{Memory: m.opts.Memory})
 	if res.Verdict != verdict.Broken {
-		return Minimal{}, fmt.Errorf("minimize %s: the checker says broken and then %s of the same operations", r.Claim, res.Verdict)
+		return Minimal{}, fmt.Errorf("minimize %s: the checker returned broken and then %s for the same operations", r.Claim, res.Verdict)
 	}
 	if r.Claim == verdict.Linearizable && linear.Disputed(part.History, m.opts.Options) {
 		return Minimal{}, linear.ErrDisputed

@@ -282,9 +282,9 @@ func annotations(h *history.History, shown []models.Step, ops []int, all int, fr
 		})
 	}
 	if len(shown) < all {
-		text := "The verdict rests on the whole history, not on this excerpt."
+		text := "The verdict is based on the whole history, not on this excerpt."
 		if fromUnknown {
-			text += " It starts in an unknown state, so what is left out may be what makes an operation impossible, or possible."
+			text += " The excerpt starts in an unknown state, so omitted operations may determine whether an operation is valid."
 		}
 		list = append(list, porcupine.Annotation{
 			Tag: "excerpt", Start: start, End: end,

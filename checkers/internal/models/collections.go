@@ -98,7 +98,7 @@ func ListOf(h *history.History, o *history.Op, opts verdict.Options) (history.Li
 	case o.Out == history.Nil:
 		return nil, opts.NilRead != verdict.NilAny, nil
 	case o.Out < 0 || int64(o.Out) >= int64(len(h.Lists)):
-		return nil, false, fmt.Errorf("a read of all names list %s, and the history has %d of them", o.Out, len(h.Lists))
+		return nil, false, fmt.Errorf("a read-all refers to list %s, but the history has %d lists", o.Out, len(h.Lists))
 	}
 	return h.Lists[o.Out], true, nil
 }

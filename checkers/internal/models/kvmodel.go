@@ -50,7 +50,7 @@ func kvModel(texts []string) *Model {
 			}
 			text, known := textNamed(texts, v)
 			if !known {
-				return s, false, fmt.Errorf("%s names text %s, and the history has %d texts", o.F, v, len(texts))
+				return s, false, fmt.Errorf("%s refers to string %s, but the history has %d strings", o.F, v, len(texts))
 			}
 			s.text = text
 			s.after = textState{text: s.text}

@@ -1,7 +1,7 @@
-// Package models has the sequential specifications: what the operations of each model do to a
-// state, and what they see of it. [ModelFor] returns the one of a history, and [Prepare]
-// turns operations into steps, which [Tighten] makes as short as reads allow. Whether there
-// is an order of them is not decided here.
+// Package models defines the sequential specifications: how each model's operations change and observe a
+// state. [ModelFor] returns the model of a history, [Prepare] converts operations to steps, and
+// [Tighten] shortens their intervals using the values read. Package linear searches for an order of the
+// steps.
 package models
 
 import (
@@ -214,12 +214,12 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 	switch opts.FailedCAS {
 	case "", verdict.DropFailedCAS, verdict.ObserveFailedCAS, verdict.SpuriousFailedCAS:
 	default:
-		return nil, fmt.Errorf("failed-cas %q is neither %q nor %q nor %q", opts.FailedCAS, verdict.ObserveFailedCAS, verdict.DropFailedCAS, verdict.SpuriousFailedCAS)
+		return nil, fmt.Errorf("failed-cas %q is invalid: use %q, %q or %q", opts.FailedCAS, verdict.ObserveFailedCAS, verdict.DropFailedCAS, verdict.SpuriousFailedCAS)
 	}
 	switch opts.NilRead {
 	case "", verdict.NilAbsent, verdict.NilAny:
 	default:
-		return nil, fmt.Errorf("nil-read %q is neither %q nor %q", opts.NilRead, verdict.NilAbsent, verdict.NilAny)
+		return nil, fmt.Errorf("nil-read %q is invalid: use %q or %q", opts.NilRead, verdict.NilAbsent, verdict.NilAny)
 	}
 	name := opts.Model
 	if name == "" {
@@ -238,9 +238,9 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 	case verdict.ModelMultiRegister:
 		return multiRegisterModel(), nil
 	case verdict.ModelTxn:
-		return nil, fmt.Errorf("the model %s is judged by isolation levels: ask for %s", name, verdict.StrictSerializable)
+		return nil, fmt.Errorf("the model %s is checked by isolation levels: use the claim %s", name, verdict.StrictSerializable)
 	case verdict.ModelGCounter, verdict.ModelPNCounter:
-		return nil, fmt.Errorf("the model %s is judged by %s; a linearizable one is the model %s", name, verdict.EventuallyCounted, verdict.ModelCounter)
+		return nil, fmt.Errorf("the model %s is checked by %s; to check linearizability, use the model %s", name, verdict.EventuallyCounted, verdict.ModelCounter)
 	case verdict.ModelMutex:
 		return mutexModel(), nil
 	case verdict.ModelSet:

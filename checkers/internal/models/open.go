@@ -93,7 +93,7 @@ func (u *open) convert(h *history.History, o *history.Op, _ verdict.Options) (s 
 	s = Step{F: history.Update, Known: o.Outcome == history.OK, text: optext.Text(h, o.Arg), Out: o.Out}
 	output := optext.Text(h, o.Out)
 	if s.Known == (output == "") {
-		return s, false, errors.New("an open operation has an output if it is ok, and only then")
+		return s, false, errors.New("an open operation must have an output if and only if it is ok")
 	}
 	op, err := u.Decode(s.text, output)
 	switch {
@@ -102,7 +102,7 @@ func (u *open) convert(h *history.History, o *history.Op, _ verdict.Options) (s 
 	case op.ReadOnly:
 		s.F = history.Read // an observation, as the search knows them
 	case o.F == history.Query: // one that timed out was recorded as failed
-		return s, false, fmt.Errorf("it was recorded as read-only, and in the model %s it is not", u.Name)
+		return s, false, fmt.Errorf("the operation was recorded as read-only, but is not read-only in the model %s", u.Name)
 	}
 	s.after = op
 	return s, s.Known || o.Outcome == history.Info && !op.ReadOnly, nil
@@ -110,7 +110,7 @@ func (u *open) convert(h *history.History, o *history.Op, _ verdict.Options) (s 
 
 func (u *open) initial(verdict.Options) (state any) {
 	state = stateSet{}
-	defer u.guard("to make its first state", nil)
+	defer u.guard("to create its initial state", nil)
 	return stateSet{u.Init()}
 }
 
@@ -125,7 +125,7 @@ func (u *open) apply(state any, s *Step) (ok bool, after any) {
 			}
 		}
 		if len(next) > mostStates {
-			panic(fmt.Sprintf("it may be in more than %d states at once", mostStates))
+			panic(fmt.Sprintf("it has more than %d possible states at once", mostStates))
 		}
 	}
 	if next == nil {
@@ -186,7 +186,7 @@ func (u *open) parts(steps []Step) (parts []view.View) {
 		}
 	}
 	if slices.ContainsFunc(taken, func(n int) bool { return n != 1 }) {
-		panic("each has to be in exactly one part")
+		panic("each operation must be in exactly one partition")
 	}
 	// The user may have ranged over a map.
 	slices.SortFunc(parts, func(a, b view.View) int { return a.Index(0) - b.Index(0) })

@@ -59,7 +59,7 @@ func multiRegisterModel() *Model {
 					v = o.Out
 				}
 				if v < 0 || int64(v) >= int64(len(h.Txns)) {
-					return s, false, fmt.Errorf("txn names transaction %s, and the history has %d of them", v, len(h.Txns))
+					return s, false, fmt.Errorf("txn refers to transaction %s, but the history has %d transactions", v, len(h.Txns))
 				}
 				// An ok transaction without output says nothing of its reads.
 				filled := s.Known && o.Out != history.Nil
@@ -74,7 +74,7 @@ func multiRegisterModel() *Model {
 			for i := range s.Txn {
 				m := &s.Txn[i]
 				if m.Key < 0 || m.Key >= maxRegisters {
-					return s, false, fmt.Errorf("key %d is beyond the %d registers that one state may have", m.Key, maxRegisters)
+					return s, false, fmt.Errorf("key %d exceeds the limit of %d registers per state", m.Key, maxRegisters)
 				}
 				if m.Read && m.Value == history.Nil && opts.NilRead == verdict.NilAny {
 					m.Known = false

@@ -67,7 +67,7 @@ func (d discipline) monitor() Monitor { return Monitor{Decide: d.judge, Needs: c
 
 func (d discipline) judge(in Input) Ruling {
 	if d.numbers && len(in.History.Texts) > 0 {
-		return undecided("the values are texts")
+		return undecided("the values are strings")
 	}
 	p, r := d.pair(in)
 	switch {
@@ -161,14 +161,14 @@ func (c *container) blocked(v, x int32, reason string, others []int32) Ruling {
 	ops = slices.DeleteFunc(ops, func(i int32) bool { return i == none })
 	anomaly := code.OutOfOrder
 	if v >= c.n {
-		anomaly, reason = code.MissedElement, "missed a value, for at every moment of it one was there"
+		anomaly, reason = code.MissedElement, "missed a value that was present for its whole duration"
 	}
 	fate := "no removal returned that value"
 	if e := &c.elements[x]; !e.orphan() {
-		fate = "that value stayed until " + c.describe(e.removal)
+		fate = "that value remained until " + c.describe(e.removal)
 	}
 	if n := stampsUpTo(c.wildcards, c.elements[v].d); n > 0 && orphans > 0 {
-		fate += fmt.Sprintf("; %s of unknown outcome cannot have taken the %s in time", textfmt.Plural(n, "removal"), textfmt.Plural(orphans, "missing value"))
+		fate += fmt.Sprintf("; %s of unknown outcome cannot have removed the %s in time", textfmt.Plural(n, "removal"), textfmt.Plural(orphans, "missing value"))
 	}
 	return c.broken(anomaly, ops, "%s %s: %s had ended, and %s", c.describe(c.elements[v].removal), reason, c.describe(c.elements[x].insertion), fate)
 }

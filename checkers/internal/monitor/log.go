@@ -92,7 +92,7 @@ func (l *offsetLog) acknowledged() bool {
 	sortRecords(l.records)
 	for k, r := range l.records {
 		if r.offset < 0 {
-			return l.fail(code.InvalidOffset, []int32{r.send}, "%s got an offset below 0", l.describe(r.send))
+			return l.fail(code.InvalidOffset, []int32{r.send}, "%s got a negative offset", l.describe(r.send))
 		}
 		if other := l.records[max(0, k-1)]; k > 0 && other.offset == r.offset {
 			return l.fail(code.DuplicateOffset, []int32{other.send, r.send}, "%s got the same offset as %s", l.describe(r.send), l.describe(other.send))
@@ -181,11 +181,11 @@ func (l *offsetLog) recovered() bool {
 
 // unsent tells of a record for which the others leave no send.
 func (l *offsetLog) unsent(r *record, others []record) bool {
-	anomaly, proof, why := code.UnwrittenValue, []int32{r.told}, "nobody sent it"
+	anomaly, proof, why := code.UnwrittenValue, []int32{r.told}, "it was never sent"
 	for _, other := range others {
 		if other.value == r.value {
 			anomaly = code.Duplicate
-			proof, why = append(proof, other.send, other.told), "its send went to offset "+other.offset.String()
+			proof, why = append(proof, other.send, other.told), "it was sent to offset "+other.offset.String()
 		}
 	}
 	return l.fail(anomaly, proof, "%s saw %s at offset %v, but %s", l.describe(r.told), l.History.ValueText(r.value), r.offset, why)
@@ -195,7 +195,7 @@ func (l *offsetLog) unsent(r *record, others []record) bool {
 func (l *offsetLog) contiguous(poll int32, seen history.Records, end bool) bool {
 	o := l.op(poll)
 	if o.Arg2 > 0 && history.Value(seen.Len()) > o.Arg2 {
-		return l.fail(code.NotLinearizable, []int32{poll}, "%s has more records than the %v that it asked for", l.describe(poll), o.Arg2)
+		return l.fail(code.NotLinearizable, []int32{poll}, "%s returned more than the %v records requested", l.describe(poll), o.Arg2)
 	}
 	at := l.seek(max(0, o.Arg))
 	for k := range seen.Len() {
@@ -230,7 +230,7 @@ func (l *offsetLog) inTime() bool {
 		}
 		anomaly, what := code.OutOfOrder, "wrote"
 		if i.from != i.send {
-			anomaly, what = code.StaleRead, "found the log to end before"
+			anomaly, what = code.StaleRead, "reported that the log ends before"
 		}
 		proof := []int32{i.from, i.send, j.by, j.send}
 		for _, r := range l.records {

@@ -119,7 +119,7 @@ func (m *maxRegister) unexplained(read int32) Ruling {
 	v := m.op(read).Out
 	raise, ok := firstRaises(m.Input)[v]
 	if !ok {
-		return m.broken(code.UnwrittenValue, []int32{read}, "%s saw a value that nobody raised it to", m.describe(read))
+		return m.broken(code.UnwrittenValue, []int32{read}, "%s saw a value that the register was never raised to", m.describe(read))
 	}
 	for i := range raise {
 		if w, matters := m.level(i); matters && w > v && m.op(i).End() < m.op(raise).Call {

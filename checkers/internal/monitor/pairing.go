@@ -31,7 +31,7 @@ func (d discipline) pair(in Input) (*pairing, Ruling) {
 			return nil, undecided("%s is not in the model", o.F)
 		case o.Outcome == history.Fail:
 		case o.Call == view.Beginning, o.Call == history.Never, o.Outcome == history.OK && o.Return == history.Never:
-			return nil, undecided("an operation has no time")
+			return nil, undecided("an operation has no timestamp")
 		case o.F == d.insert:
 			insertions, least, most = insertions+1, min(least, o.Arg), max(most, o.Arg)
 		case o.Out == history.Nil:
@@ -112,10 +112,10 @@ func (p *pairing) join(x, removal int32) {
 }
 
 func (p *pairing) fromNowhere(removal int32) Ruling {
-	const why = "%s returned a value that nobody inserted"
+	const why = "%s returned a value that was never inserted"
 	for i := range int32(p.Len()) {
 		if o := p.At(int(i)); o.F.Inserts() && o.Arg == p.At(int(removal)).Out {
-			return p.broken(code.FailedWriteRead, []int32{i, removal}, why+": %s was reported as not done", p.describe(removal), p.describe(i))
+			return p.broken(code.FailedWriteRead, []int32{i, removal}, why+": %s was reported as failed", p.describe(removal), p.describe(i))
 		}
 	}
 	return p.broken(code.UnwrittenValue, []int32{removal}, why, p.describe(removal))

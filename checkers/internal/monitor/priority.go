@@ -205,7 +205,7 @@ func (q *draining) neverLeast(v int32) Ruling {
 			last, b = x, o.b
 		}
 	}
-	return q.blocked(v, last, "did not take the least value, for at every moment of it a smaller one was there", others)
+	return q.blocked(v, last, "did not remove the minimum, because a smaller value was present for its whole duration", others)
 }
 
 // covering returns the elements of the skyline that are in the way of some removals.

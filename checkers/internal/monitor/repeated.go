@@ -73,5 +73,5 @@ func (p *pairing) overdrawn(same *copies, k int) Ruling {
 	for i := range k {
 		ops = append(ops, same.removals[i].of, p.elements[same.insertions[i].of].insertion)
 	}
-	return p.broken(code.Duplicate, ops, "with %s, %s had returned that value, and %s of it had begun", p.describe(last), textfmt.Plural(k+1, "removal"), textfmt.Plural(k, "insertion"))
+	return p.broken(code.Duplicate, ops, "including %s, %s had returned that value, but only %s of it had begun", p.describe(last), textfmt.Plural(k+1, "removal"), textfmt.Plural(k, "insertion"))
 }

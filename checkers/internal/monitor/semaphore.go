@@ -140,10 +140,10 @@ func (s *semaphore) violation(x int32) Ruling {
 	proof := slices.Concat(holders, s.order[s.settled:], []int32{x})
 	releases := (len(s.order) - s.held) / 2
 	if s.op(x).F == history.Release {
-		return s.broken(code.UnheldRelease, proof, "nobody held a permit for %s: %s must have happened by its end, and at most %s can have",
+		return s.broken(code.UnheldRelease, proof, "no permit was held for %s: %s must have happened by its end, but at most %s can have",
 			s.describe(x), textfmt.Plural(releases+1, "release"), textfmt.Plural(releases, "acquire"))
 	}
-	return s.broken(code.PermitsExceeded, proof, "%s exceeds %s: %s must have happened by its end, and at most %s can have",
+	return s.broken(code.PermitsExceeded, proof, "%s exceeds %s: %s must have happened by its end, but at most %s can have",
 		s.describe(x), textfmt.Plural(s.held, "permit"), textfmt.Plural(releases+s.held+1, "acquire"), textfmt.Plural(releases, "release"))
 }
 

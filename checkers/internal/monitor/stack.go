@@ -60,7 +60,7 @@ func (s *unstacking) run() Ruling {
 		}
 		s.advance(due.at)
 		if x := s.pop(due.of); x != none {
-			return s.blocked(due.of, x, "took a value from under one that must have been pushed later", s.trail.behind(due.of))
+			return s.blocked(due.of, x, "popped a value from below one that must have been pushed later", s.trail.behind(due.of))
 		}
 	}
 	for x := range s.n {

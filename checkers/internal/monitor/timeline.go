@@ -26,7 +26,7 @@ func (in Input) madeOf(f, g history.F) (n int, ok bool) {
 	return n, true
 }
 
-const notOfModel = "the operations are of another model, or not in the order of their calls"
+const notOfModel = "the operations belong to a different model, or are not in call order"
 
 // instant is when an operation takes effect. Rank orders those of one time.
 type instant struct {

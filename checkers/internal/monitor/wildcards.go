@@ -43,7 +43,7 @@ func bothPasses(over func(*container) pass) func(*container) Ruling {
 		if r := pass(pool{later: c.wildcards, lenient: true}); r.Verdict == verdict.Broken {
 			return r
 		}
-		return undecided("overlapping removals compete for those of unknown outcome")
+		return undecided("concurrent removals compete for the operations of unknown outcome")
 	}
 }
 

@@ -309,7 +309,7 @@ func (o *Online) invoke(e *history.Event) {
 	if _, known := o.find[id]; known {
 		o.forget(r)
 		if _, known = o.find[id]; known {
-			r.why = l.value.String() + " was written again while it could still be seen"
+			r.why = l.value.String() + " was written again while it was still visible"
 			return
 		}
 	}
@@ -347,7 +347,7 @@ func (o *Online) complete(e *history.Event) {
 func (o *Online) failed(r *liveKey, e *history.Event) {
 	op := &e.Op
 	if o.opts.Differs(op) {
-		r.why = "a failed compare-and-set says only what the value was not"
+		r.why = "a failed compare-and-set shows only what the value was not"
 		return
 	}
 	l, taken := o.takeBack(e)

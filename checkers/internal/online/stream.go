@@ -66,7 +66,7 @@ func checkStream(read Source, opts verdict.Options, b verdict.Budget, lim limits
 		return s.res, nil, nil
 	}
 	if !m.Registers || !m.PerKey {
-		s.res.Code, s.res.Reason = code.Unsuitable, fmt.Sprintf("the model %s cannot be judged as a stream", m.Name)
+		s.res.Code, s.res.Reason = code.Unsuitable, fmt.Sprintf("the model %s cannot be checked as a stream", m.Name)
 		return s.res, nil, nil
 	}
 	s.opts.Model = m.Name
@@ -112,7 +112,7 @@ type unjudged struct {
 }
 
 var (
-	errState  = errors.New("the state outgrew its limit")
+	errState  = errors.New("the state exceeded its limit")
 	errLate   = errors.New("the time budget ran out")
 	errEnough = errors.New("the rest of the history is not needed")
 )
@@ -167,12 +167,12 @@ func (s *streamed) passes() error {
 			break
 		}
 		if s.parts > maxParts {
-			s.res.Code, s.res.Reason = code.Budget, fmt.Sprintf("what is in flight on one key needs more than %s of memory", textfmt.Bytes(uint64(s.lim.state)))
+			s.res.Code, s.res.Reason = code.Budget, fmt.Sprintf("the concurrent operations on one key need more than %s of memory", textfmt.Bytes(uint64(s.lim.state)))
 			return nil
 		}
 	}
 	if s.keys == 0 {
-		s.res.Code, s.res.Reason = code.NoEvidence, "there are no operations"
+		s.res.Code, s.res.Reason = code.NoEvidence, "the history has no operations"
 		return nil
 	}
 	if s.broken > 0 {
@@ -256,7 +256,7 @@ func (s *streamed) rest() error {
 		}
 		group := s.open1[from:to]
 		from = to
-		r := verdict.Result{Key: group[0].key, Code: code.Budget, Reason: fmt.Sprintf("%s; to search its %s operations they would have to be in memory", group[0].why, textfmt.Count(ops))}
+		r := verdict.Result{Key: group[0].key, Code: code.Budget, Reason: fmt.Sprintf("%s; a search would need its %s operations in memory", group[0].why, textfmt.Count(ops))}
 		if ops <= s.lim.load {
 			h, ids, err := s.load(group)
 			if err != nil && !errors.Is(err, errLate) {
@@ -384,7 +384,7 @@ func (s *streamed) tell() error {
 	s.res.Verdict, s.res.Violations, s.res.Checked = verdict.Broken, s.broken, s.checked
 	s.res.Key = t.f.key
 	if errors.Is(err, errLate) {
-		s.res.Code, s.res.Reason = code.NotLinearizable, fmt.Sprintf("%s; the time budget ran out before the operations that show it were read again", t.f.rule)
+		s.res.Code, s.res.Reason = code.NotLinearizable, fmt.Sprintf("%s; the time budget ran out before the offending operations could be read again", t.f.rule)
 	} else {
 		s.res.Code, s.res.Reason, s.res.Ops = t.tell()
 	}

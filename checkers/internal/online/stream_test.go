@@ -119,7 +119,7 @@ func TestStreamOfACutFile(t *testing.T) {
 	res, _, err := CheckStream(stored([]byte("{}")), verdict.Options{Model: verdict.ModelKV}, verdict.Budget{})
 	require.NoError(t, err)
 	require.Equal(t, verdict.Unknown, res.Verdict)
-	require.Equal(t, "the model kv cannot be judged as a stream", res.Reason)
+	require.Equal(t, "the model kv cannot be checked as a stream", res.Reason)
 }
 
 func TestStreamAgrees(t *testing.T) {

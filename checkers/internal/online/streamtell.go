@@ -115,7 +115,6 @@ func (t *teller) tell() (code.Code, string, []int) {
 		h.Ops = append(h.Ops, n.op)
 	}
 	z := linear.Zones{History: h, View: view.View{Ops: h.Ops}}
-	z.Chained = slices.ContainsFunc(h.Ops, func(o history.Op) bool { return o.F == history.CAS })
 	t.judge(&z, place)
 	ids := make([]int, len(z.Found.Proof))
 	for i, p := range z.Found.Proof {
@@ -138,24 +137,24 @@ func (t *teller) judge(z *linear.Zones, place map[int]int32) {
 	case linear.RefusedWrongly:
 		say(code.SpuriousCASFailure, []int32{op}, "%s", linear.WhyRefusedWrongly(z.Tell(op)))
 	case linear.SetTwice:
-		say(code.LostUpdate, []int32{op, other}, "both %s and %s took effect, but the value was there once", z.Tell(other), z.Tell(op))
+		say(code.LostUpdate, []int32{op, other}, "both %s and %s succeeded, but their expected value was written only once", z.Tell(other), z.Tell(op))
 	case linear.SetInCircle:
-		say(code.NotLinearizable, []int32{op}, "%s took effect, but its value goes back to itself by compare-and-sets alone", z.Tell(op))
+		say(code.NotLinearizable, []int32{op}, "%s succeeded, but is part of a cycle of compare-and-sets", z.Tell(op))
 	case linear.ChainOrder:
 		say(z.Inverted(other), []int32{op, other}, "%s ended before %s was called, but depends on it", z.Tell(op), z.Tell(other))
 	case linear.SetFromNowhere:
 		if !f.absent() {
-			say(code.FailedWriteRead, []int32{op, other}, "%s took effect, but %s was reported as not done", z.Tell(op), z.Tell(other))
+			say(code.FailedWriteRead, []int32{op, other}, "%s succeeded, but %s was reported as failed", z.Tell(op), z.Tell(other))
 		} else if !t.writer.known {
-			say(view.Unwritten(z.View, f.value), []int32{op}, "%s took effect, from a value that nobody wrote", z.Tell(op))
+			say(view.Unwritten(z.View, f.value), []int32{op}, "%s succeeded, but its expected value was never written", z.Tell(op))
 		} else {
 			w := place[t.writer.id]
-			say(code.LostUpdate, []int32{op, w}, "%s took effect, but the value of %s was in force no more", z.Tell(op), z.Tell(w))
+			say(code.LostUpdate, []int32{op, w}, "%s succeeded, but the value of %s had already been replaced", z.Tell(op), z.Tell(w))
 		}
 	case linear.ReadFromNowhere:
 		switch {
 		case other != linear.NoOp:
-			say(code.FailedWriteRead, []int32{op, other}, "%s saw a value that nobody wrote: %s was reported as not done", z.Tell(op), z.Tell(other))
+			say(code.FailedWriteRead, []int32{op, other}, "%s saw a value that was never written: %s was reported as failed", z.Tell(op), z.Tell(other))
 		case !t.writer.known && f.value != t.opts.Begins():
 			z.FromNowhere(int(op), f.value)
 		default:
@@ -185,7 +184,7 @@ func (t *teller) stale(z *linear.Zones, place map[int]int32, read int32) {
 		contradict(z, &seen, other)
 	default:
 		z.First(linear.ReadFromNowhere, []int32{seen.Write, read}, func() (code.Code, string) {
-			return code.StaleRead, z.Tell(read) + " saw a value that was in force no more"
+			return code.StaleRead, z.Tell(read) + " saw a value that had already been replaced"
 		})
 	}
 }

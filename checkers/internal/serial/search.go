@@ -44,7 +44,7 @@ func (s *search) order() ([]int, error) {
 // the guesses that rule it out: the search jumps back over all others.
 func (s *search) branch(guesses []edge) (order []int, blamed []edge, err error) {
 	if s.work++; s.budget.Work > 0 && s.work > s.budget.Work {
-		return nil, nil, errors.New("the search took more steps than it may")
+		return nil, nil, errors.New("the search reached its step limit")
 	}
 	if s.budget.Time > 0 && time.Since(s.began) > s.budget.Time {
 		return nil, nil, errors.New("the time budget ran out")

@@ -1,6 +1,6 @@
-// Package serial finds a serial order of transactions whose written values are unique, and
-// verifies it by running them. It gives no verdicts, and shares no code with package txn, which
-// does: an order is a second opinion on them.
+// Package serial finds a serial order of transactions with unique written values, and verifies it by
+// executing them. It gives no verdicts and shares no code with package txn, so an order is independent
+// confirmation of that package's verdict.
 package serial
 
 import (
@@ -25,7 +25,7 @@ type Respect struct{ Sessions, RealTime bool }
 func Witness(h *history.History, opts verdict.Options, respect Respect, b verdict.Budget) ([]int, error) {
 	for i := range h.Ops {
 		if h.Ops[i].F != history.Transact {
-			return nil, fmt.Errorf("%s is no transaction", view.Describe(h, i))
+			return nil, fmt.Errorf("%s is not a transaction", view.Describe(h, i))
 		}
 	}
 	s := search{graph: newGraph(h, opts, respect), budget: b, began: time.Now()}
@@ -49,7 +49,7 @@ func replay(h *history.History, opts verdict.Options, respect Respect, order []i
 		o := &h.Ops[i]
 		switch {
 		case done[i] || o.Outcome == history.Fail:
-			return fmt.Errorf("the order has %s once too often", view.Describe(h, i))
+			return fmt.Errorf("the order contains %s twice", view.Describe(h, i))
 		case respect.Sessions && o.Outcome == history.OK && last[o.Process] > i:
 			return fmt.Errorf("the order has %s before %s", view.Describe(h, last[o.Process]), view.Describe(h, i))
 		}
@@ -62,7 +62,7 @@ func replay(h *history.History, opts verdict.Options, respect Respect, order []i
 	}
 	for i := range h.Ops {
 		if !done[i] && h.Ops[i].Outcome == history.OK {
-			return fmt.Errorf("the order lacks %s", view.Describe(h, i))
+			return fmt.Errorf("the order omits %s", view.Describe(h, i))
 		}
 	}
 	if respect.RealTime {

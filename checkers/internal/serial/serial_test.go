@@ -143,5 +143,5 @@ func TestReplayRunsTheTransactions(t *testing.T) {
 	require.NoError(t, replay(h, verdict.Options{}, Respect{}, []int{0, 1, 2}))
 	require.ErrorContains(t, replay(h, verdict.Options{}, Respect{}, []int{1, 0, 2}), "does not explain")
 	h.Ops[0].Outcome = history.Fail
-	require.ErrorContains(t, replay(h, verdict.Options{}, Respect{}, []int{0, 1, 2}), "too often")
+	require.ErrorContains(t, replay(h, verdict.Options{}, Respect{}, []int{0, 1, 2}), " twice")
 }

@@ -95,9 +95,9 @@ func (a *asked) missed(f *history.Fault) string {
 	case idleByChance(len(a.members), calls) > 0:
 		return ""
 	case len(struck) > 0:
-		return fmt.Sprintf("was in force while no client asked %s, which it struck", nodesText(struck))
+		return fmt.Sprintf("was active while no client sent a request to %s, which it affected", nodesText(struck))
 	case len(spared) > 0 && !reached:
-		return fmt.Sprintf("was in force while no client asked %s, which it spared", nodesText(spared))
+		return fmt.Sprintf("was active while no client sent a request to %s, which it did not affect", nodesText(spared))
 	}
 	return ""
 }

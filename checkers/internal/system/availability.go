@@ -227,7 +227,7 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 			if row.Ratio() < want {
 				res.Violations++
 				if res.Violations == 1 {
-					res.Reason = fmt.Sprintf("in phase %q %s of %s operations were ok, where %s or more was expected", row.Phase, percent(row.Ratio()), textfmt.Count(row.Total()), percent(want))
+					res.Reason = fmt.Sprintf("in phase %q %s of %s operations were ok, but at least %s was expected", row.Phase, percent(row.Ratio()), textfmt.Count(row.Total()), percent(want))
 				}
 			}
 			if text != "" {
@@ -273,7 +273,7 @@ func impatience(in verdict.Input) string {
 	if limit >= patience*usual {
 		return ""
 	}
-	return fmt.Sprintf("clients waited %s at most, which is too short: half of the operations that were served took longer than %s; take a longer --op-timeout", view.Span(limit), view.Span(usual))
+	return fmt.Sprintf("the operation timeout of %s is too short: half of the served operations took longer than %s; use a longer --op-timeout", view.Span(limit), view.Span(usual))
 }
 
 // usualLatency is the median of what operations took that were served.

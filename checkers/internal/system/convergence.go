@@ -34,7 +34,7 @@ func CheckConvergesWhenRead(in verdict.Input, _ verdict.Budget) verdict.Result {
 	res := converged(verdict.ConvergesWhenRead, in, in.Replicas, in.Settled, "after the clients had stopped, without being read")
 	if res.Verdict == verdict.Broken {
 		res.Verdict, res.Violations, res.Rate = verdict.Unknown, 0, nil
-		res.Code, res.Reason = code.NoEvidence, "nobody read the keys that differ: "+res.Reason
+		res.Code, res.Reason = code.NoEvidence, "no client read the keys that differ: "+res.Reason
 	}
 	return res
 }
@@ -56,7 +56,7 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 		res.Rate = verdict.RateOf(res.Violations, len(c.used), "key")
 	}
 	if len(c.siblings) > 0 {
-		res.Figures = append(res.Figures, verdict.FigureOf("values at a replica of a key", "values", c.siblings, 1))
+		res.Figures = append(res.Figures, verdict.FigureOf("values per key and replica", "values", c.siblings, 1))
 	}
 	used := textfmt.Plural(len(c.used), "key")
 	switch {
@@ -66,20 +66,20 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 	case silent > 0:
 		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("%s could not be read", textfmt.Plural(silent, "replica"))
 	case len(c.used) == 0:
-		res.Code, res.Reason = code.NoEvidence, "no replica holds anything, and no key was written"
+		res.Code, res.Reason = code.NoEvidence, "all replicas are empty, and no key was written"
 	case c.fewest == 0:
-		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("every node says that %s lives on another", nameOf(in.History, c.lonely))
+		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("every node reports that %s is stored on a different node", nameOf(in.History, c.lonely))
 	case c.present == 0:
-		res.Code, res.Reason = code.NoEvidence, "no replica holds anything"
+		res.Code, res.Reason = code.NoEvidence, "all replicas are empty"
 	case len(replicas) == 1:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("one node has the only replica of %s, so there is nothing that it could differ from", used)
+		res.Reason = fmt.Sprintf("%s has only one replica, so there is nothing to compare", used)
 	case c.fewest == 1:
-		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("there is one replica only of %s", nameOf(in.History, c.lonely))
+		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("there is only one replica of %s", nameOf(in.History, c.lonely))
 	case settled < 0:
 		res.Verdict, res.Code = verdict.Broken, code.SlowConvergence
 		res.Violations = 1
-		res.Reason = "the replicas did not agree within the bound"
+		res.Reason = "the replicas did not converge within the time limit"
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("%s on %s agree, %s %s", textfmt.Plural(c.fewest, "replica"), used, view.Span(int64(settled)), since)

@@ -28,7 +28,7 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 	res := verdict.Result{Claim: verdict.NoCrash, Key: -1}
 	a := in.Account
 	if a == nil {
-		res.Code, res.Reason = code.Unsuitable, "nobody watched the processes: only a run of assay tells whether one ended by itself"
+		res.Code, res.Reason = code.Unsuitable, "the processes were not monitored: crashes are detected only in a run of assay"
 		return res
 	}
 	crashed := slices.DeleteFunc(slices.Clone(a.Crashes), harness.Crash.Excused)
@@ -38,15 +38,15 @@ func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
 		res.Verdict, res.Violations = verdict.Broken, len(crashed)
 		res.Code, res.Detail, res.Reason = code.Crash, signature(&crashed[0]), crashes(crashed)
 	case a.Unwatched != "":
-		res.Code, res.Reason = code.NoEvidence, "whether a process ended by itself could not be found out: "+a.Unwatched
+		res.Code, res.Reason = code.NoEvidence, "crash detection failed: "+a.Unwatched
 	case len(doubted) > 0:
-		res.Code, res.Reason = code.Environment, "a process served on damaged files before it ended, so they need not be the cause: "+crashes(doubted)
+		res.Code, res.Reason = code.Environment, "a process served requests from its damaged files before it crashed, so the damage may not be the cause: "+crashes(doubted)
 	case len(a.Crashes) > 0:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("a process ended only over a fault (%s): %s", textfmt.Plural(len(a.Crashes), "time"), excuses(a.Crashes))
+		res.Reason = fmt.Sprintf("processes stopped only because of faults (%s): %s", textfmt.Plural(len(a.Crashes), "time"), excuses(a.Crashes))
 	default:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("no process of %s ended by itself", textfmt.Plural(a.Nodes, "node"))
+		res.Reason = fmt.Sprintf("no process crashed on %s", textfmt.Plural(a.Nodes, "node"))
 	}
 	return res
 }
@@ -117,7 +117,7 @@ func crashes(all []harness.Crash) string {
 	for i := range all {
 		nodes[all[i].Node] = true
 	}
-	return fmt.Sprintf("%s (the first of %s, of %s)", text, crashCount(len(all)), textfmt.Plural(len(nodes), "node"))
+	return fmt.Sprintf("%s (the first of %s on %s)", text, crashCount(len(all)), textfmt.Plural(len(nodes), "node"))
 }
 
 // variable matches what differs between repetitions of one message of the system under test:

@@ -72,16 +72,16 @@ func (d *diskEvidence) judge(use *harness.DiskUse) string {
 	if use.Written != nil {
 		wrote += " (" + quoted(use.Written) + ")"
 	}
-	why := fmt.Sprintf("did not reach the data: under a load of %s, node %d wrote %s to %s, not counting its start-up",
+	why := fmt.Sprintf("did not affect the data: under a load of %s, node %d wrote %s to %s, excluding start-up",
 		textfmt.Plural(acks, "acknowledged write"), use.Node, wrote, cmp.Or(use.Dir, "its disk"))
 	if use.Unread != nil {
 		why += " and files that it never read back (" + quoted(use.Unread) + ")"
 	}
 	if use.Links != nil {
-		why += "; symbolic links lead out of that directory (" + quoted(use.Links) + ")"
+		why += "; symbolic links point outside that directory (" + quoted(use.Links) + ")"
 	}
 	if use.Dir == "" {
-		return why + "; leave this fault out if the system keeps its data in memory"
+		return why + "; omit this fault if the system keeps its data in memory"
 	}
 	return why + "; set DataDir to the directory that holds the data"
 }

@@ -61,7 +61,7 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 			return res
 		}
 		if in.Account == nil || in.Account.OpTimeout == 0 {
-			res.Code, res.Reason = code.Unsuitable, "it is not known how long clients waited"
+			res.Code, res.Reason = code.Unsuitable, "the operation timeout is not known"
 			return res
 		}
 		p := progress{h: in.History, timeout: int64(in.Account.OpTimeout), bound: int64(opts.within(in.Account.OpTimeout)), limit: int64(opts.limit(in.Account.OpTimeout))}
@@ -79,11 +79,11 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 		case p.doubt != "":
 			res.Checked, res.Code, res.Reason = p.calls, code.NoEvidence, p.doubt
 		case p.calls == 0, p.frozen == 0 && len(p.h.Faults) > 0:
-			res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("clients never called for %s while survivable faults stood still, as they do with --freeze in a run that is long enough",
+			res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("clients were never active for %s while survivable faults remained unchanged: use --freeze and a long enough run",
 				view.Span(p.bound+p.timeout))
 		default:
 			res.Verdict, res.Checked = verdict.Held, p.calls
-			res.Reason = fmt.Sprintf("no healthy node and no key was stuck for %s, in %s; faults stood still for %s", view.Span(p.limit), textfmt.Plural(p.calls, "call"), view.Span(p.frozen))
+			res.Reason = fmt.Sprintf("no healthy node or key stalled for %s, in %s; faults remained unchanged for %s", view.Span(p.limit), textfmt.Plural(p.calls, "call"), view.Span(p.frozen))
 		}
 		return res
 	}
@@ -186,14 +186,14 @@ func (p *progress) judge(s stretch) {
 			p.weigh(u, usual[u.reads].failing())
 		case open[u.lane] != u, u.ofKey && p.lastCall(u) <= resumed: // the load may have left the key meanwhile
 		case p.doubt == "":
-			p.doubt = fmt.Sprintf("%s had none of %s served in the %s before %s, and may take %s to recover: use a longer run, or a shorter --recover-within",
+			p.doubt = fmt.Sprintf("%s served none of %s in the %s before %s, and may take %s to recover: use a longer run or a shorter --recover-within",
 				u.name(p.h), u.calls(), view.Span(p.length(u)), view.Clock(p.lastCall(u)), view.Span(p.limit+2*p.timeout))
 		}
 	}
 	for _, u := range nearly {
 		lasted := p.h.Ops[u.ops[len(u.ops)-1]].Return - p.h.Ops[u.ops[0]].Call
 		if open[u.lane] == u && !u.long && !(u.ofKey && p.lastCall(u) <= resumed) && lasted >= p.bound && p.doubt == "" {
-			p.doubt = fmt.Sprintf("%s had none of %s served in the %s before %s, too few to say that it was stuck: take a longer run",
+			p.doubt = fmt.Sprintf("%s served none of %s in the %s before %s, too few to prove a stall: use a longer run",
 				u.name(p.h), u.calls(), view.Span(lasted), view.Clock(s.to))
 		}
 	}
@@ -212,7 +212,7 @@ func (p *progress) weigh(u *outage, chance float64) {
 		p.stuck++
 		p.first = cmp.Or(p.first, u)
 	} else if p.doubt == "" {
-		p.doubt = fmt.Sprintf("%s had none of %s served for %s, which may be chance: %s of such calls failed where nothing was stuck",
+		p.doubt = fmt.Sprintf("%s served none of %s for %s, possibly by chance: %s of such calls failed outside stalls",
 			u.name(p.h), u.calls(), view.Span(p.length(u)), percent(chance))
 	}
 }
@@ -259,9 +259,9 @@ func (p *progress) tell(res *verdict.Result) {
 		res.Key = u.number
 	}
 	if len(u.during.faulty) > 0 {
-		faulty = "no node but " + nodesText(u.during.faulty) + " was"
+		faulty = "no node except " + nodesText(u.during.faulty) + " was"
 	}
 	res.Ops = []int{u.ops[0], u.ops[len(u.ops)/2], u.ops[len(u.ops)-1]}
-	res.Code, res.Reason = code.Stall, fmt.Sprintf("%s was stuck for %s: none of %s was served, although %s faulty since %s",
+	res.Code, res.Reason = code.Stall, fmt.Sprintf("%s stalled for %s: none of %s was served, although %s faulty since %s",
 		u.name(p.h), view.Span(p.length(u)), u.calls(), faulty, view.Clock(u.during.from))
 }

@@ -91,7 +91,7 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		}
 		felt := withAftermath(*f, in.Account.Traits(f))
 		if why == "" && !busy.during(felt.Start, felt.End) {
-			why = "was in force while no operation was in flight"
+			why = "was active while no operation was in flight"
 		}
 		if missed := clients.missed(&felt); missed != "" {
 			found.missed = append(found.missed, fmt.Sprintf("fault %d (%s %s) %s", f.ID, f.Kind, f.Detail, missed))
@@ -102,7 +102,7 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		count(f.Kind, asked, why)
 	}
 	for _, p := range plan {
-		count(p.Kind, p, fmt.Sprintf("a fault (%s %s) was asked for at %s of the fault phase, and never began", p.Kind, p.Detail, view.Span(int64(p.At))))
+		count(p.Kind, p, fmt.Sprintf("a fault (%s %s) was scheduled at %s of the fault phase, but never began", p.Kind, p.Detail, view.Span(int64(p.At))))
 	}
 	found.countAbsent(in.Account, kinds, happened)
 	return found
@@ -129,9 +129,9 @@ func (i *injected) countAbsent(a *harness.Account, kinds []string, happened map[
 			}
 		}
 		if happened[kind] < asked[kind] {
-			why := fmt.Sprintf("%s asked for, and %d happened", textfmt.Plural(asked[kind], kind+" fault"), happened[kind])
+			why := fmt.Sprintf("%s requested, but %d injected", textfmt.Plural(asked[kind], kind+" fault"), happened[kind])
 			if a != nil && a.Interrupted {
-				why += " before the run was ended"
+				why += " before the run was interrupted"
 			}
 			i.count(kind, why)
 		}
@@ -149,11 +149,11 @@ func provesLasting(in verdict.Input) bool {
 func unproved(f *history.Fault, lasts bool) string {
 	switch {
 	case !f.Effect.OK:
-		return "was not seen to take effect: " + view.Evidence(f.Effect)
+		return "was not verified to take effect: " + view.Evidence(f.Effect)
 	case lasts && !f.InForce.OK:
-		return "was not seen to be in force until it was healed: " + view.Evidence(f.InForce)
+		return "was not verified to stay active until it was healed: " + view.Evidence(f.InForce)
 	case !f.Recovery.OK:
-		return "was not seen to be healed: " + view.Evidence(f.Recovery)
+		return "was not verified to be healed: " + view.Evidence(f.Recovery)
 	}
 	return ""
 }
@@ -169,9 +169,9 @@ func outOfTime(f *history.Fault, asked harness.PlannedFault, phase history.Phase
 	missing := phase.Start + int64(asked.At+asked.Late+asked.For) - min(f.InForce.At, f.End)
 	switch {
 	case 10*missing > int64(asked.For):
-		return fmt.Sprintf("was not seen in force for the last %s of the %s that were asked for", view.Span(missing), view.Span(int64(asked.For)))
+		return fmt.Sprintf("was not observed for the last %s of the requested %s", view.Span(missing), view.Span(int64(asked.For)))
 	case f.End > phase.End:
-		return fmt.Sprintf("was healed %s after the phase of the faults", view.Span(f.End-phase.End))
+		return fmt.Sprintf("was healed %s after the fault phase", view.Span(f.End-phase.End))
 	}
 	return ""
 }
@@ -229,7 +229,7 @@ func (i *injected) missing(sampled bool) []string {
 	var why []string
 	// One may be missed by chance: whoever asks a node waits for other faults too.
 	if n := len(i.missed); 2*n > i.all {
-		why = append(why, fmt.Sprintf("clients left out nodes in %s of %s: %s", textfmt.Count(n), textfmt.Plural(i.all, "fault"), i.missed[0]))
+		why = append(why, fmt.Sprintf("clients skipped nodes in %s of %s: %s", textfmt.Count(n), textfmt.Plural(i.all, "fault"), i.missed[0]))
 	}
 	if sampled && slices.ContainsFunc(i.kinds, func(k kindOfFault) bool { return k.proved > 0 }) {
 		return why
@@ -241,7 +241,7 @@ func (i *injected) missing(sampled bool) []string {
 		case k.asked == 1:
 			why = append(why, k.why)
 		default:
-			why = append(why, fmt.Sprintf("only %d of %s count, first %s", k.proved, textfmt.Plural(k.asked, k.kind+" fault"), k.why))
+			why = append(why, fmt.Sprintf("only %d of %s were verified, first %s", k.proved, textfmt.Plural(k.asked, k.kind+" fault"), k.why))
 		}
 	}
 	return why
@@ -271,10 +271,10 @@ func (i *injected) text() string {
 	}
 	switch {
 	case asked == 0:
-		return "no fault asked for"
+		return "no fault requested"
 	case asked == proved:
 		return textfmt.Plural(asked, "fault") + " that took effect and healed"
 	}
-	return fmt.Sprintf("resting on %s that took effect and healed (%s), and not on %s more: %s",
+	return fmt.Sprintf("based on %s that took effect and healed (%s), excluding %s more: %s",
 		textfmt.Plural(proved, "fault"), strings.Join(kinds, ", "), textfmt.Count(asked-proved), why)
 }

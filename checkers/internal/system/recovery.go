@@ -152,7 +152,7 @@ func (r recovery) judgeIntact(blank verdict.Result, in verdict.Input) verdict.Re
 	if res.Verdict == verdict.Broken {
 		res.Verdict, res.Code, res.Violations, res.Ops = verdict.Unknown, code.Environment, 0, nil
 	}
-	res.Reason = fmt.Sprintf("without %s, which ended over damaged files: %s", nodesText(gone), res.Reason)
+	res.Reason = fmt.Sprintf("excluding %s, which stopped because of damaged files: %s", nodesText(gone), res.Reason)
 	return res
 }
 
@@ -217,29 +217,29 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 			if few == "" {
 				few = fmt.Sprintf("only %s at %s in the %s after healing, fewer than %d", textfmt.Plural(s.tries, k.f.String()+" operation"), name, view.Span(watched), r.minTries)
 				if r.calm > r.start {
-					few += fmt.Sprintf(", not counting the first %s, in which a fault could still be felt", view.Span(r.calm-r.start))
+					few += fmt.Sprintf(", excluding the first %s, in which a fault could still have an effect", view.Span(r.calm-r.start))
 				}
 			}
 		case !r.reachesBound(s):
 			if few == "" {
-				few = fmt.Sprintf("no %s at %s was ok in the first %s after healing, but the calls do not cover the bound of %s (--recover-within)",
+				few = fmt.Sprintf("no %s at %s was ok in the first %s after healing, but the calls do not span the limit of %s (--recover-within)",
 					k.f, name, view.Span(s.until-r.start), view.Span(r.bound-r.start))
 			}
 		case mayBeChance(s.tries, failing[k.f.ReadOnly()]()):
 			if few == "" {
-				few = fmt.Sprintf("%s at %s failed after healing, which may be chance: so do %s of such calls where they are served again",
+				few = fmt.Sprintf("%s at %s failed after healing, possibly by chance: %s of such calls also fail after recovery",
 					textfmt.Plural(s.tries, k.f.String()+" operation"), name, percent(failing[k.f.ReadOnly()]()))
 			}
 		default:
 			limit = max(limit, s.took)
 			res.Violations++
 			if res.Violations == 1 {
-				anomaly, when := code.NoRecovery, "never was until the end"
+				anomaly, when := code.NoRecovery, "none succeeded by the end of the run"
 				if s.first != history.Never {
-					anomaly, when = code.SlowRecovery, "first was after "+view.Span(s.first-r.start)
+					anomaly, when = code.SlowRecovery, "the first succeeded after "+view.Span(s.first-r.start)
 				}
 				res.Ops = []int{s.last}
-				res.Code, res.Reason = anomaly, fmt.Sprintf("no %s at %s was ok within %s after healing, in %s calls; one %s", k.f, name, view.Span(r.bound-r.start), textfmt.Count(s.tries), when)
+				res.Code, res.Reason = anomaly, fmt.Sprintf("no %s at %s was ok within %s after healing, in %s calls; %s", k.f, name, view.Span(r.bound-r.start), textfmt.Count(s.tries), when)
 			}
 		}
 	}
@@ -248,17 +248,17 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 	case res.Violations > 0 && r.bound-r.start < 4*usual:
 		// Nobody could have been served much sooner.
 		res.Violations, res.Ops = 0, nil
-		res.Code, res.Reason = code.ShortTimeout, fmt.Sprintf("only %s are given to serve again, and an operation usually takes %s: take a longer --recover-within", view.Span(r.bound-r.start), view.Span(usual))
+		res.Code, res.Reason = code.ShortTimeout, fmt.Sprintf("the recovery limit is only %s, and an operation typically takes %s: use a longer --recover-within", view.Span(r.bound-r.start), view.Span(usual))
 	case res.Violations > 0 && r.bound-max(r.start, r.calm) < 3*limit:
 		// Calls that wait for one thing, such as a key that many change, fail together.
 		res.Violations, res.Ops = 0, nil
-		res.Code, res.Reason = code.ShortTimeout, fmt.Sprintf("only %s are given to serve again, and a call that is not served takes %s: take a longer --recover-within", view.Span(r.bound-max(r.start, r.calm)), view.Span(limit))
+		res.Code, res.Reason = code.ShortTimeout, fmt.Sprintf("the recovery limit is only %s, and a failed call takes %s: use a longer --recover-within", view.Span(r.bound-max(r.start, r.calm)), view.Span(limit))
 	case res.Violations > 0:
 		res.Verdict = verdict.Broken
 	case few != "":
 		res.Code, res.Reason = code.NoEvidence, few
 	case res.Checked == 0:
-		res.Code, res.Reason = code.NoEvidence, "there are no operations in the recovery phase"
+		res.Code, res.Reason = code.NoEvidence, "the recovery phase has no operations"
 	default:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("every node served every kind of operation within %s after healing", view.Span(slowest))
@@ -298,5 +298,5 @@ func (r recovery) notAsked() string {
 	if len(left) == 0 || asked[-1] {
 		return ""
 	}
-	return fmt.Sprintf("nobody asked %s after healing, so whether they serve is not known", nodesText(left))
+	return fmt.Sprintf("no client sent a request to %s after healing, so recovery was not tested", nodesText(left))
 }

@@ -106,7 +106,7 @@ func ServesBySideWith(opts SideOptions) verdict.Checker {
 			return res
 		}
 		if opts.Read == 0 || opts.Write == 0 {
-			res.Code, res.Reason = code.Unsuitable, "nothing predicts what a side can serve: it depends on which keys have how many replicas there"
+			res.Code, res.Reason = code.Unsuitable, "the availability of a side cannot be predicted: it depends on how many replicas of each key the side has"
 			return res
 		}
 		rows := AvailabilityBySide(in)
@@ -117,7 +117,7 @@ func ServesBySideWith(opts SideOptions) verdict.Checker {
 			told = append(told, s.String())
 			if should, wrong := opts.wrong(s); wrong {
 				if res.Violations++; res.Violations == 1 {
-					why = fmt.Sprintf("in %s %s, and %s: it takes %d", s.when, s, should, s.need)
+					why = fmt.Sprintf("in %s %s, but %s: the quorum is %d", s.when, s, should, s.need)
 					if res.Code = code.Unavailable; s.nodes < s.need {
 						res.Code = code.ServedWithoutQuorum
 					}
@@ -132,16 +132,16 @@ func ServesBySideWith(opts SideOptions) verdict.Checker {
 			res.Verdict = verdict.Broken
 			res.Reason = fmt.Sprintf("%s: %s", res.Rate, why)
 		case len(rows) == 0:
-			res.Code, res.Reason = code.NoEvidence, "no partition was proved to keep two sides apart until it was healed"
+			res.Code, res.Reason = code.NoEvidence, "no partition was verified to separate two sides until it was healed"
 		case res.Checked == 0:
-			res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("no side was asked for %d reads or writes while nothing else was broken", opts.MinOps)
+			res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("no side received %d reads or writes while the partition was the only fault", opts.MinOps)
 		default:
 			const most = 4
 			if len(told) > most {
-				told = append(told[:most], fmt.Sprintf("and so on, %d in all", res.Checked))
+				told = append(told[:most], fmt.Sprintf("and so on, %d in total", res.Checked))
 			}
 			res.Verdict = verdict.Held
-			res.Reason = "as many as quorums allow: " + strings.Join(told, ", ")
+			res.Reason = "availability matches the quorums: " + strings.Join(told, ", ")
 		}
 		return res
 	}

@@ -113,17 +113,17 @@ func absent(in verdict.Input) []string {
 	var why []string
 	if in.Account != nil {
 		for _, l := range in.Account.Losses {
-			why = append(why, fmt.Sprintf("a part of the world was lost at %s, and what it did is in doubt: %s", view.Clock(l.At), l.What))
+			why = append(why, fmt.Sprintf("part of the test environment failed at %s, so its behaviour is uncertain: %s", view.Clock(l.At), l.What))
 		}
 	}
 	if in.History.Cut != nil {
-		why = append(why, fmt.Sprintf("the history is cut off: %v", in.History.Cut))
+		why = append(why, fmt.Sprintf("the history is truncated: %v", in.History.Cut))
 	}
 	if len(in.History.Ops) == 0 {
-		why = append(why, "there are no operations")
+		why = append(why, "the history has no operations")
 	}
 	if a := in.Account; a != nil && a.Invoked > 0 && a.Invoked != len(in.History.Ops) && in.History.Cut == nil {
-		why = append(why, fmt.Sprintf("the history has %s, and %s were invoked", textfmt.Plural(len(in.History.Ops), "operation"), textfmt.Count(a.Invoked)))
+		why = append(why, fmt.Sprintf("the history has %s, but %s were invoked", textfmt.Plural(len(in.History.Ops), "operation"), textfmt.Count(a.Invoked)))
 	}
 	return why
 }
@@ -141,11 +141,11 @@ func cutShort(in verdict.Input) []string {
 			return nil
 		}
 		if i >= len(phases) || phases[i].Name != p.Name {
-			return []string{fmt.Sprintf("phase %q was asked for, and never began", p.Name)}
+			return []string{fmt.Sprintf("phase %q was requested, but never began", p.Name)}
 		}
 		length := min(phases[i].End, in.History.End()) - phases[i].Start
 		if length < int64(p.For) && !(in.Account.Interrupted && i == len(phases)-1) {
-			return []string{fmt.Sprintf("phase %q lasted %s of the %s that were asked for", p.Name, view.Span(length), view.Span(int64(p.For)))}
+			return []string{fmt.Sprintf("phase %q lasted %s of the requested %s", p.Name, view.Span(length), view.Span(int64(p.For)))}
 		}
 	}
 	return nil
@@ -155,7 +155,7 @@ func tooFewFaults(h *history.History, opts TestedOptions) []string {
 	if len(h.Faults) >= opts.MinFaults {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s happened, and %d were asked for", textfmt.Plural(len(h.Faults), "fault"), opts.MinFaults)}
+	return []string{fmt.Sprintf("%s injected, but %d requested", textfmt.Plural(len(h.Faults), "fault"), opts.MinFaults)}
 }
 
 // minOK is how many operations of each kind must succeed before recovery begins.
@@ -298,7 +298,7 @@ func notAsked(in verdict.Input) []string {
 		why = append(why, fmt.Sprintf("only %d of %s were ever served", len(worked), textfmt.Plural(a.Clients, "client")))
 	}
 	if left := slices.DeleteFunc(slices.Clone(a.Members), func(n int) bool { return asked[n] }); len(left) > 0 && !asked[-1] {
-		why = append(why, fmt.Sprintf("no client ever asked %s", nodesText(left)))
+		why = append(why, fmt.Sprintf("no client sent a request to %s", nodesText(left)))
 	}
 	return why
 }
@@ -313,7 +313,7 @@ func alone(in verdict.Input, opts TestedOptions) []string {
 		return why
 	}
 	if in.Account != nil && in.Account.Clients == 1 {
-		return append(why, "one client does one thing at a time, so no two operations ever overlapped: take more clients")
+		return append(why, "a single client has no concurrent operations: use more clients")
 	}
 	if n := Overlaps(in); n < opts.MinConcurrent {
 		why = append(why, fmt.Sprintf("only %s overlapped another client's on the same key, fewer than %d", textfmt.Plural(n, "operation"), opts.MinConcurrent))

@@ -42,7 +42,7 @@ func load(h *history.History, opts verdict.Options, l limits) *index {
 			return o.F == history.Transact && (v < 0 || int64(v) >= int64(len(h.Txns)))
 		}
 		if missing(o.Arg) || o.Outcome == history.OK && missing(o.Out) || slices.ContainsFunc(mopsOf(o, mops), damaged) {
-			x.unfit = fmt.Sprintf("operation %d is no valid transaction: the history is damaged", i)
+			x.unfit = fmt.Sprintf("operation %d is not a valid transaction: the history is damaged", i)
 			break
 		}
 		x.invoke(o)
@@ -61,7 +61,7 @@ func (x *index) within(l limits) bool {
 	return x.unfit == ""
 }
 
-var errEnough = errors.New("the rest of the history cannot be judged")
+var errEnough = errors.New("the rest of the history cannot be checked")
 
 // CheckStream answers isolation levels as their checkers do, reading the history once and keeping
 // only its index. The budget is for all claims together. Operations are numbered in the order of

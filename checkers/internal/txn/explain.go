@@ -107,7 +107,7 @@ func (a *analysis) tell(f *finding) verdict.Anomaly {
 		if i < most {
 			says = append(says, e.Evidence)
 		} else if i == most {
-			says = append(says, fmt.Sprintf("and so on, %d edges in all", len(f.cycle)))
+			says = append(says, fmt.Sprintf("and so on, %d edges in total", len(f.cycle)))
 		}
 	}
 	if f.name == verdict.NoVersionOrder { // its edges are pieces of several cycles

@@ -38,7 +38,7 @@ func TestNothingHoldsWithoutDependencies(t *testing.T) {
 		serial(history.Txn{listOf()}, history.Txn{listOf()}),
 		serial(history.Txn{appendOf(1), listOf(1)}),
 	} {
-		requireVerdict(t, h, verdict.Options{}, verdict.Unknown, "none depends on another")
+		requireVerdict(t, h, verdict.Options{}, verdict.Unknown, "there are no dependencies")
 	}
 }
 

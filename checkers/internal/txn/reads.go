@@ -46,7 +46,7 @@ func (a *analysis) inspectRead(t int32, r access, k *key) {
 	case k.version(v).writer != nobody && !k.version(v).final:
 		w := k.version(v).writer
 		if f := a.report(verdict.G1b, readCommitted, t, w); f != nil {
-			f.evidence = fmt.Sprintf("%s, an intermediate state: %s went on to change the key again", a.readText(t, r.key, v), a.name(w))
+			f.evidence = fmt.Sprintf("%s, an intermediate state: %s later changed the key again", a.readText(t, r.key, v), a.name(w))
 		}
 	}
 }
@@ -56,7 +56,7 @@ func (a *analysis) inspectSource(t, key, v int32) {
 	switch w := a.writer(key, v); {
 	case w == nobody && a.ended: // before the end its writer may yet come
 		if f := a.report(verdict.GarbageRead, readUncommitted, t); f != nil {
-			f.evidence = a.readText(t, key, v) + ", which nobody wrote"
+			f.evidence = a.readText(t, key, v) + ", which was never written"
 		}
 	case w != nobody && !a.committed[w]:
 		if f := a.report(verdict.G1a, readCommitted, t, w); f != nil {
@@ -109,19 +109,19 @@ func (a *analysis) reportSkip(from tier, r reader) {
 func (a *analysis) reportMisread(r misread) {
 	if r.future != 0 {
 		if f := a.report(verdict.FutureRead, readCommitted, r.txn); f != nil {
-			f.evidence = a.readText(r.txn, r.key, r.future) + ", and only then wrote it"
+			f.evidence = a.readText(r.txn, r.key, r.future) + ", before writing it"
 		}
 		return
 	}
 	switch f, k := a.report(verdict.Internal, readCommitted, r.txn), a.keys.at(r.key); {
 	case f == nil:
 	case k.list:
-		f.evidence = fmt.Sprintf("%s appended to %s, and then read a list that does not end in what it had appended", a.name(r.txn), a.keyText(r.key))
+		f.evidence = fmt.Sprintf("%s appended to %s, and then read a list that does not end with its own append", a.name(r.txn), a.keyText(r.key))
 		for _, v := range k.elements(r.access)[max(0, r.at-r.writes):] {
 			f.txns = append(f.txns, k.version(v).writer)
 		}
 	default:
-		f.evidence = a.readText(r.txn, r.key, r.at) + ", and not what it had just written there"
+		f.evidence = a.readText(r.txn, r.key, r.at) + ", instead of its own preceding write"
 		f.txns = append(f.txns, a.writer(r.key, r.at))
 	}
 }

@@ -132,7 +132,7 @@ func (a *analysis) follow(key int32, p, u use, byRead, byWrite label) {
 		return
 	}
 	if f := a.reportOn(key, verdict.CyclicVersions, readUncommitted, u.txn, p.txn, a.writer(key, p.left())); f != nil {
-		f.evidence = fmt.Sprintf("%s, its initial value, after %s had met %s, which contradicts %s",
+		f.evidence = fmt.Sprintf("%s, its initial value, after %s had observed %s, which contradicts %s",
 			a.readText(u.txn, key, initial), a.name(p.txn), a.valueText(key, p.left()), byRead.assumption())
 	}
 }

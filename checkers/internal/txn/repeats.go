@@ -73,7 +73,7 @@ func (a *analysis) dropAmbiguous() {
 	erased := func(key int32, v history.Value) bool {
 		at := view.ValueAt{Key: key, Value: v}
 		if ambiguous[at] && a.skipped == "" {
-			a.skipped = fmt.Sprintf("%s gets the value %s more than once, so a read of it does not identify its writer (%s); the rest shows no anomaly",
+			a.skipped = fmt.Sprintf("%s receives the value %s more than once, so a read does not identify its writer (%s); the rest has no anomaly",
 				a.keyText(key), a.names.ValueText(v), verdict.UniqueValues)
 		}
 		return ambiguous[at]
@@ -213,6 +213,6 @@ func (a *analysis) dependsOnRetry(l level) string {
 	if _, cyclic := a.core.components(1<<ww | 1<<lacked | a.declared | formEdges[l.form]); !cyclic && !a.excused {
 		return ""
 	}
-	return fmt.Sprintf("a failed transaction and another wrote the same value to %s, and the verdict depends on which of them was read",
+	return fmt.Sprintf("a failed transaction and a second one wrote the same value to %s, and the verdict depends on which write was read",
 		a.keyText(slices.Min(slices.Collect(maps.Keys(a.readRetry)))))
 }

@@ -44,7 +44,7 @@ func (a *analysis) answer(c verdict.Claim) verdict.Result {
 		r.Reason += ", every read empty"
 	}
 	if !r.Isolation.Exact {
-		r.Reason += "; no anomaly was found, but one may hide in the orders of writes that no read shows"
+		r.Reason += "; no anomaly was found, but one may exist in write orders that no read observed"
 	}
 	r.Reason += standing(r.Isolation)
 	return r

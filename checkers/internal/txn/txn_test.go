@@ -164,7 +164,7 @@ func TestSearchInALongHistory(t *testing.T) {
 func TestHeldBeyondTheSearchSaysSo(t *testing.T) {
 	r := check(database{txns: solverTxns + 10, clients: 1, keys: 10, registers: 1}.history(), verdict.Options{}, verdict.Serializable)[0]
 	require.False(t, r.Isolation.Exact)
-	require.Contains(t, r.Reason, "one may hide")
+	require.Contains(t, r.Reason, "one may exist")
 }
 
 // serial is a history of ok transactions on one key, each from a process of its own.

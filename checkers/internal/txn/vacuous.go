@@ -23,7 +23,7 @@ func (a *analysis) vacuous() string {
 	if a.refuted != 0 {
 		return "" // it tells levels apart
 	}
-	return "no committed transaction read a key that another wrote, so none depends on another"
+	return "no committed transaction read a key that a different one wrote, so there are no dependencies"
 }
 
 // anySeen reports whether any read returned a written value.

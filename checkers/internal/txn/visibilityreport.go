@@ -43,7 +43,7 @@ func (v *visibility) reportCycle() (why string) {
 		}
 	}
 	if best == nil {
-		return "the dependencies have a cycle that no search has named"
+		return "the dependency graph has an unclassified cycle"
 	}
 	evidence := make(map[link]precedence)
 	for _, e := range best {

@@ -1,6 +1,5 @@
-// Package view is how checkers look at a history: [ByKey] splits it into the operations of
-// each key, [Malformed] says why it cannot be judged, and [Describe] writes an operation
-// for people. Nothing here knows what is right or wrong.
+// Package view has the helpers with which checkers read a history: [ByKey] groups operations by key,
+// [Malformed] reports why a history cannot be checked, and [Describe] formats an operation.
 package view
 
 import (
@@ -43,7 +42,7 @@ func Writes(o *history.Op) (history.Value, bool) {
 // FailedWriter tells of a write of the value that was reported as failed.
 func FailedWriter(h *history.History, v View, value history.Value) string {
 	if i := failedWrite(v, value); i >= 0 {
-		return ": " + Describe(h, v.Index(i)) + " was reported as not done"
+		return ": " + Describe(h, v.Index(i)) + " was reported as failed"
 	}
 	return ""
 }
@@ -218,7 +217,7 @@ func Malformed(h *history.History) string {
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		if o.Outcome > history.Fail {
-			return fmt.Sprintf("operation %d (%s) ended in a way that is neither ok, fail nor info: the history is damaged", i, o.F)
+			return fmt.Sprintf("operation %d (%s) has an outcome other than ok, fail or info: the history is damaged", i, o.F)
 		}
 		if o.Outcome != history.Info && o.Return < o.Call {
 			return fmt.Sprintf("operation %d (%s) ends at %s, before it begins at %s: the history's clock is wrong", i, o.F, Clock(o.Return), Clock(o.Call))

@@ -38,7 +38,7 @@ func KeyText(h *history.History, k int32) string {
 // Evidence returns what a proof rests on, for people.
 func Evidence(p history.Proof) string {
 	if p.Evidence == "" {
-		return "no observation"
+		return "no evidence"
 	}
 	return p.Evidence
 }
@@ -48,10 +48,10 @@ func Evidence(p history.Proof) string {
 func NotNumbers(what string, h *history.History) string {
 	for _, text := range h.Texts {
 		if f, err := strconv.ParseFloat(text, 64); err == nil && f != math.Trunc(f) {
-			return fmt.Sprintf("a %s holds only whole numbers, and the history has the value %s", what, text)
+			return fmt.Sprintf("a %s holds only integers, but the history has the value %s", what, text)
 		}
 	}
-	return fmt.Sprintf("a %s is of numbers, and the history has the value %q", what, h.Texts[0])
+	return fmt.Sprintf("a %s holds numbers, but the history has the value %q", what, h.Texts[0])
 }
 
 // Clock prints a time of the history: "1.204312 s".

@@ -36,7 +36,7 @@ func BankWith(opts BankOptions) verdict.Checker {
 		keys := view.ByKey(h.Ops)
 		found := make([]tally, len(keys))
 		view.InParallel(len(found), view.Shares, func(i int) { found[i] = bank(h, keys[i], opts) })
-		return together(h, verdict.Conserved, found, "read", "all of one total", "no balances were read")
+		return together(h, verdict.Conserved, found, "read", "all with the same total", "no balances were read")
 	}
 }
 
@@ -52,10 +52,10 @@ func unfitForBanks(h *history.History) string {
 		o := &h.Ops[i]
 		switch o.F {
 		case history.Add:
-			return fmt.Sprintf("operation %d adds an element: the history is of sets, not of banks", i)
+			return fmt.Sprintf("operation %d adds an element, so this is a history of sets, not of banks", i)
 		case history.ReadAll:
 			if o.Outcome == history.OK && o.Out != history.Nil && (o.Out < 0 || int64(o.Out) >= int64(len(h.Lists))) {
-				return fmt.Sprintf("operation %d saw list %s, of %d: the history is damaged", i, o.Out, len(h.Lists))
+				return fmt.Sprintf("operation %d refers to list %s of %d: the history is damaged", i, o.Out, len(h.Lists))
 			}
 		}
 	}
@@ -82,11 +82,11 @@ func bank(h *history.History, k view.KeyView, opts BankOptions) tally {
 				if opts.Total == 0 {
 					proof = view.Sorted(append(readsOfTotal(h, k, total, at), at)...)
 				}
-				return code.WrongTotal, proof, fmt.Sprintf("%s, which are %s in all and should be %s", view.Describe(h, at), sum, total)
+				return code.WrongTotal, proof, fmt.Sprintf("%s, with a total of %s instead of %s", view.Describe(h, at), sum, total)
 			})
 		case low >= 0 && !opts.Overdraft:
 			t.add(k.Key, func() (code.Code, []int, string) {
-				return code.NegativeBalance, []int{at}, fmt.Sprintf("%s, of which account %d is below zero", view.Describe(h, at), low)
+				return code.NegativeBalance, []int{at}, fmt.Sprintf("%s, in which account %d is negative", view.Describe(h, at), low)
 			})
 		}
 	}

@@ -35,9 +35,9 @@ func NoResurrectionsWith(opts verdict.Options) verdict.Checker {
 }
 
 func comebackChecker(claim verdict.Claim, opts verdict.Options, deletes bool) verdict.Checker {
-	held, none := "none of a value that had been seen replaced", "no replaced value could have come back: none was seen replaced"
+	held, none := "none returned a value after its replacement was observed", "no read observed a replaced value, so none could reappear"
 	if deletes {
-		held, none = "none of a value that had been seen deleted", "no deleted value could have come back: none was seen deleted"
+		held, none = "none returned a value after its deletion was observed", "no read observed a deletion, so no deleted value could reappear"
 	}
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		if why := unfitForRegisters(in.History); why != "" {
@@ -95,7 +95,7 @@ func comebacks(h *history.History, r *register, deletes bool) tally {
 		}
 		by := all[k]
 		t.add(r.Key, func() (code.Code, []int, string) {
-			return anomaly, r.proof(int32(i), by.write, by.seen, v.write), fmt.Sprintf("%s saw %s, which %s had replaced, as %s had seen",
+			return anomaly, r.proof(int32(i), by.write, by.seen, v.write), fmt.Sprintf("%s saw %s, although %s had replaced it and %s had observed that",
 				view.Describe(h, r.Index(i)), r.name(h, ver), view.Describe(h, r.Index(int(by.write))), view.Describe(h, r.Index(int(by.seen))))
 		})
 	}

@@ -56,7 +56,7 @@ func counted(in verdict.Input, opts verdict.Options) verdict.Result {
 			}
 			if res.Violations == 0 {
 				res.Key, res.Ops = k.Key, []int{k.Index(i)}
-				res.Reason = fmt.Sprintf("%s, which should be at least %s and at most %s", view.Describe(h, k.Index(i)), low, high)
+				res.Reason = fmt.Sprintf("%s, but the value must be between %s and %s", view.Describe(h, k.Index(i)), low, high)
 			}
 			res.Violations++
 			least, most = max(least, low-n), max(most, n-high)
@@ -67,11 +67,11 @@ func counted(in verdict.Input, opts verdict.Options) verdict.Result {
 		res.Code, res.Reason = code.NoEvidence, "no counter was read"
 	case res.Violations > 0:
 		res.Verdict, res.Code = verdict.Broken, code.WrongCount
-		res.Reason = fmt.Sprintf("%s of %s broken, first on %s: %s; at most %s too little and %s too much",
+		res.Reason = fmt.Sprintf("%s of %s broken, first on %s: %s; at most %s too low and %s too high",
 			textfmt.Count(res.Violations), textfmt.Plural(res.Checked, "read"), view.KeyText(h, res.Key), res.Reason, least, most)
 	default:
 		res.Verdict = verdict.Held
-		res.Reason = textfmt.Plural(res.Checked, "read") + ", all between the certain and the possible additions"
+		res.Reason = textfmt.Plural(res.Checked, "read") + ", all between the acknowledged and the attempted additions"
 	}
 	return res
 }

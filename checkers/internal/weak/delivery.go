@@ -72,7 +72,7 @@ func phantomDeliveries(h *history.History, k view.KeyView) (t tally) {
 		t.checked++
 		if o := offers[value]; o.times == 0 || o.call > h.Ops[op].Return {
 			t.add(k.Key, func() (code.Code, []int, string) {
-				return code.UnwrittenValue, []int{op}, fmt.Sprintf("%s returned %s, which nobody had put there", view.Describe(h, op), h.ValueText(value))
+				return code.UnwrittenValue, []int{op}, fmt.Sprintf("%s returned %s, which was never inserted", view.Describe(h, op), h.ValueText(value))
 			})
 		}
 	})
@@ -100,7 +100,7 @@ func repeatedDeliveries(h *history.History, k view.KeyView) (t tally) {
 				if h.Ops[op].F == history.Generate {
 					anomaly = code.DuplicateID
 				}
-				return anomaly, view.Sorted(slices.Clone(ops)...), fmt.Sprintf("%s has a duplicate of %s, beside that of %s", view.Describe(h, op), h.ValueText(value), view.Describe(h, ops[0]))
+				return anomaly, view.Sorted(slices.Clone(ops)...), fmt.Sprintf("%s has a duplicate of %s, which is also in %s", view.Describe(h, op), h.ValueText(value), view.Describe(h, ops[0]))
 			})
 		}
 	}

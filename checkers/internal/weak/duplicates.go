@@ -36,12 +36,12 @@ func NoDuplicatesWith(opts verdict.Options) verdict.Checker {
 			index := registersOf(in, opts)
 			found := make([]tally, len(index.keys))
 			view.InParallel(len(found), view.Shares, func(i int) { found[i] = takenTwice(h, &index.keys[i]) })
-			return together(h, verdict.NoDuplicates, found, "compare-and-set", "no two of which started from one value", "no compare-and-set took effect")
+			return together(h, verdict.NoDuplicates, found, "compare-and-set", "no two with the same expected value", "no compare-and-set took effect")
 		case ofDeliveries:
-			return together(h, verdict.NoDuplicates, tallyKeys(h, repeatedDeliveries), "element", "none of them a duplicate", "no element was seen")
+			return together(h, verdict.NoDuplicates, tallyKeys(h, repeatedDeliveries), "element", "no duplicates", "no element was seen")
 		case ofCollections:
 			found := tallyKeys(h, seenTwice)
-			return together(h, verdict.NoDuplicates, found, "element", "none of which was seen twice at once", "no element was seen")
+			return together(h, verdict.NoDuplicates, found, "element", "none listed twice in one read", "no element was seen")
 		}
 		return view.Unsuitable(verdict.NoDuplicates, why)
 	}
@@ -81,7 +81,7 @@ func takenTwice(h *history.History, r *register) tally {
 			continue
 		}
 		t.add(r.Key, func() (code.Code, []int, string) {
-			return code.LostUpdate, r.proof(other, int32(i)), fmt.Sprintf("%s and %s both took effect, on one value", view.Describe(h, r.Index(int(other))), view.Describe(h, r.Index(i)))
+			return code.LostUpdate, r.proof(other, int32(i)), fmt.Sprintf("%s and %s both succeeded on the same value", view.Describe(h, r.Index(int(other))), view.Describe(h, r.Index(i)))
 		})
 	}
 	return t
@@ -127,7 +127,7 @@ func seenTwice(h *history.History, k view.KeyView) tally {
 			e.twice = true
 			t.add(k.Key, func() (code.Code, []int, string) {
 				at := k.Index(i)
-				return code.Duplicate, []int{at}, fmt.Sprintf("%s saw %s twice or more, and it was added %s", view.Describe(h, at), h.ValueText(v), textfmt.Times(int(e.adds)))
+				return code.Duplicate, []int{at}, fmt.Sprintf("%s saw %s more than once, but it was added %s", view.Describe(h, at), h.ValueText(v), textfmt.Times(int(e.adds)))
 			})
 		}
 	}

@@ -45,7 +45,7 @@ func NoLostWritesWith(opts DurabilityOptions) verdict.Checker {
 		res := FindLosses(in, opts, false).Result
 		if res.Verdict == verdict.Held && in.Account != nil && allOverwritten(in.History) {
 			res.Verdict = verdict.Unknown
-			res.Code, res.Reason = code.NoEvidence, "every write from before the end of the faults was overwritten, so its loss would not show: use a higher --rate or --write-once"
+			res.Code, res.Reason = code.NoEvidence, "every write acknowledged before the end of the faults was overwritten, so a loss would go undetected: use a higher --rate or --write-once"
 		}
 		if res.Checked > 0 && growing(in.History) && !opts.counts(in.History) {
 			if f := MeasureSets(in.History).StableLatency; f.N > 0 {
@@ -144,7 +144,7 @@ func (d *durability) staleRead(t datatype, k view.KeyView, end ending) *verdict.
 		l := keyLoss{h: d.h, key: k.Key, end: ending{states: end.states[i : i+1], src: byClients}}
 		if t.judge(d, k, &l); l.missing > 0 {
 			return &verdict.Result{Verdict: verdict.Broken, Code: code.StaleRead, Checked: l.acknowledged, Violations: l.missing, Key: k.Key, Ops: l.proof,
-				Reason: fmt.Sprintf("the nodes give different answers for %s at the end: %s was acknowledged, and one answer lacks it", view.KeyText(d.h, k.Key), l.what)}
+				Reason: fmt.Sprintf("the nodes return different values for %s at the end: %s was acknowledged, and one value lacks it", view.KeyText(d.h, k.Key), l.what)}
 		}
 	}
 	return nil
@@ -298,7 +298,7 @@ func (d *durability) sum(t datatype, all []keyLoss) Losses {
 		out.Key, out.Ops = doubtful.key, doubtful.proof
 		out.Code, out.Reason = code.NoEvidence, fmt.Sprintf("%s missing, but %s: %s was acknowledged, and %s", countedAre(inDoubt, noun), doubtful.end.doubt(), doubtful.what, doubtful.why)
 	case d.src == nowhere:
-		out.Code, out.Reason = code.NoEvidence, "no replica was read and no key was read back: neither replicas nor reads at the end were there to look for the writes in"
+		out.Code, out.Reason = code.NoEvidence, "lost writes cannot be detected: no replica was inspected and no key was read back at the end"
 	case unseen != nil:
 		out.Code, out.Reason = code.NoEvidence, fmt.Sprintf("%s could not be read back at the end, first on %s", textfmt.Plural(notSeen, noun), view.KeyText(d.h, unseen.key))
 	default:
@@ -321,7 +321,7 @@ func (e *ending) doubt() string {
 	case e.silent > 0:
 		return textfmt.Plural(e.silent, "replica") + " could not be read"
 	case e.src == byClients:
-		return "the nodes give different answers"
+		return "the nodes return different values"
 	}
 	return "no client could read the key back"
 }
@@ -332,9 +332,9 @@ func (s source) noneMissing(apart, keys int) string {
 	if apart == 0 {
 		return "none is missing " + string(s)
 	}
-	where := "each is at one replica at least"
+	where := "each is on at least one replica"
 	if s == byClients {
-		where = "each is shown by one node at least"
+		where = "each is returned by at least one node"
 	}
 	return fmt.Sprintf("%s, but they differ on %s of %s", where, textfmt.Count(apart), textfmt.Plural(keys, "key"))
 }

@@ -13,7 +13,7 @@ type source string
 
 const (
 	atReplicas source = "at the replicas"
-	byClients  source = "from what clients read at the end"
+	byClients  source = "from the final reads"
 	inRecovery source = "from the reads of the recovery phase"
 	nowhere    source = ""
 )

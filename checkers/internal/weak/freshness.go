@@ -67,15 +67,15 @@ func FreshReadsWith(opts verdict.Options) verdict.Checker {
 		}
 		switch {
 		case res.Checked == 0:
-			res.Code, res.Reason = code.NoEvidence, "there are no ok reads"
+			res.Code, res.Reason = code.NoEvidence, "the history has no ok reads"
 		case res.Violations == 0:
 			res.Verdict = verdict.Held
-			res.Reason = textfmt.Plural(res.Checked, "read") + ", each of a value that was current"
+			res.Reason = textfmt.Plural(res.Checked, "read") + ", each of a current value"
 		default:
 			res.Verdict = verdict.Broken
 			res.Reason = fmt.Sprintf("%s, first on %s: %s", res.Rate, view.KeyText(h, res.Key), res.Reason)
 			if worst.age > 0 {
-				res.Reason += "; the most stale by " + view.Span(worst.age)
+				res.Reason += "; maximum staleness " + view.Span(worst.age)
 			}
 		}
 		return res
@@ -91,7 +91,7 @@ func unfitForRegisters(h *history.History) string {
 		switch f := h.Ops[i].F; f {
 		case history.Read, history.Write, history.CAS, history.Delete:
 		default:
-			return fmt.Sprintf("operation %d is a %s: only reads, writes, deletes and compare-and-sets of whole values can be judged", i, f)
+			return fmt.Sprintf("operation %d is a %s, but this claim applies only to reads, writes, deletes and compare-and-sets of whole values", i, f)
 		}
 	}
 	return ""
@@ -191,7 +191,7 @@ func readsOf(h *history.History, k view.KeyView, opts verdict.Options) staleness
 		w, known := from[value]
 		if !known {
 			s.add(func() (code.Code, []int, string) {
-				return view.Unwritten(k.View, value), []int{at}, view.Describe(h, at) + " saw a value that nobody wrote" + view.FailedWriter(h, k.View, value)
+				return view.Unwritten(k.View, value), []int{at}, view.Describe(h, at) + " saw a value that was never written" + view.FailedWriter(h, k.View, value)
 			})
 			continue
 		}
@@ -208,7 +208,7 @@ func readsOf(h *history.History, k view.KeyView, opts verdict.Options) staleness
 		age := h.RecordedTime(o.Call) - h.RecordedTime(end)
 		s.age = max(s.age, age)
 		s.add(func() (code.Code, []int, string) {
-			why := fmt.Sprintf("%s saw an old value: %s had completed %s earlier", view.Describe(h, at), view.Describe(h, newer), view.Span(age))
+			why := fmt.Sprintf("%s saw a stale value: %s had completed %s earlier", view.Describe(h, at), view.Describe(h, newer), view.Span(age))
 			if w.write < 0 {
 				return code.StaleRead, view.Sorted(at, newer), why
 			}

@@ -40,10 +40,10 @@ func sessionsOfCollections(h *history.History, claim verdict.Claim) verdict.Resu
 	}
 	if claim == verdict.ReadYourWrites {
 		return together(h, claim, perCollection(h, func(k view.KeyView) tally { return seenBefore(h, k, false, true) }),
-			"read", "each of all that its session had added", "no session read what it had added to")
+			"read", "each including all of its session's additions", "no session read a key that it had added to")
 	}
 	return together(h, claim, perCollection(h, func(k view.KeyView) tally { return seenBefore(h, k, true, false) }),
-		"read", "none without what its session had seen before", "no session read a key twice")
+		"read", "each including everything that its session had seen", "no session read a key twice")
 }
 
 // seenBefore counts the reads that lack an element which their session had seen,
@@ -78,7 +78,7 @@ func seenBefore(h *history.History, k view.KeyView, reads, adds bool) tally {
 				if missed, found := lacks(list, s.known); found {
 					t.add(k.Key, func() (code.Code, []int, string) {
 						at, by := k.Index(i), s.by[missed]
-						return anomaly, []int{by, at}, fmt.Sprintf("%s does not see %s, which its session knew from %s", view.Describe(h, at), h.ValueText(missed), view.Describe(h, by))
+						return anomaly, []int{by, at}, fmt.Sprintf("%s is missing %s, which its session had observed in %s", view.Describe(h, at), h.ValueText(missed), view.Describe(h, by))
 					})
 				}
 			}

@@ -68,7 +68,7 @@ func (d *durability) register(k view.KeyView, l *keyLoss) {
 		overlapping = d.oldestReads(k.View, from)
 	}
 	missedBy := func(write, read int, why string) {
-		l.miss(write, func() string { return fmt.Sprintf("%s saw something older, %s", view.Describe(d.h, read), why) })
+		l.miss(write, func() string { return fmt.Sprintf("%s saw an older value, %s", view.Describe(d.h, read), why) })
 		if l.missing == 1 {
 			l.proof = view.Sorted(write, read)
 		}
@@ -89,7 +89,7 @@ func (d *durability) register(k view.KeyView, l *keyLoss) {
 		case seen.by < 0:
 			l.miss(k.Index(i), func() string { return l.older(seen.value) })
 		default:
-			missedBy(k.Index(i), seen.by, "and so did every other read of the recovery phase after it, or something older still")
+			missedBy(k.Index(i), seen.by, "as did every later read of the recovery phase")
 		}
 	}
 }

@@ -107,7 +107,7 @@ func (d *durability) identifiers(k view.KeyView, l *keyLoss) {
 	for _, op := range ops {
 		if again[d.h.Ops[op].Out] {
 			l.end.conclusive = true
-			l.miss(op, func() string { return "at the end the same identifier was generated again" })
+			l.miss(op, func() string { return "the same identifier was generated again at the end" })
 		}
 	}
 }
@@ -188,7 +188,7 @@ func (d *durability) counter(k view.KeyView, l *keyLoss) {
 	}
 	if fewest > 0 {
 		l.end.conclusive = l.end.conclusive && (d.fresh || !l.end.differ)
-		l.missSome(fewest, ops, "addition", fmt.Sprintf("at the end the counter is %s, and should be from %s to %s", found, low, high))
+		l.missSome(fewest, ops, "addition", fmt.Sprintf("the final value of the counter is %s, but must be between %s and %s", found, low, high))
 	}
 }
 
@@ -219,7 +219,7 @@ func (d *durability) bank(k view.KeyView, l *keyLoss) {
 		}
 	}
 	l.end.conclusive = l.end.conclusive && (d.fresh || !l.end.differ)
-	why := fmt.Sprintf("at the end the balances are %s, and acknowledged transfers leave %s", d.h.ListText(l.end.states[0].Values, history.Value.String), d.h.ListText(want, history.Value.String))
+	why := fmt.Sprintf("the final balances are %s, but the acknowledged transfers produce %s", d.h.ListText(l.end.states[0].Values, history.Value.String), d.h.ListText(want, history.Value.String))
 	if len(open) > 0 {
 		why += fmt.Sprintf("; %s of unknown outcome cannot explain that", textfmt.Plural(len(open), "transfer"))
 	}

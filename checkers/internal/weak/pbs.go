@@ -43,9 +43,9 @@ type PBS struct {
 func (p *PBS) Validate() error {
 	switch {
 	case p.N < 1 || p.R < 1 || p.R > p.N || p.W < 1 || p.W > p.N:
-		return fmt.Errorf("quorums of %d and %d of %d replicas: each is 1 to N", p.R, p.W, p.N)
+		return fmt.Errorf("quorums of %d and %d are invalid for %d replicas: each must be 1 to N", p.R, p.W, p.N)
 	case len(p.Write) == 0 || len(p.Ack) == 0 || len(p.Read) == 0 || len(p.Response) == 0:
-		return fmt.Errorf("a delay of each of the four kinds is needed to predict from")
+		return fmt.Errorf("a prediction needs samples of all four kinds of delay")
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func NoPhantomsWith(opts verdict.Options) verdict.Checker {
 		default:
 			return view.Unsuitable(verdict.NoPhantoms, why)
 		}
-		return together(h, verdict.NoPhantoms, found, "seen value", "each written by somebody", "no value was seen")
+		return together(h, verdict.NoPhantoms, found, "seen value", "each written by some operation", "no value was seen")
 	}
 }
 
@@ -67,7 +67,7 @@ func kindOf(h *history.History) (kind, string) {
 		case history.Add:
 		case history.ReadAll:
 			if o.Outcome == history.OK && o.Out != history.Nil && (o.Out < 0 || int64(o.Out) >= int64(len(h.Lists))) {
-				return ofNeither, fmt.Sprintf("operation %d saw list %s, of %d: the history is damaged", i, o.Out, len(h.Lists))
+				return ofNeither, fmt.Sprintf("operation %d refers to list %s of %d: the history is damaged", i, o.Out, len(h.Lists))
 			}
 		default:
 			return ofNeither, why
@@ -96,7 +96,7 @@ func phantoms(in verdict.Input, index *registerIndex, r *register, opts verdict.
 			t.checked++
 			t.add(r.Key, func() (code.Code, []int, string) {
 				saw, _ := opts.Observes(r.At(i))
-				return view.Unwritten(r.View, saw), r.proof(int32(i)), view.Describe(h, r.Index(i)) + " saw a value that nobody wrote" + view.FailedWriter(h, r.View, saw)
+				return view.Unwritten(r.View, saw), r.proof(int32(i)), view.Describe(h, r.Index(i)) + " saw a value that was never written" + view.FailedWriter(h, r.View, saw)
 			})
 			continue
 		}
@@ -139,7 +139,7 @@ func (t *tally) heldPhantoms(in verdict.Input, r *register, opts verdict.Options
 			t.checked++
 			if !written[v] {
 				t.add(r.Key, func() (code.Code, []int, string) {
-					return view.Unwritten(r.View, v), nil, fmt.Sprintf("node %d holds %s at the end, which nobody wrote%s", node, in.History.ValueText(v), view.FailedWriter(in.History, r.View, v))
+					return view.Unwritten(r.View, v), nil, fmt.Sprintf("node %d holds %s at the end, which was never written%s", node, in.History.ValueText(v), view.FailedWriter(in.History, r.View, v))
 				})
 			}
 		}
@@ -177,9 +177,9 @@ func phantomElements(h *history.History, k view.KeyView) tally {
 					return code.FutureRead, []int{at}, fmt.Sprintf("%s saw %s before it was added", view.Describe(h, at), h.ValueText(e))
 				}
 				if f, known := failed[e]; known {
-					return code.FailedWriteRead, view.Sorted(at, k.Index(int(f))), fmt.Sprintf("%s saw %s: %s was reported as not done", view.Describe(h, at), h.ValueText(e), view.Describe(h, k.Index(int(f))))
+					return code.FailedWriteRead, view.Sorted(at, k.Index(int(f))), fmt.Sprintf("%s saw %s: %s was reported as failed", view.Describe(h, at), h.ValueText(e), view.Describe(h, k.Index(int(f))))
 				}
-				return code.UnwrittenValue, []int{at}, fmt.Sprintf("%s saw %s, which nobody added", view.Describe(h, at), h.ValueText(e))
+				return code.UnwrittenValue, []int{at}, fmt.Sprintf("%s saw %s, which was never added", view.Describe(h, at), h.ValueText(e))
 			})
 		}
 	}

@@ -281,7 +281,7 @@ func sessionsOverlap(h *history.History) string {
 		o := &h.Ops[i]
 		p := &ends[number.Of(o.Process)]
 		if o.Call < p.end {
-			return "operations " + textfmt.Count(p.op) + " and " + textfmt.Count(i) + " are of one process and overlap, so its sessions have no order"
+			return "operations " + textfmt.Count(p.op) + " and " + textfmt.Count(i) + " belong to one process and overlap, so its session order is undefined"
 		}
 		end := o.Return
 		if end == history.Never {

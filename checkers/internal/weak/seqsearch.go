@@ -78,7 +78,7 @@ func searchSequential(h *history.History, r *register, opts verdict.Options, dea
 		}
 	}
 	if len(s.free) > 64 {
-		return linear.NotApplicable("%s of unknown outcome are too many to search through", textfmt.Plural(len(s.free), "write"))
+		return linear.NotApplicable("%s of unknown outcome are too many to search", textfmt.Plural(len(s.free), "write"))
 	}
 	s.next = make([]int, len(s.sessions))
 	switch {
@@ -87,9 +87,9 @@ func searchSequential(h *history.History, r *register, opts verdict.Options, dea
 	case s.stop != "":
 		return linear.NotApplicable("%s", s.stop)
 	}
-	f := linear.Ruling{Verdict: verdict.Broken, Code: code.NotSequential, Violations: 1, Proof: r.proof(s.stuck...), Why: "no order of its operations suits all sessions"}
+	f := linear.Ruling{Verdict: verdict.Broken, Code: code.NotSequential, Violations: 1, Proof: r.proof(s.stuck...), Why: "no order of its operations is consistent with all sessions"}
 	if len(s.stuck) > 0 {
-		f.Why += fmt.Sprintf("; none was found that goes on to %s", view.Describe(h, r.Index(int(s.stuck[0]))))
+		f.Why += fmt.Sprintf("; every order fails at %s", view.Describe(h, r.Index(int(s.stuck[0]))))
 	}
 	return f
 }
@@ -203,7 +203,7 @@ func (s *seqSearch) over() bool {
 	switch {
 	case s.stop != "":
 	case len(s.dead) >= mostSeqStates:
-		s.stop = fmt.Sprintf("no order was found in %s states, and not all were tried", textfmt.Count(mostSeqStates))
+		s.stop = fmt.Sprintf("no order was found in %s states, and the search is incomplete", textfmt.Count(mostSeqStates))
 	case len(s.dead)%1024 == 0 && !s.deadline.IsZero() && time.Now().After(s.deadline):
 		s.stop = "no order was found within the time limit"
 	}

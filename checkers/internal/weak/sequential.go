@@ -94,12 +94,12 @@ func sequentially(index *registerIndex, found []linear.Ruling, res verdict.Resul
 		res.Verdict = verdict.Broken
 		res.Reason = fmt.Sprintf("%s, first %s: %s", res.Rate, view.KeyText(index.h, res.Key), res.Reason)
 	case len(found) == 0:
-		res.Code, res.Reason = code.NoEvidence, "there are no operations"
+		res.Code, res.Reason = code.NoEvidence, "the history has no operations"
 	case undecided > 0:
-		res.Code, res.Reason = code.Budget, fmt.Sprintf("%s; %s of %s were decided, and hold", why, textfmt.Count(decided), textfmt.Plural(len(found), "key"))
+		res.Code, res.Reason = code.Budget, fmt.Sprintf("%s; %s of %s were decided and held", why, textfmt.Count(decided), textfmt.Plural(len(found), "key"))
 	default:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("%s on %s, each of which has an order that all its sessions agree with", textfmt.Plural(res.Checked, "operation"), textfmt.Plural(len(found), "key"))
+		res.Reason = fmt.Sprintf("%s on %s, each with an order that is consistent with all its sessions", textfmt.Plural(res.Checked, "operation"), textfmt.Plural(len(found), "key"))
 	}
 	return res
 }
@@ -125,11 +125,11 @@ func sequential(h *history.History, r *register, opts verdict.Options) linear.Ru
 	for i, n := 0, r.Len(); i < n; i++ {
 		o := r.At(i)
 		if opts.Differs(o) {
-			return linear.NotApplicable("a failed compare-and-set says only what the value was not")
+			return linear.NotApplicable("a failed compare-and-set shows only what the value was not")
 		}
 		if r.ver[i] == sawUnknown {
 			return linear.Ruling{Verdict: verdict.Broken, Code: view.Unwritten(r.View, o.Out), Violations: 1, Proof: []int{r.Index(i)},
-				Why: view.Describe(h, r.Index(i)) + " saw a value that nobody wrote" + view.FailedWriter(h, r.View, o.Out)}
+				Why: view.Describe(h, r.Index(i)) + " saw a value that was never written" + view.FailedWriter(h, r.View, o.Out)}
 		}
 	}
 	b, bad := tie(h, r)
@@ -196,12 +196,12 @@ func tie(h *history.History, r *register) (*blocks, *linear.Ruling) {
 		}
 		w := r.versions[v].write
 		if from == linear.FromNothing {
-			return nil, &linear.Ruling{Verdict: verdict.Broken, Code: code.UnwrittenValue, Violations: 1, Proof: r.proof(w), Why: view.Describe(h, r.Index(int(w))) + " started from a value that nobody wrote"}
+			return nil, &linear.Ruling{Verdict: verdict.Broken, Code: code.UnwrittenValue, Violations: 1, Proof: r.proof(w), Why: view.Describe(h, r.Index(int(w))) + " expected a value that was never written"}
 		}
 		if next[from] != linear.NoLink {
 			other := r.versions[next[from]].write
 			return nil, &linear.Ruling{Verdict: verdict.Broken, Code: code.LostUpdate, Violations: 1, Proof: r.proof(w, other),
-				Why: fmt.Sprintf("%s and %s started from the same value", view.Describe(h, r.Index(int(other))), view.Describe(h, r.Index(int(w))))}
+				Why: fmt.Sprintf("%s and %s replaced the same value", view.Describe(h, r.Index(int(other))), view.Describe(h, r.Index(int(w))))}
 		}
 		next[from] = int32(v)
 	}
@@ -218,7 +218,7 @@ func tie(h *history.History, r *register) (*blocks, *linear.Ruling) {
 		if b.live[v] && !walked[v] {
 			w := r.versions[v].write
 			return nil, &linear.Ruling{Verdict: verdict.Broken, Code: code.NotSequential, Violations: 1, Proof: r.proof(w, r.versions[b.from[v]].write),
-				Why: view.Describe(h, r.Index(int(w))) + " is one of a circle of compare-and-sets, each of which started from another's value"}
+				Why: view.Describe(h, r.Index(int(w))) + " is part of a cycle of compare-and-sets"}
 		}
 	}
 	return b, nil
@@ -252,11 +252,11 @@ func precedence(h *history.History, r *register, b *blocks) ([][]seqEdge, *linea
 			// In one block: no way back, and no read before its write.
 			if b.place[ver] < b.place[old] || old == ver && r.wrote(i) {
 				return nil, &linear.Ruling{Verdict: verdict.Broken, Code: code.NotSequential, Violations: 1, Proof: r.proof(before, int32(i), r.versions[old].write, r.versions[ver].write),
-					Why: fmt.Sprintf("%s comes before %s in its session, and must come after it", view.Describe(h, r.Index(int(before))), view.Describe(h, r.Index(i)))}
+					Why: fmt.Sprintf("%s precedes %s in its session, but must follow it", view.Describe(h, r.Index(int(before))), view.Describe(h, r.Index(i)))}
 			}
 		case to == first:
 			return nil, &linear.Ruling{Verdict: verdict.Broken, Code: code.NotSequential, Violations: 1, Proof: r.proof(before, int32(i), r.versions[old].write),
-				Why: fmt.Sprintf("%s comes after %s in its session, and the initial value comes before all others", view.Describe(h, r.Index(i)), view.Describe(h, r.Index(int(before))))}
+				Why: fmt.Sprintf("%s follows %s in its session, but the initial value precedes all others", view.Describe(h, r.Index(i)), view.Describe(h, r.Index(int(before))))}
 		case from != first:
 			edges[from] = append(edges[from], seqEdge{to: to, first: before, then: int32(i)})
 		}
@@ -286,8 +286,8 @@ func tellCycle(h *history.History, r *register, cycle []seqEdge) linear.Ruling {
 		}
 	}
 	if len(cycle) > 3 {
-		text += fmt.Sprintf(" (and %s more steps that lead back to the first)", textfmt.Count(len(cycle)-3))
+		text += fmt.Sprintf(" (and %s more steps that complete the cycle)", textfmt.Count(len(cycle)-3))
 	}
-	f.Proof, f.Why = view.Sorted(f.Proof...), "no order of the values suits all sessions: "+text
+	f.Proof, f.Why = view.Sorted(f.Proof...), "no order of the values is consistent with all sessions: "+text
 	return f
 }

@@ -74,13 +74,13 @@ func (o Order) older(a, b *version) bool {
 
 // ReadYourWritesWith judges whether sessions see what they wrote themselves.
 func ReadYourWritesWith(opts SessionOptions) verdict.Checker {
-	return bySession(verdict.ReadYourWrites, opts, readYourWrites, "each of its session's last write or something newer",
-		"no session read what it had written")
+	return bySession(verdict.ReadYourWrites, opts, readYourWrites, "each returned its session's last write or a newer one",
+		"no session read a key that it had written")
 }
 
 // MonotonicReadsWith judges whether sessions never go back.
 func MonotonicReadsWith(opts SessionOptions) verdict.Checker {
-	return bySession(verdict.MonotonicReads, opts, monotonicReads, "none older than what its session had read before",
+	return bySession(verdict.MonotonicReads, opts, monotonicReads, "none older than an earlier read of its session",
 		"no session read a key twice")
 }
 

@@ -179,7 +179,7 @@ func (f *elementFate) tell(h *history.History, reads []int) ([]int, string) {
 		known = fmt.Sprintf("%s was seen by %s", view.Describe(h, f.add), view.Describe(h, reads[f.seen]))
 		proof = append(proof, reads[f.seen])
 	}
-	return view.Sorted(proof...), fmt.Sprintf("%s, and neither %s nor any later read sees it", known, view.Describe(h, missed))
+	return view.Sorted(proof...), fmt.Sprintf("%s, but neither %s nor any later read includes it", known, view.Describe(h, missed))
 }
 
 // MeasureSets counts what became of the elements of all sets in a history.
@@ -216,7 +216,7 @@ func CheckSets(in verdict.Input, _ verdict.Budget) verdict.Result {
 		return checkUndelivered(h)
 	} else if kind != ofCollections {
 		if why == "" {
-			why = "the history is of registers: only sets and lists have elements"
+			why = "this claim applies to sets and lists, but the history has registers"
 		}
 		return view.Unsuitable(verdict.NoLostElements, why)
 	}
@@ -226,8 +226,8 @@ func CheckSets(in verdict.Input, _ verdict.Budget) verdict.Result {
 		tallies[i] = found[i].tally
 	}
 	all := gather(found)
-	res := together(h, verdict.NoLostElements, tallies, "element", fmt.Sprintf("none lost; %s never read, %s of the others missed by a read at first", textfmt.Count(all.NeverRead), textfmt.Count(all.Stale)),
-		"no element's fate can be told: none was read, or missed, after it was known")
+	res := together(h, verdict.NoLostElements, tallies, "element", fmt.Sprintf("none lost; %s never read, %s of the others initially missed by a read", textfmt.Count(all.NeverRead), textfmt.Count(all.Stale)),
+		"no read began after an element was acknowledged or observed")
 	for _, f := range []verdict.Figure{all.StableLatency, all.LostLatency} {
 		if f.N > 0 {
 			res.Figures = append(res.Figures, f)

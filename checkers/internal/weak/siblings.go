@@ -101,7 +101,7 @@ func (d *durability) siblings(k view.KeyView, l *keyLoss) {
 	for i := range k.Len() {
 		if c.acknowledged(i) && l.expect(1) && !there[i] {
 			l.miss(k.Index(i), func() string {
-				return fmt.Sprintf("at the end the nodes have %s: neither it nor a write that has replaced it", d.h.ListText(final, d.h.ValueText))
+				return fmt.Sprintf("at the end the nodes have %s: neither that write nor one that replaced it", d.h.ListText(final, d.h.ValueText))
 			})
 		}
 	}
@@ -114,7 +114,7 @@ func (c *causes) acknowledged(i int) bool {
 
 func twiceWritten(res verdict.Result, c *causes) verdict.Result {
 	res.Verdict, res.Key, res.Ops = verdict.Unknown, c.Key, []int{c.Index(c.twice)}
-	res.Code, res.Reason = code.Unsuitable, fmt.Sprintf("%s: %s writes a value that was written before, so that nobody can tell them apart", view.KeyText(c.h, c.Key), view.Describe(c.h, c.Index(c.twice)))
+	res.Code, res.Reason = code.Unsuitable, fmt.Sprintf("%s: %s repeats an earlier value, so the writes cannot be distinguished", view.KeyText(c.h, c.Key), view.Describe(c.h, c.Index(c.twice)))
 	return res
 }
 
@@ -145,7 +145,7 @@ func siblingsFresh(in verdict.Input) verdict.Result {
 				}
 				if res.Violations++; res.Violations == 1 {
 					res.Key, res.Ops = k.Key, view.Sorted(k.Index(w), k.Index(i))
-					why = fmt.Sprintf("%s saw neither the value of %s, which had completed %s earlier, nor a write that has replaced it", view.Describe(h, k.Index(i)), view.Describe(h, k.Index(w)), view.Span(h.RecordedTime(read.Call)-h.RecordedTime(c.At(w).Return)))
+					why = fmt.Sprintf("%s saw neither the value of %s, which had completed %s earlier, nor a write that replaced it", view.Describe(h, k.Index(i)), view.Describe(h, k.Index(w)), view.Span(h.RecordedTime(read.Call)-h.RecordedTime(c.At(w).Return)))
 				}
 				break
 			}
@@ -153,10 +153,10 @@ func siblingsFresh(in verdict.Input) verdict.Result {
 	}
 	switch {
 	case res.Checked == 0:
-		res.Code, res.Reason = code.NoEvidence, "there are no ok reads"
+		res.Code, res.Reason = code.NoEvidence, "the history has no ok reads"
 	case res.Violations == 0:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("%s saw every write that had completed, or one that has replaced it", textfmt.Plural(res.Checked, "read"))
+		res.Reason = fmt.Sprintf("%s saw every completed write, or one that replaced it", textfmt.Plural(res.Checked, "read"))
 	default:
 		res.Verdict, res.Code = verdict.Broken, code.StaleRead
 		res.Reason = fmt.Sprintf("%s of %s broken, first on %s: %s", textfmt.Count(res.Violations), textfmt.Plural(res.Checked, "read"), view.KeyText(h, res.Key), why)

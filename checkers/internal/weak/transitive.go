@@ -30,14 +30,14 @@ import (
 // MonotonicWritesWith judges whether the writes of a session are seen in its order.
 func MonotonicWritesWith(opts SessionOptions) verdict.Checker {
 	return acrossSessions(verdict.MonotonicWrites, opts, writesOf,
-		"none older than what had been written before a write that was seen", "no session read after it had seen another one's write")
+		"none older than a write that preceded an observed write", "no session read after observing a different session's write")
 }
 
 // WritesFollowReadsWith judges whether who sees a write also sees what its
 // session had read before.
 func WritesFollowReadsWith(opts SessionOptions) verdict.Checker {
 	return acrossSessions(verdict.WritesFollowReads, opts, seenBy,
-		"none older than what had been read before a write that was seen", "no session read after it had seen another one's write")
+		"none older than a read that preceded an observed write", "no session read after observing a different session's write")
 }
 
 // fact is what a session did with a version: wrote it, or read it.
@@ -274,7 +274,7 @@ func (k *knowledge) tell(t *tally, key int32, r *register, i int, ver int32, f *
 		if !r.wrote(int(f.place)) {
 			anomaly, did = code.CausalityViolation, "had read"
 		}
-		return anomaly, view.Sorted(proof...), fmt.Sprintf("%s saw %s; but its session had seen %s, before which that one's session %s something newer: %s",
+		return anomaly, view.Sorted(proof...), fmt.Sprintf("%s saw %s, but its session had observed %s, whose session %s a newer value before it: %s",
 			view.Describe(k.h, r.Index(i)), r.name(k.h, ver), view.Describe(k.h, int(k.last[s])), did, view.Describe(k.h, r.Index(int(f.place))))
 	})
 }

@@ -33,7 +33,7 @@ func checkUndelivered(h *history.History) verdict.Result {
 		}
 		return lostInserts(h, k, healed)
 	})
-	res := together(h, verdict.NoLostElements, found, "element", "none lost", "nothing was drained at the end, so nobody knows what is lost")
+	res := together(h, verdict.NoLostElements, found, "element", "none lost", "nothing was drained at the end, so a loss would go undetected")
 	if res.Verdict != verdict.Broken && kafka.Recorded(h) {
 		return kafka.CheckLost(h)
 	}
@@ -44,7 +44,7 @@ func checkUndelivered(h *history.History) verdict.Result {
 		}
 	}
 	if rest := acknowledged - res.Checked; res.Verdict == verdict.Held && rest > 0 {
-		res.Reason += fmt.Sprintf("; %s more not drained, or perhaps taken without an answer", textfmt.Count(rest))
+		res.Reason += fmt.Sprintf("; %s more not drained, or possibly removed without a response", textfmt.Count(rest))
 		if rest > res.Checked {
 			res.Verdict, res.Code = verdict.Unknown, code.NoEvidence
 		}
@@ -52,7 +52,7 @@ func checkUndelivered(h *history.History) verdict.Result {
 	if res.Verdict != verdict.Broken && len(h.Phases) == 0 {
 		if n, first := leftInside(h); n > 0 {
 			res.Verdict, res.Code = verdict.Unknown, code.NoEvidence
-			res.Reason = fmt.Sprintf("%s never came out, first %s, and nothing was drained afterwards, so nobody knows what is lost: end with a drain, or with a removal that returns nil or fails with the error :empty",
+			res.Reason = fmt.Sprintf("%s never removed, first %s, and no drain followed, so a loss would go undetected: end with a drain, or with a removal that returns nil or fails with the error :empty",
 				textfmt.Plural(n, "element"), view.Describe(h, first))
 		}
 	}
@@ -152,7 +152,7 @@ func lostInserts(h *history.History, k view.KeyView, healed int64) (t tally) {
 	t.checked -= excused
 	for range missing[excused:] {
 		t.add(k.Key, func() (code.Code, []int, string) {
-			why := fmt.Sprintf("%s never came out, and %s found it empty", view.Describe(h, missing[0]), view.Describe(h, last))
+			why := fmt.Sprintf("%s was never removed, but %s found the container empty", view.Describe(h, missing[0]), view.Describe(h, last))
 			if excused > 0 {
 				why += fmt.Sprintf("; %d are missing, and removals of unknown outcome explain only %d", len(missing), excused)
 			}
@@ -187,7 +187,7 @@ func lostRecords(h *history.History, k view.KeyView, healed int64) (t tally) {
 			} else if send.Return < poll.Call {
 				t.checked++
 				t.add(k.Key, func() (code.Code, []int, string) {
-					return code.LostWrite, view.Sorted(sends[at], k.Index(i)), fmt.Sprintf("%s is missing in the last poll of its offset, %s", view.Describe(h, sends[at]), view.Describe(h, k.Index(i)))
+					return code.LostWrite, view.Sorted(sends[at], k.Index(i)), fmt.Sprintf("%s is missing from the last poll of its offset, %s", view.Describe(h, sends[at]), view.Describe(h, k.Index(i)))
 				})
 			}
 		}

@@ -145,14 +145,14 @@ func BoundedStalenessWith(opts StalenessOptions) verdict.Checker {
 			tallies[k] = opts.judge(index.h, &index.keys[k], lags[k])
 		}
 		s := stalenessOf(lags)
-		held := "none of a value out of date for more than " + view.Span(int64(opts.Age))
+		held := "none stale by more than " + view.Span(int64(opts.Age))
 		if opts.Versions > 0 {
 			held += " or " + textfmt.Plural(opts.Versions, "version")
 		}
 		if s.Stale.Broken > 0 {
-			held += fmt.Sprintf("; %s stale at all (%s)", textfmt.Plural(s.Stale.Broken, "read"), s.Stale.Interval())
+			held += fmt.Sprintf("; %s stale (%s)", textfmt.Plural(s.Stale.Broken, "read"), s.Stale.Interval())
 		}
-		res := together(index.h, verdict.BoundedStaleness, tallies, "read", held, "there are no ok reads")
+		res := together(index.h, verdict.BoundedStaleness, tallies, "read", held, "the history has no ok reads")
 		if s.Reads > 0 {
 			res.Figures = append(res.Figures, s.Versions)
 		}

@@ -1,5 +1,5 @@
-// Package confidence bounds what runs may have missed. Each bound holds with 95 % confidence, and
-// counts only runs that were drawn independently of what earlier ones showed.
+// Package confidence computes upper bounds on the failure rate that a series of runs may have missed.
+// Each bound has 95 % confidence, and counts only runs drawn independently of earlier results.
 package confidence
 
 import (

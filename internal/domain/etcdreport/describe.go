@@ -19,7 +19,7 @@ func Describe(in Request, out *Response) string {
 	case in.Type == TypeRange:
 		return s + " → " + join(out.Range.KVs, ", ")
 	case out.Txn.Failure:
-		s += " → not so"
+		s += " → condition false"
 	}
 	for _, r := range out.Txn.Results {
 		if len(r.KVs) > 0 {

@@ -1,6 +1,6 @@
-// Package etcdreport has the requests and responses that etcd's robustness tests record
-// (tests/robustness in etcd's repository), and their words. In a history they are open
-// operations of the model [Model]. Package exchange reads them, and the checkers judge them.
+// Package etcdreport defines and formats the requests and responses that etcd's robustness tests record
+// (tests/robustness in etcd's repository). In a history they are open operations of the model [Model].
+// Package exchange reads them, and package checkers checks them.
 package etcdreport
 
 import (
@@ -149,11 +149,11 @@ func (r Request) ReadOnly() bool {
 // may be nil, is not one to it.
 func (r Request) Validate(out *Response) error {
 	if !slices.Contains([]string{TypeRange, TypeTxn, TypeLeaseGrant, TypeLeaseRevoke, TypeCompact, TypeDefragment}, r.Type) {
-		return fmt.Errorf("unknown request of etcd, %q", r.Type)
+		return fmt.Errorf("unknown etcd request %q", r.Type)
 	}
 	for _, a := range r.Txn.Actions() {
 		if !(a.Type == ActionRange || a.Type == ActionPut && a.Put.Key != "" || a.Type == ActionDelete && a.Delete.Key != "") {
-			return fmt.Errorf("%q in a txn of etcd is no range, and no put or delete of a key", a.Type)
+			return fmt.Errorf("%q in an etcd txn is not a range, put or delete", a.Type)
 		}
 	}
 	if out == nil || !r.Judged(out) {

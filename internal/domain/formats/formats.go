@@ -62,7 +62,7 @@ func (f Format) Check(source string, version int) error {
 	}
 	remedy := ErrLater
 	if version < f.Oldest {
-		remedy = errors.New("no release of assay wrote it, or it is damaged")
+		remedy = errors.New("it is damaged, or was not written by a release of assay")
 	}
 	return fmt.Errorf("%s has %s %d, and this assay reads %s of the %s format: %w", source, f.Field, version, f.Versions(), f.Name, remedy)
 }

@@ -20,7 +20,7 @@ func TestCheck(t *testing.T) {
 	require.EqualError(t, err, "a.json has schema 5, and this assay reads versions 2 to 4 of the sample format: upgrade assay, or read it with the version that wrote it")
 	for _, version := range []int{-1, 0, 1} {
 		err := f.Check("a.json", version)
-		require.ErrorContains(t, err, "no release of assay wrote it")
+		require.ErrorContains(t, err, "not written by a release of assay")
 		require.NotErrorIs(t, err, ErrLater)
 	}
 }

@@ -1,5 +1,5 @@
-// Package openmodel is the registry of users' models, without their types. Package model
-// fills it, the checkers judge by it, and package optext takes its words from it.
+// Package openmodel is the type-erased registry of custom models. Package model registers them, the
+// checkers look them up, and package optext uses their descriptions.
 package openmodel
 
 import (
@@ -63,5 +63,5 @@ func Names() []string { return slices.Sorted(maps.Keys(registry)) }
 
 // Missing is the error for a history of a model that is not registered.
 func Missing(name string) error {
-	return fmt.Errorf("the history is of the model %q, which this program does not have: judge it with one that imports the package that defines it, and calls assay.Main (docs/how-to/extend.md)", name)
+	return fmt.Errorf("this program does not define the history's model %q: check it with a program that imports the model's package and calls assay.Main (see docs/how-to/extend.md)", name)
 }

@@ -1,5 +1,5 @@
-// Package optext says what one operation of a history was: [Noun] for the reasons of
-// checkers, [Did] for sentences, and [Brief] for pictures.
+// Package optext describes one operation of a history: [Noun] for the reasons of checkers, [Did] for
+// sentences, and [Brief] for pictures.
 package optext
 
 import (
@@ -58,7 +58,7 @@ func formsOf(h *history.History, o *history.Op) forms {
 		if v, saw := o.Saw(); saw {
 			noun += ", which saw " + h.ValueText(v)
 		} else if o.Out == history.Other {
-			noun += ", which saw another value"
+			noun += ", which saw a different value"
 		}
 		what := " from " + Value(h, o.Arg) + " to " + Value(h, o.Arg2)
 		return forms{noun, "changed" + what, "change" + what, "c " + short(h, o.Arg) + "→" + short(h, o.Arg2)}

@@ -70,7 +70,7 @@ func Records(h *history.History, r history.Records) string {
 		all = append(all, fmt.Sprintf("%s@%v", recordValue(h, value), offset))
 	}
 	if r.Len() > most {
-		all = append(all, fmt.Sprintf("… (%d in all)", r.Len()))
+		all = append(all, fmt.Sprintf("… (%d in total)", r.Len()))
 	}
 	return "[" + strings.Join(all, " ") + "]"
 }

@@ -103,7 +103,7 @@ var inOnline = []bug{
 		in(online+"/onlinechain.go", "if w.chain == who {", "if who == none {")},
 	{"a replaced value is forgotten an instant early", asItHappens,
 		in(online+"/onlinechain.go", ".onward < t; x = c.head", ".onward <= t; x = c.head")},
-	{"a write that was read is left out as unread", guard{pkg: online, test: "TestStreamWithManyUnreadWrites", says: "saw a value that was in force no more"},
+	{"a write that was read is left out as unread", guard{pkg: online, test: "TestStreamWithManyUnreadWrites", says: "saw a value that had already been replaced"},
 		in(online+"/unread.go", "delete(unread, valueOf{e.Op.Key, value})", "_ = value")},
 	{"a write that was replaced is left out as unread", guard{pkg: online, test: "TestStreamAgrees", says: ", but "},
 		in(online+"/unread.go", "delete(unread, valueOf{e.Op.Key, e.Op.Arg})", "_ = unread")},

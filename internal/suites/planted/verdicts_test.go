@@ -24,15 +24,15 @@ var inSystemClaims = []bug{
 		in(system+"/convergence.go", "case silent > 0:", "case silent > len(replicas)/2:")},
 	{"a node that serves only after the bound has recovered", guard{pkg: "checkers", test: "TestRecovers", says: "too late"},
 		in(system+"/recovery.go", "case s.first <= r.bound:", "case s.first <= r.end:")},
-	{"reads that are served hide writes that are stuck", guard{pkg: system, test: "TestProgresses", says: "one key takes no write: no healthy node and no key was stuck"},
+	{"reads that are served hide writes that are stuck", guard{pkg: system, test: "TestProgresses", says: "one key takes no write: no healthy node or key stalled"},
 		in(system+"/progress.go", "{{false, o.F.ReadOnly(), int32(o.Node)}, {true, o.F.ReadOnly(), o.Key}}", "{{false, false, int32(o.Node)}, {true, false, o.Key}}")},
 	{"progress is not asked for with as many faults as are survivable", guard{pkg: system, test: "TestProgresses", says: "an election: clients never called"},
 		in(system+"/progress.go", "len(s.faulty) <= opts.Survives", "len(s.faulty) < opts.Survives")},
 	{"calls that fail by chance are a node that is stuck", guard{pkg: system, test: "TestProgressIsWeighedAgainstChance", says: "bad luck: node 1 was stuck"},
 		in(system+"/progress.go", "p.weigh(u, usual[u.reads].failing())", "p.weigh(u, 0)")},
-	{"a stretch counts in which no call could have hung for long enough", guard{pkg: system, test: "TestAStuckNodeIsNeverHeld", says: "no healthy node and no key was stuck"},
+	{"a stretch counts in which no call could have hung for long enough", guard{pkg: system, test: "TestAStuckNodeIsNeverHeld", says: "no healthy node or key stalled"},
 		in(system+"/progress.go", "o.Call+p.timeout <= s.to", "o.Call <= s.to")},
-	{"an outage is forgotten that is one call short when its stretch ends", guard{pkg: system, test: "TestAStuckNodeIsNeverHeld", says: "no healthy node and no key was stuck"},
+	{"an outage is forgotten that is one call short when its stretch ends", guard{pkg: system, test: "TestAStuckNodeIsNeverHeld", says: "no healthy node or key stalled"},
 		in(system+"/progress.go", "== stuckCalls-1 {", "== stuckCalls {")},
 	{"one crash that is excused excuses all", guard{pkg: "checkers", test: "TestNoCrash"}.at("that excuses no other"),
 		in(system+"/crash.go", "case len(crashed) > 0:", "case len(crashed) > 0 && len(crashed) == len(a.Crashes):")},
@@ -41,7 +41,7 @@ var inSystemClaims = []bug{
 var inMinimizing = []bug{
 	{"a small history may lack the writes that its reads saw", guard{pkg: minimal, test: "TestMinimalViolations"}.at("a failed write is seen"),
 		in(minimal+"/minimize.go", "smaller = m.grounds.closed(union(m.pinned, flat(kept)))", "smaller = union(m.pinned, flat(kept))")},
-	{"a part that is not decided counts as broken", guard{pkg: minimal, test: "TestMinimalViolations", says: "says broken and then unknown of the same operations"},
+	{"a part that is not decided counts as broken", guard{pkg: minimal, test: "TestMinimalViolations", says: "says broken and then unknown for the same operations"},
 		in(minimal+"/minimize.go", "m.work -= r.Work\n\tif r.Verdict == verdict.Broken {", "m.work -= r.Work\n\tif r.Verdict != verdict.Held {")},
 }
 

@@ -48,7 +48,7 @@ type ComparisonRow struct {
 func CompareRuns(a, b *rundir.Run) (*Comparison, error) {
 	for _, r := range []*rundir.Run{a, b} {
 		if r.Verdicts == nil {
-			return nil, fmt.Errorf("%s was not judged, so there is nothing to compare", r.Path)
+			return nil, fmt.Errorf("%s was not checked, so there is nothing to compare", r.Path)
 		}
 	}
 	c := &Comparison{Title: "Two runs", Names: [2]string{a.Path, b.Path}, runs: []*rundir.Run{a, b}}
@@ -58,7 +58,7 @@ func CompareRuns(a, b *rundir.Run) (*Comparison, error) {
 
 // compareTests lists what differs in what was run.
 func compareTests(a, b *rundir.Run) ComparisonPart {
-	p := ComparisonPart{Heading: "What was run differently", Columns: []string{"what", "first", "second"}}
+	p := ComparisonPart{Heading: "Differences in configuration", Columns: []string{"what", "first", "second"}}
 	var names []string
 	of := func(r *rundir.Run) map[string]string {
 		m := map[string]string{}
@@ -100,7 +100,7 @@ func compareSchedules(a, b *rundir.Test) []ComparisonRow {
 	}
 	second := textfmt.Plural(len(y), "fault")
 	if len(x) == len(y) {
-		second += ", but others"
+		second += ", different ones"
 	}
 	return []ComparisonRow{{Cells: []string{"schedule", textfmt.Plural(len(x), "fault"), second}}}
 }
@@ -127,7 +127,7 @@ func compareClaims(a, b *rundir.Run) ComparisonPart {
 	}
 	verdict := func(r *checkers.Result) string {
 		if r == nil {
-			return "not judged"
+			return "not checked"
 		}
 		return r.Verdict.String()
 	}

@@ -59,7 +59,7 @@ func TestCompareRunsLeavesNothingOut(t *testing.T) {
 		return text.String()
 	}
 	require.Contains(t, differs(func(*rundir.Run) {}), "nothing")
-	require.Regexp(t, `operations at most +7\n`, differs(func(r *rundir.Run) { r.Test.MaxOps = 7 }))
+	require.Regexp(t, `maximum operations +7\n`, differs(func(r *rundir.Run) { r.Test.MaxOps = 7 }))
 	require.Regexp(t, `schedule +\d+ faults? +9 faults`, differs(func(r *rundir.Run) { r.Test.Schedule = []byte("[1,2,3,4,5,6,7,8,9]") }))
 	require.Regexp(t, `≠ \(the run itself\) +ended +failed`, differs(func(r *rundir.Run) { r.Verdicts.Error = "no space" }))
 }

@@ -46,7 +46,7 @@ func TestWhatIsWrong(t *testing.T) {
 		"a compare-and-set of its own value": {
 			h:       history.History{Ops: []history.Op{cas(7, 7, 0, 1)}},
 			want:    "process 0 changed from 7 to 7, although no other operation had written 7",
-			because: []string{"1 saw what only it wrote itself"},
+			because: []string{"1 saw a value that only it wrote"},
 		},
 		"two values in force at one time": {
 			h: history.History{Ops: []history.Op{sample.Write(1, 0, 9, history.OK), sample.Write(2, 0, 9, history.OK),
@@ -74,13 +74,13 @@ func TestWhatIsWrong(t *testing.T) {
 		},
 		"a mutex held twice": {
 			h:       history.History{Ops: []history.Op{sample.Op(history.Acquire, none, none, none, 0, 1), sample.Op(history.Acquire, none, none, none, 3, 4)}},
-			want:    "process 1 acquired, although process 0 had done so 2 ms earlier and nobody released it since",
+			want:    "process 1 acquired, although process 0 had done so 2 ms earlier and no process had released it since",
 			because: []string{"1 had ended 2 ms before 2 began", "2 saw the initial value, which 1 replaced, so 2 is before 1"},
 		},
 		"a mutex let go twice": {
 			h: history.History{Ops: []history.Op{sample.Op(history.Acquire, none, none, none, 0, 1),
 				sample.Op(history.Release, none, none, none, 2, 3), sample.Op(history.Release, none, none, none, 5, 6)}},
-			want: "process 2 released, although process 1 had done so 2 ms earlier and nobody acquired it since",
+			want: "process 2 released, although process 1 had done so 2 ms earlier and no process had acquired it since",
 		},
 		"an append is missing": {
 			h: history.History{Texts: []string{"a", "b"}, Ops: []history.Op{sample.Op(history.Append, 0, none, none, 0, 1),
@@ -95,7 +95,7 @@ func TestWhatIsWrong(t *testing.T) {
 		},
 		"an element from nowhere": {
 			h:    history.History{Lists: []history.List{{1, 3}}, Ops: []history.Op{sample.Op(history.Add, 1, none, none, 0, 1), sample.Op(history.ReadAll, none, none, 0, 5, 6)}},
-			want: "process 1 read [1 3], in which nobody had put 3",
+			want: "process 1 read [1 3], although no operation had added 3",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -111,7 +111,7 @@ func TestWhatIsWrong(t *testing.T) {
 				require.Equal(t, c.because, got.Because)
 			}
 			// Where no step says what is wrong, the story says it below them.
-			require.Equal(t, !got.Plain && len(got.Because) > 0, strings.Contains(story.Story(run), "no order explains that"))
+			require.Equal(t, !got.Plain && len(got.Because) > 0, strings.Contains(story.Story(run), "no order satisfies all of these"))
 			// Whatever can be told can be drawn.
 			page, doc := draw(t, run)
 			diagrams := all(doc, hasClass("diagram"))

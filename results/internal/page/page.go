@@ -274,8 +274,7 @@ func (m *pageModel) addViolations(run *rundir.Run, t *pictures.Timeline, keyPage
 				v.Diagram = pictures.DrawDiagram(run, &v.Telling, v.Number)
 			}
 		}
-		v.Sentences = []string{textfmt.Printable(r.Reason)}
-		if v.Ending != "" && v.Ending != v.Sentences[0] {
+		if v.Ending != "" && v.Ending != textfmt.Printable(r.Reason) {
 			v.Sentences = append(v.Sentences, v.Ending)
 		}
 		for _, name := range run.Counterexamples {
@@ -300,8 +299,12 @@ func (m *pageModel) addClaims(run *rundir.Run, keyPages map[int32]string, anchor
 			continue
 		}
 		row := claimRow{Result: *r, Class: r.Verdict.String(), Mark: story.ResultMark(r), Anchor: anchors[r]}
-		row.Reason = story.Reason(run.Verdicts.Results, i)
-		row.Told = slices.ContainsFunc(m.Violations, func(v violation) bool { return v.Result == r })
+		row.Reason = story.Reason(run, i)
+		if slices.ContainsFunc(m.Violations, func(v violation) bool { return v.Result == r }) {
+			// The violation's section has the headline, so the table has the full reason if that adds to it.
+			reason := textfmt.Printable(r.Reason)
+			row.Told, row.Reason = strings.Contains(row.Reason, reason), reason
+		}
 		if t := run.Test.TheoryOf(r.Claim); t != nil {
 			row.Theory, row.Why = story.TheoryWord(t), t.Reason+story.TheoryOdds(t)
 			row.Breach = t.Promised && r.Verdict == checkers.Broken
@@ -375,29 +378,29 @@ func testFacts(run *rundir.Run) []fact {
 	add("clients", "%d", t.Clients)
 	add("keys", "%d", t.Keys)
 	if t.Rate > 0 {
-		add("rate", "%.3g operations a second", t.Rate)
+		add("rate", "%.3g operations per second", t.Rate)
 	} else {
-		add("rate", "as fast as they go")
+		add("rate", "unlimited")
 	}
 	if t.MaxOps > 0 {
-		add("operations at most", "%s", textfmt.Count(t.MaxOps))
+		add("maximum operations", "%s", textfmt.Count(t.MaxOps))
 	}
 	if t.PlainDelays {
-		add("delays", "all the same")
+		add("delays", "uniform")
 	}
 	if t.TailDelay > 0 {
-		add("delays", "one in a hundred above %s", textfmt.Span(t.TailDelay))
+		add("delays", "1%% above %s", textfmt.Span(t.TailDelay))
 	}
 	if t.Backlog > 0 {
-		add("backlog of a paused node", "%s at most", textfmt.Plural(t.Backlog, "message"))
+		add("backlog of a paused node", "at most %s", textfmt.Plural(t.Backlog, "message"))
 	}
 	add("operation timeout", "%s", textfmt.Span(t.OpTimeout))
 	add("before faults", "%s", textfmt.Span(t.Before))
 	add("under faults", "%s", textfmt.Span(t.During))
 	add("recovery", "%s", textfmt.Span(t.Recovery))
-	add("replicas settle in", "%s at most", textfmt.Span(t.Settle))
+	add("convergence limit", "at most %s", textfmt.Span(t.Settle))
 	if t.RecoverWithin > 0 {
-		add("recovers within", "%s", textfmt.Span(t.RecoverWithin))
+		add("recovery limit", "%s", textfmt.Span(t.RecoverWithin))
 		add("start timeout", "%s", textfmt.Span(t.StartTimeout))
 	}
 	if !t.Started.IsZero() {
@@ -410,26 +413,26 @@ func testFacts(run *rundir.Run) []fact {
 }
 
 func runFiles(run *rundir.Run) []file {
-	files := []file{{rundir.TestFile, "what was run"}}
+	files := []file{{rundir.TestFile, "the test configuration"}}
 	if run.History != nil {
 		files = append(files, file{rundir.HistoryFile, "every operation and fault"})
 	}
 	if run.Verdicts != nil {
-		files = append(files, file{rundir.VerdictsFile, "the answers"})
+		files = append(files, file{rundir.VerdictsFile, "the verdicts"})
 	}
 	if run.Replicas != nil {
-		files = append(files, file{rundir.ReplicasFile, "what each replica held at the end"})
+		files = append(files, file{rundir.ReplicasFile, "the final state of each replica"})
 	}
 	if run.Trace != nil {
-		files = append(files, file{rundir.TraceFile, "messages around the violation"}, file{rundir.PictureFile, "the same as a picture"})
+		files = append(files, file{rundir.TraceFile, "messages around the violation"}, file{rundir.PictureFile, "the message diagram"})
 	}
 	for _, name := range run.Counterexamples {
-		files = append(files, file{name, "the smallest violation, to judge again with assay check"})
+		files = append(files, file{name, "the minimal violation, for assay check"})
 	}
 	for _, p := range run.KeyPages {
-		what := "Porcupine's picture of a key"
+		what := "Porcupine's visualization of a key"
 		if run.History != nil {
-			what = "Porcupine's picture of key " + textfmt.Clip(run.History.KeyName(int32(p.N)), 60)
+			what = "Porcupine's visualization of key " + textfmt.Clip(run.History.KeyName(int32(p.N)), 60)
 		}
 		files = append(files, file{p.File, what})
 	}

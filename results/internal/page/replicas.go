@@ -71,9 +71,9 @@ func replicasOf(run *rundir.Run) *replicaTable {
 	case differing > 0:
 		t.Sentence = fmt.Sprintf("The replicas differ on %d of %s.", differing, textfmt.Plural(len(h.Keys), "key"))
 	case settled < 0:
-		t.Sentence = "The replicas did not come to agree within the time they had."
+		t.Sentence = "The replicas did not converge within the time limit."
 	default:
-		t.Sentence = fmt.Sprintf("The replicas that could be read agree on all %s, %s after the clients had stopped.", textfmt.Plural(len(h.Keys), "key"), textfmt.Span(settled))
+		t.Sentence = fmt.Sprintf("The readable replicas agreed on all %s, %s after the clients stopped.", textfmt.Plural(len(h.Keys), "key"), textfmt.Span(settled))
 	}
 	if unread > 0 {
 		t.Sentence += fmt.Sprintf(" %s could not be read.", textfmt.Plural(unread, "node"))

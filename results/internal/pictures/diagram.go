@@ -340,7 +340,7 @@ func (d *Diagram) describe(t *story.Telling) {
 	for i, s := range t.Steps {
 		steps = append(steps, fmt.Sprintf("%d: %s", i+1, s.Text))
 	}
-	d.Description = fmt.Sprintf("%s in %s, from left to right in time. %s.", textfmt.Plural(len(d.Bars), "bar"), textfmt.Plural(len(d.Lanes), "lane"), strings.Join(steps, ". "))
+	d.Description = fmt.Sprintf("%s in %s, in time order from left to right. %s.", textfmt.Plural(len(d.Bars), "bar"), textfmt.Plural(len(d.Lanes), "lane"), strings.Join(steps, ". "))
 	if len(d.Arrows) > 0 {
 		d.Description += " Arrows: " + strings.Join(t.Because, "; ") + "."
 	}

@@ -1,12 +1,13 @@
-// Package pictures draws runs. Each picture is a value with everything in its place, which a
-// page's template writes as SVG:
+// Package pictures lays out the diagrams of a run. Each function returns a value that a page template
+// renders as SVG:
 //
-//	DrawOverview    the whole run: phases, faults, operations a second, latencies
-//	DrawReach       who could reach whom; DrawDivergence, on how many keys replicas differed
-//	DrawExcerpt     single operations around a violation, or the first ones
-//	DrawWindow      the same for a part of the run that somebody looks at
-//	DrawDiagram     the operations of one violation, and the orders that contradict each other
-//	DrawSpacetime   the messages between nodes around it
+//	DrawOverview    phases, faults, throughput and latency of the whole run
+//	DrawReach       cut links and stopped nodes
+//	DrawDivergence  the number of keys on which replicas differed
+//	DrawExcerpt     the operations around a violation, or the first operations
+//	DrawWindow      the operations in a selected interval
+//	DrawDiagram     the operations of a violation, and the cycle of precedences
+//	DrawSpacetime   the messages between nodes around a violation
 //
-// What they say in words comes from package story.
+// Package story supplies their text.
 package pictures

@@ -136,12 +136,12 @@ func DrawExcerpt(run *rundir.Run, t *story.Telling, latency int64) *Excerpt {
 	e.first, e.last = slices.Min(points), slices.Max(points)
 	stretches := stretchesAround(points, latency)
 	e.draw(run, stretches, involved, key)
-	e.Caption = "The operations around the violation; the numbers are those of the list above."
+	e.Caption = "The operations around the violation, numbered as in the list above."
 	if t.HasKey {
-		e.Caption += " Operations on other keys are pale."
+		e.Caption += " Operations on other keys are dimmed."
 	}
 	if len(stretches) > 1 {
-		e.Caption += " Time between is left out where the axis is broken."
+		e.Caption += " Breaks in the axis mark omitted time."
 	}
 	return e
 }
@@ -234,7 +234,7 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 	}
 	e.keepApart()
 	if len(e.Bars) < seen {
-		e.Caption += fmt.Sprintf(" %s of the %s here are drawn.", textfmt.Count(len(e.Bars)), textfmt.Plural(seen, "operation"))
+		e.Caption += fmt.Sprintf(" %s of the %s in this interval are shown.", textfmt.Count(len(e.Bars)), textfmt.Plural(seen, "operation"))
 	}
 	e.Description = fmt.Sprintf("%s of %s from %s s to %s s.", textfmt.Plural(len(e.Bars), "operation"),
 		textfmt.Plural(len(lanes), "client"), story.Stamp(e.from, 3), story.Stamp(e.to, 3))

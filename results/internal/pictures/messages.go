@@ -26,8 +26,8 @@ type spaceLabel struct {
 }
 
 // What happens at a node, in a word.
-var spaceWords = map[string]string{"crash": "killed", "power": "loses power", "boot": "starts", "pause": "paused", "resume": "goes on", "clock": "clock changed",
-	"wipe": "disk emptied", "spoil": "record damaged"}
+var spaceWords = map[string]string{"crash": "killed", "power": "loses power", "boot": "starts", "pause": "paused", "resume": "resumes", "clock": "clock changed",
+	"wipe": "disk wiped", "spoil": "record corrupted"}
 
 // draw draws the events. Labels take their place in the order of what they say of the
 // reason: what a node held, what a message said of the version, everything else.
@@ -153,9 +153,9 @@ func (p *Spacetime) labelMessage(l spaceLabel, x0, y0, x1, y1 float64) {
 func (p *Spacetime) drawHeld(e *rundir.TraceEvent, class, still string) {
 	p.HasVersion = p.HasVersion || e.Version != ""
 	text := strings.TrimSpace(still + textfmt.Clip(e.Label, 24) + " " + p.versions.text(e.Version))
-	title := fmt.Sprintf("node %d holds %s from %s on", e.Node, text, instant(e.At))
+	title := fmt.Sprintf("node %d holds %s from %s", e.Node, text, instant(e.At))
 	if still != "" {
-		title = fmt.Sprintf("node %d %s at %s: what came is older", e.Node, text, instant(e.At))
+		title = fmt.Sprintf("node %d %s at %s: the received version is older", e.Node, text, instant(e.At))
 	}
 	p.mark(e, class, title)
 	x, y := p.scale.X(e.At), p.nodes[e.Node]

@@ -110,7 +110,7 @@ func DrawOverview(run *rundir.Run, t *Timeline, violations []Marked) *Overview {
 	y = o.markViolations(violations, s, y)
 	o.BandTop = y
 	y += 26
-	o.Rate = plot.Chart{Left: plot.Left, Right: plot.Right, Top: y, Bottom: y + rateHeight, Title: "operations a second"}
+	o.Rate = plot.Chart{Left: plot.Left, Right: plot.Right, Top: y, Bottom: y + rateHeight, Title: "operations per second"}
 	y += rateHeight + 34
 	o.Delay = plot.Chart{Left: plot.Left, Right: plot.Right, Top: y, Bottom: y + delayHeight, Title: "latency of ok operations"}
 	y += delayHeight + 4
@@ -120,7 +120,7 @@ func DrawOverview(run *rundir.Run, t *Timeline, violations []Marked) *Overview {
 	o.drawRate(t, s)
 	o.drawDelay(t, s)
 	o.Height = y + 24
-	o.Description = fmt.Sprintf("%s over %s, with %s. Phases and faults are on top; below, operations a second by outcome, and latency quantiles.",
+	o.Description = fmt.Sprintf("%s over %s, with %s. Phases and faults are at the top, above operations per second by outcome and latency quantiles.",
 		textfmt.Plural(len(h.Ops), "operation"), textfmt.Span(time.Duration(t.end)), textfmt.Plural(len(h.Faults), "fault"))
 	return o
 }
@@ -203,7 +203,7 @@ func faultBand(run *rundir.Run, f *history.Fault, s plot.Scale, end int64) band 
 		label += " !"
 	}
 	b.Label = cmp.Or(plot.Fit(label+" "+f.Detail, x1-x0), fitGist(label, f, x1-x0))
-	b.Title = fmt.Sprintf("%s\n%s\nfelt: %s\nhealing: %s", story.FaultName(f), story.Between(f.Start, f.End, 3), proofWord(f.Felt()), proofWord(f.Recovery))
+	b.Title = fmt.Sprintf("%s\n%s\neffect: %s\nhealing: %s", story.FaultName(f), story.Between(f.Start, f.End, 3), proofWord(f.Felt()), proofWord(f.Recovery))
 	return b
 }
 
@@ -215,9 +215,9 @@ func (b *band) nameFault(f *history.Fault) {
 
 func proofWord(p history.Proof) string {
 	if p.OK {
-		return "proved; " + story.ProofText(p)
+		return "verified; " + story.ProofText(p)
 	}
-	return "NOT PROVED; " + story.ProofText(p)
+	return "NOT VERIFIED; " + story.ProofText(p)
 }
 
 // drawRate draws the outcomes stacked on each other, as steps: between bins
@@ -269,7 +269,7 @@ func (o *Overview) drawRate(t *Timeline, s plot.Scale) {
 func (o *Overview) drawDelay(t *Timeline, s plot.Scale) {
 	low, high, ok := t.decades()
 	if !ok {
-		o.Delay.Empty = "no operation ended ok"
+		o.Delay.Empty = "no operation succeeded"
 		return
 	}
 	y := o.Delay.Decades(low, high)

@@ -105,7 +105,7 @@ func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 	p.draw(h, events)
 	p.ByClock = p.HasVersion && p.versions.byClock
 	p.Vectors = p.versions.vectors
-	p.Description = fmt.Sprintf("%s between %s; the list below says the same.", textfmt.Plural(len(p.Arrows), "message"), textfmt.Plural(run.Test.Nodes, "node"))
+	p.Description = fmt.Sprintf("%s between %s; the list below has the same content.", textfmt.Plural(len(p.Arrows), "message"), textfmt.Plural(run.Test.Nodes, "node"))
 	p.Some = len(steps) < len(t.Steps)
 	return p
 }

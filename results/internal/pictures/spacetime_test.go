@@ -41,7 +41,7 @@ func TestSpacetime(t *testing.T) {
 		"node 1 holds 4 @8.000 s from 8.000000 s on",
 		"put 7: process 0 and node 0, 10.000000–11.000000 s",
 		"store 7 @3.000 s from node 0 to node 1, 11.000000–13.000000 s (2 s)",
-		"node 1 keeps 4 @8.000 s at 13.000000 s: what came is older",
+		"node 1 keeps 4 @8.000 s at 13.000000 s: the received version is older",
 		"store 7 from node 0 to node 1, 11.000000–14.000000 s (3 s), lost: it is cut off",
 		"node 1 killed at 16.000000 s",
 	}, p.Listed)

@@ -75,7 +75,7 @@ func DrawReach(run *rundir.Run) *Strips {
 	for i := range h.Faults[:min(len(h.Faults), MostFaults)] {
 		f := &h.Faults[i]
 		x0, x1 := s.X(f.Start), s.X(min(f.End, end))
-		bar := stripBar{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Title: story.FaultName(f) + ", " + story.Between(f.Start, f.End, 3) + "\nfelt: " + proofWord(f.Felt()), Unproved: !f.Felt().OK}
+		bar := stripBar{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Title: story.FaultName(f) + ", " + story.Between(f.Start, f.End, 3) + "\neffect: " + proofWord(f.Felt()), Unproved: !f.Felt().OK}
 		if run.Account.Traits(f).Any(harness.Kills | harness.Pauses) {
 			for _, n := range f.Nodes {
 				bar.Class = "down"
@@ -102,11 +102,11 @@ func DrawReach(run *rundir.Run) *Strips {
 			case back && l.From > l.To: // drawn with the other way
 				continue
 			case back && l.OfClients():
-				b.Class, b.Title = "cut", fmt.Sprintf("the clients cut off from %d\n%s", l.To, bar.Title)
+				b.Class, b.Title = "cut", fmt.Sprintf("clients cut off from %d\n%s", l.To, bar.Title)
 			case back:
 				b.Class, b.Title = "cut", fmt.Sprintf("%d and %d cut off from each other\n%s", l.From, l.To, bar.Title)
 			default:
-				b.Class, b.Title = "half", fmt.Sprintf("nothing from %d to %d\n%s", l.From, l.To, bar.Title)
+				b.Class, b.Title = "half", fmt.Sprintf("no traffic from %d to %d\n%s", l.From, l.To, bar.Title)
 			}
 			r := row(l.From, l.To)
 			r.Bars = append(r.Bars, b)
@@ -148,7 +148,7 @@ func DrawReach(run *rundir.Run) *Strips {
 		y += stripHeight
 	}
 	p.AxisY, p.Height = y, y+24
-	p.Description = fmt.Sprintf("Links that were cut or bad and nodes that did not run, over %s: %s. The faults below say the same in words.", textfmt.Span(time.Duration(end)), textfmt.Plural(len(keys), "row"))
+	p.Description = fmt.Sprintf("Cut or degraded links and stopped nodes, over %s: %s. The table of faults below has the same content.", textfmt.Span(time.Duration(end)), textfmt.Plural(len(keys), "row"))
 	p.edges(h, s)
 	return p
 }
@@ -204,7 +204,7 @@ func DrawDivergence(run *rundir.Run) *Strips {
 		p.HasUnread = p.HasUnread || x.Unread > 0
 	}
 	if most == 0 {
-		p.Chart.Empty = "they never did"
+		p.Chart.Empty = "the replicas never differed"
 	}
 	y := p.Chart.Linear(float64(most), 3)
 	var line, unread plot.Path
@@ -225,7 +225,7 @@ func DrawDivergence(run *rundir.Run) *Strips {
 		p.Bands = append(p.Bands, faultBand(run, f, s, min(f.End, end)))
 	}
 	last := samples[len(samples)-1]
-	p.Description = fmt.Sprintf("Replicas differed on %s at most, and on %s at the end (%s).",
+	p.Description = fmt.Sprintf("Replicas differed on at most %s, and on %s at the end (%s).",
 		textfmt.Plural(most, "key"), textfmt.Plural(last.Differ, "key"), textfmt.Span(time.Duration(last.At)))
 	p.edges(h, s)
 	return p

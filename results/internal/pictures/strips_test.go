@@ -72,7 +72,7 @@ func TestDivergence(t *testing.T) {
 	require.Nil(t, DrawDivergence(run))
 	run.Replicas = &rundir.Replicas{Samples: []harness.Sample{{At: 0}, {At: 50, Differ: 7, Unread: 1}, {At: 100, Differ: 2}}}
 	p := DrawDivergence(run)
-	require.Contains(t, p.Description, "7 keys at most, and on 2 keys at the end")
+	require.Contains(t, p.Description, "7 keys, and on 2 keys at the end")
 	require.True(t, p.HasUnread)
 	require.NotEmpty(t, p.Line)
 }

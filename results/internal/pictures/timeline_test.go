@@ -31,11 +31,11 @@ func TestEmptyChartsSayWhy(t *testing.T) {
 	line := TimelineOf(h)
 	o := DrawOverview(&rundir.Run{History: h}, &line, nil)
 	require.Equal(t, "no operation was recorded", o.Rate.Empty)
-	require.Equal(t, "no operation ended ok", o.Delay.Empty)
+	require.Equal(t, "no operation succeeded", o.Delay.Empty)
 
 	h.Ops = []history.Op{{Call: 1, Return: 2, Outcome: history.Fail}}
 	line = TimelineOf(h)
 	o = DrawOverview(&rundir.Run{History: h}, &line, nil)
 	require.Empty(t, o.Rate.Empty)
-	require.Equal(t, "no operation ended ok", o.Delay.Empty)
+	require.Equal(t, "no operation succeeded", o.Delay.Empty)
 }

@@ -112,7 +112,7 @@ func (e *Excerpt) density(run *rundir.Run, v Window, n int) {
 	}
 	e.AxisY, e.LanesHeight, e.Height = top, top-e.Top, top+26
 	e.Ticks = s.TimeTicks(110)
-	e.Caption = fmt.Sprintf("%s from %s s to %s s: darker where there were more. Zoom in to see each.", textfmt.Plural(n, "operation"), story.Stamp(v.From, 3), story.Stamp(v.To, 3))
+	e.Caption = fmt.Sprintf("%s from %s s to %s s; darker cells have more operations. Zoom in to see each one.", textfmt.Plural(n, "operation"), story.Stamp(v.From, 3), story.Stamp(v.To, 3))
 	e.Description = e.Caption
 }
 

@@ -1,6 +1,6 @@
-// Package plot is the kit from which all pictures are made: a [Scale] maps time to the
-// paper and has the ticks of its axis, a [Frame] goes around a picture, a [Chart] has an axis
-// of values too, a [Path] is a line of SVG, and [Style] how everything looks. It knows no run.
+// Package plot provides the drawing primitives of all pictures. A [Scale] maps time to coordinates and
+// has axis ticks, a [Frame] surrounds a picture, a [Chart] adds a value axis, a [Path] is an SVG line,
+// and [Style] is the style sheet.
 package plot
 
 import (

@@ -157,8 +157,8 @@ func sampleVerdicts(run *rundir.Run, o Options) {
 	}
 	if o.Stale {
 		ops := plantStaleRead(h, 16*sec)
-		r := checkers.Result{Claim: checkers.Linearizable, Verdict: checkers.Broken, Checked: len(h.Ops), Violations: 3, Key: h.Ops[ops[0]].Key, Ops: ops,
-			Reason: "Two values had to be in force at one time: after a newer write was acknowledged and read, an older value was read again."}
+		r := checkers.Result{Claim: checkers.Linearizable, Verdict: checkers.Broken, Code: "stale-read", Checked: len(h.Ops), Violations: 3, Key: h.Ops[ops[0]].Key, Ops: ops,
+			Reason: "After a newer write was acknowledged and read, an older value was read again."}
 		v.Results = append(v.Results, r)
 		r.Claim, r.Reason, r.Violations = checkers.FreshReads, "A read returned a value older than a write that had been acknowledged before the read began.", 1
 		v.Results = append(v.Results, r)
@@ -183,14 +183,14 @@ func sampleVerdicts(run *rundir.Run, o Options) {
 				run.Replicas.States[node][5].Value = h.Ops[old].Arg
 			}
 		}
-		v.Results = append(v.Results, checkers.Result{Claim: checkers.NoLostWrites, Verdict: checkers.Broken, Checked: len(h.Ops) / 2, Violations: 1, Key: 5, Ops: []int{old, w, last},
+		v.Results = append(v.Results, checkers.Result{Claim: checkers.NoLostWrites, Verdict: checkers.Broken, Code: "lost-write", Checked: len(h.Ops) / 2, Violations: 1, Key: 5, Ops: []int{old, w, last},
 			Reason: fmt.Sprintf("The acknowledged write of %v is missing at the end.", h.Ops[w].Arg)})
 	} else {
 		held(checkers.NoLostWrites, "Every acknowledged write was read or overwritten.")
 	}
 	held(checkers.Converges, "All 5 replicas agreed 340 ms after the clients had stopped.")
 	v.Results = append(v.Results, checkers.Result{Claim: checkers.Tested, Verdict: checkers.Unknown, Key: -1, Checked: len(h.Ops),
-		Reason: "Fault #6, clock on node 0, did not bite: asked for +10 %, but the offset stayed at 0 s. A run under a fault that was not there says nothing about that fault."})
+		Reason: "Fault #6, clock on node 0, did not take effect: asked for +10 %, but the offset stayed at 0 s."})
 	v.Verdict = checkers.Overall(v.Results)
 	for _, p := range h.Phases {
 		for _, f := range []history.F{history.Read, history.Write} {
@@ -266,7 +266,7 @@ func Op(f history.F, arg, arg2, out history.Value, call, ret int64) history.Op {
 // operations, each of a process of its own.
 func ViolationOf(h *history.History, reading checkers.Options) *rundir.Run {
 	h.Keys = []string{"x"}
-	r := checkers.Result{Claim: checkers.Linearizable, Verdict: checkers.Broken, Reason: "wrong"}
+	r := checkers.Result{Claim: checkers.Linearizable, Verdict: checkers.Broken, Code: "stale-read", Reason: "wrong"}
 	for i := range h.Ops {
 		h.Ops[i].Process, h.Ops[i].Node = int32(i), -1
 		r.Minimal = append(r.Minimal, i)

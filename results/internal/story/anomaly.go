@@ -12,26 +12,26 @@ import (
 
 // meanings say what an anomaly is, to somebody who has not read Adya.
 var meanings = map[verdict.AnomalyName]string{
-	verdict.G0:                 "the order of their writes goes round in a cycle",
-	verdict.G1a:                "a transaction read what an aborted one had written",
-	verdict.G1b:                "a transaction read what another had written only on its way",
-	verdict.G1c:                "information flows in a cycle",
-	verdict.GSingle:            "a transaction missed a write of one that comes before it",
-	verdict.GNonadjacent:       "transactions saw writes in orders that exclude each other",
-	verdict.G2Item:             "transactions missed each other's writes, so none can be the first",
-	verdict.LostUpdate:         "two transactions read one version, and both changed it",
-	verdict.DirtyUpdate:        "a committed write rests on an aborted one",
+	verdict.G0:                 "the write order has a cycle",
+	verdict.G1a:                "a transaction read a write of an aborted transaction",
+	verdict.G1b:                "a transaction read a value that its writer later overwrote",
+	verdict.G1c:                "the write and read dependencies form a cycle",
+	verdict.GSingle:            "a transaction missed a write of a transaction that precedes it",
+	verdict.GNonadjacent:       "transactions observed writes in incompatible orders",
+	verdict.G2Item:             "transactions missed each other's writes, so none can be first",
+	verdict.LostUpdate:         "two transactions read the same version, and both updated it",
+	verdict.DirtyUpdate:        "a committed write depends on an aborted one",
 	verdict.Internal:           "a transaction did not read its own writes",
 	verdict.IncompatibleOrder:  "reads disagree on the order of a list",
-	verdict.FutureRead:         "a transaction read what it wrote only later",
-	verdict.GarbageRead:        "a transaction read what nobody wrote",
-	verdict.DuplicateElements:  "an element that was appended once is there twice",
-	verdict.FracturedRead:      "one write of a transaction was seen, and another missed",
+	verdict.FutureRead:         "a transaction read a value before writing it",
+	verdict.GarbageRead:        "a transaction read a value that was never written",
+	verdict.DuplicateElements:  "an element that was appended once appears twice",
+	verdict.FracturedRead:      "a transaction saw only some of the writes of a different transaction",
 	verdict.NonRepeatableRead:  "a transaction read two versions of one key",
 	verdict.StaleRead:          "a transaction missed a write that had completed before it began",
 	verdict.CausalityViolation: "a transaction saw an effect and missed its cause",
-	verdict.CyclicVersions:     "the versions of a key have no order",
-	verdict.NoVersionOrder:     "no order of the writes explains what was read",
+	verdict.CyclicVersions:     "the version order of a key has a cycle",
+	verdict.NoVersionOrder:     "no order of the writes explains the reads",
 }
 
 // anomalyOf returns the anomaly that a result is about. It is nil if there is none, or if it is
@@ -63,11 +63,36 @@ func (t *Telling) explainAnomaly() {
 	if t.Because == nil {
 		t.Because = []string{textfmt.Printable(t.Anomaly.Evidence)}
 	}
+	t.summary = meanings[t.Anomaly.Name.Base()]
 	t.Ending = "This is " + textfmt.Printable(string(t.Anomaly.Name))
-	if meaning := meanings[t.Anomaly.Name.Base()]; meaning != "" {
-		t.Ending += ": " + meaning
+	var others []verdict.AnomalyName
+	for _, a := range t.Result.Isolation.Anomalies[1:] {
+		others = append(others, a.Name)
+	}
+	if others != nil {
+		t.Ending += "; the history also has " + names(others)
 	}
 	t.Ending += "."
+}
+
+// levels returns the sentence on the isolation levels that a history still satisfies.
+func levels(i *verdict.Isolation) string {
+	s := " Every level is refuted"
+	if len(i.Strongest) > 0 {
+		s = " Strongest not refuted: " + names(i.Strongest)
+	}
+	if len(i.Assumed) > 0 {
+		s += ", assuming " + names(i.Assumed)
+	}
+	return s + "."
+}
+
+func names[S ~string](all []S) string {
+	var list []string
+	for _, name := range all {
+		list = append(list, textfmt.Printable(string(name)))
+	}
+	return textfmt.List(list)
 }
 
 // mostStoryEdges is how many edges of a cycle a story tells.

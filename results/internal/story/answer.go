@@ -56,9 +56,9 @@ func besides(test *rundir.Test, v *rundir.Verdicts) string {
 	}
 	switch {
 	case len(lucky) > 0:
-		return ", though nothing promises " + textfmt.List(lucky)
+		return ", but nothing promises " + textfmt.List(lucky)
 	case !ordered:
-		return fmt.Sprintf("; %s was not judged", checkers.Linearizable)
+		return fmt.Sprintf("; %s was not checked", checkers.Linearizable)
 	}
 	return ""
 }
@@ -79,7 +79,7 @@ func claimsInShort(test *rundir.Test, v *rundir.Verdicts) string {
 	case v.Verdict == checkers.Held:
 		return "all of " + all + besides(test, v)
 	case v.Interrupted() && v.Verdict == checkers.Unknown:
-		return "none of " + all + " was broken by then"
+		return "none of " + all + " was broken before the interruption"
 	}
 	says := fmt.Sprintf("%d of %s (%s)", len(names), all, strings.Join(names, ", "))
 	if v.Verdict == checkers.Broken && !promised {

@@ -142,7 +142,7 @@ func (c *clauses) clause(o *history.Op) string {
 			return c.failed(o, from[0], it)
 		case len(from) > 0 && from.after(o.Return):
 			first := slices.MinFunc(from, func(a, b *history.Op) int { return cmp.Compare(a.Call, b.Call) })
-			return fmt.Sprintf(", %s before anyone began to write %s", textfmt.Span(time.Duration(first.Call-o.Return)), it)
+			return fmt.Sprintf(", %s before any write of %s began", textfmt.Span(time.Duration(first.Call-o.Return)), it)
 		}
 	}
 	acked := c.latest(o, func(p *history.Op) bool {
@@ -181,7 +181,7 @@ func (c *clauses) clause(o *history.Op) string {
 func (c *clauses) failed(o, writer *history.Op, it string) string {
 	switch {
 	case writer.Call > o.Return:
-		return fmt.Sprintf(", which no operation had written: one tried to %s later, and failed", textfmt.Span(time.Duration(writer.Call-o.Return)))
+		return fmt.Sprintf(", which no operation had written: an attempt %s later failed", textfmt.Span(time.Duration(writer.Call-o.Return)))
 	case writer.Return >= o.Call:
 		return fmt.Sprintf(", although writing %s failed", it)
 	}
@@ -217,9 +217,9 @@ func (c *clauses) count(o *history.Op) string {
 	case least <= seen && seen <= most:
 		return ""
 	case least == most:
-		return fmt.Sprintf(", where %s had been added", least)
+		return fmt.Sprintf(", but the additions sum to %s", least)
 	}
-	return fmt.Sprintf(", where between %s and %s had been added", least, most)
+	return fmt.Sprintf(", but the additions sum to between %s and %s", least, most)
 }
 
 // list is what a read of all saw.
@@ -244,7 +244,7 @@ func (c *clauses) balances(o *history.Op, list history.List) string {
 	if other == nil || len(list) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", %s in all, where %s had seen %s", sum(list), who(other, o), sum(c.list(other)))
+	return fmt.Sprintf(", a total of %s, but %s had seen %s", sum(list), who(other, o), sum(c.list(other)))
 }
 
 // latest returns the operation on the same key that ended last before o began, of
@@ -293,7 +293,7 @@ func (c *clauses) lock(o *history.Op) string {
 	if o.F == history.Release {
 		undone = "acquired it since"
 	}
-	return fmt.Sprintf(", although %s had done so %s earlier and nobody %s", who(before, o), ago, undone)
+	return fmt.Sprintf(", although %s had done so %s earlier and no process had %s", who(before, o), ago, undone)
 }
 
 // text tells of a read that lacks what had been appended before it.
@@ -332,7 +332,7 @@ func (c *clauses) txn(o *history.Op) string {
 			return ok && p.Key == m.Key && v == m.Value || p.F == history.Transact && slices.ContainsFunc(txn(p.Arg), wrote)
 		})
 		if !known {
-			return fmt.Sprintf(", where no operation had written %s to %s", optext.Value(c.h, m.Value), textfmt.Clip(c.h.KeyName(m.Key), 20))
+			return fmt.Sprintf(", although no operation had written %s to %s", optext.Value(c.h, m.Value), textfmt.Clip(c.h.KeyName(m.Key), 20))
 		}
 	}
 	return ""
@@ -352,7 +352,7 @@ func (c *clauses) all(o *history.Op) string {
 			return p.Key == o.Key && (p.F == history.Add && p.Arg == v || wrote && w == v)
 		})
 		if !added {
-			return fmt.Sprintf(", in which nobody had put %s", optext.Value(c.h, v))
+			return fmt.Sprintf(", although no operation had added %s", optext.Value(c.h, v))
 		}
 	}
 	missing := c.latest(o, func(p *history.Op) bool {
@@ -410,7 +410,7 @@ func because(h *history.History, o *checkers.Precedence, number map[int]int) str
 		return fmt.Sprintf("%s had ended %s before %s began", name(o.Before), gap, name(o.After))
 	case checkers.ReadsFrom:
 		if o.Before == o.After {
-			return fmt.Sprintf("%s saw what only it wrote itself", name(o.After))
+			return fmt.Sprintf("%s saw a value that only it wrote", name(o.After))
 		}
 		return fmt.Sprintf("%s saw what %s wrote, so %[2]s is before %[1]s", name(o.After), name(o.Before))
 	case checkers.Replaced:

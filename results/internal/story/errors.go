@@ -140,6 +140,6 @@ func storyErrors(b *text, h *history.History) {
 		row(g.Count, g.Text)
 	}
 	if others > 0 {
-		row(others, "of other kinds")
+		row(others, "other errors")
 	}
 }

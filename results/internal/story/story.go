@@ -1,6 +1,6 @@
-// Package story tells a run in sentences: [Story] is what stands at the end of a command,
-// [Tell] one violation, step by step, with the reason why no order explains it. How an
-// operation, a value or a point in time is written is said here too, for pictures and pages.
+// Package story writes the text report of a run. [Story] is the summary that a command prints,
+// [Headline] names the anomaly of a result, and [Tell] describes one violation step by step. Pictures
+// and pages use the same formatting of operations, values and times.
 package story
 
 import (
@@ -45,7 +45,7 @@ func In(run *rundir.Run, width int) string {
 	}
 	if v := run.Verdicts; v != nil && len(v.Results) > 0 {
 		b.WriteString("\nClaims\n")
-		storyClaims(&b, &run.Test, v.Results)
+		storyClaims(&b, run)
 	}
 	if run.History != nil && run.Test.World != "" {
 		storyErrors(&b, run.History)
@@ -74,10 +74,16 @@ func storyViolations(b *text, run *rundir.Run) {
 		case !reported && (t.Steps != nil || t.Ending != ""):
 			storyViolation(b, t)
 			reported = true
-		case t.Meanwhile != nil || t.Earlier != nil || t.Later != nil:
-			fmt.Fprintf(b, "\nFaults before %s broke\n", ClaimText(r.Claim))
-			storyFaults(b, t)
+		default:
+			storyFaultsAlone(b, t)
 		}
+	}
+}
+
+func storyFaultsAlone(b *text, t Telling) {
+	if t.Meanwhile != nil || t.Earlier != nil || t.Later != nil {
+		fmt.Fprintf(b, "\nFaults before %s broke\n", ClaimText(t.Result.Claim))
+		storyFaults(b, t)
 	}
 }
 
@@ -86,7 +92,7 @@ func storyFaults(b *text, t Telling) {
 		b.wrap("  preceded by  ", textfmt.Spaces(15), f)
 	}
 	for _, f := range t.Meanwhile {
-		b.wrap("  meanwhile  ", textfmt.Spaces(13), textfmt.Printable(f))
+		b.wrap("  during       ", textfmt.Spaces(15), textfmt.Printable(f))
 	}
 	for _, f := range t.Later {
 		b.wrap("  followed by  ", textfmt.Spaces(15), f)
@@ -97,7 +103,7 @@ func storyFaults(b *text, t Telling) {
 func VerdictText(run *rundir.Run) string {
 	switch {
 	case run.Verdicts == nil:
-		return "not judged"
+		return "not checked"
 	case run.Verdicts.Interrupted() && run.Verdicts.Verdict != checkers.Broken:
 		return rundir.Interrupted
 	case run.Verdicts.Error != "" && run.Verdicts.Verdict != checkers.Broken:
@@ -169,7 +175,7 @@ func Facts(run *rundir.Run) []string {
 	t, h := &run.Test, run.History
 	cut := run.Verdicts.Interrupted()
 	if v := run.Verdicts; cut {
-		lines = append(lines, "The run was interrupted. What follows is of what was done till then.")
+		lines = append(lines, "The run was interrupted. This report covers the part that ran.")
 	} else if v != nil && v.Error != "" {
 		lines = append(lines, "The run failed: "+textfmt.Printable(v.Error))
 	}
@@ -190,7 +196,7 @@ func Facts(run *rundir.Run) []string {
 	}
 	lines = append(lines, ran+".")
 	if run.Verdicts != nil && run.Verdicts.Stopped {
-		lines = append(lines, "The load ended at the first violation, as was asked for.")
+		lines = append(lines, "The load stopped at the first violation, as requested.")
 	}
 	n := tallyOf(h)
 	lines = append(lines, fmt.Sprintf("%s: %s.", textfmt.Plural(len(h.Ops), "operation"), &n.Tally))
@@ -205,7 +211,7 @@ func Facts(run *rundir.Run) []string {
 		lines = append(lines, linksOut(run.Account)...)
 	}
 	if h.Cut != nil {
-		lines = append(lines, "The history is cut off: "+textfmt.Printable(h.Cut.Error()))
+		lines = append(lines, "The history is truncated: "+textfmt.Printable(h.Cut.Error()))
 	}
 	return lines
 }
@@ -235,7 +241,7 @@ func elsewhere(h *history.History) []string {
 		lines = append(lines, n.faults(len(h.Faults), false))
 	}
 	if h.Cut != nil {
-		lines = append(lines, "The history is cut off: "+textfmt.Printable(h.Cut.Error()))
+		lines = append(lines, "The history is truncated: "+textfmt.Printable(h.Cut.Error()))
 	}
 	return lines
 }
@@ -255,20 +261,20 @@ func (t *tally) faults(all int, cut bool) string {
 		return s + "."
 	}
 	if len(t.noEffect)+len(t.notLasting)+len(t.notHealed) == 0 {
-		return s + "; each was proved to bite and to heal."
+		return s + "; all took effect and were healed."
 	}
 	for _, lack := range []struct {
 		of    string
 		from  []*history.Fault
 		proof func(*history.Fault) history.Proof
 	}{
-		{"BITE", t.noEffect, func(f *history.Fault) history.Proof { return f.Effect }},
-		{"LAST", t.notLasting, func(f *history.Fault) history.Proof { return f.InForce }},
+		{"TAKE EFFECT", t.noEffect, func(f *history.Fault) history.Proof { return f.Effect }},
+		{"STAY ACTIVE", t.notLasting, func(f *history.Fault) history.Proof { return f.InForce }},
 		{"HEAL", t.notHealed, func(f *history.Fault) history.Proof { return f.Recovery }},
 	} {
 		if n := len(lack.from); n > 0 {
 			f := lack.from[0]
-			s += fmt.Sprintf("; %d NOT PROVED TO %s, first %s: %s", n, lack.of, textfmt.Printable(FaultName(f)), ProofText(lack.proof(f)))
+			s += fmt.Sprintf("; %d NOT VERIFIED TO %s, first %s: %s", n, lack.of, textfmt.Printable(FaultName(f)), ProofText(lack.proof(f)))
 		}
 	}
 	return s + "."
@@ -307,7 +313,8 @@ const InformationOnly = "Information only: the setting does not promise this cla
 // ClaimText is a claim's name, which a user's own checker may have given.
 func ClaimText(c checkers.Claim) string { return textfmt.Clip(textfmt.Printable(string(c)), 40) }
 
-func storyClaims(b *text, test *rundir.Test, results []checkers.Result) {
+func storyClaims(b *text, run *rundir.Run) {
+	test, results := &run.Test, run.Verdicts.Results
 	width, silent := 0, []checkers.Claim{}
 	for i := range results {
 		width = max(width, len([]rune(ClaimText(results[i].Claim))))
@@ -322,7 +329,7 @@ func storyClaims(b *text, test *rundir.Test, results []checkers.Result) {
 		}
 		head := fmt.Sprintf("  %s %-*s  %-7s  ", ResultMark(r), width, ClaimText(r.Claim), r.Verdict)
 		indent := textfmt.Spaces(4 + width + 11)
-		b.wrap(head, indent, textfmt.Printable(Reason(results, i)))
+		b.wrap(head, indent, Reason(run, i))
 		if r.Informational {
 			b.wrap(indent, indent, InformationOnly)
 		} else if s := theoryComment(test.TheoryOf(r.Claim), r.Verdict); s != "" {
@@ -332,14 +339,14 @@ func storyClaims(b *text, test *rundir.Test, results []checkers.Result) {
 			b.wrap(indent, indent+"  ", textfmt.Printable(f.String()))
 		}
 		if len(r.Visibility) > 0 {
-			b.wrap(indent, indent, "seen by reads that began so long after the acknowledgement:")
+			b.wrap(indent, indent, "visibility by time since the acknowledgement:")
 		}
 		for _, v := range r.Visibility {
 			b.wrap(indent+"  ", indent+"  ", v.String())
 		}
 	}
 	if len(silent) > 0 {
-		b.wrap("  ", "  ", "A run this small says nothing of "+checkers.ListClaims(silent)+".")
+		b.wrap("  ", "  ", "This run is too small to decide "+checkers.ListClaims(silent)+".")
 	}
 	all := test.Theory
 	switch {
@@ -355,7 +362,7 @@ func storyClaims(b *text, test *rundir.Test, results []checkers.Result) {
 func promised(test *rundir.Test, results []checkers.Result) string {
 	unsaid := func(r checkers.Result) bool { return r.Claim != checkers.Tested && test.TheoryOf(r.Claim) == nil }
 	if !slices.ContainsFunc(results, unsaid) {
-		return "each of these"
+		return "each of these claims"
 	}
 	var names []string
 	for _, t := range test.Theory {
@@ -364,13 +371,15 @@ func promised(test *rundir.Test, results []checkers.Result) string {
 	return textfmt.List(names)
 }
 
-// Reason returns the reason of a result for display. An untested result quotes the reason of the
-// first result, which is shown only once. A result stored without a code may be untested too.
-func Reason(results []checkers.Result, i int) string {
-	if r := &results[i]; r.Code != checkers.Untested && r.Code != "" {
-		return r.Reason
+// Reason returns the [Headline] of result i. An untested result quotes the reason of the first
+// result, which is shown only once. A result stored without a code may be untested too.
+func Reason(run *rundir.Run, i int) string {
+	results := run.Verdicts.Results
+	line := Headline(run, &results[i])
+	if c := results[i].Code; c != checkers.Untested && c != "" {
+		return line
 	}
-	return strings.TrimSuffix(results[i].Reason, ": "+results[0].Reason)
+	return strings.TrimSuffix(line, ": "+textfmt.Printable(results[0].Reason))
 }
 
 // Silent reports whether an answer need not be told: what a run that was made small could not
@@ -406,13 +415,17 @@ func storyViolation(b *text, t Telling) {
 	if len(t.Steps) == 0 && t.Ending == "" {
 		return
 	}
+	if d, _ := checkers.Define(t.Result.Claim); d.Told { // its headline has all details
+		storyFaultsAlone(b, t)
+		return
+	}
 	fmt.Fprintf(b, "\nWhy %s is broken", ClaimText(t.Result.Claim))
 	if t.Key != "" {
 		fmt.Fprintf(b, ", on key %s", textfmt.Printable(textfmt.Clip(t.Key, 40)))
 	}
 	b.WriteString("\n")
 	if t.More > 0 {
-		fmt.Fprintf(b, "     … and %s that these rest on\n", textfmt.Plural(t.More, "operation"))
+		fmt.Fprintf(b, "     … and %s that these depend on\n", textfmt.Plural(t.More, "operation"))
 	}
 	width := 0
 	for _, s := range t.Steps {
@@ -429,9 +442,9 @@ func storyViolation(b *text, t Telling) {
 	case t.Anomaly != nil:
 		storyAnomaly(b, t)
 	case len(t.Because) > 0:
-		b.wrap("  but  ", textfmt.Spaces(7), strings.Join(t.Because, "; ")+": no order explains that")
+		b.wrap("  but  ", textfmt.Spaces(7), strings.Join(t.Because, "; ")+": no order satisfies all of these")
 	case t.NoOrder():
-		b.WriteString("  but no order of these operations explains what was seen\n")
+		b.WriteString("  but no order of these operations explains their results\n")
 	}
 	storyFaults(b, t)
 	if t.Ending != "" {
@@ -457,11 +470,11 @@ func theoryComment(t *rundir.Theory, v checkers.Verdict) string {
 	case t == nil:
 		return ""
 	case t.Promised && v == checkers.Broken:
-		return "Yet it is promised: " + t.Reason + "."
+		return "The setting promises this claim: " + t.Reason + "."
 	case !t.Promised && v == checkers.Broken:
 		return "As expected: " + t.Reason + "."
 	case !t.Promised && v == checkers.Held:
-		return "Yet nothing promises it: " + t.Reason + TheoryOdds(t) + "."
+		return "Not promised: " + t.Reason + TheoryOdds(t) + "."
 	}
 	return ""
 }
@@ -472,13 +485,13 @@ func TheoryOdds(t *rundir.Theory) string {
 	case t.Promised || t.Runs == 0:
 		return ""
 	case t.Broken == 0:
-		return fmt.Sprintf("; none of %d runs of assay matrix showed it either", t.Runs)
+		return fmt.Sprintf("; it also held in all %d runs of assay matrix", t.Runs)
 	}
 	n := math.Round(float64(t.Runs) / float64(t.Broken))
 	if n < 2 {
-		return "; nearly every run of assay matrix shows it, which has more load on fewer keys"
+		return "; it is broken in nearly every run of assay matrix, which puts more load on fewer keys"
 	}
-	return fmt.Sprintf("; one run of assay matrix in about %.0f shows it, which has more load on fewer keys", n)
+	return fmt.Sprintf("; it is broken in about 1 of %.0f runs of assay matrix, which puts more load on fewer keys", n)
 }
 
 // unpromised reports whether the run held, and that theory does not promise some of what it

@@ -23,7 +23,7 @@ func (c *clauses) structure(o *history.Op) string {
 	case o.F.Removes(), o.F == history.Generate:
 		return c.twin(o, ", as did process %d")
 	case o.F == history.Send:
-		return c.twin(o, ", an offset that process %d got too")
+		return c.twin(o, ", an offset that process %d also got")
 	}
 	return ""
 }

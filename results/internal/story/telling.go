@@ -39,6 +39,8 @@ type Telling struct {
 	// Ending is what the replicas held of the key at the end, or how a process
 	// ended, or what an anomaly is; "" if none is the point.
 	Ending string
+
+	summary string // the anomaly in one clause, if a step or its definition shows it
 }
 
 // Step is one operation of a story.
@@ -107,6 +109,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		if clause := why.clause(&h.Ops[i]); clause != "" && t.Anomaly == nil {
 			s.Text += clause
 			t.Plain = true
+			t.summary = fmt.Sprintf("process %d %s%s", h.Ops[i].Process, optext.DidAt(h, &h.Ops[i], ""), strings.Replace(clause, ", although ", ", but ", 1))
 		}
 		t.Steps = append(t.Steps, s)
 	}

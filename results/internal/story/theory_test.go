@@ -22,7 +22,7 @@ func TestHeldButNotPromised(t *testing.T) {
 	}}}
 	story := Story(run)
 	require.Contains(t, story, "HELD, NOT PROMISED  majority-query-tag")
-	require.Contains(t, story, "Yet nothing promises it: a write in flight is at some replicas only; one run")
+	require.Contains(t, story, "Not promised: a write in flight is at some replicas only; one run")
 	require.Contains(t, story, "about 12 shows it")
 	require.NotContains(t, story, "Theory promises each")
 

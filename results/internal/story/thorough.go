@@ -11,5 +11,5 @@ func Thoroughness(v checkers.Verdict) string {
 	if v != checkers.Held {
 		return ""
 	}
-	return "One run says little: up to " + confidence.Percent(confidence.Unseen(1)) + " of other seeds may still break a claim."
+	return "One run is weak evidence: up to " + confidence.Percent(confidence.Unseen(1)) + " of other seeds may still break a claim."
 }

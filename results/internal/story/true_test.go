@@ -41,15 +41,15 @@ func TestFaultsAreToldAsTheyWere(t *testing.T) {
 	}
 	told := Tell(run, &run.Verdicts.Results[0], 10, 10)
 	require.Equal(t, []string{"kill #1, 4.000–6.000 s"}, told.Meanwhile)
-	require.Contains(t, strings.Join(Facts(run), "\n"), "3 faults: 3 kill; each was proved to bite and to heal.")
+	require.Contains(t, strings.Join(Facts(run), "\n"), "3 faults: 3 kill; all took effect and were healed.")
 	for lack, of := range map[string]func(*history.Fault) *history.Proof{
-		"BITE": func(f *history.Fault) *history.Proof { return &f.Effect },
-		"LAST": func(f *history.Fault) *history.Proof { return &f.InForce },
-		"HEAL": func(f *history.Fault) *history.Proof { return &f.Recovery },
+		"TAKE EFFECT": func(f *history.Fault) *history.Proof { return &f.Effect },
+		"STAY ACTIVE": func(f *history.Fault) *history.Proof { return &f.InForce },
+		"HEAL":        func(f *history.Fault) *history.Proof { return &f.Recovery },
 	} {
 		p := of(&run.History.Faults[2])
 		*p = history.Proof{Evidence: "nothing changed"}
-		require.Contains(t, strings.Join(Facts(run), "\n"), "; 1 NOT PROVED TO "+lack+", first kill #2: nothing changed.")
+		require.Contains(t, strings.Join(Facts(run), "\n"), "; 1 NOT VERIFIED TO "+lack+", first kill #2: nothing changed.")
 		*p = proof
 	}
 }

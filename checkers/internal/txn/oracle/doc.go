@@ -1,11 +1,11 @@
-// Package oracle has only tests. They hold the checker of transactions against the definitions
+// Package oracle has only tests. They compare the transaction checker with the definitions
 // of the isolation levels, and share no code with it:
 //
 //	TestTable           hand-made histories, for each anomaly and level
 //	TestToyDatabases    each level of internal/testutil/toydb is named, and each of its bugs
 //	TestDecisionsAgree  small random histories, against an oracle that tries every version order
 //
-// The oracle is itself held against the table, and against serial execution.
+// The oracle is itself tested against the table, and against serial execution.
 //
 // The table includes the cases of Hermitage (github.com/ept/hermitage); in PMP and G2 a list stands for
 // the rows that match a predicate. The checker must never break a claim that some version order

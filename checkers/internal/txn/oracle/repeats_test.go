@@ -27,7 +27,7 @@ func TestRepeatedValues(t *testing.T) {
 		{"a read before the retry", "fail @0-1 x=1; @2-3 x?1; @4-5 x=1", rc, verdict.Broken, "wrote it again only later"},
 		{"the same of a list", "fail @0-1 x+1; @2-3 x:1; @4-5 x+1", rc, verdict.Broken, "G1a"},
 		{"both attempts are in the list", "fail x+1; x+1; x:11", rc, verdict.Broken, "duplicate-elements"},
-		{"which read uncommitted may allow", "fail x+1; x+1; x:11", ru, verdict.Unknown, "which of them was read"},
+		{"which read uncommitted may allow", "fail x+1; x+1; x:11", ru, verdict.Unknown, "which write was read"},
 		{"a G0 beside a retry", "fail z+5; z+5; z:5; x+1 y+4; x+2 y+3; x:12 y:34", ru, verdict.Broken, "G0"},
 		{"a repeat that nobody reads", "x=1; x=1; x=2; x?2", si, verdict.Held, ""},
 		{"a repeat that is read", "x=1; x=1; x?1", si, verdict.Unknown, "more than once"},
