@@ -1,4 +1,4 @@
-# See "Making a release" in docs/install.md.
+# See internal/packaging/release/doc.go.
 version: 2
 project_name: assay
 

@@ -36,12 +36,12 @@ func TestCommandsPrintWhatThePagesShow(t *testing.T) {
 				want += b.fence + b.body
 				got += b.fence + s.run(b)
 			}
+			if s.module != "" && number.ReplaceAllString(want, "N") == number.ReplaceAllString(got, "N") {
+				return
+			}
 			if *update && got != want {
 				require.NoError(t, os.WriteFile(page, []byte(got), 0o644))
 				return
-			}
-			if s.module != "" {
-				want, got = number.ReplaceAllString(want, "N"), number.ReplaceAllString(got, "N")
 			}
 			require.Equal(t, want, got, "the page is out of date: go test ./docs -update")
 		})
@@ -52,8 +52,9 @@ var (
 	// number matches what may differ in the output of a module: go test prints elapsed times, and a run
 	// in the program world depends on the Go version.
 	number = regexp.MustCompile(`\d[\d,.]*( [nµm]?s\b)?`)
-	// buildProgress matches the lines that depend on the state of the caches.
-	buildProgress = regexp.MustCompile(`(?mi)^(go: (downloading|finding|found) |\s+\S+\.go:\d+: (building|compiling) ).*\n`)
+	// buildProgress matches the go command's list of dependencies, and the progress lines that assay logs
+	// from its own files. Both depend on the state of the caches.
+	buildProgress = regexp.MustCompile(`(?m)^(go: (downloading|added|upgraded) | +[a-z]+\.go:\d+: ).*\n`)
 )
 
 // A session runs the blocks of one page.

@@ -1,4 +1,4 @@
-# A hunt in 8 shards, as an Indexed Job (Kubernetes 1.31 or later). See docs/hunt.md.
+# A hunt in 8 shards, as an Indexed Job (Kubernetes 1.31 or later). See docs/how-to/hunt.md.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

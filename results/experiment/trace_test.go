@@ -31,8 +31,8 @@ func tracedRun(t *testing.T, s experiment.Spec) (path string, trace *results.Tra
 	return dir.Path(), run.Trace
 }
 
-// The picture in README is what its run leaves. go test -update draws it again.
-func TestPictureInREADME(t *testing.T) {
+// The picture in docs/tutorials/quorums.md must match its run. go test -update redraws it.
+func TestPictureInTutorial(t *testing.T) {
 	s := spec("majority-lww", "clock", 3)
 	s.SetDuration(10 * time.Second)
 	path, _ := tracedRun(t, s)

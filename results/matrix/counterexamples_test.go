@@ -109,11 +109,11 @@ func (c referenceCell) hunt(t *testing.T) (found bool) {
 	require.NoError(t, err)
 	cfg.Base.Nemesis, cfg.Base.Claims = c.faults(t), []checkers.Claim{claim}
 	cfg.Base.MakeRoom()
-	switch setting := cfg.Base.Setting; { // the simulator is kinder than real machines: see docs/hunt.md
+	switch setting := cfg.Base.Setting; { // the simulator is more forgiving than real machines
 	case setting == "sloppy-majority" && claim == checkers.FreshReads && c.Column == "none":
-		cfg.Base.TailDelay = 50 * time.Millisecond
+		cfg.Base.TailDelay = 50 * time.Millisecond // several replicas must be late at once
 	case setting == "read-repair-only" && claim == checkers.Converges && c.Column == "pause":
-		cfg.Base.Backlog = 16
+		cfg.Base.Backlog = 16 // a write to a paused replica must be dropped
 	}
 	cfg.Seeds, cfg.Pinned = *find, []string{"nodes", "n", "with", "freeze", "tail-delay", "faster", "backlog"}
 

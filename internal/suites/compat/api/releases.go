@@ -25,7 +25,7 @@ type release struct {
 
 // releases has one line per release.
 var releases = []release{
-	{commit: "5a10829", upgrade: "docs/upgrade.md"},
+	{commit: "5a10829", upgrade: "docs/how-to/upgrade.md"},
 	{commit: "7d02515"},
 }
 
