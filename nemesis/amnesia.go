@@ -13,15 +13,15 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Amnesia kills nodes, takes from their files a part of what was durable, and starts them
-// again. What was taken does not come back. One of Bytes and Age is set.
+// Amnesia kills nodes, permanently removes some durable data from their files, and restarts them.
+// Exactly one of Bytes and Age is set.
 type Amnesia struct {
 	Targets []int
 	Files   harness.Files `json:",omitempty"`
-	// Bytes is how much is cut off the end of one file of each, which Seed chooses.
+	// Bytes is the length truncated from one file of each node. Seed selects the file.
 	Bytes int64  `json:",omitempty"`
 	Seed  uint64 `json:",omitempty"`
-	// Age is how long the nodes run on after a snapshot, to which they are then rolled back.
+	// Age is how long the nodes run after a snapshot before they are rolled back to it.
 	Age time.Duration `json:",omitempty"`
 
 	kill   Kill
@@ -65,7 +65,7 @@ func amnesiaKind(op harness.AlterOp, effect harness.Traits, amount Option, exten
 // Kind implements harness.Fault.
 func (a *Amnesia) Kind() string { return diskKind }
 
-// Variant is "rollback" or "truncate".
+// Variant returns "rollback" or "truncate".
 func (a *Amnesia) Variant() string { return string(a.op()) }
 
 func (a *Amnesia) op() harness.AlterOp {
@@ -108,7 +108,7 @@ func (a *Amnesia) alter(ctx context.Context, w harness.World, op harness.AlterOp
 	})
 }
 
-// ProveApplied sees that the processes are gone, and so is something that they had written.
+// ProveApplied verifies that the processes have exited and that written data was removed.
 func (a *Amnesia) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	if !slices.ContainsFunc(a.damage, func(d harness.Damage) bool { return d.Bytes > 0 }) {
 		return "", fmt.Errorf("the files of %s read as before: this was no more than a kill", nodeList(a.Targets))
@@ -126,7 +126,7 @@ func (a *Amnesia) ProveApplied(ctx context.Context, w harness.World) (string, er
 	return proved(err, evidence)
 }
 
-// ProveInForce sees that there has been no process since, which could have changed the files.
+// ProveInForce verifies that no process, which could have changed the files, has run since.
 func (a *Amnesia) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	return a.ProveApplied(ctx, w)
 }
@@ -134,16 +134,16 @@ func (a *Amnesia) ProveInForce(ctx context.Context, w harness.World) (string, er
 // Heal implements harness.Fault.
 func (a *Amnesia) Heal(ctx context.Context, w harness.World) error { return a.kill.Heal(ctx, w) }
 
-// ProveHealed sees that other processes were started on the files.
+// ProveHealed verifies that new processes were started on the files.
 func (a *Amnesia) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	evidence, _, err := a.kill.restarted(ctx, w)
 	return evidence, err
 }
 
-// Validate refuses a stored fault that could not have been drawn.
+// Validate returns an error if the fields of a stored fault are invalid.
 func (a *Amnesia) Validate() error {
 	if a.Bytes < 0 || (a.Bytes > 0) == (a.Age > 0) {
-		return errors.New("a disk loses either Bytes or what is younger than Age: one of them must be positive")
+		return errors.New("exactly one of Bytes and Age must be positive")
 	}
 	return errors.Join(a.Files.Validate(), rangecheck.Range[time.Duration]{Field: "Age", Most: time.Hour}.Check(a.Age))
 }

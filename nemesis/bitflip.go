@@ -12,17 +12,15 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Bitflip has a disk spoil records that are at rest on it: one at once, and
-// another one every so often. What was spoiled stays so when the disk is healthy
-// again: to find it and to repair it is the store's business.
+// Bitflip corrupts records stored on a disk: one immediately, then one per interval. Healing does
+// not repair them; the system must detect and repair the corruption.
 //
-// Unless a size is named one disk is hit, and in one episode: a store can bring back
-// what its other disks still have.
+// By default it affects one disk in one episode, so that the other replicas keep intact copies.
 type Bitflip struct {
 	Target int
-	Others []int `json:",omitempty"` // that are hit too
+	Others []int `json:",omitempty"` // additional targets
 	Every  time.Duration
-	Zero   bool          `json:",omitempty"` // the record's page is zeroed, and not one bit turned
+	Zero   bool          `json:",omitempty"` // zero the record's page instead of flipping a bit
 	Files  harness.Files `json:",omitempty"`
 
 	before map[int]rotten // by node
@@ -66,7 +64,7 @@ func rotKind(name string, effect harness.Traits) Kind {
 // Kind implements harness.Fault.
 func (b *Bitflip) Kind() string { return diskKind }
 
-// Variant is "bitflip" or "zero".
+// Variant returns "bitflip" or "zero".
 func (b *Bitflip) Variant() string {
 	if b.Zero {
 		return zeroKind.Name
@@ -128,7 +126,7 @@ func (b *Bitflip) tell(find func(node int) (rotten, error)) (string, error) {
 	return strings.Join(evidence, "; "), nil
 }
 
-// ProveApplied waits until each disk has spoiled a record: there may be none yet.
+// ProveApplied waits until each disk has corrupted a record.
 func (b *Bitflip) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	return b.tell(func(n int) (rotten, error) {
 		for {
@@ -149,7 +147,7 @@ func (b *Bitflip) ProveApplied(ctx context.Context, w harness.World) (string, er
 	})
 }
 
-// ProveInForce looks at the disks again.
+// ProveInForce repeats ProveApplied.
 func (b *Bitflip) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	return b.ProveApplied(ctx, w)
 }
@@ -159,19 +157,19 @@ func (b *Bitflip) Heal(ctx context.Context, w harness.World) error {
 	return setDisks(ctx, w, b.Nodes(), harness.Disk{}, 0)
 }
 
-// ProveHealed sees that no more is spoiled.
+// ProveHealed verifies that the corruption has stopped.
 func (b *Bitflip) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	evidence, err := b.tell(func(n int) (rotten, error) {
 		r, rots, err := b.since(ctx, w, n)
 		if err == nil && rots {
-			err = errors.New("its disk still spoils records")
+			err = errors.New("its disk still corrupts records")
 		}
 		return r, err
 	})
 	return proved(err, evidence+", and no more is spoiled")
 }
 
-// Validate refuses a stored fault that could not have been drawn.
+// Validate returns an error if the fields of a stored fault are invalid.
 func (b *Bitflip) Validate() error {
 	if err := b.Files.Validate(); err != nil {
 		return err

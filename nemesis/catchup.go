@@ -14,7 +14,7 @@ const catchUp = 100 * time.Millisecond
 func checkFollowers(specs []Spec) error {
 	for i, s := range specs {
 		if s.orphan(specs[:i]) {
-			return fmt.Errorf("%s has nothing to follow: name %s before it", s, s.When.After)
+			return fmt.Errorf("%s has no fault to follow: list %s before it", s, s.When.After)
 		}
 	}
 	return nil

@@ -14,7 +14,8 @@ import (
 // clients and nodes. No probe takes that way, so the clients' own traffic is all the proof.
 const ofClients = "clients"
 
-// StrikesClients says that it is a fault between the clients and nodes, and none among nodes.
+// StrikesClients reports whether the entry affects links between clients and nodes, rather than
+// links among nodes.
 func (s Spec) StrikesClients() bool {
 	return s.Has(ofClients) && s.Traits().Any(harness.Partitions|harness.ImpairsLinks)
 }
@@ -56,7 +57,7 @@ func whose(f harness.Fault) string {
 	return "the system's"
 }
 
-// Variant returns "clients" for a partition of those, and "" for any among nodes.
+// Variant returns "clients" for a client partition, and "" for a partition among nodes.
 func (p *Partition) Variant() string {
 	if p.Shape == ofClients {
 		return ofClients

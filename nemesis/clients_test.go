@@ -64,7 +64,7 @@ func TestNetworkOptions(t *testing.T) {
 	}
 	for entry, want := range map[string]string{
 		"link:duplicate:clients":  "hides duplicates",
-		"link:loss:n0-n1:clients": "says twice",
+		"link:loss:n0-n1:clients": "cannot be combined with a target",
 		"link:loss:n1-n1":         "no link to itself",
 		"link:loss:50ms":          "option of link:loss",
 	} {

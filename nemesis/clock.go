@@ -13,14 +13,14 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Clock makes the wall clocks of nodes wrong, or their monotonic clocks.
+// Clock skews the wall clocks or the monotonic clocks of nodes.
 type Clock struct {
 	Targets []int
 	Offset  time.Duration
 	Drift   float64 // +0.01 gains 1 %
-	// Period, unless it is zero, is how often the clock flips between Offset and the true time.
+	// Period, if non-zero, is how often the clock alternates between Offset and the true time.
 	Period time.Duration `json:",omitempty"`
-	// Monotonic says that it is the clock by which timers go.
+	// Monotonic selects the monotonic clock, which drives timers.
 	Monotonic bool `json:",omitempty"`
 
 	// A drift began between these two times of the world's clock.
@@ -49,7 +49,7 @@ func nonZero[T time.Duration | float64](a Amount[T], least T) Amount[T] {
 	return NewAmount(a.forms[0], func(text string) (T, error) {
 		v, err := a.parse(text)
 		if err == nil && max(v, -v) < least {
-			err = fmt.Errorf("%s is too little to be told from a clock that is right", text)
+			err = fmt.Errorf("%s is too small to distinguish from a correct clock", text)
 		}
 		return v, err
 	})
@@ -57,7 +57,7 @@ func nonZero[T time.Duration | float64](a Amount[T], least T) Amount[T] {
 
 var clockKind = Kind{
 	Name:          "clock",
-	Doc:           "make wall clocks or timers jump, or run fast or slow",
+	Doc:           "make wall clocks or timers jump or drift",
 	Variants:      []string{"jump", "drift", strobe, timerJump, timerDrift},
 	OnlyNamed:     []string{strobe, timerJump, timerDrift},
 	Options:       []Option{Target, clockOffset.For("jump", strobe), timerOffset.For(timerJump), clockDrift.For("drift", timerDrift), clockPeriod.For(strobe)},
@@ -102,7 +102,7 @@ func drawClock(d Draw) harness.Fault {
 // Kind implements harness.Fault.
 func (c *Clock) Kind() string { return clockKind.Name }
 
-// Variant returns which variant of its kind it is.
+// Variant returns the variant, such as "jump" or "drift".
 func (c *Clock) Variant() string {
 	switch {
 	case c.Monotonic && c.Drift != 0:
@@ -166,8 +166,7 @@ func (c *Clock) ProveApplied(ctx context.Context, w harness.World) (string, erro
 	return c.compare(ctx, w, harness.Clock{Offset: c.Offset, Drift: c.Drift}, false)
 }
 
-// ProveInForce reads the nodes' clocks again, and waits until each node has read its
-// own.
+// ProveInForce reads the clocks again and waits until each node has read its own clock.
 func (c *Clock) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	if c.Monotonic {
 		return c.timers(ctx, w, history.Never)
@@ -181,8 +180,7 @@ func (c *Clock) Heal(ctx context.Context, w harness.World) error {
 	return each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error { return w.SetClock(ctx, n, harness.Clock{}, 0) })
 }
 
-// ProveHealed reads the nodes' clocks again: they must be right, or if they are monotonic
-// go at the true rate.
+// ProveHealed verifies that wall clocks are correct, or that monotonic clocks run at the true rate.
 func (c *Clock) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	if c.Monotonic {
 		if err := w.Sleep(ctx, feltWatch); err != nil { // a drift that is left shows by then
@@ -268,10 +266,10 @@ func (c *Clock) fits(asked harness.Clock, got, within time.Duration, after, unti
 	return nil
 }
 
-// Validate refuses a stored fault that could not have been drawn.
+// Validate returns an error if the fields of a stored fault are invalid.
 func (c *Clock) Validate() error {
 	if c.Offset == 0 && c.Drift == 0 {
-		return errors.New("a clock fault without Offset and Drift changes no clock")
+		return errors.New("a clock fault needs a non-zero Offset or Drift")
 	}
 	if c.Monotonic && c.Offset < 0 {
 		return errors.New("a monotonic clock cannot jump back: Offset must not be negative")

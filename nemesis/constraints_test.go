@@ -96,18 +96,18 @@ func TestSameNodesAgain(t *testing.T) {
 
 func TestConstraintsAreRefused(t *testing.T) {
 	for list, want := range map[string]string{
-		"survivable":                    "name them",
+		"survivable":                    "needs faults to apply to",
 		"kill,faulty=0":                 "1 or more",
-		"kill,beyond,survivable":        "take one of them",
+		"kill,beyond,survivable":        "remove one of them",
 		"kill:all,survivable":           "more than 2 nodes would be faulty",
-		"kill:one,beyond":               "do not get beyond the 2 faulty nodes",
+		"kill:one,beyond":               "do not exceed the 2 faulty nodes",
 		"kill@after=pause":              "name pause before it",
-		"kill,join@after=kill":          "follow nothing",
-		"kill@2s@3s":                    "says twice when",
+		"kill,join@after=kill":          "cannot follow",
+		"kill@2s@3s":                    "has two timings",
 		"kill@100x":                     "does not fit",
-		"leave@2x":                      "one such fault at most",
-		"kill@5s-6s,pause:same@1s-2s":   "nobody was struck before it",
-		"kill:leader@1s-5s,pause@2s-3s": "has no place",
+		"leave@2x":                      "only once per run",
+		"kill@5s-6s,pause:same@1s-2s":   "no earlier fault has a target",
+		"kill:leader@1s-5s,pause@2s-3s": "cannot be scheduled",
 	} {
 		_, err := onFive(1, list)
 		require.ErrorContains(t, err, want, list)
@@ -226,10 +226,10 @@ func TestAnyNodeMayLead(t *testing.T) {
 		}
 	})
 	_, err := onFive(1, "kill:leader@2s-4s,partition:minority@1s-9s,beyond")
-	require.ErrorContains(t, err, "do not get beyond")
+	require.ErrorContains(t, err, "do not exceed")
 }
 
 func TestNoEntryHidesBehindAnother(t *testing.T) {
 	_, err := onFive(1, "kill:one@0s-10s,kill:one@10s-20s,kill:all")
-	require.ErrorContains(t, err, "kill:all has no place")
+	require.ErrorContains(t, err, "kill:all cannot be scheduled")
 }

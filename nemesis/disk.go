@@ -21,7 +21,7 @@ const forgetting = harness.Zeroes | harness.IgnoresSyncs | harness.Truncates | h
 func lasts(f harness.Fault) bool { return traitsOf(f).Any(forgetting) }
 
 func init() {
-	k := kindOf(diskKind, "have disks fail, fill up, sync slowly or not at all, spoil or lose what they hold",
+	k := kindOf(diskKind, "make disks fail, fill up, sync slowly, ignore syncs, or corrupt or lose data",
 		eioKind, fullKind, bitflipKind, slowDiskKind, zeroKind, lyingKind, truncateKind, rollbackKind)
 	k.OnlyNamed = slices.DeleteFunc(slices.Clone(k.Variants), func(v string) bool { return !k.VariantTraits[v].Any(forgetting) })
 	k.Options = diskOptions

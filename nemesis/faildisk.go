@@ -13,9 +13,8 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// FailingDisk has calls of the nodes to their disks fail: reads, writes or syncs with EIO,
-// or those that need more space with ENOSPC. A process may end because of that. It is
-// started again when its disk is healed.
+// FailingDisk makes reads, writes or syncs fail with EIO, or allocations fail with ENOSPC. A
+// process that exits as a result is restarted when its disk is healed.
 type FailingDisk struct {
 	Targets []int
 	Calls   []harness.DiskCall
@@ -80,7 +79,7 @@ func callNames(calls []harness.DiskCall) []string {
 // Kind implements harness.Fault.
 func (f *FailingDisk) Kind() string { return diskKind }
 
-// Variant is "full" if space is all that the disks refuse, and otherwise "eio".
+// Variant returns "full" if only allocations fail, and "eio" otherwise.
 func (f *FailingDisk) Variant() string {
 	if slices.Equal(f.Calls, []harness.DiskCall{harness.DiskAllocate}) {
 		return full
@@ -136,8 +135,8 @@ func (f *FailingDisk) Apply(ctx context.Context, w harness.World, lease time.Dur
 // take to start again the nodes that have ended.
 const diskPatience = 2 * time.Second
 
-// ProveApplied waits a while for a call of one of the nodes to fail. One that writes little may take
-// longer to fill its last block; then the disks' word stands until [FailingDisk.ProveInForce].
+// ProveApplied waits briefly for a call to fail. A node that writes little may take longer to fill
+// its last block, so the disks' reported state suffices until [FailingDisk.ProveInForce].
 func (f *FailingDisk) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	var failed []string
 	err := watch(ctx, w, diskPatience, func() (met bool, err error) {
@@ -147,8 +146,8 @@ func (f *FailingDisk) ProveApplied(ctx context.Context, w harness.World) (string
 	return proved(err, cmp.Or(strings.Join(failed, "; "), "the disks of "+nodeList(f.Targets)+" say that they fail; no call has met that yet"))
 }
 
-// ProveInForce looks at all calls since the fault was applied. It does not ask for new
-// ones: a node is right to leave alone a disk that has failed.
+// ProveInForce verifies that a call has failed since the fault was applied. It does not wait for
+// new calls, because a node may correctly stop using a failed disk.
 func (f *FailingDisk) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	failed, err := f.failed(ctx, w)
 	if err == nil && len(failed) == 0 {
@@ -188,7 +187,7 @@ func feltOf(ctx context.Context, w harness.World, node int, want harness.Disk) (
 	case err != nil:
 		return harness.Felt{}, err
 	case p.Disk != want:
-		return harness.Felt{}, fmt.Errorf("the disk of n%d is not as it should be: %s", node, p.Disk)
+		return harness.Felt{}, fmt.Errorf("the disk of n%d is not in the requested state: %s", node, p.Disk)
 	}
 	return w.Felt(ctx, node)
 }
@@ -198,8 +197,8 @@ func (f *FailingDisk) Heal(ctx context.Context, w harness.World) error {
 	return setDisks(ctx, w, f.Targets, harness.Disk{}, 0)
 }
 
-// ProveHealed watches no call fail, and sees that the processes which ended were started
-// again. Whether they serve again is for the claims to judge.
+// ProveHealed verifies that calls no longer fail and that exited processes were restarted. The
+// claims check whether they serve again.
 func (f *FailingDisk) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	restarts := make([]string, len(f.Targets))
 	err := each(ctx, w, f.Targets, func(ctx context.Context, i, n int) error {
@@ -239,10 +238,10 @@ func revived(ctx context.Context, w harness.World, incarnation uint64, such func
 	return proved(err, fmt.Sprintf("; n%d %s, and was started again", n, crashes[at].How))
 }
 
-// Validate refuses a stored fault that would do nothing.
+// Validate returns an error if Calls is empty or the file pattern is malformed.
 func (f *FailingDisk) Validate() error {
 	if len(f.Calls) == 0 {
-		return errors.New("a disk fault without Calls lets nothing fail")
+		return errors.New("a failing disk needs at least one entry in Calls")
 	}
 	return f.Files.Validate()
 }

@@ -7,11 +7,13 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// MostFaulty returns the largest set of nodes that were faulty at one time in a run of the
-// episodes, ascending. A fault counts from when it was applied until it was healed, as far as it was
-// proved to take effect, and a restarted node until it was ready. Faulty are the nodes that a fault strikes, and the fewest others without
-// which no link is cut or bad: the minority of a partition, say. A node that may have
-// forgotten something, or has ended over damaged files, is faulty for the rest of the run.
+// MostFaulty returns the largest set of nodes that were faulty at once during a run, in ascending
+// order.
+//
+// A fault that took effect counts from its injection until it was healed, and a restarted node
+// counts until it was ready. The faulty nodes are a fault's targets, plus the smallest set of nodes
+// that covers every cut or impaired link, such as a partition's minority. A node that may have lost
+// acknowledged data, or that exited because of damaged files, counts for the rest of the run.
 func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 	if run.Account == nil || len(run.Account.Planned) > len(episodes) {
 		return nil

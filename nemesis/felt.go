@@ -30,7 +30,7 @@ const (
 )
 
 // unseen ends the evidence of a fault that the world has probes for and nothing else.
-const unseen = " (by probes only: what the system met cannot be seen here)"
+const unseen = " (verified by probes only: this world cannot observe the system's own activity)"
 
 // feltBy gives what the processes of nodes have met so far; nil if this world cannot
 // see it.
@@ -42,7 +42,7 @@ func feltBy(ctx context.Context, w harness.World, nodes []int) ([]harness.Felt, 
 			return nil, nil
 		}
 		if err != nil {
-			return nil, fmt.Errorf("what did n%d meet? %w", n, err)
+			return nil, fmt.Errorf("reading the fault counters of node %d: %w", n, err)
 		}
 		all[i] = f
 	}

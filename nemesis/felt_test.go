@@ -236,10 +236,10 @@ func TestKillIsNoLossOfPower(t *testing.T) {
 	require.Contains(t, f.Recovery.Evidence, "none of them was ever lost")
 	f = undergo(t, "abd", &planted{Fault: all(), bug: func(w harness.World) harness.World { return sparing{w} }})
 	require.False(t, f.Recovery.OK)
-	require.Contains(t, f.Recovery.Evidence, "no loss of power")
+	require.Contains(t, f.Recovery.Evidence, "the power loss had no effect")
 	f = undergo(t, "abd-nofsync", &planted{Fault: cases()["kill all"](), bug: func(w harness.World) harness.World { return unplugged{w} }})
 	require.False(t, f.Recovery.OK)
-	require.Contains(t, f.Recovery.Evidence, "has lost its power")
+	require.Contains(t, f.Recovery.Evidence, "as in a power loss")
 }
 
 // blind is a world that cannot see what the system meets.

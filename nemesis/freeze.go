@@ -7,10 +7,10 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// Freeze returns a schedule in which the faults that are in force when the last episode begins stay
-// until the end of the fault phase. A system that gets on only because faults come and go is stuck
-// then, as in the liveness mode of TigerBeetle's simulator. Quick restarts and changes of the
-// members take their course. No faults overlap that did not before.
+// Freeze returns a schedule in which the faults that are active when the last episode begins last
+// until the end of the fault phase. As in the liveness mode of TigerBeetle's simulator, this
+// exposes a system that makes progress only because faults change. Quick restarts and membership
+// changes keep their length, and no new overlaps arise.
 func Freeze(episodes []harness.Episode, phase time.Duration) []harness.Episode {
 	frozen := slices.Clone(episodes)
 	for i, e := range frozen {

@@ -13,16 +13,16 @@ import (
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
 )
 
-// Kill ends processes and starts them again on their disks.
+// Kill kills processes and restarts them on the same disks.
 type Kill struct {
 	Targets []int
-	// Grace is how long they have after SIGTERM until SIGKILL; 0: they are killed at once.
+	// Grace is the time between SIGTERM and SIGKILL. Zero means SIGKILL only.
 	Grace time.Duration `json:",omitempty"`
-	// Restart names the variant that has decided how long the episode is, if one has.
+	// Restart is the variant, if any, that determined the length of the episode.
 	Restart string `json:",omitempty"`
-	// Lives are how long each process of a loop runs until it is killed in its turn.
+	// Lives lists how long each process of a kill loop runs before it is killed.
 	Lives []time.Duration `json:",omitempty"`
-	// Moment is what the kill waits for one of them to be doing; "": it strikes at once.
+	// Moment is the activity during which a target is killed. Empty means immediately.
 	Moment harness.Moment `json:",omitempty"`
 
 	down       time.Duration // the length that was drawn for the episode; 0: any
@@ -50,7 +50,7 @@ const (
 
 var killKind = Kind{
 	Name:         "kill",
-	Doc:          "kill -9 nodes (stop: SIGTERM first), and restart them on the same disk",
+	Doc:          "kill nodes (stop: send SIGTERM first) and restart them on the same disk",
 	Variants:     slices.Concat(sizes, []string{killStop}, restartVariants, moments),
 	OnlyNamed:    slices.Concat([]string{killStop}, restartVariants, moments),
 	Options:      []Option{Target, quickDown.For(restartQuick, killSyncing, killSending), loopTimes.For(restartLoop), loopLife.For(restartLoop)},
@@ -86,7 +86,7 @@ var restarts = []string{"one", "one", "minority", "majority", "all"}
 // Kind implements harness.Fault.
 func (k *Kill) Kind() string { return killKind.Name }
 
-// Variant returns "stop" if there is a grace period, and else the Restart or the Moment. A size is not told.
+// Variant returns "stop" if Grace is set, and otherwise Restart or Moment. It never returns a size.
 func (k *Kill) Variant() string {
 	if k.Grace > 0 {
 		return killStop
@@ -151,7 +151,7 @@ func (k *Kill) spares(ctx context.Context, w harness.World, node int) bool {
 	return refuses(ctx, w, node) && slices.ContainsFunc(k.Targets, func(n int) bool { return !refuses(ctx, w, n) })
 }
 
-// ProveApplied sees that the processes are gone.
+// ProveApplied verifies that the processes have exited.
 func (k *Kill) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	err := each(ctx, w, k.Targets, func(ctx context.Context, i, n int) error {
 		s, err := w.Status(ctx, n)
@@ -185,7 +185,7 @@ func (k *Kill) signalled() (evidence string, err error) {
 	return evidence, nil
 }
 
-// ProveInForce sees that there has been no process since.
+// ProveInForce verifies that no process has started since.
 func (k *Kill) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	return k.ProveApplied(ctx, w)
 }
@@ -201,8 +201,7 @@ func (k *Kill) Heal(ctx context.Context, w harness.World) error {
 	})
 }
 
-// ProveHealed sees that other processes run in their place, and find what those before have
-// written.
+// ProveHealed verifies that new processes are running and that no written data was lost.
 func (k *Kill) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	evidence, now, err := k.restarted(ctx, w)
 	// Only a world that can lose writes counts them.
@@ -211,7 +210,7 @@ func (k *Kill) ProveHealed(ctx context.Context, w harness.World) (string, error)
 	}
 	for i, n := range k.Targets {
 		if lost := now[i].Lost - k.felt[i].Lost; lost > 0 {
-			return "", fmt.Errorf("n%d: %d writes of the process are gone: its machine has lost its power", n, lost)
+			return "", fmt.Errorf("n%d: %d writes of the killed process were lost, as in a power loss", n, lost)
 		}
 	}
 	return evidence + "; nothing that was written is gone", nil
@@ -233,7 +232,7 @@ func (k *Kill) restarted(ctx context.Context, w harness.World) (evidence string,
 		case k.before == nil:
 			return errors.New("was never killed")
 		case s.Incarnation == k.before[i]:
-			return fmt.Errorf("is the process of before (incarnation %d): it was never killed", s.Incarnation)
+			return fmt.Errorf("still runs its original process (incarnation %d), so it was never killed", s.Incarnation)
 		}
 		return nil
 	})
@@ -245,7 +244,7 @@ func (k *Kill) restarted(ctx context.Context, w harness.World) (evidence string,
 	return evidence, now, err
 }
 
-// Validate refuses a stored fault that could not have been drawn.
+// Validate returns an error if the fields of a stored fault are invalid.
 func (k *Kill) Validate() error {
 	return errors.Join(rangecheck.Range[time.Duration]{Field: "Grace", Most: time.Hour}.Check(k.Grace), k.validateRestart(), k.validateMoment())
 }

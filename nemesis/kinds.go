@@ -13,19 +13,19 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Kind is one sort of fault that a schedule can draw.
+// Kind describes a type of fault that a schedule can draw. See [Register].
 type Kind struct {
 	Name     string   // in --nemesis, in histories and in stored schedules
-	Doc      string   // one line of --help
-	Variants []string // NAME:VARIANT in --nemesis; nil: it has none
-	// OnlyNamed are those of the variants that are never drawn for NAME alone.
+	Doc      string   // one line of help text
+	Variants []string // NAME:VARIANT in --nemesis; may be nil
+	// OnlyNamed lists the variants that are drawn only when an entry names them.
 	OnlyNamed []string
-	// Options are what an entry may say beside its variant: NAME:VARIANT:OPTION:OPTION.
+	// Options lists what may follow the variant: NAME:VARIANT:OPTION:OPTION.
 	Options []Option
-	// Needs is what a world must be able to do; "": any world will do.
+	// Needs is the capability that the kind requires of a world, or "" for none.
 	Needs harness.Capability
-	// VariantNeeds is what some variants need instead. All faults of such a kind tell which
-	// variant they are by a method Variant() string, unless that is a size, see [Draw.Targets].
+	// VariantNeeds overrides Needs for some variants. The faults of such a kind report their variant
+	// with a method Variant() string, unless it is a size (see [Draw.Targets]).
 	VariantNeeds map[string]harness.Capability
 	// Traits describe the fault to schedules, checkers, reports and hunts. Declare all of its
 	// effects or none: what the reference store is expected to survive is derived from them.
@@ -33,23 +33,21 @@ type Kind struct {
 	// VariantTraits are the traits that some variants have instead. As with VariantNeeds, the
 	// faults of such a kind report their variant.
 	VariantTraits map[string]harness.Traits
-	// On is what the fault acts on. A schedule never lets two faults act on the same
-	// thing at a time, since their proofs would contradict each other: on the process or
-	// the disk of one node, or on the network. Where it is none of these, no two faults
-	// of the kind overlap.
+	// On is the resource that the fault acts on. A schedule never overlaps two faults on one resource,
+	// because they could not be verified separately. If On is none of the defined resources, no two
+	// faults of this kind overlap.
 	On Resource
-	// Stops says that no process of its nodes runs meanwhile.
+	// Stops is true if the target nodes run no process during the fault.
 	Stops bool
-	// Once says that a schedule has one episode of it at most.
+	// Once limits the kind to one episode per schedule.
 	Once bool
-	// InAll says that "all" means it too: any system can be put under it.
+	// InAll includes the kind in "all". Set it only if the fault applies to every system.
 	InAll bool
-	// Draw makes a fault. It may use the free nodes only, and returns nil if they are
-	// too few. It must depend on nothing but what it is given.
+	// Draw creates a fault on nodes in d.Free, or returns nil if there are too few. The result must
+	// depend only on d.
 	Draw func(d Draw) harness.Fault
-	// New returns an empty fault for a stored one to be decoded into. What is stored
-	// are the fault's exported fields, as JSON. A fault that has a method
-	// Validate() error is refused where that returns an error.
+	// New returns an empty fault into which a stored one is decoded. A fault is stored as the JSON of
+	// its exported fields. If it has a method Validate() error, [Decode] calls it.
 	New func() harness.Fault
 
 	parts     []Kind             // see kindOf
@@ -98,15 +96,15 @@ var renamed = map[string]Spec{
 	"slowdisk": {Kind: diskKind, Variant: slowDiskKind.Name},
 }
 
-// Resource is what a kind of fault acts on.
+// Resource is what a fault acts on.
 type Resource string
 
-// What a fault can act on.
+// The resources.
 const (
-	Process Resource = "process" // of each of its nodes
-	Disk    Resource = "disk"    // of each of its nodes
-	Network Resource = "network" // between any nodes
-	Machine Resource = "machine" // both the process and the disk of each of its nodes
+	Process Resource = "process" // the process of each target node
+	Disk    Resource = "disk"    // the disk of each target node
+	Network Resource = "network" // the links between all nodes
+	Machine Resource = "machine" // the process and the disk of each target node
 )
 
 // ofNode reports whether it is a part of a node.
@@ -124,10 +122,9 @@ var registered []Kind
 // on it.
 var builtIn = []string{"partition", "kill", "power", "pause", "clock", "link", diskKind, resourceKind, joins, leaves, replaces}
 
-// Register adds a kind of fault: it can be named in --nemesis and is listed in --help,
-// schedules draw it from their seed, and it is stored and replayed with them. It is
-// called from an init function of the file that defines the kind, and panics if the kind
-// cannot be used or there is another one of its name.
+// Register adds a fault kind, which can then be named in --nemesis, listed in help, scheduled,
+// stored and replayed. Call it from an init function. It panics if the kind is invalid or its name
+// is already registered.
 func Register(k Kind) {
 	if err := k.usable(); err != nil {
 		panic(fmt.Sprintf("nemesis.Register: %v", err))
@@ -146,31 +143,31 @@ func Register(k Kind) {
 
 func (k *Kind) usable() error {
 	for _, word := range append([]string{k.Name}, k.Variants...) {
-		if err := textfmt.CheckName("a kind of fault", word); err != nil {
+		if err := textfmt.CheckName("a fault kind", word); err != nil {
 			return err
 		}
 	}
 	for _, variant := range slices.Sorted(maps.Keys(k.VariantTraits)) {
 		if !slices.Contains(k.Variants, variant) {
-			return fmt.Errorf("the kind of fault %q has traits for %q, which is not one of its Variants", k.Name, variant)
+			return fmt.Errorf("fault kind %q has traits for %q, which is not one of its Variants", k.Name, variant)
 		}
 	}
 	switch {
 	case slices.Contains([]string{"all", "mix", "none", survivable, beyond}, k.Name):
-		return fmt.Errorf("no kind of fault can be called %q, which has another meaning in --nemesis", k.Name)
+		return fmt.Errorf("the name %q is reserved in --nemesis: rename the fault kind", k.Name)
 	case slices.ContainsFunc(registered, func(other Kind) bool { return other.Name == k.Name }):
-		return fmt.Errorf("two kinds of fault are called %q: rename one of them", k.Name)
+		return fmt.Errorf("two fault kinds are named %q: rename one of them", k.Name)
 	case k.parts == nil && (k.Draw == nil || k.New == nil):
-		return fmt.Errorf("the kind of fault %q needs both Draw and New", k.Name)
+		return fmt.Errorf("fault kind %q needs both Draw and New", k.Name)
 	}
 	return nil
 }
 
-// Kinds returns all kinds of faults: those of this package, in the order in which they
-// are documented, and then the others by name.
+// Kinds returns all registered kinds: the built-in ones in a fixed order, then the others sorted by
+// name.
 func Kinds() []Kind { return slices.Clone(registered) }
 
-// Help returns a block on each kind and a legend, for --help.
+// Help returns help text that lists each kind with its variants and options.
 func Help() string {
 	var b strings.Builder
 	for _, k := range registered {
@@ -179,7 +176,7 @@ func Help() string {
 			fmt.Fprintf(&b, "  %-12s %s\n", "", line)
 		}
 	}
-	fmt.Fprintf(&b, "\n* Only when it is named. A TARGET is %s.\n", strings.Join(targets, "|"))
+	fmt.Fprintf(&b, "\n* Used only when named explicitly. TARGET is %s.\n", strings.Join(targets, "|"))
 	return b.String()
 }
 
@@ -205,7 +202,7 @@ func starred(name string, onlyNamed bool) string {
 // misplaced explains a word that is known, and stands where a kind has to. It is nil for others.
 func misplaced(word string) error {
 	if word == "all" || word == "none" || isLimit(word) {
-		return fmt.Errorf("%s takes no options and no times: give them to each kind, as in kill:one@2s", word)
+		return fmt.Errorf("%s accepts no options or timing: add them to each fault, as in kill:one@2s", word)
 	}
 	var meant []string
 	for _, k := range registered {
@@ -216,7 +213,7 @@ func misplaced(word string) error {
 	if meant == nil {
 		return nil
 	}
-	return fmt.Errorf("%s is a variant: write %s", word, strings.Join(meant, " or "))
+	return fmt.Errorf("%s is a variant: use %s", word, strings.Join(meant, " or "))
 }
 
 func kindNamed(name string) (Kind, error) {
@@ -232,16 +229,16 @@ func kindNamed(name string) (Kind, error) {
 	return Kind{}, textfmt.Unknown("fault", name, append(names, "all", "none", survivable, beyond))
 }
 
-// Draw is what a kind may use to draw a fault.
+// Draw is the input of [Kind.Draw].
 type Draw struct {
-	// Rand decides everything that is left to chance.
+	// Rand is the only permitted source of randomness.
 	Rand    *rand.Rand
-	ID      string // of the episode; no other one of the schedule has it
+	ID      string // identifies the episode; unique within the schedule
 	Variant string // "" for any
-	// Members are the nodes of the cluster, ascending, with those that join or leave
-	// meanwhile. Free are those of them that the fault may strike, ascending.
+	// Members lists the cluster's nodes, including any that join or leave during the episode. Free
+	// lists the members that the fault may target. Both are in ascending order.
 	Members, Free []int
-	Size          int // of the cluster, without those that join or leave meanwhile
+	Size          int // the number of members, excluding any that join or leave
 	Spare         int // the next node that may join
 
 	options  []string                  // that follow the variant
@@ -249,8 +246,8 @@ type Draw struct {
 	possible func(variant string) bool // nil: every one is
 }
 
-// Choose returns the variant that was asked for. Without one it draws one of the given
-// ones that is possible in this run, and returns "" if none is.
+// Choose returns the entry's variant. If the entry names none, Choose draws one of the given
+// variants that is possible in this run, or returns "" if none is.
 func (d Draw) Choose(variants ...string) string {
 	if d.Variant != "" {
 		return d.Variant
@@ -262,8 +259,8 @@ func (d Draw) Choose(variants ...string) string {
 	return variants[d.Rand.IntN(len(variants))]
 }
 
-// Pick draws k of the free nodes, ascending; nil if there are fewer. With the target leader or
-// same it draws among the nodes that this stands for.
+// Pick draws k free nodes in ascending order, or returns nil if there are too few. If the target is
+// leader or same, it draws only from the nodes that the target selects.
 func (d Draw) Pick(k int) []int {
 	if d.chosen != nil {
 		d.Free = d.chosen
@@ -281,8 +278,8 @@ func (d Draw) Pick(k int) []int {
 // sizes are the variants of faults that strike any number of nodes, see [Draw.Targets].
 var sizes = []string{"one", "minority", "majority", "all"}
 
-// Target returns whom the entry says to strike, by its variant or by the option [Target]; ""
-// if it does not say.
+// Target returns the target that the entry names, as its variant or as the option [Target]. It
+// returns "" if the entry names none.
 func (d Draw) Target() string {
 	if i := slices.IndexFunc(targets, d.Has); i >= 0 {
 		return targets[i]
@@ -290,9 +287,9 @@ func (d Draw) Target() string {
 	return ""
 }
 
-// Targets draws free nodes, ascending: those that [Draw.Target] says, which is one, minority,
-// majority, all, leader or same. If it says nothing, one of the given ones is drawn. It returns
-// nil if there are too few.
+// Targets draws free nodes, in ascending order, for the entry's target: one, minority, majority,
+// all, leader or same. If the entry names no target, one of the given variants is drawn. Targets
+// returns nil if too few nodes are free.
 func (d Draw) Targets(variants ...string) []int {
 	variant := d.Target()
 	if variant == "" {

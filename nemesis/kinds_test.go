@@ -44,13 +44,13 @@ func TestRegister(t *testing.T) {
 	require.Equal(t, 1, strings.Count(Help(), "minority|majority"), "the targets are spelled out once")
 
 	for want, change := range map[string]func(k *Kind){
-		`two kinds of fault are called "kill"`:      func(k *Kind) { k.Name = "kill" },
-		`two kinds of fault are called "flood"`:     func(k *Kind) {},
-		`no kind of fault can be called "all"`:      func(k *Kind) { k.Name = "all" },
-		`"" is no name for a kind of fault`:         func(k *Kind) { k.Name = "" },
-		`"a,b" is no name for a kind of fault`:      func(k *Kind) { k.Variants = []string{"a,b"} },
-		`the kind of fault "comet" needs both Draw`: func(k *Kind) { k.Name, k.Draw = "comet", nil },
-		`the kind of fault "hail" has traits for`:   func(k *Kind) { k.Name, k.VariantTraits = "hail", map[string]harness.Traits{"big": harness.Kills} },
+		`two fault kinds are named "kill"`:      func(k *Kind) { k.Name = "kill" },
+		`two fault kinds are named "flood"`:     func(k *Kind) {},
+		`the name "all" is reserved`:      func(k *Kind) { k.Name = "all" },
+		`"" is no name for a fault kind`:         func(k *Kind) { k.Name = "" },
+		`"a,b" is no name for a fault kind`:      func(k *Kind) { k.Variants = []string{"a,b"} },
+		`fault kind "comet" needs both Draw`: func(k *Kind) { k.Name, k.Draw = "comet", nil },
+		`fault kind "hail" has traits for`:   func(k *Kind) { k.Name, k.VariantTraits = "hail", map[string]harness.Traits{"big": harness.Kills} },
 	} {
 		k := usable
 		change(&k)
@@ -85,6 +85,6 @@ func TestFaultsHaveToBeStored(t *testing.T) {
 		return err
 	}
 	require.NoError(t, draw("amnesia", 0))
-	require.ErrorContains(t, draw("amnesia", 1), "is another one when it is read back")
-	require.ErrorContains(t, draw("kill", 0), `draws a fault that calls itself "kill"`)
+	require.ErrorContains(t, draw("amnesia", 1), "changes when it is read back")
+	require.ErrorContains(t, draw("kill", 0), `draws a fault whose Kind method returns "kill"`)
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Limit says how many nodes a schedule has faulty at a time; see [MostFaulty] for how they are
-// counted. It is one word of a list, and holds for all its entries. The zero value is no limit.
+// Limit bounds the number of nodes that are faulty at once, counted as by [MostFaulty]. It is one
+// word of a fault list and applies to all entries. The zero value means no limit.
 type Limit struct {
 	Word string // "faulty=2", "survivable" or "beyond"
-	// Nodes is how many there are at most, or for "beyond" the number that is exceeded. The last
-	// two words get it from [Surviving].
+	// Nodes is the maximum or, for "beyond", the number to exceed. [Surviving] sets it for "survivable"
+	// and "beyond".
 	Nodes int
 }
 
@@ -27,7 +27,7 @@ const (
 	beyond       = "beyond"
 )
 
-// Beyond reports whether the limit is to be exceeded.
+// Beyond reports whether the schedule must exceed the limit.
 func (l Limit) Beyond() bool { return l.Word == beyond }
 
 // caps reports whether the limit is to be kept.
@@ -44,18 +44,18 @@ func cutLimit(listed []string) (entries []string, l Limit, err error) {
 		case !isLimit(word):
 			entries = append(entries, word)
 		case l.Word != "":
-			return nil, l, fmt.Errorf("the faults have both %s and %s: take one of them", l.Word, word)
+			return nil, l, fmt.Errorf("the fault list has two limits, %s and %s: remove one of them", l.Word, word)
 		default:
 			l.Word = word
 		}
 	}
 	if number, ok := strings.CutPrefix(l.Word, faultyPrefix); ok {
 		if l.Nodes, err = strconv.Atoi(number); err != nil || l.Nodes < 1 {
-			return nil, l, fmt.Errorf("%s: say how many nodes may be faulty at a time, 1 or more", l.Word)
+			return nil, l, fmt.Errorf("%s is not a valid limit: use the number of nodes that may be faulty at once, 1 or more", l.Word)
 		}
 	}
 	if l.Word != "" && entries == nil {
-		return nil, l, fmt.Errorf("%s limits other faults: name them, as in all,%[1]s", l.Word)
+		return nil, l, fmt.Errorf("%s is a limit and needs faults to apply to, as in all,%[1]s", l.Word)
 	}
 	return entries, l, nil
 }
@@ -68,14 +68,14 @@ func LimitOf(specs []Spec) Limit {
 	return specs[0].Limit
 }
 
-// Surviving gives "survivable" and "beyond" their number: with how many faulty nodes the setting
-// claims to serve. They are refused if that is nil.
+// Surviving resolves the limits "survivable" and "beyond" to nodes, the number of faulty nodes that
+// the setting claims to survive. For those limits a nil nodes is an error.
 func Surviving(specs []Spec, nodes *int) ([]Spec, error) {
 	switch word := LimitOf(specs).Word; {
 	case word != survivable && word != beyond:
 		return specs, nil
 	case nodes == nil:
-		return nil, fmt.Errorf("%s: the setting does not say what it survives: give it Survives, or say a number, as in faulty=1", word)
+		return nil, fmt.Errorf("%s: the setting does not declare how many faulty nodes it survives: set Survives, or use a number, as in faulty=1", word)
 	case word == survivable && *nodes < 1:
 		return nil, errors.New("no fault is survivable: the setting needs all its replicas to serve")
 	}
@@ -135,6 +135,6 @@ func (l *plan) fallsShort() error {
 	if max(most, len(peak(spans))) > l.limit.Nodes {
 		return nil
 	}
-	return fmt.Errorf("these faults do not get beyond the %s that the setting survives: add one that strikes more, such as kill:all",
+	return fmt.Errorf("these faults do not exceed the %s that the setting survives: add a fault that affects more nodes, such as kill:all",
 		textfmt.Plural(l.limit.Nodes, "faulty node"))
 }

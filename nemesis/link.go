@@ -13,7 +13,7 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Link makes links bad, between nodes or from the clients to nodes, without cutting them.
+// Link impairs links, between nodes or from clients to nodes, without cutting them.
 type Link struct {
 	Links []harness.Link
 	harness.Impairment
@@ -53,7 +53,7 @@ func init() { Register(linkKind) }
 // Kind implements harness.Fault.
 func (l *Link) Kind() string { return linkKind.Name }
 
-// Variant returns which variant of its kind it is.
+// Variant returns the effect, such as "delay" or "loss".
 func (l *Link) Variant() string { return string(l.Effect) }
 
 func (l *Link) String() string {
@@ -89,13 +89,13 @@ func (l *Link) Apply(ctx context.Context, w harness.World, lease time.Duration) 
 	return l.setAll(ctx, w, l.Impairment, lease)
 }
 
-// ProveApplied looks at the system's first messages on the links. There may be none yet.
+// ProveApplied checks the system's first messages on the links, if there are any yet.
 func (l *Link) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	t, err := l.await(ctx, w, l.Impairment, feltWatch)
 	return proved(err, t.String())
 }
 
-// ProveInForce looks at all of them. By now some must have been struck.
+// ProveInForce checks all messages so far, and requires that some were impaired.
 func (l *Link) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	t, err := l.await(ctx, w, l.Impairment, feltPatience)
 	if err == nil && t.met == 0 {
@@ -109,7 +109,7 @@ func (l *Link) Heal(ctx context.Context, w harness.World) error {
 	return l.setAll(ctx, w, harness.Impairment{}, 0)
 }
 
-// ProveHealed looks at the messages since: none is struck.
+// ProveHealed verifies that no message has been impaired since the fault was healed.
 func (l *Link) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	t, err := l.await(ctx, w, harness.Impairment{}, feltWatch)
 	t.healed = true
@@ -149,15 +149,15 @@ func (l *Link) fits(c harness.Carried, want harness.Impairment, now int64) error
 	loses := want.Effect == harness.LinkLoss || want.Effect == harness.LinkCorrupt
 	switch {
 	case c.Impairment != want || c.Since > l.set:
-		return errors.New("the link is not as it was set, or has not been all the while")
+		return errors.New("the link did not keep the requested impairment throughout")
 	case want == harness.Impairment{} && c.Lost+c.Copies+c.Resets > 0:
-		return fmt.Errorf("%s own messages are still struck", whose(l))
+		return fmt.Errorf("%s own messages are still impaired", whose(l))
 	case want.Effect == harness.LinkDelay && tooMany(c.Arrived-c.Late, c.Sent, 1-want.Share):
 		return fmt.Errorf("%d of %s own %d messages were not late", c.Arrived-c.Late, whose(l), c.Sent)
 	case loses && tooMany(c.Arrived, c.Sent, 1-want.Share):
 		return fmt.Errorf("%d of %s own %d messages have arrived", c.Arrived, whose(l), c.Sent)
 	case loses && tooMany(c.Lost, c.Sent, want.Share):
-		return fmt.Errorf("%d of %s own %d messages got lost, more than their share", c.Lost, whose(l), c.Sent)
+		return fmt.Errorf("%d of %s own %d messages were lost, more than the requested share", c.Lost, whose(l), c.Sent)
 	case want.Effect == harness.LinkRate && 8*float64(c.Bytes) > rateSlack*float64(want.Rate)*lasted.Seconds():
 		return fmt.Errorf("%d bytes have arrived in %s, more than the rate allows", c.Bytes, textfmt.Span(lasted))
 	case c.Bypassed > 0:
@@ -233,10 +233,10 @@ func (t tally) String() string {
 	return text
 }
 
-// Validate refuses a stored fault that could not have been drawn.
+// Validate returns an error if the fields of a stored fault are invalid.
 func (l *Link) Validate() error {
 	if len(l.Links) == 0 || slices.ContainsFunc(l.Links, func(k harness.Link) bool { return k.From == k.To }) {
-		return errors.New("a link fault needs Links, each from one node to another")
+		return errors.New("a link fault needs Links, each between two different nodes")
 	}
 	for _, k := range l.Links {
 		if err := l.ValidateOn(k); err != nil {

@@ -50,7 +50,7 @@ func parsePair(text string) ([]harness.Link, error) {
 
 func linkConflicts(d Draw) error {
 	if _, pair := linkPair.In(d); pair && (d.Has(ofClients) || d.Target() != "") {
-		return errors.New("it says twice what it strikes: make two entries of it")
+		return errors.New("a node pair cannot be combined with a target: use two entries")
 	}
 	if d.Has(ofClients) && d.Has(linkDuplicate) {
 		return harness.Impairment{Effect: harness.LinkDuplicate}.ValidateOn(harness.Link{From: harness.Clients})
@@ -135,7 +135,7 @@ func checkPairs(specs []Spec, nodes int) error {
 	for _, s := range specs {
 		pair, ok := linkPair.In(Draw{options: strings.Split(s.Options, ":")})
 		if ok && max(pair[0].From, pair[0].To) >= nodes {
-			return fmt.Errorf("the fault %s: the nodes are n0 to n%d", s, nodes-1)
+			return fmt.Errorf("fault %s names an unknown node: use n0 to n%d", s, nodes-1)
 		}
 	}
 	return nil

@@ -11,8 +11,8 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// LyingDisk has syncs succeed and make nothing durable. It takes a [Power] meanwhile to show
-// that, and without one it is not proved.
+// LyingDisk makes syncs succeed without making data durable. It has an effect, and can be verified,
+// only if a [Power] fault occurs while it is active.
 type LyingDisk struct {
 	Targets []int
 	Files   harness.Files `json:",omitempty"`
@@ -35,13 +35,13 @@ var lyingKind = Kind{
 	New: func() harness.Fault { return &LyingDisk{} },
 }
 
-// Noticeable refuses a list with a fault that no system could notice without another one.
+// Noticeable returns an error if a fault in the list has no effect without one that is missing.
 func Noticeable(specs []Spec) error {
 	index := func(t harness.Traits) int {
 		return slices.IndexFunc(specs, func(s Spec) bool { return s.Traits().Any(t) })
 	}
 	if i := index(harness.IgnoresSyncs); i >= 0 && index(harness.LosesUnsynced) < 0 {
-		return fmt.Errorf("only a loss of power shows that a disk has lied, so %[1]s alone tests nothing: take %[1]s,power", specs[i].Told())
+		return fmt.Errorf("%[1]s has no effect without a power loss: use %[1]s,power", specs[i].Told())
 	}
 	return nil
 }
@@ -49,7 +49,7 @@ func Noticeable(specs []Spec) error {
 // Kind implements harness.Fault.
 func (l *LyingDisk) Kind() string { return diskKind }
 
-// Variant is "lying".
+// Variant returns "lying".
 func (l *LyingDisk) Variant() string { return lyingKind.Name }
 
 func (l *LyingDisk) String() string {
@@ -69,8 +69,8 @@ func (l *LyingDisk) Apply(ctx context.Context, w harness.World, lease time.Durat
 	return setDisks(ctx, w, l.Targets, l.disk(), lease)
 }
 
-// ProveApplied sees that the disks lie. Their nodes may be without power just now, so none
-// need have synced yet.
+// ProveApplied verifies that the disks ignore syncs. It does not require a sync yet, because the
+// nodes may be powered off.
 func (l *LyingDisk) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	var met lies
 	err := watch(ctx, w, feltWatch, func() (noticed bool, err error) {
@@ -80,7 +80,7 @@ func (l *LyingDisk) ProveApplied(ctx context.Context, w harness.World) (string, 
 	return proved(err, l.tell(met))
 }
 
-// ProveInForce sees that a node has had syncs ignored, and has lost something too.
+// ProveInForce verifies that some node both had syncs ignored and lost data.
 func (l *LyingDisk) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	met, err := l.own(ctx, w)
 	if err == nil && !met.exposed {
@@ -129,11 +129,11 @@ func (l *LyingDisk) Heal(ctx context.Context, w harness.World) error {
 	return setDisks(ctx, w, l.Targets, harness.Disk{}, 0)
 }
 
-// ProveHealed watches no sync be ignored.
+// ProveHealed verifies that syncs are no longer ignored.
 func (l *LyingDisk) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	err := each(ctx, w, l.Targets, func(ctx context.Context, _, n int) error { return healthy(ctx, w, n) })
 	return proved(err, "no sync of "+nodeList(l.Targets)+" is ignored any more")
 }
 
-// Validate refuses a malformed pattern.
+// Validate returns an error if the file pattern is malformed.
 func (l *LyingDisk) Validate() error { return l.Files.Validate() }

@@ -11,20 +11,18 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// Members changes who belongs to the cluster, while it serves: a node joins, one
-// leaves, or one takes the place of another. The fault is the change itself. It is
-// over when it is through, and nothing is undone.
+// Members changes the membership of a running cluster: a node joins, leaves or is replaced. The
+// fault ends when the change is complete, and healing does not undo it.
 //
-//	apply   the disk is lost, or nothing has happened yet; a member is asked for
-//	        the change until it is certain
-//	heal    the change comes through at every member; who has left is switched off
+//	apply   wipe the old node if Lost is set; request the change until a member accepts it
+//	heal    wait until every member has completed the change; shut down removed nodes
 type Members struct {
 	What   string // join, leave or replace
-	Of     []int  // the members before
+	Of     []int  // the members before the change
 	Add    []int
 	Remove []int
-	// Lost: the removed nodes die and their disks are gone, and then they are
-	// replaced. Otherwise they serve until the change is through.
+	// Lost kills the removed nodes and wipes their disks before they are replaced. Otherwise they serve
+	// until the change is complete.
 	Lost bool
 
 	asked bool // somebody was asked for the change
@@ -39,13 +37,13 @@ const (
 	replaceLive = "live" // the old node serves until the new one has taken over
 )
 
-// LosesDisk says that it may take the disk of a member away for good.
+// LosesDisk reports whether the entry may permanently destroy a member's disk.
 func (s Spec) LosesDisk() bool { return s.Kind == replaces && s.Variant != replaceLive }
 
 func init() {
-	Register(membersKind(joins, harness.AddsNode, "let a node with an empty disk join"))
-	Register(membersKind(leaves, harness.RemovesNode, "let a node leave"))
-	Register(membersKind(replaces, harness.AddsNode|harness.RemovesNode, "put a node with an empty disk in the place of another", replaceLost, replaceLive))
+	Register(membersKind(joins, harness.AddsNode, "add a node with an empty disk to the cluster"))
+	Register(membersKind(leaves, harness.RemovesNode, "remove a node from the cluster"))
+	Register(membersKind(replaces, harness.AddsNode|harness.RemovesNode, "replace a node with a new one that has an empty disk", replaceLost, replaceLive))
 }
 
 func membersKind(name string, traits harness.Traits, doc string, variants ...string) Kind {
@@ -114,8 +112,7 @@ const (
 	membersPoll = 10 * time.Millisecond
 )
 
-// Apply waits for any change before, so that no two are made at a time, and then
-// has the members changed.
+// Apply waits for any earlier change to complete, then requests this one.
 func (m *Members) Apply(ctx context.Context, w harness.World, lease time.Duration) error {
 	s, err := reconfigurable(w)
 	if err != nil {
@@ -150,7 +147,7 @@ func (m *Members) Apply(ctx context.Context, w harness.World, lease time.Duratio
 	})
 }
 
-// ProveApplied asks the members whether one of them knows of the change.
+// ProveApplied verifies that a member reports the new membership.
 func (m *Members) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	s, err := reconfigurable(w)
 	if err != nil {
@@ -175,15 +172,13 @@ func (m *Members) ProveApplied(ctx context.Context, w harness.World) (string, er
 	return evidence + ", " + nodeList(m.Remove) + " is down for good", m.gone(ctx, w)
 }
 
-// ProveInForce asks again: a change that somebody knew of is not forgotten, whether it
-// has come through by now or not. The members are the system, so what they say is what
-// it felt.
+// ProveInForce verifies that a member still reports the new membership, whether or not the change
+// is complete.
 func (m *Members) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	return m.ProveApplied(ctx, w)
 }
 
-// Heal waits until the change is through at every member, and switches the nodes
-// off that have left.
+// Heal waits until every member has completed the change, then shuts down the removed nodes.
 func (m *Members) Heal(ctx context.Context, w harness.World) error {
 	if !m.asked {
 		return nil // there is no change to wait for
@@ -201,8 +196,8 @@ func (m *Members) Heal(ctx context.Context, w harness.World) error {
 	return each(ctx, w, m.Remove, func(ctx context.Context, _, n int) error { return w.Wipe(ctx, n) })
 }
 
-// ProveHealed sees that all members agree on who they are, and that those who are
-// none are gone. That the new ones have records and serve is seen by the run.
+// ProveHealed verifies that all members agree on the membership and that the removed nodes are
+// down. The rest of the run shows whether new members have the data and serve it.
 func (m *Members) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	s, err := reconfigurable(w)
 	if err != nil {
@@ -300,12 +295,12 @@ func reconfigurable(w harness.World) (harness.Reconfigurable, error) {
 	}
 	s, ok := w.System().(harness.Reconfigurable)
 	if !ok {
-		return nil, fmt.Errorf("the world %s says that its members can be changed, and its system %T is no harness.Reconfigurable", w.Name(), w.System())
+		return nil, fmt.Errorf("the %s world supports membership changes, but its system %T does not implement harness.Reconfigurable", w.Name(), w.System())
 	}
 	return s, nil
 }
 
-// Validate refuses a stored fault that could not have been drawn.
+// Validate returns an error if the fields of a stored fault are invalid.
 func (m *Members) Validate() error {
 	of := func(n int) bool { return slices.Contains(m.Of, n) }
 	switch {
@@ -314,9 +309,9 @@ func (m *Members) Validate() error {
 	case m.What != joins && len(m.Remove) != 1, m.What == joins && len(m.Remove) != 0:
 		return fmt.Errorf("%s removes the nodes %v", m.What, m.Remove)
 	case slices.ContainsFunc(m.Add, of):
-		return fmt.Errorf("%s adds a node that is a member already: %v to %v", m.What, m.Add, m.Of)
+		return fmt.Errorf("%s adds a node that is already a member: %v to %v", m.What, m.Add, m.Of)
 	case !slices.ContainsFunc(m.Remove, of) && m.What != joins:
-		return fmt.Errorf("%s removes a node that is no member: %v of %v", m.What, m.Remove, m.Of)
+		return fmt.Errorf("%s removes a node that is not a member: %v of %v", m.What, m.Remove, m.Of)
 	}
 	return nil
 }

@@ -194,8 +194,8 @@ func TestChangesThatCannotBeAreRefused(t *testing.T) {
 		want   string
 	}{
 		{gossiping(t), spares, ""},
-		{gossiping(t), spares - 1, "start it with as many as nemesis.Spares says"},
-		{fixed{gossiping(t)}, spares, `the world sim cannot do the fault replace: the members of "fixed" cannot be changed: implement harness.Reconfigurable`},
+		{gossiping(t), spares - 1, "use the number that nemesis.Spares returns"},
+		{fixed{gossiping(t)}, spares, `the sim world does not support the fault replace: the members of "fixed" cannot be changed: implement harness.Reconfigurable`},
 	} {
 		w, err := sim.New(sim.Config{System: c.system, Nodes: 3, Spares: c.spares})
 		require.NoError(t, err)

@@ -58,7 +58,7 @@ func (k *Kill) validateMoment() error {
 	case !slices.Contains(moments, string(k.Moment)):
 		return textfmt.Unknown("moment", string(k.Moment), moments)
 	case k.Grace > 0 || k.Restart != "":
-		return errors.New("a kill at a Moment has no Grace and no Restart")
+		return errors.New("a kill with a Moment cannot have Grace or Restart")
 	}
 	return nil
 }

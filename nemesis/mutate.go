@@ -9,13 +9,12 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// Mutate returns a schedule in which one episode is left out, shorter, moved or repeated, within
-// a fault phase of that length. It is unchanged if no mutation fits. The result shares its
-// faults with the argument, so only one of the two may be run.
+// Mutate returns a schedule in which one episode is removed, shortened, moved or repeated, within a
+// fault phase of the given length. It returns the schedule unchanged if no mutation fits. The
+// result shares its faults with the argument, so run only one of the two.
 //
-// What the schedule's list asked for stays true, except for times and numbers of episodes: no
-// kind or variant comes or goes, a [Limit] that was kept is kept, changes of the members stay as
-// they are, and no faults come to overlap that would spoil each other's proofs.
+// Only the times and the number of episodes change. The set of kinds and variants, a [Limit] and
+// all membership changes are preserved, and faults that cannot be verified together never overlap.
 func Mutate(rng *rand.Rand, schedule []harness.Episode, length time.Duration) []harness.Episode {
 	for range redraws * len(schedule) {
 		i := rng.IntN(len(schedule))

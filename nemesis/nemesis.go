@@ -11,8 +11,7 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Spares is how many spare nodes a cluster of that many nodes needs for a
-// schedule.
+// Spares returns the number of spare nodes that a cluster of the given size needs for a schedule.
 func Spares(nodes int, episodes []harness.Episode) int {
 	spares := 0
 	for _, e := range episodes {
@@ -25,7 +24,7 @@ func Spares(nodes int, episodes []harness.Episode) int {
 	return spares
 }
 
-// Spec is one entry of a nemesis list: a kind, or one variant of it.
+// Spec is one entry of a fault list: a kind, with an optional variant, options and timing.
 type Spec struct {
 	Kind, Variant string
 	Options       string // what follows the variant: "sync:all" of "disk:eio:sync:all"
@@ -38,13 +37,13 @@ func (s Spec) String() string {
 	return strings.Join(fields, ":") + s.When.String()
 }
 
-// Has reports whether it has the word, as an option or as its variant.
+// Has reports whether word is the entry's variant or one of its options.
 func (s Spec) Has(word string) bool {
 	return s.Variant == word || slices.Contains(strings.Split(s.Options, ":"), word)
 }
 
-// Variants returns a Spec for each variant that may be drawn for one without; none for one
-// that has its variant.
+// Variants returns one Spec for each variant that may be drawn for the entry. It returns nil if the
+// entry already names a variant.
 func (s Spec) Variants() []Spec {
 	k, err := kindNamed(s.Kind)
 	if err != nil || s.Variant != "" {
@@ -59,11 +58,11 @@ func (s Spec) Variants() []Spec {
 	return all
 }
 
-// SpecOf returns a fault's kind, with its variant if it tells that.
+// SpecOf returns a fault's kind and, if the fault reports one, its variant.
 func SpecOf(f harness.Fault) Spec { return Spec{Kind: f.Kind(), Variant: harness.VariantOf(f)} }
 
-// Told returns as much of a spec as its faults tell of themselves, see [SpecOf]. None tells its
-// options, or a variant that is only a size.
+// Told returns the part of the entry that [SpecOf] can recover from its faults. That part excludes
+// options, and variants that are only a size.
 func (s Spec) Told() Spec {
 	if k, err := kindNamed(s.Kind); err != nil || k.VariantNeeds == nil && k.VariantTraits == nil || slices.Contains(k.untold, s.Variant) || slices.Contains(sizes, s.Variant) {
 		return Spec{Kind: s.Kind}
@@ -71,8 +70,8 @@ func (s Spec) Told() Spec {
 	return Spec{Kind: s.Kind, Variant: s.Variant}
 }
 
-// Overlaps reports whether two specs may mean the same fault. One without a variant may be
-// any of its kind, except that s then means no variant that has to be named.
+// Overlaps reports whether two entries may produce the same fault. An entry without a variant
+// matches every variant of its kind, except that s does not match those in [Kind.OnlyNamed].
 func (s Spec) Overlaps(other Spec) bool {
 	if k, err := kindNamed(s.Kind); err == nil && s.Variant == "" && slices.Contains(k.OnlyNamed, other.Variant) {
 		return false
@@ -80,8 +79,8 @@ func (s Spec) Overlaps(other Spec) bool {
 	return s.Kind == other.Kind && (s.Variant == "" || other.Variant == "" || s.Variant == other.Variant)
 }
 
-// Needs returns what a world must be able to do for it; "": nothing, or that depends on the
-// variant that is drawn.
+// Needs returns the capability that the entry requires of a world. It returns "" if there is none,
+// or if the capability depends on the variant that is drawn.
 func (s Spec) Needs() harness.Capability {
 	k, _ := kindNamed(s.Kind) // of an unknown kind no need is known
 	return cmp.Or(k.VariantNeeds[s.Variant], k.Needs)
@@ -105,18 +104,17 @@ func (s Spec) Traits() (all harness.Traits) {
 // traitsOf returns the traits of a fault.
 func traitsOf(f harness.Fault) harness.Traits { return SpecOf(f).Traits() }
 
-// Reconfigures says that it changes the members.
+// Reconfigures reports whether the entry changes the cluster's membership.
 func (s Spec) Reconfigures() bool { return s.Needs() == harness.CanReconfigure }
 
-// Leaves says that a node leaves for good, and no other comes in its place.
+// Leaves reports whether the entry permanently removes a node without replacing it.
 func (s Spec) Leaves() bool {
 	return s.Traits()&(harness.AddsNode|harness.RemovesNode) == harness.RemovesNode
 }
 
-// Parse reads a list such as "partition,kill,clock:jump". An empty list and
-// "none" are no faults; "all" is every kind that any system can be put under.
-// The others have to be named, see Kinds. An entry may end in a [Timing], and one word
-// of the list may be a [Limit].
+// Parse parses a fault list such as "partition,kill,clock:jump". An empty list and "none" mean no
+// faults; "all" means every kind with [Kind.InAll] set. An entry may end in a [Timing], and one
+// word of the list may be a [Limit].
 func Parse(list string) ([]Spec, error) {
 	listed, err := textfmt.Names(list)
 	if err != nil {
@@ -131,7 +129,7 @@ func Parse(list string) ([]Spec, error) {
 		switch word {
 		case "none":
 			if len(listed) > 1 {
-				return nil, fmt.Errorf("the faults %q have none beside others: leave out the one or the others", list)
+				return nil, fmt.Errorf("the fault list %q combines none with faults: remove none or the faults", list)
 			}
 			continue
 		case "all", "mix":
@@ -151,7 +149,7 @@ func Parse(list string) ([]Spec, error) {
 	for i, s := range specs {
 		specs[i].Limit = limit
 		if s.once() && slices.Contains(specs[:i], specs[i]) {
-			return nil, fmt.Errorf("the fault %s is named twice, and a run has one at most", s)
+			return nil, fmt.Errorf("fault %s is listed twice, but can occur only once per run", s)
 		}
 	}
 	if err := checkFollowers(specs); err != nil {
@@ -160,7 +158,8 @@ func Parse(list string) ([]Spec, error) {
 	return specs, nil
 }
 
-// List writes what [Parse] reads. An entry whose kind to follow was taken out loses its timing.
+// List formats specs for [Parse]. An entry that follows a kind not listed before it loses its
+// timing.
 func List(specs []Spec) string {
 	var list []string
 	for i, s := range specs {
@@ -175,7 +174,7 @@ func List(specs []Spec) string {
 	return strings.Join(list, ",")
 }
 
-// IsAll reports whether a list names no fault but by "all".
+// IsAll reports whether a fault list consists of "all" and at most a limit.
 func IsAll(list string) bool {
 	listed, _ := textfmt.Names(list) // Parse refuses it
 	return slices.Equal(slices.DeleteFunc(listed, isLimit), []string{"all"})
@@ -197,8 +196,8 @@ func parseSpec(entry string) (Spec, error) {
 	return k.spec(fields[1:])
 }
 
-// Check says whether the world can do the faults of a schedule here and now;
-// the error tells what is missing. Kinds that are not registered pass.
+// Check returns an error if the world cannot inject the faults of a schedule. The error names the
+// missing requirement. Unregistered kinds are not checked.
 func Check(w harness.World, episodes []harness.Episode) error {
 	for _, e := range episodes {
 		k, err := kindNamed(e.Fault.Kind())
@@ -207,16 +206,16 @@ func Check(w harness.World, episodes []harness.Episode) error {
 		}
 		if s := SpecOf(e.Fault); s.Needs() != "" {
 			if err := w.Supports(s.Needs()); err != nil {
-				return fmt.Errorf("the world %s cannot do the fault %s: %w", w.Name(), s, err)
+				return fmt.Errorf("the %s world does not support the fault %s: %w", w.Name(), s, err)
 			}
 		}
 		if e.Aim != nil {
 			if err := harness.CheckLed(w.System()); err != nil {
-				return fmt.Errorf("the fault %s:%s: %w", k.Name, leader, err)
+				return fmt.Errorf("fault %s:%s: %w", k.Name, leader, err)
 			}
 		}
 		if spares := Spares(w.Nodes(), episodes); spares > w.Spares() {
-			return fmt.Errorf("the world %s cannot do the fault %s: %d nodes join %d others, and it has %d spares: start it with as many as nemesis.Spares says", w.Name(), k.Name, spares, w.Nodes(), w.Spares())
+			return fmt.Errorf("the %s world has too few spare nodes for the fault %s: %d nodes join a cluster of %d, but there are %d spares: use the number that nemesis.Spares returns", w.Name(), k.Name, spares, w.Nodes(), w.Spares())
 		}
 	}
 	return nil

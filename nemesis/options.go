@@ -13,9 +13,9 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Option is something that an entry of a list may say beside its variant, once and in any
-// place: the "50ms" and the "clients" of "link:delay:50ms:clients". It is made by [OneOf], or is
-// part of an [Amount], and a kind lists it in [Kind.Options]:
+// Option is a word that an entry may have in addition to its variant, at most once and in any
+// position: "50ms" and "clients" in "link:delay:50ms:clients". Create one with [OneOf] or as part
+// of an [Amount], and list it in [Kind.Options]:
 //
 //	var delay = Duration("DELAY", time.Millisecond, time.Minute)
 //
@@ -29,10 +29,11 @@ type Option struct {
 	check    func(word string) error // ErrOtherOption, or what is wrong with the value
 }
 
-// ErrOtherOption is what the parser of an [Amount] returns for a word of another form.
-var ErrOtherOption = errors.New("another option")
+// ErrOtherOption is returned by the parser of an [Amount] for a word that belongs to a different
+// option.
+var ErrOtherOption = errors.New("not this option")
 
-// OneOf returns an option of words that exclude each other. [Draw.Has] tells which was given.
+// OneOf returns an option of mutually exclusive words. [Draw.Has] reports which was given.
 func OneOf(choices ...string) Option {
 	return Option{forms: choices, check: func(word string) error {
 		if slices.Contains(choices, word) {
@@ -52,7 +53,7 @@ func either(a, b Option) Option {
 	}}
 }
 
-// For confines the option to some variants; "" stands for an entry that names none.
+// For restricts the option to the given variants; "" matches an entry without a variant.
 func (o Option) For(variants ...string) Option {
 	o.variants = variants
 	return o
@@ -60,7 +61,7 @@ func (o Option) For(variants ...string) Option {
 
 func (o Option) matches(word string) bool { return !errors.Is(o.check(word), ErrOtherOption) }
 
-// Has reports whether the entry has the word, as an option or as its variant.
+// Has reports whether word is the entry's variant or one of its options.
 func (d Draw) Has(word string) bool { return d.Variant == word || slices.Contains(d.options, word) }
 
 // Amount is an option with a value.
@@ -69,10 +70,10 @@ type Amount[T any] struct {
 	parse func(word string) (T, error)
 }
 
-// NewAmount returns an option whose value is read by parse. The form is how help shows it:
-// "DELAY". One such as "every=PERIOD" has to be written with its key, which parse does not get;
-// that tells two amounts of the same unit apart. For a word that is not meant for it parse
-// returns [ErrOtherOption]; any other error refuses the entry.
+// NewAmount returns an option whose value is read by parse. Help shows it as form, such as "DELAY".
+// A form with a key, such as "every=PERIOD", distinguishes two amounts of the same unit: the entry
+// must include the key, and parse receives only the value. If a word belongs to a different option,
+// parse returns [ErrOtherOption]; any other error rejects the entry.
 func NewAmount[T any](form string, parse func(text string) (T, error)) Amount[T] {
 	key := form[:strings.Index(form, "=")+1]
 	a := Amount[T]{parse: func(word string) (none T, err error) {
@@ -88,7 +89,7 @@ func NewAmount[T any](form string, parse func(text string) (T, error)) Amount[T]
 	return a
 }
 
-// In returns the value that the entry gives, if it gives one.
+// In returns the entry's value for the option, and whether the entry has one.
 func (a Amount[T]) In(d Draw) (value T, ok bool) {
 	for _, word := range d.options {
 		if v, err := a.parse(word); err == nil {
@@ -98,7 +99,7 @@ func (a Amount[T]) In(d Draw) (value T, ok bool) {
 	return value, false
 }
 
-// Or returns the value that the entry gives, or else the usual one.
+// Or returns the entry's value for the option, or the given default.
 func (a Amount[T]) Or(d Draw, usual T) T {
 	if v, ok := a.In(d); ok {
 		return v
@@ -134,7 +135,7 @@ func Bytes(form string, least, most int64) Amount[int64] {
 	return scaled(form, least, most, 1024, "B", "KiB", "MiB", "GiB")
 }
 
-// BitRate returns an amount such as 10Mbit, in [least, most] bits a second.
+// BitRate returns an amount such as 10Mbit, in [least, most] bits per second.
 func BitRate(form string, least, most int64) Amount[int64] {
 	return scaled(form, least, most, 1000, "bit", "kbit", "Mbit", "Gbit")
 }
@@ -172,7 +173,7 @@ func ranged[T cmp.Ordered](form string, least, most T, show func(T) string, pars
 		case v >= least && v <= most:
 			return v, nil
 		}
-		return v, fmt.Errorf("%s is out of range: take %s", text, bounds)
+		return v, fmt.Errorf("%s is out of range: use %s", text, bounds)
 	})
 }
 
@@ -228,16 +229,16 @@ func (k *Kind) checkOptions(s Spec, given []string) error {
 			return k.noOption(s.Variant, word)
 		}
 		if err := options[i].check(word); err != nil {
-			return fmt.Errorf("the fault %s: %w", s, err)
+			return fmt.Errorf("fault %s: %w", s, err)
 		}
 		if said[i] != "" {
-			return fmt.Errorf("the fault %s says both %s and %s: make two entries of it", s, said[i], word)
+			return fmt.Errorf("fault %s has both %s and %s: use two entries", s, said[i], word)
 		}
 		said[i] = word
 	}
 	if k.conflicts != nil {
 		if err := k.conflicts(Draw{Variant: s.Variant, options: given}); err != nil {
-			return fmt.Errorf("the fault %s: %w", s, err)
+			return fmt.Errorf("fault %s: %w", s, err)
 		}
 	}
 	return nil
@@ -261,9 +262,9 @@ func (k *Kind) noOption(variant, word string) error {
 	case variant == "" && k.Variants != nil:
 		return textfmt.Unknown("variant of "+k.Name, word, k.Variants)
 	case variant == "" && forms == nil:
-		return fmt.Errorf("the fault %s has no variants", s)
+		return fmt.Errorf("fault %s has no variants", s)
 	case forms == nil:
-		return fmt.Errorf("the fault %s has no options", s)
+		return fmt.Errorf("fault %s has no options", s)
 	}
 	return textfmt.Unknown("option of "+s.String(), word, forms)
 }

@@ -41,11 +41,11 @@ func TestOptions(t *testing.T) {
 	for list, want := range map[string]string{
 		"flood:warm:cold": "says both warm and cold",
 		"kill:one:all":    "says both one and all",
-		"all@2s":          "all takes no options and no times",
+		"all@2s":          "all accepts no options or timing",
 		"delay:50ms":      "write link:delay",
 		"flood:3s":        "needs a variant: flood:late",
 		"flood:big:3s":    "option of flood:big",
-		"flood:big:2GiB":  "2GiB is out of range: take 1KiB to 1GiB",
+		"flood:big:2GiB":  "2GiB is out of range: use 1KiB to 1GiB",
 		"flood:NaN%":      "take 1% to 100%",
 	} {
 		_, err := Parse(list)
@@ -59,7 +59,7 @@ func TestLinkToANodeThatIsNotThereIsRefused(t *testing.T) {
 	specs, err := Parse("link:delay:n0-n3")
 	require.NoError(t, err)
 	_, err = Schedule(1, specs, 3, time.Second)
-	require.ErrorContains(t, err, "the nodes are n0 to n2")
+	require.ErrorContains(t, err, "use n0 to n2")
 	_, err = Schedule(1, specs, 4, time.Second)
 	require.NoError(t, err)
 }

@@ -85,7 +85,7 @@ func TestLinksThatDoTooLittle(t *testing.T) {
 func TestLinkThatLosesTooMuch(t *testing.T) {
 	f := &nemesis.Link{Links: []harness.Link{{From: 0, To: 1}}, Impairment: harness.Impairment{Effect: harness.LinkLoss, Share: 0.1}}
 	w := reporting{carried: harness.Carried{Impairment: f.Impairment, Sent: 1000, Arrived: 700, Lost: 300}}
-	require.ErrorContains(t, w.prove(t, f, f.ProveInForce), "more than their share")
+	require.ErrorContains(t, w.prove(t, f, f.ProveInForce), "more than the requested share")
 }
 
 func TestShortageHasToBeMetAndLifted(t *testing.T) {

@@ -27,9 +27,9 @@ const (
 type Partition struct {
 	ID    string
 	Shape string
-	// Text describes the sides, for people: "n0 n1 | n2".
+	// Text describes the sides for display: "n0 n1 | n2".
 	Text  string
-	Among []int // the nodes it is among, ascending
+	Among []int // all participating nodes, ascending
 	Links []harness.Link
 
 	// The system's own messages on all links when they were cut, and when they
@@ -105,9 +105,8 @@ func allBut(nodes, except []int) []int {
 	return slices.DeleteFunc(slices.Clone(nodes), func(n int) bool { return slices.Contains(except, n) })
 }
 
-// NewPartition cuts the cluster in a shape, with the nodes taking their places
-// in the given order (a permutation of its nodes). A shape that needs more
-// nodes than there are degrades to the nearest that does not.
+// NewPartition returns a partition of the given shape. The nodes take their positions in order, a
+// permutation of the cluster's nodes. If there are too few nodes, a simpler shape is used.
 func NewPartition(id, shape string, order []int) *Partition {
 	n := len(order)
 	if shape == shapeRing && n < 4 {
@@ -178,10 +177,10 @@ func sorted(nodes []int) []int {
 // Kind implements harness.Fault.
 func (p *Partition) Kind() string { return partitionKind.Name }
 
-// String gives the shape and the sides.
+// String returns the shape and the sides.
 func (p *Partition) String() string { return p.Shape + ": " + p.Text }
 
-// Nodes gives the nodes at which something is cut.
+// Nodes returns the nodes at either end of a cut link.
 func (p *Partition) Nodes() []int { return ends(p.Links) }
 
 // ends returns the nodes at either end of some links, ascending.
@@ -209,8 +208,8 @@ func (p *Partition) Apply(ctx context.Context, w harness.World, lease time.Durat
 	return err
 }
 
-// ProveApplied sends probes over all links: exactly the cut ones must drop
-// them. Nor may the system's own messages arrive there.
+// ProveApplied probes all links and verifies that exactly the cut links drop the probes, and that
+// none of the system's messages cross them.
 func (p *Partition) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	if p.Shape == ofClients {
 		return p.clientsStopped(ctx, w, feltWatch, false)
@@ -219,8 +218,7 @@ func (p *Partition) ProveApplied(ctx context.Context, w harness.World) (string, 
 	return evidence, err
 }
 
-// ProveInForce does it once more. By now some of the system's own messages must have
-// been stopped.
+// ProveInForce probes again, and requires that some of the system's messages were blocked.
 func (p *Partition) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	if p.Shape == ofClients {
 		return p.clientsStopped(ctx, w, feltPatience, true)
@@ -263,8 +261,7 @@ func (p *Partition) Heal(ctx context.Context, w harness.World) error {
 	return err
 }
 
-// ProveHealed sends probes over all links: all must arrive, and so must the system's
-// own messages.
+// ProveHealed verifies that probes and the system's messages arrive on all links.
 func (p *Partition) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	if p.Shape == ofClients {
 		return p.clientsBack(ctx, w)
@@ -374,13 +371,13 @@ func (p *Partition) probe(ctx context.Context, w harness.World, cut []harness.Li
 	return fmt.Sprintf("probes dropped on %d links and delivered on %d, as asked", len(cut), len(links)-len(cut)), nil
 }
 
-// Validate refuses a stored fault that could not have been drawn.
+// Validate returns an error if the fields of a stored fault are invalid.
 func (p *Partition) Validate() error {
 	if len(p.Among) < 2 && p.Shape != ofClients {
-		return errors.New("a partition is among two nodes or more: the schedule may be of an earlier version")
+		return errors.New("a partition needs at least two nodes in Among: the schedule may be from an earlier version")
 	}
 	if len(p.Links) == 0 {
-		return errors.New("a partition without Links cuts nothing")
+		return errors.New("a partition needs at least one entry in Links")
 	}
 	all := p.all()
 	for _, l := range p.Links {

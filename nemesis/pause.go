@@ -11,11 +11,11 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Pause stops processes from running, without their noticing: what a long
-// garbage collection, a VM migration or an overloaded machine does.
+// Pause freezes processes without their knowledge, as a long garbage collection, a VM migration or
+// an overloaded machine does.
 type Pause struct {
 	Targets []int
-	// Signal says that it is done by SIGSTOP, and not by the freezer.
+	// Signal selects SIGSTOP instead of the cgroup freezer.
 	Signal bool `json:",omitempty"`
 
 	since int64            // when they were seen standing still
@@ -30,7 +30,7 @@ const sigstop = "sigstop"
 
 var pauseKind = Kind{
 	Name:         "pause",
-	Doc:          "stop the processes of nodes, and let them go on later",
+	Doc:          "pause the nodes' processes and resume them later",
 	Variants:     append(slices.Clone(sizes), sigstop),
 	OnlyNamed:    []string{sigstop},
 	Options:      []Option{Target},
@@ -54,7 +54,7 @@ func init() { Register(pauseKind) }
 // Kind implements harness.Fault.
 func (p *Pause) Kind() string { return pauseKind.Name }
 
-// Variant returns "sigstop" for a pause by that signal. The other variants differ in size only.
+// Variant returns "sigstop" if Signal is set, and "" otherwise.
 func (p *Pause) Variant() string {
 	if p.Signal {
 		return sigstop
@@ -81,7 +81,7 @@ func (p *Pause) Apply(ctx context.Context, w harness.World, lease time.Duration)
 	return each(ctx, w, p.Targets, func(ctx context.Context, i, n int) error { return pause(ctx, n, lease) })
 }
 
-// ProveApplied watches the processes make no progress.
+// ProveApplied verifies that the processes make no progress.
 func (p *Pause) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	still := make([]harness.Status, len(p.Targets))
 	err := each(ctx, w, p.Targets, func(ctx context.Context, i, n int) (err error) {
@@ -98,7 +98,7 @@ func (p *Pause) ProveApplied(ctx context.Context, w harness.World) (string, erro
 	return p.ProveInForce(ctx, w)
 }
 
-// ProveInForce sees that the processes have made no progress since they were paused.
+// ProveInForce verifies that the processes have made no progress since they were paused.
 func (p *Pause) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	if p.still == nil {
 		return "", errors.New("they were never seen standing still")
@@ -132,7 +132,7 @@ func (p *Pause) Heal(ctx context.Context, w harness.World) error {
 	return each(ctx, w, p.Targets, func(ctx context.Context, i, n int) error { return w.Resume(ctx, n) })
 }
 
-// ProveHealed sees that the processes may run again, and do.
+// ProveHealed verifies that the processes make progress again.
 func (p *Pause) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	err := each(ctx, w, p.Targets, func(ctx context.Context, i, n int) error {
 		for {

@@ -11,11 +11,11 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// Power switches machines off, all at the same moment, and on again. Their processes end as
-// those of a [Kill] do, and what was not synced may be gone.
+// Power cuts the power of machines simultaneously, and later restores it. Their processes exit as
+// in a [Kill], and unsynced data may be lost.
 type Power struct {
 	Kill
-	// Loss says what is gone.
+	// Loss selects which unsynced data is lost.
 	Loss harness.PowerLoss `json:",omitempty"`
 
 	lost *harness.DataLoss
@@ -36,7 +36,7 @@ const powerTraits = killTraits | harness.LosesUnsynced | harness.OnFiles
 
 var powerKind = Kind{
 	Name:         "power",
-	Doc:          "switch machines off, often during a sync: what was not synced may be gone (containers: only when named)",
+	Doc:          "cut power, often during a sync; unsynced data may be lost (containers: only when named)",
 	Variants:     slices.Concat(sizes, losses),
 	OnlyNamed:    losses,
 	VariantNeeds: lossNeeds(),
@@ -68,7 +68,7 @@ func init() { Register(powerKind) }
 // Kind implements harness.Fault.
 func (p *Power) Kind() string { return powerKind.Name }
 
-// Variant returns what was chosen to be lost. The other variants differ in size only.
+// Variant returns Loss as a string. It never returns a size.
 func (p *Power) Variant() string { return string(p.Loss) }
 
 func (p *Power) String() string {
@@ -78,7 +78,7 @@ func (p *Power) String() string {
 	return p.Variant() + ": " + p.Kill.String()
 }
 
-// Validate refuses a stored fault that could not have been drawn.
+// Validate returns an error if the fields of a stored fault are invalid.
 func (p *Power) Validate() error { return errors.Join(p.Kill.Validate(), p.Loss.Validate()) }
 
 // Apply implements harness.Fault.
@@ -119,12 +119,12 @@ func (p *Power) noteLostFiles(ctx context.Context, w harness.World) error {
 	return nil
 }
 
-// DataLoss returns the files that lost data when the fault was last applied; nil if none did. They
-// are no part of the evidence, which is in the hashes by which stored runs are replayed.
+// DataLoss returns the files that lost data when the fault was last applied, or nil. They are not
+// part of the evidence, because the history hash covers the evidence.
 func (p *Power) DataLoss() *harness.DataLoss { return p.lost }
 
-// ProveApplied sees that the processes are gone, and that a chosen loss has taken something of
-// its sort from them.
+// ProveApplied verifies that the processes have exited and, if Loss is set, that data of that type
+// was lost.
 func (p *Power) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	evidence, err := p.Kill.ProveApplied(ctx, w)
 	if err != nil || p.Loss == harness.LoseAny {
@@ -173,8 +173,8 @@ func (t toll) String() string {
 	return fmt.Sprintf("%s or torn (%d bytes), and of %d changes of names %d are undone", t.ofWrites(), t.bytes, t.names, t.undone)
 }
 
-// ProveHealed sees that other processes run, and that something was lost: of what the nodes
-// had not synced, or else of what was written for a trial.
+// ProveHealed verifies that new processes are running and that the disks discard unsynced data,
+// either the nodes' own or a probe's.
 func (p *Power) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	evidence, now, err := p.restarted(ctx, w)
 	if err != nil || now == nil {
@@ -186,7 +186,7 @@ func (p *Power) ProveHealed(ctx context.Context, w harness.World) (string, error
 		case err != nil:
 			return "", err
 		case disk.Spared > 0:
-			return "", fmt.Errorf("n%d: its disk has kept everything that was not synced: this was no loss of power", n)
+			return "", fmt.Errorf("n%d: its disk kept all unsynced data, so the power loss had no effect", n)
 		}
 	}
 	t := p.toll(now)

@@ -12,8 +12,8 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Shortage leaves nodes too little processor time, memory or descriptors. A process may end
-// because of that. It is started again when the limit is lifted.
+// Shortage limits the CPU time, memory or file descriptors of nodes. A process that exits as a
+// result is restarted when the limit is lifted.
 type Shortage struct {
 	Targets []int
 	Limit   harness.Limit
@@ -32,7 +32,7 @@ var (
 )
 
 func init() {
-	k := kindOf(resourceKind, "leave nodes little processor time, memory or few file descriptors",
+	k := kindOf(resourceKind, "limit the nodes' CPU time, memory or file descriptors",
 		shortageOf(harness.CPU, harness.LimitsCPU, drawCPU, cpuQuota.Option),
 		shortageOf(harness.Memory, harness.LimitsMemory, drawMemory, either(memoryShare.Option, memoryBytes.Option)),
 		shortageOf(harness.Descriptors, harness.LimitsDescriptors, drawDescriptors, spareFiles.Option))
@@ -100,7 +100,7 @@ func (s *Shortage) Apply(ctx context.Context, w harness.World, lease time.Durati
 	})
 }
 
-// ProveApplied waits until one of the nodes has met its limit.
+// ProveApplied waits until one of the nodes has reached its limit.
 func (s *Shortage) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	err := watch(ctx, w, feltPatience, func() (bool, error) {
 		met, err := s.met(ctx, w)
@@ -112,7 +112,7 @@ func (s *Shortage) ProveApplied(ctx context.Context, w harness.World) (string, e
 	return s.ProveInForce(ctx, w)
 }
 
-// ProveInForce sees that the limits are still there, and counts how often they were met.
+// ProveInForce verifies that the limits are still set, and counts how often they were reached.
 func (s *Shortage) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	met, err := s.met(ctx, w)
 	if err == nil && len(met) == 0 {
@@ -170,7 +170,7 @@ func (s *Shortage) Heal(ctx context.Context, w harness.World) error {
 	return each(ctx, w, s.Targets, func(ctx context.Context, _, n int) error { return w.SetLimit(ctx, n, harness.Limit{}, 0) })
 }
 
-// ProveHealed sees that the limits are gone, and that processes which ended were started again.
+// ProveHealed verifies that the limits are lifted and that exited processes were restarted.
 func (s *Shortage) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	if s.incarnations == nil {
 		return "", errors.New("it was never applied")
@@ -190,5 +190,5 @@ func (s *Shortage) ProveHealed(ctx context.Context, w harness.World) (string, er
 	return proved(err, "the limits of "+nodeList(s.Targets)+" are as before"+strings.Join(restarts, ""))
 }
 
-// Validate refuses a stored fault that could not have been drawn.
+// Validate returns an error if the fields of a stored fault are invalid.
 func (s *Shortage) Validate() error { return s.Limit.Validate() }

@@ -23,5 +23,5 @@ func TestAmountsOfResources(t *testing.T) {
 		require.ErrorContains(t, nemesis.Check(world(t), episodes), "state machines")
 	}
 	_, err := nemesis.Parse("resource:memory:50%:64MiB")
-	require.ErrorContains(t, err, "says both")
+	require.ErrorContains(t, err, "has both")
 }

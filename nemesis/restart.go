@@ -140,9 +140,9 @@ func (k *Kill) validateRestart() error {
 	case k.Restart != "" && !slices.Contains(restartVariants, k.Restart):
 		return textfmt.Unknown("restart", k.Restart, restartVariants)
 	case k.Restart != "" && k.Grace > 0:
-		return errors.New("a kill has a Grace or a Restart, not both")
+		return errors.New("a kill cannot have both Grace and Restart")
 	case (k.Restart == restartLoop) != (len(k.Lives) > 0), len(k.Lives) > mostLives:
-		return fmt.Errorf("a kill in a loop has 1 to %d Lives, and no other kill has any", mostLives)
+		return fmt.Errorf("a kill loop needs 1 to %d Lives, and other kills must have none", mostLives)
 	}
 	for _, life := range k.Lives {
 		if err := (rangecheck.Range[time.Duration]{Field: "Lives", Most: longestLife}).Check(life); err != nil {

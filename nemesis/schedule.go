@@ -14,29 +14,26 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Schedule draws the episodes of a fault phase: a pure function of its
-// arguments. Every spec has a timeline of its own, in which its episodes
-// follow each other with gaps between; timelines overlap. Two partitions never
-// overlap, nor do two changes of the members, nor two process faults or two disk
-// faults on one node, because each fault must be able to prove its effect and its healing. So
-// a node that joins or leaves is left alone meanwhile, and faults strike those
-// who are members at the time. Nodes that join have the numbers from nodes on,
-// see [Spares].
+// Schedule draws the episodes of a fault phase. It is a pure function of its arguments.
 //
-// Every spec gets at least one episode, unless the cluster is too small for it
-// or the others leave it no gap. That is an error for one with fixed times, for one that only its
-// options or size tell from another of its kind, and in a list with a
-// [Limit], a number of episodes, an entry that follows another, or the target leader or same. So is
-// a [Timing] that does not fit the length.
+// Each spec has its own timeline of episodes and gaps, and the timelines overlap. So that each
+// fault can be verified, these never overlap: two partitions, two membership changes, and two
+// process faults or two disk faults on one node. Faults target current members only, and never a
+// node that is joining or leaving. Joining nodes are numbered from nodes upward; see [Spares].
+//
+// Each spec gets at least one episode, unless the cluster is too small or the other specs leave no
+// gap. That is an error if the spec has fixed times or differs from one of its kind only in options
+// or size, or if the list has a [Limit], an episode count, an entry that follows a different one,
+// or the target leader or same. A [Timing] that does not fit the length is also an error.
 func Schedule(seed uint64, specs []Spec, nodes int, length time.Duration) ([]harness.Episode, error) {
 	return ScheduleOf(func(Spec) bool { return true }, seed, specs, nodes, length)
 }
 
-// ScheduleOf is [Schedule] for a run in which not every variant is possible: for a spec
-// that names none, [Draw.Choose] draws only those that are.
+// ScheduleOf is like [Schedule], but for a spec without a variant [Draw.Choose] draws only the
+// variants that possible accepts.
 func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, length time.Duration) ([]harness.Episode, error) {
 	if length <= 0 && len(specs) > 0 {
-		return nil, fmt.Errorf("the fault phase must have a length, not %v", length)
+		return nil, fmt.Errorf("the fault phase must have a positive length, not %v", length)
 	}
 	for _, s := range specs {
 		if _, err := kindNamed(s.Kind); err != nil {
@@ -181,9 +178,9 @@ func (l *plan) leftOut(strict bool) error {
 			why = fmt.Sprintf("more than %s would be faulty at a time (%s)", textfmt.Plural(l.limit.Nodes, "node"), l.limit.Word)
 		}
 		if s.Has(same) {
-			why += ", or nobody was struck before it"
+			why += ", or no earlier fault has a target to reuse"
 		}
-		return fmt.Errorf("%s has no place in the schedule: %s, or another fault has the network or the nodes at that time", s, why)
+		return fmt.Errorf("%s cannot be scheduled: %s, or a different fault occupies the network or the nodes at that time", s, why)
 	}
 	return nil
 }
@@ -308,7 +305,7 @@ type storedAim struct {
 	Faults json.RawMessage `json:"faults"`
 }
 
-// Encode stores a schedule as JSON, so that it can be replayed as it was.
+// Encode returns a schedule as JSON, for exact replay.
 func Encode(episodes []harness.Episode) ([]byte, error) {
 	out := make([]stored, len(episodes))
 	for i, e := range episodes {
@@ -335,7 +332,7 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 // changed by hand.
 type validated interface{ Validate() error }
 
-// Decode reads what Encode stored.
+// Decode parses the output of [Encode].
 func Decode(data []byte) ([]harness.Episode, error) {
 	var in []stored
 	if err := json.Unmarshal(data, &in); err != nil {
@@ -348,7 +345,7 @@ func Decode(data []byte) ([]harness.Episode, error) {
 		}
 		k, err := kindNamed(s.Kind)
 		if err != nil {
-			return nil, fmt.Errorf("episode %d of the schedule: %w; a kind of another module is there in programs that import it", i, err)
+			return nil, fmt.Errorf("episode %d of the schedule: %w; a custom fault kind is available only in programs that import its package", i, err)
 		}
 		if k.parts != nil {
 			if k, err = k.as(s.Variant); err != nil {
@@ -384,7 +381,7 @@ func (k *Kind) readEpisode(s stored) (e harness.Episode, err error) {
 		}
 	}
 	if e.Fault == nil {
-		return e, errors.New("it has no fault for any leader")
+		return e, errors.New("the episode has no fault for any leader")
 	}
 	return e, nil
 }
@@ -394,7 +391,7 @@ func (k *Kind) read(data []byte) (harness.Fault, error) {
 	f := k.New()
 	err := json.Unmarshal(data, f)
 	if err == nil && k.On != Network && len(f.Nodes()) == 0 {
-		err = fmt.Errorf("the %s fault strikes no node", k.Name)
+		err = fmt.Errorf("the %s fault targets no node", k.Name)
 	}
 	if v, ok := f.(validated); ok && err == nil {
 		err = v.Validate()
@@ -409,7 +406,7 @@ func (k *Kind) read(data []byte) (harness.Fault, error) {
 // case that is kept of a failure, would show nothing.
 func (k *Kind) keeps(f harness.Fault) error {
 	if f.Kind() != k.Name {
-		return fmt.Errorf("the kind of fault %q draws a fault that calls itself %q: let its method Kind return the name", k.Name, f.Kind())
+		return fmt.Errorf("fault kind %q draws a fault whose Kind method returns %q: return the name of the kind", k.Name, f.Kind())
 	}
 	data, err := json.Marshal(f)
 	if err != nil {
@@ -420,7 +417,7 @@ func (k *Kind) keeps(f harness.Fault) error {
 		return fmt.Errorf("the %s fault cannot be read back from %s: %w", k.Name, data, err)
 	}
 	if back.Kind() != k.Name || back.String() != f.String() || !slices.Equal(back.Nodes(), f.Nodes()) {
-		return fmt.Errorf("the %s fault %s is another one when it is read back from %s: what it is made of has to be in exported fields", k.Name, f, data)
+		return fmt.Errorf("the %s fault %s changes when it is read back from %s: keep its parameters in exported fields", k.Name, f, data)
 	}
 	return nil
 }

@@ -138,7 +138,7 @@ func TestParse(t *testing.T) {
 		{"kill:one:sync", nil, "unknown option of kill:one"},
 		{"meteor", nil, "unknown fault"},
 		{"kill:gently", nil, "unknown variant of kill"},
-		{"leave,leave", nil, "named twice"},
+		{"leave,leave", nil, "listed twice"},
 	} {
 		got, err := Parse(c.list)
 		if c.err != "" {

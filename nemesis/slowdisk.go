@@ -11,7 +11,7 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// SlowDisk makes syncs take longer.
+// SlowDisk delays syncs.
 type SlowDisk struct {
 	Targets []int
 	Delay   time.Duration
@@ -40,7 +40,7 @@ var slowDiskKind = Kind{
 // Kind implements harness.Fault.
 func (s *SlowDisk) Kind() string { return diskKind }
 
-// Variant is "slow".
+// Variant returns "slow".
 func (s *SlowDisk) Variant() string { return slowDiskKind.Name }
 
 func (s *SlowDisk) String() string {
@@ -59,8 +59,7 @@ func (s *SlowDisk) Apply(ctx context.Context, w harness.World, lease time.Durati
 	return err
 }
 
-// ProveApplied has the disks make something durable: it takes as much longer. So must
-// what the nodes have made durable.
+// ProveApplied verifies that probe syncs and the nodes' own syncs take at least Delay.
 func (s *SlowDisk) ProveApplied(ctx context.Context, w harness.World) (string, error) {
 	evidence, err := s.probe(ctx, w, func(took time.Duration) bool { return took >= s.Delay })
 	if err != nil {
@@ -70,8 +69,7 @@ func (s *SlowDisk) ProveApplied(ctx context.Context, w harness.World) (string, e
 	return proved(err, evidence+own)
 }
 
-// ProveInForce has the disks make something durable again, and looks at all that the
-// nodes have made durable since the disks became slow.
+// ProveInForce probes again and checks all of the nodes' syncs since the fault was applied.
 func (s *SlowDisk) ProveInForce(ctx context.Context, w harness.World) (string, error) {
 	evidence, err := s.probe(ctx, w, func(took time.Duration) bool { return took >= s.Delay })
 	if err != nil {
@@ -112,13 +110,13 @@ func (s *SlowDisk) Heal(ctx context.Context, w harness.World) error {
 	return setDisks(ctx, w, s.Targets, harness.Disk{}, 0)
 }
 
-// ProveHealed has them do it again: they are fast.
+// ProveHealed verifies that probe syncs take less than Delay.
 func (s *SlowDisk) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	return s.probe(ctx, w, func(took time.Duration) bool { return took < s.Delay })
 }
 
-// Lingering returns, by kind, for how long faults of a schedule can be felt after they are healed.
-// Healing does not hasten a sync that has begun.
+// Lingering returns, by kind, how long the effects of a schedule's faults can last after healing.
+// For example, healing does not speed up a sync that has already begun.
 func Lingering(episodes []harness.Episode) map[string]time.Duration {
 	longest := map[string]time.Duration{}
 	for _, e := range episodes {
@@ -156,7 +154,7 @@ func (s *SlowDisk) probe(ctx context.Context, w harness.World, fits func(time.Du
 	return proved(err, strings.Join(evidence, "; "))
 }
 
-// Validate refuses a stored fault that could not have been drawn.
+// Validate returns an error if the fields of a stored fault are invalid.
 func (s *SlowDisk) Validate() error {
 	if err := s.Files.Validate(); err != nil {
 		return err

@@ -9,14 +9,14 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// Strike says how faults are added to a schedule that take away the few nodes of a
-// [harness.Exposure]. A simulated run with the same seed is the same up to then.
+// Strike describes targeted faults that disable the few nodes of a [harness.Exposure]. A simulated
+// run with the same seed is unchanged up to that moment.
 //
 // Source: Alvaro, Rosen, Hellerstein, Lineage-driven fault injection, SIGMOD 2015: faults are aimed
 // at what supports a good outcome.
 type Strike struct {
-	harness.Exposure               // its time counts from the beginning of the fault phase
-	For              time.Duration // how long its holders stay away
+	harness.Exposure               // At is measured from the start of the fault phase
+	For              time.Duration // how long the holders are unavailable
 	// May reports whether faults of a kind and variant are allowed, on any nodes.
 	May func(Spec) bool
 }
@@ -24,9 +24,9 @@ type Strike struct {
 // atOnce is how long nodes stay down that are only to forget what they were doing.
 const atOnce = 5 * time.Millisecond
 
-// Into returns the schedule with those faults, and what they are. Later episodes that are in their
-// way are left out. It returns nil if no faults that are allowed fit beside those in force then. The
-// result shares its faults with the argument, so only one of the two may be run.
+// Into returns the schedule with the targeted faults added, and their specs. It removes later
+// episodes that conflict with them, and returns nil if no allowed fault fits beside the active
+// ones. The result shares its faults with the argument, so run only one of the two.
 func (s Strike) Into(schedule []harness.Episode) (struck []harness.Episode, added []Spec) {
 	if s.At < 0 || len(s.Holders)+len(s.Unsynced) == 0 {
 		return nil, nil
@@ -61,7 +61,7 @@ func (s Strike) Into(schedule []harness.Episode) (struck []harness.Episode, adde
 	return struck, added
 }
 
-// Begin is when the faults strike: just after the event that was exposed.
+// Begin returns when the faults are injected: just after the exposed event.
 func (s Strike) Begin() time.Duration { return time.Duration(s.At) + 1 }
 
 // partition cuts the holders off. It has no links if there are none, or nobody else.

@@ -31,7 +31,7 @@ func (c *Clock) validateStrobe() error {
 	case c.Period == 0:
 		return nil
 	case c.Monotonic || c.Drift != 0:
-		return errors.New("a clock with a Period can neither be Monotonic nor have a Drift")
+		return errors.New("a clock fault with a Period cannot have Monotonic or Drift")
 	}
 	return rangecheck.Range[time.Duration]{Field: "Period", Least: leastPeriod, Most: mostPeriod}.Check(c.Period)
 }

@@ -16,13 +16,13 @@ const (
 var targets = append(slices.Clone(sizes), leader, same)
 
 var (
-	// Target is the option that says whom a fault strikes. [Draw.Targets] obeys it.
+	// Target is the option that selects a fault's nodes. [Draw.Targets] applies it.
 	Target = OneOf(targets...)
-	// OneTarget is that of a fault that never strikes more than one node. [Draw.Pick] obeys it.
+	// OneTarget replaces Target for a fault that affects only one node. [Draw.Pick] applies it.
 	OneTarget = OneOf("one", leader, same)
 )
 
-// NeedsLeader reports whether it is only for a system that is [harness.Led].
+// NeedsLeader reports whether the entry requires a system that implements [harness.Led].
 func (s Spec) NeedsLeader() bool { return s.Has(leader) }
 
 // draw gives an episode its fault, or one for each node that may lead. It reports whether the

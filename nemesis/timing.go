@@ -13,19 +13,18 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Timing says when the episodes of a [Spec] are. The zero value leaves that to the seed.
+// Timing specifies when the episodes of a [Spec] occur. With the zero value, the seed decides.
 type Timing struct {
-	// Every asks for an episode in each period of this length: "kill@2s". It begins in the
-	// first quarter of its period, and lasts a quarter to a half of it.
+	// Every requests one episode per period: "kill@2s". The episode begins in the first quarter of its
+	// period and lasts a quarter to a half of the period.
 	Every time.Duration
-	// From and To ask for one episode, counted from the beginning of the fault phase:
-	// "kill@5s-15s".
+	// From and To request one episode, measured from the start of the fault phase: "kill@5s-15s".
 	From, To time.Duration
-	// After asks for an episode just after each one of a kind that the list has before, while
-	// the nodes catch up: "kill@after=partition".
+	// After requests an episode just after each episode of a kind listed earlier, while the nodes catch
+	// up: "kill@after=partition".
 	After string
-	// Times asks for so many episodes, spread over the fault phase: "kill@3x". Beside Every or
-	// After it is how many there are at most: "kill@2s@3x".
+	// Times requests this many episodes, spread over the fault phase: "kill@3x". With Every or After it
+	// is the maximum number: "kill@2s@3x".
 	Times int
 }
 
@@ -50,7 +49,7 @@ func (t Timing) period(phase time.Duration) time.Duration {
 
 const afterPrefix = "after="
 
-// String returns what follows the fault in a list.
+// String returns the timing as the suffix of a list entry.
 func (t Timing) String() (text string) {
 	switch {
 	case t.fixed():
@@ -80,7 +79,7 @@ func parseTimed(entry string) (Spec, error) {
 		case counts && times == 0:
 			times = n
 		case counts || s.When != Timing{}:
-			return s, fmt.Errorf("%s says twice when: make two entries of it", entry)
+			return s, fmt.Errorf("%s has two timings: use two entries", entry)
 		default:
 			if s.When, err = s.parseWhen(entry, when); err != nil {
 				return s, err
@@ -108,13 +107,13 @@ func (s Spec) parseWhen(entry, when string) (Timing, error) {
 	to, errTo := time.ParseDuration(second)
 	switch {
 	case err != nil, fixed && errTo != nil:
-		return Timing{}, fmt.Errorf("%s: write %[2]s@2s for one every 2 s, %[2]s@5s-15s for one from 5 s to 15 s, %[2]s@3x for three, or %[2]s@after=KIND", entry, s)
+		return Timing{}, fmt.Errorf("%s has an invalid timing: use %[2]s@2s for one every 2 s, %[2]s@5s-15s for one from 5 s to 15 s, %[2]s@3x for three, or %[2]s@after=KIND", entry, s)
 	case fixed && to <= from:
-		return Timing{}, fmt.Errorf("%s has to end after it begins", entry)
+		return Timing{}, fmt.Errorf("%s must end after it begins", entry)
 	case fixed:
 		return Timing{From: from, To: to}, nil
 	case from < shortestPeriod:
-		return Timing{}, fmt.Errorf("%s leaves no time to prove and to heal it: take %v or more", entry, shortestPeriod)
+		return Timing{}, fmt.Errorf("%s leaves no time to verify and heal the fault: use a period of %v or more", entry, shortestPeriod)
 	}
 	return Timing{Every: from}, nil
 }
@@ -124,11 +123,11 @@ func (s Spec) checkTiming(entry string) error {
 	fault, _, _ := strings.Cut(entry, "@")
 	switch t := s.When; {
 	case s.once() && (t.Every > 0 || t.Times > 1):
-		return fmt.Errorf("%s: a run has one such fault at most; say when, as in %s@5s-15s", entry, fault)
+		return fmt.Errorf("%s: this fault can occur only once per run; use fixed times, as in %s@5s-15s", entry, fault)
 	case t.fixed() && t.Times > 0:
-		return fmt.Errorf("%s: fixed times are those of one episode", entry)
+		return fmt.Errorf("%s: fixed times describe one episode: remove the count", entry)
 	case t.After != "" && s.Reconfigures():
-		return fmt.Errorf("%s: changes of the members are planned first, and follow nothing; say when, as in %s@5s-15s", entry, fault)
+		return fmt.Errorf("%s: a membership change cannot follow a different fault; use fixed times, as in %s@5s-15s", entry, fault)
 	}
 	return nil
 }
@@ -156,9 +155,9 @@ func (s Spec) once() bool {
 func (s Spec) fits(phase time.Duration) error {
 	switch t := s.When; {
 	case max(t.To, t.Every) > phase, t.spread() && t.period(phase) < shortestPeriod:
-		return fmt.Errorf("%s does not fit into a fault phase of %s: take a longer --duration", s, textfmt.Span(phase))
+		return fmt.Errorf("%s does not fit into a fault phase of %s: use a longer --duration", s, textfmt.Span(phase))
 	case t.Every > 0 && phase/t.Every > mostPeriods, t.Times > mostPeriods:
-		return fmt.Errorf("%s is more than %s in a fault phase of %s: take a longer period", s, textfmt.Plural(mostPeriods, "fault"), textfmt.Span(phase))
+		return fmt.Errorf("%s gives more than %s in a fault phase of %s: use a longer period", s, textfmt.Plural(mostPeriods, "fault"), textfmt.Span(phase))
 	}
 	return nil
 }
@@ -198,7 +197,7 @@ func (t Timing) slots(rng *rand.Rand, phase, margin time.Duration) iter.Seq[slot
 	}
 }
 
-// ListOf returns the list for [Parse] that the text of a schedule file stands for:
+// ListOf converts the text of a schedule file to a list for [Parse]:
 //
 //	# times count from the beginning of the fault phase
 //	at 5s for 10s partition majority
@@ -223,12 +222,12 @@ func ListOf(text string) (string, error) {
 		}
 	}
 	if list == nil {
-		return "", errors.New("it has no fault: " + lineForms)
+		return "", errors.New("the schedule has no faults: " + lineForms)
 	}
 	return strings.Join(list, ","), nil
 }
 
-const lineForms = `write "at 5s for 10s partition majority", "every 2s kill one", "3x pause" or "after partition kill same"`
+const lineForms = `use "at 5s for 10s partition majority", "every 2s kill one", "3x pause" or "after partition kill same"`
 
 func parseLine(fields []string) (Spec, error) {
 	rest := fields
@@ -241,7 +240,7 @@ func parseLine(fields []string) (Spec, error) {
 		when.Times = times
 	}
 	if when == (Timing{}) || len(fault) == 0 {
-		return Spec{}, fmt.Errorf("%q is not understood: %s", strings.Join(fields, " "), lineForms)
+		return Spec{}, fmt.Errorf("cannot parse %q: %s", strings.Join(fields, " "), lineForms)
 	}
 	return parseTimed(strings.Join(fault, ":") + when.String())
 }

@@ -55,14 +55,14 @@ func TestTimingsThatAreRefused(t *testing.T) {
 		"kill@1s-":                         "kill@5s-15s",
 		"kill@2s-2s":                       "end after it begins",
 		"kill@0s":                          "500ms or more",
-		"join@2s":                          "one such fault at most",
-		"disk:bitflip@2s":                  "one such fault at most",
+		"join@2s":                          "only once per run",
+		"disk:bitflip@2s":                  "only once per run",
 		"kill@2h":                          "longer --duration",
 		"kill@59m-61m":                     "longer --duration",
 		"kill@1s":                          "longer period",
-		"partition@1s-5s,link:delay@4s-6s": "link:delay@4s-6s has no place",
-		"kill:all@1s-5s,pause@2s-3s":       "pause@2s-3s has no place",
-		"join@1s-5s,replace@2s-3s":         "replace@2s-3s has no place",
+		"partition@1s-5s,link:delay@4s-6s": "link:delay@4s-6s cannot be scheduled",
+		"kill:all@1s-5s,pause@2s-3s":       "pause@2s-3s cannot be scheduled",
+		"join@1s-5s,replace@2s-3s":         "replace@2s-3s cannot be scheduled",
 	} {
 		_, err := scheduleOfList(1, list, time.Hour)
 		require.ErrorContains(t, err, why, list)
@@ -76,9 +76,9 @@ func TestScheduleFile(t *testing.T) {
 	for text, why := range map[string]string{
 		"# nothing":            "no fault",
 		"\nat 5 for 10s kill":  "line 2",
-		"at 5s for 0s kill":    "not understood",
-		"at 5s kill":           "not understood",
-		"every 0s kill":        "not understood",
+		"at 5s for 0s kill":    "cannot parse",
+		"at 5s kill":           "cannot parse",
+		"every 0s kill":        "cannot parse",
 		"every 2s kil":         `line 1`,
 		"every 2s kill@1s-2s":  "line 1",
 		"at 1s for 1s kill,oh": "line 1",

@@ -167,8 +167,8 @@ func (m misreporting) Carried(ctx context.Context, l harness.Link) (harness.Carr
 
 func TestLinksThatContradictTheirFault(t *testing.T) {
 	for want, change := range map[string]func(*harness.Carried, int64){
-		"has not been all the while": func(c *harness.Carried, now int64) { c.Since = now },
-		"are still struck":           func(c *harness.Carried, _ int64) { c.Lost++ },
+		"did not keep the requested impairment": func(c *harness.Carried, now int64) { c.Since = now },
+		"are still impaired":           func(c *harness.Carried, _ int64) { c.Lost++ },
 		"were not late":              func(c *harness.Carried, _ int64) { c.Arrived++ },
 	} {
 		f := undergo(t, "abd", &planted{Fault: unprobed()["delay"](), bug: func(w harness.World) harness.World { return misreporting{w, change} }})

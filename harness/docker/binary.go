@@ -38,17 +38,16 @@ func agentBinary(ctx context.Context, arch string) ([]byte, error) {
 	if buildErr == nil {
 		return built, nil
 	}
-	return nil, fmt.Errorf("no program for the agents' containers: %w",
+	return nil, fmt.Errorf("no agent binary is available for the containers: %w",
 		errors.Join(
-			fmt.Errorf("this program cannot be used: %w", selfErr),
-			fmt.Errorf("and none could be built: %w", buildErr),
-			errors.New("either have the go command in PATH, and run from within a Go module that requires "+sources.Module+", "+
-				"or use a program built with CGO_ENABLED=0 for the engine's platform that calls agent.MaybeMain first thing in main"),
+			fmt.Errorf("the running program cannot serve as the agent: %w", selfErr),
+			fmt.Errorf("building the agent failed: %w", buildErr),
+			errors.New("put the go command in PATH and run inside a Go module that requires "+sources.Module+", or use a program that is built with CGO_ENABLED=0 for the engine's platform and calls agent.MaybeMain at the start of main"),
 		))
 }
 
-// SelfBinary is the running program, if it runs in an empty image on the
-// architecture. It is meant for [System.Image] too.
+// SelfBinary returns the running executable, for use in [System.Image]. It returns an error unless
+// the executable is a static Linux program for arch.
 func SelfBinary(arch string) ([]byte, error) {
 	b, err := readSelf()
 	if err != nil {
@@ -77,11 +76,11 @@ func checkStatic(program []byte, arch string) error {
 	}
 	machines := map[string]elf.Machine{"amd64": elf.EM_X86_64, "arm64": elf.EM_AARCH64, "s390x": elf.EM_S390, "ppc64le": elf.EM_PPC64, "riscv64": elf.EM_RISCV}
 	if want, known := machines[arch]; !known || f.Machine != want {
-		return fmt.Errorf("built for %v, and the engine runs %s", f.Machine, arch)
+		return fmt.Errorf("built for %v, but the engine runs %s", f.Machine, arch)
 	}
 	for _, p := range f.Progs {
 		if p.Type == elf.PT_INTERP {
-			return errors.New("not static (build with CGO_ENABLED=0)")
+			return errors.New("not statically linked (build with CGO_ENABLED=0)")
 		}
 	}
 	return nil
@@ -101,11 +100,10 @@ type goBinary struct {
 	program []byte
 }
 
-// GoBinary builds a static Linux program from a Go main package with the go
-// command, in the current directory's module. If that fails and the package is a part of
-// assay, or of a program that was installed with go install, it is built from the sources
-// of the running program. A release binary of assay returns its embedded programs and needs
-// no go command. The architecture is as Go names it. It is meant for [System.Image] too.
+// GoBinary builds a Go main package as a static Linux program for arch, a GOARCH value, for use in
+// [System.Image]. It runs the go command in the current directory's module. If that fails and the
+// package belongs to assay, or to a program installed with go install, it builds from the running
+// program's sources. A release binary returns its embedded programs and needs no go command.
 func GoBinary(ctx context.Context, pkg, arch string) ([]byte, error) {
 	entry, _ := goBinaries.LoadOrStore(goTarget{pkg, arch, WantsUndoLog(ctx)}, &goBinary{})
 	b := entry.(*goBinary)

@@ -157,7 +157,7 @@ func (c *channel) await(ctx context.Context, op string, answer <-chan agent.Resp
 	return nil
 }
 
-var errAgentGone = errors.New("the agent has ended")
+var errAgentGone = errors.New("the agent has exited")
 
 // close ends the agent's input, on which it undoes what it did and exits.
 func (c *channel) close() {

@@ -464,7 +464,7 @@ func TestStartFails(t *testing.T) {
 	var seen []string
 	system := brokenSystem{run: func(peers []docker.Peer) { seen = append(seen, peers[0].Addr.String()) }}
 	_, err := docker.Start(t.Context(), docker.Config{System: system, Nodes: 1, Name: "assay-broken"})
-	require.ErrorContains(t, err, "its process has ended")
+	require.ErrorContains(t, err, "its process has exited")
 	require.ErrorContains(t, err, "usage: testnode", "the end of the node's log")
 	require.Len(t, seen, 1)
 	for _, name := range everything(t, filters.NewArgs(filters.Arg("label", agent.LabelRun))) {

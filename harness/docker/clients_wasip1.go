@@ -14,8 +14,8 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/remote"
 )
 
-// World is the cluster as its clients see it. Time and tasks are those of their own
-// machine; of the nodes they know where they are.
+// World is the clients' view of the cluster: the nodes' addresses, and the time and tasks of the
+// clients' own machine.
 type World struct {
 	*harness.RealExecutor
 	system  harness.System
@@ -24,8 +24,8 @@ type World struct {
 
 var _ harness.World = (*World)(nil)
 
-// Start serves the system's clients to the test that runs elsewhere, and does not return
-// before that has ended. Then there is no World, and an error.
+// Start serves the system's clients to a test that runs in a different process. When that test
+// ends, Start returns a nil World and an error.
 func Start(_ context.Context, cfg Config) (*World, error) {
 	if cfg.System == nil {
 		return nil, cfg.validate()
@@ -36,11 +36,11 @@ func Start(_ context.Context, cfg Config) (*World, error) {
 	return nil, harness.ErrClosed
 }
 
-// Serve is [Start] for a system that only has clients here.
+// Serve is like [Start], for a system that provides only clients.
 func Serve(s harness.System) error {
 	ops, err := os.OpenFile(remote.Device, os.O_RDWR, 0)
 	if err != nil {
-		return fmt.Errorf("docker: this program is built to be the clients of a simulated cluster, and is not run as such: %w", err)
+		return fmt.Errorf("docker: this program was built as the clients of a simulated cluster and cannot run outside it: %w", err)
 	}
 	defer ops.Close()
 	return remote.Serve(ops, s, func(c remote.Cluster) harness.World {
@@ -51,7 +51,7 @@ func Serve(s harness.System) error {
 // Name implements [harness.World].
 func (w *World) Name() string { return "program" }
 
-// Run is empty: nothing here carries a label.
+// Run returns "", because this build has no labelled resources.
 func (w *World) Run() string { return "" }
 
 // System implements [harness.World].
@@ -63,10 +63,10 @@ func (w *World) Nodes() int { return len(w.cluster.Nodes) - w.cluster.Spares }
 // Spares implements [harness.World].
 func (w *World) Spares() int { return w.cluster.Spares }
 
-// Addr is where a node's first port is, as host:port.
+// Addr returns the host:port of a node's first port.
 func (w *World) Addr(node int) string { return w.PortAddr(node, w.cluster.Nodes[node].Ports[0]) }
 
-// PortAddr is where one of the ports of [Container] is, or "" for another one.
+// PortAddr returns the address of a port in [Container.Ports], or "" for any other port.
 func (w *World) PortAddr(node, port int) string {
 	if !slices.Contains(w.cluster.Nodes[node].Ports, port) {
 		return ""
@@ -74,38 +74,58 @@ func (w *World) PortAddr(node, port int) string {
 	return w.NodeAddr(node).String() + ":" + strconv.Itoa(port)
 }
 
-// NodeAddr is a node's address, for clients and for the other nodes.
+// NodeAddr returns a node's address, for both clients and other nodes.
 func (w *World) NodeAddr(node int) netip.Addr { return w.cluster.Nodes[node].Addr }
 
-// Start implements [harness.World]. It is for the Reconfigure of a
-// [harness.Reconfigurable], with the context that this was given.
+// Start implements [harness.World]. Call it only from the Reconfigure method of a
+// [harness.Reconfigurable], with that method's context.
 func (w *World) Start(ctx context.Context, node int) error { return remote.StartNode(ctx, node) }
 
 // errClients is why the rest of a [harness.World] cannot be had.
-var errClients = fmt.Errorf("docker: clients cannot look at the cluster's machines, or change them: %w", errors.ErrUnsupported)
+var errClients = fmt.Errorf("docker: clients cannot inspect or change the cluster's machines: %w", errors.ErrUnsupported)
 
 func (w *World) Supports(harness.Capability) error                                { return errClients }
 func (w *World) Cut(context.Context, string, []harness.Link, time.Duration) error { return errClients }
 func (w *World) Restore(context.Context, string) error                            { return errClients }
 func (w *World) Kill(context.Context, int, time.Duration) error                   { return errClients }
+
+// LosePower implements [harness.World]. It blocks the nodes' syncs, silences and kills the nodes,
+// and then discards unsynced data.
 func (w *World) LosePower(context.Context, []int, harness.PowerLoss, time.Duration) error {
 	return errClients
 }
-func (w *World) Wipe(context.Context, int) error                                   { return errClients }
-func (w *World) Pause(context.Context, int, time.Duration) error                   { return errClients }
-func (w *World) Resume(context.Context, int) error                                 { return errClients }
+
+// Wipe implements [harness.World]. It removes the container and its volume, but keeps the log.
+func (w *World) Wipe(context.Context, int) error                 { return errClients }
+func (w *World) Pause(context.Context, int, time.Duration) error { return errClients }
+func (w *World) Resume(context.Context, int) error               { return errClients }
+
+// SetClock implements [harness.World]. It changes the time that programs read through the vDSO or
+// by system calls.
 func (w *World) SetClock(context.Context, int, harness.Clock, time.Duration) error { return errClients }
 func (w *World) SetDisk(context.Context, int, harness.Disk, time.Duration) error   { return errClients }
 func (w *World) Losses() []harness.Loss                                            { return nil }
-func (w *World) Close(context.Context) error                                       { return nil }
 
+// Close implements [harness.World]. It removes every container, network and volume of the run,
+// which also ends all active faults. Later calls wait for the first and return its error.
+func (w *World) Close(context.Context) error { return nil }
+
+// Status implements [harness.World]. Work is the node's CPU time since it started, in nanoseconds.
 func (w *World) Status(context.Context, int) (harness.Status, error) {
 	return harness.Status{}, errClients
 }
+
+// Probe implements [harness.World]. The sender's holder agent sends a packet, and the receiver's
+// reports whether it arrived. Both use the nodes' interfaces; no reply crosses the link.
 func (w *World) Probe(context.Context, []harness.Link) ([]bool, error) { return nil, errClients }
+
+// ClockOffset implements [harness.World]. It reads the exact offset from the memory of the node's
+// processes. [World.Felt] reports whether they use that clock.
 func (w *World) ClockOffset(context.Context, int) (offset, within time.Duration, err error) {
 	return 0, 0, errClients
 }
+
+// ProbeDisk implements [harness.World]. It writes no trial data, so Spared is always zero.
 func (w *World) ProbeDisk(context.Context, int) (harness.DiskProbe, error) {
 	return harness.DiskProbe{}, errClients
 }
@@ -115,32 +135,54 @@ func (w *World) AlterDisk(context.Context, int, harness.Alteration) (harness.Dam
 func (w *World) SetLink(context.Context, harness.Link, harness.Impairment, time.Duration) error {
 	return errClients
 }
+
+// Carried implements [harness.World]. Packets are counted at the receiver, so those dropped by a
+// cut are omitted. Transit is how long they were held there. Resets and Rejected count the packets
+// that the receiver's kernel acted on.
 func (w *World) Carried(context.Context, harness.Link) (harness.Carried, error) {
 	return harness.Carried{}, errClients
 }
+
+// Terminate implements [harness.World]. It sends the image's STOPSIGNAL, or SIGTERM, to the main
+// process. As PID 1 of its namespace, that process receives only the signals that it handles. The
+// grace period ends early if ctx is done.
 func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (harness.Ending, error) {
 	return harness.Ending{}, errClients
 }
+
+// Traffic implements [harness.World]. It counts the IPv4 packets that enter and leave the bridge
+// between the nodes, including TCP control packets and retransmissions over a cut link.
 func (w *World) Traffic(context.Context, []harness.Link) ([]harness.Traffic, error) {
 	return nil, errClients
 }
-func (w *World) Felt(context.Context, int) (harness.Felt, error)  { return harness.Felt{}, errClients }
+
+// Felt implements [harness.World]. It counts disk calls if [Config.FaultyDisks] is set, and wall
+// clock reads by processes whose clock was set, as of the last [World.ClockOffset].
+func (w *World) Felt(context.Context, int) (harness.Felt, error) { return harness.Felt{}, errClients }
+
+// Crashes implements [harness.World]. External interference with a node through the engine is
+// reported by [World.Losses] instead.
 func (w *World) Crashes(context.Context) ([]harness.Crash, error) { return nil, errClients }
 func (w *World) Log(context.Context, int) ([]byte, error)         { return nil, errClients }
 
 func (w *World) Suspend(context.Context, int, time.Duration) error { return errClients }
+
+// SetLimit implements [harness.World]. A memory limit applies to the node's control group,
+// including its page cache.
 func (w *World) SetLimit(context.Context, int, harness.Limit, time.Duration) error {
 	return errClients
 }
+
+// Pressure implements [harness.World]. It fails if the kernel's limit differs from the one set.
 func (w *World) Pressure(context.Context, int) (harness.Pressure, error) {
 	return harness.Pressure{}, errClients
 }
 
 // errBuild is why no image can be made here.
-var errBuild = errors.New("docker: the nodes' programs are built by who runs the cluster, and not by its clients")
+var errBuild = errors.New("docker: clients cannot build the nodes' programs; the process that runs the cluster builds them")
 
-// GoBinary cannot build anything here.
+// GoBinary always returns an error in this build.
 func GoBinary(context.Context, string, string) ([]byte, error) { return nil, errBuild }
 
-// SelfBinary is no program of a node here.
+// SelfBinary always returns an error in this build.
 func SelfBinary(string) ([]byte, error) { return nil, errBuild }

@@ -45,7 +45,7 @@ const (
 )
 
 // errTimers is why only wall clocks are changed.
-var errTimers = errors.New("the timers of real processes are those of their kernel: use a simulated world")
+var errTimers = errors.New("the monotonic clock of a real process cannot be changed: use a simulated world")
 
 // SetClock implements [harness.World]. It changes what programs read through the
 // vDSO or by system calls; see package agent for how.
@@ -65,7 +65,7 @@ func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease
 		return errTimers
 	}
 	if c.Offset.Abs() > maxOffset || !(c.Drift >= minDrift && c.Drift <= maxDrift) {
-		return fmt.Errorf("clock of node %d: offset %v, drift %v: want at most %v either way and %v to %v", number, c.Offset, c.Drift, maxOffset, minDrift, maxDrift)
+		return fmt.Errorf("clock of node %d: offset %v or drift %v is out of range: use an offset within ±%v and a drift of %v to %v", number, c.Offset, c.Drift, maxOffset, minDrift, maxDrift)
 	}
 	if err := refuse.Clock(c); err != nil {
 		return fmt.Errorf("clock of node %d: %w", number, err)
@@ -265,7 +265,7 @@ func (w *World) Felt(ctx context.Context, number int) (harness.Felt, error) {
 	n.mu.state.Lock() // it is asked on the way to healing
 	defer n.mu.state.Unlock()
 	if !n.clock.watched && !w.cfg.FaultyDisks {
-		return harness.Felt{}, fmt.Errorf("what a process meets of its machine: %w", errors.ErrUnsupported)
+		return harness.Felt{}, fmt.Errorf("reading a node's fault counters: %w", errors.ErrUnsupported)
 	}
 	if n.clock.watched && n.clock.agent != nil && !n.clock.agent.released.Load() {
 		// An agent ends with its node, which reads no clock from then on.

@@ -217,8 +217,8 @@ func TestClockOfATracedProgram(t *testing.T) {
 		return err == nil && bytes.Contains(log, []byte("\n"))
 	})
 	err := w.Supports(harness.CanClock)
-	require.ErrorContains(t, err, "the clock of node 0 cannot be changed from outside, so clock faults are not tested here")
-	require.ErrorContains(t, err, "does a debugger trace it?")
+	require.ErrorContains(t, err, "clock faults are not tested: the clock of node 0 cannot be changed from outside")
+	require.ErrorContains(t, err, "is a debugger attached?")
 	require.Equal(t, err, w.Supports(harness.CanClock), "it is tried once")
 	require.NoError(t, w.Supports(harness.CanKill))
 }

@@ -26,7 +26,7 @@ const trialTime = 30 * time.Second
 // clockable says what is known to be missing for clock faults without trying one.
 func (w *World) clockable() error {
 	if w.engine.arch != "amd64" && w.engine.arch != "arm64" {
-		return fmt.Errorf("clocks can be changed from outside on amd64 and arm64 only, and the engine runs %s: clock faults are not tested here", w.engine.arch)
+		return fmt.Errorf("clock faults are not tested: they require amd64 or arm64, but the engine runs %s", w.engine.arch)
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ func (w *World) tryClocks() error {
 	_ = all(tasks...) // none returns an error
 	// One is enough to tell: the nodes mostly run the same program.
 	if i := slices.IndexFunc(errs, func(err error) bool { return err != nil }); i >= 0 {
-		t.err = fmt.Errorf("the clock of node %d cannot be changed from outside, so clock faults are not tested here: %w", i, errs[i])
+		t.err = fmt.Errorf("clock faults are not tested: the clock of node %d cannot be changed from outside: %w", i, errs[i])
 	}
 	t.done = ctx.Err() == nil
 	t.passed.Store(t.err == nil)

@@ -191,11 +191,11 @@ func (w *World) seeAgent(m events.Message) {
 	what, vital := duty(about[agent.LabelRole], about[agent.LabelNode])
 	switch {
 	case m.Action == events.ActionPause:
-		w.losses.add(vital, what+" was paused by somebody else (docker pause)")
+		w.losses.add(vital, what+" was paused externally (docker pause)")
 	case m.Action == events.ActionUnPause:
-		w.losses.add(false, what+" was resumed by somebody else (docker unpause)")
+		w.losses.add(false, what+" was resumed externally (docker unpause)")
 	case m.Action == events.ActionKill && about["signal"] == sigStop:
-		w.losses.add(vital, what+" was stopped by somebody else (docker kill --signal STOP)")
+		w.losses.add(vital, what+" was stopped externally (docker kill --signal STOP)")
 	}
 }
 
@@ -211,7 +211,7 @@ func (w *World) seeNode(m events.Message) {
 	other, own := w.watcher.see(number, m.Action, w.Now(), m.TimeNano)
 	if other != nil {
 		blame := func() {
-			w.losses.add(other.fatal, fmt.Sprintf("node %d was %s by somebody else (%s)", number, other.what, other.command))
+			w.losses.add(other.fatal, fmt.Sprintf("node %d was %s externally (%s)", number, other.what, other.command))
 		}
 		if paused, told := m.Action == events.ActionPause, time.Now(); paused || m.Action == events.ActionUnPause {
 			w.watcher.ask(func() {
@@ -329,7 +329,7 @@ func (w *World) awaitEvents(ctx context.Context) error {
 					return nil
 				}
 				if err := w.Sleep(ctx, eventsPoll); err != nil {
-					return fmt.Errorf("the engine tells nothing of the end of node %d: %w", i, err)
+					return fmt.Errorf("the engine has not reported the exit of node %d: %w", i, err)
 				}
 			}
 		}

@@ -135,7 +135,7 @@ func (w *World) endAddr(end int) netip.Addr {
 
 func checkLease(d time.Duration) error {
 	if d <= 0 {
-		return fmt.Errorf("the lease is %v: want more than 0, every fault ends by itself", d)
+		return fmt.Errorf("the lease is %v: use a positive duration, because every fault must expire", d)
 	}
 	return nil
 }

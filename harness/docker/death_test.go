@@ -143,7 +143,7 @@ func TestHarnessDies(t *testing.T) {
 			lost := victim.losses(t)
 			require.Len(t, lost, 1, "what follows from it is not told: %+v", lost)
 			require.True(t, lost[0].Fatal)
-			require.Contains(t, lost[0].What, "this program itself stood still for")
+			require.Contains(t, lost[0].What, "the harness stalled for")
 		})
 	}
 }

@@ -40,12 +40,12 @@ func (w *World) chooseDisks(ctx context.Context, s spec) (disks, error) {
 			continue
 		}
 		if m != FUSE {
-			d.limited = errors.New(strings.Join(append([]string{"with " + string(m) + " the disks can only lose their power, and nobody chooses what is lost: all else needs FUSE"}, failures...), "; "))
+			d.limited = errors.New(strings.Join(append([]string{"with " + string(m) + " the only disk fault is a power loss with random data loss; all others require FUSE"}, failures...), "; "))
 			w.cfg.Logf("%v", d.limited)
 		}
 		return d, nil
 	}
-	return disks{}, fmt.Errorf("the faults power and disk need /dev/fuse, or for power a loop device, and permission to mount and to share mounts; or for power Go programs that can be built anew (leave them out, or use a simulated world): %s", strings.Join(failures, "; "))
+	return disks{}, fmt.Errorf("power and disk faults require /dev/fuse and permission to create and share mounts; power also works with a loop device, or with Go programs that assay can rebuild (omit these faults, or use a simulated world): %s", strings.Join(failures, "; "))
 }
 
 // tryDisks starts the agent with one mechanism. If that mounts disks, it mounts one for a trial.
@@ -103,7 +103,7 @@ func (w *World) shareMounts(ctx context.Context, m DiskMechanism) (dir string, b
 		DriverOpts: map[string]string{"type": "tmpfs", "device": "tmpfs"},
 	})
 	if err != nil {
-		return "", nil, fmt.Errorf("volume for the mounts of the disks: %w", err)
+		return "", nil, fmt.Errorf("creating the volume for the disk mounts: %w", err)
 	}
 	// By name, so that the engine mounts it, and by path, since only a path can be shared.
 	return shared.Mountpoint, []string{shared.Name + ":/tmpfs", shared.Mountpoint + ":" + agent.DiskMounts + ":rshared"}, nil

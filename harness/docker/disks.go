@@ -42,7 +42,7 @@ type disk struct {
 	gaveUp bool       // the node's last process has ended over an error of it
 }
 
-var errPlainDisks = errors.New("nothing stands between the nodes and their volumes: set Config.FaultyDisks")
+var errPlainDisks = errors.New("disk fault injection is not enabled: set Config.FaultyDisks")
 
 // usable returns why the disks can have no faults, if so.
 func (d *disks) usable() error {
@@ -78,7 +78,7 @@ func (w *World) startDisks(ctx context.Context) error {
 	var binds []string
 	for _, n := range w.nodes {
 		if n.run.DataDir == "" {
-			return fmt.Errorf("%s: Container(%d) has no DataDir: the faults power and disk act on that directory", w.cfg.System.Name(), n.number)
+			return fmt.Errorf("%s: Container(%d) has no DataDir: set it to the directory that power and disk faults should act on", w.cfg.System.Name(), n.number)
 		}
 		n.disk.rng = rand.New(rand.NewPCG(w.cfg.Seed, uint64(n.number)))
 		name, err := w.engine.createVolume(ctx, w.volumeName(n), l)
@@ -218,7 +218,7 @@ func (w *World) checkWritten(ctx context.Context) error {
 			return err
 		}
 	}
-	return fmt.Errorf("no node has written to %s (Container.DataDir), so this was no more than a kill", w.nodes[0].run.DataDir)
+	return fmt.Errorf("no node has written to %s (Container.DataDir), so the fault was only a kill", w.nodes[0].run.DataDir)
 }
 
 // SetDisk implements [harness.World].
@@ -317,7 +317,7 @@ func (w *World) blameDisk(ctx context.Context, c *crash, status string) {
 	defer n.mu.Unlock()
 	n.disk.gaveUp = true
 	if err := w.revive(ctx, n); err != nil && !w.closing.Load() {
-		w.cfg.Logf("after an error of its disk: %v", err)
+		w.cfg.Logf("after a disk error: %v", err)
 	}
 }
 

@@ -14,24 +14,21 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// A System is one whose nodes run in containers.
+// A System is a system under test whose nodes run in containers.
 type System interface {
 	harness.System
-	// Image says what the nodes' containers are made from. The engine's
-	// architecture is given as Go names it (amd64, arm64).
+	// Image returns the nodes' image for the engine's architecture, a GOARCH value such as amd64.
 	Image(ctx context.Context, arch string) (Image, error)
-	// Container says how to run one node. Peers holds the nodes that the
-	// cluster begins with, by number; after those, if this node is a spare,
-	// this one.
+	// Container describes how to run one node. Peers lists the initial nodes by number, followed by
+	// this node if it is a spare.
 	Container(node int, peers []Peer) Container
-	// Ready returns nil when the node at addr (its first port, reachable
-	// from here) serves. It is called again and again until then, also after
-	// each restart: the node counts as faulty until it passes.
+	// Ready returns nil when the node serves at addr, its first port as seen from this process. It is
+	// polled after every start, and a restarted node counts as faulty until it passes.
 	Ready(ctx context.Context, addr string) error
 }
 
-// Image is either the reference of an image that the engine has or can pull, or
-// files of which an image is made from scratch.
+// Image is either a reference to an image that the engine has or can pull, or a list of files from
+// which an image is built.
 type Image struct {
 	Ref        string
 	Files      []File
@@ -41,16 +38,15 @@ type Image struct {
 	Platform string
 }
 
-// File is one file of a node. Its content is Data or, if that is nil, what the file
-// Source on this machine holds.
+// File is one file of a node. Its content is Data or, if Data is nil, the local file Source.
 type File struct {
-	Path   string // absolute, for the node
+	Path   string // absolute path in the container
 	Mode   fs.FileMode
 	Data   []byte
 	Source string
 }
 
-// Content returns what the file holds.
+// Content returns the file's content.
 func (f File) Content() ([]byte, error) {
 	if f.Data != nil || f.Source == "" {
 		return f.Data, nil
@@ -65,99 +61,92 @@ func (f File) mode() int64 { return int64(cmp.Or(f.Mode.Perm(), 0o755)) }
 type Peer struct {
 	Node int
 	Addr netip.Addr
-	// Spare: the node is not there when the cluster begins. It is started
-	// with an empty disk, to join (see [harness.Reconfigurable]).
+	// Spare is true for a node that starts later, with an empty disk, to join the cluster (see
+	// [harness.Reconfigurable]).
 	Spare bool
 }
 
-// Container says how to run one node.
+// Container describes how to run one node.
 type Container struct {
 	Entrypoint []string // replaces the image's, if not nil
 	Cmd        []string
 	Env        map[string]string
-	// Ports are the TCP ports that clients use. World.Addr gives the first.
+	// Ports lists the TCP ports that clients use. [World.Addr] returns the first.
 	Ports []int
-	// DataDir is where the node keeps what must survive a kill. A volume is
-	// mounted there; empty means the container's own layer.
+	// DataDir is the directory of the node's persistent data, where a volume is mounted. If it is
+	// empty, the node uses the container's writable layer.
 	DataDir string
-	// Files are on the node's disk before its first start, beside those of the image: its
-	// configuration.
+	// Files are added to the image's files before the first start, typically as configuration.
 	Files []File
-	// User runs the process: "1000", or a name that the image knows. In an image of Files its
-	// DataDir is then writable by all; the files that are given stay root's.
+	// User is the process's user: "1000", or a name defined in the image. In an image built from Files,
+	// DataDir is then world-writable, and the files remain owned by root.
 	User string
 
-	// Mounts are files and directories of the engine's machine. No fault acts on them.
+	// Mounts lists files and directories of the engine's host. Faults do not affect them.
 	Mounts []Mount
-	// Devices are those of the engine's machine that the node may read and write: "/dev/fuse".
+	// Devices lists host devices that the node may read and write, such as "/dev/fuse".
 	Devices []string
-	// Capabilities are those of Linux beyond the engine's usual ones: "IPC_LOCK".
+	// Capabilities lists Linux capabilities to add to the engine's defaults, such as "IPC_LOCK".
 	Capabilities []string
-	// CPUs is how many processors' time the node may use: 0.5. Zero is no limit.
+	// CPUs limits the node's CPU time, in cores, such as 0.5. Zero means no limit.
 	CPUs float64
-	// Memory is how many bytes the node may use. Zero is no limit. To be killed at this
-	// limit is a crash.
+	// Memory limits the node's memory, in bytes. Zero means no limit. An OOM kill at this limit counts
+	// as a crash.
 	Memory int64
-	// ClockSyscalls says that a process reads the time of day by system calls as well as
-	// through the vDSO. All processes are then traced during clock faults, which slows them.
-	// One that never uses the vDSO is traced without this.
+	// ClockSyscalls declares that a process reads the wall clock both by system calls and through the
+	// vDSO. All processes are then traced during clock faults, which slows them. A process that never
+	// uses the vDSO is always traced.
 	ClockSyscalls bool
 }
 
-// ErrNoEngine is wrapped by [Start]'s error when no container engine answers.
+// ErrNoEngine is wrapped by [Start]'s error when no container engine responds.
 var ErrNoEngine = errors.New("no container engine")
 
-// ErrNoNamespaces is wrapped by [Start]'s error where [Config.Local] cannot be had.
+// ErrNoNamespaces is wrapped by [Start]'s error when [Config.Local] is not available.
 var ErrNoNamespaces = errors.New("no namespaces")
 
-// Config says what to start.
+// Config describes the cluster to start.
 type Config struct {
 	System System
 	Nodes  int
-	// Spares is how many nodes may come later, see [harness.World].
+	// Spares is the number of nodes that may join later; see [harness.World].
 	Spares int
-	// Local runs nodes and agents as plain processes in namespaces of their own, without an
-	// engine: the world "local". It needs Linux 5.12, root or user namespaces, and an [Image]
-	// of files.
+	// Local selects the local world, which runs nodes and agents as processes in their own namespaces,
+	// without an engine. It needs Linux 5.12, root or user namespaces, and [Image.Files].
 	Local bool
-	// Name is a word for the names of the containers, for people who look
-	// at a run from outside. Empty means "assay".
+	// Name is used in the names of the containers. The default is "assay".
 	Name string
-	// StartTimeout bounds the time until all nodes are ready, from when the
-	// images and the disks are there. Zero means [harness.DefaultStartTimeout].
+	// StartTimeout bounds the time until all nodes are ready, excluding the preparation of images and
+	// disks. Zero means [harness.DefaultStartTimeout].
 	StartTimeout time.Duration
-	// Publish makes clients use published ports even where the nodes'
-	// addresses can be reached directly. Elsewhere they do in any case.
+	// Publish makes clients use published ports even if the nodes' addresses are directly reachable.
 	Publish bool
-	// FaultyDisks puts a file system between each node and its [Container.DataDir], as
-	// losses of power and faults of disks need: see [NeedsFaultyDisks]. Where the engine
-	// cannot do that, Start fails.
+	// FaultyDisks mounts a fault-injecting file system at each [Container.DataDir], as power and disk
+	// faults require (see [NeedsFaultyDisks]). Start fails if the engine cannot do that.
 	FaultyDisks bool
 	// DiskMechanism selects that file system. Empty means the first that works.
 	DiskMechanism DiskMechanism
-	// Seed decides what share of its unsynced writes a file keeps at each loss of power.
+	// Seed determines how many unsynced writes each file keeps in a power loss.
 	Seed uint64
-	// Unguarded permits a run without the reaper, where the engine's socket
-	// cannot be mounted into a container: if the harness is killed then,
-	// its containers stay.
+	// Unguarded permits a run without the reaper when the engine's socket cannot be mounted into a
+	// container. If the harness is then killed, its containers remain.
 	Unguarded bool
-	// Logf takes what the user should know, such as a slow image build. It
-	// may be nil.
+	// Logf receives notices for the user, such as a slow image build. It may be nil.
 	Logf func(format string, args ...any)
 }
 
-// DiskMechanism is a way to make [Config.FaultyDisks].
+// DiskMechanism is an implementation of [Config.FaultyDisks].
 type DiskMechanism string
 
-// The mechanisms, best first.
+// The mechanisms, in order of preference.
 const (
-	// FUSE sees every call, and can do every fault.
+	// FUSE intercepts every call and supports every disk fault.
 	FUSE DiskMechanism = "FUSE"
-	// Ext4 is a real file system of 4 GiB on a loop device, which is shut down. It has
-	// [harness.CanLosePower] only.
+	// Ext4 forcibly shuts down a real 4 GiB file system on a loop device. It supports only
+	// [harness.CanLosePower].
 	Ext4 DiskMechanism = "ext4"
-	// UndoLog mounts nothing: [GoBinary] builds the nodes' programs so that they log the way back
-	// from writes that are not synced. It has [harness.CanLosePower] only.
+	// UndoLog needs no mount: [GoBinary] builds the nodes' programs so that they log how to undo
+	// unsynced writes. It supports only [harness.CanLosePower].
 	UndoLog DiskMechanism = "undo-log"
 )
 
@@ -166,11 +155,11 @@ var diskMechanisms = []DiskMechanism{FUSE, Ext4, UndoLog}
 
 type undoLogKey struct{}
 
-// WantsUndoLog reports whether [System.Image] is called for [UndoLog]. All its programs must then
-// come from [GoBinary], with that context.
+// WantsUndoLog reports whether [System.Image] is being called for [UndoLog]. If so, all programs in
+// the image must be built by [GoBinary] with that context.
 func WantsUndoLog(ctx context.Context) bool { return ctx.Value(undoLogKey{}) != nil }
 
-// NeedsFaultyDisks reports whether a world has the capability only with [Config.FaultyDisks].
+// NeedsFaultyDisks reports whether a capability requires [Config.FaultyDisks].
 func NeedsFaultyDisks(c harness.Capability) bool {
 	return c == harness.CanLosePower || c == harness.CanChooseLoss || c == harness.CanDelayDisk || c == harness.CanFailDisk ||
 		c == harness.CanRot || c == harness.CanIgnoreSyncs || c == harness.CanAlterDisk
@@ -181,13 +170,13 @@ const maxNodes = 200 // of the 254 addresses of the run's network
 func (c *Config) validate() error {
 	switch {
 	case c.System == nil:
-		return errors.New("docker.Config.System is nil: give the system to run")
+		return errors.New("docker.Config.System is nil: set it to the system under test")
 	case c.Nodes < 1 || c.Nodes > maxNodes:
-		return fmt.Errorf("docker.Config.Nodes is %d: want 1 to %d", c.Nodes, maxNodes)
+		return fmt.Errorf("docker.Config.Nodes is %d: use 1 to %d", c.Nodes, maxNodes)
 	case c.DiskMechanism != "" && !slices.Contains(diskMechanisms, c.DiskMechanism):
-		return fmt.Errorf("docker.Config.DiskMechanism is %q: want one of %q, or none", c.DiskMechanism, diskMechanisms)
+		return fmt.Errorf("docker.Config.DiskMechanism is %q: use one of %q, or leave it empty", c.DiskMechanism, diskMechanisms)
 	case c.Spares < 0 || c.Nodes+c.Spares > maxNodes:
-		return fmt.Errorf("docker.Config.Spares is %d: with %d nodes, want 0 to %d", c.Spares, c.Nodes, maxNodes-c.Nodes)
+		return fmt.Errorf("docker.Config.Spares is %d: with %d nodes, use 0 to %d", c.Spares, c.Nodes, maxNodes-c.Nodes)
 	}
 	if c.Name == "" {
 		c.Name = "assay"

@@ -184,7 +184,7 @@ func TestEchoesAreToldFromInterference(t *testing.T) {
 					require.Empty(t, losses)
 				} else {
 					require.NotEmpty(t, losses)
-					require.Contains(t, losses[0].What, "node 0 was "+c.loss+" by somebody else")
+					require.Contains(t, losses[0].What, "node 0 was "+c.loss+" externally")
 				}
 			})
 		})

@@ -46,7 +46,7 @@ func currentContext() (dockerContext, error) {
 	}
 	c, err := loadContext(dir, name)
 	if err != nil {
-		return dockerContext{}, fmt.Errorf("%w in the Docker context %q: %w; select another with `docker context use`, DOCKER_CONTEXT or DOCKER_HOST", ErrNoEngine, name, err)
+		return dockerContext{}, fmt.Errorf("%w in the Docker context %q: %w; select a different context with `docker context use`, DOCKER_CONTEXT or DOCKER_HOST", ErrNoEngine, name, err)
 	}
 	return c, nil
 }

@@ -75,8 +75,7 @@ func connect(ctx context.Context) (*engine, error) {
 	if wanted != "" {
 		cli, _, err := dial(ctx, wanted)
 		if err != nil && fromContext {
-			return nil, fmt.Errorf("docker: %w reachable at %s, which is the Docker context %q: %w\n"+
-				"Start that engine, or select another with `docker context use`, DOCKER_CONTEXT or DOCKER_HOST", ErrNoEngine, wanted, selected.name, err)
+			return nil, fmt.Errorf("docker: %w reachable at %s, which is the Docker context %q: %w\nStart that engine, or select a different one with `docker context use`, DOCKER_CONTEXT or DOCKER_HOST", ErrNoEngine, wanted, selected.name, err)
 		} else if err != nil {
 			return nil, noEngine(wanted, err)
 		}
@@ -140,7 +139,7 @@ const findTimeout = time.Minute
 
 // findProvider is newProvider for an engine that may hang, for which testcontainers would wait for good.
 func findProvider(ctx context.Context) (*testcontainers.DockerProvider, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, findTimeout, fmt.Errorf("one has not answered for %v, and may need a restart", findTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, findTimeout, fmt.Errorf("the engine has not responded for %v and may need a restart", findTimeout))
 	defer cancel()
 	var provider *testcontainers.DockerProvider
 	found := make(chan error, 1)
@@ -185,11 +184,11 @@ func dial(ctx context.Context, address string) (*client.Client, types.Version, e
 
 func noEngine(address string, cause error) error {
 	if address == "" {
-		address = "its usual places (DOCKER_HOST is not set)"
+		address = "the default addresses (DOCKER_HOST is not set)"
 	}
 	return fmt.Errorf("docker: %w reachable at %s: %w\n"+
-		"Install Docker Engine (https://docs.docker.com/engine/install) and start it, make sure that this user may use its socket, "+
-		"or set DOCKER_HOST to an engine elsewhere. The simulated world (--world sim) needs none, nor does --world local on Linux",
+		"Install Docker Engine (https://docs.docker.com/engine/install) and start it, check that this user can access its socket, "+
+		"or set DOCKER_HOST to a remote engine. --world sim and, on Linux, --world local need no engine",
 		ErrNoEngine, address, cause)
 }
 

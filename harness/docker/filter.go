@@ -42,7 +42,7 @@ func (w *World) chooseFilters(ctx context.Context, hello agent.HostHello) error 
 			return err
 		}
 		if !onBridge {
-			hello.CutError = "the bridge is not in the network namespace of the engine's machine"
+			hello.CutError = "the bridge is not in the network namespace of the engine's host"
 		}
 	}
 	if reason := hello.CutError; reason != "" {
@@ -51,7 +51,7 @@ func (w *World) chooseFilters(ctx context.Context, hello agent.HostHello) error 
 			if ctx.Err() != nil {
 				return err
 			}
-			w.cutErr = fmt.Errorf("links cannot be cut here, so partitions are not tested: %s; nor in the nodes' namespaces: %w", reason, err)
+			w.cutErr = fmt.Errorf("partitions are not tested because links cannot be cut here: %s; cutting them in the nodes' namespaces also failed: %w", reason, err)
 			w.cfg.Logf("%v", w.cutErr)
 			hello.CountError = reason
 		} else {

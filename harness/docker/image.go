@@ -36,12 +36,12 @@ const imageAge = 24 * time.Hour
 func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf func(string, ...any)) (string, error) {
 	if img.Ref != "" {
 		if len(img.Files) > 0 {
-			return "", fmt.Errorf("docker: image %s: both Ref and Files are given: want one of them", img.Ref)
+			return "", fmt.Errorf("docker: image %s: both Ref and Files are set: set only one of them", img.Ref)
 		}
 		return e.findOrPull(ctx, img, logf)
 	}
 	if img.Platform != "" {
-		return "", fmt.Errorf("docker: image %s: Platform is given without Ref: an image of Files has the engine's platform", name)
+		return "", fmt.Errorf("docker: image %s: Platform is set without Ref: an image built from Files always has the engine's platform", name)
 	}
 	key, err := img.key()
 	if err != nil {
@@ -56,12 +56,12 @@ func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf f
 		return "", fmt.Errorf("docker: image %s: %w", name, err)
 	}
 	entrypoint, _ := json.Marshal(img.Entrypoint) // strings never fail
-	logf("making image %s (%d MB)", ref, len(archive)>>20)
+	logf("building image %s (%d MB)", ref, len(archive)>>20)
 	if err := e.importImage(ctx, ref, archive, []string{
 		"ENTRYPOINT " + string(entrypoint),
 		"LABEL " + labelImage + "=" + name,
 	}); err != nil {
-		return "", fmt.Errorf("docker: make image %s: %w", ref, err)
+		return "", fmt.Errorf("docker: build image %s: %w", ref, err)
 	}
 	e.removeOldImages(ctx, name, ref)
 	return ref, nil
@@ -147,18 +147,18 @@ func (e *engine) removeOldImages(ctx context.Context, name, but string) {
 // imageTar is an image's file system: the same files give the same bytes.
 func imageTar(files []File) ([]byte, error) {
 	if len(files) == 0 {
-		return nil, errors.New("it has neither a reference nor files")
+		return nil, errors.New("neither Ref nor Files is set")
 	}
 	var out bytes.Buffer
 	w := tar.NewWriter(&out)
 	isDir := map[string]bool{".": true} // of every name in the archive
 	for _, f := range byPath(files) {
 		if !path.IsAbs(f.Path) || path.Clean(f.Path) != f.Path || f.Path == "/" {
-			return nil, fmt.Errorf("file %q: want a clean absolute path", f.Path)
+			return nil, fmt.Errorf("file %q: use a clean absolute path", f.Path)
 		}
 		name := strings.TrimPrefix(f.Path, "/")
 		if _, there := isDir[name]; there {
-			return nil, fmt.Errorf("file %q is there twice", f.Path)
+			return nil, fmt.Errorf("file %q is listed twice", f.Path)
 		}
 		if err := addParents(w, name, isDir); err != nil {
 			return nil, fmt.Errorf("file %q: %w", f.Path, err)
@@ -190,7 +190,7 @@ func addParents(w *tar.Writer, name string, isDir map[string]bool) error {
 	case is:
 		return nil
 	case there:
-		return fmt.Errorf("/%s is a file too", dir)
+		return fmt.Errorf("/%s is also listed as a file", dir)
 	}
 	if err := addParents(w, dir, isDir); err != nil {
 		return err

@@ -77,13 +77,13 @@ func TestImageTarRefuses(t *testing.T) {
 		files []File
 		want  string
 	}{
-		"nothing":        {nil, "neither a reference nor files"},
+		"nothing":        {nil, "neither Ref nor Files"},
 		"relative":       {[]File{{Path: "node"}}, "absolute"},
 		"climbing":       {[]File{{Path: "/../node"}}, "clean"},
 		"root":           {[]File{{Path: "/"}}, "absolute"},
 		"twice":          {[]File{{Path: "/a"}, {Path: "/a"}}, "twice"},
-		"file as parent": {[]File{{Path: "/a/b"}, {Path: "/a/b/c"}}, "/a/b is a file too"},
-		"directory too":  {[]File{{Path: "/a/b"}, {Path: "/a"}}, "/a is a file too"},
+		"file as parent": {[]File{{Path: "/a/b"}, {Path: "/a/b/c"}}, "/a/b is also listed as a file"},
+		"directory too":  {[]File{{Path: "/a/b"}, {Path: "/a"}}, "/a is also listed as a file"},
 		"missing":        {[]File{{Path: "/a", Source: "/nonexistent"}}, "/nonexistent"},
 	} {
 		t.Run(name, func(t *testing.T) {

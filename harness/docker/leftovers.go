@@ -20,11 +20,11 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Leftover is what a run has left on the engine because both its harness and its reaper
-// were killed.
+// Leftover describes the resources left on the engine by a run whose harness and reaper were both
+// killed.
 type Leftover struct {
 	Run        string // the value of the label [agent.LabelRun]
-	Name       string // of one of the objects, for people
+	Name       string // the name of one of the objects, for display
 	Containers int
 	Networks   int
 	Volumes    int
@@ -47,13 +47,12 @@ func (l Leftover) String() string {
 	return fmt.Sprintf("run %s (%s, %s old): %s", l.Run, l.Name, textfmt.Span(l.Age), strings.Join(parts, ", "))
 }
 
-// Cleanup finds what dead runs have left on the engine and, unless dry, removes it.
-// Alive is how many runs are there that it leaves alone. Only what carries the label
-// [agent.LabelRun] is looked at. [Start] does the same.
+// Cleanup finds the leftovers of dead runs and removes them, unless dry is set. It also returns the
+// number of live runs, which it does not touch. It considers only objects with the label
+// [agent.LabelRun]. [Start] performs the same cleanup.
 //
-// A run is alive while one of its agents runs: an agent ends when it is cut off from
-// its harness, however that dies. So neither a clock nor a record is needed that somebody
-// would have to keep up to date.
+// A run is alive while one of its agents is running. An agent exits when it loses its connection to
+// the harness, so this test needs no clock and no registry of runs.
 func Cleanup(ctx context.Context, dry bool) (dead []Leftover, alive int, err error) {
 	e, err := connect(ctx)
 	if err != nil {
@@ -91,11 +90,11 @@ func (w *World) cleanUp(ctx context.Context) {
 		err = e.remove(ctx, dead)
 	}
 	if err != nil {
-		w.cfg.Logf("docker: what earlier runs have left was not removed: %v", err)
+		w.cfg.Logf("docker: could not remove the leftovers of earlier runs: %v", err)
 		return
 	}
 	for _, l := range dead {
-		w.cfg.Logf("docker: removed what a killed run had left: %v", l)
+		w.cfg.Logf("docker: removed the leftovers of a killed run: %v", l)
 	}
 }
 
@@ -120,11 +119,11 @@ func (e *engine) leftovers(ctx context.Context) (dead []Leftover, alive int, err
 	}
 	info, err := e.Info(ctx)
 	if err != nil {
-		return nil, 0, fmt.Errorf("docker: the engine's time: %w", err)
+		return nil, 0, fmt.Errorf("docker: reading the engine's clock: %w", err)
 	}
 	now, err := time.Parse(time.RFC3339Nano, info.SystemTime)
 	if err != nil {
-		return nil, 0, fmt.Errorf("docker: the engine's time: %w", err)
+		return nil, 0, fmt.Errorf("docker: reading the engine's clock: %w", err)
 	}
 	dead, alive = sortOut(found, now)
 	return dead, alive, nil

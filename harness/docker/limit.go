@@ -33,7 +33,7 @@ func (w *World) tryLimit(ctx context.Context, a *channel, r harness.Resource) er
 			return a.call(ctx, agent.OpTryLimit, agent.ProcessArgs{PID: pid, Limit: harness.Limit{Of: r}}, nil)
 		}
 	}
-	return errors.New("no node runs")
+	return errors.New("no node is running")
 }
 
 // SetLimit implements [harness.World]. Memory is that of the node's control group, with its

@@ -51,7 +51,7 @@ func (w *World) startLinks() error {
 		}
 		wg.Wait()
 		if err := cmp.Or(errs...); err != nil { // one is enough: they share a kernel
-			l.err = fmt.Errorf("links cannot be made bad here: %w", err)
+			l.err = fmt.Errorf("link faults are not supported here: %w", err)
 		}
 	})
 	return l.err

@@ -323,7 +323,7 @@ func TestLinksAreRefused(t *testing.T) {
 	require.NoError(t, err, "its greeting")
 
 	err = nemesis.Check(w, []harness.Episode{{Fault: &nemesis.Link{Impairment: slow}}})
-	require.ErrorContains(t, err, "cannot do the fault link:delay")
+	require.ErrorContains(t, err, "does not support the fault link:delay")
 	require.ErrorContains(t, err, "NETFILTER_NETLINK_QUEUE")
 	require.Empty(t, w.Losses())
 }

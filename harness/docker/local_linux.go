@@ -53,7 +53,7 @@ func startLocal(ctx context.Context) (backend, error) {
 		return b, err
 	}
 	if r.Runtime, err = local.Start(ctx, filepath.Join(r.images[ref].dir, agentPath)); err != nil && ctx.Err() == nil {
-		err = fmt.Errorf("local: %w can be made here: %w\n%s. Or use --world docker", ErrNoNamespaces, err, namespaceRemedy(os.DirFS("/proc/sys")))
+		err = fmt.Errorf("local: %w can be created here: %w\n%s. Alternatively, use --world docker", ErrNoNamespaces, err, namespaceRemedy(os.DirFS("/proc/sys")))
 	}
 	_, statErr := os.Stat(local.RTOMax)
 	b.rtoMax = statErr == nil
@@ -73,7 +73,7 @@ func namespaceRemedy(sysctls fs.FS) string {
 		}
 	}
 	if len(settings) == 0 {
-		return "An ordinary user needs user namespaces, and a container has to be privileged"
+		return "An unprivileged user needs user namespaces, and a container must be privileged"
 	}
 	return "This machine restricts user namespaces. To permit them for all users until the next boot, run `sudo sysctl -w " + strings.Join(settings, " ") + "`"
 }
@@ -81,7 +81,7 @@ func namespaceRemedy(sysctls fs.FS) string {
 // ensureImage takes the name for the reference: a run has one image of each.
 func (r *localRuntime) ensureImage(_ context.Context, name string, img Image, _ func(string, ...any)) (string, error) {
 	if img.Ref != "" {
-		return "", fmt.Errorf("local: only an engine can run the image %s: give its files (Image.Files), or take --world docker", img.Ref)
+		return "", fmt.Errorf("local: the image %s requires a container engine: set Image.Files instead, or use --world docker", img.Ref)
 	}
 	key, err := img.key()
 	if err != nil {

@@ -85,7 +85,7 @@ func TestLocalWithoutUserNamespaces(t *testing.T) {
 	cmd := unprivileged(t, false)
 	cmd.Env = append(os.Environ(), envVictim+"=1", envLocal+"=1")
 	out, _ := cmd.CombinedOutput()
-	require.Contains(t, string(out), "no namespaces can be made here")
+	require.Contains(t, string(out), "no namespaces can be created here")
 }
 
 // pulled has an image that only an engine can get.
@@ -105,7 +105,7 @@ func (misspelt) Container(int, []docker.Peer) docker.Container {
 func TestLocalStartFails(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
-	for why, system := range map[string]docker.System{"only an engine can run the image redis:7": pulled{}, "/tsetnode: no such file": misspelt{}} {
+	for why, system := range map[string]docker.System{"the image redis:7 requires a container engine": pulled{}, "/tsetnode: no such file": misspelt{}} {
 		_, err := docker.Start(t.Context(), docker.Config{Local: true, System: system, Nodes: 2})
 		require.ErrorContains(t, err, why)
 		require.Empty(t, glob(dir, "*"))

@@ -9,5 +9,5 @@ import (
 )
 
 func startLocal(context.Context) (backend, error) {
-	return backend{}, fmt.Errorf("local: %w: they are Linux's, and this is %s: take --world docker", ErrNoNamespaces, runtime.GOOS)
+	return backend{}, fmt.Errorf("local: %w: they require Linux, but this is %s: use --world docker", ErrNoNamespaces, runtime.GOOS)
 }

@@ -105,7 +105,7 @@ func (l *losses) look() {
 func (l *losses) lookLocked() {
 	now := l.now()
 	if still := time.Duration(now - l.awake.Load()); still > standstill {
-		l.note(true, fmt.Sprintf("this program itself stood still for %s (it was stopped, or got no processor time): nobody saw what happened meanwhile", textfmt.Span(still)))
+		l.note(true, fmt.Sprintf("the harness stalled for %s (it was stopped, or got no CPU time), so that interval was not observed", textfmt.Span(still)))
 	}
 	l.awake.Store(now)
 }
@@ -130,10 +130,9 @@ func (l *losses) watch(closed <-chan struct{}) {
 // Losses implements [harness.World].
 func (w *World) Losses() []harness.Loss { return w.losses.all() }
 
-// Workers implements [harness.Executor]. An operation begins only while the cluster is
-// known to be there: once it is removed, its addresses may be those of another run,
-// whose data a client would read and write. While the reaper and the holders of the
-// addresses are attached to this process they are ours.
+// Workers implements [harness.Executor]. An operation begins only while the reaper and the address
+// holders are attached to this process. After the cluster is removed, its addresses may belong to a
+// different run, whose data a client would read and write.
 func (w *World) Workers(n int, do func(ctx context.Context, worker int, op *history.Op) error) {
 	w.RealExecutor.Workers(n, func(ctx context.Context, worker int, op *history.Op) error {
 		if err := w.losses.err(); err != nil {
@@ -182,10 +181,10 @@ func (w *World) tellDisconnected(id string) {
 	switch {
 	case cerrdefs.IsNotFound(err):
 	case err != nil:
-		w.losses.add(true, fmt.Sprintf("a container left the cluster's network, and the container engine does not say which: %v", err))
+		w.losses.add(true, fmt.Sprintf("a container left the cluster's network, but the container engine did not report which one: %v", err))
 	case c.State.Running && c.Config.Labels[agent.LabelRun] == w.run:
 		what, _ := duty(c.Config.Labels[agent.LabelRole], c.Config.Labels[agent.LabelNode])
-		w.losses.add(true, what+" was disconnected by somebody else (docker network disconnect)")
+		w.losses.add(true, what+" was disconnected externally (docker network disconnect)")
 	}
 }
 
@@ -193,7 +192,7 @@ func (w *World) tellDisconnected(id string) {
 func duty(role, node string) (what string, vital bool) {
 	switch role {
 	case agent.RoleReaper:
-		return "the reaper, which removes the cluster if this program dies,", true
+		return "the reaper (the agent that removes the cluster if the harness dies)", true
 	case agent.RoleLink:
 		return "the agent that impairs the links to node " + node, false
 	case agent.RoleDisks:
@@ -201,7 +200,7 @@ func duty(role, node string) (what string, vital bool) {
 	case agent.RoleProcess:
 		return "the agent that stops or limits the nodes' processes", true // nobody else can undo that
 	case agent.RoleHolder:
-		return "the holder of the address of node " + node, true
+		return "the agent that holds the address of node " + node, true
 	case agent.RoleClock:
 		return "the agent that sets the clock of node " + node, false
 	}
@@ -211,16 +210,16 @@ func duty(role, node string) (what string, vital bool) {
 // endOf says how an agent ended, as far as the engine knows.
 func (w *World) endOf(ctx context.Context, c *channel) string {
 	if c.parted.Load() {
-		return fmt.Sprintf("it had not heard of this program for %s, and removes the cluster", textfmt.Span(agent.RunLease))
+		return fmt.Sprintf("it received no heartbeat from the harness for %s and is removing the cluster", textfmt.Span(agent.RunLease))
 	}
 	s, err := w.engine.ContainerInspect(ctx, c.name)
 	switch {
 	case cerrdefs.IsNotFound(err):
-		return "its container is gone"
+		return "its container no longer exists"
 	case err != nil:
-		return fmt.Sprintf("the container engine does not answer: %v", err)
+		return fmt.Sprintf("the container engine does not respond: %v", err)
 	case s.State.Running:
-		return "the connection to it broke"
+		return "the connection to it was lost"
 	}
 	return "it " + ending(s.State) + c.stderr.note()
 }

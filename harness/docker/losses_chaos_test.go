@@ -152,28 +152,28 @@ func TestSomebodyElse(t *testing.T) {
 				return nil
 			},
 			func(before, after harness.Status) bool { return !after.Paused && after.Work > before.Work },
-			false, "node 0 was resumed by somebody else",
+			false, "node 0 was resumed externally",
 		},
 		{
 			"starts a killed node",
 			func(w *docker.World) error { return w.Kill(ctx, 0, lease) },
 			func(w *docker.World) error { return other.ContainerStart(ctx, id(w), container.StartOptions{}) },
 			func(before, after harness.Status) bool { return after.Up && after.Incarnation != before.Incarnation },
-			false, "node 0 was started by somebody else",
+			false, "node 0 was started externally",
 		},
 		{
 			"restarts a node behind a partition",
 			func(w *docker.World) error { return w.Cut(ctx, "a", []harness.Link{{From: 0, To: 1}}, lease) },
 			func(w *docker.World) error { return other.ContainerRestart(ctx, id(w), container.StopOptions{}) },
 			func(before, after harness.Status) bool { return after.Up && after.Incarnation != before.Incarnation },
-			true, "node 0 was killed by somebody else",
+			true, "node 0 was killed externally",
 		},
 		{
 			"pauses a node",
 			func(*docker.World) error { return nil },
 			func(w *docker.World) error { return other.ContainerPause(ctx, id(w)) },
 			func(_, after harness.Status) bool { return after.Paused },
-			true, "node 0 was paused by somebody else",
+			true, "node 0 was paused externally",
 		},
 		{
 			"pauses a node while an echo may come",
@@ -182,7 +182,7 @@ func TestSomebodyElse(t *testing.T) {
 				eventually(t, "the engine takes the pause", func() bool { return other.ContainerPause(ctx, id(w)) == nil })
 				return nil
 			},
-			nil, true, "node 0 was paused by somebody else",
+			nil, true, "node 0 was paused externally",
 		},
 		{
 			"removes a node",
@@ -190,7 +190,7 @@ func TestSomebodyElse(t *testing.T) {
 			func(w *docker.World) error {
 				return other.ContainerRemove(ctx, id(w), container.RemoveOptions{})
 			},
-			nil, true, "node 0 was removed by somebody else",
+			nil, true, "node 0 was removed externally",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -234,18 +234,18 @@ func TestSomebodyElseAndTheWorld(t *testing.T) {
 				}
 				return other.NetworkConnect(ctx, net, holder, nil)
 			},
-			true, "address of node 1 was disconnected by somebody else",
+			true, "address of node 1 was disconnected externally",
 		},
-		{"pauses the agent that cuts links", pauses(agent.RoleHost, -1), false, "cuts links between nodes was paused by somebody else"},
-		{"pauses a clock's agent", pauses(agent.RoleClock, 1), false, "clock of node 1 was paused by somebody else"},
-		{"pauses a holder", pauses(agent.RoleHolder, 1), true, "address of node 1 was paused by somebody else"},
-		{"pauses the reaper", pauses(agent.RoleReaper, -1), true, "was paused by somebody else"},
+		{"pauses the agent that cuts links", pauses(agent.RoleHost, -1), false, "cuts links between nodes was paused externally"},
+		{"pauses a clock's agent", pauses(agent.RoleClock, 1), false, "clock of node 1 was paused externally"},
+		{"pauses a holder", pauses(agent.RoleHolder, 1), true, "address of node 1 was paused externally"},
+		{"pauses the reaper", pauses(agent.RoleReaper, -1), true, "was paused externally"},
 		{
 			"stops the agent that cuts links",
 			func(w *docker.World) error {
 				return other.ContainerKill(ctx, other.container(w.Run(), agent.RoleHost, -1), "STOP")
 			},
-			false, "cuts links between nodes was stopped by somebody else",
+			false, "cuts links between nodes was stopped externally",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -57,7 +57,7 @@ func TestStandstill(t *testing.T) {
 			now.Add(int64(time.Second))
 			look(l)
 			require.Len(t, l.all(), 1)
-			require.Equal(t, "this program itself stood still for 4 s (it was stopped, or got no processor time): nobody saw what happened meanwhile", l.all()[0].What)
+			require.Equal(t, "the harness stalled for 4 s (it was stopped, or got no CPU time), so that interval was not observed", l.all()[0].What)
 			require.ErrorIs(t, l.err(), harness.ErrWorldLost)
 		})
 	}
@@ -118,12 +118,12 @@ func TestAgentsAreHeldUp(t *testing.T) {
 		signal    string
 		want      []harness.Loss
 	}{
-		{"a", agent.RoleHost, events.ActionPause, "", []harness.Loss{{What: "the agent that cuts links between nodes was paused by somebody else (docker pause)"}}},
-		{"a", agent.RoleHost, events.ActionUnPause, "", []harness.Loss{{What: "the agent that cuts links between nodes was resumed by somebody else (docker unpause)"}}},
-		{"a", agent.RoleHost, events.ActionKill, "19", []harness.Loss{{What: "the agent that cuts links between nodes was stopped by somebody else (docker kill --signal STOP)"}}},
-		{"a", agent.RoleClock, events.ActionPause, "", []harness.Loss{{What: "the agent that sets the clock of node 1 was paused by somebody else (docker pause)"}}},
-		{"a", agent.RoleHolder, events.ActionPause, "", []harness.Loss{{What: "the holder of the address of node 1 was paused by somebody else (docker pause)", Fatal: true}}},
-		{"a", agent.RoleReaper, events.ActionPause, "", []harness.Loss{{What: "the reaper, which removes the cluster if this program dies, was paused by somebody else (docker pause)", Fatal: true}}},
+		{"a", agent.RoleHost, events.ActionPause, "", []harness.Loss{{What: "the agent that cuts links between nodes was paused externally (docker pause)"}}},
+		{"a", agent.RoleHost, events.ActionUnPause, "", []harness.Loss{{What: "the agent that cuts links between nodes was resumed externally (docker unpause)"}}},
+		{"a", agent.RoleHost, events.ActionKill, "19", []harness.Loss{{What: "the agent that cuts links between nodes was stopped externally (docker kill --signal STOP)"}}},
+		{"a", agent.RoleClock, events.ActionPause, "", []harness.Loss{{What: "the agent that sets the clock of node 1 was paused externally (docker pause)"}}},
+		{"a", agent.RoleHolder, events.ActionPause, "", []harness.Loss{{What: "the agent that holds the address of node 1 was paused externally (docker pause)", Fatal: true}}},
+		{"a", agent.RoleReaper, events.ActionPause, "", []harness.Loss{{What: "the reaper (the agent that removes the cluster if the harness dies) was paused externally (docker pause)", Fatal: true}}},
 		{"a", agent.RoleHolder, events.ActionKill, "9", nil}, // its end is told by whoever minds it
 		{"a", agent.RoleHolder, events.ActionStart, "", nil},
 		{"another", agent.RoleHolder, events.ActionPause, "", nil},

@@ -98,7 +98,7 @@ func (w *World) heal(n *node, what string, f func(ctx context.Context) error) fu
 		ctx, cancel := context.WithTimeout(context.Background(), healTimeout)
 		defer cancel()
 		if err := f(ctx); err != nil && !w.closing.Load() {
-			w.cfg.Logf("node %d: %s after its lease: %v", n.number, what, err)
+			w.cfg.Logf("node %d: could not %s after the lease expired: %v", n.number, what, err)
 		}
 	}
 }
@@ -119,7 +119,7 @@ func (w *World) Kill(ctx context.Context, number int, lease time.Duration) error
 // killFor kills a node, and starts it again when the lease is over.
 func (w *World) killFor(ctx context.Context, n *node, lease time.Duration) error {
 	if n.container.Load() == nil {
-		return fmt.Errorf("kill node %d: it is a spare, and was not started", n.number)
+		return fmt.Errorf("kill node %d: it is a spare that was never started", n.number)
 	}
 	n.paused.end()
 	// The lease runs from before the deed: if that fails half-way, the node
@@ -368,16 +368,16 @@ func (w *World) work(ctx context.Context, n *node, pid int) (uint64, error) {
 	}
 	e, ok := w.engine.daemon()
 	if !ok {
-		return 0, fmt.Errorf("processor time of node %d: %w", n.number, agentErr)
+		return 0, fmt.Errorf("CPU time of node %d: %w", n.number, agentErr)
 	}
 	stats, err := e.ContainerStatsOneShot(ctx, n.id())
 	if err != nil {
-		return 0, fmt.Errorf("processor time of node %d: %w", n.number, errors.Join(agentErr, err))
+		return 0, fmt.Errorf("CPU time of node %d: %w", n.number, errors.Join(agentErr, err))
 	}
 	defer stats.Body.Close()
 	var usage container.StatsResponse
 	if err := json.NewDecoder(stats.Body).Decode(&usage); err != nil {
-		return 0, fmt.Errorf("processor time of node %d: %w", n.number, errors.Join(agentErr, err))
+		return 0, fmt.Errorf("CPU time of node %d: %w", n.number, errors.Join(agentErr, err))
 	}
 	return usage.CPUStats.CPUUsage.TotalUsage, nil
 }
@@ -394,7 +394,7 @@ func (w *World) inspect(ctx context.Context, n *node) (s harness.Status, pid int
 	}
 	started, err := time.Parse(time.RFC3339Nano, c.StartedAt)
 	if err != nil {
-		return s, 0, fmt.Errorf("status of node %d: when it started: %w", n.number, err)
+		return s, 0, fmt.Errorf("status of node %d: reading its start time: %w", n.number, err)
 	}
 	return harness.Status{
 		Up: c.Running, Paused: c.Paused || c.Running && n.suspended.Load() == int64(c.Pid),

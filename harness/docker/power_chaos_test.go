@@ -137,8 +137,8 @@ func powerOnly(t *testing.T, mechanism string) {
 	w := start(t, docker.Config{System: furnished{}, Nodes: 1, FaultyDisks: true})
 	d := onDisk{t, w}
 	require.NoError(t, w.Supports(harness.CanLosePower))
-	require.ErrorContains(t, w.Supports(harness.CanChooseLoss), "needs FUSE")
-	require.ErrorContains(t, w.Supports(harness.CanFailDisk), "needs FUSE")
+	require.ErrorContains(t, w.Supports(harness.CanChooseLoss), "require FUSE")
+	require.ErrorContains(t, w.Supports(harness.CanFailDisk), "require FUSE")
 	d.unwritten()
 
 	require.NoError(t, d.append("fsync", "fsync", 3))
@@ -177,6 +177,6 @@ func TestPowerIsRefused(t *testing.T) {
 	_, err = docker.Start(t.Context(), config)
 	require.ErrorContains(t, err, "mount FUSE")
 	require.ErrorContains(t, err, "get a loop device")
-	require.ErrorContains(t, err, "/testnode is not from docker.GoBinary")
+	require.ErrorContains(t, err, "/testnode was not built by docker.GoBinary")
 	t.Log(err)
 }

@@ -20,7 +20,7 @@ import (
 // findOrPull returns the reference under which the engine has an image, after pulling it if needed.
 func (e *engine) findOrPull(ctx context.Context, img Image, logf func(string, ...any)) (string, error) {
 	if parts := strings.Split(img.Platform, "/"); img.Platform != "" && (len(parts) < 2 || len(parts) > 3 || parts[0] != "linux" || parts[1] == "") {
-		return "", fmt.Errorf("docker: image %s: Platform is %q: want linux/ARCH, such as linux/amd64", img.Ref, img.Platform)
+		return "", fmt.Errorf("docker: image %s: Platform is %q: use linux/ARCH, such as linux/amd64", img.Ref, img.Platform)
 	}
 	source := withHubPrefix(e.hubPrefix, img.Ref)
 	for _, ref := range []string{img.Ref, source} {
@@ -32,13 +32,13 @@ func (e *engine) findOrPull(ctx context.Context, img Image, logf func(string, ..
 	if err := e.pull(ctx, source, img.Platform, logf); err != nil {
 		hint := ""
 		if img.Platform == "" && strings.Contains(err.Error(), "manifest") && strings.Contains(err.Error(), e.arch) {
-			hint = "; if the engine can emulate another architecture, select it with Image.Platform"
+			hint = "; if the engine can emulate a different architecture, select it with Image.Platform"
 		}
 		return "", fmt.Errorf("docker: image %s is not on the engine and cannot be pulled: %w%s", source, err, hint)
 	}
 	found, err := e.hasImage(ctx, source, img.Platform)
 	if !found && err == nil {
-		err = fmt.Errorf("docker: the engine lacks the image %s after pulling it", strings.TrimSpace(source+" "+img.Platform))
+		err = fmt.Errorf("docker: the engine does not have the image %s after pulling it", strings.TrimSpace(source+" "+img.Platform))
 	}
 	return source, err
 }

@@ -77,20 +77,20 @@ func (w *World) askReady(ctx context.Context, n *node, limit time.Duration) erro
 func (w *World) notReady(ctx context.Context, n *node, dead bool, said error, silent int) error {
 	why := context.Cause(ctx)
 	if dead {
-		why = errors.New("its process has ended")
+		why = errors.New("its process has exited")
 	}
 	last := "it never answered"
 	if said != nil {
 		last = fmt.Sprintf("last answer: %v", said)
 		if silent > 0 {
-			last += fmt.Sprintf("; the %d attempts after that had none", silent)
+			last += fmt.Sprintf("; the next %d attempts got no answer", silent)
 		}
 	}
 	if !dead {
 		last += w.routeHint(context.WithoutCancel(ctx), n)
 	}
 	logs, _ := w.Log(context.WithoutCancel(ctx), n.number)
-	return fmt.Errorf("node %d is not ready: %w (%s); its log ends: %s", n.number, why, last, lastBytes(logs, 2000))
+	return fmt.Errorf("node %d is not ready: %w (%s); the end of its log: %s", n.number, why, last, lastBytes(logs, 2000))
 }
 
 var _ harness.ReadyChecker = (*World)(nil)

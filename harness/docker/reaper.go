@@ -35,8 +35,7 @@ func (w *World) startReaper(ctx context.Context) error {
 		go w.beat()
 		return nil
 	}
-	err = fmt.Errorf("docker: the reaper, which removes the containers if this program is killed, cannot work with the engine's socket %s: %w; "+
-		"set TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE to the socket's path on the engine's machine", socket, err)
+	err = fmt.Errorf("docker: the reaper, which removes the containers if the harness is killed, cannot use the engine's socket %s: %w; set TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE to the socket's path on the engine's host", socket, err)
 	if !w.cfg.Unguarded || ctx.Err() != nil {
 		return fmt.Errorf("%w, or permit a run without it (Config.Unguarded)", err)
 	}
@@ -59,7 +58,7 @@ func (w *World) beat() {
 		cancel()
 		if err != nil {
 			what, fatal := duty(agent.RoleReaper, "")
-			w.losses.add(fatal, fmt.Sprintf("%s does not answer: %v", what, err))
+			w.losses.add(fatal, fmt.Sprintf("%s does not respond: %v", what, err))
 			return
 		}
 	}
@@ -155,7 +154,7 @@ func (e *engine) sweep(ctx context.Context, run, keep string) error {
 	http := e.http()
 	defer http.CloseIdleConnections()
 	if err := agent.Sweep(ctx, http, run, keep); err != nil {
-		return fmt.Errorf("docker: %w (the next run in containers removes it, and so does the command cleanup)", err)
+		return fmt.Errorf("docker: %w (the next container run or `assay cleanup` removes it)", err)
 	}
 	return nil
 }

@@ -2,29 +2,28 @@ package docker
 
 import "github.com/assay-chaos/assay/harness"
 
-// Requirement says what a capability takes on a real kernel: the features of that kernel, and the
-// privileges that an agent is given. It is "" for what cannot be done. [World.Supports] tries
-// whether they are there.
+// Requirement describes the kernel features and agent privileges that a capability requires. It
+// returns "" if a real kernel cannot provide the capability. [World.Supports] tests for them.
 func Requirement(c harness.Capability) string {
 	if NeedsFaultyDisks(c) {
 		device, otherwise := "/dev/fuse", ""
 		if c == harness.CanLosePower {
 			device += " (or a loop device, with MKNOD)"
-			otherwise = "; for Go programs that can be built anew, no device and no SYS_ADMIN"
+			otherwise = "; Go programs that assay can rebuild need neither a device nor SYS_ADMIN"
 		}
 		return device + " and a DataDir; SYS_ADMIN, CHOWN, DAC_OVERRIDE, FOWNER" + otherwise
 	}
 	switch c {
 	case harness.CanKill, harness.CanTerminate:
-		return "no privilege"
+		return "no privileges"
 	case harness.CanPause:
-		return "the cgroup freezer, SCHED_INFO; no privilege"
+		return "the cgroup freezer, SCHED_INFO; no privileges"
 	case harness.CanSuspend:
 		return "SCHED_INFO; KILL"
 	case harness.CanLimitCPU, harness.CanLimitMemory:
-		return "the node's cgroup with that controller; write access to /sys/fs/cgroup"
+		return "the matching controller in the node's cgroup; write access to /sys/fs/cgroup"
 	case harness.CanLimitDescriptors:
-		return "Linux 5.8 with tracepoints of system calls; BPF and PERFMON (or SYS_ADMIN), SYS_PTRACE, DAC_OVERRIDE, SETUID, SETGID"
+		return "Linux 5.8 with system call tracepoints; BPF and PERFMON (or SYS_ADMIN), SYS_PTRACE, DAC_OVERRIDE, SETUID, SETGID"
 	case harness.CanCut, harness.CanCutClients:
 		return "Linux 4.18 with NF_TABLES_BRIDGE or NF_TABLES_IPV4; NET_ADMIN"
 	case harness.CanImpair, harness.CanDuplicate, harness.CanReset:
@@ -32,7 +31,7 @@ func Requirement(c harness.Capability) string {
 	case harness.CanClock:
 		return "64-bit processes, a writable /proc/PID/mem; SYS_PTRACE, DAC_OVERRIDE"
 	case harness.CanReconfigure:
-		return "a system that is harness.Reconfigurable; no privilege"
+		return "a system that implements harness.Reconfigurable; no privileges"
 	}
 	return ""
 }

@@ -152,8 +152,7 @@ func (w *World) openNetwork(ctx context.Context) (subnet netip.Prefix, err error
 		endpoint.GwPriority = -1
 	}
 	if err := e.NetworkConnect(ctx, w.network, e.self.id, endpoint); err != nil {
-		return subnet, fmt.Errorf("docker: this process runs in container %.12s, which cannot join the network of the nodes: %w; "+
-			"set %s to a host under which the engine's published ports are reached", e.self.id, err, envHostOverride)
+		return subnet, fmt.Errorf("docker: this process runs in container %.12s, which cannot join the nodes' network: %w; set %s to a host name at which the engine's published ports are reachable", e.self.id, err, envHostOverride)
 	}
 	return subnet, nil
 }
@@ -168,5 +167,5 @@ func (w *World) routeHint(ctx context.Context, n *node) string {
 		conn.Close()
 		return ""
 	}
-	return fmt.Sprintf("; its published port %s accepts no connection: if the engine's ports are reached under another host from here, set %s to that host", n.first, envHostOverride)
+	return fmt.Sprintf("; its published port %s accepts no connections: if the engine's ports are reachable at a different host name, set %s to that name", n.first, envHostOverride)
 }

@@ -47,5 +47,5 @@ func TestNotReadySaysTheLastAnswer(t *testing.T) {
 	}}})
 	require.ErrorContains(t, err, "not ready within 15 s")
 	require.ErrorContains(t, err, "last answer: 503: loading the last snapshot; the ")
-	require.ErrorContains(t, err, "attempts after that had none")
+	require.ErrorContains(t, err, "attempts got no answer")
 }

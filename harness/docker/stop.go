@@ -59,7 +59,7 @@ func stopSignal(c *container.Config) (int, error) {
 			return signal, nil
 		}
 	}
-	return 0, fmt.Errorf("the STOPSIGNAL of its image is %q: want a signal of Linux", c.StopSignal)
+	return 0, fmt.Errorf("the STOPSIGNAL of its image is %q, which is not a Linux signal", c.StopSignal)
 }
 
 // Terminate implements [harness.World]. It sends the image's STOPSIGNAL, or SIGTERM, to the main process.

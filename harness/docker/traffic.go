@@ -52,5 +52,5 @@ func (w *World) Traffic(ctx context.Context, links []harness.Link) ([]harness.Tr
 
 // noCount is why packets cannot be counted.
 func noCount(why string) error {
-	return fmt.Errorf("the nodes' own messages cannot be counted here: %s: %w", why, errors.ErrUnsupported)
+	return fmt.Errorf("the nodes' traffic cannot be counted here: %s: %w", why, errors.ErrUnsupported)
 }

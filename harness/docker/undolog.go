@@ -44,7 +44,7 @@ func undoOverlay(ctx context.Context, from, dir string) (string, error) {
 	}
 	root, flags, _ := strings.Cut(string(env), "\n")
 	if strings.Contains(flags, "-overlay") {
-		return "", errors.New("GOFLAGS has an overlay already")
+		return "", errors.New("GOFLAGS already contains an overlay")
 	}
 	pkg := filepath.Join(root, "src", "syscall")
 	text, err := os.ReadFile(filepath.Join(pkg, "syscall_linux.go"))
@@ -73,7 +73,7 @@ func undoOverlay(ctx context.Context, from, dir string) (string, error) {
 // checkLogging fails unless there are programs among the files, and all their syncs are seen.
 // It goes by the names of functions, which a Go program has even if it is stripped.
 func checkLogging(files []File) error {
-	none := errors.New("the image has no program from docker.GoBinary")
+	none := errors.New("the image has no program built by docker.GoBinary")
 	for _, f := range files {
 		content, err := f.Content()
 		has := func(function string) bool { return bytes.Contains(content, []byte(function+"\x00")) }
@@ -82,9 +82,9 @@ func checkLogging(files []File) error {
 			return err
 		case !bytes.HasPrefix(content, []byte(elf.ELFMAG)):
 		case !has("syscall.undoSync"):
-			return fmt.Errorf("%s is not from docker.GoBinary, with the context that Image is given", f.Path)
+			return fmt.Errorf("%s was not built by docker.GoBinary with the context passed to Image", f.Path)
 		case has("golang.org/x/sys/unix.Sync"):
-			return fmt.Errorf("%s calls unix.Sync, which goes past package syscall: call syscall.Sync", f.Path)
+			return fmt.Errorf("%s calls unix.Sync, which bypasses package syscall: call syscall.Sync", f.Path)
 		default:
 			none = nil
 		}
@@ -96,7 +96,7 @@ func checkLogging(files []File) error {
 // agent's binds for those.
 func (w *World) prepareUndoLog(ctx context.Context) (binds []string, err error) {
 	if arch := w.engine.arch; arch != "amd64" && arch != "arm64" {
-		return nil, fmt.Errorf("the engine runs %s: want amd64 or arm64", arch)
+		return nil, fmt.Errorf("the engine runs %s, but only amd64 and arm64 are supported", arch)
 	}
 	w.cfg.Logf("building %s with an undo log", w.cfg.System.Name())
 	image, err := w.cfg.System.Image(context.WithValue(ctx, undoLogKey{}, true), w.engine.arch)
@@ -104,7 +104,7 @@ func (w *World) prepareUndoLog(ctx context.Context) (binds []string, err error) 
 		return nil, err
 	}
 	if image.Ref != "" {
-		return nil, fmt.Errorf("the programs of the image %s cannot be built anew", image.Ref)
+		return nil, fmt.Errorf("the programs in the image %s cannot be rebuilt", image.Ref)
 	}
 	for _, n := range w.nodes {
 		if err := checkLogging(slices.Concat(image.Files, n.run.Files)); err != nil {

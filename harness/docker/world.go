@@ -64,10 +64,9 @@ type World struct {
 
 var _ harness.World = (*World)(nil)
 
-// Start brings up a cluster and returns when every node is ready. The cluster
-// lives until Close is called or ctx is done, whichever is first. Without an
-// engine it fails at once with an error that wraps [ErrNoEngine], or for
-// [Config.Local] without namespaces [ErrNoNamespaces].
+// Start starts a cluster and returns when every node is ready. The cluster runs until Close is
+// called or ctx is done. Start fails immediately with [ErrNoEngine] if there is no engine or, for
+// [Config.Local], with [ErrNoNamespaces].
 func Start(ctx context.Context, cfg Config) (*World, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
@@ -105,8 +104,7 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 	return w, nil
 }
 
-// Run is the value of the label [agent.LabelRun] on everything that belongs to
-// this world.
+// Run returns the value of the label [agent.LabelRun] on all of this world's resources.
 func (w *World) Run() string { return w.run }
 
 // Name implements [harness.World].
@@ -121,13 +119,11 @@ func (w *World) Nodes() int { return w.cfg.Nodes }
 // Spares implements [harness.World].
 func (w *World) Spares() int { return w.cfg.Spares }
 
-// Addr is where clients in this process reach a node's first port, as
-// host:port. It stays the same while the world lives, across restarts of the
-// node.
+// Addr returns the host:port at which clients in this process reach a node's first port. The
+// address does not change when the node restarts.
 func (w *World) Addr(node int) string { return w.nodes[node].first }
 
-// PortAddr is where clients reach one of the ports of [Container], or "" for
-// another one.
+// PortAddr returns the client address of a port in [Container.Ports], or "" for any other port.
 func (w *World) PortAddr(node, port int) string { return w.nodes[node].ports[port] }
 
 // Supports implements [harness.World].
@@ -162,8 +158,7 @@ func (w *World) Supports(c harness.Capability) error {
 	return fmt.Errorf("unknown capability %q", c)
 }
 
-// NodeAddr is a node's address in the cluster's own network, under which the
-// other nodes reach it.
+// NodeAddr returns the address at which other nodes reach a node on the cluster's network.
 func (w *World) NodeAddr(node int) netip.Addr { return w.nodes[node].addr }
 
 func (w *World) check(node int) error {
@@ -286,7 +281,7 @@ func (w *World) images(ctx context.Context) error {
 func (w *World) startNode(ctx context.Context, n *node) error {
 	ports := n.run.Ports
 	if len(ports) == 0 {
-		return fmt.Errorf("%s: Container(%d) has no port: clients need one", w.cfg.System.Name(), n.number)
+		return fmt.Errorf("%s: Container(%d) has no port for clients: set Ports", w.cfg.System.Name(), n.number)
 	}
 	holder := func() error { return w.startHolder(ctx, n, w.holderName(n), ports) }
 	if n.number >= w.cfg.Nodes {

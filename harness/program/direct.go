@@ -12,22 +12,23 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
-// Direct is a [System] whose clients are no program: they run in this process, and reach the nodes
-// by [World.Dial] or [World.RoundTrip]. Open and Inspect are given the *World. As in package sim,
-// such clients must not start goroutines, read the real clock or wait for anything else.
+// Direct is a [System] whose clients run in this process and reach the nodes through [World.Dial]
+// or [World.RoundTrip]. Open and Inspect receive the *World. As in package sim, such clients must
+// not start goroutines, read the real clock or block on anything else.
 type Direct interface {
 	System
-	// Serves is asked in place of Ready.
+	// Serves is called instead of Ready.
 	Serves(ctx context.Context, w *World, node int) error
 }
 
-// Addr is where clients reach a node: its address and its first port.
+// Addr returns the host:port at which clients reach a node's first port.
 func (w *World) Addr(node int) string {
 	return fmt.Sprintf("%v:%d", w.nodes[node].Addr(), w.container(node).Ports[0])
 }
 
-// Dial connects by TCP to an address such as [World.Addr] returns. The connection blocks on virtual
-// time, and fails once ctx is done: it is for one operation. An error of Dial is [harness.Definite].
+// Dial opens a TCP connection to an address such as [World.Addr] returns. The connection blocks in
+// virtual time and fails once ctx is done, so use it for one operation. Errors from Dial are
+// [harness.Definite].
 func (w *World) Dial(ctx context.Context, addr string) (io.ReadWriteCloser, error) {
 	to, err := netip.ParseAddrPort(addr)
 	if err != nil {
@@ -60,8 +61,8 @@ func (w *World) Dial(ctx context.Context, addr string) (io.ReadWriteCloser, erro
 	return conn, nil
 }
 
-// RoundTrip implements [http.RoundTripper] with [World.Dial]: plain HTTP/1.1, a connection for each
-// request. The time limit is that of the request's context; an [http.Client] must have none.
+// RoundTrip implements [http.RoundTripper] over [World.Dial], with plain HTTP/1.1 and one
+// connection per request. Set a timeout on the request's context, never on the [http.Client].
 func (w *World) RoundTrip(r *http.Request) (*http.Response, error) {
 	conn, err := w.Dial(r.Context(), r.URL.Host)
 	if err != nil {

@@ -51,7 +51,7 @@ func TestFailingDiskIsProvedByCalls(t *testing.T) {
 			require.ErrorContains(t, c.useDisk(), told)
 			c.proves(f.ProveInForce, "1 "+call.String()+" of n0 failed") // however late
 			c.proves(f.ProveApplied, "1 "+call.String()+" of n0 failed with "+call.Errno())
-			c.refutes(f.ProveHealed, "not as it should be")
+			c.refutes(f.ProveHealed, "not in the requested state")
 
 			c.pass(10 * time.Second)
 			require.NoError(t, c.useDisk(), "the lease is over")

@@ -14,7 +14,7 @@ import (
 // Supports implements [harness.World].
 func (w *World) Supports(c harness.Capability) error { return Supports(w.cfg.System, c) }
 
-// Supports says whether this world can do something to a system, before one is started.
+// Supports returns an error if this world lacks a capability for the system. It starts no world.
 func Supports(s harness.System, c harness.Capability) error {
 	switch c {
 	case harness.CanSkewTimers, harness.CanImpair, harness.CanCutClients, harness.CanDuplicate, harness.CanReset, harness.CanTerminate:
@@ -32,7 +32,7 @@ func Supports(s harness.System, c harness.Capability) error {
 	case harness.CanDelayDisk, harness.CanRot, harness.CanFailDisk, harness.CanIgnoreSyncs, harness.CanAlterDisk:
 		return nil
 	}
-	return fmt.Errorf("program: %q: no such capability is known", c)
+	return fmt.Errorf("program: unknown capability %q", c)
 }
 
 // network implements [lifecycle.Network].
@@ -61,7 +61,7 @@ func (w network) SetLink(l harness.Link, i harness.Impairment) {
 // sigterm is the number of SIGTERM on the simulated host.
 const sigterm = 15
 
-// Terminate implements [harness.World]. The process ends also if ctx is done first.
+// Terminate implements [harness.World]. The process is stopped even if ctx is done first.
 func (w *World) Terminate(ctx context.Context, i int, grace, lease time.Duration) (harness.Ending, error) {
 	n, err := w.node(i)
 	if err != nil {

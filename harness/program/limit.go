@@ -11,7 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 
-var errCPU = errors.New("program: computing takes no simulated time, so a quota would throttle nothing: use containers")
+var errCPU = errors.New("program: computation takes no simulated time, so a CPU quota would have no effect: use containers")
 
 // SetLimit implements [harness.World]. A program's memory is that of its WebAssembly instance.
 func (w *World) SetLimit(_ context.Context, i int, l harness.Limit, lease time.Duration) error {

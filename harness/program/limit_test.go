@@ -63,6 +63,6 @@ func TestLimitEndsAProcess(t *testing.T) {
 }
 
 func TestWhatMachinesLack(t *testing.T) {
-	require.ErrorContains(t, Supports(nil, harness.CanLimitCPU), "throttle nothing")
+	require.ErrorContains(t, Supports(nil, harness.CanLimitCPU), "would have no effect")
 	require.ErrorContains(t, honours(docker.Container{Devices: []string{"/dev/fuse"}}), "no Mounts or Devices")
 }

@@ -17,24 +17,24 @@ import (
 	"github.com/assay-chaos/assay/internal/packaging/sources"
 )
 
-// Program says what is built. It is a struct:
+// Program describes what to build. Its fields are:
 //
-//	Package string   // a main package as the go command knows it in Dir, or with a
+//	Package string   // a main package, resolved in Dir, or with a
 //	                 // version, as in go.etcd.io/etcd/server/v3@v3.5.4
 //	Dir     string   // a directory of its module; "" is the current one
 //	Tags    []string // build tags
 //	Test    bool     // build the package's test binary
 //	Flags   []string // more flags of go build
 //	Overlay string   // a file as go build -overlay takes it
-//	Fixes   []Fix    // for modules that do not build; they go before the known ones
+//	Fixes   []Fix    // for modules that do not build; override the built-in fixes
 type Program = build.Program
 
 // Fix, in the Fixes of a [Program], makes a dependency build for the simulated host
-// (GOOS=wasip1). The module itself is not touched. It is a struct:
+// (GOOS=wasip1). The module is not modified. Its fields are:
 //
-//	Module string            // what its path@version begins with
-//	Build  []string          // files to build, whatever system they are meant for
-//	Skip   []string          // files to leave out
+//	Module string            // a prefix of its path@version
+//	Build  []string          // files to build despite their build constraints
+//	Skip   []string          // files to omit
 //	Add    map[string]string // more files, with their content
 //
 // Files are named by their paths in the module. Those for Unix often do, since flock and mmap
@@ -46,46 +46,45 @@ type Program = build.Program
 //		Skip:   []string{"flock_others.go"},
 //	}
 //
-// A replace line in go.mod that leads to a mended copy does the same.
+// A replace line in go.mod that points to a patched copy also works.
 type Fix = build.Fix
 
-// A System is one whose nodes are Go programs. A [docker.System] lacks Program only.
+// A System is a system under test whose nodes are Go programs. A [docker.System] needs only a
+// Program method to implement it.
 type System interface {
 	harness.System
-	// Program is what the nodes are built from.
+	// Program returns the program that the nodes run.
 	Program() Program
-	// Container says how one node is run: its arguments, environment, ports and the
-	// directory of its data. There is no image.
+	// Container returns one node's arguments, environment, ports and data directory. No image is used.
 	Container(node int, peers []docker.Peer) docker.Container
-	// Ready returns nil when the node at addr serves. It is called by the clients'
-	// program.
+	// Ready returns nil when the node at addr serves. It runs in the client program.
 	Ready(ctx context.Context, addr string) error
 }
 
-// Config says what to start.
+// Config describes the cluster to start.
 type Config struct {
 	System System
 	Nodes  int
-	// Spares is how many nodes may come later, see [harness.World].
+	// Spares is the number of nodes that may join later; see [harness.World].
 	Spares int
 	Seed   uint64
-	// StartTimeout is how much virtual time the nodes have to be ready. 0 means
+	// StartTimeout bounds the virtual time until all nodes are ready. Zero means
 	// [harness.DefaultStartTimeout].
 	StartTimeout time.Duration
-	// Args and Env are for the program that has System's clients: the running one, which
-	// calls assay.Main or assay.Test with it, or see [WithClients].
+	// Args and Env are passed to the client program. That is the running program, which must call
+	// assay.Main or assay.Test with System, unless System implements [WithClients].
 	Args, Env []string
-	// Building is told every few seconds how far a build is. It may be nil.
+	// Building receives progress reports, at growing intervals, during a build. It may be nil.
 	Building func(doing string)
-	// Record, when not nil, is given the text of some host calls.
+	// Record, if not nil, receives the text of a range of host calls.
 	Record *Record
-	// Trace, when not nil, is told of messages.
+	// Trace, if not nil, receives the messages of selected operations.
 	Trace *Trace
 
 	fuel uint64 // see machine.Config
 }
 
-// Record keeps the text of the host calls with the numbers From to To-1.
+// Record stores the text of the host calls numbered From to To-1.
 type Record = machine.Record
 
 // StartTimeout was the fixed time that the nodes had to be ready.
@@ -97,9 +96,9 @@ const StartTimeout = time.Minute
 func Start(ctx context.Context, cfg Config) (*World, error) {
 	switch {
 	case cfg.System == nil:
-		return nil, errors.New("program: Config.System is nil: give the system to run")
+		return nil, errors.New("program: Config.System is nil: set it to the system under test")
 	case cfg.Nodes < 1 || cfg.Spares < 0:
-		return nil, fmt.Errorf("program: %d nodes and %d spares: there must be a node", cfg.Nodes, cfg.Spares)
+		return nil, fmt.Errorf("program: %d nodes and %d spares: use at least 1 node and at least 0 spares", cfg.Nodes, cfg.Spares)
 	}
 	cfg.StartTimeout = cmp.Or(cfg.StartTimeout, harness.DefaultStartTimeout)
 	programs, err := Build(ctx, cfg.System, cfg.Building)
@@ -117,16 +116,16 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 	return w, nil
 }
 
-// Programs are what a system runs as.
+// Programs identifies the built programs of a system.
 type Programs struct {
-	// Nodes and Clients are the hashes of what was built. A [Direct] system has none of clients.
+	// Nodes and Clients are the programs' hashes. Clients is empty for a [Direct] system.
 	Nodes, Clients string
 
 	nodes, clients *machine.Executable
 }
 
-// Build builds the programs of a system, and compiles them for this computer. What is there
-// from before is taken, as long as its sources are the same. building may be nil, see [Config].
+// Build builds a system's programs and compiles them to machine code. It reuses cached results if
+// the sources are unchanged. See [Config.Building] for building, which may be nil.
 func Build(ctx context.Context, s System, building func(doing string)) (p Programs, err error) {
 	if building == nil {
 		building = func(string) {}
@@ -182,7 +181,7 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 	for i := range w.nodes {
 		ports := w.container(i).Ports
 		if len(ports) == 0 {
-			return fmt.Errorf("program: %s: Container(%d) has no port: clients need one", w.cfg.System.Name(), i)
+			return fmt.Errorf("program: %s: Container(%d) has no port for clients: set Ports", w.cfg.System.Name(), i)
 		}
 		cluster.Nodes = append(cluster.Nodes, remote.Node{Addr: w.nodes[i].Addr(), Ports: ports})
 	}
@@ -225,10 +224,9 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 func (w *World) clientsExited(e machine.Exit) {
 	how := e.How
 	if w.remote == nil {
-		how += " before it came to assay.Main or assay.Test. It runs on a simulated machine, without the flags, " +
-			"the environment and the files of this one: let it get there without them, or name another program (see program.WithClients)"
+		how += " before reaching assay.Main or assay.Test. It runs on a simulated machine, without this process's flags, environment and files: make it reach that call without them, or use a different program (see program.WithClients)"
 	}
-	w.loop.Fail(fmt.Errorf("the clients' program %s; its log ends:\n%s", how, e.Log))
+	w.loop.Fail(fmt.Errorf("the client program %s; the end of its log:\n%s", how, e.Log))
 }
 
 // awaitReady asks a node whether it serves until it does.
@@ -244,10 +242,10 @@ func (w *World) awaitReady(ctx context.Context, i int) error {
 			said = err
 		}
 		if how := n.life.Crash().How; how != "" {
-			return fmt.Errorf("program: node %d %s before it was ready; its log ends:\n%s", i, how, tail(n.Log()))
+			return fmt.Errorf("program: node %d %s before it was ready; the end of its log:\n%s", i, how, tail(n.Log()))
 		}
 		if err := w.Sleep(ctx, 50*time.Millisecond); errors.Is(err, context.DeadlineExceeded) {
-			return fmt.Errorf("program: node %d was not ready after %v (--start-timeout): %w; its log ends:\n%s", i, w.cfg.StartTimeout, said, tail(n.Log()))
+			return fmt.Errorf("program: node %d was not ready after %v (--start-timeout): %w; the end of its log:\n%s", i, w.cfg.StartTimeout, said, tail(n.Log()))
 		} else if err != nil {
 			return err
 		}
@@ -305,7 +303,7 @@ func (l line) Call(ctx context.Context, request []byte) (answer []byte, err erro
 			l.w.loop.Wake(t)
 		})
 		for !done && c.Err() == nil {
-			t.Park("the clients' program")
+			t.Park("the client program")
 		}
 		if !done {
 			forget()

@@ -396,5 +396,5 @@ func TestCrashes(t *testing.T) {
 func TestNodesThatDoNotStart(t *testing.T) {
 	_, err := Start(t.Context(), Config{System: kv{args: []string{"no such disk"}}, Nodes: 2, Seed: 1})
 	require.Error(t, err)
-	require.Regexp(t, `node \d exited with status 1 before it was ready; its log ends:\n.* no such disk\n`, err.Error())
+	require.Regexp(t, `node \d exited with status 1 before it was ready; the end of its log:\n.* no such disk\n`, err.Error())
 }

@@ -6,10 +6,10 @@ import (
 	"github.com/assay-chaos/assay/internal/packaging/sources"
 )
 
-// WithClients is a [System] whose clients are in another program than the running one.
+// WithClients is a [System] whose clients are in a different program from the running one.
 type WithClients interface {
 	System
-	// Clients is a main package that calls assay.Main with the system's subject.
+	// Clients returns a main package that calls assay.Main with the system's subject.
 	Clients() Program
 }
 
@@ -21,8 +21,7 @@ func clientsOf(s System) (Program, error) {
 	}
 	self := sources.Running()
 	if self.Package == "" {
-		return Program{}, errors.New("program: the running program does not know its package, which is needed to build its clients: " +
-			"build it as a package (go run . or go test ., and not with the names of files)")
+		return Program{}, errors.New("program: the clients cannot be built, because the running program does not record its package: build it as a package (go run . or go test .), not from file names")
 	}
 	return Program{Package: self.Package, Test: self.Test, Tags: self.Tags}, nil
 }

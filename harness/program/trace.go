@@ -9,18 +9,17 @@ import (
 	"github.com/assay-chaos/assay/harness/sim"
 )
 
-// Trace has a world tell what some operations lead to: the requests of their clients, what
-// the nodes then ask each other, and all answers. It changes nothing in the run.
+// Trace reports the messages that selected operations cause: the clients' requests, the resulting
+// requests between nodes, and all responses. Tracing does not change the run.
 type Trace struct {
-	// Op returns the operation that a worker of the runner is busy with at a time; -1 if it
-	// is none of those to be followed.
+	// Op returns the operation that a worker is running at a time, or -1 if it is not traced.
 	Op func(worker int, at int64) int
-	// Elsewhere reports that a message is certainly of other operations, by its bytes. It may
-	// be nil.
+	// Elsewhere reports whether a message's bytes show that it belongs to other operations. It may be
+	// nil.
 	Elsewhere func(message []byte) bool
-	// Take is told of their messages, each once it has arrived or is lost, and so not in the
-	// order of time. Msg is a text, such as "GET /kv/7"; ops are the operations that led to it,
-	// in ascending order. Faults at nodes are told without operations.
+	// Take receives each message once it has arrived or was lost, so not in time order. Msg is a text
+	// such as "GET /kv/7", and ops lists the operations that caused it, in ascending order. Node faults
+	// are reported without operations.
 	Take func(e sim.Event, ops []int)
 }
 

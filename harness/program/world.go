@@ -101,12 +101,10 @@ func (w *World) Nodes() int { return w.cfg.Nodes }
 // Spares implements [harness.World].
 func (w *World) Spares() int { return w.cfg.Spares }
 
-// Hash is of everything that the programs have asked of their machines, and of every
-// answer: two runs with one hash were the same.
+// Hash returns a hash of all host calls and their results. Runs with equal hashes are identical.
 func (w *World) Hash() uint64 { return w.cluster.Trail().Hash() }
 
-// Parted returns the number of the first host call that two runs do not have in common, and
-// whether there is one.
+// Parted returns the number of the first host call in which two runs differ, if there is one.
 func (w *World) Parted(other *World) (call int, parted bool) {
 	return w.cluster.Trail().Parted(other.cluster.Trail())
 }
@@ -141,8 +139,8 @@ func (w *World) ends(l harness.Link) (from, to int) {
 	return l.From, l.To
 }
 
-// Clients gives the system of a test in this world: its clients are those of the clients'
-// program, and what it asks of a node is asked there. A [Direct] one stays as it is.
+// Clients returns the system to use in a test in this world. It forwards all calls to the client
+// program. A [Direct] system is returned unchanged.
 func Clients(s System) harness.System {
 	if _, ok := s.(Direct); ok {
 		return s
@@ -168,7 +166,7 @@ func Clients(s System) harness.System {
 type clients struct{ System }
 
 // errWorld says that a test runs elsewhere.
-var errWorld = errors.New("program: these clients are of the world program only")
+var errWorld = errors.New("program: these clients work only in the program world")
 
 func (clients) Open(ctx context.Context, w harness.World, node int) (harness.Client, error) {
 	p, ok := w.(*World)

@@ -9,13 +9,13 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
-// The errors of [World.Call], to be tested for with errors.Is. A call that ran
-// out of time gives its context's error.
+// Errors of [World.Call], for use with errors.Is. A call that times out returns its context's
+// error.
 var (
-	// ErrRefused: the node's process was down when the request arrived.
-	// It is definite: the request was not carried out.
+	// ErrRefused means that the node was down when the request arrived. It is definite: the request was
+	// not executed.
 	ErrRefused = errors.New("connection refused")
-	// ErrReset: the node's process died with the request in it.
+	// ErrReset means that the node's process died while it held the request.
 	ErrReset = errors.New("connection reset")
 )
 
@@ -48,10 +48,9 @@ const (
 	reset
 )
 
-// Call sends a request to a node as a client outside of the cluster, and waits
-// for the answer that the node gives with Host.Reply. Errors marked definite
-// (see [harness.IsDefinite]) say that the node never saw the request; after any
-// other it may still carry it out later: a paused node does when it is resumed.
+// Call sends a client request to a node and waits for the node's Host.Reply. A definite error (see
+// [harness.IsDefinite]) means that the node never received the request. After any other error the
+// node may still execute it, as a paused node does when it resumes.
 func (w *World) Call(ctx context.Context, node int, req any) (any, error) {
 	if w.observed {
 		return nil, harness.Definite(fmt.Errorf("sim: a request would change what is observed: read the node's memory instead: %w", errors.ErrUnsupported))

@@ -126,5 +126,5 @@ func TestNodeMustNotCallTheWorld(t *testing.T) {
 	}}})
 	r, err := w.Call(bg, 0, "x")
 	require.NoError(t, err)
-	require.ErrorContains(t, r.(error), "a node called its world")
+	require.ErrorContains(t, r.(error), "a node called the world")
 }

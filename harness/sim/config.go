@@ -9,58 +9,52 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 
-// Config describes a simulated world. Only System and Nodes must be set: the
-// zero value of every other field is a sensible cluster in one machine room.
+// Config describes a simulated world. Only System and Nodes are required; the defaults model a
+// cluster in one data center.
 type Config struct {
 	System System `json:"-"`
 	Nodes  int
-	// Spares is how many nodes may come later, see [harness.World].
+	// Spares is the number of nodes that may join later; see [harness.World].
 	Spares int
-	// Seed decides everything that is left to chance.
+	// Seed determines every random choice.
 	Seed uint64
 	Net  NetConfig
 	Disk DiskConfig
 	// Boot is how long a restart takes; by default 50 ms. The first boot
 	// takes no time.
 	Boot Latency
-	// MaxAwait is how much virtual time one Await may take before it is
-	// given up as stuck; by default an hour.
+	// MaxAwait is the virtual time after which an Await fails as stuck; by default an hour.
 	MaxAwait time.Duration
-	// Reach has the world note what [World.Reached] and [World.Exposures] return.
+	// Reach enables [World.Reached] and [World.Exposures].
 	Reach bool
-	// Trace, when not nil, is told of everything that happens, in order. It
-	// must not call the world.
+	// Trace, if not nil, receives every event in order. It must not call the world.
 	Trace func(Event) `json:"-"`
 }
 
-// NetConfig describes the network. Probabilities are of each message on its
-// own.
+// NetConfig describes the network. Probabilities apply to each message independently.
 type NetConfig struct {
-	// Latency is of messages between two nodes; by default 0.5 ms, and
-	// above 5 ms for one in a hundred.
+	// Latency is the delay between two nodes; by default the median is 0.5 ms and the 99th percentile 5
+	// ms.
 	Latency Latency
-	// Links are the directions whose latency differs.
+	// Links overrides Latency for single directions.
 	Links []LinkLatency
-	// Client is the latency between a client and a node, each way; by
-	// default 0.2 ms, and above 1 ms for one in a hundred. Nothing is lost
-	// there, and no cut reaches it.
+	// Client is the one-way delay between a client and a node; by default the median is 0.2 ms and the
+	// 99th percentile 1 ms. Loss and partitions between nodes do not affect clients.
 	Client Latency
 	// Loss is the probability that a message between nodes is lost.
 	Loss float64
 	// Duplicate is the probability that a message arrives twice.
 	Duplicate float64
-	// MayDuplicate allows faults that make messages arrive twice. Nodes have to know
-	// that from their start: see Host.Shared.
+	// MayDuplicate permits faults that duplicate messages. Nodes must know this from the start: see
+	// Host.Shared.
 	MayDuplicate bool
-	// InOrder keeps the messages of one direction in order, as one TCP
-	// connection does: a late message holds up those behind it. Otherwise
-	// each takes its own time, and they overtake each other.
+	// InOrder delivers the messages of each direction in order, as a TCP connection does: a late
+	// message delays those behind it. Otherwise messages can overtake each other.
 	InOrder bool
-	// Reorder is the probability that a message leaves the order that
-	// InOrder keeps.
+	// Reorder is the probability that a message is exempt from InOrder.
 	Reorder float64
-	// Backlog is how many messages of other nodes wait for a paused process.
-	// Later ones are lost, as where buffers are full. 0: all of them wait.
+	// Backlog is the number of messages from other nodes that are queued for a paused process. Further
+	// messages are lost, as when buffers are full. Zero means no limit.
 	Backlog int
 }
 
@@ -81,8 +75,8 @@ type DiskConfig struct {
 	// operating system writes its cache back; by default 5 s. Negative:
 	// never.
 	WriteBack time.Duration
-	// NoTornWrites makes a loss of power take or leave each write as a whole, unless
-	// [harness.LoseTorn] is asked for.
+	// NoTornWrites makes a power loss keep or discard each write whole, except under
+	// [harness.LoseTorn].
 	NoTornWrites bool
 
 	// KeepUnsynced makes every write survive a loss of power.
@@ -94,14 +88,14 @@ type DiskConfig struct {
 // withDefaults fills in what was left out and checks the rest.
 func (c Config) withDefaults() (Config, error) {
 	if c.System == nil {
-		return c, errors.New("sim: Config.System is nil: name the system to simulate")
+		return c, errors.New("sim: Config.System is nil: set it to the system under test")
 	}
 	const most = 1 << 10
 	if c.Nodes < 1 || c.Nodes > most {
-		return c, fmt.Errorf("sim: Config.Nodes is %d: it must be from 1 to %d", c.Nodes, most)
+		return c, fmt.Errorf("sim: Config.Nodes is %d: use 1 to %d", c.Nodes, most)
 	}
 	if c.Spares < 0 || c.Nodes+c.Spares > most {
-		return c, fmt.Errorf("sim: Config.Spares is %d: with %d nodes it must be from 0 to %d", c.Spares, c.Nodes, most-c.Nodes)
+		return c, fmt.Errorf("sim: Config.Spares is %d: with %d nodes, use 0 to %d", c.Spares, c.Nodes, most-c.Nodes)
 	}
 	c.Net.Latency = c.Net.Latency.orDefault(DefaultLatency)
 	c.Net.Client = c.Net.Client.orDefault(DefaultClient)
@@ -121,14 +115,14 @@ func (c Config) withDefaults() (Config, error) {
 		p    float64
 	}{{"Loss", c.Net.Loss}, {"Duplicate", c.Net.Duplicate}, {"Reorder", c.Net.Reorder}} {
 		if !(p.p >= 0 && p.p <= 1) {
-			return c, fmt.Errorf("sim: Config.Net.%s is %v: a probability is from 0 to 1", p.name, p.p)
+			return c, fmt.Errorf("sim: Config.Net.%s is %v: use a probability from 0 to 1", p.name, p.p)
 		}
 	}
 	if c.Net.Backlog < 0 {
-		return c, fmt.Errorf("sim: Config.Net.Backlog is %d: give a number of messages, or 0 for no bound", c.Net.Backlog)
+		return c, fmt.Errorf("sim: Config.Net.Backlog is %d: use a number of messages, or 0 for no limit", c.Net.Backlog)
 	}
 	if c.Net.Reorder > 0 && !c.Net.InOrder {
-		return c, errors.New("sim: Config.Net.Reorder needs InOrder: without it messages keep no order that one could leave")
+		return c, errors.New("sim: Config.Net.Reorder needs InOrder: without it, messages are already unordered")
 	}
 	errs := []error{
 		c.Net.Latency.validate("Config.Net.Latency"),

@@ -2,10 +2,9 @@ package sim
 
 import "math"
 
-// Delays returns what the configuration says of n delays in nanoseconds: one-way
-// ones of messages between two nodes, each link in turn, and between a client and
-// a node, and those of syncs. They are evenly spaced quantiles and not drawn, so
-// that asking changes no run. With one node there are no links.
+// Delays returns n evenly spaced quantiles, in nanoseconds, of each configured delay: between nodes
+// (taking each link in turn), between a client and a node, and of syncs. It draws no random
+// numbers, so it does not change the run. A single node has no links.
 func (w *World) Delays(n int) (link, client, sync []int64) {
 	var pairs []*sampler
 	for from := range w.cfg.Nodes {

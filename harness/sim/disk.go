@@ -13,20 +13,17 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
-// Disk is the disk of one node: a set of append-only files. It survives
-// the process, and a loss of power but for what was not synced.
+// Disk is one node's set of append-only files. It survives a kill entirely; a power loss may
+// discard unsynced data.
 //
-// What a loss of power leaves, unless that is chosen ([harness.PowerLoss]).
-// Each file keeps what was durable and a prefix, of random
-// length, of the appends and truncations since; of the first append that it
-// loses a part may be there, cut or with garbage in it (a torn write). Files
-// are independent: a later write to one may survive an earlier write to
-// another. Changes of names (creation, Rename, Remove) survive in their order,
-// a prefix of them, independently of what is in the files: a renamed file may
-// turn out empty, as on a real file system.
+// Unless a [harness.PowerLoss] selects the outcome, each file keeps its durable data and a random
+// prefix of the later appends and truncations. Part of the first lost append may remain, truncated
+// or with garbage in it (a torn write). Files are independent: a later write to one may survive an
+// earlier write to a different one. A prefix of the name changes (creation, Rename, Remove)
+// survives, independently of the contents, so a renamed file may be empty, as on a real file
+// system.
 //
-// A call that makes no sense, such as renaming a file that does not exist,
-// fails the run.
+// An invalid call, such as renaming a file that does not exist, fails the run.
 type Disk struct {
 	m         *machine
 	files     map[string]*file
@@ -62,9 +59,8 @@ type binding struct {
 	file *file // nil: nothing
 }
 
-// Append adds p to the end of a file, which it makes when there is none. The
-// bytes are copied. A loss of power may take them until a Sync called after this is
-// complete.
+// Append copies p to the end of a file, creating the file if necessary. A power loss may discard
+// the bytes until a later Sync completes.
 func (d *Disk) Append(name string, p []byte) {
 	f := d.files[name]
 	if f == nil {
@@ -82,9 +78,8 @@ func (d *Disk) appendTo(f *file, p []byte) {
 	d.note(change{file: f, prev: prev, added: f.data.part(prev.size(), f.data.size())})
 }
 
-// Sync makes everything durable that was done before the call. Node.Synced
-// follows with the same token when that is so, unless the process dies before.
-// Syncs complete in the order of their calls.
+// Sync makes all earlier changes durable, and then Node.Synced is called with the same token,
+// unless the process dies first. Syncs complete in call order.
 func (d *Disk) Sync(token uint64) {
 	w, felt := d.m.w, &d.m.felt
 	delay := d.delay()
@@ -104,8 +99,8 @@ func (d *Disk) Sync(token uint64) {
 	}
 }
 
-// Read returns the whole content of a file, or nil when there is none. The result
-// must not be written to, and does not change when the file does.
+// Read returns a file's content, or nil if the file does not exist. The caller must not modify the
+// result, and later changes to the file do not affect it.
 func (d *Disk) Read(name string) []byte {
 	if f := d.files[name]; f != nil {
 		d.ledger.Read(&f.use)
@@ -125,8 +120,8 @@ func (d *Disk) peek(name string) []byte {
 	return slices.Clip(f.data.last)
 }
 
-// ReadPart returns what Read(name)[from:to] would. Read may have to copy a file that has
-// grown; ReadPart copies nothing of what one Append has written.
+// ReadPart returns Read(name)[from:to]. Read may have to copy a file that has grown; ReadPart does
+// not copy a range that a single Append wrote.
 func (d *Disk) ReadPart(name string, from, to int64) []byte {
 	f := d.files[name]
 	if f == nil || from < 0 || from > to || to > int64(f.data.size()) {
@@ -137,7 +132,7 @@ func (d *Disk) ReadPart(name string, from, to int64) []byte {
 	return f.data.part(int(from), int(to))
 }
 
-// Size returns the length of a file in bytes, and -1 when there is none.
+// Size returns a file's length in bytes, or -1 if the file does not exist.
 func (d *Disk) Size(name string) int64 {
 	if f := d.files[name]; f != nil {
 		return int64(f.data.size())
@@ -155,7 +150,7 @@ func (d *Disk) Files() []string {
 	return names
 }
 
-// Truncate cuts a file to size bytes.
+// Truncate shortens a file to size bytes.
 func (d *Disk) Truncate(name string, size int64) {
 	f := d.files[name]
 	if f == nil || size < 0 || size > int64(f.data.size()) {
@@ -167,7 +162,7 @@ func (d *Disk) Truncate(name string, size int64) {
 	d.note(change{file: f, prev: prev})
 }
 
-// Rename gives a file another name, in the place of the file that had it.
+// Rename renames a file, replacing any file that has the new name.
 func (d *Disk) Rename(from, to string) {
 	f := d.files[from]
 	if f == nil {
@@ -182,7 +177,7 @@ func (d *Disk) Rename(from, to string) {
 	d.files[to], f.name = f, to
 }
 
-// Remove removes a file. It is no error when there is none.
+// Remove removes a file, if it exists.
 func (d *Disk) Remove(name string) {
 	f := d.files[name]
 	if f == nil {

@@ -13,13 +13,12 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
-// Recorder is a [System] that tells what lies where on its disks, so that damage
-// can hit what matters: in a log most bytes are of records that were replaced
-// long ago.
+// Recorder is a [System] that reports where its live records are, so that corruption can target
+// them. Most bytes of a log belong to records that were overwritten long ago.
 type Recorder interface {
 	System
-	// AtRest gives where the records are that a node has stored, would use after
-	// a restart, and can still read. It must not change the disk.
+	// AtRest returns the locations of the intact records that a node would use after a restart. It must
+	// not change the disk.
 	AtRest(d *Disk) []Extent
 }
 
@@ -32,12 +31,12 @@ type Extent struct {
 // supportsRot says whether the system tells what could be spoiled.
 func supportsRot(s harness.System) error {
 	if _, ok := s.(Recorder); !ok {
-		return fmt.Errorf("sim: the system %s does not say where its records are (sim.Recorder), so none can be spoiled", s.Name())
+		return fmt.Errorf("sim: the system %s does not report where its records are, so none can be corrupted: implement sim.Recorder", s.Name())
 	}
 	return nil
 }
 
-var errFailDisk = errors.New("sim: the calls of a sim.Disk return no errors, so a node could not be told of one: take --world program")
+var errFailDisk = errors.New("sim: the methods of sim.Disk return no errors, so disk errors cannot be injected: use --world program")
 
 // SetDisk implements [harness.World].
 func (w *World) SetDisk(ctx context.Context, node int, d harness.Disk, lease time.Duration) error {

@@ -1,19 +1,15 @@
-// Package sim is the simulated world: a cluster whose network, disks, clocks
-// and scheduling are simulated on virtual time, from one seed. A run is a
-// function of (test, seed): the same seed gives the same events in the same
-// order, and so the same history.
+// Package sim simulates a cluster of state machines, with its network, disks, clocks and
+// scheduling, in virtual time. A run is a function of the test and the seed: the same seed
+// produces the same events in the same order, and therefore the same history.
 //
-// What belongs here is mechanism: what can happen to a cluster, and how it is
-// made to happen. Which fault strikes whom and when is policy and lives in
-// nemesis. Nothing here may read the real clock, draw from an unseeded source,
-// start a goroutine, or let the order of a map reach anything outside.
+// This package provides only mechanisms; package nemesis decides which faults to inject. No code
+// here may read the real clock, use unseeded randomness, start a goroutine, or depend on map order.
 //
 // # Writing a node
 //
-// A node is a state machine behind the interface [Node]. It does nothing by
-// itself: it is called when a message, a request, its timer or its disk has
-// something for it, and it acts through its [Host]. This one adds what clients
-// send it, and tells the others:
+// A node is a state machine that implements [Node]. The world calls it when a message or request
+// arrives, its timer fires or a sync completes, and it acts through its [Host]. This node adds
+// up the numbers that clients send, and forwards them to the other nodes:
 //
 //	type counter struct {
 //		host sim.Host
@@ -35,30 +31,25 @@
 //	func (c *counter) Wake()         {}
 //	func (c *counter) Synced(uint64) {}
 //
-// The package's example runs it and breaks it.
+// The package example runs this node under a partition.
 //
-// [System].Boot makes a node when the cluster starts, and again at every
-// restart; it finds on Host.Disk what there is left. A node must not start
-// goroutines, read the time or use global random numbers, and must not let the
-// order of a map decide what it sends: any of these breaks replay. A node that
-// panics, or refuses to start, is down from then on; the run goes on, and
-// [harness.World.Crashes] tells of it. Misuse of the Host fails the run with an error that
-// names the node, the seed and the virtual time.
+// [System].Boot creates a node when the cluster starts and at every restart, from the data that
+// survived on Host.Disk. To keep runs reproducible, a node must not start goroutines, read the
+// real clock, use global randomness, or let map order decide what it sends. A node that panics or
+// refuses to start stays down; the run continues, and [harness.World.Crashes] reports it. Misuse
+// of the Host fails the run with an error that names the node, the seed and the virtual time.
 //
 // # Clients and tasks
 //
-// Whatever waits (clients, the nemesis, probes) is plain blocking Go code. It
-// runs as a task: a coroutine that has control until it calls something that
-// waits ([World.Call], [World.Sleep], [harness.World.Start], [World.Probe]), while the
-// world goes on. Tasks run one at a time, so they need no locks among
-// themselves. A task must not wait for anything real: a channel, a mutex that
-// another task holds across a wait, a network.
+// Clients, faults and probes are ordinary blocking Go code. Each runs as a task: a coroutine that
+// runs until it calls a blocking method ([World.Call], [World.Sleep], [harness.World.Start],
+// [World.Probe]). Tasks run one at a time, so they need no locks. A task must not block on
+// anything real, such as a channel, the network, or a mutex that a blocked task holds.
 //
-// The contexts that tasks get are on virtual time; so is [World.Timeout]. Those
-// that context.WithTimeout makes are on real time: they would make the run
-// depend on the speed of the computer.
+// The contexts of tasks and of [World.Timeout] use virtual time. Do not use context.WithTimeout:
+// it uses real time, so the run would depend on the speed of the computer.
 //
-// # What the world does to a node
+// # Faults
 //
 //	         ┌───────────────── World ─────────────────┐
 //	clients ─▶ client links: delay                     │
@@ -68,22 +59,19 @@
 //	         │ clock: offset, drift                    │
 //	         └─────────────────────────────────────────┘
 //
-// [harness.World.Kill] takes the process with everything in its memory, its timers and its
-// syncs under way. [harness.World.LosePower] also takes what was not synced ([Disk] says how
-// much of it), and tells no client. A pause holds back everything for the process, which notices
-// nothing; time, network and disk go on, and messages beyond [NetConfig.Backlog] are lost.
-// A cut drops what is on a link, at its
-// sending and at its arrival. Each fault is a lease that ends by itself in
-// virtual time.
+// [harness.World.Kill] discards the process with its memory, timers and pending syncs.
+// [harness.World.LosePower] also discards unsynced data (see [Disk]), and clients get no error.
+// A pause defers all events of the process while time, the network and the disk continue; messages
+// beyond [NetConfig.Backlog] are lost. A cut link drops messages both when they are sent and when
+// they arrive. Every fault has a lease that expires in virtual time.
 //
 // # Randomness
 //
-// Every link, disk and node has random numbers of its own, derived from the
-// seed. A fault, or one more message somewhere, does not change what is drawn
-// elsewhere: two runs that differ in one fault stay comparable, which is what
-// makes failures shrink.
+// Every link, disk and node has its own random stream, derived from the seed. A fault or an extra
+// message does not change what is drawn elsewhere. Two runs that differ in one fault therefore
+// stay comparable, which makes shrinking possible.
 //
-// # Faults
+// # Fault details
 //
 // A kill breaks the node's client connections, as a panic does. After a power loss, a random prefix
 // of each file's unsynced writes survives and the last write may be torn; data older than 5 s is

@@ -22,13 +22,13 @@ func (w *World) Workers(n int, do func(ctx context.Context, worker int, op *hist
 	w.loop.Workers(n, do)
 }
 
-// Invoke implements [harness.Executor]. A timeout of 0 is none.
+// Invoke implements [harness.Executor]. A timeout of 0 means no timeout.
 func (w *World) Invoke(worker int, timeout time.Duration, op *history.Op) {
 	w.loop.Invoke(worker, timeout, op)
 }
 
-// Wait implements [harness.Executor]: it runs the world until there is a
-// completion, or virtual time is until.
+// Wait implements [harness.Executor]. It runs the world until an operation completes or virtual
+// time reaches until.
 func (w *World) Wait(ctx context.Context, until int64, buf []harness.Completion) ([]harness.Completion, error) {
 	return w.loop.Wait(ctx, until, buf)
 }
@@ -50,9 +50,8 @@ func (w *World) Timeout(ctx context.Context, d time.Duration) (context.Context, 
 	return w.loop.Timeout(ctx, d)
 }
 
-// Await implements [harness.Executor]. Called from a task it just calls f. It
-// is an error when nothing more can happen and f has not returned, or when f
-// takes longer than Config.MaxAwait; f's context is then cancelled.
+// Await implements [harness.Executor]. Inside a task it simply calls f. It cancels f's context and
+// fails if no events remain before f returns, or if f exceeds Config.MaxAwait.
 func (w *World) Await(ctx context.Context, f func(ctx context.Context) error) error {
 	return w.loop.Await(ctx, f)
 }

@@ -9,45 +9,46 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/stack"
 )
 
-// Replicator is a [Classifier] that shows how far what it has told its clients has spread, for
-// [World.Exposures].
+// Replicator is a [Classifier] that reports which replicas have the versions that clients have
+// seen, for [World.Exposures].
 type Replicator interface {
 	Classifier
-	// Spread compares the replicas of a key with the version that an answer has told, or reports false
-	// if it tells none. The answer is what some node gave to Host.Reply, now or earlier, and the key
-	// what Classify said of its request. Which nodes are replicas is for node to say, which runs.
+	// Spread compares the replicas of a key with the version in an answer, and returns false if the
+	// answer has none. The answer was passed to Host.Reply by some node, now or earlier, and the key is
+	// what Classify returned for its request. The running node named by node determines the replica
+	// set.
 	//
-	// It is called twice for each request, and must change nothing. It looks at the nodes through
-	// [World.Node], which is nil for one that is down. It may append the copies to room.
+	// Spread is called twice per request and must not change any state. It reads the nodes through
+	// [World.Node], which returns nil for a node that is down. It may append the copies to room.
 	Spread(w *World, node int, key string, answer any, room []Copy) (Spread, bool)
 }
 
-// Spread is how far a version of a key has come.
+// Spread describes how far a version of a key has been replicated.
 type Spread struct {
-	Heard    int // how many replicas the answer rests on; 0: not known
+	Heard    int // the number of replicas that the answer is based on; 0 if unknown
 	Replicas []Copy
 }
 
-// Copy is how one replica stands to a version.
+// Copy is the state of one replica relative to a version.
 type Copy struct {
 	Node  int
 	State CopyState
 }
 
-// CopyState says what a replica would answer with. One that is down, or would refuse, is Synced:
-// it misleads nobody.
+// CopyState describes the version that a replica would return. A replica that is down or would
+// refuse counts as Synced, because it cannot return stale data.
 type CopyState uint8
 
 // The states of a copy.
 const (
 	Synced   CopyState = iota // that version or a newer one
-	Unsynced                  // the same, until it loses its power
+	Unsynced                  // the same, but a power loss could discard it
 	Stale                     // an older one
 )
 
-// Exposures returns those of the run so far, by time; nil without Config.Reach, and of a system that
-// is no [Replicator]. The replicas of a key are looked at when an answer about it leaves a node, and
-// when a request about it arrives. Of one name there is at most one in 50 ms.
+// Exposures returns the exposures so far in time order, or nil unless Config.Reach is set and the
+// system is a [Replicator]. A key's replicas are examined when a request for it arrives and when an
+// answer leaves. At most one exposure of each name is recorded per 50 ms.
 func (w *World) Exposures() []harness.Exposure {
 	if w.watch == nil {
 		return nil
@@ -84,7 +85,7 @@ func newWatch(s System) (*watch, error) {
 	if _, half := s.(interface {
 		Spread(*World, int, string, any, []Copy) (Spread, bool)
 	}); half {
-		return nil, fmt.Errorf("sim: %T has a method Spread, but is no sim.Replicator: it needs Classify too", s)
+		return nil, fmt.Errorf("sim: %T has a Spread method, but does not implement sim.Replicator: add a Classify method", s)
 	}
 	return nil, nil
 }
@@ -98,7 +99,7 @@ func (v *watch) spread(m *machine, key string, answer any) (s Spread, ok bool) {
 	}()
 	s, ok = v.system.Spread(m.w, m.id, key, answer, v.room[:0])
 	if slices.ContainsFunc(s.Replicas, func(c Copy) bool { return c.State > Stale || c.Node < 0 || c.Node >= len(m.w.machines) }) {
-		m.w.loop.Fail(fmt.Errorf("sim: Spread of %T names a node or a state that there is not: %v", v.system, s.Replicas))
+		m.w.loop.Fail(fmt.Errorf("sim: Spread of %T returned an unknown node or state: %v", v.system, s.Replicas))
 		return Spread{}, false
 	}
 	return s, ok

@@ -72,8 +72,8 @@ func (unclassified) Spread(*World, int, string, any, []Copy) (Spread, bool) { re
 func TestWrongReplicatorFailsTheRun(t *testing.T) {
 	for says, system := range map[string]System{
 		"Spread of sim.panicky panicked: a slip": panicky{replicated{System: echoSystem()}},
-		"a node or a state that there is not":    replicated{echoSystem(), []CopyState{Stale + 1}},
-		"it needs Classify too":                  unclassified{echoSystem()},
+		"an unknown node or state":    replicated{echoSystem(), []CopyState{Stale + 1}},
+		"add a Classify method":                  unclassified{echoSystem()},
 	} {
 		cfg := still()
 		cfg.System, cfg.Nodes, cfg.Reach = system, 1, true

@@ -17,7 +17,7 @@ func (w *World) Supports(c harness.Capability) error {
 	return Supports(w.cfg.System, c)
 }
 
-// Supports says whether this world can do something to a system, before one is started.
+// Supports returns an error if this world lacks a capability for the system. It starts no world.
 func Supports(s harness.System, c harness.Capability) error {
 	switch c {
 	case harness.CanSkewTimers, harness.CanImpair, harness.CanCutClients, harness.CanDuplicate:
@@ -41,13 +41,13 @@ func Supports(s harness.System, c harness.Capability) error {
 	case harness.CanFailDisk:
 		return errFailDisk
 	}
-	return fmt.Errorf("sim: %q: no such capability is known", c)
+	return fmt.Errorf("sim: unknown capability %q", c)
 }
 
 // errTerminate is why no process ends gracefully.
-var errTerminate = errors.New("sim: nodes are state machines here, and take no signals: use the world program or docker")
+var errTerminate = errors.New("sim: nodes are state machines and receive no signals: use the program or docker world")
 
-// Terminate implements [harness.World]. It cannot be done here.
+// Terminate implements [harness.World]. This world does not support it.
 func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (harness.Ending, error) {
 	return harness.Ending{}, errTerminate
 }

@@ -8,18 +8,16 @@ import (
 	"time"
 )
 
-// Latency is a distribution of delays, given by what one can measure: Min plus
-// a log-normal delay with the given median and 99th percentile. It is heavy
-// tailed: with P99 at ten times the median, one delay in a million is a
+// Latency is a delay distribution: Min plus a log-normal delay, with the given median and 99th
+// percentile. It is heavy-tailed: with P99 at ten times the median, one delay in a million is a
 // hundred times the median.
 //
-// With P99 zero the delay is always Median. The zero Latency stands for the
-// default of the field it is in.
+// If P99 is zero, the delay is always Median. The zero Latency selects the field's default.
 type Latency struct {
-	Min    time.Duration // no delay is less
+	Min    time.Duration // the lower bound
 	Median time.Duration
 	P99    time.Duration
-	Max    time.Duration // longer delays are cut to it; 0: no limit
+	Max    time.Duration // longer delays are clamped to it; 0 means no limit
 }
 
 func (l Latency) orDefault(d Latency) Latency {
@@ -44,7 +42,7 @@ func (l Latency) validate(field string) error {
 	case l.P99 != 0 && l.P99 < l.Median:
 		return fmt.Errorf("sim: %s: P99 %v is below Median %v; leave it 0 for a constant delay", field, l.P99, l.Median)
 	case l.P99 > l.Median && l.Median == l.Min:
-		return fmt.Errorf("sim: %s: Median must be above Min %v for delays that vary", field, l.Min)
+		return fmt.Errorf("sim: %s: Median must be above Min %v for variable delays", field, l.Min)
 	case l.Max != 0 && l.Max < max(l.Median, l.P99):
 		return fmt.Errorf("sim: %s: Max %v is below Median or P99", field, l.Max)
 	}
@@ -70,14 +68,13 @@ func (l Latency) quantile(z float64) int64 {
 	return int64(l.Min) + int64(math.Round(min(d, limit)))
 }
 
-// DefaultLatency is how long messages between nodes take unless a world is told otherwise.
+// DefaultLatency is the default delay between nodes.
 var DefaultLatency = Latency{Min: 50 * time.Microsecond, Median: 500 * time.Microsecond, P99: 5 * time.Millisecond}
 
-// DefaultClient is the same between clients and nodes.
+// DefaultClient is the default delay between clients and nodes.
 var DefaultClient = Latency{Min: 50 * time.Microsecond, Median: 200 * time.Microsecond, P99: time.Millisecond}
 
-// DefaultSync is how long disks take to make something durable unless a world is told
-// otherwise: mostly half a millisecond, and now and then many times longer.
+// DefaultSync is the default duration of a sync: typically 0.5 ms, and occasionally much longer.
 var DefaultSync = Latency{Min: 100 * time.Microsecond, Median: 500 * time.Microsecond, P99: 5 * time.Millisecond}
 
 // Sampler returns a function that maps 64 random bits to a delay in nanoseconds.

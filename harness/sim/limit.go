@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-var errLimit = errors.New("sim: nodes are state machines here, with no processor, memory or descriptors of their own: use containers")
+var errLimit = errors.New("sim: nodes are state machines with no CPU, memory or file descriptors to limit: use containers")
 
-// SetLimit implements [harness.World]. It cannot be done here.
+// SetLimit implements [harness.World]. This world does not support it.
 func (w *World) SetLimit(context.Context, int, harness.Limit, time.Duration) error { return errLimit }

@@ -11,8 +11,8 @@ import (
 )
 
 var (
-	errNoConnections = errors.New("sim: nodes exchange messages here, and have no connections to reset: use the world program or docker")
-	errUnshared      = errors.New("sim: the nodes were told that no message arrives twice: set Config.Net.MayDuplicate")
+	errNoConnections = errors.New("sim: nodes exchange messages and have no connections to reset: use the program or docker world")
+	errUnshared      = errors.New("sim: the nodes assume that no message is duplicated: set Config.Net.MayDuplicate")
 )
 
 // messageBytes is what a message counts as on a narrow link. It is a Go value, and has no size of its own.

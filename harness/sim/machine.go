@@ -88,7 +88,7 @@ func (m *machine) ClockOffset() time.Duration { return m.clocks.WallOffset(m.w.N
 
 func (m *machine) Send(to int, msg any) {
 	if to < 0 || to >= len(m.w.machines) || to == m.id {
-		m.fail(fmt.Errorf("send to node %d: it must be another one of 0 to %d", to, len(m.w.machines)-1))
+		m.fail(fmt.Errorf("send to node %d: the receiver must be a different node, from 0 to %d", to, len(m.w.machines)-1))
 		return
 	}
 	if m.sending(); m.muted() {

@@ -123,9 +123,8 @@ const (
 	probeInterval = 20 * time.Millisecond
 )
 
-// Probe implements [harness.World]: it sends up to five probes over each link
-// that has not yet let one through, 20 ms apart, subject to what the network
-// does to messages there.
+// Probe implements [harness.World]. It sends up to five probes over each link, 20 ms apart, until
+// one arrives. The network treats probes like messages.
 func (w *World) Probe(ctx context.Context, links []harness.Link) ([]bool, error) {
 	for _, l := range links {
 		if err := refuse.Probe(l, len(w.machines)); err != nil {

@@ -5,19 +5,19 @@ import (
 	"slices"
 )
 
-// Classifier is a [System] that sorts its messages for [World.Reached]. Those of any other are
-// told apart by their Go type, and are all about one key.
+// Classifier is a [System] that classifies its messages for [World.Reached]. Without it, messages
+// are classified by Go type and treated as concerning a single key.
 type Classifier interface {
 	System
-	// Classify returns the key that a message or request is about, and one of a few constant
-	// words for its kind, such as "prepare". An empty kind leaves the message out.
+	// Classify returns the key that a message or request concerns, and its kind: one of a few constant
+	// words, such as "prepare". A message with an empty kind is ignored.
 	Classify(msg any) (key, kind string)
 }
 
-// Reached returns what the run has come across so far, sorted and distinct; nil without
+// Reached returns what the run has covered so far, sorted and distinct; nil without
 // Config.Reach.
 //
-//	mark:NAME            a node has called Host.Mark, or has ended at a delicate moment
+//	mark:NAME            a node has called Host.Mark, or was stopped at a critical moment
 //	order:A>B>C          three kinds of messages or requests about one key reached one node in
 //	                     a row; "boot" stands for a start of its process
 //	order:A>B>C+syncing  the same, while its disk had a sync under way

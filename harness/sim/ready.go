@@ -22,7 +22,7 @@ var _ harness.ReadyChecker = (*World)(nil)
 func (w *World) Ready(ctx context.Context, node int) error {
 	s, ok := w.cfg.System.(SlowStarter)
 	if !ok {
-		return fmt.Errorf("sim: the system is no SlowStarter: %w", errors.ErrUnsupported)
+		return fmt.Errorf("sim: the system does not implement SlowStarter: %w", errors.ErrUnsupported)
 	}
 	return s.Serves(ctx, w, node)
 }

@@ -8,14 +8,14 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/nodelog"
 )
 
-// EventKind says what an [Event] is.
+// EventKind is the type of an [Event].
 type EventKind uint8
 
 // The kinds of events.
 const (
 	EventSend    EventKind = iota + 1 // Node sends Msg to Peer
 	EventDeliver                      // Node receives Msg from Peer
-	EventDrop                         // Msg, sent to Node by Peer, is gone; Note says why
+	EventDrop                         // Msg, sent to Node by Peer, is dropped; Note says why
 	EventAsk                          // a client sends Node the request Msg; Peer is the client's worker, -1: it has none
 	EventRequest                      // a client's request Msg arrives at Node
 	EventReply                        // Node answers the request with Msg
@@ -24,16 +24,16 @@ const (
 	EventSync                         // Node asks its disk to sync; ID is the token
 	EventSynced                       // Node.Synced; ID is the token
 	EventBoot                         // Node's process starts; ID is its incarnation
-	EventCrash                        // Node's process is gone; ID is its incarnation
-	EventPower                        // Node's machine loses its power; ID is the incarnation of its process
-	EventWipe                         // Node's disk is gone
-	EventPause                        // Node's process stops running
-	EventResume                       // Node's process runs on
+	EventCrash                        // Node's process exits; ID is its incarnation
+	EventPower                        // Node's machine loses power; ID is the incarnation of its process
+	EventWipe                         // Node's disk is erased
+	EventPause                        // Node's process is paused
+	EventResume                       // Node's process resumes
 	EventClock                        // a clock of Node changes; Note says how
 	EventCut                          // links are cut; Note is the id and the links
 	EventRestore                      // links are restored; Note is the id
 	EventDisk                         // Node's disk changes; Note says how
-	EventSpoil                        // a record on Node's disk is spoiled; Note says where
+	EventSpoil                        // a record on Node's disk is corrupted; Note says where
 )
 
 var eventNames = [...]string{
@@ -50,30 +50,30 @@ func (k EventKind) String() string {
 	return fmt.Sprintf("event%d", uint8(k))
 }
 
-// Describer is a [System] that says what its messages are about, for diagrams. Those of any
-// other are shown as their String method writes them, or by the name of their type.
+// Describer is a [System] that labels its messages for diagrams. Without it, a message is shown by
+// its String method or its type name.
 type Describer interface {
 	System
-	// Describe returns the key that a message, request or reply is about, a word or two
-	// for it, such as "store 7", and the version that it speaks of: a stamp, a ballot or
-	// a term. Key and version are "" where there is none.
+	// Describe returns the key that a message, request or reply concerns, a short label such as "store
+	// 7", and the version that it refers to: a timestamp, ballot or term. The key and the version may
+	// be empty.
 	Describe(msg any) (key, label, version string)
 }
 
-// Event is something that happened: what a space-time diagram is drawn from.
+// Event is one step of a run. Space-time diagrams are drawn from events.
 type Event struct {
 	At   int64 // virtual time in nanoseconds
 	Kind EventKind
 	Node int // where it happened; -1: in the network
 	Peer int // the other node of a message, or the worker of an EventAsk; -1: none
-	// ID numbers messages, and client calls of their own: it is the same
-	// where one was sent and wherever it, or its answer, arrives.
+	// ID identifies a message or, in a separate sequence, a client call. The send, each delivery and
+	// the answer share one ID.
 	ID   uint64
 	Msg  any // must not be changed
 	Note string
 }
 
-// String returns the event as a line, such as
+// String formats the event as one line, such as
 //
 //	0.001234567 n2 deliver from n0 #17 {…}
 func (e Event) String() string {
@@ -126,14 +126,14 @@ func (w *World) Observe(ctx context.Context, f func(ctx context.Context) error) 
 type Stats struct {
 	Now    time.Duration // virtual time
 	Events uint64        // of all kinds
-	// Messages between nodes. Each of Sent and Duplicated ends up in one of
-	// Delivered, Cut, Lost and Down, or is still under way.
+	// Messages between nodes. Each message in Sent or Duplicated is still in flight or is counted in
+	// one of Delivered, Cut, Lost and Down.
 	Sent       uint64
 	Duplicated uint64
 	Delivered  uint64
 	Cut        uint64 // dropped on a cut link
 	Lost       uint64 // dropped by the network, or by a full backlog
-	Down       uint64 // the process that it was for was down
+	Down       uint64 // dropped because the receiver was down
 	Calls      uint64 // requests of clients
 }
 

@@ -29,7 +29,7 @@ type trap struct {
 // no further message or reply leaves it.
 func (w *World) KillAt(ctx context.Context, nodes []int, at harness.Moment, patience, lease time.Duration) (int, error) {
 	if at != harness.WhileSyncing && at != harness.WhileSending {
-		return -1, fmt.Errorf("sim: %q is no moment to kill at", at)
+		return -1, fmt.Errorf("sim: unknown kill moment %q", at)
 	}
 	p := &trap{moment: at, caught: -1, choosy: w.loop.After(patience / 4)}
 	err := w.loop.Task(ctx, func(ctx context.Context, t *virtual.Task) error {

@@ -13,10 +13,9 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
-// World is a simulated cluster. Everything in it happens in one goroutine at a
-// time, under [World.Wait] or [World.Await]; between these it stands still. Its
-// methods may be called from its tasks, and from outside while it stands still,
-// but not from other goroutines and not by nodes.
+// World is a simulated cluster. It runs on one goroutine at a time, and advances only during
+// [World.Wait] or [World.Await]. Call its methods from its tasks, or from outside between those
+// calls, but never from other goroutines or from nodes.
 //
 // A World has all methods of [harness.World] and [harness.FileWatcher]. In this world:
 //
@@ -66,7 +65,7 @@ const (
 	kindSynced                             // a disk has synced
 )
 
-// New makes a world and boots its nodes, at virtual time 0.
+// New creates a world and boots its nodes at virtual time 0.
 func New(cfg Config) (*World, error) {
 	cfg, err := cfg.withDefaults()
 	if err != nil {
@@ -266,8 +265,7 @@ func (w *World) Nodes() int { return w.cfg.Nodes }
 // Spares implements [harness.World].
 func (w *World) Spares() int { return w.cfg.Spares }
 
-// Node returns the running node, so that a System can inspect it; nil while it is
-// down or there is no such node.
+// Node returns a running node for inspection, or nil if the node is down or does not exist.
 func (w *World) Node(i int) Node {
 	if i < 0 || i >= len(w.machines) {
 		return nil
@@ -275,7 +273,7 @@ func (w *World) Node(i int) Node {
 	return w.machines[i].node
 }
 
-// Disk returns the disk of a node; nil when there is no such node.
+// Disk returns a node's disk, or nil if the node does not exist.
 func (w *World) Disk(i int) *Disk {
 	if i < 0 || i >= len(w.machines) {
 		return nil
@@ -283,8 +281,8 @@ func (w *World) Disk(i int) *Disk {
 	return &w.machines[i].disk
 }
 
-// Close implements [harness.World]. Tasks that are still waiting get their
-// contexts' errors and run to their end.
+// Close implements [harness.World]. Blocked tasks receive their contexts' errors and run to
+// completion.
 func (w *World) Close(context.Context) error {
 	w.loop.Close()
 	for i := range w.machines {

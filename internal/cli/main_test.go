@@ -147,7 +147,7 @@ func TestNonsense(t *testing.T) {
 		"run --setting abd --keys 99999999999999999999": "the number is too large",
 		"run --setting adb":                             "did you mean abd?",
 		"run --settin abd":                              "did you mean --setting?",
-		"run --setting abd --nemesis none,kill":         "leave out the one or the others",
+		"run --setting abd --nemesis none,kill":         "remove none or the faults",
 		"run --setting abd --nemesis kill,,clock":       "empty name",
 		"run --setting abd --nemesis kill:al":           "did you mean all?",
 		"run --setting abd --claims linerizable":        "did you mean linearizable?",

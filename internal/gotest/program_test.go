@@ -17,7 +17,7 @@ func TestClientsAreTheTest(t *testing.T) {
 	for _, want := range []string{
 		"--- PASS: TestSeveral ",
 		"the second one was asked",
-		"before it came to assay.Main or assay.Test",
+		"before reaching assay.Main or assay.Test",
 		"the file is missing",
 		"testdata/tagged -tags mine -run '^TestUndecided$'",
 	} {

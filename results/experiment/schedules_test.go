@@ -75,7 +75,7 @@ func TestWithoutALeaderNothingWasTested(t *testing.T) {
 	leaderless := spec("abd", "kill:leader", 1)
 	require.ErrorContains(t, leaderless.Validate(), "does not tell who its leader is")
 	silent := ledSpec(t, "abd", "kill,survivable", nil)
-	require.ErrorContains(t, silent.Validate(), "does not say what it survives")
+	require.ErrorContains(t, silent.Validate(), "does not declare how many faulty nodes it survives")
 }
 
 func TestAimedFaultsAreShrunk(t *testing.T) {

@@ -138,7 +138,7 @@ func TestWorldThatCannot(t *testing.T) {
 	}
 	out, err := trial.Run(t.Context(), tst, o)
 	require.Nil(t, out)
-	require.ErrorContains(t, err, "cannot do the fault clock:jump: the kernel forbids it")
+	require.ErrorContains(t, err, "does not support the fault clock:jump: the kernel forbids it")
 }
 
 // Each log is that of its node: it tells of as many starts as there were kills, and one more.

@@ -1,4 +1,4 @@
-// Package agent is what acts inside containers on behalf of harness/docker.
+// Package agent implements the helper programs that harness/docker runs in containers.
 //
 // A static binary of it is the only program in the agents' image, and its role
 // comes from the environment variable [EnvRole]:
@@ -20,8 +20,8 @@
 //     the privileges of one of these jobs;
 //   - [RoleReaper] removes everything of a run when the harness is gone (the
 //     engine's socket);
-//   - [RoleDisks] serves the nodes' disks, where they are to lose their power
-//     or to fail (/dev/fuse, CAP_SYS_ADMIN).
+//   - [RoleDisks] serves the nodes' disks, when a test needs power losses
+//     or disk faults (/dev/fuse, CAP_SYS_ADMIN).
 //
 // An agent is driven by lines of JSON on its standard input and answers on its
 // standard output (see [Request] and [Response]). The end of its input means

@@ -4,4 +4,4 @@ package agent
 
 import "errors"
 
-func newDisks() (player, error) { return nil, errors.New("disks with faults need Linux") }
+func newDisks() (player, error) { return nil, errors.New("disk faults require Linux") }

@@ -25,7 +25,7 @@ func (s *ext4Disks) handle(_ context.Context, op string, raw json.RawMessage) (a
 		return nil, err
 	}
 	if len(a.Nodes) != 1 || a.Nodes[0] < 0 || a.Nodes[0] >= len(s.byNode) {
-		return nil, fmt.Errorf("nodes %v: want one that has a disk", a.Nodes)
+		return nil, fmt.Errorf("got nodes %v, want exactly one node with a disk", a.Nodes)
 	}
 	switch d := s.byNode[a.Nodes[0]]; op {
 	case OpMount:
@@ -44,7 +44,7 @@ func (s *ext4Disks) handle(_ context.Context, op string, raw json.RawMessage) (a
 	case OpRefused:
 		return "", nil
 	}
-	return nil, fmt.Errorf("the operation %q needs FUSE, and the disks are ext4", op)
+	return nil, fmt.Errorf("the operation %q requires FUSE, but the disks use ext4", op)
 }
 
 func (s *ext4Disks) done() <-chan struct{} { return nil }

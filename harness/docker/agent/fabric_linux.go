@@ -175,7 +175,7 @@ func (f *fabric) cut(links []CutLink) error {
 
 func linkKey(l CutLink) ([]byte, error) {
 	if l.MS <= 0 {
-		return nil, fmt.Errorf("cut %s to %s: a lease of %d ms: want more than 0", l.From, l.To, l.MS)
+		return nil, fmt.Errorf("cut %s to %s: the lease is %d ms: use a positive duration", l.From, l.To, l.MS)
 	}
 	key, err := addressPair(l.From, l.To)
 	if err != nil {
@@ -193,7 +193,7 @@ func addressPair(from, to string) ([]byte, error) {
 			return nil, fmt.Errorf("address %q of a link: %w", text, err)
 		}
 		if !addr.Is4() {
-			return nil, fmt.Errorf("link %s to %s: only IPv4 links are known", from, to)
+			return nil, fmt.Errorf("link %s to %s: only IPv4 is supported", from, to)
 		}
 		key = append(key, addr.AsSlice()...)
 	}

@@ -48,7 +48,7 @@ func (s *loggedDisks) handle(_ context.Context, op string, raw json.RawMessage) 
 		case OpRefused:
 			result = ""
 		default:
-			err = fmt.Errorf("the operation %q needs FUSE, and there is only an undo log", op)
+			err = fmt.Errorf("the operation %q requires FUSE, but the disks use an undo log", op)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("disk of node %d: %w", node, err)

@@ -91,11 +91,11 @@ func (m *meter) read(conn *nftables.Conn, links []TrafficLink) ([]Traffic, error
 	} {
 		elements, err := conn.GetSetElements(side.set)
 		if err != nil {
-			return nil, fmt.Errorf("read the counters of packets %s: %w", side.set.Name, err)
+			return nil, fmt.Errorf("read the counters of %s packets: %w", side.set.Name, err)
 		}
 		for _, e := range elements {
 			if len(e.Key) != 8 || e.Counter == nil {
-				return nil, fmt.Errorf("the kernel answers without counts of packets %s", side.set.Name)
+				return nil, fmt.Errorf("the kernel returned no counters of %s packets", side.set.Name)
 			}
 			for _, i := range place[[8]byte(e.Key)] {
 				*side.into(&out[i]) = e.Counter.Packets

@@ -73,7 +73,7 @@ func openNetem(network netip.Prefix) (*netem, error) {
 		return nil, err
 	}
 	if err := n.build(); err != nil {
-		return nil, fmt.Errorf("lead packets to netem: %w", err)
+		return nil, fmt.Errorf("redirect packets to netem: %w", err)
 	}
 	if err := n.tap.open(); err != nil {
 		return nil, fmt.Errorf("open a packet socket: %w", err)

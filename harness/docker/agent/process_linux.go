@@ -100,7 +100,7 @@ func (t *target) group(r harness.Resource) (cgroup.Group, error) {
 	parent, errParent := cgroup.Of(Cgroups, proctree.Process{PID: t.main.Parent}.Path("cgroup"), r)
 	err := cmp.Or(errOwn, errParent)
 	if err == nil && own == parent {
-		err = fmt.Errorf("the node has no control group of its own for %s: that takes root, or a delegated controller", r)
+		err = fmt.Errorf("the node has no control group of its own for %s: run as root, or delegate the controller", r)
 	}
 	return own, err
 }

@@ -4,4 +4,4 @@ package agent
 
 import "errors"
 
-func newProcesses() (player, error) { return nil, errors.New("processes are limited on Linux only") }
+func newProcesses() (player, error) { return nil, errors.New("resource limits require Linux") }

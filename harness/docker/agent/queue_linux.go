@@ -76,7 +76,7 @@ func (q *queue) open(network netip.Prefix, take func(held), fail func(error)) (e
 		return fmt.Errorf("open a packet queue: %w (this needs the kernel option NETFILTER_NETLINK_QUEUE)", err)
 	}
 	if err := q.build(network); err != nil {
-		return fmt.Errorf("lead packets to the queue: %w (this needs nftables with dynamic sets, and the kernel options NFT_COMPAT and NETFILTER_XT_TARGET_NFQUEUE)", err)
+		return fmt.Errorf("redirect packets to the queue: %w (this needs nftables with dynamic sets, and the kernel options NFT_COMPAT and NETFILTER_XT_TARGET_NFQUEUE)", err)
 	}
 	_, err = q.counts(ClientsAddr(network))
 	return err
@@ -216,11 +216,11 @@ func (q *queue) counts(from netip.Addr) (kernelCounts, error) {
 func (q *queue) counted(set *nftables.Set, from netip.Addr) (sum expr.Counter, err error) {
 	elements, err := q.rules.GetSetElements(set)
 	if err != nil {
-		return sum, fmt.Errorf("read the counters of packets: %w", err)
+		return sum, fmt.Errorf("read the packet counters: %w", err)
 	}
 	for _, e := range elements {
 		if e.Counter == nil {
-			return sum, errors.New("the kernel answers without counts of packets")
+			return sum, errors.New("the kernel returned no packet counters")
 		}
 		if bytes.HasPrefix(e.Key, from.AsSlice()) {
 			sum.Packets += e.Counter.Packets

@@ -47,7 +47,7 @@ func newReaper(run string) *reaper {
 // hello proves that the engine answers through the mounted socket.
 func (r *reaper) hello() (any, error) {
 	if r.run == "" {
-		return nil, fmt.Errorf("no run in %s", EnvRun)
+		return nil, fmt.Errorf("no run ID in %s", EnvRun)
 	}
 	resp, err := r.engine.Get("http://engine/_ping")
 	if err != nil {

@@ -31,7 +31,7 @@ func Sweep(ctx context.Context, engine *http.Client, run, keep string) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("remove run %s: a part of it is left: %w", run, errors.Join(err, ctx.Err()))
+			return fmt.Errorf("remove run %s: some of its resources remain: %w", run, errors.Join(err, ctx.Err()))
 		case <-time.After(20 * time.Millisecond):
 		}
 	}

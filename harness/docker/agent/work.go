@@ -33,7 +33,7 @@ func processorTime(proc string, tree []proctree.Process) (uint64, error) {
 		}
 	}
 	if sum == 0 {
-		return 0, errors.New("processor time: none was counted (kernel option SCHED_INFO)")
+		return 0, errors.New("the kernel reports no CPU time (kernel option SCHED_INFO)")
 	}
 	return sum, nil
 }

@@ -30,7 +30,7 @@ func TestProcessorTime(t *testing.T) {
 	require.NoError(t, err)
 	require.EqualValues(t, 123, got)
 	_, err = processorTime(proc, []proctree.Process{{PID: 40}})
-	require.ErrorContains(t, err, "none was counted")
+	require.ErrorContains(t, err, "reports no CPU time")
 	process(50, "garbage")
 	_, err = processorTime(proc, []proctree.Process{{PID: 50}})
 	require.ErrorContains(t, err, "schedstat")

@@ -1,4 +1,4 @@
-// Package damage truncates files and rolls them back, in the same way in every world.
+// Package damage truncates and rolls back a node's files, identically in every world.
 package damage
 
 import (
@@ -56,7 +56,7 @@ func (s *Alterer) Alter(v Volume, a harness.Alteration) (harness.Damage, error) 
 	case a.Op == harness.Truncate && a.Bytes > 0:
 		want = truncated(before, a)
 	case a.Op != harness.Rollback:
-		return harness.Damage{}, fmt.Errorf("%q of %d bytes is no alteration of files", a.Op, a.Bytes)
+		return harness.Damage{}, fmt.Errorf("invalid file alteration %q of %d bytes", a.Op, a.Bytes)
 	case s.snapshot == nil || s.of != a.Files:
 		return harness.Damage{}, errors.New("there is no snapshot of these files")
 	default:

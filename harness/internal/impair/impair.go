@@ -1,5 +1,5 @@
-// Package impair decides what a bad link does to each message, and
-// keeps count of what the world reports back. Moving the messages is up to the world.
+// Package impair decides how an impaired link treats each message, and counts the outcomes that the
+// world reports. The world delivers the messages.
 package impair
 
 import (

@@ -83,7 +83,7 @@ func (c *Cluster) wrap(err error) error {
 // checkIndex returns an error if there is no node i.
 func (c *Cluster) checkIndex(i int) error {
 	if i < 0 || i >= len(c.nodes) {
-		return fmt.Errorf("%s: node %d: the nodes are 0 to %d", c.name, i, len(c.nodes)-1)
+		return fmt.Errorf("%s: node %d does not exist: use 0 to %d", c.name, i, len(c.nodes)-1)
 	}
 	return nil
 }

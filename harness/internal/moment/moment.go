@@ -1,6 +1,5 @@
-// Package moment chooses when machines of a simulated world lose their power. Stores go wrong
-// when that is in the middle of a sync, which is a millisecond now and then: a moment without
-// a choice is hardly ever such a one.
+// Package moment chooses when simulated machines lose power. Storage bugs tend to appear when power
+// fails during a sync, and syncs are so short that a uniformly random time rarely hits one.
 package moment
 
 import (

@@ -1,5 +1,5 @@
-// Package outage decides what a loss of power leaves on a disk, so that a [harness.PowerLoss]
-// means the same in every world.
+// Package outage decides which unsynced data survives a power loss, so that each
+// [harness.PowerLoss] means the same in every world.
 package outage
 
 import (

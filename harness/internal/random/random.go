@@ -1,6 +1,5 @@
-// Package random is where simulated worlds have their random numbers from: streams that
-// follow from the seed of a run, one for each thing that is drawn. So one more fault, or
-// one more message on another link, does not shift the draws of the rest.
+// Package random provides the simulated worlds with independent random streams derived from the
+// run's seed, one per purpose. An extra fault or message therefore does not shift other draws.
 package random
 
 import "math/rand/v2"

@@ -1,5 +1,4 @@
-// Package refuse says which faults make no sense in a simulated world. Both such worlds ask it,
-// and put their name before its errors.
+// Package refuse validates the arguments of faults. Callers add their own context to its errors.
 package refuse
 
 import (
@@ -13,7 +12,7 @@ import (
 // Lease refuses a fault that would be over at once.
 func Lease(d time.Duration) error {
 	if d <= 0 {
-		return fmt.Errorf("the lease of a fault is %v: it must be positive", d)
+		return fmt.Errorf("the lease is %v: use a positive duration, because every fault must expire", d)
 	}
 	return nil
 }
@@ -21,7 +20,7 @@ func Lease(d time.Duration) error {
 // Link refuses a link that is not between two of the nodes, or one of them and the clients.
 func Link(l harness.Link, nodes int) error {
 	if min(l.From, l.To) < harness.Clients || max(l.From, l.To) >= nodes {
-		return fmt.Errorf("link %d→%d: the nodes are 0 to %d", l.From, l.To, nodes-1)
+		return fmt.Errorf("link %d→%d names an unknown node: use 0 to %d", l.From, l.To, nodes-1)
 	}
 	if l.From == l.To {
 		return fmt.Errorf("link %d→%d: a node has no link to itself", l.From, l.To)
@@ -32,7 +31,7 @@ func Link(l harness.Link, nodes int) error {
 // Probe refuses a link over which no probe can be sent.
 func Probe(l harness.Link, nodes int) error {
 	if l.OfClients() {
-		return fmt.Errorf("link %s: probes go from node to node", l)
+		return fmt.Errorf("link %s: only links between nodes can be probed", l)
 	}
 	return Link(l, nodes)
 }
@@ -48,7 +47,7 @@ func Impairment(l harness.Link, i harness.Impairment, lease time.Duration) error
 // Clock refuses a drift that no clock has, and a monotonic clock that does not advance.
 func Clock(c harness.Clock) error {
 	if !(c.Drift >= -1 && c.Drift <= 1e3) {
-		return errors.New("a clock's drift must be from -1 (it stands still) to 1000")
+		return errors.New("a clock's drift must be from -1 (stopped) to 1000")
 	}
 	if c.Period < 0 || c.Period > 0 && c.Monotonic {
 		return errors.New("only a wall clock can strobe, and its period must be positive")
@@ -62,7 +61,7 @@ func Clock(c harness.Clock) error {
 // Disk refuses faults that would make a disk faster than it is, and malformed patterns.
 func Disk(d harness.Disk) error {
 	if d.Rot < 0 || d.Delay < 0 {
-		return errors.New("what is wrong with a disk is given in positive times")
+		return errors.New("a disk fault's Rot and Delay must not be negative")
 	}
 	return d.Files.Validate()
 }

@@ -32,7 +32,7 @@ func Serve(ops io.ReadWriter, system harness.System, world func(Cluster) harness
 		}
 		var j job
 		if n < NumberSize {
-			return fmt.Errorf("read a request: it has %d bytes, and its number alone %d", n, NumberSize)
+			return fmt.Errorf("read a request: it has %d bytes, but its ID alone needs %d", n, NumberSize)
 		}
 		copy(j.number[:], buf)
 		if err := json.Unmarshal(buf[NumberSize:n], &j.request); err != nil {
@@ -310,7 +310,7 @@ type reconfigurationKey struct{}
 func StartNode(ctx context.Context, node int) error {
 	r, ok := ctx.Value(reconfigurationKey{}).(*reconfiguration)
 	if !ok {
-		return errors.New("a client can have a node started only in the system's Reconfigure, with its context")
+		return errors.New("a client can start a node only from the system's Reconfigure method, with that method's context")
 	}
 	r.guest.answer(r.job, &answer{Start: &node})
 	select {

@@ -41,7 +41,7 @@ func Connect(ctx context.Context, line Line, c Cluster) (*System, error) {
 	s := &System{line: line}
 	a, err := s.call(ctx, &request{Do: greet, Cluster: &c})
 	if err != nil {
-		return nil, fmt.Errorf("the clients' program does not serve: %w", err)
+		return nil, fmt.Errorf("the client program is not serving: %w", err)
 	}
 	s.name = a.Text
 	return s, nil

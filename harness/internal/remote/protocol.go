@@ -1,15 +1,14 @@
-// Package remote lets a test run its clients in another program: a [harness.System] at one
-// end of a line, and at the other the program that has the user's own System.
+// Package remote runs a test's clients in a separate program. The host side is a [harness.System]
+// that forwards each call to the program that contains the user's System.
 //
 //	host: System ── request ──▶ /dev/ops ──▶ Serve: the user's System
 //	             ◀── answer ───          ◀──
 //
-// The host numbers its requests, and each is answered once; answers overlap, and come in
-// any order. Whatever a client does to an operation, and whatever its error says of the
-// outcome, the runner sees as if the client were its own.
+// The host numbers its requests, and each is answered once, in any order. The runner sees a
+// client's results and error classifications as if the client were local.
 //
-// Nothing here knows a kind of world. How requests travel is the host's [Line], and where
-// the nodes are is told in the first one.
+// The package is independent of the world. A [Line] transports the requests, and the first
+// request carries the nodes' addresses.
 package remote
 
 import (

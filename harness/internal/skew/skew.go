@@ -1,5 +1,5 @@
-// Package skew is the arithmetic of a simulated machine's two clocks: what they show while
-// a fault is in force, and when a timer fires. Times are nanoseconds since the world began.
+// Package skew computes the readings of a simulated machine's wall and monotonic clocks under a
+// clock fault, and when its timers fire. Times are nanoseconds since the world started.
 package skew
 
 import (

@@ -1,4 +1,4 @@
-// Package stack tells where code has panicked.
+// Package stack formats the stack trace of a panic.
 package stack
 
 import (

@@ -1,31 +1,26 @@
-// Package virtual is virtual time: what simulated worlds stand on. A [Loop] has one
-// queue of events, and between them runs tasks, which are coroutines. It is the
-// [harness.Executor] of its world.
+// Package virtual provides virtual time for the simulated worlds. A [Loop] has one event queue,
+// runs tasks (coroutines) between events, and is the [harness.Executor] of its world.
 //
-// What belongs here knows nothing of nodes, networks, disks or faults: these are the
-// worlds'. Nothing here may read the real clock, draw random numbers, start a
-// goroutine, or let the order of a map reach anything outside. So what happens follows
-// from what the world and its tasks do, and from nothing else.
+// The package knows nothing of nodes, networks, disks or faults. To keep runs deterministic, it
+// must not read the real clock, draw random numbers, start a goroutine, or depend on map order.
 //
 // # Events
 //
-// An event is a function that [Loop.At] calls at its time. Events happen in the order
-// of their times, and those of one time in the order in which they were asked for. An
-// event does not wait. It may resume a coroutine of the world's own, such as a simulated
-// process: the loop need not know of it.
+// An event is a function that [Loop.At] calls at a given time. Events run in time order, and
+// events of the same time in the order in which they were scheduled. An event must not block. It
+// may resume a coroutine that the world manages itself, such as a simulated process.
 //
-// A world that has millions of events pushes each as an [Item], which allocates nothing,
-// and carries it out itself: see [World].
+// A world with millions of events pushes each as an [Item], which allocates nothing, and handles
+// it itself: see [World].
 //
 // # Tasks
 //
-// Whatever waits (clients, the nemesis, probes) is plain blocking Go code, and runs as a
-// [Task]. Contexts that tasks get are on virtual time; so are those of [Loop.Timeout].
+// Clients, faults and probes are ordinary blocking Go code, and each runs as a [Task]. The
+// contexts of tasks and of [Loop.Timeout] use virtual time.
 //
 // # Runs that would not end
 //
-// What would go on for ever ends with an error that names the seed and the virtual time:
-// a task that waits when nothing more will happen, an Await that takes longer than
-// Config.MaxAwait, events without any time passing, and a task that goes on calling the
-// world under a context that is done.
+// These conditions end the run with an error that names the seed and the virtual time: a task
+// blocks when no events remain, an Await exceeds Config.MaxAwait, events recur without time
+// advancing, or a task keeps calling the world after its context is done.
 package virtual

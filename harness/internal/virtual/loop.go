@@ -38,7 +38,7 @@ type World interface {
 // plain is a world without items of its own.
 type plain struct{}
 
-func (plain) Happen(uint32, *Item) { panic("virtual: an item of a world that has none") }
+func (plain) Happen(uint32, *Item) { panic("virtual: an Item was queued, but the loop has no World") }
 
 func (plain) Recover() {}
 
@@ -146,7 +146,7 @@ func (l *Loop) loop(ctx context.Context, limit int64, goal func() bool) error {
 			l.instant = 0
 		}
 		if l.instant++; l.instant > instantLimit {
-			l.Fail(fmt.Errorf("%d events without any time passing", instantLimit))
+			l.Fail(fmt.Errorf("%d events occurred without time advancing", instantLimit))
 			continue
 		}
 		l.events++
@@ -236,7 +236,7 @@ func (l *Loop) usable(ctx context.Context) error {
 	case l.closed:
 		return l.Closed()
 	case l.running:
-		return l.wrap(errors.New("a node called its world: nodes act through their host only"))
+		return l.wrap(errors.New("a node called the world directly: a node must use only its Host"))
 	}
 	return ctx.Err()
 }

@@ -109,7 +109,7 @@ func (t *Task) Park(doing string) {
 const stuckLimit = 10_000
 
 // errStuck ends a task that would go on for ever, with time standing still.
-var errStuck = errors.New("it goes on calling the world under a context that is done")
+var errStuck = errors.New("the task keeps calling the world after its context is done")
 
 // refused is the error of a call that could not wait since its context is done.
 func (t *Task) refused(err error) error {
@@ -197,9 +197,9 @@ func (l *Loop) Await(ctx context.Context, f func(ctx context.Context) error) err
 	}
 	switch {
 	case err == errIdle:
-		err = l.wrap(fmt.Errorf("deadlock: a task waits for %s, and nothing more will happen", t.doing))
+		err = l.wrap(fmt.Errorf("deadlock: a task is waiting for %s, but no events remain", t.doing))
 	case err == nil:
-		err = l.wrap(fmt.Errorf("a task has waited for %s, and not returned within %v (Config.MaxAwait)", t.doing, l.cfg.MaxAwait))
+		err = l.wrap(fmt.Errorf("a task waiting for %s did not return within %v (Config.MaxAwait)", t.doing, l.cfg.MaxAwait))
 	}
 	l.cancelTask(t)
 	return err

@@ -194,7 +194,7 @@ func TestDeadlock(t *testing.T) {
 	err := l.Await(bg, func(ctx context.Context) error {
 		return silence(ctx, l)
 	})
-	require.ErrorContains(t, err, "deadlock: a task waits for an answer")
+	require.ErrorContains(t, err, "deadlock: a task is waiting for an answer")
 	require.ErrorContains(t, err, "seed 12")
 	require.Empty(t, l.tasks, "the task was ended")
 	pass(t, l, time.Second) // the loop is as good as before
@@ -206,7 +206,7 @@ func TestAwaitLimit(t *testing.T) {
 	err := l.Await(bg, func(ctx context.Context) error {
 		return silence(ctx, l)
 	})
-	require.ErrorContains(t, err, "not returned within 1m0s")
+	require.ErrorContains(t, err, "did not return within 1m0s")
 	require.Equal(t, time.Minute, time.Duration(l.Now()))
 	require.Empty(t, l.tasks)
 }
@@ -216,7 +216,7 @@ func TestTimeStandsStill(t *testing.T) {
 	l := newLoop(t, Config{})
 	tick(l, 0)
 	_, err := l.Wait(bg, 1, nil)
-	require.ErrorContains(t, err, "without any time passing")
+	require.ErrorContains(t, err, "without time advancing")
 }
 
 // Nor must a client that tries again for ever under a context that is done.
@@ -231,7 +231,7 @@ func TestTaskIgnoresItsContext(t *testing.T) {
 			}
 		}
 	}
-	require.ErrorContains(t, l.Await(bg, stubborn), "goes on calling the world under a context that is done")
+	require.ErrorContains(t, l.Await(bg, stubborn), "keeps calling the world after its context is done")
 }
 
 func TestPanics(t *testing.T) {

@@ -54,7 +54,7 @@ func (l *Loop) Workers(n int, do func(ctx context.Context, worker int, op *histo
 func (l *Loop) Invoke(worker int, timeout time.Duration, op *history.Op) {
 	switch {
 	case worker < 0 || worker >= len(l.workers):
-		l.Fail(fmt.Errorf("Invoke of worker %d: there are %d", worker, len(l.workers)))
+		l.Fail(fmt.Errorf("Invoke of worker %d: there are only %d workers", worker, len(l.workers)))
 	case op == nil:
 		l.Fail(fmt.Errorf("Invoke of worker %d without an operation", worker))
 	case l.workers[worker].op != nil:
@@ -70,14 +70,14 @@ func (l *Loop) Invoke(worker int, timeout time.Duration, op *history.Op) {
 // completion, or virtual time is until.
 func (l *Loop) Wait(ctx context.Context, until int64, buf []harness.Completion) ([]harness.Completion, error) {
 	if l.current != nil {
-		return buf, l.wrap(fmt.Errorf("Wait was called from %s: only the runner may", l.current.name))
+		return buf, l.wrap(fmt.Errorf("Wait was called from %s: only the runner may call it", l.current.name))
 	}
 	err := l.run(ctx, max(until, l.now), func() bool { return len(l.completions) > 0 })
 	if err == errIdle && until != never {
 		l.now, err = max(until, l.now), nil
 	}
 	if err == errIdle {
-		err = l.wrap(fmt.Errorf("deadlock: Wait for a completion, and nothing more will happen"))
+		err = l.wrap(fmt.Errorf("deadlock: Wait expects a completion, but no events remain"))
 	}
 	buf = append(buf, l.completions...)
 	clear(l.completions)

@@ -1,7 +1,7 @@
 //go:build deps
 
-// Package deps keeps requirements in go.mod that nothing here imports and that modules
-// which use assay need. It is never built.
+// Package deps pins requirements in go.mod that assay does not import but that modules using assay
+// need. It is never built.
 package deps
 
 // Old versions of this module have packages that are modules of their own now. Some

@@ -1,5 +1,5 @@
-// Package sources finds what programs are built from: the running one, and parts of assay
-// itself outside a checkout.
+// Package sources locates the source code of the running program, and of assay's own packages
+// outside a checkout.
 package sources
 
 import (

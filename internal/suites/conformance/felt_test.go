@@ -29,7 +29,7 @@ func TestFelt(t *testing.T) {
 		if !a.can(v) {
 			episodes := v.draw(t, *seed)
 			err := nemesis.Check(a.open(t, clusterFor(v.size(), *seed, episodes)), episodes)
-			require.ErrorContains(t, err, "cannot do the fault")
+			require.ErrorContains(t, err, "does not support the fault")
 			require.NotRegexp(t, "(unknown|no such) capability", err.Error(), "a refusal says why")
 			t.Log(err)
 			return

@@ -36,7 +36,7 @@ var inSimulator = []bug{
 		in(sim+"/diskfault.go", "^= bits", "^= bits & 0")},
 	{"a loss of power leaves the disk alone", felt.saying("none was both lied to and lost something"),
 		in(sim+"/power.go", "\tm.disk.losePower(loss)\n", "")},
-	{"a kill takes the power too", felt.saying("its machine has lost its power"),
+	{"a kill takes the power too", felt.saying("as in a power loss"),
 		in(sim+"/machine.go", "\tm.felt.Lost +=", "\tm.disk.losePower(\"\")\n\tm.felt.Lost +=")},
 	{"a loss of power undoes nothing", felt.saying("none was both lied to and lost something"),
 		in(sim+"/disk.go", "c.prev.cut(c.prev.size())", "f.data")},

@@ -70,7 +70,7 @@ func (c *container) makeGroups() error {
 // canLimit returns why containers get no group with a controller, "cpu" or "memory", if so.
 func canLimit(controller string) error {
 	if g := parentGroups(); g[controller] == "" && !delegates(g[unified], controller) {
-		return fmt.Errorf("this user cannot make a control group with the controller %s: run as root, or under systemd-run --user --scope where systemd delegates it", controller)
+		return fmt.Errorf("this user cannot create a control group with the controller %s: run as root, or under systemd-run --user --scope where systemd delegates it", controller)
 	}
 	return nil
 }

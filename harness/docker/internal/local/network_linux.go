@@ -23,7 +23,7 @@ func (b *bridge) create(gateway netip.Prefix) error {
 	// Or else it takes the lowest address of its ports, which changes as they come.
 	link.HardwareAddr = append(net.HardwareAddr{2, 0}, gateway.Addr().AsSlice()...)
 	if err := netlink.LinkAdd(link); err != nil {
-		return fmt.Errorf("make a bridge (kernel option BRIDGE): %w", err)
+		return fmt.Errorf("create a bridge (kernel option BRIDGE): %w", err)
 	}
 	b.index, b.bits = link.Index, gateway.Bits()
 	// Clients' connections begin here, and back off as the nodes' do. Older kernels lack the setting.
@@ -82,7 +82,7 @@ func (b *bridge) newNetwork(addr netip.Addr) (*network, error) {
 		veth := netlink.NewVeth(linkAttrs(fmt.Sprintf("veth%x", addr.AsSlice())))
 		veth.MasterIndex, veth.PeerName, veth.PeerNamespace = b.index, inside, netlink.NsFd(n.ns.Fd())
 		if err := netlink.LinkAdd(veth); err != nil {
-			return nil, fmt.Errorf("make a pair of interfaces (kernel option VETH): %w", err)
+			return nil, fmt.Errorf("create a veth pair (kernel option VETH): %w", err)
 		}
 	}
 	return n, n.within(func() error { return configure(inside, netip.PrefixFrom(addr, b.bits)) })

@@ -22,7 +22,7 @@ func (c *container) pause() (err error) {
 	case c.process == nil:
 		return ErrNotRunning
 	case c.state.Paused:
-		return errors.New("the container is paused already")
+		return errors.New("the container is already paused")
 	}
 	if dir, ok := c.groups[unified]; ok {
 		c.pauser = freezer(dir)

@@ -58,7 +58,7 @@ type Event struct {
 // The errors that callers tell apart.
 var (
 	ErrNotFound   = errors.New("no such container")
-	ErrNotRunning = errors.New("the container does not run")
+	ErrNotRunning = errors.New("the container is not running")
 )
 
 type op int

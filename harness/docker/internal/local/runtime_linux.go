@@ -99,7 +99,7 @@ func (r *Runtime) call(ctx context.Context, q request, files ...*os.File) (a res
 		err = json.NewDecoder(conn).Decode(&a)
 	}
 	if err != nil {
-		return a, cmp.Or(ctx.Err(), fmt.Errorf("the supervisor of the local processes has ended: %w", err))
+		return a, cmp.Or(ctx.Err(), fmt.Errorf("the supervisor of the local processes has exited: %w", err))
 	}
 	return a, a.err()
 }

@@ -9,7 +9,7 @@
 //	GET /get?key=            → value, or 404
 //	GET /append?key=&pages=&sync=[&fatal] → how long it took; fatal: exits on an error
 //	GET /call?url=&ms=       → fetches from another node, 502 when it cannot within ms
-//	GET /end?how=            → ends by itself: exit, panic, or memory, of which it takes all
+//	GET /end?how=            → crashes: exit, panic, or memory (allocates until killed)
 //	GET /term?how=           → on SIGTERM it will: exit, panic, linger, or ignore it
 //	GET /send?to=&n=         → sends datagrams with the numbers from 0 to n-1
 //	GET /received            → the datagrams that came since the last time, one a line

@@ -1,4 +1,4 @@
-// Package outagetest holds the disks of all worlds to one meaning of each [harness.PowerLoss].
+// Package outagetest checks that a world's disk implements each [harness.PowerLoss] correctly.
 package outagetest
 
 import (

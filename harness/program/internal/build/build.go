@@ -1,17 +1,14 @@
-// Package build makes programs for the simulated host: a Go main package, or a
-// package's test binary, unmodified, becomes WebAssembly whose only way to the
-// world is what it imports from the host.
+// Package build compiles an unmodified Go main package, or a package's test binary, to WebAssembly
+// whose only I/O is through functions imported from the simulated host.
 //
-// The go command does the work, with GOOS=wasip1 and -overlay: it reads other
-// files in place of some.
+// It runs the go command with GOOS=wasip1 and an -overlay that substitutes some files:
 //
-//   - A few functions of the standard library are replaced, so that sockets, fsync
-//     and signals are the host's: see edits.go. What takes their place is in
-//     _guest/std.
-//   - Modules that know Linux but not wasip1 are mended: see fixes.go.
+//   - A few standard library functions are replaced, so that the host provides sockets, fsync
+//     and signals (edits.go). The replacements are in _guest/std.
+//   - Modules that support Linux but not wasip1 are patched (fixes.go).
 //
-// Nothing is written to anybody's module, nor to the cache of modules. A go.work
-// and a vendor directory count as they do for go build.
+// No module and nothing in the module cache is modified. A go.work file and a vendor directory
+// apply as they do for go build.
 //
 // # What a program imports
 //
@@ -110,23 +107,23 @@ func Build(ctx context.Context, p Program, progress func(doing string)) (file, h
 	if o.file == "" {
 		file, hash, err := build(ctx, p, progress)
 		if err != nil {
-			return "", "", fmt.Errorf("build %s for the simulated host: %w", p.Package, err)
+			return "", "", fmt.Errorf("build %s for the simulator: %w", p.Package, err)
 		}
 		o.file, o.hash = file, hash
 	}
 	return o.file, o.hash, nil
 }
 
-// pace is how often somebody is told how far a build is.
-const pace = 3 * time.Second
-
-// paced passes on the first text, and then one in each pace.
-func paced(tell func(string)) func(string) {
-	var last time.Time
+// paced forwards the first report, and later ones at intervals that triple from five seconds.
+// Where each report is a line, as in a pipe or a test log, a build of five minutes prints five.
+func paced(report func(string), now func() time.Time) func(string) {
+	var next time.Time
+	interval := 5 * time.Second
 	return func(text string) {
-		if now := time.Now(); now.Sub(last) >= pace {
-			last = now
-			tell(text)
+		if t := now(); !t.Before(next) {
+			next = t.Add(interval)
+			interval *= 3
+			report(text)
 		}
 	}
 }
@@ -163,7 +160,7 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 	if file, hash, ok := latest.unchanged(); ok {
 		return file, hash, nil
 	}
-	progress("looking at what has to be built: " + p.Package)
+	progress("checking what needs to be built: " + p.Package)
 	over := newOverlay(work)
 	if err := over.standardLibrary(env); err != nil {
 		return "", "", err
@@ -188,7 +185,7 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 	// Equal sources make equal programs, whatever directory they lie in.
 	args = append(args, "-overlay="+list, "-trimpath", "-buildvcs=false", "-ldflags=-w", "-v", "-o="+out, "-tags="+strings.Join(p.Tags, ","))
 	args = append(args, p.Flags...)
-	building := paced(progress)
+	building := paced(progress, time.Now)
 	output, err := env.run(ctx, func(packages int) {
 		building(fmt.Sprintf("building for the simulator, %s so far: %s", textfmt.Plural(packages, "package"), p.Package))
 	}, append(args, p.Package)...)
@@ -199,7 +196,7 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 		return "", "", errors.Join(env.explain(cache, output, err), over.idle(p.Fixes))
 	}
 	if !isProgram(out) {
-		return "", "", errors.New("the package is no program, or has no tests")
+		return "", "", errors.New("the package is not a main package, or has no tests")
 	}
 	from, err := env.inputs(ctx, list, p, began)
 	if err != nil {

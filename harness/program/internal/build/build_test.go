@@ -138,23 +138,33 @@ func TestOverlay(t *testing.T) {
 
 func TestWhatCannotBeBuiltIsExplained(t *testing.T) {
 	for pkg, want := range map[string][]string{
-		"./testdata/cgo":     {"internal/build/testdata/cgo", "It calls C code"},
+		"./testdata/cgo":     {"internal/build/testdata/cgo", "uses cgo"},
 		"./testdata/exec":    {"internal/build/testdata/exec", "main.go:9:14: undefined: syscall.Exec", "//go:build !wasip1"},
-		"./testdata/linux":   {"undefined: tune", "left out here: tune_linux.go.", "program.Fix"},
-		"example.org/other":  {"run this in their module"},
-		".":                  {"is no program"},
+		"./testdata/linux":   {"undefined: tune", "excluded here: tune_linux.go.", "program.Fix"},
+		"example.org/other":  {"run this inside its module"},
+		".":                  {"is not a main package"},
 		"./testdata/nothing": {"testdata/nothing: directory not found"},
 	} {
 		_, _, err := Build(t.Context(), Program{Package: pkg}, nil)
 		require.Error(t, err, pkg)
-		for _, part := range append(want, "build "+pkg+" for the simulated host") {
+		for _, part := range append(want, "build "+pkg+" for the simulator") {
 			require.ErrorContains(t, err, part)
 		}
 	}
 	_, _, err := Build(t.Context(), Program{Package: ".", Dir: t.TempDir()}, nil)
-	require.ErrorContains(t, err, "is in no Go module")
+	require.ErrorContains(t, err, "is not in a Go module")
 	_, _, err = Build(t.Context(), Program{Package: "./testdata/exec", Fixes: []Fix{{Module: "example.org/typo@"}}}, nil)
 	require.ErrorContains(t, err, `the Fix for "example.org/typo@" was not used`)
+}
+
+func TestProgressIsReportedAtGrowingIntervals(t *testing.T) {
+	var elapsed time.Duration
+	var reports []string
+	report := paced(func(text string) { reports = append(reports, text) }, func() time.Time { return time.Unix(0, 0).Add(elapsed) })
+	for ; elapsed < 5*time.Minute; elapsed += time.Second {
+		report(elapsed.String())
+	}
+	require.Equal(t, []string{"0s", "5s", "20s", "1m5s", "3m20s"}, reports)
 }
 
 func TestTheFirstErrorIsTold(t *testing.T) {
@@ -164,7 +174,7 @@ func TestTheFirstErrorIsTold(t *testing.T) {
 	}
 	long := "# example.org/db/lock\nlock/lock.go:3:1: undefined: syscall.Setsid\n" + strings.Repeat("lock/lock.go:4:1: undefined: x\n", 9) + "# example.org/other\nb.go:1:1: bad\n"
 	told := explain(long)
-	require.Regexp(t, `^example.org/db/lock\n\tlock/lock.go:3:1: undefined: syscall.Setsid\n(\t.*\n){2}All that`, told)
+	require.Regexp(t, `^example.org/db/lock\n\tlock/lock.go:3:1: undefined: syscall.Setsid\n(\t.*\n){2}The full output`, told)
 	require.NotContains(t, told, "other")
 	logs, err := filepath.Glob(filepath.Join(c.dir, "*.log"))
 	require.NoError(t, err)
@@ -195,8 +205,8 @@ func TestAnotherGo(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(other.GOROOT, "src", e.file), []byte(text), 0o644))
 	}
 	err := newOverlay(t.TempDir()).standardLibrary(other)
-	require.EqualError(t, err, `go1.99.1 is not supported: "func setLinger(" is 0 times in net/sockopt_fake.go of its standard library, and not once. `+
-		`Known are Go 1.26 and 1.27: choose one with GOTOOLCHAIN, or a newer release of assay`)
+	require.EqualError(t, err, `go1.99.1 is not supported: "func setLinger(" occurs 0 times in net/sockopt_fake.go of its standard library, instead of once. `+
+		`assay supports Go 1.26 and 1.27: select one with GOTOOLCHAIN, or upgrade assay`)
 }
 
 func TestFix(t *testing.T) {

@@ -38,7 +38,7 @@ const (
 func CacheDir() (string, error) {
 	dir, err := usercache.Dir()
 	if err != nil {
-		return "", fmt.Errorf("no directory to keep programs in: %w", err)
+		return "", fmt.Errorf("no cache directory for built programs: %w", err)
 	}
 	dir = filepath.Join(dir, "program")
 	return dir, os.MkdirAll(dir, 0o755)

@@ -18,7 +18,7 @@ import (
 )
 
 // ErrNoGo is the error of a build on a computer without Go.
-var ErrNoGo = errors.New("there is no go command in PATH: install Go from https://go.dev/dl")
+var ErrNoGo = errors.New("the go command is not in PATH: install Go from https://go.dev/dl")
 
 // goEnv is the go command as it is in a directory.
 type goEnv struct {

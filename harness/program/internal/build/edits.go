@@ -75,7 +75,7 @@ func (o *overlay) standardLibrary(env *goEnv) error {
 			text = string(b)
 		}
 		if n := strings.Count(text, e.old); n != 1 {
-			return env.unknownGo(fmt.Sprintf("%q is %d times in %s of its standard library, and not once", e.old, n, e.file))
+			return env.unknownGo(fmt.Sprintf("%q occurs %d times in %s of its standard library, instead of once", e.old, n, e.file))
 		}
 		changed[e.file] = strings.Replace(text, e.old, e.new, 1)
 	}
@@ -98,7 +98,7 @@ func (o *overlay) standardLibrary(env *goEnv) error {
 }
 
 func (e *goEnv) unknownGo(why string) error {
-	return fmt.Errorf("%s is not supported: %s. Known are %s: choose one with GOTOOLCHAIN, or a newer release of assay", e.GOVERSION, why, testedGo)
+	return fmt.Errorf("%s is not supported: %s. assay supports %s: select one with GOTOOLCHAIN, or upgrade assay", e.GOVERSION, why, testedGo)
 }
 
 // source returns a file of _guest.

@@ -17,7 +17,7 @@ import (
 func (e *goEnv) explain(c cache, output string, err error) error {
 	output = strings.TrimSpace(output)
 	if output == "" {
-		return fmt.Errorf("the go command failed, and did not say why: %w", err)
+		return fmt.Errorf("the go command failed without output: %w", err)
 	}
 	log := filepath.Join(c.dir, nameOf(output)+".log")
 	if err := atomicfile.Write(log, atomicfile.Bytes([]byte(output+"\n"))); err != nil {
@@ -31,32 +31,32 @@ func (e *goEnv) explain(c cache, output string, err error) error {
 		f.lines = []string{err.Error()}
 	}
 	if strings.Contains(f.lines[0], "assay_wasip1.go:") && !strings.Contains(f.pkg, ".") {
-		return e.unknownGo("what assay adds to its standard library does not compile: " + f.lines[0])
+		return e.unknownGo("assay's additions to its standard library do not compile: " + f.lines[0])
 	}
 	text := f.pkg + "\n\t" + strings.Join(f.lines, "\n\t")
 	if f.pkg == "" {
 		text = strings.Join(f.lines, "\n")
 	}
 	if strings.Count(output, "\n") > len(f.lines) {
-		text += "\nAll that the go command said is in " + log + "."
+		text += "\nThe full output of the go command is in " + log + "."
 	}
 	switch {
 	case len(f.builtFor("linux", "amd64").CgoFiles) > 0:
-		text += "\nIt calls C code, which cannot run there. Many modules do without if a build tag says so (Program.Tags)."
+		text += "\nThe package uses cgo, which the simulator cannot run. Many modules have a build tag that disables cgo (Program.Tags)."
 	case hostsLimit.MatchString(strings.Join(f.lines, "\n")):
 		if files := f.linuxOnly(); len(files) > 0 {
-			text += "\nBuilt for Linux, and left out here: " + strings.Join(files, ", ") + "."
+			text += "\nFiles that are built for Linux but excluded here: " + strings.Join(files, ", ") + "."
 		}
 		text += "\n" + whatToDo
 	case strings.Contains(output, "no required module provides"):
-		text += "\nIt is built from its sources, which were looked for from " + e.dir + ": run this in their module, or name that in Program.Dir."
+		text += "\nThe program is built from source, and its package was not found from " + e.dir + ": run this inside its module, or set Program.Dir to the module's directory."
 	}
 	return errors.New(text)
 }
 
-const whatToDo = "It is built with GOOS=wasip1, which lacks most of package syscall, C, and starting programs. " +
-	"In your own code, put such calls behind //go:build !wasip1, and what takes their place behind //go:build wasip1. " +
-	"A dependency may have a build tag for it (Program.Tags), or else needs a Fix: " +
+const whatToDo = "The program is built with GOOS=wasip1, which lacks cgo, subprocesses and most of package syscall. " +
+	"In your own code, put such calls behind //go:build !wasip1, and their replacements behind //go:build wasip1. " +
+	"A dependency may have a build tag for it (Program.Tags), or it needs a Fix: " +
 	"go doc github.com/assay-chaos/assay/harness/program.Fix"
 
 // hostsLimit is what the go command says of programs that are right on other systems.

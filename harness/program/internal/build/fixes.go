@@ -78,7 +78,7 @@ const nowhere = "/.assay/"
 func (o *overlay) modules(ctx context.Context, env *goEnv, p Program) error {
 	root := cmp.Or(env.GOWORK, env.GOMOD)
 	if root == "" || root == os.DevNull {
-		return fmt.Errorf("%s is in no Go module: name a directory of one, or a version, as in %s@latest", p.Dir, p.Package)
+		return fmt.Errorf("%s is not in a Go module: use a directory inside a module, or a version, as in %s@latest", p.Dir, p.Package)
 	}
 	vendored, err := o.vendored(env, p, filepath.Dir(root))
 	if vendored || err != nil {
@@ -131,7 +131,7 @@ func (o *overlay) modules(ctx context.Context, env *goEnv, p Program) error {
 func (o *overlay) idle(own []Fix) (err error) {
 	for _, fix := range own {
 		if !slices.Contains(o.mended, fix.Module) {
-			err = errors.Join(err, fmt.Errorf("the Fix for %q was not used: it has to be the beginning of a dependency's path@version, and none that a directory replaces", fix.Module))
+			err = errors.Join(err, fmt.Errorf("the Fix for %q was not used: its Module must be a prefix of the path@version of a dependency that is not replaced by a directory", fix.Module))
 		}
 	}
 	return err
@@ -206,7 +206,7 @@ func (o *overlay) mend(fix Fix, m module, at string) error {
 	}
 	for _, name := range fix.Build {
 		if !used[name] {
-			return fmt.Errorf("the fix for %s does not fit %s@%s, which has no file %s: give one that does, as a Fix or a replace line in go.mod", fix.Module, m.Path, m.Version, name)
+			return fmt.Errorf("the fix for %s does not apply to %s@%s, which has no file %s: supply a matching Fix, or a replace directive in go.mod", fix.Module, m.Path, m.Version, name)
 		}
 	}
 	for name, content := range fix.Add {

@@ -1,8 +1,7 @@
-// Package dissect recognises HTTP in what two programs send each other: what is asked for,
-// and which answer belongs to it. Of every other protocol it counts the bytes.
+// Package dissect recognizes HTTP in the traffic between two programs, and matches responses to
+// requests. For other protocols it only counts bytes.
 //
-// It hears a connection from its first byte on, and never fails: what it does not understand
-// is bytes.
+// It must see a connection from its first byte. It never fails: unrecognized data counts as bytes.
 package dissect
 
 import (

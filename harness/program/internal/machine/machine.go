@@ -85,7 +85,7 @@ type Exit struct {
 // Start runs a program, on a machine that is switched on if it is off.
 func (m *Machine) Start(x *Executable, p Program) error {
 	if m.process != nil {
-		return fmt.Errorf("%s runs a program already", m.Name())
+		return fmt.Errorf("%s is already running a program", m.Name())
 	}
 	m.off, m.paused, m.limit = false, false, nil
 	m.starts++
@@ -299,7 +299,7 @@ func (m *Machine) ReadFile(name string) ([]byte, error) {
 	case p.file == nil:
 		return nil, fmt.Errorf("%s: %w", name, eNOENT)
 	case p.file.kind != regularFile:
-		return nil, errors.New(name + " is no regular file")
+		return nil, errors.New(name + " is not a regular file")
 	}
 	b := make([]byte, p.file.size)
 	p.file.readAt(b, 0)

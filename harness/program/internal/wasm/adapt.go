@@ -27,7 +27,7 @@ var wasmHeader = []byte("\x00asm\x01\x00\x00\x00")
 func Adapt(module []byte) ([]byte, error) {
 	in := &reader{b: module}
 	if !bytes.Equal(in.take(len(wasmHeader)), wasmHeader) {
-		return nil, errors.New("no WebAssembly module of version 1")
+		return nil, errors.New("not a version 1 WebAssembly module")
 	}
 	out := append(make([]byte, 0, len(module)*5/4), wasmHeader...)
 	fuel := uint64(0) // the number of the counter among the globals
@@ -86,7 +86,7 @@ type piece struct {
 func readData(section *reader) (all []piece) {
 	for range section.uint() {
 		if kind, op := section.uint(), section.take(1)[0]; kind != 0 || op != opI32Const {
-			section.fail(errors.New("the WebAssembly module has data without a fixed place"))
+			section.fail(errors.New("the WebAssembly module has a data segment without a constant offset"))
 			return nil
 		}
 		at := section.int()

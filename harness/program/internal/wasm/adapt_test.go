@@ -42,5 +42,5 @@ func TestJoinData(t *testing.T) {
 
 func TestNoModule(t *testing.T) {
 	_, err := Adapt([]byte("ELF"))
-	require.ErrorContains(t, err, "no WebAssembly module")
+	require.ErrorContains(t, err, "not a version 1 WebAssembly module")
 }

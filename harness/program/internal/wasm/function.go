@@ -187,7 +187,7 @@ func readFunction(r *reader) function {
 		case op == opNop:
 			continue
 		case op > opLastPlain && (op < opFirstConvert || op > opLastConvert):
-			r.fail(fmt.Errorf("the WebAssembly instruction %#x is not known here", op))
+			r.fail(fmt.Errorf("unsupported WebAssembly instruction %#x", op))
 		}
 		f.code = append(f.code, in)
 	}

@@ -18,7 +18,7 @@ func (r *reader) fail(err error) {
 	r.b = nil
 }
 
-var errCut = errors.New("the WebAssembly module is cut off")
+var errCut = errors.New("the WebAssembly module is truncated")
 
 // take returns the next n bytes. If there are fewer they are zero.
 func (r *reader) take(n int) []byte {

@@ -1,5 +1,5 @@
 // Package cgroup lowers the CPU quota or the memory limit of a control group, of version 1 or 2,
-// and puts back what was there. An engine's own "update" cannot lift a limit of memory again.
+// and later restores it. An engine's own "update" command cannot remove a memory limit.
 package cgroup
 
 import (
@@ -100,7 +100,7 @@ func (g Group) number(f field) (int64, error) {
 			return strconv.ParseInt(words[len(words)-1], 10, 64)
 		}
 	}
-	return 0, fmt.Errorf("%s does not tell %q", f.file, f.key)
+	return 0, fmt.Errorf("%s does not contain %q", f.file, f.key)
 }
 
 // counts returns what the group has met since it was made.
@@ -198,7 +198,7 @@ func (l *Limited) Lift() error {
 func (g Group) check(want string) error {
 	now, err := g.read(g.limit)
 	if err == nil && now != want {
-		err = fmt.Errorf("%s is %s, and was set to %s", g.limit, now, want)
+		err = fmt.Errorf("%s is %s, but was set to %s", g.limit, now, want)
 	}
 	return err
 }

@@ -63,7 +63,7 @@ func TestVersions(t *testing.T) {
 
 			put(c.dir, files{g.limit: "7"})
 			_, err = l.Pressure()
-			require.ErrorContains(t, err, "is 7, and was set to")
+			require.ErrorContains(t, err, "is 7, but was set to")
 			require.NoError(t, l.Lift())
 			require.NoError(t, g.check(c.before[g.limit]))
 		})

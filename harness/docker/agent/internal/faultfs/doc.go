@@ -1,15 +1,15 @@
-// Package faultfs is a FUSE file system that can lose its power, fail, lie, rot and be slow. Start
-// with [New]. It is there on Linux only. Where there is no FUSE, [NewExt4] or [NewLogged] does a part of it.
+// Package faultfs is a FUSE file system that injects power losses, errors, ignored syncs,
+// corruption and delays. Start with [New]. It requires Linux. Without FUSE, [NewExt4] and
+// [NewLogged] provide power losses only.
 //
-// Every call goes on to a directory of a real file system at once. For a write, a truncation or
-// a change of names that is not durable yet, what it has replaced is kept; a sync forgets that,
-// and a loss of power puts some of it back. The real file system is never synced: its power
-// stays on.
+// Every call is passed to a directory of a real file system immediately. For each write,
+// truncation or name change that is not yet durable, the replaced data is saved. A sync discards
+// the saved data, and a power loss restores some of it. The real file system is never synced.
 //
-// The kernel's page cache stays in use, and writes through. So files can be mapped, and the
-// kernel turns fsync, fdatasync, O_SYNC, O_DSYNC and msync into the same request. It does not
-// pass on sync(2) and syncfs(2): a sentinel notices those.
+// The kernel's page cache stays in use, in write-through mode. Files can therefore be mapped, and
+// the kernel turns fsync, fdatasync, O_SYNC, O_DSYNC and msync into the same request. The kernel
+// does not forward sync(2) and syncfs(2), so a watcher process detects those.
 //
-// To keep more than a disk has to accuses no store, so all else is durable at once: attributes,
-// and a punched hole or a very large truncation together with the writes before it.
+// Keeping extra data cannot cause a false alarm, so everything else is durable immediately:
+// attributes, and a punched hole or a very large truncation together with the writes before it.
 package faultfs

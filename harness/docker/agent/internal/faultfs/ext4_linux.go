@@ -244,5 +244,5 @@ func (e *Ext4) Felt() harness.Felt {
 func (e *Ext4) Probe() harness.DiskProbe {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return harness.DiskProbe{Spared: e.spared, Mechanism: "ext4 that is shut down (a page counts as a write)"}
+	return harness.DiskProbe{Spared: e.spared, Mechanism: "ext4 with forced shutdown (a page counts as a write)"}
 }

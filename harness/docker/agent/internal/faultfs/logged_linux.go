@@ -163,5 +163,5 @@ func (l *Logged) Felt() harness.Felt {
 func (l *Logged) Probe() harness.DiskProbe {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return harness.DiskProbe{Spared: l.spared, Mechanism: "an undo log that the program keeps (no names are lost)"}
+	return harness.DiskProbe{Spared: l.spared, Mechanism: "the program's undo log (directory changes are not lost)"}
 }

@@ -84,7 +84,7 @@ func (s *sentinel) dirty(then byte) error {
 		_, err = s.answer.Read(b)
 	}
 	if err != nil {
-		return fmt.Errorf("the process that watches for sync(2) has ended: %w", err)
+		return fmt.Errorf("the process that watches for sync(2) has exited: %w", err)
 	}
 	return nil
 }
@@ -136,7 +136,7 @@ func (d *Disk) mechanism() string {
 	if d.flushes == 0 {
 		return "FUSE"
 	}
-	return fmt.Sprintf("FUSE (syncs of the whole disk so far: %d)", d.flushes)
+	return fmt.Sprintf("FUSE (whole-disk syncs so far: %d)", d.flushes)
 }
 
 func (s *sentinel) Open(context.Context, uint32) (fs.FileHandle, uint32, syscall.Errno) {

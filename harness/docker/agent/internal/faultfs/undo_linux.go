@@ -166,7 +166,7 @@ func (u *undoLog) checkUndone(w write) error {
 		return err
 	}
 	if info.Size() != w.size || !bytes.Equal(now, p.old) {
-		return errors.New("a write that was to be lost is still there")
+		return errors.New("a write that should have been discarded is still present")
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ type change struct{ original, set uint64 }
 func Limit(main proctree.Process, spare int) (*Limited, error) {
 	failures, err := count(main.Path("ns/pid"), unix.EMFILE)
 	if err != nil {
-		return nil, fmt.Errorf("count calls that fail, which takes Linux 5.8, CAP_BPF and CAP_PERFMON: %w", err)
+		return nil, fmt.Errorf("counting failed calls requires Linux 5.8, CAP_BPF and CAP_PERFMON: %w", err)
 	}
 	l := &Limited{main: main, failures: failures, changes: map[int]change{}}
 	err = l.each(func(p proctree.Process, now unix.Rlimit) error {
@@ -91,7 +91,7 @@ func roomFor(p proctree.Process, spare int) (uint64, error) {
 func (l *Limited) Pressure() (harness.Pressure, error) {
 	return harness.Pressure{Hits: l.failures.value()}, l.each(func(p proctree.Process, now unix.Rlimit) error {
 		if c, ok := l.changes[p.PID]; ok && now.Cur != c.set {
-			return fmt.Errorf("the limit is %d, and was set to %d", now.Cur, c.set)
+			return fmt.Errorf("the limit is %d, but was set to %d", now.Cur, c.set)
 		}
 		return nil
 	})
@@ -105,7 +105,7 @@ func (l *Limited) Lift() error {
 	}
 	return l.each(func(p proctree.Process, now unix.Rlimit) error {
 		if c := l.changes[p.PID]; now.Cur == c.set && c.set < min(c.original, now.Max) {
-			return fmt.Errorf("the limit is still %d, and was %d", now.Cur, c.original)
+			return fmt.Errorf("the limit is still %d, but was originally %d", now.Cur, c.original)
 		}
 		return nil
 	})
@@ -160,10 +160,10 @@ func impersonate(p proctree.Process) error {
 		var id uintptr
 		_, ids, _ := strings.Cut(string(status), name)
 		if _, err := fmt.Sscan(ids, &id); err != nil {
-			return fmt.Errorf("its owner: %w", err)
+			return fmt.Errorf("find its owner: %w", err)
 		}
 		if _, _, errno := unix.RawSyscall(call, id, unchanged, unchanged); errno != 0 {
-			return fmt.Errorf("act as its owner: %w", errno)
+			return fmt.Errorf("switch to its owner: %w", errno)
 		}
 	}
 	return nil

@@ -70,7 +70,7 @@ func (p *process) hooked() bool {
 // hookPatience is how long threads get to leave the instructions that are to be replaced.
 const hookPatience = 5 * time.Second
 
-var errInTheWay = errors.New("a thread, or its signal handler, would return into the instructions that are to be replaced")
+var errInTheWay = errors.New("a thread or its signal handler would return into the instructions being replaced")
 
 // hook leads the functions to the stub.
 func (p *process) hook() error {
@@ -105,7 +105,7 @@ func (p *process) writeJumps(stopped []int) error {
 
 func (p *process) writeStub() error {
 	if !p.holds(patch{p.stub, p.original[p.stub:]}) {
-		return errors.New("somebody else has written to the end of its vDSO")
+		return errors.New("the end of its vDSO was modified by a different program")
 	}
 	anchor, err := p.spareWord()
 	if err != nil {

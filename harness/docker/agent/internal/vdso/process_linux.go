@@ -90,8 +90,8 @@ func roundUp(n, unit uint64) uint64 { return (n + unit - 1) / unit * unit }
 type auxv struct{ vdso, name uint64 }
 
 var (
-	errNoVDSO   = errors.New("it is no 64-bit program with the kernel's vDSO")
-	errReplaced = fmt.Errorf("its program has ended or is being replaced: %w", syscall.ESRCH)
+	errNoVDSO   = errors.New("it is not a 64-bit program that uses the kernel's vDSO")
+	errReplaced = fmt.Errorf("its program has exited or is being replaced: %w", syscall.ESRCH)
 )
 
 func readAuxv(pid int) (a auxv, err error) {

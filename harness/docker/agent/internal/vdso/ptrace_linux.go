@@ -99,7 +99,7 @@ func seize(tid int) error {
 	case bytes.Contains(status, fmt.Appendf(nil, "\nTracerPid:\t%d\n", unix.Gettid())):
 		return nil
 	}
-	return fmt.Errorf("%w (does a debugger trace it?)", refusal)
+	return fmt.Errorf("%w (is a debugger attached?)", refusal)
 }
 
 // keepReaping collects the dead threads of a process in the background. That prevents a

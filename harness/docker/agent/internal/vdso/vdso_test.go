@@ -277,7 +277,7 @@ func TestSetRefuses(t *testing.T) {
 
 	child := startTeller(t)
 	err := whileStopped(child.pid, func([]int) error { return child.Set(s, false) })
-	require.ErrorContains(t, err, "does a debugger trace it?")
+	require.ErrorContains(t, err, "is a debugger attached?")
 	require.False(t, Gone(err))
 	child.requireAhead("go", 0)
 }

@@ -67,7 +67,7 @@ func (p *Process) setUser() error {
 		return err
 	}
 	if err := cmp.Or(syscall.Setgroups(u.Sgids), syscall.Setgid(u.Gid), syscall.Setuid(u.Uid)); err != nil {
-		return fmt.Errorf("become user %s: %w (an ordinary user's namespace has no second user: name none, or run as root)", p.User, err)
+		return fmt.Errorf("switch to user %s: %w (an unprivileged user namespace has only one user: omit the user, or run as root)", p.User, err)
 	}
 	return nil
 }

@@ -1,0 +1,17 @@
+package docker_test
+
+import (
+	"fmt"
+
+	"github.com/assay-chaos/assay/harness/docker"
+)
+
+func ExampleContainer_Validate() {
+	c := docker.Container{
+		Ports:   []int{2379},
+		DataDir: "/data",
+		Mounts:  []docker.Mount{{Source: "/srv/wal", Target: "/data/wal"}},
+	}
+	fmt.Println(c.Validate())
+	// Output: Mounts[0] is inside DataDir, where disk faults would miss it: use a different target
+}
