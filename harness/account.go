@@ -14,56 +14,54 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Account is what is known of a run beside its history: what was asked of it, and
-// what its world saw. Checkers hold the history against it, because a history alone
-// cannot show what is missing from it. It is plain data, so that a run directory can
-// keep it and a history can be judged again later.
+// Account is the run manifest: what was planned for a run, and what its world observed. Checkers
+// compare the history with it, because a history cannot show what is missing from it. It is plain
+// data, so that a run directory can store it for later checks.
 type Account struct {
-	// Nodes is how many nodes the cluster began with. Members are those that
-	// belonged to it at the end, ascending.
+	// Nodes is the initial cluster size. Members are the final members, in ascending order.
 	Nodes   int   `json:"nodes"`
 	Members []int `json:"members"`
 	Clients int   `json:"clients"`
-	// OpTimeout is how long a client waits for an operation. 0 where that is not known.
+	// OpTimeout is how long a client waits for an operation, or 0 if unknown.
 	OpTimeout time.Duration `json:"op_timeout_ns,omitempty"`
-	// RecoverWithin is the bound up to which the recovery phase was extended. 0: it was not.
+	// RecoverWithin is the limit up to which the recovery phase was extended, or 0 if it was not.
 	RecoverWithin time.Duration `json:"recover_within_ns,omitempty"`
-	// Invoked is how many operations were handed to clients, counted apart from the
-	// history. 0 where that is not known.
+	// Invoked is the number of operations passed to clients, counted independently of the history,
+	// or 0 if unknown.
 	Invoked int `json:"invoked,omitempty"`
-	// Phases are those that were asked for, in order, without those of no length.
+	// Phases are the planned phases in order, without those of zero length.
 	Phases []PlannedPhase `json:"phases,omitempty"`
-	// Planned are the faults that were asked for, by time.
+	// Planned are the planned faults, in time order.
 	Planned []PlannedFault `json:"planned,omitempty"`
 	// Rejoins are the times that restarted nodes took to become ready.
 	Rejoins []Rejoin `json:"rejoins,omitempty"`
-	// Crashes are the processes that ended by themselves, by time.
+	// Crashes are the process crashes, in time order.
 	Crashes []Crash `json:"crashes,omitempty"`
-	// Unwatched is why the world cannot tell of further crashes; empty if it can.
+	// Unwatched is why the world can detect no further crashes. It is empty if it can.
 	Unwatched string `json:"unwatched,omitempty"`
-	// Losses are the parts of the world itself that were lost, by time.
+	// Losses are the failures of the world itself, in time order.
 	Losses []Loss `json:"losses,omitempty"`
 	// Disks are, by node, what the load wrote to the files that faults act on. They are nil
 	// for a run without faults, and unless the world is a [FileWatcher].
 	Disks []DiskUse `json:"disks,omitempty"`
-	// Interrupted says that the run was ended before its time, by its user or by
-	// Options.Observe: then less happened than was asked for.
+	// Interrupted reports that the user or Options.Observe ended the run before its plan was
+	// complete.
 	Interrupted bool `json:"interrupted,omitempty"`
-	// Warnings are things that went wrong without making the run useless, such as a
-	// replica that could not be read: a line each, for people.
+	// Warnings are one-line descriptions of problems that did not invalidate the run, such as a
+	// replica that could not be read.
 	Warnings []string `json:"warnings,omitempty"`
 }
 
-// PlannedPhase is one phase as it was asked for. That of the faults lasts longer where
-// they take longer to heal or nodes to become ready, and the recovery phase until the system serves.
+// PlannedPhase is one phase as planned. The fault phase is extended until faults are healed and
+// nodes are ready, and the recovery phase until the system serves requests.
 type PlannedPhase struct {
 	Name string        `json:"name"` // as in the history
 	For  time.Duration `json:"for_ns"`
 }
 
-// PlannedFault is one episode as it was asked for.
+// PlannedFault is one episode as planned.
 type PlannedFault struct {
-	// ID is that of the fault in the history that came of it; nil: it never began.
+	// ID identifies the resulting fault in the history. It is nil if the fault never began.
 	ID      *int          `json:"id,omitempty"`
 	Kind    string        `json:"kind"`
 	Variant string        `json:"variant,omitempty"` // see [VariantOf]
@@ -72,21 +70,21 @@ type PlannedFault struct {
 	Nodes   []int         `json:"nodes,omitempty"`
 	At      time.Duration `json:"at_ns"` // from the start of the fault phase
 	For     time.Duration `json:"for_ns"`
-	// Late is by how much waits for restarted nodes have delayed it.
+	// Late is how long the fault was delayed by waiting for restarted nodes.
 	Late time.Duration `json:"late_ns,omitempty"`
-	// Leader is the node that an [Aim] has found; nil: none.
+	// Leader is the node that an [Aim] selected, or nil.
 	Leader *int `json:"leader,omitempty"`
-	// Entry is that of its [Episode].
+	// Entry is the Entry of its [Episode].
 	Entry string `json:"entry,omitempty"`
-	// Lost are the files from which a loss of power took data; nil: none, or unknown.
+	// Lost lists the files that lost data in a power loss. It is nil if there are none or they are
+	// unknown.
 	Lost *DataLoss `json:"lost,omitempty"`
-	// Idle says that the fault was in force and had nothing to act on, like a cut between two
-	// followers or around a node that is still starting. It counts neither as verified nor as failed.
+	// Idle reports that the fault was active but had nothing to act on, like a partition between two
+	// followers or around a node that is still starting. It counts as neither verified nor failed.
 	Idle bool `json:"idle,omitempty"`
 }
 
-// VariantOf returns which variant of its kind a fault is, if it tells that by a method
-// Variant() string.
+// VariantOf returns the variant of a fault, if the fault has a method Variant() string.
 func VariantOf(f Fault) string {
 	if v, ok := f.(interface{ Variant() string }); ok {
 		return v.Variant()
@@ -94,9 +92,8 @@ func VariantOf(f Fault) string {
 	return ""
 }
 
-// Crash is a node's process that ended, or could not start, though no fault had
-// asked for it: it exited, panicked, was killed for want of memory, or refused what
-// it found on its disk.
+// Crash is a node's process that ended or failed to start without being stopped by a fault: it
+// exited, panicked, ran out of memory, or rejected the data on its disk.
 type Crash struct {
 	Node int `json:"node"`
 	// At is nanoseconds on the history's clock.
@@ -104,24 +101,24 @@ type Crash struct {
 	// How is one line: "exited with status 2", "panicked: index out of range",
 	// "was killed for want of memory", "refused to start: …".
 	How string `json:"how"`
-	// Log is the end of what the node had logged by then.
+	// Log is the end of the node's log at that time.
 	Log string `json:"log,omitempty"`
-	// DiskError is "EIO" or "ENOSPC" if the process has exited, or called panic, after a
-	// fault had given it that error: while the fault was in force, or within a second of the
-	// error. The world starts such a node again when its disk works.
+	// DiskError is "EIO" or "ENOSPC" if the process exited or called panic after a fault injected
+	// that error, either during the fault or within a second of the error. The world restarts such a
+	// node when its disk is healed.
 	DiskError string `json:"disk_error,omitempty"`
-	// OutOf is likewise the resource over whose [Limit] it has ended: it was killed for want of
-	// memory, or gave up after a call had failed. It is started again when the limit is lifted.
+	// OutOf is the resource whose [Limit] ended the process: it was killed for lack of memory, or
+	// exited after a failed call. The world restarts it when the limit is lifted.
 	OutOf Resource `json:"out_of,omitempty"`
-	// Damaged says that it has no DiskError, and has exited, called panic or refused to start
-	// after a fault had taken something durable from its files: see [Felt.Betrayed]. The world
-	// does not start it again.
+	// Damaged reports that the process has no DiskError, and exited, called panic or refused to
+	// start after a fault destroyed durable data (see [Felt.Betrayed]). The world does not restart
+	// it.
 	Damaged bool `json:"damaged,omitempty"`
 }
 
-// LastWords returns the line in a log with which the Go runtime has ended a program, and
-// where it begins: a panic, an error of its own, or a signal ("SIGABRT: abort"). The stacks
-// of all goroutines may follow it. It returns -1 if there is none.
+// LastWords returns the offset and text of the log line with which the Go runtime ended a program:
+// a panic, a fatal error, or a signal ("SIGABRT: abort"). Goroutine stacks may follow it. The
+// offset is -1 if there is no such line.
 func LastWords(log string) (at int, line string) {
 	for line := range strings.Lines(log) {
 		what, _, _ := strings.Cut(line, ": ")
@@ -133,27 +130,26 @@ func LastWords(log string) (at int, line string) {
 	return -1, ""
 }
 
-// Panicked reports whether the Go runtime has ended a process with this exit status and log. That
-// is a crash also of one that was asked to stop.
+// Panicked reports whether the exit status and log show that the Go runtime ended the process. That
+// is a crash even if the process was asked to stop.
 func Panicked(status int, log string) bool {
 	at, _ := LastWords(log)
 	return status == 2 && at >= 0
 }
 
-// Loss is a part of the world, not of the system, that ended before the run did: an
-// agent, a holder of an address, the reaper, the engine; or the harness itself, for a
-// while. What it did or proved is in doubt from then on.
+// Loss is a failure of the test infrastructure, not of the system: an agent, an address holder, the
+// reaper or the container engine ended, or the harness stalled. What that part did or verified
+// afterwards is unreliable.
 type Loss struct {
-	// At is nanoseconds on the history's clock: when it was noticed.
+	// At is when the loss was detected, in nanoseconds on the history's clock.
 	At   int64  `json:"at"`
-	What string `json:"what"` // one line, for people
-	// Fatal says that the run cannot go on: the cluster is gone, or nobody can
-	// tell any more whether it is there.
+	What string `json:"what"` // a one-line description
+	// Fatal reports that the run cannot continue: the cluster is gone, or its state is unknown.
 	Fatal bool `json:"fatal,omitempty"`
 }
 
-// ErrWorldLost is why a run ended before its time: the world that it ran in is gone,
-// or can no longer be told to be there. It accuses the system of nothing.
+// ErrWorldLost means that a run ended early because its world is gone or unreachable. It does not
+// indicate a bug in the system under test.
 var ErrWorldLost = errors.New("the world was lost")
 
 // lost reports the first loss without which the run cannot go on.
@@ -172,7 +168,7 @@ func (r *run) lost() error {
 func (r *run) noteStall(due int64) {
 	now := r.now()
 	if late := time.Duration(now - due); late > max(2*time.Second, 2*r.test.OpTimeout) {
-		r.stalls = append(r.stalls, Loss{At: now, What: fmt.Sprintf("the harness itself stood still for %s", textfmt.Span(late))})
+		r.stalls = append(r.stalls, Loss{At: now, What: fmt.Sprintf("the harness itself stalled for %s", textfmt.Span(late))})
 	}
 }
 

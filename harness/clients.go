@@ -67,7 +67,7 @@ func (r *run) invokeClient(ctx context.Context, c Client, key string, op *histor
 	}
 	all, ok := c.(Lister)
 	if !ok {
-		return clientBug{fmt.Errorf("the workload reads lists, and the client (%T) is no harness.Lister", c)}
+		return clientBug{fmt.Errorf("the workload reads lists, but the client (%T) does not implement harness.Lister", c)}
 	}
 	var list history.List
 	err = guard("Client.InvokeAll", func() (err error) {
@@ -92,7 +92,7 @@ func (r *run) openClient(ctx context.Context, s *slot) error {
 	case err != nil:
 		return fmt.Errorf("open a client to node %d: %w", s.node, err)
 	case c == nil:
-		return clientBug{fmt.Errorf("System.Open of node %d gave neither a client nor an error", s.node)}
+		return clientBug{fmt.Errorf("System.Open for node %d returned neither a client nor an error", s.node)}
 	}
 	s.client, s.broken, s.conn = c, false, conn
 	return nil

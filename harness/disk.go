@@ -9,23 +9,22 @@ import (
 	"time"
 )
 
-// Disk is what is wrong with a node's disk.
+// Disk describes the faults of a node's disk.
 type Disk struct {
-	// Rot spoils a record at once, and another one whenever so much time has
-	// passed: one bit of it is not what was written. Only what has been durable
-	// and is still in use is spoiled. 0: none.
+	// Rot is the interval at which records are corrupted by a bit flip, starting immediately. Only
+	// durable records that are still in use are corrupted. 0 disables it.
 	Rot time.Duration
-	// Zero has Rot fill the record's page with zeros instead, see [PageSize].
+	// Zero makes Rot fill the record's page with zeros instead. See [PageSize].
 	Zero bool
-	// Lying has syncs succeed and make nothing durable. What they were to write becomes so
-	// by its age, or by a sync after the fault.
+	// Lying makes syncs succeed without making data durable. The data becomes durable with age, or
+	// by a sync after the fault.
 	Lying bool
-	// Delay is how much longer it takes to make something durable.
+	// Delay is the extra time that a sync takes.
 	Delay time.Duration
-	// Fails says, by [DiskCall], which calls fail. A process that ends because of that
-	// is started again when none does any more: see [Crash].
+	// Fails selects the calls that fail, indexed by [DiskCall]. A process that exits as a result is
+	// restarted when no call fails any more. See [Crash].
 	Fails [diskCalls]bool
-	// Files are those that all of this strikes.
+	// Files selects the files that these faults affect.
 	Files Files
 }
 
@@ -60,19 +59,19 @@ func (d Disk) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// DiskCall is a sort of call that a process makes to its disk.
+// DiskCall is a kind of disk operation.
 type DiskCall int
 
 // The calls that can fail.
 const (
 	// DiskRead reads from a file.
 	DiskRead DiskCall = iota
-	// DiskWrite changes the content or the size of a file. One that fails changes nothing.
+	// DiskWrite changes the content or size of a file. A failed write changes nothing.
 	DiskWrite
-	// DiskSync makes a file or a directory durable. One that fails is as on Linux: what it
-	// was to write can still be read, no later sync writes it, and a loss of power takes it.
+	// DiskSync makes a file or directory durable. After a failed sync, as on Linux, the data is
+	// still readable, no later sync writes it, and a power loss drops it.
 	DiskSync
-	// DiskAllocate needs more space: it makes a file, or writes behind the last page of one.
+	// DiskAllocate needs more space: it creates a file, or writes past a file's last page.
 	DiskAllocate
 
 	diskCalls
@@ -93,39 +92,39 @@ func (c DiskCall) Errno() string {
 // MarshalText writes the call's name.
 func (c DiskCall) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
 
-// UnmarshalText reads what MarshalText wrote.
+// UnmarshalText parses a call's name.
 func (c *DiskCall) UnmarshalText(text []byte) error {
 	i := slices.Index(diskCallNames[:], string(text))
 	if i < 0 {
-		return fmt.Errorf("%q is no call to a disk: there are %s", text, strings.Join(diskCallNames[:], ", "))
+		return fmt.Errorf("unknown disk call %q: use one of %s", text, strings.Join(diskCallNames[:], ", "))
 	}
 	*c = DiskCall(i)
 	return nil
 }
 
-// GivingUp is how long a process may take to end because of an error, if its disk is healed
-// meanwhile: see [Crash].
+// GivingUp is how long after a disk error a process's exit is still attributed to that error, if
+// the disk has been healed. See [Crash].
 const GivingUp = time.Second
 
 var unintended = regexp.MustCompile(`(?m)^(\S+ )?(panic: runtime error|fatal error): `)
 
-// Unintended reports whether a log, whose lines may begin with a time, says that the Go runtime
-// has ended the program, for a nil pointer say. No error of a disk excuses that.
+// Unintended reports whether a log shows a runtime error, such as a nil dereference. A disk error
+// never excuses such a crash. The log's lines may begin with a timestamp.
 func Unintended(log []byte) bool { return unintended.Match(log) }
 
-// Files is a pattern of [path.Match] for the end of a path, such as "*.log" or "wal/*".
-// The empty one stands for all files.
+// Files is a [path.Match] pattern for the end of a path, such as "*.log" or "wal/*". The empty
+// pattern matches all files.
 type Files string
 
-// Validate refuses a malformed pattern.
+// Validate returns an error if the pattern is malformed.
 func (f Files) Validate() error {
 	if _, err := path.Match(string(f), ""); err != nil {
-		return fmt.Errorf("the files %q: %w", f, err)
+		return fmt.Errorf("file pattern %q: %w", f, err)
 	}
 	return nil
 }
 
-// Match reports whether the file of that path is one of them.
+// Match reports whether the path matches the pattern.
 func (f Files) Match(name string) bool {
 	for more := f != ""; more; _, name, more = strings.Cut(name, "/") {
 		if ok, _ := path.Match(string(f), name); ok { // a malformed one matches nothing

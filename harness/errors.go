@@ -12,10 +12,10 @@ type definite struct{ err error }
 func (d definite) Error() string { return d.err.Error() }
 func (d definite) Unwrap() error { return d.err }
 
-// Definite marks err: the operation certainly did not happen, now or later.
-// Mark an error at the lowest level that knows, for example a refused
-// connection. A client whose connection is dead may return it for every operation:
-// the run replaces the client, see [System]. Definite(nil) is nil.
+// Definite marks err to mean that the operation did not take effect and never will. Mark an error
+// at the lowest level that knows this, for example at a refused connection. A client with a dead
+// connection may return it for every operation, because the run replaces the client (see [System]).
+// Definite(nil) is nil.
 func Definite(err error) error {
 	if err == nil {
 		return nil
@@ -28,13 +28,12 @@ type mismatch struct{ saw history.Value }
 
 func (m mismatch) Error() string { return "the value was " + m.saw.String() + ", not the expected one" }
 
-// Mismatch is the error of a compare-and-set that the system compared and refused:
-// it certainly did not happen, and it saw a value. That is [history.Nil] for an
-// absent key, and [history.Other] if the system says only that it was another one
-// than expected. The checkers take it for a read.
+// Mismatch returns the error of a compare-and-set whose comparison failed. The operation did not
+// take effect, and it observed saw: [history.Nil] for an absent key, or [history.Other] if the
+// system reports only that the value differed. Checkers treat the operation as a read.
 //
-// [Definite] says less: nothing happened, for whatever reason. A connection that was
-// refused is Definite and no Mismatch.
+// [Definite] means only that nothing happened. A refused connection is Definite, but not a
+// Mismatch.
 func Mismatch(saw history.Value) error {
 	if saw == history.Nil {
 		saw = history.Absent
@@ -42,8 +41,8 @@ func Mismatch(saw history.Value) error {
 	return mismatch{saw}
 }
 
-// IsDefinite says whether err, or an error it wraps, is a [Mismatch] or was marked
-// [Definite]. Every other error leaves the outcome of the operation unknown.
+// IsDefinite reports whether err is or wraps a [Mismatch] or an error marked [Definite]. Every
+// other error leaves the outcome of the operation unknown.
 func IsDefinite(err error) bool {
 	if err == nil {
 		return false
@@ -53,20 +52,20 @@ func IsDefinite(err error) bool {
 	return errors.As(err, &d) || errors.As(err, &m)
 }
 
-// Saw returns the value that a [Mismatch] has seen, if err is one or wraps one.
+// Saw returns the value that a [Mismatch] observed, if err is or wraps one.
 func Saw(err error) (saw history.Value, ok bool) {
 	var m mismatch
 	ok = errors.As(err, &m)
 	return m.saw, ok
 }
 
-// ErrGarbled is wrapped by the error of a read that was answered with something that no
-// client can have written. The system did answer, so that is recorded as a read of
-// [history.Garbage], which breaks what is claimed of values, and not as a failure. So it
-// is with a removal from a container. A transaction has to say which of its reads it was: see [Mop].
+// ErrGarbled is wrapped by the error of a read, or a removal from a container, that returned a
+// value that no client can have written. The operation is recorded as a successful read of
+// [history.Garbage], which breaks the claims about values. A transaction must instead mark the
+// affected read; see [Mop].
 var ErrGarbled = errors.New("no client wrote what was read")
 
-// ErrIdle is wrapped by the error of [Fault.ProveInForce] if probes have verified the fault, but the
+// ErrIdle is wrapped by the error of [Fault.ProveInForce] if probes verified the fault, but the
 // system did nothing that it could affect. See [PlannedFault.Idle].
 var ErrIdle = errors.New("it did not notice")
 

@@ -1,15 +1,16 @@
 package harness
 
-// Exposure is a moment at which what a client has been told rests on fewer than half of a key's
-// replicas. It is no violation, and some stores mean to be so. But a fault that takes those few away
-// just then may make it one, which is what a search can use it for.
+// Exposure is a moment at which a response to a client depends on fewer than half of a key's
+// replicas. It is not a violation, and some stores allow it by design. A hunt can target those
+// replicas with a fault at that moment to cause one.
 type Exposure struct {
 	At  int64 // nanoseconds of the world's time
 	Key string
-	// Name says how few they are, such as "copies:1 of 3 synced when told". It names no node and no key.
+	// Name describes the exposure without naming a node or key, for example "copies:1 of 3 synced
+	// when told".
 	Name string
-	// Holders are the nodes that have it, and Unsynced those that have it only until they lose
-	// their power. Others are the rest of the nodes that run. All are ascending. They are all
-	// empty where no fault would take anything away.
+	// Holders are the nodes that have the data, Unsynced those that would lose it in a power loss,
+	// and Others the remaining running nodes, each in ascending order. All are empty if no fault
+	// could remove the data.
 	Holders, Unsynced, Others []int
 }

@@ -154,7 +154,7 @@ func (r *run) stopFaults(ctx context.Context) {
 		return nil
 	})
 	if err != nil {
-		r.warn("not every fault could be healed (%v): what is left is healed when its lease is over", err)
+		r.warn("some faults could not be healed (%v): they are healed when their leases expire", err)
 	}
 }
 

@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// A FileWatcher is a [World] that sees what nodes do with their files. Its methods return
-// [errors.ErrUnsupported] while it does not.
+// A FileWatcher is a [World] that observes the nodes' file operations. Its methods return
+// [errors.ErrUnsupported] while it cannot.
 type FileWatcher interface {
 	// WatchFiles marks the beginning of the load: all earlier writes belong to the start-up.
 	WatchFiles(ctx context.Context) error
 	// DiskUse returns what a node has written since WatchFiles.
 	DiskUse(ctx context.Context, node int) (DiskUse, error)
-	// LostFiles returns what a node's latest loss of power took, the largest loss first.
+	// LostFiles returns what a node lost in its latest power loss, largest loss first.
 	LostFiles(ctx context.Context, node int) ([]LostFile, error)
 }
 
@@ -23,7 +23,7 @@ type DiskUse struct {
 	Node int `json:"node"`
 	// Dir is the directory that holds these files. It is empty if faults act on all files.
 	Dir string `json:"dir,omitempty"`
-	// Untouched reports that the node never wrote at all, not even at its start.
+	// Untouched reports that the node never wrote, not even at start-up.
 	Untouched bool `json:"untouched,omitempty"`
 	// Writes and Bytes exclude the Unread files, and the first StartUp of each restarted process.
 	// They are 0 for a node that restarted and read none of its files back.
@@ -39,17 +39,17 @@ type DiskUse struct {
 	Links []string `json:"links,omitempty"`
 }
 
-// LostFile is what one loss of power took from one file.
+// LostFile is what one file lost in one power loss.
 type LostFile struct {
 	Node int    `json:"node"`
 	Name string `json:"name"`
-	// Bytes is how much of what was written to the file is gone.
+	// Bytes is the number of written bytes that were lost.
 	Bytes uint64 `json:"bytes"`
 	// Undone reports that the creation, renaming or removal of this name was undone.
 	Undone bool `json:"undone,omitempty"`
 }
 
-// DataLoss lists the files from which one fault took data.
+// DataLoss lists the files that lost data in one fault.
 type DataLoss struct {
 	// Files are the largest losses, in descending order. More counts the other files.
 	Files []LostFile `json:"files"`

@@ -44,7 +44,7 @@ func (r *run) finalReads(ctx context.Context, stopped int64, inspected bool) err
 		if !slices.ContainsFunc(row, func(seen Replica) bool { return seen.Unanswered }) {
 			continue
 		}
-		r.warn("not every key could be read back at the end: %v", f.failed[i])
+		r.warn("some keys could not be read back at the end of the run: %v", f.failed[i])
 		if !slices.ContainsFunc(row, func(seen Replica) bool { return !seen.Elsewhere }) {
 			f.rows[i] = nil
 		}

@@ -9,51 +9,50 @@ import (
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
 )
 
-// LinkEffect is what a bad link does to a message.
+// LinkEffect is what an impaired link does to a message.
 type LinkEffect string
 
 // The effects.
 const (
-	LinkDelay     LinkEffect = "delay"     // it is late
-	LinkLoss      LinkEffect = "loss"      // it is dropped; TCP sends it again
-	LinkReset     LinkEffect = "reset"     // its connection is reset in its place
-	LinkDuplicate LinkEffect = "duplicate" // a copy of it comes late; TCP hides that
-	LinkReorder   LinkEffect = "reorder"   // it is late, and later ones do not wait for it
-	LinkCorrupt   LinkEffect = "corrupt"   // a bit of it is flipped, and the receiver's checksum rejects it
-	LinkRate      LinkEffect = "rate"      // it waits its turn on a narrow link, or is dropped if too many do
+	LinkDelay     LinkEffect = "delay"     // it is delayed
+	LinkLoss      LinkEffect = "loss"      // it is dropped; TCP retransmits it
+	LinkReset     LinkEffect = "reset"     // its connection is reset instead
+	LinkDuplicate LinkEffect = "duplicate" // a copy arrives later; TCP hides this
+	LinkReorder   LinkEffect = "reorder"   // it is delayed, and later messages overtake it
+	LinkCorrupt   LinkEffect = "corrupt"   // one bit is flipped, and the receiver's checksum rejects it
+	LinkRate      LinkEffect = "rate"      // it is queued on a slow link, or dropped if the queue is full
 )
 
-// TCPRetransmission is how long simulated TCP waits before it sends a lost segment again for the
-// first time: the least that Linux does. Each further wait is twice as long.
+// TCPRetransmission is the initial retransmission timeout of simulated TCP, which is the minimum on
+// Linux. It doubles with each retransmission.
 const TCPRetransmission = 200 * time.Millisecond
 
-// TCPBackoff is the longest that TCP waits before it sends a segment again, in every world whose
-// nodes have a kernel. With Linux's own two minutes a connection would stay silent after healing
-// for as long as the fault had lasted, and the system would be blamed for it.
+// TCPBackoff is the maximum TCP retransmission timeout in every world whose nodes have a kernel.
+// With the Linux default of two minutes, a healed connection could stay silent for as long as the
+// fault had lasted, and the system would appear not to recover.
 const TCPBackoff = time.Second
 
-// Impairment is what is wrong with a link.
+// Impairment describes the fault of a link.
 type Impairment struct {
 	Effect LinkEffect
-	// Share is the chance that a message is struck. The first one always is, so that
-	// a system that says little notices too.
+	// Share is the probability that a message is affected. The first message always is, so that the
+	// fault also affects a system with little traffic.
 	Share float64
-	// What is late takes Delay longer, and up to Jitter more.
+	// Delayed messages take Delay longer, plus up to Jitter.
 	Delay, Jitter time.Duration
-	// Rate is how many bits the link carries a second, with the headers of IP. It is for
-	// [LinkRate] only.
+	// Rate is the bandwidth in bits per second, including IP headers. It applies only to [LinkRate].
 	Rate int64 `json:",omitempty"`
 }
 
-// Validate refuses an impairment that does nothing, or that no link can have.
+// Validate returns an error if the impairment is invalid or has no effect.
 func (i Impairment) Validate() error {
 	if i.Effect != LinkRate && i.Rate != 0 {
-		return fmt.Errorf("the Effect %s has no Rate", i.Effect)
+		return fmt.Errorf("the Effect %s does not take a Rate", i.Effect)
 	}
 	switch i.Effect {
 	case LinkRate:
 		if i.Share != 1 || i.Delay != 0 || i.Jitter != 0 {
-			return errors.New("a Rate is for all messages: want a Share of 1, and no Delay or Jitter")
+			return errors.New("a Rate applies to all messages: set Share to 1, and omit Delay and Jitter")
 		}
 		return rangecheck.Range[int64]{Field: "Rate", Least: 1e3, Most: 1e11}.Check(i.Rate)
 	case LinkDelay, LinkDuplicate, LinkReorder:
@@ -62,10 +61,10 @@ func (i Impairment) Validate() error {
 		}
 	case LinkLoss, LinkReset, LinkCorrupt:
 		if i.Delay != 0 || i.Jitter != 0 {
-			return errors.New("what does not arrive has no Delay and no Jitter")
+			return errors.New("dropped messages cannot have a Delay or Jitter")
 		}
 	default:
-		return fmt.Errorf("a link cannot have the Effect %q", i.Effect)
+		return fmt.Errorf("unknown link Effect %q", i.Effect)
 	}
 	return rangecheck.First(
 		rangecheck.Range[float64]{Field: "Share", Least: 0.001, Most: 1}.Check(i.Share),
@@ -74,48 +73,47 @@ func (i Impairment) Validate() error {
 	)
 }
 
-// ValidateOn also refuses what this link cannot have.
+// ValidateOn is like Validate, but also checks that l supports the impairment.
 func (i Impairment) ValidateOn(l Link) error {
 	switch {
 	case l.To == Clients:
-		return fmt.Errorf("%s: the way back to the clients can be cut, but not made bad", l)
+		return fmt.Errorf("%s: the return path to the clients can be cut, but not impaired", l)
 	case l.From == Clients && i.Effect == LinkDuplicate:
-		return errors.New("clients speak TCP, which hides duplicates")
+		return errors.New("clients use TCP, which hides duplicates")
 	}
 	return i.Validate()
 }
 
-// Carried is how the system's own messages have fared that were sent over a link since it
-// was last set. It is zero for a link that never was.
+// Carried counts the system's own messages on a link since the link was last set. It is zero for a
+// link that was never set.
 type Carried struct {
-	Impairment       // what is wrong with the link now
+	Impairment       // the link's current impairment
 	Since      int64 // when it was set
-	// Mechanism names what makes the link bad, in a world that has several ways.
+	// Mechanism names how the link is impaired, if the world has several methods.
 	Mechanism string
 
-	// Of those that were sent, the ones that have neither arrived nor were lost are on
-	// their way, or have met a cut.
+	// Sent messages that are neither Arrived nor Lost are in transit, or were dropped by a cut.
 	Sent, Arrived, Lost uint64
-	// Late have taken Delay at least, or were held up by a Rate for a millisecond or more.
-	// Overtaken are those of them that arrived after one that was sent later.
+	// Late counts messages delayed by at least Delay, or by at least a millisecond under a Rate.
+	// Overtaken counts the late messages that arrived after a message sent later.
 	Late, Overtaken uint64
-	Copies          uint64 // that have arrived besides
-	Resets          uint64 // connections whose reset a process has learned of
-	Rejected        uint64 // of the lost, those whose checksum the receiver has found wrong
-	Bytes           uint64 // of those that have arrived
-	Bypassed        uint64 // of those that have arrived, the ones that the Mechanism never saw
-	// Transit is how long those that have arrived took in all.
+	Copies          uint64 // duplicates that arrived
+	Resets          uint64 // connection resets that a process observed
+	Rejected        uint64 // lost messages that failed the receiver's checksum
+	Bytes           uint64 // total size of the messages that arrived
+	Bypassed        uint64 // messages that arrived without passing through the Mechanism
+	// Transit is the total transit time of the messages that arrived.
 	Transit time.Duration
 }
 
-// An Impairing is a Fault that makes links bad, and leaves the nodes alone.
+// An Impairing is a Fault that impairs links and does not act on nodes.
 type Impairing interface {
 	Fault
 	Impaired() []Link
 }
 
-// StrikesClients reports whether a fault cuts or impairs links of the [Clients]. What the harness
-// itself asks of nodes takes those links too.
+// StrikesClients reports whether a fault cuts or impairs links of the [Clients]. The harness's own
+// requests to nodes also use those links.
 func StrikesClients(f Fault) bool {
 	switch f := f.(type) {
 	case Partitioning:

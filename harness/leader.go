@@ -8,32 +8,31 @@ import (
 	"time"
 )
 
-// Led is a System with a leader or primary, at which faults can be aimed.
+// Led is a System with a leader or primary that faults can target.
 type Led interface {
 	System
-	// Leader returns the node that the given one takes for the leader, or a negative number if
-	// it knows of none. It asks no other node.
+	// Leader returns the leader according to the given node, or a negative number if that node knows
+	// of none. It must not contact other nodes.
 	Leader(ctx context.Context, w World, node int) (int, error)
 }
 
-// CheckLed refuses a system that is not [Led].
+// CheckLed returns an error if s does not implement [Led].
 func CheckLed(s System) error {
 	if _, ok := s.(Led); !ok {
-		return fmt.Errorf("%q does not tell who its leader is: implement harness.Led for it, or take another target", s.Name())
+		return fmt.Errorf("%q does not report its leader: implement harness.Led, or use a different target", s.Name())
 	}
 	return nil
 }
 
-// Aim makes an [Episode] strike the node that leads when it begins.
+// Aim makes an [Episode] target the node that is the leader when the episode begins.
 type Aim struct {
-	// ID is shared by episodes that strike the same node: the one that led when the first of
-	// them began.
+	// ID is shared by episodes that target the same node: the leader when the first of them began.
 	ID string
-	// Faults has, by node, what is done if that node leads; nil for one that is no member.
+	// Faults[i] is injected if node i is the leader. It is nil if node i is not a member.
 	Faults []Fault
 }
 
-// Candidates returns the faults of which the episode does one.
+// Candidates returns the faults from which the episode selects one.
 func (e Episode) Candidates() []Fault {
 	if e.Aim == nil {
 		return []Fault{e.Fault}

@@ -7,7 +7,7 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Resource is something that a node's processes can run short of.
+// Resource is a resource that can be limited for a node's processes.
 type Resource string
 
 // The resources.
@@ -17,7 +17,7 @@ const (
 	Descriptors Resource = "files"
 )
 
-// The capabilities of limiting each resource.
+// The capabilities needed to limit each resource.
 const (
 	CanLimitCPU         = canLimit + Capability(CPU)
 	CanLimitMemory      = canLimit + Capability(Memory)
@@ -29,27 +29,27 @@ const (
 // Capability returns what a world needs to limit the resource.
 func (r Resource) Capability() Capability { return canLimit + Capability(r) }
 
-// Limit makes one resource of a node scarce. It never raises a limit that the node has anyway.
-// The zero Limit is none.
+// Limit restricts one resource of a node. It never raises an existing limit. The zero Limit sets no
+// limit.
 type Limit struct {
 	Of Resource
-	// Share is a fraction of one processor for [CPU], and for [Memory] of what the node has
-	// in use when the limit is set.
+	// Share is a fraction of one processor for [CPU]. For [Memory], it is a fraction of the node's
+	// usage when the limit is set.
 	Share float64 `json:",omitempty"`
-	// Bytes is the limit of [Memory], in place of a Share.
+	// Bytes is an absolute [Memory] limit, used instead of Share.
 	Bytes int64 `json:",omitempty"`
-	// Spare is how many [Descriptors] each process may open beyond those that it has.
+	// Spare is the number of additional [Descriptors] that each process may open.
 	Spare int `json:",omitempty"`
 }
 
 // The bounds of a [Limit].
 const (
-	MinShare = 0.01 // Linux grants 1 ms in a period of 100 ms at least
+	MinShare = 0.01 // Linux grants at least 1 ms per 100 ms period
 	MaxShare = 64
 	MaxSpare = 1 << 20
 )
 
-// Validate refuses a limit whose amount is missing, out of range, or not of its resource.
+// Validate returns an error if the amount is missing, out of range, or wrong for the resource.
 func (l Limit) Validate() error {
 	share := l.Share >= MinShare && l.Share <= MaxShare
 	switch {
@@ -63,7 +63,7 @@ func (l Limit) Validate() error {
 		l, CPU, MinShare, MaxShare, Memory, Descriptors, MaxSpare)
 }
 
-// MemoryFor returns the bytes that the limit leaves a node which has so many in use.
+// MemoryFor returns the memory limit in bytes for a node that has used bytes in use.
 func (l Limit) MemoryFor(used int64) int64 {
 	if l.Bytes > 0 {
 		return l.Bytes
@@ -85,23 +85,23 @@ func (l Limit) String() string {
 	return "no limit"
 }
 
-// Pressure is what a node's own processes have met of a limit since it was set.
+// Pressure is the effect of a limit on a node's processes since it was set.
 type Pressure struct {
-	Limit Limit // in force now; without one the rest is zero too
-	// Hits counts the scheduler's periods in which they were throttled, the allocations that
-	// found their memory at its limit, or their calls that failed with EMFILE.
+	Limit Limit // the current limit; if there is none, all fields are zero
+	// Hits counts throttled scheduler periods, allocations that reached the memory limit, or calls
+	// that failed with EMFILE.
 	Hits uint64
-	// Bytes is what a limit of memory has come to.
+	// Bytes is the effective memory limit.
 	Bytes int64
-	// OOMKills counts the processes that were killed for want of memory while the node lived
-	// on. The end of the node itself is a [Crash].
+	// OOMKills counts the processes killed for lack of memory while the node kept running. If the
+	// node itself is killed, that is a [Crash].
 	OOMKills uint64
-	// Throttled is how long they were kept from running, added up over all processors.
+	// Throttled is the total time for which the processes were throttled, over all processors.
 	Throttled time.Duration
 }
 
-// OOMKilled is the [Crash.How] of a process that the kernel has ended at its limit of memory.
+// OOMKilled is the [Crash.How] of a process that the kernel killed at its memory limit.
 const OOMKilled = "was killed for want of memory"
 
-// Excused reports whether a fault has left the process no better choice than to end.
+// Excused reports whether the crash was a legitimate response to a fault.
 func (c Crash) Excused() bool { return c.DiskError != "" || c.Damaged || c.OutOf != "" }

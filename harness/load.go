@@ -91,7 +91,7 @@ func (r *run) offer(now int64) (next int64, err error) {
 			return next, nil
 		case gen.Pending:
 			if r.inFlight == 0 && len(r.resting) == 0 {
-				return 0, r.generatorError("is pending, but no operation is in flight whose completion could change that: it would wait for ever")
+				return 0, r.generatorError("is pending, but no operation is in flight whose completion could unblock it: it would wait forever")
 			}
 			return next, nil
 		}
@@ -127,11 +127,11 @@ func (r *run) checkOffer(op gen.Op, now int64) error {
 	keys := len(r.test.Workload.Keys)
 	switch {
 	case op.Worker < 0 || op.Worker >= len(r.slots):
-		return r.generatorError("gave a %v to worker %d, but the workers are 0 to %d", op.F, op.Worker, len(r.slots)-1)
+		return r.generatorError("assigned a %v to worker %d, but the workers are 0 to %d", op.F, op.Worker, len(r.slots)-1)
 	case !r.idle.Has(op.Worker):
-		return r.generatorError("gave a %v to worker %d, who is not idle: take one of Context.Idle", op.F, op.Worker)
+		return r.generatorError("assigned a %v to worker %d, which is not idle: use a worker from Context.Idle", op.F, op.Worker)
 	case op.Time < now:
-		return r.generatorError("offered a %v for %v, but it was %v already: Op.Time must be Context.Time or later", op.F, time.Duration(op.Time), time.Duration(now))
+		return r.generatorError("offered a %v for %v, but the time was already %v: Op.Time must be Context.Time or later", op.F, time.Duration(op.Time), time.Duration(now))
 	case !op.F.Known():
 		return r.generatorError("offered an operation with the unknown function %v: set Op.F", op.F)
 	case op.Key < 0 || int(op.Key) >= keys:
@@ -154,7 +154,7 @@ func (r *run) checkInstant(now int64) error {
 		r.instant, r.instantOps = now, 0
 	}
 	if r.instantOps++; r.instantOps > instantLimit*len(r.slots) {
-		return fmt.Errorf("%d operations began at the time %v: the clients answer without any time passing, so the run would never end; limit the generator with gen.Rate", r.instantOps, time.Duration(now))
+		return fmt.Errorf("%d operations began at time %v: the clients respond without any time passing, so the run would never end; limit the generator with gen.Rate", r.instantOps, time.Duration(now))
 	}
 	return nil
 }
@@ -202,7 +202,7 @@ func (r *run) complete(c *Completion) error {
 		r.rec.Served(s.id, node)
 	}
 	if s.op != s.sent {
-		c.Err = clientBug{fmt.Errorf("it changed more of the operation than Out and ServedBy: %+v became %+v", s.sent, s.op)}
+		c.Err = clientBug{fmt.Errorf("the client changed fields of the operation other than Out and ServedBy: %+v became %+v", s.sent, s.op)}
 		s.op = s.sent
 	}
 

@@ -6,25 +6,25 @@ import (
 	"time"
 )
 
-// Moment is a point in a node's work that is too short for a kill to meet by chance.
+// Moment is a window in a node's work that is too short for a random kill to hit.
 type Moment string
 
 // The moments.
 const (
-	// WhileSyncing is after a node has asked its disk for a sync, and before it hears of the end.
+	// WhileSyncing is between the start of a sync and its completion.
 	WhileSyncing Moment = "syncing"
-	// WhileSending is between two messages that a node sends in one step: some peers hear of a
-	// request, and the others never do.
+	// WhileSending is between two messages that a node sends in one step, so that only some peers
+	// receive a request.
 	WhileSending Moment = "sending"
 )
 
 // MomentKiller is a World with [CanChooseMoment].
 type MomentKiller interface {
 	World
-	// KillAt waits until one of the nodes is at such a moment, kills all of them then, and
-	// returns that node. If none is within patience they are killed anyway, and it returns -1.
+	// KillAt waits until one of the nodes reaches the moment, kills all of them, and returns that
+	// node. If none reaches it within patience, KillAt kills them anyway and returns -1.
 	KillAt(ctx context.Context, nodes []int, at Moment, patience, lease time.Duration) (int, error)
 }
 
-// ErrNoMoments is why other worlds lack [CanChooseMoment].
-var ErrNoMoments = errors.New("only the world sim sees the steps of a node: take that, or kill:quick, or power:unsynced")
+// ErrNoMoments is the error of worlds that lack [CanChooseMoment].
+var ErrNoMoments = errors.New("only the sim world can observe the steps of a node: use that world, or the fault kill:quick or power:unsynced")

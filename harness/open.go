@@ -10,23 +10,23 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// An OpenClient is a Client that performs the operations of a user's model: [history.Update]
-// and [history.Query]. Package model turns their JSON into Go values and back.
+// An OpenClient is a Client that performs open operations, which a user-defined model describes:
+// [history.Update] and [history.Query]. Package model converts their JSON to and from Go values.
 type OpenClient interface {
-	// InvokeOpen performs an input on the key and returns its output. For its error
-	// Invoke's rules hold. A refusal that tells something, such as "taken", is an output.
+	// InvokeOpen applies an input to the key and returns the output. Errors are as for Invoke. A
+	// rejection that carries information, such as "taken", is an output and not an error.
 	InvokeOpen(ctx context.Context, key, input string) (output string, err error)
 }
 
-// ErrNotOpen is the error of a client that stands in front of one that is no [OpenClient].
-var ErrNotOpen = errors.New("the workload has operations of its own, and the client is no harness.OpenClient")
+// ErrNotOpen is returned by a wrapper whose underlying client is not an [OpenClient].
+var ErrNotOpen = errors.New("the workload has open operations, but the client does not implement harness.OpenClient")
 
-// InvokeOpen passes an open operation on to a client. The error is [ErrNotOpen] if that
-// cannot perform any.
+// InvokeOpen forwards an open operation to a client. It returns [ErrNotOpen] if the client is not
+// an [OpenClient].
 func InvokeOpen(ctx context.Context, client any, key, input string) (string, error) {
 	c, ok := client.(OpenClient)
 	if !ok {
-		return "", Definite(fmt.Errorf("%w, but a %T", ErrNotOpen, client))
+		return "", Definite(fmt.Errorf("%w (it is a %T)", ErrNotOpen, client))
 	}
 	return c.InvokeOpen(ctx, key, input)
 }
@@ -37,7 +37,7 @@ type openCall struct{ input, output string }
 // checkOpen says what is wrong with an open operation that a generator offers.
 func (r *run) checkOpen(op gen.Op) error {
 	if request, _ := op.Input.(gen.Request); request.Kind == "" || !json.Valid([]byte(request.JSON)) {
-		return r.generatorError("offered an open operation without a kind or an input: make it with its model's Op")
+		return r.generatorError("offered an open operation without a kind or an input: create it with its model's Op")
 	}
 	if r.test.Workload.Model == "" {
 		return r.generatorError("offered an open operation, but Workload.Model names no model")
@@ -62,11 +62,11 @@ func (r *run) doOpen(ctx context.Context, s *slot, op *history.Op) error {
 	case errors.Is(err, ErrNotOpen):
 		return clientBug{err}
 	case errors.Is(err, ErrGarbled): // as a failure it would be judged by nobody
-		return clientBug{fmt.Errorf("%v: return an output for that which the model refuses", err)}
+		return clientBug{fmt.Errorf("%v: return an output that the model rejects instead", err)}
 	case err != nil:
 		return err
 	case !json.Valid([]byte(output)):
-		return clientBug{fmt.Errorf("its output is no JSON: %q", output)}
+		return clientBug{fmt.Errorf("the output is not valid JSON: %q", output)}
 	}
 	s.open.output, op.Out = output, r.rec.Text(output)
 	return nil

@@ -2,31 +2,31 @@ package harness
 
 import "fmt"
 
-// PowerLoss says what a loss of power takes of that which is not durable.
+// PowerLoss selects which unsynced data a power loss drops.
 type PowerLoss string
 
-// What can be lost. All but LoseAny need [CanChooseLoss].
+// The kinds of loss. All except LoseAny need [CanChooseLoss].
 const (
-	// LoseAny leaves it to chance: each file keeps a prefix of its writes and perhaps a part of
-	// the next one, and the disk a prefix of its changes of names.
+	// LoseAny chooses at random: each file keeps a prefix of its writes and possibly part of the
+	// next one, and the disk keeps a prefix of its directory changes.
 	LoseAny PowerLoss = ""
-	// LoseUnsynced takes all writes and all changes of names.
+	// LoseUnsynced drops all unsynced writes and directory changes.
 	LoseUnsynced PowerLoss = "unsynced"
-	// LoseSuffix leaves each file a random prefix of its writes, never all. None is torn, and
-	// names stay.
+	// LoseSuffix keeps a random proper prefix of each file's writes. No write is torn, and directory
+	// changes are kept.
 	LoseSuffix PowerLoss = "prefix"
-	// LoseTorn stops each file in the middle of its last write that can be torn: the beginning
-	// of that write stays, with all before it. Other files and names stay.
+	// LoseTorn tears the last write of each file that can be torn: the beginning of that write and
+	// all earlier writes are kept. Other files and directory changes are kept.
 	LoseTorn PowerLoss = "torn"
-	// LoseNames undoes all creations, renames and removals. The content of files stays.
+	// LoseNames undoes all unsynced creations, renames and removals. File contents are kept.
 	LoseNames PowerLoss = "names"
 )
 
-// Validate refuses what is none of the constants.
+// Validate returns an error if l is not one of the constants.
 func (l PowerLoss) Validate() error {
 	switch l {
 	case LoseAny, LoseUnsynced, LoseSuffix, LoseTorn, LoseNames:
 		return nil
 	}
-	return fmt.Errorf("%q is nothing that a loss of power can take", string(l))
+	return fmt.Errorf("%q is not a kind of data that a power loss can drop", string(l))
 }

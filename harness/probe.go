@@ -161,7 +161,7 @@ func (b *prober) take(ctx context.Context, p *keyProbe) (taken history.List, err
 		case p.f == history.Acquire:
 			s = &b.slots[n]
 		case n > 2*p.writes+16: // allows for elements that are delivered again
-			return taken, fmt.Errorf("it is not empty after %d removals, and only %d elements were inserted", n, p.writes)
+			return taken, fmt.Errorf("it is not empty after %d removals, although only %d elements were inserted", n, p.writes)
 		}
 		if err := b.run.connect(ctx, s); err != nil {
 			return taken, err

@@ -22,9 +22,9 @@ const (
 	DefaultStartTimeout = 5 * time.Minute
 )
 
-// A ReadyChecker is a [World] that can ask the system whether a node is ready to serve.
+// A ReadyChecker is a [World] that can check whether a node is ready to serve requests.
 type ReadyChecker interface {
-	// Ready asks once, and returns when ctx is done at the latest. The error wraps
+	// Ready checks once, and returns at the latest when ctx is done. The error wraps
 	// [errors.ErrUnsupported] if the system has no readiness check.
 	Ready(ctx context.Context, node int) error
 }
@@ -33,7 +33,7 @@ type ReadyChecker interface {
 // during that time.
 type Rejoin struct {
 	Node int `json:"node"`
-	// Fault is the ID of the fault whose healing began it.
+	// Fault is the ID of the fault whose healing restarted the node.
 	Fault int `json:"fault"`
 	// From and To are nanoseconds on the history's clock. To is [history.Never] if the node did
 	// not become ready. If another fault stopped the node first, To is when that was noticed.

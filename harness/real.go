@@ -45,7 +45,7 @@ type job struct {
 
 var _ Executor = (*RealExecutor)(nil)
 
-// NewRealExecutor starts the clock. Stop must be called in the end.
+// NewRealExecutor returns an executor and starts its clock. The caller must call Stop.
 func NewRealExecutor() *RealExecutor {
 	e := &RealExecutor{
 		start: time.Now(),

@@ -14,105 +14,97 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Options are the things about a run that do not change what it does. The zero
-// value is fine.
+// Options control how a run is observed and limited. The zero value is valid.
 type Options struct {
-	// Log takes the history while the run goes on, in the file format of
-	// package history. It is flushed every 100 ms of the world's time.
+	// Log receives the history during the run, in the file format of package history. It is flushed
+	// every 100 ms of the world's time.
 	Log io.Writer
-	// Progress is called about twice a second of real time, and when a
-	// phase begins; never concurrently.
+	// Progress is called about twice per second of real time, and when a phase begins. Calls are
+	// never concurrent.
 	Progress func(Snapshot)
-	// Observe is told of every operation when it is invoked, and again when it
-	// has completed, in the order in which they are recorded; never
-	// concurrently. Op.Err is not set. If it answers true the load ends there: no further
-	// operation is invoked, and no phase or fault begins. The run still heals
-	// what is in force, waits for what is in flight, and lets the replicas
-	// settle. In a simulated world the answer must depend on nothing but the
-	// events, or the run is not a function of its seed.
+	// Observe is called for every invocation and completion, in recorded order and never
+	// concurrently. Op.Err is not set. If it returns true, no further operation, phase or fault
+	// begins. The run still heals active faults, waits for operations in flight, and lets the
+	// replicas settle. In a simulated world the result must depend only on the events, or the run is
+	// not reproducible from its seed.
 	Observe func(*history.Event) (stop bool)
-	// Review is like Observe, but is given the whole history so far, whenever that has
-	// grown by a quarter. The load waits meanwhile.
+	// Review is like Observe, but receives the whole history each time that it has grown by a
+	// quarter. The load pauses during the call.
 	Review func(*history.History) (stop bool)
-	// Missing returns the keys of which the final reads so far do not show every acknowledged
-	// write. These are read again until Test.Settle is over. If it is nil, a key is read again
-	// unless some answer shows its latest acknowledged write. See checkers.JudgeOptions.Missing.
+	// Missing returns the keys whose final reads do not yet show every acknowledged write. They are
+	// reread until Test.Settle expires. If Missing is nil, a key is reread unless some response
+	// shows its latest acknowledged write. See checkers.JudgeOptions.Missing.
 	Missing func(h *history.History, reads [][]Replica) []int32
 	// OpenTimeout bounds how long the clients may take to connect before
 	// the run starts. 0 means Test.StartTimeout, or 30 s without one.
 	OpenTimeout time.Duration
-	// FaultTimeout bounds each step of a fault: applying it, proving it,
-	// healing it, proving that. 0 means 30 s. A step that changes the members gets
-	// Test.StartTimeout if that is longer.
+	// FaultTimeout limits each step of a fault: applying, verifying, healing, and verifying the
+	// healing. 0 means 30 s. A membership change gets Test.StartTimeout if that is longer.
 	FaultTimeout time.Duration
-	// Sample is how often the replicas are read while the clients run, to see
-	// how far they differ; 0: never. Where reading takes time, or loads the
-	// system, it is part of what the run does. In the simulator with a store
-	// that is read at once it changes nothing.
+	// Sample is the interval at which replicas are read during the load to measure their divergence.
+	// 0 disables sampling. Sampling affects the run if reading takes time or loads the system; it
+	// has no effect on a simulated store that is read instantly.
 	Sample time.Duration
-	// LeaseMargin is how much longer than planned a fault's lease is, so
-	// that it is the run that ends the fault, unless the run is gone. 0
-	// means 10 s.
+	// LeaseMargin is added to a fault's planned length to form its lease, so that the lease expires
+	// only if the run is gone. 0 means 10 s.
 	LeaseMargin time.Duration
 }
 
-// Snapshot is how far a run has come.
+// Snapshot is the progress of a run.
 type Snapshot struct {
-	// Elapsed is the world's time since the start. Total is how long the
-	// phases are together; healing and settling may take longer.
+	// Elapsed is the world's time since the start. Total is the combined length of the phases;
+	// healing and settling may take longer.
 	Elapsed, Total          time.Duration
 	Phase                   string // as in the history, then PhaseSettle
 	Invoked, OK, Fail, Info int
 	InForce                 []string // faults, as "kind targets"
 }
 
-// Sample is how far the replicas differed at one time.
+// Sample is the divergence of the replicas at one time.
 type Sample struct {
 	At     int64 `json:"at"`     // nanoseconds of the history's time
-	Differ int   `json:"differ"` // keys of which two replicas hold different values
+	Differ int   `json:"differ"` // keys for which two replicas hold different values
 	Unread int   `json:"unread"` // nodes that could not be read
 }
 
-// PhaseSettle is what a [Snapshot] calls the time after the clients have
-// stopped. The history ends before it.
+// PhaseSettle is the phase of a [Snapshot] after the clients have stopped. It is not part of the
+// history.
 const PhaseSettle = "settle"
 
 // Result is what a run observed.
 type Result struct {
 	History *history.History
-	// Replicas are the final states, Replicas[node][key]; nil if they were
-	// not taken, a nil row for a node that could not be read.
+	// Replicas are the final states, indexed by node and key. It is nil if they were not read, and a
+	// row is nil if that node could not be read.
 	Replicas [][]Replica
-	// Members are the nodes that belonged to the cluster at the end,
-	// ascending; nil if that never changed.
+	// Members are the final members in ascending order, or nil if the membership never changed.
 	Members []int
-	// Settled is how long the replicas took to agree after the clients had
-	// stopped; negative if they never did within Test.Settle.
+	// Settled is how long the replicas took to converge after the clients stopped. It is negative if
+	// they did not converge within Test.Settle.
 	Settled time.Duration
-	// ReadBack and ReadBackSettled are the same once more, counted from when
-	// clients had read the keys that differed; nil where Test.ReadBack is 0,
-	// and where there was nothing to read back.
+	// ReadBack and ReadBackSettled are like Replicas and Settled, measured after clients read the
+	// divergent keys. ReadBack is nil if Test.ReadBack is 0 or no key diverged.
 	ReadBack        [][]Replica
 	ReadBackSettled time.Duration
-	// Samples are how far the replicas differed, by time: see Options.Sample.
-	// Those of the time after the clients have stopped are always there.
+	// Samples are the divergence of the replicas over time; see Options.Sample. Samples are always
+	// taken after the clients have stopped.
 	Samples []Sample
-	// Account is what was asked of the run, and what its world saw.
+	// Account is the run manifest.
 	Account *Account
-	// FinalReads are what clients read back at the very end of every key that was written:
-	// FinalReads[i][key], with a row for each member, nil if it never answered. Keys that do not
-	// show what was acknowledged are read more often, since a weak store may ask another replica
-	// each time; rows of other answers follow. Keys that were not read are Elsewhere. It is nil if
-	// the workload has no way to read its keys.
+	// FinalReads are the client reads of every written key at the end of the run, indexed by row and
+	// key. Each member has one row, which is nil if it never responded. Keys that lack an
+	// acknowledged write are reread, because a weak store may contact a different replica each time;
+	// further rows hold the differing responses. Unread keys are Elsewhere. FinalReads is nil if the
+	// workload cannot read its keys.
 	//
 	// Values are the elements of a set or list, the balances of a bank, or the offsets and records
-	// of a log. Structures without a read are probed: Values are the elements that were drained, the
-	// identifiers that were generated, or a 1 for each permit that was granted, with a
-	// history.Other for each probe whose outcome is unknown.
+	// of a log. Structures without a read operation are probed: Values are the drained elements, the
+	// generated identifiers, or a 1 for each granted permit, with a history.Other for each probe
+	// whose outcome is unknown.
 	FinalReads [][]Replica
 	// Start is the world's time at the history's time 0.
 	Start int64
-	// Stopped says that Options.Observe or Review ended the load.
+	// Stopped reports that Options.Observe or Review ended the load.
 	Stopped bool
 
 	// Warnings is the same as Account.Warnings.
@@ -121,19 +113,18 @@ type Result struct {
 	Warnings []string
 }
 
-// Run runs one test in a world, once: a world takes no second run.
+// Run runs one test in a world. A world can be used for only one run.
 //
-// The clients are connected, then the generator's operations are invoked
-// through three phases: before, faults and recovery. Then the clients stop, the
-// replicas are given time to agree, and their final states are taken.
+// Run connects the clients, and invokes the generator's operations in three phases: before, faults
+// and recovery. It then stops the clients, waits for the replicas to converge, and reads their
+// final states.
 //
-// The Result is never nil when the run has started: with an error it holds
-// what there is, and its history is good up to the point where it ends. The
-// error is ctx's if the run was interrupted, and wraps [ErrWorldLost] if there was no
-// world any more to run in, or [ErrStandstill]. In every other case all faults were healed, or the
-// attempt was recorded as failed.
+// Once the run has started, the Result is not nil, even with an error, and its history is valid as
+// far as it goes. The error is ctx's error if the run was interrupted, and wraps [ErrWorldLost] or
+// [ErrStandstill] if the world failed. In every other case all faults were healed, or the attempt
+// was recorded as failed.
 //
-// Nodes that end by themselves do not end the run: see [Account].
+// Node crashes do not end the run; they are recorded in the [Account].
 func Run(ctx context.Context, t Test, w World, o Options) (*Result, error) {
 	if err := t.validate(w); err != nil {
 		return nil, err

@@ -65,7 +65,7 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 		left := time.Duration(end - r.now())
 		if left <= 0 {
 			if err != nil {
-				r.warn("the replicas could not be read: %v", err)
+				r.warn("some keys could not be read back: %v", err)
 			}
 			return last, settled, nil
 		}
@@ -133,7 +133,7 @@ func (r *run) readBack(ctx context.Context, replicas [][]Replica) {
 		r.progressNow()
 	}
 	if failed != nil {
-		r.warn("not every key could be read back: %v", failed)
+		r.warn("some keys could not be read back: %v", failed)
 	}
 }
 
@@ -201,7 +201,7 @@ func (r *run) readAll(read func(node int) ([]Replica, error)) ([][]Replica, erro
 		row, err := read(node)
 		replicas[node] = row
 		if err == nil && len(replicas[node]) != len(keys) {
-			err = fmt.Errorf("System.Inspect gave %d replicas for %d keys", len(replicas[node]), len(keys))
+			err = fmt.Errorf("System.Inspect returned %d replicas for %d keys", len(replicas[node]), len(keys))
 		}
 		if err != nil {
 			replicas[node] = nil

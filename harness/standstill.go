@@ -9,11 +9,11 @@ import (
 	"time"
 )
 
-// ErrStandstill is why a run in a simulated world was given up. Its nodes are called by the
-// runner, and its clients are coroutines of it: one that waits for something real stops the
-// whole world, the time included that would end the wait. The world is still in use then, and
-// must not be closed.
-var ErrStandstill = errors.New("the simulated world stands still")
+// ErrStandstill means that a simulated run was abandoned because it blocked. The runner calls the
+// nodes directly and runs the clients as coroutines, so one that blocks outside the simulation
+// stops the whole world, including its clock. The world is then still in use, and must not be
+// closed.
+var ErrStandstill = errors.New("the simulated world is stalled")
 
 // lookEvery is how often, in real time, a simulated run is looked at.
 const lookEvery = 30 * time.Second
@@ -78,7 +78,7 @@ func (r *run) standstill(client, stack string, runner bool) error {
 	stack, _, _ = strings.Cut(stack, "\ngithub.com/assay-chaos/assay/harness.")
 	call, during := called(stack), ""
 	if runner {
-		call = "a call of a node, or of the workload's generator,"
+		call = "a call to a node or to the workload's generator"
 	}
 	if call == "Client.Invoke" { // whoever invoked it waits, and changes no slot
 		for i := range r.slots {
@@ -87,7 +87,7 @@ func (r *run) standstill(client, stack string, runner bool) error {
 			}
 		}
 	}
-	return fmt.Errorf("%w: %s%s does not return, since it waits for something real, such as a channel or a socket; in the simulator a client or a fault may wait only by calls of its World, and a node not at all\n%s", ErrStandstill, call, during, stack)
+	return fmt.Errorf("%w: %s%s does not return, because it is blocked on something outside the simulation, such as a channel or a socket; a simulated client or fault may block only in calls to its World, and a node must never block\n%s", ErrStandstill, call, during, stack)
 }
 
 // outermost matches the method that the last frame of a stack is in.

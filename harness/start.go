@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// StartError is the error of a world whose nodes were started but did not become a cluster. The
-// world is gone by then, so the error carries what the nodes logged.
+// StartError is the error of a world whose nodes were started but did not form a cluster. It
+// carries the nodes' logs, because the world is already closed.
 type StartError struct {
 	Err  error
 	Logs [][]byte // by node, without the spares

@@ -9,15 +9,15 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// Mop is one micro-operation of a transaction, as a client gets it. A key is a register or
-// a list, never both.
+// Mop is one micro-operation of a transaction, as a client receives it. A key is either a register
+// or a list.
 //
-//	history.Read     set Value to that of the register, history.Nil if it is absent
-//	history.Write    give the register the Value
-//	history.ReadAll  set List to the elements of the list; they must not change afterwards
+//	history.Read     set Value to the register's value, or history.Nil if it is absent
+//	history.Write    store Value in the register
+//	history.ReadAll  set List to the list's elements, which must not be modified afterwards
 //	history.Append   append Value to the list
 //
-// What no client can have written is read as [history.Garbage], and is no error.
+// Report a value that no client can have written as [history.Garbage], not as an error.
 type Mop struct {
 	F     history.F
 	Key   string
@@ -32,18 +32,18 @@ type Mop struct {
 // transaction fails. If micro-operations name different nodes, the last of them is recorded.
 func (m *Mop) ServedBy(node int) { m.Server = &node }
 
-// A Transactor is a [Client] with one-shot transactions: it gets each as a whole.
+// A Transactor is a [Client] with one-shot transactions, which it receives whole.
 type Transactor interface {
-	// Transact performs the micro-operations in order, as one transaction, and fills in
-	// the reads. Its error says what is known: nil that the transaction has committed, one
-	// marked [Definite] that it never will, any other that it may.
+	// Transact performs the micro-operations in order, as one transaction, and fills in the reads. A
+	// nil error means that the transaction committed, and a [Definite] error that it never will.
+	// After any other error it may commit.
 	Transact(ctx context.Context, txn []Mop) error
 }
 
-// A Beginner is a [Client] with interactive transactions, in which a write can depend on
-// what was read. It has one open at a time.
+// A Beginner is a [Client] with interactive transactions, in which a write can depend on an earlier
+// read. It has one open transaction at a time.
 type Beginner interface {
-	// Begin starts a transaction. The context lasts until that has ended.
+	// Begin starts a transaction. The context remains valid until the transaction ends.
 	Begin(ctx context.Context) (Tx, error)
 }
 
@@ -51,19 +51,18 @@ type Beginner interface {
 type Tx interface {
 	// Do performs a micro-operation. After an error the transaction is rolled back.
 	Do(ctx context.Context, m *Mop) error
-	// Commit's error is like that of [Transactor.Transact]: mark a conflict [Definite].
+	// Commit returns errors as [Transactor.Transact] does. Mark a conflict as [Definite].
 	Commit(ctx context.Context) error
-	// Rollback returns nil if the transaction will never commit, and the client is fit for
-	// the next one.
+	// Rollback returns nil if the transaction will never commit and the client can start a new one.
 	Rollback(ctx context.Context) error
 }
 
-// ErrNoTransactions is wrapped by the error of a client that is asked for transactions
-// which it does not have. It ends the run.
+// ErrNoTransactions is wrapped by the error of a client that does not support the requested kind of
+// transaction. It ends the run.
 var ErrNoTransactions = errors.New("the workload needs transactions")
 
-// Transact performs a transaction on a client that is a [Transactor], or else a [Beginner].
-// Of any other the error is [ErrNoTransactions].
+// Transact performs a transaction on a client that is a [Transactor], or else a [Beginner]. For any
+// other client it returns [ErrNoTransactions].
 func Transact(ctx context.Context, client any, txn []Mop) error {
 	switch c := client.(type) {
 	case Transactor:
@@ -78,21 +77,21 @@ func Transact(ctx context.Context, client any, txn []Mop) error {
 			return nil
 		})
 	}
-	return Definite(fmt.Errorf("%w, and the client (%T) is neither a harness.Transactor nor a harness.Beginner", ErrNoTransactions, client))
+	return Definite(fmt.Errorf("%w, but the client (%T) implements neither harness.Transactor nor harness.Beginner", ErrNoTransactions, client))
 }
 
-// Begin starts a transaction on a client that is a [Beginner]. Of any other the error is
+// Begin starts a transaction on a client that is a [Beginner]. For any other client it returns
 // [ErrNoTransactions].
 func Begin(ctx context.Context, client any) (Tx, error) {
 	if c, ok := client.(Beginner); ok {
 		return c.Begin(ctx)
 	}
-	return nil, Definite(fmt.Errorf("%w with Begin and Commit, and the client (%T) is no harness.Beginner", ErrNoTransactions, client))
+	return nil, Definite(fmt.Errorf("%w with Begin and Commit, but the client (%T) does not implement harness.Beginner", ErrNoTransactions, client))
 }
 
-// Within calls f in a transaction of the client, see [Begin], and commits that unless f
-// fails. An error of f is [Definite] if and only if the rollback succeeds: on a connection
-// that is still in the transaction, the next commit might take its writes along.
+// Within calls f in a transaction (see [Begin]), and commits unless f fails. An error from f is
+// [Definite] if and only if the rollback succeeds: otherwise the connection may still be in the
+// transaction, and the next commit could include its writes.
 func Within(ctx context.Context, client any, f func(Tx) error) error {
 	tx, err := Begin(ctx, client)
 	if err != nil {
@@ -116,11 +115,11 @@ func (r *run) checkTxn(input any) error {
 	for _, m := range txn {
 		switch keys := len(r.test.Workload.Keys); {
 		case !slices.Contains([]history.F{history.Read, history.Write, history.ReadAll, history.Append}, m.F):
-			return r.generatorError("offered a transaction with a %v: it can read, write, read-all and append", m.F)
+			return r.generatorError("offered a transaction with a %v: use read, write, read-all or append", m.F)
 		case m.Key < 0 || int(m.Key) >= keys:
 			return r.generatorError("offered a transaction on key %d, but Workload.Keys has %d keys", m.Key, keys)
 		case m.F.ReadOnly() != (m.Value == history.Nil):
-			return r.generatorError("offered a transaction with a %v of %v: reads have the value history.Nil, and only they", m.F, m.Value)
+			return r.generatorError("offered a transaction with a %v of %v: reads, and only reads, must have the value history.Nil", m.F, m.Value)
 		}
 	}
 	return nil
@@ -141,7 +140,7 @@ func (r *run) transact(ctx context.Context, s *slot, op *history.Op) error {
 	}
 	switch {
 	case errors.Is(err, ErrGarbled): // as a failure it would be judged by nobody
-		return clientBug{fmt.Errorf("%v: in a transaction, give that read the value history.Garbage and go on", err)}
+		return clientBug{fmt.Errorf("%v: in a transaction, set the value of that read to history.Garbage and continue", err)}
 	case err != nil:
 		return err
 	}
@@ -149,7 +148,7 @@ func (r *run) transact(ctx context.Context, s *slot, op *history.Op) error {
 	for i, m := range mops {
 		switch was := asked[i]; {
 		case m.F != was.F || m.Key != keys[was.Key] || m.F != history.Read && m.Value != was.Value:
-			return clientBug{fmt.Errorf("it changed more of the transaction than what was read: the %v of %q became %+v", was.F, keys[was.Key], m)}
+			return clientBug{fmt.Errorf("the client changed more of the transaction than the results of its reads: the %v of %q became %+v", was.F, keys[was.Key], m)}
 		case m.F == history.Read:
 			done[i].Value = m.Value
 		case m.F == history.ReadAll && len(m.List) > 0:

@@ -8,142 +8,131 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// A World is a running cluster and what can be done to it: mechanism, no
-// policy. Nodes are numbered from 0. Methods may be called from any task of
-// the world's Executor, concurrently. Times are on the clock of Executor.Now.
+// A World is a running cluster and the mechanisms for injecting faults into it. Nodes are numbered
+// from 0. Methods may be called concurrently from any task of the world's Executor. Times are on
+// the clock of Executor.Now.
 type World interface {
 	Executor
 
 	// Name is "sim", "program", "docker" or "local".
 	Name() string
-	// System is what runs in it.
+	// System returns the system under test.
 	System() System
-	// Nodes is how many nodes the cluster begins with. Spares is how many may
-	// come later: they have the numbers after those, a place in the network
-	// and an empty disk, and no process before Start.
+	// Nodes returns the initial cluster size. Spares returns the number of nodes that may join
+	// later. Spares are numbered after the initial nodes, and have a network address, an empty disk,
+	// and no process before Start.
 	Nodes() int
 	Spares() int
-	// Supports says whether the world can do something here and now; the
-	// error tells what is missing, and what it costs.
+	// Supports returns nil if the world has the capability on this machine. Otherwise the error
+	// explains what is missing, and the consequence.
 	Supports(c Capability) error
 
-	// Cut drops everything sent over the given links, until Restore is
-	// called with the same id or the lease is over. Cuts of different ids
-	// overlap: a link is open when no id cuts it.
+	// Cut drops everything sent over the given links, until Restore is called with the same id or
+	// the lease expires. Cuts with different ids overlap: a link is open when no id cuts it.
 	Cut(ctx context.Context, id string, links []Link, lease time.Duration) error
-	// Restore ends the cuts of one id. Unknown ids are no error.
+	// Restore ends the cuts with one id. An unknown id is not an error.
 	Restore(ctx context.Context, id string) error
-	// SetLink changes what is wrong with a link that still carries messages; under
-	// the zero Impairment it is healthy. What is on its way is not affected.
+	// SetLink sets the impairment of a link. The zero Impairment heals it. Messages in transit are
+	// not affected.
 	SetLink(ctx context.Context, l Link, i Impairment, lease time.Duration) error
 
-	// Kill ends a node's process at once, as SIGKILL does, and returns when
-	// it is gone. Its machine goes on: what the process has written stays, and
-	// those who are connected to it are told. Start runs it again on the same
-	// disk and address, and returns when the process runs (not: when it serves).
-	// When the lease is over the world starts it by itself.
+	// Kill ends a node's process as SIGKILL does, and returns when it has exited. The machine keeps
+	// running: written data survives, and connected peers are notified. Start restarts the process
+	// with the same disk and address, and returns when it is running, possibly before it is ready.
+	// The world restarts it when the lease expires.
 	Kill(ctx context.Context, node int, lease time.Duration) error
 	Start(ctx context.Context, node int) error
-	// Terminate asks a node's process to end, as SIGTERM does, and kills it if it is still
-	// there after the grace period. It returns when the process is gone, with how it
-	// has ended, which is a Crash only if it has [Panicked]. From then on all is as after Kill.
+	// Terminate asks a node's process to exit, as SIGTERM does, and kills it after the grace period.
+	// It returns how the process exited, which is a Crash only if it [Panicked]. The node is then in
+	// the same state as after Kill.
 	Terminate(ctx context.Context, node int, grace, lease time.Duration) (Ending, error)
-	// LosePower switches the machines of some nodes off, all at the same moment, and
-	// returns when they are. Their processes are gone, and so is what loss says of that which
-	// was not synced. Nobody is told. The world chooses the moment: for [LoseAny] often one
-	// in the middle of a sync, some tens of milliseconds away; for the others one at which
-	// they take something, if that comes within half a second. Start and the end of the
-	// lease are as after Kill.
+	// LosePower powers off the machines of the nodes simultaneously, and returns when they are off.
+	// Their processes end, loss selects the unsynced data that is dropped, and peers are not
+	// notified. The world chooses the moment: for [LoseAny], often during a sync within some tens of
+	// milliseconds; otherwise, a moment at which data is lost, if one occurs within half a second.
+	// Start and lease expiry work as after Kill.
 	LosePower(ctx context.Context, nodes []int, loss PowerLoss, lease time.Duration) error
 
-	// Wipe ends a node's process, if there is one, and takes its disk away.
-	// The node is a spare then. This is no fault that heals: it has no lease.
+	// Wipe ends a node's process, if it has one, and erases its disk. The node becomes a spare. Wipe
+	// is permanent and has no lease.
 	Wipe(ctx context.Context, node int) error
 
-	// Pause stops a node's process from running, without its noticing.
+	// Pause freezes a node's process in a way that the process cannot detect.
 	Pause(ctx context.Context, node int, lease time.Duration) error
-	// Suspend is Pause by SIGSTOP, to all processes of the node. They can notice that
-	// afterwards, where there is a kernel: by SIGCONT, and by calls that return EINTR.
+	// Suspend pauses all processes of a node with SIGSTOP. In a world with a kernel, they can detect
+	// this afterwards by SIGCONT and by calls that return EINTR.
 	Suspend(ctx context.Context, node int, lease time.Duration) error
-	// Resume ends both.
+	// Resume ends a Pause or a Suspend.
 	Resume(ctx context.Context, node int) error
 
-	// SetLimit makes a resource scarce for a node that runs, in place of the limit before.
-	// The zero Limit gives it back what it had, and so does a restart. A node that has ended
-	// over a limit is started again when that is lifted. After limiting descriptors the world
-	// connects to the node once: a server whose clients stay connected might never need one.
+	// SetLimit limits a resource of a running node, replacing any earlier limit. The zero Limit or a
+	// restart removes it. A node that exited because of a limit is restarted when the limit is
+	// lifted. After limiting descriptors, the world connects to the node once, because a server
+	// whose clients stay connected might never need a new descriptor.
 	SetLimit(ctx context.Context, node int, l Limit, lease time.Duration) error
-	// Pressure tells what the node has met of the limit in force.
+	// Pressure returns the effect of the current limit on a node.
 	Pressure(ctx context.Context, node int) (Pressure, error)
 
-	// SetClock changes one of a node's clocks: the wall clock, or the monotonic
-	// one with its timers. Under the zero Clock the former tells the true time,
-	// and the latter goes on from where it is at the true rate: it never goes
-	// back. A restarted node keeps the clock in force.
+	// SetClock changes a node's wall clock, or its monotonic clock and timers. With the zero Clock,
+	// the wall clock shows the true time, and the monotonic clock continues from its current value
+	// at the true rate. The setting survives a restart.
 	SetClock(ctx context.Context, node int, c Clock, lease time.Duration) error
 
-	// SetDisk changes what is wrong with a node's disk; the zero Disk is a
-	// healthy one. What was spoiled by then stays spoiled until the node writes
-	// it again.
+	// SetDisk sets the faults of a node's disk. The zero Disk heals it. Corrupted data stays
+	// corrupted until the node overwrites it.
 	SetDisk(ctx context.Context, node int, d Disk, lease time.Duration) error
-	// AlterDisk changes a node's files for good, and makes them durable: it has no lease.
-	// It fails while the node has a process, unless it only takes a snapshot.
+	// AlterDisk changes a node's files permanently and durably; it has no lease. It fails while the
+	// node has a process, unless it only takes a snapshot.
 	AlterDisk(ctx context.Context, node int, a Alteration) (Damage, error)
 
-	// Status is the truth about a node's process, as the world sees it.
+	// Status returns the state of a node's process, as the world observes it.
 	Status(ctx context.Context, node int) (Status, error)
-	// Probe sends probes over the links, from one node's place in the
-	// network to another's, all links at once, and says which arrive. It
-	// needs neither node's process.
+	// Probe sends probes over all the links at once, and reports which arrive. The nodes' processes
+	// need not be running.
 	Probe(ctx context.Context, links []Link) ([]bool, error)
-	// ClockOffset reads a node's wall clock through the node's process and
-	// gives its difference from the true time, and how far the true
-	// difference may be from that (half of the reading's round trip).
+	// ClockOffset reads a node's wall clock through its process. It returns the offset from the true
+	// time, and an error bound of half the round trip.
 	ClockOffset(ctx context.Context, node int) (offset, within time.Duration, err error)
-	// ProbeDisk tries a node's disk. It needs no process.
+	// ProbeDisk tests a node's disk. The node's process need not be running.
 	ProbeDisk(ctx context.Context, node int) (DiskProbe, error)
-	// Traffic tells what became of the system's own messages on the links, all
-	// since the world began: probes are not among them. The result is parallel to
-	// links. The error is errors.ErrUnsupported where the world cannot count.
+	// Traffic returns, for each link, counts of the system's own messages since the world started,
+	// excluding probes. The error is errors.ErrUnsupported if the world cannot count them.
 	Traffic(ctx context.Context, links []Link) ([]Traffic, error)
-	// Carried tells how the system's own messages have fared on a link since it
-	// was last set, by SetLink or by the end of a lease.
+	// Carried returns counts of the system's own messages on a link since it was last set, by
+	// SetLink or by lease expiry.
 	Carried(ctx context.Context, l Link) (Carried, error)
-	// Felt tells what a node's own processes met of their machine, all since the
-	// world began. The error is errors.ErrUnsupported where the world cannot see
-	// that.
+	// Felt returns what a node's processes have observed of their machine since the world started.
+	// The error is errors.ErrUnsupported if the world cannot measure that.
 	Felt(ctx context.Context, node int) (Felt, error)
-	// Crashes are the processes that ended, or could not start, though nobody had
-	// asked for it with Kill, Terminate or Wipe: all so far, by time, which is the
-	// executor's.
+	// Crashes returns, in time order, the processes that failed to start or ended other than by
+	// Kill, Terminate or Wipe. Times are on the executor's clock.
 	Crashes(ctx context.Context) ([]Crash, error)
-	// Losses are the parts of the world itself that were lost so far, by time,
-	// which is the executor's. It does not block. A world that begins to close
-	// loses nothing any more.
+	// Losses returns the failures of the world itself in time order, on the executor's clock. It
+	// does not block. No loss is recorded once the world begins to close.
 	Losses() []Loss
-	// Log is what the node wrote to its log so far.
+	// Log returns the node's log so far.
 	Log(ctx context.Context, node int) ([]byte, error)
 
-	// Close stops the cluster and leaves nothing of it behind.
+	// Close stops the cluster and releases all its resources.
 	Close(ctx context.Context) error
 }
 
 // Link is one direction between two nodes, or between a node and the [Clients].
 type Link = history.Link
 
-// Clients stands for all clients at one end of a [Link]. Such links can be cut and counted, and
-// those from the clients can be set. None can be probed.
+// Clients represents all clients at one end of a [Link]. Such links can be cut and counted, but not
+// probed. Only links from the clients can be impaired.
 const Clients = history.Clients
 
-// Clock is what is wrong with one of a node's clocks.
+// Clock describes the fault of one of a node's clocks.
 type Clock struct {
 	Offset time.Duration // added at once
 	Drift  float64       // +0.01 gains 1 % from now on
-	// Period, unless it is zero, makes a wall clock strobe: it is wrong for so long,
-	// then right for as long, and so on.
+	// Period, if not zero, makes a wall clock strobe: it alternates between wrong and correct, for
+	// one Period each.
 	Period time.Duration
-	// Monotonic says that it is the monotonic clock, by which timers go, and not
-	// the wall clock. Offset must not be negative then.
+	// Monotonic selects the monotonic clock, which drives timers, instead of the wall clock. Offset
+	// must then not be negative.
 	Monotonic bool
 }
 
@@ -158,63 +147,58 @@ func (c Clock) String() string {
 	return text
 }
 
-// DiskProbe is what was seen of a node's disk.
+// DiskProbe is the result of probing a node's disk.
 type DiskProbe struct {
-	Disk               // what is wrong with it now
-	Sync time.Duration // how long it took to make something durable
-	// Spoiled is how many records were spoiled since the world began.
+	Disk               // the current faults
+	Sync time.Duration // how long a sync took
+	// Spoiled is the number of records corrupted since the world started.
 	Spoiled int
-	// Spared is how many losses of power since the world began have left everything
-	// that had been written for a trial, just before and without a sync. There should
-	// be none.
+	// Spared counts the power losses in which all of a test write survived, although it was made
+	// just before and not synced. It should be 0.
 	Spared int
-	// Mechanism says in a few words what the disk is, where a world has a choice.
+	// Mechanism names the disk implementation, if the world has several.
 	Mechanism string
 }
 
-// Traffic counts the system's own messages on one link: those that were sent, and
-// those of them that reached the other node, whether or not a process was there to take
-// them. The difference is what was dropped, or is on the way.
+// Traffic counts the system's own messages on one link: those sent, and those that reached the
+// other node, whether or not a process received them. The rest were dropped or are in transit.
 type Traffic struct{ Sent, Delivered uint64 }
 
-// Felt is what a node's own processes met of their machine: the other side of what a
-// fault does. Counts only grow, so a fault takes differences.
+// Felt is what a node's processes observed of their machine, which is the evidence that a fault
+// affected them. Counters only increase, so faults compare two readings.
 type Felt struct {
-	// ClockReads is how often the wall clock was read, and ClockOffset how far
-	// the latest reading was from the true time.
+	// ClockReads counts readings of the wall clock. ClockOffset is the offset of the latest reading
+	// from the true time.
 	ClockReads  uint64
 	ClockOffset time.Duration
-	// MonotonicAt is when the monotonic clock was last read, on the executor's
-	// clock, and MonotonicLead how far that reading was ahead of a clock that no
-	// fault has touched.
+	// MonotonicAt is when the monotonic clock was last read, on the executor's clock. MonotonicLead
+	// is how far that reading was ahead of an unskewed clock.
 	MonotonicAt   int64
 	MonotonicLead time.Duration
-	// Signals is how many signals a process has taken, or was ended by.
+	// Signals counts the signals that a process handled or was ended by.
 	Signals uint64
-	// Syncs is how often a process asked for something to be made durable, and
-	// SyncTime how long that takes in all.
+	// Syncs counts sync calls, and SyncTime is their total duration.
 	Syncs    uint64
 	SyncTime time.Duration
-	// SlowSyncs and SlowSyncTime are the part of these that a slow disk has struck.
+	// SlowSyncs and SlowSyncTime are the same for the syncs that a slow disk delayed.
 	SlowSyncs    uint64
 	SlowSyncTime time.Duration
-	// IgnoredSyncs is how many syncs a lying disk has answered and not done.
+	// IgnoredSyncs counts the syncs that the disk acknowledged but did not perform.
 	IgnoredSyncs uint64
-	// Unsynced is how many writes were not durable when the machine lost its power.
+	// Unsynced counts the writes that were not durable at a power loss.
 	Unsynced uint64
-	// Lost is how many writes were gone when the process had been killed, or the
-	// machine had lost its power.
+	// Lost counts the writes that were lost when the process was killed or the machine lost power.
 	Lost uint64
-	// LostBytes is how many bytes of those writes were gone: a torn one has kept some.
+	// LostBytes counts the lost bytes of those writes. A torn write loses only some of its bytes.
 	LostBytes uint64
-	// UnsyncedNames is how many creations, renames and removals were not durable when the
-	// machine lost its power, and LostNames how many of them were undone.
+	// UnsyncedNames counts the creations, renames and removals that were not durable at a power
+	// loss. LostNames counts those that were undone.
 	UnsyncedNames, LostNames uint64
-	// Damaged is how many records, pages or files at rest were other than what was
-	// written, and DamagedBytes how many of their bytes.
+	// Damaged counts the stored records, pages or files that differed from what was written, and
+	// DamagedBytes the bytes that differed.
 	Damaged, DamagedBytes uint64
-	// Failed is, by [DiskCall], how many calls the disk has failed, and Served how many it
-	// has not. Both are zero in a world that lacks [CanFailDisk].
+	// Failed and Served count failed and successful disk calls, indexed by [DiskCall]. Both are zero
+	// in a world that lacks [CanFailDisk].
 	Failed, Served [diskCalls]uint64
 }
 
@@ -223,29 +207,28 @@ type Status struct {
 	Up          bool
 	Paused      bool
 	Incarnation uint64 // differs after every restart
-	// Work grows while the process does anything (instructions, CPU time,
-	// events handled); it stands still while it is paused or down.
+	// Work increases while the process runs (instructions, CPU time or events handled). It is
+	// constant while the process is paused or down.
 	Work uint64
 }
 
-// Capability names one thing that a world may not be able to do.
+// Capability names a feature that not every world supports.
 type Capability string
 
 // The capabilities.
 const (
 	CanCut  Capability = "cut"
 	CanKill Capability = "kill"
-	// CanLosePower: what was not synced can be lost.
+	// CanLosePower: unsynced data can be dropped.
 	CanLosePower Capability = "lose power"
 	CanPause     Capability = "pause"
 	CanClock     Capability = "clock"
-	// CanChooseLoss: what a loss of power takes can be chosen, see [PowerLoss].
+	// CanChooseLoss: the data that a power loss drops can be selected; see [PowerLoss].
 	CanChooseLoss Capability = "choose loss"
-	// CanRot: records at rest can be spoiled. CanDelayDisk: syncs can be made
-	// slow.
+	// CanRot: stored records can be corrupted. CanDelayDisk: syncs can be delayed.
 	CanRot       Capability = "rot"
 	CanDelayDisk Capability = "delay disk"
-	// CanIgnoreSyncs: a disk can lie. CanAlterDisk: files can be truncated and rolled back.
+	// CanIgnoreSyncs: a disk can ignore syncs. CanAlterDisk: files can be truncated and rolled back.
 	CanIgnoreSyncs Capability = "ignore syncs"
 	CanAlterDisk   Capability = "alter disk"
 	// CanFailDisk: calls to a disk can fail, with EIO or ENOSPC.
@@ -265,44 +248,40 @@ const (
 	CanTerminate Capability = "stop"
 	// CanSuspend: processes can be paused by SIGSTOP.
 	CanSuspend Capability = "suspend"
-	// CanReconfigure: the system's members can be changed, see
-	// [CheckReconfigurable].
+	// CanReconfigure: the system's membership can be changed; see [CheckReconfigurable].
 	CanReconfigure Capability = "reconfigure"
 )
 
-// Observed is a World that can be looked at without anything happening in it.
+// Observed is a World that can be inspected without advancing or affecting it.
 type Observed interface {
-	// Observe calls f at this instant. f must not wait for anything.
+	// Observe calls f at the current instant. f must not block.
 	Observe(ctx context.Context, f func(ctx context.Context) error) error
 }
 
-// Executor is how the runner sees time and concurrency. In the simulator it is
-// the event queue on virtual time, where tasks are coroutines that run one at
-// a time; elsewhere it is the monotonic clock and goroutines.
+// Executor provides time and concurrency to the runner. In a simulated world it is an event queue
+// on virtual time, and tasks are coroutines that run one at a time. In other worlds it uses the
+// monotonic clock and goroutines.
 //
-// Invoke and Wait are called by the runner only, from one goroutine.
+// Only the runner calls Invoke and Wait, from one goroutine.
 type Executor interface {
-	// Now is nanoseconds since the world's clock started; it never goes
-	// back.
+	// Now returns the nanoseconds since the world's clock started. It never decreases.
 	Now() int64
-	// Cooperative reports that workers and tasks take turns: one that blocks on anything
-	// but the world's own methods stops all of it, its clock too.
+	// Cooperative reports whether workers and tasks run one at a time. If so, one that blocks
+	// outside the world's methods stops the whole world, including its clock.
 	Cooperative() bool
-	// Workers prepares n workers, each of which runs do for the invocations
-	// it is given, one at a time. It is called once.
+	// Workers prepares n workers, each of which calls do for its invocations, one at a time. It is
+	// called once.
 	Workers(n int, do func(ctx context.Context, worker int, op *history.Op) error)
-	// Invoke hands an operation to an idle worker and returns at once. The
-	// op's pointer stays the executor's until Wait gives it back.
+	// Invoke passes an operation to an idle worker and returns immediately. The executor owns op
+	// until Wait returns it.
 	Invoke(worker int, timeout time.Duration, op *history.Op)
-	// Wait returns when at least one completion is there or the time is
-	// until, whichever is first, with all completions so far appended to
-	// buf. It returns early, with an error, when ctx is done.
+	// Wait blocks until an operation completes or the time reaches until, and appends all
+	// completions so far to buf. It returns early with an error when ctx is done.
 	Wait(ctx context.Context, until int64, buf []Completion) ([]Completion, error)
 	// Go starts a task. Its context carries the task, and is done when the
 	// world is closed or ctx is.
 	Go(ctx context.Context, f func(ctx context.Context))
-	// All runs f for 0 to n-1 as tasks, all at the same time, and waits for
-	// them. The error joins theirs.
+	// All runs f for 0 to n-1 as concurrent tasks, waits for them, and joins their errors.
 	All(ctx context.Context, n int, f func(ctx context.Context, i int) error) error
 	// Sleep blocks the calling task. It returns ctx's error if ctx is done
 	// first.
@@ -314,10 +293,10 @@ type Executor interface {
 	Await(ctx context.Context, f func(ctx context.Context) error) error
 }
 
-// Completion is an operation that has come back.
+// Completion is a completed operation.
 type Completion struct {
 	Worker int
-	Op     *history.Op // with Out set where the function has an output
+	Op     *history.Op // with Out set if the function has an output
 	Err    error       // see Client.Invoke
-	At     int64       // nanoseconds, when the client had its answer
+	At     int64       // when the client received the response, in nanoseconds
 }

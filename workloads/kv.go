@@ -103,7 +103,7 @@ func (o *over) Open(ctx context.Context, w harness.World, node int) (harness.Cli
 	}
 	kv, ok := c.(KV)
 	if !ok {
-		return nil, fmt.Errorf("the workload %s is made of gets, puts and compare-and-sets, and the client of %s (a %T) is no workloads.KV: %w", o.name, o.Name(), c, errors.ErrUnsupported)
+		return nil, fmt.Errorf("the %s workload needs get, put and compare-and-set, but the client of %s (a %T) does not implement workloads.KV: %w", o.name, o.Name(), c, errors.ErrUnsupported)
 	}
 	return &closing{o.layer.open(kv, place{node, w}), c}, nil
 }

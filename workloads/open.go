@@ -69,7 +69,7 @@ func withoutCAS(kv KV) KV {
 type noCAS struct{ KV }
 
 func (noCAS) CAS(context.Context, string, string, string) (bool, error) {
-	panic("the workload compares and sets, and the setting does not say CAS: take one that does, and set the workload's NeedsCAS")
+	panic("the workload uses compare-and-set, but the setting does not declare CAS: use a setting that does, and set the workload's NeedsCAS")
 }
 
 // kindsDrawn returns the kinds of a thousand open operations, each once.
@@ -112,7 +112,7 @@ func (c openClient) InvokeOpen(ctx context.Context, key, input string) (string, 
 }
 
 func (openClient) Invoke(_ context.Context, _ string, op *history.Op) error {
-	return cannot("of a user's model", op.F)
+	return cannot("operations of a user-defined model", op.F)
 }
 
 func (c openClient) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {

@@ -26,7 +26,7 @@ func ParseReread(text string) (r Reread, err error) {
 	r.From, errs[1] = time.ParseDuration(from)
 	r.To, errs[2] = time.ParseDuration(to)
 	if errs != [3]error{} || r.Key < 0 || r.To <= r.From {
-		return Reread{}, fmt.Errorf("%q says no key and time: write 17@1.2s-1.6s to read only the key 17 from 1.2 s to 1.6 s", text)
+		return Reread{}, fmt.Errorf("%q is not a key and a time range: for example, 17@1.2s-1.6s reads only key 17 from 1.2 s to 1.6 s", text)
 	}
 	return r, nil
 }

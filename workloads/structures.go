@@ -13,18 +13,18 @@ var brokerClaims = []checkers.Claim{checkers.Linearizable, checkers.Recovers, ch
 
 // structures are the workloads of data structures, each with the name of its model.
 var structures = durable([]Workload{
-	container(checkers.ModelQueue, "elements pass through queues, first in, first out", history.Dequeue, history.Enqueue),
-	container(checkers.ModelStack, "elements pass through stacks, last in, first out", history.Pop, history.Push),
-	container(checkers.ModelPriorityQueue, "elements pass through queues, the least first", history.Dequeue, history.Enqueue),
-	container(checkers.ModelMultiset, "elements pass through queues in any order", history.Dequeue, history.Enqueue),
-	structure(logLoad, Workload{Name: checkers.ModelLog, Doc: "records are sent to logs, and polled from offsets",
+	container(checkers.ModelQueue, "enqueues and dequeues on FIFO queues", history.Dequeue, history.Enqueue),
+	container(checkers.ModelStack, "pushes and pops on stacks", history.Pop, history.Push),
+	container(checkers.ModelPriorityQueue, "enqueues and dequeues on priority queues, smallest first", history.Dequeue, history.Enqueue),
+	container(checkers.ModelMultiset, "enqueues and dequeues on unordered queues", history.Dequeue, history.Enqueue),
+	structure(logLoad, Workload{Name: checkers.ModelLog, Doc: "sends to logs, and polls from offsets",
 		Kinds: []history.F{history.Poll, history.Send}, Claims: brokerClaims}),
-	structure(uniqueLoad, Workload{Name: checkers.ModelUniqueIDs, Doc: "identifiers are generated, none of them twice",
+	structure(uniqueLoad, Workload{Name: checkers.ModelUniqueIDs, Doc: "requests for unique identifiers",
 		Kinds: []history.F{history.Generate}, Claims: []checkers.Claim{checkers.Linearizable, checkers.Recovers, checkers.NoDuplicates}}),
 	// Without recovers: a healthy semaphore refuses too.
-	structure(semaphoreLoad, Workload{Name: checkers.ModelSemaphore, Doc: "semaphores of two permits are acquired and released",
+	structure(semaphoreLoad, Workload{Name: checkers.ModelSemaphore, Doc: "acquires and releases of semaphores with two permits",
 		Kinds: []history.F{history.Acquire, history.Release}, Claims: []checkers.Claim{checkers.Linearizable}}),
-	structure(maxRegisterLoad, Workload{Name: checkers.ModelMaxRegister, Doc: "registers keep the greatest value, and are read",
+	structure(maxRegisterLoad, Workload{Name: checkers.ModelMaxRegister, Doc: "writes and reads of registers that keep the maximum",
 		Kinds: []history.F{history.Read, history.Raise}, Claims: []checkers.Claim{checkers.Linearizable, checkers.Recovers}}),
 })
 

@@ -9,15 +9,15 @@ import (
 
 // transactional are the built-in workloads that need transactions.
 var transactional = durable([]Workload{
-	isolated("txn-append", "transactions append to lists, and read them", TxnAppend, checkers.StrictSerializable),
-	isolated("txn-wr", "transactions write registers, and read them", TxnWR, checkers.StrictSerializable),
-	isolated("txn-mixed", "transactions on lists and registers at once", TxnMixed, checkers.StrictSerializable),
-	{Name: "txn-bank", Doc: "transactions move money between keys, and read all", NeedsTxn: true,
+	isolated("txn-append", "transactions that append to and read lists", TxnAppend, checkers.StrictSerializable),
+	isolated("txn-wr", "transactions that write and read registers", TxnWR, checkers.StrictSerializable),
+	isolated("txn-mixed", "transactions on both lists and registers", TxnMixed, checkers.StrictSerializable),
+	{Name: "txn-bank", Doc: "transactions that transfer money or read all accounts", NeedsTxn: true,
 		Kinds: []history.F{history.ReadAll, history.Transfer}, Judge: judgeBank,
 		Claims: []checkers.Claim{checkers.Recovers, checkers.Conserved}, Also: []checkers.Claim{checkers.Linearizable},
 		Make: func(o Options) Layered { return TxnBank(BankOptions{RegisterOptions: o.RegisterOptions}) }},
-	isolated("long-fork", "transactions append to one list, or read two", LongFork, checkers.SnapshotIsolation),
-	isolated("write-skew", "transactions read two lists, and append to one", WriteSkew, checkers.Serializable),
+	isolated("long-fork", "transactions that append to one list or read two", LongFork, checkers.SnapshotIsolation),
+	isolated("write-skew", "transactions that read two lists and append to one", WriteSkew, checkers.Serializable),
 })
 
 // isolated returns a workload that is judged by an isolation level, and can be by all others.

@@ -9,33 +9,33 @@ func (u Use) Breaks(c checkers.Claim) string {
 	case UseBlind:
 		switch c {
 		case checkers.Linearizable, checkers.NoLostWrites, checkers.NoLostElements, checkers.Counted:
-			return "two clients read one value, and the put of one overwrites what the other has added"
+			return "two clients read the same value, and one client's put overwrites what the other added"
 		case checkers.NoDuplicates:
-			return "two clients read one value, and both take the same from it"
+			return "two clients read the same value, and both remove the same element from it"
 		}
 	case UseSpread:
 		switch c {
 		case checkers.Linearizable:
-			return "a transfer changes two keys one after the other, and others come between"
+			return "a transfer updates two keys in sequence, and other operations run in between"
 		case checkers.NoLostWrites:
-			return "two transfers read one account, and the put of one overwrites that of the other"
+			return "two transfers read the same account, and one put overwrites the other"
 		case checkers.Conserved:
-			return "a read sees one account before a transfer and another after it, and of two transfers at a time one account keeps half"
+			return "a read sees one account before a transfer and another after it, and concurrent transfers can be applied only in part"
 		}
 	case UsePosted:
 		if c == checkers.Linearizable {
-			return "a timeline is read post by post, at no one instant"
+			return "a timeline is read one post at a time, not atomically"
 		}
 	case UseCached:
 		switch c {
 		case checkers.Linearizable, checkers.FreshReads:
-			return "a glance shows what was fetched last, whatever the ledger says"
+			return "a glance shows the cached balance, regardless of the ledger"
 		case checkers.Converges:
-			return "nobody tells a cache what has changed: it shows what was fetched last until somebody opens the details"
+			return "the cache is never invalidated: it shows the last fetched balance until a client opens the details"
 		}
 	case UseLeased, UseFenced:
 		if c == checkers.Recovers {
-			return "who waits for a lock gets it when nobody else does, and nothing bounds for how long"
+			return "a waiting client gets the lock only if no other client takes it first, so the wait is unbounded"
 		}
 	}
 	return ""
@@ -45,7 +45,7 @@ func (u Use) Breaks(c checkers.Claim) string {
 // lock that is a lease can end before its holder knows; "" if none can.
 func (u Use) Outlived(c checkers.Claim) string {
 	if u == UseLeased && (c == checkers.Linearizable || c == checkers.NoLostWrites || c == checkers.NoLostElements) {
-		return "a write that a fault holds up lands after its lease has ended, on top of the next holder's"
+		return "a write delayed by a fault is applied after its lease has expired, and overwrites the next holder's write"
 	}
 	return ""
 }

@@ -116,7 +116,7 @@ func Define(w Workload) {
 		panic(fmt.Sprintf("workloads: %s needs Make and Kinds", w.Name))
 	}
 	if _, err := ByName(w.Name); err == nil {
-		panic(fmt.Sprintf("workloads: there is a workload %s already", w.Name))
+		panic(fmt.Sprintf("workloads: the workload %s is already registered", w.Name))
 	}
 	at, _ := slices.BinarySearchFunc(defined, w.Name, func(d Workload, name string) int { return strings.Compare(d.Name, name) })
 	defined = slices.Insert(defined, at, w)
@@ -184,24 +184,24 @@ var builtin = durable([]Workload{
 		// The model has all of the register's operations.
 		Kinds: []history.F{history.Read, history.Write}, Judge: model(checkers.ModelCASRegister),
 		Make: func(o Options) Layered { return Layered{Workload: Register(o.RegisterOptions)} }},
-	{Name: "cas-register", Doc: "the same with compare-and-set", Tunable: true, NeedsCAS: true,
+	{Name: "cas-register", Doc: "reads, writes and compare-and-set on registers", Tunable: true, NeedsCAS: true,
 		Kinds: []history.F{history.Read, history.Write, history.CAS}, Judge: model(checkers.ModelCASRegister),
 		Make: func(o Options) Layered {
 			return Layered{Workload: CASRegister(CASRegisterOptions{RegisterOptions: o.RegisterOptions, Speculate: o.Speculate})}
 		}},
-	{Name: "set", Doc: "elements join sets, which are read whole",
+	{Name: "set", Doc: "adds to sets, and reads of whole sets",
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelSet),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostElements, checkers.Recovers},
 		Make:   collectionOf(Set), Use: UseChanged, Blind: UseBlind},
-	{Name: "counter", Doc: "counters are increased by one, and read",
+	{Name: "counter", Doc: "increments and reads of counters",
 		Kinds: []history.F{history.Read, history.Add}, Judge: model(checkers.ModelCounter),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.Recovers, checkers.Counted},
 		Make:   collectionOf(Counter), Use: UseChanged, Blind: UseBlind},
-	{Name: "append", Doc: "elements join the ends of lists, which are read whole",
+	{Name: "append", Doc: "appends to lists, and reads of whole lists",
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelList),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostElements, checkers.Recovers},
 		Make:   collectionOf(Append), Use: UseChanged, Blind: UseBlind},
-	{Name: "bank", Doc: "money moves between accounts, whose balances are read together",
+	{Name: "bank", Doc: "transfers between accounts, and reads of all balances",
 		Kinds:  []history.F{history.ReadAll, history.Transfer},
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.Recovers, checkers.Conserved},
 		Judge:  judgeBank,
@@ -221,15 +221,15 @@ var builtin = durable([]Workload{
 		Judge:  func(o *checkers.JudgeOptions) { o.Durability.Caches = true },
 		Make:   func(o Options) Layered { return Balance(BalanceOptions{RegisterOptions: o.RegisterOptions}) },
 		Use:    UseCached, Blind: UseCached},
-	{Name: "lock", Doc: "elements join lists under locks that are leases", NeedsCAS: true,
+	{Name: "lock", Doc: "appends to lists under leased locks", NeedsCAS: true,
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelList),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostElements}, Also: []checkers.Claim{checkers.Recovers},
 		Make: lockOf(false), Use: UseLeased},
-	{Name: "lock-fenced", Doc: "the same, and the lists refuse old fencing tokens", NeedsCAS: true,
+	{Name: "lock-fenced", Doc: "appends under leased locks, with fencing tokens", NeedsCAS: true,
 		Kinds: []history.F{history.ReadAll, history.Add}, Judge: model(checkers.ModelList),
 		Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostElements}, Also: []checkers.Claim{checkers.Recovers},
 		Make: lockOf(true), Use: UseFenced},
-	{Name: "siblings", Doc: "all values of keys are read, and writes replace what was read", Tunable: true,
+	{Name: "siblings", Doc: "reads of all siblings, and writes that replace them", Tunable: true,
 		Kinds:  []history.F{history.ReadAll, history.Write, history.Add},
 		Claims: []checkers.Claim{checkers.FreshReads, checkers.NoLostWrites, checkers.Converges, checkers.Recovers},
 		Also:   []checkers.Claim{checkers.Linearizable, checkers.Available},

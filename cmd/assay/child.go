@@ -78,7 +78,7 @@ func (c *child) await(ctx context.Context, connect func(addr string) *client.Cli
 		select {
 		case n := <-ended:
 			n.pid = 0
-			return fmt.Errorf("cluster: node %d has ended: %w: %s", n.id, n.err, lastLine(n.log))
+			return fmt.Errorf("cluster: node %d exited: %w: %s", n.id, n.err, lastLine(n.log))
 		case <-ctx.Done():
 			return fmt.Errorf("cluster: node %d is not ready: %w: %w: %s", c.id, context.Cause(ctx), err, lastLine(c.log))
 		case <-time.After(5 * time.Millisecond):

@@ -60,14 +60,14 @@ func clusterCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.IntVar(&l.nodes, "nodes", l.nodes, "how many nodes")
-	f.IntVar(&l.n, "n", 0, "replicas of a key; 0: all nodes")
-	f.StringVar(&l.setting, "setting", l.setting, "how they replicate; assay matrix compares the settings")
-	f.StringVar(&l.dir, "dir", l.dir, "directory for data, settings and logs, which is kept; none: a temporary one, removed at the end")
-	f.IntVar(&l.port, "port", l.port, "first of two ports a node: one for nodes, one for clients; 0: whatever is free")
-	f.DurationVar(&l.collect, "collect", l.collect, "time from one collection of the tombstones of deleted keys to the next; 0, or without --gossip: they are kept")
-	f.DurationVar(&l.gossip, "gossip", l.gossip, "how often nodes tell each other who is alive and who belongs to the cluster, so that nodes can be added and removed; 0: never")
-	f.BoolVar(&l.tls, "tls", l.tls, "make throw-away certificates, and take connections with one of them only")
+	f.IntVar(&l.nodes, "nodes", l.nodes, "number of nodes")
+	f.IntVar(&l.n, "n", 0, "replicas per key; 0: all nodes")
+	f.StringVar(&l.setting, "setting", l.setting, "replication setting; assay matrix compares the settings")
+	f.StringVar(&l.dir, "dir", l.dir, "directory for data, settings and logs, kept after exit; empty: a temporary directory")
+	f.IntVar(&l.port, "port", l.port, "first port; each node uses two, for peers and for clients; 0: any free ports")
+	f.DurationVar(&l.collect, "collect", l.collect, "interval between tombstone collections; with 0, or without --gossip, tombstones are kept")
+	f.DurationVar(&l.gossip, "gossip", l.gossip, "interval between gossip messages, which let nodes join and leave; 0: fixed membership")
+	f.BoolVar(&l.tls, "tls", l.tls, "generate temporary certificates and require mutual TLS")
 	l.log.RegisterFlags(f)
 	return c
 }
@@ -78,7 +78,7 @@ func (l *localCluster) bounded() error {
 	return rangecheck.First(
 		rangecheck.Range[int]{Flag: "nodes", Least: 1, Most: experiment.MaxNodes}.Check(l.nodes),
 		rangecheck.Range[int]{Flag: "n", Most: experiment.MaxNodes, Or: "0: all nodes"}.Check(l.n),
-		rangecheck.Range[int]{Flag: "port", Most: lastPort, Or: "0: whatever is free"}.Check(l.port),
+		rangecheck.Range[int]{Flag: "port", Most: lastPort, Or: "0: any free ports"}.Check(l.port),
 		rangecheck.Range[time.Duration]{Flag: "gossip", Most: rangecheck.Longest, Or: "0: never"}.Check(l.gossip),
 		rangecheck.Range[time.Duration]{Flag: "collect", Most: rangecheck.Longest, Or: "0: never"}.Check(l.collect),
 	)
@@ -104,13 +104,13 @@ func (l *localCluster) run(ctx context.Context, out io.Writer) (err error) {
 	if err := profile.Validate(l.nodes); err != nil {
 		return fmt.Errorf("cluster: --nodes, --n: %w", err)
 	}
-	end := "Ctrl-C ends it."
+	end := "Press Ctrl-C to stop the cluster."
 	if l.dir == "" {
 		if l.dir, err = os.MkdirTemp("", "assay-cluster-"); err != nil {
-			return fmt.Errorf("cluster: a directory for the data: %w (or give one with --dir)", err)
+			return fmt.Errorf("cluster: create a data directory: %w (or specify one with --dir)", err)
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(l.dir)) }()
-		end = "Ctrl-C ends it and removes the data."
+		end = "Press Ctrl-C to stop the cluster and remove its data."
 	} else if err := os.MkdirAll(l.dir, 0o755); err != nil {
 		return fmt.Errorf("cluster: --dir: %w", err)
 	}
@@ -138,7 +138,7 @@ func (l *localCluster) run(ctx context.Context, out io.Writer) (err error) {
 			return err
 		}
 	}
-	fmt.Fprintf(out, "%d nodes with the setting %s serve after %v; data, settings and logs are in %s\n\n",
+	fmt.Fprintf(out, "%d nodes with the setting %s are ready after %v; data, settings and logs are in %s\n\n",
 		l.nodes, l.setting, time.Since(began).Round(time.Millisecond), l.dir)
 	l.tell(out, nodes)
 	fmt.Fprintln(out, end)
@@ -148,9 +148,9 @@ func (l *localCluster) run(ctx context.Context, out io.Writer) (err error) {
 			return nil
 		case n := <-ended:
 			n.pid = 0
-			fmt.Fprintf(out, "node %d has ended: %v", n.id, n.err)
+			fmt.Fprintf(out, "node %d exited: %v", n.id, n.err)
 			if restartSignal != nil {
-				fmt.Fprintf(out, "; start it again: kill -USR1 %d", os.Getpid())
+				fmt.Fprintf(out, "; to restart it: kill -USR1 %d", os.Getpid())
 			}
 			fmt.Fprintln(out)
 		case <-restart:
@@ -161,7 +161,7 @@ func (l *localCluster) run(ctx context.Context, out io.Writer) (err error) {
 				if err := n.start(ended); err != nil {
 					return err
 				}
-				fmt.Fprintf(out, "node %d is started again: pid %d\n", n.id, n.pid)
+				fmt.Fprintf(out, "node %d restarted: pid %d\n", n.id, n.pid)
 			}
 		}
 	}
@@ -176,7 +176,7 @@ func (l *localCluster) prepare(profile sut.Profile) ([]*child, func(addr string)
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return nil, nil, fmt.Errorf("cluster: this program's file, to start nodes of: %w", err)
+		return nil, nil, fmt.Errorf("cluster: locate this executable to start the nodes: %w", err)
 	}
 	connect := client.New
 	var authority *trust.Authority
@@ -250,7 +250,7 @@ func (l *localCluster) addresses() (peers, clients []string, err error) {
 		}
 		listener, err := net.Listen("tcp", net.JoinHostPort(loopback, strconv.Itoa(port)))
 		if err != nil {
-			return nil, nil, fmt.Errorf("cluster: a port is taken: %w (give the first of %d free ones with --port, or --port 0)", err, 2*all)
+			return nil, nil, fmt.Errorf("cluster: a port is in use: %w (set --port to the first of %d free ports, or use --port 0)", err, 2*all)
 		}
 		defer listener.Close() // not earlier: 0 shall give a new one each time
 		if addr := listener.Addr().String(); i%2 == 0 {
@@ -299,7 +299,7 @@ Kill a node, and see who still answers:
 `, l.spare, members, l.nodes, l.spareAddr, last.id)
 	}
 	if restartSignal != nil {
-		fmt.Fprintf(out, "Start what is down again:\n  kill -USR1 %d\n", os.Getpid())
+		fmt.Fprintf(out, "Restart the nodes that are down:\n  kill -USR1 %d\n", os.Getpid())
 	}
 	fmt.Fprintln(out)
 }

@@ -58,10 +58,10 @@ func membersCommand() *cobra.Command {
 	f := show.PersistentFlags()
 	f.StringVar(&m.node, "node", m.node, "host:port at which a member listens for clients")
 	f.DurationVar(&m.limit, "timeout", m.limit, "how long to wait for a change")
-	f.StringVar(&m.tls.CA, "tls-ca", "", "PEM file of the authority that the cluster trusts; none: no TLS")
-	f.StringVar(&m.tls.Cert, "tls-cert", "", "PEM file of a certificate for clients")
-	f.StringVar(&m.tls.Key, "tls-key", "", "PEM file of its private key")
-	show.Flags().BoolVar(&m.asJSON, "json", false, "print what the node answers, as JSON")
+	f.StringVar(&m.tls.CA, "tls-ca", "", "PEM file of the CA that the cluster trusts; empty: no TLS")
+	f.StringVar(&m.tls.Cert, "tls-cert", "", "PEM file of a client certificate")
+	f.StringVar(&m.tls.Key, "tls-key", "", "PEM file of the certificate's private key")
+	show.Flags().BoolVar(&m.asJSON, "json", false, "print the node's response as JSON")
 	change := func(use, short string, args cobra.PositionalArgs, parse func(args []string) (httpapi.Change, error)) *cobra.Command {
 		c := &cobra.Command{
 			Use: use, Short: short, Args: args,
@@ -74,7 +74,7 @@ func membersCommand() *cobra.Command {
 				return m.change(c.Context(), c.OutOrStdout(), change)
 			},
 		}
-		c.Flags().BoolVar(&m.noWait, "no-wait", false, "return when the change is certain, before it is through")
+		c.Flags().BoolVar(&m.noWait, "no-wait", false, "return when the change is committed, before it is complete")
 		return c
 	}
 	add := change("add ID=HOST:PORT…", "add nodes", cobra.MinimumNArgs(1), func(args []string) (httpapi.Change, error) {
@@ -83,11 +83,11 @@ func membersCommand() *cobra.Command {
 	remove := change("remove ID…", "remove nodes", cobra.MinimumNArgs(1), func(args []string) (httpapi.Change, error) {
 		return parseChange(args, nil)
 	})
-	replace := change("replace ID ID=HOST:PORT", "put a new node in the place of another", cobra.ExactArgs(2), func(args []string) (httpapi.Change, error) {
+	replace := change("replace ID ID=HOST:PORT", "replace a node with a new one", cobra.ExactArgs(2), func(args []string) (httpapi.Change, error) {
 		return parseChange(args[:1], args[1:])
 	})
 	for _, c := range []*cobra.Command{remove, replace} {
-		c.Flags().BoolVar(&m.lost, "lost", false, "the disks of the removed nodes are gone: wait for nothing that only they had")
+		c.Flags().BoolVar(&m.lost, "lost", false, "the disks of the removed nodes are lost: do not wait for records that only they had")
 	}
 	show.AddCommand(add, remove, replace)
 	return show
@@ -100,7 +100,7 @@ func parseChange(remove, add []string) (httpapi.Change, error) {
 	for _, word := range remove {
 		id, err := strconv.ParseUint(word, 10, 32)
 		if err != nil {
-			return change, fmt.Errorf("members: %q is no number of a node", word)
+			return change, fmt.Errorf("members: %q is not a node number", word)
 		}
 		change.Remove = append(change.Remove, uint32(id))
 	}
@@ -108,7 +108,7 @@ func parseChange(remove, add []string) (httpapi.Change, error) {
 		number, addr, ok := strings.Cut(word, "=")
 		id, err := strconv.ParseUint(number, 10, 32)
 		if !ok || err != nil {
-			return change, fmt.Errorf("members: %q is no new node: write its number and the address at which other nodes reach it, for example 3=10.0.0.4:7800", word)
+			return change, fmt.Errorf("members: %q is not ID=HOST:PORT: use the new node's number and the address at which other nodes reach it, for example 3=10.0.0.4:7800", word)
 		}
 		change.Add = append(change.Add, httpapi.NewMember{ID: uint32(id), Addr: addr})
 	}
@@ -165,7 +165,7 @@ func printMembers(out io.Writer, members *httpapi.Members) error {
 		state = "changing"
 	}
 	if members.Epoch == 0 && members.Member {
-		state = "these nodes do not gossip, so they are the members for good"
+		state = "these nodes do not gossip, so the membership is fixed"
 	}
 	_, err := fmt.Fprintf(out, "epoch %d, %s\n", members.Epoch, state)
 	return err
@@ -196,14 +196,14 @@ func (m *membersFlags) change(ctx context.Context, out io.Writer, change httpapi
 		return err
 	}
 	if m.noWait {
-		fmt.Fprintln(out, "the change is certain; see assay members")
+		fmt.Fprintln(out, "the change is committed; see assay members")
 		return nil
 	}
 	told := ""
 	for {
 		members, err := c.Members(ctx)
 		if err != nil {
-			return fmt.Errorf("members: the change is certain, but whether it is through is not known: %w", err)
+			return fmt.Errorf("members: the change is committed, but may not be complete: %w", err)
 		}
 		if changed(&members, change) {
 			return printMembers(out, &members)
@@ -215,7 +215,7 @@ func (m *membersFlags) change(ctx context.Context, out io.Writer, change httpapi
 		select {
 		case <-time.After(membersPoll):
 		case <-ctx.Done():
-			return fmt.Errorf("members: the change is certain, and not through after %s: %s", textfmt.Span(m.limit), told)
+			return fmt.Errorf("members: the change is committed, but not complete after %s: %s", textfmt.Span(m.limit), told)
 		}
 	}
 }
@@ -250,5 +250,5 @@ func waitingFor(members *httpapi.Members) string {
 	if len(names) == 0 {
 		return "waiting until the members agree"
 	}
-	return "waiting until the records of node " + strings.Join(names, ", ") + " are where they are going to be"
+	return "waiting until the records of node " + strings.Join(names, ", ") + " have been moved"
 }

@@ -42,7 +42,7 @@ func nodeCommand() *cobra.Command {
 		},
 	}
 	line.RegisterFlags(c.Flags())
-	c.Flags().BoolVar(&attached, attachedFlag, false, "end when stdin does, as it does with the process that holds its other end")
+	c.Flags().BoolVar(&attached, attachedFlag, false, "exit when stdin is closed, as it is when the parent process exits")
 	return c
 }
 

@@ -83,7 +83,7 @@ func (h *History) validOutput(o *Op) error {
 	case !o.F.ReturnsList():
 		return h.validValue(o.Out)
 	case o.Out < 0 || int64(o.Out) >= int64(len(h.Lists)):
-		return fmt.Errorf("answers with list %v, but there are %d", o.Out, len(h.Lists))
+		return fmt.Errorf("returns list %v, but there are %d", o.Out, len(h.Lists))
 	case o.F == ReadAll:
 		return h.validList(h.Lists[o.Out])
 	}

@@ -29,7 +29,7 @@ type decoder struct {
 	emitted Event // reused, since a sink keeps no pointer
 }
 
-var errShort = errors.New("an event is cut off inside a chunk")
+var errShort = errors.New("an event is truncated inside a chunk")
 
 // chunk applies the events of one chunk. At an error the history holds
 // everything before the event that is wrong.
@@ -43,14 +43,14 @@ func (d *decoder) chunk(c *chunk) error {
 		tag := d.buf[0]
 		d.buf = d.buf[1:]
 		if tag == evInvoke && d.n-before == int(c.ops) {
-			return fmt.Errorf("a chunk holds more than the %d invocations it states", c.ops)
+			return fmt.Errorf("a chunk holds more than the %d invocations that it declares", c.ops)
 		}
 		if d.event(tag); d.err != nil {
 			return d.err
 		}
 	}
 	if got := d.n - before; got != int(c.ops) {
-		return fmt.Errorf("a chunk holds %d invocations and states %d", got, c.ops)
+		return fmt.Errorf("a chunk holds %d invocations but declares %d", got, c.ops)
 	}
 	return nil
 }
@@ -222,13 +222,13 @@ func (d *decoder) served() {
 		return
 	}
 	if back >= uint64(d.n) || node >= math.MaxInt16 {
-		d.fail("a server of an operation that was not invoked, or a node out of range")
+		d.fail("a server event refers to an operation that was not invoked, or to a node out of range")
 		return
 	}
 	id := d.n - 1 - int(back)
 	o, ok := d.opened(id)
 	if !ok {
-		d.fail("operation %d gets a server after its completion", id)
+		d.fail("operation %d has a server event after its completion", id)
 		return
 	}
 	o.ServedBy(int(node))
@@ -311,7 +311,7 @@ func (d *decoder) fault() {
 func (d *decoder) faultRef() *Fault {
 	i := d.uint()
 	if d.err == nil && i >= uint64(len(d.h.Faults)) {
-		d.fail("proof for a fault that was not started")
+		d.fail("evidence for a fault that was not started")
 	}
 	if d.err != nil {
 		return nil

@@ -131,5 +131,5 @@ type CutError struct {
 }
 
 func (e *CutError) Error() string {
-	return fmt.Sprintf("history is cut at byte %d: %s; what stands before it was read", e.Offset, e.Reason)
+	return fmt.Sprintf("history is truncated at byte %d: %s; the data before that was read", e.Offset, e.Reason)
 }

@@ -33,7 +33,7 @@ func (r *Recorder) SetModel(name string) {
 		return
 	}
 	if r.tables.Model != "" {
-		r.misuse("the model %s after the model %s; a history has one", name, r.tables.Model)
+		r.misuse("model %s follows model %s; a history has only one model", name, r.tables.Model)
 		return
 	}
 	r.tables.Model = name

@@ -43,12 +43,12 @@ func newChunkReader(r io.Reader) (*chunkReader, error) {
 	var head [headerSize]byte
 	if n, err := io.ReadFull(r, head[:]); err != nil {
 		if err == io.EOF || err == io.ErrUnexpectedEOF {
-			return nil, fmt.Errorf("read history: %d bytes are no history: the header alone is %d", n, headerSize)
+			return nil, fmt.Errorf("read history: %d bytes are too short for a history: the header alone has %d", n, headerSize)
 		}
 		return nil, fmt.Errorf("read history: %w", err)
 	}
 	if string(head[:len(Magic)]) != Magic {
-		return nil, errors.New("read history: this is no assay history file (wrong first bytes)")
+		return nil, errors.New("read history: not an assay history file (wrong magic bytes)")
 	}
 	v := binary.LittleEndian.Uint32(head[len(Magic):])
 	if err := formats.History.Check("the file", int(v)); err != nil {
@@ -117,7 +117,7 @@ func (c *chunkReader) next() (*chunk, error) {
 		return stop("a chunk's checksum is wrong")
 	}
 	if n := binary.LittleEndian.Uint32(whole[8:]); c.numbered && n != c.number {
-		return stop(fmt.Sprintf("chunk %d stands where chunk %d should", n, c.number))
+		return stop(fmt.Sprintf("found chunk %d, expected chunk %d", n, c.number))
 	}
 	c.number++
 	found := &chunk{payload: c.payload.Bytes(), ops: ops, offset: c.offset}

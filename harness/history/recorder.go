@@ -201,7 +201,7 @@ func (r *Recorder) Served(id, node int) {
 		return
 	}
 	if _, ok := r.open[id]; !ok || node < 0 || node >= math.MaxInt16 {
-		r.misuse("operation %d, served by node %d: it is not in flight, or there is no such node", id, node)
+		r.misuse("operation %d, served by node %d: the operation is not in flight, or the node does not exist", id, node)
 		return
 	}
 	r.enc.served(id, node)
@@ -328,7 +328,7 @@ func (r *Recorder) proof(id int, p Proof, record func()) {
 		return
 	}
 	if id < 0 || id >= len(r.tables.Faults) {
-		r.misuse("proof for fault %d, which was not started", id)
+		r.misuse("evidence for fault %d, which was not started", id)
 		return
 	}
 	record()

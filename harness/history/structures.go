@@ -39,13 +39,13 @@ func (h *History) Polled(o *Op) (r Records, end bool) {
 func (h *History) validArguments(o *Op) error {
 	switch {
 	case o.F == Raise && len(h.Texts) > 0:
-		return fmt.Errorf("a %v is of numbers, and the history has texts", o.F)
+		return fmt.Errorf("a %v needs numeric values, but the history has text values", o.F)
 	case o.F == Poll && (o.Arg < 0 || o.Arg2 < 0 && o.Part() == 0):
-		return fmt.Errorf("polls %v records from offset %v; neither may be below 0", o.Arg2, o.Arg)
+		return fmt.Errorf("polls %v records from offset %v; neither may be negative", o.Arg2, o.Arg)
 	case o.F == Poll:
 		return nil
 	case o.Arg == Nil && o.F != Send: // a record may have no value
-		return fmt.Errorf("%v of nil, which is no value", o.F)
+		return fmt.Errorf("%v of nil: a value is required", o.F)
 	}
 	return h.validValue(o.Arg)
 }

@@ -57,13 +57,13 @@ func (h *History) validTxn(t Txn) error {
 		var err error
 		switch {
 		case m.F != Read && m.F != Write && m.F != Append && m.F != ReadAll:
-			err = fmt.Errorf("a transaction cannot %v, only read and write registers, and append to and read lists", m.F)
+			err = fmt.Errorf("a transaction cannot %v: it can only read and write registers, and append to and read lists", m.F)
 		case m.Key < 0 || int(m.Key) >= len(h.Keys):
 			err = fmt.Errorf("key %d, but there are %d keys", m.Key, len(h.Keys))
 		case m.F == ReadAll:
 			err = h.validList(m.List)
 		case len(m.List) > 0:
-			err = fmt.Errorf("a %v has no list; a list is read by %v", m.F, ReadAll)
+			err = fmt.Errorf("a %v cannot have a list; lists are read by %v", m.F, ReadAll)
 		default:
 			err = h.validValue(m.Value)
 		}

@@ -23,7 +23,7 @@ func (h *History) Validate() error {
 		}
 	}
 	if len(h.Errors) > 0 && h.Errors[0] != "" {
-		return fmt.Errorf("error 0 is %q; it must be empty, for operations without one", h.Errors[0])
+		return fmt.Errorf("error 0 is %q; it must be empty, because it stands for no error", h.Errors[0])
 	}
 	for i, t := range h.Txns {
 		if err := h.validTxn(t); err != nil {
@@ -42,7 +42,7 @@ func (h *History) Validate() error {
 			err = h.validComplete(o)
 		}
 		if err == nil && i > 0 && h.Ops[i-1].Call > o.Call {
-			err = errors.New("called before the operation in front of it")
+			err = errors.New("called before the preceding operation")
 		}
 		if err != nil {
 			return fmt.Errorf("operation %d: %w", i, err)
@@ -50,7 +50,7 @@ func (h *History) Validate() error {
 	}
 	for i := range h.Faults {
 		if i > 0 && h.Faults[i-1].Start > h.Faults[i].Start {
-			return fmt.Errorf("fault %d starts before the fault in front of it", i)
+			return fmt.Errorf("fault %d starts before the preceding fault", i)
 		}
 	}
 	for i := range h.Phases {
@@ -71,7 +71,7 @@ func (h *History) validInvoke(o *Op) error {
 		return fmt.Errorf("key %d, but there are %d keys", o.Key, len(h.Keys))
 	}
 	if o.Call < 0 || o.Call == Never {
-		return fmt.Errorf("called at %d ns, which is no time of a run", o.Call)
+		return fmt.Errorf("called at %d ns, which is out of range", o.Call)
 	}
 	switch o.F {
 	case Read, ReadAll, Delete, Acquire, Release, Dequeue, Pop, Generate:
@@ -84,10 +84,10 @@ func (h *History) validInvoke(o *Op) error {
 	case Transfer:
 		from, to := o.Accounts()
 		if o.Arg < 0 || from > MaxAccount {
-			return fmt.Errorf("transfers between accounts %d and %d; take two of 0 to %d", from, to, MaxAccount)
+			return fmt.Errorf("transfers between accounts %d and %d; use two accounts from 0 to %d", from, to, MaxAccount)
 		}
 		if len(h.Texts) > 0 || o.Arg2 <= 0 {
-			return fmt.Errorf("transfers %v; an amount is a number above 0", o.Arg2)
+			return fmt.Errorf("transfers %v; the amount must be positive", o.Arg2)
 		}
 	case CAS:
 		if err := h.validValue(o.Arg); err != nil {
@@ -100,7 +100,7 @@ func (h *History) validInvoke(o *Op) error {
 		}
 	case Transact:
 		if o.Arg < 0 || int64(o.Arg) >= int64(h.txnCount()) {
-			return fmt.Errorf("asks for transaction %v, but there are %d", o.Arg, h.txnCount())
+			return fmt.Errorf("refers to transaction %v, but there are %d", o.Arg, h.txnCount())
 		}
 	default:
 		return fmt.Errorf("unknown function %v", o.F)
@@ -114,15 +114,15 @@ func (h *History) validComplete(o *Op) error {
 	case o.Outcome > Fail:
 		return fmt.Errorf("unknown outcome %d", o.Outcome)
 	case o.Return < o.Call:
-		return fmt.Errorf("called at %d ns, returned before that, at %d ns", o.Call, o.Return)
+		return fmt.Errorf("called at %d ns, but returned earlier, at %d ns", o.Call, o.Return)
 	case o.Return == Never && o.Outcome != Info:
 		return fmt.Errorf("%v, but it never returned", o.Outcome)
 	case int(o.Err) >= max(1, len(h.Errors)):
 		return fmt.Errorf("error %d, but there are %d", o.Err, len(h.Errors))
 	case o.Out == Nil && o.F == Transact && o.Outcome == OK:
-		return errors.New("ok, but nobody knows what the transaction read")
+		return errors.New("ok, but what the transaction read is unknown")
 	case o.Out == Nil && (o.F == Send || o.F == Generate) && o.Outcome == OK:
-		return fmt.Errorf("ok, but nobody knows what the %v returned", o.F)
+		return fmt.Errorf("ok, but the output of the %v is unknown", o.F)
 	case o.F.Open() && o.Outcome == OK:
 		return h.validOpen(o.Out)
 	case o.Out == Nil:
@@ -132,7 +132,7 @@ func (h *History) validComplete(o *Op) error {
 	case o.F != Transact:
 		return h.validOutput(o)
 	case o.Out < 0 || int64(o.Out) >= int64(h.txnCount()):
-		return fmt.Errorf("answers with transaction %v, but there are %d", o.Out, h.txnCount())
+		return fmt.Errorf("returns transaction %v, but there are %d", o.Out, h.txnCount())
 	}
 	return nil
 }
@@ -188,4 +188,4 @@ func (h *History) validList(l List) error {
 	return nil
 }
 
-var errMixed = errors.New("a text in a history whose values are numbers; a history has one kind of values")
+var errMixed = errors.New("a text value in a history of numbers; a history has only one kind of value")

@@ -31,7 +31,7 @@ func (a API) Ready(ctx context.Context, addr string) error { return kv.Dial(a.di
 // to keys. The error is [errors.ErrUnsupported] if the API has no Local.
 func (a API) Inspect(ctx context.Context, addr string, keys []string) ([]harness.Replica, error) {
 	if a.Local == (Request{}) {
-		return nil, fmt.Errorf("httpkv: API.Local is not given: %w", errors.ErrUnsupported)
+		return nil, fmt.Errorf("httpkv: API.Local is not set: %w", errors.ErrUnsupported)
 	}
 	return kv.Dial(a.local).Inspect(ctx, addr, keys)
 }
@@ -47,7 +47,7 @@ func (a API) Leader(ctx context.Context, addr, path string) (int, error) {
 	}
 	node, err := strconv.Atoi(strings.TrimSpace(text))
 	if err != nil {
-		return 0, fmt.Errorf("httpkv: GET %s has answered %q: want the number of a node", path, text)
+		return 0, fmt.Errorf("httpkv: GET %s returned %q: want a node number", path, text)
 	}
 	return node, nil
 }

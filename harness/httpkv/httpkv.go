@@ -166,7 +166,7 @@ func (r Request) has(word string) bool {
 func (r Request) check(name string, words ...string) error {
 	for _, word := range words {
 		if !r.has(word) {
-			return fmt.Errorf("httpkv: API.%s is %s %s with the body %q: say in its path or body where %s goes", name, r.Method, r.Path, r.Body, word)
+			return fmt.Errorf("httpkv: API.%s is %s %s with the body %q: put %s in its path or body", name, r.Method, r.Path, r.Body, word)
 		}
 	}
 	return nil

@@ -28,7 +28,7 @@ func (r Request) fill(ctx context.Context, c *client, key, old, value string) (*
 	).Replace(r.Body)
 	q, err := http.NewRequestWithContext(ctx, r.Method, target, strings.NewReader(body))
 	if err != nil {
-		return nil, fmt.Errorf("httpkv: %s %s is no request: %w", r.Method, r.Path, err)
+		return nil, fmt.Errorf("httpkv: %s %s is not a valid request: %w", r.Method, r.Path, err)
 	}
 	if c.api.Header != nil {
 		q.Header = c.api.Header.Clone()

@@ -20,8 +20,8 @@ type Config struct {
 // RegisterFlags binds the fields to flags, with their present values as
 // defaults.
 func (c *Config) RegisterFlags(f *pflag.FlagSet) {
-	f.Var((*formatFlag)(&c.JSON), "log-format", "how a log line looks: text or json")
-	f.Var((*levelFlag)(&c.Level), "log-level", "what is logged: debug, info, warn or error, and all above it")
+	f.Var((*formatFlag)(&c.JSON), "log-format", "log format: text or json")
+	f.Var((*levelFlag)(&c.Level), "log-level", "minimum log level: debug, info, warn or error")
 }
 
 // Logger makes a logger that writes to w.
@@ -75,7 +75,7 @@ func (l *levelFlag) String() string {
 func (l *levelFlag) Set(text string) error {
 	level, ok := levels[text]
 	if !ok {
-		return fmt.Errorf("%q is none of debug, info, warn and error", text)
+		return fmt.Errorf("%q is not debug, info, warn or error", text)
 	}
 	*l = levelFlag(level)
 	return nil

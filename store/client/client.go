@@ -93,7 +93,7 @@ func (c *Client) Get(ctx context.Context, key string, opts ...Option) (Record, e
 	if e != nil && e.Status == http.StatusMultipleChoices {
 		var s httpapi.Siblings
 		if err := json.Unmarshal(e.body, &s); err != nil {
-			return Record{}, c.failed("get", key, true, fmt.Errorf("answer: %w", err))
+			return Record{}, c.failed("get", key, true, fmt.Errorf("response: %w", err))
 		}
 		return Record{Found: true, Stamp: e.stamp, Siblings: values(s.Siblings), Context: e.context}, nil
 	}
@@ -162,10 +162,10 @@ func (c *Client) Local(ctx context.Context, keys ...string) ([]Record, error) {
 	}
 	var out httpapi.LocalAnswer
 	if err := json.Unmarshal(a.body, &out); err != nil {
-		return nil, c.failed("local", "", true, fmt.Errorf("answer: %w", err))
+		return nil, c.failed("local", "", true, fmt.Errorf("response: %w", err))
 	}
 	if len(out.Records) != len(keys) {
-		return nil, c.failed("local", "", true, fmt.Errorf("asked for %d keys, answered %d", len(keys), len(out.Records)))
+		return nil, c.failed("local", "", true, fmt.Errorf("requested %d keys, received %d", len(keys), len(out.Records)))
 	}
 	recs := make([]Record, len(keys))
 	for i, r := range out.Records {
@@ -187,7 +187,7 @@ func (c *Client) Health(ctx context.Context) (httpapi.Health, error) {
 		return h, asRead(err)
 	}
 	if err := json.Unmarshal(a.body, &h); err != nil {
-		return h, c.failed("health", "", true, fmt.Errorf("answer: %w", err))
+		return h, c.failed("health", "", true, fmt.Errorf("response: %w", err))
 	}
 	return h, nil
 }
@@ -216,7 +216,7 @@ func (c *Client) do(ctx context.Context, op, method, prefix, key string, body []
 	r = fmt.Appendf(r, " HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\n", c.addr, len(body))
 	if seen != "" {
 		if strings.ContainsAny(seen, "\r\n") {
-			return answer{}, c.failed(op, key, true, errors.New("the context is not one that the store has given"))
+			return answer{}, c.failed(op, key, true, errors.New("the context did not come from the store"))
 		}
 		r = fmt.Appendf(r, "%s: %s\r\n", httpapi.HeaderContext, seen)
 	}

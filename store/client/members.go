@@ -17,7 +17,7 @@ func (c *Client) Members(ctx context.Context) (httpapi.Members, error) {
 		return m, asRead(err)
 	}
 	if err := json.Unmarshal(a.body, &m); err != nil {
-		return m, c.failed("members", "", true, fmt.Errorf("answer: %w", err))
+		return m, c.failed("members", "", true, fmt.Errorf("response: %w", err))
 	}
 	return m, nil
 }

@@ -25,7 +25,7 @@ type Router struct {
 // NewRouter takes a client of every node of the cluster, by the node's id.
 func NewRouter(clients map[uint32]*Client) (*Router, error) {
 	if len(clients) == 0 {
-		return nil, errors.New("client: a router of no nodes: give a client of each")
+		return nil, errors.New("client: a router needs at least one node: pass a client for each node")
 	}
 	var ids []ring.NodeID
 	for _, id := range slices.Sorted(maps.Keys(clients)) {

@@ -78,7 +78,7 @@ func Open(name, sealed []byte) ([]byte, error) {
 		return nil, fmt.Errorf("%w: checksum %08x, want %08x", replica.ErrCorrupt, got, want)
 	}
 	if sealed[0] < formatBytes || sealed[0] > formatCausal {
-		return nil, fmt.Errorf("value has format %d, and this program knows %d to %d: it was written by a newer one", sealed[0], formatBytes, formatCausal)
+		return nil, fmt.Errorf("value has format %d, but this program supports %d to %d: it was written by a newer version", sealed[0], formatBytes, formatCausal)
 	}
 	return sealed[head:], nil
 }
@@ -181,7 +181,7 @@ type decoder struct {
 
 func (d *decoder) err() error {
 	if d.bad {
-		return fmt.Errorf("%w: its fields are cut off", replica.ErrCorrupt)
+		return fmt.Errorf("%w: its fields are truncated", replica.ErrCorrupt)
 	}
 	return nil
 }

@@ -178,7 +178,7 @@ func (d *database) damagedFile(info pebble.DataCorruptionInfo) {
 	defer d.rotMu.Unlock()
 	if now := time.Now(); now.Sub(d.logged) > time.Second {
 		d.logged = now
-		d.log.Error("a file of the store is damaged: its records are repaired from the peers when they are read; replace the node when you can (assay members replace)",
+		d.log.Error("a data file is damaged: its records are repaired from the peers when they are read; replace the node when you can (assay members replace)",
 			"file", info.Path, "range", info.Bounds.String(), "error", info.Details.Error())
 	}
 }

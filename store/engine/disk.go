@@ -11,7 +11,7 @@ import (
 )
 
 // errGivenUp is why a database that did not fail by itself takes no writes.
-var errGivenUp = errors.New("engine: this database was given up")
+var errGivenUp = errors.New("engine: this database was abandoned")
 
 // flushes is the category under which Pebble writes memtables to tables.
 const flushes vfs.DiskWriteCategory = "pebble-memtable-flush"

@@ -128,7 +128,7 @@ func Open(dir string, o Options) (_ *Engine, err error) {
 		moved:   make(chan struct{}, 1),
 	}
 	if err := makeDir(o.FS, dir); err != nil {
-		return nil, fmt.Errorf("engine: make data directory %s: %w", dir, err)
+		return nil, fmt.Errorf("engine: create data directory %s: %w", dir, err)
 	}
 	if e.lock, err = o.FS.Lock(o.FS.PathJoin(dir, "LOCK")); err != nil {
 		return nil, fmt.Errorf("engine: lock data directory %s: is another node running on it? %w", dir, err)
@@ -351,7 +351,7 @@ func (e *Engine) claim(owner string) error {
 			return fmt.Errorf("engine: write owner of %s: %w", e.dir, err)
 		}
 	case string(v) != owner:
-		return fmt.Errorf("engine: data directory %s belongs to %q, and this is %q: give the directory of this node, or an empty one to start with nothing", e.dir, v, owner)
+		return fmt.Errorf("engine: data directory %s belongs to %q, but this is %q: use this node's directory, or an empty one to start without data", e.dir, v, owner)
 	}
 	return nil
 }

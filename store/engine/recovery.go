@@ -88,7 +88,7 @@ func (e *Engine) reopen(old *database) {
 		}
 		if err != nil {
 			full = vfs.IsNoSpaceError(err)
-			e.options.Log.Warn("the disk does not work yet", "error", err)
+			e.options.Log.Warn("the disk is still failing", "error", err)
 			continue
 		}
 		e.mu.Lock()

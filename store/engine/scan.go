@@ -77,7 +77,7 @@ func (e *Engine) scanned(k, v []byte, err error, f func(key string, s replica.St
 	}
 	if err != nil {
 		err = fmt.Errorf("engine: scan %s: key %q: %w", e.dir, key, err)
-		e.options.Log.Error("a record is damaged: it counts as missing here", "key", key, "error", err)
+		e.options.Log.Error("a record is damaged: it is treated as missing on this node", "key", key, "error", err)
 	}
 	if err == nil && rec.Stamp == (replica.Stamp{}) {
 		return true

@@ -58,7 +58,7 @@ type Frame struct {
 }
 
 // errShort means that a frame ends before what it announces.
-var errShort = errors.New("it ends too early")
+var errShort = errors.New("the frame is truncated")
 
 // Append adds the frame's bytes to buf. A frame that cannot be carried is an
 // error and adds nothing.
@@ -92,7 +92,7 @@ func (f *Frame) Append(buf []byte) ([]byte, error) {
 	buf = append(buf, f.Body...)
 	size := len(buf) - start - 4
 	if tooLong || n > 1<<16-1 || size > MaxFrame {
-		return buf[:start], fmt.Errorf("httpapi: a frame of %d bytes cannot be carried: %d are allowed, and 65535 for its path and each header", size, MaxFrame)
+		return buf[:start], fmt.Errorf("httpapi: a frame of %d bytes is too large: the limit is %d, and 65535 for its path and each header", size, MaxFrame)
 	}
 	binary.BigEndian.PutUint32(buf[start:], uint32(size))
 	return buf, nil
@@ -112,7 +112,7 @@ func ReadFrame(r *bufio.Reader, limit int) (*Frame, error) {
 	}
 	size := binary.BigEndian.Uint32(head)
 	if uint64(size) > uint64(limit) {
-		return nil, fmt.Errorf("httpapi: malformed stream: a frame of %d bytes, and %d are allowed", size, limit)
+		return nil, fmt.Errorf("httpapi: malformed stream: a frame of %d bytes exceeds the limit of %d", size, limit)
 	}
 	_, _ = r.Discard(4) // they are in the buffer
 	data, err := readN(r, int(size))

@@ -21,7 +21,7 @@ const maxCAS = 2*6*httpapi.MaxValue + 1<<10
 func (n *Node) serveCAS(w http.ResponseWriter, r *http.Request, key string) {
 	if r.Method != http.MethodPost {
 		w.Header().Set("Allow", "POST")
-		refuse(w, httpapi.CodeMethod, r.Method+` is not for compare-and-set: POST {"expect": "old", "value": "new"}`)
+		refuse(w, httpapi.CodeMethod, r.Method+` is not allowed for compare-and-set: POST {"expect": "old", "value": "new"}`)
 		return
 	}
 	n.withBody(w, r, maxCAS, 0, func(body []byte) {
@@ -30,7 +30,7 @@ func (n *Node) serveCAS(w http.ResponseWriter, r *http.Request, key string) {
 		case err != nil:
 			refuse(w, httpapi.CodeInvalid, err.Error())
 		case len(q.Expect) > httpapi.MaxValue || len(q.Value) > httpapi.MaxValue:
-			refuse(w, httpapi.CodeTooLarge, fmt.Sprintf("a value has more than the %d bytes that are allowed", httpapi.MaxValue))
+			refuse(w, httpapi.CodeTooLarge, fmt.Sprintf("a value exceeds the limit of %d bytes", httpapi.MaxValue))
 		default:
 			q.Key = key
 			n.ask(w, q)
@@ -50,7 +50,7 @@ func parseCAS(query string, body []byte) (replica.Request, error) {
 	}
 	n, err := strconv.Atoi(expect)
 	if !ok || err != nil || n < 0 || n > len(body) {
-		return replica.Request{}, fmt.Errorf("%q does not tell what the key must have: give %s=n, for the first n of the body's %d bytes, or %s=%s", query, httpapi.ParamExpect, len(body), httpapi.ParamExpect, httpapi.ExpectAbsent)
+		return replica.Request{}, fmt.Errorf("%q does not specify the expected value: use %s=n for the first n of the body's %d bytes, or %s=%s", query, httpapi.ParamExpect, len(body), httpapi.ParamExpect, httpapi.ExpectAbsent)
 	}
 	return replica.Request{Op: replica.CAS, Expect: body[:n:n], Value: body[n:]}, nil
 }
@@ -70,9 +70,9 @@ func parseTypedCAS(body []byte) (replica.Request, error) {
 	}
 	switch {
 	case expects != 1:
-		return replica.Request{}, fmt.Errorf(`the body names %d expectations: give one of "expect": "old", "expect64" (base64) and "absent": true`, expects)
+		return replica.Request{}, fmt.Errorf(`the body has %d expectations: use exactly one of "expect": "old", "expect64" (base64) and "absent": true`, expects)
 	case (c.Value == nil) == (c.Value64 == nil):
-		return replica.Request{}, fmt.Errorf(`the body must name the new value once: give "value" or "value64" (base64)`)
+		return replica.Request{}, fmt.Errorf(`the body must have exactly one new value: use "value" or "value64" (base64)`)
 	}
 	q := replica.Request{Op: replica.CAS, ExpectAbsent: c.Absent, Expect: c.Expect64, Value: c.Value64}
 	if c.Expect != nil {

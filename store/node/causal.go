@@ -42,12 +42,12 @@ func contextToken(cluster, key string, c replica.Context) string {
 // parseContext is the reverse. The token may be anything.
 func parseContext(cluster, key, token string) (replica.Context, error) {
 	wrong := func(why string) (replica.Context, error) {
-		return nil, fmt.Errorf("%s is no context of this key: %s; give what the answer to a GET of the key had there, unchanged, or leave it out", httpapi.HeaderContext, why)
+		return nil, fmt.Errorf("%s is not a valid context for this key: %s; send the header from a GET of the key unchanged, or omit it", httpapi.HeaderContext, why)
 	}
 	data, err := base64.RawURLEncoding.DecodeString(token)
 	switch {
 	case err != nil:
-		return wrong("it is no base64")
+		return wrong("it is not valid base64")
 	case len(data) < tokenHead:
 		return wrong("it is too short")
 	}
@@ -55,7 +55,7 @@ func parseContext(cluster, key, token string) (replica.Context, error) {
 		return wrong(err.Error())
 	}
 	if binary.BigEndian.Uint64(data[1:]) != tokenSum(cluster, key, data[tokenHead:]) {
-		return wrong("it was changed, or is of another key or cluster")
+		return wrong("it was modified, or belongs to a different key or cluster")
 	}
 	c := replica.Context{}
 	if err := decMode.Unmarshal(data[tokenHead:], &c); err != nil {

@@ -33,8 +33,8 @@ func (c *CommandLine) RegisterFlags(f *pflag.FlagSet) {
 	c.Config.RegisterFlags(c.settings)
 	c.Log.RegisterFlags(c.settings)
 	f.AddFlagSet(c.settings)
-	f.StringVar(&c.file, "config", "", "read settings from this YAML file; flags count more")
-	f.BoolVar(&c.print, "print-config", false, "write the settings as a commented file to stdout, and end")
+	f.StringVar(&c.file, "config", "", "read settings from this YAML file; flags take precedence")
+	f.BoolVar(&c.print, "print-config", false, "print the settings as a commented YAML file and exit")
 }
 
 // Run runs the node after the flags were parsed, until ctx is done. The log

@@ -112,34 +112,34 @@ func DefaultConfig() Config {
 // RegisterFlags binds the fields to flags, with their present values as
 // defaults.
 func (c *Config) RegisterFlags(f *pflag.FlagSet) {
-	f.IntVar(&c.ID, "id", c.ID, "this node's place in --peers, from 0")
+	f.IntVar(&c.ID, "id", c.ID, "this node's index in --peers, starting at 0")
 	f.StringVar(&c.Cluster, "cluster", c.Cluster, "name of the cluster")
-	f.StringSliceVar(&c.Peers, "peers", c.Peers, "host:port of every node in order of id, this one included; none: a cluster of one")
-	f.IntVar(&c.N, "n", c.N, "replicas of a key; 0: all nodes")
-	f.IntVar(&c.R, "r", c.R, "answers a read waits for; 0: a majority")
-	f.IntVar(&c.W, "w", c.W, "durable copies a write waits for; 0: a majority")
-	f.Var((*protocolFlag)(&c.Protocol), "protocol", "how replicas come to hold one value: quorum (R and W replicas) or caspaxos (majorities; has compare-and-set)")
-	f.Var((*stampsFlag)(&c.Stamps), "stamps", "where versions come from: wall (the clock, last writer wins), logical (one above what R replicas know) or causal (dotted version vectors: values that nobody has overwritten stay as siblings)")
-	f.BoolVar(&c.WriteBack, "write-back", c.WriteBack, "a read stores what it answers at W replicas first")
-	f.Var((*readRepairFlag)(&c.ReadRepair), "read-repair", "what a read does for replicas with older records: off, or async (sends them the newest one after the answer)")
-	f.BoolVar(&c.Sloppy, "sloppy", c.Sloppy, "other nodes stand in for replicas that do not answer; needs more nodes than --n, and R+W>N no longer makes reads fresh")
-	f.Var((*antiEntropyFlag)(&c.AntiEntropy), "anti-entropy", "time from one comparison of all records with a peer to the next; 0: never; auto: 1s, and never with caspaxos, which cannot have it")
-	f.Var(keyspacesFlag{&c.Keyspaces}, "keyspace", "keys with settings of their own: their prefix, then name=value for protocol, n, r, w, stamps, write-back, read-repair and sloppy, for example 'bank/ protocol=caspaxos'; can be repeated")
-	f.DurationVar(&c.Gossip, "gossip", c.Gossip, "how often a node tells another one who is alive and who belongs to the cluster, so that nodes can come and go; 0: the nodes are --peers for good")
-	f.DurationVar(&c.Collect, "collect", c.Collect, "time from one collection of the tombstones of deleted keys to the next; needs --gossip, and all members alive; 0: they are kept")
-	f.IntVar(&c.Scrub, "scrub", c.Scrub, "how many of its records a node reads in a second, all of them again and again, to find damaged ones before a client does; 0: none")
-	f.BoolVar(&c.Join, "join", c.Join, "wait, with an empty --data, until a member of the cluster adds this node; needs no --peers")
-	f.BoolVar(&c.Fsync, "fsync", c.Fsync, "acknowledge a write only when it is on disk; off: a killed node forgets its last writes")
-	f.DurationVar(&c.Timeout, "timeout", c.Timeout, "how long a request may take")
-	f.DurationVar(&c.Retry, "retry", c.Retry, "after which time a message without answer is sent again")
-	f.IntVar(&c.MaxInFlight, "max-in-flight", c.MaxInFlight, "requests worked on at a time; more are refused")
-	f.Int64Var(&c.MaxInFlightBytes, "max-in-flight-bytes", c.MaxInFlightBytes, "memory for what those requests bring, in bytes; more are refused")
-	f.StringVar(&c.Dir, "data", c.Dir, "directory of the node's data")
+	f.StringSliceVar(&c.Peers, "peers", c.Peers, "host:port of every node in id order, including this one; empty: a single-node cluster")
+	f.IntVar(&c.N, "n", c.N, "replicas per key; 0: all nodes")
+	f.IntVar(&c.R, "r", c.R, "responses that a read waits for; 0: a majority")
+	f.IntVar(&c.W, "w", c.W, "durable copies that a write waits for; 0: a majority")
+	f.Var((*protocolFlag)(&c.Protocol), "protocol", "replication protocol: quorum (R and W replicas) or caspaxos (majorities; supports compare-and-set)")
+	f.Var((*stampsFlag)(&c.Stamps), "stamps", "source of versions: wall (the clock, last writer wins), logical (one above the highest of R replicas) or causal (dotted version vectors: concurrent values are kept as siblings)")
+	f.BoolVar(&c.WriteBack, "write-back", c.WriteBack, "a read stores its result at W replicas before it returns")
+	f.Var((*readRepairFlag)(&c.ReadRepair), "read-repair", "repair of stale replicas by reads: off, or async (sends them the newest record after responding)")
+	f.BoolVar(&c.Sloppy, "sloppy", c.Sloppy, "use fallback nodes for unresponsive replicas; needs more nodes than --n, and R+W>N no longer guarantees fresh reads")
+	f.Var((*antiEntropyFlag)(&c.AntiEntropy), "anti-entropy", "interval between comparisons of all records with a peer; 0: never; auto: 1s, or never with caspaxos, which does not support it")
+	f.Var(keyspacesFlag{&c.Keyspaces}, "keyspace", "settings for the keys with a prefix: the prefix, then name=value for protocol, n, r, w, stamps, write-back, read-repair and sloppy, for example 'bank/ protocol=caspaxos'; repeatable")
+	f.DurationVar(&c.Gossip, "gossip", c.Gossip, "interval between gossip messages, which let nodes join and leave; 0: membership is fixed to --peers")
+	f.DurationVar(&c.Collect, "collect", c.Collect, "interval between tombstone collections; needs --gossip and all members alive; 0: tombstones are kept")
+	f.IntVar(&c.Scrub, "scrub", c.Scrub, "records read per second in a continuous scan for damage; 0: no scan")
+	f.BoolVar(&c.Join, "join", c.Join, "start with an empty --data and wait until a member adds this node; needs no --peers")
+	f.BoolVar(&c.Fsync, "fsync", c.Fsync, "acknowledge a write only when it is on disk; if false, a killed node loses its latest writes")
+	f.DurationVar(&c.Timeout, "timeout", c.Timeout, "time limit of a request")
+	f.DurationVar(&c.Retry, "retry", c.Retry, "time before an unanswered message is resent")
+	f.IntVar(&c.MaxInFlight, "max-in-flight", c.MaxInFlight, "maximum concurrent requests; further ones are refused")
+	f.Int64Var(&c.MaxInFlightBytes, "max-in-flight-bytes", c.MaxInFlightBytes, "maximum memory for concurrent requests, in bytes; further ones are refused")
+	f.StringVar(&c.Dir, "data", c.Dir, "data directory of the node")
 	f.StringVar(&c.ListenPeer, "listen-peer", c.ListenPeer, "host:port to listen on for other nodes")
 	f.StringVar(&c.ListenClient, "listen-client", c.ListenClient, "host:port to listen on for clients")
-	f.StringVar(&c.TLS.CA, "tls-ca", c.TLS.CA, "PEM file of the authority whose nodes and clients are trusted; none: no TLS")
-	f.StringVar(&c.TLS.Cert, "tls-cert", c.TLS.Cert, "PEM file of this node's certificate, for server and client authentication and this node's host in --peers")
-	f.StringVar(&c.TLS.Key, "tls-key", c.TLS.Key, "PEM file of its private key")
+	f.StringVar(&c.TLS.CA, "tls-ca", c.TLS.CA, "PEM file of the CA that signs trusted nodes and clients; empty: no TLS")
+	f.StringVar(&c.TLS.Cert, "tls-cert", c.TLS.Cert, "PEM file of this node's certificate, valid for server and client authentication and for this node's host in --peers")
+	f.StringVar(&c.TLS.Key, "tls-key", c.TLS.Key, "PEM file of the certificate's private key")
 }
 
 // Args gives the flags that make this configuration, for whoever starts a node
@@ -196,38 +196,38 @@ func (c *Config) Validate() error {
 	d := c.withDefaults()
 	switch {
 	case d.Cluster == "" || strings.ContainsFunc(d.Cluster, func(r rune) bool { return r <= ' ' || r > '~' }):
-		return fmt.Errorf("node: Cluster (--cluster) is %q: give a name of printable ASCII, the same at all nodes", d.Cluster)
+		return fmt.Errorf("node: Cluster (--cluster) is %q: use a name in printable ASCII, the same on all nodes", d.Cluster)
 	case d.Gossip < 0:
-		return fmt.Errorf("node: Gossip (--gossip) is %v: give the time from one message to the next, for example 1s, or 0 for members that never change", d.Gossip)
+		return fmt.Errorf("node: Gossip (--gossip) is %v: use the interval between messages, for example 1s, or 0 for static membership", d.Gossip)
 	case d.Collect < 0:
-		return fmt.Errorf("node: Collect (--collect) is %v: give the time from one collection of tombstones to the next, for example 1m, or 0 to keep them", d.Collect)
+		return fmt.Errorf("node: Collect (--collect) is %v: use the interval between tombstone collections, for example 1m, or 0 to keep tombstones", d.Collect)
 	case d.Collect > 0 && d.Gossip == 0:
-		return errors.New("node: Collect (--collect) is set, and Gossip (--gossip) is 0: tombstones can only be collected where nodes gossip; give --gossip 1s, or leave --collect out")
+		return errors.New("node: Collect (--collect) is set, but Gossip (--gossip) is 0: tombstone collection needs gossip; use --gossip 1s, or omit --collect")
 	case d.Scrub < 0:
-		return fmt.Errorf("node: Scrub (--scrub) is %d: give the number of records to read in a second, for example 1000, or 0 for none", d.Scrub)
+		return fmt.Errorf("node: Scrub (--scrub) is %d: use the number of records to read per second, for example 1000, or 0 for none", d.Scrub)
 	case d.Join && d.Gossip == 0:
-		return errors.New("node: Join (--join) is set, and Gossip (--gossip) is 0: a node can only join a cluster whose nodes gossip; give the same as they have")
+		return errors.New("node: Join (--join) is set, but Gossip (--gossip) is 0: a node can only join a cluster that uses gossip; use the cluster's --gossip value")
 	case d.Join && len(d.Peers) > 0:
-		return errors.New("node: Join (--join) and Peers (--peers) are both set: a node that joins learns who the others are; take --peers out")
+		return errors.New("node: Join (--join) and Peers (--peers) are both set: a joining node learns its peers from the cluster; remove --peers")
 	case d.Join && (d.ID < 0 || d.ID >= replica.MaxNodes):
-		return fmt.Errorf("node: ID (--id) is %d: the numbers of nodes are 0 to %d", d.ID, replica.MaxNodes-1)
+		return fmt.Errorf("node: ID (--id) is %d: node numbers are 0 to %d", d.ID, replica.MaxNodes-1)
 	case d.Join && c.N == 0:
-		return errors.New("node: N (--n) is 0, and Join (--join) is set: say how many replicas a key has in the cluster")
+		return errors.New("node: N (--n) is 0, but Join (--join) is set: set it to the cluster's number of replicas per key")
 	case d.Join:
 	case d.ID < 0 || d.ID >= len(d.Peers):
-		return fmt.Errorf("node: ID (--id) is %d, and Peers (--peers) has %d addresses: give this node's place in it, from 0", d.ID, len(d.Peers))
+		return fmt.Errorf("node: ID (--id) is %d, but Peers (--peers) has %d addresses: use this node's index in that list, starting at 0", d.ID, len(d.Peers))
 	}
 	switch {
 	case d.Dir == "":
-		return errors.New("node: Dir (--data) is empty: give a directory for the node's data")
+		return errors.New("node: Dir (--data) is empty: specify a directory for the node's data")
 	case d.ListenPeer == "":
-		return errors.New("node: ListenPeer (--listen-peer) is empty: give the host:port to listen on for other nodes")
+		return errors.New("node: ListenPeer (--listen-peer) is empty: specify the host:port to listen on for other nodes")
 	case d.ListenClient == "":
-		return errors.New("node: ListenClient (--listen-client) is empty: give the host:port to listen on for clients")
+		return errors.New("node: ListenClient (--listen-client) is empty: specify the host:port to listen on for clients")
 	case d.MaxInFlight < 1:
 		return fmt.Errorf("node: MaxInFlight (--max-in-flight) is %d: allow at least one request", d.MaxInFlight)
 	case d.MaxInFlightBytes < maxQuestion+maxAnswer:
-		return fmt.Errorf("node: MaxInFlightBytes (--max-in-flight-bytes) is %d: allow at least %d, the cost of one question about many local keys", d.MaxInFlightBytes, maxQuestion+maxAnswer)
+		return fmt.Errorf("node: MaxInFlightBytes (--max-in-flight-bytes) is %d: allow at least %d, the cost of one batch read of local keys", d.MaxInFlightBytes, maxQuestion+maxAnswer)
 	}
 	if err := d.TLS.Validate(); err != nil {
 		return fmt.Errorf("node: TLS (--tls-ca, --tls-cert, --tls-key): %w", err)
@@ -235,10 +235,10 @@ func (c *Config) Validate() error {
 	seen := make(map[string]int)
 	for i, p := range d.Peers {
 		if p == "" {
-			return fmt.Errorf("node: address %d in Peers (--peers) is empty: give its host:port", i)
+			return fmt.Errorf("node: address %d in Peers (--peers) is empty: specify its host:port", i)
 		}
 		if j, ok := seen[p]; ok {
-			return fmt.Errorf("node: Peers (--peers) has %s for nodes %d and %d: every node has its own", p, j, i)
+			return fmt.Errorf("node: Peers (--peers) has %s for nodes %d and %d: each node needs its own address", p, j, i)
 		}
 		seen[p] = i
 	}
@@ -324,7 +324,7 @@ func (s *stampsFlag) Set(text string) error {
 	case "causal":
 		*s = stampsFlag(replica.Causal)
 	default:
-		return fmt.Errorf("%q is none of wall, logical and causal", text)
+		return fmt.Errorf("%q is not wall, logical or causal", text)
 	}
 	return nil
 }
@@ -392,7 +392,7 @@ func (a *antiEntropyFlag) Set(text string) error {
 	}
 	d, err := time.ParseDuration(text)
 	if err != nil {
-		return fmt.Errorf("%q is neither auto nor a number with its unit, for example 1s or 250ms", text)
+		return fmt.Errorf("%q is neither auto nor a duration, for example 1s or 250ms", text)
 	}
 	*a = antiEntropyFlag(d)
 	return nil

@@ -47,7 +47,7 @@ func (n *Node) serveStream(w http.ResponseWriter, r *http.Request) {
 	}
 	conn, buffered, err := hijacker.Hijack()
 	if err != nil {
-		refuse(w, httpapi.CodeInvalid, "this connection cannot become a stream: "+err.Error())
+		refuse(w, httpapi.CodeInvalid, "this connection cannot be upgraded to a stream: "+err.Error())
 		return
 	}
 	defer conn.Close()
@@ -113,7 +113,7 @@ func (s *stream) next() (f *httpapi.Frame, unread int64, err error) {
 		return nil, 0, err
 	}
 	if size > httpapi.MaxFrame {
-		return nil, 0, fmt.Errorf("a frame has %d bytes, and %d are allowed", size, httpapi.MaxFrame)
+		return nil, 0, fmt.Errorf("a frame has %d bytes; the limit is %d", size, httpapi.MaxFrame)
 	}
 	head := min(size, maxHeaderBytes)
 	shortened := io.MultiReader(bytes.NewReader(binary.BigEndian.AppendUint32(nil, head)), &remainder{s.in, int64(head)})
@@ -126,7 +126,7 @@ func (s *stream) next() (f *httpapi.Frame, unread int64, err error) {
 func (s *stream) answer(f *httpapi.Frame, rest io.Reader, unread int64) {
 	w := frameWriter{httpapi.Frame{ID: f.ID, Header: http.Header{}}}
 	if target, err := url.ParseRequestURI(f.Path); err != nil {
-		refuse(&w, httpapi.CodeInvalid, "the path cannot be read: "+err.Error())
+		refuse(&w, httpapi.CodeInvalid, "invalid path: "+err.Error())
 	} else {
 		r := s.upgrade.WithContext(context.WithoutCancel(s.upgrade.Context()))
 		r.Method, r.URL, r.RequestURI, r.Header = f.Method, target, f.Path, f.Header
@@ -136,7 +136,7 @@ func (s *stream) answer(f *httpapi.Frame, rest io.Reader, unread int64) {
 	w.WriteHeader(http.StatusOK)
 	data, err := w.frame.Append(nil)
 	if err != nil {
-		s.node.log.Error("answer to client lost", "error", err)
+		s.node.log.Error("response to client lost", "error", err)
 		s.conn.Close()
 		return
 	}

@@ -48,10 +48,10 @@ func readSettings(r io.Reader, flags *pflag.FlagSet) error {
 	}
 	root := doc.Content[0]
 	if root.Kind != yaml.MappingNode {
-		return wrong(root, "this is no list of settings: write one `name: value` a line")
+		return wrong(root, "not a map of settings: write one `name: value` per line")
 	}
 	if err := d.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
-		return wrong(root, "a second document begins after this one: a file holds the settings of one node")
+		return wrong(root, "a second YAML document follows this one: a file holds the settings of one node")
 	}
 	if err := takeVersion(root); err != nil {
 		return err
@@ -61,10 +61,10 @@ func readSettings(r io.Reader, flags *pflag.FlagSet) error {
 		name, value := root.Content[i], root.Content[i+1]
 		flag := flags.Lookup(name.Value)
 		if flag == nil {
-			return wrong(name, "there is no setting %q; there are: %s", name.Value, strings.Join(names(flags), ", "))
+			return wrong(name, "unknown setting %q; available: %s", name.Value, strings.Join(names(flags), ", "))
 		}
 		if line, ok := seen[name.Value]; ok {
-			return wrong(name, "%s is set a second time, first in line %d: take one of them out", name.Value, line)
+			return wrong(name, "%s is set twice, first on line %d: remove one of them", name.Value, line)
 		}
 		seen[name.Value] = name.Line
 		if flag.Changed {
@@ -87,7 +87,7 @@ func takeVersion(root *yaml.Node) error {
 		value := root.Content[i+1]
 		version, err := strconv.Atoi(value.Value)
 		if err != nil {
-			return wrong(value, "version cannot be %q: give a whole number", value.Value)
+			return wrong(value, "version cannot be %q: use an integer", value.Value)
 		}
 		if err := formats.NodeConfig.Check("the file", version); err != nil {
 			return fmt.Errorf("%d: %w", value.Line, err)
@@ -104,7 +104,7 @@ func set(flag *pflag.Flag, value *yaml.Node) error {
 		all := make([]string, len(value.Content))
 		for i, v := range value.Content {
 			if v.Kind != yaml.ScalarNode {
-				return wrong(v, "%s is a list of plain values: %s", flag.Name, flag.Usage)
+				return wrong(v, "%s must be a list of scalar values: %s", flag.Name, flag.Usage)
 			}
 			all[i] = v.Value
 		}
@@ -112,19 +112,19 @@ func set(flag *pflag.Flag, value *yaml.Node) error {
 	}
 	switch {
 	case value.Kind != yaml.ScalarNode:
-		return wrong(value, "%s is one plain value: %s", flag.Name, flag.Usage)
+		return wrong(value, "%s must be a single scalar value: %s", flag.Name, flag.Usage)
 	case value.Tag == "!!null":
-		return wrong(value, "%s has no value: give one, or take the line out", flag.Name)
+		return wrong(value, "%s has no value: add one, or remove the line", flag.Name)
 	}
 	if err := flag.Value.Set(value.Value); err != nil {
 		text := err.Error()
 		switch flag.Value.Type() {
 		case "bool":
-			text = "give true or false"
+			text = "use true or false"
 		case "int", "int64":
-			text = "give a whole number"
+			text = "use an integer"
 		case "duration":
-			text = "give a number with its unit, for example 1s or 250ms"
+			text = "use a duration, for example 1s or 250ms"
 		}
 		return wrong(value, "%s cannot be %q: %s (%s)", flag.Name, value.Value, text, flag.Usage)
 	}
@@ -144,7 +144,7 @@ func notYAML(err error) error {
 			line, text = n, words
 		}
 	}
-	return fmt.Errorf("%s: this is not YAML: %s", line, text)
+	return fmt.Errorf("%s: invalid YAML: %s", line, text)
 }
 
 func names(flags *pflag.FlagSet) []string {
@@ -158,7 +158,7 @@ func names(flags *pflag.FlagSet) []string {
 func writeSettings(w io.Writer, flags *pflag.FlagSet) error {
 	var b strings.Builder
 	b.WriteString("# Settings of one node of the reference store. Each is a flag of the same\n" +
-		"# name, and what is given on the command line counts more.\n")
+		"# name, and flags on the command line take precedence.\n")
 	var err error
 	flags.VisitAll(func(f *pflag.Flag) {
 		var value any = f.Value.String()

@@ -79,7 +79,7 @@ func (n *Node) serveKV(w http.ResponseWriter, r *http.Request, key string) {
 		q.Op = replica.Delete
 	default:
 		w.Header().Set("Allow", "GET, PUT, DELETE")
-		refuse(w, httpapi.CodeMethod, r.Method+" is not for keys: use GET, PUT or DELETE")
+		refuse(w, httpapi.CodeMethod, r.Method+" is not allowed for keys: use GET, PUT or DELETE")
 		return
 	}
 	var ok bool
@@ -151,7 +151,7 @@ func (n *Node) ask(w http.ResponseWriter, q replica.Request) {
 func (n *Node) serveLocalKey(w http.ResponseWriter, r *http.Request, escaped string) {
 	if r.Method != http.MethodGet {
 		w.Header().Set("Allow", "GET")
-		refuse(w, httpapi.CodeMethod, r.Method+" is not for local keys: use GET")
+		refuse(w, httpapi.CodeMethod, r.Method+" is not allowed for local keys: use GET")
 		return
 	}
 	key, ok := parseKey(w, escaped)
@@ -170,7 +170,7 @@ func (n *Node) serveLocalKey(w http.ResponseWriter, r *http.Request, escaped str
 	if rec.Absent() {
 		text := "this node does not hold the key"
 		if !n.holds(key) {
-			text = "this node is no replica of the key; these are: " + nodeList(n.placement.Load().Replicas(key))
+			text = "this node is not a replica of the key; the replicas are: " + nodeList(n.placement.Load().Replicas(key))
 		}
 		refuse(w, httpapi.CodeAbsent, text)
 		return
@@ -189,7 +189,7 @@ func (n *Node) serveLocalKey(w http.ResponseWriter, r *http.Request, escaped str
 func (n *Node) serveLocal(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodPost {
 		w.Header().Set("Allow", "POST")
-		refuse(w, httpapi.CodeMethod, r.Method+` is not for many local keys: POST {"keys": ["a", "b"]}`)
+		refuse(w, httpapi.CodeMethod, r.Method+` is not allowed for a batch of local keys: POST {"keys": ["a", "b"]}`)
 		return
 	}
 	if !n.enter(w) {
@@ -223,7 +223,7 @@ func (n *Node) answerLocal(w http.ResponseWriter, question []byte) {
 			bytes += rec.Siblings.Size()
 		}
 		if bytes > maxAnswer {
-			refuse(w, httpapi.CodeTooLarge, fmt.Sprintf("the values of the first %d keys have more than the %d bytes that an answer may have: ask for fewer keys at a time", i+1, maxAnswer))
+			refuse(w, httpapi.CodeTooLarge, fmt.Sprintf("the values of the first %d keys exceed the response limit of %d bytes: request fewer keys at a time", i+1, maxAnswer))
 			return
 		}
 		a.Records[i] = httpapi.LocalRecord{Key: escaped, Found: found, Deleted: rec.Deleted, Value: rec.Value, Elsewhere: !n.holds(key)}
@@ -263,7 +263,7 @@ func (n *Node) serveHealth(w http.ResponseWriter, r *http.Request) {
 	disk := n.loop.health
 	h.Damaged, h.Repaired, h.DiskFailures = disk.damaged.Load(), disk.repaired.Load(), disk.failures.Load()
 	if h.DamagedFiles = n.engine.DamagedFiles(); h.DamagedFiles > 0 {
-		h.Warning = "a file of the store is damaged: its records are repaired when they are used, and cannot be moved to other nodes; replace this node with assay members replace"
+		h.Warning = "a data file is damaged: its records are repaired when they are used, but cannot be moved to other nodes; replace this node with assay members replace"
 	}
 	_, err := n.engine.Progress()
 	if n.stopping.Load() {
@@ -302,7 +302,7 @@ func parseQuorums(w http.ResponseWriter, query string) (r, wr int, ok bool) {
 	}
 	params, err := url.ParseQuery(query)
 	if err != nil {
-		refuse(w, httpapi.CodeInvalid, "the query cannot be read: "+err.Error())
+		refuse(w, httpapi.CodeInvalid, "invalid query: "+err.Error())
 		return 0, 0, false
 	}
 	for _, p := range []struct {
@@ -317,13 +317,13 @@ func parseQuorums(w http.ResponseWriter, query string) (r, wr int, ok bool) {
 			*p.to, err = strconv.Atoi(values[0])
 		}
 		if len(values) != 1 || err != nil || *p.to < 1 {
-			refuse(w, httpapi.CodeInvalid, fmt.Sprintf("%s=%s is no quorum: give one number from 1 to the replicas of a key", p.name, strings.Join(values, ",")))
+			refuse(w, httpapi.CodeInvalid, fmt.Sprintf("%s=%s is not a valid quorum: use one number from 1 to the number of replicas per key", p.name, strings.Join(values, ",")))
 			return 0, 0, false
 		}
 		delete(params, p.name)
 	}
 	if len(params) > 0 {
-		refuse(w, httpapi.CodeInvalid, fmt.Sprintf("unknown parameters in %q: there are %s and %s; a question mark in a key is written %%3F", query, httpapi.ParamR, httpapi.ParamW))
+		refuse(w, httpapi.CodeInvalid, fmt.Sprintf("unknown parameters in %q: use %s and %s; write a question mark in a key as %%3F", query, httpapi.ParamR, httpapi.ParamW))
 		return 0, 0, false
 	}
 	return r, wr, true
@@ -334,7 +334,7 @@ func (n *Node) enter(w http.ResponseWriter) bool {
 	if n.budget.enter() {
 		return true
 	}
-	refuse(w, httpapi.CodeBusy, fmt.Sprintf("node %d works on %d requests already: try again later, or another node", n.cfg.ID, n.cfg.MaxInFlight))
+	refuse(w, httpapi.CodeBusy, fmt.Sprintf("node %d already has %d requests in flight: try again later, or use a different node", n.cfg.ID, n.cfg.MaxInFlight))
 	return false
 }
 
@@ -343,7 +343,7 @@ func (n *Node) reserve(w http.ResponseWriter, bytes int64) bool {
 	if n.budget.reserve(bytes) {
 		return true
 	}
-	refuse(w, httpapi.CodeBusy, fmt.Sprintf("the requests in flight at node %d leave no room for %d bytes more: try again later, or another node", n.cfg.ID, bytes))
+	refuse(w, httpapi.CodeBusy, fmt.Sprintf("the requests in flight at node %d leave no room for %d more bytes: try again later, or use a different node", n.cfg.ID, bytes))
 	return false
 }
 
@@ -356,7 +356,7 @@ func parseKey(w http.ResponseWriter, escaped string) (key string, ok bool) {
 	case key == "":
 		refuse(w, httpapi.CodeInvalid, "the key is empty")
 	case len(key) > httpapi.MaxKey:
-		refuse(w, httpapi.CodeKeyTooLong, fmt.Sprintf("the key has %d bytes, and %d are allowed", len(key), httpapi.MaxKey))
+		refuse(w, httpapi.CodeKeyTooLong, fmt.Sprintf("the key has %d bytes; the limit is %d", len(key), httpapi.MaxKey))
 	default:
 		return key, true
 	}
@@ -383,7 +383,7 @@ func (n *Node) withBody(w http.ResponseWriter, r *http.Request, limit, answer in
 // readBody reads at most limit bytes, or answers that there are more.
 func readBody(w http.ResponseWriter, r *http.Request, limit int64) (body []byte, ok bool) {
 	if r.ContentLength > limit {
-		refuse(w, httpapi.CodeTooLarge, fmt.Sprintf("the body has %d bytes, and %d are allowed", r.ContentLength, limit))
+		refuse(w, httpapi.CodeTooLarge, fmt.Sprintf("the body has %d bytes; the limit is %d", r.ContentLength, limit))
 		return nil, false
 	}
 	limited := http.MaxBytesReader(w, r.Body, limit)
@@ -399,9 +399,9 @@ func readBody(w http.ResponseWriter, r *http.Request, limit int64) (body []byte,
 	}
 	var tooLarge *http.MaxBytesError
 	if errors.As(err, &tooLarge) {
-		refuse(w, httpapi.CodeTooLarge, fmt.Sprintf("the body has more than the %d bytes that are allowed", limit))
+		refuse(w, httpapi.CodeTooLarge, fmt.Sprintf("the body exceeds the limit of %d bytes", limit))
 	} else {
-		refuse(w, httpapi.CodeInvalid, "the body broke off: "+err.Error())
+		refuse(w, httpapi.CodeInvalid, "the body is truncated: "+err.Error())
 	}
 	return nil, false
 }

@@ -46,9 +46,9 @@ func (k Keyspace) resolve(c *Config) (replica.Keyspace, error) {
 		flag := flags.Lookup(name)
 		switch {
 		case !ok || flag == nil:
-			return replica.Keyspace{}, wrong("%q is no rule: write a prefix and then name=value, with the names %s", word, strings.Join(names(flags), ", "))
+			return replica.Keyspace{}, wrong("%q is not a valid rule: write a prefix and then name=value, with the names %s", word, strings.Join(names(flags), ", "))
 		case given[name]:
-			return replica.Keyspace{}, wrong("%s is there twice: take one of them out", name)
+			return replica.Keyspace{}, wrong("%s appears twice: remove one of them", name)
 		}
 		given[name] = true
 		if err := flag.Value.Set(value); err != nil {
@@ -121,7 +121,7 @@ func (keyspacesFlag) Type() string { return "'prefix name=value…'" }
 func (f keyspacesFlag) Append(text string) error {
 	prefix, rules, _ := strings.Cut(strings.TrimSpace(text), " ")
 	if prefix == "" || strings.Contains(prefix, "=") && rules == "" {
-		return fmt.Errorf("%q names no prefix: write the prefix of the keys, and then their rules, for example 'bank/ protocol=caspaxos'", text)
+		return fmt.Errorf("%q has no prefix: write the key prefix and then its rules, for example 'bank/ protocol=caspaxos'", text)
 	}
 	*f.to = append(*f.to, Keyspace{Prefix: prefix, Rules: strings.Join(strings.Fields(rules), " ")})
 	return nil

@@ -131,7 +131,7 @@ func (c *watchedConn) note(err error) {
 
 func (c *watchedConn) Close() error {
 	if !c.ended.Load() && !c.told.Swap(true) {
-		c.tell(errors.New("what came on it is not what is spoken here, or nothing came in time"))
+		c.tell(errors.New("the connection used the wrong protocol, or sent nothing in time"))
 	}
 	return c.Conn.Close()
 }
@@ -167,7 +167,7 @@ func watchClients(s *http.Server, log *slog.Logger) {
 		case http.StateClosed:
 			open.Delete(c)
 			if unread.Load() {
-				log.Warn("connection of a client closed: no whole request came on it", "from", c.RemoteAddr().String())
+				log.Warn("client connection closed: no complete request was received", "from", c.RemoteAddr().String())
 			}
 		}
 	}

@@ -254,7 +254,7 @@ func (l *loop) tell(now replica.Now) {
 	}
 	if l.broken == nil {
 		l.health.failures.Add(1)
-		l.log.Error("the disk failed: this node takes no writes until it works again, and serves reads of what is durable", "error", err)
+		l.log.Error("the disk failed: this node refuses writes until the disk recovers, and serves reads of durable data", "error", err)
 	}
 	l.broken = err
 	if l.issued > l.persisted {
@@ -264,7 +264,7 @@ func (l *loop) tell(now replica.Now) {
 	if l.engine.Resume() {
 		l.broken = nil
 		l.core.Reopened()
-		l.log.Warn("the disk works again: this node takes writes")
+		l.log.Warn("the disk recovered: this node accepts writes")
 	}
 }
 
@@ -273,13 +273,13 @@ func (l *loop) damaged(d *replica.Damage) {
 	switch {
 	case d.Hopeless:
 		l.health.damaged.Add(1)
-		l.log.Error("a record is damaged, and the peers cannot tell what it was (W is 1, or with caspaxos n is 1 or 2): this node refuses the key; replace the node to accept the loss", "key", d.Key)
+		l.log.Error("a record is damaged and cannot be repaired from the peers (W is 1, or with caspaxos n is 1 or 2): this node refuses the key; replace the node to accept the loss", "key", d.Key)
 	case d.Repaired:
 		l.health.repaired.Add(1)
 		l.log.Warn("a damaged record was repaired from the peers", "key", d.Key, "stamp", d.Stamp.String())
 	default:
 		l.health.damaged.Add(1)
-		l.log.Error("a record is damaged: this node refuses the key until its peers have told what it was", "key", d.Key)
+		l.log.Error("a record is damaged: this node refuses the key until it is repaired from the peers", "key", d.Key)
 	}
 }
 

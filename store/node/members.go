@@ -26,7 +26,7 @@ func (n *Node) serveMembers(w http.ResponseWriter, r *http.Request) {
 		n.changeMembers(w, r)
 	default:
 		w.Header().Set("Allow", "GET, POST")
-		refuse(w, httpapi.CodeMethod, r.Method+` is not for members: GET them, or POST {"add": [{"id": 3, "addr": "host:port"}], "remove": [1]}`)
+		refuse(w, httpapi.CodeMethod, r.Method+` is not allowed for members: use GET, or POST {"add": [{"id": 3, "addr": "host:port"}], "remove": [1]}`)
 	}
 }
 
@@ -109,7 +109,7 @@ func (n *Node) meet(ctx context.Context, add []replica.Member) error {
 		err = p.meet(ctx)
 		p.end()
 		if err != nil {
-			return fmt.Errorf("node %d cannot be added: at %s node %d hears: %s; start it there with --join, or give the address at which the other nodes reach it", m.ID, m.Addr, n.cfg.ID, status.Convert(err).Message())
+			return fmt.Errorf("node %d cannot be added: contacting %s from node %d failed: %s; start it there with --join, or use the address at which the other nodes reach it", m.ID, m.Addr, n.cfg.ID, status.Convert(err).Message())
 		}
 	}
 	return nil
@@ -124,7 +124,7 @@ func parseChange(body []byte) (*replica.Change, error) {
 	change := &replica.Change{Lost: c.Lost}
 	for _, m := range c.Add {
 		if _, _, err := net.SplitHostPort(m.Addr); err != nil {
-			return nil, fmt.Errorf("the address of node %d is %q: give the host:port at which the other nodes reach it", m.ID, m.Addr)
+			return nil, fmt.Errorf("the address of node %d is %q: use the host:port at which the other nodes reach it", m.ID, m.Addr)
 		}
 		change.Add = append(change.Add, replica.Member{ID: replica.NodeID(m.ID), Addr: m.Addr})
 	}

@@ -29,12 +29,12 @@ func newMetrics() *metrics {
 		registry: prometheus.NewRegistry(),
 		requests: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "assay_request_duration_seconds",
-			Help:    `Time from the request to the answer, by operation and outcome: "ok", "refused-<code>" (nothing was changed) or "unknown-<code>" (a write that may have happened).`,
+			Help:    `Request latency, by operation and outcome: "ok", "refused-<code>" (nothing was changed) or "unknown-<code>" (a write that may have taken effect).`,
 			Buckets: seconds,
 		}, []string{"op", "outcome"}),
 		syncs: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "assay_fsync_duration_seconds",
-			Help:    "Time of one group commit: everything written since the last becomes durable.",
+			Help:    "Duration of one group commit, which makes all writes since the previous one durable.",
 			Buckets: seconds,
 		}),
 	}
@@ -50,34 +50,34 @@ func (m *metrics) watch(n *Node) {
 	counter := func(name, help string, labels prometheus.Labels, f func() float64) {
 		m.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: name, Help: help, ConstLabels: labels}, f))
 	}
-	gauge("assay_requests_in_flight", "Requests of clients being worked on.", nil,
+	gauge("assay_requests_in_flight", "Client requests in flight.", nil,
 		func() float64 { return float64(n.budget.requests.Load()) })
 	gauge("assay_requests_in_flight_bytes", "Bytes that the requests in flight have reserved.", nil,
 		func() float64 { return float64(n.budget.bytes.Load()) })
-	gauge("assay_loop_queue", "Inputs that wait for the protocol core.", prometheus.Labels{"of": "clients"},
+	gauge("assay_loop_queue", "Inputs queued for the protocol core.", prometheus.Labels{"of": "clients"},
 		func() float64 { return float64(len(n.loop.calls)) })
-	gauge("assay_loop_queue", "Inputs that wait for the protocol core.", prometheus.Labels{"of": "peers"},
+	gauge("assay_loop_queue", "Inputs queued for the protocol core.", prometheus.Labels{"of": "peers"},
 		func() float64 { return float64(len(n.loop.peers)) })
-	gauge("assay_storage_bytes", "Disk space that the node's data takes.", nil,
+	gauge("assay_storage_bytes", "Disk space used by the node's data.", nil,
 		func() float64 { return float64(n.engine.Size()) })
-	gauge("assay_storage_failed", "1 while the disk fails: the node stores nothing until it works again.", nil, func() float64 {
+	gauge("assay_storage_failed", "1 while the disk is failing: the node stores nothing until it recovers.", nil, func() float64 {
 		if _, err := n.engine.Progress(); err != nil {
 			return 1
 		}
 		return 0
 	})
-	counter("assay_storage_failures_total", "How often the disk failed.", nil,
+	counter("assay_storage_failures_total", "Disk failures.", nil,
 		func() float64 { return float64(n.loop.health.failures.Load()) })
 	counter("assay_records_damaged_total", "Records found damaged on the disk.", nil,
 		func() float64 { return float64(n.loop.health.damaged.Load()) })
-	counter("assay_records_repaired_total", "Damaged records that the peers had, and that are here again.", nil,
+	counter("assay_records_repaired_total", "Damaged records repaired from the peers.", nil,
 		func() float64 { return float64(n.loop.health.repaired.Load()) })
 	gauge("assay_storage_damaged_files", "Files in which a damaged block was found since the start: replace the node.", nil,
 		func() float64 { return float64(n.engine.DamagedFiles()) })
-	gauge("assay_boot", "How often the node was started on its data.", nil,
+	gauge("assay_boot", "Starts of the node on this data directory.", nil,
 		func() float64 { return float64(n.boot) })
 	m.registry.MustRegister(collector{n})
-	gauge("assay_build_info", "The program; always 1.", buildLabels(), func() float64 { return 1 })
+	gauge("assay_build_info", "Build information; always 1.", buildLabels(), func() float64 { return 1 })
 }
 
 func buildLabels() prometheus.Labels {

@@ -126,7 +126,7 @@ func open(cfg Config, log *slog.Logger, fs vfs.FS) (_ *Node, err error) {
 	if n.peerListener, err = listen.Listen(context.Background(), "tcp", cfg.ListenPeer); err != nil {
 		return nil, fmt.Errorf("node %d: listen for peers (--listen-peer): %w", cfg.ID, err)
 	}
-	n.peerListener = &watchedListener{Listener: n.peerListener, what: "connection of a peer closed", log: log, stopping: &n.stopping}
+	n.peerListener = &watchedListener{Listener: n.peerListener, what: "peer connection closed", log: log, stopping: &n.stopping}
 	if n.clientListener, err = net.Listen("tcp", cfg.ListenClient); err != nil {
 		return nil, fmt.Errorf("node %d: listen for clients (--listen-client): %w", cfg.ID, err)
 	}
@@ -145,7 +145,7 @@ func (n *Node) ClientAddr() net.Addr { return n.clientListener.Addr() }
 // Serve answers peers and clients till ctx is done or a listener fails, then
 // shuts the node down. It is called once.
 func (n *Node) Serve(ctx context.Context) error {
-	n.log.Info("node serves",
+	n.log.Info("node serving",
 		"cluster", n.cfg.Cluster, "boot", n.boot, "settings", n.cfg.settings(), "fsync", n.cfg.Fsync, "tls", n.cfg.TLS.Enabled(),
 		"peers", n.PeerAddr().String(), "clients", n.ClientAddr().String(), "data", n.cfg.Dir)
 
@@ -178,7 +178,7 @@ func (n *Node) Serve(ctx context.Context) error {
 	defer cancel()
 	n.streams.stopReading()
 	if e := n.clientServer.Shutdown(grace); e != nil {
-		n.log.Warn("clients did not leave in time", "error", e)
+		n.log.Warn("clients did not disconnect in time", "error", e)
 		_ = n.clientServer.Close() // Shutdown has told what there is to tell
 	}
 	n.streams.wait(grace)
@@ -213,13 +213,13 @@ func (n *Node) announce(v *replica.View) {
 	me := slices.ContainsFunc(append(slices.Clone(v.Before), v.Members...), func(m replica.Member) bool { return int(m.ID) == n.cfg.ID })
 	switch {
 	case !me && v.Retired&(1<<n.cfg.ID) != 0:
-		n.log.Warn("this node was removed from the cluster: it serves nobody; stop it, and add one with another id and an empty directory to come back", "epoch", v.Epoch, "members", v.String())
+		n.log.Warn("this node was removed from the cluster and serves no requests: stop it; to rejoin, add a node with a new id and an empty directory", "epoch", v.Epoch, "members", v.String())
 	case v.Before != nil:
-		n.log.Info("the members are changing", "epoch", v.Epoch, "members", v.String())
+		n.log.Info("membership is changing", "epoch", v.Epoch, "members", v.String())
 	case v.String() == n.announced:
-		n.log.Debug("a new epoch, with the same members", "epoch", v.Epoch)
+		n.log.Debug("new epoch with the same members", "epoch", v.Epoch)
 	default:
-		n.log.Info("the members have changed", "epoch", v.Epoch, "members", v.String())
+		n.log.Info("membership changed", "epoch", v.Epoch, "members", v.String())
 	}
 	n.announced = v.String()
 }

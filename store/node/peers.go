@@ -176,7 +176,7 @@ func (p *peer) use(s grpc.ClientStream) error {
 		batch, dropped = p.out.take(batch)
 		if dropped > 0 {
 			p.dropped.Add(uint64(dropped))
-			p.log.Info("messages to peer dropped: it did not take them", "messages", dropped)
+			p.log.Info("messages to peer dropped: the peer did not accept them", "messages", dropped)
 		}
 		if len(batch) == 0 {
 			select {
@@ -249,7 +249,7 @@ func checkPeerVersion(values []string) error {
 	}
 	version, err := strconv.Atoi(values[0])
 	if err != nil || len(values) > 1 {
-		return fmt.Errorf("the sender's protocol version %q is not one number", values)
+		return fmt.Errorf("the sender's protocol version %q is not a single number", values)
 	}
 	return formats.Peer.Check("the sender", version)
 }
@@ -269,10 +269,10 @@ func admit(cfg *Config, members *roster, ctx context.Context) (replica.NodeID, e
 		return 0, status.Errorf(codes.FailedPrecondition, "node %d refuses the stream: %v", cfg.ID, err)
 	}
 	if c := get(metaCluster); c != cfg.Cluster {
-		return 0, status.Errorf(codes.PermissionDenied, "node %d is of cluster %q, and the sender of %q: check --cluster and --peers", cfg.ID, cfg.Cluster, c)
+		return 0, status.Errorf(codes.PermissionDenied, "node %d belongs to cluster %q, but the sender belongs to %q: check --cluster and --peers", cfg.ID, cfg.Cluster, c)
 	}
 	if to := get(metaTo); to != strconv.Itoa(cfg.ID) {
-		return 0, status.Errorf(codes.PermissionDenied, "this is node %d, and the sender looks for node %q: check that --peers is in order of --id", cfg.ID, to)
+		return 0, status.Errorf(codes.PermissionDenied, "this is node %d, but the sender expects node %q: check that --peers is in order of --id", cfg.ID, to)
 	}
 	from, err := strconv.Atoi(get(metaFrom))
 	nodes := len(cfg.Peers)
@@ -280,13 +280,13 @@ func admit(cfg *Config, members *roster, ctx context.Context) (replica.NodeID, e
 		nodes = replica.MaxNodes
 	}
 	if err != nil || from < 0 || from >= nodes || from == cfg.ID {
-		return 0, status.Errorf(codes.PermissionDenied, "the sender says it is node %q, and there are %d nodes, this one is %d: check its --id", get(metaFrom), nodes, cfg.ID)
+		return 0, status.Errorf(codes.PermissionDenied, "the sender claims to be node %q, but there are %d nodes and this one is %d: check its --id", get(metaFrom), nodes, cfg.ID)
 	}
 	if err := checkPeerHost(ctx, cfg, from, members.addr(from)); err != nil {
 		return 0, err
 	}
 	if s := get(metaSettings); s != cfg.settings() {
-		return 0, status.Errorf(codes.FailedPrecondition, "node %d has the settings %q, and node %d has %q: all nodes must have the same", cfg.ID, cfg.settings(), from, s)
+		return 0, status.Errorf(codes.FailedPrecondition, "node %d has the settings %q, but node %d has %q: all nodes must have the same settings", cfg.ID, cfg.settings(), from, s)
 	}
 	return replica.NodeID(from), nil
 }

@@ -61,7 +61,7 @@ func checkPeerHost(ctx context.Context, cfg *Config, from int, addr string) erro
 		err = trust.CheckHost(state, host)
 	}
 	if err != nil {
-		return status.Errorf(codes.PermissionDenied, "the sender says it is node %d at %s, and its certificate does not: %v", from, addr, err)
+		return status.Errorf(codes.PermissionDenied, "the sender claims to be node %d at %s, but its certificate does not match: %v", from, addr, err)
 	}
 	return nil
 }

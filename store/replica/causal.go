@@ -135,9 +135,9 @@ func (c Context) Validate() error {
 	for i, r := range c {
 		switch {
 		case r.First.Node != r.Last.Node || r.First.Node >= MaxNodes || r.Last.compare(r.First) < 0:
-			return fmt.Errorf("range %d is none", i)
+			return fmt.Errorf("range %d is invalid", i)
 		case i > 0 && r.First.compare(c[i-1].Last) <= 0:
-			return fmt.Errorf("range %d is not behind the one before", i)
+			return fmt.Errorf("range %d does not follow the previous range", i)
 		}
 	}
 	return nil
@@ -152,7 +152,7 @@ func (s *Siblings) Validate() error {
 	for i := range s.Values {
 		switch {
 		case i > 0 && s.Values[i].Dot.compare(s.Values[i-1].Dot) <= 0:
-			return fmt.Errorf("sibling %d is not behind the one before", i)
+			return fmt.Errorf("sibling %d does not follow the previous sibling", i)
 		case !s.Context.includes(s.Values[i].Dot):
 			return fmt.Errorf("sibling %d is not in the context", i)
 		}

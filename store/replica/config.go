@@ -17,17 +17,17 @@ const MaxNodes = 64
 func (c *Config) Validate() error {
 	switch {
 	case c.Gossip < 0:
-		return fmt.Errorf("replica: Gossip is %v: set it to a few round trips, for example 1s, or to 0 for a cluster whose nodes never change", c.Gossip)
+		return fmt.Errorf("replica: Gossip is %v: set it to a few round trips, for example 1s, or to 0 for static membership", c.Gossip)
 	case c.Join && c.Gossip == 0:
-		return errors.New("replica: Join is set and Gossip is 0: a node can only join a cluster whose nodes gossip")
+		return errors.New("replica: Join is set, but Gossip is 0: a node can only join a cluster that uses gossip")
 	case c.Collect < 0:
-		return fmt.Errorf("replica: Collect is %v: set it to the time from one collection of tombstones to the next, for example 1m, or to 0 to keep them", c.Collect)
+		return fmt.Errorf("replica: Collect is %v: set it to the interval between tombstone collections, for example 1m, or to 0 to keep tombstones", c.Collect)
 	case c.Scrub < 0:
-		return fmt.Errorf("replica: Scrub is %d: set it to how many records to read in a second, for example 1000, or to 0 for none", c.Scrub)
+		return fmt.Errorf("replica: Scrub is %d: set it to the number of records to read per second, for example 1000, or to 0 for none", c.Scrub)
 	case c.Collect > 0 && c.Gossip == 0:
-		return errors.New("replica: Collect is set and Gossip is 0: tombstones can only be collected where the nodes gossip")
+		return errors.New("replica: Collect is set, but Gossip is 0: tombstone collection needs gossip")
 	case c.Join && c.ID >= MaxNodes:
-		return fmt.Errorf("replica: ID is %d: the numbers of nodes are 0 to %d", c.ID, MaxNodes-1)
+		return fmt.Errorf("replica: ID is %d: node numbers are 0 to %d", c.ID, MaxNodes-1)
 	case c.Join: // it learns who they are
 	case c.Nodes < 1 || c.Nodes > MaxNodes:
 		return fmt.Errorf("replica: Nodes is %d: set it to the size of the cluster, 1 to %d", c.Nodes, MaxNodes)
@@ -36,11 +36,11 @@ func (c *Config) Validate() error {
 	}
 	switch {
 	case c.AntiEntropy < 0:
-		return fmt.Errorf("replica: AntiEntropy is %v: set it to the time from one comparison to the next, for example 1s, or to 0 for none", c.AntiEntropy)
+		return fmt.Errorf("replica: AntiEntropy is %v: set it to the interval between comparisons, for example 1s, or to 0 for none", c.AntiEntropy)
 	case c.AntiEntropy > 0 && !c.some(func(u *Rules) bool { return u.Protocol != CASPaxos }):
-		return fmt.Errorf("replica: AntiEntropy is %v, and CASPaxos has none, since it would overwrite what a replica has promised: set it to 0", c.AntiEntropy)
+		return fmt.Errorf("replica: AntiEntropy is %v, but CASPaxos does not support it, because it would overwrite a replica's promises: set it to 0", c.AntiEntropy)
 	case c.Timeout <= 0:
-		return fmt.Errorf("replica: Timeout is %v: set it to how long a request may take, for example 1s", c.Timeout)
+		return fmt.Errorf("replica: Timeout is %v: set it to the time limit of a request, for example 1s", c.Timeout)
 	case c.Retry <= 0:
 		return fmt.Errorf("replica: Retry is %v: set it to a few round trips, for example 100ms", c.Retry)
 	}
@@ -54,11 +54,11 @@ func (c *Config) Validate() error {
 	for i := range c.Keyspaces {
 		k := &c.Keyspaces[i]
 		if k.Prefix == "" {
-			return fmt.Errorf("replica: Keyspaces[%d] has no Prefix: the rules of all other keys are those of the Config itself", i)
+			return fmt.Errorf("replica: Keyspaces[%d] has no Prefix: set the default rules in the Config itself", i)
 		}
 		for _, other := range c.Keyspaces[:i] {
 			if other.Prefix == k.Prefix {
-				return fmt.Errorf("replica: keyspace %q is there twice: take one of them out", k.Prefix)
+				return fmt.Errorf("replica: keyspace %q appears twice: remove one of them", k.Prefix)
 			}
 		}
 		if err := k.validate(fmt.Sprintf("replica: keyspace %q", k.Prefix), nodes); err != nil {
@@ -85,13 +85,13 @@ func (u *Rules) validate(where string, nodes int) error {
 	case u.Stamps > Causal:
 		return fmt.Errorf("%s: Stamps is %d: set it to WallClock (%d), Logical (%d) or Causal (%d)", where, u.Stamps, WallClock, Logical, Causal)
 	case u.Protocol == CASPaxos && u.Stamps == Causal:
-		return fmt.Errorf("%s: Stamps is Causal, and CASPaxos agrees on one value, so that there are no siblings: take Quorum, or other Stamps", where)
+		return fmt.Errorf("%s: Stamps is Causal, but CASPaxos agrees on one value and has no siblings: use Quorum, or different Stamps", where)
 	case u.ReadRepair > ReadRepairAsync:
 		return fmt.Errorf("%s: ReadRepair is %d: set it to ReadRepairOff (%d) or ReadRepairAsync (%d)", where, u.ReadRepair, ReadRepairOff, ReadRepairAsync)
 	case u.Protocol == CASPaxos && u.Sloppy:
-		return fmt.Errorf("%s: with CASPaxos quorums cannot be Sloppy: its majorities are of a key's own replicas, or they would not meet", where)
+		return fmt.Errorf("%s: CASPaxos quorums cannot be Sloppy: majorities intersect only among a key's own replicas", where)
 	case u.Protocol == CASPaxos && u.ReadRepair != ReadRepairOff:
-		return fmt.Errorf("%s: ReadRepair is %s, and CASPaxos has none, since it would overwrite what a replica has promised: set it to off", where, u.ReadRepair)
+		return fmt.Errorf("%s: ReadRepair is %s, but CASPaxos does not support it, because it would overwrite a replica's promises: set it to off", where, u.ReadRepair)
 	}
 	return nil
 }

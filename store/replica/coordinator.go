@@ -80,7 +80,7 @@ func (r *Replica) begin(q *Request) {
 	}
 	if q.Op == CAS {
 		r.out.Replies = append(r.out.Replies, Reply{ID: q.ID, Err: &Error{Code: CodeInvalid, Definite: true,
-			Text: "reads and writes of quorums cannot compare and set: use a keyspace with CASPaxos"}})
+			Text: "the quorum protocol does not support compare-and-set: use a keyspace with CASPaxos"}})
 		return
 	}
 	r.markIf(q.R != 0 || q.W != 0, markOwnQuorum)
@@ -106,21 +106,21 @@ func (r *Replica) validate(q *Request) *Error {
 	case q.Op < Get || q.Op > CAS:
 		text = fmt.Sprintf("unknown operation %d: use get, put, delete or CAS", q.Op)
 	case u.Protocol == CASPaxos && (q.R != 0 || q.W != 0):
-		text = "with CASPaxos a request cannot choose its quorums: leave R and W out"
+		text = "with CASPaxos a request cannot choose its quorums: omit R and W"
 	case strings.HasPrefix(q.Key, reserved):
-		text = fmt.Sprintf("keys that begin with %q are the store's own: take another one", reserved)
+		text = fmt.Sprintf("keys that begin with %q are reserved: use a different key", reserved)
 	case q.Key == "":
-		text = "the key is empty: give at least one byte"
+		text = "the key is empty: use at least one byte"
 	case q.R < 0 || q.R > u.N:
 		text = fmt.Sprintf("R is %d: a key has %d replicas, so wait for 1 to %d, or 0 for the configured %d", q.R, u.N, u.N, u.R)
 	case q.W < 0 || q.W > u.N:
 		text = fmt.Sprintf("W is %d: a key has %d replicas, so wait for 1 to %d, or 0 for the configured %d", q.W, u.N, u.N, u.W)
 	case q.Context != nil && u.Stamps != Causal:
-		text = "the key has one version, and no contexts: leave the context out, or use a keyspace with causal stamps"
+		text = "the key has one version and no contexts: omit the context, or use a keyspace with causal stamps"
 	case q.Op == Delete && q.Context == nil && u.Stamps == Causal:
-		text = "a delete with causal stamps takes out what its client has seen: read the key, and give the context of that read"
+		text = "a delete with causal stamps removes the values that its client has seen: read the key, and send the context of that read"
 	case q.Context.Validate() != nil:
-		text = fmt.Sprintf("the context makes no sense: %v", q.Context.Validate())
+		text = fmt.Sprintf("invalid context: %v", q.Context.Validate())
 	default:
 		return nil
 	}

@@ -48,7 +48,7 @@ func openMembership(cfg *Config, s Storage) (View, error) {
 	}
 	rec, found, err := s.Get(viewKey)
 	if err != nil {
-		return View{}, fmt.Errorf("replica: which nodes belong to the cluster cannot be read: %w", err)
+		return View{}, fmt.Errorf("replica: the cluster membership cannot be read: %w", err)
 	}
 	if found {
 		return decodeView(rec.Value)
@@ -60,7 +60,7 @@ func openMembership(cfg *Config, s Storage) (View, error) {
 			return false
 		})
 		if err == nil && found {
-			err = fmt.Errorf("there are records, and no word of the cluster that they belong to: begin with an empty disk")
+			err = fmt.Errorf("the disk has records but no cluster membership: start with an empty disk")
 		}
 		if err != nil {
 			return View{}, fmt.Errorf("replica: this node cannot join: %w", err)

@@ -26,7 +26,7 @@ func (r *Replica) reconfigure(q *Request) {
 	}
 	switch {
 	case r.cfg.Gossip == 0:
-		refuse("the members of this cluster do not change: start its nodes with gossip")
+		refuse("this cluster has static membership: start its nodes with gossip")
 		return
 	case !r.membership.member:
 		r.out.Replies = append(r.out.Replies, Reply{ID: q.ID, Err: r.outside(true)})

@@ -61,10 +61,10 @@ func New(cfg Config, boot uint64, s Storage) (*Replica, error) {
 	}
 	cfg = cfg.settled()
 	if boot == 0 {
-		return nil, errors.New("replica: boot is 0: count the node's starts durably, from 1")
+		return nil, errors.New("replica: boot is 0: count the node's starts durably, starting at 1")
 	}
 	if s == nil {
-		return nil, errors.New("replica: no Storage: give the node's local state")
+		return nil, errors.New("replica: Storage is nil: provide the node's local state")
 	}
 	r := &Replica{
 		cfg:        cfg,

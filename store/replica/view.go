@@ -213,7 +213,7 @@ func decodeView(b []byte) (View, error) {
 		return View{}, fmt.Errorf("replica: a stored view cannot be read: %w", err)
 	}
 	if !v.valid() {
-		return View{}, fmt.Errorf("replica: the stored view %s makes no sense", &v)
+		return View{}, fmt.Errorf("replica: the stored view %s is invalid", &v)
 	}
 	return v, nil
 }

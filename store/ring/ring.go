@@ -52,10 +52,10 @@ type Ring struct {
 // each.
 func New(nodes []NodeID, vnodes int) (*Ring, error) {
 	if len(nodes) == 0 {
-		return nil, fmt.Errorf("ring: no nodes: give at least one")
+		return nil, fmt.Errorf("ring: no nodes: provide at least one")
 	}
 	if vnodes < 1 {
-		return nil, fmt.Errorf("ring: %d virtual nodes: take at least 1, or %d", vnodes, VNodes)
+		return nil, fmt.Errorf("ring: %d virtual nodes: use at least 1, or %d", vnodes, VNodes)
 	}
 	sorted := slices.Sorted(slices.Values(nodes))
 	type token struct {
@@ -66,7 +66,7 @@ func New(nodes []NodeID, vnodes int) (*Ring, error) {
 	var name []byte
 	for i, n := range sorted {
 		if i > 0 && n == sorted[i-1] {
-			return nil, fmt.Errorf("ring: node %d is given twice", n)
+			return nil, fmt.Errorf("ring: node %d is listed twice", n)
 		}
 		name = append(strconv.AppendUint(name[:0], uint64(n), 10), '/')
 		for v := range vnodes {

@@ -38,7 +38,7 @@ func (p Profile) Validate(nodes int) error {
 		return fmt.Errorf("setting %s: %w", p.Name, err)
 	}
 	if nodes < p.Nodes() {
-		return fmt.Errorf("setting %s: with %d replicas of a key on %d nodes nobody can stand in for them: take %d nodes, or fewer replicas", p.Name, p.N, nodes, p.Nodes())
+		return fmt.Errorf("setting %s: with %d replicas per key on %d nodes, no node is left as a fallback: use %d nodes, or fewer replicas", p.Name, p.N, nodes, p.Nodes())
 	}
 	return nil
 }
@@ -89,7 +89,7 @@ func (s *System) Boot(h sim.Host) (sim.Node, error) {
 	if cut > 0 {
 		h.Mark("torn-record-recovered")
 	}
-	h.Logf("boot %d: %d keys, %d bytes of a torn write cut off", log.boot, len(log.newest), cut)
+	h.Logf("boot %d: %d keys, %d bytes of a torn write truncated", log.boot, len(log.newest), cut)
 	return &node{host: h, disk: h.Disk(), log: log, core: core, fsync: fsync, shared: h.Shared()}, nil
 }
 
@@ -116,7 +116,7 @@ func (s *System) Image(ctx context.Context, arch string) (docker.Image, error) {
 		if err == nil {
 			return image(self, s.self...), nil
 		}
-		selfErr = fmt.Errorf("this program cannot be a node: %w", err)
+		selfErr = fmt.Errorf("this program cannot run as a node: %w", err)
 	}
 	program, err := docker.GoBinary(ctx, nodePackage, arch)
 	if err != nil {

@@ -107,7 +107,7 @@ var profiles = []Profile{
 	{Name: "abd-nofsync", read: majority, write: majority, Stamps: replica.Logical, WriteBack: true, AntiEntropy: antiEntropy,
 		Claim: "replication makes fsync unnecessary"},
 	{Name: "caspaxos", read: majority, write: majority, Protocol: replica.CASPaxos, Stamps: replica.Logical, Fsync: true,
-		Claim: "a linearizable register with compare-and-set, under the same"},
+		Claim: "a linearizable register with compare-and-set under crash, pause, any partition, any clock"},
 }
 
 // Profiles gives all profiles for three nodes, the weakest first.

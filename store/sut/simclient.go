@@ -155,4 +155,4 @@ func show(rec replica.Record) (r *harness.Replica, err error) {
 	return r, nil
 }
 
-var errDown = errors.New("its process is down, so its replica cannot be read: start it first")
+var errDown = errors.New("the process is down, so its replica cannot be read: start it first")

@@ -122,7 +122,7 @@ func readEntry(data []byte) (key []byte, rec replica.Record, size int, err error
 		size = int(binary.LittleEndian.Uint32(data))
 	}
 	if size < entryHead || size > len(data) {
-		return nil, rec, 0, fmt.Errorf("%w: it is cut off", replica.ErrCorrupt)
+		return nil, rec, 0, fmt.Errorf("%w: the record is truncated", replica.ErrCorrupt)
 	}
 	key, record, err := cutKey(data[entryHead:size])
 	if err == nil {
@@ -139,7 +139,7 @@ func appendKey(b []byte, key string) []byte {
 func cutKey(data []byte) (key, rest []byte, err error) {
 	n, head := binary.Uvarint(data)
 	if head <= 0 || n > uint64(len(data)-head) {
-		return nil, nil, fmt.Errorf("%w: its key is cut off", replica.ErrCorrupt)
+		return nil, nil, fmt.Errorf("%w: the key is truncated", replica.ErrCorrupt)
 	}
 	return data[head:][:n], data[head:][n:], nil
 }

@@ -159,11 +159,11 @@ func (n *node) carry() {
 func (n *node) damaged(d *replica.Damage) {
 	switch {
 	case d.Hopeless:
-		n.host.Logf("the record of %q is damaged, and the peers cannot tell what it was: it is refused", d.Key)
+		n.host.Logf("the record of %q is damaged and cannot be repaired from the peers: requests for it are refused", d.Key)
 	case d.Repaired:
 		n.host.Logf("the record of %q was repaired from the peers: %v", d.Key, d.Stamp)
 	default:
-		n.host.Logf("the record of %q is damaged: it is refused until the peers have told what it was", d.Key)
+		n.host.Logf("the record of %q is damaged: requests for it are refused until it is repaired from the peers", d.Key)
 	}
 }
 

@@ -31,7 +31,7 @@ var shows = map[string][]string{
 // Subject returns the reference store, with its profiles as settings. If self are given,
 // the running program is a node when it is called with them; see [System.RunSelf].
 func Subject(self ...string) *subject.Subject {
-	s := &subject.Subject{Name: Name, Doc: "the reference quorum store, with N, R and W, stamps, repair and durability to choose",
+	s := &subject.Subject{Name: Name, Doc: "the reference quorum store, with configurable N, R, W, stamps, repair and durability",
 		Deletes: true,
 		Grid:    "majority-query-tag"} // it promises nothing of R and W by itself: no clocks, no write-back
 	for _, w := range workloads.All() {
@@ -123,11 +123,11 @@ func (p Profile) does(d subject.Deployment) error {
 	case w == nil:
 		return nil
 	case p.Causal() != (w.Name == "siblings"):
-		return fmt.Errorf("workload %s does not fit the setting %s: a key has several values with the setting causal-siblings, and workload siblings reads them all", w.Name, p.Name)
+		return fmt.Errorf("workload %s does not match the setting %s: keys have several values only with the causal-siblings setting, and only the siblings workload reads them all", w.Name, p.Name)
 	case w.NeedsCAS && !p.Agreed():
-		return fmt.Errorf("workload %s compares and sets, which the setting %s cannot: take --setting caspaxos, or workload register", w.Name, p.Name)
+		return fmt.Errorf("workload %s needs compare-and-set, which the setting %s does not support: use --setting caspaxos, or the register workload", w.Name, p.Name)
 	case w.UseOf(p.Agreed()).SeveralKeys() && p.N != d.Nodes:
-		return fmt.Errorf("workload %s with the setting %s compares what several keys hold at each node, so every node has to hold them: take --n %d, or %d nodes", w.Name, p.Name, d.Nodes, p.N)
+		return fmt.Errorf("workload %s with the setting %s compares several keys at each node, so every node must hold all keys: use --n %d, or %d nodes", w.Name, p.Name, d.Nodes, p.N)
 	}
 	return nil
 }
@@ -138,7 +138,7 @@ func (p Profile) feels(d subject.Deployment) error {
 		// An entry without a variant is refused only if it has no other variant to draw.
 		onSyncs := func(f nemesis.Spec) bool { return f.Traits().Any(harness.OnSyncs) }
 		if !p.Fsync && onSyncs(f) && !slices.ContainsFunc(f.Variants(), func(v nemesis.Spec) bool { return !onSyncs(v) }) {
-			return fmt.Errorf("the setting %s never syncs: leave %s out of --nemesis, or take a setting with fsync, such as --setting abd", p.Name, f.Told())
+			return fmt.Errorf("the setting %s never syncs: remove %s from --nemesis, or use a setting with fsync, such as --setting abd", p.Name, f.Told())
 		}
 	}
 	return nil
@@ -147,7 +147,7 @@ func (p Profile) feels(d subject.Deployment) error {
 // replaceable refuses to lose a node without which the members cannot be changed.
 func replaceable(d subject.Deployment) error {
 	if d.Nodes < 3 && slices.ContainsFunc(d.Faults, nemesis.Spec.LosesDisk) {
-		return fmt.Errorf("with 1 of %d nodes lost, no majority is left to agree on its replacement: take --nodes 3, or replace:live", d.Nodes)
+		return fmt.Errorf("with 1 of %d nodes lost, no majority is left to agree on its replacement: use --nodes 3, or replace:live", d.Nodes)
 	}
 	return nil
 }

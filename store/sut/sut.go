@@ -61,7 +61,7 @@ func (s *System) Inspect(ctx context.Context, w harness.World, node int, keys []
 }
 
 func unknownWorld(w harness.World) error {
-	return fmt.Errorf("the reference store does not run in the world %q (%T)", w.Name(), w)
+	return fmt.Errorf("the reference store does not run in the %q world (%T)", w.Name(), w)
 }
 
 // request gives the store's request for an operation. Values are decimal

@@ -16,10 +16,10 @@ var variations = []struct {
 	name, doc string
 	apply     func(*Profile, subject.Deployment) string
 }{
-	{subject.Collect, "tombstones are collected, often; goes with --deletes", withCollect},
-	{subject.NoAntiEntropy, "nothing repairs what the protocol has left undone", withoutAntiEntropy},
-	{subject.EagerAntiEntropy, "replicas are compared all the time, while requests change them", withEagerAntiEntropy},
-	{"request-quorums", "requests bring their own R and W, some of them larger", withRequestQuorums},
+	{subject.Collect, "tombstones are collected frequently; use with --deletes", withCollect},
+	{subject.NoAntiEntropy, "background repair is disabled", withoutAntiEntropy},
+	{subject.EagerAntiEntropy, "anti-entropy runs continuously, concurrently with requests", withEagerAntiEntropy},
+	{"request-quorums", "requests set their own R and W, sometimes larger", withRequestQuorums},
 	{"large-values", "values of up to 40 KiB", withLargeValues},
 }
 
@@ -30,7 +30,7 @@ func (p *Profile) vary(d subject.Deployment) error {
 			continue
 		}
 		if why := v.apply(p, d); why != "" {
-			return fmt.Errorf("the setting %s cannot have %s, since %s: leave it out of --with", p.Name, v.name, why)
+			return fmt.Errorf("the setting %s does not support %s, because %s: remove it from --with", p.Name, v.name, why)
 		}
 	}
 	return nil
@@ -38,7 +38,7 @@ func (p *Profile) vary(d subject.Deployment) error {
 
 func withCollect(p *Profile, _ subject.Deployment) string {
 	if p.Agreed() {
-		return "its tombstones are promises, and are kept"
+		return "its tombstones hold promises and must be kept"
 	}
 	p.Gossip, p.Collect = p.Timeout/10, p.Timeout/5 // a round takes many turns of gossip
 	return ""
@@ -46,7 +46,7 @@ func withCollect(p *Profile, _ subject.Deployment) string {
 
 func withoutAntiEntropy(p *Profile, _ subject.Deployment) string {
 	if p.AntiEntropy == 0 {
-		return "it has none anyway"
+		return "it has no background repair"
 	}
 	p.AntiEntropy = 0
 	return ""
@@ -54,7 +54,7 @@ func withoutAntiEntropy(p *Profile, _ subject.Deployment) string {
 
 func withEagerAntiEntropy(p *Profile, _ subject.Deployment) string {
 	if p.AntiEntropy == 0 {
-		return "it has none"
+		return "it has no anti-entropy"
 	}
 	p.AntiEntropy = p.Retry
 	return ""
@@ -78,7 +78,7 @@ func withLargeValues(p *Profile, d subject.Deployment) string {
 // onlyRegisters is for variations that act in [Profile.request].
 func onlyRegisters(d subject.Deployment) string {
 	if w := d.Workload; w != nil && w.Name != "register" && w.Name != "cas-register" {
-		return "that is for the workloads register and cas-register"
+		return "it applies only to the register and cas-register workloads"
 	}
 	return ""
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/results/subject"
 )
 
-const lastBlock = "at a restart damage in the last block of the engine's log looks like a torn write"
+const lastBlock = "at a restart, damage in the last block of the engine's log is indistinguishable from a torn write"
 
 // readDamage notes the faults of a list that take what was durable. all are the traits of the list.
 func (f *Faults) readDamage(specs []nemesis.Spec, all harness.Traits) {
@@ -23,13 +23,13 @@ func (f *Faults) readDamage(specs []nemesis.Spec, all harness.Traits) {
 		}
 		switch {
 		case t.Any(harness.Truncates):
-			f.Amnesia = "a log that was cut short looks like one whose last write was torn"
+			f.Amnesia = "a truncated log is indistinguishable from one whose last write was torn"
 		case t.Any(harness.RollsBack):
-			f.Amnesia = "nothing in an older snapshot says that there was more"
+			f.Amnesia = "an older snapshot contains no sign of the later writes"
 		case t.Any(harness.IgnoresSyncs) && all.Any(harness.LosesUnsynced):
-			f.Amnesia = "a loss of power takes what a lying disk has called durable"
+			f.Amnesia = "a power loss drops writes that the disk falsely reported as durable"
 		case t.Any(harness.Zeroes) && (f.Kill || f.DiskFails):
-			f.Amnesia = "at a restart zeros at the end of a log look like a torn write"
+			f.Amnesia = "at a restart, zeros at the end of a log are indistinguishable from a torn write"
 		case f.RotSpreads && (f.Kill || f.DiskFails):
 			f.Amnesia = lastBlock
 		}
@@ -47,11 +47,11 @@ func (s Setting) damaged(claim checkers.Claim, f Faults, promise subject.Expecta
 	forgetful.Fsync = false
 	switch {
 	case f.Amnesia != "" && !forgetful.expect(claim, f).Holds:
-		return breaks("%s: a replica forgets what it acknowledged, and does not know", f.Amnesia)
+		return breaks("%s: a replica silently loses acknowledged writes", f.Amnesia)
 	case f.Amnesia != "" && agreement:
-		return breaks("%s: a node may forget that it was started, and give one stamp to two values", f.Amnesia)
+		return breaks("%s: a node may reuse a boot number, and assign one stamp to two values", f.Amnesia)
 	case f.RotSpreads && (agreement || service || claim == checkers.NoLostWrites):
-		return breaks("several disks may spoil their copies of one record, which is then refused for good")
+		return breaks("several disks may corrupt their copies of one record, which is then permanently unavailable")
 	}
 	return promise
 }

@@ -115,7 +115,7 @@ func (f Faults) members() bool { return f.Join || f.Leave || f.Replace }
 // locksOut says that an engine may have to open files that are spoiled.
 func (f Faults) locksOut() bool { return f.Bitflip && f.DiskFails }
 
-const lockedOut = "after an error of its disk a replica opens its files again, and takes no more writes if what it needs for that is spoiled"
+const lockedOut = "after a disk error a replica reopens its files, and accepts no more writes if the files needed for that are corrupt"
 
 // modelled are the traits that theory can reason about.
 const modelled = harness.Partitions | harness.ImpairsLinks | harness.Kills | harness.Pauses | harness.SkewsClock | harness.SkewsTimers |
@@ -181,7 +181,7 @@ func Expect(s Setting, claim checkers.Claim, f Faults) subject.Expectation {
 
 func (s Setting) expect(claim checkers.Claim, f Faults) subject.Expectation {
 	if f.Unknown != "" && claim != checkers.Tested {
-		return breaks("theory does not know what the fault %q does", f.Unknown)
+		return breaks("the theory does not cover the fault %q", f.Unknown)
 	}
 	if x, ok := s.used(claim, f); ok {
 		return x
@@ -199,19 +199,19 @@ func (s Setting) expect(claim checkers.Claim, f Faults) subject.Expectation {
 		return s.widest().available(f)
 	case checkers.Recovers:
 		if s.disbands(f) {
-			return breaks("without fsync a node %s forgets who belongs to the cluster, and may find nobody who does", f.restarts())
+			return breaks("without fsync, a node %s loses the cluster membership and may find no peer that has it", f.restarts())
 		}
 		if f.locksOut() {
 			return breaks(lockedOut)
 		}
-		return holds("once everything is healed all quorums can be reached again")
+		return holds("after all faults are healed, every quorum is reachable again")
 	case checkers.Tested:
 		return holds("a run that tested nothing proves nothing")
 	}
 	if x, known := s.weaker(claim, f); known {
 		return x
 	}
-	return breaks("nothing is known of the claim %q", claim)
+	return breaks("the theory does not cover the claim %q", claim)
 }
 
 // forgets says whether acknowledged records can be gone after a restart, of the process or
@@ -221,7 +221,7 @@ func (s Setting) forgets(f Faults) bool { return !s.Fsync && (f.Kill || f.DiskFa
 // restarts says what happens to a node that forgets.
 func (f Faults) restarts() string {
 	if f.Kill {
-		return "that dies"
+		return "that crashes"
 	}
 	return "whose disk fails"
 }
@@ -245,38 +245,38 @@ func (s Setting) loses(f Faults) bool { return f.DiskLost && (s.W == 1 || s.W ==
 
 func (s Setting) lost(write string) string {
 	if s.W == 1 {
-		return write + " may be on one disk only, and is gone with it"
+		return write + " may be on only one disk, and is lost with that disk"
 	}
-	return write + " may be on two disks only, of which one is lost and the other has spoiled it"
+	return write + " may be on only two disks, of which one is lost and the other corrupts it"
 }
 
 func (s Setting) linearizable(f Faults) subject.Expectation {
 	switch {
 	case s.Causal:
-		return breaks("writes that have not seen each other both stay, so that a read sees several values, and a register has one")
+		return breaks("concurrent writes are both kept, so a read returns several values, but a register has one")
 	case !s.overlap():
-		return breaks("R+W = %d does not exceed N = %d: a read may ask only replicas that the last write has not reached", s.R+s.W, s.N)
+		return breaks("R+W = %d does not exceed N = %d: a read may contact only replicas that the last write has not reached", s.R+s.W, s.N)
 	case s.forgets(f):
-		return breaks("without fsync a replica %s forgets what it acknowledged, and the quorums no longer overlap", f.restarts())
+		return breaks("without fsync, a replica %s loses acknowledged writes, and the quorums no longer overlap", f.restarts())
 	case s.loses(f):
 		return breaks("%s", s.lost("an acknowledged write"))
 	case s.sloppy():
-		return breaks("other nodes stand in for replicas that do not answer in time, so quorums need not share a node, although R+W = %d exceeds N = %d", s.R+s.W, s.N)
+		return breaks("fallback nodes replace replicas that do not respond in time, so quorums need not overlap, although R+W = %d exceeds N = %d", s.R+s.W, s.N)
 	case s.Agreed:
-		return holds("a change is made to the value that a majority agreed on last, and promises and values are durable (CASPaxos)")
+		return holds("each change is applied to the last value that a majority agreed on, and promises and values are durable (CASPaxos)")
 	case !s.Logical && f.Clock:
-		return breaks("a clock that is wrong gives a later write the lower stamp: it is acknowledged and lost")
+		return breaks("a skewed clock gives a later write the lower stamp, so the write is acknowledged and lost")
 	case s.WriteBack:
 		if s.Logical {
-			return holds("quorums overlap, stamps come from a quorum, and a value once read is at W replicas before it is returned (ABD)")
+			return holds("quorums overlap, stamps come from a quorum, and a read stores its value at W replicas before returning it (ABD)")
 		}
 		return holds("quorums overlap, reads write back, and without clock faults stamps follow real time")
 	case s.R == s.N && f.members():
-		return breaks("a read may see a write that failed at the one replica that has it, and that is about to be none")
+		return breaks("a read may see a failed write at the only replica that has it, just before that node stops being a replica")
 	case s.R == s.N:
-		return holds("each read asks all replicas, so a value once seen is seen by every later read")
+		return holds("each read contacts all replicas, so every later read sees a value that was once read")
 	}
-	return breaks("a write in flight is at some replicas only: one read sees it, a later one does not (new/old inversion)")
+	return breaks("a write in flight has reached only some replicas: one read sees it, and a later read does not (new/old inversion)")
 }
 
 func (s Setting) freshReads(f Faults) subject.Expectation {
@@ -284,131 +284,131 @@ func (s Setting) freshReads(f Faults) subject.Expectation {
 	case !s.overlap():
 		return breaks("R+W = %d does not exceed N = %d: a read may miss every replica that has the last completed write", s.R+s.W, s.N)
 	case s.forgets(f):
-		return breaks("without fsync a replica %s forgets what it acknowledged", f.restarts())
+		return breaks("without fsync, a replica %s loses acknowledged writes", f.restarts())
 	case s.loses(f):
 		return breaks("%s", s.lost("a completed write"))
 	case s.sloppy():
-		return breaks("other nodes stand in for replicas that do not answer in time, so a read may miss every node that has the last completed write")
+		return breaks("fallback nodes replace replicas that do not respond in time, so a read may miss every node that has the last completed write")
 	case s.Agreed:
 		return holds("two majorities share a replica, and the highest ballot wins")
 	case s.Causal:
-		return holds("every read quorum meets every write quorum, and a read puts together what its replicas have: the write, or one whose client had seen it")
+		return holds("every read quorum overlaps every write quorum, and a read merges its replicas' records, which contain the write or one that supersedes it")
 	case !s.Logical && f.Clock:
 		return breaks("a completed write with a stamp from a slow clock loses to an older one with a stamp from a fast clock")
 	}
-	return holds("every read quorum meets every write quorum, and the highest stamp wins")
+	return holds("every read quorum overlaps every write quorum, and the highest stamp wins")
 }
 
 func (s Setting) noLostWrites(f Faults) subject.Expectation {
 	switch {
 	case s.forgets(f):
-		return breaks("without fsync a replica %s forgets what it acknowledged", f.restarts())
+		return breaks("without fsync, a replica %s loses acknowledged writes", f.restarts())
 	case s.loses(f):
 		return breaks("%s", s.lost("an acknowledged write"))
 	case f.Bitflip && !s.repairs():
-		return breaks("a damaged copy may be the only one of what was acknowledged")
+		return breaks("a damaged copy may be the only copy of an acknowledged write")
 	case s.Agreed:
-		return holds("an acknowledged change is durable at a majority, and later ones are made on top of it")
+		return holds("an acknowledged change is durable at a majority, and later changes build on it")
 	case s.Causal:
-		return holds("an acknowledged write is durable at W replicas, no clock and no stamp decides, and only a write whose client had seen it replaces it")
+		return holds("an acknowledged write is durable at W replicas, and only a write whose client has seen it replaces it, regardless of clocks and stamps")
 	case !s.Logical && f.Clock:
-		return breaks("last writer wins by clock: a write acknowledged by a node whose clock is behind is overruled by an older one")
+		return breaks("last writer wins by clock: a write acknowledged by a node with a slow clock loses to an older write")
 	case s.Logical && !s.overlap():
-		return breaks("the stamp is one above what R replicas know, which may be below that of a completed write")
+		return breaks("a new stamp is one above the highest of R replicas, which may be below the stamp of a completed write")
 	}
 	if s.sloppy() {
 		if s.Logical {
-			return breaks("the stamp is one above what R nodes know, which need not be those that have the last completed write")
+			return breaks("a new stamp is one above the highest of R nodes, which need not include one that has the last completed write")
 		}
-		return holds("an acknowledged write is durable at W nodes, none of which lets go of it before all replicas have it, and only a newer stamp replaces it")
+		return holds("an acknowledged write is durable at W nodes, which keep it until all replicas have it, and only a newer stamp replaces it")
 	}
 	return holds("an acknowledged write is durable at W replicas, and only a newer stamp replaces it")
 }
 
 func (s Setting) converges(f Faults) subject.Expectation {
-	remedy := "there is no anti-entropy and no hint to tell it later"
+	remedy := "neither anti-entropy nor a hint delivers them later"
 	switch {
 	case s.sloppy():
-		remedy = "a hint for it was left only if the coordinator reached a fallback"
+		remedy = "a hint is stored only if the coordinator reached a fallback node"
 	case s.ReadRepair:
-		remedy = "read repair tells it only if somebody reads the key"
+		remedy = "read repair delivers them only if a client reads the key"
 	}
 	switch {
 	case s.disbands(f):
-		return breaks("without fsync a node %s forgets who belongs to the cluster, and what it has nobody may ask for", f.restarts())
+		return breaks("without fsync, a node %s loses the cluster membership, and its records may never be requested", f.restarts())
 	case s.N == 1:
-		return holds("there is one replica, and nobody it could differ from")
+		return holds("there is only one replica, so it cannot diverge")
 	case f.locksOut():
 		return breaks(lockedOut)
 	case f.Bitflip && (!s.repairs() || s.loses(f)):
-		return breaks("no peer can tell what a damaged record was, and its replica refuses it for good")
+		return breaks("no peer can restore a damaged record, so its replica refuses it permanently")
 	case f.Bitflip && !s.Scrub:
-		return breaks("a damaged record is repaired when it is read, and nobody need read it")
+		return breaks("a damaged record is repaired only when it is read, which may never happen")
 	case s.AntiEntropy:
-		return holds("replicas compare their records in pairs, and what one has missed it gets from the others")
+		return holds("replicas compare their records in pairs, and each fetches the writes that it missed")
 	case f.Kill:
 		return breaks("a replica that was down missed writes, and %s", remedy)
 	case f.DiskFails:
 		return breaks("a replica whose disk failed missed writes, and %s", remedy)
 	case f.Partition:
-		return breaks("a replica that was cut off missed writes, and %s", remedy)
+		return breaks("a partitioned replica missed writes, and %s", remedy)
 	case f.members():
-		return breaks("a node that is new to a key is told of it only as far as W = %d replicas must have it, and %s", s.W, remedy)
+		return breaks("a new replica of a key receives writes only as needed to reach W = %d copies, and %s", s.W, remedy)
 	case s.Collects:
-		return breaks("a new epoch ends the sending of writes that are acknowledged, and %s", remedy)
+		return breaks("a new epoch stops the delivery of acknowledged writes, and %s", remedy)
 	case f.Pause:
-		return breaks("a replica that was paused missed the writes that its buffers had no room for, and %s", remedy)
+		return breaks("a paused replica missed the writes that overflowed its buffers, and %s", remedy)
 	case f.Link:
-		return breaks("a replica behind a bad link missed writes, and %s", remedy)
+		return breaks("a replica behind an impaired link missed writes, and %s", remedy)
 	case f.Timers:
-		return breaks("a coordinator whose time is over too early no longer sends, and %s", remedy)
+		return breaks("a coordinator that times out early stops sending writes, and %s", remedy)
 	case f.SlowDisk && s.Causal:
-		return breaks("a write is sent on once one replica has synced it, which may be after its time is over, and %s", remedy)
+		return breaks("writes are forwarded only after one replica has synced them, which may be after the timeout, and %s", remedy)
 	}
 	if s.Agreed {
-		return breaks("a change that met a rival and ran out of time stays at a minority, and there is no anti-entropy")
+		return breaks("a change that conflicted with another and timed out stays at a minority, and there is no anti-entropy")
 	}
-	return holds("every write is sent to all replicas, and nothing keeps it from arriving")
+	return holds("every write is sent to all replicas, and no fault prevents its delivery")
 }
 
 func (s Setting) available(f Faults) subject.Expectation {
 	switch {
 	case f.Kill:
-		return breaks("the clients of a node that is down are not served until it is back")
+		return breaks("the clients of a node that is down are not served until it restarts")
 	case f.Replace:
-		return breaks("the clients of a node that is replaced are refused until they go to another")
+		return breaks("the clients of a replaced node are refused until they move to a different node")
 	case f.Leave:
-		return breaks("the clients of a node that has left are refused until they go to another")
+		return breaks("the clients of a node that has left are refused until they move to a different node")
 	case f.Pause:
-		return breaks("the clients of a paused node wait for ever")
+		return breaks("the clients of a paused node wait indefinitely")
 	case f.Clients:
 		return breaks("a client that does not reach its node in time is not served")
 	case f.Partition && f.Join:
-		return breaks("while a node joins, quorums of the replicas before and after are needed, and a side may lack one of them")
+		return breaks("while a node joins, requests need quorums of both the old and the new replicas, and a side of a partition may lack one")
 	case f.Partition && max(s.R, s.W) > 1 && s.sloppy():
-		return breaks("a side with fewer than %d nodes cannot serve", max(s.R, s.W))
+		return breaks("a side of a partition with fewer than %d nodes cannot serve requests", max(s.R, s.W))
 	case f.Partition && max(s.R, s.W) > 1:
-		return breaks("a side with fewer than %d replicas cannot serve", max(s.R, s.W))
+		return breaks("a side of a partition with fewer than %d replicas cannot serve requests", max(s.R, s.W))
 	case f.DiskFails:
-		return breaks("a replica whose disk fails or is full stores nothing, and too few may be left that do")
+		return breaks("a replica with a failed or full disk stores nothing, and too few working replicas may remain")
 	case f.SlowDisk:
-		return breaks("a request may be over before enough disks have written what it needs")
+		return breaks("a request may time out before enough disks have completed its writes")
 	case f.Link:
-		return breaks("a request may be over before enough answers have come over bad links")
+		return breaks("a request may time out before enough responses arrive over impaired links")
 	case f.Timers:
-		return breaks("a coordinator whose timers are ahead gives requests up before their time")
+		return breaks("a coordinator with fast timers abandons requests too early")
 	case f.Bitflip && max(s.R, s.W) > s.N-1 && !s.sloppy():
-		return breaks("a replica that has lost a record refuses until it is repaired, and all %d are needed", s.N)
+		return breaks("a replica that has lost a record refuses requests for it until it is repaired, and all %d replicas are needed", s.N)
 	case s.Agreed:
-		return breaks("nodes that change one key at a time undo each other's ballots, and nothing bounds for how long")
+		return breaks("nodes that change one key concurrently preempt each other's ballots, for an unbounded time")
 	case f.Partition && s.sloppy() && s.Causal:
-		return breaks("a write needs one of the key's replicas, and a coordinator may be cut off from all %d", s.N)
+		return breaks("a write needs one of the key's replicas, and a coordinator may be partitioned from all %d", s.N)
 	case f.Partition && s.sloppy():
-		return holds("one node is enough, whichever it is, and each coordinator is one itself")
+		return holds("any one node is enough, and the coordinator counts as that node")
 	case f.Partition && s.Nodes > s.N:
-		return breaks("one replica is enough, but a coordinator that is none may be cut off from all %d", s.N)
+		return breaks("one replica is enough, but a coordinator that is not a replica may be partitioned from all %d", s.N)
 	case f.Partition:
-		return holds("one replica is enough, and each coordinator is one itself")
+		return holds("one replica is enough, and every coordinator is a replica")
 	}
-	return holds("all replicas can be reached")
+	return holds("all replicas are reachable")
 }

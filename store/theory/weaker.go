@@ -12,21 +12,21 @@ import (
 func (s Setting) weaker(claim checkers.Claim, f Faults) (subject.Expectation, bool) {
 	switch claim {
 	case checkers.Sequential:
-		return s.ordered(f, "a session may see a new value and then the old one, and another session them in the order of writing"), true
+		return s.ordered(f, "one session may see a new value and then the old one, while another session sees them in write order"), true
 	case checkers.MonotonicReads:
-		return s.ordered(f, "a session's next read may ask replicas that a write in flight has not reached"), true
+		return s.ordered(f, "a session's next read may contact only replicas that a write in flight has not reached"), true
 	case checkers.MonotonicWrites:
-		return s.ordered(f, "who has seen the second write of a session, still in flight, may next ask replicas that only have the first"), true
+		return s.ordered(f, "a client that has seen a session's second write, still in flight, may next contact replicas that have only the first"), true
 	case checkers.WritesFollowReads:
-		return s.ordered(f, "a session may have read a write in flight before it wrote, and who sees what it wrote may ask replicas that the former has not reached"), true
+		return s.ordered(f, "a session may read a write in flight and then write; a client that sees the second write may contact replicas that lack the first"), true
 	case checkers.ReadYourWrites:
-		return s.afterAcknowledgement(f, "a session's own write was acknowledged, so it is a case of no-stale-read"), true
+		return s.afterAcknowledgement(f, "a session's own write was acknowledged, so this is a special case of no-stale-read"), true
 	case checkers.NoComebacks, checkers.NoResurrections:
-		return s.afterAcknowledgement(f, "what replaced the value was acknowledged, so it is a case of no-stale-read"), true
+		return s.afterAcknowledgement(f, "the write that replaced the value was acknowledged, so this is a special case of no-stale-read"), true
 	case checkers.BoundedStaleness:
 		return s.boundedStaleness(f), true
 	case checkers.NoPhantoms:
-		return holds("replicas hold what clients wrote and nothing else, and a write that may have reached one is not reported as failed"), true
+		return holds("replicas hold only what clients wrote, and a write that may have reached a replica is not reported as failed"), true
 	case checkers.NoDuplicates:
 		return s.noDuplicates(f), true
 	case checkers.ConvergesWhenRead:
@@ -37,9 +37,9 @@ func (s Setting) weaker(claim checkers.Claim, f Faults) (subject.Expectation, bo
 		return s.progresses(f), true
 	case checkers.NoCrash:
 		if f.Bitflip && f.Kill {
-			return holds("a node refuses to start only if its disk has spoiled what it needs, which is no crash"), true
+			return holds("a node refuses to start only if data that it needs is corrupt, which does not count as a crash"), true
 		}
-		return holds("a process ends when it is told to, and only then"), true
+		return holds("a process exits only when it is stopped or killed"), true
 	}
 	return subject.Expectation{}, false
 }
@@ -49,7 +49,7 @@ func (s Setting) weaker(claim checkers.Claim, f Faults) (subject.Expectation, bo
 func (s Setting) ordered(f Faults, inversion string) subject.Expectation {
 	x := s.linearizable(f)
 	if x.Holds {
-		return holds("it is linearizable: %s", x.Reason)
+		return holds("the store is linearizable: %s", x.Reason)
 	}
 	if fresh := s.freshReads(f); !fresh.Holds {
 		return fresh
@@ -68,80 +68,80 @@ func (s Setting) afterAcknowledgement(f Faults, why string) subject.Expectation 
 
 func (s Setting) boundedStaleness(f Faults) subject.Expectation {
 	if x := s.freshReads(f); x.Holds {
-		return holds("no read is stale at all: %s", x.Reason)
+		return holds("no read is stale: %s", x.Reason)
 	}
 	switch {
 	case s.forgets(f):
-		return breaks("without fsync a replica %s forgets what it acknowledged, for as long as nobody tells it again", f.restarts())
+		return breaks("without fsync, a replica %s loses acknowledged writes until it receives them again", f.restarts())
 	case !s.Logical && f.Clock:
-		return breaks("an acknowledged write that lost to an older one by its stamp is never seen, and the older one for ever")
+		return breaks("an acknowledged write that lost to an older write by its stamp is never read, and the older value is read indefinitely")
 	case s.loses(f):
-		return breaks("a write that is gone with its disk is never seen, and an older one for ever")
+		return breaks("a write that is lost with its disk is never read, and an older value is read indefinitely")
 	case f.members():
-		return breaks("a replica that is new to a key need not know of it yet, and is read like any other")
+		return breaks("a new replica of a key may not have the key yet, but still serves reads")
 	case s.Collects:
-		return breaks("a new epoch ends the sending of writes that are acknowledged, and a replica that missed one is read like any other")
+		return breaks("a new epoch stops the delivery of acknowledged writes, and a replica that missed one still serves reads")
 	case f.Link:
-		return breaks("a replica behind a bad link hears of a write late or never, and is read like any other")
+		return breaks("a replica behind an impaired link receives a write late or never, but still serves reads")
 	case f.Partition || f.Kill || f.Pause:
-		return breaks("a replica that was cut off or away does not know what it has missed, and is read like any other")
+		return breaks("a replica that was partitioned or down cannot detect the writes that it missed, and still serves reads")
 	case f.DiskFails:
-		return breaks("a replica whose disk failed does not know what it has missed, and is read like any other")
+		return breaks("a replica whose disk failed cannot detect the writes that it missed, and still serves reads")
 	}
-	return holds("every write is sent to all replicas, and is there after a few milliseconds")
+	return holds("every write is sent to all replicas, and arrives within a few milliseconds")
 }
 
 func (s Setting) noDuplicates(f Faults) subject.Expectation {
 	switch {
 	case !s.Agreed:
-		return breaks("there is no compare-and-set: what is made of a read and a write can be made twice")
+		return breaks("there is no compare-and-set, so two clients can both complete the same read-modify-write")
 	case s.forgets(f):
-		return breaks("without fsync a replica %s forgets what it agreed to", f.restarts())
+		return breaks("without fsync, a replica %s loses the values that it accepted", f.restarts())
 	case s.loses(f):
-		return breaks("%s, and what it was made of is there again", s.lost("a compare-and-set"))
+		return breaks("%s, so the value that it replaced reappears", s.lost("a compare-and-set"))
 	}
-	return holds("a compare-and-set is made on top of the value that a majority agreed on last, and once (CASPaxos)")
+	return holds("a compare-and-set is applied once, to the last value that a majority agreed on (CASPaxos)")
 }
 
 func (s Setting) convergesWhenRead(f Faults) subject.Expectation {
 	x := s.converges(f)
 	switch {
 	case x.Holds:
-		return holds("they converge without being read: %s", x.Reason)
+		return holds("the replicas converge without reads: %s", x.Reason)
 	case s.disbands(f), f.locksOut():
 		return x
 	case s.ReadRepair:
-		return holds("a read asks all replicas, and sends the newest record to those that answered with an older one")
+		return holds("a read contacts all replicas, and sends the newest record to those that returned an older one")
 	case s.Agreed:
-		return breaks("a read is answered when a majority agrees, and leaves a replica that it did not need as it is")
+		return breaks("a read returns when a majority agrees, and does not repair the other replicas")
 	case s.WriteBack:
-		return breaks("a read writes back to as many replicas as it needs, which need not be all")
+		return breaks("a read writes back only to as many replicas as it needs, which may not be all of them")
 	}
-	return breaks("a read repairs nothing, and nothing else does")
+	return breaks("neither reads nor any other mechanism repairs replicas")
 }
 
-const slowSync = "a slow sync outlasts its fault, and holds up those behind it"
+const slowSync = "a slow sync outlasts its fault, and delays the syncs queued behind it"
 
 func (s Setting) servesBySide(f Faults) subject.Expectation {
 	if s.RequestQuorums {
-		return breaks("what a side can serve differs from request to request")
+		return breaks("what a side of a partition can serve varies by request")
 	}
 	if f.members() {
-		return breaks("while the members change a side needs quorums of the replicas before and after")
+		return breaks("during a membership change, a side of a partition needs quorums of both the old and the new replicas")
 	}
 	if f.Bitflip {
-		return breaks("a replica refuses a damaged record until all nodes have heard of it, which a partition prevents")
+		return breaks("a replica refuses a damaged record until all nodes are notified of the damage, which a partition prevents")
 	}
 	if f.SlowDisk {
 		return breaks(slowSync)
 	}
 	if f.DiskFails {
-		return breaks("a side may have enough replicas, and too few whose disks work")
+		return breaks("a side of a partition may have enough replicas, but too few with working disks")
 	}
 	if s.Agreed {
-		return breaks("nodes that change one key at a time undo each other's ballots, also at the side that has a majority")
+		return breaks("nodes that change one key concurrently preempt each other's ballots, even on the majority side")
 	}
-	return holds("a side serves what its number of replicas allows: reads with %d, writes with %d", s.NeedsRead(), s.NeedsWrite())
+	return holds("a side of a partition serves what its replica count allows: reads need %d, and writes need %d", s.NeedsRead(), s.NeedsWrite())
 }
 
 func (s Setting) progresses(f Faults) subject.Expectation {
@@ -149,15 +149,15 @@ func (s Setting) progresses(f Faults) subject.Expectation {
 	case !x.Holds:
 		return x
 	case f.members():
-		return breaks("while the members change, quorums of the replicas before and after are needed")
+		return breaks("during a membership change, requests need quorums of both the old and the new replicas")
 	case f.Bitflip:
-		return breaks("a replica refuses a damaged record until all nodes have heard of it, so that one more may be missing than are faulty")
+		return breaks("a replica refuses a damaged record until all nodes are notified of the damage, so one healthy replica may also be unavailable")
 	case f.SlowDisk:
 		return breaks(slowSync)
 	case s.Agreed:
-		return holds("the healthy nodes are a majority, and rivals wait for different times, so that one soon gets through")
+		return holds("the healthy nodes are a majority, and competing proposers back off for different times, so one soon succeeds")
 	}
-	return holds("the healthy nodes have a quorum of every key, and a request waits for nobody else")
+	return holds("the healthy nodes form a quorum for every key, and requests do not wait for other nodes")
 }
 
 // Sides is how many nodes a side of a partition must have to serve reads, and

@@ -92,11 +92,11 @@ func (a *Authority) files(name string) Files {
 func (a *Authority) sign(t *x509.Certificate, name string) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, nil, fmt.Errorf("trust: make a key: %w", err)
+		return nil, nil, fmt.Errorf("trust: generate a key: %w", err)
 	}
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120))
 	if err != nil {
-		return nil, nil, fmt.Errorf("trust: make a serial number: %w", err)
+		return nil, nil, fmt.Errorf("trust: generate a serial number: %w", err)
 	}
 	t.SerialNumber, t.NotAfter = serial, a.last
 	t.NotBefore = time.Now().Add(-time.Minute) // clocks of one cluster may differ a little

@@ -39,7 +39,7 @@ func (f Files) Validate() error {
 	}
 	for _, field := range []struct{ name, file string }{{"CA", f.CA}, {"Cert", f.Cert}, {"Key", f.Key}} {
 		if field.file == "" {
-			return fmt.Errorf("%s is empty: for TLS give CA, Cert and Key, for plain connections none of them", field.name)
+			return fmt.Errorf("%s is empty: set CA, Cert and Key for TLS, or none of them for plain connections", field.name)
 		}
 	}
 	return nil
@@ -63,7 +63,7 @@ func Load(f Files) (*Identity, error) {
 	}
 	id := &Identity{roots: x509.NewCertPool()}
 	if !id.roots.AppendCertsFromPEM(pem) {
-		return nil, fmt.Errorf("trust: %s holds no certificate: give the authority's, in PEM", f.CA)
+		return nil, fmt.Errorf("trust: %s contains no certificate: provide the CA certificate in PEM format", f.CA)
 	}
 	if id.cert, err = tls.LoadX509KeyPair(f.Cert, f.Key); err != nil {
 		return nil, fmt.Errorf("trust: certificate %s with key %s: %w", f.Cert, f.Key, err)
@@ -71,9 +71,9 @@ func Load(f Files) (*Identity, error) {
 	leaf := id.cert.Leaf
 	switch now := time.Now(); {
 	case now.After(leaf.NotAfter):
-		return nil, fmt.Errorf("trust: certificate %s expired at %s: get a new one", f.Cert, leaf.NotAfter.Format(time.RFC3339))
+		return nil, fmt.Errorf("trust: certificate %s expired at %s: renew it", f.Cert, leaf.NotAfter.Format(time.RFC3339))
 	case now.Before(leaf.NotBefore):
-		return nil, fmt.Errorf("trust: certificate %s is valid from %s on: check this machine's clock", f.Cert, leaf.NotBefore.Format(time.RFC3339))
+		return nil, fmt.Errorf("trust: certificate %s is not valid before %s: check this machine's clock", f.Cert, leaf.NotBefore.Format(time.RFC3339))
 	}
 	return id, nil
 }
@@ -104,7 +104,7 @@ func (id *Identity) PeerServer() *tls.Config {
 	c := id.Server()
 	c.VerifyConnection = func(s tls.ConnectionState) error {
 		if !slices.Contains(s.PeerCertificates[0].ExtKeyUsage, x509.ExtKeyUsageServerAuth) {
-			return fmt.Errorf("the certificate of %q is a client's: a node's can be used for server authentication", s.PeerCertificates[0].Subject.CommonName)
+			return fmt.Errorf("the certificate of %q is a client certificate: a node's certificate must allow server authentication", s.PeerCertificates[0].Subject.CommonName)
 		}
 		return nil
 	}
@@ -114,7 +114,7 @@ func (id *Identity) PeerServer() *tls.Config {
 // CheckHost says whether the other end of a connection may call itself host.
 func CheckHost(s tls.ConnectionState, host string) error {
 	if len(s.PeerCertificates) == 0 {
-		return errors.New("the other end has shown no certificate")
+		return errors.New("the peer presented no certificate")
 	}
 	return s.PeerCertificates[0].VerifyHostname(host)
 }

@@ -68,7 +68,7 @@ func Play(g gen.Generator, c Config) ([]Event, error) {
 		}
 		if p.inFlight == 0 {
 			if st == gen.Pending {
-				return p.events, fmt.Errorf("after %d operations the generator is pending, but no operation is in flight: it would wait for ever", len(p.events))
+				return p.events, fmt.Errorf("after %d operations the generator is pending, but no operation is in flight: it would wait forever", len(p.events))
 			}
 			return p.events, nil
 		}
@@ -102,9 +102,9 @@ func (p *player) context() gen.Context {
 func (p *player) check(op gen.Op) error {
 	switch {
 	case !p.idle.Has(op.Worker):
-		return fmt.Errorf("operation %d is for worker %d, who is not idle (idle are %v of %d)", len(p.events), op.Worker, p.idle.Count(), p.c.Workers)
+		return fmt.Errorf("operation %d is for worker %d, which is not idle (idle workers: %v of %d)", len(p.events), op.Worker, p.idle.Count(), p.c.Workers)
 	case op.Time < int64(p.now):
-		return fmt.Errorf("operation %d is for %v, but it is %v already", len(p.events), time.Duration(op.Time), p.now)
+		return fmt.Errorf("operation %d is for %v, but the time is already %v", len(p.events), time.Duration(op.Time), p.now)
 	}
 	return nil
 }

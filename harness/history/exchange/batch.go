@@ -100,7 +100,7 @@ func (b *builder) drain(took foreign.Datum, o history.Op) (err error) {
 	case took.Kind == foreign.KindKeyword: // older tests record each dequeue, and here :exhausted
 		took = list()
 	case took.Kind != foreign.KindList && took.Kind != foreign.KindSet:
-		return fmt.Errorf("a drain that is ok has the elements as its value, like [1 2], not %v", took)
+		return fmt.Errorf("an ok drain must have the elements as its value, like [1 2], not %v", took)
 	}
 	ordered := took.Kind == foreign.KindList && b.batches.alone == 1 && b.batches.last == o.Process && !b.clock.Exact()
 	var ops []history.Op
@@ -131,7 +131,7 @@ func (b *builder) endBatches() (line int, err error) {
 		}
 	}
 	if p := b.batches.steered; p.f != "" && slices.ContainsFunc(b.h.Ops, func(o history.Op) bool { return o.F != history.Send && o.F != history.Poll }) {
-		return p.line, fmt.Errorf("%s is known only among the sends and polls of Kafka; other functions are %s", p.f, functionNames)
+		return p.line, fmt.Errorf("%s is supported only with Kafka's sends and polls; the other functions are %s", p.f, functionNames)
 	}
 	b.unknownDrains()
 	markEmptyRemovals(b.h)

@@ -155,7 +155,7 @@ func (b *builder) add(e *foreign.Event) error {
 	switch e.Type {
 	case "invoke":
 		if b.txns.idle != nil {
-			return errors.New("an invocation, but the first transaction has none: give one to all or to none")
+			return errors.New("found an invocation, but the first transaction has none: record one for all transactions or for none")
 		}
 		return b.invoke(*e, at)
 	case "ok":
@@ -167,7 +167,7 @@ func (b *builder) add(e *foreign.Event) error {
 	case "":
 		return errors.New("the event has no type (invoke, ok, fail or info)")
 	}
-	return fmt.Errorf("unknown type %q; there are invoke, ok, fail and info", foreign.Short(e.Type))
+	return fmt.Errorf("unknown type %q; use invoke, ok, fail or info", foreign.Short(e.Type))
 }
 
 // number gives a process its number, where any of them has a name instead.
@@ -272,17 +272,17 @@ func function(e *foreign.Event) (history.F, error) {
 		return history.Transact, nil
 	}
 	if e.F == "" {
-		return 0, errors.New("the event has no function; :f is a keyword like :read; if another field has it, say --field NAME=f")
+		return 0, errors.New("the event has no function; :f must be a keyword like :read; if a different field holds it, use --field NAME=f")
 	}
 	if f, ok := functions[e.F]; ok {
 		return f, nil
 	}
-	return 0, fmt.Errorf("unknown function %q; there are %s", foreign.Short(e.F), functionNames)
+	return 0, fmt.Errorf("unknown function %q; use one of %s", foreign.Short(e.F), functionNames)
 }
 
 func (b *builder) invoke(e foreign.Event, at int64) error {
 	if p, ok := b.open[e.Process]; ok {
-		return b.unpaired(&e, fmt.Errorf("process %d invokes %s while its %s of line %d has no completion: write an info where nobody knows how it ended",
+		return b.unpaired(&e, fmt.Errorf("process %d invokes %s while its %s of line %d has no completion: record an info if the outcome is unknown",
 			e.Process, foreign.Short(e.F), p.f, p.line))
 	}
 	if err := b.split(&e, true); err != nil {
@@ -347,13 +347,13 @@ func (b *builder) arguments(p *pending, e *foreign.Event) (err error) {
 			b.how.Numeric, b.how.Lists = true, true // garbage was read
 			err = foreign.Again{How: b.how}
 		} else if err == nil && (len(b.values.List) > 0 || p.op.Arg2 <= 0) {
-			err = fmt.Errorf("transfers %v; an amount is a number above 0", p.op.Arg2)
+			err = fmt.Errorf("transfers %v; the amount must be positive", p.op.Arg2)
 		}
 	case history.Update, history.Query:
 		err = b.openInput(p, *e)
 	case history.Append:
 		if e.Value.Kind != foreign.KindText {
-			return fmt.Errorf("append needs a text, not %v", e.Value)
+			return fmt.Errorf("append needs a string, not %v", e.Value)
 		}
 		p.op.Arg, err = b.value(e.Value)
 	case history.Transact:
@@ -372,7 +372,7 @@ func (b *builder) complete(e *foreign.Event, outcome history.Outcome, at int64) 
 	}
 	p, ok := b.open[e.Process]
 	if !ok {
-		return b.unpaired(e, fmt.Errorf("process %d completes %s, but has invoked nothing", e.Process, foreign.Short(e.F)))
+		return b.unpaired(e, fmt.Errorf("process %d completes %s without an invocation", e.Process, foreign.Short(e.F)))
 	}
 	if e.F = cmp.Or(e.F, p.f); e.F != p.f {
 		return fmt.Errorf("process %d completes %s, but line %d invoked %s", e.Process, foreign.Short(e.F), p.line, p.f)
@@ -386,7 +386,7 @@ func (b *builder) complete(e *foreign.Event, outcome history.Outcome, at int64) 
 		if key, err := b.key(e.Key); err != nil {
 			return err
 		} else if key != p.op.Key {
-			return fmt.Errorf("process %d completes %s of key %v, but line %d invoked it on another key", e.Process, p.f, e.Key, p.line)
+			return fmt.Errorf("process %d completes %s of key %v, but line %d invoked it on a different key", e.Process, p.f, e.Key, p.line)
 		}
 	}
 	p.op.Outcome, p.op.Return = outcome, at
@@ -403,7 +403,7 @@ func (b *builder) complete(e *foreign.Event, outcome history.Outcome, at int64) 
 		return err
 	}
 	if at < p.op.Call {
-		return fmt.Errorf("called at %d ns, returned before that, at %d ns", p.op.Call, at)
+		return fmt.Errorf("called at %d ns, but returned earlier, at %d ns", p.op.Call, at)
 	}
 	if n := b.node(e.Node); n >= 0 {
 		p.op.Node = n
@@ -451,7 +451,7 @@ func (b *builder) reason(e *foreign.Event, p *pending, outcome history.Outcome) 
 func (b *builder) output(e *foreign.Event, p *pending, outcome history.Outcome) (history.Value, error) {
 	if !e.Seen.IsNil() || !e.Refused.IsNil() {
 		if p.op.F != history.CAS || outcome != history.Fail {
-			return history.Nil, errors.New("only a cas that failed can tell the value it has seen")
+			return history.Nil, errors.New("only a failed cas can report the value that it observed")
 		}
 		return b.saw(e)
 	}
@@ -459,7 +459,7 @@ func (b *builder) output(e *foreign.Event, p *pending, outcome history.Outcome) 
 		return history.Nil, nil
 	}
 	if (p.op.F.ReadOnly() || p.op.F.Removes()) && e.Value.Kind == foreign.KindAbsent {
-		return history.Nil, fmt.Errorf("a %s that is ok has no value, so nobody knows what it read: write it as \"value\", and null or nil if it found nothing", p.f)
+		return history.Nil, fmt.Errorf("an ok %s has no value, so its result is unknown: record it as \"value\", with null or nil if it found nothing", p.f)
 	}
 	switch p.op.F {
 	case history.Read:
@@ -474,7 +474,7 @@ func (b *builder) output(e *foreign.Event, p *pending, outcome history.Outcome) 
 		return b.value(e.Value)
 	case history.Acquire, history.Release:
 		if isFalse(e.Value) {
-			return history.Nil, fmt.Errorf("%s is ok, and its value is false: one that was refused is a fail", p.f)
+			return history.Nil, fmt.Errorf("%s is ok, but its value is false: record a rejected operation as fail", p.f)
 		}
 	case history.Generate:
 		return b.identifier(e.Value)
@@ -504,7 +504,7 @@ func (b *builder) saw(e *foreign.Event) (history.Value, error) {
 			return v, nil
 		}
 	}
-	return history.Nil, fmt.Errorf("a cas is refused because the value was absent or other, not %v", e.Refused)
+	return history.Nil, fmt.Errorf("the reason for a refused cas must be absent or other, not %v", e.Refused)
 }
 
 // echo checks that a completion that repeats the arguments repeats the right
@@ -515,7 +515,7 @@ func (b *builder) echo(e *foreign.Event, p *pending) error {
 	}
 	arg, arg2, err := b.repeated(e.Value, p)
 	if err == nil && (arg != p.op.Arg || arg2 != p.op.Arg2) {
-		err = fmt.Errorf("process %d completes %s of %v, but line %d invoked it with another value", e.Process, p.f, e.Value, p.line)
+		err = fmt.Errorf("process %d completes %s of %v, but line %d invoked it with a different value", e.Process, p.f, e.Value, p.line)
 	}
 	return err
 }
@@ -554,7 +554,7 @@ func (b *builder) key(d foreign.Datum) (int32, error) {
 	if !ok && d.Kind == foreign.KindGarbled {
 		return 0, fmt.Errorf("the key is %v%s", d, encodingAdvice(d))
 	} else if !ok {
-		return 0, fmt.Errorf("the key %v is no value of EDN or JSON%s", d, encodingAdvice(d))
+		return 0, fmt.Errorf("the key %v is not a valid EDN or JSON value%s", d, encodingAdvice(d))
 	}
 	return b.keyNamed(d.Kind, text), nil
 }

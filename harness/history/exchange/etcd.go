@@ -46,7 +46,7 @@ func (c *call) etcd() error {
 func recode(d *foreign.Datum, into any) error {
 	s, err := d.JSON()
 	if err = cmp.Or(err, json.Unmarshal([]byte(s), into)); err != nil {
-		return fmt.Errorf("no operation of etcd's robustness tests: %w", err)
+		return fmt.Errorf("not an operation of etcd's robustness tests: %w", err)
 	}
 	short, err := json.Marshal(into)
 	*d = foreign.Datum{Kind: foreign.KindJSON, Text: string(short)}

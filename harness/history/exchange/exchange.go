@@ -58,11 +58,11 @@ func Export(w io.Writer, h *history.History, f Format) error {
 	case EDN:
 		write, name = writeEDN, "EDN"
 	case Log:
-		return fmt.Errorf("histories are not written as Jepsen's text log; write %s", EDN)
+		return fmt.Errorf("histories cannot be exported as a Jepsen text log; use %s", EDN)
 	case CSV, TSV:
-		return fmt.Errorf("histories are not written as tables; write %s", JSONL)
+		return fmt.Errorf("histories cannot be exported as tables; use %s", JSONL)
 	case Porcupine:
-		return fmt.Errorf("histories are not written as Porcupine's operations; write %s", JSONL)
+		return fmt.Errorf("histories cannot be exported as Porcupine operations; use %s", JSONL)
 	default:
 		return unknownFormat(f)
 	}
@@ -90,13 +90,13 @@ func Lost(h *history.History, f Format) []string {
 		lost = append(lost, fmt.Sprintf("the %d phases", n))
 	}
 	if n := len(h.Faults); n > 0 {
-		lost = append(lost, fmt.Sprintf("what was proved of the %d faults", n))
+		lost = append(lost, fmt.Sprintf("the evidence for the %d faults", n))
 	}
 	if h.Cut != nil {
-		lost = append(lost, "that the history is cut off")
+		lost = append(lost, "that the history is truncated")
 	}
 	if n := ties(h); n > 0 {
-		lost = append(lost, fmt.Sprintf("that %d events happened at the same time as another (they get an order in which the same operations overlap)", n))
+		lost = append(lost, fmt.Sprintf("that %d events were simultaneous with another event (they are ordered so that the same operations overlap)", n))
 	}
 	return lost
 }

@@ -22,7 +22,7 @@ func exportable(h *history.History) error {
 	for _, table := range [][]string{h.Keys, h.Texts} {
 		for _, s := range table {
 			if !utf8.ValidString(s) {
-				return fmt.Errorf("%q is no UTF-8 text; only assay's own format can hold it", foreign.Short(s))
+				return fmt.Errorf("%q is not valid UTF-8; only assay's own format can hold it", foreign.Short(s))
 			}
 		}
 	}
@@ -32,7 +32,7 @@ func exportable(h *history.History) error {
 	// Writing nothing is not a value anywhere else.
 	for i := range h.Ops {
 		if o := &h.Ops[i]; (o.F == history.Write || o.F == history.Add) && o.Arg == history.Nil || o.F == history.CAS && o.Arg2 == history.Nil {
-			return errors.New("operation " + strconv.Itoa(i) + " writes nil, which no other format can say; use a delete")
+			return errors.New("operation " + strconv.Itoa(i) + " writes nil, which only assay's own format can express; use a delete")
 		}
 	}
 	return nil

@@ -27,7 +27,7 @@ func (b *builder) split(e *foreign.Event, whole bool) error {
 	switch {
 	case !b.how.Independent && !(d.Tuple && pair):
 		if e.Mapped && ofKafka(e) {
-			return fmt.Errorf("the parts of %v name their own keys, so no field can be the key: put it into them", *d)
+			return fmt.Errorf("the micro-operations of %v name their own keys, so a field cannot be the key: put the key into each micro-operation", *d)
 		} else if e.Mapped && isTxn(*d) {
 			e.Apart = e.Key
 		}
@@ -42,7 +42,7 @@ func (b *builder) split(e *foreign.Event, whole bool) error {
 		}
 		e.Key = key
 	case whole && !(d.IsNil() && e.Type != "invoke"):
-		return fmt.Errorf("%s of %v, which is no [key value]: leave out --independent if the keys are not independent ones of Jepsen", foreign.Short(e.F), *d)
+		return fmt.Errorf("%s of %v, which is not a [key value] pair: omit --independent unless the history uses Jepsen's independent keys", foreign.Short(e.F), *d)
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func (b *builder) doubtPair(e *foreign.Event, pair bool) error {
 		b.pairs.values = true
 		return nil
 	}
-	doubt := fmt.Errorf("%s of %v: if that is a key and a value, as of Jepsen's independent keys, say so with --independent; if it is one value, give the operation a key", foreign.Short(e.F), e.Value)
+	doubt := fmt.Errorf("%s of %v: if that is a key and a value, as with Jepsen's independent keys, use --independent; if it is one value, give the operation a key", foreign.Short(e.F), e.Value)
 	if b.pairs.doubt == nil {
 		b.pairs.doubt, b.pairs.line = doubt, e.Line
 	}

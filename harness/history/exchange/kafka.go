@@ -58,8 +58,8 @@ func withoutOffsets(e *foreign.Event) error {
 	case functions[e.F] == history.Send:
 		e.Value = sent(v)
 	case functions[e.F] == history.Poll && v.Kind == foreign.KindList && (len(v.Items) == 0 || isPair(v.Items[0])):
-		return errors.New("the poll has its records, but not the offset from which it read: write that offset as the value, " +
-			"put the records into another field, and name it with --field NAME=output")
+		return errors.New("the poll has records, but no starting offset: record that offset as the value, " +
+			"move the records to a different field, and name that field with --field NAME=output")
 	}
 	return nil
 }
@@ -145,7 +145,7 @@ func (b *builder) kafkaSend(ops []history.Op, o history.Op, asked, answer foreig
 func (b *builder) kafkaPoll(ops []history.Op, o history.Op, c *consumer, m foreign.Datum) (_ []history.Op, err error) {
 	seen, stated := m.Items[1], len(m.Items) == 3
 	if seen.Kind != foreign.KindMap {
-		return nil, fmt.Errorf("a poll that returned is [:poll {key [[offset value] …]}], and does not end in %v", seen)
+		return nil, fmt.Errorf("a completed poll must be [:poll {key [[offset value] …]}], but this one ends in %v", seen)
 	}
 	o.F = history.Poll
 	for entry := range slices.Chunk(seen.Items, 2) {

@@ -28,7 +28,7 @@ func (b *builder) openInput(p *pending, e foreign.Event) (err error) {
 // openOutput returns the output of an open operation that is ok.
 func (b *builder) openOutput(e foreign.Event) (history.Value, error) {
 	if e.Value.Kind == foreign.KindAbsent {
-		return history.Nil, errors.New(`an operation that is ok has no output: write it as "value", and null if there is none`)
+		return history.Nil, errors.New(`an ok operation has no output: record it as "value", with null if there is none`)
 	}
 	return b.openValue(e.Value)
 }
@@ -64,11 +64,11 @@ func exportableOpen(h *history.History) error {
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		if !o.F.Open() {
-			return fmt.Errorf("operation %d is a %v among those of the model %s; only assay's own format can hold both", i, o.F, h.Model)
+			return fmt.Errorf("operation %d is a %v among operations of the model %s; only assay's own format can hold both", i, o.F, h.Model)
 		}
 		for _, v := range []history.Value{o.Arg, o.Out} {
 			if v != history.Nil && foreign.FromJSON(h.Texts[v]).Kind == foreign.KindAbsent {
-				return fmt.Errorf("operation %d: %q is no JSON", i, foreign.Short(h.Texts[v]))
+				return fmt.Errorf("operation %d: %q is not valid JSON", i, foreign.Short(h.Texts[v]))
 			}
 		}
 	}

@@ -33,7 +33,7 @@ func (b *builder) ownLine(d foreign.Datum) error {
 		return b.fault(d)
 	}
 	if d.Get("time").Kind != foreign.KindInt {
-		return errors.New("an end without time")
+		return errors.New("the end event has no time")
 	}
 	b.own.ended, b.own.end = true, b.time(d, "time")
 	return nil
@@ -74,13 +74,13 @@ func (b *builder) header(d foreign.Datum) error {
 
 func (b *builder) phase(d foreign.Datum) error {
 	if d.Get("start").Kind != foreign.KindInt {
-		return errors.New("a phase without start")
+		return errors.New("a phase has no start")
 	}
 	p := history.Phase{Name: d.Get("name").Text, Start: b.time(d, "start"), End: history.Never}
 	if n := len(b.h.Phases); n > 0 {
 		before := &b.h.Phases[n-1]
 		if before.Start > p.Start {
-			return fmt.Errorf("phase %q starts before the one in front of it", p.Name)
+			return fmt.Errorf("phase %q starts before the preceding phase", p.Name)
 		}
 		before.End = p.Start
 	}
@@ -97,7 +97,7 @@ func links(d foreign.Datum) (all []history.Link) {
 
 func (b *builder) fault(d foreign.Datum) error {
 	if d.Get("start").Kind != foreign.KindInt {
-		return errors.New("a fault without start")
+		return errors.New("a fault has no start")
 	}
 	f := history.Fault{ID: len(b.h.Faults), Kind: d.Get("kind").Text, Detail: d.Get("detail").Text, Nodes: numbers(d.Get("nodes")),
 		Impaired: links(d.Get("impaired")), Start: b.time(d, "start"), End: history.Never,

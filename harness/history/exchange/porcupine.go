@@ -79,13 +79,13 @@ func callOf(d foreign.Datum, model string) (c call, err error) {
 	c = call{line: d.Line, client: field(d, "clientid").Num, at: at.Num, end: end.Num, in: field(d, "input"), out: field(d, "output"), outcome: history.OK, model: model}
 	switch {
 	case at.Kind != foreign.KindInt || end.Kind != foreign.KindInt && end.Kind != foreign.KindNil || c.in.Kind == foreign.KindAbsent:
-		return c, errors.New("an operation of Porcupine has an Input, and whole numbers as Call and Return")
+		return c, errors.New("a Porcupine operation needs an Input, and integers as Call and Return")
 	case !field(d, "key", "topic", "partition").IsNil():
-		return c, errors.New("an operation of Porcupine has its key in the Input, not beside it")
+		return c, errors.New("the key of a Porcupine operation must be inside the Input")
 	case end.IsNil() || c.end == -1 && c.at >= 0 || c.end >= math.MaxInt64/2:
 		c.end, c.outcome = history.Never, history.Info
 	case c.end < c.at:
-		return c, fmt.Errorf("called at %d, returned before that, at %d", c.at, c.end)
+		return c, fmt.Errorf("called at %d, but returned earlier, at %d", c.at, c.end)
 	}
 	switch model {
 	case "":
@@ -101,11 +101,11 @@ func callOf(d foreign.Datum, model string) (c call, err error) {
 func (c *call) builtIn() error {
 	in, out := c.in, c.out
 	if in.Kind == foreign.KindMap && len(in.Items) == 0 {
-		return errors.New("the Input is empty: encoding/json writes only the fields that are exported")
+		return errors.New("the Input is empty: encoding/json writes only exported fields")
 	}
 	err := cmp.Or(onlyFields(in, "op", "key", "value", "arg1", "arg2"), onlyFields(out, "value", "ok", "exists", "unknown", "error"), c.input(in))
 	if err != nil {
-		return fmt.Errorf("%w; for operations of your own, define their model and name it with --model (docs/how-to/extend.md)", err)
+		return fmt.Errorf("%w; for custom operations, define a model and select it with --model (docs/how-to/extend.md)", err)
 	}
 	if out.Kind == foreign.KindMap {
 		c.out = field(out, "value")
@@ -115,13 +115,13 @@ func (c *call) builtIn() error {
 	case !isZero(failed) || !isZero(field(out, "unknown")) || c.end == history.Never:
 		c.outcome, c.err = history.Info, failed.Text
 	case f == history.CAS && ok.Kind != foreign.KindBool:
-		return errors.New("the Output of a cas says with Ok whether it succeeded")
+		return errors.New("the Output of a cas needs an Ok field that reports whether it succeeded")
 	case f == history.CAS && isZero(ok):
 		c.outcome, c.refused = history.Fail, true
 	case isFalse(ok) && (field(in, "arg1").IsNil() || f != history.Read && f != history.Write):
-		return fmt.Errorf("a %s that is not Ok may mean several things: give its Output an Error, or Exists", c.f)
+		return fmt.Errorf("a %s that is not Ok is ambiguous: add Error or Exists to its Output", c.f)
 	case !answers(f) && f != history.CAS && !c.out.Equal(c.in) && !acknowledges(c.out, c.in) && (!isZero(c.out) || isFalse(out)):
-		return fmt.Errorf("%s answers %v, which no built-in model judges: define your own (docs/how-to/extend.md)", c.f, c.out)
+		return fmt.Errorf("%s returns %v, which no built-in model checks: define your own (docs/how-to/extend.md)", c.f, c.out)
 	case !answers(f):
 		c.out = foreign.Datum{}
 	case field(out, "exists").Text == "false":
@@ -147,13 +147,13 @@ func (c *call) input(in foreign.Datum) error {
 	}
 	switch f := functions[c.f]; {
 	case f == 0:
-		return fmt.Errorf("the Op of the Input is %v, and no function such as \"get\"", op)
+		return fmt.Errorf("the Op of the Input is %v, not a function such as \"get\"", op)
 	case !arg1.IsNil() && !field(in, "value").IsNil():
 		return errors.New("the Input has both Value and Arg1")
 	case f != history.CAS && !isZero(field(in, "arg2")):
-		return errors.New("only a cas has an Arg2")
+		return errors.New("only a cas can have an Arg2")
 	case (f == history.Read || f == history.Acquire || f == history.Release || f.Removes()) && !isZero(c.in), f == history.Append && isZero(c.in):
-		return fmt.Errorf("the Op %v is %s in Porcupine's examples, which does not fit the value %v", op, c.f, c.in)
+		return fmt.Errorf("the Op %v is %s in Porcupine's examples, which does not match the value %v", op, c.f, c.in)
 	case f == history.CAS && !arg1.IsNil():
 		c.in = list(arg1, field(in, "arg2"))
 	}
@@ -170,7 +170,7 @@ func onlyFields(d foreign.Datum, known ...string) error {
 }
 
 func unknownField(name foreign.Datum) error {
-	return fmt.Errorf("the meaning of the field %v is not known", name)
+	return fmt.Errorf("unknown field %v", name)
 }
 
 // isZero reports whether a datum is what Go writes for a field that was not set.

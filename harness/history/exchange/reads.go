@@ -115,7 +115,7 @@ func (b *builder) settleReads() (line int, err error) {
 		how.Opaque = true
 	case !c.ofRegister.IsNil():
 		if single == 0 && b.wrapsWritten(c.ofRegister) {
-			return c.ofRegister.Line, fmt.Errorf("a read of %v, where one value is written: give that value alone, or call the read read-all if a key can have several", c.ofRegister)
+			return c.ofRegister.Line, fmt.Errorf("a read of %v, but writes have single values: record that value alone, or use read-all if a key can have several", c.ofRegister)
 		}
 		how.Opaque = true
 	case c.transfers:
@@ -127,7 +127,7 @@ func (b *builder) settleReads() (line int, err error) {
 	case c.integers > r.lists || !how.Collections && (c.integers > 0 || collections == 0): // a counter
 		how.Numeric = numeric && collections+c.others > 0 && b.sharesKeys()
 	case !c.ofAdded.IsNil() && r.lists == 0 && b.wrapsElements(c.ofAdded):
-		return c.ofAdded.Line, fmt.Errorf("a read of %v, where elements are added: give them as a list", c.ofAdded)
+		return c.ofAdded.Line, fmt.Errorf("a read of %v, but elements are added to this key: record them as a list", c.ofAdded)
 	default: // a set
 		how.Lists = collections > r.lists || single > 0 && b.sharesKeys()
 	}

@@ -20,7 +20,7 @@ func answers(f history.F) bool {
 // identifier returns what was generated, which may have any form.
 func (b *builder) identifier(d foreign.Datum) (history.Value, error) {
 	if d.IsNil() {
-		return history.Nil, errors.New("a generate that is ok has the identifier as its value")
+		return history.Nil, errors.New("an ok generate must have the identifier as its value")
 	}
 	if _, scalar := d.Scalar(); !scalar && d.Kind != foreign.KindGarbled {
 		// Of this kind it is equal to no string, and no number is spelled like it.
@@ -32,7 +32,7 @@ func (b *builder) identifier(d foreign.Datum) (history.Value, error) {
 // numberOf returns a value of a structure that holds numbers only.
 func numberOf(f history.F, d foreign.Datum) (history.Value, error) {
 	if d.Kind != foreign.KindInt {
-		return history.Nil, fmt.Errorf("the value of a %v is a whole number, not %v", f, d)
+		return history.Nil, fmt.Errorf("the value of a %v must be an integer, not %v", f, d)
 	}
 	return history.Value(d.Num), nil
 }
@@ -52,7 +52,7 @@ func pollArguments(d foreign.Datum) (from, limit history.Value, err error) {
 		from, ok = history.Value(d.Num), true
 	}
 	if !ok || from < 0 || limit < 0 {
-		err = fmt.Errorf("the value of a poll is the offset from which it reads, or [offset limit], not %v", d)
+		err = fmt.Errorf("the value of a poll must be its starting offset or [offset limit], not %v", d)
 	}
 	return from, limit, err
 }
@@ -74,7 +74,7 @@ func isPair(d foreign.Datum) bool { return d.Kind == foreign.KindList && len(d.I
 // offsetOf reads the [offset value] with which a send of a value completes.
 func offsetOf(d, sent foreign.Datum) (history.Value, error) {
 	if !isPair(d) || !d.Items[1].Equal(sent) && !(sent.IsNil() && d.Items[1].IsNil()) {
-		return history.Nil, fmt.Errorf("a send of %v that is ok has the value [offset %[1]v], not %v", sent, d)
+		return history.Nil, fmt.Errorf("an ok send of %v must have the value [offset %[1]v], not %v", sent, d)
 	}
 	return offsetIn(d.Items[0]), nil
 }
@@ -82,7 +82,7 @@ func offsetOf(d, sent foreign.Datum) (history.Value, error) {
 // acknowledgedAt returns the offset of a send that is ok and no part of a batch.
 func acknowledgedAt(d, sent foreign.Datum) (history.Value, error) {
 	if isPair(d) && d.Items[0].IsNil() {
-		return history.Nil, fmt.Errorf("a send of %v is ok and has no offset: write it as an info", sent)
+		return history.Nil, fmt.Errorf("a send of %v is ok but has no offset: record it as info", sent)
 	}
 	return offsetOf(d, sent)
 }
@@ -90,7 +90,7 @@ func acknowledgedAt(d, sent foreign.Datum) (history.Value, error) {
 // recordsOf reads the [[offset value] …] that a poll saw.
 func (b *builder) recordsOf(d foreign.Datum) (history.List, error) {
 	if d.Kind != foreign.KindList && !d.IsNil() || slices.ContainsFunc(d.Items, func(r foreign.Datum) bool { return !isPair(r) }) {
-		return nil, fmt.Errorf("a poll sees records, [[offset value] …], not %v", d)
+		return nil, fmt.Errorf("a poll must return records, [[offset value] …], not %v", d)
 	}
 	l := make(history.List, 0, 2*len(d.Items))
 	for _, record := range d.Items {

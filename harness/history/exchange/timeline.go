@@ -88,7 +88,7 @@ func ednOrder(h *history.History) ([]moment, error) {
 		ms = ms[n:]
 	}
 	if o.fresh > 1<<31 {
-		return nil, fmt.Errorf("the process numbers leave no room for new ones")
+		return nil, fmt.Errorf("the process numbers are too large to allocate new ones")
 	}
 	for i := range h.Faults {
 		f := &h.Faults[i]

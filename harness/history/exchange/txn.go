@@ -62,7 +62,7 @@ func partsOfMop(d foreign.Datum) (f history.F, value foreign.Datum, ok bool) {
 func (b *builder) txn(e foreign.Event) (history.Txn, error) {
 	d := e.Value
 	if d.Kind != foreign.KindList {
-		return nil, fmt.Errorf("a txn is a list like [[:read :x nil] [:write :y 2]], not %v", d)
+		return nil, fmt.Errorf("a txn must be a list like [[:read :x nil] [:write :y 2]], not %v", d)
 	}
 	if b.txns.guessed == nil {
 		b.txns.guessed = make(map[int32][]guessedRead)
@@ -80,7 +80,7 @@ func (b *builder) txn(e foreign.Event) (history.Txn, error) {
 func (b *builder) mop(m *history.Mop, d foreign.Datum, e *foreign.Event) (err error) {
 	f, value, ok := partsOfMop(d)
 	if !ok {
-		return fmt.Errorf("a part of a txn is a read, a write or an append, like [:r :x nil], [:w :y 2] or [:append :z 3], not %v", d)
+		return fmt.Errorf("a micro-operation must be a read, a write or an append, like [:r :x nil], [:w :y 2] or [:append :z 3], not %v", d)
 	}
 	if m.Key, err = b.registerOf(d.Items[1], e); err != nil {
 		return err
@@ -142,7 +142,7 @@ func (b *builder) txnRead(m *history.Mop, saw foreign.Datum) (err error) {
 	switch saw.Kind {
 	case foreign.KindList:
 	case foreign.KindSet:
-		return fmt.Errorf("%v: a txn reads a list in its order, like [1 2]", saw)
+		return fmt.Errorf("%v: a txn must read a list as an ordered sequence, like [1 2]", saw)
 	default:
 		garbage := text("not a list: " + saw.Canonical())
 		garbage.Line = saw.Line
@@ -176,7 +176,7 @@ func (b *builder) answer(e foreign.Event, p pending) (history.Value, error) {
 	if e.Value.IsNil() {
 		for _, m := range p.txn {
 			if m.F.ReadOnly() {
-				return history.Nil, errors.New("a txn that is ok has no value, so nobody knows what it read")
+				return history.Nil, errors.New("an ok txn has no value, so what it read is unknown")
 			}
 		}
 		return p.op.Arg, nil
@@ -189,7 +189,7 @@ func (b *builder) answer(e foreign.Event, p pending) (history.Value, error) {
 	if !slices.EqualFunc(t, p.txn, func(done, asked history.Mop) bool {
 		return done.Key == asked.Key && (done.F.ReadOnly() && asked.F.ReadOnly() || done.F == asked.F && done.Value == asked.Value)
 	}) {
-		return history.Nil, fmt.Errorf("process %d completes a txn that is not the one of line %d", e.Process, p.line)
+		return history.Nil, fmt.Errorf("process %d completes a txn that differs from the one invoked on line %d", e.Process, p.line)
 	}
 	return b.recordTxn(t), nil
 }

@@ -46,7 +46,7 @@ func (b *builder) value(d foreign.Datum) (history.Value, error) {
 }
 
 func noValue(d foreign.Datum) error {
-	return fmt.Errorf("%v is no value of EDN or JSON%s", d, encodingAdvice(d))
+	return fmt.Errorf("%v is not a valid EDN or JSON value%s", d, encodingAdvice(d))
 }
 
 // encodingAdvice returns what to do about a datum that holds bytes in another encoding.
@@ -60,7 +60,7 @@ func encodingAdvice(d foreign.Datum) string {
 // written returns a value that is written, so is one.
 func (b *builder) written(d foreign.Datum) (history.Value, error) {
 	if d.IsNil() {
-		return history.Nil, errors.New("a write of no value: one that removes the key is a delete")
+		return history.Nil, errors.New("a write has no value: use a delete to remove the key")
 	}
 	if d.Kind == foreign.KindGarbled {
 		return history.Nil, noValue(d)
@@ -90,7 +90,7 @@ func (b *builder) oneKind() (line int, err error) {
 	if int(first) == len(b.origins) {
 		return 0, nil
 	}
-	return b.origins[first].line, fmt.Errorf("%s is seen as one kind of value and written as another (a number, a text or a keyword): write both the same way", b.values.List[first])
+	return b.origins[first].line, fmt.Errorf("%s is read as one type and written as another (number, string or keyword): use the same type for both", b.values.List[first])
 }
 
 // pair returns the values of a compare-and-set. It may expect nothing to be
@@ -114,7 +114,7 @@ func (b *builder) transfer(d foreign.Datum) (accounts, amount history.Value, err
 		from, to, much = d.Items[0], d.Items[1], d.Items[2]
 	}
 	if from.IsNil() || to.IsNil() || much.Kind != foreign.KindInt {
-		return history.Nil, history.Nil, fmt.Errorf("a transfer is [from to amount] or {:from 0, :to 1, :amount 5}, not %v", d)
+		return history.Nil, history.Nil, fmt.Errorf("a transfer must be [from to amount] or {:from 0, :to 1, :amount 5}, not %v", d)
 	}
 	i, err := b.account(from)
 	if err != nil {
@@ -129,7 +129,7 @@ func (b *builder) transfer(d foreign.Datum) (accounts, amount history.Value, err
 func (b *builder) account(d foreign.Datum) (int, error) {
 	text, ok := d.Scalar()
 	if !ok {
-		return 0, fmt.Errorf("an account is a number or a name, not %v", d)
+		return 0, fmt.Errorf("an account must be a number or a name, not %v", d)
 	}
 	// The keys of a JSON object are texts, whatever they were.
 	n, err := strconv.Atoi(text)
@@ -166,7 +166,7 @@ func (b *builder) balances(d foreign.Datum) (history.List, error) {
 			balance.Num = int64(history.Garbage)
 		default:
 			b.reads.spelled = b.reads.spelled || spellsNumber(balance) || balance.Kind == foreign.KindNumber
-			return nil, fmt.Errorf("%v is no balance of account %v: a map that is read is one of accounts and balances, which are whole numbers", balance, d.Items[i])
+			return nil, fmt.Errorf("%v is not a valid balance for account %v: a map that is read must map accounts to integer balances", balance, d.Items[i])
 		}
 		for len(l) <= account {
 			l = append(l, 0)

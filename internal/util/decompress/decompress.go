@@ -51,7 +51,7 @@ func (e *explained) Read(p []byte) (n int, err error) {
 }
 
 func damaged(format string, err error) error {
-	return fmt.Errorf("the %s data is damaged or cut off: %w", format, err)
+	return fmt.Errorf("the %s data is damaged or truncated: %w", format, err)
 }
 
 // sample is how many bytes of content Size reads.

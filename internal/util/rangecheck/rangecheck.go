@@ -69,11 +69,11 @@ func (e *Error) Error() string {
 	if e.Flag == "" {
 		return e.inFile()
 	}
-	return fmt.Sprintf("--%s %s: take %s", e.Flag, e.Value, e.Allowed)
+	return fmt.Sprintf("--%s %s is out of range: use %s", e.Flag, e.Value, e.Allowed)
 }
 
 func (e *Error) inFile() string {
-	return fmt.Sprintf("%q is %s: it can be %s", e.Field, e.Value, e.Allowed)
+	return fmt.Sprintf("%q is %s, which is out of range: use %s", e.Field, e.Value, e.Allowed)
 }
 
 // InFile makes an error about a value that was read from a file name the file, and the

@@ -27,8 +27,8 @@ func ByAddress(host string) bool {
 
 // What Check refuses.
 var (
-	ErrName = errors.New("a browser has to call this server by its IP address or localhost: any site can make a name lead here")
-	ErrSite = errors.New("a web page of another site asks for this, and is refused")
+	ErrName = errors.New("a browser must address this server by its IP address or as localhost, because any site can point a host name at it")
+	ErrSite = errors.New("cross-origin requests from web pages are refused")
 )
 
 var crossOrigin = http.NewCrossOriginProtection()

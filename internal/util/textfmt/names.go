@@ -10,9 +10,9 @@ import (
 func Unknown(kind, name string, known []string) error {
 	list := strings.Join(known, ", ")
 	if meant := Nearest(name, known); meant != "" {
-		return fmt.Errorf("unknown %s %q: did you mean %s? There are: %s", kind, name, meant, list)
+		return fmt.Errorf("unknown %s %q: did you mean %s? Available: %s", kind, name, meant, list)
 	}
-	return fmt.Errorf("unknown %s %q; there are: %s", kind, name, list)
+	return fmt.Errorf("unknown %s %q; available: %s", kind, name, list)
 }
 
 // Names reads a list of names with commas between. An empty list has none; a name in it
@@ -24,7 +24,7 @@ func Names(list string) ([]string, error) {
 	names := strings.Split(list, ",")
 	for i := range names {
 		if names[i] = strings.TrimSpace(names[i]); names[i] == "" {
-			return nil, fmt.Errorf("the list %q has an empty name: is there a comma too many?", list)
+			return nil, fmt.Errorf("the list %q has an empty name: remove the extra comma", list)
 		}
 	}
 	return names, nil

@@ -18,10 +18,10 @@ func CheckName(what, name string) error {
 	plain := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 	odd := func(r rune) bool { return !plain(r) && !strings.ContainsRune("-_.", r) }
 	if name == "" || strings.IndexFunc(name, plain) != 0 || strings.ContainsFunc(name, odd) {
-		return fmt.Errorf("%q is no name for %s: take one word of letters, digits and hyphens", name, what)
+		return fmt.Errorf("%q is not a valid name for %s: use one word of letters, digits and hyphens", name, what)
 	}
 	if len(name) > longestName {
-		return fmt.Errorf("%q is too long a name for %s: it has %d bytes, and can have %d", Clip(name, 20), what, len(name), longestName)
+		return fmt.Errorf("%q is too long a name for %s: it has %d bytes, and the limit is %d", Clip(name, 20), what, len(name), longestName)
 	}
 	return nil
 }

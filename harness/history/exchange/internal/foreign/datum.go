@@ -59,9 +59,9 @@ func (d Datum) String() string {
 	case KindGarbled:
 		_, why := checkText([]byte(d.Text+" "), 1)
 		if why == nil || hasHalfPair(d.Text) {
-			return `a string with half of a pair of surrogates, such as \ud800 alone,`
+			return `a string with an unpaired surrogate, such as \ud800,`
 		}
-		return fmt.Sprintf("a string where %v", why)
+		return fmt.Sprintf("a string in which %v", why)
 	case KindList:
 		return "[" + someOf(d.Items, 3, " ") + "]"
 	case KindSet:

@@ -45,11 +45,11 @@ func Detect(head []byte, fields *Fields) (f Notation, line int, err error) {
 	case len(head) == 0:
 		return "", 1, errors.New("the file is empty")
 	case bytes.HasPrefix(head, []byte("JEPSEN")):
-		return "", 1, errors.New("this is Jepsen's test.jepsen, which only Jepsen reads: give history.edn, which stands beside it")
+		return "", 1, errors.New("this is Jepsen's test.jepsen, which only Jepsen can read: use history.edn in the same directory")
 	}
 	for _, p := range packed {
 		if bytes.HasPrefix(head, []byte(p.begins)) {
-			return "", 1, fmt.Errorf("the file is compressed: unpack it, or give it through a pipe: %s FILE | assay check … -", p.unpack)
+			return "", 1, fmt.Errorf("the file is compressed: decompress it, or use a pipe: %s FILE | assay check … -", p.unpack)
 		}
 	}
 	text := bytes.TrimPrefix(head, []byte(bom))
@@ -63,9 +63,9 @@ func Detect(head []byte, fields *Fields) (f Notation, line int, err error) {
 	switch {
 	case garbled != nil && (binary(text) || !jsonObject.Match(text)) && !(ednHistory.Match(text) && !noMap.Match(text) && !jsonObject.Match(text)) && logEventAt(text) < 0:
 		// In a history such bytes may stand in an error, which decides nothing.
-		return "", garbledAt, fmt.Errorf("no history in a format known here: %w", garbled)
+		return "", garbledAt, fmt.Errorf("unrecognized history format: %w", garbled)
 	case len(text) == 0:
-		return "", line, errors.New("no operation in the beginning of the file")
+		return "", line, errors.New("no operation at the beginning of the file")
 	case jsonObject.Match(text):
 		return JSON, line, nil
 	case ednHistory.Match(text) && !noMap.Match(text):
@@ -73,7 +73,7 @@ func Detect(head []byte, fields *Fields) (f Notation, line int, err error) {
 	case logEventAt(text) >= 0, bytes.Contains(text, []byte("jepsen")):
 		return Log, line, nil
 	}
-	return "", line, errors.New("no history in a format known here: neither assay's own, nor JSON, nor Jepsen's EDN or text, nor CSV or TSV with a header such as process,type,f,value")
+	return "", line, errors.New("unrecognized history format: expected assay's own format, JSON, Jepsen's EDN or text log, or CSV or TSV with a header such as process,type,f,value")
 }
 
 // binary reports whether a text has control characters that JSON can have nowhere.
@@ -119,7 +119,7 @@ func InStore(dir string) (path string, err error) {
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, "latest")); err == nil {
-		return "", fmt.Errorf("%s holds several tests of Jepsen: give the directory of one, such as %s", dir, filepath.Join(dir, "latest"))
+		return "", fmt.Errorf("%s contains several Jepsen tests: specify the directory of one, such as %s", dir, filepath.Join(dir, "latest"))
 	}
-	return "", fmt.Errorf("%s holds no history: neither a run of assay, nor etcd's client-*/operations.json, nor any of Jepsen's files %s", dir, strings.Join(inStore, ", "))
+	return "", fmt.Errorf("%s contains no history: expected an assay run, etcd's client-*/operations.json, or one of Jepsen's files %s", dir, strings.Join(inStore, ", "))
 }

@@ -79,7 +79,7 @@ func (s *ednSource) event() error {
 	if _, err := s.e.space(0); err != nil {
 		return err
 	}
-	return fmt.Errorf("the list of line %d is closed, and something follows it", s.opened)
+	return fmt.Errorf("unexpected data after the end of the list that opens on line %d", s.opened)
 }
 
 func closing(open byte) byte {
@@ -149,7 +149,7 @@ func (e ednReader) formAt(c byte, depth int) error {
 	case '{':
 		return e.collection(KindMap, c, depth)
 	case ']', ')', '}':
-		return fmt.Errorf("%q closes nothing", c)
+		return fmt.Errorf("unmatched %q", c)
 	case '#':
 		e.pos++
 		return e.tagged(depth)
@@ -206,7 +206,7 @@ func (e ednReader) tagged(depth int) error {
 		e.push(KindOther).Text = "#<…>"
 		return e.unreadable()
 	case endOfToken[c]:
-		return errors.New("# stands alone")
+		return errors.New("# is not followed by a tag or a form")
 	}
 	tag := e.word(e.run(endOfToken))
 	if c == '#' || c == '\'' { // ##Inf, #'a.var
@@ -302,7 +302,7 @@ func (e ednReader) character() error {
 }
 
 var (
-	errNoUTF8 = errors.New("a word that is no UTF-8 text")
+	errNoUTF8 = errors.New("a token is not valid UTF-8")
 	symbol    = regexp.MustCompile(`^(?:[-+.]?[\pL*!_?$%&=<>/][\pL\pN*!_?$%&=<>/:#'.+-]*|[-+.])$`)
 	// foreignLiterals are how other languages write nil and booleans. As symbols they would be
 	// values that nobody wrote.
@@ -375,7 +375,7 @@ func (e ednReader) escape() error {
 	} else if r, err := e.codePoint(); err != nil {
 		return err
 	} else if utf16.IsSurrogate(r) {
-		return fmt.Errorf(`\u%x is no character`, r)
+		return fmt.Errorf(`\u%x is not a valid character`, r)
 	} else {
 		e.text = utf8.AppendRune(e.text, r)
 	}
@@ -397,7 +397,7 @@ func (s *scanner) codePoint() (rune, error) {
 		digits := s.buf[s.pos+offset:][:4]
 		u, err := strconv.ParseUint(string(digits), 16, 16)
 		if err != nil {
-			return 0, fmt.Errorf(`\u%q is no character`, digits)
+			return 0, fmt.Errorf(`\u%q is not a valid character`, digits)
 		}
 		return rune(u), nil
 	}

@@ -84,7 +84,7 @@ func (e *Event) who(process *Datum) error {
 		}
 		fallthrough
 	default:
-		return fmt.Errorf("a process is a number, a name or :nemesis, not %v", *d)
+		return fmt.Errorf("a process must be a number, a name or :nemesis, not %v", *d)
 	}
 	return nil
 }
@@ -94,11 +94,11 @@ func wellFormed(r *record) error {
 	typ, f := r.value(roleType), r.value(roleF)
 	switch {
 	case typ.IsNil():
-		return errors.New("the event has no type; :type is :invoke, :ok, :fail or :info; if another field has it, say --field NAME=type")
+		return errors.New("the event has no type; :type must be :invoke, :ok, :fail or :info; if a different field holds it, use --field NAME=type")
 	case typ.Kind != KindText && typ.Kind != KindKeyword:
-		return fmt.Errorf(":type is :invoke, :ok, :fail or :info, not %v", *typ)
+		return fmt.Errorf(":type must be :invoke, :ok, :fail or :info, not %v", *typ)
 	case f.Kind != KindText && f.Kind != KindKeyword && !f.IsNil():
-		return fmt.Errorf(":f is a keyword like :read, not %v", *f)
+		return fmt.Errorf(":f must be a keyword like :read, not %v", *f)
 	}
 	return nil
 }
@@ -115,22 +115,22 @@ func NoProcess(d Datum) error {
 	}
 	switch {
 	case has("valid?"):
-		return errors.New("these are Jepsen's results, not its history: give history.edn, which stands beside results.edn")
+		return errors.New("these are Jepsen's results, not its history: use history.edn, in the same directory as results.edn")
 	case has("nodes") || has("generator"):
-		return errors.New("this is a test of Jepsen, not its history: give history.edn, which stands beside it")
+		return errors.New("this is a Jepsen test, not its history: use history.edn in the same directory")
 	case has("ClientId", "Input", "Call"):
-		return errors.New("these are operations of Porcupine, which were taken for events: read them with assay convert --from porcupine")
+		return errors.New("these are Porcupine operations, not events: read them with assay convert --from porcupine")
 	}
 	for i := 0; i+1 < len(d.Items); i += 2 {
 		name, list := d.Items[i], d.Items[i+1]
 		if name.Kind == KindOther && strings.IndexAny(name.Text, "'‘“") == 0 {
-			return fmt.Errorf("the name %s has no double quotes around it, so this is no JSON", strings.TrimSuffix(Short(name.Text), ":"))
+			return fmt.Errorf("invalid JSON: the name %s is not in double quotes", strings.TrimSuffix(Short(name.Text), ":"))
 		}
 		if list.Kind == KindList && len(list.Items) > 0 && !list.Items[0].Get("process").IsNil() {
-			return fmt.Errorf("the events are in a list under %v: write that list alone into a file", name)
+			return fmt.Errorf("the events are in a list under %v: save only that list to a file", name)
 		}
 	}
-	return errors.New("the event has no process: a process is a number, a name or :nemesis, not nothing; if another field has it, say --field NAME=process")
+	return errors.New("the event has no process: a process must be a number, a name or :nemesis; if a different field holds it, use --field NAME=process")
 }
 
 // ownLine reports whether a datum is a line of our JSON format that is no operation.

@@ -69,7 +69,7 @@ func (s *Events) end() error {
 		return s.allClients()
 	case s.count == 0 && c.firstSkipped > 0:
 		s.line = c.firstSkipped
-		return errors.New("no event belongs to a client: such an event has a process, a type like :invoke and a function like :read")
+		return errors.New("no client event found: a client event has a process, a type like :invoke and a function like :read")
 	case s.count > 0:
 		if err := s.record.unused(); err != nil {
 			s.line = 1
@@ -168,7 +168,7 @@ func (s *Events) stamp() error {
 		return mayBe(r.slots[roleStart].name, roleTime)
 	case needed && r.has(roleEnd) && e.Type != "invoke" && !s.invoked:
 		name := r.slots[roleEnd].name
-		return fmt.Errorf("the operation has its end in %q, and no start that is a time: name that with --field NAME=start, or say --ignore-field %s", Short(name), shellWord(name))
+		return fmt.Errorf("the operation has an end in %q, but no start time: name the start with --field NAME=start, or use --ignore-field %s", Short(name), shellWord(name))
 	case needed && r.has(roleEnd):
 		return mayBe(r.slots[roleEnd].name, roleTime)
 	default:
@@ -188,9 +188,9 @@ func (s *Events) stampSpan() error {
 	r, e := &s.record, &s.event
 	switch {
 	case e.Type == "invoke":
-		return errors.New("an invocation, but the first event is a whole operation with its start: write all alike")
+		return errors.New("found an invocation, but the first event is a complete operation with a start time: use one form for all events")
 	case !r.has(roleStart):
-		return errors.New("the operation has no start that is a time, and the first one has: give it to all")
+		return errors.New("the operation has no start time, but the first operation has one: record it for all operations")
 	}
 	if err := s.read(roleStart, &s.start); err != nil {
 		return err
@@ -203,7 +203,7 @@ func (s *Events) stampSpan() error {
 		err = s.read(roleTime, &e.Order)
 	default:
 		name := r.slots[roleStart].name
-		err = fmt.Errorf("the operation has its start in %q, and no end: name that with --field NAME=end, or say --ignore-field %s", Short(name), shellWord(name))
+		err = fmt.Errorf("the operation has a start in %q, but no end: name the end with --field NAME=end, or use --ignore-field %s", Short(name), shellWord(name))
 	}
 	switch early := e.Order.Time < s.start.Time; {
 	case e.Type == "info" && (early || err != nil) && !isAgain(err): // 0, -1 or a huge number stands for no end
@@ -222,7 +222,7 @@ func ofDatabase(f *field) bool { return f.rank == byAlias && slices.Contains(wor
 func (s *Events) read(from role, to *Stamp) (err error) {
 	slot := s.record.slots[from]
 	if other, ok := s.record.rival(from); ok {
-		return fmt.Errorf("the fields %q and %q may both be the %v: say which is with --field %s", Short(slot.name), Short(other.name), from, shellWord(slot.name+"="+from.String()))
+		return fmt.Errorf("the fields %q and %q could both be the %v: choose one with --field %s", Short(slot.name), Short(other.name), from, shellWord(slot.name+"="+from.String()))
 	}
 	if to.Time, to.unit, err = s.times.read(slot); slot.rank != byName {
 		to.alias = slot.field

@@ -79,7 +79,7 @@ func (s *jsonSource) event() error {
 	case s.array && c == ']':
 		s.j.pos++
 		if _, err = s.j.space(); err == nil {
-			err = errors.New("the array is closed, and something follows it")
+			err = errors.New("unexpected data after the end of the array")
 		}
 		return err
 	case s.array && !s.first:
@@ -156,7 +156,7 @@ func (j jsonReader) value(depth int) error {
 	case j.pos == len(j.buf):
 		return io.EOF
 	default:
-		return fmt.Errorf("invalid JSON: %q is no value", Short(string(tok)))
+		return fmt.Errorf("invalid JSON: %q is not a value", Short(string(tok)))
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func (s *logSource) Next() (Datum, error) {
 	for {
 		text, ended, err := s.in.next()
 		if err == io.EOF && s.events == 0 {
-			return Datum{}, errors.New("no operation in this log: assay reads lines like \"… jepsen.util - 3 :invoke :read nil\"; history.edn beside it has all operations")
+			return Datum{}, errors.New("no operation in this log: assay reads lines like \"… jepsen.util - 3 :invoke :read nil\"; history.edn in the same directory has all operations")
 		}
 		if err != nil {
 			return Datum{}, err
@@ -53,7 +53,7 @@ func (s *logSource) Next() (Datum, error) {
 }
 
 var (
-	errLastLine = fmt.Errorf("%w: the last line may be cut off; end it with a line break if it is whole", errCutOff)
+	errLastLine = fmt.Errorf("%w: the last line may be truncated; end it with a line break if it is complete", errCutOff)
 	cutInLogger = regexp.MustCompile(`\bjepsen\.[\w.$]*$`)
 	// utilEvent is a line of columns of Jepsen's own logger of operations.
 	utilEvent = regexp.MustCompile(`\bjepsen\.util[\s:-]+(\S+\t)`)
@@ -130,7 +130,7 @@ func (e ednReader) logEvent(text []byte, line int) (Datum, error) {
 		case err != nil:
 			return Datum{}, fmt.Errorf("the %s: %w", what, err)
 		case what == "type" && e.stack[before+1].Kind != KindKeyword:
-			return Datum{}, fmt.Errorf("a type like :invoke should stand where %v does", e.stack[before+1])
+			return Datum{}, fmt.Errorf("expected a type like :invoke, found %v", e.stack[before+1])
 		}
 	}
 	if why := bytes.TrimSpace(text[e.pos:]); len(why) > 0 {

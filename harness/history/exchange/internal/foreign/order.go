@@ -62,7 +62,7 @@ func NewClock(how Reading, ties bool) Clock {
 
 var (
 	// ErrUnsorted is returned where the events must be sorted before they can be read.
-	ErrUnsorted = errors.New("the events are not in their order")
+	ErrUnsorted = errors.New("the events are out of order")
 	// ErrEarly is returned for a time below 0: all must be shifted.
 	ErrEarly = errors.New("the times begin below 0 and span more than 146 years")
 )
@@ -83,7 +83,7 @@ func (c *Clock) At(s Stamp, nemesis bool) (int64, error) {
 			c.first = s
 		}
 		if s.Timed != c.first.Timed {
-			return 0, fmt.Errorf("some events have a time and some have none%s: give it to all or to none, or say --order lines", s.origin()+c.first.origin())
+			return 0, fmt.Errorf("some events have a time and some have none%s: record it for all or for none, or use --order lines", s.origin()+c.first.origin())
 		}
 		c.moves = c.moves || s.Time != c.first.Time
 		c.events++
@@ -157,11 +157,11 @@ func (c *Clock) Agrees(e *Event, key int32, call, binds bool) error {
 }
 
 func contradiction(s Stamp, other stampedLine) error {
-	of := "an event above"
+	of := "an earlier event"
 	if other.line > 0 {
 		of = fmt.Sprintf("line %d", other.line)
 	}
-	return fmt.Errorf("time %s is before that of %s, %s, so lines and times disagree on what came first%s: say which counts with --order lines or --order time",
+	return fmt.Errorf("time %s is before that of %s, %s, so line order and time order disagree%s: choose one with --order lines or --order time",
 		s.format(s.Time), of, s.format(other.time), s.origin())
 }
 
@@ -195,4 +195,4 @@ type Again struct{ How Reading }
 
 func isAgain(err error) bool { return err != nil && errors.As(err, new(Again)) }
 
-func (Again) Error() string { return "the history has to be read in another way" }
+func (Again) Error() string { return "the history must be read in a different mode" }

@@ -65,7 +65,7 @@ func (r *record) field(name string, at int) *field {
 // load sorts the fields of an event by their roles.
 func (r *record) load(d *Datum) error {
 	if d.Kind != KindMap {
-		return fmt.Errorf("an operation is a map like {:process 0, :type :invoke, :f :read, :value nil}, not %v", *d)
+		return fmt.Errorf("an operation must be a map like {:process 0, :type :invoke, :f :read, :value nil}, not %v", *d)
 	}
 	r.slots, r.further, r.unknown = [roles]slot{}, r.further[:0], r.unknown[:0]
 	for i := 0; i+1 < len(d.Items); i += 2 {

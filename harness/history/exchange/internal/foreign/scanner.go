@@ -13,7 +13,7 @@ const (
 	windowSize = 128 << 10 // bytes; it grows for a form that is longer
 )
 
-var errCutOff = errors.New("the file ends in the middle")
+var errCutOff = errors.New("unexpected end of file")
 
 // cutOff turns the end of the input into an error where it must not end.
 func cutOff(err error) error {
@@ -157,9 +157,9 @@ func (s *scanner) within(depth int) error {
 
 func exceeded(depth int) error {
 	if depth > maxDepth {
-		return fmt.Errorf("more than %d forms inside each other", maxDepth)
+		return fmt.Errorf("more than %d nested forms", maxDepth)
 	}
-	return fmt.Errorf("one form holds more than %d parts", maxItems)
+	return fmt.Errorf("one form has more than %d elements", maxItems)
 }
 
 // close moves what is above a collection on the stack into it. The items of the outermost
@@ -173,4 +173,4 @@ func (s *scanner) close(at int) {
 	s.stack = s.stack[:at+1]
 }
 
-func noText(c byte) error { return fmt.Errorf("byte %#02x is no text", c) }
+func noText(c byte) error { return fmt.Errorf("byte %#02x is not text", c) }

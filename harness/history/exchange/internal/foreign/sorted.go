@@ -62,9 +62,9 @@ func (s *Events) sort() (events []placed, err error) {
 		case e.Own && e.Whole.Get("type").Text == "end":
 			at = math.MaxInt64
 		case client && byTime:
-			return nil, fmt.Errorf("an event without :%v, and that is the order that counts", roleTime)
+			return nil, fmt.Errorf("an event has no :%v, which determines the order", roleTime)
 		case client:
-			return nil, fmt.Errorf("an event without :%v, and that is the order that counts", roleIndex)
+			return nil, fmt.Errorf("an event has no :%v, which determines the order", roleIndex)
 		}
 		kept := e.Whole
 		kept.Items = slices.Clone(kept.Items)
@@ -113,7 +113,7 @@ func (s *Events) unique(events []placed, timed bool) error {
 			return Again{*s.how}
 		default:
 			s.line = e.Line
-			return fmt.Errorf(":index %d stands on line %d too, so it does not tell the order: say what does with --order lines or --order time", e.at, before.Line)
+			return fmt.Errorf(":index %d also appears on line %d, so it does not determine the order: use --order lines or --order time", e.at, before.Line)
 		}
 	}
 	return nil

@@ -27,7 +27,7 @@ func (s *suspects) check(r *record, e *Event, how *Reading, unpaired bool) error
 		case u.value.IsNil():
 		case u.doubt == ifUnpaired:
 			if unpaired && how.Order != OrderLines && !how.Spans && isNumeric(u.value) {
-				return fmt.Errorf("field %q may tell when the operation began, which is not read from a duration: give each operation a start and an end, or say --ignore-field %s",
+				return fmt.Errorf("field %q may be a duration, from which assay does not derive a start time: record a start and an end for each operation, or use --ignore-field %s",
 					Short(u.name), shellWord(u.name))
 			}
 		case (suspect == roleStart || suspect == roleEnd) && isNumeric(u.value):
@@ -140,7 +140,7 @@ func (s *suspects) divides(name, direction string, first, second *Datum) bool {
 }
 
 func mayBe(name string, r role) error {
-	return fmt.Errorf("unknown field %q may be the %v: say --field %s if it is, or else --ignore-field %s",
+	return fmt.Errorf("unknown field %q may be the %v: use --field %s if it is, or else --ignore-field %s",
 		Short(name), r, shellWord(name+"="+r.String()), shellWord(name))
 }
 

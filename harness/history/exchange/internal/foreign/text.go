@@ -39,7 +39,7 @@ func checkText(b []byte, line int) (int, error) {
 		default:
 			r, n := utf8.DecodeRune(b[i:])
 			if r == utf8.RuneError && n <= 1 {
-				return line, fmt.Errorf("byte %#02x is no UTF-8", c)
+				return line, fmt.Errorf("byte %#02x is not valid UTF-8", c)
 			}
 			i += n
 		}

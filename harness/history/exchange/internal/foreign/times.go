@@ -33,7 +33,7 @@ func (s Stamp) origin() string {
 	if s.alias == nil {
 		return ""
 	}
-	return fmt.Sprintf(" (the times are those of the field %q)", Short(s.alias.name))
+	return fmt.Sprintf(" (times are read from the field %q)", Short(s.alias.name))
 }
 
 // timeForm is a way to write a time. Times of different forms cannot be compared.
@@ -73,9 +73,9 @@ func (ts *times) read(from slot) (ns int64, unit time.Duration, err error) {
 	case isAgain(err):
 		return 0, 0, err
 	case err != nil:
-		return 0, 0, fmt.Errorf("the time in %q is a number or a date like 2026-02-03T08:15:00.01Z, not %v: if the lines are in order, say so with --order lines", Short(from.name), d)
+		return 0, 0, fmt.Errorf("the time in %q must be a number or a date like 2026-02-03T08:15:00.01Z, not %v: if the lines are in order, use --order lines", Short(from.name), d)
 	case ts.form != "" && ts.form != form:
-		return 0, 0, fmt.Errorf("time %v is %s, and an earlier one is %s: write all alike, or say --order lines", d, form, ts.form)
+		return 0, 0, fmt.Errorf("time %v is %s, but an earlier one is %s: use one form for all times, or use --order lines", d, form, ts.form)
 	}
 	ts.form = form
 	return ns, unit, nil
