@@ -97,6 +97,47 @@ type Container struct {
 	// vDSO. All processes are then traced during clock faults, which slows them. A process that never
 	// uses the vDSO is always traced.
 	ClockSyscalls bool
+
+	// Image names the node's image in an [ImageSet], or its program in a program.ProgramSet. Empty
+	// means the system's Image or Program.
+	Image string
+	// Hostname is the node's host name, which every node can resolve. The default is "n" and the
+	// node's number; that name resolves in any case.
+	Hostname string
+	// After lists the nodes that must be ready before this node is first started. Restarts do not wait.
+	After []int
+	// Init is a program with its arguments that prepares an empty DataDir, such as initdb. It runs to
+	// completion before the first start and after the nodes in After are ready, with the node's image,
+	// address, user and environment. What it wrote to DataDir is durable; other changes are discarded.
+	// In the program world it holds only arguments, for the node's own program.
+	Init []string
+	// Variants are other ways to start the node, by name; see [harness.FirstStart] and
+	// [harness.Upgraded]. Changing the variant discards the node's changes to files outside DataDir.
+	Variants map[string]Variant
+	// ShmSize is the size of /dev/shm in bytes. Zero means 64 MiB.
+	ShmSize int64
+	// Ulimits sets resource limits by the names that Docker uses, such as "nofile" and "memlock".
+	Ulimits map[string]Ulimit
+	// WorkDir is the working directory. Empty means the image's.
+	WorkDir string
+}
+
+// Variant overrides the fields of a [Container] for some starts. Empty fields are unchanged.
+type Variant struct {
+	Image      string
+	Entrypoint []string
+	Cmd        []string
+	Env        map[string]string // added to the container's
+}
+
+// Ulimit is a resource limit. The value -1 means unlimited.
+type Ulimit struct{ Soft, Hard int64 }
+
+// An ImageSet is a [System] whose nodes use several images, for roles or for an upgrade.
+type ImageSet interface {
+	System
+	// NamedImage is like Image, for a name in [Container.Image] or [Variant.Image].
+	NamedImage(ctx context.Context, arch, name string) (Image, error)
 }
 
 // ErrNoEngine is wrapped by [Start]'s error when no container engine responds.

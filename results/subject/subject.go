@@ -57,6 +57,9 @@ type Setting struct {
 	// Shows lists the workloads for which this is the default setting.
 	Shows []string
 
+	// Nodes is the default size of the setting's cluster. Zero means the default of each command.
+	Nodes int
+
 	// System starts nodes and connects clients. It must implement sim.System, program.System or
 	// docker.System. One value serves many runs, including concurrent ones.
 	System harness.System

@@ -1,0 +1,109 @@
+// Package driver defines how assay talks to a kind of database. Its subpackages are the drivers
+// postgres, mysql, redis, http and exec. Package cluster combines a driver with the roles of a
+// system.
+//
+// A driver is a plain struct of options, and its zero value has usable defaults. The same struct is
+// the driver section of a subject file, with the keys in its yaml tags.
+package driver
+
+import (
+	"context"
+	"net/netip"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// A Driver connects clients to the nodes of a cluster. One value serves many runs, including
+// concurrent ones, so it keeps no state.
+type Driver interface {
+	// Describe returns what the driver supports with its options, or an error if they are invalid.
+	Describe() (Info, error)
+	// Ready returns nil when a node serves requests. At the first start it is called before Setup,
+	// and other nodes may not be running yet.
+	Ready(ctx context.Context, c Cluster, node int) error
+	// Setup creates what the clients need, such as tables, and returns when every node that serves
+	// clients has it. It is called once, when all nodes are ready.
+	Setup(ctx context.Context, c Cluster) error
+	// Open and Inspect are as in [harness.System]. A client never retries a change. It reports each
+	// request with [harness.Sent], and the node that served an operation with ServedBy.
+	Open(ctx context.Context, c Cluster, node int) (harness.Client, error)
+	Inspect(ctx context.Context, c Cluster, node int, keys []string) ([]harness.Replica, error)
+}
+
+// Info describes a configured [Driver].
+type Info struct {
+	// Name identifies the driver and its main options in reports, as in "postgres, serializable".
+	Name string
+	// Port is the default port of a role that serves clients. Zero means that there is none.
+	Port int
+	// Workloads are those that the clients support, the default first. Native lists those among them
+	// whose operations the clients implement directly.
+	Workloads, Native []string
+	// CAS and Deletes report whether the clients can compare and set, and delete keys.
+	CAS, Deletes bool
+	// Inspects reports whether Inspect can read a node's own state.
+	Inspects bool
+	// Leads reports whether the driver is a [Leader] that works with these options.
+	Leads bool
+	// Secrets are the passwords and tokens among the options, which must not be saved.
+	Secrets []string
+}
+
+// A Leader is a [Driver] that can ask a node for the leader; see [harness.Led].
+type Leader interface {
+	Leader(ctx context.Context, c Cluster, node int) (int, error)
+}
+
+// A Querier is a [Driver] that can send a request given as text: an SQL statement, a Redis command,
+// or an HTTP method with a path and a body. Setup steps, readiness checks and actions use it.
+type Querier interface {
+	// Query sends the request to one node on a new connection, and returns the response as text: one
+	// line per row or element, with tabs between columns.
+	Query(ctx context.Context, c Cluster, node int, request string) (string, error)
+}
+
+// A Versioned is a [Driver] that can ask a node for its version; see [harness.Versioned].
+type Versioned interface {
+	Version(ctx context.Context, c Cluster, node int) (string, error)
+}
+
+// Cluster lists the nodes of a running cluster by number.
+type Cluster []Node
+
+// Node is a node as a driver sees it.
+type Node struct {
+	// Name is the host name by which other nodes know the node, and IP is its address among them.
+	// Clients may be unable to reach either.
+	Name string
+	IP   netip.Addr
+	// Addr is the host:port at which clients reach the node's first port.
+	Addr string
+	Role string
+	// Serves reports whether the node's role serves clients.
+	Serves bool
+}
+
+// Serving returns the numbers of the nodes that serve clients.
+func (c Cluster) Serving() []int { return c.where(func(n Node) bool { return n.Serves }) }
+
+// InRole returns the numbers of the nodes of a role.
+func (c Cluster) InRole(role string) []int {
+	return c.where(func(n Node) bool { return n.Role == role })
+}
+
+// Find returns the node that has a host name or IP address, as another node reported it, or -1.
+func (c Cluster) Find(host string) int {
+	if found := c.where(func(n Node) bool { return n.Name == host || n.IP.String() == host }); found != nil {
+		return found[0]
+	}
+	return -1
+}
+
+func (c Cluster) where(keep func(Node) bool) (nodes []int) {
+	for i, n := range c {
+		if keep(n) {
+			nodes = append(nodes, i)
+		}
+	}
+	return nodes
+}

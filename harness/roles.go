@@ -1,0 +1,70 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+)
+
+// A Role is a group of nodes that do the same job, such as "primary" or "sentinel".
+type Role struct {
+	// Name is one word. Faults can target it, as in "kill:sentinel".
+	Name string `json:"name"`
+	// Nodes are the numbers of its nodes, ascending.
+	Nodes []int `json:"nodes"`
+	// NoClients means that its nodes hold no data and serve no operations. No client is opened for
+	// them and they are not inspected, but faults still reach them.
+	NoClients bool `json:"no_clients,omitempty"`
+}
+
+// A RoleSystem is a [System] whose nodes have different roles.
+type RoleSystem interface {
+	System
+	// Roles assigns each node of a cluster of the given size to exactly one role. It returns an error
+	// if the system cannot have that size.
+	Roles(nodes int) ([]Role, error)
+}
+
+// RolesOf returns the validated roles of a cluster, or nil if the system is not a [RoleSystem].
+func RolesOf(s System, nodes int) ([]Role, error) {
+	rs, ok := s.(RoleSystem)
+	if !ok {
+		return nil, nil
+	}
+	roles, err := rs.Roles(nodes)
+	if err != nil {
+		return nil, err
+	}
+	var assigned []int
+	for i, role := range roles {
+		if err := textfmt.CheckName("a role of "+s.Name(), role.Name); err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(roles[:i], func(r Role) bool { return r.Name == role.Name }) {
+			return nil, fmt.Errorf("%s has two roles named %s", s.Name(), role.Name)
+		}
+		assigned = append(assigned, role.Nodes...)
+	}
+	slices.Sort(assigned)
+	for node := range max(nodes, len(assigned)) {
+		if len(assigned) != nodes || assigned[node] != node {
+			return nil, fmt.Errorf("the roles of %s have the nodes %v: assign each of the nodes 0 to %d exactly once", s.Name(), assigned, nodes-1)
+		}
+	}
+	if !slices.ContainsFunc(roles, func(r Role) bool { return !r.NoClients && len(r.Nodes) > 0 }) {
+		return nil, fmt.Errorf("no role of %s serves clients", s.Name())
+	}
+	return roles, nil
+}
+
+// A StateSystem is a [System] whose nodes are in states that change during a run and that faults
+// can target, as in "pause:donor". A [Led] system has the states leader and follower without it.
+type StateSystem interface {
+	System
+	// States lists the names of the states. Each is one word.
+	States() []string
+	// InState reports whether a running node is in a state. It must not contact other nodes.
+	InState(ctx context.Context, w World, node int, state string) (bool, error)
+}
