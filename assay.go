@@ -35,6 +35,7 @@ type Subject = subject.Subject
 //	Says, Source  string         // what people claim of it, and where
 //	Workload      string         // its default workload
 //	Shows         []string       // the workloads for which it is the default setting
+//	Nodes         int            // its default cluster size; 0: the default of each command
 //	System        harness.System // starts nodes and connects clients
 //	CAS           bool           // its clients support compare-and-set
 //	SpuriousCAS   bool           // a compare-and-set may fail although the value matches

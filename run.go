@@ -54,7 +54,7 @@ func Nemesis(list string) Option { return gotest.Nemesis(list) }
 // the last one.
 func In(setting string) Option { return gotest.In(setting) }
 
-// Nodes sets the size of the cluster. The default is three.
+// Nodes sets the size of the cluster. The default is the setting's Nodes, or else three.
 func Nodes(n int) Option { return gotest.Nodes(n) }
 
 // Breaks inverts the test: it passes only if some run breaks the claim. Use it to show that a

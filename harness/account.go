@@ -22,6 +22,8 @@ type Account struct {
 	Nodes   int   `json:"nodes"`
 	Members []int `json:"members"`
 	Clients int   `json:"clients"`
+	// Roles are those of a [RoleSystem].
+	Roles []Role `json:"roles,omitempty"`
 	// OpTimeout is how long a client waits for an operation, or 0 if unknown.
 	OpTimeout time.Duration `json:"op_timeout_ns,omitempty"`
 	// RecoverWithin is the limit up to which the recovery phase was extended, or 0 if it was not.
@@ -51,6 +53,9 @@ type Account struct {
 	// replica that could not be read.
 	Warnings []string `json:"warnings,omitempty"`
 }
+
+// Serving returns the final members that serve clients, in ascending order.
+func (a *Account) Serving() []int { return Serving(a.Roles, a.Members) }
 
 // PlannedPhase is one phase as planned. The fault phase is extended until faults are healed and
 // nodes are ready, and the recovery phase until the system serves requests.
@@ -175,7 +180,7 @@ func (r *run) noteStall(due int64) {
 // account closes the account of a run. Times become the history's.
 func (r *run) account(ctx context.Context, interrupted bool) *Account {
 	a := &Account{
-		Nodes: r.world.Nodes(), Members: r.roster.members(), Clients: r.test.Clients, OpTimeout: r.test.OpTimeout,
+		Nodes: r.world.Nodes(), Members: r.roster.members(), Roles: r.roster.roles, Clients: r.test.Clients, OpTimeout: r.test.OpTimeout,
 		Invoked: int(r.invoked), Phases: r.test.planned(), RecoverWithin: r.test.RecoverWithin, Rejoins: r.ready.all(),
 		Interrupted: interrupted || r.result.Stopped, Warnings: append(r.readyWarnings(), r.warnings...),
 	}

@@ -108,9 +108,12 @@ func (r *run) closeClient(s *slot) {
 	}
 }
 
-// openClients waits for the cluster and connects all clients. It tries again while nodes are starting.
+// openClients waits for the cluster, sets it up and connects all clients. It retries while nodes are starting.
 func (r *run) openClients(ctx context.Context) error {
 	if err := r.awaitCluster(ctx); err != nil {
+		return err
+	}
+	if err := r.prepare(ctx); err != nil {
 		return err
 	}
 	return r.world.Await(ctx, func(ctx context.Context) error {

@@ -28,7 +28,7 @@ const firstPause = 250 * time.Millisecond
 // inspected, so are keys on which the members differ, and every key is read at least twice: a write
 // may still disappear when a node resynchronizes.
 func (r *run) finalReads(ctx context.Context, stopped int64, inspected bool) error {
-	f := &finalRead{run: r, h: r.rec.History(), members: r.roster.members(), inspected: inspected}
+	f := &finalRead{run: r, h: r.rec.History(), members: r.roster.serving(), inspected: inspected}
 	if f.probes = probesOf(f.h, &r.test.Workload); len(f.probes) == 0 {
 		return nil
 	}

@@ -115,7 +115,8 @@ type Test struct {
 	Workload Workload
 	Faults   []Episode // sorted by At
 	// Clients is the maximum number of operations in flight. Client i connects to node i mod nodes.
-	// If there are fewer clients than nodes, they rotate so that every node is used.
+	// If there are fewer clients than nodes, they rotate so that every node is used. Only nodes that
+	// serve clients count; see [Role].
 	Clients int
 	// MoveEvery is the number of operations after which a client moves to the next node, as the same
 	// process on a new connection. If it is 0, clients move only if there are fewer clients than

@@ -99,7 +99,7 @@ func (r *run) recovered() bool {
 	bound := v.begin + int64(r.test.RecoverWithin)
 	last := bound + int64(max(r.test.RecoverWithin/10, 2*r.test.OpTimeout))
 	untried := false
-	for _, node := range r.roster.members() {
+	for _, node := range r.roster.serving() {
 		for _, f := range v.kinds {
 			switch p := v.probes[probeKey{node, f}]; {
 			case slices.Contains(v.retired, node):

@@ -27,7 +27,7 @@ type RoleSystem interface {
 	Roles(nodes int) ([]Role, error)
 }
 
-// RolesOf returns the validated roles of a cluster, or nil if the system is not a [RoleSystem].
+// RolesOf returns the validated roles of a cluster, or nil if the system has none.
 func RolesOf(s System, nodes int) ([]Role, error) {
 	rs, ok := s.(RoleSystem)
 	if !ok {
@@ -35,7 +35,10 @@ func RolesOf(s System, nodes int) ([]Role, error) {
 	}
 	roles, err := rs.Roles(nodes)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s cannot have %s: %w", s.Name(), textfmt.Plural(nodes, "node"), err)
+	}
+	if len(roles) == 0 {
+		return nil, nil
 	}
 	var assigned []int
 	for i, role := range roles {
@@ -57,6 +60,22 @@ func RolesOf(s System, nodes int) ([]Role, error) {
 		return nil, fmt.Errorf("no role of %s serves clients", s.Name())
 	}
 	return roles, nil
+}
+
+// RoleOf returns the role of a node, or the zero Role if it has none. A node that joins a running
+// cluster has none, and serves clients.
+func RoleOf(roles []Role, node int) Role {
+	for _, role := range roles {
+		if slices.Contains(role.Nodes, node) {
+			return role
+		}
+	}
+	return Role{}
+}
+
+// Serving returns those of the nodes that serve clients.
+func Serving(roles []Role, nodes []int) []int {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n int) bool { return RoleOf(roles, n).NoClients })
 }
 
 // A StateSystem is a [System] whose nodes are in states that change during a run and that faults

@@ -17,21 +17,26 @@ type roster struct {
 	changes atomic.Int32 // so far
 	mu      sync.Mutex
 	nodes   []int        // ascending, never empty
+	roles   []Role       // fixed when the run begins
 	served  map[int]bool // nodes at which something was ok since the first change
 
 	seen   int32 // changes that places follows
 	places []int // the workers' nodes
 }
 
-func (o *roster) begin(nodes, workers int) {
-	o.nodes, o.served, o.places = make([]int, nodes), map[int]bool{}, make([]int, workers)
+func (o *roster) begin(nodes, workers int, roles []Role) {
+	o.nodes, o.roles, o.served, o.places = make([]int, nodes), roles, map[int]bool{}, make([]int, workers)
 	for i := range o.nodes {
 		o.nodes[i] = i
 	}
+	serving := o.serving()
 	for i := range o.places {
-		o.places[i] = i % nodes
+		o.places[i] = serving[i%len(serving)]
 	}
 }
+
+// serving returns the members that serve clients, ascending. It is never empty.
+func (o *roster) serving() []int { return Serving(o.roles, o.members()) }
 
 // members gives the nodes that belong to the cluster, ascending.
 func (o *roster) members() []int {
@@ -53,7 +58,7 @@ func (o *roster) leave(nodes []int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	left := slices.DeleteFunc(slices.Clone(o.nodes), func(n int) bool { return slices.Contains(nodes, n) })
-	if len(left) < len(o.nodes) && len(left) > 0 {
+	if len(left) < len(o.nodes) && len(Serving(o.roles, left)) > 0 {
 		o.nodes = left
 		o.changes.Add(1)
 	}
@@ -101,16 +106,16 @@ func (r *run) place(worker int) {
 	o, s := &r.roster, &r.slots[worker]
 	if n := o.changes.Load(); n != o.seen {
 		o.seen = n
-		spread(o.places, o.members())
+		spread(o.places, o.serving())
 	}
 	s.visited++
 	switch every := r.test.MoveEvery; {
 	case every > 0 && s.visited > every:
 		s.visited = 1
-		o.places[worker] = onward(o.places[worker], o.members(), 1)
+		o.places[worker] = onward(o.places[worker], o.serving(), 1)
 	case every == 0 && (s.visited > visit || s.fails >= patience):
 		s.visited = 1
-		o.places[worker] = onward(o.places[worker], o.members(), len(o.places))
+		o.places[worker] = onward(o.places[worker], o.serving(), len(o.places))
 	}
 	if s.node != o.places[worker] {
 		s.node = o.places[worker]
@@ -208,7 +213,7 @@ func (r *run) held(ctx context.Context, node int) (string, error) {
 	if count > 0 {
 		return fmt.Sprintf("holds %d keys", count), nil
 	}
-	for _, other := range r.roster.members() {
+	for _, other := range r.roster.serving() {
 		theirs, err := r.test.System.Inspect(ctx, r.world, other, keys)
 		if err != nil {
 			continue // it may be down

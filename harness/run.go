@@ -92,7 +92,7 @@ type Result struct {
 	// Account is the run manifest.
 	Account *Account
 	// FinalReads are the client reads of every written key at the end of the run, indexed by row and
-	// key. Each member has one row, which is nil if it never responded. Keys that lack an
+	// key. Each member that serves clients has one row, nil if it never responded. Keys that lack an
 	// acknowledged write are reread, because a weak store may contact a different replica each time;
 	// further rows hold the differing responses. Unread keys are Elsewhere. FinalReads is nil if the
 	// workload cannot read its keys.
@@ -115,8 +115,9 @@ type Result struct {
 
 // Run runs one test in a world. A world can be used for only one run.
 //
-// Run connects the clients, and invokes the generator's operations in three phases: before, faults
-// and recovery. It then stops the clients, waits for the replicas to converge, and reads their
+// Run waits until the nodes are ready, sets the system up if it is a [Preparer], connects the
+// clients, and invokes the generator's operations in three phases: before, faults and recovery.
+// It then stops the clients, waits for the replicas to converge, and reads their
 // final states.
 //
 // Once the run has started, the Result is not nil, even with an error, and its history is valid as
@@ -129,8 +130,12 @@ func Run(ctx context.Context, t Test, w World, o Options) (*Result, error) {
 	if err := t.validate(w); err != nil {
 		return nil, err
 	}
+	roles, err := RolesOf(w.System(), w.Nodes())
+	if err != nil {
+		return nil, fmt.Errorf("test %q cannot run: %w", t.Name, err)
+	}
 	o.setDefaults(&t)
-	r := newRun(t, w, o)
+	r := newRun(t, w, o, roles)
 	whole := func() (*Result, error) { return r.whole(ctx) }
 	if w.Cooperative() {
 		return r.watched(whole)
@@ -239,7 +244,7 @@ type run struct {
 	watchesFiles bool // the world is a FileWatcher, and does
 }
 
-func newRun(t Test, w World, o Options) *run {
+func newRun(t Test, w World, o Options, roles []Role) *run {
 	r := &run{
 		test:   t,
 		world:  w,
@@ -253,7 +258,7 @@ func newRun(t Test, w World, o Options) *run {
 	}
 	r.faults.epochs = make(epochs, w.Nodes()+w.Spares())
 	r.faults.heldSince.Store(history.Never)
-	r.roster.begin(w.Nodes(), t.Clients)
+	r.roster.begin(w.Nodes(), t.Clients, roles)
 	for i := range r.slots {
 		r.slots[i].node = r.roster.places[i]
 		r.slots[i].process = int32(i)

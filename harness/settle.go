@@ -25,7 +25,10 @@ func (r *run) settle(ctx context.Context, stopped int64) error {
 		if r.result.Replicas, r.result.Settled, err = r.watch(ctx, stopped); err != nil {
 			return err
 		}
-		inspected := slices.ContainsFunc(r.result.Replicas, func(row []Replica) bool { return row != nil })
+		inspected := false
+		for node, row := range r.result.Replicas {
+			inspected = inspected || row != nil && !RoleOf(r.roster.roles, node).NoClients
+		}
 		if inspected && r.test.ReadBack != 0 && r.result.Settled < 0 {
 			r.readBack(ctx, r.result.Replicas)
 			if r.result.ReadBack, r.result.ReadBackSettled, err = r.watch(ctx, r.now()); err != nil {
@@ -114,7 +117,7 @@ func outdated(h *history.History, replicas [][]Replica) bool {
 // What it reads is in no history: it is about what reading does to the replicas.
 func (r *run) readBack(ctx context.Context, replicas [][]Replica) {
 	var failed error
-	for _, node := range r.roster.members() {
+	for _, node := range r.roster.serving() {
 		s := slot{node: node}
 		if err := r.openClient(ctx, &s); err != nil {
 			failed = errors.Join(failed, err)
@@ -176,7 +179,7 @@ func (r *run) keepSample(replicas [][]Replica) {
 }
 
 // inspectAll reads the replicas of all members. The row of a node that cannot be
-// read is nil; of one that is no member every key is elsewhere.
+// read is nil; of one that is no member, or serves no clients, every key is elsewhere.
 func (r *run) inspectAll(ctx context.Context) ([][]Replica, error) {
 	return r.readAll(func(node int) (row []Replica, err error) {
 		err = r.step(ctx, func(ctx context.Context) (err error) {
@@ -190,7 +193,7 @@ func (r *run) inspectAll(ctx context.Context) ([][]Replica, error) {
 // readAll reads all replicas in some way.
 func (r *run) readAll(read func(node int) ([]Replica, error)) ([][]Replica, error) {
 	keys := r.test.Workload.Keys
-	members := r.roster.members()
+	members := r.roster.serving()
 	replicas := make([][]Replica, max(r.world.Nodes(), members[len(members)-1]+1))
 	var errs error
 	for node := range replicas {

@@ -82,7 +82,9 @@ func (l *plan) place(p planned) bool {
 		return false
 	}
 	l.out = append(l.out, p)
-	if l.overLimit(&p) || l.displaces(&p) || slices.ContainsFunc(l.out, func(q planned) bool { return l.near(&p, &q) && (l.mayBeMute(q) || p.hinders(&q) || q.hinders(&p)) }) {
+	if l.overLimit(&p) || l.displaces(&p) || slices.ContainsFunc(l.out, func(q planned) bool {
+		return l.near(&p, &q) && (l.mayBeMute(q) || p.hinders(&q) || q.hinders(&p) || l.masks(&p, &q))
+	}) {
 		l.out = l.out[:len(l.out)-1]
 		return false
 	}

@@ -41,7 +41,7 @@ func (p *Program) faultsCommand() *cobra.Command {
 		}
 		s := experiment.Default(of, cmp.Or(*world, experiment.Worlds(of)[0]))
 		s.Setting = cmp.Or(*setting, of.For(s.Workload))
-		s.Adjust(experiment.AddNodes)
+		s.Adjust(experiment.DefaultNodes | experiment.AddNodes)
 		say := newTeller(c.Context(), os.Stderr, false)
 		say.update("probing the faults")
 		all, err := s.Abilities(c.Context())

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -96,7 +95,7 @@ func (p *Program) settingHelp() string {
 		width := len(slices.MaxFunc(s.Names(), func(a, b string) int { return len(a) - len(b) }))
 		for _, set := range s.Settings {
 			line := fmt.Sprintf("  %-*s  ", width, set.Name)
-			if d := set.In(subject.Deployment{Nodes: 3, OpTimeout: time.Second}); d.N > 0 {
+			if d := set.Default(); d.N > 0 {
 				line += fmt.Sprintf("%d/%d/%d  ", d.N, d.R, d.W)
 			}
 			if set.Says != "" {

@@ -146,7 +146,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 	f.Uint64Var(&cfg.Base.Seed, "seed", cfg.Base.Seed, "seed of the first run; the others count up from it")
 	f.DurationVar(&duration, "duration", cfg.Base.Duration(), "length of a run")
 	f.StringVar(&cfg.Base.World, "world", cfg.Base.World, strings.Join(experiment.Worlds(p.Subjects[0]), ", "))
-	f.IntSliceVar(&cfg.Nodes, "nodes", cfg.Nodes, "one or more cluster sizes")
+	f.IntSliceVar(&cfg.Nodes, "nodes", cfg.Nodes, "one or more cluster sizes, unless a setting has its own")
 	f.IntVar(&cfg.Grid, "grid", 0, "compare every R and W for this N")
 	f.StringVar(&workloads, "workloads", "", "workloads (default: each setting's)")
 	f.BoolVar(&quick, "quick", false, fmt.Sprintf("only %d runs per cell", quickRuns))
@@ -220,7 +220,7 @@ func usual(cfg *matrix.Config, given *pflag.FlagSet) {
 	if !given.Changed("prices") {
 		cfg.Prices = experiment.WorldNamed(base.World).StateMachines
 	}
-	if !given.Changed("nodes") {
+	if cfg.DefaultNodes = !given.Changed("nodes"); cfg.DefaultNodes {
 		cfg.Nodes = u.Nodes
 	}
 }

@@ -97,6 +97,9 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 	if !flags.Changed("seed") {
 		s.Seed = rand.Uint64() >> 20 // short enough to type
 	}
+	if !flags.Changed("nodes") {
+		s.Adjust(experiment.DefaultNodes)
+	}
 	if nemesis.IsAll(s.Nemesis) {
 		s.Adjust(experiment.DropFaults)
 	}

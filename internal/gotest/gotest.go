@@ -122,6 +122,9 @@ func (k *test) prepare(world, workload string) error {
 		return err
 	}
 	adjust := experiment.AddNodes | experiment.AddClients
+	if k.opts.nodes == 0 {
+		adjust |= experiment.DefaultNodes
+	}
 	if s.Nemesis == "" || nemesis.IsAll(s.Nemesis) { // no fault was named
 		s.Nemesis, adjust = cmp.Or(s.Nemesis, usualNemesis), adjust|experiment.DropDefaultFaults
 	}

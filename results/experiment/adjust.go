@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
@@ -23,11 +24,16 @@ const (
 	AddNodes
 	// AddClients gives every node a client.
 	AddClients
+	// DefaultNodes uses the setting's own cluster size; see [Spec.DefaultNodes].
+	DefaultNodes
 )
 
 // Adjust fits the spec to its setting and world, in the order in which the adjustments depend on
 // each other. It also expands [AllClaims]. It leaves errors to [Spec.Validate].
 func (s *Spec) Adjust(allowed Adjustments) {
+	if allowed&DefaultNodes != 0 {
+		s.Nodes = s.DefaultNodes()
+	}
 	if allowed&DropFaults != 0 {
 		s.Nemesis = s.Felt(s.Nemesis)
 	}
@@ -43,6 +49,29 @@ func (s *Spec) Adjust(allowed Adjustments) {
 	if slices.Contains(s.Claims, AllClaims) {
 		s.Claims = s.Judged()
 	}
+}
+
+// DefaultNodes returns the cluster size to use in place of the spec's, which the user did not
+// choose: [subject.Setting.Nodes], or else the nearest size that the system's roles allow.
+func (s *Spec) DefaultNodes() int {
+	set, err := s.setting()
+	if err != nil {
+		return s.Nodes
+	}
+	if set.Nodes > 0 {
+		return set.Nodes
+	}
+	for distance := range MaxNodes {
+		for _, nodes := range []int{s.Nodes + distance, s.Nodes - distance} {
+			if nodes < 1 || nodes > MaxNodes {
+				continue
+			}
+			if _, err := harness.RolesOf(set.In(subject.Deployment{Nodes: nodes, OpTimeout: s.OpTimeout}).System, nodes); err == nil {
+				return nodes
+			}
+		}
+	}
+	return s.Nodes
 }
 
 // MakeRoom adds nodes if the setting or the faults need more nodes than a key has replicas. The

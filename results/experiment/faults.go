@@ -70,6 +70,9 @@ func (d *deployment) checkFaults() error {
 		if err := d.world.checkFault(d.deployed.System, f); err != nil {
 			return err
 		}
+		if err := f.CheckNodes(d.given.Nodes); err != nil && !slices.ContainsFunc(d.faults, nemesis.Spec.Reconfigures) {
+			return &faultError{f, err}
+		}
 		if err := harness.CheckLed(d.deployed.System); err != nil && f.NeedsLeader() {
 			return &faultError{f, err}
 		}
@@ -111,6 +114,9 @@ func (s *Spec) checkFaultAlone(f nemesis.Spec) error {
 	}
 	if d.deployed.Unfit != nil {
 		return fmt.Errorf("it does not apply to the setting %s", s.Setting)
+	}
+	if err := f.CheckNodes(s.Nodes); err != nil {
+		return &faultError{f, err}
 	}
 	return d.world.checkFault(d.deployed.System, f)
 }

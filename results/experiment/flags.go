@@ -22,7 +22,7 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	f.Uint64Var(&s.Seed, "seed", s.Seed, "seed of all random choices (default: random)")
 	f.StringVar(&s.Nemesis, "nemesis", s.Nemesis, "faults to inject; see help faults")
 	f.Var(bounded{(*wholeDuration)(s), s.boundPhases}, "duration", "length of the run; 10s in the program world")
-	number(f, &s.Nodes, "nodes", 1, MaxNodes, "", "cluster size; grows if the setting needs more")
+	number(f, &s.Nodes, "nodes", 1, MaxNodes, "", "cluster size, unless the setting has its own or needs more")
 	f.StringVar(&s.Workload, "workload", s.Workload, "what the clients do; see help workloads")
 	number(f, &s.N, "n", 0, MaxNodes, "0: all nodes", "replicas of a key (default: all nodes)")
 	number(f, &s.R, "r", 0, MaxNodes, "0: the setting's default", "read quorum (default: the setting's)")
@@ -81,6 +81,8 @@ func (s *Spec) Command() []string {
 	implied.RecoverWithin, implied.StartTimeout = 0, 0
 	usual.RecoverWithin, usual.StartTimeout = implied.WithWaits().RecoverWithin, implied.WithWaits().StartTimeout
 	usual.Settle = max(here.RecoverWithin, leastAutoSettle)
+	implied.Nodes = usual.Nodes
+	usual.Nodes = implied.DefaultNodes()
 	here.Workload, usual.Clients = s.nonDefaultWorkload(), s.UsualClients()
 	flags, defaults := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.SortFlags = false

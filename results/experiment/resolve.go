@@ -62,8 +62,10 @@ func (s *Spec) deploy() (d *deployment, err error) {
 	if d.workload, err = s.Subject.Workload(s.Workload, d.setting); err != nil {
 		return nil, err
 	}
-	// A variant that can never be drawn must not take a promise away.
-	if drawable := d.drawableFaults(); !slices.Equal(drawable, d.faults) {
+	listed := d.faults
+	d.faults = nemesis.OnNodes(listed, s.Nodes)
+	// Promises follow from the faults that can be drawn, which may differ from those listed.
+	if drawable := d.drawableFaults(); !slices.Equal(drawable, listed) {
 		choice.Nemesis = nemesis.List(drawable)
 		narrow, err := s.Subject.Deployed(choice)
 		if err != nil {

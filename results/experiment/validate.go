@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -44,6 +45,9 @@ func (s *Spec) validate() (*deployment, []checkers.Claim, error) {
 }
 
 func (d *deployment) checkCluster() error {
+	if _, err := harness.RolesOf(d.deployed.System, d.given.Nodes); err != nil {
+		return fmt.Errorf("--nodes: %w", err)
+	}
 	switch n, nodes := d.replicas(), d.given.Nodes; {
 	case n < 1 || n > nodes:
 		return fmt.Errorf("%d replicas of a key do not fit on %d nodes: use 1 to %d", n, nodes, nodes)

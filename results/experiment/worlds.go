@@ -135,7 +135,7 @@ func Simulated(world string) bool { return WorldNamed(world).Simulated }
 func Worlds(of *subject.Subject) []string {
 	var systems []harness.System
 	for i := range of.Settings {
-		systems = append(systems, of.Settings[i].In(subject.Deployment{Nodes: 3, OpTimeout: time.Second}).System)
+		systems = append(systems, of.Settings[i].Default().System)
 	}
 	return worldsWhere(func(w World) bool { return slices.ContainsFunc(systems, w.accepts) })
 }

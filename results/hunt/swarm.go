@@ -111,8 +111,14 @@ type choice struct {
 }
 
 func newSwarm(ctx context.Context, base experiment.Spec, pinned []string) (*swarm, error) {
-	w := &swarm{base: base, grows: !slices.Contains(pinned, "nodes"), lengthens: !slices.Contains(pinned, "duration")}
-	w.calm = base
+	w := &swarm{grows: !slices.Contains(pinned, "nodes"), lengthens: !slices.Contains(pinned, "duration")}
+	if w.grows {
+		base.Adjust(experiment.DefaultNodes)
+		if set, err := base.Subject.Setting(base.Setting); err == nil && set.Nodes > 0 {
+			pinned = append(slices.Clone(pinned), "nodes")
+		}
+	}
+	w.base, w.calm = base, base
 	w.calm.Nemesis = ""
 	_, err := w.fit(&w.calm)
 	if err != nil {

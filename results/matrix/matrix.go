@@ -51,6 +51,9 @@ type Config struct {
 	Grid      int
 	Workloads []string
 	Mixes     []Mix
+	// DefaultNodes means that the user did not choose Nodes, so a setting may replace them; see
+	// [experiment.Spec.DefaultNodes].
+	DefaultNodes bool
 	// Claims to judge, each of the rows whose workload it can be judged of; nil:
 	// all that can be judged of any row.
 	Claims []checkers.Claim

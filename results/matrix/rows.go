@@ -26,11 +26,15 @@ func (c *Config) rows() ([]row, error) {
 		works = []string{c.Base.Workload}
 	}
 	var rows []row
-	for _, nodes := range sizes {
+	for i := range sizes {
 		for _, setting := range c.Settings {
+			own := c.sizesOf(setting)
+			if i >= len(own) {
+				continue
+			}
 			for _, work := range works {
 				s := c.Base
-				s.Setting, s.Nodes, s.Workload = setting, nodes, work
+				s.Setting, s.Nodes, s.Workload = setting, own[i], work
 				if c.Grid > 0 {
 					s.N = c.Grid
 				}
@@ -46,7 +50,7 @@ func (c *Config) rows() ([]row, error) {
 					}
 					return nil, err
 				}
-				grown, err := c.grown(s, len(sizes) > 1)
+				grown, err := c.grown(s, len(own) > 1)
 				if err != nil {
 					return nil, err
 				}
@@ -148,6 +152,21 @@ func (r *row) name(numbers bool) error {
 	r.label += fmt.Sprintf(" %d/%d/%d", d.N, d.R, d.W)
 	r.file += fmt.Sprintf("-%d-%d-%d", d.N, d.R, d.W)
 	return nil
+}
+
+// sizesOf returns the cluster sizes of one setting.
+func (c *Config) sizesOf(setting string) (own []int) {
+	if !c.DefaultNodes {
+		return c.sizes()
+	}
+	s := c.Base
+	s.Setting = setting
+	for _, s.Nodes = range c.sizes() {
+		if nodes := s.DefaultNodes(); !slices.Contains(own, nodes) {
+			own = append(own, nodes)
+		}
+	}
+	return own
 }
 
 // sizes of the cluster.

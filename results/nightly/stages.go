@@ -118,10 +118,11 @@ func (n *night) fresh(i int) experiment.Spec {
 	s.Seed = n.seed(i)
 	s.Nemesis, i = mixes[i%len(mixes)].Nemesis, i/len(mixes)
 	s.Setting, i = n.cfg.Settings[i%len(n.cfg.Settings)], i/len(n.cfg.Settings)
-	if s.Adjust(experiment.DropFaults); s.Unfit() {
+	s.Nodes = sizes[i%len(sizes)]
+	if s.Adjust(experiment.DefaultNodes | experiment.DropFaults); s.Unfit() {
 		s.Nemesis = "" // no fault of the mix applies
 	}
-	s.Nodes, s.Claims = sizes[i%len(sizes)], []checkers.Claim{experiment.AllClaims}
+	s.Claims = []checkers.Claim{experiment.AllClaims}
 	s.Adjust(experiment.AddNodes)
 	return s
 }
@@ -211,7 +212,7 @@ func (n *night) realTimeSpec(setting string) experiment.Spec {
 	s := n.cfg.withWaits(experiment.Default(n.cfg.Subject, n.realTime()))
 	s.SetDuration(n.cfg.DockerDuration)
 	s.Setting, s.Nemesis = setting, n.cfg.DockerNemesis
-	s.Adjust(experiment.DropFaults | experiment.AddNodes)
+	s.Adjust(experiment.DefaultNodes | experiment.DropFaults | experiment.AddNodes)
 	return s
 }
 
@@ -261,7 +262,7 @@ func (n *night) runMatrix(ctx context.Context, until time.Time) error {
 	base := n.base()
 	cfg := matrix.Config{
 		Base: base, Settings: n.cfg.Settings, Mixes: matrix.Mixes(base.World),
-		Out: n.runsDir(), Workers: n.cfg.Workers, Prices: true,
+		Out: n.runsDir(), Workers: n.cfg.Workers, Prices: true, DefaultNodes: true,
 		Progress: func(p matrix.Progress) { n.progress("matrix: %s", p) },
 	}
 	cfg.Base.Seed = n.seed(matrixSeeds)

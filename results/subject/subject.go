@@ -58,6 +58,7 @@ type Setting struct {
 	Shows []string
 
 	// Nodes is the default size of the setting's cluster. Zero means the default of each command.
+	// A matrix, a hunt and a nightly run do not vary a size that is set here.
 	Nodes int
 
 	// System starts nodes and connects clients. It must implement sim.System, program.System or
@@ -195,8 +196,17 @@ func (s *Subject) Validate() error {
 		if slices.ContainsFunc(s.Settings[:i], func(x Setting) bool { return x.Name == set.Name }) {
 			return fmt.Errorf("subject %s has two settings named %s", s.Name, set.Name)
 		}
-		if system := set.In(Deployment{Nodes: 3, OpTimeout: time.Second}).System; missing(system) {
+		if set.Nodes < 0 {
+			return fmt.Errorf("setting %s of subject %s has %d nodes: use 0 for the default", set.Name, s.Name, set.Nodes)
+		}
+		system := set.Default().System
+		if missing(system) {
 			return fmt.Errorf("setting %s of subject %s has no System (a nil %T): set Setting.System", set.Name, s.Name, system)
+		}
+		if set.Nodes > 0 {
+			if _, err := harness.RolesOf(system, set.Nodes); err != nil {
+				return fmt.Errorf("setting %s of subject %s, Nodes: %w", set.Name, s.Name, err)
+			}
 		}
 		if set.RecoverWithin < 0 || set.StartTimeout < 0 {
 			return fmt.Errorf("setting %s of subject %s has a negative RecoverWithin or StartTimeout: use 0 for the default", set.Name, s.Name)
@@ -312,6 +322,11 @@ func (set *Setting) In(d Deployment) Deployed {
 	out := deploy(d)
 	out.RecoverWithin, out.StartTimeout = cmp.Or(out.RecoverWithin, set.RecoverWithin), cmp.Or(out.StartTimeout, set.StartTimeout)
 	return out
+}
+
+// Default configures the setting for a run of its default size, without faults.
+func (set *Setting) Default() Deployed {
+	return set.In(Deployment{Nodes: cmp.Or(set.Nodes, 3), OpTimeout: time.Second})
 }
 
 // fromFields deploys a setting that has no Deploy.

@@ -29,7 +29,7 @@ func (v *visits) between(from, to int64) int {
 
 // asked is what clients called, by node.
 type asked struct {
-	members []int // at the end, ascending
+	members []int // that serve clients at the end, ascending
 	first   int   // nodes from this one on joined later
 	nodes   map[int]*visits
 }
@@ -38,10 +38,10 @@ type asked struct {
 // does not tell who was, and where clients are fewer than nodes: they go round, and need
 // not come by while a fault lasts.
 func askedIn(in verdict.Input) *asked {
-	if in.Account == nil || in.Account.Clients < len(in.Account.Members) {
+	if in.Account == nil || in.Account.Clients < len(in.Account.Serving()) {
 		return nil
 	}
-	a := &asked{members: in.Account.Members, first: in.Account.Nodes, nodes: make(map[int]*visits)}
+	a := &asked{members: in.Account.Serving(), first: in.Account.Nodes, nodes: make(map[int]*visits)}
 	for _, n := range a.members {
 		a.nodes[n] = new(visits)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
@@ -162,6 +163,23 @@ func nodesIn(in verdict.Input) []int {
 	}
 	slices.Sort(nodes)
 	return slices.Compact(nodes)
+}
+
+// servingIn returns those of [nodesIn] that serve clients.
+func servingIn(in verdict.Input) []int {
+	if in.Account == nil {
+		return nodesIn(in)
+	}
+	return harness.Serving(in.Account.Roles, nodesIn(in))
+}
+
+// serverOf returns the node that served an operation: the one that its client reported, or else
+// the client's own.
+func serverOf(o *history.Op) int {
+	if node, known := o.Server(); known {
+		return node
+	}
+	return int(o.Node)
 }
 
 // nodesOf lists the nodes that clients talked to, ascending.

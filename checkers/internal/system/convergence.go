@@ -71,7 +71,7 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("every node reports that %s is stored on a different node", nameOf(in.History, c.lonely))
 	case c.present == 0:
 		res.Code, res.Reason = code.NoEvidence, "all replicas are empty"
-	case len(replicas) == 1:
+	case len(replicas) == 1, in.Account != nil && in.Account.Roles != nil && len(in.Account.Serving()) == 1:
 		res.Verdict = verdict.Held
 		res.Reason = fmt.Sprintf("%s has only one replica, so there is nothing to compare", used)
 	case c.fewest == 1:

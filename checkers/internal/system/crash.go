@@ -72,7 +72,7 @@ func doubtful(in verdict.Input, c harness.Crash) bool {
 		}
 	}
 	return slices.ContainsFunc(in.History.Ops, func(o history.Op) bool {
-		return int(o.Node) == c.Node && Served(&o) && o.Call > started && o.Return < c.At-int64(harness.GivingUp)
+		return serverOf(&o) == c.Node && Served(&o) && o.Call > started && o.Return < c.At-int64(harness.GivingUp)
 	})
 }
 

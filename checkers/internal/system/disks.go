@@ -30,12 +30,35 @@ type diskEvidence struct {
 // unreached returns why a fault on disks could not reach data on any of its nodes. It returns ""
 // if it could, for faults of other kinds, and if the world did not watch the files.
 func (d *diskEvidence) unreached(f *history.Fault) string {
-	traits := d.in.Account.Traits(f)
-	if d.in.Account == nil || !traits.Any(harness.OnFiles) {
+	if d.in.Account == nil || !d.in.Account.Traits(f).Any(harness.OnFiles) {
 		return ""
 	}
+	if d.dataNodes(f) != nil {
+		return d.unreachedOnDataNodes(f)
+	}
+	// Nodes that serve no clients need not write. Faults on them alone must not outvote the others,
+	// if none of those reached any data.
 	first := ""
-	for _, n := range f.Nodes {
+	for i := range d.in.History.Faults {
+		if other := &d.in.History.Faults[i]; other.Kind == f.Kind && d.dataNodes(other) != nil {
+			why := d.unreached(other)
+			if why == "" {
+				return ""
+			}
+			first = cmp.Or(first, why)
+		}
+	}
+	return first
+}
+
+// dataNodes returns the nodes of a fault that serve clients, or nil.
+func (d *diskEvidence) dataNodes(f *history.Fault) []int {
+	return append([]int(nil), harness.Serving(d.in.Account.Roles, f.Nodes)...)
+}
+
+func (d *diskEvidence) unreachedOnDataNodes(f *history.Fault) string {
+	traits, first := d.in.Account.Traits(f), ""
+	for _, n := range d.dataNodes(f) {
 		i := slices.IndexFunc(d.in.Account.Disks, func(u harness.DiskUse) bool { return u.Node == n })
 		if i < 0 {
 			return ""

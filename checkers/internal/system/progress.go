@@ -140,14 +140,33 @@ func (b *background) end(u *outage) {
 // failing is the share of the calls that failed.
 func (b *background) failing() float64 { return float64(b.failed) / float64(max(b.failed+b.served, 1)) }
 
+// routes has, for the reads and the writes of each node's clients, the server that they last reported.
+type routes map[lane]int
+
+// follow returns the node to which an operation was sent. A call that could not connect reports
+// none, and is attributed to the server of the previous one.
+func (r routes) follow(o *history.Op) int {
+	l := lane{reads: o.F.ReadOnly(), number: int32(o.Node)}
+	if _, known := o.Server(); known || Served(o) {
+		r[l] = serverOf(o)
+	}
+	if node, ok := r[l]; ok {
+		return node
+	}
+	return int(o.Node)
+}
+
 func (p *progress) judge(s stretch) {
 	open := map[lane]*outage{}
 	var long, nearly []*outage
 	usual := map[bool]*background{true: {soon: map[int]int{}}, false: {soon: map[int]int{}}} // by lane.reads
 	calls, served, first, last := 0, false, history.Never, int64(0)
+	routes := routes{}
 	for i := range p.h.Ops {
 		o := &p.h.Ops[i]
-		if o.Call < s.from || o.Return > s.to || o.Node < 0 || slices.Contains(s.faulty, int(o.Node)) || perhapsRefused(o) {
+		// The cluster cannot notice that clients do not reach a node, so it owes them no failover.
+		unreachable := s.remote != nil && slices.Contains(s.remote, routes.follow(o)) && !Served(o)
+		if o.Call < s.from || o.Return > s.to || o.Node < 0 || slices.Contains(s.faulty, int(o.Node)) || perhapsRefused(o) || unreachable {
 			continue
 		}
 		calls, served, first = calls+1, served || Served(o), min(first, o.Call)

@@ -33,7 +33,7 @@ type RecoveryOptions struct {
 }
 
 // RecoversWith judges whether the system serves again after everything was
-// healed: at each node that belongs to the cluster, whether clients asked it or
+// healed: at each member that serves clients, whether they asked it or
 // not, an operation of each kind that the history has is ok within the bound.
 // Where calls keep failing at the nodes that do serve, as under contention, it takes more
 // failures to accuse a node: so many that chance does not explain them.
@@ -65,7 +65,7 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 		if within == 0 && in.Account != nil {
 			within = in.Account.RecoverWithin
 		}
-		r := recovery{h: h, nodes: nodesIn(in), start: phase.Start, end: end, minTries: opts.MinTries}
+		r := recovery{h: h, nodes: servingIn(in), start: phase.Start, end: end, minTries: opts.MinTries}
 		for i := range h.Faults {
 			if f := &h.Faults[i]; opts.Lingers[f.Kind] > 0 {
 				r.calm = max(r.calm, min(f.End, end)+int64(opts.Lingers[f.Kind]))
@@ -73,6 +73,9 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 		}
 		r.bound = max(r.start, r.calm) + int64(cmp.Or(within, harness.DefaultRecoverWithin))
 		res = r.judgeIntact(res, in)
+		if node, ok := r.bypassed(in); ok && res.Verdict == verdict.Held {
+			res.Verdict, res.Code, res.Reason = verdict.Unknown, code.NoEvidence, fmt.Sprintf("other nodes served all clients of node %d after healing", node)
+		}
 		if res.Verdict != verdict.Held {
 			res.Reason += neverReady(in)
 		}
@@ -117,6 +120,22 @@ func neverReady(in verdict.Input) string {
 		}
 	}
 	return ""
+}
+
+// bypassed returns a node that never became ready after a restart, and has served nothing since
+// healing. Its clients may have succeeded at other nodes, which says nothing about it.
+func (r recovery) bypassed(in verdict.Input) (node int, ok bool) {
+	if in.Account == nil {
+		return 0, false
+	}
+	for _, j := range in.Account.Rejoins {
+		served := func(o history.Op) bool { return o.Call >= r.start && Served(&o) && serverOf(&o) == j.Node }
+		retired := func(c harness.Crash) bool { return c.Node == j.Node && c.Damaged }
+		if j.To == history.Never && slices.Contains(r.nodes, j.Node) && !slices.ContainsFunc(in.Account.Crashes, retired) && !slices.ContainsFunc(r.h.Ops, served) {
+			return j.Node, true
+		}
+	}
+	return 0, false
 }
 
 // reachesBound reports whether calls show that a node did not serve for all of the bound. If it

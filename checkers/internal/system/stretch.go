@@ -11,6 +11,7 @@ import (
 type stretch struct {
 	from, to int64
 	faulty   []int // ascending; the other nodes are healthy, and so are the links between them
+	remote   []int // the faulty nodes whose links to the clients are cut or impaired
 }
 
 // stretches returns those of a run that last at least so long, in order.
@@ -27,10 +28,27 @@ func stretches(in verdict.Input, least int64) (all []stretch) {
 	slices.Sort(edges)
 	for i, to := range edges[1:] {
 		if from := edges[i]; to-from >= least {
-			all = append(all, stretch{from, to, faultyWithin(in, from, to)})
+			all = append(all, stretch{from, to, faultyWithin(in, from, to), remoteWithin(in.History, from, to)})
 		}
 	}
 	return all
+}
+
+// remoteWithin returns the nodes whose links to the clients are cut or impaired.
+func remoteWithin(h *history.History, from, to int64) (nodes []int) {
+	for i := range h.Faults {
+		f := &h.Faults[i]
+		links := f.Impaired
+		if f.Partition != nil {
+			links = f.Partition.Links
+		}
+		for _, l := range links {
+			if l.OfClients() && f.Start < to && from < f.End {
+				nodes = append(nodes, max(l.From, l.To))
+			}
+		}
+	}
+	return nodes
 }
 
 // faultyWithin returns the nodes that a fault targets, that are not ready or that have crashed, and those that cut or

@@ -297,7 +297,7 @@ func notAsked(in verdict.Input) []string {
 	if a.Clients-len(worked) > idleByChance(a.Clients, operations) && !a.Interrupted {
 		why = append(why, fmt.Sprintf("only %d of %s were ever served", len(worked), textfmt.Plural(a.Clients, "client")))
 	}
-	if left := slices.DeleteFunc(slices.Clone(a.Members), func(n int) bool { return asked[n] }); len(left) > 0 && !asked[-1] {
+	if left := slices.DeleteFunc(a.Serving(), func(n int) bool { return asked[n] }); len(left) > 0 && !asked[-1] {
 		why = append(why, fmt.Sprintf("no client sent a request to %s", nodesText(left)))
 	}
 	return why

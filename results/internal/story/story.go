@@ -195,6 +195,7 @@ func Facts(run *rundir.Run) []string {
 		ran += ": " + strings.Join(phases, ", ")
 	}
 	lines = append(lines, ran+".")
+	lines = append(lines, roles(run.Account)...)
 	if run.Verdicts != nil && run.Verdicts.Stopped {
 		lines = append(lines, "The load stopped at the first violation, as requested.")
 	}

@@ -1,0 +1,51 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+)
+
+// prepare runs the system's setup step, and makes the initial state of the disks durable. A
+// simulated system without a setup step is left alone, so that its seeds keep their histories.
+func (r *run) prepare(ctx context.Context) error {
+	system, needsSetup := r.world.System().(Preparer)
+	if needsSetup {
+		if err := r.startStep(ctx, "setup", func(ctx context.Context) error { return system.Setup(ctx, r.world) }); err != nil {
+			return err
+		}
+	}
+	disks, ok := r.world.(DiskSyncer)
+	if !ok || r.world.Cooperative() && !needsSetup {
+		return nil
+	}
+	return r.startStep(ctx, "syncing the disks", func(ctx context.Context) error {
+		if err := disks.SyncDisks(ctx); !errors.Is(err, errors.ErrUnsupported) {
+			return err
+		}
+		return nil
+	})
+}
+
+// startStep performs one step of the cluster's start, within the start timeout.
+func (r *run) startStep(ctx context.Context, name string, step func(context.Context) error) error {
+	limit := cmp.Or(r.test.StartTimeout, r.opts.OpenTimeout)
+	return r.world.Await(ctx, func(task context.Context) error {
+		limited, cancel := r.world.Timeout(task, limit)
+		defer cancel()
+		r.steps.Add(1)
+		switch err := guard(name, func() error { return step(limited) }); {
+		case err == nil:
+			return nil
+		case limited.Err() != nil && task.Err() == nil:
+			return fmt.Errorf("%s did not finish within %s (--start-timeout): %w", name, textfmt.Span(limit), err)
+		case errors.Is(err, errors.ErrUnsupported): // callers would read it as a rejected test, and discard the logs
+			return fmt.Errorf("%s failed: %v", name, err)
+		default:
+			return fmt.Errorf("%s failed: %w", name, err)
+		}
+	})
+}

@@ -1,0 +1,42 @@
+package nemesis
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// OnNodes returns a fault list as it applies to a cluster of the given size. A single node has
+// links only to its clients, so partitions and link faults act on those.
+func OnNodes(specs []Spec, nodes int) []Spec {
+	if nodes != 1 || slices.ContainsFunc(specs, Spec.Reconfigures) {
+		return specs
+	}
+	specs = slices.Clone(specs)
+	for i, s := range specs {
+		switch s.Kind {
+		case partitionKind.Name:
+			specs[i].Variant = ofClients
+		case linkKind.Name:
+			specs[i], _ = s.With(ofClients) // CheckNodes rejects an entry that does not accept it
+		}
+	}
+	return specs
+}
+
+// CheckNodes returns an error if the entry needs more nodes than the cluster has.
+func (s Spec) CheckNodes(nodes int) error {
+	if s := OnNodes([]Spec{s}, nodes)[0]; nodes == 1 && s.Kind == linkKind.Name && !s.StrikesClients() {
+		return fmt.Errorf("it acts on links between nodes, and the cluster has one node: use --nodes 2 or more, or one of link:%s",
+			strings.Join([]string{linkDelay, linkLoss, linkReset}, ", link:"))
+	}
+	return nil
+}
+
+// masks reports whether one episode stops the only node while the other acts on the links to its
+// clients. They would fail either way, so the second would test nothing.
+func (l *plan) masks(p, q *planned) bool {
+	return l.spare() == 1 && (p.kind.Stops && harness.StrikesClients(q.fault) || q.kind.Stops && harness.StrikesClients(p.fault))
+}

@@ -1,0 +1,30 @@
+package story
+
+import (
+	"strings"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+)
+
+// roles returns the line that says which node has which role, if the system has roles.
+func roles(a *harness.Account) []string {
+	if a == nil {
+		return nil
+	}
+	var parts []string
+	for _, role := range a.Roles {
+		if len(role.Nodes) == 0 {
+			continue
+		}
+		part := textfmt.Printable(role.Name) + " on " + nodesText(role.Nodes)
+		if role.NoClients {
+			part += " (no clients)"
+		}
+		parts = append(parts, part)
+	}
+	if parts == nil {
+		return nil
+	}
+	return []string{"Roles: " + strings.Join(parts, "; ") + "."}
+}
