@@ -1,0 +1,102 @@
+// Package postgres is the driver for PostgreSQL and for databases that speak its protocol, such as
+// CockroachDB and YugabyteDB.
+//
+// A change has an unknown outcome only if its COMMIT was sent and the server did not report a
+// rollback. Nothing is retried, no cancel request is sent, and neither the PG environment variables
+// nor files such as ~/.pgpass have any effect.
+//
+// Each session sets deadlock_timeout to 20 ms, lock_timeout to 500 ms and
+// idle_in_transaction_session_timeout to 2 s, if the server allows it. Lock waits thus end within an
+// operation's time limit, and a client that is cut off releases its locks. [Driver.Session] can
+// change these values.
+package postgres
+
+import (
+	"context"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/driver/internal/sqlclient"
+)
+
+// Driver holds the options of the driver. The zero value is valid.
+type Driver struct {
+	// User is the user name. The default is postgres.
+	User string `yaml:"user"`
+	// Password is the user's password. The default is none.
+	Password string `yaml:"password" secret:"true"`
+	// Database is created if it does not exist. The default is postgres.
+	Database string `yaml:"database"`
+	// Params are libpq connection parameters, such as sslmode (by default disable) and sslrootcert.
+	// Other names are sent to the server as settings.
+	Params map[string]string `yaml:"params"`
+	// Isolation is the isolation level, with hyphens or spaces. The default is serializable.
+	Isolation string `yaml:"isolation" enum:"read-uncommitted,read-committed,repeatable-read,serializable"`
+	// ReadIsolation is the level of reads and read-only transactions, if it differs. A standby
+	// rejects serializable.
+	ReadIsolation string `yaml:"read-isolation" enum:"read-uncommitted,read-committed,repeatable-read,serializable"`
+	// Autocommit sends single changes without BEGIN and COMMIT. More outcomes are then unknown under
+	// faults.
+	Autocommit bool `yaml:"autocommit"`
+	// Session lists statements to run on each new connection, after the driver's own settings.
+	Session []string `yaml:"session"`
+	// Writes selects the node for changes: the client's own, or the primary, which clients find by
+	// asking the nodes. The default is primary.
+	Writes string `yaml:"writes" enum:"own,primary"`
+	// Reads selects the node for reads and read-only transactions: the same as for writes (the
+	// default), or the client's own, which may be a replica.
+	Reads string `yaml:"reads" enum:"with-writes,own"`
+	// SQL replaces the schema and the statements.
+	SQL Statements `yaml:"sql"`
+}
+
+// Statements replaces the driver's SQL. An empty field keeps the default. The placeholders :key,
+// :value and :old become bound parameters.
+type Statements = sqlclient.Statements
+
+var _ interface {
+	driver.Driver
+	driver.Leader
+	driver.Querier
+	driver.Versioned
+} = Driver{}
+
+func (d Driver) shared() *sqlclient.Driver { return sqlclient.New(&dialect, sqlclient.Options(d)) }
+
+// Describe implements [driver.Driver].
+func (d Driver) Describe() (driver.Info, error) { return d.shared().Describe() }
+
+// Ready implements [driver.Driver].
+func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
+	return d.shared().Ready(ctx, c, node)
+}
+
+// Setup implements [driver.Driver].
+func (d Driver) Setup(ctx context.Context, c driver.Cluster) error { return d.shared().Setup(ctx, c) }
+
+// Open implements [driver.Driver].
+func (d Driver) Open(ctx context.Context, c driver.Cluster, node int) (harness.Client, error) {
+	return d.shared().Open(ctx, c, node)
+}
+
+// Inspect implements [driver.Driver].
+func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []string) ([]harness.Replica, error) {
+	return d.shared().Inspect(ctx, c, node, keys)
+}
+
+// Leader implements [driver.Leader]. A node that accepts writes reports itself, and a replica
+// reports the node that it follows.
+func (d Driver) Leader(ctx context.Context, c driver.Cluster, node int) (int, error) {
+	return d.shared().Leader(ctx, c, node)
+}
+
+// Query implements [driver.Querier]. The request may consist of several statements.
+func (d Driver) Query(ctx context.Context, c driver.Cluster, node int, request string) (string, error) {
+	return d.shared().Query(ctx, c, node, request)
+}
+
+// Version implements [driver.Versioned]. It includes the settings that affect isolation and
+// durability.
+func (d Driver) Version(ctx context.Context, c driver.Cluster, node int) (string, error) {
+	return d.shared().Version(ctx, c, node)
+}
