@@ -52,6 +52,8 @@ type Account struct {
 	// Warnings are one-line descriptions of problems that did not invalidate the run, such as a
 	// replica that could not be read.
 	Warnings []string `json:"warnings,omitempty"`
+	// Versions are those of the nodes that answered, in order, if the system is [Versioned].
+	Versions []NodeVersion `json:"versions,omitempty"`
 }
 
 // Serving returns the final members that serve clients, in ascending order.
@@ -202,6 +204,8 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 		a.Losses = append(a.Losses, l)
 	}
 	slices.SortStableFunc(a.Losses, func(a, b Loss) int { return cmp.Compare(a.At, b.At) })
+	a.Versions = r.knownVersions()
+	r.redactAccount(a)
 	return a
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
@@ -27,6 +28,8 @@ type slot struct {
 	id       int        // of the recording
 	route    uint64     // of the generator
 
+	transcriber atomic.Pointer[transcriber] // of the latest operation that the worker started
+
 	goroutine string // of the worker, in a simulated world
 }
 
@@ -43,6 +46,7 @@ func (r *run) do(ctx context.Context, worker int, op *history.Op) error {
 		s.goroutine = goroutine()
 	}
 	r.steps.Add(1)
+	r.beginTranscript(ctx, s)
 	if s.broken {
 		r.closeClient(s)
 	}

@@ -294,9 +294,9 @@ func (r *run) proof(evidence string, err error) history.Proof {
 		if evidence != "" {
 			err = errors.Join(err, errors.New(evidence))
 		}
-		evidence = errorText(err)
+		evidence = r.errorText(err)
 	}
-	return history.Proof{OK: err == nil, At: r.now(), Evidence: evidence}
+	return history.Proof{OK: err == nil, At: r.now(), Evidence: r.secrets.Text(evidence)}
 }
 
 func (r *run) sleepUntil(ctx context.Context, at int64) error {

@@ -197,7 +197,10 @@ func (f *finalRead) sweep(ctx context.Context, of func(member int) []*keyProbe, 
 		for _, p := range of(member) {
 			var seen Replica
 			if failures < mostFailures {
-				if seen, err = b.perform(ctx, p); err != nil {
+				ctx, transcribed := f.transcribeRead(ctx, p.key, f.members[member])
+				seen, err = b.perform(ctx, p)
+				transcribed()
+				if err != nil {
 					err = fmt.Errorf("key %q at node %d: %w", f.test.Workload.Keys[p.key], f.members[member], err)
 					failures++
 					b.close()

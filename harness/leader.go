@@ -71,7 +71,7 @@ func (r *run) aimed(i int) (Fault, string) {
 	case found == nil:
 		return nil, "of the leader"
 	case found.err != nil:
-		return nil, "of the leader; " + errorText(found.err)
+		return nil, "of the leader; " + r.errorText(found.err)
 	default:
 		f := e.Aim.Faults[found.leader]
 		return f, fmt.Sprintf("%s; leader n%d", f, found.leader)

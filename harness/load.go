@@ -196,6 +196,7 @@ func (r *run) complete(c *Completion) error {
 	s := &r.slots[c.Worker]
 	s.inFlight = false
 	r.inFlight--
+	r.endTranscript(s)
 	s.sent.Out = s.op.Out
 	if node, known := s.op.Server(); known {
 		s.sent.ServedBy(node)
@@ -208,7 +209,7 @@ func (r *run) complete(c *Completion) error {
 
 	text := ""
 	if c.Err != nil {
-		text = errorText(c.Err)
+		text = r.errorText(c.Err)
 	}
 	if (s.op.F.ReadOnly() || s.op.F.Removes()) && errors.Is(c.Err, ErrGarbled) {
 		c.Err, s.op.Out = nil, history.Garbage

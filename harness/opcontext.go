@@ -14,6 +14,8 @@ type opContext struct {
 	parent   context.Context
 	deadline time.Time
 
+	transcriber transcriber
+
 	mu       sync.Mutex
 	inner    context.Context // made by the first Done
 	cancel   context.CancelFunc
@@ -57,6 +59,9 @@ func (c *opContext) Err() error                  { return c.real().Err() }
 // Value asks the real context, once there is one: the standard library finds
 // a cancellable parent that way, and then needs no goroutine to watch it.
 func (c *opContext) Value(key any) any {
+	if key == (transcriptKey{}) {
+		return &c.transcriber
+	}
 	c.mu.Lock()
 	inner := c.inner
 	c.mu.Unlock()

@@ -194,7 +194,7 @@ func (r *run) awaitRejoin(ctx context.Context, f Fault, id int, healed int64) bo
 			j.To = r.now()
 		}
 		if err != nil {
-			j.Error = errorText(err)
+			j.Error = r.errorText(err)
 		}
 		r.ready.record(j)
 		return nil

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/util/redact"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
@@ -48,6 +49,11 @@ type Options struct {
 	// LeaseMargin is added to a fault's planned length to form its lease, so that the lease expires
 	// only if the run is gone. 0 means 10 s.
 	LeaseMargin time.Duration
+	// Transcript receives the statements of each operation and final read whose client called [Sent].
+	// Calls may be concurrent. It is not called in a simulated world. The statements may contain Secrets.
+	Transcript func(Transcript)
+	// Secrets are replaced by "[redacted]" in the errors, evidence, logs and versions of the Result.
+	Secrets []string
 }
 
 // Snapshot is the progress of a run.
@@ -152,6 +158,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 		return r.stillborn(ctx), fmt.Errorf("test %q in world %q: %w", t.Name, w.Name(), errors.Join(r.lost(), err))
 	}
 
+	r.askVersions(ctx, false)
 	r.watchFiles(ctx)
 	r.begin()
 	err := r.phases(ctx)
@@ -169,6 +176,9 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	}
 	if err == nil {
 		err = r.lost()
+	}
+	if err == nil {
+		r.askVersions(ctx, true)
 	}
 	r.closeClients(ctx)
 
@@ -238,6 +248,8 @@ type run struct {
 	recovery recovery
 	stalls   []Loss // of the harness itself
 	warnings []string
+	secrets  redact.Secrets
+	versions []NodeVersion // by node
 	progress progress
 	sampled  int64 // when the replicas were last sampled
 
@@ -257,6 +269,7 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 		buf:    make([]Completion, 0, t.Clients),
 	}
 	r.faults.epochs = make(epochs, w.Nodes()+w.Spares())
+	r.secrets = redact.New(o.Secrets)
 	r.faults.heldSince.Store(history.Never)
 	r.roster.begin(w.Nodes(), t.Clients, roles)
 	for i := range r.slots {
@@ -329,6 +342,9 @@ func (r *run) drain(ctx context.Context) error {
 		if err := r.collect(ctx, end); err != nil {
 			return err
 		}
+	}
+	for i := range r.slots {
+		r.endTranscript(&r.slots[i])
 	}
 	if r.inFlight > 0 {
 		r.warn("%d operations were still in flight %s after their time limit of %s: Client.Invoke should return when its context is done", r.inFlight, textfmt.Span(drainGrace), textfmt.Span(r.test.OpTimeout))

@@ -1,15 +1,9 @@
 package harness
 
-import "context"
-
-// A Versioned is a [System] that reports which software its nodes run. A run directory keeps the
-// answers, so that it can serve as a bug report.
-type Versioned interface {
-	System
-	// Version returns the version of a ready node. It may be followed by lines of configuration, and
-	// must not contain secrets. The error is [errors.ErrUnsupported] for a node that cannot be asked.
-	Version(ctx context.Context, w World, node int) (string, error)
-}
+import (
+	"context"
+	"sync"
+)
 
 // A Statement is one request that a client sent for an operation.
 type Statement struct {
@@ -18,13 +12,92 @@ type Statement struct {
 	Args []any  `json:"args,omitempty"` // bound parameters
 }
 
-type transcriptKey struct{}
+// A Transcript lists the statements of one operation or final read; see [Options.Transcript].
+type Transcript struct {
+	// Op is the index of the operation in History.Ops, or -1 for a final read.
+	Op int
+	// Key is the index of the key, and Node is the node that the client was opened for.
+	Key  int32
+	Node int
+	// Statements are in the order of sending. Omitted counts later ones that exceeded the limit.
+	Statements []Statement
+	Omitted    int
+}
+
+// maxStatements bounds the statements of one transcript.
+const maxStatements = 256
 
 // Sent records that a client is sending a statement for the operation that ctx belongs to. The
 // report of a violation shows the statements of its operations. Do not record credentials, and do
 // not modify args afterwards.
+//
+// Sent is safe for concurrent use. It does nothing after the operation has completed, outside an
+// operation, and in a simulated world.
 func Sent(ctx context.Context, node int, text string, args ...any) {
-	if t, ok := ctx.Value(transcriptKey{}).(*[]Statement); ok {
-		*t = append(*t, Statement{node, text, args})
+	if t, ok := ctx.Value(transcriptKey{}).(*transcriber); ok {
+		t.add(Statement{node, text, args})
+	}
+}
+
+// transcriptKey is the context key of a transcriber.
+type transcriptKey struct{}
+
+// transcriber collects the statements of one operation.
+type transcriber struct {
+	mu   sync.Mutex
+	sent *Transcript // nil until the first statement, and after take
+	done bool
+}
+
+func (t *transcriber) add(s Statement) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case t.done:
+	case t.sent == nil:
+		t.sent = &Transcript{Statements: []Statement{s}}
+	case len(t.sent.Statements) < maxStatements:
+		t.sent.Statements = append(t.sent.Statements, s)
+	default:
+		t.sent.Omitted++
+	}
+}
+
+// take ends the collection. It returns nil if nothing was sent.
+func (t *transcriber) take() *Transcript {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	sent := t.sent
+	t.sent, t.done = nil, true
+	return sent
+}
+
+// beginTranscript lets the runner find the statements of the operation that a worker starts.
+func (r *run) beginTranscript(ctx context.Context, s *slot) {
+	if c, ok := ctx.(*opContext); ok && r.opts.Transcript != nil {
+		s.transcriber.Store(&c.transcriber)
+	}
+}
+
+// endTranscript reports the statements of a slot's latest operation, unless it has done so before.
+func (r *run) endTranscript(s *slot) {
+	if t := s.transcriber.Load(); t != nil {
+		r.passTranscript(t, s.id, s.sent.Key, int(s.sent.Node))
+	}
+}
+
+// transcribeRead returns the context for a final read, and a function to call after the read.
+func (r *run) transcribeRead(ctx context.Context, key int32, node int) (context.Context, func()) {
+	if r.opts.Transcript == nil || r.world.Cooperative() {
+		return ctx, func() {}
+	}
+	t := new(transcriber)
+	return context.WithValue(ctx, transcriptKey{}, t), func() { r.passTranscript(t, -1, key, node) }
+}
+
+func (r *run) passTranscript(t *transcriber, op int, key int32, node int) {
+	if sent := t.take(); sent != nil {
+		sent.Op, sent.Key, sent.Node = op, key, node
+		r.opts.Transcript(*sent)
 	}
 }

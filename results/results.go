@@ -65,11 +65,16 @@ func ReadTest(path string) (Test, error) { return rundir.ReadTest(path) }
 // manifest. Damage to the last two is reported, and is not an error.
 func LoadHistory(path string) (*Run, Damage, error) { return rundir.LoadHistory(path) }
 
-// WritePage saves the minimal counterexamples and renders the run's page. The page links to the
-// files in the directory, so call it last.
+// WritePage saves the minimal counterexamples, and renders the run's page and, if a claim is broken,
+// its bug report. The page links to the files in the directory, so call it last.
 func WritePage(d *Dir, run *Run) error {
 	if err := d.WritePicture(run, page.Picture); err != nil {
 		return err
+	}
+	if Broken(run) != nil {
+		if err := d.WriteReport(run, page.Report); err != nil {
+			return err
+		}
 	}
 	return d.WritePage(run, page.Page)
 }

@@ -92,7 +92,11 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		again = append(again, strings.Replace(arg, "--seeds=", "--runs=", 1))
 	}
 	if r.Shard.Of > 1 {
-		hints = append(hints, hint{"With all shards", textfmt.Command(results.CommandWith("merge", k.out))})
+		merge := results.CommandWith("merge")
+		if of, err := subject.Named(k.subjects, r.Subject); err == nil {
+			merge = append(merge, of.FileFlag()...)
+		}
+		hints = append(hints, hint{"With all shards", textfmt.Command(append(merge, k.out))})
 		again = append(again, fmt.Sprintf("--shard=%d/%d", r.Shard.Index, r.Shard.Of))
 	}
 	switch {

@@ -86,7 +86,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 			default:
 				cfg.Settings = cfg.Base.Subject.Names()
 			}
-			cfg.Command = commandLine(c)
+			cfg.Command = commandLine(c, cfg.Base.Subject)
 			if cfg.Mixes, err = matrix.ParseMixes(mixes); err != nil {
 				return err
 			}
@@ -246,11 +246,11 @@ func canMake(dir string) error {
 
 // commandLine is the command with the flags that were given, but for those that
 // only say how to show it.
-func commandLine(c *cobra.Command) string {
-	line := strings.Fields(c.CommandPath())
+func commandLine(c *cobra.Command, of *subject.Subject) string {
+	line := append(strings.Fields(c.CommandPath()), of.FileFlag()...)
 	c.Flags().Visit(func(f *pflag.Flag) {
 		switch f.Name {
-		case "format", "quiet", "save", "jobs", "out", "verbose", "color":
+		case "file", "format", "quiet", "save", "jobs", "out", "verbose", "color":
 			return
 		}
 		value := f.Value.String()

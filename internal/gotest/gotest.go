@@ -158,6 +158,7 @@ func (k *test) choose(s *experiment.Spec, workload string) error {
 
 // with adds to the options of a run what all runs have.
 func (k *test) with(o experiment.Options) experiment.Options {
+	o.InGoTest = true
 	o.Logf, o.Building = k.Logf, func(doing string) { k.Log(doing) }
 	// In the simulator they are this test. With -test.v it says why, if it is skipped there.
 	o.Clients = []string{"-test.v", "-test.run=" + k.pattern(), "-" + call.Flag + "=" + k.call}

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/util/redact"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/trial"
 )
@@ -29,6 +30,9 @@ type Options struct {
 	Clients []string
 	// Replay is the command that repeats the run. It defaults to [Spec.Command].
 	Replay []string
+	// InGoTest means that Replay is a go test command. The run of a subject file then also gets a
+	// command that needs only the run directory.
+	InGoTest bool
 	// Reach requests trial.Outcome.Reached.
 	Reach bool
 	// Small marks a shrunk run; see rundir.Test.
@@ -90,9 +94,16 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	if record.Replay, record.Small = o.Replay, o.Small; o.Replay == nil {
 		record.Replay = r.spec.Command()
 	}
+	if o.InGoTest && record.SubjectFile != "" {
+		record.Standalone = r.standalone(o.Dir)
+	}
+	secrets := redact.New(r.spec.Subject.Secrets)
+	if logf := o.Logf; logf != nil {
+		o.Logf = func(format string, args ...any) { logf("%s", secrets.Text(fmt.Sprintf(format, args...))) }
+	}
 	if r.world.Compiled {
 		if record.Programs, err = r.build(ctx, o.Building); err != nil {
-			return nil, err
+			return nil, secrets.Error(err)
 		}
 	}
 	var sampleInterval time.Duration
@@ -114,9 +125,22 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		Known:    o.Known,
 		Reach:    o.Reach,
 		Trace:    start.messages.noted(),
+		Files:    r.spec.Subject.Files,
+		Secrets:  r.spec.Subject.Secrets,
 
 		StopOnViolation: r.spec.StopOnViolation,
 	})
+}
+
+// standalone returns a command of assay that repeats the run, or nil if there is none.
+func (r *Run) standalone(dir *results.Dir) []string {
+	switch {
+	case r.spec.Told():
+		return r.spec.Command()
+	case dir != nil && r.world.Simulated:
+		return results.CommandWith("replay", dir.Path())
+	}
+	return nil
 }
 
 // harnessTest returns the run as the runner needs it.

@@ -88,8 +88,8 @@ func (s *Spec) Command() []string {
 	flags.SortFlags = false
 	here.Flags(flags)
 	usual.Flags(defaults)
-	words := results.CommandWith("run")
-	if here.Subject.Beside {
+	words := append(results.CommandWith("run"), here.Subject.FileFlag()...)
+	if here.Subject.Beside && here.Subject.File == "" {
 		words = append(words, "--subject", here.Subject.Name)
 	}
 	flags.VisitAll(func(f *pflag.Flag) {

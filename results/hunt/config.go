@@ -132,14 +132,14 @@ type Question struct {
 
 func (c *Config) question() Question {
 	s := &c.Base
-	args := []string{"hunt"}
+	args := append([]string{"hunt"}, s.Subject.FileFlag()...)
 	add := func(needed bool, words ...string) {
 		if needed {
 			args = append(args, words...)
 		}
 	}
 	usual := Usual(s.Subject, s.World)
-	add(s.Subject.Beside, "--subject="+s.Subject.Name)
+	add(s.Subject.Beside && s.Subject.File == "", "--subject="+s.Subject.Name)
 	defaults := flagsOf(&usual.Base)
 	flagsOf(s).VisitAll(func(f *pflag.Flag) {
 		value := f.Value.String()

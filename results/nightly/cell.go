@@ -99,6 +99,9 @@ func (st *Stage) add(r *executed) (bad bool) {
 		if *count++; c.gravity() > before {
 			c.Why = fmt.Sprintf("seed %d: ", r.spec.Seed) + fmt.Sprintf(format, args...)
 			c.Command = results.JoinCommand(r.spec.Command())
+			if r.out != nil && r.spec.Subject.File != "" { // it names the run directory's copy, if there is one
+				c.Command = results.JoinCommand(r.out.Record().Replay)
+			}
 		}
 	}
 	if r.err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -280,7 +281,7 @@ func (n *night) runMatrix(ctx context.Context, until time.Time) error {
 		n.summary.doubt("there was no time for the matrix: one run per cell takes about %s, and %s were left", textfmt.Span((time.Duration(2*cells) * n.pace).Round(time.Second)), textfmt.Span(n.left(until)))
 		return nil
 	}
-	cfg.Command = results.JoinCommand(results.CommandWith("matrix", "--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)))
+	cfg.Command = results.JoinCommand(slices.Concat(results.CommandWith("matrix"), base.Subject.FileFlag(), []string{"--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)}))
 	began := n.cfg.now()
 	m, err := matrix.Run(ctx, cfg)
 	if m == nil {

@@ -36,6 +36,10 @@ const (
 	PictureFile  = "story.svg"
 	logsDir      = "logs"
 
+	StatementsFile = "statements.json"
+	ReportFile     = "report.md"
+	SubjectDir     = "subject"
+
 	CounterexamplePrefix = "counterexample-"
 )
 

@@ -8,6 +8,9 @@
 //	replicas.json    what each replica held at the end
 //	trace.json       messages around a violation, of a simulated run
 //	story.svg        the same as a picture for other documents
+//	statements.json  what clients sent for the operations of the counterexamples
+//	report.md        a bug report, where something broke
+//	subject/         a copy of the subject's files
 //	logs/node-0.log  what the nodes said
 //	index.html       the page: one file, without network or other files
 //	key-3.html       Porcupine's own picture of key 3, where something broke

@@ -41,6 +41,10 @@ type Run struct {
 	Reading checkers.Options
 	// Trace is nil if there is none.
 	Trace *Trace
+	// Statements is nil unless clients reported what they sent for a counterexample.
+	Statements *Statements
+	// HasReport says that the directory has a [ReportFile].
+	HasReport bool
 	// Logs[i] is the file of a node's log and KeyPages those of pictures of
 	// single keys, relative to Path.
 	Logs, KeyPages []NumberedFile
@@ -124,6 +128,8 @@ type Test struct {
 	World   string `json:"world"` // sim, program, docker or local
 	System  string `json:"system"`
 	Subject string `json:"subject,omitempty"` // "" in directories of older versions
+	// SubjectFile is the name of the subject file in [SubjectDir]; "" if there is none.
+	SubjectFile string `json:"subject_file,omitempty"`
 	Plan
 	// Theory is what is expected of the claims; nil where nobody knows the setting.
 	Theory []Theory `json:"theory,omitempty"`
@@ -142,6 +148,8 @@ type Test struct {
 	Programs Programs `json:"programs,omitzero"`
 	// Replay are the words of the command that runs it again.
 	Replay []string `json:"replay,omitempty"`
+	// Standalone runs it again from the subject file alone, where Replay is a go test command.
+	Standalone []string `json:"standalone,omitempty"`
 	// HistoryHash is the hash of the history that failed, in a regression case or a known failure
 	// that records it. A run directory has it in [Verdicts].
 	HistoryHash string `json:"history_hash,omitempty"`
@@ -363,6 +371,11 @@ func (d *Dir) WritePicture(run *Run, draw func(io.Writer, *Run) error) error {
 	return d.write(PictureFile, func(w io.Writer) error { return draw(w, run) })
 }
 
+// WriteReport stores the bug report that render writes.
+func (d *Dir) WriteReport(run *Run, render func(io.Writer, *Run) error) error {
+	return d.write(ReportFile, func(w io.Writer) error { return render(w, run) })
+}
+
 // WritePage stores the smallest violations as files of their own and has the
 // page of run drawn, with links to them and to the logs and key pages that are in the
 // directory.
@@ -402,6 +415,9 @@ func Load(path string) (*Run, error) {
 	if run.Trace, err = d.readTrace(); err != nil {
 		return nil, err
 	}
+	if run.Statements, err = d.readStatements(); err != nil {
+		return nil, err
+	}
 	if err := d.fit(run); err != nil {
 		return nil, err
 	}
@@ -413,6 +429,8 @@ func (d *Dir) list(run *Run) (err error) {
 	if run.Logs, run.KeyPages, err = d.files(); err != nil {
 		return err
 	}
+	_, err = regular(filepath.Join(d.path, ReportFile), mostData)
+	run.HasReport = err == nil
 	run.Counterexamples, err = d.counterexamples()
 	return err
 }

@@ -44,6 +44,15 @@ type Subject struct {
 	// Beside means that this is not the program's default subject, so commands must name it.
 	// assay.Main sets it.
 	Beside bool
+
+	// Files are copied into the directory "subject" of every run directory, by relative name.
+	Files map[string][]byte
+	// File is the name, among Files, of the subject file; "" if the subject was not loaded from one.
+	File string
+	// Path is the subject file as the user named it.
+	Path string
+	// Secrets are texts, such as passwords, that are replaced by "[redacted]" in everything that is saved or printed.
+	Secrets []string
 }
 
 // Setting is one configuration of a subject.
@@ -177,6 +186,9 @@ func (s *Subject) Validate() error {
 	}
 	if len(s.Settings) == 0 {
 		return fmt.Errorf("subject %s has no setting: add one with a System", s.Name)
+	}
+	if err := s.validateFiles(); err != nil {
+		return err
 	}
 	for _, name := range s.workloads() {
 		w, err := workloads.ByName(name)

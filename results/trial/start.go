@@ -15,8 +15,9 @@ type failedStart struct {
 	err    error
 	reason string // for the directory
 	record results.Test
-	logs   [][]byte // by node; nil once they are saved
-	path   string   // of the directory; "" until then
+	files  map[string][]byte // of the subject
+	logs   [][]byte          // by node; nil once they are saved
+	path   string            // of the directory; "" until then
 }
 
 func (f *failedStart) Error() string {
@@ -35,8 +36,9 @@ func (f *failedStart) save(d *results.Dir) error {
 		}
 	}
 	f.logs, f.path = nil, d.Path()
+	d.UseCopy(&f.record)
 	run := results.Run{Path: f.path, Test: f.record, Verdicts: &results.Verdicts{Error: f.reason}}
-	return errors.Join(d.WriteTest(run.Test), d.WriteVerdicts(*run.Verdicts), results.WritePage(d, &run))
+	return errors.Join(d.WriteTest(run.Test), d.WriteSubject(f.files), d.WriteVerdicts(*run.Verdicts), results.WritePage(d, &run))
 }
 
 // notStarted returns the error of a run that recorded nothing, and saves what there is of it.
@@ -47,7 +49,10 @@ func (t *trial) notStarted(err error) error {
 			return d.WriteVerdicts(results.Verdicts{Error: t.why(err)})
 		}))
 	}
-	f := &failedStart{err: err, reason: t.why(err), record: t.record, logs: start.Logs}
+	for n, log := range start.Logs {
+		start.Logs[n] = t.secrets.Bytes(log)
+	}
+	f := &failedStart{err: err, reason: t.why(err), record: t.record, files: t.opts.Files, logs: start.Logs}
 	return errors.Join(f, t.keep(f.save))
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/util/redact"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/internal/story"
@@ -56,6 +57,10 @@ type Options struct {
 	Known *Outcome
 	// Trace, if set, returns the messages around a violation after the run.
 	Trace func() *results.Trace
+	// Files are copied into the run directory, and Secrets are removed from all that is saved or
+	// returned; see subject.Subject.
+	Files   map[string][]byte
+	Secrets []string
 
 	// Describe is used if Record is nil. Its empty fields are filled in from the test.
 	//
@@ -130,7 +135,12 @@ func (o *Outcome) writePage(dir *results.Dir) error {
 // [SaveFailedStart]. If ctx is cancelled, Run heals the faults, closes the world, and checks and
 // saves what was recorded.
 func Run(ctx context.Context, test harness.Test, o Options) (*Outcome, error) {
-	t := &trial{ctx: ctx, test: test, opts: o}
+	t := &trial{ctx: ctx, test: test, opts: o, secrets: redact.New(o.Secrets)}
+	t.sent.secrets, t.sent.limit = t.secrets, maxSpool
+	if o.Dir != nil {
+		t.sent.dir = o.Dir.Path()
+	}
+	defer t.sent.close()
 	return t.run()
 }
 
@@ -141,6 +151,8 @@ type trial struct {
 	record    results.Test
 	reached   []string
 	exposures []harness.Exposure
+	secrets   redact.Secrets
+	sent      spool
 
 	observer func(*history.Event) bool   // may end the load; nil if nothing may
 	reviewer func(*history.History) bool // the same
@@ -181,7 +193,7 @@ func (t *trial) run() (*Outcome, error) {
 	if log != nil {
 		runErr = errors.Join(runErr, log.Close())
 	}
-	if run == nil {
+	if runErr = t.secrets.Error(runErr); run == nil {
 		return nil, t.notStarted(runErr)
 	}
 	out := t.outcome(run)
@@ -199,9 +211,19 @@ func (t *trial) run() (*Outcome, error) {
 		}
 	}
 	if t.opts.Trace != nil {
-		out.report.Trace = t.opts.Trace()
+		out.report.Trace = t.redactTrace(t.opts.Trace())
 	}
+	out.report.Statements = t.sent.of(&out.report)
 	return out, errors.Join(runErr, t.keep(func(d *results.Dir) error { return t.finish(d, out) }))
+}
+
+// redactTrace removes the secrets from the nodes' messages.
+func (t *trial) redactTrace(trace *results.Trace) *results.Trace {
+	for i := 0; trace != nil && i < len(trace.Events); i++ {
+		e := &trace.Events[i]
+		e.Label, e.Note = t.secrets.Text(e.Label), t.secrets.Text(e.Note)
+	}
+	return trace
 }
 
 // why is what is kept of the error of a run.
@@ -252,7 +274,8 @@ func kinds(faults []harness.Episode) string {
 // begin writes down what will be run, before anything can go wrong with it.
 func (t *trial) begin() (log io.WriteCloser, err error) {
 	err = t.keep(func(d *results.Dir) error {
-		if err := d.WriteTest(t.record); err != nil {
+		d.UseCopy(&t.record)
+		if err := cmp.Or(d.WriteTest(t.record), d.WriteSubject(t.opts.Files)); err != nil {
 			return err
 		}
 		log, err = d.CreateHistory()
@@ -286,7 +309,8 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	if err := nemesis.Check(w, t.test.Faults); err != nil {
 		return nil, err
 	}
-	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing})
+	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
+		Transcript: t.sent.add, Secrets: t.opts.Secrets})
 	if t.opts.Reach && run != nil {
 		t.reached, t.exposures = reached(w, run.History), exposures(w)
 	}
@@ -305,7 +329,7 @@ func (t *trial) writeLogs(d *results.Dir, w harness.World) error {
 		if n >= w.Nodes() && len(text) == 0 {
 			continue // a spare that was not needed
 		}
-		if err := d.WriteLog(n, text); err != nil {
+		if err := d.WriteLog(n, t.secrets.Bytes(text)); err != nil {
 			return err
 		}
 	}
@@ -410,6 +434,11 @@ func (t *trial) finish(d *results.Dir, out *Outcome) error {
 	}
 	if err := d.WriteAccount(out.report.Account); err != nil {
 		return err
+	}
+	if s := out.report.Statements; s != nil {
+		if err := d.WriteStatements(*s); err != nil {
+			return err
+		}
 	}
 	// Porcupine draws the key at which linearizability broke.
 	if r := out.Result(checkers.Linearizable); r.Verdict == checkers.Broken && r.Key >= 0 && !checkers.SeveralValues(out.Run.History) {

@@ -27,11 +27,12 @@ var (
 	HistoryHash  = Format{"history hash", "history_hash_version", 1, 2}
 	HistoryLines = Format{"JSON-lines history", "version", 1, 1}
 
-	Test     = Format{"test", "schema", 1, 1}
-	Verdicts = Format{"verdicts", "schema", 1, 1}
-	Replicas = Format{"replica states", "schema", 1, 1}
-	Account  = Format{"run manifest", "schema", 1, 1}
-	Trace    = Format{"trace", "schema", 1, 1}
+	Test       = Format{"test", "schema", 1, 1}
+	Verdicts   = Format{"verdicts", "schema", 1, 1}
+	Replicas   = Format{"replica states", "schema", 1, 1}
+	Account    = Format{"run manifest", "schema", 1, 1}
+	Trace      = Format{"trace", "schema", 1, 1}
+	Statements = Format{"statements", "schema", 1, 1}
 
 	Matrix        = Format{"matrix", "schema", 1, 1}
 	Nightly       = Format{"nightly summary", "schema", 1, 1}
@@ -47,7 +48,7 @@ var (
 
 // All lists the formats in the order of docs/reference/formats.md.
 var All = []Format{
-	History, HistoryHash, HistoryLines, Test, Verdicts, Replicas, Account, Trace,
+	History, HistoryHash, HistoryLines, Test, Verdicts, Replicas, Account, Trace, Statements,
 	Matrix, Nightly, KnownFailures, Hunt, Case, DataDirectory, NodeConfig, ContextToken, Peer,
 }
 

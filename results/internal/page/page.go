@@ -85,6 +85,7 @@ type pageModel struct {
 	PhaseParts   []phaseRow // of parts of the operations, folded away
 	Replicas     *replicaTable
 	Facts        []fact
+	Versions     []story.Version
 	Command      string
 	Files        []file
 	Logs         []rundir.NumberedFile
@@ -161,6 +162,7 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 		Summary:     summary(run),
 		Command:     run.Test.ReplayCommand(),
 		Facts:       testFacts(run),
+		Versions:    story.Versions(run),
 		Logs:        run.Logs,
 		Assay:       run.Test.Assay.String(),
 	}
@@ -414,6 +416,15 @@ func testFacts(run *rundir.Run) []fact {
 
 func runFiles(run *rundir.Run) []file {
 	files := []file{{rundir.TestFile, "the test configuration"}}
+	if run.HasReport {
+		files = append(files, file{rundir.ReportFile, "a bug report, to paste into an issue"})
+	}
+	if name := run.Test.SubjectFile; name != "" {
+		files = append(files, file{rundir.SubjectDir + "/" + name, "the subject file"})
+	}
+	if run.Statements != nil {
+		files = append(files, file{rundir.StatementsFile, "the statements of the counterexamples"})
+	}
 	if run.History != nil {
 		files = append(files, file{rundir.HistoryFile, "every operation and fault"})
 	}

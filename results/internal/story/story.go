@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -43,6 +44,7 @@ func In(run *rundir.Run, width int) string {
 	for _, line := range Facts(run) {
 		b.wrap("", "  ", line)
 	}
+	storyVersions(&b, run)
 	if v := run.Verdicts; v != nil && len(v.Results) > 0 {
 		b.WriteString("\nClaims\n")
 		storyClaims(&b, run)
@@ -55,6 +57,12 @@ func In(run *rundir.Run, width int) string {
 	b.wrap("", "  ", answer(run))
 	if run.Path != "" {
 		fmt.Fprintf(&b, "Run directory:  %s (open %s)\n", textfmt.Printable(run.Path), rundir.PageFile)
+	}
+	if run.Path != "" && BrokenResults(run) != nil && (run.Statements != nil || run.Test.SubjectFile != "" || Versions(run) != nil) {
+		fmt.Fprintf(&b, "Bug report:     %s\n", textfmt.Printable(filepath.Join(run.Path, rundir.ReportFile)))
+	}
+	if len(run.Test.Standalone) > 0 {
+		fmt.Fprintf(&b, "From the file:  %s\n", textfmt.Printable(textfmt.Command(run.Test.Standalone)))
 	}
 	if len(run.Test.Replay) > 0 {
 		fmt.Fprintf(&b, "Run it again:   %s\n", textfmt.Printable(run.Test.ReplayCommand()))
@@ -435,6 +443,7 @@ func storyViolation(b *text, t Telling) {
 	for i, s := range t.Steps {
 		head := fmt.Sprintf("  %d. %s%s  ", i+1, s.When, textfmt.Spaces(width-len([]rune(s.When))))
 		b.wrap(head, textfmt.Spaces(len([]rune(head))), s.Text)
+		storySent(b, textfmt.Spaces(5), t.Sent[s.Op])
 	}
 	switch {
 	case t.Result.Rule != "":

@@ -39,6 +39,11 @@ type Telling struct {
 	// Ending is what the replicas held of the key at the end, or how a process
 	// ended, or what an anomaly is; "" if none is the point.
 	Ending string
+	// Sent are the statements of the steps, by Step.Op, and FinalReads those that show the Ending.
+	// Unsent says why some are missing.
+	Sent       map[int][]Sent
+	FinalReads []FinalRead
+	Unsent     string
 
 	summary string // the anomaly in one clause, if a step or its definition shows it
 }
@@ -128,9 +133,10 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		decimals = clockDecimals
 	}
 	t.Earlier, t.Later = earlier(run, sceneOf(run, r, all), shown, lastStep, decimals)
-	if t.HasKey && (claim.Replicas || r.Lost > 0) {
+	if t.HasKey && ShowsAtEnd(r) {
 		t.Ending = endStates(run, r.Key)
 	}
+	t.addStatements(run)
 	return t
 }
 

@@ -1,0 +1,161 @@
+package page
+
+import (
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/results/internal/story"
+	"github.com/assay-chaos/assay/results/rundir"
+)
+
+// Limits that keep a report short enough for an issue.
+const (
+	mostReportSteps  = 40
+	mostReportFaults = 40
+	mostSubjectFile  = 8 << 10 // characters
+)
+
+// Report writes a bug report in Markdown for a run that broke a claim. All text that comes from the
+// run is in code blocks, where it cannot be markup, a link or a mention.
+func Report(w io.Writer, run *rundir.Run) error {
+	var r report
+	broken := story.BrokenResults(run)
+	r.WriteString("# Consistency violation found by assay\n")
+	summary := []string{story.Title(&run.Test), ""}
+	for _, result := range broken {
+		summary = append(summary, story.ClaimText(result.Claim)+" is broken. "+story.Headline(run, result))
+	}
+	r.block("", wrapped("", summary)...)
+	r.setup(run)
+	r.faults(run)
+	var shown []string
+	for _, result := range broken {
+		t := story.Tell(run, result, mostReportSteps, mostFaults)
+		if same := fmt.Sprint(t.Steps, t.Ending); len(shown) < mostViolations && !slices.Contains(shown, same) {
+			shown = append(shown, same)
+			r.counterexample(&t)
+		}
+	}
+	r.repeat(&run.Test)
+	_, err := io.WriteString(w, r.String())
+	return err
+}
+
+type report struct{ strings.Builder }
+
+// block writes a heading, if there is one, and lines in a code block that none of them can close.
+func (r *report) block(heading string, lines ...string) {
+	if len(lines) == 0 {
+		return
+	}
+	if heading != "" {
+		r.WriteString("\n## " + heading + "\n")
+	}
+	lines = strings.Split(strings.TrimRight(strings.Join(lines, "\n"), "\r\n"), "\n")
+	for i, line := range lines {
+		lines[i] = strings.TrimRight(textfmt.Printable(line), " ")
+	}
+	text, fence := strings.Join(lines, "\n"), "```"
+	for strings.Contains(text, fence) {
+		fence += fence
+	}
+	fmt.Fprintf(r, "\n%stext\n%s\n%s\n", fence, text, fence)
+}
+
+// wrapped returns paragraphs as lines, each paragraph after a head.
+func wrapped(head string, paragraphs []string) (lines []string) {
+	for _, p := range paragraphs {
+		lines = append(lines, strings.TrimRight(textfmt.Wrap(textfmt.Width, head, textfmt.Spaces(max(2, len(head))), p), "\n"))
+	}
+	return lines
+}
+
+// indented returns the lines of a text after a head, as they are.
+func indented(head, text string) string {
+	return head + strings.ReplaceAll(text, "\n", "\n"+textfmt.Spaces(len(head)))
+}
+
+func (r *report) setup(run *rundir.Run) {
+	var versions, facts []string
+	for _, v := range story.Versions(run) {
+		versions = append(versions, v.Nodes+":", indented("  ", v.Text))
+	}
+	r.block("Versions", append(versions, run.Test.Assay.String())...)
+	for _, f := range testFacts(run) {
+		facts = append(facts, f.Name+": "+f.Value)
+	}
+	r.block("Configuration", facts...)
+	if name := run.Test.SubjectFile; run.Path != "" && filepath.IsLocal(name) {
+		if text, err := rundir.ReadFile(filepath.Join(run.Path, rundir.SubjectDir, name)); err == nil {
+			r.block("Subject file", textfmt.Clip(strings.TrimPrefix(string(text), "\uFEFF"), mostSubjectFile))
+		}
+	}
+}
+
+func (r *report) faults(run *rundir.Run) {
+	if run.History == nil {
+		return
+	}
+	faults := run.History.Faults
+	lines := wrapped("", story.Facts(run))
+	for i := range faults[:min(len(faults), mostReportFaults)] {
+		if i == 0 {
+			lines = append(lines, "")
+		}
+		f := &faults[i]
+		lines = append(lines, story.Between(f.Start, f.End, 3)+"  "+story.FaultName(f))
+	}
+	if more := len(faults) - mostReportFaults; more > 0 {
+		lines = append(lines, "… and "+textfmt.Plural(more, "more fault"))
+	}
+	r.block("Load and faults", lines...)
+}
+
+func (r *report) counterexample(t *story.Telling) {
+	if len(t.Steps) == 0 && t.Ending == "" {
+		return
+	}
+	title := "Why " + story.ClaimText(t.Result.Claim) + " is broken"
+	if t.Key != "" {
+		title += ", on key " + textfmt.Printable(t.Key)
+	}
+	lines := []string{title, ""}
+	sent := func(all []story.Sent) {
+		for _, s := range all {
+			lines = append(lines, indented(fmt.Sprintf("     %-6s  ", s.Node), s.String()))
+		}
+	}
+	if t.More > 0 {
+		lines = append(lines, "… and "+textfmt.Plural(t.More, "operation")+" that these depend on")
+	}
+	for i, s := range t.Steps {
+		lines = append(lines, wrapped(fmt.Sprintf("%d. ", i+1), []string{s.When + ": " + s.Text})...)
+		sent(t.Sent[s.Op])
+	}
+	for _, read := range t.FinalReads {
+		lines = append(lines, "The "+read.Text+":")
+		sent(read.Sent)
+	}
+	notes := slices.DeleteFunc([]string{t.Result.Rule, t.Ending, t.Unsent}, func(s string) bool { return s == "" })
+	rest := slices.Concat(wrapped("- ", t.Because), wrapped("", notes),
+		wrapped("preceded by  ", t.Earlier), wrapped("during       ", t.Meanwhile), wrapped("followed by  ", t.Later))
+	r.block("Counterexample", slices.Concat(lines, []string{""}, rest)...)
+}
+
+func (r *report) repeat(t *rundir.Test) {
+	command := t.Replay
+	if t.Standalone != nil {
+		command = t.Standalone
+	}
+	if len(command) == 0 {
+		return
+	}
+	r.block("How to repeat it", textfmt.Command(command))
+	if t.World == "docker" || t.World == "local" {
+		r.WriteString("\nThe seed determines the workload and the faults, but not the timing, so the violation may need several runs.\n")
+	}
+}
