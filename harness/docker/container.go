@@ -9,8 +9,10 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"slices"
 	"strconv"
 
+	"github.com/docker/go-units"
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/api/types/mount"
 	"github.com/moby/moby/api/types/network"
@@ -45,6 +47,12 @@ type spec struct {
 	devices []string
 	cpus    float64
 	memory  int64
+	shmSize int64
+	ulimits map[string]Ulimit
+	workDir string
+
+	names []string // its own, beginning with the host name; see [World.named]
+	hosts []host
 
 	autoRemove bool
 
@@ -59,6 +67,7 @@ func (s spec) equip(h *container.HostConfig) {
 	h.CapAdd = s.caps
 	h.NanoCPUs = int64(s.cpus * 1e9)
 	h.Memory, h.MemorySwap = s.memory, s.memory // no swap on top of it
+	h.ShmSize, h.Ulimits = s.shmSize, s.engineUlimits()
 	for _, m := range s.mounts {
 		h.Mounts = append(h.Mounts, mount.Mount{Type: mount.TypeBind, Source: m.Source, Target: m.Target, ReadOnly: m.ReadOnly})
 	}
@@ -67,15 +76,40 @@ func (s spec) equip(h *container.HostConfig) {
 	}
 }
 
+// engineUlimits returns the resource limits, sorted by name.
+func (s spec) engineUlimits() (limits []*units.Ulimit) {
+	for _, name := range slices.Sorted(maps.Keys(s.ulimits)) {
+		limits = append(limits, &units.Ulimit{Name: name, Soft: s.ulimits[name].Soft, Hard: s.ulimits[name].Hard})
+	}
+	return limits
+}
+
+// resolve tells the owner of a network namespace which names resolve in it.
+func (s spec) resolve(h *container.HostConfig) {
+	for _, peer := range s.hosts {
+		for _, name := range peer.names {
+			if name != s.names[0] { // the engine adds that one, and it would resolve twice
+				h.ExtraHosts = append(h.ExtraHosts, name+":"+peer.addr.String())
+			}
+		}
+	}
+	// The engine's resolver stays in between, and an old one does not answer if its upstream fails.
+	h.DNS, h.DNSSearch, h.DNSOptions = []netip.Addr{noNameServer}, []string{"."}, []string{"timeout:1", "attempts:1"}
+}
+
 // create makes a container through testcontainers; it is not started.
 func (e *engine) create(ctx context.Context, s spec) (created, error) {
+	named := s.addr.IsValid() && len(s.names) > 0 // the others inherit the names
 	req := testcontainers.ContainerRequest{
 		// Testcontainers would add the Docker Hub prefix to the name of a local image, and pull the
 		// result. So it is shown the agents' image, and the real one is filled in afterwards.
 		Name: s.name, Image: cmp.Or(e.agentImage, s.image), Labels: maps.Clone(s.labels), Env: s.env,
 		Entrypoint: s.entrypoint, Cmd: s.cmd,
 		ConfigModifier: func(c *container.Config) {
-			c.Image, c.User = s.image, s.user
+			c.Image, c.User, c.WorkingDir = s.image, s.user, s.workDir
+			if named {
+				c.Hostname = s.names[0]
+			}
 			// The namespace is as empty, but the engine starts no helper to set it up.
 			c.NetworkDisabled = s.network == "none"
 			if s.agent {
@@ -92,6 +126,9 @@ func (e *engine) create(ctx context.Context, s spec) (created, error) {
 			h.AutoRemove = s.autoRemove
 			h.CgroupnsMode = container.CgroupnsMode(s.cgroups)
 			s.equip(h)
+			if named {
+				s.resolve(h)
+			}
 			if s.agent {
 				h.CapDrop = []string{"ALL"}
 				h.SecurityOpt = []string{"no-new-privileges"}
@@ -132,7 +169,7 @@ func (e *engine) create(ctx context.Context, s spec) (created, error) {
 	}
 	if s.addr.IsValid() {
 		req.EndpointSettingsModifier = func(m map[string]*network.EndpointSettings) {
-			m[s.network] = &network.EndpointSettings{IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: s.addr}}
+			m[s.network] = &network.EndpointSettings{Aliases: s.names, IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: s.addr}}
 		}
 	}
 	c, err := e.containers.CreateContainer(ctx, req)

@@ -37,6 +37,7 @@ type crash struct {
 	// start would not do, for the engine notes that when the process is already running.
 	since, until int64
 	told         chan struct{}
+	read         bool // its container is no longer needed; under the watcher's lock
 	stopping     bool // it had been asked to stop
 	void         bool // it has done so, or the world had lost its disk
 }
@@ -250,6 +251,9 @@ func (w *World) tellCrash(c *crash, m events.Message) {
 		c.How = ending(s.State)
 	}
 	log, err := w.engine.readLog(ctx, m.Actor.ID, o)
+	w.watcher.mu.Lock()
+	c.read = true
+	w.watcher.mu.Unlock()
 	if err != nil {
 		log = fmt.Appendf(log, "(the log could not be read: %v)", err)
 	}
@@ -264,6 +268,24 @@ func (w *World) tellCrash(c *crash, m events.Message) {
 	}
 	w.blameDisk(ctx, c, m.Actor.Attributes["exitCode"])
 	w.blameLimit(c, m.Actor.Attributes["exitCode"])
+}
+
+// awaitCrashLogs waits until the end of the node's process that began at started has been seen, and
+// the logs of its crashes have been read. Its container can then be removed. If the events are late by
+// more than eventsTimeout, a crash is reported without its log.
+func (w *World) awaitCrashLogs(ctx context.Context, node int, started int64) error {
+	for began := time.Now(); started > 0 && time.Since(began) < eventsTimeout && !w.losses.fatal.Load() && !w.closing.Load(); {
+		w.watcher.mu.Lock()
+		done := w.watcher.node(node).last >= started && !slices.ContainsFunc(w.watcher.crashes, func(c *crash) bool { return c.Node == node && !c.read })
+		w.watcher.mu.Unlock()
+		if done {
+			break
+		}
+		if err := w.Sleep(ctx, readyPoll); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // logTime is a time as the engine's log takes it.

@@ -116,21 +116,38 @@ func (w *World) fillVolume(ctx context.Context, s spec) error {
 }
 
 // interpose turns the container of a node on its volume into one on its disk.
-func (w *World) interpose(ctx context.Context, n *node, s spec) (spec, error) {
-	if w.disks.agent == nil {
-		return s, nil
-	}
-	if w.disks.mounts == "" {
+func (w *World) interpose(n *node, s spec) spec {
+	switch {
+	case w.disks.mounts != "":
+		s.binds = []string{path.Join(w.disks.mounts, strconv.Itoa(n.number)) + ":" + n.run.DataDir}
+	case w.disks.agent != nil:
 		s.binds = append(s.binds, w.undoVolumeName(n)+":"+undoDir)
-		return s, nil
 	}
-	if w.image.mayFill(n.run) {
-		if err := w.fillVolume(ctx, s); err != nil {
-			return s, fmt.Errorf("fill the volume of node %d: %w", n.number, err)
+	return s
+}
+
+var _ harness.DiskSyncer = (*World)(nil)
+
+// SyncDisks implements [harness.DiskSyncer]. Without [Config.FaultyDisks] no write can be lost, and it does nothing.
+func (w *World) SyncDisks(ctx context.Context) error {
+	if w.disks.agent == nil {
+		return nil
+	}
+	tasks := make([]func() error, len(w.nodes))
+	for i := range tasks {
+		tasks[i] = func() error {
+			n, unlock, err := w.lock(i)
+			if err != nil {
+				return err
+			}
+			defer unlock()
+			if err := w.disks.call(ctx, agent.OpSyncDisk, n, agent.DiskArgs{}, nil); err != nil {
+				return fmt.Errorf("sync the disk of node %d: %w", i, err)
+			}
+			return nil
 		}
 	}
-	s.binds = []string{path.Join(w.disks.mounts, strconv.Itoa(n.number)) + ":" + n.run.DataDir}
-	return s, nil
+	return all(tasks...)
 }
 
 // mountDisk makes a node's disk ready for its next process.

@@ -59,19 +59,25 @@ func (w *World) askFiles(ctx context.Context, op string, number int, into any) e
 // engine can declare one; [Container.Validate] refuses Mounts at such a place.
 func (w *World) checkVolumes(ctx context.Context) error {
 	e, ok := w.engine.daemon()
-	if !ok || w.image.Ref == "" {
-		return nil
-	}
-	image, err := e.ImageInspect(ctx, w.nodeImage)
-	if err != nil {
-		return fmt.Errorf("docker: volumes of the image %s: %w", w.nodeImage, err)
-	}
-	if image.Config == nil {
+	if !ok {
 		return nil
 	}
 	for _, n := range w.nodes {
-		if nested := below(n.run.DataDir, slices.Sorted(maps.Keys(image.Config.Volumes))); nested != nil {
-			return fmt.Errorf("%s: the image %s declares VOLUME %q below the DataDir %q of node %d, so power and disk faults would miss the files there: set DataDir to the volume that holds the data, or use an image without that volume", w.cfg.System.Name(), w.nodeImage, nested, n.run.DataDir, n.number)
+		for _, name := range imageNames(n) {
+			img := w.images[name]
+			if img.Ref == "" {
+				continue
+			}
+			image, err := e.ImageInspect(ctx, img.ref)
+			if err != nil {
+				return fmt.Errorf("docker: volumes of the image %s: %w", img.ref, err)
+			}
+			if image.Config == nil {
+				continue
+			}
+			if nested := below(n.run.DataDir, slices.Sorted(maps.Keys(image.Config.Volumes))); nested != nil {
+				return fmt.Errorf("%s: the image %s declares VOLUME %q below the DataDir %q of node %d, so power and disk faults would miss the files there: set DataDir to the volume that holds the data, or use an image without that volume", w.cfg.System.Name(), img.ref, nested, n.run.DataDir, n.number)
+			}
 		}
 	}
 	return nil

@@ -17,6 +17,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	cerrdefs "github.com/containerd/errdefs"
@@ -134,6 +135,7 @@ func (s spec) process(entrypoint []string) enter.Process {
 	if !s.agent {
 		p.Caps = slices.Concat(nodeCaps, s.caps)
 	}
+	s.furnish(&p)
 	for _, key := range slices.Sorted(maps.Keys(s.env)) {
 		p.Env = append(p.Env, key+"="+s.env[key])
 	}
@@ -152,6 +154,33 @@ func (s spec) process(entrypoint []string) enter.Process {
 		p.Binds = append(p.Binds, enter.Bind{Source: "/dev/fuse", Target: "/dev/fuse"})
 	}
 	return p
+}
+
+// furnish gives a process its names, limits and working directory.
+func (s spec) furnish(p *enter.Process) {
+	p.ShmSize, p.WorkDir = s.shmSize, cmp.Or(s.workDir, p.WorkDir)
+	for _, u := range s.engineUlimits() {
+		l, _ := u.GetRlimit() // Container.Validate has checked the name
+		p.Rlimits = append(p.Rlimits, enter.Rlimit{Name: u.Name, Resource: l.Type, Rlimit: syscall.Rlimit{Cur: l.Soft, Max: l.Hard}})
+	}
+	if len(s.names) == 0 {
+		return
+	}
+	p.Hostname = s.names[0]
+	hosts := "127.0.0.1 localhost\n"
+	for _, h := range s.hosts {
+		hosts += h.addr.String() + " " + strings.Join(h.names, " ") + "\n"
+	}
+	p.Etc = map[string]string{"hosts": hosts, "hostname": p.Hostname + "\n", "resolv.conf": "nameserver " + noNameServer.String() + "\n"}
+	for _, f := range s.files {
+		switch name, inEtc := strings.CutPrefix(f.Path, "/etc/"); {
+		case inEtc && name == "hosts":
+			own, _ := f.Content() // creating the container reports the error
+			p.Etc[name] += string(own)
+		case inEtc:
+			delete(p.Etc, name)
+		}
+	}
 }
 
 // namespace translates an engine's mode of a namespace.
@@ -228,6 +257,11 @@ func classified(err error) error {
 		return cerrdefs.ErrConflict.WithMessage(err.Error())
 	}
 	return err
+}
+
+func (r *localRuntime) exec(ctx context.Context, id string, argv []string, stdout, stderr io.Writer) (int, error) {
+	status, err := r.Exec(ctx, id, argv, stdout, stderr)
+	return status, classified(err)
 }
 
 func (r *localRuntime) ContainerKill(ctx context.Context, id, signal string) error {

@@ -3,10 +3,14 @@ package docker
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
+
+	"github.com/docker/go-units"
 
 	"github.com/assay-chaos/assay/harness"
 )
@@ -23,7 +27,15 @@ const leastMemory = 6 << 20
 
 var capabilityName = regexp.MustCompile(`^[A-Z][A-Z_]+$`)
 
-// Validate reports all errors in the mounts, devices, capabilities and limits.
+// hostname also admits underscores, which the names of Compose services may contain.
+var hostname = regexp.MustCompile(`^\w([\w-]*\w)?(\.\w([\w-]*\w)?)*$`)
+
+func validHostname(name string) bool {
+	numeric := strings.Trim(name, "0123456789.") == "" // a resolver would read it as an address
+	return len(name) <= 63 && hostname.MatchString(name) && !numeric && !strings.EqualFold(name, "localhost")
+}
+
+// Validate reports all errors that do not depend on the other nodes.
 func (c Container) Validate() error {
 	var errs []error
 	bad := func(wrong bool, format string, args ...any) {
@@ -47,5 +59,17 @@ func (c Container) Validate() error {
 	}
 	bad(c.CPUs != 0 && !(c.CPUs >= harness.MinShare && c.CPUs <= math.MaxInt16), "CPUs is %v: use at least %v, or 0 for no limit", c.CPUs, harness.MinShare)
 	bad(c.Memory != 0 && c.Memory < leastMemory, "Memory is %d bytes: use at least 6 MiB, or 0 for no limit", c.Memory)
+	bad(c.Hostname != "" && !validHostname(c.Hostname), "Hostname is %q: use a name such as db-1, of at most 63 characters, other than localhost", c.Hostname)
+	bad(len(c.Init) > 0 && c.Init[0] == "", "Init begins with an empty string")
+	_, unnamed := c.Variants[""]
+	bad(unnamed, "Variants has an empty name")
+	bad(c.ShmSize < 0, "ShmSize is %d bytes: use a positive size, or 0 for the default", c.ShmSize)
+	bad(c.WorkDir != "" && !path.IsAbs(c.WorkDir), "WorkDir is %q: use an absolute path", c.WorkDir)
+	for _, name := range slices.Sorted(maps.Keys(c.Ulimits)) {
+		u := c.Ulimits[name]
+		_, unknown := (&units.Ulimit{Name: name}).GetRlimit()
+		bad(unknown != nil, "Ulimits has the unknown name %q: use a name such as nofile, nproc or memlock", name)
+		bad(min(u.Soft, u.Hard) < -1 || uint64(u.Soft) > uint64(u.Hard), "Ulimits[%q] has the soft limit %d and the hard limit %d: use a soft limit from 0 to the hard limit; -1 means unlimited", name, u.Soft, u.Hard)
+	}
 	return errors.Join(errs...)
 }

@@ -12,9 +12,9 @@ import (
 func TestContainerValidate(t *testing.T) {
 	require.NoError(t, Container{DataDir: "/data", Mounts: []Mount{{Source: "/a", Target: "/database"}}}.Validate())
 	for want, c := range map[string]Container{
-		"use absolute paths": {Mounts: []Mount{{Source: "certs", Target: "/certs"}}},
+		"use absolute paths":  {Mounts: []Mount{{Source: "certs", Target: "/certs"}}},
 		"is at /b again":      {Mounts: []Mount{{Source: "/a", Target: "/b"}, {Source: "/c", Target: "/b/"}}},
-		"is inside DataDir":       {DataDir: "/data", Mounts: []Mount{{Source: "/a", Target: "/data/wal"}}},
+		"is inside DataDir":   {DataDir: "/data", Mounts: []Mount{{Source: "/a", Target: "/data/wal"}}},
 		"a path in /dev":      {Devices: []string{"/dev/../etc"}},
 		"such as IPC_LOCK":    {Capabilities: []string{"ipc lock"}},
 		"CPUs is NaN":         {CPUs: math.NaN()},

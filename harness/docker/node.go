@@ -47,6 +47,11 @@ type node struct {
 	disk   disk
 	silent bool // since it has lost its power
 	clock  clock
+
+	hasDisk  bool     // its volume is there, and Init has run
+	started  bool     // since its disk was empty
+	upgraded bool     // it has been started with [harness.Upgraded]
+	variants []string // with which its container was created
 }
 
 // box is a container; its type is an interface, which has no atomic pointer.
@@ -184,10 +189,22 @@ func (w *World) Start(ctx context.Context, number int) error {
 	return w.start(ctx, n)
 }
 
-func (w *World) start(ctx context.Context, n *node) error {
+func (w *World) start(ctx context.Context, n *node) error { return w.startWith(ctx, n, "") }
+
+// startWith starts a node. The variant may be empty; see [node.nextVariants].
+func (w *World) startWith(ctx context.Context, n *node, variant string) error {
 	n.killed.end()
+	variants := n.nextVariants(variant)
+	if n.container.Load() != nil && !slices.Equal(variants, n.variants) {
+		if s, _, err := w.inspect(ctx, n); err != nil || s.Up {
+			return err // a running process keeps its variants
+		}
+		if err := w.removeContainer(ctx, n); err != nil {
+			return err
+		}
+	}
 	if n.container.Load() == nil {
-		if err := w.createNode(ctx, n); err != nil {
+		if err := w.createNode(ctx, n, variants); err != nil {
 			return err
 		}
 	}
@@ -202,6 +219,7 @@ func (w *World) start(ctx context.Context, n *node) error {
 		}
 		return err
 	}
+	n.started, n.upgraded = true, slices.Contains(variants, harness.Upgraded)
 	if err := w.reapplyClock(ctx, n); err != nil {
 		return fmt.Errorf("start node %d: its clock: %w", n.number, err)
 	}
@@ -237,34 +255,61 @@ func (w *World) Wipe(ctx context.Context, number int) error {
 		return err
 	}
 	defer unlock()
-	if n.container.Load() == nil {
-		return nil
-	}
 	n.killed.end()
 	n.paused.end()
-	if err := w.kill(ctx, n); err != nil {
-		return err
+	if n.container.Load() != nil {
+		if err := w.kill(ctx, n); err != nil {
+			return err
+		}
+		if err := w.removeContainer(ctx, n); err != nil {
+			return err
+		}
 	}
-	if n.past, err = w.logOf(ctx, n); err != nil {
-		return err
-	}
-	if err := w.removeDependents(ctx, n); err != nil {
-		return fmt.Errorf("remove the clock agents of node %d: %w", number, err)
-	}
-	w.watcher.expect(number, events.ActionDestroy)
-	if err := w.engine.ContainerRemove(ctx, n.id(), container.RemoveOptions{Force: true, RemoveVolumes: true}); err != nil {
-		return fmt.Errorf("remove node %d: %w", number, err)
-	}
-	n.container.Store(nil)
-	if n.run.DataDir == "" {
+	n.started = false
+	if !n.hasDisk {
 		return nil
 	}
+	return w.removeDisk(ctx, n)
+}
+
+// removeContainer removes the container of a node that has no process. It keeps the log and the disk.
+func (w *World) removeContainer(ctx context.Context, n *node) error {
+	s, _, err := w.inspect(ctx, n)
+	if err != nil {
+		return err
+	}
+	if err := n.mu.waiting(func() error { return w.awaitCrashLogs(ctx, n.number, int64(s.Incarnation)) }); err != nil {
+		return fmt.Errorf("remove node %d: %w", n.number, err)
+	}
+	log, err := w.logOf(ctx, n)
+	if err != nil {
+		return err
+	}
+	n.clock.drop()
+	if err := w.removeDependents(ctx, n); err != nil {
+		return fmt.Errorf("remove the clock agents of node %d: %w", n.number, err)
+	}
+	w.watcher.expect(n.number, events.ActionDestroy)
+	old := n.container.Swap(nil) // first, for callers of inspect that do not hold the lock
+	if err := w.engine.ContainerRemove(ctx, old.GetContainerID(), container.RemoveOptions{Force: true, RemoveVolumes: true}); err != nil {
+		n.container.Store(old)
+		return fmt.Errorf("remove node %d: %w", n.number, err)
+	}
+	n.past = log
+	return nil
+}
+
+// removeDisk discards the data of a node that has no container.
+func (w *World) removeDisk(ctx context.Context, n *node) (err error) {
 	if w.disks.agent != nil { // it has the volume in use
-		return w.disks.call(ctx, agent.OpWipe, n, agent.DiskArgs{}, nil)
+		err = w.disks.call(ctx, agent.OpWipe, n, agent.DiskArgs{}, nil)
+	} else {
+		err = w.engine.VolumeRemove(ctx, w.volumeName(n), true)
 	}
-	if err := w.engine.VolumeRemove(ctx, w.volumeName(n), true); err != nil {
-		return fmt.Errorf("remove the disk of node %d: %w", number, err)
+	if err != nil {
+		return fmt.Errorf("remove the disk of node %d: %w", n.number, err)
 	}
+	n.hasDisk = false
 	return nil
 }
 
@@ -385,10 +430,14 @@ func (w *World) work(ctx context.Context, n *node, pid int) (uint64, error) {
 // inspect is Status without the work, and the main process as the engine's
 // machine numbers it.
 func (w *World) inspect(ctx context.Context, n *node) (s harness.Status, pid int, err error) {
-	if n.container.Load() == nil {
+	before := n.container.Load()
+	if before == nil {
 		return s, 0, nil
 	}
 	c, err := w.state(ctx, n)
+	if cerrdefs.IsNotFound(err) && n.container.Load() != before {
+		return s, 0, nil // it is being wiped or replaced
+	}
 	if err != nil {
 		return s, 0, fmt.Errorf("status of node %d: %w", n.number, err)
 	}

@@ -4,27 +4,112 @@ package docker
 
 import (
 	"context"
+	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
+	"strconv"
 )
 
-// useImage finds or makes the nodes' image.
-func (w *World) useImage(ctx context.Context, img Image) (err error) {
-	img.Files = slices.Concat(img.Files, w.openDataDirs())
-	w.image = img
-	w.nodeImage, err = w.engine.ensureImage(ctx, "node", img, w.cfg.Logf)
-	return err
+// A nodeImage is an image that the runtime has.
+type nodeImage struct {
+	Image
+	ref string // by which the runtime knows it
 }
 
-// openDataDirs returns the directories that an image of files needs so that nodes with a User can
-// write: all its files are root's, and a volume takes its permissions from the image.
-func (w *World) openDataDirs() (dirs []File) {
-	for _, n := range w.nodes {
-		dir := path.Clean(n.run.DataDir)
-		if w.image.Ref == "" && n.run.User != "" && n.run.DataDir != "" && !slices.ContainsFunc(dirs, func(f File) bool { return f.Path == dir }) {
-			dirs = append(dirs, File{Path: dir, Mode: fs.ModeDir | 0o777})
+// imageNames returns the names of the images that any of these nodes may run, sorted.
+func imageNames(nodes ...*node) (names []string) {
+	for _, n := range nodes {
+		names = append(names, n.run.Image)
+		for _, v := range n.run.Variants {
+			if v.Image != "" {
+				names = append(names, v.Image)
+			}
 		}
 	}
-	return dirs
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// askImages asks the system for each image that the nodes name and that is not in known.
+func (w *World) askImages(ctx context.Context, known map[string]Image) (map[string]Image, error) {
+	images := map[string]Image{}
+	for _, name := range imageNames(w.nodes...) {
+		img, ok := known[name]
+		if !ok {
+			var err error
+			if img, err = w.askImage(ctx, name); err != nil {
+				return nil, err
+			}
+		}
+		images[name] = img
+	}
+	return images, nil
+}
+
+func (w *World) askImage(ctx context.Context, name string) (img Image, err error) {
+	system := w.cfg.System
+	if name == "" {
+		if img, err = system.Image(ctx, w.engine.arch); err != nil {
+			return img, fmt.Errorf("image of %s: %w", system.Name(), err)
+		}
+		return img, nil
+	}
+	set, ok := system.(ImageSet)
+	if !ok {
+		return img, fmt.Errorf("%s: a node uses the image %q, but the system does not implement docker.ImageSet", system.Name(), name)
+	}
+	if img, err = set.NamedImage(ctx, w.engine.arch, name); err != nil {
+		return img, fmt.Errorf("image %q of %s: %w", name, system.Name(), err)
+	}
+	return img, nil
+}
+
+// useImages finds or builds the nodes' images.
+func (w *World) useImages(ctx context.Context, images map[string]Image) error {
+	prepared := map[string]nodeImage{}
+	for i, name := range slices.Sorted(maps.Keys(images)) {
+		var users []Container
+		for _, n := range w.nodes {
+			if slices.Contains(imageNames(n), name) {
+				users = append(users, n.run)
+			}
+		}
+		img, repository := withDirectories(images[name], users), "node"
+		if name != "" {
+			repository += strconv.Itoa(i) // the name itself may not be valid in a reference
+		}
+		ref, err := w.engine.ensureImage(ctx, repository, img, w.cfg.Logf)
+		if err != nil {
+			if name != "" {
+				err = fmt.Errorf("image %q of %s: %w", name, w.cfg.System.Name(), err)
+			}
+			return err
+		}
+		prepared[name] = nodeImage{img, ref}
+	}
+	w.images = prepared
+	return nil
+}
+
+// withDirectories adds to an image of files the directories that its nodes write to, unless it lists
+// them: /tmp, and each DataDir of a node with a User. A volume inherits owner and mode from the image.
+func withDirectories(img Image, nodes []Container) Image {
+	if img.Ref != "" || len(img.Files) == 0 {
+		return img
+	}
+	img.Files = slices.Clone(img.Files)
+	add := func(f File) {
+		if !slices.ContainsFunc(img.Files, func(other File) bool { return other.Path == f.Path }) {
+			img.Files = append(img.Files, f)
+		}
+	}
+	add(File{Path: "/tmp", Mode: fs.ModeDir | fs.ModeSticky | 0o777})
+	for _, c := range nodes {
+		if c.User != "" && c.DataDir != "" {
+			add(File{Path: path.Clean(c.DataDir), Mode: fs.ModeDir | 0o777})
+		}
+	}
+	return img
 }

@@ -12,8 +12,10 @@ import (
 )
 
 const (
-	// readyPoll is the time between two questions to a node that starts.
-	readyPoll = 5 * time.Millisecond
+	// readyPoll is the time between two checks during a node's first second. After that it is a
+	// twentieth of the time so far, up to slowestPoll.
+	readyPoll   = 5 * time.Millisecond
+	slowestPoll = 250 * time.Millisecond
 	// aliveness is how often the engine is asked whether the node's process is
 	// still there. It costs the engine something.
 	aliveness = 100 * time.Millisecond
@@ -28,7 +30,8 @@ const (
 // reported with the last thing that it said itself.
 func (w *World) awaitReady(ctx context.Context, n *node) error {
 	var said error // the last real answer
-	limit, silent, asked := firstAttempt, 0, time.Now()
+	began := time.Now()
+	limit, silent, asked := firstAttempt, 0, began
 	for {
 		err := w.askReady(ctx, n, limit)
 		if err == nil {
@@ -48,10 +51,17 @@ func (w *World) awaitReady(ctx context.Context, n *node) error {
 			return w.notReady(ctx, n, dead, said, silent)
 		}
 		select {
-		case <-time.After(readyPoll):
+		case <-time.After(pollInterval(time.Since(began))):
 		case <-ctx.Done():
 		}
 	}
+}
+
+func pollInterval(waited time.Duration) time.Duration {
+	if waited < time.Second {
+		return readyPoll
+	}
+	return min(waited/20, slowestPoll)
 }
 
 // errSilent says that one attempt had no answer in its time.
@@ -62,7 +72,13 @@ func (w *World) askReady(ctx context.Context, n *node, limit time.Duration) erro
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, errSilent)
 	defer cancel()
 	answer := make(chan error, 1)
-	go func() { answer <- w.cfg.System.Ready(ctx, n.first) }()
+	go func() {
+		if system, ok := w.cfg.System.(harness.NodeReadier); ok {
+			answer <- system.NodeReady(ctx, w, n.number)
+		} else {
+			answer <- w.cfg.System.Ready(ctx, n.first)
+		}
+	}()
 	select {
 	case err := <-answer:
 		if err != nil && context.Cause(ctx) == errSilent {

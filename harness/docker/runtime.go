@@ -25,6 +25,8 @@ type containerRuntime interface {
 	// attach returns a container's input, and a function that copies its outputs until they
 	// end. It must come before the container's start, so that nothing is missed.
 	attach(ctx context.Context, id string) (input, func(stdout, stderr io.Writer) error, error)
+	// exec runs a command in a running container, and returns its exit status.
+	exec(ctx context.Context, id string, argv []string, stdout, stderr io.Writer) (int, error)
 	ContainerKill(ctx context.Context, id, signal string) error
 	ContainerWait(ctx context.Context, id string, until container.WaitCondition) (<-chan container.WaitResponse, <-chan error)
 	ContainerPause(ctx context.Context, id string) error

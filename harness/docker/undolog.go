@@ -92,23 +92,26 @@ func checkLogging(files []File) error {
 	return none
 }
 
-// prepareUndoLog makes the nodes' image anew, and the volumes for their logs. It returns the
+// prepareUndoLog makes the nodes' images anew, and the volumes for their logs. It returns the
 // agent's binds for those.
 func (w *World) prepareUndoLog(ctx context.Context) (binds []string, err error) {
 	if arch := w.engine.arch; arch != "amd64" && arch != "arm64" {
 		return nil, fmt.Errorf("the engine runs %s, but only amd64 and arm64 are supported", arch)
 	}
 	w.cfg.Logf("building %s with an undo log", w.cfg.System.Name())
-	image, err := w.cfg.System.Image(context.WithValue(ctx, undoLogKey{}, true), w.engine.arch)
+	images, err := w.askImages(context.WithValue(ctx, undoLogKey{}, true), nil)
 	if err != nil {
 		return nil, err
 	}
-	if image.Ref != "" {
-		return nil, fmt.Errorf("the programs in the image %s cannot be rebuilt", image.Ref)
-	}
 	for _, n := range w.nodes {
-		if err := checkLogging(slices.Concat(image.Files, n.run.Files)); err != nil {
-			return nil, err
+		for _, name := range imageNames(n) {
+			image := images[name]
+			if image.Ref != "" {
+				return nil, fmt.Errorf("the programs in the image %s cannot be rebuilt", image.Ref)
+			}
+			if err := checkLogging(slices.Concat(image.Files, n.run.Files)); err != nil {
+				return nil, err
+			}
 		}
 		name, err := w.engine.createVolume(ctx, w.undoVolumeName(n), labels(w.run, agent.RoleDisks))
 		if err != nil {
@@ -116,7 +119,7 @@ func (w *World) prepareUndoLog(ctx context.Context) (binds []string, err error) 
 		}
 		binds = append(binds, name+":"+path.Join(agent.DiskLogs, strconv.Itoa(n.number)))
 	}
-	return binds, w.useImage(ctx, image)
+	return binds, w.useImages(ctx, images)
 }
 
 func (w *World) undoVolumeName(n *node) string { return w.volumeName(n) + "-undo" }

@@ -32,11 +32,11 @@ type World struct {
 	network string // name of the run's network
 	route   route
 
-	image                 Image // of the nodes
-	agentImage, nodeImage string
-	nodes                 []*node
-	processes             processAgents
-	disks                 disks
+	agentImage string
+	images     map[string]nodeImage // by the names in [Container.Image] and [Variant.Image]
+	nodes      []*node
+	processes  processAgents
+	disks      disks
 
 	reaper   *channel
 	rtoMax   bool // the kernel has net.ipv4.tcp_rto_max_ms
@@ -90,7 +90,7 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 	w.unfollow = unfollow
 	go w.watch(follow)
 	if err := w.bringUp(ctx); err != nil {
-		if slices.ContainsFunc(w.nodes, func(n *node) bool { return n.container.Load() != nil }) {
+		if slices.ContainsFunc(w.nodes, func(n *node) bool { return n.container.Load() != nil || len(n.past) > 0 }) {
 			err = harness.FailedStart(ctx, w, err)
 		}
 		return nil, errors.Join(err, w.abandon(context.WithoutCancel(ctx)))
@@ -192,10 +192,11 @@ func (w *World) lock(number int) (n *node, unlock func(), err error) {
 	return n, n.mu.Unlock, nil
 }
 
-// bringUp does the work of Start: images, then the reaper before anything that it
-// might have to remove, then everything else side by side.
+// bringUp does the work of Start: the reaper before anything that it might have to remove, then
+// the network, images and disks, then all addresses, and then the nodes.
 func (w *World) bringUp(ctx context.Context) error {
-	if err := w.images(ctx); err != nil {
+	images, err := w.earlyImages(ctx)
+	if err != nil {
 		return err
 	}
 	unbounded := ctx
@@ -217,38 +218,48 @@ func (w *World) bringUp(ctx context.Context) error {
 		peers[i] = Peer{Node: i, Addr: addr, Spare: i >= w.cfg.Nodes}
 		w.nodes[i] = &node{number: i, name: fmt.Sprintf("%s-node%d", w.prefix, i), addr: addr}
 	}
-	var host agent.HostHello
-	tasks := make([]func() error, 0, len(w.nodes)+2)
-	tasks = append(tasks,
-		func() (err error) { host, err = w.startHost(ctx, subnet); return err },
-		func() error { w.cleanUp(ctx); return nil })
+	containers := make([]Container, len(w.nodes))
 	for i, n := range w.nodes {
 		known := slices.Clone(peers[:w.cfg.Nodes])
 		if peers[i].Spare {
 			known = append(known, peers[i])
 		}
 		n.run = w.cfg.System.Container(i, known)
-		if err := n.run.Validate(); err != nil {
-			return fmt.Errorf("%s: Container(%d): %w", w.cfg.System.Name(), i, err)
-		}
-		tasks = append(tasks, func() error { return w.startNode(ctx, n) })
+		containers[i] = n.run
 	}
-	if len(w.openDataDirs()) > 0 { // they were not known when the image was made
-		if err := w.useImage(unbounded, w.image); err != nil {
-			return err
-		}
+	if err := validateCluster(containers, w.cfg.Nodes); err != nil {
+		return fmt.Errorf("%s: %w", w.cfg.System.Name(), err)
+	}
+	if images, err = w.askImages(unbounded, images); err != nil {
+		return err
+	}
+	if err := w.useImages(unbounded, images); err != nil {
+		return err
 	}
 	if err := w.startDisks(unbounded); err != nil { // it may have to build
 		return err
 	}
-	ctx, cancel = w.withStartTimeout(unbounded) // for the tasks
+	ctx, cancel = w.withStartTimeout(unbounded) // for the nodes
 	defer cancel()
-	if err := all(tasks...); err != nil {
+	var hello agent.HostHello
+	tasks := []func() error{func() (err error) { hello, err = w.startHost(ctx, subnet); return err }}
+	for _, n := range w.nodes {
+		tasks = append(tasks, func() error { return w.placeNode(ctx, n) })
+	}
+	err = all(
+		func() error { w.cleanUp(ctx); return nil },
+		func() error {
+			if err := all(tasks...); err != nil {
+				return err
+			}
+			return w.startNodes(ctx)
+		})
+	if err != nil {
 		return err
 	}
 	ctx, cancel = w.withStartTimeout(unbounded)
 	defer cancel()
-	return w.chooseFilters(ctx, host)
+	return w.chooseFilters(ctx, hello)
 }
 
 func (w *World) withStartTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
@@ -256,9 +267,11 @@ func (w *World) withStartTimeout(ctx context.Context) (context.Context, context.
 		fmt.Errorf("the cluster was not ready within %s (--start-timeout, Config.StartTimeout)", textfmt.Span(w.cfg.StartTimeout)))
 }
 
-// images finds or makes the two images.
-func (w *World) images(ctx context.Context) error {
-	return all(
+// earlyImages prepares the agents' image. Meanwhile it asks for the system's image, if the nodes can
+// use no other.
+func (w *World) earlyImages(ctx context.Context) (map[string]Image, error) {
+	images := map[string]Image{}
+	return images, all(
 		func() (err error) {
 			w.agentImage, err = w.engine.ensureAgentImage(ctx, w.cfg.Logf)
 			if e, ok := w.engine.daemon(); ok {
@@ -266,41 +279,28 @@ func (w *World) images(ctx context.Context) error {
 			}
 			return err
 		},
-		func() error {
-			image, err := w.cfg.System.Image(ctx, w.engine.arch)
-			if err != nil {
-				return fmt.Errorf("image of %s: %w", w.cfg.System.Name(), err)
+		func() (err error) {
+			if _, several := w.cfg.System.(ImageSet); !several {
+				images[""], err = w.askImage(ctx, "")
 			}
-			return w.useImage(ctx, image)
+			return err
 		},
 	)
 }
 
-// startNode starts one node and its holder; of a spare only the holder. Both
-// containers are made at once: only the starts have an order.
-func (w *World) startNode(ctx context.Context, n *node) error {
-	ports := n.run.Ports
-	if len(ports) == 0 {
-		return fmt.Errorf("%s: Container(%d) has no port for clients: set Ports", w.cfg.System.Name(), n.number)
-	}
-	holder := func() error { return w.startHolder(ctx, n, w.holderName(n), ports) }
-	if n.number >= w.cfg.Nodes {
+// placeNode starts a node's holder. To save time, it creates the container of an initial node
+// meanwhile, unless Init has to run first.
+func (w *World) placeNode(ctx context.Context, n *node) error {
+	holder := func() error { return w.startHolder(ctx, n, w.holderName(n), n.run.Ports) }
+	// Podman looks up the owner of a network namespace when it creates a container.
+	if e, ok := w.engine.daemon(); ok && e.podman || n.number >= w.cfg.Nodes || len(n.run.Init) > 0 {
 		return holder()
 	}
-	if e, ok := w.engine.daemon(); ok && e.podman {
-		// Podman looks up the owner of a network namespace when it creates a container.
-		if err := holder(); err != nil {
-			return err
-		}
-		holder = func() error { return nil }
-	}
-	if err := all(holder, func() error { return w.createNode(ctx, n) }); err != nil {
-		return err
-	}
-	if err := w.startProcess(ctx, n); err != nil {
-		return err
-	}
-	return w.awaitReady(ctx, n)
+	return all(holder, func() error {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		return w.createNode(ctx, n, n.nextVariants(""))
+	})
 }
 
 func (w *World) holderName(n *node) string { return fmt.Sprintf("%s-holder%d", w.prefix, n.number) }
@@ -308,7 +308,7 @@ func (w *World) holderName(n *node) string { return fmt.Sprintf("%s-holder%d", w
 func (w *World) startHolder(ctx context.Context, n *node, name string, ports []int) error {
 	l := labels(w.run, agent.RoleHolder)
 	l[agent.LabelNode] = strconv.Itoa(n.number)
-	s := spec{name: name, image: w.agentImage, labels: l, network: w.network, addr: n.addr}
+	s := w.named(spec{name: name, image: w.agentImage, labels: l, network: w.network, addr: n.addr}, n)
 	s.env = map[string]string{agent.EnvNode: l[agent.LabelNode]}
 	if w.rtoMax {
 		s.sysctls = map[string]string{"net.ipv4.tcp_rto_max_ms": fmt.Sprint(harness.TCPBackoff.Milliseconds())}
@@ -349,32 +349,63 @@ func (w *World) startHolder(ctx context.Context, n *node, name string, ports []i
 	return nil
 }
 
-// createNode makes a node's container, with an empty disk.
-func (w *World) createNode(ctx context.Context, n *node) error {
-	c := n.run
+// nodeSpec returns the container of a node on its plain volume.
+func (w *World) nodeSpec(n *node, c Container) spec {
 	l := labels(w.run, roleNode)
 	l[agent.LabelNode] = strconv.Itoa(n.number)
 	s := spec{
-		name: n.name, image: w.nodeImage, labels: l,
+		name: n.name, image: w.images[c.Image].ref, labels: l,
 		entrypoint: c.Entrypoint, cmd: c.Cmd, env: c.Env, user: c.User, files: c.Files,
 		mounts: c.Mounts, devices: c.Devices, caps: c.Capabilities, cpus: c.CPUs, memory: c.Memory,
+		shmSize: c.ShmSize, ulimits: c.Ulimits, workDir: c.WorkDir,
 		network: "container:" + w.holderName(n),
 	}
 	if c.DataDir != "" {
-		volume, err := w.engine.createVolume(ctx, w.volumeName(n), l)
-		if err != nil {
-			return fmt.Errorf("volume of node %d: %w", n.number, err)
-		}
-		s.binds = []string{volume + ":" + c.DataDir}
-		if s, err = w.interpose(ctx, n, s); err != nil {
+		s.binds = []string{w.volumeName(n) + ":" + c.DataDir}
+	}
+	return w.named(s, n)
+}
+
+// createNode creates a node's container with these variants, and before that its disk, if it has
+// none. The caller holds the lock.
+func (w *World) createNode(ctx context.Context, n *node, variants []string) error {
+	if !n.hasDisk && n.run.DataDir != "" {
+		if err := w.createDisk(ctx, n, variants); err != nil {
 			return err
 		}
 	}
-	created, err := w.engine.create(ctx, s)
+	created, err := w.engine.create(ctx, w.interpose(n, w.nodeSpec(n, n.run.with(variants...))))
 	if err != nil {
 		return err
 	}
+	n.variants = variants
 	n.container.Store(&box{created})
+	return nil
+}
+
+// createDisk creates a node's volume, with what the image has there and what Init writes.
+func (w *World) createDisk(ctx context.Context, n *node, variants []string) error {
+	c := n.run // Init belongs to a version, but not to one start
+	if slices.Contains(variants, harness.Upgraded) {
+		c = c.with(harness.Upgraded)
+	}
+	s := w.nodeSpec(n, c)
+	if _, err := w.engine.createVolume(ctx, w.volumeName(n), s.labels); err != nil {
+		return fmt.Errorf("volume of node %d: %w", n.number, err)
+	}
+	switch {
+	case len(c.Init) > 0:
+		if err := w.initialize(ctx, n, c); err != nil {
+			ctx, cancel := detached(ctx, healTimeout)
+			defer cancel()
+			return errors.Join(err, w.removeDisk(ctx, n)) // the next attempt needs an empty one
+		}
+	case w.disks.mounts != "" && w.images[c.Image].mayFill(c):
+		if err := w.fillVolume(ctx, s); err != nil {
+			return fmt.Errorf("fill the volume of node %d: %w", n.number, err)
+		}
+	}
+	n.hasDisk = true
 	return nil
 }
 

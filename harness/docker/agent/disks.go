@@ -26,6 +26,7 @@ const (
 	OpHold      = "hold"       // Loss → nil: no sync ends any more
 	OpLosePower = "lose-power" // Loss, Seed → nil: when the processes are gone
 	OpWipe      = "wipe"       // → nil: when the processes are gone
+	OpSyncDisk  = "sync-disk"  // → nil: all writes so far become durable
 	OpSetDisk   = "set-disk"   // Fault → nil
 	OpAlterDisk = "alter-disk" // Alteration → harness.Damage
 	OpPausing   = "pausing"    // Pausing → nil: before and after the engine pauses a node

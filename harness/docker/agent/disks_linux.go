@@ -91,6 +91,8 @@ func (s *disks) handle(_ context.Context, op string, raw json.RawMessage) (resul
 			err = d.LosePower(a.Loss, rand.New(rand.NewPCG(a.Seed, 0)))
 		case OpWipe:
 			err = d.Wipe()
+		case OpSyncDisk:
+			err = d.Sync()
 		case OpSetDisk:
 			d.Set(a.Fault)
 		case OpAlterDisk:

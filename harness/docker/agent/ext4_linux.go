@@ -37,6 +37,8 @@ func (s *ext4Disks) handle(_ context.Context, op string, raw json.RawMessage) (a
 		return nil, d.LosePower()
 	case OpWipe:
 		return nil, d.Wipe()
+	case OpSyncDisk:
+		return nil, d.Sync()
 	case OpProbeDisk:
 		return d.Probe(), nil
 	case OpDiskFelt:

@@ -41,6 +41,8 @@ func (s *loggedDisks) handle(_ context.Context, op string, raw json.RawMessage) 
 			err = d.LosePower(rand.New(rand.NewPCG(a.Seed, 0)))
 		case OpWipe:
 			err = d.Wipe()
+		case OpSyncDisk:
+			err = d.Sync()
 		case OpProbeDisk:
 			result = d.Probe()
 		case OpDiskFelt:

@@ -60,10 +60,14 @@ func (s *supervisor) create(name string, spec Spec) (err error) {
 	return nil
 }
 
-// handle takes the lock that the other methods expect, but for reap and kill.
+// handle takes the lock that the other methods expect, but for reap, kill and exec.
 func (c *container) handle(q request, files []*os.File) (a response, err error) {
-	if q.Op == opRemove {
+	switch q.Op {
+	case opRemove:
 		c.kill()
+	case opExec:
+		a.State.ExitCode, err = c.exec(q.Args, files[0], files[1], files[2])
+		return a, err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -133,6 +137,11 @@ func (c *container) spawn(cmd *exec.Cmd, net *network) error {
 	if err := errors.Join(c.makeGroups(), net.join(), c.joinPID(cmd.SysProcAttr)); err != nil {
 		return err
 	}
+	return c.spawnInGroups(cmd, c.spec.Process)
+}
+
+// spawnInGroups starts a process in the container's control groups.
+func (c *container) spawnInGroups(cmd *exec.Cmd, p enter.Process) error {
 	if dir, ok := c.groups[unified]; ok {
 		group, err := os.Open(dir)
 		if err != nil {
@@ -141,7 +150,6 @@ func (c *container) spawn(cmd *exec.Cmd, net *network) error {
 		defer group.Close()
 		cmd.SysProcAttr.UseCgroupFD, cmd.SysProcAttr.CgroupFD = true, int(group.Fd())
 	}
-	p := c.spec.Process
 	p.Tasks, p.Binds = c.groups.tasks(), append(c.groups.binds(), p.Binds...)
 	return enter.Start(cmd, p)
 }

@@ -80,6 +80,7 @@ const (
 	opWait
 	opLog
 	opRemove
+	opExec
 )
 
 // A call has a connection of its own, for one request and one response in JSON. The supervisor
@@ -88,6 +89,7 @@ type request struct {
 	Op           op
 	Name         string
 	Spec         *Spec
+	Args         []string
 	Gateway      netip.Prefix
 	Shared       bool
 	Port, Seen   int

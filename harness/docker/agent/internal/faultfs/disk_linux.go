@@ -31,7 +31,7 @@ const (
 )
 
 // A Disk is the disk of one node. Its methods may be called concurrently, except that only
-// one of Mount, Unmount, LosePower, Alter and Wipe may run at a time.
+// one of Mount, Unmount, LosePower, Alter, Sync and Wipe may run at a time.
 type Disk struct {
 	Files Files
 
@@ -128,7 +128,22 @@ func (d *Disk) Wipe() error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.Files.wiped()
 	return errors.Join(emptyDir(d.backing), d.forget())
+}
+
+// Sync makes all writes so far durable, including those to mapped memory. No fault affects it, and it is
+// not counted as a sync.
+func (d *Disk) Sync() error {
+	if d.server != nil {
+		if err := d.sentinel.dirty(thenFlush); err != nil {
+			return err
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.commit(time.Now())
+	return nil
 }
 
 func emptyDir(dir string) error {

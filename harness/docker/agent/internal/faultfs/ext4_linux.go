@@ -220,15 +220,25 @@ func (e *Ext4) LosePower() error {
 	return err
 }
 
-// Wipe unmounts the disk and discards it. The node's processes must be gone.
+// Sync makes all writes so far durable.
+func (e *Ext4) Sync() error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if !e.mounted {
+		return nil
+	}
+	return e.atRoot(unix.Syncfs)
+}
+
+// Wipe unmounts the disk, discards it, and empties the backing directory. The node's processes must be gone.
 func (e *Ext4) Wipe() error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.image == nil {
-		return nil
+		return emptyDir(e.backing)
 	}
 	e.Files.suspend()
-	err := errors.Join(e.shutDown(), e.image.Close())
+	err := errors.Join(e.shutDown(), e.image.Close(), emptyDir(e.backing))
 	e.image = nil
 	return err
 }

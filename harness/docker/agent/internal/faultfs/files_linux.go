@@ -142,6 +142,13 @@ func (f *Files) created(ino uint64) {
 	delete(f.byInode, ino)
 }
 
+// wiped notes that all inodes are free. Files that are then put into the volume directly may reuse them.
+func (f *Files) wiped() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	clear(f.byInode)
+}
+
 func (f *Files) wrote(ino uint64, bytes int, name func() string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -58,6 +58,21 @@ func (l *Logged) Hold() error {
 	return err
 }
 
+// Sync makes all writes so far durable, in the way that the node's programs note a sync of all files.
+func (l *Logged) Sync() error {
+	var now unix.Timespec
+	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &now); err != nil {
+		return err
+	}
+	f, err := os.OpenFile(l.synced(), os.O_WRONLY|os.O_APPEND, 0)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil // the logs are void, so nothing will be lost
+	} else if err != nil {
+		return err
+	}
+	return errors.Join(binary.Write(f, binary.LittleEndian, now.Nano()), f.Close())
+}
+
 // LosePower takes of what is not durable. The node's processes must be gone.
 func (l *Logged) LosePower(rng *rand.Rand) error {
 	l.mu.Lock()

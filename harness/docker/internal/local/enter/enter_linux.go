@@ -25,6 +25,14 @@ type Process struct {
 	Caps      []string          // all that it may have, named as NET_ADMIN is
 	// Self says that Args name the running program. It then goes on without a second exec.
 	Self bool
+
+	Etc     map[string]string // the contents of files in /etc, by name
+	ShmSize int64             // of /dev/shm, in bytes; 0 is 64 MiB
+	Rlimits []Rlimit
+	WorkDir string
+	// Join is the file of a mount namespace whose root is used in place of Root. The other namespaces
+	// are then those of the thread that calls [Start].
+	Join string
 }
 
 // name is the one under which the program is started again.
@@ -46,7 +54,9 @@ func Start(cmd *exec.Cmd, p Process) error {
 	if !p.Self {
 		cmd.Env = []string{"GOMAXPROCS=1"} // fewer threads to start, and to end
 	}
-	cmd.SysProcAttr.Cloneflags |= unix.CLONE_NEWNS | unix.CLONE_NEWIPC | unix.CLONE_NEWUTS
+	if p.Join == "" {
+		cmd.SysProcAttr.Cloneflags |= unix.CLONE_NEWNS | unix.CLONE_NEWIPC | unix.CLONE_NEWUTS
+	}
 	if err := errors.Join(cmd.Start(), far.Close()); err != nil {
 		return err
 	}
@@ -82,7 +92,11 @@ func become(parent io.Reader) error {
 	if err := errors.Join(err, json.Unmarshal(text, &p)); err != nil {
 		return err
 	}
-	for _, step := range []func() error{p.configure, p.mount, p.pivot, p.writeHosts, p.dropCaps, p.setUser} {
+	steps := []func() error{p.joinGroups, p.configure, p.mount, p.pivot, p.writeEtc}
+	if p.Join != "" {
+		steps = []func() error{p.joinGroups, p.join}
+	}
+	for _, step := range append(steps, p.enterWorkDir, p.setRlimits, p.dropCaps, p.setUser) {
 		if err := step(); err != nil {
 			return err
 		}
@@ -90,27 +104,23 @@ func become(parent io.Reader) error {
 	return p.exec()
 }
 
-func (p *Process) configure() error {
+func (p *Process) joinGroups() error {
 	for _, tasks := range p.Tasks {
 		// This thread, which alone outlives exec. To move all would wait for the whole machine.
 		if err := os.WriteFile(tasks, []byte("0"), 0); err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+func (p *Process) configure() error {
 	for key, value := range p.Sysctls {
 		if err := os.WriteFile("/proc/sys/"+strings.ReplaceAll(key, ".", "/"), []byte(value), 0); err != nil {
 			return err
 		}
 	}
 	return os.NewSyscallError("sethostname", unix.Sethostname([]byte(p.Hostname)))
-}
-
-// writeHosts lets the program resolve its own names, unless it has brought a list.
-func (p *Process) writeHosts() error {
-	if _, err := os.Lstat("/etc/hosts"); err == nil {
-		return nil
-	}
-	return errors.Join(os.MkdirAll("/etc", 0o755), os.WriteFile("/etc/hosts", []byte("127.0.0.1 localhost "+p.Hostname+"\n"), 0o644))
 }
 
 func (p *Process) exec() error {

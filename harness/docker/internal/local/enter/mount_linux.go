@@ -64,7 +64,7 @@ func (m Mount) makeTarget() error {
 func (p *Process) mount() error {
 	err := MountAll(Proc(p.Root),
 		Mount{Type: "tmpfs", Target: p.Root + "/dev", Options: "mode=755"},
-		Mount{Type: "tmpfs", Target: p.Root + "/dev/shm"})
+		Mount{Type: "tmpfs", Target: p.Root + "/dev/shm", Options: fmt.Sprint("size=", cmp.Or(p.ShmSize, 64<<20))})
 	if err != nil {
 		return err
 	}

@@ -66,6 +66,7 @@ func (p *Process) setUser() error {
 	if err != nil || u.Uid == 0 && u.Gid == 0 {
 		return err
 	}
+	ownOutputs(u.Uid)
 	if err := cmp.Or(syscall.Setgroups(u.Sgids), syscall.Setgid(u.Gid), syscall.Setuid(u.Uid)); err != nil {
 		return fmt.Errorf("switch to user %s: %w (an unprivileged user namespace has only one user: omit the user, or run as root)", p.User, err)
 	}

@@ -1,0 +1,39 @@
+//go:build !wasip1
+
+package docker
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strconv"
+
+	"github.com/assay-chaos/assay/harness/docker/agent"
+)
+
+// noNameServer is the nodes' name server. It is their own loopback address, so no lookup leaves the run.
+var noNameServer = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+
+// A host is a line of /etc/hosts.
+type host struct {
+	addr  netip.Addr
+	names []string // the first is the result of a reverse lookup
+}
+
+// hostNames returns the names of a node, beginning with its own host name.
+func hostNames(number int, c Container) []string {
+	standard := "n" + strconv.Itoa(number)
+	return slices.Compact([]string{cmp.Or(c.Hostname, standard), standard})
+}
+
+// named gives a container the host name of a node, and the names of all nodes. An engine takes these
+// from the owner of the network namespace, which is the holder; the local runtime from each container.
+func (w *World) named(s spec, n *node) spec {
+	s.names = hostNames(n.number, n.run)
+	for _, peer := range w.nodes {
+		s.hosts = append(s.hosts, host{peer.addr, hostNames(peer.number, peer.run)})
+	}
+	// Servers look up the name of each client, and an unknown address can take a second.
+	s.hosts = append(s.hosts, host{agent.ClientsAddr(w.links.network), []string{"clients.invalid"}})
+	return s
+}

@@ -1,0 +1,67 @@
+//go:build !wasip1
+
+package docker
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+func TestValidateCluster(t *testing.T) {
+	for _, c := range []struct {
+		nodes [4]Container // the last is a spare
+		want  string
+	}{
+		{[4]Container{{Hostname: "n0", After: []int{1, 2}}, {Hostname: "db_1.a-b", After: []int{2}}, {Ulimits: map[string]Ulimit{"memlock": {1, -1}}}, {After: []int{0}}}, ""},
+		{[4]Container{{After: []int{-1}}}, "Container(0): After lists node -1"},
+		{[4]Container{{}, {After: []int{3}}}, "Container(1): After lists node 3: use the initial nodes, 0 to 2"},
+		{[4]Container{{After: []int{0}}}, "cycle: node 0 after node 0"},
+		{[4]Container{{After: []int{1}}, {After: []int{2}}, {After: []int{1}}}, "cycle: node 1 after node 2 after node 1"},
+		{[4]Container{{Hostname: "n3"}}, `"n3" is already a name of node 3`},
+		{[4]Container{{Hostname: "db"}, {Hostname: "DB"}}, `"DB" is already a name of node 0`},
+		{[4]Container{{Hostname: "a\n1.2.3.4 b"}}, "Hostname is"},
+		{[4]Container{{Hostname: "localhost"}}, "Hostname is"},
+		{[4]Container{{Hostname: "10.1"}}, "Hostname is"},
+		{[4]Container{{Hostname: strings.Repeat("a", 64)}}, "Hostname is"},
+		{[4]Container{{Init: []string{"initdb"}}}, "Init is set without DataDir"},
+		{[4]Container{{Init: []string{""}, DataDir: "/data"}}, "Init begins with an empty string"},
+		{[4]Container{{Variants: map[string]Variant{"": {}}}}, "Variants has an empty name"},
+		{[4]Container{{ShmSize: -1}}, "ShmSize is -1"},
+		{[4]Container{{WorkDir: "data"}}, `WorkDir is "data"`},
+		{[4]Container{{Ulimits: map[string]Ulimit{"files": {}}}}, `unknown name "files"`},
+		{[4]Container{{Ulimits: map[string]Ulimit{"nofile": {-1, 5}}}}, "soft limit -1 and the hard limit 5"},
+		{[4]Container{{Ulimits: map[string]Ulimit{"nofile": {1, -2}}}}, "hard limit -2"},
+	} {
+		for i := range c.nodes {
+			c.nodes[i].Ports = []int{1}
+		}
+		if err := validateCluster(c.nodes[:], 3); c.want == "" {
+			require.NoError(t, err)
+		} else {
+			require.ErrorContains(t, err, c.want)
+		}
+	}
+}
+
+func TestVariantsApplyInOrder(t *testing.T) {
+	n := &node{run: Container{Image: "old", Cmd: []string{"join"}, Env: map[string]string{"A": "base", "B": "base"}, Variants: map[string]Variant{
+		harness.FirstStart: {Cmd: []string{"bootstrap"}},
+		harness.Upgraded:   {Image: "new", Env: map[string]string{"A": "upgraded"}},
+		"rescue":           {Env: map[string]string{"A": "rescue"}},
+	}}}
+	require.Equal(t, []string{harness.FirstStart}, n.nextVariants(""))
+	require.Equal(t, []string{harness.Upgraded, harness.FirstStart}, n.nextVariants(harness.Upgraded))
+	n.started = true
+	require.Empty(t, n.nextVariants(""))
+	n.upgraded = true
+	c := n.run.with(n.nextVariants("rescue")...)
+	require.Equal(t, "new", c.Image)
+	require.Equal(t, []string{"join"}, c.Cmd)
+	require.Equal(t, map[string]string{"A": "rescue", "B": "base"}, c.Env)
+	require.Equal(t, "base", n.run.Env["A"])
+	require.Equal(t, []string{"new", "old"}, imageNames(n))
+}
