@@ -178,6 +178,18 @@ func (w *World) Pressure(context.Context, int) (harness.Pressure, error) {
 	return harness.Pressure{}, errClients
 }
 
+// HasVariant implements [harness.VariantStarter].
+func (w *World) HasVariant(int, string) bool { return false }
+
+// StartVariant implements [harness.VariantStarter]. It replaces the node's container.
+func (w *World) StartVariant(context.Context, int, string) error { return errClients }
+
+// RunCommand implements [harness.CommandRunner].
+func (w *World) RunCommand(context.Context, int, []string) (string, error) { return "", errClients }
+
+// SyncDisks implements [harness.DiskSyncer].
+func (w *World) SyncDisks(context.Context) error { return errClients }
+
 // errBuild is why no image can be made here.
 var errBuild = errors.New("docker: clients cannot build the nodes' programs; the process that runs the cluster builds them")
 

@@ -26,6 +26,29 @@
 // lists the requirements of each fault. The rest of this comment describes the mechanisms and their
 // limits.
 //
+// # Starting nodes
+//
+// Every image that a node or a [Variant] names is prepared first, and then all holders start, so
+// every address is known before the first readiness check. Each node then waits for the nodes in
+// [Container.After], runs [Container.Init], starts, and is polled until it is ready. The first failure
+// ends the start. [Config.StartTimeout] covers the whole sequence, including Init.
+//
+// Init runs in a container of its own on the node's plain volume, before a faulty disk is mounted
+// over it. Its writes are therefore durable and are not part of any fault's evidence. After
+// [World.Wipe], Init and the variant [harness.FirstStart] apply again.
+//
+// A start with different variants replaces the node's container, and keeps the holder, the volume and
+// the log. Variants apply in the order Upgraded, FirstStart, requested. A restart by a lease is an
+// ordinary start: it uses Upgraded if the node was upgraded, and no other variant.
+//
+// Each node's /etc/hosts lists localhost, every node including spares, and the clients' address as
+// clients.invalid. The name server is the node's own loopback address, so no other lookup leaves the
+// run. Such a lookup fails immediately in the local world, and after a second on Docker 20.10. Use
+// addresses for services outside the run.
+//
+// [World.RunCommand] uses the engine's exec call. In the local world, the command joins the
+// namespaces and control groups of the node's main process. pause:sigstop does not stop a command.
+//
 // # Partitions
 //
 // Cuts are a set of address pairs in one nftables table of the bridge family, replaced in one
