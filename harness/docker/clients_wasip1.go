@@ -196,5 +196,8 @@ var errBuild = errors.New("docker: clients cannot build the nodes' programs; the
 // GoBinary always returns an error in this build.
 func GoBinary(context.Context, string, string) ([]byte, error) { return nil, errBuild }
 
+// BuildImage always returns an error in this build.
+func BuildImage(context.Context, Build) (Image, error) { return Image{}, errBuild }
+
 // SelfBinary always returns an error in this build.
 func SelfBinary(string) ([]byte, error) { return nil, errBuild }

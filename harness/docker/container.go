@@ -3,7 +3,6 @@
 package docker
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -157,12 +156,9 @@ func (e *engine) create(ctx context.Context, s spec) (created, error) {
 			}
 		},
 	}
-	for _, f := range s.files {
-		content, err := f.Content()
-		if err != nil {
-			return nil, fmt.Errorf("create container %s: file %q: %w", s.name, f.Path, err)
-		}
-		req.Files = append(req.Files, testcontainers.ContainerFile{Reader: bytes.NewReader(content), ContainerFilePath: f.Path, FileMode: f.mode()})
+	files, err := filesTar(s.files)
+	if err != nil {
+		return nil, fmt.Errorf("create container %s: %w", s.name, err)
 	}
 	for _, port := range s.publish {
 		req.ExposedPorts = append(req.ExposedPorts, strconv.Itoa(port)+"/tcp")
@@ -173,6 +169,9 @@ func (e *engine) create(ctx context.Context, s spec) (created, error) {
 		}
 	}
 	c, err := e.containers.CreateContainer(ctx, req)
+	if err == nil && len(s.files) > 0 {
+		err = e.addFiles(ctx, c.GetContainerID(), files)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("create container %s: %w", s.name, err)
 	}

@@ -1,7 +1,6 @@
 package docker
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,7 +27,7 @@ type System interface {
 }
 
 // Image is either a reference to an image that the engine has or can pull, or a list of files from
-// which an image is built.
+// which an image is built. Package images makes one from installed programs, archives and more.
 type Image struct {
 	Ref        string
 	Files      []File
@@ -36,26 +35,68 @@ type Image struct {
 	// Platform selects a variant of Ref, such as "linux/amd64". Empty means the engine's own.
 	// The engine must be able to emulate any other.
 	Platform string
+
+	// The configuration of an image built from Files, as in a Dockerfile. A [Container] overrides it,
+	// and one with its own Entrypoint does not use Cmd.
+	Cmd        []string
+	Env        map[string]string
+	User       string
+	WorkDir    string
+	StopSignal string // a name or a number; empty means SIGTERM
 }
 
-// File is one file of a node. Its content is Data or, if Data is nil, the local file Source.
+// Build is the input of [BuildImage].
+type Build struct {
+	Context    []File
+	Dockerfile string // its path in Context
+	Args       map[string]string
+	Platform   string // see [Image.Platform]
+}
+
+// File is a file, a directory or a symbolic link of a node. A file's content is Data or, if Data is
+// nil, the local file Source. Missing parent directories are created, and links among them are followed.
 type File struct {
-	Path   string // absolute path in the container
+	Path string // absolute path in the container
+	// Mode holds the permissions, with [fs.ModeDir] for a directory and the sticky, set-user-ID and
+	// set-group-ID bits. No permissions mean 0755, unless ExactMode is set.
 	Mode   fs.FileMode
 	Data   []byte
 	Source string
+
+	// Link makes the file a symbolic link to this target.
+	Link string
+	// UID and GID are the owner. In the local world of an unprivileged user, root owns all files.
+	UID, GID  int
+	ExactMode bool
+	// HardLink makes the file a hard link to the others that have this field and the same Source.
+	HardLink bool
 }
 
 // Content returns the file's content.
 func (f File) Content() ([]byte, error) {
-	if f.Data != nil || f.Source == "" {
+	if !f.fromSource() {
 		return f.Data, nil
 	}
 	return os.ReadFile(f.Source)
 }
 
-// mode returns the permissions; without any it is a program.
-func (f File) mode() int64 { return int64(cmp.Or(f.Mode.Perm(), 0o755)) }
+func (f File) isDir() bool { return f.Mode.IsDir() && f.Link == "" }
+
+func (f File) fromSource() bool { return f.Data == nil && f.Source != "" }
+
+// mode returns the mode in the form of chmod.
+func (f File) mode() int64 {
+	mode := int64(f.Mode.Perm())
+	if mode == 0 && !f.ExactMode {
+		mode = 0o755
+	}
+	for i, bit := range []fs.FileMode{fs.ModeSticky, fs.ModeSetgid, fs.ModeSetuid} {
+		if f.Mode&bit != 0 {
+			mode |= 0o1000 << i
+		}
+	}
+	return mode
+}
 
 // Peer is a node as the other nodes see it.
 type Peer struct {
@@ -153,7 +194,8 @@ type Config struct {
 	// Spares is the number of nodes that may join later; see [harness.World].
 	Spares int
 	// Local selects the local world, which runs nodes and agents as processes in their own namespaces,
-	// without an engine. It needs Linux 5.12, root or user namespaces, and [Image.Files].
+	// without an engine. It needs Linux 5.12, and root or user namespaces. Only an [Image.Ref] needs an
+	// engine, from which it is exported.
 	Local bool
 	// Name is used in the names of the containers. The default is "assay".
 	Name string

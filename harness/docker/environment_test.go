@@ -3,6 +3,7 @@
 package docker
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"slices"
@@ -53,7 +54,7 @@ func ImportImage(t *testing.T, files []File, entrypoint, stopSignal string) stri
 	archive, err := imageTar(files)
 	require.NoError(t, err)
 	ref := imageRegistry + "/test:" + strings.ToLower(t.Name())
-	require.NoError(t, e.importImage(t.Context(), ref, archive, nil))
+	require.NoError(t, e.importImage(t.Context(), ref, bytes.NewReader(archive), nil))
 	// Docker 20.10 cannot import a STOPSIGNAL, but it commits that of a container.
 	c, err := e.ContainerCreate(t.Context(), &container.Config{Image: ref, Entrypoint: []string{entrypoint}, StopSignal: stopSignal}, nil, nil, nil, "")
 	require.NoError(t, err)
@@ -64,6 +65,16 @@ func ImportImage(t *testing.T, files []File, entrypoint, stopSignal string) stri
 		_, err := e.ImageRemove(context.Background(), ref, image.RemoveOptions{PruneChildren: true})
 		require.NoError(t, err)
 	})
+	return ref
+}
+
+// EnsureImage gives the engine an image of files, and returns its reference.
+func EnsureImage(t *testing.T, img Image) string {
+	e, err := connect(t.Context())
+	require.NoError(t, err)
+	defer e.Close()
+	ref, err := e.ensureImage(t.Context(), "node", img, t.Logf)
+	require.NoError(t, err)
 	return ref
 }
 

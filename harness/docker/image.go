@@ -3,24 +3,34 @@
 package docker
 
 import (
-	"archive/tar"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"maps"
+	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
+	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/filters"
 	"github.com/docker/docker/api/types/image"
+
+	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
 )
 
 // labelImage marks the images that this package makes.
 const labelImage = "assay.image"
+
+// labelStopSignal holds [Image.StopSignal], because Docker 20.10 cannot import a STOPSIGNAL.
+const labelStopSignal = "assay.stop-signal"
 
 // imageRegistry begins the names of these images. RFC 2606 reserves the domain, so no image is
 // ever pulled in place of one of them. That matters because the reaper gets the engine's socket.
@@ -33,14 +43,11 @@ const imageAge = 24 * time.Hour
 // ensureImage gives the reference of an image that the engine has. Images made
 // of files are named by their content, so the same one is made only once.
 func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf func(string, ...any)) (string, error) {
-	if img.Ref != "" {
-		if len(img.Files) > 0 {
-			return "", fmt.Errorf("docker: image %s: both Ref and Files are set: set only one of them", img.Ref)
-		}
-		return e.findOrPull(ctx, img, logf)
+	if err := img.check(); err != nil {
+		return "", fmt.Errorf("docker: image %s: %w", cmp.Or(img.Ref, name), err)
 	}
-	if img.Platform != "" {
-		return "", fmt.Errorf("docker: image %s: Platform is set without Ref: an image built from Files always has the engine's platform", name)
+	if img.Ref != "" {
+		return e.findOrPull(ctx, img, logf)
 	}
 	key, err := img.key()
 	if err != nil {
@@ -50,15 +57,13 @@ func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf f
 	if found, err := e.hasImage(ctx, ref, ""); found || err != nil {
 		return ref, err
 	}
-	archive, err := imageTar(img.Files)
+	changes, err := img.changes()
 	if err != nil {
 		return "", fmt.Errorf("docker: image %s: %w", name, err)
 	}
-	entrypoint, _ := json.Marshal(img.Entrypoint) // strings never fail
-	logf("building image %s (%d MB)", ref, len(archive)>>20)
-	if err := e.importImage(ctx, ref, archive, []string{
-		"ENTRYPOINT " + string(entrypoint),
-		"LABEL " + labelImage + "=" + name,
+	logf("building image %s (%d MB)", ref, img.size()>>20)
+	if err := stream(func(w io.Writer) error { return writeImage(w, img.Files) }, func(archive io.Reader) error {
+		return e.importImage(ctx, ref, archive, append(changes, "LABEL "+labelImage+"="+name))
 	}); err != nil {
 		return "", fmt.Errorf("docker: build image %s: %w", ref, err)
 	}
@@ -66,24 +71,89 @@ func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf f
 	return ref, nil
 }
 
-// key stands for the content of an image of files. Every start computes it, so it takes
-// no archive and a fast hash.
+// check returns an error if the fields contradict each other.
+func (img Image) check() error {
+	configured := len(img.Cmd) > 0 || len(img.Env) > 0 || img.User != "" || img.WorkDir != "" || img.StopSignal != ""
+	switch {
+	case img.Ref != "" && len(img.Files) > 0:
+		return errors.New("both Ref and Files are set: set only one of them")
+	case img.Ref != "" && configured:
+		return errors.New("Cmd, Env, User, WorkDir and StopSignal apply only to Files: to override those of Ref, use the Container")
+	case img.Ref == "" && img.Platform != "":
+		return errors.New("Platform is set without Ref: an image built from Files always has the engine's platform")
+	case img.Ref == "" && len(img.Files) == 0:
+		return errors.New("neither Ref nor Files is set")
+	case img.WorkDir != "" && !path.IsAbs(img.WorkDir):
+		return fmt.Errorf("WorkDir is %q: use an absolute path", img.WorkDir)
+	}
+	_, err := stopSignal(&container.Config{StopSignal: img.StopSignal})
+	return err
+}
+
+// changes returns the configuration as instructions of a Dockerfile.
+func (img Image) changes() (changes []string, err error) {
+	for instruction, words := range map[string][]string{"ENTRYPOINT": img.Entrypoint, "CMD": img.Cmd} {
+		if len(words) > 0 {
+			list, _ := json.Marshal(words) // strings never fail
+			changes = append(changes, instruction+" "+string(list))
+		}
+	}
+	slices.Sort(changes)
+	slices.Reverse(changes) // an ENTRYPOINT may reset the CMD before it
+	add := func(prefix, value string) {
+		if strings.ContainsAny(prefix+value, "\r\n") {
+			err = fmt.Errorf("the value of %q has a line break, which an engine cannot import: set it in the Container", prefix)
+		}
+		changes = append(changes, prefix+`"`+strings.NewReplacer(`\`, `\\`, `"`, `\"`, `$`, `\$`).Replace(value)+`"`)
+	}
+	for _, name := range slices.Sorted(maps.Keys(img.Env)) {
+		if name == "" || strings.ContainsAny(name, "= \t\"'\\$") {
+			return nil, fmt.Errorf("%q is not the name of an environment variable", name)
+		}
+		add("ENV "+name+"=", img.Env[name])
+	}
+	for _, c := range [][2]string{{"USER ", img.User}, {"WORKDIR ", img.WorkDir}, {"LABEL " + labelStopSignal + "=", img.StopSignal}} {
+		if c[1] != "" {
+			add(c[0], c[1])
+		}
+	}
+	return changes, err
+}
+
+// key stands for the content of an image of files. Every start computes it, so it uses a fast
+// hash, and the size and times of a Source in place of its content.
 func (img Image) key() (string, error) {
 	sum := xxhash.New()
-	fmt.Fprintf(sum, "%q\n", img.Entrypoint)
+	fmt.Fprintf(sum, "%q %q %q %q %q %q\n", img.Entrypoint, img.Cmd, img.Env, img.User, img.WorkDir, img.StopSignal)
 	for _, f := range byPath(img.Files) {
-		content, err := f.Content()
-		if err != nil {
-			return "", fmt.Errorf("file %q: %w", f.Path, err)
+		fmt.Fprintf(sum, "%q %q %o %t %d %d %t %x", f.Path, f.Link, f.mode(), f.isDir(), f.UID, f.GID, f.HardLink, xxhash.Sum64(f.Data))
+		if f.fromSource() {
+			info, err := os.Stat(f.Source)
+			if err != nil {
+				return "", fmt.Errorf("file %q: %w", f.Path, err)
+			}
+			source, _ := filepath.Abs(f.Source) // Stat has found it
+			fmt.Fprintf(sum, " %q %s", source, rootfs.Stamp(info))
 		}
-		f.Data, f.Source = nil, ""
-		fmt.Fprintf(sum, "%#v %x\n", f, xxhash.Sum64(content))
+		fmt.Fprintln(sum)
 	}
 	return fmt.Sprintf("%016x", sum.Sum64()), nil
 }
 
+// size returns the number of bytes in the files.
+func (img Image) size() (size int64) {
+	counted := map[string]bool{}
+	for _, f := range img.Files {
+		size += int64(len(f.Data))
+		if info, err := os.Stat(f.Source); err == nil && f.fromSource() && !counted[f.Source] {
+			size, counted[f.Source] = size+info.Size(), f.HardLink
+		}
+	}
+	return size
+}
+
 func byPath(files []File) []File {
-	return slices.SortedFunc(slices.Values(files), func(a, b File) int { return strings.Compare(a.Path, b.Path) })
+	return slices.SortedStableFunc(slices.Values(files), func(a, b File) int { return strings.Compare(a.Path, b.Path) })
 }
 
 // mayFill says whether a container of the image may begin with anything at its DataDir.
@@ -96,15 +166,20 @@ func (img Image) mayFill(c Container) bool {
 }
 
 // importImage needs no builder, which engines differ in.
-func (e *engine) importImage(ctx context.Context, ref string, archive []byte, changes []string) error {
+func (e *engine) importImage(ctx context.Context, ref string, archive io.Reader, changes []string) error {
 	resp, err := e.ImageImport(ctx,
-		image.ImportSource{Source: bytes.NewReader(archive), SourceName: "-"}, ref,
+		image.ImportSource{Source: archive, SourceName: "-"}, ref,
 		image.ImportOptions{Changes: changes, Platform: "linux/" + e.arch})
 	if err != nil {
 		return err
 	}
 	defer resp.Close()
 	return readProgress(resp, func(int, int) {})
+}
+
+// addFiles extracts an archive into a container. Testcontainers can add neither links nor owners.
+func (e *engine) addFiles(ctx context.Context, id string, archive []byte) error {
+	return e.CopyToContainer(ctx, id, "/", bytes.NewReader(archive), container.CopyToContainerOptions{})
 }
 
 // removeOldImages keeps the cache small. What fails here fails again, and is
@@ -121,59 +196,4 @@ func (e *engine) removeOldImages(ctx context.Context, name, but string) {
 		// Without force the engine keeps an image that a container uses.
 		_, _ = e.ImageRemove(ctx, i.ID, image.RemoveOptions{PruneChildren: true})
 	}
-}
-
-// imageTar is an image's file system: the same files give the same bytes.
-func imageTar(files []File) ([]byte, error) {
-	if len(files) == 0 {
-		return nil, errors.New("neither Ref nor Files is set")
-	}
-	var out bytes.Buffer
-	w := tar.NewWriter(&out)
-	isDir := map[string]bool{".": true} // of every name in the archive
-	for _, f := range byPath(files) {
-		if !path.IsAbs(f.Path) || path.Clean(f.Path) != f.Path || f.Path == "/" {
-			return nil, fmt.Errorf("file %q: use a clean absolute path", f.Path)
-		}
-		name := strings.TrimPrefix(f.Path, "/")
-		if _, there := isDir[name]; there {
-			return nil, fmt.Errorf("file %q is listed twice", f.Path)
-		}
-		if err := addParents(w, name, isDir); err != nil {
-			return nil, fmt.Errorf("file %q: %w", f.Path, err)
-		}
-		kind := byte(tar.TypeReg)
-		if isDir[name] = f.Mode.IsDir(); isDir[name] {
-			kind = tar.TypeDir
-		}
-		data, err := f.Content()
-		if err != nil {
-			return nil, fmt.Errorf("file %q: %w", f.Path, err)
-		}
-		if err := w.WriteHeader(&tar.Header{Typeflag: kind, Name: name, Mode: f.mode(), Size: int64(len(data))}); err != nil {
-			return nil, fmt.Errorf("file %q: %w", f.Path, err)
-		}
-		if _, err := w.Write(data); err != nil {
-			return nil, fmt.Errorf("file %q: %w", f.Path, err)
-		}
-	}
-	if err := w.Close(); err != nil {
-		return nil, err
-	}
-	return out.Bytes(), nil
-}
-
-func addParents(w *tar.Writer, name string, isDir map[string]bool) error {
-	dir := path.Dir(name)
-	switch is, there := isDir[dir]; {
-	case is:
-		return nil
-	case there:
-		return fmt.Errorf("/%s is also listed as a file", dir)
-	}
-	if err := addParents(w, dir, isDir); err != nil {
-		return err
-	}
-	isDir[dir] = true
-	return w.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: dir + "/", Mode: 0o755})
 }

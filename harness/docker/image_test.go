@@ -12,6 +12,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+func imageTar(files []File) ([]byte, error) {
+	var out bytes.Buffer
+	err := writeImage(&out, files)
+	return out.Bytes(), err
+}
+
 func TestImageTar(t *testing.T) {
 	source := filepath.Join(t.TempDir(), "node")
 	require.NoError(t, os.WriteFile(source, []byte("program"), 0o600))

@@ -38,16 +38,13 @@ type localRuntime struct {
 	mu     sync.Mutex
 	images map[string]localImage  // by reference
 	ports  map[string]nat.PortMap // by container
-}
 
-type localImage struct {
-	dir        string
-	entrypoint []string
+	stopSignals map[string]string // by container
 }
 
 // startLocal starts the agents' program as the supervisor.
 func startLocal(ctx context.Context) (backend, error) {
-	r := &localRuntime{images: map[string]localImage{}, ports: map[string]nat.PortMap{}}
+	r := &localRuntime{images: map[string]localImage{}, ports: map[string]nat.PortMap{}, stopSignals: map[string]string{}}
 	b := backend{containerRuntime: r, world: "local", arch: runtime.GOARCH}
 	ref, err := b.ensureAgentImage(ctx, nil)
 	if err != nil {
@@ -77,25 +74,6 @@ func namespaceRemedy(sysctls fs.FS) string {
 		return "An unprivileged user needs user namespaces, and a container must be privileged"
 	}
 	return "This machine restricts user namespaces. To permit them for all users until the next boot, run `sudo sysctl -w " + strings.Join(settings, " ") + "`"
-}
-
-// ensureImage takes the name for the reference: a run has one image of each.
-func (r *localRuntime) ensureImage(_ context.Context, name string, img Image, _ func(string, ...any)) (string, error) {
-	if img.Ref != "" {
-		return "", fmt.Errorf("local: the image %s requires a container engine: set Image.Files instead, or use --world docker", img.Ref)
-	}
-	key, err := img.key()
-	if err != nil {
-		return "", fmt.Errorf("local: image %s: %w", name, err)
-	}
-	dir, err := local.Unpack(key, func() ([]byte, error) { return imageTar(img.Files) })
-	if err != nil {
-		return "", fmt.Errorf("local: image %s: %w", name, err)
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.images[name] = localImage{dir, img.Entrypoint}
-	return name, nil
 }
 
 // createNetwork gives all runs the same subnet, since none sees another. No engine has it
@@ -194,14 +172,16 @@ func namespace(mode string) string {
 func (r *localRuntime) create(ctx context.Context, s spec) (_ created, err error) {
 	r.mu.Lock()
 	image := r.images[s.image]
+	r.stopSignals[s.name] = image.StopSignal
 	r.mu.Unlock()
+	s = image.configure(s)
 	c := local.Spec{
-		Process: s.process(image.entrypoint), Labels: s.labels, Image: image.dir, AutoRemove: s.autoRemove,
+		Process: s.process(image.Entrypoint), Labels: s.labels, Image: image.dir, AutoRemove: s.autoRemove,
 		Network: namespace(s.network), PID: namespace(s.pid), Addr: s.addr,
 		Groups: !s.agent, CPUs: s.cpus, Memory: s.memory,
 	}
 	if len(s.files) > 0 {
-		c.Files, err = imageTar(s.files)
+		c.Files, err = filesTar(s.files)
 	}
 	if err == nil {
 		err = r.Create(ctx, s.name, c)
@@ -301,6 +281,7 @@ func (r *localRuntime) ContainerInspect(ctx context.Context, id string) (c conta
 	}}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	c.Config = &container.Config{StopSignal: r.stopSignals[id]}
 	c.NetworkSettings = &container.NetworkSettings{}
 	c.NetworkSettings.Ports = r.ports[id]
 	return c, classified(err)

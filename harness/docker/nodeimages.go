@@ -107,7 +107,7 @@ func withDirectories(img Image, nodes []Container) Image {
 	}
 	add(File{Path: "/tmp", Mode: fs.ModeDir | fs.ModeSticky | 0o777})
 	for _, c := range nodes {
-		if c.User != "" && c.DataDir != "" {
+		if (c.User != "" || img.User != "") && c.DataDir != "" {
 			add(File{Path: path.Clean(c.DataDir), Mode: fs.ModeDir | 0o777})
 		}
 	}

@@ -3,6 +3,7 @@
 package docker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,17 +50,18 @@ func signalName(signal int) string {
 
 // stopSignal returns the signal that asks a container to end. Its image gives a name or a number.
 func stopSignal(c *container.Config) (int, error) {
-	if c == nil || c.StopSignal == "" {
+	if c == nil {
 		return sigTerm, nil
 	}
-	name := strings.TrimPrefix(strings.ToUpper(c.StopSignal), "SIG")
+	given := cmp.Or(c.StopSignal, c.Labels[labelStopSignal], "TERM")
+	name := strings.TrimPrefix(strings.ToUpper(given), "SIG")
 	for signal := 1; signal <= sigRTMax; signal++ {
 		reserved := signal > len(signalNames) && signal < sigRTMin // for the C library
 		if !reserved && (name == signalName(signal) || name == strconv.Itoa(signal)) {
 			return signal, nil
 		}
 	}
-	return 0, fmt.Errorf("the STOPSIGNAL of its image is %q, which is not a Linux signal", c.StopSignal)
+	return 0, fmt.Errorf("the STOPSIGNAL of its image is %q, which is not a Linux signal", given)
 }
 
 // Terminate implements [harness.World]. It sends the image's STOPSIGNAL, or SIGTERM, to the main process.

@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
 )
 
 // Bind makes a file, a device or a directory appear in the new root.
@@ -102,7 +104,10 @@ func (p *Process) kernelSettings() (binds []Bind) {
 }
 
 func (b Bind) mount(root string) error {
-	target := filepath.Join(root, b.Target)
+	target, err := rootfs.Join(root, b.Target) // an image's links, such as /var/run, lead to its own root
+	if err != nil {
+		return err
+	}
 	if err := MountAll(Mount{Source: b.Source, Target: target, Flags: unix.MS_BIND | unix.MS_REC}); err != nil {
 		return err
 	}

@@ -1,0 +1,151 @@
+//go:build !wasip1
+
+package docker
+
+import (
+	"archive/tar"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+)
+
+// arrange returns the entries of an image's archive: sorted, with all parent directories, and with
+// no path that leads through a link. The last entry for a directory decides its mode and owner.
+func arrange(files []File) ([]File, error) {
+	if len(files) == 0 {
+		return nil, errors.New("neither Ref nor Files is set")
+	}
+	links := map[string]string{}
+	link := func(name string) string { return links[name] }
+	for _, f := range byPath(files) { // a link precedes the paths through it
+		if !path.IsAbs(f.Path) || path.Clean(f.Path) != f.Path || f.Path == "/" {
+			return nil, fmt.Errorf("file %q: use a clean absolute path", f.Path)
+		}
+		if name, err := rootfs.ResolveParent(f.Path, link); err == nil && f.Link != "" {
+			links[name] = f.Link
+		}
+	}
+	tree := map[string]File{}
+	for _, f := range files {
+		resolve := rootfs.ResolveParent
+		if f.isDir() {
+			resolve = rootfs.Resolve
+		}
+		name, err := resolve(f.Path, link)
+		if err != nil {
+			return nil, err
+		}
+		if other, there := tree[name]; there && !(other.isDir() && f.isDir()) {
+			return nil, fmt.Errorf("file %q is listed twice", f.Path)
+		}
+		if f.Path = name; name != "/" {
+			tree[name] = f
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(tree)) {
+		for dir := path.Dir(name); dir != "/"; dir = path.Dir(dir) {
+			if parent, there := tree[dir]; !there {
+				tree[dir] = File{Path: dir, Mode: fs.ModeDir}
+			} else if !parent.isDir() {
+				return nil, fmt.Errorf("file %q: %s is also listed as a file", name, dir)
+			}
+		}
+	}
+	return byPath(slices.Collect(maps.Values(tree))), nil
+}
+
+// writeImage writes an image's file system as a tar archive. The same files give the same bytes.
+func writeImage(out io.Writer, files []File) error {
+	files, err := arrange(files)
+	if err != nil {
+		return err
+	}
+	return writeFiles(out, files)
+}
+
+// filesTar returns an archive of files to add to a container. It has no entries for their parents,
+// which keep the modes and owners that they have in the image.
+func filesTar(files []File) ([]byte, error) {
+	var out bytes.Buffer
+	err := writeFiles(&out, files)
+	return out.Bytes(), err
+}
+
+func writeFiles(out io.Writer, files []File) error {
+	w := tar.NewWriter(out)
+	written := map[string]string{} // the first name of each Source with hard links
+	for _, f := range files {
+		h := &tar.Header{Typeflag: tar.TypeReg, Name: path.Join("/", f.Path)[1:], Mode: f.mode(), Uid: f.UID, Gid: f.GID}
+		switch {
+		case f.Link != "":
+			h.Typeflag, h.Linkname = tar.TypeSymlink, f.Link
+		case f.isDir():
+			h.Typeflag, h.Name = tar.TypeDir, h.Name+"/"
+		case f.HardLink && written[f.Source] != "":
+			h.Typeflag, h.Linkname = tar.TypeLink, written[f.Source]
+		case f.HardLink && f.fromSource():
+			written[f.Source] = h.Name
+		}
+		if err := writeFile(w, h, f); err != nil {
+			return fmt.Errorf("file %q: %w", f.Path, err)
+		}
+	}
+	return w.Close()
+}
+
+func writeFile(w *tar.Writer, h *tar.Header, f File) error {
+	if h.Typeflag != tar.TypeReg {
+		return w.WriteHeader(h)
+	}
+	content, size, err := f.open()
+	if err != nil {
+		return err
+	}
+	defer content.Close()
+	h.Size = size
+	if err := w.WriteHeader(h); err != nil {
+		return err
+	}
+	n, err := io.Copy(w, content)
+	if errors.Is(err, tar.ErrWriteTooLong) || err == nil && n != size {
+		return fmt.Errorf("%s changed while it was read", f.Source)
+	}
+	return err
+}
+
+// open returns the file's content and its size, without holding a Source in memory.
+func (f File) open() (io.ReadCloser, int64, error) {
+	if f.fromSource() {
+		if info, err := os.Stat(f.Source); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
+			file, err := os.Open(f.Source)
+			return file, info.Size(), err
+		}
+	}
+	data, err := f.Content()
+	return io.NopCloser(bytes.NewReader(data)), int64(len(data)), err
+}
+
+// stream passes what write produces to read. A failure of write is reported in preference.
+func stream(write func(io.Writer) error, read func(io.Reader) error) error {
+	r, w := io.Pipe()
+	written := make(chan error, 1)
+	go func() {
+		err := write(w)
+		w.CloseWithError(err)
+		written <- err
+	}()
+	err := read(r)
+	r.Close()
+	if writeErr := <-written; writeErr != nil && !errors.Is(writeErr, io.ErrClosedPipe) {
+		return writeErr
+	}
+	return err
+}
