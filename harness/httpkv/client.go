@@ -2,6 +2,7 @@ package httpkv
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -52,6 +53,26 @@ func (a API) Leader(ctx context.Context, addr, path string) (int, error) {
 	return node, nil
 }
 
+// Do sends a request to the node at addr, at most once and without replacing placeholders. It returns
+// a field of the response, named as in [API.Value], or an error unless the status means [Done].
+func (a API) Do(ctx context.Context, addr string, r Request, field string) (string, error) {
+	c := &client{a, addr, httponce.NewTransport()}
+	defer c.Close()
+	q, err := r.build(ctx, c)
+	if err != nil {
+		return "", harness.Definite(err)
+	}
+	httponce.NoRepeat(q)
+	response, err := c.do(q)
+	if err == nil {
+		err = response.err()
+	}
+	if err != nil {
+		return "", err
+	}
+	return response.text(field)
+}
+
 // client is a kv.Store.
 type client struct {
 	api       API // complete
@@ -89,7 +110,20 @@ func (c *client) Get(ctx context.Context, key string) (string, error) {
 	if a.meaning != Done {
 		return "", a.err()
 	}
-	return a.text(c.api.Value)
+	return c.value(a, c.api.Value)
+}
+
+// value returns the stored value at a place of an answer.
+func (c *client) value(a *answer, place string) (string, error) {
+	text, err := a.text(place)
+	if err != nil || !c.api.Base64 {
+		return text, err
+	}
+	decoded, err := base64.StdEncoding.DecodeString(text)
+	if err != nil {
+		return "", fmt.Errorf("%s: the value %q is not base64: %w", a.request, text, err)
+	}
+	return string(decoded), nil
 }
 
 func (c *client) Put(ctx context.Context, key, value string) error {
@@ -101,6 +135,9 @@ func (c *client) Put(ctx context.Context, key, value string) error {
 }
 
 func (c *client) Delete(ctx context.Context, key string) error {
+	if c.api.Delete == (Request{}) {
+		return harness.Definite(errors.New("httpkv: the store has no request that deletes a key"))
+	}
 	a, err := c.change(ctx, c.api.Delete, key, "", "")
 	if err != nil || a.meaning == Absent {
 		return err
@@ -124,7 +161,7 @@ func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, s
 		switch said, err := a.text(c.api.Swapped); {
 		case err != nil:
 			return false, "", err
-		case said == "false":
+		case said == "false", said == "" && c.api.OmitsEmpty:
 			a.meaning = Mismatch
 		case said != "true":
 			return false, "", fmt.Errorf("%s: the answer says %q for %s: want true or false", a.request, said, c.api.Swapped)
@@ -136,7 +173,7 @@ func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, s
 	case c.api.Seen == "":
 		return false, kv.Untold, nil
 	}
-	seen, err = a.text(c.api.Seen)
+	seen, err = c.value(a, c.api.Seen)
 	return false, seen, harness.Definite(err)
 }
 
@@ -171,7 +208,7 @@ func (c *client) do(r *http.Request) (*answer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: the answer broke off: %w", request, err)
 	}
-	return &answer{request, resp.Status, c.api.meaning(resp.StatusCode), body}, nil
+	return &answer{request, resp.Status, c.api.meaning(resp.StatusCode), body, c.api.OmitsEmpty}, nil
 }
 
 // answer is what a node has answered.
@@ -179,6 +216,7 @@ type answer struct {
 	request, status string
 	meaning         Meaning
 	body            []byte
+	omitsEmpty      bool
 }
 
 // err returns nil if the operation was done, and otherwise what is known.
@@ -198,15 +236,31 @@ func (a *answer) text(place string) (string, error) {
 	at := json.RawMessage(a.body)
 	if place != "" && place != "." {
 		for name := range strings.SplitSeq(place, ".") {
-			var object map[string]json.RawMessage
-			if err := json.Unmarshal(at, &object); err != nil {
+			object, err := members(at)
+			if err != nil {
 				return "", fmt.Errorf("%s: the answer %q has no %s: %w", a.request, a.body, place, err)
 			}
 			var ok bool
-			if at, ok = object[name]; !ok {
+			if at, ok = object[name]; !ok && a.omitsEmpty {
+				return "", nil
+			} else if !ok {
 				return "", fmt.Errorf("%s: the answer %q has no %s", a.request, a.body, place)
 			}
 		}
 	}
 	return plain(at), nil
+}
+
+// members returns the fields of a JSON object, or the elements of an array by their index.
+func members(raw json.RawMessage) (map[string]json.RawMessage, error) {
+	object := map[string]json.RawMessage{}
+	var array []json.RawMessage
+	if json.Unmarshal(raw, &array) != nil {
+		err := json.Unmarshal(raw, &object)
+		return object, err
+	}
+	for i, element := range array {
+		object[strconv.Itoa(i)] = element
+	}
+	return object, nil
 }

@@ -9,6 +9,8 @@
 package httpkv
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -47,7 +49,7 @@ type API struct {
 	Header http.Header
 
 	// Value is where the answer to a read has the value: the name of a field of a
-	// JSON object, or several with dots between them such as "node.value". ""
+	// JSON object, or a path such as "node.value" or "kvs.0.value". ""
 	// means the whole body. A JSON string counts as its text. Null and an empty
 	// text mean that the key is absent.
 	Value string
@@ -59,6 +61,17 @@ type API struct {
 	Seen string
 	// Status says what a status means where it is not the usual, see [Meaning].
 	Status map[int]Meaning
+	// OmitsEmpty means that responses omit empty and false fields, as JSON made from Protocol Buffers
+	// does. Otherwise a missing field is an error.
+	OmitsEmpty bool
+	// Base64 means that keys and values are encoded in base64, in bodies and in responses.
+	Base64 bool
+
+	// Exact means that a request that is set is complete, and takes no fields from another one. An empty
+	// Delete then means that the store cannot delete.
+	Exact bool
+	// Sending, if not nil, is called before each request, with the placeholders replaced.
+	Sending func(context.Context, Request)
 }
 
 // Request is one request. In Path and Body {key}, {value} and {old} stand for the
@@ -123,6 +136,10 @@ func (a *API) meaning(status int) Meaning {
 // complete returns the API with its defaults filled in, or an error that says what
 // is missing.
 func (a API) complete() (API, error) {
+	if a.Exact {
+		a.Create = cmp.Or(a.Create, a.CAS)
+		return a, errors.Join(a.Read.check("Read", "{key}"), a.Write.check("Write", "{key}", "{value}"))
+	}
 	if a.Path == "" {
 		a.Path = "/kv/{key}"
 	}

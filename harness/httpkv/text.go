@@ -2,7 +2,9 @@ package httpkv
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -13,9 +15,13 @@ import (
 // fill returns the request with the words in it replaced, see Request.
 func (r Request) fill(ctx context.Context, c *client, key, old, value string) (*http.Request, error) {
 	path, query, asks := strings.Cut(r.Path, "?")
-	target := "http://" + c.addr + escape(path, url.PathEscape, key, old, value)
+	target := escape(path, url.PathEscape, key, old, value)
 	if asks {
 		target += "?" + escape(query, url.QueryEscape, key, old, value)
+	}
+	if c.api.Base64 {
+		encode := base64.StdEncoding.EncodeToString
+		key, old, value = encode([]byte(key)), encode([]byte(old)), encode([]byte(value))
 	}
 	expected, quoted := old, quote(old)
 	if old == "" {
@@ -26,15 +32,24 @@ func (r Request) fill(ctx context.Context, c *client, key, old, value string) (*
 		`"{value}"`, quote(value), "{value}", value,
 		`"{old}"`, quoted, "{old}", expected,
 	).Replace(r.Body)
-	q, err := http.NewRequestWithContext(ctx, r.Method, target, strings.NewReader(body))
+	return Request{r.Method, target, body}.build(ctx, c)
+}
+
+// build returns the request as it is written.
+func (r Request) build(ctx context.Context, c *client) (*http.Request, error) {
+	q, err := http.NewRequestWithContext(ctx, r.Method, "http://"+c.addr+r.Path, strings.NewReader(r.Body))
 	if err != nil {
 		return nil, fmt.Errorf("httpkv: %s %s is not a valid request: %w", r.Method, r.Path, err)
 	}
 	if c.api.Header != nil {
 		q.Header = c.api.Header.Clone()
 	}
-	if q.Header.Get("Content-Type") == "" && body != "" {
+	if q.Header.Get("Content-Type") == "" && r.Body != "" {
 		q.Header.Set("Content-Type", "application/json")
+	}
+	q.Host = cmp.Or(q.Header.Get("Host"), q.Host)
+	if c.api.Sending != nil {
+		c.api.Sending(ctx, r)
 	}
 	return q, nil
 }
