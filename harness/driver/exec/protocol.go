@@ -1,0 +1,169 @@
+package exec
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+)
+
+// protocolVersion changes only if existing clients would break. Fields may be added without it.
+const protocolVersion = 1
+
+// maxLine is the size limit of a reply.
+const maxLine = 16 << 20
+
+// A request is one line to the client. Which fields it has depends on Op.
+type request struct {
+	ID        int    `json:"id"`
+	Op        string `json:"op"`
+	TimeoutMS int64  `json:"timeout_ms,omitempty"`
+
+	Protocol int             `json:"protocol,omitempty"`
+	Node     *int            `json:"node,omitempty"`
+	Nodes    []address       `json:"nodes,omitempty"`
+	Key      string          `json:"key,omitempty"`
+	Old      json.RawMessage `json:"old,omitempty"` // null expects an absent key
+	Value    string          `json:"value,omitempty"`
+	Steps    []step          `json:"steps,omitempty"`
+	Keys     []string        `json:"keys,omitempty"`
+	Text     string          `json:"text,omitempty"`
+}
+
+// address describes a node to the client.
+type address struct {
+	Name   string `json:"name"`
+	IP     string `json:"ip"`
+	Host   string `json:"host"`
+	Port   int    `json:"port"`
+	Role   string `json:"role"`
+	Serves bool   `json:"serves"`
+}
+
+// A step is a micro-operation of a transaction.
+type step struct {
+	Op    string `json:"op"`
+	Key   string `json:"key"`
+	Value string `json:"value,omitempty"`
+}
+
+// A reply is one line from the client.
+type reply struct {
+	ID     *int   `json:"id"`
+	Status string `json:"status"`
+	Error  string `json:"error"`
+
+	Protocol int      `json:"protocol"`
+	Value    value    `json:"value"`
+	Values   []value  `json:"values"`
+	Swapped  *bool    `json:"swapped"`
+	Leader   *int     `json:"leader"`
+	Node     *int     `json:"node"`
+	Sent     []string `json:"sent"`
+}
+
+// A value is a stored value in the text form of package kv. A client may send it as a string, a
+// number, or an array of those. The text of null is empty.
+type value struct {
+	text  string
+	given bool
+}
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (v *value) UnmarshalJSON(raw []byte) error {
+	var decoded any
+	decoder := json.NewDecoder(bytes.NewReader(raw))
+	decoder.UseNumber()
+	if err := decoder.Decode(&decoded); err != nil {
+		return err
+	}
+	*v = value{given: true}
+	switch x := decoded.(type) {
+	case nil:
+	case string:
+		v.text = cmp.Or(x, `""`) // an empty string is garbage, not an absent key
+	case json.Number:
+		v.text = x.String()
+	case []any:
+		text := []byte{'['}
+		for i, element := range x {
+			switch element.(type) {
+			case string, json.Number:
+			default:
+				return errors.New("the elements of a list must be strings or numbers")
+			}
+			if i > 0 {
+				text = append(text, ',')
+			}
+			text = fmt.Append(text, element)
+		}
+		v.text = string(text) + "]"
+	default:
+		return errors.New("a value must be a string, a number, an array or null")
+	}
+	return nil
+}
+
+// parseReply reads the reply to a request. An error means that the line violates the protocol.
+func parseReply(line []byte, q *request) (*reply, error) {
+	r := new(reply)
+	err := json.Unmarshal(line, r)
+	if syntax := new(json.SyntaxError); errors.As(err, &syntax) {
+		err = errors.New("it is not JSON (write logs to standard error)")
+	}
+	if err == nil {
+		err = r.check(q)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("answered %s with %q: %s", q.Op, textfmt.Clip(string(line[:min(len(line), 1000)]), 200), textfmt.Clip(err.Error(), 200))
+	}
+	return r, nil
+}
+
+// check verifies that the reply belongs to the request and is complete. A missing result is never
+// read as an absent key, since that would report a violation that did not happen.
+func (r *reply) check(q *request) error {
+	switch {
+	case r.ID == nil || *r.ID != q.ID:
+		return fmt.Errorf(`want the "id" of the request, %d`, q.ID)
+	case r.Status == "fail", r.Status == "unknown":
+		return nil
+	case r.Status != "ok":
+		return errors.New(`want the "status" ok, fail or unknown`)
+	}
+	switch q.Op {
+	case "hello":
+		if r.Protocol != protocolVersion {
+			return fmt.Errorf(`want "protocol": %d`, protocolVersion)
+		}
+	case "get", "version":
+		if !r.Value.given {
+			return errors.New(`want a "value", which may be null`)
+		}
+	case "cas":
+		if r.Swapped == nil {
+			return errors.New(`want "swapped": true or false`)
+		}
+	case "txn", "inspect":
+		if want := len(q.Steps) + len(q.Keys); len(r.Values) != want {
+			return fmt.Errorf(`want %d "values", got %d`, want, len(r.Values))
+		}
+	}
+	return nil
+}
+
+// err returns the outcome that the reply reports.
+func (r *reply) err(op string) error {
+	if r.Status == "ok" {
+		return nil
+	}
+	err := fmt.Errorf("%s: %s", op, textfmt.Clip(cmp.Or(r.Error, "the client reports the status "+r.Status), 1000))
+	if r.Status == "fail" {
+		return harness.Definite(err)
+	}
+	return err
+}

@@ -1,0 +1,152 @@
+package http
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/httpkv"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+)
+
+// at returns the API for requests to a node.
+func (d Driver) at(node int) (httpkv.API, error) {
+	a, err := d.api()
+	if err != nil {
+		return a, kvdriver.Permanent(fmt.Errorf("http driver: %w", err))
+	}
+	a.Exact = true
+	a.Sending = func(ctx context.Context, r httpkv.Request) {
+		harness.Sent(ctx, node, strings.TrimSpace(r.Method+" "+r.Path+" "+r.Body))
+	}
+	return a, nil
+}
+
+// Open implements [driver.Driver].
+func (d Driver) Open(_ context.Context, c driver.Cluster, node int) (harness.Client, error) {
+	a, err := d.at(node)
+	if err != nil {
+		return nil, err
+	}
+	opened, err := a.Open(c[node].Addr)
+	if err != nil {
+		return nil, kvdriver.Permanent(err)
+	}
+	return client{opened.(store), node}, nil
+}
+
+// store is a client that is also a workloads.KV.
+type store interface {
+	harness.Client
+	Get(ctx context.Context, key string) (string, error)
+	Put(ctx context.Context, key, value string) error
+	CAS(ctx context.Context, key, old, value string) (bool, error)
+}
+
+type client struct {
+	store
+	node int
+}
+
+// Invoke implements [harness.Client]. Redirects are not followed, so the client's node responds.
+func (c client) Invoke(ctx context.Context, key string, op *history.Op) error {
+	op.ServedBy(c.node)
+	return c.store.Invoke(ctx, key, op)
+}
+
+// Ready implements [driver.Driver]. A node that serves no clients only has to accept a connection.
+func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
+	a, err := d.at(node)
+	switch {
+	case err != nil:
+		return err
+	case !c[node].Serves:
+		return kvdriver.Listens(ctx, c[node])
+	case d.ReadyRequest == "":
+		return a.Ready(ctx, c[node].Addr)
+	}
+	_, err = d.Query(ctx, c, node, d.ReadyRequest)
+	return err
+}
+
+// Setup implements [driver.Driver]. A key-value store needs none.
+func (Driver) Setup(context.Context, driver.Cluster) error { return nil }
+
+// Inspect implements [driver.Driver].
+func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []string) ([]harness.Replica, error) {
+	a, err := d.at(node)
+	if err != nil {
+		return nil, err
+	}
+	return a.Inspect(ctx, c[node].Addr, keys)
+}
+
+// Query implements [driver.Querier]. It returns the body, or an error unless the status means done.
+func (d Driver) Query(ctx context.Context, c driver.Cluster, node int, request string) (string, error) {
+	return d.ask(ctx, c, node, request, "")
+}
+
+func (d Driver) ask(ctx context.Context, c driver.Cluster, node int, request, field string) (string, error) {
+	a, err := d.at(node)
+	if err != nil {
+		return "", err
+	}
+	r, err := parseRequest(request)
+	if err != nil {
+		return "", kvdriver.Permanent(fmt.Errorf("http driver: %w", err))
+	}
+	return a.Do(ctx, c[node].Addr, r, field)
+}
+
+// Version implements [driver.Versioned].
+func (d Driver) Version(ctx context.Context, c driver.Cluster, node int) (string, error) {
+	if d.VersionRequest == "" || !c[node].Serves {
+		return "", errors.ErrUnsupported
+	}
+	return d.Query(ctx, c, node, d.VersionRequest)
+}
+
+// Leader implements [driver.Leader].
+func (d Driver) Leader(ctx context.Context, c driver.Cluster, node int) (int, error) {
+	l := d.FindLeader
+	if l.Request == "" {
+		return -1, kvdriver.Permanent(errors.New("http driver: leader.request is not set"))
+	}
+	answer, err := d.ask(ctx, c, node, l.Request, l.Field)
+	switch {
+	case err != nil || answer == "":
+		return -1, err
+	case len(l.IDs) > 0:
+		if leader := slices.Index(l.IDs, answer); leader < len(c) {
+			return leader, nil
+		}
+		return -1, nil
+	}
+	if leader := c.Find(host(answer)); leader >= 0 {
+		return leader, nil
+	}
+	if leader, err := strconv.Atoi(answer); err == nil && leader < len(c) {
+		return max(leader, -1), nil
+	}
+	return -1, fmt.Errorf("n%d reports the leader %q, which is not a node: set leader.field or leader.ids", node, textfmt.Clip(answer, 100))
+}
+
+// host returns the host of a URL or of host:port, and any other text unchanged.
+func host(text string) string {
+	if u, err := url.Parse(text); err == nil && u.Host != "" {
+		return u.Hostname()
+	}
+	if h, _, err := net.SplitHostPort(text); err == nil {
+		return h
+	}
+	return text
+}

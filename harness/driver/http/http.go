@@ -1,0 +1,145 @@
+// Package http is the driver for key-value stores with an HTTP API. It declares an [httpkv.API] in
+// options, and that package decides which errors are definite.
+//
+// A request is one string: a method, a path, and optionally a body.
+//
+//	POST /cas/{key} {"expect": {old}, "value": "{value}"}
+//
+// {key}, {value} and {old} are escaped in the path. In the body a value is a JSON number or array, or
+// a JSON string if the placeholder is in quotes.
+//
+// A field of a JSON response is named by a path with dots, such as node.value or kvs.0.value.
+package http
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+)
+
+// Driver holds the options. The zero value uses GET, PUT and DELETE on /kv/{key}.
+type Driver struct {
+	// Read is the request that reads a key. The default is "GET /kv/{key}".
+	Read string `yaml:"read"`
+	// Write is the request that writes a key. The default is PUT on the path of read. If it has no
+	// {value}, the value is the body.
+	Write string `yaml:"write"`
+	// Delete is the request that deletes a key, or "none". The default is DELETE on the path of read,
+	// if read is a GET.
+	Delete string `yaml:"delete"`
+	// CAS is the request of a compare-and-set, with {old} and {value}. Empty means that there is none.
+	CAS string `yaml:"cas"`
+	// Create is the request of a compare-and-set that expects an absent key. The default is cas, with
+	// null for {old}.
+	Create string `yaml:"create"`
+	// Local is the request that reads a key from the node's own state, without asking other nodes.
+	// Without it, replicas are not compared.
+	Local string `yaml:"local"`
+
+	// Value is the field that has the value in the response to a read. Empty means the whole body.
+	Value string `yaml:"value"`
+	// Swapped is the field that is true if a compare-and-set succeeded. Empty means that the status
+	// says so.
+	Swapped string `yaml:"swapped"`
+	// Seen is the field that has the key's value in the response to a failed compare-and-set, or "."
+	// for the whole body. Empty means that the response does not have it.
+	Seen string `yaml:"seen"`
+	// OmitsEmpty means that responses omit empty and false fields, as JSON made from Protocol Buffers
+	// does. Otherwise a missing field is an error.
+	OmitsEmpty bool `yaml:"omits-empty"`
+	// Base64 means that keys and values are encoded in base64, in bodies and in responses.
+	Base64 bool `yaml:"base64"`
+	// Status overrides what status codes mean.
+	Status Status `yaml:"status"`
+
+	// Headers are sent with every request. Content-Type is application/json by default.
+	Headers map[string]string `yaml:"headers"`
+	// SecretHeaders are headers whose values must not be saved, such as Authorization.
+	SecretHeaders map[string]string `yaml:"secret-headers" secret:"true"`
+
+	// ReadyRequest is a request, or a path to GET, that succeeds when a node is ready. The default is a read.
+	ReadyRequest string `yaml:"ready"`
+	// FindLeader says how to ask a node for the leader, so that faults can target it.
+	FindLeader Leader `yaml:"leader"`
+	// VersionRequest is a request, or a path to GET, whose response is saved as the node's version.
+	VersionRequest string `yaml:"version"`
+}
+
+// Status lists status codes by their meaning. A code that is not listed keeps its default.
+type Status struct {
+	// Done means that the operation took effect. By default these are all 2xx codes.
+	Done []int `yaml:"done"`
+	// Unchanged means that the operation did not take effect and never will. By default these are 307,
+	// 308 and the 4xx codes other than 408.
+	Unchanged []int `yaml:"unchanged"`
+	// Absent means that the key has no value. The default is 404.
+	Absent []int `yaml:"absent"`
+	// Mismatch means that a compare-and-set found a different value. The defaults are 409 and 412.
+	Mismatch []int `yaml:"mismatch"`
+	// Unknown means that the operation may have taken effect, or may still do so. By default these are
+	// all other codes, including 503.
+	Unknown []int `yaml:"unknown"`
+}
+
+// Leader says how to ask a node for the leader.
+type Leader struct {
+	// Request is a request, or a path to GET, whose response names the leader: by host name, address
+	// or URL, or by its number from 0. An empty answer means that there is no leader.
+	Request string `yaml:"request"`
+	// Field is the field that names the leader. Empty means the whole body.
+	Field string `yaml:"field"`
+	// IDs lists the store's own identifiers of the nodes, in order, if it reports those. Any other
+	// answer then means that there is no leader.
+	IDs []string `yaml:"ids"`
+}
+
+var _ interface {
+	driver.Driver
+	driver.Leader
+	driver.Querier
+	driver.Versioned
+} = Driver{}
+
+// Describe implements [driver.Driver].
+func (d Driver) Describe() (driver.Info, error) {
+	api, err := d.api()
+	if err == nil {
+		err = d.checkProbes()
+	}
+	if err != nil {
+		return driver.Info{}, fmt.Errorf("http driver: %w", err)
+	}
+	info := driver.Info{
+		Name: "http", Workloads: kvdriver.Workloads(d.CAS != "", false),
+		CAS: d.CAS != "", Deletes: api.Delete.Method != "", Inspects: d.Local != "", Leads: d.FindLeader.Request != "",
+	}
+	for _, name := range slices.Sorted(maps.Keys(d.SecretHeaders)) {
+		value := d.SecretHeaders[name]
+		if value != "" {
+			info.Secrets = append(info.Secrets, value)
+		}
+		// The token of "Bearer TOKEN" may appear alone, as in a server's arguments.
+		if _, token, _ := strings.Cut(value, " "); token != "" {
+			info.Secrets = append(info.Secrets, token)
+		}
+	}
+	return info, nil
+}
+
+// checkProbes validates the requests that are not operations.
+func (d Driver) checkProbes() error {
+	if d.FindLeader.Request == "" && (d.FindLeader.Field != "" || d.FindLeader.IDs != nil) {
+		return errors.New("leader needs a request")
+	}
+	for _, option := range [][2]string{{"ready", d.ReadyRequest}, {"leader.request", d.FindLeader.Request}, {"version", d.VersionRequest}} {
+		if _, err := parseRequest(option[1]); err != nil && option[1] != "" {
+			return fmt.Errorf("%s: %w", option[0], err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,182 @@
+package redis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	redigo "github.com/gomodule/redigo/redis"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/driver"
+)
+
+// Open implements [driver.Driver].
+func (d Driver) Open(ctx context.Context, c driver.Cluster, node int) (harness.Client, error) {
+	if err := d.checkCluster(c); err != nil {
+		return nil, err
+	}
+	cl := &client{driver: d, cluster: c, node: node}
+	if err := cl.read(ctx, func(*conn) error { return nil }); err != nil {
+		return nil, err
+	}
+	return cl, nil
+}
+
+// client is a kv.Store. It connects on demand, and keeps a connection until a command on it fails.
+// It therefore stays with a deposed primary that still accepts changes, as applications do.
+type client struct {
+	driver       Driver
+	cluster      driver.Cluster
+	node         int
+	primary, own *conn
+	last         *conn // used by the current operation
+}
+
+func (c *client) Close() error {
+	c.primary.close()
+	c.own.close()
+	return nil
+}
+
+// use calls f with a connection to the primary or to the client's own node.
+func (c *client) use(ctx context.Context, primary bool, f func(*conn) error) (err error) {
+	cn, connect := &c.own, c.driver.dial
+	if primary && c.driver.topology() != standalone {
+		cn, connect = &c.primary, c.driver.dialPrimary
+	}
+	if *cn == nil {
+		if *cn, err = connect(ctx, c.cluster, c.node); err != nil {
+			return harness.Definite(err)
+		}
+	}
+	c.last = *cn
+	// A context that ended just after the reply has closed the socket too.
+	if err = f(*cn); err != nil && !errors.Is(err, errConflict) || ctx.Err() != nil {
+		(*cn).close()
+		*cn = nil
+	}
+	return err
+}
+
+// read calls f with the connection for reads. Its errors are definite.
+func (c *client) read(ctx context.Context, f func(*conn) error) error {
+	return harness.Definite(c.use(ctx, c.driver.Reads != readOwn, f))
+}
+
+// query sends a command that changes nothing.
+func (c *client) query(ctx context.Context, q command) (reply any, err error) {
+	err = c.read(ctx, func(cn *conn) (err error) {
+		reply, err = cn.do(ctx, q)
+		return err
+	})
+	return reply, err
+}
+
+// change sends a command to the primary, and waits for the replicas.
+func (c *client) change(ctx context.Context, q command) (reply any, err error) {
+	err = c.use(ctx, true, func(cn *conn) (err error) {
+		if reply, err = cn.do(ctx, q); err != nil {
+			return err
+		}
+		return c.wait(ctx, cn)
+	})
+	return reply, err
+}
+
+// wait sends WAIT if it is enabled. The primary has applied the change, so no error is definite.
+func (c *client) wait(ctx context.Context, cn *conn) error {
+	w := c.driver.Wait
+	if w.Replicas == 0 {
+		return nil
+	}
+	got, err := redigo.Int(cn.do(ctx, cmd("WAIT", w.Replicas, (w.Timeout+time.Millisecond-1).Milliseconds())))
+	switch {
+	case err != nil:
+		return unsure("the primary applied the change, but waiting for replicas failed", err)
+	case got < w.Replicas:
+		return fmt.Errorf("n%d applied the change, but only %d of %d replicas acknowledged it", cn.node, got, w.Replicas)
+	}
+	return nil
+}
+
+func (c *client) Get(ctx context.Context, key string) (string, error) {
+	text, err := asText(c.query(ctx, cmd("GET", key)))
+	return text, harness.Definite(err)
+}
+
+func (c *client) Put(ctx context.Context, key, value string) error {
+	reply, err := c.change(ctx, cmd("SET", key, value))
+	if err == nil && reply == nil {
+		return errors.New("SET returned nil: want OK")
+	}
+	return err
+}
+
+func (c *client) Delete(ctx context.Context, key string) error {
+	_, err := c.change(ctx, cmd("DEL", key))
+	return err
+}
+
+// CAS implements workloads.KV.
+func (c *client) CAS(ctx context.Context, key, old, value string) (bool, error) {
+	done, _, err := c.Swap(ctx, key, old, value)
+	if errors.Is(err, errConflict) {
+		return false, nil // the workload reads the key again
+	}
+	return done && err == nil, err
+}
+
+func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, seen string, err error) {
+	swap := swapByScript
+	switch c.driver.Commands {
+	case noScripts:
+		swap = swapByWatch
+	case basic:
+		return false, "", harness.Definite(errors.New("a server with basic commands has no compare-and-set"))
+	}
+	err = c.use(ctx, true, func(cn *conn) (err error) {
+		if seen, err = swap(ctx, cn, key, old, value); err != nil || seen != old {
+			return err
+		}
+		return c.wait(ctx, cn)
+	})
+	return err == nil && seen == old, seen, err
+}
+
+// swapScript returns the value that the key had.
+const swapScript = `local v = redis.call('GET', KEYS[1]) ` +
+	`if v == (ARGV[1] ~= '' and ARGV[1]) then redis.call('SET', KEYS[1], ARGV[2]) end return v`
+
+// swapByScript sends the whole script each time, so that a restart causes no NOSCRIPT error.
+func swapByScript(ctx context.Context, cn *conn, key, old, value string) (seen string, err error) {
+	return asText(cn.do(ctx, cmd("EVAL", swapScript, 1, key, old, value)))
+}
+
+func swapByWatch(ctx context.Context, cn *conn, key, old, value string) (seen string, err error) {
+	if _, err = cn.do(ctx, cmd("WATCH", key)); err == nil {
+		seen, err = asText(cn.do(ctx, cmd("GET", key)))
+	}
+	if err == nil && seen != old {
+		_, err = cn.do(ctx, cmd("UNWATCH"))
+	}
+	if err != nil || seen != old {
+		return seen, harness.Definite(err)
+	}
+	_, err = cn.multi(ctx, cmd("SET", key, value))
+	return seen, err
+}
+
+// asText converts a string reply, and returns "" for nil. No client writes an empty string, so one
+// that is stored is returned in quotes, which no checker accepts.
+func asText(reply any, err error) (string, error) {
+	if err != nil || reply == nil {
+		return "", err
+	}
+	text, err := redigo.String(reply, nil)
+	if err == nil && text == "" {
+		text = `""`
+	}
+	return text, err
+}

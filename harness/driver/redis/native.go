@@ -1,0 +1,103 @@
+package redis
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	redigo "github.com/gomodule/redigo/redis"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/kv"
+)
+
+// The workloads set, counter and append all use history.Add, and differ in the first letter of
+// their keys.
+func isSet(key string) bool     { return strings.HasPrefix(key, "s") }
+func isCounter(key string) bool { return strings.HasPrefix(key, "n") }
+
+// Invoke implements [harness.Client].
+func (c *client) Invoke(ctx context.Context, key string, op *history.Op) (err error) {
+	defer c.recordServer(op.ServedBy)()
+	switch arg := op.Arg.String(); {
+	case op.F == history.Add && isSet(key):
+		_, err = c.change(ctx, cmd("SADD", key, arg))
+	case op.F == history.Add && isCounter(key):
+		_, err = c.change(ctx, cmd("INCRBY", key, arg))
+	case op.F == history.Add, op.F == history.Enqueue, op.F == history.Push:
+		_, err = c.change(ctx, cmd("RPUSH", key, arg))
+	case op.F == history.Dequeue:
+		op.Out, err = asValue(c.change(ctx, cmd("LPOP", key)))
+	case op.F == history.Pop:
+		op.Out, err = asValue(c.change(ctx, cmd("RPOP", key)))
+	case op.F == history.Generate:
+		op.Out, err = asValue(c.change(ctx, cmd("INCR", key)))
+	default:
+		err = kv.New(c).Invoke(ctx, key, op)
+		if err == nil && op.F == history.Read && op.Out == history.Nil && isCounter(key) {
+			op.Out = 0
+		}
+	}
+	return err
+}
+
+// InvokeAll implements [harness.Lister].
+func (c *client) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {
+	if op.F != history.ReadAll {
+		return nil, harness.Definite(fmt.Errorf("the redis driver has no native %v", op.F))
+	}
+	defer c.recordServer(op.ServedBy)()
+	q := cmd("LRANGE", key, 0, -1)
+	if isSet(key) {
+		q = cmd("SMEMBERS", key)
+	}
+	list, err := asList(c.query(ctx, q))
+	if isSet(key) {
+		slices.Sort(list)
+	}
+	return list, harness.Definite(err)
+}
+
+// recordServer returns a function that reports the node to which commands have been sent since.
+func (c *client) recordServer(servedBy func(node int)) func() {
+	c.last = nil
+	return func() {
+		if c.last != nil {
+			servedBy(c.last.node)
+		}
+	}
+}
+
+// asValue converts a reply to a value: history.Nil for nil, and history.Garbage for what no client
+// has written.
+func asValue(reply any, err error) (history.Value, error) {
+	if n, ok := reply.(int64); ok && err == nil {
+		return history.Value(n), nil
+	}
+	text, err := asText(reply, err)
+	if text == "" {
+		return history.Nil, err
+	}
+	if value, err := kv.DecodeNumber(text); err == nil {
+		return value, nil
+	}
+	return history.Garbage, nil
+}
+
+// asList converts an array reply. Redis stores no empty list or set, so the result for one is nil.
+func asList(reply any, err error) (list history.List, _ error) {
+	elements, err := redigo.Values(reply, err)
+	if err != nil {
+		return nil, err
+	}
+	for _, element := range elements {
+		value, err := asValue(element, nil)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, value)
+	}
+	return list, nil
+}

@@ -1,0 +1,136 @@
+// Package redis is the driver for Redis, Valkey and other servers that speak RESP: standalone, as a
+// primary with replicas, or under Sentinel. Redis Cluster is not supported.
+//
+// Registers are strings. The workloads set, append, counter, queue, stack and unique-ids use Redis's
+// own sets, lists and INCRBY, and transactions use MULTI and EXEC.
+//
+// A change has failed only if it was never sent, or if the server rejected it with an error that is
+// raised before a command runs, such as READONLY. Every other error leaves its outcome unknown.
+package redis
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
+)
+
+// Driver holds the options. The zero value connects each client to its own node.
+type Driver struct {
+	// Topology says where changes go: to the client's own node (standalone, the default), to the
+	// primary that ROLE reports (replicas), or to the primary that a sentinel reports (sentinel).
+	Topology string `yaml:"topology" enum:"standalone,replicas,sentinel"`
+	// Sentinel describes the sentinels. Setting any of its options selects the topology sentinel.
+	Sentinel Sentinel `yaml:"sentinel"`
+	// Reads says where reads go: to the primary (the default), or to the client's own node.
+	Reads string `yaml:"reads" enum:"primary,own"`
+	// Wait makes clients send WAIT after each change.
+	Wait Wait `yaml:"wait"`
+	// Commands says what the server supports: all commands (the default), all but scripts, so that
+	// compare-and-set uses WATCH (no-scripts), or only GET, SET and DEL (basic).
+	Commands string `yaml:"commands" enum:"all,no-scripts,basic"`
+	// User is the ACL user. Empty means the default user.
+	User string `yaml:"user"`
+	// Password is sent with AUTH. Empty means no authentication.
+	Password string `yaml:"password" secret:"true"`
+}
+
+// Sentinel holds the options of the topology sentinel.
+type Sentinel struct {
+	// Role is the role whose nodes are the sentinels. The default is sentinel.
+	Role string `yaml:"role"`
+	// Master is the name under which the sentinels monitor the primary. The default is mymaster.
+	Master string `yaml:"master"`
+	// Password is the sentinels' own password, if they have one.
+	Password string `yaml:"password" secret:"true"`
+}
+
+// Wait holds the arguments of WAIT.
+type Wait struct {
+	// Replicas is how many replicas must acknowledge a change. With fewer acknowledgements its outcome
+	// is unknown. Zero disables WAIT.
+	Replicas int `yaml:"replicas"`
+	// Timeout limits the wait. Zero means until the operation times out.
+	Timeout time.Duration `yaml:"timeout"`
+}
+
+// The values of the options.
+const (
+	standalone = "standalone"
+	replicas   = "replicas"
+	sentinel   = "sentinel"
+
+	readPrimary = "primary"
+	readOwn     = "own"
+
+	allCommands = "all"
+	noScripts   = "no-scripts"
+	basic       = "basic"
+)
+
+var _ interface {
+	driver.Driver
+	driver.Leader
+	driver.Querier
+	driver.Versioned
+} = Driver{}
+
+// Describe implements [driver.Driver].
+func (d Driver) Describe() (driver.Info, error) {
+	if err := d.check(); err != nil {
+		return driver.Info{}, fmt.Errorf("redis driver: %w", err)
+	}
+	full := d.Commands != basic
+	info := driver.Info{
+		Name: "redis, " + d.topology(), Port: 6379, Workloads: kvdriver.Workloads(full, full),
+		CAS: full, Deletes: true, Inspects: true, Leads: d.topology() != standalone,
+		Secrets: slices.DeleteFunc([]string{d.Password, d.Sentinel.Password}, func(s string) bool { return s == "" }),
+	}
+	if full {
+		info.Native = []string{"set", "counter", "append", "queue", "stack", "unique-ids"}
+	}
+	if d.Reads == readOwn {
+		info.Name += ", reads from replicas"
+	}
+	if d.Wait.Replicas > 0 {
+		info.Name += fmt.Sprintf(", WAIT %d", d.Wait.Replicas)
+	}
+	return info, nil
+}
+
+func (d Driver) check() error {
+	switch {
+	case d.Sentinel != Sentinel{} && d.topology() != sentinel:
+		return fmt.Errorf("sentinel is set, but the topology is %s: omit one of them", d.Topology)
+	case d.Wait.Replicas < 0 || d.Wait.Timeout < 0:
+		return errors.New("wait.replicas and wait.timeout must not be negative")
+	case d.Wait.Replicas == 0 && d.Wait.Timeout > 0:
+		return errors.New("wait.timeout has no effect without wait.replicas")
+	case d.Commands == basic && (d.topology() != standalone || d.Wait.Replicas > 0):
+		return errors.New("a server with basic commands has neither ROLE nor WAIT: use the topology standalone, without wait")
+	case d.User != "" && d.Password == "":
+		return errors.New("user needs a password")
+	}
+	return errors.Join(
+		kvdriver.CheckEnum("topology", d.Topology, standalone, replicas, sentinel),
+		kvdriver.CheckEnum("reads", d.Reads, readPrimary, readOwn),
+		kvdriver.CheckEnum("commands", d.Commands, allCommands, noScripts, basic))
+}
+
+func (d Driver) topology() string {
+	if d.Sentinel != (Sentinel{}) {
+		return cmp.Or(d.Topology, sentinel)
+	}
+	return cmp.Or(d.Topology, standalone)
+}
+
+func (d Driver) sentinelRole() string { return cmp.Or(d.Sentinel.Role, "sentinel") }
+func (d Driver) master() string       { return cmp.Or(d.Sentinel.Master, "mymaster") }
+
+func (d Driver) isSentinel(n driver.Node) bool {
+	return d.topology() == sentinel && n.Role == d.sentinelRole()
+}
