@@ -64,7 +64,7 @@ func (d Driver) open(ctx context.Context, c driver.Cluster, node int) (*client, 
 		d.release(p, nil)
 		return nil, err
 	}
-	return &client{driver: d, process: p, node: node, nodes: len(c)}, nil
+	return &client{driver: d, process: p, cluster: c, node: node}, nil
 }
 
 // permanentIfViolated marks a protocol violation as permanent if the program has never answered that
@@ -91,10 +91,11 @@ func addresses(c driver.Cluster) []address {
 
 // client is a kv.Store on a process that has opened a connection.
 type client struct {
-	driver      Driver
-	process     *process // nil once the client is closed
-	node, nodes int
-	server      int // the node that served the last request
+	driver  Driver
+	cluster driver.Cluster
+	node    int
+	process *process // nil while there is no connection
+	server  int      // the node that served the last request
 }
 
 func (c *client) Close() error {
@@ -110,16 +111,30 @@ func (c *client) Close() error {
 	return nil
 }
 
-// do performs a request and records it.
+// do performs a request. It replaces the connection after an unknown outcome, because a late response
+// could be mistaken for the next one. The run itself does that only after a change.
 func (c *client) do(ctx context.Context, q request) (*reply, error) {
 	c.server = c.node
 	if c.process == nil {
-		return nil, harness.Definite(errors.New("the client is closed"))
+		fresh, err := c.driver.open(ctx, c.cluster, c.node)
+		if err != nil {
+			return nil, harness.Definite(err)
+		}
+		c.process = fresh.process
 	}
+	r, err := c.send(ctx, q)
+	if err != nil && (r == nil || !harness.IsDefinite(err)) {
+		c.Close()
+	}
+	return r, err
+}
+
+// send sends a request and records it.
+func (c *client) send(ctx context.Context, q request) (*reply, error) {
 	r, err := c.process.call(ctx, q)
 	if err == nil && r.Node != nil {
-		if *r.Node < 0 || *r.Node >= c.nodes {
-			err = violation{q.Op, c.process.abort(fmt.Errorf(`answered %s with the "node" %d: want 0 to %d`, q.Op, *r.Node, c.nodes-1))}
+		if *r.Node < 0 || *r.Node >= len(c.cluster) {
+			err = violation{q.Op, c.process.abort(fmt.Errorf(`answered %s with the "node" %d: want 0 to %d`, q.Op, *r.Node, len(c.cluster)-1))}
 		} else {
 			c.server = *r.Node
 		}

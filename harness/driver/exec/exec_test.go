@@ -83,13 +83,25 @@ func TestViolationIsIndefiniteAndEndsTheProcess(t *testing.T) {
 	} {
 		d, _ := fake(t, script{"put": behavior})
 		c := open(t, d)
+		p := c.process
 		err := c.Put(t.Context(), "k", "1")
 		require.ErrorContains(t, err, text)
 		assert.False(t, harness.IsDefinite(err), behavior)
-		<-c.process.exited
-		err = c.Put(t.Context(), "k", "2")
+		<-p.exited
+		_, err = p.call(t.Context(), request{Op: "put"})
 		assert.True(t, harness.IsDefinite(err), "nothing is sent to a process that has ended")
 		assert.ErrorContains(t, err, "working on put")
+	}
+}
+
+func TestUnknownReadReplacesTheConnection(t *testing.T) {
+	for status, requests := range map[string]int{"fail": 4, "unknown": 6} { // hello, open, get, [close, open,] put
+		d, _ := fake(t, script{"get": `"status": "` + status + `"`})
+		c := open(t, d)
+		_, err := c.Get(t.Context(), "k")
+		require.Error(t, err)
+		require.NoError(t, c.Put(t.Context(), "k", "1"))
+		assert.Equal(t, requests, c.process.lastID, status)
 	}
 }
 
