@@ -119,8 +119,9 @@ type Container struct {
 	DataDir string
 	// Files are added to the image's files before the first start, typically as configuration.
 	Files []File
-	// User is the process's user: "1000", or a name defined in the image. In an image built from Files,
-	// DataDir is then world-writable, and the files remain owned by root.
+	// User is the process's user: "1000", "1000:1000", or a name defined in the image. In an image built
+	// from Files, that user owns DataDir. If nodes with different users share the image and the
+	// DataDir, it is world-writable instead.
 	User string
 
 	// Mounts lists files and directories of the engine's host. Faults do not affect them.

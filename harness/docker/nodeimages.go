@@ -3,13 +3,18 @@
 package docker
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
 	"path"
 	"slices"
 	"strconv"
+
+	"github.com/moby/sys/user"
 )
 
 // A nodeImage is an image that the runtime has.
@@ -93,23 +98,60 @@ func (w *World) useImages(ctx context.Context, images map[string]Image) error {
 	return nil
 }
 
-// withDirectories adds to an image of files the directories that its nodes write to, unless it lists
-// them: /tmp, and each DataDir of a node with a User. A volume inherits owner and mode from the image.
+// withDirectories gives an image of files the directories that its nodes write to: /tmp, and each
+// DataDir of a node that is not root. A volume inherits its owner and mode from the image.
 func withDirectories(img Image, nodes []Container) Image {
 	if img.Ref != "" || len(img.Files) == 0 {
 		return img
 	}
-	img.Files = slices.Clone(img.Files)
-	add := func(f File) {
-		if !slices.ContainsFunc(img.Files, func(other File) bool { return other.Path == f.Path }) {
-			img.Files = append(img.Files, f)
-		}
+	var added []File
+	if _, listed := lastFile(img.Files, "/tmp"); !listed {
+		added = append(added, File{Path: "/tmp", Mode: fs.ModeDir | fs.ModeSticky | 0o777})
 	}
-	add(File{Path: "/tmp", Mode: fs.ModeDir | fs.ModeSticky | 0o777})
 	for _, c := range nodes {
-		if (c.User != "" || img.User != "") && c.DataDir != "" {
-			add(File{Path: path.Clean(c.DataDir), Mode: fs.ModeDir | 0o777})
+		name := cmp.Or(c.User, img.User)
+		if name == "" || c.DataDir == "" {
+			continue
+		}
+		// An unknown user is reported when the node starts.
+		u, err := findUser(name, slices.Concat(img.Files, c.Files))
+		if err != nil || u.Uid == 0 {
+			continue
+		}
+		dir := File{Path: path.Clean(c.DataDir), Mode: fs.ModeDir | 0o700, UID: u.Uid, GID: u.Gid}
+		if listed, ok := lastFile(img.Files, dir.Path); ok && listed.isDir() {
+			dir.Mode = listed.Mode | 0o700
+		}
+		switch other, ok := lastFile(added, dir.Path); {
+		case !ok:
+		case other.UID == dir.UID:
+			continue
+		default: // several users share it
+			dir = File{Path: dir.Path, Mode: other.Mode | 0o777}
+		}
+		added = append(added, dir)
+	}
+	img.Files = slices.Concat(img.Files, added) // the last entry for a directory counts
+	return img
+}
+
+func lastFile(files []File, name string) (File, bool) {
+	for _, f := range slices.Backward(files) {
+		if f.Path == name {
+			return f, true
 		}
 	}
-	return img
+	return File{}, false
+}
+
+// findUser resolves USER[:GROUP] as an engine would in a container with these files.
+func findUser(name string, files []File) (*user.ExecUser, error) {
+	passwd, _ := lastFile(files, "/etc/passwd") // a missing file is an empty one
+	group, _ := lastFile(files, "/etc/group")
+	users, usersErr := passwd.Content()
+	groups, groupsErr := group.Content()
+	if err := errors.Join(usersErr, groupsErr); err != nil {
+		return nil, err
+	}
+	return user.GetExecUser(name, nil, bytes.NewReader(users), bytes.NewReader(groups))
 }

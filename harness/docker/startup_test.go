@@ -3,6 +3,7 @@
 package docker
 
 import (
+	"io/fs"
 	"strings"
 	"testing"
 
@@ -64,4 +65,23 @@ func TestVariantsApplyInOrder(t *testing.T) {
 	require.Equal(t, map[string]string{"A": "rescue", "B": "base"}, c.Env)
 	require.Equal(t, "base", n.run.Env["A"])
 	require.Equal(t, []string{"new", "old"}, imageNames(n))
+}
+
+func TestDataDirBelongsToTheUser(t *testing.T) {
+	img := withDirectories(Image{User: "db", Files: []File{
+		{Path: "/etc/passwd", Data: []byte("db:x:70:71::/:\n")},
+		{Path: "/listed", Mode: fs.ModeDir | 0o750},
+	}}, []Container{
+		{DataDir: "/named/"}, {DataDir: "/named", User: "70"}, {DataDir: "/listed", User: "5:6"},
+		{DataDir: "/shared", User: "1"}, {DataDir: "/shared", User: "2"}, {DataDir: "/shared", User: "1"},
+	})
+	for _, want := range []File{
+		{Path: "/tmp", Mode: fs.ModeDir | fs.ModeSticky | 0o777},
+		{Path: "/named", Mode: fs.ModeDir | 0o700, UID: 70, GID: 71},
+		{Path: "/listed", Mode: fs.ModeDir | 0o750, UID: 5, GID: 6},
+		{Path: "/shared", Mode: fs.ModeDir | 0o777},
+	} {
+		got, _ := lastFile(img.Files, want.Path)
+		require.Equal(t, want, got)
+	}
 }
