@@ -208,23 +208,32 @@ func (c *client) do(r *http.Request) (*answer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: the answer broke off: %w", request, err)
 	}
-	return &answer{request, resp.Status, c.api.meaning(resp.StatusCode), body, c.api.OmitsEmpty}, nil
+	return &answer{request, resp.Status, resp.StatusCode, c.api.meaning(resp.StatusCode), body, c.api.OmitsEmpty}, nil
 }
 
 // answer is what a node has answered.
 type answer struct {
 	request, status string
+	code            int
 	meaning         Meaning
 	body            []byte
 	omitsEmpty      bool
 }
+
+// StatusError is the error for a response whose status does not mean [Done].
+type StatusError struct {
+	Code int
+	text string
+}
+
+func (e *StatusError) Error() string { return e.text }
 
 // err returns nil if the operation was done, and otherwise what is known.
 func (a *answer) err() error {
 	if a.meaning == Done {
 		return nil
 	}
-	err := fmt.Errorf("%s: %s: %s", a.request, a.status, strings.TrimSpace(string(a.body)))
+	err := &StatusError{a.code, fmt.Sprintf("%s: %s: %s", a.request, a.status, strings.TrimSpace(string(a.body)))}
 	if a.meaning == Unknown {
 		return err
 	}

@@ -51,8 +51,8 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 
 // Setup implements [driver.Driver]. The request goes to the first node that serves clients.
 func (d Driver) Setup(ctx context.Context, c driver.Cluster) error {
-	if !d.supports("setup") {
-		return nil
+	if err := kvdriver.CheckUsable(ctx, d, c); err != nil || !d.supports("setup") {
+		return err
 	}
 	_, err := d.ask(ctx, c, c.Serving()[0], request{Op: "setup"})
 	return err

@@ -158,6 +158,7 @@ func TestClientThatCannotWorkIsAPermanentError(t *testing.T) {
 		err := d.Ready(t.Context(), cluster, 0)
 		assert.ErrorContains(t, err, text)
 		assert.ErrorIs(t, err, errors.ErrUnsupported, text)
+		assert.ErrorContains(t, d.Setup(t.Context(), cluster), text)
 	}
 
 	d, _ := fake(t, script{"hello": "gate"})

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -72,14 +73,20 @@ func (d Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 	case !c[node].Serves:
 		return kvdriver.Listens(ctx, c[node])
 	case d.ReadyRequest == "":
-		return a.Ready(ctx, c[node].Addr)
+		err = a.Ready(ctx, c[node].Addr)
+	default:
+		_, err = d.Query(ctx, c, node, d.ReadyRequest)
 	}
-	_, err = d.Query(ctx, c, node, d.ReadyRequest)
+	if status, ok := errors.AsType[*httpkv.StatusError](err); ok && (status.Code == http.StatusUnauthorized || status.Code == http.StatusMethodNotAllowed) {
+		return kvdriver.Permanent(fmt.Errorf("%w: check the driver's requests and headers", err))
+	}
 	return err
 }
 
-// Setup implements [driver.Driver]. A key-value store needs none.
-func (Driver) Setup(context.Context, driver.Cluster) error { return nil }
+// Setup implements [driver.Driver]. There is nothing to create.
+func (d Driver) Setup(ctx context.Context, c driver.Cluster) error {
+	return kvdriver.CheckUsable(ctx, d, c)
+}
 
 // Inspect implements [driver.Driver].
 func (d Driver) Inspect(ctx context.Context, c driver.Cluster, node int, keys []string) ([]harness.Replica, error) {

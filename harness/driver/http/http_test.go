@@ -133,6 +133,9 @@ func TestRequestsThatAreNotOperations(t *testing.T) {
 	assert.NoError(t, Driver{}.Ready(ctx, cluster, 1), "an absent key is an answer")
 	_, err = Driver{}.Inspect(ctx, cluster, 1, []string{"k"})
 	assert.ErrorIs(t, err, errors.ErrUnsupported)
+
+	cluster, _ = serve(t, 401, "")
+	assert.ErrorIs(t, d.Setup(ctx, cluster), errors.ErrUnsupported, "waiting does not supply credentials")
 }
 
 func TestDescribe(t *testing.T) {

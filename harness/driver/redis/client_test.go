@@ -143,7 +143,7 @@ func TestBasicServerGetsOnlyGetSetAndDel(t *testing.T) {
 		held, err := d.Inspect(ctx, cluster, 0, []string{"k", "none", "empty"})
 		require.NoError(t, err)
 		assert.Equal(t, []harness.Replica{{Present: true, Value: 1}, {Value: history.Nil}, {Present: true, Value: history.Garbage}}, held)
-		assert.Equal(t, []string{"GET ready", "SET k 1", "DEL k", "GET k", "GET none", "GET empty"}, f.commands())
+		assert.Equal(t, []string{"GET ready", "GET ready", "SET k 1", "DEL k", "GET k", "GET none", "GET empty"}, f.commands())
 		_, err = d.Version(ctx, cluster, 0)
 		assert.ErrorIs(t, err, errors.ErrUnsupported)
 	}
@@ -191,6 +191,12 @@ func TestWrongPasswordIsPermanentAndNotRepeated(t *testing.T) {
 		require.ErrorIs(t, err, errors.ErrUnsupported)
 		assert.NotContains(t, err.Error(), "hunter2")
 		assert.Equal(t, []string{"AUTH u hunter2"}, f.commands())
+	}
+}
+
+func TestSetupReportsWhatWaitingCannotResolve(t *testing.T) {
+	for reply, text := range map[string]string{"-NOAUTH": "password", "-DENIED": "protected mode", "-MOVED 1 n1:6379": "Redis Cluster"} {
+		assert.ErrorContains(t, Driver{}.Setup(t.Context(), clusterOf(1, newFake(t, script{"GET": reply}))), text)
 	}
 }
 

@@ -45,7 +45,7 @@ const setupPoll = 100 * time.Millisecond
 // Setup implements [driver.Driver]. It waits until every replica is synchronized and every sentinel
 // knows the replicas and the other sentinels. Before that, no failover is possible.
 func (d Driver) Setup(ctx context.Context, c driver.Cluster) error {
-	if err := d.checkCluster(c); err != nil || d.topology() == standalone {
+	if err := kvdriver.CheckUsable(ctx, d, c); err != nil || d.topology() == standalone {
 		return err
 	}
 	if most := len(c.Serving()) - 1; d.Wait.Replicas > most {

@@ -54,3 +54,14 @@ func Listens(ctx context.Context, node driver.Node) error {
 	}
 	return conn.Close()
 }
+
+// CheckUsable returns the permanent error of a driver's readiness check, if there is one. A cluster
+// stops waiting for a node with such an error, and relies on Setup to report it.
+func CheckUsable(ctx context.Context, d driver.Driver, c driver.Cluster) error {
+	for _, node := range c.Serving() {
+		if err := d.Ready(ctx, c, node); errors.Is(err, errors.ErrUnsupported) {
+			return err
+		}
+	}
+	return nil
+}
