@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/cli"
 	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/results/subjectfile"
 	"github.com/assay-chaos/assay/store/sut"
 )
 
@@ -17,6 +18,7 @@ func main() { program().Main() }
 func program() *cli.Program {
 	return &cli.Program{
 		Subjects: []*subject.Subject{sut.Subject("node")},
-		Commands: []*cobra.Command{nodeCommand(), clusterCommand(), membersCommand()},
+		Commands: []*cobra.Command{initCommand(), nodeCommand(), clusterCommand(), membersCommand()},
+		Load:     subjectfile.Load,
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
@@ -91,8 +92,9 @@ func checkStatic(program []byte, arch string) error {
 var goBinaries sync.Map // of goTarget to *goBinary
 
 type goTarget struct {
-	pkg, arch string
-	undoLog   bool
+	dir, pkg, arch string
+	flags          string // separated by NUL
+	undoLog        bool
 }
 
 type goBinary struct {
@@ -105,12 +107,18 @@ type goBinary struct {
 // package belongs to assay, or to a program installed with go install, it builds from the running
 // program's sources. A release binary returns its embedded programs and needs no go command.
 func GoBinary(ctx context.Context, pkg, arch string) ([]byte, error) {
-	entry, _ := goBinaries.LoadOrStore(goTarget{pkg, arch, WantsUndoLog(ctx)}, &goBinary{})
+	return GoBinaryIn(ctx, "", pkg, arch)
+}
+
+// GoBinaryIn is like [GoBinary], but runs the go command in dir, with further build flags. A package
+// with a version, as in go.etcd.io/etcd/server/v3@v3.5.21, is built outside any module.
+func GoBinaryIn(ctx context.Context, dir, pkg, arch string, flags ...string) ([]byte, error) {
+	entry, _ := goBinaries.LoadOrStore(goTarget{dir, pkg, arch, strings.Join(flags, "\x00"), WantsUndoLog(ctx)}, &goBinary{})
 	b := entry.(*goBinary)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.program == nil {
-		program, err := obtainProgram(ctx, pkg, arch)
+		program, err := obtainProgram(ctx, dir, pkg, arch, flags)
 		if err != nil {
 			return nil, err
 		}
@@ -120,11 +128,11 @@ func GoBinary(ctx context.Context, pkg, arch string) ([]byte, error) {
 }
 
 // obtainProgram is [GoBinary] without the cache.
-func obtainProgram(ctx context.Context, pkg, arch string) ([]byte, error) {
-	if prebuilt.Has(pkg, arch) && !WantsUndoLog(ctx) {
+func obtainProgram(ctx context.Context, from, pkg, arch string, flags []string) ([]byte, error) {
+	if prebuilt.Has(pkg, arch) && !WantsUndoLog(ctx) && len(flags) == 0 {
 		return prebuilt.Program(pkg, arch)
 	}
-	program, err := goBuild(ctx, "", pkg, arch)
+	program, err := goBuild(ctx, from, pkg, arch, flags...)
 	if err == nil || ctx.Err() != nil || errors.Is(err, exec.ErrNotFound) {
 		return program, err
 	}
@@ -132,11 +140,23 @@ func obtainProgram(ctx context.Context, pkg, arch string) ([]byte, error) {
 	if dir == "" {
 		return nil, errors.Join(err, findErr)
 	}
-	return goBuild(ctx, dir, pkg, arch)
+	return goBuild(ctx, dir, pkg, arch, flags...)
+}
+
+// requireIn makes dir a module that requires a package at a version.
+func requireIn(ctx context.Context, goCommand, dir, pkg string, env []string) error {
+	for _, args := range [][]string{{"mod", "init", "assay.invalid/build"}, {"get", "--", pkg}} {
+		cmd := exec.CommandContext(ctx, goCommand, args...)
+		cmd.Dir, cmd.Env = dir, env
+		if text, err := cmd.CombinedOutput(); err != nil {
+			return fmt.Errorf("go %s: %w\n%s", strings.Join(args, " "), err, bytes.TrimSpace(text))
+		}
+	}
+	return nil
 }
 
 // goBuild builds in a directory; "" is the current one.
-func goBuild(ctx context.Context, from, pkg, arch string) ([]byte, error) {
+func goBuild(ctx context.Context, from, pkg, arch string, flags ...string) ([]byte, error) {
 	goCommand, err := exec.LookPath("go")
 	if err != nil {
 		return nil, fmt.Errorf("build %s: %w", pkg, err)
@@ -155,7 +175,15 @@ func goBuild(ctx context.Context, from, pkg, arch string) ([]byte, error) {
 			return nil, fmt.Errorf("build %s: %w", pkg, err)
 		}
 	}
-	args := []string{"build", "-buildvcs=false", "-ldflags=-s -w", "-o", out}
+	args := append([]string{"build", "-buildvcs=false", "-ldflags=-s -w", "-o", out}, flags...)
+	env := append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
+	if path, _, versioned := strings.Cut(pkg, "@"); versioned {
+		env = append(env, "GOWORK=off")
+		if err := requireIn(ctx, goCommand, dir, pkg, env); err != nil {
+			return nil, err
+		}
+		from, pkg = dir, path
+	}
 	if WantsUndoLog(ctx) {
 		overlay, err := undoOverlay(ctx, from, dir)
 		if err != nil {
@@ -164,8 +192,7 @@ func goBuild(ctx context.Context, from, pkg, arch string) ([]byte, error) {
 		args = append(args, "-overlay", overlay)
 	}
 	cmd := exec.CommandContext(ctx, goCommand, append(args, pkg)...)
-	cmd.Dir = from
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
+	cmd.Dir, cmd.Env = from, env
 	if text, err := cmd.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("go build %s: %w\n%s", pkg, err, bytes.TrimSpace(text))
 	}

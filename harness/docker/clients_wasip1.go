@@ -199,5 +199,10 @@ func GoBinary(context.Context, string, string) ([]byte, error) { return nil, err
 // BuildImage always returns an error in this build.
 func BuildImage(context.Context, Build) (Image, error) { return Image{}, errBuild }
 
+// GoBinaryIn always returns an error in this build.
+func GoBinaryIn(context.Context, string, string, string, ...string) ([]byte, error) {
+	return nil, errBuild
+}
+
 // SelfBinary always returns an error in this build.
 func SelfBinary(string) ([]byte, error) { return nil, errBuild }

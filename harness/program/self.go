@@ -9,14 +9,15 @@ import (
 // WithClients is a [System] whose clients are in a different program from the running one.
 type WithClients interface {
 	System
-	// Clients returns a main package that calls assay.Main with the system's subject.
+	// Clients returns a main package that calls assay.Main with the system's subject. Without a Package,
+	// the running program is used.
 	Clients() Program
 }
 
 // clientsOf is the program that has the system's clients: the running one, unless the
 // system names another.
 func clientsOf(s System) (Program, error) {
-	if s, ok := s.(WithClients); ok {
+	if s, ok := s.(WithClients); ok && s.Clients().Package != "" {
 		return s.Clients(), nil
 	}
 	self := sources.Running()

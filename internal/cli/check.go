@@ -28,7 +28,6 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/results/trial"
 )
 
@@ -43,7 +42,7 @@ See "help histories" for formats, "help models" for --model and "help claims"
 for --claims.`
 
 func (p *Program) checkCommand() *cobra.Command {
-	k := check{subjects: p.Subjects}
+	k := check{program: p}
 	var failedCAS, nilRead, memory, claimed, assumed string
 	c := &cobra.Command{
 		Use:   "check FILE…",
@@ -116,7 +115,7 @@ func (p *Program) checkCommand() *cobra.Command {
 
 // check is one call of the command.
 type check struct {
-	subjects        []*subject.Subject
+	program         *Program
 	how             exchange.Importer
 	opts            checkers.Options
 	initial         string // the value of every key at first, as it was given

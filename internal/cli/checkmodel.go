@@ -26,7 +26,7 @@ func (k *check) ofRun(name string) error {
 	}
 	opts, initial, ok := checkedBefore(&run.Test)
 	if !ok {
-		spec, err := storedSpec(run, k.subjects)
+		spec, err := k.program.storedSpec(run)
 		if err != nil {
 			return err
 		}
@@ -60,7 +60,7 @@ func (k *check) inherit(name string) {
 	if violation || file == rundir.HistoryFile {
 		dir = filepath.Dir(name)
 	}
-	run := check{subjects: k.subjects}
+	run := check{program: k.program}
 	if _, ok := openRun(dir); !ok || run.ofRun(dir) != nil {
 		return
 	}

@@ -30,6 +30,10 @@ type Program struct {
 	Subjects []*subject.Subject
 	// Commands are added to those of every program.
 	Commands []*cobra.Command
+	// Load, if not nil, reads a subject file, and enables the flag -f.
+	Load func(path string) (*subject.Subject, error)
+
+	fromFile bool // Subjects is the subject of -f
 }
 
 // Main is the whole command. It does not return.
@@ -49,7 +53,10 @@ func (p *Program) run(args []string) int {
 		<-ctx.Done()
 		stop()
 	}()
-	err := p.validate()
+	err := p.useFile(args)
+	if err == nil {
+		err = p.validate()
+	}
 	if err == nil {
 		root := p.Root()
 		root.SetArgs(args)
@@ -182,6 +189,7 @@ func (p *Program) Root() *cobra.Command {
 	root.AddCommand(checkTopics()...)
 	p.finish(root.Commands())
 	p.installHelp(root)
+	p.addFileFlag(root)
 	addCompletionCommand(root)
 	return root
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/subject"
 )
 
 const replayHelp = `Repeat a simulated run from its directory, and compare the histories.
@@ -52,7 +51,7 @@ func (p *Program) replayCommand() *cobra.Command {
 			if err := unchanged(args[0], before); err != nil {
 				return err
 			}
-			spec, err := storedSpec(before, p.Subjects)
+			spec, err := p.storedSpec(before)
 			if err != nil {
 				return err
 			}
@@ -138,7 +137,11 @@ func unchanged(name string, run *results.Run) error {
 
 // storedSpec returns the spec of a run that was read from its directory. An error names the
 // file.
-func storedSpec(run *results.Run, of []*subject.Subject) (experiment.Spec, error) {
+func (p *Program) storedSpec(run *results.Run) (experiment.Spec, error) {
+	of, err := p.subjectsOf(run)
+	if err != nil {
+		return experiment.Spec{}, err
+	}
 	s, err := experiment.FromRecord(run.Test, of)
 	if run.Test.Assay != results.ThisBuild() {
 		s.Programs = results.Programs{} // they contain assay, so every upgrade changes them

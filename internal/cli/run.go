@@ -40,7 +40,7 @@ Exit status: 0 held, 1 broken, 2 unknown, 3 the run could not be carried out.`
 
 func (p *Program) runCommand() *cobra.Command {
 	spec := experiment.Default(p.Subjects[0], p.world())
-	f := runFlags{subjects: p.Subjects}
+	f := runFlags{program: p}
 	c := &cobra.Command{
 		Use:   "run",
 		Short: "run one test and check its claims",
@@ -69,7 +69,7 @@ func (p *Program) runCommand() *cobra.Command {
 
 // runFlags are the flags of run that are no part of the spec.
 type runFlags struct {
-	subjects      []*subject.Subject
+	program       *Program
 	subject       *string
 	out, schedule string
 	asJSON, quiet bool
@@ -80,7 +80,7 @@ type runFlags struct {
 // complete turns flags into a spec.
 func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 	var err error
-	if s.Subject, err = subject.Named(f.subjects, *f.subject); err != nil {
+	if s.Subject, err = subject.Named(f.program.Subjects, *f.subject); err != nil {
 		return err
 	}
 	if !flags.Changed("world") {
@@ -163,7 +163,7 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 		return err
 	}
 	if f.shrink && err == nil && out.Verdict == checkers.Broken && experiment.Simulated(s.World) {
-		k := shrink{subjects: f.subjects, root: f.out, limit: shrinkTime, asJSON: f.asJSON, quiet: f.quiet}
+		k := shrink{program: f.program, root: f.out, limit: shrinkTime, asJSON: f.asJSON, quiet: f.quiet}
 		return k.run(ctx, dir.Path())
 	}
 	err = errors.Join(err, report(os.Stdout, dir, f.asJSON))

@@ -14,7 +14,6 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/subject"
 )
 
 const shrinkHelp = `Search for a smaller simulated run that breaks the same claim.
@@ -30,7 +29,7 @@ Exit status: 1, because a claim is broken; 3 if the run cannot be repeated.`
 const shrinkTime = time.Minute
 
 func (p *Program) shrinkCommand() *cobra.Command {
-	k := shrink{subjects: p.Subjects}
+	k := shrink{program: p}
 	c := &cobra.Command{
 		Use:   "shrink DIR",
 		Short: "find a smaller run that breaks the same claim",
@@ -51,7 +50,7 @@ func (p *Program) shrinkCommand() *cobra.Command {
 
 // shrink is one call of the command.
 type shrink struct {
-	subjects      []*subject.Subject
+	program       *Program
 	claim, root   string
 	limit         time.Duration
 	asJSON, quiet bool
@@ -66,7 +65,7 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	spec, err := storedSpec(before, k.subjects)
+	spec, err := k.program.storedSpec(before)
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -45,6 +46,21 @@ func Find(ctx context.Context, pkg string) (string, error) {
 			"run it inside its Go module, build it without -trimpath, or install a released version", pkg)
 	}
 	return download(ctx, m.Path+"@"+m.Version)
+}
+
+// Requirement returns the lines of a go.mod file that require the running version of assay.
+func Requirement() (string, error) {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		// A build in a checkout has a version too, but perhaps not a published one.
+		m, checkout := provider(info, Module), compiledIn() != ""
+		if m != nil && semver.IsValid(m.Version) && !strings.HasSuffix(m.Version, "+dirty") && (m.Sum != "" || !checkout) {
+			return fmt.Sprintf("require %s %s\n", Module, m.Version), nil
+		}
+	}
+	if dir := compiledIn(); dir != "" {
+		return fmt.Sprintf("require %s v0.0.0\n\nreplace %[1]s => %q\n", Module, dir), nil
+	}
+	return "", errors.New("this program records neither its version nor where its sources are: install a released version, or build it without -trimpath")
 }
 
 // compiledIn returns the directory that assay was compiled in. It returns "" if the directory is

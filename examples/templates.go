@@ -1,0 +1,10 @@
+// Package examples holds the example subject files, which are also the templates of assay init.
+package examples
+
+import "embed"
+
+// Templates has a directory for each example with a subject file, and in it the files that the
+// example needs.
+//
+//go:embed */assay.yaml exec/client.py
+var Templates embed.FS

@@ -1,0 +1,165 @@
+package cluster
+
+import (
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strconv"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/driver"
+)
+
+// role returns the role with a name, or nil.
+func (s *system) role(name string) *Role {
+	if i := slices.Index(s.roleNames(), name); i >= 0 {
+		return &s.spec.Roles[i]
+	}
+	return nil
+}
+
+func (s *system) roleNames() []string {
+	names := make([]string, len(s.spec.Roles))
+	for i := range s.spec.Roles {
+		names[i] = s.spec.Roles[i].Name
+	}
+	return names
+}
+
+// Layout returns the nodes of a cluster of the default size. Their IP addresses are stand-ins.
+func (s *Spec) Layout() (driver.Cluster, error) { return s.layout(s.Nodes()) }
+
+// standIn returns an address from the range that is reserved for documentation.
+func standIn(node int) netip.Addr { return netip.AddrFrom4([4]byte{192, 0, 2, byte(node)}) }
+
+// layout returns the nodes of a cluster of the given size.
+func (s *Spec) layout(size int) (driver.Cluster, error) {
+	var nodes driver.Cluster
+	for i := range s.Roles {
+		r := &s.Roles[i]
+		count := r.count()
+		if r.Count < 0 || r.Count > maxNodes {
+			return nil, &RoleError{r.Name, fmt.Errorf("the count is %d: use 1 to %d", r.Count, maxNodes)}
+		}
+		if r.Scales {
+			if count += size - s.Nodes(); count < 1 {
+				return nil, fmt.Errorf("the system needs at least %d nodes for its roles, not %d", size-count+1, size)
+			}
+		}
+		for index := range count {
+			name := r.Name
+			if r.count() > 1 || r.Scales {
+				name += strconv.Itoa(index)
+			}
+			if other := nodes.Find(name); other >= 0 {
+				return nil, fmt.Errorf("nodes of the roles %s and %s are both named %s: rename one role", nodes[other].Role, r.Name, name)
+			}
+			nodes = append(nodes, driver.Node{Name: name, Role: r.Name, Serves: !r.NoClients, IP: standIn(len(nodes))})
+		}
+	}
+	if len(nodes) != size {
+		return nil, fmt.Errorf("the roles have %d nodes in total, not %d: change a role's count, or let a role scale", len(nodes), size)
+	}
+	return nodes, nil
+}
+
+// Roles implements [harness.RoleSystem]. It also checks that every node can be configured, because
+// Container cannot return an error.
+func (s *system) Roles(size int) ([]harness.Role, error) {
+	nodes, err := s.spec.layout(size)
+	if err != nil {
+		return nil, err
+	}
+	for i, n := range nodes {
+		c, err := s.container(i, nodes)
+		if err == nil {
+			err = c.Validate()
+		}
+		if err != nil {
+			return nil, &RoleError{n.Role, err}
+		}
+	}
+	roles := make([]harness.Role, len(s.spec.Roles))
+	for i, r := range s.spec.Roles {
+		roles[i] = harness.Role{Name: r.Name, Nodes: nodes.InRole(r.Name), NoClients: r.NoClients}
+	}
+	return roles, nil
+}
+
+// Container implements [docker.System]. For a size that Roles rejects, the result has no port, which
+// every world refuses.
+func (s *system) Container(node int, peers []docker.Peer) docker.Container {
+	nodes, err := s.spec.layout(len(peers))
+	if err != nil {
+		return docker.Container{}
+	}
+	for i, p := range peers {
+		nodes[i].IP = p.Addr
+	}
+	c, err := s.container(node, nodes)
+	if err != nil {
+		return docker.Container{}
+	}
+	return c
+}
+
+// discardPort stands in for the port of a node that has none, because the worlds need one.
+const discardPort = 9
+
+// upgradeSuffix distinguishes the name of a role's next version. No role name contains it.
+const upgradeSuffix = " " + harness.Upgraded
+
+func (s *system) container(node int, nodes driver.Cluster) (docker.Container, error) {
+	r := s.role(nodes[node].Role)
+	c := r.Container
+	if r.Configure != nil {
+		if err := r.Configure(&c, node, nodes); err != nil {
+			return c, err
+		}
+	}
+	c.Image, c.Hostname, c.After = r.Name, nodes[node].Name, nil
+	for _, earlier := range r.After {
+		c.After = append(c.After, nodes.InRole(earlier)...)
+	}
+	if r.Sequential && node > 0 && nodes[node-1].Role == r.Name {
+		c.After = append(c.After, node-1)
+	}
+	switch {
+	case len(c.Ports) > 0:
+	case r.NoClients:
+		c.Ports = []int{discardPort}
+	default:
+		c.Ports = []int{s.info.Port}
+	}
+	if r.Upgrade != nil {
+		next := c.Variants[harness.Upgraded]
+		next.Image = r.Name + upgradeSuffix
+		variants := map[string]docker.Variant{}
+		maps.Copy(variants, c.Variants)
+		variants[harness.Upgraded] = next
+		c.Variants = variants
+	}
+	return c, nil
+}
+
+// addressed is a world in which nodes have addresses among themselves.
+type addressed interface {
+	harness.Addressable
+	NodeAddr(node int) netip.Addr
+	PortAddr(node, port int) string
+}
+
+// target returns a node of a running cluster.
+func (s *system) target(w harness.World, node int) (Target, error) {
+	network, ok := w.(addressed)
+	if !ok {
+		return Target{}, fmt.Errorf("%s cannot run in the %s world, whose nodes have no addresses", s.spec.Name, w.Name())
+	}
+	nodes, err := s.spec.layout(w.Nodes())
+	for i := range nodes {
+		nodes[i].IP, nodes[i].Addr = network.NodeAddr(i), network.Addr(i)
+	}
+	return Target{World: w, Nodes: nodes, Node: node, system: s}, err
+}

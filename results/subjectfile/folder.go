@@ -1,0 +1,96 @@
+//go:build !wasip1
+
+package subjectfile
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// originFile is beside the copy of a subject file in a run directory. It names the directory of the
+// original, as the user named it and as an absolute path. What is too large to copy, such as an
+// archive or the sources of a server, is looked for there.
+const originFile = ".origin"
+
+// maxCopy is the size of the largest file that a run directory keeps a copy of.
+const maxCopy = 1 << 20
+
+// folder is the directory of a subject file. It records the files that are read from it.
+type folder struct {
+	// dirs are the absolute directories in which a relative path is tried: the file's own, and for a
+	// copy those of the original.
+	dirs   []string
+	origin []byte
+	files  map[string][]byte // by relative name
+}
+
+func newFolder(path string, text []byte) (*folder, error) {
+	dir, err := filepath.Abs(filepath.Dir(path))
+	if err != nil {
+		return nil, err
+	}
+	f := &folder{dirs: []string{dir}, files: map[string][]byte{filepath.Base(path): text}}
+	if f.origin, err = os.ReadFile(filepath.Join(dir, originFile)); errors.Is(err, fs.ErrNotExist) {
+		f.origin = []byte(dir + "\n" + filepath.Dir(path) + "\n")
+		return f, nil
+	}
+	for line := range strings.Lines(string(f.origin)) {
+		if original, err := filepath.Abs(strings.TrimRight(line, "\r\n")); err == nil {
+			f.dirs = append(f.dirs, original)
+		}
+	}
+	return f, err
+}
+
+// locate returns the absolute path of a file or directory that the subject file names.
+func (f *folder) locate(name string) (string, error) {
+	dirs := f.dirs
+	switch clean := filepath.Clean(name); {
+	case filepath.IsAbs(name):
+		dirs = []string{""}
+	case len(dirs) > 1 && (clean == "." || !filepath.IsLocal(clean)):
+		dirs = dirs[1:] // these exist beside a copy too, but mean something else
+	}
+	for _, dir := range dirs {
+		if _, err := os.Stat(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
+			return filepath.Join(dir, name), err
+		}
+	}
+	return "", fmt.Errorf("%s does not exist (a relative path starts at the directory of the subject file)", filepath.Join(dirs[0], name))
+}
+
+// read returns the content of a file. The run directory keeps a copy of a small file in the folder.
+func (f *folder) read(path string) ([]byte, error) {
+	data, err := os.ReadFile(path)
+	if name, relErr := filepath.Rel(f.dirs[0], path); err == nil && relErr == nil && filepath.IsLocal(name) && len(data) <= maxCopy {
+		f.files[filepath.ToSlash(name)] = data
+	}
+	return data, err
+}
+
+// includeCommand records the files that a client's command names, such as its script, and returns
+// the directory in which to run it.
+func (f *folder) includeCommand(argv []string) (dir string) {
+	dir = f.dirs[0]
+	for _, word := range argv {
+		if path, err := f.locate(word); err == nil && !filepath.IsAbs(word) {
+			_, _ = f.read(path) // a directory is not copied
+			for _, d := range f.dirs[1:] {
+				if path == filepath.Join(d, word) {
+					dir = d
+				}
+			}
+		}
+	}
+	return dir
+}
+
+// copies returns the files for a run directory.
+func (f *folder) copies() map[string][]byte {
+	f.files[originFile] = f.origin
+	return f.files
+}

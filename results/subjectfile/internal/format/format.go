@@ -1,0 +1,264 @@
+// Package format defines the keys of a subject file and decodes them. The comments on the fields
+// are published, as the JSON Schema and as the tables of docs/reference/subject-file.md.
+//
+// Beside the yaml tag, a field may have these tags: enum lists its values, secret marks a password,
+// and short lets a scalar stand for a mapping with only that field.
+package format
+
+import "time"
+
+// Version is the latest version of the format.
+const Version = 1
+
+// File is a whole subject file.
+type File struct {
+	// The version of this format. The default is 1.
+	Version int `yaml:"version"`
+	// One word that names the subject in reports. The default is the driver's name.
+	Name string `yaml:"name"`
+	// A description in one line.
+	Doc string `yaml:"doc"`
+	// A compose file whose services become roles. An entry under roles with the same name overrides
+	// fields of the service, and null omits it.
+	Compose string `yaml:"compose"`
+
+	System `yaml:",inline"`
+
+	// The configurations to test, the weakest first; the last is the default. Each overrides the keys
+	// above, except for version, name, doc and compose.
+	Settings Named[System] `yaml:"settings"`
+}
+
+// System is the part of a file that a setting can override.
+type System struct {
+	// How clients talk to the system: a driver's name, or a mapping from that name to its options.
+	Driver Driver `yaml:"driver"`
+	// Values for templates. A variable x is used as {{x}}.
+	Vars map[string]string `yaml:"vars"`
+	// The groups of nodes, by name. Nodes are numbered from 0 in this order.
+	Roles Named[Role] `yaml:"roles"`
+	// Steps that run once, when all nodes are ready and before the driver creates its schema. By
+	// default they run on the first node that serves clients.
+	Setup []Step `yaml:"setup"`
+	// Operator actions by name, for the fault action:NAME.
+	Actions Named[Action] `yaml:"actions"`
+	// States that faults can target, by name. A node is in a state if the step's output matches expect.
+	States Named[Step] `yaml:"states"`
+
+	// The claims that must hold. The default is linearizable, no-lost-write, converges, recovers and
+	// strict-serializable, as far as the driver can check them.
+	Promises []Promise `yaml:"promises"`
+	// What people claim of this configuration, for reports.
+	Says string `yaml:"says"`
+	// Where they claim it, such as a URL.
+	Source string `yaml:"source"`
+	// The default workload. The default is the driver's.
+	Workload string `yaml:"workload"`
+	// Faults that do not apply, such as clock for a system that never reads the time.
+	NotApplicable []string `yaml:"not-applicable"`
+	// How many faulty nodes the system tolerates: a number, or minority. The fault limit survivable
+	// needs it.
+	Survives string `yaml:"survives"`
+	// A compare-and-set may fail although the key has the expected value.
+	SpuriousCAS bool `yaml:"spurious-cas"`
+	// How long after the last fault every node must serve again. The default is 1m.
+	RecoverWithin time.Duration `yaml:"recover-within"`
+	// How long a node may take to become ready. The default is 5m.
+	StartTimeout time.Duration `yaml:"start-timeout"`
+}
+
+// Role is a group of nodes.
+type Role struct {
+	// The number of nodes. The default is 1.
+	Count *int `yaml:"count"`
+	// The role grows or shrinks with --nodes. At most one role can scale.
+	Scales bool `yaml:"scales"`
+	// Whether the nodes hold data and serve clients. The default is true.
+	Clients *bool `yaml:"clients"`
+	// The image to run: a reference such as postgres:15, or a mapping.
+	Image Image `yaml:"image"`
+	// A Go main package to run in place of an image: a directory, an import path, or PACKAGE@VERSION.
+	Go Go `yaml:"go"`
+	// Replaces the image's entry point.
+	Entrypoint Words `yaml:"entrypoint"`
+	// The program and its arguments. After an entry point, and for a Go package, only the arguments.
+	Command Words `yaml:"command"`
+	// A command that prepares the empty data directory before a node's first start, such as initdb.
+	Init Words `yaml:"init"`
+	// Environment variables.
+	Env map[string]string `yaml:"env"`
+	// Files to add, by absolute path: the content, or a mapping.
+	Files map[string]Content `yaml:"files"`
+	// The TCP ports that clients and steps use; clients use the first. The default is the driver's port.
+	Ports []int `yaml:"ports"`
+	// The data directory. It survives restarts, and power and disk faults act on it.
+	Data string `yaml:"data"`
+	// The user, as a name or UID[:GID]. The default is the image's.
+	User string `yaml:"user"`
+	// The working directory. The default is the image's.
+	WorkDir string `yaml:"workdir"`
+	// Roles that must be ready before this one first starts.
+	After []string `yaml:"after"`
+	// Each node first starts when the previous one is ready.
+	Sequential bool `yaml:"sequential"`
+	// Steps that must succeed for a node to be ready. Nodes that serve clients must also pass the
+	// driver's check. Others must by default accept a connection on their first port.
+	Ready []Step `yaml:"ready"`
+	// Other ways to start a node, by name. The variant first is used for the first start, and the
+	// others by the step start.
+	Variants map[string]Variant `yaml:"variants"`
+	// The next version, to which the fault upgrade switches the nodes.
+	Upgrade *Upgrade `yaml:"upgrade"`
+	// The size of /dev/shm, such as 256MB. The default is 64MB.
+	ShmSize Size `yaml:"shm-size"`
+	// Resource limits by name, such as nofile: a number, SOFT:HARD, or -1 for no limit.
+	Ulimits map[string]string `yaml:"ulimits"`
+	// Linux capabilities to add, such as IPC_LOCK.
+	Capabilities []string `yaml:"capabilities"`
+	// Devices of the host that the node may use.
+	Devices []string `yaml:"devices"`
+	// A limit on CPU time, in cores.
+	CPUs float64 `yaml:"cpus"`
+	// A limit on memory, such as 1GB.
+	Memory Size `yaml:"memory"`
+}
+
+// Image says where an image comes from. A setting replaces it as a whole.
+type Image struct {
+	// An image that the engine has or can pull.
+	Ref string `yaml:"ref" short:"true"`
+	// The platform of ref, such as linux/amd64.
+	Platform string `yaml:"platform"`
+	// Programs installed on this machine, as names, paths or globs. Their libraries are included.
+	Programs []string `yaml:"programs"`
+	// Further files and directories of this machine to include with programs.
+	Paths []string `yaml:"paths"`
+	// A directory that holds a root file system.
+	Dir string `yaml:"dir"`
+	// A tar file of a root file system, the output of docker save, or an OCI layout.
+	Archive string `yaml:"archive"`
+	// A Dockerfile, which the engine builds.
+	Dockerfile string `yaml:"dockerfile"`
+	// The build context. The default is the Dockerfile's directory.
+	Context string `yaml:"context"`
+	// Build arguments.
+	Args map[string]string `yaml:"args"`
+}
+
+// Go is a Go program. A setting replaces it as a whole.
+type Go struct {
+	// The main package: a directory, an import path, or PACKAGE@VERSION.
+	Package string `yaml:"package" short:"true"`
+	// A directory of the module in which an import path is resolved. The default is that of this file.
+	Dir string `yaml:"dir"`
+	// Build tags.
+	Tags []string `yaml:"tags"`
+	// Further flags of go build.
+	Flags []string `yaml:"flags"`
+}
+
+// Content is a file to add to a node.
+type Content struct {
+	// The content, which is a template.
+	Text string `yaml:"text" short:"true"`
+	// A local file or directory to copy instead.
+	From string `yaml:"from"`
+	// Expand templates in the copied files.
+	Template bool `yaml:"template"`
+	// The permissions in octal. The default is 755 for programs and scripts, and otherwise 644.
+	Mode string `yaml:"mode"`
+}
+
+// Variant is another way to start a node.
+type Variant struct {
+	// Replaces the role's entry point.
+	Entrypoint Words `yaml:"entrypoint"`
+	// Replaces the role's command.
+	Command Words `yaml:"command"`
+	// Arguments to add to the command.
+	Args Words `yaml:"args"`
+	// Environment variables to add.
+	Env map[string]string `yaml:"env"`
+}
+
+// Upgrade is the next version of a role.
+type Upgrade struct {
+	// The next version's image.
+	Image Image `yaml:"image"`
+	// The next version's Go package.
+	Go Go `yaml:"go"`
+
+	Variant `yaml:",inline"`
+}
+
+// Step is one check or change.
+type Step struct {
+	// A request for the driver to send: an SQL statement, a Redis command, or an HTTP request.
+	Query string `yaml:"query" short:"true"`
+	// A command to run inside the node. It must exit with status 0.
+	Run Words `yaml:"run"`
+	// An HTTP request as METHOD /PATH [BODY]. It must return a status of 2xx.
+	HTTP string `yaml:"http"`
+	// The port for http; the default is the role's first. By itself: the port accepts a connection.
+	Port int `yaml:"port"`
+	// In an action: stop the node.
+	Stop bool `yaml:"stop"`
+	// In an action: start the stopped node with this variant, or with none if the value is normal.
+	Start string `yaml:"start"`
+	// A regular expression that the output must match.
+	Expect string `yaml:"expect"`
+	// Repeat the step until it succeeds. By itself: wait until the node is ready.
+	Wait bool `yaml:"wait"`
+	// Where the step runs, one node after another: a role, a host name, a node such as n0, all, or
+	// others.
+	On string `yaml:"on"`
+
+	Line int `yaml:"-" json:"-"`
+}
+
+// Action is an operator action.
+type Action struct {
+	// The steps, which by default run on the action's target.
+	Do []Step `yaml:"do" short:"true"`
+	// A description in one line.
+	Doc string `yaml:"doc"`
+	// The default target: leader, follower, a role, a state, or a node such as n0. The default is any
+	// one node.
+	Target string `yaml:"target"`
+	// Run the action after every fault that stopped all nodes, without being requested.
+	AfterOutage bool `yaml:"after-outage"`
+}
+
+// Promise is a claim that must hold.
+type Promise struct {
+	// The claim; see assay help claims.
+	Claim string `yaml:"claim" short:"true"`
+	// Faults under which it is not promised.
+	Except []string `yaml:"except"`
+	// The reason, for reports.
+	Because string `yaml:"because"`
+
+	Line int `yaml:"-" json:"-"`
+}
+
+// Words is a command: a list of arguments, or a text that is split as a shell splits it.
+type Words struct {
+	Text string   `json:",omitempty"`
+	List []string `json:",omitempty"`
+}
+
+// IsZero reports whether no command was given.
+func (w Words) IsZero() bool { return w.Text == "" && w.List == nil }
+
+// Size is a number of bytes, written with an optional binary unit.
+type Size int64
+
+// Named is a mapping whose order matters.
+type Named[T any] []Entry[T]
+
+// Entry is one element of a [Named].
+type Entry[T any] struct {
+	Name  string
+	Value T
+	Line  int `json:"-"`
+}
