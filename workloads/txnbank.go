@@ -38,13 +38,28 @@ func (t txnTeller) Invoke(ctx context.Context, key string, op *history.Op) error
 // InvokeAll implements [harness.Lister].
 func (t txnTeller) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {
 	all := make(history.List, len(t.initial))
-	return all, harness.Within(ctx, t.store, func(tx harness.Tx) (err error) {
+	var store any = t.store
+	if c, ok := store.(ReadOnlyBeginner); ok {
+		store = readOnly{c}
+	}
+	return all, harness.Within(ctx, store, func(tx harness.Tx) (err error) {
 		for i := 0; i < len(all) && err == nil; i++ {
 			all[i], err = t.balance(ctx, servedTx{tx, op}, key, i)
 		}
 		return err
 	})
 }
+
+// A ReadOnlyBeginner is a [harness.Beginner] that treats read-only transactions differently, for
+// example by sending them to a replica. [TxnBank] reads all balances in such a transaction.
+type ReadOnlyBeginner interface {
+	BeginReadOnly(ctx context.Context) (harness.Tx, error)
+}
+
+type readOnly struct{ ReadOnlyBeginner }
+
+// Begin implements [harness.Beginner].
+func (r readOnly) Begin(ctx context.Context) (harness.Tx, error) { return r.BeginReadOnly(ctx) }
 
 // Close implements [harness.Client].
 func (txnTeller) Close() error { return nil }

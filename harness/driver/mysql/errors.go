@@ -25,6 +25,8 @@ func classify(err error) sqlclient.Class {
 	case 1290, 1792, 1836, // the server or the transaction is read-only
 		1054, 1064, 1142, 1146: // unknown column, syntax, privileges, unknown table
 		return sqlclient.Rejected
+	case 1044, 1045, 1130, 1698: // no access to the database, for the user, or from this host
+		return sqlclient.Denied
 	case 1049: // ER_BAD_DB_ERROR
 		return sqlclient.NoDatabase
 	}

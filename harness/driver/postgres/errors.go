@@ -15,8 +15,11 @@ func classify(err error) sqlclient.Class {
 	if !errors.As(err, &e) {
 		return sqlclient.Broken
 	}
-	if e.Code == "3D000" { // invalid_catalog_name
+	switch e.Code {
+	case "3D000": // invalid_catalog_name
 		return sqlclient.NoDatabase
+	case "28000", "28P01": // no such role or pg_hba.conf entry, wrong password
+		return sqlclient.Denied
 	}
 	if e.Severity == "FATAL" || e.Severity == "PANIC" || e.SeverityUnlocalized == "FATAL" || e.SeverityUnlocalized == "PANIC" {
 		return sqlclient.Broken // the session ended, possibly after the commit record was written

@@ -164,8 +164,14 @@ func (c *client) Transact(ctx context.Context, mops []harness.Mop) error {
 }
 
 // Begin implements [harness.Beginner].
-func (c *client) Begin(ctx context.Context) (harness.Tx, error) {
-	t, err := c.writer.begin(ctx)
+func (c *client) Begin(ctx context.Context) (harness.Tx, error) { return asTx(c.writer.begin(ctx)) }
+
+// BeginReadOnly implements workloads.ReadOnlyBeginner.
+func (c *client) BeginReadOnly(ctx context.Context) (harness.Tx, error) {
+	return asTx(c.reader.begin(ctx))
+}
+
+func asTx(t *txn, err error) (harness.Tx, error) {
 	if err != nil {
 		return nil, err
 	}

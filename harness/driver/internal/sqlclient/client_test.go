@@ -197,6 +197,23 @@ func TestRouting(t *testing.T) {
 	}
 }
 
+func TestBankReadsOnReplicas(t *testing.T) {
+	f := &fake{primary: "2"}
+	c, err := workloads.TxnBank(workloads.BankOptions{Accounts: 2}).Over(only{client: f.client(t, Options{Writes: primary, Reads: ownNode}, 1)}).Open(t.Context(), nil, 1)
+	require.NoError(t, err)
+	_, err = c.(harness.Lister).InvokeAll(t.Context(), "b", &history.Op{F: history.ReadAll})
+	require.NoError(t, err)
+	require.Equal(t, "1BEGIN 1READ 1READ 1COMMIT", f.sent())
+}
+
+// only is a system that has one client.
+type only struct {
+	harness.System
+	client harness.Client
+}
+
+func (o only) Open(context.Context, harness.World, int) (harness.Client, error) { return o.client, nil }
+
 func TestFailover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fake{primary: "0"}

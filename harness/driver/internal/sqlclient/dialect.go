@@ -91,6 +91,8 @@ const (
 	Rejected
 	// NoDatabase is a rejection because the database does not exist.
 	NoDatabase
+	// Denied is a rejection of the user or the password.
+	Denied
 	// Conflict is a rollback caused by another transaction. The connection remains usable.
 	Conflict
 	// Duplicate is a conflict with an existing key.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/kv"
 )
 
@@ -37,16 +38,11 @@ func New(dialect *Dialect, o Options) *Driver {
 	return d
 }
 
-var (
-	// native lists the workloads that the database performs in one statement. A loop of reads and
-	// swaps would test compare-and-set instead.
-	native    = []string{"set", "counter", "append"}
-	supported = []string{
-		"txn-append", "txn-wr", "txn-mixed", "txn-bank", "long-fork", "write-skew",
-		"register", "cas-register", "set", "counter", "append", "bank", "feed", "balance", "lock", "lock-fenced",
-		"queue", "stack", "priority-queue", "multiset", "log", "unique-ids", "semaphore", "max-register",
-	}
-)
+// native lists the workloads that the database performs in one statement. A loop of reads and swaps
+// would test compare-and-set instead.
+var native = []string{"set", "counter", "append"}
+
+var supported = append([]string{"txn-append", "txn-wr", "txn-mixed", "txn-bank", "long-fork", "write-skew"}, kvdriver.Workloads(true, false)...)
 
 // Describe implements [driver.Driver].
 func (d *Driver) Describe() (driver.Info, error) {
@@ -79,7 +75,9 @@ func (d *Driver) readsOnReplicas() bool {
 // Ready implements [driver.Driver].
 func (d *Driver) Ready(ctx context.Context, c driver.Cluster, node int) error {
 	conn, err := d.connectAny(ctx, c, node)
-	if err != nil {
+	if err != nil && d.dialect.Classify(err) == Denied {
+		return kvdriver.Permanent(fmt.Errorf("%w: check the driver's user and password, and that the server accepts them from other hosts", err))
+	} else if err != nil {
 		return err
 	}
 	defer conn.Close()

@@ -4,6 +4,7 @@ package sqlclient_test
 
 import (
 	"context"
+	"errors"
 	"runtime"
 	"strings"
 	"testing"
@@ -83,6 +84,7 @@ func (db database) test(t *testing.T, setting string) {
 	require.NoError(t, d.Setup(ctx, c))
 	wrong := db.driver(postgres.Driver{SQL: postgres.Statements{Read: "SELECT x FROM assay_kv WHERE k = :key"}})
 	require.ErrorContains(t, wrong.Setup(ctx, c), "sql.read")
+	require.ErrorIs(t, db.driver(postgres.Driver{User: "unknown"}).Setup(ctx, c), errors.ErrUnsupported)
 	leader, err := d.Leader(ctx, c, 0)
 	require.NoError(t, err)
 	require.Zero(t, leader)

@@ -17,6 +17,10 @@ func (d *Driver) Setup(ctx context.Context, c driver.Cluster) error {
 	} else if len(serving) == 0 {
 		return errors.New("no node serves clients")
 	}
+	// The other nodes may not have received a user that a setup step has just created.
+	if err := d.Ready(ctx, c, serving[0]); errors.Is(err, errors.ErrUnsupported) {
+		return err
+	}
 	var admin Conn
 	var node int
 	if err := await(ctx, func() (err error) {
