@@ -77,9 +77,17 @@ func (w *World) PortAddr(node, port int) string {
 // NodeAddr returns a node's address, for both clients and other nodes.
 func (w *World) NodeAddr(node int) netip.Addr { return w.cluster.Nodes[node].Addr }
 
-// Start implements [harness.World]. Call it only from the Reconfigure method of a
-// [harness.Reconfigurable], with that method's context.
-func (w *World) Start(ctx context.Context, node int) error { return remote.StartNode(ctx, node) }
+// controls performs Start, StartVariant, Kill, Terminate, Status and SyncDisks.
+var controls remote.Controls
+
+// Start implements [harness.World]. Like StartVariant, Kill, Terminate, Status and SyncDisks, it
+// works only in the system's Setup, Act and Reconfigure, with that method's context.
+func (w *World) Start(ctx context.Context, node int) error { return controls.Start(ctx, node) }
+
+// Kill implements [harness.World].
+func (w *World) Kill(ctx context.Context, node int, lease time.Duration) error {
+	return controls.Kill(ctx, node, lease)
+}
 
 // errClients is why the rest of a [harness.World] cannot be had.
 var errClients = fmt.Errorf("docker: clients cannot inspect or change the cluster's machines: %w", errors.ErrUnsupported)
@@ -87,7 +95,6 @@ var errClients = fmt.Errorf("docker: clients cannot inspect or change the cluste
 func (w *World) Supports(harness.Capability) error                                { return errClients }
 func (w *World) Cut(context.Context, string, []harness.Link, time.Duration) error { return errClients }
 func (w *World) Restore(context.Context, string) error                            { return errClients }
-func (w *World) Kill(context.Context, int, time.Duration) error                   { return errClients }
 
 // LosePower implements [harness.World]. It blocks the nodes' syncs, silences and kills the nodes,
 // and then discards unsynced data.
@@ -111,8 +118,8 @@ func (w *World) Losses() []harness.Loss                                         
 func (w *World) Close(context.Context) error { return nil }
 
 // Status implements [harness.World]. Work is the node's CPU time since it started, in nanoseconds.
-func (w *World) Status(context.Context, int) (harness.Status, error) {
-	return harness.Status{}, errClients
+func (w *World) Status(ctx context.Context, node int) (harness.Status, error) {
+	return controls.Status(ctx, node)
 }
 
 // Probe implements [harness.World]. The sender's holder agent sends a packet, and the receiver's
@@ -146,8 +153,8 @@ func (w *World) Carried(context.Context, harness.Link) (harness.Carried, error) 
 // Terminate implements [harness.World]. It sends the image's STOPSIGNAL, or SIGTERM, to the main
 // process. As PID 1 of its namespace, that process receives only the signals that it handles. The
 // grace period ends early if ctx is done.
-func (w *World) Terminate(context.Context, int, time.Duration, time.Duration) (harness.Ending, error) {
-	return harness.Ending{}, errClients
+func (w *World) Terminate(ctx context.Context, node int, grace, lease time.Duration) (harness.Ending, error) {
+	return controls.Terminate(ctx, node, grace, lease)
 }
 
 // Traffic implements [harness.World]. It counts the IPv4 packets that enter and leave the bridge
@@ -179,16 +186,22 @@ func (w *World) Pressure(context.Context, int) (harness.Pressure, error) {
 }
 
 // HasVariant implements [harness.VariantStarter].
-func (w *World) HasVariant(int, string) bool { return false }
+func (w *World) HasVariant(node int, variant string) bool {
+	return node >= 0 && node < len(w.cluster.Nodes) && slices.Contains(w.cluster.Nodes[node].Variants, variant)
+}
 
 // StartVariant implements [harness.VariantStarter]. It replaces the node's container.
-func (w *World) StartVariant(context.Context, int, string) error { return errClients }
+func (w *World) StartVariant(ctx context.Context, node int, variant string) error {
+	return controls.StartVariant(ctx, node, variant)
+}
 
 // RunCommand implements [harness.CommandRunner].
-func (w *World) RunCommand(context.Context, int, []string) (string, error) { return "", errClients }
+func (w *World) RunCommand(context.Context, int, []string) (string, error) {
+	return "", remote.ErrNoCommands
+}
 
 // SyncDisks implements [harness.DiskSyncer].
-func (w *World) SyncDisks(context.Context) error { return errClients }
+func (w *World) SyncDisks(ctx context.Context) error { return controls.SyncDisks(ctx) }
 
 // errBuild is why no image can be made here.
 var errBuild = errors.New("docker: clients cannot build the nodes' programs; the process that runs the cluster builds them")

@@ -6,78 +6,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/docker/docker/api/types/container"
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
 )
-
-// validateCluster checks the containers of all nodes, alone and together. The spares follow the initial nodes.
-func validateCluster(nodes []Container, initial int) error {
-	owners := map[string]int{}
-	for i := range nodes {
-		owners["n"+strconv.Itoa(i)] = i
-	}
-	for i, c := range nodes {
-		if len(c.Ports) == 0 {
-			return fmt.Errorf("Container(%d) has no port for clients: set Ports", i)
-		}
-		errs := []error{c.Validate()}
-		if len(c.Init) > 0 && c.DataDir == "" {
-			errs = append(errs, errors.New("Init is set without DataDir, so all that it writes would be discarded: set DataDir"))
-		}
-		name := strings.ToLower(c.Hostname)
-		if owner, used := owners[name]; used && owner != i {
-			errs = append(errs, fmt.Errorf("Hostname %q is already a name of node %d", c.Hostname, owner))
-		} else if name != "" {
-			owners[name] = i
-		}
-		for _, other := range c.After {
-			if other < 0 || other >= initial {
-				errs = append(errs, fmt.Errorf("After lists node %d: use the initial nodes, 0 to %d", other, initial-1))
-			}
-		}
-		if err := errors.Join(errs...); err != nil {
-			return fmt.Errorf("Container(%d): %w", i, err)
-		}
-	}
-	return checkOrder(nodes)
-}
-
-// checkOrder returns an error if [Container.After] has a cycle.
-func checkOrder(nodes []Container) error {
-	acyclic := make([]bool, len(nodes))
-	var visit func(trail []int, i int) error
-	visit = func(trail []int, i int) error {
-		if at := slices.Index(trail, i); at >= 0 {
-			var cycle strings.Builder
-			for _, n := range trail[at:] {
-				fmt.Fprintf(&cycle, "node %d after ", n)
-			}
-			return fmt.Errorf("the start order (Container.After) has a cycle: %snode %d", &cycle, i)
-		}
-		if acyclic[i] {
-			return nil
-		}
-		for _, other := range nodes[i].After {
-			if err := visit(append(trail, i), other); err != nil {
-				return err
-			}
-		}
-		acyclic[i] = true
-		return nil
-	}
-	for i := range nodes {
-		if err := visit(nil, i); err != nil {
-			return err
-		}
-	}
-	return nil
-}
 
 // errOtherNode cancels the start of the remaining nodes after one has failed.
 var errOtherNode = errors.New("another node has failed to start")

@@ -40,7 +40,7 @@ func TestValidateCluster(t *testing.T) {
 		for i := range c.nodes {
 			c.nodes[i].Ports = []int{1}
 		}
-		if err := validateCluster(c.nodes[:], 3); c.want == "" {
+		if err := ValidateCluster(c.nodes[:], 3); c.want == "" {
 			require.NoError(t, err)
 		} else {
 			require.ErrorContains(t, err, c.want)
@@ -59,7 +59,7 @@ func TestVariantsApplyInOrder(t *testing.T) {
 	n.started = true
 	require.Empty(t, n.nextVariants(""))
 	n.upgraded = true
-	c := n.run.with(n.nextVariants("rescue")...)
+	c := n.run.With(n.nextVariants("rescue")...)
 	require.Equal(t, "new", c.Image)
 	require.Equal(t, []string{"join"}, c.Cmd)
 	require.Equal(t, map[string]string{"A": "rescue", "B": "base"}, c.Env)

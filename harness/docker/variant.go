@@ -3,7 +3,6 @@
 package docker
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -42,35 +41,7 @@ func (w *World) StartVariant(ctx context.Context, number int, variant string) er
 	return w.startWith(ctx, n, variant)
 }
 
-// nextVariants returns the variants of a node's next start, in the order in which they apply. The
-// requested one may be empty.
-func (n *node) nextVariants(requested string) (names []string) {
-	add := func(name string, applies bool) {
-		if _, defined := n.run.Variants[name]; defined && applies && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	add(harness.Upgraded, n.upgraded || requested == harness.Upgraded)
-	add(harness.FirstStart, !n.started)
-	add(requested, true)
-	return names
-}
-
-// with returns the container with these variants applied in order.
-func (c Container) with(variants ...string) Container {
-	for _, name := range variants {
-		v := c.Variants[name]
-		c.Image = cmp.Or(v.Image, c.Image)
-		if len(v.Entrypoint) > 0 {
-			c.Entrypoint = v.Entrypoint
-		}
-		if len(v.Cmd) > 0 {
-			c.Cmd = v.Cmd
-		}
-		env := map[string]string{}
-		maps.Copy(env, c.Env)
-		maps.Copy(env, v.Env)
-		c.Env = env
-	}
-	return c
+// nextVariants returns the variants of a node's next start. The requested one may be empty.
+func (n *node) nextVariants(requested string) []string {
+	return n.run.VariantsFor(requested, !n.started, n.upgraded)
 }

@@ -227,7 +227,7 @@ func (w *World) bringUp(ctx context.Context) error {
 		n.run = w.cfg.System.Container(i, known)
 		containers[i] = n.run
 	}
-	if err := validateCluster(containers, w.cfg.Nodes); err != nil {
+	if err := ValidateCluster(containers, w.cfg.Nodes); err != nil {
 		return fmt.Errorf("%s: %w", w.cfg.System.Name(), err)
 	}
 	if images, err = w.askImages(unbounded, images); err != nil {
@@ -374,7 +374,7 @@ func (w *World) createNode(ctx context.Context, n *node, variants []string) erro
 			return err
 		}
 	}
-	created, err := w.engine.create(ctx, w.interpose(n, w.nodeSpec(n, n.run.with(variants...))))
+	created, err := w.engine.create(ctx, w.interpose(n, w.nodeSpec(n, n.run.With(variants...))))
 	if err != nil {
 		return err
 	}
@@ -387,7 +387,7 @@ func (w *World) createNode(ctx context.Context, n *node, variants []string) erro
 func (w *World) createDisk(ctx context.Context, n *node, variants []string) error {
 	c := n.run // Init belongs to a version, but not to one start
 	if slices.Contains(variants, harness.Upgraded) {
-		c = c.with(harness.Upgraded)
+		c = c.With(harness.Upgraded)
 	}
 	s := w.nodeSpec(n, c)
 	if _, err := w.engine.createVolume(ctx, w.volumeName(n), s.labels); err != nil {

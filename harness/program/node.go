@@ -20,6 +20,13 @@ type node struct {
 	id    int
 	life  *lifecycle.Node
 	limit virtual.Timer // the lease of its resource limit
+
+	initialized bool     // Init has completed on this disk
+	started     bool     // the server has run on this disk
+	upgraded    bool     // it has run with harness.Upgraded
+	requested   string   // the variant that StartVariant is starting
+	variants    []string // of its latest start
+	generation  int      // changes when the result of a running Init becomes void
 }
 
 // bootTime is how long a machine takes until its program starts.
@@ -42,8 +49,32 @@ func (n *node) Boot() error {
 	if err := honours(c); err != nil {
 		return fmt.Errorf("program: Container(%d): %w", n.id, err)
 	}
-	if c.DataDir != "" {
-		if err := n.MkdirAll(c.DataDir); err != nil {
+	n.generation++
+	variants := c.VariantsFor(n.requested, !n.started, n.upgraded)
+	c = c.With(variants...)
+	if len(c.Init) > 0 && !n.initialized {
+		return n.initialize(c)
+	}
+	if n.started && !slices.Equal(variants, n.variants) {
+		if err := n.Reinstall(c.DataDir); err != nil {
+			return err
+		}
+	}
+	n.started, n.upgraded, n.variants, n.requested = true, slices.Contains(variants, harness.Upgraded), variants, ""
+	return n.run(c, slices.Concat(entrypoint(c), c.Cmd), n.exited)
+}
+
+func entrypoint(c docker.Container) []string {
+	if len(c.Entrypoint) == 0 {
+		return []string{"server"}
+	}
+	return c.Entrypoint
+}
+
+// run provides a container's directories and files, and starts its program.
+func (n *node) run(c docker.Container, args []string, exited func(machine.Exit)) error {
+	for _, dir := range []string{c.DataDir, c.WorkDir} {
+		if err := n.MkdirAll(dir); err != nil {
 			return err
 		}
 	}
@@ -57,11 +88,15 @@ func (n *node) Boot() error {
 		env = append(env, name+"="+value)
 	}
 	slices.Sort(env)
-	entrypoint := c.Entrypoint
-	if len(entrypoint) == 0 {
-		entrypoint = []string{"server"}
+	if c.WorkDir != "" {
+		env = slices.Insert(env, 0, "PWD="+c.WorkDir) // Go takes the working directory from the first
 	}
-	return n.Start(n.w.server, machine.Program{Args: slices.Concat(entrypoint, c.Cmd), Env: env, Exited: n.exited})
+	program := n.w.programs[c.Image]
+	if program == nil {
+		return fmt.Errorf("program: Container(%d) now uses the program %q, which was not built: return the same container every time", n.id, c.Image)
+	}
+	// A Go program raises its soft limit to the hard one.
+	return n.Start(program, machine.Program{Args: args, Env: env, Descriptors: c.Ulimits["nofile"].Hard, Exited: exited})
 }
 
 // provide puts a file on the node's disk, unless the node has one of that name already.

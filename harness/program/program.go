@@ -5,7 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -14,7 +15,6 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
-	"github.com/assay-chaos/assay/internal/packaging/sources"
 )
 
 // Program describes what to build. Its fields are:
@@ -53,9 +53,10 @@ type Fix = build.Fix
 // Program method to implement it.
 type System interface {
 	harness.System
-	// Program returns the program that the nodes run.
+	// Program returns the program of the nodes whose container has no Image.
 	Program() Program
-	// Container returns one node's arguments, environment, ports and data directory. No image is used.
+	// Container returns one node's arguments, environment, ports and data directory. Its Image names a
+	// program of a [ProgramSet].
 	Container(node int, peers []docker.Peer) docker.Container
 	// Ready returns nil when the node at addr serves. It runs in the client program.
 	Ready(ctx context.Context, addr string) error
@@ -92,22 +93,50 @@ type Record = machine.Record
 // Deprecated: set [Config.StartTimeout].
 const StartTimeout = time.Minute
 
-// Start builds the programs, boots the nodes, and returns when all are ready.
-func Start(ctx context.Context, cfg Config) (*World, error) {
+// validate checks the size of the cluster and the containers of its nodes.
+func (cfg *Config) validate() error {
 	switch {
 	case cfg.System == nil:
-		return nil, errors.New("program: Config.System is nil: set it to the system under test")
+		return errors.New("program: Config.System is nil: set it to the system under test")
 	case cfg.Nodes < 1 || cfg.Spares < 0:
-		return nil, fmt.Errorf("program: %d nodes and %d spares: use at least 1 node and at least 0 spares", cfg.Nodes, cfg.Spares)
+		return fmt.Errorf("program: %d nodes and %d spares: use at least 1 node and at least 0 spares", cfg.Nodes, cfg.Spares)
 	}
+	if err := docker.ValidateCluster(cfg.containers(), cfg.Nodes); err != nil {
+		return fmt.Errorf("program: %s: %w", cfg.System.Name(), err)
+	}
+	return nil
+}
+
+// container says how a node is run.
+func (cfg *Config) container(i int) docker.Container {
+	var peers []docker.Peer
+	for j := range cfg.Nodes + cfg.Spares {
+		if spare := j >= cfg.Nodes; !spare || j == i {
+			peers = append(peers, docker.Peer{Node: j, Addr: machine.Address(j), Spare: spare})
+		}
+	}
+	return cfg.System.Container(i, peers)
+}
+
+// containers returns the containers of the nodes, then of the spares.
+func (cfg *Config) containers() []docker.Container {
+	all := make([]docker.Container, cfg.Nodes+cfg.Spares)
+	for i := range all {
+		all[i] = cfg.container(i)
+	}
+	return all
+}
+
+// Start builds the programs, boots the nodes, and returns when all are ready.
+func Start(ctx context.Context, cfg Config) (*World, error) {
 	cfg.StartTimeout = cmp.Or(cfg.StartTimeout, harness.DefaultStartTimeout)
-	programs, err := Build(ctx, cfg.System, cfg.Building)
+	programs, err := BuildFor(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
-	w := newWorld(cfg, programs.nodes)
+	w := newWorld(cfg, *programs.nodes)
 	if err := w.boot(ctx, programs.clients); err != nil {
-		if w.nodes[0].Status().Incarnation > 0 {
+		if slices.ContainsFunc(w.nodes, func(n node) bool { return n.Status().Incarnation > 0 }) {
 			err = harness.FailedStart(ctx, w, err)
 		}
 		w.shut()
@@ -116,85 +145,26 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 	return w, nil
 }
 
-// Programs identifies the built programs of a system.
-type Programs struct {
-	// Nodes and Clients are the programs' hashes. Clients is empty for a [Direct] system.
-	Nodes, Clients string
-
-	nodes, clients *machine.Executable
-}
-
-// Build builds a system's programs and compiles them to machine code. It reuses cached results if
-// the sources are unchanged. See [Config.Building] for building, which may be nil.
-func Build(ctx context.Context, s System, building func(doing string)) (p Programs, err error) {
-	if building == nil {
-		building = func(string) {}
-	}
-	if p.nodes, p.Nodes, err = load(ctx, s.Program(), building); err != nil {
-		return p, err
-	}
-	if _, ok := s.(Direct); ok {
-		return p, nil
-	}
-	own, err := clientsOf(s)
-	if err != nil {
-		return p, err
-	}
-	if p.clients, p.Clients, err = load(ctx, own, building); err != nil {
-		return p, fmt.Errorf("the clients of %s: %w", s.Name(), err)
-	}
-	return p, nil
-}
-
-var loading sync.Mutex
-
-// load builds a program and compiles it for this computer.
-func load(ctx context.Context, p Program, building func(string)) (x *machine.Executable, hash string, err error) {
-	file, hash, err := build.Build(ctx, p, building)
-	if err != nil && ctx.Err() == nil && p.Dir == "" && !errors.Is(err, build.ErrNoGo) {
-		var findErr error
-		if p.Dir, findErr = sources.Find(ctx, p.Package); findErr != nil {
-			err = errors.Join(err, findErr)
-		} else if p.Dir != "" {
-			file, hash, err = build.Build(ctx, p, building)
-		}
-	}
-	if err != nil {
-		return nil, "", err
-	}
-	dir, err := build.CacheDir()
-	if err != nil {
-		return nil, "", err
-	}
-	loading.Lock() // who waits for another one has nothing to tell
-	defer loading.Unlock()
-	// What was compiled before is there at once.
-	slow := time.AfterFunc(2*time.Second, func() { building("compiling to machine code: " + p.Package) })
-	defer slow.Stop()
-	x, err = machine.Load(ctx, file, dir)
-	return x, hash, err
-}
-
 // boot starts the clients' program, if there is one, and the nodes, and waits for them.
 func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 	cluster := remote.Cluster{Spares: w.cfg.Spares}
-	for i := range w.nodes {
-		ports := w.container(i).Ports
-		if len(ports) == 0 {
-			return fmt.Errorf("program: %s: Container(%d) has no port for clients: set Ports", w.cfg.System.Name(), i)
-		}
-		cluster.Nodes = append(cluster.Nodes, remote.Node{Addr: w.nodes[i].Addr(), Ports: ports})
+	containers := w.cfg.containers()
+	for i, c := range containers {
+		cluster.Nodes = append(cluster.Nodes, remote.Node{Addr: w.nodes[i].Addr(), Ports: c.Ports, Variants: slices.Sorted(maps.Keys(c.Variants))})
 	}
 	if clients != nil {
 		if err := w.clients.Start(clients, machine.Program{
 			Args:   append([]string{"clients"}, w.cfg.Args...),
-			Env:    append([]string{"HOME=/tmp"}, w.cfg.Env...),
+			Env:    slices.Concat([]string{"HOME=/tmp"}, w.cfg.Env, clientsEnv(w.cfg.System)),
 			Exited: w.clientsExited,
 		}); err != nil {
 			return err
 		}
 	}
 	for i := range w.cfg.Nodes {
+		if len(containers[i].After) > 0 {
+			continue
+		}
 		if err := w.nodes[i].life.Boot(); err != nil {
 			return err
 		}
@@ -208,9 +178,20 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 			}
 		}
 		var first error
-		err = w.All(ctx, w.cfg.Nodes, func(ctx context.Context, i int) error {
-			err := w.awaitReady(ctx, i)
-			if err != nil && first == nil {
+		ready := make([]bool, w.cfg.Nodes)
+		err = w.All(ctx, w.cfg.Nodes, func(ctx context.Context, i int) (err error) {
+			if after := containers[i].After; len(after) > 0 {
+				for slices.ContainsFunc(after, func(other int) bool { return !ready[other] }) {
+					if err := w.Sleep(ctx, startPoll); err != nil {
+						return err // the task of the other node reports the cause
+					}
+				}
+				err = w.nodes[i].life.Boot()
+			}
+			if err == nil {
+				err = w.awaitReady(ctx, i)
+			}
+			if ready[i] = err == nil; err != nil && first == nil {
 				first = err
 				cancel() // there is no cluster without it
 			}
@@ -241,6 +222,9 @@ func (w *World) awaitReady(ctx context.Context, i int) error {
 		if ctx.Err() == nil {
 			said = err
 		}
+		if errors.Is(err, errors.ErrUnsupported) && w.readiesNodes() { // waiting would not help
+			return fmt.Errorf("program: the readiness check of node %d: %v", i, err)
+		}
 		if how := n.life.Crash().How; how != "" {
 			return fmt.Errorf("program: node %d %s before it was ready; the end of its log:\n%s", i, how, tail(n.Log()))
 		}
@@ -268,7 +252,15 @@ func (w *World) Ready(ctx context.Context, node int) error {
 	if s, ok := w.cfg.System.(Direct); ok {
 		return s.Serves(ctx, w, node)
 	}
+	if w.readiesNodes() {
+		return w.remote.NodeReady(ctx, w, node)
+	}
 	return w.remote.Ready(ctx, w.Addr(node))
+}
+
+func (w *World) readiesNodes() bool {
+	_, ok := w.cfg.System.(harness.NodeReadier)
+	return ok
 }
 
 // tail is the end of a log.

@@ -1,8 +1,8 @@
 package program
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -28,7 +28,7 @@ type World struct {
 	harness.Executor // the loop
 	loop             virtual.Loop
 	cfg              Config
-	server           *machine.Executable
+	programs         map[string]*machine.Executable // of the nodes, by name
 	cluster          *machine.Cluster
 	nodes            []node // those that may come later last
 	clients          *machine.Machine
@@ -41,8 +41,10 @@ type World struct {
 type controls = lifecycle.Controls
 
 var (
-	_ harness.World       = (*World)(nil)
-	_ harness.FileWatcher = (*World)(nil)
+	_ harness.World         = (*World)(nil)
+	_ harness.FileWatcher   = (*World)(nil)
+	_ harness.DiskSyncer    = (*World)(nil)
+	_ harness.CommandRunner = (*World)(nil)
 )
 
 // clock is a loop as machines see it.
@@ -50,18 +52,20 @@ type clock struct{ *virtual.Loop }
 
 func (c clock) At(at int64, f func()) { c.Loop.At(at, f) }
 
-func newWorld(cfg Config, server *machine.Executable) *World {
-	w := &World{cfg: cfg, server: server}
+func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
+	w := &World{cfg: cfg, programs: programs}
 	w.Executor = &w.loop
 	w.loop.Init(virtual.Config{Name: "program", Seed: cfg.Seed, MaxAwait: time.Hour + cfg.StartTimeout})
 	var names []string
-	for i := range cfg.Nodes + cfg.Spares {
-		names = append(names, fmt.Sprintf("node%d", i))
+	aliases := map[string]int{}
+	for i, c := range cfg.containers() {
+		names = append(names, cmp.Or(c.Hostname, fmt.Sprintf("node%d", i)))
+		aliases[fmt.Sprintf("n%d", i)] = i
 	}
 	w.nodes = make([]node, len(names))
 	on := machine.Config{
 		Clock: clock{&w.loop}, Names: append(names, "clients"), Seed: cfg.Seed, Epoch: virtual.Epoch, Fail: w.loop.Fail,
-		Fuel: cfg.fuel, Record: cfg.Record,
+		Aliases: aliases, Fuel: cfg.fuel, Record: cfg.Record,
 	}
 	if cfg.Trace != nil {
 		w.tracer = newTracer(w, cfg.Trace)
@@ -79,15 +83,7 @@ func newWorld(cfg Config, server *machine.Executable) *World {
 }
 
 // container says how a node is run.
-func (w *World) container(i int) docker.Container {
-	var peers []docker.Peer
-	for j := range w.nodes {
-		if spare := j >= w.cfg.Nodes; !spare || j == i {
-			peers = append(peers, docker.Peer{Node: j, Addr: w.nodes[j].Addr(), Spare: spare})
-		}
-	}
-	return w.cfg.System.Container(i, peers)
-}
+func (w *World) container(i int) docker.Container { return w.cfg.container(i) }
 
 // Name implements [harness.World].
 func (w *World) Name() string { return "program" }
@@ -107,6 +103,19 @@ func (w *World) Hash() uint64 { return w.cluster.Trail().Hash() }
 // Parted returns the number of the first host call in which two runs differ, if there is one.
 func (w *World) Parted(other *World) (call int, parted bool) {
 	return w.cluster.Trail().Parted(other.cluster.Trail())
+}
+
+// SyncDisks implements [harness.DiskSyncer]. It takes no time.
+func (w *World) SyncDisks(context.Context) error {
+	for i := range w.nodes {
+		w.nodes[i].SyncDisk()
+	}
+	return w.loop.Closed()
+}
+
+// RunCommand always returns an error that wraps errors.ErrUnsupported and says why.
+func (w *World) RunCommand(context.Context, int, []string) (string, error) {
+	return "", remote.ErrNoCommands
 }
 
 // Close implements [harness.World].
@@ -137,67 +146,4 @@ func (w *World) ends(l harness.Link) (from, to int) {
 		return l.From, len(w.nodes)
 	}
 	return l.From, l.To
-}
-
-// Clients returns the system to use in a test in this world. It forwards all calls to the client
-// program. A [Direct] system is returned unchanged.
-func Clients(s System) harness.System {
-	if _, ok := s.(Direct); ok {
-		return s
-	}
-	_, changes := s.(harness.Reconfigurable)
-	switch _, leads := s.(harness.Led); {
-	case changes && leads:
-		return struct {
-			reconfigurable
-			led
-		}{reconfigurable: reconfigurable{clients{s}}}
-	case changes:
-		return reconfigurable{clients{s}}
-	case leads:
-		return struct {
-			clients
-			led
-		}{clients: clients{s}}
-	}
-	return clients{s}
-}
-
-type clients struct{ System }
-
-// errWorld says that a test runs elsewhere.
-var errWorld = errors.New("program: these clients work only in the program world")
-
-func (clients) Open(ctx context.Context, w harness.World, node int) (harness.Client, error) {
-	p, ok := w.(*World)
-	if !ok {
-		return nil, errWorld
-	}
-	return p.remote.Open(ctx, w, node)
-}
-
-func (clients) Inspect(ctx context.Context, w harness.World, node int, keys []string) ([]harness.Replica, error) {
-	p, ok := w.(*World)
-	if !ok {
-		return nil, errWorld
-	}
-	return p.remote.Inspect(ctx, w, node, keys)
-}
-
-// reconfigurable are the clients of a system that is.
-type reconfigurable struct{ clients }
-
-func (reconfigurable) Reconfigure(ctx context.Context, w harness.World, via int, c harness.Change) error {
-	return w.(*World).remote.Reconfigure(ctx, w, via, c)
-}
-
-func (reconfigurable) Members(ctx context.Context, w harness.World, node int) (harness.Membership, error) {
-	return w.(*World).remote.Members(ctx, w, node)
-}
-
-// led is added to the clients of a system that is [harness.Led].
-type led struct{}
-
-func (led) Leader(ctx context.Context, w harness.World, node int) (int, error) {
-	return w.(*World).remote.Leader(ctx, w, node)
 }

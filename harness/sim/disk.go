@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -97,6 +98,16 @@ func (d *Disk) Sync(token uint64) {
 	if w.cfg.Trace != nil {
 		w.trace(Event{Kind: EventSync, Node: d.m.id, Peer: -1, ID: token})
 	}
+}
+
+var _ harness.DiskSyncer = (*World)(nil)
+
+// SyncDisks implements [harness.DiskSyncer]. It takes no time, and the nodes do not notice it.
+func (w *World) SyncDisks(context.Context) error {
+	for i := range w.machines {
+		w.machines[i].disk.journal.Clear()
+	}
+	return w.loop.Closed()
 }
 
 // Read returns a file's content, or nil if the file does not exist. The caller must not modify the

@@ -18,8 +18,11 @@ type SlowStarter interface {
 
 var _ harness.ReadyChecker = (*World)(nil)
 
-// Ready implements [harness.ReadyChecker].
+// Ready implements [harness.ReadyChecker], for a [harness.NodeReadier] or a [SlowStarter].
 func (w *World) Ready(ctx context.Context, node int) error {
+	if s, ok := w.cfg.System.(harness.NodeReadier); ok {
+		return s.NodeReady(ctx, w, node)
+	}
 	s, ok := w.cfg.System.(SlowStarter)
 	if !ok {
 		return fmt.Errorf("sim: the system does not implement SlowStarter: %w", errors.ErrUnsupported)

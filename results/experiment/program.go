@@ -16,7 +16,7 @@ var ErrPrograms = errors.New("the programs have changed since the run, so it can
 
 // build builds the system's programs. It returns ErrPrograms if the spec requires other ones.
 func (r *Run) build(ctx context.Context, building func(string)) (results.Programs, error) {
-	p, err := program.Build(ctx, r.deployed.System.(program.System), building)
+	p, err := program.BuildFor(ctx, program.Config{System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(), Building: building})
 	if err != nil {
 		return results.Programs{}, err
 	}

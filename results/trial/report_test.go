@@ -98,7 +98,7 @@ func leakyTrial(t *testing.T, password string) (harness.Test, trial.Options) {
 			Start:  func(context.Context) (harness.World, error) { return l, nil },
 			Claims: []checkers.Claim{checkers.Linearizable, checkers.NoLostWrites}, StopOnViolation: true,
 			Judge: checkers.JudgeOptions{Linearizable: checkers.Options{Model: checkers.ModelRegister}},
-			Dir: dir, Secrets: []string{password},
+			Dir:   dir, Secrets: []string{password},
 			Record: &results.Test{Name: "leaky", SubjectFile: "assay.yaml", Replay: []string{"assay", "run", "-f", "mine/assay.yaml", "--seed", "1"}},
 			Files:  map[string][]byte{"assay.yaml": []byte("name: leaky\n"), "conf/start.sh": []byte("#!/bin/sh\n")},
 		}

@@ -65,7 +65,7 @@ type job struct {
 }
 
 // session is what several requests are about, one after the other: a client, or a
-// reconfiguration.
+// procedure.
 type session struct {
 	ctx  context.Context
 	end  context.CancelFunc
@@ -76,10 +76,10 @@ type session struct {
 // take gives a job to who does it, and does not wait.
 func (g *guest) take(j *job) {
 	switch j.Do {
-	case inspect, ready, members, leader:
+	case inspect, ready, nodeReady, members, leader, inState, version:
 		go g.do(g.ctx, j, g.ask)
 		return
-	case open, reconfigure:
+	case open, reconfigure, setup, act:
 		s := &session{jobs: make(chan *job, 1)}
 		s.ctx, s.end = context.WithCancel(g.ctx)
 		g.mu.Lock()
@@ -88,7 +88,7 @@ func (g *guest) take(j *job) {
 		if j.Do == open {
 			go g.client(s, j)
 		} else {
-			go g.reconfigure(s, j)
+			go g.procedure(s, j)
 		}
 		return
 	}
@@ -268,6 +268,20 @@ func (g *guest) ask(ctx context.Context, j *job, a *answer) (err error) {
 			a.Leader = node
 			return err
 		}
+	case nodeReady:
+		if s, ok := g.system.(harness.NodeReadier); ok {
+			return s.NodeReady(ctx, g.world, j.Node)
+		}
+	case inState:
+		if s, ok := g.system.(harness.StateSystem); ok {
+			a.Done, err = s.InState(ctx, g.world, j.Node, j.Key)
+			return err
+		}
+	case version:
+		if s, ok := g.system.(harness.Versioned); ok {
+			a.Text, err = s.Version(ctx, g.world, j.Node)
+			return err
+		}
 	case members:
 		if s, ok := g.system.(harness.Reconfigurable); ok {
 			m, err := s.Members(ctx, g.world, j.Node)
@@ -280,44 +294,4 @@ func (g *guest) ask(ctx context.Context, j *job, a *answer) (err error) {
 
 func (g *guest) lacks(j *job) error {
 	return fmt.Errorf("%s (a %T) has no method for %q: %w", g.system.Name(), g.system, j.Do, errors.ErrUnsupported)
-}
-
-// reconfigure has the members changed.
-func (g *guest) reconfigure(s *session, j *job) {
-	defer g.forget(j.Session, s)
-	ctx := context.WithValue(s.ctx, reconfigurationKey{}, &reconfiguration{g, s, j})
-	g.do(ctx, j, func(ctx context.Context, j *job, _ *answer) error {
-		r, ok := g.system.(harness.Reconfigurable)
-		if !ok {
-			return g.lacks(j)
-		}
-		return r.Reconfigure(ctx, g.world, j.Node, *j.Change)
-	})
-}
-
-// reconfiguration is in the context of a Reconfigure.
-type reconfiguration struct {
-	guest   *guest
-	session *session
-	job     *job
-}
-
-type reconfigurationKey struct{}
-
-// StartNode is [harness.World.Start] for the world that Serve's system gets. Only the host
-// can start a node, so it is the answer to the request for which the system wants that,
-// and the host comes back with another request. ctx has to be that of the Reconfigure.
-func StartNode(ctx context.Context, node int) error {
-	r, ok := ctx.Value(reconfigurationKey{}).(*reconfiguration)
-	if !ok {
-		return errors.New("a client can start a node only from the system's Reconfigure method, with that method's context")
-	}
-	r.guest.answer(r.job, &answer{Start: &node})
-	select {
-	case next := <-r.session.jobs:
-		r.job.number = next.number // the one that waits for an answer now
-		return next.Err.error()
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -130,17 +130,42 @@ func (s *System) Members(ctx context.Context, _ harness.World, node int) (harnes
 	return *a.Members, nil
 }
 
-// Reconfigure implements [harness.Reconfigurable]. Nodes that the system wants to have
-// started are started by w.
-func (s *System) Reconfigure(ctx context.Context, w harness.World, via int, c harness.Change) error {
-	m := &request{Do: reconfigure, Session: int(s.sessions.Add(1)), Node: via, Change: &c}
-	for {
-		a, err := s.call(ctx, m)
-		if err != nil || a.Start == nil {
-			return err
-		}
-		m = &request{Do: started, Session: m.Session, Err: failureOf(w.Start(ctx, *a.Start))}
+// NodeReady implements [harness.NodeReadier].
+func (s *System) NodeReady(ctx context.Context, _ harness.World, node int) error {
+	_, err := s.call(ctx, &request{Do: nodeReady, Node: node})
+	return err
+}
+
+// InState is the method of [harness.StateSystem].
+func (s *System) InState(ctx context.Context, _ harness.World, node int, state string) (bool, error) {
+	a, err := s.call(ctx, &request{Do: inState, Node: node, Key: state})
+	return err == nil && a.Done, err
+}
+
+// Version implements [harness.Versioned].
+func (s *System) Version(ctx context.Context, _ harness.World, node int) (string, error) {
+	a, err := s.call(ctx, &request{Do: version, Node: node})
+	if err != nil {
+		return "", err
 	}
+	return a.Text, nil
+}
+
+// Reconfigure implements [harness.Reconfigurable]. The system controls the nodes through w.
+func (s *System) Reconfigure(ctx context.Context, w harness.World, via int, c harness.Change) error {
+	_, err := s.procedure(ctx, w, &request{Do: reconfigure, Node: via, Change: &c})
+	return err
+}
+
+// Setup implements [harness.Preparer]. The system controls the nodes through w.
+func (s *System) Setup(ctx context.Context, w harness.World) error {
+	_, err := s.procedure(ctx, w, &request{Do: setup})
+	return err
+}
+
+// Act is the method of [harness.Operable]. The system controls the nodes through w.
+func (s *System) Act(ctx context.Context, w harness.World, name string, node int) (evidence string, err error) {
+	return s.procedure(ctx, w, &request{Do: act, Node: node, Key: name})
 }
 
 // client is one of the clients' program.

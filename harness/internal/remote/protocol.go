@@ -42,6 +42,8 @@ type Cluster struct {
 type Node struct {
 	Addr  netip.Addr
 	Ports []int // those that clients use, the usual one first
+	// Variants names the other ways to start it; see [harness.VariantStarter].
+	Variants []string `json:",omitempty"`
 }
 
 // verb is what a request asks for.
@@ -69,24 +71,31 @@ const (
 	rollback verb = "rollback"
 
 	// About a node.
-	inspect     verb = "inspect"
-	ready       verb = "ready"
-	members     verb = "members"
-	leader      verb = "leader"
+	inspect   verb = "inspect"
+	ready     verb = "ready"
+	members   verb = "members"
+	leader    verb = "leader"
+	nodeReady verb = "node-ready"
+	inState   verb = "in-state"
+	version   verb = "version"
+
+	// Procedures, during which the system may control nodes.
 	reconfigure verb = "reconfigure"
-	started     verb = "started" // what became of the answer's Start
+	setup       verb = "setup"
+	act         verb = "act"
+	controlled  verb = "controlled" // the result of the answer's Control
 )
 
 // request asks for one thing. Which fields it has depends on Do.
 type request struct {
 	Do verb `json:"do"`
-	// Session is the client that is asked, or the reconfiguration that goes on.
+	// Session is the client that is asked, or the procedure in progress.
 	Session int `json:"session,omitempty"`
 	Node    int `json:"node,omitempty"`
 	// Timeout is how long it may take; 0: as long as it likes.
 	Timeout time.Duration   `json:"timeout,omitempty"`
 	Cluster *Cluster        `json:"cluster,omitempty"`
-	Key     string          `json:"key,omitempty"`
+	Key     string          `json:"key,omitempty"` // or the name of a state or an action
 	Op      *history.Op     `json:"op,omitempty"`
 	Old     string          `json:"old,omitempty"`
 	Value   string          `json:"value,omitempty"`
@@ -95,6 +104,7 @@ type request struct {
 	Addr    string          `json:"addr,omitempty"`
 	Change  *harness.Change `json:"change,omitempty"`
 	Err     *failure        `json:"err,omitempty"`
+	Result  *result         `json:"result,omitempty"`
 }
 
 // answer says what came of a request.
@@ -120,8 +130,8 @@ type answer struct {
 	Members  *harness.Membership `json:"members,omitempty"`
 	Leader   int                 `json:"leader,omitempty"`
 
-	// Start is a node that the world has to start before the reconfiguration goes on.
-	Start *int `json:"start,omitempty"`
+	// Control is what the world has to do before the procedure continues.
+	Control *control `json:"control,omitempty"`
 }
 
 // abilities are what a client is beside a [harness.Client].

@@ -70,9 +70,9 @@ type guestWorld struct {
 	cluster Cluster
 }
 
-func (guestWorld) Start(ctx context.Context, node int) error { return StartNode(ctx, node) }
+func (guestWorld) Start(ctx context.Context, node int) error { return Controls{}.Start(ctx, node) }
 
-var cluster = Cluster{Nodes: []Node{{netip.MustParseAddr("10.0.0.1"), []int{80, 81}}, {netip.MustParseAddr("10.0.0.2"), []int{80}}}, Spares: 1}
+var cluster = Cluster{Nodes: []Node{{Addr: netip.MustParseAddr("10.0.0.1"), Ports: []int{80, 81}}, {Addr: netip.MustParseAddr("10.0.0.2"), Ports: []int{80}}}, Spares: 1}
 
 // connected runs f with the system at one end and s at the other, on the time of synctest.
 func connected(t *testing.T, s harness.System, f func(t *testing.T, s *System)) {

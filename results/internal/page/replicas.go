@@ -35,7 +35,7 @@ type replicaCell struct {
 const mostReplicaRows = 12
 
 func replicasOf(run *rundir.Run) *replicaTable {
-	if run.Replicas == nil || run.History == nil {
+	if run.Replicas == nil || run.History == nil || len(run.Replicas.States) == 0 { // they cannot be inspected
 		return nil
 	}
 	h, states := run.History, run.Replicas.States

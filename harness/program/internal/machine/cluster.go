@@ -33,6 +33,8 @@ type Config struct {
 	Clock Clock
 	// Names are the host names of the machines.
 	Names []string
+	// Aliases are further names in lower case, by which any machine finds the one with that index.
+	Aliases map[string]int
 	// Seed decides everything that is left to chance.
 	Seed uint64
 	// Epoch is the true wall-clock time at time 0.
@@ -126,8 +128,8 @@ func (c *Cluster) fail(m *Machine, err error) {
 	c.cfg.Fail(fmt.Errorf("%s: %w", m.Name(), err))
 }
 
-// address gives the i-th machine its address.
-func address(i int) netip.Addr { return netip.AddrFrom4([4]byte{10, 0, byte(i >> 8), byte(i)}).Next() }
+// Address returns the address of the i-th machine.
+func Address(i int) netip.Addr { return netip.AddrFrom4([4]byte{10, 0, byte(i >> 8), byte(i)}).Next() }
 
 // purpose separates the streams of random numbers.
 type purpose uint64

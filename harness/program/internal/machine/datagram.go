@@ -66,6 +66,9 @@ func (s *datagramSocket) send(at int64, to netip.AddrPort, b []byte) errno {
 	}
 	to = netip.AddrPortFrom(ip, to.Port())
 	d := datagram{netip.AddrPortFrom(from, s.local.Port()), bytes.Clone(b)}
+	if s.resolve(at, to, d) {
+		return success
+	}
 	l := s.m.c.link(s.m, target)
 	if bad := l.bad; bad.Strikes(harness.LinkDuplicate) {
 		l.pass(at+bad.Lateness(), &l.rand, func(arrived bool) {

@@ -74,6 +74,9 @@ func opening(call func(*process, memory, []uint64) errno) func(*process, memory,
 			p.meet(l)
 			return eMFILE
 		}
+		if p.nofile > 0 && int64(p.descriptors()) >= p.nofile {
+			return eMFILE
+		}
 		return call(p, m, a)
 	}
 }

@@ -6,10 +6,12 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/journal"
 	"github.com/assay-chaos/assay/harness/internal/nodelog"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/skew"
@@ -48,7 +50,7 @@ type Machine struct {
 
 func newMachine(c *Cluster, index int) *Machine {
 	return &Machine{
-		c: c, index: index, addr: address(index),
+		c: c, index: index, addr: Address(index),
 		listeners: bound[socket]{}, datagrams: bound[datagramSocket]{},
 		probeRand: random.Stream(c.cfg.Seed, forProbe, uint64(index), 0),
 	}
@@ -64,6 +66,8 @@ func (m *Machine) Addr() netip.Addr { return m.addr }
 type Program struct {
 	Args []string // the first is its name
 	Env  []string // as name=value
+	// Descriptors, if positive, is how many descriptors it may have open.
+	Descriptors int64
 	// Exited, when not nil, is told of a program that has ended by itself, and not by
 	// Kill, LosePower or Wipe.
 	Exited func(Exit)
@@ -229,8 +233,48 @@ func (m *Machine) format() {
 	if m.disk != nil {
 		d.spoiled, d.spared, d.ledger = m.disk.spoiled, m.disk.spared, m.disk.ledger
 	}
-	d.root = d.inode(directory, 0)
 	m.disk = d
+	m.furnish()
+}
+
+// Reinstall discards all files but those in the directory keep, which may be "". It is for a machine
+// without a process.
+func (m *Machine) Reinstall(keep string) error {
+	d := m.disk
+	kept, e := d.root.find(keep, true)
+	if keep == "" || e != success || kept.file == nil {
+		d.renames.Clear()
+		m.furnish()
+		return nil
+	}
+	if kept.file == d.root {
+		return nil
+	}
+	inside := map[*inode]bool{}
+	kept.file.walk(func(f *inode) { inside[f] = true })
+	d.renames.Remove(func(e journal.Entry[rename]) bool {
+		return !slices.ContainsFunc(e.Change.before, func(p place) bool { return inside[p.dir] })
+	})
+	m.furnish()
+	keep = path.Clean(keep)
+	parent, err := d.mkdirs(path.Dir(keep))
+	if err == nil {
+		bind(place{parent, path.Base(keep), kept.file})
+		kept.file.links-- // its earlier name is gone
+	}
+	return err
+}
+
+// SyncDisk makes everything that was written durable, immediately.
+func (m *Machine) SyncDisk() {
+	m.disk.root.walk(func(f *inode) { f.synced(f.unsynced.Seq()) })
+	m.disk.renames.Clear()
+}
+
+// furnish gives the disk a new root directory with the files that every machine has.
+func (m *Machine) furnish() {
+	d := m.disk
+	d.root = d.inode(directory, 0)
 	for _, f := range []struct {
 		name string
 		data []byte

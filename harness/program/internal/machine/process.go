@@ -30,6 +30,7 @@ type process struct {
 	env    []string
 	rand   *rand.ChaCha8
 	files  []file // by descriptor
+	nofile int64  // see Program.Descriptors
 	views  []view
 	memory api.Memory        // nil until it runs
 	fuel   api.MutableGlobal // see [wasm.Fuel]
@@ -70,7 +71,7 @@ func newProcess(m *Machine, x *Executable, program Program) *process {
 		binary.LittleEndian.PutUint64(seed[i:], r.Uint64())
 	}
 	p := &process{
-		m: m, c: m.c, args: program.Args, env: program.Env, rand: rand.NewChaCha8(seed), alarm: never,
+		m: m, c: m.c, args: program.Args, env: program.Env, nofile: program.Descriptors, rand: rand.NewChaCha8(seed), alarm: never,
 		files: []file{nothing{}, console{m: m}, console{m: m}, &openFile{inode: m.disk.root}},
 	}
 	p.resume, p.stop = iter.Pull(func(yield func(struct{}) bool) {

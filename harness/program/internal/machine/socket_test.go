@@ -88,7 +88,7 @@ func TestConnectFails(t *testing.T) {
 	require.Equal(t, success, e)
 	c.Cut(2, 0) // of the answers
 	c.Machine(2).LosePower()
-	local, cut, nobody := connect(c.Machine(1).addr), connect(c.Machine(2).addr), connect(address(100))
+	local, cut, nobody := connect(c.Machine(1).addr), connect(c.Machine(2).addr), connect(Address(100))
 	clock.run(6 * time.Second)
 	require.Equal(t, eCONNREFUSED, local.state)
 	require.Equal(t, eHOSTUNREACH, nobody.state)

@@ -28,6 +28,11 @@ func main() {
 	run := serve
 	if os.Args[0] == "clients" {
 		run = func() error { return docker.Serve(system{}) }
+		if os.Getenv("OPERATOR") != "" {
+			run = func() error { return docker.Serve(operator{}) }
+		}
+	} else if len(os.Args) > 1 && os.Args[1] == "init" {
+		run = initialize
 	}
 	if err := run(); err != nil {
 		fmt.Println(err)
@@ -44,6 +49,10 @@ func serve() error {
 		if key := r.PathValue("key"); trials[key] != nil {
 			told, err := try(key)
 			answer(w, told, err)
+			return
+		}
+		if told, ok := describe(r.PathValue("key")); ok {
+			answer(w, []byte(told), nil)
 			return
 		}
 		value, err := os.ReadFile(file(r.PathValue("key")))

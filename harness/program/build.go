@@ -1,0 +1,133 @@
+package program
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/program/internal/build"
+	"github.com/assay-chaos/assay/harness/program/internal/machine"
+	"github.com/assay-chaos/assay/internal/packaging/sources"
+)
+
+// A ProgramSet is a [System] whose nodes run several programs, for roles or for an upgrade.
+type ProgramSet interface {
+	System
+	// NamedProgram returns the program for a name in docker.Container.Image or docker.Variant.Image.
+	NamedProgram(name string) (Program, error)
+}
+
+// Programs identifies the built programs of a system.
+type Programs struct {
+	// Nodes is the hash of all programs of the nodes, and Clients that of the client program. Clients
+	// is empty for a [Direct] system.
+	Nodes, Clients string
+
+	nodes   *map[string]*machine.Executable // by name; a pointer keeps Programs comparable
+	clients *machine.Executable
+}
+
+// Build builds a system's Program and its clients, and compiles them to machine code. It reuses
+// cached results if the sources are unchanged. See [Config.Building] for building, which may be nil.
+// For a [ProgramSet], use [BuildFor].
+func Build(ctx context.Context, s System, building func(doing string)) (Programs, error) {
+	return buildNamed(ctx, s, []string{""}, building)
+}
+
+// BuildFor is like [Build], for the programs that the nodes, spares and variants of a cluster use.
+func BuildFor(ctx context.Context, cfg Config) (Programs, error) {
+	if err := cfg.validate(); err != nil {
+		return Programs{}, err
+	}
+	used := map[string]bool{}
+	for _, c := range cfg.containers() {
+		used[c.Image] = true
+		for name := range c.Variants {
+			used[c.With(name).Image] = true
+		}
+	}
+	return buildNamed(ctx, cfg.System, slices.Sorted(maps.Keys(used)), cfg.Building)
+}
+
+// buildNamed builds the clients, and the nodes' programs of the given names, which are sorted.
+func buildNamed(ctx context.Context, s System, names []string, building func(string)) (p Programs, err error) {
+	if building == nil {
+		building = func(string) {}
+	}
+	programs := make([]Program, len(names))
+	for i, name := range names { // before the first slow build
+		if programs[i], err = programNamed(s, name); err != nil {
+			return p, err
+		}
+	}
+	nodes, all := map[string]*machine.Executable{}, sha256.New()
+	for i, name := range names {
+		if nodes[name], p.Nodes, err = load(ctx, programs[i], building); err != nil {
+			return p, err
+		}
+		fmt.Fprintf(all, "%q %s\n", name, p.Nodes)
+	}
+	if p.nodes = &nodes; !slices.Equal(names, []string{""}) {
+		p.Nodes = fmt.Sprintf("%x", all.Sum(nil))
+	}
+	if _, ok := s.(Direct); ok {
+		return p, nil
+	}
+	own, err := clientsOf(s)
+	if err != nil {
+		return p, err
+	}
+	if p.clients, p.Clients, err = load(ctx, own, building); err != nil {
+		return p, fmt.Errorf("the clients of %s: %w", s.Name(), err)
+	}
+	return p, nil
+}
+
+func programNamed(s System, name string) (Program, error) {
+	if name == "" {
+		return s.Program(), nil
+	}
+	set, ok := s.(ProgramSet)
+	if !ok {
+		return Program{}, fmt.Errorf("program: a node of %s uses the program %q: implement program.ProgramSet, or leave Image empty", s.Name(), name)
+	}
+	p, err := set.NamedProgram(name)
+	if err != nil {
+		return p, fmt.Errorf("program: the program %q of %s: %w", name, s.Name(), err)
+	}
+	return p, nil
+}
+
+var loading sync.Mutex
+
+// load builds a program and compiles it for this computer.
+func load(ctx context.Context, p Program, building func(string)) (x *machine.Executable, hash string, err error) {
+	file, hash, err := build.Build(ctx, p, building)
+	if err != nil && ctx.Err() == nil && p.Dir == "" && !errors.Is(err, build.ErrNoGo) {
+		var findErr error
+		if p.Dir, findErr = sources.Find(ctx, p.Package); findErr != nil {
+			err = errors.Join(err, findErr)
+		} else if p.Dir != "" {
+			file, hash, err = build.Build(ctx, p, building)
+		}
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	dir, err := build.CacheDir()
+	if err != nil {
+		return nil, "", err
+	}
+	loading.Lock() // who waits for another one has nothing to tell
+	defer loading.Unlock()
+	// What was compiled before is there at once.
+	slow := time.AfterFunc(2*time.Second, func() { building("compiling to machine code: " + p.Package) })
+	defer slow.Stop()
+	x, err = machine.Load(ctx, file, dir)
+	return x, hash, err
+}
