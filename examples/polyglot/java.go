@@ -4,14 +4,16 @@ import (
 	"context"
 	_ "embed"
 	"fmt"
-	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/docker/images"
 	"github.com/assay-chaos/assay/harness/httpkv"
 )
 
@@ -61,26 +63,42 @@ var javaFiles = sync.OnceValues(func() ([]docker.File, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(root)
+	if root, err = filepath.EvalSymlinks(root); err != nil { // as the image names it
+		return nil, err
+	}
 	if err := os.WriteFile(root+"/Server.java", javaSource, 0o644); err != nil {
 		return nil, err
 	}
-	if _, err := run(ctx, "javac", root+"/Server.java"); err != nil {
+	if err := run(ctx, "javac", root+"/Server.java"); err != nil {
 		return nil, fmt.Errorf("a JDK is needed (on Debian: apt-get install default-jdk-headless): %w", err)
 	}
-	if _, err := run(ctx, "jlink", "--add-modules", "jdk.httpserver", "--output", root+"/jre"); err != nil {
+	if err := run(ctx, "jlink", "--add-modules", "jdk.httpserver", "--output", root+"/jre"); err != nil {
 		return nil, err
 	}
-	files, err := libraries(ctx, root+"/jre/bin/java", root+"/jre/lib/server/libjvm.so")
+	image, err := images.Source{Programs: []string{root + "/jre/bin/java"}, Paths: []string{root}}.Image(ctx, runtime.GOARCH)
 	if err != nil {
 		return nil, err
 	}
-	err = filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
+	var files []docker.File
+	for _, f := range image.Files {
+		// The temporary directory becomes the image's root, and is about to be removed.
+		if path, inside := strings.CutPrefix(f.Path, root); inside {
+			if f.Data, err = f.Content(); err != nil {
+				return nil, err
+			}
+			f.Path, f.Source = path, ""
 		}
-		data, err := os.ReadFile(path)
-		files = append(files, docker.File{Path: strings.TrimPrefix(path, root), Data: data})
-		return err
-	})
-	return files, err
+		if f.Path != "" {
+			files = append(files, f)
+		}
+	}
+	return files, nil
 })
+
+// run runs a tool of this machine.
+func run(ctx context.Context, tool string, args ...string) error {
+	if out, err := exec.CommandContext(ctx, tool, args...).CombinedOutput(); err != nil {
+		return fmt.Errorf("%s %s: %w\n%s", tool, strings.Join(args, " "), err, out)
+	}
+	return nil
+}

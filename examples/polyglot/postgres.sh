@@ -1,7 +1,6 @@
 # Starts one node of PostgreSQL. The data directory gets its name only when it is complete and
 # synced, so that a first start can be interrupted.
 set -e
-for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:/bin; done
 if [ ! -d /data/pg ]; then
 	if [ -n "$PRIMARY" ]; then
 		# A power loss resets no connection. Without keepalives, a standby that is in the middle of

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
 
 	"github.com/gomodule/redigo/redis"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/docker/images"
 	"github.com/assay-chaos/assay/harness/kv"
 )
 
@@ -19,13 +19,13 @@ type Redis struct{ Fsync string }
 func (r Redis) Name() string { return "Redis, appendfsync " + r.Fsync }
 
 // Image would be docker.Image{Ref: "redis:7"} where there is a registry.
-func (Redis) Image(ctx context.Context, _ string) (docker.Image, error) {
-	server, err := exec.LookPath("redis-server")
+func (Redis) Image(ctx context.Context, arch string) (docker.Image, error) {
+	image, err := images.Source{Programs: []string{"redis-server"}}.Image(ctx, arch)
 	if err != nil {
-		return docker.Image{}, fmt.Errorf("%w (on Debian: apt-get install redis-server)", err)
+		return image, fmt.Errorf("%w (on Debian: apt-get install redis-server)", err)
 	}
-	files, err := libraries(ctx, server)
-	return docker.Image{Files: append(files, docker.File{Path: "/redis-server", Source: server}), Entrypoint: []string{"/redis-server"}}, err
+	image.Entrypoint = []string{"redis-server"}
+	return image, nil
 }
 
 func (r Redis) Container(node int, peers []docker.Peer) docker.Container {

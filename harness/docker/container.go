@@ -49,6 +49,7 @@ type spec struct {
 	shmSize int64
 	ulimits map[string]Ulimit
 	workDir string
+	signal  string // to stop it
 
 	names []string // its own, beginning with the host name; see [World.named]
 	hosts []host
@@ -105,7 +106,7 @@ func (e *engine) create(ctx context.Context, s spec) (created, error) {
 		Name: s.name, Image: cmp.Or(e.agentImage, s.image), Labels: maps.Clone(s.labels), Env: s.env,
 		Entrypoint: s.entrypoint, Cmd: s.cmd,
 		ConfigModifier: func(c *container.Config) {
-			c.Image, c.User, c.WorkingDir = s.image, s.user, s.workDir
+			c.Image, c.User, c.WorkingDir, c.StopSignal = s.image, s.user, s.workDir, s.signal
 			if named {
 				c.Hostname = s.names[0]
 			}

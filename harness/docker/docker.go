@@ -146,6 +146,8 @@ type Container struct {
 	// Hostname is the node's host name, which every node can resolve. The default is "n" and the
 	// node's number; that name resolves in any case.
 	Hostname string
+	// Aliases are further names that resolve to the node. Several nodes may share one.
+	Aliases []string
 	// After lists the nodes that must be ready before this node is first started. Restarts do not wait.
 	After []int
 	// Init is a program with its arguments that prepares an empty DataDir, such as initdb. It runs to
@@ -162,6 +164,8 @@ type Container struct {
 	Ulimits map[string]Ulimit
 	// WorkDir is the working directory. Empty means the image's.
 	WorkDir string
+	// StopSignal asks the node to shut down: a name or a number. Empty means the image's.
+	StopSignal string
 }
 
 // Variant overrides the fields of a [Container] for some starts. Empty fields are unchanged.

@@ -23,7 +23,7 @@ type host struct {
 // hostNames returns the names of a node, beginning with its own host name.
 func hostNames(number int, c Container) []string {
 	standard := "n" + strconv.Itoa(number)
-	return slices.Compact([]string{cmp.Or(c.Hostname, standard), standard})
+	return append(slices.Compact([]string{cmp.Or(c.Hostname, standard), standard}), c.Aliases...)
 }
 
 // named gives a container the host name of a node, and the names of all nodes. An engine takes these

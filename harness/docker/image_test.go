@@ -4,10 +4,13 @@ import (
 	"archive/tar"
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -68,6 +71,41 @@ func TestImageKey(t *testing.T) {
 		key("/b", a), key("/a", b), key("/a", a, b),
 		key("/a", File{Path: "/a", Mode: 0o600}), key("/a", File{Path: "/a", Data: []byte("x")}),
 	}, key("/a", a))
+}
+
+func TestImageKeyOfSource(t *testing.T) {
+	source := filepath.Join(t.TempDir(), "node")
+	key := func(content string, modified int64) string {
+		if content != "" {
+			require.NoError(t, os.WriteFile(source, []byte(content), 0o600))
+			require.NoError(t, os.Chtimes(source, time.Time{}, time.Unix(modified, 0)))
+		}
+		k, err := Image{Files: []File{{Path: "/node", Source: source}}}.key()
+		require.NoError(t, err)
+		return k
+	}
+	first := key("a", 1)
+	require.Equal(t, first, key("", 0))
+	require.NotEqual(t, first, key("b", 2))
+	require.NotEqual(t, first, key("ab", 1))
+}
+
+func TestImageTarAttributes(t *testing.T) {
+	archive, err := imageTar([]File{
+		{Path: "/bin/tool", Mode: fs.ModeSetuid | 0o711, UID: 5, GID: 6}, {Path: "/bin", Link: "usr/bin"},
+		{Path: "/tmp", Mode: fs.ModeDir}, {Path: "/tmp", Mode: fs.ModeDir | fs.ModeSticky | 0o777}, {Path: "/closed", ExactMode: true},
+		{Path: "/x", Source: "doc.go", HardLink: true}, {Path: "/y", Source: "doc.go", HardLink: true}, {Path: "/z", Source: "doc.go"},
+	})
+	require.NoError(t, err)
+	var got []string
+	r := tar.NewReader(bytes.NewReader(archive))
+	for h, err := r.Next(); err == nil; h, err = r.Next() {
+		got = append(got, fmt.Sprintf("%c %s %o %d:%d %s", h.Typeflag, h.Name, h.Mode, h.Uid, h.Gid, h.Linkname))
+	}
+	require.Equal(t, []string{
+		"2 bin 755 0:0 usr/bin", "0 closed 0 0:0 ", "5 tmp/ 1777 0:0 ", "5 usr/ 755 0:0 ", "5 usr/bin/ 755 0:0 ",
+		"0 usr/bin/tool 4711 5:6 ", "0 x 755 0:0 ", "1 y 755 0:0 x", "0 z 755 0:0 ",
+	}, got)
 }
 
 func TestImageMayFill(t *testing.T) {

@@ -172,7 +172,7 @@ func namespace(mode string) string {
 func (r *localRuntime) create(ctx context.Context, s spec) (_ created, err error) {
 	r.mu.Lock()
 	image := r.images[s.image]
-	r.stopSignals[s.name] = image.StopSignal
+	r.stopSignals[s.name] = cmp.Or(s.signal, image.StopSignal)
 	r.mu.Unlock()
 	s = image.configure(s)
 	c := local.Spec{

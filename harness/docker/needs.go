@@ -60,6 +60,9 @@ func (c Container) Validate() error {
 	bad(c.CPUs != 0 && !(c.CPUs >= harness.MinShare && c.CPUs <= math.MaxInt16), "CPUs is %v: use at least %v, or 0 for no limit", c.CPUs, harness.MinShare)
 	bad(c.Memory != 0 && c.Memory < leastMemory, "Memory is %d bytes: use at least 6 MiB, or 0 for no limit", c.Memory)
 	bad(c.Hostname != "" && !validHostname(c.Hostname), "Hostname is %q: use a name such as db-1, of at most 63 characters, other than localhost", c.Hostname)
+	for i, alias := range c.Aliases {
+		bad(!validHostname(alias), "Aliases[%d] is %q: use a name such as db-1, of at most 63 characters, other than localhost", i, alias)
+	}
 	bad(len(c.Init) > 0 && c.Init[0] == "", "Init begins with an empty string")
 	_, unnamed := c.Variants[""]
 	bad(unnamed, "Variants has an empty name")

@@ -61,7 +61,7 @@ func stopSignal(c *container.Config) (int, error) {
 			return signal, nil
 		}
 	}
-	return 0, fmt.Errorf("the STOPSIGNAL of its image is %q, which is not a Linux signal", given)
+	return 0, fmt.Errorf("the STOPSIGNAL of its image or container is %q, which is not a Linux signal", given)
 }
 
 // Terminate implements [harness.World]. It sends the image's STOPSIGNAL, or SIGTERM, to the main process.

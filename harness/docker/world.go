@@ -357,7 +357,7 @@ func (w *World) nodeSpec(n *node, c Container) spec {
 		name: n.name, image: w.images[c.Image].ref, labels: l,
 		entrypoint: c.Entrypoint, cmd: c.Cmd, env: c.Env, user: c.User, files: c.Files,
 		mounts: c.Mounts, devices: c.Devices, caps: c.Capabilities, cpus: c.CPUs, memory: c.Memory,
-		shmSize: c.ShmSize, ulimits: c.Ulimits, workDir: c.WorkDir,
+		shmSize: c.ShmSize, ulimits: c.Ulimits, workDir: c.WorkDir, signal: c.StopSignal,
 		network: "container:" + w.holderName(n),
 	}
 	if c.DataDir != "" {

@@ -159,9 +159,7 @@ func (s *dirStore) put(content io.Reader) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if _, err = io.Copy(f, content); errors.Is(err, io.ErrUnexpectedEOF) {
-		err = fmt.Errorf("the archive is truncated: %w", err)
-	}
+	_, err = io.Copy(f, content)
 	return name, errors.Join(err, f.Close())
 }
 

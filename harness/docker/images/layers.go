@@ -173,7 +173,9 @@ func (t *tree) apply(h *tar.Header, content io.Reader) error {
 		other.file.HardLink = other.file.Source != ""
 		e.file = other.file
 	case tar.TypeReg, tar.TypeGNUSparse, tar.TypeCont:
-		if e.file.Source, err = t.store.put(content); err != nil {
+		if e.file.Source, err = t.store.put(content); errors.Is(err, io.ErrUnexpectedEOF) {
+			return fmt.Errorf("the archive is truncated: %w", err)
+		} else if err != nil {
 			return err
 		}
 	default: // a device or a pipe
