@@ -12,6 +12,17 @@
 // Computation takes no virtual time, and each host call takes a little. A program cannot use cgo,
 // start other programs, use more than 2 GiB of memory, or run on more than one thread.
 //
+// # Starting nodes
+//
+// A node's docker.Container works as it does in containers, including After, Variants and WorkDir.
+// Image names a program of a [ProgramSet], and Init holds arguments for the node's own program. The
+// default host name is "node" and the node's number. All machines resolve the host names and n0, n1
+// and so on. Of the Ulimits only the hard limit of nofile applies, and ShmSize and User are ignored.
+//
+// The system's NodeReady, Setup, Act, InState and Version run in the client program, like Open and
+// Leader; Roles, States and Actions run in this process. Setup and Act may stop and start nodes
+// through the world that they receive. No command can run inside a node.
+//
 // # Faults
 //
 //   - partition: TCP segments on a cut link are retransmitted with backoff, at least once per

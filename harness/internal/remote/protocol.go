@@ -5,7 +5,8 @@
 //	             ◀── answer ───          ◀──
 //
 // The host numbers its requests, and each is answered once, in any order. The runner sees a
-// client's results and error classifications as if the client were local.
+// client's results and error classifications as if the client were local. The system's
+// Setup, Act and Reconfigure can also call back into the host's world; see [Controls].
 //
 // The package is independent of the world. A [Line] transports the requests, and the first
 // request carries the nodes' addresses.

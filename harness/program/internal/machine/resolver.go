@@ -10,7 +10,7 @@ import (
 // nameServer is where Go's resolver sends queries if there is no /etc/resolv.conf.
 var nameServer = netip.MustParseAddrPort("127.0.0.1:53")
 
-// resolve answers a datagram that is a DNS query for one of Config.Aliases, and reports whether it
+// resolve answers a datagram that is a DNS query for one of [Config.Aliases], and reports whether it
 // was. Aliases are not in /etc/hosts, because any change to that file would change the seeded runs
 // of programs that never use them.
 func (s *datagramSocket) resolve(at int64, to netip.AddrPort, query datagram) bool {
