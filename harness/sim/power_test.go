@@ -34,3 +34,12 @@ func TestLieSparesOtherFiles(t *testing.T) {
 	require.Empty(t, d.Read("lied"))
 	require.Equal(t, "x", string(d.Read("other")))
 }
+
+func TestSyncDisksMakesEarlierWritesDurable(t *testing.T) {
+	w, d := diskWorld(t, 1, DiskConfig{})
+	d.Append("log", []byte("setup"))
+	require.NoError(t, w.SyncDisks(bg))
+	d.Append("log", []byte(" and load"))
+	require.NoError(t, w.LosePower(bg, []int{0}, harness.LoseUnsynced, time.Minute))
+	require.Equal(t, "setup", string(d.Read("log")))
+}
