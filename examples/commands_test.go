@@ -1,5 +1,3 @@
-// Package examples tests that every command works for every example: they are programs of
-// a few lines, and nothing in assay knows their stores.
 package examples
 
 import (

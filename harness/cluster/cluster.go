@@ -2,7 +2,7 @@
 // is started, the driver that its clients use, and what its operators do.
 //
 // The system runs in the docker and local worlds, and also in the program world if every role is a
-// Go program. A subject file is the same description in YAML; see package results/subjectfile.
+// Go program and the driver is http or redis. A subject file is the same description in YAML; see package results/subjectfile.
 package cluster
 
 import (
@@ -116,7 +116,7 @@ func New(spec Spec) (harness.System, error) {
 	if err := s.validate(); err != nil {
 		return nil, err
 	}
-	simulated := !slices.ContainsFunc(spec.Roles, func(r Role) bool { return !r.isGo() || r.Upgrade != nil && !r.Upgrade.isGo() })
+	simulated := info.Simulated && !slices.ContainsFunc(spec.Roles, func(r Role) bool { return !r.isGo() || r.Upgrade != nil && !r.Upgrade.isGo() })
 	// The worlds and the faults recognize abilities by their methods.
 	switch {
 	case simulated && info.Leads:

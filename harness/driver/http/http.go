@@ -115,7 +115,7 @@ func (d Driver) Describe() (driver.Info, error) {
 		return driver.Info{}, fmt.Errorf("http driver: %w", err)
 	}
 	info := driver.Info{
-		Name: "http", Workloads: kvdriver.Workloads(d.CAS != "", false),
+		Name: "http", Simulated: true, Workloads: kvdriver.Workloads(d.CAS != "", false),
 		CAS: d.CAS != "", Deletes: api.Delete.Method != "", Inspects: d.Local != "", Leads: d.FindLeader.Request != "",
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.SecretHeaders)) {

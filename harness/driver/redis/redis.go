@@ -87,7 +87,7 @@ func (d Driver) Describe() (driver.Info, error) {
 	full := d.Commands != basic
 	info := driver.Info{
 		Name: "redis, " + d.topology(), Port: 6379, Workloads: kvdriver.Workloads(full, full),
-		CAS: full, Deletes: true, Inspects: true, Leads: d.topology() != standalone,
+		CAS: full, Deletes: true, Inspects: true, Simulated: true, Leads: d.topology() != standalone,
 		Secrets: slices.DeleteFunc([]string{d.Password, d.Sentinel.Password}, func(s string) bool { return s == "" }),
 	}
 	if full {

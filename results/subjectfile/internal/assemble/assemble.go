@@ -106,7 +106,7 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 	if set.Survives, err = survives(system.Survives); err != nil {
 		return Result{}, err
 	}
-	set.Promises, err = promises(system.Promises, info)
+	set.Promises, err = promises(system.Promises, info, len(a.samples.Serving()))
 	return Result{Setting: set, Driver: info, Texts: a.texts}, err
 }
 
@@ -164,8 +164,8 @@ func survives(text string) (func(nodes int) int, error) {
 	}
 }
 
-func promises(listed []format.Promise, info driver.Info) ([]subject.Promise, error) {
-	if listed == nil && info.Inspects {
+func promises(listed []format.Promise, info driver.Info, replicas int) ([]subject.Promise, error) {
+	if listed == nil && info.Inspects && replicas > 1 {
 		return nil, nil
 	}
 	all := []subject.Promise{}

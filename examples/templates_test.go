@@ -1,0 +1,31 @@
+package examples
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/results/subjectfile"
+)
+
+func TestSubjectFilesLoad(t *testing.T) {
+	templates, err := Templates.ReadDir(".")
+	require.NoError(t, err)
+	require.NotEmpty(t, templates)
+	for _, dir := range templates {
+		files, err := filepath.Glob(dir.Name() + "/*.yaml")
+		require.NoError(t, err)
+		for _, file := range files {
+			require.NotEmpty(t, subjectfile.Must(t, file).Settings, file)
+		}
+	}
+}
+
+func TestPostgresFileIsShort(t *testing.T) {
+	text, err := os.ReadFile("postgres/assay.yaml")
+	require.NoError(t, err)
+	require.LessOrEqual(t, len(regexp.MustCompile(`(?m)^ *[^ #\n]`).FindAll(text, -1)), 40)
+}
