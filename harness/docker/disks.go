@@ -77,9 +77,6 @@ func (w *World) startDisks(ctx context.Context) error {
 	l := labels(w.run, agent.RoleDisks)
 	var binds []string
 	for _, n := range w.nodes {
-		if n.run.DataDir == "" {
-			return fmt.Errorf("%s: Container(%d) has no DataDir: set it to the directory that power and disk faults should act on", w.cfg.System.Name(), n.number)
-		}
 		n.disk.rng = rand.New(rand.NewPCG(w.cfg.Seed, uint64(n.number)))
 		name, err := w.engine.createVolume(ctx, w.volumeName(n), l)
 		if err != nil {

@@ -39,6 +39,9 @@ func (s staged) Container(node int, peers []docker.Peer) docker.Container {
 	c := s.testSystem.Container(node, peers)
 	if c.Image = "Old one"; node != 1 {
 		c.After = []int{1}
+		if node == 2 { // a spare, or an initial node that must not delay the report of a failure
+			c.After, c.Init = nil, []string{"/testnode", "hang"}
+		}
 		return c
 	}
 	c.Hostname, c.User, c.WorkDir, c.ShmSize = "primary", fmt.Sprint(stagedUser()), "/data", 8<<20
@@ -212,10 +215,10 @@ func TestLifecycleFailures(t *testing.T) {
 			"node 1: Init (/testnode): exited with status 3; the end of its output: ": func(c *docker.Container) { c.Init[1] = "fail" },
 			"node 1 is not ready: its process has exited":                             func(c *docker.Container) { c.Cmd = []string{"fail"} },
 		} {
-			_, err := docker.Start(t.Context(), docker.Config{System: staged{change: change}, Nodes: 2, Local: local, StartTimeout: time.Hour})
+			_, err := docker.Start(t.Context(), docker.Config{System: staged{change: change}, Nodes: 3, Local: local, StartTimeout: time.Hour})
 			require.ErrorContains(t, err, want)
 			require.ErrorContains(t, err, "to stderr")
-			require.NotContains(t, err.Error(), "node 0")
+			require.NotRegexp(t, "node [02]", err.Error())
 			var failed *harness.StartError
 			require.ErrorAs(t, err, &failed)
 			require.Empty(t, failed.Logs[0])

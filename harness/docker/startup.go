@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/docker/docker/api/types/container"
@@ -19,8 +20,13 @@ var errOtherNode = errors.New("another node has failed to start")
 // startNodes starts the initial nodes in their order, and waits until all are ready. The first
 // failure ends all waiting. After a timeout, each node that was started and is not ready is reported.
 func (w *World) startNodes(ctx context.Context) error {
-	ctx, abort := context.WithCancelCause(ctx)
-	defer abort(nil)
+	// Only waiting is cancelled: a creation that is abandoned halfway could complete after the cleanup.
+	waiting, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	abort := sync.OnceFunc(func() {
+		cancel(errOtherNode)
+		close(w.failed)
+	})
 	nodes := w.nodes[:w.cfg.Nodes]
 	ended := make([]chan struct{}, len(nodes))
 	ready := make([]bool, len(nodes)) // valid once ended is closed
@@ -38,12 +44,15 @@ func (w *World) startNodes(ctx context.Context) error {
 			err := w.start(ctx, n)
 			n.mu.Unlock()
 			if err == nil {
-				err = w.awaitReady(ctx, n)
+				err = w.awaitReady(waiting, n)
 			}
-			if ready[i] = err == nil; ready[i] || context.Cause(ctx) == errOtherNode {
+			if ready[i] = err == nil; ready[i] || context.Cause(waiting) == errOtherNode {
 				return nil
 			}
-			abort(errOtherNode)
+			if ctx.Err() != nil {
+				return err // the other nodes report the same cause themselves
+			}
+			abort()
 			return err
 		}
 	}
@@ -78,10 +87,7 @@ func (w *World) initialize(ctx context.Context, n *node, c Container) error {
 
 // runToEnd runs a container until its process ends, removes it, and returns its log.
 func (w *World) runToEnd(ctx context.Context, s spec) (output []byte, err error) {
-	// A creation that is abandoned halfway could complete after the run's cleanup.
-	creating, cancel := detached(ctx, healTimeout)
-	defer cancel()
-	c, err := w.engine.create(creating, s)
+	c, err := w.engine.create(ctx, s)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +99,7 @@ func (w *World) runToEnd(ctx context.Context, s spec) (output []byte, err error)
 		output, readErr = w.engine.readLog(ctx, id, logPart{})
 		err = errors.Join(err, readErr, w.engine.ContainerRemove(ctx, id, container.RemoveOptions{Force: true, RemoveVolumes: true}))
 	}()
-	if err := c.Start(creating); err != nil {
+	if err := c.Start(ctx); err != nil {
 		return nil, err
 	}
 	exited, failed := w.engine.ContainerWait(ctx, id, container.WaitConditionNotRunning)
@@ -102,6 +108,8 @@ func (w *World) runToEnd(ctx context.Context, s spec) (output []byte, err error)
 		if end.StatusCode != 0 {
 			err = errors.New(ending(&container.State{ExitCode: int(end.StatusCode)}))
 		}
+	case <-w.failed:
+		err = errOtherNode
 	case err = <-failed:
 		if ctx.Err() != nil {
 			err = fmt.Errorf("did not finish: %w", context.Cause(ctx))

@@ -55,6 +55,8 @@ type World struct {
 	watcher  watcher
 	unfollow context.CancelFunc // ends the watching
 
+	failed chan struct{} // closed when the first start of a node has failed
+
 	closing  atomic.Bool
 	closed   chan struct{} // when Close has begun
 	close    sync.Once
@@ -82,6 +84,7 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 		RealExecutor: harness.NewRealExecutor(),
 		cfg:          cfg, engine: engine, rtoMax: engine.rtoMax, run: run, prefix: cfg.Name + "-" + run,
 		cuts:    cuts{byID: map[string]cut{}},
+		failed:  make(chan struct{}),
 		closed:  make(chan struct{}),
 		watcher: watcher{nodes: map[int]*asked{}},
 	}
@@ -225,6 +228,9 @@ func (w *World) bringUp(ctx context.Context) error {
 			known = append(known, peers[i])
 		}
 		n.run = w.cfg.System.Container(i, known)
+		if w.cfg.FaultyDisks && n.run.DataDir == "" {
+			return fmt.Errorf("%s: Container(%d) has no DataDir: set it to the directory that power and disk faults should act on", w.cfg.System.Name(), n.number)
+		}
 		containers[i] = n.run
 	}
 	if err := ValidateCluster(containers, w.cfg.Nodes); err != nil {
