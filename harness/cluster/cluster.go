@@ -55,7 +55,7 @@ type Role struct {
 	// give the Container a variant named [harness.Upgraded].
 	Upgrade *Software
 
-	// Container says how to run each node. Its Image, Hostname and After are filled in. Without Ports,
+	// Container says how to run each node. Its Image, After and default Hostname are filled in. Without Ports,
 	// it gets the driver's default port.
 	Container docker.Container
 	// Configure, if not nil, adapts a copy of Container to one node. It must be deterministic, and may

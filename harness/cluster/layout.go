@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -119,7 +120,10 @@ func (s *system) container(node int, nodes driver.Cluster) (docker.Container, er
 			return c, err
 		}
 	}
-	c.Image, c.Hostname, c.After = r.Name, nodes[node].Name, nil
+	if c.Hostname != "" {
+		c.Aliases = append([]string{nodes[node].Name}, c.Aliases...)
+	}
+	c.Image, c.Hostname, c.After = r.Name, cmp.Or(c.Hostname, nodes[node].Name), nil
 	for _, earlier := range r.After {
 		c.After = append(c.After, nodes.InRole(earlier)...)
 	}

@@ -23,7 +23,13 @@ type host struct {
 // hostNames returns the names of a node, beginning with its own host name.
 func hostNames(number int, c Container) []string {
 	standard := "n" + strconv.Itoa(number)
-	return append(slices.Compact([]string{cmp.Or(c.Hostname, standard), standard}), c.Aliases...)
+	names := []string{cmp.Or(c.Hostname, standard)}
+	for _, name := range append([]string{standard}, c.Aliases...) {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // named gives a container the host name of a node, and the names of all nodes. An engine takes these

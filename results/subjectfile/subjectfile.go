@@ -83,6 +83,8 @@ func Load(path string) (*subject.Subject, error) {
 type loader struct {
 	doc    *format.Document
 	folder *folder
+	// composed has the roles of the compose file, once it is read.
+	composed *format.Document
 	// secrets are the passwords found so far, and names the words that name something else.
 	secrets, names []string
 }

@@ -31,7 +31,8 @@ func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err er
 	role = cluster.Role{
 		Name: name, Scales: r.Scales, NoClients: r.Clients != nil && !*r.Clients, After: r.After, Sequential: r.Sequential,
 		Container: docker.Container{Ports: r.Ports, DataDir: r.Data, User: r.User, WorkDir: r.WorkDir, ShmSize: int64(r.ShmSize),
-			Capabilities: r.Capabilities, Devices: r.Devices, CPUs: r.CPUs, Memory: int64(r.Memory)},
+			Capabilities: r.Capabilities, Devices: r.Devices, CPUs: r.CPUs, Memory: int64(r.Memory),
+			Hostname: r.Hostname, Aliases: r.Aliases, StopSignal: r.StopSignal},
 	}
 	if r.Count != nil {
 		if role.Count = *r.Count; role.Count < 1 {
@@ -136,13 +137,27 @@ func (a *assembler) files(given map[string]format.Content) (all []file, err erro
 // filesAt returns one file, or the files of a directory.
 func (a *assembler) filesAt(name string, c format.Content) (all []file, err error) {
 	mode, modeErr := strconv.ParseUint(strings.TrimPrefix(cmp.Or(c.Mode, "0"), "0o"), 8, 9)
+	user, group, _ := strings.Cut(cmp.Or(c.Owner, "0"), ":")
+	uid, uidErr := strconv.ParseUint(user, 10, 31)
+	gid, gidErr := strconv.ParseUint(cmp.Or(group, "0"), 10, 31)
+	owned := docker.File{Path: path.Clean(name), Mode: fs.FileMode(mode), UID: int(uid), GID: int(gid)}
 	switch {
 	case !path.IsAbs(name):
 		return nil, errors.New("use an absolute path inside the node")
 	case modeErr != nil:
 		return nil, fmt.Errorf("the mode is %q: use octal permissions such as 644", c.Mode)
+	case uidErr != nil || gidErr != nil:
+		return nil, fmt.Errorf("the owner is %q: use numbers, such as 999:999", c.Owner)
 	case c.From != "" && c.Text != "":
 		return nil, errors.New("it has both text and from: keep one")
+	case (c.Link != "" || c.Directory) && c.From+c.Text != "" || c.Link != "" && c.Directory:
+		return nil, errors.New("it needs only one of text, from, link and directory")
+	case c.Link != "":
+		owned.Link = c.Link
+		return []file{{File: owned}}, nil
+	case c.Directory:
+		owned.Mode |= fs.ModeDir
+		return []file{{File: owned}}, nil
 	case isRelative(c.Text) && !strings.ContainsAny(c.Text, " \n"):
 		return nil, fmt.Errorf("its content would be the text %q: to copy that file, write {from: %s}", c.Text, c.Text)
 	}
@@ -151,7 +166,7 @@ func (a *assembler) filesAt(name string, c format.Content) (all []file, err erro
 		if executable || bytes.HasPrefix(data, []byte("#!")) {
 			implied = 0o755
 		}
-		all = append(all, file{docker.File{Path: name, Data: data, Mode: cmp.Or(fs.FileMode(mode), implied)}, c.From == "" || c.Template})
+		all = append(all, file{docker.File{Path: name, Data: data, Mode: cmp.Or(owned.Mode, implied), UID: owned.UID, GID: owned.GID}, c.From == "" || c.Template})
 	}
 	if c.From == "" {
 		add(path.Clean(name), []byte(c.Text), false)
@@ -165,6 +180,10 @@ func (a *assembler) filesAt(name string, c format.Content) (all []file, err erro
 	if err != nil {
 		return nil, err
 	}
+	read := a.host.Read
+	if c.Private {
+		read = os.ReadFile
+	}
 	var walk func(source, name string, depth int) error
 	walk = func(source, name string, depth int) error {
 		info, err := os.Stat(source)
@@ -172,7 +191,7 @@ func (a *assembler) filesAt(name string, c format.Content) (all []file, err erro
 		case err != nil:
 			return err
 		case info.Mode().IsRegular():
-			data, err := a.host.Read(source)
+			data, err := read(source)
 			add(name, data, info.Mode()&0o100 != 0)
 			return err
 		case !info.IsDir() || depth > maxDepth:

@@ -117,6 +117,18 @@ func (d *Document) System(setting string, roles Named[Role]) (System, error) {
 	return f.System, err
 }
 
+// OmittedRoles returns the names that are null under the top-level key roles.
+func (d *Document) OmittedRoles() (names []string) {
+	if roles := child(d.root, "roles"); roles != nil && roles.Kind == yaml.MappingNode {
+		for _, p := range (&decoder{doc: d}).pairs(roles, 0) {
+			if isNull(p.value) {
+				names = append(names, p.key.Value)
+			}
+		}
+	}
+	return names
+}
+
 // Chosen returns the name and the options of the driver, or nil.
 func (d *Driver) Chosen() (name string, options driver.Driver) {
 	v := reflect.ValueOf(d).Elem()

@@ -20,13 +20,23 @@ type File struct {
 	Doc string `yaml:"doc"`
 	// A compose file whose services become roles. An entry under roles with the same name overrides
 	// fields of the service, and null omits it.
-	Compose string `yaml:"compose"`
+	Compose Compose `yaml:"compose"`
 
 	System `yaml:",inline"`
 
 	// The configurations to test, the weakest first; the last is the default. Each overrides the keys
 	// above, except for version, name, doc and compose.
 	Settings Named[System] `yaml:"settings"`
+}
+
+// Compose names a compose file.
+type Compose struct {
+	// The compose file.
+	File string `yaml:"file" short:"true"`
+	// The services to use, with those that they depend on. The default is all active services.
+	Services []string `yaml:"services"`
+
+	Line int `yaml:"-" json:"-"`
 }
 
 // System is the part of a file that a setting can override.
@@ -97,6 +107,12 @@ type Role struct {
 	User string `yaml:"user"`
 	// The working directory. The default is the image's.
 	WorkDir string `yaml:"workdir"`
+	// The host name of the role's only node. The role's name still resolves.
+	Hostname string `yaml:"hostname"`
+	// Further names that resolve to the role's nodes.
+	Aliases []string `yaml:"aliases"`
+	// The signal that asks a node to shut down. The default is the image's, or SIGTERM.
+	StopSignal string `yaml:"stop-signal"`
 	// Roles that must be ready before this one first starts.
 	After []string `yaml:"after"`
 	// Each node first starts when the previous one is ready.
@@ -167,6 +183,14 @@ type Content struct {
 	Template bool `yaml:"template"`
 	// The permissions in octal. The default is 755 for programs and scripts, and otherwise 644.
 	Mode string `yaml:"mode"`
+	// The owner, as UID[:GID]. The default is root.
+	Owner string `yaml:"owner"`
+	// Make a symbolic link to this target instead.
+	Link string `yaml:"link"`
+	// Make an empty directory instead.
+	Directory bool `yaml:"directory"`
+	// Keep the copied files, such as private keys, out of run directories.
+	Private bool `yaml:"private"`
 }
 
 // Variant is another way to start a node.
