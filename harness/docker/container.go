@@ -41,6 +41,8 @@ type spec struct {
 	binds     []string
 	files     []File
 
+	ownNamesOnly bool // no name outside the run resolves
+
 	// See [Container].
 	mounts  []Mount
 	devices []string
@@ -92,6 +94,9 @@ func (s spec) resolve(h *container.HostConfig) {
 				h.ExtraHosts = append(h.ExtraHosts, name+":"+peer.addr.String())
 			}
 		}
+	}
+	if !s.ownNamesOnly {
+		return
 	}
 	// The engine's resolver stays in between, and an old one does not answer if its upstream fails.
 	h.DNS, h.DNSSearch, h.DNSOptions = []netip.Addr{noNameServer}, []string{"."}, []string{"timeout:1", "attempts:1"}

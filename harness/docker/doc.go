@@ -42,8 +42,10 @@
 // ordinary start: it uses Upgraded if the node was upgraded, and no other variant.
 //
 // Each node's /etc/hosts lists localhost, every node including spares, and the clients' address as
-// clients.invalid. The name server is the node's own loopback address, so no other lookup leaves the
-// run. Such a lookup fails immediately in the local world, and after a second on Docker 20.10. Use
+// clients.invalid. The name server of a node with a Hostname is its own loopback address, so no
+// other lookup leaves the run.
+//
+// Such a lookup fails immediately in the local world, and after a second on Docker 20.10. Use
 // addresses for services outside the run.
 //
 // [World.RunCommand] uses the engine's exec call. In the local world, the command joins the

@@ -144,7 +144,8 @@ type Container struct {
 	// means the system's Image or Program.
 	Image string
 	// Hostname is the node's host name, which every node can resolve. The default is "n" and the
-	// node's number; that name resolves in any case.
+	// node's number; that name resolves in any case. A node with a Hostname resolves no name outside
+	// the run.
 	Hostname string
 	// Aliases are further names that resolve to the node. Several nodes may share one.
 	Aliases []string

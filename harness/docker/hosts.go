@@ -35,7 +35,7 @@ func hostNames(number int, c Container) []string {
 // named gives a container the host name of a node, and the names of all nodes. An engine takes these
 // from the owner of the network namespace, which is the holder; the local runtime from each container.
 func (w *World) named(s spec, n *node) spec {
-	s.names = hostNames(n.number, n.run)
+	s.names, s.ownNamesOnly = hostNames(n.number, n.run), n.run.Hostname != ""
 	for _, peer := range w.nodes {
 		s.hosts = append(s.hosts, host{peer.addr, hostNames(peer.number, peer.run)})
 	}

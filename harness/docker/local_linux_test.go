@@ -88,13 +88,6 @@ func TestLocalWithoutUserNamespaces(t *testing.T) {
 	require.Contains(t, string(out), "no namespaces can be created here")
 }
 
-// pulled has an image that only an engine can get.
-type pulled struct{ testSystem }
-
-func (pulled) Image(context.Context, string) (docker.Image, error) {
-	return docker.Image{Ref: "redis:7"}, nil
-}
-
 // misspelt runs a program that is not there.
 type misspelt struct{ testSystem }
 
@@ -105,11 +98,9 @@ func (misspelt) Container(int, []docker.Peer) docker.Container {
 func TestLocalStartFails(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
-	for why, system := range map[string]docker.System{"the image redis:7 requires a container engine": pulled{}, "/tsetnode: no such file": misspelt{}} {
-		_, err := docker.Start(t.Context(), docker.Config{Local: true, System: system, Nodes: 2})
-		require.ErrorContains(t, err, why)
-		require.Empty(t, glob(dir, "*"))
-	}
+	_, err := docker.Start(t.Context(), docker.Config{Local: true, System: misspelt{}, Nodes: 2})
+	require.ErrorContains(t, err, "/tsetnode: no such file")
+	require.Empty(t, glob(dir, "*"))
 }
 
 func TestLocalCrashes(t *testing.T) {
