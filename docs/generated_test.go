@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/workloads"
@@ -90,6 +91,9 @@ func faultRows(t *testing.T) [][]string {
 	inProgram := abilities(experiment.Program)
 	rows := [][]string{{"kind", "variants", "`sim`", "`program`", "`docker`, `local`"}}
 	for i, a := range abilities(experiment.Sim) {
+		if a.Fault.Traits().Any(harness.Operates | harness.Upgrades) {
+			continue // they depend on the subject
+		}
 		// A fault has a kernel requirement if and only if the real worlds implement it.
 		row := []string{codeList(a.Fault.Kind), "", mark[a.Refusal == nil], mark[inProgram[i].Refusal == nil], mark[a.Requirement() != ""]}
 		if a.Fault.Variant != "" {

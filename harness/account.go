@@ -33,8 +33,10 @@ type Account struct {
 	Invoked int `json:"invoked,omitempty"`
 	// Phases are the planned phases in order, without those of zero length.
 	Phases []PlannedPhase `json:"phases,omitempty"`
-	// Planned are the planned faults, in time order.
+	// Planned are the planned faults in time order, and then the actions that followed an outage.
 	Planned []PlannedFault `json:"planned,omitempty"`
+	// Upgradable are the nodes that have the variant [Upgraded], if the run has an upgrade.
+	Upgradable []int `json:"upgradable,omitempty"`
 	// Rejoins are the times that restarted nodes took to become ready.
 	Rejoins []Rejoin `json:"rejoins,omitempty"`
 	// Crashes are the process crashes, in time order.
@@ -79,8 +81,11 @@ type PlannedFault struct {
 	For     time.Duration `json:"for_ns"`
 	// Late is how long the fault was delayed by waiting for restarted nodes.
 	Late time.Duration `json:"late_ns,omitempty"`
-	// Leader is the node that an [Aim] selected, or nil.
-	Leader *int `json:"leader,omitempty"`
+	// Leader is the node that an [Aim] selected, or nil. State is the Aim's.
+	Leader *int   `json:"leader,omitempty"`
+	State  string `json:"state,omitempty"`
+	// AfterOutage marks an action that no episode requested; see [Action.AfterOutage].
+	AfterOutage bool `json:"after_outage,omitempty"`
 	// Entry is the Entry of its [Episode].
 	Entry string `json:"entry,omitempty"`
 	// Lost lists the files that lost data in a power loss. It is nil if there are none or they are
@@ -121,6 +126,9 @@ type Crash struct {
 	// start after a fault destroyed durable data (see [Felt.Betrayed]). The world does not restart
 	// it.
 	Damaged bool `json:"damaged,omitempty"`
+	// Outage reports that the process was started after a total outage, and exited for lack of a
+	// cluster; see [Action.AfterOutage]. The run restarts it.
+	Outage bool `json:"outage,omitempty"`
 }
 
 // LastWords returns the offset and text of the log line with which the Go runtime ended a program:
@@ -189,7 +197,8 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 	for i := range r.test.Faults {
 		a.Planned = append(a.Planned, r.plannedFault(i))
 	}
-	crashes, err := r.world.Crashes(ctx)
+	a.Planned, a.Upgradable = append(a.Planned, r.outage.performed()...), r.upgradable()
+	crashes, err := r.crashes(ctx)
 	if err != nil {
 		a.Unwatched = errorText(err)
 	}
@@ -209,6 +218,20 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 	return a
 }
 
+// upgradable returns [Account.Upgradable].
+func (r *run) upgradable() (nodes []int) {
+	w, ok := r.world.(VariantStarter)
+	if !ok || !slices.ContainsFunc(r.test.Faults, func(e Episode) bool { return e.Traits.Any(Upgrades) }) {
+		return nil
+	}
+	for n := range r.world.Nodes() {
+		if w.HasVariant(n, Upgraded) {
+			nodes = append(nodes, n)
+		}
+	}
+	return nodes
+}
+
 // plannedFault is the account of one episode.
 func (r *run) plannedFault(i int) PlannedFault {
 	e := r.test.Faults[i]
@@ -218,7 +241,7 @@ func (r *run) plannedFault(i int) PlannedFault {
 		p.Nodes = f.Nodes()
 	}
 	if f != nil && e.Aim != nil {
-		p.Leader = &r.faults.election(i).leader
+		p.Leader, p.State = &r.faults.election(i).leader, e.Aim.State
 	}
 	if r.faults.ids != nil { // the fault phase began
 		p.ID = r.faults.ids[i].Load()

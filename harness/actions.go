@@ -1,6 +1,12 @@
 package harness
 
-import "context"
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+)
 
 // An Action is something that an operator does to a running system, such as compacting a log or
 // promoting a replica. The fault list schedules it as "action:NAME".
@@ -15,8 +21,14 @@ type Action struct {
 	Restarts bool
 	// AfterOutage means that the system cannot recover from a total outage without the action. It is
 	// then scheduled, without being requested, as soon as a fault that stopped all nodes is healed.
+	// Healing has restarted the nodes by then; they may hang, or may have exited, which is no crash.
+	// Nodes that are down when the action returns are started. Nodes that serve no clients need not
+	// have been stopped. The action implies Restarts, and is never drawn for an entry without a name.
 	AfterOutage bool
 }
+
+// ActionKind is the kind of the faults that perform an [Action].
+const ActionKind = "action"
 
 // An Operable is a [System] with operator actions.
 type Operable interface {
@@ -25,4 +37,53 @@ type Operable interface {
 	// Act performs an action on a node and returns when it is complete. The evidence says what the
 	// system reported. After an error the action is unverified.
 	Act(ctx context.Context, w World, name string, node int) (evidence string, err error)
+}
+
+// ActionsOf returns the actions of a system, or nil if it has none.
+func ActionsOf(s System) []Action {
+	if o, ok := s.(Operable); ok {
+		return o.Actions()
+	}
+	return nil
+}
+
+// Act performs an action of the world's system. The evidence is one line, and is never empty.
+func Act(ctx context.Context, w World, name string, node int) (evidence string, err error) {
+	system, ok := w.System().(Operable)
+	if !ok {
+		return "", fmt.Errorf("%q has no actions: implement harness.Operable", w.System().Name())
+	}
+	if evidence, err = system.Act(ctx, w, name, node); err != nil {
+		return "", fmt.Errorf("%s on n%d failed: %w", name, node, err)
+	}
+	return cmp.Or(firstWords(evidence, 300), "it completed without output"), nil
+}
+
+// firstWords returns the start of a text as one line. It never splits a word, because a part of a
+// secret would not be redacted.
+func firstWords(text string, limit int) string {
+	var words []string
+	for word := range strings.FieldsSeq(text) {
+		if limit -= len(word) + 1; limit < 0 {
+			return strings.Join(append(words, "…"), " ")
+		}
+		words = append(words, word)
+	}
+	return strings.Join(words, " ")
+}
+
+// A Procedure is a Fault whose steps may take as long as the start of a node, such as an operator's
+// action. Procedures of one kind run one at a time.
+type Procedure interface {
+	Fault
+	// MayRestart returns the nodes that Apply may stop and start, beside those of Nodes.
+	MayRestart() []int
+}
+
+// Reach returns the nodes on which a fault may act, ascending.
+func Reach(f Fault) []int {
+	if p, ok := f.(Procedure); ok {
+		return slices.Compact(slices.Sorted(slices.Values(slices.Concat(f.Nodes(), p.MayRestart()))))
+	}
+	return f.Nodes()
 }

@@ -31,6 +31,7 @@ type episodeState struct {
 	ended   atomic.Bool           // it is healed, or will not begin
 	done    atomic.Bool           // and the wait for its nodes is over
 	idle    atomic.Bool           // see PlannedFault.Idle
+	outage  bool                  // its healing has ended a total outage; only its own task uses this
 	readyAt atomic.Int64          // when that wait ended; 0: it restarted no node
 	late    atomic.Pointer[int64] // by how much it was delayed; nil: it was not launched
 }
@@ -40,6 +41,7 @@ func (f *faults) over() bool { return f.running.Load() == 0 }
 
 // startFaults starts the episodes; their time counts from begin.
 func (r *run) startFaults(ctx context.Context, begin int64) {
+	r.watchOutages(ctx, begin)
 	ctx, r.faults.cancel = context.WithCancel(ctx)
 	r.faults.episodes = make([]episodeState, len(r.test.Faults))
 	r.faults.ids = make([]atomic.Pointer[int], len(r.test.Faults))
@@ -77,9 +79,9 @@ func (r *run) launch(ctx context.Context, i int, begin, late int64) {
 				}
 			}
 		}
-		f, healed := r.episode(ctx, i, begin+late)
+		f, down, healed := r.episode(ctx, i, begin+late)
 		state.ended.Store(true)
-		if healed != history.Never && r.awaitRejoin(ctx, f, *r.faults.ids[i].Load(), healed) {
+		if healed != history.Never && r.awaitRejoin(ctx, r.restartedBy(f, state.outage), *r.faults.ids[i].Load(), down, healed) {
 			state.readyAt.Store(r.now())
 		}
 	})
@@ -107,18 +109,21 @@ func mayClash(a, b Episode) bool {
 }
 
 // apart reports whether two faults must not be in force together: two changes of the
-// members, two on the same links, and two on the same nodes. What acts on links leaves the
+// members, two procedures of one kind, two on the same links, and two on the same nodes. What acts on links leaves the
 // nodes alone. A change is asked for over the links of the clients.
 func apart(a, b Fault) bool {
 	_, changes := a.(Reconfiguration)
 	_, changesToo := b.(Reconfiguration)
+	_, procedure := a.(Procedure)
 	switch {
+	case procedure && a.Kind() == b.Kind():
+		return true
 	case changes && changesToo, changes && StrikesClients(b), changesToo && StrikesClients(a):
 		return true
 	case onLinks(a) != onLinks(b) && !changes && !changesToo:
 		return false
 	}
-	return slices.ContainsFunc(a.Nodes(), func(n int) bool { return slices.Contains(b.Nodes(), n) })
+	return slices.ContainsFunc(Reach(a), func(n int) bool { return slices.Contains(Reach(b), n) })
 }
 
 func onLinks(f Fault) bool {
@@ -140,6 +145,9 @@ func (r *run) stopFaults(ctx context.Context) {
 		return
 	}
 	patience := (2 + healAttempts) * r.opts.FaultTimeout
+	if r.outage.actions != nil {
+		patience += r.startLimit()
+	}
 	if r.lost() != nil {
 		patience = min(patience, lostPatience)
 	}
@@ -166,15 +174,15 @@ const healAttempts = 3
 const lostPatience = 2 * time.Second
 
 // episode is one fault from start to end. It returns the fault and when it was healed, which is
-// history.Never if it was not, or never began.
-func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, healed int64) {
+// history.Never if it was not, or never began. Restarted nodes count as rejoining from the time down.
+func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, healed int64) {
 	e := r.test.Faults[i]
 	f, detail := r.aim(ctx, i)
-	if f == nil {
-		return nil, history.Never // the account tells why it never began
+	if f == nil || !r.admit(ctx, f) {
+		return nil, 0, history.Never // the account tells why it never began
 	}
 	r.faults.inForce.Add(1)
-	r.faults.epochs.advance(f.Nodes())
+	r.faults.epochs.advance(Reach(f))
 	defer func() {
 		r.faults.lastHealed.Store(r.now())
 		r.faults.inForce.Add(-1)
@@ -232,19 +240,13 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, healed 
 	running := ctx
 	ctx = context.WithoutCancel(ctx)
 	evidence = ""
-	for attempt := range healAttempts {
-		if attempt > 0 && r.world.Sleep(ctx, 100*time.Millisecond) != nil {
-			break
-		}
-		err = step(ctx, func(ctx context.Context) error { return f.Heal(ctx, r.world) })
-		if err == nil {
-			break
-		}
+	r.noteOutage(ctx, f, started)
+	healed, err = r.heal(ctx, f)
+	state := &r.faults.episodes[i]
+	if state.outage = r.endOutage(ctx, f); state.outage && err != nil { // its nodes may have refused to start
+		healed, err = r.heal(ctx, f)
 	}
-	r.faults.epochs.advance(f.Nodes())
-	healed = history.Never
 	if err == nil {
-		healed = r.now()
 		err = step(ctx, func(ctx context.Context) (err error) {
 			evidence, err = f.ProveHealed(ctx, r.world)
 			return err
@@ -259,19 +261,40 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, healed 
 		})
 	}
 	r.rec.FaultRecovery(id, r.proof(evidence, err), healed)
-	return f, healed
+	if p, ok := f.(Procedure); ok && p.MayRestart() != nil {
+		return f, started, healed
+	}
+	return f, healed, healed
 }
 
-// stepOf returns the function that performs the steps of a fault. A step of a change of the members
-// may have to start a node.
-func (r *run) stepOf(f Fault) func(context.Context, func(context.Context) error) error {
-	if _, changes := f.(Reconfiguration); !changes {
-		return r.step
+// heal heals a fault, and returns when that succeeded, or history.Never.
+func (r *run) heal(ctx context.Context, f Fault) (healed int64, err error) {
+	defer r.faults.epochs.advance(Reach(f))
+	for attempt := range healAttempts {
+		if attempt > 0 && r.world.Sleep(ctx, 100*time.Millisecond) != nil {
+			break
+		}
+		if err = r.stepOf(f)(ctx, func(ctx context.Context) error { return f.Heal(ctx, r.world) }); err == nil {
+			return r.now(), nil
+		}
 	}
-	return func(ctx context.Context, step func(context.Context) error) error {
-		return r.stepWithin(ctx, max(r.opts.FaultTimeout, r.test.StartTimeout), step)
-	}
+	return history.Never, err
 }
+
+// stepOf returns the function that performs the steps of a fault. A step of a change of the members,
+// or of a procedure, may have to start a node.
+func (r *run) stepOf(f Fault) func(context.Context, func(context.Context) error) error {
+	switch f.(type) {
+	case Reconfiguration, Procedure:
+		return func(ctx context.Context, step func(context.Context) error) error {
+			return r.stepWithin(ctx, r.startLimit(), step)
+		}
+	}
+	return r.step
+}
+
+// startLimit bounds a step of a fault that may wait for nodes to start.
+func (r *run) startLimit() time.Duration { return max(r.opts.FaultTimeout, r.test.StartTimeout) }
 
 // step performs one step of a fault, within its time.
 func (r *run) step(ctx context.Context, f func(ctx context.Context) error) error {

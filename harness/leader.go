@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,12 +25,31 @@ func CheckLed(s System) error {
 	return nil
 }
 
-// Aim makes an [Episode] target the node that is the leader when the episode begins.
+// Aim makes an [Episode] target the node that is the leader, or is in some other state, when the
+// episode begins.
 type Aim struct {
 	// ID is shared by episodes that target the same node: the leader when the first of them began.
 	ID string
-	// Faults[i] is injected if node i is the leader. It is nil if node i is not a member.
+	// Faults[i] is injected if node i is selected. It is nil if node i cannot be.
 	Faults []Fault
+	// State, if not empty, selects a running node in that state instead of the leader; see [StatesOf].
+	State string
+	// Choice decides among several nodes in the State.
+	Choice uint32
+}
+
+// Target returns the word for the selected node: "leader", or the state.
+func (a *Aim) Target() string { return cmp.Or(a.State, "leader") }
+
+// Check returns an error if the system cannot report the node that the aim selects.
+func (a *Aim) Check(s System) error {
+	switch {
+	case a.State == "", a.State == Follower && !slices.Contains(StatesOf(s), Follower):
+		return CheckLed(s)
+	case !slices.Contains(StatesOf(s), a.State):
+		return fmt.Errorf("%q has no state %q: see harness.StateSystem", s.Name(), a.State)
+	}
+	return nil
 }
 
 // Candidates returns the faults from which the episode selects one.
@@ -69,12 +89,12 @@ func (r *run) aimed(i int) (Fault, string) {
 	}
 	switch found := r.faults.election(i); {
 	case found == nil:
-		return nil, "of the leader"
+		return nil, "of the " + e.Aim.Target()
 	case found.err != nil:
-		return nil, "of the leader; " + r.errorText(found.err)
+		return nil, "of the " + e.Aim.Target() + "; " + r.errorText(found.err)
 	default:
 		f := e.Aim.Faults[found.leader]
-		return f, fmt.Sprintf("%s; leader n%d", f, found.leader)
+		return f, fmt.Sprintf("%s; %s n%d", f, e.Aim.Target(), found.leader)
 	}
 }
 
@@ -86,7 +106,7 @@ func (f *faults) election(i int) *election {
 	return f.elections[i].Load()
 }
 
-// elect waits until the nodes have a leader, unless one was found for the aim before.
+// elect waits until the nodes have a leader, or a node in the aim's state, unless one was found for the aim before.
 func (r *run) elect(ctx context.Context, a *Aim) *election {
 	for i, e := range r.test.Faults {
 		if found := r.faults.election(i); found != nil && found.err == nil && e.Aim.ID == a.ID {
@@ -96,12 +116,11 @@ func (r *run) elect(ctx context.Context, a *Aim) *election {
 			return found
 		}
 	}
-	system := r.world.System()
-	if err := CheckLed(system); err != nil {
+	if err := a.Check(r.world.System()); err != nil {
 		return &election{err: err}
 	}
 	for end := r.now() + int64(max(leaderPatience, r.test.RecoverWithin)); ; {
-		leader, err := a.poll(ctx, r.world, system.(Led))
+		leader, err := r.find(ctx, a)
 		if err == nil || r.now() >= end || r.world.Sleep(ctx, leaderPoll) != nil {
 			return &election{leader, err}
 		}
@@ -110,14 +129,33 @@ func (r *run) elect(ctx context.Context, a *Aim) *election {
 
 func (a *Aim) covers(node int) bool { return node < len(a.Faults) && a.Faults[node] != nil }
 
-// poll asks all members that run. The leader takes itself for it, and so do most of those that
-// answer: one that was deposed may not know it yet.
-func (a *Aim) poll(ctx context.Context, w World, system Led) (int, error) {
+// find looks once for the node that an aim selects.
+func (r *run) find(ctx context.Context, a *Aim) (int, error) {
+	var nodes []int
+	for n := range a.Faults {
+		if a.covers(n) {
+			nodes = append(nodes, n)
+		}
+	}
+	if a.State == "" {
+		return pollLeader(ctx, r.world, r.world.System().(Led), len(a.Faults), nodes)
+	}
+	found, err := r.inState(ctx, a.State, nodes)
+	if len(found) == 0 {
+		return 0, errors.Join(errors.New("no node was in that state"), err)
+	}
+	return found[a.Choice%uint32(len(found))], nil
+}
+
+// pollLeader asks those of the first size nodes that are members and run.
+// The leader must name itself, and most of those that answer must agree: one that was deposed
+// may not know it yet.
+func pollLeader(ctx context.Context, w World, system Led, size int, members []int) (int, error) {
 	ctx, cancel := w.Timeout(ctx, leaderAsk)
 	defer cancel()
-	says := make([]*int, len(a.Faults))
+	says := make([]*int, size)
 	err := w.All(ctx, len(says), func(ctx context.Context, n int) error {
-		if !a.covers(n) {
+		if !slices.Contains(members, n) {
 			return nil
 		}
 		if s, err := w.Status(ctx, n); err != nil || !s.Up || s.Paused {

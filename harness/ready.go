@@ -174,22 +174,32 @@ func mayRestart(f Fault) bool {
 	return !changes && !onLinks(f)
 }
 
+// restartedBy returns the nodes that may have a new process after a fault.
+func (r *run) restartedBy(f Fault, endedOutage bool) []int {
+	switch {
+	case endedOutage:
+		return r.roster.members()
+	case mayRestart(f):
+		return Reach(f)
+	}
+	return nil
+}
+
 // awaitRejoin waits for the nodes of a fault that was healed at a time, if they have a process that
 // was not seen to be ready yet. It reports whether there were any.
-func (r *run) awaitRejoin(ctx context.Context, f Fault, id int, healed int64) bool {
-	if r.ready.world == nil || !mayRestart(f) {
+func (r *run) awaitRejoin(ctx context.Context, nodes []int, id int, down, healed int64) bool {
+	if r.ready.world == nil || nodes == nil {
 		return false
 	}
 	var waited atomic.Bool
-	nodes := f.Nodes()
 	_ = r.world.All(ctx, len(nodes), func(ctx context.Context, i int) error {
-		j := Rejoin{Node: nodes[i], Fault: id, From: healed, To: history.Never}
+		j := Rejoin{Node: nodes[i], Fault: id, From: down, To: history.Never}
 		// A node that is down has crashed, or another fault holds it and waits for it later.
 		if s, err := r.status(ctx, j.Node); err != nil || !s.Up || r.ready.isConfirmed(j.Node, s.Incarnation) {
 			return nil
 		}
 		waited.Store(true)
-		err := r.awaitReady(ctx, j.Node, healed)
+		err := r.awaitReady(ctx, j.Node, max(healed, r.outage.lastEnded()))
 		if err == nil || errors.Is(err, errStopped) && !r.crashedForGood(ctx, j.Node, healed) {
 			j.To = r.now()
 		}
@@ -204,9 +214,9 @@ func (r *run) awaitRejoin(ctx context.Context, f Fault, id int, healed int64) bo
 
 // crashedForGood reports whether a node has crashed since a time, and will not be restarted.
 func (r *run) crashedForGood(ctx context.Context, node int, since int64) bool {
-	crashes, _ := r.world.Crashes(ctx) // the account reports the error
+	crashes, _ := r.crashes(ctx) // the account reports the error
 	return slices.ContainsFunc(crashes, func(c Crash) bool {
-		return c.Node == node && c.At-r.start >= since && c.DiskError == "" && c.OutOf == ""
+		return c.Node == node && c.At-r.start >= since && c.DiskError == "" && c.OutOf == "" && !c.Outage
 	})
 }
 

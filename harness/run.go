@@ -245,6 +245,7 @@ type run struct {
 
 	faults   faults
 	ready    readiness
+	outage   outage
 	recovery recovery
 	stalls   []Loss // of the harness itself
 	warnings []string

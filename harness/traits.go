@@ -46,6 +46,12 @@ const (
 	// NotHunted means that a hunt uses the fault only if it is named: few systems claim to survive
 	// it, or it seldom has an effect.
 	NotHunted
+
+	// Operates means that the fault performs an operator's [Action].
+	Operates
+	// Upgrades means that the fault restarts its nodes with their next version. Such faults count only
+	// if they have reached every node that has one.
+	Upgrades
 )
 
 // traitNames are the stored names of the traits, in the order of their bits.
@@ -53,7 +59,7 @@ var traitNames = []string{
 	"partitions", "impairs-links", "kills", "pauses", "skews-clock", "skews-timers",
 	"loses-unsynced", "slows-disk", "fails-disk", "ignores-syncs", "corrupts", "zeroes", "truncates", "rolls-back",
 	"limits-cpu", "limits-memory", "limits-descriptors", "adds-node", "removes-node",
-	"restarts", "on-files", "on-syncs", "brief", "not-hunted",
+	"restarts", "on-files", "on-syncs", "brief", "not-hunted", "operates", "upgrades",
 }
 
 // Any reports whether t contains at least one of the given traits.

@@ -41,12 +41,12 @@ func clientLinks(nodes []int) (links []harness.Link) {
 	return links
 }
 
-// hinders reports whether an episode would be in the way of another one that changes the members
-// or looks for the leader. Those ask over the clients' links, where they would also pass for
+// hinders reports whether an episode would be in the way of another one that changes the members,
+// looks for the leader or performs an action. Those ask over the clients' links, where they would also pass for
 // the clients' traffic.
 func (p *planned) hinders(q *planned) bool {
 	_, changes := q.fault.(harness.Reconfiguration)
-	return p.name != q.name && (changes || q.aim != nil) && harness.StrikesClients(p.fault)
+	return p.name != q.name && (changes || q.aim != nil || q.kind.open) && harness.StrikesClients(p.fault)
 }
 
 // whose names the owner of the messages that prove a fault.
@@ -70,6 +70,9 @@ func (p *Partition) clientsStopped(ctx context.Context, w harness.World, patienc
 	stopped, arrived, err := p.watchClients(ctx, w, patience, p.cut, p.Links, func(t harness.Traffic) uint64 { return t.Sent })
 	if err == nil && stopped == 0 && due {
 		err = errors.New("the clients have sent nothing over the links that are cut: they did not notice")
+		if routesClients(w) {
+			err = fmt.Errorf("the clients have sent nothing over the links that are cut: %w", harness.ErrIdle)
+		}
 	}
 	return proved(err, fmt.Sprintf("of the clients' own messages and the answers %d were stopped there, and %d arrived elsewhere", stopped, arrived))
 }
@@ -77,10 +80,29 @@ func (p *Partition) clientsStopped(ctx context.Context, w harness.World, patienc
 // clientsBack waits for a message to arrive over a link that was cut.
 func (p *Partition) clientsBack(ctx context.Context, w harness.World) (string, error) {
 	back, _, err := p.watchClients(ctx, w, feltPatience, p.restored, nil, func(t harness.Traffic) uint64 { return t.Delivered })
+	if err == nil && back == 0 && routesClients(w) {
+		if sent, err := p.sentSinceHealing(ctx, w); err != nil || sent == 0 {
+			return proved(err, "the links are restored, and no client has used them since")
+		}
+	}
 	if err == nil && back == 0 {
 		err = errors.New("none of the clients' own messages has arrived over the links that were cut")
 	}
 	return proved(err, fmt.Sprintf("of the clients' own messages and the answers %d arrived over the links that were cut", back))
+}
+
+// routesClients reports whether the system has roles. Its clients may then all talk to one node,
+// such as the primary, and never to their own.
+func routesClients(w harness.World) bool { return ClusterOf(w.System(), w.Nodes()).Roles != nil }
+
+func (p *Partition) sentSinceHealing(ctx context.Context, w harness.World) (sent uint64, err error) {
+	now, err := p.traffic(ctx, w)
+	for i, t := range delta(now, p.restored) {
+		if slices.Contains(p.Links, p.all()[i]) {
+			sent += t.Sent
+		}
+	}
+	return sent, err
 }
 
 // watchClients waits until count finds something on the partition's links, and returns its sum

@@ -149,7 +149,7 @@ func TestEveryVariantTakesTheLeader(t *testing.T) {
 	for _, k := range Kinds() {
 		for _, v := range append([]string{""}, k.Variants...) {
 			s := Spec{Kind: k.Name, Variant: v, Options: leader}
-			if s.Reconfigures() || slices.Contains([]string{shapeHalves, shapeBridge, shapeRing}, v) || Target.matches(v) {
+			if s.Reconfigures() || ofSubject(s) || slices.Contains([]string{shapeHalves, shapeBridge, shapeRing}, v) || Target.matches(v) {
 				continue
 			}
 			eps, err := onFive(1, s.String())

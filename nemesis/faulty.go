@@ -15,11 +15,15 @@ import (
 // that covers every cut or impaired link, such as a partition's minority. A node that may have lost
 // acknowledged data, or that exited because of damaged files, counts for the rest of the run.
 func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
-	if run.Account == nil || len(run.Account.Planned) > len(episodes) {
+	if run.Account == nil {
+		return nil
+	}
+	planned := slices.DeleteFunc(slices.Clone(run.Account.Planned), func(p harness.PlannedFault) bool { return p.AfterOutage })
+	if len(planned) > len(episodes) {
 		return nil
 	}
 	var spans []span
-	for i, p := range run.Account.Planned {
+	for i, p := range planned {
 		at := slices.IndexFunc(run.History.Faults, func(f history.Fault) bool { return p.ID != nil && f.ID == *p.ID })
 		if at < 0 {
 			continue
@@ -50,7 +54,7 @@ func tookEffect(f harness.Fault, record *history.Fault) harness.Fault {
 		return f
 	}
 	switch f.(type) {
-	case *Kill, *Power, *Amnesia:
+	case *Kill, *Power, *Amnesia, *Upgrade:
 		if record.Recovery.OK {
 			return &Kill{Targets: f.Nodes()}
 		}

@@ -52,6 +52,7 @@ type Kind struct {
 
 	parts     []Kind             // see kindOf
 	untold    []string           // variants that its faults do not tell, despite VariantNeeds
+	open      bool               // its variants are names that the system defines
 	conflicts func(d Draw) error // refuses options that do not go together; may be nil
 }
 
@@ -120,7 +121,7 @@ var registered []Kind
 
 // builtIn is the order of the kinds of this package. What a seed draws for "all" rests
 // on it.
-var builtIn = []string{"partition", "kill", "power", "pause", "clock", "link", diskKind, resourceKind, joins, leaves, replaces}
+var builtIn = []string{"partition", "kill", "power", "pause", "clock", "link", diskKind, resourceKind, joins, leaves, replaces, harness.ActionKind, upgrades}
 
 // Register adds a fault kind, which can then be named in --nemesis, listed in help, scheduled,
 // stored and replayed. Call it from an init function. It panics if the kind is invalid or its name
@@ -176,7 +177,7 @@ func Help() string {
 			fmt.Fprintf(&b, "  %-12s %s\n", "", line)
 		}
 	}
-	fmt.Fprintf(&b, "\n* Used only when named explicitly. TARGET is %s.\n", strings.Join(targets, "|"))
+	fmt.Fprintf(&b, "\n* Used only when named explicitly.\nTARGET is %s, a node (n0), a role or a state.\n", strings.Join(targets, "|"))
 	return b.String()
 }
 
@@ -243,6 +244,9 @@ type Draw struct {
 
 	options  []string                  // that follow the variant
 	chosen   []int                     // the free nodes that the target stands for; nil: it is a size
+	among    []int                     // the members to draw from and to count; nil: all
+	action   *harness.Action           // of the kind action
+	outdated []int                     // of the kind upgrade: the nodes that it has yet to reach
 	possible func(variant string) bool // nil: every one is
 }
 
@@ -259,11 +263,13 @@ func (d Draw) Choose(variants ...string) string {
 	return variants[d.Rand.IntN(len(variants))]
 }
 
-// Pick draws k free nodes in ascending order, or returns nil if there are too few. If the target is
-// leader or same, it draws only from the nodes that the target selects.
+// Pick draws k free nodes in ascending order, or returns nil if there are too few. If the target is not
+// just a size, it draws only from the nodes that the target selects.
 func (d Draw) Pick(k int) []int {
 	if d.chosen != nil {
 		d.Free = d.chosen
+	} else if d.among != nil {
+		d.Free = common(d.Free, d.among)
 	}
 	if k < 1 || k > len(d.Free) {
 		return nil
@@ -281,6 +287,14 @@ var sizes = []string{"one", "minority", "majority", "all"}
 // Target returns the target that the entry names, as its variant or as the option [Target]. It
 // returns "" if the entry names none.
 func (d Draw) Target() string {
+	if i := slices.IndexFunc(d.options, isPlace); i >= 0 {
+		return d.options[i]
+	}
+	return d.sizeOrAim()
+}
+
+// sizeOrAim is Target without the targets that name a place.
+func (d Draw) sizeOrAim() string {
 	if i := slices.IndexFunc(targets, d.Has); i >= 0 {
 		return targets[i]
 	}
@@ -288,16 +302,22 @@ func (d Draw) Target() string {
 }
 
 // Targets draws free nodes, in ascending order, for the entry's target: one, minority, majority,
-// all, leader or same. If the entry names no target, one of the given variants is drawn. Targets
-// returns nil if too few nodes are free.
+// all, leader, same, a node, a role or a state. If the entry names no target, one of the given
+// variants is drawn. Targets returns nil if too few nodes are free.
 func (d Draw) Targets(variants ...string) []int {
-	variant := d.Target()
+	if d.chosen != nil {
+		return slices.Clone(d.chosen)
+	}
+	variant := d.sizeOrAim()
 	if variant == "" {
 		variant = variants[d.Rand.IntN(len(variants))]
 	}
+	if d.among != nil {
+		d.Free, d.Size = common(d.Free, d.among), len(d.among)
+	}
 	switch variant {
 	case leader, same:
-		return slices.Clone(d.chosen)
+		return nil // no node was chosen
 	case "minority":
 		return d.Pick(min(max(minority(d.Size), 1), max(len(d.Free), 1)))
 	case "majority":

@@ -100,6 +100,9 @@ func (l *Link) ProveInForce(ctx context.Context, w harness.World) (string, error
 	t, err := l.await(ctx, w, l.Impairment, feltPatience)
 	if err == nil && t.met == 0 {
 		err = fmt.Errorf("%s: it did not notice", t)
+		if routesClients(w) { // its replicas may also have nothing to say to each other
+			err = fmt.Errorf("%s: %w", t, harness.ErrIdle)
+		}
 	}
 	return proved(err, t.String())
 }

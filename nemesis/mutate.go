@@ -14,11 +14,11 @@ import (
 // result shares its faults with the argument, so run only one of the two.
 //
 // Only the times and the number of episodes change. The set of kinds and variants, a [Limit] and
-// all membership changes are preserved, and faults that cannot be verified together never overlap.
+// all membership changes and upgrades are preserved, and faults that cannot be verified together never overlap.
 func Mutate(rng *rand.Rand, schedule []harness.Episode, length time.Duration) []harness.Episode {
 	for range redraws * len(schedule) {
 		i := rng.IntN(len(schedule))
-		if reconfigures(schedule[i]) {
+		if reconfigures(schedule[i]) || isUpgrade(schedule[i]) {
 			continue
 		}
 		m := mutation{rng, length, slices.Delete(slices.Clone(schedule), i, i+1)}
@@ -101,5 +101,5 @@ func independent(a, b harness.Episode) bool {
 	case x.On == Network || y.On == Network:
 		return x.On != y.On
 	}
-	return !slices.ContainsFunc(a.Fault.Nodes(), func(n int) bool { return slices.Contains(b.Fault.Nodes(), n) })
+	return !slices.ContainsFunc(harness.Reach(a.Fault), func(n int) bool { return slices.Contains(harness.Reach(b.Fault), n) })
 }

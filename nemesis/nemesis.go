@@ -64,6 +64,9 @@ func SpecOf(f harness.Fault) Spec { return Spec{Kind: f.Kind(), Variant: harness
 // Told returns the part of the entry that [SpecOf] can recover from its faults. That part excludes
 // options, and variants that are only a size.
 func (s Spec) Told() Spec {
+	if s.Kind == harness.ActionKind {
+		return Spec{Kind: s.Kind, Variant: s.Variant}
+	}
 	if k, err := kindNamed(s.Kind); err != nil || k.VariantNeeds == nil && k.VariantTraits == nil || slices.Contains(k.untold, s.Variant) || slices.Contains(sizes, s.Variant) {
 		return Spec{Kind: s.Kind}
 	}
@@ -72,11 +75,12 @@ func (s Spec) Told() Spec {
 
 // Overlaps reports whether two entries may produce the same fault. An entry without a variant
 // matches every variant of its kind, except that s does not match those in [Kind.OnlyNamed].
+// Entries that name different nodes or different roles do not overlap.
 func (s Spec) Overlaps(other Spec) bool {
 	if k, err := kindNamed(s.Kind); err == nil && s.Variant == "" && slices.Contains(k.OnlyNamed, other.Variant) {
 		return false
 	}
-	return s.Kind == other.Kind && (s.Variant == "" || other.Variant == "" || s.Variant == other.Variant)
+	return s.Kind == other.Kind && (s.Variant == "" || other.Variant == "" || s.Variant == other.Variant) && !s.elsewhere(other)
 }
 
 // Needs returns the capability that the entry requires of a world. It returns "" if there is none,
@@ -102,7 +106,12 @@ func (s Spec) Traits() (all harness.Traits) {
 }
 
 // traitsOf returns the traits of a fault.
-func traitsOf(f harness.Fault) harness.Traits { return SpecOf(f).Traits() }
+func traitsOf(f harness.Fault) harness.Traits {
+	if a, ok := f.(*Action); ok && a.Restarts != nil {
+		return actionTraits | harness.Restarts
+	}
+	return SpecOf(f).Traits()
+}
 
 // Reconfigures reports whether the entry changes the cluster's membership.
 func (s Spec) Reconfigures() bool { return s.Needs() == harness.CanReconfigure }
@@ -114,7 +123,8 @@ func (s Spec) Leaves() bool {
 
 // Parse parses a fault list such as "partition,kill,clock:jump". An empty list and "none" mean no
 // faults; "all" means every kind with [Kind.InAll] set. An entry may end in a [Timing], and one
-// word of the list may be a [Limit].
+// word of the list may be a [Limit]. Roles and states must be written as role=NAME and state=NAME;
+// see [Cluster.Canonical]. The name of an action is its entry's variant; see [Cluster.Check].
 func Parse(list string) ([]Spec, error) {
 	listed, err := textfmt.Names(list)
 	if err != nil {
@@ -210,8 +220,13 @@ func Check(w harness.World, episodes []harness.Episode) error {
 			}
 		}
 		if e.Aim != nil {
-			if err := harness.CheckLed(w.System()); err != nil {
-				return fmt.Errorf("fault %s:%s: %w", k.Name, leader, err)
+			if err := e.Aim.Check(w.System()); err != nil {
+				return fmt.Errorf("fault %s:%s: %w", k.Name, e.Aim.Target(), err)
+			}
+		}
+		if f, ok := e.Fault.(interface{ checkWorld(harness.World) error }); ok {
+			if err := f.checkWorld(w); err != nil {
+				return fmt.Errorf("fault %s: %w", k.Name, err)
 			}
 		}
 		if spares := Spares(w.Nodes(), episodes); spares > w.Spares() {

@@ -186,11 +186,32 @@ func (k *Kind) optionsOf(variant string) []Option {
 	return slices.DeleteFunc(slices.Clone(all), func(o Option) bool { return o.variants != nil && !slices.Contains(o.variants, variant) })
 }
 
+// acceptedBy is optionsOf with the targets that name a place, which help does not list for each kind.
+func (k *Kind) acceptedBy(variant string) []Option {
+	all := k.optionsOf(variant)
+	if slices.ContainsFunc(all, func(o Option) bool { return o.matches(same) }) {
+		return append(all, places...)
+	}
+	return all
+}
+
+// accepts reports whether a word is one of the kind's own variants, or an option of some variant.
+func (k *Kind) accepts(word string) bool {
+	return slices.Contains(k.Variants, word) || slices.ContainsFunc(append([]string{""}, k.Variants...), func(v string) bool {
+		return slices.ContainsFunc(k.acceptedBy(v), func(o Option) bool { return o.matches(word) })
+	})
+}
+
+// isName reports whether a word can be a variant that the system defines.
+func (k *Kind) isName(word string) bool {
+	return k.open && !Target.matches(word) && !isPlace(word) && textfmt.CheckName("", word) == nil
+}
+
 // spec reads the words that follow the name of the kind. Beside another variant, one that is a
 // size is an option.
 func (k *Kind) spec(fields []string) (Spec, error) {
 	s := Spec{Kind: k.Name}
-	at := slices.IndexFunc(fields, func(w string) bool { return slices.Contains(k.Variants, w) && !Target.matches(w) })
+	at := slices.IndexFunc(fields, func(w string) bool { return slices.Contains(k.Variants, w) && !Target.matches(w) || k.isName(w) })
 	if at < 0 {
 		at = slices.IndexFunc(fields, func(w string) bool { return slices.Contains(k.Variants, w) })
 	}
@@ -218,7 +239,7 @@ func (s Spec) With(option string) (_ Spec, ok bool) {
 
 // checkOptions refuses what cannot stand beside the variant.
 func (k *Kind) checkOptions(s Spec, given []string) error {
-	options := k.optionsOf(s.Variant)
+	options := k.acceptedBy(s.Variant)
 	which := func(word string) int {
 		return slices.IndexFunc(options, func(o Option) bool { return o.matches(word) })
 	}
@@ -236,10 +257,13 @@ func (k *Kind) checkOptions(s Spec, given []string) error {
 		}
 		said[i] = word
 	}
-	if k.conflicts != nil {
-		if err := k.conflicts(Draw{Variant: s.Variant, options: given}); err != nil {
-			return fmt.Errorf("fault %s: %w", s, err)
-		}
+	d := Draw{Variant: s.Variant, options: given}
+	err := placeConflicts(d)
+	if err == nil && k.conflicts != nil {
+		err = k.conflicts(d)
+	}
+	if err != nil {
+		return fmt.Errorf("fault %s: %w", s, err)
 	}
 	return nil
 }
@@ -248,7 +272,7 @@ func (k *Kind) checkOptions(s Spec, given []string) error {
 func (k *Kind) noOption(variant, word string) error {
 	var others, forms []string
 	for _, v := range k.Variants {
-		if slices.ContainsFunc(k.optionsOf(v), func(o Option) bool { return o.matches(word) }) {
+		if slices.ContainsFunc(k.acceptedBy(v), func(o Option) bool { return o.matches(word) }) {
 			others = append(others, k.Name+":"+v)
 		}
 	}
@@ -300,6 +324,8 @@ func (k *Kind) optionForms(variant string) (forms []string) {
 	for _, o := range k.optionsOf(variant) {
 		if slices.Equal(o.forms, targets) {
 			forms = append(forms, "TARGET")
+		} else if o.matches(same) {
+			forms = append(forms, strings.Join(o.forms, "|")+"|NODE|ROLE|STATE")
 		} else {
 			forms = append(forms, strings.Join(o.forms, "|"))
 		}

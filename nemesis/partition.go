@@ -65,7 +65,7 @@ func drawPartition(d Draw) harness.Fault {
 	if nodes < 2 || len(d.Free) < nodes {
 		return nil
 	}
-	if d.Variant == "" && d.Target() != "" {
+	if d.Variant == "" && d.Target() != "" || d.Variant == shapeMajority && d.placed() { // a majority of the role
 		return isolate(d)
 	}
 	shape := d.Variant
@@ -91,7 +91,7 @@ func isolate(d Draw) harness.Fault {
 	side := d.Targets()
 	p := &Partition{ID: d.ID, Shape: shapeIsolated, Among: slices.Clone(d.Members)}
 	switch rest := allBut(d.Members, side); {
-	case len(rest) == 0 || d.Has("all"):
+	case len(rest) == 0 || d.Has("all") && !d.placed():
 		p.Links, p.Text = p.all(), strings.ReplaceAll(nodeList(p.Among), " ", " | ")
 	case side == nil:
 		return nil

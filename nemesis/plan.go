@@ -11,10 +11,11 @@ import (
 // plan is a schedule while it is made: which episodes have their place, and so
 // who is a member when, and who is busy.
 type plan struct {
-	nodes  int           // the cluster begins with
-	length time.Duration // of the fault phase
-	margin time.Duration // between two episodes that would disturb each other
-	out    []planned
+	cluster Cluster
+	nodes   int           // the cluster begins with
+	length  time.Duration // of the fault phase
+	margin  time.Duration // between two episodes that would disturb each other
+	out     []planned
 
 	specs    []Spec
 	limit    Limit
@@ -77,6 +78,12 @@ func (l *plan) place(p planned) bool {
 		}
 		p.kind = part
 	}
+	if p.kind.open && !l.chooseAction(&p, &d) {
+		return false
+	}
+	if p.kind.Name == upgrades {
+		d.outdated = l.outdated()
+	}
 	d.Free = slices.DeleteFunc(slices.Clone(d.Members), func(n int) bool { return l.busy(&p, n) })
 	if l.exhausted(p.spec) || !l.draw(&p, d) {
 		return false
@@ -118,7 +125,7 @@ func (l *plan) count(spec int) (n int) {
 func (l *plan) exhausted(spec int) bool {
 	most := l.specs[spec].When.Times
 	if l.specs[spec].once() {
-		most = 1
+		most = l.least(spec)
 	}
 	return most > 0 && l.count(spec) >= most
 }
@@ -233,7 +240,9 @@ func (l *plan) busy(p *planned, node int) bool {
 		if !l.near(p, q) {
 			continue
 		}
-		switch {
+		switch _, procedure := q.fault.(harness.Procedure); {
+		case procedure && q.kind.Name == p.kind.Name:
+			return true
 		case p.kind.On.shares(q.kind.On), strikes && c.Add != nil:
 			if q.mayStrike(node) {
 				return true

@@ -66,6 +66,8 @@ func downOf(f harness.Fault) time.Duration {
 		return f.down
 	case *Power:
 		return f.down
+	case *Action, *Upgrade:
+		return time.Millisecond // an episode has a length
 	}
 	return 0
 }

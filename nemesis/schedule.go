@@ -24,7 +24,7 @@ import (
 // Each spec gets at least one episode, unless the cluster is too small or the other specs leave no
 // gap. That is an error if the spec has fixed times or differs from one of its kind only in options
 // or size, or if the list has a [Limit], an episode count, an entry that follows a different one,
-// or the target leader or same. A [Timing] that does not fit the length is also an error.
+// an upgrade, or a target that is not a size. A [Timing] that does not fit the length is also an error.
 func Schedule(seed uint64, specs []Spec, nodes int, length time.Duration) ([]harness.Episode, error) {
 	return ScheduleOf(func(Spec) bool { return true }, seed, specs, nodes, length)
 }
@@ -32,6 +32,11 @@ func Schedule(seed uint64, specs []Spec, nodes int, length time.Duration) ([]har
 // ScheduleOf is like [Schedule], but for a spec without a variant [Draw.Choose] draws only the
 // variants that possible accepts.
 func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, length time.Duration) ([]harness.Episode, error) {
+	return Cluster{Nodes: nodes}.Schedule(possible, seed, specs, length)
+}
+
+// Schedule is [ScheduleOf] for a list that may refer to the cluster's roles, actions and upgrade.
+func (c Cluster) Schedule(possible func(Spec) bool, seed uint64, specs []Spec, length time.Duration) ([]harness.Episode, error) {
 	if length <= 0 && len(specs) > 0 {
 		return nil, fmt.Errorf("the fault phase must have a positive length, not %v", length)
 	}
@@ -43,12 +48,13 @@ func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, 
 			return nil, err
 		}
 	}
-	if err := checkPairs(specs, nodes); err != nil {
+	if err := checkPairs(specs, c.Nodes); err != nil {
 		return nil, err
 	}
 	strict := slices.ContainsFunc(specs, Spec.constrained)
 	draw := func(draft int, complete bool) (*plan, error) {
-		l := newPlan(possible, specs, nodes, length, draft)
+		l := newPlan(possible, specs, c.Nodes, length, draft)
+		l.cluster = c
 		l.fill(l.timelines(seed, draft))
 		return l, cmp.Or(l.leftOut(complete), l.fallsShort())
 	}
@@ -78,7 +84,7 @@ const drafts = 64
 
 // constrained reports whether it asks for something that not every draft has room for.
 func (s Spec) constrained() bool {
-	return s.Limit != Limit{} || s.When.Times > 0 || s.When.After != "" || s.Has(leader) || s.Has(same)
+	return s.Limit != Limit{} || s.When.Times > 0 || s.When.After != "" || s.Has(leader) || s.Has(same) || s.draw().placed() || s.Kind == upgrades
 }
 
 // newPlan returns an empty draft. In every other one the episodes are so short that all entries
@@ -102,6 +108,14 @@ func (s Spec) least() int {
 		return s.When.Times
 	}
 	return 1
+}
+
+// least is [Spec.least] for an entry of the plan. An upgrade has an episode for each node.
+func (l *plan) least(spec int) int {
+	if l.specs[spec].Kind == upgrades {
+		return max(len(l.toUpgrade()), 1)
+	}
+	return l.specs[spec].least()
 }
 
 // timelines draws when the episodes of all entries are, by time.
@@ -170,7 +184,7 @@ func (s Spec) what() Spec { return Spec{Kind: s.Kind, Variant: s.Variant, Option
 // if it is strict any entry.
 func (l *plan) leftOut(strict bool) error {
 	for i, s := range l.specs {
-		if !strict && !s.When.fixed() && !s.hidden(l.specs) || l.count(i) >= s.least() {
+		if !strict && !s.When.fixed() && !s.hidden(l.specs) || l.count(i) >= l.least(i) {
 			continue
 		}
 		why := "the cluster is too small for it"
@@ -212,7 +226,7 @@ func (l *plan) eager(p *planned) bool {
 	exposes := func(q planned) bool {
 		return q.at <= p.at && p.at < q.at+q.length && traitsOf(q.fault).Any(harness.IgnoresSyncs) && traitsOf(p.fault).Any(harness.LosesUnsynced)
 	}
-	return !l.limit.caps() && (p.follows != "" || l.limit.Beyond() || slices.ContainsFunc(l.out, exposes))
+	return !l.limit.caps() && p.kind.Name != upgrades && (p.follows != "" || l.limit.Beyond() || slices.ContainsFunc(l.out, exposes))
 }
 
 // split parts a list, in its order.
@@ -265,13 +279,17 @@ const settle = time.Second
 // timeline draws when a spec's episodes are.
 func (l *plan) timeline(spec int, rng *rand.Rand) (eps []planned) {
 	s := l.specs[spec]
-	for when := range s.When.slots(rng, l.length, l.margin) {
+	slots := s.When.slots(rng, l.length, l.margin)
+	if s.Kind == upgrades {
+		slots = slices.Values(l.upgradeSlots(s.When, rng))
+	}
+	for when := range slots {
 		p := l.blank(spec, rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64())))
-		p.slot, p.first = when, len(eps) < s.least()
+		p.slot, p.first = when, len(eps) < l.least(spec)
 		if !s.When.fixed() && s.When.Every == 0 {
 			p.length = min(p.length, l.longest)
 		}
-		if eps = append(eps, p); p.kind.Once {
+		if eps = append(eps, p); p.kind.Once && len(eps) == l.least(spec) {
 			break
 		}
 	}
@@ -303,6 +321,8 @@ type stored struct {
 type storedAim struct {
 	ID     string          `json:"id"`
 	Faults json.RawMessage `json:"faults"`
+	State  string          `json:"state,omitempty"`
+	Choice uint32          `json:"choice,omitempty"`
 }
 
 // Encode returns a schedule as JSON, for exact replay.
@@ -314,7 +334,7 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 		if e.Aim == nil {
 			s.Fault, err = json.Marshal(e.Fault)
 		} else {
-			s.Leader, s.Text = &storedAim{ID: e.Aim.ID}, "the leader"
+			s.Leader, s.Text = &storedAim{ID: e.Aim.ID, State: e.Aim.State, Choice: e.Aim.Choice}, "the "+e.Aim.Target()
 			s.Leader.Faults, err = json.Marshal(e.Aim.Faults)
 		}
 		if err != nil {
@@ -371,7 +391,7 @@ func (k *Kind) readEpisode(s stored) (e harness.Episode, err error) {
 	if err := json.Unmarshal(s.Leader.Faults, &byNode); err != nil {
 		return e, err
 	}
-	e.Aim = &harness.Aim{ID: s.Leader.ID, Faults: make([]harness.Fault, len(byNode))}
+	e.Aim = &harness.Aim{ID: s.Leader.ID, State: s.Leader.State, Choice: s.Leader.Choice, Faults: make([]harness.Fault, len(byNode))}
 	for n, data := range slices.Backward(byNode) {
 		if data != nil {
 			if e.Fault, err = k.read(*data); err != nil {

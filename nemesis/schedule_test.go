@@ -41,6 +41,9 @@ func TestScheduleIsAFunctionOfItsSeed(t *testing.T) {
 func TestScheduleCoversAndKeepsFaultsProvable(t *testing.T) {
 	var lists []string
 	for _, k := range Kinds() {
+		if ofSubject(Spec{Kind: k.Name}) {
+			continue
+		}
 		lists = append(lists, k.Name)
 		for _, v := range k.Variants {
 			lists = append(lists, k.Name+":"+v)

@@ -36,7 +36,9 @@ func (s Strike) Into(schedule []harness.Episode) (struck []harness.Episode, adde
 	add := func(length time.Duration, faults ...harness.Fault) bool {
 		for _, f := range faults {
 			e := harness.Episode{At: s.Begin(), For: length, Fault: f, Traits: traitsOf(f)}
-			stays := func(o harness.Episode) bool { return inTheWay(o, e) && (o.At <= e.At || reconfigures(o)) }
+			stays := func(o harness.Episode) bool {
+				return inTheWay(o, e) && (o.At <= e.At || reconfigures(o) || isUpgrade(o))
+			}
 			if len(f.Nodes()) > 0 && s.May(SpecOf(f)) && !slices.ContainsFunc(struck, stays) {
 				struck = append(slices.DeleteFunc(struck, func(o harness.Episode) bool { return inTheWay(o, e) }), e)
 				added = append(added, SpecOf(f))
@@ -85,6 +87,6 @@ func inTheWay(old, e harness.Episode) bool {
 	if y.On == Network {
 		return x.On == Network
 	}
-	meet := old.Aim != nil || slices.ContainsFunc(old.Fault.Nodes(), func(n int) bool { return slices.Contains(e.Fault.Nodes(), n) })
+	meet := old.Aim != nil || slices.ContainsFunc(harness.Reach(old.Fault), func(n int) bool { return slices.Contains(e.Fault.Nodes(), n) })
 	return meet && (x.On.shares(y.On) || reconfigures(old))
 }

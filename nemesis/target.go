@@ -16,7 +16,8 @@ const (
 var targets = append(slices.Clone(sizes), leader, same)
 
 var (
-	// Target is the option that selects a fault's nodes. [Draw.Targets] applies it.
+	// Target is the option that selects a fault's nodes. [Draw.Targets] applies it. A kind that has it, or
+	// OneTarget, also accepts a node (n0), role=NAME and state=NAME.
 	Target = OneOf(targets...)
 	// OneTarget replaces Target for a fault that affects only one node. [Draw.Pick] applies it.
 	OneTarget = OneOf("one", leader, same)
@@ -29,12 +30,22 @@ func (s Spec) NeedsLeader() bool { return s.Has(leader) }
 // nodes for that are free.
 func (l *plan) draw(p *planned, d Draw) bool {
 	source := l.source(p)
-	switch {
+	d.among = l.eligible(p, d)
+	switch state, aimed := stateTarget.In(d); {
 	case d.Has(leader):
-		return p.drawForLeader(d, p.name)
+		return p.drawAimed(d, harness.Aim{ID: p.name}, d.Members)
+	case aimed:
+		if d.among == nil {
+			d.among = d.Members
+		}
+		return p.drawAimed(d, harness.Aim{ID: p.name, State: state, Choice: d.Rand.Uint32()}, d.among)
+	case d.placed():
+		if d.chosen = d.Targets("one"); d.chosen == nil {
+			return false
+		}
 	case source != nil:
 		if p.source = source.name; source.aim != nil {
-			return p.drawForLeader(d, source.aim.ID)
+			return p.drawAimed(d, *source.aim, slices.DeleteFunc(slices.Clone(d.Members), func(n int) bool { return !source.mayAimAt(n) }))
 		}
 		d.chosen = source.victims()
 	case d.Has(same) && p.spec > 0:
@@ -49,21 +60,21 @@ func (l *plan) draw(p *planned, d Draw) bool {
 	return p.fault != nil
 }
 
-// drawForLeader draws the same fault for each member. Since any of them may lead, all have to be
-// free, and all are busy meanwhile.
-func (p *planned) drawForLeader(d Draw, id string) bool {
-	if !subset(d.Members, d.Free) {
+// drawAimed draws the same fault for each candidate. Since the aim may select any of them, all have
+// to be free, and all are busy meanwhile.
+func (p *planned) drawAimed(d Draw, aim harness.Aim, candidates []int) bool {
+	if len(candidates) == 0 || !subset(candidates, d.Free) {
 		return false
 	}
-	p.aim = &harness.Aim{ID: id, Faults: make([]harness.Fault, slices.Max(d.Members)+1)}
+	p.aim, aim.Faults = &aim, make([]harness.Fault, slices.Max(candidates)+1)
 	seed := d.Rand.Uint64()
-	for _, n := range d.Members {
+	for _, n := range candidates {
 		d.Rand, d.chosen = rand.New(rand.NewPCG(seed, 0)), []int{n}
 		if p.aim.Faults[n] = p.kind.Draw(d); p.aim.Faults[n] == nil {
 			return false
 		}
 	}
-	p.fault = p.aim.Faults[d.Members[0]]
+	p.fault = p.aim.Faults[candidates[0]]
 	return true
 }
 
@@ -114,7 +125,12 @@ func (p *planned) victims() []int {
 
 // mayStrike reports whether a node is among those of an episode, whoever leads.
 func (p *planned) mayStrike(node int) bool {
-	return p.aim != nil && node >= 0 || slices.Contains(p.fault.Nodes(), node)
+	return p.mayAimAt(node) || slices.Contains(harness.Reach(p.fault), node)
+}
+
+// mayAimAt reports whether the episode's aim may select a node.
+func (p *planned) mayAimAt(node int) bool {
+	return p.aim != nil && node >= 0 && (p.aim.State == "" || node < len(p.aim.Faults) && p.aim.Faults[node] != nil)
 }
 
 // mayBeMute is [plan.mute] for whoever leads.

@@ -126,6 +126,8 @@ func (s Spec) checkTiming(entry string) error {
 		return fmt.Errorf("%s: this fault can occur only once per run; use fixed times, as in %s@5s-15s", entry, fault)
 	case t.fixed() && t.Times > 0:
 		return fmt.Errorf("%s: fixed times describe one episode: remove the count", entry)
+	case t.After != "" && s.Kind == upgrades:
+		return fmt.Errorf("%s: an upgrade cannot follow a different fault; use fixed times, as in %s@5s-15s", entry, fault)
 	case t.After != "" && s.Reconfigures():
 		return fmt.Errorf("%s: a membership change cannot follow a different fault; use fixed times, as in %s@5s-15s", entry, fault)
 	}
@@ -207,14 +209,17 @@ func (t Timing) slots(rng *rand.Rand, phase, margin time.Duration) iter.Seq[slot
 //	survivable
 //
 // An error names the line.
-func ListOf(text string) (string, error) {
+func ListOf(text string) (string, error) { return Cluster{}.ListOf(text) }
+
+// ListOf is like the function [ListOf], and also accepts the names of the cluster's roles and states.
+func (c Cluster) ListOf(text string) (string, error) {
 	var list []string
 	for i, line := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
 		line, _, _ = strings.Cut(line, "#")
 		if fields := strings.Fields(line); len(fields) == 1 && isLimit(fields[0]) {
 			list = append(list, fields[0])
 		} else if len(fields) > 0 {
-			s, err := parseLine(fields)
+			s, err := c.parseLine(fields)
 			if err != nil {
 				return "", fmt.Errorf("line %d: %w", i+1, err)
 			}
@@ -229,7 +234,7 @@ func ListOf(text string) (string, error) {
 
 const lineForms = `use "at 5s for 10s partition majority", "every 2s kill one", "3x pause" or "after partition kill same"`
 
-func parseLine(fields []string) (Spec, error) {
+func (c Cluster) parseLine(fields []string) (Spec, error) {
 	rest := fields
 	times, counts := parseTimes(fields[0])
 	if counts {
@@ -242,7 +247,14 @@ func parseLine(fields []string) (Spec, error) {
 	if when == (Timing{}) || len(fault) == 0 {
 		return Spec{}, fmt.Errorf("cannot parse %q: %s", strings.Join(fields, " "), lineForms)
 	}
-	return parseTimed(strings.Join(fault, ":") + when.String())
+	entry := strings.Join(fault, ":") + when.String()
+	if c.System != nil {
+		var err error
+		if entry, err = c.canonicalEntry(entry); err != nil {
+			return Spec{}, err
+		}
+	}
+	return parseTimed(entry)
 }
 
 // cutWhen takes the timing off the words of a line, if they begin with one.

@@ -20,6 +20,9 @@ func everyEntry() (all []Spec) {
 	return all
 }
 
+// ofSubject reports whether only the subject can define the entry's faults. The suite roles tests those.
+func ofSubject(s Spec) bool { return s.Traits().Any(harness.Operates | harness.Upgrades) }
+
 func TestWithAndEveryAgreeWithParse(t *testing.T) {
 	for _, s := range everyEntry() {
 		check := func(suffix string, got Spec, ok bool) {
@@ -49,7 +52,7 @@ func TestUnrecordedTraitsMatchTheDeclaredOnes(t *testing.T) {
 		harness.Restarts, harness.OnFiles, harness.Brief,
 	}
 	for _, s := range everyEntry() {
-		if s.Variants() != nil {
+		if s.Variants() != nil || ofSubject(s) { // no release stored those without traits
 			continue
 		}
 		old := harness.Account{Planned: []harness.PlannedFault{{ID: new(0), Kind: s.Kind, Variant: s.Variant}}}

@@ -73,13 +73,16 @@ func workloadNames(s *subject.Subject) []string {
 	return names
 }
 
-func nemesisNames(*subject.Subject) []string {
+func nemesisNames(s *subject.Subject) []string {
 	names := []string{"all", "none"}
 	for _, k := range nemesis.Kinds() {
 		names = append(names, k.Name)
 		for _, v := range k.Variants {
 			names = append(names, k.Name+":"+v)
 		}
+	}
+	for _, action := range defaultCluster(s, s.For("")).ActionNames() {
+		names = append(names, "action:"+action)
 	}
 	return names
 }

@@ -30,7 +30,7 @@ var topics = map[string]topic{
 	"settings":  {"the configurations for --setting", (*Program).settingHelp},
 	"worlds":    {"the environments for --world", (*Program).worldHelp},
 	"workloads": {"the client workloads for --workload", (*Program).workloadHelp},
-	"faults":    {"the faults and timings for --nemesis", func(*Program) string { return fmt.Sprintf(faultTopic, nemesis.Help()) }},
+	"faults":    {"the faults and timings for --nemesis", (*Program).faultHelp},
 	"claims":    {"the claims for --claims", func(*Program) string { return "Claims for --claims:\n\n" + claimHelp() }},
 	"tuning":    {"further flags of run and hunt, for the load and the simulator", (*Program).tuningHelp},
 }
@@ -45,7 +45,9 @@ The seed chooses when a fault occurs, unless the entry has a timing:
   kill@5s-15s           from 5 s to 15 s of the fault phase
   kill@3x               three times
   kill@after=partition  while the nodes catch up after each partition
-The target "same" means the nodes of that fault, or of the previous entry.
+The target "same" means the nodes of that fault, or of the previous entry. A role
+means one of its nodes, and a size counts within it: kill:sentinel:majority. A
+state, such as follower, is looked up when the fault begins.
 
 One word of the list may limit how many nodes are faulty at a time: faulty=2,
 survivable (as many as the setting claims to survive) or beyond (more).
@@ -55,6 +57,38 @@ A comma in --nemesis means:
   hunt    each run draws some of the listed faults
   matrix  each entry is a separate mix; join the faults of one mix with +
 `
+
+// faultHelp ends with the roles, states and actions of the subjects that have any.
+func (p *Program) faultHelp() string {
+	text := fmt.Sprintf(faultTopic, nemesis.Help())
+	for _, s := range p.Subjects {
+		var lists []string
+		settings := map[string][]string{}
+		for _, name := range s.Names() {
+			list := defaultCluster(s, name).Help()
+			if list != "" && settings[list] == nil {
+				lists = append(lists, list)
+			}
+			settings[list] = append(settings[list], name)
+		}
+		for _, list := range lists {
+			of := s.Name
+			if len(settings) > 1 {
+				of += " (" + strings.Join(settings[list], ", ") + ")"
+			}
+			text += "\nTargets and actions of " + of + ":\n" + list
+		}
+	}
+	return text
+}
+
+// defaultCluster describes one of a subject's settings at the size that a run has by default.
+func defaultCluster(of *subject.Subject, setting string) nemesis.Cluster {
+	s := experiment.Default(of, experiment.Sim)
+	s.Setting = setting
+	set, _ := of.Setting(setting)
+	return set.Cluster(s.DefaultNodes())
+}
 
 // tuningFlags are the flags of run that its own help omits.
 var tuningFlags = []string{"max-ops", "reads", "deletes", "skew", "write-once", "reread", "speculate", "move-every", "with",

@@ -87,7 +87,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				cfg.Settings = cfg.Base.Subject.Names()
 			}
 			cfg.Command = commandLine(c, cfg.Base.Subject)
-			if cfg.Mixes, err = matrix.ParseMixes(mixes); err != nil {
+			if cfg.Mixes, err = matrix.ParseMixesOf(cfg.Base.Subject, mixes); err != nil {
 				return err
 			}
 			if !flags.Changed("nemesis") {

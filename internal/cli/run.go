@@ -104,7 +104,7 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 		s.Adjust(experiment.DropFaults)
 	}
 	if flags.Changed("schedule") {
-		list, err := readSchedule(f.schedule)
+		list, err := readSchedule(f.schedule, s)
 		if err != nil {
 			return err
 		}
@@ -122,12 +122,16 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 }
 
 // readSchedule returns the faults of a schedule file as a list.
-func readSchedule(file string) (string, error) {
+func readSchedule(file string, s *experiment.Spec) (string, error) {
+	set, err := s.Subject.Setting(s.Setting)
+	if err != nil {
+		return "", err
+	}
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return "", fmt.Errorf("--schedule: %w", err)
 	}
-	list, err := nemesis.ListOf(string(text))
+	list, err := set.Cluster(s.Nodes).ListOf(string(text))
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", file, err)
 	}

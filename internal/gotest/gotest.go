@@ -38,9 +38,9 @@ func Nodes(n int) Option                 { return func(o *options) { o.nodes = n
 func Breaks(claim checkers.Claim) Option { return func(o *options) { o.breaks = claim } }
 func Worlds(names ...string) Option      { return func(o *options) { o.worlds = names } }
 
-// usualNemesis are the faults that most stores can be put under. What a world cannot do is left
-// out of them.
-const usualNemesis = "partition,kill,power,pause"
+// usualNemesis are the faults that most stores can be put under. What a world or a subject cannot
+// do is omitted.
+const usualNemesis = "partition,kill,power,pause,action"
 
 // test is one call of Run or Hunt in one world.
 type test struct {

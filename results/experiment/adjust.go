@@ -110,7 +110,11 @@ func (s *Spec) applicable(list, named string) string {
 	if err != nil {
 		return list
 	}
-	plan := results.Plan{Nemesis: set.Felt(list)}
+	canonical, err := s.canonical(list)
+	if err != nil {
+		return list
+	}
+	plan := results.Plan{Nemesis: set.Felt(canonical)}
 	faults, err := plan.FaultList()
 	if err != nil {
 		return list
@@ -118,7 +122,8 @@ func (s *Spec) applicable(list, named string) string {
 	world, system := WorldNamed(s.World), set.In(subject.Deployment{Nodes: s.Nodes, OpTimeout: s.OpTimeout}).System
 	drop := func(f nemesis.Spec) bool {
 		needsFUSE := !world.Simulated && docker.NeedsFaultyDisks(f.Needs())
-		return needsFUSE && !strings.Contains(named, f.Kind) || world.checkFault(system, f) != nil
+		return needsFUSE && !strings.Contains(named, f.Kind) || world.checkFault(system, f) != nil ||
+			f.Traits().Any(harness.Operates|harness.Upgrades) && world.clusterFor(system, s.Nodes, f).Check(f) != nil
 	}
 	if !slices.ContainsFunc(faults, drop) {
 		return plan.Nemesis

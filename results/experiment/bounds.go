@@ -56,7 +56,7 @@ func (s *Spec) boundEpisode(e harness.Episode, last time.Duration, nodes int) er
 	}
 	var struck []int
 	for _, f := range e.Candidates() {
-		struck = append(struck, f.Nodes()...)
+		struck = append(struck, harness.Reach(f)...)
 	}
 	for _, n := range struck {
 		if n < 0 || n >= nodes {

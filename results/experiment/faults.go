@@ -37,10 +37,11 @@ func (d *deployment) newSchedule() ([]harness.Episode, error) {
 		}
 		return known[f]
 	}
+	cluster := d.world.clusterFor(d.deployed.System, s.Nodes, faults...)
 	if !s.Freeze {
-		return nemesis.ScheduleOf(possible, s.Seed, faults, s.Nodes, s.During)
+		return cluster.Schedule(possible, s.Seed, faults, s.During)
 	}
-	episodes, err := nemesis.ScheduleOf(possible, s.Seed, faults, s.Nodes, s.During/2)
+	episodes, err := cluster.Schedule(possible, s.Seed, faults, s.During/2)
 	if err != nil {
 		return nil, fmt.Errorf("with --freeze, faults start in the first half of the fault phase: %w", err)
 	}
@@ -66,6 +67,7 @@ func (d *deployment) drawableFaults() (list []nemesis.Spec) {
 
 // checkFaults returns an error if the fault list can never be injected into the system.
 func (d *deployment) checkFaults() error {
+	cluster := d.world.clusterFor(d.deployed.System, d.given.Nodes, d.faults...)
 	for _, f := range d.faults {
 		if err := d.world.checkFault(d.deployed.System, f); err != nil {
 			return err
@@ -73,7 +75,7 @@ func (d *deployment) checkFaults() error {
 		if err := f.CheckNodes(d.given.Nodes); err != nil && !slices.ContainsFunc(d.faults, nemesis.Spec.Reconfigures) {
 			return &faultError{f, err}
 		}
-		if err := harness.CheckLed(d.deployed.System); err != nil && f.NeedsLeader() {
+		if err := cluster.Check(f); err != nil {
 			return &faultError{f, err}
 		}
 	}
@@ -115,7 +117,7 @@ func (s *Spec) checkFaultAlone(f nemesis.Spec) error {
 	if d.deployed.Unfit != nil {
 		return fmt.Errorf("it does not apply to the setting %s", s.Setting)
 	}
-	if err := f.CheckNodes(s.Nodes); err != nil {
+	if err := cmp.Or(f.CheckNodes(s.Nodes), d.world.clusterFor(d.deployed.System, s.Nodes, f).Check(f)); err != nil {
 		return &faultError{f, err}
 	}
 	return d.world.checkFault(d.deployed.System, f)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -42,6 +43,11 @@ func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
 	var all []Ability
 	for _, k := range nemesis.Kinds() {
 		variants := k.Variants
+		if k.Name == harness.ActionKind {
+			for _, a := range nemesis.ClusterOf(r.deployed.System, s.Nodes).Routine() {
+				variants = append(variants, a.Name)
+			}
+		}
 		if variants == nil {
 			variants = []string{""}
 		}

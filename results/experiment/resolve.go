@@ -44,7 +44,7 @@ func (s *Spec) Resolve() (*Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Run{deployment: d, spec: s.withWaitsOf(&d.deployed), schedule: schedule, claims: claims, informational: d.informationalAmong(claims)}, nil
+	return &Run{deployment: d, spec: d.given.withWaitsOf(&d.deployed), schedule: schedule, claims: claims, informational: d.informationalAmong(claims)}, nil
 }
 
 func (s *Spec) deploy() (d *deployment, err error) {
@@ -52,11 +52,14 @@ func (s *Spec) deploy() (d *deployment, err error) {
 	if d.setting, err = s.setting(); err != nil {
 		return nil, err
 	}
+	if d.given.Nemesis, err = s.canonical(s.Nemesis); err != nil {
+		return nil, err
+	}
 	choice := d.choice()
 	if d.deployed, err = s.Subject.Deployed(choice); err != nil {
 		return nil, err
 	}
-	if d.faults, err = s.FaultList(); err != nil {
+	if d.faults, err = nemesis.Parse(d.given.Nemesis); err != nil {
 		return nil, err
 	}
 	if d.workload, err = s.Subject.Workload(s.Workload, d.setting); err != nil {

@@ -43,7 +43,9 @@ type World struct {
 
 	accepts  func(harness.System) bool
 	supports func(harness.System, harness.Capability) error
-	start    func(*Run, context.Context, startOptions) (harness.World, error)
+	// upgradable returns the nodes that have the variant [harness.Upgraded], without starting a world.
+	upgradable func(system harness.System, nodes int) []int
+	start      func(*Run, context.Context, startOptions) (harness.World, error)
 }
 
 // CampaignDefaults sizes a series of runs so that it takes a few minutes.
@@ -64,22 +66,22 @@ var worlds = []World{{
 	// Few keys and a high rate make operations overlap, and faults outlast the timeout.
 	Campaign: CampaignDefaults{Duration: 3 * time.Second, OpTimeout: 200 * time.Millisecond, Clients: 12, Keys: 2, Rate: 1500,
 		Runs: 20, HuntRuns: 2000, Nodes: []int{3, 5}, Shrink: 20 * time.Second},
-	accepts: implements[sim.System], supports: sim.Supports, start: (*Run).startSim,
+	accepts: implements[sim.System], supports: sim.Supports, upgradable: upgradableMachines, start: (*Run).startSim,
 }, {
 	Name: Program, About: "a simulator for unmodified Go programs; the first build takes minutes", Where: "in the program world",
 	Simulated: true, Compiled: true, Duration: 10 * time.Second,
 	// A run costs seconds of CPU time, and servers need a second or two to elect a leader.
 	Campaign: CampaignDefaults{Duration: 8 * time.Second, OpTimeout: time.Second, Clients: 12, Keys: 2, Rate: 200,
 		Runs: 3, HuntRuns: 30, Nodes: []int{3}, Shrink: 2 * time.Minute},
-	accepts: implements[program.System], supports: program.Supports, start: (*Run).startPrograms,
+	accepts: implements[program.System], supports: program.Supports, upgradable: upgradableContainers, start: (*Run).startPrograms,
 }, {
 	Name: Docker, About: "containers, for any store; needs a container engine", Where: "in containers",
 	Containers: true, Duration: 30 * time.Second, Campaign: realTimeCampaign,
-	accepts: implements[docker.System], supports: kernelSupports("in containers"), start: (*Run).startProcesses,
+	accepts: implements[docker.System], supports: kernelSupports("in containers"), upgradable: upgradableContainers, start: (*Run).startProcesses,
 }, {
 	Name: Local, About: "the same images as local processes, without an engine; needs Linux", Where: "in the local world",
 	Duration: 30 * time.Second, Campaign: realTimeCampaign,
-	accepts: implements[docker.System], supports: kernelSupports("in the local world"), start: (*Run).startProcesses,
+	accepts: implements[docker.System], supports: kernelSupports("in the local world"), upgradable: upgradableContainers, start: (*Run).startProcesses,
 }}
 
 var realTimeCampaign = CampaignDefaults{Duration: 16 * time.Second, OpTimeout: time.Second, Clients: defaultClients, Keys: 5, Rate: 500,

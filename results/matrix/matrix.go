@@ -19,7 +19,6 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
-	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -417,7 +416,14 @@ func UsualIn(world string, of *subject.Subject) Usual {
 
 // ParseMixes reads a list of mixes. Beside the names of Mixes a mix can be kinds of faults
 // with a plus between, as in "replace+partition".
-func ParseMixes(list string) ([]Mix, error) {
+func ParseMixes(list string) ([]Mix, error) { return ParseMixesOf(nil, list) }
+
+// ParseMixesOf is [ParseMixes] with the names of a subject's roles and states. The subject may be nil.
+func ParseMixesOf(of *subject.Subject, list string) ([]Mix, error) {
+	spec := experiment.Spec{Subject: of}
+	if of != nil {
+		spec.Setting = of.For("")
+	}
 	all := Mixes(experiment.Sim)
 	var out []Mix
 	for _, word := range strings.Split(list, ",") {
@@ -426,15 +432,15 @@ func ParseMixes(list string) ([]Mix, error) {
 			out = append(out, all[i])
 			continue
 		}
-		faults := strings.ReplaceAll(word, "+", ",")
-		if _, err := nemesis.Parse(faults); err != nil {
+		spec.Nemesis = strings.ReplaceAll(word, "+", ",")
+		if _, err := spec.FaultList(); err != nil {
 			var names []string
 			for _, m := range all {
 				names = append(names, m.Name)
 			}
 			return nil, fmt.Errorf("unknown mix of faults %q: %w; use the mixes %s, or faults joined with +", word, err, strings.Join(names, ", "))
 		}
-		out = append(out, Mix{word, faults})
+		out = append(out, Mix{word, spec.Nemesis})
 	}
 	return out, nil
 }

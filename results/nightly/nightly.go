@@ -129,7 +129,11 @@ func (c *Config) validate() error {
 	if err := rangecheck.First(budgetRange.Check(c.Budget), dockerRange.Check(c.DockerDuration), experiment.Workers.Check(c.Workers)); err != nil {
 		return fmt.Errorf("nightly: %w", err)
 	}
-	if _, err := (&results.Plan{Nemesis: c.DockerNemesis}).FaultList(); err != nil {
+	faults := experiment.Spec{Subject: c.Subject, Plan: results.Plan{Nemesis: c.DockerNemesis}}
+	if len(c.Settings) > 0 {
+		faults.Setting = c.Settings[0]
+	}
+	if _, err := faults.FaultList(); err != nil {
 		return fmt.Errorf("nightly: --docker-nemesis: %w", err)
 	}
 	switch {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"time"
+
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // Choice is a [Deployment] in plain values, so that it can be passed to another program.
@@ -56,7 +58,10 @@ func (s *Subject) Deployed(c Choice) (Deployed, error) {
 	if d.With, err = s.variations(c.With); err != nil {
 		return Deployed{}, err
 	}
-	if d.Faults, err = parseFaults(c.Nemesis); err != nil {
+	if c.Nemesis, err = s.Canonical(set, c.Nemesis, c.Nodes); err != nil {
+		return Deployed{}, err
+	}
+	if d.Faults, err = nemesis.Parse(c.Nemesis); err != nil {
 		return Deployed{}, err
 	}
 	w, err := s.Workload(c.Workload, set)

@@ -51,7 +51,7 @@ type appliedPromise struct {
 
 func (set *Setting) promisesUnder(w *workloads.Workload, faults []nemesis.Spec) (all []appliedPromise, err error) {
 	for _, p := range set.promises(w) {
-		except, parseErr := parseFaults(p.Except)
+		except, parseErr := set.parseFaults(p.Except)
 		if parseErr != nil {
 			err = fmt.Errorf("setting %s promises %s except under %q: %w", set.Name, p.Claim, p.Except, parseErr)
 		}

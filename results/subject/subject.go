@@ -220,10 +220,13 @@ func (s *Subject) Validate() error {
 				return fmt.Errorf("setting %s of subject %s, Nodes: %w", set.Name, s.Name, err)
 			}
 		}
+		if err := set.inSomeCluster(0, nemesis.Cluster.Validate); err != nil {
+			return fmt.Errorf("setting %s of subject %s: %w", set.Name, s.Name, err)
+		}
 		if set.RecoverWithin < 0 || set.StartTimeout < 0 {
 			return fmt.Errorf("setting %s of subject %s has a negative RecoverWithin or StartTimeout: use 0 for the default", set.Name, s.Name)
 		}
-		if _, err := parseFaults(set.Unfelt); err != nil {
+		if err := set.checkFaults(set.Unfelt); err != nil {
 			return fmt.Errorf("setting %s of subject %s, Unfelt: %w", set.Name, s.Name, err)
 		}
 		for i, p := range set.Promises {
@@ -236,7 +239,7 @@ func (s *Subject) Validate() error {
 			if !slices.ContainsFunc(s.Offers(), func(w workloads.Workload) bool { return w.CanJudge(p.Claim) }) {
 				return fmt.Errorf("setting %s of subject %s promises %s, which none of its workloads (%s) can check: add one that can to the subject's Workloads", set.Name, s.Name, p.Claim, strings.Join(s.workloads(), ", "))
 			}
-			if _, err := parseFaults(p.Except); err != nil {
+			if err := set.checkFaults(p.Except); err != nil {
 				return fmt.Errorf("setting %s of subject %s promises %s except under %q: %w", set.Name, s.Name, p.Claim, p.Except, err)
 			}
 		}
@@ -344,7 +347,7 @@ func (set *Setting) Default() Deployed {
 // fromFields deploys a setting that has no Deploy.
 func (set *Setting) fromFields(d Deployment) Deployed {
 	promises, wrong := set.promisesUnder(d.Workload, d.Faults)
-	never, err := parseFaults(set.Unfelt)
+	never, err := set.parseFaults(set.Unfelt)
 	wrong = cmp.Or(wrong, err)
 	use := workloads.UsePlain
 	native := d.Workload != nil && slices.Contains(set.Native, d.Workload.Name)
@@ -395,11 +398,11 @@ func (set *Setting) survives(d Deployment) *int {
 }
 
 // Felt returns a fault list without the faults that do not apply to the setting. Of a kind that
-// applies in some variants, these variants remain. If nothing would remain, or if either list is
+// applies in some variants or roles, these remain. If nothing would remain, or if either list is
 // invalid, the list is returned unchanged.
 func (set *Setting) Felt(list string) string {
-	faults, err := parseFaults(list)
-	never, unfeltErr := parseFaults(set.Unfelt)
+	faults, err := set.parseFaults(list)
+	never, unfeltErr := set.parseFaults(set.Unfelt)
 	if err != nil || unfeltErr != nil || set.Unfelt == "" {
 		return list
 	}
@@ -410,13 +413,11 @@ func (set *Setting) Felt(list string) string {
 			felt = append(felt, f)
 			continue
 		}
+		felt = append(felt, set.inOtherRoles(f, never)...)
 		felt = append(felt, slices.DeleteFunc(f.Variants(), func(v nemesis.Spec) bool { return excluded(v) || slices.Contains(faults, v) })...)
 	}
 	return cmp.Or(nemesis.List(felt), list)
 }
-
-// parseFaults reads the fault lists of subjects.
-func parseFaults(list string) ([]nemesis.Spec, error) { return nemesis.Parse(list) }
 
 // overlapsAny returns a predicate for the faults that may be among those of a list.
 func overlapsAny(list []nemesis.Spec) func(nemesis.Spec) bool {

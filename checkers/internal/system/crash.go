@@ -21,7 +21,8 @@ import (
 // the cluster. What faults kill is no crash. Nor is it one to stop on purpose when a fault
 // lets the disk fail or has damaged the files, which is the safe thing to do:
 // that is told, and the claim holds. So it is with a process that ends over the limit of a
-// fault, of memory or of descriptors. The claim is unknown if damage is only a [doubtful] excuse.
+// fault, of memory or of descriptors, or for lack of a cluster after a total outage.
+// The claim is unknown if damage is only a [doubtful] excuse.
 //
 // A history does not show it: the run's account does.
 func CheckNoCrash(in verdict.Input, _ verdict.Budget) verdict.Result {
@@ -88,6 +89,9 @@ func excuses(all []harness.Crash) string {
 		g := group{c.Node, "after " + cmp.Or(c.DiskError, "damage to its files")}
 		if c.OutOf != "" {
 			g.excuse = "under a limit of " + string(c.OutOf)
+		}
+		if c.Outage {
+			g.excuse = "for lack of a cluster after a total outage"
 		}
 		if of[g] == nil {
 			order = append(order, g)

@@ -21,12 +21,16 @@ type kindOfFault struct {
 	asked, proved int
 	idle          int    // of those asked; see harness.PlannedFault.Idle
 	why           string // the first that was not proved is not
+	partial       bool   // it counts only as a whole, and a part is missing
 }
 
 // mostlyProved reports whether a run can rest on a kind. One that hardly happened proves
 // nothing: whatever holds then, holds without it. Idle faults are left out, but at least one
 // fault must be verified.
-func (k *kindOfFault) mostlyProved() bool { return 2*k.proved > k.asked-k.idle }
+func (k *kindOfFault) mostlyProved() bool { return !k.partial && 2*k.proved > k.asked-k.idle }
+
+// anyProved reports whether the kind was tested at all.
+func (k *kindOfFault) anyProved() bool { return !k.partial && k.proved > 0 }
 
 // injected is what the faults of a run were, held against what was asked for.
 type injected struct {
@@ -67,6 +71,10 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 	disks := diskEvidence{in: in, missed: map[int]string{}}
 	happened := map[string]int{} // by kind, and by variant too
 	count := func(kind string, asked harness.PlannedFault, why string) {
+		if asked.AfterOutage { // it does not stand in for a requested action
+			found.count(asked.Entry, why)
+			return
+		}
 		happened[kind]++
 		if named := kind + ":" + asked.Variant; slices.Contains(kinds, named) {
 			happened[named]++
@@ -78,6 +86,7 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 			found.of(kind).idle++
 		}
 	}
+	var upgraded []int
 	for n := range h.Faults {
 		f := &h.Faults[n]
 		why := unproved(f, lasts)
@@ -89,6 +98,9 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		if why == "" {
 			why = disks.unreached(f)
 		}
+		if why == "" && asked.Traits.Any(harness.Upgrades) {
+			why = notRejoined(in.Account, f)
+		}
 		felt := withAftermath(*f, in.Account.Traits(f))
 		if why == "" && !busy.during(felt.Start, felt.End) {
 			why = "was active while no operation was in flight"
@@ -99,13 +111,42 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		if why != "" {
 			why = fmt.Sprintf("fault %d (%s %s) %s", f.ID, f.Kind, f.Detail, why)
 		}
+		if why == "" && asked.Traits.Any(harness.Upgrades) {
+			upgraded = append(upgraded, f.Nodes...)
+		}
 		count(f.Kind, asked, why)
 	}
 	for _, p := range plan {
 		count(p.Kind, p, fmt.Sprintf("a fault (%s %s) was scheduled at %s of the fault phase, but never began", p.Kind, p.Detail, view.Span(int64(p.At))))
 	}
 	found.countAbsent(in.Account, kinds, happened)
+	found.demandUpgraded(in.Account, upgraded)
 	return found
+}
+
+// notRejoined says why a node that a fault restarted never became ready, or "".
+func notRejoined(a *harness.Account, f *history.Fault) string {
+	for _, j := range a.Rejoins {
+		if j.Fault == f.ID && j.To == history.Never {
+			return fmt.Sprintf("restarted node %d, which %s", j.Node, j.Error)
+		}
+	}
+	return ""
+}
+
+// demandUpgraded marks an upgrade as partial unless it reached every member that has a next version.
+func (i *injected) demandUpgraded(a *harness.Account, upgraded []int) {
+	if a == nil {
+		return
+	}
+	first := slices.IndexFunc(a.Planned, func(p harness.PlannedFault) bool { return p.Traits.Any(harness.Upgrades) })
+	left := slices.DeleteFunc(slices.Clone(a.Upgradable), func(n int) bool {
+		return slices.Contains(upgraded, n) || !slices.Contains(a.Members, n)
+	})
+	if first >= 0 && len(left) > 0 {
+		k := i.of(a.Planned[first].Kind)
+		k.partial, k.why = true, strings.TrimSuffix("the upgrade did not reach "+nodesText(left)+": "+k.why, ": ")
+	}
 }
 
 // withAftermath returns a fault with the end of the time in which clients can meet it. A kill
@@ -231,14 +272,14 @@ func (i *injected) missing(sampled bool) []string {
 	if n := len(i.missed); 2*n > i.all {
 		why = append(why, fmt.Sprintf("clients skipped nodes in %s of %s: %s", textfmt.Count(n), textfmt.Plural(i.all, "fault"), i.missed[0]))
 	}
-	if sampled && slices.ContainsFunc(i.kinds, func(k kindOfFault) bool { return k.proved > 0 }) {
+	if sampled && slices.ContainsFunc(i.kinds, func(k kindOfFault) bool { return k.anyProved() }) {
 		return why
 	}
 	for n := range i.kinds {
 		k := &i.kinds[n]
 		switch {
 		case k.mostlyProved():
-		case k.asked == 1:
+		case k.asked == 1, k.partial:
 			why = append(why, k.why)
 		default:
 			why = append(why, fmt.Sprintf("only %d of %s were verified, first %s", k.proved, textfmt.Plural(k.asked, k.kind+" fault"), k.why))
@@ -250,7 +291,7 @@ func (i *injected) missing(sampled bool) []string {
 // unverified returns the kinds, or the variants and entries that were named, without a verified fault.
 func (i *injected) unverified() (names []string) {
 	for _, k := range i.kinds {
-		if k.proved == 0 {
+		if !k.anyProved() {
 			names = append(names, k.kind)
 		}
 	}

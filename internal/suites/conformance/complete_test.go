@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -21,6 +22,9 @@ func TestEveryVariant(t *testing.T) {
 		require.NotEmpty(t, without(slices.Concat(simulators, realKernels), v.refusedBy), "no world can do %s", v.spec)
 	}
 	for _, k := range nemesis.Kinds() {
+		if k.Traits.Any(harness.Operates | harness.Upgrades) {
+			continue // the subject supplies the mechanism: see the suite roles
+		}
 		assert.True(t, listed[k.Name], "%s has no body: add it to variants", k.Name)
 		for _, v := range k.Variants {
 			assert.True(t, listed[k.Name+":"+v], "%s:%s has no body: add it to variants", k.Name, v)

@@ -47,12 +47,13 @@ type (
 
 type node struct {
 	host    sim.Host
+	booted  time.Duration
 	data    snapshot
 	pending map[uint64]any // requests that wait for a sync
 }
 
 func (store) Boot(h sim.Host) (sim.Node, error) {
-	n := &node{host: h, data: snapshot{}, pending: map[uint64]any{}}
+	n := &node{host: h, booted: h.Now(), data: snapshot{}, pending: map[uint64]any{}}
 	for line := range strings.Lines(string(h.Disk().Read("log"))) {
 		var p put
 		if _, err := fmt.Sscanf(line, "%s %d;\n", &p.key, &p.value); err != nil {
@@ -125,7 +126,12 @@ func (s store) Setup(ctx context.Context, w harness.World) error {
 	return err
 }
 
-func simOf(w harness.World) *sim.World { return w.(*sim.World) }
+func simOf(w harness.World) *sim.World {
+	if u, ok := w.(*upgradable); ok {
+		return u.World
+	}
+	return w.(*sim.World)
+}
 
 func (store) Open(_ context.Context, w harness.World, node int) (harness.Client, error) {
 	if node >= sentinels {

@@ -1,0 +1,64 @@
+package experiment
+
+import (
+	"net/netip"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// FaultList parses the spec's fault list, which may have the bare names of the subject's roles and
+// states.
+func (s *Spec) FaultList() ([]nemesis.Spec, error) {
+	list, err := s.canonical(s.Nemesis)
+	if err != nil {
+		return nil, err
+	}
+	return nemesis.Parse(list)
+}
+
+// canonical returns a fault list in the form that parses without the subject.
+func (s *Spec) canonical(list string) (string, error) {
+	set, err := s.setting()
+	if err != nil {
+		return list, nil // Validate reports that
+	}
+	return s.Subject.Canonical(set, list, s.Nodes)
+}
+
+// clusterFor describes a system as far as the given faults need it.
+func (w *World) clusterFor(system harness.System, nodes int, faults ...nemesis.Spec) nemesis.Cluster {
+	c := nemesis.ClusterOf(system, nodes)
+	for _, f := range faults {
+		if f.Traits().Any(harness.Upgrades) {
+			c.Upgradable = w.upgradable(system, nodes)
+		}
+	}
+	return c
+}
+
+// upgradableContainers returns the nodes whose Container has the variant [harness.Upgraded]. No
+// world exists yet, so the peers have placeholder addresses.
+func upgradableContainers(system harness.System, nodes int) (upgradable []int) {
+	s, ok := system.(interface {
+		Container(node int, peers []docker.Peer) docker.Container
+	})
+	if _, err := harness.RolesOf(system, nodes); !ok || err != nil {
+		return nil
+	}
+	peers, addr := make([]docker.Peer, nodes), netip.AddrFrom4([4]byte{127})
+	for n := range peers {
+		addr = addr.Next()
+		peers[n] = docker.Peer{Node: n, Addr: addr}
+	}
+	for n := range peers {
+		if _, ok := s.Container(n, peers).Variants[harness.Upgraded]; ok {
+			upgradable = append(upgradable, n)
+		}
+	}
+	return upgradable
+}
+
+// upgradableMachines returns no nodes: state machines have no variants.
+func upgradableMachines(harness.System, int) []int { return nil }
