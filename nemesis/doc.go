@@ -50,9 +50,13 @@
 //     stay until healing and are then restored.
 //   - join, leave, replace: a member reports the new membership. At the end all members agree, a
 //     removed node has no process, and a new node holds records and has served a client.
+//   - action: the system's Act returned no error, and the nodes that it may restart are running.
+//   - upgrade: each node's process exited as for kill:stop, and a new one was started with the next
+//     version and became ready. One missing node leaves the whole upgrade unverified.
 //
 // A partition is idle if the probes confirm it but the system sent nothing over its links. Idle
-// faults do not count for or against the claim tested.
+// faults do not count for or against the claim tested. In a system with roles, whose clients may all
+// use one node, a link fault or a cut of clients that meets no traffic is idle too.
 //
 // # Schedules
 //
@@ -87,6 +91,12 @@
 // unverified. Any node may be the leader, so the schedule reserves all nodes for the episode:
 // kill:leader overlaps no pause. The schedule stores a fault for each possible leader, and a replay
 // queries the nodes again.
+//
+// A state is resolved in the same way, and reserves the nodes that may be in it. The seed chooses
+// among several nodes in the state. A node or a role is resolved when the schedule is drawn.
+//
+// [Parse] does not know the system, so it accepts roles and states only as role=NAME and state=NAME.
+// [Cluster] rewrites their bare names, checks all names, and schedules the lists that use them.
 //
 // The target same selects the nodes of the episode that it follows by after=, or else those of the
 // latest episode of the previous entry. In the first entry it selects one node repeatedly.
@@ -196,6 +206,8 @@
 //   - It received an error from disk:eio or disk:full, and the fault is in force or the error is
 //     less than a second old. It must start again on the healed disk.
 //   - It was killed at a memory limit, or gave up after ENOMEM or EMFILE, under a resource fault.
+//   - It was started after a total outage, and the action that ends one had not replaced it yet; see
+//     [harness.Action]. Only an exit is excused in this case, not a panic.
 //   - Its files were corrupted, truncated or rolled back, or its lying disk lost writes. After
 //     truncate, rollback or lying, no-crash is unknown if the process had served a client more than
 //     a second before it exited.
