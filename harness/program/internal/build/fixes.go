@@ -44,6 +44,7 @@ var knownFixes = []Fix{
 	{Module: "github.com/bgentry/speakeasy@", Add: map[string]string{"assay_wasip1.go": "package speakeasy\n\nvar getPassword = readline\n"}},
 	{Module: "github.com/mattn/go-isatty@", Add: map[string]string{"assay_wasip1.go": source("isatty/assay_wasip1.go")}, Skip: []string{"isatty_others.go"}},
 	{Module: "github.com/sirupsen/logrus@", Build: []string{"terminal_check_js.go"}, Skip: []string{"terminal_check_wasip1.go"}},
+	{Module: "github.com/sirupsen/logrus@v1.1"}, // from v1.10 on it builds as it is
 }
 
 var pebbleUnix = []string{
