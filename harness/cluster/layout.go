@@ -120,6 +120,9 @@ func (s *system) container(node int, nodes driver.Cluster) (docker.Container, er
 			return c, err
 		}
 	}
+	if r.Software.isGo() && len(c.Init) > 0 && len(c.Entrypoint) == 0 { // Init has only the arguments
+		c.Entrypoint, c.Init = []string{programPath}, append([]string{programPath}, c.Init...)
+	}
 	if c.Hostname != "" {
 		c.Aliases = append([]string{nodes[node].Name}, c.Aliases...)
 	}

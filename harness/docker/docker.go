@@ -154,7 +154,8 @@ type Container struct {
 	// Init is a program with its arguments that prepares an empty DataDir, such as initdb. It runs to
 	// completion before the first start and after the nodes in After are ready, with the node's image,
 	// address, user and environment. What it wrote to DataDir is durable; other changes are discarded.
-	// In the program world it holds only arguments, for the node's own program.
+	// In the program world it holds only arguments, for the node's own program. They may follow
+	// Entrypoint[0], so that one value serves all worlds.
 	Init []string
 	// Variants are other ways to start the node, by name; see [harness.FirstStart] and
 	// [harness.Upgraded]. Changing the variant discards the node's changes to files outside DataDir.

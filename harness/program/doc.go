@@ -16,8 +16,9 @@
 //
 // A node's docker.Container works as it does in containers, including After, Variants and WorkDir.
 // Image names a program of a [ProgramSet], and Init holds arguments for the node's own program. The
-// default host name is "node" and the node's number. All machines resolve the host names and n0, n1
-// and so on. Of the Ulimits only the hard limit of nofile applies, and ShmSize and User are ignored.
+// default host name is "node" and the node's number. All machines resolve the host names, the aliases,
+// and n0, n1 and so on. Of the Ulimits only the hard limit of nofile applies. ShmSize, User and
+// StopSignal are ignored.
 //
 // The system's NodeReady, Setup, Act, InState and Version run in the client program, like Open and
 // Leader; Roles, States and Actions run in this process. Setup and Act may stop and start nodes

@@ -42,7 +42,9 @@ func (s shaped) Container(node int, _ []docker.Peer) docker.Container {
 		},
 	}
 	if node == 0 {
-		c.After, c.Init = []int{1}, []string{"init", "db-1", "n1"}
+		c.After, c.Init = []int{1}, []string{"init", "db-1", "n1", "seed"}
+	} else {
+		c.Aliases = []string{"Seed"}
 	}
 	if s.change != nil {
 		s.change(node, &c)

@@ -74,7 +74,11 @@ func (n *node) initialize(c docker.Container) error {
 		return err
 	}
 	generation, signals := n.generation, n.Felt().Signals
-	return n.run(c, slices.Concat(entrypoint(c)[:1], c.Init), func(e machine.Exit) {
+	args := c.Init
+	if len(c.Entrypoint) == 0 || args[0] != c.Entrypoint[0] {
+		args = slices.Concat(entrypoint(c)[:1], args)
+	}
+	return n.run(c, args, func(e machine.Exit) {
 		switch {
 		case e.Status != 0 || n.Felt().Signals != signals:
 			e.How += " in Init"

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -57,10 +58,13 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 	w.Executor = &w.loop
 	w.loop.Init(virtual.Config{Name: "program", Seed: cfg.Seed, MaxAwait: time.Hour + cfg.StartTimeout})
 	var names []string
-	aliases := map[string]int{}
+	aliases := map[string][]int{}
 	for i, c := range cfg.containers() {
 		names = append(names, cmp.Or(c.Hostname, fmt.Sprintf("node%d", i)))
-		aliases[fmt.Sprintf("n%d", i)] = i
+		for _, alias := range append([]string{fmt.Sprintf("n%d", i)}, c.Aliases...) {
+			alias = strings.ToLower(alias)
+			aliases[alias] = append(aliases[alias], i)
+		}
 	}
 	w.nodes = make([]node, len(names))
 	on := machine.Config{

@@ -33,8 +33,8 @@ type Config struct {
 	Clock Clock
 	// Names are the host names of the machines.
 	Names []string
-	// Aliases are further names in lower case, by which any machine finds the one with that index.
-	Aliases map[string]int
+	// Aliases are further names in lower case, each for the machines with those indices.
+	Aliases map[string][]int
 	// Seed decides everything that is left to chance.
 	Seed uint64
 	// Epoch is the true wall-clock time at time 0.

@@ -22,16 +22,19 @@ func (s *datagramSocket) resolve(at int64, to netip.AddrPort, query datagram) bo
 		return false
 	}
 	q := m.Questions[0]
-	index, known := s.m.c.cfg.Aliases[strings.ToLower(strings.TrimSuffix(q.Name.String(), "."))]
+	machines, known := s.m.c.cfg.Aliases[strings.ToLower(strings.TrimSuffix(q.Name.String(), "."))]
 	if !known {
 		return false
 	}
 	response := dnsmessage.Message{Header: dnsmessage.Header{ID: m.ID, Response: true, Authoritative: true}, Questions: m.Questions}
-	if q.Type == dnsmessage.TypeA {
-		response.Answers = []dnsmessage.Resource{{
+	if q.Type != dnsmessage.TypeA {
+		machines = nil // the name exists, but has no such record
+	}
+	for _, index := range machines {
+		response.Answers = append(response.Answers, dnsmessage.Resource{
 			Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class},
 			Body:   &dnsmessage.AResource{A: Address(index).As4()},
-		}}
+		})
 	}
 	data, err := response.Pack()
 	if err == nil {
