@@ -1,12 +1,41 @@
-driver: postgres
+# One PostgreSQL server at three isolation levels, and with asynchronous commits.
+#
+#   assay run -f assay.yaml --setting serializable --nemesis partition,power
+driver:
+  postgres: {isolation: serializable}
+
+vars:
+  synchronous_commit: "on"
+
 roles:
   db:
-    image:
-      programs: [/usr/lib/postgresql/*/bin/postgres, /usr/lib/postgresql/*/bin/initdb]
-      paths: [/usr/lib/postgresql/*/lib/*.so, /usr/share/postgresql]
+    # The server that is installed on this machine (on Debian: apt-get install postgresql).
+    # To use a registry image instead, replace the next line with
+    #   image: postgres:15
+    image: {programs: [/usr/lib/postgresql/*/bin/*], paths: [/usr/share/postgresql, /usr/lib/postgresql/*/lib/plpgsql.so, /usr/lib/postgresql/*/lib/dict_snowball.so]}
     user: postgres
-    data: /data
-    init: initdb -D /data --no-locale
-    command: postgres -D /data -c listen_addresses=* -c hba_file=/etc/pg_hba.conf -c unix_socket_directories=/tmp
+    # This directory survives restarts. A power fault discards what was not synced to it.
+    data: /var/lib/postgresql/data
+    env: {PGDATA: /var/lib/postgresql/data/pg}
+    # Runs once, on the empty data directory.
+    init: initdb --locale=C --wal-segsize=1 --no-sync
+    command: postgres -h * -k '' -c hba_file=/etc/pg_hba.conf -c synchronous_commit={{synchronous_commit}}
     files:
       /etc/pg_hba.conf: host all all all trust
+
+# Each setting overrides the keys above, and lists the claims that must hold. The last is the default.
+settings:
+  read-committed:
+    driver: {postgres: {isolation: read-committed}}
+    promises: [read-committed, no-lost-write, recovers]
+  repeatable-read:
+    driver: {postgres: {isolation: repeatable-read}}
+    promises: [strict-snapshot-isolation, no-lost-write, recovers]
+  async-commit:
+    vars: {synchronous_commit: "off"}
+    promises:
+      - {claim: strict-serializable, except: [power, kill]}
+      - {claim: no-lost-write, except: [power, kill], because: a commit is acknowledged before it is written}
+      - recovers
+  serializable:
+    promises: [strict-serializable, linearizable, no-lost-write, recovers]
