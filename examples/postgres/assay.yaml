@@ -14,12 +14,15 @@ roles:
     #   image: postgres:15
     image: {programs: [/usr/lib/postgresql/*/bin/*], paths: [/usr/share/postgresql, /usr/lib/postgresql/*/lib/plpgsql.so, /usr/lib/postgresql/*/lib/dict_snowball.so]}
     user: postgres
+    stop-signal: SIGINT
     # This directory survives restarts. A power fault discards what was not synced to it.
     data: /var/lib/postgresql/data
     env: {PGDATA: /var/lib/postgresql/data/pg}
     # Runs once, on the empty data directory.
     init: initdb --locale=C --wal-segsize=1 --no-sync
-    command: postgres -h * -k '' -c hba_file=/etc/pg_hba.conf -c synchronous_commit={{synchronous_commit}}
+    command: >-
+      postgres -h * -k '' -c hba_file=/etc/pg_hba.conf
+      -c recovery_init_sync_method=syncfs -c synchronous_commit={{synchronous_commit}}
     files:
       /etc/pg_hba.conf: host all all all trust
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/big"
 	"regexp"
 	"slices"
 	"strings"
@@ -57,22 +58,46 @@ func (a *assembler) steps(given []format.Step, use purpose) (cluster.Step, error
 	return func(ctx context.Context, t cluster.Target) (string, error) {
 		var outputs []string
 		for i, s := range all {
-			nodes, err := s.nodes(scope{t.Nodes, t.Node, t.Node})
+			more, target, err := s.performAll(ctx, t)
 			if err != nil {
-				return "", err
+				return "", fmt.Errorf("step %d %w", i+1, err)
 			}
-			for _, node := range nodes {
-				out, err := s.perform(ctx, t.At(node), scope{t.Nodes, node, t.Node})
-				if err != nil {
-					return "", fmt.Errorf("step %d on %s: %w", i+1, t.Nodes[node].Name, err)
-				}
-				if out != "" {
-					outputs = append(outputs, textfmt.Clip(out, 200))
-				}
-			}
+			outputs, t = append(outputs, more...), t.At(target)
 		}
 		return strings.Join(outputs, "; "), nil
 	}, nil
+}
+
+// performAll runs the step on each of its nodes. It returns the outputs that are not empty, and the
+// target of the next step.
+func (s *step) performAll(ctx context.Context, t cluster.Target) (outputs []string, target int, err error) {
+	nodes, err := s.nodes(scope{t.Nodes, t.Node, t.Node})
+	if err != nil {
+		return nil, 0, fmt.Errorf("has no node: %w", err)
+	}
+	target = t.Node
+	var highest *big.Int
+	for _, node := range nodes {
+		name := t.Nodes[node].Name
+		out, err := s.perform(ctx, t.At(node), scope{t.Nodes, node, t.Node})
+		if err != nil {
+			return nil, 0, fmt.Errorf("on %s: %w", name, err)
+		}
+		if s.PickHighest {
+			n, ok := new(big.Int).SetString(out, 10)
+			if !ok {
+				return nil, 0, fmt.Errorf("on %s: pick-highest needs a whole number, but the output is %q", name, textfmt.Clip(out, 200))
+			}
+			if highest == nil || n.Cmp(highest) > 0 {
+				highest, target = n, node
+			}
+			out = name + " is at " + out
+		}
+		if out != "" {
+			outputs = append(outputs, textfmt.Clip(out, 200))
+		}
+	}
+	return outputs, target, nil
 }
 
 func (s *step) validate(use purpose) (err error) {
@@ -82,6 +107,8 @@ func (s *step) validate(use purpose) (err error) {
 		return errors.New("a step needs exactly one of query, run, http, port, stop and start")
 	case use < acting && (s.Stop || s.Start != ""):
 		return errors.New("only an action can stop or start a node")
+	case s.PickHighest && (use < acting || s.On == "" || s.Query+s.HTTP == "" && s.Run.IsZero()):
+		return errors.New("pick-highest needs a step of an action that has query, run or http, and the nodes to compare in on")
 	case use < preparing && s.Wait:
 		return errors.New("a check cannot wait; readiness is checked repeatedly anyway")
 	case s.Start != "" && s.Start != normalStart && !slices.Contains(s.a.variantNames(), s.Start):

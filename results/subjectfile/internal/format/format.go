@@ -236,6 +236,8 @@ type Step struct {
 	// Where the step runs, one node after another: a role, a host name, a node such as n0, all, or
 	// others.
 	On string `yaml:"on"`
+	// In an action: the node whose output is the highest number becomes the target of the later steps.
+	PickHighest bool `yaml:"pick-highest"`
 
 	Line int `yaml:"-" json:"-"`
 }

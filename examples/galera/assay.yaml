@@ -1,0 +1,91 @@
+# A MariaDB Galera cluster of three nodes, all of which accept writes.
+#
+#   assay run -f assay.yaml --claims snapshot-isolation
+#   assay run -f assay.yaml --setting lazy-flush --nemesis kill:all
+name: galera
+driver:
+  mysql: {isolation: repeatable-read, writes: own}
+
+vars:
+  flush: "1"
+
+roles:
+  db:
+    count: 3
+    sequential: true
+    # The server that is installed on this machine (on Debian: apt-get install mariadb-server rsync),
+    # and the programs that its scripts call. To use a registry image instead, replace the next line with
+    #   image: mariadb:10.11
+    image: {programs: [mariadbd, mariadb-install-db, my_print_defaults, wsrep_sst_common, wsrep_sst_rsync, rsync, bash, ss, ip, ps, awk, basename, cat, chmod, chown, cut, date, dirname, find, grep, head, mkdir, nproc, printf, readlink, rm, sed, sleep, sync, tail, touch, tr, uname, wc, xargs], paths: [/usr/share/mysql, /usr/lib/galera]}
+    user: mysql
+    data: /var/lib/mysql
+    # Only the first node creates a database. The others receive a copy when they join.
+    init: "{{if eq index 0}}mariadb-install-db --defaults-file=/etc/node.cnf --cross-bootstrap --skip-test-db --wsrep-on=OFF{{end}}"
+    command: /start
+    variants:
+      first: {args: "{{if eq index 0}}bootstrap{{end}}"}
+      bootstrap: {args: bootstrap}
+      position: {args: position}
+    files:
+      /etc/node.cnf: |
+        [mariadbd]
+        datadir = /var/lib/mysql
+        socket = /tmp/mysql.sock
+        # Any user may connect without a password.
+        skip_grant_tables
+        skip_name_resolve
+        innodb_log_file_size = 8M
+        innodb_flush_log_at_trx_commit = {{flush}}
+        binlog_format = ROW
+        wsrep_on = ON
+        wsrep_provider = /usr/lib/galera/libgalera_smm.so
+        wsrep_provider_options = "gcache.size=16M; pc.wait_prim_timeout=PT10M"
+        wsrep_cluster_address = gcomm://{{each "db" "," "{ip}"}}
+        wsrep_node_address = {{ip}}
+      # Does what galera_recovery and galera_new_cluster do under systemd.
+      /start: |
+        #!/bin/sh
+        server="mariadbd --defaults-file=/etc/node.cnf"
+        state=/var/lib/mysql/grastate.dat
+        if [ -f $state ]; then
+          position=$($server --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: \([^,]*\).*/\1/p')
+        fi
+        : "${position:=00000000-0000-0000-0000-000000000000:-1}"
+        case $1 in
+        position)
+          echo "${position#*:}" > /dev/shm/position
+          trap exit TERM
+          sleep infinity & wait
+          ;;
+        bootstrap)
+          [ ! -f $state ] || sed -i 's/safe_to_bootstrap: 0/safe_to_bootstrap: 1/' $state
+          exec $server --wsrep-start-position="$position" --wsrep-new-cluster
+          ;;
+        *) exec $server --wsrep-start-position="$position" ;;
+        esac
+
+actions:
+  bootstrap:
+    doc: start a new cluster from the node that has the most transactions
+    after-outage: true
+    do:
+      - {stop: true, on: all}
+      - {start: position, on: all}
+      - {run: cat /dev/shm/position, expect: '\d', wait: true, on: all, pick-highest: true}
+      - {stop: true, on: all}
+      - {start: bootstrap}
+      - {wait: true}
+      - {start: normal, on: others}
+
+survives: minority
+
+settings:
+  lazy-flush:
+    vars: {flush: "0"}
+    promises:
+      - read-uncommitted
+      - {claim: no-lost-write, except: [kill, power], because: a commit is acknowledged before any node has written it}
+      - converges
+      - recovers
+  defaults:
+    promises: [read-committed, no-lost-write, converges, recovers]

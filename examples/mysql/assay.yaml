@@ -1,0 +1,49 @@
+# One MariaDB server at three isolation levels, and with a log that is flushed only once per second.
+#
+#   assay run -f assay.yaml --setting serializable --nemesis partition,power
+driver:
+  mysql: {isolation: serializable}
+
+vars:
+  flush: "1"
+
+roles:
+  db:
+    # The server that is installed on this machine (on Debian: apt-get install mariadb-server).
+    # To use a registry image instead, replace the next line with
+    #   image: mariadb:10.11
+    image: {programs: [mariadbd, mariadb-install-db, my_print_defaults, cat, chmod, chown, dirname, mkdir, sed], paths: [/usr/share/mysql]}
+    user: mysql
+    # This directory survives restarts. A power fault discards what was not synced to it.
+    data: /var/lib/mysql
+    # Runs once, on the empty data directory.
+    init: mariadb-install-db --defaults-file=/etc/node.cnf --cross-bootstrap --skip-test-db
+    command: mariadbd --defaults-file=/etc/node.cnf
+    files:
+      /etc/node.cnf: |
+        [mariadbd]
+        datadir = /var/lib/mysql
+        socket = /tmp/mysql.sock
+        # Any user may connect without a password.
+        skip_grant_tables
+        skip_name_resolve
+        innodb_log_file_size = 8M
+        innodb_flush_log_at_trx_commit = {{flush}}
+
+# Each setting overrides the keys above, and lists the claims that must hold. The last is the default.
+settings:
+  read-committed:
+    driver: {mysql: {isolation: read-committed}}
+    promises: [read-committed, no-lost-write, recovers]
+  repeatable-read:
+    # InnoDB's default level allows lost updates, so it is not snapshot isolation.
+    driver: {mysql: {isolation: repeatable-read}}
+    promises: [read-committed, no-lost-write, recovers]
+  lazy-flush:
+    vars: {flush: "0"}
+    promises:
+      - {claim: strict-serializable, except: [power, kill]}
+      - {claim: no-lost-write, except: [power, kill], because: a commit is acknowledged before it is written}
+      - recovers
+  serializable:
+    promises: [strict-serializable, linearizable, no-lost-write, recovers]
