@@ -82,6 +82,8 @@ survives: minority
 settings:
   lazy-flush:
     vars: {flush: "0"}
+    # Also how long a run waits for lost writes to reappear.
+    recover-within: 30s
     promises:
       - read-uncommitted
       - {claim: no-lost-write, except: [kill, power], because: a commit is acknowledged before any node has written it}

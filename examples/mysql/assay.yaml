@@ -41,6 +41,8 @@ settings:
     promises: [read-committed, no-lost-write, recovers]
   lazy-flush:
     vars: {flush: "0"}
+    # Also how long a run waits for lost writes to reappear.
+    recover-within: 10s
     promises:
       - {claim: strict-serializable, except: [power, kill]}
       - {claim: no-lost-write, except: [power, kill], because: a commit is acknowledged before it is written}

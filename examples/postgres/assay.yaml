@@ -36,6 +36,8 @@ settings:
     promises: [strict-snapshot-isolation, no-lost-write, recovers]
   async-commit:
     vars: {synchronous_commit: "off"}
+    # Also how long a run waits for lost writes to reappear.
+    recover-within: 10s
     promises:
       - {claim: strict-serializable, except: [power, kill]}
       - {claim: no-lost-write, except: [power, kill], because: a commit is acknowledged before it is written}

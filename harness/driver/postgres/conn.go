@@ -58,6 +58,9 @@ func connect(ctx context.Context, cfg *pgconn.Config) (sqlclient.Conn, error) {
 	}
 	var err error
 	if c.pg, err = pgconn.ConnectConfig(ctx, cfg); err != nil {
+		if cause := errors.Unwrap(err); cause != nil {
+			err = cause // the long prefix would hide it in reports
+		}
 		return nil, err
 	}
 	return c, nil

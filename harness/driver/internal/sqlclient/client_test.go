@@ -227,7 +227,7 @@ func TestFailover(t *testing.T) {
 
 		f = &fake{}
 		_, err := f.driver(Options{Writes: primary}).Open(t.Context(), three, 0)
-		require.ErrorContains(t, err, "no primary was found (n0: it is a replica; n1:")
+		require.ErrorContains(t, err, "no primary was found (n0: the node is a replica; n1:")
 		require.Zero(t, f.open)
 	})
 }

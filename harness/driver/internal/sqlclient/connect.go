@@ -78,6 +78,10 @@ func (d *Driver) findPrimary(ctx context.Context, c driver.Cluster, preferred in
 		conn Conn
 		err  error
 	}
+	if len(c.Serving()) == 1 {
+		conn, err := d.connectIfPrimary(ctx, c, preferred, connect)
+		return conn, preferred, err
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	answers, pending := make(chan answer), 0
@@ -132,7 +136,7 @@ func (d *Driver) connectIfPrimary(ctx context.Context, c driver.Cluster, node in
 	}
 	conn.Close()
 	if err == nil {
-		err = errors.New("it is a replica")
+		err = errors.New("the node is a replica")
 	}
 	return nil, err
 }
