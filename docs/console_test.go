@@ -54,7 +54,7 @@ var (
 	number = regexp.MustCompile(`\d[\d,.]*( [nµm]?s\b)?`)
 	// buildProgress matches the go command's list of dependencies, and the progress lines that assay logs
 	// from its own files. Both depend on the state of the caches.
-	buildProgress = regexp.MustCompile(`(?m)^(go: (downloading|added|upgraded) | +[a-z]+\.go:\d+: ).*\n`)
+	buildProgress = regexp.MustCompile(`(?m)^(go: (downloading|finding|found|added|upgraded) | +[a-z]+\.go:\d+: ).*\n`)
 )
 
 // A session runs the blocks of one page.

@@ -1,5 +1,6 @@
-// Package docs tests every Markdown file of the repository. Links must resolve, and commands must use
-// flags and tests that exist. The info string of a code block selects further checks:
+// Package docs tests every Markdown file of the repository. Links must resolve, as must the paths of pages
+// in source files, and commands must use flags and tests that exist. The info string of a code block
+// selects further checks:
 //
 //	console              each "$ " command must print what the page shows
 //	console omit=REGEXP  the same, with every match in the output shown as "…"

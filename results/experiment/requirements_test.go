@@ -15,7 +15,7 @@ import (
 // What assay faults says that a fault needs is in the documentation, and the privileges that the
 // table of agents gives a kind are among what it says.
 func TestRequirementsAreThoseOfTheDocumentation(t *testing.T) {
-	docs, err := os.ReadFile("../../docs/worlds.md")
+	docs, err := os.ReadFile("../../docs/reference/worlds.md")
 	require.NoError(t, err)
 	s := Default(sut.Subject(), Sim)
 	s.Setting = "abd"

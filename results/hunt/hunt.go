@@ -11,7 +11,7 @@
 // A [Report] therefore depends neither on the number of jobs nor, after [Merge], on that of shards.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/packages.md.
+// programs, but new code should not use it; see docs/reference/packages.md.
 package hunt
 
 import (

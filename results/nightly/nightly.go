@@ -12,7 +12,7 @@
 // for is unknown, never green.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/packages.md.
+// programs, but new code should not use it; see docs/reference/packages.md.
 package nightly
 
 import (

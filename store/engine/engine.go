@@ -20,7 +20,7 @@
 // was switched off by configuration.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/packages.md.
+// programs, but new code should not use it; see docs/reference/packages.md.
 package engine
 
 import (

@@ -203,7 +203,7 @@ var restartKeys = flag.Int("keys", 1_000_000, "keys of BenchmarkRestart")
 
 // BenchmarkRestart is a node's way back with many small keys: until it can
 // serve, and until anti-entropy has counted its keys, which it does beside
-// serving. For the figure in BENCH.md:
+// serving. To measure a large store:
 //
 //	go test ./store/engine -run '^$' -bench Restart -benchtime 1x -args -keys 10000000
 func BenchmarkRestart(b *testing.B) {

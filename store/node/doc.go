@@ -25,9 +25,12 @@
 // tells Prometheus how it does. What comes from outside and cannot be understood
 // ends its connection with a line in the log.
 //
+// Clients use only HTTP/1, so people, tests and every language share one code path. A custom
+// protocol and gRPC saved too little CPU time to justify a second one, and HTTP/2 cost more.
+//
 // Decisions about replication belong into the core, not here. Nothing here
 // knows of being tested.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/packages.md.
+// programs, but new code should not use it; see docs/reference/packages.md.
 package node

@@ -141,5 +141,5 @@
 // cluster, and the messages, disk writes and replies that follow.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/packages.md.
+// programs, but new code should not use it; see docs/reference/packages.md.
 package replica

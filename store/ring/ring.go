@@ -22,7 +22,7 @@
 // belongs elsewhere.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/packages.md.
+// programs, but new code should not use it; see docs/reference/packages.md.
 package ring
 
 import (

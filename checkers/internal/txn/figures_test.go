@@ -21,7 +21,7 @@ var (
 	longStale = flag.Float64("stale", 0, "the share of stale reads in TestLongFile")
 )
 
-// TestLongFile logs its cost for BENCH.md. Memory is bounded by 4 GB per 22,000,000 transactions.
+// TestLongFile logs its cost. Memory is bounded by 4 GB per 22,000,000 transactions.
 func TestLongFile(t *testing.T) {
 	d := elleLike(*longTxns)
 	d.stale = *longStale
@@ -53,7 +53,7 @@ func TestLongFile(t *testing.T) {
 	}
 }
 
-// TestLongOnline logs its rate for BENCH.md. The rate includes generating the transactions.
+// TestLongOnline logs its rate. The rate includes generating the transactions.
 func TestLongOnline(t *testing.T) {
 	online := NewOnline([]verdict.Claim{verdict.StrictSerializable}, verdict.Options{})
 	spent := cputime.Spent(func() { elleLike(*longTxns).watch(online) })

@@ -33,7 +33,7 @@
 // because it is built into every image.
 //
 // This package is part of assay's implementation. It keeps working for existing
-// programs, but new code should not use it; see docs/packages.md.
+// programs, but new code should not use it; see docs/reference/packages.md.
 package agent
 
 import (

@@ -16,7 +16,7 @@ var (
 	// A count, so that no verdict depends on the machine. They take about three minutes of one processor.
 	seeds  = flag.Int("seeds", 3000, "how many `runs` a hunt has to find a bug")
 	shrink = flag.Duration("shrink", 0, "shrink what a hunt finds for so long")
-	write  = flag.String("write", "", "put the table into this Markdown `file`, from the module's root")
+	write  = flag.String("write", "", "write the table to this Markdown `file`, relative to the module's root")
 )
 
 // cycle is the number of days among which -day divides the bugs.
@@ -107,9 +107,6 @@ func report(t *testing.T, rows []*row) {
 	text := table(rows)
 	t.Log("\n" + text)
 	if *write != "" {
-		path := filepath.Join(root, *write)
-		page, err := os.ReadFile(path)
-		require.NoError(t, err)
-		require.NoError(t, os.WriteFile(path, []byte(withTable(t, string(page), text)), 0o644))
+		require.NoError(t, os.WriteFile(filepath.Join(root, *write), []byte(text), 0o644))
 	}
 }

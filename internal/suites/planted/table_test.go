@@ -5,9 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"testing"
-
-	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
@@ -63,13 +60,4 @@ func median[T cmp.Ordered](of []T) (m T) {
 		m = slices.Sorted(slices.Values(of))[len(of)/2]
 	}
 	return m
-}
-
-// heading is what stands before the table in a page. All after it is the table.
-const heading = "\n## The table\n\n"
-
-func withTable(t *testing.T, page, table string) string {
-	before, _, ok := strings.Cut(page, heading)
-	require.True(t, ok, "the page lacks %q", heading)
-	return before + heading + table
 }
