@@ -78,7 +78,8 @@ func (s session) run(b block) string {
 		require.NoError(s.t, os.MkdirAll(filepath.Dir(path), 0o755))
 		require.NoError(s.t, os.WriteFile(path, []byte(b.apply(s.t, string(old))), 0o644))
 	}
-	if b.language() != "console" || !s.expensive && strings.Contains(b.body, "$ assay matrix ") {
+	needsCluster := strings.HasPrefix(b.fence, "```console cluster")
+	if b.language() != "console" || needsCluster || !s.expensive && strings.Contains(b.body, "$ assay matrix ") {
 		return b.body
 	}
 	var body string
