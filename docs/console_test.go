@@ -49,9 +49,9 @@ func TestCommandsPrintWhatThePagesShow(t *testing.T) {
 }
 
 var (
-	// number matches what may differ in the output of a module: go test prints elapsed times, and a run
-	// in the program world depends on the Go version.
-	number = regexp.MustCompile(`\d[\d,.]*( [nµm]?s\b)?`)
+	// number matches what may differ in the output of a module: go test prints elapsed times, and the
+	// figures and hashes of a run in the program world depend on the build.
+	number = regexp.MustCompile(`\b(?:[0-9a-f]{6}){1,2}\b|\d[\d,.]*( [nµm]?s\b)?`)
 	// buildProgress matches the go command's list of dependencies, and the progress lines that assay logs
 	// from its own files. Both depend on the state of the caches.
 	buildProgress = regexp.MustCompile(`(?m)^(go: (downloading|finding|found|added|upgraded) | +[a-z]+\.go:\d+: ).*\n`)

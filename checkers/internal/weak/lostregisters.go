@@ -53,7 +53,7 @@ func (e *ending) newest(from map[history.Value]origin) (n newest) {
 
 // older says that a register ended with an older value.
 func (l *keyLoss) older(v history.Value) string {
-	return fmt.Sprintf("at the end %s is found %s, which is older", l.h.ValueText(v), l.end.everywhere())
+	return fmt.Sprintf("at the end the older value %s was found %s", l.h.ValueText(v), l.end.everywhere())
 }
 
 func (d *durability) register(k view.KeyView, l *keyLoss) {

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/results/internal/sample"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -21,4 +22,16 @@ func TestHeadline(t *testing.T) {
 	require.Equal(t, "Stale read: "+r.Reason+".", Headline(&rundir.Run{}, &r), "without a history")
 	r.Code = ""
 	require.Equal(t, r.Reason, Headline(run, &r), "stored without a code")
+}
+
+func TestHeadlineOfLostWrite(t *testing.T) {
+	run := &rundir.Run{
+		History:  &history.History{Keys: []string{"x"}, Ops: []history.Op{sample.Write(2, 0, 1, history.OK)}},
+		Replicas: &rundir.Replicas{States: [][]harness.Replica{{{}}}},
+	}
+	run.History.Ops[0].Process = 3
+	r := checkers.Result{Claim: checkers.NoLostWrites, Verdict: checkers.Broken, Code: "lost-write", Ops: []int{0}, Lost: 1, Reason: "the details"}
+	require.Equal(t, "Lost write: process 3 wrote 2, but the write is missing at the end. 1 acknowledged write lost.", Headline(run, &r))
+	run.Replicas = nil
+	require.Equal(t, "Lost write: the details.", Headline(run, &r), "without final states, only the reason explains the loss")
 }

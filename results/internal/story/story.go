@@ -470,7 +470,7 @@ func theoryComment(t *rundir.Theory, v checkers.Verdict) string {
 	case t == nil:
 		return ""
 	case t.Promised && v == checkers.Broken:
-		return "The setting promises this claim: " + t.Reason + "."
+		return "Unexpected, because " + t.Reason + "."
 	case !t.Promised && v == checkers.Broken:
 		return "As expected: " + t.Reason + "."
 	case !t.Promised && v == checkers.Held:

@@ -111,8 +111,24 @@ func wrapped(width int, text string) []string {
 	return strings.Split(strings.TrimSuffix(textfmt.Wrap(width, "", "", text), "\n"), "\n")
 }
 
-// mixWords has the mixes whose names do not read well after "under".
-var mixWords = map[string]string{"none": "no faults", "all": "all faults"}
+// under names mixes after a verdict. "Broken under no faults" would read as "never broken".
+func under(mixes []string) string {
+	var parts, faults []string
+	for _, mix := range mixes {
+		switch mix {
+		case "none":
+			parts = append(parts, "without faults")
+		case "all":
+			faults = append(faults, "all faults")
+		default:
+			faults = append(faults, mix)
+		}
+	}
+	if faults != nil {
+		parts = append(parts, "under "+strings.Join(faults, ", "))
+	}
+	return strings.Join(parts, " and ")
+}
 
 // outcome describes the cells of a row, the most urgent first, and returns the colour of that one.
 // It omits the mixes under which a promise held, unless there are no others.
@@ -122,7 +138,7 @@ func (m *Matrix) outcome(r *Row) (text, color string) {
 		var mixes []string
 		for j, column := range m.Columns {
 			if r.cell(j).mark() == kind {
-				mixes = append(mixes, cmp.Or(mixWords[column], column))
+				mixes = append(mixes, column)
 			}
 		}
 		switch {
@@ -131,7 +147,7 @@ func (m *Matrix) outcome(r *Row) (text, color string) {
 		case len(mixes) == len(m.Columns) && len(mixes) > 2:
 			parts = append(parts, kind.word+" under every mix")
 		default:
-			parts = append(parts, kind.word+" under "+strings.Join(mixes, ", "))
+			parts = append(parts, kind.word+" "+under(mixes))
 		}
 		color = cmp.Or(color, kind.color)
 	}
