@@ -2,8 +2,10 @@ package docs
 
 import (
 	"go/format"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -119,7 +121,11 @@ func TestExcerptsMatchTheirSources(t *testing.T) {
 			}
 			have := codeLines(t, filepath.Join("..", source))
 			for line := range strings.Lines(b.body) {
-				if !strings.Contains(line, "…") && !have[code(line)] {
+				found := have[code(line)] || strings.Contains(line, "…")
+				if start, cut := strings.CutSuffix(code(line), " …"); cut && b.language() == "text" {
+					found = slices.ContainsFunc(slices.Collect(maps.Keys(have)), func(s string) bool { return strings.HasPrefix(s, start) })
+				}
+				if !found {
 					t.Errorf("%s: %s has no line %q", pageName(page), source, line)
 				}
 			}

@@ -6,6 +6,7 @@
 //	console omit=REGEXP  the same, with every match in the output shown as "…"
 //	console cluster      skipped here: TestStorePage in cmd/assay runs it against a cluster
 //	go from=PATH         each line without "…" must occur in that file or package of the repository
+//	text from=PATH       the same; a line that ends in "…" must be the start of a line there
 //	go file=PATH         the block is written to that file of the page's own module
 //	diff file=PATH       the block is applied to that file
 //

@@ -131,8 +131,8 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	if t.HasKey && (claim.Replicas || r.Lost > 0) {
 		t.Ending = endStates(run, r.Key)
 	}
-	if r.Lost > 0 && t.summary == "" && t.Ending != "" && len(all) == 1 && h.Ops[all[0]].F == history.Write {
-		w := &h.Ops[all[0]]
+	if r.Lost > 0 && t.summary == "" && t.Ending != "" && len(r.Ops) == 1 && slices.Contains(ops, r.Ops[0]) && h.Ops[r.Ops[0]].F == history.Write {
+		w := &h.Ops[r.Ops[0]]
 		t.summary = fmt.Sprintf("process %d %s, but the write is missing at the end", w.Process, optext.DidAt(h, w, ""))
 	}
 	return t
