@@ -161,7 +161,7 @@ func (h *huntFlags) chooseShard(given *pflag.FlagSet) (err error) {
 func (h *huntFlags) progress(say *teller) func(*hunt.Report) {
 	every, tell := 250*time.Millisecond, say.part
 	if say.screen == nil {
-		every, tell = 30*time.Second, func(_ float64, text string) { say.line("%s", text) }
+		every, tell = logInterval, func(_ float64, text string) { say.line("%s", text) }
 	}
 	began, last, seen := time.Now(), time.Now(), 0
 	return func(r *hunt.Report) {

@@ -24,6 +24,7 @@ type teller struct {
 	live   bool       // a line stands there to be written over
 	over   bool       // the work was interrupted, and nothing else is told of it any more
 	end    func()     // leaves the cursor at the start of an empty line; nothing is live after it
+	logged time.Time  // when ongoing last printed a line
 	pace
 }
 
@@ -40,6 +41,9 @@ type pace struct {
 
 // redrawn is how often the line is written again while there is no news.
 const redrawn = time.Second
+
+// logInterval is how often long work reports its progress where lines cannot be overwritten.
+const logInterval = 30 * time.Second
 
 // newTeller also tells when ctx is done, which is the end of the work.
 func newTeller(ctx context.Context, w *os.File, quiet bool) *teller {
@@ -106,6 +110,24 @@ func (t *teller) doing(text string) {
 		return
 	}
 	t.update(text)
+}
+
+// ongoing is update for long work. A log gets a line once per logInterval, and none for work that
+// ends sooner.
+func (t *teller) ongoing(now time.Time, text string) {
+	if t.screen != nil {
+		t.update(text)
+		return
+	}
+	t.mu.Lock()
+	due := now.Sub(t.began) >= logInterval && now.Sub(t.logged) >= logInterval
+	if due {
+		t.logged = now
+	}
+	t.mu.Unlock()
+	if due {
+		t.line("%s", text)
+	}
 }
 
 // stopping tells that the work was interrupted, as long as it takes to end it.

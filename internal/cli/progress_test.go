@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -23,6 +25,15 @@ func TestPace(t *testing.T) {
 	p.tell(at(26), 0.2, "more")
 	require.Equal(t, " 30 %  about 29 s left  more", p.says(at(26), 80))
 	require.Equal(t, " 30 %  abou…", p.says(at(26), 12))
+}
+
+func TestLongWorkLogsFewLines(t *testing.T) {
+	var log strings.Builder
+	say := &teller{w: &log, pace: pace{began: time.Unix(0, 0)}}
+	for second := range 100 {
+		say.ongoing(time.Unix(int64(second), 0), strconv.Itoa(second))
+	}
+	require.Equal(t, "30\n60\n90\n", log.String())
 }
 
 // Once the work is interrupted, what still ends of it is no progress.

@@ -142,6 +142,6 @@ func (k *shrink) broken(run *results.Run) (checkers.Claim, error) {
 
 // shrunk tells how far the search for a smaller run is.
 func (t *teller) shrunk(s experiment.Shrunk) {
-	t.update(fmt.Sprintf("shrinking: %s; the smallest has %s and %s, and lasts %s", textfmt.Plural(s.Runs, "run"),
+	t.ongoing(time.Now(), fmt.Sprintf("shrinking: %s; the smallest has %s and %s, and lasts %s", textfmt.Plural(s.Runs, "run"),
 		textfmt.Plural(s.Ops, "operation"), textfmt.Plural(s.Faults, "fault"), textfmt.Span(s.Spec.Duration())))
 }
