@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
 // The decision procedures compare intervals, in which equal timestamps are concurrent. This file
@@ -71,7 +72,7 @@ func Restored(res verdict.Result, from view.Retimed) verdict.Result {
 
 // ByProgramOrder adds to the reason of a violation that timestamps alone do not show it.
 func ByProgramOrder(res verdict.Result) verdict.Result {
-	res.Reason += "; operations of one process with equal timestamps are taken in program order"
+	res.Reason += optext.ByProgramOrder
 	return res
 }
 

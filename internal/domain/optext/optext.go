@@ -10,6 +10,10 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
+// ByProgramOrder qualifies a violation that timestamps alone do not show. A checker appends it to
+// its reason, and a report that replaces the reason repeats it.
+const ByProgramOrder = "; operations of one process with equal timestamps are taken in program order"
+
 // forms are the ways to say one operation. past is for those that were ok.
 type forms struct{ noun, past, infinitive, brief string }
 

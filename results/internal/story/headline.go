@@ -6,9 +6,12 @@ import (
 	"unicode/utf8"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
 )
+
+const spuriousCASFailure checkers.Code = "spurious-cas-failure"
 
 // Headline returns the line that summarizes a result. For a broken claim it starts with a sentence
 // that names the anomaly. For other results, and those stored without a code, it is the reason.
@@ -30,13 +33,18 @@ func (t *Telling) Headline() string {
 	name := textfmt.Printable(r.Code.Name())
 	first, size := utf8.DecodeRuneInString(name)
 	name = string(unicode.ToUpper(first)) + name[size:]
-	if t.summary == "" || r.Informational {
+	// The reason of a spurious failure names the option for stores that allow it.
+	if t.summary == "" || r.Informational || r.Code == spuriousCASFailure {
 		if i := r.Isolation; i != nil && len(i.Anomalies) > 0 && strings.EqualFold(string(i.Anomalies[0].Name), string(r.Code)) {
 			reason = strings.TrimPrefix(reason, string(i.Anomalies[0].Name)+": ") // the name is not repeated
 		}
 		return name + ": " + strings.TrimSuffix(reason, ".") + "."
 	}
-	line := name + ": " + t.summary + "."
+	line := name + ": " + t.summary
+	if strings.Contains(r.Reason, optext.ByProgramOrder) {
+		line += optext.ByProgramOrder
+	}
+	line += "."
 	switch {
 	case r.Lost > 0:
 		line += " " + textfmt.Plural(r.Lost, "acknowledged write") + " lost."
