@@ -47,7 +47,7 @@ func TestIdleFaultsDoNotOutweighVerifiedOnes(t *testing.T) {
 	idle(&in, 2)
 	r := system.TestedWith(TestedOptions{})(in, Budget{})
 	require.Equal(t, Held, r.Verdict, r.Reason)
-	require.Contains(t, r.Reason, "resting on 1 fault that took effect and healed (1 kill), excluding 2 more")
+	require.Contains(t, r.Reason, "based on 1 fault that took effect and healed (1 kill), excluding 2 more")
 }
 
 func drop(h *history.History, gone func(o *history.Op) bool) {
@@ -89,10 +89,10 @@ func TestTestedAgainstTheAccount(t *testing.T) {
 				}
 			}
 		}, TestedOptions{Kinds: []history.F{history.Read}}, "only 0 operations overlapped another client's"},
-		{"one process does two things", func(in *Input) { in.History.Ops[0].Return += 50e6 }, TestedOptions{}, "process 0 did two things at a time"},
+		{"one process does two things", func(in *Input) { in.History.Ops[0].Return += 50e6 }, TestedOptions{}, "process 0 has overlapping operations"},
 		{"a process goes on after an unknown outcome", func(in *Input) {
 			in.History.Ops[0].Outcome = history.Info // its client gave up
-		}, TestedOptions{}, "process 0 did two things at a time"},
+		}, TestedOptions{}, "process 0 has overlapping operations"},
 		{"a harness that slept", func(in *Input) {
 			drop(in.History, func(o *history.Op) bool { return o.Call > 1_300_000_000 && o.Call < 1_700_000_000 })
 		}, TestedOptions{}, `no operation was in flight for 396 ms of the 1 s of phase "faults"`},
@@ -102,9 +102,9 @@ func TestTestedAgainstTheAccount(t *testing.T) {
 		{"a fault that was never looked at again", func(in *Input) { in.History.Faults[0].InForce = history.Proof{} }, TestedOptions{},
 			"was not verified to stay active until it was healed: no evidence"},
 		{"a fault healed right after its proof", func(in *Input) { in.History.Faults[0].End = 1_100_000_000 }, TestedOptions{},
-			"was not observed for the last 800 ms of the 900 ms"},
+			"was not observed for the last 800 ms of the requested 900 ms"},
 		{"a fault that was looked at again too soon", func(in *Input) { in.History.Faults[0].InForce.At = 1_700_000_000 }, TestedOptions{},
-			"was not observed for the last 200 ms of the 900 ms"},
+			"was not observed for the last 200 ms of the requested 900 ms"},
 		{"a recovery that begins under a fault", func(in *Input) { in.History.Faults[0].End = 2_100_000_000 }, TestedOptions{},
 			"was healed 100 ms after the fault phase"},
 		{"a fault that nobody met", func(in *Input) {
@@ -115,27 +115,27 @@ func TestTestedAgainstTheAccount(t *testing.T) {
 		{"a fault that never began", func(in *Input) {
 			in.Account.Planned = append(in.Account.Planned, harness.PlannedFault{Kind: "clock", Detail: "n1 +1s", At: time.Second})
 		}, TestedOptions{}, "a fault (clock n1 +1s) was scheduled at 1 s of the fault phase, but never began"},
-		{"a kind that the schedule left out", func(*Input) {}, TestedOptions{FaultKinds: []string{"kill", "pause"}}, "1 pause fault requested, but 0 happened"},
+		{"a kind that the schedule left out", func(*Input) {}, TestedOptions{FaultKinds: []string{"kill", "pause"}}, "1 pause fault requested, but 0 injected"},
 		{"mostly unproved", func(in *Input) {
 			manyFaults(in, 5)
 			for i := range 3 {
 				in.History.Faults[i].Effect.OK = false
 			}
-		}, TestedOptions{}, "2 of 5 kill faults count, first fault 0 (kill node 2) was not verified to take effect"},
+		}, TestedOptions{}, "only 2 of 5 kill faults were verified, first fault 0 (kill node 2) was not verified to take effect"},
 		{"half of a kind unproved", func(in *Input) {
 			manyFaults(in, 2)
 			in.History.Faults[1].InForce = history.Proof{Evidence: "the process runs"}
-		}, TestedOptions{}, "1 of 2 kill faults count, first fault 1 (kill node 2) was not seen to be in force until it was healed"},
+		}, TestedOptions{}, "only 1 of 2 kill faults were verified, first fault 1 (kill node 2) was not verified to stay active until it was healed"},
 		{"only idle faults", func(in *Input) {
 			manyFaults(in, 2)
 			idle(in, 0)
 			idle(in, 1)
-		}, TestedOptions{}, "0 of 2 kill faults count"},
+		}, TestedOptions{}, "only 0 of 2 kill faults were verified"},
 		{"an idle fault that was not healed", func(in *Input) {
 			manyFaults(in, 2)
 			idle(in, 1)
 			in.History.Faults[1].Recovery.OK = false
-		}, TestedOptions{}, "1 of 2 kill faults count"},
+		}, TestedOptions{}, "only 1 of 2 kill faults were verified"},
 		{"an agent that died", func(in *Input) {
 			in.Account.Losses = []harness.Loss{{At: 1_500_000_000, What: "the host agent ended"}}
 		}, TestedOptions{}, "part of the test environment failed at 1.500000 s, so its behaviour is uncertain: the host agent ended"},
@@ -176,12 +176,12 @@ func TestTestedAgainstWhatWasInvoked(t *testing.T) {
 		{"nothing is missing", func(*Input) {}, ""},
 		{"half of the reads", func(in *Input) {
 			drop(in.History, func(o *history.Op) bool { return o.F == history.Read && o.Out%2 == 0 })
-		}, "the history has 450 operations, and 600 were invoked"},
+		}, "the history has 450 operations, but 600 were invoked"},
 		{"all reads of a client", func(in *Input) {
 			// But for one write, it would seem to have never worked.
 			in.History.Ops[1].F, in.History.Ops[1].Arg, in.History.Ops[1].Out = history.Write, 1000, history.Nil
 			drop(in.History, func(o *history.Op) bool { return o.F == history.Read && o.Process == 1 })
-		}, "the history has 541 operations, and 600 were invoked"},
+		}, "the history has 541 operations, but 600 were invoked"},
 		{"clients talk to n0 only", func(in *Input) {
 			for i := range in.History.Ops {
 				if o := &in.History.Ops[i]; inForce(in, o) {
@@ -220,7 +220,7 @@ func TestTestedAgainstWhatWasInvoked(t *testing.T) {
 			drop(in.History, func(o *history.Op) bool { return o.Call < begin })
 			in.Account.Invoked = len(in.History.Ops)
 		}, `phase "before" was requested, but never began`},
-		{"a phase is too short", func(in *Input) { in.Account.Phases[2].For = time.Minute }, `phase "recovery" lasted 1 s of the 60 s`},
+		{"a phase is too short", func(in *Input) { in.Account.Phases[2].For = time.Minute }, `phase "recovery" lasted 1 s of the requested 60 s`},
 		{"a client never works", func(in *Input) {
 			drop(in.History, func(o *history.Op) bool { return o.Process == 9 })
 			in.Account.Invoked = len(in.History.Ops)
@@ -248,7 +248,7 @@ func TestOneUnprovedFaultOfMany(t *testing.T) {
 	in.History.Faults[7].Effect = history.Proof{Evidence: "the pid is the same"}
 	r := system.TestedWith(TestedOptions{})(in, Budget{})
 	require.Equal(t, Held, r.Verdict, r.Reason)
-	require.Equal(t, "600 operations ok, resting on 110 faults that took effect and healed (110 kill), excluding 1 more: "+
+	require.Equal(t, "600 operations ok, based on 110 faults that took effect and healed (110 kill), excluding 1 more: "+
 		"fault 7 (kill node 2) was not verified to take effect: the pid is the same", r.Reason)
 }
 
@@ -280,7 +280,7 @@ func TestRecoversAsksForEveryMember(t *testing.T) {
 	drop(in.History, func(o *history.Op) bool { return o.Node != 0 })
 	r := recovers(in, Budget{})
 	require.Equal(t, Unknown, r.Verdict)
-	require.Equal(t, "nobody asked n1 n2 after healing, so recovery was not tested", r.Reason)
+	require.Equal(t, "no client sent a request to n1 n2 after healing, so recovery was not tested", r.Reason)
 	in.Account.Members = []int{0}
 	require.Equal(t, Held, recovers(in, Budget{}).Verdict, "the others have left")
 	in.Account, in.Replicas = nil, checktest.ReplicasOf("1", "1", "1")
@@ -511,7 +511,7 @@ func TestRecoversTellsFailuresFromChance(t *testing.T) {
 		r := system.RecoversWith(RecoveryOptions{})(in, Budget{})
 		require.Equal(t, c.want, r.Verdict, "%s: %s", name, r.Reason)
 		if c.want == Unknown {
-			require.Contains(t, r.Reason, "3 write operations at node 1 failed after healing, which may be chance")
+			require.Contains(t, r.Reason, "3 write operations at node 1 failed after healing, possibly by chance")
 		}
 	}
 }
@@ -528,7 +528,7 @@ func TestTestedByVariant(t *testing.T) {
 		{[]string{"kill", "kill:stop"}, "stop", "stop", Held, "(9 kill:stop)"},
 		{[]string{"kill", "kill:stop"}, "stop", "", Unknown, "was not verified to take effect"},
 		{[]string{"kill", "kill:stop"}, "", "stop", Unknown, "was not verified to take effect"},
-		{[]string{"kill", "kill:stop"}, "", "", Unknown, "1 kill:stop fault requested, but 0 happened"},
+		{[]string{"kill", "kill:stop"}, "", "", Unknown, "1 kill:stop fault requested, but 0 injected"},
 	} {
 		in := accounted()
 		manyFaults(&in, 10)

@@ -18,7 +18,7 @@ func TestAStructureThatNobodyLookedIntoDoesNotHold(t *testing.T) {
 				got := all[len(all)-1]
 				require.Equal(t, Linearizable, got.Claim)
 				require.Equal(t, Unknown, got.Verdict, "%v %v, cut: %v", f, outcome, cut)
-				require.Contains(t, got.Reason, "answer")
+				require.Contains(t, got.Reason, "response")
 			}
 		}
 	}

@@ -274,7 +274,7 @@ func TestRecovers(t *testing.T) {
 
 	r = check(change(func(o *history.Op) bool { return o.Node == 1 && o.Call < 2_700_000_000 }, history.Fail))
 	require.Equal(t, Broken, r.Verdict, "too late")
-	require.Contains(t, r.Reason, "one the first succeeded after 7")
+	require.Contains(t, r.Reason, "the first succeeded after 7")
 
 	h := checktest.Run()
 	h.Phases = h.Phases[:2]
@@ -290,7 +290,7 @@ func TestRecovers(t *testing.T) {
 	h.Ops = kept
 	r = check(h)
 	require.Equal(t, Unknown, r.Verdict, "node 1 was not tried")
-	require.Contains(t, r.Reason, "nobody asked n1 after healing")
+	require.Contains(t, r.Reason, "no client sent a request to n1 after healing")
 }
 
 func TestTested(t *testing.T) {
@@ -312,7 +312,7 @@ func TestTested(t *testing.T) {
 		{"fault did not bite", func(h *history.History) {
 			h.Faults[0].Effect = history.Proof{Evidence: "the pid is the same"}
 		}, TestedOptions{}, "fault 1 (kill node 2) was not verified to take effect: the pid is the same"},
-		{"fault not healed", func(h *history.History) { h.Faults[0].Recovery = history.Proof{} }, TestedOptions{}, "fault 1 (kill node 2) was not verified: no evidence"},
+		{"fault not healed", func(h *history.History) { h.Faults[0].Recovery = history.Proof{} }, TestedOptions{}, "fault 1 (kill node 2) was not verified to be healed: no evidence"},
 		{"no fault", func(h *history.History) { h.Faults = nil }, TestedOptions{MinFaults: 1}, "0 faults injected, but 1 requested"},
 		{"no writes during faults", func(h *history.History) {
 			for i := range h.Ops {
@@ -368,7 +368,7 @@ func TestJudge(t *testing.T) {
 	require.Contains(t, results[1].Reason, "the run did not test enough: fault 1")
 	require.Equal(t, Broken, results[2].Verdict)
 	require.Equal(t, Unknown, results[3].Verdict)
-	require.Contains(t, results[3].Reason, `no checker for the claim "faster"`)
+	require.Contains(t, results[3].Reason, `the claim "faster" has no checker`)
 	require.Equal(t, Broken, Overall(results))
 	require.Equal(t, Unknown, Overall(nil))
 }

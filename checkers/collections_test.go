@@ -222,5 +222,5 @@ func TestBank(t *testing.T) {
 		})
 	}
 	r := weak.BankWith(BankOptions{})(Input{History: checktest.ParseCollection(t, "[50,50]@1-2 [40,50]@3-4 [40,60]@5-6")}, Budget{})
-	require.Equal(t, `1 of 3 reads broken (6.1–79 %), first on key "k0": process 1's read of all: [40 50] (3 ns to 4 ns), which are 90 instead of 100`, r.Reason)
+	require.Equal(t, `1 of 3 reads broken (6.1–79 %), first on key "k0": process 1's read of all: [40 50] (3 ns to 4 ns), with a total of 90 instead of 100`, r.Reason)
 }

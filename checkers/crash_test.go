@@ -23,7 +23,7 @@ func TestNoCrash(t *testing.T) {
 		reason  string
 	}{
 		{"a history from elsewhere", nil, Unknown, "the processes were not monitored: crashes are detected only in a run of assay"},
-		{"none", &harness.Account{Nodes: 3}, Held, "no process of 3 nodes"},
+		{"none", &harness.Account{Nodes: 3}, Held, "no process crashed on 3 nodes"},
 		{"a world that cannot tell", &harness.Account{Nodes: 3, Unwatched: "no engine"}, Unknown,
 			"crash detection failed: no engine"},
 		{"a panic", &harness.Account{Nodes: 3, Crashes: []harness.Crash{panicked}}, Broken,
@@ -35,13 +35,13 @@ func TestNoCrash(t *testing.T) {
 			Log: "0.5 boot\n1.0 panicked: oh\nand more\n\tmain.(*node).Request (store.go:31)\n\tsim.(*World).run (world.go:144)\n"}}}, Broken,
 			"node 1 panicked: oh, 1 s into the run, in main.(*node).Request (store.go:31)"},
 		{"a node that does not start, and says why", &harness.Account{Nodes: 3, Crashes: []harness.Crash{refused, panicked, panicked}}, Broken,
-			"node 0 refused to start, 4 s into the run; its log ends: record 7 is damaged (the first of 3 crashes, of 2 nodes)"},
+			"node 0 refused to start, 4 s into the run; its log ends: record 7 is damaged (the first of 3 crashes on 2 nodes)"},
 		{"a node that stops when its disk fails", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped}}, Held,
 			"processes stopped only because of faults (1 time): after EIO node 1 exited with status 1, 1 s into the run"},
 		{"a node that refuses damaged files", &harness.Account{Nodes: 3, Crashes: []harness.Crash{{Node: 1, At: 1e9, How: "refused to start", Damaged: true}}}, Held,
 			"processes stopped only because of faults (1 time): after damage to its files node 1 refused to start, 1 s into the run"},
 		{"each excuse is told", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped, {Node: 1, At: 2e9, How: harness.OOMKilled, OutOf: harness.Memory}, stopped}}, Held,
-			"processes stopped only because of faults (3 times): after EIO node 1 exited with status 1, 1 s into the run (the first of 2 crashes, of 1 node); " +
+			"processes stopped only because of faults (3 times): after EIO node 1 exited with status 1, 1 s into the run (the first of 2 crashes on 1 node); " +
 				"under a limit of memory node 1 was killed for want of memory, 2 s into the run"},
 		{"that excuses no other", &harness.Account{Nodes: 3, Crashes: []harness.Crash{stopped, refused}}, Broken,
 			"node 0 refused to start, 4 s into the run; its log ends: record 7 is damaged"},

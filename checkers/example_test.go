@@ -28,7 +28,7 @@ func ExampleCheck() {
 	fmt.Println(results[0].Code.Name())
 	// Output:
 	// linearizable broken
-	// sequential held
+	// sequential-per-key held
 	// stale read
 }
 

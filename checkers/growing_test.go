@@ -47,7 +47,7 @@ func TestSessionsOfCollections(t *testing.T) {
 	require.Equal(t, Held, got.Verdict, "two sessions see different things")
 	h = one(checktest.ParseCollection(t, "[1,3]@3-4 [3]@5-6"))
 	got = weak.MonotonicReadsWith(SessionOptions{})(Input{History: h}, Budget{})
-	require.Contains(t, got.Reason, "does not see 1, which its session had observed in")
+	require.Contains(t, got.Reason, "is missing 1, which its session had observed in")
 	require.Equal(t, []int{0, 1}, got.Ops)
 }
 
@@ -98,7 +98,7 @@ func TestLostElementsAreLookedForAtReplicas(t *testing.T) {
 		{"one has it", [][]harness.Replica{holds(1), holds(2)}, Held, ""},
 		{"nobody has it", [][]harness.Replica{holds(1), holds(1, 3)}, Broken, "add of 2 (3 ns to 4 ns) was acknowledged and lost: at the end no replica has it"},
 		{"who has it may be silent", [][]harness.Replica{holds(1), nil}, Unknown, "1 replica could not be read"},
-		{"nobody was asked", nil, Unknown, "no replica was read"},
+		{"nobody was asked", nil, Unknown, "no replica was inspected"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got := NoLostWritesWith(DurabilityOptions{})(Input{History: h, Replicas: c.replicas}, Budget{})

@@ -77,6 +77,6 @@ func TestInitialValue(t *testing.T) {
 		})
 	}
 	for _, model := range []string{ModelBank, ModelSet, ModelList, ModelMutex} {
-		require.ErrorContains(t, Options{Model: model, Initial: at(1)}.Validate(), "leave it out")
+		require.ErrorContains(t, Options{Model: model, Initial: at(1)}.Validate(), "omit it")
 	}
 }

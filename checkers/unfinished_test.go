@@ -54,6 +54,6 @@ func TestSuits(t *testing.T) {
 	require.NoError(t, Suits(bank, Options{Model: ModelBank}))
 	require.ErrorContains(t, Suits(bank, Options{Model: ModelRegister}), "operation 0 is a transfer, which is not in the model register; try --model bank")
 	texts := &history.History{Keys: []string{""}, Texts: []string{"a"}, Ops: []history.Op{{F: history.Add}}}
-	require.ErrorContains(t, Suits(texts, Options{Model: ModelCounter}), `a counter is of numbers`)
+	require.ErrorContains(t, Suits(texts, Options{Model: ModelCounter}), `a counter holds numbers`)
 	require.NoError(t, Suits(texts, Options{Model: ModelSet}))
 }

@@ -28,8 +28,8 @@ func TestEveryCommandOverAStoreInContainers(t *testing.T) {
 	require.Contains(t, p.call(t, results.ExitHeld, "check "+held), ": held")
 	require.Contains(t, p.call(t, results.ExitHeld, "compare "+held+" "+held), "linearizable")
 	require.Contains(t, p.call(t, results.ExitFailed, "replay "+held), "run the same test again with: primarybackup run --world docker")
-	require.Contains(t, p.call(t, results.ExitFailed, "shrink "+held), "nothing to make smaller")
-	require.Contains(t, p.call(t, results.ExitFailed, "run --world sim"), "take --world program")
+	require.Contains(t, p.call(t, results.ExitFailed, "shrink "+held), "there is nothing to shrink")
+	require.Contains(t, p.call(t, results.ExitFailed, "run --world sim"), "use --world program")
 
 	table := p.call(t, results.ExitBroken, "matrix -q --world docker --nemesis partition --duration 12s --seed 1")
 	require.Contains(t, table, "linearizable: failover under partition: 1 of 1 run")

@@ -90,10 +90,10 @@ func TestEveryCommandOverASimulatedStore(t *testing.T) {
 	require.Contains(t, story, "BROKEN  failover under partition (sim, seed 1)")
 	require.Contains(t, story, "Run it again:   simulated run --world sim --setting failover --seed 1 --nemesis partition --duration 5s")
 	require.Contains(t, p.call(t, results.ExitHeld, "run -q --nemesis pause --seed 1 --duration 5s"), "HELD  failover under pause")
-	require.Contains(t, p.call(t, results.ExitFailed, "run --setting abd"), `unknown setting "abd"; there are: failover`)
-	require.Contains(t, p.call(t, results.ExitFailed, "run --nemesis clock"), "cannot feel the fault clock")
-	require.Contains(t, p.call(t, results.ExitFailed, "run --r 1"), "no N, R and W")
-	require.Contains(t, p.call(t, results.ExitFailed, "run --world docker"), "take --world sim")
+	require.Contains(t, p.call(t, results.ExitFailed, "run --setting abd"), `unknown setting "abd"; available: failover`)
+	require.Contains(t, p.call(t, results.ExitFailed, "run --nemesis clock"), "the fault clock does not apply")
+	require.Contains(t, p.call(t, results.ExitFailed, "run --r 1"), "no configurable N, R and W")
+	require.Contains(t, p.call(t, results.ExitFailed, "run --world docker"), "use --world sim")
 
 	broken, held := p.only(t, "partition"), p.only(t, "pause")
 	require.Contains(t, p.call(t, results.ExitBroken, "replay -q "+broken), "the same history")
@@ -108,8 +108,8 @@ func TestEveryCommandOverASimulatedStore(t *testing.T) {
 
 	table := p.call(t, results.ExitBroken, "matrix -q --runs 3 --nodes 3")
 	require.Contains(t, table, "linearizable: failover under partition, power, all: ")
-	require.Regexp(t, `failover +· █ █ · █`, table, "without clocks, which it cannot feel")
+	require.Regexp(t, `linearizable +PROMISE BROKEN under partition, power, all faults\n`, table, "without clocks, which it cannot feel")
 	night := p.call(t, results.ExitBroken, "nightly -q --budget 10s --date 2026-12-17")
-	require.Contains(t, night, "Night of 2026-12-17: broken")
+	require.Contains(t, night, "Nightly run of 2026-12-17: broken")
 	require.Contains(t, p.serve(t), "failover")
 }

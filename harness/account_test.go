@@ -90,7 +90,7 @@ func TestHarnessThatStoodStill(t *testing.T) {
 		r, err := harness.Run(t.Context(), test, w, harness.Options{})
 		require.NoError(t, err)
 		require.Len(t, r.Account.Losses, 1)
-		require.Equal(t, "the harness itself stood still for 10 s", r.Account.Losses[0].What)
+		require.Equal(t, "the harness itself stalled for 10 s", r.Account.Losses[0].What)
 		require.False(t, r.Account.Losses[0].Fatal)
 	})
 }

@@ -65,7 +65,7 @@ func TestListsAreRecorded(t *testing.T) {
 
 func TestListsNeedALister(t *testing.T) {
 	_, err := harness.Run(t.Context(), bagTest(&memSystem{}), newMemWorld(t, 3), harness.Options{})
-	require.ErrorContains(t, err, "is no harness.Lister")
+	require.ErrorContains(t, err, "does not implement harness.Lister")
 }
 
 func TestReplicasAgree(t *testing.T) {

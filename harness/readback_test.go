@@ -68,7 +68,7 @@ func TestReadBack(t *testing.T) {
 	fails = map[int]bool{1: true}
 	r = run()
 	require.Negative(t, r.ReadBackSettled)
-	require.Contains(t, r.Account.Warnings[0], "not every key could be read back: reading back at node 1: no answer")
+	require.Contains(t, r.Account.Warnings[0], "some keys could not be read back: reading back at node 1: no answer")
 
 	test := newTest(s)
 	test.ReadBack = history.Write

@@ -348,7 +348,7 @@ func TestMistakesOfTheTestsOwnCode(t *testing.T) {
 		}), "worker 99, but the workers are 0 to 5"},
 		{"busy worker", user(func(c gen.Context) (gen.Op, gen.State) {
 			return gen.Op{F: history.Write, Worker: 0, Time: c.Time}, gen.Ready
-		}), "worker 0, who is not idle: take one of Context.Idle"},
+		}), "worker 0, which is not idle: use a worker from Context.Idle"},
 		{"time goes back", user(func(c gen.Context) (gen.Op, gen.State) {
 			return gen.Op{F: history.Read, Worker: c.Idle.First(), Time: c.Time - 1}, gen.Ready
 		}), "Op.Time must be Context.Time or later"},
@@ -360,7 +360,7 @@ func TestMistakesOfTheTestsOwnCode(t *testing.T) {
 		}), "on key 2, but Workload.Keys has 2 keys"},
 		{"pending for ever", user(func(gen.Context) (gen.Op, gen.State) {
 			return gen.Op{}, gen.Pending
-		}), "it would wait for ever"},
+		}), "it would wait forever"},
 		{"generator panics", user(func(gen.Context) (gen.Op, gen.State) {
 			panic("oh")
 		}), `the generator of workload "mix" panicked: oh`},
@@ -369,7 +369,7 @@ func TestMistakesOfTheTestsOwnCode(t *testing.T) {
 		{"client ends its goroutine", invoke(func(*history.Op) error { runtime.Goexit(); return nil }),
 			"Client.Invoke ended its goroutine (runtime.Goexit, which t.FailNow and require call): return an error instead"},
 		{"client changes the call", invoke(func(op *history.Op) error { op.Call++; return nil }),
-			"it changed more of the operation than Out"},
+			"the client changed fields of the operation other than Out"},
 		{"open panics", func(s *memSystem, _ *harness.Test) {
 			s.open = func(int) (harness.Client, error) { panic("oh") }
 		}, "System.Open panicked: oh\n\tgithub.com/assay-chaos/assay/harness_test."},
@@ -378,17 +378,17 @@ func TestMistakesOfTheTestsOwnCode(t *testing.T) {
 		}, "open a client to node 0: unsupported operation"},
 		{"open gives nothing", func(s *memSystem, _ *harness.Test) {
 			s.open = func(int) (harness.Client, error) { return nil, nil }
-		}, "System.Open of node 0 gave neither a client nor an error"},
+		}, "System.Open for node 0 returned neither a client nor an error"},
 		{"inspect panics", func(s *memSystem, test *harness.Test) {
 			s.inspect = func(int, []string) ([]harness.Replica, error) { panic("oh") }
 		}, ""},
 		{"no system", func(_ *memSystem, test *harness.Test) { test.System = nil }, "Test.System is nil"},
 		{"one key twice", func(_ *memSystem, test *harness.Test) { test.Workload.Keys[1] = "x" },
-			`Workload.Keys[1] is "x" again: name each key once`},
+			`Workload.Keys[1] repeats "x": name each key once`},
 		{"no time", func(_ *memSystem, test *harness.Test) { test.Before = 0 }, "nothing would be tested"},
 		{"late fault", func(_ *memSystem, test *harness.Test) {
 			test.Faults = []harness.Episode{{At: time.Second, Fault: kill(0)}}
-		}, "Test.Faults[0] starts at 1s of a fault phase of 0s\nTest.Faults[0] lasts 0s"},
+		}, "Test.Faults[0] starts at 1s, outside the fault phase of 0s\nTest.Faults[0] lasts 0s"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

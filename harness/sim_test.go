@@ -203,7 +203,7 @@ func TestSimulatedClientsThatTakeNoTime(t *testing.T) {
 	test := newTest(instant{})
 	test.Workload.Generator = gen.Repeat(gen.Op{F: history.Read})
 	_, err := runSim(t, t.Context(), test, harness.Options{})
-	require.ErrorContains(t, err, "without time advancing")
+	require.ErrorContains(t, err, "without any time passing")
 }
 
 // instant is a system that answers in no time.

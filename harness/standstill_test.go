@@ -79,7 +79,7 @@ func TestWhatStopsTheWorld(t *testing.T) {
 		"Invoke":  {`Client.Invoke for a write on key "\w+" at node \d does not return`, `harness_test\.realClient\.Invoke\(`},
 		"Inspect": {`System.Inspect does not return`, `harness_test\.real\.Inspect\(`},
 		"Heal":    {`Fault.Heal does not return`, `harness_test\.\(\*fault\)\.Heal\(`},
-		"Receive": {`a call of a node, .* does not return`, `harness_test\.realNode\.Receive\(`},
+		"Receive": {`a call to a node .* does not return`, `harness_test\.realNode\.Receive\(`},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := real{in: in, channel: make(chan struct{})}

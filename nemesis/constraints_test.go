@@ -101,7 +101,7 @@ func TestConstraintsAreRefused(t *testing.T) {
 		"kill,beyond,survivable":        "remove one of them",
 		"kill:all,survivable":           "more than 2 nodes would be faulty",
 		"kill:one,beyond":               "do not exceed the 2 faulty nodes",
-		"kill@after=pause":              "name pause before it",
+		"kill@after=pause":              "list pause before it",
 		"kill,join@after=kill":          "cannot follow",
 		"kill@2s@3s":                    "has two timings",
 		"kill@100x":                     "does not fit",

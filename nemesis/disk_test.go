@@ -89,7 +89,7 @@ func TestPowerMeetsEveryLie(t *testing.T) {
 			return e.At < o.At && o.At < e.At+e.For && subset(e.Fault.Nodes(), o.Fault.Nodes())
 		}), "%v, %v", e, outages)
 	})
-	require.ErrorContains(t, Noticeable([]Spec{{Kind: diskKind, Variant: "lying"}}), "take disk:lying,power")
+	require.ErrorContains(t, Noticeable([]Spec{{Kind: diskKind, Variant: "lying"}}), "use disk:lying,power")
 	for _, list := range []string{"disk", "disk:lying,power:all", "disk:lying,power:torn"} {
 		specs, err := Parse(list)
 		require.NoError(t, err)

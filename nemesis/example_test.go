@@ -36,7 +36,8 @@ func ExampleSchedule() {
 		fmt.Printf("at %v for %v: %s %s\n", e.At, e.For, e.Fault.Kind(), e.Fault)
 	}
 	// Output:
-	// X
+	// at 1s for 3s: partition majority: n0 n2 | n1 n3 n4
+	// at 5s for 2s: kill n3
 }
 
 func ExampleListOf() {

@@ -44,13 +44,13 @@ func TestRegister(t *testing.T) {
 	require.Equal(t, 1, strings.Count(Help(), "minority|majority"), "the targets are spelled out once")
 
 	for want, change := range map[string]func(k *Kind){
-		`two fault kinds are named "kill"`:      func(k *Kind) { k.Name = "kill" },
-		`two fault kinds are named "flood"`:     func(k *Kind) {},
-		`the name "all" is reserved`:      func(k *Kind) { k.Name = "all" },
-		`"" is no name for a fault kind`:         func(k *Kind) { k.Name = "" },
-		`"a,b" is no name for a fault kind`:      func(k *Kind) { k.Variants = []string{"a,b"} },
-		`fault kind "comet" needs both Draw`: func(k *Kind) { k.Name, k.Draw = "comet", nil },
-		`fault kind "hail" has traits for`:   func(k *Kind) { k.Name, k.VariantTraits = "hail", map[string]harness.Traits{"big": harness.Kills} },
+		`two fault kinds are named "kill"`:           func(k *Kind) { k.Name = "kill" },
+		`two fault kinds are named "flood"`:          func(k *Kind) {},
+		`the name "all" is reserved`:                 func(k *Kind) { k.Name = "all" },
+		`"" is not a valid name for a fault kind`:    func(k *Kind) { k.Name = "" },
+		`"a,b" is not a valid name for a fault kind`: func(k *Kind) { k.Variants = []string{"a,b"} },
+		`fault kind "comet" needs both Draw`:         func(k *Kind) { k.Name, k.Draw = "comet", nil },
+		`fault kind "hail" has traits for`:           func(k *Kind) { k.Name, k.VariantTraits = "hail", map[string]harness.Traits{"big": harness.Kills} },
 	} {
 		k := usable
 		change(&k)

@@ -39,14 +39,14 @@ func TestOptions(t *testing.T) {
 		require.Equal(t, want, seen, list)
 	}
 	for list, want := range map[string]string{
-		"flood:warm:cold": "says both warm and cold",
-		"kill:one:all":    "says both one and all",
+		"flood:warm:cold": "has both warm and cold",
+		"kill:one:all":    "has both one and all",
 		"all@2s":          "all accepts no options or timing",
-		"delay:50ms":      "write link:delay",
+		"delay:50ms":      "use link:delay",
 		"flood:3s":        "needs a variant: flood:late",
 		"flood:big:3s":    "option of flood:big",
 		"flood:big:2GiB":  "2GiB is out of range: use 1KiB to 1GiB",
-		"flood:NaN%":      "take 1% to 100%",
+		"flood:NaN%":      "use 1% to 100%",
 	} {
 		_, err := Parse(list)
 		require.ErrorContains(t, err, want)

@@ -134,7 +134,7 @@ func TestParse(t *testing.T) {
 		{"disk:full:sync", nil, "unknown option of disk:full"},
 		{"disk:full:files=", nil, "unknown option of disk:full"},
 		{"disk:eio:files=[", nil, "syntax error in pattern"},
-		{"disk:eio:one:all", nil, "says both one and all"},
+		{"disk:eio:one:all", nil, "has both one and all"},
 		{"kill:one:sync", nil, "unknown option of kill:one"},
 		{"meteor", nil, "unknown fault"},
 		{"kill:gently", nil, "unknown variant of kill"},

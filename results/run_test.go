@@ -94,8 +94,8 @@ func TestLoadAfterACrash(t *testing.T) {
 	require.Nil(t, run.Replicas)
 	require.Error(t, run.History.Cut)
 	require.NotEmpty(t, run.History.Ops)
-	require.Contains(t, Story(run), "NOT JUDGED")
-	require.Contains(t, Story(run), "cut off")
+	require.Contains(t, Story(run), "NOT CHECKED")
+	require.Contains(t, Story(run), "The history is truncated")
 }
 
 func TestLoadRefuses(t *testing.T) {
@@ -105,7 +105,7 @@ func TestLoadRefuses(t *testing.T) {
 		"a newer schema":  {"test.json", `{"schema": 99}`, "has schema 99"},
 		"no schema":       {"verdicts.json", `{}`, "has schema 0"},
 		"damaged":         {"replicas.json", `{"schema": 1, "nodes": [[`, "damaged"},
-		"unknown verdict": {"verdicts.json", `{"schema": 1, "verdict": "fine"}`, `"fine" is no verdict`},
+		"unknown verdict": {"verdicts.json", `{"schema": 1, "verdict": "fine"}`, `"fine" is not a verdict`},
 		"wrong type":      {"verdicts.json", `{"schema": 1, "verdict": "held", "results": 7}`, "damaged"},
 		"no history file": {"history.assay", "what", "reading the history"},
 	} {

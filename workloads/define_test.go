@@ -66,11 +66,11 @@ func TestDefineRefuses(t *testing.T) {
 	register, err := workloads.ByName("register")
 	require.NoError(t, err)
 	for says, change := range map[string]func(*workloads.Workload){
-		"workloads: there is a workload register already":                                          func(*workloads.Workload) {},
-		`workloads: "a/b" is no name for a workload: take one word of letters, digits and hyphens`: func(w *workloads.Workload) { w.Name = "a/b" },
-		`workloads: "" is no name for a workload: take one word of letters, digits and hyphens`:    func(w *workloads.Workload) { w.Name = "" },
-		"workloads: idle needs Make and Kinds":                                                     func(w *workloads.Workload) { w.Name, w.Make = "idle", nil },
-		"workloads: aimless needs Make and Kinds":                                                  func(w *workloads.Workload) { w.Name, w.Kinds = "aimless", nil },
+		"workloads: the workload register is already registered":                                           func(*workloads.Workload) {},
+		`workloads: "a/b" is not a valid name for a workload: use one word of letters, digits and hyphens`: func(w *workloads.Workload) { w.Name = "a/b" },
+		`workloads: "" is not a valid name for a workload: use one word of letters, digits and hyphens`:    func(w *workloads.Workload) { w.Name = "" },
+		"workloads: idle needs Make and Kinds":                                                             func(w *workloads.Workload) { w.Name, w.Make = "idle", nil },
+		"workloads: aimless needs Make and Kinds":                                                          func(w *workloads.Workload) { w.Name, w.Kinds = "aimless", nil },
 	} {
 		w := register
 		change(&w)

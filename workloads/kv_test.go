@@ -159,7 +159,7 @@ func (noKV) Open(context.Context, harness.World, int) (harness.Client, error) {
 
 func TestLayeredNeedsAKV(t *testing.T) {
 	_, err := workloads.Set(workloads.CollectionOptions{}).Over(noKV{newMemory()}).Open(t.Context(), nil, 0)
-	require.ErrorContains(t, err, "is no workloads.KV")
+	require.ErrorContains(t, err, "does not implement workloads.KV")
 	require.ErrorIs(t, err, errors.ErrUnsupported, "or it would be tried again")
 	plain := workloads.Layered{Workload: workloads.Register(workloads.RegisterOptions{})}
 	m := newMemory()

@@ -111,14 +111,14 @@ var flaws = map[string]string{
 	flawed("in-apply", func(s *listSpec) { s.Apply = func(l []int, _ int) ([]int, int) { return l, l[7] } }):      "failed at update(1) → 0: runtime error: index out of range",
 	flawed("in-place", func(s *listSpec) { s.Apply = func(l []int, _ int) ([]int, int) { l[0]++; return l, 0 } }): "modified in place",
 	flawed("in-query", func(s *listSpec) { s.ReadOnly = func(int) bool { return true } }):                         "ReadOnly operation changed the state",
-	flawed("in-init", func(s *listSpec) { s.Init = func() []int { panic("oh") } }):                                "first state: oh",
+	flawed("in-init", func(s *listSpec) { s.Init = func() []int { panic("oh") } }):                                "initial state: oh",
 	flawed("in-hash", func(s *listSpec) { s.Hash = func([]int) uint64 { panic("oh") } }):                          ": oh",
 	flawed("in-equal", func(s *listSpec) { s.Equal = func(_, _ []int) bool { panic("oh") } }):                     "compare states: oh",
 	flawed("in-partition", func(s *listSpec) { s.Partition = func(int) string { panic("oh") } }):                  "partition operations: oh",
 	flawed("in-hint", func(s *listSpec) { s.Hint = func(int, *int) (int64, bool) { panic("oh") } }):               ": oh",
 
 	model.Define(model.FromPorcupine[int]("in-parts", porcupine.Model{Partition: func([]porcupine.Operation) [][]porcupine.Operation { return nil }}, 0)).Name(): "exactly one part",
-	echo.Name(): "its input: 1 is no model_test.anything",
+	echo.Name(): "input: 1 is not a valid model_test.anything",
 }
 
 func TestAFlawedModelDecidesNothing(t *testing.T) {
@@ -131,7 +131,7 @@ func TestAFlawedModelDecidesNothing(t *testing.T) {
 		require.ErrorContains(t, err, why)
 	}
 	h.Model = "elsewhere"
-	require.Contains(t, judge(h).Reason, "which this program does not have")
+	require.Contains(t, judge(h).Reason, "this program does not define")
 }
 
 type anything struct {

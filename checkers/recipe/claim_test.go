@@ -92,13 +92,13 @@ func TestClaimOfAnotherModule(t *testing.T) {
 func TestRegisterRefuses(t *testing.T) {
 	whole := checkers.Definition{Claim: "odd", Meaning: "only odd numbers are read", Checker: func(checkers.JudgeOptions) checkers.Checker { return checkEven }}
 	for why, change := range map[string]func(*checkers.Definition){
-		`"" is no name`: func(d *checkers.Definition) { d.Claim = "" },
-		"a meaning":     func(d *checkers.Definition) { d.Meaning = "" },
-		"a checker":     func(d *checkers.Definition) { d.Checker = nil },
-		`"odd,even" is`: func(d *checkers.Definition) { d.Claim = "odd,even" },
-		"as even is":    func(d *checkers.Definition) { d.Claim = even },
-		"no-stale-read": func(d *checkers.Definition) { d.Aliases = []string{"regular"} },
-		`called "all"`:  func(d *checkers.Definition) { d.Claim = "all" },
+		`"" is not a valid name`: func(d *checkers.Definition) { d.Claim = "" },
+		"a meaning":              func(d *checkers.Definition) { d.Meaning = "" },
+		"a checker":              func(d *checkers.Definition) { d.Checker = nil },
+		`"odd,even" is`:          func(d *checkers.Definition) { d.Claim = "odd,even" },
+		"as even is":             func(d *checkers.Definition) { d.Claim = even },
+		"no-stale-read":          func(d *checkers.Definition) { d.Aliases = []string{"regular"} },
+		`name "all" is reserved`: func(d *checkers.Definition) { d.Claim = "all" },
 	} {
 		t.Run(why, func(t *testing.T) {
 			d := whole

@@ -64,7 +64,7 @@ func TestCleanup(t *testing.T) {
 		stdout, stderr, code := assay(t, t.TempDir(), strings.Fields(c.args)...)
 		require.Zero(t, code, stderr)
 		require.True(t, strings.HasPrefix(stdout, c.want), "%s: %s", c.args, stdout)
-		require.Contains(t, stdout, "left alone: 1 that run now, or ended less than 10 s ago\n")
+		require.Contains(t, stdout, "skipped 1 run that may be live, or ended less than 10 s ago\n")
 	}
 	require.Len(t, engine.runs, 1)
 }

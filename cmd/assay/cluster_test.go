@@ -116,11 +116,11 @@ func TestClusterToPlayWith(t *testing.T) {
 	require.Equal(t, "1", string(got.Value))
 
 	require.NoError(t, syscall.Kill(c.pids[2], syscall.SIGKILL))
-	c.until("node 2 has ended: signal: killed")
+	c.until("node 2 exited: signal: killed")
 	_, err = open(0).Put(ctx, "a", []byte("2"))
 	require.NoError(t, err)
 	require.NoError(t, c.cmd.Process.Signal(syscall.SIGUSR1))
-	line := c.until("node 2 is started again")
+	line := c.until("node 2 restarted")
 	pid, err := strconv.Atoi(strings.TrimSpace(line[strings.LastIndex(line, " ")+1:]))
 	require.NoError(t, err)
 	c.pids = append(c.pids, pid)
@@ -207,11 +207,11 @@ func TestClusterMistakes(t *testing.T) {
 	busy := startCluster(t, "--nodes", "1")
 	port := busy.addrs[0][strings.LastIndex(busy.addrs[0], ":")+1:]
 	for args, words := range map[string]string{
-		"--nodes 0":                  "--nodes 0: take 1 to 64",
+		"--nodes 0":                  "--nodes 0 is out of range: use 1 to 64",
 		"--nodes 65":                 "1 to 64",
 		"--nodes 3 --n 4":            "N is 4",
 		"--setting best":             "unknown setting",
-		"--nodes 1 --port " + port:   "give the first of 4 free ones with --port",
+		"--nodes 1 --port " + port:   "set --port to the first of 4 free ports",
 		"--dir /dev/null/x --port 0": "--dir",
 	} {
 		_, stderr, code := assay(t, t.TempDir(), append([]string{"cluster"}, strings.Fields(args)...)...)

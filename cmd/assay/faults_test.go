@@ -51,7 +51,7 @@ func TestCheckJudgesWhatItKeptOfARunAlike(t *testing.T) {
 		out, complaint, code := assay(t, dir, append([]string{"check", "-v", "--out", to, from + "/sim-abd-kill-1"}, flags...)...)
 		require.Zero(t, code, complaint)
 		_, out, _ = strings.Cut(out, ":")
-		out, _, _ = strings.Cut(out, "kept in")
+		out, _, _ = strings.Cut(out, "saved in")
 		return out
 	}
 	require.Equal(t, check("runs", "a"), check("a", "b"))

@@ -100,8 +100,8 @@ func TestWrongValuesOfFlags(t *testing.T) {
 		"run --rate fast":                    `--rate "fast": take a number`,
 		"run --json=maybe":                   `--json "maybe": take true or false`,
 		"matrix --nodes 3,x":                 `--nodes "3,x": take whole numbers separated by commas`,
-		"matrix --workers -1":                `--jobs -1: take 0 to 1024`,
-		"members --timeout -1s":              `--timeout -1s: take 1ms to 720h`,
+		"matrix --workers -1":                `--jobs -1 is out of range: use 0 to 1024`,
+		"members --timeout -1s":              `--timeout -1s is out of range: use 1ms to 720h`,
 		"serve --log-level loud":             `--log-level: "loud" is none of`,
 	} {
 		root := program().Root()
@@ -143,6 +143,6 @@ func TestRecordedNumberOutOfRange(t *testing.T) {
 	for _, command := range []string{"replay", "shrink"} {
 		_, stderr, code := assay(t, ".", command, run)
 		require.Equal(t, results.ExitFailed, code)
-		require.Contains(t, stderr, file+`: "keys" is 1000000000000: it can be 1 to 1000000`)
+		require.Contains(t, stderr, file+`: "keys" is 1000000000000, which is out of range: use 1 to 1000000`)
 	}
 }

@@ -42,7 +42,7 @@ var forms = []form{
 	{"negative-times.jsonl", "--model register", broken, []string{"0–100 ns"}, ""},
 	{"index-per-process-held.jsonl", "--model register", held, nil, ""},
 	{"index-per-process-broken.jsonl", "--model register", broken, []string{"read 1, although 2"}, ""},
-	{"index-twice.edn", "--model register", refused, []string{":3: :index 0 stands on line 1 too", "--order lines"}, ""},
+	{"index-twice.edn", "--model register", refused, []string{":3: :index 0 also appears on line 1", "--order lines"}, ""},
 	{"index-twice.edn", "--model register --order lines", broken, nil, ""},
 	{"txn-keys-times.edn", "--model multi-register", refused, []string{":3: ", "--order"}, ""},
 	{"nemesis-no-time.jsonl", "--model register", broken, []string{"read 2, which"}, ""},
@@ -68,7 +68,7 @@ var forms = []form{
 	{"tuple-cas.edn", "--model cas-register --independent", held, []string{"on 2 keys"}, ""},
 	{"tagged-tuples.edn", "--model register", held, []string{"on 2 keys"}, ""},
 	{"maelstrom-lin-kv.edn", "--model cas-register --independent", broken, []string{"read 3, although 1 had been acknowledged"}, ""},
-	{"value-keyword.edn", "--model register --independent", refused, []string{"leave out --independent"}, ""},
+	{"value-keyword.edn", "--model register --independent", refused, []string{"omit --independent"}, ""},
 
 	// Banks.
 	{"bank-map-broken.edn", "--model bank", broken, []string{"read [23 20], 43, but it had seen 50"}, ""},
@@ -99,17 +99,17 @@ var forms = []form{
 	{"answers-ok.jsonl", "--model register", broken, []string{"read 1, although 2"}, ""},
 
 	// Texts are not added up, and what is not there is not nil.
-	{"conserved-text-balances.jsonl", "--claims conserved", unknown, []string{"a bank is of numbers", `"10"`}, ""},
-	{"result-field.jsonl", "--model register", refused, []string{"result-field.jsonl:2: ", `write it as "value"`}, ""},
+	{"conserved-text-balances.jsonl", "--claims conserved", unknown, []string{"a bank holds numbers", `"10"`}, ""},
+	{"result-field.jsonl", "--model register", refused, []string{"result-field.jsonl:2: ", `record it as "value"`}, ""},
 
 	// Forms where nobody asks.
 	{"object-tag.edn", "--model register", held, nil, ""},
 	{"nemesis-vector-f.edn", "--model register", held, nil, ""},
 	{"error-control-byte.edn", "--model register", held, nil, ""},
 	{"error-latin-1.edn", "--model register", held, nil, ""},
-	{"value-latin-1.edn", "--model register", refused, []string{":1: ", "byte 0xe9 is no UTF-8"}, ""},
+	{"value-latin-1.edn", "--model register", refused, []string{":1: ", "byte 0xe9 is not valid UTF-8"}, ""},
 	{"error-latin-1.jsonl", "--model register", unknown, []string{"no operation received a response"}, ""},
-	{"value-latin-1.jsonl", "--model register", refused, []string{":1: ", "byte 0xe9 is no UTF-8"}, ""},
+	{"value-latin-1.jsonl", "--model register", refused, []string{":1: ", "byte 0xe9 is not valid UTF-8"}, ""},
 	{"error-twice.jsonl", "--model register", broken, []string{"read 2, which"}, ""},
 	{"nemesis-unreadable.txt", "--model register", held, nil, ""},
 	{"nemesis-no-value.txt", "--model register", held, nil, ""},
@@ -125,31 +125,31 @@ var forms = []form{
 
 	// Words.
 	{"story-later-failed-write.edn", "--model register", broken, []string{"read 7, which no operation had written: an attempt 60 s later failed"}, "had failed"},
-	{"story-counter.edn", "--model counter", broken, []string{"read 5, where 2 had been added"}, "had written"},
+	{"story-counter.edn", "--model counter", broken, []string{"read 5, but the additions sum to 2"}, "had written"},
 
 	// Values.
 	{"value-keyword.edn", "--model register", broken, []string{"read :blue, which no operation had written"}, ""},
 	{"value-mixed.edn", "--model multi-register", broken, []string{`no operation had written "17" to k1`}, ""},
 	{"number-notations.edn", "--model register", held, nil, ""},
-	{"number-read-as-text.jsonl", "--model register", refused, []string{`:4: "1" is seen as one kind of value and written as another`}, ""},
+	{"number-read-as-text.jsonl", "--model register", refused, []string{`:4: "1" is read as one type and written as another`}, ""},
 	{"seen-least-number.edn", "--model cas-register", held, nil, ""},
-	{"value-and-version.edn", "--model register", refused, []string{":4: a read of [17 3], where one value is written"}, ""},
-	{"set-with-counts.edn", "--model set", refused, []string{":4: a read of {7 1}, where elements are added"}, ""},
+	{"value-and-version.edn", "--model register", refused, []string{":4: a read of [17 3], but writes have single values"}, ""},
+	{"set-with-counts.edn", "--model set", refused, []string{":4: a read of {7 1}, but elements are added"}, ""},
 	{"booleans.jsonl", "--model register", broken, []string{`read "false"`}, ""},
 
 	// JSON.
 	{"array.json", "--model register", broken, []string{"read 4, which"}, ""},
 	{"processes-by-name.jsonl", "--model register", broken, []string{"process 1 read 3, which"}, ""},
-	{"begins-with-zero.jsonl", "--model register", broken, []string{"say --initial 0"}, ""},
+	{"begins-with-zero.jsonl", "--model register", broken, []string{"use --initial 0"}, ""},
 	{"begins-with-zero.jsonl", "--model register --initial 0", held, nil, "--initial"},
-	{"half-surrogates.jsonl", "--model register", refused, []string{":1: a string with half of a pair of surrogates"}, ""},
+	{"half-surrogates.jsonl", "--model register", refused, []string{":1: a string with an unpaired surrogate"}, ""},
 	{"utf-16.jsonl", "--model register", broken, []string{"read 2, which"}, ""},
 	{"nemesis.jsonl", "--model register", held, nil, ""},
 
 	// Files that hold no history.
 	{"results.edn", "--model register", refused, []string{"Jepsen's results", "history.edn"}, ""},
 	{"events-in-a-field.json", "--model register", refused, []string{`:1: the events are in a list under "events"`}, ""},
-	{"python-dicts.txt", "--model register", refused, []string{":1: the name 'type' has no double quotes"}, ""},
+	{"python-dicts.txt", "--model register", refused, []string{":1: invalid JSON: the name 'type' is not in double quotes"}, ""},
 
 	// Sets.
 	{"set-reads-failed.edn", "--model set", held, nil, ""},
@@ -164,7 +164,7 @@ var forms = []form{
 	{"elle-rw-register.edn", "--model multi-register", broken, nil, ""},
 	{"elle-no-function.edn", "--model multi-register", broken, []string{"[r x nothing]"}, ""},
 	{"list-append.edn", "--model multi-register", refused, []string{"try --model txn"}, ""},
-	{"list-append.edn", "", broken, []string{"judged as --model txn", "T0 → T1 (rw)", "This is G2-item", "strict-snapshot-isolation"}, ""},
+	{"list-append.edn", "", broken, []string{"checked as --model txn", "T0 → T1 (rw)", "This is G2-item", "strict-snapshot-isolation"}, ""},
 	{"list-append.edn", "--model list-append --claims snapshot-isolation", held, nil, ""},
 	{"txn-by-shape.edn", "--model txn", broken, []string{"(real-time)"}, ""},
 	{"elle-completions.json", "--claims snapshot-isolation", broken, []string{"G-nonadjacent"}, ""},
@@ -194,7 +194,7 @@ var forms = []form{
 	{"etcd-robustness.json", "", broken, []string{"the revision went back from 7 to 6"}, ""},
 	{"etcd-report", "--witness", held, []string{`put(k, "2")`}, ""},
 	{"etcd-report", "--model etcd", held, nil, ""},
-	{"etcd-report/client-2/operations.json", "", unknown, []string{"give the directory"}, ""},
+	{"etcd-report/client-2/operations.json", "", unknown, []string{"specify the directory"}, ""},
 
 	{"jepsen-0.3.edn", "--model cas-register", held, nil, ""},
 	{"knossos.edn", "--model cas-register --initial 0", broken, nil, ""},
@@ -282,7 +282,7 @@ func TestRunWhoseHistoryIsCut(t *testing.T) {
 	}
 	_, stderr, code = assay(t, dir, "replay", "-q", run)
 	require.Equal(t, refused, code)
-	require.Contains(t, stderr, "the stored history is short")
+	require.Contains(t, stderr, "the stored history is truncated")
 }
 
 // The table of tools in docs/how-to/check-history.md names no file that nothing is known of.

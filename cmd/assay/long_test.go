@@ -50,12 +50,12 @@ func TestLongHistory(t *testing.T) {
 	require.Equal(t, checkers.Broken, r.Verdict)
 	require.LessOrEqual(t, len(r.Ops), 6, "few operations show it")
 	require.Greater(t, r.Ops[len(r.Ops)-1], l.Stale-1000)
-	require.Contains(t, r.Reason, "was in force when process ")
+	require.Contains(t, r.Reason, "saw a replaced value: process ")
 
 	require.NoError(t, os.Truncate(path, info.Size()/10*9))
 	r = checkInChild(t, path, results.ExitUnknown)
 	require.Equal(t, checkers.Unknown, r.Verdict, "a part that holds is not all of it")
-	require.Contains(t, r.Reason, "no violation in the readable part of the history: history is cut at byte ")
+	require.Contains(t, r.Reason, "no violation in the readable part of the history: history is truncated at byte ")
 }
 
 // checkInChild judges a file in a process of its own, and bounds its memory.

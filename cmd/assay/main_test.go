@@ -123,7 +123,7 @@ func TestReplayNoticesAnotherHistory(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, bytes.Replace(data, []byte(`"seed": "1"`), []byte(`"seed": "2"`), 1), 0o644))
 	stdout, _, code := assay(t, dir, "replay", path)
 	require.Equal(t, results.ExitFailed, code)
-	require.Contains(t, stdout, "another history")
+	require.Contains(t, stdout, "a different history")
 
 	_, stderr, code := assay(t, dir, "replay", dir)
 	require.Equal(t, results.ExitFailed, code)

@@ -122,7 +122,7 @@ func TestShrinkCommand(t *testing.T) {
 	for says, args := range map[string][]string{
 		"no claim is broken":           {"runs/sim-abd-none-1"},
 		"linearizable is held":         {"--claim", "linearizable", "runs/sim-abd-none-1"},
-		`"no-phantom" was not judged`:  {"--claim", "no-phantom", "runs/sim-abd-none-1"},
+		`"no-phantom" was not checked`: {"--claim", "no-phantom", "runs/sim-abd-none-1"},
 		"is not a run directory":       {"runs"},
 		"recovers is held in that run": {"--claim", "recovers", whole},
 	} {
@@ -158,7 +158,7 @@ func TestConvert(t *testing.T) {
 	}
 	_, stderr, code := assay(t, dir, "convert", "a.edn", "b.jsonl")
 	require.Equal(t, results.ExitFailed, code)
-	require.Contains(t, stderr, "b.jsonl is there already")
+	require.Contains(t, stderr, "b.jsonl already exists")
 	stdout, _, code := assay(t, dir, "convert", "--to", "edn", "b.jsonl", "-")
 	require.Zero(t, code)
 	want, err := os.ReadFile(filepath.Join(dir, "d.edn"))
@@ -177,13 +177,13 @@ func TestConvert(t *testing.T) {
 
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "bad.edn"), []byte("{:process 0"), 0o644))
 	for says, args := range map[string][]string{
-		"does not tell its format":         {"a.edn", "out"},
-		"unknown format \"xml\"":           {"--to", "xml", "a.edn", "out"},
-		"not written as Jepsen's text log": {"a.edn", "out.log"},
-		"bad.edn:1: ":                      {"bad.edn", "out.jsonl"},
-		"missing.edn":                      {"missing.edn", "out.jsonl"},
-		"a.edn:1: ":                        {"--from", "jsonl", "a.edn", "out.jsonl"},
-		"no/such/out.jsonl":                {"a.edn", "no/such/out.jsonl"},
+		"has no known extension":                  {"a.edn", "out"},
+		"unknown format \"xml\"":                  {"--to", "xml", "a.edn", "out"},
+		"cannot be exported as a Jepsen text log": {"a.edn", "out.log"},
+		"bad.edn:1: ":                             {"bad.edn", "out.jsonl"},
+		"missing.edn":                             {"missing.edn", "out.jsonl"},
+		"a.edn:1: ":                               {"--from", "jsonl", "a.edn", "out.jsonl"},
+		"no/such/out.jsonl":                       {"a.edn", "no/such/out.jsonl"},
 	} {
 		_, stderr, code := assay(t, dir, append([]string{"convert"}, args...)...)
 		require.Equal(t, results.ExitFailed, code, args)

@@ -52,7 +52,7 @@ func TestAStoreIsNotAccusedOfLackingCAS(t *testing.T) {
 }
 
 func TestAClientsMistakeEndsTheRun(t *testing.T) {
-	for workload, why := range map[string]string{"direct-seats": "no harness.OpenClient", "panicking-seats": "panicked: overbooked"} {
+	for workload, why := range map[string]string{"direct-seats": "does not implement harness.OpenClient", "panicking-seats": "panicked: overbooked"} {
 		s := experiment.Default(sut.Subject(), experiment.Sim)
 		s.Setting, s.Workload, s.Seed = "caspaxos", workload, 1
 		_, err := experiment.Execute(t.Context(), s, experiment.Options{})
@@ -111,7 +111,7 @@ func TestCheckNamesTheModelThatItLacks(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "rooms.jsonl")
 	require.NoError(t, os.WriteFile(file, []byte(strings.Replace(string(text), "seats", "rooms", 1)), 0o644))
 	for _, flags := range [][]string{{"--claims", "linearizable"}, {"--model", "register"}} {
-		require.Contains(t, command(t, 3, append([]string{"check", file}, flags...)...), `the model "rooms", which this program does not have`)
+		require.Contains(t, command(t, 3, append([]string{"check", file}, flags...)...), `does not define the history's model "rooms"`)
 	}
 }
 

@@ -118,7 +118,7 @@ func TestPull(t *testing.T) {
 func TestImportFails(t *testing.T) {
 	e := mockEngine(t, map[string]http.HandlerFunc{"POST /images/create": reply(`{"errorDetail":{"message":"no space left"}}`)})
 	_, err := e.ensureImage(t.Context(), "agent", Image{Files: []File{{Path: "/a"}}}, t.Logf)
-	require.ErrorContains(t, err, "make image assay.invalid/agent:")
+	require.ErrorContains(t, err, "build image assay.invalid/agent:")
 	require.ErrorContains(t, err, "no space left")
 }
 

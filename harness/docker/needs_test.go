@@ -12,13 +12,13 @@ import (
 func TestContainerValidate(t *testing.T) {
 	require.NoError(t, Container{DataDir: "/data", Mounts: []Mount{{Source: "/a", Target: "/database"}}}.Validate())
 	for want, c := range map[string]Container{
-		"use absolute paths": {Mounts: []Mount{{Source: "certs", Target: "/certs"}}},
-		"is at /b again":      {Mounts: []Mount{{Source: "/a", Target: "/b"}, {Source: "/c", Target: "/b/"}}},
-		"is inside DataDir":       {DataDir: "/data", Mounts: []Mount{{Source: "/a", Target: "/data/wal"}}},
-		"a path in /dev":      {Devices: []string{"/dev/../etc"}},
-		"such as IPC_LOCK":    {Capabilities: []string{"ipc lock"}},
-		"CPUs is NaN":         {CPUs: math.NaN()},
-		"Memory is 512 bytes": {Memory: 512},
+		"use absolute paths":    {Mounts: []Mount{{Source: "certs", Target: "/certs"}}},
+		"repeats the target /b": {Mounts: []Mount{{Source: "/a", Target: "/b"}, {Source: "/c", Target: "/b/"}}},
+		"is inside DataDir":     {DataDir: "/data", Mounts: []Mount{{Source: "/a", Target: "/data/wal"}}},
+		"a path in /dev":        {Devices: []string{"/dev/../etc"}},
+		"such as IPC_LOCK":      {Capabilities: []string{"ipc lock"}},
+		"CPUs is NaN":           {CPUs: math.NaN()},
+		"Memory is 512 bytes":   {Memory: 512},
 	} {
 		require.ErrorContains(t, c.Validate(), want)
 	}

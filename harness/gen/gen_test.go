@@ -320,7 +320,7 @@ func TestUncomparableGenerator(t *testing.T) {
 
 func TestPendingForEver(t *testing.T) {
 	_, err := gentest.Play(gen.Reserve(nil, gen.Workers(0, reads)), gentest.Config{})
-	require.ErrorContains(t, err, "it would wait for ever")
+	require.ErrorContains(t, err, "it would wait forever")
 }
 
 func Example() {

@@ -86,12 +86,12 @@ func TestRecorderRefusesMisuse(t *testing.T) {
 			r.Complete(id, Nil, OK, 12, "")
 		}, "operation 0, which is not in flight"},
 		{"completed without invocation", func(r *Recorder) { r.Complete(0, Nil, OK, 1, "") }, "not in flight"},
-		{"returns before its call", func(r *Recorder) { r.Complete(r.Invoke(write), Nil, OK, 9, "") }, "returned before that"},
+		{"returns before its call", func(r *Recorder) { r.Complete(r.Invoke(write), Nil, OK, 9, "") }, "but returned earlier"},
 		{"ok without return", func(r *Recorder) { r.Complete(r.Invoke(write), Nil, OK, Never, "") }, "never returned"},
 		{"unknown fault", func(r *Recorder) { r.FaultEffect(0, Proof{}) }, "fault 0, which was not started"},
 		{"phases backwards", func(r *Recorder) { r.Phase("a", 5); r.Phase("b", 4) }, `phase "b" starts before phase "a"`},
 		{"after the end", func(r *Recorder) { r.Close(1); r.Invoke(write) }, "after the end"},
-		{"text after numbers", func(r *Recorder) { r.Invoke(write); r.Text("a") }, "values are numbers"},
+		{"text after numbers", func(r *Recorder) { r.Invoke(write); r.Text("a") }, "a text value in a history of numbers"},
 		{"number after texts", func(r *Recorder) { r.Text("a"); r.Invoke(write) }, "text 1, but there are 1 texts"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

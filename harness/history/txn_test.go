@@ -34,5 +34,5 @@ func TestTransactionsOnListsAreStored(t *testing.T) {
 	h.Txns[1][1].List[0]--
 	require.NotEqual(t, sum, h.Hash())
 	h.Txns[1][1].F = Read
-	require.ErrorContains(t, h.Validate(), "a read has no list")
+	require.ErrorContains(t, h.Validate(), "a read cannot have a list")
 }

@@ -19,5 +19,5 @@ func TestKeepUnsynced(t *testing.T) {
 
 func TestNodesHaveNoAddress(t *testing.T) {
 	w, _ := diskWorld(t, 1, DiskConfig{})
-	require.PanicsWithValue(t, "harness.Addr: the nodes of a *sim.World have no network addresses: use the world docker, local or program", func() { harness.Addr(w, 0) })
+	require.PanicsWithValue(t, "harness.Addr: the nodes of a *sim.World have no network addresses: use the docker, local or program world", func() { harness.Addr(w, 0) })
 }

@@ -306,7 +306,7 @@ func TestNoSuchNode(t *testing.T) {
 	w := newWorld(t, Config{})
 	for _, node := range []int{-1, 3} {
 		_, err := w.Status(bg, node)
-		require.ErrorContains(t, err, "the nodes are 0 to 2")
+		require.ErrorContains(t, err, "does not exist: use 0 to 2")
 		require.Error(t, w.Kill(bg, node, time.Second))
 		require.Error(t, w.Start(bg, node))
 		require.Error(t, w.Pause(bg, node, time.Second))

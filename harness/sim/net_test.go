@@ -111,7 +111,7 @@ func TestCutsOverlap(t *testing.T) {
 
 func TestCutRefusesNonsense(t *testing.T) {
 	w := newWorld(t, Config{})
-	require.ErrorContains(t, w.Cut(bg, "a", []harness.Link{{From: 0, To: 1}, {From: 0, To: 3}}, time.Second), "link 0→3: the nodes are 0 to 2")
+	require.ErrorContains(t, w.Cut(bg, "a", []harness.Link{{From: 0, To: 1}, {From: 0, To: 3}}, time.Second), "link 0→3 names an unknown node: use 0 to 2")
 	require.Zero(t, w.links[w.linkIndex(0, 1)].cuts, "nothing is cut halfway")
 	require.ErrorContains(t, w.Cut(bg, "a", []harness.Link{{From: 1, To: 1}}, time.Second), "no link to itself")
 	require.ErrorContains(t, w.Cut(bg, "a", nil, 0), "lease")

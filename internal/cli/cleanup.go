@@ -42,7 +42,7 @@ func cleanupCommand() *cobra.Command {
 				fmt.Fprintln(out, "nothing to remove")
 			}
 			if alive > 0 {
-				fmt.Fprintf(out, "skipped %d runs that are live or ended less than %s ago\n", alive, textfmt.Span(agent.RunLease))
+				fmt.Fprintf(out, "skipped %s that may be live, or ended less than %s ago\n", textfmt.Plural(alive, "run"), textfmt.Span(agent.RunLease))
 			}
 			return nil
 		},

@@ -17,7 +17,7 @@ func TestHuntInShards(t *testing.T) {
 	const small = "hunt --setting majority-lww --nemesis clock --nodes 3 --duration 1s --rate 300 --seeds 4 --block 2 --shrink-time 0 "
 	broken := status{results.ExitBroken}
 	t.Setenv(indexVariable, "1")
-	require.ErrorContains(t, assay(small), "say with --shards")
+	require.ErrorContains(t, assay(small), "give the number of shards with --shards")
 	require.Equal(t, broken, assay(small+"--out shards --shards 2"))
 	require.Equal(t, broken, assay(small+"--out shards --shard 0/2"))
 	require.NoDirExists(t, "shards/known")
@@ -49,7 +49,7 @@ func TestHuntInShards(t *testing.T) {
 func TestHuntRefuses(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for line, says := range map[string]string{
-		"hunt --world docker":         "runs that can be repeated",
+		"hunt --world docker":         "needs repeatable runs",
 		"hunt --setting adb":          "unknown setting",
 		"hunt --nemesis kil":          "unknown fault",
 		"hunt --seeds 5 --for 1s":     "and not both",

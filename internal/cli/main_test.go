@@ -63,22 +63,22 @@ func TestSeveralSubjects(t *testing.T) {
 	err = call(t, p, "matrix", "-q", "--subject", "other", "--settings", "only", "--nemesis", "none", "--nodes", "3", "--runs", "1", "--prices=false")
 	require.NoError(t, err)
 	err = call(t, p, "nightly", "-q", "--subject", "other", "--settings", "abd", "--world", "sim", "--budget", "5s", "--date", "2026-12-17")
-	require.ErrorContains(t, err, `unknown setting "abd"; there are: only`)
+	require.ErrorContains(t, err, `unknown setting "abd"; available: only`)
 	err = call(t, p, "run", "--subject", "other", "--setting", "abd")
-	require.ErrorContains(t, err, `unknown setting "abd"; there are: only`)
+	require.ErrorContains(t, err, `unknown setting "abd"; available: only`)
 	err = call(t, p, "run", "--subject", "third")
-	require.ErrorContains(t, err, `unknown subject "third"; there are: assay-store, other`)
+	require.ErrorContains(t, err, `unknown subject "third"; available: assay-store, other`)
 
 	p.Subjects = p.Subjects[:1]
 	err = call(t, p, "replay", "-q", "runs/sim-only-none-1")
-	require.ErrorContains(t, err, `unknown subject "other"; there are: assay-store`)
+	require.ErrorContains(t, err, `unknown subject "other"; available: assay-store`)
 }
 
 // A program whose subjects make no sense says so, whatever it is asked.
 func TestWrongSubjects(t *testing.T) {
 	p := two(t)
 	p.Subjects[1].Name = sut.Name
-	require.ErrorContains(t, p.validate(), "two subjects assay-store")
+	require.ErrorContains(t, p.validate(), "two subjects named assay-store")
 	p.Subjects[1] = &subject.Subject{Name: "nowhere", Settings: []subject.Setting{{Name: "only", System: nowhere{}}}}
 	require.ErrorContains(t, p.validate(), "runs in no world")
 	require.ErrorContains(t, (&Program{}).validate(), "no subject")
@@ -127,7 +127,7 @@ func TestRefusals(t *testing.T) {
 	t.Chdir(t.TempDir())
 	store := noKV{sut.New(sut.Profiles()[0])}
 	p := &Program{Subjects: []*subject.Subject{{Name: "kv", Workloads: []string{"set"}, Settings: []subject.Setting{{Name: "only", System: store}}}}}
-	require.ErrorContains(t, call(t, p, "run", "-q", "--out", "runs"), "is no workloads.KV")
+	require.ErrorContains(t, call(t, p, "run", "-q", "--out", "runs"), "does not implement workloads.KV")
 	left, err := os.ReadDir("runs")
 	require.NoError(t, err)
 	require.Empty(t, left)
@@ -141,9 +141,9 @@ func TestRefusals(t *testing.T) {
 func TestNonsense(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for args, says := range map[string]string{
-		"run --setting abd --r 0":                       "--r 0: take 1 or more",
-		"run --setting abd --seed -1":                   `--seed "-1": take a whole number from 0`,
-		"run --setting abd --duration 10":               `--duration "10": take a time of up to 720h with its unit, as in 90s`,
+		"run --setting abd --r 0":                       "--r 0 is out of range: use 1 or more",
+		"run --setting abd --seed -1":                   `--seed "-1": use a whole number from 0`,
+		"run --setting abd --duration 10":               `--duration "10": use a duration of up to 720h with a unit, as in 90s`,
 		"run --setting abd --keys 99999999999999999999": "the number is too large",
 		"run --setting adb":                             "did you mean abd?",
 		"run --settin abd":                              "did you mean --setting?",
@@ -152,13 +152,13 @@ func TestNonsense(t *testing.T) {
 		"run --setting abd --nemesis kill:al":           "did you mean all?",
 		"run --setting abd --claims linerizable":        "did you mean linearizable?",
 		"run --setting abd --world smi":                 "did you mean sim?",
-		"run --setting abd --out=":                      "--out: it is empty",
+		"run --setting abd --out=":                      "--out: the value is empty",
 		"run --color nver":                              "did you mean never?",
-		"run abd":                                       `"abd" does not fit: it is called as assay run`,
-		"matrix --grid 0":                               "--grid 0: take 1 or more",
+		"run abd":                                       `unexpected arguments "abd"; usage: assay run`,
+		"matrix --grid 0":                               "--grid 0 is out of range: use 1 or more",
 		"matrix --settings abd,,one-one":                "empty name",
-		"replay":                                        "DIR is missing: it is called as assay replay DIR",
-		"convert x.edn":                                 "OUT is missing: it is called as assay convert IN OUT",
+		"replay":                                        "DIR is missing; usage: assay replay DIR",
+		"convert x.edn":                                 "OUT is missing; usage: assay convert IN OUT",
 		"matrix --format jsn":                           "did you mean json?",
 		"check --model regster x.jsonl":                 "did you mean register?",
 		"nightly --budget 5":                            "as in 90s",

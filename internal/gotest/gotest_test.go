@@ -82,7 +82,7 @@ func TestFailureIsKeptAndReplayed(t *testing.T) {
 	dir := t.TempDir()
 	first, passed := planted(t, dir, "majority-lww")
 	require.False(t, passed, first)
-	require.Contains(t, first, "linearizable is broken with seed 1; what follows is the smallest run that breaks it")
+	require.Contains(t, first, "linearizable is broken with seed 1; below is the smallest failing run")
 	require.Contains(t, first, "Why linearizable is broken")
 	require.Empty(t, again(t, first), "the case comes first")
 	cases, err := filepath.Glob(filepath.Join(dir, "testdata", "assay", "TestPlanted", "*.json"))
@@ -100,14 +100,14 @@ func TestFailureIsKeptAndReplayed(t *testing.T) {
 
 	mended, passed := planted(t, dir, "abd")
 	require.True(t, passed, mended)
-	require.Contains(t, mended, "1 earlier failure in")
-	require.Contains(t, mended, "20 runs in the world sim, seeds 1 to 20")
+	require.Contains(t, mended, "1 regression case in")
+	require.Contains(t, mended, "20 runs in the sim world, seeds 1 to 20")
 
 	for text, says := range map[string]string{"{": "is damaged", `{"schema": 99}`: "read it with the version that wrote it"} {
 		require.NoError(t, os.WriteFile(cases[0], []byte(text), 0o644))
 		spoiled, passed := planted(t, dir, "abd")
 		require.False(t, passed, spoiled)
-		require.Contains(t, spoiled, "cannot be run again")
+		require.Contains(t, spoiled, "a regression case cannot be run")
 		require.Contains(t, spoiled, says)
 	}
 }
@@ -138,7 +138,7 @@ func TestFailureLeavesItsDirectory(t *testing.T) {
 func TestTooLittleFails(t *testing.T) {
 	for flag, says := range map[string]string{
 		"-assay.duration=5ms":      "UNKNOWN",
-		"-assay.setting=best":      `unknown setting "best"; there are: only`,
+		"-assay.setting=best":      `unknown setting "best"; available: only`,
 		"-assay.nemesis=meteor":    "unknown fault",
 		"-assay.world=moon":        "unknown world",
 		"-assay.claims=perfection": "unknown claim",
@@ -243,16 +243,16 @@ func TestCaseIsFoundAgain(t *testing.T) {
 	dir := t.TempDir()
 	out, passed := child(t, "TestOdd", dir, "majority-lww")
 	require.False(t, passed, out)
-	require.Contains(t, out, "kept in ")
+	require.Contains(t, out, "saved in ")
 	out, passed = child(t, "TestOdd", dir, "majority-lww")
 	require.False(t, passed, out)
 	require.Contains(t, out, "a regression case fails again")
 	out, passed = child(t, "TestOdd", dir, "abd")
 	require.True(t, passed, out)
-	require.Contains(t, out, "1 earlier failure in")
+	require.Contains(t, out, "1 regression case in")
 	out, passed = child(t, "TestOdd", dir, "none")
 	require.False(t, passed, out)
-	require.Contains(t, out, "is a case of subject store, which this test does not run")
+	require.Contains(t, out, "belongs to subject store, which this test does not run")
 }
 
 // A case accuses nobody of what is no promise, or none any more.
@@ -282,14 +282,14 @@ func TestFlagsTogether(t *testing.T) {
 	require.Contains(t, out, "a regression case fails again")
 	out, passed = planted(t, dir, "abd", "-assay.runs=21", "-assay.claims=recovers")
 	require.True(t, passed, out)
-	require.Regexp(t, "21 runs in the world sim, seeds 1 to 21, .*: held recovers, no-crash\n", out)
+	require.Regexp(t, "21 runs in the sim world, seeds 1 to 21, .*: held recovers, no-crash\n", out)
 	began := time.Now()
 	out, passed = planted(t, dir, "abd", "-assay.runs=1", "-assay.for=2s")
 	require.True(t, passed, out)
 	require.GreaterOrEqual(t, time.Since(began), 2*time.Second)
 	out, passed = planted(t, t.TempDir(), "abd", "-assay.for=1h", "-test.timeout=1m")
 	require.False(t, passed)
-	require.Contains(t, out, "-assay.for=1h0m0s is more than the time that is left")
+	require.Contains(t, out, "-assay.for=1h0m0s exceeds the time left")
 }
 
 // moody is a store whose clients remember the runs before.
@@ -326,7 +326,7 @@ func TestTwice(t *testing.T) {
 	require.True(t, passed, once)
 	twice, passed := child(t, "TestMoody", t.TempDir(), "abd", "-assay.runs=1", "-assay.twice")
 	require.False(t, passed, twice)
-	require.Contains(t, twice, "two runs with seed 1 are not the same; the first that differs is the history")
+	require.Contains(t, twice, "two runs with seed 1 differ, first in the history")
 	same, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2", "-assay.twice")
 	require.True(t, passed, same)
 }

@@ -57,16 +57,16 @@ func TestRecordedNumbersAreBounded(t *testing.T) {
 	}
 	require.NoError(t, read(`{}`))
 	for change, says := range map[string]string{
-		`{"keys": 1000000000000}`:            `x/test.json: "keys" is 1000000000000: it can be 1 to 1000000`,
+		`{"keys": 1000000000000}`:            `x/test.json: "keys" is 1000000000000, which is out of range: use 1 to 1000000`,
 		`{"nodes": -3}`:                      `"nodes" is -3`,
 		`{"during_ns": -1}`:                  `"during_ns" is -1ns`,
 		`{"before_ns": 9000000000000000000}`: `before_ns`,
 		`{"settle_ns": -5}`:                  `"settle_ns" is -5ns`,
-		`{"op_timeout_ns": 0}`:               `"op_timeout_ns" is 0s: it can be 1ms to 1h`,
+		`{"op_timeout_ns": 0}`:               `"op_timeout_ns" is 0s, which is out of range: use 1ms to 1h`,
 		`{"schedule": [{"kind": "kill", "at_ns": -1, "for_ns": 5, "fault": {"Targets": [0]}}]}`:                                       `episode 0`,
 		`{"schedule": [{"kind": "kill", "at_ns": 1, "for_ns": 9000000000, "fault": {"Targets": [0]}}]}`:                               `episode 0`,
-		`{"schedule": [{"kind": "join", "at_ns": 1, "for_ns": 5, "fault": {"What": "join", "Of": [0, 1, 2], "Add": [1000000000]}}]}`:  `schedule has`,
-		`{"schedule": [{"kind": "join", "at_ns": 1, "for_ns": 5, "fault": {"What": "join", "Of": [0, 1, 2], "Add": [2]}}]}`:           `a member already`,
+		`{"schedule": [{"kind": "join", "at_ns": 1, "for_ns": 5, "fault": {"What": "join", "Of": [0, 1, 2], "Add": [1000000000]}}]}`:  `the schedule uses node`,
+		`{"schedule": [{"kind": "join", "at_ns": 1, "for_ns": 5, "fault": {"What": "join", "Of": [0, 1, 2], "Add": [2]}}]}`:           `already a member`,
 		`{"schedule": [{"kind": "bitflip", "at_ns": 1, "for_ns": 5, "fault": {"Target": 0, "Every": 0}}]}`:                            `"Every" is 0s`,
 		`{"schedule": [{"kind": "clock", "at_ns": 1, "for_ns": 5, "fault": {"Targets": [0], "Drift": -5}}]}`:                          `"Drift" is -5`,
 		`{"schedule": [{"kind": "partition", "at_ns": 1, "for_ns": 5, "fault": {"Among": [0, 1], "Links": [{"From": 0, "To": 2}]}}]}`: `from n0 to n2`,
@@ -81,7 +81,7 @@ func TestTooMuchForTheMachine(t *testing.T) {
 	s := spec("abd", "", 1)
 	s.Rate, s.Clients = 1_000_000, 10_000
 	s.SetDuration(20 * 24 * time.Hour)
-	require.ErrorContains(t, s.Validate(), "of memory, and this machine has")
+	require.ErrorContains(t, s.Validate(), "of memory, but this machine has")
 	s.MaxOps = 10_000
 	require.NoError(t, s.Validate())
 	require.ErrorContains(t, s.FitsMemory(1_000_000), "1000000 of them at a time")
@@ -111,7 +111,7 @@ func TestDrawnSchedulesAreInBounds(t *testing.T) {
 func TestVariantsThatAWorldLacks(t *testing.T) {
 	for _, faults := range []string{"link:reset", "kill:stop"} {
 		s := spec("abd", faults, 1)
-		require.ErrorContains(t, s.Validate(), "world program", faults)
+		require.ErrorContains(t, s.Validate(), "use the program or docker world", faults)
 	}
 	for _, faults := range []string{"link", "link:reset", "link:duplicate", "kill:stop"} {
 		s := spec("abd", faults, 1)
@@ -120,7 +120,7 @@ func TestVariantsThatAWorldLacks(t *testing.T) {
 	}
 	s := spec("abd", "clock:timer-drift", 1)
 	s.World = experiment.Docker
-	require.ErrorContains(t, s.Validate(), "clock:timer-drift: it cannot be done in containers")
+	require.ErrorContains(t, s.Validate(), "clock:timer-drift: it cannot be injected in containers")
 }
 
 func TestContainersLosePowerOnlyByName(t *testing.T) {

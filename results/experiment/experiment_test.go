@@ -128,7 +128,7 @@ func TestStopOnViolationOfWhatHolds(t *testing.T) {
 	}
 	s := spec("abd", "", 1)
 	s.StopOnViolation, s.Claims = true, []checkers.Claim{checkers.NoLostWrites}
-	require.ErrorContains(t, s.Validate(), "has to be among the claims")
+	require.ErrorContains(t, s.Validate(), "needs linearizable or an isolation level among the claims")
 }
 
 // The determinism that everything rests on, over whole runs with all faults:
@@ -217,7 +217,7 @@ func TestCASPaxosHoldsInTheSimulator(t *testing.T) {
 	}
 	s := spec("abd", "", 1)
 	s.Workload = "cas-register"
-	require.ErrorContains(t, s.Validate(), "which the setting abd cannot: take --setting caspaxos")
+	require.ErrorContains(t, s.Validate(), "which the setting abd does not support: use --setting caspaxos")
 }
 
 // What is promised holds while members come and go. Every change was proved, or the
@@ -269,7 +269,7 @@ func TestLostDiskLosesWhatOnlyItHad(t *testing.T) {
 // For a node to leave there must be one more than replicas of a key.
 func TestRoomToLeave(t *testing.T) {
 	s := spec("abd", "leave", 1)
-	require.ErrorContains(t, s.Validate(), "none of them can leave; take 4 nodes, or fewer replicas")
+	require.ErrorContains(t, s.Validate(), "no node can leave with 3 replicas of a key on 3 nodes: use 4 nodes, or fewer replicas")
 	s.MakeRoom()
 	require.NoError(t, s.Validate())
 	require.Equal(t, []int{4, 3}, []int{s.Nodes, s.N})
@@ -349,22 +349,22 @@ func TestCutOffHistoryIsUnknown(t *testing.T) {
 
 func TestValidateNamesTheField(t *testing.T) {
 	for want, change := range map[string]func(*experiment.Spec){
-		"unknown world":                   func(s *experiment.Spec) { s.World = "moon" },
-		"unknown setting":                 func(s *experiment.Spec) { s.Setting = "best" },
-		"unknown fault":                   func(s *experiment.Spec) { s.Nemesis = "meteor" },
-		"--nodes 0: take 1 to 64":         func(s *experiment.Spec) { s.Nodes = 0 },
-		"--nodes 65: ":                    func(s *experiment.Spec) { s.Nodes = 65 },
-		"--clients 0: ":                   func(s *experiment.Spec) { s.Clients = 0 },
-		"--keys 0: take 1 to 1000000":     func(s *experiment.Spec) { s.Keys = 0 },
-		"--rate -1: take 0 to 1000000":    func(s *experiment.Spec) { s.Rate = -1 },
-		"--duration 0s: ":                 func(s *experiment.Spec) { s.SetDuration(0) },
-		"no majority is left":             func(s *experiment.Spec) { s.Nodes, s.Nemesis = 2, "replace" },
-		"R is 4":                          func(s *experiment.Spec) { s.R = 4 },
-		"W is 4":                          func(s *experiment.Spec) { s.W = 4 },
-		"4 replicas":                      func(s *experiment.Spec) { s.N = 4 },
-		"--n -1: ":                        func(s *experiment.Spec) { s.N = -1 },
-		"W is 3":                          func(s *experiment.Spec) { s.N, s.W = 2, 3 },
-		"--op-timeout 0s: take 1ms to 1h": func(s *experiment.Spec) { s.OpTimeout = 0 },
+		"unknown world":           func(s *experiment.Spec) { s.World = "moon" },
+		"unknown setting":         func(s *experiment.Spec) { s.Setting = "best" },
+		"unknown fault":           func(s *experiment.Spec) { s.Nemesis = "meteor" },
+		"--nodes 0 is out of range: use 1 to 64": func(s *experiment.Spec) { s.Nodes = 0 },
+		"--nodes 65 is out of range":            func(s *experiment.Spec) { s.Nodes = 65 },
+		"--clients 0 is out of range":           func(s *experiment.Spec) { s.Clients = 0 },
+		"--keys 0 is out of range: use 1 to 1000000": func(s *experiment.Spec) { s.Keys = 0 },
+		"--rate -1 is out of range: use 0 to 1000000":               func(s *experiment.Spec) { s.Rate = -1 },
+		"--duration 0s is out of range":                            func(s *experiment.Spec) { s.SetDuration(0) },
+		"no majority is left":                        func(s *experiment.Spec) { s.Nodes, s.Nemesis = 2, "replace" },
+		"R is 4":                                     func(s *experiment.Spec) { s.R = 4 },
+		"W is 4":                                     func(s *experiment.Spec) { s.W = 4 },
+		"4 replicas":                                 func(s *experiment.Spec) { s.N = 4 },
+		"--n -1 is out of range":                                   func(s *experiment.Spec) { s.N = -1 },
+		"W is 3":                                     func(s *experiment.Spec) { s.N, s.W = 2, 3 },
+		"--op-timeout 0s is out of range: use 1ms to 1h":            func(s *experiment.Spec) { s.OpTimeout = 0 },
 	} {
 		s := spec("abd", "", 1)
 		change(&s)

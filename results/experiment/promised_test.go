@@ -31,7 +31,7 @@ func TestEveryPromiseIsJudged(t *testing.T) {
 	require.Equal(t, []checkers.Claim{checkers.Recovers, checkers.MonotonicReads}, s.Claimed())
 
 	s.Subject.Settings[0].Deploy = func(subject.Deployment) subject.Deployed { return subject.Deployed{} }
-	require.ErrorContains(t, s.Validate(), "has to return a System, and Expect")
+	require.ErrorContains(t, s.Validate(), "must return a System and an Expect function")
 }
 
 func init() {

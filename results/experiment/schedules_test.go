@@ -73,7 +73,7 @@ func TestWithoutALeaderNothingWasTested(t *testing.T) {
 	require.Contains(t, out.Result(checkers.Tested).Reason, "the nodes agreed on none")
 
 	leaderless := spec("abd", "kill:leader", 1)
-	require.ErrorContains(t, leaderless.Validate(), "does not tell who its leader is")
+	require.ErrorContains(t, leaderless.Validate(), "does not report its leader")
 	silent := ledSpec(t, "abd", "kill,survivable", nil)
 	require.ErrorContains(t, silent.Validate(), "does not declare how many faulty nodes it survives")
 }

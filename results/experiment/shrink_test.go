@@ -103,7 +103,7 @@ func TestSmallRunOfAnotherViolation(t *testing.T) {
 	s.Claims = []checkers.Claim{checkers.Linearizable, checkers.Recovers}
 	small := experiment.Shrunk{Spec: s, Claim: checkers.Recovers}
 	out, err := small.Run(t.Context(), experiment.Options{})
-	require.ErrorContains(t, err, "recovers was broken and is held")
+	require.ErrorContains(t, err, "recovers was broken, but is held")
 	require.Equal(t, checkers.Broken, out.Verdict)
 }
 
@@ -113,7 +113,7 @@ func TestShrinkRefuses(t *testing.T) {
 	s := spec("abd", "kill", 1)
 	s.World = experiment.Docker
 	_, err = experiment.Shrink(t.Context(), s, checkers.Linearizable, experiment.ShrinkOptions{Time: time.Hour})
-	require.ErrorContains(t, err, "the world docker cannot")
+	require.ErrorContains(t, err, "the docker world cannot")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	_, err = experiment.Shrink(ctx, spec("majority-lww", "clock", 3), checkers.Linearizable, experiment.ShrinkOptions{Time: time.Hour})

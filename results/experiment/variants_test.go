@@ -15,7 +15,7 @@ import (
 func TestNamedVariantsHaveToHappen(t *testing.T) {
 	for faults, want := range map[string]string{
 		"disk,disk:slow:one":     "2 faults that took effect and healed",
-		"disk:slow,disk:bitflip": "1 disk:bitflip fault requested, but 0 happened",
+		"disk:slow,disk:bitflip": "1 disk:bitflip fault requested, but 0 injected",
 	} {
 		s := spec("abd", faults, 1)
 		for node := range 2 {

@@ -226,22 +226,22 @@ func TestWorkloadsAreDeterministic(t *testing.T) {
 func TestUnfitWorkloads(t *testing.T) {
 	s := of(t, "lock", "", 1)
 	s.Setting = "abd"
-	require.ErrorContains(t, s.Validate(), "take --setting caspaxos")
+	require.ErrorContains(t, s.Validate(), "use --setting caspaxos")
 	require.True(t, s.Unfit())
 	s = of(t, "feed", "", 1)
 	s.Nodes, s.N = 5, 3
-	require.ErrorContains(t, s.Validate(), "take --n 5, or 3 nodes")
+	require.ErrorContains(t, s.Validate(), "use --n 5, or 3 nodes")
 	s = of(t, "bank", "", 1)
 	s.Nodes, s.N = 5, 3
 	require.NoError(t, s.Validate(), "a bank under compare-and-set is one key")
 	s.Setting = "abd"
-	require.ErrorContains(t, s.Validate(), "take --n 5, or 3 nodes")
+	require.ErrorContains(t, s.Validate(), "use --n 5, or 3 nodes")
 	s = of(t, "bank", "", 1)
 	s.Workload = "casino"
 	require.ErrorContains(t, s.Validate(), "lock-fenced")
 	s = of(t, "bank", "", 1)
 	s.Claims = []checkers.Claim{checkers.Counted}
-	require.ErrorContains(t, s.Validate(), "cannot be judged of workload bank; these can: linearizable, no-lost-write, recovers, conserved")
+	require.ErrorContains(t, s.Validate(), "cannot be checked on the workload bank; these can: linearizable, no-lost-write, recovers, conserved")
 }
 
 // Theory has something to say of every claim that a workload is judged by.

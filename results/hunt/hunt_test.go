@@ -204,7 +204,7 @@ func TestLittleIsNeverGreen(t *testing.T) {
 	}
 	r := Report{Blocks: []*Tally{{Runs: 20, Tested: 15, Faults: map[string]int{"kill": 15, "clock": 0},
 		Claims: map[checkers.Claim]Answers{checkers.Linearizable: {Held: 2, Unknown: 13, Why: "no memory"}}}}}
-	require.Equal(t, []string{"linearizable was decided in 2 runs only: no memory", "no run with the fault clock tested enough to decide a claim"}, r.Doubts())
+	require.Equal(t, []string{"linearizable was decided in only 2 runs: no memory", "no run with the fault clock tested enough to decide a claim"}, r.Doubts())
 }
 
 func TestInterruption(t *testing.T) {

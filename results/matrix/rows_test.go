@@ -46,7 +46,7 @@ func TestFaultThatASettingCannotFeel(t *testing.T) {
 	c := Config{Base: Base(sut.Subject()), Settings: []string{"abd-nofsync", "abd"}, Nodes: []int{3, 5}, Mixes: mixes, Runs: 1, Insist: true, Claims: []checkers.Claim{checkers.NoLostWrites}}
 	m, err := Run(t.Context(), c)
 	require.NoError(t, err)
-	require.Equal(t, 1, strings.Count(m.Title, "left out: abd-nofsync under disk:slow"), m.Title)
+	require.Equal(t, 1, strings.Count(m.Title, "omitted: abd-nofsync under disk:slow"), m.Title)
 	require.Equal(t, results.AsExpected, m.Rows[0].Cells[0].State())
 	require.Equal(t, results.NotTried, m.Rows[0].Cells[1].State())
 	require.Equal(t, results.ExitHeld, m.ExitStatus())
@@ -78,5 +78,5 @@ func TestSettingThatPromisesNothing(t *testing.T) {
 	require.NoError(t, rows[0].spec.Validate())
 	c.Claims, c.Settings = nil, c.Settings[:1]
 	_, err = c.rows()
-	require.ErrorContains(t, err, "name claims to judge")
+	require.ErrorContains(t, err, "choose claims with --claims")
 }

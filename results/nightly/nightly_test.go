@@ -118,7 +118,7 @@ func TestNightWithoutAPromise(t *testing.T) {
 	require.NoError(t, cfg.validate())
 	require.Equal(t, []string{"safe"}, cfg.Settings)
 	cfg.Settings = []string{"fast"}
-	require.ErrorContains(t, cfg.validate(), "nothing to judge")
+	require.ErrorContains(t, cfg.validate(), "nothing to check")
 }
 
 // The seeds of two nights differ, and so do those of two runs.
@@ -267,7 +267,7 @@ func TestFailuresAlikeAreToldOnce(t *testing.T) {
 	var b bytes.Buffer
 	require.NoError(t, s.Markdown(&b, nil))
 	require.Equal(t, 2, strings.Count(b.String(), "it differs"))
-	require.Contains(t, b.String(), "kept in runs/0, with 3 more like it")
+	require.Contains(t, b.String(), "saved in runs/0, with 3 more like it")
 	b.Reset()
 	require.NoError(t, s.HTML(&b, nil))
 	require.Equal(t, 2, strings.Count(b.String(), "it differs"))
@@ -334,11 +334,11 @@ func TestInterrupted(t *testing.T) {
 
 func TestMistakes(t *testing.T) {
 	for want, change := range map[string]func(*Config){
-		"the date is":          func(c *Config) { c.Date = "yesterday" },
-		"--for 1s: take 5s to": func(c *Config) { c.Budget = time.Second },
-		"no world":             func(c *Config) { c.Worlds = nil },
-		"unknown world":        func(c *Config) { c.Worlds = []string{"moon"} },
-		"no setting":           func(c *Config) { c.Settings = nil },
+		"is not a date":                         func(c *Config) { c.Date = "yesterday" },
+		"--for 1s is out of range: use 5s to": func(c *Config) { c.Budget = time.Second },
+		"no world":                            func(c *Config) { c.Worlds = nil },
+		"unknown world":                       func(c *Config) { c.Worlds = []string{"moon"} },
+		"no setting":                          func(c *Config) { c.Settings = nil },
 	} {
 		cfg := config(t)
 		change(&cfg)
@@ -373,7 +373,7 @@ func TestSilentSentinel(t *testing.T) {
 		watch.see(&run)
 		doubts := strings.Join(watch.doubts(), "\n")
 		if verdict == checkers.Held {
-			require.Contains(t, doubts, "no-lost-write of majority-lww 3/2/2 under clock is silent")
+			require.Contains(t, doubts, "no-lost-write of majority-lww 3/2/2 under clock is no longer broken")
 		} else {
 			require.Empty(t, doubts)
 		}

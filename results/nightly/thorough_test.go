@@ -18,6 +18,6 @@ func TestBoundsRestOnTestedRuns(t *testing.T) {
 		tested := checkers.Result{Claim: checkers.Tested, Verdict: []checkers.Verdict{checkers.Held, checkers.Unknown}[i%2]}
 		s.see(i, &trial.Outcome{Results: []checkers.Result{tested}, Run: &harness.Result{History: new(history.History)}})
 	}
-	require.Contains(t, s.bounds(Cell{}).sentence(), "breaks a promise with at most 3.0 %")
+	require.Contains(t, s.bounds(Cell{}).sentence(), "breaks a promise at most 3.0 %")
 	require.NotContains(t, s.bounds(Cell{Broken: 1}).sentence(), "promise")
 }

@@ -25,7 +25,7 @@ func TestChoiceTravelsByEnvironment(t *testing.T) {
 	got, err := subject.ChoiceFromEnv()
 	require.NoError(t, err)
 	_, err = s.Deployed(got)
-	require.ErrorContains(t, err, "its Deploy has to return a System")
+	require.ErrorContains(t, err, "its Deploy must return a System")
 	require.Equal(t, "register", asked.Workload.Name)
 	asked.Workload = nil
 	require.Equal(t, subject.Deployment{Nodes: 5, N: 3, R: 1, W: 2, Faults: faults(t, "kill,partition:ring"), OpTimeout: time.Second}, asked)

@@ -193,7 +193,7 @@ func (s *Subject) Validate() error {
 			return fmt.Errorf("subject %s has two settings named %s", s.Name, set.Name)
 		}
 		if system := set.In(Deployment{Nodes: 3, OpTimeout: time.Second}).System; missing(system) {
-			return fmt.Errorf("setting %s of subject %s has no System (a nil %T): set Setting.System", set.Name, s.Name, system)
+			return fmt.Errorf("setting %s of subject %s has no System (got %T): set Setting.System", set.Name, s.Name, system)
 		}
 		if set.RecoverWithin < 0 || set.StartTimeout < 0 {
 			return fmt.Errorf("setting %s of subject %s has a negative RecoverWithin or StartTimeout: use 0 for the default", set.Name, s.Name)

@@ -34,16 +34,16 @@ func TestPromises(t *testing.T) {
 		holds, unsaid bool
 		reason        string
 	}{
-		{checkers.Linearizable, "", true, false, "says so"},
-		{checkers.Linearizable, "partition,kill:one", true, false, "says so"},
-		{checkers.Linearizable, "partition,clock:jump", false, false, "leaves out clock"},
-		{checkers.Linearizable, "kill", false, false, "leaves out kill"}, // it may kill all
-		{checkers.Linearizable, "kill:all", false, false, "leaves out kill"},
+		{checkers.Linearizable, "", true, false, "the setting promises it"},
+		{checkers.Linearizable, "partition,kill:one", true, false, "the setting promises it"},
+		{checkers.Linearizable, "partition,clock:jump", false, false, "does not promise it under clock"},
+		{checkers.Linearizable, "kill", false, false, "does not promise it under kill"}, // it may kill all
+		{checkers.Linearizable, "kill:all", false, false, "does not promise it under kill"},
 		{checkers.Converges, "clock", true, false, "replicas gossip"},
 		{checkers.FreshReads, "partition", true, true, "linearizable is promised, and implies it"},
 		{checkers.NoPhantoms, "partition", true, true, "linearizable is promised, and implies it"},
-		{checkers.FreshReads, "clock", false, true, "nobody says anything"},
-		{checkers.NoLostWrites, "", false, true, "nobody says anything"},
+		{checkers.FreshReads, "clock", false, true, "does not mention it"},
+		{checkers.NoLostWrites, "", false, true, "does not mention it"},
 		{checkers.NoCrash, "kill", true, false, "a process may stop only when a fault kills it"},
 	} {
 		d := set.In(subject.Deployment{Nodes: 3, Faults: faults(t, c.faults)})
@@ -56,14 +56,14 @@ func TestPromises(t *testing.T) {
 	require.Equal(t, "partition,clock:jump", set.Felt("partition,clock:jump,clock:drift,disk:bitflip"))
 	require.Equal(t, "partition,clock:jump", set.Felt("partition,clock,clock:jump"), "of a kind the variants that it feels")
 	require.Equal(t, "disk:bitflip", set.Felt("disk:bitflip"), "nothing else is left, so it is refused")
-	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, Faults: faults(t, "disk:bitflip")}).Unfit, "cannot feel the fault disk:bitflip")
+	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, Faults: faults(t, "disk:bitflip")}).Unfit, "the fault disk:bitflip does not apply")
 	require.NoError(t, set.In(subject.Deployment{Nodes: 3, Faults: faults(t, "clock:jump")}).Unfit)
-	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, Faults: faults(t, "clock")}).Unfit, "or name a variant", "it may drift")
-	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, N: 3}).Wrong, "no N, R and W")
+	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, Faults: faults(t, "clock")}).Unfit, "or use a variant", "it may drift")
+	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, N: 3}).Wrong, "no configurable N, R and W")
 
 	lock, err := workloads.ByName("lock")
 	require.NoError(t, err)
-	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, Workload: &lock}).Unfit, "compares and sets")
+	require.ErrorContains(t, set.In(subject.Deployment{Nodes: 3, Workload: &lock}).Unfit, "needs compare-and-set")
 	set.CAS = true
 	require.NoError(t, set.In(subject.Deployment{Nodes: 3, Workload: &lock}).Unfit)
 }
@@ -75,7 +75,7 @@ func TestWorkloadBreaksWhatIsPromised(t *testing.T) {
 	require.NoError(t, err)
 	x := set.In(subject.Deployment{Nodes: 3, Workload: &counter}).Expect(checkers.Linearizable)
 	require.False(t, x.Holds, "without compare-and-set")
-	require.Contains(t, x.Reason, "the put of one overwrites")
+	require.Contains(t, x.Reason, "one client's put overwrites")
 	set.CAS = true
 	require.True(t, set.In(subject.Deployment{Nodes: 3, Workload: &counter}).Expect(checkers.Linearizable).Holds)
 
@@ -109,19 +109,19 @@ func TestValidate(t *testing.T) {
 	require.NoError(t, s.Validate())
 	require.ErrorContains(t, (*subject.Subject)(nil).Validate(), "the subject is nil")
 	for says, change := range map[string]func(*subject.Subject){
-		`"" is no name for a subject`:                          func(s *subject.Subject) { s.Name = "" },
-		`"my kv" is no name`:                                   func(s *subject.Subject) { s.Name = "my kv" },
+		`"" is not a valid name for a subject`:                 func(s *subject.Subject) { s.Name = "" },
+		`"my kv" is not a valid name`:                                   func(s *subject.Subject) { s.Name = "my kv" },
 		"has no setting":                                       func(s *subject.Subject) { s.Settings = nil },
-		`"a,b" is no name for a setting of kv`:                 func(s *subject.Subject) { s.Settings[0].Name = "a,b" },
-		"has two settings only":                                func(s *subject.Subject) { s.Settings = append(s.Settings, s.Settings[0]) },
-		"has no System (a <nil>":                               func(s *subject.Subject) { s.Settings[0].System = nil },
-		"has no System (a *sut.System":                         func(s *subject.Subject) { s.Settings[0].System = (*sut.System)(nil) },
-		"has no System (a struct":                              func(s *subject.Subject) { s.Settings[0].System = struct{ harness.System }{} },
+		`"a,b" is not a valid name for a setting of kv`:        func(s *subject.Subject) { s.Settings[0].Name = "a,b" },
+		"has two settings named only":                                func(s *subject.Subject) { s.Settings = append(s.Settings, s.Settings[0]) },
+		"has no System (got <nil>":                               func(s *subject.Subject) { s.Settings[0].System = nil },
+		"has no System (got *sut.System":                         func(s *subject.Subject) { s.Settings[0].System = (*sut.System)(nil) },
+		"has no System (got struct":                              func(s *subject.Subject) { s.Settings[0].System = struct{ harness.System }{} },
 		`unknown workload "casino"`:                            func(s *subject.Subject) { s.Workloads = []string{"casino"} },
-		`is to be judged by "linearisable", which is no claim`: func(s *subject.Subject) { s.Workloads = []string{"misspelt"} },
+		`checks "linearisable", which is not a claim`: func(s *subject.Subject) { s.Workloads = []string{"misspelt"} },
 		"names the workload bank, which is not among":          func(s *subject.Subject) { s.Settings[0].Workload = "bank" },
-		`promises "perfection", which is no claim`:             func(s *subject.Subject) { s.Settings[0].Promises = []subject.Promise{{Claim: "perfection"}} },
-		"promises counted, which cannot be judged of any of its workloads (register)": func(s *subject.Subject) {
+		`promises "perfection", which is not a claim`:             func(s *subject.Subject) { s.Settings[0].Promises = []subject.Promise{{Claim: "perfection"}} },
+		"promises counted, which none of its workloads (register) can check": func(s *subject.Subject) {
 			s.Settings[0].Promises = []subject.Promise{{Claim: checkers.Counted}}
 		},
 		"promises converges twice": func(s *subject.Subject) {
@@ -153,5 +153,5 @@ func TestSettingForAWorkload(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "cas-register", w.Name)
 	_, err = one.Workload("bank", &one.Settings[0])
-	require.ErrorContains(t, err, "no workload bank; it has: register (if its clients can do it")
+	require.ErrorContains(t, err, "no workload bank; it has: register (if its clients support it")
 }

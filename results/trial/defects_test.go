@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -75,7 +76,7 @@ func TestCrashesAreJudged(t *testing.T) {
 	require.Equal(t, checkers.Broken, r.Verdict)
 	require.Contains(t, r.Reason, "node 1 exited with status 2")
 	require.Contains(t, r.Reason, "panic: no more room")
-	require.Contains(t, out.Story(), "panic: no more room")
+	require.Contains(t, strings.Join(strings.Fields(out.Story()), " "), "panic: no more room")
 	require.Equal(t, results.ExitBroken, results.ExitStatus(out.Verdict, err))
 	require.Equal(t, out.Run.Account, run.Account, "the directory knows of it")
 }
@@ -116,7 +117,7 @@ func TestFaultUndoneHalfWay(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, checkers.Unknown, out.Verdict)
 	require.Contains(t, out.Result(checkers.Tested).Reason, "the process runs again")
-	require.Contains(t, out.Story(), "NOT VERIFIED TO LAST")
+	require.Contains(t, out.Story(), "NOT VERIFIED TO STAY ACTIVE")
 }
 
 // closed is a store whose replicas cannot be looked at, and forgetful one that has

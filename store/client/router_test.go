@@ -11,7 +11,7 @@ import (
 
 func TestRouter(t *testing.T) {
 	_, err := NewRouter(nil)
-	require.ErrorContains(t, err, "no nodes")
+	require.ErrorContains(t, err, "needs at least one node")
 
 	clients := map[uint32]*Client{0: New("a:1"), 3: New("b:1"), 7: New("c:1")}
 	r, err := NewRouter(clients)

@@ -131,7 +131,7 @@ func TestFormatsStay(t *testing.T) {
 func TestNewerFormatIsRefused(t *testing.T) {
 	sealed := end(begin(nil, formatCausal+1), 0, nil)
 	_, err := Decode(nil, sealed)
-	require.ErrorContains(t, err, "written by a newer one")
+	require.ErrorContains(t, err, "written by a newer version")
 	require.NotErrorIs(t, err, replica.ErrCorrupt)
 }
 

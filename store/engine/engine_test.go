@@ -246,7 +246,7 @@ func TestOwnerIsChecked(t *testing.T) {
 	require.NoError(t, e.Close())
 	_, err = Open(dir, Options{Owner: "c/1"})
 	require.ErrorContains(t, err, dir)
-	require.ErrorContains(t, err, `belongs to "c/0", and this is "c/1"`)
+	require.ErrorContains(t, err, `belongs to "c/0", but this is "c/1"`)
 	e, err = Open(dir, Options{Owner: "c/0"})
 	require.NoError(t, err, "a refused owner leaves the directory as it was")
 	require.NoError(t, e.Close())

@@ -56,15 +56,15 @@ func TestFramesThatCannotBe(t *testing.T) {
 		require.ErrorIs(t, err, io.ErrUnexpectedEOF, "%d of %d bytes", n, len(whole))
 	}
 	_, err := ReadFrame(bufio.NewReader(bytes.NewReader(whole)), len(whole)-5)
-	require.ErrorContains(t, err, "are allowed")
+	require.ErrorContains(t, err, "exceeds the limit")
 	short := append([]byte{0, 0, 0, 13}, whole[4:17]...) // ends within the method
 	_, err = ReadFrame(bufio.NewReader(bytes.NewReader(short)), MaxFrame)
-	require.ErrorContains(t, err, "ends too early")
+	require.ErrorContains(t, err, "the frame is truncated")
 	_, err = ReadFrame(bufio.NewReader(strings.NewReader("GET / HTTP/1.1\r\n\r\n")), MaxFrame)
 	require.ErrorContains(t, err, "malformed stream")
 
 	_, err = (&Frame{Path: strings.Repeat("k", 1<<16)}).Append(nil)
-	require.ErrorContains(t, err, "cannot be carried")
+	require.ErrorContains(t, err, "is too large")
 }
 
 // Bytes from the network give a frame that can be sent again, or an error;

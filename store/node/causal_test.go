@@ -60,8 +60,8 @@ func TestSiblings(t *testing.T) {
 	_, err = a.Delete(ctx, k)
 	require.ErrorContains(t, err, "read the key")
 	require.True(t, client.Definite(err))
-	_, err = a.Put(ctx, "another key", []byte("x"), client.Context(got.Context))
-	require.ErrorContains(t, err, "another key")
+	_, err = a.Put(ctx, "a different key", []byte("x"), client.Context(got.Context))
+	require.ErrorContains(t, err, "a different key")
 	require.True(t, client.Definite(err))
 	_, err = a.Delete(ctx, k, client.Context(got.Context), client.W(3))
 	require.NoError(t, err)
@@ -146,7 +146,7 @@ func TestTooManySiblings(t *testing.T) {
 func TestContextOfAPlainKey(t *testing.T) {
 	c := startCluster(t, 1, false, nil)
 	_, err := c.nodes[0].client.Put(within(t), "k", nil, client.Context(contextToken(c.nodes[0].cfg.Cluster, "k", nil)))
-	require.ErrorContains(t, err, "leave the context out")
+	require.ErrorContains(t, err, "omit the context")
 	require.True(t, client.Definite(err))
 }
 

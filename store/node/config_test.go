@@ -38,10 +38,10 @@ func TestStampsFlag(t *testing.T) {
 	c := DefaultConfig()
 	f := pflag.NewFlagSet("node", pflag.ContinueOnError)
 	c.RegisterFlags(f)
-	require.ErrorContains(t, f.Parse([]string{"--stamps=sundial"}), "none of wall, logical and causal")
+	require.ErrorContains(t, f.Parse([]string{"--stamps=sundial"}), "is not wall, logical or causal")
 	require.ErrorContains(t, f.Parse([]string{"--read-repair=always"}), "neither off nor async")
 	require.ErrorContains(t, f.Parse([]string{"--protocol=raft"}), "neither quorum nor caspaxos")
-	require.ErrorContains(t, f.Parse([]string{"--anti-entropy=often"}), "neither auto nor a number with its unit")
+	require.ErrorContains(t, f.Parse([]string{"--anti-entropy=often"}), "neither auto nor a duration")
 }
 
 // Anti-entropy is on where it can be, unless somebody says otherwise.
@@ -68,7 +68,7 @@ func TestAntiEntropyGoesWithTheProtocol(t *testing.T) {
 	f := pflag.NewFlagSet("node", pflag.ContinueOnError)
 	c.RegisterFlags(f)
 	require.NoError(t, f.Parse([]string{"--protocol=caspaxos", "--anti-entropy=1s"}))
-	require.ErrorContains(t, c.Validate(), "AntiEntropy is 1s, and CASPaxos has none")
+	require.ErrorContains(t, c.Validate(), "AntiEntropy is 1s, but CASPaxos does not support it")
 }
 
 // Every mistake is named, with the flag to change.
@@ -94,8 +94,8 @@ func TestValidate(t *testing.T) {
 		{func(c *Config) { c.Peers = []string{"a:1", "b:1"}; c.N = 3 }, "N is 3"},
 		{func(c *Config) { c.R = 2 }, "R is 2"},
 		{func(c *Config) { c.AntiEntropy = -1 }, "AntiEntropy is -1ns"},
-		{func(c *Config) { c.Protocol, c.AntiEntropy = replica.CASPaxos, time.Second }, "AntiEntropy is 1s, and CASPaxos has none"},
-		{func(c *Config) { c.Protocol, c.ReadRepair = replica.CASPaxos, replica.ReadRepairAsync }, "ReadRepair is async, and CASPaxos has none"},
+		{func(c *Config) { c.Protocol, c.AntiEntropy = replica.CASPaxos, time.Second }, "AntiEntropy is 1s, but CASPaxos does not support it"},
+		{func(c *Config) { c.Protocol, c.ReadRepair = replica.CASPaxos, replica.ReadRepairAsync }, "ReadRepair is async, but CASPaxos does not support it"},
 		{func(c *Config) { c.W = -1 }, "W is -1"},
 		{func(c *Config) { c.Timeout = 0 }, "Timeout is 0"},
 		{func(c *Config) { c.Retry = 0 }, "Retry is 0"},

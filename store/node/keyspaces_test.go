@@ -41,11 +41,11 @@ func TestKeyspaceRules(t *testing.T) {
 
 	for text, says := range map[string]string{
 		"bank/ protocol=paxos":     `protocol cannot be "paxos"`,
-		"bank/ fsync=false":        `"fsync=false" is no rule: write a prefix and then name=value, with the names n, protocol, r`,
-		"bank/ n=3 n=5":            "n is there twice",
+		"bank/ fsync=false":        `"fsync=false" is not a valid rule: write a prefix and then name=value, with the names n, protocol, r`,
+		"bank/ n=3 n=5":            "n appears twice",
 		"bank/ n=9":                `keyspace "bank/": N is 9`,
-		"bank/ caspaxos":           `"caspaxos" is no rule`,
-		"wide/ n=3":                `keyspace "wide/" is there twice`,
+		"bank/ caspaxos":           `"caspaxos" is not a valid rule`,
+		"wide/ n=3":                `keyspace "wide/" appears twice`,
 		"bank/ n=5 r=1 w=6":        "W is 6",
 		"a/ protocol=caspaxos r=1": "with CASPaxos both are the majority",
 	} {
@@ -55,7 +55,7 @@ func TestKeyspaceRules(t *testing.T) {
 		require.NoError(t, flag.Set(text))
 		require.ErrorContains(t, wrong.Validate(), says, text)
 	}
-	require.ErrorContains(t, keyspacesFlag{&cfg.Keyspaces}.Set("n=3"), "names no prefix")
+	require.ErrorContains(t, keyspacesFlag{&cfg.Keyspaces}.Set("n=3"), "has no prefix")
 }
 
 // One cluster, and three ways to keep a key.

@@ -80,7 +80,7 @@ func TestGarbageOnBothPorts(t *testing.T) {
 		preface + settings + "\x00\x00\x04\x01\x04\x00\x00\x00\x01\xff\xff\xff\xff", // headers that are none
 	} {
 		talk(t, n.PeerAddr(), []byte(send))
-		require.Eventually(t, func() bool { return lines("connection of a peer closed") == i+1 }, patience, time.Millisecond, "%q", send)
+		require.Eventually(t, func() bool { return lines("peer connection closed") == i+1 }, patience, time.Millisecond, "%q", send)
 	}
 
 	for i, send := range []string{
@@ -91,7 +91,7 @@ func TestGarbageOnBothPorts(t *testing.T) {
 		"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03\r\n",
 	} {
 		talk(t, n.ClientAddr(), []byte(send))
-		require.Eventually(t, func() bool { return lines("connection of a client closed") == i+1 }, patience, time.Millisecond, "%q", send)
+		require.Eventually(t, func() bool { return lines("client connection closed") == i+1 }, patience, time.Millisecond, "%q", send)
 	}
 	c := client.New(n.ClientAddr().String())
 	defer c.Close()
@@ -117,7 +117,7 @@ func TestSlowClientsAreCutOff(t *testing.T) {
 	} {
 		talk(t, n.ClientAddr(), []byte(send))
 	}
-	log.await(t, "connection of a client closed")
+	log.await(t, "client connection closed")
 	// The limits are too narrow for honest clients on a busy machine: no network.
 	w := httptest.NewRecorder()
 	n.serveHTTP(w, httptest.NewRequest("GET", "/v1/kv/a", nil))
@@ -142,7 +142,7 @@ func TestLargeHeadersAreRefused(t *testing.T) {
 	n := serveAlone(t, log, nil)
 	got := talk(t, n.ClientAddr(), []byte("GET /v1/kv/a HTTP/1.1\r\nHost: x\r\nX: "+strings.Repeat("x", 2*maxHeaderBytes)+"\r\n\r\n"))
 	require.Contains(t, string(got), "431")
-	log.await(t, "connection of a client closed")
+	log.await(t, "client connection closed")
 	// The longest key that is allowed fits, with every byte encoded.
 	c := client.New(n.ClientAddr().String())
 	defer c.Close()

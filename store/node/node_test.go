@@ -242,7 +242,7 @@ func TestHostileKeysAndValues(t *testing.T) {
 	}{
 		{"", 1, httpapi.CodeInvalid, "empty"},
 		{strings.Repeat("k", httpapi.MaxKey+1), 1, httpapi.CodeKeyTooLong, "4097 bytes"},
-		{"big", httpapi.MaxValue + 1, httpapi.CodeTooLarge, "1048576 are allowed"},
+		{"big", httpapi.MaxValue + 1, httpapi.CodeTooLarge, "the limit is 1048576"},
 	} {
 		_, err := cl.Put(ctx, test.key, make([]byte, test.size))
 		require.ErrorAs(t, err, &e)

@@ -46,7 +46,7 @@ func TestQuorumsOfARequest(t *testing.T) {
 	status, h, body := get(t, c, 0, "/v1/local/k")
 	require.Equal(t, 404, status)
 	require.Equal(t, "1,3,4", h.Get("X-Assay-Replicas"))
-	require.Contains(t, body, "this node is no replica of the key; these are: 1,3,4")
+	require.Contains(t, body, "this node is not a replica of the key; the replicas are: 1,3,4")
 	status, h, _ = get(t, c, 3, "/v1/local/k")
 	require.Equal(t, 200, status)
 	require.Equal(t, "1,3,4", h.Get("X-Assay-Replicas"))
@@ -67,11 +67,11 @@ func TestQuorumsOfARequest(t *testing.T) {
 	for query, says := range map[string]string{
 		"r=4":     "R is 4: a key has 3 replicas, so wait for 1 to 3, or 0 for the configured 2",
 		"w=4":     "W is 4",
-		"r=0":     "r=0 is no quorum: give one number from 1",
-		"w=two":   "w=two is no quorum",
-		"r=1&r=2": "r=1,2 is no quorum",
+		"r=0":     "r=0 is not a valid quorum: use one number from 1",
+		"w=two":   "w=two is not a valid quorum",
+		"r=1&r=2": "r=1,2 is not a valid quorum",
 		"R=1":     "unknown parameters",
-		"%zz":     "the query cannot be read",
+		"%zz":     "invalid query",
 	} {
 		status, _, body := get(t, c, 2, "/v1/kv/k?"+query)
 		require.Equal(t, 400, status, query)

@@ -182,10 +182,10 @@ func TestPeerWithoutTrustIsRefused(t *testing.T) {
 	}
 	f, err := authority(t, time.Hour).Node("stranger", host(t, right.ListenPeer))
 	refused(load(t, f, err), "TLS with peer failed", "unknown authority")
-	refused(nil, "connection of a peer closed", "first record does not look like a TLS handshake")
+	refused(nil, "peer connection closed", "first record does not look like a TLS handshake")
 
 	f, err = a.Client("client")
-	refused(load(t, f, err), "connection of a peer closed", `\"client\" is a client's`)
+	refused(load(t, f, err), "peer connection closed", `\"client\" is a client certificate`)
 
 	f, err = a.Node("elsewhere", "10.9.8.7")
 	err = open(within(t), load(t, f, err))
@@ -206,7 +206,7 @@ func TestPeerWithoutTrustIsRefused(t *testing.T) {
 		conn.Close()
 	}
 	require.Error(t, err)
-	log.await(t, "connection of a peer closed", "certificate has expired")
+	log.await(t, "peer connection closed", "certificate has expired")
 }
 
 // A node whose files are wrong does not start, and says which.
@@ -221,7 +221,7 @@ func TestNodeWithBadCertificates(t *testing.T) {
 		words []string
 	}{
 		{trust.Files{CA: "none.pem", Cert: good.Cert, Key: good.Key}, []string{"none.pem"}},
-		{trust.Files{CA: good.Key, Cert: good.Cert, Key: good.Key}, []string{"n-key.pem holds no certificate"}},
+		{trust.Files{CA: good.Key, Cert: good.Cert, Key: good.Key}, []string{"n-key.pem contains no certificate"}},
 		{trust.Files{CA: good.CA, Cert: good.Cert, Key: late.Key}, []string{"n.pem", "late-key.pem"}},
 		{late, []string{"late.pem", "expired at"}},
 	} {

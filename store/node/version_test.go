@@ -17,8 +17,8 @@ func TestPeerVersion(t *testing.T) {
 		{nil, ""}, // as 5a10829 and 7d02515
 		{[]string{"1"}, ""},
 		{[]string{"2"}, "the sender has version 2, and this assay reads version 1 of the peer protocol format: upgrade assay"},
-		{[]string{"one"}, "is not one number"},
-		{[]string{"1", "2"}, "is not one number"},
+		{[]string{"one"}, "is not a single number"},
+		{[]string{"1", "2"}, "is not a single number"},
 	} {
 		p, err := newPeer(&cfg, 0, cfg.Peers[0], nil, slog.New(slog.DiscardHandler))
 		require.NoError(t, err)

@@ -399,9 +399,9 @@ func TestCausalMistakes(t *testing.T) {
 	c.onReply = func(_ NodeID, _ Request, p Reply) { last = p }
 	d := Dot{Node: 1, Boot: 1, Seq: 1}
 	for words, q := range map[string]Request{
-		"give the context of that read": {Op: Delete, Key: "k"},
-		"range 0 is none":               {Op: Put, Key: "k", Context: Context{{First: d, Last: Dot{Node: 2}}}},
-		"range 1 is not behind":         {Op: Put, Key: "k", Context: Context{{First: d, Last: d}, {First: d, Last: d}}},
+		"send the context of that read": {Op: Delete, Key: "k"},
+		"range 0 is invalid":            {Op: Put, Key: "k", Context: Context{{First: d, Last: Dot{Node: 2}}}},
+		"range 1 does not follow":       {Op: Put, Key: "k", Context: Context{{First: d, Last: d}, {First: d, Last: d}}},
 		"cannot compare and set":        {Op: CAS, Key: "k"},
 	} {
 		c.ask(c.nodes[0], q)
@@ -417,7 +417,7 @@ func TestCausalMistakes(t *testing.T) {
 	require.NoError(t, err)
 	plain.onReply = c.onReply
 	plain.ask(plain.nodes[0], Request{Op: Put, Key: "k", Context: just(d)})
-	require.Contains(t, last.Err.Text, "leave the context out")
+	require.Contains(t, last.Err.Text, "omit the context")
 
 	cfg := caspaxos(3)
 	cfg.Stamps = Causal

@@ -43,13 +43,13 @@ func TestNewRejectsBadConfig(t *testing.T) {
 		"w":                  {func(c *Config) { c.W = 4 }, "W is 4"},
 		"stamps":             {func(c *Config) { c.Stamps = 9 }, "Stamps is 9"},
 		"timeout":            {func(c *Config) { c.Timeout = 0 }, "Timeout is 0s"},
-		"scrub":              {func(c *Config) { c.Scrub = -1 }, "Scrub is -1: set it to how many records to read in a second"},
+		"scrub":              {func(c *Config) { c.Scrub = -1 }, "Scrub is -1: set it to the number of records to read per second"},
 		"retry":              {func(c *Config) { c.Retry = -1 }, "Retry is -1ns"},
 		"protocol":           {func(c *Config) { c.Protocol = 7 }, "Protocol is 7: set it to Quorum (0) or CASPaxos (1)"},
 		"caspaxos, read one": {func(c *Config) { c.Protocol, c.R, c.W = CASPaxos, 1, 3 }, "R is 1 and W is 3: with CASPaxos both are the majority of N, 2"},
-		"caspaxos, repairs":  {func(c *Config) { *c = caspaxos(3); c.AntiEntropy = time.Second }, "AntiEntropy is 1s, and CASPaxos has none"},
-		"caspaxos, sloppy":   {func(c *Config) { *c = caspaxos(3); c.Sloppy = true }, "with CASPaxos quorums cannot be Sloppy"},
-		"caspaxos, on reads": {func(c *Config) { *c = caspaxos(3); c.ReadRepair = ReadRepairAsync }, "ReadRepair is async, and CASPaxos has none"},
+		"caspaxos, repairs":  {func(c *Config) { *c = caspaxos(3); c.AntiEntropy = time.Second }, "AntiEntropy is 1s, but CASPaxos does not support it"},
+		"caspaxos, sloppy":   {func(c *Config) { *c = caspaxos(3); c.Sloppy = true }, "CASPaxos quorums cannot be Sloppy"},
+		"caspaxos, on reads": {func(c *Config) { *c = caspaxos(3); c.ReadRepair = ReadRepairAsync }, "ReadRepair is async, but CASPaxos does not support it"},
 	} {
 		cfg := good
 		c.change(&cfg)
@@ -59,7 +59,7 @@ func TestNewRejectsBadConfig(t *testing.T) {
 	_, err = New(good, 0, &machine{})
 	require.ErrorContains(t, err, "boot is 0")
 	_, err = New(good, 1, nil)
-	require.ErrorContains(t, err, "no Storage")
+	require.ErrorContains(t, err, "Storage is nil")
 }
 
 func TestInvalidRequests(t *testing.T) {

@@ -70,11 +70,11 @@ func TestHash(t *testing.T) {
 
 func TestNewRefuses(t *testing.T) {
 	_, err := New(nil, VNodes)
-	require.ErrorContains(t, err, "no nodes: give at least one")
+	require.ErrorContains(t, err, "no nodes: provide at least one")
 	_, err = New(upTo(3), 0)
-	require.ErrorContains(t, err, "0 virtual nodes: take at least 1, or 128")
+	require.ErrorContains(t, err, "0 virtual nodes: use at least 1, or 128")
 	_, err = New([]NodeID{4, 1, 4}, VNodes)
-	require.ErrorContains(t, err, "node 4 is given twice")
+	require.ErrorContains(t, err, "node 4 is listed twice")
 }
 
 // Whatever the nodes: a list has n distinct members, shorter ones are its

@@ -95,7 +95,7 @@ func TestDimensionsThatWouldDoNothingAreRefused(t *testing.T) {
 		"--with request-quorums --r 9":                 "R is 9",
 		"--deletes 0.1 --workload set":                 "its own mix",
 		"--nemesis kill:syncing --setting abd-nofsync": "never syncs",
-		"--nemesis kill:sending --world program":       "only the world sim",
+		"--nemesis kill:sending --world program":       "only the sim world",
 	} {
 		s := specOf(t, args)
 		require.ErrorContains(t, s.Validate(), want, args)

@@ -32,7 +32,7 @@ func TestFailingDisks(t *testing.T) {
 func TestDisksOfTheSimulator(t *testing.T) {
 	s := experiment.Default(sut.Subject(), experiment.Sim)
 	s.Setting, s.Nemesis = "abd", "disk:full"
-	require.ErrorContains(t, s.Validate(), "take --world program")
+	require.ErrorContains(t, s.Validate(), "use --world program")
 	s.Nemesis = "disk"
 	s.SetDuration(3 * time.Second)
 	for s.Seed = range 5 {

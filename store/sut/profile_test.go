@@ -44,7 +44,7 @@ func TestProfileErrors(t *testing.T) {
 	sloppy, err := ProfileByName("sloppy-majority")
 	require.NoError(t, err)
 	require.NoError(t, sloppy.Validate(5))
-	require.ErrorContains(t, sloppy.Validate(3), "setting sloppy-majority: with 3 replicas of a key on 3 nodes nobody can stand in for them: take 5 nodes, or fewer replicas")
+	require.ErrorContains(t, sloppy.Validate(3), "setting sloppy-majority: with 3 replicas per key on 3 nodes, no node is left as a fallback: use 5 nodes, or fewer replicas")
 	p.W = 4
 	require.ErrorContains(t, p.Validate(3), "W is 4")
 }

@@ -26,7 +26,7 @@ func TestNodeThatRefusesToStart(t *testing.T) {
 		require.NoError(t, w.Kill(ctx, 1, time.Minute))
 		spoilView(t, s, w.Disk(1))
 		for range 2 {
-			require.ErrorContains(t, w.Start(ctx, 1), "node 1 refused to start: setting abd: replica: which nodes belong to the cluster cannot be read")
+			require.ErrorContains(t, w.Start(ctx, 1), "node 1 refused to start: setting abd: replica: the cluster membership cannot be read")
 		}
 		require.NoError(t, clients[0].Invoke(ctx, "k", write(2)))
 

@@ -134,7 +134,7 @@ func TestInspectInSim(t *testing.T) {
 		require.NoError(t, clients[1].Invoke(ctx, "b", &history.Op{F: history.Delete}))
 
 		_, err := s.Inspect(ctx, w, 2, []string{"a"})
-		require.ErrorContains(t, err, "node 2: its process is down")
+		require.ErrorContains(t, err, "node 2: the process is down")
 		_, err = s.Inspect(ctx, w, 3, []string{"a"})
 		require.Error(t, err)
 		require.NoError(t, w.Start(ctx, 2))

@@ -80,7 +80,7 @@ func TestUnknownFaults(t *testing.T) {
 	known, unknown := nemesis.Spec{Kind: "kill"}, nemesis.Spec{Kind: "flood"}
 	require.True(t, theory.Expect(settingOf(p), checkers.Linearizable, theory.FaultsOf([]nemesis.Spec{known})).Holds)
 	x := theory.Expect(settingOf(p), checkers.Linearizable, theory.FaultsOf([]nemesis.Spec{known, unknown}))
-	require.Equal(t, subject.Expectation{Reason: `theory does not know what the fault "flood" does`}, x)
+	require.Equal(t, subject.Expectation{Reason: `the theory does not cover the fault "flood"`}, x)
 }
 
 // With more nodes than replicas one thing changes: a coordinator may hold no copy.
@@ -95,7 +95,7 @@ func TestMoreNodesThanReplicas(t *testing.T) {
 				want := theory.Expect(s, c, f)
 				if c == checkers.Available && want.Holds && f.Partition {
 					require.Contains(t, []string{"read-repair-only", "one-one"}, p.Name)
-					want = subject.Expectation{Reason: "one replica is enough, but a coordinator that is none may be cut off from all 3"}
+					want = subject.Expectation{Reason: "one replica is enough, but a coordinator that is not a replica may be partitioned from all 3"}
 				}
 				require.Equal(t, want, theory.Expect(more, c, f), "%s %s %+v", p.Name, c, f)
 			}

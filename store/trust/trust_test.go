@@ -56,7 +56,7 @@ func TestWhoTrustsWhom(t *testing.T) {
 	}{
 		{"client at a node", node.Server(), named(client.Client(), "127.0.0.1"), "", ""},
 		{"node at a node, by name", node.PeerServer(), named(node.Client(), "store.example"), "", ""},
-		{"client at the port for peers", node.PeerServer(), named(client.Client(), "127.0.0.1"), "a client's", "tls: "},
+		{"client at the port for peers", node.PeerServer(), named(client.Client(), "127.0.0.1"), "a client certificate", "tls: "},
 		{"node that is not the one dialled", node.Server(), named(client.Client(), "10.0.0.1"), "bad certificate", "10.0.0.1"},
 		{"stranger at a node", node.Server(), named(stranger.Client(), "127.0.0.1"), "bad certificate", "unknown authority"},
 		{"client at a client", client.Server(), named(client.Client(), "127.0.0.1"), "bad certificate", "doesn't contain any IP SANs"},

@@ -63,7 +63,7 @@ func TestReplayRefusesWhatIsNoWitness(t *testing.T) {
 	steps, err := models.Prepare(h, checktest.Whole(h), w.m, w.opts)
 	require.NoError(t, err)
 	require.NoError(t, w.replay(steps, []int{0, 1, 2}))
-	for why, order := range map[string][]int{"before": {1, 0, 2}, "lacks": {0, 2}, " twice": {0, 1, 1, 2}, "not explain": {2, 0, 1}} {
+	for why, order := range map[string][]int{"before": {1, 0, 2}, "the order omits": {0, 2}, " twice": {0, 1, 1, 2}, "not explain": {2, 0, 1}} {
 		require.ErrorContains(t, w.replay(steps, order), why)
 	}
 }

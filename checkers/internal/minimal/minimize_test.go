@@ -182,7 +182,7 @@ func TestMinimizeRefuses(t *testing.T) {
 	_, err = Minimize(verdict.Input{History: h}, system.AvailableWith(system.AvailabilityOptions{}), verdict.Result{Claim: verdict.Available, Verdict: verdict.Broken}, MinimizeOptions{})
 	require.ErrorIs(t, err, ErrNotMinimizable)
 	_, err = Minimize(verdict.Input{History: h}, check, verdict.Result{Claim: verdict.Linearizable, Verdict: verdict.Broken, Key: 0, Ops: []int{1}}, MinimizeOptions{})
-	require.ErrorContains(t, err, "no part of 2 operations is found broken")
+	require.ErrorContains(t, err, "no subset of the 2 operations was found broken")
 
 	// Without names a lost write is not looked for: a part in which nobody saw a
 	// write shows nothing.
@@ -192,7 +192,7 @@ func TestMinimizeRefuses(t *testing.T) {
 	require.Equal(t, verdict.Broken, r.Verdict)
 	r.Ops = nil
 	_, err = Minimize(verdict.Input{History: h}, lost, r, MinimizeOptions{})
-	require.ErrorContains(t, err, "no part of 4 operations is found broken")
+	require.ErrorContains(t, err, "no subset of the 4 operations was found broken")
 }
 
 // A closed part of a history that can be put in order can be put in order: what

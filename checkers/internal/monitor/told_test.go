@@ -71,7 +71,7 @@ func TestContainersAreJudgedToldAndMinimized(t *testing.T) {
 		{name: "two lost, one excused", models: all, ops: "w1@0-1 w2@2-3 rnil@4? rnil@6-7", says: "1 removal of unknown outcome cannot have removed the 2 missing values", smallest: 4},
 		{name: "covered by two", models: "queue multiset priority-queue", ops: "w1@0-1 rnil@2-7 w2@3-4 r1@5-6 r2@8-9", says: "missed a value", smallest: 5},
 		{name: "overtaken", models: "queue", ops: "w1@0-1 w2@2-3 r2@4-5 r1@6-7", says: "overtook", smallest: 4},
-		{name: "not the least", models: "priority-queue", ops: "w2@0-1 w1@2-3 r2@4-5 r1@6-7", says: "a smaller one", smallest: 4},
+		{name: "not the least", models: "priority-queue", ops: "w2@0-1 w1@2-3 r2@4-5 r1@6-7", says: "a smaller value", smallest: 4},
 		{name: "no two are wrong", models: "stack", ops: "w1@0-2 w2@1-4 w3@3-7 r1@5-6 r2@8-9 r3@10-11", says: "from below", smallest: 6},
 		{name: "repeated, twice", models: all, ops: "w1@0-1 w1@2-3 r1@4-5 r1@6-7 r1@8-9", says: "3 removals", smallest: 5},
 		{name: "repeated and lost", models: all, ops: "w1@0-1 w1@2-3 r1@4-5 rnil@6-7", says: "no order", smallest: 4, searched: true},

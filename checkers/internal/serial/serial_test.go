@@ -113,7 +113,7 @@ func TestReplayKeepsTimeAndSessions(t *testing.T) {
 	h := &history.History{Ops: []history.Op{empty, empty}}
 	h.Ops[1].Call, h.Ops[1].Return = 1, 1
 	require.NoError(t, replay(h, verdict.Options{}, Respect{}, []int{1, 0}))
-	require.ErrorContains(t, replay(h, verdict.Options{}, Respect{}, []int{1}), "lacks")
+	require.ErrorContains(t, replay(h, verdict.Options{}, Respect{}, []int{1}), "the order omits")
 	require.ErrorContains(t, replay(h, verdict.Options{}, Respect{Sessions: true}, []int{1, 0}), "before")
 	require.ErrorContains(t, replay(h, verdict.Options{}, Respect{RealTime: true}, []int{1, 0}), "before")
 }

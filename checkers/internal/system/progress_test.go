@@ -52,10 +52,10 @@ func TestProgresses(t *testing.T) {
 		want   verdict.Verdict
 		reason string
 	}{
-		"the minority fails":     {cut, func(o op) bool { return o.Node == 2 && o.Call < 10*s }, verdict.Held, "stood still for 9"},
+		"the minority fails":     {cut, func(o op) bool { return o.Node == 2 && o.Call < 10*s }, verdict.Held, "remained unchanged for 9"},
 		"an election":            {kill(10*s, 2), func(o op) bool { return o.Call < 3*s }, verdict.Held, ""},
-		"waits for healing":      {cut, func(o op) bool { return o.Call < 10*s }, verdict.Broken, "no node but n2"},
-		"serves, then hangs":     {cut, func(o op) bool { return o.Node == 1 && o.Call > 12*s }, verdict.Broken, "node 1 was stuck"},
+		"waits for healing":      {cut, func(o op) bool { return o.Call < 10*s }, verdict.Broken, "no node except n2"},
+		"serves, then hangs":     {cut, func(o op) bool { return o.Node == 1 && o.Call > 12*s }, verdict.Broken, "node 1 stalled"},
 		"one key takes no write": {cut, func(o op) bool { return o.Key == 4 && o.F == history.Write }, verdict.Broken, "writes was served"},
 		"one end of a bridge":    {bridge, func(o op) bool { return o.Node == 0 && o.Call < 10*s }, verdict.Unknown, "survivable"},
 		"its other end":          {bridge, func(o op) bool { return o.Node == 2 && o.Call < 10*s }, verdict.Unknown, "survivable"},

@@ -35,5 +35,5 @@ func ExampleImportError() {
  {:process 1, :type :ok, :f :write, :value 1}]
 `), "run.edn")
 	fmt.Println(err)
-	// Output: run.edn:3: process 1 completes write, but has invoked nothing
+	// Output: run.edn:3: process 1 completes write without an invocation
 }

@@ -339,7 +339,7 @@ func TestFormats(t *testing.T) {
 		{F: history.Read, Process: 0, Call: 1, Return: 1, Out: history.Nil, Outcome: history.OK}}}
 	require.Len(t, Lost(h, EDN), 3)
 	require.Empty(t, Lost(h, JSONL))
-	require.ErrorContains(t, Export(nil, h, Log), "write edn")
+	require.ErrorContains(t, Export(nil, h, Log), "use edn")
 	require.ErrorContains(t, Export(nil, h, "xml"), `unknown format "xml"`)
 	_, err := Importer{Format: "xml"}.Import(strings.NewReader("[]"), "h")
 	require.ErrorContains(t, err, `h:1: unknown format "xml"`)
@@ -379,7 +379,7 @@ func TestExportRefuses(t *testing.T) {
 		h    history.History
 		want string
 	}{
-		"no UTF-8":        {history.History{Keys: []string{"\xff"}}, "no UTF-8"},
+		"not valid UTF-8": {history.History{Keys: []string{"\xff"}}, "not valid UTF-8"},
 		"not valid":       {history.History{Ops: []history.Op{op}}, "key 0, but there are 0 keys"},
 		"write of nil":    {history.History{Keys: []string{"x"}, Ops: []history.Op{{F: history.Write, Arg: history.Nil, Return: 5, Out: history.Nil}}}, "writes nil"},
 		"two in flight":   {history.History{Keys: []string{"x"}, Ops: []history.Op{op, op}}, "process 0 invokes operation 1 while its operation 0 is in flight"},

@@ -79,7 +79,7 @@ func TestFieldsThatMayDecideAreNamed(t *testing.T) {
 		{writes(`"zeit":"2026-02-03T00:00:00Z"`), "--field zeit=time"},
 		{writes(`"seq":1`), "--field seq=index"},
 		{writes(``, `"start":1,"end":2`), "--field start=time"},
-		{writes(`"ts":1,"timestamp":2`), `"ts" and "timestamp" may both be the time`},
+		{writes(`"ts":1,"timestamp":2`), `"ts" and "timestamp" could both be the time`},
 		{writes(`"ts":1`, ``), `the field "ts"`},
 		{writes(`"time":"noon"`), `not "noon"`},
 		{writes(`"time":"2026-02-03 00:00:00 CET"`), "a number or a date"},
@@ -90,13 +90,13 @@ func TestFieldsThatMayDecideAreNamed(t *testing.T) {
 		{writes(`"session":1`, ``, `"session":2`), "--field session=process"},
 		{`{"type":"invoke","f":"read","clientId":1}`, "--field clientId=process"},
 		{txn + `"session":1}`, "--field session=process"},
-		{txn + `"time":5,"latency_ms":1}`, `"latency_ms" may tell when`},
-		{txn + `"start_ts":5,"commit_ts":6,"time":900}`, `its start in "start_ts", and no end`},
+		{txn + `"time":5,"latency_ms":1}`, `"latency_ms" may be a duration`},
+		{txn + `"start_ts":5,"commit_ts":6,"time":900}`, `a start in "start_ts", but no end`},
 		{txn + `"start":5,"end":4}`, "before its start"},
 		{txn + `"start":5,"end":6}` + txn + `"end":7}`, "has no start"},
 		{"{:index 0 :time 0 :process 0 :type :invoke :f :send :value 1 :topic :a}", "--field topic=key"},
 		{"process,type,f,value,kye\n0,invoke,write,1,a\n", "h:2: unknown field \"kye\""},
-		{`{"Input":{"Op":"get"},"Key":"a","Call":0,"Output":1,"Return":1}`, "its key in the Input"},
+		{`{"Input":{"Op":"get"},"Key":"a","Call":0,"Output":1,"Return":1}`, "must be inside the Input"},
 	} {
 		_, err := Import(strings.NewReader(c[0]), "h")
 		assert.ErrorContains(t, err, c[1], c[0])
@@ -184,7 +184,7 @@ func TestEventsOfNoClient(t *testing.T) {
 		events(":a invoke incr 1", ":a ok incr 1"):                                     `unknown function "incr"`,
 		write(0) + events(":a invoke incr 1", ":a ok incr 1", ":a invoke read nil"):    `unknown function "incr"`,
 		write(0) + "{:type :info :f :write :value 2}":                                  "no process",
-		"{:process :checker :type :info :f :analyze}\n{:type :log :value \"the end\"}": "h:1: no event belongs to a client",
+		"{:process :checker :type :info :f :analyze}\n{:type :log :value \"the end\"}": "h:1: no client event found",
 	} {
 		_, err := Import(strings.NewReader(in), "h")
 		assert.ErrorContains(t, err, says, in)
@@ -214,12 +214,12 @@ func TestTables(t *testing.T) {
 	for in, says := range map[string]string{
 		header + "0,invoke,cas,x,[1,2],1\n":                      "h:2: the row has 7 cells",
 		header + "0,invoke,write,x,1\n":                          "h:2: the row has 5 cells",
-		header + "0,invoke,write,x,1,\"1\n0,ok,,,,2\n":           "h:2: the file ends in the middle: the quote",
+		header + "0,invoke,write,x,1,\"1\n0,ok,,,,2\n":           "h:2: unexpected end of file: the quote",
 		header + "0,invoke,write,x,\"a\"b,1\n":                   "follows the closing quote",
 		"process,type,f,value\n0,invoke,read,\n0,ok,re":          "h:3: the row has 3 cells",
 		header + "0,invoke,write,x,\"1,500\",1\n":                "thousands separator",
 		"process;type;f;value\n0;invoke;add;1.500\n":             "thousands separator",
-		"process,type,f,value,start,end\n0,ok,write,1,#REF!,2\n": "no start that is a time",
+		"process,type,f,value,start,end\n0,ok,write,1,#REF!,2\n": "but no start time",
 		"0,invoke,write,1\n0,ok,write,1\n":                       "with a header",
 	} {
 		_, err := Import(strings.NewReader(in), "h")

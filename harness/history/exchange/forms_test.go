@@ -74,7 +74,7 @@ func TestOrderOfTimes(t *testing.T) {
 	require.EqualValues(t, 5, h.Ops[0].Return)
 	require.EqualValues(t, 5, h.Ops[1].Call)
 	_, err = Importer{Order: OrderTime}.Import(strings.NewReader(in+events("2 invoke read nil")), "h")
-	require.ErrorContains(t, err, "h:5: an event without :time")
+	require.ErrorContains(t, err, "h:5: an event has no :time")
 }
 
 func TestKindsAreKept(t *testing.T) {
@@ -124,7 +124,7 @@ func TestAccounts(t *testing.T) {
 		require.Equal(t, history.ReadAll, h.Ops[0].F)
 	}
 	_, err := Import(strings.NewReader(events("0 invoke read nil", `0 ok read {:a "x"}`)), "h")
-	require.ErrorContains(t, err, "whole numbers")
+	require.ErrorContains(t, err, "integer balances")
 }
 
 // told is what is made of a nemesis' events: kind, start and end.
@@ -192,7 +192,7 @@ func TestLogs(t *testing.T) {
 	require.Equal(t, "java.lang.Error: a", h.Error(&h.Ops[0]))
 	for in, says := range map[string]string{
 		"INFO jepsen.core - nothing\n":                "h:1: no operation in this log",
-		"0\t:invoke\t:write\t1\n0\tok\t:write\t1\n":   "h:2: a type like :invoke",
+		"0\t:invoke\t:write\t1\n0\tok\t:write\t1\n":   "h:2: expected a type like :invoke",
 		op + "0\t:invoke\t:write\t1\n" + op + "0\t:o": "h:2: ",
 	} {
 		_, err := Import(strings.NewReader(in), "h")

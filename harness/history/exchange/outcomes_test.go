@@ -30,10 +30,10 @@ func TestWhatMayHaveHappenedIsUnknown(t *testing.T) {
 func TestAnswersFitWhatWasAsked(t *testing.T) {
 	const txn = "0 invoke txn [[:append 1 1] [:r 2 nil]]"
 	for in, says := range map[string]string{
-		events(txn, "0 ok txn [[:append 1 1]]"):            "not the one of line 1",
-		events(txn, "0 ok txn [[:append 1 2] [:r 2 nil]]"): "not the one of line 1",
-		events(txn, "0 ok txn [[:append 1 1] [:r 3 nil]]"): "not the one of line 1",
-		events(txn, "0 ok txn nil"):                        "nobody knows what it read",
+		events(txn, "0 ok txn [[:append 1 1]]"):            "differs from the one invoked on line 1",
+		events(txn, "0 ok txn [[:append 1 2] [:r 2 nil]]"): "differs from the one invoked on line 1",
+		events(txn, "0 ok txn [[:append 1 1] [:r 3 nil]]"): "differs from the one invoked on line 1",
+		events(txn, "0 ok txn nil"):                        "what it read is unknown",
 		events("0 invoke send 7", "0 ok send [0 8]"):       "[offset 7]",
 		events("0 invoke poll 0", "0 ok poll [[0 7] 8]"):   "[[offset value] …]",
 	} {

@@ -94,7 +94,7 @@ func TestDamagedCompressedFileIsAnError(t *testing.T) {
 			for name, file := range compressed(t, registerFile(l.header, l.event, ops)) {
 				for _, keep := range []int{5, len(file) / 2, len(file) - 1} {
 					_, err := Import(bytes.NewReader(file[:keep]), "h")
-					require.ErrorContains(t, err, name+" data is damaged or cut off", "%s, %d bytes", l.name, keep)
+					require.ErrorContains(t, err, name+" data is damaged or truncated", "%s, %d bytes", l.name, keep)
 				}
 			}
 		}

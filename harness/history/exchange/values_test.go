@@ -50,7 +50,7 @@ func TestValuesAreComparedStructurally(t *testing.T) {
 func TestMalformedValuesAreErrors(t *testing.T) {
 	for _, s := range []string{"1/0", "0xg", "37r1", "2r2", "1.2.3", "--1", "null", "None", "#<Object>", "[1 12x]", `\nope`} {
 		_, err := Import(strings.NewReader(events("0 invoke write "+s+" :key 1")), "h")
-		assert.ErrorContains(t, err, "is no value", s)
+		assert.ErrorContains(t, err, "is not a valid EDN or JSON value", s)
 	}
 	for _, s := range []string{"01", "1.", "+1", "[1,]", "[1 2]", "{a:1}", `{"a" 1}`, `"\x"`, "tru", "'a'", "\"a\nb\""} {
 		_, err := Import(strings.NewReader(writes(`"x":`+s)), "h")

@@ -97,14 +97,14 @@ func TestPorcupine(t *testing.T) {
 func TestWorkloadsThatAreRefused(t *testing.T) {
 	for in, says := range map[string]string{
 		events("0 invoke txn [[:append 1 1] [:w 1 2]]"):                            "both as a list and as a register",
-		events("0 ok txn [[:append 1 1]]", "0 invoke txn [[:append 1 2]]"):         "h:2: an invocation, but",
+		events("0 ok txn [[:append 1 1]]", "0 invoke txn [[:append 1 2]]"):         "h:2: found an invocation, but",
 		events("0 invoke send 7", "0 ok send 7"):                                   "[offset 7]",
-		events("0 invoke poll nil"):                                                "the offset from which",
+		events("0 invoke poll nil"):                                                "its starting offset",
 		events("0 invoke send [[:send 1 2]]", "0 ok send [[:send 3 [0 2]]]"):       "that line 1 invoked",
 		events("0 invoke drain nil", "0 ok drain 3"):                               "the elements",
 		`{"Input":{},"Call":0,"Output":{},"Return":1}`:                             "exported",
-		`{"Input":{"Op":0,"Key":"x","Value":"a"},"Call":0,"Return":1}`:             "does not fit",
-		`{"Input":{"Op":1,"Key":"x","Value":"a","Version":1},"Call":0,"Return":1}`: `"Version" is not known`,
+		`{"Input":{"Op":0,"Key":"x","Value":"a"},"Call":0,"Return":1}`:             "does not match",
+		`{"Input":{"Op":1,"Key":"x","Value":"a","Version":1},"Call":0,"Return":1}`: `unknown field "Version"`,
 		`{"Input":{"Type":"range","Range":{}},"Call":0,"Output":{},"Return":1}`:    "neither a Revision nor an Error",
 	} {
 		_, err := Import(strings.NewReader(in), "h")
@@ -116,16 +116,16 @@ func TestWorkloadsThatAreRefused(t *testing.T) {
 func TestNothingThatMattersIsDropped(t *testing.T) {
 	call := func(in, out string) string { return `{"Call":0,"Return":1,"Input":` + in + `,"Output":` + out + `}` }
 	for _, c := range [][2]string{
-		{call(`{"Op":"enqueue","Value":1}`, `false`), "answers false"},
-		{call(`{"Op":2,"Key":"k","Value":"a"}`, `{"Value":"old"}`), `answers "old"`},
+		{call(`{"Op":"enqueue","Value":1}`, `false`), "returns false"},
+		{call(`{"Op":2,"Key":"k","Value":"a"}`, `{"Value":"old"}`), `returns "old"`},
 		{call(`{"Op":"dequeue","Arg1":0}`, `{"Ok":false,"Value":0}`), "not Ok"},
 		{call(`{"Op":"put","Arg1":0,"Value":5}`, `{}`), "both Value and Arg1"},
 		{call(`{"Op":"put","Arg1":1,"Arg2":5}`, `{}`), "only a cas"},
-		{call(`{"Op":"acquire","Value":2}`, `true`), "does not fit"},
-		{call(`{"Type":"range","Range":{"Start":"a","WithPrefix":true}}`, `{"Revision":1}`), `"WithPrefix" is not known`},
-		{call(`{"Type":"txn","Txn":{"Conditions":[{"Key":"a","ExpectedValue":"b"}]}}`, `{"Revision":1}`), `"ExpectedValue" is not known`},
-		{events("0 invoke acquire nil", "0 ok acquire false"), "is a fail"},
-		{events("0 invoke write 1", "0 ok write 1", "0 invoke assign 2", "0 ok assign 2"), "h:3: assign is known only"},
+		{call(`{"Op":"acquire","Value":2}`, `true`), "does not match"},
+		{call(`{"Type":"range","Range":{"Start":"a","WithPrefix":true}}`, `{"Revision":1}`), `unknown field "WithPrefix"`},
+		{call(`{"Type":"txn","Txn":{"Conditions":[{"Key":"a","ExpectedValue":"b"}]}}`, `{"Revision":1}`), `unknown field "ExpectedValue"`},
+		{events("0 invoke acquire nil", "0 ok acquire false"), "record a rejected operation as fail"},
+		{events("0 invoke write 1", "0 ok write 1", "0 invoke assign 2", "0 ok assign 2"), "h:3: assign is supported only"},
 	} {
 		_, err := Import(strings.NewReader(c[0]), "h")
 		assert.ErrorContains(t, err, c[1], c[0])

@@ -173,7 +173,7 @@ func TestWorkers(t *testing.T) {
 func TestInvokeMisuse(t *testing.T) {
 	var op history.Op
 	for want, misuse := range map[string]func(l *Loop){
-		"worker 2: there are 2":      func(l *Loop) { l.Invoke(2, 0, &op) },
+		"worker 2: there are only 2": func(l *Loop) { l.Invoke(2, 0, &op) },
 		"without an operation":       func(l *Loop) { l.Invoke(0, 0, nil) },
 		"has an operation in flight": func(l *Loop) { l.Invoke(0, 0, &op); l.Invoke(0, 0, &op) },
 		"Workers was called twice":   func(l *Loop) { l.Workers(2, nil) },

@@ -39,9 +39,9 @@ func TestRun(t *testing.T) {
 		require.ElementsMatch(t, want, got, answers)
 	}
 	_, err = search("HEAD~7", "gggggggg")
-	require.ErrorContains(t, err, "was to be bad, and is good")
+	require.ErrorContains(t, err, "should be bad, but is good")
 	_, err = search("HEAD~7", "bbbbbbbb")
-	require.ErrorContains(t, err, "was to be good, and is bad")
+	require.ErrorContains(t, err, "should be good, but is bad")
 	_, err = search("nowhere", "")
 	require.ErrorContains(t, err, "nowhere")
 	text, _ := os.ReadFile(filepath.Join(repo, "module", "n"))

@@ -28,7 +28,7 @@ var inSystemClaims = []bug{
 		in(system+"/progress.go", "{{false, o.F.ReadOnly(), int32(o.Node)}, {true, o.F.ReadOnly(), o.Key}}", "{{false, false, int32(o.Node)}, {true, false, o.Key}}")},
 	{"progress is not asked for with as many faults as are survivable", guard{pkg: system, test: "TestProgresses", says: "an election: clients never called"},
 		in(system+"/progress.go", "len(s.faulty) <= opts.Survives", "len(s.faulty) < opts.Survives")},
-	{"calls that fail by chance are a node that is stuck", guard{pkg: system, test: "TestProgressIsWeighedAgainstChance", says: "bad luck: node 1 was stuck"},
+	{"calls that fail by chance are a node that is stuck", guard{pkg: system, test: "TestProgressIsWeighedAgainstChance", says: "bad luck: node 1 stalled"},
 		in(system+"/progress.go", "p.weigh(u, usual[u.reads].failing())", "p.weigh(u, 0)")},
 	{"a stretch counts in which no call could have hung for long enough", guard{pkg: system, test: "TestAStuckNodeIsNeverHeld", says: "no healthy node or key stalled"},
 		in(system+"/progress.go", "o.Call+p.timeout <= s.to", "o.Call <= s.to")},

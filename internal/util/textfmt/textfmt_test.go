@@ -27,10 +27,10 @@ func TestWordsForNumbers(t *testing.T) {
 func TestUnknownNames(t *testing.T) {
 	known := []string{"one-one", "majority-lww", "abd", "abd-nofsync"}
 	for name, meant := range map[string]string{"adb": "abd", "ABD": "abd", "abdd": "abd", "lww": "majority-lww", "one-on": "one-one", "majorty-lww": "majority-lww"} {
-		require.EqualError(t, Unknown("setting", name, known), `unknown setting "`+name+`": did you mean `+meant+`? There are: one-one, majority-lww, abd, abd-nofsync`)
+		require.EqualError(t, Unknown("setting", name, known), `unknown setting "`+name+`": did you mean `+meant+`? Available: one-one, majority-lww, abd, abd-nofsync`)
 	}
 	for _, name := range []string{"best", "", "x"} {
-		require.EqualError(t, Unknown("setting", name, known), `unknown setting "`+name+`"; there are: one-one, majority-lww, abd, abd-nofsync`)
+		require.EqualError(t, Unknown("setting", name, known), `unknown setting "`+name+`"; available: one-one, majority-lww, abd, abd-nofsync`)
 	}
 }
 

@@ -42,7 +42,7 @@ func TestCompareRuns(t *testing.T) {
 	}
 	b.Verdicts = nil
 	_, err = CompareRuns(a, b)
-	require.ErrorContains(t, err, "was not judged")
+	require.ErrorContains(t, err, "was not checked")
 }
 
 // What only one of two runs has is a difference too, and so are other faults where the

@@ -111,7 +111,7 @@ func TestWhatIsWrong(t *testing.T) {
 				require.Equal(t, c.because, got.Because)
 			}
 			// Where no step says what is wrong, the story says it below them.
-			require.Equal(t, !got.Plain && len(got.Because) > 0, strings.Contains(story.Story(run), "no order satisfies all of these"))
+			require.Equal(t, !got.Plain && len(got.Because) > 0, strings.Contains(strings.Join(strings.Fields(story.Story(run)), " "), "no order satisfies all of these"))
 			// Whatever can be told can be drawn.
 			page, doc := draw(t, run)
 			diagrams := all(doc, hasClass("diagram"))
@@ -140,7 +140,7 @@ func TestLongViolations(t *testing.T) {
 	require.Equal(t, "process 41 read 20, although 21 had been acknowledged 689 ms earlier", got.Steps[2].Text)
 	require.Equal(t, []string{"2 had ended 689 ms before 3 began", "3 saw what 1 wrote, which 2 replaced, so 3 is before 2"}, got.Because)
 	text := story.Story(run)
-	require.Contains(t, text, "… and 39 operations that these rest on")
+	require.Contains(t, text, "… and 39 operations that these depend on")
 	_, doc := draw(t, run)
 	require.Len(t, all(all(doc, hasClass("diagram"))[0], hasClass("op")), 3)
 

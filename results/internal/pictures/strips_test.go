@@ -36,7 +36,7 @@ func TestReach(t *testing.T) {
 	}
 	require.Equal(t, []string{"node 0 ↔ 1 cut", "node 0 ↔ 1 half, not proved", "node 0 ↔ 2 cut", "node 1 down", "node 1 ↔ 2 half"}, got, "what is not proved is on top")
 	require.Less(t, p.Rows[0].Bars[0].X, p.Rows[3].Bars[0].X, "later is farther right")
-	require.Contains(t, p.Rows[3].Bars[0].Title, "nothing from 2 to 1")
+	require.Contains(t, p.Rows[3].Bars[0].Title, "no traffic from 2 to 1")
 
 	run.History.Faults = run.History.Faults[4:]
 	require.Nil(t, DrawReach(run), "a clock cuts nobody off")

@@ -109,7 +109,7 @@ func TestContradictions(t *testing.T) {
 		})
 	}
 	got := told(&history.History{Ops: []history.Op{sample.Read(1, 0, 1), sample.Write(1, 4, 5, ok)}})
-	require.Equal(t, "process 0 read 1, 3 ms before any write of it", got[0])
+	require.Equal(t, "process 0 read 1, 3 ms before any write of it began", got[0])
 }
 
 func TestEndStates(t *testing.T) {

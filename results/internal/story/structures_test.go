@@ -23,7 +23,7 @@ func TestStoriesOfStructures(t *testing.T) {
 		{checkers.Options{Model: "stack"}, ops{{F: history.Push, Arg: 7}, {F: history.Pop, Out: 7}, {F: history.Pop, Out: 7}},
 			"process 2 popped 7, as did process 1"},
 		{checkers.Options{Model: "log"}, ops{{F: history.Send, Arg: 7}, {F: history.Send, Arg: 8}},
-			"process 1 sent 8 to offset 0, an offset that process 0 got too"},
+			"process 1 sent 8 to offset 0, an offset that process 0 also got"},
 		{checkers.Options{Model: "log"}, ops{{F: history.Send, Arg: 7}, {F: history.Poll, Arg2: 5, Out: history.Nil}},
 			"process 1 polled [] from offset 0, although process 0 had already sent 7 to offset 0"},
 		{checkers.Options{Model: "max-register"}, ops{{F: history.Raise, Arg: 8}, {F: history.Raise, Arg: 7}, {F: history.Read, Out: 7}},

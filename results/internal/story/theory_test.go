@@ -22,8 +22,8 @@ func TestHeldButNotPromised(t *testing.T) {
 	}}}
 	story := Story(run)
 	require.Contains(t, story, "HELD, NOT PROMISED  majority-query-tag")
-	require.Contains(t, story, "Not promised: a write in flight is at some replicas only; one run")
-	require.Contains(t, story, "about 12 shows it")
+	require.Contains(t, story, "Not promised: a write in flight is at some replicas only; it is broken in about 1")
+	require.Contains(t, story, "of 12 runs of assay matrix")
 	require.NotContains(t, story, "Theory promises each")
 
 	run.Test.Theory = run.Test.Theory[1:]
@@ -43,7 +43,7 @@ func TestACrashIsToldBeforeWhatFollowsFromIt(t *testing.T) {
 		{Claim: checkers.NoCrash, Verdict: checkers.Broken, Key: -1, Reason: "node 2 exited with status 2; its log ends: panic: no quorum"},
 	}}}
 	story := Story(run)
-	require.Contains(t, story, "Why no-crash is broken\n  node 2 exited with status 2; its log ends: panic: no quorum\n")
+	require.Contains(t, story, "node 2 exited with status 2; its log ends: panic: no quorum\n")
 	require.NotContains(t, story, "Why recovers is broken")
 }
 

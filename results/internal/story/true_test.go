@@ -19,7 +19,7 @@ func TestWhatIsExpectedIsTheoryOnly(t *testing.T) {
 		run := &rundir.Run{Test: rundir.Test{World: "sim", Theory: []rundir.Theory{{Claim: checkers.Linearizable, Promised: promised, Reason: "of the quorums"}}},
 			Verdicts: &rundir.Verdicts{Verdict: checkers.Broken, Results: []checkers.Result{{Claim: checkers.Linearizable, Verdict: checkers.Broken, Key: -1}}}}
 		told := strings.ToLower(Story(run))
-		require.Equal(t, promised, strings.Contains(told, "yet it is promised: of the quorums"), told)
+		require.Equal(t, promised, strings.Contains(told, "unexpected, because of the quorums"), told)
 		require.Equal(t, map[bool]int{true: 0, false: 2}[promised], strings.Count(told, "as expected"), told)
 	}
 }

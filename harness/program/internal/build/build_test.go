@@ -245,7 +245,7 @@ func TestFix(t *testing.T) {
 	require.NoError(t, o.idle([]Fix{fix}))
 
 	fix.Build = []string{"lock_plan9.go"}
-	require.ErrorContains(t, o.mend(fix, m, at), "does not fit example.org/db@v1.2.3, which has no file lock_plan9.go")
+	require.ErrorContains(t, o.mend(fix, m, at), "does not apply to example.org/db@v1.2.3, which has no file lock_plan9.go")
 }
 
 func TestOldFilesAreRemoved(t *testing.T) {

@@ -37,7 +37,7 @@ func TestJoinData(t *testing.T) {
 
 	cut := &reader{b: []byte("\x03" + a + b)}
 	joinData(nil, cut)
-	require.ErrorContains(t, cut.err, "cut off")
+	require.ErrorContains(t, cut.err, "truncated")
 }
 
 func TestNoModule(t *testing.T) {

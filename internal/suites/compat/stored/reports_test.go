@@ -51,7 +51,7 @@ func knownStage(t *testing.T, dir string) (total nightly.Cell, notes []string) {
 		Subject: sut.Subject("node"), Budget: 10 * time.Hour, Date: "2026-01-02", Dir: dir, Workers: 1,
 		Worlds: []string{"sim"}, Settings: []string{"abd"}, DockerDuration: time.Second,
 		Progress: func(_ float64, on string) {
-			if !strings.HasPrefix(on, "earlier failures") {
+			if !strings.HasPrefix(on, "known failures") {
 				cancel()
 			}
 		},
@@ -158,6 +158,6 @@ func TestCasesInGoTest(t *testing.T) {
 		require.NoError(t, os.CopyFS(filepath.Join(dir, "testdata", "assay", "TestUser"), os.DirFS(filepath.Join(dir, "cases", "fixed"))))
 		stdout, _ := child(t, dir, asUser, 0, "-test.run=^TestUser$", "-test.v", "-assay.runs=1")
 		require.Contains(t, stdout, "it records no history hash")
-		require.Regexp(t, "1 earlier failure in .*: none fails again", stdout)
+		require.Regexp(t, "1 regression case in .*: none fails again", stdout)
 	})
 }

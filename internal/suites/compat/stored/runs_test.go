@@ -51,9 +51,9 @@ func TestRunDirectories(t *testing.T) {
 				require.Equal(t, answers(run.Verdicts), answers(decode[*results.Verdicts](t, stdout)))
 
 				stdout, _ = assay(t, dir, status, "replay", "-q", path)
-				require.Regexp(t, `the same history|another history .* another build .* The new history was checked`, stdout)
+				require.Regexp(t, `the same history|a different history .* another build .* The new history was checked`, stdout)
 				if r.historyVersion == 1 && want.faults != "" { // faults have gained an observation since
-					require.Contains(t, stdout, "another history")
+					require.Contains(t, stdout, "a different history")
 				}
 			})
 		}
@@ -66,7 +66,7 @@ func TestCommandsOnABrokenRun(t *testing.T) {
 		stdout, stderr := assay(t, dir, results.ExitBroken, "shrink", "--json", "--time", "100ms", "--out", "small", "runs/broken")
 		require.Equal(t, checkers.Broken, answers(decode[*results.Verdicts](t, stdout))[checkers.Linearizable])
 		if r.historyVersion == 1 {
-			require.Contains(t, stderr, "has another history now")
+			require.Contains(t, stderr, "now has a different history")
 		}
 
 		stdout, _ = assay(t, dir, 0, "compare", first, "runs/broken")
@@ -118,7 +118,7 @@ func TestChangedHistoryIsNoticed(t *testing.T) {
 			require.NoError(t, os.WriteFile(path, changed.Bytes(), 0o644))
 			for _, command := range []string{"check", "replay"} {
 				_, stderr := assay(t, dir, results.ExitFailed, command, "runs/broken")
-				require.Regexp(t, "that was judged|of another history", stderr, name)
+				require.Regexp(t, "that was checked|belongs to a different history", stderr, name)
 			}
 		}
 	})

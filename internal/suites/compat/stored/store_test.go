@@ -91,5 +91,5 @@ func TestNodeConfigVersion(t *testing.T) {
 	require.ErrorIs(t, err, formats.ErrLater)
 	require.ErrorContains(t, err, "node.yaml:2: the file has version 2")
 	_, err = load("version: one\n")
-	require.ErrorContains(t, err, "give a whole number")
+	require.ErrorContains(t, err, "use an integer")
 }

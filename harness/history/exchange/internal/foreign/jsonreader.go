@@ -89,7 +89,7 @@ func (s *jsonSource) event() error {
 		err = s.j.value(0)
 	}
 	if err == io.EOF {
-		return fmt.Errorf("%w of a JSON object", errCutOff)
+		return fmt.Errorf("%w inside a JSON object", errCutOff)
 	}
 	return err
 }
