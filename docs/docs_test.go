@@ -1,9 +1,12 @@
-// Package docs tests every Markdown file of the repository. Links must resolve, and commands must use
-// flags and tests that exist. The info string of a code block selects further checks:
+// Package docs tests every Markdown file of the repository. Links must resolve, as must the paths of pages
+// in source files, and commands must use flags and tests that exist. The info string of a code block
+// selects further checks:
 //
 //	console              each "$ " command must print what the page shows
 //	console omit=REGEXP  the same, with every match in the output shown as "…"
+//	console cluster      skipped here: TestStorePage in cmd/assay runs it against a cluster
 //	go from=PATH         each line without "…" must occur in that file or package of the repository
+//	text from=PATH       the same; a line that ends in "…" must be the start of a line there
 //	go file=PATH         the block is written to that file of the page's own module
 //	diff file=PATH       the block is applied to that file
 //

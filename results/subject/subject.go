@@ -213,7 +213,7 @@ func (s *Subject) Validate() error {
 		}
 		system := set.Default().System
 		if missing(system) {
-			return fmt.Errorf("setting %s of subject %s has no System (a nil %T): set Setting.System", set.Name, s.Name, system)
+			return fmt.Errorf("setting %s of subject %s has no System (got %T): set Setting.System", set.Name, s.Name, system)
 		}
 		if set.Nodes > 0 {
 			if _, err := harness.RolesOf(system, set.Nodes); err != nil {
