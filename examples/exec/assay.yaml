@@ -1,18 +1,32 @@
-# One Redis server, tested through a client in Python. See README.md.
+# One Redis server, tested through a client in Python:
+#
+#   assay run -f assay.yaml --nemesis power
+#
+# To test another system, replace the role and adapt client.py, or write a client in any language.
 name: redis-python
 driver:
   exec:
+    # Runs on this machine, in this directory, once for each client.
     command: [python3, client.py]
+    # The requests that it implements beside hello, open, close, get and put.
     supports: [delete, cas, inspect]
+    # secret-env: {PASSWORD: '{{env "PASSWORD"}}'}
 
 roles:
   redis:
-    image: {programs: [redis-server]} # with a registry: image: redis:7
-    ports: [6379]
-    data: /data
+    # The server that is installed on this machine (on Debian: apt-get install redis-server).
+    # To use a registry image instead, replace the next line with
+    #   image: redis:7
+    image: {programs: [redis-server]}
     command: redis-server --dir /data --protected-mode no --appendonly yes --appendfsync {{fsync}}
+    ports: [6379] # the client is told how to reach the first
+    data: /data # survives restarts; a power fault discards what was not synced
 
 workload: cas-register
+promises: [linearizable, no-lost-write, recovers]
+recover-within: 10s
+
+# Each setting overrides the keys above. The last is the default.
 settings:
-  everysec: {vars: {fsync: everysec}}
+  everysec: {vars: {fsync: everysec}} # loses writes under power
   always: {vars: {fsync: always}}

@@ -1,17 +1,27 @@
-# Redis with Sentinel: a primary, two replicas and three sentinels. See README.md.
+# Redis with Sentinel: a primary, two replicas and three sentinels.
+#
+#   assay run -f assay.yaml --nemesis partition:leader   # loses acknowledged writes
+#   assay run -f assay.yaml --nemesis kill:sentinel
+#   assay run -f assay.yaml --nemesis action:failover
 name: redis-sentinel
 driver:
-  redis: {topology: sentinel}
+  redis:
+    topology: sentinel # without the role sentinel: replicas, or standalone
+    # reads: own # read from each client's own node, not from the primary
+    # password: '{{env "REDIS_PASSWORD"}}'
 
 roles:
   redis:
-    count: 3
-    image: {programs: [redis-server, cp]} # with a registry: image: redis:7
-    data: /data
-    # A failover rewrites the configuration, so it belongs in the data directory.
+    count: 3 # the hosts redis0, redis1 and redis2
+    sequential: true # the primary starts first
+    # The server that is installed on this machine (on Debian: apt-get install redis-server).
+    # To use a registry image instead, replace the next line with
+    #   image: &image redis:7
+    image: &image {programs: [redis-server, cp]}
+    data: /data # survives restarts; a power fault discards what was not synced
+    # A failover rewrites the configuration, so the server gets a copy in its data directory.
     init: cp /etc/redis.conf /data/redis.conf
     command: redis-server /data/redis.conf
-    sequential: true
     files:
       /etc/redis.conf: |
         dir /data
@@ -25,12 +35,13 @@ roles:
     count: 3
     clients: false
     after: [redis]
-    image: {programs: [redis-server, cp]} # with a registry: image: redis:7
+    image: *image
     ports: [26379]
     data: /data
     init: cp /etc/sentinel.conf /data/sentinel.conf
     command: redis-server /data/sentinel.conf --sentinel
     files:
+      # The timeouts are short, so that a fault of a few seconds causes a failover.
       /etc/sentinel.conf: |
         sentinel monitor mymaster {{ip "redis0"}} 6379 2
         sentinel down-after-milliseconds mymaster 1000
@@ -41,10 +52,18 @@ actions:
     doc: a sentinel promotes a replica
     target: sentinel
     do:
+      # Repeat until the sentinel accepts, and then until the failover has ended.
       - {query: SENTINEL FAILOVER mymaster, wait: true}
       - {query: SENTINEL MASTER mymaster, expect: 'flags\nmaster\n', wait: true}
 
-workload: set
-says: with appendfsync always, an acknowledged write is safe
-# Redis itself does not promise no-lost-write across a failover. It is listed to show the loss.
-promises: [no-lost-write, recovers]
+promises:
+  - recovers
+  - converges
+  # Redis does not promise this across a failover. It is listed so that the loss fails the run.
+  - {claim: no-lost-write, because: every write is synced before it is acknowledged}
+
+# Each setting overrides the keys above. The last is the default.
+settings:
+  wait: # a write is acknowledged only when a replica has it
+    driver: {redis: {wait: {replicas: 1, timeout: 500ms}}}
+  async:

@@ -1,16 +1,14 @@
-# One Redis server with an append-only file. See README.md.
+# One Redis server with an append-only file.
+#
+#   assay run -f standalone.yaml --setting everysec --nemesis power
 driver: redis
 roles:
   redis:
-    image: {programs: [redis-server]} # with a registry: image: redis:7
-    data: /data
+    image: {programs: [redis-server]} # or, from a registry: image: redis:7
     command: redis-server --dir /data --protected-mode no --appendonly yes --appendfsync {{fsync}}
+    data: /data
 
-source: https://redis.io/docs/latest/operate/oss_and_stack/management/persistence/
+recover-within: 10s
 settings:
-  everysec:
-    vars: {fsync: everysec}
-    says: an append-only file keeps acknowledged writes
-  always:
-    vars: {fsync: always}
-    says: a write is on disk before it is acknowledged
+  everysec: {vars: {fsync: everysec}} # loses writes under power
+  always: {vars: {fsync: always}}

@@ -1,4 +1,6 @@
-# A rolling upgrade of etcd from 3.6 to 3.7, tested through its JSON gateway. See README.md.
+# A rolling upgrade of etcd from 3.6 to 3.7, tested through its JSON gateway.
+#
+#   assay run -f assay.yaml --world local --nemesis upgrade,partition
 name: etcd
 driver:
   http:
@@ -22,9 +24,11 @@ roles:
   etcd:
     count: 3
     scales: true
-    go: go.etcd.io/etcd/server/v3@v3.6.17 # with a registry: image: quay.io/coreos/etcd:v3.6.17
-    upgrade:
-      go: go.etcd.io/etcd/server/v3@v3.7.4 # with a registry: image: quay.io/coreos/etcd:v3.7.4
+    # Both versions are built from their Go modules. To use registry images, replace each "go" line:
+    #   image: gcr.io/etcd-development/etcd:v3.6.17
+    go: go.etcd.io/etcd/server/v3@v3.6.17
+    upgrade: # the fault upgrade restarts one node after another with this version, on the same data
+      go: go.etcd.io/etcd/server/v3@v3.7.4
     ports: [2379]
     data: /data
     env:

@@ -1,0 +1,48 @@
+# A key-value store with an HTTP API. As written, this tests assay's reference store:
+#
+#   assay run -f assay.yaml --world local --nemesis partition,kill
+#
+# Replace the requests and the role with those of your own store.
+name: store
+driver:
+  http:
+    # A request is METHOD /PATH [BODY]. A value is a number or a list such as [1,2];
+    # in quotes, "{value}" is that as a JSON string.
+    read: GET /v1/kv/{key} # 200 with the value, or 404
+    write: PUT /v1/kv/{key} {value}
+    delete: DELETE /v1/kv/{key} # or: none
+    # value: node.value # the field with the value, if that is not the whole response
+
+    # Omit these two if the store has no compare-and-set. create expects an absent key.
+    cas: 'POST /v1/cas/{key} {"expect": "{old}", "value": "{value}"}' # 409 or 412 on a mismatch
+    create: 'POST /v1/cas/{key} {"absent": true, "value": "{value}"}'
+    # swapped: succeeded # the field with the result, if the status is always 200
+
+    # Reads a node's own copy, so that replicas can be compared. Optional.
+    local: GET /v1/local/{key}
+    ready: /healthz
+
+    # After a 5xx, a change may still take effect. List only codes that guarantee it does not.
+    # status: {unchanged: [503]}
+    # secret-headers: {Authorization: 'Bearer {{env "TOKEN"}}'}
+    # leader: {request: /status, field: leader} # enables faults such as kill:leader
+
+roles:
+  node:
+    count: 3 # the hosts node0, node1 and node2
+    scales: true # with --nodes
+    # A Go package or directory, which can also run in the simulator (--world program).
+    # For any other server, replace the next line with one of
+    #   image: example/store:1.0
+    #   image: {programs: [./server]}
+    # and begin the command with the program, unless the image has an entry point.
+    go: github.com/assay-chaos/assay/store/node/assay-node
+    command: >-
+      --id {{index}} --peers {{each "node" "," "{ip}:7800"}} --protocol caspaxos
+      --listen-peer :7800 --listen-client :7801 --data /data
+    ports: [7801] # clients use the first
+    data: /data # survives restarts; a power fault discards what was not synced
+
+workload: cas-register
+promises: [linearizable, no-lost-write, recovers]
+recover-within: 10s # how long the nodes may take to serve and agree again after the faults
