@@ -27,7 +27,7 @@ const actionTraits = harness.Operates | harness.Brief
 
 var actionKind = Kind{
 	Name:    harness.ActionKind,
-	Doc:     "perform one of the subject's operator actions, as in action:compact",
+	Doc:     "perform an operator action of the subject, as in action:compact (all includes it if there are any)",
 	Options: []Option{OneTarget},
 	Traits:  actionTraits,
 	On:      Process,

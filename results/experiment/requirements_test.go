@@ -25,6 +25,9 @@ func TestRequirementsAreThoseOfTheDocumentation(t *testing.T) {
 	names := regexp.MustCompile(`\b[A-Z_]{3,}\b|/[\w/]+|Linux [\d.]+`)
 	byKind := map[string]string{}
 	for _, a := range all {
+		if a.Fault.Kind == harness.ActionKind {
+			continue // it needs nothing from the kernel
+		}
 		onlySimulated := a.Fault.Needs() == harness.CanSkewTimers || a.Fault.Needs() == harness.CanChooseMoment
 		require.Equal(t, onlySimulated, a.Requirement() == "", "docker.Requirement of %s", a.Fault)
 		for _, name := range names.FindAllString(a.Requirement(), -1) {
