@@ -19,6 +19,19 @@ var knownResults = []struct {
 	status      int
 	shows       []string // regular expressions that the report must match
 }{
+	{"redis/assay.yaml", "--nemesis partition:leader --recover-within 30s", results.ExitBroken, []string{`no-lost-write +broken`, `recovers +held`}},
+	{"redis/assay.yaml", "--nemesis action:failover --recover-within 30s", results.ExitBroken, []string{`no-lost-write +broken`, `action; all took effect`}},
+	{"redis/assay.yaml", "--nemesis kill:n0 --claims recovers --recover-within 30s", results.ExitHeld, []string{`kill; all took effect`}},
+	{"redis/assay.yaml", "--nemesis kill:sentinel", results.ExitHeld, []string{`no-lost-write +held`, `converges +held`}},
+	{"redis/assay.yaml", "--nemesis pause:follower", results.ExitHeld, []string{`no-lost-write +held`, `converges +held`}},
+	{"redis/standalone.yaml", "--setting always --nemesis power", results.ExitHeld, []string{`linearizable +held`, `no-lost-write +held`}},
+	{"redis/standalone.yaml", "--setting everysec --nemesis power", results.ExitBroken, []string{`no-lost-write +broken`}},
+	{"redis/replicas.yaml", "--nemesis partition --claims linearizable", results.ExitBroken, []string{`linearizable +broken +Stale read`}},
+	{"exec/assay.yaml", "--nemesis power,pause", results.ExitHeld, []string{`linearizable +held`, `no-lost-write +held`}},
+	{"exec/assay.yaml", "--setting everysec --nemesis power", results.ExitBroken, []string{`no-lost-write +broken`}},
+	{"http/assay.yaml", "--nemesis partition,kill", results.ExitHeld, []string{`linearizable +held`}},
+	{"upgrade/assay.yaml", "--nemesis upgrade,partition", results.ExitHeld, []string{`3 upgrade`, `"etcdserver":"3\.6`, `"etcdserver":"3\.7`, `linearizable +held`}},
+
 	{"postgres/assay.yaml", "--workload txn-append --nemesis partition,power", results.ExitHeld, []string{`strict-serializable +held`}},
 }
 
