@@ -43,6 +43,7 @@ type Subject = subject.Subject
 //	Unfelt        string         // the faults that do not apply to it, such as "clock"
 //	Survives      func(int) int  // how many faulty nodes a cluster tolerates, such as Minority
 //	Promises      []Promise      // nil: linearizable, no-lost-write, converges, recovers, strict-serializable
+//	Claimed       []checkers.Claim // assumed by people but not promised; checked by default
 //	RecoverWithin time.Duration  // time for every node to serve again after the faults; 0: one minute
 //	StartTimeout  time.Duration  // time for a node to become ready; 0: five minutes
 //	Deploy        func(subject.Deployment) subject.Deployed // replaces the fields from System to Promises

@@ -168,8 +168,8 @@ func (m misreporting) Carried(ctx context.Context, l harness.Link) (harness.Carr
 func TestLinksThatContradictTheirFault(t *testing.T) {
 	for want, change := range map[string]func(*harness.Carried, int64){
 		"did not keep the requested impairment": func(c *harness.Carried, now int64) { c.Since = now },
-		"are still impaired":           func(c *harness.Carried, _ int64) { c.Lost++ },
-		"were not late":              func(c *harness.Carried, _ int64) { c.Arrived++ },
+		"are still impaired":                    func(c *harness.Carried, _ int64) { c.Lost++ },
+		"were not late":                         func(c *harness.Carried, _ int64) { c.Arrived++ },
 	} {
 		f := undergo(t, "abd", &planted{Fault: unprobed()["delay"](), bug: func(w harness.World) harness.World { return misreporting{w, change} }})
 		require.Contains(t, f.InForce.Evidence+f.Recovery.Evidence, want)

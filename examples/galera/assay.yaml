@@ -84,6 +84,7 @@ settings:
     vars: {flush: "0"}
     # Also how long a run waits for lost writes to reappear.
     recover-within: 30s
+    claimed: no-lost-write
     promises:
       - read-uncommitted
       - {claim: no-lost-write, except: [kill, power], because: a commit is acknowledged before any node has written it}

@@ -38,6 +38,8 @@ settings:
     vars: {synchronous_commit: "off"}
     # Also how long a run waits for lost writes to reappear.
     recover-within: 10s
+    # Checked although it is not promised under every fault.
+    claimed: no-lost-write
     promises:
       - {claim: strict-serializable, except: [power, kill]}
       - {claim: no-lost-write, except: [power, kill], because: a commit is acknowledged before it is written}

@@ -120,6 +120,11 @@ const (
 // Stop shuts the node down, if it is running. The action that calls it must start the node again.
 func (t Target) Stop(ctx context.Context) error {
 	_, err := t.World.Terminate(ctx, t.Node, stopGrace, stopLease)
+	if err != nil { // it may have been down already, or have exited meanwhile
+		if s, statusErr := t.World.Status(ctx, t.Node); statusErr == nil && !s.Up {
+			return t.World.Kill(ctx, t.Node, stopLease)
+		}
+	}
 	return err
 }
 

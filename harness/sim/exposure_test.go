@@ -72,7 +72,7 @@ func (unclassified) Spread(*World, int, string, any, []Copy) (Spread, bool) { re
 func TestWrongReplicatorFailsTheRun(t *testing.T) {
 	for says, system := range map[string]System{
 		"Spread of sim.panicky panicked: a slip": panicky{replicated{System: echoSystem()}},
-		"an unknown node or state":    replicated{echoSystem(), []CopyState{Stale + 1}},
+		"an unknown node or state":               replicated{echoSystem(), []CopyState{Stale + 1}},
 		"add a Classify method":                  unclassified{echoSystem()},
 	} {
 		cfg := still()

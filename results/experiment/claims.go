@@ -64,7 +64,7 @@ func (d *deployment) selectClaims() []checkers.Claim {
 	switch {
 	case d.given.Promised:
 	case d.workload.Claims != nil:
-		selected = append(selected, d.workload.Claims...)
+		selected = slices.Concat(selected, d.workload.Claims, slices.DeleteFunc(slices.Clone(d.setting.Claimed), func(c checkers.Claim) bool { return !d.workload.CanJudge(c) }))
 	default:
 		selected = append(selected, d.claimedOfSetting()...)
 	}

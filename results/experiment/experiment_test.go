@@ -349,22 +349,22 @@ func TestCutOffHistoryIsUnknown(t *testing.T) {
 
 func TestValidateNamesTheField(t *testing.T) {
 	for want, change := range map[string]func(*experiment.Spec){
-		"unknown world":           func(s *experiment.Spec) { s.World = "moon" },
-		"unknown setting":         func(s *experiment.Spec) { s.Setting = "best" },
-		"unknown fault":           func(s *experiment.Spec) { s.Nemesis = "meteor" },
-		"--nodes 0 is out of range: use 1 to 64": func(s *experiment.Spec) { s.Nodes = 0 },
-		"--nodes 65 is out of range":            func(s *experiment.Spec) { s.Nodes = 65 },
-		"--clients 0 is out of range":           func(s *experiment.Spec) { s.Clients = 0 },
-		"--keys 0 is out of range: use 1 to 1000000": func(s *experiment.Spec) { s.Keys = 0 },
-		"--rate -1 is out of range: use 0 to 1000000":               func(s *experiment.Spec) { s.Rate = -1 },
-		"--duration 0s is out of range":                            func(s *experiment.Spec) { s.SetDuration(0) },
-		"no majority is left":                        func(s *experiment.Spec) { s.Nodes, s.Nemesis = 2, "replace" },
-		"R is 4":                                     func(s *experiment.Spec) { s.R = 4 },
-		"W is 4":                                     func(s *experiment.Spec) { s.W = 4 },
-		"4 replicas":                                 func(s *experiment.Spec) { s.N = 4 },
-		"--n -1 is out of range":                                   func(s *experiment.Spec) { s.N = -1 },
-		"W is 3":                                     func(s *experiment.Spec) { s.N, s.W = 2, 3 },
-		"--op-timeout 0s is out of range: use 1ms to 1h":            func(s *experiment.Spec) { s.OpTimeout = 0 },
+		"unknown world":                                  func(s *experiment.Spec) { s.World = "moon" },
+		"unknown setting":                                func(s *experiment.Spec) { s.Setting = "best" },
+		"unknown fault":                                  func(s *experiment.Spec) { s.Nemesis = "meteor" },
+		"--nodes 0 is out of range: use 1 to 64":         func(s *experiment.Spec) { s.Nodes = 0 },
+		"--nodes 65 is out of range":                     func(s *experiment.Spec) { s.Nodes = 65 },
+		"--clients 0 is out of range":                    func(s *experiment.Spec) { s.Clients = 0 },
+		"--keys 0 is out of range: use 1 to 1000000":     func(s *experiment.Spec) { s.Keys = 0 },
+		"--rate -1 is out of range: use 0 to 1000000":    func(s *experiment.Spec) { s.Rate = -1 },
+		"--duration 0s is out of range":                  func(s *experiment.Spec) { s.SetDuration(0) },
+		"no majority is left":                            func(s *experiment.Spec) { s.Nodes, s.Nemesis = 2, "replace" },
+		"R is 4":                                         func(s *experiment.Spec) { s.R = 4 },
+		"W is 4":                                         func(s *experiment.Spec) { s.W = 4 },
+		"4 replicas":                                     func(s *experiment.Spec) { s.N = 4 },
+		"--n -1 is out of range":                         func(s *experiment.Spec) { s.N = -1 },
+		"W is 3":                                         func(s *experiment.Spec) { s.N, s.W = 2, 3 },
+		"--op-timeout 0s is out of range: use 1ms to 1h": func(s *experiment.Spec) { s.OpTimeout = 0 },
 	} {
 		s := spec("abd", "", 1)
 		change(&s)

@@ -334,7 +334,7 @@ func TestInterrupted(t *testing.T) {
 
 func TestMistakes(t *testing.T) {
 	for want, change := range map[string]func(*Config){
-		"is not a date":                         func(c *Config) { c.Date = "yesterday" },
+		"is not a date":                       func(c *Config) { c.Date = "yesterday" },
 		"--for 1s is out of range: use 5s to": func(c *Config) { c.Budget = time.Second },
 		"no world":                            func(c *Config) { c.Worlds = nil },
 		"unknown world":                       func(c *Config) { c.Worlds = []string{"moon"} },

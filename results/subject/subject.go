@@ -91,6 +91,9 @@ type Setting struct {
 	// Promises lists what the setting guarantees. Nil means linearizable, no-lost-write, converges,
 	// recovers and, for transactions, strict-serializable, under all faults.
 	Promises []Promise
+	// Claimed lists what people assume of the setting, although it does not promise it. A run checks
+	// these claims by default, and a violation makes it broken, as expected.
+	Claimed []checkers.Claim
 
 	// RecoverWithin is how long after the last fault every node has to serve again: the bound of
 	// the claim "recovers", and at least the time that replicas have to converge. 0 means one
@@ -229,6 +232,11 @@ func (s *Subject) Validate() error {
 		if err := set.checkFaults(set.Unfelt); err != nil {
 			return fmt.Errorf("setting %s of subject %s, Unfelt: %w", set.Name, s.Name, err)
 		}
+		for _, c := range set.Claimed {
+			if _, known := checkers.Define(c); !known {
+				return fmt.Errorf("setting %s of subject %s claims %q, which is not a claim; the claims are: %s", set.Name, s.Name, c, checkers.ListClaims(checkers.Claims()))
+			}
+		}
 		for i, p := range set.Promises {
 			if slices.ContainsFunc(set.Promises[:i], func(x Promise) bool { return x.Claim == p.Claim }) {
 				return fmt.Errorf("setting %s of subject %s promises %s twice: list it once, with all excluded faults in Except", set.Name, s.Name, p.Claim)
@@ -361,10 +369,15 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 		if why := use.Outlived(c); why != "" && len(d.Faults) > 0 {
 			return Expectation{Reason: why}
 		}
-		return expect(promises, c)
+		x := expect(promises, c)
+		if !x.Holds && x.Unsaid && slices.Contains(set.Claimed, c) {
+			return Expectation{Reason: "the setting does not promise it"}
+		}
+		return x
 	}}
+	out.Claimed = slices.Clone(set.Claimed)
 	for _, p := range promises {
-		if p.Holds {
+		if p.Holds && !slices.Contains(out.Claimed, p.claim) {
 			out.Claimed = append(out.Claimed, p.claim)
 		}
 	}

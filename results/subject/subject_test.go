@@ -109,18 +109,18 @@ func TestValidate(t *testing.T) {
 	require.NoError(t, s.Validate())
 	require.ErrorContains(t, (*subject.Subject)(nil).Validate(), "the subject is nil")
 	for says, change := range map[string]func(*subject.Subject){
-		`"" is not a valid name for a subject`:                 func(s *subject.Subject) { s.Name = "" },
-		`"my kv" is not a valid name`:                                   func(s *subject.Subject) { s.Name = "my kv" },
-		"has no setting":                                       func(s *subject.Subject) { s.Settings = nil },
-		`"a,b" is not a valid name for a setting of kv`:        func(s *subject.Subject) { s.Settings[0].Name = "a,b" },
-		"has two settings named only":                                func(s *subject.Subject) { s.Settings = append(s.Settings, s.Settings[0]) },
-		"has no System (got <nil>":                               func(s *subject.Subject) { s.Settings[0].System = nil },
-		"has no System (got *sut.System":                         func(s *subject.Subject) { s.Settings[0].System = (*sut.System)(nil) },
-		"has no System (got struct":                              func(s *subject.Subject) { s.Settings[0].System = struct{ harness.System }{} },
-		`unknown workload "casino"`:                            func(s *subject.Subject) { s.Workloads = []string{"casino"} },
-		`checks "linearisable", which is not a claim`: func(s *subject.Subject) { s.Workloads = []string{"misspelt"} },
-		"names the workload bank, which is not among":          func(s *subject.Subject) { s.Settings[0].Workload = "bank" },
-		`promises "perfection", which is not a claim`:             func(s *subject.Subject) { s.Settings[0].Promises = []subject.Promise{{Claim: "perfection"}} },
+		`"" is not a valid name for a subject`:          func(s *subject.Subject) { s.Name = "" },
+		`"my kv" is not a valid name`:                   func(s *subject.Subject) { s.Name = "my kv" },
+		"has no setting":                                func(s *subject.Subject) { s.Settings = nil },
+		`"a,b" is not a valid name for a setting of kv`: func(s *subject.Subject) { s.Settings[0].Name = "a,b" },
+		"has two settings named only":                   func(s *subject.Subject) { s.Settings = append(s.Settings, s.Settings[0]) },
+		"has no System (got <nil>":                      func(s *subject.Subject) { s.Settings[0].System = nil },
+		"has no System (got *sut.System":                func(s *subject.Subject) { s.Settings[0].System = (*sut.System)(nil) },
+		"has no System (got struct":                     func(s *subject.Subject) { s.Settings[0].System = struct{ harness.System }{} },
+		`unknown workload "casino"`:                     func(s *subject.Subject) { s.Workloads = []string{"casino"} },
+		`checks "linearisable", which is not a claim`:   func(s *subject.Subject) { s.Workloads = []string{"misspelt"} },
+		"names the workload bank, which is not among":   func(s *subject.Subject) { s.Settings[0].Workload = "bank" },
+		`promises "perfection", which is not a claim`:   func(s *subject.Subject) { s.Settings[0].Promises = []subject.Promise{{Claim: "perfection"}} },
 		"promises counted, which none of its workloads (register) can check": func(s *subject.Subject) {
 			s.Settings[0].Promises = []subject.Promise{{Claim: checkers.Counted}}
 		},

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -118,6 +119,20 @@ func TestRolesAndSettings(t *testing.T) {
 	assert.Equal(t, "no", small.Cmd[2])
 	assert.Equal(t, map[string]string{"ZONE": "a", "MORE": "x"}, small.Env)
 	assert.Equal(t, map[string]string{"ZONE": "a", "DEBUG": "off"}, c[0].Env, "a setting changes no other")
+}
+
+// A claim that is assumed decides a run, even under faults for which it is not promised.
+func TestClaimed(t *testing.T) {
+	s := Must(t, write(t, "assay.yaml", `driver: postgres
+roles: {db: {image: x}}
+promises: [recovers, {claim: no-lost-write, except: power}]
+claimed: [no-lost-write, serializable]`))
+	spec := experiment.Default(s, experiment.Docker)
+	spec.Setting, spec.Nodes, spec.Nemesis = "default", 1, "power"
+	assert.ElementsMatch(t, []checkers.Claim{"recovers", "no-lost-write", "serializable", "strict-serializable"}, spec.Claimed())
+	assert.Equal(t, []checkers.Claim{"strict-serializable"}, spec.Informational())
+	spec.Promised = true
+	assert.Equal(t, []checkers.Claim{"recovers"}, spec.Claimed())
 }
 
 func TestEncodings(t *testing.T) {

@@ -73,7 +73,7 @@ func converged(claim verdict.Claim, in verdict.Input, replicas [][]harness.Repli
 		res.Code, res.Reason = code.NoEvidence, "all replicas are empty"
 	case len(replicas) == 1, in.Account != nil && in.Account.Roles != nil && len(in.Account.Serving()) == 1:
 		res.Verdict = verdict.Held
-		res.Reason = fmt.Sprintf("%s has only one replica, so there is nothing to compare", used)
+		res.Reason = fmt.Sprintf("there is only one replica of %s, and nothing to compare it with", used)
 	case c.fewest == 1:
 		res.Code, res.Reason = code.NoEvidence, fmt.Sprintf("there is only one replica of %s", nameOf(in.History, c.lonely))
 	case settled < 0:

@@ -206,8 +206,8 @@ func TestStartFails(t *testing.T) {
 func TestInvalidFaultsChangeNothing(t *testing.T) {
 	w := newWorld(t)
 	for want, err := range map[string]error{
-		"node 2 does not exist: use 0 to 1":               w.LosePower(bg, []int{0, 2}, harness.LoseAny, short),
-		"node -1 does not exist: use 0 to 1":              w.SetDisk(bg, -1, lying, short),
+		"node 2 does not exist: use 0 to 1":          w.LosePower(bg, []int{0, 2}, harness.LoseAny, short),
+		"node -1 does not exist: use 0 to 1":         w.SetDisk(bg, -1, lying, short),
 		"the lease is 0s":                            w.Kill(bg, 0, 0),
 		"the lease is -1ns":                          w.SetDisk(bg, 0, lying, -1),
 		"a clock's drift":                            w.SetClock(bg, 0, harness.Clock{Drift: -2}, short),

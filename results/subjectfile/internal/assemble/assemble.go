@@ -106,6 +106,12 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 	if set.Survives, err = survives(system.Survives); err != nil {
 		return Result{}, err
 	}
+	for _, name := range system.Claimed {
+		if err := checkClaim(checkers.Claim(name), info); err != nil {
+			return Result{}, &Error{Text: name, Err: err}
+		}
+		set.Claimed = append(set.Claimed, checkers.Claim(name))
+	}
 	set.Promises, err = promises(system.Promises, info, len(a.samples.Serving()))
 	return Result{Setting: set, Driver: info, Texts: a.texts}, err
 }
@@ -178,25 +184,29 @@ func promises(listed []format.Promise, info driver.Info, replicas int) ([]subjec
 	}
 	for _, p := range listed {
 		claim := checkers.Claim(p.Claim)
-		var err error
-		switch _, known := checkers.Define(claim); {
-		case !known:
-			var names []string
-			for _, c := range checkers.Claims() {
-				names = append(names, string(c))
-			}
-			err = textfmt.Unknown("claim", p.Claim, names)
-		case claim == checkers.Converges && !info.Inspects:
-			err = errors.New("converges cannot be checked, because the driver has no way to read a node's own state: configure one, or remove the promise")
-		case !canCheck(info, claim):
-			err = fmt.Errorf("%s cannot be checked with any workload of this driver (%s)", claim, strings.Join(info.Workloads, ", "))
-		}
-		if err != nil {
+		if err := checkClaim(claim, info); err != nil {
 			return nil, &Error{Line: p.Line, Err: err}
 		}
 		all = append(all, subject.Promise{Claim: claim, Except: strings.Join(p.Except, ","), Because: p.Because})
 	}
 	return all, nil
+}
+
+// checkClaim returns an error unless a driver can check the claim.
+func checkClaim(claim checkers.Claim, info driver.Info) error {
+	switch _, known := checkers.Define(claim); {
+	case !known:
+		var names []string
+		for _, c := range checkers.Claims() {
+			names = append(names, string(c))
+		}
+		return textfmt.Unknown("claim", string(claim), names)
+	case claim == checkers.Converges && !info.Inspects:
+		return errors.New("converges cannot be checked, because the driver has no way to read a node's own state: configure one, or remove the claim")
+	case !canCheck(info, claim):
+		return fmt.Errorf("%s cannot be checked with any workload of this driver (%s)", claim, strings.Join(info.Workloads, ", "))
+	}
+	return nil
 }
 
 func canCheck(info driver.Info, c checkers.Claim) bool {

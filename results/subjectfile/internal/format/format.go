@@ -58,6 +58,9 @@ type System struct {
 	// The claims that must hold. The default is linearizable, no-lost-write, converges, recovers and
 	// strict-serializable, as far as the driver can check them.
 	Promises []Promise `yaml:"promises"`
+	// Claims that people assume but that are not promised. Runs check them too, and report a violation
+	// as expected.
+	Claimed []string `yaml:"claimed"`
 	// What people claim of this configuration, for reports.
 	Says string `yaml:"says"`
 	// Where they claim it, such as a URL.
