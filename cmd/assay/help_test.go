@@ -30,3 +30,14 @@ func TestHelpIsShortAndStartsWithUsage(t *testing.T) {
 		require.NotContains(t, help, "Usage:")
 	}
 }
+
+func TestReplicationFlagsOfNodeHaveATopic(t *testing.T) {
+	dir := t.TempDir()
+	help, _, _ := assay(t, dir, "node", "--help")
+	require.Contains(t, help, "assay help node replication")
+	require.NotContains(t, help, "--write-back")
+	topic, _, code := assay(t, dir, "help", "node", "replication")
+	require.Zero(t, code)
+	require.Contains(t, topic, "--write-back")
+	require.NotContains(t, topic, "--listen-peer")
+}

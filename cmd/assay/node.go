@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/assay-chaos/assay/internal/cli"
 	"github.com/assay-chaos/assay/store/node"
 )
 
@@ -19,11 +20,12 @@ Clients speak HTTP:
   curl http://127.0.0.1:7801/healthz
   curl http://127.0.0.1:7801/metrics
 
-A settings file says the same as the flags, under the same names:
+A settings file uses the names of the flags:
   assay node --print-config > node.yaml
   assay node --config node.yaml
 
-assay cluster runs several nodes to play with.`
+assay help node replication lists the flags for the protocol, the quorums and
+repair. assay cluster runs several nodes on this machine.`
 
 func nodeCommand() *cobra.Command {
 	line := node.NewCommandLine()
@@ -43,6 +45,8 @@ func nodeCommand() *cobra.Command {
 	}
 	line.RegisterFlags(c.Flags())
 	c.Flags().BoolVar(&attached, attachedFlag, false, "exit when stdin is closed, as it is when the parent process exits")
+	cli.MoveFlagsToTopic(c, "replication", "Flags of node that configure replication:", "protocol", "n", "r", "w", "stamps",
+		"write-back", "read-repair", "sloppy", "keyspace", "anti-entropy", "collect", "scrub", "retry")
 	return c
 }
 

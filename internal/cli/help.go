@@ -168,7 +168,24 @@ func usage(c *cobra.Command) string {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.AddFlagSet(c.LocalFlags())
 	flags.AddFlagSet(c.InheritedFlags())
-	return b.String() + "\nFlags:\n" + flagUsages(flags, func(f *pflag.Flag) bool { return c.Name() != "run" || !slices.Contains(tuningFlags, f.Name) })
+	return b.String() + "\nFlags:\n" + flagUsages(flags, func(f *pflag.Flag) bool {
+		return f.Annotations[inTopic] == nil && (c.Name() != "run" || !slices.Contains(tuningFlags, f.Name))
+	})
+}
+
+// inTopic annotates a flag that a topic lists in place of its command's help.
+const inTopic = "assay_help_topic"
+
+// MoveFlagsToTopic moves the named flags from the help of c to "help COMMAND TOPIC". It panics if
+// c lacks one of them.
+func MoveFlagsToTopic(c *cobra.Command, topic, heading string, names ...string) {
+	for _, name := range names {
+		if err := c.Flags().SetAnnotation(name, inTopic, []string{topic}); err != nil {
+			panic(err)
+		}
+	}
+	list := flagUsages(c.Flags(), func(f *pflag.Flag) bool { return slices.Contains(names, f.Name) })
+	c.AddCommand(&cobra.Command{Use: topic, Long: heading + "\n\n" + list})
 }
 
 func printHelp(w io.Writer, text string) error {
