@@ -56,7 +56,7 @@ func TestCheckClaims(t *testing.T) {
 
 	_, stderr, code = assay(t, dir, "check", "--claims", "perfect", "set.jsonl")
 	require.Equal(t, results.ExitFailed, code)
-	require.Contains(t, stderr, `unknown claim "perfect"; there are: linearizable, no-stale-read`)
+	require.Contains(t, stderr, `unknown claim "perfect"; available: linearizable, no-stale-read`)
 	_, stderr, code = assay(t, dir, "check", "set.jsonl")
 	require.Equal(t, results.ExitFailed, code)
 	require.Contains(t, stderr, "--model")

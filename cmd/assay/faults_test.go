@@ -13,7 +13,7 @@ func TestFaultsSaysWhatAWorldCannotDo(t *testing.T) {
 	out, _, code := assay(t, t.TempDir(), "faults")
 	require.Zero(t, code)
 	require.Contains(t, out, "✓ bitflip, slow")
-	require.Contains(t, out, "✗ eio, full: the calls")
+	require.Contains(t, out, "✗ eio, full: the methods of sim.Disk return no errors")
 	require.Contains(t, out, "needs /dev/fuse")
 	require.NotRegexp(t, `.{81}|the fault `, out)
 	out, _, _ = assay(t, t.TempDir(), "faults", "--world", "program")

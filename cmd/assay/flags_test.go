@@ -94,15 +94,15 @@ func brokenRun(t *testing.T) string {
 // What is wrong with a value is said in plain words, and never as a verdict.
 func TestWrongValuesOfFlags(t *testing.T) {
 	for args, says := range map[string]string{
-		"run --seed x":                       `--seed "x": take a whole number from 0`,
+		"run --seed x":                       `--seed "x": use a whole number from 0`,
 		"run --clients 99999999999999999999": `--clients 99999999999999999999: the number is too large`,
-		"run --duration 5":                   `--duration "5": take a time`,
-		"run --rate fast":                    `--rate "fast": take a number`,
-		"run --json=maybe":                   `--json "maybe": take true or false`,
-		"matrix --nodes 3,x":                 `--nodes "3,x": take whole numbers separated by commas`,
+		"run --duration 5":                   `--duration "5": use a duration`,
+		"run --rate fast":                    `--rate "fast": use a number`,
+		"run --json=maybe":                   `--json "maybe": use true or false`,
+		"matrix --nodes 3,x":                 `--nodes "3,x": use whole numbers separated by commas`,
 		"matrix --workers -1":                `--jobs -1 is out of range: use 0 to 1024`,
 		"members --timeout -1s":              `--timeout -1s is out of range: use 1ms to 720h`,
-		"serve --log-level loud":             `--log-level: "loud" is none of`,
+		"serve --log-level loud":             `--log-level: "loud" is not debug, info, warn or error`,
 	} {
 		root := program().Root()
 		root.SetArgs(strings.Fields(args))

@@ -63,7 +63,7 @@ var forms = []form{
 
 	// Independent keys.
 	{"tuple-register.edn", "--model register", refused, []string{":1: write of [11 5]", "--independent"}, ""},
-	{"tuple-register.edn", "--model register --independent", broken, []string{`key "12": `, "6 had been acknowledged"}, "more keys"},
+	{"tuple-register.edn", "--model register --independent", broken, []string{"on key 12\n", "6 had been acknowledged"}, "more keys"},
 	{"tuple-cas.edn", "--model cas-register", refused, []string{"--independent"}, ""},
 	{"tuple-cas.edn", "--model cas-register --independent", held, []string{"on 2 keys"}, ""},
 	{"tagged-tuples.edn", "--model register", held, []string{"on 2 keys"}, ""},
@@ -71,12 +71,12 @@ var forms = []form{
 	{"value-keyword.edn", "--model register --independent", refused, []string{"omit --independent"}, ""},
 
 	// Banks.
-	{"bank-map-broken.edn", "--model bank", broken, []string{"read [23 20], 43, but it had seen 50"}, ""},
-	{"bank-map-broken.edn", "--claims conserved", broken, []string{"43 instead of 50"}, ""},
+	{"bank-map-broken.edn", "--model bank", broken, []string{"read [23 20], a total of 43, but it had seen 50"}, ""},
+	{"bank-map-broken.edn", "--claims conserved", broken, []string{"a total of 43, but it had seen 50"}, ""},
 	{"bank-map-held.edn", "--model bank", held, nil, ""},
 	{"bank-map-held.edn", "--claims conserved", held, nil, ""},
 	{"bank-named-accounts.edn", "--model bank", broken, []string{"{savings 23, checking 20}"}, ""},
-	{"bank-named-accounts.edn", "--claims linearizable", broken, []string{"43 in all"}, ""},
+	{"bank-named-accounts.edn", "--claims linearizable", broken, []string{"a total of 43"}, ""},
 	{"bank-of-strings.json", "--model bank", held, nil, ""},
 
 	{"node-name.edn", "--model register", broken, []string{"read 4 through node n2, which no operation had written"}, ""},
@@ -93,7 +93,7 @@ var forms = []form{
 	{"fail-vector-value.edn", "--model bank", held, nil, ""},
 
 	{"counted-text-reason-held.edn", "--claims counted", held, nil, ""},
-	{"counted-text-reason-broken.edn", "--claims counted", broken, []string{"read of 5"}, ""},
+	{"counted-text-reason-broken.edn", "--claims counted", broken, []string{"read 5, but the additions sum to between 10 and 11"}, ""},
 	{"counter-reason.edn", "--model counter", held, nil, ""},
 	{"independent-reason.edn", "--model register --independent", held, nil, ""},
 	{"answers-ok.jsonl", "--model register", broken, []string{"read 1, although 2"}, ""},
@@ -116,8 +116,8 @@ var forms = []form{
 	{"unreadable-forms.edn", "--model register", held, nil, ""},
 
 	// Faults.
-	{"nemesis-kill-start.edn", "--model register", broken, []string{"meanwhile  kill #0 (:all), 0.003–0.008 s"}, "nemesis #"},
-	{"nemesis-other-words.edn", "--model register", broken, []string{"meanwhile  partition #0 (:half), 0.003–0.008 s"}, ""},
+	{"nemesis-kill-start.edn", "--model register", broken, []string{"during       kill #0 (:all), 0.003–0.008 s"}, "nemesis #"},
+	{"nemesis-other-words.edn", "--model register", broken, []string{"during       partition #0 (:half), 0.003–0.008 s"}, ""},
 	{"nemesis-combined.edn", "--model register", broken, []string{"pause #0 (:one), 0.003–0.008 s", "and 1 more"}, ""},
 	{"nemesis-processes.edn", "--model register", broken, []string{`kill #0 (kv ["n1"]), 0.003–0.008 s`}, "start"},
 	{"nemesis-failed.edn", "--model register", broken, nil, "meanwhile"},
@@ -194,7 +194,7 @@ var forms = []form{
 	{"etcd-robustness.json", "", broken, []string{"the revision went back from 7 to 6"}, ""},
 	{"etcd-report", "--witness", held, []string{`put(k, "2")`}, ""},
 	{"etcd-report", "--model etcd", held, nil, ""},
-	{"etcd-report/client-2/operations.json", "", unknown, []string{"specify the directory"}, ""},
+	{"etcd-report/client-2/operations.json", "", unknown, []string{"check the whole report directory"}, ""},
 
 	{"jepsen-0.3.edn", "--model cas-register", held, nil, ""},
 	{"knossos.edn", "--model cas-register --initial 0", broken, nil, ""},

@@ -41,5 +41,5 @@ func TestLongFileOfTransactions(t *testing.T) {
 	require.Contains(t, r.Reason, "lost-update: ", "%s", out)
 	require.Equal(t, []int{last - 1, last}, r.Ops)
 	require.Empty(t, r.Minimal, "it was judged as a stream")
-	require.Regexp(t, "lost-update: .* of 2 transactions", endsWith(t, kept, results.ExitBroken, "check history.assay/counterexample-strict-serializable.jsonl"))
+	require.Regexp(t, "Lost update: .* of 2 transactions", endsWith(t, kept, results.ExitBroken, "check history.assay/counterexample-strict-serializable.jsonl"))
 }

@@ -170,7 +170,7 @@ func TestConvert(t *testing.T) {
 	require.Equal(t, results.ExitHeld, code)
 	_, stderr, code = assay(t, dir, "convert", "runs/sim-abd-kill-1", "run.edn")
 	require.Zero(t, code)
-	require.Contains(t, stderr, "edn cannot say the 3 phases, nor what was proved of the 2 faults, nor that")
+	require.Contains(t, stderr, "edn cannot express the 3 phases, nor the evidence for the 2 faults, nor that")
 	_, stderr, code = assay(t, dir, "convert", "runs/sim-abd-kill-1", "run.jsonl")
 	require.Zero(t, code)
 	require.Empty(t, stderr)

@@ -77,7 +77,7 @@ func TestStructuresStopOnAViolation(t *testing.T) {
 func TestACounterexampleKeepsItsClaimAndAssumptions(t *testing.T) {
 	dir := withForm(t, "elle-stale-register.edn")
 	endsWith(t, dir, results.ExitBroken, "check --claims serializable --assume linearizable-keys --out kept h.edn")
-	require.Contains(t, endsWith(t, dir, results.ExitBroken, "check kept/h.edn/counterexample-serializable.jsonl"), " serializable: cyclic-versions")
+	require.Contains(t, endsWith(t, dir, results.ExitBroken, "check kept/h.edn/counterexample-serializable.jsonl"), " serializable: No valid version order: cyclic-versions")
 }
 
 func TestVerdictsOfLongClaimsStandInOneColumn(t *testing.T) {

@@ -113,9 +113,9 @@ func TestCompareAndSetByHand(t *testing.T) {
 		{"POST", `{"absent": true, "value": "b"}`, 409, `{"error":"the key is not as expected","code":"mismatch","definite":true,"seen":{"value":"a"}}`},
 		{"POST", `{"expect64": "YQ==", "value64": "/w=="}`, 204, ""},
 		{"POST", `{"expect": "a", "value": "b"}`, 409, `"seen":{"value64":"/w=="}`},
-		{"POST", `{"value": "b"}`, 400, "names 0 expectations"},
-		{"POST", `{"absent": true, "expect": "b", "value": "b"}`, 400, "names 2 expectations"},
-		{"POST", `{"absent": true}`, 400, "must name the new value once"},
+		{"POST", `{"value": "b"}`, 400, "has 0 expectations"},
+		{"POST", `{"absent": true, "expect": "b", "value": "b"}`, 400, "has 2 expectations"},
+		{"POST", `{"absent": true}`, 400, "must have exactly one new value"},
 		{"POST", `{"expected": "a", "value": "b"}`, 400, "unknown field"},
 		{"POST", `b`, 400, "the body is not"},
 		{"PUT", `b`, 405, "POST"},
@@ -133,9 +133,9 @@ func TestCompareAndSetByHand(t *testing.T) {
 		{"?expect=1", "\xffc", 204, ""},
 		{"?expect=absent", "d", 409, `"seen":{"value":"c"}`},
 		{"?expect=2", "d", 400, "1 bytes"},
-		{"?expect=-1", "d", 400, "give expect=n"},
-		{"?expected=1", "cd", 400, "give expect=n"},
-		{"?r=1", "cd", 400, "give expect=n"},
+		{"?expect=-1", "d", 400, "use expect=n"},
+		{"?expected=1", "cd", 400, "use expect=n"},
+		{"?r=1", "cd", 400, "use expect=n"},
 	} {
 		query = x.query
 		status, text := post("POST", x.body)

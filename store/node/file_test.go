@@ -93,11 +93,11 @@ func TestPrintedSettingsRoundTrip(t *testing.T) {
 func TestSettingsFileMistakes(t *testing.T) {
 	for content, words := range map[string]string{
 		"id: 0\nwritback: true":          `node.yaml:2: unknown setting "writback"; available: `,
-		"id: zero":                       `node.yaml:1: id cannot be "zero": use an integer (this node's place`,
+		"id: zero":                       `node.yaml:1: id cannot be "zero": use an integer (this node's index`,
 		"write-back: sometimes":          `use true or false`,
 		"timeout: 5":                     `timeout cannot be "5": use a duration`,
 		"stamps: sundial":                `node.yaml:1: stamps cannot be "sundial": "sundial" is not wall, logical or causal`,
-		"log-level: loud":                `none of debug, info`,
+		"log-level: loud":                `is not debug, info`,
 		"id: 0\n\nid: 1":                 `node.yaml:3: id is set twice, first on line 1`,
 		"id:\n":                          `node.yaml:1: id has no value`,
 		"id: [0]":                        `node.yaml:1: id must be a single scalar value`,

@@ -188,7 +188,7 @@ func TestMemoryOfRequestsIsBounded(t *testing.T) {
 	require.ErrorAs(t, err, &e)
 	require.Equal(t, httpapi.CodeBusy, e.Code)
 	require.True(t, client.Definite(err))
-	require.ErrorContains(t, err, "2048 bytes")
+	require.ErrorContains(t, err, "no room for 2048 more bytes")
 	_, err = c.nodes[0].client.Local(ctx, "a")
 	require.ErrorAs(t, err, &e)
 	require.Equal(t, httpapi.CodeBusy, e.Code)

@@ -179,14 +179,14 @@ func TestChangesThatCannotBe(t *testing.T) {
 	require.ErrorContains(t, change(httpapi.Change{}), "the change is empty")
 	require.ErrorContains(t, change(httpapi.Change{Remove: []uint32{1}}), "2 members would be left, and keys have 3 replicas")
 	require.ErrorContains(t, change(httpapi.Change{Remove: []uint32{7}}), "node 7 is no member: the members are 0 1 2")
-	require.ErrorContains(t, change(httpapi.Change{Add: []httpapi.NewMember{{ID: 3, Addr: "nowhere"}}}), "specify the host:port")
+	require.ErrorContains(t, change(httpapi.Change{Add: []httpapi.NewMember{{ID: 3, Addr: "nowhere"}}}), "use the host:port")
 	require.ErrorContains(t, change(httpapi.Change{Add: []httpapi.NewMember{{ID: 64, Addr: "h:1"}}}), "the numbers of nodes are 0 to 63")
 	require.ErrorContains(t, change(httpapi.Change{Add: []httpapi.NewMember{{ID: 1, Addr: "h:1"}}}), "node 1 is a member already")
 
 	absent := httpapi.Change{Add: []httpapi.NewMember{{ID: 3, Addr: freeAddr(t)}}}
 	require.ErrorContains(t, change(absent), "connection refused")
 	other := c.join(func(c *Config) { c.Gossip, c.N, c.Cluster = 20*time.Millisecond, 3, "other" })
-	require.ErrorContains(t, change(httpapi.Change{Add: []httpapi.NewMember{c.added(other)}}), `belongs to "other"`)
+	require.ErrorContains(t, change(httpapi.Change{Add: []httpapi.NewMember{c.added(other)}}), `belongs to cluster "other"`)
 	m, err := c.nodes[0].client.Members(within(t))
 	require.NoError(t, err)
 	require.Len(t, m.Members, 3)

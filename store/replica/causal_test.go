@@ -399,10 +399,10 @@ func TestCausalMistakes(t *testing.T) {
 	c.onReply = func(_ NodeID, _ Request, p Reply) { last = p }
 	d := Dot{Node: 1, Boot: 1, Seq: 1}
 	for words, q := range map[string]Request{
-		"send the context of that read": {Op: Delete, Key: "k"},
-		"range 0 is invalid":            {Op: Put, Key: "k", Context: Context{{First: d, Last: Dot{Node: 2}}}},
-		"range 1 does not follow":       {Op: Put, Key: "k", Context: Context{{First: d, Last: d}, {First: d, Last: d}}},
-		"cannot compare and set":        {Op: CAS, Key: "k"},
+		"send the context of that read":    {Op: Delete, Key: "k"},
+		"range 0 is invalid":               {Op: Put, Key: "k", Context: Context{{First: d, Last: Dot{Node: 2}}}},
+		"range 1 does not follow":          {Op: Put, Key: "k", Context: Context{{First: d, Last: d}, {First: d, Last: d}}},
+		"does not support compare-and-set": {Op: CAS, Key: "k"},
 	} {
 		c.ask(c.nodes[0], q)
 		require.NotNil(t, last.Err, words)

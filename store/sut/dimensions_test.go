@@ -90,7 +90,7 @@ func TestDimensionsOfKeysAndClients(t *testing.T) {
 func TestDimensionsThatWouldDoNothingAreRefused(t *testing.T) {
 	for args, want := range map[string]string{
 		"--with colect":                                "collect",
-		"--with collect --setting caspaxos":            "are kept",
+		"--with collect --setting caspaxos":            "must be kept",
 		"--with large-values --workload set":           "register",
 		"--with request-quorums --r 9":                 "R is 9",
 		"--deletes 0.1 --workload set":                 "its own mix",

@@ -35,7 +35,7 @@ func TestProfilesFitTheCluster(t *testing.T) {
 
 func TestProfileErrors(t *testing.T) {
 	_, err := ProfileByName("adb")
-	require.ErrorContains(t, err, `unknown setting "adb": did you mean abd? There are: read-repair-only, one-one,`)
+	require.ErrorContains(t, err, `unknown setting "adb": did you mean abd? Available: read-repair-only, one-one,`)
 
 	p, err := ProfileByName("abd")
 	require.NoError(t, err)

@@ -26,7 +26,7 @@ var inSystemClaims = []bug{
 		in(system+"/recovery.go", "case s.first <= r.bound:", "case s.first <= r.end:")},
 	{"reads that are served hide writes that are stuck", guard{pkg: system, test: "TestProgresses", says: "one key takes no write: no healthy node or key stalled"},
 		in(system+"/progress.go", "{{false, o.F.ReadOnly(), int32(o.Node)}, {true, o.F.ReadOnly(), o.Key}}", "{{false, false, int32(o.Node)}, {true, false, o.Key}}")},
-	{"progress is not asked for with as many faults as are survivable", guard{pkg: system, test: "TestProgresses", says: "an election: clients never called"},
+	{"progress is not asked for with as many faults as are survivable", guard{pkg: system, test: "TestProgresses", says: "an election: clients were never active"},
 		in(system+"/progress.go", "len(s.faulty) <= opts.Survives", "len(s.faulty) < opts.Survives")},
 	{"calls that fail by chance are a node that is stuck", guard{pkg: system, test: "TestProgressIsWeighedAgainstChance", says: "bad luck: node 1 stalled"},
 		in(system+"/progress.go", "p.weigh(u, usual[u.reads].failing())", "p.weigh(u, 0)")},
@@ -41,7 +41,7 @@ var inSystemClaims = []bug{
 var inMinimizing = []bug{
 	{"a small history may lack the writes that its reads saw", guard{pkg: minimal, test: "TestMinimalViolations"}.at("a failed write is seen"),
 		in(minimal+"/minimize.go", "smaller = m.grounds.closed(union(m.pinned, flat(kept)))", "smaller = union(m.pinned, flat(kept))")},
-	{"a part that is not decided counts as broken", guard{pkg: minimal, test: "TestMinimalViolations", says: "says broken and then unknown for the same operations"},
+	{"a part that is not decided counts as broken", guard{pkg: minimal, test: "TestMinimalViolations", says: "returned broken and then unknown for the same operations"},
 		in(minimal+"/minimize.go", "m.work -= r.Work\n\tif r.Verdict == verdict.Broken {", "m.work -= r.Work\n\tif r.Verdict != verdict.Held {")},
 }
 
