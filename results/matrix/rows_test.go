@@ -55,7 +55,7 @@ func TestFaultThatASettingCannotFeel(t *testing.T) {
 	m, err = Run(t.Context(), c)
 	require.NoError(t, err)
 	require.Equal(t, []string{"none"}, m.Columns)
-	require.Contains(t, m.Title, "(1 node, 3 s each, seed 0; left out: disk:slow, which no setting can feel)")
+	require.Contains(t, m.Title, "(1 node, 3 s each, seed 0; omitted: disk:slow, which applies to no setting)")
 	require.Len(t, m.Rows[0].Cells, 1)
 
 	c.Mixes = mixes[1:]

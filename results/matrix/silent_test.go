@@ -44,7 +44,7 @@ func TestFaultThatNobodyFeels(t *testing.T) {
 		var b strings.Builder
 		require.NoError(t, write(&b))
 		require.Contains(t, b.String(), "Canaries that are no longer broken")
-		require.Contains(t, b.String(), "no longer bites")
+		require.Contains(t, b.String(), "no longer takes effect")
 	}
 }
 
