@@ -33,6 +33,17 @@ var knownResults = []struct {
 	{"upgrade/assay.yaml", "--nemesis upgrade,partition", results.ExitHeld, []string{`3 upgrade`, `"etcdserver":"3\.6`, `"etcdserver":"3\.7`, `linearizable +held`}},
 
 	{"postgres/assay.yaml", "--workload txn-append --nemesis partition,power", results.ExitHeld, []string{`strict-serializable +held`}},
+	{"postgres/assay.yaml", "--setting read-committed --claims read-committed,snapshot-isolation --duration 10s", results.ExitBroken, []string{`read-committed +held`, `snapshot-isolation +broken +Lost update`}},
+	{"postgres/assay.yaml", "--setting repeatable-read --claims snapshot-isolation,serializable --duration 10s", results.ExitBroken, []string{`snapshot-isolation +held`, `serializable +broken +Write skew`}},
+	{"postgres/assay.yaml", "--setting async-commit --nemesis power --claims no-lost-write --duration 20s", results.ExitBroken, []string{`no-lost-write +broken`}},
+	{"postgres/replicas.yaml", "--setting replica-reads --claims parallel-snapshot-isolation,strict-snapshot-isolation --duration 10s", results.ExitBroken, []string{`parallel-snapshot-isolation +held`, `strict-snapshot-isolation +broken`}},
+	{"postgres/replicas.yaml", "--nemesis action:promote --duration 15s", results.ExitHeld, []string{`action; all took effect`, `converges +held`}},
+	{"mysql/assay.yaml", "--nemesis partition,power --duration 15s", results.ExitHeld, []string{`strict-serializable +held`}},
+	{"mysql/assay.yaml", "--setting repeatable-read --claims read-committed,snapshot-isolation --duration 10s", results.ExitBroken, []string{`read-committed +held`, `snapshot-isolation +broken +Lost update`}},
+	{"mysql/assay.yaml", "--setting lazy-flush --nemesis power --claims no-lost-write --duration 15s", results.ExitBroken, []string{`no-lost-write +broken`}},
+	{"galera/assay.yaml", "--claims snapshot-isolation --duration 10s", results.ExitBroken, []string{`snapshot-isolation +broken +Lost update`}},
+	{"galera/assay.yaml", "--nemesis partition,kill", results.ExitHeld, []string{`read-committed +held`, `no-lost-write +held`, `converges +held`}},
+	{"galera/assay.yaml", "--setting lazy-flush --nemesis kill:all --claims no-lost-write,recovers --duration 15s", results.ExitBroken, []string{`no-lost-write +broken`, `recovers +held`}},
 }
 
 func TestSubjectFiles(t *testing.T) {

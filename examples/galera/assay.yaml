@@ -1,7 +1,7 @@
 # A MariaDB Galera cluster of three nodes, all of which accept writes.
 #
 #   assay run -f assay.yaml --claims snapshot-isolation
-#   assay run -f assay.yaml --setting lazy-flush --nemesis kill:all
+#   assay run -f assay.yaml --setting lazy-flush --nemesis kill:all --claims no-lost-write
 name: galera
 driver:
   mysql: {isolation: repeatable-read, writes: own}
@@ -22,6 +22,7 @@ roles:
     # Only the first node creates a database. The others receive a copy when they join.
     init: "{{if eq index 0}}mariadb-install-db --defaults-file=/etc/node.cnf --cross-bootstrap --skip-test-db --wsrep-on=OFF{{end}}"
     command: /start
+    # Other ways to start a node: the first start, and two for the action below.
     variants:
       first: {args: "{{if eq index 0}}bootstrap{{end}}"}
       bootstrap: {args: bootstrap}
@@ -67,6 +68,7 @@ roles:
 actions:
   bootstrap:
     doc: start a new cluster from the node that has the most transactions
+    # Runs by itself after a fault that stopped every node. Starting from any other node would lose commits.
     after-outage: true
     do:
       - {stop: true, on: all}
@@ -79,6 +81,7 @@ actions:
 
 survives: minority
 
+# Each setting overrides the keys above, and lists the claims that must hold. The last is the default.
 settings:
   lazy-flush:
     vars: {flush: "0"}
@@ -86,7 +89,7 @@ settings:
     recover-within: 30s
     claimed: no-lost-write
     promises:
-      - read-uncommitted
+      - {claim: read-committed, except: [kill, power]}
       - {claim: no-lost-write, except: [kill, power], because: a commit is acknowledged before any node has written it}
       - converges
       - recovers

@@ -1,6 +1,7 @@
 # One PostgreSQL server at three isolation levels, and with asynchronous commits.
 #
 #   assay run -f assay.yaml --setting serializable --nemesis partition,power
+#   assay run -f assay.yaml --setting read-committed --claims snapshot-isolation
 driver:
   postgres: {isolation: serializable}
 
