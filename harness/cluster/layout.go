@@ -49,6 +49,10 @@ func (s *Spec) layout(size int) (driver.Cluster, error) {
 				return nil, fmt.Errorf("the system needs at least %d nodes for its roles, not %d", size-count+1, size)
 			}
 		}
+		aliases := r.Container.Aliases
+		if r.Container.Hostname != "" {
+			aliases = append([]string{r.Container.Hostname}, aliases...)
+		}
 		for index := range count {
 			name := r.Name
 			if r.count() > 1 || r.Scales {
@@ -57,7 +61,7 @@ func (s *Spec) layout(size int) (driver.Cluster, error) {
 			if other := nodes.Find(name); other >= 0 {
 				return nil, fmt.Errorf("nodes of the roles %s and %s are both named %s: rename one role", nodes[other].Role, r.Name, name)
 			}
-			nodes = append(nodes, driver.Node{Name: name, Role: r.Name, Serves: !r.NoClients, IP: standIn(len(nodes))})
+			nodes = append(nodes, driver.Node{Name: name, Role: r.Name, Serves: !r.NoClients, IP: standIn(len(nodes)), Aliases: aliases})
 		}
 	}
 	if len(nodes) != size {

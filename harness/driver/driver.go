@@ -9,6 +9,7 @@ package driver
 import (
 	"context"
 	"net/netip"
+	"slices"
 
 	"github.com/assay-chaos/assay/harness"
 )
@@ -83,6 +84,8 @@ type Node struct {
 	Role string
 	// Serves reports whether the node's role serves clients.
 	Serves bool
+	// Aliases are further names of the node, which it may share with others.
+	Aliases []string
 }
 
 // Serving returns the numbers of the nodes that serve clients.
@@ -94,8 +97,12 @@ func (c Cluster) InRole(role string) []int {
 }
 
 // Find returns the node that has a host name or IP address, as another node reported it, or -1.
+// An alias counts only if no other node has it.
 func (c Cluster) Find(host string) int {
 	if found := c.where(func(n Node) bool { return n.Name == host || n.IP.String() == host }); found != nil {
+		return found[0]
+	}
+	if found := c.where(func(n Node) bool { return slices.Contains(n.Aliases, host) }); len(found) == 1 {
 		return found[0]
 	}
 	return -1
