@@ -78,7 +78,7 @@ type reader struct {
 }
 
 // obsoleteVersion is removed before the library sees it, which would print a warning.
-var obsoleteVersion = regexp.MustCompile(`(?m)^\x{feff}?version:[ \t]*["']?[0-9.]+["']?[ \t]*\r?$`)
+var obsoleteVersion = regexp.MustCompile(`(?m)^\x{feff}?version:[ \t]*["']?[0-9.]+["']?[ \t]*(#[^\r\n]*)?(\r|$)`)
 
 func (r *reader) load(ctx context.Context, path string, only, omit []string) error {
 	path, err := filepath.Abs(path)
