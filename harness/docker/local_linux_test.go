@@ -3,7 +3,6 @@
 package docker_test
 
 import (
-	"context"
 	"fmt"
 	"net"
 	"net/url"
