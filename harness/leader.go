@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Led is a System with a leader or primary that faults can target.
@@ -61,7 +63,7 @@ func (e Episode) Candidates() []Fault {
 }
 
 const (
-	leaderAsk      = 500 * time.Millisecond // bounds one question to one node
+	leaderAsk      = 500 * time.Millisecond // bounds a question to the nodes; it doubles while most do not answer in time
 	leaderPoll     = 50 * time.Millisecond
 	leaderPatience = 10 * time.Second // for an election to end, unless Test.RecoverWithin is longer
 )
@@ -119,8 +121,12 @@ func (r *run) elect(ctx context.Context, a *Aim) *election {
 	if err := a.Check(r.world.System()); err != nil {
 		return &election{err: err}
 	}
+	limit := leaderAsk
 	for end := r.now() + int64(max(leaderPatience, r.test.RecoverWithin)); ; {
-		leader, err := r.find(ctx, a)
+		leader, err := r.find(ctx, a, limit)
+		if errors.Is(err, errFewAnswers) {
+			limit = min(2*limit, leaderPatience)
+		}
 		if err == nil || r.now() >= end || r.world.Sleep(ctx, leaderPoll) != nil {
 			return &election{leader, err}
 		}
@@ -130,7 +136,7 @@ func (r *run) elect(ctx context.Context, a *Aim) *election {
 func (a *Aim) covers(node int) bool { return node < len(a.Faults) && a.Faults[node] != nil }
 
 // find looks once for the node that an aim selects.
-func (r *run) find(ctx context.Context, a *Aim) (int, error) {
+func (r *run) find(ctx context.Context, a *Aim, limit time.Duration) (int, error) {
 	var nodes []int
 	for n := range a.Faults {
 		if a.covers(n) {
@@ -138,11 +144,11 @@ func (r *run) find(ctx context.Context, a *Aim) (int, error) {
 		}
 	}
 	if a.State == "" {
-		return pollLeader(ctx, r.world, r.world.System().(Led), len(a.Faults), nodes)
+		return pollLeader(ctx, r.world, r.world.System().(Led), len(a.Faults), nodes, limit)
 	}
-	found, err := r.inState(ctx, a.State, nodes)
+	found, err := r.inState(ctx, a.State, nodes, limit)
 	if len(found) == 0 {
-		return 0, errors.Join(errors.New("no node was in that state"), err)
+		return 0, because(errors.New("no node was in that state"), err)
 	}
 	return found[a.Choice%uint32(len(found))], nil
 }
@@ -150,8 +156,8 @@ func (r *run) find(ctx context.Context, a *Aim) (int, error) {
 // pollLeader asks those of the first size nodes that are members and run.
 // The leader must name itself, and most of those that answer must agree: one that was deposed
 // may not know it yet.
-func pollLeader(ctx context.Context, w World, system Led, size int, members []int) (int, error) {
-	ctx, cancel := w.Timeout(ctx, leaderAsk)
+func pollLeader(ctx context.Context, w World, system Led, size int, members []int, limit time.Duration) (int, error) {
+	ctx, cancel := w.Timeout(ctx, limit)
 	defer cancel()
 	says := make([]*int, size)
 	err := w.All(ctx, len(says), func(ctx context.Context, n int) error {
@@ -181,5 +187,19 @@ func pollLeader(ctx context.Context, w World, system Led, size int, members []in
 			return n, nil
 		}
 	}
-	return 0, errors.Join(errors.New("the nodes agreed on none"), err)
+	if ctx.Err() != nil && 2*answers < len(members) {
+		return 0, because(fmt.Errorf("%w within %s", errFewAnswers, textfmt.Span(limit)), err)
+	}
+	return 0, because(errors.New("the nodes agreed on none"), err)
+}
+
+// errFewAnswers means that a slow system, or a slow world, needs more time to name its leader.
+var errFewAnswers = errors.New("most nodes did not name a leader")
+
+// because adds a cause to an error, if there is one.
+func because(err, cause error) error {
+	if cause == nil {
+		return err
+	}
+	return fmt.Errorf("%w: %w", err, cause)
 }

@@ -30,7 +30,7 @@ func declaredStates(s System) []string {
 const stateAsk = 3 * time.Second
 
 // inState returns those of the nodes that run and are in a state, and the errors of the others.
-func (r *run) inState(ctx context.Context, state string, nodes []int) (found []int, err error) {
+func (r *run) inState(ctx context.Context, state string, nodes []int, limit time.Duration) (found []int, err error) {
 	w, system := r.world, r.world.System()
 	var ask func(ctx context.Context, node int) (bool, error)
 	if slices.Contains(declaredStates(system), state) {
@@ -39,13 +39,13 @@ func (r *run) inState(ctx context.Context, state string, nodes []int) (found []i
 		}
 	} else {
 		members := r.roster.members()
-		leader, err := pollLeader(ctx, w, system.(Led), members[len(members)-1]+1, members)
+		leader, err := pollLeader(ctx, w, system.(Led), members[len(members)-1]+1, members, limit)
 		if err != nil {
 			return nil, err
 		}
 		ask = func(_ context.Context, node int) (bool, error) { return node != leader, nil }
 	}
-	ctx, cancel := w.Timeout(ctx, stateAsk)
+	ctx, cancel := w.Timeout(ctx, max(stateAsk, limit))
 	defer cancel()
 	matches := make([]bool, len(nodes))
 	err = w.All(ctx, len(nodes), func(ctx context.Context, i int) error {

@@ -67,6 +67,22 @@ func TestLeaderIsFoundWhenTheFaultStrikes(t *testing.T) {
 	require.Equal(t, out.Hash, executed(t, stored).Hash)
 }
 
+// slowlyLed takes two seconds to name its leader.
+type slowlyLed struct{ sim.System }
+
+func (slowlyLed) Leader(ctx context.Context, w harness.World, _ int) (int, error) {
+	return 1, w.Sleep(ctx, 2*time.Second)
+}
+
+func TestALeaderThatIsNamedSlowlyIsFound(t *testing.T) {
+	s := ledSpec(t, "abd", "kill:leader@1x", nil)
+	set := &s.Subject.Settings[0]
+	set.System, s.During = slowlyLed{set.System.(led).System}, 20*time.Second
+	faults := executed(t, s).Run.History.Faults
+	require.Len(t, faults, 1)
+	require.Equal(t, []int{1}, faults[0].Nodes)
+}
+
 func TestWithoutALeaderNothingWasTested(t *testing.T) {
 	out := executed(t, ledSpec(t, "abd", "kill:leader@1x", func(_ time.Duration, node int) int { return node }))
 	require.Equal(t, checkers.Unknown, out.Verdict)
