@@ -74,7 +74,7 @@ func TestRequestsOnTheWire(t *testing.T) {
 
 func TestViolationIsIndefiniteAndEndsTheProcess(t *testing.T) {
 	for behavior, text := range map[string]string{
-		"crash":            "ended (exit status 3) without answering put",
+		"crash":            "ended (exit status 3) without answering put: working on put\n",
 		"garbage":          `answered put with "connected!": it is not JSON`,
 		"huge":             "a line of more than 16 MiB",
 		"other id":         `want the "id" of the request, 3`,
@@ -148,7 +148,7 @@ func TestSlowStartOutlastsTheOpenThatBeganIt(t *testing.T) {
 
 func TestClientThatCannotWorkIsAPermanentError(t *testing.T) {
 	for text, s := range map[string]script{
-		"without answering hello; its standard error ends with:\nworking on hello": {"hello": "crash"},
+		"without answering hello; its standard error ends with: working on hello": {"hello": "crash"},
 		`want "protocol": 1`:     {"hello": `"protocol": 2`},
 		"hello: no licence":      {"hello": `"status": "fail", "error": "no licence"`},
 		"without answering open": {"open": "crash"},
@@ -163,7 +163,9 @@ func TestClientThatCannotWorkIsAPermanentError(t *testing.T) {
 
 	d, _ := fake(t, script{"hello": "gate"})
 	d.StartTimeout = time.Millisecond
-	assert.ErrorIs(t, d.Ready(t.Context(), cluster, 0), errors.ErrUnsupported)
+	silent := d.Ready(t.Context(), cluster, 0)
+	assert.ErrorIs(t, silent, errors.ErrUnsupported)
+	assert.True(t, silent == d.Setup(t.Context(), cluster), "the start timeout is not waited for again")
 
 	d.Command = []string{"./missing"}
 	_, err := d.Open(t.Context(), cluster, 0)

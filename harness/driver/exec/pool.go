@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // idleFor is how long a pool keeps a process that no client uses.
@@ -23,6 +23,9 @@ var pools sync.Map
 // the pool, and a later attempt finds it finished.
 type pool struct {
 	answered sync.Map // the requests to which some process has sent a valid reply
+	// silent is the permanent error of a program that never answered hello. It is kept for idleFor,
+	// because finding it takes the whole start timeout.
+	silent atomic.Pointer[error]
 
 	mu     sync.Mutex
 	spares []*spare
@@ -99,6 +102,9 @@ func (p *pool) take(fits func(*spare) bool) *spare {
 func (d Driver) acquire(ctx context.Context, addr string) (*process, error) {
 	pool := d.pool()
 	for {
+		if err := pool.silent.Load(); err != nil {
+			return nil, *err
+		}
 		s := pool.take((*spare).prepared)
 		if s == nil { // a process that hangs at a different node must not delay this client
 			s = pool.take(func(s *spare) bool { return s.addr == "" || s.addr == addr })
@@ -133,16 +139,23 @@ func (d Driver) hello(p *process) error {
 	ctx, cancel := context.WithTimeout(context.Background(), d.startTimeout())
 	defer cancel()
 	r, err := p.call(ctx, request{Op: "hello", Protocol: protocolVersion})
-	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("with the driver's start-timeout of %s: %w", textfmt.Span(d.startTimeout()), err)
-	} else if err == nil {
+	if err == nil {
 		err = r.err("hello")
 	}
-	if err != nil {
-		return d.pool().permanentIfNew("hello", err)
+	pool := d.pool()
+	switch {
+	case err == nil:
+		pool.answered.Store("hello", true)
+		return nil
+	case !errors.Is(err, context.DeadlineExceeded):
+		return pool.permanentIfNew("hello", err)
 	}
-	d.pool().answered.Store("hello", true)
-	return nil
+	err = pool.permanentIfNew("hello", fmt.Errorf("the driver's start-timeout has expired: %w", err))
+	if errors.Is(err, errors.ErrUnsupported) {
+		pool.silent.Store(&err)
+		time.AfterFunc(idleFor, func() { pool.silent.CompareAndSwap(&err, nil) })
+	}
+	return err
 }
 
 // release closes the connection of a process in the background, and keeps the process. If opening is not

@@ -197,10 +197,15 @@ func (p *process) whyEnded(op string) error {
 func (p *process) abort(what error) error {
 	p.kill()
 	p.awaitExit() // for the rest of the standard error
-	if text := p.stderr.String(); text != "" {
-		return fmt.Errorf("the client %s %w; its standard error ends with:\n%s", p.name, what, text)
+	text := p.stderr.String()
+	switch i := strings.LastIndexByte(text, '\n'); {
+	case text == "":
+		return fmt.Errorf("the client %s %w", p.name, what)
+	case i < 0:
+		return fmt.Errorf("the client %s %w; its standard error ends with: %s", p.name, what, text)
+	default: // a history keeps only the beginning of an error, and the last line often has the cause
+		return fmt.Errorf("the client %s %w: %s\nIts standard error ends with:\n%s", p.name, what, textfmt.Clip(text[i+1:], 200), text)
 	}
-	return fmt.Errorf("the client %s %w", p.name, what)
 }
 
 // tail keeps the end of what is written to it.
