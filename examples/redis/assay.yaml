@@ -56,11 +56,10 @@ actions:
       - {query: SENTINEL FAILOVER mymaster, wait: true}
       - {query: SENTINEL MASTER mymaster, expect: 'flags\nmaster\n', wait: true}
 
-promises:
-  - recovers
-  - converges
-  # Redis does not promise this across a failover. It is listed so that the loss fails the run.
-  - {claim: no-lost-write, because: every write is synced before it is acknowledged}
+promises: [recovers, converges]
+# Checked although Redis does not promise it across a failover.
+says: with appendfsync always, an acknowledged write is safe
+claimed: no-lost-write
 
 # Each setting overrides the keys above. The last is the default.
 settings:
