@@ -23,6 +23,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker/images"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/packaging/sources"
 	"github.com/assay-chaos/assay/results/subjectfile/internal/format"
 )
 
@@ -86,6 +87,8 @@ func (a *assembler) software(image *format.Image, code *format.Go) (s cluster.So
 			s.Program.Package, s.Program.Dir = ".", code.Package
 		} else if isRelative(code.Package) {
 			s.Program.Package, s.Program.Dir = ".", filepath.Join(s.Program.Dir, code.Package)
+		} else if code.Dir == "" && strings.HasPrefix(code.Package, sources.Module+"/") {
+			s.Program.Dir = "" // outside a module, it is built from the running program's sources
 		}
 		local = append(local, &s.Program.Dir)
 	}
