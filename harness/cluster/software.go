@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/docker"
@@ -31,6 +32,9 @@ func (s *Software) validate() error {
 
 // String describes the software for a report.
 func (s *Software) String() string {
+	if s.Program.Package == "." && s.Program.Dir != "" {
+		return "Go package in " + filepath.Base(s.Program.Dir)
+	}
 	if s.isGo() {
 		return "Go package " + s.Program.Package
 	}
