@@ -25,6 +25,9 @@ import "github.com/assay-chaos/assay/results/subject"
 //	Deletes    bool                // its clients can delete keys
 //	Variations []subject.Variation // optional changes to a setting
 //	Grid       string              // the setting on which a matrix compares all R and W
+//	Files      map[string][]byte   // copied into every run directory
+//	File, Path string              // its subject file, among Files and as the user named it
+//	Secrets    []string            // removed from everything that is saved or printed
 //
 // See [subject.Subject] for details.
 type Subject = subject.Subject

@@ -189,12 +189,12 @@ func (c *checker) check(page, text string) (problems []string) {
 			report(m, c.program(filepath.Join(dir, args[1]), args[2:]))
 		}
 	}
-	// A flag without a command belongs to assay if it has two dashes, and otherwise to a test that the
-	// page runs. Running text also names the flags of other tools, except in the examples.
+	// A flag without a command belongs to assay if it has two dashes or is -f, and otherwise to a test
+	// that the page runs. Running text also names the flags of other tools, except in the examples.
 	for _, m := range all {
 		switch {
 		case !flagWord.MatchString(m.words[0]):
-		case strings.HasPrefix(m.words[0], "--") && m.listed:
+		case strings.HasPrefix(m.words[0], "--") && m.listed, m.words[0] == "-f":
 			report(m, unknownFlags(m.words, gather(c.complete(""), func(command string) []string { return c.assayFlags(command) }), "assay"))
 		case !strings.HasPrefix(m.words[0], "--") && (m.listed || home != ".."):
 			report(m, unknownFlags(m.words, append(gather(tested, c.sources.testFlags), goTestFlags...), "go test"))

@@ -7,9 +7,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/testutil/testsize"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -50,8 +52,12 @@ func TestSubjectFiles(t *testing.T) {
 	binary := filepath.Join(t.TempDir(), "assay")
 	out, err := exec.Command("go", "build", "-o", binary, "../cmd/assay").CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	for _, world := range []string{"local", "docker"} {
-		for _, known := range knownResults {
+	day := int(time.Now().Unix() / 86400)
+	for w, world := range []string{"local", "docker"} {
+		for i, known := range knownResults {
+			if (day+w+i)%2 != 0 && !testsize.Full() {
+				continue // each result alternates between the worlds from day to day
+			}
 			t.Run(world+"/"+strings.ReplaceAll(known.file, "/", "-")+" "+known.flags, func(t *testing.T) {
 				t.Parallel() // a run mostly waits
 				file, err := filepath.Abs(known.file)

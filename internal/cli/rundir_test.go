@@ -30,7 +30,7 @@ func TestCheckOfARun(t *testing.T) {
 		require.Len(t, found, 1, args)
 		run, err := results.Load(found[0])
 		require.NoError(t, err)
-		k := check{subjects: p.Subjects, claims: []checkers.Claim{checkers.Linearizable}}
+		k := check{program: p, claims: []checkers.Claim{checkers.Linearizable}}
 		again, err := k.file(found[0])
 		require.NoError(t, err)
 		require.Equal(t, answers(run.Verdicts), answers(again.Verdicts), args)
@@ -52,7 +52,7 @@ func TestCheckOfAMixedRun(t *testing.T) {
 	}
 	const run, other = "runs/sim-abd-none-1", "runs/sim-abd-none-2"
 	for file, says := range map[string]string{"replicas.json": "", "account.json": "", "history.assay": "is not the history that was checked"} {
-		k := check{subjects: p.Subjects, claims: []checkers.Claim{checkers.Linearizable}}
+		k := check{program: p, claims: []checkers.Claim{checkers.Linearizable}}
 		whole, err := os.ReadFile(filepath.Join(run, file))
 		require.NoError(t, err)
 		foreign, err := os.ReadFile(filepath.Join(other, file))

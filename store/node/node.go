@@ -145,7 +145,7 @@ func (n *Node) ClientAddr() net.Addr { return n.clientListener.Addr() }
 // Serve answers peers and clients till ctx is done or a listener fails, then
 // shuts the node down. It is called once.
 func (n *Node) Serve(ctx context.Context) error {
-	n.log.Info("node serving",
+	n.log.Info("node serves",
 		"cluster", n.cfg.Cluster, "boot", n.boot, "settings", n.cfg.settings(), "fsync", n.cfg.Fsync, "tls", n.cfg.TLS.Enabled(),
 		"peers", n.PeerAddr().String(), "clients", n.ClientAddr().String(), "data", n.cfg.Dir)
 

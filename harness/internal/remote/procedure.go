@@ -48,6 +48,9 @@ func (s *System) procedure(ctx context.Context, w harness.World, m *request) (st
 		if a == nil {
 			return "", err
 		}
+		if a.Start != nil {
+			a.Control = &control{Do: start, Node: *a.Start}
+		}
 		if err != nil || a.Control == nil {
 			return a.Text, err
 		}

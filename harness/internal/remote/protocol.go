@@ -84,7 +84,7 @@ const (
 	reconfigure verb = "reconfigure"
 	setup       verb = "setup"
 	act         verb = "act"
-	controlled  verb = "controlled" // the result of the answer's Control
+	controlled  verb = "started" // the result of the answer's Control
 )
 
 // request asks for one thing. Which fields it has depends on Do.
@@ -133,6 +133,8 @@ type answer struct {
 
 	// Control is what the world has to do before the procedure continues.
 	Control *control `json:"control,omitempty"`
+	// Start is how a clients' program of an earlier release asks for a node to be started.
+	Start *int `json:"start,omitempty"`
 }
 
 // abilities are what a client is beside a [harness.Client].

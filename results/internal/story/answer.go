@@ -77,7 +77,7 @@ func claimsInShort(test *rundir.Test, v *rundir.Verdicts) string {
 	all := textfmt.Plural(len(deciding(v)), "claim")
 	switch {
 	case v.Verdict == checkers.Held:
-		return "all of " + all + besides(test, v)
+		return "all " + all + besides(test, v)
 	case v.Interrupted() && v.Verdict == checkers.Unknown:
 		return "none of " + all + " was broken before the interruption"
 	}

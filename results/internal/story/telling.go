@@ -285,7 +285,7 @@ func endStates(run *rundir.Run, key int32) string {
 	if run.Replicas == nil || run.History == nil {
 		return ""
 	}
-	if run.Replicas.States == nil {
+	if len(run.Replicas.States) == 0 {
 		return endReads(run, key)
 	}
 	var parts []string
