@@ -78,9 +78,9 @@ func (img Image) check() error {
 	case img.Ref != "" && len(img.Files) > 0:
 		return errors.New("both Ref and Files are set: set only one of them")
 	case img.Ref != "" && configured:
-		return errors.New("Cmd, Env, User, WorkDir and StopSignal apply only to Files: to override those of Ref, use the Container")
+		return errors.New("the fields Cmd, Env, User, WorkDir and StopSignal apply only to Files: to override those of Ref, use the Container")
 	case img.Ref == "" && img.Platform != "":
-		return errors.New("Platform is set without Ref: an image built from Files always has the engine's platform")
+		return errors.New("the field Platform is set without Ref: an image built from Files always has the engine's platform")
 	case img.Ref == "" && len(img.Files) == 0:
 		return errors.New("neither Ref nor Files is set")
 	case img.WorkDir != "" && !path.IsAbs(img.WorkDir):

@@ -24,17 +24,17 @@ func ValidateCluster(nodes []Container, initial int) error {
 		}
 		errs := []error{c.Validate()}
 		if len(c.Init) > 0 && c.DataDir == "" {
-			errs = append(errs, errors.New("Init is set without DataDir, so all that it writes would be discarded: set DataDir"))
+			errs = append(errs, errors.New("the field Init is set without DataDir, so all that it writes would be discarded: set DataDir"))
 		}
 		name := strings.ToLower(c.Hostname)
 		if owner, used := owners[name]; used && owner != i {
-			errs = append(errs, fmt.Errorf("Hostname %q is already a name of node %d", c.Hostname, owner))
+			errs = append(errs, fmt.Errorf("the Hostname %q is already a name of node %d", c.Hostname, owner))
 		} else if name != "" {
 			owners[name] = i
 		}
 		for _, other := range c.After {
 			if other < 0 || other >= initial {
-				errs = append(errs, fmt.Errorf("After lists node %d: use the initial nodes, 0 to %d", other, initial-1))
+				errs = append(errs, fmt.Errorf("the field After lists node %d: use the initial nodes, 0 to %d", other, initial-1))
 			}
 		}
 		if err := errors.Join(errs...); err != nil {

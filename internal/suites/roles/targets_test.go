@@ -31,7 +31,7 @@ func (stateful) InState(_ context.Context, w harness.World, node int, state stri
 func requireReplays(t *testing.T, of *subject.Subject, out *trial.Outcome) {
 	t.Helper()
 	record := out.Record()
-	_, err := nemesis.Parse(record.Nemesis)
+	_, err := nemesis.Parse(record.Plan.Nemesis)
 	require.NoError(t, err)
 	s, err := experiment.FromRecord(record, []*subject.Subject{of})
 	require.NoError(t, err)
