@@ -18,8 +18,8 @@ func TestValidateCluster(t *testing.T) {
 		want  string
 	}{
 		{[4]Container{{Hostname: "n0", After: []int{1, 2}}, {Hostname: "db_1.a-b", After: []int{2}}, {Ulimits: map[string]Ulimit{"memlock": {1, -1}}}, {After: []int{0}}}, ""},
-		{[4]Container{{After: []int{-1}}}, "Container(0): After lists node -1"},
-		{[4]Container{{}, {After: []int{3}}}, "Container(1): After lists node 3: use the initial nodes, 0 to 2"},
+		{[4]Container{{After: []int{-1}}}, "Container(0): the field After lists node -1"},
+		{[4]Container{{}, {After: []int{3}}}, "Container(1): the field After lists node 3: use the initial nodes, 0 to 2"},
 		{[4]Container{{After: []int{0}}}, "cycle: node 0 after node 0"},
 		{[4]Container{{After: []int{1}}, {After: []int{2}}, {After: []int{1}}}, "cycle: node 1 after node 2 after node 1"},
 		{[4]Container{{Hostname: "n3"}}, `"n3" is already a name of node 3`},
