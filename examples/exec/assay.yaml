@@ -19,7 +19,7 @@ roles:
     #   image: redis:7
     image: {programs: [redis-server]}
     command: redis-server --dir /data --protected-mode no --appendonly yes --appendfsync {{fsync}}
-    ports: [6379] # the client is told how to reach the first
+    ports: [6379] # the client receives the address of the first
     data: /data # survives restarts; a power fault discards what was not synced
 
 workload: cas-register

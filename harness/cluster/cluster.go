@@ -2,7 +2,8 @@
 // is started, the driver that its clients use, and what its operators do.
 //
 // The system runs in the docker and local worlds, and also in the program world if every role is a
-// Go program and the driver is http or redis. A subject file is the same description in YAML; see package results/subjectfile.
+// Go program and the driver is http or redis. A subject file is the same description in YAML; see
+// package results/subjectfile.
 package cluster
 
 import (
@@ -55,8 +56,8 @@ type Role struct {
 	// give the Container a variant named [harness.Upgraded].
 	Upgrade *Software
 
-	// Container says how to run each node. Its Image, After and default Hostname are filled in. Without Ports,
-	// it gets the driver's default port.
+	// Container says how to run each node. Its Image, After and default Hostname are filled in.
+	// Without Ports, it gets the driver's default port.
 	Container docker.Container
 	// Configure, if not nil, adapts a copy of Container to one node. It must be deterministic, and may
 	// replace the slices and maps but not modify them.

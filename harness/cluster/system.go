@@ -109,14 +109,10 @@ func (s *system) Act(ctx context.Context, w harness.World, name string, node int
 	}
 	var names []string
 	for _, a := range s.spec.Actions {
-		if names = append(names, a.Name); a.Name != name {
-			continue
+		if a.Name == name {
+			return a.Do(ctx, t)
 		}
-		evidence, err := a.Do(ctx, t)
-		if evidence == "" && err == nil {
-			evidence = "it completed without output"
-		}
-		return evidence, err
+		names = append(names, a.Name)
 	}
 	return "", textfmt.Unknown("action", name, names)
 }

@@ -43,10 +43,8 @@
 //
 // Each node's /etc/hosts lists localhost, every node including spares, and the clients' address as
 // clients.invalid. The name server of a node with a Hostname is its own loopback address, so no
-// other lookup leaves the run.
-//
-// Such a lookup fails immediately in the local world, and after a second on Docker 20.10. Use
-// addresses for services outside the run.
+// other lookup leaves the run: it fails immediately in the local world, and after a second on Docker
+// 20.10. Such a node reaches outside services by their addresses.
 //
 // [World.RunCommand] uses the engine's exec call. In the local world, the command joins the
 // namespaces and control groups of the node's main process. pause:sigstop does not stop a command.

@@ -33,7 +33,7 @@ type Driver struct {
 	// Env is added to the client's environment.
 	Env map[string]string `yaml:"env"`
 	// SecretEnv is like env, for values that must not be saved.
-	SecretEnv map[string]string `yaml:"secret-env" secret:"true"`
+	SecretEnv map[string]string `yaml:"secret-env"`
 	// StartTimeout is how long a new process may take to answer hello, and to answer open. The default
 	// is 20s.
 	StartTimeout time.Duration `yaml:"start-timeout"`

@@ -60,7 +60,7 @@ type Driver struct {
 	// Headers are sent with every request. Content-Type is application/json by default.
 	Headers map[string]string `yaml:"headers"`
 	// SecretHeaders are headers whose values must not be saved, such as Authorization.
-	SecretHeaders map[string]string `yaml:"secret-headers" secret:"true"`
+	SecretHeaders map[string]string `yaml:"secret-headers"`
 
 	// ReadyRequest is a request, or a path to GET, that succeeds when a node is ready. The default is a read.
 	ReadyRequest string `yaml:"ready"`

@@ -22,7 +22,7 @@ type Driver struct {
 	// User is the user name. The default is root.
 	User string `yaml:"user"`
 	// Password is the user's password. The default is none.
-	Password string `yaml:"password" secret:"true"`
+	Password string `yaml:"password"`
 	// Database is created if it does not exist. The default is assay.
 	Database string `yaml:"database"`
 	// Params are connection parameters of go-sql-driver/mysql, such as tls, and the certificate files

@@ -24,7 +24,7 @@ type Driver struct {
 	// User is the user name. The default is postgres.
 	User string `yaml:"user"`
 	// Password is the user's password. The default is none.
-	Password string `yaml:"password" secret:"true"`
+	Password string `yaml:"password"`
 	// Database is created if it does not exist. The default is postgres.
 	Database string `yaml:"database"`
 	// Params are libpq connection parameters, such as sslmode (by default disable) and sslrootcert.

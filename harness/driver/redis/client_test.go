@@ -121,12 +121,7 @@ func TestContextEndsACommand(t *testing.T) {
 	f := newFake(t, script{"SET": silent})
 	c := open(t, Driver{}, clusterOf(1, f), 0)
 	ctx, cancel := context.WithCancel(t.Context())
-	go func() {
-		for f.commands() == nil {
-			time.Sleep(time.Millisecond)
-		}
-		cancel()
-	}()
+	f.onCommand(cancel)
 	err := c.Put(ctx, "k", "1")
 	assert.ErrorIs(t, err, context.Canceled)
 	assert.Equal(t, "unknown", outcome(err))

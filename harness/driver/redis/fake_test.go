@@ -29,9 +29,10 @@ type script map[string]string
 type fake struct {
 	addr string
 
-	mu     sync.Mutex
-	script script
-	got    []string
+	mu       sync.Mutex
+	script   script
+	got      []string
+	received func()
 }
 
 func newFake(t *testing.T, s script) *fake {
@@ -70,6 +71,9 @@ func (f *fake) answer(words []string) string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.got = append(f.got, strings.Replace(strings.Join(words, " "), swapScript, "swap", 1))
+	if f.received != nil {
+		f.received()
+	}
 	for n := len(words); n > 0; n-- {
 		if reply, ok := f.script[strings.Join(words[:n], " ")]; ok {
 			return reply
@@ -82,6 +86,13 @@ func (f *fake) set(command, reply string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.script[command] = reply
+}
+
+// onCommand has the server call received when a command arrives, before it replies.
+func (f *fake) onCommand(received func()) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.received = received
 }
 
 // commands returns what the server has received since the last call.

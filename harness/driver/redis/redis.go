@@ -36,7 +36,7 @@ type Driver struct {
 	// User is the ACL user. Empty means the default user.
 	User string `yaml:"user"`
 	// Password is sent with AUTH. Empty means no authentication.
-	Password string `yaml:"password" secret:"true"`
+	Password string `yaml:"password"`
 }
 
 // Sentinel holds the options of the topology sentinel.
@@ -46,7 +46,7 @@ type Sentinel struct {
 	// Master is the name under which the sentinels monitor the primary. The default is mymaster.
 	Master string `yaml:"master"`
 	// Password is the sentinels' own password, if they have one.
-	Password string `yaml:"password" secret:"true"`
+	Password string `yaml:"password"`
 }
 
 // Wait holds the arguments of WAIT.

@@ -51,8 +51,8 @@ func serve() error {
 			answer(w, told, err)
 			return
 		}
-		if told, ok := describe(r.PathValue("key")); ok {
-			answer(w, []byte(told), nil)
+		if text, ok := describe(r.PathValue("key")); ok {
+			answer(w, []byte(text), nil)
 			return
 		}
 		value, err := os.ReadFile(file(r.PathValue("key")))

@@ -89,8 +89,10 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 	if subjectName == driverName {
 		spec.Name = ""
 	}
-	if spec.Clients, spec.ClientsEnv, err = a.clients(subjectName, name); err != nil {
-		return Result{}, err
+	if info.Simulated {
+		if spec.Clients, spec.ClientsEnv, err = a.clients(subjectName, name); err != nil {
+			return Result{}, err
+		}
 	}
 	set := subject.Setting{
 		Name: name, Says: system.Says, Source: system.Source, Nodes: spec.Nodes(), Workload: cmp.Or(system.Workload, info.Workloads[0]),

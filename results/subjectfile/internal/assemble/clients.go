@@ -66,10 +66,6 @@ func ClientsSubject() (*subject.Subject, error) {
 	if !ok {
 		return nil, errors.New("this program runs the clients of a subject file in the program world; assay run -f starts it")
 	}
-	return clientsSubject(text)
-}
-
-func clientsSubject(text string) (*subject.Subject, error) {
 	var view clientsView
 	if err := json.Unmarshal([]byte(text), &view); err != nil {
 		return nil, fmt.Errorf("reading %s: %w", clientsEnv, err)

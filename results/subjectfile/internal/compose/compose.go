@@ -41,7 +41,7 @@ type Project struct {
 	Secrets []string
 }
 
-// Service is a service as a role. Its Ready runs Health.
+// Service is a service as a role.
 type Service struct {
 	cluster.Role
 	// Health is the command of the health check, or nil.
@@ -213,7 +213,7 @@ type observer struct {
 	r *reader
 }
 
-// Accept is not told which file has the reference, so it tries all that may.
+// Accept does not know which file has the reference, so it tries each that may.
 func (o observer) Accept(path string) bool {
 	for _, from := range slices.Clone(o.r.Files) {
 		file := path

@@ -4,13 +4,11 @@ package compose
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/docker/go-connections/nat"
@@ -20,10 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker/images"
 )
 
-const (
-	healthTimeout = 30 * time.Second // the default of the compose specification
-	maxPorts      = 100              // each may be published
-)
+const maxPorts = 100 // each may be published
 
 func (r *reader) convert(s types.ServiceConfig) Service {
 	r.checkKeys(s.Name, "", s, serviceKeys, "")
@@ -44,17 +39,7 @@ func (r *reader) convert(s types.ServiceConfig) Service {
 	r.resources(s, c)
 	r.volumes(s, c)
 	r.fileObjects(s, c)
-	if out.Health = healthCommand(s.HealthCheck); out.Health != nil {
-		timeout := healthTimeout
-		if s.HealthCheck.Timeout != nil {
-			timeout = cmp.Or(time.Duration(*s.HealthCheck.Timeout), timeout)
-		}
-		out.Ready = func(ctx context.Context, t cluster.Target) (string, error) {
-			ctx, cancel := context.WithTimeout(ctx, timeout)
-			defer cancel()
-			return t.Run(ctx, out.Health...)
-		}
-	}
+	out.Health = healthCommand(s.HealthCheck)
 	return out
 }
 

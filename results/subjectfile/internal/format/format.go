@@ -1,8 +1,8 @@
 // Package format defines the keys of a subject file and decodes them. The comments on the fields
 // are published, as the JSON Schema and as the tables of docs/reference/subject-file.md.
 //
-// Beside the yaml tag, a field may have these tags: enum lists its values, secret marks a password,
-// and short lets a scalar stand for a mapping with only that field.
+// Beside the yaml tag, a field may have these tags: enum lists its values, and short lets a scalar
+// stand for a mapping with only that field.
 package format
 
 import "time"
