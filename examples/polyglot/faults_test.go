@@ -9,6 +9,10 @@ import (
 	"github.com/assay-chaos/assay/results/experiment"
 )
 
+func TestEveryFaultOnRedis(t *testing.T) {
+	faulttest.Every(t, redisSubject, "always", experiment.Docker, faulttest.Members)
+}
+
 func TestEveryFaultOnJava(t *testing.T) {
 	faulttest.Every(t, javaSubject, "write-all", experiment.Docker, faulttest.Members)
 }

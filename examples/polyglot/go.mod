@@ -2,7 +2,10 @@ module github.com/assay-chaos/assay/examples/polyglot
 
 go 1.26.0
 
-require github.com/assay-chaos/assay v0.0.0
+require (
+	github.com/assay-chaos/assay v0.0.0
+	github.com/gomodule/redigo v1.9.3
+)
 
 require (
 	dario.cat/mergo v1.0.2 // indirect

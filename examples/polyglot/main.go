@@ -1,8 +1,24 @@
-// Command polyglot tests a small server on a JVM. Its image is made from the installed JDK, so no
-// registry is needed.
+// Command polyglot tests Redis and a small server on a JVM. Their images are made from installed
+// programs, so no registry is needed.
 package main
 
 import "github.com/assay-chaos/assay"
+
+var redisSubject = &assay.Subject{
+	Name: "redis", Doc: "a primary of Redis with its replicas, and no failover",
+	Settings: []assay.Setting{
+		{
+			Name: "everysec", Says: "you may lose 1 second of data if there is a disaster", Source: persistence, System: Redis{Fsync: "everysec"},
+			Promises: []assay.Promise{{Claim: "recovers", Except: "disk"}},
+		},
+		{
+			Name: "always", Says: "very very slow, very safe", Source: persistence, System: Redis{Fsync: "always"},
+			Promises: []assay.Promise{{Claim: "recovers", Except: "disk"}, {Claim: "no-lost-write", Except: "disk"}},
+		},
+	},
+}
+
+const persistence = "https://redis.io/docs/latest/operate/oss_and_stack/management/persistence/"
 
 var javaSubject = &assay.Subject{
 	Name: "java", Doc: "a key-value server of 50 lines on a JVM",
@@ -12,4 +28,4 @@ var javaSubject = &assay.Subject{
 	}},
 }
 
-func main() { assay.Main(javaSubject) }
+func main() { assay.Main(redisSubject, javaSubject) }
