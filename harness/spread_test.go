@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"github.com/assay-chaos/assay/internal/testutil/property"
 )
 
 func TestSpread(t *testing.T) {
@@ -25,7 +27,7 @@ func TestSpread(t *testing.T) {
 // Everybody has a node that is there, no node has two workers more than another,
 // and nobody moves without need.
 func TestSpreadIsEven(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		places := rapid.SliceOfN(rapid.IntRange(0, 6), 1, 30).Draw(t, "places")
 		nodes := rapid.SliceOfNDistinct(rapid.IntRange(0, 9), 1, 8, rapid.ID).Draw(t, "nodes")
 		slices.Sort(nodes)

@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/testutil/property"
 )
 
 func TestUnionOfCuts(t *testing.T) {
@@ -31,7 +32,7 @@ func TestUnionOfCuts(t *testing.T) {
 
 // TestUnionIsWhatAnyIDCuts compares with the definition, link by link.
 func TestUnionIsWhatAnyIDCuts(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		link := rapid.Custom(func(t *rapid.T) harness.Link {
 			return harness.Link{From: rapid.IntRange(0, 3).Draw(t, "from"), To: rapid.IntRange(0, 3).Draw(t, "to")}
 		})

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/gen/gentest"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/testutil/property"
 )
 
 // composition draws a generator of up to depth levels.
@@ -97,7 +98,7 @@ func (p checked) Update(c gen.Context, d gen.Completion) gen.Generator {
 }
 
 func TestNextIsPure(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		g := composition(t, rapid.IntRange(1, 4).Draw(t, "depth"))
 		config := gentest.Config{
 			Workers: rapid.IntRange(1, 70).Draw(t, "workers"),
@@ -115,7 +116,7 @@ func TestNextIsPure(t *testing.T) {
 		require.Equal(t, first, second, "asking more than once changed what followed")
 		require.Equal(t, err1, err2)
 		if err1 != nil {
-			require.ErrorContains(t, err1, "would wait for ever", "the only thing that may be wrong: a share without workers")
+			require.ErrorContains(t, err1, "would wait forever", "the only thing that may be wrong: a share without workers")
 		}
 	})
 }

@@ -9,11 +9,12 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/assay-chaos/assay/harness/gen"
+	"github.com/assay-chaos/assay/internal/testutil/property"
 )
 
 // A Set behaves as a map does, whatever is done to it.
 func TestSetAgainstMap(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 200).Draw(t, "n")
 		number := rapid.IntRange(0, n-1)
 		s, m := gen.NewSet(n), map[int]bool{}

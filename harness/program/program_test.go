@@ -372,7 +372,7 @@ func TestCrashes(t *testing.T) {
 	want := []struct{ key, how, log string }{
 		{"exit", "exited with status 3", "exiting as told"},
 		{"panic", "exited with status 2", "panic: on purpose"},
-		{"hang", "computes for ever: no host call during 67108864 passes of loops", "main.put"},
+		{"hang", "computes forever: no host call during 67108864 passes of loops", "main.put"},
 	}
 	for node, x := range want {
 		require.Error(t, c.put(node, x.key, "1"))

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/assay-chaos/assay/internal/testutil/property"
 	"github.com/assay-chaos/assay/store/replica"
 )
 
@@ -65,7 +66,7 @@ func records() *rapid.Generator[replica.Record] {
 // What was written is read again, behind anything and under its own name only; and
 // no bit of it turns, and no byte is cut off, without being noticed.
 func TestRecordsAreReadAsWritten(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		want := records().Draw(t, "record")
 		name := rapid.SliceOf(rapid.Byte()).Draw(t, "name")
 		before := rapid.SliceOf(rapid.Byte()).Draw(t, "before")

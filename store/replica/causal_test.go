@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"github.com/assay-chaos/assay/internal/testutil/property"
 )
 
 func causal(n int) Config {
@@ -77,7 +79,7 @@ func drawShelves(t *rapid.T) *shelves {
 // A context includes the dots that have gone into it, and none besides: the dot of
 // a put that nobody has seen is in no other's, so that it is dropped nowhere.
 func TestContextsAreTrue(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		s := drawShelves(t)
 		for _, x := range append(s.held[:], s.away...) {
 			require.NoError(t, x.Validate())
@@ -99,7 +101,7 @@ func madeBy(s *shelves, d Dot) bool {
 }
 
 func TestMergeOfSiblings(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		s := drawShelves(t)
 		merge := func(a, b *Siblings) *Siblings { m, _ := a.merge(b); return m }
 		same := func(a, b *Siblings) { require.Equal(t, a.Record().Stamp, b.Record().Stamp, "%+v\n%+v", a, b) }
@@ -140,7 +142,7 @@ func TestContextIsASet(t *testing.T) {
 		}
 		return c
 	})
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		a, b := draw.Draw(t, "a"), draw.Draw(t, "b")
 		ab := a.union(b)
 		require.NoError(t, ab.Validate())

@@ -11,6 +11,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"github.com/assay-chaos/assay/internal/testutil/property"
 )
 
 func upTo(n int) []NodeID {
@@ -81,7 +83,7 @@ func TestNewRefuses(t *testing.T) {
 // beginnings, and it is the same in whichever order the nodes were given. It is
 // what a plain walk over the sorted virtual nodes gives.
 func TestPrefs(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		nodes := rapid.SliceOfNDistinct(rapid.Map(rapid.Uint32(), func(n uint32) NodeID { return NodeID(n) }), 1, 12, rapid.ID).Draw(t, "nodes")
 		vnodes := rapid.IntRange(1, 20).Draw(t, "vnodes")
 		key := rapid.String().Draw(t, "key")

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/testutil/property"
 )
 
 // genText is a text that every format can hold.
@@ -199,7 +200,7 @@ func sayTxn(h *history.History, say func(history.Value) string, v history.Value)
 }
 
 func TestLoseNothing(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		h := genHistory(t)
 		var b bytes.Buffer
 		require.NoError(t, Export(&b, h, Assay))
@@ -236,7 +237,7 @@ func precedes(ops []history.Op) [][]bool {
 // EDN has no ties, and yet no precedence may come or go, except between
 // operations of one process in one instant, where it is real.
 func TestEDNKeepsPrecedence(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		h := genHistory(t)
 		var b bytes.Buffer
 		require.NoError(t, Export(&b, h, EDN))
@@ -273,7 +274,7 @@ func TestEDNKeepsPrecedence(t *testing.T) {
 
 // Where no two events share an instant, EDN loses nothing of any operation.
 func TestEDNLosesNothingOfOperations(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		h := genHistory(t)
 		order, err := timeline(h)
 		require.NoError(t, err)

@@ -9,11 +9,12 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/internal/testutil/property"
 )
 
 // A journal behaves like a plain slice, also when it is long enough to be compacted.
 func TestQueue(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var j Journal[int]
 		var model []Entry[int]
 		var seq uint64

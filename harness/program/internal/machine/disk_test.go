@@ -13,12 +13,13 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/random"
+	"github.com/assay-chaos/assay/internal/testutil/property"
 )
 
 // A file is what a plain slice of bytes would be. Power that fails leaves it as it was
 // after one of the writes since the last sync, but for sectors of the next one.
 func TestFileContent(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var now int64
 		f, r := &inode{kind: regularFile}, random.Stream(rapid.Uint64().Draw(t, "seed"), forPower, 0, 0)
 		states := [][]byte{nil} // since the last sync

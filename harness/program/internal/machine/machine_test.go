@@ -193,7 +193,7 @@ func TestExits(t *testing.T) {
 	hang := start(t, c.Machine(1), "hang")
 	clock.run(1500 * time.Millisecond)
 	require.Equal(t, -1, (*hang)[0].Status)
-	require.Equal(t, "computes for ever: no host call during 1048576 passes of loops", (*hang)[0].How)
+	require.Equal(t, "computes forever: no host call during 1048576 passes of loops", (*hang)[0].How)
 	require.Contains(t, string((*hang)[0].Log), "main.hang")
 
 	m := c.Machine(0)

@@ -152,7 +152,7 @@ func (x *Executable) run(ctx context.Context, p *process) error {
 	p.fuel.Set(p.c.fuel)
 	_, err = instance.ExportedFunction("_start").Call(ctx)
 	if err != nil && p.fuel.Get() == 0 {
-		return fmt.Errorf("computes for ever: no host call during %d passes of loops\n%w\n%s", p.c.fuel, err, noPreemption)
+		return fmt.Errorf("computes forever: no host call during %d passes of loops\n%w\n%s", p.c.fuel, err, noPreemption)
 	}
 	return err
 }

@@ -21,7 +21,7 @@ func TestWatchdog(t *testing.T) {
 	old.process.fuel.Set(1)
 	clock.run(5 * time.Second)
 	require.Empty(t, *lives)
-	require.Contains(t, (*hangs)[0].How, "computes for ever")
+	require.Contains(t, (*hangs)[0].How, "computes forever")
 	require.Empty(t, (*hangs)[0].DiskError)
 }
 

@@ -6,10 +6,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"github.com/assay-chaos/assay/internal/testutil/property"
 )
 
 func TestNumbers(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		v := rapid.Int64().Draw(t, "v")
 		r := &reader{b: append(appendInt(nil, v), 7)}
 		require.Equal(t, v, r.int())
