@@ -81,6 +81,8 @@ type Config struct {
 	Record *Record
 	// Trace, if not nil, receives the messages of selected operations.
 	Trace *Trace
+	// Cover, if not nil, receives the coverage of the nodes' code.
+	Cover *Cover
 
 	fuel uint64 // see machine.Config
 }

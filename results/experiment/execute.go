@@ -35,6 +35,8 @@ type Options struct {
 	InGoTest bool
 	// Reach requests trial.Outcome.Reached.
 	Reach bool
+	// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
+	Cover *program.Cover
 	// Small marks a shrunk run; see rundir.Test.
 	Small bool
 	// Known is the outcome of an earlier execution of the same simulated run. The claims are then
