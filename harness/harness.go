@@ -146,6 +146,8 @@ type Test struct {
 	// converged within Settle, clients read the divergent keys at every node, and the replicas get a
 	// second Settle period.
 	ReadBack history.F
+	// Forks change the seed during the run, in ascending order of time. The world must be a [Forker].
+	Forks []Fork
 }
 
 // Episode is a scheduled fault.

@@ -116,7 +116,7 @@ func (r *run) genContext(now int64) gen.Context {
 		Time:    now,
 		Idle:    r.idle,
 		Workers: len(r.slots),
-		Seed:    gen.Derive(r.test.Seed, r.invoked),
+		Seed:    gen.Derive(r.test.seedAt(now), r.invoked),
 
 		FaultsPending: r.ready.world != nil && !r.faults.over(),
 	}

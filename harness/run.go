@@ -293,6 +293,7 @@ const startSpacing = time.Millisecond
 func (r *run) begin() {
 	r.start = r.world.Now()
 	r.result.Start = r.start
+	r.scheduleForks()
 	spacing := min(startSpacing, r.test.length()/time.Duration(10*len(r.slots)))
 	for i := range r.slots {
 		r.rest(i, int64(i)*int64(spacing))

@@ -39,6 +39,11 @@ func (t *Test) validate(w World) error {
 		bad(e.At < 0 || e.At >= t.During, "Test.Faults[%d] starts at %v, outside the fault phase of %v", i, e.At, t.During)
 		bad(e.For <= 0, "Test.Faults[%d] lasts %v: it must be positive", i, e.For)
 	}
+	_, forks := w.(Forker)
+	bad(len(t.Forks) > 0 && !forks, "Test.Forks needs a simulated world")
+	if err := CheckForks(t.Forks); err != nil {
+		errs = append(errs, err)
+	}
 	if len(errs) > 0 {
 		return fmt.Errorf("test %q cannot run: %w", t.Name, errors.Join(errs...))
 	}

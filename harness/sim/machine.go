@@ -9,7 +9,6 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/damage"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
 	"github.com/assay-chaos/assay/harness/internal/nodelog"
-	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/skew"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
@@ -53,6 +52,7 @@ type machine struct {
 	spared     int           // see harness.DiskProbe
 	rot        virtual.Timer // the next one
 	alterer    damage.Alterer
+	nodeRand   rand.PCG // the source of rand
 	bootRand   rand.PCG
 	toRand     rand.PCG // delays from clients
 	fromRand   rand.PCG // delays to clients
@@ -179,8 +179,8 @@ func (m *machine) Boot() error {
 		m.off = false
 		w.breakSilence(m)
 	}
-	src := random.Stream(w.cfg.Seed, forNode, uint64(m.id), uint64(m.inc))
-	m.rand = rand.New(&src)
+	m.seedNode()
+	m.rand = rand.New(&m.nodeRand)
 	w.trace(Event{Kind: EventBoot, Node: m.id, Peer: -1, ID: uint64(m.inc)})
 	w.acting = m
 	node, err := w.cfg.System.Boot(m)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
-	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
 
@@ -79,7 +78,6 @@ func New(cfg Config) (*World, error) {
 		syncDelay:   samplerOf(cfg.Disk.Sync),
 		clientDelay: samplerOf(cfg.Net.Client),
 		bootDelay:   samplerOf(cfg.Boot),
-		probeRand:   random.Stream(seed, forProbe, 0, 0),
 	}
 	if cfg.Reach {
 		w.reach = newReach(cfg.System)
@@ -92,37 +90,23 @@ func New(cfg Config) (*World, error) {
 	w.controls = w.life
 	for from := range places {
 		for to := range places {
-			name := uint64(from*cfg.Nodes + to)
-			if max(from, to) >= cfg.Nodes { // spares do not shift the draws of the others
-				name = uint64(1)<<32 | uint64(from)<<16 | uint64(to)
-			}
-			w.links[w.linkIndex(from, to)] = link{rand: random.Stream(seed, forLink, name, 0), delay: samplerOf(cfg.Net.Latency)}
+			w.links[w.linkIndex(from, to)] = link{delay: samplerOf(cfg.Net.Latency)}
 		}
 	}
 	for _, l := range cfg.Net.Links {
 		w.links[w.linkIndex(l.Link.From, l.Link.To)].delay = samplerOf(l.Latency)
 	}
 	for i := range w.machines {
-		m, id := &w.machines[i], uint64(i)
+		m := &w.machines[i]
 		*m = machine{
 			w: w, id: i, wakeAt: -1,
-			bootRand:   random.Stream(seed, forBoot, id, 0),
-			toRand:     random.Stream(seed, forClient, id, 0),
-			fromRand:   random.Stream(seed, forClient, id, 1),
 			errRefused: harness.Definite(fmt.Errorf("sim: node %d: %w", i, ErrRefused)),
 			errReset:   fmt.Errorf("sim: node %d: %w", i, ErrReset),
 		}
 		m.life = w.life.Add(m)
-		m.disk = Disk{
-			m: m, files: map[string]*file{},
-			syncRand: random.Stream(seed, forSync, id, 0),
-			rand:     random.Stream(seed, forPower, id, 0),
-
-			rotRand:   random.Stream(seed, forRot, id, 0),
-			probeRand: random.Stream(seed, forDisk, id, 0),
-			trialRand: random.Stream(seed, forTrial, id, 0),
-		}
+		m.disk = Disk{m: m, files: map[string]*file{}}
 	}
+	w.seedStreams()
 	for i := range cfg.Nodes {
 		if err := w.firstStart(&w.machines[i]); err != nil {
 			return nil, harness.FailedStart(context.Background(), w, err)

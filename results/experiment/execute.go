@@ -156,7 +156,7 @@ func (r *Run) harnessTest() (harness.Test, error) {
 		system = program.Clients(system.(program.System))
 	}
 	t := harness.Test{Name: s.Name(), Seed: s.Seed, System: w.Over(system), Workload: w.Workload, Faults: r.schedule,
-		Clients: s.Clients, MoveEvery: s.MoveEvery, OpTimeout: s.OpTimeout, Before: s.Before, During: s.During, Recovery: s.Recovery}
+		Clients: s.Clients, MoveEvery: s.MoveEvery, OpTimeout: s.OpTimeout, Before: s.Before, During: s.During, Recovery: s.Recovery, Forks: s.Forks}
 	if slices.Contains(r.claims, checkers.ConvergesWhenRead) {
 		t.ReadBack = r.workload.Kinds[0]
 	}

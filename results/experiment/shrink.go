@@ -371,7 +371,7 @@ func reset[T comparable](k *shrinker, plain T, of func(*Spec) *T) {
 func (s *Spec) Told() bool {
 	usual := *s
 	usual.SetDuration(s.Duration())
-	if s.fixedPhases || usual.Before != s.Before || usual.Recovery != s.Recovery {
+	if s.fixedPhases || len(s.Forks) > 0 || usual.Before != s.Before || usual.Recovery != s.Recovery {
 		return false
 	}
 	if s.Schedule == nil {

@@ -36,7 +36,7 @@ func (s *Spec) validate() (*deployment, []checkers.Claim, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := cmp.Or(d.checkCluster(), d.checkDelays()); err != nil {
+	if err := cmp.Or(d.checkCluster(), d.checkDelays(), d.checkForks()); err != nil {
 		return nil, nil, err
 	}
 	claims := d.selectClaims()
@@ -69,6 +69,13 @@ func (d *deployment) checkDelays() error {
 		return fmt.Errorf("--tail-delay %v is below the median delay: use at least %v", s.TailDelay, sim.DefaultLatency.Median)
 	}
 	return nil
+}
+
+func (d *deployment) checkForks() error {
+	if len(d.given.Forks) > 0 && !d.world.Simulated {
+		return fmt.Errorf("the run has forks, which need a simulated world, not %s", d.given.World)
+	}
+	return harness.CheckForks(d.given.Forks)
 }
 
 func (s *Spec) checkSelection(claims []checkers.Claim) error {

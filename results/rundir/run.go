@@ -119,6 +119,8 @@ type Plan struct {
 	StopOnViolation bool `json:"stop_on_violation,omitempty"`
 	// Claims are what is judged; nil in a specification: what people claim of the setting.
 	Claims []checkers.Claim `json:"claims,omitempty"`
+	// Forks change the seed during a simulated run. They have no flag, so only a stored run repeats them.
+	Forks []harness.Fork `json:"forks,omitempty"`
 }
 
 // Test is what was run: enough to know it, and to run it again.

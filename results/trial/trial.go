@@ -251,7 +251,7 @@ func (t *trial) keep(f func(*results.Dir) error) error {
 func (t *trial) described() *results.Test {
 	x := &t.test
 	r := &results.Test{Name: x.Name, Plan: results.Plan{
-		Workload: x.Workload.Name, Keys: len(x.Workload.Keys), Nemesis: kinds(x.Faults), Clients: x.Clients, Seed: x.Seed,
+		Workload: x.Workload.Name, Keys: len(x.Workload.Keys), Nemesis: kinds(x.Faults), Clients: x.Clients, Seed: x.Seed, Forks: x.Forks,
 		OpTimeout: x.OpTimeout, Before: x.Before, During: x.During, Recovery: x.Recovery, Settle: x.Settle, StopOnViolation: t.opts.StopOnViolation,
 	}}
 	if x.System != nil {

@@ -25,6 +25,13 @@ func New(now int64, i harness.Impairment, r rand.PCG) *Link {
 	return &Link{Carried: harness.Carried{Impairment: i, Since: now}, rand: r}
 }
 
+// Reseed replaces the link's random stream. It does nothing on a nil Link.
+func (l *Link) Reseed(r rand.PCG) {
+	if l != nil {
+		l.rand = r
+	}
+}
+
 // Strikes draws whether an effect strikes the next message. On a nil Link none does.
 func (l *Link) Strikes(e harness.LinkEffect) bool {
 	if l == nil || l.Effect != e {

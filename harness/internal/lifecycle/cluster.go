@@ -65,6 +65,9 @@ func New(name string, seed uint64, loop *virtual.Loop, network Network) *Cluster
 	}
 }
 
+// Reseed restarts the cluster's random stream from another seed.
+func (c *Cluster) Reseed(seed uint64) { c.Moments = moment.New(seed) }
+
 // Add adds a node that runs on m. Nodes are numbered from 0, and have no process until [Node.Boot].
 func (c *Cluster) Add(m Machine) *Node {
 	n := &Node{cluster: c, id: len(c.nodes), machine: m}

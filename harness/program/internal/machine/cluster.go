@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/sim"
 )
 
@@ -93,9 +92,10 @@ func New(cfg Config) *Cluster {
 		m.hosts = []byte(hosts.String())
 		m.format()
 		for j, to := range c.machines {
-			c.links[i*n+j] = link{c: c, from: m, to: to, rand: random.Stream(cfg.Seed, forLink, uint64(i), uint64(j))}
+			c.links[i*n+j] = link{c: c, from: m, to: to}
 		}
 	}
+	c.Reseed(cfg.Seed)
 	return c
 }
 

@@ -13,7 +13,6 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/journal"
 	"github.com/assay-chaos/assay/harness/internal/nodelog"
-	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/skew"
 	"github.com/assay-chaos/assay/harness/sim"
 )
@@ -52,7 +51,6 @@ func newMachine(c *Cluster, index int) *Machine {
 	return &Machine{
 		c: c, index: index, addr: Address(index),
 		listeners: bound[socket]{}, datagrams: bound[datagramSocket]{},
-		probeRand: random.Stream(c.cfg.Seed, forProbe, uint64(index), 0),
 	}
 }
 
@@ -220,20 +218,13 @@ func (m *Machine) Memory() int {
 
 // format gives the machine an empty disk.
 func (m *Machine) format() {
-	seed, id := m.c.cfg.Seed, uint64(m.index)
-	n := uint64(m.disks)
 	m.disks++
-	d := &disk{
-		power: random.Stream(seed, forPower, id, n),
-		trial: random.Stream(seed, forTrial, id, n),
-		rot:   random.Stream(seed, forRot, id, n),
-		sync:  random.Stream(seed, forSync, id, n),
-		probe: random.Stream(seed, forDisk, id, n),
-	}
+	d := &disk{}
 	if m.disk != nil {
 		d.spoiled, d.spared, d.ledger = m.disk.spoiled, m.disk.spared, m.disk.ledger
 	}
 	m.disk = d
+	m.seedDisk()
 	m.furnish()
 }
 

@@ -2,7 +2,6 @@ package machine
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"iter"
@@ -16,7 +15,6 @@ import (
 	"github.com/tetratelabs/wazero/sys"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/skew"
 	"github.com/assay-chaos/assay/harness/program/internal/wasm"
 	"github.com/assay-chaos/assay/harness/sim"
@@ -65,13 +63,8 @@ const fullTank = 1 << 33
 
 // newProcess makes a process, which begins to run at once: in the next event.
 func newProcess(m *Machine, x *Executable, program Program) *process {
-	var seed [32]byte
-	r := random.Stream(m.c.cfg.Seed, forProcess, uint64(m.index), uint64(m.starts))
-	for i := 0; i < len(seed); i += 8 {
-		binary.LittleEndian.PutUint64(seed[i:], r.Uint64())
-	}
 	p := &process{
-		m: m, c: m.c, args: program.Args, env: program.Env, nofile: program.Descriptors, rand: rand.NewChaCha8(seed), alarm: never,
+		m: m, c: m.c, args: program.Args, env: program.Env, nofile: program.Descriptors, rand: rand.NewChaCha8(m.processSeed()), alarm: never,
 		files: []file{nothing{}, console{m: m}, console{m: m}, &openFile{inode: m.disk.root}},
 	}
 	p.resume, p.stop = iter.Pull(func(yield func(struct{}) bool) {

@@ -1,0 +1,13 @@
+package program
+
+import "github.com/assay-chaos/assay/harness"
+
+var _ harness.Forker = (*World)(nil)
+
+// Fork implements [harness.Forker].
+func (w *World) Fork(at int64, seed uint64) {
+	w.loop.At(at, func() {
+		w.life.Reseed(seed)
+		w.cluster.Reseed(seed)
+	})
+}

@@ -1,0 +1,14 @@
+package sim
+
+import "github.com/assay-chaos/assay/harness"
+
+var _ harness.Forker = (*World)(nil)
+
+// Fork implements [harness.Forker].
+func (w *World) Fork(at int64, seed uint64) {
+	w.loop.At(at, func() {
+		w.cfg.Seed = seed
+		w.life.Reseed(seed)
+		w.seedStreams()
+	})
+}
