@@ -10,6 +10,8 @@ import (
 type StartError struct {
 	Err  error
 	Logs [][]byte // by node, without the spares
+	// Timed reports that the logs are those of a [TimedLogger].
+	Timed bool
 }
 
 // FailedStart returns a [StartError] with the logs of a world's nodes. Call it before the world is
@@ -18,11 +20,12 @@ func FailedStart(ctx context.Context, w World, err error) *StartError {
 	logs := make([][]byte, w.Nodes())
 	for n := range logs {
 		var unread error
-		if logs[n], unread = w.Log(context.WithoutCancel(ctx), n); unread != nil {
+		if logs[n], unread = ReadLog(context.WithoutCancel(ctx), w, n); unread != nil {
 			logs[n] = fmt.Appendf(logs[n], "\nassay: this log could not be read in full: %v\n", unread)
 		}
 	}
-	return &StartError{Err: err, Logs: logs}
+	_, timed := w.(TimedLogger)
+	return &StartError{Err: err, Logs: logs, Timed: timed}
 }
 
 func (e *StartError) Error() string { return e.Err.Error() }

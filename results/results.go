@@ -117,6 +117,10 @@ func Violation(run *Run, r *checkers.Result) (steps []Step, because []string) {
 	return story.Violation(run, r)
 }
 
+// Steps returns the steps that [Story] prints for a broken result. Unlike [Violation], it selects
+// the main ones of a long counterexample.
+func Steps(run *Run, r *checkers.Result) []Step { return story.Steps(run, r) }
+
 // Headline returns the line that summarizes a result. For a broken claim it names the anomaly.
 func Headline(run *Run, r *checkers.Result) string { return story.Headline(run, r) }
 

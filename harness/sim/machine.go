@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"time"
 
@@ -162,6 +163,7 @@ func (m *machine) Status() harness.Status {
 // Pressure, Felt and Log implement [lifecycle.Machine].
 func (m *machine) Pressure() harness.Pressure { return harness.Pressure{} }
 func (m *machine) Felt() harness.Felt         { return m.felt }
+func (m *machine) FollowLog(w io.Writer)      { m.log.Follow(w) }
 func (m *machine) Log() []byte                { return m.log.Bytes() }
 
 // BootDelay implements [lifecycle.Machine].

@@ -37,6 +37,7 @@ const (
 	logsDir      = "logs"
 
 	StatementsFile = "statements.json"
+	LogInfoFile    = "logs.json"
 	ReportFile     = "report.md"
 	SubjectDir     = "subject"
 
@@ -134,11 +135,7 @@ func (f explainingFile) Close() error { return explain("closing the history", f.
 
 // WriteLog stores what a node wrote to its log.
 func (d *Dir) WriteLog(node int, log []byte) error {
-	if err := os.MkdirAll(filepath.Join(d.path, logsDir), 0o755); err != nil {
-		return explain("making the directory for logs", err)
-	}
-	name := filepath.Join(logsDir, "node-"+strconv.Itoa(node)+".log")
-	return d.write(name, atomicfile.Bytes(log))
+	return d.WriteLogFrom(node, atomicfile.Bytes(log))
 }
 
 // WriteKeyPage stores a picture of one key that render draws, and gives the

@@ -12,6 +12,7 @@
 //	report.md        a bug report, where something broke
 //	subject/         a copy of the subject's files
 //	logs/node-0.log  what the nodes said
+//	logs.json        how the times in the logs relate to the history's
 //	index.html       the page: one file, without network or other files
 //	key-3.html       Porcupine's own picture of key 3, where something broke
 //	counterexample-linearizable.jsonl

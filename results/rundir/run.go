@@ -48,6 +48,8 @@ type Run struct {
 	// Logs[i] is the file of a node's log and KeyPages those of pictures of
 	// single keys, relative to Path.
 	Logs, KeyPages []NumberedFile
+	// LogInfo is nil in directories of older versions, and if there are no logs.
+	LogInfo *LogInfo
 	// Counterexamples are the files with the smallest violations.
 	Counterexamples []string
 }
@@ -429,6 +431,9 @@ func Load(path string) (*Run, error) {
 // list fills in which files are there.
 func (d *Dir) list(run *Run) (err error) {
 	if run.Logs, run.KeyPages, err = d.files(); err != nil {
+		return err
+	}
+	if run.LogInfo, err = d.readLogInfo(); err != nil {
 		return err
 	}
 	_, err = regular(filepath.Join(d.path, ReportFile), mostData)

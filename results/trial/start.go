@@ -17,6 +17,7 @@ type failedStart struct {
 	record results.Test
 	files  map[string][]byte // of the subject
 	logs   [][]byte          // by node; nil once they are saved
+	timed  bool              // the logs have times
 	path   string            // of the directory; "" until then
 }
 
@@ -38,7 +39,8 @@ func (f *failedStart) save(d *results.Dir) error {
 	f.logs, f.path = nil, d.Path()
 	d.UseCopy(&f.record)
 	run := results.Run{Path: f.path, Test: f.record, Verdicts: &results.Verdicts{Error: f.reason}}
-	return errors.Join(d.WriteTest(run.Test), d.WriteSubject(f.files), d.WriteVerdicts(*run.Verdicts), results.WritePage(d, &run))
+	return errors.Join(d.WriteTest(run.Test), d.WriteSubject(f.files), d.WriteLogInfo(rundir.LogInfo{Timed: f.timed}),
+		d.WriteVerdicts(*run.Verdicts), results.WritePage(d, &run))
 }
 
 // notStarted returns the error of a run that recorded nothing, and saves what there is of it.
@@ -50,9 +52,9 @@ func (t *trial) notStarted(err error) error {
 		}))
 	}
 	for n, log := range start.Logs {
-		start.Logs[n] = t.secrets.Bytes(log)
+		start.Logs[n] = t.redactLog(log, start.Timed)
 	}
-	f := &failedStart{err: err, reason: t.why(err), record: t.record, files: t.opts.Files, logs: start.Logs}
+	f := &failedStart{err: err, reason: t.why(err), record: t.record, files: t.opts.Files, logs: start.Logs, timed: start.Timed}
 	return errors.Join(f, t.keep(f.save))
 }
 

@@ -153,6 +153,7 @@ type trial struct {
 	exposures []harness.Exposure
 	secrets   redact.Secrets
 	sent      spool
+	logs      []*logSpool // by node; nil unless the logs are followed
 
 	observer func(*history.Event) bool   // may end the load; nil if nothing may
 	reviewer func(*history.History) bool // the same
@@ -309,6 +310,10 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	if err := nemesis.Check(w, t.test.Faults); err != nil {
 		return nil, err
 	}
+	defer t.closeLogs()
+	if err := t.followLogs(w); err != nil {
+		return nil, err
+	}
 	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
 		Transcript: t.sent.add, Secrets: t.opts.Secrets})
 	if t.opts.Reach && run != nil {
@@ -317,23 +322,7 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	if run == nil && !errors.Is(err, harness.ErrStandstill) && !errors.Is(err, errors.ErrUnsupported) {
 		return nil, harness.FailedStart(t.ctx, w, err)
 	}
-	return run, errors.Join(err, t.keep(func(d *results.Dir) error { return t.writeLogs(d, w) }))
-}
-
-func (t *trial) writeLogs(d *results.Dir, w harness.World) error {
-	for n := range w.Nodes() + w.Spares() {
-		text, err := w.Log(context.WithoutCancel(t.ctx), n)
-		if err != nil {
-			return fmt.Errorf("fetching the log of node %d: %w", n, err)
-		}
-		if n >= w.Nodes() && len(text) == 0 {
-			continue // a spare that was not needed
-		}
-		if err := d.WriteLog(n, t.secrets.Bytes(text)); err != nil {
-			return err
-		}
-	}
-	return nil
+	return run, errors.Join(err, t.keep(func(d *results.Dir) error { return t.writeLogs(d, w, run) }))
 }
 
 // outcome is a run without answers.

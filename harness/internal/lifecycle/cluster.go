@@ -16,6 +16,7 @@ import (
 // interface and not its [Cluster], whose other methods are not for users.
 type Controls interface {
 	harness.FileWatcher
+	harness.LogFollower
 
 	Kill(ctx context.Context, node int, lease time.Duration) error
 	Start(ctx context.Context, node int) error

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"testing"
 	"time"
 
@@ -66,6 +67,7 @@ func (fakeMachine) Exposed(harness.PowerLoss) bool { return true }
 func (fakeMachine) Ledger() *ledger.Ledger         { return &ledger.Ledger{} }
 
 func (fakeMachine) Log() []byte                  { return []byte("output") }
+func (fakeMachine) FollowLog(io.Writer)          {}
 func (fakeMachine) Pressure() harness.Pressure   { return harness.Pressure{} }
 func (fakeMachine) Felt() harness.Felt           { return harness.Felt{} }
 func (fakeMachine) ProbeDisk() harness.DiskProbe { return harness.DiskProbe{} }

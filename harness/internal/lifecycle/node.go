@@ -3,6 +3,7 @@ package lifecycle
 import (
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -18,6 +19,7 @@ type Machine interface {
 	Pressure() harness.Pressure
 	Felt() harness.Felt
 	Log() []byte
+	FollowLog(io.Writer)
 
 	// BootDelay returns the duration of the next restart.
 	BootDelay() time.Duration

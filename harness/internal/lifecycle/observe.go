@@ -2,6 +2,7 @@ package lifecycle
 
 import (
 	"context"
+	"io"
 	"slices"
 	"time"
 
@@ -43,6 +44,18 @@ func (c *Cluster) Log(_ context.Context, i int) ([]byte, error) {
 		return nil, err
 	}
 	return c.nodes[i].machine.Log(), nil
+}
+
+// TimedLog is Log, whose lines have times already.
+func (c *Cluster) TimedLog(ctx context.Context, i int) ([]byte, error) { return c.Log(ctx, i) }
+
+// FollowLog writes a node's log to w: what it has now, and then all that is added.
+func (c *Cluster) FollowLog(i int, w io.Writer) error {
+	if err := c.checkIndex(i); err != nil {
+		return err
+	}
+	c.nodes[i].machine.FollowLog(w)
+	return nil
 }
 
 // Losses returns nil: no part of a simulated world can be lost.

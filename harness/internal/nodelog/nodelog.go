@@ -4,7 +4,9 @@ package nodelog
 import (
 	"bytes"
 	"fmt"
-	"time"
+	"io"
+
+	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
 const (
@@ -18,11 +20,18 @@ const (
 type Log struct {
 	buf     []byte
 	dropped int // bytes
+
+	follower io.Writer // may be nil
+	followed int       // Len when the follower was last written to
 }
 
 // Stamp appends a virtual time, given in nanoseconds, to b as seconds.
-func Stamp(b []byte, at int64) []byte {
-	return fmt.Appendf(b, "%d.%09d", at/int64(time.Second), at%int64(time.Second))
+func Stamp(b []byte, at int64) []byte { return logline.AppendTime(b, at) }
+
+// Follow writes the log to w: what it has now, and then all that is added. Errors are ignored.
+func (l *Log) Follow(w io.Writer) {
+	_, _ = w.Write(l.Bytes())
+	l.follower, l.followed = w, l.Len()
 }
 
 // Printf adds an entry and a newline. Only the first line of the entry is stamped.
@@ -53,8 +62,13 @@ func (l *Log) Line(now int64, text string) {
 
 func (l *Log) midLine() bool { return len(l.buf) > 0 && l.buf[len(l.buf)-1] != '\n' }
 
-// trim enforces Limit. It drops half of the log at a time, so that the cost per line stays constant.
+// trim passes new bytes to the follower, and enforces Limit. It drops half of the log at a time, so
+// that the cost per line stays constant.
 func (l *Log) trim() {
+	if l.follower != nil {
+		_, _ = l.follower.Write(l.Since(l.followed))
+		l.followed = l.Len()
+	}
 	if len(l.buf) > Limit {
 		keep := l.Tail(Limit / 2)
 		l.dropped += len(l.buf) - len(keep)
@@ -83,7 +97,7 @@ func (l *Log) Since(n int) []byte { return l.buf[max(0, n-l.dropped):] }
 func (l *Log) Bytes() []byte {
 	var b []byte
 	if l.dropped > 0 {
-		b = fmt.Appendf(b, "(%d earlier bytes dropped)\n", l.dropped)
+		b = logline.AppendDropped(b, l.dropped)
 	}
 	return append(b, l.buf...)
 }

@@ -33,6 +33,7 @@ var (
 	Account    = Format{"run manifest", "schema", 1, 1}
 	Trace      = Format{"trace", "schema", 1, 1}
 	Statements = Format{"statements", "schema", 1, 1}
+	Logs       = Format{"log description", "schema", 1, 1}
 
 	Matrix        = Format{"matrix", "schema", 1, 1}
 	Nightly       = Format{"nightly summary", "schema", 1, 1}
@@ -48,7 +49,7 @@ var (
 
 // All lists the formats in the order of docs/reference/formats.md.
 var All = []Format{
-	History, HistoryHash, HistoryLines, Test, Verdicts, Replicas, Account, Trace, Statements,
+	History, HistoryHash, HistoryLines, Test, Verdicts, Replicas, Account, Trace, Statements, Logs,
 	Matrix, Nightly, KnownFailures, Hunt, Case, DataDirectory, NodeConfig, ContextToken, Peer,
 }
 

@@ -46,7 +46,13 @@ type span struct{ from, to int }
 
 // Text returns text with each secret replaced by [Mark]. Overlapping secrets become one mark, and
 // existing marks stay as they are.
-func (s Secrets) Text(text string) string {
+func (s Secrets) Text(text string) string { return s.replace(text, false) }
+
+// Lines is like [Secrets.Bytes], but keeps the number of lines: the newlines of a secret follow its
+// mark.
+func (s Secrets) Lines(text []byte) []byte { return []byte(s.replace(string(text), true)) }
+
+func (s Secrets) replace(text string, keepNewlines bool) string {
 	var spans []span
 	for _, form := range s.forms {
 		spans = appendSpans(spans, text, form)
@@ -62,6 +68,9 @@ func (s Secrets) Text(text string) string {
 		if x.from >= done {
 			b.WriteString(text[done:x.from])
 			b.WriteString(Mark)
+		}
+		if keepNewlines && x.to > done {
+			b.WriteString(strings.Repeat("\n", strings.Count(text[max(done, x.from):x.to], "\n")))
 		}
 		done = max(done, x.to)
 	}

@@ -64,6 +64,9 @@ func Violation(run *rundir.Run, r *checkers.Result) (steps []Step, because []str
 	return t.Steps, t.Because
 }
 
+// Steps returns the steps that [Story] prints for a broken result.
+func Steps(run *rundir.Run, r *checkers.Result) []Step { return Tell(run, r, mostStorySteps, 0).Steps }
+
 // ViolationStory tells the same in lines of plain text of a width.
 func ViolationStory(run *rundir.Run, r *checkers.Result, width int) string {
 	b := text{width: width}
@@ -271,14 +274,8 @@ func faultDecimals(decimals int) int {
 	return min(clockDecimals, decimals)
 }
 
-// FaultName is a fault in a few words: "partition #2 (halves: 0 1 | 2 3)".
-func FaultName(f *history.Fault) string {
-	s := fmt.Sprintf("%s #%d", f.Kind, f.ID)
-	if f.Detail != "" {
-		s += " (" + f.Detail + ")"
-	}
-	return s
-}
+// FaultName is [optext.FaultName].
+func FaultName(f *history.Fault) string { return optext.FaultName(f) }
 
 // endStates says what each replica held of a key at the end.
 func endStates(run *rundir.Run, key int32) string {

@@ -3,6 +3,7 @@ package machine
 import (
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net/netip"
 	"path"
@@ -207,6 +208,9 @@ func (m *Machine) Felt() harness.Felt { return m.felt }
 // Log is what the programs wrote to standard output and standard error: the end of it,
 // with the time of each line.
 func (m *Machine) Log() []byte { return m.log.Bytes() }
+
+// FollowLog writes the log to w: what it has now, and then all that is added.
+func (m *Machine) FollowLog(w io.Writer) { m.log.Follow(w) }
 
 // Memory is how many bytes the process has.
 func (m *Machine) Memory() int {
