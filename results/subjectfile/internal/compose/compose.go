@@ -27,6 +27,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/cluster"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/results/subjectfile/internal/passwords"
 )
 
 // Project is what a compose file describes.
@@ -191,20 +192,8 @@ func (r *reader) substitute(text string, lookup template.Mapping) (string, error
 	})
 }
 
-var (
-	secretName  = regexp.MustCompile(`(?i)passw(or)?d|passphrase|secret|token|credential|(^|_)(pass|pwd|auth)($|_)|(api|access|private)_?key`)
-	notSecret   = regexp.MustCompile(`(?i)_(file|path|dir|method|mode|type|ttl|user|username)$`)
-	switchValue = regexp.MustCompile(`(?i)^(|0|1|yes|no|true|false|on|off)$`)
-	urlPassword = regexp.MustCompile(`://[^/:@\s]*:([^/@\s]+)@`)
-)
-
 func (r *reader) noteVariable(name, value string) {
-	if secretName.MatchString(name) && !notSecret.MatchString(name) && !switchValue.MatchString(value) {
-		r.Secrets = append(r.Secrets, value)
-	}
-	for _, match := range urlPassword.FindAllStringSubmatch(value, -1) {
-		r.Secrets = append(r.Secrets, match[1])
-	}
+	r.Secrets = append(r.Secrets, passwords.InVariable(name, value)...)
 }
 
 // An observer records the files of include and extends, and leaves loading them to the library.
