@@ -1,0 +1,25 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/results"
+)
+
+func TestInitOverwritesNothing(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "client.py"), []byte("mine"), 0o644))
+	_, stderr, code := assay(t, dir, "init", "exec")
+	require.Equal(t, results.ExitFailed, code)
+	require.Contains(t, stderr, "client.py exists already")
+	require.NoFileExists(t, filepath.Join(dir, "assay.yaml"))
+
+	_, stderr, code = assay(t, dir, "init", "exec", "new")
+	require.Zero(t, code, stderr)
+	require.FileExists(t, filepath.Join(dir, "new", "assay.yaml"))
+	require.FileExists(t, filepath.Join(dir, "new", "client.py"))
+}
