@@ -158,6 +158,9 @@ type Result struct {
 	Ops []int `json:"ops,omitempty"`
 	// Minimal lists the operations of a minimal violation. checkers.JudgeOptions.Minimize sets it.
 	Minimal []int `json:"minimal,omitempty"`
+	// ByProgramOrder means that timestamps alone do not show the violation: it depends on the order of
+	// one process's operations that have equal timestamps.
+	ByProgramOrder bool `json:"by_program_order,omitempty"`
 	// Rule states the invariant of a data structure that is not linearizable. It is empty for models that
 	// are not among [Structures].
 	Rule string `json:"rule,omitempty"`

@@ -11,11 +11,12 @@ import (
 // FaultList parses the spec's fault list, which may have the bare names of the subject's roles and
 // states.
 func (s *Spec) FaultList() ([]nemesis.Spec, error) {
-	list, err := s.canonical(s.Nemesis)
-	if err != nil {
+	plan := s.Plan
+	var err error
+	if plan.Nemesis, err = s.canonical(s.Nemesis); err != nil {
 		return nil, err
 	}
-	return nemesis.Parse(list)
+	return plan.FaultList()
 }
 
 // canonical returns a fault list in the form that parses without the subject.

@@ -59,7 +59,7 @@ func (s *Spec) deploy() (d *deployment, err error) {
 	if d.deployed, err = s.Subject.Deployed(choice); err != nil {
 		return nil, err
 	}
-	if d.faults, err = nemesis.Parse(d.given.Nemesis); err != nil {
+	if d.faults, err = d.given.Plan.FaultList(); err != nil {
 		return nil, err
 	}
 	if d.workload, err = s.Subject.Workload(s.Workload, d.setting); err != nil {

@@ -70,8 +70,9 @@ func Restored(res verdict.Result, from view.Retimed) verdict.Result {
 	return res
 }
 
-// ByProgramOrder adds to the reason of a violation that timestamps alone do not show it.
+// ByProgramOrder marks a violation that timestamps alone do not show.
 func ByProgramOrder(res verdict.Result) verdict.Result {
+	res.ByProgramOrder = true
 	res.Reason += optext.ByProgramOrder
 	return res
 }

@@ -41,7 +41,7 @@ func (t *Telling) Headline() string {
 		return name + ": " + strings.TrimSuffix(reason, ".") + "."
 	}
 	line := name + ": " + t.summary
-	if strings.Contains(r.Reason, optext.ByProgramOrder) {
+	if r.ByProgramOrder {
 		line += optext.ByProgramOrder
 	}
 	line += "."
