@@ -2,8 +2,6 @@ package program
 
 import (
 	"fmt"
-	"math"
-	"strings"
 	"testing"
 	"time"
 
@@ -14,32 +12,30 @@ import (
 )
 
 func TestForkKeepsEarlierHostCalls(t *testing.T) {
-	var at int64
-	run := func(seeds ...uint64) (*World, []string) {
-		record := &Record{To: math.MaxInt}
-		c := start(t, Config{Nodes: 2, Seed: 1, Record: record})
-		at = c.Now() + int64(20*time.Millisecond)
+	// run returns the hashes of the host calls at the time of the fork and at the end.
+	run := func(seeds ...uint64) (before, after uint64) {
+		c := start(t, Config{Nodes: 2, Seed: 1})
+		at, ready := c.Now()+int64(20*time.Millisecond), c.Hash()
 		for _, seed := range seeds {
 			c.Fork(at, seed)
 		}
+		c.loop.At(at, func() { before = c.Hash() })
 		for i := range 10 {
 			require.NoError(t, c.put(i%2, "a@node1", fmt.Sprint(i)))
 		}
-		return c.World, record.Calls
+		require.NotContains(t, []uint64{0, ready, c.Hash()}, before, "there are calls on both sides of the fork")
+		return before, c.Hash()
 	}
-	plain, calls := run()
-	forked, _ := run(2)
-	call, parted := plain.Parted(forked)
-	require.True(t, parted)
-	for _, later := range calls[call+1:] { // Parted may name the call before
-		when, err := time.ParseDuration(strings.Fields(later)[1])
-		require.NoError(t, err)
-		require.GreaterOrEqual(t, int64(when), at, later)
+	before, after := run()
+	ends := []uint64{after}
+	for _, seed := range []uint64{2, 3} {
+		forkedBefore, forkedAfter := run(seed)
+		require.Equal(t, before, forkedBefore)
+		require.NotContains(t, ends, forkedAfter)
+		ends = append(ends, forkedAfter)
 	}
-	again, _ := run(2)
-	require.Equal(t, forked.Hash(), again.Hash())
-	other, _ := run(3)
-	require.NotEqual(t, forked.Hash(), other.Hash())
+	_, again := run(2)
+	require.Equal(t, ends[1], again)
 }
 
 func TestForkReachesEveryStream(t *testing.T) {
