@@ -294,6 +294,9 @@ func (r *run) begin() {
 	r.start = r.world.Now()
 	r.result.Start = r.start
 	r.scheduleForks()
+	if w, ok := r.world.(HistoryClock); ok {
+		w.StartHistory(r.start)
+	}
 	spacing := min(startSpacing, r.test.length()/time.Duration(10*len(r.slots)))
 	for i := range r.slots {
 		r.rest(i, int64(i)*int64(spacing))

@@ -36,7 +36,7 @@ type Programs struct {
 // cached results if the sources are unchanged. See [Config.Building] for building, which may be nil.
 // For a [ProgramSet], use [BuildFor].
 func Build(ctx context.Context, s System, building func(doing string)) (Programs, error) {
-	return buildNamed(ctx, s, []string{""}, building)
+	return buildNamed(ctx, s, []string{""}, machine.Load, building)
 }
 
 // BuildFor is like [Build], for the programs that the nodes, spares and variants of a cluster use.
@@ -51,11 +51,18 @@ func BuildFor(ctx context.Context, cfg Config) (Programs, error) {
 			used[c.With(name).Image] = true
 		}
 	}
-	return buildNamed(ctx, cfg.System, slices.Sorted(maps.Keys(used)), cfg.Building)
+	compile := machine.Load
+	if cfg.counts() {
+		compile = machine.LoadCounted
+	}
+	return buildNamed(ctx, cfg.System, slices.Sorted(maps.Keys(used)), compile, cfg.Building)
 }
 
+// compiler is machine.Load or machine.LoadCounted.
+type compiler func(ctx context.Context, file, cacheDir string) (*machine.Executable, error)
+
 // buildNamed builds the clients, and the nodes' programs of the given names, which are sorted.
-func buildNamed(ctx context.Context, s System, names []string, building func(string)) (p Programs, err error) {
+func buildNamed(ctx context.Context, s System, names []string, compile compiler, building func(string)) (p Programs, err error) {
 	if building == nil {
 		building = func(string) {}
 	}
@@ -67,7 +74,7 @@ func buildNamed(ctx context.Context, s System, names []string, building func(str
 	}
 	nodes, all := map[string]*machine.Executable{}, sha256.New()
 	for i, name := range names {
-		if nodes[name], p.Nodes, err = load(ctx, programs[i], building); err != nil {
+		if nodes[name], p.Nodes, err = load(ctx, programs[i], compile, building); err != nil {
 			return p, err
 		}
 		fmt.Fprintf(all, "%q %s\n", name, p.Nodes)
@@ -82,7 +89,7 @@ func buildNamed(ctx context.Context, s System, names []string, building func(str
 	if err != nil {
 		return p, err
 	}
-	if p.clients, p.Clients, err = load(ctx, own, building); err != nil {
+	if p.clients, p.Clients, err = load(ctx, own, machine.Load, building); err != nil {
 		return p, fmt.Errorf("the clients of %s: %w", s.Name(), err)
 	}
 	return p, nil
@@ -106,7 +113,7 @@ func programNamed(s System, name string) (Program, error) {
 var loading sync.Mutex
 
 // load builds a program and compiles it for this computer.
-func load(ctx context.Context, p Program, building func(string)) (x *machine.Executable, hash string, err error) {
+func load(ctx context.Context, p Program, compile compiler, building func(string)) (x *machine.Executable, hash string, err error) {
 	file, hash, err := build.Build(ctx, p, building)
 	if err != nil && ctx.Err() == nil && p.Dir == "" && !errors.Is(err, build.ErrNoGo) {
 		var findErr error
@@ -128,6 +135,6 @@ func load(ctx context.Context, p Program, building func(string)) (x *machine.Exe
 	// What was compiled before is there at once.
 	slow := time.AfterFunc(2*time.Second, func() { building("compiling to machine code: " + p.Package) })
 	defer slow.Stop()
-	x, err = machine.Load(ctx, file, dir)
+	x, err = compile(ctx, file, dir)
 	return x, hash, err
 }

@@ -83,6 +83,8 @@ type Config struct {
 	Trace *Trace
 	// Cover, if not nil, receives the coverage of the nodes' code.
 	Cover *Cover
+	// Calls, if not nil, receives the nodes' calls of selected functions.
+	Calls *Calls
 
 	fuel uint64 // see machine.Config
 }
@@ -137,6 +139,10 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 		return nil, err
 	}
 	w := newWorld(cfg, *programs.nodes)
+	if w.meters, err = newMeters(&cfg, w.programs); err != nil {
+		w.shut()
+		return nil, err
+	}
 	if err := w.boot(ctx, programs.clients); err != nil {
 		if slices.ContainsFunc(w.nodes, func(n node) bool { return n.Status().Incarnation > 0 }) {
 			err = harness.FailedStart(ctx, w, err)

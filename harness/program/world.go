@@ -36,6 +36,7 @@ type World struct {
 	remote           *remote.System
 	life             *lifecycle.Cluster
 	tracer           *tracer // nil: nobody follows operations
+	meters           *meters // nil: no code is counted
 }
 
 // controls gives the embedded field an unexported name.
@@ -131,6 +132,7 @@ func (w *World) Close(context.Context) error {
 func (w *World) shut() {
 	w.loop.Close()
 	w.cluster.Close()
+	w.meters.close()
 }
 
 // node finds a node.

@@ -37,6 +37,8 @@ type Options struct {
 	Reach bool
 	// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
 	Cover *program.Cover
+	// Calls, if not nil, receives the nodes' calls of selected functions. Only the program world supports it.
+	Calls *program.Calls
 	// Small marks a shrunk run; see rundir.Test.
 	Small bool
 	// Known is the outcome of an earlier execution of the same simulated run. The claims are then
@@ -87,6 +89,9 @@ func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 const replicaSamples = 200
 
 func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, err error) {
+	if (o.Cover != nil || o.Calls != nil) && !r.world.Compiled {
+		return nil, fmt.Errorf("the code of the nodes cannot be observed %s: coverage and traces of calls need the %s world", r.world.Where, Program)
+	}
 	o.runSelf(r.deployed.System)
 	test, err := r.harnessTest()
 	if err != nil {
@@ -104,7 +109,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		o.Logf = func(format string, args ...any) { logf("%s", secrets.Text(fmt.Sprintf(format, args...))) }
 	}
 	if r.world.Compiled {
-		if record.Programs, err = r.build(ctx, o.Building); err != nil {
+		if record.Programs, err = r.build(ctx, &o); err != nil {
 			return nil, secrets.Error(err)
 		}
 	}

@@ -15,8 +15,9 @@ import (
 var ErrPrograms = errors.New("the programs have changed since the run, so it cannot be repeated")
 
 // build builds the system's programs. It returns ErrPrograms if the spec requires other ones.
-func (r *Run) build(ctx context.Context, building func(string)) (results.Programs, error) {
-	p, err := program.BuildFor(ctx, program.Config{System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(), Building: building})
+func (r *Run) build(ctx context.Context, o *Options) (results.Programs, error) {
+	p, err := program.BuildFor(ctx, program.Config{System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(),
+		Building: o.Building, Cover: o.Cover, Calls: o.Calls})
 	if err != nil {
 		return results.Programs{}, err
 	}

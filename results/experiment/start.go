@@ -70,7 +70,7 @@ func (r *Run) startPrograms(ctx context.Context, o startOptions) (harness.World,
 	w, err := program.Start(ctx, program.Config{
 		System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(), Seed: r.spec.Seed, StartTimeout: r.spec.StartTimeout,
 		Args: o.Clients, Env: []string{r.clientsChoice().Env()}, Record: o.record, Trace: o.messages.ofPrograms(),
-		Cover: o.Cover,
+		Cover: o.Cover, Calls: o.Calls,
 	})
 	if err == nil && o.started != nil {
 		o.started(w)

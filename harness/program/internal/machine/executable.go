@@ -11,6 +11,7 @@ import (
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/experimental"
 
+	"github.com/assay-chaos/assay/harness/program/internal/cover"
 	"github.com/assay-chaos/assay/harness/program/internal/wasm"
 )
 
@@ -20,60 +21,88 @@ type Executable struct {
 	runtime wazero.Runtime
 	code    wazero.CompiledModule
 	memory  recycler
+	table   *cover.Table // nil unless the program has counters
 }
 
 // memoryLimit is how much memory a process may have, in pages of 64 KiB: 2 GiB.
 const memoryLimit = 1 << 15
 
-// loaded are the programs that this process has compiled, by file.
+// loaded are the programs that this process has compiled, by variant.
 var loaded = struct {
 	sync.Mutex
-	files map[string]*Executable
-}{files: map[string]*Executable{}}
+	files map[variant]*Executable
+}{files: map[variant]*Executable{}}
+
+// variant is the file of a program, with counters or without.
+type variant struct {
+	file    string
+	counted bool
+}
 
 // Load compiles a program. The file must not change: a program is compiled once in a
 // process, and stays in memory. What comes out of it is kept in cacheDir for the next
 // process.
 func Load(ctx context.Context, file, cacheDir string) (*Executable, error) {
+	return loadVariant(ctx, variant{file: file}, cacheDir)
+}
+
+// LoadCounted is like [Load], for a variant of the program that supports [Program].Meter.
+func LoadCounted(ctx context.Context, file, cacheDir string) (*Executable, error) {
+	return loadVariant(ctx, variant{file: file, counted: true}, cacheDir)
+}
+
+// Table describes the counters of a program from [LoadCounted]. It is nil for any other.
+func (x *Executable) Table() *cover.Table { return x.table }
+
+func loadVariant(ctx context.Context, v variant, cacheDir string) (*Executable, error) {
 	loaded.Lock()
 	defer loaded.Unlock()
-	if x := loaded.files[file]; x != nil {
+	if x := loaded.files[v]; x != nil {
 		return x, nil
 	}
-	x, err := compile(ctx, file, cacheDir)
+	x, err := compile(ctx, v, cacheDir)
 	if err != nil {
-		return nil, fmt.Errorf("machine: load %s: %w", file, err)
+		return nil, fmt.Errorf("machine: load %s: %w", v.file, err)
 	}
-	loaded.files[file] = x
+	loaded.files[v] = x
 	return x, nil
 }
 
-func compile(ctx context.Context, file, cacheDir string) (*Executable, error) {
-	code, err := wasm.AdaptFile(file, cacheDir)
+func (v variant) adapt(cacheDir string) ([]byte, *cover.Table, error) {
+	if v.counted {
+		return cover.AdaptFile(v.file, cacheDir)
+	}
+	code, err := wasm.AdaptFile(v.file, cacheDir)
+	return code, nil, err
+}
+
+func compile(ctx context.Context, v variant, cacheDir string) (*Executable, error) {
+	code, table, err := v.adapt(cacheDir)
 	if err != nil {
 		return nil, err
 	}
 	// wazero fails for good on a damaged file of its own, and does not say which. So each program
 	// has a directory that can be thrown away.
-	dir := filepath.Join(cacheDir, filepath.Base(file)+".compiled")
+	dir := filepath.Join(cacheDir, filepath.Base(v.file)+".compiled")
 	_, absent := os.Stat(dir)
-	x, err := compileCode(ctx, code, dir)
+	x, err := compileCode(ctx, code, table, dir)
 	if err == nil || absent != nil || ctx.Err() != nil {
 		return x, err
 	}
 	if err := os.RemoveAll(dir); err != nil {
 		return nil, err
 	}
-	return compileCode(ctx, code, dir)
+	return compileCode(ctx, code, table, dir)
 }
 
-func compileCode(ctx context.Context, code []byte, cacheDir string) (*Executable, error) {
+func compileCode(ctx context.Context, code []byte, table *cover.Table, cacheDir string) (*Executable, error) {
 	cache, err := wazero.NewCompilationCacheWithDir(cacheDir)
 	if err != nil {
 		return nil, err
 	}
-	cfg := wazero.NewRuntimeConfigCompiler().WithMemoryLimitPages(memoryLimit).WithCompilationCache(cache)
-	x := &Executable{runtime: wazero.NewRuntimeWithConfig(ctx, cfg)}
+	pages := memoryLimit + uint32(table.AreaSize()>>16)
+	cfg := wazero.NewRuntimeConfigCompiler().WithMemoryLimitPages(pages).WithCompilationCache(cache)
+	x := &Executable{runtime: wazero.NewRuntimeWithConfig(ctx, cfg), table: table}
 	if err := export(ctx, x.runtime); err != nil {
 		return nil, err
 	}

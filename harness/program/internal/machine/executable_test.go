@@ -14,7 +14,7 @@ func TestDamagedCacheIsMadeAnew(t *testing.T) {
 	file, cache := filepath.Join(t.TempDir(), "program.wasm"), t.TempDir()
 	require.NoError(t, os.WriteFile(file, []byte(oneEmptyFunction), 0o644))
 	kept := func() map[string][]byte {
-		_, err := compile(t.Context(), file, cache)
+		_, err := compile(t.Context(), variant{file: file}, cache)
 		require.NoError(t, err)
 		files := map[string][]byte{}
 		require.NoError(t, filepath.WalkDir(cache, func(name string, d fs.DirEntry, err error) error {

@@ -134,6 +134,9 @@ func (h *hostCall) function(id uint64) api.GoModuleFunc {
 			r.note(trail.calls, at, p.m, h, args, result)
 		}
 		trail.step()
+		if p.meter.Meter != nil {
+			p.readMeter()
+		}
 		if len(stack) > 0 {
 			stack[0] = uint64(result)
 		}

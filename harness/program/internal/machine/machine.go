@@ -67,6 +67,8 @@ type Program struct {
 	Env  []string // as name=value
 	// Descriptors, if positive, is how many descriptors it may have open.
 	Descriptors int64
+	// Meter, if not nil, receives the counts of a program from [LoadCounted].
+	Meter *Meter
 	// Exited, when not nil, is told of a program that has ended by itself, and not by
 	// Kill, LosePower or Wipe.
 	Exited func(Exit)
@@ -217,7 +219,7 @@ func (m *Machine) Memory() int {
 	if m.process == nil || m.process.memory == nil {
 		return 0
 	}
-	return int(m.process.memory.Size())
+	return int(m.process.memory.Size()) - m.process.meter.areaSize
 }
 
 // format gives the machine an empty disk.

@@ -32,6 +32,7 @@ type process struct {
 	views  []view
 	memory api.Memory        // nil until it runs
 	fuel   api.MutableGlobal // see [wasm.Fuel]
+	meter  metering
 
 	resume func() (struct{}, bool)
 	stop   func()
@@ -67,6 +68,7 @@ func newProcess(m *Machine, x *Executable, program Program) *process {
 		m: m, c: m.c, args: program.Args, env: program.Env, nofile: program.Descriptors, rand: rand.NewChaCha8(m.processSeed()), alarm: never,
 		files: []file{nothing{}, console{m: m}, console{m: m}, &openFile{inode: m.disk.root}},
 	}
+	p.meter = metering{Meter: program.Meter, areaSize: x.table.AreaSize()}
 	p.resume, p.stop = iter.Pull(func(yield func(struct{}) bool) {
 		p.yield = yield
 		p.run(x, program.Exited)
@@ -143,6 +145,10 @@ func (x *Executable) run(ctx context.Context, p *process) error {
 	p.memory = instance.Memory()
 	p.fuel = instance.ExportedGlobal(wasm.Fuel).(api.MutableGlobal)
 	p.fuel.Set(p.c.fuel)
+	if p.meter.Meter != nil {
+		p.startMeter()
+		defer p.stopMeter()
+	}
 	_, err = instance.ExportedFunction("_start").Call(ctx)
 	if err != nil && p.fuel.Get() == 0 {
 		return fmt.Errorf("computes forever: no host call during %d passes of loops\n%w\n%s", p.c.fuel, err, noPreemption)

@@ -14,17 +14,27 @@ const Fuel = "assay.fuel"
 
 // Sections of a WebAssembly module. Those that are not here stay as they are.
 const (
-	memorySection = 5
-	globalSection = 6
-	exportSection = 7
-	codeSection   = 10
-	dataSection   = 11
+	customSection   = 0
+	importSection   = 2
+	functionSection = 3
+	memorySection   = 5
+	globalSection   = 6
+	exportSection   = 7
+	codeSection     = 10
+	dataSection     = 11
 )
 
 var wasmHeader = []byte("\x00asm\x01\x00\x00\x00")
 
 // Adapt rewrites a module that Go's linker has made. The error says what in it is not understood.
-func Adapt(module []byte) ([]byte, error) {
+func Adapt(module []byte) ([]byte, error) { return adapt(module, nil) }
+
+// AdaptCounted is like [Adapt], and adds the counters that a selector asks for. See [Counters] and [Area].
+func AdaptCounted(module []byte, selector Selector) ([]byte, error) {
+	return adapt(module, &counting{selector: selector})
+}
+
+func adapt(module []byte, c *counting) ([]byte, error) {
 	in := &reader{b: module}
 	if !bytes.Equal(in.take(len(wasmHeader)), wasmHeader) {
 		return nil, errors.New("not a version 1 WebAssembly module")
@@ -49,7 +59,7 @@ func Adapt(module []byte) ([]byte, error) {
 			out = append(binary.AppendUvarint(out, uint64(len(Fuel))), Fuel...)
 			out = binary.AppendUvarint(append(out, 3), fuel) // 3: a global
 		case codeSection:
-			out = rewriteCode(out, section, fuel)
+			out = rewriteCode(out, section, fuel, c)
 		case dataSection:
 			out = joinData(out, section)
 		default:
@@ -58,9 +68,13 @@ func Adapt(module []byte) ([]byte, error) {
 		if section.err != nil {
 			return nil, section.err
 		}
+		out = c.extend(id, out, start+len(noLength))
 		putLength(out[start:], len(out)-start-len(noLength))
 	}
-	return out, in.err
+	if in.err != nil {
+		return nil, in.err
+	}
+	return c.finish(out), nil
 }
 
 // noLength is the place of a length that is known later. It is as long as any.
@@ -121,18 +135,19 @@ func joinData(out []byte, section *reader) []byte {
 }
 
 // rewriteCode appends the section of code to out, with each function rewritten.
-func rewriteCode(out []byte, section *reader, fuel uint64) []byte {
+func rewriteCode(out []byte, section *reader, fuel uint64, c *counting) []byte {
 	n := section.uint()
 	out = binary.AppendUvarint(out, n)
-	for range n {
+	for i := range n {
 		body := &reader{b: section.take(int(section.uint()))}
 		f := readFunction(body)
 		if body.err != nil {
 			section.fail(body.err)
 			return nil
 		}
-		f.optimize()
+		f.optimize(func(parts []part) { c.mark(int(i), parts) })
 		f.code = burnFuel(hideLastPage(f.code), int64(fuel))
+		c.expand(&f)
 		start := len(out)
 		out = f.appendTo(append(out, noLength...))
 		putLength(out[start:], len(out)-start-len(noLength))
@@ -140,12 +155,14 @@ func rewriteCode(out []byte, section *reader, fuel uint64) []byte {
 	return out
 }
 
-// optimize rewrites a function of the usual shape, and leaves any other as it is.
-func (f *function) optimize() {
+// optimize rewrites a function of the usual shape, and leaves any other as it is. It calls mark
+// with the parts as Go has made them.
+func (f *function) optimize(mark func([]part)) {
 	parts := split(f.code)
 	if parts == nil {
 		return
 	}
+	mark(parts)
 	join(parts)
 	parts = outline(f, parts)
 	for i := range parts {

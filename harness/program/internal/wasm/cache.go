@@ -31,7 +31,16 @@ var edition = sync.OnceValue(func() uint32 {
 // kept in cacheDir, by the file's name: no other content may ever have that name. What is kept ends
 // in a checksum, and is made anew if that is wrong.
 func AdaptFile(file, cacheDir string) ([]byte, error) {
-	kept := filepath.Join(cacheDir, fmt.Sprintf("%x-%08x.adapted", sha256.Sum256([]byte(file)), edition()))
+	return adaptFile(file, cacheDir, "", Adapt)
+}
+
+// AdaptCountedFile is [AdaptFile] for [AdaptCounted]. The rules identify what the selector does.
+func AdaptCountedFile(file, cacheDir, rules string, selector Selector) ([]byte, error) {
+	return adaptFile(file, cacheDir, "\x00"+rules, func(module []byte) ([]byte, error) { return AdaptCounted(module, selector) })
+}
+
+func adaptFile(file, cacheDir, variant string, adapt func([]byte) ([]byte, error)) ([]byte, error) {
+	kept := filepath.Join(cacheDir, fmt.Sprintf("%x-%08x.adapted", sha256.Sum256([]byte(file+variant)), edition()))
 	if b, err := os.ReadFile(kept); err == nil && len(b) > crc32.Size {
 		if module := b[:len(b)-crc32.Size]; crc32.ChecksumIEEE(module) == binary.BigEndian.Uint32(b[len(module):]) {
 			return module, nil
@@ -41,7 +50,7 @@ func AdaptFile(file, cacheDir string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if module, err = Adapt(module); err != nil {
+	if module, err = adapt(module); err != nil {
 		return nil, err
 	}
 	return module, atomicfile.Write(kept, atomicfile.Bytes(binary.BigEndian.AppendUint32(module, crc32.ChecksumIEEE(module))))

@@ -15,6 +15,9 @@
 //
 // The tens of thousands of data segments that Go emits are also merged.
 //
+// [AdaptCounted] makes a second variant of a program, which counts the executions of its basic blocks
+// (count.go). The counters are in pages at the end of the memory that the program does not see (area.go).
+//
 // No rewrite is observable: the program makes the same host calls and has the same memory, byte
-// for byte. A function of an unrecognized shape gets only the counter.
+// for byte. A function of an unrecognized shape gets only the fuel counter.
 package wasm

@@ -50,6 +50,8 @@ const (
 	opGlobalGet    = 0x23
 	opGlobalSet    = 0x24
 	opFirstLoad    = 0x28
+	opI32Load      = 0x28
+	opI64Load      = 0x29
 	opI32Load8     = 0x2d
 	opFirstStore   = 0x36
 	opI64Store     = 0x37
@@ -67,10 +69,12 @@ const (
 	opI64Eqz       = 0x50
 	opI64Eq        = 0x51
 	opI64Ne        = 0x52
+	opI64LtS       = 0x53
 	opF32Eq        = 0x5b
 	opI32Clz       = 0x67
 	opI32Add       = 0x6a
 	opI32Sub       = 0x6b
+	opI32Mul       = 0x6c
 	opI64Clz       = 0x79
 	opI64Add       = 0x7c
 	opI64Sub       = 0x7d

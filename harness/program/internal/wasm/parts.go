@@ -87,14 +87,20 @@ func split(code []instr) []part {
 	return parts
 }
 
-// join appends each part to the one before it, where that is the only way to it.
-func join(parts []part) {
+// waysTo returns the number of jumps to each part.
+func waysTo(parts []part) []int {
 	ways := make([]int, len(parts))
 	for _, p := range parts {
 		for _, to := range p.next {
 			ways[to]++
 		}
 	}
+	return ways
+}
+
+// join appends each part to the one before it, where that is the only way to it.
+func join(parts []part) {
+	ways := waysTo(parts)
 	for i, into := 1, &parts[0]; i < len(parts); i++ {
 		if p := &parts[i]; p.entry || ways[i] != 1 || !hasSuffix(into.code, instr{opJump, int64(i)}) {
 			into = p
