@@ -16,6 +16,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
 // watcher follows what the engine tells of the nodes' containers, and tells three
@@ -251,6 +252,7 @@ func (w *World) tellCrash(c *crash, m events.Message) {
 		c.How = ending(s.State)
 	}
 	log, err := w.engine.readLog(ctx, m.Actor.ID, o)
+	log = logline.Strip(log)
 	w.watcher.mu.Lock()
 	c.read = true
 	w.watcher.mu.Unlock()

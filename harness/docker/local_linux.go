@@ -296,6 +296,8 @@ func (r *localRuntime) readLog(ctx context.Context, id string, part logPart) ([]
 	return text, classified(err)
 }
 
+func (*localRuntime) clockLead(context.Context) time.Duration { return 0 }
+
 // Events tells all from the beginning: they are those of one run.
 func (r *localRuntime) Events(ctx context.Context, _ events.ListOptions) (<-chan events.Message, <-chan error) {
 	messages, failed := make(chan events.Message), make(chan error, 1)

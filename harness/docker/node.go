@@ -3,7 +3,6 @@
 package docker
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -18,7 +17,6 @@ import (
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/events"
 	"github.com/docker/docker/api/types/filters"
-	"github.com/docker/docker/pkg/stdcopy"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
@@ -40,7 +38,7 @@ type node struct {
 	turns     turns
 
 	mu     nodeLock // held over every change of the process
-	past   []byte   // what containers before this one have logged
+	past   []byte   // what containers before this one have logged, as from readLog
 	killed lease
 	paused lease
 	limit  limit
@@ -449,47 +447,4 @@ func (w *World) inspect(ctx context.Context, n *node) (s harness.Status, pid int
 		Up: c.Running, Paused: c.Paused || c.Running && n.suspended.Load() == int64(c.Pid),
 		Incarnation: uint64(started.UnixNano()),
 	}, c.Pid, nil
-}
-
-// Log implements [harness.World].
-func (w *World) Log(ctx context.Context, number int) ([]byte, error) {
-	n, err := w.node(number)
-	if err != nil {
-		return nil, err
-	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return w.logOf(ctx, n)
-}
-
-func (w *World) logOf(ctx context.Context, n *node) ([]byte, error) {
-	text := slices.Clone(n.past)
-	if n.container.Load() == nil {
-		return text, nil
-	}
-	now, err := w.engine.readLog(ctx, n.id(), logPart{})
-	text = append(text, now...)
-	if cerrdefs.IsNotFound(err) && w.losses.fatal.Load() {
-		return text, nil // why it is gone has been told
-	}
-	if err != nil {
-		return text, fmt.Errorf("log of node %d: %w", n.number, err)
-	}
-	return text, nil
-}
-
-// readLog returns what a container has written, to both outputs.
-func (e *engine) readLog(ctx context.Context, id string, part logPart) ([]byte, error) {
-	o := container.LogsOptions{ShowStdout: true, ShowStderr: true}
-	if part != (logPart{}) {
-		o.Tail, o.Since, o.Until = strconv.Itoa(part.lines), logTime(part.since), logTime(part.until)
-	}
-	stream, err := e.ContainerLogs(ctx, id, o)
-	if err != nil {
-		return nil, err
-	}
-	defer stream.Close()
-	var text bytes.Buffer
-	_, err = stdcopy.StdCopy(&text, &text, stream)
-	return text.Bytes(), err
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"io"
 	"net/netip"
+	"time"
 
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/events"
@@ -34,7 +35,11 @@ type containerRuntime interface {
 	ContainerRemove(ctx context.Context, id string, o container.RemoveOptions) error
 
 	ContainerInspect(ctx context.Context, id string) (container.InspectResponse, error)
+	// readLog returns what a container has written to both outputs. Each line is stamped with the
+	// runtime's Unix time; see package logline.
 	readLog(ctx context.Context, id string, part logPart) ([]byte, error)
+	// clockLead returns how far the runtime's clock is ahead of this machine's, or 0 if unknown.
+	clockLead(ctx context.Context) time.Duration
 	Events(ctx context.Context, o events.ListOptions) (<-chan events.Message, <-chan error)
 
 	// sweep removes all that belongs to a run, but for the container keep.

@@ -12,6 +12,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
 // errOtherNode cancels the start of the remaining nodes after one has failed.
@@ -75,12 +76,12 @@ func (w *World) initialize(ctx context.Context, n *node, c Container) error {
 		output, err = w.runToEnd(ctx, s)
 		return err
 	})
-	n.past = append(n.past, output...)
+	n.past = joinLogs(n.past, output)
 	if err == nil {
 		return nil
 	}
 	if len(output) > 0 {
-		err = fmt.Errorf("%w; the end of its output: %s", err, lastBytes(output, 2000))
+		err = fmt.Errorf("%w; the end of its output: %s", err, lastBytes(logline.Strip(output), 2000))
 	}
 	return fmt.Errorf("node %d: Init (%s): %w", n.number, c.Init[0], err)
 }

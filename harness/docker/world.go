@@ -37,6 +37,10 @@ type World struct {
 	nodes      []*node
 	processes  processAgents
 	disks      disks
+	logClock   struct {
+		once  sync.Once
+		delta int64 // from the stamps of the runtime to the executor's clock
+	}
 
 	reaper   *channel
 	rtoMax   bool // the kernel has net.ipv4.tcp_rto_max_ms

@@ -21,7 +21,7 @@ type container struct {
 	super *supervisor
 	name  string
 	spec  Spec
-	log   *os.File
+	log   *os.File // stamped with Unix times
 	net   *network // its own, if it has one
 
 	mu       sync.Mutex
@@ -112,7 +112,7 @@ func (c *container) start() error {
 		return nil
 	}
 	// A pipe and not the file, which a program that opens /dev/stdout would truncate.
-	log := struct{ io.Writer }{c.log}
+	log := &logWriter{file: c.log}
 	cmd := &exec.Cmd{Stdout: log, Stderr: log, SysProcAttr: &syscall.SysProcAttr{Setsid: true}}
 	if files := c.attached; files != nil {
 		defer closeAll(files)
@@ -128,7 +128,7 @@ func (c *container) start() error {
 	c.process = cmd.Process
 	c.state = State{PID: cmd.Process.Pid, Started: c.emit("start")}
 	net.changed()
-	go c.reap(cmd, net)
+	go c.reap(cmd, net, log)
 	return nil
 }
 
@@ -209,8 +209,9 @@ func (c *container) joinPID(attr *syscall.SysProcAttr) error {
 }
 
 // reap notes the end of a process.
-func (c *container) reap(cmd *exec.Cmd, net *network) {
+func (c *container) reap(cmd *exec.Cmd, net *network, log *logWriter) {
 	_ = cmd.Wait() // its status tells
+	log.endLine()
 	net.changed()
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -197,7 +197,8 @@ func (r *Runtime) Wait(ctx context.Context, name string) (State, error) {
 }
 
 // Log returns what a container has written between the ends of two of its processes, as
-// their events date them. A time before the first end is no bound.
+// their events date them. A time before the first end is no bound. Each line is stamped with the
+// Unix time at which the supervisor received it; see package logline.
 func (r *Runtime) Log(ctx context.Context, name string, since, until time.Time) ([]byte, error) {
 	a, err := r.call(ctx, request{Op: opLog, Name: name, Since: since, Until: until})
 	return a.Log, err
