@@ -44,6 +44,8 @@ var completions = map[string]offer{
 	"order":          {"", some(exchange.OrderLines, exchange.OrderTime)},
 	"from":           {"", some(exchange.Assay, exchange.JSONL, exchange.EDN, exchange.Log, exchange.CSV, exchange.TSV)},
 	"to":             {"", some(exchange.Assay, exchange.JSONL, exchange.EDN)},
+	"logs from":      {},
+	"logs to":        {},
 	"format":         {"", some(formats...)},
 }
 

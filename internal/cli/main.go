@@ -185,6 +185,7 @@ func (p *Program) Root() *cobra.Command {
 	root.AddCommand(p.matrixCommand(), p.runCommand(), p.replayCommand(), p.shrinkCommand(), p.checkCommand(), p.faultsCommand(),
 		convertCommand(), p.nightlyCommand(), serveCommand(), compareCommand(), cleanupCommand())
 	root.AddCommand(p.huntCommand(), p.mergeCommand(), bisectCommand())
+	root.AddCommand(logsCommand())
 	root.AddCommand(p.Commands...)
 	root.AddCommand(checkTopics()...)
 	p.finish(root.Commands())

@@ -66,10 +66,9 @@ type Violation struct {
 	Steps  []Operation
 }
 
-// Operation is a step of a counterexample. A results.Step converts to it.
+// Operation is a step of a counterexample.
 type Operation struct {
 	Op   int // index in History.Ops
-	When string
 	Text string
 }
 

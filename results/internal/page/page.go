@@ -30,6 +30,10 @@ var (
 	exploreScript string
 	//go:embed assets/page.html
 	pageSource string
+	//go:embed assets/logs.js
+	logsScript string
+	//go:embed assets/logs.html
+	logsSource string
 
 	// Not at the start of the program, which is also that of every node and agent.
 	pageTemplate = sync.OnceValue(parsePage)
@@ -46,8 +50,9 @@ func parsePage() *template.Template {
 		"add":       func(a, b float64) float64 { return plot.Round1(a + b) },
 		"neg":       func(a float64) float64 { return -a },
 		"inc":       func(i int) int { return i + 1 },
+		"logAnchor": logAnchor,
 		"fileURL":   func(f string) string { return (&url.URL{Path: f}).EscapedPath() },
-	}).Parse(pageSource))
+	}).Parse(pageSource + strings.TrimSpace(logsSource)))
 }
 
 // policyFor forbids a page everything but its own style and its own script, so
@@ -89,6 +94,7 @@ type pageModel struct {
 	Command      string
 	Files        []file
 	Logs         []rundir.NumberedFile
+	Log          *logView
 	Assay        string
 	Cut          string
 }
@@ -150,6 +156,9 @@ func Page(w io.Writer, run *rundir.Run) error { return page(w, run, nil) }
 
 func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 	script := pageScript
+	if len(run.Logs) > 0 {
+		script += logsScript
+	}
 	if x != nil {
 		script += exploreScript
 	}
@@ -207,6 +216,7 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 			m.Cut = h.Cut.Error()
 		}
 	}
+	m.addLogs(run)
 	m.addPhases(run)
 	m.Replicas = replicasOf(run)
 	m.Files = runFiles(run)

@@ -61,6 +61,9 @@ func In(run *rundir.Run, width int) string {
 	if run.Path != "" && BrokenResults(run) != nil && (run.Statements != nil || run.Test.SubjectFile != "" || Versions(run) != nil) {
 		fmt.Fprintf(&b, "Bug report:     %s\n", textfmt.Printable(filepath.Join(run.Path, rundir.ReportFile)))
 	}
+	if run.Path != "" && run.Test.World != "" && BrokenResults(run) != nil {
+		fmt.Fprintf(&b, "Logs:           %s\n", LogsCommand(run))
+	}
 	if len(run.Test.Standalone) > 0 {
 		fmt.Fprintf(&b, "From the file:  %s\n", textfmt.Printable(textfmt.Command(run.Test.Standalone)))
 	}
