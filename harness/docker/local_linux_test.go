@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
@@ -18,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
 // TestLocal has the parts of the tests of containers, and needs no engine.
@@ -108,6 +110,7 @@ func TestLocalCrashes(t *testing.T) {
 		{"panic", "exited with status 2: panic: testnode was asked to"},
 		{"exit", "exited with status 7"}, // without the last words of the process before
 	} {
+		asked := w.Now()
 		_, err := get(t.Context(), w.Addr(0), "/end", url.Values{"how": {c.ask}})
 		require.Error(t, err)
 		eventually(t, "it ends", func() bool {
@@ -118,6 +121,15 @@ func TestLocalCrashes(t *testing.T) {
 		require.NoError(t, err)
 		require.Len(t, crashes, i+1)
 		require.Equal(t, c.how, crashes[i].How)
+		if c.ask == "panic" {
+			timed, err := w.TimedLog(t.Context(), 0)
+			require.NoError(t, err)
+			plain, err := w.Log(t.Context(), 0)
+			require.NoError(t, err)
+			require.Equal(t, string(plain), string(logline.Strip(timed)))
+			at, _, ok := logline.Cut(regexp.MustCompile(`(?m)^\S+ panic: .*`).Find(timed))
+			require.True(t, ok && asked <= at && at <= w.Now(), "asked at %d:\n%s", asked, timed)
+		}
 		require.NoError(t, w.Start(t.Context(), 0))
 		serves(t, w, 0)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/internal/domain/logline"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
@@ -61,6 +62,9 @@ func nearest(events []Entry, moments []int64, n int) []Entry {
 	}
 	return kept
 }
+
+// minSpan is the least width of a span, with which it cannot end inside a stamp.
+const minSpan = 16 * logline.MaxStamp
 
 // span is a range of offsets in a log.
 type span struct{ from, to int64 }
@@ -119,7 +123,11 @@ func (l *logFile) around(moments []int64, budget int64) ([]span, error) {
 	}
 	// Moments that are close together share a span, so the width is the greatest that fits.
 	width := budget
-	for ; width > 1 && length(l.cover(offsets, width)) > budget; width -= width/16 + 1 {
+	for width >= minSpan && length(l.cover(offsets, width)) > budget {
+		width -= width / 16
+	}
+	if width < minSpan {
+		return nil, nil
 	}
 	var spans []span
 	for _, s := range l.cover(offsets, width) {
@@ -133,7 +141,7 @@ func (l *logFile) around(moments []int64, budget int64) ([]span, error) {
 				return nil, err
 			}
 		}
-		if from < to {
+		if to-from > logline.MaxStamp || to == l.size && from < to {
 			spans = append(spans, span{from, to})
 		}
 	}

@@ -168,6 +168,7 @@ func TestPageIsSelfContained(t *testing.T) {
 func TestPageEscapesEverything(t *testing.T) {
 	const evil = `"'><script>alert(1)</script><img src=x onerror=alert(2)></title></svg></style>{{.Title}}` + "\x00\x1b[2J\u202e\nHELD"
 	run := sample.Run(sample.Broken)
+	run.Logs = []rundir.NumberedFile{{N: 0, File: "logs/node-0.log"}}
 	clean, cleanDoc := draw(t, run)
 	h := run.History
 	for i := range h.Keys {

@@ -72,6 +72,10 @@ func TestCommandsOnABrokenRun(t *testing.T) {
 		stdout, _ = assay(t, dir, 0, "compare", first, "runs/broken")
 		require.Regexp(t, `linearizable +held +broken`, stdout)
 
+		stdout, _ = assay(t, dir, 0, "logs", "runs/broken")
+		require.Contains(t, stdout, "| boot 1")
+		require.Contains(t, stdout, "* step 1 begins")
+
 		assay(t, dir, 0, "convert", "-q", "runs/broken", "new.jsonl")
 		run, err := results.Load(filepath.Join(dir, "runs", "broken"))
 		require.NoError(t, err)
