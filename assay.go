@@ -49,6 +49,9 @@ type Subject = subject.Subject
 //	Claimed       []checkers.Claim // assumed by people but not promised; checked by default
 //	RecoverWithin time.Duration  // time for every node to serve again after the faults; 0: one minute
 //	StartTimeout  time.Duration  // time for a node to become ready; 0: five minutes
+//	LogNever      []string       // regular expressions that no log line may match
+//	LogExpect     []string       // regular expressions that some run should log
+//	Invariants    []harness.Invariant // conditions on the replicas' states, checked during the run
 //	Deploy        func(subject.Deployment) subject.Deployed // replaces the fields from System to Promises
 //
 // See [subject.Setting] for details.

@@ -61,5 +61,9 @@ func serve(subjects ...*Subject) error {
 	if err != nil {
 		return err
 	}
-	return docker.Serve(d.System)
+	set, err := s.Setting(c.Setting)
+	if err != nil {
+		return err
+	}
+	return docker.ServeWith(d.System, set.Invariants)
 }

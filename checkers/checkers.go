@@ -92,6 +92,8 @@ const (
 	ServesBySide      = verdict.ServesBySide
 	Progresses        = verdict.Progresses
 	NoCrash           = verdict.NoCrash
+	NoForbiddenLog    = verdict.NoForbiddenLog
+	Invariants        = verdict.Invariants
 	NoLostElements    = verdict.NoLostElements
 	Counted           = verdict.Counted
 	Conserved         = verdict.Conserved

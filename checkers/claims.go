@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/system"
 	"github.com/assay-chaos/assay/checkers/internal/weak"
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -41,6 +42,7 @@ type Definition struct {
 	// FormOf is the isolation level whose session or strict form this claim is.
 	FormOf Claim
 	// Always, if not empty, is the reason why the claim is checked in every run, even if not requested.
+	// Of the built-in claims, NoForbiddenLog and Invariants are so only in runs that have something to check.
 	Always string
 	// Symptom ranks claims about the system for reporting. A violation may be a consequence of one with a
 	// lower rank, or of wrong data, which is therefore reported first.
@@ -64,6 +66,8 @@ type Definition struct {
 	evidence func(h *history.History, ops []int) []int
 	// suits reports whether the claim is among all that can be judged of a history; nil: it is.
 	suits func(*history.History) bool
+	// watched, if not nil, reports whether a run recorded anything about a claim that is Always checked.
+	watched func(*harness.Account) bool
 }
 
 // Of what a claim about values can be judged: of whole values, and of elements too.
@@ -212,6 +216,16 @@ var registry = append([]Definition{
 		Claim: NoCrash, Meaning: "no process of the system crashes",
 		Checker: func(JudgeOptions) Checker { return system.CheckNoCrash },
 		Always:  "a process may stop only when a fault kills it", Symptom: 1, Told: true,
+	},
+	{
+		Claim: NoForbiddenLog, Meaning: "no node logs a line that matches a forbidden pattern",
+		Checker: func(JudgeOptions) Checker { return system.CheckNoForbiddenLog },
+		Always:  "no log may match a forbidden pattern", Symptom: 1, Told: true, watched: system.HasForbiddenLogs,
+	},
+	{
+		Claim: Invariants, Meaning: "the setting's invariants over the replicas' states hold throughout the run",
+		Checker: func(JudgeOptions) Checker { return system.CheckInvariants },
+		Always:  "the setting's invariants must hold under all faults", Symptom: 1, Told: true, watched: system.HasInvariants,
 	},
 
 	{

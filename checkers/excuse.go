@@ -21,7 +21,7 @@ func excuse(in Input, r Result) Result {
 	case r.Claim == ServesBySide:
 		// Any agent may be the one that kept the sides apart.
 		why = lostWorld(in, false)
-	case r.Claim == NoCrash:
+	case r.Claim == NoCrash, d.watched != nil:
 		why = lostWorld(in, true)
 	default:
 		if why = lostWorld(in, false); why == "" {

@@ -36,8 +36,9 @@ type JudgeOptions struct {
 }
 
 // Judge checks the claims of a run, each within the budget. The results start with [Tested], followed by
-// the claims in order and, if the input has a run manifest, the remaining [AlwaysClaims]. If the run did
-// not test enough, Held becomes Unknown. Broken stays Broken, because one counterexample is sufficient.
+// the claims in order and, if the input has a run manifest, the remaining [AlwaysClaims] and those
+// about its log patterns and invariants. If the run did not test enough,
+// Held becomes Unknown. Broken stays Broken, because one counterexample is sufficient.
 func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	claims = slices.DeleteFunc(slices.Clone(claims), func(c Claim) bool { return c == Tested })
 	needs := func(c Claim) bool { return needsOverlap(in, c) && !slices.Contains(opts.Informational, c) }
@@ -46,9 +47,7 @@ func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	}
 	tested := system.TestedWith(opts.Tested)(in, b)
 	results := []Result{tested}
-	if in.Account != nil {
-		claims = append(claims, slices.DeleteFunc(AlwaysClaims()[1:], func(c Claim) bool { return slices.Contains(claims, c) })...)
-	}
+	claims = append(claims, ClaimsWhere(func(d Definition) bool { return d.checkedIn(in.Account) && !slices.Contains(claims, d.Claim) })...)
 	met := sync.OnceValue(func() int { return system.Overlaps(in) })
 	for _, r := range Check(in, claims, b, opts) {
 		if r.Verdict == Held {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
@@ -58,12 +59,17 @@ func UsualClaims() []Claim { return ClaimsWhere(func(d Definition) bool { return
 
 // AlwaysClaims returns the claims that are checked in every run, starting with Tested.
 func AlwaysClaims() []Claim {
-	return append([]Claim{Tested}, ClaimsWhere(func(d Definition) bool { return d.Always != "" })...)
+	return append([]Claim{Tested}, ClaimsWhere(func(d Definition) bool { return d.Always != "" && d.watched == nil })...)
 }
 
-// ClaimsAbout returns the claims that apply to a model.
+// checkedIn reports whether a claim is checked in a run even if it is not requested.
+func (d Definition) checkedIn(a *harness.Account) bool {
+	return a != nil && d.Always != "" && (d.watched == nil || d.watched(a))
+}
+
+// ClaimsAbout returns the claims that apply to a model, except those that need log patterns or invariants.
 func ClaimsAbout(model string) []Claim {
-	return ClaimsWhere(func(d Definition) bool { return d.About(model) })
+	return ClaimsWhere(func(d Definition) bool { return d.About(model) && d.watched == nil })
 }
 
 // SortClaims returns the claims in table order, without duplicates.
@@ -137,6 +143,9 @@ func (o JudgeOptions) Judgeable(in Input) []Claim {
 	return ClaimsWhere(func(d Definition) bool {
 		if d.Claim == NoLostWrites && !hasEnding(in) && !slices.Contains(valueModels, o.Linearizable.Model) {
 			return false
+		}
+		if d.watched != nil {
+			return d.checkedIn(in.Account)
 		}
 		suits := d.suits == nil || in.History != nil && d.suits(in.History)
 		return suits && o.beside(d.Claim) == "" && (d.Models != nil || in.Account != nil)

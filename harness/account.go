@@ -56,6 +56,10 @@ type Account struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Versions are those of the nodes that answered, in order, if the system is [Versioned].
 	Versions []NodeVersion `json:"versions,omitempty"`
+	// Logs is what the nodes' logs contained, if the run had log patterns.
+	Logs *LogScan `json:"logs,omitempty"`
+	// Invariants has a record for each of Test.Invariants.
+	Invariants []InvariantRecord `json:"invariants,omitempty"`
 }
 
 // Serving returns the final members that serve clients, in ascending order.
@@ -91,6 +95,9 @@ type PlannedFault struct {
 	// Lost lists the files that lost data in a power loss. It is nil if there are none or they are
 	// unknown.
 	Lost *DataLoss `json:"lost,omitempty"`
+	// Hits are the files and offsets that a disk fault acted on. It is nil if there are none or they
+	// are unknown.
+	Hits *DiskHits `json:"hit,omitempty"`
 	// Idle reports that the fault was active but had nothing to act on, like a partition between two
 	// followers or around a node that is still starting. It counts as neither verified nor failed.
 	Idle bool `json:"idle,omitempty"`
@@ -197,6 +204,11 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 	for i := range r.test.Faults {
 		a.Planned = append(a.Planned, r.plannedFault(i))
 	}
+	for i := range r.faults.episodes {
+		if e := &r.faults.episodes[i]; e.ended.Load() && e.hitsErr != nil {
+			a.Warnings = append(a.Warnings, "the files that a disk fault hit could not be read: "+r.errorText(e.hitsErr))
+		}
+	}
 	a.Planned, a.Upgradable = append(a.Planned, r.outage.performed()...), r.upgradable()
 	crashes, err := r.crashes(ctx)
 	if err != nil {
@@ -213,7 +225,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 		a.Losses = append(a.Losses, l)
 	}
 	slices.SortStableFunc(a.Losses, func(a, b Loss) int { return cmp.Compare(a.At, b.At) })
-	a.Versions = r.knownVersions()
+	a.Versions, a.Logs, a.Invariants = r.knownVersions(), r.scanLogs(ctx), r.invariantRecords()
 	r.redactAccount(a)
 	return a
 }
@@ -252,6 +264,7 @@ func (r *run) plannedFault(i int) PlannedFault {
 	}
 	if p.ID != nil && r.faults.episodes[i].ended.Load() {
 		p.Lost, p.Idle = dataLossOf(f), r.faults.episodes[i].idle.Load()
+		p.Hits = r.faults.episodes[i].hits
 	}
 	return p
 }

@@ -27,6 +27,8 @@ const (
 type Damage struct {
 	Files []string // sorted
 	Bytes uint64   // removed or changed
+	// Hits has the changed range of each regular file among Files.
+	Hits []DiskHit `json:",omitempty"`
 }
 
 // AddDamage records damage to stored data: the number of places, and the total bytes.

@@ -34,6 +34,8 @@ type episodeState struct {
 	outage  bool                  // its healing has ended a total outage; only its own task uses this
 	readyAt atomic.Int64          // when that wait ended; 0: it restarted no node
 	late    atomic.Pointer[int64] // by how much it was delayed; nil: it was not launched
+	hits    *DiskHits             // may be read once ended is set
+	hitsErr error                 // why hits is unknown
 }
 
 // over says that every episode is healed, or could not be.
@@ -261,6 +263,7 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 		})
 	}
 	r.rec.FaultRecovery(id, r.proof(evidence, err), healed)
+	state.hits, state.hitsErr = r.takeDiskHits(ctx, f, e.Traits)
 	if p, ok := f.(Procedure); ok && p.MayRestart() != nil {
 		return f, started, healed
 	}

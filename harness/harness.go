@@ -148,6 +148,9 @@ type Test struct {
 	ReadBack history.F
 	// Forks change the seed during the run, in ascending order of time. The world must be a [Forker].
 	Forks []Fork
+	// Invariants are checked from the start of the load until the replicas have settled. In the
+	// program world, pass them through program.Invariants.
+	Invariants []Invariant
 }
 
 // Episode is a scheduled fault.

@@ -54,6 +54,8 @@ type Options struct {
 	Transcript func(Transcript)
 	// Secrets are replaced by "[redacted]" in the errors, evidence, logs and versions of the Result.
 	Secrets []string
+	// Logs, if not nil, matches the nodes' logs against patterns; see [Account.Logs].
+	Logs *LogWatch
 }
 
 // Snapshot is the progress of a run.
@@ -140,6 +142,12 @@ func Run(ctx context.Context, t Test, w World, o Options) (*Result, error) {
 	if err != nil {
 		return nil, fmt.Errorf("test %q cannot run: %w", t.Name, err)
 	}
+	if err := ValidateInvariants(t.Invariants, roles); err != nil {
+		return nil, fmt.Errorf("test %q cannot run: %w", t.Name, err)
+	}
+	if o.Logs != nil && !o.Logs.attached && w.Cooperative() {
+		return nil, fmt.Errorf("test %q cannot run: a simulated world keeps only the end of a log, so its Config.Logs must be the same as Options.Logs", t.Name)
+	}
 	o.setDefaults(&t)
 	r := newRun(t, w, o, roles)
 	whole := func() (*Result, error) { return r.whole(ctx) }
@@ -159,8 +167,10 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	}
 
 	r.askVersions(ctx, false)
+	r.noteLogStarts(ctx)
 	r.watchFiles(ctx)
 	r.begin()
+	stopReading := r.watchInvariants(ctx)
 	err := r.phases(ctx)
 	r.stopFaults(ctx)
 	// The first error is the cause; those of cleaning up follow from it.
@@ -173,6 +183,9 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	}
 	if err == nil {
 		err = r.settle(ctx, stopped)
+	}
+	if stopReading(); err == nil {
+		err = r.readFinalFacts(ctx)
 	}
 	if err == nil {
 		err = r.lost()
@@ -253,6 +266,9 @@ type run struct {
 	versions []NodeVersion // by node
 	progress progress
 	sampled  int64 // when the replicas were last sampled
+
+	invariants []*invariantWatch
+	logStarts  [][]byte // see noteLogStarts
 
 	watchesFiles bool // the world is a FileWatcher, and does
 }

@@ -100,7 +100,8 @@ func (w *Workload) Judgeable() []checkers.Claim {
 
 // CanJudge reports whether a claim is one of Judgeable, or one by which every run is judged.
 func (w *Workload) CanJudge(c checkers.Claim) bool {
-	return slices.Contains(checkers.AlwaysClaims(), c) || slices.Contains(w.Judgeable(), c)
+	d, _ := checkers.Define(c)
+	return d.Always != "" || slices.Contains(w.Judgeable(), c)
 }
 
 // defined are the workloads that were added to the built-in ones, by name.

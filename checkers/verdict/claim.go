@@ -27,6 +27,8 @@ const (
 	ServesBySide      Claim = "serves-by-side"
 	Progresses        Claim = "progresses"
 	NoCrash           Claim = "no-crash"
+	NoForbiddenLog    Claim = "no-forbidden-log"
+	Invariants        Claim = "invariants"
 
 	NoLostElements Claim = "no-lost-element"
 	Counted        Claim = "counted"

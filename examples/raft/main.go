@@ -1,6 +1,9 @@
 package main
 
-import "github.com/assay-chaos/assay"
+import (
+	"github.com/assay-chaos/assay"
+	"github.com/assay-chaos/assay/harness"
+)
 
 const options = "https://pkg.go.dev/go.etcd.io/raft/v3#ReadOnlyOption"
 
@@ -16,6 +19,11 @@ var subject = &assay.Subject{
 			System: System{Reads: "lease"}, Survives: assay.Minority, Promises: []assay.Promise{
 				{Claim: "linearizable", Except: "clock,pause"}, {Claim: "no-lost-write"}, {Claim: "converges"}, {Claim: "recovers"},
 			},
+		},
+		{
+			Name: "watched", Says: "as index, and no two nodes apply different entries at one index", Source: options,
+			System: System{Reads: "index"}, Survives: assay.Minority,
+			Invariants: []harness.Invariant{sameEntry}, LogExpect: []string{`became leader at term`, `found conflict at index`},
 		},
 		{
 			Name: "index", Says: "reads are linearizable, as the leader asks a majority", Source: options,

@@ -24,6 +24,18 @@ type Target struct {
 	system *system
 }
 
+// TargetOf returns a node of a system that [New] has returned, for example to read the facts of a
+// [harness.Invariant] with a [Step].
+func TargetOf(s harness.System, w harness.World, node int) (Target, error) {
+	described, ok := s.(interface {
+		target(harness.World, int) (Target, error)
+	})
+	if !ok {
+		return Target{}, fmt.Errorf("the system %s was not made by cluster.New", s.Name())
+	}
+	return described.target(w, node)
+}
+
 // At returns another node of the same cluster.
 func (t Target) At(node int) Target {
 	t.Node = node

@@ -37,7 +37,10 @@ func Start(_ context.Context, cfg Config) (*World, error) {
 }
 
 // Serve is like [Start], for a system that provides only clients.
-func Serve(s harness.System) error {
+func Serve(s harness.System) error { return ServeWith(s, nil) }
+
+// ServeWith is like [Serve], for a test that has invariants.
+func ServeWith(s harness.System, invariants []harness.Invariant) error {
 	ops, err := os.OpenFile(remote.Device, os.O_RDWR, 0)
 	if err != nil {
 		return fmt.Errorf("docker: this program was built as the clients of a simulated cluster and cannot run outside it: %w", err)
@@ -45,7 +48,7 @@ func Serve(s harness.System) error {
 	defer ops.Close()
 	return remote.Serve(ops, s, func(c remote.Cluster) harness.World {
 		return &World{harness.NewRealExecutor(), s, c}
-	})
+	}, invariants...)
 }
 
 // Name implements [harness.World].

@@ -41,6 +41,12 @@ func (w *World) LostFiles(ctx context.Context, number int) (lost []harness.LostF
 	return ledger.Of(number, lost), err
 }
 
+// TakeDiskHits implements [harness.DiskHitter].
+func (w *World) TakeDiskHits(ctx context.Context, number int) (hits harness.DiskHits, err error) {
+	err = w.askFiles(ctx, agent.OpDiskHits, number, &hits)
+	return hits, err
+}
+
 func (w *World) askFiles(ctx context.Context, op string, number int, into any) error {
 	if err := w.disks.usable(); err != nil {
 		return fmt.Errorf("%w: %w", errors.ErrUnsupported, err)

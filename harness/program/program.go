@@ -81,6 +81,8 @@ type Config struct {
 	Record *Record
 	// Trace, if not nil, receives the messages of selected operations.
 	Trace *Trace
+	// Logs, if not nil, receives all output of the nodes. Pass it to [harness.Run] too.
+	Logs *harness.LogWatch
 	// Cover, if not nil, receives the coverage of the nodes' code.
 	Cover *Cover
 	// Calls, if not nil, receives the nodes' calls of selected functions.

@@ -82,6 +82,7 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 	for i := range w.nodes {
 		n := &w.nodes[i]
 		*n = node{Machine: w.cluster.Machine(i), w: w, id: i, life: w.life.Add(n)}
+		n.WatchLog(cfg.Logs.Attach(i))
 	}
 	w.clients = w.cluster.Machine(len(names))
 	return w

@@ -29,6 +29,8 @@ type Config struct {
 	Reach bool
 	// Trace, if not nil, receives every event in order. It must not call the world.
 	Trace func(Event) `json:"-"`
+	// Logs, if not nil, receives all that the nodes log. Pass it to [harness.Run] too.
+	Logs *harness.LogWatch `json:"-"`
 }
 
 // NetConfig describes the network. Probabilities apply to each message independently.

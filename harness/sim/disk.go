@@ -90,6 +90,7 @@ func (d *Disk) Sync(token uint64) {
 	felt.Syncs++
 	felt.SyncTime += time.Duration(at - w.Now())
 	if delay > 0 {
+		d.ledger.Affected(harness.SyncDelayed, "", harness.NoOffset)
 		felt.SlowSyncs++
 		felt.SlowSyncTime += time.Duration(at - w.Now())
 	}

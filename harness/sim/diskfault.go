@@ -95,6 +95,7 @@ func (m *machine) spoil() {
 	}
 	m.disk.flip(x.File, offset, mask)
 	m.spoiled++
+	m.disk.ledger.Rotted(x.File, offset, m.bad.Zero, len(mask))
 	if n := damage.Differing(before[offset:][:len(mask)], m.disk.peek(x.File)[offset:][:len(mask)]); n > 0 {
 		m.felt.AddDamage(1, n)
 	}
@@ -173,6 +174,7 @@ func (d *Disk) endSync(seq uint64) {
 		return
 	}
 	d.m.felt.IgnoredSyncs++
+	d.ledger.Affected(harness.SyncIgnored, "", harness.NoOffset)
 	if d.m.bad.Files != "" {
 		struck := d.struck()
 		d.journal.Remove(func(e journal.Entry[change]) bool { return e.Seq <= seq && !struck(e) })

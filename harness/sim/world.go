@@ -103,6 +103,7 @@ func New(cfg Config) (*World, error) {
 			errRefused: harness.Definite(fmt.Errorf("sim: node %d: %w", i, ErrRefused)),
 			errReset:   fmt.Errorf("sim: node %d: %w", i, ErrReset),
 		}
+		m.log.Watch = cfg.Logs.Attach(i)
 		m.life = w.life.Add(m)
 		m.disk = Disk{m: m, files: map[string]*file{}}
 	}

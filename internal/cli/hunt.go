@@ -86,6 +86,9 @@ var huntUsages = map[string]string{
 	"nemesis":  "faults to draw from (default: all that apply, except disk damage)",
 	"claims":   "claims to check (default: those promised or claimed)",
 
+	"log-never":  "a pattern that no log line may match; can be repeated",
+	"log-expect": "a log pattern whose runs are counted; can be repeated",
+
 	"recover-within": "time for every node to serve again after the faults (default: the setting's, or 1m)",
 	"start-timeout":  "time for a started node to become ready (default: the setting's, or 5m)",
 }

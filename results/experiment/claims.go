@@ -112,10 +112,10 @@ func (d *deployment) informationalAmong(claims []checkers.Claim) []checkers.Clai
 }
 
 // Answered returns [Spec.Claimed] and the claims that every run checks.
-func (s *Spec) Answered() []checkers.Claim { return withAlwaysChecked(s.Claimed()) }
+func (s *Spec) Answered() []checkers.Claim { return withAlwaysChecked(s.Claimed(), s.Watched()) }
 
-func withAlwaysChecked(claims []checkers.Claim) []checkers.Claim {
-	return append(slices.DeleteFunc(checkers.AlwaysClaims(), func(c checkers.Claim) bool { return slices.Contains(claims, c) }), claims...)
+func withAlwaysChecked(claims, watched []checkers.Claim) []checkers.Claim {
+	return append(slices.DeleteFunc(append(checkers.AlwaysClaims(), watched...), func(c checkers.Claim) bool { return slices.Contains(claims, c) }), claims...)
 }
 
 // Expect returns what is expected of a claim in the run.

@@ -118,7 +118,10 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		sampleInterval = r.spec.Duration() / replicaSamples
 	}
 	judge := r.judgeOptions()
-	start := startOptions{o, judge.Staleness.Model, r.collector(o.Known, &test)}
+	start := startOptions{Options: o, staleness: judge.Staleness.Model, messages: r.collector(o.Known, &test)}
+	if start.logs, err = harness.NewLogWatch(r.logPatterns()); err != nil {
+		return nil, err
+	}
 	return trial.Run(ctx, test, trial.Options{
 		Start:    func(ctx context.Context) (harness.World, error) { return r.world.start(r, ctx, start) },
 		Claims:   record.Claims,
@@ -134,6 +137,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		Trace:    start.messages.noted(),
 		Files:    r.spec.Subject.Files,
 		Secrets:  r.spec.Subject.Secrets,
+		Logs:     start.logs,
 
 		StopOnViolation: r.spec.StopOnViolation,
 	})
@@ -157,11 +161,14 @@ func (r *Run) harnessTest() (harness.Test, error) {
 		return harness.Test{}, err
 	}
 	s, system := &r.spec, r.deployed.System
+	invariants := r.setting.Invariants
 	if r.world.Compiled {
+		invariants = program.Invariants(system.(program.System), invariants)
 		system = program.Clients(system.(program.System))
 	}
 	t := harness.Test{Name: s.Name(), Seed: s.Seed, System: w.Over(system), Workload: w.Workload, Faults: r.schedule,
-		Clients: s.Clients, MoveEvery: s.MoveEvery, OpTimeout: s.OpTimeout, Before: s.Before, During: s.During, Recovery: s.Recovery, Forks: s.Forks}
+		Clients: s.Clients, MoveEvery: s.MoveEvery, OpTimeout: s.OpTimeout, Before: s.Before, During: s.During, Recovery: s.Recovery, Forks: s.Forks,
+		Invariants: invariants}
 	if slices.Contains(r.claims, checkers.ConvergesWhenRead) {
 		t.ReadBack = r.workload.Kinds[0]
 	}

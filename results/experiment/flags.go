@@ -47,6 +47,8 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	number(f, &s.OpTimeout, "op-timeout", time.Millisecond, time.Hour, "", "how long a client waits for an operation")
 	s.waitFlags(f)
 	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "stop the load at the first certain violation of linearizability or of an isolation level")
+	f.Var((*patternList)(&s.LogNever), "log-never", "a pattern that no log line may match; can be repeated")
+	f.Var((*patternList)(&s.LogExpect), "log-expect", "a pattern to look for in the logs, without effect on the verdict; can be repeated")
 	f.Var((*claimList)(s), "claims", "claims to check, or all (default: those promised or claimed); see help claims")
 }
 
@@ -99,7 +101,9 @@ func (s *Spec) Command() []string {
 		case f.Value.Type() == "bool":
 			words = append(words, "--"+f.Name)
 		default:
-			words = append(words, "--"+f.Name, value)
+			for value := range strings.SplitSeq(value, "\n") { // see patternList
+				words = append(words, "--"+f.Name, value)
+			}
 		}
 	})
 	return words

@@ -31,7 +31,7 @@ func (r *Run) theory() (all []results.Theory) {
 	case r.setting.Promises == nil:
 		by = rundir.ByDefault
 	}
-	for _, c := range withAlwaysChecked(r.claims) {
+	for _, c := range withAlwaysChecked(r.claims, r.watchedClaims()) {
 		switch x := r.deployed.Expect(c); {
 		case slices.Contains(r.informational, c):
 			all = append(all, results.Theory{Claim: c, By: by, Reason: x.Reason, Informational: true})

@@ -16,8 +16,9 @@ import (
 // startOptions is what starting a world needs beside the run.
 type startOptions struct {
 	Options
-	staleness *checkers.PBS // receives the world's delays; may be nil
-	messages  *collector    // may be nil
+	staleness *checkers.PBS     // receives the world's delays; may be nil
+	messages  *collector        // may be nil
+	logs      *harness.LogWatch // may be nil
 }
 
 func (r *Run) spares() int { return nemesis.Spares(r.spec.Nodes, r.schedule) }
@@ -31,6 +32,7 @@ func (r *Run) startSim(_ context.Context, o startOptions) (harness.World, error)
 	config := r.spec.simConfig()
 	config.System, config.Spares, config.Reach = r.deployed.System.(sim.System), r.spares(), o.Reach
 	config.Net.MayDuplicate = r.needs(func(c harness.Capability) bool { return c == harness.CanDuplicate })
+	config.Logs = o.logs
 	if o.messages != nil {
 		config.Trace = o.messages.take
 	}
@@ -69,6 +71,7 @@ func (s *Spec) simConfig() sim.Config {
 func (r *Run) startPrograms(ctx context.Context, o startOptions) (harness.World, error) {
 	w, err := program.Start(ctx, program.Config{
 		System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(), Seed: r.spec.Seed, StartTimeout: r.spec.StartTimeout,
+		Logs: o.logs,
 		Args: o.Clients, Env: []string{r.clientsChoice().Env()}, Record: o.record, Trace: o.messages.ofPrograms(),
 		Cover: o.Cover, Calls: o.Calls,
 	})

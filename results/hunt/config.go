@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -144,7 +145,9 @@ func (c *Config) question() Question {
 	flagsOf(s).VisitAll(func(f *pflag.Flag) {
 		value := f.Value.String()
 		pins := slices.Contains(c.Pinned, f.Name) && slices.ContainsFunc(dimensions, func(d dimension) bool { return d.flag == f.Name })
-		add(f.Name == "world" || pins || value != defaults.Lookup(f.Name).Value.String(), "--"+f.Name+"="+value)
+		for one := range strings.SplitSeq(value, "\n") { // a repeated flag has a line for each value
+			add(f.Name == "world" || pins || value != defaults.Lookup(f.Name).Value.String(), "--"+f.Name+"="+one)
+		}
 	})
 	add(s.Promised, "--promised")
 	add(c.Seeds > 0, fmt.Sprint("--seeds=", c.Seeds))

@@ -70,6 +70,10 @@ func (h *hunter) known(ctx context.Context) error {
 		if k.Test.Claims = k.Claims; !h.covers(&k.Test) {
 			continue
 		}
+		// A pattern of an earlier command line is not a claim of this hunt.
+		if k.Test.LogNever = h.Base.LogNever; k.Claims[0] == checkers.NoForbiddenLog && !slices.Contains(h.Base.Watched(), k.Claims[0]) {
+			continue
+		}
 		var run *experiment.Run
 		s, err := k.Spec(h.Base.Subject, h.Base.Budget)
 		if err == nil {

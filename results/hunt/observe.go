@@ -30,6 +30,7 @@ type observation struct {
 	answers    []checkers.Result
 	behaviours []string
 	exposures  []exposure
+	expected   []Expected
 	failure    *Failure
 	from       lead // what it was made from
 }
@@ -61,7 +62,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		x.At -= out.Run.Start + int64(s.Before)
 		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
 	}
-	o.listed = run.Faults()
+	o.listed, o.expected = run.Faults(), expectedIn(out.Run.Account.Logs)
 	tested := out.Result(checkers.Tested)
 	for _, f := range o.listed {
 		unverified := func(name string) bool { return name == f.Kind || strings.HasPrefix(name, f.Told().String()) }

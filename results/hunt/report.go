@@ -46,6 +46,8 @@ type Tally struct {
 	Faults   map[string]int             `json:"faults"` // tested runs by kind, but for those that decided no named claim; 0: tried in vain
 	Claims   map[checkers.Claim]Answers `json:"claims"`
 	Failures []Failure                  `json:"failures,omitempty"` // one for each cause, in order
+	// Expected has the log patterns that should appear in some run, in the order of the patterns.
+	Expected []Expected `json:"expected_logs,omitempty"`
 }
 
 // Answers counts the verdicts on a claim.
@@ -95,7 +97,7 @@ func (r *Report) add(number int, o *observation) {
 
 func (o *observation) tally(number int, drawn bool) *Tally {
 	t := newTally(number)
-	t.Runs, t.Ops, t.Idle = 1, o.ops, o.idle
+	t.Runs, t.Ops, t.Idle, t.Expected = 1, o.ops, o.idle, o.expected
 	if o.idle == "" && o.ops > 0 {
 		t.Tested = 1
 	} else {
@@ -146,6 +148,7 @@ func (t *Tally) add(later *Tally) {
 	t.Ops += later.Ops
 	t.Tested += later.Tested
 	t.addUncounted(later.Uncounted)
+	t.addExpected(later.Expected)
 	t.Exposed += later.Exposed
 	t.Strikes += later.Strikes
 	t.Mutants += later.Mutants

@@ -158,6 +158,9 @@ func (r *Report) Text(width int) string {
 		say("The probability that another random run shows new behaviour is at most %s.", confidence.Percent(bounds.Novelty))
 		say("Bounds have 95 %% confidence, based on the %s drawn at random.", textfmt.Plural(bounds.Drawn, "run"))
 	}
+	for _, sentence := range expectedText(t.Expected, t.Runs) {
+		say("%s", sentence)
+	}
 	if t.Uncounted != nil {
 		say("%s did not count:", textfmt.Plural(t.Runs-t.Tested, "run"))
 	}

@@ -100,9 +100,12 @@ func distinct(rows []row) []row {
 // judged gives the claims that are judged of a row.
 func (c *Config) judged(r *row) []checkers.Claim {
 	if c.Claims == nil {
-		return r.spec.Judged()
+		return checkers.SortClaims(append(r.spec.Judged(), r.spec.Watched()...))
 	}
-	return slices.DeleteFunc(checkers.SortClaims(c.Claims), func(x checkers.Claim) bool { return !r.spec.CanJudge(x) })
+	asked := slices.DeleteFunc(slices.Clone(c.Claims), func(x checkers.Claim) bool {
+		return !r.spec.CanJudge(x) || x == checkers.NoForbiddenLog || x == checkers.Invariants
+	})
+	return checkers.SortClaims(append(asked, r.spec.Watched()...))
 }
 
 // claims are all that are judged, in their order.

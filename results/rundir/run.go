@@ -119,6 +119,10 @@ type Plan struct {
 	StartTimeout  time.Duration `json:"start_timeout_ns,omitempty"`
 	// StopOnViolation ends the load when linearizability or an isolation level is certainly broken.
 	StopOnViolation bool `json:"stop_on_violation,omitempty"`
+	// LogNever and LogExpect are log patterns in addition to those of the setting; see
+	// harness.LogPatterns.
+	LogNever  []string `json:"log_never,omitempty"`
+	LogExpect []string `json:"log_expect,omitempty"`
 	// Claims are what is judged; nil in a specification: what people claim of the setting.
 	Claims []checkers.Claim `json:"claims,omitempty"`
 	// Forks change the seed during a simulated run. They have no flag, so only a stored run repeats them.

@@ -103,6 +103,16 @@ type Setting struct {
 	// five minutes. The flag --start-timeout overrides it.
 	StartTimeout time.Duration
 
+	// LogNever lists regular expressions that no line of a node's log may match. If there are any,
+	// every run checks the claim no-forbidden-log. See [harness.LogPatterns].
+	LogNever []string
+	// LogExpect lists regular expressions that some run should log. A run reports which appeared,
+	// and a hunt in how many runs. They change no verdict.
+	LogExpect []string
+	// Invariants are conditions on the replicas' states. If there are any, every run checks the claim
+	// invariants.
+	Invariants []harness.Invariant
+
 	// Deploy, if set, replaces the fields from System to Promises, so that they can depend on the run.
 	// It must be deterministic.
 	Deploy func(Deployment) Deployed
@@ -229,6 +239,9 @@ func (s *Subject) Validate() error {
 		if set.RecoverWithin < 0 || set.StartTimeout < 0 {
 			return fmt.Errorf("setting %s of subject %s has a negative RecoverWithin or StartTimeout: use 0 for the default", set.Name, s.Name)
 		}
+		if err := set.checkWatched(system); err != nil {
+			return fmt.Errorf("setting %s of subject %s: %w", set.Name, s.Name, err)
+		}
 		if err := set.checkFaults(set.Unfelt); err != nil {
 			return fmt.Errorf("setting %s of subject %s, Unfelt: %w", set.Name, s.Name, err)
 		}
@@ -344,6 +357,9 @@ func (set *Setting) In(d Deployment) Deployed {
 	}
 	out := deploy(d)
 	out.RecoverWithin, out.StartTimeout = cmp.Or(out.RecoverWithin, set.RecoverWithin), cmp.Or(out.StartTimeout, set.StartTimeout)
+	if set.Deploy != nil && out.Expect != nil {
+		out.Expect = promisingWatched(out.Expect)
+	}
 	return out
 }
 

@@ -61,6 +61,8 @@ type Options struct {
 	// returned; see subject.Subject.
 	Files   map[string][]byte
 	Secrets []string
+	// Logs, if not nil, matches the nodes' logs against patterns; see harness.LogWatch.
+	Logs *harness.LogWatch
 
 	// Describe is used if Record is nil. Its empty fields are filled in from the test.
 	//
@@ -315,7 +317,7 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 		return nil, err
 	}
 	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
-		Transcript: t.sent.add, Secrets: t.opts.Secrets})
+		Transcript: t.sent.add, Secrets: t.opts.Secrets, Logs: t.opts.Logs})
 	if t.opts.Reach && run != nil {
 		t.reached, t.exposures = reached(w, run.History), exposures(w)
 	}

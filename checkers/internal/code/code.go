@@ -80,6 +80,8 @@ const (
 	SlowRecovery        Code = "slow-recovery"
 	Stall               Code = "stall"
 	ServedWithoutQuorum Code = "served-without-quorum"
+	ForbiddenLogLine    Code = "forbidden-log-line"
+	BrokenInvariant     Code = "broken-invariant"
 )
 
 // The reasons for an unknown verdict.
@@ -153,6 +155,8 @@ var (
 		SlowRecovery:        "slow recovery",
 		Stall:               "stall",
 		ServedWithoutQuorum: "service without a quorum",
+		ForbiddenLogLine:    "forbidden log line",
+		BrokenInvariant:     "broken invariant",
 	}
 	Unknowns = map[Code]string{
 		Undecided:    "undecided",

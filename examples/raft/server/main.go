@@ -4,6 +4,7 @@
 //	PUT /kv/KEY   store the body; 204
 //	GET /kv/KEY   200 with the value, 404; ?local: what this node has itself
 //	GET /leader   200 with the number of the node that this one follows, or -1
+//	GET /entries  200 with the latest applied entries: index, term and checksum on each line
 //
 // 503 means that nothing was done; after any other error it may have been.
 //
@@ -77,6 +78,7 @@ func main() {
 	http.HandleFunc("PUT /kv/{key}", s.put)
 	http.HandleFunc("GET /kv/{key}", s.get)
 	http.HandleFunc("GET /leader", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, int(s.node.Status().Lead)-1) })
+	http.HandleFunc("GET /entries", s.entries)
 	log.Fatal(http.ListenAndServe(*listen, nil))
 }
 

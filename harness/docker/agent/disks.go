@@ -37,6 +37,7 @@ const (
 	OpWatchFiles = "watch-files" // Dir → nil: the load begins
 	OpDiskUse    = "disk-use"    // → harness.DiskUse
 	OpLostFiles  = "lost-files"  // → []harness.LostFile
+	OpDiskHits   = "disk-hits"   // → harness.DiskHits, since the previous call
 )
 
 // DiskArgs are the arguments of the operations on disks.

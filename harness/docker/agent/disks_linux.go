@@ -83,7 +83,7 @@ func (s *disks) handle(_ context.Context, op string, raw json.RawMessage) (resul
 		case OpMount:
 			err = d.Mount(a.Dir)
 			d.Files.Start(a.Dir)
-		case OpWatchFiles, OpDiskUse, OpLostFiles:
+		case OpWatchFiles, OpDiskUse, OpLostFiles, OpDiskHits:
 			result = handleFiles(&d.Files, op, a)
 		case OpHold:
 			held = append(held, d)
@@ -125,6 +125,8 @@ func handleFiles(f *faultfs.Files, op string, a DiskArgs) any {
 		return f.Use()
 	case OpLostFiles:
 		return f.Lost()
+	case OpDiskHits:
+		return f.TakeHits()
 	}
 	f.Watch(a.Dir)
 	return nil

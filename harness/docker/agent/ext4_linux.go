@@ -31,7 +31,7 @@ func (s *ext4Disks) handle(_ context.Context, op string, raw json.RawMessage) (a
 	case OpMount:
 		defer d.Files.Start(a.Dir)
 		return nil, d.Mount()
-	case OpWatchFiles, OpDiskUse, OpLostFiles:
+	case OpWatchFiles, OpDiskUse, OpLostFiles, OpDiskHits:
 		return handleFiles(&d.Files, op, a), nil
 	case OpLosePower:
 		return nil, d.LosePower()

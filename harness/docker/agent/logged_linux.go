@@ -33,7 +33,7 @@ func (s *loggedDisks) handle(_ context.Context, op string, raw json.RawMessage) 
 		switch d := s.byNode[node]; op {
 		case OpMount:
 			d.Files.Start(a.Dir)
-		case OpWatchFiles, OpDiskUse, OpLostFiles:
+		case OpWatchFiles, OpDiskUse, OpLostFiles, OpDiskHits:
 			result = handleFiles(&d.Files, op, a)
 		case OpHold:
 			err = d.Hold()

@@ -66,7 +66,11 @@ func (s *Alterer) Alter(v Volume, a harness.Alteration) (harness.Damage, error) 
 		return harness.Damage{}, err
 	}
 	after, err := load(v, a.Files)
-	return compare(before, after), err
+	effect := harness.FileRolledBack
+	if a.Op == harness.Truncate {
+		effect = harness.FileTruncated
+	}
+	return compare(before, after, effect), err
 }
 
 // load returns the files without the zeros at the end of their data.
@@ -142,12 +146,38 @@ func changed(a, b map[string]File) []string {
 	})
 }
 
-func compare(before, after map[string]File) (d harness.Damage) {
+func compare(before, after map[string]File, effect harness.DiskEffect) (d harness.Damage) {
 	for _, path := range changed(before, after) {
 		d.Files = append(d.Files, path)
 		d.Bytes += Differing(before[path].Data, after[path].Data)
+		if !before[path].Dir && !after[path].Dir {
+			from, to := changedRange(before[path], after[path])
+			d.Hits = append(d.Hits, harness.DiskHit{Effect: effect, File: path, Offset: from, Bytes: to - from})
+		}
 	}
 	return d
+}
+
+// changedRange returns the smallest range outside which two versions of a file have the same data.
+// Trailing zeros are not data.
+func changedRange(a, b File) (from, to int64) {
+	at := func(f File, i int64) int {
+		switch {
+		case i >= f.Size:
+			return -1
+		case i >= int64(len(f.Data)):
+			return 0
+		}
+		return int(f.Data[i])
+	}
+	to = int64(max(len(a.Data), len(b.Data)))
+	for from < to && at(a, from) == at(b, from) {
+		from++
+	}
+	for from < to && at(a, to-1) == at(b, to-1) {
+		to--
+	}
+	return from, to
 }
 
 // Differing counts the offsets at which a and b differ, or which only one of them has.

@@ -38,6 +38,7 @@ type Ledger struct {
 	written       []*File // the first files written under load
 	survivors     []*File
 	lost          map[string]harness.LostFile
+	hits          hits
 }
 
 // File is the record of one file. It follows the file through renames.

@@ -15,6 +15,7 @@ import (
 // Controls is the part of [harness.World] that is the same in both simulators. A world embeds this
 // interface and not its [Cluster], whose other methods are not for users.
 type Controls interface {
+	harness.DiskHitter
 	harness.FileWatcher
 	harness.LogFollower
 
@@ -129,7 +130,9 @@ func (c *Cluster) AlterDisk(_ context.Context, i int, a harness.Alteration) (har
 	if err := c.Check(i); err != nil {
 		return harness.Damage{}, err
 	}
-	return c.nodes[i].machine.AlterDisk(a)
+	d, err := c.nodes[i].machine.AlterDisk(a)
+	c.nodes[i].machine.Ledger().Damaged(d.Hits...)
+	return d, err
 }
 
 // setFault applies a fault now, and the zero fault when the lease expires. The zero fault needs no lease.

@@ -99,3 +99,8 @@ func (c *Cluster) LostFiles(_ context.Context, i int) ([]harness.LostFile, error
 	}
 	return ledger.Of(i, c.nodes[i].machine.Ledger().Lost()), nil
 }
+
+// TakeDiskHits returns what disk faults have done to a node since the previous call.
+func (c *Cluster) TakeDiskHits(_ context.Context, i int) (harness.DiskHits, error) {
+	return read(c, i, func(m Machine) harness.DiskHits { return m.Ledger().TakeHits() })
+}

@@ -18,6 +18,9 @@ const (
 
 // A Log is the output of all processes of one node. The zero value is empty.
 type Log struct {
+	// Watch, if not nil, receives all output of the node's processes, also what the log later drops.
+	Watch func(now int64, output []byte)
+
 	buf     []byte
 	dropped int // bytes
 
@@ -37,12 +40,25 @@ func (l *Log) Follow(w io.Writer) {
 // Printf adds an entry and a newline. Only the first line of the entry is stamped.
 func (l *Log) Printf(now int64, format string, args ...any) {
 	l.buf = append(Stamp(l.buf, now), ' ')
+	from := len(l.buf)
 	l.buf = append(fmt.Appendf(l.buf, format, args...), '\n')
+	l.watch(now, l.buf[from:])
 	l.trim()
 }
 
 // Write adds raw output. Each line is stamped with the time of its first byte.
 func (l *Log) Write(now int64, b []byte) {
+	l.watch(now, b)
+	l.add(now, b)
+}
+
+func (l *Log) watch(now int64, b []byte) {
+	if l.Watch != nil {
+		l.Watch(now, b)
+	}
+}
+
+func (l *Log) add(now int64, b []byte) {
 	for line := range bytes.Lines(b) {
 		if !l.midLine() {
 			l.buf = append(Stamp(l.buf, now), ' ')
@@ -52,12 +68,13 @@ func (l *Log) Write(now int64, b []byte) {
 	l.trim()
 }
 
-// Line ends an unfinished line, then writes text and a newline.
+// Line ends an unfinished line, then writes text and a newline. The text is the world's, so Watch
+// does not receive it.
 func (l *Log) Line(now int64, text string) {
 	if l.midLine() {
-		l.buf = append(l.buf, '\n')
+		l.Write(now, []byte{'\n'})
 	}
-	l.Write(now, []byte(text+"\n"))
+	l.add(now, []byte(text+"\n"))
 }
 
 func (l *Log) midLine() bool { return len(l.buf) > 0 && l.buf[len(l.buf)-1] != '\n' }

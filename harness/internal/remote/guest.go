@@ -17,10 +17,10 @@ import (
 // Serve performs on a system what the other end of the line asks for, until that ends.
 // The world is what the system's methods get; it is made when the host has told where the
 // nodes are. ops is [Device], or something that reads and writes as it does.
-func Serve(ops io.ReadWriter, system harness.System, world func(Cluster) harness.World) error {
+func Serve(ops io.ReadWriter, system harness.System, world func(Cluster) harness.World, invariants ...harness.Invariant) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	g := &guest{ctx: ctx, ops: ops, system: system, sessions: map[int]*session{}}
+	g := &guest{ctx: ctx, ops: ops, system: system, invariants: invariants, sessions: map[int]*session{}}
 	buf := make([]byte, MaxRequest)
 	for {
 		n, err := ops.Read(buf)
@@ -54,6 +54,8 @@ type guest struct {
 	system harness.System
 	world  harness.World
 
+	invariants []harness.Invariant
+
 	mu       sync.Mutex
 	sessions map[int]*session
 }
@@ -78,6 +80,9 @@ func (g *guest) take(j *job) {
 	switch j.Do {
 	case inspect, ready, nodeReady, members, leader, inState, version:
 		go g.do(g.ctx, j, g.ask)
+		return
+	case readFacts:
+		go g.do(g.ctx, j, g.facts)
 		return
 	case open, reconfigure, setup, act:
 		s := &session{jobs: make(chan *job, 1)}

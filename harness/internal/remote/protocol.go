@@ -79,6 +79,7 @@ const (
 	nodeReady verb = "node-ready"
 	inState   verb = "in-state"
 	version   verb = "version"
+	readFacts verb = "facts"
 
 	// Procedures, during which the system may control nodes.
 	reconfigure verb = "reconfigure"
@@ -96,7 +97,7 @@ type request struct {
 	// Timeout is how long it may take; 0: as long as it likes.
 	Timeout time.Duration   `json:"timeout,omitempty"`
 	Cluster *Cluster        `json:"cluster,omitempty"`
-	Key     string          `json:"key,omitempty"` // or the name of a state or an action
+	Key     string          `json:"key,omitempty"` // or the name of a state, an action or an invariant
 	Op      *history.Op     `json:"op,omitempty"`
 	Old     string          `json:"old,omitempty"`
 	Value   string          `json:"value,omitempty"`
@@ -130,6 +131,8 @@ type answer struct {
 	Replicas []harness.Replica   `json:"replicas,omitempty"`
 	Members  *harness.Membership `json:"members,omitempty"`
 	Leader   int                 `json:"leader,omitempty"`
+	// Facts are keys and values. They are bytes, because JSON changes strings that are not UTF-8.
+	Facts [][2][]byte `json:"facts,omitempty"`
 
 	// Control is what the world has to do before the procedure continues.
 	Control *control `json:"control,omitempty"`

@@ -1,5 +1,6 @@
 // Package failure defines when two runs have the same failure: they break the same claim, with the
-// same code. The keys, nodes, values and times of the violations may differ.
+// same code, and for the same log pattern or invariant. The keys, nodes, values and
+// times of the violations may differ.
 package failure
 
 import (
@@ -13,14 +14,22 @@ type Kind struct {
 	Claim checkers.Claim `json:"claim"`
 	// Code is empty for a result that was stored before codes existed. It then matches any code.
 	Code checkers.Code `json:"code,omitempty"`
+	// Detail is the forbidden log pattern or the name of the invariant. It is empty for other claims.
+	Detail string `json:"detail,omitempty"`
 }
 
 // Of returns the kind of a broken result.
-func Of(r *checkers.Result) Kind { return Kind{r.Claim, r.Code} }
+func Of(r *checkers.Result) Kind {
+	k := Kind{Claim: r.Claim, Code: r.Code}
+	if r.Claim == checkers.NoForbiddenLog || r.Claim == checkers.Invariants {
+		k.Detail = r.Detail
+	}
+	return k
+}
 
 // Matches reports whether r is a failure of this kind.
 func (k Kind) Matches(r *checkers.Result) bool {
-	return r.Verdict == checkers.Broken && r.Claim == k.Claim && (k.Code == "" || r.Code == k.Code)
+	return r.Verdict == checkers.Broken && r.Claim == k.Claim && (k.Code == "" || r.Code == k.Code) && (k.Detail == "" || r.Detail == k.Detail)
 }
 
 // In reports whether the results of a run include a failure of this kind. False does not mean that
@@ -34,6 +43,9 @@ func (k Kind) In(results []checkers.Result) bool {
 func (k Kind) String() string {
 	if k.Code == "" {
 		return string(k.Claim)
+	}
+	if k.Detail != "" {
+		return fmt.Sprintf("%s (%q)", k.Claim, k.Detail)
 	}
 	return fmt.Sprintf("%s (%s)", k.Claim, k.Code.Name())
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"math/bits"
+	"path"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -61,6 +62,22 @@ func (s *scene) onBadDisks(f harness.Fault, feel func(node int)) {
 	})
 }
 
+// hits returns where disk faults have acted on a node's file exhibit.
+func (s *scene) hits(node int) []harness.DiskHit {
+	w, ok := s.world.(harness.DiskHitter)
+	require.True(s, ok, "the world records no hits")
+	all, err := w.TakeDiskHits(s.ctx, node)
+	require.NoError(s, err)
+	return slices.DeleteFunc(all.Hits, func(h harness.DiskHit) bool { return path.Base(h.File) != exhibit })
+}
+
+// requireHit requires that the file exhibit was damaged in one range, perhaps repeatedly.
+func (s *scene) requireHit(node int, effect harness.DiskEffect, offset, bytes int) {
+	hits := slices.Compact(s.hits(node))
+	require.Len(s, hits, 1)
+	require.Equal(s, harness.DiskHit{Effect: effect, File: hits[0].File, Offset: int64(offset), Bytes: int64(bytes)}, hits[0])
+}
+
 // eio: the calls that are named fail with EIO, and no others. A write that fails changes nothing.
 func eio(s *scene, f *nemesis.FailingDisk) {
 	calls := [][]witness.Request{
@@ -79,6 +96,13 @@ func eio(s *scene, f *nemesis.FailingDisk) {
 			}
 		}
 	})
+	hits := s.hits(f.Targets[0])
+	for _, call := range f.Calls {
+		offset := map[harness.DiskCall]int64{harness.DiskWrite: int64(len(page)), harness.DiskSync: harness.NoOffset}[call]
+		require.True(s, slices.ContainsFunc(hits, func(h harness.DiskHit) bool {
+			return h.Effect == call.Failure() && h.Offset == offset && h.Calls > 0
+		}), "no failed %s at offset %d among %+v", call, offset, hits)
+	}
 	if slices.Contains(f.Calls, harness.DiskWrite) {
 		require.Equal(s, page, s.tell(f.Targets[0], read(exhibit)).Data)
 	}
@@ -117,15 +141,21 @@ func (s *scene) rotten(f *nemesis.Bitflip) []byte {
 // bitflip: one bit is turned at once, and at most one more in each period.
 func bitflip(s *scene, f *nemesis.Bitflip) {
 	began, turned := s.now(), 0
-	for i, b := range s.rotten(f) {
+	left, hits := s.rotten(f), s.hits(f.Target)
+	for i, b := range left {
 		turned += bits.OnesCount8(b ^ page[i])
+		recorded := slices.DeleteFunc(slices.Clone(hits), func(h harness.DiskHit) bool { return h.Effect != harness.BitFlipped || h.Offset != int64(i) })
+		require.Equal(s, len(recorded)%2, bits.OnesCount8(b^page[i])%2, "the flips recorded at offset %d", i)
 	}
 	require.Positive(s, turned)
 	require.LessOrEqual(s, turned, 1+int(s.now().Sub(began)/f.Every))
 }
 
 // zero: the whole page is zeros.
-func zero(s *scene, f *nemesis.Bitflip) { require.Equal(s, make([]byte, len(page)), s.rotten(f)) }
+func zero(s *scene, f *nemesis.Bitflip) {
+	require.Equal(s, make([]byte, len(page)), s.rotten(f))
+	s.requireHit(f.Target, harness.PageZeroed, 0, len(page))
+}
 
 // lying: a sync succeeds, and a loss of power takes what it was to save. After healing it saves again.
 func lying(s *scene, f *nemesis.LyingDisk) {
@@ -153,6 +183,7 @@ func truncate(s *scene, f *nemesis.Amnesia) {
 	s.downUnder(f)
 	require.Equal(s, data[:len(data)-int(f.Bytes)], s.tell(node, read(exhibit)).Data)
 	require.Equal(s, data, s.tell(node, read(control)).Data)
+	s.requireHit(node, harness.FileTruncated, len(data)-int(f.Bytes), int(f.Bytes))
 }
 
 // rollback: the next process finds what was there when the fault began, and not the last that

@@ -104,3 +104,7 @@ func (inert) Terminate(context.Context, int, time.Duration, time.Duration) (harn
 func (inert) AlterDisk(context.Context, int, harness.Alteration) (harness.Damage, error) {
 	return harness.Damage{}, nil
 }
+
+func (inert) TakeDiskHits(context.Context, int) (harness.DiskHits, error) {
+	return harness.DiskHits{}, nil
+}

@@ -126,6 +126,7 @@ type violation struct {
 type faultRow struct {
 	history.Fault
 	Lost string // the files that lost data
+	Hit  string // the files and offsets that a disk fault acted on
 }
 
 type phaseRow struct {
@@ -208,7 +209,7 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 		m.Errors, m.OtherErrors = story.ClientErrors(h, mostErrors)
 		var listed []faultRow
 		for _, f := range h.Faults[:min(len(h.Faults), pictures.MostFaults)] {
-			listed = append(listed, faultRow{f, story.LostFiles(run, f.ID, mostLostFiles)})
+			listed = append(listed, faultRow{f, story.LostFiles(run, f.ID, mostLostFiles), story.DiskHits(run, f.ID, mostLostFiles)})
 		}
 		open := min(len(listed), openFaults)
 		m.Faults, m.OtherFaults, m.MoreFaults = listed[:open], listed[open:], len(h.Faults)-len(listed)

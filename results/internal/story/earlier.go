@@ -29,6 +29,10 @@ func sceneOf(run *rundir.Run, r *checkers.Result, ops []int) scene {
 		s.nodes, s.at = []int{c.Node}, c.At
 		return s
 	}
+	if nodes, at, ok := watchedScene(run.Account, r); ok {
+		s.nodes, s.at = nodes, at
+		return s
+	}
 	claim, _ := checkers.Define(r.Claim)
 	lost := r.Lost > 0 || claim.Replicas && claim.Ending
 	if lost || r.Claim == checkers.Converges || r.Claim == checkers.ConvergesWhenRead {
@@ -192,6 +196,9 @@ func faultLine(run *rundir.Run, f *history.Fault, where string, decimals int) st
 	line := textfmt.Printable(FaultName(f)) + ", " + Between(f.Start, f.End, faultDecimals(decimals)) + where
 	if lost := LostFiles(run, f.ID, mostStoryFiles); lost != "" {
 		line += "; lost: " + lost
+	}
+	if hit := DiskHits(run, f.ID, mostStoryFiles); hit != "" {
+		line += "; hit: " + hit
 	}
 	return line
 }

@@ -215,7 +215,9 @@ func Facts(run *rundir.Run) []string {
 	lines = append(lines, n.faults(len(h.Faults), cut))
 	lines = append(lines, restarts(run.Account)...)
 	lines = append(lines, allLostFiles(run)...)
+	lines = append(lines, allDiskHits(run.Account)...)
 	lines = append(lines, Severity(run)...)
+	lines = append(lines, expectedLogs(run.Account)...)
 	if run.Account != nil {
 		for _, w := range run.Account.Warnings {
 			lines = append(lines, "Warning: "+textfmt.Printable(w))

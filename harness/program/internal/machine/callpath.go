@@ -50,7 +50,7 @@ func (p *process) change(file *inode, places ...place) {
 
 // create makes something new and gives it a name.
 func (p *process) create(at place, kind filetype) (*inode, errno) {
-	if e := p.admit(harness.DiskAllocate, &inode{dir: at.dir, name: at.name}); e != success {
+	if e := p.admit(harness.DiskAllocate, &inode{dir: at.dir, name: at.name}, harness.NoOffset); e != success {
 		return nil, e
 	}
 	at.file = p.m.disk.inode(kind, p.m.wall(p.now))

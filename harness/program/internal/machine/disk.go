@@ -315,6 +315,7 @@ func (m *Machine) spoil(f *inode, off int64) {
 	}
 	f.writeAt(spoiled, page)
 	d.spoiled++
+	d.ledger.Rotted(f.path(), off, d.fault.Zero, len(old))
 	m.felt.AddDamage(1, damage.Differing(old, spoiled))
 	if m.process != nil {
 		m.process.show(f, spoiled, page)

@@ -9,13 +9,14 @@ import (
 // pageSize is the unit in which files get space, and in which they are written to the disk.
 const pageSize = harness.PageSize
 
-// admit decides whether a call about a file fails, and counts it.
-func (p *process) admit(call harness.DiskCall, f *inode) errno {
+// admit decides whether a call about a file fails, and counts it. The offset may be harness.NoOffset.
+func (p *process) admit(call harness.DiskCall, f *inode, offset int64) errno {
 	if d := p.m.disk; !d.fault.Fails[call] || !d.strikes(f) {
 		p.m.felt.Served[call]++
 		return success
 	}
 	p.m.felt.Failed[call]++
+	p.m.disk.ledger.Affected(call.Failure(), f.path(), offset)
 	p.refused = refusal{errno: call.Errno(), at: p.now, fault: p.m.disk.faults, logged: p.m.log.Len()}
 	if call == harness.DiskAllocate {
 		return eNOSPC
@@ -47,7 +48,7 @@ func (p *process) diskError() string {
 // space is sim.space(): it returns ENOSPC if the whole disk is full. A program that looks
 // before it writes has met the fault too.
 func space(p *process, _ memory, _ []uint64) errno {
-	return p.admit(harness.DiskAllocate, p.m.disk.root)
+	return p.admit(harness.DiskAllocate, p.m.disk.root, harness.NoOffset)
 }
 
 // allocated is how far a file can be written without more space.

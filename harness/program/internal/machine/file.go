@@ -82,7 +82,7 @@ func (f *openFile) readAt(p *process, b []byte, off int64) (int, errno) {
 		return 0, eBADF
 	}
 	if !f.inode.given { // /etc/hosts and the like are not on the disk for data
-		if e := p.admit(harness.DiskRead, f.inode); e != success {
+		if e := p.admit(harness.DiskRead, f.inode, off); e != success {
 			return 0, e
 		}
 	}
@@ -109,11 +109,11 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 	if off > maxWritten-int64(len(b)) {
 		return 0, eFBIG
 	}
-	if e := p.admit(harness.DiskWrite, f.inode); e != success {
+	if e := p.admit(harness.DiskWrite, f.inode, off); e != success {
 		return 0, e
 	}
 	if room := max(0, f.inode.allocated()-off); int64(len(b)) > room {
-		if e := p.admit(harness.DiskAllocate, f.inode); e != success {
+		if e := p.admit(harness.DiskAllocate, f.inode, off+room); e != success {
 			if room == 0 {
 				return 0, e
 			}
@@ -129,7 +129,7 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 
 // truncate changes the size of a file. What is added is a hole, and needs no space.
 func (p *process) truncate(f *inode, size int64) errno {
-	e := p.admit(harness.DiskWrite, f)
+	e := p.admit(harness.DiskWrite, f, size)
 	if e == success {
 		if len(p.views) > 0 {
 			for off, b := range f.behind(size) {
@@ -198,14 +198,16 @@ func (p *process) sync(f *openFile) (at int64, done func(), result errno) {
 	p.m.felt.Syncs++
 	p.m.felt.SyncTime += time.Duration(at - p.now)
 	if d := p.m.disk; d.fault.Delay > 0 && d.strikes(f.inode) {
+		d.ledger.Affected(harness.SyncDelayed, f.inode.path(), harness.NoOffset)
 		p.m.felt.SlowSyncs++
 		p.m.felt.SlowSyncTime += time.Duration(at - p.now)
 	}
 	if d := p.m.disk; d.fault.Lying && d.strikes(f.inode) {
+		d.ledger.Affected(harness.SyncIgnored, f.inode.path(), harness.NoOffset)
 		p.m.felt.IgnoredSyncs++
 		done = func() {}
 	}
-	if p.admit(harness.DiskSync, f.inode) != success {
+	if p.admit(harness.DiskSync, f.inode, harness.NoOffset) != success {
 		f.inode.age(p.now)
 		f.inode.failedSyncs++
 		written := f.inode.unsynced.Seq()

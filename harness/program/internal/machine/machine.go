@@ -214,6 +214,9 @@ func (m *Machine) Log() []byte { return m.log.Bytes() }
 // FollowLog writes the log to w: what it has now, and then all that is added.
 func (m *Machine) FollowLog(w io.Writer) { m.log.Follow(w) }
 
+// WatchLog passes all further output of the machine's processes to a function, which may be nil.
+func (m *Machine) WatchLog(watch func(now int64, output []byte)) { m.log.Watch = watch }
+
 // Memory is how many bytes the process has.
 func (m *Machine) Memory() int {
 	if m.process == nil || m.process.memory == nil {

@@ -16,7 +16,7 @@ func TestWatchdog(t *testing.T) {
 	old, stuck := c.Machine(0), c.Machine(1)
 	lives, hangs := start(t, old, "files"), start(t, stuck, "hang")
 	writer{p: stuck.process}.fail("", harness.DiskSync)
-	require.Equal(t, eIO, stuck.process.admit(harness.DiskSync, stuck.disk.root))
+	require.Equal(t, eIO, stuck.process.admit(harness.DiskSync, stuck.disk.root, harness.NoOffset))
 	clock.run(1500 * time.Millisecond)
 	old.process.fuel.Set(1)
 	clock.run(5 * time.Second)

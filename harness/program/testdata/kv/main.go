@@ -27,7 +27,9 @@ import (
 func main() {
 	run := serve
 	if os.Args[0] == "clients" {
-		run = func() error { return docker.Serve(system{}) }
+		run = func() error {
+			return docker.ServeWith(system{}, []harness.Invariant{{Name: "stored", Read: readStored}})
+		}
 		if os.Getenv("OPERATOR") != "" {
 			run = func() error { return docker.Serve(operator{}) }
 		}

@@ -105,6 +105,9 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 	if set.System, err = cluster.New(spec); err != nil {
 		return Result{}, a.atRole(err)
 	}
+	if err := a.watch(&set); err != nil {
+		return Result{}, err
+	}
 	if set.Survives, err = survives(system.Survives); err != nil {
 		return Result{}, err
 	}

@@ -34,7 +34,7 @@ var envCall = regexp.MustCompile(`\benv\s+\\"(\w+)`)
 func (a *assembler) clients(subjectName, setting string) (program.Program, []string, error) {
 	s := a.system
 	view := clientsView{Subject: subjectName, Setting: setting, Env: map[string]string{}, System: format.System{
-		Driver: s.Driver, Vars: s.Vars, Setup: s.Setup, Actions: s.Actions, States: s.States, Workload: s.Workload,
+		Driver: s.Driver, Vars: s.Vars, Setup: s.Setup, Actions: s.Actions, States: s.States, Invariants: s.Invariants, Workload: s.Workload,
 	}}
 	for _, r := range s.Roles {
 		role := format.Role{Count: r.Value.Count, Scales: r.Value.Scales, Clients: r.Value.Clients, Ports: r.Value.Ports, Ready: r.Value.Ready,

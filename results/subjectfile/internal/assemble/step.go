@@ -180,13 +180,21 @@ func splitRequest(text string) (method, path, body string, err error) {
 func (s *step) perform(ctx context.Context, t cluster.Target, in scope) (string, error) {
 	for {
 		out, err := s.once(ctx, t, in)
-		if out = strings.TrimSpace(out); err == nil && !s.expect.MatchString(out) {
-			err = fmt.Errorf("%w %q: %q", errUnexpected, s.Expect, textfmt.Clip(out, 200))
+		if out = strings.TrimSpace(out); err == nil {
+			err = s.checkOutput(out)
 		}
 		if err == nil || !s.Wait || t.World.Sleep(ctx, waitPoll) != nil {
 			return out, err
 		}
 	}
+}
+
+// checkOutput returns an error if the output does not match the step's expect.
+func (s *step) checkOutput(out string) error {
+	if !s.expect.MatchString(out) {
+		return fmt.Errorf("%w %q: %q", errUnexpected, s.Expect, textfmt.Clip(out, 200))
+	}
+	return nil
 }
 
 func (s *step) once(ctx context.Context, t cluster.Target, in scope) (string, error) {

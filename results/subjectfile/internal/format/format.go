@@ -61,6 +61,15 @@ type System struct {
 	// Claims that people assume but that are not promised. Runs check them too, and report a violation
 	// as expected.
 	Claimed []string `yaml:"claimed"`
+	// Regular expressions that no line of a node's output may match. Every run then checks the claim
+	// no-forbidden-log.
+	LogNever []string `yaml:"log-never" json:",omitempty"`
+	// Regular expressions that some run should log. Runs and hunts report which appeared; the verdict
+	// does not change.
+	LogExpect []string `yaml:"log-expect" json:",omitempty"`
+	// Facts on which the nodes must agree throughout a run, by name. Every run then checks the claim
+	// invariants.
+	Invariants Named[Invariant] `yaml:"invariants" json:",omitempty"`
 	// What people claim of this configuration, for reports.
 	Says string `yaml:"says"`
 	// Where they claim it, such as a URL.
@@ -256,6 +265,16 @@ type Action struct {
 	Target string `yaml:"target"`
 	// Run the action after every fault that stopped all nodes, without being requested.
 	AfterOutage bool `yaml:"after-outage"`
+}
+
+// Invariant is a set of facts, each of which must have one value on all nodes and at all times.
+type Invariant struct {
+	// The step that prints a node's facts: on each line a key, a tab or space, and a value.
+	Facts Step `yaml:"facts"`
+	// The pause between two readings of a node. The default is 250ms.
+	Every time.Duration `yaml:"every"`
+	// The roles whose nodes are read. The default is those that serve clients.
+	Roles []string `yaml:"roles"`
 }
 
 // Promise is a claim that must hold.

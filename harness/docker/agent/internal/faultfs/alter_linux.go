@@ -25,6 +25,7 @@ func (d *Disk) Alter(a harness.Alteration) (harness.Damage, error) {
 	defer d.mu.Unlock()
 	done, err := d.alterer.Alter(volume{d}, a)
 	d.felt.AddDamage(len(done.Files), done.Bytes)
+	d.Files.altered(done.Hits)
 	return done, err
 }
 

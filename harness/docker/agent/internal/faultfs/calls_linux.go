@@ -85,25 +85,26 @@ func (n *node) fails(call harness.DiskCall, child string) bool {
 }
 
 // struck reports whether n or, if it is named, a child is among the files of the fault.
-func (n *node) struck(child string) bool {
-	d := n.disk
-	return d.fault.Files.Match(path.Join(d.dir, n.Path(n.Root()), child))
-}
+func (n *node) struck(child string) bool { return n.disk.fault.Files.Match(n.seen(child)) }
+
+// seen returns the path of n, or of its child if that is named, as the node sees it.
+func (n *node) seen(child string) string { return path.Join(n.disk.dir, n.Path(n.Root()), child) }
 
 // admit counts a call, and returns the error that the fault has for it.
-func (n *node) admit(call harness.DiskCall, child string) syscall.Errno {
+func (n *node) admit(call harness.DiskCall, child string, offset int64) syscall.Errno {
 	n.disk.mu.Lock()
 	defer n.disk.mu.Unlock()
-	return n.admitLocked(call, child)
+	return n.admitLocked(call, child, offset)
 }
 
-func (n *node) admitLocked(call harness.DiskCall, child string) syscall.Errno {
+func (n *node) admitLocked(call harness.DiskCall, child string, offset int64) syscall.Errno {
 	d := n.disk
 	if !n.fails(call, child) {
 		d.felt.Served[call]++
 		return fs.OK
 	}
 	d.felt.Failed[call]++
+	d.Files.affected(call.Failure(), n.seen(child), offset)
 	d.refused = refusal{errno: call.Errno(), at: time.Now()}
 	if call == harness.DiskAllocate {
 		return syscall.ENOSPC
@@ -185,7 +186,7 @@ func (n *node) opened(f fs.FileHandle) *handle {
 }
 
 func (n *node) Create(ctx context.Context, name string, _, mode uint32, out *fuse.EntryOut) (*fs.Inode, fs.FileHandle, uint32, syscall.Errno) {
-	if errno := n.admit(harness.DiskAllocate, name); errno != fs.OK {
+	if errno := n.admit(harness.DiskAllocate, name, harness.NoOffset); errno != fs.OK {
 		return nil, nil, 0, errno
 	}
 	var f fs.FileHandle
@@ -206,7 +207,7 @@ func (n *node) Tmpfile(context.Context, uint32, uint32, *fuse.EntryOut) (*fs.Ino
 }
 
 func (n *node) Mkdir(ctx context.Context, name string, mode uint32, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
-	if errno := n.admit(harness.DiskAllocate, name); errno != fs.OK {
+	if errno := n.admit(harness.DiskAllocate, name, harness.NoOffset); errno != fs.OK {
 		return nil, errno
 	}
 	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mkdir(ctx, name, mode, out) })
@@ -224,14 +225,14 @@ func (n *node) OpendirHandle(ctx context.Context, flags uint32) (fs.FileHandle, 
 func (n *node) Statfs(ctx context.Context, out *fuse.StatfsOut) syscall.Errno {
 	root := n.Root().Operations().(*node)
 	errno := root.LoopbackNode.Statfs(ctx, out)
-	if root.admit(harness.DiskAllocate, "") != fs.OK {
+	if root.admit(harness.DiskAllocate, "", harness.NoOffset) != fs.OK {
 		out.Bfree, out.Bavail = 0, 0
 	}
 	return errno
 }
 
 func (n *node) Read(ctx context.Context, f fs.FileHandle, into []byte, off int64) (fuse.ReadResult, syscall.Errno) {
-	if errno := n.admit(harness.DiskRead, ""); errno != fs.OK {
+	if errno := n.admit(harness.DiskRead, "", off); errno != fs.OK {
 		return nil, errno
 	}
 	n.disk.Files.read(f.(*handle).ino)
@@ -242,7 +243,7 @@ func (n *node) Write(_ context.Context, f fs.FileHandle, data []byte, off int64)
 	d, h := n.disk, f.(*handle)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if errno := n.admitLocked(harness.DiskWrite, ""); errno != fs.OK || len(data) == 0 {
+	if errno := n.admitLocked(harness.DiskWrite, "", off); errno != fs.OK || len(data) == 0 {
 		return 0, errno
 	}
 	size, room, err := h.allocated()
@@ -250,7 +251,7 @@ func (n *node) Write(_ context.Context, f fs.FileHandle, data []byte, off int64)
 		return 0, fs.ToErrno(err)
 	}
 	if off+int64(len(data)) > room {
-		if errno := n.admitLocked(harness.DiskAllocate, ""); errno != fs.OK {
+		if errno := n.admitLocked(harness.DiskAllocate, "", max(off, room)); errno != fs.OK {
 			if off >= room {
 				return 0, errno
 			}
@@ -281,7 +282,7 @@ func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn,
 	d := n.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if errno := n.admitLocked(harness.DiskWrite, ""); errno != fs.OK {
+	if errno := n.admitLocked(harness.DiskWrite, "", int64(size)); errno != fs.OK {
 		return errno
 	}
 	if err := d.resizing(f.(*handle), int64(size)); err != nil {
@@ -307,7 +308,7 @@ func (n *node) Allocate(_ context.Context, f fs.FileHandle, off, length uint64, 
 	d, h, from, to := n.disk, f.(*handle), int64(off), int64(off+length)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if errno := n.admitLocked(harness.DiskWrite, ""); errno != fs.OK {
+	if errno := n.admitLocked(harness.DiskWrite, "", from); errno != fs.OK {
 		return errno
 	}
 	size, room, err := h.allocated()
@@ -315,7 +316,7 @@ func (n *node) Allocate(_ context.Context, f fs.FileHandle, off, length uint64, 
 		return fs.ToErrno(err)
 	}
 	if to > room && mode&unix.FALLOC_FL_PUNCH_HOLE == 0 {
-		if errno := n.admitLocked(harness.DiskAllocate, ""); errno != fs.OK {
+		if errno := n.admitLocked(harness.DiskAllocate, "", max(from, room)); errno != fs.OK {
 			return errno
 		}
 	}
@@ -343,14 +344,16 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, _ uint32) syscall.Err
 		d.felt.Syncs++
 		d.felt.SyncTime += time.Since(began)
 		if d.fault.Delay > 0 && n.struck("") {
+			d.Files.affected(harness.SyncDelayed, n.seen(""), harness.NoOffset)
 			d.felt.SlowSyncs++
 			d.felt.SlowSyncTime += time.Since(began)
 		}
 	case killed(ctx):
 		return syscall.EINTR
 	}
-	errno := n.admitLocked(harness.DiskSync, "")
+	errno := n.admitLocked(harness.DiskSync, "", harness.NoOffset)
 	if errno == fs.OK && d.fault.Lying && n.struck("") {
+		d.Files.affected(harness.SyncIgnored, n.seen(""), harness.NoOffset)
 		d.felt.IgnoredSyncs++
 		return fs.OK
 	}

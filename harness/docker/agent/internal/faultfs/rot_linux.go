@@ -98,6 +98,9 @@ func (d *Disk) spoilPage(t target, page int64, rng *rand.Rand) (bytes uint64, er
 		spoiled[i] ^= 1 << rng.IntN(8)
 	}
 	n, err := f.WriteAt(spoiled, page)
+	if err == nil {
+		d.Files.rotted(t.name, page+int64(i), d.fault.Zero, n)
+	}
 	return damage.Differing(old[:n], spoiled[:n]), err
 }
 

@@ -1,0 +1,184 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+)
+
+const (
+	defaultReadInterval = 250 * time.Millisecond
+	// factsTimeout bounds one reading, which may have to run a command.
+	factsTimeout = 3 * time.Second
+	// maxFactText is how many characters of a conflicting key or value the run manifest keeps.
+	maxFactText = 500
+)
+
+// invariantWatch is the state of one invariant in a run.
+type invariantWatch struct {
+	Invariant
+
+	mu       sync.Mutex
+	latest   map[string][]Fact // by key, one for each node that has reported it
+	answered map[int]bool
+	failures map[int]error // the latest, by node
+	record   InvariantRecord
+}
+
+// watchInvariants starts a task for each invariant and node, so that a node that does not answer
+// delays no other. The tasks end when stop is called.
+func (r *run) watchInvariants(ctx context.Context) (stop func()) {
+	ctx, stop = context.WithCancel(ctx)
+	for _, x := range r.test.Invariants {
+		v := &invariantWatch{Invariant: x, latest: map[string][]Fact{}, answered: map[int]bool{}, failures: map[int]error{}}
+		r.invariants = append(r.invariants, v)
+		for node := range r.world.Nodes() + r.world.Spares() {
+			r.world.Go(ctx, func(task context.Context) {
+				for ctx.Err() == nil && !v.over() {
+					r.readFacts(task, v, node)
+					if r.world.Sleep(task, cmp.Or(v.Every, defaultReadInterval)) != nil {
+						return
+					}
+				}
+			})
+		}
+	}
+	return stop
+}
+
+// readFinalFacts reads every node once more, after the replicas have settled.
+func (r *run) readFinalFacts(ctx context.Context) error {
+	if r.invariants == nil {
+		return nil
+	}
+	nodes := r.world.Nodes() + r.world.Spares()
+	return r.world.Await(ctx, func(ctx context.Context) error {
+		return r.world.All(ctx, len(r.invariants)*nodes, func(ctx context.Context, i int) error {
+			if v := r.invariants[i/nodes]; !v.over() {
+				r.readFacts(ctx, v, i%nodes)
+			}
+			return ctx.Err()
+		})
+	})
+}
+
+// nodesOf returns the members that an invariant is about.
+func (r *run) nodesOf(v *invariantWatch) []int {
+	if len(v.Roles) == 0 {
+		return r.roster.serving()
+	}
+	return slices.DeleteFunc(slices.Clone(r.roster.members()), func(n int) bool { return !slices.Contains(v.Roles, RoleOf(r.roster.roles, n).Name) })
+}
+
+// readFacts reads one node, and checks what it reports.
+func (r *run) readFacts(ctx context.Context, v *invariantWatch, node int) {
+	if !slices.Contains(r.nodesOf(v), node) {
+		return
+	}
+	// A simulated node's memory can be read while it has no process. In other worlds Read fails
+	// by itself, and asking for the status would load the engine.
+	if r.world.Cooperative() {
+		if s, err := r.world.Status(ctx, node); err != nil || !s.Up || s.Paused {
+			return
+		}
+	}
+	ctx, cancel := r.world.Timeout(ctx, max(factsTimeout, r.test.OpTimeout))
+	defer cancel()
+	var facts Facts
+	began := r.now()
+	err := guard("Invariant.Read", func() (err error) {
+		facts, err = v.Read(ctx, r.world, node)
+		return err
+	})
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if err == nil {
+		err = guard("Invariant.Check", func() error { v.add(facts, Fact{Node: node, Began: began, At: r.now()}); return nil })
+	}
+	if errors.As(err, new(clientBug)) && v.record.Panic == "" {
+		v.record.Panic = r.errorText(err)
+	}
+	v.failures[node] = err
+}
+
+// over reports whether further readings cannot change the verdict.
+func (v *invariantWatch) over() bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.record.Conflict != nil || v.record.Panic != ""
+}
+
+// add checks the facts of one reading, whose node and times are those of f. Keys are taken in
+// order of length and then of text, so that the first conflict of a log is at its lowest index.
+func (v *invariantWatch) add(facts Facts, f Fact) {
+	if v.record.Conflict != nil {
+		return
+	}
+	v.record.Readings++
+	v.answered[f.Node] = true
+	check := v.Check
+	if check == nil {
+		check = Agree
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(facts), func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }) {
+		f.Key, f.Value = key, facts[key]
+		known := v.latest[key]
+		for _, earlier := range known {
+			err := check(earlier, f)
+			if errors.Is(err, ErrUnrelated) {
+				continue
+			}
+			if v.record.Compared++; err != nil {
+				if v.record.Conflict = (&Conflict{Earlier: earlier, Later: f}); err != errValuesDiffer {
+					v.record.Conflict.Reason = err.Error()
+				}
+				return
+			}
+		}
+		v.latest[key] = append(slices.DeleteFunc(known, func(old Fact) bool { return old.Node == f.Node }), f)
+	}
+}
+
+// invariantRecords returns [Account.Invariants].
+func (r *run) invariantRecords() (all []InvariantRecord) {
+	if r.invariants == nil { // the run did not begin
+		for _, x := range r.test.Invariants {
+			all = append(all, InvariantRecord{Name: x.Name})
+		}
+	}
+	for _, v := range r.invariants {
+		all = append(all, r.recordOf(v))
+	}
+	return all
+}
+
+func (r *run) recordOf(v *invariantWatch) InvariantRecord {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	record := v.record
+	record.Name = v.Name
+	if record.Conflict != nil {
+		c := *record.Conflict
+		for _, text := range []*string{&c.Earlier.Key, &c.Earlier.Value, &c.Later.Key, &c.Later.Value, &c.Reason} {
+			*text = textfmt.Clip(r.secrets.Text(*text), maxFactText)
+		}
+		record.Conflict = &c
+		return record
+	}
+	for _, node := range r.nodesOf(v) {
+		if v.answered[node] {
+			continue
+		}
+		if err := v.failures[node]; err != nil && record.Unread == nil {
+			record.Error = r.errorText(err)
+		}
+		record.Unread = append(record.Unread, node)
+	}
+	return record
+}
