@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/trial"
@@ -130,6 +131,7 @@ type shrinker struct {
 	faults   []nemesis.Spec // the fault list of best
 	last     int            // place of the last operation of the violation, in its history
 	helped   bool           // something became smaller
+	detail   string         // the log pattern or invariant that must stay broken
 	seeds    uint64         // how many are tried for each change
 	err      error
 }
@@ -157,6 +159,11 @@ func (k *shrinker) try(s Spec) bool {
 	}
 	k.best.Runs++
 	r := out.Result(k.claim)
+	if detail := failure.Of(&r).Detail; k.best.Runs == 1 {
+		k.detail = detail
+	} else if detail != k.detail {
+		r.Verdict = checkers.Unknown
+	}
 	ops := len(out.Run.History.Ops)
 	broken := r.Verdict == checkers.Broken && (k.best.Runs == 1 || ops <= k.best.Ops)
 	if broken {
