@@ -156,7 +156,7 @@ func (f *logsFlags) violation(run *results.Run) ([]timeline.Violation, error) {
 	}
 	v := timeline.Violation{Result: broken[0]}
 	for _, s := range results.Steps(run, v.Result) {
-		v.Steps = append(v.Steps, timeline.Operation{Op: s.Op, Text: s.Text})
+		v.Steps = append(v.Steps, timeline.Operation(s))
 	}
 	return []timeline.Violation{v}, nil
 }
@@ -238,7 +238,7 @@ func (f *logsFlags) printEntries(ctx context.Context, out io.Writer, t *timeline
 }
 
 func eventColor(k timeline.Kind) string {
-	if k == timeline.Step || k == timeline.Crash {
+	if k == timeline.Step || k == timeline.Crash || k == timeline.Broken {
 		return "\x1b[1;31m"
 	}
 	return "\x1b[1;35m"

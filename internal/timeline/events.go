@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/domain/watched"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -27,6 +28,9 @@ func eventsOf(run *rundir.Run, violations []Violation) []Entry {
 		}
 		for _, v := range violations {
 			all = append(all, stepEvents(h, v)...)
+			if _, at, ok := watched.Scene(run.Account, v.Result); ok {
+				all = append(all, Entry{At: at, Kind: Broken, Node: -1, Claim: v.Result.Claim, Text: fmt.Sprintf("%s is broken: %s", v.Result.Claim, v.Result.Detail)})
+			}
 		}
 		if len(h.Phases) > 0 && h.Cut == nil {
 			all = append(all, Entry{At: h.End(), Kind: Phase, Node: -1, Text: "the load ends"})

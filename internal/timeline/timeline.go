@@ -20,7 +20,6 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -39,6 +38,7 @@ const (
 	Restart Kind = "restart" // a restarted node is ready
 	Loss    Kind = "loss"    // a part of the world fails
 	Step    Kind = "step"    // an operation of a counterexample begins or ends
+	Broken  Kind = "broken"  // a forbidden line is logged, or an invariant is seen to be broken
 	Gap     Kind = "gap"     // a part of a log that [Timeline.Excerpt] omits
 )
 
@@ -66,9 +66,10 @@ type Violation struct {
 	Steps  []Operation
 }
 
-// Operation is a step of a counterexample.
+// Operation is a step of a counterexample. A results.Step converts to it.
 type Operation struct {
-	Op   int // index in History.Ops
+	Op   int    // index in History.Ops
+	When string // not used
 	Text string
 }
 
@@ -144,6 +145,9 @@ func (t *Timeline) note(format string, args ...any) {
 	t.Notes = append(t.Notes, fmt.Sprintf(format, args...))
 }
 
+// oldEpoch is the Unix time, in nanoseconds, at which the simulated worlds of older versions began.
+const oldEpoch = 1767225600e9
+
 // align returns whether the logs have stamps, and the stamp of the history's time 0.
 func (t *Timeline) align() (timed bool, start int64) {
 	run, info := t.run, t.run.LogInfo
@@ -162,8 +166,8 @@ func (t *Timeline) align() (timed bool, start int64) {
 		t.Aligned, start = true, *info.Start
 	case run.History == nil:
 		t.note("The clients never started, so times count from the start of the cluster.")
-	case info == nil && run.Trace != nil && run.Trace.Wall >= sim.Epoch.UnixNano():
-		t.Aligned, start = true, run.Trace.Wall-sim.Epoch.UnixNano()
+	case info == nil && run.Trace != nil && run.Trace.Wall >= oldEpoch:
+		t.Aligned, start = true, run.Trace.Wall-oldEpoch
 	default:
 		t.note("The logs cannot be aligned with the history, because the run did not record the offset. Log times count from the start of the cluster, and are too late by the time that it took to become ready.")
 	}

@@ -88,7 +88,7 @@ func eventful(t *testing.T) (*rundir.Run, Violation) {
 		Crashes: []harness.Crash{{Node: 0, At: 9*sec + 2*ms, How: "exited with status 2"}},
 		Rejoins: []harness.Rejoin{{Node: 1, From: 4 * sec, To: 7*sec + ms}, {Node: 0, To: history.Never}},
 	}
-	return run, Violation{&checkers.Result{Claim: checkers.Linearizable}, []Operation{{0, "a write"}, {1, "a read"}}}
+	return run, Violation{&checkers.Result{Claim: checkers.Linearizable}, []Operation{{Op: 0, Text: "a write"}, {Op: 1, Text: "a read"}}}
 }
 
 func TestEntries(t *testing.T) {
@@ -152,6 +152,8 @@ func TestContinues(t *testing.T) {
 
 func TestFocus(t *testing.T) {
 	run, v := eventful(t)
+	run.Account.Logs = &harness.LogScan{Never: []harness.LogMatches{{Pattern: "x", First: &harness.LogLine{At: -sec}}}}
+	run.Account.Invariants = []harness.InvariantRecord{{Name: "same", Conflict: &harness.Conflict{Later: harness.Fact{At: 5 * sec}}}}
 	for _, c := range []struct {
 		result checkers.Result
 		steps  []Operation
@@ -162,6 +164,8 @@ func TestFocus(t *testing.T) {
 		{checkers.Result{Claim: checkers.Converges}, nil, Window{3 * sec, End}},
 		{checkers.Result{Claim: checkers.NoCrash}, nil, Window{6002 * ms, 9502 * ms}},
 		{checkers.Result{Claim: checkers.Recovers}, v.Steps[1:], Window{1 * sec, 17 * sec}},
+		{checkers.Result{Claim: checkers.NoForbiddenLog, Detail: "x"}, nil, Window{-4 * sec, -500 * ms}},
+		{checkers.Result{Claim: checkers.Invariants, Detail: "same"}, nil, Window{2 * sec, 5500 * ms}},
 		{checkers.Result{Claim: checkers.Available}, nil, Window{1 * sec, End}},
 	} {
 		f := open(t, run, Violation{&c.result, c.steps}).Focus(0)
@@ -169,6 +173,8 @@ func TestFocus(t *testing.T) {
 		require.NotEmpty(t, f.Why)
 	}
 	require.Equal(t, All, open(t, run).Focus(0).Window)
+	require.Contains(t, printed(t, open(t, run, Violation{Result: &checkers.Result{Claim: checkers.Invariants, Detail: "same"}}), Filter{Window: All}),
+		"5.000 broken  * invariants is broken: same")
 	run.LogInfo = nil
 	require.Equal(t, All, open(t, run, v).Focus(0).Window, "a window on the wrong clock would hide the cause")
 }

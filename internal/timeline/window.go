@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/watched"
 )
 
 // Window is a closed interval on the history's clock, in nanoseconds.
@@ -68,6 +69,9 @@ func (t *Timeline) focusOn(v Violation) Focus {
 		if steps = append(steps, o.Call); o.Return != history.Never {
 			steps = append(steps, o.Return)
 		}
+	}
+	if _, at, ok := watched.Scene(t.run.Account, r); ok {
+		return Focus{Window{at - lead, at + trail}, fmt.Sprintf("around the violation of %s", r.Claim), []int64{at}}
 	}
 	crash, healed := t.firstCrash(), lastHealed(h)
 	switch {

@@ -65,7 +65,7 @@ func (v *logView) read(run *rundir.Run, shown []violation) error {
 	for _, s := range shown {
 		x := timeline.Violation{Result: s.Result}
 		for _, step := range s.Steps {
-			x.Steps = append(x.Steps, timeline.Operation{Op: step.Op, Text: step.Text})
+			x.Steps = append(x.Steps, timeline.Operation(step))
 		}
 		violations = append(violations, x)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/watched"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -29,7 +30,7 @@ func sceneOf(run *rundir.Run, r *checkers.Result, ops []int) scene {
 		s.nodes, s.at = []int{c.Node}, c.At
 		return s
 	}
-	if nodes, at, ok := watchedScene(run.Account, r); ok {
+	if nodes, at, ok := watched.Scene(run.Account, r); ok {
 		s.nodes, s.at = nodes, at
 		return s
 	}

@@ -61,7 +61,8 @@
   function showClaim() {
     if (claim()) setWindow(claim().dataset.from, claim().dataset.to);
     apply();
-    var marks = view.querySelectorAll(".l-step:not([hidden]), .l-crash:not([hidden])");
+    var marks = view.querySelectorAll("[data-claim]:not([hidden])");
+    if (!marks.length) marks = view.querySelectorAll(".l-crash:not([hidden])");
     if (marks.length) center(marks[marks.length - 1]);
   }
 

@@ -1,0 +1,29 @@
+// Package watched locates the violations that are detected during a run and have no operations.
+package watched
+
+import (
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+)
+
+// Scene returns the nodes and the time of a forbidden log line or of a broken invariant.
+func Scene(a *harness.Account, r *checkers.Result) (nodes []int, at int64, ok bool) {
+	switch {
+	case a == nil:
+	case r.Claim == checkers.NoForbiddenLog && a.Logs != nil:
+		for _, m := range a.Logs.Never {
+			if m.Pattern == r.Detail && m.First != nil {
+				return []int{m.First.Node}, m.First.At, true
+			}
+		}
+	case r.Claim == checkers.Invariants:
+		for _, x := range a.Invariants {
+			if c := x.Conflict; x.Name == r.Detail && c != nil {
+				return slices.Compact([]int{min(c.Earlier.Node, c.Later.Node), max(c.Earlier.Node, c.Later.Node)}), c.Later.At, true
+			}
+		}
+	}
+	return nil, 0, false
+}
