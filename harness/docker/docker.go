@@ -223,6 +223,8 @@ type Config struct {
 	Unguarded bool
 	// Logf receives notices for the user, such as a slow image build. It may be nil.
 	Logf func(format string, args ...any)
+	// Override is applied to the container of every node.
+	Override Override
 }
 
 // DiskMechanism is an implementation of [Config.FaultyDisks].

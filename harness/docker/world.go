@@ -231,7 +231,7 @@ func (w *World) bringUp(ctx context.Context) error {
 		if peers[i].Spare {
 			known = append(known, peers[i])
 		}
-		n.run = w.cfg.System.Container(i, known)
+		n.run = w.cfg.Override.Apply(w.cfg.System.Container(i, known))
 		if w.cfg.FaultyDisks && n.run.DataDir == "" {
 			return fmt.Errorf("%s: Container(%d) has no DataDir: set it to the directory that power and disk faults should act on", w.cfg.System.Name(), n.number)
 		}

@@ -2,7 +2,6 @@ package program
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
@@ -55,6 +54,9 @@ func BuildFor(ctx context.Context, cfg Config) (Programs, error) {
 	if cfg.counts() {
 		compile = machine.LoadCounted
 	}
+	if cfg.Cached.Nodes != "" {
+		return loadCached(ctx, cfg.System, cfg.Cached, compile, cfg.Building)
+	}
 	return buildNamed(ctx, cfg.System, slices.Sorted(maps.Keys(used)), compile, cfg.Building)
 }
 
@@ -72,15 +74,15 @@ func buildNamed(ctx context.Context, s System, names []string, compile compiler,
 			return p, err
 		}
 	}
-	nodes, all := map[string]*machine.Executable{}, sha256.New()
+	nodes, set := map[string]*machine.Executable{}, programSet{}
 	for i, name := range names {
-		if nodes[name], p.Nodes, err = load(ctx, programs[i], compile, building); err != nil {
+		if nodes[name], set[name], err = load(ctx, programs[i], compile, building); err != nil {
 			return p, err
 		}
-		fmt.Fprintf(all, "%q %s\n", name, p.Nodes)
 	}
-	if p.nodes = &nodes; !slices.Equal(names, []string{""}) {
-		p.Nodes = fmt.Sprintf("%x", all.Sum(nil))
+	p.nodes, p.Nodes = &nodes, set.hash()
+	if err := set.remember(); err != nil {
+		return p, err
 	}
 	if _, ok := s.(Direct); ok {
 		return p, nil
@@ -126,15 +128,24 @@ func load(ctx context.Context, p Program, compile compiler, building func(string
 	if err != nil {
 		return nil, "", err
 	}
+	x, err = loadFile(ctx, file, p.Package, compile, building)
+	return x, hash, err
+}
+
+// loadFile compiles a built program for this computer. Progress reports call it by name.
+func loadFile(ctx context.Context, file, name string, compile compiler, building func(string)) (*machine.Executable, error) {
 	dir, err := build.CacheDir()
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	loading.Lock() // who waits for another one has nothing to tell
 	defer loading.Unlock()
 	// What was compiled before is there at once.
-	slow := time.AfterFunc(2*time.Second, func() { building("compiling to machine code: " + p.Package) })
+	slow := time.AfterFunc(2*time.Second, func() {
+		if building != nil {
+			building("compiling to machine code: " + name)
+		}
+	})
 	defer slow.Stop()
-	x, err = compile(ctx, file, dir)
-	return x, hash, err
+	return compile(ctx, file, dir)
 }

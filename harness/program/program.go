@@ -75,6 +75,11 @@ type Config struct {
 	// Args and Env are passed to the client program. That is the running program, which must call
 	// assay.Main or assay.Test with System, unless System implements [WithClients].
 	Args, Env []string
+	// Override is applied to the container of every node.
+	Override docker.Override
+	// Cached, unless it is zero, has the hashes of programs that this machine built earlier. They run
+	// in place of the current sources. It is an error if the cache no longer has them.
+	Cached Programs
 	// Building receives progress reports, at growing intervals, during a build. It may be nil.
 	Building func(doing string)
 	// Record, if not nil, receives the text of a range of host calls.
@@ -121,7 +126,7 @@ func (cfg *Config) container(i int) docker.Container {
 			peers = append(peers, docker.Peer{Node: j, Addr: machine.Address(j), Spare: spare})
 		}
 	}
-	return cfg.System.Container(i, peers)
+	return cfg.Override.Apply(cfg.System.Container(i, peers))
 }
 
 // containers returns the containers of the nodes, then of the spares.

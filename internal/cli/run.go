@@ -59,6 +59,7 @@ func (p *Program) runCommand() *cobra.Command {
 	fl := c.Flags()
 	f.subject = p.subjectFlag(fl)
 	spec.Flags(fl)
+	spec.NodeFlags(fl)
 	fl.StringVar(&f.schedule, "schedule", "", "`file` of further faults, with lines such as \"at 5s for 10s partition majority\"")
 	fl.StringVar(&f.out, "out", runsDir, "parent of the run directory")
 	fl.BoolVar(&f.shrink, "shrink", false, "shrink a simulated run that breaks a claim")

@@ -106,7 +106,7 @@ func (s *Spec) Command() []string {
 			}
 		}
 	})
-	return words
+	return append(words, s.nodeFlags()...)
 }
 
 // wholeDuration is the flag for the length of all phases.

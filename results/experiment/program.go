@@ -17,7 +17,7 @@ var ErrPrograms = errors.New("the programs have changed since the run, so it can
 // build builds the system's programs. It returns ErrPrograms if the spec requires other ones.
 func (r *Run) build(ctx context.Context, o *Options) (results.Programs, error) {
 	p, err := program.BuildFor(ctx, program.Config{System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(),
-		Building: o.Building, Cover: o.Cover, Calls: o.Calls})
+		Building: o.Building, Cover: o.Cover, Calls: o.Calls, Cached: r.cachedPrograms()})
 	if err != nil {
 		return results.Programs{}, err
 	}
@@ -30,6 +30,14 @@ func (r *Run) build(ctx context.Context, o *Options) (results.Programs, error) {
 		}
 	}
 	return built, nil
+}
+
+// cachedPrograms returns the programs to run without building, or zero.
+func (r *Run) cachedPrograms() program.Programs {
+	if !r.spec.CachedPrograms {
+		return program.Programs{}
+	}
+	return program.Programs{Nodes: r.spec.Programs.Nodes, Clients: r.spec.Programs.Clients}
 }
 
 // clientsChoice returns what the clients' program learns about the run. It has the values that a

@@ -33,6 +33,9 @@ type Spec struct {
 	// Programs are the hashes that the programs must have in the world program. The zero value
 	// accepts any programs.
 	Programs results.Programs
+	// CachedPrograms takes Programs from this machine's cache of earlier builds, instead of building
+	// the current sources.
+	CachedPrograms bool
 	// Promised restricts the default claims to those that the setting promises under these faults.
 	// It has no effect if Claims is set.
 	Promised bool

@@ -72,6 +72,7 @@ func (r *Run) startPrograms(ctx context.Context, o startOptions) (harness.World,
 	w, err := program.Start(ctx, program.Config{
 		System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(), Seed: r.spec.Seed, StartTimeout: r.spec.StartTimeout,
 		Logs: o.logs,
+		Override: r.spec.override(), Cached: r.cachedPrograms(),
 		Args: o.Clients, Env: []string{r.clientsChoice().Env()}, Record: o.record, Trace: o.messages.ofPrograms(),
 		Cover: o.Cover, Calls: o.Calls,
 	})
@@ -90,5 +91,5 @@ func (r *Run) startProcesses(ctx context.Context, o startOptions) (harness.World
 // processConfig describes the cluster in a world of real processes.
 func (r *Run) processConfig() docker.Config {
 	return docker.Config{System: r.deployed.System.(docker.System), Local: !r.world.Containers, Nodes: r.spec.Nodes, Seed: r.spec.Seed,
-		StartTimeout: r.spec.StartTimeout, Name: r.spec.Setting}
+		StartTimeout: r.spec.StartTimeout, Name: r.spec.Setting, Override: r.spec.override()}
 }

@@ -36,7 +36,7 @@ func (s *Spec) validate() (*deployment, []checkers.Claim, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := cmp.Or(d.checkCluster(), d.checkDelays(), d.checkForks()); err != nil {
+	if err := cmp.Or(d.checkCluster(), d.checkOverride(), d.checkDelays(), d.checkForks()); err != nil {
 		return nil, nil, err
 	}
 	claims := d.selectClaims()

@@ -90,6 +90,9 @@ type Plan struct {
 	MoveEvery int `json:"move_every,omitempty"`
 	// With is a list of the subject's variations, as on the command line.
 	With string `json:"with,omitempty"`
+	// NodeArgs and NodeEnv change the arguments and the environment of every node; see docker.Override.
+	NodeArgs []string `json:"node_args,omitempty"`
+	NodeEnv  []string `json:"node_env,omitempty"`
 	// Freeze draws the faults for half of their phase, and keeps the last ones in force for the
 	// rest of it.
 	Freeze bool `json:"freeze,omitempty"`
