@@ -48,6 +48,15 @@ func (d *deployment) newSchedule() ([]harness.Episode, error) {
 	return nemesis.Freeze(episodes, s.During), nil
 }
 
+// copySchedule returns the episodes with new faults. It fails for faults that cannot be stored.
+func copySchedule(schedule []harness.Episode) ([]harness.Episode, error) {
+	stored, err := nemesis.Encode(schedule)
+	if err != nil {
+		return nil, err
+	}
+	return nemesis.Decode(stored)
+}
+
 // drawableFaults replaces each kind whose variants have their own requirements with the variants
 // that are possible.
 func (d *deployment) drawableFaults() (list []nemesis.Spec) {

@@ -47,7 +47,7 @@ func (r *Run) theory() (all []results.Theory) {
 }
 
 // FromRecord returns the spec of a stored run, with the schedule that was drawn for it. Its subject
-// must be among the given ones.
+// must be among the given ones. The spec and its variations may be executed concurrently.
 func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 	about, err := subject.Named(of, t.Subject)
 	if err != nil {
@@ -63,6 +63,7 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 		}
 	}
 	if t.Schedule != nil {
+		s.copyFaults = true
 		if s.Schedule, err = nemesis.Decode(t.Schedule); err != nil {
 			return s, err
 		}

@@ -41,6 +41,9 @@ func (s *Spec) Resolve() (*Run, error) {
 		return nil, err
 	}
 	schedule, err := d.drawSchedule()
+	if err == nil && s.copyFaults {
+		schedule, err = copySchedule(schedule)
+	}
 	if err != nil {
 		return nil, err
 	}

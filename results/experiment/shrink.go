@@ -22,8 +22,12 @@ type ShrinkOptions struct {
 	// Time bounds the search, which starts after the original run was built and repeated.
 	Time time.Duration
 	// Seeds is how many seeds each step may try while the run stays large. It is a power of 5, and
-	// zero means 5. Rare violations need more.
+	// zero means 5. Rare violations need more. In the program world, the removal of a fault gets up
+	// to five times as many attempts.
 	Seeds uint64
+	// Jobs is the number of concurrent runs in the program world; 0 means one per processor, and at
+	// most four. The result does not depend on it.
+	Jobs int
 	// SameNodes keeps the size of the cluster.
 	SameNodes bool
 	// Progress is called after every run.
@@ -32,7 +36,7 @@ type ShrinkOptions struct {
 	Run Options
 }
 
-// shrinkRange is what Time may be.
+// shrinkRange is the valid range of Time.
 var shrinkRange = rangecheck.Range[time.Duration]{Flag: "for", Least: time.Millisecond, Most: rangecheck.Longest}
 
 // Shrunk is a smaller run that breaks the same claim.
@@ -49,13 +53,24 @@ type Shrunk struct {
 // Shrink searches for a smaller simulated run that breaks the claim, which the spec must break. It
 // tries fewer nodes, operations, keys, clients and faults, shorter faults and phases, and constant
 // delays. It keeps each step after which the claim is still broken, and repeats until none helps.
-// While the run is large, each step also tries other seeds. The result is deterministic unless the
-// time runs out.
+// While the run is large, each step also tries other seeds.
+//
+// In the program world it removes faults first, gives each step several attempts, and also keeps the
+// code of the violation. The result is deterministic unless the time runs out.
 func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) (Shrunk, error) {
+	if WorldNamed(s.World).StateMachines {
+		return shrinkBy(ctx, s, claim, o, (*shrinker).shrinkMachines)
+	}
+	return shrinkBy(ctx, s, claim, o, (*shrinker).shrinkPrograms)
+}
+
+// shrinkBy repeats the original run, and passes its outcome to a search, which reports whether it
+// was completed.
+func shrinkBy(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions, search func(*shrinker, *trial.Outcome) bool) (Shrunk, error) {
 	if !Simulated(s.World) {
 		return Shrunk{}, fmt.Errorf("a run in the %s world cannot be shrunk, because it cannot be repeated", s.World)
 	}
-	if err := shrinkRange.Check(o.Time); err != nil {
+	if err := rangecheck.First(shrinkRange.Check(o.Time), Workers.Check(o.Jobs)); err != nil {
 		return Shrunk{}, err
 	}
 	var err error
@@ -71,34 +86,18 @@ func Shrink(ctx context.Context, s Spec, claim checkers.Claim, o ShrinkOptions) 
 	judged := s.Claims
 	s.informational = slices.DeleteFunc(slices.Clone(s.Informational()), func(c checkers.Claim) bool { return c == claim })
 	s.Claims = []checkers.Claim{claim}
-	if !k.try(s) {
+	original := k.attempt(s)
+	if original == nil {
 		if err := cmp.Or(k.err, ctx.Err()); err != nil {
 			return Shrunk{}, err
 		}
 		return Shrunk{}, fmt.Errorf("%s is not broken by this run, so there is nothing to shrink", claim)
 	}
 	k.deadline = time.Now().Add(o.Time)
-	for k.seeds, k.helped = 1, true; !k.over(); {
-		if !k.helped {
-			if k.best.Ops <= large || k.seeds >= cmp.Or(o.Seeds, 5) {
-				break
-			}
-			k.seeds *= 5
-		}
-		k.helped = false
-		k.steadyMembers()
-		if !o.SameNodes {
-			k.fewerNodes()
-		}
-		k.fewerOps()
-		k.fewerFaults()
-		k.shorter()
-		k.plainer()
-	}
+	k.best.Complete = search(k, original)
 	if k.err != nil {
 		return Shrunk{}, k.err
 	}
-	k.best.Complete = !k.over()
 	k.best.Spec.Claims = judged
 	return k.best, ctx.Err()
 }
@@ -117,22 +116,19 @@ func (s *Shrunk) Run(ctx context.Context, o Options) (*trial.Outcome, error) {
 	return out, nil
 }
 
-// large is a run of which more is asked than its own seed can give, in operations: where
-// a violation is rare, a run with something changed mostly has none.
-const large = 20
-
+// shrinker has the state that both searches share.
 type shrinker struct {
 	ctx      context.Context
 	opts     ShrinkOptions
 	claim    checkers.Claim
-	promised bool      // in the run that is shrunk, and so in every smaller one
+	promised bool      // in the original run, and therefore required of every smaller one
 	deadline time.Time // zero until the search begins
 	best     Shrunk
 	faults   []nemesis.Spec // the fault list of best
-	last     int            // place of the last operation of the violation, in its history
-	helped   bool           // something became smaller
 	detail   string         // the log pattern or invariant that must stay broken
-	seeds    uint64         // how many are tried for each change
+	last     int            // index of the last operation of the violation in the history of best
+	helped   bool           // this pass has found a smaller run
+	seeds    uint64         // how many seeds each change is tried with
 	err      error
 }
 
@@ -140,22 +136,37 @@ func (k *shrinker) over() bool {
 	return k.err != nil || k.ctx.Err() != nil || !k.deadline.IsZero() && !time.Now().Before(k.deadline)
 }
 
-// try runs a spec, and keeps it if the claim is broken by no more operations
-// than so far.
-func (k *shrinker) try(s Spec) bool {
-	if k.over() {
-		return false
-	}
+// resolve returns nil for a spec that is invalid, or under which the claim is no longer promised.
+func (k *shrinker) resolve(s Spec) *Run {
 	run, err := s.Resolve()
 	if err != nil || k.promised && !run.deployed.Expect(k.claim).Holds {
-		return false
+		return nil
+	}
+	return run
+}
+
+func (k *shrinker) report() {
+	if k.opts.Progress != nil {
+		k.opts.Progress(k.best)
+	}
+}
+
+// attempt runs a spec. If the claim is broken with no more operations than in the best run, the spec
+// becomes the best, and its outcome is returned.
+func (k *shrinker) attempt(s Spec) *trial.Outcome {
+	if k.over() {
+		return nil
+	}
+	run := k.resolve(s)
+	if run == nil {
+		return nil
 	}
 	out, err := run.Execute(k.ctx, k.opts.Run)
 	if err != nil {
 		if k.ctx.Err() == nil {
 			k.err = err
 		}
-		return false
+		return nil
 	}
 	k.best.Runs++
 	r := out.Result(k.claim)
@@ -174,117 +185,13 @@ func (k *shrinker) try(s Spec) bool {
 		}
 		k.helped = true
 	}
-	if k.opts.Progress != nil {
-		k.opts.Progress(k.best)
+	if k.report(); !broken {
+		return nil
 	}
-	return broken
+	return out
 }
 
-// vary tries the best spec with something changed.
-func (k *shrinker) vary(change func(s *Spec)) bool {
-	for i := range k.seeds {
-		s := k.best.Spec
-		s.Schedule, s.Seed = slices.Clone(s.Schedule), s.Seed+i
-		if change(&s); k.try(s) {
-			return true
-		}
-	}
-	return false
-}
-
-// fewerOps ends the run where the violation does, and then looks for one that
-// comes earlier with fewer keys and clients.
-func (k *shrinker) fewerOps() {
-	k.cut()
-	for _, n := range []int{1, 2, k.best.Spec.Keys / 2} {
-		if n > 0 && n < k.best.Spec.Keys && k.vary(func(s *Spec) { s.Keys = n }) {
-			k.cut()
-			break
-		}
-	}
-	for _, n := range []int{1, 2, 3, k.best.Spec.Clients / 2, k.best.Spec.Clients - 1} {
-		if n > 0 && n < k.best.Spec.Clients && k.vary(func(s *Spec) { s.Clients = n }) {
-			k.cut()
-			break
-		}
-	}
-	for k.best.Spec.Rate > 0 && (k.slower(8) || k.slower(2)) {
-		k.cut()
-	}
-}
-
-// slower offers fewer operations in the same time.
-func (k *shrinker) slower(by float64) bool {
-	return k.vary(func(s *Spec) { s.Rate /= by })
-}
-
-// less makes a length of time shorter as long as that helps: much at first. Every change
-// moves all that comes after it, so that a violation may miss one length and not the next.
-func (k *shrinker) less(of func(s *Spec) *time.Duration) {
-	for helped := true; helped; {
-		now := *of(&k.best.Spec)
-		helped = slices.ContainsFunc([]time.Duration{now / 16, now / 4, now / 2, now / 4 * 3}, func(d time.Duration) bool {
-			return d >= time.Millisecond && k.vary(func(s *Spec) { *of(s) = d })
-		})
-	}
-}
-
-// cut looks for the least number of operations after which the claim is broken
-// already. Up to there it is the same run.
-func (k *shrinker) cut() {
-	if n := k.last + 1; n < k.best.Ops {
-		k.vary(func(s *Spec) { s.MaxOps = n })
-	}
-	for lo := 0; lo+1 < k.best.Ops && !k.over(); { // lo are too few
-		mid := (lo + k.best.Ops) / 2
-		if !k.vary(func(s *Spec) { s.MaxOps = mid }) {
-			lo = mid
-		}
-	}
-}
-
-// fewerFaults leaves out what the violation does not need, at best everything,
-// and shortens the rest.
-func (k *shrinker) fewerFaults() {
-	if len(k.best.Spec.Schedule) == 0 {
-		return
-	}
-	if k.vary(func(s *Spec) { s.Schedule, s.Nemesis = []harness.Episode{}, "" }) {
-		return
-	}
-	for i := len(k.best.Spec.Schedule) - 1; i >= 0; i-- {
-		// Later faults were drawn for the members as a change leaves them.
-		if all := k.best.Spec.Schedule; len(all) > 1 && (i == len(all)-1 || !nemesis.SpecOf(all[i].Fault).Reconfigures()) {
-			k.vary(func(s *Spec) { s.Schedule = slices.Delete(s.Schedule, i, i+1) })
-		}
-	}
-	// Only kinds that are left are asked for. Programs are told of them, so that is a change too.
-	if left := kindsLeft(k.faults, k.best.Spec.Schedule); left != k.best.Spec.Nemesis {
-		k.vary(func(s *Spec) { s.Nemesis = left })
-	}
-	for i := range k.best.Spec.Schedule {
-		k.less(func(s *Spec) *time.Duration { return &s.Schedule[i].For })
-	}
-	// Earlier faults need fewer operations in front of them.
-	for {
-		first := k.best.Spec.Schedule[0].At
-		if first == 0 || !k.earlier(first) && (first/2 < time.Millisecond || !k.earlier(first/2)) {
-			return
-		}
-		k.cut()
-	}
-}
-
-// earlier moves all faults.
-func (k *shrinker) earlier(by time.Duration) bool {
-	return k.vary(func(s *Spec) {
-		for i := range s.Schedule {
-			s.Schedule[i].At -= by
-		}
-	})
-}
-
-// kindsLeft is a nemesis list without the kinds that a schedule does not have.
+// kindsLeft returns a fault list without the entries that the schedule does not use.
 func kindsLeft(specs []nemesis.Spec, schedule []harness.Episode) string {
 	var left []nemesis.Spec
 	for _, s := range specs {
@@ -299,78 +206,47 @@ func kindsLeft(specs []nemesis.Spec, schedule []harness.Episode) string {
 	return nemesis.List(left)
 }
 
-// fewestNodes is the smallest cluster in which a majority can do without a node.
+// fewestNodes is the smallest cluster that has a majority without one of its nodes.
 const fewestNodes = 3
 
-// fewerNodes tries smaller clusters, where the quorums are the setting's own.
-func (k *shrinker) fewerNodes() {
-	usual := k.best.Spec
+// withFewerNodes returns the spec on each smaller cluster, the smallest first. It returns none if the
+// quorums are not the setting's defaults.
+func withFewerNodes(was Spec) (smaller []Spec) {
+	usual := was
 	usual.R, usual.W = 0, 0
 	d, err := usual.Deployed()
-	if was := &k.best.Spec; err != nil || cmp.Or(was.R, d.R) != d.R || cmp.Or(was.W, d.W) != d.W {
-		return
+	if err != nil || cmp.Or(was.R, d.R) != d.R || cmp.Or(was.W, d.W) != d.W {
+		return nil
 	}
-	for nodes := fewestNodes; nodes < k.best.Spec.Nodes; nodes++ {
+	for nodes := fewestNodes; nodes < was.Nodes; nodes++ {
 		s := usual
 		s.Nodes, s.N = nodes, min(s.N, nodes)
 		if s.MakeRoom(); s.Nodes == nodes {
-			k.redraw(s)
+			smaller = append(smaller, s)
 		}
 	}
+	return smaller
 }
 
-// steadyMembers does without changes of the members.
-func (k *shrinker) steadyMembers() {
-	if s := k.best.Spec; slices.ContainsFunc(k.faults, nemesis.Spec.Reconfigures) {
-		s.Nemesis = nemesis.List(slices.DeleteFunc(slices.Clone(k.faults), nemesis.Spec.Reconfigures))
-		k.redraw(s)
-	}
+// simplifications each reset one parameter, and report whether that changed it.
+var simplifications = []func(*Spec) bool{
+	func(s *Spec) bool { return reset(&s.With) },
+	func(s *Spec) bool { return reset(&s.Reads) },
+	func(s *Spec) bool { return reset(&s.Deletes) },
+	func(s *Spec) bool { return reset(&s.Skew) },
+	func(s *Spec) bool { return reset(&s.WriteOnce) },
+	func(s *Spec) bool { return reset(&s.Reread) },
+	func(s *Spec) bool { return reset(&s.Speculate) },
+	func(s *Spec) bool { return reset(&s.MoveEvery) },
+	func(s *Spec) bool { return reset(&s.Backlog) },
+	func(s *Spec) bool { return reset(&s.Faster) },
+	func(s *Spec) bool { return reset(&s.TailDelay) },
 }
 
-// redraw tries a spec for other nodes than its faults name: with a few fresh schedules, none
-// longer than the best.
-func (k *shrinker) redraw(s Spec) {
-	for range max(k.seeds, 5) {
-		s.Schedule = nil
-		drawn, err := s.Faults()
-		s.MaxOps = k.best.Ops
-		if s.Schedule = drawn[:min(len(drawn), k.best.Faults)]; err == nil && k.try(s) {
-			return
-		}
-		s.Seed++
-	}
-}
-
-// shorter takes the time away that the violation does not need.
-func (k *shrinker) shorter() {
-	k.less(func(s *Spec) *time.Duration { return &s.Before })
-	k.less(func(s *Spec) *time.Duration { return &s.During })
-	if k.claim != checkers.Recovers { // no store recovers in no time
-		k.less(func(s *Spec) *time.Duration { return &s.Recovery })
-	}
-}
-
-// plainer turns the dials of the load back, and makes all delays the same.
-func (k *shrinker) plainer() {
-	reset(k, "", func(s *Spec) *string { return &s.With })
-	reset(k, 0, func(s *Spec) *float64 { return &s.Reads })
-	reset(k, 0, func(s *Spec) *float64 { return &s.Deletes })
-	reset(k, 0, func(s *Spec) *float64 { return &s.Skew })
-	reset(k, 0, func(s *Spec) *float64 { return &s.WriteOnce })
-	reset(k, "", func(s *Spec) *string { return &s.Reread })
-	reset(k, false, func(s *Spec) *bool { return &s.Speculate })
-	reset(k, 0, func(s *Spec) *int { return &s.MoveEvery })
-	reset(k, 0, func(s *Spec) *int { return &s.Backlog })
-	reset(k, 0, func(s *Spec) *int { return &s.Faster })
-	reset(k, 0, func(s *Spec) *time.Duration { return &s.TailDelay })
-	reset(k, true, func(s *Spec) *bool { return &s.PlainDelays })
-}
-
-// reset tries the plain value of a field, unless it has that.
-func reset[T comparable](k *shrinker, plain T, of func(*Spec) *T) {
-	if *of(&k.best.Spec) != plain {
-		k.vary(func(s *Spec) { *of(s) = plain })
-	}
+func reset[T comparable](field *T) (changed bool) {
+	var zero T
+	changed, *field = *field != zero, zero
+	return changed
 }
 
 // Told reports whether [Spec.Command] reproduces the spec exactly: its phases follow from its

@@ -46,6 +46,9 @@ type Spec struct {
 
 	// informational lists those of Claims that do not affect the verdict.
 	informational []checkers.Claim
+	// copyFaults gives each run its own copy of Schedule. A fault has state while it is injected, so
+	// without this, runs of the spec must not be concurrent.
+	copyFaults bool
 	// fixedPhases marks the plan of an earlier version, which has no RecoverWithin. It runs as it did
 	// then: no phase is extended, and definite errors do not reopen a client.
 	fixedPhases bool
