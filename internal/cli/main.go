@@ -186,6 +186,7 @@ func (p *Program) Root() *cobra.Command {
 		convertCommand(), p.nightlyCommand(), serveCommand(), compareCommand(), cleanupCommand())
 	root.AddCommand(p.huntCommand(), p.mergeCommand(), bisectCommand())
 	root.AddCommand(logsCommand())
+	root.AddCommand(p.rerunCommand())
 	root.AddCommand(p.Commands...)
 	root.AddCommand(checkTopics()...)
 	p.finish(root.Commands())

@@ -103,6 +103,7 @@ func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quie
 	}
 	if len(hints) == 0 && before.Verdicts.Verdict == checkers.Broken {
 		says += " This does not prove that the bug is fixed."
+		hints = append(hints, rerunHint(before.Path))
 	}
 	stored := hint{"Check the stored history", textfmt.Command(results.CommandWith("check", before.Path))}
 	return exit(out.Verdict, answer(os.Stdout, says, append(hints, stored, anew)...))
@@ -116,6 +117,9 @@ func sameAgain(run *results.Run, err error) error {
 	anew := "run the test again with: " + run.Test.ReplayCommand()
 	if slices.Contains(run.Test.Replay, "replay") { // which would be refused too
 		anew = "run the original test again"
+	}
+	if results.Broken(run) != nil {
+		anew = "measure whether the failure recurs with: " + rerunHint(run.Path).text
 	}
 	return fmt.Errorf("%s: %w: check out what they were built from (it was recorded by %s), or %s", run.Path, err, run.Test.Assay, anew)
 }

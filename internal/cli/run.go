@@ -173,7 +173,11 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	}
 	err = errors.Join(err, report(os.Stdout, dir, f.asJSON))
 	if err == nil && !f.asJSON && out.Verdict == checkers.Broken && experiment.Simulated(s.World) {
-		err = answer(os.Stdout, "", hint{"Shrink it", textfmt.Command(results.CommandWith("shrink", dir.Path()))})
+		hints := []hint{{"Shrink it", textfmt.Command(results.CommandWith("shrink", dir.Path()))}}
+		if experiment.WorldNamed(s.World).Compiled { // elsewhere a fix leaves no old build to compare with
+			hints = append(hints, rerunHint(dir.Path()))
+		}
+		err = answer(os.Stdout, "", hints...)
 	}
 	if note := results.Thoroughness(out.Verdict); note != "" && err == nil {
 		say.line("%s", note)

@@ -83,10 +83,10 @@ func TestShrinkChoosesTheCause(t *testing.T) {
 		return checkers.Result{Claim: c, Verdict: checkers.Broken, Key: -1}
 	}
 	run := &results.Run{Verdicts: &results.Verdicts{Results: []checkers.Result{broken(checkers.Recovers), broken(checkers.NoCrash)}}}
-	claim, err := (&shrink{}).broken(run)
+	claim, err := brokenClaim(run, "", "shrink")
 	require.NoError(t, err)
 	require.Equal(t, checkers.NoCrash, claim)
-	claim, err = (&shrink{claim: "recovers"}).broken(run)
+	claim, err = brokenClaim(run, "recovers", "shrink")
 	require.NoError(t, err)
 	require.Equal(t, checkers.Recovers, claim)
 }

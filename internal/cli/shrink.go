@@ -20,8 +20,9 @@ const shrinkHelp = `Search for a smaller simulated run that breaks the same clai
 
 The search removes operations, keys, clients, faults, nodes and time, and keeps
 each change after which the claim is still broken. If the run stays large, it
-also tries other seeds. The smallest run gets its own directory, and the last
-line of its report repeats it.
+also tries other seeds. In the program world it removes faults first, tries each
+change with several seeds, and keeps the same code of violation. The smallest
+run gets its own directory, and the last line of its report repeats it.
 
 Exit status: 1, because a claim is broken; 3 if the run cannot be repeated.`
 
@@ -42,6 +43,7 @@ func (p *Program) shrinkCommand() *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&k.claim, "claim", "", "the claim that must stay broken (default: the most serious)")
 	f.DurationVar(&k.limit, "for", shrinkTime, "time limit of the search")
+	f.IntVar(&k.jobs, "jobs", 0, "runs at a time in the program world (default: one per processor, at most 4)")
 	f.StringVar(&k.root, "out", runsDir, "parent of the smallest run's directory")
 	f.BoolVar(&k.asJSON, "json", false, "print the verdicts as JSON, and no progress")
 	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
@@ -53,6 +55,7 @@ type shrink struct {
 	program       *Program
 	claim, root   string
 	limit         time.Duration
+	jobs          int
 	asJSON, quiet bool
 }
 
@@ -61,7 +64,7 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	claim, err := k.broken(before)
+	claim, err := brokenClaim(before, k.claim, "shrink")
 	if err != nil {
 		return err
 	}
@@ -77,7 +80,7 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	say.update(fmt.Sprintf("shrinking the run that breaks %s, for at most %s", claim, textfmt.Span(k.limit)))
 	small, err := campaign.Save(ctx, spec, campaign.SaveOptions{
 		Claim: claim, MustShrink: true, Root: k.root, Name: func(s *experiment.Spec) string { return s.Name() + "-small" },
-		ShrinkOptions: experiment.ShrinkOptions{Time: k.limit, Progress: say.shrunk, Run: experiment.Options{Building: say.doing, Again: say.again}},
+		ShrinkOptions: experiment.ShrinkOptions{Time: k.limit, Jobs: k.jobs, Progress: say.shrunk, Run: experiment.Options{Building: say.doing, Again: say.again}},
 	})
 	say.end()
 	if err != nil {
@@ -117,26 +120,27 @@ func noteChange(ctx context.Context, before *results.Run, spec experiment.Spec, 
 	return nil
 }
 
-// broken chooses the claim.
-func (k *shrink) broken(run *results.Run) (checkers.Claim, error) {
+// brokenClaim returns the named claim of a stored run, or else its most serious broken one. An error
+// says that there is nothing for the verb to work on.
+func brokenClaim(run *results.Run, claim, verb string) (checkers.Claim, error) {
 	if run.Verdicts == nil {
 		return "", errors.New("the run was never checked")
 	}
-	if all := results.Broken(run); k.claim == "" && len(all) > 0 {
+	if all := results.Broken(run); claim == "" && len(all) > 0 {
 		return all[0].Claim, nil
 	}
 	for _, r := range run.Verdicts.Results {
 		switch {
-		case k.claim == string(r.Claim) && r.Verdict != checkers.Broken:
-			return "", fmt.Errorf("%s is %s in that run: there is nothing to shrink", r.Claim, r.Verdict)
-		case k.claim == string(r.Claim):
+		case claim == string(r.Claim) && r.Verdict != checkers.Broken:
+			return "", fmt.Errorf("%s is %s in that run: there is nothing to %s", r.Claim, r.Verdict, verb)
+		case claim == string(r.Claim):
 			return r.Claim, nil
 		}
 	}
-	if k.claim != "" {
-		return "", fmt.Errorf("the claim %q was not checked in that run", k.claim)
+	if claim != "" {
+		return "", fmt.Errorf("the claim %q was not checked in that run", claim)
 	}
-	return "", errors.New("no claim is broken in that run: there is nothing to shrink")
+	return "", fmt.Errorf("no claim is broken in that run: there is nothing to %s", verb)
 }
 
 // shrunk tells how far the search for a smaller run is.

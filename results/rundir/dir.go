@@ -39,6 +39,7 @@ const (
 	StatementsFile = "statements.json"
 	LogInfoFile    = "logs.json"
 	ReportFile     = "report.md"
+	RerunFile      = "rerun.json"
 	SubjectDir     = "subject"
 
 	CounterexamplePrefix = "counterexample-"

@@ -10,6 +10,7 @@
 //	story.svg        the same as a picture for other documents
 //	statements.json  what clients sent for the operations of the counterexamples
 //	report.md        a bug report, where something broke
+//	rerun.json       how often the failure recurs with other seeds, if that was measured
 //	subject/         a copy of the subject's files
 //	logs/node-0.log  what the nodes said
 //	logs.json        how the times in the logs relate to the history's

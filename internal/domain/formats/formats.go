@@ -34,6 +34,7 @@ var (
 	Trace      = Format{"trace", "schema", 1, 1}
 	Statements = Format{"statements", "schema", 1, 1}
 	Logs       = Format{"log description", "schema", 1, 1}
+	Rerun      = Format{"rerun baseline", "schema", 1, 1}
 
 	Matrix        = Format{"matrix", "schema", 1, 1}
 	Nightly       = Format{"nightly summary", "schema", 1, 1}
@@ -49,7 +50,7 @@ var (
 
 // All lists the formats in the order of docs/reference/formats.md.
 var All = []Format{
-	History, HistoryHash, HistoryLines, Test, Verdicts, Replicas, Account, Trace, Statements, Logs,
+	History, HistoryHash, HistoryLines, Test, Verdicts, Replicas, Account, Trace, Statements, Logs, Rerun,
 	Matrix, Nightly, KnownFailures, Hunt, Case, DataDirectory, NodeConfig, ContextToken, Peer,
 }
 

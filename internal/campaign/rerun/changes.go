@@ -1,0 +1,62 @@
+package rerun
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/subject"
+)
+
+// Changes are what the user asks to change. Zero fields change nothing. A change of the source needs
+// no field, because it is detected.
+type Changes struct {
+	// Args and Env follow those of the stored run; see docker.Override.
+	Args, Env                       []string
+	Setting                         string
+	Recovery, RecoverWithin, Settle time.Duration
+	// Subject replaces the stored run's subject, as an edited subject file does.
+	Subject *subject.Subject
+}
+
+func (c *Changes) apply(s experiment.Spec) experiment.Spec {
+	if c.Setting != "" || c.Subject != nil {
+		// A stored run has its setting's quorums filled in. Those are not the user's choice.
+		usual := s
+		usual.R, usual.W = 0, 0
+		if d, err := usual.Deployed(); err == nil && d.R == s.R && d.W == s.W {
+			s = usual
+		}
+		s.Setting, s.Subject = cmp.Or(c.Setting, s.Setting), cmp.Or(c.Subject, s.Subject)
+	}
+	s.NodeArgs, s.NodeEnv = slices.Concat(s.NodeArgs, c.Args), slices.Concat(s.NodeEnv, c.Env)
+	s.Recovery, s.RecoverWithin, s.Settle = cmp.Or(c.Recovery, s.Recovery), cmp.Or(c.RecoverWithin, s.RecoverWithin), cmp.Or(c.Settle, s.Settle)
+	return s
+}
+
+// describe returns a phrase for each change.
+func (c *Changes) describe() []string {
+	all := []string{}
+	add := func(flag, value string) {
+		if value != "" && value != "0s" {
+			all = append(all, textfmt.Command([]string{fmt.Sprintf("--%s=%s", flag, value)}))
+		}
+	}
+	if c.Subject != nil {
+		all = append(all, "the subject file")
+	}
+	add("setting", c.Setting)
+	for _, arg := range c.Args {
+		all = append(all, textfmt.Command([]string{"--arg=" + arg}))
+	}
+	for _, variable := range c.Env {
+		add("env", variable)
+	}
+	add("recovery", c.Recovery.String())
+	add("recover-within", c.RecoverWithin.String())
+	add("settle", c.Settle.String())
+	return all
+}

@@ -1,0 +1,212 @@
+package rerun
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/domain/confidence"
+	"github.com/assay-chaos/assay/internal/domain/failure"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+)
+
+const reportSchema = 1
+
+// Conclusion is what the runs say about the failure.
+type Conclusion string
+
+// The conclusions. Only Gone is a pass.
+const (
+	StillOccurs Conclusion = "still-occurs"
+	Rarer       Conclusion = "rarer"
+	// Replaced means that the failure was not seen, but a different one was.
+	Replaced Conclusion = "other-failure"
+	Gone     Conclusion = "gone"
+	// In the remaining cases nothing was broken, but that is weak evidence.
+	TooFewRuns   Conclusion = "too-few-runs"
+	NoBaseline   Conclusion = "no-baseline"
+	TestedLittle Conclusion = "tested-too-little"
+)
+
+// significance is the Chance below which a lower rate is attributed to the changes.
+const significance = 0.01
+
+// Report is the result of a rerun.
+type Report struct {
+	Schema  int          `json:"schema"`
+	Path    string       `json:"path"`
+	Failure failure.Kind `json:"failure"`
+	// Changes describes what differs from the stored run.
+	Changes []string `json:"changes"`
+	// StoredSeed is the class of the stored seed with the changes, and StoredSeedOthers has its different
+	// failures. Both are empty in real time.
+	StoredSeed       Class          `json:"stored_seed,omitempty"`
+	StoredSeedOthers []failure.Kind `json:"stored_seed_others,omitempty"`
+	Changed          Count          `json:"changed"`
+	// Unchanged is the baseline, and Baseline its source. NoBaseline says why there is none, although
+	// something may have changed.
+	Unchanged  *Count `json:"unchanged,omitempty"`
+	Baseline   Source `json:"baseline,omitempty"`
+	NoBaseline string `json:"no_baseline,omitempty"`
+	// BaselineStored reports that this rerun has saved a baseline in the run directory.
+	BaselineStored bool `json:"baseline_stored,omitempty"`
+	// Chance is the probability of so few recurrences if the changes had no effect. It is 1 without a baseline.
+	Chance      float64    `json:"chance"`
+	Conclusion  Conclusion `json:"conclusion"`
+	Interrupted bool       `json:"interrupted,omitempty"`
+	// Saved is the directory of the first recurrence, or else of the first different failure.
+	Saved string `json:"saved,omitempty"`
+}
+
+func (r *Report) conclude() {
+	c, u := &r.Changed, r.Unchanged
+	if r.Chance = 1; u != nil {
+		r.Chance = confidence.AsFew(c.Recurred, c.decided(), u.Recurred, u.decided())
+	}
+	switch recurred := c.Recurred > 0 || r.StoredSeed == Recurred; {
+	case recurred && r.Chance < significance:
+		r.Conclusion = Rarer
+	case recurred:
+		r.Conclusion = StillOccurs
+	case c.OtherFailure > 0 || r.StoredSeed == OtherFailure:
+		r.Conclusion = Replaced
+	case c.Failed > 0 || !tally.Tolerated(c.Undecided, c.Runs):
+		r.Conclusion = TestedLittle
+	case u == nil:
+		r.Conclusion = NoBaseline
+	case r.Chance < significance && !r.Interrupted:
+		r.Conclusion = Gone
+	default:
+		r.Conclusion = TooFewRuns
+	}
+}
+
+// fewestRecurrences is how many recurrences in the baseline are significant against none in as many runs.
+const fewestRecurrences = 7
+
+// needsMoreRuns reports whether the runs are too few for a conclusion, or for a later rerun to use as its baseline.
+func (r *Report) needsMoreRuns() bool {
+	if len(r.Changes) == 0 && r.Unchanged == nil && r.Conclusion == StillOccurs {
+		return r.Changed.Recurred < fewestRecurrences && r.Changed.Passed > 0
+	}
+	return r.Conclusion == TooFewRuns
+}
+
+// ExitStatus returns the status of the command.
+func (r *Report) ExitStatus() int {
+	switch r.Conclusion {
+	case StillOccurs, Rarer, Replaced:
+		return tally.Broken
+	case Gone:
+		return tally.Held
+	}
+	return tally.Unknown
+}
+
+// Text returns the report for people, wrapped to a width.
+func (r *Report) Text(width int) string {
+	var b strings.Builder
+	row := func(label, text string) {
+		b.WriteString(textfmt.Wrap(width, fmt.Sprintf("%-16s", label), textfmt.Spaces(16), textfmt.Printable(text)))
+	}
+	count := func(label string, c *Count, source string) {
+		row(label+":", c.text()+source)
+		for _, o := range c.Others {
+			row("", fmt.Sprintf("%s broke %s", textfmt.Plural(o.Runs, "run"), o.Kind))
+		}
+		if c.Undecided > 0 {
+			row("", fmt.Sprintf("%s not counted; the first: %s", textfmt.Plural(c.Undecided, "undecided run"), c.WhyUndecided))
+		}
+		if c.Failed > 0 {
+			row("", fmt.Sprintf("%s could not be carried out; the first: %s", textfmt.Plural(c.Failed, "run"), c.WhyFailed))
+		}
+	}
+	row("Failure:", r.Failure.String())
+	switch {
+	case len(r.Changes) > 0:
+		row("Changes:", strings.Join(r.Changes, ", "))
+	case r.StoredSeed != "":
+		row("Changes:", "none; the stored seed has the same history")
+	}
+	if len(r.Changes) > 0 && r.StoredSeed != "" {
+		row("Stored seed:", r.storedSeedText())
+	}
+	if len(r.Changes) > 0 {
+		count("With changes", &r.Changed, "")
+	} else {
+		count("Other seeds", &r.Changed, "")
+	}
+	if r.Unchanged != nil {
+		count("Unchanged", r.Unchanged, map[Source]string{EarlierBuild: ", with the cached programs", EarlierRerun: ", in an earlier rerun"}[r.Baseline])
+	} else if r.NoBaseline != "" {
+		row("Unchanged:", "unknown, because "+r.NoBaseline)
+	}
+	return b.String() + "\n" + textfmt.Wrap(width, "", "", r.conclusionText())
+}
+
+func (c *Count) text() string {
+	if c.Rate == nil {
+		return "no decided run"
+	}
+	return fmt.Sprintf("%s of %s (95 %% interval: %s)", textfmt.Count(c.Recurred), textfmt.Plural(c.decided(), "run"), c.Rate.Interval())
+}
+
+func (r *Report) storedSeedText() string {
+	switch r.StoredSeed {
+	case Recurred:
+		return "has the failure"
+	case OtherFailure:
+		return fmt.Sprint("breaks ", r.StoredSeedOthers[0], " instead")
+	}
+	return "does not have the failure"
+}
+
+func (r *Report) conclusionText() string {
+	c := &r.Changed
+	notSeen := "The failure was not seen in " + textfmt.Plural(c.decided(), "run")
+	if c.decided() == 0 {
+		notSeen = "The failure was not seen"
+	}
+	chance := "below 0.01 %"
+	if r.Chance >= 0.0001 {
+		chance = "of " + confidence.Percent(r.Chance)
+	}
+	switch r.Conclusion {
+	case StillOccurs:
+		if len(r.Changes) == 0 && r.BaselineStored {
+			return "The failure still occurs. Its rate is stored in the run directory, for a rerun after a change."
+		}
+		return "The failure still occurs."
+	case Rarer:
+		return fmt.Sprintf("The failure is rarer, but still occurs. Without an effect of the changes, so few recurrences have a probability %s.", chance)
+	case Replaced:
+		return notSeen + ", but a different failure was."
+	case Gone:
+		return fmt.Sprintf("%s, which at the unchanged rate has a probability %s. It is gone, or occurs in less than %s of these runs.",
+			notSeen, chance, confidence.Percent(confidence.Unseen(c.decided())))
+	case TestedLittle:
+		if c.Failed > 0 {
+			return notSeen + ", but other runs could not be carried out, so it is unknown whether it is gone."
+		}
+		return fmt.Sprintf("%s, but %s runs were undecided (%s), so it is unknown whether it is gone.", notSeen, textfmt.Count(c.Undecided)+" of "+textfmt.Count(c.Runs), tally.Policy)
+	case NoBaseline:
+		return notSeen + ", but it may have been as rare before. To store the unchanged rate, go back to the code that failed " +
+			"and run this command once without changes. Then restore your changes and run it again."
+	}
+	if r.Interrupted {
+		return notSeen + ", but the rerun was interrupted."
+	}
+	return fmt.Sprintf("Too few runs to tell. %s, which at the unchanged rate has a probability %s. %s", notSeen, chance, r.advice())
+}
+
+// advice suggests how to get a conclusion.
+func (r *Report) advice() string {
+	switch u := r.Unchanged; {
+	case u.Recurred == 0 && r.Baseline == EarlierRerun:
+		return "The stored rate has no recurrence either: measure it with more --runs on the code that failed."
+	case u.Recurred == 0:
+		return "It did not recur without the changes either: use more --runs, or search with the command hunt."
+	default:
+		return fmt.Sprintf("Try --runs %d.", max(2*r.Changed.Runs, (fewestRecurrences+3)*u.Runs/u.Recurred))
+	}
+}

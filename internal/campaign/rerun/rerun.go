@@ -1,0 +1,279 @@
+// Package rerun measures how often a stored failure recurs after a change.
+//
+// A change of the nodes' arguments or source makes a simulated run a different run, so one passing
+// run proves little. A rerun keeps the stored faults and load, tries the seeds that follow the stored
+// one, and compares the rate of the failure with its rate without the change: the baseline.
+//
+// The stored seed is run first, and counts in neither rate. It was selected because it failed, so it
+// would make the baseline too high.
+package rerun
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/domain/failure"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/trial"
+)
+
+// Config describes a rerun.
+type Config struct {
+	// Stored is the run that failed, and Failure the one of its failures to look for.
+	Stored  *results.Run
+	Failure failure.Kind
+	// Original is the spec of Stored.
+	Original experiment.Spec
+	Changes  Changes
+	// Runs is the number of seeds, with and without the changes. If it and For are 0, the number
+	// depends on the world, and grows while the runs are too few for a conclusion.
+	Runs int
+	// For is the time after which no further run starts; 0 means no limit.
+	For  time.Duration
+	Jobs int
+	// Out is the parent of the directory of the first failure.
+	Out string
+	// Run has the options of every run.
+	Run experiment.Options
+	// Progress, if not nil, is called after every run with the number of seeds that are planned so far.
+	Progress func(r *Report, planned int)
+}
+
+// defaultRuns returns the default number of seeds, and the limit up to which it may double.
+func defaultRuns(w experiment.World) (least, most int) {
+	switch {
+	case w.StateMachines:
+		return 200, 3200
+	case w.Simulated:
+		return 20, 80
+	}
+	return 5, 20
+}
+
+// series is a rerun in progress.
+type series struct {
+	Config
+	world  experiment.World
+	report *Report
+	// changed and unchanged are the runs whose seeds vary. unchanged is nil if it cannot be run.
+	changed, unchanged *experiment.Spec
+	// recurrence and other are the first changed runs with the failure and with a different one.
+	recurrence, other *finding
+	began             time.Time
+}
+
+// finding is a run to keep. A run in real time has its directory already.
+type finding struct {
+	spec experiment.Spec
+	dir  *results.Dir
+}
+
+// Run carries out a rerun. If ctx ends it early, the report has the runs until then. The report is
+// also returned with an error in saving a run.
+func Run(ctx context.Context, c Config) (*Report, error) {
+	if err := rangecheck.First(rangecheck.Range[int]{Flag: "runs", Most: mostRuns, Or: "0: the default"}.Check(c.Runs),
+		rangecheck.Range[time.Duration]{Flag: "for", Most: rangecheck.Longest}.Check(c.For), experiment.Workers.Check(c.Jobs)); err != nil {
+		return nil, err
+	}
+	c.Original.Programs = results.Programs{}
+	s := &series{Config: c, world: experiment.WorldNamed(c.Original.World)}
+	s.report = &Report{Schema: reportSchema, Path: c.Stored.Path, Failure: c.Failure, Changes: c.Changes.describe()}
+	exact, changed := c.Changes.apply(c.Original), c.Changes.apply(s.widened(c.Original))
+	s.changed = &changed
+	if err := cmp.Or(exact.Validate(), changed.Validate(), changed.FitsMemory(s.pool().Workers())); err != nil {
+		return nil, err
+	}
+	stored, err := readBaseline(c.Stored, c.Failure)
+	if err != nil {
+		return nil, err
+	}
+	if !s.world.Simulated {
+		s.planRealBaseline(stored)
+	} else if err := s.runStoredSeed(ctx, exact, stored); err != nil {
+		return nil, err
+	}
+	if err := s.runStages(ctx); err != nil {
+		return nil, err
+	}
+	s.report.Interrupted = ctx.Err() != nil
+	s.report.conclude()
+	s.storeBaseline(stored)
+	return s.report, s.saveFinding(context.WithoutCancel(ctx))
+}
+
+func (s *series) pool() campaign.Pool { return campaign.PoolFor(s.world.Name, s.Jobs) }
+
+// fewestOps is how many operations a shrunk run gets before and after its faults, within a second each.
+const fewestOps = 20
+
+// widened undoes the cuts that fit a shrunk run to its own seed. With another seed the violation may
+// come later, and a pass needs operations before and after the faults.
+func (s *series) widened(spec experiment.Spec) experiment.Spec {
+	wide := spec
+	var least time.Duration
+	if spec.Rate > 0 {
+		wide.Rate = max(spec.Rate, fewestOps)
+		least = time.Duration(fewestOps / wide.Rate * float64(time.Second))
+	}
+	wide.MaxOps, wide.Before, wide.Recovery = 0, max(spec.Before, least), max(spec.Recovery, least, 2*spec.OpTimeout)
+	if s.Failure.Claim == checkers.NoLostWrites { // the longer load would overwrite the lost write
+		wide.WriteOnce = 0.5
+	}
+	if !s.Stored.Test.Small || wide.Validate() != nil {
+		return spec
+	}
+	return wide
+}
+
+// runStoredSeed runs the stored seed with the changes. That shows whether the source has changed, and
+// so which baseline there can be.
+func (s *series) runStoredSeed(ctx context.Context, exact experiment.Spec, stored *Count) error {
+	out, err := experiment.Execute(ctx, exact, s.Run)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	o := s.observe(out, err)
+	if o.class == Failed {
+		return fmt.Errorf("running the stored seed with the changes: %w", err)
+	}
+	s.report.StoredSeed = o.class
+	s.report.StoredSeedOthers = o.others
+	if s.planSimulatedBaseline(ctx, out, stored); len(s.report.Changes) > 0 {
+		s.note(o, finding{spec: exact})
+	}
+	return ctx.Err()
+}
+
+// note remembers a changed run if it is the first with the failure, or with another one.
+func (s *series) note(o observation, f finding) (kept bool) {
+	switch {
+	case o.class == Recurred && s.recurrence == nil:
+		s.recurrence = &f
+	case o.class == OtherFailure && s.other == nil && s.recurrence == nil:
+		s.other = &f
+	default:
+		return false
+	}
+	return true
+}
+
+// runStages runs the seeds. With the default number, it doubles that while more runs may bring a conclusion.
+func (s *series) runStages(ctx context.Context) error {
+	runs, most := defaultRuns(s.world)
+	if s.Runs > 0 || s.For > 0 {
+		runs = cmp.Or(s.Runs, mostRuns)
+		most = runs
+	}
+	for s.began = time.Now(); ; runs *= 2 {
+		if err := s.runUpTo(ctx, runs); err != nil {
+			return err
+		}
+		if s.report.conclude(); runs >= most || ctx.Err() != nil || !s.report.needsMoreRuns() {
+			return nil
+		}
+	}
+}
+
+// runUpTo completes both counts to a number of seeds. It takes turns, so that they are about equal
+// whenever it is stopped.
+func (s *series) runUpTo(ctx context.Context, runs int) (err error) {
+	changed, unchanged := s.report.Changed.Runs, runs
+	if s.unchanged != nil {
+		unchanged = s.report.Unchanged.Runs
+	}
+	s.pool().Run(ctx, func() campaign.Job {
+		switch {
+		case s.For > 0 && time.Since(s.began) >= s.For:
+		case unchanged < changed:
+			unchanged++
+			return s.job(*s.unchanged, unchanged, s.report.Unchanged, runs, &err)
+		case changed < runs:
+			changed++
+			return s.job(*s.changed, changed, &s.report.Changed, runs, &err)
+		}
+		return nil
+	})
+	return err
+}
+
+// job runs the nth seed after the stored one, and adds it to a count. It reports in fatal why the
+// series cannot go on.
+func (s *series) job(spec experiment.Spec, n int, count *Count, planned int, fatal *error) campaign.Job {
+	spec.Seed, spec.Forks = spec.Seed+uint64(n), nil
+	isChanged := count == &s.report.Changed
+	return func(ctx context.Context) campaign.Delivery {
+		options := s.Run
+		if isChanged && !s.world.Simulated { // it cannot be repeated to save it
+			dir, err := results.Create(s.Out, directoryName(&spec))
+			if err != nil {
+				return func() bool { *fatal = err; return false }
+			}
+			options.Dir, options.Replay = dir, results.CommandWith("rerun", dir.Path())
+		}
+		out, err := experiment.Execute(ctx, spec, options)
+		if ctx.Err() != nil {
+			discard(options.Dir)
+			return nil
+		}
+		o := s.observe(out, err)
+		return func() bool {
+			if isChanged && !s.world.Simulated && n == 1 && o.class == Failed { // its directory has the logs
+				*fatal = err
+				return false
+			}
+			count.add(o)
+			if !isChanged || s.world.Simulated && len(s.report.Changes) == 0 || !s.note(o, finding{spec, options.Dir}) {
+				discard(options.Dir)
+			}
+			if s.Progress != nil {
+				s.Progress(s.report, planned)
+			}
+			return true
+		}
+	}
+}
+
+// discard removes a run directory that this rerun has created. dir may be nil.
+func discard(dir *results.Dir) {
+	if dir != nil {
+		_ = os.RemoveAll(dir.Path()) // a directory that remains is harmless
+	}
+}
+
+func directoryName(s *experiment.Spec) string { return s.Name() + "-rerun" }
+
+// saveFinding saves the first recurrence, or else the first run with another failure.
+func (s *series) saveFinding(ctx context.Context) error {
+	f := cmp.Or(s.recurrence, s.other)
+	if f == nil {
+		return nil
+	}
+	if s.other != nil && s.other != f {
+		discard(s.other.dir)
+	}
+	var err error
+	if f.dir == nil {
+		o := campaign.SaveOptions{Root: s.Out, Name: directoryName}
+		o.Run = s.Run
+		o.Run.Small = s.Stored.Test.Small
+		var saved campaign.Saved
+		saved, err = campaign.Save(ctx, f.spec, o)
+		if f.dir = saved.Dir; saved.Outcome == nil {
+			return fmt.Errorf("saving the run with seed %d: %w", f.spec.Seed, err)
+		}
+	}
+	s.report.Saved = f.dir.Path()
+	return err
+}
+
+// sameHistory reports whether a run has repeated the stored one.
+func (s *series) sameHistory(out *trial.Outcome) bool {
+	return out != nil && s.Stored.Verdicts.Judged(out.Run.History) && s.Failure.In(out.Results)
+}

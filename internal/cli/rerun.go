@@ -1,0 +1,151 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/rerun"
+	"github.com/assay-chaos/assay/internal/domain/failure"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+)
+
+const rerunHelp = `Measure how often a stored failure recurs after a change.
+
+The runs keep the stored faults and load, and use the seeds after the stored
+one. A recurrence breaks the same claim with the same code. The first one is
+saved with the changes, for example to read its debug logs.
+
+The rate is compared with the rate without the changes. In the program world,
+edited source is detected, and the old programs come from the build cache.
+Elsewhere, run this command once before you edit: it stores the rate in DIR.
+To test an edited subject file, name it with -f.
+
+Exit status: 0 the failure is gone, 1 it recurs or another claim is broken,
+2 the runs do not tell, 3 the changed test could not be started.`
+
+// rerunHint is the hint below a failure that names this command.
+func rerunHint(dir string) hint {
+	return hint{"Test a fix", textfmt.Command(results.CommandWith("rerun", dir))}
+}
+
+// rerunFlags is one call of the command.
+type rerunFlags struct {
+	rerun.Config
+	program       *Program
+	nodes         experiment.Spec // receives --arg and --env
+	claim         string
+	asJSON, quiet bool
+}
+
+func (p *Program) rerunCommand() *cobra.Command {
+	k := &rerunFlags{program: p}
+	c := &cobra.Command{
+		Use:   "rerun DIR",
+		Short: "measure whether a failure recurs after a change",
+		Long:  rerunHelp,
+		Example: `  assay rerun results/runs/NAME     # after editing the server
+  assay rerun results/runs/NAME --arg=--log-level=debug --env TRACE=1
+  assay rerun results/runs/NAME --recover-within 5m`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			for _, name := range []string{"recovery", "recover-within", "settle"} {
+				if f := c.Flags().Lookup(name); f.Changed && (f.Value.String() == "0s" || f.Value.String()[0] == '-') {
+					return &rangecheck.Error{Flag: name, Value: f.Value.String(), Allowed: "a positive duration, or omit the flag"}
+				}
+			}
+			return k.run(c.Context(), args[0])
+		},
+	}
+	f := c.Flags()
+	k.nodes.NodeFlags(f)
+	f.StringVar(&k.Changes.Setting, "setting", "", "use another setting of the subject")
+	f.DurationVar(&k.Changes.Recovery, "recovery", 0, "change the length of the recovery phase")
+	f.DurationVar(&k.Changes.RecoverWithin, "recover-within", 0, "change the time for every node to serve again")
+	f.DurationVar(&k.Changes.Settle, "settle", 0, "change the time for the replicas to converge")
+	f.StringVar(&k.claim, "claim", "", "the broken claim to look for (default: the most serious)")
+	f.IntVar(&k.Runs, "runs", 0, "seeds to try (default: 20 for programs, 200 in sim, else 5; more if needed)")
+	f.DurationVar(&k.For, "for", 0, "start runs for this long")
+	f.IntVar(&k.Jobs, "jobs", 0, "simulated runs at a time (default: one per processor)")
+	f.StringVar(&k.Out, "out", runsDir, "parent of the saved run's directory")
+	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")
+	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
+	return c
+}
+
+func (k *rerunFlags) run(ctx context.Context, path string) (err error) {
+	if k.Stored, err = results.Load(path); err != nil {
+		return err
+	}
+	claim, err := brokenClaim(k.Stored, k.claim, "rerun")
+	if err != nil {
+		return err
+	}
+	broken := checkers.ResultOf(k.Stored.Verdicts.Results, claim)
+	k.Failure = failure.Of(&broken)
+	if err := errors.Join(canMake(k.Out), k.loadSpec()); err != nil {
+		return err
+	}
+	say := newTeller(ctx, os.Stderr, k.quiet || k.asJSON)
+	defer say.end()
+	say.update("running the stored seed")
+	k.Changes.Args, k.Changes.Env = k.nodes.NodeArgs, k.nodes.NodeEnv
+	k.Run = experiment.Options{Building: say.doing, Logf: say.line}
+	k.Progress = func(r *rerun.Report, planned int) {
+		of := ""
+		if k.For == 0 {
+			of = " of " + textfmt.Count(planned)
+		}
+		say.ongoing(time.Now(), fmt.Sprintf("seed %s%s: %s", textfmt.Count(r.Changed.Runs), of, textfmt.Plural(r.Changed.Recurred, "recurrence")))
+	}
+	r, err := rerun.Run(ctx, k.Config)
+	if say.end(); r == nil {
+		return err
+	}
+	return ended(r.ExitStatus(), errors.Join(err, k.print(r)))
+}
+
+// loadSpec reads the stored spec. A subject file that -f names is a change if it differs from the
+// run directory's copy.
+func (k *rerunFlags) loadSpec() (err error) {
+	p := *k.program
+	if p.fromFile && k.Stored.Test.SubjectFile != "" {
+		p.fromFile = false
+	}
+	if k.Original, err = p.storedSpec(k.Stored); err != nil {
+		return err
+	}
+	switch given := k.program.Subjects[0]; {
+	case !k.program.fromFile:
+	case maps.EqualFunc(given.Files, k.Original.Subject.Files, slices.Equal):
+		k.Original.Subject = given
+	default:
+		k.Changes.Subject = given
+	}
+	return nil
+}
+
+func (k *rerunFlags) print(r *rerun.Report) error {
+	if k.asJSON {
+		enc := json.NewEncoder(os.Stdout)
+		enc.SetIndent("", "  ")
+		return enc.Encode(r)
+	}
+	var hints []hint
+	if r.Saved != "" {
+		hints = []hint{{"Run directory", r.Saved}, {"Its logs", textfmt.Command(results.CommandWith("logs", r.Saved))}}
+	}
+	width, _ := columns(os.Stdout)
+	return errors.Join(show(os.Stdout, r.Text(width)), answer(os.Stdout, "", hints...))
+}
