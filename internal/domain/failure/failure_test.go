@@ -14,11 +14,11 @@ func TestKind(t *testing.T) {
 		{Claim: checkers.Recovers, Verdict: checkers.Unknown, Code: checkers.Untested},
 	}
 	for kind, want := range map[Kind]bool{
-		Of(&results[0]):                       true,
-		{Claim: checkers.Linearizable}:        true,
-		{checkers.Linearizable, "lost-write"}: false,
-		{checkers.Sequential, "stale-read"}:   false,
-		{Claim: checkers.Recovers}:            false,
+		Of(&results[0]):                                    true,
+		{Claim: checkers.Linearizable}:                     true,
+		{Claim: checkers.Linearizable, Code: "lost-write"}: false,
+		{Claim: checkers.Sequential, Code: "stale-read"}:   false,
+		{Claim: checkers.Recovers}:                         false,
 	} {
 		require.Equal(t, want, kind.In(results), kind)
 	}
