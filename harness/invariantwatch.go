@@ -41,7 +41,7 @@ func (r *run) watchInvariants(ctx context.Context) (stop func()) {
 		for node := range r.world.Nodes() + r.world.Spares() {
 			r.world.Go(ctx, func(task context.Context) {
 				for ctx.Err() == nil && !v.over() {
-					r.readFacts(task, v, node)
+					r.readFacts(task, v, node, ctx.Err)
 					if r.world.Sleep(task, cmp.Or(v.Every, defaultReadInterval)) != nil {
 						return
 					}
@@ -61,7 +61,7 @@ func (r *run) readFinalFacts(ctx context.Context) error {
 	return r.world.Await(ctx, func(ctx context.Context) error {
 		return r.world.All(ctx, len(r.invariants)*nodes, func(ctx context.Context, i int) error {
 			if v := r.invariants[i/nodes]; !v.over() {
-				r.readFacts(ctx, v, i%nodes)
+				r.readFacts(ctx, v, i%nodes, ctx.Err)
 			}
 			return ctx.Err()
 		})
@@ -76,8 +76,9 @@ func (r *run) nodesOf(v *invariantWatch) []int {
 	return slices.DeleteFunc(slices.Clone(r.roster.members()), func(n int) bool { return !slices.Contains(v.Roles, RoleOf(r.roster.roles, n).Name) })
 }
 
-// readFacts reads one node, and checks what it reports.
-func (r *run) readFacts(ctx context.Context, v *invariantWatch, node int) {
+// readFacts reads one node, and checks what it reports. It discards the reading if stopped returns an
+// error by then, so that a late one cannot follow the node's final reading.
+func (r *run) readFacts(ctx context.Context, v *invariantWatch, node int, stopped func() error) {
 	if !slices.Contains(r.nodesOf(v), node) {
 		return
 	}
@@ -98,6 +99,9 @@ func (r *run) readFacts(ctx context.Context, v *invariantWatch, node int) {
 	})
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	if stopped() != nil {
+		return
+	}
 	if err == nil {
 		err = guard("Invariant.Check", func() error { v.add(facts, Fact{Node: node, Began: began, At: r.now()}); return nil })
 	}
