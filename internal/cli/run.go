@@ -195,6 +195,10 @@ func report(w io.Writer, dir *results.Dir, asJSON bool) error {
 		width, _ := columns(w)
 		return show(w, results.StoryIn(run, width))
 	}
+	var expected []harness.LogMatches
+	if a := run.Account; a != nil && a.Logs != nil {
+		expected = a.Logs.Expect
+	}
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	return enc.Encode(struct {
@@ -202,5 +206,6 @@ func report(w io.Writer, dir *results.Dir, asJSON bool) error {
 		Page string       `json:"page"`
 		Test results.Test `json:"test"`
 		*results.Verdicts
-	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts})
+		Expected []harness.LogMatches `json:"expected_logs,omitempty"`
+	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts, expected})
 }

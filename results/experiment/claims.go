@@ -68,6 +68,9 @@ func (d *deployment) selectClaims() []checkers.Claim {
 	default:
 		selected = append(selected, d.claimedOfSetting()...)
 	}
+	if len(selected) == 0 {
+		return d.watchedClaims()
+	}
 	return checkers.SortClaims(selected)
 }
 

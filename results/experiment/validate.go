@@ -40,7 +40,7 @@ func (s *Spec) validate() (*deployment, []checkers.Claim, error) {
 		return nil, nil, err
 	}
 	claims := d.selectClaims()
-	return d, claims, cmp.Or(s.checkSelection(slices.Concat(claims, d.watchedClaims())), d.world.checkSystem(d.deployed.System), d.checkLoad(), d.checkRequestedClaims(), d.checkWatched(claims),
+	return d, claims, cmp.Or(s.checkSelection(claims), d.world.checkSystem(d.deployed.System), d.checkLoad(), d.checkRequestedClaims(), d.checkWatched(claims),
 		d.deployed.Wrong, d.deployed.Unfit, d.checkFaults(), s.FitsMemory(1))
 }
 

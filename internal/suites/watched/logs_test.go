@@ -166,3 +166,10 @@ func TestMatrixHasTheClaim(t *testing.T) {
 func TestGoTestFindsForbiddenLine(t *testing.T) {
 	assay.Test(t, subjectOf(t, subject.Setting{LogNever: []string{"^start 2 "}}), "", assay.Nemesis("kill"), assay.Breaks(checkers.NoForbiddenLog))
 }
+
+// Without a stored claim, assay check would check the run for linearizability.
+func TestPatternsAloneAreClaimsOfTheRun(t *testing.T) {
+	s := specOf(t, subject.Setting{LogNever: []string{"panic"}}, killNode1)
+	s.Subject.Settings[0].Promises[0].Except, s.Promised = "kill", true
+	require.Equal(t, []checkers.Claim{checkers.NoForbiddenLog}, execute(t, s).Record().Claims)
+}

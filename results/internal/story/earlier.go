@@ -19,6 +19,8 @@ type scene struct {
 	at    int64
 	// written is when the key that replicas lack was last written; Never if that is not the point.
 	written int64
+	// damage are the faults that changed files for good, if the scene may be a late effect of that.
+	damage []int
 }
 
 // sceneOf returns the scene of a broken result with these operations.
@@ -31,7 +33,7 @@ func sceneOf(run *rundir.Run, r *checkers.Result, ops []int) scene {
 		return s
 	}
 	if nodes, at, ok := watched.Scene(run.Account, r); ok {
-		s.nodes, s.at = nodes, at
+		s.nodes, s.at, s.damage = nodes, at, damagingFaults(run.Account)
 		return s
 	}
 	claim, _ := checkers.Define(r.Claim)
@@ -136,9 +138,10 @@ func touches(f *history.Fault, node int) bool {
 }
 
 // suspects returns the faults that precede a scene on one node: the last one, the last one that
-// was not on links, which touch most nodes, and the first one that the missing write can have met.
+// was not on links, which touch most nodes, the first one that the missing write can have met, and
+// the last one among the scene's damage.
 func (s scene) suspects(h *history.History, node int) []*history.Fault {
-	var last, lastOwn, atWrite *history.Fault
+	var last, lastOwn, atWrite, lastDamage *history.Fault
 	for i := range h.Faults {
 		f := &h.Faults[i]
 		if f.Start > s.at || !touches(f, node) {
@@ -150,11 +153,14 @@ func (s scene) suspects(h *history.History, node int) []*history.Fault {
 		if f.Partition == nil && f.Impaired == nil && (lastOwn == nil || f.End >= lastOwn.End) {
 			lastOwn = f
 		}
+		if slices.Contains(s.damage, f.ID) {
+			lastDamage = f
+		}
 		if atWrite == nil && s.written != history.Never && f.End >= s.written {
 			atWrite = f
 		}
 	}
-	return slices.DeleteFunc([]*history.Fault{last, lastOwn, atWrite}, func(f *history.Fault) bool { return f == nil })
+	return slices.DeleteFunc([]*history.Fault{last, lastOwn, atWrite, lastDamage}, func(f *history.Fault) bool { return f == nil })
 }
 
 // earlier describes the faults that precede a violation on the nodes involved, in order of time and
