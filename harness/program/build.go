@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
+	"github.com/assay-chaos/assay/harness/program/internal/unwind"
 	"github.com/assay-chaos/assay/internal/packaging/sources"
 )
 
@@ -128,12 +129,13 @@ func load(ctx context.Context, p Program, compile compiler, building func(string
 	if err != nil {
 		return nil, "", err
 	}
-	x, err = loadFile(ctx, file, p.Package, compile, building)
+	x, err = loadFile(ctx, file, p.Package, &p, compile, building)
 	return x, hash, err
 }
 
-// loadFile compiles a built program for this computer. Progress reports call it by name.
-func loadFile(ctx context.Context, file, name string, compile compiler, building func(string)) (*machine.Executable, error) {
+// loadFile compiles a built program for this computer. Progress reports call it by name. Its stacks
+// refer to the files of source, unless that is nil.
+func loadFile(ctx context.Context, file, name string, source *Program, compile compiler, building func(string)) (*machine.Executable, error) {
 	dir, err := build.CacheDir()
 	if err != nil {
 		return nil, err
@@ -147,5 +149,16 @@ func loadFile(ctx context.Context, file, name string, compile compiler, building
 		}
 	})
 	defer slow.Stop()
-	return compile(ctx, file, dir)
+	x, err := compile(ctx, file, dir)
+	if err != nil {
+		return nil, err
+	}
+	x.SetSymbols(func() (*unwind.Program, error) {
+		found := new(build.Sources)
+		if source != nil {
+			found = build.FindSources(context.Background(), *source) // The executable outlives ctx.
+		}
+		return unwind.Open(file, found.Locate)
+	})
+	return x, nil
 }

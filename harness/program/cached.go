@@ -73,7 +73,7 @@ func loadCached(ctx context.Context, s System, p Programs, compileNodes compiler
 		if err != nil {
 			return nil, err
 		}
-		return loadFile(ctx, file, fmt.Sprintf("the earlier build %.12s", hash), compile, building)
+		return loadFile(ctx, file, fmt.Sprintf("the earlier build %.12s", hash), nil, compile, building)
 	}
 	var err error
 	nodes := map[string]*machine.Executable{}

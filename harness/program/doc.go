@@ -55,7 +55,8 @@
 // two runs with one seed have the same hash.
 //
 // For diagrams, a trace attributes what a program sends to the input that it received since it last
-// waited, and package internal/dissect recognizes HTTP and gRPC in the bytes.
+// waited, and package internal/dissect recognizes HTTP and gRPC in the bytes. Package internal/unwind
+// reads goroutine stacks from a program's memory, for traces and for a [Snapshot].
 //
 // This package contains only mechanisms. Package nemesis decides which faults to inject.
 package program

@@ -92,6 +92,8 @@ type Config struct {
 	Cover *Cover
 	// Calls, if not nil, receives the nodes' calls of selected functions.
 	Calls *Calls
+	// Snapshots receive the state of the nodes at their times.
+	Snapshots []*Snapshot
 
 	fuel uint64 // see machine.Config
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program/internal/dissect"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Trace reports the messages that selected operations cause: the clients' requests, the resulting
@@ -21,6 +22,18 @@ type Trace struct {
 	// such as "GET /kv/7", and ops lists the operations that caused it, in ascending order. Node faults
 	// are reported without operations.
 	Take func(e sim.Event, ops []int)
+	// TakeDetail, if not nil, is called instead of Take. It also receives the nodes' file writes.
+	TakeDetail func(e sim.Event, ops []int, d Detail)
+}
+
+// Detail says what code caused an event of a [Trace], and which file it concerns.
+type Detail struct {
+	// Stack is that of a node's goroutine when it began to send a message, wrote to a file, or requested a
+	// sync. It is nil for other events, and if it cannot be read.
+	Stack Stack
+	// File is the file of a write or a sync. Offset and Length are the bytes of a write.
+	File           string
+	Offset, Length int64
 }
 
 // tracer follows operations through the programs.
@@ -33,9 +46,15 @@ type tracer struct {
 	w           *World
 	programs    []activity // by machine
 	connections map[*machine.Connection]*connection
-	syncs       map[[2]uint64][]int // what waits for a sync, by machine and number
-	answered    map[int]bool        // operations whose clients have an answer
+	syncs       map[[2]uint64]tracedSync // by machine and number
+	answered    map[int]bool             // operations whose clients have an answer
 	messages    uint64
+}
+
+// tracedSync is a sync for which operations wait.
+type tracedSync struct {
+	Detail
+	ops []int
 }
 
 // activity is what one program does, from one wait to the next.
@@ -76,13 +95,39 @@ type message struct {
 	ops      []int // that led to it
 	begun    bool  // it was told that it was sent
 	lost     bool
+	stack    Stack // of the sender
 }
 
 func newTracer(w *World, t *Trace) *tracer {
 	return &tracer{
 		Trace: *t, w: w, programs: make([]activity, len(w.nodes)+1),
-		connections: map[*machine.Connection]*connection{}, syncs: map[[2]uint64][]int{}, answered: map[int]bool{},
+		connections: map[*machine.Connection]*connection{}, syncs: map[[2]uint64]tracedSync{}, answered: map[int]bool{},
 	}
+}
+
+// emit reports an event.
+func (t *tracer) emit(e sim.Event, ops []int, d Detail) {
+	if t.TakeDetail != nil {
+		t.TakeDetail(e, ops, d)
+	} else {
+		t.Take(e, ops)
+	}
+}
+
+// stack returns the stack of a node's present host call, if traced operations have led to it.
+func (t *tracer) stack(machine int, ops []int) Stack {
+	if t.TakeDetail == nil || len(ops) == 0 || machine == t.clients() {
+		return nil
+	}
+	return t.w.nodes[machine].Stack()
+}
+
+// concerned returns ops, unless the bytes show that they belong to other operations.
+func (t *tracer) concerned(ops []int, b []byte) []int {
+	if len(ops) > 0 && t.Elsewhere != nil && t.Elsewhere(b) {
+		return nil
+	}
+	return ops
 }
 
 // take returns what is to be called when the clients' program reads a request of a worker.
@@ -128,7 +173,7 @@ func (t *tracer) Fault(machine int, kind sim.EventKind, note string) {
 		t.programs[machine] = activity{number: t.programs[machine].number + 1}
 	}
 	if machine != t.clients() {
-		t.Take(sim.Event{At: t.w.Now(), Kind: kind, Node: machine, Peer: -1, Note: note}, nil)
+		t.emit(sim.Event{At: t.w.Now(), Kind: kind, Node: machine, Peer: -1, Note: note}, nil, Detail{})
 	}
 }
 
@@ -145,7 +190,7 @@ func (t *tracer) Dialed(at int64, c *machine.Connection) (lost func()) {
 	ops := t.programs[c.Client].led
 	t.connections[c] = &connection{dialed: ops, exchanges: map[uint32]*exchange{}}
 	t.messages++
-	m := &message{Part: dissect.Part{Name: "connect"}, id: t.messages, from: c.Client, to: c.Server, at: at, ops: ops}
+	m := &message{Part: dissect.Part{Name: "connect"}, id: t.messages, from: c.Client, to: c.Server, at: at, ops: ops, stack: t.stack(c.Client, ops)}
 	return func() { t.drop(m) }
 }
 
@@ -162,10 +207,7 @@ func (t *tracer) Sent(at int64, on *machine.Connection, client bool, b []byte) (
 		from, to, way = to, from, &c.ways[1]
 	}
 	doing := &t.programs[from]
-	led := doing.led
-	if len(led) > 0 && t.Elsewhere != nil && t.Elsewhere(b) {
-		led = nil
-	}
+	led := t.concerned(doing.led, b)
 	way.sent += len(b)
 	var said []*message
 	for _, p := range c.Write(client, b) {
@@ -177,6 +219,7 @@ func (t *tracer) Sent(at int64, on *machine.Connection, client bool, b []byte) (
 				Part: dissect.Part{Exchange: p.Exchange, Answer: p.Answer}, id: t.messages, from: from, to: to, at: at,
 				activity: doing.number, ops: c.ledTo(p, led, doing),
 			})
+			way.open[i].stack = t.stack(from, way.open[i].ops)
 		}
 		m := way.open[i]
 		m.Join(p)
@@ -228,12 +271,51 @@ func (t *tracer) Received(at int64, on *machine.Connection, client bool, n int) 
 	})
 }
 
+// Posted implements [machine.Observer].
+func (t *tracer) Posted(at int64, from, to int, b []byte) (ended func(at int64, read bool)) {
+	ops := t.concerned(t.programs[from].led, b)
+	if len(ops) == 0 {
+		return nil
+	}
+	t.messages++
+	name := "datagram of " + textfmt.Plural(len(b), "byte")
+	m := &message{Part: dissect.Part{Name: name}, id: t.messages, from: from, to: to, at: at, ops: ops, stack: t.stack(from, ops)}
+	return func(at int64, read bool) {
+		if !read {
+			t.drop(m)
+			return
+		}
+		t.programs[to].comes(ops)
+		t.tell(m, sim.EventDeliver, at, "")
+	}
+}
+
+// Wrote implements [machine.Observer]. A program may defer a write, so it also belongs to the operations
+// that the next sync will be for.
+func (t *tracer) Wrote(at int64, machine int, file machine.Named, offset int64, b []byte) {
+	if t.TakeDetail == nil || machine == t.clients() || len(b) == 0 {
+		return
+	}
+	a := &t.programs[machine]
+	if ops := t.concerned(union(a.led, t.unanswered(a.pending)), b); len(ops) > 0 {
+		t.emit(sim.Event{At: at, Kind: sim.EventWrite, Node: machine, Peer: -1}, ops, Detail{t.stack(machine, ops), file.Path(), offset, int64(len(b))})
+	}
+}
+
+func (t *tracer) unanswered(ops []int) []int {
+	return slices.DeleteFunc(slices.Clone(ops), func(op int) bool { return t.answered[op] })
+}
+
 // Syncing implements [machine.Observer]. One sync may lead to the next: a commit is often
 // that of the data, and then that of what points to it.
-func (t *tracer) Syncing(machine int, sync uint64) {
+func (t *tracer) Syncing(machine int, sync uint64, file machine.Named) {
 	a := &t.programs[machine]
 	if ops := union(a.pending, a.led); len(ops) > 0 {
-		t.syncs[[2]uint64{uint64(machine), sync}] = ops
+		s := tracedSync{ops: ops}
+		if t.TakeDetail != nil {
+			s.Stack, s.File = t.stack(machine, ops), file.Path()
+		}
+		t.syncs[[2]uint64{uint64(machine), sync}] = s
 	}
 	a.pending = nil
 }
@@ -242,11 +324,12 @@ func (t *tracer) Syncing(machine int, sync uint64) {
 // those that have their answer nobody waits any more.
 func (t *tracer) Synced(at int64, machine int, sync uint64) {
 	id := [2]uint64{uint64(machine), sync}
-	ops := slices.DeleteFunc(slices.Clone(t.syncs[id]), func(op int) bool { return t.answered[op] })
+	s := t.syncs[id]
+	ops := t.unanswered(s.ops)
 	delete(t.syncs, id)
 	if len(ops) > 0 {
 		t.programs[machine].led = union(t.programs[machine].led, ops)
-		t.Take(sim.Event{At: at, Kind: sim.EventSynced, Node: machine, Peer: -1, ID: sync}, ops)
+		t.emit(sim.Event{At: at, Kind: sim.EventSynced, Node: machine, Peer: -1, ID: sync}, ops, s.Detail)
 	}
 }
 
@@ -287,7 +370,7 @@ func (t *tracer) tell(m *message, end sim.EventKind, at int64, note string) {
 		if begin == sim.EventSend {
 			e.Node, e.Peer = peer, node
 		}
-		t.Take(e, m.ops)
+		t.emit(e, m.ops, Detail{Stack: m.stack})
 	}
-	t.Take(sim.Event{At: at, Kind: end, Node: node, Peer: peer, ID: m.id, Msg: m.String(), Note: note}, m.ops)
+	t.emit(sim.Event{At: at, Kind: end, Node: node, Peer: peer, ID: m.id, Msg: m.String(), Note: note}, m.ops, Detail{})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/harness/sim"
 )
 
@@ -59,7 +60,7 @@ func TestTraceThroughSyncs(t *testing.T) {
 	tr.programs[0].comes([]int{7})
 	for sync := range uint64(3) {
 		tr.answered[7] = sync == 2 // then nobody waits any more
-		tr.Syncing(0, sync)
+		tr.Syncing(0, sync, machine.Named{})
 		tr.Woken(0)
 		tr.Synced(0, 0, sync)
 	}

@@ -85,6 +85,7 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 		n.WatchLog(cfg.Logs.Attach(i))
 	}
 	w.clients = w.cluster.Machine(len(names))
+	w.planSnapshots()
 	return w
 }
 
@@ -131,6 +132,7 @@ func (w *World) Close(context.Context) error {
 }
 
 func (w *World) shut() {
+	w.finishSnapshots()
 	w.loop.Close()
 	w.cluster.Close()
 	w.meters.close()

@@ -34,13 +34,14 @@ const (
 	EventRestore                      // links are restored; Note is the id
 	EventDisk                         // Node's disk changes; Note says how
 	EventSpoil                        // a record on Node's disk is corrupted; Note says where
+	EventWrite                        // Node writes to a file; only the program world reports it
 )
 
 var eventNames = [...]string{
 	EventSend: "send", EventDeliver: "deliver", EventDrop: "drop", EventAsk: "ask", EventRequest: "request", EventReply: "reply",
 	EventAnswer: "answer", EventWake: "wake", EventSync: "sync", EventSynced: "synced", EventBoot: "boot", EventCrash: "crash", EventPower: "power", EventWipe: "wipe",
 	EventPause: "pause", EventResume: "resume", EventClock: "clock", EventCut: "cut", EventRestore: "restore",
-	EventDisk: "disk", EventSpoil: "spoil",
+	EventDisk: "disk", EventSpoil: "spoil", EventWrite: "write",
 }
 
 func (k EventKind) String() string {

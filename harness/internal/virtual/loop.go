@@ -64,6 +64,7 @@ type Loop struct {
 	current     *Task   // runs now; nil: none
 	workers     []worker
 	completions []harness.Completion
+	peeks       []peek // by time
 
 	running bool // inside run
 	closed  bool
@@ -136,6 +137,9 @@ func (l *Loop) loop(ctx context.Context, limit int64, goal func() bool) error {
 		at, ok := l.peek()
 		if !ok {
 			return errIdle
+		}
+		if len(l.peeks) > 0 {
+			l.peekBefore(min(at, limit))
 		}
 		if at > limit {
 			l.now = limit

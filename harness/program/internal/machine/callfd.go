@@ -174,6 +174,7 @@ func fdWrite(p *process, m memory, a []uint64) errno {
 type syncedWrite struct {
 	data    []byte // by which the repeated call is recognized
 	written uint32
+	number  uint64 // of the machine's syncs
 	result  errno
 	done    bool
 }
@@ -194,7 +195,7 @@ func (p *process) writePolled(f *openFile, m memory, list, total uint64) (e errn
 			return e, true
 		}
 		at, done, result := p.sync(f)
-		w = &syncedWrite{data: slices.Clone(data), written: uint32(written), result: result}
+		w = &syncedWrite{data: slices.Clone(data), written: uint32(written), number: p.m.felt.Syncs, result: result}
 		f.pending = w
 		p.c.at(at, func() {
 			done()
@@ -210,6 +211,7 @@ func (p *process) writePolled(f *openFile, m memory, list, total uint64) (e errn
 		return eAGAIN, true
 	}
 	f.pending = nil
+	p.c.cfg.Observer.Synced(p.now, p.m.index, w.number)
 	m.putUint32(total, w.written)
 	return w.result, true
 }
@@ -290,8 +292,10 @@ func fdSync(p *process, _ memory, a []uint64) errno {
 // awaitSync makes a file durable, and keeps the whole process waiting.
 func (p *process) awaitSync(f *openFile) errno {
 	at, done, result := p.sync(f)
+	number := p.m.felt.Syncs
 	p.c.at(at, done)
 	p.wait(at, false)
+	p.c.cfg.Observer.Synced(p.now, p.m.index, number)
 	return result
 }
 
@@ -304,7 +308,6 @@ func startFsync(p *process, m memory, a []uint64) errno {
 	}
 	at, done, result := p.sync(f)
 	s := &syncing{number: p.m.felt.Syncs, result: result}
-	p.c.cfg.Observer.Syncing(p.m.index, s.number)
 	p.c.at(at, func() {
 		done()
 		s.done = true

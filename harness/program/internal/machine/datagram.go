@@ -20,8 +20,9 @@ type datagramSocket struct {
 }
 
 type datagram struct {
-	from netip.AddrPort
-	data []byte
+	from  netip.AddrPort
+	data  []byte
+	ended func(at int64, read bool) // see Observer.Posted
 }
 
 const (
@@ -65,10 +66,11 @@ func (s *datagramSocket) send(at int64, to netip.AddrPort, b []byte) errno {
 		return success
 	}
 	to = netip.AddrPortFrom(ip, to.Port())
-	d := datagram{netip.AddrPortFrom(from, s.local.Port()), bytes.Clone(b)}
+	d := datagram{from: netip.AddrPortFrom(from, s.local.Port()), data: bytes.Clone(b)}
 	if s.resolve(at, to, d) {
 		return success
 	}
+	d.ended = s.m.c.cfg.Observer.Posted(at, s.m.index, target.index, b)
 	l := s.m.c.link(s.m, target)
 	if bad := l.bad; bad.Strikes(harness.LinkDuplicate) {
 		l.pass(at+bad.Lateness(), &l.rand, func(arrived bool) {
@@ -78,7 +80,13 @@ func (s *datagramSocket) send(at int64, to netip.AddrPort, b []byte) errno {
 		})
 	}
 	l.carry(at, udpHeaders+len(b), func(arrived bool) {
-		if arrived && !target.take(d, to) && s.remote.IsValid() {
+		if arrived && target.take(d, to) {
+			return
+		}
+		if d.ended != nil {
+			d.ended(s.m.c.clock.Now(), false)
+		}
+		if arrived && s.remote.IsValid() {
 			target.c.link(target, s.m).carry(target.c.clock.Now(), 2*udpHeaders, func(arrived bool) {
 				if arrived {
 					s.refused = true
@@ -116,6 +124,9 @@ func (s *datagramSocket) next() (datagram, errno) {
 	d := s.received[0]
 	s.received = s.received[1:]
 	s.unread -= len(d.data)
+	if d.ended != nil {
+		d.ended(s.owner.now, true)
+	}
 	return d, success
 }
 

@@ -18,10 +18,11 @@ import (
 // Executable is a program that was compiled for this computer. Any number of clusters
 // may run it at once.
 type Executable struct {
-	runtime wazero.Runtime
-	code    wazero.CompiledModule
-	memory  recycler
-	table   *cover.Table // nil unless the program has counters
+	runtime  wazero.Runtime
+	code     wazero.CompiledModule
+	memory   recycler
+	unwinder unwinder
+	table    *cover.Table // nil unless the program has counters
 }
 
 // memoryLimit is how much memory a process may have, in pages of 64 KiB: 2 GiB.

@@ -124,6 +124,7 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 	p.m.disk.ledger.Write(p.now, &f.inode.use, len(b), f.inode.path)
 	f.inode.modified = p.m.wall(p.now)
 	p.show(f.inode, b, off)
+	p.c.cfg.Observer.Wrote(p.now, p.m.index, Named{f.inode}, off, b)
 	return len(b), success
 }
 
@@ -196,6 +197,7 @@ func (p *process) show(f *inode, b []byte, off int64) {
 func (p *process) sync(f *openFile) (at int64, done func(), result errno) {
 	at, done = p.m.disk.startSync(p.now, p.c.cfg.Sync, f.inode)
 	p.m.felt.Syncs++
+	p.c.cfg.Observer.Syncing(p.m.index, p.m.felt.Syncs, Named{f.inode})
 	p.m.felt.SyncTime += time.Duration(at - p.now)
 	if d := p.m.disk; d.fault.Delay > 0 && d.strikes(f.inode) {
 		d.ledger.Affected(harness.SyncDelayed, f.inode.path(), harness.NoOffset)

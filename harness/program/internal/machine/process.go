@@ -34,6 +34,9 @@ type process struct {
 	fuel   api.MutableGlobal // see [wasm.Fuel]
 	meter  metering
 
+	x        *Executable
+	instance api.Module // nil until it runs
+
 	resume func() (struct{}, bool)
 	stop   func()
 	yield  func(struct{}) bool
@@ -142,7 +145,7 @@ func (x *Executable) run(ctx context.Context, p *process) error {
 		return err
 	}
 	defer instance.Close(ctx)
-	p.memory = instance.Memory()
+	p.x, p.instance, p.memory = x, instance, instance.Memory()
 	p.fuel = instance.ExportedGlobal(wasm.Fuel).(api.MutableGlobal)
 	p.fuel.Set(p.c.fuel)
 	if p.meter.Meter != nil {

@@ -38,7 +38,7 @@ func (s *datagramSocket) resolve(at int64, to netip.AddrPort, query datagram) bo
 	}
 	data, err := response.Pack()
 	if err == nil {
-		s.m.c.at(at, func() { s.m.take(datagram{to, data}, query.from) })
+		s.m.c.at(at, func() { s.m.take(datagram{from: to, data: data}, query.from) })
 	}
 	return err == nil
 }

@@ -16,6 +16,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -41,6 +42,8 @@ func main() {
 		os.Exit(1)
 	}
 }
+
+var recovering sync.Mutex
 
 // serve is a node. An argument is why it does not start.
 func serve() error {
@@ -71,6 +74,11 @@ func serve() error {
 		}
 		answer(w, nil, err)
 	})
+	if marker := os.Getenv("DEADLOCK"); marker != "" { // Writes hang if the file shows an earlier start.
+		if _, err := os.OpenFile(marker, os.O_CREATE|os.O_EXCL, 0o644); err != nil {
+			recovering.Lock()
+		}
+	}
 	go hear()
 	return http.ListenAndServe(":80", nil)
 }
@@ -135,6 +143,8 @@ func answer(w http.ResponseWriter, value []byte, err error) {
 // put writes a key. One that begins with "synced" is made durable, one as in "key@node1" is
 // written there, as one in "key~node1" by a datagram, and the others in the switch end the program or keep it busy.
 func put(ctx context.Context, key, value string) error {
+	recovering.Lock()
+	recovering.Unlock()
 	switch key {
 	case "exit":
 		fmt.Println("exiting as told")

@@ -1,0 +1,110 @@
+package machine
+
+import (
+	"cmp"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/journal"
+)
+
+// File is a copy of a regular file, a directory or a symbolic link.
+type File struct {
+	Path   string      // absolute, with slashes
+	Type   fs.FileMode // 0, fs.ModeDir or fs.ModeSymlink
+	Inode  uint64
+	Target string // of a symbolic link
+	Size   int64
+	// Unsynced is the number of bytes whose latest write is not durable.
+	Unsynced int64
+	// Provided reports that the machine came with the file, and that no program has written to it.
+	Provided bool
+	// Data has the content by offset. The rest is holes.
+	Data map[int64][]byte
+}
+
+// Files returns the files as programs see them at a time, and as a power loss then would leave them
+// if it took everything that is not durable. Directories precede their entries. The disk is not changed.
+func (m *Machine) Files(now int64) (written, durable []File) {
+	d := m.disk.clone()
+	written = list(nil, "/", d.root, now)
+	d.losePower(now, harness.LoseUnsynced, nil, new(harness.Felt))
+	return written, list(nil, "/", d.root, now)
+}
+
+// list appends the files below a directory. It ages them.
+func list(files []File, dirName string, dir *inode, now int64) []File {
+	for _, name := range dir.names() {
+		f := dir.entries[name]
+		out := File{Path: path.Join(dirName, name), Inode: f.number}
+		switch f.kind {
+		case directory:
+			out.Type = fs.ModeDir
+			files = list(append(files, out), out.Path, f, now)
+		case symbolicLink:
+			out.Type, out.Target = fs.ModeSymlink, f.target
+			files = append(files, out)
+		case regularFile:
+			f.age(now)
+			out.Size, out.Unsynced, out.Provided, out.Data = f.size, f.unsyncedBytes(), f.given, f.behind(0)
+			files = append(files, out)
+		}
+	}
+	return files
+}
+
+// unsyncedBytes counts the bytes that pending writes and failed syncs cover.
+func (f *inode) unsyncedBytes() (n int64) {
+	var spans [][2]int64
+	for _, e := range f.unsynced.Pending() {
+		spans = append(spans, [2]int64{e.Change.off, e.Change.off + int64(e.Change.length)})
+	}
+	for at := range f.stale {
+		spans = append(spans, [2]int64{at, at + pageSize})
+	}
+	slices.SortFunc(spans, func(a, b [2]int64) int { return cmp.Compare(a[0], b[0]) })
+	counted := int64(0)
+	for _, s := range spans {
+		if from, to := max(s[0], counted), min(s[1], f.size); from < to {
+			n, counted = n+to-from, to
+		}
+	}
+	return n
+}
+
+// clone copies the files and the changes that are not durable.
+func (d *disk) clone() *disk {
+	copies := map[*inode]*inode{nil: nil}
+	var copyOf func(*inode) *inode
+	copyOf = func(f *inode) *inode {
+		if c, ok := copies[f]; ok {
+			return c
+		}
+		c := new(inode)
+		copies[f], *c = c, *f
+		c.dir, c.stale, c.entries, c.blocks = copyOf(f.dir), maps.Clone(f.stale), maps.Clone(f.entries), slices.Clone(f.blocks)
+		for name, entry := range f.entries {
+			c.entries[name] = copyOf(entry)
+		}
+		for i, block := range f.blocks {
+			c.blocks[i] = slices.Clone(block)
+		}
+		c.unsynced = journal.Journal[write]{}
+		for _, e := range f.unsynced.Pending() {
+			c.unsynced.Add(e.At, e.Change)
+		}
+		return c
+	}
+	c := &disk{root: copyOf(d.root)}
+	for _, e := range d.renames.Pending() {
+		r := rename{file: copyOf(e.Change.file)}
+		for _, p := range e.Change.before {
+			r.before = append(r.before, place{copyOf(p.dir), p.name, copyOf(p.file)})
+		}
+		c.renames.Add(e.At, r)
+	}
+	return c
+}

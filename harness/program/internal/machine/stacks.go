@@ -1,0 +1,52 @@
+package machine
+
+import (
+	"sync"
+
+	"github.com/tetratelabs/wazero/experimental"
+
+	"github.com/assay-chaos/assay/harness/program/internal/unwind"
+	"github.com/assay-chaos/assay/internal/domain/stacks"
+)
+
+// unwinder opens the symbols of an [Executable] when a stack is first read.
+type unwinder struct {
+	once sync.Once
+	open func() (*unwind.Program, error)
+}
+
+// SetSymbols enables reading the program's stacks. Only the first call has an effect.
+func (x *Executable) SetSymbols(open func() (*unwind.Program, error)) {
+	x.unwinder.once.Do(func() { x.unwinder.open = sync.OnceValues(open) })
+}
+
+// suspended returns the machine's process and its symbols. Both are zero if no code has run. A process
+// only ever waits in a host call.
+func (m *Machine) suspended() (*unwind.Program, unwind.Process, error) {
+	p := m.process
+	if p == nil || p.instance == nil || p.x.unwinder.open == nil {
+		return nil, unwind.Process{}, nil
+	}
+	program, err := p.x.unwinder.open()
+	globals := p.instance.(experimental.InternalModule)
+	all, _ := p.memory.Read(0, p.memory.Size())
+	return program, unwind.Process{Memory: all, SP: uint64(uint32(globals.Global(unwind.GlobalSP).Get())), G: globals.Global(unwind.GlobalG).Get()}, err
+}
+
+// Goroutines returns the goroutines of the process, if there is one.
+func (m *Machine) Goroutines() ([]stacks.Goroutine, error) {
+	program, process, err := m.suspended()
+	if program == nil {
+		return nil, err
+	}
+	return program.Goroutines(process)
+}
+
+// Stack returns the stack of the host call that an [Observer] is being told of, or nil if it cannot be read.
+func (m *Machine) Stack() stacks.Stack {
+	program, process, _ := m.suspended()
+	if program == nil {
+		return nil
+	}
+	return program.Running(process)
+}
