@@ -30,6 +30,7 @@ type (
 	Replicas   = rundir.Replicas
 	Trace      = rundir.Trace
 	TraceEvent = rundir.TraceEvent
+	Stacks     = rundir.Stacks
 	Dir        = rundir.Dir
 	Damage     = rundir.Damage
 )
@@ -69,6 +70,9 @@ func LoadHistory(path string) (*Run, Damage, error) { return rundir.LoadHistory(
 // its bug report. The page links to the files in the directory, so call it last.
 func WritePage(d *Dir, run *Run) error {
 	if err := d.WritePicture(run, page.Picture); err != nil {
+		return err
+	}
+	if err := d.WriteStacks(run, story.WriteStacks); err != nil {
 		return err
 	}
 	if Broken(run) != nil {
@@ -120,6 +124,21 @@ func Violation(run *Run, r *checkers.Result) (steps []Step, because []string) {
 // Steps returns the steps that [Story] prints for a broken result. Unlike [Violation], it selects
 // the main ones of a long counterexample.
 func Steps(run *Run, r *checkers.Result) []Step { return story.Steps(run, r) }
+
+// Moment returns the time at which the state of the nodes best shows a broken result: just before a
+// crash, just before the counterexample's last operation returns, or else the end of the run. If r is
+// nil, it returns the end. The run must have a history.
+func Moment(run *Run, r *checkers.Result) int64 {
+	if r == nil {
+		return story.End(run)
+	}
+	at, _ := story.Moment(run, r)
+	return at
+}
+
+// GoTestInspection returns the go test command that inspects a saved run of programs, or nil unless go
+// test made the run.
+func GoTestInspection(run *Run) []string { return story.GoTestInspection(run) }
 
 // Headline returns the line that summarizes a result. For a broken claim it names the anomaly.
 func Headline(run *Run, r *checkers.Result) string { return story.Headline(run, r) }

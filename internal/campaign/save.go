@@ -59,6 +59,7 @@ func Save(ctx context.Context, s experiment.Spec, o SaveOptions) (saved Saved, e
 		}
 	}
 	run := o.Run
+	run.Reported = true
 	if saved.Dir, err = o.createDir(&saved.Spec); err != nil {
 		return saved, err
 	}

@@ -187,6 +187,7 @@ func (p *Program) Root() *cobra.Command {
 	root.AddCommand(p.huntCommand(), p.mergeCommand(), bisectCommand())
 	root.AddCommand(logsCommand())
 	root.AddCommand(p.rerunCommand())
+	root.AddCommand(p.inspectCommand())
 	root.AddCommand(p.Commands...)
 	root.AddCommand(checkTopics()...)
 	p.finish(root.Commands())

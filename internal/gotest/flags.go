@@ -25,6 +25,7 @@ type flags struct {
 	world, nemesis, setting, claims string
 	out                             string
 	twice                           bool
+	inspect                         inspectFlags
 }
 
 var given = flags{jobs: 1}
@@ -34,6 +35,7 @@ func init() {
 		return // a program with assay.Main has its own
 	}
 	f := flag.CommandLine
+	given.inspect.define(f)
 	f.Uint64Var(&given.seed, "assay.seed", 1, "seed of the first run of each assay.Test; the others count up from it")
 	f.IntVar(&given.runs, "assay.runs", 0, "runs of each assay.Test (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
 	f.IntVar(&given.jobs, "assay.jobs", 1, "simulated runs at a time in each assay.Test")

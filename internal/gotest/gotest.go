@@ -60,6 +60,9 @@ type test struct {
 func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	t.Helper()
 	k, worlds := begin(t, s, workload, opts)
+	if k.inspects(workload) {
+		return
+	}
 	if len(worlds) == 0 {
 		t.Skipf("this test of %s needs containers: go test -tags chaos", s.Name)
 	}

@@ -15,6 +15,9 @@ import (
 func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	t.Helper()
 	k, worlds := begin(t, s, workload, opts)
+	if k.inspects(workload) {
+		return
+	}
 	k.hunts = true
 	cfg, err := k.prepareHunt(cmp.Or(append(worlds, experiment.Docker)...), workload) // which a hunt refuses, and says why
 	if err != nil {

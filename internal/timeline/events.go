@@ -110,6 +110,17 @@ func nodeEvents(a *harness.Account) (all []Entry) {
 	return all
 }
 
+// ActiveAt returns the faults that act on a node, or on its links, at a time.
+func ActiveAt(h *history.History, at int64, node int) (faults []*history.Fault) {
+	for i := range h.Faults {
+		f := &h.Faults[i]
+		if nodes := affected(f); f.Start <= at && at < f.End && (len(nodes) == 0 || slices.Contains(nodes, node)) {
+			faults = append(faults, f)
+		}
+	}
+	return faults
+}
+
 // Active returns the faults that began before a filter's window, are still active at its start,
 // and affect the selected nodes.
 func (t *Timeline) Active(f Filter) (faults []*history.Fault) {

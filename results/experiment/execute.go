@@ -39,6 +39,11 @@ type Options struct {
 	Cover *program.Cover
 	// Calls, if not nil, receives the nodes' calls of selected functions. Only the program world supports it.
 	Calls *program.Calls
+	// Snapshots receive the state of the nodes at their times. Only the program world supports them.
+	Snapshots []*program.Snapshot
+	// Reported means that the caller prints the failure report even if Dir is nil. The report then also
+	// gets the stacks of stuck nodes, which takes a second execution.
+	Reported bool
 	// Small marks a shrunk run; see rundir.Test.
 	Small bool
 	// Known is the outcome of an earlier execution of the same simulated run. The claims are then
@@ -65,13 +70,14 @@ func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
 }
 
 // Execute starts the world, runs the workload under the faults and checks the claims; see
-// [trial.Run]. A simulated violation that is saved is run a second time for its message diagram.
+// [trial.Run]. A simulated violation that is saved is run a second time for its message diagram
+// and for the stacks of stuck nodes.
 func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 	out, err := r.executeOnce(ctx, o)
-	if err != nil || o.Dir == nil || o.Known != nil || !r.world.Simulated {
+	if err != nil || o.Dir == nil && !o.Reported || o.Known != nil || !r.world.Simulated {
 		return out, err
 	}
-	if violation, _ := out.Shown(); violation == nil {
+	if violation, _ := out.Shown(); (violation == nil || o.Dir == nil) && r.stallsOf(out) == nil {
 		return out, nil
 	}
 	second := Options{Known: out, Clients: o.Clients}
@@ -91,6 +97,9 @@ const replicaSamples = 200
 func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, err error) {
 	if (o.Cover != nil || o.Calls != nil) && !r.world.Compiled {
 		return nil, fmt.Errorf("the code of the nodes cannot be observed %s: coverage and traces of calls need the %s world", r.world.Where, Program)
+	}
+	if o.Snapshots != nil && !r.world.Compiled {
+		return nil, fmt.Errorf("snapshots of the nodes need the %s world", Program)
 	}
 	o.runSelf(r.deployed.System)
 	test, err := r.harnessTest()
@@ -118,6 +127,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		sampleInterval = r.spec.Duration() / replicaSamples
 	}
 	judge := r.judgeOptions()
+	stacks := r.planStacks(&o)
 	start := startOptions{Options: o, staleness: judge.Staleness.Model, messages: r.collector(o.Known, &test)}
 	if start.logs, err = harness.NewLogWatch(r.logPatterns()); err != nil {
 		return nil, err
@@ -135,6 +145,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		Known:    o.Known,
 		Reach:    o.Reach,
 		Trace:    start.messages.noted(),
+		Stacks:   stacks,
 		Files:    r.spec.Subject.Files,
 		Secrets:  r.spec.Subject.Secrets,
 		Logs:     start.logs,

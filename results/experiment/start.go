@@ -74,7 +74,7 @@ func (r *Run) startPrograms(ctx context.Context, o startOptions) (harness.World,
 		Logs:     o.logs,
 		Override: r.spec.override(), Cached: r.cachedPrograms(),
 		Args: o.Clients, Env: []string{r.clientsChoice().Env()}, Record: o.record, Trace: o.messages.ofPrograms(),
-		Cover: o.Cover, Calls: o.Calls,
+		Snapshots: o.Snapshots, Cover: o.Cover, Calls: o.Calls,
 	})
 	if err == nil && o.started != nil {
 		o.started(w)

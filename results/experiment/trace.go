@@ -75,6 +75,7 @@ type collector struct {
 	end      int64 // after it only what the operations led to is
 	told     []toldOp
 	trace    results.Trace
+	writes   int // to files
 
 	calls   map[uint64]int                // the operation of a client's request, by its number
 	keys    map[string]bool               // the store's keys that the operations use
@@ -188,16 +189,54 @@ func (c *collector) ofPrograms() *program.Trace {
 		return nil
 	}
 	return &program.Trace{
-		Op:        func(worker int, at int64) int { return c.opOf(worker, at-c.start) },
-		Elsewhere: c.elsewhere,
-		Take: func(e sim.Event, ops []int) {
-			if t, within := c.event(e); within {
-				t.Label, _ = e.Msg.(string)
-				t.Ops = ops
-				c.keep(t)
-			}
-		},
+		Op:         func(worker int, at int64) int { return c.opOf(worker, at-c.start) },
+		Elsewhere:  c.elsewhere,
+		TakeDetail: c.takeDetail,
 	}
+}
+
+func (c *collector) takeDetail(e sim.Event, ops []int, d program.Detail) {
+	t, within := c.event(e)
+	if !within {
+		return
+	}
+	t.Label, _ = e.Msg.(string)
+	t.Ops, t.File, t.Offset, t.Length = ops, d.File, d.Offset, d.Length
+	if len(c.trace.Events) < traceMost {
+		t.Stack = c.stackNumber(d.Stack)
+	}
+	if e.Kind != sim.EventWrite || c.admitWrite(t) {
+		c.keep(t)
+	}
+}
+
+// stackNumber adds a stack to the trace's table unless it is there, and returns its position from 1.
+func (c *collector) stackNumber(s program.Stack) int {
+	if s == nil {
+		return 0
+	}
+	i := slices.IndexFunc(c.trace.Stacks, func(known program.Stack) bool { return slices.Equal(known, s) })
+	if i < 0 {
+		i, c.trace.Stacks = len(c.trace.Stacks), append(c.trace.Stacks, s)
+	}
+	return i + 1
+}
+
+// admitWrite reports whether a write becomes an event. One that continues the previous event is merged into it.
+func (c *collector) admitWrite(t results.TraceEvent) bool {
+	if n := len(c.trace.Events); n > 0 {
+		last := &c.trace.Events[n-1]
+		if last.Kind == t.Kind && last.Node == t.Node && last.File == t.File && last.Stack == t.Stack &&
+			last.Offset+last.Length == t.Offset && slices.Equal(last.Ops, t.Ops) {
+			last.Length += t.Length
+			return false
+		}
+	}
+	if c.writes++; c.writes > traceMost/4 { // The rest is for the messages.
+		c.trace.Cut = true
+		return false
+	}
+	return true
 }
 
 // elsewhere reports that a message names keys, and not the one of the violation.

@@ -38,6 +38,8 @@ const (
 
 	StatementsFile = "statements.json"
 	LogInfoFile    = "logs.json"
+	StacksFile     = "stacks.json"
+	StacksTextFile = "stacks.txt"
 	ReportFile     = "report.md"
 	RerunFile      = "rerun.json"
 	SubjectDir     = "subject"

@@ -8,6 +8,7 @@
 //	replicas.json    what each replica held at the end
 //	trace.json       messages around a violation, of a simulated run
 //	story.svg        the same as a picture for other documents
+//	stacks.json      the goroutines of programs that were stuck; stacks.txt has them as text
 //	statements.json  what clients sent for the operations of the counterexamples
 //	report.md        a bug report, where something broke
 //	rerun.json       how often the failure recurs with other seeds, if that was measured

@@ -43,6 +43,8 @@ type Run struct {
 	Trace *Trace
 	// Statements is nil unless clients reported what they sent for a counterexample.
 	Statements *Statements
+	// Stacks is nil unless programs broke a liveness claim.
+	Stacks *Stacks
 	// HasReport says that the directory has a [ReportFile].
 	HasReport bool
 	// Logs[i] is the file of a node's log and KeyPages those of pictures of
@@ -424,6 +426,9 @@ func Load(path string) (*Run, error) {
 		return nil, err
 	}
 	if run.Trace, err = d.readTrace(); err != nil {
+		return nil, err
+	}
+	if run.Stacks, err = d.readStacks(); err != nil {
 		return nil, err
 	}
 	if run.Statements, err = d.readStatements(); err != nil {

@@ -3,6 +3,8 @@ package rundir
 import (
 	"cmp"
 	"slices"
+
+	"github.com/assay-chaos/assay/internal/domain/stacks"
 )
 
 // Trace is what happened between the nodes around a violation of a simulated run: what
@@ -14,6 +16,8 @@ type Trace struct {
 	Wall   int64        `json:"wall"` // the true wall clock at the history's time 0, in Unix nanoseconds
 	Events []TraceEvent `json:"events"`
 	Cut    bool         `json:"cut,omitempty"` // there were more
+	// Stacks are the distinct Go stacks of the events, in the program world.
+	Stacks []stacks.Stack `json:"stacks,omitempty"`
 }
 
 // TraceEvent is one of them. Kinds are those of package sim, and held: from then on
@@ -28,6 +32,12 @@ type TraceEvent struct {
 	Label   string `json:"label,omitempty"`
 	Version string `json:"version,omitempty"` // of the key: a stamp, a ballot, a term
 	Note    string `json:"note,omitempty"`
+	// Stack is the position in Trace.Stacks, from 1, of the stack that made a send, write or sync.
+	Stack int `json:"stack,omitempty"`
+	// File is the file of a write or a sync. Offset and Length are the bytes of a write.
+	File   string `json:"file,omitempty"`
+	Offset int64  `json:"offset,omitempty"`
+	Length int64  `json:"length,omitempty"`
 }
 
 // Sort puts the events in the order of time.

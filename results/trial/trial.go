@@ -57,6 +57,8 @@ type Options struct {
 	Known *Outcome
 	// Trace, if set, returns the messages around a violation after the run.
 	Trace func() *results.Trace
+	// Stacks, if set, returns the stacks of the stuck nodes after the run.
+	Stacks func() *results.Stacks
 	// Files are copied into the run directory, and Secrets are removed from all that is saved or
 	// returned; see subject.Subject.
 	Files   map[string][]byte
@@ -115,9 +117,13 @@ func (o *Outcome) Shown() (*checkers.Result, []int) {
 	return nil, nil
 }
 
-// AddTrace saves the messages that a second execution recorded, and renders the page with them.
+// AddTrace adds the messages and stacks that a second execution recorded. Unless dir is nil, it saves
+// them and renders the page again.
 func (o *Outcome) AddTrace(dir *results.Dir, again *Outcome) error {
-	o.report.Trace = again.report.Trace
+	o.report.Trace, o.report.Stacks = again.report.Trace, again.report.Stacks
+	if dir == nil {
+		return nil
+	}
 	return o.writePage(dir)
 }
 
@@ -216,6 +222,9 @@ func (t *trial) run() (*Outcome, error) {
 	if t.opts.Trace != nil {
 		out.report.Trace = t.redactTrace(t.opts.Trace())
 	}
+	if t.opts.Stacks != nil {
+		out.report.Stacks = t.redactStacks(t.opts.Stacks())
+	}
 	out.report.Statements = t.sent.of(&out.report)
 	return out, errors.Join(runErr, t.keep(func(d *results.Dir) error { return t.finish(d, out) }))
 }
@@ -224,7 +233,10 @@ func (t *trial) run() (*Outcome, error) {
 func (t *trial) redactTrace(trace *results.Trace) *results.Trace {
 	for i := 0; trace != nil && i < len(trace.Events); i++ {
 		e := &trace.Events[i]
-		e.Label, e.Note = t.secrets.Text(e.Label), t.secrets.Text(e.Note)
+		e.Label, e.Note, e.File = t.secrets.Text(e.Label), t.secrets.Text(e.Note), t.secrets.Text(e.File)
+	}
+	for i := 0; trace != nil && i < len(trace.Stacks); i++ {
+		trace.Stacks[i].Redact(t.secrets.Text)
 	}
 	return trace
 }

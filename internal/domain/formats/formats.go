@@ -33,6 +33,7 @@ var (
 	Account    = Format{"run manifest", "schema", 1, 1}
 	Trace      = Format{"trace", "schema", 1, 1}
 	Statements = Format{"statements", "schema", 1, 1}
+	Stacks     = Format{"stacks", "schema", 1, 1}
 	Logs       = Format{"log description", "schema", 1, 1}
 	Rerun      = Format{"rerun baseline", "schema", 1, 1}
 
@@ -50,7 +51,7 @@ var (
 
 // All lists the formats in the order of docs/reference/formats.md.
 var All = []Format{
-	History, HistoryHash, HistoryLines, Test, Verdicts, Replicas, Account, Trace, Statements, Logs, Rerun,
+	History, HistoryHash, HistoryLines, Test, Verdicts, Replicas, Account, Trace, Statements, Stacks, Logs, Rerun,
 	Matrix, Nightly, KnownFailures, Hunt, Case, DataDirectory, NodeConfig, ContextToken, Peer,
 }
 

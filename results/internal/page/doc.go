@@ -14,7 +14,10 @@
 // all others.
 //
 // In the program world a message is an HTTP request or response, a gRPC call, or a number of bytes
-// of another protocol over TCP. Datagrams are not shown, and the nodes' values are unknown.
+// of another protocol over TCP, or a datagram. The nodes' values are unknown. The diagram also has the
+// file writes that the operations caused, and the Go stack of each message, write and sync of a node. A
+// program that hands its messages to another goroutine, as HTTP and gRPC clients do, shows the stack of
+// that goroutine.
 //
 // # Faults before a violation
 //

@@ -119,6 +119,7 @@ type violation struct {
 	Diagram   *pictures.Diagram
 	Excerpt   *pictures.Excerpt
 	Space     *pictures.Spacetime
+	Stacks    []story.NodeStacks
 	KeyPage   string
 	File      string // the smallest violation as a history
 }
@@ -278,6 +279,7 @@ func (m *pageModel) addViolations(run *rundir.Run, t *pictures.Timeline, keyPage
 			continue
 		}
 		v := violation{Number: len(m.Violations) + 1, Telling: story.Tell(run, r, mostSteps, mostFaults), KeyPage: keyPages[r.Key]}
+		v.Stacks = story.StacksOf(run, r.Claim)
 		if len(v.Steps) > 0 {
 			v.Excerpt = pictures.DrawExcerpt(run, &v.Telling, t.TypicalLatency())
 			v.Space = pictures.DrawSpacetime(run, &v.Telling)
@@ -444,6 +446,9 @@ func runFiles(run *rundir.Run) []file {
 	}
 	if run.Replicas != nil {
 		files = append(files, file{rundir.ReplicasFile, "the final state of each replica"})
+	}
+	if run.Stacks != nil {
+		files = append(files, file{rundir.StacksTextFile, "the goroutines of every node when the system was stuck"})
 	}
 	if run.Trace != nil {
 		files = append(files, file{rundir.TraceFile, "messages around the violation"}, file{rundir.PictureFile, "the message diagram"})

@@ -40,6 +40,7 @@ func Report(w io.Writer, run *rundir.Run) error {
 			r.counterexample(&t)
 		}
 	}
+	r.block("Goroutines", story.ShortStacks(run)...)
 	r.repeat(&run.Test)
 	_, err := io.WriteString(w, r.String())
 	return err

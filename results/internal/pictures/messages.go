@@ -49,7 +49,10 @@ func (p *Spacetime) draw(h *history.History, events []rundir.TraceEvent) {
 			p.drawHeld(e, "held", "")
 		case "synced":
 			p.HasSynced = true
-			p.mark(e, "synced", fmt.Sprintf("node %d: durable at %s", e.Node, instant(e.At)))
+			p.mark(e, "synced", fmt.Sprintf("node %d: %s at %s", e.Node, strings.TrimSpace(textfmt.Printable(e.File)+" durable"), instant(e.At)))
+		case "write":
+			p.HasWrite = true
+			p.mark(e, "write", fmt.Sprintf("node %d writes %s to %s at offset %d, at %s", e.Node, textfmt.Plural(int(e.Length), "byte"), textfmt.Printable(e.File), e.Offset, instant(e.At)))
 		default:
 			p.drawEvent(e)
 		}
@@ -91,13 +94,13 @@ func (p *Spacetime) drawCall(h *history.History, e *rundir.TraceEvent) {
 	label, short := p.labelOf(e)
 	title := fmt.Sprintf("%s: process %d and node %d\n%s–%s", label, process, e.Node, story.Stamp(from.At, 6), instant(e.At))
 	if e.Kind == "request" {
-		p.arrow("client", p.scale.X(from.At), client, p.scale.X(e.At), node, title)
+		p.arrow("client", p.scale.X(from.At), client, p.scale.X(e.At), node, title, from.Stack)
 		if strings.Contains(e.Label, "/") || e.Version != "" { // the operation's bar says no path and no version
 			text := spaceText{Class: "other", Text: short}
 			p.labelMessage(spaceLabel{text: text, once: underWay(kind, e), version: e.Version != ""}, p.scale.X(from.At), client, p.scale.X(e.At), node)
 		}
 	} else {
-		p.arrow("client", p.scale.X(from.At), node, p.scale.X(e.At), client, title)
+		p.arrow("client", p.scale.X(from.At), node, p.scale.X(e.At), client, title, from.Stack)
 	}
 }
 
@@ -119,7 +122,7 @@ func (p *Spacetime) drawMessage(e *rundir.TraceEvent, changed bool) {
 	p.HasVersion = p.HasVersion || from.Version != ""
 	x0, y0, x1, y1 := p.scale.X(from.At), p.nodes[e.Peer], p.scale.X(e.At), p.nodes[e.Node]
 	p.arrow(class, x0, y0, x1, y1, fmt.Sprintf("%s from node %d to node %d\n%s–%s (%s)%s", label, e.Peer, e.Node,
-		story.Stamp(from.At, 6), instant(e.At), textfmt.Span(time.Duration(e.At-from.At)), end))
+		story.Stamp(from.At, 6), instant(e.At), textfmt.Span(time.Duration(e.At-from.At)), end), from.Stack)
 	p.labelMessage(spaceLabel{text: spaceText{Class: class, Text: short}, once: fmt.Sprint(e.Peer, from.At, label), version: from.Version != ""}, x0, y0, x1, y1)
 	if has := p.holds[e.Node]; class == "" && !changed && p.versions.older(from.Version, has.Version) {
 		has.At, p.HasKept = e.At, true
@@ -180,8 +183,8 @@ func (p *Spacetime) drawEvent(e *rundir.TraceEvent) {
 }
 
 func (p *Spacetime) mark(e *rundir.TraceEvent, class, title string) {
-	p.Marks = append(p.Marks, spaceMark{X: plot.Round1(p.scale.X(e.At)), Y: p.nodes[e.Node], Class: class, Title: title})
-	p.list(title)
+	tip, stack := p.list(title, e.Stack)
+	p.Marks = append(p.Marks, spaceMark{X: plot.Round1(p.scale.X(e.At)), Y: p.nodes[e.Node], Class: class, Title: tip, Stack: stack})
 }
 
 // label writes a text at the first of the points at which it is in nobody's way, if there is
@@ -200,17 +203,31 @@ func (p *Spacetime) label(t spaceText, points [][2]float64) {
 	}
 }
 
-func (p *Spacetime) list(line string) {
+// list adds an event to the list. It returns its tooltip, and the number in p.Stacks of its stack, or 0.
+func (p *Spacetime) list(title string, traced int) (tip string, stack int) {
+	tip = title
+	if 0 < traced && traced <= len(p.traced) {
+		s := p.traced[traced-1]
+		for _, f := range s.Main(tipFrames) {
+			tip += "\n" + f.Brief()
+		}
+		text := s.String()
+		if !slices.Contains(p.Stacks, text) {
+			p.Stacks = append(p.Stacks, text)
+		}
+		stack = slices.Index(p.Stacks, text) + 1
+	}
 	if len(p.Listed) == mostMessages {
 		p.More++
-		return
+	} else {
+		p.Listed = append(p.Listed, listed{strings.ReplaceAll(title, "\n", ", "), stack})
 	}
-	p.Listed = append(p.Listed, strings.ReplaceAll(line, "\n", ", "))
+	return tip, stack
 }
 
 // arrow draws a message, with a head or a cross at its end.
-func (p *Spacetime) arrow(class string, x0, y0, x1, y1 float64, title string) {
-	p.list(title)
+func (p *Spacetime) arrow(class string, x0, y0, x1, y1 float64, title string, traced int) {
+	tip, stack := p.list(title, traced)
 	if len(p.Arrows) == mostArrows {
 		return
 	}
@@ -229,5 +246,5 @@ func (p *Spacetime) arrow(class string, x0, y0, x1, y1 float64, title string) {
 		d.To('L', x1, y1)
 		d.To('L', x1-ux+uy*0.45, y1-uy-ux*0.45)
 	}
-	p.Arrows = append(p.Arrows, arrow{Class: class, Path: d.String(), Title: title})
+	p.Arrows = append(p.Arrows, arrow{Class: class, Path: d.String(), Title: tip, Stack: stack})
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/stacks"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/story"
@@ -26,7 +27,8 @@ type Spacetime struct {
 	Arrows []arrow
 	Marks  []spaceMark
 	Texts  []spaceText
-	Listed []string // everything drawn, in words
+	Listed []listed // everything drawn, in words
+	Stacks []string // the distinct Go stacks of what is drawn
 	More   int
 	Top    float64
 	Some   bool // not all operations that are told are here
@@ -34,11 +36,12 @@ type Spacetime struct {
 	MinWidth float64
 
 	// For the legend.
-	HasOther, HasLost, HasHeld, HasKept, HasSynced, HasFault, HasVersion, ByClock, Vectors bool
+	HasOther, HasLost, HasHeld, HasKept, HasSynced, HasWrite, HasFault, HasVersion, ByClock, Vectors bool
 
 	scale    plot.Scale
 	room     plot.Room
 	versions versions
+	traced   []stacks.Stack               // of the trace
 	lanes    map[int32]float64            // the middle of each process's bars
 	nodes    map[int]float64              // and of each node's line
 	began    map[string]rundir.TraceEvent // messages and requests under way
@@ -57,13 +60,21 @@ type arrow struct {
 	Class string // "", client, other, lost
 	Path  string
 	Title string
+	Stack int // in Spacetime.Stacks, from 1; 0: none
 }
 
 // spaceMark is something that happened at one node.
 type spaceMark struct {
 	X, Y  float64
-	Class string // held, kept, synced, fault
+	Class string // held, kept, synced, write, fault
 	Title string
+	Stack int
+}
+
+// listed is an arrow or a mark in words.
+type listed struct {
+	Text  string
+	Stack int
 }
 
 type spaceText struct {
@@ -76,6 +87,7 @@ const (
 	spaceLane    = 34.0 // of a process
 	spaceRow     = 66.0 // of a node
 	mostMessaged = 5    // operations
+	tipFrames    = 3    // of a stack, in a tooltip
 	mostArrows   = 400
 	mostMessages = 200 // in the list
 	mostFolded   = 12  // changes of what nodes hold between the operations; of more only the last are drawn
@@ -92,7 +104,7 @@ func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 	events := worthDrawing(h, run.Trace.Events, steps)
 	p := &Spacetime{
 		Frame: plot.NewFrame(), versions: versionsOf(run.Trace.Wall, events), lanes: map[int32]float64{}, nodes: map[int]float64{},
-		began: map[string]rundir.TraceEvent{}, holds: map[int]rundir.TraceEvent{},
+		began: map[string]rundir.TraceEvent{}, holds: map[int]rundir.TraceEvent{}, traced: run.Trace.Stacks,
 	}
 	p.layOut(h, steps, events)
 	p.drawLines(run, steps)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/stacks"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -37,6 +38,10 @@ func TestSpacetime(t *testing.T) {
 	}
 	telling := &story.Telling{Result: &checkers.Result{Key: 0, Ops: told}, HasKey: true, Steps: []story.Step{{Op: 0}}}
 	p := DrawSpacetime(run, telling)
+	var texts []string
+	for _, l := range p.Listed {
+		texts = append(texts, l.Text)
+	}
 	require.Equal(t, []string{
 		"node 1 holds 4 @8.000 s from 8.000000 s",
 		"put 7: process 0 and node 0, 10.000000–11.000000 s",
@@ -44,7 +49,7 @@ func TestSpacetime(t *testing.T) {
 		"node 1 keeps 4 @8.000 s at 13.000000 s: the received version is older",
 		"store 7 from node 0 to node 1, 11.000000–14.000000 s (3 s), lost: it is cut off",
 		"node 1 killed at 16.000000 s",
-	}, p.Listed)
+	}, texts)
 	require.Len(t, p.Arrows, 3)
 	require.Len(t, p.Lines, 3, "a process and two nodes")
 	require.True(t, p.ByClock)
@@ -81,4 +86,27 @@ func TestMessagesOfManyOperations(t *testing.T) {
 	told.Result.Ops = nil
 	_, numbers = mainOps(told)
 	require.Equal(t, []int{4, 5, 6, 7, 8}, numbers, "the last")
+}
+
+func TestSpacetimeStacks(t *testing.T) {
+	told := []int{0}
+	save := stacks.Stack{{Function: "os.(*File).Write", File: "/go/file.go", Line: 1, Origin: stacks.Standard}, {Function: "main.save", File: "/src/log.go", Line: 9, Origin: stacks.Own}}
+	run := &rundir.Run{
+		Test:    rundir.Test{Plan: rundir.Plan{Nodes: 2, Clients: 1}},
+		History: &history.History{Keys: []string{"k"}, Ops: []history.Op{{F: history.Write, Call: 0, Return: 9e9, Outcome: history.OK}}},
+		Trace: &rundir.Trace{Ops: told, Stacks: []stacks.Stack{{{Function: "main.unused"}}, save}, Events: []rundir.TraceEvent{
+			{At: 1e9, Kind: "write", Ops: told, File: "/data/log", Offset: 512, Length: 7, Stack: 2},
+			{At: 2e9, Kind: "synced", Ops: told, File: "/data/log", Stack: 3}, // of a damaged file
+			{At: 3e9, Kind: "send", Peer: 1, ID: 1, Ops: told, Label: "append", Stack: 2},
+			{At: 4e9, Kind: "deliver", Node: 1, ID: 1, Ops: told},
+		}},
+	}
+	p := DrawSpacetime(run, &story.Telling{Result: &checkers.Result{Ops: told}, Steps: []story.Step{{Op: 0}}})
+	require.Equal(t, []listed{
+		{"node 0 writes 7 bytes to /data/log at offset 512, at 1.000000 s", 1},
+		{"node 0: /data/log durable at 2.000000 s", 0},
+		{"append from node 0 to node 1, 3.000000–4.000000 s (1 s)", 1},
+	}, p.Listed)
+	require.Equal(t, []string{save.String()}, p.Stacks)
+	require.Equal(t, p.Listed[0].Text+"\nmain.save (log.go:9)", p.Marks[0].Title)
 }

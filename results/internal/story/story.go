@@ -53,6 +53,7 @@ func In(run *rundir.Run, width int) string {
 		storyErrors(&b, run.History)
 	}
 	storyViolations(&b, run)
+	storyStacks(&b, run)
 	b.WriteString("\n")
 	b.wrap("", "  ", answer(run))
 	if run.Path != "" {
@@ -64,6 +65,7 @@ func In(run *rundir.Run, width int) string {
 	if run.Path != "" && run.Test.World != "" && BrokenResults(run) != nil {
 		fmt.Fprintf(&b, "Logs:           %s\n", LogsCommand(run))
 	}
+	storyInspection(&b, run)
 	if len(run.Test.Standalone) > 0 {
 		fmt.Fprintf(&b, "From the file:  %s\n", textfmt.Printable(textfmt.Command(run.Test.Standalone)))
 	}

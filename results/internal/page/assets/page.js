@@ -24,6 +24,13 @@
   }
   document.addEventListener("pointermove", show);
   document.addEventListener("pointerdown", show);
+  document.addEventListener("click", function (e) {
+    var on = e.target.closest && e.target.closest("[data-stack]");
+    if (!on) return;
+    var picked = on.closest("figure").querySelector(".picked");
+    picked.textContent = on.dataset.tip.split("\n")[0] + "\n\n" + document.querySelector("#stack-" + on.dataset.stack + " pre").textContent;
+    picked.hidden = false;
+  });
   document.addEventListener("scroll", hide, true);
   document.addEventListener("keydown", function (e) { if (e.key === "Escape") hide(); });
   document.querySelectorAll("button[data-copy]").forEach(function (b) {
