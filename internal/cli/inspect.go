@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -32,7 +31,6 @@ before that instant.`
 func (p *Program) inspectCommand() *cobra.Command {
 	var (
 		r     inspect.Request
-		at    time.Duration
 		quiet bool
 	)
 	c := &cobra.Command{
@@ -44,9 +42,6 @@ func (p *Program) inspectCommand() *cobra.Command {
   assay inspect DIR --at 3.2s --disk files`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			if c.Flags().Changed("at") {
-				r.At = &at
-			}
 			run, err := results.Load(args[0])
 			if err != nil {
 				return err
@@ -75,8 +70,8 @@ func (p *Program) inspectCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.DurationVar(&at, "at", 0, "the `time` to inspect (default: the violation)")
-	f.IntSliceVar(&r.Nodes, "node", nil, "the `nodes` to inspect, such as 1 or 0,2 (default: all)")
+	f.Func("at", "the `time` to inspect, such as 3.2 or -500ms (default: the violation)", r.SetAt)
+	f.StringSliceVar(&r.Nodes, "node", nil, "the `nodes` to inspect, by number or role (default: all)")
 	f.BoolVar(&r.Goroutines, "goroutines", false, "print the stack of every goroutine")
 	f.StringVar(&r.Disk, "disk", "", "export the nodes' files to this new `directory`")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")

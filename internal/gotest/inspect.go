@@ -2,12 +2,9 @@ package gotest
 
 import (
 	"flag"
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/assay-chaos/assay/internal/inspect"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
@@ -24,19 +21,9 @@ type inspectFlags struct {
 
 func (i *inspectFlags) define(f *flag.FlagSet) {
 	f.StringVar(&i.dir, "assay.inspect", "", "instead of testing, replay this run `directory` of the program world and show its nodes at one instant")
-	f.Func("assay.at", "the `time` for -assay.inspect (default: the violation)", func(text string) error {
-		at, err := time.ParseDuration(text)
-		i.At = &at
-		return err
-	})
-	f.Func("assay.node", "the `nodes` for -assay.inspect, such as 1 or 0,2 (default: all)", func(text string) error {
-		for word := range strings.SplitSeq(text, ",") {
-			node, err := strconv.Atoi(word)
-			if err != nil {
-				return fmt.Errorf("%q is not the number of a node", word)
-			}
-			i.Nodes = append(i.Nodes, node)
-		}
+	f.Func("assay.at", "the `time` for -assay.inspect (default: the violation)", i.SetAt)
+	f.Func("assay.node", "the `nodes` for -assay.inspect, by number or role (default: all)", func(text string) error {
+		i.Nodes = append(i.Nodes, strings.Split(text, ",")...)
 		return nil
 	})
 	f.BoolVar(&i.Goroutines, "assay.goroutines", false, "with -assay.inspect, print the stack of every goroutine")

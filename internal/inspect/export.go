@@ -35,7 +35,7 @@ func checkEmpty(dir string) error {
 }
 
 func (in *Inspection) export() error {
-	for _, node := range in.Nodes {
+	for _, node := range in.nodes {
 		n, dir := &in.states[node], filepath.Join(in.Disk, nodeDir(node))
 		err := os.MkdirAll(dir, 0o755)
 		if err == nil {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
@@ -23,17 +22,25 @@ type Request struct {
 	// At is a time on the history's clock. If it is nil, it is the moment of the most serious violation,
 	// or the end of a run that has none.
 	At *time.Duration
-	// Nodes selects nodes; nil selects all.
-	Nodes []int
+	// Nodes selects nodes by number or role, as for the logs; nil selects all.
+	Nodes []string
 	// Goroutines requests the stacks instead of the files.
 	Goroutines bool
 	// Disk, if not empty, is the directory that receives the nodes' files.
 	Disk string
 }
 
+// SetAt parses the value of a flag for At.
+func (r *Request) SetAt(text string) error {
+	at, err := timeline.ParseTime(text)
+	r.At = new(time.Duration(at))
+	return err
+}
+
 // Inspection is the state of some nodes at one instant of a replay.
 type Inspection struct {
 	Request
+	nodes   []int // ascending
 	at      int64
 	why     string // that instant was chosen; "" if the user chose it
 	stored  *results.Run
@@ -77,15 +84,15 @@ func Run(ctx context.Context, run *results.Run, spec experiment.Spec, o experime
 	case snapshot.Nodes == nil:
 		return nil, fmt.Errorf("%s s is after the end of the replay, at %s s", timeline.Seconds(in.at), timeline.Seconds(int64(snapshot.Ended)-start))
 	}
-	if in.states = snapshot.Nodes; in.Nodes == nil {
+	if in.states = snapshot.Nodes; in.nodes == nil {
 		for node, n := range in.states {
 			if node < run.Test.Nodes || n.Starts > 0 {
-				in.Nodes = append(in.Nodes, node)
+				in.nodes = append(in.nodes, node)
 			}
 		}
 	}
-	if err := checkNodes(in.Nodes, len(in.states)); err != nil {
-		return nil, err
+	if last := in.nodes[len(in.nodes)-1]; last >= len(in.states) {
+		return nil, fmt.Errorf("the replay has no node %d", last)
 	}
 	if in.Disk != "" {
 		return in, in.export()
@@ -106,12 +113,12 @@ func instant(run *results.Run, chosen *time.Duration) (at int64, why string) {
 
 // validate finds the errors that need no replay.
 func (in *Inspection) validate() error {
-	in.Nodes = slices.Compact(slices.Sorted(slices.Values(in.Nodes)))
-	nodes := in.stored.Test.Nodes
-	for _, log := range in.stored.Logs { // of spares
-		nodes = max(nodes, log.N+1)
+	logs, err := timeline.Open(in.stored)
+	if err != nil {
+		return err
 	}
-	if err := checkNodes(in.Nodes, nodes); err != nil {
+	defer logs.Close()
+	if in.nodes, err = logs.ParseNodes(in.Nodes); err != nil {
 		return err
 	}
 	if start, known := storedStart(in.stored); known && in.at < -start {
@@ -119,15 +126,6 @@ func (in *Inspection) validate() error {
 	}
 	if in.Disk != "" {
 		return checkEmpty(in.Disk)
-	}
-	return nil
-}
-
-func checkNodes(selected []int, nodes int) error {
-	for _, node := range selected {
-		if node < 0 || node >= nodes {
-			return fmt.Errorf("the run has no node %d: its nodes are 0 to %d", node, nodes-1)
-		}
 	}
 	return nil
 }
@@ -177,7 +175,7 @@ func (in *Inspection) Matches() bool {
 
 // Err returns an error if stacks were requested and those of some node cannot be read.
 func (in *Inspection) Err() error {
-	for _, node := range in.Nodes {
+	for _, node := range in.nodes {
 		if err := in.states[node].Err; err != nil && in.Goroutines {
 			return fmt.Errorf("reading the goroutines of node %d: %w", node, err)
 		}

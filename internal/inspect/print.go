@@ -24,7 +24,7 @@ func (in *Inspection) Text(width int) string {
 		title += ", " + in.why
 	}
 	b.WriteString(title + "\n" + textfmt.Wrap(width, "", "  ", in.comparison()))
-	for _, node := range in.Nodes {
+	for _, node := range in.nodes {
 		n := &in.states[node]
 		fmt.Fprintf(&b, "\nnode %d: %s\n", node, stateText(n))
 		for _, f := range timeline.ActiveAt(in.replay, in.at, node) {
@@ -46,8 +46,8 @@ func (in *Inspection) Text(width int) string {
 
 func (in *Inspection) exportPattern(view string) string {
 	node := "node-*"
-	if len(in.Nodes) == 1 {
-		node = nodeDir(in.Nodes[0])
+	if len(in.nodes) == 1 {
+		node = nodeDir(in.nodes[0])
 	}
 	return textfmt.Printable(filepath.Join(in.Disk, node, view))
 }

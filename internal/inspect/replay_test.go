@@ -102,10 +102,9 @@ func TestDeadlockedServer(t *testing.T) {
 	})
 	t.Run("bad requests", func(t *testing.T) {
 		for want, r := range map[string]inspect.Request{
-			"3600.000 s is after the end":           {At: new(time.Hour)},
-			"is before the nodes booted":            {At: new(-time.Hour)},
-			"no node 1: its nodes are 0 to 0":       {Nodes: []int{0, 1}},
-			"the run has no node -1: its nodes are": {Nodes: []int{-1}},
+			"3600.000 s is after the end": {At: new(time.Hour)},
+			"is before the nodes booted":  {At: new(-time.Hour)},
+			`"7"`:                         {Nodes: []string{"0", "7"}},
 		} {
 			_, err := look(run, spec, r)
 			require.ErrorContains(t, err, want)

@@ -199,7 +199,7 @@ func TestDatagrams(t *testing.T) {
 	send(client, "two")
 	c.Restore(0, 1)
 	send(asking, "three")
-	for _, want := range []datagram{{netip.AddrPortFrom(c.Machine(0).addr, client.local.Port()), []byte("one")}, {asking.local, []byte("three")}} {
+	for _, want := range []datagram{{from: netip.AddrPortFrom(c.Machine(0).addr, client.local.Port()), data: []byte("one")}, {from: asking.local, data: []byte("three")}} {
 		got, e := server.next()
 		require.Equal(t, success, e)
 		require.Equal(t, want, got)
