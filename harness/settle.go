@@ -57,33 +57,53 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 		}
 		last = replicas
 		r.keepSample(replicas)
-		switch {
-		case err != nil || !agree(replicas):
+		unsettled := -1 // a key that must change before the wait can end
+		if err != nil {
 			settled = -1
-		case !outdated(r.rec.History(), replicas):
+		} else if unsettled = firstDiffering(replicas); unsettled >= 0 {
+			settled = -1
+		} else if unsettled = firstOutdated(r.rec.History(), replicas); unsettled < 0 {
 			return last, time.Duration(r.now() - from), nil
-		case settled < 0:
+		} else if settled < 0 {
 			settled = time.Duration(r.now() - from)
 		}
-		left := time.Duration(end - r.now())
-		if left <= 0 {
+		if r.now() >= end {
 			if err != nil {
 				r.warn("some keys could not be read back: %v", err)
 			}
 			return last, settled, nil
 		}
-		if err := errors.Join(r.lost(), r.world.Sleep(ctx, min(pause, left))); err != nil {
-			return last, -1, err
+		for waiting := true; waiting; {
+			if err := errors.Join(r.lost(), r.world.Sleep(ctx, min(pause, time.Duration(end-r.now())))); err != nil {
+				return last, -1, err
+			}
+			// Never coarser than a twentieth of what is measured.
+			pause = min(pause*3/2, max(r.test.Settle/20, time.Millisecond))
+			r.progressNow()
+			waiting = unsettled >= 0 && r.now() < end && r.unchanged(ctx, last, unsettled) && r.now() < end
 		}
-		// Never coarser than a twentieth of what is measured.
-		pause = min(pause*3/2, max(r.test.Settle/20, time.Millisecond))
-		r.progressNow()
 	}
 }
 
-// outdated reports whether the replicas of some register, which agree, hold what an acknowledged
-// change has replaced. It takes O(operations).
-func outdated(h *history.History, replicas [][]Replica) bool {
+// unchanged reports whether all replicas of a key still hold what they held. It is much cheaper
+// than reading every key.
+func (r *run) unchanged(ctx context.Context, before [][]Replica, key int) bool {
+	for _, node := range r.roster.serving() {
+		var row []Replica
+		err := r.step(ctx, func(ctx context.Context) (err error) {
+			row, err = r.test.System.Inspect(ctx, r.world, node, r.test.Workload.Keys[key:key+1])
+			return err
+		})
+		if was := &before[node][key]; err != nil || len(row) != 1 || row[0].Elsewhere != was.Elsewhere || !row[0].Agrees(was) {
+			return false
+		}
+	}
+	return true
+}
+
+// firstOutdated returns the first register whose replicas, which agree, hold what an acknowledged
+// change has replaced, or -1. It takes O(operations).
+func firstOutdated(h *history.History, replicas [][]Replica) int {
 	type register struct {
 		held     *Replica
 		since    int64 // when the last change that leaves what is held has ended
@@ -110,7 +130,7 @@ func outdated(h *history.History, replicas [][]Replica) bool {
 			k.since = max(k.since, end)
 		}
 	}
-	return slices.ContainsFunc(keys, func(k register) bool { return k.replaced > k.since && (k.since >= 0 || !k.held.Present) })
+	return slices.IndexFunc(keys, func(k register) bool { return k.replaced > k.since && (k.since >= 0 || !k.held.Present) })
 }
 
 // readBack reads the keys on which replicas differ through a client of each node.
@@ -214,14 +234,14 @@ func (r *run) readAll(read func(node int) ([]Replica, error)) ([][]Replica, erro
 	return replicas, errs
 }
 
-// agree says whether all replicas of each key hold the same.
-func agree(replicas [][]Replica) bool {
+// firstDiffering returns the first key whose replicas differ, or -1.
+func firstDiffering(replicas [][]Replica) int {
 	for key := range replicas[0] {
 		if !agreeOn(replicas, key) {
-			return false
+			return key
 		}
 	}
-	return true
+	return -1
 }
 
 // agreeOn says whether all replicas of a key that were read hold the same.
