@@ -84,6 +84,7 @@ func inBothWorlds(t *testing.T, test func(t *testing.T, local bool)) {
 }
 
 func TestLifecycle(t *testing.T) {
+	t.Parallel()
 	inBothWorlds(t, func(t *testing.T, local bool) {
 		ctx := t.Context()
 		w := start(t, docker.Config{System: staged{}, Nodes: 2, Spares: 1, Local: local, FaultyDisks: true})
@@ -210,6 +211,7 @@ func TestLifecycleWithoutFUSE(t *testing.T) {
 }
 
 func TestLifecycleFailures(t *testing.T) {
+	t.Parallel()
 	inBothWorlds(t, func(t *testing.T, local bool) {
 		for want, change := range map[string]func(*docker.Container){
 			"node 1: Init (/testnode): exited with status 3; the end of its output: ": func(c *docker.Container) { c.Init[1] = "fail" },
