@@ -23,7 +23,7 @@ var subject = &assay.Subject{
 		{
 			Name: "watched", Says: "as index, and no two nodes apply different entries at one index", Source: options,
 			System: System{Reads: "index"}, Survives: assay.Minority,
-			Invariants: []harness.Invariant{sameEntry}, LogExpect: []string{`became leader at term`, `found conflict at index`},
+			Invariants: []harness.Invariant{sameEntry}, LogExpect: []string{`became leader at term ([2-9]|\d\d)`, `found conflict at index`},
 		},
 		{
 			Name: "index", Says: "reads are linearizable, as the leader asks a majority", Source: options,
