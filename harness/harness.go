@@ -151,6 +151,8 @@ type Test struct {
 	// Invariants are checked from the start of the load until the replicas have settled. In the
 	// program world, pass them through program.Invariants.
 	Invariants []Invariant
+	// Cutoff ends the faults or the load early.
+	Cutoff Cutoff
 }
 
 // Episode is a scheduled fault.

@@ -25,6 +25,10 @@ const (
 // so, or when the observer has seen enough, with operations in flight.
 func (r *run) load(ctx context.Context, end int64, over func() bool) error {
 	for !r.result.Stopped {
+		if r.reached(r.test.Cutoff.Load) {
+			r.result.Stopped = true
+			break
+		}
 		now := r.now()
 		wake := min(end, now+tick)
 		if now >= end {

@@ -79,12 +79,16 @@ func (r *run) awaitOutage(ctx context.Context, condition func(*outage) bool) boo
 
 // admit delays a fault until no outage is open. It reports false if the run ends first.
 func (r *run) admit(ctx context.Context, f Fault) bool {
-	return !r.outage.tracks(f) || r.awaitOutage(ctx, func(o *outage) bool {
-		if !o.open {
+	admitted := !r.reached(r.test.Cutoff.Faults)
+	if !admitted || !r.outage.tracks(f) {
+		return admitted
+	}
+	return r.awaitOutage(ctx, func(o *outage) bool {
+		if admitted = !o.open && !r.reached(r.test.Cutoff.Faults); admitted {
 			o.active++
 		}
 		return !o.open
-	})
+	}) && admitted
 }
 
 // noteOutage opens an outage if all nodes that serve clients are down. It is called just before a

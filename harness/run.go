@@ -112,7 +112,7 @@ type Result struct {
 	FinalReads [][]Replica
 	// Start is the world's time at the history's time 0.
 	Start int64
-	// Stopped reports that Options.Observe or Review ended the load.
+	// Stopped reports that Options.Observe, Options.Review or Test.Cutoff ended the load.
 	Stopped bool
 
 	// Warnings is the same as Account.Warnings.

@@ -15,6 +15,8 @@ import (
 type Trace struct {
 	// Op returns the operation that a worker is running at a time, or -1 if it is not traced.
 	Op func(worker int, at int64) int
+	// All also reports the messages that no traced operation caused.
+	All bool
 	// Elsewhere reports whether a message's bytes show that it belongs to other operations. It may be
 	// nil.
 	Elsewhere func(message []byte) bool
@@ -274,7 +276,7 @@ func (t *tracer) Received(at int64, on *machine.Connection, client bool, n int) 
 // Posted implements [machine.Observer].
 func (t *tracer) Posted(at int64, from, to int, b []byte) (ended func(at int64, read bool)) {
 	ops := t.concerned(t.programs[from].led, b)
-	if len(ops) == 0 {
+	if len(ops) == 0 && !t.All {
 		return nil
 	}
 	t.messages++
@@ -351,7 +353,7 @@ func (t *tracer) drop(m *message) {
 
 // tell tells how a message has ended, and first that it was sent.
 func (t *tracer) tell(m *message, end sim.EventKind, at int64, note string) {
-	if len(m.ops) == 0 || m.from == m.to {
+	if len(m.ops) == 0 && !t.All || m.from == m.to {
 		return
 	}
 	begin, node, peer := sim.EventSend, m.to, m.from

@@ -19,7 +19,7 @@ import (
 var (
 	// campaignCommands test a subject, and storedCommands read runs of one.
 	campaignCommands = []string{"run", "matrix", "hunt", "nightly", "faults"}
-	storedCommands   = []string{"replay", "inspect", "rerun", "shrink", "check", "merge", "help"}
+	storedCommands   = []string{"replay", "inspect", "rerun", "shrink", "explain", "check", "merge", "help"}
 )
 
 // defaultFile is the subject file that assay init writes.

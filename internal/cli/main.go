@@ -188,6 +188,7 @@ func (p *Program) Root() *cobra.Command {
 	root.AddCommand(logsCommand())
 	root.AddCommand(p.rerunCommand())
 	root.AddCommand(p.inspectCommand())
+	root.AddCommand(p.explainCommand())
 	root.AddCommand(p.Commands...)
 	root.AddCommand(checkTopics()...)
 	p.finish(root.Commands())

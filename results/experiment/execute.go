@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -44,6 +45,10 @@ type Options struct {
 	// Reported means that the caller prints the failure report even if Dir is nil. The report then also
 	// gets the stacks of stuck nodes, which takes a second execution.
 	Reported bool
+	// Messages, if not nil, receives each message of a simulated run when it is delivered or dropped,
+	// and each request and reply. Its At is on the world's clock; see harness.Result.Start. It cannot
+	// be combined with Known.
+	Messages func(results.TraceEvent)
 	// Small marks a shrunk run; see rundir.Test.
 	Small bool
 	// Known is the outcome of an earlier execution of the same simulated run. The claims are then
@@ -100,6 +105,9 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	}
 	if o.Snapshots != nil && !r.world.Compiled {
 		return nil, fmt.Errorf("snapshots of the nodes need the %s world", Program)
+	}
+	if o.Dir != nil && r.spec.Cutoff != (harness.Cutoff{}) {
+		return nil, errors.New("a run with Spec.Cutoff cannot be saved: unset it, or Options.Dir")
 	}
 	o.runSelf(r.deployed.System)
 	test, err := r.harnessTest()
@@ -179,7 +187,7 @@ func (r *Run) harnessTest() (harness.Test, error) {
 	}
 	t := harness.Test{Name: s.Name(), Seed: s.Seed, System: w.Over(system), Workload: w.Workload, Faults: r.schedule,
 		Clients: s.Clients, MoveEvery: s.MoveEvery, OpTimeout: s.OpTimeout, Before: s.Before, During: s.During, Recovery: s.Recovery, Forks: s.Forks,
-		Invariants: invariants}
+		Invariants: invariants, Cutoff: s.Cutoff}
 	if slices.Contains(r.claims, checkers.ConvergesWhenRead) {
 		t.ReadBack = r.workload.Kinds[0]
 	}

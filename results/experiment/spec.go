@@ -43,6 +43,8 @@ type Spec struct {
 	Budget checkers.Budget
 	// Sampled marks one of many runs with randomly chosen faults; see checkers.TestedOptions.
 	Sampled bool
+	// Cutoff ends the faults or the load early. It is not stored, so such a run cannot be saved.
+	Cutoff harness.Cutoff
 
 	// informational lists those of Claims that do not affect the verdict.
 	informational []checkers.Claim

@@ -35,6 +35,8 @@ func (r *Run) startSim(_ context.Context, o startOptions) (harness.World, error)
 	config.Logs = o.logs
 	if o.messages != nil {
 		config.Trace = o.messages.take
+	} else if o.Messages != nil {
+		config.Trace = simMessages(o.Messages, config.System)
 	}
 	w, err := sim.New(config)
 	if err != nil {
@@ -73,7 +75,7 @@ func (r *Run) startPrograms(ctx context.Context, o startOptions) (harness.World,
 		System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(), Seed: r.spec.Seed, StartTimeout: r.spec.StartTimeout,
 		Logs:     o.logs,
 		Override: r.spec.override(), Cached: r.cachedPrograms(),
-		Args: o.Clients, Env: []string{r.clientsChoice().Env()}, Record: o.record, Trace: o.messages.ofPrograms(),
+		Args: o.Clients, Env: []string{r.clientsChoice().Env()}, Record: o.record, Trace: o.programTrace(),
 		Snapshots: o.Snapshots, Cover: o.Cover, Calls: o.Calls,
 	})
 	if err == nil && o.started != nil {

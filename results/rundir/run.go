@@ -45,6 +45,8 @@ type Run struct {
 	Statements *Statements
 	// Stacks is nil unless programs broke a liveness claim.
 	Stacks *Stacks
+	// Explanation is nil unless assay explain has saved one.
+	Explanation *Explanation
 	// HasReport says that the directory has a [ReportFile].
 	HasReport bool
 	// Logs[i] is the file of a node's log and KeyPages those of pictures of
@@ -432,6 +434,9 @@ func Load(path string) (*Run, error) {
 		return nil, err
 	}
 	if run.Statements, err = d.readStatements(); err != nil {
+		return nil, err
+	}
+	if run.Explanation, err = d.readExplanation(); err != nil {
 		return nil, err
 	}
 	if err := d.fit(run); err != nil {

@@ -37,6 +37,8 @@ var (
 	Logs       = Format{"log description", "schema", 1, 1}
 	Rerun      = Format{"rerun baseline", "schema", 1, 1}
 
+	Explanation = Format{"explanation", "schema", 1, 1}
+
 	Matrix        = Format{"matrix", "schema", 1, 1}
 	Nightly       = Format{"nightly summary", "schema", 1, 1}
 	KnownFailures = Format{"known failures", "schema", 1, 1}
@@ -52,7 +54,7 @@ var (
 // All lists the formats in the order of docs/reference/formats.md.
 var All = []Format{
 	History, HistoryHash, HistoryLines, Test, Verdicts, Replicas, Account, Trace, Statements, Stacks, Logs, Rerun,
-	Matrix, Nightly, KnownFailures, Hunt, Case, DataDirectory, NodeConfig, ContextToken, Peer,
+	Explanation, Matrix, Nightly, KnownFailures, Hunt, Case, DataDirectory, NodeConfig, ContextToken, Peer,
 }
 
 // ErrLater is wrapped by the error for a version that only a later assay reads.

@@ -52,7 +52,7 @@ func parsePage() *template.Template {
 		"inc":       func(i int) int { return i + 1 },
 		"logAnchor": logAnchor,
 		"fileURL":   func(f string) string { return (&url.URL{Path: f}).EscapedPath() },
-	}).Parse(pageSource + strings.TrimSpace(logsSource)))
+	}).Parse(pageSource + strings.TrimSpace(logsSource) + strings.TrimSpace(explanationSource)))
 }
 
 // policyFor forbids a page everything but its own style and its own script, so
@@ -75,6 +75,7 @@ type pageModel struct {
 	Claims       []claimRow
 	Promiser     string // of some claim; "": nobody says what is promised
 	Violations   []violation
+	Explanation  *explanation
 	Overview     *pictures.Overview
 	Reach        *pictures.Strips
 	Divergence   *pictures.Strips
@@ -221,6 +222,7 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 	m.addLogs(run)
 	m.addPhases(run)
 	m.Replicas = replicasOf(run)
+	m.Explanation = explanationOf(run)
 	m.Files = runFiles(run)
 	if err := pageTemplate().Execute(w, &m); err != nil {
 		return fmt.Errorf("results: drawing the page: %w", err)
@@ -449,6 +451,9 @@ func runFiles(run *rundir.Run) []file {
 	}
 	if run.Stacks != nil {
 		files = append(files, file{rundir.StacksTextFile, "the goroutines of every node when the system was stuck"})
+	}
+	if run.Explanation != nil {
+		files = append(files, file{rundir.ExplanationFile, "the result of assay explain"})
 	}
 	if run.Trace != nil {
 		files = append(files, file{rundir.TraceFile, "messages around the violation"}, file{rundir.PictureFile, "the message diagram"})

@@ -1,0 +1,163 @@
+package rundir
+
+import (
+	"errors"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+)
+
+// ExplanationFile holds the [Explanation] of a run.
+const ExplanationFile = "explanation.json"
+
+// Explanation says when the failure of a simulated run was decided, and which code it involved.
+//
+// Its evidence is continuations. A continuation repeats the run up to a fork, and then goes on with
+// another seed and without new faults. It fails if it breaks the same claim with the same code.
+// All times are on the history's clock, and all intervals have 95 % confidence.
+type Explanation struct {
+	Schema int            `json:"schema"`
+	Claim  checkers.Claim `json:"claim"`
+	Code   checkers.Code  `json:"code,omitempty"`
+	// Runs is the number of continuations. OtherCode of them broke the claim with a different code,
+	// and count as not failing. Errors could not be completed and are ignored; Error is the first reason.
+	Runs      int    `json:"runs"`
+	OtherCode int    `json:"other_code,omitempty"`
+	Errors    int    `json:"errors,omitempty"`
+	Error     string `json:"error,omitempty"`
+	// Interrupted reports that the user ended the search.
+	Interrupted bool `json:"interrupted,omitempty"`
+	// Horizon is when the load of each continuation ended. It is 0 if they ran to their end.
+	Horizon time.Duration `json:"horizon_ns,omitempty"`
+
+	// Points has the chance of failure at each time of a fork. Curve pools them into a few ranges.
+	Points []Chance `json:"points"`
+	Curve  []Chance `json:"curve"`
+	// Window is when the chance rose. It is nil if the continuations do not show a rise.
+	Window *Rise `json:"window,omitempty"`
+	// FromStart reports that there is no window because most continuations fail even from time 0.
+	FromStart bool `json:"from_start,omitempty"`
+	// Ranking is nil outside the program world.
+	Ranking *Ranking `json:"ranking,omitempty"`
+}
+
+// Chance counts the failures among the continuations that forked between From and To, inclusive.
+type Chance struct {
+	From   time.Duration `json:"from_ns"`
+	To     time.Duration `json:"to_ns"`
+	Runs   int           `json:"runs"`
+	Failed int           `json:"failed"`
+	// Low and High are the Wilson interval of Failed/Runs.
+	Low  float64 `json:"low"`
+	High float64 `json:"high"`
+	// Fit is the monotone estimate of the chance at To, from all continuations.
+	Fit float64 `json:"fit"`
+}
+
+// Rise is the period in which the chance of failure rose, with what the original run did in it.
+type Rise struct {
+	From time.Duration `json:"from_ns"`
+	To   time.Duration `json:"to_ns"`
+	// Before pools the continuations that forked up to From, and After those from To on.
+	Before Chance `json:"before"`
+	After  Chance `json:"after"`
+	// Active names the faults that began earlier and were still active at From.
+	Active []string `json:"active,omitempty"`
+	// Events are faults, crashes and steps of the counterexample, and Logs the nodes' output. Both
+	// are in order of time. Messages come with the most unusual first.
+	Events   []Occurrence `json:"events,omitempty"`
+	Logs     []Occurrence `json:"logs,omitempty"`
+	Messages []Occurrence `json:"messages,omitempty"`
+	// Notes are sentences about what these lists lack.
+	Notes []string `json:"notes,omitempty"`
+}
+
+// Occurrence is the first of Count events in a window that differ only in their numbers.
+type Occurrence struct {
+	At    time.Duration `json:"at_ns"`
+	Kind  string        `json:"kind"`
+	Node  int           `json:"node"` // -1: none
+	Text  string        `json:"text"`
+	Count int           `json:"count"`
+}
+
+// Ranking compares the code that failing and passing continuations executed between Since and Until.
+type Ranking struct {
+	Since time.Duration `json:"since_ns"`
+	Until time.Duration `json:"until_ns"`
+	// Failing and Passing are the sizes of the two groups, and Sources says how they were obtained.
+	Failing int      `json:"failing"`
+	Passing int      `json:"passing"`
+	Sources []Source `json:"sources"`
+	// Executed is the number of functions that any of them executed.
+	Executed int `json:"executed"`
+	// Functions are those that failing continuations executed more, the most suspicious first.
+	Functions []Suspect `json:"functions"`
+}
+
+// Source counts the continuations of a [Ranking] that were made in one way.
+type Source struct {
+	Kind    SourceKind `json:"kind"`
+	Failing int        `json:"failing"`
+	Passing int        `json:"passing"`
+}
+
+// SourceKind says how a continuation treats the window, which is the whole run if none was found.
+type SourceKind string
+
+// The first three kinds fork at the start of the window.
+const (
+	SameFaults  SourceKind = "same-faults"  // the faults of the window begin as planned
+	OtherFaults SourceKind = "other-faults" // their variants and targets are redrawn
+	NoFaults    SourceKind = "no-faults"    // they do not begin
+	AfterWindow SourceKind = "after-window" // the fork is at the end of the window
+)
+
+// Suspect is a function with the block of its code that best separates failing from passing
+// continuations.
+type Suspect struct {
+	// Rank counts from 1. Functions with equal scores share it.
+	Rank     int    `json:"rank"`
+	Function string `json:"function"`
+	File     string `json:"file"`
+	Line     int    `json:"line"`
+	// Score is the mean of (f-p)/(f+p) over all pairs of a failing and a passing continuation, where f
+	// and p count the executions of the block. It is 1 if only, and all, failing continuations ran it.
+	// Low and High are its interval, and functions are ordered by Low.
+	Score float64 `json:"score"`
+	Low   float64 `json:"low"`
+	High  float64 `json:"high"`
+	// Significant reports that the score stays above 0 after a correction for the number of blocks.
+	Significant bool `json:"significant"`
+	// Failing and Passing are the mean executions of the block per continuation.
+	Failing float64 `json:"failing"`
+	Passing float64 `json:"passing"`
+}
+
+// WriteExplanation stores the explanation of the run's failure, and replaces an earlier one.
+func (d *Dir) WriteExplanation(e *Explanation) error { return d.writeJSON(ExplanationFile, e) }
+
+func (d *Dir) readExplanation() (*Explanation, error) {
+	var e Explanation
+	there, err := d.readJSON(ExplanationFile, formats.Explanation, &e)
+	if err != nil || !there {
+		return nil, err
+	}
+	chances := slices.Concat(e.Points, e.Curve)
+	if w := e.Window; w != nil {
+		chances = append(chances, w.Before, w.After)
+	}
+	if slices.ContainsFunc(chances, func(c Chance) bool { return !c.valid() }) {
+		return nil, rangecheck.InFile(filepath.Join(d.path, ExplanationFile), errors.New("a chance is out of range: delete the file"))
+	}
+	return &e, nil
+}
+
+func (c *Chance) valid() bool {
+	return 0 <= c.From && c.From <= c.To && c.Runs > 0 && 0 <= c.Failed && c.Failed <= c.Runs &&
+		0 <= c.Low && c.Low <= c.High && c.High <= 1 && 0 <= c.Fit && c.Fit <= 1
+}
