@@ -29,7 +29,8 @@ func TestFilesAreDamagedAndRolledBack(t *testing.T) {
 	whole := read()
 	require.Zero(t, alter(harness.Alteration{Op: harness.TakeSnapshot}))
 
-	require.Equal(t, harness.Damage{Files: []string{"/log"}, Bytes: pageSize}, alter(harness.Alteration{Op: harness.Truncate, Bytes: pageSize}))
+	cut := harness.DiskHit{Effect: harness.FileTruncated, File: "/log", Offset: pageSize, Bytes: pageSize}
+	require.Equal(t, harness.Damage{Files: []string{"/log"}, Bytes: pageSize, Hits: []harness.DiskHit{cut}}, alter(harness.Alteration{Op: harness.Truncate, Bytes: pageSize}))
 	require.Equal(t, whole[:pageSize], read())
 	m.SetDisk(harness.Disk{Rot: time.Hour, Zero: true})
 	require.Equal(t, make([]byte, pageSize), read())
@@ -37,7 +38,11 @@ func TestFilesAreDamagedAndRolledBack(t *testing.T) {
 
 	require.NoError(t, m.MkdirAll("/new"))
 	open("/later").write(clock.now, []byte("y"), 0)
-	require.Equal(t, []string{"/later", "/log", "/new"}, alter(harness.Alteration{Op: harness.Rollback}).Files)
+	undone := alter(harness.Alteration{Op: harness.Rollback})
+	require.Equal(t, []string{"/later", "/log", "/new"}, undone.Files)
+	require.Equal(t, []harness.DiskHit{
+		{Effect: harness.FileRolledBack, File: "/later", Bytes: 1}, {Effect: harness.FileRolledBack, File: "/log", Bytes: 2 * pageSize},
+	}, undone.Hits)
 	require.Equal(t, whole, read())
 	_, err := m.AlterDisk(harness.Alteration{Op: harness.Rollback})
 	require.ErrorContains(t, err, "no snapshot")
