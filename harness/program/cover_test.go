@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/testutil/cputime"
 )
 
 // callsOf returns the number of calls of a function in counts.
@@ -99,26 +98,4 @@ func TestCalls(t *testing.T) {
 		},
 		{"before main.serve from main.main", "2s main.file from main.put"},
 	}, got)
-}
-
-// BenchmarkCover reports the CPU time of the same runs with and without coverage. They alternate, so
-// that other load affects both alike.
-func BenchmarkCover(b *testing.B) {
-	run := func(cfg Config) time.Duration {
-		return cputime.Spent(func() {
-			c := start(b, cfg)
-			for i := range 500 {
-				require.NoError(b, c.put(i%3, "a@node0", "1"))
-			}
-			require.NoError(b, c.Close(b.Context()))
-		})
-	}
-	var plain, counted time.Duration
-	run(Config{Nodes: 3, Cover: &Cover{}}) // builds and loads both variants
-	for seed := uint64(0); b.Loop(); seed++ {
-		plain += run(Config{Nodes: 3, Seed: seed})
-		counted += run(Config{Nodes: 3, Seed: seed, Cover: &Cover{}})
-	}
-	b.ReportMetric(plain.Seconds()/float64(b.N), "plain-cpu-s/run")
-	b.ReportMetric(counted.Seconds()/float64(b.N), "cover-cpu-s/run")
 }

@@ -72,16 +72,35 @@ func newMeters(cfg *Config, programs map[string]*machine.Executable) (*meters, e
 }
 
 func (m *meters) newMeter(node int, t *cover.Table, watch cover.Watch) *machine.Meter {
+	type site struct {
+		block int
+		note  wasm.Note
+	}
+	known := map[site]Call{} // looking up a caller is slow
+	describe := func(s site) Call {
+		c, ok := known[s]
+		if !ok {
+			f, from := t.Call(s.block, s.note)
+			c = Call{Node: node, Function: f.Function, File: f.File, Line: f.Line, Inlined: t.Inlined(s.block),
+				Caller: from.Function, CallerFile: from.File, CallerLine: from.Line}
+			known[s] = c
+		}
+		return c
+	}
 	return &machine.Meter{
 		Counts:   make([]uint64, t.Counters()),
 		Counting: func(at int64) bool { return m.since <= at && at < m.until },
 		Watched:  slices.Sorted(maps.Keys(watch)),
 		Noted: func(at int64, n wasm.Note) {
 			for _, block := range watch[n.Counter] {
+				s := site{block, n}
+				if t.Inlined(block) {
+					s.note.Return = 0 // it is arbitrary
+				}
 				m.report(node, 1, func() {
-					f, from := t.Call(block, n)
-					m.calls.Take(Call{Node: node, At: time.Duration(at - m.origin), Function: f.Function, File: f.File, Line: f.Line,
-						Inlined: t.Inlined(block), Caller: from.Function, CallerFile: from.File, CallerLine: from.Line})
+					c := describe(s)
+					c.At = time.Duration(at - m.origin)
+					m.calls.Take(c)
 				})
 			}
 		},

@@ -36,10 +36,10 @@ func (kv) Inspect(context.Context, harness.World, int, []string) ([]harness.Repl
 // cluster is a world for tests.
 type cluster struct {
 	*World
-	t testing.TB
+	t *testing.T
 }
 
-func start(t testing.TB, cfg Config) cluster {
+func start(t *testing.T, cfg Config) cluster {
 	t.Helper()
 	if cfg.System == nil {
 		cfg.System = kv{}

@@ -34,17 +34,19 @@ type logsFlags struct {
 	from, to    string
 	grep, claim string
 	all, asJSON bool
+	trace       tracing
 }
 
-func logsCommand() *cobra.Command {
+func (p *Program) logsCommand() *cobra.Command {
 	var f logsFlags
 	c := &cobra.Command{
 		Use:   "logs DIR",
 		Short: "print the logs and faults of a run as one timeline",
-		Long:  logsHelp,
+		Long:  logsHelp + traceHelp,
 		Example: `  assay logs results/runs/sim-abd-kill-1
   assay logs results/runs/sim-abd-kill-1 --node 0,2 --from 2.5 --to 4s
   assay logs results/runs/sim-abd-kill-1 --grep '(?i)leader|elect'
+  assay logs results/runs/program-SETTING-kill-1 --trace 'raft.*becomeLeader'
   assay logs results/runs/sim-abd-kill-1 --all --json`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -64,6 +66,7 @@ func logsCommand() *cobra.Command {
 	flags.StringVar(&f.claim, "claim", "", "show the violation of this `claim` (default: the first in the report)")
 	flags.BoolVar(&f.all, "all", false, "show the whole run")
 	flags.BoolVar(&f.asJSON, "json", false, "print one JSON object per entry")
+	f.trace.define(p, flags)
 	return c
 }
 
@@ -96,6 +99,10 @@ func (f *logsFlags) print(ctx context.Context, out, notes io.Writer, dir string)
 			why = "because no claim is broken"
 		}
 	}
+	onCalls, err := f.trace.addCalls(ctx, t, run, filter)
+	if err != nil {
+		return err
+	}
 	if err := introduceLogs(notes, t, filter, why); err != nil {
 		return err
 	}
@@ -107,7 +114,7 @@ func (f *logsFlags) print(ctx context.Context, out, notes io.Writer, dir string)
 	if filter.Window != timeline.All {
 		summary = fmt.Sprintf("%s from %s; --all shows the whole run.", textfmt.Counted(logged, "log entry", "log entries"), filter.Window)
 	}
-	return answer(notes, summary)
+	return answer(notes, strings.Join(append([]string{summary}, onCalls...), " "))
 }
 
 // filter parses the flags that do not depend on the run.
@@ -238,6 +245,9 @@ func (f *logsFlags) printEntries(ctx context.Context, out io.Writer, t *timeline
 }
 
 func eventColor(k timeline.Kind) string {
+	if k == timeline.Call {
+		return "\x1b[36m"
+	}
 	if k == timeline.Step || k == timeline.Crash || k == timeline.Broken {
 		return "\x1b[1;31m"
 	}

@@ -185,7 +185,7 @@ func (p *Program) Root() *cobra.Command {
 	root.AddCommand(p.matrixCommand(), p.runCommand(), p.replayCommand(), p.shrinkCommand(), p.checkCommand(), p.faultsCommand(),
 		convertCommand(), p.nightlyCommand(), serveCommand(), compareCommand(), cleanupCommand())
 	root.AddCommand(p.huntCommand(), p.mergeCommand(), bisectCommand())
-	root.AddCommand(logsCommand())
+	root.AddCommand(p.logsCommand())
 	root.AddCommand(p.rerunCommand())
 	root.AddCommand(p.inspectCommand())
 	root.AddCommand(p.explainCommand())

@@ -84,8 +84,9 @@ func AppendJSON(b []byte, e Entry) []byte {
 		Nodes []int          `json:"nodes,omitempty"`
 		Claim checkers.Claim `json:"claim,omitempty"`
 		Step  int            `json:"step,omitempty"`
+		Call  *CallSite      `json:"call,omitempty"`
 		Text  string         `json:"text"`
-	}{Kind: e.Kind, Nodes: e.Nodes, Claim: e.Claim, Step: e.Step, Text: e.Text}
+	}{Kind: e.Kind, Nodes: e.Nodes, Claim: e.Claim, Step: e.Step, Call: e.Call, Text: e.Text}
 	if e.At != Untimed {
 		j.At = &e.At
 	}

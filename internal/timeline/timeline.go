@@ -39,6 +39,7 @@ const (
 	Loss    Kind = "loss"    // a part of the world fails
 	Step    Kind = "step"    // an operation of a counterexample begins or ends
 	Broken  Kind = "broken"  // a forbidden line is logged, or an invariant is seen to be broken
+	Call    Kind = "call"    // a node calls a function; see [Timeline.AddCalls]
 	Gap     Kind = "gap"     // a part of a log that [Timeline.Excerpt] omits
 )
 
@@ -56,6 +57,8 @@ type Entry struct {
 	// Claim and Step identify a step of a counterexample. Steps count from 1.
 	Claim checkers.Claim
 	Step  int
+	// Call is set if Kind is Call.
+	Call *CallSite
 	// Text has no final newline. It is foreign text: see [Display].
 	Text string
 }

@@ -67,24 +67,7 @@ func AdaptFile(file, cacheDir string) (module []byte, t *Table, err error) {
 		}
 		t.add(f, c)
 	}
-	t.completeFiles()
 	return module, t, nil
-}
-
-// completeFiles takes the file of an inlined call that the line table omits from another copy of the
-// function. It stays empty if there is none.
-func (t *Table) completeFiles() {
-	files := map[string]string{}
-	for _, b := range t.Blocks {
-		if b.Entry && b.File != "" {
-			files[b.Function] = b.File
-		}
-	}
-	for i := range t.Blocks {
-		if b := &t.Blocks[i]; b.File == "" {
-			b.File = files[b.Function]
-		}
-	}
 }
 
 // add appends the blocks of the next counter.

@@ -40,7 +40,7 @@ func Match(tables []*Table, pattern *regexp.Regexp) ([]Watch, error) {
 	if near := similar(pattern.String(), slices.Sorted(maps.Keys(matches))); len(near) > 0 {
 		hint = "similar names:\n  " + textfmt.Terminal(strings.Join(near, "\n  "))
 	}
-	return nil, fmt.Errorf("no function of the nodes matches %#q (the standard library, unused functions and those that were inlined without a trace are excluded); %s", pattern, hint)
+	return nil, fmt.Errorf("no function of the nodes matches %#q (the standard library and functions without compiled code are excluded); %s", pattern, hint)
 }
 
 var identifier = regexp.MustCompile(`[\pL_][\pL\pN_]+`)

@@ -1,0 +1,33 @@
+package timeline
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// The limit keeps the earliest calls, also if one node reports its calls after the other.
+func TestCallsKeepTheEarliest(t *testing.T) {
+	calls := NewCalls(Filter{Window: Window{From: 10, To: 80}, Nodes: []int{0, 1}}, 4)
+	site := CallSite{Function: "main.secret", File: "a/b.go", Line: 7}
+	for node := range 3 {
+		for at := range int64(50) {
+			calls.Add(node, 2*at+int64(node), site, strings.NewReplacer("secret", "x").Replace)
+		}
+		calls.Lose(node, 20, 3)
+	}
+	var timeline Timeline
+	notes := timeline.AddCalls(calls)
+	var got []string
+	for e, err := range timeline.Entries(Filter{Window: All}) {
+		require.NoError(t, err)
+		got = append(got, fmt.Sprint(e.At, " ", e.Text))
+	}
+	require.Equal(t, []string{"10 n0 main.x b.go:7", "11 n1 main.x b.go:7", "12 n0 main.x b.go:7", "13 n1 main.x b.go:7"}, got)
+	require.Len(t, notes, 3)
+	require.Equal(t, "4 calls shown, of 159 in the whole run.", notes[0])
+	require.Contains(t, notes[1], "67 more are omitted")
+	require.Contains(t, notes[2], "6 calls could not be recorded")
+}
