@@ -187,7 +187,7 @@ func (c *curve) crossing(level int, q float64) int {
 }
 
 // doubt is the probability that the rise begins before its window, and also that it ends after it.
-const doubt = 0.025
+const doubt = 0.05
 
 // window returns the last point before the rise, and the first one after it.
 func (c *curve) window() (from, to int) {
@@ -195,12 +195,18 @@ func (c *curve) window() (from, to int) {
 	return max(0, c.crossing(begin, doubt)-1), c.crossing(end, 1-doubt)
 }
 
-// next returns the point at which continuation number n should fork. Every seventh one surveys the
-// whole run. The others alternate between the two ends of the rise, and between the two sides of each.
+// next returns the point at which continuation number n should fork. Of every seven, one surveys the
+// whole run and two test the edges of the window. The others bisect: they alternate between the two
+// ends of the rise, and between the two sides of each.
 func (c *curve) next(n int) int {
-	if n%7 == 0 {
+	switch from, to := c.window(); n % 7 {
+	case 0:
 		spread := float64(bits.Reverse32(uint32(n/7))) / (1 << 32) // 0, 1/2, 1/4, 3/4, …
 		return int(spread * float64(len(c.points)))
+	case 4:
+		return to
+	case 6:
+		return from
 	}
 	level, end := c.thresholds()
 	if n&2 != 0 {

@@ -173,14 +173,18 @@ func (x *explainer) report(ranking bool) {
 	x.Progress(p)
 }
 
-// end returns the last time at which a fork can matter.
+// end returns when the load ends, at the horizon or else in the original run.
 func (x *explainer) end() time.Duration {
 	return cmp.Or(x.spec.Cutoff.Load, time.Duration(x.run.History.End()))
 }
 
 // search estimates the curve and its window.
 func (x *explainer) search(ctx context.Context) {
-	c := newCurve(x.end(), x.run.History.Faults)
+	end := x.end()
+	if x.result.Horizon > 0 && x.broken.Lost == 0 { // the history alone shows the violation
+		end = x.evident()
+	}
+	c := newCurve(end, x.run.History.Faults)
 	x.curve = c
 	share, perSide := 1.0, 50
 	if x.ranks { // the runs are costly, and the ranking needs the rest

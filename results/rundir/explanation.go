@@ -58,7 +58,8 @@ type Chance struct {
 	Fit float64 `json:"fit"`
 }
 
-// Rise is the period in which the chance of failure rose, with what the original run did in it.
+// Rise is the period in which the chance of failure rose, with what the original run did in it. Each
+// of its two ends holds with a probability of 95 %.
 type Rise struct {
 	From time.Duration `json:"from_ns"`
 	To   time.Duration `json:"to_ns"`
