@@ -16,7 +16,7 @@ func TestLogs(t *testing.T) {
 	dir := t.TempDir()
 	report, _, code := assay(t, dir, strings.Fields("run -q --setting majority-lww --seed 3 --nemesis clock,kill --duration 10s")...)
 	require.Equal(t, results.ExitBroken, code)
-	hint := regexp.MustCompile(`\nLogs: +assay logs (\S+)\nRun it again:`).FindStringSubmatch(report)
+	hint := regexp.MustCompile(`\nLogs: +assay logs (\S+)\nExplain it:`).FindStringSubmatch(report)
 	require.NotNil(t, hint, report)
 	logs := func(want int, flags ...string) (stdout, stderr string) {
 		stdout, stderr, code := assay(t, dir, append([]string{"logs", hint[1]}, flags...)...)

@@ -57,7 +57,7 @@ func (p *Program) explainCommand() *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&k.claim, "claim", "", "the broken claim to explain (default: the most serious)")
-	f.DurationVar(&k.Time, "for", 2*time.Minute, "time limit, without the time to build programs")
+	f.DurationVar(&k.Time, "for", explain.DefaultTime, "time limit, without the time to build programs")
 	f.IntVar(&k.Runs, "runs", 0, "limit the number of continuations instead of the time")
 	f.IntVar(&k.Jobs, "jobs", 0, "runs at a time (default: one per processor)")
 	f.BoolVar(&k.asJSON, "json", false, "print the result as JSON, and no progress")
@@ -74,7 +74,10 @@ type explanation struct {
 }
 
 func (k *explanation) run(ctx context.Context, path string) error {
-	if k.Time <= 0 && k.Runs <= 0 {
+	if k.Time < 0 || k.Runs < 0 || k.Jobs < 0 {
+		return errors.New("--for, --runs and --jobs must not be negative")
+	}
+	if k.Time == 0 && k.Runs == 0 {
 		return errors.New("the search needs a limit: set --for or --runs above 0")
 	}
 	run, err := results.Load(path)
@@ -87,6 +90,9 @@ func (k *explanation) run(ctx context.Context, path string) error {
 	}
 	if k.Claim, err = brokenClaim(run, k.claim, "explain"); err != nil {
 		return err
+	}
+	if command := results.GoTestCommand(run, "explain"); command != nil && run.Test.SubjectFile == "" {
+		return fmt.Errorf("a test made %s, so explain it with: %s", path, textfmt.Command(command))
 	}
 	if err := unchanged(path, run); err != nil {
 		return err

@@ -37,6 +37,9 @@ type Options struct {
 	Progress func(Progress)
 }
 
+// DefaultTime is the time limit if the user sets none.
+const DefaultTime = 2 * time.Minute
+
 // Progress is the state of the work.
 type Progress struct {
 	Done float64 // of the budget, from 0 to 1
@@ -112,7 +115,7 @@ func Save(run *results.Run, e *rundir.Explanation) error {
 	return results.WritePage(dir, run)
 }
 
-var errExpired = errors.New("the time ran out before the first continuation ended: use a longer --for")
+var errExpired = errors.New("the time ran out before the first continuation ended: allow more time")
 
 // explainer is the state of one call of Run. Jobs only read the fields that precede result.
 type explainer struct {

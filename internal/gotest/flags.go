@@ -26,6 +26,7 @@ type flags struct {
 	out                             string
 	twice                           bool
 	inspect                         inspectFlags
+	explain                         string
 }
 
 var given = flags{jobs: 1}
@@ -36,6 +37,7 @@ func init() {
 	}
 	f := flag.CommandLine
 	given.inspect.define(f)
+	f.StringVar(&given.explain, "assay.explain", "", "instead of testing, find the moment and the code that led to the failure in this run `directory`")
 	f.Uint64Var(&given.seed, "assay.seed", 1, "seed of the first run of each assay.Test; the others count up from it")
 	f.IntVar(&given.runs, "assay.runs", 0, "runs of each assay.Test (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
 	f.IntVar(&given.jobs, "assay.jobs", 1, "simulated runs at a time in each assay.Test")
@@ -72,10 +74,12 @@ func (f *flags) otherTest() bool {
 
 // replays reports whether the flags ask for one run that is known, as the printed command
 // does: then nothing else should fail first.
-func (f *flags) replays() bool {
-	seeded := false
-	flag.Visit(func(x *flag.Flag) { seeded = seeded || x.Name == "assay.seed" })
-	return f.runs == 1 && seeded
+func (f *flags) replays() bool { return f.runs == 1 && isSet("assay.seed") }
+
+// isSet reports whether the command line has a flag.
+func isSet(name string) (set bool) {
+	flag.Visit(func(f *flag.Flag) { set = set || f.Name == name })
+	return set
 }
 
 // fits refuses to go on for longer than go test lets the tests run, which would end all of

@@ -2,15 +2,12 @@ package gotest
 
 import (
 	"flag"
-	"slices"
 	"strings"
-	"sync"
 
 	"github.com/assay-chaos/assay/internal/inspect"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/subject"
 )
 
 // inspectFlags are the command inspect for a run whose clients are a test binary.
@@ -30,9 +27,6 @@ func (i *inspectFlags) define(f *flag.FlagSet) {
 	f.StringVar(&i.Disk, "assay.disk", "", "with -assay.inspect, export the nodes' files to this new `directory`")
 }
 
-// inspected has the tests in which a call has inspected the run.
-var inspected sync.Map
-
 // inspects reports whether the flags replace the test with an inspection. It carries that out if this
 // call made the run.
 func (k *test) inspects(workload string) bool {
@@ -48,21 +42,10 @@ func (k *test) inspects(workload string) bool {
 	if err == nil {
 		err = inspect.Check(run)
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		k.Fatalf("assay: %s", advice(err))
-	case results.GoTestInspection(run) == nil:
-		k.Fatalf("assay: go test did not make %s: use the command inspect of the program that did", f.dir)
-	case !slices.Contains(run.Test.Replay, k.pattern()):
-		k.Skipf("another test made %s: %s", f.dir, textfmt.Printable(textfmt.Command(results.GoTestInspection(run))))
 	}
-	if run.Test.Subject != k.subject.Name || workload != "" && run.Test.Workload != workload {
-		k.Cleanup(func() {
-			if _, done := inspected.Load(k.T); !done && !k.Failed() {
-				k.Errorf("assay: %s is a run of another subject or workload than this test has", f.dir)
-			}
-		})
-	} else if _, done := inspected.LoadOrStore(k.T, true); !done {
+	if k.made(run, "inspect", workload) {
 		k.inspect(run)
 	}
 	return true
@@ -70,12 +53,7 @@ func (k *test) inspects(workload string) bool {
 
 func (k *test) inspect(run *results.Run) {
 	k.Helper()
-	spec, err := experiment.FromRecord(run.Test, []*subject.Subject{k.subject})
-	if err != nil {
-		k.Fatalf("assay: %s", advice(err))
-	}
-	spec.Programs = results.Programs{} // Any edit of a test changes the clients. The histories are compared instead.
-	in, err := inspect.Run(k.Context(), run, spec, k.with(experiment.Options{}), k.flags.inspect.Request)
+	in, err := inspect.Run(k.Context(), run, k.storedSpec(run), k.with(experiment.Options{}), k.flags.inspect.Request)
 	if err != nil {
 		k.Fatalf("assay: %s", advice(err))
 	}

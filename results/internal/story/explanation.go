@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -244,6 +245,19 @@ func ExplanationStory(e *rundir.Explanation) string {
 		b.wrap("", "", note)
 	}
 	return textfmt.Terminal(b.String())
+}
+
+// storyExplainCommand adds the command that explains a saved failure of a simulated run.
+func storyExplainCommand(b *text, run *rundir.Run) {
+	simulated := run.Test.World == "sim" || run.Test.World == "program"
+	if !simulated || run.Path == "" || len(run.Test.Replay) == 0 || BrokenResults(run) == nil {
+		return
+	}
+	words := GoTestCommand(run, "explain")
+	if words == nil {
+		words = command.With("explain", run.Path)
+	}
+	fmt.Fprintf(b, "Explain it:     %s\n", textfmt.Printable(textfmt.Command(words)))
 }
 
 // clipped writes one line, and shortens its start so that the end, which may be empty, fits.

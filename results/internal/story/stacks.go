@@ -113,8 +113,17 @@ func storyInspection(b *text, run *rundir.Run) {
 // GoTestInspection returns the go test command that inspects a saved run of programs. It returns nil
 // unless go test made the run.
 func GoTestInspection(run *rundir.Run) []string {
+	if run.Test.Programs.Nodes == "" {
+		return nil
+	}
+	return GoTestCommand(run, "inspect")
+}
+
+// GoTestCommand returns the go test command that passes a saved run to the flag -assay.NAME. It returns
+// nil unless go test made the run.
+func GoTestCommand(run *rundir.Run, name string) []string {
 	words := run.Test.Replay
-	if run.Test.Programs.Nodes == "" || len(words) < 2 || words[0] != "go" || words[1] != "test" {
+	if len(words) < 2 || words[0] != "go" || words[1] != "test" {
 		return nil
 	}
 	dir, err := filepath.Abs(run.Path) // go test runs in the package's directory
@@ -122,7 +131,7 @@ func GoTestInspection(run *rundir.Run) []string {
 		dir = run.Path
 	}
 	words = slices.DeleteFunc(slices.Clone(words), func(w string) bool { return strings.HasPrefix(w, "-assay.") })
-	return append(words, "-v", "-assay.inspect="+dir)
+	return append(words, "-v", "-assay."+name+"="+dir)
 }
 
 // WriteStacks writes all stacks of a run in the format of a traceback.

@@ -66,6 +66,7 @@ func In(run *rundir.Run, width int) string {
 		fmt.Fprintf(&b, "Logs:           %s\n", LogsCommand(run))
 	}
 	storyInspection(&b, run)
+	storyExplainCommand(&b, run)
 	if len(run.Test.Standalone) > 0 {
 		fmt.Fprintf(&b, "From the file:  %s\n", textfmt.Printable(textfmt.Command(run.Test.Standalone)))
 	}

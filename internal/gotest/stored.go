@@ -1,0 +1,47 @@
+package gotest
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/subject"
+)
+
+// claimed has the tests in which a call has taken the stored run as its own.
+var claimed sync.Map
+
+// made reports whether this call is the first of its test that could have made a stored run. It skips
+// other tests. The command, inspect or explain, is what the caller does with the run.
+func (k *test) made(run *results.Run, command, workload string) bool {
+	k.Helper()
+	switch words := results.GoTestCommand(run, command); {
+	case words == nil:
+		k.Fatalf("assay: go test did not make %s: use the command %s of the program that did", run.Path, command)
+	case !slices.Contains(run.Test.Replay, k.pattern()):
+		k.Skipf("another test made %s: %s", run.Path, textfmt.Printable(textfmt.Command(words)))
+	}
+	if run.Test.Subject != k.subject.Name || workload != "" && run.Test.Workload != workload {
+		k.Cleanup(func() {
+			if _, done := claimed.Load(k.T); !done && !k.Failed() {
+				k.Errorf("assay: %s is a run of another subject or workload than this test has", run.Path)
+			}
+		})
+		return false
+	}
+	_, done := claimed.LoadOrStore(k.T, true)
+	return !done
+}
+
+// storedSpec returns the spec of a run that this call made.
+func (k *test) storedSpec(run *results.Run) experiment.Spec {
+	k.Helper()
+	spec, err := experiment.FromRecord(run.Test, []*subject.Subject{k.subject})
+	if err != nil {
+		k.Fatalf("assay: %s", advice(err))
+	}
+	spec.Programs = results.Programs{} // Any edit of a test changes the clients. The histories are compared instead.
+	return spec
+}
