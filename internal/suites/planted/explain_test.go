@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/harness/history"
+	recorded "github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -127,15 +127,15 @@ func (bug *locatedBug) report(b *testing.B, failed *results.Run, e *rundir.Expla
 
 // trigger returns the fault that caused a run's violation: for a lost write the first that ended after
 // the write, and otherwise the last that began before the counterexample ended.
-func trigger(t testing.TB, failed *results.Run) *history.Fault {
+func trigger(t testing.TB, failed *results.Run) *recorded.Fault {
 	h, r := failed.History, results.Broken(failed)[0]
 	var last int64
 	for _, s := range results.Steps(failed, r) {
 		last = max(last, h.Ops[s.Op].Call)
 	}
-	i := slices.IndexFunc(h.Faults, func(f history.Fault) bool { return f.End > last })
+	i := slices.IndexFunc(h.Faults, func(f recorded.Fault) bool { return f.End > last })
 	if r.Lost == 0 {
-		i = len(slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Start > last })) - 1
+		i = len(slices.DeleteFunc(slices.Clone(h.Faults), func(f recorded.Fault) bool { return f.Start > last })) - 1
 	}
 	require.GreaterOrEqual(t, i, 0, "no fault precedes the violation")
 	return &h.Faults[i]
