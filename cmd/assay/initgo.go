@@ -81,6 +81,7 @@ func initGo(ctx context.Context, out io.Writer, dir, server string) error {
 	}); err != nil {
 		return err
 	}
+	fmt.Fprintln(out, "Running go mod tidy, which may download modules")
 	if _, err := goOutput(ctx, dir, "mod", "tidy"); err != nil {
 		return err
 	}

@@ -99,9 +99,13 @@ func (s server) underPower(t *testing.T, cfg docker.Config) (*trial.Outcome, *re
 	dir, err := results.Create(t.TempDir(), "run")
 	require.NoError(t, err)
 	cfg.System, cfg.Nodes, cfg.FaultyDisks, cfg.Seed = s, max(cfg.Nodes, 1), true, 1
+	power := &nemesis.Power{Kill: nemesis.Kill{Targets: []int{0}}}
+	if cfg.DiskMechanism == docker.FUSE {
+		power.Loss = harness.LoseUnsynced // A random loss may be empty.
+	}
 	out, err := trial.Run(t.Context(), harness.Test{
 		Name: "journal", Seed: 1, System: s, Clients: 4, OpTimeout: time.Second,
-		Faults:   []harness.Episode{{Fault: &nemesis.Power{Kill: nemesis.Kill{Targets: []int{0}}}, At: time.Second, For: 500 * time.Millisecond}},
+		Faults:   []harness.Episode{{Fault: power, At: time.Second, For: 500 * time.Millisecond}},
 		Workload: workloads.Register(workloads.RegisterOptions{Keys: 1, Rate: 300}),
 		Before:   time.Second, During: 2 * time.Second, Recovery: 2 * time.Second,
 	}, trial.Options{
@@ -118,15 +122,15 @@ func TestPowerReachesTheDataOrDoesNotCount(t *testing.T) {
 	}{
 		{docker.Config{DiskMechanism: docker.FUSE}, "-sync -access", ""},
 		{docker.Config{DiskMechanism: docker.FUSE}, "", ""},
-		{docker.Config{DiskMechanism: docker.FUSE}, "-dir /elsewhere", "wrote nothing to /data"},
+		{docker.Config{DiskMechanism: docker.FUSE}, "-dir /elsewhere", "to /data, excluding start-up"},
 		{docker.Config{DiskMechanism: docker.FUSE, Local: true}, "-dir /elsewhere -access", `never read back ("/data/server.log")`},
 		{docker.Config{DiskMechanism: docker.FUSE, Local: true}, "-dir /data/db -link /elsewhere", `"/data/db -> /elsewhere"`},
 		{docker.Config{DiskMechanism: docker.Ext4}, "-sync", ""},
 		{docker.Config{DiskMechanism: docker.Ext4}, "", ""},
-		{docker.Config{DiskMechanism: docker.Ext4}, "-dir /elsewhere", "wrote nothing to /data"},
+		{docker.Config{DiskMechanism: docker.Ext4}, "-dir /elsewhere", "to /data, excluding start-up"},
 		{docker.Config{DiskMechanism: docker.UndoLog, Local: true}, "-sync", ""},
 		{docker.Config{DiskMechanism: docker.UndoLog, Local: true}, "", ""},
-		{docker.Config{DiskMechanism: docker.UndoLog, Local: true}, "-dir /elsewhere", "wrote nothing to /data"},
+		{docker.Config{DiskMechanism: docker.UndoLog, Local: true}, "-dir /elsewhere", "to /data, excluding start-up"},
 	} {
 		t.Run(fmt.Sprint(c.cfg.DiskMechanism, " ", c.flags), func(t *testing.T) {
 			out, _, err := server{flags: c.flags}.underPower(t, c.cfg)
@@ -173,10 +177,12 @@ func TestFailedStartOfRealNodes(t *testing.T) {
 	for _, local := range []bool{false, true} {
 		_, dir, err := server{flags: "-misspelt"}.underPower(t, docker.Config{Nodes: 2, Local: local})
 		require.ErrorContains(t, err, dir.Path())
+		var logs []byte // The first node to exit ends the start, perhaps before the other has logged.
 		for _, name := range []string{"node-0.log", "node-1.log"} {
 			log, err := os.ReadFile(filepath.Join(dir.Path(), "logs", name))
 			require.NoError(t, err)
-			require.Contains(t, string(log), "flag provided but not defined: -misspelt")
+			logs = append(logs, log...)
 		}
+		require.Contains(t, string(logs), "flag provided but not defined: -misspelt")
 	}
 }

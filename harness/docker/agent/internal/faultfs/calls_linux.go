@@ -133,7 +133,7 @@ func (n *node) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, s
 		n.Release(ctx, h)
 		return nil, 0, errno
 	}
-	if flags&syscall.O_ACCMODE == syscall.O_RDONLY { // An empty file is read without a request.
+	if flags&syscall.O_ACCMODE == syscall.O_RDONLY && flags&flushFlags != flushFlags { // An empty file is read without a request.
 		n.disk.Files.read(h.ino)
 	}
 	return h, 0, fs.OK

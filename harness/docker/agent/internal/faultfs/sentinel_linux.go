@@ -212,8 +212,12 @@ func flushMapped(mountpoint string) {
 	})
 }
 
+// flushFlags are the flags with which the sentinel opens the node's files. The server recognizes the
+// combination, and does not take such an open for a read by the node.
+const flushFlags = unix.O_RDONLY | unix.O_NOFOLLOW | unix.O_NONBLOCK | unix.O_APPEND
+
 func flushFile(path string) {
-	if fd, err := unix.Open(path, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK, 0); err == nil {
+	if fd, err := unix.Open(path, flushFlags, 0); err == nil {
 		_ = unix.SyncFileRange(fd, 0, 0, unix.SYNC_FILE_RANGE_WRITE_AND_WAIT)
 		unix.Close(fd)
 	}
