@@ -40,6 +40,7 @@ measure() (
 		((status < 3))
 	done
 	original=$(echo "$dir"/original/*)
+	"$out/$example.bin" run --world program $flags --nemesis none --duration 1s --out "$dir/small" -q >/dev/null || true # compiles the programs
 	rm -rf "$dir/small"
 	set -m # otherwise a background job ignores the interrupt
 	GOMAXPROCS=1 "$out/$example.bin" shrink "$original" --for 1h --out "$dir/small" >"$dir/report.txt" 2>"$dir/progress.txt" &

@@ -59,6 +59,9 @@ func (k *test) broke(s experiment.Spec, claim checkers.Claim) {
 	} else if !saved.Complete {
 		which += " found within " + textfmt.Span(k.shrink)
 	}
+	if saved.Dir != nil && experiment.WorldNamed(s.World).Compiled {
+		note += "; after a fix, run " + textfmt.Command(rerunCommand(seeded, saved.Dir.Path()))
+	}
 	k.Fatalf("%s is broken with seed %d; below is %s, %s\n\n%s", claim, s.Seed, which, note, saved.Outcome.Story())
 }
 

@@ -27,6 +27,7 @@ type flags struct {
 	twice                           bool
 	inspect                         inspectFlags
 	explain                         string
+	rerun                           rerunFlags
 }
 
 var given = flags{jobs: 1}
@@ -38,6 +39,7 @@ func init() {
 	f := flag.CommandLine
 	given.inspect.define(f)
 	f.StringVar(&given.explain, "assay.explain", "", "instead of testing, find the moment and the code that led to the failure in this run `directory`")
+	given.rerun.define(f)
 	f.Uint64Var(&given.seed, "assay.seed", 1, "seed of the first run of each assay.Test; the others count up from it")
 	f.IntVar(&given.runs, "assay.runs", 0, "runs of each assay.Test (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
 	f.IntVar(&given.jobs, "assay.jobs", 1, "simulated runs at a time in each assay.Test")
@@ -54,7 +56,7 @@ func init() {
 }
 
 // sameFlag is a flag of the command that go test has too.
-var sameFlag = regexp.MustCompile(`--(seed|duration|world|nemesis|setting|claims|recover-within|start-timeout)\b`)
+var sameFlag = regexp.MustCompile(`--(seed|duration|world|nemesis|setting|claims|recover-within|start-timeout|arg|env)\b`)
 
 // advice is what an error says, with the flags of go test where it names those of the command.
 func advice(err error) string {

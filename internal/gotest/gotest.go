@@ -60,7 +60,7 @@ type test struct {
 func Run(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	t.Helper()
 	k, worlds := begin(t, s, workload, opts)
-	if k.explains(workload) || k.inspects(workload) {
+	if k.explains(workload) || k.inspects(workload) || k.reruns(workload) {
 		return
 	}
 	if len(worlds) == 0 {

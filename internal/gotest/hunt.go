@@ -15,7 +15,7 @@ import (
 func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	t.Helper()
 	k, worlds := begin(t, s, workload, opts)
-	if k.explains(workload) || k.inspects(workload) {
+	if k.explains(workload) || k.inspects(workload) || k.reruns(workload) {
 		return
 	}
 	k.hunts = true

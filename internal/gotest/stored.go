@@ -14,7 +14,7 @@ import (
 var claimed sync.Map
 
 // made reports whether this call is the first of its test that could have made a stored run. It skips
-// other tests. The command, inspect or explain, is what the caller does with the run.
+// other tests. The command, such as inspect, is what the caller does with the run.
 func (k *test) made(run *results.Run, command, workload string) bool {
 	k.Helper()
 	switch words := results.GoTestCommand(run, command); {

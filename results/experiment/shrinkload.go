@@ -103,15 +103,27 @@ func (p *programShrinker) narrowerList() []candidate {
 	return []candidate{p.variation("list", 1, func(*Spec) {})}
 }
 
-// cutLoad stops the clients at the violation. It is the last step, because attempts with other
+// cutLoad stops the clients at the violation. It comes late, because attempts with other
 // randomness need the rest of the load. If the violation needs later operations, the cut moves back.
 func (p *programShrinker) cutLoad() {
 	var all []candidate
 	for _, part := range []int{0, 1, 4} { // eighths of the rest
 		s := p.base.spec
 		if s.MaxOps = p.base.ops + (p.best.Ops-p.base.ops)*part/8; s.MaxOps > 0 && s.MaxOps < p.best.Ops {
-			all = append(all, candidate{name: fmt.Sprint("operations ", s.MaxOps), tries: 1, gain: 1, episodes: p.base.episodes, attempt: func(int) Spec { return s }})
+			all = append(all, candidate{name: fmt.Sprint("operations ", s.MaxOps, s.Rate), tries: 1, gain: 1, episodes: p.base.episodes, attempt: func(int) Spec { return s }})
 		}
 	}
 	p.first(all)
+}
+
+// sparserLoads returns the candidates that spread fewer operations over the same time. They get one
+// attempt each, and make the report of a common failure very short.
+func (p *programShrinker) sparserLoads() (all []candidate) {
+	for _, by := range []int{4, 2} {
+		s := p.base.spec
+		if s.Rate, s.MaxOps = s.Rate/float64(by), p.best.Ops/by+1; s.Rate > 0 && s.MaxOps < p.best.Ops {
+			all = append(all, candidate{name: fmt.Sprint("operations ", s.MaxOps, s.Rate), tries: 1, gain: 1, episodes: p.base.episodes, attempt: func(int) Spec { return s }})
+		}
+	}
+	return all
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/domain/failure"
+	"github.com/assay-chaos/assay/internal/domain/watched"
 	"github.com/assay-chaos/assay/internal/util/workpool"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/trial"
@@ -27,7 +28,7 @@ import (
 type programShrinker struct {
 	*shrinker
 	kind failure.Kind
-	// base is the smallest failing run so far, before its load is cut at the violation.
+	// base is the smallest failing run so far.
 	base failing
 	// attempts counts the unsuccessful attempts of each candidate, by name.
 	attempts map[string]int
@@ -76,7 +77,7 @@ func (k *shrinker) shrinkPrograms(original *trial.Outcome) (complete bool) {
 	k.best.Spec.copyFaults = err == nil
 	p.accept(k.best.Spec, episodes, original)
 
-	// A tenth of the time is reserved for the last step, which nearly always succeeds.
+	// A tenth of the time is reserved for cutting the load, which nearly always succeeds.
 	end := k.deadline
 	k.deadline = end.Add(-k.opts.Time / 10)
 	p.removeFaults()
@@ -88,7 +89,9 @@ func (k *shrinker) shrinkPrograms(original *trial.Outcome) (complete bool) {
 	p.first(p.narrowerList())
 	complete = !k.over()
 	k.deadline = end
-	p.cutLoad()
+	for p.cutLoad(); p.first(p.sparserLoads()); {
+		p.cutLoad()
+	}
 	return complete && !k.over()
 }
 
@@ -200,6 +203,9 @@ func (p *programShrinker) accept(s Spec, episodes []int, out *trial.Outcome) {
 // state shows it, as it does a lost write, that is a lower bound: the cause may come later.
 func (p *programShrinker) violationEnd(out *trial.Outcome) (end int64) {
 	r, h := out.Result(p.claim), out.Run.History
+	if _, at, ok := watched.Scene(out.Run.Account, &r); ok {
+		return at
+	}
 	ops := r.Minimal
 	if len(ops) == 0 {
 		ops = r.Ops
@@ -209,11 +215,13 @@ func (p *programShrinker) violationEnd(out *trial.Outcome) (end int64) {
 			end = max(end, h.Ops[i].Return)
 		}
 	}
-	switch crashes := out.Run.Account.Crashes; {
-	case len(ops) > 0:
+	if len(ops) > 0 {
 		return end
-	case p.claim == checkers.NoCrash && len(crashes) > 0:
-		return crashes[0].At
+	}
+	for _, c := range out.Run.Account.Crashes {
+		if p.claim == checkers.NoCrash && !c.Excused() {
+			return c.At
+		}
 	}
 	return h.End()
 }

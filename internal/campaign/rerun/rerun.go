@@ -42,6 +42,8 @@ type Config struct {
 	Out string
 	// Run has the options of every run.
 	Run experiment.Options
+	// Replay, if not nil, returns the command that a saved run names for repeating it.
+	Replay func(dir string) []string
 	// Progress, if not nil, is called after every run with the number of seeds that are planned so far.
 	Progress func(r *Report, planned int)
 }
@@ -84,13 +86,16 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	}
 	c.Original.Programs = results.Programs{}
 	s := &series{Config: c, world: experiment.WorldNamed(c.Original.World)}
-	s.report = &Report{Schema: reportSchema, Path: c.Stored.Path, Failure: c.Failure, Changes: c.Changes.describe()}
+	if s.world.StateMachines && c.Stored.Test.Small {
+		s.Failure.Code = "" // shrinking there keeps only the claim, and the code depends on the load
+	}
+	s.report = &Report{Schema: reportSchema, Path: c.Stored.Path, Failure: s.Failure, Changes: c.Changes.describe()}
 	exact, changed := c.Changes.apply(c.Original), c.Changes.apply(s.widened(c.Original))
 	s.changed = &changed
 	if err := cmp.Or(exact.Validate(), changed.Validate(), changed.FitsMemory(s.pool().Workers())); err != nil {
 		return nil, err
 	}
-	stored, err := readBaseline(c.Stored, c.Failure)
+	stored, err := readBaseline(c.Stored, s.Failure)
 	if err != nil {
 		return nil, err
 	}
@@ -110,19 +115,20 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 
 func (s *series) pool() campaign.Pool { return campaign.PoolFor(s.world.Name, s.Jobs) }
 
-// fewestOps is how many operations a shrunk run gets before and after its faults, within a second each.
+// fewestOps is how many operations a shrunk run gets before and after its faults.
 const fewestOps = 20
 
-// widened undoes the cuts that fit a shrunk run to its own seed. With another seed the violation may
-// come later, and a pass needs operations before and after the faults.
+// widened undoes the cuts that fit a shrunk run to its own seed. With another seed the violation needs
+// more load and may come later, and a pass needs operations before and after the faults.
 func (s *series) widened(spec experiment.Spec) experiment.Spec {
 	wide := spec
 	var least time.Duration
 	if spec.Rate > 0 {
-		wide.Rate = max(spec.Rate, fewestOps)
+		wide.Rate = max(spec.Rate, s.world.Campaign.Rate)
 		least = time.Duration(fewestOps / wide.Rate * float64(time.Second))
 	}
 	wide.MaxOps, wide.Before, wide.Recovery = 0, max(spec.Before, least), max(spec.Recovery, least, 2*spec.OpTimeout)
+	wide.Clients = max(spec.Clients, s.world.Campaign.Clients)
 	if s.Failure.Claim == checkers.NoLostWrites { // the longer load would overwrite the lost write
 		wide.WriteOnce = 0.5
 	}
@@ -216,6 +222,9 @@ func (s *series) job(spec experiment.Spec, n int, count *Count, planned int, fat
 				return func() bool { *fatal = err; return false }
 			}
 			options.Dir, options.Replay = dir, results.CommandWith("rerun", dir.Path())
+			if s.Replay != nil {
+				options.Replay = s.Replay(dir.Path())
+			}
 		}
 		out, err := experiment.Execute(ctx, spec, options)
 		if ctx.Err() != nil {
@@ -263,6 +272,9 @@ func (s *series) saveFinding(ctx context.Context) error {
 		o := campaign.SaveOptions{Root: s.Out, Name: directoryName}
 		o.Run = s.Run
 		o.Run.Small = s.Stored.Test.Small
+		if s.Replay != nil {
+			o.Replay = func(_ *experiment.Spec, dir *results.Dir) []string { return s.Replay(dir.Path()) }
+		}
 		var saved campaign.Saved
 		saved, err = campaign.Save(ctx, f.spec, o)
 		if f.dir = saved.Dir; saved.Outcome == nil {
