@@ -280,7 +280,7 @@ func (t *tracer) Posted(at int64, from, to int, b []byte) (ended func(at int64, 
 		return nil
 	}
 	t.messages++
-	name := "datagram of " + textfmt.Plural(len(b), "byte")
+	name := textfmt.Plural(len(b), "byte")
 	m := &message{Part: dissect.Part{Name: name}, id: t.messages, from: from, to: to, at: at, ops: ops, stack: t.stack(from, ops)}
 	return func(at int64, read bool) {
 		if !read {

@@ -5,6 +5,7 @@ package stacks
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -34,10 +35,12 @@ type Frame struct {
 // Position returns the file and line, safe for a terminal.
 func (f Frame) Position() string { return fmt.Sprintf("%s:%d", textfmt.Printable(f.File), f.Line) }
 
+// lastElement matches the last element of a path, together with the one before a major version.
+var lastElement = regexp.MustCompile(`[^/\\]*(/v\d+\.[^/]*)?$`)
+
 // Brief returns the function and its position in one line, without directories.
 func (f Frame) Brief() string {
-	base := func(s string) string { return s[strings.LastIndexAny(s, `/\`)+1:] }
-	return textfmt.Printable(fmt.Sprintf("%s (%s:%d)", base(f.Function), base(f.File), f.Line))
+	return textfmt.Printable(fmt.Sprintf("%s (%s:%d)", lastElement.FindString(f.Function), lastElement.FindString(f.File), f.Line))
 }
 
 // Stack lists calls, the innermost first.
@@ -127,9 +130,14 @@ func (g Group) Title() string {
 	return fmt.Sprintf("%s [%s]", textfmt.Plural(len(g.IDs), "goroutine"), textfmt.Printable(g.State))
 }
 
-// String returns the group in the format of a traceback, with the IDs after the title.
+// String returns the group in the format of a traceback, with the first IDs after the title.
 func (g Group) String() string {
-	return fmt.Sprintf("%s: %s\n%s", g.Title(), strings.Trim(fmt.Sprint(g.IDs), "[]"), g.trace())
+	const most = 10
+	ids := strings.Trim(fmt.Sprint(g.IDs[:min(len(g.IDs), most)]), "[]")
+	if len(g.IDs) > most {
+		ids += " …"
+	}
+	return fmt.Sprintf("%s: %s\n%s", g.Title(), ids, g.trace())
 }
 
 // Grouped groups goroutines. Groups in the server's own code come first, and those that are only in the

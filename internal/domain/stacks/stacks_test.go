@@ -42,6 +42,7 @@ func TestMainFrames(t *testing.T) {
 	require.Equal(t, Stack{lock}, Stack{lock, lock}.Main(1))
 	require.Empty(t, Stack(nil).Main(2))
 	require.Equal(t, "raft.(*node).Step (node.go:7)", step.Brief())
+	require.Equal(t, "raft/v3.run (node.go:1)", Frame{Function: "go.etcd.io/raft/v3.run", File: `C:\raft\node.go`, Line: 1}.Brief())
 }
 
 func TestForeignTextIsPrintable(t *testing.T) {
