@@ -40,6 +40,9 @@ roles:
 promises: [linearizable, no-lost-write, recovers]
 `
 
+// goModule needs its go line: without one, go mod tidy loads the whole unpruned module graph.
+const goModule = "module assaytest\n\ngo 1.26\n\n"
+
 const goTest = `package assaytest
 
 import (
@@ -77,7 +80,7 @@ func initGo(ctx context.Context, out io.Writer, dir, server string) error {
 		return err
 	}
 	if err := writeNew(out, dir, map[string]string{
-		subjectfile.DefaultName: fmt.Sprintf(goSubject, server), "assay_test.go": goTest, "go.mod": "module assaytest\n\n" + requirement,
+		subjectfile.DefaultName: fmt.Sprintf(goSubject, server), "assay_test.go": goTest, "go.mod": goModule + requirement,
 	}); err != nil {
 		return err
 	}
