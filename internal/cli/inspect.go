@@ -72,6 +72,7 @@ func (p *Program) inspectCommand() *cobra.Command {
 	f := c.Flags()
 	f.Func("at", "the `time` to inspect, such as 3.2 or -500ms (default: the violation)", r.SetAt)
 	f.StringSliceVar(&r.Nodes, "node", nil, "the `nodes` to inspect, by number or role (default: all)")
+	f.Lookup("node").DefValue = "" // The help would add "(default [])".
 	f.BoolVar(&r.Goroutines, "goroutines", false, "print the stack of every goroutine")
 	f.StringVar(&r.Disk, "disk", "", "export the nodes' files to this new `directory`")
 	f.BoolVarP(&quiet, "quiet", "q", false, "print no progress")
