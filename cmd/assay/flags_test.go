@@ -37,7 +37,7 @@ func TestEveryNumberOfAFlagIsBounded(t *testing.T) {
 	cancel()
 	for _, args := range [][]string{
 		{"run", "--setting", "abd"}, {"matrix", "--quiet"}, {"nightly", "--world", "sim", "--quiet"},
-		{"shrink", "--quiet", run}, {"replay", run}, {"compare", run, run}, {"serve"},
+		{"shrink", "--quiet", run}, {"replay", run}, {"rerun", "--quiet", run}, {"compare", run, run}, {"serve"},
 		{"check", run}, {"cluster"}, {"hunt"}, {"merge", run},
 	} {
 		root := program().Root()

@@ -59,21 +59,14 @@ func (p *Program) rerunCommand() *cobra.Command {
   assay rerun results/runs/NAME --arg=--log-level=debug --env TRACE=1
   assay rerun results/runs/NAME --recover-within 5m`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			for _, name := range []string{"recovery", "recover-within", "settle"} {
-				if f := c.Flags().Lookup(name); f.Changed && (f.Value.String() == "0s" || f.Value.String()[0] == '-') {
-					return &rangecheck.Error{Flag: name, Value: f.Value.String(), Allowed: "a positive duration, or omit the flag"}
-				}
-			}
-			return k.run(c.Context(), args[0])
-		},
+		RunE: func(c *cobra.Command, args []string) error { return k.run(c.Context(), args[0]) },
 	}
 	f := c.Flags()
 	k.nodes.NodeFlags(f)
 	f.StringVar(&k.Changes.Setting, "setting", "", "use another setting of the subject")
-	f.DurationVar(&k.Changes.Recovery, "recovery", 0, "change the length of the recovery phase")
-	f.DurationVar(&k.Changes.RecoverWithin, "recover-within", 0, "change the time for every node to serve again")
-	f.DurationVar(&k.Changes.Settle, "settle", 0, "change the time for the replicas to converge")
+	f.Var(changedDuration{&k.Changes.Recovery, "recovery"}, "recovery", "change the length of the recovery phase")
+	f.Var(changedDuration{&k.Changes.RecoverWithin, "recover-within"}, "recover-within", "change the time for every node to serve again")
+	f.Var(changedDuration{&k.Changes.Settle, "settle"}, "settle", "change the time for the replicas to converge")
 	f.StringVar(&k.claim, "claim", "", "the broken claim to look for (default: the most serious)")
 	f.IntVar(&k.Runs, "runs", 0, "seeds to try (default: 20 for programs, 200 in sim, else 5; more if needed)")
 	f.DurationVar(&k.For, "for", 0, "start runs for this long")
@@ -82,6 +75,28 @@ func (p *Program) rerunCommand() *cobra.Command {
 	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")
 	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
 	return c
+}
+
+// changedDuration is a flag whose default is the stored run's value.
+type changedDuration struct {
+	to   *time.Duration
+	flag string
+}
+
+func (changedDuration) Type() string { return "duration" }
+
+func (d changedDuration) String() string {
+	if *d.to == 0 {
+		return ""
+	}
+	return d.to.String()
+}
+
+func (d changedDuration) Set(text string) (err error) {
+	if *d.to, err = time.ParseDuration(text); err != nil {
+		return err
+	}
+	return rangecheck.Range[time.Duration]{Flag: d.flag, Least: time.Millisecond, Most: 24 * time.Hour}.Check(*d.to)
 }
 
 func (k *rerunFlags) run(ctx context.Context, path string) (err error) {

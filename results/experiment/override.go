@@ -15,8 +15,19 @@ import (
 // NodeFlags adds the flags that change how the nodes are started. They are not part of [Spec.Flags],
 // because they are lists and apply only to single runs.
 func (s *Spec) NodeFlags(f *pflag.FlagSet) {
-	f.StringArrayVar(&s.NodeArgs, "arg", nil, "add an `argument` to every node; -name=value replaces that flag")
-	f.StringArrayVar(&s.NodeEnv, "env", nil, "set a `name=value` in the environment of every node")
+	f.Var((*repeatedFlag)(&s.NodeArgs), "arg", "add an `argument` to every node; -name=value replaces that flag")
+	f.Var((*repeatedFlag)(&s.NodeEnv), "env", "set a `name=value` in the environment of every node")
+}
+
+// repeatedFlag collects its values. Unlike pflag's array, it shows no default in help.
+type repeatedFlag []string
+
+func (*repeatedFlag) Type() string     { return "stringArray" }
+func (r *repeatedFlag) String() string { return strings.Join(*r, " ") }
+
+func (r *repeatedFlag) Set(value string) error {
+	*r = append(*r, value)
+	return nil
 }
 
 // nodeFlags returns the values of [Spec.NodeFlags] as words of a command.
