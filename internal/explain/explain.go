@@ -50,8 +50,9 @@ type Progress struct {
 }
 
 const (
-	// searchShare is the part of the budget that the search may use if a ranking follows.
-	searchShare = 0.55
+	// searchShare is the part of the budget that the search may use if a ranking follows, and
+	// maxSearchShare the part while it has no window.
+	searchShare, maxSearchShare = 0.55, 0.85
 	// lag is how many continuations may be in progress with Options.Runs. Each is chosen without the
 	// results of the others, so the number must not depend on the machine.
 	lag = 4
@@ -193,20 +194,28 @@ func (x *explainer) search(ctx context.Context) {
 	if x.ranks { // the runs are costly, and the ranking needs the rest
 		share, perSide = searchShare, 10
 	}
+	x.probe(ctx, func() bool { return x.spent(x.started) >= share || c.settled(perSide) })
+	if x.ranks && ctx.Err() == nil { // a ranking without a window is worth little
+		x.probe(ctx, func() bool { return x.spent(x.started) >= maxSearchShare || c.rise() != nil || c.failsFromStart() })
+	}
+	x.result.Points, x.result.Window, x.result.FromStart = c.chances(), c.rise(), c.failsFromStart()
+	x.result.Curve = summarize(x.result.Points, x.result.Window)
+}
+
+// probe adds continuations to the curve until enough reports true, and at least one in all.
+func (x *explainer) probe(ctx context.Context, enough func() bool) {
 	x.pool.Run(ctx, func() campaign.Job {
 		// The last continuations must end in time for the run that records the window's messages.
-		late := x.Time > 0 && x.started > 0 && deadline.Passed(x.began.Add(x.Time-3*x.longest))
-		if late || x.started > 0 && x.spent(x.started) >= share || c.settled(perSide) {
+		late := x.Time > 0 && deadline.Passed(x.began.Add(x.Time-3*x.longest))
+		if x.started > 0 && (late || enough()) {
 			return nil
 		}
-		i := c.next(x.started)
-		return x.continuation(x.forkAt(c.time(i)), nil, func(v outcome) {
-			c.add(i, v == failed)
+		i := x.curve.next(x.started)
+		return x.continuation(x.forkAt(x.curve.time(i)), nil, func(v outcome) {
+			x.curve.add(i, v == failed)
 			x.report(false)
 		})
 	})
-	x.result.Points, x.result.Window, x.result.FromStart = c.chances(), c.rise(), c.failsFromStart()
-	x.result.Curve = summarize(x.result.Points, x.result.Window)
 }
 
 // forkAt returns the spec of the next continuation, with a fork at a time and no faults after it.

@@ -75,11 +75,8 @@ type function struct {
 	calls    float64 // the highest score of its entries
 }
 
-const (
-	// minCompared is the least size of each group from which a ranking is made.
-	minCompared = 3
-	maxSuspects = 1000
-)
+// minCompared is the least size of each group from which a ranking is made.
+const minCompared = 3
 
 // rank orders the functions by the lower bound of their best block's score, and counts those that ran.
 //
@@ -115,7 +112,7 @@ func rank(t *tally) (suspects []rundir.Suspect, executed int) {
 	slices.SortFunc(all, func(a, b *function) int {
 		return cmp.Or(cmp.Compare(rounded(b.low()), rounded(a.low())), cmp.Compare(rounded(a.calls), rounded(b.calls)), cmp.Compare(a.block.Function, b.block.Function))
 	})
-	for i, f := range all[:min(len(all), maxSuspects)] {
+	for i, f := range all[:min(len(all), rundir.MaxSuspects)] {
 		s := rundir.Suspect{Rank: i + 1, Function: f.block.Function, File: f.block.File, Line: f.block.Line,
 			Score: rounded(f.score), Low: rounded(f.low()), High: rounded(min(1, f.score+confidence.Deviations(1)*f.standardError)),
 			Significant: f.score > confidence.Deviations(distinct)*f.standardError, Failing: rounded(f.failing), Passing: rounded(f.passing)}

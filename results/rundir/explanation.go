@@ -100,6 +100,9 @@ type Ranking struct {
 	Functions []Suspect `json:"functions"`
 }
 
+// MaxSuspects is the most functions that a [Ranking] lists.
+const MaxSuspects = 1000
+
 // Source counts the continuations of a [Ranking] that were made in one way.
 type Source struct {
 	Kind    SourceKind `json:"kind"`

@@ -141,8 +141,11 @@ func (x *Explained) addRanking(r *rundir.Ranking, most int) {
 	var sources []string
 	for _, s := range r.Sources {
 		sources = append(sources, fmt.Sprintf("%d and %d %s", s.Failing, s.Passing, sourceWords[s.Kind]))
+		if s.Kind == rundir.NoFaults && 2*s.Passing > r.Passing {
+			x.Caveat += " Most passing continuations lack the fault, so all code that reacts to it scores high."
+		}
 		if s.Kind == rundir.AfterWindow {
-			x.Caveat = " Continuations that forked after the window share its events, so the intervals are too narrow."
+			x.Caveat += " Continuations that forked after the window share its events, so the intervals are too narrow."
 		}
 	}
 	if len(r.Sources) == 1 {
@@ -172,7 +175,11 @@ func (x *Explained) addRanking(r *rundir.Ranking, most int) {
 	}
 	last := x.Suspects[len(x.Suspects)-1].Rank
 	if tied := slices.DeleteFunc(slices.Clone(r.Functions[len(x.Suspects):]), func(s rundir.Suspect) bool { return s.Rank != last }); len(tied) > 0 {
-		x.Caveat += fmt.Sprintf(" Rank %d has %s more.", last, textfmt.Count(len(tied)))
+		more := textfmt.Count(len(tied))
+		if len(r.Functions) == rundir.MaxSuspects && r.Functions[rundir.MaxSuspects-1].Rank == last {
+			more = "at least " + more
+		}
+		x.Caveat += fmt.Sprintf(" Rank %d has %s more.", last, more)
 	}
 }
 
