@@ -64,12 +64,12 @@ func syncing(t *testing.T) kv {
 
 func TestEditedProgramIsComparedWithTheCachedOne(t *testing.T) {
 	s := experiment.Default(kv{}.subject(), experiment.Program)
-	s.Setting, s.Nodes, s.Nemesis, s.Seed, s.Rate, s.Clients = "only", 1, "power", 1, 30, 2
-	s.SetDuration(4 * time.Second)
+	s.Setting, s.Nodes, s.Nemesis, s.Seed, s.Rate, s.Clients = "only", 1, "power@3x,pause@2x", 1, 9, 4
+	s.SetDuration(12 * time.Second)
 	run := store(t, s, checkers.NoLostWrites, 0)
 
 	fixed := syncing(t).subject()
-	r := rerun(t, run, fixed, Config{Runs: 8})
+	r := rerun(t, run, fixed, Config{Runs: 4})
 	require.Equal(t, []string{"the nodes' program"}, r.Changes)
 	require.Equal(t, EarlierBuild, r.Baseline)
 	require.Less(t, r.Changed.Recurred, r.Unchanged.Recurred)
