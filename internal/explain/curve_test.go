@@ -77,6 +77,17 @@ func TestFlatCurveHasNoWindow(t *testing.T) {
 	}
 }
 
+func TestPartialRiseHasAWindow(t *testing.T) {
+	c := newCurve(300*ms, nil)
+	for i := range 20 {
+		c.add(90, false)
+		c.add(110, i%2 == 0)
+	}
+	w := c.rise()
+	require.NotNil(t, w)
+	require.Equal(t, []int{0, 20, 10, 20}, []int{w.Before.Failed, w.Before.Runs, w.After.Failed, w.After.Runs})
+}
+
 func TestFewRunsSupportNoWindow(t *testing.T) {
 	require.Nil(t, searched(1, 5, steps(0, 100*ms, 1, 100*ms, 1)).rise())
 }

@@ -30,14 +30,22 @@ func merge(a, b rundir.Chance) rundir.Chance {
 }
 
 // rise returns the window, or nil unless the continuations on its two sides clearly differ. The model
-// always has a window, because it assumes that the chance ends at the top.
+// always has a window, because it assumes that the chance ends at the top. If the end of that window has
+// too few continuations, rise returns the part of it that they support.
 func (c *curve) rise() *rundir.Rise {
-	from, to := c.window()
-	before, after := c.pool(0, from), c.pool(to, len(c.points)-1)
-	if c.failsFromStart() || before.Runs == 0 || after.Runs == 0 || before.High >= after.Low {
+	from, _ := c.window()
+	before := c.pool(0, from)
+	if c.failsFromStart() || before.Runs == 0 {
 		return nil
 	}
-	return &rundir.Rise{From: c.time(from), To: c.time(to), Before: before, After: after}
+	begin, end := c.thresholds()
+	for level := end; level >= begin; level-- {
+		to := c.crossing(level, 1-doubt)
+		if after := c.pool(to, len(c.points)-1); after.Runs > 0 && after.Low > before.High {
+			return &rundir.Rise{From: c.time(from), To: c.time(to), Before: before, After: after}
+		}
+	}
+	return nil
 }
 
 // chances returns the chance at each point that has continuations.

@@ -88,8 +88,12 @@ func finding(e *rundir.Explanation) string {
 	kind := failure.Kind{Claim: e.Claim, Code: e.Code}
 	switch w := e.Window; {
 	case w != nil:
-		return fmt.Sprintf("The failure of %s was decided between %s and %s. It recurred in %s of %s from before that window, and in %s of %s from after it.",
-			kind, instant(w.From), instant(w.To), textfmt.Count(w.Before.Failed), continuations(w.Before.Runs), textfmt.Count(w.After.Failed), textfmt.Count(w.After.Runs))
+		change := "was decided"
+		if 10*w.After.Failed < 7*w.After.Runs {
+			change = "became more likely"
+		}
+		return fmt.Sprintf("The failure of %s %s between %s and %s. It recurred in %s of %s from before that window, and in %s of %s from after it.",
+			kind, change, instant(w.From), instant(w.To), textfmt.Count(w.Before.Failed), continuations(w.Before.Runs), textfmt.Count(w.After.Failed), textfmt.Count(w.After.Runs))
 	case e.FromStart:
 		return fmt.Sprintf("No moment decided the failure of %s: it recurs in most continuations from the start of the run, which have no faults.", kind)
 	}
