@@ -3,6 +3,7 @@
 package subjectfile
 
 import (
+	"os"
 	"path"
 
 	"github.com/assay-chaos/assay/results/subjectfile/internal/format"
@@ -40,6 +41,9 @@ func namesIn(subject string, s *format.System) []string {
 // redact replaces the passwords in the files; see [passwords.Replace].
 func redact(files map[string][]byte, secrets, names []string) (_ map[string][]byte, distinctive []string) {
 	origin, hasOrigin := files[originFile]
+	for _, data := range files {
+		secrets = append(secrets, passwords.InDefaults(string(data), os.Getenv, secrets)...)
+	}
 	distinctive = passwords.Replace(files, secrets, names)
 	if hasOrigin { // It holds only the path of the original.
 		files[originFile] = origin

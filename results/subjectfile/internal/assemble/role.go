@@ -25,6 +25,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/packaging/sources"
 	"github.com/assay-chaos/assay/results/subjectfile/internal/format"
+	"github.com/assay-chaos/assay/results/subjectfile/internal/passwords"
 )
 
 // role translates everything of a role except its readiness check.
@@ -278,7 +279,7 @@ func (a *assembler) collectTexts(r *cluster.Role) error {
 		}
 		for _, f := range c.Files {
 			if !bytes.ContainsRune(f.Data, 0) {
-				a.texts = append(a.texts, string(f.Data))
+				a.texts = append(a.texts, passwords.Searchable(f.Path, string(f.Data))...)
 			}
 		}
 	}

@@ -13,11 +13,15 @@ const (
 	assignment = `(?:password|passwd|pwd|secret|token|requirepass|masterauth|_pass|[_-]key)["']?[ \t]*[:=][ \t]*["']?|(?:password|identified by)[ \t]+'`
 	option     = `(?:--[\w-]*(?:password|secret|token)|requirepass|masterauth|auth-pass[ \t]+\S+|bearer)["']?,?[ \t]+["']?`
 	urlUser    = `://[^\s:/@]*:`
+	// userAndPassword matches what precedes a password in a Redis ACL rule, Galera's wsrep_sst_auth
+	// and a line of .pgpass.
+	userAndPassword = `(?im:(?:^[ \t]*user|setuser|--user)[ \t]+\S+(?:[ \t]+[^\s>]+)*?[ \t]+["']?>|sst[_-]auth[ \t]*=[ \t]*["']?[^\s:]+:|^[ \t]*[\w.*-]+:(?:\d+|\*):[\w*-]+:[\w*-]+:)`
 )
 
 var (
-	inText   = regexp.MustCompile(`(?i)(?:` + assignment + `|(` + option + `))([^\s"']+)`)
+	inText   = regexp.MustCompile(`(?i)(?:` + userAndPassword + `|` + assignment + `|(` + option + `))([^\s"']+)`)
 	inURL    = regexp.MustCompile(urlUser + `([^\s/@]+)@`)
+	sstAuth  = regexp.MustCompile(`(?i)sst_auth=["']?[^\s:]+:([^\s"']+)`)
 	variable = regexp.MustCompile(`^(\w+)=(.+)$`)
 
 	secretName = regexp.MustCompile(`(?i)passw(or)?d|passphrase|secret|token|credential|(^|_)(pass|auth)($|_)|_pwd($|_)|(_|api|access|private)key$|(api|access|private)_?key`)
@@ -34,6 +38,9 @@ var (
 func InVariable(name, value string) []string {
 	found := inURLs(value)
 	if secretName.MatchString(name) && !otherName.MatchString(name) && isPassword(value) {
+		if m := sstAuth.FindStringSubmatch(name + "=" + value); m != nil {
+			value = m[1]
+		}
 		found = append(found, value)
 	}
 	return found
