@@ -10,6 +10,9 @@ import (
 	"github.com/assay-chaos/assay/internal/util/atomicfile"
 )
 
+// ComposedFile, in [SubjectDir], holds the roles that a compose file was converted to.
+const ComposedFile = "compose-roles.yaml"
+
 // WriteSubject copies a subject's files, by relative name, into [SubjectDir]. A file that starts
 // with "#!" becomes executable.
 func (d *Dir) WriteSubject(files map[string][]byte) error {

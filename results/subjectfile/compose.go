@@ -8,13 +8,14 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/assay-chaos/assay/results/rundir"
 	"github.com/assay-chaos/assay/results/subjectfile/internal/compose"
 	"github.com/assay-chaos/assay/results/subjectfile/internal/format"
 )
 
 // composedFile holds the roles of a compose file in a run directory. Unlike the compose file, it does
 // not depend on the environment, and has nothing of the services that were not tested.
-const composedFile = "compose-roles.yaml"
+const composedFile = rundir.ComposedFile
 
 // composeRoles returns the services of the document's compose file as roles, or nil if it names
 // none. The document's own roles are applied to the result, so every call returns new values.

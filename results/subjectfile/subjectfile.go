@@ -95,6 +95,7 @@ func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 		settings = format.Named[format.System]{{Name: "default"}}
 	}
 	s := &subject.Subject{Name: l.doc.Name, Doc: l.doc.Doc, Deletes: true}
+	var used []string
 	for _, set := range settings {
 		system, err := l.system(ctx, set.Name)
 		if err != nil {
@@ -103,17 +104,21 @@ func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 		driverName, _ := system.Driver.Chosen()
 		s.Name = cmp.Or(s.Name, driverName)
 		l.names = append(l.names, namesIn(s.Name, &system)...)
-		r, err := assemble.Setting(s.Name, set.Name, system, assemble.Host{Getenv: os.LookupEnv, Locate: l.folder.locate, Read: l.folder.read})
+		r, err := assemble.Setting(s.Name, set.Name, system, assemble.Host{Getenv: os.LookupEnv, Locate: l.folder.locate, Read: l.folder.read, Build: l.folder.build})
 		if err != nil {
 			return nil, l.placed(set, err)
 		}
 		l.secrets = slices.Concat(l.secrets, r.Driver.Secrets, findSecrets(r.Texts))
+		used = append(used, r.Used...)
 		s.Settings, s.Deletes = append(s.Settings, r.Setting), s.Deletes && r.Driver.Deletes
 		for _, w := range r.Driver.Workloads {
 			if !slices.Contains(s.Workloads, w) {
 				s.Workloads = append(s.Workloads, w)
 			}
 		}
+	}
+	if err := l.doc.CheckVars(used); err != nil {
+		return nil, err
 	}
 	s.Doc = cmp.Or(s.Doc, "the system of the subject file")
 	if err := s.Validate(); err != nil {

@@ -177,7 +177,7 @@ func TestErrors(t *testing.T) {
 		head + "    command: a {{nmae}}":                       `:5: role db: in a template: unknown variable "nmae": did you mean name?`,
 		head + "    command: a {{.Name}}":                      ":5: role db: in a template: write {{name}} without a dot",
 		head + "    command: {{name}}":                         ":5: command must be a single value; put a value in quotes",
-		head + `    init: a {{env "NO_SUCH"}}`:                 ":5: role db: in a template: the environment variable NO_SUCH is not set",
+		head + `    command: a {{env "NO_SUCH"}}`:              ":5: role db: in a template: the environment variable NO_SUCH is not set",
 		head + "    files: {/a: ./a.conf}":                     ":5: role db: the file /a: its content would be the text",
 		head + "    files: {/a: {from: b}}":                    "b does not exist",
 		head + "    ready: {stop: true}":                       ":5: only an action can stop or start a node",
@@ -192,13 +192,60 @@ func TestErrors(t *testing.T) {
 		head + "setup: {query: x, run: y}":                     ":5: a step needs exactly one of",
 		head + "---\nname: x":                                  ":5: a second YAML document",
 
-		head + "settings:\n  a:\n  b:\n    roles: {bd: {count: 2}}": ":8: setting b: role bd: it has nothing to run",
+		head + "settings:\n  a:\n  b:\n    roles: {other: {count: 2}}":                 ":8: setting b: role other: it has nothing to run",
+		head + "settings:\n  a: {roles: {bd: {image: x}}}":                             `:6: "bd" would be added to roles: did you mean to override db?`,
+		head + "settings:\n  a: {roles: {bd: null}}":                                   `:6: roles has no entry "bd" to remove: did you mean db?`,
+		head + "    env: {FSYNC: a}\nsettings:\n  a: {roles: {db: {env: {FSNYC: b}}}}": `:7: "FSNYC" would be added to env: did you mean to override FSYNC?`,
+		head + "vars: {fsync: a}\nsettings:\n  a: {vars: {fsnyc: b}}":                  `:7: setting a sets the variable "fsnyc", which no template uses and the top-level vars do not declare: did you mean fsync?`,
+		head + "    command: a {{name}}\n    data:\u00a0/data\n    user: a":            ":6: this line has a no-break space (U+00A0)",
+		head + "    env: {A:\u00a0b}":                                                  ":5: this line has a no-break space (U+00A0)",
+		head + "    init: initdb":                                                      ":3: role db: init needs a data directory",
 	} {
 		path := write(t, "assay.yaml", text)
 		_, err := Load(path)
 		if assert.Error(t, err, text) {
 			assert.True(t, strings.HasPrefix(err.Error(), path+":"), err)
 			assert.Contains(t, err.Error(), want, text)
+		}
+	}
+}
+
+// What a setting adds on purpose is not taken for a typo.
+func TestSettingsMayAdd(t *testing.T) {
+	s := Must(t, write(t, "assay.yaml", `driver: redis
+vars: {unused: a}
+roles:
+  cache: {image: x, env: {ZONE_A: a}, command: "a {{if index}}{{rare}}{{end}}"}
+settings:
+  series: {vars: {rare: b, unused: b}, roles: {cache2: {image: x}}}
+  both: {vars: {rare: c}, roles: {cache: {env: {ZONE_B: b}}, caches: {image: x}}}`))
+	assert.Equal(t, []int{2, 2}, []int{s.Settings[0].Nodes, s.Settings[1].Nodes})
+}
+
+// A copy has the Dockerfile, and needs the original directory only if the build reads its context.
+func TestCopyHasTheDockerfile(t *testing.T) {
+	for dockerfile, needsContext := range map[string]bool{"FROM a\nCOPY x /\n": true, "FROM a\nENV DB_PASSWORD=tiger-42\n": false} {
+		original := write(t, "assay.yaml", "driver: redis\nroles: {db: {image: {dockerfile: app/Dockerfile}}}", "app/Dockerfile", dockerfile, "app/x", "")
+		s := Must(t, original)
+		assert.Equal(t, strings.ReplaceAll(dockerfile, "tiger-42", "redacted-1"), string(s.Files["app/Dockerfile"]))
+		assert.NotContains(t, s.Files, "app/x")
+		files := []string{"assay.yaml", ""}
+		for name, data := range s.Files {
+			files = append(files, name, string(data))
+		}
+		copied := write(t, files...)
+		place, err := newFolder(copied, nil)
+		require.NoError(t, err)
+		b, err := place.build("app/Dockerfile", "")
+		require.NoError(t, err)
+		assert.Equal(t, filepath.Join(filepath.Dir(copied), "app", "Dockerfile"), b.Dockerfile)
+		assert.Equal(t, filepath.Join(filepath.Dir(original), "app"), b.Context)
+
+		require.NoError(t, os.RemoveAll(filepath.Dir(original)))
+		if _, err = Load(copied); needsContext {
+			assert.ErrorContains(t, err, "a run directory keeps the Dockerfile but not its build context")
+		} else {
+			assert.NoError(t, err)
 		}
 	}
 }

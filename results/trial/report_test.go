@@ -100,7 +100,8 @@ func leakyTrial(t *testing.T, password string) (harness.Test, trial.Options) {
 			Judge: checkers.JudgeOptions{Linearizable: checkers.Options{Model: checkers.ModelRegister}},
 			Dir:   dir, Secrets: []string{password},
 			Record: &results.Test{Name: "leaky", SubjectFile: "assay.yaml", Replay: []string{"assay", "run", "-f", "mine/assay.yaml", "--seed", "1"}},
-			Files:  map[string][]byte{"assay.yaml": []byte("name: leaky\n"), "conf/start.sh": []byte("#!/bin/sh\n")},
+			Files: map[string][]byte{"assay.yaml": []byte("name: leaky\n"), "conf/start.sh": []byte("#!/bin/sh\n"),
+				rundir.ComposedFile: []byte("roles: {composed: {}}\n"), "db/Dockerfile": []byte("FROM leaky\n")},
 		}
 }
 
@@ -158,7 +159,9 @@ func TestRunDirectoryIsABugReport(t *testing.T) {
 	require.NotContains(t, files[rundir.PageFile], "<script>alert")
 	require.Contains(t, files[rundir.ReportFile], "``````text\nnodes 0 and 1:\n  LeakyDB v1\n  password = [redacted]")
 	require.Contains(t, files[rundir.ReportFile], "name: leaky\n")
-	require.Contains(t, files[rundir.ReportFile], run.Test.ReplayCommand())
+	require.Contains(t, files[rundir.ReportFile], "roles: {composed: {}}\n")
+	require.Contains(t, files[rundir.ReportFile], "FROM leaky\n")
+	require.Contains(t, files[rundir.ReportFile], "\nassay run -f subject/assay.yaml --seed 1\n")
 }
 
 func TestOrdinarySecretsCorruptNothing(t *testing.T) {

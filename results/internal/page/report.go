@@ -3,7 +3,11 @@ package page
 import (
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
+	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +20,7 @@ import (
 const (
 	mostReportSteps  = 40
 	mostReportFaults = 40
+	mostDockerfiles  = 5
 	mostSubjectFile  = 8 << 10 // characters
 )
 
@@ -91,10 +96,32 @@ func (r *report) setup(run *rundir.Run) {
 	}
 	r.block("Configuration", facts...)
 	if name := run.Test.SubjectFile; run.Path != "" && filepath.IsLocal(name) {
-		if text, err := rundir.ReadFile(filepath.Join(run.Path, rundir.SubjectDir, name)); err == nil {
-			r.block("Subject file", textfmt.Clip(strings.TrimPrefix(string(text), "\uFEFF"), mostSubjectFile))
+		r.subjectFiles(filepath.Join(run.Path, rundir.SubjectDir), name)
+	}
+}
+
+// dockerfileName matches the usual names of a Dockerfile, such as Dockerfile.dev and db.dockerfile.
+var dockerfileName = regexp.MustCompile(`(?i)(docker|container)file`)
+
+// subjectFiles shows the subject file, and the files beside it that say what the nodes run.
+func (r *report) subjectFiles(dir, subjectFile string) {
+	show := func(heading, name string, head ...string) {
+		if text, err := rundir.ReadFile(filepath.Join(dir, name)); err == nil {
+			r.block(heading, append(head, textfmt.Clip(strings.TrimPrefix(string(text), "\uFEFF"), mostSubjectFile))...)
 		}
 	}
+	show("Subject file", subjectFile)
+	show("Roles from the compose file", rundir.ComposedFile)
+	shown := 0
+	_ = fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error { // An unreadable file is omitted.
+		if err == nil && e.Type().IsRegular() && name != subjectFile && dockerfileName.MatchString(e.Name()) && path.Ext(name) != ".dockerignore" {
+			show("Dockerfile", name, "# "+path.Join(rundir.SubjectDir, name)+"; the build context is not in the run directory")
+			if shown++; shown == mostDockerfiles {
+				return fs.SkipAll
+			}
+		}
+		return nil
+	})
 }
 
 func (r *report) faults(run *rundir.Run) {
@@ -155,7 +182,17 @@ func (r *report) repeat(t *rundir.Test) {
 	if len(command) == 0 {
 		return
 	}
+	// The stored command has the path that the directory had when it was written.
+	file := slices.Index(command, "-f") + 1
+	relative := t.SubjectFile != "" && file > 0 && file < len(command)
+	if relative {
+		command = slices.Clone(command)
+		command[file] = path.Join(rundir.SubjectDir, t.SubjectFile)
+	}
 	r.block("How to repeat it", textfmt.Command(command))
+	if relative {
+		r.WriteString("\nRun the command inside the run directory, which contains this report.\n")
+	}
 	if t.World == "docker" || t.World == "local" {
 		r.WriteString("\nThe seed determines the workload and the faults, but not the timing, so the violation may need several runs.\n")
 	}

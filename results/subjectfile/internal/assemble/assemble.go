@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strconv"
@@ -27,6 +28,14 @@ type Host struct {
 	Locate func(path string) (string, error)
 	// Read returns the content of a file that Locate has returned, or of one below it.
 	Read func(path string) ([]byte, error)
+	// Build locates a Dockerfile and its context, which may be "" for the default.
+	Build func(dockerfile, context string) (Build, error)
+}
+
+// Build is a located Dockerfile.
+type Build struct {
+	Dockerfile, Context string // absolute paths
+	Text                string // of the Dockerfile
 }
 
 // Error is a mistake in a subject file. If its line is unknown, Text is the offending value.
@@ -48,6 +57,8 @@ type Result struct {
 	// Texts are the expanded variables, commands, files and steps, and NAME=value for each
 	// environment variable. The caller searches them for passwords.
 	Texts []string
+	// Used are the variables that the setting's templates use.
+	Used []string
 }
 
 // assembler holds the state of one call of [Setting].
@@ -58,12 +69,16 @@ type assembler struct {
 	// samples are the nodes at the default size, with addresses that stand in for the real ones.
 	samples driver.Cluster
 	texts   []string
+	// used collects the variables that templates use. It is nil once the setting is assembled, because
+	// runs expand templates concurrently.
+	used map[string]bool
 }
 
 // Setting assembles one setting of a subject. It expands the templates in the driver's options in
 // place.
 func Setting(subjectName, name string, system format.System, host Host) (Result, error) {
-	a := &assembler{host: host, system: &system}
+	a := &assembler{host: host, system: &system, used: map[string]bool{}}
+	defer func() { a.used = nil }()
 	driverName, options := system.Driver.Chosen()
 	if options == nil {
 		return Result{}, errors.New(`there is no driver: add a line such as "driver: postgres"`)
@@ -118,7 +133,7 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 		set.Claimed = append(set.Claimed, checkers.Claim(name))
 	}
 	set.Promises, err = promises(system.Promises, info, len(a.samples.Serving()))
-	return Result{Setting: set, Driver: info, Texts: a.texts}, err
+	return Result{Setting: set, Driver: info, Texts: a.texts, Used: slices.Sorted(maps.Keys(a.used))}, err
 }
 
 // spec translates the roles and the steps.
@@ -205,7 +220,10 @@ func checkClaim(claim checkers.Claim, info driver.Info) error {
 		for _, c := range checkers.Claims() {
 			names = append(names, string(c))
 		}
-		return textfmt.Unknown("claim", string(claim), names)
+		if meant := textfmt.Nearest(string(claim), names); meant != "" {
+			return fmt.Errorf("unknown claim %q: did you mean %s? See assay help claims", claim, meant)
+		}
+		return fmt.Errorf("unknown claim %q: see assay help claims", claim)
 	case claim == checkers.Converges && !info.Inspects:
 		return errors.New("converges cannot be checked, because the driver has no way to read a node's own state: configure one, or remove the claim")
 	case !canCheck(info, claim):

@@ -44,6 +44,9 @@ func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err er
 	if r.Data != "" && !path.IsAbs(r.Data) {
 		return role, &Error{Text: r.Data, Err: fmt.Errorf("data is %q: use an absolute path inside the node", r.Data)}
 	}
+	if !r.Init.IsZero() && r.Data == "" {
+		return role, errors.New("init needs a data directory, because all else that it writes is discarded: add the key data")
+	}
 	if role.Software, err = a.software(&r.Image, &r.Go); err != nil {
 		return role, err
 	}
@@ -75,7 +78,14 @@ func (a *assembler) software(image *format.Image, code *format.Go) (s cluster.So
 	}
 	s.Image = images.Source{Ref: image.Ref, Platform: image.Platform, Dir: image.Dir, Archive: image.Archive, Dockerfile: image.Dockerfile,
 		Context: image.Context, Args: image.Args, Programs: slices.Clone(image.Programs), Paths: image.Paths}
-	local := []*string{&s.Image.Dir, &s.Image.Archive, &s.Image.Dockerfile, &s.Image.Context}
+	local := []*string{&s.Image.Dir, &s.Image.Archive}
+	if image.Dockerfile != "" {
+		b, err := a.host.Build(image.Dockerfile, image.Context)
+		if err != nil {
+			return s, err
+		}
+		s.Image.Dockerfile, s.Image.Context, a.texts = b.Dockerfile, b.Context, append(a.texts, b.Text)
+	}
 	for i, name := range s.Image.Programs {
 		if isRelative(name) {
 			local = append(local, &s.Image.Programs[i])

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"text/template"
+	"text/template/parse"
 
 	"github.com/mattn/go-shellwords"
 
@@ -143,6 +144,11 @@ func (a *assembler) expand(text string, s scope) (string, error) {
 	var out strings.Builder
 	t, err := template.New("").Funcs(functions).Parse(text)
 	if err == nil {
+		for _, part := range t.Templates() {
+			if a.used != nil && part.Tree != nil {
+				a.markUsed(part.Root)
+			}
+		}
 		err = t.Execute(&out, struct{}{})
 	}
 	if err == nil {
@@ -154,6 +160,37 @@ func (a *assembler) expand(text string, s scope) (string, error) {
 		err = textfmt.Unknown("variable", m[1], slices.Sorted(maps.Keys(functions)))
 	}
 	return "", &Error{Text: text, Err: errors.New("in a template: " + templatePrefix.ReplaceAllString(err.Error(), ""))}
+}
+
+// markUsed records the variables in parts of a template, also in branches that no node takes.
+func (a *assembler) markUsed(nodes ...parse.Node) {
+	for _, n := range nodes {
+		if reflect.ValueOf(n).IsNil() { // an absent else branch or argument
+			continue
+		}
+		switch n := n.(type) {
+		case *parse.IdentifierNode:
+			if _, isVar := a.vars[n.Ident]; isVar {
+				a.used[n.Ident] = true
+			}
+		case *parse.ListNode:
+			a.markUsed(n.Nodes...)
+		case *parse.ActionNode:
+			a.markUsed(n.Pipe)
+		case *parse.TemplateNode:
+			a.markUsed(n.Pipe)
+		case *parse.PipeNode:
+			for _, c := range n.Cmds {
+				a.markUsed(c.Args...)
+			}
+		case *parse.IfNode:
+			a.markUsed(n.Pipe, n.List, n.ElseList)
+		case *parse.RangeNode:
+			a.markUsed(n.Pipe, n.List, n.ElseList)
+		case *parse.WithNode:
+			a.markUsed(n.Pipe, n.List, n.ElseList)
+		}
+	}
 }
 
 // words expands a command. A text is split after it is expanded. In a list, an element that expands

@@ -30,10 +30,13 @@ type decoder struct {
 	doc    *Document
 	errs   []error
 	values int
+	// inSetting is set while a setting is applied to the top-level keys.
+	inSetting bool
 }
 
 func (d *Document) decode(n *yaml.Node, into any) error {
 	x := &decoder{doc: d}
+	_, x.inSetting = into.(*System)
 	x.value(n, reflect.ValueOf(into).Elem(), "the file", "")
 	if x.values > maxValues {
 		return d.At(0, errors.New("its aliases are recursive, or expand to too many values"))
@@ -88,6 +91,7 @@ func (d *decoder) pairs(n *yaml.Node, depth int) (all []pair) {
 		case seen[key.Value] > 0:
 			d.fail(key, "the key %q is already at line %d", key.Value, seen[key.Value])
 		default:
+			d.checkSpaces(key)
 			seen[key.Value] = key.Line
 			all = append(all, pair{key, value})
 		}
@@ -234,7 +238,14 @@ func (d *decoder) entries(n *yaml.Node, v reflect.Value, what, enum string) {
 	if v.IsNil() {
 		v.Set(reflect.MakeMap(v.Type()))
 	}
-	for _, p := range d.pairs(n, 0) {
+	var inherited []string
+	for _, key := range v.MapKeys() {
+		inherited = append(inherited, fmt.Sprint(key))
+	}
+	slices.Sort(inherited)
+	given := d.pairs(n, 0)
+	d.checkOverrides(given, inherited, what)
+	for _, p := range given {
 		key, element := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
 		d.scalar(p.key, key, "a key of "+what, "")
 		if old := v.MapIndex(key); old.IsValid() {
@@ -252,7 +263,13 @@ func (m *Named[T]) decodeEntries(d *decoder, n *yaml.Node, what string) {
 		return
 	}
 	_, settings := any(m).(*Named[System]) // a setting that overrides nothing still exists
-	for _, p := range d.pairs(n, 0) {
+	var inherited []string
+	for _, e := range *m {
+		inherited = append(inherited, e.Name)
+	}
+	given := d.pairs(n, 0)
+	d.checkOverrides(given, inherited, what)
+	for _, p := range given {
 		if err := textfmt.CheckName("an entry of "+what, p.key.Value); err != nil {
 			d.fail(p.key, "%w", err)
 		}

@@ -64,7 +64,13 @@ func Parse(path string, text []byte) (*Document, error) {
 	if v := child(d.root, "services"); v != nil && child(d.root, "driver") == nil {
 		return nil, d.At(v.Line, errors.New(`this is a compose file: write a subject file that has a driver and names it with "compose:"`))
 	}
-	return d, d.decode(d.root, &d.File)
+	err := d.decode(d.root, &d.File)
+	if line, problem := findFalseSpace(string(text)); err != nil && line > 0 {
+		if cause := d.At(line, errors.New(problem)); !strings.Contains(err.Error(), cause.Error()) {
+			err = errors.Join(cause, err)
+		}
+	}
+	return d, err
 }
 
 var syntaxLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
@@ -74,6 +80,9 @@ func (d *Document) syntaxError(err error, text []byte) error {
 	if m := syntaxLine.FindStringSubmatch(message); m != nil {
 		line, _ = strconv.Atoi(m[1])
 		message = message[len(m[0]):]
+	}
+	if at, problem := findFalseSpace(string(text)); at > 0 {
+		return errors.Join(d.At(at, errors.New(problem)), d.At(line, errors.New("invalid YAML: "+message)))
 	}
 	// The parser often reports the line before the mistake.
 	lines := strings.Split(string(text), "\n")
