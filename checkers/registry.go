@@ -98,6 +98,9 @@ func ParseClaims(list string, all []Claim) ([]Claim, error) {
 		if word != everyClaim {
 			c, known := named(word)
 			if !known || c == Tested {
+				if meant := textfmt.Nearest(word, claimNames(Claims())); meant != "" {
+					return nil, fmt.Errorf("unknown claim %q: did you mean %s? See assay help claims", word, meant)
+				}
 				return nil, textfmt.Unknown("claim", word, append(claimNames(Claims()), everyClaim))
 			}
 			found = []Claim{c}

@@ -22,7 +22,7 @@ type Led interface {
 // CheckLed returns an error if s does not implement [Led].
 func CheckLed(s System) error {
 	if _, ok := s.(Led); !ok {
-		return fmt.Errorf("%q does not report its leader: implement harness.Led, or use a different target", s.Name())
+		return fmt.Errorf("%q does not report its leader: use a different target, such as a node, a role or one of the subject file's states, or give the driver a way to find it (redis: topology; http: leader; exec: supports); in Go, implement harness.Led", s.Name())
 	}
 	return nil
 }
@@ -49,7 +49,7 @@ func (a *Aim) Check(s System) error {
 	case a.State == "", a.State == Follower && !slices.Contains(StatesOf(s), Follower):
 		return CheckLed(s)
 	case !slices.Contains(StatesOf(s), a.State):
-		return fmt.Errorf("%q has no state %q: see harness.StateSystem", s.Name(), a.State)
+		return fmt.Errorf("%q has no state %q: add it to the key states of the subject file; in Go, implement harness.StateSystem", s.Name(), a.State)
 	}
 	return nil
 }

@@ -138,5 +138,5 @@ func TestNewNodesThatTakeNoPartAreNoticed(t *testing.T) {
 
 // What does not change its members says so.
 func TestSystemsWithoutMembers(t *testing.T) {
-	require.ErrorContains(t, harness.CheckReconfigurable(&memSystem{}), `the membership of "memory map" cannot be changed: implement harness.Reconfigurable`)
+	require.ErrorContains(t, harness.CheckReconfigurable(&memSystem{}), `the membership of "memory map" cannot be changed: omit the join`)
 }

@@ -160,7 +160,7 @@ func (c Cluster) name() string {
 }
 
 func (c Cluster) errNoActions() error {
-	return fmt.Errorf("%s has no actions: see harness.Operable", c.name())
+	return fmt.Errorf("%s has no actions: add the key actions to the subject file; in Go, implement harness.Operable", c.name())
 }
 
 // CheckNames returns an error if an entry names a role, a state or an action that the system lacks.
@@ -194,7 +194,7 @@ func (c Cluster) Check(s Spec) error {
 	}
 	switch {
 	case s.Kind == upgradeKind.Name && len(c.Upgradable) == 0:
-		return fmt.Errorf("%s defines no upgrade: give its nodes the variant %q (docker.Container.Variants)", c.name(), harness.Upgraded)
+		return fmt.Errorf("%s defines no upgrade: add the key upgrade to a role of the subject file; in Go, give its nodes the variant %q (docker.Container.Variants)", c.name(), harness.Upgraded)
 	case s.Kind != harness.ActionKind:
 		return nil
 	case len(c.ActionNames()) == 0:

@@ -75,7 +75,7 @@ func Surviving(specs []Spec, nodes *int) ([]Spec, error) {
 	case word != survivable && word != beyond:
 		return specs, nil
 	case nodes == nil:
-		return nil, fmt.Errorf("%s: the setting does not declare how many faulty nodes it survives: set Survives, or use a number, as in faulty=1", word)
+		return nil, fmt.Errorf("%s: the setting does not declare how many faulty nodes it survives: set the key survives (in Go, Setting.Survives), or use a number, as in faulty=1", word)
 	case word == survivable && *nodes < 1:
 		return nil, errors.New("no fault is survivable: the setting needs all its replicas to serve")
 	}

@@ -195,7 +195,7 @@ func TestChangesThatCannotBeAreRefused(t *testing.T) {
 	}{
 		{gossiping(t), spares, ""},
 		{gossiping(t), spares - 1, "use the number that nemesis.Spares returns"},
-		{fixed{gossiping(t)}, spares, `the sim world does not support the fault replace: the membership of "fixed" cannot be changed: implement harness.Reconfigurable`},
+		{fixed{gossiping(t)}, spares, `the sim world does not support the fault replace: the membership of "fixed" cannot be changed: omit the join`},
 	} {
 		w, err := sim.New(sim.Config{System: c.system, Nodes: 3, Spares: c.spares})
 		require.NoError(t, err)

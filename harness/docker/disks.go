@@ -232,7 +232,7 @@ func (w *World) checkWritten(ctx context.Context) error {
 			return err
 		}
 	}
-	return fmt.Errorf("no node has written to %s (Container.DataDir), so the fault was only a kill", w.nodes[0].run.DataDir)
+	return fmt.Errorf("no node has written to %s, so the fault was only a kill: set the key data (in Go, Container.DataDir) to the directory in which the server keeps its data", w.nodes[0].run.DataDir)
 }
 
 // SetDisk implements [harness.World].

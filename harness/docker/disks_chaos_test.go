@@ -288,7 +288,7 @@ func (diskless) Container(int, []docker.Peer) docker.Container { return docker.C
 func TestFaultyDisksNeedADataDir(t *testing.T) {
 	t.Parallel()
 	_, err := docker.Start(t.Context(), docker.Config{System: diskless{}, Nodes: 1, FaultyDisks: true})
-	require.ErrorContains(t, err, "has no DataDir")
+	require.ErrorContains(t, err, "has no data directory")
 }
 
 // BenchmarkSyncedAppends has two nodes take turns, so that both meet the same load.

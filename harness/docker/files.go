@@ -82,7 +82,7 @@ func (w *World) checkVolumes(ctx context.Context) error {
 				continue
 			}
 			if nested := below(n.run.DataDir, slices.Sorted(maps.Keys(image.Config.Volumes))); nested != nil {
-				return fmt.Errorf("%s: the image %s declares VOLUME %q below the DataDir %q of node %d, so power and disk faults would miss the files there: set DataDir to the volume that holds the data, or use an image without that volume", w.cfg.System.Name(), img.ref, nested, n.run.DataDir, n.number)
+				return fmt.Errorf("%s: the image %s declares VOLUME %q below the data directory %q of node %d, so power and disk faults would miss the files there: set the key data (in Go, Container.DataDir) to the volume that holds the data, or use an image without that volume", w.cfg.System.Name(), img.ref, nested, n.run.DataDir, n.number)
 			}
 		}
 	}

@@ -20,15 +20,15 @@ func ValidateCluster(nodes []Container, initial int) error {
 	}
 	for i, c := range nodes {
 		if len(c.Ports) == 0 {
-			return fmt.Errorf("Container(%d) has no port for clients: set Ports", i)
+			return fmt.Errorf("node %d has no port for clients: set the key ports (in Go, Container.Ports)", i)
 		}
 		errs := []error{c.Validate()}
 		if len(c.Init) > 0 && c.DataDir == "" {
-			errs = append(errs, errors.New("the field Init is set without DataDir, so all that it writes would be discarded: set DataDir"))
+			errs = append(errs, errors.New("init is set without a data directory, so all that it writes would be discarded: set the key data (in Go, Container.DataDir)"))
 		}
 		name := strings.ToLower(c.Hostname)
 		if owner, used := owners[name]; used && owner != i {
-			errs = append(errs, fmt.Errorf("the Hostname %q is already a name of node %d", c.Hostname, owner))
+			errs = append(errs, fmt.Errorf("the hostname %q is already a name of node %d", c.Hostname, owner))
 		} else if name != "" {
 			owners[name] = i
 		}
@@ -38,7 +38,7 @@ func ValidateCluster(nodes []Container, initial int) error {
 			}
 		}
 		if err := errors.Join(errs...); err != nil {
-			return fmt.Errorf("Container(%d): %w", i, err)
+			return fmt.Errorf("node %d: %w", i, err)
 		}
 	}
 	return checkOrder(nodes)
@@ -54,7 +54,7 @@ func checkOrder(nodes []Container) error {
 			for _, n := range trail[at:] {
 				fmt.Fprintf(&cycle, "node %d after ", n)
 			}
-			return fmt.Errorf("the start order (Container.After) has a cycle: %snode %d", &cycle, i)
+			return fmt.Errorf("the start order (after) has a cycle: %snode %d", &cycle, i)
 		}
 		if acyclic[i] {
 			return nil

@@ -214,7 +214,7 @@ func TestLifecycleFailures(t *testing.T) {
 	t.Parallel()
 	inBothWorlds(t, func(t *testing.T, local bool) {
 		for want, change := range map[string]func(*docker.Container){
-			"node 1: Init (/testnode): exited with status 3; the end of its output: ": func(c *docker.Container) { c.Init[1] = "fail" },
+			"node 1: init (/testnode): exited with status 3; the end of its output: ": func(c *docker.Container) { c.Init[1] = "fail" },
 			"node 1 is not ready: its process has exited":                             func(c *docker.Container) { c.Cmd = []string{"fail"} },
 		} {
 			_, err := docker.Start(t.Context(), docker.Config{System: staged{change: change}, Nodes: 3, Local: local, StartTimeout: time.Hour})

@@ -51,28 +51,28 @@ func (c Container) Validate() error {
 		bad(c.DataDir != "" && strings.HasPrefix(target+"/", path.Clean(c.DataDir)+"/"), "Mounts[%d] is inside DataDir, where disk faults would miss it: use a different target", i)
 		targets[target] = true
 	}
-	for i, d := range c.Devices {
-		bad(!strings.HasPrefix(path.Clean(d), "/dev/"), "Devices[%d] is %q: use a path in /dev", i, d)
+	for _, d := range c.Devices {
+		bad(!strings.HasPrefix(path.Clean(d), "/dev/"), "devices has %q: use a path in /dev", d)
 	}
-	for i, name := range c.Capabilities {
-		bad(!capabilityName.MatchString(name), "Capabilities[%d] is %q: use a name such as IPC_LOCK", i, name)
+	for _, name := range c.Capabilities {
+		bad(!capabilityName.MatchString(name), "capabilities has %q: use a name such as IPC_LOCK", name)
 	}
-	bad(c.CPUs != 0 && !(c.CPUs >= harness.MinShare && c.CPUs <= math.MaxInt16), "CPUs is %v: use at least %v, or 0 for no limit", c.CPUs, harness.MinShare)
-	bad(c.Memory != 0 && c.Memory < leastMemory, "Memory is %d bytes: use at least 6 MiB, or 0 for no limit", c.Memory)
-	bad(c.Hostname != "" && !validHostname(c.Hostname), "Hostname is %q: use a name such as db-1, of at most 63 characters, other than localhost", c.Hostname)
-	for i, alias := range c.Aliases {
-		bad(!validHostname(alias), "Aliases[%d] is %q: use a name such as db-1, of at most 63 characters, other than localhost", i, alias)
+	bad(c.CPUs != 0 && !(c.CPUs >= harness.MinShare && c.CPUs <= math.MaxInt16), "cpus is %v: use at least %v, or 0 for no limit", c.CPUs, harness.MinShare)
+	bad(c.Memory != 0 && c.Memory < leastMemory, "memory is %d bytes: use at least 6 MiB, or 0 for no limit", c.Memory)
+	bad(c.Hostname != "" && !validHostname(c.Hostname), "hostname is %q: use a name such as db-1, of at most 63 characters, other than localhost", c.Hostname)
+	for _, alias := range c.Aliases {
+		bad(!validHostname(alias), "aliases has %q: use a name such as db-1, of at most 63 characters, other than localhost", alias)
 	}
-	bad(len(c.Init) > 0 && c.Init[0] == "", "Init begins with an empty string")
+	bad(len(c.Init) > 0 && c.Init[0] == "", "init begins with an empty string")
 	_, unnamed := c.Variants[""]
-	bad(unnamed, "Variants has an empty name")
-	bad(c.ShmSize < 0, "ShmSize is %d bytes: use a positive size, or 0 for the default", c.ShmSize)
-	bad(c.WorkDir != "" && !path.IsAbs(c.WorkDir), "WorkDir is %q: use an absolute path", c.WorkDir)
+	bad(unnamed, "variants has an empty name")
+	bad(c.ShmSize < 0, "shm-size is %d bytes: use a positive size, or 0 for the default", c.ShmSize)
+	bad(c.WorkDir != "" && !path.IsAbs(c.WorkDir), "workdir is %q: use an absolute path", c.WorkDir)
 	for _, name := range slices.Sorted(maps.Keys(c.Ulimits)) {
 		u := c.Ulimits[name]
 		_, unknown := (&units.Ulimit{Name: name}).GetRlimit()
-		bad(unknown != nil, "Ulimits has the unknown name %q: use a name such as nofile, nproc or memlock", name)
-		bad(min(u.Soft, u.Hard) < -1 || uint64(u.Soft) > uint64(u.Hard), "Ulimits[%q] has the soft limit %d and the hard limit %d: use a soft limit from 0 to the hard limit; -1 means unlimited", name, u.Soft, u.Hard)
+		bad(unknown != nil, "ulimits has the unknown name %q: use a name such as nofile, nproc or memlock", name)
+		bad(min(u.Soft, u.Hard) < -1 || uint64(u.Soft) > uint64(u.Hard), "the ulimit %q has the soft limit %d and the hard limit %d: use a soft limit from 0 to the hard limit; -1 means unlimited", name, u.Soft, u.Hard)
 	}
 	return errors.Join(errs...)
 }

@@ -17,8 +17,8 @@ func TestContainerValidate(t *testing.T) {
 		"is inside DataDir":     {DataDir: "/data", Mounts: []Mount{{Source: "/a", Target: "/data/wal"}}},
 		"a path in /dev":        {Devices: []string{"/dev/../etc"}},
 		"such as IPC_LOCK":      {Capabilities: []string{"ipc lock"}},
-		"CPUs is NaN":           {CPUs: math.NaN()},
-		"Memory is 512 bytes":   {Memory: 512},
+		"cpus is NaN":           {CPUs: math.NaN()},
+		"memory is 512 bytes":   {Memory: 512},
 	} {
 		require.ErrorContains(t, c.Validate(), want)
 	}

@@ -20,7 +20,7 @@ import (
 // findOrPull returns the reference under which the engine has an image, after pulling it if needed.
 func (e *engine) findOrPull(ctx context.Context, img Image, logf func(string, ...any)) (string, error) {
 	if parts := strings.Split(img.Platform, "/"); img.Platform != "" && (len(parts) < 2 || len(parts) > 3 || parts[0] != "linux" || parts[1] == "") {
-		return "", fmt.Errorf("docker: image %s: Platform is %q: use linux/ARCH, such as linux/amd64", img.Ref, img.Platform)
+		return "", fmt.Errorf("docker: image %s: platform is %q: use linux/ARCH, such as linux/amd64", img.Ref, img.Platform)
 	}
 	source := withHubPrefix(e.hubPrefix, img.Ref)
 	for _, ref := range []string{img.Ref, source} {

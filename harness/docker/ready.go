@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 const (
@@ -24,7 +25,13 @@ const (
 	// there is one when a node is about to listen, is given up soon, and a node that
 	// needs its time gets it.
 	firstAttempt = time.Second
+	// firstNotice is how long a node may take before the user is told why it is not ready.
+	firstNotice = 10 * time.Second
 )
+
+// nextNotice returns when to report a node that is still not ready, given the time of the last
+// notice, or 0.
+func nextNotice(last time.Duration) time.Duration { return max(firstNotice, 2*last) }
 
 // awaitReady asks a node whether it serves until it does. A node that does not is
 // reported with the last thing that it said itself.
@@ -32,6 +39,7 @@ func (w *World) awaitReady(ctx context.Context, n *node) error {
 	var said error // the last real answer
 	began := time.Now()
 	limit, silent, asked := firstAttempt, 0, began
+	notice := nextNotice(0)
 	for {
 		err := w.askReady(ctx, n, limit)
 		if err == nil {
@@ -49,6 +57,11 @@ func (w *World) awaitReady(ctx context.Context, n *node) error {
 		}
 		if dead || ctx.Err() != nil {
 			return w.notReady(ctx, n, dead, said, silent)
+		}
+		if waited := time.Since(began); waited >= notice {
+			w.cfg.Logf("node %d is not ready after %s, of at most %s (--start-timeout); %s%s", n.number,
+				textfmt.Span(waited.Round(time.Second)), textfmt.Span(w.cfg.StartTimeout), lastAnswer(said, silent), n.portHint())
+			notice = nextNotice(waited)
 		}
 		select {
 		case <-time.After(pollInterval(time.Since(began))):
@@ -95,18 +108,27 @@ func (w *World) notReady(ctx context.Context, n *node, dead bool, said error, si
 	if dead {
 		why = errors.New("its process has exited")
 	}
-	last := "it never answered"
-	if said != nil {
-		last = fmt.Sprintf("last answer: %v", said)
-		if silent > 0 {
-			last += fmt.Sprintf("; the next %d attempts got no answer", silent)
-		}
-	}
+	last := lastAnswer(said, silent)
 	if !dead {
-		last += w.routeHint(context.WithoutCancel(ctx), n)
+		last += n.portHint() + w.routeHint(context.WithoutCancel(ctx), n)
 	}
 	logs, _ := w.Log(context.WithoutCancel(ctx), n.number)
 	return fmt.Errorf("node %d is not ready: %w (%s); the end of its log: %s", n.number, why, last, lastBytes(logs, 2000))
+}
+
+func lastAnswer(said error, silent int) string {
+	switch {
+	case said == nil:
+		return "it never answered"
+	case silent > 0:
+		return fmt.Sprintf("last answer: %v; the next %d attempts got no answer", said, silent)
+	}
+	return fmt.Sprintf("last answer: %v", said)
+}
+
+// portHint names the node's own port, because errors have only the address that forwards to it.
+func (n *node) portHint() string {
+	return fmt.Sprintf("; %s is the node's port %d: if the server listens on another, set the key ports", n.first, n.run.Ports[0])
 }
 
 var _ harness.ReadyChecker = (*World)(nil)

@@ -37,7 +37,7 @@ func (w *World) startReaper(ctx context.Context) error {
 	}
 	err = fmt.Errorf("docker: the reaper, which removes the containers if the harness is killed, cannot use the engine's socket %s: %w; set TESTCONTAINERS_DOCKER_SOCKET_OVERRIDE to the socket's path on the engine's host", socket, err)
 	if !w.cfg.Unguarded || ctx.Err() != nil {
-		return fmt.Errorf("%w, or permit a run without it (Config.Unguarded)", err)
+		return fmt.Errorf("%w, or use --world local; in Go, Config.Unguarded permits a run without the reaper", err)
 	}
 	w.cfg.Logf("%v", err)
 	return nil

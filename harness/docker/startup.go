@@ -83,7 +83,7 @@ func (w *World) initialize(ctx context.Context, n *node, c Container) error {
 	if len(output) > 0 {
 		err = fmt.Errorf("%w; the end of its output: %s", err, lastBytes(logline.Strip(output), 2000))
 	}
-	return fmt.Errorf("node %d: Init (%s): %w", n.number, c.Init[0], err)
+	return fmt.Errorf("node %d: init (%s): %w", n.number, c.Init[0], err)
 }
 
 // runToEnd runs a container until its process ends, removes it, and returns its log.

@@ -233,7 +233,7 @@ func (w *World) bringUp(ctx context.Context) error {
 		}
 		n.run = w.cfg.Override.Apply(w.cfg.System.Container(i, known))
 		if w.cfg.FaultyDisks && n.run.DataDir == "" {
-			return fmt.Errorf("%s: Container(%d) has no DataDir: set it to the directory that power and disk faults should act on", w.cfg.System.Name(), n.number)
+			return fmt.Errorf("%s: node %d has no data directory: set the key data (in Go, Container.DataDir) to the directory that power and disk faults should act on", w.cfg.System.Name(), n.number)
 		}
 		containers[i] = n.run
 	}
@@ -274,7 +274,7 @@ func (w *World) bringUp(ctx context.Context) error {
 
 func (w *World) withStartTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, w.cfg.StartTimeout,
-		fmt.Errorf("the cluster was not ready within %s (--start-timeout, Config.StartTimeout)", textfmt.Span(w.cfg.StartTimeout)))
+		fmt.Errorf("the cluster was not ready within %s (--start-timeout, or the key start-timeout)", textfmt.Span(w.cfg.StartTimeout)))
 }
 
 // earlyImages prepares the agents' image. Meanwhile it asks for the system's image, if the nodes can

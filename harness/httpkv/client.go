@@ -151,7 +151,7 @@ func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, s
 		q = c.api.Create
 	}
 	if q == (Request{}) {
-		return false, "", harness.Definite(errors.New("httpkv: the store has no compare-and-set: if it has, say in API.CAS how it is done"))
+		return false, "", harness.Definite(errors.New("httpkv: the store has no compare-and-set: if it has, describe it in the option cas (in Go, API.CAS)"))
 	}
 	a, err := c.change(ctx, q, key, old, value)
 	if err != nil {

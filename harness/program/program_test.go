@@ -104,7 +104,7 @@ func (portless) Container(int, []docker.Peer) docker.Container { return docker.C
 
 func TestNodesNeedAPort(t *testing.T) {
 	_, err := Start(t.Context(), Config{System: portless{}, Nodes: 1})
-	require.ErrorContains(t, err, "Container(0) has no port")
+	require.ErrorContains(t, err, "node 0 has no port")
 }
 
 func TestCut(t *testing.T) {

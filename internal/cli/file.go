@@ -30,6 +30,10 @@ func (p *Program) addFileFlag(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		if p.Load != nil && slices.Contains(slices.Concat(campaignCommands, storedCommands), c.Name()) {
 			c.Flags().StringP("file", "f", "", "subject `file` that describes the system; see init")
+			if world := c.Flags().Lookup("world"); world != nil && world.DefValue != "" && !p.fromFile {
+				world.Usage += " (default: " + world.DefValue + "; with -f, the file's first world)"
+				world.DefValue = ""
+			}
 		}
 	}
 }

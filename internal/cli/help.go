@@ -108,7 +108,8 @@ func flagUsages(all *pflag.FlagSet, keep func(*pflag.Flag) bool) string {
 			kept.AddFlag(f)
 		}
 	})
-	return kept.FlagUsages()
+	// pflag does not recognize the zero values of our own flag types.
+	return strings.NewReplacer(") (default 0s)", ")", " (default [])", "").Replace(kept.FlagUsages())
 }
 
 // perSubject joins a catalogue of each subject.
@@ -125,7 +126,21 @@ func (p *Program) perSubject(heading string, list func(*strings.Builder, *subjec
 }
 
 func (p *Program) settingHelp() string {
-	return p.perSubject("Settings for --setting, with their N/R/W and what people claim of them:", func(b *strings.Builder, s *subject.Subject) {
+	var columns []string
+	anySetting := func(has func(subject.Setting) bool) bool {
+		return slices.ContainsFunc(p.Subjects, func(s *subject.Subject) bool { return slices.ContainsFunc(s.Settings, has) })
+	}
+	if anySetting(func(set subject.Setting) bool { return set.Default().N > 0 }) {
+		columns = append(columns, "their N/R/W")
+	}
+	if anySetting(func(set subject.Setting) bool { return set.Says != "" }) {
+		columns = append(columns, "what people claim of them")
+	}
+	heading := "Settings for --setting"
+	if columns != nil {
+		heading += ", with " + strings.Join(columns, " and ")
+	}
+	return p.perSubject(heading+":", func(b *strings.Builder, s *subject.Subject) {
 		width := len(slices.MaxFunc(s.Names(), func(a, b string) int { return len(a) - len(b) }))
 		for _, set := range s.Settings {
 			line := fmt.Sprintf("  %-*s  ", width, set.Name)

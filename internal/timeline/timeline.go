@@ -36,7 +36,7 @@ const (
 	Heal    Kind = "heal"    // a fault is healed
 	Crash   Kind = "crash"   // a process ends unasked
 	Restart Kind = "restart" // a restarted node is ready
-	Loss    Kind = "loss"    // a part of the world fails
+	Loss    Kind = "loss"    // a part of the test environment fails; not a loss of data
 	Step    Kind = "step"    // an operation of a counterexample begins or ends
 	Broken  Kind = "broken"  // a forbidden line is logged, or an invariant is seen to be broken
 	Call    Kind = "call"    // a node calls a function; see [Timeline.AddCalls]

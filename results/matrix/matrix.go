@@ -255,7 +255,11 @@ func (c *Config) runCell(ctx context.Context, cl *cell, i int) (r judged, out *t
 			return r, nil
 		}
 	}
-	out, r.err = c.execute(ctx, c.spec(cl.row, cl.mix, i), experiment.Options{Dir: r.dir, Building: c.Building})
+	o := experiment.Options{Dir: r.dir, Building: c.Building}
+	if c.Building != nil { // Notices say why a start is slow.
+		o.Logf = func(format string, args ...any) { c.Building(fmt.Sprintf(format, args...)) }
+	}
+	out, r.err = c.execute(ctx, c.spec(cl.row, cl.mix, i), o)
 	if r.err != nil && ctx.Err() != nil {
 		return judged{}, nil
 	}

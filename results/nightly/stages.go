@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -189,7 +190,7 @@ func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
 	for i := 0; ctx.Err() == nil; i++ {
 		if n.cfg.now().Add(needed).After(until) {
 			if i == 0 {
-				n.summary.doubt("there was no time for containers: a run takes about %s, and %s were left", textfmt.Span(needed), textfmt.Span(n.left(until)))
+				n.summary.doubt("there was no time for a run %s: one takes about %s, and %s were left; raise --for", experiment.Where(n.realTime()), textfmt.Span(needed), textfmt.Span(n.left(until)))
 			}
 			break
 		}
@@ -225,7 +226,13 @@ func (n *night) runOnceInRealTime(ctx context.Context, stage *Stage, s experimen
 		n.summary.doubt("%v", err)
 		return 0, false
 	}
-	r := n.execute(ctx, s, n.cfg.withSelf(experiment.Options{Dir: dir}))
+	var mu sync.Mutex // Nodes start concurrently.
+	notice := func(format string, args ...any) {
+		mu.Lock()
+		defer mu.Unlock()
+		n.progress(format, args...)
+	}
+	r := n.execute(ctx, s, n.cfg.withSelf(experiment.Options{Dir: dir, Logf: notice}))
 	if errors.Is(r.err, docker.ErrNoEngine) || errors.Is(r.err, docker.ErrNoNamespaces) {
 		n.summary.doubt("%v", r.err)
 		return 0, false

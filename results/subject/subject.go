@@ -243,7 +243,7 @@ func (s *Subject) Validate() error {
 			return fmt.Errorf("setting %s of subject %s: %w", set.Name, s.Name, err)
 		}
 		if err := set.checkFaults(set.Unfelt); err != nil {
-			return fmt.Errorf("setting %s of subject %s, Unfelt: %w", set.Name, s.Name, err)
+			return fmt.Errorf("setting %s of subject %s, not-applicable (in Go, Unfelt): %w", set.Name, s.Name, err)
 		}
 		for _, c := range set.Claimed {
 			if _, known := checkers.Define(c); !known {
@@ -252,7 +252,7 @@ func (s *Subject) Validate() error {
 		}
 		for i, p := range set.Promises {
 			if slices.ContainsFunc(set.Promises[:i], func(x Promise) bool { return x.Claim == p.Claim }) {
-				return fmt.Errorf("setting %s of subject %s promises %s twice: list it once, with all excluded faults in Except", set.Name, s.Name, p.Claim)
+				return fmt.Errorf("setting %s of subject %s promises %s twice: list it once, with all excluded faults in its except", set.Name, s.Name, p.Claim)
 			}
 			if _, known := checkers.Define(p.Claim); !known {
 				return fmt.Errorf("setting %s of subject %s promises %q, which is not a claim; the claims are: %s", set.Name, s.Name, p.Claim, checkers.ListClaims(checkers.Claims()))
@@ -334,7 +334,7 @@ func (s *Subject) Workload(name string, set *Setting) (workloads.Workload, error
 		return w, fmt.Errorf("workload %s needs transactions, and subject %s offers none: see docs/reference/workloads.md and examples/isolation", name, s.Name)
 	}
 	if err == nil && !slices.Contains(s.workloads(), name) {
-		return w, fmt.Errorf("subject %s has no workload %s; it has: %s (if its clients support it, add it to the subject's Workloads)", s.Name, name, strings.Join(s.workloads(), ", "))
+		return w, fmt.Errorf("subject %s has no workload %s; it has: %s (a subject file has the workloads of its driver; in Go, add it to the subject's Workloads if the clients support it)", s.Name, name, strings.Join(s.workloads(), ", "))
 	}
 	return w, err
 }
@@ -401,7 +401,7 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 		out.Wrong = errors.New("this store has no configurable N, R and W: omit --n, --r and --w")
 	}
 	if w := d.Workload; w != nil && w.NeedsCAS && !set.CAS {
-		out.Unfit = fmt.Errorf("workload %s needs compare-and-set, which setting %s lacks: use another workload, or set CAS in the setting if its clients support it", w.Name, set.Name)
+		out.Unfit = fmt.Errorf("workload %s needs compare-and-set, which setting %s lacks: use another workload, or configure the driver for it (http: cas; redis: commands; exec: supports); in Go, set CAS in the setting if its clients support it", w.Name, set.Name)
 	}
 	if len(d.With) > 0 {
 		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("setting %s has no variations: omit --with", set.Name))

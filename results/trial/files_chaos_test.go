@@ -170,7 +170,7 @@ func TestVolumeBelowDataDirIsRefused(t *testing.T) {
 		require.NoError(t, errors.Join(err, client.Close()))
 	})
 	_, _, err = server{ref: ref}.underPower(t, docker.Config{})
-	require.ErrorContains(t, err, `declares VOLUME ["/data/db"] below the DataDir "/data"`)
+	require.ErrorContains(t, err, `declares VOLUME ["/data/db"] below the data directory "/data"`)
 }
 
 func TestFailedStartOfRealNodes(t *testing.T) {
