@@ -27,12 +27,12 @@ type Driver struct {
 	// Command is the client program and its arguments. It runs without a shell, in the directory of the
 	// subject file.
 	Command []string `yaml:"command"`
-	// Supports lists the optional requests that the client implements. Every client implements hello,
+	// Supports is the list of optional requests that the client implements. Every client implements hello,
 	// open, close, get and put.
 	Supports []string `yaml:"supports" enum:"delete,cas,txn,inspect,setup,ready,leader,version,query"`
-	// Env is added to the client's environment.
+	// Env is a set of variables to add to the client's environment.
 	Env map[string]string `yaml:"env"`
-	// SecretEnv is like env, for values that must not be saved.
+	// SecretEnv is a second such set, for values that must not be saved.
 	SecretEnv map[string]string `yaml:"secret-env"`
 	// StartTimeout is how long a new process may take to answer hello, and to answer open. The default
 	// is 20s.

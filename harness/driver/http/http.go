@@ -49,22 +49,22 @@ type Driver struct {
 	// Seen is the field that has the key's value in the response to a failed compare-and-set, or "."
 	// for the whole body. Empty means that the response does not have it.
 	Seen string `yaml:"seen"`
-	// OmitsEmpty means that responses omit empty and false fields, as JSON made from Protocol Buffers
+	// OmitsEmpty is whether responses omit empty and false fields, as JSON made from Protocol Buffers
 	// does. Otherwise a missing field is an error.
 	OmitsEmpty bool `yaml:"omits-empty"`
-	// Base64 means that keys and values are encoded in base64, in bodies and in responses.
+	// Base64 is whether keys and values are encoded in base64, in bodies and in responses.
 	Base64 bool `yaml:"base64"`
-	// Status overrides what status codes mean.
+	// Status is the meaning of status codes, where it differs from the default.
 	Status Status `yaml:"status"`
 
-	// Headers are sent with every request. Content-Type is application/json by default.
+	// Headers are the headers to send with every request. Content-Type is application/json by default.
 	Headers map[string]string `yaml:"headers"`
 	// SecretHeaders are headers whose values must not be saved, such as Authorization.
 	SecretHeaders map[string]string `yaml:"secret-headers"`
 
 	// ReadyRequest is a request, or a path to GET, that succeeds when a node is ready. The default is a read.
 	ReadyRequest string `yaml:"ready"`
-	// FindLeader says how to ask a node for the leader, so that faults can target it.
+	// FindLeader is the way to ask a node for the leader, so that faults can target it.
 	FindLeader Leader `yaml:"leader"`
 	// VersionRequest is a request, or a path to GET, whose response is saved as the node's version.
 	VersionRequest string `yaml:"version"`
@@ -72,17 +72,18 @@ type Driver struct {
 
 // Status lists status codes by their meaning. A code that is not listed keeps its default.
 type Status struct {
-	// Done means that the operation took effect. By default these are all 2xx codes.
+	// Done is the codes which mean that the operation took effect. By default these are all 2xx codes.
 	Done []int `yaml:"done"`
-	// Unchanged means that the operation did not take effect and never will. By default these are 307,
-	// 308 and the 4xx codes other than 408.
+	// Unchanged is the codes which mean that the operation did not take effect and never will. By default
+	// these are 307, 308 and the 4xx codes other than 408.
 	Unchanged []int `yaml:"unchanged"`
-	// Absent means that the key has no value. The default is 404.
+	// Absent is the codes which mean that the key has no value. The default is 404.
 	Absent []int `yaml:"absent"`
-	// Mismatch means that a compare-and-set found a different value. The defaults are 409 and 412.
+	// Mismatch is the codes which mean that a compare-and-set found a different value. The defaults are
+	// 409 and 412.
 	Mismatch []int `yaml:"mismatch"`
-	// Unknown means that the operation may have taken effect, or may still do so. By default these are
-	// all other codes, including 503.
+	// Unknown is the codes which mean that the operation may have taken effect, or may still do so. By
+	// default these are all other codes, including 503.
 	Unknown []int `yaml:"unknown"`
 }
 
@@ -93,8 +94,8 @@ type Leader struct {
 	Request string `yaml:"request"`
 	// Field is the field that names the leader. Empty means the whole body.
 	Field string `yaml:"field"`
-	// IDs lists the store's own identifiers of the nodes, in order, if it reports those. Any other
-	// answer then means that there is no leader.
+	// IDs are the store's own identifiers of the nodes, in order, if it reports those. Any other answer
+	// then means that there is no leader.
 	IDs []string `yaml:"ids"`
 }
 

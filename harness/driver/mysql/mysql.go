@@ -23,7 +23,7 @@ type Driver struct {
 	User string `yaml:"user"`
 	// Password is the user's password. The default is none.
 	Password string `yaml:"password"`
-	// Database is created if it does not exist. The default is assay.
+	// Database is the database, which is created if it does not exist. The default is assay.
 	Database string `yaml:"database"`
 	// Params are connection parameters of go-sql-driver/mysql, such as tls, and the certificate files
 	// ssl-ca, ssl-cert and ssl-key. Other names are set as session variables.
@@ -32,18 +32,18 @@ type Driver struct {
 	Isolation string `yaml:"isolation" enum:"read-uncommitted,read-committed,repeatable-read,serializable"`
 	// ReadIsolation is the level of reads and read-only transactions, if it differs.
 	ReadIsolation string `yaml:"read-isolation" enum:"read-uncommitted,read-committed,repeatable-read,serializable"`
-	// Autocommit sends single changes without BEGIN and COMMIT. More outcomes are then unknown under
-	// faults.
+	// Autocommit is whether single changes are sent without BEGIN and COMMIT. More outcomes are then
+	// unknown under faults.
 	Autocommit bool `yaml:"autocommit"`
-	// Session lists statements to run on each new connection, after the driver's own settings.
+	// Session is the statements to run on each new connection, after the driver's own settings.
 	Session []string `yaml:"session"`
-	// Writes selects the node for changes: the client's own, or the primary, which clients find by
-	// asking the nodes. The default is own.
+	// Writes is the node for changes: the client's own, or the primary, which clients find by asking the
+	// nodes. The default is own.
 	Writes string `yaml:"writes" enum:"own,primary"`
-	// Reads selects the node for reads and read-only transactions: the same as for writes (the
-	// default), or the client's own, which may be a replica.
+	// Reads is the node for reads and read-only transactions: the same as for writes (the default), or the
+	// client's own, which may be a replica.
 	Reads string `yaml:"reads" enum:"with-writes,own"`
-	// SQL replaces the schema and the statements.
+	// SQL is a schema and statements that replace the defaults.
 	SQL Statements `yaml:"sql"`
 }
 

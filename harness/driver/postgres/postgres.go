@@ -25,9 +25,9 @@ type Driver struct {
 	User string `yaml:"user"`
 	// Password is the user's password. The default is none.
 	Password string `yaml:"password"`
-	// Database is created if it does not exist. The default is postgres.
+	// Database is the database, which is created if it does not exist. The default is postgres.
 	Database string `yaml:"database"`
-	// Params are libpq connection parameters, such as sslmode (by default disable) and sslrootcert.
+	// Params are connection parameters of libpq, such as sslmode (by default disable) and sslrootcert.
 	// Other names are sent to the server as settings.
 	Params map[string]string `yaml:"params"`
 	// Isolation is the isolation level, with hyphens or spaces. The default is serializable.
@@ -35,18 +35,18 @@ type Driver struct {
 	// ReadIsolation is the level of reads and read-only transactions, if it differs. A standby
 	// rejects serializable.
 	ReadIsolation string `yaml:"read-isolation" enum:"read-uncommitted,read-committed,repeatable-read,serializable"`
-	// Autocommit sends single changes without BEGIN and COMMIT. More outcomes are then unknown under
-	// faults.
+	// Autocommit is whether single changes are sent without BEGIN and COMMIT. More outcomes are then
+	// unknown under faults.
 	Autocommit bool `yaml:"autocommit"`
-	// Session lists statements to run on each new connection, after the driver's own settings.
+	// Session is the statements to run on each new connection, after the driver's own settings.
 	Session []string `yaml:"session"`
-	// Writes selects the node for changes: the client's own, or the primary, which clients find by
-	// asking the nodes. The default is primary.
+	// Writes is the node for changes: the client's own, or the primary, which clients find by asking the
+	// nodes. The default is primary.
 	Writes string `yaml:"writes" enum:"own,primary"`
-	// Reads selects the node for reads and read-only transactions: the same as for writes (the
-	// default), or the client's own, which may be a replica.
+	// Reads is the node for reads and read-only transactions: the same as for writes (the default), or the
+	// client's own, which may be a replica.
 	Reads string `yaml:"reads" enum:"with-writes,own"`
-	// SQL replaces the schema and the statements.
+	// SQL is a schema and statements that replace the defaults.
 	SQL Statements `yaml:"sql"`
 }
 

@@ -21,21 +21,22 @@ import (
 
 // Driver holds the options. The zero value connects each client to its own node.
 type Driver struct {
-	// Topology says where changes go: to the client's own node (standalone, the default), to the
-	// primary that ROLE reports (replicas), or to the primary that a sentinel reports (sentinel).
+	// Topology is the destination of changes: the client's own node (standalone, the default), the primary
+	// that ROLE reports (replicas), or the primary that a sentinel reports (sentinel).
 	Topology string `yaml:"topology" enum:"standalone,replicas,sentinel"`
-	// Sentinel describes the sentinels. Setting any of its options selects the topology sentinel.
+	// Sentinel is the description of the sentinels. Setting any of its options selects the topology
+	// sentinel.
 	Sentinel Sentinel `yaml:"sentinel"`
-	// Reads says where reads go: to the primary (the default), or to the client's own node.
+	// Reads is the destination of reads: the primary (the default), or the client's own node.
 	Reads string `yaml:"reads" enum:"primary,own"`
-	// Wait makes clients send WAIT after each change.
+	// Wait is the options of a WAIT that clients send after each change.
 	Wait Wait `yaml:"wait"`
-	// Commands says what the server supports: all commands (the default), all but scripts, so that
-	// compare-and-set uses WATCH (no-scripts), or only GET, SET and DEL (basic).
+	// Commands is the commands that the server supports: all commands (the default), all but scripts, so
+	// that compare-and-set uses WATCH (no-scripts), or only GET, SET and DEL (basic).
 	Commands string `yaml:"commands" enum:"all,no-scripts,basic"`
 	// User is the ACL user. Empty means the default user.
 	User string `yaml:"user"`
-	// Password is sent with AUTH. Empty means no authentication.
+	// Password is the password for AUTH. Empty means no authentication.
 	Password string `yaml:"password"`
 }
 
@@ -54,7 +55,7 @@ type Wait struct {
 	// Replicas is how many replicas must acknowledge a change. With fewer acknowledgements its outcome
 	// is unknown. Zero disables WAIT.
 	Replicas int `yaml:"replicas"`
-	// Timeout limits the wait. Zero means until the operation times out.
+	// Timeout is the limit of the wait. Zero means until the operation times out.
 	Timeout time.Duration `yaml:"timeout"`
 }
 

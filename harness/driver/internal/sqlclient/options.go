@@ -28,36 +28,37 @@ type Options struct {
 // Statements replaces the driver's SQL. An empty field keeps the default. The placeholders :key,
 // :value and :old become bound parameters.
 type Statements struct {
-	// Schema creates the tables, once, on the primary. The default creates assay_kv with the text
-	// columns k (the primary key) and v.
+	// Schema is the SQL that creates the tables, once, on the primary. The default creates assay_kv with
+	// the text columns k (the primary key) and v.
 	Schema []string `yaml:"schema"`
-	// Read selects the value of :key as one column: a number, or a list such as [1,2] or {1,2}. No
-	// row or NULL means that the key is absent.
+	// Read is the SQL that selects the value of :key as one column: a number, or a list such as [1,2] or
+	// {1,2}. No row or NULL means that the key is absent.
 	Read string `yaml:"read"`
-	// Write sets :key to :value, whether or not the key exists.
+	// Write is the SQL that sets :key to :value, whether or not the key exists.
 	Write string `yaml:"write"`
-	// Delete removes :key.
+	// Delete is the SQL that removes :key.
 	Delete string `yaml:"delete"`
-	// Insert sets :key to :value if the key is absent. Otherwise it must affect no row, or fail with
-	// a duplicate key.
+	// Insert is the SQL that sets :key to :value if the key is absent. Otherwise it must affect no row, or
+	// fail with a duplicate key.
 	Insert string `yaml:"insert"`
-	// Swap sets :key to :value if its value is :old. Otherwise it must match no row.
+	// Swap is the SQL that sets :key to :value if its value is :old. Otherwise it must match no row.
 	Swap string `yaml:"swap"`
-	// Append adds :value to the end of the list :key, which may be absent.
+	// Append is the SQL that adds :value to the end of the list :key, which may be absent.
 	Append string `yaml:"append"`
-	// Increment adds :value to the counter :key, which may be absent.
+	// Increment is the SQL that adds :value to the counter :key, which may be absent.
 	Increment string `yaml:"increment"`
-	// Scan selects all keys and their values, as two columns. It reads the final state of each node.
+	// Scan is the SQL that selects all keys and their values, as two columns. It reads the final state of
+	// each node.
 	Scan string `yaml:"scan"`
-	// Begin starts a transaction.
+	// Begin is the SQL that starts a transaction.
 	Begin string `yaml:"begin"`
-	// Commit commits a transaction.
+	// Commit is the SQL that commits a transaction.
 	Commit string `yaml:"commit"`
-	// Rollback aborts a transaction.
+	// Rollback is the SQL that aborts a transaction.
 	Rollback string `yaml:"rollback"`
-	// Primary selects true or 1 on a node that accepts writes.
+	// Primary is the SQL that selects true or 1 on a node that accepts writes.
 	Primary string `yaml:"primary"`
-	// Upstream selects the host name or address of the node that a replica follows.
+	// Upstream is the SQL that selects the host name or address of the node that a replica follows.
 	Upstream string `yaml:"upstream"`
 }
 

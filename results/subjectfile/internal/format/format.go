@@ -72,7 +72,7 @@ type System struct {
 	Invariants Named[Invariant] `yaml:"invariants" json:",omitempty"`
 	// What people claim of this configuration, for reports.
 	Says string `yaml:"says"`
-	// Where they claim it, such as a URL.
+	// The source of that claim, such as a URL.
 	Source string `yaml:"source"`
 	// The default workload. The default is the driver's.
 	Workload string `yaml:"workload"`
@@ -81,7 +81,7 @@ type System struct {
 	// How many faulty nodes the system tolerates: a number, or minority. The fault limit survivable
 	// needs it.
 	Survives string `yaml:"survives"`
-	// A compare-and-set may fail although the key has the expected value.
+	// Whether a compare-and-set may fail although the key has the expected value.
 	SpuriousCAS bool `yaml:"spurious-cas"`
 	// How long after the last fault every node must serve again. The default is 1m.
 	RecoverWithin time.Duration `yaml:"recover-within"`
@@ -93,7 +93,7 @@ type System struct {
 type Role struct {
 	// The number of nodes. The default is 1.
 	Count *int `yaml:"count"`
-	// The role grows or shrinks with --nodes. At most one role can scale.
+	// Whether the role grows or shrinks with --nodes. At most one role can scale.
 	Scales bool `yaml:"scales"`
 	// Whether the nodes hold data and serve clients. The default is true.
 	Clients *bool `yaml:"clients"`
@@ -101,7 +101,7 @@ type Role struct {
 	Image Image `yaml:"image"`
 	// A Go main package to run in place of an image: a directory, an import path, or PACKAGE@VERSION.
 	Go Go `yaml:"go"`
-	// Replaces the image's entry point.
+	// An entry point that replaces the image's.
 	Entrypoint Words `yaml:"entrypoint"`
 	// The program and its arguments. After an entry point, and for a Go package, only the arguments.
 	Command Words `yaml:"command"`
@@ -127,7 +127,7 @@ type Role struct {
 	StopSignal string `yaml:"stop-signal"`
 	// Roles that must be ready before this one first starts.
 	After []string `yaml:"after"`
-	// Each node first starts when the previous one is ready.
+	// Whether each node first starts only when the previous one is ready.
 	Sequential bool `yaml:"sequential"`
 	// Steps that must succeed for a node to be ready. Nodes that serve clients must also pass the
 	// driver's check. Others must by default accept a connection on their first port.
@@ -207,9 +207,9 @@ type Content struct {
 
 // Variant is another way to start a node.
 type Variant struct {
-	// Replaces the role's entry point.
+	// An entry point that replaces the role's.
 	Entrypoint Words `yaml:"entrypoint"`
-	// Replaces the role's command.
+	// A command that replaces the role's.
 	Command Words `yaml:"command"`
 	// Arguments to add to the command.
 	Args Words `yaml:"args"`
@@ -263,7 +263,7 @@ type Action struct {
 	// The default target: leader, follower, a role, a state, or a node such as n0. The default is any
 	// one node.
 	Target string `yaml:"target"`
-	// Run the action after every fault that stopped all nodes, without being requested.
+	// Whether the action runs after every fault that stopped all nodes, without being requested.
 	AfterOutage bool `yaml:"after-outage"`
 }
 

@@ -69,14 +69,14 @@ func (g *generator) readComments(pkg string) {
 	}
 }
 
-// withoutName turns "User is the user name" into "The user name".
+// withoutName turns "User is the user name" into "The user name". Any other comment keeps its subject.
 func withoutName(comment, name string) string {
-	rest, ok := strings.CutPrefix(comment, name+" ")
-	if !ok {
-		return comment
+	for _, verb := range []string{" is ", " are "} {
+		if rest, ok := strings.CutPrefix(comment, name+verb); ok {
+			return strings.ToUpper(rest[:1]) + rest[1:]
+		}
 	}
-	rest = strings.TrimPrefix(strings.TrimPrefix(rest, "is "), "are ")
-	return strings.ToUpper(rest[:1]) + rest[1:]
+	return comment
 }
 
 var text = object{"type": []string{"string", "number", "boolean"}}
