@@ -57,5 +57,6 @@ func (r *run) report(phase string) {
 		Phase:   phase,
 		Invoked: c.Invoked, OK: c.OK, Fail: c.Fail, Info: c.Info,
 		InForce: c.InForce,
+		Unready: r.ready.awaited(),
 	})
 }

@@ -58,6 +58,7 @@ type readiness struct {
 	mu        sync.Mutex
 	confirmed map[int]uint64 // by node: the incarnation that was ready
 	rejoins   []Rejoin
+	waiting   []int // a node for each rejoin that has begun and is not recorded yet
 }
 
 func (y *readiness) confirm(node int, incarnation uint64) {
@@ -73,10 +74,27 @@ func (y *readiness) isConfirmed(node int, incarnation uint64) bool {
 	return ok && was == incarnation
 }
 
+// begin notes that the run waits for a node, until its rejoin is recorded.
+func (y *readiness) begin(node int) {
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	y.waiting = append(y.waiting, node)
+}
+
 func (y *readiness) record(j Rejoin) {
 	y.mu.Lock()
 	defer y.mu.Unlock()
 	y.rejoins = append(y.rejoins, j)
+	if i := slices.Index(y.waiting, j.Node); i >= 0 {
+		y.waiting = slices.Delete(y.waiting, i, i+1)
+	}
+}
+
+// awaited returns the nodes that the run is waiting for, in order.
+func (y *readiness) awaited() []int {
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	return slices.Compact(slices.Sorted(slices.Values(y.waiting)))
 }
 
 // all returns the rejoins in the order in which they ended.
@@ -199,6 +217,7 @@ func (r *run) awaitRejoin(ctx context.Context, nodes []int, id int, down, healed
 			return nil
 		}
 		waited.Store(true)
+		r.ready.begin(j.Node)
 		err := r.awaitReady(ctx, j.Node, max(healed, r.outage.lastEnded()))
 		if err == nil || errors.Is(err, errStopped) && !r.crashedForGood(ctx, j.Node, healed) {
 			j.To = r.now()

@@ -66,6 +66,8 @@ type Snapshot struct {
 	Phase                   string // as in the history, then PhaseSettle
 	Invoked, OK, Fail, Info int
 	InForce                 []string // faults, as "kind targets"
+	// Unready are the restarted nodes that the run is waiting for, each for at most [Test.StartTimeout].
+	Unready []int
 }
 
 // Sample is the divergence of the replicas at one time.

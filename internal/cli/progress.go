@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/rerun"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 )
@@ -212,6 +213,9 @@ func (t *teller) snapshot(s harness.Snapshot) {
 		return
 	}
 	text := fmt.Sprintf("%-8s  %s, %s fail, %s info", s.Phase, textfmt.Plural(s.Invoked, "operation"), textfmt.Count(s.Fail), textfmt.Count(s.Info))
+	if len(s.Unready) > 0 {
+		text = fmt.Sprintf("%-8s  %s", s.Phase, rerun.PositionOf(s))
+	}
 	if len(s.InForce) > 0 {
 		text += "; " + strings.Join(s.InForce, " + ")
 	}

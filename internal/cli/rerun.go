@@ -8,11 +8,13 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/campaign/rerun"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
@@ -66,10 +68,11 @@ func (p *Program) rerunCommand() *cobra.Command {
 	f.StringVar(&k.Changes.Setting, "setting", "", "use another setting of the subject")
 	f.Var(changedDuration{&k.Changes.Recovery, "recovery"}, "recovery", "change the length of the recovery phase")
 	f.Var(changedDuration{&k.Changes.RecoverWithin, "recover-within"}, "recover-within", "change the time for every node to serve again")
+	f.Var(changedDuration{&k.Changes.StartTimeout, "start-timeout"}, "start-timeout", "change the time for a started node to become ready")
 	f.Var(changedDuration{&k.Changes.Settle, "settle"}, "settle", "change the time for the replicas to converge")
 	f.StringVar(&k.claim, "claim", "", "the broken claim to look for (default: the most serious)")
 	f.IntVar(&k.Runs, "runs", 0, "seeds to try (default: 20 for programs, 200 in sim, else 5; more if needed)")
-	f.DurationVar(&k.For, "for", 0, "start runs for this long")
+	f.DurationVar(&k.For, "for", 0, "stop after this long, also within a run")
 	f.IntVar(&k.Jobs, "jobs", 0, "simulated runs at a time (default: one per processor)")
 	f.StringVar(&k.Out, "out", runsDir, "parent of the saved run's directory")
 	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")
@@ -116,19 +119,44 @@ func (k *rerunFlags) run(ctx context.Context, path string) (err error) {
 	defer say.end()
 	say.update("running the stored seed")
 	k.Changes.Args, k.Changes.Env = k.nodes.NodeArgs, k.nodes.NodeEnv
-	k.Run = experiment.Options{Building: say.doing, Logf: say.line}
-	k.Progress = func(r *rerun.Report, planned int) {
-		of := ""
-		if k.For == 0 {
-			of = " of " + textfmt.Count(planned)
-		}
-		say.ongoing(time.Now(), fmt.Sprintf("seed %s%s: %s", textfmt.Count(r.Changed.Runs), of, textfmt.Plural(r.Changed.Recurred, "recurrence")))
-	}
+	progress := &rerunProgress{say: say, counted: time.Now(), hasPlan: k.For == 0}
+	k.Run = experiment.Options{Building: say.doing, Logf: say.line, Progress: func(s harness.Snapshot) { progress.within(time.Now(), s) }}
+	k.Progress = progress.count
 	r, err := rerun.Run(ctx, k.Config)
 	if say.end(); r == nil {
 		return err
 	}
 	return ended(r.ExitStatus(), errors.Join(err, k.print(r)))
+}
+
+// rerunProgress shows the count of the runs, and the position within a run that takes long.
+type rerunProgress struct {
+	say     *teller
+	hasPlan bool
+
+	mu      sync.Mutex
+	runs    int
+	counted time.Time // when the last run ended
+}
+
+func (p *rerunProgress) count(r *rerun.Report, planned int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.runs, p.counted = r.Changed.Runs, time.Now()
+	of := ""
+	if p.hasPlan {
+		of = " of " + textfmt.Count(planned)
+	}
+	p.say.ongoing(p.counted, fmt.Sprintf("seed %s%s: %s", textfmt.Count(p.runs), of, textfmt.Plural(r.Changed.Recurred, "recurrence")))
+}
+
+func (p *rerunProgress) within(now time.Time, s harness.Snapshot) {
+	const slowRun = 3 * time.Second
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if now.Sub(p.counted) >= slowRun {
+		p.say.ongoing(now, fmt.Sprintf("%s done; run %s", textfmt.Plural(p.runs, "seed"), rerun.PositionOf(s)))
+	}
 }
 
 // loadSpec reads the stored spec. A subject file that -f names is a change if it differs from the

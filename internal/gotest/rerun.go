@@ -48,8 +48,8 @@ func (k *test) reruns(workload string) bool {
 	switch g := k.flags; {
 	case err != nil:
 		k.Fatalf("assay: %s", advice(err))
-	case g.world != "" || g.nemesis != "" || g.claims != "" || g.duration != 0 || g.startTimeout != 0:
-		k.Fatal("assay: -assay.rerun keeps the stored world, faults, claims, duration and start timeout: omit their flags")
+	case g.world != "" || g.nemesis != "" || g.claims != "" || g.duration != 0:
+		k.Fatal("assay: -assay.rerun keeps the stored world, faults, claims and duration: omit their flags")
 	case results.Broken(run) == nil:
 		k.Fatalf("assay: no claim is broken in %s: there is nothing to rerun", f.dir)
 	}
@@ -65,12 +65,12 @@ func (k *test) rerun(run *results.Run) {
 	f := k.flags
 	r, err := rerun.Run(k.Context(), rerun.Config{
 		Stored: run, Failure: failure.Of(results.Broken(run)[0]), Original: k.storedSpec(run),
-		Changes: rerun.Changes{Args: f.rerun.args, Env: f.rerun.env, Setting: f.setting, Recovery: f.rerun.recovery, RecoverWithin: f.recoverWithin},
+		Changes: rerun.Changes{Args: f.rerun.args, Env: f.rerun.env, Setting: f.setting, Recovery: f.rerun.recovery, RecoverWithin: f.recoverWithin, StartTimeout: f.startTimeout},
 		Runs:    f.runs, For: f.during, Jobs: f.jobs, Out: k.rerunRoot(run), Run: k.with(experiment.Options{}),
 		Replay: func(dir string) []string { return rerunCommand(run.Test.Replay, dir) },
 	})
 	if r != nil {
-		text := strings.ReplaceAll(r.Text(textfmt.Width), "--runs", "-assay.runs")
+		text := strings.NewReplacer("--runs", "-assay.runs", "--start-timeout", "-assay.start-timeout", "--recover-within", "-assay.recover-within").Replace(r.Text(textfmt.Width))
 		if r.Saved != "" {
 			text += fmt.Sprintf("Run directory:  %s\n", textfmt.Printable(r.Saved))
 		}

@@ -18,6 +18,7 @@ type Changes struct {
 	Args, Env                       []string
 	Setting                         string
 	Recovery, RecoverWithin, Settle time.Duration
+	StartTimeout                    time.Duration
 	// Subject replaces the stored run's subject, as an edited subject file does.
 	Subject *subject.Subject
 }
@@ -34,6 +35,7 @@ func (c *Changes) apply(s experiment.Spec) experiment.Spec {
 	}
 	s.NodeArgs, s.NodeEnv = slices.Concat(s.NodeArgs, c.Args), slices.Concat(s.NodeEnv, c.Env)
 	s.Recovery, s.RecoverWithin, s.Settle = cmp.Or(c.Recovery, s.Recovery), cmp.Or(c.RecoverWithin, s.RecoverWithin), cmp.Or(c.Settle, s.Settle)
+	s.StartTimeout = cmp.Or(c.StartTimeout, s.StartTimeout)
 	return s
 }
 
@@ -57,6 +59,7 @@ func (c *Changes) describe() []string {
 	}
 	add("recovery", c.Recovery.String())
 	add("recover-within", c.RecoverWithin.String())
+	add("start-timeout", c.StartTimeout.String())
 	add("settle", c.Settle.String())
 	return all
 }

@@ -1,11 +1,13 @@
 package rerun
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/failure"
@@ -52,8 +54,22 @@ func (s *series) observe(out *trial.Outcome, err error) (o observation) {
 		if o.class = Passed; r.Verdict != checkers.Held && (r.Code != checkers.Untested || !s.testsAsMuch(out)) {
 			o.class, o.reason = Undecided, r.Reason
 		}
+		// A node that never serves again hides the failure, and no further fault is injected.
+		if j := neverReady(out.Run.Account); j != nil && neverReady(s.Stored.Account) == nil {
+			o.class, o.reason = Undecided, fmt.Sprintf("the restarted node %d %s", j.Node, j.Error)
+		}
 	}
 	return o
+}
+
+// neverReady returns the first restart after which a node did not become ready, or nil.
+func neverReady(a *harness.Account) *harness.Rejoin {
+	for i := 0; a != nil && i < len(a.Rejoins); i++ {
+		if j := &a.Rejoins[i]; j.To == history.Never {
+			return j
+		}
+	}
+	return nil
 }
 
 // testsAsMuch reports whether a run that is too small for the claim tested still counts as a pass.

@@ -42,7 +42,9 @@ type Report struct {
 	// failures. Both are empty in real time.
 	StoredSeed       Class          `json:"stored_seed,omitempty"`
 	StoredSeedOthers []failure.Kind `json:"stored_seed_others,omitempty"`
-	Changed          Count          `json:"changed"`
+	// StoredSeedWhy is the reason if the stored seed is undecided.
+	StoredSeedWhy string `json:"stored_seed_why,omitempty"`
+	Changed       Count  `json:"changed"`
 	// Unchanged is the baseline, and Baseline its source. NoBaseline says why there is none, although
 	// something may have changed.
 	Unchanged  *Count `json:"unchanged,omitempty"`
@@ -54,6 +56,11 @@ type Report struct {
 	Chance      float64    `json:"chance"`
 	Conclusion  Conclusion `json:"conclusion"`
 	Interrupted bool       `json:"interrupted,omitempty"`
+	// OutOfTime reports that the time limit has ended the rerun.
+	OutOfTime bool `json:"out_of_time,omitempty"`
+	// Unfinished counts the runs that were stopped by either, and Furthest is where the longest of them was.
+	Unfinished int       `json:"unfinished,omitempty"`
+	Furthest   *Position `json:"furthest_unfinished,omitempty"`
 	// Saved is the directory of the first recurrence, or else of the first different failure.
 	Saved string `json:"saved,omitempty"`
 }
@@ -70,6 +77,8 @@ func (r *Report) conclude() {
 		r.Conclusion = StillOccurs
 	case c.OtherFailure > 0 || r.StoredSeed == OtherFailure:
 		r.Conclusion = Replaced
+	case c.Runs == 0:
+		r.Conclusion = TooFewRuns
 	case c.Failed > 0 || !tally.Tolerated(c.Undecided, c.Runs):
 		r.Conclusion = TestedLittle
 	case u == nil:
@@ -141,6 +150,13 @@ func (r *Report) Text(width int) string {
 	} else if r.NoBaseline != "" {
 		row("Unchanged:", "unknown, because "+r.NoBaseline)
 	}
+	if r.Furthest != nil && (r.Interrupted || r.Changed.decided() == 0 || len(r.Furthest.Unready) > 0) {
+		which := ","
+		if r.Unfinished > 1 {
+			which = ", the longest"
+		}
+		row("Unfinished:", fmt.Sprintf("%s%s stopped %s", textfmt.Plural(r.Unfinished, "run"), which, r.Furthest))
+	}
 	return b.String() + "\n" + textfmt.Wrap(width, "", "", r.conclusionText())
 }
 
@@ -157,6 +173,8 @@ func (r *Report) storedSeedText() string {
 		return "has the failure"
 	case OtherFailure:
 		return fmt.Sprint("breaks ", r.StoredSeedOthers[0], " instead")
+	case Undecided:
+		return "undecided: " + r.StoredSeedWhy
 	}
 	return "does not have the failure"
 }
@@ -164,7 +182,9 @@ func (r *Report) storedSeedText() string {
 func (r *Report) conclusionText() string {
 	c := &r.Changed
 	notSeen := "The failure was not seen in " + textfmt.Plural(c.decided(), "run")
-	if c.decided() == 0 {
+	if c.decided() == 0 && r.ExitStatus() == tally.Unknown {
+		return r.undecidedText()
+	} else if c.decided() == 0 {
 		notSeen = "The failure was not seen"
 	}
 	chance := "below 0.01 %"
@@ -182,8 +202,8 @@ func (r *Report) conclusionText() string {
 	case Replaced:
 		return notSeen + ", but a different failure was."
 	case Gone:
-		return fmt.Sprintf("%s, which at the unchanged rate has a probability %s. It is gone, or occurs in less than %s of these runs.",
-			notSeen, chance, confidence.Percent(confidence.Unseen(c.decided())))
+		return fmt.Sprintf("%s, which at the unchanged rate has a probability %s. It is gone, or occurs in %s of these runs.",
+			notSeen, chance, c.Rate.Interval())
 	case TestedLittle:
 		if c.Failed > 0 {
 			return notSeen + ", but other runs could not be carried out, so it is unknown whether it is gone."
@@ -194,9 +214,26 @@ func (r *Report) conclusionText() string {
 			"and run this command once without changes. Then restore your changes and run it again."
 	}
 	if r.Interrupted {
-		return notSeen + ", but the rerun was interrupted."
+		return "Undecided: the rerun was interrupted. " + notSeen + ", which does not show that it is gone."
 	}
 	return fmt.Sprintf("Too few runs to tell. %s, which at the unchanged rate has a probability %s. %s", notSeen, chance, r.advice())
+}
+
+// undecidedText is the conclusion if none of the other seeds was decided.
+func (r *Report) undecidedText() string {
+	why := "no run tested the claim"
+	switch {
+	case r.Changed.Runs > 0:
+	case r.Interrupted:
+		why = "the rerun was interrupted before a run with another seed had ended"
+	case r.OutOfTime:
+		why = "the time ran out before a run with another seed had ended"
+	}
+	text := "Undecided: " + why + ", so it is unknown whether the failure is gone."
+	if r.StoredSeed == Passed {
+		text += " The stored seed alone does not tell, because any change makes it a different run."
+	}
+	return text
 }
 
 // advice suggests how to get a conclusion.

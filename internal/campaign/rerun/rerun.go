@@ -13,6 +13,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -35,7 +36,8 @@ type Config struct {
 	// Runs is the number of seeds, with and without the changes. If it and For are 0, the number
 	// depends on the world, and grows while the runs are too few for a conclusion.
 	Runs int
-	// For is the time after which no further run starts; 0 means no limit.
+	// For is the time after which the runs are stopped, also those in progress. It starts with the load
+	// of the first run. 0 means no limit.
 	For  time.Duration
 	Jobs int
 	// Out is the parent of the directory of the first failure.
@@ -68,7 +70,11 @@ type series struct {
 	changed, unchanged *experiment.Spec
 	// recurrence and other are the first changed runs with the failure and with a different one.
 	recurrence, other *finding
-	began             time.Time
+	limit             timeLimit
+
+	mu         sync.Mutex // for the runs that were stopped
+	unfinished int
+	furthest   *Position
 }
 
 // finding is a run to keep. A run in real time has its directory already.
@@ -99,15 +105,23 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	var limited context.Context
+	limited, s.limit = withTimeLimit(ctx, c.For)
+	defer s.limit.stop()
 	if !s.world.Simulated {
 		s.planRealBaseline(stored)
-	} else if err := s.runStoredSeed(ctx, exact, stored); err != nil {
+	} else if err := s.runStoredSeed(ctx, limited, exact, stored); err != nil {
 		return nil, err
 	}
-	if err := s.runStages(ctx); err != nil {
-		return nil, err
+	if limited.Err() == nil {
+		s.limit.start()
+		if err := s.runStages(limited); err != nil {
+			return nil, err
+		}
 	}
 	s.report.Interrupted = ctx.Err() != nil
+	s.report.OutOfTime = ctx.Err() == nil && limited.Err() != nil
+	s.report.Unfinished, s.report.Furthest = s.unfinished, s.furthest
 	s.report.conclude()
 	s.storeBaseline(stored)
 	return s.report, s.saveFinding(context.WithoutCancel(ctx))
@@ -139,10 +153,10 @@ func (s *series) widened(spec experiment.Spec) experiment.Spec {
 }
 
 // runStoredSeed runs the stored seed with the changes. That shows whether the source has changed, and
-// so which baseline there can be.
-func (s *series) runStoredSeed(ctx context.Context, exact experiment.Spec, stored *Count) error {
-	out, err := experiment.Execute(ctx, exact, s.Run)
-	if ctx.Err() != nil {
+// so which baseline there can be. The context limited also ends with the time limit, which is no error.
+func (s *series) runStoredSeed(ctx, limited context.Context, exact experiment.Spec, stored *Count) error {
+	out, err := s.execute(limited, exact, s.Run)
+	if limited.Err() != nil {
 		return ctx.Err()
 	}
 	o := s.observe(out, err)
@@ -150,7 +164,7 @@ func (s *series) runStoredSeed(ctx context.Context, exact experiment.Spec, store
 		return fmt.Errorf("running the stored seed with the changes: %w", err)
 	}
 	s.report.StoredSeed = o.class
-	s.report.StoredSeedOthers = o.others
+	s.report.StoredSeedOthers, s.report.StoredSeedWhy = o.others, o.reason
 	if s.planSimulatedBaseline(ctx, out, stored); len(s.report.Changes) > 0 {
 		s.note(o, finding{spec: exact})
 	}
@@ -177,7 +191,7 @@ func (s *series) runStages(ctx context.Context) error {
 		runs = cmp.Or(s.Runs, mostRuns)
 		most = runs
 	}
-	for s.began = time.Now(); ; runs *= 2 {
+	for ; ; runs *= 2 {
 		if err := s.runUpTo(ctx, runs); err != nil {
 			return err
 		}
@@ -196,7 +210,6 @@ func (s *series) runUpTo(ctx context.Context, runs int) (err error) {
 	}
 	s.pool().Run(ctx, func() campaign.Job {
 		switch {
-		case s.For > 0 && time.Since(s.began) >= s.For:
 		case unchanged < changed:
 			unchanged++
 			return s.job(*s.unchanged, unchanged, s.report.Unchanged, runs, &err)
@@ -226,7 +239,7 @@ func (s *series) job(spec experiment.Spec, n int, count *Count, planned int, fat
 				options.Replay = s.Replay(dir.Path())
 			}
 		}
-		out, err := experiment.Execute(ctx, spec, options)
+		out, err := s.execute(ctx, spec, options)
 		if ctx.Err() != nil {
 			discard(options.Dir)
 			return nil

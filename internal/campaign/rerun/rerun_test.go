@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/results/trial"
 	"github.com/assay-chaos/assay/store/sut"
 )
 
@@ -131,6 +132,28 @@ type panicking struct{ sim.Node }
 
 func (panicking) Receive(int, any) { panic("a message") }
 
+func TestTimeLimitEndsARun(t *testing.T) {
+	run, of := losesWrites(t, 0), version(t, "abd", nil)
+	// The run is far too long to end before the limit does.
+	r := rerun(t, run, of, Config{For: time.Nanosecond, Jobs: 1, Changes: Changes{Recovery: 10 * time.Minute}})
+	require.True(t, r.OutOfTime)
+	require.False(t, r.Interrupted)
+	require.Zero(t, r.Changed.Runs)
+	require.Equal(t, tally.Unknown, r.ExitStatus())
+	require.Contains(t, r.Text(1000), "Undecided: the time ran out")
+}
+
+func TestNodeThatIsNeverReadyIsNoPass(t *testing.T) {
+	s := &series{Config: Config{Stored: &results.Run{}, Failure: failure.Kind{Claim: checkers.Linearizable}}}
+	out := &trial.Outcome{Run: &harness.Result{Account: new(harness.Account)}}
+	out.Results = []checkers.Result{{Claim: checkers.Linearizable, Verdict: checkers.Held}}
+	require.Equal(t, Passed, s.observe(out, nil).class)
+	out.Run.Account.Rejoins = []harness.Rejoin{{Node: 1, To: history.Never, Error: "was not ready"}}
+	require.Equal(t, observation{class: Undecided, reason: "the restarted node 1 was not ready"}, s.observe(out, nil))
+	s.Stored.Account = out.Run.Account
+	require.Equal(t, Passed, s.observe(out, nil).class, "the stored run had the failure nevertheless")
+}
+
 func TestRecurrenceIsSavedWithItsChanges(t *testing.T) {
 	run, of := losesWrites(t, 0), version(t, "abd-nofsync", nil)
 	changes := Changes{Recovery: 2 * time.Second}
@@ -172,10 +195,13 @@ func TestConclusions(t *testing.T) {
 		{Report{Changed: *count(12, 8, 0, 0), Unchanged: often}, StillOccurs, "12 of 20 runs (95 % interval: 39–78 %)"},
 		{Report{Changed: *count(1, 19, 0, 0), Unchanged: often}, Rarer, "rarer"},
 		{Report{Changed: *count(0, 20, 0, 0), Unchanged: often, StoredSeed: Recurred}, Rarer, "still occurs"},
-		{Report{Changed: *count(0, 20, 0, 0), Unchanged: count(7, 13, 0, 0)}, Gone, "a probability of 0.42 %. It is gone, or occurs in less than 14 %"},
+		{Report{Changed: *count(0, 20, 0, 0), Unchanged: count(7, 13, 0, 0)}, Gone, "a probability of 0.42 %. It is gone, or occurs in 0–16 %"},
 		{Report{Changed: *count(0, 20, 0, 0), Unchanged: count(2, 18, 0, 0)}, TooFewRuns, "Try --runs 100."},
 		{Report{Changed: *count(0, 20, 0, 0), Unchanged: count(0, 20, 0, 0)}, TooFewRuns, "did not recur without the changes either"},
 		{Report{Changed: *count(0, 20, 0, 0), Unchanged: often, Interrupted: true}, TooFewRuns, "interrupted"},
+		{Report{Unchanged: often, Interrupted: true, StoredSeed: Passed}, TooFewRuns, "Undecided: the rerun was interrupted before"},
+		{Report{OutOfTime: true, Unfinished: 1, Furthest: &Position{At: time.Minute, Unready: []int{1}}}, TooFewRuns, "stopped at 60.0 s, waiting for n1 to be ready"},
+		{Report{Changed: *count(0, 0, 2, 0), Changes: []string{"x"}, StoredSeed: Undecided, StoredSeedWhy: "why"}, TestedLittle, "Stored seed:    undecided: why"},
 		{Report{Changed: *count(0, 14, 6, 0), Unchanged: often}, TestedLittle, "6 of 20 runs were undecided"},
 		{Report{Changed: *count(0, 19, 0, 1), Unchanged: often}, TestedLittle, "could not be carried out"},
 		{Report{Changed: *count(0, 20, 0, 0)}, NoBaseline, "go back to the code that failed"},
