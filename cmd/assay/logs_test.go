@@ -36,6 +36,13 @@ func TestLogs(t *testing.T) {
 	_, notes = logs(0, "--claim", "no-lost-write")
 	require.Contains(t, notes, "to the end, from before the write that broke no-lost-write")
 
+	_, notes = logs(0, "--from", "1000")
+	require.Contains(t, notes, "Nothing follows 1000.000 s: the run's last entry is at")
+	_, notes = logs(0, "--grep", "no such line")
+	require.Contains(t, notes, "No match for --grep in the whole run.")
+	help, _ := logs(0, "--help")
+	require.NotContains(t, help, "[])")
+
 	out, _ = logs(0, "--json", "--node", "n0", "--node", "2", "--grep", "^boot 2")
 	var nodes []int
 	for line := range strings.Lines(out) {

@@ -60,6 +60,7 @@ func (p *Program) logsCommand() *cobra.Command {
 	}
 	flags := c.Flags()
 	flags.StringSliceVar(&f.nodes, "node", nil, "only these `nodes`: numbers such as 1 or n1, or roles; may be repeated")
+	flags.Lookup("node").DefValue = "" // The help would add "(default [])".
 	flags.StringVar(&f.from, "from", "", "start at this `time`, as in 3.2 or -500ms; without --to, continue to the end")
 	flags.StringVar(&f.to, "to", "", "stop at this `time`; without --from, start at boot")
 	flags.StringVar(&f.grep, "grep", "", "only log entries that match this `regexp`; faults and steps remain")
@@ -103,6 +104,9 @@ func (f *logsFlags) print(ctx context.Context, out, notes io.Writer, dir string)
 	if err != nil {
 		return err
 	}
+	if note := afterTheEnd(t, run, filter.From); note != "" {
+		return answer(notes, note)
+	}
 	if err := introduceLogs(notes, t, filter, why); err != nil {
 		return err
 	}
@@ -110,11 +114,31 @@ func (f *logsFlags) print(ctx context.Context, out, notes io.Writer, dir string)
 	if err != nil {
 		return err
 	}
-	summary := fmt.Sprintf("%s in %s.", textfmt.Counted(logged, "log entry", "log entries"), filter.Window)
+	count := textfmt.Counted(logged, "log entry", "log entries")
+	if logged == 0 && filter.Pattern != nil {
+		count = "No match for --grep"
+	}
+	summary := fmt.Sprintf("%s in %s.", count, filter.Window)
 	if filter.Window != timeline.All {
-		summary = fmt.Sprintf("%s from %s; --all shows the whole run.", textfmt.Counted(logged, "log entry", "log entries"), filter.Window)
+		summary = fmt.Sprintf("%s from %s; --all shows the whole run.", count, filter.Window)
 	}
 	return answer(notes, strings.Join(append([]string{summary}, onCalls...), " "))
+}
+
+// afterTheEnd returns a note on when the run ended if no entry follows a time, and otherwise "".
+func afterTheEnd(t *timeline.Timeline, run *results.Run, from int64) string {
+	if _, found := t.First(from); found {
+		return ""
+	}
+	last, found := t.Last()
+	if !found || last >= from {
+		return ""
+	}
+	note := fmt.Sprintf("Nothing follows %s s: the run's last entry is at %s s", timeline.Seconds(from), t.Time(last))
+	if h := run.History; h != nil {
+		note += fmt.Sprintf(", and its load ended at %s s", t.Time(h.End()))
+	}
+	return note + "."
 }
 
 // filter parses the flags that do not depend on the run.
@@ -182,7 +206,7 @@ func brokenResult(run *results.Run, name string) (*checkers.Result, error) {
 		names = append(names, string(r.Claim))
 	}
 	if names == nil {
-		return nil, fmt.Errorf("this run broke neither %q nor any other claim: omit the flag", name)
+		return nil, errors.New("no claim is broken in this run: omit the flag")
 	}
 	return nil, fmt.Errorf("this run did not break %q: it broke %s", name, textfmt.List(names))
 }

@@ -99,8 +99,8 @@ func (c *Calls) trim() {
 // It must not be called while the timeline is read.
 func (t *Timeline) AddCalls(c *Calls) (notes []string) {
 	c.trim()
-	t.events = append(t.events, c.entries...)
-	slices.SortStableFunc(t.events, byTime)
+	t.calls = append(t.calls, c.entries...)
+	slices.SortStableFunc(t.calls, byTime)
 
 	note := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	note("%s shown, of %s in the whole run.", textfmt.Plural(len(c.entries), "call"), textfmt.Count(c.all))

@@ -31,3 +31,11 @@ func TestCallsKeepTheEarliest(t *testing.T) {
 	require.Contains(t, notes[1], "67 more are omitted")
 	require.Contains(t, notes[2], "6 calls could not be recorded")
 }
+
+func TestCallFollowsTheLogLineOfItsTime(t *testing.T) {
+	tl := open(t, runWith(t, t.TempDir(), stamped(sec, "before")+stamped(sec+1, "after")))
+	calls := NewCalls(Filter{Window: All}, 1)
+	calls.Add(0, sec, CallSite{Function: "main.f", File: "b.go", Line: 7}, strings.Clone)
+	tl.AddCalls(calls)
+	require.Regexp(t, `before\n.*main.f.*\n.*after`, printed(t, tl, Filter{Window: All}))
+}

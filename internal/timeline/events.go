@@ -55,7 +55,7 @@ func faultEvents(f *history.Fault) []Entry {
 		if !f.Effect.OK {
 			result = " was not verified to take effect: "
 		}
-		all = append(all, Entry{At: max(f.Start, f.Effect.At), Kind: Fault, Node: -1, Nodes: nodes, Text: name + result + textfmt.Clip(f.Effect.Evidence, maxEvidence)})
+		all = append(all, Entry{At: max(f.Start, f.Effect.At), Kind: Fault, Node: -1, Nodes: nodes, Confirms: f.Effect.OK, Text: name + result + textfmt.Clip(f.Effect.Evidence, maxEvidence)})
 	}
 	end := " is healed"
 	if !f.Recovery.OK {

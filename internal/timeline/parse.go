@@ -72,11 +72,18 @@ func unknownNode(name string, all []int, roles []harness.Role) error {
 	for _, n := range all {
 		known = append(known, "n"+strconv.Itoa(n))
 	}
-	for _, r := range roles {
-		known = append(known, r.Name)
-	}
 	if known == nil {
-		return fmt.Errorf("the run has no node %q, nor any other", name)
+		return fmt.Errorf("the run has no nodes, so it has no node %q", name)
 	}
-	return fmt.Errorf("the run has no node or role %q: it has %s", name, textfmt.List(known))
+	has := textfmt.List(known)
+	var names []string
+	for _, r := range roles {
+		names = append(names, strconv.Quote(r.Name))
+	}
+	if len(names) == 1 {
+		has += ", and the role " + names[0]
+	} else if names != nil {
+		has += ", and the roles " + textfmt.List(names)
+	}
+	return fmt.Errorf("the run has no node or role %q: it has %s", name, has)
 }

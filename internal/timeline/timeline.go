@@ -57,6 +57,8 @@ type Entry struct {
 	// Claim and Step identify a step of a counterexample. Steps count from 1.
 	Claim checkers.Claim
 	Step  int
+	// Confirms reports that an entry only gives the evidence that a fault took effect.
+	Confirms bool
 	// Call is set if Kind is Call.
 	Call *CallSite
 	// Text has no final newline. It is foreign text: see [Display].
@@ -112,6 +114,7 @@ type Timeline struct {
 	run        *rundir.Run
 	violations []Violation
 	events     []Entry // by time
+	calls      []Entry // by time
 	logs       []*logFile
 }
 
@@ -193,17 +196,44 @@ func (t *Timeline) LogBytes() (n int64) {
 }
 
 // Entries returns the entries that pass a filter, in order of time. At equal times, events precede
-// logs, and logs are in order of node. An error ends the sequence.
+// logs, logs are in order of node, and calls come last: a call has the time of the node's previous
+// host call, which may have written a log line. An error ends the sequence.
 func (t *Timeline) Entries(f Filter) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
-		sources := []source{listOf(slices.DeleteFunc(slices.Clone(t.events), func(e Entry) bool { return !f.hasEvent(&e) }))}
+		passing := func(all []Entry) source {
+			return listOf(slices.DeleteFunc(slices.Clone(all), func(e Entry) bool { return !f.hasEvent(&e) }))
+		}
+		sources := []source{passing(t.events)}
 		for _, l := range t.logs {
 			if f.hasNode(l.node) {
 				sources = append(sources, l.window(f.Window, f.Pattern))
 			}
 		}
-		merge(sources, yield)
+		merge(append(sources, passing(t.calls)), yield)
 	}
+}
+
+// First returns the time of the first entry at or after from, and false if there is none. It ignores
+// errors, which reading the entries reports.
+func (t *Timeline) First(from int64) (at int64, ok bool) {
+	for e, err := range t.Entries(Filter{Window: Window{from, End}}) {
+		return e.At, err == nil
+	}
+	return 0, false
+}
+
+// Last is like [Timeline.First], for the last entry that has a time. It reads the logs after the last event.
+func (t *Timeline) Last() (at int64, ok bool) {
+	tail := All
+	if len(t.events) > 0 {
+		tail.From = t.events[len(t.events)-1].At
+	}
+	for e, err := range t.Entries(Filter{Window: tail}) {
+		if err == nil && e.At != Untimed {
+			at, ok = e.At, true
+		}
+	}
+	return at, ok
 }
 
 // A source returns the next entry in order of time, and false at its end.

@@ -164,7 +164,7 @@ func TestFocus(t *testing.T) {
 		{checkers.Result{Claim: checkers.Converges}, nil, Window{3 * sec, End}},
 		{checkers.Result{Claim: checkers.NoCrash}, nil, Window{6002 * ms, 9502 * ms}},
 		{checkers.Result{Claim: checkers.Recovers}, v.Steps[1:], Window{1 * sec, 17 * sec}},
-		{checkers.Result{Claim: checkers.NoForbiddenLog, Detail: "x"}, nil, Window{-4 * sec, -500 * ms}},
+		{checkers.Result{Claim: checkers.NoForbiddenLog, Detail: "x"}, nil, Window{-boot, -500 * ms}},
 		{checkers.Result{Claim: checkers.Invariants, Detail: "same"}, nil, Window{2 * sec, 5500 * ms}},
 		{checkers.Result{Claim: checkers.Available}, nil, Window{1 * sec, End}},
 	} {
@@ -290,7 +290,7 @@ func TestParse(t *testing.T) {
 	}
 	for _, name := range []string{"2", "-1", "", "unused"} {
 		_, err := tl.ParseNodes([]string{name})
-		require.ErrorContains(t, err, "it has n0, n1 and db")
+		require.ErrorContains(t, err, `it has n0 and n1, and the role "db"`)
 	}
 }
 

@@ -49,6 +49,9 @@ func (t *Timeline) Focus(violation int) Focus {
 	if !t.Aligned {
 		f.Window, f.Why = All, ""
 	}
+	if first, ok := t.First(Beginning); ok && f.From != Beginning && first <= f.To {
+		f.From = max(f.From, first)
+	}
 	// Whole milliseconds, so that the printed bounds select the same entries.
 	const ms = int64(time.Millisecond)
 	if f.From != Beginning {
