@@ -99,7 +99,7 @@ func (k *test) command(s *experiment.Spec) []string {
 	if k.hunts {
 		seed, runs = k.base.Seed, k.runs
 	}
-	return slices.Concat([]string{"go", "test", cmp.Or(self.Package, ".")}, self.Flags(), []string{"-run", k.pattern()}, k.flags.words(seed, runs))
+	return slices.Concat([]string{"go", "test"}, self.Chdir(), []string{cmp.Or(self.Package, ".")}, self.Flags(), []string{"-run", k.pattern()}, k.flags.words(seed, runs))
 }
 
 // pattern is what this test alone matches.

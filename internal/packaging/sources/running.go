@@ -1,7 +1,10 @@
 package sources
 
 import (
+	"os"
+	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 )
 
@@ -42,4 +45,41 @@ func (p Program) Flags() []string {
 		return nil
 	}
 	return []string{"-tags", strings.Join(p.Tags, ",")}
+}
+
+// TestModule is the path of the module that assay init go creates.
+const TestModule = "assaytest"
+
+// Chdir returns the flag -C with the directory of the program's module, if that is a separate module:
+// [TestModule], or one inside another module. The go command does not find its packages from the
+// project's root. The flag must be the command's first. The current directory must be in the module,
+// as that of a test is.
+func (p Program) Chdir() []string {
+	wd, err := os.Getwd()
+	if err != nil {
+		return nil
+	}
+	dir, module := enclosingModule(wd)
+	if module == "" || !contains(module, p.Package) {
+		return nil
+	}
+	if outer, _ := enclosingModule(filepath.Dir(dir)); module != TestModule && (outer == "" || outer == dir) {
+		return nil
+	}
+	return []string{"-C", dir}
+}
+
+// enclosingModule returns the directory and the path of the module that contains dir, or empty strings.
+func enclosingModule(dir string) (root, path string) {
+	for ; ; dir = filepath.Dir(dir) {
+		text, _ := os.ReadFile(filepath.Join(dir, "go.mod")) // most directories have none
+		for line := range strings.Lines(string(text)) {
+			if words := strings.Fields(line); slices.Index(words, "module") == 0 && len(words) > 1 {
+				return dir, strings.Trim(words[1], `"`)
+			}
+		}
+		if dir == filepath.Dir(dir) {
+			return "", ""
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"os"
 	"path/filepath"
 	"runtime/debug"
 	"testing"
@@ -52,4 +53,24 @@ func TestDownloadReportsTheCause(t *testing.T) {
 	_, err := download(t.Context(), "example.org/absent@v1.0.0")
 	require.ErrorContains(t, err, "example.org/absent@v1.0.0")
 	require.ErrorContains(t, err, "GOPROXY=off")
+}
+
+func TestChdirOnlyForASeparateModule(t *testing.T) {
+	root := t.TempDir()
+	for dir, module := range map[string]string{"kv": "example.org/kv", "kv/chaos": "example.org/chaos", "alone": TestModule} {
+		require.NoError(t, os.MkdirAll(filepath.Join(root, dir, "sub"), 0o755))
+		require.NoError(t, os.WriteFile(filepath.Join(root, dir, "go.mod"), []byte("// A module.\nmodule "+module+"\n"), 0o600))
+	}
+	for _, c := range []struct {
+		dir, pkg string
+		want     []string
+	}{
+		{"kv/sub", "example.org/kv/sub", nil},
+		{"kv/chaos/sub", "example.org/chaos/sub", []string{"-C", filepath.Join(root, "kv", "chaos")}},
+		{"kv/chaos", "example.org/kv", nil}, // the test has changed its directory
+		{"alone", TestModule, []string{"-C", filepath.Join(root, "alone")}},
+	} {
+		t.Chdir(filepath.Join(root, c.dir))
+		require.Equal(t, c.want, Program{Package: c.pkg}.Chdir(), c.dir)
+	}
 }
