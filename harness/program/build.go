@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -115,21 +116,39 @@ func programNamed(s System, name string) (Program, error) {
 
 var loading sync.Mutex
 
+// elsewhere maps a program without a directory, which did not build in the current one, to the
+// directory in which it did. Failed builds are not cached, so every run would repeat the attempt.
+var elsewhere sync.Map
+
+// buildAnywhere builds a program. If it has no directory and does not build in the current one, it is
+// built from the sources of the running program, and p.Dir is set to their directory.
+func buildAnywhere(ctx context.Context, p *Program, building func(string)) (file, hash string, err error) {
+	wd, _ := os.Getwd() // the build reports the error
+	key := fmt.Sprintf("%q %v", wd, *p)
+	if dir, ok := elsewhere.Load(key); ok {
+		p.Dir = dir.(string)
+	}
+	file, hash, err = build.Build(ctx, *p, building)
+	if err == nil || ctx.Err() != nil || p.Dir != "" || errors.Is(err, build.ErrNoGo) {
+		return file, hash, err
+	}
+	var findErr error
+	if p.Dir, findErr = sources.Find(ctx, p.Package); findErr != nil || p.Dir == "" {
+		return "", "", errors.Join(err, findErr)
+	}
+	if file, hash, err = build.Build(ctx, *p, building); err == nil {
+		elsewhere.Store(key, p.Dir)
+	}
+	return file, hash, err
+}
+
 // load builds a program and compiles it for this computer.
 func load(ctx context.Context, p Program, compile compiler, building func(string)) (x *machine.Executable, hash string, err error) {
-	file, hash, err := build.Build(ctx, p, building)
-	if err != nil && ctx.Err() == nil && p.Dir == "" && !errors.Is(err, build.ErrNoGo) {
-		var findErr error
-		if p.Dir, findErr = sources.Find(ctx, p.Package); findErr != nil {
-			err = errors.Join(err, findErr)
-		} else if p.Dir != "" {
-			file, hash, err = build.Build(ctx, p, building)
-		}
-	}
+	file, hash, err := buildAnywhere(ctx, &p, building)
 	if err != nil {
 		return nil, "", err
 	}
-	x, err = loadFile(ctx, file, p.Package, &p, compile, building)
+	x, err = loadFile(ctx, file, build.Name(p), &p, compile, building)
 	return x, hash, err
 }
 

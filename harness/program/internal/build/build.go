@@ -72,6 +72,22 @@ type Program struct {
 	Fixes []Fix
 }
 
+// Name returns what messages call a program: its package, or the name of its directory if the
+// package is "." or "..".
+func Name(p Program) string {
+	if base := filepath.Base(p.Package); base != "." && base != ".." {
+		return p.Package
+	}
+	dir, err := filepath.Abs(filepath.Join(p.Dir, p.Package))
+	if err != nil {
+		return p.Package
+	}
+	return filepath.Base(dir)
+}
+
+// announced has the names of the programs whose check was reported. A program may be tried in two directories.
+var announced sync.Map
+
 // built remembers what this process has built, as sources do not change under a
 // test. A failure is not remembered: the next caller may have more time.
 var built sync.Map // of a Program in JSON to *outcome
@@ -107,7 +123,7 @@ func Build(ctx context.Context, p Program, progress func(doing string)) (file, h
 	if o.file == "" {
 		file, hash, err := build(ctx, p, progress)
 		if err != nil {
-			return "", "", fmt.Errorf("build %s for the simulator: %w", p.Package, err)
+			return "", "", fmt.Errorf("build %s for the simulator: %w", Name(p), err)
 		}
 		o.file, o.hash = file, hash
 	}
@@ -160,7 +176,9 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 	if file, hash, ok := latest.unchanged(); ok {
 		return file, hash, nil
 	}
-	progress("checking what needs to be built: " + p.Package)
+	if _, again := announced.LoadOrStore(Name(p), true); !again {
+		progress("checking what needs to be built: " + Name(p))
+	}
 	over := newOverlay(work)
 	if err := over.standardLibrary(env); err != nil {
 		return "", "", err
@@ -187,7 +205,7 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 	args = append(args, p.Flags...)
 	building := paced(progress, time.Now)
 	output, err := env.run(ctx, func(packages int) {
-		building(fmt.Sprintf("building for the simulator, %s so far: %s", textfmt.Plural(packages, "package"), p.Package))
+		building(fmt.Sprintf("building for the simulator, %s so far: %s", textfmt.Plural(packages, "package"), Name(p)))
 	}, append(args, p.Package)...)
 	if err != nil {
 		if ctx.Err() != nil {

@@ -101,7 +101,7 @@ func TestInterruptedBuildLeavesNothing(t *testing.T) {
 		}
 	})
 	require.ErrorIs(t, err, context.Canceled)
-	require.Equal(t, "building for the simulator, 1 package so far: .", told)
+	require.Equal(t, "building for the simulator, 1 package so far: "+filepath.Base(dir), told)
 	left, err := os.ReadDir(tmp)
 	require.NoError(t, err)
 	require.Empty(t, left)
