@@ -60,7 +60,7 @@ type Dir struct {
 // name-3, …: no run ever writes over another.
 func Create(root, name string) (*Dir, error) {
 	if name == "" || name == "." || !filepath.IsLocal(name) || strings.ContainsAny(name, `/\`) {
-		return nil, fmt.Errorf("results: %q cannot name a run directory: it must be one plain file name", name)
+		return nil, fmt.Errorf("%q cannot name a run directory: it must be one plain file name", name)
 	}
 	if err := os.MkdirAll(root, 0o755); err != nil {
 		return nil, explain("making the directory for runs", err)
@@ -84,8 +84,8 @@ func Create(root, name string) (*Dir, error) {
 // Open takes an existing run directory. The error says so if path is none.
 func Open(path string) (*Dir, error) {
 	if _, err := os.Stat(filepath.Join(path, TestFile)); err != nil {
-		if errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("results: %s is not a run directory: it holds no %s", path, TestFile)
+		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
+			return nil, notARun(path)
 		}
 		return nil, unread("opening the run directory", err)
 	}
@@ -246,7 +246,7 @@ func (d *Dir) readJSON(name string, format formats.Format, v any) (bool, error) 
 		return false, unread("reading "+name, err)
 	}
 	if err := format.DecodeJSON(filepath.Join(d.path, name), p, v); err != nil {
-		return false, fmt.Errorf("results: %w", err)
+		return false, err
 	}
 	return true, nil
 }
@@ -296,7 +296,7 @@ func (d *Dir) numbered(sub, prefix, suffix string) ([]NumberedFile, error) {
 }
 
 // unread is an error of reading, where another place with --out would not help.
-func unread(doing string, err error) error { return fmt.Errorf("results: %s: %w", doing, err) }
+func unread(doing string, err error) error { return fmt.Errorf("%s: %w", doing, err) }
 
 // explain adds what a user can do about an error of the file system.
 func explain(doing string, err error) error {
@@ -304,9 +304,9 @@ func explain(doing string, err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return fmt.Errorf("results: %s: %w: free some space there, or choose another place with --out", doing, err)
+		return fmt.Errorf("%s: %w: free some space there, or choose another place with --out", doing, err)
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS), errors.Is(err, syscall.ENOTDIR):
-		return fmt.Errorf("results: %s: %w: choose a writable directory with --out", doing, err)
+		return fmt.Errorf("%s: %w: choose a writable directory with --out", doing, err)
 	}
-	return fmt.Errorf("results: %s: %w", doing, err)
+	return fmt.Errorf("%s: %w", doing, err)
 }

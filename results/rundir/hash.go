@@ -2,7 +2,6 @@ package rundir
 
 import (
 	"encoding/hex"
-	"fmt"
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/domain/formats"
@@ -26,7 +25,7 @@ func (v hashVersion) check(path string) error {
 		return nil
 	}
 	if err := formats.HistoryHash.Check(path, v.HashVersion); err != nil {
-		return fmt.Errorf("results: %w", err)
+		return err
 	}
 	return nil
 }

@@ -490,7 +490,7 @@ func ReadTest(path string) (t Test, err error) {
 	if there, err := d.readJSON(filepath.Base(path), formats.Case, &t); err != nil || there {
 		return t, err
 	}
-	return t, fmt.Errorf("results: there is no file %s", path)
+	return t, fmt.Errorf("there is no file %s", path)
 }
 
 func (d *Dir) peek() (run *Run, err error) {
@@ -516,7 +516,7 @@ func (d *Dir) readHistory() (*history.History, error) {
 	}
 	h, err := history.ReadFile(d.HistoryPath())
 	if err != nil {
-		return nil, fmt.Errorf("results: reading the history: %w", err)
+		return nil, fmt.Errorf("reading the history: %w", err)
 	}
 	return h, nil
 }

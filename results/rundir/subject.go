@@ -18,7 +18,7 @@ const ComposedFile = "compose-roles.yaml"
 func (d *Dir) WriteSubject(files map[string][]byte) error {
 	for name, content := range files {
 		if !filepath.IsLocal(name) {
-			return fmt.Errorf("results: the subject's file %q is outside its directory", name)
+			return fmt.Errorf("the subject's file %q is outside its directory", name)
 		}
 		path := d.SubjectPath(name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
