@@ -22,8 +22,8 @@ var knownResults = []struct {
 	shows       []string // regular expressions that the report must match
 }{
 	{"redis/assay.yaml", "--nemesis partition:leader --recover-within 30s", results.ExitBroken, []string{`no-lost-write +broken`, `recovers +held`}},
-	{"redis/assay.yaml", "--nemesis action:failover --recover-within 30s", results.ExitBroken, []string{`no-lost-write +broken`, `action; all took effect`}},
-	{"redis/assay.yaml", "--nemesis kill:n0 --claims recovers --recover-within 30s", results.ExitHeld, []string{`kill; all took effect`}},
+	{"redis/assay.yaml", "--nemesis action:failover --recover-within 30s", results.ExitBroken, []string{`no-lost-write +broken`, `action; (all|it) took effect`}},
+	{"redis/assay.yaml", "--nemesis kill:n0 --claims recovers --recover-within 30s", results.ExitHeld, []string{`kill; (all|it) took effect`}},
 	{"redis/assay.yaml", "--nemesis kill:sentinel", results.ExitHeld, []string{`no-lost-write +held`, `converges +held`}},
 	{"redis/assay.yaml", "--nemesis pause:follower", results.ExitHeld, []string{`no-lost-write +held`, `converges +held`}},
 	{"redis/standalone.yaml", "--setting always --nemesis power", results.ExitHeld, []string{`linearizable +held`, `no-lost-write +held`}},
@@ -39,7 +39,7 @@ var knownResults = []struct {
 	{"postgres/assay.yaml", "--setting repeatable-read --claims snapshot-isolation,serializable --duration 10s", results.ExitBroken, []string{`snapshot-isolation +held`, `serializable +broken +Write skew`}},
 	{"postgres/assay.yaml", "--setting async-commit --nemesis power --claims no-lost-write --duration 20s", results.ExitBroken, []string{`no-lost-write +broken`}},
 	{"postgres/replicas.yaml", "--setting replica-reads --claims parallel-snapshot-isolation,strict-snapshot-isolation --duration 10s", results.ExitBroken, []string{`parallel-snapshot-isolation +held`, `strict-snapshot-isolation +broken`}},
-	{"postgres/replicas.yaml", "--nemesis action:promote --duration 15s", results.ExitHeld, []string{`action; all took effect`, `converges +held`}},
+	{"postgres/replicas.yaml", "--nemesis action:promote --duration 15s", results.ExitHeld, []string{`action; (all|it) took effect`, `converges +held`}},
 	{"mysql/assay.yaml", "--nemesis partition,power --duration 15s", results.ExitHeld, []string{`strict-serializable +held`}},
 	{"mysql/assay.yaml", "--setting repeatable-read --claims read-committed,snapshot-isolation --duration 10s", results.ExitBroken, []string{`read-committed +held`, `snapshot-isolation +broken +Lost update`}},
 	{"mysql/assay.yaml", "--setting lazy-flush --nemesis power --claims no-lost-write --duration 15s", results.ExitBroken, []string{`no-lost-write +broken`}},

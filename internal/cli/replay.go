@@ -114,14 +114,14 @@ func sameAgain(run *results.Run, err error) error {
 	if !errors.Is(err, experiment.ErrPrograms) {
 		return err
 	}
-	anew := "run the test again with: " + run.Test.ReplayCommand()
+	anew := "Or run the test again:\n  " + run.Test.ReplayCommand()
 	if slices.Contains(run.Test.Replay, "replay") { // which would be refused too
-		anew = "run the original test again"
+		anew = "Or run the original test again."
 	}
 	if results.Broken(run) != nil {
-		anew = "measure whether the failure recurs with: " + rerunHint(run.Path).text
+		anew = "Or measure whether the failure recurs:\n  " + rerunHint(run.Path).text
 	}
-	return fmt.Errorf("%s: %w: check out what they were built from (it was recorded by %s), or %s", run.Path, err, run.Test.Assay, anew)
+	return fmt.Errorf("%w.\nTo repeat %s, restore the sources that it was built from.\n%s", err, run.Path, anew)
 }
 
 // unchanged says whether the stored history is the one that was judged.

@@ -94,7 +94,7 @@ func TestShrinkChoosesTheCause(t *testing.T) {
 // Who is refused a replay is not told to replay.
 func TestAdviceOnOtherPrograms(t *testing.T) {
 	for command, want := range map[string]string{
-		"kv run --seed 1": "again with: kv run --seed 1",
+		"kv run --seed 1": "again:\n  kv run --seed 1",
 		"kv replay small": "run the original test again",
 	} {
 		run := &results.Run{Test: results.Test{Replay: strings.Fields(command)}}

@@ -60,7 +60,7 @@ func (x *explainer) addTimeline(w *rundir.Rise) error {
 		switch {
 		case e.Kind == timeline.Log && t.Aligned:
 			logs.add(o, fmt.Sprint(o.Node, withoutNumbers(o.Text)))
-		case e.Kind != timeline.Log && len(w.Events) < maxOccurrences:
+		case e.Kind != timeline.Log && !e.Confirms && len(w.Events) < maxOccurrences:
 			w.Events = append(w.Events, o)
 		}
 	}

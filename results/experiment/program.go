@@ -14,6 +14,15 @@ import (
 // ErrPrograms means that the programs have changed since a run was stored.
 var ErrPrograms = errors.New("the programs have changed since the run, so it cannot be repeated")
 
+// changedProgram is [ErrPrograms] for one program, with its hashes.
+type changedProgram struct{ whose, was, is string }
+
+func (c changedProgram) Error() string {
+	return fmt.Sprintf("the %s program has changed since the run (hash %.12s, was %.12s)", c.whose, c.is, c.was)
+}
+
+func (changedProgram) Unwrap() error { return ErrPrograms }
+
 // build builds the system's programs. It returns ErrPrograms if the spec requires other ones.
 func (r *Run) build(ctx context.Context, o *Options) (results.Programs, error) {
 	p, err := program.BuildFor(ctx, program.Config{System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(),
@@ -22,11 +31,11 @@ func (r *Run) build(ctx context.Context, o *Options) (results.Programs, error) {
 		return results.Programs{}, err
 	}
 	built := results.Programs{Nodes: p.Nodes, Clients: p.Clients}
-	for _, x := range []struct{ whose, was, is string }{
-		{"nodes", r.spec.Programs.Nodes, built.Nodes}, {"clients", r.spec.Programs.Clients, built.Clients},
+	for _, x := range []changedProgram{
+		{"server's", r.spec.Programs.Nodes, built.Nodes}, {"clients'", r.spec.Programs.Clients, built.Clients},
 	} {
 		if x.was != "" && x.was != x.is {
-			return built, fmt.Errorf("%w: the hash of the %s was %.12s and is now %.12s", ErrPrograms, x.whose, x.was, x.is)
+			return built, x
 		}
 	}
 	return built, nil

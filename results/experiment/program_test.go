@@ -67,14 +67,14 @@ func TestProgramsAreRecorded(t *testing.T) {
 	require.NoError(t, err)
 	_, err = experiment.Execute(t.Context(), again, experiment.Options{})
 	require.ErrorIs(t, err, experiment.ErrPrograms)
-	require.ErrorContains(t, err, "the hash of the nodes was 0123456789ab and is now "+out.Record().Programs.Nodes[:12])
+	require.ErrorContains(t, err, "the server's program has changed since the run (hash "+out.Record().Programs.Nodes[:12]+", was 0123456789ab)")
 }
 
 func TestOtherClientsAreRefused(t *testing.T) {
 	s := programSpec(kv{})
 	s.Programs.Clients = "0123456789abcdef"
 	_, err := experiment.Execute(t.Context(), s, experiment.Options{})
-	require.ErrorContains(t, err, "the hash of the clients was 0123456789ab")
+	require.ErrorContains(t, err, "the clients' program has changed")
 }
 
 // fickle is a store whose nodes never get the same environment again.

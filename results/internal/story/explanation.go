@@ -65,7 +65,7 @@ func Explain(e *rundir.Explanation, occurrences, suspects int) Explained {
 	}
 	if w != nil {
 		x.Active, x.Notes = w.Active, slices.Clone(w.Notes)
-		x.addList("Events in the window", w.Events, occurrences)
+		x.addList("Events in the window", faultsFirst(w.Events, occurrences), occurrences)
 		x.addList("Log lines in the window", w.Logs, occurrences)
 		x.addList("Messages in the window, the most unusual first", w.Messages, occurrences)
 	}
@@ -103,12 +103,30 @@ func finding(e *rundir.Explanation) string {
 func method(e *rundir.Explanation) string {
 	text := "A continuation repeats the run up to a fork, and goes on with another seed. Active faults end as planned, and no new fault begins."
 	if e.Horizon > 0 {
-		text += fmt.Sprintf(" The load ends at %s.", instant(e.Horizon))
+		text += fmt.Sprintf(" The load of each continuation ends at %s.", instant(e.Horizon))
 	}
 	if e.Interrupted {
 		text += " The search was interrupted."
 	}
 	return text
+}
+
+// faultsFirst reorders events so that the first n are those to show, in order of time. Faults, heals,
+// restarts and crashes are preferred to phases and to the steps of the counterexample.
+func faultsFirst(events []rundir.Occurrence, n int) []rundir.Occurrence {
+	minor := func(o rundir.Occurrence) bool { return o.Kind == "phase" || o.Kind == "step" }
+	room := n - len(slices.DeleteFunc(slices.Clone(events), minor)) // for minor events
+	var shown, rest []rundir.Occurrence
+	for _, o := range events {
+		if minor(o) {
+			if room--; room < 0 {
+				rest = append(rest, o)
+				continue
+			}
+		}
+		shown = append(shown, o)
+	}
+	return append(shown, rest...)
 }
 
 func (x *Explained) addList(title string, all []rundir.Occurrence, most int) {

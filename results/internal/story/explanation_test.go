@@ -49,3 +49,17 @@ func TestWithoutPath(t *testing.T) {
 		require.Equal(t, want, withoutPath(function))
 	}
 }
+
+func TestFaultsArePreferredToSteps(t *testing.T) {
+	w := new(rundir.Rise)
+	for _, kind := range []string{"phase", "fault", "step", "step", "heal", "restart"} {
+		w.Events = append(w.Events, rundir.Occurrence{Kind: kind, Text: kind})
+	}
+	list := Explain(&rundir.Explanation{Window: w}, 4, 0).Lists[0]
+	var shown []string
+	for _, row := range list.Rows {
+		shown = append(shown, row.Text)
+	}
+	require.Equal(t, []string{"phase", "fault", "heal", "restart"}, shown)
+	require.Equal(t, 2, list.More)
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/domain/stacks"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -105,9 +106,14 @@ func storyInspection(b *text, run *rundir.Run) {
 	if run.Stacks != nil {
 		fmt.Fprintf(b, "All stacks:     %s\n", textfmt.Printable(filepath.Join(run.Path, rundir.StacksTextFile)))
 	}
-	if command := GoTestInspection(run); command != nil && BrokenResults(run) != nil {
-		fmt.Fprintf(b, "Inspect it:     %s\n", textfmt.Printable(textfmt.Command(command)))
+	if run.Test.Programs.Nodes == "" || BrokenResults(run) == nil {
+		return
 	}
+	words := GoTestInspection(run)
+	if words == nil {
+		words = command.With("inspect", run.Path)
+	}
+	fmt.Fprintf(b, "Inspect it:     %s\n", textfmt.Printable(textfmt.Command(words)))
 }
 
 // GoTestInspection returns the go test command that inspects a saved run of programs. It returns nil

@@ -273,12 +273,15 @@ func (t *tally) faults(all int, cut bool) string {
 	for _, k := range t.byKind {
 		kinds = append(kinds, textfmt.Count(k.n)+" "+textfmt.Printable(k.kind))
 	}
-	s := textfmt.Plural(all, "fault") + ": " + textfmt.List(kinds)
+	s, verified := textfmt.Plural(all, "fault")+": "+textfmt.List(kinds), "; all took effect and were healed."
+	if all == 1 {
+		s, verified = "1 fault: "+textfmt.Printable(t.byKind[0].kind), "; it took effect and was healed."
+	}
 	if cut {
 		return s + "."
 	}
 	if len(t.noEffect)+len(t.notLasting)+len(t.notHealed) == 0 {
-		return s + "; all took effect and were healed."
+		return s + verified
 	}
 	for _, lack := range []struct {
 		of    string
@@ -365,25 +368,33 @@ func storyClaims(b *text, run *rundir.Run) {
 	if len(silent) > 0 {
 		b.wrap("  ", "  ", "This run is too small to decide "+checkers.ListClaims(silent)+".")
 	}
-	all := test.Theory
+	all, claims := test.Theory, promised(test, results, silent)
 	switch {
-	case len(all) == 0 || slices.ContainsFunc(all, func(t rundir.Theory) bool { return !t.Promised }):
+	case len(all) == 0 || claims == "" || slices.ContainsFunc(all, func(t rundir.Theory) bool { return !t.Promised }):
 	case all[0].By == rundir.ByDefault:
-		b.wrap("", "  ", "The setting lists no promises, so by default it promises "+promised(test, results)+".")
+		b.wrap("", "  ", "The setting lists no promises, so by default it promises "+claims+".")
 	default:
-		b.wrap("", "  ", textfmt.Printable(cmp.Or(all[0].By, "Theory"))+" promises "+promised(test, results)+" for this setting, under these faults.")
+		b.wrap("", "  ", textfmt.Printable(cmp.Or(all[0].By, "Theory"))+" promises "+claims+" for this setting, under these faults.")
 	}
 }
 
-// promised names the claims that theory speaks of, where others were judged beside them.
-func promised(test *rundir.Test, results []checkers.Result) string {
-	unsaid := func(r checkers.Result) bool { return r.Claim != checkers.Tested && test.TheoryOf(r.Claim) == nil }
-	if !slices.ContainsFunc(results, unsaid) {
+// promised names the claims that the setting promises, or returns "" if none is left. It omits the
+// silent ones, which have no line, and forbidden log patterns, which may come from a flag.
+func promised(test *rundir.Test, results []checkers.Result, silent []checkers.Claim) string {
+	omitted := func(c checkers.Claim) bool {
+		return c == checkers.NoForbiddenLog || slices.Contains(silent, c) || test.TheoryOf(c) == nil
+	}
+	if !slices.ContainsFunc(results, func(r checkers.Result) bool { return r.Claim != checkers.Tested && omitted(r.Claim) }) {
 		return "each of these claims"
 	}
 	var names []string
 	for _, t := range test.Theory {
-		names = append(names, ClaimText(t.Claim))
+		if !omitted(t.Claim) {
+			names = append(names, ClaimText(t.Claim))
+		}
+	}
+	if names == nil {
+		return ""
 	}
 	return textfmt.List(names)
 }

@@ -34,6 +34,10 @@ func TestHeldButNotPromised(t *testing.T) {
 	require.Contains(t, Story(run), "Theory promises each")
 	run.Test.Theory[0].By = "etcd"
 	require.Contains(t, Story(run), "\netcd promises each")
+
+	run.Test.Theory = append(run.Test.Theory, rundir.Theory{Claim: checkers.NoForbiddenLog, Promised: true})
+	run.Verdicts.Results = append(run.Verdicts.Results, checkers.Result{Claim: checkers.NoForbiddenLog, Verdict: checkers.Held})
+	require.Contains(t, Story(run), "\netcd promises recovers for", "the pattern may be the user's")
 }
 
 // A node that died explains why it does not serve, and its last words say why.
