@@ -55,6 +55,7 @@ func TestChangesAreSeen(t *testing.T) {
 	files := map[string]string{}
 	hash := func() string {
 		built.Clear()
+		announced.Clear()
 		told = nil
 		file, hash, err := Build(t.Context(), Program{Package: ".", Dir: dir}, func(doing string) { told = append(told, doing) })
 		require.NoError(t, err)
@@ -147,7 +148,7 @@ func TestWhatCannotBeBuiltIsExplained(t *testing.T) {
 	} {
 		_, _, err := Build(t.Context(), Program{Package: pkg}, nil)
 		require.Error(t, err, pkg)
-		for _, part := range append(want, "build "+pkg+" for the simulator") {
+		for _, part := range append(want, "build "+Name(Program{Package: pkg})+" for the simulator") {
 			require.ErrorContains(t, err, part)
 		}
 	}
@@ -270,4 +271,15 @@ func TestOldFilesAreRemoved(t *testing.T) {
 	require.Equal(t, []string{"new", "old", "young"}, left())
 	require.NoError(t, c.prune(3, 100, now.Add(-90*time.Minute)))
 	require.Equal(t, []string{"new", "young"}, left(), "young was used lately")
+}
+
+// A program that does not build in one directory may be tried in another.
+func TestCheckIsReportedOnce(t *testing.T) {
+	announced.Clear()
+	var told []string
+	for range 2 {
+		_, _, err := Build(t.Context(), Program{Package: "example.org/absent"}, func(doing string) { told = append(told, doing) })
+		require.Error(t, err)
+	}
+	require.Equal(t, []string{"checking what needs to be built: example.org/absent"}, told)
 }
