@@ -21,6 +21,7 @@ func TestEveryFlagCounts(t *testing.T) {
 		"reads": "0.8", "write-once": "0", "deletes": "0.01", "skew": "0.5", "move-every": "2", "with": "request-quorums", "freeze": "true",
 		"stop-on-violation": "true", "claims": "converges", "tail-delay": "50ms", "backlog": "16",
 		"faster": "5", "reread": "1@100ms-1s", "speculate": "true", "recover-within": "1ms", "start-timeout": "7m0s",
+		"log-never": "panic", "log-expect": "elected",
 	}
 	usual := func() experiment.Spec {
 		s := spec("majority-lww", "clock", 3)
@@ -64,7 +65,8 @@ func TestEveryFlagCounts(t *testing.T) {
 		}
 		require.NoError(t, flagsOf(&s).Set(f.Name, values[f.Name]))
 		other, record := run(s)
-		if f.Name != "start-timeout" { // this store starts at once: see TestNodeThatNeverBecomesReady
+		// This store starts at once (see TestNodeThatNeverBecomesReady), and an expected pattern changes no result.
+		if f.Name != "start-timeout" && f.Name != "log-expect" {
 			require.NotEqual(t, before, other, "--%s %s does nothing", f.Name, values[f.Name])
 		}
 

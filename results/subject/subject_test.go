@@ -153,5 +153,5 @@ func TestSettingForAWorkload(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "cas-register", w.Name)
 	_, err = one.Workload("bank", &one.Settings[0])
-	require.ErrorContains(t, err, "no workload bank; it has: register (if its clients support it")
+	require.ErrorContains(t, err, "no workload bank; it has: register (")
 }

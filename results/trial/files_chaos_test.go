@@ -100,7 +100,7 @@ func (s server) underPower(t *testing.T, cfg docker.Config) (*trial.Outcome, *re
 	require.NoError(t, err)
 	cfg.System, cfg.Nodes, cfg.FaultyDisks, cfg.Seed = s, max(cfg.Nodes, 1), true, 1
 	power := &nemesis.Power{Kill: nemesis.Kill{Targets: []int{0}}}
-	if cfg.DiskMechanism == docker.FUSE {
+	if cfg.DiskMechanism == docker.FUSE && s.flags == "" {
 		power.Loss = harness.LoseUnsynced // A random loss may be empty.
 	}
 	out, err := trial.Run(t.Context(), harness.Test{

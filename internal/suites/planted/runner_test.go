@@ -23,7 +23,7 @@ var inRunner = []bug{
 	{"a fault's proof that says nothing counts", guard{pkg: "harness", test: "TestFaultThatDidNotBite"}.at("nothing said"),
 		in("harness/faults.go", `if err == nil && evidence == "" {`, "if false {")},
 	{"replicas that agree are not given the time to get a hint", guard{pkg: "harness", test: "TestSettle", says: "the write was not waited for"},
-		in("harness/settle.go", "case !outdated(r.rec.History(), replicas):", "case true:")},
+		in("harness/settle.go", "firstOutdated(r.rec.History(), replicas); unsettled < 0", "-1; unsettled < 0")},
 }
 
 var inHistory = []bug{
