@@ -28,9 +28,10 @@ continuations that break the same claim with the same code rises with the time
 of the fork. The command searches for the window of that rise, and lists the
 faults, log lines and messages in it.
 
-In the program world it also ranks the server's functions by how much more
-failing continuations ran them than passing ones. That is a correlation: code
-that reacts to a fault can rank as high as the bug.
+In the program world it also ranks the server's functions. Those that served
+the counterexample, or made an unsynced write for it, come first. Each has a
+score for how much more failing continuations ran it than passing ones. The
+ranking is a hint: code near the bug can rank higher than the bug.
 
 The result is saved as explanation.json and added to the run's page. The search
 ends early when more continuations would add little; Ctrl-C prints the result

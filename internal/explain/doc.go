@@ -13,7 +13,8 @@
 //  1. A replay checks that the failure still occurs, and whether the load can end soon after it.
 //  2. A search chooses the time of each fork from a monotone model of the curve; see [curve].
 //  3. In the program world, further continuations from the window count the blocks of code that
-//     they execute; see [contrast] and [rank].
+//     they execute; see [contrast]. Replays show the code that served the counterexample; see [witness].
+//     Both order the functions; see [rank].
 //
 // # Limits
 //
@@ -21,6 +22,7 @@
 // in its report. If a failure needs several events, the window has the last of them. The search
 // chooses its forks from earlier results, so the intervals are approximate.
 //
-// The ranking shows correlation. Code that reacts to the failure or to its fault scores as high as
-// code that causes it, and a missing statement has no block that could be counted.
+// The score shows correlation. Code that reacts to the failure or to its fault scores as high as
+// code that causes it, and a missing statement has no block that could be counted. The witness makes up
+// for that, but a bug that acts between operations, as in an election, ranks below all code that serves them.
 package explain

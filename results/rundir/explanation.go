@@ -94,11 +94,36 @@ type Ranking struct {
 	Failing int      `json:"failing"`
 	Passing int      `json:"passing"`
 	Sources []Source `json:"sources"`
-	// Executed is the number of functions that any of them executed.
+	// Executed is the number of functions that any of them executed. It is 0 if they are too few to
+	// compare, and every score is then 0 with the interval from -1 to 1.
 	Executed int `json:"executed"`
-	// Functions are those that failing continuations executed more, the most suspicious first.
+	// Served are the operations of the counterexample whose code was recorded in the original run.
+	Served []Served `json:"served,omitempty"`
+	// Functions are those that have [Evidence] or that failing continuations executed more, the most
+	// suspicious first.
 	Functions []Suspect `json:"functions"`
 }
+
+// Served says when and where the original run served an operation.
+type Served struct {
+	Op int `json:"op"` // index in History.Ops
+	// Since is when its request arrived, and Until when the reply was sent.
+	Since time.Duration `json:"since_ns"`
+	Until time.Duration `json:"until_ns"`
+	// Nodes received its request, or a message that it caused.
+	Nodes []int `json:"nodes"`
+	// Unsynced reports that a write for it was not synced before the reply, on a node that later lost power.
+	Unsynced bool `json:"unsynced,omitempty"`
+}
+
+// Evidence says what the original run shows about a function. It is empty if the run shows nothing.
+type Evidence string
+
+// The kinds of evidence.
+const (
+	WroteUnsynced Evidence = "wrote"  // it was on the stack of an unsynced write; see [Served]
+	RanServing    Evidence = "served" // the block ran while, and where, an operation was served
+)
 
 // MaxSuspects is the most functions that a [Ranking] lists.
 const MaxSuspects = 1000
@@ -122,16 +147,18 @@ const (
 )
 
 // Suspect is a function with the block of its code that best separates failing from passing
-// continuations.
+// continuations, among the blocks with its Evidence.
 type Suspect struct {
-	// Rank counts from 1. Functions with equal scores share it.
+	// Rank counts from 1. Functions that the ranking cannot separate share it.
 	Rank     int    `json:"rank"`
 	Function string `json:"function"`
 	File     string `json:"file"`
 	Line     int    `json:"line"`
+	// Evidence comes from the original run, and the following fields from the continuations.
+	Evidence Evidence `json:"evidence,omitempty"`
 	// Score is the mean of (f-p)/(f+p) over all pairs of a failing and a passing continuation, where f
 	// and p count the executions of the block. It is 1 if only, and all, failing continuations ran it.
-	// Low and High are its interval, and functions are ordered by Low.
+	// Low and High are its interval.
 	Score float64 `json:"score"`
 	Low   float64 `json:"low"`
 	High  float64 `json:"high"`

@@ -116,7 +116,8 @@ func (bug *locatedBug) report(b *testing.B, failed *results.Run, e *rundir.Expla
 	if i >= 0 {
 		s := ranked[i]
 		tied := slices.DeleteFunc(slices.Clone(ranked), func(o rundir.Suspect) bool { return o.Rank != s.Rank })
-		place = fmt.Sprintf("%s at line %d has rank %d to %d and score %.2f (significant: %v)", s.Function, s.Line, s.Rank, s.Rank+len(tied)-1, s.Score, s.Significant)
+		place = fmt.Sprintf("%s at line %d has rank %d to %d and score %.2f (significant: %v, evidence: %q)",
+			s.Function, s.Line, s.Rank, s.Rank+len(tied)-1, s.Score, s.Significant, s.Evidence)
 	}
 	b.Logf("seed %d, %s from %v to %v; %s; %s", failed.Test.Seed, fault.Kind,
 		time.Duration(fault.Start).Round(time.Millisecond), time.Duration(fault.End).Round(time.Millisecond), window, place)

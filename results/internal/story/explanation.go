@@ -3,7 +3,6 @@ package story
 import (
 	"fmt"
 	"math"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -25,7 +24,8 @@ type Explained struct {
 	// Compared describes the ranking, or says why there is none. It is empty outside the program world.
 	Compared string
 	Suspects []SuspectRow
-	Caveat   string // on the ranking
+	Basis    string // of the order of the suspects
+	Caveat   string // on their scores
 }
 
 // CurveRow is a range of forks.
@@ -44,12 +44,6 @@ type OccurrenceList struct {
 
 // OccurrenceRow is an occurrence. Times is empty if it happened once.
 type OccurrenceRow struct{ When, Text, Times string }
-
-// SuspectRow is a ranked function. Name and Place omit the directories of Function and File.
-type SuspectRow struct {
-	rundir.Suspect
-	Position, Name, Place, Estimate, Counts string
-}
 
 // Explain puts an explanation into words, with at most so many rows of each list and of the ranking.
 func Explain(e *rundir.Explanation, occurrences, suspects int) Explained {
@@ -147,82 +141,6 @@ func (x *Explained) addList(title string, all []rundir.Occurrence, most int) {
 	x.Lists = append(x.Lists, list)
 }
 
-var sourceWords = map[rundir.SourceKind]string{
-	rundir.SameFaults:  "with the same faults",
-	rundir.OtherFaults: "with redrawn faults",
-	rundir.NoFaults:    "without new faults",
-	rundir.AfterWindow: "forked after the window",
-}
-
-func (x *Explained) addRanking(r *rundir.Ranking, most int) {
-	groups := fmt.Sprintf("%d failing and %d passing continuations", r.Failing, r.Passing)
-	if r.Executed == 0 {
-		x.Compared = fmt.Sprintf("No functions are ranked, because %s are too few to compare.", groups)
-		return
-	}
-	var sources []string
-	for _, s := range r.Sources {
-		sources = append(sources, fmt.Sprintf("%d and %d %s", s.Failing, s.Passing, sourceWords[s.Kind]))
-		if s.Kind == rundir.NoFaults && 2*s.Passing > r.Passing {
-			x.Caveat += " Most passing continuations lack the fault, so all code that reacts to it scores high."
-		}
-		if s.Kind == rundir.AfterWindow {
-			x.Caveat += " Continuations that forked after the window share its events, so the intervals are too narrow."
-		}
-	}
-	if len(r.Sources) == 1 {
-		groups += " " + sourceWords[r.Sources[0].Kind]
-	} else {
-		groups += " (" + strings.Join(sources, ", ") + ")"
-	}
-	x.Compared = fmt.Sprintf("From %s to %s, %s ran %s.", instant(r.Since), instant(r.Until), groups, textfmt.Plural(r.Executed, "function"))
-	if len(r.Functions) == 0 {
-		x.Compared, x.Caveat = x.Compared+" The failing ones ran none of them more.", ""
-		return
-	}
-	for i, s := range r.Functions[:min(len(r.Functions), most)] {
-		row := SuspectRow{Suspect: s, Position: fmt.Sprint(s.Rank), Name: withoutPath(s.Function), Place: fmt.Sprintf("%s:%d", path.Base(s.File), s.Line),
-			Estimate: fmt.Sprintf("%.2f (%.2f to %.2f)", s.Score, s.Low, s.High), Counts: meanCount(s.Failing) + " vs " + meanCount(s.Passing)}
-		if s.Rank <= i || i+1 < len(r.Functions) && r.Functions[i+1].Rank == s.Rank {
-			row.Position += "="
-		}
-		if !s.Significant {
-			row.Estimate += "?"
-		}
-		x.Suspects = append(x.Suspects, row)
-	}
-	x.Caveat = "A score of 1 means that only failing continuations ran the line, and 0 that both ran it equally often." + x.Caveat
-	if slices.ContainsFunc(x.Suspects, func(s SuspectRow) bool { return !s.Significant }) {
-		x.Caveat += " Among this many lines, a score marked ? may be chance."
-	}
-	last := x.Suspects[len(x.Suspects)-1].Rank
-	if tied := slices.DeleteFunc(slices.Clone(r.Functions[len(x.Suspects):]), func(s rundir.Suspect) bool { return s.Rank != last }); len(tied) > 0 {
-		more := textfmt.Count(len(tied))
-		if len(r.Functions) == rundir.MaxSuspects && r.Functions[rundir.MaxSuspects-1].Rank == last {
-			more = "at least " + more
-		}
-		x.Caveat += fmt.Sprintf(" Rank %d has %s more.", last, more)
-	}
-}
-
-// withoutPath removes the import path from a function's name, except for its last element. A major
-// version does not count as an element.
-func withoutPath(function string) string {
-	name, _, _ := strings.Cut(function, "[") // type arguments have paths too
-	dir, rest := path.Split(name)
-	if version, _, _ := strings.Cut(rest, "."); dir != "" && len(version) > 1 && strings.TrimRight(version, "0123456789") == "v" {
-		return path.Base(dir) + function[len(dir)+len(version):]
-	}
-	return function[len(dir):]
-}
-
-func meanCount(n float64) string {
-	if n < 10 {
-		return fmt.Sprintf("%.2g", n)
-	}
-	return textfmt.Count(int(math.Round(n)))
-}
-
 const (
 	explanationWidth = 80
 	barWidth         = 31
@@ -259,10 +177,17 @@ func ExplanationStory(e *rundir.Explanation) string {
 		}
 	}
 	if len(x.Suspects) > 0 {
-		b.WriteString("\nFunctions that failing continuations ran more, with score and 95 % interval\n")
+		b.WriteString("\nSuspect functions, with evidence, score and 95 % interval\n")
+	}
+	widest := 0
+	for _, s := range x.Suspects {
+		widest = max(widest, len(s.Estimate))
 	}
 	for _, s := range x.Suspects {
-		b.clipped(fmt.Sprintf("  %-4s%-22s %s", s.Position, s.Estimate, textfmt.Printable(s.Name)), textfmt.Clip(textfmt.Printable(s.Place), 26))
+		b.clipped(fmt.Sprintf("  %-4s%-7s%-*s %s", s.Position, s.Seen, widest, s.Estimate, textfmt.Printable(s.Name)), textfmt.Clip(textfmt.Printable(s.Place), 26))
+	}
+	if x.Basis != "" {
+		b.wrap("", "", x.Basis)
 	}
 	if x.Compared != "" {
 		if len(x.Suspects) == 0 {

@@ -38,6 +38,19 @@ func TestExplanationFitsATerminal(t *testing.T) {
 	}
 }
 
+func TestRankingNamesItsBasis(t *testing.T) {
+	for want, r := range map[string]rundir.Ranking{
+		"by the lower bound of the score alone":      {Executed: 1},
+		"served the counterexample (1.000 s on n2)":  {Executed: 1, Served: []rundir.Served{{Since: time.Second, Nodes: []int{2}}}},
+		"by lines run, not by score":                 {Executed: 1, Served: []rundir.Served{{Unsynced: true}}},
+		"no score main.put":                          {Served: []rundir.Served{{}}},
+		"served 0.50 (0.25 to 0.75)? main.put a.go:": {Executed: 1, Served: []rundir.Served{{}}},
+	} {
+		r.Functions = []rundir.Suspect{{Rank: 1, Function: "main.put", File: "a.go", Evidence: rundir.RanServing, Score: 0.5, Low: 0.25, High: 0.75}}
+		require.Contains(t, strings.Join(strings.Fields(ExplanationStory(&rundir.Explanation{Ranking: &r})), " "), want)
+	}
+}
+
 func TestWithoutPath(t *testing.T) {
 	for function, want := range map[string]string{
 		"main.(*server).get":                   "main.(*server).get",

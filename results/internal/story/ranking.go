@@ -1,0 +1,146 @@
+package story
+
+import (
+	"fmt"
+	"math"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/results/rundir"
+)
+
+// SuspectRow is a ranked function. Name and Place omit the directories of Function and File.
+type SuspectRow struct {
+	rundir.Suspect
+	Position, Seen, Name, Place, Estimate, Counts string
+}
+
+var sourceWords = map[rundir.SourceKind]string{
+	rundir.SameFaults:  "with the same faults",
+	rundir.OtherFaults: "with redrawn faults",
+	rundir.NoFaults:    "without new faults",
+	rundir.AfterWindow: "forked after the window",
+}
+
+var evidenceWords = map[rundir.Evidence]string{rundir.WroteUnsynced: "wrote", rundir.RanServing: "served", "": "–"}
+
+func (x *Explained) addRanking(r *rundir.Ranking, most int) {
+	x.Compared = compared(r)
+	if len(r.Functions) == 0 {
+		return
+	}
+	for i, s := range r.Functions[:min(len(r.Functions), most)] {
+		row := SuspectRow{Suspect: s, Position: fmt.Sprint(s.Rank), Seen: evidenceWords[s.Evidence], Name: withoutPath(s.Function),
+			Place: fmt.Sprintf("%s:%d", path.Base(s.File), s.Line), Estimate: "no score"}
+		if s.Rank <= i || i+1 < len(r.Functions) && r.Functions[i+1].Rank == s.Rank {
+			row.Position += "="
+		}
+		if r.Executed > 0 {
+			row.Estimate, row.Counts = fmt.Sprintf("%.2f (%.2f to %.2f)", s.Score, s.Low, s.High), meanCount(s.Failing)+" vs "+meanCount(s.Passing)
+			if !s.Significant {
+				row.Estimate += "?"
+			}
+		}
+		x.Suspects = append(x.Suspects, row)
+	}
+	x.Basis = basis(r) + furtherTies(r, len(x.Suspects))
+	if r.Executed > 0 {
+		x.Caveat = caveat(r, x.Suspects)
+	}
+}
+
+// basis says what the order of the functions rests on.
+func basis(r *rundir.Ranking) string {
+	if len(r.Served) == 0 {
+		return "The order is by the lower bound of the score alone."
+	}
+	var periods []string
+	for _, s := range r.Served {
+		var nodes []string
+		for _, n := range s.Nodes {
+			nodes = append(nodes, fmt.Sprintf("n%d", n))
+		}
+		periods = append(periods, fmt.Sprintf("%s on %s", instant(s.Since), strings.Join(nodes, " ")))
+	}
+	when := strings.Join(periods, ", ")
+	if r.Served[0].Unsynced {
+		return fmt.Sprintf("The original run answered an operation of the counterexample (%s) without syncing a write, and the node then lost power. "+
+			"Functions on the stack of that write come first (wrote), then those that ran before the reply (served). "+
+			"They are ordered by main module first and by lines run, not by score.", when)
+	}
+	return fmt.Sprintf("Functions that ran while the original run served the counterexample (%s) come first. "+
+		"They are ordered by the lower bound of the score if it is above 0; then by running only for the last operation, main module first, and lines run.", when)
+}
+
+// furtherTies counts the functions that are not shown and share the last rank that is.
+func furtherTies(r *rundir.Ranking, shown int) string {
+	last := r.Functions[shown-1].Rank
+	tied := slices.DeleteFunc(slices.Clone(r.Functions[shown:]), func(s rundir.Suspect) bool { return s.Rank != last })
+	if len(tied) == 0 {
+		return ""
+	}
+	more := textfmt.Count(len(tied))
+	if len(r.Functions) == rundir.MaxSuspects && r.Functions[rundir.MaxSuspects-1].Rank == last {
+		more = "at least " + more
+	}
+	return fmt.Sprintf(" Rank %d has %s more.", last, more)
+}
+
+// compared describes the continuations from which the scores come.
+func compared(r *rundir.Ranking) string {
+	groups := fmt.Sprintf("%d failing and %d passing continuations", r.Failing, r.Passing)
+	if r.Executed == 0 {
+		return fmt.Sprintf("No function has a score, because %s are too few to compare.", groups)
+	}
+	var sources []string
+	for _, s := range r.Sources {
+		sources = append(sources, fmt.Sprintf("%d and %d %s", s.Failing, s.Passing, sourceWords[s.Kind]))
+	}
+	if len(r.Sources) == 1 {
+		groups += " " + sourceWords[r.Sources[0].Kind]
+	} else {
+		groups += " (" + strings.Join(sources, ", ") + ")"
+	}
+	text := fmt.Sprintf("From %s to %s, %s ran %s.", instant(r.Since), instant(r.Until), groups, textfmt.Plural(r.Executed, "function"))
+	if len(r.Functions) == 0 {
+		text += " The failing ones ran none of them more."
+	}
+	return text
+}
+
+// caveat says how to read the scores.
+func caveat(r *rundir.Ranking, shown []SuspectRow) string {
+	text := "A score of 1 means that only failing continuations ran the line, and 0 that both ran it equally often."
+	for _, s := range r.Sources {
+		if s.Kind == rundir.NoFaults && 2*s.Passing > r.Passing {
+			text += " Most passing continuations lack the fault, so all code that reacts to it scores high."
+		}
+		if s.Kind == rundir.AfterWindow {
+			text += " Continuations that forked after the window share its events, so the intervals are too narrow."
+		}
+	}
+	if slices.ContainsFunc(shown, func(s SuspectRow) bool { return !s.Significant }) {
+		text += " Among this many lines, a score marked ? may be chance."
+	}
+	return text
+}
+
+// withoutPath removes the import path from a function's name, except for its last element. A major
+// version does not count as an element.
+func withoutPath(function string) string {
+	name, _, _ := strings.Cut(function, "[") // type arguments have paths too
+	dir, rest := path.Split(name)
+	if version, _, _ := strings.Cut(rest, "."); dir != "" && len(version) > 1 && strings.TrimRight(version, "0123456789") == "v" {
+		return path.Base(dir) + function[len(dir)+len(version):]
+	}
+	return function[len(dir):]
+}
+
+func meanCount(n float64) string {
+	if n < 10 {
+		return fmt.Sprintf("%.2g", n)
+	}
+	return textfmt.Count(int(math.Round(n)))
+}
