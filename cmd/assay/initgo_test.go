@@ -49,7 +49,7 @@ func TestInitGo(t *testing.T) {
 
 	out, err := exec.CommandContext(t.Context(), "go", "-C", filepath.Join(dir, "assaytest"), "test").CombinedOutput()
 	require.Error(t, err, "%s", out)
-	require.Contains(t, string(out), "acknowledged and lost")
+	require.Regexp(t, `(?s)linearizable +broken.*(power|kill) #0`, string(out))
 
 	stdout, stderr, code := assay(t, dir, "run", "-f", "assaytest/assay.yaml", "--seed", "1")
 	require.Zero(t, code, "without faults the server is correct:\n%s%s", stdout, stderr)
