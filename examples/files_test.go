@@ -45,7 +45,8 @@ var knownResults = []struct {
 	{"mysql/assay.yaml", "--setting lazy-flush --nemesis power --claims no-lost-write --duration 15s", results.ExitBroken, []string{`no-lost-write +broken`}},
 	{"galera/assay.yaml", "--claims snapshot-isolation --duration 10s", results.ExitBroken, []string{`snapshot-isolation +broken +Lost update`}},
 	{"galera/assay.yaml", "--nemesis partition,kill", results.ExitHeld, []string{`read-committed +held`, `no-lost-write +held`, `converges +held`}},
-	{"galera/assay.yaml", "--setting lazy-flush --nemesis kill:all --claims no-lost-write,recovers --duration 15s", results.ExitBroken, []string{`no-lost-write +broken`, `recovers +held`}},
+	// InnoDB flushes once per second, so a single outage may lose nothing.
+	{"galera/assay.yaml", "--setting lazy-flush --nemesis kill:all --claims no-lost-write,recovers --duration 30s", results.ExitBroken, []string{`no-lost-write +broken`, `recovers +held`}},
 }
 
 func TestSubjectFiles(t *testing.T) {
