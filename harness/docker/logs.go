@@ -56,7 +56,7 @@ func (w *World) logOf(ctx context.Context, n *node) ([]byte, error) {
 	now, err := w.engine.readLog(ctx, n.id(), logPart{})
 	text := joinLogs(n.past, now)
 	if cerrdefs.IsNotFound(err) && w.losses.fatal.Load() {
-		return text, nil // why it is gone has been told
+		return text, nil // the cause has been reported
 	}
 	if err != nil {
 		return text, fmt.Errorf("log of node %d: %w", n.number, err)

@@ -25,7 +25,7 @@ const (
 	// there is one when a node is about to listen, is given up soon, and a node that
 	// needs its time gets it.
 	firstAttempt = time.Second
-	// firstNotice is how long a node may take before the user is told why it is not ready.
+	// firstNotice is how long a node may take before a notice says why it is not ready.
 	firstNotice = 10 * time.Second
 )
 

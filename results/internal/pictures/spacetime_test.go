@@ -89,19 +89,19 @@ func TestMessagesOfManyOperations(t *testing.T) {
 }
 
 func TestSpacetimeStacks(t *testing.T) {
-	told := []int{0}
+	ops := []int{0}
 	save := stacks.Stack{{Function: "os.(*File).Write", File: "/go/file.go", Line: 1, Origin: stacks.Standard}, {Function: "main.save", File: "/src/log.go", Line: 9, Origin: stacks.Own}}
 	run := &rundir.Run{
 		Test:    rundir.Test{Plan: rundir.Plan{Nodes: 2, Clients: 1}},
 		History: &history.History{Keys: []string{"k"}, Ops: []history.Op{{F: history.Write, Call: 0, Return: 9e9, Outcome: history.OK}}},
-		Trace: &rundir.Trace{Ops: told, Stacks: []stacks.Stack{{{Function: "main.unused"}}, save}, Events: []rundir.TraceEvent{
-			{At: 1e9, Kind: "write", Ops: told, File: "/data/log", Offset: 512, Length: 7, Stack: 2},
-			{At: 2e9, Kind: "synced", Ops: told, File: "/data/log", Stack: 3}, // of a damaged file
-			{At: 3e9, Kind: "send", Peer: 1, ID: 1, Ops: told, Label: "append", Stack: 2},
-			{At: 4e9, Kind: "deliver", Node: 1, ID: 1, Ops: told},
+		Trace: &rundir.Trace{Ops: ops, Stacks: []stacks.Stack{{{Function: "main.unused"}}, save}, Events: []rundir.TraceEvent{
+			{At: 1e9, Kind: "write", Ops: ops, File: "/data/log", Offset: 512, Length: 7, Stack: 2},
+			{At: 2e9, Kind: "synced", Ops: ops, File: "/data/log", Stack: 3}, // of a damaged file
+			{At: 3e9, Kind: "send", Peer: 1, ID: 1, Ops: ops, Label: "append", Stack: 2},
+			{At: 4e9, Kind: "deliver", Node: 1, ID: 1, Ops: ops},
 		}},
 	}
-	p := DrawSpacetime(run, &story.Telling{Result: &checkers.Result{Ops: told}, Steps: []story.Step{{Op: 0}}})
+	p := DrawSpacetime(run, &story.Telling{Result: &checkers.Result{Ops: ops}, Steps: []story.Step{{Op: 0}}})
 	require.Equal(t, []listed{
 		{"node 0 writes 7 bytes to /data/log at offset 512, at 1.000000 s", 1},
 		{"node 0: /data/log durable at 2.000000 s", 0},

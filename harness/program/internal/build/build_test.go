@@ -51,13 +51,13 @@ func TestChangesAreSeen(t *testing.T) {
 		old = old.Add(time.Second)
 		require.NoError(t, os.Chtimes(file, old, old))
 	}
-	var told []string
+	var reported []string
 	files := map[string]string{}
 	hash := func() string {
 		built.Clear()
 		announced.Clear()
-		told = nil
-		file, hash, err := Build(t.Context(), Program{Package: ".", Dir: dir}, func(doing string) { told = append(told, doing) })
+		reported = nil
+		file, hash, err := Build(t.Context(), Program{Package: ".", Dir: dir}, func(doing string) { reported = append(reported, doing) })
 		require.NoError(t, err)
 		files[file] = hash
 		return hash
@@ -68,12 +68,12 @@ func TestChangesAreSeen(t *testing.T) {
 	first := hash()
 	write("notes.txt", "nobody builds this")
 	require.Equal(t, first, hash())
-	require.Empty(t, told, "there was nothing to do")
+	require.Empty(t, reported, "there was nothing to do")
 	for file := range files {
 		require.NoError(t, os.Truncate(file, 100_000))
 	}
 	require.Equal(t, first, hash())
-	require.NotEmpty(t, told, "a damaged program is built again")
+	require.NotEmpty(t, reported, "a damaged program is built again")
 	write("data/text", "two")
 	second := hash()
 	require.NotEqual(t, first, second)
@@ -95,14 +95,14 @@ func TestInterruptedBuildLeavesNothing(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), fmt.Appendf(nil, "package main\n\nfunc main() { println(%d) }\n", time.Now().UnixNano()), 0o644))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	told := ""
+	reported := ""
 	_, _, err := Build(ctx, Program{Package: ".", Dir: dir}, func(doing string) {
-		if told = doing; strings.HasPrefix(doing, "building") {
+		if reported = doing; strings.HasPrefix(doing, "building") {
 			cancel()
 		}
 	})
 	require.ErrorIs(t, err, context.Canceled)
-	require.Equal(t, "building for the simulator, 1 package so far: "+filepath.Base(dir), told)
+	require.Equal(t, "building for the simulator, 1 package so far: "+filepath.Base(dir), reported)
 	left, err := os.ReadDir(tmp)
 	require.NoError(t, err)
 	require.Empty(t, left)
@@ -174,13 +174,13 @@ func TestTheFirstErrorIsTold(t *testing.T) {
 		return (&goEnv{GOVERSION: "go1.99.1"}).explain(c, output, errors.New("exit status 1")).Error()
 	}
 	long := "# example.org/db/lock\nlock/lock.go:3:1: undefined: syscall.Setsid\n" + strings.Repeat("lock/lock.go:4:1: undefined: x\n", 9) + "# example.org/other\nb.go:1:1: bad\n"
-	told := explain(long)
-	require.Regexp(t, `^example.org/db/lock\n\tlock/lock.go:3:1: undefined: syscall.Setsid\n(\t.*\n){2}The full output`, told)
-	require.NotContains(t, told, "other")
+	reported := explain(long)
+	require.Regexp(t, `^example.org/db/lock\n\tlock/lock.go:3:1: undefined: syscall.Setsid\n(\t.*\n){2}The full output`, reported)
+	require.NotContains(t, reported, "other")
 	logs, err := filepath.Glob(filepath.Join(c.dir, "*.log"))
 	require.NoError(t, err)
 	require.Len(t, logs, 1)
-	require.Contains(t, told, logs[0])
+	require.Contains(t, reported, logs[0])
 	b, err := os.ReadFile(logs[0])
 	require.NoError(t, err)
 	require.Equal(t, long, string(b))
@@ -276,10 +276,10 @@ func TestOldFilesAreRemoved(t *testing.T) {
 // A program that does not build in one directory may be tried in another.
 func TestCheckIsReportedOnce(t *testing.T) {
 	announced.Clear()
-	var told []string
+	var reported []string
 	for range 2 {
-		_, _, err := Build(t.Context(), Program{Package: "example.org/absent"}, func(doing string) { told = append(told, doing) })
+		_, _, err := Build(t.Context(), Program{Package: "example.org/absent"}, func(doing string) { reported = append(reported, doing) })
 		require.Error(t, err)
 	}
-	require.Equal(t, []string{"checking what needs to be built: example.org/absent"}, told)
+	require.Equal(t, []string{"checking what needs to be built: example.org/absent"}, reported)
 }

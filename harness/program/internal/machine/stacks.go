@@ -42,7 +42,7 @@ func (m *Machine) Goroutines() ([]stacks.Goroutine, error) {
 	return program.Goroutines(process)
 }
 
-// Stack returns the stack of the host call that an [Observer] is being told of, or nil if it cannot be read.
+// Stack returns the stack of the host call that is being reported to an [Observer], or nil if it cannot be read.
 func (m *Machine) Stack() stacks.Stack {
 	program, process, _ := m.suspended()
 	if program == nil {
