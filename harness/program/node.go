@@ -97,7 +97,7 @@ func (n *node) run(c docker.Container, args []string, exited func(machine.Exit))
 	}
 	// A Go program raises its soft limit to the hard one.
 	return n.Start(program, machine.Program{Args: args, Env: env, Descriptors: c.Ulimits["nofile"].Hard, Exited: exited,
-		Meter: n.w.meters.of(n.id, program), Stepped: n.firstSteps()})
+		Meter: n.w.meters.of(n.id, program), Stepped: n.firstSteps(), Preempt: n.w.cfg.Preempt})
 }
 
 // provide puts a file on the node's disk, unless the node has one of that name already.

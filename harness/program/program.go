@@ -84,6 +84,8 @@ type Config struct {
 	// BootFaults interrupt the first start of some nodes; see [harness.BootInterruptions]. Init is not
 	// interrupted.
 	BootFaults []harness.BootInterruption
+	// Preempt deschedules the nodes' goroutines at seeded points within computations, for up to 32 ms.
+	Preempt bool
 	// Cached, unless it is zero, has the hashes of programs that this machine built earlier. They run
 	// in place of the current sources. It is an error if the cache no longer has them.
 	Cached Programs

@@ -46,6 +46,7 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	number(f, &s.TailDelay, "tail-delay", 0, time.Second, "0: the default", "99th percentile of the simulated network delay; 0: 5ms")
 	number(f, &s.Faster, "faster", 0, 100, "0: the default", "divide simulated network and sync delays (median 0.5 ms) by this factor")
 	number(f, &s.Backlog, "backlog", 0, 1_000_000, "0: unlimited", "messages queued for a paused simulated node; later ones are dropped (default: unlimited)")
+	f.BoolVar(&s.Preempt, "preempt", s.Preempt, "preempt and delay the goroutines of simulated programs at seeded points")
 	number(f, &s.OpTimeout, "op-timeout", time.Millisecond, time.Hour, "", "how long a client waits for an operation")
 	s.waitFlags(f)
 	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "stop the load at the first certain violation of linearizability, an isolation level or a claim about watches")

@@ -52,6 +52,9 @@ func TestEveryFlagCounts(t *testing.T) {
 		if f.Name == "release" {
 			return // the reference store has one; see TestReleaseIsStored
 		}
+		if f.Name == "preempt" {
+			return // see TestPreemptionIsDeterministicAndStored in harness/program
+		}
 		require.Contains(t, values, f.Name, "say here with what value another run comes of it")
 		s, before := usual(), before
 		if f.Name == "settle" {

@@ -242,6 +242,7 @@ var simplifications = []func(*Spec) bool{
 	func(s *Spec) bool { return reset(&s.Backlog) },
 	func(s *Spec) bool { return reset(&s.Faster) },
 	func(s *Spec) bool { return reset(&s.TailDelay) },
+	func(s *Spec) bool { return reset(&s.Preempt) },
 }
 
 func reset[T comparable](field *T) (changed bool) {

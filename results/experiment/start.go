@@ -73,7 +73,7 @@ func (s *Spec) simConfig() sim.Config {
 func (r *Run) startPrograms(ctx context.Context, o startOptions) (harness.World, error) {
 	w, err := program.Start(ctx, program.Config{
 		System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(), Seed: r.spec.Seed, StartTimeout: r.spec.StartTimeout,
-		Logs: o.logs, BootFaults: harness.BootInterruptions(r.schedule),
+		Logs: o.logs, BootFaults: harness.BootInterruptions(r.schedule), Preempt: r.spec.Preempt,
 		Override: r.spec.override(), Cached: r.cachedPrograms(),
 		Args: o.Clients, Env: []string{r.clientsChoice().Env()}, Record: o.record, Trace: o.programTrace(),
 		Snapshots: o.Snapshots, Cover: o.Cover, Calls: o.Calls,

@@ -63,6 +63,8 @@ func (d *deployment) checkDelays() error {
 		return fmt.Errorf("--plain-delays does not work in the %s world, only in %s", s.World, Sim)
 	case (s.TailDelay > 0 || s.Faster > 0 || s.Backlog > 0) && !d.world.StateMachines:
 		return fmt.Errorf("--tail-delay, --faster and --backlog work only in the %s world: omit them in the %s world", Sim, s.World)
+	case s.Preempt && s.World != Program:
+		return fmt.Errorf("--preempt works only in the %s world: omit it in the %s world", Program, s.World)
 	case s.TailDelay > 0 && s.PlainDelays:
 		return errors.New("--tail-delay contradicts --plain-delays: omit one of them")
 	case s.TailDelay > 0 && s.TailDelay < sim.DefaultLatency.Median:

@@ -114,6 +114,8 @@ type Plan struct {
 	Faster int `json:"faster,omitempty"`
 	// Backlog is how many messages wait for a paused node of the simulator; 0: all.
 	Backlog int `json:"backlog,omitempty"`
+	// Preempt deschedules the goroutines of the program world's nodes at seeded points.
+	Preempt bool `json:"preempt,omitempty"`
 	// Seed is a string in JSON, where numbers end at 2^53.
 	Seed      uint64        `json:"seed,string"`
 	OpTimeout time.Duration `json:"op_timeout_ns"`

@@ -406,6 +406,9 @@ func testFacts(run *rundir.Run) []fact {
 	if t.MaxOps > 0 {
 		add("maximum operations", "%s", textfmt.Count(t.MaxOps))
 	}
+	if t.Preempt {
+		add("goroutines", "preempted at seeded points")
+	}
 	if t.PlainDelays {
 		add("delays", "uniform")
 	}

@@ -30,6 +30,9 @@
 //	munmap(*memory)
 //	signals(*fd)                   the program handles signals from now on; readable if there is one
 //	signal(fd, *number)            the next signal, or EAGAIN
+//	preempt(site, kind, *skip, *delay)
+//	                               at a preemption point, if $ASSAY_PREEMPT is set: the goroutine sleeps
+//	                               for delay ns unless that is negative, and skips that many passes of the site
 //
 // The machine's name is in /etc/hostname, its addresses and other machines' names are
 // in /etc/hosts.

@@ -59,6 +59,30 @@ var edits = []edit{
 	{"runtime/proc.go", "const randomizeScheduler = raceenabled", "const randomizeScheduler = true"},
 	// Goroutines that are always ready do not keep the others from the network and the disk.
 	{"runtime/proc.go", "if pp.schedtick%61 == 0", "if pollWhileBusy(); pp.schedtick%61 == 0"},
+	// The host may preempt a goroutine before it synchronizes or allocates.
+	{"runtime/proc.go", "fn := main_main", "enablePreemption(); fn := main_main"},
+	preemptionPoint("runtime/chan.go", "func chansend(c *hchan, ep unsafe.Pointer, block bool, callerpc uintptr) bool {", "atSync, callerpc"),
+	preemptionPoint("runtime/chan.go", "func chanrecv(c *hchan, ep unsafe.Pointer, block bool) (selected, received bool) {", "atSync, sys.GetCallerPC()"),
+	preemptionPoint("runtime/chan.go", "func closechan(c *hchan) {", "atSync, sys.GetCallerPC()"),
+	preemptionPoint("runtime/select.go", "nsends, nrecvs int, block bool) (int, bool) {", "atSync, sys.GetCallerPC()"),
+	preemptionPoint("runtime/malloc.go", "func mallocgc(size uintptr, typ *_type, needzero bool) unsafe.Pointer {", "atAllocation, sys.GetCallerPC()"),
+	preemptibleAtomics("Load", "Load64", "Loadp", "Store", "Store64", "Xadd", "Xadd64", "Xchg", "Xchg64", "Cas", "Cas64"),
+}
+
+// preemptionPoint returns an edit that begins a function of the runtime with a preemption point.
+func preemptionPoint(file, signature, arguments string) edit {
+	return edit{file, signature, signature + " if preempting { preemptionPoint(" + arguments + ") }"}
+}
+
+// preemptibleAtomics returns an edit that makes package sync/atomic jump to the replacements of the
+// named functions of internal/runtime/atomic.
+func preemptibleAtomics(names ...string) edit {
+	const include = `#include "textflag.h"`
+	macros := ""
+	for _, name := range names {
+		macros += "\n#define internal∕runtime∕atomic·" + name + " runtime·preemptible" + name
+	}
+	return edit{"sync/atomic/asm.s", include, include + macros}
 }
 
 // standardLibrary puts the changes to the standard library into the overlay.

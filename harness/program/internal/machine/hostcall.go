@@ -75,6 +75,8 @@ var hostCalls = []hostCall{
 	{"sim", "udp", "iiiii", opening(openUDP)},
 	{"sim", "sendto", "iiiii", sendTo},
 	{"sim", "recvfrom", "iiiiii", receiveFrom},
+
+	{"sim", "preempt", "iiii", preempt},
 }
 
 // ignored is for what makes no difference here.

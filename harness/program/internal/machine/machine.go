@@ -67,6 +67,8 @@ type Program struct {
 	Env  []string // as name=value
 	// Descriptors, if positive, is how many descriptors it may have open.
 	Descriptors int64
+	// Preempt deschedules its goroutines at seeded points.
+	Preempt bool
 	// Meter, if not nil, receives the counts of a program from [LoadCounted].
 	Meter *Meter
 	// Stepped, if not nil, is called after each write, truncation, change of names and sync. If it

@@ -7,6 +7,7 @@ import (
 	"iter"
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/tetratelabs/wazero"
@@ -57,6 +58,8 @@ type process struct {
 
 	stepped func(action, path string) func() // see Program.Stepped
 
+	preempter *preempter // nil unless Program.Preempt
+
 	refused refusal // the latest
 	short   shortage
 }
@@ -74,6 +77,10 @@ func newProcess(m *Machine, x *Executable, program Program) *process {
 		files: []file{nothing{}, console{m: m}, console{m: m}, &openFile{inode: m.disk.root}},
 	}
 	p.stepped = program.Stepped
+	if program.Preempt {
+		p.env = append(slices.Clip(p.env), preemptVariable)
+		p.preempter = &preempter{sites: map[uint16]site{}}
+	}
 	p.meter = metering{Meter: program.Meter, areaSize: x.table.AreaSize()}
 	p.resume, p.stop = iter.Pull(func(yield func(struct{}) bool) {
 		p.yield = yield
