@@ -27,7 +27,13 @@
 //	fsync(fd, *done)               begins a sync; done is readable when it is complete
 //	fsynced(done)                  EAGAIN, 0, or why it failed
 //	mmap(fd, *memory, n, offset)   memory shows the file's content, also what is written later
+//	mmap_shared(fd, *memory, n, offset)
+//	                               the same, and stores to the memory are written to the file
+//	mremap(*old, *memory, n)       moves or resizes a mapping
+//	msync(*memory, n, *done)       begins a sync of mapped memory, as fsync does; done is -1 if there is none
 //	munmap(*memory)
+//	flock(fd, operation)           as flock(2), but EAGAIN instead of waiting
+//	lock(fd, command, *flock)      a record lock as in fcntl(2), but EAGAIN instead of waiting
 //	signals(*fd)                   the program handles signals from now on; readable if there is one
 //	signal(fd, *number)            the next signal, or EAGAIN
 //	preempt(site, kind, *skip, *delay)

@@ -44,8 +44,9 @@ var edits = []edit{
 	{"os/sys_bsd.go", "func hostname(", "func stdHostname("},
 	// A goroutine waits for the disk, and not the whole process.
 	{"internal/poll/fd_fsync_posix.go", "func (fd *FD) Fsync(", "func (fd *FD) stdFsync("},
-	// Databases give advice on their mappings by a number of Linux, and fail if they cannot.
+	// Databases make some calls on their mappings by Linux's numbers.
 	{"syscall/syscall_wasip1.go", "func Syscall(", "func stdSyscall("},
+	{"syscall/syscall_wasip1.go", "func Syscall6(", "func stdSyscall6("},
 	// Errors are those of Linux: programs know some by their text, and take a file without a
 	// name for one that is not there.
 	{"syscall/syscall_wasip1.go", "func (e Errno) Error(", "func (e Errno) stdError("},

@@ -14,6 +14,7 @@ func (m *Machine) AlterDisk(a harness.Alteration) (harness.Damage, error) {
 	if m.process != nil && a.Op != harness.TakeSnapshot {
 		return harness.Damage{}, fmt.Errorf("%s: %w", m.Name(), damage.ErrRunning)
 	}
+	m.process.collectAll()
 	d, err := m.disk.alterer.Alter(volume{m}, a)
 	m.felt.AddDamage(len(d.Files), d.Bytes)
 	return d, err

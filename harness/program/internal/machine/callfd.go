@@ -15,6 +15,7 @@ func fdClose(p *process, _ memory, a []uint64) errno {
 		return eBADF
 	}
 	f.close(p.now)
+	p.unlockRecords(f)
 	p.files[a[0]] = nil
 	return success
 }
@@ -300,6 +301,7 @@ func fdSync(p *process, _ memory, a []uint64) errno {
 // awaitSync makes a file durable, and keeps the whole process waiting.
 func (p *process) awaitSync(f *openFile) errno {
 	p.awaitDisk(harness.DiskSync, f.inode, harness.NoOffset)
+	p.collect(f.inode, 0, never)
 	at, done, result := p.sync(f)
 	number := p.m.felt.Syncs
 	p.c.at(at, done)
@@ -316,6 +318,13 @@ func startFsync(p *process, m memory, a []uint64) errno {
 	if !ok {
 		return eINVAL
 	}
+	p.collect(f.inode, 0, never)
+	m.putUint32(a[1], p.openSync(f))
+	return success
+}
+
+// openSync begins a sync, and returns a descriptor that is readable when the sync is complete.
+func (p *process) openSync(f *openFile) uint32 {
 	at, done, result := p.sync(f)
 	s := &syncing{file: f.inode, number: p.m.felt.Syncs, result: result}
 	p.atSyncEnd(at, f.inode, func() {
@@ -323,8 +332,7 @@ func startFsync(p *process, m memory, a []uint64) errno {
 		s.done = true
 		p.notify()
 	})
-	m.putUint32(a[1], p.open(s))
-	return success
+	return p.open(s)
 }
 
 // fsynced is sim.fsynced(sync int32).
@@ -339,24 +347,4 @@ func fsynced(p *process, _ memory, a []uint64) errno {
 	p.c.cfg.Observer.Synced(p.now, p.m.index, s.number)
 	p.step("syncing", s.file)
 	return s.result
-}
-
-// mmap is sim.mmap(fd int32, ptr *byte, len uint32, off int64): from now on the memory
-// shows what is in the file. What is written to the memory stays there.
-func mmap(p *process, m memory, a []uint64) errno {
-	f, ok := p.file(a[0]).(*openFile)
-	if !ok || f.inode.kind != regularFile {
-		return eBADF
-	}
-	b := m.bytes(a[1], a[2])
-	p.c.trail.addBytes(b[:f.inode.readAt(b, int64(a[3]))])
-	p.m.disk.ledger.Read(&f.inode.use)
-	p.views = append(p.views, view{f.inode, a[1], a[2], int64(a[3])})
-	return success
-}
-
-// munmap is sim.munmap(ptr *byte).
-func munmap(p *process, _ memory, a []uint64) errno {
-	p.views = slices.DeleteFunc(p.views, func(v view) bool { return v.ptr == a[0] })
-	return success
 }

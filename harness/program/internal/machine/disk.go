@@ -99,6 +99,7 @@ func (d *disk) startSync(now int64, delay Delay, f *inode) (at int64, done func(
 // Exposed reports whether the loss would take something now.
 func (m *Machine) Exposed(loss harness.PowerLoss) bool {
 	d, now := m.disk, m.c.clock.Now()
+	m.process.collectAll()
 	d.age(now)
 	exposed := d.renames.AtRisk(loss)
 	d.root.walk(func(f *inode) {
@@ -298,6 +299,7 @@ func (m *Machine) rot(d *disk, fault int) {
 	if m.disk != d || d.faults != fault {
 		return
 	}
+	m.process.collectAll()
 	if d.fault.DamageLimit > 0 {
 		m.spendQuota()
 	} else if f, off := d.victim(m.c.clock.Now()); f != nil {

@@ -33,6 +33,9 @@
 // makes all earlier name changes durable; syncing a file does so up to that file's last one.
 // After a few seconds everything is durable without a sync. [harness.LoseReordered] has weaker rules.
 //
+// A store to a shared mapping is a write: reads see it, it survives a kill, and it is durable
+// after msync or fsync. See mapping.go.
+//
 // Reads, writes and syncs can fail or hang, and space can run out: see [harness.DiskCall].
 //
 // # Connections and datagrams

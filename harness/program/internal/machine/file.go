@@ -92,6 +92,7 @@ func (f *openFile) readAt(p *process, b []byte, off int64) (int, errno) {
 		}
 	}
 	p.m.disk.ledger.Read(&f.inode.use)
+	p.collect(f.inode, off, off+int64(len(b)))
 	return f.inode.readAt(b, off), success
 }
 
@@ -129,13 +130,19 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 			b = b[:room] // a short write: the error is for the next one
 		}
 	}
-	f.inode.write(p.now, b, off)
-	p.m.disk.ledger.Write(p.now, &f.inode.use, len(b), f.inode.path)
-	f.inode.modified = p.m.wall(p.now)
-	p.show(f.inode, b, off)
+	p.collect(f.inode, off, off+int64(len(b)))
+	p.modify(p.now, f.inode, b, off)
 	p.c.cfg.Observer.Wrote(p.now, p.m.index, Named{f.inode}, off, b)
 	p.step("writing", f.inode)
 	return len(b), success
+}
+
+// modify puts data into the page cache.
+func (p *process) modify(now int64, f *inode, b []byte, off int64) {
+	f.write(now, b, off)
+	p.m.disk.ledger.Write(now, &f.use, len(b), f.path)
+	f.modified = p.m.wall(now)
+	p.show(f, b, off)
 }
 
 // truncate changes the size of a file. What is added is a hole, and needs no space.
@@ -143,6 +150,7 @@ func (p *process) truncate(f *inode, size int64) errno {
 	e := p.admit(harness.DiskWrite, f, size)
 	if e == success {
 		if len(p.views) > 0 {
+			p.collect(f, 0, never)
 			for off, b := range f.behind(size) {
 				clear(b)
 				p.show(f, b, off)
@@ -184,23 +192,6 @@ func (p *process) open(f file) uint32 {
 	}
 	p.files = append(p.files, f)
 	return uint32(len(p.files) - 1)
-}
-
-// view is memory of a process that shows a part of a file.
-type view struct {
-	inode    *inode
-	ptr, len uint64
-	off      int64
-}
-
-// show puts what was written to a file where it is mapped.
-func (p *process) show(f *inode, b []byte, off int64) {
-	for _, v := range p.views {
-		from, to := max(off, v.off), min(off+int64(len(b)), v.off+int64(v.len))
-		if v.inode == f && from < to {
-			p.memory.Write(uint32(v.ptr)+uint32(from-v.off), b[from-off:to-off])
-		}
-	}
 }
 
 // sync begins to make a file durable. It returns when that will be over, what to call

@@ -77,6 +77,10 @@ var hostCalls = []hostCall{
 	{"sim", "recvfrom", "iiiiii", receiveFrom},
 
 	{"sim", "preempt", "iiii", preempt},
+	{"sim", "mmap_shared", "iill", mmapShared},
+	{"sim", "mremap", "iil", mremap},
+	{"sim", "msync", "iii", msync},
+	{"sim", "lock", "iii", lockRecord},
 }
 
 // ignored is for what makes no difference here.

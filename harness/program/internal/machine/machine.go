@@ -272,6 +272,7 @@ func (m *Machine) Reinstall(keep string) error {
 
 // SyncDisk makes everything that was written durable, immediately.
 func (m *Machine) SyncDisk() {
+	m.process.collectAll()
 	m.disk.root.walk(func(f *inode) { f.synced(f.unsynced.Seq()) })
 	m.disk.renames.Clear()
 }

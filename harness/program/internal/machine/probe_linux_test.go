@@ -32,7 +32,7 @@ func TestSameAsLinux(t *testing.T) {
 	x := load(t, build.Program{Package: probe})
 	stamp := regexp.MustCompile(`(?m)^\S+ `)
 	for _, name := range []string{
-		"files", "access", "times", "directories", "sparse", "devices",
+		"files", "access", "times", "directories", "sparse", "devices", "mappings", "remapping", "locks",
 		"streams", "addresses", "datagrams", "dials", "web", "busy", "texts",
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -30,8 +30,10 @@ type process struct {
 	rand   *rand.ChaCha8
 	files  []file // by descriptor
 	nofile int64  // see Program.Descriptors
-	views  []view
+	locks  []recordLock
+	mappings
 	memory api.Memory        // nil until it runs
+	linear *recycled         // what backs memory
 	fuel   api.MutableGlobal // see [wasm.Fuel]
 	meter  metering
 
@@ -150,7 +152,11 @@ const noPreemption = "the simulator does not preempt goroutines: a loop that wai
 
 // run makes an instance and calls its main function.
 func (x *Executable) run(ctx context.Context, p *process) error {
-	instance, err := x.runtime.InstantiateModule(experimental.WithMemoryAllocator(ctx, &x.memory), x.code, wazero.NewModuleConfig().WithName("").WithStartFunctions())
+	allocate := experimental.MemoryAllocatorFunc(func(capacity, limit uint64) experimental.LinearMemory {
+		p.linear = x.memory.Allocate(capacity, limit).(*recycled)
+		return p.linear
+	})
+	instance, err := x.runtime.InstantiateModule(experimental.WithMemoryAllocator(ctx, allocate), x.code, wazero.NewModuleConfig().WithName("").WithStartFunctions())
 	if err != nil {
 		return err
 	}
@@ -158,6 +164,7 @@ func (x *Executable) run(ctx context.Context, p *process) error {
 	p.x, p.instance, p.memory = x, instance, instance.Memory()
 	p.fuel = instance.ExportedGlobal(wasm.Fuel).(api.MutableGlobal)
 	p.fuel.Set(p.c.fuel)
+	defer p.unmapAll()
 	if p.meter.Meter != nil {
 		p.startMeter()
 		defer p.stopMeter()
@@ -172,6 +179,9 @@ func (x *Executable) run(ctx context.Context, p *process) error {
 // tick passes the time that a host call takes. A process that is far ahead lets the
 // others catch up.
 func (p *process) tick() {
+	if p.aliased {
+		p.collectAll()
+	}
 	p.now += int64(p.c.cfg.CallCost)
 	if p.now >= p.behind {
 		p.wait(p.now, false)
@@ -183,6 +193,7 @@ func (p *process) tick() {
 func (p *process) wait(until int64, polling bool) {
 	p.until, p.polling = until, polling
 	p.lookAt(until)
+	p.collectLater()
 	if !p.yield(struct{}{}) {
 		panic(killed)
 	}

@@ -24,7 +24,7 @@ func (r *recycler) Allocate(_, _ uint64) experimental.LinearMemory {
 	defer r.Unlock()
 	n := len(r.free) - 1
 	if n < 0 {
-		return &recycled{home: r, release: func() {}}
+		return &recycled{home: r}
 	}
 	m := r.free[n]
 	r.free[n] = nil
@@ -36,8 +36,9 @@ func (r *recycler) Allocate(_, _ uint64) experimental.LinearMemory {
 type recycled struct {
 	home    *recycler
 	all     []byte // as long as the process has it
-	release func() // gives it back to the operating system
+	release func() // gives it back to the operating system; nil: it is in the heap
 	used    int    // what is behind it was never used, and so is zero
+	sparse  bool   // it has had large mappings, which would be expensive to clear
 }
 
 // Reallocate implements [experimental.LinearMemory].
@@ -46,7 +47,7 @@ func (m *recycled) Reallocate(size uint64) []byte {
 	if int(size) > cap(m.all) {
 		all, release := reserve(int(size))
 		copy(all, m.all)
-		m.release()
+		m.giveBack()
 		m.all, m.release, m.used = all, release, int(size)
 		return m.all
 	}
@@ -56,19 +57,28 @@ func (m *recycled) Reallocate(size uint64) []byte {
 	return m.all
 }
 
+// reserved reports whether the memory is a mapping of the operating system, and not in Go's heap.
+func (m *recycled) reserved() bool { return m.release != nil }
+
+func (m *recycled) giveBack() {
+	if m.reserved() {
+		m.release()
+	}
+}
+
 // Free implements [experimental.LinearMemory].
 func (m *recycled) Free() {
 	r := m.home
 	r.Lock()
 	defer r.Unlock()
-	if m.all = m.all[:0]; r.kept+m.used <= maxKept {
+	if m.all = m.all[:0]; !m.sparse && r.kept+m.used <= maxKept {
 		r.free, r.kept = append(r.free, m), r.kept+m.used
 	} else {
-		m.release()
+		m.giveBack()
 	}
 }
 
 // onHeap is [reserve] without the help of the operating system.
 func onHeap(size int) (all []byte, release func()) {
-	return make([]byte, size, size+size/4), func() {}
+	return make([]byte, size, size+size/4), nil
 }

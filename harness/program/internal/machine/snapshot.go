@@ -29,7 +29,16 @@ type File struct {
 // Files returns the files as programs see them at a time, and as a power loss then would leave them
 // if it took everything that is not durable. Directories precede their entries. The disk is not changed.
 func (m *Machine) Files(now int64) (written, durable []File) {
-	d := m.disk.clone()
+	d, copies := m.disk.clone()
+	if p := m.process; p != nil {
+		for _, v := range p.views {
+			if f := copies[v.file.inode]; f != nil {
+				for off, b := range p.stores(v, 0, never) {
+					f.write(now, b, off)
+				}
+			}
+		}
+	}
 	written = list(nil, "/", d.root, now)
 	d.losePower(now, harness.LoseUnsynced, nil, new(harness.Felt))
 	return written, list(nil, "/", d.root, now)
@@ -75,9 +84,10 @@ func (f *inode) unsyncedBytes() (n int64) {
 	return n
 }
 
-// clone copies the files and the changes that [harness.LoseUnsynced] would take.
-func (d *disk) clone() *disk {
-	copies := map[*inode]*inode{nil: nil}
+// clone copies the files and the changes that [harness.LoseUnsynced] would take. It also returns the
+// copy of each file.
+func (d *disk) clone() (_ *disk, copies map[*inode]*inode) {
+	copies = map[*inode]*inode{nil: nil}
 	var copyOf func(*inode) *inode
 	copyOf = func(f *inode) *inode {
 		if c, ok := copies[f]; ok {
@@ -106,5 +116,5 @@ func (d *disk) clone() *disk {
 		}
 		c.renames.Add(e.At, r)
 	}
-	return c
+	return c, copies
 }

@@ -15,10 +15,14 @@ import (
 
 var probes = map[string]func(){
 	"files": files, "access": access, "times": times, "directories": directories, "sparse": sparse, "devices": devices,
+	"mappings": mappings, "remapping": remapping, "locks": locks,
 	"streams": streams, "addresses": addresses, "datagrams": datagrams, "dials": dials, "web": web, "busy": busy, "texts": texts,
 }
 
 func main() {
+	if os.Args[1] == "store" {
+		store(os.Args[2:])
+	}
 	dir := must(os.MkdirTemp("", "probe"))
 	check(os.Chdir(dir))
 	probes[os.Args[1]]()

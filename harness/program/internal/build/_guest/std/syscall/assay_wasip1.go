@@ -12,18 +12,21 @@ const (
 	LOCK_NB = 4
 	LOCK_UN = 8
 
-	PROT_NONE     = 0
-	PROT_READ     = 1
-	PROT_WRITE    = 2
-	MAP_SHARED    = 1
-	MAP_PRIVATE   = 2
-	MAP_ANON      = 0x20
-	MAP_POPULATE  = 0x8000
-	MADV_NORMAL   = 0
-	MADV_RANDOM   = 1
-	MADV_WILLNEED = 3
-	MADV_DONTNEED = 4
+	F_OFD_GETLK  = 36
+	F_OFD_SETLK  = 37
+	F_OFD_SETLKW = 38
+
+	O_DSYNC = O_SYNC
+	// These affect neither what is read nor what is durable.
+	O_DIRECT   = 0
+	O_NOATIME  = 0
+	O_NONBLOCK = 0
+
+	SYS_MUNMAP    = 11
+	SYS_MREMAP    = 25
+	SYS_MSYNC     = 26
 	SYS_MADVISE   = 28
+	SYS_READAHEAD = 187
 
 	SOL_SOCKET   = 1
 	SO_REUSEADDR = 2
@@ -36,9 +39,10 @@ func sim_flock(fd, operation int32) Errno
 //go:linkname sleep time.Sleep
 func sleep(nanoseconds int64)
 
+const millisecond = 1e6
+
 // Flock lets the other goroutines run while it waits: one of them has the lock.
 func Flock(fd int, how int) error {
-	const millisecond = 1e6
 	for {
 		errno := sim_flock(int32(fd), int32(how&^LOCK_NB))
 		if errno != EAGAIN || how&LOCK_NB != 0 {
@@ -48,70 +52,96 @@ func Flock(fd int, how int) error {
 	}
 }
 
-// sim_mmap makes the memory at b show what is in the file, also what is written
-// to it later.
-//
-//go:wasmimport sim mmap
+// Flock_t describes a lock on a range of a file.
+type Flock_t struct {
+	Type, Whence int16
+	Start, Len   int64
+	Pid          int32
+}
+
+//go:wasmimport sim lock
 //go:noescape
-func sim_mmap(fd int32, b *byte, n uint32, off int64) Errno
+func sim_lock(fd, command int32, lk unsafe.Pointer) Errno
 
-//go:wasmimport sim munmap
-//go:noescape
-func sim_munmap(b *byte) Errno
-
-// mapped keeps mappings from the garbage collector.
-var mapped = map[*byte][]byte{}
-
-// Mmap maps a file to read it. One that is written to through its mapping is
-// refused: the writes would not reach the file, and look like lost data.
-func Mmap(fd int, offset int64, length int, prot int, flags int) ([]byte, error) {
-	if length <= 0 {
-		return nil, EINVAL
+// FcntlFlock sets, releases or tests a record lock. Like Flock, it blocks only its goroutine.
+func FcntlFlock(fd uintptr, cmd int, lk *Flock_t) error {
+	wait := cmd == F_SETLKW || cmd == F_OFD_SETLKW
+	if wait {
+		cmd-- // the same command without waiting
 	}
-	file := flags&MAP_ANON == 0
-	if file && prot&PROT_WRITE != 0 && flags&MAP_SHARED != 0 {
-		return nil, ENOTSUP
-	}
-	const page = 4096
-	b := make([]byte, length+page)
-	skip := int(-uintptr(unsafe.Pointer(&b[0])) & (page - 1))
-	b = b[skip : skip+length : skip+length]
-	if file {
-		if errno := sim_mmap(int32(fd), &b[0], uint32(length), offset); errno != 0 {
-			return nil, errno
+	for {
+		errno := sim_lock(int32(fd), int32(cmd), unsafe.Pointer(lk))
+		if errno != EAGAIN || !wait {
+			return errnoErr(errno)
 		}
+		sleep(millisecond)
 	}
-	mapped[&b[0]] = b
-	return b, nil
 }
 
-func Munmap(b []byte) error {
-	if len(b) == 0 || mapped[&b[0]] == nil {
-		return EINVAL
+//go:wasmimport sim fsync
+//go:noescape
+func sim_fsync(fd int32, done *int32) Errno
+
+// awaitSync is defined in package internal/poll.
+//
+//go:linkname awaitSync
+func awaitSync(done int32) error
+
+// Fdatasync blocks only its goroutine, as os.File.Sync does.
+func Fdatasync(fd int) error {
+	var done int32
+	if errno := sim_fsync(int32(fd), &done); errno != 0 {
+		return errno
 	}
-	sim_munmap(&b[0])
-	delete(mapped, &b[0])
-	return nil
+	return awaitSync(done)
 }
 
-// Syscall knows the one call that databases make by number: advice can be ignored.
+// SyncFileRange makes nothing durable, which is all that Linux guarantees.
+func SyncFileRange(fd int, off int64, n int64, flags int) error { return Fstat(fd, new(Stat_t)) }
+
+// Fallocate fails as it does on a file system that cannot reserve space.
+func Fallocate(fd int, mode uint32, off int64, len int64) error { return EOPNOTSUPP }
+
+// Syscall supports the calls that databases make by number.
 func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {
-	if trap == SYS_MADVISE {
+	switch trap {
+	case SYS_MADVISE, SYS_READAHEAD:
 		return 0, 0, 0
+	case SYS_MUNMAP:
+		return 0, 0, errnoOf(Munmap(bytesAt(a1, a2)))
+	case SYS_MSYNC:
+		return 0, 0, errnoOf(msync(bytesAt(a1, a2), int(a3)))
 	}
 	return stdSyscall(trap, a1, a2, a3)
 }
 
-func Madvise(b []byte, advice int) error { return nil }
-func Mlock(b []byte) error               { return nil }
-func Munlock(b []byte) error             { return nil }
+func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {
+	if trap != SYS_MREMAP {
+		return Syscall(trap, a1, a2, a3)
+	}
+	b, errno := mremap(bytesAt(a1, a2), int(a3), int(a4))
+	// On amd64, r2 is the register that still holds a3, and some callers check it.
+	return uintptr(unsafe.Pointer(unsafe.SliceData(b))), a3, errno
+}
+
+func bytesAt(address, length uintptr) []byte {
+	return unsafe.Slice((*byte)(unsafe.Pointer(address)), length)
+}
+
+func errnoOf(err error) Errno {
+	if errno, ok := err.(Errno); ok || err == nil {
+		return errno
+	}
+	return EIO
+}
 
 func UnixRights(fds ...int) []byte { return nil }
 
 type Statfs_t struct {
 	Type                  int64
-	Bsize                 int64
+	Bsize, Frsize         int64
 	Blocks, Bfree, Bavail uint64
+	Files, Ffree          uint64
 }
 
 //go:wasmimport sim space
@@ -122,9 +152,21 @@ func Statfs(path string, buf *Statfs_t) error {
 	if err := Stat(path, new(Stat_t)); err != nil {
 		return err
 	}
-	*buf = Statfs_t{Bsize: 4096, Blocks: 1 << 28, Bfree: 1 << 28, Bavail: 1 << 28}
+	buf.fill()
+	return nil
+}
+
+func Fstatfs(fd int, buf *Statfs_t) error {
+	if err := Fstat(fd, new(Stat_t)); err != nil {
+		return err
+	}
+	buf.fill()
+	return nil
+}
+
+func (buf *Statfs_t) fill() {
+	*buf = Statfs_t{Bsize: 4096, Frsize: 4096, Blocks: 1 << 28, Bfree: 1 << 28, Bavail: 1 << 28, Files: 1 << 28, Ffree: 1 << 28}
 	if sim_space() == ENOSPC {
 		buf.Bfree, buf.Bavail = 0, 0
 	}
-	return nil
 }

@@ -1,6 +1,9 @@
 package poll
 
-import "syscall"
+import (
+	"syscall"
+	_ "unsafe" // for go:linkname
+)
 
 // sim_fsync begins a sync. The descriptor that it opens becomes readable when
 // the sync is complete.
@@ -24,6 +27,13 @@ func (fd *FD) Fsync() error {
 	if errno := sim_fsync(int32(fd.Sysfd), &sysfd); errno != 0 {
 		return errno
 	}
+	return awaitSync(sysfd)
+}
+
+// awaitSync parks the goroutine until a sync is complete, and closes the sync's descriptor.
+//
+//go:linkname awaitSync syscall.awaitSync
+func awaitSync(sysfd int32) error {
 	done := FD{Sysfd: int(sysfd)}
 	if err := done.Init("sync", true); err != nil {
 		return err
