@@ -24,7 +24,7 @@ func documented(t *testing.T, file string, structs ...any) {
 	require.NoError(t, err)
 	for _, of := range structs {
 		for _, f := range reflect.VisibleFields(reflect.TypeOf(of)) {
-			if f.Name != "Beside" { // Main sets it
+			if f.IsExported() && f.Name != "Beside" { // Main sets it
 				require.Regexp(t, regexp.MustCompile(`(?m)^//\t(\w+, )?`+f.Name+`\b`), string(text))
 			}
 		}

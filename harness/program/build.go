@@ -90,7 +90,7 @@ func buildNamed(ctx context.Context, s System, names []string, compile compiler,
 	if _, ok := s.(Direct); ok {
 		return p, nil
 	}
-	own, err := clientsOf(s)
+	own, err := clientsOf(s, programs)
 	if err != nil {
 		return p, err
 	}

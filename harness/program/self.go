@@ -2,7 +2,9 @@ package program
 
 import (
 	"errors"
+	"slices"
 
+	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/internal/packaging/sources"
 )
 
@@ -15,14 +17,20 @@ type WithClients interface {
 }
 
 // clientsOf is the program that has the system's clients: the running one, unless the
-// system names another.
-func clientsOf(s System) (Program, error) {
+// system names another. It has the fixes of the server too, since both may import the same module.
+func clientsOf(s System, servers []Program) (Program, error) {
+	var fixes []Fix
+	for _, p := range servers {
+		fixes = append(fixes, build.Optional(p.Fixes)...)
+	}
 	if s, ok := s.(WithClients); ok && s.Clients().Package != "" {
-		return s.Clients(), nil
+		p := s.Clients()
+		p.Fixes = slices.Concat(p.Fixes, fixes)
+		return p, nil
 	}
 	self := sources.Running()
 	if self.Package == "" {
 		return Program{}, errors.New("program: the clients cannot be built, because the running program does not record its package: build it as a package (go run . or go test .), not from file names")
 	}
-	return Program{Package: self.Package, Test: self.Test, Tags: self.Tags}, nil
+	return Program{Package: self.Package, Test: self.Test, Tags: self.Tags, Fixes: fixes}, nil
 }

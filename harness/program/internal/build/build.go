@@ -6,6 +6,7 @@
 //   - A few standard library functions are replaced, so that the host provides sockets, fsync
 //     and signals (edits.go). The replacements are in _guest/std.
 //   - Modules that support Linux but not wasip1 are patched (fixes.go).
+//   - A package that does not compile for wasip1 gets its files for a Unix system (port.go).
 //
 // No module and nothing in the module cache is modified. A go.work file and a vendor directory
 // apply as they do for go build.
@@ -184,27 +185,14 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 	}
 	p.Overlay = cmp.Or(p.Overlay, env.overlay())
 	latest, began := cache.latest(p, env), time.Now()
-	if file, hash, ok := latest.unchanged(); ok {
+	previous := latest.read()
+	if file, hash, ok := latest.unchanged(previous); ok {
 		return file, hash, nil
 	}
 	if _, again := announced.LoadOrStore(Name(p), true); !again {
 		progress("checking what needs to be built: " + Name(p))
 	}
 	if err := env.pinVersions(ctx, &p, work); err != nil {
-		return "", "", err
-	}
-	over := newOverlay(work)
-	if err := over.standardLibrary(env); err != nil {
-		return "", "", err
-	}
-	if err := over.modules(ctx, env, p); err != nil {
-		return "", "", err
-	}
-	if err := over.merge(p.Overlay); err != nil {
-		return "", "", err
-	}
-	list, err := over.write()
-	if err != nil {
 		return "", "", err
 	}
 	// The go command leaves a program alone that is what it would build.
@@ -215,26 +203,28 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 		args = []string{"test", "-c", "-vet=off"}
 	}
 	// Equal sources make equal programs, whatever directory they lie in.
-	args = append(args, "-overlay="+list, "-trimpath", "-buildvcs=false", "-ldflags=-w", "-v", "-o="+out, "-tags="+strings.Join(p.Tags, ","))
+	args = append(args, "-trimpath", "-buildvcs=false", "-ldflags=-w", "-v", "-o="+out, "-tags="+strings.Join(p.Tags, ","))
 	args = append(args, p.Flags...)
 	building := paced(progress, time.Now)
-	output, err := env.run(ctx, func(packages int) {
-		building(fmt.Sprintf("building for the simulator, %s so far: %s", textfmt.Plural(packages, "package"), Name(p)))
-	}, append(args, p.Package)...)
+	compiled := 0
+	port := newPort(env, cache, p, previous.Choices)
+	err = port.build(ctx, func(overlay string) (string, error) {
+		return env.run(ctx, func() {
+			compiled++
+			building(fmt.Sprintf("building for the simulator, %s so far: %s", textfmt.Plural(compiled, "package"), Name(p)))
+		}, append(args, "-overlay="+overlay, p.Package)...)
+	})
 	if err != nil {
-		if ctx.Err() != nil {
-			return "", "", err
-		}
-		return "", "", errors.Join(env.explain(cache, output, err), over.idle(p.Fixes))
+		return "", "", err
 	}
 	if !isProgram(out) {
 		return "", "", errors.New("the package is not a main package, or has no tests")
 	}
-	from, err := env.inputs(ctx, list, p, began)
+	from, err := env.inputs(port.list, p, began)
 	if err != nil {
 		return "", "", err
 	}
-	return latest.keep(out, from)
+	return latest.keep(out, from, port.choices())
 }
 
 // isProgram tells WebAssembly from an archive, which is what other packages become.

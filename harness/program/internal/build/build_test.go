@@ -139,9 +139,9 @@ func TestOverlay(t *testing.T) {
 
 func TestWhatCannotBeBuiltIsExplained(t *testing.T) {
 	for pkg, want := range map[string][]string{
-		"./testdata/cgo":     {"internal/build/testdata/cgo", "uses cgo"},
+		"./testdata/cgo":     {"internal/build/testdata/cgo", "uses cgo", "--world local"},
 		"./testdata/exec":    {"internal/build/testdata/exec", "main.go:9:14: undefined: syscall.Exec", "//go:build !wasip1"},
-		"./testdata/linux":   {"undefined: tune", "excluded here: tune_linux.go.", "program.Fix"},
+		"./testdata/linux":   {"undefined: tune", "Its files for linux do not build either", "linux/tune_linux.go:5:23: undefined: syscall.Setsid", "program.Fix", "--world local"},
 		"example.org/other":  {"run this inside its module"},
 		".":                  {"is not a main package"},
 		"./testdata/nothing": {"testdata/nothing: directory not found"},
@@ -171,7 +171,7 @@ func TestProgressIsReportedAtGrowingIntervals(t *testing.T) {
 func TestTheFirstErrorIsTold(t *testing.T) {
 	c := cache{t.TempDir()}
 	explain := func(output string) string {
-		return (&goEnv{GOVERSION: "go1.99.1"}).explain(c, output, errors.New("exit status 1")).Error()
+		return (&goEnv{GOVERSION: "go1.99.1"}).explain(c, output, errors.New("exit status 1"), attempt{}).Error()
 	}
 	long := "# example.org/db/lock\nlock/lock.go:3:1: undefined: syscall.Setsid\n" + strings.Repeat("lock/lock.go:4:1: undefined: x\n", 9) + "# example.org/other\nb.go:1:1: bad\n"
 	reported := explain(long)
@@ -221,7 +221,9 @@ func TestFix(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(m.Dir, name), []byte(content), 0o644))
 	}
 	fix := Fix{Module: "example.org/db@", Build: []string{"lock_linux.go"}, Skip: []string{"lock_others.go"}, Add: map[string]string{"more/more.go": "package more\n"}}
-	require.Equal(t, &fix, fixOf("example.org/db@v1.2.3", []Fix{{Module: "example.org/"}, fix, {Module: "example.org/db@v2"}}))
+	found, err := fixOf(m, []Fix{{Module: "example.org/"}, fix, {Module: "example.org/db@v2"}})
+	require.NoError(t, err)
+	require.Equal(t, &fix, found)
 
 	o := newOverlay(t.TempDir())
 	at := filepath.Join(t.TempDir(), "db")
@@ -239,14 +241,16 @@ func TestFix(t *testing.T) {
 	require.Equal(t, map[string]string{
 		"db.go":               "package db\n",
 		"go.mod":              "module example.org/db\n",
-		"lock_linux_assay.go": "// A lock.\n\n\npackage db\n\n//go:build is nothing special here\n",
+		"lock_linux_assay.go": "// A lock.\n\n\n\n\npackage db\n\n//go:build is nothing special here\n",
 		"more/more.go":        "package more\n",
 	}, seen)
 
-	require.NoError(t, o.idle([]Fix{fix}))
-
 	fix.Build = []string{"lock_plan9.go"}
-	require.ErrorContains(t, o.mend(fix, m, at), "does not apply to example.org/db@v1.2.3, which has no file lock_plan9.go")
+	_, err = fixOf(m, []Fix{fix})
+	require.ErrorContains(t, err, "does not apply to example.org/db@v1.2.3, which has no file lock_plan9.go")
+	found, err = fixOf(m, Optional([]Fix{fix}))
+	require.NoError(t, err)
+	require.Nil(t, found)
 }
 
 func TestOldFilesAreRemoved(t *testing.T) {

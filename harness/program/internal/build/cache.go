@@ -128,8 +128,7 @@ func (l latest) name() string { return filepath.Join(l.dir, l.key+".json") }
 func (c cache) program(hash string) string { return filepath.Join(c.dir, hash+".wasm") }
 
 // unchanged returns the program if it is there, and would be built of the same files.
-func (l latest) unchanged() (file, hash string, ok bool) {
-	n := l.read()
+func (l latest) unchanged(n note) (file, hash string, ok bool) {
 	if !n.Inputs.same() {
 		return "", "", false
 	}
@@ -150,7 +149,7 @@ func (l latest) put(name string) {
 }
 
 // keep gives a program its name, and returns it and the hash.
-func (l latest) keep(built string, from inputs) (file, hash string, err error) {
+func (l latest) keep(built string, from inputs, chosen choices) (file, hash string, err error) {
 	hash = l.read().Program
 	if !sameFile(built, l.program(hash)) { // or the go command has left it alone
 		if hash, err = filehash.SHA256(built); err != nil {
@@ -164,7 +163,7 @@ func (l latest) keep(built string, from inputs) (file, hash string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	b, err := json.Marshal(note{hash, sum, from})
+	b, err := json.Marshal(note{hash, sum, from, chosen})
 	if err != nil {
 		return "", "", err
 	}

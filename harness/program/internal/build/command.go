@@ -6,15 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
-
-	"golang.org/x/mod/modfile"
 
 	"github.com/assay-chaos/assay/internal/packaging/pin"
 )
@@ -147,9 +143,9 @@ func interrupted(ctx context.Context, err error) error {
 	return err
 }
 
-// run is for go build -v. It tells how many packages were compiled so far, and returns
+// run is for go build -v. It reports each package that is compiled, and returns
 // the rest of what the go command printed.
-func (e *goEnv) run(ctx context.Context, compiled func(packages int), args ...string) (string, error) {
+func (e *goEnv) run(ctx context.Context, compiled func(), args ...string) (string, error) {
 	lines := &lineWriter{compiled: compiled}
 	c := e.command(ctx, args...)
 	c.Stdout, c.Stderr = lines, lines
@@ -157,10 +153,9 @@ func (e *goEnv) run(ctx context.Context, compiled func(packages int), args ...st
 	return lines.rest.String() + lines.line, err
 }
 
-// lineWriter counts the packages in what go build -v prints, and keeps the rest.
+// lineWriter reports the packages in what go build -v prints, and keeps the rest.
 type lineWriter struct {
-	compiled func(packages int)
-	packages int
+	compiled func()
 	rest     strings.Builder
 	line     string // the last one, not complete
 }
@@ -174,69 +169,9 @@ func (w *lineWriter) Write(b []byte) (int, error) {
 		}
 		w.line = after
 		if line != "" && !strings.ContainsAny(line, " \t:#") {
-			w.packages++
-			w.compiled(w.packages)
+			w.compiled()
 		} else {
 			w.rest.WriteString(line + "\n")
 		}
 	}
-}
-
-// module is one as go list -m -json and go mod download -json print it.
-type module struct {
-	Path, Version, Dir string
-	Replace            *module
-	Main               bool
-}
-
-// modules returns the modules that programs are built from, at least those with fixes.
-func (e *goEnv) modules(ctx context.Context, p Program, root rootFile) ([]module, error) {
-	args := []string{"list", "-m", "-json=Path,Version,Dir,Replace,Main"}
-	if e.pinned.GoMod != "" {
-		args = append(args, e.pinned.Flags()...)
-	}
-	if !root.complete() {
-		args = append(args, "all")
-	} else {
-		n := len(args)
-		for _, r := range root.mod.Require {
-			replaced := func(line *modfile.Replace) bool { return line.Old.Path == r.Mod.Path }
-			if fixOf(r.Mod.String(), p.Fixes) != nil || slices.ContainsFunc(root.mod.Replace, replaced) {
-				args = append(args, r.Mod.Path)
-			}
-		}
-		if len(args) == n {
-			return nil, nil
-		}
-	}
-	out, err := e.output(ctx, args...)
-	if err != nil {
-		return nil, err
-	}
-	var list []module
-	for d := json.NewDecoder(bytes.NewReader(out)); ; {
-		var m module
-		if err := d.Decode(&m); errors.Is(err, io.EOF) {
-			return list, nil
-		} else if err != nil {
-			return nil, fmt.Errorf("go list -m: %w", err)
-		}
-		if !m.Main {
-			list = append(list, m)
-		}
-	}
-}
-
-// download returns the directory of a module that was not there yet. It runs in a
-// directory of ours, as the go command would write to the go.sum of somebody's module.
-func download(ctx context.Context, m module, in string) (dir string, err error) {
-	e := &goEnv{dir: in, tmp: in, alone: true}
-	out, err := e.output(ctx, "mod", "download", "-json", m.Path+"@"+m.Version)
-	if err != nil {
-		return "", err
-	}
-	if err := json.Unmarshal(out, &m); err != nil {
-		return "", fmt.Errorf("go mod download: %w", err)
-	}
-	return m.Dir, nil
 }

@@ -3,7 +3,6 @@ package build
 import (
 	"errors"
 	"fmt"
-	gobuild "go/build"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,8 +12,9 @@ import (
 )
 
 // explain makes an error of what the go command printed: the package that failed, what
-// is wrong with it, and what to do. All of it is kept in a file.
-func (e *goEnv) explain(c cache, output string, err error) error {
+// is wrong with it, and what to do. All of it is kept in a file. If the package has other
+// files for a Unix system, unix is the attempt to build those.
+func (e *goEnv) explain(c cache, output string, err error, unix attempt) error {
 	output = strings.TrimSpace(output)
 	if output == "" {
 		return fmt.Errorf("the go command failed without output: %w", err)
@@ -24,9 +24,6 @@ func (e *goEnv) explain(c cache, output string, err error) error {
 		return err
 	}
 	f := firstFailure(output)
-	if f.dir != "" && !filepath.IsAbs(f.dir) {
-		f.dir = filepath.Join(e.dir, f.dir)
-	}
 	if len(f.lines) == 0 {
 		f.lines = []string{err.Error()}
 	}
@@ -41,11 +38,9 @@ func (e *goEnv) explain(c cache, output string, err error) error {
 		text += "\nThe full output of the go command is in " + log + "."
 	}
 	switch {
-	case len(f.builtFor("linux", "amd64").CgoFiles) > 0:
-		text += "\nThe package uses cgo, which the simulator cannot run. Many modules have a build tag that disables cgo (Program.Tags)."
 	case hostsLimit.MatchString(strings.Join(f.lines, "\n")):
-		if files := f.linuxOnly(); len(files) > 0 {
-			text += "\nFiles that are built for Linux but excluded here: " + strings.Join(files, ", ") + "."
+		if lines := firstFailure(unix.output).lines; len(lines) > 0 && !slices.Equal(lines, f.lines) {
+			text += "\nIts files for " + unix.system + " do not build either:\n\t" + strings.Join(lines, "\n\t")
 		}
 		text += "\n" + whatToDo
 	case strings.Contains(output, "no required module provides"):
@@ -57,27 +52,28 @@ func (e *goEnv) explain(c cache, output string, err error) error {
 const whatToDo = "The program is built with GOOS=wasip1, which lacks cgo, subprocesses and most of package syscall. " +
 	"In your own code, put such calls behind //go:build !wasip1, and their replacements behind //go:build wasip1. " +
 	"A dependency may have a build tag for it (Program.Tags), or it needs a Fix: " +
-	"go doc github.com/assay-chaos/assay/harness/program.Fix"
+	"go doc github.com/assay-chaos/assay/harness/program.Fix\n" + useLocal
+
+const useLocal = "To test the server as a native process instead, use --world local."
 
 // hostsLimit is what the go command says of programs that are right on other systems.
 var hostsLimit = regexp.MustCompile(`undefined: |unknown field |build constraints exclude all Go files`)
 
 // excluded is a package of which nothing is built, and who imports it.
-var excluded = regexp.MustCompile(`(?m)(\S+)\n\s*(?:imports )(\S+): (build constraints exclude all Go files in (.+))$|^package (\S+): (build constraints exclude all Go files in (.+))$`)
+var excluded = regexp.MustCompile(`(?m)(\S+)\n\s*(?:imports )(\S+): (build constraints exclude all Go files in .+)$|^package (\S+): (build constraints exclude all Go files in .+)$`)
 
 // failure is what the go command complains of first.
 type failure struct {
 	pkg   string
 	lines []string // at most three
-	dir   string   // of the package, or ""
 }
 
 func firstFailure(output string) (f failure) {
 	if m := excluded.FindStringSubmatch(output); m != nil {
-		if m[5] != "" {
-			return failure{pkg: m[5], lines: []string{m[6]}, dir: m[7]}
+		if m[4] != "" {
+			return failure{pkg: m[4], lines: []string{m[5]}}
 		}
-		return failure{pkg: m[2] + ", imported by " + m[1], lines: []string{m[3]}, dir: m[4]}
+		return failure{pkg: m[2] + ", imported by " + m[1], lines: []string{m[3]}}
 	}
 	for line := range strings.Lines(output) {
 		line = strings.TrimSpace(line)
@@ -94,26 +90,6 @@ func firstFailure(output string) (f failure) {
 		if len(f.lines) < 3 {
 			f.lines = append(f.lines, line)
 		}
-		if file, _, ok := strings.Cut(line, ".go:"); ok && f.pkg != "" {
-			f.dir = filepath.Dir(file)
-		}
 	}
 	return f
-}
-
-// builtFor returns the files that the package has on a system, as far as they can be read.
-func (f failure) builtFor(goos, goarch string) *gobuild.Package {
-	if f.dir == "" {
-		return new(gobuild.Package)
-	}
-	system := gobuild.Default
-	system.GOOS, system.GOARCH, system.CgoEnabled = goos, goarch, true
-	pkg, _ := system.ImportDir(f.dir, 0) // with an error there is a part of it
-	return pkg
-}
-
-// linuxOnly returns the files in which what is missing most likely is.
-func (f failure) linuxOnly() []string {
-	here := f.builtFor("wasip1", "wasm").GoFiles
-	return slices.DeleteFunc(f.builtFor("linux", "amd64").GoFiles, func(file string) bool { return slices.Contains(here, file) })
 }

@@ -1,13 +1,12 @@
 package build
 
 import (
-	"cmp"
-	"context"
-	"errors"
+	"bytes"
 	"fmt"
-	"go/version"
 	"io/fs"
+	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -30,14 +29,32 @@ type Fix struct {
 	Build, Skip []string
 	// Add are more files: their paths in the module, and their content.
 	Add map[string]string
+
+	optional   bool   // it is skipped, and no error, if the module lacks a file of Build
+	preferUnix bool   // the module's files for wasip1 may compile and not work, so they are tried last
+	edits      []edit // each applies if its text is there
 }
 
+// Optional returns copies of fixes that are skipped for a version of their module that they do not fit.
+func Optional(fixes []Fix) []Fix {
+	fixes = slices.Clone(fixes)
+	for i := range fixes {
+		fixes[i].optional = true
+	}
+	return fixes
+}
+
+// knownFixes are for what the choice of a system (port.go) cannot repair, or would take long to find.
 var knownFixes = []Fix{
 	{Module: "golang.org/x/sys@", Add: map[string]string{"unix/assay_wasip1.go": source("unix/assay_wasip1.go")}},
 	{Module: "go.etcd.io/bbolt@", Build: []string{"bolt_amd64.go"}},
 	{Module: "github.com/boltdb/bolt@", Build: []string{"bolt_amd64.go"}},
 	{Module: "github.com/cockroachdb/pebble@", Build: pebbleUnix, Skip: []string{"vfs/file_lock_generic.go"}},
 	{Module: "github.com/cockroachdb/pebble/v2@", Build: pebbleUnix, Skip: []string{"vfs/file_lock_generic.go"}},
+	// Badger maps twice this size, which is all the addresses that a process has.
+	{Module: "github.com/dgraph-io/badger", preferUnix: true, edits: []edit{{"options.go", "ValueLogFileSize: 1<<30 - 1,", "ValueLogFileSize: 32 << 20,"}}},
+	{Module: "github.com/dgraph-io/ristretto", preferUnix: true},
+	{Module: "github.com/edsrzf/mmap-go@", preferUnix: true},
 	{Module: "github.com/gofrs/flock@", Build: []string{"flock_unix.go"}, Skip: []string{"flock_others.go"}},
 	{Module: "github.com/hashicorp/go-sockaddr@", Build: []string{"route_info_linux.go"}},
 	{Module: "github.com/hashicorp/go-syslog@", Build: []string{"unix.go"}},
@@ -55,164 +72,108 @@ var pebbleUnix = []string{
 	"vfs/file_lock_unix.go",
 }
 
-// fixOf returns the fix for a module, given as path@version, or nil.
-func fixOf(module string, own []Fix) *Fix {
-	for _, fixes := range [][]Fix{own, knownFixes} {
-		var best *Fix
-		for i, f := range fixes {
-			if strings.HasPrefix(module, f.Module) && (best == nil || len(f.Module) > len(best.Module)) {
-				best = &fixes[i]
-			}
-		}
-		if best != nil {
-			return best
+// longestFix returns the fix with the longest Module that matches path@version, or nil.
+func longestFix(module string, fixes []Fix) (best *Fix) {
+	for i, f := range fixes {
+		if strings.HasPrefix(module, f.Module) && (best == nil || len(f.Module) > len(best.Module)) {
+			best = &fixes[i]
 		}
 	}
-	return nil
+	return best
+}
+
+// fixOf returns the fix for a module whose files are in m.Dir, or nil. A user's own fix has precedence.
+func fixOf(m module, own []Fix) (*Fix, error) {
+	name := m.Path + "@" + m.Version
+	if fix := longestFix(name, own); fix != nil {
+		switch missing, err := fix.missing(m.Dir); {
+		case err != nil || missing == "":
+			return fix, err
+		case !fix.optional:
+			return nil, fmt.Errorf("the fix for %s does not apply to %s, which has no file %s: correct or remove the Fix", fix.Module, name, missing)
+		}
+	}
+	fix := longestFix(name, knownFixes)
+	if fix == nil {
+		return nil, nil
+	}
+	missing, err := fix.missing(m.Dir)
+	if missing != "" { // this version keeps its Unix code in other files
+		fix = &Fix{Module: fix.Module, preferUnix: true}
+	}
+	return fix, err
+}
+
+// missing returns an element of Build that matches no file below dir, or "".
+func (f *Fix) missing(dir string) (string, error) {
+	left := slices.Clone(f.Build)
+	if len(left) == 0 {
+		return "", nil
+	}
+	err := walkModule(dir, func(name, _ string) error {
+		left = slices.DeleteFunc(left, endOf(name))
+		return nil
+	})
+	if err != nil || len(left) == 0 {
+		return "", err
+	}
+	return left[0], nil
+}
+
+// adds reports whether the fix, which may be nil, adds a file to a directory of the module.
+func (f *Fix) adds(dir string) bool {
+	return f != nil && slices.ContainsFunc(slices.Collect(maps.Keys(f.Add)), func(name string) bool { return path.Dir(name) == path.Clean(dir) })
+}
+
+// walkModule calls visit with the name in the module, and the path, of each file that can be built.
+func walkModule(dir string, visit func(name, file string) error) error {
+	return fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return fmt.Errorf("%s: %w", dir, err)
+		case !d.IsDir():
+			return visit(name, filepath.Join(dir, filepath.FromSlash(name)))
+		case d.Name() == "testdata":
+			return fs.SkipDir
+		}
+		return nil
+	})
 }
 
 // nowhere is a directory of the module that is not there. Mended modules are seen below
 // it, by a relative name, as programs contain the name.
 const nowhere = "/.assay/"
 
-// modules shows the go command mended modules in place of those that need it.
-func (o *overlay) modules(ctx context.Context, env *goEnv, p Program) error {
-	root := cmp.Or(env.GOWORK, env.GOMOD)
-	if root == "" || root == os.DevNull {
-		return fmt.Errorf("%s is not in a Go module: use a directory inside a module, or a version, as in %s@latest", p.Dir, p.Package)
-	}
-	vendored, err := o.vendored(env, p, filepath.Dir(root))
-	if vendored || err != nil {
-		return err
-	}
-	name := cmp.Or(env.pinned.GoMod, root)
-	content, err := os.ReadFile(name)
-	if err != nil {
-		return err
-	}
-	file, err := parseRoot(name, content)
-	if err != nil {
-		return err
-	}
-	list, err := env.modules(ctx, p, file)
-	if err != nil {
-		return err
-	}
-	changed := false
-	for _, m := range list {
-		actual := m
-		if m.Replace != nil {
-			actual = *m.Replace
-		}
-		fix := fixOf(actual.Path+"@"+actual.Version, p.Fixes)
-		if fix == nil || actual.Version == "" { // a directory is somebody's own
-			continue
-		}
-		if actual.Dir == "" {
-			if actual.Dir, err = download(ctx, actual, o.dir); err != nil {
-				return err
-			}
-		}
-		at := "." + nowhere + m.Path
-		if err := o.mend(*fix, actual, filepath.Join(filepath.Dir(root), filepath.FromSlash(at))); err != nil {
-			return err
-		}
-		if err := file.replace(m.Path, at); err != nil {
-			return err
-		}
-		changed = true
-	}
-	if !changed {
-		return nil
-	}
-	return o.put(name, file.format())
-}
-
-// idle tells of the user's fixes that no module has got, for a build that has failed. By itself
-// that is no error: a fix may be for another version.
-func (o *overlay) idle(own []Fix) (err error) {
-	for _, fix := range own {
-		if !slices.Contains(o.mended, fix.Module) {
-			err = errors.Join(err, fmt.Errorf("the Fix for %q was not used: its Module must be a prefix of the path@version of a dependency that is not replaced by a directory", fix.Module))
-		}
-	}
-	return err
-}
-
-// vendored mends modules in a vendor directory, if that is what would be built.
-func (o *overlay) vendored(env *goEnv, p Program, root string) (bool, error) {
-	if len(p.Versions) > 0 || strings.Contains(env.GOFLAGS+" "+strings.Join(p.Flags, " "), "-mod=mod") {
-		return false, nil
-	}
-	vendor := filepath.Join(root, "vendor")
-	list, err := os.ReadFile(filepath.Join(vendor, "modules.txt"))
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
-	}
-	for line := range strings.Lines(string(list)) {
-		f := strings.Fields(line) // # PATH VERSION [=> PATH VERSION]
-		if len(f) < 3 || f[0] != "#" {
-			continue
-		}
-		m := module{Path: f[1], Version: f[2], Dir: filepath.Join(vendor, filepath.FromSlash(f[1]))}
-		if fix := fixOf(m.Path+"@"+m.Version, p.Fixes); fix != nil {
-			if err := o.mend(*fix, m, m.Dir); err != nil {
-				return false, err
-			}
-		}
-	}
-	return true, nil
-}
-
 // mend shows the go command a mended module at a directory, which may be the module's own.
 func (o *overlay) mend(fix Fix, m module, at string) error {
-	o.mended = append(o.mended, fix.Module)
-	used := map[string]bool{}
-	err := filepath.WalkDir(m.Dir, func(file string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		rel, err := filepath.Rel(m.Dir, file)
-		if err != nil {
-			return err
-		}
-		name := filepath.ToSlash(rel)
-		if d.IsDir() {
-			if d.Name() == "testdata" {
-				return fs.SkipDir
-			}
-			return nil
-		}
-		if i := slices.IndexFunc(fix.Build, endOf(name)); i >= 0 {
+	if at != m.Dir {
+		o.origins[at] = m.Dir
+	}
+	err := walkModule(m.Dir, func(name, file string) error {
+		shown := filepath.Join(at, filepath.FromSlash(name))
+		switch i := slices.IndexFunc(fix.edits, func(e edit) bool { return e.file == name }); {
+		case slices.ContainsFunc(fix.Build, endOf(name)):
+			return o.force(shown, file)
+		case slices.ContainsFunc(fix.Skip, endOf(name)):
+			o.Replace[shown] = ""
+		case i >= 0:
 			b, err := os.ReadFile(file)
 			if err != nil {
 				return err
 			}
-			used[fix.Build[i]] = true
-			// As a name that ends in a system's or an architecture's is a constraint too.
-			return o.put(filepath.Join(at, strings.TrimSuffix(rel, ".go")+"_assay.go"), unconstrained(b))
-		}
-		switch {
-		case slices.ContainsFunc(fix.Skip, endOf(name)):
-			o.Replace[filepath.Join(at, rel)] = ""
+			return o.derive(shown, file, bytes.Replace(b, []byte(fix.edits[i].old), []byte(fix.edits[i].new), 1))
+		case at != m.Dir && isEmptyAssembly(file):
 		case at != m.Dir && !strings.HasSuffix(name, "_test.go"):
-			o.Replace[filepath.Join(at, rel)] = file
+			o.Replace[shown] = file
 		}
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	for _, name := range fix.Build {
-		if !used[name] {
-			return fmt.Errorf("the fix for %s does not apply to %s@%s, which has no file %s: supply a matching Fix, or a replace directive in go.mod", fix.Module, m.Path, m.Version, name)
-		}
-	}
 	for name, content := range fix.Add {
-		if err := o.put(filepath.Join(at, filepath.FromSlash(name)), []byte(content)); err != nil {
+		origin := fmt.Sprintf("[added to %s by a Fix] %s", m.Path, name)
+		if err := o.derive(filepath.Join(at, filepath.FromSlash(name)), origin, []byte(content)); err != nil {
 			return err
 		}
 	}
@@ -222,22 +183,68 @@ func (o *overlay) mend(fix Fix, m module, at string) error {
 	return nil
 }
 
+// isEmptyAssembly reports whether a file is assembly that defines nothing. Packages have one to permit
+// functions without a body, which go:linkname permits too. The assembler cannot run below nowhere.
+func isEmptyAssembly(file string) bool {
+	if filepath.Ext(file) != ".s" {
+		return false
+	}
+	b, err := os.ReadFile(file)
+	return err == nil && !bytes.Contains(b, []byte("(SB)"))
+}
+
+// forced ends the name of a file that is built in spite of its constraints. A name that ends in a
+// system or an architecture is a constraint too.
+const forced = "_assay.go"
+
+// force builds a file, which the go command knows as shown, whatever its constraints are.
+func (o *overlay) force(shown, file string) error {
+	b, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	o.Replace[shown] = ""
+	return o.derive(strings.TrimSuffix(shown, ".go")+forced, file, unconstrained(b))
+}
+
 // endOf says whether a path ends in one that is asked for.
 func endOf(name string) func(string) bool {
 	return func(end string) bool { return strings.HasSuffix("/"+name, "/"+end) }
 }
 
-// unconstrained removes a Go file's build constraints.
+// unconstrained removes a Go file's build constraints, and keeps its line numbers.
 func unconstrained(source []byte) []byte {
 	var b strings.Builder
 	header := true
 	for line := range strings.Lines(string(source)) {
 		header = header && !strings.HasPrefix(line, "package ")
-		if !header || !strings.HasPrefix(line, "//go:build ") && !strings.HasPrefix(line, "// +build ") {
-			b.WriteString(line)
+		if header && (strings.HasPrefix(line, "//go:build ") || strings.HasPrefix(line, "// +build ")) {
+			line = "\n"
 		}
+		b.WriteString(line)
 	}
 	return []byte(b.String())
+}
+
+// relocate changes a go.mod or go.work, so that it takes some modules from below nowhere.
+func (o *overlay) relocate(root string, modules []string) error {
+	if len(modules) == 0 {
+		return nil
+	}
+	content, err := os.ReadFile(root)
+	if err != nil {
+		return err
+	}
+	file, err := parseRoot(root, content)
+	if err != nil {
+		return err
+	}
+	for _, path := range modules {
+		if err := file.replace(path, "."+nowhere+path); err != nil {
+			return err
+		}
+	}
+	return o.put(root, file.format())
 }
 
 // rootFile is what decides which modules are built: a go.mod, or a go.work.
@@ -253,11 +260,6 @@ func parseRoot(name string, content []byte) (f rootFile, err error) {
 		f.work, err = modfile.ParseWork(name, content, nil)
 	}
 	return f, err
-}
-
-// complete says whether the file names every module that is needed.
-func (f rootFile) complete() bool {
-	return f.mod != nil && f.mod.Go != nil && version.Compare("go"+f.mod.Go.Version, "go1.17") >= 0
 }
 
 func (f rootFile) replace(path, with string) error {

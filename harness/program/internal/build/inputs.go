@@ -1,7 +1,6 @@
 package build
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"io/fs"
@@ -76,32 +75,22 @@ func (in inputs) same() bool {
 
 // inputs returns what a program was built from, or nothing if that is not certain, as
 // some of it may have changed since the build began.
-func (e *goEnv) inputs(ctx context.Context, overlay string, p Program, began time.Time) (inputs, error) {
+func (e *goEnv) inputs(list packages, p Program, began time.Time) (inputs, error) {
 	if p.Overlay != "" { // its files are not looked at
 		return nil, nil
-	}
-	const fields = `{{if not .Standard}}{{.Dir}}{{"\t"}}{{with .Module}}{{.GoMod}}{{end}}{{range .EmbedFiles}}{{"\t"}}{{.}}{{end}}{{end}}`
-	args := append([]string{"list", "-deps", "-overlay=" + overlay, "-tags=" + strings.Join(p.Tags, ",")}, p.Flags...)
-	if p.Test {
-		args = append(args, "-test")
-	}
-	out, err := e.output(ctx, append(args, "-f="+fields, p.Package)...)
-	if err != nil {
-		return nil, err
 	}
 	names := map[string]bool{}
 	if !e.alone { // that module is ours, and never changes
 		names = map[string]bool{e.GOWORK: true, sumOf(e.GOWORK): true, e.GOMOD: true, sumOf(e.GOMOD): true}
 	}
-	for line := range strings.Lines(string(out)) {
-		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
-		dir := f[0]
-		if len(f) < 2 || e.inModuleCache(dir) || strings.Contains(dir, nowhere) {
+	for _, pkg := range list {
+		dir := pkg.Dir
+		if e.inModuleCache(dir) || strings.Contains(dir, nowhere) {
 			continue
 		}
-		names[f[1]] = true
+		names[pkg.Module.GoMod] = true
 		names[filepath.Join(dir, sources)] = true
-		for _, file := range f[2:] {
+		for _, file := range pkg.EmbedFiles {
 			for sub := filepath.Dir(filepath.FromSlash(file)); sub != "."; sub = filepath.Dir(sub) {
 				names[filepath.Join(dir, sub, allOf)] = true
 			}
@@ -136,7 +125,7 @@ func sumOf(root string) string {
 // edition changes with what this package does to programs.
 var edition = sync.OnceValue(func() string {
 	var b strings.Builder
-	fmt.Fprintln(&b, edits, knownFixes)
+	fmt.Fprintln(&b, edits, knownFixes, systems)
 	err := fs.WalkDir(guest, "_guest", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			var text []byte
@@ -156,6 +145,7 @@ type note struct {
 	Program string
 	Sum     uint32 // see checksum
 	Inputs  inputs
+	Choices choices `json:",omitempty"`
 }
 
 // read returns the note, or an empty one if it or its program is gone or damaged.

@@ -1,3 +1,5 @@
 package main
 
-func tune() {}
+import "syscall"
+
+func tune() { syscall.Setsid() }

@@ -1,0 +1,402 @@
+package build
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// port makes a program's packages compile for wasip1. It applies the fixes of the modules that the
+// program imports. If a package still fails, it tries the package's files for other systems until
+// one set compiles. A failed attempt is cheap, since the go command caches all that has succeeded.
+type port struct {
+	env        *goEnv
+	cache      cache
+	program    Program
+	remembered choices
+
+	list       packages                 // as of the current overlay
+	modules    map[string]*portedModule // by module path
+	selections map[string]*selection    // by real directory
+}
+
+// portedModule is a module of the program. Its Dir is the real one.
+type portedModule struct {
+	module
+	fix *Fix // may be nil
+}
+
+// selection is the choice among the variants of one package.
+type selection struct {
+	module   *portedModule
+	dir      string // the real one
+	own      variant
+	variants []variant // in the order of trial; nil until they are needed
+	current  variant
+	failed   []attempt
+}
+
+// attempt is what the go command has printed about a variant that does not compile.
+type attempt struct {
+	system, output string
+}
+
+// choices are the systems whose files were built, by the directory of the package. They are
+// remembered, so that the next build does not repeat the attempts.
+type choices map[string]choice
+
+type choice struct {
+	System system
+	Stamp  string // of the package's files; the choice is void if they change
+}
+
+func newPort(env *goEnv, c cache, p Program, remembered choices) *port {
+	return &port{env: env, cache: c, program: p, remembered: remembered, modules: map[string]*portedModule{}, selections: map[string]*selection{}}
+}
+
+// root returns the go.work or go.mod that determines the modules.
+func (p *port) root() string { return cmp.Or(p.env.GOWORK, p.env.GOMOD) }
+
+// build calls compile with the names of overlay files until it succeeds, or nothing is left to try.
+func (p *port) build(ctx context.Context, compile func(overlay string) (output string, err error)) error {
+	if root := p.root(); root == "" || root == os.DevNull {
+		return fmt.Errorf("%s is not in a Go module: use a directory inside a module, or a version, as in %s@latest", p.program.Dir, p.program.Package)
+	}
+	for {
+		over, file, err := p.overlay()
+		if err != nil {
+			return err
+		}
+		var listErr error
+		if p.list, listErr = p.env.packages(ctx, file, p.program); ctx.Err() != nil {
+			return ctx.Err()
+		}
+		changed, err := p.prepare()
+		if err != nil {
+			return err
+		}
+		if changed {
+			continue
+		}
+		output, err := compile(file) // It also explains a failure to list.
+		if err == nil || ctx.Err() != nil {
+			return cmp.Or(err, listErr)
+		}
+		if changed, err := p.retry(over.realNames(output, p.env.dir), err); !changed {
+			return errors.Join(err, p.unusedFixes())
+		}
+	}
+}
+
+// prepare does what needs no compiler, and reports whether the overlay has changed.
+func (p *port) prepare() (changed bool, err error) {
+	if changed, err = p.discover(); changed || err != nil {
+		return changed, err
+	}
+	for _, pkg := range p.list {
+		if err := p.unsupported(pkg); err != nil {
+			if p.avoid(pkg, err.Error()) {
+				return true, nil
+			}
+			return false, err
+		}
+	}
+	for _, pkg := range p.list {
+		if pkg.excluded() && (p.advance(pkg, pkg.Error.Err) || p.avoid(pkg, p.list.describe(pkg)+": "+pkg.Error.Err)) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// discover makes the first choice for the modules and packages that are new in the list.
+func (p *port) discover() (changed bool, err error) {
+	for _, pkg := range p.list {
+		m := p.modules[pkg.Module.Path]
+		if m == nil {
+			if m, err = p.newModule(pkg); err != nil {
+				return false, err
+			}
+			p.modules[pkg.Module.Path], changed = m, changed || m.fix != nil
+		}
+		dir := p.realDir(pkg)
+		if p.selections[dir] != nil {
+			continue
+		}
+		s := &selection{module: m, dir: dir, current: variant{system: native}}
+		p.selections[dir] = s
+		if c, ok := p.remembered[dir]; ok && c.Stamp == s.stamp() {
+			p.load(s)
+			s.current = variantOf(dir, c.System, p.program.Tags)
+		} else if m.fix != nil && m.fix.preferUnix && len(pkg.IgnoredGoFiles) > 0 {
+			p.load(s)
+			s.current = s.variants[0]
+		}
+		changed = changed || s.current.system != native
+	}
+	return changed, nil
+}
+
+func (p *port) newModule(pkg *goPackage) (_ *portedModule, err error) {
+	actual := *pkg.Module
+	if vendored := actual.Dir == ""; actual.Replace != nil && !vendored {
+		actual = *actual.Replace
+	}
+	m := &portedModule{module: module{Path: actual.Path, Version: actual.Version, Dir: pkg.moduleDir()}}
+	if m.Version != "" { // a directory is somebody's own
+		m.fix, err = fixOf(m.module, p.program.Fixes)
+	}
+	return m, err
+}
+
+// realDir returns the directory that has a package's files, also if its module is relocated.
+func (p *port) realDir(pkg *goPackage) string {
+	rel, err := filepath.Rel(pkg.moduleDir(), pkg.Dir)
+	if err != nil {
+		return pkg.Dir
+	}
+	return filepath.Join(p.modules[pkg.Module.Path].Dir, rel)
+}
+
+// selection returns that of a package in the list, with its variants.
+func (p *port) selection(pkg *goPackage) *selection {
+	s := p.selections[p.realDir(pkg)]
+	p.load(s)
+	return s
+}
+
+// load reads the variants of a package, once.
+func (p *port) load(s *selection) {
+	if s.variants != nil {
+		return
+	}
+	s.own = variantOf(s.dir, native, p.program.Tags)
+	s.current, s.variants = s.own, []variant{s.own}
+	switch fix := s.module.fix; {
+	case s.replaced():
+	case fix != nil && fix.preferUnix:
+		s.variants = append(unixVariants(s.dir, s.own, p.program.Tags), s.own)
+	default:
+		s.variants = append(s.variants, unixVariants(s.dir, s.own, p.program.Tags)...)
+	}
+}
+
+// replaced reports whether a fix supplies the package's code for wasip1.
+func (s *selection) replaced() bool {
+	rel, _ := filepath.Rel(s.module.Dir, s.dir) // both are absolute
+	return s.module.fix.adds(filepath.ToSlash(rel))
+}
+
+func (s *selection) stamp() string {
+	state, _, _ := stamp(filepath.Join(s.dir, sources)) // the go command reports an unreadable directory
+	return state
+}
+
+// advance records that the current variant of a package has failed, and selects the next one if
+// there is any.
+func (p *port) advance(pkg *goPackage, output string) bool {
+	s := p.selection(pkg)
+	s.failed = append(s.failed, attempt{s.current.system.String(), output})
+	for _, v := range s.variants {
+		if len(v.files) > 0 && s.attempt(v.system) == nil {
+			s.current = v
+			return true
+		}
+	}
+	return false
+}
+
+// attempt returns the first failure with the files for a system, or nil.
+func (s *selection) attempt(of system) *attempt {
+	if i := slices.IndexFunc(s.failed, func(a attempt) bool { return a.system == of.String() }); i >= 0 {
+		return &s.failed[i]
+	}
+	return nil
+}
+
+// avoid gives up a variant through which a package that cannot be built has entered the program.
+func (p *port) avoid(pkg *goPackage, reason string) bool {
+	for reached := (packages{pkg}); len(reached) > 0; reached = reached[1:] {
+		for _, importer := range p.list.importers(reached[0]) {
+			s := p.selections[p.realDir(importer)]
+			if s.current.system != native && !slices.Contains(s.own.imports, reached[0].path()) && p.advance(importer, reason) {
+				return true
+			}
+			if !slices.Contains(reached, importer) {
+				reached = append(reached, importer)
+			}
+		}
+	}
+	return false
+}
+
+// retry changes the choices after a failed compilation. If nothing is left to try, it explains the failure.
+func (p *port) retry(output string, failure error) (changed bool, _ error) {
+	advanced := map[string]bool{} // by directory, as a package and its test may both fail
+	for name, complaint := range complaints(output) {
+		pkg := p.list.find(name)
+		if pkg == nil || advanced[pkg.Dir] {
+			continue
+		}
+		lacking := p.lacking(pkg, complaint)
+		switch {
+		case lacking != nil && (advanced[lacking.Dir] || p.advance(lacking, complaint)):
+			advanced[lacking.Dir] = true
+		case p.advance(pkg, complaint), p.avoid(pkg, complaint):
+			advanced[pkg.Dir] = true
+		default:
+			own, unix := p.selection(pkg).firstAttempts()
+			return false, p.env.explain(p.cache, cmp.Or(own.output, output), failure, unix)
+		}
+	}
+	if len(advanced) > 0 {
+		return true, nil
+	}
+	return false, p.env.explain(p.cache, output, failure, attempt{})
+}
+
+// firstAttempts returns the failure with the package's own files, and the first with other ones.
+func (s *selection) firstAttempts() (own, unix attempt) {
+	for _, a := range slices.Backward(s.failed) {
+		if a.system == native.String() {
+			own = a
+		} else {
+			unix = a
+		}
+	}
+	return own, unix
+}
+
+// complaints yields each package with compile errors, and the part of the output that is about it. The
+// order does not depend on which compiler has finished first.
+func complaints(output string) iter.Seq2[string, string] {
+	return func(yield func(name, text string) bool) {
+		parts := strings.Split("\n"+output, "\n# ")[1:]
+		for _, part := range slices.Sorted(slices.Values(parts)) {
+			name, _, _ := strings.Cut(part, "\n")
+			if !yield(name, "# "+part) {
+				return
+			}
+		}
+	}
+}
+
+var undefinedImport = regexp.MustCompile(`undefined: \w+\.(\w+)`)
+
+// lacking returns an import of a package that has compiled without a name that the package needs, and
+// declares that name for another system. It returns nil if there is none.
+func (p *port) lacking(pkg *goPackage, complaint string) *goPackage {
+	for _, match := range undefinedImport.FindAllStringSubmatch(complaint, -1) {
+		for _, name := range pkg.Imports {
+			imported := p.list.find(name)
+			if imported == nil || len(imported.IgnoredGoFiles) == 0 {
+				continue
+			}
+			s := p.selection(imported)
+			declares := func(v variant) bool { return slices.Contains(declared(s.dir, v.files), match[1]) }
+			if len(s.variants) > 1 && !declares(s.current) && slices.ContainsFunc(s.variants, declares) {
+				return imported
+			}
+		}
+	}
+	return nil
+}
+
+// choices returns what is to be remembered of a successful build.
+func (p *port) choices() choices {
+	chosen := choices{}
+	for dir, s := range p.selections {
+		if s.current.system != native || len(s.variants) > 0 && s.variants[0].system != native {
+			chosen[dir] = choice{s.current.system, s.stamp()}
+		}
+	}
+	return chosen
+}
+
+// unusedFixes reports the user's fixes that no module has got, for a build that has failed. By itself
+// that is no error: a fix may be for another version.
+func (p *port) unusedFixes() (err error) {
+	for _, fix := range p.program.Fixes {
+		used := func(m *portedModule) bool { return m.fix != nil && m.fix.Module == fix.Module }
+		if !fix.optional && !slices.ContainsFunc(slices.Collect(maps.Values(p.modules)), used) {
+			err = errors.Join(err, fmt.Errorf("the Fix for %q was not used: its Module must be a prefix of the path@version of an imported dependency that is not replaced by a directory", fix.Module))
+		}
+	}
+	return err
+}
+
+// overlay writes the overlay for the current choices, and returns the name of its file.
+func (p *port) overlay() (o *overlay, file string, err error) {
+	o = newOverlay(p.env.tmp)
+	if err := o.standardLibrary(p.env); err != nil {
+		return nil, "", err
+	}
+	var relocated []string
+	for _, path := range slices.Sorted(maps.Keys(p.modules)) {
+		m := p.modules[path]
+		at := m.Dir
+		if p.env.inModuleCache(m.Dir) { // where the go command accepts no overlay
+			at = filepath.Join(filepath.Dir(p.root()), filepath.FromSlash(nowhere+path))
+		}
+		shown, err := p.show(o, m, at)
+		if err != nil {
+			return nil, "", err
+		}
+		if shown && at != m.Dir {
+			relocated = append(relocated, path)
+		}
+	}
+	if err := o.relocate(cmp.Or(p.env.pinned.GoMod, p.root()), relocated); err != nil {
+		return nil, "", err
+	}
+	if err := o.merge(p.program.Overlay); err != nil {
+		return nil, "", err
+	}
+	file, err = o.write()
+	return o, file, err
+}
+
+// show adds a module to the overlay, at a directory, unless it is built as it is.
+func (p *port) show(o *overlay, m *portedModule, at string) (shown bool, err error) {
+	var changed []*selection
+	for _, s := range p.selections {
+		if s.module == m && s.current.system != native {
+			changed = append(changed, s)
+		}
+	}
+	if m.fix == nil && len(changed) == 0 {
+		return false, nil
+	}
+	fix := cmp.Or(m.fix, new(Fix))
+	if m.fix != nil || at != m.Dir {
+		if err := o.mend(*fix, m.module, at); err != nil {
+			return false, err
+		}
+	}
+	for _, s := range changed {
+		rel, err := filepath.Rel(m.Dir, s.dir)
+		if err != nil {
+			return false, err
+		}
+		for _, name := range without(s.own.files, s.current.files) {
+			o.Replace[filepath.Join(at, rel, name)] = ""
+		}
+		for _, name := range without(s.current.files, s.own.files) {
+			if slices.ContainsFunc(fix.Skip, endOf(filepath.ToSlash(filepath.Join(rel, name)))) {
+				continue
+			}
+			if err := o.force(filepath.Join(at, rel, name), filepath.Join(s.dir, name)); err != nil {
+				return false, err
+			}
+		}
+	}
+	return true, nil
+}
