@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"strconv"
+	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -80,6 +81,10 @@ func remapping() {
 		b[0], b[1<<20] = 1, 1
 		check(unix.Munmap(b))
 	}
+	at, _, errno := syscall.Syscall6(syscall.SYS_MMAP, 0, 200, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED, f.Fd(), 0)
+	_, _, syncErr := syscall.Syscall(syscall.SYS_MSYNC, at, 200, syscall.MS_SYNC)
+	_, _, unmapErr := syscall.Syscall(syscall.SYS_MUNMAP, at, 200, 0)
+	fmt.Println(at != 0, errno == 0, syncErr == 0, unmapErr == 0)
 	b = must(unix.Mmap(-1, 0, 4096, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE|unix.MAP_ANON))
 	b[0] = 7
 	fmt.Println(must(unix.Mremap(b, 8192, unix.MREMAP_MAYMOVE))[:2])

@@ -22,10 +22,15 @@ const (
 	O_NOATIME  = 0
 	O_NONBLOCK = 0
 
+	SYS_MMAP      = 9
+	SYS_MPROTECT  = 10
 	SYS_MUNMAP    = 11
 	SYS_MREMAP    = 25
 	SYS_MSYNC     = 26
+	SYS_MINCORE   = 27
 	SYS_MADVISE   = 28
+	SYS_MLOCK     = 149
+	SYS_MUNLOCK   = 150
 	SYS_READAHEAD = 187
 
 	SOL_SOCKET   = 1
@@ -102,10 +107,10 @@ func SyncFileRange(fd int, off int64, n int64, flags int) error { return Fstat(f
 // Fallocate fails as it does on a file system that cannot reserve space.
 func Fallocate(fd int, mode uint32, off int64, len int64) error { return EOPNOTSUPP }
 
-// Syscall supports the calls that databases make by number.
+// Syscall supports the calls that databases make by number. Others, such as mprotect, return ENOSYS.
 func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {
 	switch trap {
-	case SYS_MADVISE, SYS_READAHEAD:
+	case SYS_MADVISE, SYS_MLOCK, SYS_MUNLOCK, SYS_READAHEAD:
 		return 0, 0, 0
 	case SYS_MUNMAP:
 		return 0, 0, errnoOf(Munmap(bytesAt(a1, a2)))
@@ -116,13 +121,21 @@ func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {
 }
 
 func Syscall6(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {
-	if trap != SYS_MREMAP {
-		return Syscall(trap, a1, a2, a3)
+	switch trap {
+	case SYS_MMAP:
+		if a4&mapFixed != 0 {
+			return 0, 0, ENOTSUP
+		}
+		b, err := Mmap(int(a5), int64(a6), int(a2), int(a3), int(a4))
+		return addressOf(b), 0, errnoOf(err)
+	case SYS_MREMAP:
+		b, errno := mremap(bytesAt(a1, a2), int(a3), int(a4))
+		return addressOf(b), a3, errno // On amd64, r2 is the register that still holds a3, and some callers check it.
 	}
-	b, errno := mremap(bytesAt(a1, a2), int(a3), int(a4))
-	// On amd64, r2 is the register that still holds a3, and some callers check it.
-	return uintptr(unsafe.Pointer(unsafe.SliceData(b))), a3, errno
+	return Syscall(trap, a1, a2, a3)
 }
+
+func addressOf(b []byte) uintptr { return uintptr(unsafe.Pointer(unsafe.SliceData(b))) }
 
 func bytesAt(address, length uintptr) []byte {
 	return unsafe.Slice((*byte)(unsafe.Pointer(address)), length)

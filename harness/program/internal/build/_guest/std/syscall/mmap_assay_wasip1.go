@@ -14,6 +14,7 @@ const (
 	MAP_FILE      = 0
 	MAP_SHARED    = 1
 	MAP_PRIVATE   = 2
+	mapFixed      = 0x10
 	MAP_ANON      = 0x20
 	MAP_ANONYMOUS = MAP_ANON
 	MAP_NORESERVE = 0x4000
@@ -148,7 +149,7 @@ func mremap(old []byte, length, flags int) (b []byte, errno Errno) {
 // msync with MS_ASYNC does nothing, as on Linux.
 func msync(b []byte, flags int) error {
 	switch {
-	case uintptr(unsafe.Pointer(unsafe.SliceData(b)))%mappedPage != 0,
+	case addressOf(b)%mappedPage != 0,
 		flags&^(MS_ASYNC|MS_INVALIDATE|MS_SYNC) != 0, flags&MS_ASYNC != 0 && flags&MS_SYNC != 0:
 		return EINVAL
 	case len(b) == 0 || flags&MS_SYNC == 0:
@@ -222,7 +223,7 @@ func insertExtent(i int, e extent) {
 func returnAddresses(b []byte) (found bool) {
 	merged := extents[:0]
 	for _, e := range extents {
-		if e.start == uintptr(unsafe.Pointer(unsafe.SliceData(b))) {
+		if e.start == addressOf(b) {
 			e.used, found = false, true
 		}
 		if n := len(merged) - 1; n >= 0 && !e.used && !merged[n].used && merged[n].start+merged[n].size == e.start {
