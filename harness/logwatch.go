@@ -77,6 +77,7 @@ type LogWatch struct {
 	never    int          // how many of the patterns are forbidden; they come first
 	nodes    []watchedLog
 	attached bool
+	observe  func(node int, at int64, line []byte) // may be nil
 }
 
 // watchedLog is the state of one node's log.
@@ -105,6 +106,16 @@ func NewLogWatch(p LogPatterns) (*LogWatch, error) {
 		return nil, nil
 	}
 	return w, nil
+}
+
+// Observed returns a LogWatch that also passes every line to f, with the time on the world's clock.
+// The line is valid only during the call. If w is nil, the result has no patterns.
+func (w *LogWatch) Observed(f func(node int, at int64, line []byte)) *LogWatch {
+	if w == nil {
+		w = &LogWatch{}
+	}
+	w.observe = f
+	return w
 }
 
 // Attach returns the function to which a world passes all output of a node, in pieces of any size
@@ -143,7 +154,9 @@ func (w *LogWatch) endLine(node int) {
 	if l.partial = l.partial[:0]; len(line) == 0 {
 		return
 	}
-	l.lines++
+	if l.lines++; w.observe != nil {
+		w.observe(node, l.began, line)
+	}
 	for i, re := range w.patterns {
 		if !re.Match(line) {
 			continue

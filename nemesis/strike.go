@@ -19,6 +19,8 @@ type Strike struct {
 	For              time.Duration // how long the holders are unavailable
 	// May reports whether faults of a kind and variant are allowed, on any nodes.
 	May func(Spec) bool
+	// Eager injects the faults without waiting for restarted nodes; see [harness.Episode].
+	Eager bool
 }
 
 // atOnce is how long nodes stay down that are only to forget what they were doing.
@@ -35,7 +37,7 @@ func (s Strike) Into(schedule []harness.Episode) (struck []harness.Episode, adde
 	// add takes the first fault that fits.
 	add := func(length time.Duration, faults ...harness.Fault) bool {
 		for _, f := range faults {
-			e := harness.Episode{At: s.Begin(), For: length, Fault: f, Traits: traitsOf(f)}
+			e := harness.Episode{At: s.Begin(), For: length, Fault: f, Traits: traitsOf(f), Eager: s.Eager}
 			stays := func(o harness.Episode) bool {
 				return inTheWay(o, e) && (o.At <= e.At || reconfigures(o) || isUpgrade(o))
 			}

@@ -26,6 +26,7 @@ import (
 type findings struct {
 	subjects      []*subject.Subject
 	out, known    string
+	corpus        string
 	shrink        time.Duration
 	asJSON, quiet bool
 }
@@ -33,6 +34,7 @@ type findings struct {
 func (k *findings) flags(f *pflag.FlagSet) {
 	f.StringVar(&k.out, "out", runsDir+"/hunt", "parent of the hunt's directory")
 	f.StringVar(&k.known, "known", "", "directory of known failures, which run first (default: OUT/known)")
+	f.StringVar(&k.corpus, "corpus", "", "directory of rare runs that guide hunts of programs (default: OUT/corpus)")
 	f.DurationVar(&k.shrink, "shrink-time", hunt.ShrinkTime, "time limit for shrinking a failure; 0: no shrinking")
 	f.BoolVar(&k.asJSON, "json", false, "print the report as JSON, and no progress")
 	f.BoolVarP(&k.quiet, "quiet", "q", false, "print no progress")
@@ -43,6 +45,8 @@ func (k *findings) check() error {
 }
 
 func (k *findings) knownDir() string { return cmp.Or(k.known, filepath.Join(k.out, campaign.CasesDir)) }
+
+func (k *findings) corpusDir() string { return cmp.Or(k.corpus, filepath.Join(k.out, "corpus")) }
 
 // tell ends the command. The report is printed even if it cannot be kept.
 func (k *findings) tell(ctx context.Context, r *hunt.Report) error {
@@ -65,6 +69,12 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		return err
 	}
 	hints := []hint{{"Report", dir.Path()}}
+	if r.Shard.Of == 1 { // all shards have to start from the same corpus
+		var file string
+		if file, err = r.SaveCorpus(k.corpusDir()); file != "" && err == nil {
+			hints = append(hints, hint{"Corpus", file + " (guides the next hunt)"})
+		}
+	}
 	if r.Coverage() != nil && r.Violations() == nil {
 		hints = append(hints, hint{"Coverage", textfmt.Command([]string{"go", "tool", "cover", "-html=" + filepath.Join(dir.Path(), hunt.ProfileFile)})})
 	}

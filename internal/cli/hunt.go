@@ -43,6 +43,7 @@ type huntFlags struct {
 	findings
 	subject *string
 	shard   string
+	logFile string
 }
 
 func (p *Program) huntCommand() *cobra.Command {
@@ -73,6 +74,7 @@ func (p *Program) huntCommand() *cobra.Command {
 	f.BoolVar(&h.KeepGoing, "keep-going", false, "continue after a failure, and group failures by cause")
 	f.StringVar(&h.ScenarioFile, "scenario-file", "", "YAML `file` with scenarios to run before the built-in ones")
 	f.StringVar(&h.Scenarios, "scenarios", "", "`list` of scenarios; every run has one of them")
+	f.StringVar(&h.logFile, "log", "", "write a line of JSON for each run to this `file`")
 	f.StringVar(&h.shard, "shard", "", "run only shard `i/n`, counted from 0; see merge")
 	f.IntVar(&h.Shard.Of, "shards", 1, "number of shards, with the index from $"+indexVariable)
 	h.findings.flags(f)
@@ -102,12 +104,22 @@ func (h *huntFlags) run(c *cobra.Command, _ []string) error {
 	say := newTeller(c.Context(), os.Stderr, h.quiet || h.asJSON)
 	defer say.end()
 	h.Known, h.Run.Building, h.Progress = h.knownDir(), say.doing, h.progress(say)
+	h.Corpus = h.corpusDir()
+	log, err := createHuntLog(h.logFile)
+	if err != nil {
+		return err
+	} else if log != nil {
+		h.Log = log.add
+	}
 	defer gctuning.LetWait()()
 	r, err := hunt.Run(c.Context(), h.Config)
+	logErr := log.close()
 	if err != nil {
 		return err
 	}
-	say.end()
+	if say.end(); logErr != nil {
+		complain(logErr)
+	}
 	return h.tell(c.Context(), r)
 }
 

@@ -35,8 +35,9 @@ type tool struct {
 	stdout, stderr io.Writer
 
 	check, pageOnly bool
-	day, jobs       int
+	day, jobs, hunt int
 	shrinkTime      time.Duration
+	huntTime        time.Duration
 	out             string
 
 	record  *record
@@ -81,6 +82,8 @@ func (t *tool) parse(args []string) (rows []*Row, err error) {
 	f.BoolVar(&t.pageOnly, "page", false, "only generate the page from the stored results")
 	f.BoolVar(&t.check, "check", false, "find each bug once, without shrinking, and write nothing")
 	f.IntVar(&t.day, "day", 0, "run only this day's row")
+	f.IntVar(&t.hunt, "hunt", 0, "instead of the recipes, measure the default hunt with this `number`, from 1")
+	f.DurationVar(&t.huntTime, "hunt-time", findLimit, "CPU time of a hunt")
 	f.IntVar(&t.jobs, "jobs", 0, "simulated rows at a time (default: one per processor)")
 	f.DurationVar(&t.shrinkTime, "shrink-time", 30*time.Second, "time limit for shrinking a find")
 	f.StringVar(&t.out, "out", os.TempDir(), "`directory` in which the runs of a failed row remain")
@@ -91,6 +94,7 @@ func (t *tool) parse(args []string) (rows []*Row, err error) {
 		return nil, errors.New("--page runs no rows: omit the other arguments")
 	}
 	if err := rangecheck.First(experiment.Workers.Check(t.jobs), rangecheck.Range[int]{Flag: "day", Most: 1 << 30}.Check(t.day),
+		rangecheck.Range[int]{Flag: "hunt", Most: 1000}.Check(t.hunt), rangecheck.Range[time.Duration]{Flag: "hunt-time", Least: time.Second, Most: rangecheck.Longest}.Check(t.huntTime),
 		rangecheck.Range[time.Duration]{Flag: "shrink-time", Least: time.Millisecond, Most: rangecheck.Longest}.Check(t.shrinkTime)); err != nil {
 		return nil, err
 	}
@@ -124,6 +128,9 @@ func (t *tool) run(ctx context.Context, args []string) error {
 	}
 	defer os.RemoveAll(t.builder.dir)
 	t.builder.root, t.origin = t.sources, thisOrigin(ctx, t.sources)
+	if t.hunt > 0 {
+		return t.runHunts(ctx, rows)
+	}
 
 	// Other work would disturb runs in real time.
 	simulated, realTime := byWorld(rows)

@@ -76,6 +76,12 @@ func (rec *record) read(id string) (*Row, error) {
 		return nil, fmt.Errorf("%s: %w", rec.path(id, rowFile), err)
 	}
 	row.ID = id
+	if text, err = os.ReadFile(rec.path(id, huntsFile)); err == nil {
+		err = json.Unmarshal(text, &row.Hunts)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%s: %w (delete it, and hunt again)", rec.path(id, huntsFile), err)
+	}
 	if text, err = os.ReadFile(rec.path(id, resultFile)); errors.Is(err, fs.ErrNotExist) {
 		return row, nil
 	} else if err == nil {

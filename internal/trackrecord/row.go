@@ -46,11 +46,14 @@ type Row struct {
 	Tags     []string `yaml:"tags"`
 	Obstacle string   `yaml:"obstacle"`
 	Recipe   `yaml:",inline"`
+	Hunt     *Hunt `yaml:"hunt"`
 
 	// ID is the name of the row's directory.
 	ID string `yaml:"-"`
 	// Result is nil if the row has not been measured.
 	Result *Result `yaml:"-"`
+	// Hunts are the default hunts that were measured, by seed.
+	Hunts []HuntResult `yaml:"-"`
 }
 
 // Recipe is the part of a row on which its result depends.
@@ -125,6 +128,9 @@ func (r *Row) validate() error {
 		return fmt.Errorf("a row of the kind %s has no obstacle: remove it, or use the kind %s", r.Kind, kindNotReproduced)
 	case r.Kind != kindLimit && r.Evidence.empty():
 		return errors.New("the key evidence is missing: give an expression for log, report or explain")
+	}
+	if r.Hunt != nil && r.Hunt.validate() != nil {
+		return r.Hunt.validate()
 	}
 	return cmp.Or(required("reason", r.Reason), r.Recipe.validate())
 }

@@ -40,6 +40,9 @@ type Options struct {
 	Reach bool
 	// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
 	Cover *program.Cover
+	// LogLines, if not nil, receives each line of the nodes' logs, with its time on the world's clock.
+	// Secrets are not removed. The line is valid only during the call.
+	LogLines func(node int, at int64, line []byte)
 	// Calls, if not nil, receives the nodes' calls of selected functions. Only the program world supports it.
 	Calls *program.Calls
 	// Snapshots receive the state of the nodes at their times. Only the program world supports them.
@@ -144,6 +147,9 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	start := startOptions{Options: o, staleness: judge.Staleness.Model, messages: r.collector(o.Known, &test)}
 	if start.logs, err = harness.NewLogWatch(r.logPatterns()); err != nil {
 		return nil, err
+	}
+	if o.LogLines != nil {
+		start.logs = start.logs.Observed(o.LogLines)
 	}
 	return trial.Run(ctx, test, trial.Options{
 		Start:    func(ctx context.Context) (harness.World, error) { return r.world.start(r, ctx, start) },

@@ -32,6 +32,11 @@ type Config struct {
 	Run   experiment.Options // of every run
 	// Progress is called after each run, never concurrently. It must not keep the report.
 	Progress func(*Report)
+	// Log, if not nil, is called for each run, in order and never concurrently.
+	Log func(Entry)
+	// Corpus is a directory with the rare runs of earlier hunts of servers, which guide this one;
+	// see [Report.SaveCorpus]. "": none.
+	Corpus string
 }
 
 // Search is how long and in which way a hunt looks. It needs Seeds or For.
@@ -114,6 +119,7 @@ const (
 	ofParents
 	ofOptions
 	ofWorkloads
+	ofTurns
 )
 
 func (c *Config) chances(number int, stream uint64) *rand.Rand {
@@ -138,6 +144,8 @@ type Question struct {
 	// Opening are the scenarios with which the hunt starts, and Pool the faults that random runs draw from.
 	Opening []Scenario `json:"opening,omitempty"`
 	Pool    []string   `json:"pool,omitempty"`
+	// Inherited is nil unless the corpus of earlier hunts guides this one.
+	Inherited *Inherited `json:"corpus,omitempty"`
 }
 
 func (c *Config) question() Question {

@@ -20,6 +20,8 @@ const (
 	textFile = "hunt.txt"
 	// linesFile has the coverage for a merge, with names that do not depend on the machine.
 	linesFile = "coverage.json"
+	// corpusFile has the rare runs of each block, for a merge.
+	corpusFile = "corpus.json"
 	// ProfileFile has the coverage of a hunt of programs, for go tool cover.
 	ProfileFile = "coverage.out"
 )
@@ -43,11 +45,12 @@ func (r *Report) JSON(w io.Writer) error {
 		Thoroughness *Thoroughness     `json:"thoroughness,omitempty"`
 		Total        *Tally            `json:"total"`
 		Coverage     []PackageCoverage `json:"coverage,omitempty"`
+		Groups       []Group           `json:"groups,omitempty"`
 		*Report
-	}{r.Word(), r.Thoroughness(), r.Total(), r.Coverage(), r})
+	}{r.Word(), r.Thoroughness(), r.Total(), r.Coverage(), r.Groups(), r})
 }
 
-// Save writes hunt.json, hunt.txt and any coverage into a directory that exists.
+// Save writes hunt.json, hunt.txt and any coverage and corpus into a directory that exists.
 func (r *Report) Save(dir string) error {
 	if err := results.WriteFile(filepath.Join(dir, jsonFile), r.JSON); err != nil {
 		return err
@@ -55,6 +58,11 @@ func (r *Report) Save(dir string) error {
 	if r.coverage.Files != nil {
 		lines := func(w io.Writer) error { return json.NewEncoder(w).Encode(&r.coverage) }
 		if err := errors.Join(results.WriteFile(filepath.Join(dir, linesFile), lines), results.WriteFile(filepath.Join(dir, ProfileFile), r.coverage.writeProfile)); err != nil {
+			return err
+		}
+	}
+	if len(r.corpus.Blocks) > 0 {
+		if err := results.WriteJSON(filepath.Join(dir, corpusFile), r.corpus); err != nil {
 			return err
 		}
 	}
@@ -83,6 +91,9 @@ func Load(dir string) (*Report, error) {
 		err = rangecheck.InFile(lines, json.Unmarshal(text, &r.coverage))
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	if r.corpus, err = readCorpus(filepath.Join(dir, corpusFile)); err != nil {
 		return nil, err
 	}
 	return r, rangecheck.InFile(path, r.check())

@@ -4,151 +4,11 @@ import (
 	"errors"
 	"math/rand/v2"
 	"slices"
-	"strings"
 
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/workloads"
 )
-
-// corpus is what the runs of a block offer to those after them: their exposures first, and else
-// their rare behaviours.
-//
-// Source of the latter: Lemieux, Sen, FairFuzz, ASE 2018.
-type corpus struct {
-	trails []*trail
-
-	byName map[string]*behaviour
-	// A family is the behaviours whose names are equal up to the colon. Each has the same chance,
-	// or a thousand orders of messages would drown ten marks.
-	families []string
-	members  map[string][]*behaviour
-}
-
-// A lead is what a guided run is made from. With the zero one it is drawn.
-type lead struct {
-	focus    *focus // the scenario of a drawn run; nil: any, or none
-	drew     *focus // the scenario that the run got
-	parent   *observation
-	exposure *exposure // of the parent, to be struck at; nil: the parent is mutated
-}
-
-// A trail is the leads of the exposures of one name.
-type trail struct {
-	name string
-	// The last are followed first, and strikes before mutants, which may be exposed again.
-	strikes, mutants []lead
-	followed         int
-}
-
-const (
-	// A run gives so many leads to a trail.
-	strikesOfRun, mutantsOfRun = 2, 6
-	// mostFollowed is how many leads of all trails a block follows: some stores mean to be exposed.
-	mostFollowed = 100
-)
-
-type behaviour struct {
-	uses int // runs that showed it, and mutants that were made for it
-	last *observation
-}
-
-func newCorpus() *corpus {
-	return &corpus{byName: map[string]*behaviour{}, members: map[string][]*behaviour{}}
-}
-
-func (c *corpus) add(o *observation) {
-	if o.failure != nil || o.from.exposure != nil { // a strike repeats its parent
-		return
-	}
-	c.addExposures(o)
-	if o.idle != "" { // its mutants would test too little as well
-		return
-	}
-	for _, name := range o.behaviours {
-		b := c.byName[name]
-		if b == nil {
-			b = new(behaviour)
-			family, _, _ := strings.Cut(name, ":")
-			if c.members[family] == nil {
-				c.families = append(c.families, family)
-			}
-			c.byName[name], c.members[family] = b, append(c.members[family], b)
-		}
-		b.uses++
-		b.last = o
-	}
-}
-
-func (c *corpus) addExposures(o *observation) {
-	strikes := map[*trail]int{}
-	for i := range o.exposures {
-		x := &o.exposures[i]
-		t := c.trail(x.Name)
-		n, seen := strikes[t]
-		if !seen {
-			t.mutants = append(t.mutants, slices.Repeat([]lead{{parent: o}}, mutantsOfRun)...)
-		}
-		if n < strikesOfRun && x.At >= 0 && len(x.Holders)+len(x.Unsynced) > 0 {
-			t.strikes, n = append(t.strikes, lead{parent: o, exposure: x}), n+1
-		}
-		strikes[t] = n
-	}
-}
-
-func (c *corpus) trail(name string) *trail {
-	i := slices.IndexFunc(c.trails, func(t *trail) bool { return t.name == name })
-	if i < 0 {
-		i, c.trails = len(c.trails), append(c.trails, &trail{name: name})
-	}
-	return c.trails[i]
-}
-
-// choose returns the lead for a run.
-func (c *corpus) choose(rng *rand.Rand) lead {
-	var freshest *trail
-	followed := 0
-	for _, t := range c.trails {
-		followed += t.followed
-		if len(t.strikes)+len(t.mutants) > 0 && (freshest == nil || t.followed < freshest.followed) {
-			freshest = t
-		}
-	}
-	if freshest != nil && followed < mostFollowed {
-		return freshest.follow()
-	}
-	return lead{parent: c.rare(rng)}
-}
-
-func (t *trail) follow() (l lead) {
-	from := &t.strikes
-	if len(t.strikes) == 0 {
-		from = &t.mutants
-	}
-	last := len(*from) - 1
-	l, *from = (*from)[last], (*from)[:last]
-	t.followed++
-	return l
-}
-
-// tournament is of how many behaviours the rarest is taken.
-const tournament = 8
-
-// rare returns a run that has shown a rare behaviour; nil if there is none.
-func (c *corpus) rare(rng *rand.Rand) *observation {
-	if c.families == nil {
-		return nil
-	}
-	family := c.members[pick(rng, c.families)]
-	rarest := pick(rng, family)
-	for range tournament - 1 {
-		if b := pick(rng, family); b.uses < rarest.uses {
-			rarest = b
-		}
-	}
-	rarest.uses++
-	return rarest.last
-}
 
 // again returns a run as it was.
 func (w *swarm) again(o *observation) (s experiment.Spec, err error) {
@@ -164,7 +24,10 @@ func (w *swarm) strike(l lead) (experiment.Spec, error) {
 	if err != nil {
 		return s, err
 	}
-	strike := nemesis.Strike{Exposure: l.exposure.Exposure, For: 2 * s.OpTimeout, May: w.faults.aims}
+	if s.Freeze && w.servers {
+		return s, errors.New("a frozen run of programs is too long to be repeated")
+	}
+	strike := nemesis.Strike{Exposure: l.exposure.Exposure, For: 2 * s.OpTimeout, May: w.faults.aims, Eager: w.servers}
 	if !w.lengthens {
 		strike.For = min(strike.For, s.During-strike.Begin())
 	}
@@ -188,13 +51,26 @@ func (w *swarm) strike(l lead) (experiment.Spec, error) {
 	return s, nil
 }
 
+// move returns a run of this swarm's workload with the faults, the options and the pace of a run of
+// another one.
+func (w *swarm) move(rng *rand.Rand, seed uint64, parent *observation) (experiment.Spec, error) {
+	s, was := w.base, &parent.test
+	if was.Freeze && !w.stills {
+		return s, errors.New("a frozen run of programs is too long to be repeated")
+	}
+	err := vary(rng, &s, w.free...)
+	s.Seed, s.Nemesis, s.With, s.Nodes, s.Clients, s.Rate, s.Burst = seed, was.Nemesis, was.With, was.Nodes, was.Clients, was.Rate, was.Burst
+	s.Before, s.During, s.Recovery = was.Before, was.During, was.Recovery
+	return s, err
+}
+
 // mutate changes the load of a run, its kinds of faults or its schedule. The seed is new, so that
 // every race is run anew.
 func (w *swarm) mutate(rng *rand.Rand, seed uint64, parent *observation) (s experiment.Spec, err error) {
 	if s, err = w.again(parent); err != nil {
 		return s, err
 	}
-	if s.Seed = seed; s.Freeze && !w.stills && experiment.WorldNamed(s.World).Compiled {
+	if s.Seed = seed; s.Freeze && !w.stills && w.servers {
 		return s, errors.New("a frozen run of programs is too long to be mutated")
 	}
 	switch way := rng.IntN(4); {

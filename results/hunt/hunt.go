@@ -2,9 +2,11 @@
 // have missed.
 //
 //   - Run i takes its random choices from the hunt's seed plus i.
-//   - A hunt of servers starts with its scenarios in turn (scenario.go, servers.go).
+//   - A hunt of servers starts with its scenarios in turn (plan.go, scenario.go, servers.go).
 //   - A run is either drawn at random (swarm.go), or derived from an earlier run that was close to a
-//     violation or showed rare behaviour (guide.go). Only drawn runs count for bounds (verdict.go).
+//     violation or showed rare behaviour (corpus.go, guide.go). Only drawn runs count for bounds (verdict.go).
+//   - The behaviours of servers include their log lines and their code (signal.go). They choose the
+//     guided runs (rare.go), also those of later hunts (saved.go), and group failures (cause.go).
 //   - Runs form independent blocks. Shard s of n has the blocks s, s+n, and so on.
 //   - Run i is guided by the runs of its block up to i-[MostJobs], and runs are counted in order.
 //   - Known failures run first (keep.go). The first failure ends the hunt, unless KeepGoing is set.
@@ -19,11 +21,9 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/campaign"
-	"github.com/assay-chaos/assay/results"
 )
 
 // MostJobs is how many runs can be under way in one shard: guidance lags by so many.
@@ -53,8 +53,11 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 type hunter struct {
 	Config
 	swarm  *swarm   // of the default workload
-	swarms []*swarm // that one, and one for each other workload
-	report *Report
+	swarms []*swarm // that one, and those of the other workloads, each as often as it is to be drawn
+	// rotation is the order in which the scenarios of servers take turns after the opening.
+	rotation []string
+	saved    []savedRun // the corpus of earlier hunts
+	report   *Report
 }
 
 func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
@@ -67,13 +70,17 @@ func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
 		return nil, err
 	}
 	h.swarms = []*swarm{h.swarm}
-	for _, name := range cfg.otherWorkloads() {
+	var again []*swarm
+	for _, load := range cfg.otherWorkloads() {
 		other := cfg
-		other.Base.Workload, other.Base.Promised = name, true
+		other.Base.Workload, other.Base.Promised = load.name, true
 		if w, err := newSwarm(ctx, &other, scenarios); err == nil { // the flags or the promises may not fit it
-			h.swarms = append(h.swarms, w)
+			if h.swarms = append(h.swarms, w); load.distinct {
+				again = append(again, w)
+			}
 		}
 	}
+	h.swarms = append(h.swarms, again...)
 	q := cfg.question()
 	q.Faults, q.Pool = h.swarm.faults.requested, h.swarm.faults.names()
 	for _, s := range scenarios {
@@ -88,43 +95,8 @@ func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
 			q.Opening = append(q.Opening, entry)
 		}
 	}
-	h.report = newReport(q, cfg.Shard)
-	return h, nil
-}
-
-// able returns the swarms to which a scenario applies.
-func (h *hunter) able(scenario string) []*swarm {
-	return slices.DeleteFunc(slices.Clone(h.swarms), func(w *swarm) bool { return w.unfit[scenario] != nil })
-}
-
-// plan returns the swarm of a run, and gives a run of the opening its scenario. Each round of the
-// opening pairs a scenario with the next workload.
-func (h *hunter) plan(number int, from *lead) *swarm {
-	opening := h.report.opening()
-	switch {
-	case from.parent != nil:
-		return h.swarmOf(&from.parent.test)
-	case number >= openingRounds*len(opening) && h.Scenarios == "":
-		return pick(h.chances(number, ofWorkloads), h.swarms)
-	}
-	round, i := number/len(opening), number%len(opening)
-	able := h.able(opening[i])
-	w := able[(uint64(round+i)+h.Base.Seed)%uint64(len(able))]
-	from.focus = &w.foci[slices.IndexFunc(w.foci, func(f focus) bool { return f.Name == opening[i] })]
-	return w
-}
-
-// swarmOf returns the swarm of a run's workload, or nil if the hunt does not have that workload.
-func (h *hunter) swarmOf(t *results.Test) *swarm {
-	of := h.Base.Subject
-	set, _ := of.Setting(h.Base.Setting) // the swarms have resolved it
-	its, _ := of.Workload(t.Workload, set)
-	for _, w := range h.swarms {
-		if ours, _ := of.Workload(w.base.Workload, set); ours.Name == its.Name {
-			return w
-		}
-	}
-	return nil
+	h.rotation, h.report = h.rotate(scenarios), newReport(q, cfg.Shard)
+	return h, h.loadCorpus()
 }
 
 // search plans runs and counts them, both in order and exactly MostJobs apart.
@@ -132,7 +104,8 @@ func (h *hunter) search(ctx context.Context) {
 	numbers, stop := iter.Pull(h.numbers)
 	defer stop()
 	began := time.Now()
-	var c *corpus
+	var c, counting *corpus // of the blocks whose runs are being planned, and counted
+	defer func() { h.finish(counting) }()
 	campaign.Pool{Jobs: h.Jobs, Window: MostJobs}.Run(ctx, func() campaign.Job {
 		number, ok := numbers()
 		if !ok {
@@ -140,33 +113,56 @@ func (h *hunter) search(ctx context.Context) {
 		}
 		if number%h.Block == 0 {
 			c = newCorpus()
+			c.servers = h.report.ofServers()
+			c.restore(h.saved)
 		}
 		var from lead // the zero lead draws a run
 		if !h.report.drawn(number) {
 			from = c.choose(h.chances(number, ofParents))
 		}
-		return h.job(number, from, c, began)
+		c := c
+		return func(ctx context.Context) campaign.Delivery {
+			if h.For > 0 && time.Since(began) >= h.For {
+				return nil
+			}
+			o := h.try(ctx, number, from)
+			return func() bool {
+				if ctx.Err() != nil && (o.failure == nil || o.failure.Claim == "") {
+					return false
+				}
+				if counting != c {
+					h.finish(counting)
+					counting = c
+				}
+				h.count(number, o, c)
+				return !h.report.over()
+			}
+		}
 	})
 }
 
-// job executes a run, and adds it to the report and to the corpus of its block.
-func (h *hunter) job(number int, from lead, c *corpus, began time.Time) campaign.Job {
-	return func(ctx context.Context) campaign.Delivery {
-		if h.For > 0 && time.Since(began) >= h.For {
-			return nil
-		}
-		o := h.try(ctx, number, from)
-		return func() bool {
-			if ctx.Err() != nil && (o.failure == nil || o.failure.Claim == "") {
-				return false
-			}
-			c.add(o)
-			h.report.add(number, o)
-			if h.Progress != nil {
-				h.Progress(h.report)
-			}
-			return !h.report.over()
-		}
+// count adds a run to the corpus of its block, and to the report.
+func (h *hunter) count(number int, o *observation, c *corpus) {
+	o.number = number
+	c.add(o)
+	h.report.add(number, o)
+	if h.Log != nil {
+		h.Log(o.entry())
+	}
+	o.from.parent, o.story = nil, "" // the corpus may keep the run
+	if h.Progress != nil {
+		h.Progress(h.report)
+	}
+}
+
+// finish completes the last block of the report, whose corpus is c. That is nil before the first block.
+func (h *hunter) finish(c *corpus) {
+	if c == nil || !c.servers {
+		return
+	}
+	block := h.report.Blocks[len(h.report.Blocks)-1]
+	if c.sign(block.Failures); h.report.keepsCorpus() {
+		h.report.corpus.Blocks[block.First] = c.best()
 	}
 }
 

@@ -41,6 +41,7 @@ func Merge(shards ...*Report) (*Report, error) {
 		}
 		all.Lost, all.Interrupted = append(all.Lost, s.Lost...), all.Interrupted || s.Interrupted
 		all.coverage.merge(&s.coverage)
+		maps.Copy(all.corpus.Blocks, s.corpus.Blocks)
 		all.Blocks = append(all.Blocks, s.Blocks...)
 		for name, run := range s.Behaviours {
 			all.Behaviours.Add(run, name)
@@ -77,6 +78,8 @@ func (r *Report) belongsTo(other *Report) error {
 		a, b = r.Assay, other.Assay
 	case !slices.Equal(r.Known, other.Known):
 		a, b = fmt.Sprint("the known failures ", r.Known), other.Known
+	case !reflect.DeepEqual(r.Inherited, other.Inherited):
+		return errors.New("these shards started from different corpora: give all of them the same --corpus directory")
 	case !reflect.DeepEqual(r.Question, other.Question):
 		a, b = r.Subject+" "+textfmt.Command(r.Args), other.Subject+" "+textfmt.Command(other.Args)
 	default:

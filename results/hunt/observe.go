@@ -6,12 +6,14 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/redact"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -38,6 +40,17 @@ type observation struct {
 	unstarted     bool           // see ScenarioRuns
 	failure       *Failure
 	from          lead // what it was made from
+
+	// For the log of the hunt; see Entry.
+	number, fresh int
+	length        time.Duration
+	broken        []checkers.Claim
+	story         string
+
+	// For the guidance of servers.
+	landmarks map[string]landmark // by behaviour
+	work      uint64              // a measure of its cost that is the same on every machine
+	children  int                 // guided runs that were derived from it
 }
 
 // exposure is one whose time counts from the beginning of the fault phase.
@@ -51,9 +64,10 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	o := &observation{test: Record(s)}
 	options := h.Run
 	options.Reach, s.Sampled = true, true
-	if experiment.WorldNamed(s.World).Compiled {
+	logs := logReader{secrets: redact.New(s.Subject.Secrets), seen: map[string][]sighting{}}
+	if h.swarm.servers {
 		o.cover = new(program.Cover)
-		options.Cover = o.cover
+		options.Cover, options.LogLines = o.cover, logs.line
 	}
 	w := h.swarmOf(&o.test)
 	run, err := s.Resolve()
@@ -67,10 +81,13 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	if out == nil {
 		return o
 	}
-	if o.cover != nil {
-		o.cover.Nodes = nil
+	o.ops, o.hash, o.behaviours = len(out.Run.History.Ops), out.Hash, append(Behaviours(out), logs.behaviours()...)
+	if o.ops > 0 {
+		o.length = time.Duration(out.Run.History.Ops[o.ops-1].Call)
 	}
-	o.ops, o.hash, o.behaviours = len(out.Run.History.Ops), out.Hash, Behaviours(out)
+	if o.cover != nil {
+		o.cover.Nodes, o.work, o.landmarks = nil, workOf(o.cover), logs.landmarks(out, s.Before, s.During)
+	}
 	for _, x := range out.Exposures {
 		x.At -= out.Run.Start + int64(s.Before)
 		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
@@ -108,12 +125,26 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		return r.Verdict != checkers.Unknown && slices.Contains(s.Claims, r.Claim)
 	})
 	for _, r := range out.Broken() {
-		if w.counts(run, r.Claim) {
-			o.failure = &Failure{Claim: r.Claim, Cause: strings.TrimSuffix(string(r.Code)+": "+r.Detail, ": "), Reason: r.Reason, Runs: 1, Test: o.test}
-			break
+		if !w.counts(run, r.Claim) {
+			continue
+		}
+		if o.broken = append(o.broken, r.Claim); len(o.broken) == 1 {
+			o.failure = &Failure{Claim: r.Claim, Cause: w.causeOf(r, out), Reason: r.Reason, Runs: 1, Test: o.test}
 		}
 	}
+	if o.broken != nil && h.Log != nil {
+		o.story = out.Story()
+	}
 	return o
+}
+
+// causeOf returns [Failure.Cause] for a violation.
+func (w *swarm) causeOf(r *checkers.Result, out *trial.Outcome) string {
+	detail := r.Detail
+	if r.Claim == checkers.NoCrash && w.servers {
+		detail = crashTemplate(out.Run.Account)
+	}
+	return strings.TrimSuffix(string(r.Code)+": "+detail, ": ")
 }
 
 // Record returns what decides a run, as [experiment.FromRecord] reads it.

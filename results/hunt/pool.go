@@ -15,6 +15,7 @@ import (
 type pool struct {
 	groups [][]nemesis.Spec // each is drawn as often as any other
 	rare   []nemesis.Spec   // possible, but drawn only by scenarios
+	period time.Duration    // of a fault that is frequent
 	named  bool             // by the user: each entry is a group, and is taken as it is
 	// requested are the faults that the user listed by name, as far as runs tell them apart.
 	requested []string
@@ -43,10 +44,13 @@ func (w *swarm) newPool(ctx context.Context) (p pool, err error) {
 		return p, nil
 	}
 	abilities, err := w.calm.Abilities(ctx)
+	if p.period = 500 * time.Millisecond; w.servers {
+		p.period = serverPeriod
+	}
 	for _, a := range abilities {
 		switch f := a.Fault; {
 		case a.Refusal != nil:
-		case f.Traits().Any(harness.NotHunted):
+		case f.Traits().Any(harness.NotHunted) && (!w.servers || !w.suitsServers(f)):
 			p.rare = append(p.rare, f)
 		default:
 			p.add(f)
@@ -95,6 +99,42 @@ func (p *pool) draw(rng *rand.Rand) string {
 	return nemesis.List(list)
 }
 
+// faultsPerTurn is how many faults a random run of servers has.
+const faultsPerTurn = 3
+
+// due returns the faults of a turn. All kinds appear once before any appears again, and each time with
+// their next variant, so that a few runs have all kinds. It returns nil if the user has named the faults.
+func (p *pool) due(seed uint64, turn int) (faults []nemesis.Spec) {
+	if p.named || p.groups == nil {
+		return nil
+	}
+	var kinds [][]nemesis.Spec
+	for _, f := range slices.Concat(p.groups...) {
+		i := slices.IndexFunc(kinds, func(variants []nemesis.Spec) bool { return variants[0].Kind == f.Kind })
+		if i < 0 {
+			i, kinds = len(kinds), append(kinds, nil)
+		}
+		kinds[i] = append(kinds[i], f)
+	}
+	for place := turn * faultsPerTurn; place < (turn+1)*faultsPerTurn; place++ {
+		round := seed + uint64(place/len(kinds))
+		variants := kinds[rand.New(rand.NewPCG(round, ofTurns)).Perm(len(kinds))[place%len(kinds)]]
+		if f := variants[round%uint64(len(variants))]; !slices.Contains(faults, f) {
+			faults = append(faults, f)
+		}
+	}
+	return faults
+}
+
+// entries returns a nemesis list of some faults, and draws their targets and frequency.
+func (p *pool) entries(rng *rand.Rand, faults []nemesis.Spec) string {
+	var list []nemesis.Spec
+	for i := range faults {
+		list = append(list, p.entry(rng, faults[i:i+1]))
+	}
+	return nemesis.List(list)
+}
+
 // entry draws a fault of a group, whom it strikes and how often.
 func (p *pool) entry(rng *rand.Rand, group []nemesis.Spec) nemesis.Spec {
 	f := pick(rng, group)
@@ -112,7 +152,7 @@ func (p *pool) entry(rng *rand.Rand, group []nemesis.Spec) nemesis.Spec {
 	if downtime := pick(rng, downtimes); downtime != "" {
 		f, _ = f.With(downtime)
 	}
-	if period := pick(rng, []time.Duration{0, 0, 500 * time.Millisecond}); period > 0 {
+	if period := pick(rng, []time.Duration{0, 0, p.period}); period > 0 {
 		f, _ = f.Every(period)
 	}
 	return f

@@ -26,7 +26,7 @@ type ScenarioRuns struct {
 	Why string `json:"why,omitempty"`
 }
 
-// openingRounds is how often a hunt runs each applicable scenario before anything else.
+// openingRounds is how many runs a scenario gets before its first fault is considered ineffective.
 const openingRounds = 3
 
 // opening returns the names of the applicable scenarios.
@@ -37,11 +37,6 @@ func (q *Question) opening() (names []string) {
 		}
 	}
 	return names
-}
-
-// drawn reports whether a run is independent of all others.
-func (q *Question) drawn(number int) bool {
-	return number < openingRounds*len(q.opening()) || q.Scenarios != "" || q.Search.drawn(number)
 }
 
 // scenarioDoubts returns a sentence for the applicable scenarios that no counted run had.

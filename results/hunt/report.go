@@ -29,6 +29,7 @@ type Report struct {
 	Behaviours thorough.Discoveries `json:"behaviours"`
 
 	coverage coverage
+	corpus   savedCorpus
 }
 
 // Tally counts runs.
@@ -76,6 +77,9 @@ type Failure struct {
 	Strike string       `json:"strike,omitempty"` // the exposure that it was aimed at, in words
 	Case   string       `json:"case,omitempty"`   // its file, if it was known
 	Test   results.Test `json:"test"`
+	// Signature has the log lines ("log:…") and the functions with branches ("code:…") that all of these
+	// runs showed, and no passing run of their blocks. Only hunts of servers have it.
+	Signature []string `json:"signature,omitempty"`
 
 	start error
 }
@@ -85,7 +89,8 @@ type Failure struct {
 func (f *Failure) Err() error { return f.start }
 
 func newReport(q Question, shard Shard) *Report {
-	return &Report{Schema: formats.Hunt.Current, Question: q, Shard: shard, Behaviours: thorough.Discoveries{}}
+	return &Report{Schema: formats.Hunt.Current, Question: q, Shard: shard, Behaviours: thorough.Discoveries{},
+		corpus: savedCorpus{formats.Corpus.Current, map[int][]savedRun{}}}
 }
 
 func newTally(first int) *Tally {
@@ -158,7 +163,10 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 		t.Failures = []Failure{*o.failure}
 		t.Failures[0].Number = number
 		if x := o.from.exposure; x != nil {
-			t.Failures[0].Strike = fmt.Sprintf("key %s at %s: %s", x.Key, textfmt.Span(o.test.Before+time.Duration(x.At)), strings.Replace(x.Name, ":", ", ", 1))
+			at := textfmt.Span(o.test.Before + time.Duration(x.At))
+			if t.Failures[0].Strike = fmt.Sprintf("key %s at %s: %s", x.Key, at, strings.Replace(x.Name, ":", ", ", 1)); o.cover != nil {
+				t.Failures[0].Strike = "just after a node " + describeBehaviour(x.Name)
+			}
 		}
 	}
 	return t
@@ -192,6 +200,7 @@ func (t *Tally) add(later *Tally) {
 	for _, f := range later.Failures {
 		if i := slices.IndexFunc(t.Failures, func(g Failure) bool { return g.Claim == f.Claim && g.Cause == f.Cause }); i >= 0 {
 			t.Failures[i].Runs += f.Runs
+			t.Failures[i].Signature = shared(t.Failures[i].Signature, f.Signature)
 		} else {
 			t.Failures = append(t.Failures, f)
 		}

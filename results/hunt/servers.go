@@ -7,8 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/workloads"
 )
@@ -20,6 +22,8 @@ import (
 const (
 	serverDuration = 16 * time.Second
 	serverRate     = 8
+	// serverPeriod is that of a frequent fault. Each episode costs two bursts of operations.
+	serverPeriod = 2 * time.Second
 )
 
 // serverValues replace the values of some dimensions. Nil removes the dimension.
@@ -44,6 +48,14 @@ func forServers(base experiment.Spec, pinned []string) (experiment.Spec, []strin
 	}
 	base.Rate = serverRate
 	return base, pinned
+}
+
+// suitsServers reports whether random runs of servers have a fault that other hunts omit. Servers are
+// expected to survive a failing disk and any power loss, but not damaged files or exhausted resources.
+func (w *swarm) suitsServers(f nemesis.Spec) bool {
+	const excluded = harness.IgnoresSyncs | harness.Corrupts | harness.Zeroes | harness.Truncates | harness.RollsBack |
+		harness.LimitsCPU | harness.LimitsMemory | harness.LimitsDescriptors
+	return !f.Traits().Any(excluded) && (w.storesFiles || !f.Traits().Any(harness.OnFiles|harness.LosesUnsynced))
 }
 
 // storesFiles reports whether a node of the system has a data directory.
@@ -91,14 +103,22 @@ func (w *swarm) options(variations []string) (lists []string) {
 	return lists
 }
 
+// otherWorkload is one that a hunt of servers runs beside the default one.
+type otherWorkload struct {
+	name string
+	// distinct means that it has other claims than plain keys have. It gets twice as many runs.
+	distinct bool
+}
+
 // otherWorkloads returns the workloads that a hunt of servers runs beside the default one: the first
 // for each further client interface. Workloads that share an interface reach the same server code.
-func (c *Config) otherWorkloads() (names []string) {
+func (c *Config) otherWorkloads() (others []otherWorkload) {
 	s := &c.Base
 	set, err := s.Subject.Setting(s.Setting)
 	if err != nil || s.Workload != "" || set.Workload != "" || !experiment.WorldNamed(s.World).Compiled {
 		return nil
 	}
+	const keys, compareAndSet = "keys", "compare-and-set"
 	interfaceOf := func(w workloads.Workload) string {
 		switch {
 		case w.NeedsTxn:
@@ -106,17 +126,17 @@ func (c *Config) otherWorkloads() (names []string) {
 		case w.NeedsWatch, slices.Contains(set.Native, w.Name):
 			return w.Name
 		case w.NeedsCAS && w.Tunable:
-			return "compare-and-set"
+			return compareAndSet
 		}
-		return "keys"
+		return keys
 	}
 	var seen []string
 	for i, w := range s.Subject.Offers() {
 		if kind := interfaceOf(w); !slices.Contains(seen, kind) {
 			if seen = append(seen, kind); i > 0 {
-				names = append(names, w.Name)
+				others = append(others, otherWorkload{w.Name, kind != keys && kind != compareAndSet})
 			}
 		}
 	}
-	return names
+	return others
 }

@@ -19,7 +19,7 @@ const surveyLength = 72 * time.Second
 // survey makes a run without faults, and returns a pattern for each class of files that the nodes have
 // at its end. It returns nil if that run fails, which the runs of the hunt then do too.
 func (w *swarm) survey(ctx context.Context, o experiment.Options) []string {
-	if !experiment.WorldNamed(w.base.World).Compiled {
+	if !w.servers {
 		return nil
 	}
 	s := w.calm

@@ -27,6 +27,7 @@ type swarm struct {
 	base      experiment.Spec
 	calm      experiment.Spec // the base without faults
 	free      []choice
+	servers   bool // the nodes are whole programs
 	grows     bool // nodes are added where a run needs them
 	lengthens bool // a strike may make the fault phase longer
 	rereads   bool // a strike may have the clients read its key
@@ -55,7 +56,7 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, err
 	if servers {
 		base, pinned = forServers(base, pinned)
 	}
-	w := &swarm{unfit: map[string]error{}, grows: !slices.Contains(pinned, "nodes"), lengthens: !slices.Contains(pinned, "duration")}
+	w := &swarm{servers: servers, unfit: map[string]error{}, grows: !slices.Contains(pinned, "nodes"), lengthens: !slices.Contains(pinned, "duration")}
 	if w.grows {
 		base.Adjust(experiment.DefaultNodes)
 		if set, err := base.Subject.Setting(base.Setting); err == nil && set.Nodes > 0 {
@@ -137,7 +138,7 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, err
 func (w *swarm) describeSystem(d subject.Deployed) {
 	w.deployed, w.storesFiles = d, true
 	w.led = nemesis.ClusterOf(d.System, w.calm.Nodes).Check(nemesis.Spec{Kind: "kill", Options: "leader"}) == nil
-	if system, ok := d.System.(program.System); ok && experiment.WorldNamed(w.base.World).Compiled {
+	if system, ok := d.System.(program.System); ok && w.servers {
 		w.storesFiles = storesFiles(system, w.calm.Nodes)
 	}
 }
@@ -189,11 +190,20 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		if attempt == attempts/2 {
 			l.parent = nil
 		}
+		if attempt%10 == 9 && l.due != nil { // they do not fit together
+			l.due = l.due[:max(0, len(l.due)-1)]
+		}
 		switch {
+		case l.parent == nil && len(l.due) > 0:
+			s = w.base
+			s.Seed, s.Nemesis = seed, w.faults.entries(rng, l.due)
+			err = vary(rng, &s, w.free...)
 		case l.parent == nil:
 			s, l.drew, err = w.draw(rng, seed, l.focus)
 		case l.exposure != nil:
 			s, err = w.strike(*l)
+		case l.moved:
+			s, err = w.move(rng, seed, l.parent)
 		default:
 			s, err = w.mutate(rng, seed, l.parent)
 		}

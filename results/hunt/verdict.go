@@ -141,7 +141,12 @@ func (r *Report) Text(width int) string {
 	for _, note := range r.Notes {
 		say("%s", textfmt.Printable(note))
 	}
-	if t.Strikes+t.Mutants > 0 {
+	if r.Inherited != nil {
+		say("The corpus had %s of earlier hunts.", textfmt.Plural(r.Inherited.Runs, "run"))
+	}
+	if t.Strikes+t.Mutants > 0 && r.ofServers() {
+		say("Guided by rare code and log lines: %s and %s.", textfmt.Plural(t.Mutants, "mutated run"), textfmt.Plural(t.Strikes, "targeted run"))
+	} else if t.Strikes+t.Mutants > 0 {
 		say("Guided: %s and %s; %s close to a violation.", textfmt.Plural(t.Mutants, "mutated run"), textfmt.Plural(t.Strikes, "targeted run"), textfmt.Counted(t.Exposed, "run was", "runs were"))
 	}
 	if bounds := r.Thoroughness(); bounds != nil && t.Runs > 0 {
@@ -188,11 +193,8 @@ func (r *Report) Text(width int) string {
 	for _, d := range doubts {
 		say("UNKNOWN: %s.", d)
 	}
-	for _, f := range t.Failures {
-		say("%s", &f)
-		if f.Strike != "" {
-			say("That run targeted a moment at which an earlier run was close to a violation: %s.", f.Strike)
-		}
+	for _, sentence := range r.failureText() {
+		say("%s", sentence)
 	}
 	return b.String()
 }
@@ -217,6 +219,8 @@ func (t *Tally) table(bounds *Thoroughness) [][]string {
 	return rows
 }
 
+const brokenLabel = "BROKEN: "
+
 // String tells the failure in a sentence.
 func (f *Failure) String() string {
 	where := cmp.Or(f.Case, "run "+textfmt.Count(f.Number+1))
@@ -226,5 +230,5 @@ func (f *Failure) String() string {
 	if f.Claim == "" {
 		return fmt.Sprintf("FAILED: %s (%s): %s", where, f.Test.Name, f.Reason)
 	}
-	return fmt.Sprintf("BROKEN: %s in %s: %s", f.Claim, where, f.Reason)
+	return fmt.Sprintf(brokenLabel+"%s in %s: %s", f.Claim, where, f.Reason)
 }

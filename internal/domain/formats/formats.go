@@ -43,6 +43,7 @@ var (
 	Nightly       = Format{"nightly summary", "schema", 1, 1}
 	KnownFailures = Format{"known failures", "schema", 1, 1}
 	Hunt          = Format{"hunt report", "schema", 1, 1}
+	Corpus        = Format{"hunt corpus", "schema", 1, 1}
 	Case          = Format{"regression case", "schema", 1, 1}
 
 	DataDirectory = Format{"data directory", "layout", 2, 2}
@@ -54,7 +55,7 @@ var (
 // All lists the formats in the order of docs/reference/formats.md.
 var All = []Format{
 	History, HistoryHash, HistoryLines, Test, Verdicts, Replicas, Account, Trace, Statements, Stacks, Logs, Rerun,
-	Explanation, Matrix, Nightly, KnownFailures, Hunt, Case, DataDirectory, NodeConfig, ContextToken, Peer,
+	Explanation, Matrix, Nightly, KnownFailures, Hunt, Corpus, Case, DataDirectory, NodeConfig, ContextToken, Peer,
 }
 
 // ErrLater is wrapped by the error for a version that only a later assay reads.

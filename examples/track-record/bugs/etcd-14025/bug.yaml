@@ -13,3 +13,5 @@ evidence:
   log: '"level":"fatal".*"error":"wal: max entry size limit exceeded"'
 reason: >-
   A kill loses no written data, so the log is intact. The fatal error is the decoder's fixed limit of 10 MiB, which the write path does not enforce.
+hunt:
+  unreachable: It needs values of 10 MiB and a higher request limit, which the subject does not declare for hunts.

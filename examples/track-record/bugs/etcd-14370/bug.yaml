@@ -17,3 +17,7 @@ reason: >-
   The only fault removes bytes of the WAL that were not synced, and a write that the single node had acknowledged is missing afterwards.
   The reply therefore preceded the sync.
 tags: [disk]
+hunt:
+  setting: linearizable
+  claims: [no-lost-write, linearizable, strict-serializable]
+  report: ['\b1 node\b', 'Lost to power faults: .*\.wal" on node 0']

@@ -14,3 +14,8 @@ evidence:
 reason: >-
   Defragmentation commits the pending changes without the index of the last applied entry, so the killed member replays entries that its database
   already has. The same run with a compaction in place of the defragmentation holds on 3.5.5. The fix is in 3.5.6.
+hunt:
+  setting: linearizable
+  claims: [invariants]
+  log: finished defragmenting directory
+  report: 'same-revisions: .* one change has two revisions'

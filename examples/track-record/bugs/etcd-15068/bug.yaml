@@ -15,3 +15,7 @@ reason: >-
   The record has the right length, that of a padded value, but extends beyond the end of the file. The size check that 3.5.5 added reports
   this as a fatal error, where other releases repair the log. A first repair removes the file's preallocated space, so a second torn write ends the file.
 tags: [disk]
+hunt:
+  setting: linearizable
+  claims: [no-crash]
+  log: '"level":"(fatal|panic)".*wal: max entry size limit exceeded, recBytes'

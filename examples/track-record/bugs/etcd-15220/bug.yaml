@@ -14,3 +14,7 @@ reason: >-
   The overtaken event arrives later on the same watch, and the run has no fault and no compaction. Only requested notices
   occur, because the periodic ones take ten minutes. The release sends them on a control channel that bypasses the queue of events.
 tags: [watch]
+hunt:
+  setting: linearizable
+  claims: [watch-complete]
+  report: 'received a progress notice for revision \d+ ahead of'

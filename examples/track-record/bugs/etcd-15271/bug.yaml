@@ -16,3 +16,8 @@ reason: >-
   The release does not advance the position of a watcher that is up to date, and a restore resumes from that position. The other
   members restart only so that they drop their log, because this release has no option for the 5,000 entries that it keeps.
 tags: [watch]
+hunt:
+  setting: linearizable
+  claims: [watch-unique]
+  log: restored mvcc store
+  report: twice, the second time after it had reached revision

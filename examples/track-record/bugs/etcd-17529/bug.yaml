@@ -16,3 +16,7 @@ reason: >-
   and the release skips the watcher ahead if the refusal does not fit into that queue. The fix is in v3.5.13, but releases
   before v3.5.16 break the same claim because of etcd-18089, which loses only deletes at the compacted revision itself.
 tags: [watch]
+hunt:
+  setting: linearizable
+  claims: [watch-complete]
+  report: 'went from revision \d+ to .* skipped \d+ events, .* were compacted, but the watch was not refused'

@@ -15,3 +15,7 @@ reason: >-
   The skipped event is a delete at exactly the revision that the server named as the oldest one left, and the watch
   started there. No node restarts and no queue is full. Compaction in this release removes a tombstone at the compacted revision.
 tags: [watch]
+hunt:
+  setting: linearizable
+  claims: [watch-complete]
+  report: 'skipped (\d+ events, starting with )?delete w\d+ at revision \d+; that revision was the oldest one left by a compaction'

@@ -16,3 +16,7 @@ evidence:
 reason: >-
   In the counterexample, a client reads a write of the transaction that failed with the compaction error. No node was stopped, and no data was lost.
   The other members drop the reads of a transaction before they check it, which is fixed in 3.7.0.
+hunt:
+  setting: linearizable
+  claims: [strict-serializable, serializable]
+  report: 'Aborted read \(G1a\).*required revision has been compacted'

@@ -16,3 +16,8 @@ reason: >-
   gRPC stream, so no resumption by a library is involved. After a restore, the release lowers the position of every watcher to the current revision.
   The other members restart so that they drop their log and must send a snapshot.
 tags: [watch]
+hunt:
+  setting: linearizable
+  claims: [watch-in-range]
+  log: restored mvcc store
+  report: which precedes its start

@@ -16,3 +16,7 @@ reason: >-
   The power loss undoes the rename of the received file to its name INDEX.snap.db, which the fix makes durable, and the panic is the published one.
   The pattern *t* selects temporary files. It excludes the later rename from INDEX.snap.db to db, which 3.7.3 does not make durable either: see etcd-snapshot-rename.
 tags: [disk]
+hunt:
+  setting: linearizable
+  claims: [no-crash]
+  log: failed to recover v3 backend from snapshot.*snapshot file doesn't exist

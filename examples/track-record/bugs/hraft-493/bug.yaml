@@ -14,3 +14,8 @@ evidence:
 reason: >-
   The only transfer of the run times out, and its leader still reports a transfer in progress long after the faults.
   The fix clears that flag however a transfer ends.
+hunt:
+  setting: linearizable
+  claims: [recovers, progresses]
+  log: leadership transfer timeout
+  report: leadership transfer in progress

@@ -13,3 +13,7 @@ reason: >-
   No node logs anything between the start and the end of the hang. The followers never reach their heartbeat timeout of 300 ms and the leader
   never loses its lease, so heartbeats continue for 10 s while every operation fails.
 tags: [disk]
+hunt:
+  setting: linearizable
+  claims: [progresses]
+  report: '\(hang n\d.*leader n\d'

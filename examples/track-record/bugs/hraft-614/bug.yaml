@@ -14,3 +14,8 @@ reason: >-
   During the stall, at least four elections are each followed by the winner's failure to store an entry, and only one node has a failing disk.
   Another node wins eventually, as in the report, so the bound is ten election timeouts.
 tags: [disk]
+hunt:
+  setting: linearizable
+  claims: [progresses]
+  log: failed to commit logs
+  report: '(?i)\beio\b'

@@ -16,3 +16,9 @@ reason: >-
   One node has applied commands of one term from two leaders, and is itself one of them: it appended a command under a term that another node won.
   Its digest of applied commands then differs from the others'. The slow timers keep its lease from expiring before the new leader's heartbeat arrives,
   and the kill keeps that leader from overwriting the entry.
+hunt:
+  setting: linearizable
+  claims: [invariants]
+  report:
+    - 'same-entry: `entry \d+` was `term \d+, digest'
+    - '\d:7000 and \S+:7000'

@@ -14,3 +14,8 @@ evidence:
 reason: >-
   Node 0 starts a transfer to the isolated node, loses its lease, wins a later election, and still reports a transfer in progress long after the faults.
   The run's stacks.txt shows the goroutine of leadershipTransfer blocked on a channel that the ended replication no longer reads.
+hunt:
+  setting: linearizable
+  claims: [recovers, progresses]
+  log: stepping down
+  report: leadership transfer in progress

@@ -13,3 +13,7 @@ evidence:
 reason: >-
   The run takes one snapshot. The former leader installs it at least twenty times, and after each time rejects the next entries
   because its own stale entry at the snapshot's index has another term.
+hunt:
+  setting: linearizable
+  claims: [converges]
+  log: [Installed remote snapshot, previous log term mis-match]

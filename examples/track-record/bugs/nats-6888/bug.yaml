@@ -17,3 +17,8 @@ reason: >-
   As in the report, the only faults are kills, and the stream never returns. The nodes restore its messages from disk, so no data was
   lost in the crash. The new leader of the metadata then distributes an empty snapshot, which removes the stream everywhere.
   In v2.10.23 a new leader no longer sends a snapshot.
+hunt:
+  setting: sync-always
+  claims: [no-lost-write]
+  log: 'Restored [1-9]\d* messages for stream'
+  report: node 0 held nothing, node 1 held nothing, node 2 held nothing

@@ -17,3 +17,7 @@ reason: >-
   key does not exist, while the others have it. The report has five replicas, and this row has three. No release repairs the damage:
   v2.15.3 may stop the replica instead, which leaves the claim unknown.
 tags: [disk]
+hunt:
+  setting: sync-always
+  claims: [converges, no-lost-write]
+  report: 'bit flips? in "/data/jetstream/app/streams/\w+/msgs/\d+\.blk"'

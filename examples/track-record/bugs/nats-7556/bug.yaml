@@ -18,3 +18,7 @@ reason: >-
   report. The deletion also breaks `converges`. The row uses the log, because since v2.14.0 the node refuses to start and cannot be read.
   The report's cluster also lost its quorum, which these runs do not show.
 tags: [disk]
+hunt:
+  setting: sync-always
+  claims: [no-forbidden-log]
+  log: ['_meta_\] Snapshot corrupt', Detected orphaned stream]

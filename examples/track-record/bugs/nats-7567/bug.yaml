@@ -17,3 +17,7 @@ reason: >-
   This is the report's schedule on three nodes. Node 1 loses the end of its Raft log and forms a majority with node 0, which never had
   those entries. Node 2 later follows their leader, but keeps the messages that they lack. The maintainers name syncing every write as the remedy.
 tags: [disk]
+hunt:
+  setting: default
+  claims: [converges]
+  report: ['bytes of "/data/jetstream/\$SYS/_js_/S-R\dF-\w+/msgs/\d+\.blk"', 'node \d holds .* and node \d holds']

@@ -1,0 +1,152 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+)
+
+// This file groups failures by their probable cause. A symptom is a claim with its result code, and
+// for a crash the template of its message. Symptoms belong together if their runs share log lines or
+// code that no passing run has.
+
+const (
+	// fewestPassing is how many runs of a block must hold before the others have a signature.
+	fewestPassing = 10
+	// longestSignature bounds the entries of a signature, and shownSignature those in the text.
+	longestSignature, shownSignature = 100, 3
+)
+
+type symptom struct {
+	claim checkers.Claim
+	cause string
+}
+
+// suspect records which of a failing run's behaviours all runs with its symptom have shown.
+func (c *corpus) suspect(o *observation, behaviours []string) {
+	key := symptom{o.failure.Claim, o.failure.Cause}
+	earlier, seen := c.suspects[key]
+	common := map[string]bool{}
+	for _, name := range behaviours {
+		if c.byName[name] == nil && (!seen || earlier[name]) {
+			common[name] = true
+		}
+	}
+	c.suspects[key] = common
+}
+
+// sign gives the failures of a finished block their signatures.
+func (c *corpus) sign(failures []Failure) {
+	if c.passed < fewestPassing {
+		return
+	}
+	for i := range failures {
+		f := &failures[i]
+		var lines, functions []string
+		for name := range c.suspects[symptom{f.Claim, f.Cause}] {
+			switch {
+			case c.byName[name] != nil:
+			case strings.HasPrefix(name, ofLog):
+				lines = append(lines, name)
+			case strings.HasPrefix(name, ofCode):
+				functions = append(functions, name[:strings.LastIndexByte(name, ':')])
+			}
+		}
+		slices.Sort(lines)
+		slices.Sort(functions)
+		all := append(lines, slices.Compact(functions)...)
+		f.Signature = all[:min(len(all), longestSignature)]
+	}
+}
+
+// shared returns the entries of a that b has too.
+func shared(a, b []string) []string {
+	if a = slices.DeleteFunc(slices.Clone(a), func(s string) bool { return !slices.Contains(b, s) }); len(a) == 0 {
+		return nil
+	}
+	return a
+}
+
+// A Group is the violations that probably have one cause.
+type Group struct {
+	// Failures are indexes into [Report.Violations].
+	Failures []int `json:"failures"`
+	// Signature is what the signatures of all of them share.
+	Signature []string `json:"signature,omitempty"`
+}
+
+// Groups returns the violations by their probable cause, in order. A violation joins a group if
+// they share at least half of the shorter signature. Different crashes are never grouped.
+func (r *Report) Groups() (groups []Group) {
+	violations := r.Violations()
+	crashed := func(i int) bool { return violations[i].Claim == checkers.NoCrash }
+	for i, f := range violations {
+		at := slices.IndexFunc(groups, func(g Group) bool {
+			common := len(shared(g.Signature, f.Signature))
+			return common > 0 && 2*common >= min(len(g.Signature), len(f.Signature)) && !(crashed(i) && slices.ContainsFunc(g.Failures, crashed))
+		})
+		if at < 0 {
+			groups = append(groups, Group{[]int{i}, f.Signature})
+			continue
+		}
+		groups[at] = Group{append(groups[at].Failures, i), shared(groups[at].Signature, f.Signature)}
+	}
+	return groups
+}
+
+// failureText returns sentences on the failures: first those of runs that could not be carried out,
+// and then the violations by group.
+func (r *Report) failureText() (sentences []string) {
+	for _, f := range r.Total().Failures {
+		if f.Claim == "" {
+			sentences = append(sentences, f.String())
+		}
+	}
+	violations := r.Violations()
+	for _, g := range r.Groups() {
+		runs := 0
+		for n, i := range g.Failures {
+			f := &violations[i]
+			text := f.String()
+			if runs += f.Runs; n > 0 {
+				text = "Probably the same cause: " + strings.TrimPrefix(text, brokenLabel)
+			}
+			sentences = append(sentences, text)
+			switch {
+			case f.Strike != "" && r.ofServers():
+				sentences = append(sentences, "That run repeated an earlier one, and injected a fault "+f.Strike+".")
+			case f.Strike != "":
+				sentences = append(sentences, "That run targeted a moment at which an earlier run was close to a violation: "+f.Strike+".")
+			}
+		}
+		if runs > 1 && len(g.Signature) > 0 { // a single run has many rare behaviours by chance
+			sentences = append(sentences, fmt.Sprintf("These %d runs, and no run that held, %s.", runs, describeSignature(g.Signature)))
+		}
+	}
+	return sentences
+}
+
+func describeSignature(signature []string) string {
+	var parts []string
+	for _, name := range signature[:min(len(signature), shownSignature)] {
+		parts = append(parts, describeBehaviour(name))
+	}
+	if more := len(signature) - len(parts); more > 0 {
+		return fmt.Sprintf("%s (hunt.json has %d more)", textfmt.List(parts), more)
+	}
+	return textfmt.List(parts)
+}
+
+// describeBehaviour returns a predicate for a node that shows a behaviour of its own logs or code.
+func describeBehaviour(name string) string {
+	if words, ok := strings.CutPrefix(name, ofLog); ok {
+		return `logged "` + textfmt.Clip(words, 100) + `"`
+	}
+	if function, ok := strings.CutPrefix(name, ofCode); ok {
+		return "executed a branch of " + function[strings.LastIndexByte(function, '/')+1:]
+	}
+	return "reached " + strings.Replace(name, ":", " ", 1)
+}

@@ -1,0 +1,177 @@
+package hunt
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// corpus is what the runs of a block offer to those after them: their exposures first, and else
+// their rare behaviours.
+//
+// Source of the latter: Lemieux, Sen, FairFuzz, ASE 2018.
+type corpus struct {
+	trails []*trail
+
+	servers  bool // the runs have log lines and code as behaviours
+	blocks   blockNames
+	passed   int                         // runs that have added their behaviours
+	suspects map[symptom]map[string]bool // see cause.go
+
+	all    []*behaviour
+	byName map[string]*behaviour
+	// A family is the behaviours whose names are equal up to the colon. Each has the same chance,
+	// or a thousand orders of messages would drown ten marks.
+	families []string
+	members  map[string][]*behaviour
+}
+
+// A lead is what a guided run is made from. With the zero one it is drawn.
+type lead struct {
+	focus *focus // the scenario of a drawn run; nil: any, or none
+	drew  *focus // the scenario that the run got
+	// due are the faults of a random run of servers, whose turn it is.
+	due      []nemesis.Spec
+	parent   *observation
+	moved    bool      // the parent's faults are to meet another workload
+	exposure *exposure // of the parent, to be struck at; nil: the parent is mutated
+}
+
+// A trail is the leads of the exposures of one name.
+type trail struct {
+	name string
+	// The last are followed first, and strikes before mutants, which may be exposed again.
+	strikes, mutants []lead
+	followed         int
+}
+
+const (
+	// A run gives so many leads to a trail.
+	strikesOfRun, mutantsOfRun = 2, 6
+	// mostFollowed is how many leads of all trails a block follows: some stores mean to be exposed.
+	mostFollowed = 100
+)
+
+type behaviour struct {
+	name string
+	uses int // runs that showed it, and mutants that were made for it
+	last *observation
+}
+
+func newCorpus() *corpus {
+	return &corpus{byName: map[string]*behaviour{}, members: map[string][]*behaviour{}, suspects: map[symptom]map[string]bool{}}
+}
+
+func (c *corpus) add(o *observation) {
+	behaviours := slices.Concat(o.behaviours, c.blocks.executed(o.cover))
+	for _, name := range behaviours {
+		if c.byName[name] == nil {
+			o.fresh++
+		}
+	}
+	if o.failure != nil && c.servers {
+		c.suspect(o, behaviours)
+	}
+	if o.failure != nil || o.from.exposure != nil && !c.servers { // a strike repeats its parent
+		return
+	}
+	c.addExposures(o)
+	if o.idle != "" { // its mutants would test too little as well
+		return
+	}
+	c.passed++
+	for _, name := range behaviours {
+		if b := c.behaviour(name); b.last != o { // inlined code has several blocks of one name
+			b.uses, b.last = b.uses+1, o
+		}
+	}
+}
+
+// behaviour returns the record of a behaviour, which it creates if necessary.
+func (c *corpus) behaviour(name string) *behaviour {
+	b := c.byName[name]
+	if b == nil {
+		b = &behaviour{name: name}
+		family, _, _ := strings.Cut(name, ":")
+		if c.members[family] == nil {
+			c.families = append(c.families, family)
+		}
+		c.all, c.byName[name], c.members[family] = append(c.all, b), b, append(c.members[family], b)
+	}
+	return b
+}
+
+func (c *corpus) addExposures(o *observation) {
+	strikes := map[*trail]int{}
+	for i := range o.exposures {
+		x := &o.exposures[i]
+		t := c.trail(x.Name)
+		n, seen := strikes[t]
+		if !seen {
+			t.mutants = append(t.mutants, slices.Repeat([]lead{{parent: o}}, mutantsOfRun)...)
+		}
+		if n < strikesOfRun && x.At >= 0 && len(x.Holders)+len(x.Unsynced) > 0 {
+			t.strikes, n = append(t.strikes, lead{parent: o, exposure: x}), n+1
+		}
+		strikes[t] = n
+	}
+}
+
+func (c *corpus) trail(name string) *trail {
+	i := slices.IndexFunc(c.trails, func(t *trail) bool { return t.name == name })
+	if i < 0 {
+		i, c.trails = len(c.trails), append(c.trails, &trail{name: name})
+	}
+	return c.trails[i]
+}
+
+// choose returns the lead for a run.
+func (c *corpus) choose(rng *rand.Rand) lead {
+	if c.servers {
+		return c.weighted(rng)
+	}
+	var freshest *trail
+	followed := 0
+	for _, t := range c.trails {
+		followed += t.followed
+		if len(t.strikes)+len(t.mutants) > 0 && (freshest == nil || t.followed < freshest.followed) {
+			freshest = t
+		}
+	}
+	if freshest != nil && followed < mostFollowed {
+		return freshest.follow()
+	}
+	return lead{parent: c.rare(rng)}
+}
+
+func (t *trail) follow() (l lead) {
+	from := &t.strikes
+	if len(t.strikes) == 0 {
+		from = &t.mutants
+	}
+	last := len(*from) - 1
+	l, *from = (*from)[last], (*from)[:last]
+	t.followed++
+	return l
+}
+
+// tournament is of how many behaviours the rarest is taken.
+const tournament = 8
+
+// rare returns a run that has shown a rare behaviour; nil if there is none.
+func (c *corpus) rare(rng *rand.Rand) *observation {
+	if c.families == nil {
+		return nil
+	}
+	family := c.members[pick(rng, c.families)]
+	rarest := pick(rng, family)
+	for range tournament - 1 {
+		if b := pick(rng, family); b.uses < rarest.uses {
+			rarest = b
+		}
+	}
+	rarest.uses++
+	return rarest.last
+}

@@ -1,0 +1,95 @@
+package hunt
+
+import (
+	"slices"
+
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
+)
+
+// This file decides what each run of a hunt is: a scenario, a random run, or one that follows a lead.
+
+// ofServers reports whether the nodes are whole programs.
+func (q *Question) ofServers() bool { return experiment.WorldNamed(q.World).Compiled }
+
+// openingRuns returns how many runs the opening has, in which the scenarios take turns. A hunt of
+// servers has fewer rounds, because its scenarios continue to take turns afterwards.
+func (q *Question) openingRuns() int {
+	if q.ofServers() {
+		return (openingRounds - 1) * len(q.opening())
+	}
+	return openingRounds * len(q.opening())
+}
+
+// drawn reports whether a run is independent of all others.
+func (q *Question) drawn(number int) bool {
+	return number < q.openingRuns() || q.Scenarios != "" || q.Search.drawn(number)
+}
+
+// plan returns the swarm of a run, and completes its lead.
+func (h *hunter) plan(number int, from *lead) *swarm {
+	rng, opening := h.chances(number, ofWorkloads), h.report.opening()
+	if from.parent != nil {
+		w := h.swarmOf(&from.parent.test)
+		if other := pick(rng, h.swarms); from.exposure == nil && other != w && rng.IntN(2) == 0 {
+			w, from.moved = other, true
+		}
+		return w
+	}
+	if number < h.report.openingRuns() || h.Scenarios != "" {
+		round, i := number/len(opening), number%len(opening)
+		return h.planScenario(opening[i], uint64(round+i)+h.Base.Seed, from)
+	}
+	if !h.report.ofServers() {
+		return pick(rng, h.swarms)
+	}
+	// Of six runs, two are guided, three are scenarios and one is random.
+	i := number % h.Block
+	if place := slices.Index([]int{1, 2, 4}, i%6); place >= 0 && h.rotation != nil {
+		turn := (number-i)/2 + i/6*3 + place
+		return h.planScenario(h.rotation[turn%len(h.rotation)], rng.Uint64(), from)
+	}
+	w := pick(rng, h.swarms)
+	if from.due = w.faults.due(h.Base.Seed, number/6); i%6 != 5 { // in the place of a guided run
+		from.due = w.faults.due(rng.Uint64(), 0)
+	}
+	return w
+}
+
+// planScenario gives a run a scenario, and returns one of the swarms to which that applies.
+func (h *hunter) planScenario(name string, choice uint64, from *lead) *swarm {
+	able := h.able(name)
+	w := able[choice%uint64(len(able))]
+	from.focus = &w.foci[slices.IndexFunc(w.foci, func(f focus) bool { return f.Name == name })]
+	return w
+}
+
+// rotate returns the names of the applicable scenarios, each as often as its weight.
+func (h *hunter) rotate(scenarios []scenario) (names []string) {
+	for pass := range maxWeight {
+		for _, s := range scenarios {
+			if pass < max(1, s.Weight) && len(h.able(s.Name)) > 0 {
+				names = append(names, s.Name)
+			}
+		}
+	}
+	return names
+}
+
+// able returns the swarms to which a scenario applies.
+func (h *hunter) able(scenario string) []*swarm {
+	return slices.DeleteFunc(slices.Clone(h.swarms), func(w *swarm) bool { return w.unfit[scenario] != nil })
+}
+
+// swarmOf returns the swarm of a run's workload, or nil if the hunt does not have that workload.
+func (h *hunter) swarmOf(t *results.Test) *swarm {
+	of := h.Base.Subject
+	set, _ := of.Setting(h.Base.Setting) // the swarms have resolved it
+	its, _ := of.Workload(t.Workload, set)
+	for _, w := range h.swarms {
+		if ours, _ := of.Workload(w.base.Workload, set); ours.Name == its.Name {
+			return w
+		}
+	}
+	return nil
+}

@@ -1,0 +1,181 @@
+package hunt
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/results"
+)
+
+// This file keeps the corpus of a hunt of servers for later hunts.
+
+// The size of a saved corpus.
+const savedRuns, savedBehaviours = 32, 16
+
+// savedCorpus is the content of a corpus file.
+type savedCorpus struct {
+	Schema int `json:"schema"`
+	// Blocks has what each block of a hunt has left, by the number of its first run.
+	Blocks map[int][]savedRun `json:"blocks"`
+}
+
+// savedRun is a run that showed rare behaviours.
+type savedRun struct {
+	Test     results.Test `json:"test"`
+	Work     uint64       `json:"work"`
+	Children int          `json:"children,omitempty"`
+	// Behaviours has its rarest ones, with the number of runs that showed each.
+	Behaviours map[string]int      `json:"behaviours"`
+	Landmarks  map[string]landmark `json:"landmarks,omitempty"`
+}
+
+// restore adds saved runs. They become parents without being executed again.
+func (c *corpus) restore(runs []savedRun) {
+	for _, r := range runs {
+		o := &observation{number: -1, test: r.Test, work: r.Work, children: r.Children, landmarks: r.Landmarks}
+		o.listed, _ = r.Test.FaultList() // parseCorpus has checked it
+		for _, name := range slices.Sorted(maps.Keys(r.Behaviours)) {
+			b := c.behaviour(name)
+			b.uses, b.last = b.uses+r.Behaviours[name], o
+		}
+	}
+}
+
+// best returns the runs whose behaviours weigh most.
+func (c *corpus) best() (runs []savedRun) {
+	var order []*observation
+	own, weight := map[*observation][]*behaviour{}, map[*observation]uint64{}
+	for _, b := range c.all {
+		if own[b.last] == nil {
+			order = append(order, b.last)
+		}
+		own[b.last] = append(own[b.last], b)
+		weight[b.last] += b.weight()
+	}
+	slices.SortStableFunc(order, func(a, b *observation) int { return cmp.Compare(weight[b], weight[a]) })
+	for _, o := range order[:min(len(order), savedRuns)] {
+		r := savedRun{Test: o.test, Work: o.work, Children: o.children, Behaviours: map[string]int{}, Landmarks: map[string]landmark{}}
+		slices.SortStableFunc(own[o], func(a, b *behaviour) int { return a.uses - b.uses })
+		for _, b := range own[o] {
+			switch {
+			case b.hasLandmark() && len(r.Landmarks) < savedBehaviours/2:
+				r.Behaviours[b.name], r.Landmarks[b.name] = b.uses, o.landmarks[b.name]
+			case len(r.Behaviours)-len(r.Landmarks) < savedBehaviours/2:
+				r.Behaviours[b.name] = b.uses
+			}
+		}
+		runs = append(runs, r)
+	}
+	return runs
+}
+
+// runs returns the best runs of all blocks.
+func (s *savedCorpus) runs() []savedRun {
+	c := newCorpus()
+	for _, first := range slices.Sorted(maps.Keys(s.Blocks)) {
+		c.restore(s.Blocks[first])
+	}
+	return c.best()
+}
+
+// readCorpus reads a corpus file. A missing file is an empty corpus.
+func readCorpus(path string) (savedCorpus, error) {
+	text, err := results.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return savedCorpus{}, nil
+	} else if err != nil {
+		return savedCorpus{}, fmt.Errorf("reading the corpus: %w", err)
+	}
+	s, err := parseCorpus(path, text)
+	if err != nil && !errors.Is(err, formats.ErrLater) {
+		err = fmt.Errorf("the corpus cannot be read: %w (delete the file to start a new corpus)", err)
+	}
+	return s, err
+}
+
+func parseCorpus(path string, text []byte) (s savedCorpus, err error) {
+	if err := formats.Corpus.DecodeJSON(path, text, &s); err != nil {
+		return s, err
+	}
+	for _, runs := range s.Blocks {
+		for _, r := range runs {
+			if err := r.check(); err != nil {
+				return s, rangecheck.InFile(path, fmt.Errorf("the run with seed %d: %w", r.Test.Seed, err))
+			}
+		}
+	}
+	return s, nil
+}
+
+func (r *savedRun) check() error {
+	const most = 1 << 30
+	_, err := r.Test.FaultList()
+	all := []error{err, rangecheck.Range[int]{Field: "children", Most: most}.Check(r.Children),
+		rangecheck.Range[int]{Field: "nodes", Least: 1, Most: 1 << 10}.Check(r.Test.Nodes)}
+	for _, name := range slices.Sorted(maps.Keys(r.Behaviours)) {
+		all = append(all, rangecheck.Range[int]{Field: "behaviours", Least: 1, Most: most}.Check(r.Behaviours[name]))
+	}
+	return rangecheck.First(all...)
+}
+
+// corpusName returns the name of the hunt's corpus file. Hunts share it if they differ only in their
+// seed and their length, because a guided run inherits all other flags from its parent.
+func (q *Question) corpusName() string {
+	flags := slices.DeleteFunc(slices.Clone(q.Args), func(arg string) bool {
+		name, _, _ := strings.Cut(arg, "=")
+		return slices.Contains([]string{"--seed", "--seeds", "--for", "--block", "--keep-going"}, name)
+	})
+	return fmt.Sprintf("%s-%.4x.json", q.Setting, sha256.Sum256([]byte(q.Subject+"\n"+strings.Join(flags, "\n"))))
+}
+
+// keepsCorpus reports whether the hunt reads and writes a corpus.
+func (q *Question) keepsCorpus() bool { return q.ofServers() && !q.Unguided && q.Scenarios == "" }
+
+// loadCorpus reads the corpus of earlier hunts.
+func (h *hunter) loadCorpus() error {
+	if h.Corpus == "" || !h.report.keepsCorpus() {
+		return nil
+	}
+	saved, err := readCorpus(filepath.Join(h.Corpus, h.report.corpusName()))
+	if err != nil {
+		return err
+	}
+	h.saved = slices.DeleteFunc(saved.runs(), func(r savedRun) bool { return h.swarmOf(&r.Test) == nil })
+	if len(h.saved) == 0 {
+		return nil
+	}
+	text, err := json.Marshal(h.saved)
+	h.report.Inherited = &Inherited{len(h.saved), fmt.Sprintf("%.4x", sha256.Sum256(text))}
+	return err
+}
+
+// Inherited identifies the corpus that a hunt took over from earlier hunts.
+type Inherited struct {
+	Runs   int    `json:"runs"`
+	Digest string `json:"digest"`
+}
+
+// SaveCorpus writes the runs with the rarest behaviours into a directory, for [Config.Corpus], and
+// returns the file. It writes nothing, and returns "", unless the report is of a guided hunt of servers.
+func (r *Report) SaveCorpus(dir string) (string, error) {
+	runs := r.corpus.runs()
+	if runs == nil {
+		return "", nil
+	}
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", err
+	}
+	path := filepath.Join(dir, r.corpusName())
+	return path, results.WriteJSON(path, savedCorpus{formats.Corpus.Current, map[int][]savedRun{0: runs}})
+}
