@@ -16,8 +16,8 @@ func (l *plan) idle(p planned, least time.Duration) bool {
 		if p.when == (Timing{}) {
 			return false // it must not displace a loss of power: see exposeLies
 		}
-	case *Action: // one that was not requested by name should not fail for lack of a majority
-		return p.variant == "" && !l.writes(f.Node, l.members(&p), p.at, p.name)
+	case *Action: // one that was not requested by name, or for a faulty node, should not fail for lack of a majority
+		return p.variant == "" && !l.specs[p.spec].Has(same) && !l.writes(f.Node, l.members(&p), p.at, p.name)
 	case *Amnesia:
 		p.length = f.Age // a rollback takes what is written in that time
 	default:

@@ -31,6 +31,9 @@ var serverValues = map[string][]string{
 	"nodes":    {"3", "3", "3", "5"},
 	"clients":  {"5", "12", "12", "24"},
 	"keys":     {"1", "2", "2", "4", "16", "100"},
+	"reads":    {"0", "0", "0.1", "0.1", "0.75"},
+	"deletes":  {"0", "0", "0.2"}, // a smaller share leaves too few for a run to count
+	"preempt":  {"false", "true"},
 	"rate":     {"4", "8", "16"},
 	"burst":    {"20", "40"},
 	"duration": {"16s", "16s", "16s", "32s"},
@@ -92,7 +95,7 @@ func (w *swarm) options(variations []string) (lists []string) {
 		if variations != nil {
 			list = append(list, pick(rng, variations))
 		}
-		share := pick(rng, []float64{0, 0.4, 0.9, 0.9})
+		share := pick(rng, []float64{0, 0.5, 0.9, 0.9, 1})
 		for _, values := range settings {
 			if rng.Float64() < share {
 				list = append(list, pick(rng, values))

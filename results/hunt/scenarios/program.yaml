@@ -39,6 +39,29 @@
     - [action@1s, action@500ms]
     - [none, kill:quick@2s, power@3s, partition:one@3s, link:delay@3s]
 
+- name: crash-after-action
+  doc: A node crashes just after an operator action.
+  faults:
+    - [action@2s]
+    - [kill:same@after=action, power:same@after=action]
+  load: {reads: [0.1]}
+
+- name: action-on-faulty-node
+  doc: Operator actions involve a node that is cut off or stalled, and the leader then changes.
+  faults:
+    - [partition:one:state=follower@1s-6s]
+    - [action:same@2s-2.1s]
+    - [none, action:same@4s-4.1s]
+    - [none, pause:leader@2.2s-3.2s, kill:leader@4.2s-5s]
+
+- name: restarts-during-outage
+  doc: While one node is cut off, the others restart, and forget what they kept in memory for it.
+  faults:
+    - [partition:one:n0@0s-7s]
+    - [kill:quick:n1@3s-3.2s]
+    - [kill:quick:n2@4.5s-4.7s]
+  load: {nodes: [3], clients: [24, 36], rate: [30]}
+
 - name: slow-timers
   doc: The leader's timers run slowly while packets are lost.
   faults:
