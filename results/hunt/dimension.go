@@ -33,6 +33,7 @@ var dimensions = []dimension{
 	{"backlog", among("0", "0", "16")},
 	{"rate", rates},
 	{"burst", among()},
+	{"preempt", among()},
 	{"duration", func(s *experiment.Spec) []string {
 		return texts(s.Duration(), s.Duration(), s.Duration(), 2*s.Duration())
 	}},

@@ -12,11 +12,11 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program"
-	"github.com/assay-chaos/assay/internal/testutil/testsize"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/results/subject"
 )
 
 var serverBlocks = []program.Block{{Function: "kv.put", Line: 1}, {Function: "kv.restore", Line: 9}, {Function: "kv.evict", Line: 20}}
@@ -181,41 +181,45 @@ func TestRandomRunsOfServersHaveEveryKindInTurn(t *testing.T) {
 	}
 }
 
-func TestBranchRepeatsItsParentUntilTheLandmark(t *testing.T) {
-	if !testsize.Full() {
-		t.Skip("it builds the reference store for the program world")
-	}
-	c := Usual(sut.Subject(), experiment.Program)
-	c.Base.Setting, c.Base.Nemesis, c.Pinned = "caspaxos", "kill,power", []string{"nodes"}
-	c.Run.Clients = clientArgs
-	h := hunterOf(t, c)
-	s := h.swarm.base
-	s.Nemesis = "kill:n1@1s-3s"
-	_, err := h.swarm.fit(&s)
-	require.NoError(t, err)
-	parent := h.observe(t.Context(), s)
-	require.Nil(t, parent.failure)
-	require.NotEmpty(t, parent.landmarks, "the restarted node logs nothing")
+// testServer is the store that package program is tested with. Its clients are in its own program.
+type testServer struct{ program.System }
 
-	at := landmark{Node: 1}
-	for _, l := range parent.landmarks {
-		at.At = max(at.At, l.At)
-	}
-	branch, err := h.swarm.strike(lead{parent: parent, exposure: &exposure{harness.Exposure{At: int64(at.At), Unsynced: []int{1}}, -1}})
+func (testServer) Name() string { return "kv" }
+func (testServer) Program() program.Program {
+	return program.Program{Package: "github.com/assay-chaos/assay/harness/program/testdata/kv"}
+}
+func (s testServer) Clients() program.Program { return s.Program() }
+func (testServer) Container(int, []docker.Peer) docker.Container {
+	return docker.Container{Ports: []int{80}, DataDir: "/data"}
+}
+
+func TestBranchRepeatsItsParentUntilTheLandmark(t *testing.T) {
+	c := Usual(&subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "only", System: testServer{}}}}, experiment.Program)
+	c.Base.Setting, c.Base.Nodes, c.Base.Nemesis, c.Pinned = "only", 1, "kill,power", []string{"nodes"}
+	c.Base.Claims = []checkers.Claim{checkers.Recovers}
+	w := hunterOf(t, c).swarm
+	parent := w.base
+	parent.Nemesis, parent.Burst = "kill@1s-3s", 10
+	_, err := w.fit(&parent)
 	require.NoError(t, err)
+	const at = 5 * time.Second
+	branch, err := w.strike(lead{parent: &observation{test: Record(parent)}, exposure: &exposure{harness.Exposure{At: int64(at), Unsynced: []int{0}}, -1}})
+	require.NoError(t, err)
+
 	prefix := func(s experiment.Spec) (ops []string, faults []history.Fault) {
-		out, err := experiment.Execute(t.Context(), s, c.Run)
+		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
 		require.NoError(t, err)
 		for _, op := range out.Run.History.Ops {
-			if op.Return < int64(s.Before+at.At) {
+			if op.Return < int64(s.Before+at) {
 				ops = append(ops, fmt.Sprint(op.Call, op.Return, op.Outcome))
 			}
 		}
 		return ops, out.Run.History.Faults
 	}
-	want, _ := prefix(s)
+	want, _ := prefix(parent)
 	got, faults := prefix(branch)
 	require.NotEmpty(t, want)
 	require.Equal(t, want, got)
-	require.InDelta(t, int64(s.Before+at.At), faults[len(faults)-1].Start, float64(100*time.Millisecond))
+	require.Equal(t, "power", faults[1].Kind)
+	require.InDelta(t, int64(parent.Before+at), faults[1].Start, float64(100*time.Millisecond))
 }
