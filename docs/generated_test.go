@@ -91,7 +91,7 @@ func faultRows(t *testing.T) [][]string {
 	inProgram := abilities(experiment.Program)
 	rows := [][]string{{"kind", "variants", "`sim`", "`program`", "`docker`, `local`"}}
 	for i, a := range abilities(experiment.Sim) {
-		if a.Fault.Traits().Any(harness.Operates | harness.Upgrades) {
+		if a.Fault.Traits().Any(harness.Operates|harness.Upgrades) || a.Fault.Needs() == harness.CanDelayFailpoints {
 			continue // they depend on the subject
 		}
 		// A fault has a kernel requirement if and only if the real worlds implement it.

@@ -48,6 +48,9 @@ type Account struct {
 	// Disks are, by node, what the load wrote to the files that faults act on. They are nil
 	// for a run without faults, and unless the world is a [FileWatcher].
 	Disks []DiskUse `json:"disks,omitempty"`
+	// Sites are the sites that the nodes passed, if the world is a [SiteWorld]. Their times are on the
+	// history's clock, and negative during the first start.
+	Sites []Site `json:"sites,omitempty"`
 	// Interrupted reports that the user or Options.Observe ended the run before its plan was
 	// complete.
 	Interrupted bool `json:"interrupted,omitempty"`
@@ -222,6 +225,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 		a.Crashes = append(a.Crashes, c)
 	}
 	a.Disks = r.diskUse(ctx)
+	a.Sites = r.sites()
 	a.Losses = r.stalls
 	for _, l := range r.world.Losses() {
 		l.At -= r.start
@@ -252,6 +256,11 @@ func (r *run) plannedFault(i int) PlannedFault {
 	e := r.test.Faults[i]
 	f, detail := r.aimed(i)
 	p := PlannedFault{Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Traits: e.Traits, Entry: e.Entry, Detail: detail, At: e.At, For: min(e.For, r.test.During-e.At)}
+	if r.faults.ids != nil {
+		if t := r.faults.episodes[i].triggered.Load(); t != nil {
+			f, p.Detail, p.At, p.For = t.Fault, r.secrets.Text(t.Fault.String()), t.At, t.For
+		}
+	}
 	if f != nil {
 		p.Nodes = f.Nodes()
 	}

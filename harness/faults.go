@@ -36,6 +36,8 @@ type episodeState struct {
 	late    atomic.Pointer[int64] // by how much it was delayed; nil: it was not launched
 	hits    *DiskHits             // may be read once ended is set
 	hitsErr error                 // why hits is unknown
+
+	triggered atomic.Pointer[Episode] // what became of the episode of a [Triggered]
 }
 
 // prepare creates the state of n episodes, unless it exists.
@@ -195,6 +197,11 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 	if f == nil || !r.admit(ctx, f) {
 		return nil, 0, history.Never // the account tells why it never began
 	}
+	length := min(e.For, r.test.During-e.At)
+	if t, ok := f.(Triggered); ok {
+		e = r.awaitTrigger(ctx, i, t, begin)
+		f, detail, length = e.Fault, r.secrets.Text(e.Fault.String()), e.For
+	}
 	r.faults.inForce.Add(1)
 	r.faults.epochs.advance(Reach(f))
 	defer func() {
@@ -203,7 +210,7 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 	}()
 	step := r.stepOf(f)
 	started := r.now()
-	end := max(started, begin+int64(e.At)) + int64(min(e.For, r.test.During-e.At)) // it may have waited
+	end := max(started, begin+int64(e.At)) + int64(length) // it may have waited
 	lease := max(0, time.Duration(end-started)) + r.opts.LeaseMargin
 	record := history.Fault{Kind: f.Kind(), Detail: detail, Nodes: f.Nodes(), Start: started}
 	if p, ok := f.(Partitioning); ok {

@@ -27,4 +27,4 @@ type MomentKiller interface {
 }
 
 // ErrNoMoments is the error of worlds that lack [CanChooseMoment].
-var ErrNoMoments = errors.New("only the sim world can observe the steps of a node: use that world, or the fault kill:quick or power:unsynced")
+var ErrNoMoments = errors.New("only a simulator can observe the steps of a node: use the sim or the program world, or the fault kill:quick or power:unsynced")

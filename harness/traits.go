@@ -58,6 +58,8 @@ const (
 	ReordersNames
 	// AtBoot means that the fault interrupts the first start, before the load; see [BootFault].
 	AtBoot
+	// AtSite means that the fault begins when a node passes a [Site]. If none does, it is idle; see [PlannedFault.Idle].
+	AtSite
 )
 
 // traitNames are the stored names of the traits, in the order of their bits.
@@ -66,7 +68,7 @@ var traitNames = []string{
 	"loses-unsynced", "slows-disk", "fails-disk", "ignores-syncs", "corrupts", "zeroes", "truncates", "rolls-back",
 	"limits-cpu", "limits-memory", "limits-descriptors", "adds-node", "removes-node",
 	"restarts", "on-files", "on-syncs", "brief", "not-hunted", "operates", "upgrades",
-	"hangs-disk", "reorders-names", "at-boot",
+	"hangs-disk", "reorders-names", "at-boot", "at-site",
 }
 
 // Any reports whether t contains at least one of the given traits.

@@ -244,6 +244,9 @@ const (
 	CanInterruptBoot Capability = "interrupt boot"
 	// CanChooseMoment: the world is a [MomentKiller].
 	CanChooseMoment Capability = "choose moment"
+	// CanAimAtSites: the world is a [SiteWorld]. CanDelayFailpoints: its nodes also have failpoints.
+	CanAimAtSites      Capability = "aim at sites"
+	CanDelayFailpoints Capability = "delay failpoints"
 	// CanSkewTimers: the monotonic clock can be changed.
 	CanSkewTimers Capability = "skew timers"
 	// CanCutClients: the links of the [Clients] can be cut, and their traffic counted.

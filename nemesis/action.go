@@ -85,6 +85,7 @@ func (l *plan) chooseAction(p *planned, d *Draw) bool {
 	if a.Name == "" {
 		return false
 	}
+	p.restarts = a.Restarts || a.AfterOutage
 	if d.action = &a; d.Target() != "" {
 		return true
 	}

@@ -57,6 +57,8 @@ func (s Spec) checkBoot(entry string) error {
 		return fmt.Errorf("%s: step= and files= select a moment of the first start: use the timing @boot (otherwise only power:reorder has files=)", entry)
 	case !s.When.Boot:
 		return nil
+	case s.crashesAtSite():
+		return fmt.Errorf("%s: a fault at boot selects its moment with step= and files=: remove rare and site=", entry)
 	case !kills, s.Kind == killKind.Name && s.Variant != "" && !slices.Contains(sizes, s.Variant), down:
 		return fmt.Errorf("%s: only a plain kill or a power loss can interrupt the first start, and neither has a downtime: use kill@boot or power@boot", entry)
 	case s.When.Times > 0:

@@ -38,6 +38,9 @@ func (l *plan) follow(from int) {
 			p.name, p.follows, p.first = fmt.Sprintf("%s-%d", before.name, spec), before.name, l.count(spec) == 0
 			l.out[i].length = before.inForce() // its nodes are wanted as soon as they are back
 			p.at = before.at + before.inForce() + time.Duration(p.rng.Int64N(int64(catchUp)))
+			if p.armed { // the first sites of the recovery count too
+				p.at = before.at + before.inForce()
+			}
 			if p.length = before.length / 2; p.length > 0 && p.at+p.length <= l.length {
 				l.persist(p)
 			}

@@ -163,6 +163,12 @@
 // occurs once per run, unless the entry gives times. kill:syncing and kill:sending wait up to one
 // second for their moment, then kill anyway and are unverified.
 //
+// A kill or a power loss with rare or site= is a [SiteCrash]. Its episode is a window, and the history
+// has the crash itself, which is verified like any other. With rare, a pass of a new site triggers it
+// with a chance of 1/2 to 1/16, which is drawn for each window. Beyond about one pass for each node, the
+// chance falls with the third power of the site's passes in the run. pause:failpoint is a [Delay], and
+// is verified by the sleeps that it has caused.
+//
 // Half of all plain power losses wait about 50 ms for a moment at which one of the targets is
 // syncing. A chosen loss waits up to 500 ms for a moment at which it would remove something. A
 // write tears at a 512-byte sector boundary, or anywhere on a sim.Disk. Changes of names become

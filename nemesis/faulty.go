@@ -32,6 +32,9 @@ func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 		if aim := episodes[i].Aim; aim != nil && p.Leader != nil && *p.Leader >= 0 && *p.Leader < len(aim.Faults) {
 			s.fault = aim.Faults[*p.Leader]
 		}
+		if isSiteCrash(s.fault) {
+			s.fault = &Kill{Targets: run.History.Faults[at].Nodes}
+		}
 		if s.fault = tookEffect(s.fault, &run.History.Faults[at]); s.fault != nil {
 			spans = append(spans, s)
 		}

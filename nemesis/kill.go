@@ -51,14 +51,18 @@ const (
 // plainKills are the variants that can interrupt a first start.
 var plainKills = append([]string{""}, sizes...)
 
+// siteKills are the variants that can be aimed at a site.
+var siteKills = append([]string{rare}, plainKills...)
+
 var killKind = Kind{
-	Name:         "kill",
-	Doc:          "kill nodes (stop: send SIGTERM first) and restart them on the same disk",
-	Variants:     slices.Concat(sizes, []string{killStop}, restartVariants, moments),
-	OnlyNamed:    slices.Concat([]string{killStop}, restartVariants, moments),
-	Options:      []Option{Target, quickDown.For(restartQuick, killSyncing, killSending), loopTimes.For(restartLoop), loopLife.For(restartLoop), filesOption.For(plainKills...), bootStep.For(plainKills...)},
+	Name:      "kill",
+	Doc:       "kill nodes (stop: send SIGTERM first) and restart them on the same disk",
+	Variants:  slices.Concat(sizes, []string{killStop}, restartVariants, moments, []string{rare}),
+	OnlyNamed: slices.Concat([]string{killStop}, restartVariants, moments, []string{rare}),
+	Options: []Option{Target, quickDown.For(slices.Concat([]string{restartQuick}, moments, siteKills)...), loopTimes.For(restartLoop), loopLife.For(restartLoop), filesOption.For(plainKills...), bootStep.For(plainKills...),
+		siteOption.For(siteKills...), lagOption.For(siteKills...)},
 	Needs:        harness.CanKill,
-	VariantNeeds: map[string]harness.Capability{killStop: harness.CanTerminate, killSyncing: harness.CanChooseMoment, killSending: harness.CanChooseMoment},
+	VariantNeeds: map[string]harness.Capability{killStop: harness.CanTerminate, killSyncing: harness.CanChooseMoment, killSending: harness.CanChooseMoment, rare: harness.CanAimAtSites},
 	Traits:       killTraits,
 	VariantTraits: map[string]harness.Traits{
 		restartNow: briefKillTraits, restartQuick: briefKillTraits, restartLoop: briefKillTraits,
@@ -68,6 +72,9 @@ var killKind = Kind{
 	Stops: true,
 	InAll: true,
 	Draw: func(d Draw) harness.Fault {
+		if d.aimsAtSites() {
+			return drawSiteCrash(d, false, harness.LoseAny)
+		}
 		var grace time.Duration
 		if d.Variant == killStop {
 			grace = stopGrace
@@ -77,7 +84,8 @@ var killKind = Kind{
 		}
 		return nil
 	},
-	New: func() harness.Fault { return &Kill{} },
+	New:       func() harness.Fault { return &Kill{} },
+	conflicts: killConflicts,
 }
 
 func init() { Register(killKind) }

@@ -99,6 +99,8 @@ func (l *plan) overLimit(p *planned) bool {
 		for _, q := range near {
 			switch {
 			case q.at > last.at || !l.together(&q, &last):
+			case q.armed: // only one of its nodes crashes
+				leaders++
 			case q.aim != nil:
 				leaders += len(faulty(q.fault))
 			default:
@@ -127,6 +129,9 @@ func (l *plan) fallsShort() error {
 	var spans []span
 	most := 0
 	for _, p := range l.out {
+		if p.armed {
+			continue // it may never fire
+		}
 		most = max(most, len(faulty(p.fault)))
 		if trim := min(slack, p.length/4); p.aim == nil {
 			spans = append(spans, span{int64(p.at + trim), int64(p.at + p.length - trim), p.fault})

@@ -89,6 +89,9 @@ func (s Spec) Needs() harness.Capability {
 	if s.When.Boot {
 		return harness.CanInterruptBoot
 	}
+	if s.crashesAtSite() {
+		return harness.CanAimAtSites
+	}
 	k, _ := kindNamed(s.Kind) // of an unknown kind no need is known
 	return cmp.Or(k.VariantNeeds[s.Variant], k.Needs)
 }
@@ -100,6 +103,9 @@ func (s Spec) Traits() (all harness.Traits) {
 		return bootTraits(s.Kind == powerKind.Name)
 	}
 	k, _ := kindNamed(s.Kind) // an unknown kind has no traits
+	if s.crashesAtSite() {
+		return cmp.Or(k.VariantTraits[s.Variant], k.Traits) | siteTraits
+	}
 	if s.Variant != "" {
 		return cmp.Or(k.VariantTraits[s.Variant], k.Traits)
 	}
@@ -118,6 +124,9 @@ func traitsOf(f harness.Fault) harness.Traits {
 	}
 	if b, ok := f.(*Boot); ok {
 		return bootTraits(b.Power)
+	}
+	if isSiteCrash(f) {
+		return SpecOf(f).Traits() | siteTraits
 	}
 	return SpecOf(f).Traits()
 }

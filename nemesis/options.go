@@ -208,10 +208,15 @@ func (k *Kind) isName(word string) bool {
 }
 
 // spec reads the words that follow the name of the kind. Beside another variant, one that is a
-// size is an option.
+// size or "rare" is an option.
 func (k *Kind) spec(fields []string) (Spec, error) {
 	s := Spec{Kind: k.Name}
-	at := slices.IndexFunc(fields, func(w string) bool { return slices.Contains(k.Variants, w) && !Target.matches(w) || k.isName(w) })
+	at := slices.IndexFunc(fields, func(w string) bool {
+		return slices.Contains(k.Variants, w) && !Target.matches(w) && w != rare || k.isName(w)
+	})
+	if at < 0 && slices.Contains(k.Variants, rare) {
+		at = slices.Index(fields, rare)
+	}
 	if at < 0 {
 		at = slices.IndexFunc(fields, func(w string) bool { return slices.Contains(k.Variants, w) })
 	}

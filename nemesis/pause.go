@@ -31,22 +31,26 @@ const sigstop = "sigstop"
 var pauseKind = Kind{
 	Name:         "pause",
 	Doc:          "pause the nodes' processes and resume them later",
-	Variants:     append(slices.Clone(sizes), sigstop),
-	OnlyNamed:    []string{sigstop},
-	Options:      []Option{Target},
+	Variants:     append(slices.Clone(sizes), sigstop, atFailpoints),
+	OnlyNamed:    []string{sigstop, atFailpoints},
+	Options:      []Option{Target, siteOption.For(atFailpoints), sleepOption.For(atFailpoints)},
 	Needs:        harness.CanPause,
-	VariantNeeds: map[string]harness.Capability{sigstop: harness.CanSuspend},
+	VariantNeeds: map[string]harness.Capability{sigstop: harness.CanSuspend, atFailpoints: harness.CanDelayFailpoints},
 	Traits:       harness.Pauses,
 	On:           Process,
 	Stops:        true,
 	InAll:        true,
 	Draw: func(d Draw) harness.Fault {
+		if d.Variant == atFailpoints {
+			return drawDelay(d)
+		}
 		if t := d.Targets("one", "one", "minority", "majority"); t != nil {
 			return &Pause{Targets: t, Signal: d.Variant == sigstop}
 		}
 		return nil
 	},
-	New: func() harness.Fault { return &Pause{} },
+	New:       func() harness.Fault { return &Pause{} },
+	conflicts: delayConflicts,
 }
 
 func init() { Register(pauseKind) }

@@ -237,7 +237,7 @@ func (l *plan) busy(p *planned, node int) bool {
 		if strikes && slices.Contains(c.Remove, node) && q.at < p.at+p.length+l.margin {
 			return true // it is about to go, or has gone
 		}
-		if !l.near(p, q) {
+		if !l.near(p, q) || p.awaits(q) || q.awaits(p) {
 			continue
 		}
 		switch _, procedure := q.fault.(harness.Procedure); {

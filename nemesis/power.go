@@ -30,7 +30,7 @@ var losses = []string{string(harness.LoseUnsynced), string(harness.LoseSuffix), 
 const powerReorder = string(harness.LoseReordered)
 
 func lossNeeds() map[string]harness.Capability {
-	needs := map[string]harness.Capability{}
+	needs := map[string]harness.Capability{rare: harness.CanAimAtSites}
 	for _, v := range losses {
 		needs[v] = harness.CanChooseLoss
 	}
@@ -42,10 +42,10 @@ const powerTraits = killTraits | harness.LosesUnsynced | harness.OnFiles
 var powerKind = Kind{
 	Name:         "power",
 	Doc:          "cut power, often during a sync; unsynced data may be lost (containers: only when named)",
-	Variants:     slices.Concat(sizes, losses),
-	OnlyNamed:    losses,
+	Variants:     slices.Concat(sizes, losses, []string{rare}),
+	OnlyNamed:    append(slices.Clone(losses), rare),
 	VariantNeeds: lossNeeds(),
-	Options:      []Option{Target, quickDown.Option, filesOption.Option, bootStep.Option},
+	Options:      []Option{Target, quickDown.Option, filesOption.Option, bootStep.Option, OneOf(rare).For(losses...), siteOption.Option, lagOption.Option},
 	Needs:        harness.CanLosePower,
 	Traits:       powerTraits,
 	VariantTraits: map[string]harness.Traits{
@@ -62,12 +62,16 @@ var powerKind = Kind{
 		if slices.Contains(losses, d.Variant) {
 			loss = harness.PowerLoss(d.Variant)
 		}
+		if d.aimsAtSites() {
+			return drawSiteCrash(d, true, loss)
+		}
 		if t := d.Targets(restarts...); t != nil {
 			return &Power{Kill: Kill{Targets: t, down: quickDown.Or(d, 0)}, Loss: loss, Files: d.files()}
 		}
 		return nil
 	},
-	New: func() harness.Fault { return &Power{} },
+	New:       func() harness.Fault { return &Power{} },
+	conflicts: siteConflicts,
 }
 
 func init() { Register(powerKind) }

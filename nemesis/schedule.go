@@ -96,7 +96,7 @@ func (c Cluster) schedulePhase(possible func(Spec) bool, seed uint64, specs []Sp
 // first draft, on which published results rest, unless an entry is hidden.
 func (s Spec) outsideAll() bool {
 	k, _ := kindNamed(s.Kind) // ScheduleOf has seen it
-	return !k.InAll || slices.Contains(k.OnlyNamed, s.Variant)
+	return !k.InAll || slices.Contains(k.OnlyNamed, s.Variant) || s.crashesAtSite()
 }
 
 // drafts is how often a schedule is drawn anew until it has every entry and meets its constraints.
@@ -277,6 +277,9 @@ type planned struct {
 	aim             *harness.Aim // nil: its nodes are known
 	chosen          []int        // see [Draw]
 	follows, source string       // the names of other episodes, see [plan.follow] and [plan.source]
+
+	armed    bool // its fault is a [SiteCrash]
+	restarts bool // its fault is an action that may restart nodes
 }
 
 func (p *planned) episode() harness.Episode {
@@ -303,6 +306,9 @@ func (l *plan) timeline(spec int, rng *rand.Rand) (eps []planned) {
 	if s.Kind == upgrades {
 		slots = slices.Values(l.upgradeSlots(s.When, rng))
 	}
+	if s.crashesAtSite() && !s.When.fixed() && s.When.After == "" {
+		slots = slices.Values(s.When.windows(rng, l.length))
+	}
 	for when := range slots {
 		p := l.blank(spec, rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64())))
 		p.slot, p.first = when, len(eps) < l.least(spec)
@@ -320,7 +326,9 @@ func (l *plan) timeline(spec int, rng *rand.Rand) (eps []planned) {
 func (l *plan) blank(spec int, rng *rand.Rand) planned {
 	s := l.specs[spec]
 	k, _ := kindNamed(s.Kind) // ScheduleOf has seen it
-	return planned{kind: k, variant: s.Variant, options: strings.Split(s.Options, ":"), spec: spec, when: s.When, rng: rng}
+	p := planned{kind: k, variant: s.Variant, options: strings.Split(s.Options, ":"), spec: spec, when: s.When, rng: rng}
+	p.adaptToSites(s)
+	return p
 }
 
 // stored is an episode in its stored form.
@@ -332,6 +340,7 @@ type stored struct {
 	Fault   json.RawMessage `json:"fault,omitempty"`
 	Leader  *storedAim      `json:"leader,omitempty"` // in place of Fault
 	Boot    bool            `json:"boot,omitempty"`   // Fault is a [Boot]
+	Site    bool            `json:"site,omitempty"`   // Fault is a [SiteCrash] or a [Delay]
 	Waits   bool            `json:"waits,omitempty"`
 	Eager   bool            `json:"eager,omitempty"`
 	Entry   string          `json:"entry,omitempty"`
@@ -351,7 +360,7 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 	out := make([]stored, len(episodes))
 	for i, e := range episodes {
 		var err error
-		s := stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Boot: isBoot(e), Waits: e.Waits, Eager: e.Eager, Entry: e.Entry, Text: e.Fault.String()}
+		s := stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Boot: isBoot(e), Site: atSite(e.Fault), Waits: e.Waits, Eager: e.Eager, Entry: e.Entry, Text: e.Fault.String()}
 		if e.Aim == nil {
 			s.Fault, err = json.Marshal(e.Fault)
 		} else {
@@ -395,6 +404,9 @@ func Decode(data []byte) ([]harness.Episode, error) {
 		}
 		if s.Boot {
 			k.New, s.Leader = func() harness.Fault { return &Boot{} }, nil
+		}
+		if s.Site {
+			k.New = k.newAtSite
 		}
 		if out[i], err = k.readEpisode(s); err != nil {
 			return nil, fmt.Errorf("episode %d of the schedule: %w", i, err)
@@ -456,7 +468,11 @@ func (k *Kind) keeps(f harness.Fault) error {
 	if err != nil {
 		return fmt.Errorf("the %s fault cannot be stored: %w", k.Name, err)
 	}
-	back, err := k.read(data)
+	reader := *k
+	if atSite(f) {
+		reader.New = k.newAtSite
+	}
+	back, err := reader.read(data)
 	if err != nil {
 		return fmt.Errorf("the %s fault cannot be read back from %s: %w", k.Name, data, err)
 	}

@@ -52,7 +52,7 @@ func TestUnrecordedTraitsMatchTheDeclaredOnes(t *testing.T) {
 		harness.Restarts, harness.OnFiles, harness.Brief,
 	}
 	for _, s := range everyEntry() {
-		if s.Variants() != nil || ofSubject(s) { // no release stored those without traits
+		if s.Variants() != nil || ofSubject(s) || s.crashesAtSite() { // no release stored those without traits
 			continue
 		}
 		old := harness.Account{Planned: []harness.PlannedFault{{ID: new(0), Kind: s.Kind, Variant: s.Variant}}}

@@ -150,6 +150,8 @@ func (w *World) Supports(c harness.Capability) error {
 		return w.countErr // no probe can stand in for the counts
 	case harness.CanChooseMoment:
 		return harness.ErrNoMoments
+	case harness.CanAimAtSites, harness.CanDelayFailpoints:
+		return harness.ErrNoSites
 	case harness.CanInterruptBoot:
 		return harness.ErrNoBootFaults
 	case harness.CanSkewTimers:

@@ -12,7 +12,12 @@ import (
 )
 
 // Supports implements [harness.World].
-func (w *World) Supports(c harness.Capability) error { return Supports(w.cfg.System, c) }
+func (w *World) Supports(c harness.Capability) error {
+	if c == harness.CanDelayFailpoints && w.hasFailpoints() {
+		return nil
+	}
+	return Supports(w.cfg.System, c)
+}
 
 // Supports returns an error if this world lacks a capability for the system. It starts no world.
 func Supports(s harness.System, c harness.Capability) error {
@@ -21,8 +26,10 @@ func Supports(s harness.System, c harness.Capability) error {
 		return nil
 	case harness.CanSuspend, harness.CanLimitMemory, harness.CanLimitDescriptors:
 		return nil
-	case harness.CanChooseMoment:
-		return harness.ErrNoMoments
+	case harness.CanChooseMoment, harness.CanAimAtSites:
+		return nil
+	case harness.CanDelayFailpoints:
+		return checkFailpoints(s)
 	case harness.CanLimitCPU:
 		return errCPU
 	case harness.CanReconfigure:

@@ -1,6 +1,9 @@
 package program
 
-import "github.com/assay-chaos/assay/harness"
+import (
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/random"
+)
 
 var _ harness.Forker = (*World)(nil)
 
@@ -9,5 +12,6 @@ func (w *World) Fork(at int64, seed uint64) {
 	w.loop.At(at, func() {
 		w.life.Reseed(seed)
 		w.cluster.Reseed(seed)
+		w.trapRand = random.Stream(seed, forTraps, 0, 0)
 	})
 }

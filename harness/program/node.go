@@ -21,6 +21,10 @@ type node struct {
 	life  *lifecycle.Node
 	limit virtual.Timer // the lease of its resource limit
 
+	trap       *trap // nil: no fault waits for it to pass a site
+	delay      harness.SiteDelay
+	delayLease virtual.Timer
+
 	initialized bool     // Init has completed on this disk
 	started     bool     // the server has run on this disk
 	upgraded    bool     // it has run with harness.Upgraded
@@ -97,7 +101,7 @@ func (n *node) run(c docker.Container, args []string, exited func(machine.Exit))
 	}
 	// A Go program raises its soft limit to the hard one.
 	return n.Start(program, machine.Program{Args: args, Env: env, Descriptors: c.Ulimits["nofile"].Hard, Exited: exited,
-		Meter: n.w.meters.of(n.id, program), Stepped: n.firstSteps(), Preempt: n.w.cfg.Preempt})
+		Meter: n.w.meters.of(n.id, program), Stepped: n.firstSteps(), Sites: nodeSites{n}, Preempt: n.w.cfg.Preempt})
 }
 
 // provide puts a file on the node's disk, unless the node has one of that name already.

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
+	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/remote"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
@@ -37,6 +39,8 @@ type World struct {
 	life             *lifecycle.Cluster
 	tracer           *tracer // nil: nobody follows operations
 	meters           *meters // nil: no code is counted
+	sites            siteTable
+	trapRand         rand.PCG
 }
 
 // controls gives the embedded field an unexported name.
@@ -55,7 +59,7 @@ type clock struct{ *virtual.Loop }
 func (c clock) At(at int64, f func()) { c.Loop.At(at, f) }
 
 func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
-	w := &World{cfg: cfg, programs: programs}
+	w := &World{cfg: cfg, programs: programs, trapRand: random.Stream(cfg.Seed, forTraps, 0, 0)}
 	w.Executor = &w.loop
 	w.loop.Init(virtual.Config{Name: "program", Seed: cfg.Seed, MaxAwait: time.Hour + cfg.StartTimeout})
 	var names []string

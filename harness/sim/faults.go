@@ -36,6 +36,8 @@ func Supports(s harness.System, c harness.Capability) error {
 		return nil
 	case harness.CanIgnoreSyncs, harness.CanAlterDisk, harness.CanHangSyncs, harness.CanInterruptBoot:
 		return nil
+	case harness.CanAimAtSites, harness.CanDelayFailpoints:
+		return harness.ErrNoSites
 	case harness.CanHangCalls:
 		return errHangCalls
 	case harness.CanRot:

@@ -98,6 +98,9 @@ func kernelSupports(where string) func(harness.System, harness.Capability) error
 		if c == harness.CanInterruptBoot {
 			return harness.ErrNoBootFaults
 		}
+		if c == harness.CanAimAtSites || c == harness.CanDelayFailpoints {
+			return harness.ErrNoSites
+		}
 		if c == harness.CanSkewTimers || c == harness.CanChooseMoment {
 			return fmt.Errorf("it cannot be injected %s: use --world %s, or remove it from --nemesis", where, Sim)
 		}

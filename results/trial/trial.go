@@ -80,7 +80,8 @@ type Outcome struct {
 	Run     *harness.Result
 	Hash    string // of the history, in hexadecimal
 	// Reached lists the run's behaviours, sorted, if [Options.Reach] is set. It has "mark:…" and
-	// "order:…" from sim.World.Reached, and "near:KIND<MARGIN" from [checkers.NearMisses].
+	// "order:…" from sim.World.Reached, "site:…" from program.World.Reached, and
+	// "near:KIND<MARGIN" from [checkers.NearMisses].
 	Reached []string
 	// Exposures are the moments at which the run was close to a violation, if [Options.Reach] is set;
 	// see sim.World.Exposures.

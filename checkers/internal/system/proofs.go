@@ -91,7 +91,7 @@ func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
 		f := &h.Faults[n]
 		why := unproved(f, lasts)
 		asked, known := plan.take(f)
-		asked.Idle = asked.Idle && f.Effect.OK && !f.InForce.OK && f.Recovery.OK
+		asked.Idle = asked.Idle && (f.Effect.OK || asked.Traits.Any(harness.AtSite)) && !f.InForce.OK && f.Recovery.OK
 		if why == "" && known && !asked.Traits.Any(harness.AtBoot) {
 			why = outOfTime(f, asked, phase)
 		}

@@ -101,6 +101,12 @@ func (n *Node) Interrupt(b *harness.BootInterruption) {
 	n.scheduleBoot()
 }
 
+// PowerOff switches the node off immediately, until the lease expires.
+func (n *Node) PowerOff(loss harness.PowerLoss, lease time.Duration) {
+	n.machine.PowerOff(loss)
+	n.keepDown(lease)
+}
+
 // Exited records that the process has ended on its own, and fills in the node and time of exit.
 // An exit that Terminate requested counts as a crash only if the process panicked.
 func (n *Node) Exited(exit harness.Crash, panicked bool) {

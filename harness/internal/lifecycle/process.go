@@ -41,8 +41,7 @@ func (c *Cluster) LosePower(ctx context.Context, nodes []int, loss harness.Power
 		return err
 	}
 	for _, i := range nodes {
-		c.nodes[i].machine.PowerOff(loss)
-		c.nodes[i].keepDown(lease)
+		c.nodes[i].PowerOff(loss, lease)
 	}
 	return nil
 }

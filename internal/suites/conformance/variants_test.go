@@ -23,7 +23,7 @@ type variant struct {
 var (
 	stateMachines = []string{"sim"}
 	simulators    = []string{"sim", "program"}
-	wholePrograms = []string{"program", "docker", "local"}
+	withoutSites  = []string{"sim", "docker", "local"}
 	realKernels   = []string{"docker", "local"}
 )
 
@@ -44,8 +44,9 @@ var variants = []variant{
 	{spec: "kill:quick", body: of(kill)},
 	{spec: "kill:late", body: of(kill)},
 	{spec: "kill:loop", body: of(kill)},
-	{spec: "kill:syncing", body: (*scene).downUnder, refusedBy: wholePrograms},
-	{spec: "kill:sending", body: (*scene).downUnder, refusedBy: wholePrograms},
+	{spec: "kill:syncing", body: (*scene).downUnder, refusedBy: realKernels},
+	{spec: "kill:sending", body: (*scene).downUnder, refusedBy: realKernels},
+	{spec: "kill:rare", body: of(siteCrash), refusedBy: withoutSites},
 	{spec: "kill:stop", body: of(kill), refusedBy: stateMachines},
 
 	{spec: "power:one", body: of(power)},
@@ -58,12 +59,14 @@ var variants = []variant{
 	{spec: "power:padded", body: of(powerPadded)},
 	{spec: "power:names", body: of(powerNames)},
 	{spec: "power:reorder", body: of(powerReorder)},
+	{spec: "power:rare", body: of(siteCrash), refusedBy: withoutSites},
 
 	{spec: "pause:one", body: of(pause)},
 	{spec: "pause:minority", body: of(pause)},
 	{spec: "pause:majority", body: of(pause)},
 	{spec: "pause:all", body: of(pause)},
 	{spec: "pause:sigstop", body: of(pause)},
+	{spec: "pause:failpoint:site=*/get:20ms", body: of(failpointDelay), refusedBy: withoutSites},
 
 	{spec: "clock:jump", body: of(jump)},
 	{spec: "clock:drift", body: of(drift)},
@@ -128,8 +131,9 @@ func (v variant) draw(t require.TestingT, seed uint64) []harness.Episode {
 	return episodes
 }
 
-// heals reports whether it leaves the cluster as it was. A change of the members does not.
+// heals reports whether Apply begins something that leaves the cluster as it was. A change of the members
+// lasts, and a crash at a site begins with its trigger.
 func (v variant) heals() bool {
 	specs, err := nemesis.Parse(v.spec)
-	return err != nil || !specs[0].Reconfigures() // draw reports the error
+	return err != nil || !specs[0].Reconfigures() && !specs[0].Traits().Any(harness.AtSite) // draw reports the error
 }

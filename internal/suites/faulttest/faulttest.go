@@ -21,7 +21,7 @@ import (
 const Members = "join,leave,replace"
 
 // simulatedOnly are the faults that no real machine has.
-const simulatedOnly = "clock:timer-jump,clock:timer-drift,kill:syncing,kill:sending"
+const simulatedOnly = "clock:timer-jump,clock:timer-drift,kill:syncing,kill:sending,kill:rare,power:rare,pause:failpoint"
 
 // alike are variants that differ from another one of their kind only in whom they strike.
 var alike = []string{"minority", "majority", "all", "halves", "bridge", "ring"}

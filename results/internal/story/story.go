@@ -217,6 +217,7 @@ func Facts(run *rundir.Run) []string {
 	lines = append(lines, fmt.Sprintf("%s: %s.", textfmt.Plural(len(h.Ops), "operation"), &n.Tally))
 	lines = append(lines, n.faults(len(h.Faults), cut))
 	lines = append(lines, restarts(run.Account)...)
+	lines = append(lines, siteCrashes(run.Account)...)
 	lines = append(lines, allLostFiles(run)...)
 	lines = append(lines, allDiskHits(run.Account)...)
 	lines = append(lines, Severity(run)...)

@@ -7,6 +7,7 @@
 //     and signals (edits.go). The replacements are in _guest/std.
 //   - Modules that support Linux but not wasip1 are patched (fixes.go).
 //   - A package that does not compile for wasip1 gets its files for a Unix system (port.go).
+//   - The comments of gofail become calls of the host (failpoints.go).
 //
 // No module and nothing in the module cache is modified. A go.work file and a vendor directory
 // apply as they do for go build.
@@ -40,6 +41,8 @@
 //	preempt(site, kind, *skip, *delay)
 //	                               at a preemption point, if $ASSAY_PREEMPT is set: the goroutine sleeps
 //	                               for delay ns unless that is negative, and skips that many passes of the site
+//
+// One more function, failpoint(*name, n), returns for how many microseconds the goroutine has to sleep.
 //
 // The machine's name is in /etc/hostname, its addresses and other machines' names are
 // in /etc/hosts.

@@ -20,6 +20,7 @@ import (
 type Sources struct {
 	dirs     map[string]sourceDir // by import path of a package or a module
 	replaced map[string]string    // by the user's overlay
+	files    []string             // the Go files of all packages but the standard library
 	found    sync.Map             // of a recorded name to its path
 }
 
@@ -54,7 +55,7 @@ func FindSources(ctx context.Context, p Program) *Sources {
 		return s
 	}
 	user := newOverlay("")
-	args := append([]string{"list", "-e", "-deps", "-json=ImportPath,Dir,Standard,DepOnly,Module", "-tags=" + strings.Join(p.Tags, ",")}, p.Flags...)
+	args := append([]string{"list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Standard,DepOnly,Module", "-tags=" + strings.Join(p.Tags, ",")}, p.Flags...)
 	if file := cmp.Or(p.Overlay, env.overlay()); file != "" && user.merge(file) == nil {
 		absolute := func(name string) string {
 			if filepath.IsAbs(name) {
@@ -79,6 +80,7 @@ func FindSources(ctx context.Context, p Program) *Sources {
 func (s *Sources) add(list []byte) {
 	type listed struct {
 		ImportPath, Dir   string
+		GoFiles           []string
 		Standard, DepOnly bool
 		Module            module
 	}
@@ -102,6 +104,11 @@ func (s *Sources) add(list []byte) {
 		}
 		if p.Module.Dir != "" { // for the packages that only a fix imports
 			s.dirs[p.Module.Path] = sourceDir{p.Module.Dir, origin}
+		}
+		for _, name := range p.GoFiles {
+			if !p.Standard {
+				s.files = append(s.files, filepath.Join(p.Dir, name))
+			}
 		}
 		if p.Dir != "" {
 			s.dirs[p.ImportPath] = sourceDir{p.Dir, origin}

@@ -21,7 +21,7 @@ type module struct {
 
 // goPackage is one as go list -json prints it.
 type goPackage struct {
-	ImportPath, Dir                              string
+	ImportPath, Name, Dir                        string
 	Standard, DepOnly                            bool
 	Module                                       *module
 	GoFiles, IgnoredGoFiles, EmbedFiles, Imports []string
@@ -61,7 +61,7 @@ func (e *goEnv) packages(ctx context.Context, overlay string, p Program) (packag
 	if p.Test {
 		args = append(args, "-test")
 	}
-	out, err := e.output(ctx, append(args, "-json=ImportPath,Dir,Standard,DepOnly,Module,GoFiles,IgnoredGoFiles,EmbedFiles,Imports,Error", p.Package)...)
+	out, err := e.output(ctx, append(args, "-json=ImportPath,Name,Dir,Standard,DepOnly,Module,GoFiles,IgnoredGoFiles,EmbedFiles,Imports,Error", p.Package)...)
 	if err != nil {
 		return nil, err
 	}

@@ -42,6 +42,8 @@ type selection struct {
 	variants []variant // in the order of trial; nil until they are needed
 	current  variant
 	failed   []attempt
+
+	failpoints failpointFiles
 }
 
 // attempt is what the go command has printed about a variant that does not compile.
@@ -131,7 +133,7 @@ func (p *port) discover() (changed bool, err error) {
 		if p.selections[dir] != nil {
 			continue
 		}
-		s := &selection{module: m, dir: dir, current: variant{system: native}}
+		s := &selection{module: m, dir: dir, current: variant{system: native}, failpoints: findFailpointFiles(dir, pkg.Name)}
 		p.selections[dir] = s
 		if c, ok := p.remembered[dir]; ok && c.Stamp == s.stamp() {
 			p.load(s)
@@ -140,7 +142,7 @@ func (p *port) discover() (changed bool, err error) {
 			p.load(s)
 			s.current = s.variants[0]
 		}
-		changed = changed || s.current.system != native
+		changed = changed || s.differs()
 	}
 	return changed, nil
 }
@@ -194,6 +196,9 @@ func (s *selection) replaced() bool {
 	rel, _ := filepath.Rel(s.module.Dir, s.dir) // both are absolute
 	return s.module.fix.adds(filepath.ToSlash(rel))
 }
+
+// differs reports whether the package needs the overlay.
+func (s *selection) differs() bool { return s.current.system != native || s.failpoints.names != nil }
 
 func (s *selection) stamp() string {
 	state, _, _ := stamp(filepath.Join(s.dir, sources)) // the go command reports an unreadable directory
@@ -360,6 +365,11 @@ func (p *port) overlay() (o *overlay, file string, err error) {
 	if err := o.merge(p.program.Overlay); err != nil {
 		return nil, "", err
 	}
+	for name := range o.Replace { // the go command rejects two names of one file, and the user's counts
+		if !filepath.IsAbs(name) {
+			delete(o.Replace, filepath.Join(p.env.dir, name))
+		}
+	}
 	file, err = o.write()
 	return o, file, err
 }
@@ -368,7 +378,7 @@ func (p *port) overlay() (o *overlay, file string, err error) {
 func (p *port) show(o *overlay, m *portedModule, at string) (shown bool, err error) {
 	var changed []*selection
 	for _, s := range p.selections {
-		if s.module == m && s.current.system != native {
+		if s.module == m && s.differs() {
 			changed = append(changed, s)
 		}
 	}
@@ -396,6 +406,9 @@ func (p *port) show(o *overlay, m *portedModule, at string) (shown bool, err err
 			if err := o.force(filepath.Join(at, rel, name), filepath.Join(s.dir, name)); err != nil {
 				return false, err
 			}
+		}
+		if err := o.failpoints(s.failpoints, s.dir, filepath.Join(at, rel)); err != nil {
+			return false, err
 		}
 	}
 	return true, nil

@@ -42,6 +42,7 @@ func (p *process) findFree(m memory, dir, ptr, n uint64) (place, errno) {
 
 // change is that of the disk, and notes the time in the directories.
 func (p *process) change(file *inode, places ...place) {
+	p.beforeChange(places)
 	p.m.disk.change(p.now, file, places...)
 	for _, at := range places {
 		at.dir.modified = p.m.wall(p.now)

@@ -118,7 +118,7 @@ func sendTo(p *process, m memory, a []uint64) errno {
 	}
 	b := m.bytes(a[1], a[2])
 	p.c.trail.addBytes(b)
-	return s.send(p.now, getAddr(m, a[3], a[4]), b)
+	return s.sendFrom(p, getAddr(m, a[3], a[4]), b)
 }
 
 // receiveFrom is sim.recvfrom(fd int32, buf *byte, n uint32, size *uint32, ip *[16]byte, port

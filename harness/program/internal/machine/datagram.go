@@ -137,11 +137,17 @@ func (s *datagramSocket) read(_ *process, b []byte) (int, errno) {
 	return copy(b, d.data), e
 }
 
+// sendFrom is send with the sites of a process.
+func (s *datagramSocket) sendFrom(p *process, to netip.AddrPort, b []byte) (e errno) {
+	p.sending(to.Addr(), func() { e = s.send(p.now, to, b) })
+	return e
+}
+
 func (s *datagramSocket) write(p *process, b []byte) (int, errno) {
 	if !s.remote.IsValid() {
 		return 0, eDESTADDRREQ
 	}
-	if e := s.send(p.now, s.remote, b); e != success {
+	if e := s.sendFrom(p, s.remote, b); e != success {
 		return 0, e
 	}
 	return len(b), success

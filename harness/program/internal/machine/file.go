@@ -130,6 +130,7 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 			b = b[:room] // a short write: the error is for the next one
 		}
 	}
+	p.passFile(harness.BeforeWrite, f.inode)
 	p.collect(f.inode, off, off+int64(len(b)))
 	p.modify(p.now, f.inode, b, off)
 	p.c.cfg.Observer.Wrote(p.now, p.m.index, Named{f.inode}, off, b)
@@ -149,6 +150,7 @@ func (p *process) modify(now int64, f *inode, b []byte, off int64) {
 func (p *process) truncate(f *inode, size int64) errno {
 	e := p.admit(harness.DiskWrite, f, size)
 	if e == success {
+		p.passFile(harness.BeforeTruncate, f)
 		if len(p.views) > 0 {
 			p.collect(f, 0, never)
 			for off, b := range f.behind(size) {
@@ -198,6 +200,7 @@ func (p *process) open(f file) uint32 {
 // then, and the result. As on Linux since 4.13, a failure is reported once through each
 // descriptor that was open at the time.
 func (p *process) sync(f *openFile) (at int64, done func(), result errno) {
+	p.passFile(harness.BeforeSync, f.inode)
 	at, done = p.m.disk.startSync(p.now, p.c.cfg.Sync, f.inode)
 	p.m.felt.Syncs++
 	p.c.cfg.Observer.Syncing(p.m.index, p.m.felt.Syncs, Named{f.inode})

@@ -96,6 +96,9 @@ func export(ctx context.Context, r wazero.Runtime) error {
 				b.NewFunctionBuilder().WithGoModuleFunction(h.function(uint64(i)), params, results).Export(h.name)
 			}
 		}
+		if module == "sim" {
+			exportFailpoint(b)
+		}
 		if _, err := b.Instantiate(ctx); err != nil {
 			return err
 		}

@@ -74,6 +74,8 @@ type Program struct {
 	// Stepped, if not nil, is called after each write, truncation, change of names and sync. If it
 	// returns a function, the process stops there, and the function is called in an event to end it.
 	Stepped func(action, path string) (end func())
+	// Sites, if not nil, is notified of the sites that the process passes.
+	Sites Sites
 	// Exited, when not nil, is told of a program that has ended by itself, and not by
 	// Kill, LosePower or Wipe.
 	Exited func(Exit)

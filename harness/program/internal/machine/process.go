@@ -59,6 +59,8 @@ type process struct {
 	fatal   uint32   // the signal that ends it
 
 	stepped func(action, path string) func() // see Program.Stepped
+	sites   Sites                            // nil: nobody counts them
+	sentTo  *Machine                         // the latest peer that it has sent to since all its goroutines waited
 
 	preempter *preempter // nil unless Program.Preempt
 
@@ -78,7 +80,7 @@ func newProcess(m *Machine, x *Executable, program Program) *process {
 		m: m, c: m.c, args: program.Args, env: program.Env, nofile: program.Descriptors, rand: rand.NewChaCha8(m.processSeed()), alarm: never,
 		files: []file{nothing{}, console{m: m}, console{m: m}, &openFile{inode: m.disk.root}},
 	}
-	p.stepped = program.Stepped
+	p.stepped, p.sites = program.Stepped, program.Sites
 	if program.Preempt {
 		p.env = append(slices.Clip(p.env), preemptVariable)
 		p.preempter = &preempter{sites: map[uint16]site{}}
@@ -203,18 +205,16 @@ func (p *process) wait(until int64, polling bool) {
 	}
 	p.checkMemory()
 	if polling {
+		p.sentTo = nil
 		p.c.cfg.Observer.Woken(p.m.index)
 	}
 }
 
-// step reports a completed action on a file to [Program].Stepped. It may not return.
+// step reports a completed action on a file to [Program].Sites and Stepped. It may not return.
 func (p *process) step(action string, f *inode) {
-	if p.stepped == nil {
-		return
-	}
-	if end := p.stepped(action, f.path()); end != nil {
-		p.c.at(p.now, end)
-		p.wait(never, false)
+	p.passFile(afterSteps[action], f)
+	if p.stepped != nil {
+		p.stopFor(p.stepped(action, f.path()))
 	}
 }
 

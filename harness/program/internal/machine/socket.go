@@ -222,10 +222,12 @@ func (s *socket) write(p *process, b []byte) (int, errno) {
 	if s.out.full = s.out.full || n <= 0; s.out.full {
 		return 0, eAGAIN
 	}
-	s.out.unread += n
-	s.send(p.now, &segment{
-		data: append([]byte(nil), b[:n]...),
-		lost: s.m.c.cfg.Observer.Sent(p.now, s.connection, s.client(), b[:n]),
+	p.sending(s.remote.Addr(), func() {
+		s.out.unread += n
+		s.send(p.now, &segment{
+			data: append([]byte(nil), b[:n]...),
+			lost: s.m.c.cfg.Observer.Sent(p.now, s.connection, s.client(), b[:n]),
+		})
 	})
 	return n, success
 }

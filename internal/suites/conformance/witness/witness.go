@@ -174,6 +174,7 @@ func (w *Witness) Do(q Request) Reply {
 	case Put:
 		w.memory[q.Name] = q.Data
 	case Get:
+		// gofail: var get struct{}
 		r.Data = w.memory[q.Name]
 	}
 	return r
