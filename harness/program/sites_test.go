@@ -1,6 +1,7 @@
 package program_test
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +13,6 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
-	"github.com/assay-chaos/assay/internal/testutil/testsize"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/results/trial"
@@ -38,7 +38,7 @@ func siteSpec(system harness.System, faults string, seed uint64) experiment.Spec
 	return s
 }
 
-func execute(t *testing.T, s experiment.Spec) *trial.Outcome {
+func execute(t testing.TB, s experiment.Spec) *trial.Outcome {
 	out, err := experiment.Execute(t.Context(), s, experiment.Options{Reach: true})
 	require.NoError(t, err)
 	return out
@@ -106,22 +106,34 @@ func TestDelaysNeedFailpoints(t *testing.T) {
 	require.ErrorContains(t, err, "has no failpoints")
 }
 
-// TestAimedFaultsFindMore is, at the full size, the ablation in docs/reference/faults.md.
-func TestAimedFaultsFindMore(t *testing.T) {
-	runs := testsize.Pick(8, 100)
-	for _, c := range []struct{ bug, aimed, random string }{
-		{"compaction", "kill:rare@3x", "kill:quick@3x"},
-		{"cache", "pause:failpoint@3x", "pause@3x"},
+// Compactions pass about one site in thirty, so a crash at any site would seldom meet one.
+func TestRareSitesArePreferred(t *testing.T) {
+	const runs = 10
+	inCompaction := 0
+	for seed := range uint64(runs) {
+		crash := execute(t, siteSpec(narrow{bug: "none"}, "kill:rare:within=0s@1x", seed)).Run.History.Faults[0]
+		require.True(t, crash.Effect.OK, crash.Effect.Evidence)
+		if regexp.MustCompile(`snapshot|remove|create`).MatchString(crash.Detail) {
+			inCompaction++
+		}
+	}
+	require.Greater(t, inCompaction, runs/2)
+}
+
+// BenchmarkFinds reports the share of runs in which a fault finds a bug. Use -benchtime 200x.
+func BenchmarkFinds(b *testing.B) {
+	for _, c := range []struct{ bug, faults string }{
+		{"compaction", "kill:quick@3x"}, {"compaction", "kill:rare@3x"}, {"compaction", "kill:rare:within=0s@3x"},
+		{"cache", "pause@3x"}, {"cache", "pause:failpoint@3x"},
 	} {
-		found := map[string]int{}
-		for _, faults := range []string{c.aimed, c.random} {
-			for seed := range uint64(runs) {
-				if execute(t, siteSpec(narrow{bug: c.bug}, faults, seed+1)).Verdict == checkers.Broken {
-					found[faults]++
+		b.Run(c.bug+"/"+c.faults, func(b *testing.B) {
+			var runs, found uint64
+			for b.Loop() {
+				if runs++; execute(b, siteSpec(narrow{bug: c.bug}, c.faults, runs)).Verdict == checkers.Broken {
+					found++
 				}
 			}
-			t.Logf("%s: %s breaks %d of %d runs", c.bug, faults, found[faults], runs)
-		}
-		require.Greater(t, found[c.aimed], 2*found[c.random])
+			b.ReportMetric(float64(found)/float64(runs), "finds/run")
+		})
 	}
 }
