@@ -79,7 +79,11 @@ func remapping() {
 		b := mapShared(f, 0, 300<<20)
 		fmt.Print(b[0], b[1<<20], " ")
 		b[0], b[1<<20] = 1, 1
-		check(unix.Munmap(b))
+		if i%2 == 0 {
+			check(unix.Munmap(b))
+		} else { // as a log that is closed, and stays mapped for reading
+			fmt.Print(must(unix.Mremap(b, 1, unix.MREMAP_MAYMOVE)))
+		}
 	}
 	at, _, errno := syscall.Syscall6(syscall.SYS_MMAP, 0, 200, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED, f.Fd(), 0)
 	_, _, syncErr := syscall.Syscall(syscall.SYS_MSYNC, at, 200, syscall.MS_SYNC)

@@ -119,7 +119,8 @@ func Munmap(b []byte) error {
 	return nil
 }
 
-// mremap resizes a whole mapping. As on Linux, one that shrinks keeps its address.
+// mremap resizes a whole mapping. A shared one moves if it may, also to shrink, so that its
+// addresses remain in one piece for the next large file.
 func mremap(old []byte, length, flags int) (b []byte, errno Errno) {
 	const mayMove = 1
 	mapping.Lock()
@@ -128,12 +129,12 @@ func mremap(old []byte, length, flags int) (b []byte, errno Errno) {
 		return nil, EINVAL
 	}
 	switch {
+	case flags&mayMove != 0 && returnAddresses(old):
+		b = takeAddresses(length)
 	case length <= len(old):
 		b = old[:length:length]
 	case flags&mayMove == 0:
 		return nil, ENOMEM
-	case returnAddresses(old):
-		b = takeAddresses(length)
 	case length <= maxMapped:
 		b = heapPages(length)
 		copy(b, old)
@@ -184,7 +185,7 @@ var extents []extent
 func newAddresses(n uintptr) uintptr
 
 // takeAddresses returns zeroed memory in whole WebAssembly pages, or nil if there is no room. It
-// uses the smallest free extent, so that the large ones remain for large files.
+// uses the smallest free extent, and a much larger one only as a last resort.
 func takeAddresses(length int) []byte {
 	const page = 64 << 10
 	size, total, best := (uintptr(length)+page-1)&^(page-1), uintptr(0), -1
@@ -193,18 +194,16 @@ func takeAddresses(length int) []byte {
 			best = i
 		}
 	}
+	if (best < 0 || extents[best].size > 2*size) && total+size <= maxMapped {
+		if start := newAddresses(size); start != 0 {
+			for best = 0; best < len(extents) && extents[best].start < start; {
+				best++
+			}
+			insertExtent(best, extent{start: start, size: size})
+		}
+	}
 	if best < 0 {
-		if total+size > maxMapped {
-			return nil
-		}
-		start := newAddresses(size)
-		if start == 0 {
-			return nil
-		}
-		for best = 0; best < len(extents) && extents[best].start < start; {
-			best++
-		}
-		insertExtent(best, extent{start: start, size: size})
+		return nil
 	}
 	e := extents[best]
 	if extents[best] = (extent{e.start, size, true}); e.size > size {
