@@ -2,6 +2,7 @@ package machine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 
 	"github.com/assay-chaos/assay/harness/program/internal/cover"
+	"github.com/assay-chaos/assay/harness/program/internal/layout"
 	"github.com/assay-chaos/assay/harness/program/internal/wasm"
 )
 
@@ -86,14 +88,29 @@ func compile(ctx context.Context, v variant, cacheDir string) (*Executable, erro
 	// has a directory that can be thrown away.
 	dir := filepath.Join(cacheDir, filepath.Base(v.file)+".compiled")
 	_, absent := os.Stat(dir)
-	x, err := compileCode(ctx, code, table, dir)
+	x, err := compileRearranged(ctx, code, table, dir)
 	if err == nil || absent != nil || ctx.Err() != nil {
 		return x, err
 	}
 	if err := os.RemoveAll(dir); err != nil {
 		return nil, err
 	}
-	return compileCode(ctx, code, table, dir)
+	return compileRearranged(ctx, code, table, dir)
+}
+
+// compileRearranged is compileCode, but loads newly compiled code again in a faster layout.
+func compileRearranged(ctx context.Context, code []byte, table *cover.Table, cacheDir string) (*Executable, error) {
+	x, err := compileCode(ctx, code, table, cacheDir)
+	if err != nil {
+		return nil, err
+	}
+	if changed, _ := layout.Rearrange(cacheDir); !changed { // the code also works in a read-only cache
+		return x, nil
+	}
+	if err := errors.Join(x.code.Close(ctx), x.runtime.Close(ctx)); err != nil {
+		return nil, err
+	}
+	return compileCode(ctx, code, table, cacheDir)
 }
 
 func compileCode(ctx context.Context, code []byte, table *cover.Table, cacheDir string) (*Executable, error) {
