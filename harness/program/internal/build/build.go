@@ -223,6 +223,7 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 	if !isProgram(out) {
 		return "", "", errors.New("the package is not a main package, or has no tests")
 	}
+	port.report(progress)
 	from, err := env.inputs(port.list, p, began)
 	if err != nil {
 		return "", "", err

@@ -326,6 +326,16 @@ func (p *port) choices() choices {
 	return chosen
 }
 
+// report names the packages whose files for another system were chosen for the first time.
+func (p *port) report(progress func(string)) {
+	for _, pkg := range p.list {
+		s := p.selections[p.realDir(pkg)]
+		if s.current.system != native && p.remembered[s.dir].System != s.current.system && pkg.ImportPath == pkg.path() {
+			progress(fmt.Sprintf("built %s with its files for %s", pkg.path(), s.current.system))
+		}
+	}
+}
+
 // unusedFixes reports the user's fixes that no module has got, for a build that has failed. By itself
 // that is no error: a fix may be for another version.
 func (p *port) unusedFixes() (err error) {

@@ -102,6 +102,10 @@ func TestUnixFilesAreChosen(t *testing.T) {
 		}
 	}
 	builds := countBuilds(t)
+	var reported []string
+	_, _, err := Build(t.Context(), p, func(doing string) { reported = append(reported, doing) })
+	require.NoError(t, err)
+	require.Contains(t, reported, "built example.org/db/poll with its files for freebsd")
 	first := buildAgain(t, p)
 	check(first)
 	require.Greater(t, builds(), 1)
@@ -194,4 +198,15 @@ func TestBuiltInEdit(t *testing.T) {
 	shown, err := os.ReadFile(o.Replace[filepath.Join(m.Dir, "options.go")])
 	require.NoError(t, err)
 	require.Equal(t, "\t\tValueLogFileSize: 32 << 20,\n", string(shown))
+}
+
+func TestOldVersionOfXSys(t *testing.T) {
+	modproxy.Serve(t, map[string]modproxy.Files{"golang.org/x/sys@v0.0.1": {
+		"go.mod":             "module golang.org/x/sys\n\ngo 1.12\n",
+		"unix/unix_linux.go": "package unix\n",
+	}})
+	buildAgain(t, Program{Package: ".", Dir: modproxy.Module(t, modproxy.Files{
+		"go.mod":  "module example.org/program\n\ngo 1.22\n\nrequire golang.org/x/sys v0.0.1\n",
+		"main.go": goFile("", "main", `import "golang.org/x/sys/unix"; func main() { unix.Msync(nil, 0) }`),
+	})})
 }

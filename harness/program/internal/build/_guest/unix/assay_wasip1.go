@@ -1,5 +1,6 @@
 // Package unix is what programs for Linux take from golang.org/x/sys/unix most
-// often, on the simulated host.
+// often, on the simulated host. It is compiled as the language version in that module's go.mod, which
+// may be Go 1.12.
 package unix
 
 import (
@@ -168,10 +169,10 @@ func Mremap(old []byte, length int, flags int) ([]byte, error) {
 	if errno != 0 {
 		return nil, errno
 	}
-	return unsafe.Slice((*byte)(unsafe.Pointer(at)), length), nil
+	return (*[1 << 31]byte)(unsafe.Pointer(at))[:length:length], nil
 }
 
-func address(b []byte) uintptr { return uintptr(unsafe.Pointer(unsafe.SliceData(b))) }
+func address(b []byte) uintptr { return *(*uintptr)(unsafe.Pointer(&b)) }
 
 func Fadvise(fd int, offset int64, length int64, advice int) error { return nil }
 
