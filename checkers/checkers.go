@@ -95,6 +95,7 @@ const (
 	NoCrash           = verdict.NoCrash
 	NoForbiddenLog    = verdict.NoForbiddenLog
 	Invariants        = verdict.Invariants
+	Assertions        = verdict.Assertions
 	NoLostElements    = verdict.NoLostElements
 	Counted           = verdict.Counted
 	Conserved         = verdict.Conserved

@@ -42,7 +42,7 @@ type Definition struct {
 	// FormOf is the isolation level whose session or strict form this claim is.
 	FormOf Claim
 	// Always, if not empty, is the reason why the claim is checked in every run, even if not requested.
-	// Of the built-in claims, NoForbiddenLog and Invariants are so only in runs that have something to check.
+	// Of the built-in claims, NoForbiddenLog, Invariants and Assertions are so only in runs that have something to check.
 	Always string
 	// Symptom ranks claims about the system for reporting. A violation may be a consequence of one with a
 	// lower rank, or of wrong data, which is therefore reported first.
@@ -226,6 +226,11 @@ var registry = append([]Definition{
 		Claim: Invariants, Meaning: "the setting's invariants over the replicas' states hold throughout the run",
 		Checker: func(JudgeOptions) Checker { return system.CheckInvariants },
 		Always:  "the setting's invariants must hold under all faults", Symptom: 1, Told: true, watched: system.HasInvariants,
+	},
+	{
+		Claim: Assertions, Meaning: "no node violates an assertion that it makes with an Antithesis SDK",
+		Checker: func(JudgeOptions) Checker { return system.CheckAssertions },
+		Always:  "the server's assertions must hold under all faults", Symptom: 1, Told: true, watched: system.HasAssertions,
 	},
 
 	{

@@ -37,7 +37,7 @@ type JudgeOptions struct {
 
 // Judge checks the claims of a run, each within the budget. The results start with [Tested], followed by
 // the claims in order and, if the input has a run manifest, the remaining [AlwaysClaims] and those
-// about its log patterns and invariants. If the run did not test enough,
+// about its log patterns, invariants and assertions. If the run did not test enough,
 // Held becomes Unknown. Broken stays Broken, because one counterexample is sufficient.
 func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	claims = slices.DeleteFunc(slices.Clone(claims), func(c Claim) bool { return c == Tested })

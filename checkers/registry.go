@@ -67,7 +67,7 @@ func (d Definition) checkedIn(a *harness.Account) bool {
 	return a != nil && d.Always != "" && (d.watched == nil || d.watched(a))
 }
 
-// ClaimsAbout returns the claims that apply to a model, except those that need log patterns or invariants.
+// ClaimsAbout returns the claims that apply to a model, except those that need log patterns, invariants or assertions.
 func ClaimsAbout(model string) []Claim {
 	return ClaimsWhere(func(d Definition) bool { return d.About(model) && d.watched == nil })
 }

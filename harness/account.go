@@ -63,6 +63,8 @@ type Account struct {
 	Logs *LogScan `json:"logs,omitempty"`
 	// Invariants has a record for each of Test.Invariants.
 	Invariants []InvariantRecord `json:"invariants,omitempty"`
+	// Assertions is what the nodes reported through an Antithesis SDK. It is nil if they have no assertions.
+	Assertions *AssertionScan `json:"assertions,omitempty"`
 }
 
 // Serving returns the final members that serve clients, in ascending order.
@@ -233,6 +235,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 	}
 	slices.SortStableFunc(a.Losses, func(a, b Loss) int { return cmp.Compare(a.At, b.At) })
 	a.Versions, a.Logs, a.Invariants = r.knownVersions(), r.scanLogs(ctx), r.invariantRecords()
+	a.Assertions = r.scanAssertions(ctx)
 	r.redactAccount(a)
 	return a
 }

@@ -29,6 +29,7 @@ const (
 	NoCrash           Claim = "no-crash"
 	NoForbiddenLog    Claim = "no-forbidden-log"
 	Invariants        Claim = "invariants"
+	Assertions        Claim = "assertions"
 
 	NoLostElements Claim = "no-lost-element"
 	Counted        Claim = "counted"

@@ -14,6 +14,7 @@ import (
 	"github.com/docker/docker/pkg/stdcopy"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/antithesis"
 )
 
 // maxOutput bounds the standard output of a command, in bytes.
@@ -83,7 +84,8 @@ func (o *boundedOutput) Write(p []byte) (int, error) {
 }
 
 func (e *engine) exec(ctx context.Context, id string, argv []string, stdout, stderr io.Writer) (int, error) {
-	command, err := e.ContainerExecCreate(ctx, id, container.ExecOptions{Cmd: argv, AttachStdout: true, AttachStderr: true})
+	env := []string{antithesis.EnvOutput + "="} // or the command might truncate the server's file
+	command, err := e.ContainerExecCreate(ctx, id, container.ExecOptions{Cmd: argv, Env: env, AttachStdout: true, AttachStderr: true})
 	if err != nil {
 		return 0, err
 	}

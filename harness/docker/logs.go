@@ -33,8 +33,13 @@ func (w *World) TimedLog(ctx context.Context, number int) ([]byte, error) {
 	if len(log) == 0 {
 		return nil, err
 	}
+	return logline.Shift(log, w.runtimeDelta(ctx)), err
+}
+
+// runtimeDelta returns what to add to a Unix time of the runtime to get a time of the executor.
+func (w *World) runtimeDelta(ctx context.Context) int64 {
 	w.logClock.once.Do(func() { w.logClock.delta = w.Now() - time.Now().UnixNano() - int64(w.engine.clockLead(ctx)) })
-	return logline.Shift(log, w.logClock.delta), err
+	return w.logClock.delta
 }
 
 // stampedLog returns a node's log with the stamps of the runtime's clock.

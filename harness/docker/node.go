@@ -37,6 +37,8 @@ type node struct {
 	suspended atomic.Int64        // the main process that has got SIGSTOP; 0: none
 	turns     turns
 
+	assertionsLost atomic.Pointer[error] // why its assertions were not read before a start
+
 	mu     nodeLock // held over every change of the process
 	past   []byte   // what containers before this one have logged, as from readLog
 	killed lease
@@ -238,6 +240,7 @@ func (w *World) startProcess(ctx context.Context, n *node) error {
 	if err := w.mountDisk(ctx, n); err != nil {
 		return fmt.Errorf("start node %d: %w", n.number, err)
 	}
+	w.keepAssertions(ctx, n)
 	w.watcher.expect(n.number, events.ActionStart)
 	if err := n.container.Load().Start(ctx); err != nil {
 		return fmt.Errorf("start node %d: %w", n.number, err)

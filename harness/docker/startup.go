@@ -12,6 +12,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/antithesis"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
@@ -68,7 +69,8 @@ const roleInit = "init"
 // Init writes to the volume itself, while the faulty disk is not mounted. Its writes are therefore
 // durable under every mechanism, and do not count as the node's in the evidence of a fault.
 func (w *World) initialize(ctx context.Context, n *node, c Container) error {
-	s := w.nodeSpec(n, c)
+	w.keepAssertions(ctx, n)
+	s := w.withAssertions(w.nodeSpec(n, c), n, antithesis.EnvOutput)
 	s.name, s.labels[agent.LabelRole] = n.name+"-init", roleInit
 	s.entrypoint, s.cmd = c.Init, nil
 	var output []byte

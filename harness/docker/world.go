@@ -17,6 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/antithesis"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
@@ -255,6 +256,9 @@ func (w *World) bringUp(ctx context.Context) error {
 	}
 	ctx, cancel = w.withStartTimeout(unbounded) // for the nodes
 	defer cancel()
+	if err := w.createAssertionsVolume(ctx); err != nil {
+		return err
+	}
 	var hello agent.HostHello
 	tasks := []func() error{func() (err error) { hello, err = w.startHost(ctx, subnet); return err }}
 	for _, n := range w.nodes {
@@ -331,7 +335,7 @@ func (w *World) startHolder(ctx context.Context, n *node, name string, ports []i
 		s.publish, s.publishOn = ports, w.route.bind
 	}
 	var hello agent.HolderHello
-	holder, c, err := w.engine.startAgent(ctx, s, agent.RoleHolder, &hello)
+	holder, c, err := w.engine.startAgent(ctx, w.withAssertions(s, n, agent.EnvAssertions), agent.RoleHolder, &hello)
 	if err != nil {
 		return err
 	}
@@ -388,7 +392,7 @@ func (w *World) createNode(ctx context.Context, n *node, variants []string) erro
 			return err
 		}
 	}
-	created, err := w.engine.create(ctx, w.interpose(n, w.nodeSpec(n, n.run.With(variants...))))
+	created, err := w.engine.create(ctx, w.withAssertions(w.interpose(n, w.nodeSpec(n, n.run.With(variants...))), n, antithesis.EnvOutput))
 	if err != nil {
 		return err
 	}

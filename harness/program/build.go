@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/harness/program/internal/unwind"
@@ -176,6 +177,9 @@ func loadFile(ctx context.Context, file, name string, source *Program, compile c
 	x, err := compile(ctx, file, dir)
 	if err != nil {
 		return nil, err
+	}
+	if source != nil {
+		x.SetCatalog(sync.OnceValue(func() []harness.Assertion { return build.FindSources(context.Background(), *source).Assertions() }))
 	}
 	x.SetSymbols(func() (*unwind.Program, error) {
 		found := new(build.Sources)

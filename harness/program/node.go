@@ -100,8 +100,9 @@ func (n *node) run(c docker.Container, args []string, exited func(machine.Exit))
 		return fmt.Errorf("program: Container(%d) now uses the program %q, which was not built: return the same container every time", n.id, c.Image)
 	}
 	// A Go program raises its soft limit to the hard one.
-	return n.Start(program, machine.Program{Args: args, Env: env, Descriptors: c.Ulimits["nofile"].Hard, Exited: exited,
-		Meter: n.w.meters.of(n.id, program), Stepped: n.firstSteps(), Sites: nodeSites{n}, Preempt: n.w.cfg.Preempt})
+	p := machine.Program{Args: args, Env: env, Descriptors: c.Ulimits["nofile"].Hard, Exited: exited,
+		Meter: n.w.meters.of(n.id, program), Stepped: n.firstSteps(), Sites: nodeSites{n}, Preempt: n.w.cfg.Preempt}
+	return n.Start(program, n.collectAssertions(c, program, p))
 }
 
 // provide puts a file on the node's disk, unless the node has one of that name already.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/internal/antithesis"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/remote"
@@ -41,6 +42,9 @@ type World struct {
 	meters           *meters // nil: no code is counted
 	sites            siteTable
 	trapRand         rand.PCG
+
+	assertions antithesis.Collector
+	asserting  map[*machine.Executable]bool // the programs whose assertions are collected
 }
 
 // controls gives the embedded field an unexported name.

@@ -223,6 +223,10 @@ func report(w io.Writer, dir *results.Dir, asJSON bool) error {
 	if a := run.Account; a != nil && a.Logs != nil {
 		expected = a.Logs.Expect
 	}
+	var assertions *harness.AssertionScan
+	if run.Account != nil {
+		assertions = run.Account.Assertions
+	}
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	return enc.Encode(struct {
@@ -230,6 +234,7 @@ func report(w io.Writer, dir *results.Dir, asJSON bool) error {
 		Page string       `json:"page"`
 		Test results.Test `json:"test"`
 		*results.Verdicts
-		Expected []harness.LogMatches `json:"expected_logs,omitempty"`
-	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts, expected})
+		Expected   []harness.LogMatches   `json:"expected_logs,omitempty"`
+		Assertions *harness.AssertionScan `json:"assertions,omitempty"`
+	}{dir.Path(), dir.PagePath(), run.Test, run.Verdicts, expected, assertions})
 }

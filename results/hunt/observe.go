@@ -92,7 +92,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		x.At -= out.Run.Start + int64(s.Before)
 		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
 	}
-	o.listed, o.expected = run.Faults(), expectedIn(out.Run.Account.Logs)
+	o.listed, o.expected = run.Faults(), expectedIn(out.Run.Account)
 	tested := out.Result(checkers.Tested)
 	for i, f := range o.listed {
 		unverified := func(name string) bool { return name == f.Kind || strings.HasPrefix(name, f.Told().String()) }

@@ -346,8 +346,10 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	for _, claim := range claims {
 		m.Claims = append(m.Claims, string(claim))
 	}
-	if !slices.Contains(claims, checkers.NoCrash) { // every run is judged by that, whatever was asked for
-		claims = append(claims, checkers.NoCrash)
+	for _, claim := range []checkers.Claim{checkers.NoCrash, checkers.Assertions} { // any run may break these, whatever was asked for
+		if !slices.Contains(claims, claim) {
+			claims = append(claims, claim)
+		}
 	}
 	for _, claim := range claims {
 		for _, r := range rows {

@@ -9,8 +9,10 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// watched reports whether a claim is about a setting's log patterns or invariants.
-func watched(c checkers.Claim) bool { return c == checkers.NoForbiddenLog || c == checkers.Invariants }
+// watched reports whether a claim is about a setting's log patterns or invariants, or its assertions.
+func watched(c checkers.Claim) bool {
+	return c == checkers.NoForbiddenLog || c == checkers.Invariants || c == checkers.Assertions
+}
 
 // checkWatched returns an error if a log pattern or an invariant of the setting is invalid.
 func (set *Setting) checkWatched(system harness.System) error {
@@ -27,7 +29,7 @@ func (set *Setting) checkWatched(system harness.System) error {
 	return harness.ValidateInvariants(set.Invariants, roles)
 }
 
-// promisingWatched adds the claims about log patterns and invariants to what a Deploy function promises.
+// promisingWatched adds the watched claims to what a Deploy function promises.
 func promisingWatched(deployed func(checkers.Claim) Expectation) func(checkers.Claim) Expectation {
 	return func(c checkers.Claim) Expectation {
 		if watched(c) {

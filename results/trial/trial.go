@@ -80,8 +80,8 @@ type Outcome struct {
 	Run     *harness.Result
 	Hash    string // of the history, in hexadecimal
 	// Reached lists the run's behaviours, sorted, if [Options.Reach] is set. It has "mark:…" and
-	// "order:…" from sim.World.Reached, "site:…" from program.World.Reached, and
-	// "near:KIND<MARGIN" from [checkers.NearMisses].
+	// "order:…" from sim.World.Reached, "site:…" from program.World.Reached, "assert:MESSAGE" for each
+	// assertion that passed, and "near:KIND<MARGIN" from [checkers.NearMisses].
 	Reached []string
 	// Exposures are the moments at which the run was close to a violation, if [Options.Reach] is set;
 	// see sim.World.Exposures.
@@ -332,7 +332,7 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
 		Transcript: t.sent.add, Secrets: t.opts.Secrets, Logs: t.opts.Logs})
 	if t.opts.Reach && run != nil {
-		t.reached, t.exposures = reached(w, run.History), exposures(w)
+		t.reached, t.exposures = reached(w, run), exposures(w)
 	}
 	if run == nil && !errors.Is(err, harness.ErrStandstill) && !errors.Is(err, errors.ErrUnsupported) {
 		return nil, harness.FailedStart(t.ctx, w, err)

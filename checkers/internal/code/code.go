@@ -97,6 +97,7 @@ const (
 	ServedWithoutQuorum Code = "served-without-quorum"
 	ForbiddenLogLine    Code = "forbidden-log-line"
 	BrokenInvariant     Code = "broken-invariant"
+	FailedAssertion     Code = "failed-assertion"
 )
 
 // The reasons for an unknown verdict.
@@ -183,6 +184,7 @@ var (
 		ServedWithoutQuorum: "service without a quorum",
 		ForbiddenLogLine:    "forbidden log line",
 		BrokenInvariant:     "broken invariant",
+		FailedAssertion:     "failed assertion",
 	}
 	Unknowns = map[Code]string{
 		Undecided:    "undecided",

@@ -3,8 +3,8 @@
 // A static binary of it is the only program in the agents' image, and its role
 // comes from the environment variable [EnvRole]:
 //
-//   - [RoleHolder] owns the network namespace and address of one node, and
-//     sends and receives probe packets in it;
+//   - [RoleHolder] owns the network namespace and address of one node,
+//     sends and receives probe packets in it, and keeps the node's assertions;
 //   - [RoleLink] joins that namespace, and delays, drops or copies the packets
 //     that arrive over bad links (CAP_NET_ADMIN, CAP_NET_RAW);
 //   - [RoleHost] sits in the network and process namespaces of the engine's

@@ -35,6 +35,8 @@ type holder struct {
 	node int
 	conn net.PacketConn
 
+	assertions *assertionFile // may be nil
+
 	mu    sync.Mutex
 	seen  map[string]bool
 	order []string                   // of seen, oldest first
@@ -49,6 +51,9 @@ func (h *holder) hello() (any, error) {
 	h.conn = conn
 	h.seen = map[string]bool{}
 	h.wait = map[string][]chan struct{}{}
+	if err := h.followAssertions(); err != nil {
+		return nil, err
+	}
 	go h.receive()
 	return HolderHello{ProbePort: conn.LocalAddr().(*net.UDPAddr).Port}, nil
 }
@@ -92,6 +97,8 @@ func (h *holder) handle(ctx context.Context, op string, raw json.RawMessage) (an
 			return nil, err
 		}
 		return nil, h.send(ctx, a)
+	case OpKeepAssertions, OpAssertions:
+		return h.handleAssertions(op)
 	case OpTime:
 		return TimeResult{UnixNano: time.Now().UnixNano()}, nil
 	case OpAwait:
@@ -149,6 +156,9 @@ func (h *holder) done() <-chan struct{} { return nil }
 
 func (h *holder) close() error {
 	time.Sleep(time.Duration(h.node) * turn)
+	if h.assertions != nil {
+		_ = h.assertions.file.Close() // it was only read
+	}
 	if h.conn == nil {
 		return nil
 	}

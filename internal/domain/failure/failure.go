@@ -1,5 +1,5 @@
 // Package failure defines when two runs have the same failure: they break the same claim, with the
-// same code, and for the same log pattern or invariant. The keys, nodes, values and
+// same code, and for the same log pattern, invariant or assertion. The keys, nodes, values and
 // times of the violations may differ.
 package failure
 
@@ -14,14 +14,15 @@ type Kind struct {
 	Claim checkers.Claim `json:"claim"`
 	// Code is empty for a result that was stored before codes existed. It then matches any code.
 	Code checkers.Code `json:"code,omitempty"`
-	// Detail is the forbidden log pattern or the name of the invariant. It is empty for other claims.
+	// Detail is the forbidden log pattern, the name of the invariant or the message of the assertion.
+	// It is empty for other claims.
 	Detail string `json:"detail,omitempty"`
 }
 
 // Of returns the kind of a broken result.
 func Of(r *checkers.Result) Kind {
 	k := Kind{Claim: r.Claim, Code: r.Code}
-	if r.Claim == checkers.NoForbiddenLog || r.Claim == checkers.Invariants {
+	if r.Claim == checkers.NoForbiddenLog || r.Claim == checkers.Invariants || r.Claim == checkers.Assertions {
 		k.Detail = r.Detail
 	}
 	return k

@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// Scene returns the nodes and the time of a forbidden log line or of a broken invariant.
+// Scene returns the nodes and the time of a forbidden log line, a broken invariant or a failed assertion.
 func Scene(a *harness.Account, r *checkers.Result) (nodes []int, at int64, ok bool) {
 	switch {
 	case a == nil:
@@ -17,6 +17,10 @@ func Scene(a *harness.Account, r *checkers.Result) (nodes []int, at int64, ok bo
 			if m.Pattern == r.Detail && m.First != nil {
 				return []int{m.First.Node}, m.First.At, true
 			}
+		}
+	case r.Claim == checkers.Assertions:
+		if x := a.Assertions.FirstViolated(); x != nil {
+			return []int{x.Failed.Node}, x.Failed.At, true
 		}
 	case r.Claim == checkers.Invariants:
 		for _, x := range a.Invariants {

@@ -222,6 +222,7 @@ func Facts(run *rundir.Run) []string {
 	lines = append(lines, allDiskHits(run.Account)...)
 	lines = append(lines, Severity(run)...)
 	lines = append(lines, expectedLogs(run.Account)...)
+	lines = append(lines, assertions(run.Account)...)
 	if run.Account != nil {
 		for _, w := range run.Account.Warnings {
 			lines = append(lines, "Warning: "+textfmt.Printable(w))

@@ -7,11 +7,14 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/assay-chaos/assay/harness/internal/antithesis"
 )
 
 // lingering is how long a command's outputs are read after its end: a child may have inherited them.
@@ -82,6 +85,7 @@ func (c *container) spawnBeside(cmd *exec.Cmd, argv []string) error {
 		}
 	}
 	p := c.spec.Process
+	p.Env = append(slices.Clip(p.Env), antithesis.EnvOutput+"=") // or the command might truncate the server's file
 	p.Args, p.Join = argv, fmt.Sprintf("/proc/%d/ns/mnt", c.state.PID)
 	return c.spawnInGroups(cmd, p)
 }

@@ -198,6 +198,7 @@ func build(ctx context.Context, p Program, progress func(string)) (file, hash st
 	if err := env.pinVersions(ctx, &p, work); err != nil {
 		return "", "", err
 	}
+	env.enableAssertions(&p)
 	// The go command leaves a program alone that is what it would build.
 	out := filepath.Join(work, "program.wasm")
 	latest.put(out)

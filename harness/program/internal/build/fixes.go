@@ -47,6 +47,7 @@ func Optional(fixes []Fix) []Fix {
 // knownFixes are for what the choice of a system (port.go) cannot repair, or would take long to find.
 var knownFixes = []Fix{
 	{Module: "golang.org/x/sys@", Add: map[string]string{"unix/assay_wasip1.go": source("unix/assay_wasip1.go")}},
+	sdkWithoutCgo("v0.3."), sdkWithoutCgo("v0.4."),
 	{Module: "go.etcd.io/bbolt@", Build: []string{"bolt_amd64.go"}},
 	{Module: "github.com/boltdb/bolt@", Build: []string{"bolt_amd64.go"}},
 	{Module: "github.com/cockroachdb/pebble@", Build: pebbleUnix, Skip: []string{"vfs/file_lock_generic.go"}},

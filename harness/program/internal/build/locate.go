@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -22,6 +23,8 @@ type Sources struct {
 	replaced map[string]string    // by the user's overlay
 	files    []string             // the Go files of all packages but the standard library
 	found    sync.Map             // of a recorded name to its path
+
+	asserting []string // the files of the packages that import the Antithesis SDK
 }
 
 type sourceDir struct {
@@ -54,8 +57,9 @@ func FindSources(ctx context.Context, p Program) *Sources {
 	if env.pinVersions(ctx, &p, work) != nil {
 		return s
 	}
+	env.enableAssertions(&p)
 	user := newOverlay("")
-	args := append([]string{"list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Standard,DepOnly,Module", "-tags=" + strings.Join(p.Tags, ",")}, p.Flags...)
+	args := append([]string{"list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Standard,DepOnly,Module", "-tags=" + strings.Join(p.Tags, ",")}, p.Flags...)
 	if file := cmp.Or(p.Overlay, env.overlay()); file != "" && user.merge(file) == nil {
 		absolute := func(name string) string {
 			if filepath.IsAbs(name) {
@@ -80,7 +84,7 @@ func FindSources(ctx context.Context, p Program) *Sources {
 func (s *Sources) add(list []byte) {
 	type listed struct {
 		ImportPath, Dir   string
-		GoFiles           []string
+		GoFiles, Imports  []string
 		Standard, DepOnly bool
 		Module            module
 	}
@@ -108,6 +112,11 @@ func (s *Sources) add(list []byte) {
 		for _, name := range p.GoFiles {
 			if !p.Standard {
 				s.files = append(s.files, filepath.Join(p.Dir, name))
+			}
+		}
+		if slices.Contains(p.Imports, assertPackage) {
+			for _, name := range p.GoFiles {
+				s.asserting = append(s.asserting, path.Join(p.ImportPath, name))
 			}
 		}
 		if p.Dir != "" {

@@ -110,6 +110,9 @@ func fileStat(p *process, m memory, a []uint64) errno {
 }
 
 func fileSetSize(p *process, _ memory, a []uint64) errno {
+	if _, ok := p.file(a[0]).(assertionsFile); ok {
+		return success // some versions of the SDK write nothing unless they can truncate the file
+	}
 	f, ok := p.file(a[0]).(*openFile)
 	if !ok || f.inode.kind != regularFile {
 		return eBADF

@@ -8,10 +8,12 @@ import (
 	"path/filepath"
 	"runtime"
 	"sync"
+	"sync/atomic"
 
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/experimental"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/internal/cover"
 	"github.com/assay-chaos/assay/harness/program/internal/layout"
 	"github.com/assay-chaos/assay/harness/program/internal/wasm"
@@ -25,6 +27,9 @@ type Executable struct {
 	memory   recycler
 	unwinder unwinder
 	table    *cover.Table // nil unless the program has counters
+
+	asserts bool
+	catalog atomic.Pointer[func() []harness.Assertion]
 }
 
 // memoryLimit is how much memory a process may have, in pages of 64 KiB: 2 GiB.
@@ -120,7 +125,7 @@ func compileCode(ctx context.Context, code []byte, table *cover.Table, cacheDir 
 	}
 	pages := memoryLimit + uint32(table.AreaSize()>>16)
 	cfg := wazero.NewRuntimeConfigCompiler().WithMemoryLimitPages(pages).WithCompilationCache(cache)
-	x := &Executable{runtime: wazero.NewRuntimeWithConfig(ctx, cfg), table: table}
+	x := &Executable{runtime: wazero.NewRuntimeWithConfig(ctx, cfg), table: table, asserts: linksSDK(code)}
 	if err := export(ctx, x.runtime); err != nil {
 		return nil, err
 	}

@@ -76,6 +76,8 @@ type Program struct {
 	Stepped func(action, path string) (end func())
 	// Sites, if not nil, is notified of the sites that the process passes.
 	Sites Sites
+	// Assertions, if not nil, receives what the process writes to [AssertionsPath].
+	Assertions func(now int64, output []byte)
 	// Exited, when not nil, is told of a program that has ended by itself, and not by
 	// Kill, LosePower or Wipe.
 	Exited func(Exit)
@@ -98,6 +100,11 @@ type Exit struct {
 func (m *Machine) Start(x *Executable, p Program) error {
 	if m.process != nil {
 		return fmt.Errorf("%s is already running a program", m.Name())
+	}
+	if p.Assertions != nil {
+		if err := m.provideAssertions(p.Assertions); err != nil {
+			return err
+		}
 	}
 	m.off, m.paused, m.limit = false, false, nil
 	m.starts++
