@@ -36,11 +36,11 @@
 //   - clock: time.Now is wrong. The timer variants affect time.Since, time.Sleep, tickers and
 //     deadlines, including those already running.
 //   - disk:eio, disk:full: the program's calls fail. Mapped memory and the files that came with the
-//     machine stay readable.
+//     machine stay readable, and stores to mapped memory succeed.
 //   - resource:memory: nothing can be reclaimed, so a limit below 100% kills the process
 //     immediately.
 //
-// File.Sync, unix.Fdatasync, and File.Write with O_SYNC block only their goroutine. syscall.Fsync
+// File.Sync, Fdatasync, Msync, and File.Write with O_SYNC block only their goroutine. syscall.Fsync
 // and unix.Fsync stop the whole process until the file is durable. With O_SYNC, so do WriteAt and
 // any write after File.Fd.
 //

@@ -41,8 +41,9 @@ type Program = build.Program
 //	Skip   []string          // files to omit
 //	Add    map[string]string // more files, with their content
 //
-// Files are named by their paths in the module. Those for Unix often do, since flock and mmap
-// are there:
+// A package that does not compile gets its Unix files without a Fix. One is needed if the package
+// compiles but its files for wasip1 are stubs, or if it needs new code. Files are named by their paths
+// in the module:
 //
 //	program.Fix{
 //		Module: "github.com/gofrs/flock@",
@@ -50,7 +51,8 @@ type Program = build.Program
 //		Skip:   []string{"flock_others.go"},
 //	}
 //
-// A replace line in go.mod that points to a patched copy also works.
+// A server's fixes also apply to its clients, where they fit. A replace line in go.mod that points to a
+// patched copy also works.
 type Fix = build.Fix
 
 // A System is a system under test whose nodes are Go programs. A [docker.System] needs only a
