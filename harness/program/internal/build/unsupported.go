@@ -68,7 +68,7 @@ func (p *port) needsCgo(pkg *goPackage) bool {
 // usesAny reports whether some files of one package refer to any of the names without declaring it.
 func usesAny(dir string, files, names []string) bool {
 	return slices.ContainsFunc(parseFiles(dir, files), func(f *ast.File) bool {
-		//lint:ignore SA1019 The parser's resolution is enough here, and go/types would be compiled into every client program.
+		// The parser's resolution is enough here, and go/types would be compiled into every client program.
 		return slices.ContainsFunc(f.Unresolved, func(id *ast.Ident) bool { return slices.Contains(names, id.Name) })
 	})
 }
