@@ -72,7 +72,7 @@ var worlds = []World{{
 	Simulated: true, Compiled: true, Duration: 10 * time.Second,
 	// A run costs seconds of CPU time, and servers need a second or two to elect a leader.
 	Campaign: CampaignDefaults{Duration: 8 * time.Second, OpTimeout: time.Second, Clients: 12, Keys: 2, Rate: 200,
-		Runs: 3, HuntRuns: 72, Nodes: []int{3}, Shrink: 2 * time.Minute},
+		Runs: 3, HuntRuns: 150, Nodes: []int{3}, Shrink: 2 * time.Minute},
 	accepts: implements[program.System], supports: program.Supports, upgradable: upgradableContainers, start: (*Run).startPrograms,
 }, {
 	Name: Docker, About: "containers, for any store; needs a container engine", Where: "in containers",

@@ -13,10 +13,10 @@ import (
 func (q *Question) ofServers() bool { return experiment.WorldNamed(q.World).Compiled }
 
 // openingRuns returns how many runs the opening has, in which the scenarios take turns. A hunt of
-// servers has fewer rounds, because its scenarios continue to take turns afterwards.
+// servers has one round, because its scenarios continue to take turns afterwards.
 func (q *Question) openingRuns() int {
 	if q.ofServers() {
-		return (openingRounds - 1) * len(q.opening())
+		return len(q.opening())
 	}
 	return openingRounds * len(q.opening())
 }
@@ -45,12 +45,16 @@ func (h *hunter) plan(number int, from *lead) *swarm {
 	}
 	// Of six runs, two are guided, three are scenarios and one is random.
 	i := number % h.Block
-	if place := slices.Index([]int{1, 2, 4}, i%6); place >= 0 && h.rotation != nil {
+	place := slices.Index([]int{1, 2, 4}, i%6)
+	if h.rotation != nil && (place >= 0 || i%3 == 0 && rng.IntN(4) > 0) {
 		turn := (number-i)/2 + i/6*3 + place
+		if place < 0 { // in the place of a guided run
+			turn = rng.IntN(len(h.rotation))
+		}
 		return h.planScenario(h.rotation[turn%len(h.rotation)], rng.Uint64(), from)
 	}
 	w := pick(rng, h.swarms)
-	if from.due = w.faults.due(h.Base.Seed, number/6); i%6 != 5 { // in the place of a guided run
+	if from.due = w.faults.due(h.Base.Seed, number/6); i%6 != 5 {
 		from.due = w.faults.due(rng.Uint64(), 0)
 	}
 	return w
@@ -64,11 +68,14 @@ func (h *hunter) planScenario(name string, choice uint64, from *lead) *swarm {
 	return w
 }
 
-// rotate returns the names of the applicable scenarios, each as often as its weight.
+// rotate returns the names of the applicable scenarios, each as often as its weight and evenly spaced.
 func (h *hunter) rotate(scenarios []scenario) (names []string) {
-	for pass := range maxWeight {
-		for _, s := range scenarios {
-			if pass < max(1, s.Weight) && len(h.able(s.Name)) > 0 {
+	n := len(scenarios)
+	for step := range n * maxWeight {
+		for i, s := range scenarios {
+			// Each scenario goes round at the speed of its weight, from its own starting point.
+			weight := max(1, s.Weight)
+			if (step*weight+(n-1-i)*maxWeight)%(n*maxWeight) < weight && len(h.able(s.Name)) > 0 {
 				names = append(names, s.Name)
 			}
 		}

@@ -19,6 +19,7 @@ import (
 const (
 	ofLog  = "log:"
 	ofCode = "code:"
+	ofSite = "site:" // as the world reports it
 )
 
 // Limits that keep a log with arbitrary text from flooding the corpus.
@@ -97,16 +98,23 @@ func (r *logReader) line(node int, at int64, line []byte) {
 // behaviours returns the templates, sorted.
 func (r *logReader) behaviours() []string { return slices.Sorted(maps.Keys(r.seen)) }
 
-// landmarks returns the first sighting of each template in the fault phase.
+// landmarks returns the first sighting of each template in the fault phase, and a pass of each site.
 func (r *logReader) landmarks(out *trial.Outcome, before, during time.Duration) map[string]landmark {
 	all := map[string]landmark{}
+	note := func(name string, s sighting) {
+		_, noted := all[name]
+		if at := plannedTime(out.Run, before, s.at); !noted && 0 <= at && at < during {
+			all[name] = landmark{s.node, at}
+		}
+	}
 	for name, sightings := range r.seen {
 		for _, s := range sightings {
-			if at := plannedTime(out.Run, before, s.at); 0 <= at && at < during {
-				all[name] = landmark{s.node, at}
-				break
-			}
+			note(name, s)
 		}
+	}
+	for _, s := range out.Run.Account.Sites {
+		note(ofSite+s.Name, sighting{s.Node, out.Run.Start + s.First})
+		note(ofSite+s.Name, sighting{s.Node, out.Run.Start + s.Last})
 	}
 	return all
 }

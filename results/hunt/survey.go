@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/domain/fileclass"
 	"github.com/assay-chaos/assay/results/experiment"
 )
 
@@ -46,15 +47,12 @@ func (w *swarm) survey(ctx context.Context, o experiment.Options) []string {
 	return slices.Sorted(maps.Keys(classes))
 }
 
-var (
-	numbered    = regexp.MustCompile(`[[:alnum:]]*\d[[:alnum:]]*([-_.][[:alnum:]]*\d[[:alnum:]]*)*`)
-	plainInList = regexp.MustCompile(`^[\w.*+-]+$`)
-)
+var plainInList = regexp.MustCompile(`^[\w.*+-]+$`)
 
 // classOf returns a pattern for the files that are named like one, apart from their numbers. It
 // returns "" if a fault list cannot contain the pattern.
 func classOf(file string) string {
-	class := numbered.ReplaceAllString(path.Base(file), "*")
+	class := fileclass.Of(path.Base(file), "*")
 	if !plainInList.MatchString(class) {
 		return ""
 	}

@@ -1,43 +1,30 @@
 # The scenarios of the program world. docs/reference/scenarios.md describes the format.
 # Unless a scenario sets the duration, its fault phase lasts 10 s.
+# Cheap scenarios come first and have more weight. One node costs a quarter of what three do.
+
+- name: single-node
+  doc: A cluster of one node, which no replica can repair, loses power repeatedly.
+  faults:
+    - [power@1s, power:unsynced@1s, power:torn@1s, power:rare@1s]
+    - [none, disk:slow:15ms@throughout]
+  load: {nodes: [1], duration: [8s], rate: [40], burst: [4], reads: [0.1]}
+  needs: [nodes]
+  weight: 3
+
+- name: busy-node
+  doc: A cluster of one node is under high load, and operator actions run.
+  faults:
+    - [action@500ms, action@1s, link:delay@3s]
+    - [none, none, pause:failpoint]
+  load: {nodes: [1], duration: [5s], rate: [200], burst: [0], clients: [12, 24]}
+  needs: [nodes]
+  weight: 4
 
 - name: power-under-load
   doc: Several nodes lose power at once, with writes in flight.
   faults:
     - [power:all@3s, power:unsynced:all@3s, power:majority@3s]
     - [none, disk:slow:all:15ms@throughout]
-
-- name: long-outage
-  doc: One node misses enough writes to need a snapshot.
-  faults:
-    - [kill:state=follower@1s-8s, partition:one:state=follower@1s-8s, partition:one:leader@1s-8s]
-    - [none, none, action@3s]
-  load: {rate: [30]}
-
-- name: isolated-leader
-  doc: The leader is cut off during a burst of writes.
-  faults:
-    - [partition:one:leader@1s-4s, partition:one:leader@5s, partition:one-way:leader@5s]
-  load: {clients: [24, 60], burst: [50], reads: [0, 0.1]}
-
-- name: single-node
-  doc: A cluster of one node, which no replica can repair, loses power repeatedly.
-  faults:
-    - [power@2s, power:unsynced@2s, power:torn@2s]
-    - [none, disk:slow:15ms@throughout]
-  load: {nodes: [1]}
-  needs: [nodes]
-
-- name: repeated-kills
-  doc: Nodes are killed again and again.
-  faults:
-    - [kill:one@2s, kill:majority@3s, kill:all@3s, kill:leader@2s]
-
-- name: maintenance
-  doc: Operator actions, such as compactions, run during the load and other faults.
-  faults:
-    - [action@1s, action@500ms]
-    - [none, kill:quick@2s, power@3s, partition:one@3s, link:delay@3s]
 
 - name: crash-after-action
   doc: A node crashes just after an operator action.
@@ -46,41 +33,86 @@
     - [kill:same@after=action, power:same@after=action]
   load: {reads: [0.1]}
 
-- name: action-on-faulty-node
-  doc: Operator actions involve a node that is cut off or stalled, and the leader then changes.
-  faults:
-    - [partition:one:state=follower@1s-6s]
-    - [action:same@2s-2.1s]
-    - [none, action:same@4s-4.1s]
-    - [none, pause:leader@2.2s-3.2s, kill:leader@4.2s-5s]
-
 - name: restarts-during-outage
   doc: While one node is cut off, the others restart, and forget what they kept in memory for it.
   faults:
-    - [partition:one:n0@0s-7s]
-    - [kill:quick:n1@3s-3.2s]
-    - [kill:quick:n2@4.5s-4.7s]
-  load: {nodes: [3], clients: [24, 36], rate: [30]}
+    - [partition:one:n0@0s-4.5s]
+    - [kill:quick:n1@2s-2.2s]
+    - [kill:quick:n2@2.8s-3s]
+  load: {nodes: [3], duration: [8s], clients: [24, 36], rate: [80], burst: [0]}
+  weight: 2
+
+- name: crash-during-catch-up
+  doc: A node that has fallen behind crashes while it catches up.
+  faults:
+    - [partition:one:state=follower@0s-3s, kill:state=follower@0s-3s]
+    - [power:rare:same@3.1s-6s, power:reorder:rare:same@3.1s-6s, power:reorder:rare:same@3.1s-6s, kill:rare:same@3.1s-6s]
+  load: {duration: [10s], rate: [30], burst: [4], reads: [0.1]}
+  weight: 2
+
+- name: repeated-kills
+  doc: Nodes are killed again and again.
+  faults:
+    - [kill:one@2s, kill:majority@3s, kill:all@3s, kill:all@3s, kill:leader@2s]
+
+- name: maintenance
+  doc: Operator actions, such as compactions, run during the load and other faults.
+  faults:
+    - [action@1s, action@500ms]
+    - [none, kill:quick@2s, power@3s, partition:one@3s, link:delay@3s, link:delay@throughout, pause:failpoint]
+  load: {duration: [8s], rate: [50], burst: [2]}
+  weight: 2
+
+- name: action-on-faulty-node
+  doc: Operator actions involve a node that is cut off, and the others then lose their majority for a moment.
+  faults:
+    - [partition:one:n1@0s-7s]
+    - [action:same@500ms]
+    - [none, pause:n2@2s, pause:n0@2s]
+  load: {nodes: [3], rate: [8], burst: [4]}
 
 - name: slow-timers
-  doc: The leader's timers run slowly while packets are lost.
+  doc: The leader's timers run slowly, so it outlasts its term, while packets are lost or it is cut off.
   faults:
-    - [clock:timer-drift:-95%:leader@2s, clock:timer-drift:-50%:leader@2s]
-    - [link:loss:15%:all@throughout]
+    - [clock:timer-drift:-95%:leader@0s-6s, clock:timer-drift:-99%:leader@0s-6s, clock:timer-drift:-95%:leader@2s]
+    - [link:loss:15%:all@throughout, partition:one:same@0.1s-4.8s, partition:one:same@0.1s-2s]
+    - [none, kill:leader@6.1s-7s]
+  load: {clients: [12, 24], rate: [20], burst: [8]}
+
+- name: isolated-leader
+  doc: The leader is cut off during a burst of writes.
+  faults:
+    - [partition:one:leader@1s-4s, partition:one:leader@5s, partition:one-way:leader@5s]
+    - [none, action@2.5s-2.6s]
+  load: {clients: [24, 60], rate: [4], burst: [100], reads: [0, 0.1]}
 
 - name: stalled-node
   doc: A fault of one node stays in place, and the others must serve.
   faults:
     - [disk:hang:leader@1x, disk:eio:write:leader@1x]
-  load: {rate: [3]}
+  load: {nodes: [3], rate: [2]}
   frozen: true
 
-- name: crash-during-catch-up
-  doc: A node that has fallen behind crashes just after it rejoins.
+- name: rare-sites
+  doc: Nodes crash at the file operations and failpoints that they pass least often.
   faults:
-    - [partition:one:state=follower@1s-6s]
-    - [power:same@after=partition, power:reorder:same@after=partition, kill:loop:500ms:same@after=partition]
-  load: {rate: [30]}
+    - [kill:rare, power:rare, power:torn:rare, power:reorder:rare]
+    - [none, action@2s, partition:one@4s]
+
+- name: long-outage
+  doc: One node misses enough writes to need a snapshot.
+  faults:
+    - [kill:state=follower@1s-8s, partition:one:state=follower@1s-8s, partition:one:leader@1s-8s]
+    - [none, none, action@3s]
+  load: {rate: [30], burst: [4]}
+
+- name: forgetful-majority
+  doc: A node that lost power forms a majority with one that has fallen behind.
+  faults:
+    - [partition:one:n0@0s-8s, pause:n0@0s-8s]
+    - [power:n1@7.5s-8s, power:unsynced:n1@7.5s-8s]
+    - [pause:n2@7.5s-19s, kill:n2@7.5s-19s]
+  load: {nodes: [3], duration: [32s], rate: [4]}
 
 - name: power-during-recovery
   doc: Nodes crash again while they recover from a crash.
@@ -113,22 +145,23 @@
     - [none, partition:one@3s, kill:one@3s]
 
 - name: steady-load
-  doc: The load is high, and only the network is slow at times.
+  doc: The load is high, and only the network or the server's own code is slow at times.
   faults:
     - [link:delay@3s]
-  load: {rate: [100], burst: [0], duration: [8s], clients: [12, 24]}
+    - [none, pause:failpoint]
+  load: {rate: [100], burst: [0], duration: [6s], clients: [12, 24]}
 
 - name: long-quiet
   doc: After one fault the cluster is left almost idle, until timers of a minute expire.
   faults:
     - [kill:leader@1s-4s, partition:one:leader@1s-8s, power:majority@1s-3s]
-  load: {duration: [100s], rate: [2], burst: [100]}
+  load: {nodes: [3], duration: [100s], rate: [1], burst: [200]}
 
 - name: damaged-files
   doc: One class of files is damaged on a minority, which then restarts.
   faults:
     - ["disk:bitflip:count=1:minority:files={class}@54s-55s", "disk:bitflip:count=8:minority:files={class}@54s-55s"]
     - [kill:same@after=disk]
-    - [none, kill:leader@46s-48s]
-  load: {nodes: [3, 5], duration: [112s], rate: [2], burst: [100], keys: [100]}
+    - [kill:stop:all@44s-46s, kill:leader@46s-48s]
+  load: {nodes: [3, 3, 5], duration: [112s], rate: [1], burst: [200], keys: [100]}
   survivable: true
