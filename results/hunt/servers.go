@@ -28,7 +28,7 @@ const (
 
 // serverValues replace the values of some dimensions. Nil removes the dimension.
 var serverValues = map[string][]string{
-	"nodes":    {"3", "3", "3", "5"},
+	"nodes":    {"3", "3", "3", "3", "3", "5"}, // five cost 2.5 times as much
 	"clients":  {"5", "12", "12", "24"},
 	"keys":     {"1", "2", "2", "4", "16", "100"},
 	"reads":    {"0", "0", "0.1", "0.1", "0.75"},

@@ -29,9 +29,10 @@
 - name: crash-after-action
   doc: A node crashes just after an operator action.
   faults:
-    - [action@2s]
-    - [kill:same@after=action, power:same@after=action]
-  load: {reads: [0.1]}
+    - [action@1s]
+    - [kill:same@after=action, kill:rare@1s, kill:rare@1s, power:rare@1s]
+  load: {duration: [12s], rate: [30], burst: [0], reads: [0.1]}
+  weight: 2
 
 - name: restarts-during-outage
   doc: While one node is cut off, the others restart, and forget what they kept in memory for it.
