@@ -12,10 +12,10 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 )
 
-// unprivileged is the test system with a user other than root.
-type unprivileged struct{ testSystem }
+// nonRoot is the test system with a user other than root.
+type nonRoot struct{ testSystem }
 
-func (s unprivileged) Container(node int, peers []docker.Peer) docker.Container {
+func (s nonRoot) Container(node int, peers []docker.Peer) docker.Container {
 	c := s.testSystem.Container(node, peers)
 	c.User = "1234"
 	return c
@@ -24,7 +24,7 @@ func (s unprivileged) Container(node int, peers []docker.Peer) docker.Container 
 func TestAssertionsOutliveTheirNode(t *testing.T) {
 	t.Parallel()
 	for name, cfg := range map[string]docker.Config{
-		"docker": {System: unprivileged{}, Nodes: 2},
+		"docker": {System: nonRoot{}, Nodes: 2},
 		"local":  {Local: true, Nodes: 2, FaultyDisks: true},
 	} {
 		t.Run(name, func(t *testing.T) {
