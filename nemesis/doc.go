@@ -83,7 +83,7 @@
 // Without a variant, kill and power usually select one node, pause never selects all nodes, clock
 // draws three jumps per drift, and replace draws two lost disks per live node. Without a target, at
 // most a minority of clocks is wrong at a time. disk draws among those of eio, full, bitflip and
-// slow that the world supports and the setting can observe.
+// slow that the world supports and the setting can observe; in the sim world, eio and full must be named.
 //
 // At run time each fault is its own task, so a stuck fault does not delay the healing of another. A
 // fault starts late if an overdue fault on the same nodes or links, or a membership change, is

@@ -23,7 +23,7 @@ func (w events) Recover() {
 	case *harness.BootInterruption:
 		m.life.Interrupt(r)
 	default:
-		m.crashed(fmt.Sprintf("panicked: %v", r), stack.Callers())
+		m.crashed(fmt.Sprintf("panicked: %v", r), stack.Callers(), "")
 	}
 }
 
@@ -35,11 +35,11 @@ func (w *World) guard(f func()) {
 
 // crashed ends a process that has ended by itself. The machine goes on, and its disk
 // keeps what it was given.
-func (m *machine) crashed(how, stack string) {
+func (m *machine) crashed(how, stack, diskError string) {
 	m.end()
 	m.Logf("%s%s", how, stack)
 	how, _, _ = strings.Cut(how, "\n")
-	damaged := m.felt.Betrayed() && !strings.HasPrefix(how, "panicked: runtime error")
-	m.life.Exited(harness.Crash{How: how, Log: string(m.log.Tail(nodelog.CrashLimit)), Damaged: damaged}, stack != "")
+	damaged := diskError == "" && m.felt.Betrayed() && !strings.HasPrefix(how, "panicked: runtime error")
+	m.life.Exited(harness.Crash{How: how, Log: string(m.log.Tail(nodelog.CrashLimit)), DiskError: diskError, Damaged: damaged}, stack != "")
 	m.w.trace(Event{Kind: EventCrash, Node: m.id, Peer: -1, ID: uint64(m.inc), Note: how})
 }

@@ -105,7 +105,7 @@ func TestDamageExcusesNoRuntimeError(t *testing.T) {
 	for how, excused := range map[string]bool{"panicked: bad checksum": true, "panicked: runtime error: index out of range": false} {
 		w, d := diskWorld(t, 1, DiskConfig{})
 		d.m.felt.AddDamage(1, 1)
-		d.m.crashed(how, "")
+		d.m.crashed(how, "", "")
 		crashes, err := w.Crashes(bg)
 		require.NoError(t, err)
 		require.Equal(t, excused, crashes[0].Excused(), how)

@@ -24,7 +24,7 @@ import (
 // survives, independently of the contents, so a renamed file may be empty, as on a real file
 // system.
 //
-// An invalid call, such as renaming a file that does not exist, fails the run.
+// Only the calls of a [Fallible] system can return errors. An invalid call, such as renaming a file that does not exist, fails the run.
 type Disk struct {
 	m         *machine
 	files     map[string]*file
@@ -41,10 +41,11 @@ type Disk struct {
 
 // file is what a name stands for.
 type file struct {
-	data content
-	name string // the latest that it was given
-	use  ledger.File
-	rand *rand.PCG // what a loss of power draws from for it; nil: that of the disk
+	data  content
+	name  string // the latest that it was given
+	use   ledger.File
+	holes []hole    // what failed syncs have dropped
+	rand  *rand.PCG // what a loss of power draws from for it; nil: that of the disk
 }
 
 // change is something that a loss of power may undo.
@@ -52,6 +53,7 @@ type change struct {
 	file  *file   // whose content it changed; nil: it changed names
 	prev  content // what it held before
 	added []byte  // what an append added
+	holes []hole  // those that the file had before
 	names []binding
 }
 
@@ -78,7 +80,7 @@ func (d *Disk) Append(name string, p []byte) {
 func (d *Disk) appendTo(f *file, p []byte) {
 	prev := f.data
 	f.data = prev.plus(p)
-	d.note(change{file: f, prev: prev, added: f.data.part(prev.size(), f.data.size())})
+	d.note(change{file: f, prev: prev, added: f.data.part(prev.size(), f.data.size()), holes: f.holes})
 }
 
 // Sync makes all earlier changes durable, and then Node.Synced is called with the same token,
@@ -181,7 +183,8 @@ func (d *Disk) Truncate(name string, size int64) {
 	}
 	prev := f.data
 	f.data = prev.cut(int(size))
-	d.note(change{file: f, prev: prev})
+	d.note(change{file: f, prev: prev, holes: f.holes})
+	f.holes = holesWithin(f.holes, int(size))
 	d.step("resizing", name)
 }
 
@@ -261,9 +264,12 @@ func (d *Disk) losePower(loss harness.PowerLoss) {
 		}
 		if survivors[f] == 0 {
 			durable := c.prev.cut(c.prev.size())
-			f.data = durable.plus(d.remains(c, loss))
+			f.data, f.holes = durable.plus(d.remains(c, loss)), c.holes
 		}
 		survivors[f]--
+	}
+	for _, f := range d.files {
+		f.zeroHoles()
 	}
 	d.journal.Clear()
 	d.lastSync = 0

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -36,12 +35,12 @@ func supportsRot(s harness.System) error {
 	return nil
 }
 
-var errFailDisk = errors.New("sim: the methods of sim.Disk return no errors, so disk errors cannot be injected: use --world program")
-
 // SetDisk implements [harness.World].
 func (w *World) SetDisk(ctx context.Context, node int, d harness.Disk, lease time.Duration) error {
 	if d.Failing() {
-		return errFailDisk
+		if err := supportsDiskErrors(w.cfg.System); err != nil {
+			return err
+		}
 	}
 	if d.Hangs[harness.DiskRead] || d.Hanging() && !d.Hangs[harness.DiskSync] {
 		return errHangCalls
@@ -72,6 +71,7 @@ func (m *machine) SetDisk(d harness.Disk) {
 		m.w.trace(Event{Kind: EventDisk, Node: m.id, Peer: -1, Note: d.String()})
 	}
 	m.disk.resumeSyncs()
+	m.revive()
 	if d.Rot > 0 {
 		m.spoil()
 	}

@@ -81,8 +81,8 @@
 //
 // Record corruption requires a [Recorder], which reports where the system's records are. A sync
 // covers the whole disk, so a slow disk restricted to some files is slow whenever one of them has
-// unsynced data. A [Disk] returns no errors, and a node has no signals, connections or resource
-// limits. A joining node boots with an empty disk, and a removed node's disk is emptied.
+// unsynced data. Disk errors require a [Fallible] system. A node has no signals, connections or
+// resource limits. A joining node boots with an empty disk, and a removed node's disk is emptied.
 //
 // [Config] sets the conditions that apply outside faults: message delay, loss, duplication and
 // reordering, disk latency, and NoTornWrites.

@@ -43,7 +43,7 @@ func Supports(s harness.System, c harness.Capability) error {
 	case harness.CanRot:
 		return supportsRot(s)
 	case harness.CanFailDisk:
-		return errFailDisk
+		return supportsDiskErrors(s)
 	}
 	return fmt.Errorf("sim: unknown capability %q", c)
 }

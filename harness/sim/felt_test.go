@@ -59,7 +59,7 @@ func TestFelt(t *testing.T) {
 		return f
 	}
 	ask("sync")
-	require.Equal(t, harness.Felt{ClockReads: 1, Syncs: 1, SyncTime: time.Millisecond}, felt())
+	require.Equal(t, harness.Felt{ClockReads: 1, Syncs: 1, SyncTime: time.Millisecond, Served: [4]uint64{harness.DiskSync: 1}}, felt())
 
 	require.NoError(t, w.SetClock(bg, 1, harness.Clock{Offset: -time.Second}, time.Minute))
 	require.NoError(t, w.SetDisk(bg, 1, harness.Disk{Delay: time.Second}, time.Minute))

@@ -190,7 +190,7 @@ func (m *machine) Boot() error {
 	w.acting = nil
 	switch {
 	case err != nil:
-		m.crashed("refused to start: "+err.Error(), "")
+		m.crashed("refused to start: "+err.Error(), "", errno(err))
 		return nil
 	case node == nil:
 		m.fail(fmt.Errorf("boot: System.Boot returned no node and no error"))

@@ -205,7 +205,9 @@ func (w *World) happenAt(m *machine, slot uint32, it *virtual.Item) {
 			w.loop.Release(slot)
 			return
 		}
-		m.disk.endSync(it.Aux)
+		if it.Msg == nil { // else it failed while the process was paused
+			it.Msg = m.disk.finishSync(it.Aux)
+		}
 	}
 	if m.paused {
 		if it.Kind == kindMessage || it.Kind == kindRequest {
@@ -238,7 +240,8 @@ func (w *World) happenAt(m *machine, slot uint32, it *virtual.Item) {
 		}
 		m.work++
 		w.acting = m
-		m.node.Synced(id)
+		err, _ := msg.(error)
+		m.synced(id, err)
 		w.acting = nil
 	}
 }

@@ -33,7 +33,7 @@ func (d *deployment) newSchedule() ([]harness.Episode, error) {
 	known := map[nemesis.Spec]bool{} // the planner asks about the same variants many times
 	possible := func(f nemesis.Spec) bool {
 		if _, ok := known[f]; !ok {
-			known[f] = s.checkFaultAlone(f) == nil
+			known[f] = d.drawsVariant(f)
 		}
 		return known[f]
 	}
@@ -57,11 +57,17 @@ func copySchedule(schedule []harness.Episode) ([]harness.Episode, error) {
 	return nemesis.Decode(stored)
 }
 
+// drawsVariant reports whether an entry that names only a kind may draw the variant v. State machines
+// get disk errors only by name, so a seed has the same schedule whether or not they handle errors.
+func (d *deployment) drawsVariant(v nemesis.Spec) bool {
+	return !(d.world.StateMachines && v.Traits().Any(harness.FailsDisk)) && d.given.checkFaultAlone(v) == nil
+}
+
 // drawableFaults replaces each kind whose variants have their own requirements with the variants
 // that are possible.
 func (d *deployment) drawableFaults() (list []nemesis.Spec) {
 	for _, f := range d.faults {
-		variants := slices.DeleteFunc(f.Variants(), func(v nemesis.Spec) bool { return f.Needs() != "" || d.given.checkFaultAlone(v) != nil })
+		variants := slices.DeleteFunc(f.Variants(), func(v nemesis.Spec) bool { return f.Needs() != "" || !d.drawsVariant(v) })
 		if len(variants) == 0 {
 			list = append(list, f)
 		}
