@@ -12,8 +12,7 @@ import (
 func TestFaultsSaysWhatAWorldCannotDo(t *testing.T) {
 	out, _, code := assay(t, t.TempDir(), "faults")
 	require.Zero(t, code)
-	require.Contains(t, out, "✓ bitflip, slow")
-	require.Contains(t, out, "✗ eio, full: the methods of sim.Disk return no errors")
+	require.Contains(t, out, "✗ stop: nodes are state machines")
 	require.Contains(t, out, "needs /dev/fuse")
 	require.NotRegexp(t, `.{81}|the fault `, out)
 	out, _, _ = assay(t, t.TempDir(), "faults", "--world", "program")

@@ -5,6 +5,8 @@ package subject
 type Variation struct {
 	Name string // one word
 	Doc  string // one line of help
+	// Rare makes hunts draw it less often, because it is costly or hides other bugs.
+	Rare bool
 }
 
 // Hunts know these variations by name, and draw them together with the faults that they go well with.

@@ -1,7 +1,6 @@
 package sut
 
 import (
-	"bytes"
 	"fmt"
 	"math"
 	"strings"
@@ -20,18 +19,23 @@ var messageNames = [math.MaxUint8 + 1]string{
 var requestNames = [math.MaxUint8 + 1]string{replica.Get: "get", replica.Put: "put", replica.Delete: "delete", replica.CAS: "cas"}
 
 // Classify implements sim.Classifier. Gossip and the comparison of trees are left out.
-func (*System) Classify(msg any) (key, kind string) {
+func (s *System) Classify(msg any) (key, kind string) {
 	switch m := msg.(type) {
 	case *replica.Message:
-		return m.Key, messageNames[m.Type]
+		return s.profile.workloadKey(m.Key), messageNames[m.Type]
 	case replica.Request:
-		return m.Key, requestNames[m.Op]
+		return s.profile.workloadKey(m.Key), requestNames[m.Op]
 	}
 	return "", ""
 }
 
 // Describe implements sim.Describer.
-func (*System) Describe(msg any) (key, label, version string) {
+func (s *System) Describe(msg any) (key, label, version string) {
+	key, label, version = describe(msg)
+	return s.profile.workloadKey(key), label, version
+}
+
+func describe(msg any) (key, label, version string) {
 	switch m := msg.(type) {
 	case *replica.Message:
 		if label = messageNames[m.Type]; label == "" {
@@ -43,7 +47,7 @@ func (*System) Describe(msg any) (key, label, version string) {
 				label += " " + recordText(m.Record)
 			}
 		case replica.MsgMint:
-			label += " " + string(m.Record.Value)
+			label += " " + valueText(m.Record.Value)
 		}
 		return m.Key, label, versionOf(m)
 	case replica.Request:
@@ -51,14 +55,14 @@ func (*System) Describe(msg any) (key, label, version string) {
 		case replica.Get:
 			return m.Key, "get", ""
 		case replica.Put:
-			return m.Key, "put " + unpadded(m.Value), vectorText(m.Context)
+			return m.Key, "put " + valueText(m.Value), vectorText(m.Context)
 		case replica.Delete:
 			return m.Key, "delete", vectorText(m.Context)
 		case replica.CAS:
 			if m.ExpectAbsent {
-				return m.Key, "cas ∅→" + unpadded(m.Value), ""
+				return m.Key, "cas ∅→" + valueText(m.Value), ""
 			}
-			return m.Key, "cas " + unpadded(m.Expect) + "→" + unpadded(m.Value), ""
+			return m.Key, "cas " + valueText(m.Expect) + "→" + valueText(m.Value), ""
 		}
 		return m.Key, "request", ""
 	case replica.Reply:
@@ -69,7 +73,7 @@ func (*System) Describe(msg any) (key, label, version string) {
 		case m.Found && m.Siblings != nil:
 			return "", siblingsText(m.Siblings), version
 		case m.Found:
-			return "", unpadded(m.Value), version
+			return "", valueText(m.Value), version
 		}
 		return "", "done", version
 	}
@@ -126,9 +130,13 @@ func recordText(r replica.Record) string {
 	case r.Absent():
 		return "∅"
 	}
-	return unpadded(r.Value)
+	return valueText(r.Value)
 }
 
 func siblingsText(s *replica.Siblings) string {
-	return string(bytes.Join(valuesOf(s), []byte("|")))
+	texts := make([]string, len(s.Values))
+	for i := range s.Values {
+		texts[i] = valueText(s.Values[i].Value)
+	}
+	return strings.Join(texts, "|")
 }

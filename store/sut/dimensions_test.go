@@ -42,13 +42,16 @@ func holds(t *testing.T, args string) *trial.Outcome {
 
 func TestDimensionsReachTheirMarks(t *testing.T) {
 	for args, marks := range map[string][]string{
-		"--nemesis kill:syncing:one@1x":                                    {"ended-while-syncing"},
-		"--nemesis kill:sending:one@500ms":                                 {"ended-while-sending", "ended-with-requests"},
-		"--nemesis power:1ms@500ms,link:delay":                             {"answer-to-earlier-boot"},
-		"--nemesis link:duplicate:1ms --nodes 5":                           {"answer-repeated"},
-		"--nemesis partition,kill --deletes 0.2 --with collect":            {"tombstone-buried", "tombstone-collected", "round-restarted"},
-		"--nemesis partition --with request-quorums":                       {"own-quorum"},
-		"--nemesis power:torn --with large-values":                         {"torn-record-recovered"},
+		"--nemesis kill:syncing:one@1x":                         {"ended-while-syncing"},
+		"--nemesis kill:sending:one@500ms":                      {"ended-while-sending", "ended-with-requests"},
+		"--nemesis power:1ms@500ms,link:delay":                  {"answer-to-earlier-boot"},
+		"--nemesis link:duplicate:1ms --nodes 5":                {"answer-repeated"},
+		"--nemesis partition,kill --deletes 0.2 --with collect": {"tombstone-buried", "tombstone-collected", "round-restarted"},
+		"--nemesis partition --with request-quorums":            {"own-quorum"},
+		"--nemesis power:torn --with large-values":              {"torn-record-recovered"},
+		"--nemesis disk:eio:sync:all,power:all,kill":            {"disk-failed", "disk-recovered"},
+		"--nemesis disk:full,disk:eio --setting caspaxos --with binary-values,empty-values,binary-keys,keyspaces": {"disk-failed", "disk-recovered"},
+		"--nemesis kill --setting causal-siblings --with mixed-contexts,empty-values,request-quorums":             {"own-quorum"},
 		"--nemesis disk:bitflip":                                           {"record-damaged", "record-mended"},
 		"--nemesis partition --setting sloppy-majority":                    {"fallback-asked", "hint-replayed"},
 		"--nemesis kill --setting caspaxos --skew 0.9 --with large-values": {"ballot-lost", "own-change-found", "fast-path"},
@@ -89,16 +92,34 @@ func TestDimensionsOfKeysAndClients(t *testing.T) {
 
 func TestDimensionsThatWouldDoNothingAreRefused(t *testing.T) {
 	for args, want := range map[string]string{
-		"--with colect":                                "collect",
-		"--with collect --setting caspaxos":            "must be kept",
-		"--with large-values --workload set":           "register",
-		"--with request-quorums --r 9":                 "R is 9",
-		"--deletes 0.1 --workload set":                 "its own mix",
-		"--nemesis kill:syncing --setting abd-nofsync": "never syncs",
-		"--nemesis kill:sending --world program":       "only the sim world",
+		"--with colect":                                 "collect",
+		"--with collect --setting caspaxos":             "must be kept",
+		"--with large-values --workload set":            "register",
+		"--with request-quorums --r 9":                  "R is 9",
+		"--with smaller-r,smaller-w":                    "chosen already",
+		"--with smaller-r --setting write-one-read-all": "no longer promise linearizable",
+		"--with mixed-contexts":                         "no contexts",
+		"--with empty-values --world program":           "only to the sim world",
+		"--deletes 0.1 --workload set":                  "its own mix",
+		"--nemesis kill:syncing --setting abd-nofsync":  "never syncs",
+		"--nemesis kill:sending --world program":        "only the sim world",
 	} {
 		s := specOf(t, args)
 		require.ErrorContains(t, s.Validate(), want, args)
+	}
+}
+
+func TestUnevenQuorumsOverlap(t *testing.T) {
+	for args, want := range map[string][2]int{
+		"--with smaller-r":           {1, 3},
+		"--with smaller-r --nodes 4": {2, 3},
+		"--with smaller-w --nodes 5": {4, 2},
+	} {
+		s := specOf(t, args)
+		d, err := s.Deployed()
+		require.NoError(t, err)
+		require.Equal(t, want, [2]int{d.R, d.W}, args)
+		require.True(t, d.Expect(checkers.Linearizable).Holds, args)
 	}
 }
 

@@ -112,7 +112,7 @@ func TestRealNodeWithoutContainers(t *testing.T) {
 	_, err = invoke(history.Op{F: history.CAS})
 	require.ErrorContains(t, err, "use a keyspace with CASPaxos")
 	require.True(t, harness.IsDefinite(err))
-	replicas, err := inspectHTTP(ctx, addr, []string{"other", "k"})
+	replicas, err := inspectHTTP(ctx, addr, []string{"other", "k"}, &Profile{})
 	require.NoError(t, err)
 	require.False(t, replicas[0].Present)
 	require.Equal(t, harness.Replica{Present: true, Value: -42, Stamp: replicas[1].Stamp}, replicas[1])

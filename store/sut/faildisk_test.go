@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )
@@ -28,16 +29,14 @@ func TestFailingDisks(t *testing.T) {
 	}
 }
 
-// No call of the simulator's disk can fail: that is refused if it is named, and not drawn otherwise.
-func TestDisksOfTheSimulator(t *testing.T) {
-	s := experiment.Default(sut.Subject(), experiment.Sim)
-	s.Setting, s.Nemesis = "abd", "disk:full"
-	require.ErrorContains(t, s.Validate(), "use --world program")
-	s.Nemesis = "disk"
-	s.SetDuration(3 * time.Second)
-	for s.Seed = range 5 {
-		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+// A seed has the same schedule as for a system that handles no disk errors.
+func TestSimulatedDisksFailOnlyByName(t *testing.T) {
+	s := specOf(t, "--nemesis disk")
+	for s.Seed = range 20 {
+		run, err := s.Resolve()
 		require.NoError(t, err)
-		require.Equal(t, checkers.Held, out.Result(checkers.Tested).Verdict, out.Story())
+		for _, e := range run.Schedule() {
+			require.Contains(t, []string{"bitflip", "slow"}, harness.VariantOf(e.Fault))
+		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/replica"
 )
@@ -33,14 +32,14 @@ func (s *System) Ready(ctx context.Context, addr string) error {
 
 // httpClient is a client of one real node.
 type httpClient struct {
-	node    *client.Client
-	profile *Profile
+	node *client.Client
+	coding
 }
 
 // openHTTP connects to the node at addr. Nothing is sent before the first
 // operation.
 func openHTTP(addr string, p *Profile) harness.Client {
-	c := httpClient{client.New(addr), p}
+	c := httpClient{client.New(addr), coding{Profile: p}}
 	if p.Causal() {
 		return &httpSiblings{httpClient: c}
 	}
@@ -50,14 +49,11 @@ func openHTTP(addr string, p *Profile) harness.Client {
 // Invoke performs the operation over HTTP. What is known of the outcome is in
 // the error: see [client.Definite].
 func (c *httpClient) Invoke(ctx context.Context, key string, op *history.Op) error {
-	q, err := c.profile.request(key, op)
+	q, err := c.request(key, op)
 	if err != nil {
 		return err
 	}
-	var quorums []client.Option
-	if q.R > 0 {
-		quorums = []client.Option{client.R(q.R), client.W(q.W)}
-	}
+	quorums := c.quorumOptions(op)
 	switch q.Op {
 	case replica.Put:
 		_, err = c.node.Put(ctx, q.Key, q.Value, quorums...)
@@ -66,17 +62,25 @@ func (c *httpClient) Invoke(ctx context.Context, key string, op *history.Op) err
 	case replica.CAS:
 		_, err = c.node.CAS(ctx, q.Key, q.Expect, q.Value)
 		if seen, ok := client.Mismatch(err); ok {
-			return mismatch(seen.Found, seen.Value)
+			return c.mismatch(key, seen.Found, seen.Value)
 		}
 	default:
 		var r client.Record
 		r, err = c.node.Get(ctx, q.Key, quorums...)
 		op.Out = history.Nil
 		if err == nil && r.Found {
-			op.Out, err = kv.DecodeNumber(string(r.Value))
+			op.Out, err = c.decode(key, r.Value)
 		}
 	}
 	return known(err)
+}
+
+// quorumOptions returns the R and W that the request of an operation brings, if any.
+func (p *Profile) quorumOptions(op *history.Op) []client.Option {
+	if r, w := p.quorums(op); r > 0 {
+		return []client.Option{client.R(r), client.W(w)}
+	}
+	return nil
 }
 
 // Get implements workloads.KV.
@@ -116,10 +120,14 @@ func (c *httpClient) Close() error {
 }
 
 // inspectHTTP reads what the node at addr itself holds.
-func inspectHTTP(ctx context.Context, addr string, keys []string) ([]harness.Replica, error) {
+func inspectHTTP(ctx context.Context, addr string, keys []string, p *Profile) ([]harness.Replica, error) {
 	c := client.New(addr)
 	defer c.Close()
-	recs, err := c.Local(ctx, keys...)
+	stored := make([]string, len(keys))
+	for i, key := range keys {
+		stored[i] = p.storedKey(key)
+	}
+	recs, err := c.Local(ctx, stored...)
 	if err != nil {
 		return nil, err
 	}
@@ -135,13 +143,7 @@ func inspectHTTP(ctx context.Context, addr string, keys []string) ([]harness.Rep
 		if !r.Found {
 			continue
 		}
-		out[i].Present = true
-		if r.Siblings != nil {
-			out[i].Values, err = listOf(r.Siblings)
-		} else {
-			kv.Held(&out[i], string(r.Value))
-		}
-		if err != nil {
+		if err := (coding{Profile: p}).held(&out[i], keys[i], r.Value, r.Siblings); err != nil {
 			return nil, fmt.Errorf("node at %s, key %q: %w", addr, keys[i], err)
 		}
 	}

@@ -10,6 +10,9 @@ import (
 	"net"
 	"net/netip"
 	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
@@ -23,10 +26,12 @@ import (
 // alone has none of it, and no storage engine.
 
 var (
-	_ sim.System     = (*System)(nil)
-	_ sim.Describer  = (*System)(nil)
-	_ sim.Replicator = (*System)(nil)
-	_ docker.System  = (*System)(nil)
+	_ sim.System       = (*System)(nil)
+	_ sim.Describer    = (*System)(nil)
+	_ sim.Replicator   = (*System)(nil)
+	_ sim.Fallible     = (*System)(nil)
+	_ sim.FallibleNode = (*node)(nil)
+	_ docker.System    = (*System)(nil)
 )
 
 // Validate says what is wrong with the profile for a cluster of that many
@@ -54,6 +59,30 @@ func (p Profile) Configure(cfg *storenode.Config) {
 	cfg.ReadRepair, cfg.AntiEntropy, cfg.Sloppy = p.ReadRepair, p.AntiEntropy, p.Sloppy
 	cfg.Scrub, cfg.Gossip, cfg.Collect, cfg.Fsync = p.Scrub, p.Gossip, p.Collect, p.Fsync
 	cfg.Timeout, cfg.Retry = p.Timeout, p.Retry
+	if p.keyspaces {
+		moveToKeyspaces(cfg)
+	}
+}
+
+// moveToKeyspaces gives the rules of a configuration to the keyspaces in use, and rules that promise
+// nothing to all other keys.
+func moveToKeyspaces(cfg *storenode.Config) {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	cfg.RegisterFlags(flags)
+	var rules []string
+	for _, name := range []string{"protocol", "n", "r", "w", "stamps", "write-back", "read-repair", "sloppy"} {
+		rules = append(rules, name+"="+flags.Lookup(name).Value.String())
+	}
+	cfg.Keyspaces = []storenode.Keyspace{{Prefix: outerKeyspace}}
+	for _, prefix := range keyspaces {
+		cfg.Keyspaces = append(cfg.Keyspaces, storenode.Keyspace{Prefix: prefix, Rules: strings.Join(rules, " ")})
+	}
+	if cfg.Protocol == replica.CASPaxos { // it must skip the keyspaces
+		cfg.AntiEntropy = antiEntropy
+	}
+	cfg.N, cfg.R, cfg.W = min(cfg.N, 2), 1, 1
+	cfg.Protocol, cfg.Stamps, cfg.WriteBack = replica.Quorum, replica.WallClock, false
+	cfg.ReadRepair, cfg.Sloppy = replica.ReadRepairOff, false
 }
 
 // simulated is the protocol core's configuration at a node without addresses, and
@@ -80,17 +109,30 @@ func (s *System) Boot(h sim.Host) (sim.Node, error) {
 	// A stamp must never be used twice, so the number of this start has to
 	// be durable before the node does anything, even without fsync. If the
 	// node dies before that, it has done nothing under this number.
-	log.start()
-	h.Disk().Sync(bootToken)
-	core, err := replica.New(cfg, log.boot, log)
+	boot, rewrites := log.boot+1, s.profile.failingDisks && log.size > 0
+	if !rewrites {
+		if err := log.start(); err != nil {
+			return nil, err
+		}
+		h.Disk().Sync(bootToken)
+	}
+	var storage replica.Storage = log
+	if s.profile.failingDisks {
+		storage = fallibleLog{log}
+	}
+	core, err := replica.New(cfg, boot, storage)
 	if err != nil {
 		return nil, fmt.Errorf("setting %s: %w", s.profile.Name, err)
 	}
 	if cut > 0 {
 		h.Mark("torn-record-recovered")
 	}
-	h.Logf("boot %d: %d keys, %d bytes of a torn write truncated", log.boot, len(log.newest), cut)
-	return &node{host: h, disk: h.Disk(), log: log, core: core, fsync: fsync, shared: h.Shared()}, nil
+	h.Logf("boot %d: %d keys, %d bytes of a torn write truncated", boot, len(log.newest), cut)
+	n := &node{host: h, disk: h.Disk(), log: log, core: core, fsync: fsync, shared: h.Shared()}
+	if rewrites {
+		n.copyLog()
+	}
+	return n, nil
 }
 
 // What a node's container looks like.

@@ -49,7 +49,11 @@ type Profile struct {
 
 	// See variations.go. With weakDefaults the nodes have R = W = 1, so that every promise rests on
 	// what requests bring.
-	requestQuorums, weakDefaults, largeValues bool
+	requestQuorums, weakDefaults, unevenQuorums bool
+	largeValues, binaryValues, emptyValues      bool
+	keyspaces, binaryKeys, mixedContexts        bool
+	// failingDisks: the run has disk errors, so simulated nodes rewrite their logs when they start.
+	failingDisks bool
 }
 
 // quorum is a number of replicas that depends on how many there are.

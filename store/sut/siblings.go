@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/replica"
 )
@@ -36,44 +34,53 @@ var errOneValue = harness.Definite(errors.New("a key with causal stamps can have
 type simSiblings struct {
 	simClient
 	seen map[string]replica.Context
+	// See contexts.go. put has the context of the last put since a key was read.
+	shared *sharedState
+	put    map[string]replica.Context
 }
 
 // Invoke performs a Write, Add or Delete.
 func (c *simSiblings) Invoke(ctx context.Context, key string, op *history.Op) error {
-	q := replica.Request{Key: key, Op: replica.Put, Value: encode(op.Arg)}
+	q := replica.Request{Key: c.storedKey(key), Op: replica.Put}
+	q.R, q.W = c.quorums(op)
 	switch op.F {
 	case history.Add:
+		q.Value = c.encode(key, op.Arg)
 	case history.Write:
-		q.Context = c.seen[key]
+		q.Value, q.Context = c.encode(key, op.Arg), c.context(key, op)
 	case history.Delete:
-		q.Op, q.Value = replica.Delete, nil
-		if q.Context = c.seen[key]; q.Context == nil {
+		q.Op = replica.Delete
+		if q.Context = c.context(key, op); q.Context == nil {
 			q.Context = replica.Context{} // it has seen nothing
 		}
 	default:
 		return errOneValue
 	}
-	_, err := c.ask(ctx, q)
-	if err != nil && !harness.IsDefinite(err) {
+	p, err := c.ask(ctx, q)
+	switch {
+	case err == nil:
+		c.remember(key, q, p)
+	case !harness.IsDefinite(err):
 		clear(c.seen)
+		clear(c.put)
 	}
 	return err
 }
 
 // InvokeAll reads all values of a key.
-func (c *simSiblings) InvokeAll(ctx context.Context, key string, _ *history.Op) (history.List, error) {
-	p, err := c.ask(ctx, replica.Request{Op: replica.Get, Key: key})
+func (c *simSiblings) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {
+	q := replica.Request{Op: replica.Get, Key: c.storedKey(key)}
+	q.R, q.W = c.quorums(op)
+	p, err := c.ask(ctx, q)
 	if err != nil {
 		return nil, err
 	}
 	if p.Siblings == nil {
 		return nil, fmt.Errorf("node %d answered without siblings", c.node)
 	}
-	if c.seen == nil {
-		c.seen = make(map[string]replica.Context)
-	}
+	c.remember(key, q, p)
 	c.seen[key] = p.Siblings.Context
-	return listOf(valuesOf(p.Siblings))
+	return c.decodeAll(key, valuesOf(p.Siblings))
 }
 
 // httpSiblings is a client of one real node.
@@ -84,17 +91,18 @@ type httpSiblings struct {
 
 // Invoke performs a Write, Add or Delete over HTTP.
 func (c *httpSiblings) Invoke(ctx context.Context, key string, op *history.Op) (err error) {
-	context := client.Context(c.seen[key])
+	stored, quorums := c.storedKey(key), c.quorumOptions(op)
+	withContext := append(c.quorumOptions(op), client.Context(c.seen[key]))
 	switch op.F {
 	case history.Add:
-		_, err = c.node.Put(ctx, key, encode(op.Arg))
+		_, err = c.node.Put(ctx, stored, c.encode(key, op.Arg), quorums...)
 	case history.Write:
-		_, err = c.node.Put(ctx, key, encode(op.Arg), context)
+		_, err = c.node.Put(ctx, stored, c.encode(key, op.Arg), withContext...)
 	case history.Delete:
 		if c.seen[key] == "" { // it has seen nothing, and takes nothing out
 			return nil
 		}
-		_, err = c.node.Delete(ctx, key, context)
+		_, err = c.node.Delete(ctx, stored, withContext...)
 	default:
 		return errOneValue
 	}
@@ -105,8 +113,8 @@ func (c *httpSiblings) Invoke(ctx context.Context, key string, op *history.Op) (
 }
 
 // InvokeAll reads all values of a key over HTTP.
-func (c *httpSiblings) InvokeAll(ctx context.Context, key string, _ *history.Op) (history.List, error) {
-	r, err := c.node.Get(ctx, key)
+func (c *httpSiblings) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {
+	r, err := c.node.Get(ctx, c.storedKey(key), c.quorumOptions(op)...)
 	if err != nil {
 		return nil, known(err)
 	}
@@ -114,7 +122,7 @@ func (c *httpSiblings) InvokeAll(ctx context.Context, key string, _ *history.Op)
 		c.seen = make(map[string]string)
 	}
 	c.seen[key] = r.Context
-	return listOf(r.Siblings)
+	return c.decodeAll(key, r.Siblings)
 }
 
 // known marks what is certain of an operation that failed.
@@ -131,18 +139,4 @@ func valuesOf(s *replica.Siblings) [][]byte {
 		all[i] = s.Values[i].Value
 	}
 	return all
-}
-
-// listOf gives the values that are written as texts, ascending; nil for none.
-func listOf(texts [][]byte) (history.List, error) {
-	var l history.List
-	for _, text := range texts {
-		v, err := kv.DecodeNumber(string(text))
-		if err != nil {
-			return nil, err
-		}
-		l = append(l, v)
-	}
-	slices.Sort(l)
-	return l, nil
 }

@@ -46,7 +46,7 @@ func siblingsSession(t *testing.T, ctx context.Context, a, b harness.Lister) {
 func TestSiblingsInSim(t *testing.T) {
 	session(t, profile(t, "causal-siblings", 3), sim.Config{Seed: 1}, func(ctx context.Context, w *sim.World, clients []harness.Client) {
 		siblingsSession(t, ctx, clients[0].(harness.Lister), clients[2].(harness.Lister))
-		held, err := inspectSim(w, 1, []string{"k", "other"})
+		held, err := inspectSim(w, 1, []string{"k", "other"}, coding{Profile: new(Profile)})
 		require.NoError(t, err)
 		require.True(t, held[0].Present)
 		require.Equal(t, history.List{6}, held[0].Values)
@@ -69,7 +69,7 @@ func TestSiblingsWithoutContainers(t *testing.T) {
 	addr := n.ClientAddr().String()
 	a, b := openHTTP(addr, &p).(harness.Lister), openHTTP(addr, &p).(harness.Lister)
 	siblingsSession(t, ctx, a, b)
-	held, err := inspectHTTP(ctx, addr, []string{"k", "other"})
+	held, err := inspectHTTP(ctx, addr, []string{"k", "other"}, &p)
 	require.NoError(t, err)
 	require.Equal(t, history.List{6}, held[0].Values)
 	require.False(t, held[1].Present)

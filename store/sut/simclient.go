@@ -8,45 +8,44 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/kv"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/store/replica"
 )
 
 // simClient is a client of one simulated node.
 type simClient struct {
-	world   *sim.World
-	node    int
-	profile *Profile
+	world *sim.World
+	node  int
+	coding
 }
 
-func openSim(w *sim.World, node int, p *Profile) (harness.Client, error) {
+func openSim(w *sim.World, node int, p *Profile, shared *sharedState) (harness.Client, error) {
 	if most := w.Nodes() + w.Spares() - 1; node < 0 || node > most {
 		return nil, fmt.Errorf("node %d: the nodes are 0 to %d", node, most)
 	}
-	c := simClient{world: w, node: node, profile: p}
+	c := simClient{world: w, node: node, coding: coding{p, shared.empty}}
 	if p.Causal() {
-		return &simSiblings{simClient: c}, nil
+		return &simSiblings{simClient: c, shared: shared, seen: map[string]replica.Context{}, put: map[string]replica.Context{}}, nil
 	}
 	return &c, nil
 }
 
 // Invoke asks the node.
 func (c *simClient) Invoke(ctx context.Context, key string, op *history.Op) error {
-	q, err := c.profile.request(key, op)
+	q, err := c.request(key, op)
 	if err != nil {
 		return err
 	}
 	p, err := c.ask(ctx, q)
 	switch {
 	case mismatched(p):
-		return mismatch(p.Found, p.Value)
+		return c.mismatch(key, p.Found, p.Value)
 	case err != nil || op.F != history.Read:
 		return err
 	}
 	op.Out = history.Nil
 	if p.Found {
-		op.Out, err = kv.DecodeNumber(string(p.Value))
+		op.Out, err = c.decode(key, p.Value)
 	}
 	return err
 }
@@ -114,13 +113,14 @@ func (c *simClient) Now(ctx context.Context) (time.Time, error) {
 func (c *simClient) Close() error { return nil }
 
 // inspectSim reads a node's storage behind its back.
-func inspectSim(w *sim.World, id int, keys []string) ([]harness.Replica, error) {
+func inspectSim(w *sim.World, id int, keys []string, c coding) ([]harness.Replica, error) {
 	n, ok := w.Node(id).(*node)
 	if !ok {
 		return nil, fmt.Errorf("node %d: %w", id, errDown)
 	}
 	out := make([]harness.Replica, len(keys))
-	for i, key := range keys {
+	for i, name := range keys {
+		key := c.storedKey(name)
 		if !n.core.Placement().Holds(replica.NodeID(id), key) {
 			out[i].Elsewhere = true
 			continue
@@ -131,8 +131,8 @@ func inspectSim(w *sim.World, id int, keys []string) ([]harness.Replica, error) 
 		}
 		e := n.log.newest[key]
 		if e.shown == nil {
-			if e.shown, err = show(rec); err != nil {
-				return nil, fmt.Errorf("node %d, key %q: %w", id, key, err)
+			if e.shown, err = c.show(name, rec); err != nil {
+				return nil, fmt.Errorf("node %d, key %q: %w", id, name, err)
 			}
 		}
 		out[i] = *e.shown
@@ -141,18 +141,16 @@ func inspectSim(w *sim.World, id int, keys []string) ([]harness.Replica, error) 
 }
 
 // show returns a record in the terms of the harness.
-func show(rec replica.Record) (r *harness.Replica, err error) {
-	r = &harness.Replica{Stamp: versionText(rec.Stamp, rec.Siblings), Present: !rec.Absent()}
-	switch {
-	case !r.Present:
-	case rec.Siblings != nil:
-		if r.Values, err = listOf(valuesOf(rec.Siblings)); err != nil {
-			return nil, err
-		}
-	default:
-		kv.Held(r, string(rec.Value))
+func (c coding) show(key string, rec replica.Record) (*harness.Replica, error) {
+	r := &harness.Replica{Stamp: versionText(rec.Stamp, rec.Siblings)}
+	if rec.Absent() {
+		return r, nil
 	}
-	return r, nil
+	var siblings [][]byte
+	if rec.Siblings != nil {
+		siblings = valuesOf(rec.Siblings)
+	}
+	return r, c.held(r, key, rec.Value, siblings)
 }
 
 var errDown = errors.New("the process is down, so its replica cannot be read: start it first")

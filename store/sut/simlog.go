@@ -145,8 +145,8 @@ func cutKey(data []byte) (key, rest []byte, err error) {
 }
 
 // append writes records to the file, as one change of it. They are durable after
-// the next sync of the disk.
-func (l *simLog) append(writes ...replica.Write) {
+// the next sync of the disk. After an error the log is unchanged.
+func (l *simLog) append(writes ...replica.Write) error {
 	b := l.buf[:0]
 	for i := range writes {
 		w := &writes[i]
@@ -157,8 +157,10 @@ func (l *simLog) append(writes ...replica.Write) {
 		binary.LittleEndian.PutUint32(b[from:], uint32(size))
 		b = appendTrailer(b, w.Key, size)
 	}
-	l.disk.Append(logFile, b)
 	l.buf = b
+	if err := l.disk.TryAppend(logFile, b); err != nil {
+		return err
+	}
 	data := l.disk.ReadPart(logFile, int64(l.size), int64(l.size+len(b)))
 	for i := range writes {
 		w := &writes[i]
@@ -171,12 +173,13 @@ func (l *simLog) append(writes ...replica.Write) {
 		whole := size + trailerSize(len(w.Key))
 		l.size, data = l.size+whole, data[whole:]
 	}
+	return nil
 }
 
 // start counts a start of the node.
-func (l *simLog) start() {
+func (l *simLog) start() error {
 	l.boot++
-	l.append(replica.Write{Record: replica.Record{Stamp: replica.Stamp{Counter: int64(l.boot)}}})
+	return l.append(replica.Write{Record: replica.Record{Stamp: replica.Stamp{Counter: int64(l.boot)}}})
 }
 
 // found takes note of the newest entry of a key.

@@ -29,6 +29,10 @@ type node struct {
 	slab    []replica.Message
 	spent   []*replica.Message // received, and free to be sent
 	shared  bool               // messages are not free when received
+
+	// See simfailure.go.
+	failed    error         // why the log takes no writes
+	rewriteAt time.Duration // when it is written anew; 0: not scheduled
 }
 
 // input is a message or request that came before the node was ready.
@@ -86,14 +90,21 @@ func (n *node) Request(id uint64, req any) {
 // Wake lets the core see the time.
 func (n *node) Wake() {
 	n.wake = 0
+	if n.rewriteIfDue(); !n.ready {
+		return
+	}
 	n.core.Tick(n.now())
 	n.carry()
 }
 
 // Synced says that the log is durable up to a ticket.
 func (n *node) Synced(token uint64) {
-	if token == bootToken {
-		n.begin()
+	switch token {
+	case copyToken:
+		n.replaceLog()
+		return
+	case bootToken:
+		n.opened()
 		return
 	}
 	n.syncing = false
@@ -141,8 +152,15 @@ func (n *node) carry() {
 		if len(out.Writes) == 0 {
 			break
 		}
-		n.log.append(out.Writes...)
 		n.written = out.Seq
+		if n.failed != nil {
+			n.refuseWrites()
+			continue
+		}
+		if err := n.log.append(out.Writes...); err != nil {
+			n.fail(err)
+			continue
+		}
 		if n.fsync {
 			break
 		}
@@ -180,6 +198,9 @@ func (n *node) sync() {
 // set is not moved to a later time, which would cost more.
 func (n *node) alarm() {
 	at := n.core.Deadline()
+	if n.rewriteAt != 0 && (!n.ready || at == 0 || n.rewriteAt < at) {
+		at = n.rewriteAt
+	}
 	if at != 0 && (n.wake == 0 || at < n.wake) {
 		n.wake = at
 		n.host.WakeAt(at)

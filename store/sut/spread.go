@@ -8,12 +8,14 @@ import (
 )
 
 // Spread implements [sim.Replicator]. The stamps of siblings have no order, so they tell no version.
+// Uneven quorums would report an exposure for nearly every request, and take the guidance from other runs.
 func (s *System) Spread(w *sim.World, id int, key string, answer any, copies []sim.Copy) (sim.Spread, bool) {
 	told, ok := answer.(replica.Reply)
 	at, up := w.Node(id).(*node)
-	if !ok || !up || key == "" || s.profile.Causal() || told.Err != nil && !mismatched(told) {
+	if !ok || !up || key == "" || s.profile.Causal() || s.profile.unevenQuorums || told.Err != nil && !mismatched(told) {
 		return sim.Spread{}, false
 	}
+	key = s.profile.storedKey(key)
 	valued := false // some replica has a value that is no newer than what was told
 	var room [replica.MaxNodes]replica.NodeID
 	for _, r := range at.core.Placement().AppendReplicas(room[:0], key) {

@@ -40,7 +40,7 @@ func Subject(self ...string) *subject.Subject {
 		}
 	}
 	for _, v := range variations {
-		s.Variations = append(s.Variations, subject.Variation{Name: v.name, Doc: v.doc})
+		s.Variations = append(s.Variations, subject.Variation{Name: v.name, Doc: v.doc, Rare: slices.Contains(rareVariations, v.name)})
 	}
 	for _, p := range Profiles() {
 		set := subject.Setting{Name: p.Name, Says: p.Claim, Shows: shows[p.Name], Deploy: func(d subject.Deployment) subject.Deployed {
@@ -69,6 +69,7 @@ func deploy(p Profile, d subject.Deployment, self []string) subject.Deployed {
 		// Without need for it runs are as they would be without.
 		p.Gossip = p.Timeout / 5
 	}
+	p.failingDisks = slices.ContainsFunc(d.Faults, func(f nemesis.Spec) bool { return f.Variant != "" && f.Traits().Any(harness.FailsDisk) })
 	usual := p.Theory(d.Nodes) // people speak of the profile, and not of other quorums
 	p.R, p.W = cmp.Or(d.R, p.R), cmp.Or(d.W, p.W)
 	unvaried := p.vary(d)

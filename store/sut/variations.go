@@ -1,10 +1,11 @@
 package sut
 
 import (
-	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/store/theory"
@@ -19,9 +20,20 @@ var variations = []struct {
 	{subject.Collect, "tombstones are collected frequently; use with --deletes", withCollect},
 	{subject.NoAntiEntropy, "background repair is disabled", withoutAntiEntropy},
 	{subject.EagerAntiEntropy, "anti-entropy runs continuously, concurrently with requests", withEagerAntiEntropy},
+	{"smaller-r", "R is one less, and W as large as the quorums need to overlap", withSmallerR},
+	{"smaller-w", "W is one less, and R as large as the quorums need to overlap", withSmallerW},
 	{"request-quorums", "requests set their own R and W, sometimes larger", withRequestQuorums},
 	{"large-values", "values of up to 40 KiB", withLargeValues},
+	{"binary-values", "values have arbitrary bytes, and sizes at limits of up to 1 MiB", withBinaryValues},
+	{"empty-values", "one value of each key is empty; sim only", withEmptyValues},
+	{"binary-keys", "keys have arbitrary bytes, and up to 4,096 of them", withBinaryKeys},
+	{"keyspaces", "keys of the same name lie in several keyspaces", withKeyspaces},
+	{"mixed-contexts", "writes also send stale contexts, other clients' or none; sim only", withMixedContexts},
 }
+
+// rareVariations would take the time of other runs: scenarios are tuned to majorities, and long keys
+// are costly.
+var rareVariations = []string{"smaller-r", "smaller-w", "binary-keys"}
 
 // vary changes the profile as a run asks.
 func (p *Profile) vary(d subject.Deployment) error {
@@ -60,6 +72,32 @@ func withEagerAntiEntropy(p *Profile, _ subject.Deployment) string {
 	return ""
 }
 
+func withSmallerR(p *Profile, d subject.Deployment) string { return p.shiftQuorums(d, &p.R, &p.W) }
+
+func withSmallerW(p *Profile, d subject.Deployment) string { return p.shiftQuorums(d, &p.W, &p.R) }
+
+// shiftQuorums reduces one of the profile's quorums, and raises the other until they overlap.
+func (p *Profile) shiftQuorums(d subject.Deployment, smaller, larger *int) string {
+	switch {
+	case p.Agreed():
+		return "its quorums are always majorities"
+	case p.unevenQuorums, d.R != 0, d.W != 0:
+		return "its quorums have been chosen already"
+	case *smaller == 1:
+		return "that quorum is 1 already"
+	}
+	before := p.Theory(d.Nodes)
+	*smaller--
+	*larger = max(*larger, p.N-*smaller+1)
+	p.unevenQuorums = true
+	for _, c := range checkers.Claims() {
+		if theory.Expect(before, c, theory.Faults{}).Holds && !theory.Expect(p.Theory(d.Nodes), c, theory.Faults{}).Holds {
+			return fmt.Sprintf("it would no longer promise %s", c)
+		}
+	}
+	return ""
+}
+
 func withRequestQuorums(p *Profile, d subject.Deployment) string {
 	if p.Agreed() {
 		return "its quorums are always majorities"
@@ -75,10 +113,46 @@ func withLargeValues(p *Profile, d subject.Deployment) string {
 	return onlyRegisters(d)
 }
 
-// onlyRegisters is for variations that act in [Profile.request].
+func withBinaryValues(p *Profile, d subject.Deployment) string {
+	p.binaryValues = true
+	return onlyRegisters(d)
+}
+
+func withEmptyValues(p *Profile, d subject.Deployment) string {
+	p.emptyValues = true
+	return cmp.Or(onlyRegisters(d), onlySimulated(d))
+}
+
+func withBinaryKeys(p *Profile, d subject.Deployment) string {
+	p.binaryKeys = true
+	return onlyRegisters(d)
+}
+
+func withKeyspaces(p *Profile, d subject.Deployment) string {
+	p.keyspaces = true
+	return onlyRegisters(d)
+}
+
+func withMixedContexts(p *Profile, d subject.Deployment) string {
+	if !p.Causal() {
+		return "it has no contexts"
+	}
+	p.mixedContexts = true
+	return onlySimulated(d)
+}
+
+// onlySimulated is for variations whose clients need a [sharedState].
+func onlySimulated(d subject.Deployment) string {
+	if d.Programs {
+		return "it applies only to the sim world"
+	}
+	return ""
+}
+
+// onlyRegisters is for variations that act on single operations, and not on the text of workloads.KV.
 func onlyRegisters(d subject.Deployment) string {
-	if w := d.Workload; w != nil && w.Name != "register" && w.Name != "cas-register" {
-		return "it applies only to the register and cas-register workloads"
+	if w := d.Workload; w != nil && !slices.Contains([]string{"register", "cas-register", "siblings"}, w.Name) {
+		return "it applies only to the register, cas-register and siblings workloads"
 	}
 	return ""
 }
@@ -96,22 +170,3 @@ func (p *Profile) quorums(op *history.Op) (r, w int) {
 	}
 	return p.R, p.W
 }
-
-// value returns the text of a value. A large one is padded in front, so that it is no number any
-// more if it loses its end. Most span sectors of a disk, and some span blocks of a log.
-func (p *Profile) value(v history.Value) []byte {
-	if !p.largeValues {
-		return encode(v)
-	}
-	size := 600 * int(v&3)
-	if v%32 == 0 {
-		size = len(padding)
-	}
-	return slices.Concat(padding[:size], encode(v))
-}
-
-// padding is that of the largest values.
-var padding = bytes.Repeat([]byte{' '}, 40<<10)
-
-// unpadded returns a value without its padding, for people.
-func unpadded(value []byte) string { return string(bytes.TrimLeft(value, " ")) }
