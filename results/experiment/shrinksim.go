@@ -3,6 +3,7 @@ package experiment
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -187,6 +188,12 @@ func (k *shrinker) plainer() {
 	for _, simplify := range simplifications {
 		if s := k.best.Spec; simplify(&s) {
 			k.vary(func(s *Spec) { simplify(s) })
+		}
+	}
+	for entry := range strings.SplitSeq(k.best.Spec.With, ",") { // the failure needs some, but rarely all
+		rest := slices.DeleteFunc(strings.Split(k.best.Spec.With, ","), func(e string) bool { return e == entry })
+		if len(rest) > 0 {
+			k.vary(func(s *Spec) { s.With = strings.Join(rest, ",") })
 		}
 	}
 	if !k.best.Spec.PlainDelays {

@@ -3,10 +3,12 @@ package hunt
 import (
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"slices"
 	"strings"
 
 	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/results/subject"
 )
 
 // dimension is a flag of a run, with the values that the swarm gives it. One that is listed twice
@@ -55,14 +57,34 @@ func deletes(s *experiment.Spec) []string {
 	return texts(0, 0, 0, 0.05, 0.2)
 }
 
-// variations are the subject's, alone, in pairs and all but one, or none.
+// variationLists is how many combinations of the subject's variations a hunt draws from.
+const variationLists = 96
+
+// variations returns values of --with: each variation that applies alone, and combinations that range
+// from none to most of them. They are the same in every hunt, so that a run depends only on its seed.
 func variations(s *experiment.Spec) (lists []string) {
-	names := s.Subject.VariationNames()
-	for i, name := range names {
-		lists = append(lists, "", name, strings.Join(slices.Concat(names[:i], names[i+1:]), ","))
-		for _, other := range names[:i] {
-			lists = append(lists, other+","+name)
+	able := slices.DeleteFunc(slices.Clone(s.Subject.Variations), func(v subject.Variation) bool {
+		alone := *s
+		alone.Nemesis, alone.With = "", v.Name
+		d, err := alone.Deployed()
+		return err != nil || d.Unfit != nil
+	})
+	if len(able) == 0 {
+		return nil
+	}
+	for _, v := range able {
+		lists = append(lists, v.Name)
+	}
+	rng := rand.New(rand.NewPCG(0, ofOptions))
+	for i := range variationLists {
+		share := []float64{0, 0.2, 0.35, 0.6}[i%4]
+		var names []string
+		for _, v := range able {
+			if rng.Float64() < share && (!v.Rare || rng.IntN(3) == 0) {
+				names = append(names, v.Name)
+			}
 		}
+		lists = append(lists, strings.Join(names, ","))
 	}
 	return lists
 }

@@ -50,6 +50,8 @@ func (w *swarm) newPool(ctx context.Context) (p pool, err error) {
 	for _, a := range abilities {
 		switch f := a.Fault; {
 		case a.Refusal != nil:
+		case f.Traits().Any(harness.FailsDisk) && !w.servers: // a state machine has them only if it handles them
+			p.add(f)
 		case f.Traits().Any(harness.NotHunted) && (!w.servers || !w.suitsServers(f)):
 			p.rare = append(p.rare, f)
 		default:

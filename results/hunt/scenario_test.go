@@ -79,7 +79,7 @@ func TestNamedScenariosAreTheOnlyOnes(t *testing.T) {
 func TestOwnScenarioThatCannotRunIsAnError(t *testing.T) {
 	for fields, want := range map[string]string{
 		"faults: [kill], load: {nodes: 1}, needs: nodes": "it cannot set --nodes",
-		"faults: [kill, disk:eio]":                       "disk:eio is not available",
+		"faults: [kill, link:reset]":                     "link:reset is not available",
 		"faults: [kill], load: {keys: 0}":                "no value of --keys",
 		"faults: [kill@5s-6s]":                           "does not fit",
 	} {

@@ -62,7 +62,7 @@ func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
 		keeps func(experiment.Spec) bool
 	}{
 		"no damage unless it is named": {nil, func(s experiment.Spec) bool {
-			damage := []string{"disk:bitflip", "disk:zero", "disk:lying", "disk:truncate", "disk:rollback", "disk:eio", "disk:full", "power:names", "power:torn"}
+			damage := []string{"disk:bitflip", "disk:zero", "disk:lying", "disk:truncate", "disk:rollback", "power:names", "power:torn"}
 			return !slices.ContainsFunc(s.Schedule, func(e harness.Episode) bool { return slices.Contains(damage, nemesis.SpecOf(e.Fault).String()) })
 		}},
 		"faults": {[]string{"nemesis", "pause,clock"}, func(s experiment.Spec) bool {

@@ -11,6 +11,8 @@ var inStore = []area{
 	{"tombstones", tombstones},
 	{"repair", repair},
 	{"siblings", siblings},
+	{"inputs", inputs},
+	{"disk errors", diskErrors},
 	{"engine", engine},
 }
 

@@ -118,3 +118,10 @@
     - [disk:bitflip]
     - [link:loss:all:60%@throughout]
   load: {keys: [16], skew: [0], reads: [0], nodes: [3], clients: [24]}
+
+- name: failing-disks
+  doc: Disks fail and work again, and a power loss then drops what failed syncs left in the page cache.
+  faults:
+    - [disk:eio:sync:all@200ms-600ms, disk:eio:sync:majority@200ms-600ms, disk:eio:read:majority@200ms-600ms, disk:full:all@200ms-600ms]
+    - [power:all@900ms-1s]
+  load: {keys: [100], skew: [0], reads: [0.75, 0.9], nodes: [3]}
