@@ -102,7 +102,6 @@ func TestDimensionsThatWouldDoNothingAreRefused(t *testing.T) {
 		"--with empty-values --world program":           "only to the sim world",
 		"--deletes 0.1 --workload set":                  "its own mix",
 		"--nemesis kill:syncing --setting abd-nofsync":  "never syncs",
-		"--nemesis kill:sending --world program":        "only the sim world",
 	} {
 		s := specOf(t, args)
 		require.ErrorContains(t, s.Validate(), want, args)

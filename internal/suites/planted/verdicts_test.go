@@ -89,5 +89,5 @@ var inHunts = []bug{
 	{"a strike takes faults that the user has left out", everySort.at("faults"),
 		in("results/hunt/guide.go", "May: w.faults.aims", "May: func(nemesis.Spec) bool { return true }")},
 	{"the swarm damages disks unasked", everySort.at("no damage unless it is named"),
-		in("results/hunt/pool.go", "case f.Traits().Any(harness.NotHunted):", "case false:")},
+		in("results/hunt/pool.go", "case f.Traits().Any(harness.NotHunted) &&", "case false &&")},
 }
