@@ -20,7 +20,8 @@ const (
 const (
 	// A goroutine stays descheduled for a time between these bounds, whose logarithm is about uniform.
 	minDelay, maxDelay = 8 * time.Microsecond, 32 * time.Millisecond
-	// The delays of a process add up to at most one part in delayShare of its lifetime, plus maxCredit.
+	// The delays of a process add up to at most one part in delayShare of its lifetime. It can save
+	// up maxCredit of that.
 	delayShare, maxCredit = 4, 250 * time.Millisecond
 	// forgetAfter is the time in which a site's gap halves.
 	forgetAfter = 2 * time.Second
@@ -46,6 +47,9 @@ func preempt(p *process, m memory, a []uint64) errno {
 	skip, delay := uint32(math.MaxUint16), int64(-1)
 	if p.preempter != nil { // otherwise the variable is the user's
 		skip, delay = p.preempter.decide(rand.New(p.rand), uint16(a[0]), a[1] == atAllocation, p.now)
+	}
+	if delay > 0 { // the program sleeps by its own clock, which may run fast or slow
+		delay = max(p.m.clocks.Monotonic(p.now+delay)-p.monotonic(), 1)
 	}
 	p.c.trail.add(uint64(delay))
 	m.putUint32(a[2], skip)
