@@ -201,9 +201,10 @@ func (r *run) keepSample(replicas [][]Replica) {
 // inspectAll reads the replicas of all members. The row of a node that cannot be
 // read is nil; of one that is no member, or serves no clients, every key is elsewhere.
 func (r *run) inspectAll(ctx context.Context) ([][]Replica, error) {
+	inspect := r.inspector()
 	return r.readAll(func(node int) (row []Replica, err error) {
 		err = r.step(ctx, func(ctx context.Context) (err error) {
-			row, err = r.test.System.Inspect(ctx, r.world, node, r.test.Workload.Keys)
+			row, err = inspect(ctx, node)
 			return err
 		})
 		return row, err
