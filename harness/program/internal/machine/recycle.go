@@ -16,7 +16,10 @@ type recycler struct {
 }
 
 // maxKept is how much memory that no process has is kept, of one program.
-const maxKept = 512 << 20
+const maxKept = 2<<30 - 1
+
+// largeGrowth is a step by which memory grows for a mapping or a buffer, most of which is never touched.
+const largeGrowth = 32 << 20
 
 // Allocate implements [experimental.MemoryAllocator].
 func (r *recycler) Allocate(_, _ uint64) experimental.LinearMemory {
@@ -52,7 +55,9 @@ func (m *recycled) Reallocate(size uint64) []byte {
 		return m.all
 	}
 	m.all = m.all[:size]
-	clear(m.all[n:max(n, min(int(size), m.used))])
+	if stale := m.all[n:max(n, min(int(size), m.used))]; n == 0 || len(stale) < largeGrowth || !m.reserved() || !discard(stale) {
+		clear(stale)
+	}
 	m.used = max(m.used, int(size))
 	return m.all
 }
@@ -71,7 +76,7 @@ func (m *recycled) Free() {
 	r := m.home
 	r.Lock()
 	defer r.Unlock()
-	if m.all = m.all[:0]; !m.sparse && r.kept+m.used <= maxKept {
+	if m.all = m.all[:0]; !m.sparse && m.used <= maxKept-r.kept {
 		r.free, r.kept = append(r.free, m), r.kept+m.used
 	} else {
 		m.giveBack()

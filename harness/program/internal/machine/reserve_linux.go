@@ -15,3 +15,6 @@ func reserve(size int) (all []byte, release func()) {
 	_ = syscall.Madvise(all, syscall.MADV_HUGEPAGE) // fewer page faults, where the kernel has them
 	return all[:size], func() { _ = syscall.Munmap(all) }
 }
+
+// discard zeroes whole pages of reserved memory without touching them, and reports whether it did.
+func discard(pages []byte) bool { return syscall.Madvise(pages, syscall.MADV_DONTNEED) == nil }

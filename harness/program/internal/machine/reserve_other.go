@@ -3,3 +3,5 @@
 package machine
 
 func reserve(size int) (all []byte, release func()) { return onHeap(size) }
+
+func discard([]byte) bool { return false }
