@@ -9,8 +9,9 @@
 //	harness ──▶ World ── /dev/ops ──▶ clients ── TCP ──▶ node 0 … node n-1
 //	            time, faults          a program          programs
 //
-// Computation takes no virtual time, and each host call takes a little. A program cannot use cgo,
-// start other programs, use more than 2 GiB of memory, or run on more than one thread.
+// Computation takes no virtual time, and each host call takes a little. A goroutine runs until it
+// blocks, unless [Config].Preempt is set. A program cannot use cgo, start other programs, use more
+// than 2 GiB of memory, or run on more than one thread.
 //
 // # Starting nodes
 //
@@ -54,9 +55,10 @@
 // standard library. Each edit must match exactly once, so an unsupported Go version causes an
 // error. The user's module is not modified. Package internal/wasm adds a counter to each loop,
 // which ends a program that never yields, and optimizes the code for wazero. Package
-// internal/machine is the host. The Go scheduler draws its random numbers from the host, so the
-// seed also determines the order of goroutines. All host calls and their arguments are hashed, and
-// two runs with one seed have the same hash.
+// internal/layout reorders the resulting machine code. Package internal/machine is the host. The Go
+// scheduler draws its random numbers from the host, so the seed also determines the order of
+// goroutines. All host calls and their arguments are hashed, and two runs with one seed have the
+// same hash.
 //
 // For diagrams, a trace attributes what a program sends to the input that it received since it last
 // waited, and package internal/dissect recognizes HTTP and gRPC in the bytes. Package internal/unwind

@@ -150,7 +150,7 @@ func describe(err error) (_ Exit, bug error) {
 }
 
 // noPreemption is told of a program that is out of fuel, since it may be right on Linux.
-const noPreemption = "the simulator does not preempt goroutines: a loop that waits for a different goroutine must call runtime.Gosched"
+const noPreemption = "the simulator does not preempt goroutines by time: a loop that waits for a different goroutine must call runtime.Gosched"
 
 // run makes an instance and calls its main function.
 func (x *Executable) run(ctx context.Context, p *process) error {
