@@ -90,8 +90,8 @@ type SiteTrap struct {
 	Rare bool
 	// Lag is the time from the pass to the crash.
 	Lag time.Duration
-	// Power selects a power loss instead of a kill. Unless Loss is LoseAny, the crash occurs only where
-	// it removes something.
+	// Power selects a power loss instead of a kill. Unless Loss is LoseAny, a pass triggers the trap
+	// only if the loss would remove something.
 	Power bool
 	Loss  PowerLoss
 	// Patience is how long the trap is armed. Lease is as in [World.Kill].

@@ -10,7 +10,7 @@ import (
 )
 
 func TestTraitsAreStoredByName(t *testing.T) {
-	require.Equal(t, AtBoot, Traits(1)<<(len(traitNames)-1), "each trait has a name")
+	require.Equal(t, AtSite, Traits(1)<<(len(traitNames)-1), "each trait has a name")
 	data, err := json.Marshal(Kills | RemovesNode | Brief)
 	require.NoError(t, err)
 	require.Equal(t, `"kills,removes-node,brief"`, string(data))

@@ -206,7 +206,7 @@ func (c *SiteCrash) whyMissed(passed []harness.Site) string {
 	switch {
 	case !slices.ContainsFunc(passed, func(s harness.Site) bool { return c.Site.Match(s.Name) }):
 		return "no node has passed such a site in this run so far"
-	case c.Loss != harness.LoseAny && c.Lag == 0:
+	case c.Loss != harness.LoseAny:
 		return "no armed node passed such a site with something that power:" + string(c.Loss) + " removes"
 	}
 	return "no armed node passed such a site in time"

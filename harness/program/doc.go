@@ -41,6 +41,10 @@
 //   - resource:memory: nothing can be reclaimed, so a limit below 100% kills the process
 //     immediately.
 //
+// Every change of a file, sync, message and gofail comment is a [harness.Site]. The world counts the
+// passes in every run, and can crash a node or delay a goroutine at one. Stores into mapped memory are
+// not sites.
+//
 // File.Sync, Fdatasync, Msync, and File.Write with O_SYNC block only their goroutine. syscall.Fsync
 // and unix.Fsync stop the whole process until the file is durable. With O_SYNC, so do WriteAt and
 // any write after File.Fd.

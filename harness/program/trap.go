@@ -118,7 +118,7 @@ func (w *World) CrashAt(ctx context.Context, c harness.SiteTrap) (*harness.SiteP
 	rarity := newRarity(&w.trapRand, w.cfg.Nodes, w.loop.Now(), c.Patience)
 	t := &trap{pattern: c.Site, holds: c.Lag <= 0}
 	t.fires = func(n *node, s *site, now int64) bool {
-		return (!c.Rare || random.Chance(&w.trapRand, rarity.chance(s, now))) && (!t.holds || removes(n))
+		return (!c.Rare || random.Chance(&w.trapRand, rarity.chance(s, now))) && removes(n)
 	}
 	if err := w.await(ctx, t, c.Nodes, c.Patience); err != nil || t.caught == nil {
 		return nil, err
