@@ -17,7 +17,7 @@ import (
 var sameRevisions = harness.Invariant{
 	Name: "same-revisions", Every: 500 * time.Millisecond,
 	Read: func(ctx context.Context, w harness.World, node int) (harness.Facts, error) {
-		return ask(w, node, func(c client) (harness.Facts, error) { return c.recentChanges(ctx) })
+		return poll(w, node, func(c client) (harness.Facts, error) { return c.recentChanges(ctx) })
 	},
 	// Unlike harness.Agree, this counts two readings of one node as evidence, so it applies to a single node.
 	Check: func(earlier, later harness.Fact) error {
