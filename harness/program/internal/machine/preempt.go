@@ -20,8 +20,7 @@ const (
 const (
 	// A goroutine stays descheduled for a time between these bounds, whose logarithm is about uniform.
 	minDelay, maxDelay = 8 * time.Microsecond, 32 * time.Millisecond
-	// The delays of a process add up to at most one part in delayShare of its lifetime. It can save
-	// up maxCredit of that.
+	// The delays of a process add up to at most one part in delayShare of its lifetime, plus maxCredit.
 	delayShare, maxCredit = 4, 250 * time.Millisecond
 	// forgetAfter is the time in which a site's gap halves.
 	forgetAfter = 2 * time.Second
