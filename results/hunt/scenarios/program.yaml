@@ -67,18 +67,19 @@
 - name: action-on-faulty-node
   doc: Operator actions involve a node that is cut off, and the others then lose their majority for a moment.
   faults:
-    - [partition:one:n1@0s-7s]
-    - [action:same@500ms]
-    - [none, pause:n2@2s, pause:n0@2s]
-  load: {nodes: [3], rate: [8], burst: [4]}
+    - [partition:one:n1@1s-7s]
+    - [action:same@1s]
+    - [none, pause:n2@3s, pause:n0@3s]
+  load: {nodes: [3], duration: [12s], rate: [8], burst: [10]}
 
-- name: slow-timers
-  doc: The leader's timers run slowly, so it outlasts its term, while packets are lost or it is cut off.
+- name: stale-leader
+  doc: A leader with slow timers outlasts its term while it is cut off. It returns, and its successor crashes.
   faults:
-    - [clock:timer-drift:-95%:leader@0s-6s, clock:timer-drift:-99%:leader@0s-6s, clock:timer-drift:-95%:leader@2s]
-    - [link:loss:15%:all@throughout, partition:one:same@0.1s-4.8s, partition:one:same@0.1s-2s]
-    - [none, kill:leader@6.1s-7s]
-  load: {clients: [12, 24], rate: [20], burst: [8]}
+    - [clock:timer-drift:-99%:leader@0s-4.8s]
+    - [partition:one:same@0.1s-4.3s, partition:one:same@0.1s-4.6s]
+    - [kill:leader@4.8s-6s]
+  load: {nodes: [3], duration: [10s], clients: [24], rate: [30], burst: [0], reads: [0, 0.1]}
+  weight: 2
 
 - name: isolated-leader
   doc: The leader is cut off during a burst of writes.
@@ -114,6 +115,12 @@
     - [power:n1@7.5s-8s, power:unsynced:n1@7.5s-8s]
     - [pause:n2@7.5s-19s, kill:n2@7.5s-19s]
   load: {nodes: [3], duration: [32s], rate: [4]}
+
+- name: slow-timers
+  doc: The leader's timers run slowly while packets are lost.
+  faults:
+    - [clock:timer-drift:-95%:leader@2s, clock:timer-drift:-50%:leader@2s]
+    - [link:loss:15%:all@throughout]
 
 - name: power-during-recovery
   doc: Nodes crash again while they recover from a crash.
