@@ -19,6 +19,7 @@ type corpus struct {
 	blocks   blockNames
 	passed   int                         // runs that have added their behaviours
 	suspects map[symptom]map[string]bool // see cause.go
+	retries  retries
 
 	all    []*behaviour
 	byName map[string]*behaviour
@@ -32,6 +33,7 @@ type corpus struct {
 type lead struct {
 	focus *focus // the scenario of a drawn run; nil: any, or none
 	drew  *focus // the scenario that the run got
+	retry string // the name of a scenario that is to run again
 	// due are the faults of a random run of servers, whose turn it is.
 	due      []nemesis.Spec
 	parent   *observation
@@ -70,6 +72,9 @@ func (c *corpus) add(o *observation) {
 		if c.byName[name] == nil {
 			o.fresh++
 		}
+	}
+	if c.servers {
+		c.retries.add(o)
 	}
 	if o.failure != nil && c.servers {
 		c.suspect(o, behaviours)
@@ -129,6 +134,9 @@ func (c *corpus) trail(name string) *trail {
 
 // choose returns the lead for a run.
 func (c *corpus) choose(rng *rand.Rand) lead {
+	if name := c.retries.next(); name != "" {
+		return lead{retry: name}
+	}
 	if c.servers {
 		return c.weighted(rng)
 	}

@@ -36,22 +36,25 @@ func (h *hunter) plan(number int, from *lead) *swarm {
 		}
 		return w
 	}
+	if from.retry != "" {
+		return h.planScenario(from.retry, rng.IntN(h.Block), from)
+	}
 	if number < h.report.openingRuns() || h.Scenarios != "" {
-		round, i := number/len(opening), number%len(opening)
-		return h.planScenario(opening[i], uint64(round+i)+h.Base.Seed, from)
+		return h.planScenario(opening[number%len(opening)], number/len(opening), from)
 	}
 	if !h.report.ofServers() {
 		return pick(rng, h.swarms)
 	}
-	// Of six runs, two are guided, three are scenarios and one is random.
+	// Of six runs, three are scenarios and one is random. The other two are guided, unless there is no guidance yet.
 	i := number % h.Block
 	place := slices.Index([]int{1, 2, 4}, i%6)
-	if h.rotation != nil && (place >= 0 || i%3 == 0 && rng.IntN(4) > 0) {
-		turn := (number-i)/2 + i/6*3 + place
-		if place < 0 { // in the place of a guided run
-			turn = rng.IntN(len(h.rotation))
-		}
-		return h.planScenario(h.rotation[turn%len(h.rotation)], rng.Uint64(), from)
+	switch {
+	case h.rotation != nil && place >= 0:
+		turn := (number-i)/2 + i/6*3 + place - len(opening)/2
+		name := h.rotation[max(turn, 0)%len(h.rotation)]
+		return h.planScenario(name, 1+h.earlierTurns(name, max(turn, 0)), from)
+	case h.rotation != nil && i%3 == 0 && rng.IntN(4) > 0:
+		return h.planScenario(pick(rng, h.rotation), rng.IntN(h.Block), from)
 	}
 	w := pick(rng, h.swarms)
 	if from.due = w.faults.due(h.Base.Seed, number/6); i%6 != 5 {
@@ -60,12 +63,23 @@ func (h *hunter) plan(number int, from *lead) *swarm {
 	return w
 }
 
-// planScenario gives a run a scenario, and returns one of the swarms to which that applies.
-func (h *hunter) planScenario(name string, choice uint64, from *lead) *swarm {
+// planScenario gives a run a scenario that has had some runs already, and returns its swarm. Each run
+// of a scenario has the next workload, and neighbouring scenarios start with different ones.
+func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 	able := h.able(name)
-	w := able[choice%uint64(len(able))]
+	w := able[(uint64(earlier+slices.Index(h.report.opening(), name))+h.Base.Seed)%uint64(len(able))]
 	from.focus = &w.foci[slices.IndexFunc(w.foci, func(f focus) bool { return f.Name == name })]
 	return w
+}
+
+// earlierTurns counts the turns of a scenario before the given turn of the rotation.
+func (h *hunter) earlierTurns(name string, turn int) (n int) {
+	for i, other := range h.rotation {
+		if other == name {
+			n += (turn + len(h.rotation) - 1 - i) / len(h.rotation)
+		}
+	}
+	return n
 }
 
 // rotate returns the names of the applicable scenarios, each as often as its weight and evenly spaced.

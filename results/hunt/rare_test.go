@@ -157,6 +157,40 @@ func TestFailuresAreGroupedByWhatOnlyTheyDid(t *testing.T) {
 	require.Len(t, few.report.Groups(), 2, "without runs that held, all code is suspect")
 }
 
+func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
+	var r retries
+	run := func(name, idle string) {
+		r.add(&observation{from: lead{drew: &focus{scenario: &scenario{Name: name}}}, idle: idle, firstVerified: true})
+	}
+	run("unlucky", "too few operations")
+	run("unlucky", "")
+	require.Empty(t, r.next())
+	for range mostRetries {
+		run("hopeless", "too few operations")
+		require.Equal(t, "hopeless", r.next())
+	}
+	run("hopeless", "too few operations")
+	require.Empty(t, r.next())
+}
+
+func TestScenarioMeetsEachWorkloadInTurn(t *testing.T) {
+	h, specs := serverHunt(t, func(c *Config) { c.Seeds, c.Unguided = 150, true })
+	workloads := map[string]map[string]bool{}
+	for number := range specs {
+		var from lead
+		if w := h.plan(number, &from); from.focus != nil && from.focus.Weight > 1 {
+			if workloads[from.focus.Name] == nil {
+				workloads[from.focus.Name] = map[string]bool{}
+			}
+			workloads[from.focus.Name][w.base.Workload] = true
+		}
+	}
+	require.NotEmpty(t, workloads)
+	for name, met := range workloads {
+		require.Len(t, met, 2, name)
+	}
+}
+
 func TestRandomRunsOfServersHaveEveryKindInTurn(t *testing.T) {
 	h, _ := serverHunt(t, func(c *Config) { c.Seeds = 1 })
 	pool, kinds, turns := &h.swarm.faults, map[string]bool{}, map[string]int{}

@@ -39,6 +39,42 @@ func (q *Question) opening() (names []string) {
 	return names
 }
 
+// retries are the scenarios of servers whose runs have not counted so far. They take the place of guided
+// runs, because a hunt is unknown without them, and their next turn may be far away.
+type retries struct {
+	queue  []string
+	failed map[string]int // runs by scenario; negative once one has counted
+}
+
+// mostRetries bounds the retries of a scenario in a block.
+const mostRetries = 4
+
+func (r *retries) add(o *observation) {
+	if o.from.drew == nil {
+		return
+	}
+	if r.failed == nil {
+		r.failed = map[string]int{}
+	}
+	switch name := o.from.drew.Name; {
+	case o.idle == "" && o.firstVerified, o.unstarted, o.failure != nil:
+		r.failed[name] = -1
+	case 0 <= r.failed[name] && r.failed[name] < mostRetries:
+		r.failed[name]++
+		r.queue = append(r.queue, name)
+	}
+}
+
+// next returns a scenario to run again, or "".
+func (r *retries) next() (name string) {
+	for name == "" && len(r.queue) > 0 {
+		if name, r.queue = r.queue[0], r.queue[1:]; r.failed[name] < 0 {
+			name = ""
+		}
+	}
+	return name
+}
+
 // scenarioDoubts returns a sentence for the applicable scenarios that no counted run had.
 func (r *Report) scenarioDoubts(t *Tally) (all []string) {
 	var untried []string

@@ -168,7 +168,7 @@ func TestHuntOfServersVariesWorkloadsAndOptions(t *testing.T) {
 		faults += " " + s.Nemesis
 		require.Equal(t, s.Freeze, s.During > 100*time.Second, "%+v", s.Plan)
 	}
-	require.Equal(t, map[string]bool{"": true, "cas-register": true, "txn-append": true}, workloads)
+	require.Equal(t, map[string]bool{"": true, "txn-append": true}, workloads)
 	require.Equal(t, map[string]bool{"": true, "snapshots=10": true, "snapshots=100": true}, options)
 	require.Contains(t, faults, "files=*.wal")
 	require.False(t, strings.Contains(faults, "leader"), "the system has no leader")

@@ -134,6 +134,9 @@ func (c *Config) otherWorkloads() (others []otherWorkload) {
 		return keys
 	}
 	var seen []string
+	if slices.ContainsFunc(s.Subject.Offers(), func(w workloads.Workload) bool { return w.NeedsTxn }) {
+		seen = append(seen, compareAndSet) // transactions include conditional writes
+	}
 	for i, w := range s.Subject.Offers() {
 		if kind := interfaceOf(w); !slices.Contains(seen, kind) {
 			if seen = append(seen, kind); i > 0 {

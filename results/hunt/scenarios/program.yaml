@@ -9,7 +9,7 @@
     - [none, disk:slow:15ms@throughout]
   load: {nodes: [1], duration: [8s], rate: [40], burst: [4], reads: [0.1]}
   needs: [nodes]
-  weight: 3
+  weight: 5
 
 - name: busy-node
   doc: A cluster of one node is under high load, and operator actions run.
@@ -18,13 +18,14 @@
     - [none, none, pause:failpoint]
   load: {nodes: [1], duration: [5s], rate: [200], burst: [0], clients: [12, 24]}
   needs: [nodes]
-  weight: 4
+  weight: 8
 
 - name: power-under-load
   doc: Several nodes lose power at once, with writes in flight.
   faults:
     - [power:all@3s, power:unsynced:all@3s, power:majority@3s]
     - [none, disk:slow:all:15ms@throughout]
+  weight: 2
 
 - name: crash-after-action
   doc: A node crashes just after an operator action.
@@ -32,7 +33,7 @@
     - [action@1s]
     - [kill:same@after=action, kill:rare@1s, kill:rare@1s, power:rare@1s]
   load: {duration: [12s], rate: [30], burst: [0], reads: [0.1]}
-  weight: 2
+  weight: 3
 
 - name: restarts-during-outage
   doc: While one node is cut off, the others restart, and forget what they kept in memory for it.
@@ -41,7 +42,7 @@
     - [kill:quick:n1@2s-2.2s]
     - [kill:quick:n2@2.8s-3s]
   load: {nodes: [3], duration: [8s], clients: [24, 36], rate: [80], burst: [0]}
-  weight: 2
+  weight: 5
 
 - name: crash-during-catch-up
   doc: A node that has fallen behind crashes while it catches up.
@@ -49,12 +50,13 @@
     - [partition:one:state=follower@0s-3s, kill:state=follower@0s-3s]
     - [power:rare:same@3.1s-6s, power:reorder:rare:same@3.1s-6s, power:reorder:rare:same@3.1s-6s, kill:rare:same@3.1s-6s]
   load: {duration: [10s], rate: [30], burst: [4], reads: [0.1]}
-  weight: 2
+  weight: 4
 
 - name: repeated-kills
   doc: Nodes are killed again and again.
   faults:
     - [kill:one@2s, kill:majority@3s, kill:all@3s, kill:all@3s, kill:leader@2s]
+  weight: 2
 
 - name: maintenance
   doc: Operator actions, such as compactions, run during the load and other faults.
@@ -62,7 +64,7 @@
     - [action@1s, action@500ms]
     - [none, kill:quick@2s, power@3s, partition:one@3s, link:delay@3s, link:delay@throughout, pause:failpoint]
   load: {duration: [8s], rate: [50], burst: [2]}
-  weight: 2
+  weight: 3
 
 - name: action-on-faulty-node
   doc: Operator actions involve a node that is cut off, and the others then lose their majority for a moment.
@@ -71,6 +73,7 @@
     - [action:same@1s]
     - [none, pause:n2@3s, pause:n0@3s]
   load: {nodes: [3], duration: [12s], rate: [8], burst: [10]}
+  weight: 2
 
 - name: stale-leader
   doc: A leader with slow timers outlasts its term while it is cut off. It returns, and its successor crashes.
@@ -79,7 +82,7 @@
     - [partition:one:same@0.1s-4.3s, partition:one:same@0.1s-4.6s]
     - [kill:leader@4.8s-6s]
   load: {nodes: [3], duration: [10s], clients: [24], rate: [30], burst: [0], reads: [0, 0.1]}
-  weight: 2
+  weight: 4
 
 - name: isolated-leader
   doc: The leader is cut off during a burst of writes.
@@ -87,6 +90,7 @@
     - [partition:one:leader@1s-4s, partition:one:leader@5s, partition:one-way:leader@5s]
     - [none, action@2.5s-2.6s]
   load: {clients: [24, 60], rate: [4], burst: [100], reads: [0, 0.1]}
+  weight: 2
 
 - name: stalled-node
   doc: A fault of one node stays in place, and the others must serve.
@@ -100,6 +104,7 @@
   faults:
     - [kill:rare, power:rare, power:torn:rare, power:reorder:rare]
     - [none, action@2s, partition:one@4s]
+  weight: 2
 
 - name: long-outage
   doc: One node misses enough writes to need a snapshot.
@@ -107,6 +112,7 @@
     - [kill:state=follower@1s-8s, partition:one:state=follower@1s-8s, partition:one:leader@1s-8s]
     - [none, none, action@3s]
   load: {rate: [30], burst: [4]}
+  weight: 2
 
 - name: forgetful-majority
   doc: A node that lost power forms a majority with one that has fallen behind.

@@ -20,4 +20,4 @@ tags: [disk]
 hunt:
   setting: linearizable
   claims: [no-lost-write, linearizable, strict-serializable]
-  report: ['\b1 node\b', 'Lost to power faults: .*\.wal" on node 0']
+  report: ['on 1 node with', 'Lost to power faults: .*\.wal" on node 0']
