@@ -32,8 +32,8 @@ var serverValues = map[string][]string{
 	"clients":  {"5", "12", "12", "24"},
 	"keys":     {"1", "2", "2", "4", "16", "100"},
 	"reads":    {"0", "0", "0.1", "0.1", "0.75"},
-	"deletes":  {"0", "0", "0.2"}, // a smaller share leaves too few for a run to count
-	"preempt":  {"false", "true"},
+	"deletes":  {"0", "0", "0.2"},                   // a smaller share leaves too few for a run to count
+	"preempt":  {"false", "false", "false", "true"}, // it finds races in memory, and makes races between messages rarer
 	"rate":     {"4", "8", "16"},
 	"burst":    {"20", "40"},
 	"duration": {"16s", "16s", "16s", "32s"},
