@@ -21,9 +21,45 @@ func (q *Question) openingRuns() int {
 	return openingRounds * len(q.opening())
 }
 
+// A slot is the kind of a run of servers after the opening.
+type slot int
+
+const (
+	scenarioSlot slot = iota
+	guidedSlot
+	randomSlot
+)
+
+// The slots repeat in a cycle. Scenarios find most of what a short hunt finds, so they have more slots
+// in the first earlyRuns after the opening. They reach nothing new in a long one.
+var (
+	earlyCycle = []slot{scenarioSlot, scenarioSlot, scenarioSlot, guidedSlot, scenarioSlot, scenarioSlot, scenarioSlot, randomSlot, scenarioSlot, scenarioSlot, scenarioSlot, guidedSlot}
+	lateCycle  = []slot{scenarioSlot, guidedSlot, scenarioSlot, randomSlot, scenarioSlot, guidedSlot}
+)
+
+const earlyRuns = 96
+
+// slotOf returns the slot of a run after the opening, and how many earlier runs had that slot.
+func (q *Question) slotOf(number int) (s slot, turn int) {
+	i := number - q.openingRuns()
+	if i < earlyRuns {
+		s = earlyCycle[i%len(earlyCycle)]
+		return s, occurrences(earlyCycle, s, i)
+	}
+	s = lateCycle[(i-earlyRuns)%len(lateCycle)]
+	return s, occurrences(earlyCycle, s, earlyRuns) + occurrences(lateCycle, s, i-earlyRuns)
+}
+
 // drawn reports whether a run is independent of all others.
 func (q *Question) drawn(number int) bool {
-	return number < q.openingRuns() || q.Scenarios != "" || q.Search.drawn(number)
+	switch {
+	case number < q.openingRuns() || q.Scenarios != "":
+		return true
+	case !q.ofServers() || q.Opening == nil: // hunts of earlier releases had no slots
+		return q.Search.drawn(number)
+	}
+	s, _ := q.slotOf(number)
+	return s != guidedSlot || q.Unguided || number%q.Block < MostJobs
 }
 
 // plan returns the swarm of a run, and completes its lead.
@@ -45,22 +81,27 @@ func (h *hunter) plan(number int, from *lead) *swarm {
 	if !h.report.ofServers() {
 		return pick(rng, h.swarms)
 	}
-	// Of six runs, three are scenarios and one is random. The other two are guided, unless there is no guidance yet.
-	i := number % h.Block
-	place := slices.Index([]int{1, 2, 4}, i%6)
+	s, turn := h.report.slotOf(number)
 	switch {
-	case h.rotation != nil && place >= 0:
-		turn := (number-i)/2 + i/6*3 + place - len(opening)/2
-		name := h.rotation[max(turn, 0)%len(h.rotation)]
-		return h.planScenario(name, 1+h.earlierTurns(name, max(turn, 0)), from)
-	case h.rotation != nil && i%3 == 0 && rng.IntN(4) > 0:
+	case s == randomSlot || h.rotation == nil:
+		w := pick(rng, h.swarms)
+		from.due = w.faults.due(h.Base.Seed+uint64(s), turn)
+		return w
+	case s == guidedSlot: // without guidance
 		return h.planScenario(pick(rng, h.rotation), rng.IntN(h.Block), from)
 	}
-	w := pick(rng, h.swarms)
-	if from.due = w.faults.due(h.Base.Seed, number/6); i%6 != 5 {
-		from.due = w.faults.due(rng.Uint64(), 0)
+	name := h.rotation[turn%len(h.rotation)]
+	return h.planScenario(name, 1+occurrences(h.rotation, name, turn), from)
+}
+
+// occurrences counts a value among the first n elements of a repeated cycle.
+func occurrences[T comparable](cycle []T, value T, n int) (count int) {
+	for i, other := range cycle {
+		if other == value {
+			count += (n + len(cycle) - 1 - i) / len(cycle)
+		}
 	}
-	return w
+	return count
 }
 
 // planScenario gives a run a scenario that has had some runs already, and returns its swarm. Each run
@@ -72,24 +113,12 @@ func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 	return w
 }
 
-// earlierTurns counts the turns of a scenario before the given turn of the rotation.
-func (h *hunter) earlierTurns(name string, turn int) (n int) {
-	for i, other := range h.rotation {
-		if other == name {
-			n += (turn + len(h.rotation) - 1 - i) / len(h.rotation)
-		}
-	}
-	return n
-}
-
 // rotate returns the names of the applicable scenarios, each as often as its weight and evenly spaced.
+// Those with weight 1 come last, since the opening has just run them.
 func (h *hunter) rotate(scenarios []scenario) (names []string) {
-	n := len(scenarios)
-	for step := range n * maxWeight {
-		for i, s := range scenarios {
-			// Each scenario goes round at the speed of its weight, from its own starting point.
-			weight := max(1, s.Weight)
-			if (step*weight+(n-1-i)*maxWeight)%(n*maxWeight) < weight && len(h.able(s.Name)) > 0 {
+	for step := range maxWeight {
+		for _, s := range scenarios {
+			if weight := max(1, s.Weight); (step+1)*weight/maxWeight > step*weight/maxWeight && len(h.able(s.Name)) > 0 {
 				names = append(names, s.Name)
 			}
 		}

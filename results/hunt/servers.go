@@ -36,7 +36,7 @@ var serverValues = map[string][]string{
 	"preempt":  {"false", "false", "false", "true"}, // it finds races in memory, and makes races between messages rarer
 	"rate":     {"4", "8", "16"},
 	"burst":    {"20", "40"},
-	"duration": {"16s", "16s", "16s", "32s"},
+	"duration": {"16s", "16s", "16s", "16s", "16s", "32s"},
 	"freeze":   nil, // progresses needs runs of minutes, which only scenarios have
 }
 
