@@ -5,13 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
 )
 
 // port makes a program's packages compile for wasip1. It applies the fixes of the modules that the
@@ -205,116 +202,6 @@ func (s *selection) stamp() string {
 	return state
 }
 
-// advance records that the current variant of a package has failed, and selects the next one if
-// there is any.
-func (p *port) advance(pkg *goPackage, output string) bool {
-	s := p.selection(pkg)
-	s.failed = append(s.failed, attempt{s.current.system.String(), output})
-	for _, v := range s.variants {
-		if len(v.files) > 0 && s.attempt(v.system) == nil {
-			s.current = v
-			return true
-		}
-	}
-	return false
-}
-
-// attempt returns the first failure with the files for a system, or nil.
-func (s *selection) attempt(of system) *attempt {
-	if i := slices.IndexFunc(s.failed, func(a attempt) bool { return a.system == of.String() }); i >= 0 {
-		return &s.failed[i]
-	}
-	return nil
-}
-
-// avoid gives up a variant through which a package that cannot be built has entered the program.
-func (p *port) avoid(pkg *goPackage, reason string) bool {
-	for reached := (packages{pkg}); len(reached) > 0; reached = reached[1:] {
-		for _, importer := range p.list.importers(reached[0]) {
-			s := p.selections[p.realDir(importer)]
-			if s.current.system != native && !slices.Contains(s.own.imports, reached[0].path()) && p.advance(importer, reason) {
-				return true
-			}
-			if !slices.Contains(reached, importer) {
-				reached = append(reached, importer)
-			}
-		}
-	}
-	return false
-}
-
-// retry changes the choices after a failed compilation. If nothing is left to try, it explains the failure.
-func (p *port) retry(output string, failure error) (changed bool, _ error) {
-	advanced := map[string]bool{} // by directory, as a package and its test may both fail
-	for name, complaint := range complaints(output) {
-		pkg := p.list.find(name)
-		if pkg == nil || advanced[pkg.Dir] {
-			continue
-		}
-		lacking := p.lacking(pkg, complaint)
-		switch {
-		case lacking != nil && (advanced[lacking.Dir] || p.advance(lacking, complaint)):
-			advanced[lacking.Dir] = true
-		case p.advance(pkg, complaint), p.avoid(pkg, complaint):
-			advanced[pkg.Dir] = true
-		default:
-			own, unix := p.selection(pkg).firstAttempts()
-			return false, p.env.explain(p.cache, cmp.Or(own.output, output), failure, unix)
-		}
-	}
-	if len(advanced) > 0 {
-		return true, nil
-	}
-	return false, p.env.explain(p.cache, output, failure, attempt{})
-}
-
-// firstAttempts returns the failure with the package's own files, and the first with other ones.
-func (s *selection) firstAttempts() (own, unix attempt) {
-	for _, a := range slices.Backward(s.failed) {
-		if a.system == native.String() {
-			own = a
-		} else {
-			unix = a
-		}
-	}
-	return own, unix
-}
-
-// complaints yields each package with compile errors, and the part of the output that is about it. The
-// order does not depend on which compiler has finished first.
-func complaints(output string) iter.Seq2[string, string] {
-	return func(yield func(name, text string) bool) {
-		parts := strings.Split("\n"+output, "\n# ")[1:]
-		for _, part := range slices.Sorted(slices.Values(parts)) {
-			name, _, _ := strings.Cut(part, "\n")
-			if !yield(name, "# "+part) {
-				return
-			}
-		}
-	}
-}
-
-var undefinedImport = regexp.MustCompile(`undefined: \w+\.(\w+)`)
-
-// lacking returns an import of a package that has compiled without a name that the package needs, and
-// declares that name for another system. It returns nil if there is none.
-func (p *port) lacking(pkg *goPackage, complaint string) *goPackage {
-	for _, match := range undefinedImport.FindAllStringSubmatch(complaint, -1) {
-		for _, name := range pkg.Imports {
-			imported := p.list.find(name)
-			if imported == nil || len(imported.IgnoredGoFiles) == 0 {
-				continue
-			}
-			s := p.selection(imported)
-			declares := func(v variant) bool { return slices.Contains(declared(s.dir, v.files), match[1]) }
-			if len(s.variants) > 1 && !declares(s.current) && slices.ContainsFunc(s.variants, declares) {
-				return imported
-			}
-		}
-	}
-	return nil
-}
-
 // choices returns what is to be remembered of a successful build.
 func (p *port) choices() choices {
 	chosen := choices{}
@@ -346,80 +233,4 @@ func (p *port) unusedFixes() (err error) {
 		}
 	}
 	return err
-}
-
-// overlay writes the overlay for the current choices, and returns the name of its file.
-func (p *port) overlay() (o *overlay, file string, err error) {
-	o = newOverlay(p.env.tmp)
-	if err := o.standardLibrary(p.env); err != nil {
-		return nil, "", err
-	}
-	var relocated []string
-	for _, path := range slices.Sorted(maps.Keys(p.modules)) {
-		m := p.modules[path]
-		at := m.Dir
-		if p.env.inModuleCache(m.Dir) { // where the go command accepts no overlay
-			at = filepath.Join(filepath.Dir(p.root()), filepath.FromSlash(nowhere+path))
-		}
-		shown, err := p.show(o, m, at)
-		if err != nil {
-			return nil, "", err
-		}
-		if shown && at != m.Dir {
-			relocated = append(relocated, path)
-		}
-	}
-	if err := o.relocate(cmp.Or(p.env.pinned.GoMod, p.root()), relocated); err != nil {
-		return nil, "", err
-	}
-	if err := o.merge(p.program.Overlay); err != nil {
-		return nil, "", err
-	}
-	for name := range o.Replace { // the go command rejects two names of one file, and the user's counts
-		if !filepath.IsAbs(name) {
-			delete(o.Replace, filepath.Join(p.env.dir, name))
-		}
-	}
-	file, err = o.write()
-	return o, file, err
-}
-
-// show adds a module to the overlay, at a directory, unless it is built as it is.
-func (p *port) show(o *overlay, m *portedModule, at string) (shown bool, err error) {
-	var changed []*selection
-	for _, s := range p.selections {
-		if s.module == m && s.differs() {
-			changed = append(changed, s)
-		}
-	}
-	if m.fix == nil && len(changed) == 0 {
-		return false, nil
-	}
-	fix := cmp.Or(m.fix, new(Fix))
-	if m.fix != nil || at != m.Dir {
-		if err := o.mend(*fix, m.module, at); err != nil {
-			return false, err
-		}
-	}
-	for _, s := range changed {
-		rel, err := filepath.Rel(m.Dir, s.dir)
-		if err != nil {
-			return false, err
-		}
-		for _, name := range without(s.own.files, s.current.files) {
-			o.Replace[filepath.Join(at, rel, name)] = ""
-		}
-		for _, name := range without(s.current.files, s.own.files) {
-			if slices.ContainsFunc(fix.Skip, endOf(filepath.ToSlash(filepath.Join(rel, name)))) {
-				continue
-			}
-			if err := o.force(filepath.Join(at, rel, name), filepath.Join(s.dir, name)); err != nil {
-				return false, err
-			}
-		}
-		if err := o.failpoints(s.failpoints, s.dir, filepath.Join(at, rel)); err != nil {
-			return false, err
-		}
-	}
-	return true, nil
 }
