@@ -145,6 +145,9 @@ func (d *Delay) ProveInForce(context.Context, harness.World) (string, error) {
 	if more := len(slept) - mostNamedSites; more > 0 {
 		slept = append(slept[:mostNamedSites], "and others at "+textfmt.Plural(more, "failpoint"))
 	}
+	if slept == nil && d.Site != "" && len(d.sites) > 0 {
+		return "", idleError(fmt.Sprintf("no failpoint that matches %s delayed the nodes; they passed %s", d.Site, textfmt.Clip(textfmt.List(slices.Sorted(maps.Keys(d.sites))), 300)))
+	}
 	if slept == nil {
 		return "", idleError("the nodes passed " + textfmt.Plural(len(d.sites), "failpoint") + ", and none delayed them")
 	}

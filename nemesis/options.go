@@ -288,7 +288,7 @@ func (k *Kind) noOption(variant, word string) error {
 	switch {
 	case variant == "" && others != nil:
 		return fmt.Errorf("the option %s of %s needs a variant: %s", word, s, strings.Join(others, ", "))
-	case variant == "" && k.Variants != nil:
+	case variant == "" && k.Variants != nil && !(strings.Contains(word, "=") && forms != nil):
 		return textfmt.Unknown("variant of "+k.Name, word, k.Variants)
 	case variant == "" && forms == nil:
 		return fmt.Errorf("fault %s has no variants", s)

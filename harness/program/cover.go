@@ -3,6 +3,7 @@ package program
 import (
 	"time"
 
+	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/cover"
 )
 
@@ -34,3 +35,7 @@ type Cover struct {
 //	EndLine  int    // the last one
 //	Entry    bool   // each execution is one call of Function
 type Block = cover.Block
+
+// SourceOf returns the source file for the File of a [Block]. The names differ for a file of another
+// system that the build has selected. It is not ok for a file that the build has added.
+func SourceOf(file string) (source string, ok bool) { return build.SourceOf(file) }

@@ -94,7 +94,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		if err = errors.Join(err, failed); first == nil {
 			first = kept
 		} else if kept != nil {
-			hints = append(hints, hint{fmt.Sprint("Cause ", i+1), textfmt.Command(results.CommandWith("replay", kept.Path()))})
+			hints = append(hints, hint{fmt.Sprint("Failure ", i+1), textfmt.Command(results.CommandWith("replay", kept.Path()))})
 		}
 	}
 	if r.Regressions != nil {

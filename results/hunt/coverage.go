@@ -52,6 +52,10 @@ func (c *coverage) add(run *program.Cover) {
 }
 
 func (c *coverage) mark(file string, line int, executed bool) {
+	file, ok := program.SourceOf(file)
+	if !ok {
+		return
+	}
 	if c.Files == nil {
 		c.Files = map[string]map[int]bool{}
 	}

@@ -16,9 +16,10 @@ func TestCoverageIsMergedAndSaved(t *testing.T) {
 		{Function: "main.put", File: "example.org/kv/server/main.go", Line: 20, EndLine: 20},
 		{Function: "main.repair", File: "example.org/kv/server/main.go", Line: 30, EndLine: 30},
 		{Function: "log.Append", File: "example.org/log@v1.2.0/wal/wal.go", Line: 5, EndLine: 5},
+		{Function: "main.failpoint", File: "example.org/kv/server/assay_failpoint.go", Line: 9, EndLine: 9},
 	}
 	shards := inShards(t, small("abd", 4, 2), 2)
-	for i, runs := range [][][]uint64{{{1, 0, 0, 0}, {1, 0, 0, 3}}, {{1, 7, 0, 0}}} {
+	for i, runs := range [][][]uint64{{{1, 0, 0, 0, 1}, {1, 0, 0, 3, 1}}, {{1, 7, 0, 0, 1}}} {
 		for _, counts := range runs {
 			shards[i].coverage.add(&program.Cover{Blocks: blocks, Counts: counts})
 		}

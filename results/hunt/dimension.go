@@ -54,6 +54,9 @@ func deletes(s *experiment.Spec) []string {
 	if !s.Subject.Deletes {
 		return nil
 	}
+	if experiment.WorldNamed(s.World).Compiled { // their runs have too few operations for a small share
+		return texts(0, 0, 0.2)
+	}
 	return texts(0, 0, 0, 0.05, 0.2)
 }
 

@@ -26,6 +26,14 @@ type focus struct {
 	load   []choice
 }
 
+// startingWith returns the focus with one entry in its first row, or f itself for the zero Spec.
+func (f *focus) startingWith(first nemesis.Spec) *focus {
+	if first == (nemesis.Spec{}) {
+		return f
+	}
+	return &focus{f.scenario, append([][]nemesis.Spec{{first}}, f.faults[1:]...), f.load}
+}
+
 // wholePhase marks the timing [throughout] until a run has drawn its duration.
 const wholePhase = time.Duration(1)
 
@@ -46,7 +54,11 @@ func (w *swarm) focusOn(s *scenario) (f focus, err error) {
 		}
 		f.faults = append(f.faults, entries)
 	}
-	lacks := slices.Clone(s.Needs)
+	base := w.base
+	lacks := slices.DeleteFunc(slices.Clone(s.Needs), func(flag string) bool { // a fixed flag may have a wanted value
+		fixed := !slices.ContainsFunc(w.free, func(c choice) bool { return c.flag == flag })
+		return s.opens && fixed && slices.Contains(s.Load[flag], flagsOf(&base).Lookup(flag).Value.String())
+	})
 	for _, c := range w.free {
 		wanted, has := s.Load[c.flag]
 		if !has && slices.Contains(asInBase, c.flag) {

@@ -45,6 +45,9 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if !h.report.over() {
 		h.search(ctx)
 	}
+	if h.unbuilt != nil {
+		return nil, h.unbuilt
+	}
 	h.report.Interrupted = ctx.Err() != nil
 	return h.report, nil
 }
@@ -57,6 +60,7 @@ type hunter struct {
 	// rotation is the order in which the scenarios of servers take turns after the opening.
 	rotation []string
 	saved    []savedRun // the corpus of earlier hunts
+	unbuilt  error      // why the programs of the first run could not be built
 	report   *Report
 }
 
@@ -120,6 +124,7 @@ func (h *hunter) search(ctx context.Context) {
 		if !h.report.drawn(number) {
 			from = c.choose(h.chances(number, ofParents))
 		}
+		from.hopeless = c.retries.hopeless()
 		c := c
 		return func(ctx context.Context) campaign.Delivery {
 			if h.For > 0 && time.Since(began) >= h.For {
@@ -128,6 +133,10 @@ func (h *hunter) search(ctx context.Context) {
 			o := h.try(ctx, number, from)
 			return func() bool {
 				if ctx.Err() != nil && (o.failure == nil || o.failure.Claim == "") {
+					return false
+				}
+				if counting == nil && o.unbuilt != nil {
+					h.unbuilt = o.unbuilt
 					return false
 				}
 				if counting != c {

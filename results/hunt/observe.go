@@ -37,6 +37,7 @@ type observation struct {
 	injected      []string       // the faults that it had, as in Question.Pool
 	cover         *program.Cover // nil once the report has it
 	firstVerified bool           // the first entry of its list took effect
+	unbuilt       error          // why its programs could not be built
 	unstarted     bool           // see ScenarioRuns
 	failure       *Failure
 	from          lead // what it was made from
@@ -73,7 +74,15 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	run, err := s.Resolve()
 	var out *trial.Outcome
 	if err == nil {
-		out, err = run.Execute(ctx, options)
+		built := !h.swarm.servers
+		options.Built = func() {
+			if built = true; h.Run.Built != nil {
+				h.Run.Built()
+			}
+		}
+		if out, err = run.Execute(ctx, options); !built {
+			o.unbuilt = err
+		}
 	}
 	if err != nil {
 		o.failure = failed(s, err)
@@ -101,7 +110,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		}
 		o.firstVerified = o.firstVerified || i == 0
 		name := f.Kind
-		if variant := f.Told().String(); slices.Contains(h.report.Faults, variant) {
+		if variant := requestName(f); slices.Contains(h.report.Faults, variant) {
 			name = variant
 		}
 		if !slices.Contains(o.faults, name) {

@@ -41,13 +41,16 @@ const earlyRuns = 96
 
 // slotOf returns the slot of a run after the opening, and how many earlier runs had that slot.
 func (q *Question) slotOf(number int) (s slot, turn int) {
-	i := number - q.openingRuns()
-	if i < earlyRuns {
+	i, early := number-q.openingRuns(), earlyRuns
+	if q.Inherited != nil { // it continues an earlier hunt
+		early = 0
+	}
+	if i < early {
 		s = earlyCycle[i%len(earlyCycle)]
 		return s, occurrences(earlyCycle, s, i)
 	}
-	s = lateCycle[(i-earlyRuns)%len(lateCycle)]
-	return s, occurrences(earlyCycle, s, earlyRuns) + occurrences(lateCycle, s, i-earlyRuns)
+	s = lateCycle[(i-early)%len(lateCycle)]
+	return s, occurrences(earlyCycle, s, early) + occurrences(lateCycle, s, i-early)
 }
 
 // drawn reports whether a run is independent of all others.
@@ -59,7 +62,7 @@ func (q *Question) drawn(number int) bool {
 		return q.Search.drawn(number)
 	}
 	s, _ := q.slotOf(number)
-	return s != guidedSlot || q.Unguided || number%q.Block < MostJobs
+	return s != guidedSlot || q.Unguided || number%q.Block < MostJobs && q.Inherited == nil
 }
 
 // plan returns the swarm of a run, and completes its lead.
@@ -91,6 +94,9 @@ func (h *hunter) plan(number int, from *lead) *swarm {
 		return h.planScenario(pick(rng, h.rotation), rng.IntN(h.Block), from)
 	}
 	name := h.rotation[turn%len(h.rotation)]
+	if others := slices.DeleteFunc(slices.Clone(h.rotation), func(s string) bool { return slices.Contains(from.hopeless, s) }); len(others) > 0 && slices.Contains(from.hopeless, name) {
+		return h.planScenario(pick(rng, others), rng.IntN(h.Block), from)
+	}
 	return h.planScenario(name, 1+occurrences(h.rotation, name, turn), from)
 }
 
@@ -105,11 +111,19 @@ func occurrences[T comparable](cycle []T, value T, n int) (count int) {
 }
 
 // planScenario gives a run a scenario that has had some runs already, and returns its swarm. Each run
-// of a scenario has the next workload, and neighbouring scenarios start with different ones.
+// of a scenario has the next workload and the next of its first faults. Neighbouring scenarios start
+// with different ones.
 func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 	able := h.able(name)
-	w := able[(uint64(earlier+slices.Index(h.report.opening(), name))+h.Base.Seed)%uint64(len(able))]
+	turn := uint64(earlier+slices.Index(h.report.opening(), name)) + h.Base.Seed
+	w := able[turn%uint64(len(able))]
 	from.focus = &w.foci[slices.IndexFunc(w.foci, func(f focus) bool { return f.Name == name })]
+	if first := from.focus.faults[0]; w.servers {
+		if len(able)%len(first) == 0 || len(first)%len(able) == 0 && len(able) > 1 { // or a fault would always meet the same workloads
+			turn += uint64(earlier / max(len(able), len(first)))
+		}
+		from.first = first[turn%uint64(len(first))]
+	}
 	return w
 }
 

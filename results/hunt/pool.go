@@ -4,6 +4,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -36,7 +37,7 @@ func (w *swarm) newPool(ctx context.Context) (p pool, err error) {
 		p = pool{groups: slices.Collect(slices.Chunk(run.Faults(), 1)), named: true}
 		for _, f := range run.Faults() {
 			if byName {
-				p.requested = append(p.requested, f.Told().String())
+				p.requested = append(p.requested, requestName(f))
 			}
 		}
 		slices.Sort(p.requested)
@@ -59,6 +60,15 @@ func (w *swarm) newPool(ctx context.Context) (p pool, err error) {
 		}
 	}
 	return p, err
+}
+
+// requestName returns the name under which a hunt tracks a fault that the user has listed. That of a
+// fault at named sites includes them, because a pattern may match nothing.
+func requestName(f nemesis.Spec) string {
+	if strings.Contains(f.Options, "site=") {
+		return nemesis.Spec{Kind: f.Kind, Variant: f.Variant, Options: f.Options}.String()
+	}
+	return f.Told().String()
 }
 
 // names returns the faults of random runs, as far as a schedule tells them apart.

@@ -1,10 +1,12 @@
 package hunt
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -108,6 +110,13 @@ func TestCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
 	_, err = Merge(shards...)
 	require.ErrorContains(t, err, "different corpora")
 
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, append([]byte("\ufeff"), bytes.ReplaceAll(text, []byte(`"during_ns": `), []byte(`"during_ns": -`))...), 0o644))
+	require.NoError(t, next.loadCorpus())
+	require.Empty(t, next.saved)
+	require.Equal(t, []string{"3 runs of the corpus are not valid for this subject, and not used."}, next.report.Notes)
+
 	require.NoError(t, os.WriteFile(file, []byte(`{"schema":1,"blocks":{"0":[{"test":{"nodes":3},"behaviours":{"log:a":0}}]}}`), 0o644))
 	require.ErrorContains(t, next.loadCorpus(), filepath.Base(file))
 }
@@ -166,10 +175,17 @@ func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
 	run("unlucky", "")
 	require.Empty(t, r.next())
 	for range mostRetries {
-		run("hopeless", "too few operations")
-		require.Equal(t, "hopeless", r.next())
+		run("idle", "too few operations")
+		require.Equal(t, "idle", r.next())
 	}
-	run("hopeless", "too few operations")
+	run("idle", "too few operations")
+	require.Empty(t, r.next())
+
+	for range openingRounds {
+		require.Empty(t, r.hopeless())
+		r.add(&observation{from: lead{drew: &focus{scenario: &scenario{Name: "no effect"}}}})
+	}
+	require.Equal(t, []string{"no effect"}, r.hopeless())
 	require.Empty(t, r.next())
 }
 
@@ -191,13 +207,25 @@ func TestScenarioMeetsEachWorkloadInTurn(t *testing.T) {
 	}
 }
 
+func TestSingleNodeScenariosApplyToAFixedSingleNode(t *testing.T) {
+	for nodes, applies := range map[int]bool{1: true, 3: false} {
+		h, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Nodes, c.Pinned = 1, nodes, []string{"nodes"} })
+		require.Equal(t, applies, slices.Contains(h.report.opening(), "single-node"))
+	}
+}
+
+func TestFaultAtANamedSiteIsRequestedApartFromItsKind(t *testing.T) {
+	h, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Nemesis = 1, "kill,kill:site=after-rename/misspelt" })
+	require.Equal(t, []string{"kill", "kill:site=after-rename/misspelt"}, h.report.Faults)
+}
+
 func TestRandomRunsOfServersHaveEveryKindInTurn(t *testing.T) {
 	h, _ := serverHunt(t, func(c *Config) { c.Seeds = 1 })
 	pool, kinds, turns := &h.swarm.faults, map[string]bool{}, map[string]int{}
 	for _, group := range pool.groups {
 		for _, f := range group {
 			kinds[f.Kind] = true
-			require.False(t, f.Traits().Any(harness.Corrupts|harness.IgnoresSyncs|harness.LimitsMemory), f)
+			require.False(t, f.Traits().Any(harness.Corrupts|harness.IgnoresSyncs), f)
 		}
 	}
 	seen := map[string]bool{}
@@ -210,7 +238,7 @@ func TestRandomRunsOfServersHaveEveryKindInTurn(t *testing.T) {
 	for kind := range kinds {
 		require.InDelta(t, 20*faultsPerTurn, turns[kind], 6, kind)
 	}
-	for _, name := range []string{"disk:eio", "disk:hang", "power:reorder", "kill:stop"} {
+	for _, name := range []string{"disk:eio", "disk:hang", "power:reorder", "kill:stop", "resource:files"} {
 		require.True(t, seen[name], name)
 	}
 }

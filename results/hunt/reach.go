@@ -42,8 +42,8 @@ func (q *Question) opening() (names []string) {
 // retries are the scenarios of servers whose runs have not counted so far. They take the place of guided
 // runs, because a hunt is unknown without them, and their next turn may be far away.
 type retries struct {
-	queue  []string
-	failed map[string]int // runs by scenario; negative once one has counted
+	queue []string
+	runs  map[string]ScenarioRuns
 }
 
 // mostRetries bounds the retries of a scenario in a block.
@@ -53,14 +53,20 @@ func (r *retries) add(o *observation) {
 	if o.from.drew == nil {
 		return
 	}
-	if r.failed == nil {
-		r.failed = map[string]int{}
+	if r.runs == nil {
+		r.runs = map[string]ScenarioRuns{}
 	}
-	switch name := o.from.drew.Name; {
-	case o.idle == "" && o.firstVerified, o.unstarted, o.failure != nil:
-		r.failed[name] = -1
-	case 0 <= r.failed[name] && r.failed[name] < mostRetries:
-		r.failed[name]++
+	name := o.from.drew.Name
+	n := r.runs[name]
+	switch n.Runs++; {
+	case o.unstarted:
+		n.Unstarted++
+	case o.failure != nil, o.idle == "" && o.firstVerified:
+		n.Counted++
+	case o.idle == "":
+		n.Ineffective++
+	}
+	if r.runs[name] = n; n.Runs <= mostRetries {
 		r.queue = append(r.queue, name)
 	}
 }
@@ -68,11 +74,26 @@ func (r *retries) add(o *observation) {
 // next returns a scenario to run again, or "".
 func (r *retries) next() (name string) {
 	for name == "" && len(r.queue) > 0 {
-		if name, r.queue = r.queue[0], r.queue[1:]; r.failed[name] < 0 {
+		if name, r.queue = r.queue[0], r.queue[1:]; r.runs[name].Counted > 0 || r.runs[name].inapplicable() {
 			name = ""
 		}
 	}
 	return name
+}
+
+// hopeless returns the scenarios that have turned out not to apply.
+func (r *retries) hopeless() (names []string) {
+	for name, n := range r.runs {
+		if n.inapplicable() {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// inapplicable reports whether the runs show that their scenario does not apply.
+func (n ScenarioRuns) inapplicable() bool {
+	return n.Counted == 0 && n.Ineffective >= openingRounds || n.Runs > 0 && n.Unstarted == n.Runs
 }
 
 // scenarioDoubts returns a sentence for the applicable scenarios that no counted run had.
@@ -80,14 +101,14 @@ func (r *Report) scenarioDoubts(t *Tally) (all []string) {
 	var untried []string
 	for _, name := range r.opening() {
 		switch n := t.Scenarios[name]; {
-		case n.Counted > 0, n.Ineffective >= openingRounds, n.Runs > 0 && n.Unstarted == n.Runs:
+		case n.Counted > 0, n.inapplicable():
 		case n.Runs == 0:
 			untried = append(untried, name)
 		default:
 			all = append(all, fmt.Sprintf("the scenario %s had %s, and none counted: %s", name, textfmt.Plural(n.Runs, "run"), n.Why))
 		}
 	}
-	if untried != nil && r.Shard.Of == 1 {
+	if untried != nil && r.Shard.Of == 1 && r.Lost == nil {
 		all = append(all, fmt.Sprintf("%s had no run (%s): use at least %s", textfmt.Plural(len(untried), "scenario"), textfmt.List(untried),
 			textfmt.Plural(openingRounds*len(r.opening()), "run")))
 	}

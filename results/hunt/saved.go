@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"encoding/json"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -105,7 +107,7 @@ func readCorpus(path string) (savedCorpus, error) {
 }
 
 func parseCorpus(path string, text []byte) (s savedCorpus, err error) {
-	if err := formats.Corpus.DecodeJSON(path, text, &s); err != nil {
+	if err := formats.Corpus.DecodeJSON(path, bytes.TrimPrefix(text, []byte("\ufeff")), &s); err != nil {
 		return s, err
 	}
 	for _, runs := range s.Blocks {
@@ -147,17 +149,38 @@ func (h *hunter) loadCorpus() error {
 	if h.Corpus == "" || !h.report.keepsCorpus() {
 		return nil
 	}
+	if h.Shard.Of == 1 { // it will save a corpus
+		if err := os.MkdirAll(h.Corpus, 0o755); err != nil {
+			return fmt.Errorf("creating the directory of the corpus: %w", err)
+		}
+	}
 	saved, err := readCorpus(filepath.Join(h.Corpus, h.report.corpusName()))
 	if err != nil {
 		return err
 	}
-	h.saved = slices.DeleteFunc(saved.runs(), func(r savedRun) bool { return h.swarmOf(&r.Test) == nil })
+	all := saved.runs()
+	if h.saved = slices.DeleteFunc(slices.Clone(all), func(r savedRun) bool { return !h.canRun(&r.Test) }); len(h.saved) < len(all) {
+		h.report.Notes = append(h.report.Notes, textfmt.Counted(len(all)-len(h.saved), "run of the corpus is", "runs of the corpus are")+" not valid for this subject, and not used.")
+	}
 	if len(h.saved) == 0 {
 		return nil
 	}
 	text, err := json.Marshal(h.saved)
 	h.report.Inherited = &Inherited{len(h.saved), fmt.Sprintf("%.4x", sha256.Sum256(text))}
 	return err
+}
+
+// canRun reports whether a saved run is valid. The subject may have changed since it was saved.
+func (h *hunter) canRun(t *results.Test) bool {
+	w := h.swarmOf(t)
+	if w == nil {
+		return false
+	}
+	s, err := w.again(&observation{test: *t})
+	if err == nil {
+		_, err = s.Resolve()
+	}
+	return err == nil
 }
 
 // Inherited identifies the corpus that a hunt took over from earlier hunts.
@@ -174,7 +197,7 @@ func (r *Report) SaveCorpus(dir string) (string, error) {
 		return "", nil
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", err
+		return "", fmt.Errorf("saving the corpus: %w", err)
 	}
 	path := filepath.Join(dir, r.corpusName())
 	return path, results.WriteJSON(path, savedCorpus{formats.Corpus.Current, map[int][]savedRun{0: runs}})

@@ -166,6 +166,7 @@ func TestHuntOfServersVariesWorkloadsAndOptions(t *testing.T) {
 	for _, s := range runs {
 		workloads[h.swarmOf(new(Record(s))).base.Workload], options[s.With] = true, true
 		faults += " " + s.Nemesis
+		require.Zero(t, s.Deletes, "the subject has no deletes")
 		require.Equal(t, s.Freeze, s.During > 100*time.Second, "%+v", s.Plan)
 	}
 	require.Equal(t, map[string]bool{"": true, "txn-append": true}, workloads)

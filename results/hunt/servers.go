@@ -32,7 +32,6 @@ var serverValues = map[string][]string{
 	"clients":  {"5", "12", "12", "24"},
 	"keys":     {"1", "2", "2", "4", "16", "100"},
 	"reads":    {"0", "0", "0.1", "0.1", "0.75"},
-	"deletes":  {"0", "0", "0.2"},                   // a smaller share leaves too few for a run to count
 	"preempt":  {"false", "false", "false", "true"}, // it finds races in memory, and makes races between messages rarer
 	"rate":     {"4", "8", "16"},
 	"burst":    {"20", "40"},
@@ -54,10 +53,9 @@ func forServers(base experiment.Spec, pinned []string) (experiment.Spec, []strin
 }
 
 // suitsServers reports whether random runs of servers have a fault that other hunts omit. Servers are
-// expected to survive a failing disk and any power loss, but not damaged files or exhausted resources.
+// expected to recover from a failing disk, exhausted resources and any power loss, but not from damaged files.
 func (w *swarm) suitsServers(f nemesis.Spec) bool {
-	const excluded = harness.IgnoresSyncs | harness.Corrupts | harness.Zeroes | harness.Truncates | harness.RollsBack |
-		harness.LimitsCPU | harness.LimitsMemory | harness.LimitsDescriptors
+	const excluded = harness.IgnoresSyncs | harness.Corrupts | harness.Zeroes | harness.Truncates | harness.RollsBack
 	return !f.Traits().Any(excluded) && (w.storesFiles || !f.Traits().Any(harness.OnFiles|harness.LosesUnsynced))
 }
 

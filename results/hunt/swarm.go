@@ -190,8 +190,8 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		if attempt == attempts/2 {
 			l.parent = nil
 		}
-		if attempt%10 == 9 && l.due != nil { // they do not fit together
-			l.due = l.due[:max(0, len(l.due)-1)]
+		if attempt%10 == 9 { // the faults whose turn it is do not fit
+			l.first, l.due = nemesis.Spec{}, l.due[:max(0, len(l.due)-1)]
 		}
 		switch {
 		case l.parent == nil && len(l.due) > 0:
@@ -199,7 +199,7 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 			s.Seed, s.Nemesis = seed, w.faults.entries(rng, l.due)
 			err = vary(rng, &s, w.free...)
 		case l.parent == nil:
-			s, l.drew, err = w.draw(rng, seed, l.focus)
+			s, l.drew, err = w.draw(rng, seed, l.focus.startingWith(l.first))
 		case l.exposure != nil:
 			s, err = w.strike(*l)
 		case l.moved:

@@ -40,7 +40,7 @@ func (r *Report) Doubts() []string {
 	all = append(all, r.scenarioDoubts(t)...)
 	for _, f := range r.Faults {
 		if _, tried := t.Faults[f]; !tried {
-			all = append(all, fmt.Sprintf("no run had the fault %s: nothing is promised under it, or the hunt was too short", f))
+			all = append(all, fmt.Sprintf("no run had the fault %s: it never took effect, nothing is promised under it, or the hunt was too short", f))
 		}
 	}
 	for _, c := range r.Claims {

@@ -20,5 +20,5 @@ hunt:
   setting: linearizable
   claims: [invariants]
   report:
-    - 'same-entry: `entry \d+` was `term \d+, digest'
-    - '\d:7000 and \S+:7000'
+    - 'one-leader: `the leader of term|\d:7000 and \S+:7000'
+    - timer-drift

@@ -3,8 +3,10 @@ package build
 import (
 	"cmp"
 	"maps"
+	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // This file turns a port's choices into an overlay.
@@ -83,4 +85,16 @@ func (p *port) show(o *overlay, m *portedModule, at string) (shown bool, err err
 		}
 	}
 	return true, nil
+}
+
+// SourceOf returns the name that a compiled file has outside the overlay. It is not ok for a file that
+// only the overlay has.
+func SourceOf(file string) (source string, ok bool) {
+	if name := path.Base(file); name == failpointSupport || name == "assay_wasip1.go" {
+		return "", false
+	}
+	if plain, cut := strings.CutSuffix(file, forced); cut {
+		return plain + ".go", true
+	}
+	return file, true
 }
