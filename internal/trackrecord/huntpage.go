@@ -16,47 +16,28 @@ const huntMethod = "Each hunt is `hunt --setting S --release R --keep-going --jo
 // findLimit is the CPU time within which a find counts for the headline.
 const findLimit = 5 * time.Minute
 
-// huntTime returns the median time of a row's hunts. It is not ok unless more than half of them found the bug within findLimit.
-func (r *Row) huntTime() (median time.Duration, ok bool) {
-	var times []time.Duration
-	for _, h := range r.Hunts {
-		if h.Found && h.CPU <= findLimit {
-			times = append(times, h.CPU)
-		}
-	}
-	if 2*len(times) <= len(r.Hunts) {
-		return 0, false
-	}
-	slices.Sort(times)
-	return (times[(len(r.Hunts)-1)/2] + times[len(r.Hunts)/2]) / 2, true
-}
-
 // hunts adds the section on default hunts, unless no row has been hunted.
 func (b *markdown) hunts(bugs []*Row) {
 	rows := where(bugs, func(r *Row) bool { return r.Hunt != nil })
 	var times []time.Duration
 	var measured []Origin
-	once := 0
+	var expected float64 // bugs that one hunt of each finds
 	for _, r := range rows {
-		if median, ok := r.huntTime(); ok {
-			times = append(times, median)
-		}
-		if slices.ContainsFunc(r.Hunts, func(h HuntResult) bool { return h.Found && h.CPU <= findLimit }) {
-			once++
-		}
 		for _, h := range r.Hunts {
-			measured = append(measured, h.Origin)
+			if measured = append(measured, h.Origin); h.Found && h.CPU <= findLimit {
+				times, expected = append(times, h.CPU), expected+1/float64(len(r.Hunts))
+			}
 		}
 	}
 	if measured == nil {
 		return
 	}
 	b.block("## Found by the default hunt")
-	summary := fmt.Sprintf("Without a recipe, most hunts find **%d of the %s** within 5 CPU minutes", len(times), textfmt.Plural(len(rows), "simulator bug"))
+	summary := fmt.Sprintf("Without a recipe, a hunt of 5 CPU minutes finds on average **%.3g of the %s**.", expected, textfmt.Plural(len(rows), "simulator bug"))
 	if slices.Sort(times); times != nil {
-		summary += fmt.Sprintf(", with a median of %.0f CPU seconds among them", (times[(len(times)-1)/2]+times[len(times)/2]).Seconds()/2)
+		summary += fmt.Sprintf(" The median find takes %.0f CPU seconds.", (times[(len(times)-1)/2]+times[len(times)/2]).Seconds()/2)
 	}
-	b.block("%s. At least one hunt found %d.", summary, once)
+	b.block("%s", summary)
 	b.table([]string{"bug", "CPU time to the first find, per hunt"}, rows, func(r *Row) []string {
 		cells := []string{}
 		for _, h := range r.Hunts {

@@ -1,0 +1,38 @@
+package trackrecord
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/results/hunt"
+)
+
+func TestAFindNeedsItsClaimAndAllEvidence(t *testing.T) {
+	h := Hunt{Claims: []checkers.Claim{checkers.Converges, checkers.Recovers}, Log: patterns{"sent snapshot"}, Report: patterns{"replicas differ"}}
+	for name, change := range map[string]func(*hunt.Entry){
+		"":               func(*hunt.Entry) {},
+		"another claim":  func(e *hunt.Entry) { e.Broken = []checkers.Claim{checkers.NoCrash} },
+		"no log line":    func(e *hunt.Entry) { e.Logged = nil },
+		"another report": func(e *hunt.Entry) { e.Report = "no recovery" },
+	} {
+		e := hunt.Entry{Broken: []checkers.Claim{checkers.Recovers}, Logged: []string{"sent snapshot"}, Report: "the replicas\n   differ"}
+		change(&e)
+		require.Equal(t, name == "", h.shows(&e), name)
+	}
+}
+
+func TestHeadlineOfHuntsCountsEveryBugOnce(t *testing.T) {
+	found := func(cpu time.Duration) HuntResult { return HuntResult{Found: true, CPU: cpu} }
+	var b markdown
+	b.hunts([]*Row{
+		{ID: "always", Hunt: &Hunt{}, Hunts: []HuntResult{found(10 * time.Second), found(20 * time.Second)}},
+		{ID: "once", Hunt: &Hunt{}, Hunts: []HuntResult{found(time.Minute), {CPU: findLimit}}},
+		{ID: "late", Hunt: &Hunt{}, Hunts: []HuntResult{found(2 * findLimit)}},
+		{ID: "unreachable", Hunt: &Hunt{Unreachable: "It needs a large value."}},
+		{ID: "real-time"},
+	})
+	require.Contains(t, b.String(), "on average **1.5 of the 4 simulator bugs**. The median find takes 20 CPU seconds.")
+}
