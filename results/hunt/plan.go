@@ -30,10 +30,10 @@ const (
 	randomSlot
 )
 
-// The slots repeat in a cycle. Scenarios find most of what a short hunt finds, so they have more slots
-// in the first earlyRuns after the opening. They reach nothing new in a long one.
+// The slots repeat in a cycle. Guidance reaches more new code than scenarios do only after about a
+// hundred runs (docs/reference/benchmarks.md), so the first earlyRuns after the opening have none.
 var (
-	earlyCycle = []slot{scenarioSlot, scenarioSlot, scenarioSlot, guidedSlot, scenarioSlot, scenarioSlot, scenarioSlot, randomSlot, scenarioSlot, scenarioSlot, scenarioSlot, guidedSlot}
+	earlyCycle = []slot{scenarioSlot, scenarioSlot, scenarioSlot, randomSlot, scenarioSlot, scenarioSlot}
 	lateCycle  = []slot{scenarioSlot, guidedSlot, scenarioSlot, randomSlot, scenarioSlot, guidedSlot}
 )
 
