@@ -109,6 +109,10 @@ func (d *Disk) Sync(token uint64) {
 
 // completeAt schedules the end of a sync that covers the changes up to seq.
 func (d *Disk) completeAt(at int64, token, seq uint64) {
+	// It counts now, so that a sync in flight does not contradict a fault that begins before its end.
+	if !d.syncFails() {
+		d.m.felt.Served[harness.DiskSync]++
+	}
 	it, _ := d.m.w.loop.Push(at, kindSynced)
 	it.Node, it.Inc, it.ID, it.Aux = int32(d.m.id), d.m.inc, token, seq
 }

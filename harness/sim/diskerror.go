@@ -87,13 +87,15 @@ func (d *Disk) failure(call harness.DiskCall, name string, offset int64) error {
 	return ErrIO
 }
 
+// syncFails reports whether a sync that ended now would fail.
+func (d *Disk) syncFails() bool { return d.m.bad.Fails[harness.DiskSync] && d.strikesSync() }
+
 // finishSync ends a sync that covers the changes up to seq, and returns its error.
 func (d *Disk) finishSync(seq uint64) error {
-	if d.m.bad.Fails[harness.DiskSync] && d.strikesSync() {
+	if d.syncFails() {
 		d.dropPending()
 		return d.failure(harness.DiskSync, "", harness.NoOffset)
 	}
-	d.m.felt.Served[harness.DiskSync]++
 	d.endSync(seq)
 	return nil
 }

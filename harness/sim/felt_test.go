@@ -66,7 +66,7 @@ func TestFelt(t *testing.T) {
 	require.Zero(t, felt().ClockOffset, "it has not looked")
 	ask("sync")
 	require.Equal(t, harness.Felt{ClockReads: 2, ClockOffset: -time.Second, Syncs: 2, SyncTime: time.Second + 2*time.Millisecond, SlowSyncs: 1, SlowSyncTime: 1001 * time.Millisecond,
-		Served: [4]uint64{harness.DiskSync: 1}}, felt())
+		Served: [4]uint64{harness.DiskSync: 2}}, felt())
 
 	pass(t, w, 2*time.Second)
 	const writes = 100
