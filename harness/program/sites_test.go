@@ -64,7 +64,7 @@ func TestFaultsAtSites(t *testing.T) {
 		{"none", "kill:site=*.wal@1x", unknown, "no node has passed such a site"},
 		{"cache", "pause:failpoint:site=*Caching:200ms", broken, "failpoint: n0 at *Caching"},
 		{"none", "pause:failpoint:site=*Caching:20ms", held, "all took effect"},
-		{"cache", "pause:failpoint:site=*Other", unknown, "none delayed them"},
+		{"cache", "pause:failpoint:site=*Other", unknown, "no failpoint that matches *Other delayed the nodes"},
 	} {
 		t.Run(c.bug+" "+c.faults, func(t *testing.T) {
 			out := execute(t, siteSpec(narrow{bug: c.bug}, c.faults, 1))

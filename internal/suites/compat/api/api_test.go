@@ -82,7 +82,7 @@ func binaries(t *testing.T, r release, old, now *tree) (oldBin, nowBin string) {
 	return oldBin, nowBin
 }
 
-// accepted returns the names in the first column of the tables of a release's
+// accepted returns the names in the first column of the tables under "Go programs" in a release's
 // upgrade page. A name that begins with a dot or colon replaces the last part of
 // the name before it.
 func accepted(t *testing.T, r release, now *tree) map[string]bool {
@@ -92,7 +92,9 @@ func accepted(t *testing.T, r release, now *tree) map[string]bool {
 	}
 	text, err := os.ReadFile(filepath.Join(now.dir, r.upgrade))
 	must(t, err)
-	for _, cell := range regexp.MustCompile(`(?m)^\|[^|]*`).FindAllString(string(text), -1) {
+	_, section, _ := strings.Cut(string(text), "\n## Go programs\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for _, cell := range regexp.MustCompile(`(?m)^\|[^|]*`).FindAllString(section, -1) {
 		last := ""
 		for _, m := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(cell, -1) {
 			name := m[1]
