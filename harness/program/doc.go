@@ -11,7 +11,8 @@
 //
 // Computation takes no virtual time, and each host call takes a little. A goroutine runs until it
 // blocks, unless [Config].Preempt is set. A program cannot use cgo, start other programs, use more
-// than 2 GiB of memory, or run on more than one thread.
+// than 2 GiB of memory, or run on more than one thread. The machines' wall clocks differ by a few
+// nanoseconds, so that generators which are seeded with the time differ too.
 //
 // # Starting nodes
 //

@@ -52,6 +52,9 @@ func clockTime(p *process, m memory, a []uint64) errno {
 	wall := p.m.wall(p.now)
 	p.m.felt.ClockReads++
 	p.m.felt.ClockOffset = time.Duration(wall - p.c.cfg.Epoch.UnixNano() - p.now)
+	// Machines that start together execute the same calls at the same times. Programs that seed a random
+	// generator with the time would then choose equal timeouts, and might never elect a leader.
+	wall += int64(p.m.index)
 	p.c.trail.add(uint64(wall))
 	m.putUint64(a[2], uint64(wall))
 	return success

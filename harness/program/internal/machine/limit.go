@@ -66,18 +66,21 @@ func (p *process) descriptors() (n int) {
 	return n
 }
 
+// refusalCost is how long a call takes that fails for lack of a descriptor. Some servers retry accept
+// without a delay, and at the usual cost one virtual second of that takes ten million calls.
+const refusalCost = 100 * time.Microsecond
+
 // opening makes a host call that opens a descriptor fail if there is none to spare. As on Linux,
 // that comes before any other error, so accept fails also while nobody waits.
 func opening(call func(*process, memory, []uint64) errno) func(*process, memory, []uint64) errno {
 	return func(p *process, m memory, a []uint64) errno {
 		if l := p.m.limit; l != nil && l.Limit.Of == harness.Descriptors && p.descriptors() >= l.descriptors {
 			p.meet(l)
-			return eMFILE
+		} else if p.nofile <= 0 || int64(p.descriptors()) < p.nofile {
+			return call(p, m, a)
 		}
-		if p.nofile > 0 && int64(p.descriptors()) >= p.nofile {
-			return eMFILE
-		}
-		return call(p, m, a)
+		p.now += int64(refusalCost)
+		return eMFILE
 	}
 }
 

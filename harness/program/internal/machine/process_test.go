@@ -38,6 +38,28 @@ func TestEachProcessHasItsOwnLuck(t *testing.T) {
 	require.Len(t, drawn, 4)
 }
 
+func TestMachinesReadDifferentWallClocksAtOneInstant(t *testing.T) {
+	readings := map[uint64]bool{}
+	for index := range 3 {
+		c := newCaller(t)
+		c.p.m.index = index
+		require.Equal(t, success, c.call("clock_time_get", realtime, 0, answer))
+		readings[c.memory.uint64(answer)] = true
+		require.Zero(t, c.p.m.felt.ClockOffset, "it is not a fault")
+	}
+	require.Len(t, readings, 3)
+}
+
+func TestRetriesWithoutADescriptorPassTime(t *testing.T) {
+	c := newCaller(t)
+	c.p.nofile = 1
+	calls := 0
+	for end := c.p.now + int64(time.Second); c.p.now < end; calls++ {
+		require.Equal(t, eMFILE, c.call("sock_accept", 2, 0, answer))
+		require.Less(t, calls, 10_000)
+	}
+}
+
 // A process that is ended from outside gives its memory back.
 func TestMemoryIsGivenBack(t *testing.T) {
 	x, err := guest()
