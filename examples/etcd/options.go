@@ -48,7 +48,7 @@ var options = []option{
 	{name: "quota-backend-bytes", doc: "size of the database at which writes are refused (default 64 MiB)", check: atLeast(1)},
 	{name: "log-level", doc: "debug, info (the default), warn or error", check: oneOf("debug", "info", "warn", "error")},
 
-	{name: "value-size", doc: "bytes to which clients pad each value", values: []string{"600", "5000"}, check: atLeast(0), client: true},
+	{name: "value-size", doc: "bytes to which clients pad each value", values: []string{"600", "5000", "20000"}, check: atLeast(0), client: true},
 	{name: "txn-reads", doc: "what a transaction reads: latest (the default), snapshot, or repeated to read the snapshot again in the commit", values: []string{snapshot, repeated}, check: oneOf(latest, snapshot, repeated), client: true},
 	{name: "compact-keep", doc: "revisions before the current one that the action compact keeps (default 0)", values: []string{"20"}, check: atLeast(0), client: true},
 }

@@ -155,6 +155,9 @@ func (w *swarm) drawFocus(rng *rand.Rand, s *experiment.Spec, f *focus) error {
 		if e.When == (nemesis.Timing{To: wholePhase}) {
 			e.When.To = s.During
 		}
+		if w.servers && e.Kind == harness.ActionKind && e.Variant == "" && e.Options == "" && e.When.Every > 0 {
+			e.Variant = w.faults.repeatedAction(rng)
+		}
 		if e.Has(allFiles) {
 			if classes := w.fileClasses(); classes != nil {
 				e.Options = strings.Replace(e.Options, allFiles, "files="+pick(rng, classes), 1)

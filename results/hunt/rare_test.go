@@ -203,8 +203,11 @@ func TestScenarioMeetsEachWorkloadInTurn(t *testing.T) {
 	}
 	require.NotEmpty(t, workloads)
 	for name, met := range workloads {
-		require.Len(t, met, 2, name)
+		for _, w := range h.able(name) {
+			require.True(t, met[w.base.Workload], "%s never meets the workload %q", name, w.base.Workload)
+		}
 	}
+	require.Len(t, workloads["single-node"], 2)
 }
 
 func TestSingleNodeScenariosApplyToAFixedSingleNode(t *testing.T) {

@@ -1,8 +1,11 @@
 package hunt
 
 import (
+	"context"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -184,6 +187,34 @@ func TestHuntOfServersKeepsGivenFlags(t *testing.T) {
 		for _, e := range s.Schedule {
 			require.Equal(t, "kill", e.Fault.Kind())
 		}
+	}
+}
+
+// operated is a server with two operator actions.
+type operated struct{ testServer }
+
+func (operated) Actions() []harness.Action {
+	return []harness.Action{{Name: "compact"}, {Name: "backup"}}
+}
+
+func (operated) Act(context.Context, harness.World, string, int) (string, error) { return "done", nil }
+
+func TestScenarioRepeatsOneActionOrMixesThem(t *testing.T) {
+	for faults, want := range map[string][]string{
+		"":               {"action", "action:backup", "action:compact"},
+		"action":         {"action"},
+		"action:compact": {"action:compact"},
+	} {
+		_, runs := serverHunt(t, func(c *Config) {
+			c.Base.Subject.Settings[0].System = operated{}
+			c.Base.Nemesis, c.Scenarios, c.Seeds = faults, "crash-after-action", 40
+		})
+		drawn := map[string]bool{}
+		for _, s := range runs {
+			first, _, _ := strings.Cut(s.Nemesis, "@")
+			drawn[first] = true
+		}
+		require.Equal(t, want, slices.Sorted(maps.Keys(drawn)), "--nemesis %q", faults)
 	}
 }
 

@@ -5,7 +5,7 @@
 - name: single-node
   doc: A cluster of one node, which no replica can repair, loses power repeatedly.
   faults:
-    - [power@1s, power:unsynced@1s, power:torn@1s, power:rare@1s]
+    - [power:torn@1s, power@1s, power:torn@1s, power:unsynced@1s, power:rare@1s]
     - [none, disk:slow:15ms@throughout]
   load: {nodes: [1], duration: [8s], rate: [40], burst: [4], reads: [0.1]}
   needs: [nodes]
@@ -14,9 +14,9 @@
 - name: busy-node
   doc: A cluster of one node is under high load, and operator actions run.
   faults:
-    - [action@500ms, action@1s, link:delay@3s]
+    - [action@500ms, action@500ms, action@1s, action@500ms, link:delay@3s]
     - [none, none, pause:failpoint]
-  load: {nodes: [1], duration: [5s], rate: [200], burst: [0], clients: [12, 24]}
+  load: {nodes: [1], duration: [6s], rate: [250], burst: [0], clients: [12, 24]}
   needs: [nodes]
   weight: 8
 
@@ -32,7 +32,7 @@
   faults:
     - [action@1s]
     - [kill:same@after=action, kill:rare@1s, kill:rare@1s, power:rare@1s]
-  load: {duration: [12s], rate: [30], burst: [0], reads: [0.1]}
+  load: {nodes: [3], duration: [12s], rate: [30], burst: [0], reads: [0.1]}
   weight: 3
 
 - name: restarts-during-outage
@@ -49,7 +49,7 @@
   faults:
     - [partition:one:state=follower@0s-3s, kill:state=follower@0s-3s]
     - [power:rare:same@3.1s-6s, power:reorder:rare:same@3.1s-6s, power:reorder:rare:same@3.1s-6s, kill:rare:same@3.1s-6s]
-  load: {duration: [10s], rate: [30], burst: [4], reads: [0.1]}
+  load: {nodes: [3], duration: [10s], rate: [30], burst: [4], reads: [0.1]}
   weight: 4
 
 - name: repeated-kills
@@ -62,26 +62,26 @@
   doc: Operator actions, such as compactions, run during the load and other faults.
   faults:
     - [action@1s, action@500ms]
-    - [none, kill:quick@2s, power@3s, partition:one@3s, link:delay@3s, link:delay@throughout, pause:failpoint]
-  load: {duration: [8s], rate: [50], burst: [2]}
-  weight: 3
+    - [kill:quick@2s, power@3s, partition:one@3s, link:delay@throughout, link:delay@throughout, link:delay@throughout, pause:failpoint]
+  load: {nodes: [3], duration: [6s], rate: [50], burst: [2]}
+  weight: 5
 
 - name: action-on-faulty-node
-  doc: Operator actions involve a node that is cut off, and the others then lose their majority for a moment.
+  doc: Operator actions involve a node that is cut off or whose disk hangs, and the others then lose their majority for a moment.
   faults:
-    - [partition:one:n1@1s-7s]
+    - [partition:one:n1@1s-7s, disk:hang:n1@1s-5s, partition:one:n1@1s-7s]
     - [action:same@1s]
     - [none, pause:n2@3s, pause:n0@3s]
-  load: {nodes: [3], duration: [12s], rate: [8], burst: [10]}
-  weight: 2
+  load: {nodes: [3], duration: [12s], rate: [16], burst: [4]}
+  weight: 4
 
 - name: stale-leader
   doc: A leader with slow timers outlasts its term while it is cut off. It returns, and its successor crashes.
   faults:
-    - [clock:timer-drift:-99%:leader@0s-4.8s]
-    - [partition:one:same@0.1s-4.3s, partition:one:same@0.1s-4.6s]
-    - [kill:leader@4.8s-6s]
-  load: {nodes: [3], duration: [10s], clients: [24], rate: [30], burst: [0], reads: [0, 0.1]}
+    - [clock:timer-drift:-99%:leader@0s-3.6s]
+    - [partition:one:same@0.1s-3.2s]
+    - [kill:leader@3.6s-4.3s]
+  load: {nodes: [3], duration: [7s], clients: [48], rate: [20], burst: [20], reads: [0, 0.1]}
   weight: 4
 
 - name: isolated-leader
@@ -89,7 +89,7 @@
   faults:
     - [partition:one:leader@1s-4s, partition:one:leader@5s, partition:one-way:leader@5s]
     - [none, action@2.5s-2.6s]
-  load: {clients: [24, 60], rate: [4], burst: [100], reads: [0, 0.1]}
+  load: {nodes: [3], clients: [24, 60], rate: [4], burst: [100], reads: [0, 0.1]}
   weight: 2
 
 - name: stalled-node
@@ -98,6 +98,7 @@
     - [disk:hang:leader@1x, disk:eio:write:leader@1x]
   load: {nodes: [3], rate: [2]}
   frozen: true
+  weight: 2
 
 - name: rare-sites
   doc: Nodes crash at the file operations and failpoints that they pass least often.
@@ -120,7 +121,8 @@
     - [partition:one:n0@0s-8s, pause:n0@0s-8s]
     - [power:n1@7.5s-8s, power:unsynced:n1@7.5s-8s]
     - [pause:n2@7.5s-19s, kill:n2@7.5s-19s]
-  load: {nodes: [3], duration: [32s], rate: [4]}
+  load: {nodes: [3], duration: [32s], rate: [6]}
+  weight: 2
 
 - name: slow-timers
   doc: The leader's timers run slowly while packets are lost.
@@ -171,11 +173,21 @@
     - [kill:leader@1s-4s, partition:one:leader@1s-8s, power:majority@1s-3s]
   load: {nodes: [3], duration: [100s], rate: [1], burst: [200]}
 
+- name: damaged-checkpoint
+  doc: After a clean restart, one class of files is damaged on one node, which then crashes.
+  faults:
+    - ["disk:bitflip:count=1:one:files={class}@4s-5s"]
+    - [kill:same@after=disk]
+    - [kill:stop:all@0s-1s]
+  load: {nodes: [3], duration: [44s], rate: [2], burst: [40], keys: [100]}
+  survivable: true
+  weight: 3
+
 - name: damaged-files
-  doc: One class of files is damaged on a minority, which then restarts.
+  doc: Once timers of a minute have run, one class of files is damaged on a minority, which then restarts.
   faults:
     - ["disk:bitflip:count=1:minority:files={class}@54s-55s", "disk:bitflip:count=8:minority:files={class}@54s-55s"]
     - [kill:same@after=disk]
     - [kill:stop:all@44s-46s, kill:leader@46s-48s]
-  load: {nodes: [3, 3, 5], duration: [112s], rate: [1], burst: [200], keys: [100]}
+  load: {nodes: [3], duration: [112s], rate: [1], burst: [200], keys: [100]}
   survivable: true
