@@ -3,7 +3,9 @@ package harness
 import (
 	"context"
 	"fmt"
+	"slices"
 
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
@@ -53,6 +55,9 @@ type Assertion struct {
 	Failed *Evaluation `json:"failed,omitempty"`
 	// FailedOn lists the nodes on which it failed, in ascending order.
 	FailedOn []int `json:"failed_on,omitempty"`
+	// DiskError means that an unreachable assertion was first reached while a fault made its node's
+	// disk fail. Servers mark their handlers of such errors this way, so it is not a violation.
+	DiskError bool `json:"disk_error,omitempty"`
 }
 
 // An Evaluation is one execution of an [Assertion].
@@ -68,7 +73,7 @@ type Evaluation struct {
 func (a *Assertion) Reached() bool { return a.Passed != nil || a.Failed != nil }
 
 // Violated reports whether the assertion failed although it must never fail.
-func (a *Assertion) Violated() bool { return a.Failed != nil && !a.Kind.Expectation() }
+func (a *Assertion) Violated() bool { return a.Failed != nil && !a.Kind.Expectation() && !a.DiskError }
 
 // String returns the kind, the message and the location.
 func (a *Assertion) String() string {
@@ -121,4 +126,17 @@ func (r *run) scanAssertions(ctx context.Context) *AssertionScan {
 		}
 	}
 	return s
+}
+
+// attributeAssertions sets [Assertion.DiskError].
+func (a *Account) attributeAssertions(faults []history.Fault) {
+	if a.Assertions == nil {
+		return
+	}
+	for i := range a.Assertions.All {
+		x := &a.Assertions.All[i]
+		x.DiskError = x.Kind == AssertUnreachable && x.Failed != nil && slices.ContainsFunc(faults, func(f history.Fault) bool {
+			return a.Traits(&f).Any(FailsDisk) && slices.Contains(f.Nodes, x.Failed.Node) && f.Start <= x.Failed.At && x.Failed.At-int64(GivingUp) <= f.End
+		})
+	}
 }

@@ -208,6 +208,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	r.result.Warnings = r.result.Account.Warnings
 	r.result.Members = r.roster.changedMembers()
 	r.result.History = r.rec.History()
+	r.result.Account.attributeAssertions(r.result.History.Faults)
 	if err != nil {
 		return r.result, fmt.Errorf("test %q in world %q: %w", t.Name, w.Name(), err)
 	}

@@ -17,7 +17,7 @@ func HasAssertions(a *harness.Account) bool {
 // evaluatedAssertions counts the assertions that were reached and must never fail.
 func evaluatedAssertions(s *harness.AssertionScan) (n int) {
 	for i := range s.All {
-		if a := &s.All[i]; a.Reached() && !a.Kind.Expectation() {
+		if a := &s.All[i]; a.Reached() && !a.Kind.Expectation() && !a.DiskError {
 			n++
 		}
 	}
@@ -49,7 +49,7 @@ func CheckAssertions(in verdict.Input, _ verdict.Budget) verdict.Result {
 	case s.Unread != "":
 		res.Reason = "the assertions could not be read completely: " + s.Unread
 	case evaluated == 0:
-		res.Reason = fmt.Sprintf("no always assertion was evaluated, and no unreachable one was reached (%s known)", textfmt.Plural(len(s.All), "assertion"))
+		res.Reason = fmt.Sprintf("no always assertion was evaluated, and no unreachable one was violated (%s known)", textfmt.Plural(len(s.All), "assertion"))
 	default:
 		res.Verdict, res.Code = verdict.Held, ""
 		res.Reason = fmt.Sprintf("%s evaluated, and none failed", textfmt.Plural(evaluated, "assertion"))

@@ -15,6 +15,8 @@ func TestAssertions(t *testing.T) {
 	sometimes := harness.Assertion{Message: "s", Kind: harness.AssertSometimes, Passed: &harness.Evaluation{}, Failed: &harness.Evaluation{}}
 	failed := harness.Assertion{Message: "f", Kind: harness.AssertAlwaysOrUnreachable, Failed: &harness.Evaluation{At: 2}}
 	reached := harness.Assertion{Message: "u", Kind: harness.AssertUnreachable, Failed: &harness.Evaluation{Node: 2, At: 1}, FailedOn: []int{0, 2}}
+	excused := reached
+	excused.DiskError = true
 	scan := func(unread string, all ...harness.Assertion) *harness.AssertionScan {
 		return &harness.AssertionScan{All: all, Unread: unread}
 	}
@@ -27,6 +29,9 @@ func TestAssertions(t *testing.T) {
 		{nil, false, verdict.Unknown, "no node reported"},
 		{scan("", declared, sometimes), false, verdict.Unknown, "no always assertion was evaluated"},
 		{scan("", declared, passed, sometimes), true, verdict.Held, "1 assertion evaluated"},
+		{scan("", excused), false, verdict.Unknown, "no always assertion was evaluated"},
+		{scan("", excused, passed), true, verdict.Held, "1 assertion evaluated"},
+		{scan("", excused, failed), true, verdict.Broken, "^node 0 failed .*`f`[^;]*$"},
 		{scan("lost", passed), true, verdict.Unknown, "completely: lost"},
 		{scan("lost", failed, passed, reached), true, verdict.Broken, "^node 2 reached the unreachable assertion `u` .* first of 2 nodes; later failures: `f`$"},
 	} {

@@ -13,7 +13,7 @@ func assertions(a *harness.Account) (lines []string) {
 	if a == nil || a.Assertions == nil {
 		return nil
 	}
-	var satisfied, unsatisfied, unreached []string
+	var satisfied, unsatisfied, unreached, diskErrors []string
 	avoided := 0
 	for _, x := range a.Assertions.All {
 		switch {
@@ -21,6 +21,8 @@ func assertions(a *harness.Account) (lines []string) {
 			satisfied = append(satisfied, x.Message)
 		case x.Kind.Expectation():
 			unsatisfied = append(unsatisfied, x.Message)
+		case x.DiskError:
+			diskErrors = append(diskErrors, x.Message)
 		case x.Reached():
 		case x.Kind == harness.AssertUnreachable:
 			avoided++
@@ -36,6 +38,7 @@ func assertions(a *harness.Account) (lines []string) {
 	list("Assertions satisfied", satisfied)
 	list("Assertions not satisfied in this run", unsatisfied)
 	list("Assertions not evaluated in this run", unreached)
+	list("Unreachable assertions reached under an injected disk error, which do not count", diskErrors)
 	if avoided > 0 {
 		lines = append(lines, fmt.Sprintf("The nodes avoided %s.", textfmt.Plural(avoided, "unreachable assertion")))
 	}
