@@ -52,7 +52,8 @@
 //
 // Under disk:hang, the same holds for syncs, and File.Read and File.Write block only their goroutine.
 // ReadAt, WriteAt and calls after File.Fd stop the whole process, except that such a write succeeds
-// if syncs hang too.
+// if syncs hang too. An empty write never hangs. A read or write through File.SyscallConn returns
+// EAGAIN where the File's own method would block.
 //
 // # Implementation
 //

@@ -100,7 +100,7 @@ func (f *openFile) write(p *process, b []byte) (int, errno) {
 	if f.append {
 		f.off = f.inode.size
 	}
-	if f.parks(p, harness.DiskWrite) {
+	if len(b) > 0 && f.parks(p, harness.DiskWrite) { // package os does not repeat an empty write
 		return 0, eAGAIN
 	}
 	n, e := f.writeAt(p, b, f.off)
@@ -118,7 +118,9 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 	if off > maxWritten-int64(len(b)) {
 		return 0, eFBIG
 	}
-	p.awaitDisk(harness.DiskWrite, f.inode, off)
+	if len(b) > 0 {
+		p.awaitDisk(harness.DiskWrite, f.inode, off)
+	}
 	if e := p.admit(harness.DiskWrite, f.inode, off); e != success {
 		return 0, e
 	}

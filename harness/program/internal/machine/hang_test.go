@@ -18,6 +18,8 @@ func TestHangingDisk(t *testing.T) {
 		returns, alive bool // during the fault
 	}{
 		{"Write", []harness.DiskCall{write, sync}, false, true},
+		{"WriteNothing", []harness.DiskCall{write, sync}, true, true},
+		{"WriteNothing", []harness.DiskCall{write}, true, true},
 		{"Read", []harness.DiskCall{read}, false, true},
 		{"WriteAt", []harness.DiskCall{write}, false, false},
 		{"WriteAt", []harness.DiskCall{write, sync}, true, true},

@@ -20,6 +20,8 @@ func stall() error {
 	switch b := []byte("x"); os.Args[2] {
 	case "Write":
 		_, err = f.Write(b)
+	case "WriteNothing":
+		_, err = f.Write(nil)
 	case "WriteAt":
 		_, err = f.WriteAt(b, 0)
 	case "Read":
