@@ -11,7 +11,7 @@ import (
 
 const huntMethod = "Each hunt is `hunt --setting S --release R --keep-going --jobs 1` with its own seed and an empty corpus; bugs of one release share a hunt.\n" +
 	"A find is a run that breaks a claim with the evidence that the row names under `hunt`. Times are the CPU time of the command, without builds.\n" +
-	"The scenarios were developed with these bugs in view, on other seeds, so expect less on an unknown server."
+	"The scenarios were developed with these bugs in view, so expect less on an unknown server."
 
 // findLimit is the CPU time within which a find counts for the headline.
 const findLimit = 5 * time.Minute
