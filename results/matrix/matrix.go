@@ -74,6 +74,9 @@ type Config struct {
 	// goes on.
 	Progress func(Progress)
 	Show     func(m *results.Matrix, n int)
+	// Observe receives each run of a cell, in order and never concurrently. out is nil if the run
+	// recorded nothing.
+	Observe func(s experiment.Spec, out *trial.Outcome, err error)
 	// Building: see experiment.Options.
 	Building func(doing string)
 

@@ -115,6 +115,9 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 		}
 		return w.counted(func() {
 			w.progress.Runs++
+			if w.Observe != nil {
+				w.Observe(w.spec(cl.row, cl.mix, i), out, run.err)
+			}
 			if cl.runs[i] = run; run.err == nil && w.Out != "" {
 				cl.noteViolations(i, out)
 			}
