@@ -42,12 +42,13 @@ func Hunt(t *testing.T, s *Subject, workload string, _ ...Option) { Test(t, s, w
 // Option means nothing here: whoever runs the test has read it.
 type Option struct{}
 
-func Nemesis(string) Option        { return Option{} }
-func ScenarioFile(string) Option   { return Option{} }
-func In(string) Option             { return Option{} }
-func Nodes(int) Option             { return Option{} }
-func Worlds(...string) Option      { return Option{} }
-func Breaks(checkers.Claim) Option { return Option{} }
+func Nemesis(string) Option          { return Option{} }
+func ScenarioFile(string) Option     { return Option{} }
+func In(string) Option               { return Option{} }
+func Nodes(int) Option               { return Option{} }
+func Worlds(...string) Option        { return Option{} }
+func Breaks(checkers.Claim) Option   { return Option{} }
+func Checker(checkers.Engine) Option { return Option{} }
 
 func serve(subjects ...*Subject) error {
 	c, err := subject.ChoiceFromEnv()

@@ -22,7 +22,7 @@ func Main(subjects ...*Subject) {
 //
 // These flags of go test apply to every such test: -assay.seed, -assay.runs, -assay.for,
 // -assay.jobs, -assay.duration, -assay.world, -assay.nemesis, -assay.setting, -assay.claims,
-// -assay.recover-within, -assay.start-timeout, -assay.twice and -assay.out.
+// -assay.checker, -assay.recover-within, -assay.start-timeout, -assay.twice and -assay.out.
 //
 // A test runs in the first of the worlds sim, program and docker that the setting supports;
 // [Worlds] chooses others. Containers need the build tag chaos. The tag does not move a test into
@@ -69,3 +69,8 @@ func Worlds(names ...string) Option { return gotest.Worlds(names...) }
 // ScenarioFile names a YAML file of scenarios with which a [Hunt] starts; see
 // docs/reference/scenarios.md. A [Test] has no scenarios.
 func ScenarioFile(path string) Option { return gotest.ScenarioFile(path) }
+
+// Checker chooses the checker of linearizability: "both", "assay" or "porcupine". By default assay's
+// algorithms decide and Porcupine checks each key as well, or in a [Hunt] a sample of the keys. The test
+// fails if the two disagree.
+func Checker(engine checkers.Engine) Option { return gotest.Checker(engine) }

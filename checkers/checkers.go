@@ -17,6 +17,7 @@
 //	internal/etcd      reports of etcd's robustness tests
 //	internal/linear    linearizability, without search where possible
 //	internal/monitor   linearizability of queues, stacks and other structures
+//	internal/crosscheck  linearizability by Porcupine
 //	internal/serial    serial orders of transactions, as witnesses
 //	internal/online    linearizability during a run, and of files larger than memory
 //	internal/kafka     logs with transactions and consumers

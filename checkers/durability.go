@@ -62,7 +62,7 @@ func (o JudgeOptions) requireDurability(in Input, results []Result) {
 	fresh := sync.OnceValue(func() weak.Losses { return o.losses(in, true) })
 	for i := range results {
 		switch r := &results[i]; {
-		case o.beside(r.Claim) != "":
+		case o.beside(r.Claim) != "", r.CrossCheck.Disagreed > 0:
 		case r.Verdict == Broken && r.Isolation != nil:
 			explainByLoss(in.History, r, fresh())
 		case r.Verdict == Broken:
@@ -78,9 +78,9 @@ func (o JudgeOptions) requireDurability(in Input, results []Result) {
 func applyLosses(in Input, r *Result, l weak.Losses) {
 	switch {
 	case l.Verdict == Broken:
-		*r = decidedBy(r.Claim, l.Result)
+		*r = decidedBy(r, l.Result)
 	case l.Stale != nil:
-		*r = decidedBy(r.Claim, *l.Stale)
+		*r = decidedBy(r, *l.Stale)
 	case r.Verdict == Held && in.FinalReads != nil && len(l.Undecided) > 0:
 		r.Verdict, r.Code = Unknown, code.NoEvidence
 		r.Reason = fmt.Sprintf("the history does not violate it (%s), but %s", r.Reason, l.Reason)
@@ -88,8 +88,8 @@ func applyLosses(in Input, r *Result, l weak.Losses) {
 }
 
 // decidedBy returns the result of a claim that the end of the run has broken.
-func decidedBy(c Claim, r Result) Result {
-	r.Claim, r.By = c, NoLostWrites
+func decidedBy(was *Result, r Result) Result {
+	r.Claim, r.By, r.CrossCheck = was.Claim, NoLostWrites, was.CrossCheck
 	return r
 }
 
@@ -118,7 +118,7 @@ func explainByLoss(h *history.History, r *Result, l weak.Losses) {
 	switch {
 	case len(others) == len(r.Isolation.Anomalies):
 	case len(others) == 0:
-		*r = decidedBy(r.Claim, l.Result)
+		*r = decidedBy(r, l.Result)
 	default:
 		names := make([]string, len(others))
 		for i, a := range others {

@@ -33,6 +33,11 @@ type JudgeOptions struct {
 	Bank      BankOptions
 	// Informational lists the claims whose results are marked [Result.Informational].
 	Informational []Claim
+	// Engine selects the checker of [Linearizable]. By default Porcupine cross-checks assay's algorithms;
+	// see [CrossCheckOf] and [Disagreement].
+	Engine Engine
+	// SampleKeys restricts that cross-check to a small sample of the keys, which the history determines.
+	SampleKeys bool
 }
 
 // Judge checks the claims of a run, each within the budget. The results start with [Tested], followed by
@@ -82,6 +87,9 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	var results []Result
 	for _, c := range claims {
 		check := opts.checker(c)
+		if c == Linearizable {
+			check = opts.linearizable()
+		}
 		if check == nil {
 			results = append(results, Result{Claim: c, Key: -1, Code: code.NotJudged, Reason: fmt.Sprintf("the claim %q has no checker: use one of %v", c, Claims())})
 			continue
@@ -102,7 +110,7 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	}
 	for i := range results {
 		r := &results[i]
-		if r.Claim == Linearizable && r.Verdict == Unknown {
+		if r.Claim == Linearizable && r.Verdict == Unknown && r.CrossCheck.Disagreed == 0 && opts.Engine != PorcupineEngine {
 			opts.settle(in, r, results, b)
 		}
 	}
@@ -184,6 +192,7 @@ func (o JudgeOptions) Minimize(in Input, results []Result, opts MinimizeOptions)
 			r.Minimal = m.Ops
 		case errors.Is(err, linear.ErrDisputed):
 			r.Verdict, r.Code, r.Reason = Unknown, code.CheckerError, err.Error()
+			r.CrossCheck = CrossCheck{Keys: 1, Disagreed: 1}
 		}
 	}
 }

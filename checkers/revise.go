@@ -14,7 +14,7 @@ import (
 // replaces the reasons of unknown results, since they may be an effect of the interruption.
 func MarkInterrupted(results []Result) {
 	for i := range results {
-		if r := &results[i]; r.Verdict != Broken {
+		if r := &results[i]; r.Verdict != Broken && r.CrossCheck.Disagreed == 0 {
 			r.Verdict, r.Code, r.Reason = Unknown, code.Interrupted, "interrupted before any violation was found"
 		}
 	}

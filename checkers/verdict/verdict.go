@@ -171,6 +171,8 @@ type Result struct {
 	Visibility []Visibility `json:"visibility,omitempty"`
 	// Isolation is nil unless the claim is an isolation level.
 	Isolation *Isolation `json:"isolation,omitempty"`
+	// CrossCheck counts the keys on which Porcupine agrees. It is zero unless the claim is [Linearizable].
+	CrossCheck CrossCheck `json:"porcupine,omitzero"`
 
 	// RanOut is the limit of the budget that made the verdict unknown, if any.
 	RanOut Limit `json:"ran_out,omitempty"`

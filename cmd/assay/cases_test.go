@@ -102,6 +102,6 @@ func TestSavedCheckIsRepeated(t *testing.T) {
 	for _, args := range [][]string{run.Test.Replay[slices.Index(run.Test.Replay, "check"):], {"check", saved}} {
 		stdout, stderr, code := assay(t, dir, args...)
 		require.Equal(t, broken, code, "%s%s", stdout, stderr)
-		require.Empty(t, stderr)
+		require.Regexp(t, `^Porcupine agrees on \d+ of \d+ keys?\.\n$`, stderr)
 	}
 }

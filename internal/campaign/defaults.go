@@ -21,7 +21,7 @@ func Defaults(of *subject.Subject, world string) (experiment.Spec, experiment.Ca
 	s.SetDuration(d.Duration)
 	s.Clients, s.Keys, s.Rate, s.OpTimeout = d.Clients, d.Keys, d.Rate, d.OpTimeout
 	if w.Simulated {
-		s.Budget = RepeatableBudget
+		s.Budget, s.InSeries = RepeatableBudget, true
 	}
 	if w.StateMachines && recoversWithin(of, time.Second, s.OpTimeout) {
 		s.Settle = time.Second

@@ -101,6 +101,7 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.StringVar(&failedCAS, "failed-cas", string(checkers.DropFailedCAS), "meaning of a failed compare-and-set: observed, dropped or spurious")
 	f.StringVar(&nilRead, "nil-read", string(checkers.NilAbsent), "meaning of a read of nil: absent or any")
 	f.StringVar(&assumed, "assume", "", "assumptions that order register versions in transactions: "+strings.Join(checkers.Assumptions(), ", "))
+	f.Var(&k.engine, "checker", "checker of linearizability: both, assay or porcupine (default both)")
 	importFlags(f, &k.how)
 	f.DurationVar(&k.recoverWithin, "recover-within", 0, "time limit of the claim recovers (default: that of the run, or 1m)")
 	f.DurationVar(&k.budget.Time, "time", time.Minute, "time limit per file, after which the verdict is unknown; 0: no limit")
@@ -118,6 +119,7 @@ type check struct {
 	program         *Program
 	how             exchange.Importer
 	opts            checkers.Options
+	engine          checkers.Engine
 	initial         string // the value of every key at first, as it was given
 	budget          checkers.Budget
 	recoverWithin   time.Duration // 0: as the run says, or the default
@@ -138,6 +140,7 @@ type check struct {
 func (k *check) all(ctx context.Context, w io.Writer, files []string) error {
 	worst, failed := checkers.Held, false
 	count := map[checkers.Verdict]int{}
+	var cross checkers.CrossCheck
 	say := newTeller(ctx, os.Stderr, k.asJSON)
 	defer say.end()
 	for i, name := range files {
@@ -150,6 +153,7 @@ func (k *check) all(ctx context.Context, w io.Writer, files []string) error {
 		}
 		worst = checkers.Worst(worst, run.Verdicts.Verdict)
 		count[run.Verdicts.Verdict]++
+		cross.Add(checkers.CrossCheckOf(run.Verdicts.Results))
 		order, err := k.witnessOf(run)
 		if err != nil {
 			worst = checkers.Worst(worst, checkers.Unknown)
@@ -169,6 +173,9 @@ func (k *check) all(ctx context.Context, w io.Writer, files []string) error {
 		}
 	}
 	say.end()
+	if cross.Keys > 0 && !k.asJSON && !k.verbose { // standard output has one line per file
+		fmt.Fprintf(os.Stderr, "%s.\n", cross)
+	}
 	if !k.asJSON {
 		if err := k.sum(files, count); err != nil {
 			return err
@@ -265,6 +272,7 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 			adaptToOlderRun(k.of, &in, &judge)
 		}
 	}
+	judge.Engine, judge.SampleKeys = k.engine, false
 	judge.Recovery.Within = cmp.Or(k.recoverWithin, judge.Recovery.Within)
 	if k.listed { // a requested claim counts
 		judge.Informational = nil
@@ -290,6 +298,9 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 		k.minimize(judge, in, run.Verdicts.Results) // it may withdraw a violation
 	}
 	run.Verdicts.Verdict = checkers.Overall(run.Verdicts.Results)
+	if err := checkers.Disagreement(run.Verdicts.Results); err != nil {
+		return run, k.saveDisagreement(name, run, err)
+	}
 	if k.out == "" {
 		return run, nil
 	}
@@ -361,7 +372,7 @@ func (k *check) stream(name, path string) (*results.Run, error) {
 			found, cut, err = checkers.CheckTxnStream(read, levels, k.opts, budget)
 		} else {
 			found = make([]checkers.Result, 1)
-			found[0], cut, err = checkers.CheckStream(read, k.opts, budget)
+			found[0], cut, err = checkers.JudgeOptions{Linearizable: k.opts, Engine: k.engine}.CheckStream(read, budget)
 		}
 		checkers.MarkTruncated(found, cut)
 		return found, err
@@ -370,6 +381,9 @@ func (k *check) stream(name, path string) (*results.Run, error) {
 		return k.unread(), nil
 	} else if err != nil {
 		return nil, err
+	}
+	if err := checkers.Disagreement(found); err != nil {
+		return nil, fmt.Errorf("%w, which is in %s", err, path)
 	}
 	k.advise(found)
 	run := &results.Run{Verdicts: &results.Verdicts{Verdict: checkers.Overall(found), Results: found}}
@@ -489,6 +503,9 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 		b.WriteString(textfmt.Wrap(width, "  ", "  ", k.reason(run, &all[0])))
 	}
 	if k.verbose {
+		if cross := checkers.CrossCheckOf(all); cross.Keys > 0 {
+			b.WriteString(textfmt.Wrap(width, "  ", "  ", cross.String()+"."))
+		}
 		for _, line := range results.SeverityStory(run) {
 			b.WriteString(textfmt.Wrap(width, "  ", "  ", line))
 		}

@@ -40,6 +40,7 @@ var completions = map[string]offer{
 	"assume":         {",", func(*subject.Subject) []string { return checkers.Assumptions() }},
 	"model":          {"", func(*subject.Subject) []string { return checkers.Models() }},
 	"failed-cas":     {"", some(checkers.ObserveFailedCAS, checkers.DropFailedCAS, checkers.SpuriousFailedCAS)},
+	"checker":        {"", some(checkers.BothEngines, checkers.AssayEngine, checkers.PorcupineEngine)},
 	"nil-read":       {"", some(checkers.NilAbsent, checkers.NilAny)},
 	"order":          {"", some(exchange.OrderLines, exchange.OrderTime)},
 	"from":           {"", some(exchange.Assay, exchange.JSONL, exchange.EDN, exchange.Log, exchange.CSV, exchange.TSV)},

@@ -199,7 +199,7 @@ func printer(cfg *matrix.Config, format string, verbose bool, say *teller) (prin
 const quickRuns = 5
 
 // ofRuns are the flags of run that a matrix has too, for all of its runs.
-var ofRuns = append([]string{"n", "clients", "rate", "keys"}, experiment.WaitFlags()...)
+var ofRuns = append([]string{"n", "clients", "rate", "keys", "checker"}, experiment.WaitFlags()...)
 
 // usual gives what was not given by a flag the value that is fit for the world. Prices are
 // not measured in containers unless they were asked for.

@@ -82,7 +82,11 @@ func (f *runFlags) printSeries(ctx context.Context, r *seeds.Report) error {
 	if first := r.FirstBroken(); first != nil {
 		err = errors.Join(show(os.Stdout, "\n"), f.printBroken(ctx, first.Path, r.World))
 	}
-	return errors.Join(err, show(os.Stdout, "\n"), answer(os.Stdout, r.Summary()))
+	lead := "\n"
+	if r.CrossCheck.Keys > 0 {
+		lead += r.CrossCheck.String() + ".\n"
+	}
+	return errors.Join(err, show(os.Stdout, lead), answer(os.Stdout, r.Summary()))
 }
 
 // printBroken prints the report of a broken run, or that of its shrunk form with --shrink.

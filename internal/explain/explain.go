@@ -74,7 +74,7 @@ func Run(ctx context.Context, run *results.Run, spec experiment.Spec, o Options)
 		return nil, fmt.Errorf("%w; or use fewer --jobs", err)
 	}
 	x.result = rundir.Explanation{Schema: formats.Explanation.Current, Claim: x.kind.Claim, Code: x.kind.Code}
-	x.spec.Budget = campaign.RepeatableBudget
+	x.spec.Budget, x.spec.InSeries = campaign.RepeatableBudget, true
 	work, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	x.expire = func() { stop(errExpired) }

@@ -125,6 +125,7 @@ func (k *test) knownCases() {
 			k.Logf("skipped, because the claim is no longer promised: %s", c.File)
 			continue
 		}
+		s.Checker = k.base.Checker
 		out := k.execute(k.Context(), s, experiment.Options{Replay: k.caseCommand()})()
 		ran++
 		if change := c.Change(out.Hash); change != "" {

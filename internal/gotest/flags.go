@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/packaging/sources"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -24,6 +25,7 @@ type flags struct {
 	recoverWithin, startTimeout     time.Duration
 	world, nemesis, setting, claims string
 	out                             string
+	checker                         checkers.Engine
 	twice                           bool
 	inspect                         inspectFlags
 	explain                         string
@@ -51,6 +53,7 @@ func init() {
 	f.StringVar(&given.nemesis, "assay.nemesis", "", "faults to inject, such as partition,kill (default: the test's own)")
 	f.StringVar(&given.setting, "assay.setting", "", "the subject's setting (default: the test's own)")
 	f.StringVar(&given.claims, "assay.claims", "", "claims to check, such as linearizable (default: what the setting promises)")
+	f.Var(&given.checker, "assay.checker", "checker of linearizability: both, assay or porcupine (default: the test's own)")
 	f.BoolVar(&given.twice, "assay.twice", false, "run every simulated seed twice, and fail at the first difference")
 	f.StringVar(&given.out, "assay.out", "", "directory for the run directories of failures (default: the test's artifacts, with -artifacts)")
 }
@@ -116,6 +119,7 @@ func (f *flags) words(seed uint64, runs int) []string {
 	words := []string{"-assay.seed=" + strconv.FormatUint(seed, 10), "-assay.runs=" + strconv.Itoa(runs)}
 	for _, x := range []struct{ name, value string }{
 		{"world", f.world}, {"nemesis", f.nemesis}, {"setting", f.setting}, {"claims", f.claims},
+		{"checker", string(f.checker)},
 	} {
 		if x.value != "" {
 			words = append(words, "-assay."+x.name+"="+x.value)

@@ -30,6 +30,7 @@ type options struct {
 	breaks           checkers.Claim
 	worlds           []string
 	scenarioFile     string
+	checker          checkers.Engine
 }
 
 // Nemesis, In, Nodes, Breaks, Worlds and ScenarioFile are documented in the module's root package.
@@ -39,6 +40,9 @@ func Nodes(n int) Option                 { return func(o *options) { o.nodes = n
 func Breaks(claim checkers.Claim) Option { return func(o *options) { o.breaks = claim } }
 func Worlds(names ...string) Option      { return func(o *options) { o.worlds = names } }
 func ScenarioFile(path string) Option    { return func(o *options) { o.scenarioFile = path } }
+
+// Checker is documented in the module's root package.
+func Checker(engine checkers.Engine) Option { return func(o *options) { o.checker = engine } }
 
 // usualNemesis are the faults that most stores can be put under. What a world or a subject cannot
 // do is omitted.
@@ -110,6 +114,7 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 // prepare makes the spec that all runs share.
 func (k *test) prepare(world, workload string) error {
 	s, u := campaign.Defaults(k.subject, world)
+	s.InSeries = false // Porcupine checks every key
 	k.runs, k.shrink = u.Runs, u.Shrink
 	if k.opts.breaks != "" {
 		k.runs = max(k.runs, 3) // the first that breaks it is the last
@@ -142,6 +147,7 @@ func (k *test) prepare(world, workload string) error {
 func (k *test) choose(s *experiment.Spec, workload string) error {
 	s.Workload, s.Setting, s.Nemesis, s.Seed = workload, k.opts.setting, k.opts.nemesis, k.flags.seed
 	s.Nodes = cmp.Or(k.opts.nodes, s.Nodes)
+	s.Checker = cmp.Or(k.flags.checker, k.opts.checker)
 	s.RecoverWithin, s.StartTimeout = k.flags.recoverWithin, k.flags.startTimeout
 	if k.flags.duration > 0 {
 		s.SetDuration(k.flags.duration)

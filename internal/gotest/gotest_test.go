@@ -330,3 +330,13 @@ func TestTwice(t *testing.T) {
 	same, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2", "-assay.twice")
 	require.True(t, passed, same)
 }
+
+func TestPorcupineChecksEveryKey(t *testing.T) {
+	out, passed := planted(t, t.TempDir(), "abd", "-assay.runs=2")
+	require.True(t, passed, out)
+	require.Regexp(t, `Porcupine agrees on \d+ of \d+ keys\n`, out)
+
+	out, passed = planted(t, t.TempDir(), "abd", "-assay.runs=2", "-assay.checker=assay")
+	require.True(t, passed, out)
+	require.NotContains(t, out, "Porcupine")
+}

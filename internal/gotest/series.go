@@ -18,6 +18,7 @@ type series struct {
 	tally.Tally
 	ops, faults int
 	held        []checkers.Claim
+	crossCheck  checkers.CrossCheck
 	// The first undecided run.
 	undecided experiment.Spec
 	outcome   *trial.Outcome
@@ -55,6 +56,9 @@ func (k *test) runAll() {
 			}
 		}
 	})
+	if all.crossCheck.Keys > 0 {
+		k.Log(all.crossCheck)
+	}
 	switch {
 	case last != nil && k.opts.breaks != "":
 		k.Logf("as expected, %s is broken with seed %d: %s", k.opts.breaks, lastSpec.Seed, last.Result(k.opts.breaks).Reason)
@@ -67,6 +71,7 @@ func (k *test) runAll() {
 
 func (all *series) add(s experiment.Spec, out *trial.Outcome) {
 	all.Runs++
+	all.crossCheck.Add(checkers.CrossCheckOf(out.Results))
 	all.ops += len(out.Run.History.Ops)
 	all.faults += len(out.Run.History.Faults)
 	for _, r := range out.Results {

@@ -156,7 +156,8 @@ func (s *Spec) Judging() checkers.JudgeOptions {
 
 func (r *Run) judgeOptions() checkers.JudgeOptions {
 	s, d := &r.spec, &r.deployed
-	o := checkers.JudgeOptions{Informational: r.informational}
+	o := checkers.JudgeOptions{Informational: r.informational, Engine: s.Checker}
+	o.SampleKeys = (s.InSeries || s.Sampled) && s.Checker == "" && Simulated(s.World)
 	o.Availability.Default = 0.99 // a loaded machine may delay one operation in 100 past its timeout
 	o.Tested.Kinds = slices.Clone(r.workload.Kinds)
 	if r.workload.Judge != nil {

@@ -52,6 +52,8 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "stop the load at the first certain violation of linearizability, an isolation level or a claim about watches")
 	f.Var((*patternList)(&s.LogNever), "log-never", "a pattern that no log line may match; can be repeated")
 	f.Var((*patternList)(&s.LogExpect), "log-expect", "a pattern to look for in the logs, without effect on the verdict; can be repeated")
+	f.Var(bounded{&s.Checker, func() error { return s.Checker.Validate() }}, "checker",
+		"checker of linearizability: both, assay or porcupine (default: both; a simulated series samples the keys)")
 	f.Var((*claimList)(s), "claims", "claims to check, or all (default: those promised or claimed); see help claims")
 }
 

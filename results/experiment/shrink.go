@@ -138,6 +138,7 @@ func (k *shrinker) over() bool {
 
 // resolve returns nil for a spec that is invalid, or under which the claim is no longer promised.
 func (k *shrinker) resolve(s Spec) *Run {
+	s.InSeries = true
 	run, err := s.Resolve()
 	if err != nil || k.promised && !run.deployed.Expect(k.claim).Holds {
 		return nil

@@ -43,6 +43,9 @@ type Spec struct {
 	Budget checkers.Budget
 	// Sampled marks one of many runs with randomly chosen faults; see checkers.TestedOptions.
 	Sampled bool
+	// InSeries marks one of many runs. If it is simulated and Checker is empty, Porcupine cross-checks only a
+	// sample of its keys. Sampled implies it.
+	InSeries bool
 	// Cutoff ends the faults or the load early. It is not stored, so such a run cannot be saved.
 	Cutoff harness.Cutoff
 

@@ -31,6 +31,7 @@ type observation struct {
 	cause         checkers.Cause // the kind of that reason
 	moot          bool           // claims were named, and it decided none of them
 	answers       []checkers.Result
+	crossCheck    checkers.CrossCheck
 	behaviours    []string
 	exposures     []exposure
 	expected      []Expected
@@ -91,6 +92,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		return o
 	}
 	o.ops, o.hash, o.behaviours = len(out.Run.History.Ops), out.Hash, append(Behaviours(out), logs.behaviours()...)
+	o.crossCheck = checkers.CrossCheckOf(out.Results)
 	if o.ops > 0 {
 		o.length = time.Duration(out.Run.History.Ops[o.ops-1].Call)
 	}

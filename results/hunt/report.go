@@ -38,6 +38,8 @@ type Tally struct {
 	Runs   int `json:"runs"`
 	Ops    int `json:"operations"`
 	Tested int `json:"tested"` // runs that tested enough to count
+	// CrossCheck counts the keys on which Porcupine agrees.
+	CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
 	// Uncounted is why the others did not, the most frequent cause first.
 	Uncounted []Uncounted `json:"uncounted,omitempty"`
 	// Exposed runs had an exposure. Strikes were aimed at one, and Mutants are the other guided runs.
@@ -112,6 +114,7 @@ func (r *Report) add(number int, o *observation) {
 func (o *observation) tally(number int, drawn bool) *Tally {
 	t := newTally(number)
 	t.Runs, t.Ops, t.Idle, t.Expected = 1, o.ops, o.idle, o.expected
+	t.CrossCheck = o.crossCheck
 	if o.idle == "" && o.ops > 0 {
 		t.Tested = 1
 	} else {
@@ -176,6 +179,7 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 func (t *Tally) add(later *Tally) {
 	t.Runs += later.Runs
 	t.Ops += later.Ops
+	t.CrossCheck.Add(later.CrossCheck)
 	t.Tested += later.Tested
 	t.addUncounted(later.Uncounted)
 	t.addExpected(later.Expected)

@@ -138,6 +138,9 @@ func (r *Report) Text(width int) string {
 	if r.Known != nil {
 		say("Known failures were run first: %d of %d failed again. They keep their own nodes and load.", len(r.Regressions), len(r.Known))
 	}
+	if t.CrossCheck.Keys > 0 {
+		say("%s.", t.CrossCheck)
+	}
 	for _, note := range r.Notes {
 		say("%s", textfmt.Printable(note))
 	}

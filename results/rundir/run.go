@@ -136,6 +136,8 @@ type Plan struct {
 	// harness.LogPatterns.
 	LogNever  []string `json:"log_never,omitempty"`
 	LogExpect []string `json:"log_expect,omitempty"`
+	// Checker selects the checker of linearizability; "": both, and in a simulated series on a sample.
+	Checker checkers.Engine `json:"checker,omitempty"`
 	// Claims are what is judged; nil in a specification: what people claim of the setting.
 	Claims []checkers.Claim `json:"claims,omitempty"`
 	// Forks change the seed during a simulated run. They have no flag, so only a stored run repeats them.

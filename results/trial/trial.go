@@ -142,7 +142,7 @@ func (o *Outcome) writePage(dir *results.Dir) error {
 // An error means that the run itself failed, and the outcome is nil if nothing was recorded. A
 // failed start saves the logs of all nodes, and its error names their directory; see also
 // [SaveFailedStart]. If ctx is cancelled, Run heals the faults, closes the world, and checks and
-// saves what was recorded.
+// saves what was recorded. A [checkers.Disagreement] is an error too, and is saved even without a Dir.
 func Run(ctx context.Context, test harness.Test, o Options) (*Outcome, error) {
 	t := &trial{ctx: ctx, test: test, opts: o, secrets: redact.New(o.Secrets)}
 	t.sent.secrets, t.sent.limit = t.secrets, maxSpool
@@ -219,6 +219,10 @@ func (t *trial) run() (*Outcome, error) {
 		if runErr = t.keep(func(d *results.Dir) error { return d.VerifyHistory(out.Hash) }); runErr != nil {
 			out.report.Verdicts.Error = runErr.Error()
 		}
+	}
+	if err := checkers.Disagreement(out.Results); err != nil {
+		out.report.Verdicts.Error = errors.Join(runErr, err).Error()
+		runErr = errors.Join(runErr, t.saveDisagreement(out, err))
 	}
 	if t.opts.Trace != nil {
 		out.report.Trace = t.redactTrace(t.opts.Trace())

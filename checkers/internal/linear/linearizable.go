@@ -17,7 +17,7 @@
 // [Witness] returns the order of a history that holds, and [Core] reduces a violation of a
 // user's model.
 //
-// Porcupine (porcupine.go) gives no verdict, but confirms every counterexample. agree_test.go
+// Porcupine confirms every counterexample (porcupine.go) and every key (../crosscheck). agree_test.go
 // compares all procedures with each other, and with an oracle that tries every order.
 package linear
 
@@ -55,7 +55,7 @@ type part struct {
 // The verdict is Broken if some key's is, Unknown if some key could not be
 // decided, else Held. The result points at the lowest key that is broken and
 // at operations that show it: where zones decided, those alone already cannot
-// be put in order; where Porcupine did, the operation whose completion first
+// be put in order; where a search did, the operation whose completion first
 // could not be explained.
 func CheckModel(h *history.History, model string, opts verdict.Options, b verdict.Budget) verdict.Result {
 	opts.Model = model
@@ -107,6 +107,23 @@ func (j *judgement) byIntervals(h *history.History) []part {
 		j.work += parts[i].work
 	}
 	return parts
+}
+
+// CheckPart returns the verdict on the operations of one key, with equal timestamps taken as concurrent. It
+// observes b.Deadline instead of b.Time.
+func CheckPart(h *history.History, key view.View, m *models.Model, o verdict.Options, b verdict.Budget) verdict.Verdict {
+	worst := verdict.Held
+	for _, v := range m.Parts(key) {
+		p := part{View: v, Ruling: DecideDirectly(h, v, m, o)}
+		if p.Verdict == verdict.Unknown {
+			p.search(h, m, o, b.Deadline, b)
+		}
+		worst = verdict.Worst(worst, p.Verdict)
+	}
+	if m.Err() != nil {
+		return verdict.Unknown
+	}
+	return worst
 }
 
 // deadlineOf returns when the time of a budget is over, zero for never.
@@ -191,7 +208,7 @@ func split(h *history.History, m *models.Model) []part {
 	return parts
 }
 
-// searchParts returns the parts that are still undecided to Porcupine: side by
+// searchParts searches the parts that are still undecided: side by
 // side with a share of the memory each, then those that it was not enough for
 // one by one with all of it.
 func searchParts(h *history.History, m *models.Model, opts verdict.Options, parts []part, deadline time.Time, b verdict.Budget) {

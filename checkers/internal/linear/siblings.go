@@ -13,27 +13,37 @@ import (
 // LinearizableWith judges whether every operation takes effect at one instant
 // between its call and its return. The history is split by key and each key is
 // decided by zones (see decideZones, decideChains) where they apply, and by
-// Porcupine within the budget where they do not.
+// a search within the budget where they do not.
 func LinearizableWith(opts verdict.Options) verdict.Checker {
+	return OfRegisters(func(h *history.History, b verdict.Budget) verdict.Result {
+		return CheckModel(h, opts.Model, opts, b)
+	})
+}
+
+// Decider decides whether a history without siblings is linearizable.
+type Decider func(*history.History, verdict.Budget) verdict.Result
+
+// OfRegisters returns a checker that converts any siblings to registers, and then calls decide.
+func OfRegisters(decide Decider) verdict.Checker {
 	return func(in verdict.Input, b verdict.Budget) verdict.Result {
 		if view.SeveralValues(in.History) {
-			return siblingsLinearizable(in, opts, b)
+			return siblingsLinearizable(in, decide, b)
 		}
-		return CheckModel(in.History, opts.Model, opts, b)
+		return decide(in.History, b)
 	}
 }
 
 // siblingsLinearizable judges Linearizable. A register has one value at a time, so
 // a read that sees two of them is enough to break it; where none does, it is a
 // register.
-func siblingsLinearizable(in verdict.Input, opts verdict.Options, b verdict.Budget) verdict.Result {
+func siblingsLinearizable(in verdict.Input, decide Decider, b verdict.Budget) verdict.Result {
 	h := in.History
 	if res, fit := view.Answer(verdict.Linearizable, h); !fit {
 		return res
 	}
 	plain, several, first := asRegisters(h)
 	if first < 0 {
-		return CheckModel(plain, opts.Model, opts, b)
+		return decide(plain, b)
 	}
 	return verdict.Result{
 		Claim: verdict.Linearizable, Verdict: verdict.Broken, Code: code.ConflictingValues, Checked: len(h.Ops), Violations: several,

@@ -29,6 +29,8 @@ type Report struct {
 	Failed      int    `json:"failed"`
 	Interrupted bool   `json:"interrupted,omitempty"`
 	Runs        []Run  `json:"runs"`
+	// CrossCheck is the sum over all runs.
+	CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
 }
 
 // Run is one run of a series.
@@ -43,6 +45,8 @@ type Run struct {
 	// Reason says why the run is unknown or failed.
 	Reason string `json:"reason,omitempty"`
 	Ops    int    `json:"ops"`
+	// CrossCheck counts the keys on which Porcupine agrees.
+	CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
 	// Path is the run directory. A run that held has none.
 	Path string `json:"path,omitempty"`
 	// Elapsed and CPU cover running, checking and saving, but not building programs for the simulator.
@@ -88,6 +92,7 @@ func (r Run) String() string {
 
 func (r *Report) add(run Run) {
 	r.Runs = append(r.Runs, run)
+	r.CrossCheck.Add(run.CrossCheck)
 	switch run.Status() {
 	case tally.Held:
 		r.Held++

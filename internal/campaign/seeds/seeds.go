@@ -82,6 +82,7 @@ func Execute(ctx context.Context, c Config) (*Report, error) {
 		}
 		spec := c.Spec
 		spec.Seed += uint64(started)
+		spec.InSeries = c.Runs > 1
 		started++
 		return func(ctx context.Context) campaign.Delivery { return s.execute(ctx, spec) }
 	})
@@ -166,6 +167,7 @@ func summarize(seed uint64, out *trial.Outcome, err error) Run {
 	run, verdict := Run{Seed: seed}, checkers.Unknown
 	if out != nil {
 		verdict, run.Ops = out.Verdict, len(out.Run.History.Ops)
+		run.CrossCheck = checkers.CrossCheckOf(out.Results)
 		for _, r := range out.Broken() {
 			run.Broken = append(run.Broken, failure.Of(r))
 		}

@@ -12,6 +12,7 @@ var inAssay = []area{
 	{"zones", inZones},
 	{"chains", inChains},
 	{"search", inSearch},
+	{"cross-check", seenByPorcupine},
 	{"online", inOnline},
 	{"monitors", inMonitors},
 	{"transactions", inTransactions},

@@ -197,7 +197,7 @@ func Facts(run *rundir.Run) []string {
 		return append(lines, "No history was recorded.")
 	}
 	if t.World == "" {
-		return append(lines, elsewhere(h)...)
+		return slices.Concat(lines, elsewhere(h), crossCheck(run))
 	}
 	ran := fmt.Sprintf("Ran %s on %s with %s on %s", textfmt.Span(time.Duration(h.End())), textfmt.Plural(t.Nodes, "node"),
 		textfmt.Plural(t.Clients, "client"), textfmt.Plural(max(t.Keys, len(h.Keys)), "key"))
@@ -221,6 +221,7 @@ func Facts(run *rundir.Run) []string {
 	lines = append(lines, allLostFiles(run)...)
 	lines = append(lines, allDiskHits(run.Account)...)
 	lines = append(lines, Severity(run)...)
+	lines = append(lines, crossCheck(run)...)
 	lines = append(lines, expectedLogs(run.Account)...)
 	lines = append(lines, assertions(run.Account)...)
 	if run.Account != nil {
@@ -233,6 +234,16 @@ func Facts(run *rundir.Run) []string {
 		lines = append(lines, "The history is truncated: "+textfmt.Printable(h.Cut.Error()))
 	}
 	return lines
+}
+
+// crossCheck returns the line that counts the keys on which Porcupine agrees, if it checked any.
+func crossCheck(run *rundir.Run) []string {
+	if run.Verdicts != nil {
+		if c := checkers.CrossCheckOf(run.Verdicts.Results); c.Keys > 0 {
+			return []string{c.String() + "."}
+		}
+	}
+	return nil
 }
 
 // Severity is the line that says whether the faults were survivable, if that is known.
