@@ -151,6 +151,13 @@ func (r *Replica) collectAgain() {
 	if r.collect == nil {
 		return
 	}
+	for x := r.byDeadline.head; x != nil; {
+		next := x.link[linkDeadline].next
+		if x.job == jobBury { // its end would count for the next tombstone of its key
+			r.forget(x)
+		}
+		x = next
+	}
 	fresh := newCollector(r.now.Mono + r.cfg.Collect)
 	fresh.rounds, fresh.forgotten = r.collect.rounds, r.collect.forgotten
 	r.collect = fresh

@@ -144,13 +144,8 @@ func (r *Replica) enter() {
 	p.entered = r.lastID
 	r.out.View = &v
 	r.mark(markViewEntered)
-	r.rejoinRequests(same)
-	r.rejoinProposals(same)
-	for _, x := range r.mends {
-		x.answered, x.best = 0, Record{}
-		x.message.Type, x.message.Round = MsgVoid, roundVoid
-		r.sendMend(x)
-	}
+	// Restarted work may write and choose peers at once, so all state that depends on the view comes first.
+	r.enterGossip()
 	if same {
 		if r.repair != nil && r.repair.active {
 			r.repairEnd() // and nothing that it has sent is sent again
@@ -165,8 +160,14 @@ func (r *Replica) enter() {
 		r.handoffAll()
 		r.collectAgain()
 	}
-	r.beginMove()
-	r.enterGossip()
+	r.rejoinRequests(same)
+	r.rejoinProposals(same)
+	for _, x := range r.mends {
+		x.answered, x.best = 0, Record{}
+		x.message.Type, x.message.Round = MsgVoid, roundVoid
+		r.sendMend(x)
+	}
+	r.beginMove() // last, because the jobs that ended above belong to the previous move
 }
 
 // leaveBehind forgets the view that was on its way to the disk, if its write is

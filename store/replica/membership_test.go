@@ -356,6 +356,9 @@ func (r *changeRun) wild(lost, damaged bool) {
 			r.c.syncSome(m, r.rng.IntN(len(m.buffer)+1))
 		case dice < 923 && m.core != nil:
 			r.c.fail(m, r.rng.IntN(len(m.buffer)+1))
+			if dice%2 == 0 && len(m.buffer) == 0 { // the failed writes vanish
+				r.c.reopen(m)
+			}
 		case dice < 926 && m.core != nil:
 			for _, w := range m.buffer[:r.rng.IntN(len(m.buffer)+1)] {
 				m.reach(w)

@@ -3,6 +3,7 @@ package replica
 import (
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // This file is how a put with Causal stamps gets its dot.
@@ -55,14 +56,36 @@ type origin struct {
 
 // minter remembers which dots were made for whom.
 type minter struct {
-	dots  map[origin]Dot
+	dots  map[origin]mintedDot
 	order []origin // a ring, from next on the oldest first
 	next  int
 }
 
+type mintedDot struct {
+	dot    Dot
+	failed bool // its write may have been lost
+}
+
+// find returns the dot of an earlier attempt at a request, if that put is part of the given record.
+// After a failed write only the value proves that: the range of a later dot also covers a lost one.
+func (p *minter) find(o origin, held *Siblings) (Dot, bool) {
+	m, made := p.dots[o]
+	if m.failed {
+		return m.dot, slices.ContainsFunc(held.Values, func(v Sibling) bool { return v.Dot == m.dot })
+	}
+	return m.dot, made && held.Context.includes(m.dot)
+}
+
+// writeFailed records that the dot of a request could not be made durable.
+func (p *minter) writeFailed(o origin) {
+	if m, made := p.dots[o]; made {
+		p.dots[o] = mintedDot{dot: m.dot, failed: true}
+	}
+}
+
 func (p *minter) remember(o origin, d Dot) {
 	if p.dots == nil {
-		p.dots = make(map[origin]Dot)
+		p.dots = make(map[origin]mintedDot)
 	}
 	if len(p.order) < maxMinted {
 		p.order = append(p.order, o)
@@ -71,7 +94,7 @@ func (p *minter) remember(o origin, d Dot) {
 		p.order[p.next] = o
 		p.next = (p.next + 1) % maxMinted
 	}
-	p.dots[o] = d
+	p.dots[o] = mintedDot{dot: d}
 }
 
 // beginCausal starts a put or delete with Causal stamps.
@@ -204,8 +227,9 @@ func (r *Replica) onMint(from NodeID, m *Message) {
 		return
 	}
 	who := origin{node: from, boot: m.Boot, id: m.ID}
-	d, made := r.minted.dots[who]
-	if held := rec.siblings(); made && held.Context.includes(d) {
+	held := rec.siblings()
+	d, made := r.minted.find(who, held)
+	if made {
 		if r.inDoubt(m.Key) {
 			seq = r.write(m.Key, rec, rec)
 		}

@@ -1,6 +1,9 @@
 package replica
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // This file moves records while a change of the members is under way: every node
 // of the view before sees to it that each of its records is safe at the replicas
@@ -44,8 +47,42 @@ type mover struct {
 	scanned  bool
 	todo     []string
 	flying   int
+	unsynced []unsyncedRecord // they count as flying
 	at       time.Duration
 	settling bool // this node proposes the view that ends it
+}
+
+// unsyncedRecord is a record that is moved when the write with the ticket is durable.
+type unsyncedRecord struct {
+	Write
+	ticket uint64
+}
+
+// takeUnsynced removes and returns the records with tickets up to done.
+func (p *mover) takeUnsynced(done uint64) (taken []unsyncedRecord) {
+	p.unsynced = slices.DeleteFunc(p.unsynced, func(u unsyncedRecord) bool {
+		if u.ticket <= done {
+			taken = append(taken, u)
+		}
+		return u.ticket <= done
+	})
+	return taken
+}
+
+// movePersisted moves the records that have become durable.
+func (r *Replica) movePersisted() {
+	for _, u := range r.membership.move.takeUnsynced(r.gate.done) {
+		r.moveRecord(u.Key, u.Record)
+	}
+}
+
+// moveFailed schedules another attempt for the records whose writes have failed.
+func (r *Replica) moveFailed() {
+	p := &r.membership.move
+	for _, u := range p.takeUnsynced(r.gate.done) {
+		p.flying--
+		p.todo, p.at = append(p.todo, u.Key), r.now.Mono+r.cfg.Retry
+	}
 }
 
 // beginMove begins anew when a view has come into force.
@@ -134,7 +171,7 @@ func (r *Replica) hasToMove(key string) bool {
 // moveKey begins to move the record of a key. It says no if the record cannot be
 // read now.
 func (r *Replica) moveKey(key string) bool {
-	rec, _, err := r.current(key)
+	rec, seq, err := r.current(key)
 	if err != nil {
 		_, given := r.hopelessKeys[key] // nothing is left to be moved
 		return given
@@ -143,12 +180,28 @@ func (r *Replica) moveKey(key string) bool {
 		return true
 	}
 	r.mark(markRecordMoved)
-	r.membership.move.flying++
+	p := &r.membership.move
+	p.flying++
+	// A dot must be durable before it leaves the node that made it. If the node lost it, the range of
+	// its next dot would delete the value from the other replicas.
+	if rec.Siblings != nil && r.inDoubt(key) {
+		seq = r.write(key, rec, rec)
+	}
+	if rec.Siblings != nil && seq != 0 {
+		p.unsynced = append(p.unsynced, unsyncedRecord{Write{Key: key, Record: rec}, seq})
+	} else {
+		r.moveRecord(key, rec)
+	}
+	return true
+}
+
+// moveRecord starts the job that brings a record to the new replicas of its key.
+func (r *Replica) moveRecord(key string, rec Record) {
 	q := Request{Op: Get, Key: key}
 	u := r.cfg.rules(key)
 	if u.Protocol == CASPaxos {
 		r.propose(&q, jobMove)
-		return true
+		return
 	}
 	x := r.admit(&q, u)
 	x.job = jobMove
@@ -157,7 +210,6 @@ func (r *Replica) moveKey(key string) bool {
 	x.best = rec
 	x.message.Type, x.message.TagOnly = MsgQuery, true
 	r.startRound(x, roundQuery)
-	return true
 }
 
 // worked takes the end of a request that no client has made.

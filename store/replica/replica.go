@@ -179,6 +179,7 @@ func (r *Replica) Persisted(now Now, seq uint64) {
 			r.send(to, &m)
 		}
 	}
+	r.movePersisted()
 	r.enter()
 }
 
@@ -203,9 +204,13 @@ func (r *Replica) Failed(now Now, seq uint64, err error) {
 			var to NodeID
 			var m Message
 			to, m, w = r.gate.release(w)
+			if m.Type == MsgMinted {
+				r.minted.writeFailed(origin{node: to, boot: m.Boot, id: m.ID})
+			}
 			r.refuse(to, &m)
 		}
 	}
+	r.moveFailed()
 }
 
 // Reopened says that the driver has opened its storage again after a failure:
