@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -68,7 +69,22 @@ func FromRecord(t results.Test, of []*subject.Subject) (Spec, error) {
 			return s, err
 		}
 	}
+	s.unsetDerivedQuorums()
 	return s, s.Validate()
+}
+
+// unsetDerivedQuorums clears R and W if the spec's variations produce them. A record stores the
+// quorums that were in force. If they were taken for the user's choice, a variation that changes
+// quorums would be rejected, or applied twice.
+func (s *Spec) unsetDerivedQuorums() {
+	if s.With == "" || cmp.Or(s.checkRanges(), CheckWorld(s.World)) != nil {
+		return
+	}
+	unset := *s
+	unset.R, unset.W = 0, 0
+	if d, err := unset.Deployed(); err == nil && d.R == s.R && d.W == s.W {
+		*s = unset
+	}
 }
 
 // firstReleaseNemesis spells out what "all" meant in the first release, whose records name no

@@ -1,0 +1,28 @@
+package sut_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/store/sut"
+)
+
+// Hunts saved these cases when they found bugs in the store. A change to the simulator gives them other
+// histories, so each bug also has a test in store/replica.
+func TestKnownFailuresAreFixed(t *testing.T) {
+	cases, err := campaign.ReadCorpus("testdata/known")
+	require.NoError(t, err)
+	require.NotEmpty(t, cases)
+	for _, k := range cases {
+		t.Run(k.Name, func(t *testing.T) {
+			s, err := k.Spec(sut.Subject(), campaign.RepeatableBudget)
+			require.NoError(t, err)
+			out := execute(t, s)
+			require.Equal(t, k.Test.System, out.Record().System)
+			require.Equal(t, checkers.Held, out.Result(k.Claims[0]).Verdict, "%s\n%s", out.Hash, out.Story())
+		})
+	}
+}
