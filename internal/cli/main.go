@@ -189,6 +189,7 @@ func (p *Program) Root() *cobra.Command {
 	root.AddCommand(p.rerunCommand())
 	root.AddCommand(p.inspectCommand())
 	root.AddCommand(p.explainCommand())
+	p.acceptCases(root, "check", "compare", "explain", "inspect", "logs", "rerun", "shrink")
 	root.AddCommand(p.Commands...)
 	root.AddCommand(checkTopics()...)
 	p.finish(root.Commands())

@@ -40,7 +40,7 @@ func (p *Program) replayCommand() *cobra.Command {
 		Example: "  assay replay results/runs/sim-SETTING-partition-1",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			if info, err := os.Stat(args[0]); err == nil && info.Mode().IsRegular() && filepath.Ext(args[0]) == ".json" {
+			if isJSONFile(args[0]) {
 				return p.replayCase(c.Context(), args[0], quiet)
 			}
 			before, err := results.Load(args[0])
