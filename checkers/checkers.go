@@ -216,6 +216,12 @@ func NearMisses(h *history.History) []NearMiss { return linear.NearMisses(h) }
 // FreshReadsWith returns the checker of [FreshReads].
 func FreshReadsWith(opts Options) Checker { return weak.FreshReadsWith(opts) }
 
+// FreshReadsAmong returns the checker of [FreshReads] for a part of the reads, such as those of one
+// node. It checks them against the whole history, and may call selected concurrently.
+func FreshReadsAmong(opts Options, selected func(*history.Op) bool) Checker {
+	return weak.FreshReadsAmong(opts, selected)
+}
+
 // NoLostWritesWith returns the checker of [NoLostWrites].
 func NoLostWritesWith(opts DurabilityOptions) Checker { return weak.NoLostWritesWith(opts) }
 

@@ -135,23 +135,13 @@ func (p *priceRun) measure(ctx context.Context) error {
 	return nil
 }
 
-// stale counts the reads of some clients that missed a write which was complete
-// before they began, and all those that were served.
-func stale(h *history.History, of func(*history.Op) bool) (missed, served int) {
-	some := *h
-	some.Ops = nil
-	for _, o := range h.Ops {
-		switch {
-		case o.F == history.CAS && o.Outcome == history.Fail:
-			continue
-		case o.F == history.CAS: // it counts as a write only
-			o.F, o.Arg, o.Out = history.Write, o.Arg2, history.Nil
-		case o.F.ReadOnly() && !of(&o):
-			continue
-		}
-		some.Ops = append(some.Ops, o)
+// stale counts the selected reads that break no-stale-read, and all that its checker examined. As in
+// the verdict, a compare-and-set that reports a value is a read.
+func stale(h *history.History, selected func(*history.Op) bool) (broken, checked int) {
+	r := checkers.FreshReadsAmong(checkers.Options{}, selected)(checkers.Input{History: h}, checkers.Budget{})
+	if r.Verdict == checkers.Unknown {
+		return 0, 0
 	}
-	r := checkers.FreshReadsWith(checkers.Options{})(checkers.Input{History: &some}, checkers.Budget{})
 	return r.Violations, r.Checked
 }
 

@@ -34,9 +34,15 @@ import (
 // and a value written twice by its latest write, so a history in which this is
 // broken is never linearizable. O(n log n).
 func FreshReadsWith(opts verdict.Options) verdict.Checker {
+	return FreshReadsAmong(opts, func(*history.Op) bool { return true })
+}
+
+// FreshReadsAmong is [FreshReadsWith] for the selected reads. The other operations remain evidence:
+// with siblings, a read determines what its client's next write replaces.
+func FreshReadsAmong(opts verdict.Options, selected func(*history.Op) bool) verdict.Checker {
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		if view.SeveralValues(in.History) {
-			return siblingsFresh(in)
+			return siblingsFresh(in, selected)
 		}
 		res := verdict.Result{Claim: verdict.FreshReads, Key: -1}
 		h := in.History
@@ -46,7 +52,7 @@ func FreshReadsWith(opts verdict.Options) verdict.Checker {
 		}
 		keys := view.ByKey(h.Ops)
 		found := make([]staleness, len(keys))
-		view.InParallel(len(keys), view.Shares, func(i int) { found[i] = readsOf(h, keys[i], opts) })
+		view.InParallel(len(keys), view.Shares, func(i int) { found[i] = readsOf(h, keys[i], opts, selected) })
 		var worst *staleness
 		for i := range found {
 			f := &found[i]
@@ -176,14 +182,14 @@ type staleness struct {
 	age               int64 // of the most stale read, in ns
 }
 
-func readsOf(h *history.History, k view.KeyView, opts verdict.Options) staleness {
+func readsOf(h *history.History, k view.KeyView, opts verdict.Options, selected func(*history.Op) bool) staleness {
 	var s staleness
 	from := origins(k.View, opts.Begins())
 	over := overwritersOf(k.View)
 	for i, n := 0, k.Len(); i < n; i++ {
 		o := k.At(i)
 		value, saw := opts.Observes(o)
-		if !saw {
+		if !saw || !selected(o) {
 			continue
 		}
 		s.reads++

@@ -120,7 +120,7 @@ func twiceWritten(res verdict.Result, c *causes) verdict.Result {
 
 // siblingsFresh judges FreshReads: what a read sees accounts for every write that
 // was acknowledged before it began.
-func siblingsFresh(in verdict.Input) verdict.Result {
+func siblingsFresh(in verdict.Input, selected func(*history.Op) bool) verdict.Result {
 	h := in.History
 	res, fit := view.Answer(verdict.FreshReads, h)
 	if !fit {
@@ -134,7 +134,7 @@ func siblingsFresh(in verdict.Input) verdict.Result {
 		}
 		for i, n := 0, k.Len(); i < n; i++ {
 			read := c.At(i)
-			if read.F != history.ReadAll || read.Outcome != history.OK {
+			if read.F != history.ReadAll || read.Outcome != history.OK || !selected(read) {
 				continue
 			}
 			res.Checked++
