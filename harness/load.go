@@ -188,6 +188,7 @@ func (r *run) invoke(op gen.Op, now int64) {
 		s.op.Arg = r.rec.Txn(s.txn)
 	}
 	r.recovery.invoked(&s.op)
+	r.sampler.noteKeys(op.Key, s.txn)
 	s.sent = s.op
 	s.route = op.Route
 	s.id = r.rec.Invoke(s.op)

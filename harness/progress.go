@@ -23,9 +23,8 @@ func (r *run) tick(ctx context.Context) error {
 		return err
 	}
 	now := r.now()
-	if every := int64(r.opts.Sample); every > 0 && now-r.sampled >= every {
-		r.sampled = now
-		if err := r.sample(ctx); err != nil {
+	if r.opts.Sample > 0 {
+		if err := r.sampleIfDue(ctx, now); err != nil {
 			return err
 		}
 	}

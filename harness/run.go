@@ -43,8 +43,8 @@ type Options struct {
 	// healing. 0 means 30 s. A membership change gets Test.StartTimeout if that is longer.
 	FaultTimeout time.Duration
 	// Sample is the interval at which replicas are read during the load to measure their divergence.
-	// 0 disables sampling. Sampling affects the run if reading takes time or loads the system; it
-	// has no effect on a simulated store that is read instantly.
+	// 0 disables sampling. In real time the clients do not wait for a sample, and the interval grows
+	// if reading is slow. Sampling has no effect on a simulated store that is read instantly.
 	Sample time.Duration
 	// LeaseMargin is added to a fault's planned length to form its lease, so that the lease expires
 	// only if the run is gone. 0 means 10 s.
@@ -68,13 +68,6 @@ type Snapshot struct {
 	InForce                 []string // faults, as "kind targets"
 	// Unready are the restarted nodes that the run is waiting for, each for at most [Test.StartTimeout].
 	Unready []int
-}
-
-// Sample is the divergence of the replicas at one time.
-type Sample struct {
-	At     int64 `json:"at"`     // nanoseconds of the history's time
-	Differ int   `json:"differ"` // keys for which two replicas hold different values
-	Unread int   `json:"unread"` // nodes that could not be read
 }
 
 // PhaseSettle is the phase of a [Snapshot] after the clients have stopped. It is not part of the
@@ -176,6 +169,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	r.noteLogStarts(ctx)
 	r.watchFiles(ctx)
 	r.begin()
+	r.startSampling()
 	stopReading := r.watchInvariants(ctx)
 	err := r.recordBootFaults(ctx)
 	if err == nil {
@@ -186,6 +180,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	if e := r.drain(ctx); err == nil {
 		err = e
 	}
+	r.sampler.stop()
 	stopped := r.now()
 	if e := r.rec.Close(stopped); err == nil {
 		err = e
@@ -206,6 +201,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 
 	r.result.Account = r.account(context.WithoutCancel(ctx), err != nil)
 	r.result.Warnings = r.result.Account.Warnings
+	r.result.Samples = r.sampler.samples
 	r.result.Members = r.roster.changedMembers()
 	r.result.History = r.rec.History()
 	r.result.Account.attributeAssertions(r.result.History.Faults)
@@ -276,7 +272,7 @@ type run struct {
 	secrets  redact.Secrets
 	versions []NodeVersion // by node
 	progress progress
-	sampled  int64 // when the replicas were last sampled
+	sampler  sampler
 
 	invariants []*invariantWatch
 	logStarts  [][]byte // see noteLogStarts

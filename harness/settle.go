@@ -56,7 +56,7 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 			return last, -1, ctx.Err()
 		}
 		last = replicas
-		r.keepSample(replicas)
+		r.sampler.add(sampleOf(replicas, r.now()))
 		unsettled := -1 // a key that must change before the wait can end
 		if err != nil {
 			settled = -1
@@ -160,49 +160,11 @@ func (r *run) readBack(ctx context.Context, replicas [][]Replica) {
 	}
 }
 
-// sample reads the replicas to see how far they differ.
-func (r *run) sample(ctx context.Context) error {
-	look := func(ctx context.Context) error {
-		replicas, err := r.readAll(func(node int) (row []Replica, err error) {
-			err = guard("System.Inspect", func() error {
-				row, err = r.test.System.Inspect(ctx, r.world, node, r.test.Workload.Keys)
-				return err
-			})
-			return row, err
-		})
-		if errors.Is(err, errors.ErrUnsupported) {
-			r.opts.Sample = 0 // it cannot tell
-			return nil
-		}
-		r.keepSample(replicas)
-		return ctx.Err()
-	}
-	if w, ok := r.world.(Observed); ok {
-		return w.Observe(ctx, look)
-	}
-	return r.world.Await(ctx, look)
-}
-
-func (r *run) keepSample(replicas [][]Replica) {
-	s := Sample{At: r.now()}
-	for _, row := range replicas {
-		if row == nil {
-			s.Unread++
-		}
-	}
-	for key := range r.test.Workload.Keys {
-		if !agreeOn(replicas, key) {
-			s.Differ++
-		}
-	}
-	r.result.Samples = append(r.result.Samples, s)
-}
-
 // inspectAll reads the replicas of all members. The row of a node that cannot be
 // read is nil; of one that is no member, or serves no clients, every key is elsewhere.
 func (r *run) inspectAll(ctx context.Context) ([][]Replica, error) {
 	inspect := r.inspector()
-	return r.readAll(func(node int) (row []Replica, err error) {
+	return r.readAll(r.test.Workload.Keys, func(node int) (row []Replica, err error) {
 		err = r.step(ctx, func(ctx context.Context) (err error) {
 			row, err = inspect(ctx, node)
 			return err
@@ -212,8 +174,7 @@ func (r *run) inspectAll(ctx context.Context) ([][]Replica, error) {
 }
 
 // readAll reads all replicas in some way.
-func (r *run) readAll(read func(node int) ([]Replica, error)) ([][]Replica, error) {
-	keys := r.test.Workload.Keys
+func (r *run) readAll(keys []string, read func(node int) ([]Replica, error)) ([][]Replica, error) {
 	members := r.roster.serving()
 	replicas := make([][]Replica, max(r.world.Nodes(), members[len(members)-1]+1))
 	var errs error

@@ -101,8 +101,18 @@ func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
 	return out, out.AddTrace(o.Dir, again)
 }
 
-// replicaSamples is how many times the replicas are read while the clients run.
-const replicaSamples = 200
+// sampleInterval returns how often the replicas are compared during the load, or 0 for never.
+func (r *Run) sampleInterval(o *Options) time.Duration {
+	const samples = 200
+	switch every := r.spec.Duration() / samples; {
+	case o.Dir == nil: // only the page shows the samples
+	case r.world.StateMachines:
+		return every
+	case !r.world.Simulated: // requests to a simulated program would change its run
+		return max(every, 200*time.Millisecond)
+	}
+	return 0
+}
 
 func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, err error) {
 	if (o.Cover != nil || o.Calls != nil) && !r.world.Compiled {
@@ -138,10 +148,6 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 	if o.Built != nil {
 		o.Built()
 	}
-	var sampleInterval time.Duration
-	if r.world.StateMachines && o.Dir != nil { // elsewhere sampling would load the nodes
-		sampleInterval = r.spec.Duration() / replicaSamples
-	}
 	judge := r.judgeOptions()
 	stacks := r.planStacks(&o)
 	start := startOptions{Options: o, staleness: judge.Staleness.Model, messages: r.collector(o.Known, &test)}
@@ -160,7 +166,7 @@ func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, e
 		Dir:      o.Dir,
 		Record:   &record,
 		Progress: o.Progress,
-		Sample:   sampleInterval,
+		Sample:   r.sampleInterval(&o),
 		Known:    o.Known,
 		Reach:    o.Reach,
 		Trace:    start.messages.noted(),

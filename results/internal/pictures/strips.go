@@ -25,6 +25,7 @@ type Strips struct {
 	Top       float64
 	Chart     *plot.Chart // divergence
 	Line      string      // a path
+	Dots      string      // a path of the samples that the line does not reach
 	Unread    string
 	HasUnread bool
 	Unproved  bool // one of the faults is
@@ -183,50 +184,4 @@ func (p *Strips) edges(h *history.History, s plot.Scale) {
 	for _, ph := range h.Phases[min(1, len(h.Phases)):] {
 		p.Edges = append(p.Edges, plot.Round1(s.X(ph.Start)))
 	}
-}
-
-// DrawDivergence draws on how many keys the replicas differed; nil where that was
-// not looked at more than once.
-func DrawDivergence(run *rundir.Run) *Strips {
-	if run.Replicas == nil || len(run.Replicas.Samples) < 2 {
-		return nil
-	}
-	h, samples := run.History, run.Replicas.Samples
-	end := max(h.End(), samples[len(samples)-1].At, 1)
-	s := plot.NewScale([][2]int64{{0, end}}, plot.Left, plot.Right, 0)
-	const top, height = 26.0, 110.0
-	p := &Strips{Frame: plot.NewFrame(), Top: top}
-	p.Ticks, p.AxisY, p.Height = s.TimeTicks(90), top+height, top+height+38
-	p.Chart = &plot.Chart{Left: plot.Left, Right: plot.Right, Top: top, Bottom: top + height, Title: "keys on which the replicas differ"}
-	most := 0
-	for _, x := range samples {
-		most = max(most, x.Differ)
-		p.HasUnread = p.HasUnread || x.Unread > 0
-	}
-	if most == 0 {
-		p.Chart.Empty = "the replicas never differed"
-	}
-	y := p.Chart.Linear(float64(most), 3)
-	var line, unread plot.Path
-	for i, x := range samples {
-		command := byte('L')
-		if i == 0 {
-			command = 'M'
-		}
-		line.To(command, s.X(x.At), y(float64(x.Differ)))
-		if x.Unread > 0 {
-			unread.To('M', s.X(x.At), p.AxisY)
-			unread.To('L', s.X(x.At), p.AxisY-4)
-		}
-	}
-	p.Line, p.Unread = line.String(), unread.String()
-	for i := range h.Faults[:min(len(h.Faults), MostFaults)] {
-		f := &h.Faults[i]
-		p.Bands = append(p.Bands, faultBand(run, f, s, min(f.End, end)))
-	}
-	last := samples[len(samples)-1]
-	p.Description = fmt.Sprintf("Replicas differed on at most %s, and on %s at the end (%s).",
-		textfmt.Plural(most, "key"), textfmt.Plural(last.Differ, "key"), textfmt.Span(time.Duration(last.At)))
-	p.edges(h, s)
-	return p
 }

@@ -67,14 +67,27 @@ func TestReachShowsNodesThatAreDownForTheirDisks(t *testing.T) {
 	require.Equal(t, "node 1", p.Rows[0].Label)
 }
 
-func TestDivergence(t *testing.T) {
-	run := &rundir.Run{History: &history.History{}}
-	require.Nil(t, DrawDivergence(run))
-	run.Replicas = &rundir.Replicas{Samples: []harness.Sample{{At: 0}, {At: 50, Differ: 7, Unread: 1}, {At: 100, Differ: 2}}}
-	p := DrawDivergence(run)
-	require.Contains(t, p.Description, "7 keys, and on 2 keys at the end")
+func TestDivergenceShowsOnlyWhatWasMeasured(t *testing.T) {
+	h := &history.History{Phases: []history.Phase{{End: 1000}}, Faults: []history.Fault{{Start: 300, End: 600}}}
+	draw := func(samples ...harness.Sample) *Strips {
+		return DrawDivergence(&rundir.Run{History: h,
+			Replicas: &rundir.Replicas{Samples: samples, States: make([][]harness.Replica, 3)}})
+	}
+	type at = harness.Sample
+	require.Nil(t, DrawDivergence(&rundir.Run{History: h}))
+	require.Nil(t, draw(at{At: 10, Uncompared: true}, at{At: 20, Unread: 2}, at{At: 1000}))
+
+	p := draw(at{At: 1000}, at{At: 1010})
+	require.Contains(t, p.Description, "not compared while the clients ran")
+	require.Empty(t, p.Chart.Empty)
+	require.Contains(t, draw(at{At: 100}, at{At: 700}).Description, "not compared during a fault")
+
+	p = draw(at{At: 400}, at{At: 410, Differ: 7, Unread: 1}, at{At: 420, Uncompared: true}, at{At: 430}, at{At: 440},
+		at{At: 1000, Differ: 2})
+	require.Regexp(t, "In 5 samples .* 7 keys, and on 2 keys in the last", p.Description)
 	require.True(t, p.HasUnread)
-	require.NotEmpty(t, p.Line)
+	require.Regexp(t, "^(M[^ML]+L[^ML]+){2}$", p.Line, "the line stops at a failed sample and at a long gap")
+	require.Regexp(t, "^M[^M]+$", p.Dots)
 }
 
 func TestNarrowBandKeepsTheGist(t *testing.T) {

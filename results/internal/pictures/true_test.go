@@ -83,8 +83,9 @@ func TestChartsAreTrueToTheirAxes(t *testing.T) {
 
 	run := &rundir.Run{History: h, Replicas: &rundir.Replicas{Samples: []harness.Sample{{At: 0}, {At: 5000 * ms, Differ: 8}, {At: 9000 * ms, Differ: 3}}}}
 	d := DrawDivergence(run)
-	for i, p := range pointsOf(t, d.Line) {
-		s := run.Replicas.Samples[i]
+	require.Len(t, pointsOf(t, d.Dots), 2*3)
+	for i, p := range pointsOf(t, d.Dots) {
+		s := run.Replicas.Samples[i/2]
 		require.InDelta(t, float64(s.At)/1e9, read(t, d.Ticks, p[0]), 0.01)
 		require.InDelta(t, s.Differ, read(t, d.Chart.Ticks, p[1]), 0.1)
 	}

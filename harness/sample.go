@@ -1,0 +1,179 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// Sample is the divergence of the replicas at one time. A write in progress counts as a difference.
+type Sample struct {
+	At     int64 `json:"at"`     // nanoseconds of the history's time
+	Differ int   `json:"differ"` // keys for which two replicas hold different values
+	Unread int   `json:"unread"` // nodes that could not be read
+	// Uncompared means that no key was read from two replicas, so Differ is not a measurement.
+	Uncompared bool `json:"uncompared,omitempty"`
+}
+
+// These constants apply to samples in real time.
+const (
+	// sampleTimeout is how long a sample waits for the first node.
+	sampleTimeout = 2 * time.Second
+	// The other nodes get twice the time of the first, plus sampleSkew. A later response, such as
+	// that of a paused node, would describe a different moment.
+	sampleSkew = 100 * time.Millisecond
+	// After a sample the nodes are left alone for samplePause times its duration, up to maxSamplePause.
+	samplePause    = 9
+	maxSamplePause = 5 * time.Second
+)
+
+// sampler collects the samples of a run.
+type sampler struct {
+	used    []bool // by key: an operation has named it; nil if the load is not sampled
+	due     int64  // the time of the next sample
+	samples []Sample
+
+	// The reading in progress in a real world, or nil.
+	pending chan reading
+	cancel  context.CancelFunc
+}
+
+// reading is the result of one attempt to sample.
+type reading struct {
+	Sample
+	cost time.Duration // the response time of the fastest node
+	err  error
+}
+
+func (r *run) startSampling() {
+	if r.opts.Sample > 0 {
+		r.sampler = sampler{used: make([]bool, len(r.test.Workload.Keys)), due: int64(r.opts.Sample)}
+	}
+}
+
+// noteKeys records the keys of an operation. Samples skip the workload's many unused keys.
+func (s *sampler) noteKeys(key int32, txn history.Txn) {
+	if s.used == nil {
+		return
+	}
+	s.used[key] = true
+	for _, m := range txn {
+		s.used[m.Key] = true
+	}
+}
+
+func (s *sampler) add(x Sample) { s.samples = append(s.samples, x) }
+
+// accept records a reading, and postpones the next one according to its cost.
+func (s *sampler) accept(x reading) {
+	if errors.Is(x.err, errors.ErrUnsupported) {
+		s.due = history.Never
+		return
+	}
+	s.add(x.Sample)
+	s.due = max(s.due, x.At+int64(min(samplePause*x.cost, maxSamplePause)))
+}
+
+// stop abandons the reading in progress.
+func (s *sampler) stop() {
+	if s.pending != nil {
+		s.cancel()
+		s.pending = nil
+	}
+}
+
+// sampleIfDue takes a sample during the load. In a real world it only starts the reading, and a later
+// call collects the result.
+func (r *run) sampleIfDue(ctx context.Context, now int64) error {
+	s := &r.sampler
+	select {
+	case x := <-s.pending:
+		s.stop()
+		s.accept(x)
+	default:
+	}
+	if s.pending != nil || now < s.due {
+		return nil
+	}
+	s.due = now + int64(r.opts.Sample)
+	var keys []string
+	for key, used := range s.used {
+		if used {
+			keys = append(keys, r.test.Workload.Keys[key])
+		}
+	}
+	if keys == nil {
+		return nil
+	}
+	if r.world.Cooperative() {
+		return r.sampleSimulated(ctx, keys)
+	}
+	done := make(chan reading, 1)
+	ctx, s.cancel = context.WithTimeout(ctx, sampleTimeout)
+	s.pending = done
+	r.world.Go(ctx, func(ctx context.Context) { done <- r.readConcurrently(ctx, keys) })
+	return nil
+}
+
+func (r *run) sampleSimulated(ctx context.Context, keys []string) error {
+	look := func(ctx context.Context) error {
+		replicas, err := r.readAll(keys, func(node int) ([]Replica, error) { return r.inspectNode(ctx, node, keys) })
+		r.sampler.accept(reading{Sample: sampleOf(replicas, r.now()), err: err})
+		return ctx.Err()
+	}
+	if w, ok := r.world.(Observed); ok {
+		return w.Observe(ctx, look)
+	}
+	return r.world.Await(ctx, look)
+}
+
+// readConcurrently samples all members at once, in real time.
+func (r *run) readConcurrently(ctx context.Context, keys []string) reading {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	nodes, began := r.roster.serving(), r.now()
+	replicas := make([][]Replica, len(nodes))
+	firstResponse := sync.OnceValue(r.now)
+	err := r.world.All(ctx, len(nodes), func(ctx context.Context, i int) error {
+		row, err := r.inspectNode(ctx, nodes[i], keys)
+		if err == nil && ctx.Err() == nil && len(row) == len(keys) {
+			replicas[i] = row
+			time.AfterFunc(time.Duration(firstResponse()-began)+sampleSkew, cancel)
+		}
+		return err
+	})
+	at := firstResponse() // now, if there was none
+	return reading{sampleOf(replicas, at), time.Duration(at - began), err}
+}
+
+func (r *run) inspectNode(ctx context.Context, node int, keys []string) (row []Replica, err error) {
+	err = guard("System.Inspect", func() error {
+		row, err = r.test.System.Inspect(ctx, r.world, node, keys)
+		return err
+	})
+	return row, err
+}
+
+// sampleOf compares replicas, which are indexed by node and key. The row of an unread node is nil.
+func sampleOf(replicas [][]Replica, at int64) Sample {
+	s, keys := Sample{At: at, Uncompared: true}, 0
+	for _, row := range replicas {
+		if keys = max(keys, len(row)); row == nil {
+			s.Unread++
+		}
+	}
+	for key := range keys {
+		if !agreeOn(replicas, key) {
+			s.Differ++
+		}
+		if s.Uncompared {
+			holds := func(row []Replica) bool { return row != nil && !row[key].Elsewhere }
+			s.Uncompared = !slices.ContainsFunc(replicas[slices.IndexFunc(replicas, holds)+1:], holds)
+		}
+	}
+	return s
+}
