@@ -115,6 +115,7 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 		}
 		return w.counted(func() {
 			w.progress.Runs++
+			w.m.CrossCheck.Add(checkers.CrossCheckOf(run.results))
 			if w.Observe != nil {
 				w.Observe(w.spec(cl.row, cl.mix, i), out, run.err)
 			}

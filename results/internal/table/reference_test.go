@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/results/internal/sample"
 )
 
@@ -35,6 +36,7 @@ func readMatrix(t *testing.T, path string) *Matrix {
 	var in struct {
 		Title, Command string
 		Priced         string `json:"prices_title"`
+		Porcupine      checkers.CrossCheck
 		Cells          []struct {
 			Cell
 			Group, Row, Column, Expected string
@@ -49,6 +51,7 @@ func readMatrix(t *testing.T, path string) *Matrix {
 	}
 	require.NoError(t, json.Unmarshal(text, &in))
 	m := &Matrix{Title: in.Title, Command: in.Command, Prices: &Prices{Title: in.Priced}}
+	m.CrossCheck = in.Porcupine
 	for _, c := range in.Cells {
 		if !slices.Contains(m.Columns, c.Column) {
 			m.Columns = append(m.Columns, c.Column)

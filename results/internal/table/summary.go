@@ -122,6 +122,9 @@ func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string) {
 	if m.Tested != "" {
 		b.WriteString(textfmt.Wrap(o.Width, "", "  ", o.clean(m.Tested)))
 	}
+	if m.CrossCheck.Keys > 0 {
+		b.WriteString(textfmt.Wrap(o.Width, "", "  ", m.CrossCheck.String()+"."))
+	}
 	hint := func(label, text string) { fmt.Fprintf(b, "%-17s %s\n", label+":", o.clean(text)) }
 	if dir != "" {
 		hint("Page", filepath.ToSlash(filepath.Join(dir, savedPage)))

@@ -52,6 +52,8 @@ type Matrix struct {
 	// Settings and Claims are the names and the groups of the rows, in the order in which the
 	// grid has them. A row with another group is told of in words only. nil: as they come.
 	Settings, Claims []string
+	// CrossCheck counts the keys of all runs on which Porcupine agrees.
+	CrossCheck checkers.CrossCheck
 	// Tested tells of all runs together: how many operations there were, and
 	// which faults were proved. It may be empty.
 	Tested  string
@@ -285,7 +287,10 @@ func (m *Matrix) JSON(w io.Writer) error {
 		Cells   []cell  `json:"cells"`
 		Priced  string  `json:"prices_title,omitempty"`
 		Prices  []price `json:"prices,omitempty"`
+
+		CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
 	}{Schema: formats.Matrix.Current, Title: m.Title, Command: m.Command, Exit: m.ExitStatus(), Cells: []cell{}}
+	out.CrossCheck = m.CrossCheck
 	m.each(func(row *Row, column string, c *Cell) {
 		j := cell{Group: row.Group, Row: row.Name, Column: column, Expected: c.Expected.String(), Observed: c.Observed(), State: c.State(),
 			Runs: c.Runs, Ops: c.Ops, Broken: c.Broken, Unknown: c.Unknown, Failed: c.Failed, Sentinel: c.Enough > 0, Note: c.Note, Path: c.Path}
