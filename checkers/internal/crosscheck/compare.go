@@ -3,6 +3,7 @@ package crosscheck
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/verdict"
@@ -17,10 +18,11 @@ const (
 	stepsPerKey = 1_000_000 // at most
 	bytesPerKey = 64 << 20
 
-	// A sample has one in sampleShare of the operations. Its budget is one step for each operation of the
-	// history, and at least sampleSteps.
+	// A sample has one in sampleShare of the operations, and at least sampleKeys keys. Its budget is one
+	// step for each operation of the history, and at least sampleSteps.
 	sampleShare = 16
-	sampleSteps = 2_000
+	sampleKeys  = 3
+	sampleSteps = 4_000
 )
 
 // Compare checks the keys of a history for which another checker returned first, and returns that result
@@ -93,7 +95,8 @@ func (c Checker) firstVerdict(k *keyed, key int32, first verdict.Result) verdict
 	return c.First(k.History, k.view(key), k.model, k.opts, b)
 }
 
-// sample returns a random choice of keys that depends only on the history. It reorders its argument.
+// sample returns a random choice of keys that depends only on the history. The shortest come first, because
+// one hard key can use up the budget of a sample. It reorders its argument.
 func (k *keyed) sample(keys []int32) []int32 {
 	if len(keys) == 0 {
 		return nil
@@ -101,8 +104,9 @@ func (k *keyed) sample(keys []int32) []int32 {
 	r := rand.New(rand.NewPCG(uint64(len(k.Ops)), uint64(k.Ops[len(k.Ops)/2].Return)))
 	r.Shuffle(len(keys), func(i, j int) { keys[i], keys[j] = keys[j], keys[i] })
 	n := 0
-	for ops := 0; ops*sampleShare < len(k.Ops); n++ {
+	for ops := 0; ops*sampleShare < len(k.Ops) || n < min(sampleKeys, len(keys)); n++ {
 		ops += len(k.byKey[keys[n]])
 	}
+	slices.SortStableFunc(keys[:n], func(a, b int32) int { return len(k.byKey[a]) - len(k.byKey[b]) })
 	return keys[:n]
 }

@@ -83,10 +83,14 @@ func (k *keyed) view(key int32) view.View { return view.View{Ops: k.Ops, Idx: k.
 
 // count returns the number of keys that key stands for.
 func (k *keyed) count(key int32) int {
-	if key == wholeHistory {
-		return max(1, len(k.Keys))
+	if key != wholeHistory {
+		return 1
 	}
-	return 1
+	named := len(k.Keys)
+	if slices.Contains(k.Keys, "") { // imported transactions are filed under a key without a name
+		named--
+	}
+	return max(1, named)
 }
 
 func (k *keyed) name(key int32) string {

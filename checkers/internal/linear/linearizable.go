@@ -111,9 +111,9 @@ func (j *judgement) byIntervals(h *history.History) []part {
 
 // CheckPart returns the verdict on the operations of one key, with equal timestamps taken as concurrent. It
 // observes b.Deadline instead of b.Time.
-func CheckPart(h *history.History, key view.View, m *models.Model, o verdict.Options, b verdict.Budget) verdict.Verdict {
+func CheckPart(h *history.History, k view.View, m *models.Model, o verdict.Options, b verdict.Budget) verdict.Verdict {
 	worst := verdict.Held
-	for _, v := range m.Parts(key) {
+	for _, v := range m.Parts(k) {
 		p := part{View: v, Ruling: DecideDirectly(h, v, m, o)}
 		if p.Verdict == verdict.Unknown {
 			p.search(h, m, o, b.Deadline, b)
