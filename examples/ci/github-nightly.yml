@@ -39,7 +39,8 @@ jobs:
       - name: Nightly
         env:
           BUDGET: ${{ inputs.budget || '30m' }}
-        run: ./assay nightly --for "$BUDGET" >> "$GITHUB_STEP_SUMMARY"
+        shell: bash # with pipefail, so that the step has the exit status of assay
+        run: ./assay nightly --for "$BUDGET" | tee -a "$GITHUB_STEP_SUMMARY"
       - if: always()
         uses: actions/cache/save@v5
         with:

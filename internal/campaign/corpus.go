@@ -39,6 +39,10 @@ type Known struct {
 	First   string `json:"first"`
 	Last    string `json:"last"`
 	Command string `json:"command"`
+	// Detail distinguishes failures of one claim, such as two panics.
+	Detail string `json:"detail,omitempty"`
+	// Passed is the date on which it stopped failing, or "" if it still fails.
+	Passed string `json:"passed,omitempty"`
 
 	// File is where it was read from, and Name identifies it within the corpus.
 	File, Name string `json:"-"`

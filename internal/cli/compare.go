@@ -16,8 +16,8 @@ import (
 const compareHelp = `Compare two runs or two nightly runs. Significant differences are marked ≠.
 
 For run directories it shows the tests, the verdicts, and availability and
-latency by phase. For nightly directories it shows the settings whose verdict
-changed.`
+latency by phase. For nightly directories it shows the failures, the settings
+whose verdict changed, and changes in availability that chance does not explain.`
 
 func compareCommand() *cobra.Command {
 	var page string

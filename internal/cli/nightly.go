@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -21,14 +20,14 @@ import (
 
 const nightlyHelp = `Spend a fixed time on looking for broken promises, for a nightly CI job.
 
-The stages are: known failures, simulated runs with seeds from the date, a hunt
-of each setting, runs in containers, and the claims matrix. New failures are
-shrunk. Only promised claims affect the verdict.
+The stages are: known failures, runs in containers, simulated runs with seeds
+from the date, a hunt of each setting, and the claims matrix. Time is reserved
+to shrink new failures. Only promised claims affect the verdict.
 
-OUT/DATE receives summary.md, summary.json, junit.xml, the matrix, and a run
-directory for every failure. OUT/failing.json lists the known failures, so keep
---out between nightly runs. In --docker-nemesis, a comma adds faults to the same
-run.
+OUT/DATE receives index.html, summary.md, summary.json, junit.xml, the matrix,
+and one run directory per distinct failure. Redirected output is summary.md.
+OUT/failing.json lists the known failures, so keep --out between nightly runs.
+In --docker-nemesis, a comma adds faults to the same run.
 
 Exit status: 0 every promise held, 1 one was broken, 2 unknown (something could
 not be done or decided), 3 a run could not be carried out.`
@@ -103,24 +102,17 @@ func (p *Program) nightlyCommand() *cobra.Command {
 	return c
 }
 
-// tellNight tells people of a night what its summary tells a CI system: what broke, what
-// else it was not green for, and the answer.
+// tellNight prints the result of a nightly run for a terminal.
 func tellNight(w io.Writer, s *nightly.Summary, word string) error {
 	width, _ := columns(w)
 	var b strings.Builder
-	for _, f := range s.Failures {
-		b.WriteString(textfmt.Wrap(width, "  ✗ ", "    ", textfmt.Printable(f.Cell+": "+f.Reason)))
-		fmt.Fprintf(&b, "    %s\n", textfmt.Printable(f.Path))
-	}
-	for _, d := range s.Doubts {
-		b.WriteString(textfmt.Wrap(width, "  ? ", "    ", textfmt.Printable(d)))
-	}
-	for _, note := range s.Notes {
-		b.WriteString(textfmt.Wrap(width, "  - ", "    ", textfmt.Printable(note)))
-	}
-	if err := show(w, b.String()); err != nil {
+	b.WriteString(textfmt.Wrap(width, "", "  ", strings.ToUpper(word)+": "+s.Headline()))
+	if err := s.Text(&b, width); err != nil {
 		return err
 	}
-	return answer(w, strings.ToUpper(word)+": "+s.Counts(), hint{"Summary", s.Path + " (open index.html)"},
-		hint{"In a browser", textfmt.Command(results.CommandWith("serve", filepath.Dir(s.Path)))})
+	if err := show(w, b.String()+"\n"); err != nil {
+		return err
+	}
+	return answer(w, "", hint{"Legend", "✓ held, ✗ broken, ? unknown, ! run failed; 3/2/2 is N/R/W"},
+		hint{"Report", filepath.Join(s.Path, "index.html")})
 }

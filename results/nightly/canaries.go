@@ -22,7 +22,7 @@ func (all canaries) see(run *executed) {
 		if enough == 0 || r.Verdict == checkers.Unknown {
 			continue // what could not tell is no silence
 		}
-		name := fmt.Sprintf("%s of %s", r.Claim, run.cell)
+		name := fmt.Sprintf("%s of %s", r.Claim, run.scope.label())
 		if all[name] == nil {
 			all[name] = &results.Cell{Expected: results.Breaks, Enough: enough}
 		}

@@ -3,16 +3,15 @@ package nightly
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/hunt"
-	"github.com/assay-chaos/assay/results/subject"
 )
 
 // Cell is the runs of one setting under one mix of faults.
@@ -34,6 +33,9 @@ type Cell struct {
 	Command string `json:"command,omitempty"`
 	// Took is the sum of the runs' wall-clock times. It is 0 where they were not measured.
 	Took time.Duration `json:"took_ns,omitempty"`
+	// Scope and Availability are zero in summaries of earlier releases.
+	Scope        Scope        `json:"scope,omitzero"`
+	Availability Availability `json:"availability,omitzero"`
 }
 
 // undecided assumes the worst of a summary that has no count of undecided runs.
@@ -62,46 +64,41 @@ func (c *Cell) gravity() int {
 	return 0
 }
 
-// under stands in the name of a cell between the setting and its faults.
-const under = " under "
-
-// noFault stands there for none.
-const noFault = "no fault"
-
-func cellName(s *experiment.Spec, d *subject.Deployed) string {
-	faults := cmp.Or(s.Nemesis, noFault)
-	name := s.Setting
-	if d.N > 0 {
-		name += fmt.Sprintf(" %d/%d/%d", d.N, d.R, d.W)
-		if s.Nodes > d.N {
-			name += fmt.Sprintf(" on %d nodes", s.Nodes)
-		}
+// merge adds the runs of another cell.
+func (c *Cell) merge(other *Cell) {
+	if c.Why == "" || other.gravity() > c.gravity() {
+		c.Why = other.Why
 	}
-	return name + under + faults
+	c.Runs += other.Runs
+	c.Ops += other.Ops
+	c.Promises += other.Promises
+	c.Broken += other.Broken
+	c.Unknown += other.Unknown
+	c.Failed += other.Failed
+	c.Undecided += other.undecided()
+	c.Availability.add(other.Availability)
 }
 
-// cell gives a cell by name, and begins it if it is new.
-func (st *Stage) cell(name string) *Cell {
+// cell returns the cell of a scope, and adds it if it is new.
+func (st *Stage) cell(scope Scope) *Cell {
+	name := scope.label()
 	at, found := slices.BinarySearchFunc(st.Cells, name, func(c *Cell, name string) int { return strings.Compare(c.Name, name) })
 	if !found {
-		st.Cells = slices.Insert(st.Cells, at, &Cell{Name: name})
+		st.Cells = slices.Insert(st.Cells, at, &Cell{Name: name, Scope: scope})
 	}
 	return st.Cells[at]
 }
 
 // add counts a run, and reports whether it broke a promise or failed.
 func (st *Stage) add(r *executed) (bad bool) {
-	c := st.cell(r.cell)
+	c := st.cell(r.scope)
 	c.Runs++
 	c.Took += r.took
 	problem := func(count *int, format string, args ...any) {
 		before := c.gravity()
 		if *count++; c.gravity() > before {
 			c.Why = fmt.Sprintf("seed %d: ", r.spec.Seed) + fmt.Sprintf(format, args...)
-			c.Command = results.JoinCommand(r.spec.Command())
-			if r.out != nil && r.spec.Subject.File != "" { // it names the run directory's copy, if there is one
-				c.Command = results.JoinCommand(r.out.Record().Replay)
-			}
+			c.Command = r.command()
 		}
 	}
 	if r.err != nil {
@@ -109,6 +106,9 @@ func (st *Stage) add(r *executed) (bad bool) {
 	}
 	if r.out != nil {
 		c.Ops += len(r.out.Run.History.Ops)
+		if r.err == nil && r.known == nil {
+			c.Availability.add(availabilityOf(r.out.Run.History))
+		}
 	}
 	c.Promises += len(r.promised)
 	undecided := false
@@ -117,14 +117,20 @@ func (st *Stage) add(r *executed) (bad bool) {
 		case result.Verdict == checkers.Broken:
 			problem(&c.Broken, "%s broken: %s", result.Claim, result.Reason)
 		case result.Verdict == checkers.Held:
-		case r.known != nil: // a shrunk run tests little: it only must not break again
+		case r.known != nil && experiment.Simulated(r.spec.World):
+			// A shrunk run tests little. It only must not break again.
 		default:
 			problem(&c.Unknown, "%s unknown: %s", result.Claim, result.Reason)
+			st.addUndecided(c, r, &result)
 			undecided = true
 		}
 	}
 	if undecided {
 		c.Undecided++
+		if st.specs == nil {
+			st.specs = map[Scope]experiment.Spec{}
+		}
+		st.specs[r.scope] = r.spec
 	}
 	return r.err != nil || len(r.broken) > 0
 }
@@ -133,13 +139,24 @@ func (st *Stage) add(r *executed) (bad bool) {
 // because it only adds to the other stages and may be short.
 func (st *Stage) addHunt(setting string, report *hunt.Report, took time.Duration) *Cell {
 	t := report.Total()
-	c := st.cell(setting + under + "drawn faults")
-	c.Runs, c.Ops, c.Took, c.Undecided, c.Why = t.Runs, t.Ops, took, t.Runs-t.Tested, t.Idle
-	for _, a := range t.Claims {
+	c := st.cell(Scope{Setting: setting, Faults: randomFaults})
+	c.Runs, c.Ops, c.Took, c.Undecided = t.Runs, t.Ops, took, t.Runs-t.Tested
+	undecided := func(cause string, runs int, reason string) {
+		st.Undecided = append(st.Undecided, Undecided{Cell: c.Name, Cause: cause, Runs: runs, Reason: reason})
+		c.Why = cmp.Or(c.Why, reason)
+	}
+	for _, u := range t.Uncounted {
+		undecided(string(u.Cause), u.Runs, u.Reason)
+	}
+	for _, claim := range slices.Sorted(maps.Keys(t.Claims)) {
+		a := t.Claims[claim]
 		c.Promises += a.Held + a.Broken + a.Unknown
 		c.Broken += a.Broken
 		c.Unknown += a.Unknown
 		c.Undecided = max(c.Undecided, a.Unknown)
+		if a.Unknown > 0 {
+			undecided(string(claim), a.Unknown, string(claim)+": "+a.Why)
+		}
 	}
 	for _, f := range t.Failures {
 		if c.Why = f.String(); f.Claim == "" {
@@ -149,40 +166,16 @@ func (st *Stage) addHunt(setting string, report *hunt.Report, took time.Duration
 	return c
 }
 
-// addMatrix takes the cells of the matrix whose claims should hold, and tells of
-// silent sentinels.
-func (s *Summary) addMatrix(m *results.Matrix, took time.Duration) {
-	st := s.stage(matrixStage)
-	st.Took += took
-	for _, row := range m.Rows {
-		for j, c := range row.Cells {
-			if c.State() == results.Silent {
-				s.doubt("%s of %s under %s is no longer broken: %s", row.Group, row.Name, m.Columns[j], c.Tell())
-			}
-			if c.Expected != results.Holds {
-				continue
-			}
-			cell := st.cell(row.Name + under + m.Columns[j])
-			before := cell.gravity()
-			cell.Runs = max(cell.Runs, c.Runs+c.Failed)
-			cell.Ops = max(cell.Ops, c.Ops)
-			cell.Promises += c.Runs
-			cell.Broken += c.Broken
-			cell.Unknown += c.Unknown
-			cell.Undecided = max(cell.Undecided, c.Unknown)
-			cell.Failed = max(cell.Failed, c.Failed)
-			if c.State() == results.Surprise {
-				f := Failure{Stage: st.Name, Cell: cell.Name, Claims: []checkers.Claim{checkers.Claim(row.Group)}, Reason: fmt.Sprintf("%s: %d of %d runs broke it; %s", row.Group, c.Broken, c.Runs, c.Note), Path: c.Path}
-				if run, err := results.Load(c.Path); err == nil {
-					f.Test, f.Command = run.Test, run.Test.ReplayCommand()
-				}
-				s.Failures = append(s.Failures, f)
-				if cell.gravity() > before {
-					cell.Why, cell.Command = f.Reason, f.Command
-				}
-			} else if cell.gravity() > before {
-				cell.Why, cell.Command = c.Note, ""
-			}
-		}
+// remove takes a cell out of the stage.
+func (st *Stage) remove(c *Cell) {
+	st.Cells = slices.DeleteFunc(st.Cells, func(x *Cell) bool { return x == c })
+	st.Undecided = slices.DeleteFunc(st.Undecided, func(u Undecided) bool { return u.Cell == c.Name })
+}
+
+// word returns the verdict of the cell.
+func (c *Cell) word() string {
+	if c.Runs == 0 {
+		return "not run"
 	}
+	return tally.Word(c.status())
 }

@@ -1,15 +1,16 @@
 // Package nightly spends a time budget on looking for broken promises. It writes a directory with
-// summaries for people and programs, JUnit XML, and a run directory for every failure. Its stages:
+// summaries for people and programs, JUnit XML, and a run directory per distinct failure. Its stages:
 //
 //	known     the failures of earlier nightly runs and hunts
+//	docker    runs in containers (or local: in plain processes)
 //	sim       fresh seeds from the date, over all settings and mixes of faults
 //	hunt      a guided search of each setting
-//	docker    runs in containers (or local: in plain processes)
 //	matrix    as many runs per cell as there is time for
-//	sim       the rest of the time
+//	sim       the rest of the time, except a reserve for shrinking the failures (budget.go)
 //
-// Only promised claims affect the verdict. A nightly run that could not do all that it was asked
-// for is unknown, never green.
+// Only promised claims affect the verdict. A nightly run is unknown unless it repeats the known
+// failures, runs in each of its worlds, and simulates each setting under each mix of faults. Other
+// work that does not fit into the budget is listed as skipped.
 //
 // This package is part of assay's implementation. It keeps working for existing
 // programs, but new code should not use it; see docs/reference/packages.md.
@@ -38,7 +39,7 @@ type Config struct {
 	// Others are subjects whose nights may be kept in the same Dir: what broke in these is
 	// left to them.
 	Others []*subject.Subject
-	// Budget is how long the night may take, in all. It is used up.
+	// Budget is how long the nightly run may take, including the time reserved for shrinking.
 	Budget time.Duration
 	// Date names the night, as 2006-01-02, and decides its seeds.
 	Date string
@@ -86,12 +87,19 @@ type night struct {
 	next     int // of the fresh seeds
 	canaries canaries
 	survey   survey
+	settled  int // seeds that settle has used
+
+	listed        []campaign.Known // the entries of failing.json
+	passed        []string         // the names of the known failures that passed
+	realTimeKnown []repetition     // known failures that wait for the real-time stage
+	previous      *Summary         // the latest earlier nightly run, or nil
 }
 
 // Run spends the budget. The summary is never nil when the directory of the night
 // could be made, and is written there, also when ctx is done or something fails.
 func Run(ctx context.Context, cfg Config) (*Summary, error) {
 	cfg.applyDeprecated()
+	requested := cfg.Settings
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
@@ -104,7 +112,17 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 		return nil, fmt.Errorf("nightly: %w", err)
 	}
 	n.summary = Summary{Schema: formats.Nightly.Current, Date: cfg.Date, Started: n.start.UTC(), Budget: cfg.Budget, Assay: results.ThisBuild(), Path: n.dir}
+	n.listed = known
+	if earlier, _ := Nights(cfg.Dir); len(earlier) > 0 { // finish reports the error.
+		n.previous = earlier[len(earlier)-1]
+	}
+	for _, name := range requested {
+		if !slices.Contains(cfg.Settings, name) {
+			n.summary.skip("%s, which promises nothing", name)
+		}
+	}
 	err = n.runStages(ctx, slices.Concat(known, cases))
+	err = errors.Join(err, n.saveFailures(ctx))
 	if err != nil {
 		why := err.Error()
 		if errors.Is(err, context.Canceled) {
@@ -112,7 +130,7 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 		}
 		n.summary.doubt("the nightly run was cut short: %s", why)
 	}
-	return n.finish(known, err)
+	return n.finish(err)
 }
 
 // What the numbers of a night may be.
@@ -189,17 +207,6 @@ func (n *night) makeDir() error {
 	return err
 }
 
-// until is when so much of the budget, of 100, is used up.
-func (n *night) until(part int) time.Time {
-	// What is left of the last hundredth is for writing the summary.
-	return n.start.Add(n.cfg.Budget * time.Duration(part) / 100)
-}
-
-// left is the time until a stage has to end, in whole seconds.
-func (n *night) left(until time.Time) time.Duration {
-	return max(0, until.Sub(n.cfg.now()).Round(time.Second))
-}
-
 // simulated is the simulated world of the night, "" for none.
 func (n *night) simulated() string {
 	if i := slices.IndexFunc(n.cfg.Worlds, experiment.Simulated); i >= 0 {
@@ -241,19 +248,22 @@ func (n *night) progress(format string, args ...any) {
 }
 
 // finish writes what the night leaves.
-func (n *night) finish(known []campaign.Known, err error) (*Summary, error) {
+func (n *night) finish(err error) (*Summary, error) {
 	s := &n.summary
-	if w := n.simulated(); w != "" && s.runs(w) == 0 {
-		s.doubt("nothing was run in the %s world", w)
-	}
-	if w := n.realTime(); w != "" && s.runs(w) == 0 {
+	if w := n.realTime(); w != "" && s.runs(w) == 0 && len(s.Doubts) == 0 {
 		s.doubt("nothing was run %s", experiment.Where(w))
+	}
+	if n.simulated() != "" {
+		n.reportCoverage()
+	}
+	if s.total().Promises == 0 && len(s.Doubts) == 0 {
+		s.doubt("no promise was checked")
 	}
 	for _, d := range n.canaries.doubts() {
 		s.doubt("%s", d)
 	}
 	s.Took = n.cfg.now().Sub(n.start)
 	s.Thoroughness = n.survey.bounds(s.total())
-	known = n.learn(known)
+	known := n.learn()
 	return s, errors.Join(err, campaign.WriteList(n.cfg.Dir, known), s.write(n.cfg.Dir, n.dir))
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/xml"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -49,7 +48,9 @@ func TestNight(t *testing.T) {
 	require.Positive(t, s.runs("sim"))
 	require.Positive(t, s.runs("hunt"))
 	require.Greater(t, s.total().Ops, 10_000)
-	require.Greater(t, s.Took, cfg.Budget*9/10)
+	require.Greater(t, s.Took, cfg.Budget*8/10)
+	require.NoDirExists(t, filepath.Join(s.Path, "runs"))
+	require.Positive(t, s.total().Availability.Runs)
 	for _, f := range []string{"summary.json", "summary.md", "junit.xml", "index.html"} {
 		require.FileExists(t, filepath.Join(s.Path, f))
 	}
@@ -61,7 +62,7 @@ func TestNight(t *testing.T) {
 
 // The matrix of a night has as many runs as there is time for.
 func TestMatrixOfANight(t *testing.T) {
-	n := &night{cfg: config(t), pace: time.Hour}
+	n := &night{cfg: config(t), pace: time.Hour, canaries: canaries{}}
 	n.start = n.cfg.now()
 	require.NoError(t, n.makeDir())
 	require.NoError(t, n.runMatrix(t.Context(), n.start.Add(40*time.Hour))) // 40 runs
@@ -72,7 +73,8 @@ func TestMatrixOfANight(t *testing.T) {
 	require.Equal(t, results.ExitHeld, n.summary.ExitStatus())
 
 	require.NoError(t, n.runMatrix(t.Context(), n.cfg.now().Add(time.Minute)))
-	require.Len(t, n.summary.Doubts, 1)
+	require.Empty(t, n.summary.Doubts)
+	require.Len(t, n.summary.Skipped, 1)
 }
 
 // A night asks nothing of a store that it cannot feel, nor of containers what they cannot
@@ -132,7 +134,7 @@ func TestSeeds(t *testing.T) {
 		require.NoError(t, a.Validate())
 		require.False(t, seen[a.Seed] || seen[b.Seed] || a.Seed == b.Seed)
 		seen[a.Seed], seen[b.Seed] = true, true
-		cells[newExecuted(a, nil, nil).cell] = true
+		cells[newExecuted(a, nil, nil).scope.label()] = true
 	}
 	require.Len(t, cells, 2*2*len(matrix.Mixes(experiment.Sim)), "settings, sizes and mixes")
 }
@@ -171,8 +173,9 @@ func TestStageCounts(t *testing.T) {
 	}
 	require.Len(t, st.Cells, 2)
 	require.Equal(t, Cell{Name: "abd 3/2/2 under kill", Runs: 5, Ops: 28, Promises: 7, Broken: 1, Unknown: 1, Undecided: 1, Failed: 1, Why: "seed 7: linearizable broken: because",
-		Command: results.JoinCommand(s.Command())}, *st.Cells[0])
-	require.Equal(t, Cell{Name: "majority-lww 3/2/2 under kill", Runs: 1, Ops: 7, Promises: 1}, *st.Cells[1])
+		Command: results.JoinCommand(s.Command()), Scope: Scope{"abd", 3, 2, 2, 0, "kill"}}, *st.Cells[0])
+	require.Equal(t, Cell{Name: "majority-lww 3/2/2 under kill", Runs: 1, Ops: 7, Promises: 1,
+		Scope: Scope{"majority-lww", 3, 2, 2, 0, "kill"}}, *st.Cells[1])
 }
 
 func TestExitStatus(t *testing.T) {
@@ -209,9 +212,10 @@ func TestFailuresAreRunAgain(t *testing.T) {
 	stage := first.summary.stage("sim")
 	broken := newExecuted(s, outcome(checkers.Broken, checkers.Linearizable), nil)
 	require.True(t, stage.add(&broken))
-	first.addFailure(stage, &broken, dir)
+	broken.dir = dir
+	first.addFailure(stage, &broken)
 	require.Len(t, first.summary.Failures, 1)
-	_, err = first.finish(nil, nil)
+	_, err = first.finish(nil)
 	require.NoError(t, err)
 	require.Equal(t, results.ExitBroken, first.summary.ExitStatus())
 
@@ -253,25 +257,6 @@ func TestFailuresAreRunAgain(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(cfg.Dir, campaign.ListFile), []byte("{"), 0o644))
 	_, err = Run(t.Context(), cfg)
 	require.ErrorContains(t, err, "failing.json is damaged")
-}
-
-// One flaw that many seeds find is told once, with the run to look at, and fills no later
-// night.
-func TestFailuresAlikeAreToldOnce(t *testing.T) {
-	s := Summary{}
-	for i, cell := range []string{"abd under kill", "abd under kill", "abd under pause", "abd under kill", "abd under kill"} {
-		s.Failures = append(s.Failures, Failure{Cell: cell, Claims: []checkers.Claim{checkers.Converges}, Reason: "it differs", Path: fmt.Sprintf("runs/%d", i),
-			Command: fmt.Sprint(i), Test: results.Test{Plan: results.Plan{Nemesis: strings.TrimPrefix(cell, "abd under ")}}})
-	}
-	require.Len(t, (&night{summary: s}).learn(nil), mostAlike+1)
-	var b bytes.Buffer
-	require.NoError(t, s.Markdown(&b, nil))
-	require.Equal(t, 2, strings.Count(b.String(), "it differs"))
-	require.Contains(t, b.String(), "saved in runs/0, with 3 more like it")
-	b.Reset()
-	require.NoError(t, s.HTML(&b, nil))
-	require.Equal(t, 2, strings.Count(b.String(), "it differs"))
-	require.Contains(t, b.String(), "and 3 more like it")
 }
 
 // JUnit calls everything a failure that is not green.
@@ -347,18 +332,6 @@ func TestMistakes(t *testing.T) {
 	}
 }
 
-func TestCompareNights(t *testing.T) {
-	a := &Summary{Date: "a", Stages: []*Stage{{Name: "sim", Cells: []*Cell{{Name: "x", Runs: 1, Promises: 1}, {Name: "y", Runs: 1, Promises: 1}}}}}
-	b := &Summary{Date: "b", Stages: []*Stage{{Name: "sim", Cells: []*Cell{{Name: "x", Runs: 2, Promises: 2, Broken: 1, Why: "because"}}}}}
-	c := Compare(a, b)
-	require.Equal(t, []results.ComparisonRow{
-		{Cells: []string{"sim: x", "held", "broken", "because"}, Changed: true},
-		{Cells: []string{"sim: y", "held", "not run", ""}, Changed: true},
-	}, c.Parts[1].Rows)
-	_, err := Load(t.TempDir())
-	require.ErrorContains(t, err, "is not the directory of a nightly run")
-}
-
 // A sentinel that is silent over more runs than chance explains makes the night
 // unknown; what breaks as it should, or could not tell, is no silence.
 func TestSilentSentinel(t *testing.T) {
@@ -409,29 +382,30 @@ func TestFailuresAreShrunkAndRemembered(t *testing.T) {
 	cfg := config(t)
 	cfg.Subject = &subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "stale", System: sut.New(sut.Profiles()[0]),
 		Promises: []subject.Promise{{Claim: checkers.Linearizable}}}}}
-	cfg.Settings, cfg.Budget = cfg.Subject.Names(), time.Hour
-	tonight := func() *night {
-		n := &night{cfg: cfg, start: cfg.now()}
-		require.NoError(t, n.makeDir())
-		return n
-	}
-	first := tonight()
-	require.NoError(t, first.hunt(t.Context(), first.until(100)))
-	require.Equal(t, results.ExitBroken, first.summary.ExitStatus())
-	require.Len(t, first.summary.Failures, 1)
-	run, err := results.Load(first.summary.Failures[0].Path)
+	cfg.Settings, cfg.Workers = cfg.Subject.Names(), 1
+	first, err := Run(t.Context(), cfg)
+	require.NoError(t, err)
+	require.Equal(t, results.ExitBroken, first.ExitStatus())
+	require.LessOrEqual(t, first.Took, cfg.Budget, "by the test's clock")
+	require.Len(t, first.Failures, 1)
+	require.Greater(t, first.Failures[0].Runs, 10)
+	require.Empty(t, first.Failures[0].Since)
+	dirs, err := os.ReadDir(filepath.Join(first.Path, "runs"))
+	require.NoError(t, err)
+	require.Len(t, dirs, 1)
+	run, err := results.Load(first.Failures[0].Path)
 	require.NoError(t, err)
 	require.True(t, run.Test.Small)
+	require.Len(t, run.History.Ops, first.Failures[0].ShrunkTo)
 	require.Less(t, len(run.History.Ops), 100)
-	require.NoError(t, campaign.WriteList(cfg.Dir, first.learn(nil)))
 
-	cfg.Date = "2026-11-26"
+	cfg.Date, cfg.Budget = "2026-11-26", time.Minute
+	second, err := Run(t.Context(), cfg)
+	require.NoError(t, err)
+	require.Contains(t, second.Headline(), "0 new failures and 1 known")
+	require.Empty(t, marked(first, second))
 	known, _, err := readKnown(cfg.Dir)
 	require.NoError(t, err)
-	second := tonight()
-	second.replay(t.Context(), known, second.until(100))
-	require.Equal(t, results.ExitBroken, second.summary.ExitStatus())
-	known = second.learn(known)
 	require.Len(t, known, 1)
 	require.Equal(t, []string{"2026-11-25", "2026-11-26"}, []string{known[0].First, known[0].Last})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -28,7 +29,8 @@ type pageModel struct {
 	*Summary
 	look
 	Style    template.CSS
-	Failures []pageFailure
+	Sections []section
+	Legend   []term
 	Stages   []pageStage
 	Nights   []pageNight
 	Matrix   bool // there is one beside the page
@@ -39,17 +41,11 @@ type look struct{ Class, Mark string }
 
 var looks = map[string]look{"held": {"held", "✓"}, "broken": {"broken", "✗"}, "failed": {"broken", "!"}, "unknown": {"unknown", "?"}}
 
-type pageFailure struct {
-	Failure
-	Link string
-	More int // runs like it
-}
-
 // pageStage is a stage as a table, the settings by the mixes of faults.
 type pageStage struct {
-	Name, Took string
-	Mixes      []string
-	Rows       []pageRow
+	Name, About, Took string
+	Mixes             []string
+	Rows              []pageRow
 }
 
 type pageRow struct {
@@ -70,20 +66,26 @@ type pageNight struct {
 // HTML draws the night as one file that needs no other file and no network; nights are the
 // earlier ones.
 func (s *Summary) HTML(w io.Writer, nights []*Summary) error {
-	m := pageModel{Summary: s, Style: template.CSS(plot.Style), look: looks[s.Word()]}
-	for _, same := range alike(s.Failures) {
-		shown := pageFailure{Failure: same[0], More: len(same) - 1}
-		if shown.Path != "" {
-			shown.Link = rundir.PageLink(s.Path, shown.Path)
+	m := pageModel{Summary: s, Style: template.CSS(plot.Style), look: looks[s.Word()], Legend: legend}
+	for _, x := range s.sections() {
+		for i := range x.Items {
+			it := &x.Items[i]
+			if it.Text = textfmt.Printable(it.Text); it.Path != "" {
+				it.Path = rundir.PageLink(s.Path, it.Path)
+			}
 		}
-		m.Failures = append(m.Failures, shown)
+		m.Sections = append(m.Sections, x)
 	}
 	for _, st := range s.Stages {
+		if len(st.Cells) == 0 {
+			continue
+		}
 		m.Stages = append(m.Stages, drawStage(st))
 		m.Matrix = m.Matrix || st.Name == matrixStage
 	}
 	for _, n := range nights[max(0, len(nights)-trend+1):] {
-		m.Nights = append(m.Nights, pageNight{looks[n.Word()], n.Date, n.Word(), "../" + n.Date + "/" + pageFile})
+		link := "../" + filepath.Base(cmp.Or(n.Path, n.Date)) + "/" + pageFile // A date may have several runs.
+		m.Nights = append(m.Nights, pageNight{looks[n.Word()], n.Date, n.Word(), link})
 	}
 	if err := pageTemplate.Execute(w, &m); err != nil {
 		return fmt.Errorf("nightly: rendering the summary: %w", err)
@@ -96,7 +98,7 @@ func (s *Summary) HTML(w io.Writer, nights []*Summary) error {
 func mixOf(faults string) (name string, place int) {
 	all := matrix.Mixes(experiment.Sim)
 	for i, m := range all {
-		if faults == m.Name || faults == cmp.Or(m.Nemesis, noFault) {
+		if faults == m.Name || faults == m.Nemesis {
 			return m.Name, i
 		}
 	}
@@ -104,12 +106,12 @@ func mixOf(faults string) (name string, place int) {
 }
 
 func drawStage(st *Stage) pageStage {
-	out := pageStage{Name: st.Name, Took: textfmt.Span(st.Took.Round(time.Second))}
+	out := pageStage{Name: st.Name, About: st.about(), Took: textfmt.Span(st.Took.Round(time.Second))}
 	place := map[string]int{} // of the mixes
 	split := func(c *Cell) (setting, mix string) {
-		setting, faults, _ := strings.Cut(c.Name, under)
-		mix, place[mix] = mixOf(faults)
-		return setting, mix
+		mix, at := mixOf(c.scope().Faults)
+		place[mix] = at
+		return c.scope().cluster(), mix
 	}
 	for _, c := range st.Cells {
 		if _, mix := split(c); !slices.Contains(out.Mixes, mix) {
@@ -123,6 +125,9 @@ func drawStage(st *Stage) pageStage {
 			out.Rows = append(out.Rows, pageRow{setting, make([]*pageCell, len(out.Mixes))})
 		}
 		title := fmt.Sprintf("%s, %s", textfmt.Plural(c.Runs, "run"), textfmt.Plural(c.Promises, "check"))
+		if c.Availability.Runs > 0 {
+			title += ", " + percent(c.Availability.mean()) + " available"
+		}
 		if c.Why != "" {
 			title += "; " + c.Why
 		}

@@ -6,17 +6,17 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/hunt"
 	"github.com/assay-chaos/assay/results/matrix"
+	"github.com/assay-chaos/assay/results/trial"
 )
 
 // The stages that are not named after their world.
@@ -29,38 +29,44 @@ const (
 // Each stage draws its seeds from its own range of the date's million.
 const (
 	matrixSeeds   = 500_000
+	settleSeeds   = 550_000
 	huntSeeds     = 600_000
 	realTimeSeeds = 900_000
 )
 
-// runStages spends the budget. Each stage ends when a given percentage of it is used, so a stage
-// inherits the time that earlier ones left.
-func (n *night) runStages(ctx context.Context, known []campaign.Known) error {
+// runStages searches for failures. Each stage gets a percentage of the search time that is left when
+// it starts. Real-time runs come first, because their length is the hardest to predict.
+func (n *night) runStages(parent context.Context, known []campaign.Known) error {
 	type step struct {
 		run     func(ctx context.Context, until time.Time) error
 		percent int
 	}
-	var steps []step
+	steps := []step{{n.simulate, 30}, {n.hunt, 40}, {n.runMatrix, 90}, {n.simulate, 100}}
 	switch {
 	case n.simulated() == "":
 		steps = []step{{n.runInRealTime, 100}}
-	case n.realTime() == "":
-		steps = []step{{n.simulate, 30}, {n.hunt, 60}, {n.runMatrix, 92}, {n.simulate, 100}}
-	default:
-		steps = []step{{n.simulate, 25}, {n.hunt, 45}, {n.runInRealTime, 80}, {n.runMatrix, 92}, {n.simulate, 100}}
+	case n.realTime() != "":
+		steps = slices.Insert(steps, 0, step{n.runInRealTime, 35})
 	}
-	if len(known) > 0 {
-		n.replay(ctx, known, n.until(20))
-	}
+	ctx, cancel := n.withDeadline(parent, n.deadline())
+	defer cancel()
+	n.replay(ctx, known, n.until(20))
 	for _, s := range steps {
 		if ctx.Err() != nil {
-			break
+			if parent.Err() == nil {
+				n.summary.doubt("a run did not end in time, so the later stages were not run; raise --for")
+			}
+			return parent.Err()
 		}
-		if err := s.run(ctx, n.until(s.percent)); err != nil {
+		share := n.left(n.searchEnd()) / 100 * time.Duration(s.percent)
+		if err := s.run(ctx, n.cfg.now().Add(share)); err != nil {
 			return err
 		}
 	}
-	return ctx.Err()
+	if ctx.Err() != nil && parent.Err() == nil {
+		n.summary.skip("the last run, which had not ended when the time was up")
+	}
+	return parent.Err()
 }
 
 // begin returns a stage, and a function that adds the time since now to it.
@@ -69,16 +75,18 @@ func (n *night) begin(name string) (stage *Stage, end func()) {
 	return stage, func() { stage.Took += n.cfg.now().Sub(began) }
 }
 
-// simulate runs fresh seeds until the time is up, and saves the failures.
-func (n *night) simulate(ctx context.Context, until time.Time) (err error) {
+// simulate runs fresh seeds until the time is up. The first round, which has each setting under each
+// mix, may use the time of later stages.
+func (n *night) simulate(ctx context.Context, until time.Time) error {
 	stage, end := n.begin(n.simulated())
 	defer end()
-	began, done := n.cfg.now(), 0
-	var longest time.Duration
-	var failures []executed
+	began, first, planned := n.cfg.now(), n.next, n.next
+	var latest time.Duration
 	campaign.PoolFor(n.simulated(), n.cfg.Workers).Run(ctx, func() campaign.Job {
-		i, lastStart := n.next, until.Add(-longest/2)
-		n.next++
+		i, lastStart := planned, n.within(until).Add(-latest/2)
+		if planned++; i < n.round() {
+			lastStart = n.searchEnd()
+		}
 		return func(ctx context.Context) campaign.Delivery {
 			if !n.cfg.now().Before(lastStart) {
 				return nil
@@ -92,25 +100,45 @@ func (n *night) simulate(ctx context.Context, until time.Time) (err error) {
 					n.canaries.see(&r)
 					n.survey.see(i, r.out)
 				}
-				if stage.add(&r) {
-					r.out = nil // saving runs it again
-					failures = append(failures, r)
-				}
-				done, longest = done+1, max(longest, r.took)
-				n.progress("simulator: %s, %s of them broke a promise", textfmt.Plural(done, "run"), textfmt.Count(len(failures)))
+				n.count(stage, &r)
+				n.next, latest = i+1, r.took
+				n.progress("simulator: %s, %s",
+					textfmt.Plural(n.next, "run"), textfmt.Plural(len(n.summary.Failures), "failure"))
 				return true
 			}
 		}
 	})
-	if done > 0 {
-		n.pace = n.cfg.now().Sub(began) / time.Duration(done)
+	if n.next > first {
+		n.pace = max(1, n.cfg.now().Sub(began)/time.Duration(n.next-first))
 	}
-	for i := range failures {
-		if err := n.save(ctx, stage, &failures[i]); err != nil {
-			return err
+	n.settle(ctx, stage)
+	return nil
+}
+
+// round returns the number of fresh runs that cover all settings and mixes on one size of cluster.
+func (n *night) round() int { return len(n.cfg.Settings) * len(matrix.Mixes(n.simulated())) }
+
+// reportCoverage lists the settings and mixes that the fresh runs did not reach.
+func (n *night) reportCoverage() {
+	mixes := matrix.Mixes(n.simulated())
+	rest := textfmt.List(n.cfg.Settings[n.next%n.round()/len(mixes):])
+	switch n.next / n.round() {
+	case 0:
+		n.summary.doubt("there was no time to simulate every mix of faults for %s; raise --for", rest)
+	case 1:
+		n.summary.skip("some mixes on five nodes, for lack of time: %s", rest)
+	}
+	for i, mix := range mixes {
+		var unfit []string
+		for j, setting := range n.cfg.Settings {
+			if mix.Nemesis != "" && n.fresh(j*len(mixes)+i).Nemesis == "" {
+				unfit = append(unfit, setting)
+			}
+		}
+		if unfit != nil {
+			n.summary.skip("%s faults, which do not apply to %s", mix.Name, textfmt.List(unfit))
 		}
 	}
-	return nil
 }
 
 // fresh returns the i-th simulated run. The mixes of faults, the settings and the cluster sizes take turns.
@@ -133,39 +161,62 @@ func (n *night) fresh(i int) experiment.Spec {
 func (n *night) hunt(ctx context.Context, until time.Time) error {
 	stage, end := n.begin(huntStage)
 	defer end()
+	var skipped []string
 	for i, setting := range n.cfg.Settings {
 		began := n.cfg.now()
-		share := until.Sub(began) / time.Duration(len(n.cfg.Settings)-i)
+		share := n.within(until).Sub(began) / time.Duration(len(n.cfg.Settings)-i)
 		if share <= 0 || ctx.Err() != nil {
-			break
+			skipped = append(skipped, setting)
+			continue
 		}
 		report, err := n.huntSetting(ctx, setting, began.Add(share))
 		if err != nil {
-			if ctx.Err() == nil {
-				n.summary.Notes = append(n.summary.Notes, fmt.Sprintf("%s was not hunted: %v", setting, err))
-			}
+			n.summary.skip("the hunt of %s: %v", setting, err)
 			continue
 		}
-		cell := stage.addHunt(setting, report, n.cfg.now().Sub(began))
+		if c := stage.addHunt(setting, report, n.cfg.now().Sub(began)); tooShort(c) {
+			stage.remove(c)
+			skipped = append(skipped, setting)
+		}
 		for _, f := range report.Total().Failures {
-			r := executed{cell: cell.Name}
-			if r.spec, err = f.Spec(n.cfg.Subject); err != nil {
-				return err
-			}
-			if f.Claim != "" {
-				r.broken = []checkers.Claim{f.Claim}
-			}
-			if err := n.save(ctx, stage, &r); err != nil {
+			if err := n.addHunted(ctx, stage, &f); err != nil {
 				return err
 			}
 		}
 	}
+	if skipped != nil {
+		n.summary.skip("hunts, for lack of time: %s", textfmt.List(skipped))
+	}
+	return nil
+}
+
+// tooShort reports whether a hunt has no runs, or so few that chance explains its undecided ones.
+func tooShort(c *Cell) bool {
+	least, _ := checkers.Wilson(c.Undecided, c.Runs)
+	byChance := c.Runs < enoughRuns || tally.Tolerated(int(least*float64(c.Runs)), c.Runs)
+	return c.Runs == 0 || c.status() == tally.Unknown && byChance
+}
+
+// addHunted repeats the failure of a hunt, so that it is grouped like those of other stages.
+func (n *night) addHunted(ctx context.Context, stage *Stage, f *hunt.Failure) error {
+	s, err := f.Spec(n.cfg.Subject)
+	if err != nil {
+		return fmt.Errorf("repeating the failure of a hunt (%s): %w", f, err)
+	}
+	r := n.execute(ctx, s, experiment.Options{})
+	switch {
+	case f.Claim == "":
+		r.err = errors.New(f.Reason)
+	case len(r.broken) == 0: // The repetition was interrupted.
+		r.broken = []checkers.Result{{Claim: f.Claim, Reason: f.Reason}}
+	}
+	n.addFailure(stage, &r)
 	return nil
 }
 
 // huntSetting hunts until the first failure, or until the time is up.
 func (n *night) huntSetting(ctx context.Context, setting string, until time.Time) (*hunt.Report, error) {
-	ctx, stop := context.WithCancel(ctx)
+	ctx, stop := n.withDeadline(ctx, n.searchEnd())
 	defer stop()
 	cfg := hunt.Usual(n.cfg.Subject, n.simulated())
 	cfg.Base = n.cfg.withWaits(cfg.Base)
@@ -181,121 +232,65 @@ func (n *night) huntSetting(ctx context.Context, setting string, until time.Time
 	return hunt.Run(ctx, cfg)
 }
 
-// runInRealTime runs the settings in turn, in containers or local processes, until the time is up.
-func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
-	stage, end := n.begin(n.realTime())
-	defer end()
-	settings := n.linearizableSettings()
-	needed := n.cfg.DockerDuration + 30*time.Second
-	for i := 0; ctx.Err() == nil; i++ {
-		if n.cfg.now().Add(needed).After(until) {
-			if i == 0 {
-				n.summary.doubt("there was no time for a run %s: one takes about %s, and %s were left; raise --for", experiment.Where(n.realTime()), textfmt.Span(needed), textfmt.Span(n.left(until)))
-			}
-			break
-		}
-		s := n.realTimeSpec(settings[i%len(settings)])
-		s.Seed = n.seed(realTimeSeeds + i)
-		if err := s.Validate(); err != nil {
-			n.summary.doubt("%s was not run %s: %v", s.Setting, experiment.Where(s.World), err)
-			break
-		}
-		n.progress("%s: run %d, %s", s.World, i+1, s.Setting)
-		took, ok := n.runOnceInRealTime(ctx, stage, s)
-		if !ok {
-			break
-		}
-		needed = took + 5*time.Second
-	}
-	return nil
-}
-
-func (n *night) realTimeSpec(setting string) experiment.Spec {
-	s := n.cfg.withWaits(experiment.Default(n.cfg.Subject, n.realTime()))
-	s.SetDuration(n.cfg.DockerDuration)
-	s.Setting, s.Nemesis = setting, n.cfg.DockerNemesis
-	s.Adjust(experiment.DefaultNodes | experiment.DropFaults | experiment.AddNodes)
-	return s
-}
-
-// runOnceInRealTime executes a run that cannot be repeated, so it saves the run as it goes. It
-// reports false if no further run can succeed.
-func (n *night) runOnceInRealTime(ctx context.Context, stage *Stage, s experiment.Spec) (took time.Duration, ok bool) {
-	dir, err := results.Create(n.runsDir(), s.Name())
-	if err != nil {
-		n.summary.doubt("%v", err)
-		return 0, false
-	}
-	var mu sync.Mutex // Nodes start concurrently.
-	notice := func(format string, args ...any) {
-		mu.Lock()
-		defer mu.Unlock()
-		n.progress(format, args...)
-	}
-	r := n.execute(ctx, s, n.cfg.withSelf(experiment.Options{Dir: dir, Logf: notice}))
-	if errors.Is(r.err, docker.ErrNoEngine) || errors.Is(r.err, docker.ErrNoNamespaces) {
-		n.summary.doubt("%v", r.err)
-		return 0, false
-	}
-	if ctx.Err() != nil {
-		return 0, false
-	}
-	if stage.add(&r) {
-		n.addFailure(stage, &r, dir)
-	}
-	return r.took, true
-}
-
-// linearizableSettings returns the settings that promise linearizability under the real-time faults,
-// or all settings if none does. Real-time runs are too long to spend on what is expected to break.
-func (n *night) linearizableSettings() (settings []string) {
-	for _, name := range n.cfg.Settings {
-		s := n.realTimeSpec(name)
-		if x, err := s.Expect(checkers.Linearizable); err == nil && x.Holds {
-			settings = append(settings, name)
-		}
-	}
-	if settings == nil {
-		return n.cfg.Settings
-	}
-	return settings
-}
-
 // maxMatrixRuns bounds the runs per cell.
 const maxMatrixRuns = 20
 
 // runMatrix makes the claims matrix with as many runs per cell as there is time for. If time is
-// short, it leaves out the clusters of five nodes.
+// short, it leaves out the clusters of five nodes. Its runs are counted and saved like all others.
 func (n *night) runMatrix(ctx context.Context, until time.Time) error {
 	base := n.base()
 	cfg := matrix.Config{
 		Base: base, Settings: n.cfg.Settings, Mixes: matrix.Mixes(base.World),
-		Out: n.runsDir(), Workers: n.cfg.Workers, Prices: true, DefaultNodes: true,
-		Progress: func(p matrix.Progress) { n.progress("matrix: %s", p) },
+		Workers: n.cfg.Workers, Prices: true, DefaultNodes: true,
 	}
 	cfg.Base.Seed = n.seed(matrixSeeds)
-	cells := 0
+	affordable := int(n.left(until) / n.pace)
 	for _, cfg.Nodes = range [][]int{{3, 5}, {3}} {
 		rows := len(cfg.Settings) * len(cfg.Nodes)
-		cells = rows * len(cfg.Mixes)
-		// A row's prices cost about nine runs, and a quarter of the cells need a counterexample.
-		affordable := int(float64(until.Sub(n.cfg.now())) / float64(n.pace))
-		if cfg.Runs = min((affordable-9*rows)/(cells+cells/4), maxMatrixRuns); cfg.Runs > 0 {
+		// Measuring a row's latency and availability costs about nine runs.
+		if cfg.Runs = min((affordable-9*rows)/(rows*len(cfg.Mixes)), maxMatrixRuns); cfg.Runs > 0 {
 			break
 		}
 	}
 	if cfg.Runs < 1 {
-		n.summary.doubt("there was no time for the matrix: one run per cell takes about %s, and %s were left", textfmt.Span((time.Duration(2*cells) * n.pace).Round(time.Second)), textfmt.Span(n.left(until)))
+		n.summary.skip("the claims matrix, for lack of time")
 		return nil
 	}
-	cfg.Command = results.JoinCommand(slices.Concat(results.CommandWith("matrix"), base.Subject.FileFlag(), []string{"--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)}))
-	began := n.cfg.now()
-	m, err := matrix.Run(ctx, cfg)
+	flags := []string{"--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)}
+	if len(cfg.Nodes) == 1 {
+		flags = append(flags, "--nodes", "3")
+		n.summary.skip("the claims matrix on five nodes, for lack of time")
+	}
+	cfg.Command = results.JoinCommand(slices.Concat(results.CommandWith("matrix"), base.Subject.FileFlag(), flags))
+	return n.sweep(ctx, cfg)
+}
+
+// sweep runs and saves a matrix. It stops at the end of the search if the matrix is slower than estimated.
+func (n *night) sweep(ctx context.Context, cfg matrix.Config) error {
+	stage, end := n.begin(matrixStage)
+	defer end()
+	bounded, stop := context.WithCancel(ctx)
+	defer stop()
+	cfg.Progress = func(p matrix.Progress) {
+		if n.progress("matrix: %s", p); n.left(n.searchEnd()) == 0 {
+			stop()
+		}
+	}
+	cfg.Observe = func(s experiment.Spec, out *trial.Outcome, err error) {
+		r := newExecuted(s, out, err)
+		if n.count(stage, &r); out != nil {
+			n.canaries.see(&r)
+		}
+	}
+	m, err := matrix.Run(bounded, cfg)
 	if m == nil {
 		return fmt.Errorf("the matrix: %w", err)
 	}
-	n.summary.addMatrix(m, n.cfg.now().Sub(began)) // after an interruption, the part that was done
-	return errors.Join(err, m.Save(n.dir))
+	if m.Interrupted && ctx.Err() == nil {
+		n.summary.skip("the end of the claims matrix, for lack of time")
+	}
+	n.settle(ctx, stage)
+	return m.Save(n.dir)
 }
 
 func (n *night) runsDir() string { return filepath.Join(n.dir, "runs") }

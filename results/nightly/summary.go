@@ -6,14 +6,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -38,6 +36,10 @@ type Summary struct {
 	Thoroughness *Thoroughness `json:"thoroughness,omitempty"`
 	// Doubts are why the night may have missed something, as sentences.
 	Doubts []string `json:"doubts"`
+	// Skipped lists what was left out without affecting the verdict, and why.
+	Skipped []string `json:"skipped,omitempty"`
+	// Resolved lists the known failures that have stopped failing with this nightly run.
+	Resolved []string `json:"resolved,omitempty"`
 	// Notes are remarks that do not affect the verdict, as sentences.
 	Notes []string      `json:"notes,omitempty"`
 	Assay results.Build `json:"assay"`
@@ -49,19 +51,22 @@ type Stage struct {
 	Name  string        `json:"name"`
 	Took  time.Duration `json:"took_ns"`
 	Cells []*Cell       `json:"cells"`
+	// Undecided has the reasons for all undecided runs.
+	Undecided []Undecided `json:"undecided,omitempty"`
+
+	specs map[Scope]experiment.Spec // an undecided run of each cell that has one
 }
 
-// Failure is a run that broke a promise, or failed.
-type Failure struct {
-	Stage   string           `json:"stage"`
-	Cell    string           `json:"cell"`
-	Claims  []checkers.Claim `json:"claims"`
-	Reason  string           `json:"reason"`
-	Command string           `json:"command"`
-	Path    string           `json:"path"`
-	Test    results.Test     `json:"test"`
+// refersTo reports whether a run directory is the example of a failure or of undecided runs.
+func (s *Summary) refersTo(path string) bool {
+	return slices.ContainsFunc(s.Failures, func(f Failure) bool { return f.Path == path }) ||
+		slices.ContainsFunc(s.Stages, func(st *Stage) bool {
+			return slices.ContainsFunc(st.Undecided, func(u Undecided) bool { return u.Path == path })
+		})
+}
 
-	known *campaign.Known // the known failure that it repeats, if any
+func (s *Summary) skip(format string, args ...any) {
+	s.Skipped = append(s.Skipped, fmt.Sprintf(format, args...))
 }
 
 func (s *Summary) doubt(format string, args ...any) {
@@ -96,13 +101,7 @@ func (s *Summary) runs(stage string) int {
 func (s *Summary) total() (t Cell) {
 	for _, st := range s.Stages {
 		for _, c := range st.Cells {
-			t.Runs += c.Runs
-			t.Ops += c.Ops
-			t.Promises += c.Promises
-			t.Broken += c.Broken
-			t.Unknown += c.Unknown
-			t.Failed += c.Failed
-			t.Undecided += c.undecided()
+			t.merge(c)
 		}
 	}
 	return t
@@ -169,74 +168,4 @@ func (s *Summary) Counts() string {
 	return fmt.Sprintf("%s with %s in %s of %s; %s of promised claims: %s broken, %s unknown. %s failed, %s undecided.",
 		textfmt.Plural(t.Runs, "run"), textfmt.Plural(t.Ops, "operation"), textfmt.Span(s.Took.Round(time.Second)), textfmt.Span(s.Budget),
 		textfmt.Plural(t.Promises, "check"), textfmt.Count(t.Broken), textfmt.Count(t.Unknown), textfmt.Plural(t.Failed, "run"), textfmt.Count(t.Undecided)) + s.Thoroughness.sentence()
-}
-
-// Markdown writes the summary for the page of a CI job; nights are the earlier
-// ones.
-func (s *Summary) Markdown(w io.Writer, nights []*Summary) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "## Nightly run of %s: %s\n\n%s\n", s.Date, s.Word(), s.Counts())
-	if len(s.Doubts) > 0 {
-		b.WriteString("\n**Why the run is not green**\n\n")
-		for _, d := range s.Doubts {
-			fmt.Fprintf(&b, "- %s\n", results.MarkdownText(d))
-		}
-	}
-	if len(s.Notes) > 0 {
-		b.WriteString("\n**Notes**\n\n")
-		for _, n := range s.Notes {
-			fmt.Fprintf(&b, "- %s\n", results.MarkdownText(n))
-		}
-	}
-	if len(s.Failures) > 0 {
-		b.WriteString("\n**Failures**\n\n")
-		for _, same := range alike(s.Failures) {
-			f, more := same[0], ""
-			if n := len(same) - 1; n > 0 {
-				more = fmt.Sprintf(", with %s more like it", textfmt.Count(n))
-			}
-			fmt.Fprintf(&b, "- %s (%s): %s  \n  `%s`  \n  saved in %s%s\n", results.MarkdownText(f.Cell), f.Stage, results.MarkdownText(f.Reason),
-				strings.ReplaceAll(f.Command, "`", "'"), results.MarkdownText(f.Path), more)
-		}
-	}
-	b.WriteString("\n| stage | cells | runs | operations | checks | broken | unknown | failed | time |\n|---|---|---|---|---|---|---|---|---|\n")
-	for _, st := range s.Stages {
-		one := Summary{Stages: []*Stage{st}}
-		t := one.total()
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", st.Name, counts(len(st.Cells), t.Runs, t.Ops, t.Promises, t.Broken, t.Unknown, t.Failed), textfmt.Span(st.Took.Round(time.Second)))
-	}
-	if len(nights) > 0 {
-		b.WriteString("\n**Recent nightly runs**\n\n| date | verdict | runs | operations | broken | unknown | failed |\n|---|---|---|---|---|---|---|\n")
-		for _, n := range append(nights[max(0, len(nights)-trend+1):], s) {
-			t := n.total()
-			fmt.Fprintf(&b, "| %s | %s | %s |\n", n.Date, n.Word(), counts(t.Runs, t.Ops, t.Broken, t.Unknown, t.Failed))
-		}
-	}
-	_, err := io.WriteString(w, textfmt.Terminal(b.String())) // It is also printed to the log of a CI job.
-	return err
-}
-
-// counts are cells of a table with a number each.
-func counts(numbers ...int) string {
-	cells := make([]string, len(numbers))
-	for i, n := range numbers {
-		cells[i] = textfmt.Count(n)
-	}
-	return strings.Join(cells, " | ")
-}
-
-// alike groups the failures that broke the same claims in the same cell, in their order.
-func alike(all []Failure) [][]Failure {
-	var groups [][]Failure
-	for _, f := range all {
-		i := slices.IndexFunc(groups, func(g []Failure) bool {
-			return g[0].Stage == f.Stage && g[0].Cell == f.Cell && slices.Equal(g[0].Claims, f.Claims)
-		})
-		if i < 0 {
-			i = len(groups)
-			groups = append(groups, nil)
-		}
-		groups[i] = append(groups[i], f)
-	}
-	return groups
 }

@@ -174,7 +174,7 @@ func comparePhases(a, b *rundir.Run) ComparisonPart {
 			}
 			p.Rows = append(p.Rows,
 				ComparisonRow{Cells: []string{x.Phase, "operations", textfmt.Count(n), textfmt.Count(m), ratioText(float64(m), float64(n))}},
-				ComparisonRow{Cells: []string{"", "ok", textfmt.Share(x.OK, n), textfmt.Share(y.OK, m), ratioText(float64(y.OK)/float64(m), float64(x.OK)/float64(n))}},
+				compareAvailability(x.OK, n, y.OK, m),
 			)
 			for _, q := range []struct {
 				name string
@@ -185,6 +185,21 @@ func comparePhases(a, b *rundir.Run) ComparisonPart {
 		}
 	}
 	return p
+}
+
+// availabilityGap is how far apart the confidence intervals of two runs must be for a mark. The
+// intervals alone are too narrow, because one fault fails many operations together.
+const availabilityGap = 0.15
+
+// compareAvailability compares x successful operations of n with y of m.
+func compareAvailability(x, n, y, m int) ComparisonRow {
+	xLow, xHigh := checkers.Wilson(x, n)
+	yLow, yHigh := checkers.Wilson(y, m)
+	ratio := ratioText(float64(y)/float64(m), float64(x)/float64(n))
+	return ComparisonRow{
+		Cells:   []string{"", "ok", textfmt.Share(x, n), textfmt.Share(y, m), ratio},
+		Changed: max(xLow-yHigh, yLow-xHigh) >= availabilityGap,
+	}
 }
 
 func ratioText(a, b float64) string {

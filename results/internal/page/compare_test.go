@@ -63,3 +63,9 @@ func TestCompareRunsLeavesNothingOut(t *testing.T) {
 	require.Regexp(t, `schedule +\d+ faults? +9 faults`, differs(func(r *rundir.Run) { r.Test.Schedule = []byte("[1,2,3,4,5,6,7,8,9]") }))
 	require.Regexp(t, `≠ \(the run itself\) +ended +failed`, differs(func(r *rundir.Run) { r.Verdicts.Error = "no space" }))
 }
+
+func TestCompareRunsMarksAFallInAvailability(t *testing.T) {
+	require.True(t, compareAvailability(950, 1000, 550, 1000).Changed)
+	require.False(t, compareAvailability(9500, 10_000, 8500, 10_000).Changed, "other faults explain it")
+	require.False(t, compareAvailability(5, 5, 3, 5).Changed, "too few operations")
+}

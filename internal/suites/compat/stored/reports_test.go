@@ -78,6 +78,8 @@ func TestNightly(t *testing.T) {
 			runs += c.Runs
 		}
 		require.Equal(t, r.nightlyRuns, runs)
+		compared, _ := assay(t, dir, results.ExitHeld, "compare", "2026-01-01", "2026-01-01")
+		require.Regexp(t, `(?s)abd 3/2/2.*no significant difference`, compared)
 
 		// The planted bug is gone, so every promise holds.
 		total, notes := knownStage(t, dir)

@@ -1,0 +1,73 @@
+package nightly
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strconv"
+
+	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/results"
+)
+
+// Scope is what the runs of a cell have in common. Cells of different nightly runs are matched by it.
+type Scope struct {
+	Setting string `json:"setting"`
+	// N, R and W are 0 if the store has no quorums, or if they vary, as in a hunt.
+	N int `json:"n,omitempty"`
+	R int `json:"r,omitempty"`
+	W int `json:"w,omitempty"`
+	// Nodes is the size of the cluster. It is 0 if it equals N, or varies.
+	Nodes int `json:"nodes,omitempty"`
+	// Faults is a list as for --nemesis, or "random faults" in a hunt.
+	Faults string `json:"faults,omitempty"`
+}
+
+const (
+	under        = " under "
+	noFault      = "no fault"
+	randomFaults = "random faults"
+)
+
+func scopeOf(p results.Plan) Scope {
+	s := Scope{Setting: p.Setting, N: p.N, R: p.R, W: p.W, Faults: p.Nemesis}
+	if p.Nodes > p.N {
+		s.Nodes = p.Nodes
+	}
+	return s
+}
+
+// cluster returns the label without the faults, such as "sloppy 3/2/2 on 5 nodes".
+func (s Scope) cluster() string {
+	name := s.Setting
+	if s.N > 0 {
+		name += fmt.Sprintf(" %d/%d/%d", s.N, s.R, s.W)
+	}
+	if s.Nodes > 0 {
+		name += " on " + textfmt.Plural(s.Nodes, "node")
+	}
+	return name
+}
+
+func (s Scope) label() string { return s.cluster() + under + cmp.Or(s.Faults, noFault) }
+
+var releasedLabel = regexp.MustCompile(`(?s)^(.*?)(?: (\d+)/(\d+)/(\d+))?(?: on (\d+)(?: nodes?)?)?(?: under (.*))?$`)
+
+// scope returns the cell's Scope. Summaries of earlier releases have only a label, which is parsed.
+func (c *Cell) scope() Scope {
+	if c.Scope != (Scope{}) {
+		return c.Scope
+	}
+	m := releasedLabel.FindStringSubmatch(c.Name) // It matches every string.
+	s := Scope{Setting: m[1], Faults: m[6]}
+	for i, field := range []*int{&s.N, &s.R, &s.W, &s.Nodes} {
+		*field, _ = strconv.Atoi(m[2+i]) // An absent number is 0.
+	}
+	switch s.Faults {
+	case noFault, "no faults", "none":
+		s.Faults = ""
+	case "drawn faults":
+		s.Faults = randomFaults
+	}
+	return s
+}
