@@ -32,6 +32,11 @@ const (
 
 	// patience bounds the wait for what must happen by itself.
 	patience = 15 * time.Second
+
+	// The numbers of objects that a run without faults has on the engine.
+	volumesPerRun = 1                 // for the output of assertions
+	partsPerRun   = 3 + volumesPerRun // the reaper, the host agent and the network
+	partsPerNode  = 3                 // its container, holder and volume
 )
 
 // TestWorld breaks one cluster in every way, one after the other; each part
@@ -450,7 +455,7 @@ func TestFiveNodes(t *testing.T) {
 	defer cancel()
 	require.NoError(t, err)
 	t.Logf("5 nodes ready after %v", time.Since(began).Round(time.Millisecond))
-	require.Len(t, leftOf(t, w.Run()), 5*3+2+1, "nodes with holders and volumes, reaper, host, network")
+	require.Len(t, leftOf(t, w.Run()), 5*partsPerNode+partsPerRun)
 	began = time.Now()
 	cancel()
 	require.NoError(t, w.Close(context.Background()), "waits for the closing that the context began")

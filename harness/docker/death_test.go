@@ -114,9 +114,9 @@ func (p *process) losses(t *testing.T) []harness.Loss {
 	return all
 }
 
-// everyPart is how much a victim has on the engine: four nodes with holders and volumes,
-// and a spare's holder; a link agent for each holder; reaper, host, clock and network.
-const everyPart = 4*3 + 1 + 5 + 4
+// everyPart is the number of objects that a victim has on the engine: those of a run with four nodes,
+// a spare's holder, a link agent for each holder, and a clock agent.
+const everyPart = partsPerRun + 4*partsPerNode + 1 + 5 + 1
 
 // TestHarnessDies kills a harness in two ways with every fault in force, and
 // requires that nothing of its run remains.
@@ -211,7 +211,7 @@ func TestLeftovers(t *testing.T) {
 		i := slices.IndexFunc(found, func(l docker.Leftover) bool { return l.Run == dead.run })
 		if i >= 0 {
 			t.Log(found[i])
-			require.Equal(t, []int{1, 4}, []int{found[i].Networks, found[i].Volumes})
+			require.Equal(t, []int{1, 4 + volumesPerRun}, []int{found[i].Networks, found[i].Volumes})
 		}
 		// Another run that starts now, in another test, may be quicker.
 		return i >= 0 || len(leftOf(t, dead.run)) == 0
