@@ -1,0 +1,63 @@
+# Runs one script of .ci. The other workflows call this one.
+name: tier
+on:
+  workflow_call:
+    inputs:
+      tier:
+        description: the script in .ci
+        type: string
+        required: true
+      minutes:
+        description: the time limit
+        type: number
+        required: true
+      runner:
+        description: the label of a Linux runner with sudo and a Docker engine
+        type: string
+        default: ubuntu-24.04
+permissions:
+  contents: read
+jobs:
+  tier:
+    name: .ci/${{ inputs.tier }}
+    runs-on: ${{ inputs.runner }}
+    timeout-minutes: ${{ inputs.minutes }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # the compatibility check builds the earlier releases
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - name: Allow the user namespaces of the local world
+        run: sudo sysctl --ignore -w kernel.apparmor_restrict_unprivileged_userns=0
+      # Earlier failures run first, and are reported as ongoing or fixed.
+      - if: inputs.tier == 'nightly'
+        uses: actions/cache/restore@v5
+        with:
+          path: |
+            results/ci/nightly/runs/store/failing.json
+            results/ci/nightly/runs/store/*/summary.json
+          key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: nightly-
+      - name: Run the tier as root
+        env:
+          TIER: ${{ inputs.tier }}
+        run: sudo --preserve-env env "PATH=$PATH" ".ci/$TIER"
+      - name: Return the files to the runner's user
+        if: always()
+        run: sudo chown -R "$(id -u):$(id -g)" . "$(go env GOCACHE)" "$(go env GOMODCACHE)"
+      - if: always() && inputs.tier == 'nightly'
+        uses: actions/cache/save@v5
+        with:
+          path: |
+            results/ci/nightly/runs/store/failing.json
+            results/ci/nightly/runs/store/*/summary.json
+          key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
+      - if: always()
+        uses: actions/upload-artifact@v7
+        with:
+          name: ci-${{ inputs.tier }}
+          path: results/ci
+          overwrite: true
