@@ -15,6 +15,7 @@ import (
 // A store in containers has the same commands, but for those that repeat a run to the
 // byte, which say so.
 func TestEveryCommandOverAStoreInContainers(t *testing.T) {
+	t.Parallel()
 	p := build(t, "primarybackup")
 	// The store's image is built of its package, which has to be found from there.
 	root, err := filepath.Abs("..")

@@ -24,6 +24,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/internal/testutil/realtime"
 )
 
 // envVictim makes this test binary a harness that is going to die.
@@ -39,6 +40,7 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(1) // it is killed before
 	}
+	realtime.Overlap()
 	os.Exit(m.Run())
 }
 

@@ -197,6 +197,7 @@ func syncedByHarness(t *testing.T, w *docker.World, node int) {
 }
 
 func TestLifecycleWithoutFUSE(t *testing.T) {
+	t.Parallel()
 	for _, m := range []docker.DiskMechanism{docker.Ext4, docker.UndoLog} {
 		t.Run(string(m), func(t *testing.T) {
 			w := start(t, docker.Config{System: staged{}, Nodes: 2, FaultyDisks: true, DiskMechanism: m})

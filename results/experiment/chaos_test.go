@@ -11,6 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/testutil/realtime"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
@@ -21,8 +22,14 @@ import (
 // The reference store in containers, under real faults. An engine is needed:
 // without one these tests fail, and say how to get one.
 
+func TestMain(m *testing.M) {
+	realtime.Overlap()
+	m.Run()
+}
+
 // TestABDHoldsInContainers: what is promised holds under everything at once.
 func TestABDHoldsInContainers(t *testing.T) {
+	t.Parallel()
 	out := execute(t, "abd", "partition,kill,pause,clock", 15*time.Second)
 	require.Equal(t, checkers.Held, out.Verdict)
 	kinds := map[string]bool{}
@@ -42,6 +49,7 @@ func (s diskless) Container(node int, peers []docker.Peer) docker.Container {
 }
 
 func TestAbilitiesAreTriedInContainers(t *testing.T) {
+	t.Parallel()
 	s := experiment.Default(sut.Subject(), experiment.Docker)
 	s.Setting = "abd"
 	d, err := s.Deployed()
@@ -61,6 +69,7 @@ func TestAbilitiesAreTriedInContainers(t *testing.T) {
 // TestABDOutlastsPowerInContainers: a store that syncs loses nothing. One that does not is in
 // examples/primarybackup.
 func TestABDOutlastsPowerInContainers(t *testing.T) {
+	t.Parallel()
 	out := execute(t, "abd", "power:all", 8*time.Second)
 	require.Equal(t, checkers.Held, out.Verdict)
 	require.NotEmpty(t, out.Run.History.Faults)
@@ -69,6 +78,7 @@ func TestABDOutlastsPowerInContainers(t *testing.T) {
 // TestLastWriterWinsIsBrokenByClocksInContainers: what is not promised breaks,
 // so the test above could have failed.
 func TestLastWriterWinsIsBrokenByClocksInContainers(t *testing.T) {
+	t.Parallel()
 	out := execute(t, "majority-lww", "clock:jump", 10*time.Second)
 	require.Equal(t, checkers.Broken, out.Verdict)
 	for _, r := range out.Results {
@@ -84,6 +94,7 @@ func TestLastWriterWinsIsBrokenByClocksInContainers(t *testing.T) {
 // TestReplacedWithAnEmptyDiskInContainers: under load and a partition a node dies with
 // its disk, and another takes its place. Nothing that was acknowledged is lost.
 func TestReplacedWithAnEmptyDiskInContainers(t *testing.T) {
+	t.Parallel()
 	out := execute(t, "abd", "replace:lost,partition", 12*time.Second)
 	require.Equal(t, checkers.Held, out.Verdict)
 	kinds := map[string]bool{}
@@ -100,6 +111,7 @@ func TestReplacedWithAnEmptyDiskInContainers(t *testing.T) {
 // TestBankInContainers: a workload with a layer of its own runs there too, and its
 // money is all there.
 func TestBankInContainers(t *testing.T) {
+	t.Parallel()
 	s := experiment.Default(sut.Subject(), experiment.Docker)
 	s.Setting, s.Workload, s.Nemesis, s.Seed = "caspaxos", "bank", "partition,kill", 1
 	s.SetDuration(12 * time.Second)
@@ -110,6 +122,7 @@ func TestBankInContainers(t *testing.T) {
 
 // TestLockInContainers: the clocks that leases are taken by are those of the nodes.
 func TestLockInContainers(t *testing.T) {
+	t.Parallel()
 	s := experiment.Default(sut.Subject(), experiment.Docker)
 	s.Setting, s.Workload, s.Nemesis, s.Seed = "caspaxos", "lock-fenced", "", 1
 	s.SetDuration(8 * time.Second)

@@ -27,11 +27,17 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/testutil/realtime"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/trial"
 	"github.com/assay-chaos/assay/workloads"
 )
+
+func TestMain(m *testing.M) {
+	realtime.Overlap()
+	m.Run()
+}
 
 // server runs testdata/journal with some flags.
 type server struct {
@@ -133,6 +139,11 @@ func TestPowerReachesTheDataOrDoesNotCount(t *testing.T) {
 		{docker.Config{DiskMechanism: docker.UndoLog, Local: true}, "-dir /elsewhere", "to /data, excluding start-up"},
 	} {
 		t.Run(fmt.Sprint(c.cfg.DiskMechanism, " ", c.flags), func(t *testing.T) {
+			// Whether an unsynced write survives is up to the kernel under ext4.
+			mustLose := c.flags == "" && c.cfg.DiskMechanism != docker.Ext4
+			if !mustLose { // the removal of another container may write unsynced data back
+				t.Parallel()
+			}
 			out, _, err := server{flags: c.flags}.underPower(t, c.cfg)
 			require.NoError(t, err)
 			tested := out.Result(checkers.Tested)
@@ -143,8 +154,7 @@ func TestPowerReachesTheDataOrDoesNotCount(t *testing.T) {
 				return
 			}
 			require.NotContains(t, tested.Causes, verdict.UnverifiedFaults, tested.Reason)
-			// Whether an unsynced write survives is up to the kernel under ext4.
-			if c.flags == "" && c.cfg.DiskMechanism != docker.Ext4 {
+			if mustLose {
 				require.NotNil(t, out.Run.Account.Planned[0].Lost)
 				lost := out.Run.Account.Planned[0].Lost.Files[0]
 				require.Equal(t, "/data/journal", lost.Name)
@@ -155,6 +165,7 @@ func TestPowerReachesTheDataOrDoesNotCount(t *testing.T) {
 }
 
 func TestVolumeBelowDataDirIsRefused(t *testing.T) {
+	t.Parallel()
 	client, err := engine.NewClientWithOpts(engine.FromEnv, engine.WithAPIVersionNegotiation())
 	require.NoError(t, err)
 	var empty bytes.Buffer
@@ -174,6 +185,7 @@ func TestVolumeBelowDataDirIsRefused(t *testing.T) {
 }
 
 func TestFailedStartOfRealNodes(t *testing.T) {
+	t.Parallel()
 	for _, local := range []bool{false, true} {
 		_, dir, err := server{flags: "-misspelt"}.underPower(t, docker.Config{Nodes: 2, Local: local})
 		require.ErrorContains(t, err, dir.Path())

@@ -61,6 +61,7 @@ func read(t *testing.T, s *System, w *docker.World, node int) (history.Value, er
 // A real cluster does what the setting promises while one node is cut off, and
 // while it is killed; it serves again afterwards.
 func TestStoreInContainers(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	s, w := startDocker(t, "abd")
 	require.NoError(t, put(t, s, w, 0, 1))
@@ -101,6 +102,7 @@ func TestStoreInContainers(t *testing.T) {
 
 // A node that was down gets what it has missed by itself.
 func TestMissedWritesArriveInContainers(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	s, w := startDocker(t, "one-one")
 	require.NoError(t, put(t, s, w, 0, 1))
@@ -122,6 +124,7 @@ func TestMissedWritesArriveInContainers(t *testing.T) {
 // A node whose clock is ahead wins over later writes: the store really stamps
 // with the clock that the world skews.
 func TestSkewedClockLosesWrites(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	s, w := startDocker(t, "majority-lww")
 	require.NoError(t, w.Supports(harness.CanClock), "a run without it would be green for nothing")

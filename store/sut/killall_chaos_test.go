@@ -19,6 +19,7 @@ import (
 // All nodes are killed at once under load. What was acknowledged is there when
 // they are back.
 func TestKillAllInContainers(t *testing.T) {
+	t.Parallel()
 	const writers = 12
 	ctx := context.Background()
 	s, w := startDocker(t, "abd")

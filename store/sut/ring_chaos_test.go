@@ -16,6 +16,7 @@ import (
 // On real nodes a key lies where it lies in the simulator: k is on nodes 1, 3
 // and 4, and node 0 coordinates it without a copy.
 func TestThreeReplicasOfFiveInContainers(t *testing.T) {
+	t.Parallel()
 	ctx := context.Background()
 	p, err := ProfileByName("read-one-write-all") // so that all three have it when it is acknowledged
 	require.NoError(t, err)

@@ -25,6 +25,7 @@ func (m mixed) Container(id int, peers []docker.Peer) docker.Container {
 
 // Nodes in containers say that they run with the setting that theory speaks of.
 func TestNodesInContainersHaveTheSetting(t *testing.T) {
+	t.Parallel()
 	settings := Subject().Settings
 	var m mixed
 	for i := range settings {
