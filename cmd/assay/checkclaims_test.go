@@ -70,7 +70,7 @@ func TestCheckClaimsOfARun(t *testing.T) {
 	dir := t.TempDir()
 	_, stderr, code := assay(t, dir, "run", "-q", "--setting", "abd", "--seed", "1", "--duration", "2s", "--out", ".")
 	require.Equal(t, results.ExitHeld, code, stderr)
-	stdout, stderr, code := assay(t, dir, "check", "--claims", "converges,no-phantom,sequential-per-key", "sim-abd-none-1")
+	stdout, stderr, code := assay(t, dir, "check", "--claims", "converges,no-phantom,sequential-per-key", "sim-abd-3-2-2-none-1")
 	require.Equal(t, results.ExitHeld, code, "%s\n%s", stdout, stderr)
 	require.Contains(t, stdout, "3 replicas on")
 }

@@ -18,7 +18,7 @@ func TestCheckBesideDamage(t *testing.T) {
 	dir := t.TempDir()
 	_, stderr, code := assay(t, dir, "run", "-q", "--setting", "abd", "--seed", "1", "--duration", "2s", "--out", ".")
 	require.Equal(t, held, code, stderr)
-	const run = "sim-abd-none-1"
+	const run = "sim-abd-3-2-2-none-1"
 	for file, claim := range map[string]string{"account.json": "no-crash", "replicas.json": "converges"} {
 		path := filepath.Join(dir, run, file)
 		sound, err := os.ReadFile(path)

@@ -47,7 +47,7 @@ func TestCheckJudgesWhatItKeptOfARunAlike(t *testing.T) {
 	_, complaint, code := assay(t, dir, "run", "--setting", "abd", "--nemesis", "kill", "--seed", "1", "--duration", "8s", "--rate", "100", "--out", "runs")
 	require.Zero(t, code, complaint)
 	check := func(from, to string, flags ...string) string {
-		out, complaint, code := assay(t, dir, append([]string{"check", "-v", "--out", to, from + "/sim-abd-kill-1"}, flags...)...)
+		out, complaint, code := assay(t, dir, append([]string{"check", "-v", "--out", to, from + "/sim-abd-3-2-2-kill-1"}, flags...)...)
 		require.Zero(t, code, complaint)
 		_, out, _ = strings.Cut(out, ":")
 		out, _, _ = strings.Cut(out, "saved in")

@@ -268,7 +268,7 @@ func TestRunWhoseHistoryIsCut(t *testing.T) {
 	dir := t.TempDir()
 	_, stderr, code := assay(t, dir, "run", "-q", "--setting", "abd", "--nemesis", "kill", "--seed", "1", "--duration", "4s", "--out", ".")
 	require.Equal(t, held, code, stderr)
-	const run = "sim-abd-kill-1"
+	const run = "sim-abd-3-2-2-kill-1"
 	_, stderr, code = assay(t, dir, "check", run)
 	require.Equal(t, held, code, stderr)
 	file := filepath.Join(dir, run, "history.assay")

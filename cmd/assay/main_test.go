@@ -116,7 +116,7 @@ func TestReplayNoticesAnotherHistory(t *testing.T) {
 	dir := t.TempDir()
 	_, _, code := assay(t, dir, "run", "--setting", "abd", "--seed", "1", "--duration", "3s", "--out", "runs")
 	require.Equal(t, results.ExitHeld, code)
-	path := filepath.Join(dir, "runs", "sim-abd-none-1")
+	path := filepath.Join(dir, "runs", "sim-abd-3-2-2-none-1")
 	file := filepath.Join(path, "test.json")
 	data, err := os.ReadFile(file)
 	require.NoError(t, err)

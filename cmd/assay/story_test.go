@@ -78,7 +78,7 @@ func TestCounterexamplesOfARunAreJudgedTheSame(t *testing.T) {
 	dir := t.TempDir()
 	_, stderr, code := assay(t, dir, "run", "-q", "--setting", "majority-lww", "--nemesis", "clock", "--seed", "3", "--duration", "6s", "--out", "runs")
 	require.Equal(t, results.ExitBroken, code, stderr)
-	run := filepath.Join("runs", "sim-majority-lww-clock-3")
+	run := filepath.Join("runs", "sim-majority-lww-3-2-2-clock-3")
 	for _, claim := range []string{"linearizable", "no-stale-read"} {
 		stdout, _, code := assay(t, dir, "check", "--model", "register", "--claims", claim, filepath.Join(run, "counterexample-"+claim+".jsonl"))
 		require.Equal(t, results.ExitBroken, code, stdout)
@@ -101,7 +101,7 @@ func TestShrinkCommand(t *testing.T) {
 	stdout, stderr, code := assay(t, dir, append(run, "--shrink")...)
 	require.Equal(t, results.ExitBroken, code, stderr)
 	require.Regexp(t, `operations?, from \d+ to \d+ faults?, from 6 s to \S+ m?s`, stderr)
-	const whole, small = "runs/sim-majority-lww-clock+kill-3", "runs/sim-majority-lww-clock-3-small"
+	const whole, small = "runs/sim-majority-lww-3-2-2-clock+kill-3", "runs/sim-majority-lww-3-2-2-clock-3-small"
 	require.True(t, strings.HasSuffix(stdout, "assay replay "+small+"\n"), stdout)
 	stdout, _, code = assay(t, dir, "replay", small)
 	require.Equal(t, results.ExitBroken, code)
@@ -120,9 +120,9 @@ func TestShrinkCommand(t *testing.T) {
 	_, _, code = assay(t, dir, "run", "-q", "--setting", "abd", "--seed", "1", "--duration", "3s", "--out", "runs")
 	require.Equal(t, results.ExitHeld, code)
 	for says, args := range map[string][]string{
-		"no claim is broken":           {"runs/sim-abd-none-1"},
-		"linearizable is held":         {"--claim", "linearizable", "runs/sim-abd-none-1"},
-		`"no-phantom" was not checked`: {"--claim", "no-phantom", "runs/sim-abd-none-1"},
+		"no claim is broken":           {"runs/sim-abd-3-2-2-none-1"},
+		"linearizable is held":         {"--claim", "linearizable", "runs/sim-abd-3-2-2-none-1"},
+		`"no-phantom" was not checked`: {"--claim", "no-phantom", "runs/sim-abd-3-2-2-none-1"},
 		"is not a run directory":       {"runs"},
 		"recovers is held in that run": {"--claim", "recovers", whole},
 	} {
@@ -168,10 +168,10 @@ func TestConvert(t *testing.T) {
 	// A run has more than EDN can say.
 	_, _, code = assay(t, dir, "run", "-q", "--setting", "abd", "--nemesis", "kill", "--seed", "1", "--duration", "3s", "--out", "runs")
 	require.Equal(t, results.ExitHeld, code)
-	_, stderr, code = assay(t, dir, "convert", "runs/sim-abd-kill-1", "run.edn")
+	_, stderr, code = assay(t, dir, "convert", "runs/sim-abd-3-2-2-kill-1", "run.edn")
 	require.Zero(t, code)
 	require.Contains(t, stderr, "edn cannot express the 3 phases, nor the evidence for the 2 faults, nor that")
-	_, stderr, code = assay(t, dir, "convert", "runs/sim-abd-kill-1", "run.jsonl")
+	_, stderr, code = assay(t, dir, "convert", "runs/sim-abd-3-2-2-kill-1", "run.jsonl")
 	require.Zero(t, code)
 	require.Empty(t, stderr)
 

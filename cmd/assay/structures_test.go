@@ -42,7 +42,7 @@ func TestKeptFilesOfAQueueAreNoMultiset(t *testing.T) {
 
 func TestASemaphoreHasThePermitsOfItsRun(t *testing.T) {
 	dir := t.TempDir()
-	const run = " sim-caspaxos-semaphore-none-1"
+	const run = " sim-caspaxos-3-2-2-semaphore-none-1"
 	endsWith(t, dir, results.ExitHeld, "run -q --workload semaphore --duration 2s --seed 1 --out .")
 	endsWith(t, dir, results.ExitHeld, "check --model semaphore"+run)
 	endsWith(t, dir, results.ExitHeld, "check --out kept"+run+"/history.assay")
@@ -69,7 +69,7 @@ func TestStructuresStopOnAViolation(t *testing.T) {
 	for _, w := range verdict.Structures() {
 		dir, run := t.TempDir(), "run -q --stop-on-violation --duration 2s --seed 1 --out . --workload "+w
 		require.Contains(t, endsWith(t, dir, results.ExitBroken, run+" --setting one-one"), stopped)
-		require.Contains(t, endsWith(t, dir, results.ExitBroken, "replay sim-one-one-"+w+"-none-1"), "the same history")
+		require.Contains(t, endsWith(t, dir, results.ExitBroken, "replay sim-one-one-3-1-1-"+w+"-none-1"), "the same history")
 		require.NotContains(t, endsWith(t, dir, results.ExitHeld, run+" --nemesis kill"), stopped)
 	}
 }

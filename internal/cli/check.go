@@ -51,7 +51,7 @@ func (p *Program) checkCommand() *cobra.Command {
 		Example: `  assay check --model cas-register --failed-cas observed etcd_000.log
   assay check --model txn --claims snapshot-isolation -v history.edn
   assay check --model register --out results/checked history.jsonl
-  assay check results/runs/sim-abd-kill-1
+  assay check results/runs/sim-abd-3-2-2-kill-1
   assay check --claims no-stale-read,monotonic-reads history.jsonl`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, files []string) error {

@@ -141,7 +141,7 @@ func (h *huntFlags) complete(given *pflag.FlagSet) error {
 			h.Pinned = append(h.Pinned, f.Name)
 		}
 	})
-	s.Setting, s.Promised = cmp.Or(s.Setting, of.For(s.Workload)), h.Base.Promised
+	s.Setting, s.Promised = cmp.Or(s.Setting, s.DefaultSetting()), h.Base.Promised
 	s.Adjust(0)
 	if given.Changed("for") {
 		usual.Seeds = 0

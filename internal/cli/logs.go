@@ -43,11 +43,11 @@ func (p *Program) logsCommand() *cobra.Command {
 		Use:   "logs DIR",
 		Short: "print the logs and faults of a run as one timeline",
 		Long:  logsHelp + traceHelp,
-		Example: `  assay logs results/runs/sim-abd-kill-1
-  assay logs results/runs/sim-abd-kill-1 --node 0,2 --from 2.5 --to 4s
-  assay logs results/runs/sim-abd-kill-1 --grep '(?i)leader|elect'
+		Example: `  assay logs results/runs/sim-abd-3-2-2-kill-1
+  assay logs results/runs/sim-abd-3-2-2-kill-1 --node 0,2 --from 2.5 --to 4s
+  assay logs results/runs/sim-abd-3-2-2-kill-1 --grep '(?i)leader|elect'
   assay logs results/runs/program-SETTING-kill-1 --trace 'raft.*becomeLeader'
-  assay logs results/runs/sim-abd-kill-1 --all --json`,
+  assay logs results/runs/sim-abd-3-2-2-kill-1 --all --json`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			signal.Ignore(syscall.SIGPIPE) // a write to a closed pipe then returns EPIPE

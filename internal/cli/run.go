@@ -102,7 +102,7 @@ func (f *runFlags) complete(s *experiment.Spec, flags *pflag.FlagSet) error {
 		s.SetDuration(usual.Duration())
 	}
 	if s.Setting == "" {
-		s.Setting = s.Subject.For(s.Workload)
+		s.Setting = s.DefaultSetting()
 		f.chosen = len(s.Subject.Settings) > 1
 	}
 	switch {

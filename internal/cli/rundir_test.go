@@ -50,7 +50,7 @@ func TestCheckOfAMixedRun(t *testing.T) {
 	for _, seed := range []string{"1", "2"} {
 		_ = call(t, p, "run", "-q", "--setting", "abd", "--seed", seed, "--duration", "2s", "--out", "runs")
 	}
-	const run, other = "runs/sim-abd-none-1", "runs/sim-abd-none-2"
+	const run, other = "runs/sim-abd-3-2-2-none-1", "runs/sim-abd-3-2-2-none-2"
 	for file, says := range map[string]string{"replicas.json": "", "account.json": "", "history.assay": "is not the history that was checked"} {
 		k := check{program: p, claims: []checkers.Claim{checkers.Linearizable}}
 		whole, err := os.ReadFile(filepath.Join(run, file))

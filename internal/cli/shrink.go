@@ -35,8 +35,8 @@ func (p *Program) shrinkCommand() *cobra.Command {
 		Use:   "shrink DIR",
 		Short: "find a smaller run that breaks the same claim",
 		Long:  shrinkHelp,
-		Example: `  assay shrink results/runs/sim-majority-lww-clock-3
-  assay shrink --for 5m results/runs/sim-majority-lww-clock-3`,
+		Example: `  assay shrink results/runs/sim-majority-lww-3-2-2-clock-3
+  assay shrink --for 5m results/runs/sim-majority-lww-3-2-2-clock-3`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error { return k.run(c.Context(), args[0]) },
 	}

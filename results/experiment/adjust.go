@@ -51,6 +51,21 @@ func (s *Spec) Adjust(allowed Adjustments) {
 	}
 }
 
+// DefaultSetting returns the setting to use if the user named none: the one that shows the workload,
+// else [subject.Subject.Grid] if R or W was chosen and it supports the workload, else the strongest.
+func (s *Spec) DefaultSetting() string {
+	of := s.Subject
+	shows := func(set subject.Setting) bool { return slices.Contains(set.Shows, s.Workload) }
+	if (s.R != 0 || s.W != 0) && of.Grid != "" && !slices.ContainsFunc(of.Settings, shows) {
+		grid := Default(of, s.World)
+		grid.Setting, grid.Workload = of.Grid, s.Workload
+		if !grid.Unfit() {
+			return of.Grid
+		}
+	}
+	return of.For(s.Workload)
+}
+
 // DefaultNodes returns the cluster size to use in place of the spec's, which the user did not
 // choose: [subject.Setting.Nodes], or else the nearest size that the system's roles allow.
 func (s *Spec) DefaultNodes() int {

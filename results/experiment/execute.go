@@ -202,7 +202,8 @@ func (r *Run) harnessTest() (harness.Test, error) {
 		invariants = program.Invariants(system.(program.System), invariants)
 		system = program.Clients(system.(program.System))
 	}
-	t := harness.Test{Name: s.Name(), Seed: s.Seed, System: w.Over(system), Workload: w.Workload, Faults: r.schedule,
+	t := harness.Test{Name: s.nameWith(&r.deployed), Seed: s.Seed, System: w.Over(system),
+		Workload: w.Workload, Faults: r.schedule,
 		Clients: s.Clients, MoveEvery: s.MoveEvery, Burst: float64(s.Burst), OpTimeout: s.OpTimeout, Before: s.Before, During: s.During, Recovery: s.Recovery, Forks: s.Forks,
 		Invariants: invariants, Cutoff: s.Cutoff}
 	if slices.Contains(r.claims, checkers.ConvergesWhenRead) {

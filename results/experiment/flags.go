@@ -18,7 +18,7 @@ const AllClaims = "all"
 // [Spec.Validate] are derived from these flags, so a new field needs one.
 func (s *Spec) Flags(f *pflag.FlagSet) {
 	f.StringVar(&s.World, "world", s.World, "where to run; see help worlds")
-	f.StringVar(&s.Setting, "setting", s.Setting, "the configuration under test (default: the workload's, or the strongest)")
+	f.StringVar(&s.Setting, "setting", s.Setting, "the configuration under test (default: one that fits --workload, --r and --w)")
 	f.Uint64Var(&s.Seed, "seed", s.Seed, "seed of all random choices (default: random)")
 	f.StringVar(&s.Nemesis, "nemesis", s.Nemesis, "faults to inject; see help faults")
 	f.Var(bounded{(*wholeDuration)(s), s.boundPhases}, "duration", "length of the run; 10s in the program world")

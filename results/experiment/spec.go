@@ -18,6 +18,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/workloads"
@@ -94,10 +95,16 @@ var (
 	unsafeInAName = regexp.MustCompile(`[^\w.+-]`)
 )
 
-// Name returns a short name for the run that is safe as a directory name.
+// Name returns a short name for the run that is safe as a directory name. It includes N, R and W
+// if the store has them.
 func (s *Spec) Name() string {
+	d, _ := s.Deployed() // an invalid spec is named without them
+	return s.nameWith(&d)
+}
+
+func (s *Spec) nameWith(d *subject.Deployed) string {
 	faults := unsafeInAName.ReplaceAllString(separators.Replace(cmp.Or(s.Nemesis, "none")), "")
-	name := s.settingName()
+	name := quorum.Sizes{N: d.N, R: d.R, W: d.W}.FileName(s.settingName())
 	if w := s.nonDefaultWorkload(); w != "" {
 		name += "-" + w
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -146,6 +147,8 @@ type Question struct {
 	Pool    []string   `json:"pool,omitempty"`
 	// Inherited is nil unless the corpus of earlier hunts guides this one.
 	Inherited *Inherited `json:"corpus,omitempty"`
+	// Quorums is zero unless N, R and W were all chosen. Otherwise they may differ from run to run.
+	Quorums quorum.Sizes `json:"quorums,omitzero"`
 }
 
 func (c *Config) question() Question {
@@ -174,8 +177,12 @@ func (c *Config) question() Question {
 	add(c.ScenarioFile != "", "--scenario-file="+c.ScenarioFile)
 	add(c.Scenarios != "", "--scenarios="+c.Scenarios)
 	add(c.KeepGoing, "--keep-going")
+	var chosen quorum.Sizes
+	if min(s.N, s.R, s.W) > 0 {
+		chosen = quorum.Sizes{N: s.N, R: s.R, W: s.W}
+	}
 	return Question{Subject: s.Subject.Name, Setting: s.Setting, World: s.World, Seed: s.Seed, Search: c.Search, Args: args,
-		Claims: s.Claims, Assay: ThisBuild()}
+		Claims: s.Claims, Assay: ThisBuild(), Quorums: chosen}
 }
 
 // flagsOf returns flags that read and write a spec.

@@ -28,7 +28,7 @@ const (
 
 // Name is a short name for the hunt, fit for a directory.
 func (r *Report) Name() string {
-	name := fmt.Sprintf("%s-%s-%d", r.World, r.Setting, r.Seed)
+	name := fmt.Sprintf("%s-%s-%d", r.World, r.Quorums.FileName(r.Setting), r.Seed)
 	if r.Shard.Of > 1 {
 		name += fmt.Sprintf("-shard-%d-of-%d", r.Shard.Index, r.Shard.Of)
 	}

@@ -133,7 +133,7 @@ func (r *Report) Text(width int) string {
 	if r.Shard.Of > 1 {
 		part = fmt.Sprintf(", shard %d/%d", r.Shard.Index, r.Shard.Of)
 	}
-	say("Hunted %s (%s, seed %d%s): %s, %s, %s.", r.Setting, r.World, r.Seed, part,
+	say("Hunted %s (%s, seed %d%s): %s, %s, %s.", r.Quorums.Label(r.Setting), r.World, r.Seed, part,
 		textfmt.Plural(t.Runs, "run"), textfmt.Plural(t.Ops, "operation"), textfmt.Plural(len(r.Behaviours), "behaviour"))
 	if r.Known != nil {
 		say("Known failures were run first: %d of %d failed again. They keep their own nodes and load.", len(r.Regressions), len(r.Known))

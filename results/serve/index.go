@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/results/internal/plot"
 )
 
@@ -140,7 +141,7 @@ func newIndex(c contents, q url.Values) *index {
 	for _, r := range shown[:min(len(shown), mostListed)] {
 		row := indexRow{
 			Link: runLink(r.Path), Name: r.Path, Started: r.Test.Started.UTC().Format("2006-01-02 15:04"),
-			World: r.Test.World, Setting: r.Test.Setting, Workload: r.Test.Workload, Nemesis: strings.ReplaceAll(faultsOf(&r), ",", ", "), Seed: fmt.Sprint(r.Test.Seed),
+			World: r.Test.World, Setting: r.label(), Workload: r.Test.Workload, Nemesis: strings.ReplaceAll(faultsOf(&r), ",", ", "), Seed: fmt.Sprint(r.Test.Seed),
 			Verdict: verdictOf(&r), Class: "unknown", Mark: "?", Claims: r.Broken,
 		}
 		switch r.Verdict {
@@ -171,4 +172,9 @@ var word = regexp.MustCompile(`[^/+ ]+[/+]?`)
 // two faults, and not at a hyphen.
 func unbroken(text string) template.HTML {
 	return template.HTML(word.ReplaceAllString(template.HTMLEscapeString(text), `<span class="t">$0</span><wbr>`))
+}
+
+// label returns the run's setting with its N, R and W.
+func (f *found) label() string {
+	return quorum.Sizes{N: f.Test.N, R: f.Test.R, W: f.Test.W}.Label(f.Test.Setting)
 }

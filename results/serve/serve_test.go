@@ -37,7 +37,7 @@ func folder(t *testing.T) string {
 	return dir
 }
 
-const brokenRun, heldRun = "runs/sim-majority-lww-clock-3", "runs/sim-abd-kill-3"
+const brokenRun, heldRun = "runs/sim-majority-lww-3-2-2-clock-3", "runs/sim-abd-3-2-2-kill-3"
 
 func start(t *testing.T, dir string) *httptest.Server {
 	s, err := New(dir, slog.New(slog.NewTextHandler(io.Discard, nil)))

@@ -43,7 +43,7 @@ type Subject struct {
 	// Releases says what --release accepts, such as "a version of example.org/kv, such as v1.2.0". It is
 	// empty if the subject has only one release. The System must be [Configurable].
 	Releases string
-	// Grid is the default setting on which a matrix compares all R and W. It is empty if the store has
+	// Grid is the default setting of runs and matrices that choose R and W. It is empty if the store has
 	// no configurable quorums.
 	Grid string
 	// Beside means that this is not the program's default subject, so commands must name it.

@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -130,10 +131,7 @@ func VerdictText(run *rundir.Run) string {
 
 // Title is what was tested, in a line.
 func Title(t *rundir.Test) string {
-	what := cmp.Or(t.Setting, t.System, t.Name)
-	if t.N > 0 {
-		what += fmt.Sprintf(" %d/%d/%d", t.N, t.R, t.W)
-	}
+	what := quorum.Sizes{N: t.N, R: t.R, W: t.W}.Label(cmp.Or(t.Setting, t.System, t.Name))
 	if t.World == "" { // a history from elsewhere
 		return what
 	}

@@ -1,0 +1,53 @@
+package quorum
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestParseList(t *testing.T) {
+	list, err := ParseList("3/1/1, 5/2/4", 9)
+	require.NoError(t, err)
+	require.Equal(t, []Sizes{{3, 1, 1}, {5, 2, 4}}, list)
+	for text, want := range map[string]string{
+		"3/1/1,":      `"" is not N/R/W`,
+		"3,2,2":       `"3" is not N/R/W`,
+		"3/2/2/1":     "is not N/R/W",
+		"3/all/1":     "is not N/R/W",
+		"0/0/0":       "0/0/0 has N = 0: use 1 to 9",
+		"10/1/1":      "has N = 10",
+		"3/0/1":       "has R = 0: use 1 to 3",
+		"2/2/3":       "has W = 3: use 1 to 2; the order is N/R/W",
+		"3/2/2,3/2/2": "listed twice",
+	} {
+		_, err := ParseList(text, 9)
+		require.ErrorContains(t, err, want, text)
+	}
+}
+
+func TestOverlap(t *testing.T) {
+	require.False(t, Sizes{4, 2, 2}.Overlap())
+	require.True(t, Sizes{4, 2, 3}.Overlap())
+}
+
+func FuzzParseList(f *testing.F) {
+	for _, text := range []string{"3/1/1,3/2/2,5/2/4", " +3/01/1", "3/-1/1", "//", "99999999999999999999/1/1"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		list, err := ParseList(text, 9)
+		if err != nil {
+			return
+		}
+		var entries []string
+		for _, q := range list {
+			require.True(t, min(q.R, q.W) >= 1 && max(q.R, q.W) <= q.N && q.N <= 9, "%+v", q)
+			entries = append(entries, q.String())
+		}
+		again, err := ParseList(strings.Join(entries, ","), 9)
+		require.NoError(t, err)
+		require.Equal(t, list, again)
+	})
+}
