@@ -106,7 +106,7 @@ func TestEveryCommandOverASimulatedStore(t *testing.T) {
 
 	table := p.call(t, results.ExitBroken, "matrix -q --runs 3 --nodes 3")
 	require.Contains(t, table, "linearizable: failover under partition, power, all: ")
-	require.Contains(t, strings.Join(strings.Fields(table), " "), "linearizable PROMISE BROKEN under partition, power, all faults no-lost-write", "without clocks, which it cannot feel")
+	require.Regexp(t, `\nfailover +✗!(po| partition, power) `, table, "without clocks, which do not apply")
 	night := p.call(t, results.ExitBroken, "nightly -q --budget 10s --date 2026-12-17")
 	require.Contains(t, night, "Nightly run of 2026-12-17: broken")
 	require.Contains(t, p.serve(t), "failover")

@@ -180,6 +180,8 @@ type (
 	Row          = table.Row
 	Cell         = table.Cell
 	Prices       = table.Prices
+	Setup        = table.Setup
+	Cost         = table.Cost
 	PriceRow     = table.PriceRow
 	Price        = table.Price
 	TableOptions = table.TableOptions

@@ -15,6 +15,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/cli/gctuning"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
@@ -27,15 +28,16 @@ const matrixHelp = `Run every setting under every mix of faults, and show which 
 In --nemesis, a comma separates mixes, and + joins the faults of one mix. A cell
 is one claim of one setting under one mix. The same --seed gives the same result.
 
---out receives a page, the matrix as text, Markdown and JSON, and a run directory
-for each broken cell. These and -v add the reasons, the rates of violation, and
-each setting's cost in latency and availability.
+--quorums compares the N/R/W that you list, and --grid every R and W for one N.
+
+--out receives a page, the matrix as text and JSON, a Markdown summary, and a run
+directory for each broken cell. The page and -v add reasons, rates and all costs.
 
 A cell that most runs used to break is a canary. If enough runs no longer break
 it, the test has lost its power, and the verdict is unknown.
 
-Runs in containers are sequential, one per cell. If they would take over ten
-minutes, the default mixes are only none and all.
+Runs in containers are sequential, one per cell. With --quorums, or if they would
+take over ten minutes, the default mixes are only none and all.
 
 Exit status: 0 every promise held, 1 one was broken, 2 unknown, 3 a run could
 not be carried out, 130 interrupted.`
@@ -45,7 +47,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 	cfg.Base.Seed = 1
 	usual(&cfg, new(pflag.FlagSet))
 	var about *string
-	var settings, mixes, claimList, workloads, format, save string
+	var settings, mixes, claimList, workloads, quorums, format, save string
 	var duration time.Duration
 	var quiet, quick, verbose bool
 	c := &cobra.Command{
@@ -53,6 +55,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 		Short: "show which claims each setting keeps",
 		Long:  matrixHelp,
 		Example: `  assay matrix
+  assay matrix --quorums 3/1/1,3/2/2,5/2/4
   assay matrix --settings SETTING --nemesis none,clock --runs 200
   assay matrix --settings SETTING --nemesis partition+kill,pause --runs 1000
   assay matrix --seed 7 --format markdown > matrix.md`,
@@ -79,9 +82,14 @@ func (p *Program) matrixCommand() *cobra.Command {
 			if cfg.Workloads, err = textfmt.Names(workloads); err != nil {
 				return err
 			}
+			if flags.Changed("quorums") {
+				if err := chooseQuorums(&cfg, quorums, flags); err != nil {
+					return err
+				}
+			}
 			switch {
 			case flags.Changed("settings"):
-			case cfg.Grid > 0 && cfg.Base.Subject.Grid != "":
+			case (cfg.Grid > 0 || cfg.Quorums != nil) && cfg.Base.Subject.Grid != "":
 				cfg.Settings = []string{cfg.Base.Subject.Grid}
 			default:
 				cfg.Settings = cfg.Base.Subject.Names()
@@ -100,12 +108,12 @@ func (p *Program) matrixCommand() *cobra.Command {
 			}
 			say := newTeller(c.Context(), os.Stderr, quiet)
 			if !experiment.Simulated(cfg.Base.World) {
-				if inContainers(&cfg) > 10*time.Minute && !flags.Changed("nemesis") {
+				if (cfg.Quorums != nil || inContainers(&cfg) > 10*time.Minute) && !flags.Changed("nemesis") {
 					cfg.Mixes, _ = matrix.ParseMixes("none,all")
 				}
 				say.line("runs %s, one at a time: about %s in total", experiment.Where(cfg.Base.World), textfmt.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
 			}
-			print, err := printer(&cfg, format, verbose, say)
+			print, err := printer(format, verbose)
 			if err != nil {
 				return err
 			}
@@ -147,6 +155,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 	f.DurationVar(&duration, "duration", cfg.Base.Duration(), "length of a run")
 	f.StringVar(&cfg.Base.World, "world", cfg.Base.World, strings.Join(experiment.Worlds(p.Subjects[0]), ", "))
 	f.IntSliceVar(&cfg.Nodes, "nodes", cfg.Nodes, "one or more cluster sizes, unless a setting has its own")
+	f.StringVar(&quorums, "quorums", "", "`list` of N/R/W to compare, such as 3/1/1,5/2/4")
 	f.IntVar(&cfg.Grid, "grid", 0, "compare every R and W for this N")
 	f.StringVar(&workloads, "workloads", "", "workloads (default: each setting's)")
 	f.BoolVar(&quick, "quick", false, fmt.Sprintf("only %d runs per cell", quickRuns))
@@ -168,24 +177,13 @@ func (p *Program) matrixCommand() *cobra.Command {
 // formats are those that a matrix is printed in.
 var formats = []string{"table", "markdown", "json", "html"}
 
-// printer returns what prints a matrix that was saved in dir. In the format for people,
-// its lines are printed while it is made.
-func printer(cfg *matrix.Config, format string, verbose bool, say *teller) (print func(m *results.Matrix, dir string) error, err error) {
+// printer returns what prints a matrix that was saved in dir.
+func printer(format string, verbose bool) (print func(m *results.Matrix, dir string) error, err error) {
 	switch format {
 	case "table":
 		o := results.OptionsFor(os.Stdout)
 		o.Verbose = verbose
-		var grid *results.Grid
-		cfg.Show = func(m *results.Matrix, n int) {
-			_ = say.beside(func() error {
-				if grid == nil {
-					grid = m.Grid(os.Stdout, o)
-				}
-				grid.Show(n)
-				return nil // End returns what went wrong
-			})
-		}
-		return func(_ *results.Matrix, dir string) error { return grid.End(dir) }, nil
+		return func(m *results.Matrix, dir string) error { return m.Grid(os.Stdout, o).End(dir) }, nil
 	case "markdown":
 		return func(m *results.Matrix, _ string) error { return m.Markdown(os.Stdout) }, nil
 	case "html":
@@ -225,11 +223,31 @@ func usual(cfg *matrix.Config, given *pflag.FlagSet) {
 	}
 }
 
+// chooseQuorums applies --quorums. Quorums trade consistency for cost, so the cost is measured in
+// every world by default.
+func chooseQuorums(cfg *matrix.Config, list string, given *pflag.FlagSet) (err error) {
+	if cfg.Quorums, err = quorum.ParseList(list, experiment.MaxNodes); err != nil {
+		return fmt.Errorf("--quorums: %w", err)
+	}
+	cfg.Prices = cfg.Prices || !given.Changed("prices")
+	if !given.Changed("clients") {
+		for _, q := range cfg.Quorums {
+			cfg.Base.Clients = max(cfg.Base.Clients, q.N)
+		}
+	}
+	return nil
+}
+
 // inContainers returns about how long the runs take, one after the other: each is started,
 // and its replicas settle.
 func inContainers(cfg *matrix.Config) time.Duration {
-	cells := len(cfg.Settings) * len(cfg.Nodes) * max(len(cfg.Workloads), 1) * len(cfg.Mixes)
-	return time.Duration(cells*cfg.Runs) * (cfg.Base.Duration() + 10*time.Second)
+	const pricesOfARow = 45 * time.Second
+	rows := len(cfg.Settings) * len(cfg.Nodes) * max(len(cfg.Workloads), 1) * max(len(cfg.Quorums), cfg.Grid*cfg.Grid, 1)
+	each := time.Duration(len(cfg.Mixes)*cfg.Runs) * (cfg.Base.Duration() + 10*time.Second)
+	if cfg.Prices {
+		each += pricesOfARow
+	}
+	return time.Duration(rows) * each
 }
 
 // canMake refuses a directory that is none, or that is below a file.

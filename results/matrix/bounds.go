@@ -28,6 +28,9 @@ func (c *Config) bounds() error {
 	if err := rangecheck.First(runsRange.Check(c.Runs), gridRange.Check(c.Grid), experiment.Workers.Check(c.Workers)); err != nil {
 		return err
 	}
+	if err := c.checkQuorums(); err != nil {
+		return err
+	}
 	for i, m := range c.Mixes {
 		if slices.ContainsFunc(c.Mixes[:i], func(o Mix) bool { return o.Name == m.Name }) {
 			return fmt.Errorf("the mix %s is listed twice: list each mix once", m.Name)

@@ -50,6 +50,9 @@ type Config struct {
 	Grid      int
 	Workloads []string
 	Mixes     []Mix
+	// Quorums gives each setting a row per entry, in place of Grid. Unless Nodes were chosen, each
+	// entry runs on N nodes, or on more if the setting needs them.
+	Quorums []Quorums
 	// DefaultNodes means that the user did not choose Nodes, so a setting may replace them; see
 	// [experiment.Spec.DefaultNodes].
 	DefaultNodes bool
@@ -316,6 +319,14 @@ func (c *Config) unfelt(cells []*cell) (says string) {
 // begin returns the matrix before the first run.
 func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	all := c.sizes()
+	if c.nodesFollowQuorums() {
+		all = nil
+		for _, r := range rows {
+			all = append(all, r.spec.Nodes)
+		}
+		slices.Sort(all)
+		all = slices.Compact(all)
+	}
 	sizes, others := textfmt.Plural(all[len(all)-1], "node"), ""
 	for _, n := range slices.Backward(all[:len(all)-1]) {
 		sizes = strconv.Itoa(n) + " or " + sizes
@@ -324,7 +335,7 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 		sizes += fmt.Sprintf(", %d replicas of a key", n)
 	}
 	for _, r := range rows {
-		if s := &r.spec; s.N != max(c.Base.N, c.Grid) { // it was given room
+		if s := &r.spec; s.N != max(c.Base.N, c.Grid) && s.Nodes != s.N { // it was given room
 			others += fmt.Sprintf("; %s: %d nodes, %d replicas of a key", r.label, s.Nodes, s.N)
 		}
 	}
@@ -344,6 +355,7 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	}
 	for _, r := range rows {
 		m.Settings = append(m.Settings, r.label)
+		m.Setups = append(m.Setups, r.setup())
 	}
 	claims := c.claims(rows)
 	for _, claim := range claims {

@@ -149,7 +149,7 @@ func stale(h *history.History, selected func(*history.Op) bool) (broken, checked
 // and is nil if there is none.
 func priceTable(rows []row, runs [][]priceRun) (*results.Prices, error) {
 	t := &results.Prices{
-		Title: fmt.Sprintf("Cost: operations served, and latency p50 and p99 (%s of simulated time each, %d operations per second on %d keys)", textfmt.Span(priceDuration), priceRate, priceKeys)}
+		Title: fmt.Sprintf("Cost: operations served, and latency p50 and p99 (%s each, %d operations per second on %d keys)", textfmt.Span(priceDuration), priceRate, priceKeys)}
 	for _, s := range situations {
 		t.Columns = append(t.Columns, s.near)
 		if s.far != "" {

@@ -6,14 +6,17 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 )
 
 // row is one setting of the store: a row under every claim.
 type row struct {
-	label string // for the table
-	file  string // for names of directories
-	spec  experiment.Spec
+	label  string // the name of its rows in the matrix
+	file   string // for names of directories
+	sizes  Quorums
+	detail string
+	spec   experiment.Spec
 }
 
 // rows are the settings for each size of the cluster, with each workload, and with
@@ -50,14 +53,13 @@ func (c *Config) rows() ([]row, error) {
 					}
 					return nil, err
 				}
-				grown, err := c.grown(s, len(own) > 1)
+				grown, err := c.grown(s, own[i], len(own) > 1)
 				if err != nil {
 					return nil, err
 				}
 				for i := range grown {
 					if len(works) > 1 {
-						grown[i].label += " " + work
-						grown[i].file += "-" + work
+						grown[i].qualify(work, work)
 					}
 				}
 				rows = append(rows, grown...)
@@ -86,8 +88,7 @@ func distinct(rows []row) []row {
 	var out []row
 	for _, r := range rows {
 		if named[r.label] > 1 {
-			r.label += fmt.Sprintf(" on %d nodes", r.spec.Nodes)
-			r.file += fmt.Sprintf("-on-%d", r.spec.Nodes)
+			r.qualify(fmt.Sprintf("on %d nodes", r.spec.Nodes), fmt.Sprintf("on-%d", r.spec.Nodes))
 		}
 		if !seen[r.label] {
 			seen[r.label] = true
@@ -115,11 +116,14 @@ func (c *Config) claims(rows []row) []checkers.Claim {
 	})
 }
 
-// grown gives the row of a spec, or those of its grid.
-func (c *Config) grown(s experiment.Spec, sized bool) ([]row, error) {
+// grown gives the row of a spec, or those of its quorums or its grid.
+func (c *Config) grown(s experiment.Spec, nodes int, sized bool) ([]row, error) {
+	if len(c.Quorums) > 0 {
+		return c.quorumRows(s, nodes)
+	}
 	if c.Grid == 0 {
-		r := row{label: s.Setting, file: s.Setting, spec: s}
-		return []row{r}, r.name(sized)
+		r, err := newRow(s, sized)
+		return []row{r}, err
 	}
 	var rows []row
 	for s.R = 1; s.R <= c.Grid; s.R++ {
@@ -127,8 +131,8 @@ func (c *Config) grown(s experiment.Spec, sized bool) ([]row, error) {
 			if err := s.Validate(); err != nil {
 				return nil, fmt.Errorf("--grid: %w", err)
 			}
-			r := row{spec: s}
-			if err := r.name(true); err != nil {
+			r, err := newRow(s, true)
+			if err != nil {
 				return nil, err
 			}
 			rows = append(rows, r)
@@ -137,24 +141,32 @@ func (c *Config) grown(s experiment.Spec, sized bool) ([]row, error) {
 	return rows, nil
 }
 
-// name calls a row by its setting, and with N, R and W where others have the same.
-func (r *row) name(numbers bool) error {
-	r.label, r.file = r.spec.Setting, r.spec.Setting
-	if !numbers {
-		return nil
-	}
-	d, err := r.spec.Deployed()
+// newRow names the row of a spec. Its label has the sizes only if sized is set; see [results.Setup].
+func newRow(s experiment.Spec, sized bool) (row, error) {
+	d, err := s.Deployed()
 	if err != nil {
-		return err
+		return row{}, err
 	}
-	if d.N == 0 { // the store has no such numbers
-		r.label += fmt.Sprintf(" on %d", r.spec.Nodes)
-		r.file += fmt.Sprintf("-on-%d", r.spec.Nodes)
-		return nil
+	q := Quorums{N: d.N, R: d.R, W: d.W}
+	r := row{label: s.Setting, file: q.FileName(s.Setting), sizes: q, spec: s}
+	switch {
+	case sized && q.N == 0:
+		r.qualify(fmt.Sprintf("on %d", s.Nodes), fmt.Sprintf("on-%d", s.Nodes))
+	case sized:
+		r.label = q.Label(s.Setting)
 	}
-	r.label += fmt.Sprintf(" %d/%d/%d", d.N, d.R, d.W)
-	r.file += fmt.Sprintf("-%d-%d-%d", d.N, d.R, d.W)
-	return nil
+	return r, nil
+}
+
+// qualify extends the names of a row to distinguish it from others.
+func (r *row) qualify(detail, file string) {
+	r.label += " " + detail
+	r.file += "-" + file
+	r.detail = strings.TrimSpace(r.detail + " " + detail)
+}
+
+func (r *row) setup() results.Setup {
+	return results.Setup{Row: r.label, Setting: r.spec.Setting, Sizes: r.sizes, Detail: r.detail}
 }
 
 // sizesOf returns the cluster sizes of one setting.
@@ -174,7 +186,7 @@ func (c *Config) sizesOf(setting string) (own []int) {
 
 // sizes of the cluster.
 func (c *Config) sizes() []int {
-	if len(c.Nodes) > 0 {
+	if len(c.Nodes) > 0 && !c.nodesFollowQuorums() {
 		return c.Nodes
 	}
 	return []int{c.Base.Nodes}

@@ -65,6 +65,9 @@ func (w *sweep) run(ctx context.Context, rows []row, cells []*cell) error {
 		return !slices.Contains(w.m.Claims, r.Group) && !slices.ContainsFunc(r.Cells, func(c results.Cell) bool { return c.Broken > 0 })
 	})
 	w.m.Tested, w.m.Interrupted = tested(cells), ctx.Err() != nil
+	for i := range rows {
+		w.m.Setups[i].Cost = costOf(prices[i])
+	}
 	var err error
 	w.m.Prices, err = priceTable(rows, prices)
 	return err

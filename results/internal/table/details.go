@@ -18,7 +18,7 @@ func (m *Matrix) details(b *strings.Builder, o TableOptions) {
 	m.rates(b, o)
 	m.reasons(b, o)
 	if m.Prices != nil {
-		m.Prices.print(b, o)
+		m.Prices.print(b, o, m.Label)
 	}
 	m.paths(b, o)
 }
@@ -35,7 +35,7 @@ func (m *Matrix) rates(b *strings.Builder, o TableOptions) {
 	seen := map[[2]int]bool{} // runs, and how many of them were broken
 	for i := range m.Rows {
 		r, eventful := &m.Rows[i], false
-		row := sheetRow{group: o.clean(r.Group), head: "  " + o.clean(r.Name)}
+		row := sheetRow{group: o.clean(r.Group), head: "  " + o.clean(m.Label(r.Name))}
 		for j := range m.Columns {
 			c := r.cell(j)
 			text := "-"
@@ -91,7 +91,7 @@ func (m *Matrix) reasons(b *strings.Builder, o TableOptions) {
 				if at < 0 {
 					at, all = len(all), append(all, &reason{text: text})
 				}
-				where := r.Name
+				where := m.Label(r.Name)
 				if of := columns[text]; len(of) < len(m.Columns) {
 					where += " (" + strings.Join(of, ", ") + ")"
 				}

@@ -10,14 +10,13 @@ import (
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
-// Grid prints a matrix for a terminal, also while it is still being made. Each setting has a block
-// that says in words which claims held, and under which faults the others were broken.
+// Grid prints a matrix for a terminal: a line per setting, with its quorums, a column per claim, and
+// its cost.
 type Grid struct {
-	m       *Matrix
-	w       io.Writer
-	o       TableOptions
-	err     error // the first write error
-	printed int   // settings
+	m   *Matrix
+	w   io.Writer
+	o   TableOptions
+	err error // the first write error
 }
 
 // defaultWidth is used for output that is not a terminal.
@@ -39,19 +38,16 @@ func (g *Grid) print(text string) {
 	}
 }
 
-// Show prints those of the first n settings that are not printed yet. Their cells must be final.
-func (g *Grid) Show(n int) {
-	for _, setting := range g.m.settings()[g.printed:n] {
-		g.print(g.block(setting))
-	}
-	g.printed = n
-}
+// Show does nothing.
+//
+// Deprecated: The widths of the columns depend on all settings, so [Grid.End] prints them together.
+func (g *Grid) Show(n int) {}
 
-// End prints the remaining settings, the cells that need attention and the verdict. dir is where the
-// matrix was saved, or "". It returns the first error of all that was printed.
+// End prints the table, the cells that need attention and the verdict. dir is where the matrix was
+// saved, or "". It returns the first error of all that was printed.
 func (g *Grid) End(dir string) error {
-	g.Show(len(g.m.settings()))
 	var b strings.Builder
+	g.table(&b)
 	if g.o.Verbose {
 		g.m.details(&b, g.o)
 	}
@@ -61,95 +57,133 @@ func (g *Grid) End(dir string) error {
 	return g.err
 }
 
-// claimsWidth is the width of the column of claims, where the terminal has room for it.
-const claimsWidth = 28
+// layout is one way to fit the table to the screen.
+type layout struct {
+	letters bool // in place of the names of mixes
+	stairs  bool // each claim's name has its own line, so that its column can be narrower
+	gap     int
+}
 
-// block describes one setting. Claims with the same outcome share a line.
-func (g *Grid) block(setting string) string {
-	type line struct {
-		claims         []string
-		outcome, color string
+// layouts are ordered from the most readable to the narrowest.
+var layouts = []layout{{false, false, 2}, {false, true, 2}, {true, false, 2}, {true, true, 2}, {true, true, 1}}
+
+// table prints the first layout that fits. If none does, the columns continue in further tables.
+func (g *Grid) table(b *strings.Builder) {
+	var l layout
+	var v *overview
+	for _, l = range layouts {
+		if v = g.m.overview(g.o, l.letters); l.width(slices.Concat(v.names, v.claims, v.costs)) <= g.o.Width {
+			break
+		}
 	}
-	var lines []line
-	tried := false
-	for _, claim := range g.m.claims() {
-		i := slices.IndexFunc(g.m.Rows, func(r Row) bool { return r.Group == claim && r.Name == setting })
-		if i < 0 {
+	if v.lines == 0 {
+		return
+	}
+	columns := v.names
+	for _, more := range append(slices.Collect(slices.Chunk(v.claims, 1)), v.costs) {
+		if len(more) > 0 && len(columns) > len(v.names) && l.width(slices.Concat(columns, more)) > g.o.Width {
+			l.print(b, g.o, columns)
+			columns = v.names
+		}
+		columns = slices.Concat(columns, more)
+	}
+	l.print(b, g.o, columns)
+	b.WriteString(flow(g.o.Width, v.marks) + flow(g.o.Width, v.mixes))
+	if v.figures != nil {
+		b.WriteString(flow(g.o.Width, v.figures))
+	}
+}
+
+// span is the position of a column on the screen.
+type span struct{ from, to int }
+
+func (l layout) place(columns []column) (spans []span) {
+	at := 0
+	for _, c := range columns {
+		width := max(utf8.RuneCountInString(c.head), len(c.above))
+		if c.claim && l.stairs {
+			width = l.gap
+		}
+		for _, e := range c.cells {
+			width = max(width, utf8.RuneCountInString(e.text))
+		}
+		spans = append(spans, span{at, at + width})
+		at += width + l.gap
+	}
+	return spans
+}
+
+func (l layout) width(columns []column) (width int) {
+	for j, s := range l.place(columns) {
+		width = max(width, s.to, s.from+utf8.RuneCountInString(columns[j].head))
+	}
+	return width
+}
+
+func (l layout) print(b *strings.Builder, o TableOptions, columns []column) {
+	if last := &columns[len(columns)-1]; last.claim && l.width(columns) > o.Width {
+		// Not even one claim fits, so its name becomes a caption.
+		b.WriteString(textfmt.Wrap(o.Width, "", "", last.head))
+		last.head, last.claim = "", false
+	}
+	spans := l.place(columns)
+	line := func(cell func(j int, c *column) entry) {
+		at := 0
+		for j := range columns {
+			e := cell(j, &columns[j])
+			if e.text == "" {
+				continue
+			}
+			from, width := spans[j].from, utf8.RuneCountInString(e.text)
+			if columns[j].right {
+				from = spans[j].to - width
+			}
+			b.WriteString(textfmt.Spaces(from-at) + o.paint(e.color, e.text))
+			at = from + width
+		}
+		if at > 0 {
+			b.WriteString("\n")
+		}
+	}
+	bar := entry{"│", "2"}
+	if o.ASCII {
+		bar.text = "|"
+	}
+	var steps []int // the columns whose names have their own line
+	for j, c := range columns {
+		if c.claim && l.stairs {
+			steps = append(steps, j)
+		}
+	}
+	last := max(len(steps), 1)
+	for i := range last + 1 {
+		line(func(j int, c *column) entry {
+			switch step := slices.Index(steps, j); {
+			case step >= 0 && step < i:
+				return bar
+			case step == i, i == last:
+				return entry{c.head, "1"}
+			case i == last-1:
+				return entry{c.above, "1"}
+			}
+			return entry{}
+		})
+	}
+	for i := range columns[0].cells {
+		line(func(_ int, c *column) entry { return c.cells[i] })
+	}
+	b.WriteString("\n")
+}
+
+// flow fills lines with the entries of a legend, and breaks one only if it is longer than a line.
+func flow(width int, entries []string) string {
+	var lines []string
+	for _, e := range entries {
+		if last := len(lines) - 1; last >= 0 && utf8.RuneCountInString(lines[last]+"  "+e) <= width {
+			lines[last] += "  " + e
 			continue
 		}
-		tried = tried || slices.ContainsFunc(g.m.Rows[i].Cells, Cell.Tried)
-		outcome, color := g.m.outcome(&g.m.Rows[i])
-		at := slices.IndexFunc(lines, func(l line) bool { return l.outcome == outcome })
-		if at < 0 {
-			at, lines = len(lines), append(lines, line{outcome: outcome, color: color})
-		}
-		lines[at].claims = append(lines[at].claims, claim)
+		lines = append(lines, strings.Split(strings.TrimSuffix(textfmt.Wrap(width, "", "  ", e), "\n"), "\n")...)
 	}
-	if g.m.Interrupted && !tried {
-		return ""
-	}
-	o, width := g.o, min(claimsWidth, g.o.Width/2-2)
-	text := o.paint("1", o.clean(setting)) + "\n"
-	for _, l := range lines {
-		left := wrapped(width, o.clean(strings.Join(l.claims, ", ")))
-		right := wrapped(o.Width-width-4, o.clean(l.outcome))
-		for len(left) > 0 || len(right) > 0 {
-			row := "  "
-			if len(left) > 0 {
-				row, left = row+left[0], left[1:]
-			}
-			if len(right) > 0 {
-				row, right = row+textfmt.Spaces(max(1, width+4-utf8.RuneCountInString(row)))+o.paint(l.color, right[0]), right[1:]
-			}
-			text += row + "\n"
-		}
-	}
-	return text
-}
-
-func wrapped(width int, text string) []string {
-	return strings.Split(strings.TrimSuffix(textfmt.Wrap(width, "", "", text), "\n"), "\n")
-}
-
-// under names mixes after a verdict. "Broken under no faults" would read as "never broken".
-func under(mixes []string) string {
-	var parts, faults []string
-	for _, mix := range mixes {
-		switch mix {
-		case "none":
-			parts = append(parts, "without faults")
-		case "all":
-			faults = append(faults, "all faults")
-		default:
-			faults = append(faults, mix)
-		}
-	}
-	if faults != nil {
-		parts = append(parts, "under "+strings.Join(faults, ", "))
-	}
-	return strings.Join(parts, " and ")
-}
-
-// outcome describes the cells of a row, the most urgent first, and returns the colour of that one.
-// It omits the mixes under which a promise held, unless there are no others.
-func (m *Matrix) outcome(r *Row) (text, color string) {
-	var parts []string
-	for _, kind := range []*mark{alarmMark, marks[RunFailed], marks[Silent], marks[Undecided], brokenMark, marks[NotSeen], marks[NotTried]} {
-		var mixes []string
-		for j, column := range m.Columns {
-			if r.cell(j).mark() == kind {
-				mixes = append(mixes, column)
-			}
-		}
-		switch {
-		case mixes == nil:
-			continue
-		case len(mixes) == len(m.Columns) && len(mixes) > 2:
-			parts = append(parts, kind.word+" under every mix")
-		default:
-			parts = append(parts, kind.word+" "+under(mixes))
-		}
-		color = cmp.Or(color, kind.color)
-	}
-	return cmp.Or(strings.Join(parts, "; "), heldMark.word), cmp.Or(color, heldMark.color)
+	return strings.Join(lines, "\n") + "\n"
 }

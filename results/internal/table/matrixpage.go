@@ -129,7 +129,7 @@ func (m *Matrix) HTML(w io.Writer, dir string) error {
 	}
 	p.Legend = legendOf(p.Cells)
 	if m.Prices != nil {
-		p.Prices = m.Prices.page()
+		p.Prices = m.pricePage()
 	}
 	if err := matrixTemplate.Execute(w, &p); err != nil {
 		return fmt.Errorf("results: drawing the matrix: %w", err)
@@ -172,8 +172,8 @@ func (m *Matrix) bands(dir string) (bands []*heatBand, all []*matrixCell) {
 		}
 		for _, name := range names {
 			out := heatRow{Claims: make([][]*matrixCell, len(some))}
-			out.Name, out.Numbers, _ = strings.Cut(name, " ")
-			out.Again = len(b.Rows) > 0 && out.Name == b.Rows[0].Name
+			out.Name, out.Numbers, _ = strings.Cut(m.Label(name), " ")
+			out.Again = len(b.Rows) > 0 && out.Name == b.Rows[0].Name && out.Name != b.Rows[len(b.Rows)-1].Name
 			for k, claim := range some {
 				out.Claims[k] = make([]*matrixCell, len(m.Columns))
 				i, ok := rows[[2]string{claim, name}]
@@ -183,7 +183,7 @@ func (m *Matrix) bands(dir string) (bands []*heatBand, all []*matrixCell) {
 				row := &m.Rows[i]
 				for j := range row.Cells[:min(len(row.Cells), len(m.Columns))] {
 					if row.Cells[j].Tried() {
-						c := pageCell(row, j, m.Columns[j], dir)
+						c := m.pageCell(row, j, m.Columns[j], dir)
 						c.ID = fmt.Sprintf("c%d-%d", i, j)
 						out.Claims[k][j] = c
 						all = append(all, c)
@@ -197,8 +197,8 @@ func (m *Matrix) bands(dir string) (bands []*heatBand, all []*matrixCell) {
 	return bands, all
 }
 
-func pageCell(row *Row, j int, column, dir string) *matrixCell {
-	c := &matrixCell{Cell: row.Cells[j], Where: where(row, column)}
+func (m *Matrix) pageCell(row *Row, j int, column, dir string) *matrixCell {
+	c := &matrixCell{Cell: row.Cells[j], Where: m.where(row, column)}
 	c.look = c.Cell.look()
 	switch {
 	case c.Broken > 0:

@@ -65,18 +65,19 @@ const (
 	priceWidth  = 290.0
 	priceLeft   = 44.0
 	priceRight  = priceWidth - 2
-	priceHeight = 58.0 // of a chart
+	priceHeight = 96.0 // of a chart
 	priceTop    = 20.0 // above it, for its name
 	priceLetter = 5.7  // at most, on average
 	priceLine   = 11.0 // between labels
 )
 
-func (t *Prices) page() *matrixPrices {
+func (m *Matrix) pricePage() *matrixPrices {
+	t := m.Prices
 	p := &matrixPrices{Columns: t.Columns}
 	p.Title, p.About = titleParts(t.Title)
 	stale, low, high := 0.0, time.Duration(math.MaxInt64), time.Duration(0) // all plots have the same axes
 	for _, r := range t.Rows {
-		out := matrixPriceRow{Name: r.Name}
+		out := matrixPriceRow{Name: m.Label(r.Name)}
 		for _, c := range r.Cells {
 			out.Cells = append(out.Cells, struct{ Reads, Writes, Stale string }{priceText(c.Reads), priceText(c.Writes), c.staleText()})
 			stale = max(stale, c.stale())
@@ -90,7 +91,7 @@ func (t *Prices) page() *matrixPrices {
 	}
 	if high > 0 { // else nothing was served anywhere
 		for j := range t.Columns {
-			p.Plots = append(p.Plots, t.plot(j, stale, decade(low, math.Floor), decade(high, math.Ceil)))
+			p.Plots = append(p.Plots, m.plot(j, stale, decade(low, math.Floor), decade(high, math.Ceil)))
 		}
 	}
 	return p
@@ -104,7 +105,8 @@ func decade(d time.Duration, round func(float64) float64) int {
 // stale is the share of reads that were; 0 where that was not counted.
 func (p Price) stale() float64 { return float64(p.Stale) / float64(max(1, p.StaleOf)) }
 
-func (t *Prices) plot(j int, mostStale float64, low, high int) *pricePlot {
+func (m *Matrix) plot(j int, mostStale float64, low, high int) *pricePlot {
+	t := m.Prices
 	p := &pricePlot{Name: t.Columns[j], Width: priceWidth}
 	step := plot.RoundUp(100*mostStale/4) / 100
 	top := step * max(1, math.Ceil(mostStale/step-1e-9))
@@ -127,7 +129,7 @@ func (t *Prices) plot(j int, mostStale float64, low, high int) *pricePlot {
 			if j >= len(r.Cells) {
 				continue
 			}
-			name, _, _ := strings.Cut(r.Name, " ")
+			name := m.chartLabel(r.Name)
 			a := kind.of(r.Cells[j])
 			switch {
 			case a.Total() == 0:
@@ -135,7 +137,7 @@ func (t *Prices) plot(j int, mostStale float64, low, high int) *pricePlot {
 				unserved = append(unserved, name)
 			default:
 				c.Dots = append(c.Dots, priceDot{X: plot.Round1(x(r.Cells[j].stale())), Y: plot.Round1(y(int64(a.P50))), Served: plot.Round1(float64(a.OK) / float64(a.Total())), name: name,
-					Title: fmt.Sprintf("%s: %s %s\n%s", r.Name, kind.title, priceText(a), cmp.Or(r.Cells[j].staleText(), "staleness was not counted"))})
+					Title: fmt.Sprintf("%s: %s %s\n%s", m.Label(r.Name), kind.title, priceText(a), cmp.Or(r.Cells[j].staleText(), "staleness was not counted"))})
 			}
 		}
 		if len(unserved) > 0 {

@@ -75,10 +75,10 @@ func (p Price) lines() []string {
 }
 
 // print writes the prices as a table for terminals.
-func (t *Prices) print(b *strings.Builder, o TableOptions) {
+func (t *Prices) print(b *strings.Builder, o TableOptions, label func(row string) string) {
 	rows := make([]sheetRow, len(t.Rows))
 	for i, r := range t.Rows {
-		rows[i] = sheetRow{head: o.clean(r.Name), cells: make([]sheetCell, len(t.Columns))}
+		rows[i] = sheetRow{head: o.clean(label(r.Name)), cells: make([]sheetCell, len(t.Columns))}
 		for j := range r.Cells {
 			for _, l := range r.Cells[j].lines() {
 				rows[i].cells[j].lines = append(rows[i].cells[j].lines, o.clean(l))
@@ -87,29 +87,4 @@ func (t *Prices) print(b *strings.Builder, o TableOptions) {
 	}
 	o.heading(b, t.Title+"; r: reads, w: writes")
 	o.sheet(b, t.Columns, rows)
-}
-
-// markdown writes the prices as a table of GitHub's dialect.
-func (t *Prices) markdown(b *strings.Builder) {
-	fmt.Fprintf(b, "\n### %s\n\n| |", mdText(t.Title))
-	for _, c := range t.Columns {
-		fmt.Fprintf(b, " %s |", mdText(c))
-	}
-	b.WriteString("\n|---|" + strings.Repeat("---|", len(t.Columns)) + "\n")
-	for _, r := range t.Rows {
-		fmt.Fprintf(b, "| %s |", mdText(r.Name))
-		for j := range t.Columns {
-			if j >= len(r.Cells) {
-				b.WriteString(" — |")
-				continue
-			}
-			var parts []string
-			for _, l := range r.Cells[j].lines() {
-				parts = append(parts, mdText(strings.TrimSpace(l)))
-			}
-			fmt.Fprintf(b, " %s |", strings.Join(parts, "<br>"))
-		}
-		b.WriteString("\n")
-	}
-	b.WriteString("\nr: reads, w: writes and changes; the share that was served, and p50 / p99 of those.\n")
 }

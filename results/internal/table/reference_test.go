@@ -34,10 +34,11 @@ func readMatrix(t *testing.T, path string) *Matrix {
 	text, err := os.ReadFile(path)
 	require.NoError(t, err)
 	var in struct {
-		Title, Command string
-		Priced         string `json:"prices_title"`
-		Porcupine      checkers.CrossCheck
-		Cells          []struct {
+		Title, Command, Tested string
+		Setups                 []Setup
+		Porcupine              checkers.CrossCheck
+		Priced                 string `json:"prices_title"`
+		Cells                  []struct {
 			Cell
 			Group, Row, Column, Expected string
 			Operations                   int
@@ -52,6 +53,7 @@ func readMatrix(t *testing.T, path string) *Matrix {
 	require.NoError(t, json.Unmarshal(text, &in))
 	m := &Matrix{Title: in.Title, Command: in.Command, Prices: &Prices{Title: in.Priced}}
 	m.CrossCheck = in.Porcupine
+	m.Tested, m.Setups = in.Tested, in.Setups
 	for _, c := range in.Cells {
 		if !slices.Contains(m.Columns, c.Column) {
 			m.Columns = append(m.Columns, c.Column)

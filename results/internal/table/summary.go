@@ -24,7 +24,7 @@ type tale struct {
 func (m *Matrix) tales(s State) (all []*tale, cells int) {
 	for i := range m.Rows {
 		r := &m.Rows[i]
-		t := &tale{claims: []string{r.Group}, settings: []string{r.Name}}
+		t := &tale{claims: []string{r.Group}, settings: []string{m.Label(r.Name)}}
 		for j, column := range m.Columns {
 			if c := r.cell(j); c.State() == s {
 				cells++
@@ -74,16 +74,20 @@ func (c *Cell) add(s State, o *Cell) {
 	}
 }
 
-// print writes it, and below it where to look.
-func (t *tale) print(b *strings.Builder, o TableOptions, s State) {
+func (t *tale) text(s State) string {
 	what := t.sum.happened(s)
 	if s == Surprise { // the heading says the rest
 		what = fmt.Sprintf("%d of %s", t.sum.Broken, textfmt.Plural(t.sum.Runs, "run"))
 	} else if t.sum.Cause != "" && s != Silent {
 		what += "; " + t.sum.Cause
 	}
-	line := fmt.Sprintf("%s: %s under %s: %s", strings.Join(t.claims, ", "), strings.Join(t.settings, ", "), strings.Join(t.columns, ", "), what)
-	b.WriteString(textfmt.Wrap(o.Width, "  ", "    ", o.clean(line)))
+	return fmt.Sprintf("%s: %s under %s: %s",
+		strings.Join(t.claims, ", "), strings.Join(t.settings, ", "), strings.Join(t.columns, ", "), what)
+}
+
+// print writes the line, and below it where to look.
+func (t *tale) print(b *strings.Builder, o TableOptions, s State) {
+	b.WriteString(textfmt.Wrap(o.Width, "  ", "    ", o.clean(t.text(s))))
 	if t.sum.Path != "" {
 		fmt.Fprintf(b, "    %s\n", o.clean(t.sum.Path))
 	}
@@ -125,19 +129,19 @@ func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string) {
 	if m.CrossCheck.Keys > 0 {
 		b.WriteString(textfmt.Wrap(o.Width, "", "  ", m.CrossCheck.String()+"."))
 	}
-	hint := func(label, text string) { fmt.Fprintf(b, "%-17s %s\n", label+":", o.clean(text)) }
+	hint := func(label, text string) { fmt.Fprintf(b, "%-11s %s\n", label+":", o.clean(text)) }
 	if dir != "" {
 		hint("Page", filepath.ToSlash(filepath.Join(dir, savedPage)))
 	}
 	paths, next := m.counterexamples()
 	if len(paths) > 0 {
-		hint("Counterexamples", textfmt.Counted(len(paths), "run directory", "run directories")+" in "+path.Dir(next))
+		hint("Saved", textfmt.Plural(len(paths), "counterexample")+" in "+path.Dir(next))
 	}
 	if next != "" && m.Simulated {
 		hint("Shrink one", textfmt.Command(command.With("shrink", next)))
 	}
 	if o.Verbose && m.Command != "" {
-		hint("Run it again", m.Command)
+		hint("Run again", m.Command)
 	}
 }
 

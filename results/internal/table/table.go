@@ -50,7 +50,7 @@ type Matrix struct {
 	Columns []string
 	Rows    []Row
 	// Settings and Claims are the names and the groups of the rows, in the order in which the
-	// grid has them. A row with another group is told of in words only. nil: as they come.
+	// grid has them. Other groups follow them. nil: as they come.
 	Settings, Claims []string
 	// CrossCheck counts the keys of all runs on which Porcupine agrees.
 	CrossCheck checkers.CrossCheck
@@ -63,6 +63,8 @@ type Matrix struct {
 	Simulated bool
 	// Interrupted: it ended early, and the cells have the runs that were done by then.
 	Interrupted bool
+	// Setups describe the rows by name. A row without one is shown by its name alone.
+	Setups []Setup
 }
 
 // titleParts returns what a title says, and what it says between brackets.
@@ -240,11 +242,11 @@ func (m *Matrix) each(visit func(row *Row, column string, c *Cell)) {
 }
 
 // where names a cell in a sentence.
-func where(row *Row, column string) string {
+func (m *Matrix) where(row *Row, column string) string {
 	if row.Group == "" {
-		return row.Name + " · " + column
+		return m.Label(row.Name) + " · " + column
 	}
-	return row.Group + " · " + row.Name + " · " + column
+	return row.Group + " · " + m.Label(row.Name) + " · " + column
 }
 
 // rate is the share of broken runs with its interval, in percent.
@@ -284,6 +286,8 @@ func (m *Matrix) JSON(w io.Writer) error {
 		Title   string  `json:"title"`
 		Command string  `json:"command,omitempty"`
 		Exit    int     `json:"exit"`
+		Tested  string  `json:"tested,omitempty"`
+		Setups  []Setup `json:"setups,omitempty"`
 		Cells   []cell  `json:"cells"`
 		Priced  string  `json:"prices_title,omitempty"`
 		Prices  []price `json:"prices,omitempty"`
@@ -304,6 +308,7 @@ func (m *Matrix) JSON(w io.Writer) error {
 		j.Low, j.High = checkers.Wilson(c.Broken, c.Runs)
 		out.Cells = append(out.Cells, j)
 	})
+	out.Tested, out.Setups = m.Tested, m.Setups
 	if m.Prices != nil {
 		out.Priced = m.Prices.Title
 		for _, r := range m.Prices.Rows {
@@ -337,7 +342,7 @@ func (m *Matrix) Save(dir string) error {
 		write func(io.Writer) error
 	}{
 		{savedTable, func(w io.Writer) error { return m.Table(w, TableOptions{Verbose: true}) }},
-		{savedMarkdown, func(w io.Writer) error { return m.markdown(w, dir) }},
+		{savedMarkdown, func(w io.Writer) error { return m.saveMarkdown(w, dir) }},
 		{savedJSON, m.JSON},
 		{savedPage, func(w io.Writer) error { return m.HTML(w, dir) }},
 		{savedPicture, m.SVG},
@@ -348,103 +353,3 @@ func (m *Matrix) Save(dir string) error {
 	}
 	return nil
 }
-
-// Markdown writes the matrix as a table of GitHub's dialect, with the notes
-// below. Links are as from the current directory.
-func (m *Matrix) Markdown(w io.Writer) error { return m.markdown(w, ".") }
-
-func (m *Matrix) markdown(w io.Writer, from string) error {
-	var b strings.Builder
-	if m.Title != "" {
-		fmt.Fprintf(&b, "### %s\n\n", mdText(m.Title))
-	}
-	if m.Command != "" {
-		fmt.Fprintf(&b, "Made by `%s`.\n\n", strings.ReplaceAll(m.Command, "`", ""))
-	}
-	for _, s := range surprising {
-		first := true
-		m.each(func(row *Row, column string, c *Cell) {
-			if c.State() != s {
-				return
-			}
-			if first {
-				fmt.Fprintf(&b, "**%s**\n\n", headings[s])
-				first = false
-			}
-			fmt.Fprintf(&b, "- %s: %s\n", mdText(where(row, column)), mdText(c.Tell()))
-		})
-		if !first {
-			b.WriteString("\n")
-		}
-	}
-	b.WriteString("| |")
-	for _, c := range m.Columns {
-		fmt.Fprintf(&b, " %s |", mdText(c))
-	}
-	b.WriteString("\n|---|" + strings.Repeat("---|", len(m.Columns)) + "\n")
-	group := ""
-	for i := range m.Rows {
-		row := &m.Rows[i]
-		if row.Group != group {
-			group = row.Group
-			fmt.Fprintf(&b, "| **%s** |%s\n", mdText(group), strings.Repeat(" |", len(m.Columns)))
-		}
-		fmt.Fprintf(&b, "| %s |", mdText(row.Name))
-		for j := range m.Columns {
-			fmt.Fprintf(&b, " %s |", mdCell(row.cell(j), from))
-		}
-		b.WriteString("\n")
-	}
-	b.WriteString("\nEach cell: expected, observed, broken runs of runs, 95 % interval of the rate (Wilson).\n")
-	first := true
-	m.each(func(row *Row, column string, c *Cell) {
-		if c.Note == "" || !c.Tried() {
-			return
-		}
-		if first {
-			b.WriteString("\n")
-			first = false
-		}
-		fmt.Fprintf(&b, "- %s: %s. %s\n", mdText(where(row, column)), c.State(), mdText(c.Note))
-	})
-	if m.Prices != nil {
-		m.Prices.markdown(&b)
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
-}
-
-func mdCell(c Cell, from string) string {
-	if !c.Tried() {
-		return "—"
-	}
-	observed := c.Observed().String()
-	if c.State() == Surprise {
-		observed = "**" + strings.ToUpper(observed) + "**"
-	}
-	s := fmt.Sprintf("%s · %s %d/%d", c.Expected, observed, c.Broken, c.Runs)
-	if c.Runs > 0 {
-		s += " (" + c.rate() + ")"
-	}
-	if c.Unknown > 0 {
-		s += fmt.Sprintf(", %d unknown", c.Unknown)
-	}
-	if c.Failed > 0 {
-		s += fmt.Sprintf(", %d failed", c.Failed)
-	}
-	if c.Path != "" {
-		s += " [counterexample](<" + mdPath.Replace(rundir.LinkTo(from, c.Path)) + ">)"
-	}
-	return s
-}
-
-var (
-	mdEscape = strings.NewReplacer("|", `\|`, "\n", " ", "\r", " ", "<", "&lt;", ">", "&gt;", "&", "&amp;", "*", `\*`, "_", `\_`, "`", "\\`", "[", `\[`, "]", `\]`, `\`, `\\`)
-	mdPath   = strings.NewReplacer("|", "%7C", "\n", "%0A", "\r", "%0D", "<", "%3C", ">", "%3E")
-)
-
-// MarkdownText makes any text stand in Markdown as it is.
-func MarkdownText(s string) string { return mdText(s) }
-
-// mdText makes any text stand in a Markdown table as it is.
-func mdText(s string) string { return mdEscape.Replace(s) }

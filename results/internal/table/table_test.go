@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/sample"
@@ -21,7 +22,13 @@ import (
 
 // sampleMatrix has a cell of every state.
 func sampleMatrix() *Matrix {
+	share := 2.0 / 3
 	return &Matrix{
+		Setups: []Setup{
+			{Row: "clock", Setting: "clock", Sizes: quorum.Sizes{N: 3, R: 1, W: 1}, Detail: "on 5 nodes"},
+			{Row: "crash", Setting: "crash", Sizes: quorum.Sizes{N: 3, R: 2, W: 2},
+				Cost: Cost{Read: 1360 * time.Microsecond, Write: 21 * time.Millisecond, Served: &share, Stale: 3, StaleOf: 100}},
+		},
 		Title:   "Claims × settings, seed 42, 50 runs a cell",
 		Columns: []string{"linearizable", "no-lost-write", "converges"},
 		Rows: []Row{
@@ -124,26 +131,6 @@ func TestTableOptionsAreKept(t *testing.T) {
 	for line := range strings.Lines(narrow.String()) {
 		require.LessOrEqual(t, utf8.RuneCountInString(strings.TrimSuffix(line, "\n")), 60, line)
 	}
-}
-
-// What is printed line by line while a matrix grows is the same as all at once.
-func TestGridWhileItGrows(t *testing.T) {
-	var whole, parts bytes.Buffer
-	m := sampleMatrix()
-	require.NoError(t, m.Table(&whole, TableOptions{}))
-	complete := m.Rows
-	m.Settings, m.Claims = m.settings(), m.claims()
-	m.Rows = nil
-	g := m.Grid(&parts, TableOptions{})
-	g.Show(0)
-	require.Contains(t, parts.String(), "Claims", "the title is there at once")
-	require.NotContains(t, parts.String(), "no fault")
-	m.Rows = complete
-	g.Show(1)
-	require.Contains(t, parts.String(), "no fault")
-	require.NotContains(t, parts.String(), "crash")
-	require.NoError(t, g.End(""))
-	require.Equal(t, whole.String(), parts.String())
 }
 
 // A name from elsewhere must not drive the reader's terminal or break the

@@ -48,24 +48,26 @@ func (m *Matrix) Table(w io.Writer, o TableOptions) error {
 	return m.Grid(w, o).End("")
 }
 
-// mark is how a kind of cell is shown: on pages with a sign and its meaning, and on terminals as a
-// coloured word.
-type mark struct{ unicode, meaning, word, color string }
+// mark is how a kind of cell is shown.
+type mark struct {
+	unicode, meaning         string // on pages
+	sign, ascii, word, color string // in the overview
+}
 
 // marks are those of cells that are not as expected.
 var marks = map[State]*mark{
 	Surprise:  alarmMark,
-	RunFailed: {"E", "a run failed", "a run failed", "1;33"},
-	Undecided: {"?", "undecided", "undecided", "1;33"},
-	Silent:    {"!", "SILENT: most runs used to break it, and now none does", "NO LONGER BROKEN", "1;33"},
-	NotSeen:   {"○", "held, but not promised", "held (not promised)", "36"},
-	NotTried:  {"-", "not run", "not run", "2"},
+	RunFailed: {"E", "a run failed", "E", "E", "a run failed", "1;33"},
+	Undecided: {"?", "undecided", "?", "?", "unknown", "1;33"},
+	Silent:    {"!", "SILENT: most runs used to break it, and now none does", "?!", "?!", "NO LONGER BROKEN", "1;33"},
+	NotSeen:   {"○", "held, but not promised", "○", "~", "held, not promised", "36"},
+	NotTried:  {"-", "not run", "-", "-", "not run", "2"},
 }
 
 var (
-	heldMark   = &mark{word: "held", color: "32"}
-	brokenMark = &mark{word: "broken", color: "31"} // and not promised
-	alarmMark  = &mark{"✗", "BROKEN, although promised", "PROMISE BROKEN", "1;91"}
+	heldMark   = &mark{sign: "✓", ascii: "+", word: "held", color: "32"}
+	brokenMark = &mark{sign: "✗", ascii: "X", word: "broken, not promised", color: "31"}
+	alarmMark  = &mark{"✗", "BROKEN, although promised", "✗!", "X!", "broken promise", "1;97;41"}
 )
 
 // mark is what the cell looks like in the grid.
@@ -106,14 +108,10 @@ func (o TableOptions) clean(s string) string {
 	}, s)
 }
 
-// surprising are the states in which theory and runs disagree, or seem to.
-var surprising = []State{Surprise, Silent, NotSeen}
-
 // headings are over the cells that need a look.
 var headings = map[State]string{
 	Surprise:  "Broken promises",
 	RunFailed: "Runs that failed",
 	Undecided: "Undecided",
 	Silent:    "Canaries that are no longer broken, so the test has lost its power",
-	NotSeen:   "Not promised, and not seen to break (which is no proof that they hold)",
 }
