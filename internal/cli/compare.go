@@ -25,7 +25,7 @@ func compareCommand() *cobra.Command {
 		Use:   "compare FIRST SECOND",
 		Short: "compare two runs or two nightly runs",
 		Long:  compareHelp,
-		Example: `  assay compare results/runs/sim-abd-3-2-2-kill-1 results/runs/sim-abd-3-2-2-kill-2
+		Example: `  assay compare runs/sim-abd-3-2-2-kill-1 runs/sim-abd-3-2-2-kill-2
   assay compare results/nightly/2026-11-24 results/nightly/2026-11-25`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {

@@ -47,7 +47,7 @@ func (p *Program) explainCommand() *cobra.Command {
 		Short: "find the moment and the code that led to a simulated failure",
 		Long:  explainHelp,
 		Example: `  assay explain results/runs/sim-majority-lww-3-2-2-clock-3
-  assay explain --runs 200 --json results/runs/sim-majority-lww-3-2-2-clock-3`,
+  assay explain --runs 200 --json runs/sim-majority-lww-3-2-2-clock-3`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if k.Runs > 0 && !c.Flags().Changed("for") {

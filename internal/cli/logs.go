@@ -44,7 +44,7 @@ func (p *Program) logsCommand() *cobra.Command {
 		Short: "print the logs and faults of a run as one timeline",
 		Long:  logsHelp + traceHelp,
 		Example: `  assay logs results/runs/sim-abd-3-2-2-kill-1
-  assay logs results/runs/sim-abd-3-2-2-kill-1 --node 0,2 --from 2.5 --to 4s
+  assay logs runs/sim-abd-3-2-2-kill-1 --node 0,2 --from 2.5 --to 4s
   assay logs results/runs/sim-abd-3-2-2-kill-1 --grep '(?i)leader|elect'
   assay logs results/runs/program-SETTING-kill-1 --trace 'raft.*becomeLeader'
   assay logs results/runs/sim-abd-3-2-2-kill-1 --all --json`,

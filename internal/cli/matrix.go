@@ -130,9 +130,11 @@ func (p *Program) matrixCommand() *cobra.Command {
 			if m == nil {
 				return err
 			}
-			err = nil // if it was interrupted, there is what was done by then
+			if m.Interrupted { // the matrix reports that itself
+				err = nil
+			}
 			if save != "" {
-				err = m.Save(save)
+				err = errors.Join(err, m.Save(save))
 			}
 			err = errors.Join(err, print(m, save))
 			if note := m.Thoroughness(); note != "" {

@@ -6,6 +6,7 @@
 package matrix
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -146,7 +147,7 @@ type judged struct {
 // Run runs the matrix. The result depends on the config alone, not on timing.
 // An error means that it could not be carried out; a run that failed by itself
 // is a matter of its cell. If ctx is done early, Run returns its error and the matrix of
-// the runs that had ended by then.
+// the runs that had ended by then. If only the prices could not be measured, it also returns both.
 func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	c.applyDeprecated()
 	if err := c.bounds(); err != nil {
@@ -179,7 +180,7 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	if err := p.run(ctx, rows, cells); err != nil {
 		return nil, err
 	}
-	return p.m, ctx.Err()
+	return p.m, cmp.Or(ctx.Err(), p.priceErr)
 }
 
 // cells are those of all rows under all mixes, without their runs.

@@ -65,3 +65,12 @@ func TestLabelsHaveQuorumsWhereKeysDoNot(t *testing.T) {
 	require.Equal(t, "abd 3/2/2", m.Label("abd"))
 	require.Equal(t, "abd-3-2-2", rows[0].file)
 }
+
+func TestVerdictsSurviveAFailedCostMeasurement(t *testing.T) {
+	c := threeQuorums()
+	c.Quorums, c.Prices, c.Base.MaxOps = c.Quorums[:1], true, 200 // the load ends before the fault starts
+	m, err := Run(t.Context(), c)
+	require.ErrorContains(t, err, "measuring the cost")
+	require.Equal(t, 1, m.Rows[0].Cells[0].Runs)
+	require.Nil(t, m.Setups[0].Cost.Served)
+}

@@ -32,6 +32,7 @@ type sweep struct {
 	done, total int  // jobs
 	anyResults  bool // some run has started
 	err         error
+	priceErr    error // unlike err, it leaves the verdicts valid
 }
 
 // rowRuns is the state of one row.
@@ -68,9 +69,8 @@ func (w *sweep) run(ctx context.Context, rows []row, cells []*cell) error {
 	for i := range rows {
 		w.m.Setups[i].Cost = costOf(prices[i])
 	}
-	var err error
-	w.m.Prices, err = priceTable(rows, prices)
-	return err
+	w.m.Prices, w.priceErr = priceTable(rows, prices)
+	return nil
 }
 
 func (w *sweep) next() (job campaign.Job) {
