@@ -14,9 +14,7 @@ import (
 func Plans(t *testing.T, n int, flags ...string) (plans []experiment.Spec) {
 	h := asked(t, flags...)
 	next := func(l lead) experiment.Spec {
-		number := len(plans)
-		s, err := h.plan(number, &l).next(h.chances(number, ofRuns), h.Base.Seed+uint64(number), &l)
-		require.NoError(t, err)
+		s := h.planned(t, len(plans), l)
 		plans = append(plans, s)
 		return s
 	}
@@ -25,4 +23,21 @@ func Plans(t *testing.T, n int, flags ...string) (plans []experiment.Spec) {
 		next(leadTo(mutant, mutant.During-100*time.Millisecond))
 	}
 	return plans
+}
+
+// ServerPlans returns the runs of a hunt of programs, each followed by a mutant and by targeted faults.
+func ServerPlans(t *testing.T) (plans []experiment.Spec) {
+	h, drawn := serverHunt(t, func(*Config) {})
+	for _, s := range drawn {
+		plans = append(plans, s)
+		strike := leadTo(s, s.During/2)
+		plans = append(plans, h.planned(t, len(plans), lead{parent: strike.parent}), h.planned(t, len(plans)+1, strike))
+	}
+	return plans
+}
+
+func (h *hunter) planned(t *testing.T, number int, l lead) experiment.Spec {
+	s, err := h.plan(number, &l).next(h.chances(number, ofRuns), h.Base.Seed+uint64(number), &l)
+	require.NoError(t, err)
+	return s
 }

@@ -1,6 +1,7 @@
 package hunt_test
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
@@ -59,6 +61,34 @@ func TestEveryPlanReplays(t *testing.T) {
 	t.Logf("of %d plans, these commands were run: %v", len(plans), commands)
 	require.Positive(t, commands["run"])
 	require.Positive(t, commands["replay"])
+}
+
+// Runs of programs take seconds, so this test compares what determines them instead of their histories.
+func TestEveryPlanOfServersIsRestored(t *testing.T) {
+	for _, s := range hunt.ServerPlans(t) {
+		requireSame := func(restored experiment.Spec) {
+			run, err := restored.Resolve()
+			require.NoError(t, err, s.Command())
+			require.Equal(t, s.Plan, run.Spec().Plan)
+			require.Len(t, run.Schedule(), len(s.Schedule), s.Command())
+			for i, e := range run.Schedule() {
+				require.EqualExportedValues(t, s.Schedule[i], e, s.Name())
+			}
+		}
+		text, err := json.Marshal(hunt.Record(s))
+		require.NoError(t, err)
+		var stored results.Test
+		require.NoError(t, json.Unmarshal(text, &stored))
+		loaded, err := experiment.FromFailure(stored, s.Subject)
+		require.NoError(t, err, s.Command())
+		requireSame(loaded)
+		if loaded.Told() {
+			typed, flags := experiment.Default(s.Subject, s.World), pflag.NewFlagSet("", pflag.ContinueOnError)
+			typed.Flags(flags)
+			require.NoError(t, flags.Parse(loaded.Command()))
+			requireSame(typed)
+		}
+	}
 }
 
 type plan struct {
