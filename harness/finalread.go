@@ -60,8 +60,9 @@ type finalRead struct {
 	members   []int
 	inspected bool
 	probes    []*keyProbe
-	rows      [][]Replica // as in Result.FinalReads
-	failed    []error     // by member: its latest error
+	rows      [][]Replica    // as in Result.FinalReads
+	failed    []error        // by member: its latest error
+	lacking   map[int32]bool // the result of missing; nil if rows may have changed since
 }
 
 func (f *finalRead) unreadRow() []Replica {
@@ -131,7 +132,11 @@ func (f *finalRead) pending(round int) []*keyProbe {
 
 // missing returns the keys whose answers so far lack an acknowledged write.
 func (f *finalRead) missing() map[int32]bool {
+	if f.lacking != nil {
+		return f.lacking
+	}
 	keys := make(map[int32]bool)
+	f.lacking = keys
 	if f.opts.Missing != nil {
 		for _, key := range f.opts.Missing(f.h, f.rows) {
 			keys[key] = true
@@ -189,6 +194,7 @@ func (f *finalRead) replace(member int, p *keyProbe, seen Replica, err error) {
 
 // sweep performs probes at all members at the same time, and passes each outcome to keep.
 func (f *finalRead) sweep(ctx context.Context, of func(member int) []*keyProbe, keep func(member int, p *keyProbe, seen Replica, err error)) {
+	f.lacking = nil
 	_ = f.world.All(ctx, len(f.members), func(ctx context.Context, member int) error { // keep has the errors
 		b := f.newProber(f.members[member])
 		defer b.close()

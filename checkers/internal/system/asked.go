@@ -43,7 +43,8 @@ func askedIn(in verdict.Input) *asked {
 	}
 	a := &asked{members: in.Account.Serving(), first: in.Account.Nodes, nodes: make(map[int]*visits)}
 	for _, n := range a.members {
-		a.nodes[n] = new(visits)
+		share := len(in.History.Ops) / len(a.members) * 5 / 4
+		a.nodes[n] = &visits{calls: make([]int64, 0, share), ends: make([]int64, 0, share)}
 	}
 	ends := endsOf(in)
 	for i := range in.History.Ops {

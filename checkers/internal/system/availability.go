@@ -135,7 +135,7 @@ func (a *Availability) add(o *history.Op, latencies []int64) []int64 {
 
 // measure sets the quantiles of the latencies, which it sorts.
 func (a *Availability) measure(l []int64) {
-	slices.Sort(l)
+	sortLatencies(l)
 	a.P50, a.P95, a.P99, a.Max = quantile(l, 0.5), quantile(l, 0.95), quantile(l, 0.99), quantile(l, 1)
 }
 
@@ -296,7 +296,7 @@ func impatience(in verdict.Input) string {
 
 // usualLatency is the median of what operations took that were served.
 func usualLatency(h *history.History) int64 {
-	var took []int64
+	took := make([]int64, 0, len(h.Ops))
 	for i := range h.Ops {
 		if o := &h.Ops[i]; Served(o) {
 			took = append(took, o.Return-o.Call)
@@ -305,7 +305,7 @@ func usualLatency(h *history.History) int64 {
 	if len(took) == 0 {
 		return 0
 	}
-	slices.Sort(took)
+	sortLatencies(took)
 	return took[len(took)/2]
 }
 

@@ -17,7 +17,7 @@ const fewToBeSeen = 20
 // what does not read, conserves money and keeps most isolation levels.
 func unseen(h *history.History, opts TestedOptions) (why []string) {
 	phases := phasesOf(h)
-	var served []int64
+	served := make([]int64, 0, len(h.Ops))
 	for i := range h.Ops {
 		if o := &h.Ops[i]; Served(o) {
 			served = append(served, o.Call)

@@ -238,18 +238,25 @@ func (t *Ties) retime(keep func(chain) bool) Retimed {
 	}
 	for i := 0; i < len(ops); { // the parts of a batch keep one interval
 		batch := ops[i : i+len(t.h.Batch(i))]
-		end := slices.MinFunc(batch, func(a, b history.Op) int { return cmp.Compare(a.Return, b.Return) }).Return
+		end := history.Never
+		for j := range batch {
+			end = min(end, batch[j].Return)
+		}
 		for j := range batch {
 			batch[j].Return = end
 		}
 		i += len(batch)
 	}
-	slices.SortStableFunc(original, func(a, b int32) int { return cmp.Compare(ops[a].Call, ops[b].Call) })
 	h := *t.h
 	h.Recorded = func(at int64) int64 { return t.h.RecordedTime(clock.undivided(at)) }
-	h.Ops, h.Phases, h.Faults = make([]history.Op, len(ops)), slices.Clone(h.Phases), slices.Clone(h.Faults)
-	for i, op := range original {
-		h.Ops[i] = ops[op]
+	h.Ops, h.Phases, h.Faults = ops, slices.Clone(h.Phases), slices.Clone(h.Faults)
+	byCall := func(a, b int32) int { return cmp.Compare(ops[a].Call, ops[b].Call) }
+	if !slices.IsSortedFunc(original, byCall) {
+		slices.SortStableFunc(original, byCall)
+		h.Ops = make([]history.Op, len(ops))
+		for i, op := range original {
+			h.Ops[i] = ops[op]
+		}
 	}
 	for i := range h.Phases {
 		clock.move(&h.Phases[i].Start, &h.Phases[i].End)
@@ -264,12 +271,13 @@ func (t *Ties) retime(keep func(chain) bool) Retimed {
 type dividedClock struct {
 	ticks, width []int64
 	shift        []int64 // by tick, and after the last: how much later it begins
+	hint         int     // the previous result of next, which the following call usually shares
 }
 
 // newDividedClock moves no other time if the gaps after the ticks are wide enough, so that reports
 // show the times of the file.
-func newDividedClock(h *history.History, ticks, width []int64) dividedClock {
-	c := dividedClock{ticks, width, make([]int64, len(ticks)+1)}
+func newDividedClock(h *history.History, ticks, width []int64) *dividedClock {
+	c := &dividedClock{ticks: ticks, width: width, shift: make([]int64, len(ticks)+1)}
 	collides := func(t int64) bool {
 		i := c.next(t) - 1
 		return i >= 0 && t <= ticks[i]+width[i]
@@ -283,12 +291,15 @@ func newDividedClock(h *history.History, ticks, width []int64) dividedClock {
 }
 
 // next returns the index of the first tick that is not before t.
-func (c dividedClock) next(t int64) int {
-	return sort.Search(len(c.ticks), func(i int) bool { return c.ticks[i] >= t })
+func (c *dividedClock) next(t int64) int {
+	if i := c.hint; i > 0 && c.ticks[i-1] >= t || i < len(c.ticks) && c.ticks[i] < t {
+		c.hint, _ = slices.BinarySearch(c.ticks, t)
+	}
+	return c.hint
 }
 
 // span returns the first and the last instant that a time becomes.
-func (c dividedClock) span(t int64) (first, last int64) {
+func (c *dividedClock) span(t int64) (first, last int64) {
 	i := c.next(t)
 	if t > history.Never-c.shift[i] {
 		return history.Never, history.Never
@@ -301,7 +312,7 @@ func (c dividedClock) span(t int64) (first, last int64) {
 }
 
 // undivided returns the time of which an instant is a part.
-func (c dividedClock) undivided(at int64) int64 {
+func (c *dividedClock) undivided(at int64) int64 {
 	if at == history.Never || at == Beginning {
 		return at
 	}
@@ -312,7 +323,7 @@ func (c dividedClock) undivided(at int64) int64 {
 	return at - c.shift[begun]
 }
 
-func (c dividedClock) move(times ...*int64) {
+func (c *dividedClock) move(times ...*int64) {
 	for _, t := range times {
 		*t, _ = c.span(*t)
 	}

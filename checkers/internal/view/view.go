@@ -179,6 +179,12 @@ func ByKey(ops []history.Op) []KeyView {
 			idx[start[k]] = int32(i)
 			start[k]++
 		}
+		ends := slices.Compact(start)
+		keys, from := make([]KeyView, len(ends)), int32(0)
+		for i, to := range ends {
+			keys[i], from = KeyView{Key: ops[idx[from]].Key, View: View{Ops: ops, Idx: idx[from:to:to]}}, to
+		}
+		return keys
 	}
 	var keys []KeyView
 	for from := 0; from < len(idx); {

@@ -8,6 +8,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
@@ -117,16 +118,19 @@ func FindLosses(in verdict.Input, opts DurabilityOptions, fresh bool) Losses {
 	if d.src = end.source(h); d.src == inRecovery && (fresh || !t.readInRecovery) {
 		d.src = nowhere
 	}
-	var all []keyLoss
+	keys := t.keys(h)
+	all := make([]keyLoss, len(keys))
+	states := make([]harness.Replica, 0, len(end.replicas)+len(end.reads)) // valid while one key is judged
 	var stale *verdict.Result
-	for _, k := range t.keys(h) {
-		l := keyLoss{h: h, key: k.Key, end: end.of(k.Key)}
-		t.judge(d, k, &l)
+	for i, k := range keys {
+		l := &all[i]
+		l.h, l.key, l.end = h, k.Key, end.of(k.Key, states)
+		t.judge(d, k, l)
 		if l.unfit != "" {
 			res.Key, res.Ops, res.Code, res.Reason = l.key, l.proof, code.Unsuitable, l.unfit
 			return Losses{Result: res}
 		}
-		if all = append(all, l); fresh && stale == nil && !t.additive {
+		if fresh && stale == nil && !t.additive {
 			stale = d.staleRead(t, k, l.end)
 		}
 	}
@@ -152,10 +156,11 @@ func (d *durability) staleRead(t datatype, k view.KeyView, end ending) *verdict.
 
 // durability is one search for lost writes.
 type durability struct {
-	h     *history.History
-	opts  DurabilityOptions
-	src   source
-	fresh bool
+	h       *history.History
+	opts    DurabilityOptions
+	src     source
+	fresh   bool
+	scratch origins // reused for each key
 }
 
 // A datatype says how the writes of a history are looked for.

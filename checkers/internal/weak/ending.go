@@ -51,8 +51,10 @@ type ending struct {
 }
 
 // of returns the ending of a key. A write that a replica holds or a client has read is not lost.
-func (e evidence) of(key int32) ending {
-	held, read := endingIn(e.replicas, key, atReplicas), endingIn(e.reads, key, byClients)
+// Its states are stored in buf, which must be empty.
+func (e evidence) of(key int32, buf []harness.Replica) ending {
+	held := endingIn(e.replicas, key, atReplicas, buf)
+	read := endingIn(e.reads, key, byClients, held.states[len(held.states):])
 	switch {
 	case len(read.states) == 0:
 		// A store that refuses to read a key has not returned a wrong value.
@@ -69,8 +71,8 @@ func (e evidence) of(key int32) ending {
 	return held
 }
 
-func endingIn(rows [][]harness.Replica, key int32, src source) ending {
-	end, answered := ending{src: src}, false
+func endingIn(rows [][]harness.Replica, key int32, src source, buf []harness.Replica) ending {
+	end, answered := ending{src: src, states: buf}, false
 	for _, row := range rows {
 		if row == nil {
 			end.silent++
@@ -78,13 +80,13 @@ func endingIn(rows [][]harness.Replica, key int32, src source) ending {
 		if key < 0 || int(key) >= len(row) {
 			continue
 		}
-		r := row[key]
+		r := &row[key]
 		if r.Unanswered {
 			end.silent++
 		}
 		if !r.Elsewhere {
 			answered = answered || !r.Unanswered
-			end.states = append(end.states, r)
+			end.states = append(end.states, *r)
 			end.differ = end.differ || !r.Agrees(&end.states[0])
 		}
 	}

@@ -103,35 +103,6 @@ func unfitForRegisters(h *history.History) string {
 	return ""
 }
 
-// origin is where a value comes from.
-type origin struct {
-	first int64 // least call of its writes
-	last  int64 // greatest end of its writes; beginning for the initial value
-	write int   // place in the history of the write with the greatest end, -1 for the initial value
-}
-
-// origins returns the origin of every value of a key, the initial one included.
-func origins(v view.View, initial history.Value) map[history.Value]origin {
-	from := map[history.Value]origin{initial: {first: view.Beginning, last: view.Beginning, write: -1}}
-	for i, n := 0, v.Len(); i < n; i++ {
-		o := v.At(i)
-		value, wrote := view.Writes(o)
-		if !wrote {
-			continue
-		}
-		w, known := from[value]
-		if !known {
-			w = origin{first: o.Call, last: view.Beginning}
-		}
-		w.first = min(w.first, o.Call)
-		if end := o.End(); end > w.last {
-			w.last, w.write = end, v.Index(i)
-		}
-		from[value] = w
-	}
-	return from
-}
-
 // overwriters is the ok writes of a key by call, each with the one that ended
 // first of it and those after it.
 type overwriters struct {
@@ -141,7 +112,7 @@ type overwriters struct {
 }
 
 func overwritersOf(v view.View) overwriters {
-	var ok []int32
+	ok := make([]int32, 0, 128)
 	for i, n := 0, v.Len(); i < n; i++ {
 		o := v.At(i)
 		if _, wrote := view.Writes(o); wrote && o.Outcome == history.OK {
@@ -184,7 +155,7 @@ type staleness struct {
 
 func readsOf(h *history.History, k view.KeyView, opts verdict.Options, selected func(*history.Op) bool) staleness {
 	var s staleness
-	from := origins(k.View, opts.Begins())
+	from := originsOf(k.View, opts.Begins(), make(origins, 0, 128))
 	over := overwritersOf(k.View)
 	for i, n := 0, k.Len(); i < n; i++ {
 		o := k.At(i)
@@ -194,7 +165,7 @@ func readsOf(h *history.History, k view.KeyView, opts verdict.Options, selected 
 		}
 		s.reads++
 		at := k.Index(i)
-		w, known := from[value]
+		w, known := from.find(value)
 		if !known {
 			s.add(func() (code.Code, []int, string) {
 				return view.Unwritten(k.View, value), []int{at}, view.Describe(h, at) + " saw a value that was never written" + view.FailedWriter(h, k.View, value)

@@ -33,9 +33,9 @@ type newest struct {
 	by    int // the read that saw it, -1 for a replica
 }
 
-func (n *newest) add(from map[history.Value]origin, v history.Value, by int) {
+func (n *newest) add(from origins, v history.Value, by int) {
 	last := int64(view.Beginning) // a value from nowhere is no excuse
-	if w, known := from[v]; known {
+	if w, known := from.find(v); known {
 		last = w.last
 	}
 	if !n.seen || last > n.last {
@@ -44,7 +44,7 @@ func (n *newest) add(from map[history.Value]origin, v history.Value, by int) {
 }
 
 // newest returns the newest value of a register's ending.
-func (e *ending) newest(from map[history.Value]origin) (n newest) {
+func (e *ending) newest(from origins) (n newest) {
 	for _, r := range e.states {
 		n.add(from, valueOf(r), -1)
 	}
@@ -57,7 +57,8 @@ func (l *keyLoss) older(v history.Value) string {
 }
 
 func (d *durability) register(k view.KeyView, l *keyLoss) {
-	from := origins(k.View, d.opts.Begins())
+	from := originsOf(k.View, d.opts.Begins(), d.scratch)
+	d.scratch = from
 	final := l.end.newest(from)
 	after := func(int64) newest { return final }
 	if d.src == inRecovery {
@@ -125,13 +126,13 @@ func (d *durability) transactions(k view.KeyView, l *keyLoss) {
 			}
 		}
 	}
-	from := make(map[history.Value]origin)
+	var from origins
 	writes(func(op int, m history.Mop) {
 		if m.F == history.Write {
-			from[m.Value] = origin{last: max(d.h.Ops[op].End(), from[m.Value].last)}
+			from = append(from, origin{value: m.Value, last: d.h.Ops[op].End()})
 		}
 	})
-	final, elements := l.end.newest(from), setOf(l.end.values())
+	final, elements := l.end.newest(from.merged()), setOf(l.end.values())
 	writes(func(op int, m history.Mop) {
 		switch o := &d.h.Ops[op]; {
 		case o.Outcome != history.OK || !l.expect(1):
@@ -147,7 +148,7 @@ func (d *durability) transactions(k view.KeyView, l *keyLoss) {
 
 // recoveryReads returns what the reads of the recovery phase that were called
 // after t saw.
-func (d *durability) recoveryReads(v view.View, from map[history.Value]origin) func(t int64) newest {
+func (d *durability) recoveryReads(v view.View, from origins) func(t int64) newest {
 	start := int64(history.Never)
 	for _, p := range d.h.Phases {
 		if p.Name == history.PhaseRecovery {
@@ -159,9 +160,9 @@ func (d *durability) recoveryReads(v view.View, from map[history.Value]origin) f
 
 // oldestReads returns, of the reads that were called after t, the one that saw
 // the oldest value.
-func (d *durability) oldestReads(v view.View, from map[history.Value]origin) func(t int64) newest {
+func (d *durability) oldestReads(v view.View, from origins) func(t int64) newest {
 	return suffix(d.reads(v, view.Beginning), func(n *newest, read int, value history.Value) {
-		w, known := from[value]
+		w, known := from.find(value)
 		if known && (!n.seen || w.last < n.last) {
 			*n = newest{seen: true, last: w.last, value: value, by: read}
 		}
