@@ -41,11 +41,11 @@ func (v volume) Flush() error {
 func (v volume) Create(name string, f damage.File) error {
 	data := make([]byte, f.Size)
 	copy(data, f.Data)
-	v.d.files[name] = &file{name: name, data: content{last: data}}
+	v.d.bind(name, &file{name: name, data: content{last: data}})
 	return nil
 }
 
 func (v volume) Remove(name string) error {
-	delete(v.d.files, name)
+	v.d.bind(name, nil)
 	return nil
 }

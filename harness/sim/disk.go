@@ -28,6 +28,7 @@ import (
 type Disk struct {
 	m         *machine
 	files     map[string]*file
+	recent    binding                 // the latest successful lookup in files
 	journal   journal.Journal[change] // one for all files, because a sync covers the whole disk
 	syncRand  rand.PCG
 	rand      rand.PCG // of losses of power
@@ -63,13 +64,30 @@ type binding struct {
 	file *file // nil: nothing
 }
 
+// lookup returns the file of a name, or nil. Most calls ask for the same file as the previous one.
+func (d *Disk) lookup(name string) *file {
+	if d.recent.file == nil || d.recent.name != name {
+		d.recent = binding{name, d.files[name]}
+	}
+	return d.recent.file
+}
+
+// bind gives a file a name, or removes the name if f is nil.
+func (d *Disk) bind(name string, f *file) {
+	if d.recent = (binding{}); f == nil {
+		delete(d.files, name)
+	} else {
+		d.files[name], f.name = f, name
+	}
+}
+
 // Append copies p to the end of a file, creating the file if necessary. A power loss may discard
 // the bytes until a later Sync completes.
 func (d *Disk) Append(name string, p []byte) {
-	f := d.files[name]
+	f := d.lookup(name)
 	if f == nil {
 		f = &file{name: name}
-		d.files[name] = f
+		d.bind(name, f)
 		d.note(change{names: []binding{{name, nil}}})
 	}
 	d.ledger.Write(d.m.w.Now(), &f.use, len(p), func() string { return name })
@@ -130,7 +148,7 @@ func (w *World) SyncDisks(context.Context) error {
 // Read returns a file's content, or nil if the file does not exist. The caller must not modify the
 // result, and later changes to the file do not affect it.
 func (d *Disk) Read(name string) []byte {
-	if f := d.files[name]; f != nil {
+	if f := d.lookup(name); f != nil {
 		d.ledger.Read(&f.use)
 	}
 	return d.peek(name)
@@ -138,7 +156,7 @@ func (d *Disk) Read(name string) []byte {
 
 // peek is Read for the simulator itself.
 func (d *Disk) peek(name string) []byte {
-	f := d.files[name]
+	f := d.lookup(name)
 	if f == nil {
 		return nil
 	}
@@ -151,7 +169,7 @@ func (d *Disk) peek(name string) []byte {
 // ReadPart returns Read(name)[from:to]. Read may have to copy a file that has grown; ReadPart does
 // not copy a range that a single Append wrote.
 func (d *Disk) ReadPart(name string, from, to int64) []byte {
-	f := d.files[name]
+	f := d.lookup(name)
 	if f == nil || from < 0 || from > to || to > int64(f.data.size()) {
 		d.m.fail(fmt.Errorf("disk: read %q from %d to %d: its size is %d (-1: no such file)", name, from, to, d.Size(name)))
 		return nil
@@ -162,7 +180,7 @@ func (d *Disk) ReadPart(name string, from, to int64) []byte {
 
 // Size returns a file's length in bytes, or -1 if the file does not exist.
 func (d *Disk) Size(name string) int64 {
-	if f := d.files[name]; f != nil {
+	if f := d.lookup(name); f != nil {
 		return int64(f.data.size())
 	}
 	return -1
@@ -180,7 +198,7 @@ func (d *Disk) Files() []string {
 
 // Truncate shortens a file to size bytes.
 func (d *Disk) Truncate(name string, size int64) {
-	f := d.files[name]
+	f := d.lookup(name)
 	if f == nil || size < 0 || size > int64(f.data.size()) {
 		d.m.fail(fmt.Errorf("disk: truncate %q to %d bytes: its size is %d (-1: no such file)", name, size, d.Size(name)))
 		return
@@ -203,19 +221,19 @@ func (d *Disk) Rename(from, to string) {
 		return
 	}
 	d.note(change{names: []binding{{from, f}, {to, d.files[to]}}})
-	delete(d.files, from)
-	d.files[to], f.name = f, to
+	d.bind(from, nil)
+	d.bind(to, f)
 	d.step("renaming to", to)
 }
 
 // Remove removes a file, if it exists.
 func (d *Disk) Remove(name string) {
-	f := d.files[name]
+	f := d.lookup(name)
 	if f == nil {
 		return
 	}
 	d.note(change{names: []binding{{name, f}}})
-	delete(d.files, name)
+	d.bind(name, nil)
 	d.step("removing", name)
 }
 
@@ -284,11 +302,7 @@ func (d *Disk) undoNames(before []binding) {
 	d.m.felt.LostNames++
 	d.ledger.Undo(before[len(before)-1].name)
 	for _, b := range before {
-		if b.file == nil {
-			delete(d.files, b.name)
-		} else {
-			d.files[b.name], b.file.name = b.file, b.name
-		}
+		d.bind(b.name, b.file)
 	}
 }
 
@@ -312,7 +326,7 @@ func tear(r *rand.PCG, p []byte) []byte {
 
 // wipe makes it another disk, an empty one.
 func (d *Disk) wipe() {
-	d.files = map[string]*file{}
+	d.files, d.recent = map[string]*file{}, binding{}
 	d.journal.Clear()
 }
 

@@ -140,10 +140,10 @@ func nameOf(msg any) (key, label, version string) {
 
 // take is told of every event. Nodes act in between.
 func (c *collector) take(e sim.Event) {
-	t, within := c.event(e)
-	if !within {
+	if !c.covers(e.At) {
 		return
 	}
+	t := c.event(e)
 	switch e.Kind {
 	case sim.EventSend, sim.EventDrop, sim.EventReply, sim.EventSync: // of a node that acts
 	default:
@@ -177,10 +177,13 @@ func (c *collector) take(e sim.Event) {
 	}
 }
 
-// event is what is kept of an event, and whether it is near enough to the violation.
-func (c *collector) event(e sim.Event) (t results.TraceEvent, within bool) {
-	t = results.TraceEvent{At: e.At - c.start, Kind: e.Kind.String(), Node: e.Node, Peer: e.Peer, ID: e.ID, Note: e.Note}
-	return t, c.from <= t.At && t.At <= c.to
+// covers reports whether a time of the world is near enough to the violation.
+func (c *collector) covers(at int64) bool { return c.from <= at-c.start && at-c.start <= c.to }
+
+// event returns what is kept of an event.
+func (c *collector) event(e sim.Event) results.TraceEvent {
+	return results.TraceEvent{At: e.At - c.start, Kind: e.Kind.String(), Node: e.Node, Peer: e.Peer,
+		ID: e.ID, Note: e.Note}
 }
 
 // ofPrograms has a world of programs say what the operations led to.
@@ -196,10 +199,10 @@ func (c *collector) ofPrograms() *program.Trace {
 }
 
 func (c *collector) takeDetail(e sim.Event, ops []int, d program.Detail) {
-	t, within := c.event(e)
-	if !within {
+	if !c.covers(e.At) {
 		return
 	}
+	t := c.event(e)
 	t.Label, _ = e.Msg.(string)
 	t.Ops, t.File, t.Offset, t.Length = ops, d.File, d.Offset, d.Length
 	if len(c.trace.Events) < traceMost {

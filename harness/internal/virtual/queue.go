@@ -1,6 +1,9 @@
 package virtual
 
-import "math/bits"
+import (
+	"math/bits"
+	"time"
+)
 
 // Kind says what an [Item] is.
 type Kind uint8
@@ -52,13 +55,24 @@ func (a entry) before(b entry) bool {
 // queue is the future: a 4-ary heap of small entries that point into a slab of
 // items. Four children lie in two cache lines, and the heap is half as deep as
 // a binary one.
+//
+// Most events are messages that arrive soon, while most entries are distant timers. So a few near
+// events bypass the heap in a sorted list. Where an entry is stored does not affect the order.
 type queue struct {
+	near      []entry // the latest first
+	latest    int64   // the time of the last item that happened
 	heap      []entry
 	slots     []Item
 	free      []uint32
 	seq       uint64
-	cancelled int // items in the heap that do nothing
+	cancelled int // queued items that do nothing
 }
+
+// The list of near events has at most maxNear entries, which are due within nearSpan.
+const (
+	maxNear  = 32
+	nearSpan = int64(4 * time.Millisecond)
+)
 
 // Push makes an item that happens at the given time, which must not be before now.
 // The pointer is valid until the next Push.
@@ -81,27 +95,55 @@ func (q *queue) Push(at int64, k Kind) (*Item, Timer) {
 func (q *queue) Insert(at int64, slot uint32) Timer {
 	q.seq++
 	q.slots[slot].seq = q.seq
-	q.heap = append(q.heap, entry{at: at, seq: q.seq, slot: slot})
-	q.up(len(q.heap) - 1)
+	e := entry{at: at, seq: q.seq, slot: slot}
+	if i := len(q.near); i < maxNear && at-q.latest < nearSpan {
+		q.near = append(q.near, entry{})
+		near := q.near
+		for ; i > 0 && near[i-1].at <= at; i-- {
+			near[i] = near[i-1]
+		}
+		near[i] = e
+	} else {
+		q.heap = append(q.heap, e)
+		q.up(len(q.heap) - 1)
+	}
 	return Timer{seq: q.seq, slot: slot}
+}
+
+// nearFirst reports whether the first entry is in the near list.
+func (q *queue) nearFirst() bool {
+	return len(q.near) > 0 && (len(q.heap) == 0 || q.near[len(q.near)-1].before(q.heap[0]))
 }
 
 // peek returns the time of the first item, and false when nothing more will
 // happen.
 func (q *queue) peek() (at int64, ok bool) {
-	for len(q.heap) > 0 {
-		first := q.heap[0]
+	for latest := q.latest; ; q.latest = latest {
+		var first *entry
+		switch {
+		case q.nearFirst():
+			first = &q.near[len(q.near)-1]
+		case len(q.heap) > 0:
+			first = &q.heap[0]
+		default:
+			return 0, false
+		}
 		if q.slots[first.slot].Kind != kindCancelled {
 			return first.at, true
 		}
 		q.Release(q.pop())
 		q.cancelled--
 	}
-	return 0, false
 }
 
 // pop takes the first entry out. Its slot stays in use until Release.
 func (q *queue) pop() uint32 {
+	if q.nearFirst() {
+		e := q.near[len(q.near)-1]
+		q.near, q.latest = q.near[:len(q.near)-1], e.at
+		return e.slot
+	}
+	q.latest = q.heap[0].at
 	slot := q.heap[0].slot
 	n := len(q.heap) - 1
 	last := q.heap[n]
@@ -148,19 +190,23 @@ func (q *queue) Cancel(t Timer) {
 // sweep drops the cancelled items. The order of the others is fixed by their
 // times and numbers, whatever the shape of the heap.
 func (q *queue) sweep() {
-	kept := q.heap[:0]
-	for _, e := range q.heap {
+	q.near, q.heap = q.dropCancelled(q.near), q.dropCancelled(q.heap)
+	q.cancelled = 0
+	for i := (len(q.heap) - 2) / 4; i >= 0 && len(q.heap) > 1; i-- {
+		q.down(i, q.heap[i])
+	}
+}
+
+func (q *queue) dropCancelled(entries []entry) []entry {
+	kept := entries[:0]
+	for _, e := range entries {
 		if q.slots[e.slot].Kind == kindCancelled {
 			q.Release(e.slot)
 			continue
 		}
 		kept = append(kept, e)
 	}
-	q.heap = kept
-	q.cancelled = 0
-	for i := (len(q.heap) - 2) / 4; i >= 0 && len(q.heap) > 1; i-- {
-		q.down(i, q.heap[i])
-	}
+	return kept
 }
 
 func (q *queue) up(i int) {

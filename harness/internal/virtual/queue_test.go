@@ -25,7 +25,7 @@ func TestQueueAgainstSort(t *testing.T) {
 			switch r.IntN(5) {
 			case 0, 1:
 				id++
-				at := now + r.Int64N(50)
+				at := now + r.Int64N(50)*(nearSpan/16)
 				it, tm := q.Push(at, KindWorld)
 				it.ID = id
 				timers[id] = tm
@@ -53,7 +53,7 @@ func TestQueueAgainstSort(t *testing.T) {
 				model = slices.Delete(model, first, first+1)
 				now = at
 			}
-			require.Equal(t, len(model), len(q.heap)-q.cancelled)
+			require.Equal(t, len(model), len(q.near)+len(q.heap)-q.cancelled)
 		}
 	}
 }
