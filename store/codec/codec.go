@@ -48,8 +48,11 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // checksum is the sum that belongs into the head of what is sealed.
 func checksum(name, sealed []byte) uint32 {
-	c := crc32.Update(0, castagnoli, name)
-	c = crc32.Update(c, castagnoli, sealed[:1])
+	var c uint32
+	if len(name) > 0 {
+		c = crc32.Update(0, castagnoli, name)
+	}
+	c = ^(castagnoli[byte(^c)^sealed[0]] ^ (^c >> 8)) // Update for one byte, without the cost of the call
 	return crc32.Update(c, castagnoli, sealed[head:])
 }
 

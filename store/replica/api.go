@@ -1,7 +1,7 @@
 package replica
 
 import (
-	"fmt"
+	"strconv"
 	"time"
 )
 
@@ -342,7 +342,11 @@ type Version struct {
 
 // String gives the stamp as counter.node.boot.seq.
 func (s Stamp) String() string {
-	return fmt.Sprintf("%d.%d.%d.%d", s.Counter, s.Node, s.Boot, s.Seq)
+	b := strconv.AppendInt(make([]byte, 0, 64), s.Counter, 10)
+	for _, n := range [...]uint64{uint64(s.Node), s.Boot, s.Seq} {
+		b = strconv.AppendUint(append(b, '.'), n, 10)
+	}
+	return string(b)
 }
 
 // Less says whether s is the older version.

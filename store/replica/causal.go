@@ -92,7 +92,13 @@ type Siblings struct {
 }
 
 func (d Dot) compare(e Dot) int {
-	return cmp.Or(cmp.Compare(d.Node, e.Node), cmp.Compare(d.Boot, e.Boot), cmp.Compare(d.Seq, e.Seq))
+	switch {
+	case d.Node != e.Node:
+		return cmp.Compare(d.Node, e.Node)
+	case d.Boot != e.Boot:
+		return cmp.Compare(d.Boot, e.Boot)
+	}
+	return cmp.Compare(d.Seq, e.Seq)
 }
 
 // stamp is the dot as the version of a put.
@@ -112,7 +118,7 @@ func (c Context) includes(d Dot) bool {
 
 // union gives the dots that are in either context.
 func (c Context) union(o Context) Context {
-	all := make(Context, 0, len(c)+len(o))
+	all := make(Context, 0, max(len(c), len(o)))
 	for len(c)+len(o) > 0 {
 		if len(c) == 0 || len(o) > 0 && o[0].First.compare(c[0].First) < 0 {
 			c, o = o, c
@@ -197,7 +203,7 @@ func (s *Siblings) Size() int {
 func (s *Siblings) merge(o *Siblings) (_ *Siblings, more bool) {
 	all := s.Context.union(o.Context)
 	more = !slices.Equal(all, s.Context)
-	m := &Siblings{Context: all, Born: s.Born, Values: make([]Sibling, 0, len(s.Values)+len(o.Values))}
+	m := &Siblings{Context: all, Born: s.Born, Values: make([]Sibling, 0, max(len(s.Values), len(o.Values))+1)}
 	mine, theirs := s.Values, o.Values
 	for len(mine)+len(theirs) > 0 {
 		order := 1
@@ -222,6 +228,12 @@ func (s *Siblings) merge(o *Siblings) (_ *Siblings, more bool) {
 		}
 	}
 	return m, more
+}
+
+// sameDots reports whether two states have the same context and siblings, so that a merge adds nothing.
+func (s *Siblings) sameDots(o *Siblings) bool {
+	return slices.Equal(s.Context, o.Context) &&
+		slices.EqualFunc(s.Values, o.Values, func(a, b Sibling) bool { return a.Dot == b.Dot })
 }
 
 // put gives the siblings after a put with a dot of this node, by a client that
@@ -261,6 +273,9 @@ func (r *Record) join(other *Record) bool {
 		}
 		*r = *other
 		return true
+	}
+	if r.Siblings != nil && other.Siblings != nil && r.Siblings.sameDots(other.Siblings) {
+		return false
 	}
 	merged, more := r.siblings().merge(other.siblings())
 	if !more && (r.Siblings != nil || r.Stamp == Stamp{}) {

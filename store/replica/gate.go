@@ -39,7 +39,7 @@ const none = -1
 func newGate() gate { return gate{byKey: make(map[string]uint64), free: none} }
 
 // push adds a write and gives its ticket.
-func (g *gate) push(w Write) uint64 {
+func (g *gate) push(w *Write) uint64 {
 	if len(g.entries) == cap(g.entries) && g.head > len(g.entries)/2 {
 		// Move down instead of growing: most of the room is free.
 		n := copy(g.entries, g.entries[g.head:])
@@ -47,7 +47,9 @@ func (g *gate) push(w Write) uint64 {
 		g.entries, g.head = g.entries[:n], 0
 	}
 	g.issued++
-	g.entries = append(g.entries, entry{write: w, first: none, last: none})
+	e := extend(&g.entries)
+	e.first, e.last = none, none
+	e.write = *w
 	g.byKey[w.Key] = g.issued
 	return g.issued
 }
@@ -86,11 +88,13 @@ func (g *gate) wait(seq uint64, to NodeID, m *Message) {
 	i := g.free
 	if i == none {
 		i = int32(len(g.waiters))
-		g.waiters = append(g.waiters, waiter{})
+		extend(&g.waiters)
 	} else {
 		g.free = g.waiters[i].next
 	}
-	g.waiters[i] = waiter{to: to, next: none, msg: *m}
+	w := &g.waiters[i]
+	w.to, w.next = to, none
+	w.msg = *m
 
 	e := g.at(seq)
 	if e.first == none {
@@ -118,11 +122,12 @@ func (g *gate) pop() (first int32, key string) {
 	return first, key
 }
 
-// release takes one waiter off and gives its message and the next of the list.
-func (g *gate) release(i int32) (to NodeID, m Message, next int32) {
+// release takes one waiter off, copies its message to m, and returns the next of the list.
+func (g *gate) release(i int32, m *Message) (to NodeID, next int32) {
 	w := &g.waiters[i]
-	to, m, next = w.to, w.msg, w.next
+	to, next = w.to, w.next
+	*m = w.msg
 	*w = waiter{next: g.free}
 	g.free = i
-	return to, m, next
+	return to, next
 }

@@ -95,8 +95,9 @@ func (r *Replica) write(key string, old, rec Record) uint64 {
 	if rec.Deleted {
 		r.entomb(key)
 	}
-	w := Write{Key: key, Record: rec}
-	r.out.Writes = append(r.out.Writes, w)
+	w := extend(&r.out.Writes)
+	w.Key = key
+	w.Record = rec
 	return r.gate.push(w)
 }
 

@@ -348,32 +348,41 @@ func TestRandomRepair(t *testing.T) {
 // counted is a node's tree of all its keys, without the inner nodes that have
 // become empty.
 func counted(m *machine) tree {
-	var prune func(n *treeNode) *treeNode
-	prune = func(n *treeNode) *treeNode {
-		if n == nil {
-			return nil
-		}
-		pruned := &treeNode{sums: n.sums}
-		if n.kids != nil {
-			var kids [treeFanout]*treeNode
-			for i := range kids {
-				kids[i] = prune(n.kids[i])
-			}
-			if kids != [treeFanout]*treeNode{} {
-				pruned.kids = &kids
-			}
-		}
-		if *pruned == (treeNode{}) {
-			return nil
-		}
-		return pruned
-	}
+	var pruned tree
 	t := m.core.repair.trees[0]
-	root := prune(&t.root)
-	if root == nil {
-		return tree{sum: t.sum}
+	var visit func(s span)
+	visit = func(s span) {
+		for i, sum := range t.sums(s) {
+			if sum != 0 && s.depth == treeDepth-1 {
+				pruned.add(s.child(i).from, sum)
+			} else if sum != 0 {
+				visit(s.child(i))
+			}
+		}
 	}
-	return tree{root: *root, sum: t.sum}
+	visit(span{})
+	pruned.sum = t.sum
+	return pruned
+}
+
+// The sum of every range is the XOR of what was added there, whichever inner nodes exist.
+func TestSparseTreeSums(t *testing.T) {
+	var tr tree
+	want := map[span]uint64{}
+	hash := func(i uint64) uint64 { return mix(i, 1) & 0x31313fffffffffff } // many common prefixes
+	around := func(h uint64, depth int) span { return span{uint8(depth), h &^ (1<<(64-treeBits*depth) - 1)} }
+	for i := range uint64(400) {
+		h, difference := hash(i), mix(i, 2)%4 // sums often cancel
+		tr.add(h, difference)
+		for depth := range treeDepth {
+			want[around(h, depth+1)] ^= difference
+			for _, s := range []span{around(h, depth), around(hash(i/2), depth), around(hash(i+1), depth)} {
+				for j, sum := range tr.sums(s) {
+					require.Equal(t, want[s.child(j)], sum)
+				}
+			}
+		}
+	}
 }
 
 // countedAnew is the tree of what a node's Storage shows.

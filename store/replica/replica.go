@@ -175,7 +175,7 @@ func (r *Replica) Persisted(now Now, seq uint64) {
 		for w := waiting; w != none; {
 			var to NodeID
 			var m Message
-			to, m, w = r.gate.release(w)
+			to, w = r.gate.release(w, &m)
 			r.send(to, &m)
 		}
 	}
@@ -203,7 +203,7 @@ func (r *Replica) Failed(now Now, seq uint64, err error) {
 		for w := waiting; w != none; {
 			var to NodeID
 			var m Message
-			to, m, w = r.gate.release(w)
+			to, w = r.gate.release(w, &m)
 			if m.Type == MsgMinted {
 				r.minted.writeFailed(origin{node: to, boot: m.Boot, id: m.ID})
 			}
@@ -229,14 +229,10 @@ func (r *Replica) Take() *Output {
 	r.out, r.last = r.last, r.out
 	r.last.Seq = r.gate.issued
 
-	clear(r.out.Writes)
-	clear(r.out.Messages)
-	clear(r.out.Replies)
-	clear(r.out.Damage)
-	r.out.Writes = r.out.Writes[:0]
-	r.out.Messages = r.out.Messages[:0]
-	r.out.Replies = r.out.Replies[:0]
-	r.out.Damage = r.out.Damage[:0]
+	reuse(&r.out.Writes)
+	reuse(&r.out.Messages)
+	reuse(&r.out.Replies)
+	reuse(&r.out.Damage)
 	r.out.View, r.out.Marks = nil, 0
 	return r.last
 }
@@ -297,8 +293,10 @@ func (r *Replica) send(to NodeID, m *Message) {
 		}
 		return
 	}
-	r.out.Messages = append(r.out.Messages, Envelope{To: to, Message: *m})
+	e := extend(&r.out.Messages)
+	e.To = to
+	e.Message = *m
 	if m.Epoch == 0 {
-		r.out.Messages[len(r.out.Messages)-1].Message.Epoch = r.epoch()
+		e.Message.Epoch = r.epoch()
 	}
 }

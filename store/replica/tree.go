@@ -37,8 +37,8 @@ const (
 // each depth, and the tree needs not know its keys. XOR protects from
 // accidents and not from an adversary, but a peer that lies can do worse.
 //
-// Inner nodes come into being with their first key: a small replica has a
-// small tree, and a full one takes 9.7 MB.
+// Inner nodes are created only for ranges with several leaves in use: a small
+// replica has a small tree, and a full one takes about 10 MB.
 type tree struct {
 	root treeNode
 	sum  uint64 // of everything
@@ -46,7 +46,13 @@ type tree struct {
 
 type treeNode struct {
 	sums [treeFanout]uint64
-	kids *[treeFanout]*treeNode // nil while empty, and above the leaves
+	kids *treeKids // nil while empty, and above the leaves
+}
+
+// treeKids are the parts of a node's range. A part without a node has its whole sum in one leaf.
+type treeKids struct {
+	nodes  [treeFanout]*treeNode
+	leaves [treeFanout]uint32
 }
 
 // span is a range of key hashes: those that begin as from does, for as many
@@ -72,31 +78,49 @@ func digit(hash uint64, depth int) int {
 // add XORs a difference into the sums of a key hash.
 func (t *tree) add(hash, difference uint64) {
 	t.sum ^= difference
-	n := &t.root
-	for depth := 0; ; depth++ {
+	t.root.add(0, hash, difference)
+}
+
+func (n *treeNode) add(depth int, hash, difference uint64) {
+	for leaf := uint32(hash >> leafShift); ; depth++ {
 		i := digit(hash, depth)
+		before := n.sums[i]
 		n.sums[i] ^= difference
 		if depth == treeDepth-1 {
 			return
 		}
 		if n.kids == nil {
-			n.kids = new([treeFanout]*treeNode)
+			n.kids = new(treeKids)
 		}
-		if n.kids[i] == nil {
-			n.kids[i] = new(treeNode)
+		k := n.kids
+		if k.nodes[i] == nil {
+			if before == 0 || k.leaves[i] == leaf {
+				k.leaves[i] = leaf
+				return
+			}
+			k.nodes[i] = new(treeNode)
+			k.nodes[i].add(depth+1, uint64(k.leaves[i])<<leafShift, before)
+			k.leaves[i] = 0
 		}
-		n = n.kids[i]
+		n = k.nodes[i]
 	}
 }
 
 // sums are those of a span's parts. The span is above the leaves.
-func (t *tree) sums(s span) [treeFanout]uint64 {
+func (t *tree) sums(s span) (sums [treeFanout]uint64) {
 	n := &t.root
 	for depth := range int(s.depth) {
-		if n.kids == nil || n.kids[digit(s.from, depth)] == nil {
-			return [treeFanout]uint64{}
+		if n.kids == nil {
+			return sums
 		}
-		n = n.kids[digit(s.from, depth)]
+		i := digit(s.from, depth)
+		if n.kids.nodes[i] == nil {
+			if only := uint64(n.kids.leaves[i]) << leafShift; (span{s.depth, only}).last() == s.last() {
+				sums[digit(only, int(s.depth))] = n.sums[i]
+			}
+			return sums
+		}
+		n = n.kids.nodes[i]
 	}
 	return n.sums
 }

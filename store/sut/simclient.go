@@ -129,7 +129,7 @@ func inspectSim(w *sim.World, id int, keys []string, c coding) ([]harness.Replic
 		if errors.Is(err, replica.ErrCorrupt) || !found {
 			continue // what cannot be read is not there
 		}
-		e := n.log.newest[key]
+		e := n.log.lookup(key)
 		if e.shown == nil {
 			if e.shown, err = c.show(name, rec); err != nil {
 				return nil, fmt.Errorf("node %d, key %q: %w", id, name, err)

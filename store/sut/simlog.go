@@ -32,6 +32,7 @@ type simLog struct {
 	size   int               // of the file
 	newest map[string]*entry // of each key, also of one that was taken out
 	order  []place           // of the keys, by hash and key, from the first Scan on
+	recent place             // the latest lookup in newest, without its hash
 	boot   uint64            // the greatest in the log
 	booted int               // the size of the log with that
 	buf    []byte            // scratch of append
@@ -187,9 +188,17 @@ func (l *simLog) found(key string, from, size int) {
 	*l.entry(key) = entry{from: from, to: from + size}
 }
 
+// lookup returns the entry of a key, or nil. A write usually follows a read of the same key.
+func (l *simLog) lookup(key string) *entry {
+	if l.recent.entry == nil || l.recent.key != key {
+		l.recent.key, l.recent.entry = key, l.newest[key]
+	}
+	return l.recent.entry
+}
+
 // entry returns that of a key, which is made if there is none.
 func (l *simLog) entry(key string) *entry {
-	e := l.newest[key]
+	e := l.lookup(key)
 	if e == nil {
 		e = new(entry)
 		l.newest[key] = e
@@ -205,7 +214,7 @@ func (l *simLog) entry(key string) *entry {
 // Get reads the newest record of a key from the disk, so that damage is found when it
 // is there, and not at the next start only.
 func (l *simLog) Get(key string) (replica.Record, bool, error) {
-	e := l.newest[key]
+	e := l.lookup(key)
 	if e == nil {
 		return replica.Record{}, false, nil
 	}

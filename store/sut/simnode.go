@@ -57,7 +57,7 @@ func (n *node) Receive(from int, msg any) {
 		return
 	}
 	n.core.Receive(n.now(), replica.NodeID(from), m)
-	if !n.shared && len(n.spent) < slabSize {
+	if !n.shared && len(n.spent) < maxSpent {
 		n.spent = append(n.spent, m)
 	}
 	n.carry()
@@ -207,9 +207,10 @@ func (n *node) alarm() {
 	}
 }
 
-// slabSize is how many messages are allocated at once, and how many wait to be used
-// again.
-const slabSize = 64
+const (
+	slabSize = 64   // messages that are allocated at once
+	maxSpent = 8192 // messages that wait to be reused; the end of a pause delivers thousands
+)
 
 // keep copies a message to where it can stay while it travels: in the place of one
 // that has arrived, or else in a slab.
