@@ -21,5 +21,6 @@ func LetWait() (end func()) {
 		return func() {}
 	}
 	ballast := make([]byte, room)
+	preferHugePages(2 * room)
 	return func() { runtime.KeepAlive(ballast) }
 }
