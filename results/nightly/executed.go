@@ -79,6 +79,9 @@ func (r *executed) path() string {
 
 // count adds a run to its cell, and records its failure if it has one.
 func (n *night) count(stage *Stage, r *executed) {
+	if r.out != nil {
+		n.summary.CrossCheck.Add(checkers.CrossCheckOf(r.out.Results))
+	}
 	switch {
 	case stage.add(r):
 		n.addFailure(stage, r)

@@ -49,6 +49,7 @@ func TestNight(t *testing.T) {
 	require.Positive(t, s.runs("hunt"))
 	require.Greater(t, s.total().Ops, 10_000)
 	require.Greater(t, s.Took, cfg.Budget*8/10)
+	require.Contains(t, s.Counts(), "Porcupine agrees")
 	require.NoDirExists(t, filepath.Join(s.Path, "runs"))
 	require.Positive(t, s.total().Availability.Runs)
 	for _, f := range []string{"summary.json", "summary.md", "junit.xml", "index.html"} {

@@ -178,6 +178,7 @@ func (n *night) hunt(ctx context.Context, until time.Time) error {
 			stage.remove(c)
 			skipped = append(skipped, setting)
 		}
+		n.summary.CrossCheck.Add(report.Total().CrossCheck)
 		for _, f := range report.Total().Failures {
 			if err := n.addHunted(ctx, stage, &f); err != nil {
 				return err

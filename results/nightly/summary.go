@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/results"
@@ -34,6 +35,8 @@ type Summary struct {
 	Failures []Failure     `json:"failures"`
 	// Thoroughness is nil for a night without simulated runs.
 	Thoroughness *Thoroughness `json:"thoroughness,omitempty"`
+	// CrossCheck counts the keys that Porcupine checked too.
+	CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
 	// Doubts are why the night may have missed something, as sentences.
 	Doubts []string `json:"doubts"`
 	// Skipped lists what was left out without affecting the verdict, and why.
@@ -167,5 +170,14 @@ func (s *Summary) Counts() string {
 	t := s.total()
 	return fmt.Sprintf("%s with %s in %s of %s; %s of promised claims: %s broken, %s unknown. %s failed, %s undecided.",
 		textfmt.Plural(t.Runs, "run"), textfmt.Plural(t.Ops, "operation"), textfmt.Span(s.Took.Round(time.Second)), textfmt.Span(s.Budget),
-		textfmt.Plural(t.Promises, "check"), textfmt.Count(t.Broken), textfmt.Count(t.Unknown), textfmt.Plural(t.Failed, "run"), textfmt.Count(t.Undecided)) + s.Thoroughness.sentence()
+		textfmt.Plural(t.Promises, "check"), textfmt.Count(t.Broken), textfmt.Count(t.Unknown), textfmt.Plural(t.Failed, "run"), textfmt.Count(t.Undecided)) +
+		s.crossChecked() + s.Thoroughness.sentence()
+}
+
+// crossChecked returns a sentence with a leading space, or "" if Porcupine checked nothing.
+func (s *Summary) crossChecked() string {
+	if s.CrossCheck.Keys == 0 {
+		return ""
+	}
+	return " " + s.CrossCheck.String() + "."
 }

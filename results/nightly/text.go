@@ -36,7 +36,11 @@ func (s *Summary) stagesText(width int) string {
 	if rows == nil {
 		return ""
 	}
-	return "\n" + textfmt.Columns(width, rows)
+	text := "\n" + textfmt.Columns(width, rows)
+	if sentence := s.crossChecked(); sentence != "" {
+		text += textfmt.Wrap(width, "  ", "  ", sentence)
+	}
+	return text
 }
 
 func (x *section) text(b *strings.Builder, width int) {
