@@ -50,10 +50,15 @@ func (a Availability) mean() float64 { return a.Sum / float64(a.Runs) }
 const (
 	// leastShift is the smallest change in availability that is reported.
 	leastShift = 0.1
-	// priorSpread is the standard deviation that is assumed of runs before any is measured, with the
-	// weight of priorRuns. A cell in a real-time world often has a single run.
-	priorSpread, priorRuns = 0.08, 2
+	// priorRuns is the weight of priorDeviation. A cell in a real-time world often has a single run.
+	priorRuns = 2
 )
+
+// priorDeviation is the standard deviation that is assumed of a cell's runs before any is measured.
+// If faults cost even the better side much availability, the result depends on which faults are drawn.
+func priorDeviation(a, b Availability) float64 {
+	return min(max(1-max(a.mean(), b.mean()), 0.08), 0.25)
+}
 
 // spread pools the variance within several samples.
 type spread struct {
@@ -69,8 +74,8 @@ func (s spread) with(samples ...Availability) spread {
 	return s
 }
 
-func (s spread) variance() float64 {
-	return (s.squares + priorRuns*priorSpread*priorSpread) / float64(s.degrees+priorRuns)
+func (s spread) variance(prior float64) float64 {
+	return (s.squares + priorRuns*prior*prior) / float64(s.degrees+priorRuns)
 }
 
 // shift is the availability of some cells in two nightly runs. All fields are sums over the cells, so
@@ -140,10 +145,11 @@ func availabilityRows(stage string, pairs []cellPair) []results.ComparisonRow {
 	clusters, listed := map[string]shift{}, map[string]bool{}
 	for _, p := range pairs {
 		a, b := p.first.Availability, p.second.Availability
+		prior := priorDeviation(a, b)
 		// A few runs can agree by chance, so the variance of all cells with these faults is a lower bound.
-		variance := max(spread{}.with(a, b).variance(), byFaults[p.Faults].variance())
+		variance := max(spread{}.with(a, b).variance(prior), byFaults[p.Faults].variance(prior))
 		if byFaults[p.Faults].degrees < enoughRuns {
-			variance = max(variance, unmeasured.variance())
+			variance = max(variance, unmeasured.variance(prior))
 		}
 		s := shift{1, a.mean(), b.mean(), variance/float64(a.Runs) + variance/float64(b.Runs)}
 		all, clusters[p.cluster()] = all.plus(s), clusters[p.cluster()].plus(s)

@@ -106,6 +106,7 @@ func TestCompareMarksAFallInAvailability(t *testing.T) {
 	}
 	require.Contains(t, marked(single(0.95), single(0.55)), "docker: abd under kill | 95.00 % | 55.00 %")
 	require.Empty(t, marked(single(0.95), single(0.8)))
+	require.Empty(t, marked(single(0.79), single(0.43)), "two seeds of write-one-read-all in containers")
 }
 
 func TestCompareIgnoresNoiseInAvailability(t *testing.T) {

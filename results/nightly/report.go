@@ -44,7 +44,7 @@ func (s *Summary) Headline() string {
 	case fresh > 0:
 		text = textfmt.Plural(fresh, "new failure")
 	case s.ExitStatus() != tally.Held:
-		text = "no failure, but too little was tested or decided"
+		text = "testing was incomplete; no promise was broken"
 	}
 	return fmt.Sprintf("%s in %s with %s (%s).", text, textfmt.Plural(t.Runs, "run"),
 		textfmt.Plural(t.Ops, "operation"), textfmt.Span(s.Took.Round(time.Second)))
