@@ -80,7 +80,7 @@ func (n *night) replayOne(ctx context.Context, stage *Stage, k *campaign.Known) 
 	if r.known = k; r.err != nil && ctx.Err() != nil {
 		return nil
 	}
-	if r.out != nil && k.Passed == "" {
+	if r.out != nil {
 		if change := k.Change(r.out.Hash); change != "" {
 			n.summary.Notes = append(n.summary.Notes, fmt.Sprintf("known failure %s of %s: %s", s.Name(), origin, change))
 		}
