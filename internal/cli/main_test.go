@@ -90,6 +90,9 @@ func TestFlagsOfTheRunsOfAMatrix(t *testing.T) {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	cfg.Base.Flags(flags)
 	two := func(name string) string {
+		if name == "checker" {
+			return "both"
+		}
 		if flags.Lookup(name).Value.Type() == "duration" {
 			return "2s"
 		}
