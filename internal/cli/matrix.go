@@ -138,7 +138,9 @@ func (p *Program) matrixCommand() *cobra.Command {
 			}
 			err = errors.Join(err, print(m, save))
 			if note := m.Thoroughness(); note != "" {
-				say.line("%s", note)
+				for line := range strings.Lines(textfmt.Wrap(80, "", "  ", note)) {
+					say.line("%s", strings.TrimSuffix(line, "\n"))
+				}
 			}
 			return ended(m.ExitStatus(), err)
 		},
