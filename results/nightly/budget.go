@@ -19,7 +19,11 @@ func (n *night) left(until time.Time) time.Duration { return max(0, until.Sub(n.
 
 // deadline is when all runs must have ended. The rest of the budget is for the reports.
 func (n *night) deadline() time.Time {
-	return n.until(100).Add(-min(n.cfg.Budget/50, 10*time.Second))
+	margin := n.cfg.Budget / 50
+	if n.simulated() == "" { // The last run has containers to remove.
+		margin = n.cfg.Budget / 12
+	}
+	return n.until(100).Add(-min(margin, 10*time.Second))
 }
 
 // searchEnd is when the search must stop to leave time for shrinking. The reserve has a share for

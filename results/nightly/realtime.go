@@ -44,7 +44,7 @@ func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
 			n.summary.doubt("%s was not run %s: %v", next.spec.Setting, where, err)
 			return nil
 		}
-		needed = took + 5*time.Second
+		needed = took*3/2 + 5*time.Second
 	}
 	if len(known) > 0 {
 		n.summary.doubt("there was no time to repeat %s %s", textfmt.Plural(len(known), "known failure"), where)
@@ -89,7 +89,10 @@ func (n *night) runOnceInRealTime(ctx context.Context, stage *Stage, run repetit
 	case errors.Is(r.err, docker.ErrNoEngine) || errors.Is(r.err, docker.ErrNoNamespaces):
 		return 0, errors.Join(r.err, os.RemoveAll(dir.Path()))
 	case ctx.Err() != nil && len(r.broken) == 0:
-		return 0, nil // The directory shows how far the run came.
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) { // It may have been waiting for a system that is stuck.
+			n.summary.doubt("%s had not ended when the time was up; see %s, or raise --for", r.scope.label(), r.path())
+		}
+		return 0, nil
 	}
 	n.count(stage, &r)
 	if n.summary.refersTo(r.path()) {

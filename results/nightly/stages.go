@@ -64,7 +64,7 @@ func (n *night) runStages(parent context.Context, known []campaign.Known) error 
 		}
 	}
 	if ctx.Err() != nil && parent.Err() == nil {
-		n.summary.skip("the last run, which had not ended when the time was up")
+		n.summary.skip("the end of the last run, for lack of time")
 	}
 	return parent.Err()
 }
