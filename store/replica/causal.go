@@ -116,9 +116,9 @@ func (c Context) includes(d Dot) bool {
 	return found || i > 0 && d.compare(c[i-1].Last) <= 0
 }
 
-// union gives the dots that are in either context.
+// union gives the dots that are in either context. It returns one of the two if that has them all.
 func (c Context) union(o Context) Context {
-	all := make(Context, 0, max(len(c), len(o)))
+	all, operands := make(Context, 0, 8), [...]Context{c, o}
 	for len(c)+len(o) > 0 {
 		if len(c) == 0 || len(o) > 0 && o[0].First.compare(c[0].First) < 0 {
 			c, o = o, c
@@ -133,7 +133,12 @@ func (c Context) union(o Context) Context {
 		}
 		all = append(all, next)
 	}
-	return all
+	for _, same := range operands {
+		if same != nil && slices.Equal(all, same) {
+			return same
+		}
+	}
+	return append(make(Context, 0, len(all)), all...)
 }
 
 // Validate says what is wrong with a context. It may come from anywhere.
@@ -203,7 +208,7 @@ func (s *Siblings) Size() int {
 func (s *Siblings) merge(o *Siblings) (_ *Siblings, more bool) {
 	all := s.Context.union(o.Context)
 	more = !slices.Equal(all, s.Context)
-	m := &Siblings{Context: all, Born: s.Born, Values: make([]Sibling, 0, max(len(s.Values), len(o.Values))+1)}
+	kept := make([]Sibling, 0, 16)
 	mine, theirs := s.Values, o.Values
 	for len(mine)+len(theirs) > 0 {
 		order := 1
@@ -214,7 +219,7 @@ func (s *Siblings) merge(o *Siblings) (_ *Siblings, more bool) {
 		}
 		if order <= 0 {
 			if order == 0 || !o.Context.includes(mine[0].Dot) {
-				m.Values = append(m.Values, mine[0])
+				kept = append(kept, mine[0])
 			} else {
 				more = true
 			}
@@ -222,10 +227,14 @@ func (s *Siblings) merge(o *Siblings) (_ *Siblings, more bool) {
 		}
 		if order >= 0 {
 			if order > 0 && !s.Context.includes(theirs[0].Dot) {
-				m.Values = append(m.Values, theirs[0])
+				kept = append(kept, theirs[0])
 			}
 			theirs = theirs[1:]
 		}
+	}
+	m := &Siblings{Context: all, Born: s.Born, Values: slices.Clip(s.Values)}
+	if more || len(kept) != len(s.Values) || s.Values == nil {
+		m.Values = append(make([]Sibling, 0, len(kept)), kept...)
 	}
 	return m, more
 }

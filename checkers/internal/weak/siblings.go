@@ -14,10 +14,15 @@ import (
 // causes is what happened to one key with several values, by place in its view.
 type causes struct {
 	view.KeyView
-	h     *history.History
-	by    map[history.Value]int // the write of a value
-	over  [][]int               // the writes that a write or delete replaces
-	twice int                   // the second write of a value; -1 if there is none
+	h       *history.History
+	by      map[history.Value]int // the write of a value
+	over    [][]int               // the writes that a write or delete replaces
+	twice   int                   // the second write of a value; -1 if there is none
+	deletes []int
+
+	// Buffers of accounted.
+	done []bool
+	open []int
 }
 
 func causesOf(h *history.History, k view.KeyView) *causes {
@@ -38,9 +43,11 @@ func causesOf(h *history.History, k view.KeyView) *causes {
 				c.twice = i
 			}
 			c.by[o.Arg] = i
+		default:
+			c.deletes = append(c.deletes, i)
 		}
 		if read, ok := last[o.Process]; ok && o.F != history.Add { // a process does one thing at a time
-			c.over[i] = c.writesOf(c.listOf(read))
+			c.over[i] = c.appendWrites(nil, c.listOf(read))
 		}
 	}
 	return c
@@ -55,9 +62,9 @@ func (c *causes) listOf(i int) history.List {
 	return c.h.Lists[o.Out]
 }
 
-// writesOf returns the writes of values, without those from nowhere.
-func (c *causes) writesOf(l history.List) []int {
-	var all []int
+// appendWrites appends the writes of values, without those from nowhere.
+func (c *causes) appendWrites(all []int, l history.List) []int {
+	all = slices.Grow(all, len(l))
 	for _, v := range l {
 		if w, ok := c.by[v]; ok {
 			all = append(all, w)
@@ -67,12 +74,12 @@ func (c *causes) writesOf(l history.List) []int {
 }
 
 // accounted returns the writes that a set of values accounts for, together with the
-// deletes that were called no later than a time.
+// deletes that were called no later than a time. The result is valid until the next call.
 func (c *causes) accounted(seen history.List, until int64) []bool {
-	done := make([]bool, c.Len())
-	open := c.writesOf(seen)
-	for i := range c.over {
-		if o := c.At(i); o.F == history.Delete && o.Call <= until {
+	done := append(c.done[:0], make([]bool, c.Len())...)
+	open := c.appendWrites(c.open, seen)
+	for _, i := range c.deletes {
+		if c.At(i).Call <= until {
 			open = append(open, c.over[i]...)
 		}
 	}
@@ -84,6 +91,7 @@ func (c *causes) accounted(seen history.List, until int64) []bool {
 			open = append(open, c.over[w]...)
 		}
 	}
+	c.done, c.open = done, open
 	return done
 }
 
@@ -140,7 +148,7 @@ func siblingsFresh(in verdict.Input, selected func(*history.Op) bool) verdict.Re
 			res.Checked++
 			seen := c.accounted(c.listOf(i), read.Return)
 			for w := range i {
-				if !c.acknowledged(w) || seen[w] || c.At(w).Return >= read.Call {
+				if seen[w] || !c.acknowledged(w) || c.At(w).Return >= read.Call {
 					continue
 				}
 				if res.Violations++; res.Violations == 1 {
