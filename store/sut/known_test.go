@@ -26,3 +26,14 @@ func TestKnownFailuresAreFixed(t *testing.T) {
 		})
 	}
 }
+
+// Clients that rarely read reach the limit of siblings without any fault.
+func TestSiblingLimitCostsAvailability(t *testing.T) {
+	s := specOf(t, "--setting causal-siblings --clients 48 --keys 1 --reads 0.02 --claims available")
+	out := execute(t, s)
+	require.Equal(t, checkers.Broken, out.Result(checkers.Available).Verdict)
+	require.Contains(t, out.Story(), "too many siblings")
+	x, err := s.Expect(checkers.Available)
+	require.NoError(t, err)
+	require.False(t, x.Holds)
+}

@@ -403,6 +403,10 @@ func (s Setting) available(f Faults) subject.Expectation {
 		return breaks("nodes that change one key concurrently preempt each other's ballots, for an unbounded time")
 	case f.Partition && s.sloppy() && s.Causal:
 		return breaks("a write needs one of the key's replicas, and a coordinator may be partitioned from all %d", s.N)
+	case s.Causal:
+		// No store can avoid this with records of at most k siblings. After k+1 puts whose clients have
+		// not read each other's values, it has either dropped an acknowledged value or refused a put.
+		return breaks("a key with too many siblings refuses further writes until a client merges them")
 	case f.Partition && s.sloppy():
 		return holds("any one node is enough, and the coordinator counts as that node")
 	case f.Partition && s.Nodes > s.N:
