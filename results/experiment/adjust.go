@@ -52,14 +52,17 @@ func (s *Spec) Adjust(allowed Adjustments) {
 }
 
 // DefaultSetting returns the setting to use if the user named none: the one that shows the workload,
-// else [subject.Subject.Grid] if R or W was chosen and it supports the workload, else the strongest.
+// else the strongest. If that refuses the chosen R or W, it is [subject.Subject.Grid].
 func (s *Spec) DefaultSetting() string {
 	of := s.Subject
 	shows := func(set subject.Setting) bool { return slices.Contains(set.Shows, s.Workload) }
 	if (s.R != 0 || s.W != 0) && of.Grid != "" && !slices.ContainsFunc(of.Settings, shows) {
 		grid := Default(of, s.World)
 		grid.Setting, grid.Workload = of.Grid, s.Workload
-		if !grid.Unfit() {
+		strongest := grid
+		strongest.Setting, strongest.Nodes = of.For(s.Workload), max(s.Nodes, s.N)
+		strongest.N, strongest.R, strongest.W = s.N, s.R, s.W
+		if d, err := strongest.Deployed(); err == nil && d.Wrong != nil && !grid.Unfit() {
 			return of.Grid
 		}
 	}

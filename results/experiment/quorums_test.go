@@ -14,6 +14,7 @@ func TestDefaultSettingAcceptsTheQuorums(t *testing.T) {
 		n, r, w  int
 	}{
 		"sim-caspaxos-3-2-2-none-0":           {},
+		"sim-caspaxos-7-4-4-none-0":           {n: 7, r: 4, w: 4}, // as in earlier releases
 		"sim-majority-query-tag-3-1-1-none-0": {n: 3, r: 1, w: 1},
 		"sim-majority-query-tag-5-2-4-none-0": {n: 5, r: 2, w: 4},
 		"sim-majority-query-tag-3-2-3-none-0": {workload: "register", w: 3},
