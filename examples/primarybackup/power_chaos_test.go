@@ -17,7 +17,8 @@ func TestPowerLosesWritesInContainers(t *testing.T) {
 	s := experiment.Default(subject, experiment.Docker)
 	s.Setting, s.Nodes, s.Nemesis, s.Seed = "failover", 1, "power:all", 1
 	s.Before, s.During, s.Recovery = 2*time.Second, 3*time.Second, time.Second
-	s.Keys = 1000 // so that what was lost is not written again
+	s.Settle = time.Second // no other node can return the lost writes
+	s.Keys = 1000          // so that what was lost is not written again
 	out, err := experiment.Execute(t.Context(), s, experiment.Options{Logf: t.Logf})
 	require.NoError(t, err)
 	t.Log("\n" + out.Story())
