@@ -96,10 +96,10 @@ func TestCheckTellsAndDrawsAViolation(t *testing.T) {
 
 func TestCheckGivesAWitness(t *testing.T) {
 	const file = "testdata/late.jsonl"
-	require.Regexp(t, `#1 .* was free #0 .* outcome unknown #2 .* guest 1's$`, command(t, 0, "check", "--model", "seats", "--witness", file))
+	require.Regexp(t, `#1 .* was free #0 .* outcome unknown #2 .* guest 1's Porcupine agrees on 1 of 1 key\.$`, command(t, 0, "check", "--model", "seats", "--witness", file))
 	require.Contains(t, command(t, 0, "check", "--model", "seats", "--witness", "--json", file), `"witness":{"claim":"linearizable","order":[{"op":1,`)
 	to := filepath.Join(t.TempDir(), "order.jsonl")
-	require.Equal(t, file+": held", command(t, 0, "check", "--model", "seats", "--witness="+to, file))
+	require.Equal(t, file+": held Porcupine agrees on 1 of 1 key.", command(t, 0, "check", "--model", "seats", "--witness="+to, file))
 	text, err := os.ReadFile(to)
 	require.NoError(t, err)
 	require.Equal(t, 3, strings.Count(string(text), "\n"))

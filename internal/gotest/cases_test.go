@@ -18,6 +18,7 @@ func TestCaseIsTheSameRun(t *testing.T) {
 	t.Chdir(t.TempDir())
 	k := test{T: t, subject: sut.Subject()}
 	k.base = matrix.Base(k.subject)
+	k.base.InSeries = false // as in prepare
 	s := k.base
 	s.Setting, s.Workload, s.Nemesis, s.Seed, s.Claims = "abd", "register", "clock", 7, []checkers.Claim{checkers.Linearizable}
 	_, err := campaign.WriteCase(k.caseDir(), results.Test{Subject: k.subject.Name, World: s.World, Plan: s.Plan})
