@@ -158,6 +158,7 @@ func TestNonsense(t *testing.T) {
 		"run --setting abd --out=":                      "--out: the value is empty",
 		"run --color nver":                              "did you mean never?",
 		"run abd":                                       `unexpected arguments "abd"; usage: assay run`,
+		"matrix --quorums 3/1/1 --quorums 3/1/1":        "3/1/1 is listed twice",
 		"matrix --quorums 3/4/1":                        "--quorums: 3/4/1 has R = 4: use 1 to 3",
 		"matrix --quorums 3/1/1 --grid 3":               "omit one of them",
 		"matrix --grid 0":                               "--grid 0 is out of range: use 1 or more",

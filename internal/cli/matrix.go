@@ -47,7 +47,8 @@ func (p *Program) matrixCommand() *cobra.Command {
 	cfg.Base.Seed = 1
 	usual(&cfg, new(pflag.FlagSet))
 	var about *string
-	var settings, mixes, claimList, workloads, quorums, format, save string
+	var settings, mixes, claimList, workloads, format, save string
+	var quorums []string
 	var duration time.Duration
 	var quiet, quick, verbose bool
 	c := &cobra.Command{
@@ -83,7 +84,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				return err
 			}
 			if flags.Changed("quorums") {
-				if err := chooseQuorums(&cfg, quorums, flags); err != nil {
+				if err := chooseQuorums(&cfg, strings.Join(quorums, ","), flags); err != nil {
 					return err
 				}
 			}
@@ -159,7 +160,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 	f.DurationVar(&duration, "duration", cfg.Base.Duration(), "length of a run")
 	f.StringVar(&cfg.Base.World, "world", cfg.Base.World, strings.Join(experiment.Worlds(p.Subjects[0]), ", "))
 	f.IntSliceVar(&cfg.Nodes, "nodes", cfg.Nodes, "one or more cluster sizes, unless a setting has its own")
-	f.StringVar(&quorums, "quorums", "", "`list` of N/R/W to compare, such as 3/1/1,5/2/4")
+	f.StringArrayVar(&quorums, "quorums", nil, "`list` of N/R/W to compare, such as 3/1/1,5/2/4")
 	f.IntVar(&cfg.Grid, "grid", 0, "compare every R and W for this N")
 	f.StringVar(&workloads, "workloads", "", "workloads (default: each setting's)")
 	f.BoolVar(&quick, "quick", false, fmt.Sprintf("only %d runs per cell", quickRuns))

@@ -34,12 +34,26 @@ func Load(dir string) (*Summary, error) {
 // what depends on seeds or on the machine's speed, such as how many runs hit a failure.
 func Compare(a, b *Summary) *results.Comparison {
 	pairs := pairCells(a, b)
-	return &results.Comparison{
-		Title: "Two nightly runs", Names: [2]string{a.Path, b.Path},
-		Parts: []results.ComparisonPart{
-			compareTotals(a, b), compareCells(pairs), compareFailures(a, b), compareAvailability(pairs),
-		},
+	parts := []results.ComparisonPart{
+		compareTotals(a, b), compareCells(pairs), compareFailures(a, b), compareAvailability(pairs),
 	}
+	if gaps := listGaps(a, b); len(gaps.Rows) > 0 {
+		parts = append(parts, gaps)
+	}
+	return &results.Comparison{Title: "Two nightly runs", Names: [2]string{a.Path, b.Path}, Parts: parts}
+}
+
+// listGaps gives the reasons for an unknown verdict that belong to no cell, such as runs that were not made.
+func listGaps(a, b *Summary) results.ComparisonPart {
+	part := results.ComparisonPart{Heading: "Unknown", Columns: []string{"nightly run", "why"}}
+	add := func(side string, s *Summary) {
+		for _, why := range s.Doubts {
+			part.Rows = append(part.Rows, results.ComparisonRow{Cells: []string{side, why}})
+		}
+	}
+	add("first", a)
+	add("second", b)
+	return part
 }
 
 func compareTotals(a, b *Summary) results.ComparisonPart {

@@ -147,3 +147,10 @@ func FuzzReleasedLabel(f *testing.F) {
 		require.NotContains(t, setting, under)
 	})
 }
+
+func TestCompareExplainsUnknownVerdict(t *testing.T) {
+	incomplete := &Summary{}
+	incomplete.doubt("there was no time for caspaxos")
+	parts := Compare(&Summary{}, incomplete).Parts
+	require.Equal(t, []string{"second", "there was no time for caspaxos"}, parts[len(parts)-1].Rows[0].Cells)
+}

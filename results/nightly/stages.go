@@ -125,6 +125,7 @@ func (n *night) reportCoverage() {
 	switch n.next / n.round() {
 	case 0:
 		n.summary.doubt("there was no time to simulate every mix of faults for %s; raise --for", rest)
+		n.summary.skip("all mixes on five nodes, for lack of time")
 	case 1:
 		n.summary.skip("some mixes on five nodes, for lack of time: %s", rest)
 	}

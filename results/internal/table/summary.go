@@ -172,6 +172,9 @@ func (m *Matrix) verdict() (word, color, says string) {
 		return "UNKNOWN", "1;33", fmt.Sprintf("%s of %s; %s", textfmt.Count(in[Undecided]+in[Silent]), textfmt.Plural(tried, "cell"), kept)
 	}
 	says = "all " + textfmt.Plural(promised, "promise")
+	if promised == 0 {
+		says = "nothing was promised"
+	}
 	if others := tried - promised; others > 0 {
 		says += fmt.Sprintf("; %s of %s without a promise were broken", textfmt.Count(broken), textfmt.Plural(others, "cell"))
 	}
