@@ -129,7 +129,7 @@ func (r *Replica) validate(q *Request) *Error {
 
 // onAnswer takes a replica's answer. Late and repeated ones, those to another
 // request, round or incarnation, and those of a node that is no replica of the
-// key change nothing.
+// key change no request.
 func (r *Replica) onAnswer(from NodeID, m *Message) {
 	if m.Boot != r.boot {
 		r.mark(markAnswerToEarlierBoot)
@@ -137,6 +137,10 @@ func (r *Replica) onAnswer(from NodeID, m *Message) {
 	}
 	x := r.requests[m.ID]
 	r.markIf(x != nil && x.round == m.Round && x.answered.has(from), markAnswerRepeated)
+	if m.Type == MsgMinted && (x == nil || x.round != roundMint) {
+		r.forwardLateDot(from, m)
+		return
+	}
 	if x == nil || x.round != m.Round || !x.voters.all().has(from) || x.answered.has(from) || x.refused.has(from) {
 		return
 	}

@@ -195,6 +195,20 @@ func (r *Replica) wasMinted(x *request, from NodeID, m *Message) {
 	r.startStore(x, rec, holders)
 }
 
+// forwardLateDot sends the record of a replica whose dot arrived after another replica's, or after the
+// request had ended, to the other replicas. Without anti-entropy, nothing else would deliver that sibling.
+func (r *Replica) forwardLateDot(from NodeID, m *Message) {
+	if r.cfg.AntiEntropy > 0 || m.Record.Siblings == nil || !r.placement.Holds(from, m.Key) {
+		return
+	}
+	store := Message{Type: MsgStore, Boot: r.boot, Round: roundRepair, Key: m.Key, Record: m.Record.Siblings.Record()}
+	for others := r.placement.voters(m.Key).all(); others != 0; {
+		if to := others.pop(); to != from {
+			r.send(to, &store)
+		}
+	}
+}
+
 // replyCausal adds to a reply what is known with Causal stamps only.
 func (x *request) replyCausal(p *Reply) {
 	switch {

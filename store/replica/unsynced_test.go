@@ -42,6 +42,23 @@ func TestRepeatedPutAfterItsWriteFailed(t *testing.T) {
 	}
 }
 
+// A replica can make a dot after its coordinator has stopped waiting for it.
+func TestLateDotReachesAllReplicas(t *testing.T) {
+	cfg := causal(3)
+	cfg.AntiEntropy = 0
+	c, err := newCluster(cfg)
+	require.NoError(t, err)
+	c.settle()
+	m, rec := c.nodes[0], Record{Value: []byte("late"), Siblings: new(Siblings)}
+	ask := Message{Type: MsgMint, ID: 9, Boot: c.nodes[1].core.boot, Round: roundMint, Key: "k", Record: rec}
+	m.core.Receive(c.now(m), 1, &ask)
+	c.carry(m)
+	c.settle()
+	for _, n := range c.nodes {
+		require.Equal(t, []string{"late"}, valuesOf(n.disk["k"]), "node %d", n.id)
+	}
+}
+
 // replacing returns a cluster that holds the key "k", and the joint view in which a spare node replaces
 // node 2. No node knows that view yet.
 func replacing(t *testing.T, cfg Config) (*cluster, *View) {
