@@ -27,6 +27,9 @@ type Spec struct {
 	// Roles are the groups of nodes. Nodes are numbered in this order.
 	Roles  []Role
 	Driver driver.Driver
+	// Jobs run to completion while the cluster starts; see [docker.Job]. Roles and other jobs can name
+	// them in After. Configure gets a job as an extra, last node.
+	Jobs []Role
 	// Setup, if not nil, runs once when all nodes are ready, before the driver creates its schema.
 	// Its target is the first node that serves clients.
 	Setup   Step
@@ -57,7 +60,8 @@ type Role struct {
 	Upgrade *Software
 
 	// Container says how to run each node. Its Image, After and default Hostname are filled in.
-	// Without Ports, it gets the driver's default port.
+	// Without Ports, it gets the driver's default port. In Aliases, {number} is the node's number in
+	// the role, from 1.
 	Container docker.Container
 	// Configure, if not nil, adapts a copy of Container to one node. It must be deterministic, and may
 	// replace the slices and maps but not modify them.
@@ -65,6 +69,11 @@ type Role struct {
 
 	// After names the roles that must be ready before this one first starts.
 	After []string
+	// Until shortens the wait for some of the roles in After. A node is healthy when the role's Ready
+	// step succeeds, whatever the driver's check says.
+	Until map[string]docker.Stage
+	// Retry repeats a job that fails.
+	Retry bool
 	// Sequential means that each node first starts when the previous node of the role is ready.
 	Sequential bool
 	// Ready, if not nil, must succeed for a node to be ready. A node that serves clients must also
@@ -117,7 +126,8 @@ func New(spec Spec) (harness.System, error) {
 	if err := s.validate(); err != nil {
 		return nil, err
 	}
-	simulated := info.Simulated && !slices.ContainsFunc(spec.Roles, func(r Role) bool { return !r.isGo() || r.Upgrade != nil && !r.Upgrade.isGo() })
+	simulated := info.Simulated && len(spec.Jobs) == 0 &&
+		!slices.ContainsFunc(spec.Roles, func(r Role) bool { return !r.isGo() || r.Upgrade != nil && !r.Upgrade.isGo() })
 	// The worlds and the faults recognize abilities by their methods.
 	switch {
 	case simulated && info.Leads:
@@ -145,6 +155,15 @@ func (s *system) validate() error {
 			return &RoleError{r.Name, fmt.Errorf("role %s scales already, and only one can", scaling)}
 		} else if r.Scales {
 			scaling = r.Name
+		}
+	}
+	if err := s.validateJobs(); err != nil {
+		return err
+	}
+	acyclic := map[string]bool{}
+	for _, name := range s.roleNames() {
+		if err := s.checkOrder(s.role(name), nil, acyclic); err != nil {
+			return &RoleError{name, err}
 		}
 	}
 	for _, a := range s.spec.Actions {
@@ -184,15 +203,21 @@ func (s *system) validateRole(r *Role) error {
 			return fmt.Errorf("%d is not a TCP port", port)
 		}
 	}
-	return s.checkOrder(r, nil)
+	if r.Retry {
+		return errors.New("retry applies only to a job")
+	}
+	return nil
 }
 
-// maxNodes bounds a role, so that a mistyped count fails before anything is allocated for it.
+// maxNodes bounds a cluster, so that a mistyped count fails before anything is allocated for it.
 const maxNodes = 200
 
 // checkOrder returns an error if a role waits for an unknown role, or for one in the chain of roles
-// that wait for it.
-func (s *system) checkOrder(r *Role, waiting []string) error {
+// that wait for it. acyclic collects the roles that have passed.
+func (s *system) checkOrder(r *Role, waiting []string, acyclic map[string]bool) error {
+	if acyclic[r.Name] {
+		return nil
+	}
 	if slices.Contains(waiting, r.Name) {
 		return fmt.Errorf("the start order has a cycle: %s wait for each other", textfmt.List(waiting))
 	}
@@ -201,10 +226,11 @@ func (s *system) checkOrder(r *Role, waiting []string) error {
 		if earlier == nil {
 			return textfmt.Unknown("role", name, s.roleNames())
 		}
-		if err := s.checkOrder(earlier, append(waiting, r.Name)); err != nil {
+		if err := s.checkOrder(earlier, append(waiting, r.Name), acyclic); err != nil {
 			return err
 		}
 	}
+	acyclic[r.Name] = true
 	return nil
 }
 

@@ -7,26 +7,38 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/driver"
 )
 
-// role returns the role with a name, or nil.
+// role returns the role or the job with a name, or nil.
 func (s *system) role(name string) *Role {
-	if i := slices.Index(s.roleNames(), name); i >= 0 {
-		return &s.spec.Roles[i]
+	for _, roles := range [][]Role{s.spec.Roles, s.spec.Jobs} {
+		for i := range roles {
+			if roles[i].Name == name {
+				return &roles[i]
+			}
+		}
 	}
 	return nil
 }
 
-func (s *system) roleNames() []string {
-	names := make([]string, len(s.spec.Roles))
-	for i := range s.spec.Roles {
-		names[i] = s.spec.Roles[i].Name
+func (s *system) roleNames() (names []string) {
+	for _, r := range slices.Concat(s.spec.Roles, s.spec.Jobs) {
+		names = append(names, r.Name)
 	}
 	return names
+}
+
+// numbered returns the aliases of the node that has an index within its role.
+func numbered(aliases []string, index int) (own []string) {
+	for _, alias := range aliases {
+		own = append(own, strings.ReplaceAll(alias, "{number}", strconv.Itoa(index+1)))
+	}
+	return own
 }
 
 // Layout returns the nodes of a cluster of the default size. Their IP addresses are stand-ins.
@@ -49,6 +61,9 @@ func (s *Spec) layout(size int) (driver.Cluster, error) {
 				return nil, fmt.Errorf("the system needs at least %d nodes for its roles, not %d", size-count+1, size)
 			}
 		}
+		if len(nodes)+count > maxNodes {
+			return nil, fmt.Errorf("the roles have %d nodes in total: use at most %d", size, maxNodes)
+		}
 		aliases := r.Container.Aliases
 		if r.Container.Hostname != "" {
 			aliases = append([]string{r.Container.Hostname}, aliases...)
@@ -61,7 +76,8 @@ func (s *Spec) layout(size int) (driver.Cluster, error) {
 			if other := nodes.Find(name); other >= 0 {
 				return nil, fmt.Errorf("nodes of the roles %s and %s are both named %s: rename one role", nodes[other].Role, r.Name, name)
 			}
-			nodes = append(nodes, driver.Node{Name: name, Role: r.Name, Serves: !r.NoClients, IP: standIn(len(nodes)), Aliases: aliases})
+			nodes = append(nodes, driver.Node{Name: name, Role: r.Name, Serves: !r.NoClients, IP: standIn(len(nodes)),
+				Aliases: numbered(aliases, index)})
 		}
 	}
 	if len(nodes) != size {
@@ -77,15 +93,17 @@ func (s *system) Roles(size int) ([]harness.Role, error) {
 	if err != nil {
 		return nil, err
 	}
-	for i, n := range nodes {
+	_, checked := s.validSizes.Load(size)
+	for i := 0; i < len(nodes) && !checked; i++ {
 		c, err := s.container(i, nodes)
 		if err == nil {
 			err = c.Validate()
 		}
 		if err != nil {
-			return nil, &RoleError{n.Role, err}
+			return nil, &RoleError{nodes[i].Role, err}
 		}
 	}
+	s.validSizes.Store(size, true)
 	roles := make([]harness.Role, len(s.spec.Roles))
 	for i, r := range s.spec.Roles {
 		roles[i] = harness.Role{Name: r.Name, Nodes: nodes.InRole(r.Name), NoClients: r.NoClients}
@@ -96,12 +114,9 @@ func (s *system) Roles(size int) ([]harness.Role, error) {
 // Container implements [docker.System]. For a size that Roles rejects, the result has no port, which
 // every world refuses.
 func (s *system) Container(node int, peers []docker.Peer) docker.Container {
-	nodes, err := s.spec.layout(len(peers))
+	nodes, err := s.layoutOf(peers)
 	if err != nil {
 		return docker.Container{}
-	}
-	for i, p := range peers {
-		nodes[i].IP = p.Addr
 	}
 	c, err := s.container(node, nodes)
 	if err != nil {
@@ -110,8 +125,14 @@ func (s *system) Container(node int, peers []docker.Peer) docker.Container {
 	return c
 }
 
-// discardPort stands in for the port of a node that has none, because the worlds need one.
-const discardPort = 9
+// layoutOf returns the nodes with their real addresses.
+func (s *system) layoutOf(peers []docker.Peer) (driver.Cluster, error) {
+	nodes, err := s.spec.layout(len(peers))
+	for i := range nodes {
+		nodes[i].IP = peers[i].Addr
+	}
+	return nodes, err
+}
 
 // upgradeSuffix distinguishes the name of a role's next version. No role name contains it.
 const upgradeSuffix = " " + harness.Upgraded
@@ -127,20 +148,19 @@ func (s *system) container(node int, nodes driver.Cluster) (docker.Container, er
 	if r.Software.isGo() && len(c.Init) > 0 && len(c.Entrypoint) == 0 { // Init has only the arguments
 		c.Entrypoint, c.Init = []string{programPath}, append([]string{programPath}, c.Init...)
 	}
+	c.Aliases = numbered(c.Aliases, slices.Index(nodes.InRole(r.Name), node))
 	if c.Hostname != "" {
 		c.Aliases = append([]string{nodes[node].Name}, c.Aliases...)
 	}
-	c.Image, c.Hostname, c.After = r.Name, cmp.Or(c.Hostname, nodes[node].Name), nil
-	for _, earlier := range r.After {
-		c.After = append(c.After, nodes.InRole(earlier)...)
-	}
+	c.Image, c.Hostname = r.Name, cmp.Or(c.Hostname, nodes[node].Name)
+	c.After, c.Until = s.order(r, nodes)
 	if r.Sequential && node > 0 && nodes[node-1].Role == r.Name {
 		c.After = append(c.After, node-1)
 	}
 	switch {
 	case len(c.Ports) > 0:
 	case r.NoClients:
-		c.Ports = []int{discardPort}
+		c.Ports = []int{docker.NoPort}
 	default:
 		c.Ports = []int{s.info.Port}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
@@ -15,10 +16,14 @@ import (
 type system struct {
 	spec Spec
 	info driver.Info
+	// validSizes has the cluster sizes at which every node could be configured.
+	validSizes sync.Map
 }
 
 var _ interface {
 	docker.ImageSet
+	docker.JobSystem
+	docker.HealthChecker
 	harness.RoleSystem
 	harness.StateSystem
 	harness.NodeReadier
@@ -77,6 +82,19 @@ func (s *system) NodeReady(ctx context.Context, w harness.World, node int) error
 		return nil
 	}
 	return err
+}
+
+// NodeHealthy implements [docker.HealthChecker].
+func (s *system) NodeHealthy(ctx context.Context, w harness.World, node int) error {
+	t, err := s.target(w, node)
+	if err != nil {
+		return err
+	}
+	if check := s.role(t.Nodes[node].Role).Ready; check != nil {
+		_, err = check(ctx, t)
+		return err
+	}
+	return s.NodeReady(ctx, w, node)
 }
 
 // Setup implements [harness.Preparer].

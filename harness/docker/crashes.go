@@ -268,6 +268,9 @@ func (w *World) tellCrash(c *crash, m events.Message) {
 		c.void = true
 		return
 	}
+	if c.void = w.excuseJob(c, m.Actor.Attributes["exitCode"]); c.void {
+		return
+	}
 	w.blameDisk(ctx, c, m.Actor.Attributes["exitCode"])
 	w.blameLimit(c, m.Actor.Attributes["exitCode"])
 }

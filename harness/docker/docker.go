@@ -144,13 +144,14 @@ type Container struct {
 	// means the system's Image or Program.
 	Image string
 	// Hostname is the node's host name, which every node can resolve. The default is "n" and the
-	// node's number; that name resolves in any case. A node with a Hostname resolves no name outside
-	// the run.
+	// node's number; see [NumberedName]. A node with a Hostname resolves no name outside the run.
 	Hostname string
 	// Aliases are further names that resolve to the node. Several nodes may share one.
 	Aliases []string
 	// After lists the nodes that must be ready before this node is first started. Restarts do not wait.
 	After []int
+	// Until shortens the wait for some of the nodes in After.
+	Until map[int]Stage
 	// Init is a program with its arguments that prepares an empty DataDir, such as initdb. It runs to
 	// completion before the first start and after the nodes in After are ready, with the node's image,
 	// address, user and environment. What it wrote to DataDir is durable; other changes are discarded.
@@ -168,6 +169,40 @@ type Container struct {
 	WorkDir string
 	// StopSignal asks the node to shut down: a name or a number. Empty means the image's.
 	StopSignal string
+}
+
+// NoPort stands in [Container.Ports] for the port of a node that has none. It is the discard port.
+const NoPort = 9
+
+// A Stage is how far the first start of a node has come. The zero value means that the node is ready.
+type Stage string
+
+const (
+	// Started means that the node's process has been started.
+	Started Stage = "started"
+	// Healthy means that the node passes the check of a [HealthChecker]. For other systems, and in the
+	// program world, it means ready.
+	Healthy Stage = "healthy"
+)
+
+// A HealthChecker is a [System] with a check that a node can pass before the cluster has formed.
+type HealthChecker interface {
+	NodeHealthy(ctx context.Context, w harness.World, node int) error
+}
+
+// A Job is a container that runs to completion while the cluster starts, for example to form it. It
+// is not a node: it has no disk, and no fault targets it. It uses the network address of node 0.
+type Job struct {
+	Name      string
+	Container Container
+	// Retry repeats a job that fails, until [Config.StartTimeout].
+	Retry bool
+}
+
+// A JobSystem is a [System] with jobs. In [Container.After], their numbers follow those of the initial
+// nodes, and a job is ready when it has exited with status 0. The program world runs no jobs.
+type JobSystem interface {
+	Jobs(peers []Peer) ([]Job, error)
 }
 
 // Variant overrides the fields of a [Container] for some starts. Empty fields are unchanged.

@@ -21,11 +21,11 @@ type host struct {
 }
 
 // hostNames returns the names of a node, beginning with its own host name.
-func hostNames(number int, c Container) []string {
-	standard := "n" + strconv.Itoa(number)
-	names := []string{cmp.Or(c.Hostname, standard)}
-	for _, name := range append([]string{standard}, c.Aliases...) {
-		if !slices.Contains(names, name) {
+func hostNames(nodes []Container, number int) []string {
+	c, numbered := nodes[number], NumberedName(nodes, number)
+	names := []string{cmp.Or(c.Hostname, numbered, "node"+strconv.Itoa(number))}
+	for _, name := range append([]string{numbered}, c.Aliases...) {
+		if name != "" && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
@@ -35,9 +35,13 @@ func hostNames(number int, c Container) []string {
 // named gives a container the host name of a node, and the names of all nodes. An engine takes these
 // from the owner of the network namespace, which is the holder; the local runtime from each container.
 func (w *World) named(s spec, n *node) spec {
-	s.names, s.ownNamesOnly = hostNames(n.number, n.run), n.run.Hostname != ""
+	nodes := make([]Container, len(w.nodes))
+	for i, peer := range w.nodes {
+		nodes[i] = peer.run
+	}
+	s.names, s.ownNamesOnly = hostNames(nodes, n.number), n.run.Hostname != ""
 	for _, peer := range w.nodes {
-		s.hosts = append(s.hosts, host{peer.addr, hostNames(peer.number, peer.run)})
+		s.hosts = append(s.hosts, host{peer.addr, hostNames(nodes, peer.number)})
 	}
 	// Servers look up the name of each client, and an unknown address can take a second.
 	s.hosts = append(s.hosts, host{agent.ClientsAddr(w.links.network), []string{"clients.invalid"}})

@@ -40,7 +40,11 @@ func imageNames(nodes ...*node) (names []string) {
 // askImages asks the system for each image that the nodes name and that is not in known.
 func (w *World) askImages(ctx context.Context, known map[string]Image) (map[string]Image, error) {
 	images := map[string]Image{}
-	for _, name := range imageNames(w.nodes...) {
+	names := imageNames(w.nodes...)
+	for _, job := range w.jobs {
+		names = append(names, job.Container.Image)
+	}
+	for _, name := range names {
 		img, ok := known[name]
 		if !ok {
 			var err error

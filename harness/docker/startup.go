@@ -19,8 +19,14 @@ import (
 // errOtherNode cancels the start of the remaining nodes after one has failed.
 var errOtherNode = errors.New("another node has failed to start")
 
-// startNodes starts the initial nodes in their order, and waits until all are ready. The first
-// failure ends all waiting. After a timeout, each node that was started and is not ready is reported.
+// progress is the first start of a node, or the run of a job.
+type progress struct {
+	started, ended chan struct{}
+	ready          bool // valid once ended is closed
+}
+
+// startNodes starts the initial nodes and the jobs in their order, and waits until all are ready. The
+// first failure ends all waiting. After a timeout, each node that was started and is not ready is reported.
 func (w *World) startNodes(ctx context.Context) error {
 	// Only waiting is cancelled: a creation that is abandoned halfway could complete after the cleanup.
 	waiting, cancel := context.WithCancelCause(ctx)
@@ -29,26 +35,24 @@ func (w *World) startNodes(ctx context.Context) error {
 		cancel(errOtherNode)
 		close(w.failed)
 	})
-	nodes := w.nodes[:w.cfg.Nodes]
-	ended := make([]chan struct{}, len(nodes))
-	ready := make([]bool, len(nodes)) // valid once ended is closed
-	tasks := make([]func() error, len(nodes))
-	for i, n := range nodes {
-		ended[i] = make(chan struct{})
-		tasks[i] = func() error {
-			defer close(ended[i])
-			for _, other := range n.run.After {
-				if <-ended[other]; !ready[other] {
+	var starts []*progress
+	var tasks []func() error
+	add := func(c Container, start, await func() error) {
+		p := &progress{started: make(chan struct{}), ended: make(chan struct{})}
+		starts = append(starts, p)
+		tasks = append(tasks, func() error {
+			defer close(p.ended)
+			for _, other := range c.After {
+				if !w.reaches(waiting, other, starts[other], c.Until[other]) {
 					return nil // the task of that node reports the cause
 				}
 			}
-			n.mu.Lock()
-			err := w.start(ctx, n)
-			n.mu.Unlock()
+			err := start()
 			if err == nil {
-				err = w.awaitReady(waiting, n)
+				close(p.started)
+				err = await()
 			}
-			if ready[i] = err == nil; ready[i] || context.Cause(waiting) == errOtherNode {
+			if p.ready = err == nil; p.ready || context.Cause(waiting) == errOtherNode {
 				return nil
 			}
 			if ctx.Err() != nil {
@@ -56,12 +60,48 @@ func (w *World) startNodes(ctx context.Context) error {
 			}
 			abort()
 			return err
-		}
+		})
+	}
+	for _, n := range w.nodes[:w.cfg.Nodes] {
+		add(n.run, func() error {
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			return w.start(ctx, n)
+		}, func() error { return w.suggestJob(ctx, n, w.awaitReady(waiting, n)) })
+	}
+	for i, job := range w.jobs {
+		add(job.Container, waiting.Err, func() error { return w.runJob(ctx, i) })
 	}
 	return all(tasks...)
 }
 
-// roleInit is the role of a container that runs [Container.Init].
+// healthTimeout bounds one health check, as it does by default in Compose.
+const healthTimeout = 30 * time.Second
+
+// reaches waits until a node or a job is at a stage. It returns false if its start fails before that.
+func (w *World) reaches(ctx context.Context, number int, p *progress, stage Stage) bool {
+	select {
+	case <-p.ended:
+		return p.ready
+	case <-p.started:
+	}
+	system, checks := w.cfg.System.(HealthChecker)
+	healthy := func() bool {
+		ctx, cancel := context.WithTimeout(ctx, healthTimeout)
+		defer cancel()
+		return checks && number < w.cfg.Nodes && system.NodeHealthy(ctx, w, number) == nil
+	}
+	for stage != Started && !(stage == Healthy && healthy()) {
+		select {
+		case <-p.ended:
+			return p.ready
+		case <-time.After(slowestPoll):
+		}
+	}
+	return true
+}
+
+// roleInit is the role of a container that runs [Container.Init] or a [Job].
 const roleInit = "init"
 
 // initialize runs a node's Init, and adds its output to the node's log. The caller holds the lock.

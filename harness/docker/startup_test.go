@@ -22,7 +22,7 @@ func TestValidateCluster(t *testing.T) {
 		{[4]Container{{}, {After: []int{3}}}, "node 1: the field After lists node 3: use the initial nodes, 0 to 2"},
 		{[4]Container{{After: []int{0}}}, "cycle: node 0 after node 0"},
 		{[4]Container{{After: []int{1}}, {After: []int{2}}, {After: []int{1}}}, "cycle: node 1 after node 2 after node 1"},
-		{[4]Container{{Hostname: "n3"}}, `"n3" is already a name of node 3`},
+		{[4]Container{{Hostname: "n3"}}, ""},
 		{[4]Container{{Hostname: "db"}, {Hostname: "DB"}}, `"DB" is already a name of node 0`},
 		{[4]Container{{Hostname: "a\n1.2.3.4 b"}}, "hostname is"},
 		{[4]Container{{Hostname: "localhost"}}, "hostname is"},
@@ -45,6 +45,13 @@ func TestValidateCluster(t *testing.T) {
 		} else {
 			require.ErrorContains(t, err, c.want)
 		}
+	}
+}
+
+func TestDeclaredNamesWin(t *testing.T) {
+	nodes := []Container{{Hostname: "n1"}, {Hostname: "db", Aliases: []string{"N2"}}, {}, {}}
+	for i, want := range [][]string{{"n1", "n0"}, {"db", "N2"}, {"node2"}, {"n3"}} {
+		require.Equal(t, want, hostNames(nodes, i))
 	}
 }
 

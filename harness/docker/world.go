@@ -36,6 +36,7 @@ type World struct {
 	agentImage string
 	images     map[string]nodeImage // by the names in [Container.Image] and [Variant.Image]
 	nodes      []*node
+	jobs       []Job
 	processes  processAgents
 	disks      disks
 	logClock   struct {
@@ -242,7 +243,12 @@ func (w *World) bringUp(ctx context.Context) error {
 		}
 		containers[i] = n.run
 	}
-	if err := ValidateCluster(containers, w.cfg.Nodes); err != nil {
+	if system, ok := w.cfg.System.(JobSystem); ok {
+		if w.jobs, err = system.Jobs(slices.Clone(peers[:w.cfg.Nodes])); err != nil {
+			return fmt.Errorf("%s: %w", w.cfg.System.Name(), err)
+		}
+	}
+	if err := validateCluster(containers, w.cfg.Nodes, w.jobs); err != nil {
 		return fmt.Errorf("%s: %w", w.cfg.System.Name(), err)
 	}
 	if images, err = w.askImages(unbounded, images); err != nil {

@@ -220,17 +220,20 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 			}
 		}
 		var first error
-		ready := make([]bool, w.cfg.Nodes)
+		started, ready := make([]bool, w.cfg.Nodes), make([]bool, w.cfg.Nodes)
 		err = w.All(ctx, w.cfg.Nodes, func(ctx context.Context, i int) (err error) {
 			if after := containers[i].After; len(after) > 0 {
-				for slices.ContainsFunc(after, func(other int) bool { return !ready[other] }) {
+				pending := func(other int) bool {
+					return !ready[other] && !(started[other] && containers[i].Until[other] == docker.Started)
+				}
+				for slices.ContainsFunc(after, pending) {
 					if err := w.Sleep(ctx, startPoll); err != nil {
 						return err // the task of the other node reports the cause
 					}
 				}
 				err = w.nodes[i].life.Boot()
 			}
-			if err == nil {
+			if started[i] = err == nil; started[i] {
 				err = w.awaitFirstStart(ctx, i)
 			}
 			if ready[i] = err == nil; err != nil && first == nil {

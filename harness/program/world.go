@@ -68,11 +68,13 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 	w.loop.Init(virtual.Config{Name: "program", Seed: cfg.Seed, MaxAwait: time.Hour + cfg.StartTimeout})
 	var names []string
 	aliases := map[string][]int{}
-	for i, c := range cfg.containers() {
+	containers := cfg.containers()
+	for i, c := range containers {
 		names = append(names, cmp.Or(c.Hostname, fmt.Sprintf("node%d", i)))
-		for _, alias := range append([]string{fmt.Sprintf("n%d", i)}, c.Aliases...) {
-			alias = strings.ToLower(alias)
-			aliases[alias] = append(aliases[alias], i)
+		for _, alias := range append([]string{docker.NumberedName(containers, i)}, c.Aliases...) {
+			if alias = strings.ToLower(alias); alias != "" {
+				aliases[alias] = append(aliases[alias], i)
+			}
 		}
 	}
 	w.nodes = make([]node, len(names))

@@ -64,6 +64,14 @@ func (l *loader) convertCompose(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	l.secrets = append(l.secrets, project.Secrets...)
+	for _, r := range l.doc.Roles {
+		passive := r.Value.Clients != nil && !*r.Value.Clients && r.Value.Ports == nil && r.Value.Ready == nil
+		for i := range project.Services {
+			if s := &project.Services[i]; s.Name == r.Name && (r.Value.Job || s.MayBeJob && passive) {
+				s.Job = true
+			}
+		}
+	}
 	clientPort := 0
 	if _, d := l.doc.Driver.Chosen(); d != nil {
 		info, _ := d.Describe() // its errors are reported with the setting

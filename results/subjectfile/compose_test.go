@@ -35,7 +35,8 @@ roles:
 		"Dockerfile":  nil,
 		".env":        []byte("PASSWORD=swordfish\nOTHER=unrelated\n"),
 		"conf/a.conf": []byte(" indented {{name}}\r\n"), "conf/b.bin": {0, 0xff}, "conf/c.key": []byte("a PRIVATE KEY"),
-		"compose.yaml": []byte(`services:
+		"compose.yaml": []byte(`name: shop
+services:
   primary:
     build: .
     hostname: main
@@ -69,7 +70,7 @@ roles:
 			require.Zero(t, primary.Files[1].Mode&^fs.FileMode(0o644))
 		}
 		require.Equal(t, map[string]string{"A": "{{{x}}", "B": "overridden", "C": "null"}, replica.Env)
-		require.Equal(t, []string{"replica"}, replica.Aliases)
+		require.Equal(t, []string{"replica", "shop-replica-2"}, replica.Aliases)
 		require.Equal(t, []int{0}, replica.After)
 		return s.Files
 	}

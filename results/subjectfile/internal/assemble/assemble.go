@@ -144,21 +144,35 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 
 // spec translates the roles and the steps.
 func (a *assembler) spec() (spec cluster.Spec, err error) {
+	var ready [][]format.Step
 	for _, r := range a.system.Roles {
 		role, err := a.role(r.Name, &r.Value)
 		if err != nil {
 			return spec, a.atRole(&cluster.RoleError{Role: r.Name, Err: err})
 		}
-		spec.Roles = append(spec.Roles, role)
+		if r.Value.Job {
+			spec.Jobs = append(spec.Jobs, role)
+		} else {
+			spec.Roles, ready = append(spec.Roles, role), append(ready, r.Value.Ready)
+		}
+	}
+	if len(spec.Roles) == 0 {
+		return spec, errors.New("there are no nodes, because every role is a job")
 	}
 	if a.samples, err = spec.Layout(); err != nil {
 		return spec, a.atRole(err)
 	}
-	for i, r := range a.system.Roles {
-		if spec.Roles[i].Ready, err = a.steps(r.Value.Ready, checking); err != nil {
+	for _, job := range spec.Jobs {
+		nodes := append(slices.Clip(a.samples), driver.Node{Name: job.Name, Role: job.Name, IP: a.samples[0].IP})
+		if err := a.collectTexts(&job, nodes); err != nil {
+			return spec, a.atRole(&cluster.RoleError{Role: job.Name, Err: err})
+		}
+	}
+	for i, r := range spec.Roles {
+		if spec.Roles[i].Ready, err = a.steps(ready[i], checking); err != nil {
 			return spec, err
 		}
-		if err := a.collectTexts(&spec.Roles[i]); err != nil {
+		if err := a.collectTexts(&r, a.samples); err != nil {
 			return spec, a.atRole(&cluster.RoleError{Role: r.Name, Err: err})
 		}
 	}

@@ -31,10 +31,20 @@ import (
 // role translates everything of a role except its readiness check.
 func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err error) {
 	role = cluster.Role{
-		Name: name, Scales: r.Scales, NoClients: r.Clients != nil && !*r.Clients, After: r.After, Sequential: r.Sequential,
+		Name: name, Scales: r.Scales, NoClients: r.Clients != nil && !*r.Clients, Sequential: r.Sequential,
+		Retry: r.Retry, Until: map[string]docker.Stage{},
 		Container: docker.Container{Ports: r.Ports, DataDir: r.Data, User: r.User, WorkDir: r.WorkDir, ShmSize: int64(r.ShmSize),
 			Capabilities: r.Capabilities, Devices: r.Devices, CPUs: r.CPUs, Memory: int64(r.Memory),
 			Hostname: r.Hostname, Aliases: r.Aliases, StopSignal: r.StopSignal},
+	}
+	for _, d := range r.After {
+		role.After = append(role.After, d.Role)
+		if until := strings.ToLower(d.Until); until != "ready" {
+			role.Until[d.Role] = docker.Stage(until)
+		}
+	}
+	if r.Job && (!r.Init.IsZero() || len(r.Variants) > 0) {
+		return role, errors.New("a job runs only its command: remove init and variants")
 	}
 	if r.Count != nil {
 		if role.Count = *r.Count; role.Count < 1 {
@@ -277,10 +287,10 @@ func (a *assembler) variant(v format.Variant, command []string, s scope) (out do
 }
 
 // collectTexts adds what the role's nodes are started with to the texts.
-func (a *assembler) collectTexts(r *cluster.Role) error {
-	for _, node := range a.samples.InRole(r.Name) {
+func (a *assembler) collectTexts(r *cluster.Role, nodes driver.Cluster) error {
+	for _, node := range nodes.InRole(r.Name) {
 		var c docker.Container
-		if err := r.Configure(&c, node, a.samples); err != nil {
+		if err := r.Configure(&c, node, nodes); err != nil {
 			return err
 		}
 		for _, v := range append(slices.Collect(maps.Values(c.Variants)), docker.Variant{Entrypoint: c.Entrypoint, Cmd: c.Cmd, Env: c.Env}, docker.Variant{Cmd: c.Init}) {

@@ -32,9 +32,12 @@ func (s scope) find(name string) ([]int, error) {
 	if nodes := s.nodes.InRole(name); nodes != nil {
 		return nodes, nil
 	}
+	if node := s.nodes.Find(name); node >= 0 {
+		return []int{node}, nil
+	}
 	var names []string
 	for i, n := range s.nodes {
-		if name == n.Name || name == "n"+strconv.Itoa(i) {
+		if name == "n"+strconv.Itoa(i) {
 			return []int{i}, nil
 		}
 		names = append(names, n.Role, n.Name)

@@ -47,6 +47,9 @@ type Service struct {
 	cluster.Role
 	// Health is the command of the health check, or nil.
 	Health []string
+	// Job means that the service runs to completion. MayBeJob means that it only looks so: it is never
+	// restarted, and has no port, no health check and no dependent.
+	Job, MayBeJob bool
 }
 
 // Load reads a compose file. If only is not empty, it selects these services, whatever their

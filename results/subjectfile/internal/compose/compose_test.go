@@ -29,6 +29,7 @@ func write(t testing.TB, files ...string) string {
 }
 
 const realistic = `version: "3.9"
+name: shop
 x-common: &common
   restart: always
   labels: {team: db}
@@ -116,7 +117,7 @@ func TestLoad(t *testing.T) {
 			require.Equal(t, 2, follower.Count)
 			require.Equal(t, []string{"primary"}, follower.After)
 			require.Equal(t, []string{"ping", "-q"}, follower.Health)
-			require.Equal(t, docker.Container{Env: map[string]string{"URL": "db://u:in-url@primary"}, DataDir: "/data", Aliases: []string{"follower", "any"}}, follower.Container)
+			require.Equal(t, docker.Container{Env: map[string]string{"URL": "db://u:in-url@primary"}, DataDir: "/data", Aliases: []string{"follower", "any", "shop-follower-{number}"}}, follower.Container)
 
 			require.Equal(t, []string{"build-token", "from-file", "hunter2", "in-url", "unused"}, p.Secrets)
 			require.Equal(t, []string{file, in(".env"), in("base/common.yaml"), in("db/Dockerfile"), in("db.env"), in("conf/a.conf"), in("key.txt")}, p.Files)
@@ -161,7 +162,7 @@ func TestRefusesAllAtOnce(t *testing.T) {
 	_, err := Load(t.Context(), write(t, "compose.yaml", unsupported), nil)
 	require.Error(t, err)
 	want := []string{
-		"a: build.target:", "a: privileged:", "a: pid:", "a: tmpfs:", "a socket", `absent" cannot be copied`, "a: depends_on: it waits for b",
+		"a: build.target:", "a: privileged:", "a: pid:", "a: tmpfs:", "a socket", `absent" cannot be copied`,
 		"a: networks.one.ipv4_address:", "a: secrets.vault:", "b: network_mode:", `b: volumes: "shared" is shared with a`, "b: security_opt:",
 		`c: volumes: "old" is external`, `c: volumes: "/a" and "/b"`, "c: networks.two: it is external", "c: networks.two: a run has one", "c: devices:",
 		"d: volumes: the replicas would share",

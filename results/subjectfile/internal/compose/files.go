@@ -40,7 +40,7 @@ func (r *reader) volumes(s types.ServiceConfig, c *docker.Container) {
 			r.refuse(s.Name, "volumes", "%q has the type tmpfs, but %s", v.Target, remedies["tmpfs"])
 		case v.Type != types.VolumeTypeBind:
 			r.refuse(s.Name, "volumes", "%q has the type %s: use a volume or a bind mount", v.Target, v.Type)
-		case !v.ReadOnly && isEmpty(v.Source):
+		case !v.ReadOnly && (isEmpty(v.Source) || onlyPlaceholders(v.Source) && r.mounts(v.Source) == 1):
 			empty = append(empty, v)
 		default:
 			files, err := r.copyBind(v.Source, v.Target)
@@ -96,6 +96,33 @@ func isEmpty(source string) bool {
 	}
 	entries, err := os.ReadDir(source)
 	return err == nil && len(entries) == 0
+}
+
+// placeholder matches the files that keep an empty directory in a repository, or that a file manager leaves.
+var placeholder = regexp.MustCompile(
+	`(?i)^(\.((git|hg)?keep(me)?|gitignore|empty|placeholder|DS_Store)|README(\.md|\.txt)?|Thumbs\.db|desktop\.ini)$`)
+
+// onlyPlaceholders reports whether a directory is meant to be empty.
+func onlyPlaceholders(dir string) bool {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if !placeholder.MatchString(e.Name()) {
+			return false
+		}
+	}
+	return err == nil && len(entries) > 0
+}
+
+// mounts returns how many containers mount a source. What they share is not the data of one.
+func (r *reader) mounts(source string) (n int) {
+	for _, s := range r.project.Services {
+		for _, v := range s.Volumes {
+			if v.Source == source {
+				n += s.GetScale()
+			}
+		}
+	}
+	return n
 }
 
 // live matches the paths whose copy would be useless.

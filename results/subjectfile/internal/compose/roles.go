@@ -57,17 +57,20 @@ func (w *writer) role(s Service, clientPort int) *yaml.Node {
 	for _, f := range c.Files {
 		files[f.Path] = w.file(f)
 	}
-	var ready []*yaml.Node
+	var ready, after []*yaml.Node
+	for _, name := range s.After {
+		after = append(after, w.mapping("role", name, "until", s.Until[name]))
+	}
 	if s.Health != nil {
 		ready = append(ready, w.mapping("run", literals(s.Health)))
 	}
 	// The service's name must still resolve if the subject file raises the count.
 	aliases := slices.Compact(slices.Sorted(slices.Values(append([]string{s.Name}, c.Aliases...))))
 	return w.mapping(
-		"count", s.Count,
+		"count", s.Count, "job", s.Job, "retry", s.Job && s.Retry,
 		"image", w.mapping("ref", image.Ref, "platform", image.Platform, "dockerfile", w.path(image.Dockerfile), "context", w.path(image.Context), "args", literalValues(image.Args)),
 		"entrypoint", literals(c.Entrypoint), "command", literals(c.Cmd), "env", literalValues(c.Env),
-		"ports", ports, "data", c.DataDir, "user", c.User, "workdir", c.WorkDir, "after", s.After, "ready", ready,
+		"ports", ports, "data", c.DataDir, "user", c.User, "workdir", c.WorkDir, "after", after, "ready", ready,
 		"hostname", c.Hostname, "aliases", aliases, "stop-signal", c.StopSignal, "shm-size", c.ShmSize, "ulimits", ulimits,
 		"capabilities", c.Capabilities, "devices", c.Devices, "cpus", c.CPUs, "memory", c.Memory, "files", files)
 }

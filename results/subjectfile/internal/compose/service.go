@@ -22,7 +22,8 @@ const maxPorts = 100 // each may be published
 
 func (r *reader) convert(s types.ServiceConfig) Service {
 	r.checkKeys(s.Name, "", s, serviceKeys, "")
-	out := Service{Role: cluster.Role{Name: s.Name, Count: s.GetScale(), After: r.dependencies(s)}}
+	out := Service{Role: cluster.Role{Name: s.Name, Count: s.GetScale()}}
+	out.After, out.Until = r.dependencies(s)
 	out.Image = r.image(s)
 	out.Container = docker.Container{
 		Entrypoint: s.Entrypoint, Cmd: s.Command, Env: r.variables(s.Environment), User: s.User, WorkDir: s.WorkingDir,
@@ -40,6 +41,7 @@ func (r *reader) convert(s types.ServiceConfig) Service {
 	r.volumes(s, c)
 	r.fileObjects(s, c)
 	out.Health = healthCommand(s.HealthCheck)
+	r.classify(s, &out)
 	return out
 }
 
@@ -68,16 +70,38 @@ func (r *reader) variables(from types.MappingWithEquals) (to map[string]string) 
 	return to
 }
 
-func (r *reader) dependencies(s types.ServiceConfig) []string {
-	names := slices.Sorted(maps.Keys(s.DependsOn))
+// stages lacks service_completed_successfully, which is the default for a job.
+var stages = map[string]docker.Stage{
+	types.ServiceConditionStarted: docker.Started,
+	types.ServiceConditionHealthy: docker.Healthy,
+}
+
+func (r *reader) dependencies(s types.ServiceConfig) ([]string, map[string]docker.Stage) {
+	names, until := slices.Sorted(maps.Keys(s.DependsOn)), map[string]docker.Stage{}
 	for _, name := range names {
-		if s.DependsOn[name].Condition == types.ServiceConditionCompletedSuccessfully {
-			r.refuse(s.Name, "depends_on", "it waits for %s to complete, but a node that exits counts as crashed: omit that service, and do its work with init or setup in the subject file", name)
-		} else if _, active := r.project.Services[name]; !active {
+		until[name] = stages[s.DependsOn[name].Condition]
+		if _, active := r.project.Services[name]; !active {
 			r.refuse(s.Name, "depends_on", "%s is not an active service: remove the dependency", name)
 		}
 	}
-	return names
+	return names, until
+}
+
+// classify decides whether a service is a job.
+func (r *reader) classify(s types.ServiceConfig, out *Service) {
+	restart := s.Restart
+	if d := s.Deploy; d != nil {
+		if out.Job = strings.HasSuffix(d.Mode, "job"); d.RestartPolicy != nil {
+			restart = d.RestartPolicy.Condition
+		}
+	}
+	out.MayBeJob = (restart == "no" || restart == "none") && out.Container.Ports == nil && out.Health == nil
+	for _, other := range r.project.Services {
+		if d, depends := other.DependsOn[s.Name]; depends {
+			out.Job, out.MayBeJob = out.Job || d.Condition == types.ServiceConditionCompletedSuccessfully, false
+		}
+	}
+	out.Retry = strings.HasPrefix(restart, "on-failure")
 }
 
 func (r *reader) image(s types.ServiceConfig) images.Source {
@@ -155,6 +179,10 @@ func (r *reader) names(s types.ServiceConfig, c *docker.Container) {
 			}
 		}
 	}
+	prefix := r.project.Name + "-" + s.Name + "-"
+	if s.ContainerName == "" && (docker.Container{Hostname: prefix + "100"}).Validate() == nil { // it may be too long
+		aliases = append(aliases, prefix+"{number}")
+	}
 	for _, alias := range aliases {
 		if alias != "" && alias != c.Hostname && (alias != s.Name || s.GetScale() > 1) && !slices.Contains(c.Aliases, alias) {
 			c.Aliases = append(c.Aliases, alias)
@@ -166,9 +194,6 @@ func (r *reader) resources(s types.ServiceConfig, c *docker.Container) {
 	c.ShmSize, c.Memory, c.CPUs = int64(s.ShmSize), int64(s.MemLimit), cores(s.CPUS)
 	if d := s.Deploy; d != nil {
 		r.checkKeys(s.Name, "deploy.", *d, deployKeys, "")
-		if strings.HasSuffix(d.Mode, "job") {
-			r.refuse(s.Name, "deploy.mode", "a job exits, which counts as a crash: do its work with init or setup in the subject file")
-		}
 		if l := d.Resources.Limits; l != nil {
 			c.Memory, c.CPUs = cmp.Or(int64(l.MemoryBytes), c.Memory), cmp.Or(cores(float32(l.NanoCPUs)), c.CPUs)
 		}
@@ -214,7 +239,8 @@ func cores(n float32) float64 {
 func (r *reader) checkShared() {
 	for _, source := range slices.Sorted(maps.Keys(r.users)) {
 		if users := r.users[source]; len(users) > 1 {
-			r.refuse(users[1], "volumes", "%q is shared with %s, but each node has its own disk: give each service its own volume", source, users[0])
+			r.refuse(users[1], "volumes", "%q is shared with %s, but each node has its own disk: "+
+				"give each service its own volume, and prepare it with the key init in place of a job", source, users[0])
 		}
 	}
 	var first string

@@ -111,6 +111,10 @@ type Role struct {
 	Scales bool `yaml:"scales"`
 	// Whether the nodes hold data and serve clients. The default is true.
 	Clients *bool `yaml:"clients"`
+	// Whether the role is a command that runs to completion while the cluster starts, and has no nodes.
+	Job bool `yaml:"job" json:",omitempty"`
+	// Whether a job that fails is repeated, until start-timeout.
+	Retry bool `yaml:"retry" json:",omitempty"`
 	// The image to run: a reference such as postgres:15, or a mapping.
 	Image Image `yaml:"image"`
 	// A Go main package to run in place of an image: a directory, an import path, or PACKAGE@VERSION.
@@ -135,12 +139,12 @@ type Role struct {
 	WorkDir string `yaml:"workdir"`
 	// The host name of the role's only node. The role's name still resolves.
 	Hostname string `yaml:"hostname"`
-	// Further names that resolve to the role's nodes.
+	// Further names that resolve to the role's nodes. In a name, {number} counts those nodes from 1.
 	Aliases []string `yaml:"aliases"`
 	// The signal that asks a node to shut down. The default is the image's, or SIGTERM.
 	StopSignal string `yaml:"stop-signal"`
-	// Roles that must be ready before this one first starts.
-	After []string `yaml:"after"`
+	// Roles that must be ready, and jobs that must have succeeded, before this one first starts.
+	After []Dependency `yaml:"after"`
 	// Whether each node first starts only when the previous one is ready.
 	Sequential bool `yaml:"sequential"`
 	// Steps that must succeed for a node to be ready. Nodes that serve clients must also pass the
@@ -163,6 +167,14 @@ type Role struct {
 	CPUs float64 `yaml:"cpus"`
 	// A limit on memory, such as 1GB.
 	Memory Size `yaml:"memory"`
+}
+
+// Dependency is a role that another one waits for.
+type Dependency struct {
+	// The role or job.
+	Role string `yaml:"role" short:"true"`
+	// How long to wait. The default is ready; healthy omits the driver's check if the role has ready steps.
+	Until string `yaml:"until" enum:"started,healthy,ready"`
 }
 
 // Image says where an image comes from. A setting replaces it as a whole.
