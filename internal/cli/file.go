@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -35,6 +36,20 @@ func (p *Program) addFileFlag(root *cobra.Command) {
 				world.DefValue = ""
 			}
 		}
+	}
+}
+
+type loadFunc = func(path string) (*subject.Subject, error)
+
+// loadUntil returns a function that abandons loading when ctx ends. Loading may block, as on a
+// pipe, and leaves nothing to clean up.
+func loadUntil(ctx context.Context, load loadFunc) loadFunc {
+	return func(path string) (*subject.Subject, error) {
+		var s *subject.Subject
+		if err := interruptible(ctx, func() (err error) { s, err = load(path); return err }); err != nil {
+			return nil, plain(ctx, err)
+		}
+		return s, nil
 	}
 }
 

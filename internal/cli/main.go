@@ -53,6 +53,10 @@ func (p *Program) run(args []string) int {
 		<-ctx.Done()
 		stop()
 	}()
+	if load := p.Load; load != nil {
+		p.Load = loadUntil(ctx, load)
+		defer func() { p.Load = load }()
+	}
 	err := p.useFile(args)
 	if err == nil {
 		err = p.validate()

@@ -120,6 +120,10 @@ type Setting struct {
 	// invariants.
 	Invariants []harness.Invariant
 
+	// Unavailable, if not nil, is why the setting cannot run on this machine, such as a missing file.
+	// Runs of the setting fail with this error, and other settings are not affected.
+	Unavailable error
+
 	// Deploy, if set, replaces the fields from System to Promises, so that they can depend on the run.
 	// It must be deterministic.
 	Deploy func(Deployment) Deployed
@@ -369,6 +373,7 @@ func (set *Setting) In(d Deployment) Deployed {
 	}
 	out := deploy(d)
 	d.Configuration.configure(set, &out)
+	out.Wrong = cmp.Or(set.Unavailable, out.Wrong)
 	out.RecoverWithin, out.StartTimeout = cmp.Or(out.RecoverWithin, set.RecoverWithin), cmp.Or(out.StartTimeout, set.StartTimeout)
 	if set.Deploy != nil && out.Expect != nil {
 		out.Expect = promisingWatched(out.Expect)

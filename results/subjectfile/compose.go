@@ -3,6 +3,7 @@
 package subjectfile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -39,7 +40,7 @@ func (l *loader) composeRoles(ctx context.Context) (_ format.Named[format.Role],
 			r.Value.Ready[j].Line = c.Line
 		}
 	}
-	return system.Roles, err
+	return system.Roles, cmp.Or(err, l.budget.Spend(l.composed.Decoded()))
 }
 
 func (l *loader) readCompose(ctx context.Context) (*format.Document, error) {

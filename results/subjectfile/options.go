@@ -12,6 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/results/subjectfile/internal/assemble"
+	"github.com/assay-chaos/assay/results/subjectfile/internal/format"
 )
 
 // releaseVar is the variable that --release sets in a file with the key releases.
@@ -60,11 +61,14 @@ func (l *loader) configurer(subjectName string, base assemble.Result) func(subje
 		defer l.mu.Unlock()
 		key := fmt.Sprintf("%q", vars)
 		if systems[key] == nil {
+			l.budget = assemble.Budget{}
 			system, err := l.system(context.Background(), base.Setting.Name)
 			if err != nil {
 				return nil, err
 			}
-			maps.Copy(system.Vars, vars)
+			for name, text := range vars {
+				system.Vars[name] = format.Var{Text: text, Quoted: system.Vars[name].Quoted}
+			}
 			r, err := assemble.Setting(subjectName, base.Setting.Name, system, l.host())
 			if err != nil {
 				return nil, err

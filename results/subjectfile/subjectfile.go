@@ -16,6 +16,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -50,12 +51,13 @@ func Must(t testing.TB, path string) *subject.Subject {
 }
 
 // Load reads and validates a subject file. Relative paths in it start at its directory. An error
-// names the file and, where possible, the line.
+// names the file and, where possible, the line. A file or an environment variable that only some
+// settings need may be missing: the error is reported when one of them is used.
 func Load(path string) (*subject.Subject, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		path = filepath.Join(path, DefaultName)
 	}
-	raw, err := os.ReadFile(path)
+	raw, err := readLimited(path)
 	if err != nil {
 		return nil, fmt.Errorf("reading the subject file: %w", err)
 	}
@@ -81,6 +83,22 @@ func Load(path string) (*subject.Subject, error) {
 	return s, nil
 }
 
+// maxSize bounds a subject file, which may be a pipe.
+const maxSize = 4 << 20
+
+func readLimited(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(f, maxSize+1))
+	if len(text) > maxSize {
+		return nil, fmt.Errorf("%s has more than %d MiB: include large files with {from: FILE}", path, maxSize>>20)
+	}
+	return text, err
+}
+
 // loader makes the subject of one document.
 type loader struct {
 	doc    *format.Document
@@ -89,6 +107,7 @@ type loader struct {
 	composed *format.Document
 	// secrets are the passwords found so far, and names the words that name something else.
 	secrets, names []string
+	budget         assemble.Budget
 	// mu serializes the runs that assemble a setting again.
 	mu sync.Mutex
 }
@@ -101,19 +120,24 @@ func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 	s := &subject.Subject{Name: l.doc.Name, Doc: l.doc.Doc, Deletes: true}
 	var used []string
 	var assembled []assemble.Result
+	var lacking []error
+	texts := map[string]bool{} // most are the same in all nodes and settings
 	for _, set := range settings {
-		system, err := l.system(ctx, set.Name)
+		r, err := l.setting(ctx, s, set, false)
 		if err != nil {
-			return nil, err
+			var invalid error
+			if r, invalid = l.setting(ctx, s, set, true); invalid != nil {
+				return nil, err
+			}
+			if lacking = append(lacking, err); len(lacking) == len(settings) {
+				return nil, lacking[0]
+			}
+			r.Setting.Unavailable = err
 		}
-		driverName, _ := system.Driver.Chosen()
-		s.Name = cmp.Or(s.Name, driverName)
-		l.names = append(l.names, namesIn(s.Name, &system)...)
-		r, err := assemble.Setting(s.Name, set.Name, system, l.host())
-		if err != nil {
-			return nil, l.placed(set, err)
+		l.secrets = append(l.secrets, r.Driver.Secrets...)
+		for _, text := range r.Texts {
+			texts[text] = true
 		}
-		l.secrets = slices.Concat(l.secrets, r.Driver.Secrets, findSecrets(r.Texts))
 		used, assembled = append(used, r.Used...), append(assembled, r)
 		s.Settings, s.Deletes = append(s.Settings, r.Setting), s.Deletes && r.Driver.Deletes
 		for _, w := range r.Driver.Workloads {
@@ -125,6 +149,7 @@ func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 	if err := cmp.Or(l.doc.CheckVars(used), l.declareOptions(s, assembled)); err != nil {
 		return nil, err
 	}
+	l.secrets = append(l.secrets, findSecrets(slices.Collect(maps.Keys(texts)))...)
 	s.Doc = cmp.Or(s.Doc, "the system of the subject file")
 	if err := s.Validate(); err != nil {
 		return nil, l.doc.At(0, err)
@@ -132,8 +157,31 @@ func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 	return s, nil
 }
 
+// setting assembles one setting; see [assemble.Host] for lenient. The first gives the subject its default name.
+func (l *loader) setting(
+	ctx context.Context, s *subject.Subject, set format.Entry[format.System], lenient bool,
+) (r assemble.Result, err error) {
+	system, err := l.system(ctx, set.Name)
+	if err != nil {
+		return r, err
+	}
+	driverName, _ := system.Driver.Chosen()
+	s.Name = cmp.Or(s.Name, driverName)
+	l.names = append(l.names, namesIn(s.Name, &system)...)
+	host := l.host()
+	host.Lenient = lenient
+	if err = l.budget.Spend(l.doc.Decoded()); err == nil {
+		r, err = assemble.Setting(s.Name, set.Name, system, host)
+	}
+	if err != nil {
+		return r, l.placed(set, err)
+	}
+	return r, nil
+}
+
 func (l *loader) host() assemble.Host {
-	return assemble.Host{Getenv: os.LookupEnv, Locate: l.folder.locate, Read: l.folder.read, Build: l.folder.build}
+	return assemble.Host{Getenv: os.LookupEnv, Locate: l.folder.locate, Read: l.folder.read, Build: l.folder.build,
+		Budget: &l.budget}
 }
 
 // system returns a setting's complete configuration.
@@ -144,7 +192,7 @@ func (l *loader) system(ctx context.Context, setting string) (format.System, err
 	}
 	system, err := l.doc.System(setting, roles)
 	if _, declared := system.Vars[releaseVar]; l.doc.Releases != "" && !declared {
-		vars := map[string]string{releaseVar: ""}
+		vars := map[string]format.Var{releaseVar: {}}
 		maps.Copy(vars, system.Vars)
 		system.Vars = vars
 	}

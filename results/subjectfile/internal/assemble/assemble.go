@@ -30,6 +30,11 @@ type Host struct {
 	Read func(path string) ([]byte, error)
 	// Build locates a Dockerfile and its context, which may be "" for the default.
 	Build func(dockerfile, context string) (Build, error)
+	// Budget bounds the work of assembling. It may be nil.
+	Budget *Budget
+	// Lenient skips the files and environment variables that the machine lacks. The setting can then be
+	// listed and searched for passwords, but must not run.
+	Lenient bool
 }
 
 // Build is a located Dockerfile.
@@ -68,7 +73,7 @@ type Result struct {
 type assembler struct {
 	host   Host
 	system *format.System
-	vars   map[string]string
+	vars   map[string]any // see [valueOf]
 	// samples are the nodes at the default size, with addresses that stand in for the real ones.
 	samples driver.Cluster
 	texts   []string
@@ -83,7 +88,7 @@ type assembler struct {
 // place.
 func Setting(subjectName, name string, system format.System, host Host) (Result, error) {
 	a := &assembler{host: host, system: &system, used: map[string]bool{}}
-	defer func() { a.used = nil }()
+	defer func() { a.used, a.host.Budget = nil, nil }()
 	driverName, options := system.Driver.Chosen()
 	if options == nil {
 		return Result{}, errors.New(`there is no driver: add a line such as "driver: postgres"`)
@@ -140,6 +145,14 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 	set.Promises, err = promises(system.Promises, info, len(a.samples.Serving()))
 	return Result{Setting: set, Driver: info, Texts: a.texts, Used: slices.Sorted(maps.Keys(a.used)),
 		InSoftware: a.inSoftware, InInvariants: a.inInvariants}, err
+}
+
+// postpone returns an error about something that the machine lacks, or nil if the host is lenient.
+func (a *assembler) postpone(err error) error {
+	if a.host.Lenient {
+		return nil
+	}
+	return err
 }
 
 // spec translates the roles and the steps.

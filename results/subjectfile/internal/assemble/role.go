@@ -93,10 +93,11 @@ func (a *assembler) software(image *format.Image, code *format.Go) (s cluster.So
 	local := []*string{&s.Image.Dir, &s.Image.Archive}
 	if image.Dockerfile != "" {
 		b, err := a.host.Build(image.Dockerfile, image.Context)
-		if err != nil {
+		if a.postpone(err) != nil {
 			return s, err
 		}
-		s.Image.Dockerfile, s.Image.Context, a.texts = b.Dockerfile, b.Context, append(a.texts, b.Text)
+		s.Image.Dockerfile, s.Image.Context = cmp.Or(b.Dockerfile, image.Dockerfile), b.Context
+		a.texts = append(a.texts, b.Text)
 	}
 	for i, name := range s.Image.Programs {
 		if isRelative(name) {
@@ -119,9 +120,11 @@ func (a *assembler) software(image *format.Image, code *format.Go) (s cluster.So
 		if *p == "" {
 			continue
 		}
-		if *p, err = a.host.Locate(*p); err != nil {
+		found, err := a.host.Locate(*p)
+		if a.postpone(err) != nil {
 			return s, err
 		}
+		*p = cmp.Or(found, *p)
 	}
 	return s, nil
 }
@@ -204,19 +207,23 @@ func (a *assembler) filesAt(name string, c format.Content) (all []file, err erro
 	}
 	root, err := a.host.Locate(from)
 	if err != nil {
-		return nil, err
+		return nil, a.postpone(err)
 	}
 	read := a.host.Read
 	if c.Private {
 		read = os.ReadFile
 	}
+	var size int64
 	var walk func(source, name string, depth int) error
 	walk = func(source, name string, depth int) error {
 		info, err := os.Stat(source)
-		switch {
+		switch err := cmp.Or(err, a.host.Budget.Spend(setupSteps)); {
 		case err != nil:
 			return err
 		case info.Mode().IsRegular():
+			if size += info.Size(); size > maxCopied {
+				return errors.New("it has more than 1 GiB: put large files into the image")
+			}
 			data, err := read(source)
 			add(name, data, info.Mode()&0o100 != 0)
 			return err
@@ -237,6 +244,9 @@ const maxDepth = 32
 
 // configure expands the templates of a role for one node.
 func (a *assembler) configure(c *docker.Container, r *format.Role, files []file, s scope) (err error) {
+	if err := a.host.Budget.Spend(setupSteps + len(files) + len(r.Variants) + len(r.Aliases) + len(r.After)); err != nil {
+		return err
+	}
 	base, err := a.variant(format.Variant{Entrypoint: r.Entrypoint, Command: r.Command, Env: r.Env}, nil, s)
 	if err != nil {
 		return err

@@ -10,9 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"text/template"
-	"text/template/parse"
-
-	"github.com/mattn/go-shellwords"
 
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
@@ -47,12 +44,12 @@ func (s scope) find(name string) ([]int, error) {
 
 // property returns a function for templates that describes the current node, or the first node of
 // the role or name that it is given.
-func (s scope) property(of func(node int) any) func(name ...string) (any, error) {
-	return func(name ...string) (any, error) {
+func (s scope) property(of func(node int) any) func(name ...any) (any, error) {
+	return func(name ...any) (any, error) {
 		if len(name) == 0 {
 			return of(s.node), nil
 		}
-		nodes, err := s.find(name[0])
+		nodes, err := s.find(fmt.Sprint(name[0]))
 		if err != nil {
 			return nil, err
 		}
@@ -63,14 +60,14 @@ func (s scope) property(of func(node int) any) func(name ...string) (any, error)
 func (s scope) index(node int) int { return slices.Index(s.nodes.InRole(s.nodes[node].Role), node) }
 
 // each joins a pattern for every node of a role.
-func (s scope) each(role, separator, pattern string) (string, error) {
-	nodes, err := s.find(role)
+func (s scope) each(role, separator, pattern any) (string, error) {
+	nodes, err := s.find(fmt.Sprint(role))
 	parts := make([]string, len(nodes))
 	for i, n := range nodes {
 		parts[i] = strings.NewReplacer("{name}", s.nodes[n].Name, "{ip}", s.nodes[n].IP.String(),
-			"{index}", strconv.Itoa(s.index(n)), "{node}", strconv.Itoa(n)).Replace(pattern)
+			"{index}", strconv.Itoa(s.index(n)), "{node}", strconv.Itoa(n)).Replace(fmt.Sprint(pattern))
 	}
-	return strings.Join(parts, separator), err
+	return strings.Join(parts, fmt.Sprint(separator)), err
 }
 
 func (s scope) functions() template.FuncMap {
@@ -87,24 +84,25 @@ func (s scope) functions() template.FuncMap {
 }
 
 func (a *assembler) functions(s scope) template.FuncMap {
-	all := template.FuncMap{"env": a.getenv, "add": func(x, y int) int { return x + y }}
+	all := template.FuncMap{"env": a.getenv, "add": add}
 	if s.nodes != nil {
 		maps.Copy(all, s.functions())
 	}
 	for name, value := range a.vars {
-		all[name] = func() string { return value }
+		all[name] = func() any { return value }
 	}
 	return all
 }
 
-func (a *assembler) getenv(name string, fallback ...string) (string, error) {
+func (a *assembler) getenv(name string, fallback ...any) (any, error) {
 	if value, ok := a.host.Getenv(name); ok {
-		return value, nil
+		return valueOf(format.Var{Text: value}), nil
 	}
 	if len(fallback) == 0 {
-		return "", fmt.Errorf("the environment variable %s is not set: set it, or give a default as in {{env %q \"value\"}}", name, name)
+		return "unset", a.postpone(fmt.Errorf(
+			"the environment variable %s is not set: set it, or give a default as in {{env %q \"value\"}}", name, name))
 	}
-	return fallback[0], nil
+	return valueOf(format.Var{Text: fmt.Sprint(fallback[0])}), nil
 }
 
 var (
@@ -115,7 +113,7 @@ var (
 // defineVars expands the variables, which may use the environment but not each other.
 func (a *assembler) defineVars() error {
 	reserved := a.functions(scope{nodes: driver.Cluster{}})
-	vars := map[string]string{}
+	vars := map[string]any{}
 	for _, name := range slices.Sorted(maps.Keys(a.system.Vars)) {
 		if !identifier.MatchString(name) {
 			return &Error{Text: name, Err: fmt.Errorf("%q cannot name a variable: use letters, digits and underscores", name)}
@@ -123,11 +121,12 @@ func (a *assembler) defineVars() error {
 		if reserved[name] != nil || slices.Contains(keywords, name) {
 			return &Error{Text: name, Err: fmt.Errorf("%s has a meaning in templates already: rename the variable", name)}
 		}
-		value, err := a.expand(a.system.Vars[name], scope{})
+		value, err := a.expand(a.system.Vars[name].Text, scope{})
 		if err != nil {
 			return err
 		}
-		vars[name], a.texts = value, append(a.texts, name+"="+value)
+		vars[name] = valueOf(format.Var{Text: value, Quoted: a.system.Vars[name].Quoted})
+		a.texts = append(a.texts, name+"="+value)
 	}
 	a.vars = vars
 	return nil
@@ -135,27 +134,29 @@ func (a *assembler) defineVars() error {
 
 var (
 	undefined      = regexp.MustCompile(`function "(\w+)" not defined|at <\.(\w+)`)
-	templatePrefix = regexp.MustCompile(`^template: :\d+(:\d+)?: (executing "" at <.*?>: )?(error calling \w+: )?`)
+	templatePrefix = regexp.MustCompile(`^template: :\d+(:\d+)?: (executing "" at <.*?>: )?(error calling \S+: )?`)
 )
 
 // expand expands one template.
 func (a *assembler) expand(text string, s scope) (string, error) {
 	if !strings.Contains(text, "{{") {
-		return text, nil
+		return text, a.host.Budget.Spend(1 + len(text)/bytesPerStep)
 	}
 	functions := a.functions(s)
-	var out strings.Builder
-	t, err := template.New("").Funcs(functions).Parse(text)
+	var e expansion
+	t, err := template.New("").Funcs(functions).Funcs(operators).Funcs(e.functions()).Parse(text)
 	if err == nil {
-		for _, part := range t.Templates() {
-			if a.used != nil && part.Tree != nil {
-				a.markUsed(part.Root)
-			}
-		}
-		err = t.Execute(&out, struct{}{})
+		err = a.prepare(t)
 	}
 	if err == nil {
-		return out.String(), nil
+		err = t.Execute(&e, struct{}{})
+	}
+	if err == nil {
+		parsing := setupSteps + len(a.vars) + strings.Count(text, "{{") + len(text)/bytesPerStep
+		return e.out.String(), a.host.Budget.Spend(parsing + e.steps)
+	}
+	if errors.Is(err, errLoop) {
+		err = errLoop // without the position in the rewritten template
 	}
 	if m := undefined.FindStringSubmatch(err.Error()); m != nil && m[2] != "" {
 		err = fmt.Errorf("write {{%s}} without a dot", strings.ToLower(m[2]))
@@ -175,35 +176,23 @@ func (a *assembler) noteUses(list *[]string) (stop func()) {
 	}
 }
 
-// markUsed records the variables in parts of a template, also in branches that no node takes.
-func (a *assembler) markUsed(nodes ...parse.Node) {
-	for _, n := range nodes {
-		if reflect.ValueOf(n).IsNil() { // an absent else branch or argument
+// prepare records the variables of a template, also in branches that no node takes, and rewrites it.
+func (a *assembler) prepare(t *template.Template) error {
+	for _, part := range t.Templates() {
+		if part.Tree == nil {
 			continue
 		}
-		switch n := n.(type) {
-		case *parse.IdentifierNode:
-			if _, isVar := a.vars[n.Ident]; isVar {
-				a.used[n.Ident] = true
+		for n := range walk(part.Root) {
+			if name := nameOf(n); a.used != nil && a.vars[name] != nil {
+				a.used[name] = true
 			}
-		case *parse.ListNode:
-			a.markUsed(n.Nodes...)
-		case *parse.ActionNode:
-			a.markUsed(n.Pipe)
-		case *parse.TemplateNode:
-			a.markUsed(n.Pipe)
-		case *parse.PipeNode:
-			for _, c := range n.Cmds {
-				a.markUsed(c.Args...)
-			}
-		case *parse.IfNode:
-			a.markUsed(n.Pipe, n.List, n.ElseList)
-		case *parse.RangeNode:
-			a.markUsed(n.Pipe, n.List, n.ElseList)
-		case *parse.WithNode:
-			a.markUsed(n.Pipe, n.List, n.ElseList)
+		}
+		typeConditions(part.Root, a.vars)
+		if err := meter(part.Root); err != nil {
+			return err
 		}
 	}
+	return nil
 }
 
 // words expands a command. A text is split after it is expanded. In a list, an element that expands
@@ -224,16 +213,15 @@ func (a *assembler) words(w format.Words, s scope) (argv []string, err error) {
 		}
 		return argv, nil
 	}
-	line, err := a.expand(w.Text, s)
+	line, err := joinLines(w)
+	if err == nil {
+		line, err = a.expand(line, s)
+	}
+	if err == nil {
+		argv, err = splitCommand(line)
+	}
 	if err != nil {
-		return nil, err
-	}
-	parser := &shellwords.Parser{}
-	if argv, err = parser.Parse(line); err != nil {
-		return nil, &Error{Text: w.Text, Err: errors.New("the command has an unclosed quote, or a parenthesis outside quotes")}
-	}
-	if parser.Position >= 0 {
-		return nil, &Error{Text: w.Text, Err: errors.New(`the command has a shell operator such as ; | & or >, but runs without a shell: quote the character, or write [sh, -c, "…"]`)}
+		return nil, &Error{Text: w.Text, Err: err}
 	}
 	return argv, nil
 }

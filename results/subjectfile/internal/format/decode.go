@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/docker/go-units"
@@ -18,6 +19,8 @@ import (
 const (
 	// maxValues bounds what aliases may expand to, and maxDepth how far they may nest.
 	maxValues, maxDepth = 100_000, 50
+	// maxEntries bounds the settings, the roles and each other kind of named entry.
+	maxEntries = 1000
 	// maxErrors is how many mistakes are reported at once.
 	maxErrors = 10
 
@@ -39,8 +42,9 @@ func (d *Document) decode(n *yaml.Node, into any) error {
 	_, x.inSetting = into.(*System)
 	x.value(n, reflect.ValueOf(into).Elem(), "the file", "")
 	if x.values > maxValues {
-		return d.At(0, errors.New("its aliases are recursive, or expand to too many values"))
+		return d.At(0, fmt.Errorf("it has more than %s values, or its aliases are recursive", textfmt.Count(maxValues)))
 	}
+	d.decoded += x.values
 	return errors.Join(x.errs[:min(len(x.errs), maxErrors)]...)
 }
 
@@ -132,7 +136,13 @@ func (d *decoder) value(n *yaml.Node, v reflect.Value, what, enum string) {
 			d.value(n, reflect.ValueOf(&p.List).Elem(), what, "")
 		} else {
 			d.value(n, reflect.ValueOf(&p.Text).Elem(), what, "")
+			p.Literal, p.Folded = n.Style&yaml.LiteralStyle != 0, n.Style&yaml.FoldedStyle != 0
 		}
+		return
+	case *Var:
+		d.scalar(n, reflect.ValueOf(&p.Text).Elem(), what, "")
+		// An empty value and a template cannot be written without quotes.
+		p.Quoted = n.Style != 0 && n.ShortTag() == "!!str" && p.Text != "" && !strings.Contains(p.Text, "{{")
 		return
 	case *Driver:
 		d.driver(n, p)
@@ -167,10 +177,18 @@ func (d *decoder) value(n *yaml.Node, v reflect.Value, what, enum string) {
 	}
 }
 
-// Fields returns the fields of a struct that have a key.
+// Fields returns the fields of a struct that have a key. The caller must not modify them.
 func Fields(t reflect.Type) []reflect.StructField {
-	return slices.DeleteFunc(reflect.VisibleFields(t), func(f reflect.StructField) bool { return Key(f) == "" || Key(f) == "-" })
+	fields, known := fieldCache.Load(t)
+	if !known {
+		keyless := func(f reflect.StructField) bool { return Key(f) == "" || Key(f) == "-" }
+		fields = slices.DeleteFunc(reflect.VisibleFields(t), keyless)
+		fieldCache.Store(t, fields)
+	}
+	return fields.([]reflect.StructField)
 }
+
+var fieldCache sync.Map // by type
 
 // Key returns the key of a field.
 func Key(f reflect.StructField) string {
@@ -268,6 +286,10 @@ func (m *Named[T]) decodeEntries(d *decoder, n *yaml.Node, what string) {
 		inherited = append(inherited, e.Name)
 	}
 	given := d.pairs(n, 0)
+	if len(given) > maxEntries {
+		d.fail(n, "%s has %s entries: use at most %s", what, textfmt.Count(len(given)), textfmt.Count(maxEntries))
+		return
+	}
 	d.checkOverrides(given, inherited, what)
 	for _, p := range given {
 		if err := textfmt.CheckName("an entry of "+what, p.key.Value); err != nil {

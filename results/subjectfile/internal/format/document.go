@@ -21,6 +21,31 @@ type Document struct {
 	File
 	path string
 	root *yaml.Node
+	// shared has the top-level keys except for settings, and overrides the keys of each setting.
+	shared    *yaml.Node
+	overrides map[string]*yaml.Node
+	decoded   int
+}
+
+// Decoded returns how many values have been decoded since the last call.
+func (d *Document) Decoded() (n int) {
+	n, d.decoded = d.decoded, 0
+	return n
+}
+
+// split separates the settings from the other keys, so that one can be decoded without the others.
+func (d *Document) split() {
+	d.shared, d.overrides = &yaml.Node{Kind: yaml.MappingNode}, map[string]*yaml.Node{}
+	x := &decoder{doc: d}
+	for _, p := range x.pairs(d.root, 0) {
+		if p.key.Value != "settings" {
+			d.shared.Content = append(d.shared.Content, p.key, p.value)
+			continue
+		}
+		for _, set := range x.pairs(p.value, 0) {
+			d.overrides[set.key.Value] = set.value
+		}
+	}
 }
 
 // Error is a mistake at a line of a subject file. Line is 0 if it is unknown.
@@ -70,6 +95,7 @@ func Parse(path string, text []byte) (*Document, error) {
 			err = errors.Join(cause, err)
 		}
 	}
+	d.split()
 	return d, err
 }
 
@@ -119,8 +145,8 @@ func lineOf(n *yaml.Node, text string) int {
 // and null removes a value.
 func (d *Document) System(setting string, roles Named[Role]) (System, error) {
 	f := File{System: System{Roles: roles}}
-	err := d.decode(d.root, &f)
-	if overrides := child(child(d.root, "settings"), setting); overrides != nil && !isNull(overrides) && err == nil {
+	err := d.decode(d.shared, &f)
+	if overrides := d.overrides[setting]; overrides != nil && !isNull(overrides) && err == nil {
 		err = d.decode(overrides, &f.System)
 	}
 	return f.System, err

@@ -58,7 +58,7 @@ type System struct {
 	// How clients talk to the system: a driver's name, or a mapping from that name to its options.
 	Driver Driver `yaml:"driver"`
 	// Values for templates. A variable x is used as {{x}}.
-	Vars map[string]string `yaml:"vars"`
+	Vars map[string]Var `yaml:"vars"`
 	// The groups of nodes, by name. Nodes are numbered from 0 in this order.
 	Roles Named[Role] `yaml:"roles"`
 	// Steps that run once, when all nodes are ready and before the driver creates its schema. By
@@ -323,6 +323,15 @@ type Promise struct {
 type Words struct {
 	Text string   `json:",omitempty"`
 	List []string `json:",omitempty"`
+	// Literal means that Text is a block that keeps its lines (|), and Folded one that joins them (>).
+	Literal, Folded bool `json:",omitempty"`
+}
+
+// Var is the value of a variable, as it was written.
+type Var struct {
+	Text string
+	// Quoted means that it is a text, even if it looks like a number or a Boolean.
+	Quoted bool `json:",omitempty"`
 }
 
 // IsZero reports whether no command was given.

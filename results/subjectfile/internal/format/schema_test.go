@@ -92,6 +92,8 @@ func (g *generator) schema(t reflect.Type, enum string) object {
 		return object{"type": "string", "pattern": `^([0-9.]+(ns|us|µs|ms|s|m|h))+$`}
 	case t == reflect.TypeFor[Size]():
 		return object{"type": []string{"string", "integer"}}
+	case t == reflect.TypeFor[Var]():
+		return text
 	case t == reflect.TypeFor[Words]():
 		return anyOf(text, object{"type": "array", "items": text})
 	case strings.HasPrefix(t.Name(), "Named["):

@@ -18,7 +18,7 @@ import (
 func (d *Document) CheckVars(used []string) error {
 	known := slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Clone(used), maps.Keys(d.Vars)))))
 	for _, set := range d.Settings {
-		vars := child(child(child(d.root, "settings"), set.Name), "vars")
+		vars := child(d.overrides[set.Name], "vars")
 		if vars == nil {
 			continue
 		}
@@ -42,6 +42,9 @@ func suggestion(name string, known []string) string {
 // checkOverrides reports the entries of a mapping that were probably meant to override one of the
 // inherited names, but do not.
 func (d *decoder) checkOverrides(given []pair, inherited []string, what string) {
+	if d.values += len(given) * len(inherited) / 20; d.values > maxValues { // every pair is compared
+		return
+	}
 	untouched := slices.DeleteFunc(slices.Clone(inherited), func(name string) bool {
 		return slices.ContainsFunc(given, func(p pair) bool { return p.key.Value == name })
 	})
