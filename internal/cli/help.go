@@ -150,7 +150,7 @@ func (p *Program) settingHelp() string {
 				line += fmt.Sprintf("%d/%d/%d  ", d.N, d.R, d.W)
 			}
 			if set.Says != "" {
-				line += "“" + set.Says + "”"
+				line += "“" + oneLine(set.Says) + "”"
 			}
 			fmt.Fprintln(b, strings.TrimRight(line, " "))
 		}
@@ -164,14 +164,14 @@ func (p *Program) settingHelp() string {
 			b.WriteString("\nOptions for --with NAME=VALUE, with the values that a hunt draws:\n")
 		}
 		for _, o := range s.Options {
-			fmt.Fprintf(b, "  %-18s  %s", o.Name, o.Doc)
+			fmt.Fprintf(b, "  %-18s  %s", o.Name, oneLine(o.Doc))
 			if o.Values != nil {
 				fmt.Fprintf(b, " (%s)", strings.Join(o.Values, ", "))
 			}
 			fmt.Fprintln(b)
 		}
 		if s.Releases != "" {
-			fmt.Fprintf(b, "\n--release takes %s.\n", s.Releases)
+			fmt.Fprintf(b, "\n--release takes %s.\n", oneLine(s.Releases))
 		}
 	})
 }
@@ -251,9 +251,12 @@ func MoveFlagsToTopic(c *cobra.Command, topic, heading string, names ...string) 
 	c.AddCommand(&cobra.Command{Use: topic, Long: heading + "\n\n" + list})
 }
 
+// oneLine returns a subject's own text for a row of a list.
+func oneLine(text string) string { return textfmt.Printable(strings.TrimSpace(text)) }
+
 func printHelp(w io.Writer, text string) error {
 	width, _ := columns(w)
-	_, err := io.WriteString(w, textfmt.Fold(text, min(width, helpWidth)))
+	_, err := io.WriteString(w, textfmt.Terminal(textfmt.Fold(text, min(width, helpWidth))))
 	return err
 }
 

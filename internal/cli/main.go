@@ -166,7 +166,7 @@ before a claim was broken. Any other status is a crash of assay.`
 func (p *Program) Root() *cobra.Command {
 	var about strings.Builder
 	for _, s := range p.Subjects {
-		fmt.Fprintf(&about, "  %-16s %s\n", s.Name, s.Doc)
+		fmt.Fprintf(&about, "  %-16s %s\n", s.Name, oneLine(s.Doc))
 	}
 	program := results.Program()
 	root := &cobra.Command{
