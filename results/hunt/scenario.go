@@ -1,19 +1,15 @@
 package hunt
 
 import (
-	"bytes"
 	"cmp"
 	"embed"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 	"time"
-
-	"go.yaml.in/yaml/v3"
 
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 	"github.com/assay-chaos/assay/nemesis"
@@ -24,14 +20,14 @@ import (
 // scenario combines faults and a load that expose one class of bug. Random runs would draw such a
 // combination once in several hundred runs. docs/reference/scenarios.md describes the fields.
 type scenario struct {
-	Name       string           `yaml:"name"`
-	Doc        string           `yaml:"doc"`
-	Faults     []words          `yaml:"faults"`
-	Load       map[string]words `yaml:"load"`
-	Needs      words            `yaml:"needs"`
-	Weight     int              `yaml:"weight"`
-	Frozen     bool             `yaml:"frozen"`
-	Survivable bool             `yaml:"survivable"`
+	Name       string
+	Doc        string
+	Faults     []words
+	Load       map[string]words
+	Needs      words
+	Weight     int
+	Frozen     bool
+	Survivable bool
 
 	// opens means that a hunt starts with the scenario, and is unknown unless one of its runs counts.
 	// Such a scenario may use faults that random runs do not.
@@ -39,21 +35,6 @@ type scenario struct {
 	own   bool // it is the user's, so no part of it is omitted silently
 	// parse reads a fault list, which may name the roles and states of the subject.
 	parse faultParser
-}
-
-// words is a list in which a single value needs no brackets.
-type words []string
-
-// UnmarshalYAML implements [yaml.Unmarshaler].
-func (w *words) UnmarshalYAML(n *yaml.Node) error {
-	if n.Kind == yaml.ScalarNode {
-		*w = words{n.Value}
-		return nil
-	}
-	if n.Decode((*[]string)(w)) != nil {
-		return fmt.Errorf("line %d: expected a value or a list of values; quote a value that has braces", n.Line)
-	}
-	return nil
 }
 
 type faultParser func(list string) ([]nemesis.Spec, error)
@@ -150,17 +131,8 @@ func namesOf(all []scenario) (names []string) {
 
 // parseScenarios reads a file of scenarios.
 func parseScenarios(text []byte, opens bool, parse faultParser) (all []scenario, err error) {
-	decoder := yaml.NewDecoder(bytes.NewReader(text))
-	decoder.KnownFields(true)
-	for {
-		var document []scenario
-		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return nil, fmt.Errorf("expected a list of scenarios, each with a name, faults, and optionally doc, load, needs, weight, frozen and survivable: %s",
-				strings.ReplaceAll(err.Error(), " in type hunt.scenario", ""))
-		}
-		all = append(all, document...)
+	if all, err = decodeScenarios(text); err != nil {
+		return nil, err
 	}
 	if len(all) == 0 {
 		return nil, errors.New("it has no scenario")
@@ -208,8 +180,9 @@ func (s *scenario) validate() error {
 		if len(s.Load[flag]) == 0 {
 			return fmt.Errorf("load: %s has no value", flag)
 		}
-		for _, value := range s.Load[flag] {
-			if err := flagsOf(&experiment.Spec{}).Set(flag, value); err != nil {
+		for i, value := range s.Load[flag] {
+			var err error
+			if s.Load[flag][i], err = flagValue(flag, value); err != nil {
 				return fmt.Errorf("load: %w", err)
 			}
 		}

@@ -94,8 +94,8 @@ func TestOwnScenarioThatCannotRunIsAnError(t *testing.T) {
 func TestInvalidScenarios(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                      "it has no scenario",
-		"name: a":                               "expected a list of scenarios",
-		"- {name: a, fault: [[kill]]}":          "field fault not found",
+		"a":                                     "expected a list of scenarios",
+		"- {name: a, fault: [[kill]]}":          `line 1: unknown key "fault"`,
 		"- {faults: [[kill]]}":                  "scenario 1",
 		"- {name: a}":                           "at least one row",
 		"- {name: a, faults: [[none]]}":         "first row",
@@ -108,6 +108,20 @@ func TestInvalidScenarios(t *testing.T) {
 	} {
 		_, err := parseScenarios([]byte(text), true, nemesis.Parse)
 		require.ErrorContains(t, err, want, "%q", text)
+	}
+}
+
+func TestScenarioSpellings(t *testing.T) {
+	for _, text := range []string{
+		"- {name: a, faults: [[kill]], weight: 2, frozen: true, load: {freeze: [false, true]}}",
+		"\uFEFFname: a\r\nfaults: kill\r\nweight: '2'\r\nfrozen: yes\r\nneeds:\r\nload: {freeze: [no, On]}\r\n---\r\n",
+		"- {x-a: &a {weight: 2, frozen: on}, <<: *a, name: a, x-b: &b [kill], faults: *b, load: {freeze: [off, YES]}}",
+	} {
+		all, err := parseScenarios([]byte(text), false, nemesis.Parse)
+		require.NoError(t, err, text)
+		all[0].parse = nil
+		load := map[string]words{"freeze": {"false", "true"}}
+		require.Equal(t, []scenario{{Name: "a", Faults: []words{{"kill"}}, Weight: 2, Frozen: true, Load: load}}, all)
 	}
 }
 
