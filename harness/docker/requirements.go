@@ -11,7 +11,7 @@ func Requirement(c harness.Capability) string {
 			device += " (or a loop device, with MKNOD)"
 			otherwise = "; Go programs that assay can rebuild need neither a device nor SYS_ADMIN"
 		}
-		return device + " and a DataDir; SYS_ADMIN, CHOWN, DAC_OVERRIDE, FOWNER" + otherwise
+		return device + " and a data directory; SYS_ADMIN, CHOWN, DAC_OVERRIDE, FOWNER" + otherwise
 	}
 	switch c {
 	case harness.CanKill, harness.CanTerminate:

@@ -105,7 +105,7 @@ func TestInitRunsOnceForEachDisk(t *testing.T) {
 	require.Empty(t, crashes)
 
 	require.NoError(t, errors.Join(c.Wipe(ctx, 0), c.Kill(ctx, 1, time.Hour)))
-	require.ErrorContains(t, c.Start(ctx, 0), "node 0 exited with status 1 in Init")
+	require.ErrorContains(t, c.Start(ctx, 0), "node 0 exited with status 1 in init")
 }
 
 func TestActionsStartVariants(t *testing.T) {

@@ -64,5 +64,5 @@ func TestLimitEndsAProcess(t *testing.T) {
 
 func TestWhatMachinesLack(t *testing.T) {
 	require.ErrorContains(t, Supports(nil, harness.CanLimitCPU), "would have no effect")
-	require.ErrorContains(t, honours(docker.Container{Devices: []string{"/dev/fuse"}}), "no Mounts or Devices")
+	require.ErrorContains(t, honours(docker.Container{Devices: []string{"/dev/fuse"}}), "no mounts or devices")
 }

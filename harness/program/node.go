@@ -42,7 +42,7 @@ func (*node) BootDelay() time.Duration { return bootTime }
 // honours refuses a container that needs what no simulated machine has.
 func honours(c docker.Container) error {
 	if len(c.Mounts)+len(c.Devices) > 0 {
-		return errors.New("a simulated machine has no Mounts or Devices: use Files, or use containers")
+		return errors.New("a simulated machine has no mounts or devices: use files, or the docker or local world")
 	}
 	return c.Validate()
 }

@@ -31,11 +31,11 @@ func (w *World) Start(ctx context.Context, i int) error {
 	// An exit is reported shortly after the process is gone, so one poll without a process is not a failure.
 	for down := 0; !n.initialized; {
 		if err := w.Sleep(ctx, startPoll); err != nil {
-			return fmt.Errorf("program: Init of node %d did not finish: %w", i, err)
+			return fmt.Errorf("program: init of node %d did not finish: %w", i, err)
 		}
 		if !n.Status().Up && !n.initialized {
 			if down++; down > 1 {
-				return fmt.Errorf("program: node %d %s", i, cmp.Or(n.life.Crash().How, "was stopped during Init"))
+				return fmt.Errorf("program: node %d %s", i, cmp.Or(n.life.Crash().How, "was stopped during init"))
 			}
 		}
 	}
@@ -81,7 +81,7 @@ func (n *node) initialize(c docker.Container) error {
 	return n.run(c, args, func(e machine.Exit) {
 		switch {
 		case e.Status != 0 || n.Felt().Signals != signals:
-			e.How += " in Init"
+			e.How += " in init"
 			n.exited(e)
 		case n.generation == generation:
 			if err := n.Reinstall(c.DataDir); err != nil {

@@ -243,7 +243,7 @@ func (s *Subject) Validate() error {
 		}
 		if set.Nodes > 0 {
 			if _, err := harness.RolesOf(system, set.Nodes); err != nil {
-				return fmt.Errorf("setting %s of subject %s, Nodes: %w", set.Name, s.Name, err)
+				return fmt.Errorf("setting %s of subject %s, its number of nodes: %w", set.Name, s.Name, err)
 			}
 		}
 		if err := set.inSomeCluster(0, nemesis.Cluster.Validate); err != nil {

@@ -177,7 +177,7 @@ const RefusedWrongly Rule = "a compare-and-set failed although it saw the expect
 
 // WhyRefusedWrongly returns the reason for that rule, given the description of the operation.
 func WhyRefusedWrongly(op string) string {
-	return op + " failed although it saw the expected value; if this store's compare-and-set may fail spuriously, use --failed-cas spurious, or set SpuriousCAS in its setting"
+	return op + " failed although it saw the expected value; if this store's compare-and-set may fail spuriously, use --failed-cas spurious, or set the key spurious-cas (in Go, SpuriousCAS)"
 }
 
 // WronglyRefused is Broken if an operation breaks [RefusedWrongly], and else Unknown.

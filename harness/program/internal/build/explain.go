@@ -44,14 +44,14 @@ func (e *goEnv) explain(c cache, output string, err error, unix attempt) error {
 		}
 		text += "\n" + whatToDo
 	case strings.Contains(output, "no required module provides"):
-		text += "\nThe program is built from source, and its package was not found from " + e.dir + ": run this inside its module, or set Program.Dir to the module's directory."
+		text += "\nThe program is built from source, and its package was not found from " + e.dir + ": run this inside its module, or set the key dir under go (in Go, Program.Dir) to the module's directory."
 	}
 	return errors.New(text)
 }
 
 const whatToDo = "The program is built with GOOS=wasip1, which lacks cgo, subprocesses and most of package syscall. " +
 	"In your own code, put such calls behind //go:build !wasip1, and their replacements behind //go:build wasip1. " +
-	"A dependency may have a build tag for it (Program.Tags), or it needs a Fix: " +
+	"A dependency may have a build tag for it (the key tags; in Go, Program.Tags), or it needs a Fix: " +
 	"go doc github.com/assay-chaos/assay/harness/program.Fix\n" + useLocal
 
 const useLocal = "To test the server as a native process instead, use --world local."

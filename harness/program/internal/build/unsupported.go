@@ -19,7 +19,7 @@ func (p *port) unsupported(pkg *goPackage) error {
 		return fmt.Errorf("%s: the simulator cannot run this translation of the C library, on which modernc.org/sqlite is built. "+
 			"It makes raw system calls and has no port to WebAssembly.\n%s", p.list.describe(pkg), useLocal)
 	case len(pkg.IgnoredGoFiles) > 0 && p.needsCgo(pkg):
-		return fmt.Errorf("%s: the package uses cgo, which the simulator cannot run. Some modules have a build tag that disables cgo (Program.Tags).\n%s", p.list.describe(pkg), useLocal)
+		return fmt.Errorf("%s: the package uses cgo, which the simulator cannot run. Some modules have a build tag that disables cgo (the key tags; in Go, Program.Tags).\n%s", p.list.describe(pkg), useLocal)
 	case path.Base(pkg.path()) == "go-sqlite3" && p.importedByProgram(pkg) && len(p.cgoFiles(pkg)) > 0:
 		return fmt.Errorf("%s: the package uses cgo, which the simulator cannot run. Without cgo it is a stub that opens no database. "+
 			"If the server does not call it, allow the stub with an empty Fix for its module.\n%s", p.list.describe(pkg), useLocal)
