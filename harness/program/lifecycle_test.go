@@ -153,7 +153,7 @@ func TestStartFailsClearly(t *testing.T) {
 		"commands cannot run inside a node": {operator: "commands"},
 		"has a cycle":                       {change: func(node int, c *docker.Container) { c.After = []int{1 - node} }},
 		`the program "odd" of kv`:           {change: func(_ int, c *docker.Container) { c.Image = "odd" }},
-		"node 0 exited with status 1 in Init": {operator: "yes", change: func(_ int, c *docker.Container) {
+		"node 0 exited with status 1 in init": {operator: "yes", change: func(_ int, c *docker.Container) {
 			c.After, c.Hostname = nil, ""
 		}},
 		"node 1 exited with status 1 before": {operator: "yes", change: func(_ int, c *docker.Container) { c.Cmd = []string{"no"} }},
