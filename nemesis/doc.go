@@ -172,9 +172,9 @@
 // Half of all plain power losses wait about 50 ms for a moment at which one of the targets is
 // syncing. A chosen loss waits up to 500 ms for a moment at which it would remove something. A
 // write tears at a 512-byte sector boundary, or anywhere on a sim.Disk. Changes of names become
-// durable in order, through a sync of any directory or of the affected file. power:names is
-// unverified for a store that changes no names at the time, which is usual for the reference store,
-// and power:torn for one whose writes never span two sectors.
+// durable in order, through a sync of any directory, of the affected file, or of any file that has a
+// new size or new blocks. power:names is unverified for a store that changes no names at the time, which
+// is usual for the reference store, and power:torn for one whose writes never span two sectors.
 //
 // power:reorder follows POSIX instead: a change of names is durable after a sync of its own directory,
 // or after 5 s. A rename is atomic, and a sync of either directory saves it. The fault undoes one

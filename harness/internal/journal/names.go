@@ -20,9 +20,10 @@ type NameChange[C any] interface {
 // which kind of power loss will come.
 //
 // In the ordered model of a journaling file system, a sync of any directory or of the affected file
-// commits a change and all earlier ones. In the POSIX model of [harness.LoseReordered], only a sync of
-// the change's own directory does. The journal holds what is pending under POSIX. The changes that
-// the ordered model has committed are a prefix of it.
+// commits a change and all earlier ones. So does a sync of any file that has a new size or new blocks,
+// because the file system records those in the same journal. In the POSIX model of
+// [harness.LoseReordered], only a sync of the change's own directory does. The journal holds what is
+// pending under POSIX. The changes that the ordered model has committed are a prefix of it.
 type Names[C NameChange[C]] struct {
 	Journal[C]
 	ordered uint64 // the last change of that prefix
@@ -39,7 +40,7 @@ func (n *Names[C]) LastOf(match func(Entry[C]) bool) uint64 {
 	return 0
 }
 
-// SyncFile records a sync of a file whose latest change has the sequence number seq.
+// SyncFile records a sync of a file that commits the changes up to seq in the ordered model.
 func (n *Names[C]) SyncFile(seq uint64) { n.ordered = max(n.ordered, seq) }
 
 // SyncDir records a sync of a directory that began after the change seq. It commits the changes for

@@ -21,6 +21,9 @@ const newcomer = "newcomer"
 // listed is an empty file that only a sync of its directory has saved.
 const listed = "listed"
 
+// journaled is an empty file that only a later synced append to a different file has saved.
+const journaled = "journaled"
+
 // head fills a page, since Linux may split a write that crosses the end of one.
 var head = bytes.Repeat([]byte{'h'}, len(page))
 
@@ -32,7 +35,13 @@ func (s *scene) tails(f harness.Fault) (left [][]byte) {
 		s.store(node, fmt.Sprint(exhibit, i), head)
 	}
 	s.tell(node, appendTo(listed, nil))
+	s.tell(node, appendTo(control, nil))
 	s.tell(node, fsync("."))
+	if harness.VariantOf(f) == string(harness.LoseNames) { // in the others, listed depends on its directory
+		s.tell(node, appendTo(journaled, nil))
+		s.tell(node, appendTo(control, page))
+		s.tell(node, fsync(control))
+	}
 	for i := range files * unsynced {
 		s.tell(node, appendTo(fmt.Sprint(exhibit, i%files), page))
 	}
@@ -104,11 +113,12 @@ func powerPadded(s *scene, f *nemesis.Power) {
 	s.requireName(f, true)
 }
 
-// powerNames: a file is gone if its directory was not synced; the others keep all.
+// powerNames: a file is gone if no sync followed its creation; the others keep all.
 func powerNames(s *scene, f *nemesis.Power) {
 	for _, tail := range s.tails(f) {
 		require.Equal(s, bytes.Repeat(page, unsynced), tail)
 	}
+	s.tell(f.Targets[0], read(journaled))
 	s.requireName(f, false)
 }
 

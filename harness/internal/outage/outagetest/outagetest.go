@@ -50,3 +50,30 @@ func Run(t *testing.T, lose func(t *testing.T, loss harness.PowerLoss) Left) {
 		})
 	}
 }
+
+// A Change is a write of ones to a file, or a truncation to Offset if Length is 0.
+type Change struct{ Offset, Length int64 }
+
+// HoleEnd is the size of the file in [RunLaterSync]. Only its first [Size] bytes were written.
+const HoleEnd = 8 << 20
+
+// RunLaterSync checks which syncs save an earlier change of another file's name. The function starts with
+// a durable file of [HoleEnd] bytes, creates a second file, and then changes and syncs the first.
+// It reports whether the second file survives the loss.
+func RunLaterSync(t *testing.T, survives func(t *testing.T, c Change, loss harness.PowerLoss) bool) {
+	for name, c := range map[string]struct {
+		Change
+		saves bool
+	}{
+		"append":     {Change{HoleEnd, 1}, true},
+		"truncation": {Change{Size, 0}, true},
+		"extension":  {Change{HoleEnd + 1, 0}, true},
+		"into hole":  {Change{HoleEnd / 2, 1}, true},
+		"overwrite":  {Change{0, Size}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			require.Equal(t, c.saves, survives(t, c.Change, harness.LoseNames))
+			require.False(t, survives(t, c.Change, harness.LoseReordered))
+		})
+	}
+}

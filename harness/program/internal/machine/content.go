@@ -85,3 +85,9 @@ func (c *content) written() int64 {
 	}
 	return 0
 }
+
+// isHole reports whether the page of an offset takes no memory, because it was never written.
+func (c *content) isHole(off int64) bool {
+	i, page := int(off/blockSize), int(off%blockSize)/pageSize*pageSize
+	return i >= len(c.blocks) || page >= len(c.blocks[i])
+}

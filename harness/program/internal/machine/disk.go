@@ -89,7 +89,8 @@ func (d *disk) startSync(now int64, delay Delay, f *inode) (at int64, done func(
 		named := d.renames.Seq()
 		return at, func() { d.renames.SyncDir(named, func(r rename) bool { return r.in(f) }, nil) }
 	}
-	named := d.renames.LastOf(func(e journal.Entry[rename]) bool { return e.Change.file == f })
+	metadata := f.hasUnsyncedMetadata(now)
+	named := d.renames.LastOf(func(e journal.Entry[rename]) bool { return metadata || e.Change.file == f })
 	return at, func() {
 		f.synced(written)
 		d.renames.SyncFile(named)

@@ -30,7 +30,8 @@
 // After a power loss, a file has its durable data and a random prefix of the later writes. Some
 // 512-byte sectors of the first lost write may survive. A random prefix of the name changes
 // (creations, renames and removals) survives, as on a journaling file system. Syncing a directory
-// makes all earlier name changes durable; syncing a file does so up to that file's last one.
+// makes all earlier name changes durable, and so does syncing a file that has a new size or new pages.
+// Syncing any other file does so up to that file's last one.
 // After a few seconds everything is durable without a sync. [harness.LoseReordered] has weaker rules.
 //
 // A store to a shared mapping is a write: reads see it, it survives a kill, and it is durable

@@ -62,6 +62,8 @@ type write struct {
 	size   int64            // of the file before
 	old    []byte           // what was there before, from off on
 	cut    map[int64][]byte // or what it cut off, see content.behind
+
+	metadata bool // it changed the size or allocated a page
 }
 
 // write writes to the file, as a program does.
@@ -71,13 +73,14 @@ func (f *inode) write(now int64, b []byte, off int64) {
 	}
 	old := make([]byte, max(0, min(int64(len(b)), f.size-off)))
 	f.readAt(old, off)
-	f.note(now, write{off: off, length: len(b), size: f.size, old: old})
+	end := off + int64(len(b))
+	f.note(now, write{off: off, length: len(b), size: f.size, old: old, metadata: end > f.size || f.isHole(end-1)})
 	f.writeAt(b, off)
 }
 
 // truncate changes the file's size, as a program does.
 func (f *inode) truncate(now int64, size int64) {
-	f.note(now, write{off: size, size: f.size, cut: f.behind(size)})
+	f.note(now, write{off: size, size: f.size, cut: f.behind(size), metadata: size != f.size})
 	f.resize(size)
 }
 
@@ -95,6 +98,13 @@ func (f *inode) age(now int64) { f.unsynced.CommitBefore(now-writeBack, f.reache
 
 // synced makes the writes up to a sequence number durable.
 func (f *inode) synced(seq uint64) { f.unsynced.CommitThrough(seq, f.reached) }
+
+// hasUnsyncedMetadata reports whether a sync would have to commit the file system's journal.
+func (f *inode) hasUnsyncedMetadata(now int64) bool {
+	return slices.ContainsFunc(f.unsynced.Pending(), func(e journal.Entry[write]) bool {
+		return e.Change.metadata && e.At >= now-writeBack
+	})
+}
 
 // undo takes back the latest write.
 func (f *inode) undo(w *write) {

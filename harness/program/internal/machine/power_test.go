@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"bytes"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -22,5 +23,30 @@ func TestChosenLoss(t *testing.T) {
 		require.True(t, m.Exposed(loss))
 		m.PowerOff(loss)
 		return outagetest.Left{Bytes: int(f.size), Renamed: root.entries["old"] == nil, Felt: m.Felt()}
+	})
+}
+
+func applyChanges(f *inode, changes ...outagetest.Change) {
+	for _, c := range changes {
+		if c.Length == 0 {
+			f.truncate(0, c.Offset)
+		} else {
+			f.write(0, bytes.Repeat([]byte{1}, int(c.Length)), c.Offset)
+		}
+	}
+}
+
+func TestLaterSyncSavesNames(t *testing.T) {
+	outagetest.RunLaterSync(t, func(t *testing.T, c outagetest.Change, loss harness.PowerLoss) bool {
+		m, clock, open := newDisk(t, 1)
+		f := open("/log")
+		applyChanges(f, outagetest.Change{Length: outagetest.Size}, outagetest.Change{Offset: outagetest.HoleEnd})
+		syncFile(m, clock, f)
+		syncFile(m, clock, m.disk.root)
+		open("/second")
+		applyChanges(f, c)
+		syncFile(m, clock, f)
+		m.PowerOff(loss)
+		return m.disk.root.entries["second"] != nil
 	})
 }

@@ -377,7 +377,7 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, _ uint32) syscall.Err
 		return errno
 	}
 	if errno == fs.OK {
-		d.names.syncFile(h.ino, onClock(began))
+		d.names.syncFile(h.ino, onClock(began), d.logs[h.ino].hasUnsyncedMetadata(onClock(began)))
 	}
 	switch u := d.logs[h.ino]; {
 	case u == nil:

@@ -115,9 +115,10 @@ func inodeAt(path string) uint64 {
 // commit makes durable the changes that were made no later than t.
 func (j *nameLog) commit(t int64) { j.CommitBefore(t+1, (*nameChange).release) }
 
-// syncFile records a sync of a file that began at t.
-func (j *nameLog) syncFile(ino uint64, t int64) {
-	j.SyncFile(j.LastOf(func(e journal.Entry[nameChange]) bool { return e.At <= t && e.Change.ino == ino }))
+// syncFile records a sync of a file that began at t. Metadata reports that it has a new size or new blocks.
+func (j *nameLog) syncFile(ino uint64, t int64, metadata bool) {
+	saved := func(e journal.Entry[nameChange]) bool { return e.At <= t && (metadata || e.Change.ino == ino) }
+	j.SyncFile(j.LastOf(saved))
 }
 
 // syncDir records a sync of a directory that began at t.

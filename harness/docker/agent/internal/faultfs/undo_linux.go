@@ -9,6 +9,8 @@ import (
 	"os"
 	"slices"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/journal"
 	"github.com/assay-chaos/assay/harness/internal/outage"
@@ -50,6 +52,8 @@ type write struct {
 	patch
 	size   int64 // of the file before it
 	resize bool  // it has only changed the size; the patch is what it has cut off
+
+	metadata bool // it changed the size or allocated a block
 }
 
 // An undoLog is the way back from what a file holds to what is durable of it.
@@ -67,8 +71,23 @@ func (u *undoLog) write(data []byte, off, size int64) (int, error) {
 			return 0, err
 		}
 	}
-	u.pending.Add(sinceOrigin(), write{patch: patch{off, old}, size: size})
+	w := write{patch: patch{off, old}, size: size}
+	w.metadata = w.end() > size || bytes.HasSuffix(old, []byte{0}) && u.isHole(w.end()-1)
+	u.pending.Add(sinceOrigin(), w)
 	return u.file.WriteAt(data, off)
+}
+
+// isHole reports whether the block of an offset was never written, if the backing file system knows that.
+func (u *undoLog) isHole(off int64) bool {
+	data, err := u.file.Seek(off, unix.SEEK_DATA)
+	return data > off || errors.Is(err, unix.ENXIO)
+}
+
+// hasUnsyncedMetadata reports whether a sync that began at t has to commit the file system's journal.
+// The log may be nil.
+func (u *undoLog) hasUnsyncedMetadata(t int64) bool {
+	covered := func(e journal.Entry[write]) bool { return e.At <= t && e.Change.metadata }
+	return u != nil && slices.ContainsFunc(u.pending.Pending(), covered)
 }
 
 // maxCut is how many bytes a truncation may cut off and still be undone.
@@ -84,7 +103,7 @@ func (u *undoLog) resizing(from, to int64) error {
 	if _, err := u.file.ReadAt(cut, to); err != nil {
 		return err
 	}
-	u.pending.Add(sinceOrigin(), write{patch: patch{to, cut}, size: from, resize: true})
+	u.pending.Add(sinceOrigin(), write{patch: patch{to, cut}, size: from, resize: true, metadata: true})
 	return nil
 }
 
