@@ -22,7 +22,7 @@ const (
 	// all earlier writes are kept. Other files and directory changes are kept.
 	LoseTorn PowerLoss = "torn"
 	// LosePadded is LoseSuffix on a file system that makes a file's length durable before its data:
-	// no file gets shorter, and zeros take the place of the lost appends.
+	// zeros take the place of the lost appends.
 	LosePadded PowerLoss = "padded"
 	// LoseNames undoes all unsynced creations, renames and removals. File contents are kept.
 	LoseNames PowerLoss = "names"

@@ -110,6 +110,19 @@ func LoseWrites[W Write](j *Journal[W], o outage.Outage, committed func(*W)) []W
 	return j.split(survivors(j, o), committed)
 }
 
+// PaddedSize returns the size of a file after [harness.LosePadded], given its latest size and the size
+// before each lost write. Sizes become durable in order, so none survives that follows a lost truncation.
+func PaddedSize[W Write](lost []W, before func(W) int64, latest int64) int64 {
+	var size int64
+	for _, w := range lost {
+		if before(w) < size {
+			return size
+		}
+		size = before(w)
+	}
+	return max(size, latest)
+}
+
 // WritesAtRisk reports whether LoseWrites is certain to return a write.
 func WritesAtRisk[W Write](j *Journal[W], loss harness.PowerLoss) bool {
 	return survivors(j, outage.Mildest(loss)) < j.Len()

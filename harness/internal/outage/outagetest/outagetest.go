@@ -2,6 +2,8 @@
 package outagetest
 
 import (
+	"maps"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -76,4 +78,18 @@ func RunLaterSync(t *testing.T, survives func(t *testing.T, c Change, loss harne
 			require.False(t, survives(t, c.Change, harness.LoseReordered))
 		})
 	}
+}
+
+// RunPadded checks that [harness.LosePadded] keeps truncations and appends in order. The function makes one
+// durable change and some unsynced ones, and returns what the loss leaves of the file.
+func RunPadded(t *testing.T, lose func(seed uint64, durable Change, unsynced ...Change) []byte) {
+	found := map[string]bool{}
+	for seed := range uint64(30) {
+		found[string(lose(seed, Change{0, 2}, Change{2, 1}, Change{1, 0}, Change{1, 4}))] = true
+	}
+	require.ElementsMatch(t, []string{
+		"\x01\x01\x00",         // all three changes are lost
+		"\x01\x01\x01",         // the truncation and the second append
+		"\x01\x00\x00\x00\x00", // only the second append
+	}, slices.Collect(maps.Keys(found)))
 }

@@ -128,7 +128,8 @@ func (f *inode) losePower(loss harness.PowerLoss, r *rand.PCG) {
 		return
 	}
 	o, size := outage.New(loss, r), f.size
-	for i, w := range slices.Backward(journal.LoseWrites(&f.unsynced, o, f.reached)) {
+	lost := journal.LoseWrites(&f.unsynced, o, f.reached)
+	for i, w := range slices.Backward(lost) {
 		torn := make([]byte, w.length)
 		f.readAt(torn, w.off)
 		f.undo(&w)
@@ -137,7 +138,7 @@ func (f *inode) losePower(loss harness.PowerLoss, r *rand.PCG) {
 		case loss == harness.LoseTorn:
 			f.writeAt(torn[:o.Tear(w.Extent())], w.off)
 		case loss == harness.LosePadded:
-			f.resize(max(f.size, size))
+			f.resize(journal.PaddedSize(lost, func(w write) int64 { return w.size }, size))
 		case loss == harness.LoseAny && r.Uint64()%2 == 0:
 			f.tear(r, torn, w.off)
 		}

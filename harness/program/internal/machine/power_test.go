@@ -50,3 +50,15 @@ func TestLaterSyncSavesNames(t *testing.T) {
 		return m.disk.root.entries["second"] != nil
 	})
 }
+
+func TestPaddingFollowsTruncations(t *testing.T) {
+	outagetest.RunPadded(t, func(seed uint64, durable outagetest.Change, unsynced ...outagetest.Change) []byte {
+		m, clock, open := newDisk(t, seed)
+		f := open("/log")
+		applyChanges(f, durable)
+		syncFile(m, clock, f)
+		applyChanges(f, unsynced...)
+		m.PowerOff(harness.LosePadded)
+		return content2bytes(&f.content)
+	})
+}

@@ -50,3 +50,14 @@ func TestLaterSyncSavesNames(t *testing.T) {
 		return lost == nil
 	})
 }
+
+func TestPaddingFollowsTruncations(t *testing.T) {
+	outagetest.RunPadded(t, func(seed uint64, durable outagetest.Change, unsynced ...outagetest.Change) []byte {
+		u := durableFile(t, durable)
+		applyChanges(t, u, unsynced...)
+		require.NoError(t, u.losePower(newOutage(harness.LosePadded, rand.New(rand.NewPCG(seed, 0))), &harness.Felt{}))
+		left, err := os.ReadFile(u.file.Name())
+		require.NoError(t, err)
+		return left
+	})
+}

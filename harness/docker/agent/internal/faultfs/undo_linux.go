@@ -167,8 +167,9 @@ func (u *undoLog) losePower(o outage.Outage, felt *harness.Felt) (err error) {
 		}
 		err = errors.Join(err, u.file.Truncate(size))
 		err = errors.Join(err, u.checkUndone(lost[0]))
-		if o.Loss == harness.LosePadded && latest.Size() > size {
-			err = errors.Join(err, u.file.Truncate(latest.Size()))
+		if o.Loss == harness.LosePadded {
+			padded := journal.PaddedSize(lost, func(w write) int64 { return w.size }, latest.Size())
+			err = errors.Join(err, u.file.Truncate(padded))
 		}
 	}
 	for _, patches := range u.dropped {
