@@ -217,6 +217,7 @@ func Facts(run *rundir.Run) []string {
 	lines = append(lines, restarts(run.Account)...)
 	lines = append(lines, siteCrashes(run.Account)...)
 	lines = append(lines, allLostFiles(run)...)
+	lines = append(lines, fileSystemNotes(run)...)
 	lines = append(lines, allDiskHits(run.Account)...)
 	lines = append(lines, Severity(run)...)
 	lines = append(lines, crossCheck(run)...)

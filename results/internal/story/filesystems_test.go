@@ -1,0 +1,41 @@
+package story
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/results/rundir"
+)
+
+func TestFileSystemNotes(t *testing.T) {
+	data := &harness.DataLoss{Files: []harness.LostFile{{Name: "wal", Bytes: 1}}}
+	name := &harness.DataLoss{Files: []harness.LostFile{{Name: "wal", Undone: true}}}
+	for _, c := range []struct {
+		variant string
+		lost    *harness.DataLoss
+		verdict checkers.Verdict
+		want    []string
+	}{
+		{"", data, checkers.Broken, nil},
+		{"", name, checkers.Broken, []string{orderedNote}},
+		{"rare", name, checkers.Broken, []string{orderedNote}},
+		{"reorder", name, checkers.Broken, []string{reorderedNote}},
+		{"reorder", nil, checkers.Broken, nil},
+		{"reorder", name, checkers.Held, nil},
+		{"padded", data, checkers.Broken, []string{paddedNote}},
+	} {
+		fault := harness.PlannedFault{Kind: "power", Variant: c.variant, Lost: c.lost}
+		run := &rundir.Run{
+			History:  &history.History{},
+			Account:  &harness.Account{Planned: []harness.PlannedFault{fault, fault}},
+			Verdicts: &rundir.Verdicts{Results: []checkers.Result{{Verdict: c.verdict}}},
+		}
+		run.Test.World = "program"
+		require.Equal(t, c.want, fileSystemNotes(run), "%+v", c)
+		require.Subset(t, Facts(run), c.want)
+	}
+}
