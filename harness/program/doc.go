@@ -47,13 +47,12 @@
 // not sites.
 //
 // File.Sync, Fdatasync, Msync, and File.Write with O_SYNC block only their goroutine. syscall.Fsync
-// and unix.Fsync stop the whole process until the file is durable. With O_SYNC, so do WriteAt and
-// any write after File.Fd.
+// and unix.Fsync stop the whole process until the file is durable. With O_SYNC, so do WriteAt,
+// syscall.Write and any write after File.Fd.
 //
 // Under disk:hang, the same holds for syncs, and File.Read and File.Write block only their goroutine.
-// ReadAt, WriteAt and calls after File.Fd stop the whole process, except that such a write succeeds
-// if syncs hang too. An empty write never hangs. A read or write through File.SyscallConn returns
-// EAGAIN where the File's own method would block.
+// ReadAt, WriteAt, direct system calls and calls after File.Fd stop the whole process, except that such
+// a write succeeds if syncs hang too. An empty write never hangs or fails.
 //
 // # Implementation
 //

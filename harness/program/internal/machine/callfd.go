@@ -41,6 +41,9 @@ func fdStat(p *process, m memory, a []uint64) errno {
 		if f.append {
 			flags = flagAppend
 		}
+		if f.polled { // os.NewFile waits after EAGAIN only if it finds this flag
+			flags |= flagNonblock
+		}
 	default:
 		flags = flagNonblock // they cannot be otherwise
 	}
@@ -167,7 +170,7 @@ func fdWrite(p *process, m memory, a []uint64) errno {
 	if f == nil {
 		return eBADF
 	}
-	if f, ok := f.(*openFile); ok && f.sync && a[2] == 1 {
+	if f, ok := f.(*openFile); ok && f.sync && a[2] == 1 && p.repeats(harness.DiskWrite) {
 		if e, handled := p.writePolled(f, m, a[1], a[3]); handled {
 			return e
 		}

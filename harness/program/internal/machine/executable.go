@@ -72,6 +72,7 @@ func loadVariant(ctx context.Context, v variant, cacheDir string) (*Executable, 
 	if err != nil {
 		return nil, fmt.Errorf("machine: load %s: %w", v.file, err)
 	}
+	x.unwinder.withoutSources = lazySymbols(v.file)
 	loaded.files[v] = x
 	return x, nil
 }

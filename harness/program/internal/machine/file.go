@@ -120,6 +120,8 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 	}
 	if len(b) > 0 {
 		p.awaitDisk(harness.DiskWrite, f.inode, off)
+	} else if p.m.disk.fault.Fails[harness.DiskWrite] {
+		return 0, success // an empty write does not reach the disk
 	}
 	if e := p.admit(harness.DiskWrite, f.inode, off); e != success {
 		return 0, e

@@ -1,6 +1,10 @@
 package machine
 
-import "github.com/assay-chaos/assay/harness"
+import (
+	"fmt"
+
+	"github.com/assay-chaos/assay/harness"
+)
 
 // hungCall is a call that waits for a hanging disk.
 type hungCall struct {
@@ -51,10 +55,28 @@ func (p *process) awaitDisk(call harness.DiskCall, f *inode, offset int64) {
 	p.wait(never, false)
 }
 
+// retryLoops are the functions that wait and repeat a read or a write after EAGAIN.
+var retryLoops = [...]string{
+	harness.DiskRead:  "internal/poll.(*FD).Read",
+	harness.DiskWrite: "internal/poll.(*FD).Write",
+}
+
+// repeats reports whether the current host call comes from one of the retryLoops. No other caller may get
+// EAGAIN for a regular file: Linux never returns it, even if the descriptor is non-blocking.
+func (p *process) repeats(call harness.DiskCall) bool {
+	program, err := p.x.unwinder.withoutSources()
+	if err != nil {
+		p.c.fail(p.m, fmt.Errorf("reading the program's symbols: %w", err))
+		return false
+	}
+	const depth = 4 // the system call, its wrappers and the loop
+	return program.CalledBy(p.state(), retryLoops[call], depth)
+}
+
 // parks reports whether a read or write hangs and can block only its goroutine. The caller then
 // returns EAGAIN, and package os repeats the call when the file is ready.
 func (f *openFile) parks(p *process, call harness.DiskCall) bool {
-	if !f.polled || f.inode.kind != regularFile || !p.m.disk.hangs(call, f.inode) {
+	if !f.polled || f.inode.kind != regularFile || !p.m.disk.hangs(call, f.inode) || !p.repeats(call) {
 		return false
 	}
 	if !f.parked[call] {

@@ -23,6 +23,12 @@ func TestHangingDisk(t *testing.T) {
 		{"Read", []harness.DiskCall{read}, false, true},
 		{"WriteAt", []harness.DiskCall{write}, false, false},
 		{"WriteAt", []harness.DiskCall{write, sync}, true, true},
+		{"RawRead", []harness.DiskCall{read}, false, false},
+		{"RawWrite", []harness.DiskCall{write}, false, false},
+		{"RawWrite", []harness.DiskCall{write, sync}, true, true},
+		{"RawSyncedWrite", []harness.DiskCall{sync}, false, false},
+		{"RawSyncedWrite", nil, true, true},
+		{"NewFileWrite", []harness.DiskCall{write}, false, true},
 		{"Fsync", []harness.DiskCall{sync}, false, false},
 		{"Write", []harness.DiskCall{read, sync}, true, true},
 	} {
@@ -45,4 +51,15 @@ func TestHangingDisk(t *testing.T) {
 		require.Contains(t, string(m.Log()), "alive")
 		require.Equal(t, m.Felt().Hung, m.Felt().Resumed)
 	}
+}
+
+func TestEmptyWriteSucceedsOnAFailingDisk(t *testing.T) {
+	cluster, clock := newCluster(t, 1, 1)
+	m := cluster.Machine(0)
+	start(t, m, "stall", "WriteNothing")
+	var fault harness.Disk
+	fault.Fails[harness.DiskWrite] = true
+	m.SetDisk(fault)
+	clock.run(time.Minute)
+	require.Contains(t, string(m.Log()), "returned <nil>")
 }

@@ -1,6 +1,8 @@
 package machine
 
 import (
+	"io"
+	"os"
 	"sync"
 
 	"github.com/tetratelabs/wazero/experimental"
@@ -13,6 +15,25 @@ import (
 type unwinder struct {
 	once sync.Once
 	open func() (*unwind.Program, error)
+	// withoutSources is always set. It does not locate source files, which would run the go command.
+	withoutSources func() (*unwind.Program, error)
+}
+
+// lazySymbols returns a function that reads a program's symbols once. It opens the file immediately,
+// because the build cache may remove it while the program is in use.
+func lazySymbols(name string) func() (*unwind.Program, error) {
+	file, err := os.Open(name)
+	return sync.OnceValues(func() (*unwind.Program, error) {
+		if err != nil {
+			return nil, err
+		}
+		defer file.Close()
+		module, err := io.ReadAll(file)
+		if err != nil {
+			return nil, err
+		}
+		return unwind.Read(module, nil)
+	})
 }
 
 // SetSymbols enables reading the program's stacks. Only the first call has an effect.
@@ -28,9 +49,15 @@ func (m *Machine) suspended() (*unwind.Program, unwind.Process, error) {
 		return nil, unwind.Process{}, nil
 	}
 	program, err := p.x.unwinder.open()
+	return program, p.state(), err
+}
+
+// state returns what is needed to read the stacks of a process that is in a host call.
+func (p *process) state() unwind.Process {
 	globals := p.instance.(experimental.InternalModule)
 	all, _ := p.memory.Read(0, p.memory.Size())
-	return program, unwind.Process{Memory: all, SP: uint64(uint32(globals.Global(unwind.GlobalSP).Get())), G: globals.Global(unwind.GlobalG).Get()}, err
+	sp, g := globals.Global(unwind.GlobalSP).Get(), globals.Global(unwind.GlobalG).Get()
+	return unwind.Process{Memory: all, SP: uint64(uint32(sp)), G: g}
 }
 
 // Goroutines returns the goroutines of the process, if there is one.

@@ -48,6 +48,11 @@ func Open(file string, locate Locator) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
+	return Read(module, locate)
+}
+
+// Read is [Open] for a module in memory.
+func Read(module []byte, locate Locator) (*Program, error) {
 	image, err := wasm.ReadImage(module)
 	if err != nil {
 		return nil, err
@@ -95,7 +100,7 @@ func (p *Program) Goroutines(proc Process) ([]stacks.Goroutine, error) {
 			out.State = cmp.Or(p.image.element(p.reasons, m.uint(g+p.reason, 1)), out.State)
 		}
 		var frames []symbols.Frame
-		frames, out.Incomplete = p.walk(proc, g)
+		frames, out.Incomplete = p.walk(proc, g, maxFrames)
 		if start, _ := p.table.Declaration(symbols.PC(m.word(g + p.startedAt)).Function()); out.ID != 1 && isInternal(start) && !slices.ContainsFunc(frames, isShown) {
 			continue
 		}
@@ -111,17 +116,23 @@ func (p *Program) Goroutines(proc Process) ([]stacks.Goroutine, error) {
 
 // starting reports whether the runtime has yet to create the main goroutine.
 func (p *Program) starting(proc Process) bool {
-	frames, _ := p.walk(proc, proc.G)
+	frames, _ := p.walk(proc, proc.G, maxFrames)
 	return len(frames) > 0 && frames[len(frames)-1].Function == "runtime.rt0_go"
 }
 
 // Running returns the stack of the goroutine that made the host call, or nil if it cannot be read completely.
 func (p *Program) Running(proc Process) stacks.Stack {
-	frames, incomplete := p.walk(proc, proc.G)
+	frames, incomplete := p.walk(proc, proc.G, maxFrames)
 	if incomplete != "" {
 		return nil
 	}
 	return p.stack(frames)
+}
+
+// CalledBy reports whether a function is among the innermost frames of the host call. It uses no [Locator].
+func (p *Program) CalledBy(proc Process, function string, depth int) bool {
+	frames, _ := p.walk(proc, proc.G, depth)
+	return slices.ContainsFunc(frames, func(f symbols.Frame) bool { return f.Function == function })
 }
 
 // maxFrames bounds the frames of one goroutine, which endless recursion could make millions.
@@ -129,7 +140,7 @@ const maxFrames = 1000
 
 // walk returns the frames of the goroutine whose runtime.g is at an address. Unless they end in an
 // outermost function, incomplete says why.
-func (p *Program) walk(proc Process, g uint64) (frames []symbols.Frame, incomplete string) {
+func (p *Program) walk(proc Process, g uint64, limit int) (frames []symbols.Frame, incomplete string) {
 	m := memory(proc.Memory)
 	sp, pc := m.word(g+p.sp), symbols.PC(m.word(g+p.pc))
 	if g == proc.G { // The function that calls the host has no frame.
@@ -147,8 +158,8 @@ func (p *Program) walk(proc Process, g uint64) (frames []symbols.Frame, incomple
 		switch next := sp + uint64(size) + 8; {
 		case !ok || sp < m.word(g+p.low) || next > m.word(g+p.high):
 			return frames, "a frame is outside of the stack"
-		case len(frames) >= maxFrames:
-			return frames, fmt.Sprintf("the stack has more than %d frames", maxFrames)
+		case len(frames) >= limit:
+			return frames, fmt.Sprintf("the stack has more than %d frames", limit)
 		default:
 			sp, pc = next, symbols.PC(m.word(next-8))
 		}
