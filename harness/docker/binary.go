@@ -108,7 +108,7 @@ type goBinary struct {
 // [System.Image]. It runs the go command in the current directory's module. If that fails and the
 // package belongs to assay, or to a program installed with go install, it builds from the running
 // program's sources. A release binary returns its embedded programs and needs no go command.
-// The build enables the Antithesis SDK if the module requires v0.5.0 or later of it.
+// The build enables the Antithesis SDK if the module requires v0.4.4 or later of it.
 func GoBinary(ctx context.Context, pkg, arch string) ([]byte, error) {
 	return GoBinaryIn(ctx, "", pkg, arch)
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/semver"
@@ -27,7 +28,11 @@ func Enable(tags []string) []string {
 }
 
 // NeedsCgo reports whether a version of the SDK builds only with cgo when it is enabled.
-func NeedsCgo(version string) bool { return semver.Compare(semver.MajorMinor(version), "v0.5") < 0 }
+func NeedsCgo(version string) bool {
+	// The suffix names a variant of a release, although semantic versioning sorts it before that release.
+	release, _, _ := strings.Cut(version, "-default-no-op")
+	return semver.Compare(release, "v0.4.4") < 0
+}
 
 // Required returns the highest version of the SDK that a go.mod or the modules of a go.work require,
 // or "". Files that are missing or invalid are left for the go command to report.

@@ -26,8 +26,10 @@ func TestRequired(t *testing.T) {
 }
 
 func TestVersionsAndTags(t *testing.T) {
-	require.True(t, NeedsCgo("v0.4.3-default-no-op"))
-	require.False(t, NeedsCgo("v0.5.0-default-no-op"))
+	for version, want := range map[string]bool{"v0.3.8": true, "v0.4.3": true, "v0.4.4": false, "v0.5.0": false} {
+		require.Equal(t, want, NeedsCgo(version), version)
+		require.Equal(t, want, NeedsCgo(version+"-default-no-op"), version)
+	}
 	require.Equal(t, []string{"own", enable}, Enable([]string{"own"}))
 	require.Equal(t, []string{disable}, Enable([]string{disable}))
 }

@@ -7,10 +7,11 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/antithesis/gosdk"
 )
 
-// sdkWithoutCgo is the fix for the versions of the Antithesis SDK with this prefix; see [gosdk.NeedsCgo].
-func sdkWithoutCgo(version string) Fix {
-	return Fix{Module: antithesis.GoModule + "@" + version, Skip: []string{"internal/emit.go"},
-		Add: map[string]string{"internal/assay_wasip1.go": source("antithesis/assay_wasip1.go")}}
+// sdkWithoutCgo is the fix for the versions of the Antithesis SDK that need cgo.
+var sdkWithoutCgo = Fix{
+	Module: antithesis.GoModule + "@",
+	Skip:   []string{"internal/emit.go"},
+	Add:    map[string]string{"internal/assay_wasip1.go": source("antithesis/assay_wasip1.go")},
 }
 
 // enableAssertions enables the Antithesis SDK if a main module requires it.

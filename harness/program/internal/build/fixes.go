@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"golang.org/x/mod/modfile"
+
+	"github.com/assay-chaos/assay/harness/internal/antithesis/gosdk"
 )
 
 // Fix makes a module build for the simulated host which by itself does not, most
@@ -47,7 +49,7 @@ func Optional(fixes []Fix) []Fix {
 // knownFixes are for what the choice of a system (port.go) cannot repair, or would take long to find.
 var knownFixes = []Fix{
 	{Module: "golang.org/x/sys@", Add: map[string]string{"unix/assay_wasip1.go": source("unix/assay_wasip1.go")}},
-	sdkWithoutCgo("v0.3."), sdkWithoutCgo("v0.4."),
+	sdkWithoutCgo,
 	{Module: "go.etcd.io/bbolt@", Build: []string{"bolt_amd64.go"}},
 	{Module: "github.com/boltdb/bolt@", Build: []string{"bolt_amd64.go"}},
 	{Module: "github.com/cockroachdb/pebble@", Build: pebbleUnix, Skip: []string{"vfs/file_lock_generic.go"}},
@@ -95,7 +97,7 @@ func fixOf(m module, own []Fix) (*Fix, error) {
 		}
 	}
 	fix := longestFix(name, knownFixes)
-	if fix == nil {
+	if fix == nil || fix.Module == sdkWithoutCgo.Module && !gosdk.NeedsCgo(m.Version) {
 		return nil, nil
 	}
 	missing, err := fix.missing(m.Dir)
