@@ -11,7 +11,7 @@ import (
 )
 
 // gofailComment matches a failpoint of go.etcd.io/gofail, and captures its name.
-var gofailComment = regexp.MustCompile(`^// gofail:\s+var\s+(\w+)\s+\S`)
+var gofailComment = regexp.MustCompile(`^// gofail:\s*var\s+(\w+)\s+\S`)
 
 // enableFailpoints replaces each gofail comment that stands where a statement can with a call on the same
 // line. It returns nil if there is none. The comment lines that follow a failpoint stay comments.

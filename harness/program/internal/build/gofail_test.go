@@ -45,6 +45,8 @@ func f(n int, c chan int) int {
 	}
 	func() {
 		// gofail: var yesClosure struct{}
+		// gofail:var yesUnspaced struct{}
+		// gofail:	var	yesTabs	struct{}
 	}()
 	if n > 0 {
 		return len(text)
@@ -70,7 +72,8 @@ func TestEnableFailpoints(t *testing.T) {
 	for _, m := range regexp.MustCompile(`assayFailpoint\("(\w+)"\)`).FindAllSubmatch(enableFailpoints([]byte(withFailpoints)), -1) {
 		names = append(names, string(m[1]))
 	}
-	require.Equal(t, []string{"yesFirst", "yesClause", "yesEmptyClause", "yesAfterIf", "yesClosure"}, names)
+	want := []string{"yesFirst", "yesClause", "yesEmptyClause", "yesAfterIf", "yesClosure", "yesUnspaced", "yesTabs"}
+	require.Equal(t, want, names)
 	require.NoError(t, typeCheck([]byte(withFailpoints)))
 	require.Nil(t, enableFailpoints([]byte("package p\n// gofail: var outside int\n")))
 }
