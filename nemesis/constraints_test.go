@@ -182,11 +182,15 @@ func TestNoEntryIsCrowdedOut(t *testing.T) {
 func TestWhoWasFaulty(t *testing.T) {
 	kill := func(n int) harness.Fault { return &Kill{Targets: []int{n}} }
 	one := 1
+	cuts := &Amnesia{Targets: []int{0, 1}, Bytes: 1}
+	onN1 := &harness.DiskHits{Hits: []harness.DiskHit{{Node: 1}}}
+	flips, zeros := &Bitflip{Others: []int{1}, Count: 2}, &Bitflip{Others: []int{1}, Count: 2, Zero: true}
 	for name, c := range map[string]struct {
 		first             harness.Fault // is healed before n2 is killed, unless they overlap
 		overlap, unproved bool
 		leader            *int
 		crashes           []harness.Crash
+		hits              *harness.DiskHits
 		want              []int
 	}{
 		"in turn":           {first: kill(0), want: []int{0}},
@@ -194,6 +198,10 @@ func TestWhoWasFaulty(t *testing.T) {
 		"without effect":    {first: kill(0), overlap: true, unproved: true, want: []int{2}},
 		"the leader":        {first: kill(0), overlap: true, leader: &one, want: []int{1, 2}},
 		"cut from clients":  {first: NewClientPartition("p", []int{0, 1}, []int{0, 1, 2}), want: []int{0, 1}},
+		"partly flipped":    {first: flips, overlap: true, unproved: true, hits: onN1, want: []int{1, 2}},
+		"flipped earlier":   {first: flips, unproved: true, hits: onN1, want: []int{1}},
+		"partly zeroed":     {first: zeros, unproved: true, hits: onN1, want: []int{1, 2}},
+		"partly truncated":  {first: cuts, unproved: true, hits: onN1, want: []int{1, 2}},
 		"has forgotten":     {first: &Amnesia{Targets: []int{0}, Bytes: 1}, want: []int{0, 2}},
 		"refuses its files": {first: &Bitflip{}, crashes: []harness.Crash{{At: 1, Damaged: true}}, want: []int{0, 2}},
 	} {
@@ -203,6 +211,7 @@ func TestWhoWasFaulty(t *testing.T) {
 		}
 		eps := []harness.Episode{{Fault: c.first, Aim: &harness.Aim{Faults: []harness.Fault{kill(0), kill(1)}}}, {Fault: kill(2)}}
 		account := &harness.Account{Crashes: c.crashes, Planned: []harness.PlannedFault{{ID: &faults[0].ID, Leader: c.leader}, {ID: &faults[1].ID}}}
+		account.Planned[0].Hits = c.hits
 		require.Equal(t, c.want, MostFaulty(eps, &harness.Result{History: &history.History{Faults: faults}, Account: account}), name)
 	}
 }

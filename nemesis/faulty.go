@@ -14,6 +14,7 @@ import (
 // counts until it was ready. The faulty nodes are a fault's targets, plus the smallest set of nodes
 // that covers every cut or impaired link, such as a partition's minority. A node that may have lost
 // acknowledged data, or that exited because of damaged files, counts for the rest of the run.
+// A disk fault that was applied only in part counts for the nodes whose files it reached.
 func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 	if run.Account == nil {
 		return nil
@@ -34,6 +35,9 @@ func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 		}
 		if isSiteCrash(s.fault) {
 			s.fault = &Kill{Targets: run.History.Faults[at].Nodes}
+		}
+		if !run.History.Faults[at].Effect.OK && p.Hits != nil {
+			spans = append(spans, s.confinedTo(p.Hits.Hits))
 		}
 		if s.fault = tookEffect(s.fault, &run.History.Faults[at]); s.fault != nil {
 			spans = append(spans, s)
@@ -72,6 +76,18 @@ func tookEffect(f harness.Fault, record *history.Fault) harness.Fault {
 type span struct {
 	from, to int64
 	fault    harness.Fault
+}
+
+// confinedTo returns the part of a disk fault that acted on files, although the whole was not verified.
+func (s span) confinedTo(hits []harness.DiskHit) span {
+	var nodes []int
+	for _, h := range hits {
+		nodes = append(nodes, h.Node)
+	}
+	if lasts(s.fault) {
+		s.to = history.Never
+	}
+	return span{s.from, s.to, &Kill{Targets: slices.Compact(nodes)}}
 }
 
 // peak returns the largest set of nodes that are faulty at one time.
