@@ -141,8 +141,8 @@ type Crash struct {
 	// Outage reports that the process was started after a total outage, and exited for lack of a
 	// cluster; see [Action.AfterOutage]. The run restarts it.
 	Outage bool `json:"outage,omitempty"`
-	// Reconfigured reports that the process exited without a panic because of a membership change that
-	// succeeded: the node was removed, or it could not join yet and was started again.
+	// Reconfigured reports that the process exited without a panic because of a membership change:
+	// the node was removed, it could not join yet and was started again, or its join timed out.
 	Reconfigured bool `json:"reconfigured,omitempty"`
 }
 

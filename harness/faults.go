@@ -276,6 +276,9 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 			return err
 		})
 	}
+	if change != nil && !applied {
+		r.roster.noteTimedOut(change.Change(), started, healed, err == nil)
+	}
 	if err == nil && change != nil {
 		err = step(ctx, func(ctx context.Context) error {
 			more, err := r.proveJoined(ctx, running, change.Change().Add)

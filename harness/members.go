@@ -13,7 +13,7 @@ type Reconfigurable interface {
 	// committed, even if it is not complete. Added nodes are spares, which Reconfigure must start
 	// with [World.Start]. After an error it is called again, possibly with a different via, so it
 	// must be idempotent. A removed node may exit, and so may an added one that Reconfigure starts
-	// again; unless it panics, that does not count as a crash.
+	// again or never manages to add; unless it panics, that does not count as a crash.
 	Reconfigure(ctx context.Context, w World, via int, c Change) error
 	// Members returns one node's view of the membership. It must not contact other nodes.
 	Members(ctx context.Context, w World, node int) (Membership, error)

@@ -144,10 +144,12 @@ func TestSystemsWithoutMembers(t *testing.T) {
 // A membership change excuses the exits of the nodes that it adds or removes, and nothing else.
 func TestExitsDuringAChange(t *testing.T) {
 	const before, during, after = 0, 1, 2
+	timeout := context.DeadlineExceeded
 	for name, c := range map[string]struct {
 		node, when int
 		log        string
-		fails      error
+		fails      error // the request
+		incomplete error // the wait for the change
 		excused    bool
 	}{
 		"removed":                 {node: 0, when: during, excused: true},
@@ -156,14 +158,20 @@ func TestExitsDuringAChange(t *testing.T) {
 		"removed, with a panic":   {node: 0, when: during, log: "panic: removed\n"},
 		"added":                   {node: 3, when: during, excused: true},
 		"added, later":            {node: 3, when: after},
-		"added, without success":  {node: 3, when: during, fails: errors.New("it does not run")},
+		"added after a timeout":   {node: 3, when: during, fails: timeout, excused: true},
+		"removed after a timeout": {node: 0, when: during, fails: timeout, excused: true},
+		"never added":             {node: 3, when: during, fails: timeout, incomplete: timeout, excused: true},
+		"never added, later":      {node: 3, when: after, fails: timeout, incomplete: timeout, excused: true},
+		"never added, panics":     {node: 3, when: during, fails: timeout, incomplete: timeout, log: "panic: join\n"},
+		"never removed":           {node: 0, when: during, fails: timeout, incomplete: timeout},
+		"added, never catches up": {node: 3, when: after, incomplete: timeout},
 		"unrelated to the change": {node: 1, when: during},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := &damagedWorld{memWorld: newMemWorld(t, 3)}
 			w.spares = 1
 			exit := func(when int) {
-				if when == c.when {
+				if when == c.when && w.crashes == nil {
 					w.crashes = append(w.crashes, harness.Crash{Node: c.node, At: w.Now(), How: "exited", Log: c.log})
 				}
 			}
@@ -175,13 +183,14 @@ func TestExitsDuringAChange(t *testing.T) {
 				apply: func(context.Context, harness.World) error { exit(during); return c.fails },
 				heal: func(ctx context.Context, w harness.World) error {
 					defer exit(after)
-					return w.Sleep(ctx, ms)
+					return errors.Join(w.Sleep(ctx, ms), c.incomplete)
 				},
 			}, []int{3}, []int{0}}}}
 			r, err := harness.Run(t.Context(), test, w, harness.Options{})
 			require.NoError(t, err)
 			require.Len(t, r.Account.Crashes, 1)
 			require.Equal(t, c.excused, r.Account.Crashes[0].Excused())
+			require.Equal(t, c.fails == nil, r.History.Faults[0].Effect.OK)
 		})
 	}
 }

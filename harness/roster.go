@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/assay-chaos/assay/harness/history"
 )
 
 // roster is which nodes belong to the cluster, as far as the run knows, and so
@@ -54,7 +56,7 @@ func (o *roster) changedMembers() []int {
 	return o.members()
 }
 
-// appliedChange is a membership change that has taken effect, with the times of its request.
+// appliedChange is a membership change that explains exits, with the times of its request.
 type appliedChange struct {
 	Change
 	from, to int64
@@ -64,6 +66,15 @@ func (o *roster) noteApplied(c appliedChange) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.applied = append(o.applied, c)
+}
+
+// noteTimedOut records a change whose request never succeeded. It may have completed nevertheless.
+// Otherwise the added nodes are still trying to join, and the removed ones are still members.
+func (o *roster) noteTimedOut(c Change, from, to int64, completed bool) {
+	if !completed {
+		c.Remove, to = nil, history.Never
+	}
+	o.noteApplied(appliedChange{c, from, to})
 }
 
 // changing reports whether, at a time, a node was being added, or was being or had been removed.
