@@ -23,6 +23,8 @@ type DiskUse struct {
 	Node int `json:"node"`
 	// Dir is the directory that holds these files. It is empty if faults act on all files.
 	Dir string `json:"dir,omitempty"`
+	// ExtraDirs are the node's other data directories.
+	ExtraDirs []string `json:"extra_dirs,omitempty"`
 	// Untouched reports that the node never wrote, not even at start-up.
 	Untouched bool `json:"untouched,omitempty"`
 	// Writes and Bytes exclude the Unread files, and the first StartUp of each restarted process.
@@ -37,6 +39,9 @@ type DiskUse struct {
 	Unread []string `json:"unread,omitempty"`
 	// Links are a few symbolic links that lead out of Dir, as "name -> target".
 	Links []string `json:"links,omitempty"`
+	// Outside names persistent files that the node wrote under load, and that its power losses could
+	// not reach: one for each of a few directories. Logs and temporary files are left out.
+	Outside []string `json:"outside,omitempty"`
 }
 
 // LostFile is what one file lost in one power loss.

@@ -78,11 +78,13 @@ func (w *World) startDisks(ctx context.Context) error {
 	var binds []string
 	for _, n := range w.nodes {
 		n.disk.rng = rand.New(rand.NewPCG(w.cfg.Seed, uint64(n.number)))
-		name, err := w.engine.createVolume(ctx, w.volumeName(n), l)
-		if err != nil {
-			return fmt.Errorf("volume of node %d: %w", n.number, err)
+		volumes := w.diskVolumes(n)
+		if err := w.createVolumes(ctx, volumes, l); err != nil {
+			return err
 		}
-		binds = append(binds, name+":"+path.Join(agent.DiskVolumes, strconv.Itoa(n.number)))
+		for _, v := range volumes {
+			binds = append(binds, v.name+":"+path.Join(agent.DiskVolumes, strconv.Itoa(n.number), v.onDisk))
+		}
 	}
 	if err := w.checkVolumes(ctx); err != nil {
 		return err
@@ -116,7 +118,10 @@ func (w *World) fillVolume(ctx context.Context, s spec) error {
 func (w *World) interpose(n *node, s spec) spec {
 	switch {
 	case w.disks.mounts != "":
-		s.binds = []string{path.Join(w.disks.mounts, strconv.Itoa(n.number)) + ":" + n.run.DataDir}
+		s.binds = nil
+		for _, v := range w.dataVolumes(n) {
+			s.binds = append(s.binds, path.Join(w.disks.mounts, strconv.Itoa(n.number), v.onDisk)+":"+v.dir)
+		}
 	case w.disks.agent != nil:
 		s.binds = append(s.binds, w.undoVolumeName(n)+":"+undoDir)
 	}
@@ -152,7 +157,7 @@ func (w *World) mountDisk(ctx context.Context, n *node) error {
 	if w.disks.agent == nil {
 		return nil
 	}
-	if err := w.disks.call(ctx, agent.OpMount, n, agent.DiskArgs{Dir: n.run.DataDir}, nil); err != nil {
+	if err := w.disks.call(ctx, agent.OpMount, n, agent.DiskArgs{Dir: n.run.diskRoot()}, nil); err != nil {
 		return w.diskLost(err)
 	}
 	return nil
@@ -186,6 +191,7 @@ func (w *World) LosePower(ctx context.Context, numbers []int, loss harness.Power
 			if err := w.killFor(ctx, n, lease); err != nil {
 				return err
 			}
+			n.lostPower.Store(true)
 			// Whoever has asked may give up, but no process may start before this is done.
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), healTimeout)
 			defer cancel()
@@ -232,7 +238,8 @@ func (w *World) checkWritten(ctx context.Context) error {
 			return err
 		}
 	}
-	return fmt.Errorf("no node has written to %s, so the fault was only a kill: set the key data (in Go, Container.DataDir) to the directory in which the server keeps its data", w.nodes[0].run.DataDir)
+	return fmt.Errorf("no node has written to %s, so the fault was only a kill: set the key data (in Go, Container.DataDir) to the directory in which the server keeps its data",
+		strings.Join(w.nodes[0].run.DataDirs(), " or "))
 }
 
 // SetDisk implements [harness.World].

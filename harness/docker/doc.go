@@ -149,7 +149,7 @@
 //     reports how often.
 //   - Punching a hole, or truncating by more than 64 MiB or after a failed sync, is durable
 //     immediately, with the file's earlier writes. Owners and permissions are too. Files outside
-//     DataDir lose nothing.
+//     DataDir and ExtraDataDirs lose nothing; [World.DiskUse] reports those that seem to hold data.
 //   - The kernel survives. It sends the data left in old connections and then closes them when
 //     power returns, or immediately if links cannot be cut.
 //   - The seed does not determine what bitflip and zero corrupt. The page is evicted from the

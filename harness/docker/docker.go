@@ -117,6 +117,13 @@ type Container struct {
 	// DataDir is the directory of the node's persistent data, where a volume is mounted. If it is
 	// empty, the node uses the container's writable layer.
 	DataDir string
+	// ExtraDataDirs are further directories of persistent data, such as that of a write-ahead log. Each
+	// is treated like DataDir, and is a separate mount of the same disk. None may contain another.
+	ExtraDataDirs []string
+	// NotData lists files and directories outside the data directories whose loss would not matter, as
+	// absolute patterns for [path.Match]. Other persistent files that a node writes there make a run
+	// with power faults unknown; see [harness.DiskUse].
+	NotData []string
 	// Files are added to the image's files before the first start, typically as configuration.
 	Files []File
 	// User is the process's user: "1000", "1000:1000", or a name defined in the image. In an image built

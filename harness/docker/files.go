@@ -20,6 +20,7 @@ var _ harness.FileWatcher = (*World)(nil)
 
 // WatchFiles implements [harness.FileWatcher]. It needs [Config.FaultyDisks].
 func (w *World) WatchFiles(ctx context.Context) error {
+	w.loadBegan.Store(w.Now())
 	for i := range w.nodes {
 		if err := w.askFiles(ctx, agent.OpWatchFiles, i, nil); err != nil {
 			return err
@@ -31,7 +32,9 @@ func (w *World) WatchFiles(ctx context.Context) error {
 // DiskUse implements [harness.FileWatcher].
 func (w *World) DiskUse(ctx context.Context, number int) (use harness.DiskUse, err error) {
 	err = w.askFiles(ctx, agent.OpDiskUse, number, &use)
-	use.Node = number
+	if use.Node = number; err == nil && w.nodes[number].lostPower.Load() {
+		use.Outside, err = w.dataOutside(ctx, w.nodes[number], use.StartUp)
+	}
 	return use, err
 }
 
@@ -57,7 +60,7 @@ func (w *World) askFiles(ctx context.Context, op string, number int, into any) e
 	}
 	ctx, cancel := context.WithTimeout(ctx, healTimeout)
 	defer cancel()
-	return w.disks.call(ctx, op, n, agent.DiskArgs{Dir: n.run.DataDir}, into)
+	return w.disks.call(ctx, op, n, agent.DiskArgs{Dir: n.run.diskRoot(), DataDirs: n.run.DataDirs()}, into)
 }
 
 // checkVolumes refuses an image that declares a volume below a node's DataDir. The engine would
@@ -81,8 +84,10 @@ func (w *World) checkVolumes(ctx context.Context) error {
 			if image.Config == nil {
 				continue
 			}
-			if nested := below(n.run.DataDir, slices.Sorted(maps.Keys(image.Config.Volumes))); nested != nil {
-				return fmt.Errorf("%s: the image %s declares VOLUME %q below the data directory %q of node %d, so power and disk faults would miss the files there: set the key data (in Go, Container.DataDir) to the volume that holds the data, or use an image without that volume", w.cfg.System.Name(), img.ref, nested, n.run.DataDir, n.number)
+			for _, dir := range n.run.DataDirs() {
+				if nested := below(dir, slices.Sorted(maps.Keys(image.Config.Volumes))); nested != nil {
+					return fmt.Errorf("%s: the image %s declares VOLUME %q below the data directory %q of node %d, so power and disk faults would miss the files there: set the key data (in Go, Container.DataDir) to the volume that holds the data, or use an image without that volume", w.cfg.System.Name(), img.ref, nested, dir, n.number)
+				}
 			}
 		}
 	}

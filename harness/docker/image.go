@@ -156,12 +156,11 @@ func byPath(files []File) []File {
 	return slices.SortedStableFunc(slices.Values(files), func(a, b File) int { return strings.Compare(a.Path, b.Path) })
 }
 
-// mayFill says whether a container of the image may begin with anything at its DataDir.
+// mayFill reports whether a container of the image may begin with anything in a data directory.
 func (img Image) mayFill(c Container) bool {
-	dir := path.Clean(c.DataDir) + "/"
+	dirs := c.DataDirs()
 	return img.Ref != "" || slices.ContainsFunc(slices.Concat(img.Files, c.Files), func(f File) bool {
-		name := path.Clean(f.Path) + "/"
-		return strings.HasPrefix(name, dir) || strings.HasPrefix(dir, name)
+		return rootfs.Within(f.Path, dirs...) || below(f.Path, dirs) != nil
 	})
 }
 

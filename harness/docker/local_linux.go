@@ -29,6 +29,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/docker/internal/local"
 	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
+	"github.com/assay-chaos/assay/harness/docker/internal/stray"
 )
 
 // localRuntime is the [containerRuntime] of [Config.Local]. A container's ID is its name.
@@ -294,6 +295,10 @@ func (r *localRuntime) readLog(ctx context.Context, id string, part logPart) ([]
 		text = slices.Concat(lines[max(0, len(lines)-part.lines):]...)
 	}
 	return text, classified(err)
+}
+
+func (r *localRuntime) findData(ctx context.Context, id string, s stray.Search) ([]string, error) {
+	return r.FindData(ctx, id, s)
 }
 
 func (*localRuntime) clockLead(context.Context) time.Duration { return 0 }

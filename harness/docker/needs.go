@@ -13,6 +13,7 @@ import (
 	"github.com/docker/go-units"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
 )
 
 // Mount makes a file or directory of the engine's host visible to a node.
@@ -37,7 +38,7 @@ func validHostname(name string) bool {
 
 // Validate reports all errors that do not depend on the other nodes.
 func (c Container) Validate() error {
-	var errs []error
+	errs := []error{c.validateData()}
 	bad := func(wrong bool, format string, args ...any) {
 		if wrong {
 			errs = append(errs, fmt.Errorf(format, args...))
@@ -48,7 +49,7 @@ func (c Container) Validate() error {
 		target := path.Clean(m.Target)
 		bad(!path.IsAbs(m.Source) || !path.IsAbs(target) || target == "/", "Mounts[%d] maps %q to %q: use absolute paths, and a target below /", i, m.Source, m.Target)
 		bad(targets[target], "Mounts[%d] repeats the target %s", i, target)
-		bad(c.DataDir != "" && strings.HasPrefix(target+"/", path.Clean(c.DataDir)+"/"), "Mounts[%d] is inside DataDir, where disk faults would miss it: use a different target", i)
+		bad(rootfs.Within(target, c.DataDirs()...), "Mounts[%d] is inside DataDir, where disk faults would miss it: use a different target", i)
 		targets[target] = true
 	}
 	for _, d := range c.Devices {

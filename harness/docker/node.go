@@ -35,6 +35,7 @@ type node struct {
 	run       Container
 	container atomic.Pointer[box] // nil: the node is a spare
 	suspended atomic.Int64        // the main process that has got SIGSTOP; 0: none
+	lostPower atomic.Bool         // at any time of the run
 	turns     turns
 
 	assertionsLost atomic.Pointer[error] // why its assertions were not read before a start
@@ -305,7 +306,9 @@ func (w *World) removeDisk(ctx context.Context, n *node) (err error) {
 	if w.disks.agent != nil { // it has the volume in use
 		err = w.disks.call(ctx, agent.OpWipe, n, agent.DiskArgs{}, nil)
 	} else {
-		err = w.engine.VolumeRemove(ctx, w.volumeName(n), true)
+		for _, v := range w.dataVolumes(n) {
+			err = errors.Join(err, w.engine.VolumeRemove(ctx, v.name, true))
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("remove the disk of node %d: %w", n.number, err)

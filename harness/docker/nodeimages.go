@@ -122,18 +122,20 @@ func withDirectories(img Image, nodes []Container) Image {
 		if err != nil || u.Uid == 0 {
 			continue
 		}
-		dir := File{Path: path.Clean(c.DataDir), Mode: fs.ModeDir | 0o700, UID: u.Uid, GID: u.Gid}
-		if listed, ok := lastFile(img.Files, dir.Path); ok && listed.isDir() {
-			dir.Mode = listed.Mode | 0o700
+		for _, data := range c.DataDirs() {
+			dir := File{Path: path.Clean(data), Mode: fs.ModeDir | 0o700, UID: u.Uid, GID: u.Gid}
+			if listed, ok := lastFile(img.Files, dir.Path); ok && listed.isDir() {
+				dir.Mode = listed.Mode | 0o700
+			}
+			switch other, ok := lastFile(added, dir.Path); {
+			case !ok:
+			case other.UID == dir.UID:
+				continue
+			default: // several users share it
+				dir = File{Path: dir.Path, Mode: other.Mode | 0o777}
+			}
+			added = append(added, dir)
 		}
-		switch other, ok := lastFile(added, dir.Path); {
-		case !ok:
-		case other.UID == dir.UID:
-			continue
-		default: // several users share it
-			dir = File{Path: dir.Path, Mode: other.Mode | 0o777}
-		}
-		added = append(added, dir)
 	}
 	img.Files = slices.Concat(img.Files, added) // the last entry for a directory counts
 	return img

@@ -11,6 +11,8 @@ import (
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/events"
 	"github.com/docker/docker/api/types/volume"
+
+	"github.com/assay-chaos/assay/harness/docker/internal/stray"
 )
 
 // A containerRuntime is all that a [World] needs of whatever runs its nodes and agents. The
@@ -38,6 +40,8 @@ type containerRuntime interface {
 	// readLog returns what a container has written to both outputs. Each line is stamped with the
 	// runtime's Unix time; see package logline.
 	readLog(ctx context.Context, id string, part logPart) ([]byte, error)
+	// findData searches a container's writable layer and its writable mounts.
+	findData(ctx context.Context, id string, s stray.Search) ([]string, error)
 	// clockLead returns how far the runtime's clock is ahead of this machine's, or 0 if unknown.
 	clockLead(ctx context.Context) time.Duration
 	Events(ctx context.Context, o events.ListOptions) (<-chan events.Message, <-chan error)

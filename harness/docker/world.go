@@ -39,6 +39,7 @@ type World struct {
 	jobs       []Job
 	processes  processAgents
 	disks      disks
+	loadBegan  atomic.Int64 // see WatchFiles
 	logClock   struct {
 		once  sync.Once
 		delta int64 // from the stamps of the runtime to the executor's clock
@@ -384,8 +385,8 @@ func (w *World) nodeSpec(n *node, c Container) spec {
 		shmSize: c.ShmSize, ulimits: c.Ulimits, workDir: c.WorkDir, signal: c.StopSignal,
 		network: "container:" + w.holderName(n),
 	}
-	if c.DataDir != "" {
-		s.binds = []string{w.volumeName(n) + ":" + c.DataDir}
+	for _, v := range w.dataVolumes(n) {
+		s.binds = append(s.binds, v.name+":"+v.dir)
 	}
 	return w.named(s, n)
 }
@@ -414,8 +415,8 @@ func (w *World) createDisk(ctx context.Context, n *node, variants []string) erro
 		c = c.With(harness.Upgraded)
 	}
 	s := w.nodeSpec(n, c)
-	if _, err := w.engine.createVolume(ctx, w.volumeName(n), s.labels); err != nil {
-		return fmt.Errorf("volume of node %d: %w", n.number, err)
+	if err := w.createVolumes(ctx, w.dataVolumes(n), s.labels); err != nil {
+		return err
 	}
 	switch {
 	case len(c.Init) > 0:
@@ -432,8 +433,6 @@ func (w *World) createDisk(ctx context.Context, n *node, variants []string) erro
 	n.hasDisk = true
 	return nil
 }
-
-func (w *World) volumeName(n *node) string { return fmt.Sprintf("%s-data%d", w.prefix, n.number) }
 
 func lastBytes(b []byte, n int) []byte {
 	return b[max(0, len(b)-n):]

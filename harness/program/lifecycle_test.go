@@ -108,6 +108,14 @@ func TestInitRunsOnceForEachDisk(t *testing.T) {
 	require.ErrorContains(t, c.Start(ctx, 0), "node 0 exited with status 1 in init")
 }
 
+func TestExtraDataDirsOutliveInitAndVariants(t *testing.T) {
+	extra := func(_ int, c *docker.Container) { c.ExtraDataDirs = []string{"/tmp"} }
+	c := start(t, Config{System: shaped{operator: "yes", change: extra}, Nodes: 2})
+	c.act(harness.Upgraded, 0)
+	require.NotEmpty(t, c.value(0, "initialized"))
+	require.Equal(t, "true", c.value(0, "scratch"))
+}
+
 func TestActionsStartVariants(t *testing.T) {
 	c, ctx := start(t, Config{System: shaped{operator: "yes"}, Nodes: 2}), t.Context()
 	require.Equal(t, "db-1 /srv v1 first", c.value(1, "whoami"))

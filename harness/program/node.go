@@ -60,7 +60,7 @@ func (n *node) Boot() error {
 		return n.initialize(c)
 	}
 	if n.started && !slices.Equal(variants, n.variants) {
-		if err := n.Reinstall(c.DataDir); err != nil {
+		if err := n.Reinstall(c.DataDirs()...); err != nil {
 			return err
 		}
 	}
@@ -77,7 +77,7 @@ func entrypoint(c docker.Container) []string {
 
 // run provides a container's directories and files, and starts its program.
 func (n *node) run(c docker.Container, args []string, exited func(machine.Exit)) error {
-	for _, dir := range []string{c.DataDir, c.WorkDir} {
+	for _, dir := range append(c.DataDirs(), c.WorkDir) {
 		if err := n.MkdirAll(dir); err != nil {
 			return err
 		}

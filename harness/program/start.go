@@ -70,7 +70,7 @@ func (w *World) StartVariant(ctx context.Context, i int, variant string) error {
 // initialize runs the node's program with the arguments of Init on an empty disk. When that succeeds,
 // the server starts, unless a fault keeps the node down. A failure is a crash of the node.
 func (n *node) initialize(c docker.Container) error {
-	if err := n.Reinstall(""); err != nil { // an earlier attempt may have been interrupted
+	if err := n.Reinstall(); err != nil { // an earlier attempt may have been interrupted
 		return err
 	}
 	generation, signals := n.generation, n.Felt().Signals
@@ -84,7 +84,7 @@ func (n *node) initialize(c docker.Container) error {
 			e.How += " in init"
 			n.exited(e)
 		case n.generation == generation:
-			if err := n.Reinstall(c.DataDir); err != nil {
+			if err := n.Reinstall(c.DataDirs()...); err != nil {
 				n.w.loop.Fail(err)
 				return
 			}

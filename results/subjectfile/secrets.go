@@ -30,7 +30,8 @@ func namesIn(subject string, s *format.System) []string {
 		names = append(names, d.User, d.Database)
 	}
 	for _, r := range s.Roles {
-		names = append(names, r.Name, r.Value.User, r.Value.Image.Ref, r.Value.Data, r.Value.Go.Package)
+		names = append(names, r.Name, r.Value.User, r.Value.Image.Ref, r.Value.Go.Package)
+		names = append(names, r.Value.Data...)
 		for _, program := range r.Value.Image.Programs {
 			names = append(names, path.Base(program))
 		}

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -43,6 +44,8 @@ func TestMain(m *testing.M) {
 type server struct {
 	flags string
 	ref   string // of an image to take in its place
+
+	extra, notData []string
 }
 
 func (server) Name() string { return "journal" }
@@ -56,7 +59,9 @@ func (s server) Image(ctx context.Context, arch string) (docker.Image, error) {
 }
 
 func (s server) Container(int, []docker.Peer) docker.Container {
-	return docker.Container{Cmd: strings.Fields(s.flags), Ports: []int{8080}, DataDir: "/data"}
+	return docker.Container{
+		Cmd: strings.Fields(s.flags), Ports: []int{8080}, DataDir: "/data", ExtraDataDirs: s.extra, NotData: s.notData,
+	}
 }
 
 func (server) Ready(ctx context.Context, addr string) error {
@@ -159,6 +164,36 @@ func TestPowerReachesTheDataOrDoesNotCount(t *testing.T) {
 				lost := out.Run.Account.Planned[0].Lost.Files[0]
 				require.Equal(t, "/data/journal", lost.Name)
 				require.Positive(t, lost.Bytes)
+			}
+		})
+	}
+}
+
+func TestDataOutsideIsNamedUnlessCoveredOrIgnored(t *testing.T) {
+	t.Parallel()
+	const copies, moved = "-sync -copy /copy", "-sync -dir /var/wal"
+	wal := []string{"/var/wal"}
+	for name, c := range map[string]struct {
+		cfg     docker.Config
+		server  server
+		outside []string
+	}{
+		"docker":   {docker.Config{}, server{flags: copies}, []string{"/copy"}},
+		"local":    {docker.Config{Local: true}, server{flags: copies}, []string{"/copy"}},
+		"ignored":  {docker.Config{Local: true}, server{flags: copies, notData: []string{"/co*"}}, nil},
+		"FUSE":     {docker.Config{DiskMechanism: docker.FUSE}, server{flags: moved, extra: wal}, nil},
+		"ext4":     {docker.Config{DiskMechanism: docker.Ext4}, server{flags: moved, extra: wal}, nil},
+		"undo log": {docker.Config{DiskMechanism: docker.UndoLog, Local: true}, server{flags: moved, extra: wal}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			out, _, err := c.server.underPower(t, c.cfg)
+			require.NoError(t, err)
+			tested, use := out.Result(checkers.Tested), out.Run.Account.Disks[0]
+			require.Equal(t, c.outside, use.Outside)
+			require.Equal(t, c.outside != nil, slices.Contains(tested.Causes, verdict.UnverifiedFaults), tested.Reason)
+			if c.server.extra != nil {
+				require.Contains(t, use.Written, "/var/wal/journal")
 			}
 		})
 	}

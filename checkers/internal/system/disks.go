@@ -3,6 +3,7 @@ package system
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -96,7 +97,7 @@ func (d *diskEvidence) judge(use *harness.DiskUse) string {
 		wrote += " (" + quoted(use.Written) + ")"
 	}
 	why := fmt.Sprintf("did not affect the data: under a load of %s, node %d wrote %s to %s, excluding start-up",
-		textfmt.Plural(acks, "acknowledged write"), use.Node, wrote, cmp.Or(use.Dir, "its disk"))
+		textfmt.Plural(acks, "acknowledged write"), use.Node, wrote, cmp.Or(dataDirs(use), "its disk"))
 	if use.Unread != nil {
 		why += " and files that it never read back (" + quoted(use.Unread) + ")"
 	}
@@ -106,7 +107,38 @@ func (d *diskEvidence) judge(use *harness.DiskUse) string {
 	if use.Dir == "" {
 		return why + "; omit this fault if the system keeps its data in memory"
 	}
-	return why + "; set DataDir to the directory that holds the data"
+	return why + "; set the key data (in Go, Container.DataDir) to the directory that holds the data"
+}
+
+func dataDirs(use *harness.DiskUse) string {
+	return strings.Join(append([]string{use.Dir}, use.ExtraDirs...), " and ")
+}
+
+// dataOutside describes the persistent files that power faults could not reach. It returns "" if
+// there are none. One node is enough, because its intact copy can hide the losses of all others.
+func dataOutside(a *harness.Account) string {
+	if a == nil {
+		return ""
+	}
+	var nodes []int
+	var files []string
+	for _, use := range a.Disks {
+		if len(use.Outside) == 0 {
+			continue
+		}
+		nodes = append(nodes, use.Node)
+		for _, file := range use.Outside {
+			if !slices.ContainsFunc(files, func(named string) bool { return path.Dir(named) == path.Dir(file) }) {
+				files = append(files, file)
+			}
+		}
+	}
+	if nodes == nil {
+		return ""
+	}
+	return fmt.Sprintf("power faults could not reach %s, which %s wrote outside the data directories: "+
+		"add each file's directory to the key data, or to not-data if its loss would not matter "+
+		"(in Go, Container.ExtraDataDirs and NotData)", quoted(files), nodesText(nodes))
 }
 
 // acknowledged counts the writes that a node acknowledged while its files were watched. For a node

@@ -41,3 +41,17 @@ func TestANodeIsHeldOnlyToTheWritesThatItCouldStore(t *testing.T) {
 		require.Equal(t, c.want, d.acknowledged(&harness.DiskUse{Node: c.node, StartUp: time.Second}), c.name)
 	}
 }
+
+func TestDataOutsideIsReportedAlthoughFaultsWereVerified(t *testing.T) {
+	account := &harness.Account{Disks: []harness.DiskUse{
+		{Node: 0}, {Node: 1, Outside: []string{"/wal/1"}}, {Node: 2, Outside: []string{"/wal/2", "/raft/vote"}},
+	}}
+	found := injected{outside: dataOutside(account)}
+	found.count("power", "")
+	for _, sampled := range []bool{false, true} {
+		why := found.missing(sampled)
+		require.Len(t, why, 1)
+		require.Regexp(t, `"/wal/1", "/raft/vote", .*key data, or to not-data`, why[0])
+	}
+	require.Empty(t, dataOutside(&harness.Account{Disks: account.Disks[:1]}))
+}

@@ -34,9 +34,10 @@ func (k *kindOfFault) anyProved() bool { return !k.partial && k.proved > 0 }
 
 // injected is what the faults of a run were, held against what was asked for.
 type injected struct {
-	kinds  []kindOfFault
-	missed []string // faults whose nodes clients left out
-	all    int
+	kinds   []kindOfFault
+	missed  []string // faults whose nodes clients left out
+	outside string   // see dataOutside
+	all     int
 }
 
 func (i *injected) of(kind string) *kindOfFault {
@@ -64,7 +65,7 @@ func (i *injected) count(kind, why string) {
 // and never did. Kinds are those of the command, one entry for each time a kind was
 // named.
 func injectedIn(in verdict.Input, busy activity, kinds []string) *injected {
-	found := &injected{all: len(in.History.Faults)}
+	found := &injected{all: len(in.History.Faults), outside: dataOutside(in.Account)}
 	h, lasts := in.History, provesLasting(in)
 	phase := faultPhase(h)
 	plan, clients := planOf(in, phase.Start), askedIn(in)
@@ -268,6 +269,9 @@ func (p *plan) take(f *history.Fault) (asked harness.PlannedFault, known bool) {
 // missing says which kinds the run cannot rest on, and why.
 func (i *injected) missing(sampled bool) []string {
 	var why []string
+	if i.outside != "" {
+		why = append(why, i.outside)
+	}
 	// One may be missed by chance: whoever asks a node waits for other faults too.
 	if n := len(i.missed); 2*n > i.all {
 		why = append(why, fmt.Sprintf("clients skipped nodes in %s of %s: %s", textfmt.Count(n), textfmt.Plural(i.all, "fault"), i.missed[0]))

@@ -35,7 +35,7 @@ const (
 	OpRefused   = "refused"    // Ended → string, the error over which a process may have ended
 
 	OpWatchFiles = "watch-files" // Dir → nil: the load begins
-	OpDiskUse    = "disk-use"    // → harness.DiskUse
+	OpDiskUse    = "disk-use"    // DataDirs → harness.DiskUse
 	OpLostFiles  = "lost-files"  // → []harness.LostFile
 	OpDiskHits   = "disk-hits"   // → harness.DiskHits, since the previous call
 )
@@ -50,5 +50,6 @@ type DiskArgs struct {
 	Pausing bool              `json:"pausing,omitempty"`
 	Ended   time.Time         `json:"ended,omitzero"` // by the engine's clock
 
+	DataDirs   []string           `json:"data_dirs,omitempty"` // Dir, or the directories below it that the node mounts
 	Alteration harness.Alteration `json:"alteration,omitzero"`
 }

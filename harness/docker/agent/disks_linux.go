@@ -122,7 +122,7 @@ func (s *disks) handle(_ context.Context, op string, raw json.RawMessage) (resul
 func handleFiles(f *faultfs.Files, op string, a DiskArgs) any {
 	switch op {
 	case OpDiskUse:
-		return f.Use()
+		return f.Use(a.DataDirs)
 	case OpLostFiles:
 		return f.Lost()
 	case OpDiskHits:

@@ -90,6 +90,8 @@ func (c *container) handle(q request, files []*os.File) (a response, err error) 
 		err = c.resume()
 	case opWait:
 		c.wait()
+	case opFindData:
+		a.Files, err = c.findData(*q.Search)
 	case opLog:
 		a.Log, err = c.readLog(q.Since, q.Until)
 	case opRemove:

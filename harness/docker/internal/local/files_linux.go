@@ -2,6 +2,7 @@ package local
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
+	"github.com/assay-chaos/assay/harness/docker/internal/stray"
 )
 
 func (s *supervisor) volume(name string) string { return filepath.Join(s.dir, volumesDir, name) }
@@ -60,4 +62,24 @@ func (c *container) mountRoot() error {
 		c.spec.Binds[i].Source = volume
 	}
 	return nil
+}
+
+// FindData searches a container's writable layer and its writable binds.
+func (r *Runtime) FindData(ctx context.Context, name string, s stray.Search) ([]string, error) {
+	a, err := r.call(ctx, request{Op: opFindData, Name: name, Search: &s})
+	return a.Files, err
+}
+
+func (c *container) findData(s stray.Search) (found []string, err error) {
+	for _, b := range append([]enter.Bind{{Source: filepath.Join(c.layer(), "upper"), Target: "/"}}, c.spec.Binds...) {
+		if b.ReadOnly || s.Skips(b.Target) {
+			continue
+		}
+		files, err := s.InDir(b.Source, b.Target)
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, files...)
+	}
+	return found, nil
 }

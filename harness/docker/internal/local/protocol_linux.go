@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
+	"github.com/assay-chaos/assay/harness/docker/internal/stray"
 )
 
 // Spec is a container to make.
@@ -81,6 +82,7 @@ const (
 	opLog
 	opRemove
 	opExec
+	opFindData
 )
 
 // A call has a connection of its own, for one request and one response in JSON. The supervisor
@@ -89,6 +91,7 @@ type request struct {
 	Op           op
 	Name         string
 	Spec         *Spec
+	Search       *stray.Search
 	Args         []string
 	Gateway      netip.Prefix
 	Shared       bool
@@ -103,6 +106,7 @@ type response struct {
 	State  State
 	Events []Event
 	Log    []byte
+	Files  []string
 }
 
 func (r response) err() error {

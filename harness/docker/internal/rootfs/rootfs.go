@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -61,6 +62,13 @@ func Links(root string) func(string) string {
 func Join(root, name string) (string, error) {
 	name, err := Resolve(name, Links(root))
 	return filepath.Join(root, name), err
+}
+
+// Within reports whether a path is one of dirs or is below one. It follows no links.
+func Within(name string, dirs ...string) bool {
+	return slices.ContainsFunc(dirs, func(dir string) bool {
+		return strings.HasPrefix(path.Clean(name)+"/", strings.TrimSuffix(path.Clean(dir), "/")+"/")
+	})
 }
 
 // Stamp returns a string that changes when the file does, without reading the file.

@@ -251,32 +251,36 @@ func (m *Machine) format() {
 	m.furnish()
 }
 
-// Reinstall discards all files but those in the directory keep, which may be "". It is for a machine
-// without a process.
-func (m *Machine) Reinstall(keep string) error {
+// Reinstall discards all files but those in some directories, of which none contains another. It is
+// for a machine without a process.
+func (m *Machine) Reinstall(keep ...string) error {
 	d := m.disk
-	kept, e := d.root.find(keep, true)
-	if keep == "" || e != success || kept.file == nil {
-		d.renames.Clear()
-		m.furnish()
+	kept, inside := make([]*inode, len(keep)), map[*inode]bool{}
+	for i, dir := range keep {
+		if found, e := d.root.find(dir, true); e == success && found.file != nil {
+			kept[i] = found.file
+			found.file.walk(func(f *inode) { inside[f] = true })
+		}
+	}
+	if inside[d.root] {
 		return nil
 	}
-	if kept.file == d.root {
-		return nil
-	}
-	inside := map[*inode]bool{}
-	kept.file.walk(func(f *inode) { inside[f] = true })
 	d.renames.Remove(func(e journal.Entry[rename]) bool {
 		return !slices.ContainsFunc(e.Change.before, func(p place) bool { return inside[p.dir] })
 	})
 	m.furnish()
-	keep = path.Clean(keep)
-	parent, err := d.mkdirs(path.Dir(keep))
-	if err == nil {
-		bind(place{parent, path.Base(keep), kept.file})
-		kept.file.links-- // its earlier name is gone
+	for i, dir := range keep {
+		if kept[i] == nil {
+			continue
+		}
+		parent, err := d.mkdirs(path.Dir(path.Clean(dir)))
+		if err != nil {
+			return err
+		}
+		bind(place{parent, path.Base(path.Clean(dir)), kept[i]})
+		kept[i].links-- // its earlier name is gone
 	}
-	return err
+	return nil
 }
 
 // SyncDisk makes everything that was written durable, immediately.

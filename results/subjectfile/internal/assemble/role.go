@@ -33,7 +33,7 @@ func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err er
 	role = cluster.Role{
 		Name: name, Scales: r.Scales, NoClients: r.Clients != nil && !*r.Clients, Sequential: r.Sequential,
 		Retry: r.Retry, Until: map[string]docker.Stage{},
-		Container: docker.Container{Ports: r.Ports, DataDir: r.Data, User: r.User, WorkDir: r.WorkDir, ShmSize: int64(r.ShmSize),
+		Container: docker.Container{Ports: r.Ports, NotData: r.NotData, User: r.User, WorkDir: r.WorkDir, ShmSize: int64(r.ShmSize),
 			Capabilities: r.Capabilities, Devices: r.Devices, CPUs: r.CPUs, Memory: int64(r.Memory),
 			Hostname: r.Hostname, Aliases: r.Aliases, StopSignal: r.StopSignal},
 	}
@@ -51,10 +51,16 @@ func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err er
 			return role, fmt.Errorf("the count is %d: use at least 1, or omit the role with \"%s: null\"", role.Count, name)
 		}
 	}
-	if r.Data != "" && !path.IsAbs(r.Data) {
-		return role, &Error{Text: r.Data, Err: fmt.Errorf("data is %q: use an absolute path inside the node", r.Data)}
+	if len(r.Data) > 0 {
+		role.Container.DataDir = r.Data[0]
+		role.Container.ExtraDataDirs = append([]string(nil), r.Data[1:]...)
 	}
-	if !r.Init.IsZero() && r.Data == "" {
+	for _, dir := range r.Data {
+		if !path.IsAbs(dir) && (dir != "" || len(r.Data) > 1) { // a lone "" means none
+			return role, &Error{Text: dir, Err: fmt.Errorf("data is %q: use an absolute path inside the node", dir)}
+		}
+	}
+	if !r.Init.IsZero() && role.Container.DataDir == "" {
 		return role, errors.New("init needs a data directory, because all else that it writes is discarded: add the key data")
 	}
 	if role.Software, err = a.software(&r.Image, &r.Go); err != nil {

@@ -131,8 +131,11 @@ type Role struct {
 	Files map[string]Content `yaml:"files"`
 	// The TCP ports that clients and steps use; clients use the first. The default is the driver's port.
 	Ports []int `yaml:"ports"`
-	// The data directory. It survives restarts, and power and disk faults act on it.
-	Data string `yaml:"data"`
+	// The data directory, or a list of them. They survive restarts, and power and disk faults act on them.
+	Data []string `yaml:"data"`
+	// Paths or patterns outside data whose loss would not matter. Other persistent files that a node
+	// writes there make a run with power faults unknown.
+	NotData []string `yaml:"not-data"`
 	// The user, as a name or UID[:GID]. The default is the image's.
 	User string `yaml:"user"`
 	// The working directory. The default is the image's.

@@ -5,6 +5,7 @@ package main
 import (
 	"flag"
 	"fmt"
+	"io"
 	"log"
 	"net/http"
 	"os"
@@ -18,6 +19,7 @@ func main() {
 	link := flag.String("link", "", "make -dir a symbolic link to this directory")
 	synced := flag.Bool("sync", false, "sync each write")
 	access := flag.Bool("access", false, "log each request in /data")
+	second := flag.String("copy", os.DevNull, "also append each write to this file")
 	flag.Parse()
 	if *link != "" {
 		check(os.MkdirAll(*link, 0o755))
@@ -28,7 +30,7 @@ func main() {
 	fmt.Fprintln(logged, "started")
 
 	path, values := filepath.Join(*dir, "journal"), map[string]string{}
-	journal := open(path)
+	journal, copied := open(path), open(*second)
 	text, err := os.ReadFile(path)
 	check(err)
 	for line := range strings.Lines(string(text)) {
@@ -46,7 +48,7 @@ func main() {
 		}
 		key, value := r.FormValue("key"), r.FormValue("value")
 		if value != "" {
-			_, err := fmt.Fprintf(journal, "\n%s %s;\n", key, value)
+			_, err := fmt.Fprintf(io.MultiWriter(journal, copied), "\n%s %s;\n", key, value)
 			if check(err); *synced {
 				check(journal.Sync())
 			}

@@ -151,10 +151,17 @@ func (d *Disk) Sync() error {
 	return nil
 }
 
+// emptyDir removes everything in a directory, except mount points and the directories above them.
 func emptyDir(dir string) error {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
-		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, e.Name())))
+		name := filepath.Join(dir, e.Name())
+		if e.IsDir() {
+			err = errors.Join(err, emptyDir(name))
+		}
+		if failed := os.Remove(name); !errors.Is(failed, syscall.EBUSY) && !errors.Is(failed, syscall.ENOTEMPTY) {
+			err = errors.Join(err, failed)
+		}
 	}
 	return err
 }

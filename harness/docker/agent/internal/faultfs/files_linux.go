@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
 	"github.com/assay-chaos/assay/harness/internal/ledger"
 )
 
@@ -161,20 +162,22 @@ func (f *Files) read(ino uint64) {
 	f.ledger.Read(f.of(ino))
 }
 
-// Use returns what the node has written since Watch.
-func (f *Files) Use() harness.DiskUse {
+// Use returns what the node has written to its data directories since Watch.
+func (f *Files) Use(dirs []string) harness.DiskUse {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.polling {
 		f.poll()
 	}
 	use := f.ledger.Use()
-	use.Dir = f.dir
+	if use.Dir = f.dir; len(dirs) > 1 {
+		use.Dir, use.ExtraDirs = dirs[0], dirs[1:]
+	}
 	f.walk(func(name string, _ uint64, info fs.FileInfo) {
 		if info.Mode()&fs.ModeSymlink == 0 {
 			return
 		}
-		if target, err := os.Readlink(filepath.Join(f.root, name)); err == nil && leaves(f.dir, name, target) {
+		if target, err := os.Readlink(filepath.Join(f.root, name)); err == nil && leaves(dirs, path.Join(f.dir, name), target) {
 			use.Links = append(use.Links, path.Join(f.dir, name)+" -> "+target)
 		}
 	})
@@ -182,13 +185,12 @@ func (f *Files) Use() harness.DiskUse {
 	return use
 }
 
-// leaves reports whether a symbolic link in dir leads to a place outside it where data can be kept.
-func leaves(dir, name, target string) bool {
+// leaves reports whether a symbolic link leads to a place outside dirs where data can be kept.
+func leaves(dirs []string, link, target string) bool {
 	if !path.IsAbs(target) {
-		target = path.Join(dir, path.Dir(name), target)
+		target = path.Join(path.Dir(link), target)
 	}
-	within := func(dir string) bool { return strings.HasPrefix(path.Clean(target)+"/", path.Clean(dir)+"/") }
-	return !within(dir) && !within("/dev") && !within("/proc") && !within("/run") && !within("/var/run")
+	return !rootfs.Within(target, dirs...) && !rootfs.Within(target, "/dev", "/proc", "/run", "/var/run")
 }
 
 // names returns a path, from the root, for each inode.
