@@ -212,8 +212,11 @@ type Status struct {
 	Paused      bool
 	Incarnation uint64 // differs after every restart
 	// Work increases while the process runs (instructions, CPU time or events handled). It is
-	// constant while the process is paused or down.
+	// constant while the process is paused or down, unless the world reports UserWork.
 	Work uint64
+	// UserWork, if not 0, is a coarser counter that increases only when the process executes its own
+	// code. A real kernel also charges CPU time to a frozen process, whenever a signal wakes it.
+	UserWork uint64
 }
 
 // Capability names a feature that not every world supports.

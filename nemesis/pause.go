@@ -19,7 +19,7 @@ type Pause struct {
 	Signal bool `json:",omitempty"`
 
 	since int64            // when they were seen standing still
-	still []harness.Status // as they were then
+	still []harness.Status // as they were last seen
 }
 
 // pauseWatch is how long a paused process is watched standing still.
@@ -114,12 +114,21 @@ func (p *Pause) ProveInForce(ctx context.Context, w harness.World) (string, erro
 			return err
 		case s.Incarnation != was.Incarnation:
 			return errors.New("is another process than the one that was paused")
-		case s.Work != was.Work:
+		case ranBetween(was, s):
 			return fmt.Errorf("went on working while paused (%d to %d)", was.Work, s.Work)
 		}
+		p.still[i] = s
 		return nil
 	})
 	return proved(err, fmt.Sprintf("%s did nothing for %s", nodeList(p.Targets), textfmt.Span(time.Duration(w.Now()-p.since))))
+}
+
+// ranBetween reports whether a process executed its own code between two observations.
+func ranBetween(was, is harness.Status) bool {
+	if was.UserWork == 0 || is.UserWork == 0 {
+		return is.Work != was.Work
+	}
+	return is.UserWork > was.UserWork // it decreases when a child that was exiting disappears
 }
 
 // paused gives the state of a process that must be paused.

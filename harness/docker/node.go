@@ -398,7 +398,8 @@ func (w *World) Status(ctx context.Context, number int) (harness.Status, error) 
 	if err != nil || !s.Up {
 		return s, err
 	}
-	s.Work, err = w.work(ctx, n, pid)
+	work, err := w.work(ctx, n, pid)
+	s.Work, s.UserWork = work.NS, work.User
 	if err != nil { // it may have ended meanwhile
 		if now, _, statusErr := w.inspect(ctx, n); statusErr == nil && !now.Up {
 			return now, nil
@@ -409,26 +410,26 @@ func (w *World) Status(ctx context.Context, number int) (harness.Status, error) 
 
 // work asks the agent on the engine's machine or, where that cannot see the
 // node's processes, the engine, which is much slower.
-func (w *World) work(ctx context.Context, n *node, pid int) (uint64, error) {
+func (w *World) work(ctx context.Context, n *node, pid int) (agent.WorkResult, error) {
 	var r agent.WorkResult
 	agentErr := w.host.call(ctx, agent.OpWork, agent.WorkArgs{PID: pid}, &r)
 	if agentErr == nil {
-		return r.NS, nil
+		return r, nil
 	}
 	e, ok := w.engine.daemon()
 	if !ok {
-		return 0, fmt.Errorf("CPU time of node %d: %w", n.number, agentErr)
+		return r, fmt.Errorf("CPU time of node %d: %w", n.number, agentErr)
 	}
 	stats, err := e.ContainerStatsOneShot(ctx, n.id())
 	if err != nil {
-		return 0, fmt.Errorf("CPU time of node %d: %w", n.number, errors.Join(agentErr, err))
+		return r, fmt.Errorf("CPU time of node %d: %w", n.number, errors.Join(agentErr, err))
 	}
 	defer stats.Body.Close()
 	var usage container.StatsResponse
 	if err := json.NewDecoder(stats.Body).Decode(&usage); err != nil {
-		return 0, fmt.Errorf("CPU time of node %d: %w", n.number, errors.Join(agentErr, err))
+		return r, fmt.Errorf("CPU time of node %d: %w", n.number, errors.Join(agentErr, err))
 	}
-	return usage.CPUStats.CPUUsage.TotalUsage, nil
+	return agent.WorkResult{NS: usage.CPUStats.CPUUsage.TotalUsage}, nil
 }
 
 // inspect is Status without the work, and the main process as the engine's

@@ -72,8 +72,9 @@ func (h *host) handle(_ context.Context, op string, raw json.RawMessage) (any, e
 		if err != nil {
 			return nil, err
 		}
-		ns, err := processorTime("/proc", main.Tree())
-		return WorkResult{NS: ns}, err
+		tree := main.Tree()
+		ns, err := processorTime("/proc", tree)
+		return WorkResult{NS: ns, User: proctree.UserWork(tree)}, err
 	}
 	return nil, unknownOp(op)
 }

@@ -139,6 +139,8 @@ type WorkArgs struct {
 // WorkResult is the processor time of all its threads.
 type WorkResult struct {
 	NS uint64 `json:"ns"`
+	// User is the UserWork of a harness.Status.
+	User uint64 `json:"user,omitempty"`
 }
 
 // SetArgs sets the wall clock of every process in the agent's namespace, until

@@ -21,6 +21,7 @@ type Process struct {
 	PID, Parent int
 	state       string
 	started     string // tells it from a later one of its number
+	faults      uint64 // minor page faults
 }
 
 // Gone reports whether an error says that a process, or its control group, is no more.
@@ -47,7 +48,9 @@ func read(path string) (Process, error) {
 	}
 	pid, errPID := strconv.Atoi(number)
 	parent, errParent := strconv.Atoi(fields[1])
-	return Process{PID: pid, Parent: parent, state: fields[0], started: fields[19]}, cmp.Or(errPID, errParent)
+	faults, errFaults := strconv.ParseUint(fields[7], 10, 64)
+	p := Process{PID: pid, Parent: parent, state: fields[0], started: fields[19], faults: faults}
+	return p, cmp.Or(errPID, errParent, errFaults)
 }
 
 // readAll reads the files of a pattern that are still there, and not hidden from the caller.
