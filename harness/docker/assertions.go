@@ -35,7 +35,7 @@ func (w *World) withAssertions(s spec, n *node, variable string) spec {
 	if _, own := s.env[variable]; own {
 		return s
 	}
-	env := map[string]string{variable: fmt.Sprintf("%s/node%d.jsonl", assertionsDir, n.number)}
+	env := map[string]string{variable: fmt.Sprintf("%s/node%d/output.jsonl", assertionsDir, n.number)}
 	maps.Copy(env, s.env)
 	s.env, s.binds = env, append(slices.Clip(s.binds), w.assertionsVolume()+":"+assertionsDir)
 	return s

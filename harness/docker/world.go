@@ -335,6 +335,7 @@ func (w *World) startHolder(ctx context.Context, n *node, name string, ports []i
 	l[agent.LabelNode] = strconv.Itoa(n.number)
 	s := w.named(spec{name: name, image: w.agentImage, labels: l, network: w.network, addr: n.addr}, n)
 	s.env = map[string]string{agent.EnvNode: l[agent.LabelNode]}
+	s.caps = []string{"FOWNER"} // to make the file of assertions readable, which the node's user owns
 	if w.rtoMax {
 		s.sysctls = map[string]string{"net.ipv4.tcp_rto_max_ms": fmt.Sprint(harness.TCPBackoff.Milliseconds())}
 	}

@@ -157,7 +157,7 @@ func (h *holder) done() <-chan struct{} { return nil }
 func (h *holder) close() error {
 	time.Sleep(time.Duration(h.node) * turn)
 	if h.assertions != nil {
-		_ = h.assertions.file.Close() // it was only read
+		h.assertions.closed.Store(true)
 	}
 	if h.conn == nil {
 		return nil

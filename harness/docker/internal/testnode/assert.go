@@ -7,10 +7,10 @@ import (
 )
 
 // GET /assert?message= fails an assertion. Like an Antithesis SDK for Go before v0.8.0, every process
-// first truncates the output file.
+// first truncates the output file. Like the SDK for C++, it gives up unless it can set the mode.
 func init() {
 	f, err := os.OpenFile(os.Getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), os.O_RDWR|os.O_CREATE, 0o644)
-	if err != nil || f.Truncate(0) != nil {
+	if err != nil || f.Truncate(0) != nil || f.Chmod(0o600) != nil {
 		return
 	}
 	http.HandleFunc("/assert", func(_ http.ResponseWriter, r *http.Request) {
