@@ -105,6 +105,7 @@ type PlannedFault struct {
 	Hits *DiskHits `json:"hit,omitempty"`
 	// Idle reports that the fault was active but had nothing to act on, like a partition between two
 	// followers or around a node that is still starting. It counts as neither verified nor failed.
+	// So does a fault that was skipped because its target had stopped for good.
 	Idle bool `json:"idle,omitempty"`
 }
 
@@ -266,6 +267,8 @@ func (r *run) plannedFault(i int) PlannedFault {
 	}
 	if f != nil {
 		p.Nodes = f.Nodes()
+	} else {
+		p.Idle = r.faults.placed.of(i).replaced
 	}
 	if f != nil && e.Aim != nil {
 		p.Leader, p.State = &r.faults.election(i).leader, e.Aim.State

@@ -19,6 +19,7 @@ type faults struct {
 	elections []atomic.Pointer[election] // by episode
 	cancel    context.CancelFunc         // makes every episode heal now
 
+	placed     placements
 	epochs     epochs
 	inForce    atomic.Int32
 	lastHealed atomic.Int64 // when the latest fault ended

@@ -178,6 +178,8 @@ type Episode struct {
 	Entry string
 	// Traits are those of the fault's kind and variant. They are recorded in the [Account].
 	Traits Traits
+	// Retarget, if not nil, replaces Fault if some of its nodes have stopped for good.
+	Retarget Retargeter
 }
 
 // Fault is one fault on specific targets, expressed as calls to a [World]. Every fault has a lease:

@@ -75,10 +75,13 @@ type election struct {
 }
 
 // aim returns the fault of an episode that is about to begin, and the words for it. The fault is
-// nil if no leader was found.
+// nil if no leader or no live target was found.
 func (r *run) aim(ctx context.Context, i int) (Fault, string) {
 	if a := r.test.Faults[i].Aim; a != nil {
 		r.faults.elections[i].Store(r.elect(ctx, a))
+	}
+	if f, detail := r.aimed(i); f == nil || !r.awaitPlace(ctx, i, f) {
+		return nil, detail
 	}
 	return r.aimed(i)
 }
@@ -86,7 +89,12 @@ func (r *run) aim(ctx context.Context, i int) (Fault, string) {
 // aimed returns what aim has returned, or would have without a leader.
 func (r *run) aimed(i int) (Fault, string) {
 	e := r.test.Faults[i]
-	if e.Aim == nil {
+	switch p := r.faults.placed.of(i); {
+	case p.replaced && p.fault == nil:
+		return nil, e.Fault.String() + "; its target has stopped for good"
+	case p.replaced:
+		return p.fault, p.fault.String() + "; a planned target has stopped for good"
+	case e.Aim == nil:
 		return e.Fault, e.Fault.String()
 	}
 	switch found := r.faults.election(i); {

@@ -233,6 +233,7 @@ func (l *plan) episodes() ([]harness.Episode, error) {
 		episodes[i].Waits = l.limit.caps() || p.follows != ""
 		episodes[i].Traits = traitsOf(p.fault)
 		episodes[i].Eager = l.eager(&p)
+		episodes[i].Retarget = retargeterFor(episodes[i], l.specs[p.spec].pinned())
 		if s := l.specs[p.spec]; s.hidden(l.specs) {
 			episodes[i].Entry = s.what().String()
 		}
@@ -343,6 +344,7 @@ type stored struct {
 	Site    bool            `json:"site,omitempty"`   // Fault is a [SiteCrash] or a [Delay]
 	Waits   bool            `json:"waits,omitempty"`
 	Eager   bool            `json:"eager,omitempty"`
+	Pinned  bool            `json:"pinned,omitempty"` // it keeps nodes that have stopped for good
 	Entry   string          `json:"entry,omitempty"`
 	Text    string          `json:"text"` // for people; ignored when read
 }
@@ -362,6 +364,7 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 		var err error
 		s := stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Boot: isBoot(e), Site: atSite(e.Fault), Waits: e.Waits, Eager: e.Eager, Entry: e.Entry, Text: e.Fault.String()}
 		if e.Aim == nil {
+			s.Pinned = e.Retarget == nil && !s.Boot
 			s.Fault, err = json.Marshal(e.Fault)
 		} else {
 			s.Leader, s.Text = &storedAim{ID: e.Aim.ID, State: e.Aim.State, Choice: e.Aim.Choice}, "the "+e.Aim.Target()
@@ -411,7 +414,7 @@ func Decode(data []byte) ([]harness.Episode, error) {
 		if out[i], err = k.readEpisode(s); err != nil {
 			return nil, fmt.Errorf("episode %d of the schedule: %w", i, err)
 		}
-		out[i].Traits = traitsOf(out[i].Fault)
+		out[i].Traits, out[i].Retarget = traitsOf(out[i].Fault), retargeterFor(out[i], s.Pinned)
 	}
 	return out, nil
 }
