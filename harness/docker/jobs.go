@@ -23,7 +23,7 @@ func (w *World) runJob(ctx context.Context, number int) error {
 	job := w.jobs[number]
 	s := w.nodeSpec(w.nodes[0], job.Container)
 	s.name, s.labels[agent.LabelRole], s.binds = fmt.Sprintf("%s-job%d", w.prefix, number), roleInit, nil
-	if dir := job.Container.DataDir; dir != "" {
+	for _, dir := range job.Container.DataDirs() {
 		s.files = append([]File{{Path: dir, Mode: fs.ModeDir | 0o777}}, s.files...)
 	}
 	notice := time.AfterFunc(firstNotice, func() {

@@ -229,3 +229,31 @@ func TestLifecycleFailures(t *testing.T) {
 		}
 	})
 }
+
+// twoDirs has its server's files in its second data directory.
+type twoDirs struct{ testSystem }
+
+func (s twoDirs) Container(node int, peers []docker.Peer) docker.Container {
+	c := s.testSystem.Container(node, peers)
+	c.DataDir, c.ExtraDataDirs, c.User = "/var/first", []string{"/data"}, fmt.Sprint(stagedUser())
+	c.Env, c.Init = map[string]string{"VERSION": "1"}, []string{"/testnode", "prepare", "/data"}
+	return c
+}
+
+func TestExtraDataDirsAreInitializedAndWiped(t *testing.T) {
+	t.Parallel()
+	for name, cfg := range map[string]docker.Config{
+		"docker": {FaultyDisks: true}, "local": {Local: true, FaultyDisks: true}, "plain": {Local: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cfg.System, cfg.Nodes = twoDirs{}, 1
+			w, ctx := start(t, cfg), t.Context()
+			require.NoError(t, w.Wipe(ctx, 0))
+			require.NoError(t, w.Start(ctx, 0)) // Init fails if its file still exists
+			serves(t, w, 0)
+			got, err := get(ctx, w.Addr(0), "/file", url.Values{"path": {"/data/key-init"}})
+			require.NoError(t, err)
+			require.Equal(t, "by 1", got)
+		})
+	}
+}

@@ -172,6 +172,7 @@ func TestErrors(t *testing.T) {
 		head + "    after: bd":                                 `:3: role db: unknown role "bd"`,
 		head + "    clients: false":                            ": no role of",
 		head + "    go: example.org/x":                         ":3: role db: it has both an image and a Go package",
+		head + "    data: [/data, wal]":                        `data is "wal": use an absolute path`,
 		head + "    data: data":                                `:5: role db: data is "data": use an absolute path`,
 		head + "    command: a | b":                            ":5: role db: the command has a shell operator",
 		head + "    command: a {{nmae}}":                       `:5: role db: in a template: unknown variable "nmae": did you mean name?`,

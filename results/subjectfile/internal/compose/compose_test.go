@@ -128,14 +128,14 @@ func TestLoad(t *testing.T) {
 func TestSelect(t *testing.T) {
 	file := write(t, "compose.yaml", `services:
   web: {image: w, privileged: true}
-  db: {image: d, profiles: [db], depends_on: [cache], volumes: ["./data:/var/db"]}
+  db: {image: d, profiles: [db], depends_on: [cache], volumes: ["./data:/var/db", "./wal:/wal"]}
   cache: {image: c}
 `)
 	p, err := Load(t.Context(), file, []string{"db"})
 	require.NoError(t, err)
 	require.Len(t, p.Services, 2)
 	require.Equal(t, []string{"db", "cache"}, []string{p.Services[0].Name, p.Services[1].Name})
-	require.Equal(t, "/var/db", p.Services[0].Container.DataDir)
+	require.Equal(t, []string{"/var/db", "/wal"}, p.Services[0].Container.DataDirs())
 	_, err = Load(t.Context(), file, []string{"cach"})
 	require.ErrorContains(t, err, "cache")
 }
@@ -164,7 +164,7 @@ func TestRefusesAllAtOnce(t *testing.T) {
 	want := []string{
 		"a: build.target:", "a: privileged:", "a: pid:", "a: tmpfs:", "a socket", `absent" cannot be copied`,
 		"a: networks.one.ipv4_address:", "a: secrets.vault:", "b: network_mode:", `b: volumes: "shared" is shared with a`, "b: security_opt:",
-		`c: volumes: "old" is external`, `c: volumes: "/a" and "/b"`, "c: networks.two: it is external", "c: networks.two: a run has one", "c: devices:",
+		`c: volumes: "old" is external`, "c: networks.two: it is external", "c: networks.two: a run has one", "c: devices:",
 		"d: volumes: the replicas would share",
 	}
 	for _, part := range want {

@@ -26,7 +26,7 @@ const (
 	maxBindFiles = 10000
 )
 
-// volumes chooses the data directory, and turns the other bind mounts into files.
+// volumes chooses the data directories, and turns the other bind mounts into files.
 func (r *reader) volumes(s types.ServiceConfig, c *docker.Container) {
 	var data, empty []types.ServiceVolumeConfig
 	for _, v := range s.Volumes {
@@ -56,14 +56,16 @@ func (r *reader) volumes(s types.ServiceConfig, c *docker.Container) {
 	for _, v := range empty {
 		c.Files = append(c.Files, docker.File{Path: v.Target, Mode: fs.ModeDir | 0o777})
 	}
-	if len(data) > 1 {
-		r.refuse(s.Name, "volumes", "%q and %q both hold data, but a node has one disk: keep the volume of the database's files", data[0].Target, data[1].Target)
-	}
-	if len(data) != 1 {
-		return
-	}
-	c.DataDir = data[0].Target
-	if source := data[0].Source; source != "" {
+	for i, v := range data {
+		if i == 0 {
+			c.DataDir = v.Target
+		} else {
+			c.ExtraDataDirs = append(c.ExtraDataDirs, v.Target)
+		}
+		source := v.Source
+		if source == "" {
+			continue
+		}
 		if s.GetScale() > 1 {
 			r.refuse(s.Name, "volumes", "the replicas would share %q, but each node has its own disk: use an anonymous volume", source)
 		}

@@ -70,7 +70,7 @@ func (w *writer) role(s Service, clientPort int) *yaml.Node {
 		"count", s.Count, "job", s.Job, "retry", s.Job && s.Retry,
 		"image", w.mapping("ref", image.Ref, "platform", image.Platform, "dockerfile", w.path(image.Dockerfile), "context", w.path(image.Context), "args", literalValues(image.Args)),
 		"entrypoint", literals(c.Entrypoint), "command", literals(c.Cmd), "env", literalValues(c.Env),
-		"ports", ports, "data", c.DataDir, "user", c.User, "workdir", c.WorkDir, "after", after, "ready", ready,
+		"ports", ports, "data", c.DataDirs(), "user", c.User, "workdir", c.WorkDir, "after", after, "ready", ready,
 		"hostname", c.Hostname, "aliases", aliases, "stop-signal", c.StopSignal, "shm-size", c.ShmSize, "ulimits", ulimits,
 		"capabilities", c.Capabilities, "devices", c.Devices, "cpus", c.CPUs, "memory", c.Memory, "files", files)
 }
