@@ -55,6 +55,7 @@ func (r *run) do(ctx context.Context, worker int, op *history.Op) error {
 			return Definite(err) // nothing was sent
 		}
 	}
+	ctx = WithDataType(ctx, r.test.Workload.Type)
 	if op.F == history.Transact {
 		return r.transact(ctx, s, op)
 	}

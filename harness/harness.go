@@ -106,6 +106,8 @@ type Workload struct {
 	// Permits is the capacity of each semaphore, if the workload has any. If it is 0, semaphores are
 	// not read back at the end.
 	Permits int
+	// Type is the data type of the keys, which clients get from [DataTypeOf]. Empty means registers.
+	Type DataType
 }
 
 // Test describes one test. The same Test runs in every world.

@@ -236,7 +236,7 @@ func (r *run) afterHistory(ctx context.Context, s *slot, call func(context.Conte
 	ctx, cancel := r.world.Timeout(ctx, r.test.OpTimeout)
 	defer cancel()
 	r.steps.Add(1)
-	return guard("Client.Invoke", func() error { return call(ctx) })
+	return guard("Client.Invoke", func() error { return call(WithDataType(ctx, r.test.Workload.Type)) })
 }
 
 // unlessGarbled turns an answer that cannot be decoded into [history.Garbage].

@@ -24,14 +24,14 @@ type CollectionOptions struct {
 
 // Set adds elements to sets, and reads all elements of a set. Every element is
 // unique in the run. A set is kept as the value of one key.
-func Set(o CollectionOptions) Layered { return collection("set", "s", o) }
+func Set(o CollectionOptions) Layered { return collection("set", "s", o).of(harness.TypeSet) }
 
 // Append adds elements to the ends of lists, and reads whole lists. Every element
 // is unique in the run, so that a read tells which additions it saw and in which
 // order. A list is kept as the value of one key.
 //
 // It does what [Set] does; what is judged of it differs.
-func Append(o CollectionOptions) Layered { return collection("append", "l", o) }
+func Append(o CollectionOptions) Layered { return collection("append", "l", o).of(harness.TypeList) }
 
 func collection(name, prefix string, o CollectionOptions) Layered {
 	return Layered{
@@ -85,7 +85,7 @@ func Counter(o CollectionOptions) Layered {
 			return op
 		}),
 		Client: counters{blind: o.Blind}.open,
-	}
+	}.of(harness.TypeCounter)
 }
 
 // counters makes the clients of Counter.

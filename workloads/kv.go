@@ -67,6 +67,12 @@ func (l Layered) Over(store harness.System) harness.System {
 	return store
 }
 
+// of returns the workload with a data type.
+func (l Layered) of(t harness.DataType) Layered {
+	l.Type = t
+	return l
+}
+
 // layer is what stands in front of a store.
 type layer interface {
 	// open puts a client in front of the store's.

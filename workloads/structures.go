@@ -38,7 +38,8 @@ func container(name, doc string, remove, insert history.F) Workload {
 func structure(load func(Options) harness.Workload, w Workload) Workload {
 	w.Use, w.Blind = UseChanged, UseBlind
 	w.Make = func(o Options) Layered {
-		return Layered{Workload: load(o), Client: func(kv KV) harness.Lister { return stored{kv: kv, model: w.Name, blind: o.Blind} }}
+		client := func(kv KV) harness.Lister { return stored{kv: kv, model: w.Name, blind: o.Blind} }
+		return Layered{Workload: load(o), Client: client}.of(harness.DataType(w.Name))
 	}
 	w.Judge = func(o *checkers.JudgeOptions) {
 		o.Linearizable.Model, o.Values.Model = w.Name, w.Name

@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/workloads"
 )
@@ -29,6 +32,9 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate, ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread, WriteOnce: s.writeOnce(w)},
 		Speculate:       s.Speculate, Blind: !d.deployed.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
 	})
+	if made.Type == "" && made.Client == nil && w.Use == workloads.UsePlain {
+		made.Type = typeOfModel(w)
+	}
 	if d.deployed.Native {
 		made = workloads.Layered{Workload: made.Workload}
 	}
@@ -37,6 +43,21 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 		made.Workload.Generator = gen.Limit(s.MaxOps, made.Workload.Generator)
 	}
 	return made, nil
+}
+
+// typeOfModel returns the data type that a workload's model implies, or "".
+func typeOfModel(w *workloads.Workload) harness.DataType {
+	var o checkers.JudgeOptions
+	if w.Judge != nil {
+		w.Judge(&o)
+	}
+	switch model := o.Linearizable.Model; {
+	case model == verdict.ModelCounter, model == verdict.ModelGCounter, model == verdict.ModelPNCounter:
+		return harness.TypeCounter
+	case model == verdict.ModelSet, model == verdict.ModelList, slices.Contains(verdict.Structures(), model):
+		return harness.DataType(model)
+	}
+	return ""
 }
 
 // defaultWriteOnce is the share of writes to write-once keys at 50 operations per second and more.

@@ -131,6 +131,9 @@ func (c *client) do(ctx context.Context, q request) (*reply, error) {
 
 // send sends a request and records it.
 func (c *client) send(ctx context.Context, q request) (*reply, error) {
+	if q.Key != "" {
+		q.Type = harness.DataTypeOf(ctx)
+	}
 	r, err := c.process.call(ctx, q)
 	if err == nil && r.Node != nil {
 		if *r.Node < 0 || *r.Node >= len(c.cluster) {

@@ -32,6 +32,8 @@ type request struct {
 	Steps    []step          `json:"steps,omitempty"`
 	Keys     []string        `json:"keys,omitempty"`
 	Text     string          `json:"text,omitempty"`
+
+	Type harness.DataType `json:"type,omitempty"` // of Key
 }
 
 // address describes a node to the client.

@@ -144,7 +144,6 @@ func TestBasicServerGetsOnlyGetSetAndDel(t *testing.T) {
 	}
 }
 
-// The client recognizes sets and counters by their keys, so this test uses the workloads' real keys.
 func TestNativeWorkloadsUseTheirCommands(t *testing.T) {
 	want := map[string][]string{
 		"set": {"SMEMBERS", "SADD"}, "counter": {"GET", "INCRBY"}, "append": {"LRANGE", "RPUSH"},
@@ -159,14 +158,15 @@ func TestNativeWorkloadsUseTheirCommands(t *testing.T) {
 	for _, name := range append(info.Native, "register", "cas-register") {
 		w, err := workloads.ByName(name)
 		require.NoError(t, err)
-		for _, key := range w.Make(workloads.Options{RegisterOptions: workloads.RegisterOptions{Keys: 2, WriteOnce: workloads.WriteOnce{Share: 0.1, Keys: 1}}}).Keys {
+		ctx := harness.WithDataType(t.Context(), w.Make(workloads.Options{}).Type)
+		for _, key := range []string{"n0", "s0", "l0", "name"} {
 			var got []string
 			for _, kind := range w.Kinds {
 				op := history.Op{F: kind, Arg: 1, Arg2: 2}
 				if kind.ReturnsList() {
-					_, err = c.InvokeAll(t.Context(), key, &op)
+					_, err = c.InvokeAll(ctx, key, &op)
 				} else {
-					err = c.Invoke(t.Context(), key, &op)
+					err = c.Invoke(ctx, key, &op)
 				}
 				require.NoError(t, err)
 				if kind == history.Read {
@@ -177,6 +177,8 @@ func TestNativeWorkloadsUseTheirCommands(t *testing.T) {
 			assert.Equal(t, want[name], got, "%s, key %s", name, key)
 		}
 	}
+	assert.ErrorContains(t, c.Invoke(t.Context(), "n0", &history.Op{F: history.Add}), "data type register")
+	assert.Empty(t, f.commands())
 }
 
 func TestWrongPasswordIsPermanentAndNotRepeated(t *testing.T) {

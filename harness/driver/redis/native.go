@@ -2,30 +2,26 @@ package redis
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	redigo "github.com/gomodule/redigo/redis"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/kv"
 )
 
-// The workloads set, counter and append all use history.Add, and differ in the first letter of
-// their keys.
-func isSet(key string) bool     { return strings.HasPrefix(key, "s") }
-func isCounter(key string) bool { return strings.HasPrefix(key, "n") }
-
 // Invoke implements [harness.Client].
 func (c *client) Invoke(ctx context.Context, key string, op *history.Op) (err error) {
 	defer c.recordServer(op.ServedBy)()
-	switch arg := op.Arg.String(); {
-	case op.F == history.Add && isSet(key):
+	switch arg, t := op.Arg.String(), harness.DataTypeOf(ctx); {
+	case op.F == history.Add && t == harness.TypeSet:
 		_, err = c.change(ctx, cmd("SADD", key, arg))
-	case op.F == history.Add && isCounter(key):
+	case op.F == history.Add && t == harness.TypeCounter:
 		_, err = c.change(ctx, cmd("INCRBY", key, arg))
+	case op.F == history.Add && t != harness.TypeList, t == harness.TypePriorityQueue:
+		err = kvdriver.NoOperation(op.F, t)
 	case op.F == history.Add, op.F == history.Enqueue, op.F == history.Push:
 		_, err = c.change(ctx, cmd("RPUSH", key, arg))
 	case op.F == history.Dequeue:
@@ -36,7 +32,7 @@ func (c *client) Invoke(ctx context.Context, key string, op *history.Op) (err er
 		op.Out, err = asValue(c.change(ctx, cmd("INCR", key)))
 	default:
 		err = kv.New(c).Invoke(ctx, key, op)
-		if err == nil && op.F == history.Read && op.Out == history.Nil && isCounter(key) {
+		if err == nil && op.F == history.Read && op.Out == history.Nil && t == harness.TypeCounter {
 			op.Out = 0
 		}
 	}
@@ -45,16 +41,17 @@ func (c *client) Invoke(ctx context.Context, key string, op *history.Op) (err er
 
 // InvokeAll implements [harness.Lister].
 func (c *client) InvokeAll(ctx context.Context, key string, op *history.Op) (history.List, error) {
-	if op.F != history.ReadAll {
-		return nil, harness.Definite(fmt.Errorf("the redis driver has no native %v", op.F))
+	t := harness.DataTypeOf(ctx)
+	if op.F != history.ReadAll || t != harness.TypeSet && t != harness.TypeList {
+		return nil, kvdriver.NoOperation(op.F, t)
 	}
 	defer c.recordServer(op.ServedBy)()
 	q := cmd("LRANGE", key, 0, -1)
-	if isSet(key) {
+	if t == harness.TypeSet {
 		q = cmd("SMEMBERS", key)
 	}
 	list, err := asList(c.query(ctx, q))
-	if isSet(key) {
+	if t == harness.TypeSet {
 		slices.Sort(list)
 	}
 	return list, harness.Definite(err)

@@ -34,6 +34,7 @@ func startServer(t *testing.T) (Driver, driver.Cluster) {
 func TestServerPerformsEveryOperation(t *testing.T) {
 	d, cluster := startServer(t)
 	ctx := t.Context()
+	types := map[string]harness.DataType{"n0": harness.TypeCounter, "s0": harness.TypeSet, "l0": harness.TypeList}
 	for _, d.Commands = range []string{allCommands, noScripts} {
 		_, err := d.Query(ctx, cluster, 0, "FLUSHALL")
 		require.NoError(t, err)
@@ -51,7 +52,7 @@ func TestServerPerformsEveryOperation(t *testing.T) {
 			{"u0", history.Generate, 0, 0, 1},
 		} {
 			op := history.Op{F: step.f, Arg: step.arg, Arg2: step.arg2}
-			require.NoError(t, c.Invoke(ctx, step.key, &op), step)
+			require.NoError(t, c.Invoke(harness.WithDataType(ctx, types[step.key]), step.key, &op), step)
 			assert.Equal(t, step.want, op.Out, step)
 		}
 		saw, _ := harness.Saw(c.Invoke(ctx, "k0", &history.Op{F: history.CAS, Arg: history.Nil, Arg2: 3}))

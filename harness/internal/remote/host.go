@@ -176,6 +176,9 @@ type client struct {
 
 func (c *client) call(ctx context.Context, m *request) (*answer, error) {
 	m.Session = c.session
+	if t := harness.DataTypeOf(ctx); t != harness.TypeRegister {
+		m.Type = t
+	}
 	return c.system.call(ctx, m)
 }
 

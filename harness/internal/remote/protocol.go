@@ -107,6 +107,8 @@ type request struct {
 	Change  *harness.Change `json:"change,omitempty"`
 	Err     *failure        `json:"err,omitempty"`
 	Result  *result         `json:"result,omitempty"`
+
+	Type harness.DataType `json:"type,omitempty"` // of the operation; empty for a register
 }
 
 // answer says what came of a request.

@@ -366,3 +366,15 @@ func BenchmarkInvoke(b *testing.B) {
 		require.NoError(b, c.Invoke(b.Context(), "k17", &op))
 	}
 }
+
+func TestDataTypeReachesTheClient(t *testing.T) {
+	report := func(ctx context.Context, _ *history.Op) error { return errors.New(string(harness.DataTypeOf(ctx))) }
+	connected(t, with(report), func(t *testing.T, s *System) {
+		c, err := s.Open(t.Context(), nil, 0)
+		require.NoError(t, err)
+		defer c.Close()
+		for _, want := range []harness.DataType{harness.TypeSet, harness.TypeRegister} {
+			require.EqualError(t, c.Invoke(harness.WithDataType(t.Context(), want), "k", &history.Op{}), string(want))
+		}
+	})
+}

@@ -74,6 +74,9 @@ func (l *Loop) adopt(ctx context.Context) *Context {
 	if c, ok := ctx.(*Context); ok && c.loop == l {
 		return c
 	}
+	if v, ok := ctx.(*valueContext); ok && v.loop == l {
+		return v.Context
+	}
 	done := ctx.Done()
 	if done == nil {
 		return l.root
@@ -209,6 +212,23 @@ func (c *Context) Done() <-chan struct{} {
 func (c *Context) Err() error { return c.err }
 
 func (c *Context) Value(key any) any { return c.parent.Value(key) }
+
+// WithValue is [context.WithValue], but the loop schedules the result exactly as it does c.
+func (c *Context) WithValue(key, value any) context.Context {
+	return &valueContext{c, context.WithValue(c, key, value)}
+}
+
+// valueContext is a Context with additional values.
+type valueContext struct {
+	*Context
+	values context.Context
+}
+
+func (v *valueContext) Value(key any) any { return v.values.Value(key) }
+
+func (v *valueContext) WithValue(key, value any) context.Context {
+	return &valueContext{v.Context, context.WithValue(v.values, key, value)}
+}
 
 // AfterFunc lets contexts that the standard library derives from this one
 // follow it at once, without a goroutine, whose timing would be left to chance.

@@ -2,11 +2,11 @@ package sqlclient
 
 import (
 	"context"
-	"regexp"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/kv"
 )
@@ -44,21 +44,19 @@ func (c *client) Close() error {
 	return nil
 }
 
-// counterKey matches the keys of the counter workload. Its operations have the same function as
-// those that add to a set or a list.
-var counterKey = regexp.MustCompile(`^n(-once)?\d+$`)
-
 // Invoke implements [harness.Client].
 func (c *client) Invoke(ctx context.Context, key string, op *history.Op) (err error) {
 	defer c.recordServer(op)
-	switch counter := counterKey.MatchString(key); {
-	case op.F == history.Add && counter:
+	switch t := harness.DataTypeOf(ctx); {
+	case op.F == history.Add && t == harness.TypeCounter:
 		_, err = c.change(ctx, c.writer.sql.increment, key, op.Arg.String())
-	case op.F == history.Add:
+	case op.F == history.Add && (t == harness.TypeSet || t == harness.TypeList):
 		_, err = c.change(ctx, c.writer.sql.append, key, op.Arg.String())
+	case op.F == history.Add:
+		err = kvdriver.NoOperation(op.F, t)
 	default:
 		err = kv.New(c).Invoke(ctx, key, op)
-		if err == nil && counter && op.F == history.Read && op.Out == history.Nil {
+		if err == nil && t == harness.TypeCounter && op.F == history.Read && op.Out == history.Nil {
 			op.Out = 0
 		}
 	}

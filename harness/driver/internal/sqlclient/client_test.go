@@ -261,12 +261,18 @@ func TestWorkloads(t *testing.T) {
 	for _, name := range supported {
 		w, err := workloads.ByName(name)
 		require.NoError(t, err)
-		if !slices.Contains(native, name) {
-			continue
-		}
-		options := workloads.RegisterOptions{Keys: 11, WriteOnce: workloads.WriteOnceFor(0.5, 100)}
-		for _, key := range w.Make(workloads.Options{RegisterOptions: options}).Keys {
-			require.Equal(t, name == "counter", counterKey.MatchString(key), key)
+		f := new(fake)
+		c := f.client(t, Options{Autocommit: true}, 0)
+		ctx := harness.WithDataType(t.Context(), w.Make(workloads.Options{}).Type)
+		want := map[string]string{"set": "0APPEND", "append": "0APPEND", "counter": "0INCREMENT"}[name]
+		for _, key := range []string{"n0", "s0", "hits"} {
+			err := c.Invoke(ctx, key, &history.Op{F: history.Add, Arg: 1})
+			require.Equal(t, slices.Contains(native, name), err == nil, name)
+			require.Equal(t, want, f.sent(), "%s, key %s", name, key)
+			read := history.Op{F: history.Read}
+			require.NoError(t, c.Invoke(ctx, key, &read))
+			require.Equal(t, name == "counter", read.Out == 0, "only an absent counter reads as 0")
+			f.sent()
 		}
 	}
 }

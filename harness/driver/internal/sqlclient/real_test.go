@@ -104,6 +104,7 @@ func (db database) test(t *testing.T, setting string) {
 
 func (db database) operations(t *testing.T) {
 	const key = `it's "a" \key; :value $1 ?`
+	types := map[string]harness.DataType{"n0": harness.TypeCounter, "s0": harness.TypeSet}
 	for _, autocommit := range []bool{false, true} {
 		db.query(t, "DELETE FROM assay_kv")
 		c := db.open(t, db.addr, postgres.Driver{Autocommit: autocommit})
@@ -132,7 +133,7 @@ func (db database) operations(t *testing.T) {
 			{key: "s0", f: history.Add, arg: 20},
 		} {
 			op := history.Op{F: step.f, Arg: step.arg, Arg2: step.arg2}
-			err := c.Invoke(t.Context(), step.key, &op)
+			err := c.Invoke(harness.WithDataType(t.Context(), types[step.key]), step.key, &op)
 			if _, mismatch := harness.Saw(err); !mismatch || !step.mismatch {
 				require.NoError(t, err, "step %d", i)
 				require.False(t, step.mismatch, "step %d", i)
@@ -204,7 +205,7 @@ func (db database) cuts(t *testing.T) {
 		client := db.open(t, p.addr, postgres.Driver{Autocommit: c.autocommit})
 		connections := p.accepted.Load()
 		p.next.Store(&c.cut)
-		err := client.Invoke(t.Context(), key, &history.Op{F: history.Add, Arg: 1})
+		err := client.Invoke(harness.WithDataType(t.Context(), harness.TypeList), key, &history.Op{F: history.Add, Arg: 1})
 		require.Error(t, err, key)
 		require.Equal(t, c.definite, harness.IsDefinite(err), key)
 		require.NoError(t, client.Put(t.Context(), "next", "1"), key)
