@@ -17,10 +17,13 @@ import (
 const server = "github.com/assay-chaos/assay/examples/hraft/server"
 
 var api = httpkv.API{
-	CAS:    httpkv.Request{Path: "/kv/{key}?old={old}", Body: "{value}"},
-	Seen:   ".",
-	Local:  httpkv.Request{Path: "/kv/{key}?local"},
-	Status: map[int]httpkv.Meaning{http.StatusServiceUnavailable: httpkv.Unchanged},
+	CAS:   httpkv.Request{Path: "/kv/{key}?old={old}", Body: "{value}"},
+	Seen:  ".",
+	Local: httpkv.Request{Path: "/kv/{key}?local"},
+	Status: map[int]httpkv.Meaning{
+		http.StatusConflict:           httpkv.Mismatch,
+		http.StatusServiceUnavailable: httpkv.Unchanged,
+	},
 }
 
 // System is the store in the directory server. The zero value uses the release in go.mod.

@@ -14,7 +14,7 @@ driver:
     # value: node.value # the field with the value, if that is not the whole response
 
     # Omit these two if the store has no compare-and-set. create expects an absent key.
-    cas: 'POST /v1/cas/{key} {"expect": "{old}", "value": "{value}"}' # 409 or 412 on a mismatch
+    cas: 'POST /v1/cas/{key} {"expect": "{old}", "value": "{value}"}'
     create: 'POST /v1/cas/{key} {"absent": true, "value": "{value}"}'
     # swapped: succeeded # the field with the result, if the status is always 200
 
@@ -22,8 +22,10 @@ driver:
     local: GET /v1/local/{key}
     ready: /healthz
 
-    # After a 5xx, a change may still take effect. List only codes that guarantee it does not.
-    # status: {unchanged: [503]}
+    status:
+      mismatch: [409] # cas found a different value; the default is 412
+      # After a 202, a 429 or a 5xx, a change may take effect. List only codes that guarantee it does not.
+      # unchanged: [503]
     # secret-headers: {Authorization: 'Bearer {{env "TOKEN"}}'}
     # leader: {request: /status, field: leader} # enables faults such as kill:leader
 

@@ -54,7 +54,8 @@ func (a API) Leader(ctx context.Context, addr, path string) (int, error) {
 }
 
 // Do sends a request to the node at addr, at most once and without replacing placeholders. It returns
-// a field of the response, named as in [API.Value], or an error unless the status means [Done].
+// a field of the response, named as in [API.Value], or an error unless the status means [Done]. The
+// request is no operation, so every undeclared 2xx status counts as that.
 func (a API) Do(ctx context.Context, addr string, r Request, field string) (string, error) {
 	c := &client{a, addr, httponce.NewTransport()}
 	defer c.Close()
@@ -64,7 +65,7 @@ func (a API) Do(ctx context.Context, addr string, r Request, field string) (stri
 	}
 	httponce.NoRepeat(q)
 	response, err := c.do(q)
-	if err == nil {
+	if err == nil && (response.declared || response.code/100 != 2) {
 		err = response.err()
 	}
 	if err != nil {
@@ -168,6 +169,9 @@ func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, s
 		}
 	}
 	switch {
+	case c.api.isConflict(a):
+		seen, err = c.conflict(a, old)
+		return false, seen, err
 	case a.meaning != Mismatch:
 		return a.meaning == Done, "", a.err()
 	case c.api.Seen == "":
@@ -175,6 +179,20 @@ func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, s
 	}
 	seen, err = c.value(a, c.api.Seen)
 	return false, seen, harness.Definite(err)
+}
+
+// conflict returns the value that a rejected compare-and-set found, if the response shows a valid one
+// other than old. Otherwise it returns a [kv.ErrConflict].
+func (c *client) conflict(a *answer, old string) (seen string, err error) {
+	if c.api.Seen != "" {
+		if seen, err = c.value(a, c.api.Seen); err == nil && seen != "" && seen != old {
+			if _, _, err = kv.Decode(seen); err == nil {
+				return seen, nil
+			}
+		}
+	}
+	return "", fmt.Errorf("%w (if %d means a different value, list it in status.mismatch): %w",
+		kv.ErrConflict, a.code, a.statusError())
 }
 
 func (c *client) Close() error {
@@ -208,7 +226,8 @@ func (c *client) do(r *http.Request) (*answer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: the answer broke off: %w", request, err)
 	}
-	return &answer{request, resp.Status, resp.StatusCode, c.api.meaning(resp.StatusCode), body, c.api.OmitsEmpty}, nil
+	meaning, declared := c.api.meaning(resp.StatusCode)
+	return &answer{request, resp.Status, resp.StatusCode, meaning, declared, body, c.api.OmitsEmpty}, nil
 }
 
 // answer is what a node has answered.
@@ -216,6 +235,7 @@ type answer struct {
 	request, status string
 	code            int
 	meaning         Meaning
+	declared        bool // by API.Status
 	body            []byte
 	omitsEmpty      bool
 }
@@ -230,14 +250,19 @@ func (e *StatusError) Error() string { return e.text }
 
 // err returns nil if the operation was done, and otherwise what is known.
 func (a *answer) err() error {
-	if a.meaning == Done {
+	switch {
+	case a.meaning == Done:
 		return nil
+	case a.meaning != Unknown:
+		return harness.Definite(a.statusError())
+	case !a.declared && a.code/100 == 2:
+		return fmt.Errorf("%w (if %d confirms an operation, list it in status.done)", a.statusError(), a.code)
 	}
-	err := &StatusError{a.code, fmt.Sprintf("%s: %s: %s", a.request, a.status, strings.TrimSpace(string(a.body)))}
-	if a.meaning == Unknown {
-		return err
-	}
-	return harness.Definite(err)
+	return a.statusError()
+}
+
+func (a *answer) statusError() error {
+	return &StatusError{a.code, fmt.Sprintf("%s: %s: %s", a.request, a.status, strings.TrimSpace(string(a.body)))}
 }
 
 // text returns what the answer has at a place, see API.Value.

@@ -120,6 +120,7 @@ func TestJSONAPI(t *testing.T) {
 		Value:   "node.value",
 		Swapped: "ok",
 		Seen:    "was",
+		Status:  map[int]Meaning{http.StatusConflict: Mismatch},
 		Header:  http.Header{"Authorization": {"secret"}},
 	}
 	ctx, c := t.Context(), open(t, api, addr)

@@ -84,55 +84,6 @@ type Request struct {
 	Body   string // such as {"value": {value}}
 }
 
-// Meaning is what the status of an answer says about an operation.
-type Meaning int
-
-// The meanings, with the statuses that have them if [API.Status] says nothing else.
-const (
-	// Unknown: the operation may have happened, or may still happen. All statuses
-	// that are not listed below. 503 is among them: many servers answer it when
-	// they have passed a write on and then waited in vain. If yours does so only
-	// when it has done nothing, say so with Unchanged: the checkers can then rule
-	// out more.
-	Unknown Meaning = iota
-	// Done: the operation happened. 2xx.
-	Done
-	// Unchanged: nothing was changed and never will be. 4xx but 408, which can
-	// come from a proxy that has waited in vain, and 307 and 308, which name
-	// somebody else who would do it.
-	Unchanged
-	// Absent: the key has no value. 404. A read has seen that, and a deletion is
-	// done; everything else is as with Unchanged.
-	Absent
-	// Mismatch: a compare-and-set was refused, since the key had another value.
-	// 409 and 412; for everything else they are as Unchanged.
-	Mismatch
-)
-
-// meaning returns what a status means.
-func (a *API) meaning(status int) Meaning {
-	if m, ok := a.Status[status]; ok {
-		return m
-	}
-	switch status {
-	case http.StatusNotFound:
-		return Absent
-	case http.StatusConflict, http.StatusPreconditionFailed:
-		return Mismatch
-	case http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
-		return Unchanged
-	case http.StatusRequestTimeout:
-		return Unknown
-	}
-	switch status / 100 {
-	case 2:
-		return Done
-	case 4:
-		return Unchanged
-	}
-	return Unknown
-}
-
 // complete returns the API with its defaults filled in, or an error that says what
 // is missing.
 func (a API) complete() (API, error) {

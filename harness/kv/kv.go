@@ -8,6 +8,7 @@ package kv
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/assay-chaos/assay/harness"
@@ -33,6 +34,11 @@ type Store interface {
 
 // Untold is the value that a refused [Store.Swap] has seen without being told.
 const Untold = "?"
+
+// ErrConflict is wrapped by the error of a [Store.Swap] that was rejected because of a concurrent
+// request. Nothing was changed, and the key may have had the expected value. It is definite, and a
+// workload that is built on compare-and-set reads the key and tries again.
+var ErrConflict = harness.Definite(errors.New("the compare-and-set had a conflict"))
 
 // New returns a client that performs reads, writes, deletions and compare-and-sets on
 // registers. It is a workloads.KV too, so that every workload can be run over the store.
@@ -108,6 +114,9 @@ func (c client) Get(ctx context.Context, key string) (string, error) {
 // CAS implements workloads.KV.
 func (c client) CAS(ctx context.Context, key, old, value string) (bool, error) {
 	done, _, err := c.Swap(ctx, key, old, value)
+	if errors.Is(err, ErrConflict) {
+		return false, nil
+	}
 	return done && err == nil, err
 }
 

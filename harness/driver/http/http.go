@@ -72,18 +72,19 @@ type Driver struct {
 
 // Status lists status codes by their meaning. A code that is not listed keeps its default.
 type Status struct {
-	// Done is the codes which mean that the operation took effect. By default these are all 2xx codes.
+	// Done is the codes which mean that the operation took effect. By default these are 200, 201 and
+	// 203 to 205.
 	Done []int `yaml:"done"`
 	// Unchanged is the codes which mean that the operation did not take effect and never will. By default
-	// these are 307, 308 and the 4xx codes other than 408.
+	// these are 307, 308, 400, 401, 403, 405, 410, 411, 413 to 415, 421 and 422.
 	Unchanged []int `yaml:"unchanged"`
 	// Absent is the codes which mean that the key has no value. The default is 404.
 	Absent []int `yaml:"absent"`
-	// Mismatch is the codes which mean that a compare-and-set found a different value. The defaults are
-	// 409 and 412.
+	// Mismatch is the codes which mean that a compare-and-set found a different value. The default is
+	// 412. An unlisted 409 fails a compare-and-set, but is a mismatch only if seen shows a different value.
 	Mismatch []int `yaml:"mismatch"`
 	// Unknown is the codes which mean that the operation may have taken effect, or may still do so. By
-	// default these are all other codes, including 503.
+	// default these are all other codes, including 202, 429, 499 and 503.
 	Unknown []int `yaml:"unknown"`
 }
 

@@ -50,7 +50,9 @@ func NoRepeat(r *http.Request) {
 	switch r.Method {
 	case http.MethodGet, http.MethodHead, http.MethodOptions, http.MethodTrace:
 	default:
-		if r.Header.Get("Idempotency-Key") == "" && r.Header.Get("X-Idempotency-Key") == "" {
+		_, key := r.Header["Idempotency-Key"] // the transport ignores the value
+		_, xKey := r.Header["X-Idempotency-Key"]
+		if !key && !xKey {
 			return
 		}
 	}

@@ -72,6 +72,17 @@ func TestNoRepeat(t *testing.T) {
 	}
 }
 
+func TestNoRepeatWithAnEmptyIdempotencyKey(t *testing.T) {
+	for _, name := range []string{"Idempotency-Key", "X-Idempotency-Key"} {
+		for _, values := range [][]string{nil, {""}} {
+			alone, _ := send(t, "PUT", "", "v", func(r *http.Request) { r.Header[name] = values })
+			require.EqualValues(t, 3, alone)
+			once, _ := send(t, "PUT", "", "v", func(r *http.Request) { r.Header[name] = values; NoRepeat(r) })
+			require.EqualValues(t, 2, once)
+		}
+	}
+}
+
 func TestNothingWasSent(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
