@@ -24,6 +24,9 @@ var dialect = sqlclient.Dialect{
 		Scan:      "SELECT k, v FROM assay_kv",
 		Primary:   "SELECT @@global.read_only IN ('0', 'OFF')",
 	}},
+	// read_only does not apply to root, and MariaDB has no super_read_only.
+	RoleUnenforced: true,
+
 	Isolate: "SET SESSION TRANSACTION ISOLATION LEVEL",
 	Begin:   func(string) string { return "START TRANSACTION" },
 	Tuning: [][]string{

@@ -4,6 +4,9 @@
 // A change has an unknown outcome only if its COMMIT was sent and the server did not report a
 // rollback. Nothing is retried, and no option file or environment variable is read.
 //
+// read_only does not stop a privileged user such as root, so a client runs the statement sql.primary
+// before it commits a change. With writes: primary it also does so after each read and commit.
+//
 // Each session sets innodb_lock_wait_timeout to 1 s. It also limits idle transactions to 2 s, or idle
 // connections to 30 s on a server without such a limit, so that a client that is cut off releases its
 // locks. [Driver.Session] can change these values.

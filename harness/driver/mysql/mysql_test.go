@@ -22,7 +22,8 @@ func TestErrorsAtCommit(t *testing.T) {
 	}{
 		{1213, true, "a deadlock or a failed certification rolls back the whole transaction"},
 		{1020, true, "so does a write conflict under innodb_snapshot_isolation"},
-		{3101, true, "Group Replication rolled it back"},
+		{3101, false, "an expelled member fails transactions that its group may have committed"},
+		{1045, false, "a proxy could not log in again"},
 		{8002, true, "TiDB rolled back a SELECT FOR UPDATE"},
 		{8005, true, "write conflict in TiDB"},
 		{8022, true, "TiDB rolled back a failed commit"},
@@ -45,6 +46,7 @@ func TestErrorsAtCommit(t *testing.T) {
 		err := fmt.Errorf("commit: %w", &gomysql.MySQLError{Number: c.number})
 		require.Equal(t, c.definite, classify(err).Definite(), "%d: %s", c.number, c.why)
 	}
+	require.Equal(t, sqlclient.Unsupported, classify(&gomysql.MySQLError{Number: 8048}))
 	for _, err := range []error{gomysql.ErrInvalidConn, driver.ErrBadConn, context.DeadlineExceeded} {
 		require.False(t, classify(err).Definite(), err)
 	}

@@ -37,6 +37,8 @@ func TestErrorsAtCommit(t *testing.T) {
 		{"ERROR", "53100", false, "the disk can fill up after the commit record"},
 		{"ERROR", "58030", false, "so can an I/O error occur"},
 		{"ERROR", "XX000", false, "internal errors include timeouts between nodes"},
+		{"ERROR", "42XYZ", false, "the class of a code proves nothing"},
+		{"FATAL", "28000", false, "a proxy could not log in again"},
 		{"ERROR", "", false, "no code"},
 		{"FATAL", "57P01", false, "a shutdown interrupts the wait for synchronous replication"},
 		{"FATAL", "57P02", false, "another backend crashed"},

@@ -18,7 +18,7 @@ func (d Driver) Open(ctx context.Context, c driver.Cluster, node int) (harness.C
 		return nil, err
 	}
 	cl := &client{driver: d, cluster: c, node: node}
-	if err := cl.read(ctx, func(*conn) error { return nil }); err != nil {
+	if err := cl.use(ctx, d.Reads != readOwn, func(*conn) error { return nil }); err != nil {
 		return nil, err
 	}
 	return cl, nil
@@ -62,7 +62,31 @@ func (c *client) use(ctx context.Context, primary bool, f func(*conn) error) (er
 
 // read calls f with the connection for reads. Its errors are definite.
 func (c *client) read(ctx context.Context, f func(*conn) error) error {
-	return harness.Definite(c.use(ctx, c.driver.Reads != readOwn, f))
+	primary := c.driver.Reads != readOwn
+	return harness.Definite(c.use(ctx, primary, func(cn *conn) error {
+		if err := f(cn); err != nil || !primary {
+			return err
+		}
+		return c.checkStillPrimary(ctx, cn)
+	}))
+}
+
+// checkStillPrimary returns a definite error if a node that has just served a read is a replica.
+// REPLICAOF and FAILOVER keep connections open, and a replica rejects only changes. A standalone
+// server may lack ROLE, so it is asked only if the options explicitly require the primary.
+func (c *client) checkStillPrimary(ctx context.Context, cn *conn) error {
+	d := &c.driver
+	if d.topology() == standalone && (d.Reads != readPrimary || d.Commands == basic) {
+		return nil
+	}
+	r, err := cn.role(ctx, c.cluster)
+	switch {
+	case hasPrefix(err, "ERR unknown command"):
+		return nil
+	case err == nil && r.primary != cn.node:
+		err = fmt.Errorf("the read was meant for the primary, but n%d is a replica of n%d", cn.node, r.primary)
+	}
+	return harness.Definite(err)
 }
 
 // query sends a command that changes nothing.
@@ -137,8 +161,11 @@ func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, s
 		return false, "", harness.Definite(errors.New("a server with basic commands has no compare-and-set"))
 	}
 	err = c.use(ctx, true, func(cn *conn) (err error) {
-		if seen, err = swap(ctx, cn, key, old, value); err != nil || seen != old {
+		if seen, err = swap(ctx, cn, key, old, value); err != nil {
 			return err
+		}
+		if seen != old { // only a read has taken place
+			return c.checkStillPrimary(ctx, cn)
 		}
 		return c.wait(ctx, cn)
 	})

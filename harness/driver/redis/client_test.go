@@ -38,9 +38,11 @@ func TestOutcomeOfAChange(t *testing.T) {
 		"-ERR Error running script (call to f_a1): @user_script:1: -READONLY":                "unknown",
 		"-ERR timed out waiting for a quorum":                                                "unknown",
 		"-UNBLOCKED force unblock from blocking operation":                                   "unknown",
-		"-OOMPH": "unknown",
-		"?":      "unknown",
-		hangUp:   "unknown",
+		"-MOVED 1 n1:6379": "unknown",
+		"-CLUSTERDOWN":     "unknown",
+		"-OOMPH":           "unknown",
+		"?":                "unknown",
+		hangUp:             "unknown",
 	} {
 		f := newFake(t, script{"SET": reply, "EVAL": reply})
 		c := open(t, Driver{}, clusterOf(1, f), 0)

@@ -130,12 +130,18 @@ func replyError(reply any) error {
 	return nil
 }
 
-// rejections begin the errors with which Redis refuses a command before it changes anything. A plain
-// ERR is not among them: other servers also use it when replication times out.
+// rejections begin the errors with which Redis refuses a command before it changes anything, grouped by
+// their place in its source. A plain ERR is not among them: other servers also use it when replication
+// times out. Nor are MOVED and CLUSTERDOWN: the driver refuses Redis Cluster, so they come from a
+// server with other rules.
 var rejections = []string{
-	"READONLY", "LOADING", "MASTERDOWN", "NOREPLICAS", "OOM", "MISCONF", "BUSY", "EXECABORT",
-	"NOAUTH", "NOPERM", "DENIED", "WRONGTYPE", "MOVED", "ASK", "CROSSSLOT", "CLUSTERDOWN",
-	"ERR unknown command", "ERR wrong number of arguments", "ERR max number of clients",
+	// processCommand in server.c, before it calls the command
+	"READONLY", "LOADING", "MASTERDOWN", "NOREPLICAS", "OOM", "MISCONF", "BUSY", "NOAUTH", "NOPERM",
+	"ERR unknown command", "ERR wrong number of arguments",
+	// networking.c, when it accepts a connection
+	"DENIED", "ERR max number of clients",
+	"EXECABORT", // multi.c, which discards the transaction
+	"WRONGTYPE", // checkType in object.c
 }
 
 // classify marks an error reply as definite if it is a rejection. That is also correct for a script

@@ -109,3 +109,16 @@ func TestServerErrorsHaveTheirClass(t *testing.T) {
 		})
 	}
 }
+
+func TestServerDemotionFailsARead(t *testing.T) {
+	d, cluster := startServer(t)
+	other := newFake(t, script{"PING": silent, "AUTH": silent})
+	host, port, _ := net.SplitHostPort(other.addr)
+	d.Topology, cluster = replicas, append(cluster, driver.Node{Name: host, Addr: other.addr})
+	c := open(t, d, cluster, 0)
+	require.NoError(t, c.Put(t.Context(), "k", "1"))
+	_, err := d.Query(t.Context(), cluster, 0, "REPLICAOF "+host+" "+port)
+	require.NoError(t, err)
+	_, err = c.Get(t.Context(), "k")
+	require.ErrorContains(t, err, "n0 is a replica of n1")
+}

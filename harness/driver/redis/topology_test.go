@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 )
 
@@ -41,6 +42,31 @@ func TestClientsFollowTheirOwnSentinel(t *testing.T) {
 	assert.Equal(t, "fail", outcome(first.Put(t.Context(), "k", "2")))
 	assert.Empty(t, promoted.commands(), "a rejected change is not sent elsewhere")
 	assert.Equal(t, 1, servedBy(t, first, history.Write))
+}
+
+func TestNoReadFromADemotedPrimary(t *testing.T) {
+	ctx := harness.WithDataType(t.Context(), harness.TypeList)
+	for name, read := range map[string]func(*client) error{
+		"get": func(c *client) error { return c.Invoke(ctx, "k", &history.Op{F: history.Read}) },
+		"cas": func(c *client) error { return c.Invoke(ctx, "k", &history.Op{F: history.CAS, Arg: 1}) },
+		"txn": func(c *client) error { return c.Transact(ctx, []harness.Mop{{F: history.Read}}) },
+		"list": func(c *client) error {
+			_, err := c.InvokeAll(ctx, "k", &history.Op{F: history.ReadAll})
+			return err
+		},
+	} {
+		old := newFake(t, script{
+			"ROLE": asPrimary(1), "GET": "$-1", "EVAL": "$-1", "LRANGE": "*0", "MULTI": "+OK", "EXEC": array("$-1"),
+		})
+		cluster := clusterOf(2, old, dataNode(t, asPrimary(1)))
+		following, fixed := open(t, Driver{Topology: replicas}, cluster, 0), open(t, Driver{Reads: readPrimary}, cluster, 0)
+		old.set("ROLE", asReplicaOf("n1", "connected"))
+		for _, err := range []error{read(following), read(fixed)} {
+			assert.ErrorContains(t, err, "n0 is a replica of n1", name)
+			assert.Equal(t, "fail", outcome(err), name)
+		}
+		assert.Equal(t, 1, servedBy(t, following, history.Read), name)
+	}
 }
 
 func TestUnhelpfulSentinelIsSkipped(t *testing.T) {

@@ -92,6 +92,9 @@ func (c *client) Get(ctx context.Context, key string) (string, error) {
 		return "", err
 	}
 	text, err := c.reader.get(ctx, key)
+	if err == nil {
+		err = c.reader.checkStillPrimary(ctx)
+	}
 	return text, harness.Definite(err)
 }
 
@@ -121,7 +124,7 @@ func (c *client) CAS(ctx context.Context, key, old, value string) (bool, error) 
 	}
 	r, err := c.change(ctx, st, key, value, old)
 	if err != nil && old == "" && c.writer.dialect.Classify(err) == Duplicate {
-		return false, nil
+		return false, harness.Definite(c.writer.checkRole(ctx)) // a replica may have a deleted key
 	}
 	return err == nil && r.Matched > 0, err
 }
@@ -133,12 +136,13 @@ func (c *client) change(ctx context.Context, st statement, values ...string) (r 
 		if err := s.open(ctx); err != nil {
 			return r, err
 		}
-		return s.sendCommitting(ctx, st, values...)
+		return s.commitChange(ctx, st, values...)
 	}
 	t, err := s.begin(ctx)
 	if err != nil {
 		return r, err
 	}
+	t.changes = true
 	r, t.failed = s.send(ctx, st, values...)
 	return r, t.Commit(ctx)
 }

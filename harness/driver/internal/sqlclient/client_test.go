@@ -32,13 +32,17 @@ type fake struct {
 	results map[string]Result
 	log     []string // of statements in upper case, each after its node
 	open    int      // connections
+
+	unenforced bool   // see Dialect.RoleUnenforced
+	demoteAt   string // the statement at which node 2 becomes the primary
 }
 
 var three = driver.Cluster{{Name: "a", Addr: "0", Serves: true}, {Name: "b", Addr: "1", Serves: true}, {Name: "c", Addr: "2", Serves: true}}
 
 func (f *fake) driver(o Options) *Driver {
 	return New(&Dialect{
-		Name: "fake", Syntax: MySQL, Isolate: "isolate", Upstream: []string{"upstream"},
+		Name: "fake", Syntax: MySQL, Isolate: "isolate", Upstream: []string{"upstream"}, RoleUnenforced: f.unenforced,
+		Ready: func(context.Context, Conn) error { return nil },
 		Defaults: Options{Writes: ownNode, SQL: Statements{
 			Read: "READ :key", Write: "WRITE :key :value", Delete: "DELETE :key", Insert: "INSERT :key :value", Swap: "SWAP :key :value :old",
 			Append: "APPEND :key :value", Increment: "INCREMENT :key :value", Scan: "SCAN", Primary: "primary"}},
@@ -84,6 +88,9 @@ func (c fakeConn) Query(_ context.Context, sql string, _ ...string) (Result, err
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	word := strings.Fields(sql)[0]
+	if word == c.demoteAt {
+		c.primary = "2"
+	}
 	if word == "primary" {
 		return rows(fmt.Sprint(c.addr == c.primary)), nil
 	}
@@ -230,6 +237,58 @@ func TestFailover(t *testing.T) {
 		require.ErrorContains(t, err, "no primary was found (n0: the node is a replica; n1:")
 		require.Zero(t, f.open)
 	})
+}
+
+func TestNoChangeIsCommittedOnAReplica(t *testing.T) {
+	for autocommit, sent := range map[bool]string{false: "1BEGIN 1WRITE", true: ""} {
+		f := &fake{primary: "0", unenforced: true}
+		c := f.client(t, Options{Autocommit: autocommit}, 1)
+		err := c.Put(t.Context(), "k", "1")
+		require.ErrorContains(t, err, "set the driver's writes to primary")
+		require.True(t, harness.IsDefinite(err))
+		require.Equal(t, sent, f.sent())
+		require.Zero(t, f.open)
+		require.NoError(t, c.Transact(t.Context(), []harness.Mop{{F: history.Read}}), "the own node may serve reads")
+	}
+}
+
+func TestDemotion(t *testing.T) {
+	invoke := func(f history.F) func(*client) error {
+		return func(c *client) error { return c.Invoke(t.Context(), "k", &history.Op{F: f, Arg: history.Nil}) }
+	}
+	transact := func(f history.F) func(*client) error {
+		return func(c *client) error { return c.Transact(t.Context(), []harness.Mop{{F: f}}) }
+	}
+	for _, tc := range []struct {
+		do       func(*client) error
+		at, sent string
+	}{
+		{invoke(history.Read), "READ", "0READ"},
+		{invoke(history.Write), "WRITE", "0BEGIN 0WRITE"},
+		{invoke(history.Write), "COMMIT", "0BEGIN 0WRITE 0COMMIT"},
+		{invoke(history.CAS), "INSERT", "0BEGIN 0INSERT 0ROLLBACK"},
+		{transact(history.Read), "READ", "0BEGIN 0READ"},
+		{transact(history.Append), "APPEND", "0BEGIN 0APPEND"},
+	} {
+		f := &fake{primary: "0", unenforced: true, demoteAt: tc.at}
+		f.errs = map[string]error{"INSERT": serverError(Duplicate)}
+		c := f.client(t, Options{Writes: primary}, 0)
+		err := tc.do(c)
+		require.ErrorContains(t, err, "a replica", tc.sent)
+		require.Equal(t, tc.at != "COMMIT", harness.IsDefinite(err), tc.sent)
+		require.Equal(t, tc.sent, f.sent())
+		require.NoError(t, c.Put(t.Context(), "k", "1"))
+		require.Equal(t, "2BEGIN 2WRITE 2COMMIT", f.sent())
+	}
+}
+
+func TestUnsupportedLevelEndsTheSetup(t *testing.T) {
+	f := &fake{primary: "0", errs: map[string]error{"isolate": serverError(Unsupported)}}
+	err := f.driver(Options{}).Setup(t.Context(), three)
+	require.ErrorIs(t, err, errors.ErrUnsupported)
+	require.ErrorContains(t, err, "serializable: set the driver's isolation to another, such as repeatable-read")
+	f.errs["isolate"] = serverError(Ambiguous)
+	require.NoError(t, f.driver(Options{}).Setup(t.Context(), three), "another error may be temporary")
 }
 
 func TestLeader(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/driver"
+	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 )
 
 // connect opens a connection to the configured database.
@@ -41,11 +42,32 @@ func (d *Driver) configure(ctx context.Context, conn Conn, level string) error {
 		}
 	}
 	if level != "" {
-		if _, err := conn.Exec(ctx, d.dialect.Isolate+" "+inSQL(level)); err != nil {
-			return fmt.Errorf("setting the isolation level %s: %w", level, err)
+		if err := d.isolate(ctx, conn, level); err != nil {
+			return err
 		}
 	}
 	return d.runSession(ctx, conn)
+}
+
+// isolate sets the isolation level of a session. The error is permanent if the server lacks the level.
+func (d *Driver) isolate(ctx context.Context, conn Conn, level string) error {
+	_, err := conn.Exec(ctx, d.dialect.Isolate+" "+inSQL(level))
+	if err == nil {
+		return nil
+	}
+	if d.dialect.Classify(err) != Unsupported {
+		return fmt.Errorf("setting the isolation level %s: %w", level, err)
+	}
+	option, other := "isolation", "repeatable-read"
+	if level != d.options.Isolation {
+		option = "read-isolation"
+	}
+	if level == other {
+		other = "read-committed"
+	}
+	return kvdriver.Permanent(fmt.Errorf(
+		"the server does not support the isolation level %s: set the driver's %s to another, such as %s (%w)",
+		level, option, other, err))
 }
 
 func (d *Driver) runSession(ctx context.Context, conn Conn) error {
@@ -56,6 +78,8 @@ func (d *Driver) runSession(ctx context.Context, conn Conn) error {
 	}
 	return nil
 }
+
+var errReplica = errors.New("the node is a replica")
 
 func (d *Driver) isPrimary(ctx context.Context, conn Conn) (bool, error) {
 	r, err := conn.Query(ctx, d.sql.primary.sql)
@@ -136,7 +160,7 @@ func (d *Driver) connectIfPrimary(ctx context.Context, c driver.Cluster, node in
 	}
 	conn.Close()
 	if err == nil {
-		err = errors.New("the node is a replica")
+		err = errReplica
 	}
 	return nil, err
 }

@@ -23,6 +23,9 @@ type Dialect struct {
 	Dialer func(o Options) (Dial, error)
 	// Classify returns the class of an error of a [Conn].
 	Classify func(error) Class
+	// RoleUnenforced means that a replica may accept changes, and that connections survive the demotion
+	// of a primary. Clients then check the role themselves.
+	RoleUnenforced bool
 
 	// Isolate is the statement that sets the isolation level of a session, without the level.
 	Isolate string
@@ -87,12 +90,14 @@ const (
 	Broken Class = iota
 	// Ambiguous is an error from the server that does not prove a rollback.
 	Ambiguous
-	// Rejected means that the server did not perform the statement, or rolled it back.
-	Rejected
 	// NoDatabase is a rejection because the database does not exist.
 	NoDatabase
 	// Denied is a rejection of the user or the password.
 	Denied
+	// Unsupported means that the server lacks a feature.
+	Unsupported
+	// Rejected means that the server did not perform the statement, or rolled it back.
+	Rejected
 	// Conflict is a rollback caused by another transaction. The connection remains usable.
 	Conflict
 	// Duplicate is a conflict with an existing key.

@@ -76,6 +76,21 @@ func TestPostgreSQL(t *testing.T) {
 func TestMariaDB(t *testing.T) {
 	db := database{startMariaDB(t), func(o postgres.Driver) sqlDriver { return mysql.Driver(o) }}
 	db.test(t, "innodb_lock_wait_timeout = 1")
+	t.Run("read_only", db.readOnly)
+}
+
+// readOnly sets read_only under open connections of root, whom the server would still let write.
+func (db database) readOnly(t *testing.T) {
+	for _, o := range []postgres.Driver{{}, {Autocommit: true}, {Writes: "primary"}} {
+		c := db.open(t, db.addr, o)
+		require.NoError(t, c.Put(t.Context(), "demoted", "1"))
+		db.query(t, "SET GLOBAL read_only = 1")
+		err := c.Put(t.Context(), "demoted", "2")
+		require.ErrorContains(t, err, "is a replica")
+		require.True(t, harness.IsDefinite(err))
+		require.Equal(t, "1", db.get(t, "demoted"))
+		db.query(t, "SET GLOBAL read_only = 0")
+	}
 }
 
 func (db database) test(t *testing.T, setting string) {

@@ -23,6 +23,8 @@ type session struct {
 	node int
 }
 
+var errClosed = errors.New("the connection was closed")
+
 // open connects, unless there is a connection. Its errors are definite.
 func (s *session) open(ctx context.Context) (err error) {
 	if s.conn != nil {
@@ -57,7 +59,7 @@ func (s *session) close() {
 // send sends a statement with the values of its placeholders. Its errors are not marked as definite.
 func (s *session) send(ctx context.Context, st statement, values ...string) (r Result, err error) {
 	if s.conn == nil {
-		return r, NotSent(errors.New("the connection was closed"))
+		return r, NotSent(errClosed)
 	}
 	if err := ctx.Err(); err != nil {
 		s.close()

@@ -39,6 +39,11 @@ func (d *Driver) Setup(ctx context.Context, c driver.Cluster) error {
 	if err != nil {
 		return fmt.Errorf("setting up database %s on node %d: %w", d.options.Database, node, err)
 	}
+	for _, level := range []string{d.options.Isolation, d.options.ReadIsolation} {
+		if err := d.isolate(ctx, admin, level); errors.Is(err, errors.ErrUnsupported) {
+			return err
+		}
+	}
 	for _, replica := range serving {
 		if err := await(ctx, func() error { _, err := d.Inspect(ctx, c, replica, nil); return err }); err != nil {
 			return fmt.Errorf("the schema was created on node %d, but did not reach node %d: %w", node, replica, err)

@@ -15,7 +15,8 @@ type txn struct {
 	*session
 	// failed is the first error of a statement. A transaction must not commit after it: MySQL may
 	// have rolled back only that statement, or may commit later ones by themselves.
-	failed error
+	failed  error
+	changes bool
 }
 
 // begin starts a transaction. Its errors are definite.
@@ -40,6 +41,7 @@ func (t *txn) Do(ctx context.Context, m *harness.Mop) error {
 	if t.failed != nil {
 		return t.failed
 	}
+	t.changes = t.changes || !m.F.ReadOnly()
 	switch m.F {
 	case history.Read, history.ReadAll:
 		var text string
@@ -58,10 +60,16 @@ func (t *txn) Do(ctx context.Context, m *harness.Mop) error {
 
 // Commit implements [harness.Tx].
 func (t *txn) Commit(ctx context.Context) error {
+	commit := t.sendCommitting
+	if t.changes {
+		commit = t.commitChange
+	} else if t.failed == nil {
+		t.failed = t.checkStillPrimary(ctx)
+	}
 	if t.failed != nil {
 		return harness.Definite(errors.Join(t.failed, t.Rollback(ctx)))
 	}
-	_, err := t.sendCommitting(ctx, t.sql.commit)
+	_, err := commit(ctx, t.sql.commit)
 	if err != nil { // some servers remain in the failed transaction
 		return errors.Join(err, t.Rollback(ctx))
 	}
