@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,6 +22,7 @@ import (
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/matrix"
 	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/results/trial"
 )
 
 const matrixHelp = `Run every setting under every mix of faults, and show which claims hold.
@@ -120,6 +122,15 @@ func (p *Program) matrixCommand() *cobra.Command {
 			}
 			cfg.Building = say.doing
 			cfg.Progress = func(p matrix.Progress) { say.part(p.Work, p.String()) }
+			var notes []string
+			cfg.Observe = func(_ experiment.Spec, out *trial.Outcome, _ error) {
+				if out != nil {
+					t := out.Record()
+					if note := t.Emulated.Note(t.Workload); note != "" && !slices.Contains(notes, note) {
+						notes = append(notes, note)
+					}
+				}
+			}
 			defer gctuning.LetWait()()
 			if save = cmp.Or(save, cfg.Out); save != "" {
 				if err := canMake(save); err != nil { // not after all runs
@@ -138,7 +149,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				err = errors.Join(err, m.Save(save))
 			}
 			err = errors.Join(err, print(m, save))
-			if note := m.Thoroughness(); note != "" {
+			if note := strings.TrimSpace(strings.Join(append(notes, m.Thoroughness()), " ")); note != "" {
 				for line := range strings.Lines(textfmt.Wrap(80, "", "  ", note)) {
 					say.line("%s", strings.TrimSuffix(line, "\n"))
 				}

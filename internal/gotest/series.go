@@ -102,6 +102,9 @@ func (k *test) conclude(all *series) {
 		k.Fatalf("%d of %s could not be decided (%s), and none broke a promise; the first has seed %d\n\n%s", all.Undecided, runs, tally.Policy, all.undecided.Seed, report)
 	}
 	k.Logf("%s in the %s world, seeds %d to %d, %s under %s (%s): held %s", runs, k.base.World, first, last, ops, faults, k.base.Nemesis, checkers.ListClaims(checkers.SortClaims(all.held)))
+	if note := k.base.EmulationNote(); note != "" {
+		k.Log(note)
+	}
 	if all.Undecided == 0 {
 		k.Log(all.Tally)
 	} else {

@@ -45,6 +45,16 @@ func TestStructuresBreakOverPuts(t *testing.T) {
 	}
 }
 
+func TestEmulationIsStatedBelowTheVerdict(t *testing.T) {
+	for setting, with := range map[string]string{"caspaxos": "compare-and-set", "abd": "put"} {
+		s := spec(setting, "", 1)
+		require.NotContains(t, execute1(t, s).Story(), "emulated")
+		s.Workload = "queue"
+		require.Contains(t, s.EmulationNote(), "get and "+with)
+		require.Regexp(t, `^.*\n\nThe queue workload is emulated with get and `+with, execute1(t, s).Story())
+	}
+}
+
 // stackBroker has clients that are no key-value store. Its queues return the newest element.
 type stackBroker struct {
 	sim.System
@@ -80,6 +90,7 @@ func TestNativeClientsPerformTheOperations(t *testing.T) {
 		require.NoError(t, err)
 		require.True(t, x.Holds, "it needs no compare-and-set: %s", x.Reason)
 		out := execute1(t, s)
+		require.NotContains(t, out.Story(), "emulated")
 		require.Equal(t, want, out.Result(checkers.Linearizable).Verdict, s.Workload)
 		for _, c := range []checkers.Claim{checkers.NoLostElements, checkers.NoDuplicates, checkers.NoPhantoms} {
 			require.Equal(t, checkers.Held, out.Result(c).Verdict, out.Result(c).Reason)

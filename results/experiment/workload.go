@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
+	"github.com/assay-chaos/assay/results/rundir"
 	"github.com/assay-chaos/assay/workloads"
 )
 
@@ -43,6 +44,29 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 		made.Workload.Generator = gen.Limit(s.MaxOps, made.Workload.Generator)
 	}
 	return made, nil
+}
+
+// EmulationNote returns the sentence to show with the verdict if clients emulate the workload's data
+// structure, and otherwise "".
+func (s *Spec) EmulationNote() string {
+	d, err := s.deploy()
+	if err != nil {
+		return ""
+	}
+	return d.emulation().Note(d.workload.Name)
+}
+
+func (d *deployment) emulation() rundir.Emulation {
+	if d.deployed.Native {
+		return ""
+	}
+	switch d.workload.UseOf(d.deployed.CAS) {
+	case workloads.UseChanged, workloads.UseLeased, workloads.UseFenced:
+		return rundir.EmulatedWithCAS
+	case workloads.UseBlind, workloads.UseSpread:
+		return rundir.EmulatedWithPut
+	}
+	return ""
 }
 
 // typeOfModel returns the data type that a workload's model implies, or "".

@@ -100,6 +100,9 @@ func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
 		}
 	}
 	h.rotation, h.report = h.rotate(scenarios), newReport(q, cfg.Shard)
+	if note := h.swarm.base.EmulationNote(); note != "" {
+		h.report.Notes = append(h.report.Notes, note)
+	}
 	return h, h.loadCorpus()
 }
 

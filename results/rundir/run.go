@@ -154,6 +154,8 @@ type Test struct {
 	// SubjectFile is the name of the subject file in [SubjectDir]; "" if there is none.
 	SubjectFile string `json:"subject_file,omitempty"`
 	Plan
+	// Emulated is set if clients built the workload's data structure from other requests.
+	Emulated Emulation `json:"emulated,omitempty"`
 	// Theory is what is expected of the claims; nil where nobody knows the setting.
 	Theory []Theory `json:"theory,omitempty"`
 	// Survives is with how many faulty nodes at a time the setting claims to serve; nil: it does

@@ -320,3 +320,15 @@ func TestGoexitInTask(t *testing.T) {
 	l.Close()
 	require.Empty(t, l.tasks)
 }
+
+func TestDataTypeDoesNotChangeScheduling(t *testing.T) {
+	l := newLoop(t, Config{})
+	await(t, l, func(ctx context.Context) error {
+		typed := harness.WithDataType(harness.WithDataType(ctx, harness.TypeList), harness.TypeSet)
+		require.Same(t, ctx, l.adopt(typed))
+		child, cancel := l.Timeout(typed, time.Second)
+		defer cancel()
+		require.Equal(t, harness.TypeSet, harness.DataTypeOf(child))
+		return nil
+	})
+}

@@ -31,6 +31,8 @@ type Report struct {
 	Runs        []Run  `json:"runs"`
 	// CrossCheck is the sum over all runs.
 	CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
+	// Note qualifies the verdict; see experiment.Spec.EmulationNote.
+	Note string `json:"note,omitempty"`
 }
 
 // Run is one run of a series.
@@ -149,5 +151,5 @@ func (r *Report) Summary() string {
 	if status == tally.Held {
 		summary += " Up to " + confidence.Percent(confidence.Unseen(r.Held)) + " of other seeds may still break a claim."
 	}
-	return summary
+	return strings.TrimSpace(summary + " " + r.Note)
 }

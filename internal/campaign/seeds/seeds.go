@@ -75,6 +75,7 @@ func Execute(ctx context.Context, c Config) (*Report, error) {
 	}
 	s := &series{Config: c, dirs: map[*results.Dir]bool{},
 		report: &Report{Schema: reportSchema, World: c.Spec.World, Planned: c.Runs, Runs: []Run{}}}
+	s.report.Note = c.Spec.EmulationNote()
 	started := 0
 	c.pool().Run(ctx, func() campaign.Job {
 		if started == c.Runs {

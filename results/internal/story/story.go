@@ -197,6 +197,9 @@ func Facts(run *rundir.Run) []string {
 	if t.World == "" {
 		return slices.Concat(lines, elsewhere(h), crossCheck(run))
 	}
+	if t.Emulated != "" {
+		lines = append(lines, textfmt.Printable(t.Emulated.Note(t.Workload)))
+	}
 	ran := fmt.Sprintf("Ran %s on %s with %s on %s", textfmt.Span(time.Duration(h.End())), textfmt.Plural(t.Nodes, "node"),
 		textfmt.Plural(t.Clients, "client"), textfmt.Plural(max(t.Keys, len(h.Keys)), "key"))
 	if len(h.Phases) > 0 {
