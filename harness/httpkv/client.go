@@ -191,7 +191,7 @@ func (c *client) conflict(a *answer, old string) (seen string, err error) {
 			}
 		}
 	}
-	return "", fmt.Errorf("%w (if %d means a different value, list it in status.mismatch): %w",
+	return "", fmt.Errorf("%w (list %d in status.mismatch if it means a different value): %w",
 		kv.ErrConflict, a.code, a.statusError())
 }
 

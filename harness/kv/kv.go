@@ -38,7 +38,7 @@ const Untold = "?"
 // ErrConflict is wrapped by the error of a [Store.Swap] that was rejected because of a concurrent
 // request. Nothing was changed, and the key may have had the expected value. It is definite, and a
 // workload that is built on compare-and-set reads the key and tries again.
-var ErrConflict = harness.Definite(errors.New("the compare-and-set had a conflict"))
+var ErrConflict = harness.Definite(errors.New("conflict"))
 
 // New returns a client that performs reads, writes, deletions and compare-and-sets on
 // registers. It is a workloads.KV too, so that every workload can be run over the store.
