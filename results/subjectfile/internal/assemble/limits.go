@@ -9,7 +9,7 @@ import (
 
 // Work is counted in steps of roughly equal cost, so that a limit does not depend on the machine.
 const (
-	maxLoadSteps     = 2_000_000
+	maxLoadSteps     = 1_000_000
 	maxTemplateSteps = 100_000
 	bytesPerStep     = 128
 	// setupSteps is the cost of preparing a template, a node or a copied file.
