@@ -59,7 +59,8 @@ func (w *World) suggestJob(ctx context.Context, n *node, err error) error {
 	if _, supported := w.cfg.System.(JobSystem); err == nil || !supported || w.cfg.Nodes == 1 {
 		return err
 	}
-	if c, statusErr := w.engine.ContainerInspect(ctx, n.id()); statusErr != nil || c.State.Running || c.State.ExitCode != 0 {
+	c, statusErr := w.engine.ContainerInspect(ctx, n.id())
+	if statusErr != nil || c.State.Running || c.State.ExitCode != 0 {
 		return err
 	}
 	return fmt.Errorf("%w\n%s exited with status 0: %s", err, n.run.Hostname, declareJob)

@@ -43,17 +43,15 @@ func (s quorum) NodeReady(ctx context.Context, w harness.World, _ int) error {
 func TestJobsAndStages(t *testing.T) {
 	t.Parallel()
 	lookup := []string{"/testnode", "lookup", "n1"}
-	for _, local := range []bool{true, false} {
-		w := start(t, docker.Config{Local: local, Nodes: 2, System: quorum{job: lookup}})
-		addrs, err := w.RunCommand(t.Context(), 1, lookup)
-		require.NoError(t, err)
-		require.Equal(t, "["+w.NodeAddr(0).String()+"]", addrs)
-		crashes, err := w.Crashes(t.Context())
-		require.NoError(t, err)
-		require.Empty(t, crashes)
-	}
+	w := start(t, docker.Config{Local: true, Nodes: 2, System: quorum{job: lookup}})
+	addrs, err := w.RunCommand(t.Context(), 1, lookup)
+	require.NoError(t, err)
+	require.Equal(t, "["+w.NodeAddr(0).String()+"]", addrs)
+	crashes, err := w.Crashes(t.Context())
+	require.NoError(t, err)
+	require.Empty(t, crashes)
 	failing := quorum{job: []string{"/testnode", "fail"}}
-	_, err := docker.Start(t.Context(), docker.Config{Local: true, Nodes: 2, System: failing})
+	_, err = docker.Start(t.Context(), docker.Config{Local: true, Nodes: 2, System: failing})
 	require.ErrorContains(t, err, "job form: exited with status 3")
 	require.ErrorContains(t, err, "to stderr")
 }

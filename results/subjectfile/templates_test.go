@@ -62,7 +62,9 @@ func TestMultiLineCommands(t *testing.T) {
 		assert.Equal(t, want, strings.Join(containers(t, s, "default", 1)[0].Cmd, "|"), text)
 	}
 	for text, want := range map[string]string{
-		">-\na\n#b\nc": ":5: role db: the command has a comment", "'a\n# b\nc'": "a comment", ">\na\\\n-b": "a backslash",
+		">-\na\n#b\nc": ":5: role db: the command has a comment",
+		"'a\n# b\nc'":  "a comment",
+		">\na\\\n-b":   "a backslash",
 	} {
 		_, err := load(text)
 		assert.ErrorContains(t, err, want, text)

@@ -42,8 +42,8 @@ func (a *assembler) clients(subjectName, setting string) (program.Program, []str
 	for _, r := range s.Roles {
 		role := format.Role{Count: r.Value.Count, Scales: r.Value.Scales, Clients: r.Value.Clients, Ports: r.Value.Ports, Ready: r.Value.Ready,
 			Go: format.Go{Package: cmp.Or(r.Value.Go.Package, "unused")}, Variants: map[string]format.Variant{}}
-		role.Hostname, role.Aliases = r.Value.Hostname, r.Value.Aliases // steps may use them
-		if next := r.Value.Upgrade; next != nil {                       // the packages are reported as the nodes' versions
+		role.Hostname, role.Aliases = r.Value.Hostname, r.Value.Aliases
+		if next := r.Value.Upgrade; next != nil { // the packages are reported as the nodes' versions
 			role.Upgrade = &format.Upgrade{Go: format.Go{Package: next.Go.Package}}
 		}
 		for name := range r.Value.Variants {

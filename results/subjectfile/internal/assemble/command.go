@@ -38,7 +38,7 @@ func joinLines(w format.Words) (string, error) {
 				"write the command as a block after |, or quote the #", textfmt.Clip("#"+rest, 30))
 		case token[0] == '\\' && strings.HasSuffix(token, "\n"), betweenWords && (token == `\ ` || token == `\`):
 		case token == `\ ` && (strings.HasPrefix(rest, "--") || w.Folded && strings.HasPrefix(rest, "-")):
-			return "", errors.New("a backslash in the command joins a flag to the previous word: remove it, or use quotes")
+			return "", errors.New("a backslash joins a flag to the previous word: remove it, or use quotes")
 		default:
 			if token[0] == '"' {
 				token = unfold.Replace(token)

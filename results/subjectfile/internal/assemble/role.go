@@ -250,7 +250,8 @@ const maxDepth = 32
 
 // configure expands the templates of a role for one node.
 func (a *assembler) configure(c *docker.Container, r *format.Role, files []file, s scope) (err error) {
-	if err := a.host.Budget.Spend(setupSteps + len(files) + len(r.Variants) + len(r.Aliases) + len(r.After)); err != nil {
+	steps := setupSteps + len(files) + len(r.Variants) + len(r.Aliases) + len(r.After)
+	if err := a.host.Budget.Spend(steps); err != nil {
 		return err
 	}
 	base, err := a.variant(format.Variant{Entrypoint: r.Entrypoint, Command: r.Command, Env: r.Env}, nil, s)
