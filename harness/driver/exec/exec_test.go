@@ -67,7 +67,8 @@ func TestRequestsOnTheWire(t *testing.T) {
 
 	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 	defer cancel()
-	r, err = c.do(harness.WithDataType(ctx, harness.TypeCounter), request{Op: "cas", Key: "k", Old: []byte("null"), Value: "1"})
+	r, err = c.do(harness.WithDataType(ctx, harness.TypeCounter),
+		request{Op: "cas", Key: "k", Old: []byte("null"), Value: "1"})
 	require.NoError(t, err)
 	assert.Regexp(t, `^{"id":4,"op":"cas","timeout_ms":\d+,"key":"k","old":null,"value":"1","type":"counter"}$`,
 		r.Sent[0])

@@ -59,7 +59,8 @@ func TestNoReadFromADemotedPrimary(t *testing.T) {
 			"ROLE": asPrimary(1), "GET": "$-1", "EVAL": "$-1", "LRANGE": "*0", "MULTI": "+OK", "EXEC": array("$-1"),
 		})
 		cluster := clusterOf(2, old, dataNode(t, asPrimary(1)))
-		following, fixed := open(t, Driver{Topology: replicas}, cluster, 0), open(t, Driver{Reads: readPrimary}, cluster, 0)
+		following := open(t, Driver{Topology: replicas}, cluster, 0)
+		fixed := open(t, Driver{Reads: readPrimary}, cluster, 0)
 		old.set("ROLE", asReplicaOf("n1", "connected"))
 		for _, err := range []error{read(following), read(fixed)} {
 			assert.ErrorContains(t, err, "n0 is a replica of n1", name)

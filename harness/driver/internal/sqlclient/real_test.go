@@ -220,7 +220,8 @@ func (db database) cuts(t *testing.T) {
 		client := db.open(t, p.addr, postgres.Driver{Autocommit: c.autocommit})
 		connections := p.accepted.Load()
 		p.next.Store(&c.cut)
-		err := client.Invoke(harness.WithDataType(t.Context(), harness.TypeList), key, &history.Op{F: history.Add, Arg: 1})
+		err := client.Invoke(harness.WithDataType(t.Context(), harness.TypeList),
+			key, &history.Op{F: history.Add, Arg: 1})
 		require.Error(t, err, key)
 		require.Equal(t, c.definite, harness.IsDefinite(err), key)
 		require.NoError(t, client.Put(t.Context(), "next", "1"), key)
