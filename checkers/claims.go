@@ -246,7 +246,7 @@ var registry = append([]Definition{
 	{
 		Claim: Conserved, Meaning: "every read of a bank returns the same total",
 		Source: "Jepsen's bank", Models: []string{ModelBank}, Concurrent: true,
-		Checker:  func(o JudgeOptions) Checker { return weak.BankWith(o.Bank) },
+		Checker:  func(o JudgeOptions) Checker { return weak.BankWith(o.Bank, o.Linearizable) },
 		evidence: func(_ *history.History, ops []int) []int { return slices.Clone(ops) },
 	},
 	{

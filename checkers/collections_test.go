@@ -216,11 +216,11 @@ func TestBank(t *testing.T) {
 		{"a set", "+1@1-2 [1]@3-4", BankOptions{}, Unknown, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := weak.BankWith(c.opts)(Input{History: checktest.ParseCollection(t, c.history)}, Budget{})
+			r := weak.BankWith(c.opts, Options{})(Input{History: checktest.ParseCollection(t, c.history)}, Budget{})
 			require.Equal(t, c.want, r.Verdict, r.Reason)
 			require.Equal(t, c.violations, r.Violations, r.Reason)
 		})
 	}
-	r := weak.BankWith(BankOptions{})(Input{History: checktest.ParseCollection(t, "[50,50]@1-2 [40,50]@3-4 [40,60]@5-6")}, Budget{})
+	r := weak.BankWith(BankOptions{}, Options{})(Input{History: checktest.ParseCollection(t, "[50,50]@1-2 [40,50]@3-4 [40,60]@5-6")}, Budget{})
 	require.Equal(t, `1 of 3 reads broken (6.1–79 %), first on key "k0": process 1's read of all: [40 50] (3 ns to 4 ns), with a total of 90 instead of 100`, r.Reason)
 }

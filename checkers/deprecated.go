@@ -34,7 +34,7 @@ func TestedWith(opts TestedOptions) Checker { return system.TestedWith(opts) }
 // BankWith returns the checker of [Conserved].
 //
 // Deprecated: Use [Judge] with [Conserved] and [JudgeOptions].
-func BankWith(opts BankOptions) Checker { return weak.BankWith(opts) }
+func BankWith(opts BankOptions) Checker { return weak.BankWith(opts, Options{}) }
 
 // BoundedStalenessWith returns the checker of [BoundedStaleness].
 //

@@ -51,6 +51,8 @@ type Options struct {
 	Permits int
 	// Assume lists the assumptions about the registers of transactions.
 	Assume []Assumption `json:",omitempty"`
+	// Overdraft allows the accounts of a bank to be negative.
+	Overdraft bool `json:",omitempty"`
 }
 
 // Begins returns the value of every register before the first operation.
@@ -104,6 +106,9 @@ func (o Options) Validate() error {
 	}
 	if o.Permits < 0 || o.Permits > 0 && o.Model != ModelSemaphore {
 		return fmt.Errorf("%d permits: permits apply only to the model %s, and must be at least 1", o.Permits, ModelSemaphore)
+	}
+	if o.Overdraft && o.Model != "" && o.Model != ModelBank {
+		return fmt.Errorf("overdrafts apply only to the model %s, not to the model %s", ModelBank, o.Model)
 	}
 	for _, a := range o.Assume {
 		if !slices.Contains(Assumptions(), string(a)) {

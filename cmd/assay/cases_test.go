@@ -105,3 +105,12 @@ func TestSavedCheckIsRepeated(t *testing.T) {
 		require.Regexp(t, `^Porcupine agrees on \d+ of \d+ keys?\.\n$`, stderr)
 	}
 }
+
+func TestSavedCheckKeepsOverdrafts(t *testing.T) {
+	const dir, file = "testdata/cases/banks", "overdraft-allowed.edn"
+	out := t.TempDir()
+	_, stderr, code := assay(t, dir, "check", "--out", out, "--model", "bank", "--allow-overdraft", file)
+	require.Equal(t, held, code, stderr)
+	_, stderr, code = assay(t, dir, "check", filepath.Join(out, file))
+	require.Equal(t, held, code, stderr)
+}

@@ -98,6 +98,7 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.StringVar(&claimed, "claims", "", `claims to check, or "all" (default: those of the run, or linearizable)`)
 	f.StringVar(&k.initial, "initial", "", "initial value of every register, string or counter: a number, a string or nil (default nil)")
 	f.IntVar(&k.opts.Permits, "permits", 0, "number of permits of a semaphore (default: that of the run, or 1)")
+	f.BoolVar(&k.opts.Overdraft, "allow-overdraft", false, "allow negative balances in a bank")
 	f.StringVar(&failedCAS, "failed-cas", string(checkers.DropFailedCAS), "meaning of a failed compare-and-set: observed, dropped or spurious")
 	f.StringVar(&nilRead, "nil-read", string(checkers.NilAbsent), "meaning of a read of nil: absent or any")
 	f.StringVar(&assumed, "assume", "", "assumptions that order register versions in transactions: "+strings.Join(checkers.Assumptions(), ", "))

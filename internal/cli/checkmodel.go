@@ -41,6 +41,7 @@ func (k *check) ofRun(name string) error {
 		if k.opts.FailedCAS == checkers.SpuriousFailedCAS {
 			opts.FailedCAS = k.opts.FailedCAS
 		}
+		opts.Overdraft = opts.Overdraft || k.opts.Overdraft
 		k.opts, k.initial = opts, cmp.Or(k.initial, initial)
 		if earlier := run.Test.Replay; ok && !k.listed { // what is kept of this check has to be read alike
 			k.flags = slices.Concat(earlier[commandAt(earlier)+1:len(earlier)-1], k.flags)
@@ -107,6 +108,8 @@ func checkedBefore(t *results.Test) (opts checkers.Options, initial string, ok b
 				opts.Permits, _ = strconv.Atoi(word) // that check has parsed it
 			case "--assume":
 				opts.Assume = parseAssumptions(word)
+			case "--allow-overdraft=true":
+				opts.Overdraft = true
 			case "--initial":
 				initial = word
 			}

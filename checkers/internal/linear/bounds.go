@@ -103,32 +103,31 @@ func decideBank(h *history.History, v view.View, opts verdict.Options) Ruling {
 			reads = append(reads, int32(i))
 		}
 	}
-	l.overdrawn(reads, opts)
+	l.invalidBalances(reads, opts)
 	if l.Verdict != verdict.Broken && l.totals(reads, opts) {
 		l.accounts(reads, opts)
 	}
 	return l.orSearch("each balance is possible in isolation")
 }
 
-// overdrawn finds an account below zero: a transfer of more than there is does not
-// happen.
-func (l *levels) overdrawn(reads []int32, opts verdict.Options) {
+// invalidBalances finds the balances that no transfer can produce.
+func (l *levels) invalidBalances(reads []int32, opts verdict.Options) {
 	for _, p := range reads {
 		list, _, _ := models.ListOf(l.h, l.v.At(int(p)), opts)
-		if _, low := models.SumOf(list); low >= 0 {
-			l.broken(code.NegativeBalance, OutOfBounds, []int32{p}, "%s, in which account %d is negative", l.tell(p), low)
+		if account := models.InvalidBalance(list, opts.Overdraft); account >= 0 {
+			anomaly, what := models.DescribeBalance(l.h, list, account)
+			l.broken(anomaly, OutOfBounds, []int32{p}, "%s, in which %s", l.tell(p), what)
 		}
 	}
 }
 
 // totals compares what each read saw in all.
 func (l *levels) totals(reads []int32, opts verdict.Options) bool {
-	total, known := history.Value(0), opts.Balances != nil
+	total, known := models.SumOf(opts.Balances), opts.Balances != nil
 	first := NoOp
-	total, _ = models.SumOf(opts.Balances)
 	for _, p := range reads {
 		list, _, _ := models.ListOf(l.h, l.v.At(int(p)), opts)
-		sum, _ := models.SumOf(list)
+		sum := models.SumOf(list)
 		if !known {
 			total, known, first = sum, true, p
 		}

@@ -9,18 +9,6 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// SumOf adds up, and names the first account that is below zero; -1 for none.
-func SumOf(balances history.List) (sum history.Value, low int) {
-	low = -1
-	for i, b := range balances {
-		sum += b
-		if b < 0 && low < 0 {
-			low = i
-		}
-	}
-	return sum, low
-}
-
 // The models of values that grow: sets, lists, counters, and banks, whose
 // balances move.
 
@@ -194,41 +182,6 @@ func ContainsAll(set, part history.List) bool {
 		i++
 	}
 	return true
-}
-
-func bankModel() *Model {
-	initial := func(opts verdict.Options) gathered { return gathered{all: opts.Balances, any: opts.Balances == nil} }
-	transfer := func(_ *Step, o *history.Op) bool { return o.F == history.Transfer }
-	m := collectionModel(verdict.ModelBank, initial, transfer, func(g gathered, s *Step) (bool, gathered) {
-		if s.F == history.Read {
-			if g.any {
-				_, low := SumOf(s.list)
-				return low < 0, gathered{all: s.list}
-			}
-			return slices.Equal(s.list, g.all), g
-		}
-		if g.any {
-			return true, g
-		}
-		from, to := (&history.Op{Arg: s.Arg}).Accounts()
-		if max(from, to) >= len(g.all) || g.all[from] < s.Arg2 {
-			return !s.Known, g // refused
-		}
-		all := slices.Clone(g.all)
-		all[from] -= s.Arg2
-		all[to] += s.Arg2
-		return true, gathered{all: all}
-	})
-	m.Commutes = true
-	m.Away = func(state any, s *Step) (n int) {
-		for i, b := range state.(gathered).all {
-			if i < len(s.list) {
-				n += int(max(b-s.list[i], s.list[i]-b))
-			}
-		}
-		return n
-	}
-	return m
 }
 
 // counterModel counts from 0, or from what the options say.

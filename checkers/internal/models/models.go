@@ -252,7 +252,7 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 	case verdict.ModelCounter:
 		return counterModel(), nil
 	case verdict.ModelBank:
-		return bankModel(), nil
+		return bankModel(opts), nil
 	}
 	if user := openmodel.Named(name); user != nil {
 		return openModel(h, user), nil

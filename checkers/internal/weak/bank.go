@@ -2,6 +2,7 @@ package weak
 
 import (
 	"fmt"
+	"iter"
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/checkers/internal/models"
@@ -20,14 +21,16 @@ type BankOptions struct {
 }
 
 // BankWith judges whether money is conserved: every read of all balances of a
-// bank (a key) sees the same total, and no account below zero.
+// bank (a key) sees the same total, and no account below zero. A read without
+// accounts has the total 0, and a balance that is not a number is a violation.
 //
 // Source: the bank test of Jepsen (jepsen.tests.bank), which finds violations of
 // snapshot isolation and lost updates. Transfers move money from one account to
 // another, so whatever took effect and in whichever order, an atomic read sees
 // the same sum. It looks at reads alone; whether a transfer was lost as a whole
 // is for linearizability to say. O(n) beside the balances.
-func BankWith(opts BankOptions) verdict.Checker {
+func BankWith(opts BankOptions, reading verdict.Options) verdict.Checker {
+	opts.Overdraft = opts.Overdraft || reading.Overdraft
 	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		h := in.History
 		if why := unfitForBanks(h); why != "" {
@@ -35,7 +38,7 @@ func BankWith(opts BankOptions) verdict.Checker {
 		}
 		keys := view.ByKey(h.Ops)
 		found := make([]tally, len(keys))
-		view.InParallel(len(found), view.Shares, func(i int) { found[i] = bank(h, keys[i], opts) })
+		view.InParallel(len(found), view.Shares, func(i int) { found[i] = bank(h, keys[i], opts, reading) })
 		return together(h, verdict.Conserved, found, "read", "all with the same total", "no balances were read")
 	}
 }
@@ -62,70 +65,75 @@ func unfitForBanks(h *history.History) string {
 	return ""
 }
 
-func bank(h *history.History, k view.KeyView, opts BankOptions) tally {
+func bank(h *history.History, k view.KeyView, opts BankOptions, reading verdict.Options) tally {
 	t := tally{key: k.Key}
-	total := opts.Total
+	total, known := opts.Total, true
 	if total == 0 {
-		total = usualTotal(h, k)
+		total, known = usualTotal(h, k)
 	}
-	for i, n := 0, k.Len(); i < n; i++ {
-		balances, _ := seenList(h, k.At(i))
-		if len(balances) == 0 {
+	for i := range k.Len() {
+		balances, saw := seenList(h, k.At(i))
+		unrecorded := k.At(i).Out == history.Nil && reading.NilRead == verdict.NilAny
+		if !saw || unrecorded || len(balances) == 0 && !known {
 			continue
 		}
 		t.checked++
-		sum, low := models.SumOf(balances)
-		switch at := k.Index(i); {
-		case sum != total:
+		at, sum := k.Index(i), models.SumOf(balances)
+		if sum != total && models.InvalidBalance(balances, true) < 0 {
 			t.add(k.Key, func() (code.Code, []int, string) {
 				proof := []int{at}
 				if opts.Total == 0 {
 					proof = view.Sorted(append(readsOfTotal(h, k, total, at), at)...)
 				}
-				return code.WrongTotal, proof, fmt.Sprintf("%s, with a total of %s instead of %s", view.Describe(h, at), sum, total)
+				why := fmt.Sprintf("%s, with a total of %s instead of %s", view.Describe(h, at), sum, total)
+				return code.WrongTotal, proof, why
 			})
-		case low >= 0 && !opts.Overdraft:
+		} else if account := models.InvalidBalance(balances, opts.Overdraft); account >= 0 {
 			t.add(k.Key, func() (code.Code, []int, string) {
-				return code.NegativeBalance, []int{at}, fmt.Sprintf("%s, in which account %d is negative", view.Describe(h, at), low)
+				anomaly, what := models.DescribeBalance(h, balances, account)
+				return anomaly, []int{at}, view.Describe(h, at) + ", in which " + what
 			})
 		}
 	}
 	return t
 }
 
+// totals yields the index and the total of each read that has accounts, all with numeric balances.
+func totals(h *history.History, k view.KeyView) iter.Seq2[int, history.Value] {
+	return func(yield func(int, history.Value) bool) {
+		for i := range k.Len() {
+			l, _ := seenList(h, k.At(i))
+			if len(l) > 0 && models.InvalidBalance(l, true) < 0 && !yield(k.Index(i), models.SumOf(l)) {
+				return
+			}
+		}
+	}
+}
+
 // readsOfTotal returns the fewest reads that make a total the usual one beside a read that
 // deviates: one that precedes it, or else two.
 func readsOfTotal(h *history.History, k view.KeyView, total history.Value, deviating int) (reads []int) {
-	for i := 0; i < k.Len() && len(reads) < 2; i++ {
-		balances, _ := seenList(h, k.At(i))
-		if sum, _ := models.SumOf(balances); len(balances) > 0 && sum == total {
-			if reads = append(reads, k.Index(i)); k.Index(i) < deviating {
-				break
-			}
+	for at, sum := range totals(h, k) {
+		if sum != total {
+			continue
+		}
+		if reads = append(reads, at); at < deviating || len(reads) == 2 {
+			break
 		}
 	}
 	return reads
 }
 
-func usualTotal(h *history.History, k view.KeyView) history.Value {
+// usualTotal returns the most frequent of the [totals], or the earliest of several, if there is one.
+func usualTotal(h *history.History, k view.KeyView) (best history.Value, ok bool) {
 	seen := make(map[history.Value]int)
-	var best history.Value
-	for i, n := 0, k.Len(); i < n; i++ {
-		if balances, _ := seenList(h, k.At(i)); len(balances) > 0 {
-			sum, _ := models.SumOf(balances)
-			if len(seen) == 0 {
-				best = sum
-			}
-			seen[sum]++
+	for _, sum := range totals(h, k) {
+		seen[sum]++
+	}
+	for _, sum := range totals(h, k) {
+		if !ok || seen[sum] > seen[best] {
+			best, ok = sum, true
 		}
 	}
-	// In the order of the reads, so that the first of equals is taken.
-	for i, n := 0, k.Len(); i < n; i++ {
-		if balances, _ := seenList(h, k.At(i)); len(balances) > 0 {
-			if sum, _ := models.SumOf(balances); seen[sum] > seen[best] {
-				best = sum
-			}
-		}
-	}
-	return best
+	return best, ok
 }

@@ -161,7 +161,9 @@ func (b *builder) balances(d foreign.Datum) (history.List, error) {
 		}
 		balance := d.Items[i+1]
 		switch {
-		case balance.Kind == foreign.KindInt || balance.IsNil():
+		case balance.Kind == foreign.KindInt:
+		case balance.IsNil():
+			balance.Num = int64(history.Nil)
 		case b.how.Numeric:
 			balance.Num = int64(history.Garbage)
 		default:

@@ -238,10 +238,13 @@ func (c *clauses) balances(o *history.Op, list history.List) string {
 		}
 		return n
 	}
+	hasTotal := func(l history.List) bool {
+		return len(l) > 0 && !slices.Contains(l, history.Nil) && !slices.Contains(l, history.Garbage)
+	}
 	other := c.latest(o, func(p *history.Op) bool {
-		return p.F == history.ReadAll && p.Outcome == history.OK && len(c.list(p)) > 0 && sum(c.list(p)) != sum(list)
+		return p.F == history.ReadAll && p.Outcome == history.OK && hasTotal(c.list(p)) && sum(c.list(p)) != sum(list)
 	})
-	if other == nil || len(list) == 0 {
+	if other == nil || !hasTotal(list) {
 		return ""
 	}
 	return fmt.Sprintf(", a total of %s, but %s had seen %s", sum(list), who(other, o), sum(c.list(other)))
