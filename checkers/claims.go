@@ -68,6 +68,8 @@ type Definition struct {
 	suits func(*history.History) bool
 	// watched, if not nil, reports whether a run recorded anything about a claim that is Always checked.
 	watched func(*harness.Account) bool
+	// bracketed marks an isolation level that is only partly decided. Lists of all claims omit it.
+	bracketed bool
 }
 
 // Of what a claim about values can be judged: of whole values, and of elements too.
@@ -261,6 +263,6 @@ var registry = append([]Definition{
 		Checker:  func(o JudgeOptions) Checker { return eventual.CheckCounters(o.Values) },
 		evidence: eventual.Evidence,
 	},
-}, slices.Concat(feedDefinitions(), isolationLevels())...)
+}, slices.Concat(feedDefinitions(), isolationLevels(), bracketedLevels())...)
 
 func readingOfSessions(o JudgeOptions) Options { return o.Sessions.Options }

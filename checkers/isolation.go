@@ -70,6 +70,7 @@ func isolationLevels() (all []Definition) {
 		for _, d := range []Definition{d, session, strict} {
 			d.Models, d.Concurrent, d.Counts = []string{ModelTxn}, true, anything
 			d.Checker = func(o JudgeOptions) Checker { return txn.Checker(d.Claim, o.Values) }
+			d.Aliases = append(d.Aliases, levelAliases[d.Claim]...)
 			all = append(all, d)
 		}
 	}

@@ -13,7 +13,8 @@ import (
 // The checkers of linearizability, of sequential consistency and of isolation levels know program
 // order themselves, and staleness is a length of time.
 func comparesIntervals(d Definition) bool {
-	return d.Models != nil && d.Claim != Linearizable && d.Claim != Sequential && d.Claim != BoundedStaleness && !IsLevel(d.Claim)
+	return d.Models != nil && d.Claim != Linearizable && d.Claim != Sequential && d.Claim != BoundedStaleness &&
+		!IsLevel(d.Claim) && !d.bracketed
 }
 
 // withProgramOrder makes a checker of intervals find the violations that rest on the order of one

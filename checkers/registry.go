@@ -40,11 +40,15 @@ func Define(c Claim) (d Definition, ok bool) {
 }
 
 // Claims returns all claims that can be requested, in table order. It omits Tested, which is checked in
-// every run.
+// every run, and the isolation levels that are only partly decided, such as cursor-stability.
 func Claims() []Claim { return ClaimsWhere(func(Definition) bool { return true }) }
 
 // ClaimsWhere returns the [Claims] whose definition satisfies keep.
 func ClaimsWhere(keep func(Definition) bool) []Claim {
+	return registered(func(d Definition) bool { return !d.bracketed && keep(d) })
+}
+
+func registered(keep func(Definition) bool) []Claim {
 	var all []Claim
 	for _, d := range registry {
 		if d.Claim != Tested && keep(d) {
@@ -74,7 +78,7 @@ func ClaimsAbout(model string) []Claim {
 
 // SortClaims returns the claims in table order, without duplicates.
 func SortClaims(cs []Claim) []Claim {
-	return ClaimsWhere(func(d Definition) bool { return slices.Contains(cs, d.Claim) })
+	return registered(func(d Definition) bool { return slices.Contains(cs, d.Claim) })
 }
 
 // About reports whether the claim applies to a model.
