@@ -56,7 +56,7 @@ func hasEnding(in Input) bool {
 // requireDurability corrects the results of the claims that imply durability by how the run ended.
 // Their checkers see only the history, in which nobody need have read a lost write again.
 func (o JudgeOptions) requireDurability(in Input, results []Result) {
-	if in.History == nil || in.History.Cut != nil || !hasEnding(in) {
+	if in.History == nil || in.History.Cut != nil || !hasEnding(in) || lacksFinalReads(in) {
 		return
 	}
 	fresh := sync.OnceValue(func() weak.Losses { return o.losses(in, true) })

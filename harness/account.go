@@ -54,6 +54,8 @@ type Account struct {
 	// Interrupted reports that the user or Options.Observe ended the run before its plan was
 	// complete.
 	Interrupted bool `json:"interrupted,omitempty"`
+	// Aborted is set if cancellation or an error ended the run.
+	Aborted *Abort `json:"aborted,omitempty"`
 	// Warnings are one-line descriptions of problems that did not invalidate the run, such as a
 	// replica that could not be read.
 	Warnings []string `json:"warnings,omitempty"`
@@ -65,6 +67,19 @@ type Account struct {
 	Invariants []InvariantRecord `json:"invariants,omitempty"`
 	// Assertions is what the nodes reported through an Antithesis SDK. It is nil if they have no assertions.
 	Assertions *AssertionScan `json:"assertions,omitempty"`
+}
+
+// Abort is the point at which cancellation or an error ended a run.
+type Abort struct {
+	Phase string `json:"phase"` // as in a [Snapshot]
+	At    int64  `json:"at"`    // nanoseconds on the history's clock
+}
+
+// noteAbort records the point of the run's first error.
+func (r *run) noteAbort(err error) {
+	if err != nil && r.aborted == nil {
+		r.aborted = &Abort{Phase: r.progress.phase, At: r.now()}
+	}
 }
 
 // Serving returns the final members that serve clients, in ascending order.
@@ -209,6 +224,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 		Nodes: r.world.Nodes(), Members: r.roster.members(), Roles: r.roster.roles, Clients: r.test.Clients, OpTimeout: r.test.OpTimeout,
 		Invoked: int(r.invoked), Phases: r.test.planned(), RecoverWithin: r.test.RecoverWithin, Rejoins: r.ready.all(),
 		Interrupted: interrupted || r.result.Stopped, Warnings: append(r.readyWarnings(), r.warnings...),
+		Aborted: r.aborted,
 	}
 	for i := range r.test.Faults {
 		a.Planned = append(a.Planned, r.plannedFault(i))

@@ -39,7 +39,9 @@ func (r *run) finalReads(ctx context.Context, stopped int64, inspected bool) err
 	if err := f.untilComplete(ctx, stopped+int64(r.test.Settle)); err != nil {
 		return err
 	}
-	f.searchReplicas(ctx)
+	if f.searchReplicas(ctx); ctx.Err() != nil {
+		return ctx.Err()
+	}
 	for i, row := range f.rows[:len(f.members)] {
 		if !slices.ContainsFunc(row, func(seen Replica) bool { return seen.Unanswered }) {
 			continue
@@ -50,7 +52,7 @@ func (r *run) finalReads(ctx context.Context, stopped int64, inspected bool) err
 		}
 	}
 	r.result.FinalReads = f.rows
-	return ctx.Err()
+	return nil
 }
 
 // finalRead is the state of [run.finalReads].

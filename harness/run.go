@@ -175,6 +175,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	if err == nil {
 		err = r.phases(ctx)
 	}
+	r.noteAbort(err)
 	r.stopFaults(ctx)
 	// The first error is the cause; those of cleaning up follow from it.
 	if e := r.drain(ctx); err == nil {
@@ -197,6 +198,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	if err == nil {
 		r.askVersions(ctx, true)
 	}
+	r.noteAbort(err)
 	r.closeClients(ctx)
 
 	r.result.Account = r.account(context.WithoutCancel(ctx), err != nil)
@@ -268,6 +270,7 @@ type run struct {
 	outage   outage
 	recovery recovery
 	stalls   []Loss // of the harness itself
+	aborted  *Abort
 	warnings []string
 	secrets  redact.Secrets
 	versions []NodeVersion // by node

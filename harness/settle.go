@@ -42,7 +42,8 @@ func (r *run) settle(ctx context.Context, stopped int64) error {
 // watch reads the replicas until they agree or Test.Settle is over, counted from
 // a time. It gives what they held at last, and how long it took them; negative if
 // they did not agree. Replicas that agree on an outdated value get all of the time: the
-// write may be on its way from a node that stood in for them.
+// write may be on its way from a node that stood in for them. A wait that is cut short
+// returns no states, because they are not final.
 func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled time.Duration, err error) {
 	end := from + int64(r.test.Settle)
 	pause := time.Millisecond
@@ -53,7 +54,7 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 		case errors.Is(err, errors.ErrUnsupported):
 			return nil, -1, nil
 		case ctx.Err() != nil:
-			return last, -1, ctx.Err()
+			return nil, -1, ctx.Err()
 		}
 		last = replicas
 		r.sampler.add(sampleOf(replicas, r.now()))
@@ -75,7 +76,7 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 		}
 		for waiting := true; waiting; {
 			if err := errors.Join(r.lost(), r.world.Sleep(ctx, min(pause, time.Duration(end-r.now())))); err != nil {
-				return last, -1, err
+				return nil, -1, err
 			}
 			// Never coarser than a twentieth of what is measured.
 			pause = min(pause*3/2, max(r.test.Settle/20, time.Millisecond))

@@ -293,6 +293,9 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 		run.Verdicts.Results, _ = checkers.DropIncidental(run.Verdicts.Results)
 	}
 	checkers.MarkTruncated(run.Verdicts.Results, run.History.Cut)
+	if k.of != nil && !k.listed && run.Account != nil && run.Account.Aborted != nil {
+		checkers.MarkInterrupted(run.Verdicts.Results)
+	}
 	k.advise(run.Verdicts.Results)
 	k.weighFaults(run)
 	if k.asJSON || k.verbose || k.out != "" {

@@ -60,3 +60,13 @@ func finalMembers(s *experiment.Spec, faults []history.Fault) []int {
 	slices.Sort(members)
 	return members
 }
+
+// markOlderAbort completes the manifest of an interrupted run from a release that recorded the interrupt
+// only with the verdicts. The phase is not known, and the states of the replicas may not be final.
+func markOlderAbort(dir string, run *results.Run) {
+	if a := run.Account; a != nil && a.Interrupted && a.Aborted == nil {
+		if saved, err := results.Peek(dir); err == nil && saved.Verdicts.Interrupted() {
+			a.Aborted, run.Replicas = &harness.Abort{At: run.History.End()}, nil
+		}
+	}
+}

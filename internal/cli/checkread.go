@@ -39,6 +39,7 @@ func (k *check) read(name string) (*results.Run, error) {
 	if lost.Account != nil && !k.listed {
 		k.claims = slices.Concat(k.claims, checkers.AlwaysClaims()[1:]) // unknown without it, where a run has one
 	}
+	markOlderAbort(name, run)
 	return &results.Run{History: run.History, Replicas: run.Replicas, Account: run.Account}, nil
 }
 
