@@ -28,6 +28,8 @@ type Account struct {
 	OpTimeout time.Duration `json:"op_timeout_ns,omitempty"`
 	// RecoverWithin is the limit up to which the recovery phase was extended, or 0 if it was not.
 	RecoverWithin time.Duration `json:"recover_within_ns,omitempty"`
+	// Settle is how long the replicas could take to converge, or 0 if unknown.
+	Settle time.Duration `json:"settle_ns,omitempty"`
 	// Invoked is the number of operations passed to clients, counted independently of the history,
 	// or 0 if unknown.
 	Invoked int `json:"invoked,omitempty"`
@@ -45,6 +47,8 @@ type Account struct {
 	Unwatched string `json:"unwatched,omitempty"`
 	// Losses are the failures of the world itself, in time order.
 	Losses []Loss `json:"losses,omitempty"`
+	// Overloads are in time order, and nil unless the world is an [OverloadWatcher].
+	Overloads []Overload `json:"overloads,omitempty"`
 	// Disks are, by node, what the load wrote to the files that faults act on. They are nil
 	// for a run without faults, and unless the world is a [FileWatcher].
 	Disks []DiskUse `json:"disks,omitempty"`
@@ -224,7 +228,7 @@ func (r *run) account(ctx context.Context, interrupted bool) *Account {
 		Nodes: r.world.Nodes(), Members: r.roster.members(), Roles: r.roster.roles, Clients: r.test.Clients, OpTimeout: r.test.OpTimeout,
 		Invoked: int(r.invoked), Phases: r.test.planned(), RecoverWithin: r.test.RecoverWithin, Rejoins: r.ready.all(),
 		Interrupted: interrupted || r.result.Stopped, Warnings: append(r.readyWarnings(), r.warnings...),
-		Aborted: r.aborted,
+		Aborted: r.aborted, Overloads: r.overloads, Settle: r.test.Settle,
 	}
 	for i := range r.test.Faults {
 		a.Planned = append(a.Planned, r.plannedFault(i))

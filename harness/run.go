@@ -170,6 +170,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	r.watchFiles(ctx)
 	r.begin()
 	r.startSampling()
+	stopMeasuring := r.watchOverload()
 	stopReading := r.watchInvariants(ctx)
 	err := r.recordBootFaults(ctx)
 	if err == nil {
@@ -189,6 +190,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	if err == nil {
 		err = r.settle(ctx, stopped)
 	}
+	stopMeasuring()
 	if stopReading(); err == nil {
 		err = r.readFinalFacts(ctx)
 	}
@@ -278,6 +280,7 @@ type run struct {
 	sampler  sampler
 
 	invariants []*invariantWatch
+	overloads  []Overload
 	logStarts  [][]byte // see noteLogStarts
 
 	watchesFiles bool // the world is a FileWatcher, and does

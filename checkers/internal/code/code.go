@@ -111,6 +111,7 @@ const (
 	Unsuitable   Code = "unsuitable-history"    // the history is malformed, or of a kind that the claim does not apply to
 	ShortTimeout Code = "short-timeout"         // the operation timeout or the recovery bound explains the failures
 	Environment  Code = "environment"           // a lost part of the world, an unhealed fault or damaged files may explain the violation
+	Overloaded   Code = "overloaded"            // the load of the machine may explain a missed bound
 	Survivable   Code = "survivable-faults"     // the faults were meant to exceed what the setting survives, and did not
 	CheckerError Code = "checker-error"         // a model failed, or two checkers disagreed
 	NotJudged    Code = "not-judged"            // the claim was not checked, or has no checker
@@ -196,6 +197,7 @@ var (
 		Unsuitable:   "unsuitable history",
 		ShortTimeout: "time limit too short",
 		Environment:  "possible environment failure",
+		Overloaded:   "machine overloaded",
 		Survivable:   "faults within tolerance",
 		CheckerError: "checker error",
 		NotJudged:    "not checked",

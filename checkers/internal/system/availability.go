@@ -219,7 +219,7 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 	if opts.MinOps == 0 {
 		opts.MinOps = 10
 	}
-	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
+	return unlessCallsWereDelayed(func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		res, fit := view.Answer(verdict.Available, in.History)
 		if !fit {
 			return res
@@ -269,7 +269,7 @@ func AvailableWith(opts AvailabilityOptions) verdict.Checker {
 			res.Reason = "ok by phase: " + text
 		}
 		return res
-	}
+	})
 }
 
 // percent prints a ratio; it rounds down, so that 100 % means all.

@@ -20,7 +20,8 @@ import (
 // need not be equal. Nodes that are no replicas of a key do not count for it, nor do
 // keys that nobody used. Its rate is that of keys. A single node agrees with itself.
 func CheckConverges(in verdict.Input, _ verdict.Budget) verdict.Result {
-	return converged(verdict.Converges, in, in.Replicas, in.Settled, "after the clients had stopped")
+	res := converged(verdict.Converges, in, in.Replicas, in.Settled, "after the clients had stopped")
+	return unlessSettledUnderLoad(in, res, 0)
 }
 
 // CheckConvergesWhenRead judges whether the replicas came to hold the same at the
@@ -29,7 +30,8 @@ func CheckConverges(in verdict.Input, _ verdict.Budget) verdict.Result {
 // Replicas that agree by themselves need not be read for it.
 func CheckConvergesWhenRead(in verdict.Input, _ verdict.Budget) verdict.Result {
 	if in.ReadBack != nil {
-		return converged(verdict.ConvergesWhenRead, in, in.ReadBack, in.ReadBackSettled, "after they had been read")
+		res := converged(verdict.ConvergesWhenRead, in, in.ReadBack, in.ReadBackSettled, "after they had been read")
+		return unlessSettledUnderLoad(in, res, 1)
 	}
 	res := converged(verdict.ConvergesWhenRead, in, in.Replicas, in.Settled, "after the clients had stopped, without being read")
 	if res.Verdict == verdict.Broken {

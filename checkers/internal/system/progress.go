@@ -65,6 +65,7 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 			return res
 		}
 		p := progress{h: in.History, timeout: int64(in.Account.OpTimeout), bound: int64(opts.within(in.Account.OpTimeout)), limit: int64(opts.limit(in.Account.OpTimeout))}
+		p.overloads = overloadsOf(in)
 		for _, s := range stretches(in, p.bound) {
 			if len(s.faulty) <= opts.Survives {
 				p.judge(s)
@@ -76,6 +77,10 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 		case p.stuck > 0:
 			res.Verdict, res.Checked, res.Violations = verdict.Broken, p.calls, p.stuck
 			p.tell(&res)
+		case p.delayed != nil:
+			p.first, res.Checked = p.delayed, p.calls
+			p.tell(&res)
+			return overloaded(res, p.overload)
 		case p.doubt != "":
 			res.Checked, res.Code, res.Reason = p.calls, code.NoEvidence, p.doubt
 		case p.calls == 0, p.frozen == 0 && len(p.h.Faults) > 0:
@@ -99,6 +104,10 @@ type progress struct {
 	stuck   int   // outages that reached the bound, and not by chance
 	first   *outage
 	doubt   string // of the first that may have reached it by chance, or was about to
+
+	overloads overloads
+	delayed   *outage // one that overload explains
+	overload  string  // the explanation
 }
 
 // A lane is the reads or the writes at one node, or of one key.
@@ -200,7 +209,9 @@ func (p *progress) judge(s stretch) {
 		}
 	}
 	for _, u := range long {
-		switch {
+		switch why := p.overloads.explain(p.h.Ops[u.ops[0]].Call, p.lastCall(u), p.limit, open[u.lane] != u); {
+		case p.length(u) >= p.limit && why != "":
+			p.delayed, p.overload = u, why
 		case p.length(u) >= p.limit:
 			p.weigh(u, usual[u.reads].failing())
 		case open[u.lane] != u, u.ofKey && p.lastCall(u) <= resumed: // the load may have left the key meanwhile

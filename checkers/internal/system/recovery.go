@@ -70,6 +70,7 @@ func RecoversWith(opts RecoveryOptions) verdict.Checker {
 			within = in.Account.RecoverWithin
 		}
 		r := recovery{h: h, nodes: servingIn(in), start: phase.Start, end: end, minTries: opts.MinTries}
+		r.overloads = overloadsOf(in)
 		for i := range h.Faults {
 			if f := &h.Faults[i]; opts.Lingers[f.Kind] > 0 {
 				r.calm = max(r.calm, min(f.End, end)+int64(opts.Lingers[f.Kind]))
@@ -98,6 +99,7 @@ type recovery struct {
 	start, end, bound int64
 	calm              int64 // from when no fault lingers
 	minTries          int
+	overloads         overloads
 }
 
 type nodeKind struct {
@@ -161,6 +163,15 @@ func (r recovery) bypassed(in verdict.Input) (node int, ok bool) {
 // never served, a failure in the last tenth of the bound is enough, because calls have gaps.
 func (r recovery) reachesBound(s *seen) bool {
 	return s.until >= r.bound || s.first == history.Never && r.end >= r.bound && s.until >= r.lastTenth()
+}
+
+// overload returns how overload explains that calls missed the bound, or "".
+func (r recovery) overload(s *seen) string {
+	from := max(r.start, r.calm)
+	if s.first == history.Never {
+		return r.overloads.explain(from, s.until, r.bound-from, false)
+	}
+	return r.overloads.explain(from, s.first, r.bound-from, true)
 }
 
 func (r recovery) lastTenth() int64 { return r.bound - (r.bound-r.start)/10 }
@@ -233,7 +244,8 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 	}
 	slowest, few := int64(0), r.notAsked()
 	watched := min(r.bound, r.end) - r.start
-	limit := int64(0) // how long calls take that are not served
+	overload, late := "", "" // of a missed bound that overload explains
+	limit := int64(0)        // how long calls take that are not served
 
 	failing := map[bool]func() float64{ // by whether it is of reads
 		true:  sync.OnceValue(func() float64 { return r.failing(got, true) }),
@@ -268,6 +280,9 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 				few = fmt.Sprintf("%s at %s failed after healing, possibly by chance: %s of such calls also fail after recovery",
 					textfmt.Plural(s.tries, k.f.String()+" operation"), name, percent(failing[k.f.ReadOnly()]()))
 			}
+		case r.overload(s) != "":
+			overload = r.overload(s)
+			late = fmt.Sprintf("no %s at %s was ok within %s after healing", k.f, name, view.Span(r.bound-r.start))
 		default:
 			limit = max(limit, s.took)
 			res.Violations++
@@ -293,6 +308,9 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 		res.Code, res.Reason = code.ShortTimeout, fmt.Sprintf("the recovery limit is only %s, and a failed call takes %s: use a longer --recover-within", view.Span(r.bound-max(r.start, r.calm)), view.Span(limit))
 	case res.Violations > 0:
 		res.Verdict = verdict.Broken
+	case overload != "":
+		res.Reason = late
+		return overloaded(res, overload)
 	case few != "":
 		res.Code, res.Reason = code.NoEvidence, few
 	case res.Checked == 0:

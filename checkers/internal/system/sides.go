@@ -99,7 +99,7 @@ func ServesBySideWith(opts SideOptions) verdict.Checker {
 	if opts.MinOps == 0 {
 		opts.MinOps = 10
 	}
-	return func(in verdict.Input, _ verdict.Budget) verdict.Result {
+	return unlessCallsWereDelayed(func(in verdict.Input, _ verdict.Budget) verdict.Result {
 		h := in.History
 		res, fit := view.Answer(verdict.ServesBySide, h)
 		if !fit {
@@ -144,7 +144,7 @@ func ServesBySideWith(opts SideOptions) verdict.Checker {
 			res.Reason = "availability matches the quorums: " + strings.Join(told, ", ")
 		}
 		return res
-	}
+	})
 }
 
 // service is how the reads or the writes of a side, or of several of one size, went.

@@ -1,0 +1,112 @@
+package system
+
+import (
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers/internal/code"
+	"github.com/assay-chaos/assay/checkers/internal/view"
+	"github.com/assay-chaos/assay/checkers/verdict"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+// overloads are the intervals in which the machine may have kept the system from meeting a bound.
+type overloads []harness.Overload
+
+// overloadsOf returns none for a run in which a process crashed: more time would not have brought it back.
+func overloadsOf(in verdict.Input) overloads {
+	crashed := func(c harness.Crash) bool { return !c.Excused() }
+	if in.Account == nil || in.History == nil || slices.ContainsFunc(in.Account.Crashes, crashed) {
+		return nil
+	}
+	return in.Account.Overloads
+}
+
+// busyFactor bounds how much longer than the harness's timer a busy process is assumed to wait for a
+// CPU. Schedulers favor tasks that sleep, so the timer's delay is too low an estimate. The pressure is
+// too high, because it counts the waits of any task, including those that a fault throttles.
+const busyFactor = 3
+
+// within sums the measurements between two times. lost estimates how long a node could not run.
+func (all overloads) within(from, to int64) (sum harness.Overload, lost time.Duration) {
+	for _, o := range all[sort.Search(len(all), func(i int) bool { return all[i].To > from }):] {
+		if o.From > to {
+			break
+		}
+		share := float64(min(o.To, to)-max(o.From, from)) / float64(max(o.To-o.From, 1))
+		delay, pressure := time.Duration(share*float64(o.Delay)), time.Duration(share*float64(o.Pressure))
+		sum.Delay, sum.Pressure, sum.Longest = sum.Delay+delay, sum.Pressure+pressure, max(sum.Longest, o.Longest)
+		lost += max(delay, min(pressure, busyFactor*delay))
+	}
+	return sum, lost
+}
+
+// explain returns how overload explains a wait that exceeded its limit, or "" if it does not. A wait
+// that ended is explained if it meets the limit without the lost time. One that never ended is
+// explained only if the system was left with less than half of the limit.
+func (all overloads) explain(from, to, limit int64, ended bool) string {
+	if !ended {
+		limit /= 2
+	}
+	sum, lost := all.within(from, to)
+	if lost <= 0 || to-from-int64(lost) > limit {
+		return ""
+	}
+	text := fmt.Sprintf("the machine was overloaded (the harness was delayed for %s of %s",
+		view.Span(int64(sum.Delay)), view.Span(to-from))
+	if sum.Pressure > 0 {
+		text += ", at a CPU pressure of " + percent(float64(sum.Pressure)/float64(to-from))
+	}
+	return text + ")"
+}
+
+// overloaded returns the unknown result that replaces a violation.
+func overloaded(r verdict.Result, why string) verdict.Result {
+	return verdict.Result{Claim: r.Claim, Key: -1, Checked: r.Checked, Code: code.Overloaded,
+		Reason: why + ", which may be why " + r.Reason}
+}
+
+// unlessSettledUnderLoad withdraws a violation of convergence that overload explains. earlier is the
+// number of waits for the replicas that preceded the one of this result.
+func unlessSettledUnderLoad(in verdict.Input, r verdict.Result, earlier int64) verdict.Result {
+	if all := overloadsOf(in); r.Verdict == verdict.Broken && all != nil {
+		limit := int64(in.Account.Settle)
+		from := in.History.End() + earlier*limit
+		if why := all.explain(from, from+limit, limit, false); why != "" {
+			return overloaded(r, why)
+		}
+	}
+	return r
+}
+
+// unlessCallsWereDelayed wraps a checker of availability. It withdraws a violation that disappears
+// without the failed calls that overload explains. A call needs several processes to run in turn, so it
+// takes single delays of the timeout divided by [patience]. During a fault they explain only timeouts.
+func unlessCallsWereDelayed(check verdict.Checker) verdict.Checker {
+	return func(in verdict.Input, b verdict.Budget) verdict.Result {
+		r, all := check(in, b), overloadsOf(in)
+		if r.Verdict != verdict.Broken || r.Code != code.Unavailable || all == nil || in.Account.OpTimeout == 0 {
+			return r
+		}
+		rest, timeout := *in.History, in.Account.OpTimeout
+		calm := calmWithin(&rest, -1, view.Beginning, history.Never)
+		var longest time.Duration
+		rest.Ops = slices.DeleteFunc(slices.Clone(rest.Ops), func(o history.Op) bool {
+			end := min(o.Return, o.Call+int64(timeout))
+			sum, _ := all.within(o.Call, end)
+			if Served(&o) || patience*sum.Longest < timeout || end-o.Call < int64(timeout/2) && !calm(o.Call, end) {
+				return false
+			}
+			longest = max(longest, sum.Longest)
+			return true
+		})
+		if in.History = &rest; check(in.Shared(), b).Verdict == verdict.Broken {
+			return r
+		}
+		const why = "the machine was overloaded (the harness was delayed for up to %s, and calls time out after %s)"
+		return overloaded(r, fmt.Sprintf(why, view.Span(int64(longest)), view.Span(int64(timeout))))
+	}
+}

@@ -1,0 +1,36 @@
+package harness
+
+import "time"
+
+// An Overload is an interval in which the machine did not run the harness on time.
+type Overload struct {
+	// From and To are nanoseconds on the world's clock, and in an [Account] on the history's.
+	From int64 `json:"from"`
+	To   int64 `json:"to"`
+	// Delay is the total time by which a periodic timer fired late, and Longest is its longest single delay.
+	Delay   time.Duration `json:"delay_ns"`
+	Longest time.Duration `json:"longest_ns"`
+	// Pressure is how long at least one task was waiting for a CPU, or 0 if the kernel does not report it.
+	Pressure time.Duration `json:"pressure_ns,omitempty"`
+}
+
+// An OverloadWatcher is a [World] whose timing depends on the load of the machine.
+type OverloadWatcher interface {
+	// WatchOverload measures until stop is called, once. The intervals are in order and do not overlap.
+	WatchOverload() (stop func() []Overload)
+}
+
+// watchOverload starts the measurement of [Account.Overloads].
+func (r *run) watchOverload() (stop func()) {
+	w, ok := r.world.(OverloadWatcher)
+	if !ok {
+		return func() {}
+	}
+	measured := w.WatchOverload()
+	return func() {
+		for _, o := range measured() {
+			o.From, o.To = o.From-r.start, o.To-r.start
+			r.overloads = append(r.overloads, o)
+		}
+	}
+}
