@@ -20,7 +20,7 @@ func withdrawIfAborted(in Input, r Result) Result {
 // survivesAbort reports whether a violation in an aborted run is independent of the missing part.
 func survivesAbort(in Input, c Claim) bool {
 	switch d, _ := Define(c); {
-	case c == NoCrash:
+	case c == NoCrash && !d.custom:
 		return slices.ContainsFunc(in.Account.Crashes, func(c harness.Crash) bool {
 			return !c.Excused() && c.At < disturbedFrom(in)
 		})

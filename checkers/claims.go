@@ -70,6 +70,8 @@ type Definition struct {
 	watched func(*harness.Account) bool
 	// bracketed marks an isolation level that is only partly decided. Lists of all claims omit it.
 	bracketed bool
+	// custom marks a claim that was added by [Register].
+	custom bool
 }
 
 // Of what a claim about values can be judged: of whole values, and of elements too.

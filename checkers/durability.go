@@ -19,7 +19,9 @@ import (
 func ImpliesDurability(c Claim) bool {
 	switch c {
 	case Linearizable, FreshReads, Counted, ParallelSnapshotIsolation.Strict(), RepeatableRead.Strict():
-		return true
+		if !isCustom(c) {
+			return true
+		}
 	}
 	d, _ := Define(c)
 	return slices.ContainsFunc(d.Implies, ImpliesDurability)
@@ -68,7 +70,7 @@ func (o JudgeOptions) requireDurability(in Input, results []Result) {
 		case r.Verdict == Broken:
 		case ImpliesDurability(r.Claim):
 			applyLosses(in, r, fresh())
-		case r.Claim == NoLostElements:
+		case r.Claim == NoLostElements && !isCustom(r.Claim):
 			applyLosses(in, r, o.losses(in, false))
 		}
 	}

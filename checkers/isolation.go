@@ -78,7 +78,7 @@ func isolationLevels() (all []Definition) {
 }
 
 // IsLevel reports whether a claim is an isolation level, in any of its forms.
-func IsLevel(c Claim) bool { return txn.IsLevel(c) }
+func IsLevel(c Claim) bool { return txn.IsLevel(c) && !isCustom(c) }
 
 // CheckTxnStream checks a stored history for isolation levels in one pass, using about 170 bytes per
 // short list transaction. It returns where the history was truncated, if it was. The error is a read

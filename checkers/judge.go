@@ -87,7 +87,7 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	var results []Result
 	for _, c := range claims {
 		check := opts.checker(c)
-		if c == Linearizable {
+		if c == Linearizable && !isCustom(c) {
 			check = opts.linearizable()
 		}
 		if check == nil {

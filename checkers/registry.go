@@ -11,7 +11,8 @@ import (
 )
 
 // Register adds a claim, which can then be requested like a built-in one. Call it from an init function.
-// It panics if the definition is incomplete or its name is taken.
+// Its name and aliases take precedence over built-in ones. It panics if the definition is incomplete,
+// or if one of its names is "all", "tested" or already registered.
 func Register(d Definition) {
 	if d.Meaning == "" || d.Checker == nil {
 		panic(fmt.Sprintf("checkers: the claim %q needs a meaning and a checker", d.Claim))
@@ -20,14 +21,27 @@ func Register(d Definition) {
 		if err := textfmt.CheckName("a claim", name); err != nil {
 			panic(fmt.Sprintf("checkers: %v", err))
 		}
-		if name == everyClaim {
+		if name == everyClaim || name == string(Tested) {
 			panic(fmt.Sprintf("checkers: the claim name %q is reserved", name))
 		}
-		if other, taken := named(name); taken {
+		if other, taken := named(name); taken && isCustom(other) {
 			panic(fmt.Sprintf("checkers: the claim %s cannot be named %q, as %s is", d.Claim, name, other))
 		}
 	}
+	registry = slices.DeleteFunc(registry, func(old Definition) bool { return old.Claim == d.Claim })
+	for i := range registry {
+		if old := &registry[i]; !old.custom {
+			old.Implies = slices.DeleteFunc(slices.Clone(old.Implies), func(c Claim) bool { return c == d.Claim })
+		}
+	}
+	d.custom = true
 	registry = append(registry, d)
+}
+
+// isCustom reports whether a claim is a user's, to which no rule for a built-in claim of that name applies.
+func isCustom(c Claim) bool {
+	d, _ := Define(c)
+	return d.custom
 }
 
 // Define returns the definition of a claim, and whether there is one.
@@ -83,6 +97,9 @@ func SortClaims(cs []Claim) []Claim {
 
 // About reports whether the claim applies to a model.
 func (d Definition) About(model string) bool {
+	if openmodel.Custom(model) && !d.custom {
+		return d.Models == nil || d.Claim == Linearizable
+	}
 	return d.Models == nil || slices.Contains(d.Models, model) || d.Claim == Linearizable && openmodel.Named(model) != nil
 }
 
@@ -123,7 +140,7 @@ func ParseClaims(list string, all []Claim) ([]Claim, error) {
 
 // named returns the claim of a name.
 func named(name string) (Claim, bool) {
-	for _, d := range registry {
+	for _, d := range slices.Backward(registry) { // users' claims first
 		if string(d.Claim) == name || slices.Contains(d.Aliases, name) {
 			return d.Claim, true
 		}
@@ -198,7 +215,8 @@ func (o JudgeOptions) checker(c Claim) Checker {
 // a key that is absent and one that holds "" are the same.
 func (o JudgeOptions) understood(c Claim, in Input) Input {
 	d, _ := Define(c)
-	if in.History == nil || o.understanding(c).Model != ModelKV || c == Linearizable || d.Models == nil {
+	if in.History == nil || openmodel.Builtin(o.understanding(c).Model) != ModelKV ||
+		c == Linearizable || d.Models == nil {
 		return in
 	}
 	return withoutEmpty(in)

@@ -19,7 +19,7 @@ func ModelOf(h *history.History) string { return models.GuessModel(h) }
 // Suits returns an error if a history does not fit the model in opts, in which case a verdict would be
 // meaningless. The error names the first foreign operation and a model that has it.
 func Suits(h *history.History, opts Options) error {
-	if slices.Contains(verdict.EventualCounters(), opts.Model) {
+	if slices.Contains(verdict.EventualCounters(), openmodel.Builtin(opts.Model)) {
 		return eventual.Suits(h, opts)
 	}
 	m, err := models.ModelFor(h, opts)
@@ -39,7 +39,7 @@ func Suits(h *history.History, opts Options) error {
 		}
 		return fmt.Errorf("wrong model: operation %d is a %s, which is not in the model %s", i, o.F, m.Name)
 	}
-	if len(h.Texts) > 0 && (m.Name == ModelCounter || m.Name == ModelBank || m.Name == ModelPriorityQueue) {
+	if len(h.Texts) > 0 && !m.Open() && (m.Name == ModelCounter || m.Name == ModelBank || m.Name == ModelPriorityQueue) {
 		return errors.New("wrong model: " + view.NotNumbers(m.Name, h))
 	}
 	return nil

@@ -13,7 +13,7 @@ import (
 // Watch returns a function that receives the events of a run as they are recorded, and reports whether
 // one of the claims is broken. It returns an error if none of the claims can be checked online.
 func (o JudgeOptions) Watch(claims []Claim) (func(*history.Event) bool, error) {
-	switch m := o.Linearizable.Model; {
+	switch m := openmodel.Builtin(o.Linearizable.Model); {
 	case (m == ModelRegister || m == ModelCASRegister) && slices.Contains(claims, Linearizable):
 		return watchWith(NewOnline(o.Linearizable)), nil
 	case slices.ContainsFunc(claims, IsLevel):
@@ -31,7 +31,7 @@ const reviewWork = 10_000
 // about watches or revisions, regardless of later operations.
 func (o JudgeOptions) Review(claims []Claim) func(*history.History) bool {
 	m := o.Linearizable.Model
-	if m == ModelWatch {
+	if openmodel.Builtin(m) == ModelWatch {
 		return reviewFeed(claims)
 	}
 	if !slices.Contains(claims, Linearizable) || !slices.Contains(verdict.Structures(), m) && openmodel.Named(m) == nil {

@@ -52,14 +52,14 @@ func (s Spec) checkBoot(entry string) error {
 	_, step := bootStep.In(d)
 	_, down := quickDown.In(d)
 	_, state := stateTarget.In(d)
-	switch kills := s.Kind == killKind.Name || s.Kind == powerKind.Name; {
+	switch kills := builtin(s.Kind) == killKind.Name || builtin(s.Kind) == powerKind.Name; {
 	case !s.When.Boot && kills && (step || d.files() != "" && s.Variant != powerReorder):
 		return fmt.Errorf("%s: step= and files= select a moment of the first start: use the timing @boot (otherwise only power:reorder has files=)", entry)
 	case !s.When.Boot:
 		return nil
 	case s.crashesAtSite():
 		return fmt.Errorf("%s: a fault at boot selects its moment with step= and files=: remove rare and site=", entry)
-	case !kills, s.Kind == killKind.Name && s.Variant != "" && !slices.Contains(sizes, s.Variant), down:
+	case !kills, builtin(s.Kind) == killKind.Name && s.Variant != "" && !slices.Contains(sizes, s.Variant), down:
 		return fmt.Errorf("%s: only a plain kill or a power loss can interrupt the first start, and neither has a downtime: use kill@boot or power@boot", entry)
 	case s.When.Times > 0:
 		return fmt.Errorf("%s: a node has only one first start: remove the count", entry)
@@ -83,7 +83,7 @@ func (c Cluster) bootEpisodes(seed uint64, specs []Spec) (episodes []harness.Epi
 		p.kind, _ = kindNamed(s.Kind) // it was parsed
 		d.Rand, d.Members, d.Free, d.Size = rng, members, free, c.Nodes
 		d.among = l.eligible(&p, d)
-		b := &Boot{Targets: d.Targets("one"), Power: s.Kind == powerKind.Name, Files: d.files(), Step: bootStep.Or(d, 0), Choice: rng.Uint32()}
+		b := &Boot{Targets: d.Targets("one"), Power: builtin(s.Kind) == powerKind.Name, Files: d.files(), Step: bootStep.Or(d, 0), Choice: rng.Uint32()}
 		if slices.Contains(losses, s.Variant) {
 			b.Loss = harness.PowerLoss(s.Variant)
 		}

@@ -71,7 +71,7 @@ func (c Cluster) Canonical(list string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	hasAction := slices.ContainsFunc(listed, func(entry string) bool { return kindWord(entry) == harness.ActionKind })
+	hasAction := slices.ContainsFunc(listed, func(entry string) bool { return builtin(kindWord(entry)) == harness.ActionKind })
 	var out []string
 	for _, entry := range listed {
 		if entry, err = c.canonicalEntry(entry); err != nil {
@@ -174,7 +174,7 @@ func (c Cluster) CheckNames(s Spec) error {
 		}
 		return c.unknown("state", state, c.States())
 	}
-	if s.Kind == harness.ActionKind && s.Variant != "" && !slices.Contains(c.ActionNames(), s.Variant) {
+	if builtin(s.Kind) == harness.ActionKind && s.Variant != "" && !slices.Contains(c.ActionNames(), s.Variant) {
 		return c.unknown("action", s.Variant, c.ActionNames())
 	}
 	return nil
@@ -193,9 +193,9 @@ func (c Cluster) Check(s Spec) error {
 		return err
 	}
 	switch {
-	case s.Kind == upgradeKind.Name && len(c.Upgradable) == 0:
+	case builtin(s.Kind) == upgradeKind.Name && len(c.Upgradable) == 0:
 		return fmt.Errorf("%s defines no upgrade: add the key upgrade to a role of the subject file; in Go, give its nodes the variant %q (docker.Container.Variants)", c.name(), harness.Upgraded)
-	case s.Kind != harness.ActionKind:
+	case builtin(s.Kind) != harness.ActionKind:
 		return nil
 	case len(c.ActionNames()) == 0:
 		return c.errNoActions()

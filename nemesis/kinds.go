@@ -50,6 +50,7 @@ type Kind struct {
 	// its exported fields. If it has a method Validate() error, [Decode] calls it.
 	New func() harness.Fault
 
+	custom    bool               // another package registered it
 	parts     []Kind             // see kindOf
 	untold    []string           // variants that its faults do not tell, despite VariantNeeds
 	open      bool               // its variants are names that the system defines
@@ -124,15 +125,19 @@ var registered []Kind
 var builtIn = []string{"partition", "kill", "power", "pause", "clock", "link", diskKind, resourceKind, joins, leaves, replaces, harness.ActionKind, upgrades}
 
 // Register adds a fault kind, which can then be named in --nemesis, listed in help, scheduled,
-// stored and replayed. Call it from an init function. It panics if the kind is invalid or its name
-// is already registered.
+// stored and replayed. Call it from an init function. It replaces a built-in kind of the same name,
+// and panics if the kind is invalid or another package has registered the name.
 func Register(k Kind) {
 	if err := k.usable(); err != nil {
 		panic(fmt.Sprintf("nemesis.Register: %v", err))
 	}
-	registered = append(registered, k)
+	// This package is initialized first, so the first kind of a built-in name is its own.
+	sameName := func(other Kind) bool { return other.Name == k.Name }
+	k.custom = !slices.Contains(builtIn, k.Name) || slices.ContainsFunc(registered, sameName)
+	registered = append(slices.DeleteFunc(registered, sameName), k)
+	delete(renamed, k.Name)
 	place := func(k Kind) int {
-		if i := slices.Index(builtIn, k.Name); i >= 0 {
+		if i := slices.Index(builtIn, k.Name); i >= 0 && !k.custom {
 			return i
 		}
 		return len(builtIn)
@@ -140,6 +145,16 @@ func Register(k Kind) {
 	slices.SortFunc(registered, func(a, b Kind) int {
 		return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a.Name, b.Name))
 	})
+}
+
+// builtin returns name, for comparison with the names of built-in kinds, or "" if a user's kind has it.
+func builtin(name string) string {
+	for i := range registered {
+		if k := &registered[i]; k.custom && k.Name == name {
+			return ""
+		}
+	}
+	return name
 }
 
 func (k *Kind) usable() error {
@@ -156,7 +171,7 @@ func (k *Kind) usable() error {
 	switch {
 	case slices.Contains([]string{"all", "mix", "none", survivable, beyond}, k.Name):
 		return fmt.Errorf("the name %q is reserved in --nemesis: rename the fault kind", k.Name)
-	case slices.ContainsFunc(registered, func(other Kind) bool { return other.Name == k.Name }):
+	case builtin(k.Name) == "":
 		return fmt.Errorf("two fault kinds are named %q: rename one of them", k.Name)
 	case k.parts == nil && (k.Draw == nil || k.New == nil):
 		return fmt.Errorf("fault kind %q needs both Draw and New", k.Name)

@@ -44,7 +44,6 @@ func TestRegister(t *testing.T) {
 	require.Equal(t, 1, strings.Count(Help(), "minority|majority"), "the targets are spelled out once")
 
 	for want, change := range map[string]func(k *Kind){
-		`two fault kinds are named "kill"`:           func(k *Kind) { k.Name = "kill" },
 		`two fault kinds are named "flood"`:          func(k *Kind) {},
 		`the name "all" is reserved`:                 func(k *Kind) { k.Name = "all" },
 		`"" is not a valid name for a fault kind`:    func(k *Kind) { k.Name = "" },

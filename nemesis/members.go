@@ -38,7 +38,7 @@ const (
 )
 
 // LosesDisk reports whether the entry may permanently destroy a member's disk.
-func (s Spec) LosesDisk() bool { return s.Kind == replaces && s.Variant != replaceLive }
+func (s Spec) LosesDisk() bool { return builtin(s.Kind) == replaces && s.Variant != replaceLive }
 
 func init() {
 	Register(membersKind(joins, harness.AddsNode, "add a node with an empty disk to the cluster"))

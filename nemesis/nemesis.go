@@ -64,7 +64,7 @@ func SpecOf(f harness.Fault) Spec { return Spec{Kind: f.Kind(), Variant: harness
 // Told returns the part of the entry that [SpecOf] can recover from its faults. That part excludes
 // options, and variants that are only a size.
 func (s Spec) Told() Spec {
-	if s.Kind == harness.ActionKind {
+	if builtin(s.Kind) == harness.ActionKind {
 		return Spec{Kind: s.Kind, Variant: s.Variant}
 	}
 	if k, err := kindNamed(s.Kind); err != nil || k.VariantNeeds == nil && k.VariantTraits == nil || slices.Contains(k.untold, s.Variant) || slices.Contains(sizes, s.Variant) {
@@ -100,7 +100,7 @@ func (s Spec) Needs() harness.Capability {
 // returns the traits of all variants that may be drawn.
 func (s Spec) Traits() (all harness.Traits) {
 	if s.When.Boot {
-		return bootTraits(s.Kind == powerKind.Name)
+		return bootTraits(builtin(s.Kind) == powerKind.Name)
 	}
 	k, _ := kindNamed(s.Kind) // an unknown kind has no traits
 	if s.crashesAtSite() {

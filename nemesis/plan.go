@@ -81,7 +81,7 @@ func (l *plan) place(p planned) bool {
 	if p.kind.open && !l.chooseAction(&p, &d) {
 		return false
 	}
-	if p.kind.Name == upgrades {
+	if builtin(p.kind.Name) == upgrades {
 		d.outdated = l.outdated()
 	}
 	d.Free = slices.DeleteFunc(slices.Clone(d.Members), func(n int) bool { return l.busy(&p, n) })

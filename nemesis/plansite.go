@@ -16,7 +16,7 @@ func (p *planned) adaptToSites(s Spec) {
 	if p.armed = s.crashesAtSite(); p.armed {
 		p.kind.Stops = false
 	}
-	if s.Kind == pauseKind.Name && s.Variant == atFailpoints {
+	if builtin(s.Kind) == pauseKind.Name && s.Variant == atFailpoints {
 		p.kind.On, p.kind.Stops = failpoints, false
 	}
 }
@@ -45,7 +45,7 @@ func atSite(f harness.Fault) bool {
 
 // newAtSite is New for such a fault.
 func (k *Kind) newAtSite() harness.Fault {
-	if k.Name == pauseKind.Name {
+	if builtin(k.Name) == pauseKind.Name {
 		return &Delay{}
 	}
 	return &SiteCrash{}

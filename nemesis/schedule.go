@@ -104,7 +104,7 @@ const drafts = 64
 
 // constrained reports whether it asks for something that not every draft has room for.
 func (s Spec) constrained() bool {
-	return s.Limit != Limit{} || s.When.Times > 0 || s.When.After != "" || s.Has(leader) || s.Has(same) || s.draw().placed() || s.Kind == upgrades
+	return s.Limit != Limit{} || s.When.Times > 0 || s.When.After != "" || s.Has(leader) || s.Has(same) || s.draw().placed() || builtin(s.Kind) == upgrades
 }
 
 // newPlan returns an empty draft. In every other one the episodes are so short that all entries
@@ -132,7 +132,7 @@ func (s Spec) least() int {
 
 // least is [Spec.least] for an entry of the plan. An upgrade has an episode for each node.
 func (l *plan) least(spec int) int {
-	if l.specs[spec].Kind == upgrades {
+	if builtin(l.specs[spec].Kind) == upgrades {
 		return max(len(l.toUpgrade()), 1)
 	}
 	return l.specs[spec].least()
@@ -247,7 +247,7 @@ func (l *plan) eager(p *planned) bool {
 	exposes := func(q planned) bool {
 		return q.at <= p.at && p.at < q.at+q.length && traitsOf(q.fault).Any(harness.IgnoresSyncs) && traitsOf(p.fault).Any(harness.LosesUnsynced)
 	}
-	return !l.limit.caps() && p.kind.Name != upgrades && (p.follows != "" || l.limit.Beyond() || slices.ContainsFunc(l.out, exposes))
+	return !l.limit.caps() && builtin(p.kind.Name) != upgrades && (p.follows != "" || l.limit.Beyond() || slices.ContainsFunc(l.out, exposes))
 }
 
 // split parts a list, in its order.
@@ -304,7 +304,7 @@ const settle = time.Second
 func (l *plan) timeline(spec int, rng *rand.Rand) (eps []planned) {
 	s := l.specs[spec]
 	slots := s.When.slots(rng, l.length, l.margin)
-	if s.Kind == upgrades {
+	if builtin(s.Kind) == upgrades {
 		slots = slices.Values(l.upgradeSlots(s.When, rng))
 	}
 	if s.crashesAtSite() && !s.When.fixed() && s.When.After == "" {

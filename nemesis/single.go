@@ -28,7 +28,7 @@ func OnNodes(specs []Spec, nodes int) []Spec {
 
 // CheckNodes returns an error if the entry needs more nodes than the cluster has.
 func (s Spec) CheckNodes(nodes int) error {
-	if s := OnNodes([]Spec{s}, nodes)[0]; nodes == 1 && s.Kind == linkKind.Name && !s.StrikesClients() {
+	if s := OnNodes([]Spec{s}, nodes)[0]; nodes == 1 && builtin(s.Kind) == linkKind.Name && !s.StrikesClients() {
 		return fmt.Errorf("it acts on links between nodes, and the cluster has one node: use --nodes 2 or more, or one of link:%s",
 			strings.Join([]string{linkDelay, linkLoss, linkReset}, ", link:"))
 	}

@@ -58,7 +58,7 @@ func (d Draw) aimsAtSites() bool {
 
 // crashesAtSite reports whether the entry is a [SiteCrash].
 func (s Spec) crashesAtSite() bool {
-	return (s.Kind == killKind.Name || s.Kind == powerKind.Name) && s.draw().aimsAtSites()
+	return (builtin(s.Kind) == killKind.Name || builtin(s.Kind) == powerKind.Name) && s.draw().aimsAtSites()
 }
 
 func isSiteCrash(f harness.Fault) bool {

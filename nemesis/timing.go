@@ -133,7 +133,7 @@ func (s Spec) checkTiming(entry string) error {
 		return fmt.Errorf("%s: this fault can occur only once per run; use fixed times, as in %s@5s-15s", entry, fault)
 	case t.fixed() && t.Times > 0:
 		return fmt.Errorf("%s: fixed times describe one episode: remove the count", entry)
-	case t.After != "" && s.Kind == upgrades:
+	case t.After != "" && builtin(s.Kind) == upgrades:
 		return fmt.Errorf("%s: an upgrade cannot follow a different fault; use fixed times, as in %s@5s-15s", entry, fault)
 	case t.After != "" && s.Reconfigures():
 		return fmt.Errorf("%s: a membership change cannot follow a different fault; use fixed times, as in %s@5s-15s", entry, fault)

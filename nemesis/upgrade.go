@@ -141,4 +141,4 @@ func (u *Upgrade) checkWorld(w harness.World) error {
 	return nil
 }
 
-func isUpgrade(e harness.Episode) bool { return e.Fault.Kind() == upgrades }
+func isUpgrade(e harness.Episode) bool { return builtin(e.Fault.Kind()) == upgrades }

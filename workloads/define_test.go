@@ -66,7 +66,7 @@ func TestDefineRefuses(t *testing.T) {
 	register, err := workloads.ByName("register")
 	require.NoError(t, err)
 	for says, change := range map[string]func(*workloads.Workload){
-		"workloads: the workload register is already registered":                                           func(*workloads.Workload) {},
+		"workloads: the workload swapped is already registered":                                            func(w *workloads.Workload) { w.Name = "swapped" },
 		`workloads: "a/b" is not a valid name for a workload: use one word of letters, digits and hyphens`: func(w *workloads.Workload) { w.Name = "a/b" },
 		`workloads: "" is not a valid name for a workload: use one word of letters, digits and hyphens`:    func(w *workloads.Workload) { w.Name = "" },
 		"workloads: idle needs Make and Kinds":                                                             func(w *workloads.Workload) { w.Name, w.Make = "idle", nil },

@@ -110,7 +110,8 @@ func (w *Workload) CanJudge(c checkers.Claim) bool {
 var defined []Workload
 
 // Define adds a workload, which then can be named like the built-in ones. It is for
-// init functions, and panics if the workload lacks something or the name is taken.
+// init functions. It replaces a built-in workload of the same name, and panics if the
+// workload lacks something or the name was already defined.
 func Define(w Workload) {
 	if err := textfmt.CheckName("a workload", w.Name); err != nil {
 		panic(fmt.Sprintf("workloads: %v", err))
@@ -118,10 +119,12 @@ func Define(w Workload) {
 	if w.Make == nil || len(w.Kinds) == 0 {
 		panic(fmt.Sprintf("workloads: %s needs Make and Kinds", w.Name))
 	}
-	// Programs from before the workload "watch" may define their own.
-	watching = slices.DeleteFunc(watching, func(b Workload) bool { return b.Name == w.Name })
-	if _, err := ByName(w.Name); err == nil {
+	sameName := func(other Workload) bool { return other.Name == w.Name }
+	if slices.ContainsFunc(defined, sameName) {
 		panic(fmt.Sprintf("workloads: the workload %s is already registered", w.Name))
+	}
+	for _, list := range []*[]Workload{&builtin, &structures, &transactional, &watching} {
+		*list = slices.DeleteFunc(*list, sameName)
 	}
 	at, _ := slices.BinarySearchFunc(defined, w.Name, func(d Workload, name string) int { return strings.Compare(d.Name, name) })
 	defined = slices.Insert(defined, at, w)

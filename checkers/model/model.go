@@ -3,9 +3,7 @@ package model
 import (
 	"errors"
 	"fmt"
-	"slices"
 
-	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
@@ -64,7 +62,8 @@ type Model[I, O any] struct {
 }
 
 // Define registers a specification, which can then be selected by name like a built-in model. Call it
-// during package initialization. It panics if the specification is incomplete or its name is taken.
+// during package initialization. It replaces a built-in model of the same name, and panics if the
+// specification is incomplete or the name was already defined.
 func Define[S, I, O any](s Spec[S, I, O]) *Model[I, O] {
 	if err := s.validate(); err != nil {
 		panic(fmt.Sprintf("model %s: %v", s.Name, err))
@@ -81,7 +80,7 @@ func (s *Spec[S, I, O]) validate() error {
 	switch {
 	case (s.Apply == nil) == (s.Step == nil):
 		return errors.New("set either Apply or Step")
-	case slices.Contains(verdict.Models(), s.Name):
+	case openmodel.Custom(s.Name):
 		return errors.New("the name is already registered")
 	}
 	return textfmt.CheckName("a model", s.Name)

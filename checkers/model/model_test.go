@@ -180,7 +180,7 @@ func TestWhatWouldBeLostIsRefused(t *testing.T) {
 }
 
 func TestDefineRefuses(t *testing.T) {
-	for _, name := range []string{"", "register", "cell"} {
+	for _, name := range []string{"", "cell"} {
 		require.Panics(t, func() { flawed(name, func(*listSpec) {}) })
 	}
 	require.Panics(t, func() { model.Define(listSpec{Name: "no-step"}) })

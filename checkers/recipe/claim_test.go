@@ -97,7 +97,7 @@ func TestRegisterRefuses(t *testing.T) {
 		"a checker":              func(d *checkers.Definition) { d.Checker = nil },
 		`"odd,even" is`:          func(d *checkers.Definition) { d.Claim = "odd,even" },
 		"as even is":             func(d *checkers.Definition) { d.Claim = even },
-		"no-stale-read":          func(d *checkers.Definition) { d.Aliases = []string{"regular"} },
+		`"tested" is reserved`:   func(d *checkers.Definition) { d.Aliases = []string{"tested"} },
 		`name "all" is reserved`: func(d *checkers.Definition) { d.Claim = "all" },
 	} {
 		t.Run(why, func(t *testing.T) {

@@ -145,7 +145,9 @@ const (
 const ModelWatch = watchop.Model
 
 // Models returns the names of the built-in models, followed by those of custom models.
-func Models() []string { return append(builtinModels(), openmodel.Names()...) }
+func Models() []string {
+	return append(slices.DeleteFunc(builtinModels(), openmodel.Custom), openmodel.Names()...)
+}
 
 func builtinModels() []string {
 	return []string{ModelRegister, ModelCASRegister, ModelKV, ModelMultiRegister, ModelMutex,

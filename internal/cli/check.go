@@ -23,6 +23,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
 	"github.com/assay-chaos/assay/internal/util/decompress"
 	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
@@ -331,7 +332,7 @@ const StreamFrom = 32 << 20
 // long says whether a history is judged as a stream, and which file it is.
 func (k *check) long(name string) (path string, ok bool) {
 	registers := !k.listed && k.out == "" && (k.opts.Model == checkers.ModelRegister || k.opts.Model == checkers.ModelCASRegister)
-	if k.of != nil || !registers && k.levels() == nil {
+	if k.of != nil || openmodel.Custom(k.opts.Model) || !registers && k.levels() == nil {
 		return "", false
 	}
 	name, err := historyFile(name)

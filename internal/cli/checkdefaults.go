@@ -8,12 +8,13 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/domain/etcdreport"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
 // fitClaims replaces the default claim, linearizable, where it is not what a history of another
 // tool was recorded to test. Claims that the user or a run named stay as they are.
 func (k *check) fitClaims(name string, h *history.History) error {
-	if k.of != nil {
+	if k.of != nil || openmodel.Custom(k.opts.Model) {
 		return nil
 	}
 	if k.opts.Model == "" && !k.every && slices.Contains(k.claims, checkers.EventuallyCounted) {

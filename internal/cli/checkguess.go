@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
 // theirModels are what Elle, Jepsen and Maelstrom call their checkers, with the claims of those
@@ -26,7 +27,7 @@ var theirModels = map[string]struct{ model, claims string }{
 // translateModel replaces one of theirModels by the flags that it stands for, and names the model
 // that --permits implies.
 func translateModel(f *pflag.FlagSet) error {
-	ours, ok := theirModels[f.Lookup("model").Value.String()]
+	ours, ok := theirModels[openmodel.Builtin(f.Lookup("model").Value.String())]
 	switch {
 	case f.Changed("permits") && !f.Changed("model"):
 		return f.Set("model", verdict.ModelSemaphore)
@@ -40,6 +41,7 @@ func translateModel(f *pflag.FlagSet) error {
 
 // defaultClaims returns what is judged of a model unless claims are named.
 func defaultClaims(model string) []checkers.Claim {
+	model = openmodel.Builtin(model)
 	if model == verdict.ModelTxn {
 		return []checkers.Claim{verdict.StrictSerializable}
 	}

@@ -39,7 +39,8 @@ func (s *Spec) Watched() []checkers.Claim {
 // checkWatched returns an error for an invalid pattern, and for a claim that has nothing to check.
 func (d *deployment) checkWatched(claims []checkers.Claim) error {
 	lacks := func(c checkers.Claim) bool {
-		return slices.Contains(claims, c) && !slices.Contains(d.watchedClaims(), c)
+		def, _ := checkers.Define(c) // a user's claim may have replaced the built-in one
+		return def.Always != "" && slices.Contains(claims, c) && !slices.Contains(d.watchedClaims(), c)
 	}
 	switch {
 	case lacks(checkers.NoForbiddenLog):

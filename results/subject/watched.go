@@ -11,7 +11,8 @@ import (
 
 // watched reports whether a claim is about a setting's log patterns or invariants, or its assertions.
 func watched(c checkers.Claim) bool {
-	return c == checkers.NoForbiddenLog || c == checkers.Invariants || c == checkers.Assertions
+	d, _ := checkers.Define(c) // a user's claim may have replaced the built-in one
+	return d.Always != "" && (c == checkers.NoForbiddenLog || c == checkers.Invariants || c == checkers.Assertions)
 }
 
 // checkWatched returns an error if a log pattern or an invariant of the setting is invalid.

@@ -50,7 +50,7 @@ func split(h *history.History, opts verdict.Options) (*keyed, error) {
 	if err != nil {
 		return nil, err
 	}
-	if m.Name == etcdreport.Model {
+	if m.Builtin() == etcdreport.Model {
 		return nil, fmt.Errorf("the checker porcupine does not support the model %s: use the checker assay", m.Name)
 	}
 	k := &keyed{History: h, model: m, opts: opts, byKey: map[int32][]int32{}}
@@ -106,7 +106,7 @@ func (k *keyed) decide(key int32, b *budget) (verdict.Verdict, error) {
 		return verdict.Unknown, nil
 	}
 	search := k.searchModel
-	if k.model.Name == verdict.ModelRegister || k.model.Name == verdict.ModelCASRegister {
+	if k.model.Builtin() == verdict.ModelRegister || k.model.Builtin() == verdict.ModelCASRegister {
 		search = k.searchRegister
 	}
 	v, err := search(k.view(key), b)

@@ -21,10 +21,13 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/domain/etcdreport"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 )
 
-func init() {
+func init() { openmodel.RegisterBuiltin(etcdreport.Model, define) }
+
+func define() {
 	model.Define(model.Spec[store, etcdreport.Request, etcdreport.Response]{
 		Name:     etcdreport.Model,
 		Init:     emptyStore,

@@ -72,7 +72,7 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 		res.Code, res.Reason = code.NoEvidence, "the history has no operations"
 		return res
 	}
-	if m.Name == etcdreport.Model {
+	if m.Builtin() == etcdreport.Model {
 		return checkRevisions(h, b)
 	}
 	j := judgement{m: m, opts: opts, budget: b, deadline: deadlineOf(b)}
@@ -88,7 +88,7 @@ func CheckModel(h *history.History, model string, opts verdict.Options, b verdic
 		res.Code, res.RanOut = code.Budget, verdict.TimeLimit
 	}
 	if res.Work = j.work; res.Verdict == verdict.Broken {
-		opts.Model = m.Name
+		opts.Model = m.Builtin()
 		res.Rule = opts.Rule()
 	}
 	return res
@@ -136,7 +136,7 @@ func deadlineOf(b verdict.Budget) time.Time {
 
 // DecideDirectly tries the decisions that need no search.
 func DecideDirectly(h *history.History, v view.View, m *models.Model, opts verdict.Options) Ruling {
-	switch m.Name {
+	switch m.Builtin() {
 	case verdict.ModelRegister, verdict.ModelCASRegister:
 		return decideRegister(h, v, m, opts)
 	case verdict.ModelSet, verdict.ModelList:
@@ -146,7 +146,7 @@ func DecideDirectly(h *history.History, v view.View, m *models.Model, opts verdi
 	case verdict.ModelBank:
 		return decideBank(h, v, opts)
 	}
-	if mon, ok := monitor.For(m.Name); ok {
+	if mon, ok := monitor.For(m.Builtin()); ok {
 		r := mon.Decide(monitor.Input{History: h, View: v, Options: opts})
 		return Ruling{Verdict: r.Verdict, Code: r.Code, Why: r.Why, Proof: r.Proof, Violations: models.Truth(r.Verdict == verdict.Broken)}
 	}

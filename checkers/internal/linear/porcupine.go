@@ -56,7 +56,7 @@ var ErrDisputed = errors.New("assay's search rejects operations that Porcupine a
 // has a second for it, and what it cannot decide it does not dispute.
 func Disputed(h *history.History, opts verdict.Options) bool {
 	m, err := models.ModelFor(h, opts)
-	if err != nil || view.SeveralValues(h) || m.Name == etcdreport.Model { // whose steps do not know past revisions
+	if err != nil || view.SeveralValues(h) || m.Builtin() == etcdreport.Model { // whose steps do not know past revisions
 		return false
 	}
 	if ties := view.TiesOf(h); ties != nil {

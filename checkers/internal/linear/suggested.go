@@ -16,13 +16,13 @@ import (
 // suggested returns the order that a part has if it holds and its values are unique, in
 // O(n log n) beside the lists that were read. Of other parts it is anything, or nil.
 func (w *witness) suggested(v view.View, steps []models.Step) []int {
-	switch w.m.Name {
+	switch w.m.Builtin() {
 	case verdict.ModelRegister, verdict.ModelCASRegister:
 		return inOrder(steps, placedByZones(steps, w.opts.Begins()))
 	case verdict.ModelSet, verdict.ModelList:
 		return inOrder(steps, postponed(steps, w.placedByLevels(steps)))
 	}
-	mon, ok := monitor.For(w.m.Name)
+	mon, ok := monitor.For(w.m.Builtin())
 	if !ok {
 		return nil
 	}

@@ -33,7 +33,7 @@ func Witness(h *history.History, opts verdict.Options, b verdict.Budget) ([]int,
 		return nil, err
 	}
 	w := witness{h, m, opts, b, deadlineOf(b)}
-	if ties := view.TiesOf(h); ties != nil && m.Name != etcdreport.Model {
+	if ties := view.TiesOf(h); ties != nil && m.Builtin() != etcdreport.Model {
 		return tiedWitness(&w, ties)
 	}
 	return w.whole()
@@ -80,7 +80,7 @@ func (w *witness) of(v view.View) ([]int, error) {
 	if err != nil {
 		return nil, err
 	}
-	if w.m.Name == etcdreport.Model {
+	if w.m.Builtin() == etcdreport.Model {
 		return w.byRevisions(steps)
 	}
 	if order := w.suggested(v, steps); w.replay(steps, order) == nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/domain/etcdreport"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
 // coreWork is how many configurations a search for a core may continue beyond those of the
@@ -18,7 +19,7 @@ const coreWork = 40_000
 // core reduces a violation by open operations; [linear.Core] has the argument. For other claims
 // than linearizability there is none.
 func (m *minimizer) core(r verdict.Result) (Minimal, error) {
-	if m.in.History.Model == etcdreport.Model && r.Claim == verdict.Linearizable {
+	if openmodel.Builtin(m.in.History.Model) == etcdreport.Model && r.Claim == verdict.Linearizable {
 		return m.confirm(m.named, r) // its checker names a part that is broken by itself
 	}
 	model, err := models.ModelFor(m.in.History, m.opts.Options)

@@ -225,6 +225,9 @@ func ModelFor(h *history.History, opts verdict.Options) (*Model, error) {
 	if name == "" {
 		name = GuessModel(h)
 	}
+	if openmodel.Custom(name) && h.Model != "" { // built-in operations keep their built-in model
+		return openModel(h, openmodel.Named(name)), nil
+	}
 	if m := structureModel(name, opts); m != nil {
 		return m, nil
 	}

@@ -56,6 +56,14 @@ func openModel(h *history.History, user *openmodel.Model) *Model {
 // its steps say. It has no Unknown state.
 func (m *Model) Open() bool { return m.open != nil }
 
+// Builtin returns the name by which to select algorithms for built-in models; see [openmodel.Builtin].
+func (m *Model) Builtin() string {
+	if m.Open() {
+		return openmodel.Builtin(m.Name)
+	}
+	return m.Name
+}
+
 // Err returns how a user's model has failed, if it has. Then nothing counts that was found
 // with it.
 func (m *Model) Err() error {

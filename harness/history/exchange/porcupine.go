@@ -13,6 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
 	"github.com/assay-chaos/assay/internal/domain/etcdreport"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
 // Porcupine's operations are {ClientId, Input, Call, Output, Return}: whole ones, in any order.
@@ -87,7 +88,7 @@ func callOf(d foreign.Datum, model string) (c call, err error) {
 	case c.end < c.at:
 		return c, fmt.Errorf("called at %d, but returned earlier, at %d", c.at, c.end)
 	}
-	switch model {
+	switch openmodel.Builtin(model) {
 	case "":
 		err = c.builtIn()
 	case etcdreport.Model:

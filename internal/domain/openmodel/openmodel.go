@@ -23,6 +23,8 @@ type Model struct {
 	Equal         func(a, b State) bool
 	Describe      func(*Op) string // may be nil
 	DescribeState func(State) string
+
+	builtin bool
 }
 
 // Op is an operation as the user's types have it.
@@ -54,6 +56,27 @@ var registry = map[string]*Model{}
 
 // Register adds a model, before anything is judged.
 func Register(m *Model) { registry[m.Name] = m }
+
+// RegisterBuiltin calls register, which must register the named model, unless a user's package was
+// initialized earlier and has taken the name.
+func RegisterBuiltin(name string, register func()) {
+	if !Custom(name) {
+		register()
+		registry[name].builtin = true
+	}
+}
+
+// Custom reports whether a name is that of a user's model, which hides a built-in one of that name.
+func Custom(name string) bool { return registry[name] != nil && !registry[name].builtin }
+
+// Builtin returns name, for comparison with the names of built-in models. If a user's model has the name,
+// the result is not empty and matches no model.
+func Builtin(name string) string {
+	if Custom(name) {
+		return "(custom)"
+	}
+	return name
+}
 
 // Named returns the model of a name, nil if there is none.
 func Named(name string) *Model { return registry[name] }

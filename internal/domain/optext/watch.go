@@ -2,6 +2,7 @@ package optext
 
 import (
 	"github.com/assay-chaos/assay/internal/domain/etcdreport"
+	"github.com/assay-chaos/assay/internal/domain/openmodel"
 	"github.com/assay-chaos/assay/internal/domain/watchop"
 	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
@@ -23,7 +24,7 @@ func watchForms(model, input, output string) (forms, bool) {
 }
 
 func watchOp(model, input, output string) (in watchop.Input, out *watchop.Output, ok bool) {
-	switch model {
+	switch openmodel.Builtin(model) {
 	case watchop.Model:
 		in, out, err := watchop.Decode(input, output)
 		return in, out, err == nil
