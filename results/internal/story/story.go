@@ -201,7 +201,7 @@ func Facts(run *rundir.Run) []string {
 		lines = append(lines, textfmt.Printable(t.Emulated.Note(t.Workload)))
 	}
 	ran := fmt.Sprintf("Ran %s on %s with %s on %s", textfmt.Span(time.Duration(h.End())), textfmt.Plural(t.Nodes, "node"),
-		textfmt.Plural(t.Clients, "client"), textfmt.Plural(max(t.Keys, len(h.Keys)), "key"))
+		textfmt.Plural(t.Clients, "client"), textfmt.Plural(usedKeys(h), "key"))
 	if len(h.Phases) > 0 {
 		var phases []string
 		for _, p := range h.Phases {
@@ -268,7 +268,7 @@ func elsewhere(h *history.History) []string {
 	}
 	n := tallyOf(h)
 	lines := []string{fmt.Sprintf("%s by %s on %s: %s.", textfmt.Plural(len(h.Ops), "operation"),
-		textfmt.Counted(len(processes), "process", "processes"), textfmt.Plural(len(h.Keys), "key"), &n.Tally)}
+		textfmt.Counted(len(processes), "process", "processes"), textfmt.Plural(usedKeys(h), "key"), &n.Tally)}
 	if len(h.Faults) > 0 {
 		lines = append(lines, n.faults(len(h.Faults), false))
 	}

@@ -1,0 +1,20 @@
+package story
+
+import "github.com/assay-chaos/assay/harness/history"
+
+// usedKeys counts the keys that some operation names. The key table of a run also has keys that the
+// workload never reached.
+func usedKeys(h *history.History) int {
+	used := make(map[int32]bool)
+	for i := range h.Ops {
+		o := &h.Ops[i]
+		if o.F != history.Transact {
+			used[o.Key] = true
+			continue
+		}
+		for _, m := range h.TxnOf(o) {
+			used[m.Key] = true
+		}
+	}
+	return len(used)
+}
