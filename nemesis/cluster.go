@@ -71,7 +71,7 @@ func (c Cluster) Canonical(list string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	hasAction := slices.ContainsFunc(listed, func(entry string) bool { return builtin(kindWord(entry)) == harness.ActionKind })
+	hasAction := slices.ContainsFunc(listed, func(entry string) bool { return kindWord(entry) == harness.ActionKind })
 	var out []string
 	for _, entry := range listed {
 		if entry, err = c.canonicalEntry(entry); err != nil {

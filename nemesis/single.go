@@ -16,7 +16,7 @@ func OnNodes(specs []Spec, nodes int) []Spec {
 	}
 	specs = slices.Clone(specs)
 	for i, s := range specs {
-		switch s.Kind {
+		switch builtin(s.Kind) {
 		case partitionKind.Name:
 			specs[i].Variant = ofClients
 		case linkKind.Name:

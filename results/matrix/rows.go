@@ -104,7 +104,8 @@ func (c *Config) judged(r *row) []checkers.Claim {
 		return checkers.SortClaims(append(r.spec.Judged(), r.spec.Watched()...))
 	}
 	asked := slices.DeleteFunc(slices.Clone(c.Claims), func(x checkers.Claim) bool {
-		return !r.spec.CanJudge(x) || x == checkers.NoForbiddenLog || x == checkers.Invariants
+		d, _ := checkers.Define(x) // a user's claim may have replaced the built-in one
+		return !r.spec.CanJudge(x) || d.Always != "" && (x == checkers.NoForbiddenLog || x == checkers.Invariants)
 	})
 	return checkers.SortClaims(append(asked, r.spec.Watched()...))
 }
