@@ -1,0 +1,41 @@
+package checkers
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+)
+
+func TestViolationsThatAnAbortWithdraws(t *testing.T) {
+	ofLoad := []Claim{NoLostWrites, Converges, Available, Recovers, ConvergesWhenRead, ServesBySide, Progresses,
+		NoLostElements, ConsistentLog, EventuallyCounted}
+	for phase, withdrawn := range map[string][]Claim{
+		history.PhaseBefore: ofLoad, history.PhaseFaults: ofLoad, history.PhaseRecovery: ofLoad,
+		harness.PhaseSettle: {NoLostWrites},
+	} {
+		in := accounted()
+		in.Account.Aborted, in.Account.Crashes = &harness.Abort{Phase: phase, At: 15e8}, []harness.Crash{{At: 1}}
+		for _, c := range ClaimsWhere(func(d Definition) bool { return !d.custom }) {
+			r := withdrawIfAborted(in, Result{Claim: c, Verdict: Broken})
+			require.Equal(t, slices.Contains(withdrawn, c), r.Verdict == Unknown, "%s in %s", c, phase)
+		}
+	}
+}
+
+// The fault begins at 1 s, and the run is aborted at 1.5 s.
+func TestExitsAroundAnAbort(t *testing.T) {
+	for _, c := range []struct {
+		exit    int64
+		applied bool
+		want    Verdict
+	}{{5e8, false, Broken}, {12e8, true, Broken}, {12e8, false, Unknown}, {16e8, true, Unknown}} {
+		in := accounted()
+		in.Account.Aborted = &harness.Abort{Phase: history.PhaseFaults, At: 15e8}
+		in.Account.Crashes, in.History.Faults[0].Effect.OK = []harness.Crash{{At: c.exit}}, c.applied
+		require.Equal(t, c.want, Check(in, []Claim{NoCrash}, Budget{}, JudgeOptions{})[0].Verdict, "%+v", c)
+	}
+}
