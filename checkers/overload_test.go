@@ -14,9 +14,10 @@ import (
 func TestOverloadExplainsOnlyMissedBounds(t *testing.T) {
 	const ms = time.Millisecond
 	// load has the same measurements in each of some seconds.
-	load := func(from, to int64, delay, longest, pressure time.Duration) (all []harness.Overload) {
+	load := func(from, to int64, delay, longest, contention time.Duration) (all []harness.Overload) {
 		for s := from; s < to; s++ {
-			o := harness.Overload{From: s * 1e9, To: (s + 1) * 1e9, Delay: delay, Longest: longest, Pressure: pressure}
+			o := harness.Overload{From: s * 1e9, To: (s + 1) * 1e9, Delay: delay, Longest: longest, Pressure: 1e9}
+			o.Contention = contention
 			all = append(all, o)
 		}
 		return all
@@ -35,32 +36,32 @@ func TestOverloadExplainsOnlyMissedBounds(t *testing.T) {
 		in.ReadBack = in.Replicas
 	}
 	never, late := outage(2000, 3000), outage(2000, 2850)
-	heavy, light := load(0, 5, 900*ms, 200*ms, 0), load(0, 5, 150*ms, 10*ms, 0)
+	heavy, light := load(0, 5, 950*ms, 200*ms, 0), load(0, 5, 150*ms, 10*ms, 0)
 	for name, c := range map[string]struct {
 		claim     Claim
 		violate   func(*Input)
 		overloads []harness.Overload
 		explained bool
 	}{
-		"no recovery":                  {Recovers, never, heavy, true},
-		"no recovery, light load":      {Recovers, never, light, false},
-		"no recovery, earlier load":    {Recovers, never, heavy[:2], false},
-		"no recovery, some delay":      {Recovers, never, load(0, 5, 300*ms, 10*ms, 0), false},
-		"no recovery, also pressure":   {Recovers, never, load(0, 5, 300*ms, 10*ms, 950*ms), true},
-		"no recovery, mostly pressure": {Recovers, never, load(0, 5, 100*ms, 10*ms, 950*ms), false},
-		"late recovery, light load":    {Recovers, late, light, true},
-		"stall":                        {Progresses, never, heavy, true},
-		"stall, light load":            {Progresses, never, light, false},
-		"divergence":                   {Converges, diverged, heavy, true},
-		"divergence, light load":       {Converges, diverged, light, false},
-		"divergence, earlier load":     {Converges, diverged, heavy[:3], false},
-		"divergence when read":         {ConvergesWhenRead, diverged, heavy[4:], true},
-		"failures":                     {Available, never, heavy, true},
-		"failures, short delays":       {Available, never, light, false},
-		"failures, earlier load":       {Available, never, heavy[:2], false},
-		"refusals during a fault":      {Available, outage(1000, 1900), heavy, false},
-		"stale read":                   {Linearizable, func(in *Input) { in.History.Ops[99].Out = 1 }, heavy, false},
-		"lost write":                   {NoLostWrites, diverged, heavy, false},
+		"no recovery":                   {Recovers, never, heavy, true},
+		"no recovery, light load":       {Recovers, never, light, false},
+		"no recovery, earlier load":     {Recovers, never, heavy[:2], false},
+		"no recovery, some delay":       {Recovers, never, load(0, 5, 300*ms, 10*ms, 0), false},
+		"no recovery, 20 tasks per CPU": {Recovers, never, load(0, 5, 0, 0, 950*ms), true},
+		"no recovery, 3 tasks per CPU":  {Recovers, never, load(0, 5, 0, 0, 667*ms), false},
+		"late recovery, light load":     {Recovers, late, light, true},
+		"stall":                         {Progresses, never, heavy, true},
+		"stall, light load":             {Progresses, never, light, false},
+		"divergence":                    {Converges, diverged, heavy, true},
+		"divergence, light load":        {Converges, diverged, light, false},
+		"divergence, earlier load":      {Converges, diverged, heavy[:3], false},
+		"divergence when read":          {ConvergesWhenRead, diverged, heavy[4:], true},
+		"failures":                      {Available, never, heavy, true},
+		"failures, short delays":        {Available, never, light, false},
+		"failures, earlier load":        {Available, never, heavy[:2], false},
+		"refusals during a fault":       {Available, outage(1000, 1900), heavy, false},
+		"stale read":                    {Linearizable, func(in *Input) { in.History.Ops[99].Out = 1 }, heavy, false},
+		"lost write":                    {NoLostWrites, diverged, heavy, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := accounted()

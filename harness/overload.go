@@ -2,7 +2,7 @@ package harness
 
 import "time"
 
-// An Overload is an interval in which the machine did not run the harness on time.
+// An Overload is an interval in which the machine ran the harness late, or had too few CPUs.
 type Overload struct {
 	// From and To are nanoseconds on the world's clock, and in an [Account] on the history's.
 	From int64 `json:"from"`
@@ -12,7 +12,13 @@ type Overload struct {
 	Longest time.Duration `json:"longest_ns"`
 	// Pressure is how long at least one task was waiting for a CPU, or 0 if the kernel does not report it.
 	Pressure time.Duration `json:"pressure_ns,omitempty"`
+	// Contention is how long a busy task would have waited if all runnable tasks shared the CPUs equally.
+	Contention time.Duration `json:"contention_ns,omitempty"`
 }
+
+// Lost estimates how long a node could not run. Delay alone is too low, because schedulers favor tasks
+// that mostly sleep. Pressure alone is too high, because one waiting task is enough to raise it.
+func (o Overload) Lost() time.Duration { return max(o.Delay, min(o.Pressure, o.Contention)) }
 
 // An OverloadWatcher is a [World] whose timing depends on the load of the machine.
 type OverloadWatcher interface {

@@ -11,5 +11,5 @@ var _ harness.OverloadWatcher = (*World)(nil)
 
 // WatchOverload implements [harness.OverloadWatcher].
 func (w *World) WatchOverload() (stop func() []harness.Overload) {
-	return overload.Watch(w.Now, overload.CPUPressure)
+	return overload.Watch(w.Now, overload.ReadCPU)
 }

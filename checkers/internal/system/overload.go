@@ -25,11 +25,6 @@ func overloadsOf(in verdict.Input) overloads {
 	return in.Account.Overloads
 }
 
-// busyFactor bounds how much longer than the harness's timer a busy process is assumed to wait for a
-// CPU. Schedulers favor tasks that sleep, so the timer's delay is too low an estimate. The pressure is
-// too high, because it counts the waits of any task, including those that a fault throttles.
-const busyFactor = 3
-
 // within sums the measurements between two times. lost estimates how long a node could not run.
 func (all overloads) within(from, to int64) (sum harness.Overload, lost time.Duration) {
 	for _, o := range all[sort.Search(len(all), func(i int) bool { return all[i].To > from }):] {
@@ -39,24 +34,24 @@ func (all overloads) within(from, to int64) (sum harness.Overload, lost time.Dur
 		share := float64(min(o.To, to)-max(o.From, from)) / float64(max(o.To-o.From, 1))
 		delay, pressure := time.Duration(share*float64(o.Delay)), time.Duration(share*float64(o.Pressure))
 		sum.Delay, sum.Pressure, sum.Longest = sum.Delay+delay, sum.Pressure+pressure, max(sum.Longest, o.Longest)
-		lost += max(delay, min(pressure, busyFactor*delay))
+		lost += time.Duration(share * float64(o.Lost()))
 	}
 	return sum, lost
 }
 
 // explain returns how overload explains a wait that exceeded its limit, or "" if it does not. A wait
 // that ended is explained if it meets the limit without the lost time. One that never ended is
-// explained only if the system was left with less than half of the limit.
+// explained only if the system was left with less than a quarter of the limit.
 func (all overloads) explain(from, to, limit int64, ended bool) string {
 	if !ended {
-		limit /= 2
+		limit /= 4
 	}
 	sum, lost := all.within(from, to)
 	if lost <= 0 || to-from-int64(lost) > limit {
 		return ""
 	}
-	text := fmt.Sprintf("the machine was overloaded (the harness was delayed for %s of %s",
-		view.Span(int64(sum.Delay)), view.Span(to-from))
+	text := fmt.Sprintf("the machine was overloaded (a node may have lost %s of %s: the harness was delayed for %s",
+		view.Span(int64(lost)), view.Span(to-from), view.Span(int64(sum.Delay)))
 	if sum.Pressure > 0 {
 		text += ", at a CPU pressure of " + percent(float64(sum.Pressure)/float64(to-from))
 	}

@@ -2,9 +2,6 @@
 package overload
 
 import (
-	"os"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -15,16 +12,17 @@ const (
 	period = 20 * time.Millisecond
 	// slack is the delay that a timer may have on an idle machine.
 	slack = 2 * time.Millisecond
+	// samplePeriod is the time between two readings of the kernel's figures.
+	samplePeriod = 200 * time.Millisecond
 	// interval is the resolution of the measurement.
 	interval = time.Second
 )
 
-// Watch measures until stop is called, and returns the intervals of which at least a tenth was delay.
-// now is a clock in nanoseconds, and pressure is a counter like [CPUPressure].
-func Watch(now func() int64, pressure func() time.Duration) (stop func() []harness.Overload) {
-	m := meter{pressure: pressure, counter: pressure()}
-	m.current.From = now()
-	m.current.To = m.current.From
+// Watch measures until stop is called, and returns the intervals of which at least a tenth was lost.
+// now is a clock in nanoseconds, and read is normally [ReadCPU].
+func Watch(now func() int64, read func() CPU) (stop func() []harness.Overload) {
+	m := meter{read: read, pressure: read().Pressure, sampled: now()}
+	m.current = harness.Overload{From: m.sampled, To: m.sampled}
 	quit, done := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
@@ -47,8 +45,9 @@ func Watch(now func() int64, pressure func() time.Duration) (stop func() []harne
 }
 
 type meter struct {
-	pressure func() time.Duration
-	counter  time.Duration    // the pressure at the start of current
+	read     func() CPU
+	sampled  int64            // the time of the latest reading
+	pressure time.Duration    // its Pressure
 	current  harness.Overload // To is the probe's latest wake-up
 	found    []harness.Overload
 }
@@ -59,37 +58,34 @@ func (m *meter) wake(at int64) {
 	if late := time.Duration(at-o.To) - period; late > slack {
 		o.Delay, o.Longest = o.Delay+late, max(o.Longest, late)
 	}
-	if o.To = at; time.Duration(o.To-o.From) >= interval {
+	if o.To = at; time.Duration(at-m.sampled) >= samplePeriod {
+		m.sample()
+	}
+	if time.Duration(o.To-o.From) >= interval {
 		m.endInterval()
 	}
 }
 
-func (m *meter) endInterval() {
-	o, counter := m.current, m.pressure()
-	length := time.Duration(o.To - o.From)
-	if m.counter > 0 && counter > m.counter {
-		o.Pressure = min(counter-m.counter, length)
+// sample adds the kernel's figures for the time since the previous reading.
+func (m *meter) sample() {
+	o, cpu := &m.current, m.read()
+	elapsed := time.Duration(o.To - m.sampled)
+	if m.pressure > 0 && cpu.Pressure > m.pressure {
+		o.Pressure += min(cpu.Pressure-m.pressure, elapsed)
 	}
-	if o.Delay > 0 && o.Delay >= length/10 {
+	if cpu.Count > 0 && cpu.Runnable > cpu.Count {
+		o.Contention += elapsed - elapsed/time.Duration(cpu.Runnable)*time.Duration(cpu.Count)
+	}
+	m.sampled, m.pressure = o.To, cpu.Pressure
+}
+
+func (m *meter) endInterval() {
+	if m.sampled < m.current.To {
+		m.sample()
+	}
+	o := m.current
+	if o.Lost() > 0 && o.Lost() >= time.Duration(o.To-o.From)/10 {
 		m.found = append(m.found, o)
 	}
-	m.current, m.counter = harness.Overload{From: o.To, To: o.To}, counter
-}
-
-// CPUPressure returns the total time since boot in which a task was waiting for a CPU. It returns 0
-// without Linux's pressure stall information.
-func CPUPressure() time.Duration {
-	text, _ := os.ReadFile("/proc/pressure/cpu")
-	return parsePressure(string(text))
-}
-
-// parsePressure reads the microseconds in a first line such as "some avg10=0.00 … total=12".
-func parsePressure(text string) time.Duration {
-	line, _, _ := strings.Cut(text, "\n")
-	_, total, _ := strings.Cut(line, " total=")
-	micros, err := strconv.ParseUint(total, 10, 53) // more bits would overflow a Duration
-	if err != nil || !strings.HasPrefix(line, "some ") {
-		return 0
-	}
-	return time.Duration(micros) * time.Microsecond
+	m.current = harness.Overload{From: o.To, To: o.To}
 }

@@ -18,7 +18,7 @@ func TestWatchKeepsOnlyDelayedIntervals(t *testing.T) {
 		var jump atomic.Int64
 		start := time.Now()
 		now := func() int64 { return int64(time.Since(start)) + jump.Load() }
-		stop := Watch(now, func() time.Duration { return time.Hour + time.Duration(now()/2) })
+		stop := Watch(now, func() CPU { return CPU{Pressure: time.Hour + time.Duration(now()/2)} })
 		time.Sleep(2110 * ms)
 		jump.Store(int64(400 * ms))
 		time.Sleep(3 * time.Second)
@@ -27,16 +27,31 @@ func TestWatchKeepsOnlyDelayedIntervals(t *testing.T) {
 	})
 }
 
-const sample = "some avg10=1.50 avg60=0.20 avg300=0.00 total=2500\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=7\n"
-
-func TestParsePressure(t *testing.T) {
-	require.Equal(t, 2500*time.Microsecond, parsePressure(sample))
-	require.Zero(t, parsePressure(""))
-	require.Zero(t, parsePressure("full total=7"))
+func TestWatchMeasuresContention(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		start := time.Now()
+		stop := Watch(func() int64 { return int64(time.Since(start)) },
+			func() CPU { return CPU{Pressure: time.Hour + time.Since(start), Count: 2, Runnable: 10} })
+		time.Sleep(1500 * time.Millisecond)
+		require.Equal(t, harness.Overload{To: 1e9, Pressure: 1e9, Contention: 8e8}, stop()[0])
+	})
 }
 
-func FuzzParsePressure(f *testing.F) {
-	f.Add(sample)
-	f.Add("some total=9999999999999999")
-	f.Fuzz(func(t *testing.T, text string) { require.GreaterOrEqual(t, parsePressure(text), time.Duration(0)) })
+const (
+	pressure = "some avg10=1.50 avg60=0.20 avg300=0.00 total=2500\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=7\n"
+	stat     = "cpu  4 0 2\ncpu0 2 0 1\ncpu1 2 0 1\nctxt 90\nprocs_running 7\nprocs_blocked 1\n"
+)
+
+func TestParseCPU(t *testing.T) {
+	require.Equal(t, CPU{Pressure: 2500 * time.Microsecond, Count: 2, Runnable: 7}, parseCPU(pressure, stat))
+	require.Zero(t, parseCPU("", ""))
+	require.Zero(t, parseCPU("full total=7", "procs_running many"))
+}
+
+func FuzzParseCPU(f *testing.F) {
+	f.Add(pressure, stat)
+	f.Add("some total=9999999999999999", "")
+	f.Fuzz(func(t *testing.T, pressure, stat string) {
+		require.GreaterOrEqual(t, parseCPU(pressure, stat).Pressure, time.Duration(0))
+	})
 }
