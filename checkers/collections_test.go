@@ -210,7 +210,7 @@ func TestBank(t *testing.T) {
 		{"is negative", "[50,50]@1-2 [-10,110]@3-4", BankOptions{}, Broken, 1},
 		{"below zero, and allowed", "[50,50]@1-2 [-10,110]@3-4", BankOptions{Overdraft: true}, Held, 0},
 		{"the first of two totals is right", "[50,50]@1-2 [60,50]@3-4", BankOptions{}, Broken, 1},
-		{"an empty bank is not opened yet", "[]@1-2 [50,50]@3-4", BankOptions{}, Held, 0},
+		{"the first read has no accounts", "[]@1-2 [50,50]@3-4", BankOptions{}, Broken, 1},
 		{"two banks", "[50,50]@1-2/0 [5,5]@1-2/1", BankOptions{}, Held, 0},
 		{"nothing read", "[]@1-2", BankOptions{}, Unknown, 0},
 		{"a set", "+1@1-2 [1]@3-4", BankOptions{}, Unknown, 0},

@@ -46,6 +46,7 @@ type clauses struct {
 	initial history.Value
 	reading checkers.Options
 	texts   bool // values are texts that grow
+	bank    bool // lists are balances, even if the history has no transfer
 	ruled   bool // the key is a structure, so reads and acquires are not those of a register or a mutex
 }
 
@@ -55,6 +56,8 @@ type clauses struct {
 func newClauses(run *rundir.Run, ops, told []int, whole bool) *clauses {
 	h := run.History
 	c := &clauses{h: h, ops: ops, told: told, origins: map[place]origin{}, initial: history.Nil, reading: run.Reading}
+	c.bank = run.Reading.Model == checkers.ModelBank ||
+		run.Verdicts != nil && checkers.ResultOf(run.Verdicts.Results, checkers.Conserved).Verdict == checkers.Broken
 	if run.Reading.Initial != nil {
 		c.initial = *run.Reading.Initial
 	}
@@ -345,7 +348,8 @@ func (c *clauses) txn(o *history.Op) string {
 // or has what nobody added.
 func (c *clauses) all(o *history.Op) string {
 	list := c.list(o)
-	if slices.ContainsFunc(c.h.Ops, func(p history.Op) bool { return p.F == history.Transfer && p.Key == o.Key }) {
+	transfers := func(p history.Op) bool { return p.F == history.Transfer && p.Key == o.Key }
+	if c.bank || slices.ContainsFunc(c.h.Ops, transfers) {
 		return c.balances(o, list)
 	}
 	for _, v := range list {
