@@ -83,7 +83,8 @@ func (c Cluster) bootEpisodes(seed uint64, specs []Spec) (episodes []harness.Epi
 		p.kind, _ = kindNamed(s.Kind) // it was parsed
 		d.Rand, d.Members, d.Free, d.Size = rng, members, free, c.Nodes
 		d.among = l.eligible(&p, d)
-		b := &Boot{Targets: d.Targets("one"), Power: builtin(s.Kind) == powerKind.Name, Files: d.files(), Step: bootStep.Or(d, 0), Choice: rng.Uint32()}
+		b := &Boot{Targets: d.Targets("one"), Power: builtin(s.Kind) == powerKind.Name, Files: d.files(),
+			Step: bootStep.Or(d, 0), Choice: rng.Uint32()}
 		if slices.Contains(losses, s.Variant) {
 			b.Loss = harness.PowerLoss(s.Variant)
 		}

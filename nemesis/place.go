@@ -89,8 +89,10 @@ func (l *plan) eligible(p *planned, d Draw) []int {
 		return common(l.cluster.role(role), d.Members)
 	}
 	state, _ := stateTarget.In(d)
-	losesData := builtin(p.kind.Name) == powerKind.Name && slices.Contains(losses, d.Variant) && !d.Has("all") && !d.Has("majority")
-	if l.cluster.Roles != nil && (state == harness.Follower || d.Has(ofClients) || builtin(p.kind.Name) == diskKind || losesData) {
+	losesData := builtin(p.kind.Name) == powerKind.Name && slices.Contains(losses, d.Variant) &&
+		!d.Has("all") && !d.Has("majority")
+	if l.cluster.Roles != nil &&
+		(state == harness.Follower || d.Has(ofClients) || builtin(p.kind.Name) == diskKind || losesData) {
 		return common(harness.Serving(l.cluster.Roles, d.Members), d.Members)
 	}
 	return nil

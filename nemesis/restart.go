@@ -75,7 +75,8 @@ func downOf(f harness.Fault) time.Duration {
 // stretch gives a late restart its half of the fault phase, unless its entry says when. It
 // reports false for all such episodes but the first, which leaves them no room.
 func (p *planned) stretch(phase time.Duration) bool {
-	if builtin(p.kind.Name) != killKind.Name || p.variant != restartLate || p.when != (Timing{}) && p.when != (Timing{Times: 1}) {
+	if builtin(p.kind.Name) != killKind.Name || p.variant != restartLate ||
+		p.when != (Timing{}) && p.when != (Timing{Times: 1}) {
 		return true
 	}
 	p.at, p.length = min(p.at, phase/2), phase/2

@@ -104,7 +104,8 @@ const drafts = 64
 
 // constrained reports whether it asks for something that not every draft has room for.
 func (s Spec) constrained() bool {
-	return s.Limit != Limit{} || s.When.Times > 0 || s.When.After != "" || s.Has(leader) || s.Has(same) || s.draw().placed() || builtin(s.Kind) == upgrades
+	return s.Limit != Limit{} || s.When.Times > 0 || s.When.After != "" || s.Has(leader) || s.Has(same) ||
+		s.draw().placed() || builtin(s.Kind) == upgrades
 }
 
 // newPlan returns an empty draft. In every other one the episodes are so short that all entries
@@ -247,7 +248,8 @@ func (l *plan) eager(p *planned) bool {
 	exposes := func(q planned) bool {
 		return q.at <= p.at && p.at < q.at+q.length && traitsOf(q.fault).Any(harness.IgnoresSyncs) && traitsOf(p.fault).Any(harness.LosesUnsynced)
 	}
-	return !l.limit.caps() && builtin(p.kind.Name) != upgrades && (p.follows != "" || l.limit.Beyond() || slices.ContainsFunc(l.out, exposes))
+	return !l.limit.caps() && builtin(p.kind.Name) != upgrades &&
+		(p.follows != "" || l.limit.Beyond() || slices.ContainsFunc(l.out, exposes))
 }
 
 // split parts a list, in its order.
