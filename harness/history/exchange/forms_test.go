@@ -112,7 +112,7 @@ func TestAccounts(t *testing.T) {
 		accounts []string
 	}{
 		"{1 20, 0 30}":            {history.List{30, 20}, nil},
-		"{0 30, 1 nil}":           {history.List{30, 0}, nil},
+		"{0 30, 1 nil}":           {history.List{30, history.Nil}, nil},
 		"{:a 30, :b 20}":          {history.List{30, 20}, []string{"a", "b"}},
 		"{1000001 30, 1000002 5}": {history.List{30, 5}, []string{"1000001", "1000002"}},
 		"{5 30, 60000 5}":         {history.List{30, 5}, []string{"5", "60000"}},
