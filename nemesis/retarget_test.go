@@ -15,6 +15,8 @@ import (
 // retired is a world in which node 1 has rejected its damaged files.
 type retired struct{ harness.World }
 
+func (retired) Name() string { return "retired" }
+
 func (retired) Crashes(context.Context) ([]harness.Crash, error) {
 	return []harness.Crash{{Node: 1, Damaged: true}}, nil
 }
