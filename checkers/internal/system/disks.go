@@ -83,6 +83,10 @@ func (d *diskEvidence) unreachedOnDataNodes(f *history.Fault) string {
 
 // judge compares what a node wrote to its files with the writes that were acknowledged meanwhile.
 func (d *diskEvidence) judge(use *harness.DiskUse) string {
+	rejected := func(c harness.Crash) bool { return c.Node == use.Node && c.Damaged }
+	if use.Unread != nil && slices.ContainsFunc(d.in.Account.Crashes, rejected) {
+		return "" // The node depends on these files, and stopped before it could read all of them back.
+	}
 	acks := d.acknowledged(use)
 	rounds := (acks + d.in.Account.Clients - 1) / max(d.in.Account.Clients, 1) // of group commits
 	enough := use.Bytes >= uint64(bytesPerWrite*acks) || 2*use.Writes >= uint64(acks)

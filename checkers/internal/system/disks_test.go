@@ -55,3 +55,14 @@ func TestDataOutsideIsReportedAlthoughFaultsWereVerified(t *testing.T) {
 	}
 	require.Empty(t, dataOutside(&harness.Account{Disks: account.Disks[:1]}))
 }
+
+func TestANodeThatRejectedItsFilesNeedNotReadThemBack(t *testing.T) {
+	d := diskEvidence{in: verdict.Input{
+		History: &history.History{Ops: []history.Op{{F: history.Write, Outcome: history.OK}}},
+		Account: &harness.Account{Nodes: 1, Clients: 1, Crashes: []harness.Crash{{At: 1}}},
+	}}
+	use := &harness.DiskUse{Dir: "/data", Unread: []string{"/data/wal"}}
+	require.Contains(t, d.judge(use), "never read back")
+	d.in.Account.Crashes[0].Damaged = true
+	require.Empty(t, d.judge(use))
+}
