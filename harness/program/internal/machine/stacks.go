@@ -3,6 +3,7 @@ package machine
 import (
 	"io"
 	"os"
+	"runtime"
 	"sync"
 
 	"github.com/tetratelabs/wazero/experimental"
@@ -22,8 +23,12 @@ type unwinder struct {
 // lazySymbols returns a function that reads a program's symbols once. It opens the file immediately,
 // because the build cache may remove it while the program is in use.
 func lazySymbols(name string) func() (*unwind.Program, error) {
-	file, err := os.Open(name)
+	open := sync.OnceValues(func() (*os.File, error) { return os.Open(name) })
+	if runtime.GOOS != "windows" { // there, an open file would make other builds fail
+		_, _ = open() // the result is used below
+	}
 	return sync.OnceValues(func() (*unwind.Program, error) {
+		file, err := open()
 		if err != nil {
 			return nil, err
 		}
