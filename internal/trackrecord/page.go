@@ -39,7 +39,10 @@ func (rec *record) page() string {
 	b.results("Published bugs", "", "bug", bugs)
 	b.hunts(bugs)
 	b.results("Documented limits", "These systems behave as their documentation says, so these rows do not count as bugs.", "limit", limits)
-	b.results("Not confirmed by the maintainers", "No published report describes these violations. They do not count.", "violation", unconfirmed)
+	b.results("Not confirmed by the maintainers",
+		"No published report describes these violations. They do not count.\n"+
+			"[Benchmarks](reference/benchmarks.md#violations-confirmed-outside-the-simulator) lists other finds.",
+		"violation", unconfirmed)
 	if rows := where(rec.rows, func(r *Row) bool { return r.Kind == kindNotReproduced }); len(rows) > 0 {
 		b.block("## Not reproduced")
 		b.table([]string{"bug", "what goes wrong", "obstacle"}, rows, func(r *Row) []string { return []string{r.name(), prose(r.Title), prose(r.Obstacle)} })
