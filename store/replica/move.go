@@ -236,7 +236,9 @@ func (r *Replica) worked(j job, key string, done bool) {
 	}
 	p.flying--
 	if !done {
+		// The next attempt waits for movePause, because a broken disk can fail it in no time.
 		p.todo = append(p.todo, key)
+		return
 	}
 	p.at = min(p.at, r.now.Mono)
 }

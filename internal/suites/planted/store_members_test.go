@@ -22,7 +22,7 @@ var members = []bug{
 	{"only the first page of records is moved", abd, in(moveGo,
 		"p.from, p.scanned = h, false", "p.from, p.scanned = h, true")},
 	{"a record that could not be moved is not tried again", abd, in(moveGo,
-		"\tif !done {\n\t\tp.todo = append(p.todo, key)\n\t}\n", "")},
+		"\t\tp.todo = append(p.todo, key)\n\t\treturn\n", "")},
 	{"tombstones are not moved", abd, in(moveGo,
 		"if rec.IsZero() {", "if rec.Absent() {")},
 	{"messages of an older view are handled", abd, in(membershipGo,
