@@ -168,7 +168,8 @@ func TestTheoryAgreesWithRuns(t *testing.T) {
 	}{
 		// A side that is too small for a write-back serves the reads that find nothing.
 		{"--setting abd --nemesis partition --r 1 --w 3 --keys 100 --reads 0.9", checkers.ServesBySide, checkers.Held},
-		{"--setting causal-siblings --nemesis disk:slow:all:500ms --with no-anti-entropy --keys 100 --reads 0.9", checkers.Converges, checkers.Broken},
+		// A write that is synced after its request has timed out is still forwarded.
+		{"--setting causal-siblings --nemesis disk:slow:all:500ms --with no-anti-entropy --keys 100 --reads 0.9", checkers.Converges, checkers.Held},
 	} {
 		s := Usual(sut.Subject(), experiment.Sim).Base
 		s.WriteOnce = 0 // as in the runs that were found

@@ -137,7 +137,7 @@ func (r *Replica) onAnswer(from NodeID, m *Message) {
 	}
 	x := r.requests[m.ID]
 	r.markIf(x != nil && x.round == m.Round && x.answered.has(from), markAnswerRepeated)
-	if m.Type == MsgMinted && (x == nil || x.round != roundMint) {
+	if m.Type == MsgMinted && (x == nil || x.round != roundMint && x.mint != nil && x.mint.stamp != m.Record.Stamp) {
 		r.forwardLateDot(from, m)
 		return
 	}

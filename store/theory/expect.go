@@ -362,8 +362,6 @@ func (s Setting) converges(f Faults) subject.Expectation {
 		return breaks("a replica behind an impaired link missed writes, and %s", remedy)
 	case f.Timers:
 		return breaks("a coordinator that times out early stops sending writes, and %s", remedy)
-	case f.SlowDisk && s.Causal:
-		return breaks("writes are forwarded only after one replica has synced them, which may be after the timeout, and %s", remedy)
 	}
 	if s.Agreed {
 		return breaks("a change that conflicted with another and timed out stays at a minority, and there is no anti-entropy")
