@@ -17,6 +17,21 @@ func SumOf(balances history.List) (sum history.Value) {
 	return sum
 }
 
+// SumOverflows reports whether [SumOf] wraps around for the balances that are numbers.
+func SumOverflows(balances history.List) bool {
+	var sum history.Value
+	for _, b := range balances {
+		if !isAmount(b) {
+			continue
+		}
+		if (sum+b > sum) != (b > 0) {
+			return true
+		}
+		sum += b
+	}
+	return false
+}
+
 // InvalidBalance returns the first account whose balance is not a number, or is negative although
 // overdrafts are not allowed. It returns -1 if there is none.
 func InvalidBalance(balances history.List, overdraft bool) int {

@@ -60,6 +60,9 @@ func unfitForBanks(h *history.History) string {
 			if o.Outcome == history.OK && o.Out != history.Nil && (o.Out < 0 || int64(o.Out) >= int64(len(h.Lists))) {
 				return fmt.Sprintf("operation %d refers to list %s of %d: the history is damaged", i, o.Out, len(h.Lists))
 			}
+			if balances, _ := seenList(h, o); models.SumOverflows(balances) {
+				return fmt.Sprintf("the total of the balances in operation %d does not fit in 64 bits", i)
+			}
 		}
 	}
 	return ""
