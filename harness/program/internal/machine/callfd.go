@@ -170,7 +170,7 @@ func fdWrite(p *process, m memory, a []uint64) errno {
 	if f == nil {
 		return eBADF
 	}
-	if f, ok := f.(*openFile); ok && f.sync && a[2] == 1 && p.repeats(harness.DiskWrite) {
+	if f, ok := f.(*openFile); ok && f.sync && (f.polled || f.pending != nil) && a[2] == 1 && p.repeats(harness.DiskWrite) {
 		if e, handled := p.writePolled(f, m, a[1], a[3]); handled {
 			return e
 		}
