@@ -54,6 +54,7 @@ type Subject = subject.Subject
 //	LogNever      []string       // regular expressions that no log line may match
 //	LogExpect     []string       // regular expressions that some run should log
 //	Invariants    []harness.Invariant // conditions on the replicas' states, checked during the run
+//	Unavailable   error          // why it cannot run on this machine; nil: it can
 //	Configure     func(subject.Configuration) (harness.System, error) // applies --release and --with, if System does not
 //	Deploy        func(subject.Deployment) subject.Deployed // replaces the fields from System to Promises
 //
