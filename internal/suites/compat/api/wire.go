@@ -148,6 +148,9 @@ func jsonFields(t types.Type) (keys []string, tagged bool) {
 // of package exchange cover the lines of a history.
 var handCoded = map[string]bool{"history.jsonEvent": true}
 
+// templateData are private types that embed a JSON object, but were only ever given to HTML templates.
+var templateData = map[string]bool{"nightly.pageModel": true, "nightly.pageFailure": true}
+
 // jsonBreaks returns the JSON keys that have disappeared from an object. An
 // object whose type is anonymous, moved or renamed is compared with the most
 // similar object of the working tree.
@@ -162,7 +165,7 @@ func jsonBreaks(old, now *tree) breaks {
 		if o.name != nil {
 			name, same = name+"."+o.name.Name(), now.counterpart(o.name)
 		}
-		if handCoded[name] {
+		if handCoded[name] || templateData[name] {
 			continue
 		}
 		if same != nil {
