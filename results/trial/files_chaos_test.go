@@ -149,7 +149,8 @@ func TestPowerReachesTheDataOrDoesNotCount(t *testing.T) {
 			if !mustLose { // the removal of another container may write unsynced data back
 				t.Parallel()
 			}
-			out, _, err := server{flags: c.flags}.underPower(t, c.cfg)
+			// The fault must not count even if the user wrongly declares the real data to be disposable.
+			out, _, err := server{flags: c.flags, notData: []string{"/elsewhere"}}.underPower(t, c.cfg)
 			require.NoError(t, err)
 			tested := out.Result(checkers.Tested)
 			t.Log(out.Story())
