@@ -26,14 +26,18 @@ func costOf(runs []priceRun) (c results.Cost) {
 // It weights a side by its nodes. Counting operations would hide an outage, because clients that wait
 // for timeouts send few of them.
 func (p *priceRun) served() *float64 {
-	parts := []checkers.Availability{p.near.Reads, p.near.Writes, p.far.Reads, p.far.Writes}
+	near, far := p.near, p.far
+	if near.Reads.Total()+far.Reads.Total() == 0 { // Every operation of a queue is a write.
+		near.Reads, far.Reads = near.Writes, far.Writes
+	}
+	parts := []checkers.Availability{near.Reads, near.Writes, far.Reads, far.Writes}
 	if slices.ContainsFunc(parts, func(a checkers.Availability) bool { return a.Total() == 0 }) {
 		return nil
 	}
 	side := func(c results.Price, nodes int) float64 {
 		return float64(nodes) * (c.Reads.Ratio() + c.Writes.Ratio()) / 2
 	}
-	far := p.situation.lost(p.spec.Nodes)
-	share := (side(p.near, p.spec.Nodes-far) + side(p.far, far)) / float64(p.spec.Nodes)
+	cutOff := p.situation.lost(p.spec.Nodes)
+	share := (side(near, p.spec.Nodes-cutOff) + side(far, cutOff)) / float64(p.spec.Nodes)
 	return &share
 }

@@ -129,7 +129,7 @@ func (p *priceRun) measure(ctx context.Context) error {
 		return c
 	}
 	p.near, p.far = price(false), price(true)
-	if p.near.Reads.Total() == 0 || p.near.Writes.Total() == 0 {
+	if p.near.Reads.Total()+p.near.Writes.Total() == 0 {
 		return errors.New("no operation was invoked")
 	}
 	return nil

@@ -74,3 +74,14 @@ func TestVerdictsSurviveAFailedCostMeasurement(t *testing.T) {
 	require.Equal(t, 1, m.Rows[0].Cells[0].Runs)
 	require.Nil(t, m.Setups[0].Cost.Served)
 }
+
+func TestCostOfAWorkloadWithoutReads(t *testing.T) {
+	c := Config{Base: Base(sut.Subject()), Settings: []string{"caspaxos"}, Nodes: []int{3},
+		Mixes: []Mix{{Name: "none"}}, Claims: []checkers.Claim{checkers.Linearizable}, Runs: 1, Prices: true}
+	c.Base.Workload = "queue"
+	m, err := Run(t.Context(), c)
+	require.NoError(t, err)
+	var table strings.Builder
+	require.NoError(t, m.Table(&table, results.TableOptions{}))
+	require.Regexp(t, `3/2/2 +yes +✓ +[1-6]\d% +\D/[\d.]+`, table.String())
+}
