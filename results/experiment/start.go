@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -92,6 +93,7 @@ func (r *Run) startProcesses(ctx context.Context, o startOptions) (harness.World
 
 // processConfig describes the cluster in a world of real processes.
 func (r *Run) processConfig() docker.Config {
+	name := quorum.Sizes{N: r.deployed.N, R: r.deployed.R, W: r.deployed.W}.FileName(r.spec.Setting)
 	return docker.Config{System: r.deployed.System.(docker.System), Local: !r.world.Containers, Nodes: r.spec.Nodes, Seed: r.spec.Seed,
-		StartTimeout: r.spec.StartTimeout, Name: r.spec.Setting, Override: r.spec.override()}
+		StartTimeout: r.spec.StartTimeout, Name: name, Override: r.spec.override()}
 }

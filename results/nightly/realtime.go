@@ -38,7 +38,8 @@ func (n *night) runInRealTime(ctx context.Context, until time.Time) error {
 			next.spec = n.realTimeSpec(settings[turn%len(settings)], i)
 			turn++
 		}
-		n.progress("%s: run %d, %s", stage.Name, i+1, next.spec.Setting)
+		d, _ := next.spec.Deployed() // runOnceInRealTime reports the error.
+		n.progress("%s: run %d, %s", stage.Name, i+1, Scope{Setting: next.spec.Setting, N: d.N, R: d.R, W: d.W}.cluster())
 		took, err := n.runOnceInRealTime(ctx, stage, next)
 		if err != nil {
 			n.summary.doubt("%s was not run %s: %v", next.spec.Setting, where, err)
