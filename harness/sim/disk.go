@@ -276,17 +276,19 @@ func (d *Disk) losePower(loss harness.PowerLoss) {
 	// Seeded runs depend on the order of the random draws: a file's survivors are drawn at its first
 	// write, and the tear at its first lost write. Draws for other files may come in between.
 	survivors := map[*file]int{} // not yet visited; negative after the first lost write
+	lostWrites := map[*file][]change{}
 	for _, e := range d.journal.Pending() {
 		c, f := e.Change, e.Change.file
 		if f == nil {
 			continue
 		}
 		if n := writes[f].Len(); n > 0 {
-			survivors[f] = n - len(journal.LoseWrites(writes[f], d.outageOf(f, loss), nil))
+			lostWrites[f] = journal.LoseWrites(writes[f], d.outageOf(f, loss), nil)
+			survivors[f] = n - len(lostWrites[f])
 		}
 		if survivors[f] == 0 {
 			durable := c.prev.cut(c.prev.size())
-			f.data, f.holes = durable.plus(d.remains(c, loss)), c.holes
+			f.data, f.holes = durable.plus(d.remains(lostWrites[f], loss)), c.holes
 		}
 		survivors[f]--
 	}

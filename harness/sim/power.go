@@ -111,13 +111,15 @@ func (d *Disk) outageOf(f *file, loss harness.PowerLoss) outage.Outage {
 	return outage.New(loss, &d.rand)
 }
 
-// remains returns what is left of the first append that a file loses.
-func (d *Disk) remains(c change, loss harness.PowerLoss) []byte {
+// remains returns what is left of the changes that a file loses.
+func (d *Disk) remains(lost []change, loss harness.PowerLoss) []byte {
+	c := lost[0]
 	switch o := d.outageOf(c.file, loss); {
 	case o.Loss == harness.LoseTorn:
 		return c.added[:o.Tear(c.Extent())]
 	case o.Loss == harness.LosePadded:
-		return make([]byte, max(0, c.file.data.size()-c.prev.size()))
+		before := func(c change) int64 { return int64(c.prev.size()) }
+		return make([]byte, journal.PaddedSize(lost, before, int64(c.file.data.size()))-before(c))
 	case o.Loss == harness.LoseAny && !d.m.w.cfg.Disk.NoTornWrites:
 		return tear(cmp.Or(c.file.rand, &d.rand), c.added)
 	}

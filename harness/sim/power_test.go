@@ -43,3 +43,17 @@ func TestSyncDisksMakesEarlierWritesDurable(t *testing.T) {
 	require.NoError(t, w.LosePower(bg, []int{0}, harness.LoseUnsynced, time.Minute))
 	require.Equal(t, "setup", string(d.Read("log")))
 }
+
+func TestPaddingKeepsNoLengthAfterALostTruncation(t *testing.T) {
+	left := map[string]bool{}
+	for seed := range uint64(20) {
+		w, d := diskWorld(t, seed, DiskConfig{})
+		d.Append("log", []byte("old"))
+		d.journal.Clear()
+		d.Truncate("log", 0)
+		d.Append("log", []byte("newer"))
+		require.NoError(t, w.LosePower(bg, []int{0}, harness.LosePadded, time.Minute))
+		left[string(d.Read("log"))] = true
+	}
+	require.Equal(t, map[string]bool{"old": true, "\x00\x00\x00\x00\x00": true}, left)
+}
