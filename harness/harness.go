@@ -180,7 +180,7 @@ type Episode struct {
 	Entry string
 	// Traits are those of the fault's kind and variant. They are recorded in the [Account].
 	Traits Traits
-	// Retarget, if not nil, replaces Fault if some of its nodes have stopped for good. The world sim ignores it.
+	// Retarget, if not nil, replaces Fault if some of its nodes have stopped for good.
 	Retarget Retargeter
 }
 

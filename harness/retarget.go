@@ -76,7 +76,7 @@ func (r *run) awaitPlace(ctx context.Context, i int, f Fault) bool {
 
 // replacements is [Retargeter.Avoid] for the present state of the nodes.
 func (r *run) replacements(ctx context.Context, with Retargeter, f Fault) ([]Fault, bool) {
-	if with == nil || r.world.Name() == "sim" { // saved runs of that world must keep their histories
+	if with == nil {
 		return nil, false
 	}
 	all := r.stoppedForGood(ctx)

@@ -1,6 +1,7 @@
 package nemesis_test
 
 import (
+	"bytes"
 	"context"
 	"testing"
 	"time"
@@ -14,8 +15,6 @@ import (
 
 // retired is a world in which node 1 has rejected its damaged files.
 type retired struct{ harness.World }
-
-func (retired) Name() string { return "retired" }
 
 func (retired) Crashes(context.Context) ([]harness.Crash, error) {
 	return []harness.Crash{{Node: 1, Damaged: true}}, nil
@@ -78,5 +77,12 @@ func TestANamedTargetIsKept(t *testing.T) {
 	require.NoError(t, err)
 	for _, e := range append(episodes, stored...) {
 		require.Equal(t, e.Fault.Kind() == "kill", e.Retarget == nil)
+	}
+
+	// Schedules of earlier releases lack the field, and must replay unchanged.
+	released, err := nemesis.Decode(bytes.ReplaceAll(data, []byte(`"movable": true,`), nil))
+	require.NoError(t, err)
+	for _, e := range released {
+		require.Nil(t, e.Retarget)
 	}
 }

@@ -346,7 +346,7 @@ type stored struct {
 	Site    bool            `json:"site,omitempty"`   // Fault is a [SiteCrash] or a [Delay]
 	Waits   bool            `json:"waits,omitempty"`
 	Eager   bool            `json:"eager,omitempty"`
-	Pinned  bool            `json:"pinned,omitempty"` // it keeps nodes that have stopped for good
+	Movable bool            `json:"movable,omitempty"` // it avoids nodes that have stopped for good
 	Entry   string          `json:"entry,omitempty"`
 	Text    string          `json:"text"` // for people; ignored when read
 }
@@ -365,8 +365,8 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 	for i, e := range episodes {
 		var err error
 		s := stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Boot: isBoot(e), Site: atSite(e.Fault), Waits: e.Waits, Eager: e.Eager, Entry: e.Entry, Text: e.Fault.String()}
+		s.Movable = e.Retarget != nil
 		if e.Aim == nil {
-			s.Pinned = e.Retarget == nil && !s.Boot
 			s.Fault, err = json.Marshal(e.Fault)
 		} else {
 			s.Leader, s.Text = &storedAim{ID: e.Aim.ID, State: e.Aim.State, Choice: e.Aim.Choice}, "the "+e.Aim.Target()
@@ -416,7 +416,7 @@ func Decode(data []byte) ([]harness.Episode, error) {
 		if out[i], err = k.readEpisode(s); err != nil {
 			return nil, fmt.Errorf("episode %d of the schedule: %w", i, err)
 		}
-		out[i].Traits, out[i].Retarget = traitsOf(out[i].Fault), retargeterFor(out[i], s.Pinned)
+		out[i].Traits, out[i].Retarget = traitsOf(out[i].Fault), retargeterFor(out[i], !s.Movable)
 	}
 	return out, nil
 }
