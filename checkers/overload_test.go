@@ -81,3 +81,15 @@ func TestOverloadExplainsOnlyMissedBounds(t *testing.T) {
 		})
 	}
 }
+
+func TestOverloadIsNotBlamedIfNothingEverSucceeded(t *testing.T) {
+	in := accounted()
+	in.Account.OpTimeout, in.Account.RecoverWithin = 100*time.Millisecond, 800*time.Millisecond
+	in.Account.Overloads = []harness.Overload{{To: 5e9, Delay: 5 * time.Second, Longest: time.Second}}
+	for i := range in.History.Ops {
+		in.History.Ops[i].Outcome = history.Fail
+	}
+	r := Check(in, []Claim{Recovers}, Budget{}, JudgeOptions{})[0]
+	require.Equal(t, Unknown, r.Verdict)
+	require.Regexp(t, "^no operation succeeded in the whole run", r.Reason)
+}

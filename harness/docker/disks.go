@@ -238,7 +238,7 @@ func (w *World) checkWritten(ctx context.Context) error {
 			return err
 		}
 	}
-	return fmt.Errorf("no node has written to %s, so the fault was only a kill: set the key data (in Go, Container.DataDir) to the directory in which the server keeps its data",
+	return fmt.Errorf("no node has written to %s, so the fault was only a kill: set the key data to the directory in which the server keeps its data",
 		strings.Join(w.nodes[0].run.DataDirs(), " or "))
 }
 

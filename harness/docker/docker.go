@@ -112,10 +112,10 @@ type Container struct {
 	Entrypoint []string // replaces the image's, if not nil
 	Cmd        []string
 	Env        map[string]string
-	// Ports lists the TCP ports that clients use. [World.Addr] returns the first.
+	// Ports lists the TCP ports that clients use. [World.Addr] returns the first. Messages call it the key ports.
 	Ports []int
 	// DataDir is the directory of the node's persistent data, where a volume is mounted. If it is
-	// empty, the node uses the container's writable layer.
+	// empty, the node uses the container's writable layer. Messages call it and ExtraDataDirs the key data.
 	DataDir string
 	// ExtraDataDirs are further directories of persistent data, such as that of a write-ahead log. Each
 	// is treated like DataDir, and is a separate mount of the same disk. None may contain another.
@@ -123,6 +123,7 @@ type Container struct {
 	// NotData lists files and directories outside the data directories whose loss would not matter, as
 	// absolute patterns for [path.Match]. Other persistent files that a node writes there make a run
 	// with power faults unknown; see [harness.DiskUse].
+	// Messages call it the key not-data.
 	NotData []string
 	// Files are added to the image's files before the first start, typically as configuration.
 	Files []File

@@ -41,11 +41,11 @@ func validateCluster(nodes []Container, initial int, jobs []Job) error {
 	owners := map[string]int{}
 	for i, c := range nodes {
 		if len(c.Ports) == 0 {
-			return fmt.Errorf("node %d has no port for clients: set the key ports (in Go, Container.Ports)", i)
+			return fmt.Errorf("node %d has no port for clients: set the key ports", i)
 		}
 		errs := []error{c.Validate(), c.checkAfter(len(ordered))}
 		if len(c.Init) > 0 && c.DataDir == "" {
-			errs = append(errs, errors.New("init is set without a data directory, so all that it writes would be discarded: set the key data (in Go, Container.DataDir)"))
+			errs = append(errs, errors.New("init is set without a data directory, so all that it writes would be discarded: set the key data"))
 		}
 		name := strings.ToLower(c.Hostname)
 		if owner, used := owners[name]; used {

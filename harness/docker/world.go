@@ -240,7 +240,7 @@ func (w *World) bringUp(ctx context.Context) error {
 		}
 		n.run = w.cfg.Override.Apply(w.cfg.System.Container(i, known))
 		if w.cfg.FaultyDisks && n.run.DataDir == "" {
-			return fmt.Errorf("%s: node %d has no data directory: set the key data (in Go, Container.DataDir) to the directory that power and disk faults should act on", w.cfg.System.Name(), n.number)
+			return fmt.Errorf("%s: node %d has no data directory: set the key data to the directory that power and disk faults should act on", w.cfg.System.Name(), n.number)
 		}
 		containers[i] = n.run
 	}

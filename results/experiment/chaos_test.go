@@ -62,8 +62,8 @@ func TestAbilitiesAreTriedInContainers(t *testing.T) {
 		refusals[a.Fault.String()] = a.Refusal
 	}
 	require.Subset(t, refusals, map[string]error{"partition:ring": nil, "link:delay": nil, "clock:jump": nil})
-	require.ErrorContains(t, refusals["power:all"], "DataDir")
-	require.ErrorContains(t, refusals["disk:bitflip"], "DataDir")
+	require.ErrorContains(t, refusals["power:all"], "set the key data")
+	require.ErrorContains(t, refusals["disk:bitflip"], "set the key data")
 }
 
 // TestABDOutlastsPowerInContainers: a store that syncs loses nothing. One that does not is in

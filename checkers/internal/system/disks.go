@@ -111,7 +111,7 @@ func (d *diskEvidence) judge(use *harness.DiskUse) string {
 	if use.Dir == "" {
 		return why + "; omit this fault if the system keeps its data in memory"
 	}
-	return why + "; set the key data (in Go, Container.DataDir) to the directory that holds the data"
+	return why + "; set the key data to the directory that holds the data"
 }
 
 func dataDirs(use *harness.DiskUse) string {
@@ -141,8 +141,8 @@ func dataOutside(a *harness.Account) string {
 		return ""
 	}
 	return fmt.Sprintf("power faults could not reach %s, which %s wrote outside the data directories: "+
-		"add each file's directory to the key data, or to not-data if its loss would not matter "+
-		"(in Go, Container.ExtraDataDirs and NotData)", quoted(files), nodesText(nodes))
+		"add each file's directory to the key data, or to not-data if its loss would not matter",
+		quoted(files), nodesText(nodes))
 }
 
 // acknowledged counts the writes that a node acknowledged while its files were watched. For a node

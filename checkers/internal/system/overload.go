@@ -59,7 +59,11 @@ func (all overloads) explain(from, to, limit int64, ended bool) string {
 }
 
 // overloaded returns the unknown result that replaces a violation.
-func overloaded(r verdict.Result, why string) verdict.Result {
+func overloaded(h *history.History, r verdict.Result, why string) verdict.Result {
+	if !slices.ContainsFunc(h.Ops, func(o history.Op) bool { return Served(&o) }) {
+		return verdict.Result{Claim: r.Claim, Key: -1, Checked: r.Checked, Code: code.Untested,
+			Reason: "no operation succeeded in the whole run, so check the clients' errors first; in addition, " + why}
+	}
 	return verdict.Result{Claim: r.Claim, Key: -1, Checked: r.Checked, Code: code.Overloaded,
 		Reason: why + ", which may be why " + r.Reason}
 }
@@ -71,7 +75,7 @@ func unlessSettledUnderLoad(in verdict.Input, r verdict.Result, earlier int64) v
 		limit := int64(in.Account.Settle)
 		from := in.History.End() + earlier*limit
 		if why := all.explain(from, from+limit, limit, false); why != "" {
-			return overloaded(r, why)
+			return overloaded(in.History, r, why)
 		}
 	}
 	return r
@@ -86,7 +90,7 @@ func unlessCallsWereDelayed(check verdict.Checker) verdict.Checker {
 		if r.Verdict != verdict.Broken || r.Code != code.Unavailable || all == nil || in.Account.OpTimeout == 0 {
 			return r
 		}
-		rest, timeout := *in.History, in.Account.OpTimeout
+		whole, rest, timeout := in.History, *in.History, in.Account.OpTimeout
 		calm := calmWithin(&rest, -1, view.Beginning, history.Never)
 		var longest time.Duration
 		rest.Ops = slices.DeleteFunc(slices.Clone(rest.Ops), func(o history.Op) bool {
@@ -102,6 +106,6 @@ func unlessCallsWereDelayed(check verdict.Checker) verdict.Checker {
 			return r
 		}
 		const why = "the machine was overloaded (the harness was delayed for up to %s, and calls time out after %s)"
-		return overloaded(r, fmt.Sprintf(why, view.Span(int64(longest)), view.Span(int64(timeout))))
+		return overloaded(whole, r, fmt.Sprintf(why, view.Span(int64(longest)), view.Span(int64(timeout))))
 	}
 }

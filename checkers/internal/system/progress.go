@@ -80,7 +80,7 @@ func ProgressesWith(opts ProgressOptions) verdict.Checker {
 		case p.delayed != nil:
 			p.first, res.Checked = p.delayed, p.calls
 			p.tell(&res)
-			return overloaded(res, p.overload)
+			return overloaded(p.h, res, p.overload)
 		case p.doubt != "":
 			res.Checked, res.Code, res.Reason = p.calls, code.NoEvidence, p.doubt
 		case p.calls == 0, p.frozen == 0 && len(p.h.Faults) > 0:

@@ -310,7 +310,7 @@ func (r recovery) judge(res verdict.Result) verdict.Result {
 		res.Verdict = verdict.Broken
 	case overload != "":
 		res.Reason = late
-		return overloaded(res, overload)
+		return overloaded(r.h, res, overload)
 	case few != "":
 		res.Code, res.Reason = code.NoEvidence, few
 	case res.Checked == 0:

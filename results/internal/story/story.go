@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/domain/optext"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
@@ -216,7 +217,7 @@ func Facts(run *rundir.Run) []string {
 	}
 	n := tallyOf(h)
 	lines = append(lines, fmt.Sprintf("%s: %s.", textfmt.Plural(len(h.Ops), "operation"), &n.Tally))
-	lines = append(lines, n.faults(len(h.Faults), cut))
+	lines = append(lines, n.faults(len(h.Faults), cut, faultsRejected(run)))
 	lines = append(lines, restarts(run.Account)...)
 	lines = append(lines, siteCrashes(run.Account)...)
 	lines = append(lines, allLostFiles(run)...)
@@ -270,7 +271,7 @@ func elsewhere(h *history.History) []string {
 	lines := []string{fmt.Sprintf("%s by %s on %s: %s.", textfmt.Plural(len(h.Ops), "operation"),
 		textfmt.Counted(len(processes), "process", "processes"), textfmt.Plural(usedKeys(h), "key"), &n.Tally)}
 	if len(h.Faults) > 0 {
-		lines = append(lines, n.faults(len(h.Faults), false))
+		lines = append(lines, n.faults(len(h.Faults), false, false))
 	}
 	if h.Cut != nil {
 		lines = append(lines, "The history is truncated: "+textfmt.Printable(h.Cut.Error()))
@@ -278,9 +279,17 @@ func elsewhere(h *history.History) []string {
 	return lines
 }
 
+// faultsRejected reports whether the checkers, which have more evidence than the history, found the
+// faults insufficient.
+func faultsRejected(run *rundir.Run) bool {
+	return run.Verdicts != nil && slices.ContainsFunc(run.Verdicts.Results, func(r checkers.Result) bool {
+		return !Silent(&run.Test, &r) && (len(r.Unverified) > 0 || slices.Contains(r.Causes, verdict.UnverifiedFaults))
+	})
+}
+
 // faults says what was injected, and whether it bit. A run that was cut short could not
 // prove all that it had begun.
-func (t *tally) faults(all int, cut bool) string {
+func (t *tally) faults(all int, cut, rejected bool) string {
 	if all == 0 {
 		return "No faults."
 	}
@@ -291,6 +300,9 @@ func (t *tally) faults(all int, cut bool) string {
 	s, verified := textfmt.Plural(all, "fault")+": "+textfmt.List(kinds), "; all took effect and were healed."
 	if all == 1 {
 		s, verified = "1 fault: "+textfmt.Printable(t.byKind[0].kind), "; it took effect and was healed."
+	}
+	if rejected {
+		verified = "; injected and healed, but the requested faults were NOT ALL VERIFIED."
 	}
 	if cut {
 		return s + "."
@@ -315,10 +327,14 @@ func (t *tally) faults(all int, cut bool) string {
 	return s + "."
 }
 
-// ProofText is the evidence, or that there is none.
+// ProofText is the evidence, or that there is none. Only that of a success is shortened, because that
+// of a failure may end in a remedy.
 func ProofText(p history.Proof) string {
 	if p.Evidence == "" {
 		return "no evidence"
+	}
+	if !p.OK {
+		return textfmt.Printable(p.Evidence)
 	}
 	return textfmt.Clip(textfmt.Printable(p.Evidence), 100)
 }

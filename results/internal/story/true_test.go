@@ -42,6 +42,10 @@ func TestFaultsAreToldAsTheyWere(t *testing.T) {
 	told := Tell(run, &run.Verdicts.Results[0], 10, 10)
 	require.Equal(t, []string{"kill #1, 4.000–6.000 s"}, told.Meanwhile)
 	require.Contains(t, strings.Join(Facts(run), "\n"), "3 faults: 3 kill; all took effect and were healed.")
+	run.Verdicts.Results[0].Unverified = []string{"kill"}
+	require.Contains(t, Facts(run), "3 faults: 3 kill; injected and healed, but the requested faults were NOT ALL VERIFIED.")
+	remedy := strings.Repeat("/directory", 20) + ": set the key data"
+	require.Equal(t, remedy, ProofText(history.Proof{Evidence: remedy}))
 	for lack, of := range map[string]func(*history.Fault) *history.Proof{
 		"TAKE EFFECT": func(f *history.Fault) *history.Proof { return &f.Effect },
 		"STAY ACTIVE": func(f *history.Fault) *history.Proof { return &f.InForce },

@@ -25,7 +25,8 @@ var (
 	logName     = words(`logs?|syslog|logfile|(std)?(out|err)|trace`)
 
 	diagnosticName = words(`access|requests?|errors?|debug|slow|gc|std(out|err)`)
-	diagnosticText = regexp.MustCompile(`\d:\d\d:\d\d|(?i:\b(debug|info|notice|warn|warning|error)\b)`)
+	diagnosticText = regexp.MustCompile(`(?i:\b(debug|info|notice|warn|warning|error)\b)|\bLOG: |(?m:^[IWE]\d{4} )|` +
+		`(?i:\b(starting|started|listening|serving)\b)| HTTP/\d`)
 )
 
 // holdsData reports whether a file that was written under load may hold persistent data. atStart
@@ -42,16 +43,16 @@ func holdsData(name string, head []byte, atStart bool) bool {
 	case text && atStart && !logName.MatchString(name): // generated configuration
 		return false
 	case rootfs.Within(name, temporaryDirs...): // some servers keep their data here by default
-		return storageName.MatchString(name) || !text && logName.MatchString(name)
+		return storageName.MatchString(name) || logName.MatchString(name)
 	}
 	return true
 }
 
 func isBinary(b byte) bool { return b < ' ' && b != '\n' && b != '\r' && b != '\t' && b != '\x1b' }
 
-// isPlainLog distinguishes diagnostic output from a write-ahead log in a text format.
+// isPlainLog distinguishes diagnostic output from a write-ahead log in a text format. Timestamps
+// and the directory are no evidence, because a journal may have the same.
 func isPlainLog(name string, head []byte) bool {
-	inLogDir := rootfs.Within(name, "/var/log") && path.Ext(name) == ".log"
 	return logName.MatchString(name) && !journalName.MatchString(path.Base(name)) &&
-		(inLogDir || diagnosticName.MatchString(path.Base(name)) || diagnosticText.Match(head))
+		(diagnosticName.MatchString(path.Base(name)) || diagnosticText.Match(head))
 }
