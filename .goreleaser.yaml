@@ -4,7 +4,7 @@ project_name: assay
 
 before:
   hooks:
-    - go run ./internal/packaging/prebuilt/generate
+    - go run ./internal/base/prebuilt/generate
 
 builds:
   - main: ./cmd/assay

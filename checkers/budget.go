@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers/verdict"
-	"github.com/assay-chaos/assay/internal/util/deadline"
+	"github.com/assay-chaos/assay/internal/base/deadline"
 )
 
 // withinDeadline makes a checker keep [Budget.Deadline], whether or not it watches the clock, and

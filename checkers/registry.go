@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Register adds a claim, which can then be requested like a built-in one. Call it from an init function.

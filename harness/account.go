@@ -11,7 +11,7 @@ import (
 	"unicode"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Account is the run manifest: what was planned for a run, and what its world observed. Checkers

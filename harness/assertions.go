@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // An AssertionReporter is a [World] that collects the assertions which its nodes make with an

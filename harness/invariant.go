@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // An Invariant is a condition on the replicas' states that is checked throughout a run. Each node

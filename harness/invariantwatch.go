@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 const (

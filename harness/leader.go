@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Led is a System with a leader or primary that faults can target.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Resource is a resource that can be limited for a node's processes.

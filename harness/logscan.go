@@ -6,8 +6,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/logline"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // maxLogLine is how many characters of a matching line the run manifest keeps.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // A Cluster is what a fault list can refer to in one system at one size.

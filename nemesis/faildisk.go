@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // FailingDisk makes reads, writes or syncs fail with EIO, or allocations fail with ENOSPC. A

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // HangingDisk blocks reads, writes or syncs until it is healed or their process ends. The rest of the

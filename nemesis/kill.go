@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
 )
 
 // Kill kills processes and restarts them on the same disks.

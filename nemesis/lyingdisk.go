@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // LyingDisk makes syncs succeed without making data durable. It has an effect, and can be verified,

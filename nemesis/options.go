@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/rangecheck"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Option is a word that an entry may have in addition to its variant, at most once and in any

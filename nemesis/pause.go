@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Pause freezes processes without their knowledge, as a long garbage collection, a VM migration or

@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/internal/page"
 	"github.com/assay-chaos/assay/results/internal/pictures"

@@ -6,8 +6,8 @@ import (
 
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Spec is a sequential specification with states S, inputs I and outputs O. Each key has its own state.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Figure is the distribution of a measured quantity.

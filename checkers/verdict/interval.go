@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // z95 is the 97.5 % quantile of the normal distribution: two-sided 95 %.

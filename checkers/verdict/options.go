@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 	"github.com/assay-chaos/assay/internal/domain/watchop"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // FailedCAS selects the meaning of a failed compare-and-set that did not report the current value. One

@@ -1,6 +1,6 @@
 package verdict
 
-import "github.com/assay-chaos/assay/internal/util/textfmt"
+import "github.com/assay-chaos/assay/internal/base/textfmt"
 
 // The models of data structures. The first four are containers: a removal that is ok with
 // history.Nil found the container empty.

@@ -17,8 +17,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/assay-chaos/assay/internal/logging"
-	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/logging"
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/node"

@@ -17,7 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker/images"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/program"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Spec describes a system. It must not be modified after [New].

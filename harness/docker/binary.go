@@ -17,11 +17,11 @@ import (
 	"sync"
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
-	"github.com/assay-chaos/assay/internal/packaging/pin"
-	"github.com/assay-chaos/assay/internal/packaging/prebuilt"
-	"github.com/assay-chaos/assay/internal/packaging/sources"
-	"github.com/assay-chaos/assay/internal/util/atomicfile"
-	"github.com/assay-chaos/assay/internal/util/usercache"
+	"github.com/assay-chaos/assay/internal/base/atomicfile"
+	"github.com/assay-chaos/assay/internal/base/pin"
+	"github.com/assay-chaos/assay/internal/base/prebuilt"
+	"github.com/assay-chaos/assay/internal/base/sources"
+	"github.com/assay-chaos/assay/internal/base/usercache"
 )
 
 const agentPackage = prebuilt.Agent

@@ -17,7 +17,7 @@ import (
 	"github.com/docker/docker/api/types/volume"
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Leftover describes the resources left on the engine by a run whose harness and reaper were both

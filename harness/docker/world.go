@@ -18,7 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
 	"github.com/assay-chaos/assay/harness/internal/antithesis"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // World is a cluster of containers. It implements [harness.World].

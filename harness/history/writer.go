@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/assay-chaos/assay/internal/util/atomicfile"
+	"github.com/assay-chaos/assay/internal/base/atomicfile"
 )
 
 // encoder turns events into payload bytes. It checks nothing: see Recorder and

@@ -14,8 +14,8 @@ import (
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/harness/program/internal/unwind"
-	"github.com/assay-chaos/assay/internal/packaging/pin"
-	"github.com/assay-chaos/assay/internal/packaging/sources"
+	"github.com/assay-chaos/assay/internal/base/pin"
+	"github.com/assay-chaos/assay/internal/base/sources"
 )
 
 // A ProgramSet is a [System] whose nodes run several programs, for roles or for an upgrade.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
-	"github.com/assay-chaos/assay/internal/util/atomicfile"
+	"github.com/assay-chaos/assay/internal/base/atomicfile"
 )
 
 // programSet has the hashes of the nodes' programs by name.

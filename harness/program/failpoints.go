@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 	"github.com/assay-chaos/assay/harness/program/internal/build"
-	"github.com/assay-chaos/assay/internal/packaging/sources"
+	"github.com/assay-chaos/assay/internal/base/sources"
 )
 
 // SetDelay implements [harness.SiteWorld]. The delays also apply to later processes of the node.

@@ -16,7 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Program describes what to build. Its fields are:

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/program/internal/build"
-	"github.com/assay-chaos/assay/internal/packaging/sources"
+	"github.com/assay-chaos/assay/internal/base/sources"
 )
 
 // WithClients is a [System] whose clients are in a different program from the running one.

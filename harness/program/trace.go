@@ -7,7 +7,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program/internal/dissect"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/harness/sim"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Trace reports the messages that selected operations cause: the clients' requests, the resulting

@@ -2,7 +2,7 @@
 // New code uses package rangecheck.
 package bound
 
-import "github.com/assay-chaos/assay/internal/util/rangecheck"
+import "github.com/assay-chaos/assay/internal/base/rangecheck"
 
 // Range is a [rangecheck.Range].
 type Range[T int] rangecheck.Range[T]

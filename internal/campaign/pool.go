@@ -1,7 +1,7 @@
 package campaign
 
 import (
-	"github.com/assay-chaos/assay/internal/util/workpool"
+	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/results/experiment"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/checkers/verdict"
-	"github.com/assay-chaos/assay/internal/util/deadline"
-	"github.com/assay-chaos/assay/internal/util/decompress"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/deadline"
+	"github.com/assay-chaos/assay/internal/base/decompress"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results"
 )
 

@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/cputime"
+	"github.com/assay-chaos/assay/internal/base/cputime"
 	"github.com/assay-chaos/assay/results/hunt"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // columns returns how wide the terminal is that somebody writes to, and false if it is none, or

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/assay-chaos/assay/internal/logging"
+	"github.com/assay-chaos/assay/internal/base/logging"
 	"github.com/assay-chaos/assay/results/serve"
 )
 

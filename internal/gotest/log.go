@@ -3,7 +3,7 @@ package gotest
 import (
 	"fmt"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // These methods shadow those of testing.T, so that everything a test prints is safe for a terminal.

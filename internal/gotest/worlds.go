@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/internal/packaging/sources"
+	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/results/experiment"
 )
 

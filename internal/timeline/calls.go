@@ -6,7 +6,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // CallSite describes a call of a function at a node.

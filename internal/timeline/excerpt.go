@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/logline"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Excerpt returns a part of the timeline whose size is bounded: about so many bytes of logs and so

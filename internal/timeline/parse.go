@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // ParseTime reads a time on the history's clock: seconds as the report prints them, such as "3.2",

@@ -10,7 +10,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // colors are the escape sequences that only set colours and fonts.

@@ -18,9 +18,9 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
-	"github.com/assay-chaos/assay/internal/util/workpool"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/hunt"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 const huntMethod = "Each hunt is `hunt --setting S --release R --keep-going --jobs 1` with its own seed and an empty corpus; bugs of one release share a hunt.\n" +

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // builder builds each subject's program once.

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/internal/util/redact"
+	"github.com/assay-chaos/assay/internal/base/redact"
 )
 
 // NodeFlags adds the flags that change how the nodes are started. They are not part of [Spec.Flags],

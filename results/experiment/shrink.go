@@ -11,8 +11,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/domain/failure"
-	"github.com/assay-chaos/assay/internal/util/rangecheck"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/trial"
 )

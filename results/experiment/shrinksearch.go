@@ -11,9 +11,9 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/domain/watched"
-	"github.com/assay-chaos/assay/internal/util/workpool"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results/trial"
 )

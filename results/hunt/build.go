@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/assay-chaos/assay/internal/util/filehash"
+	"github.com/assay-chaos/assay/internal/base/filehash"
 	"github.com/assay-chaos/assay/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // This file groups failures by their probable cause. A symptom is a claim with its result code, and

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/mod/module"
 
 	"github.com/assay-chaos/assay/harness/program"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // coverage says which lines of the nodes' code were executed.

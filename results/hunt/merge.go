@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Merge returns the report that one shard would have made of the whole hunt. The order of the shards

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // JUnit writes the summary as CI systems read it: a test case for each cell. What

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/plot"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/matrix"
 	"github.com/assay-chaos/assay/results/rundir"
 )

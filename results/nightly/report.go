@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // A section is a list of findings. The terminal, the Markdown summary and the page show the same sections.

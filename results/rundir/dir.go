@@ -19,9 +19,9 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/base/atomicfile"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/formats"
-	"github.com/assay-chaos/assay/internal/util/atomicfile"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // The files of a run directory.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/domain/formats"
-	"github.com/assay-chaos/assay/internal/util/rangecheck"
 )
 
 // ExplanationFile holds the [Explanation] of a run.

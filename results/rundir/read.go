@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/assay-chaos/assay/internal/util/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
 )
 
 // What a file of a results folder may have in bytes. Whoever can write there can make

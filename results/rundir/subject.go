@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/assay-chaos/assay/internal/util/atomicfile"
+	"github.com/assay-chaos/assay/internal/base/atomicfile"
 )
 
 // ComposedFile, in [SubjectDir], holds the roles that a compose file was converted to.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
-	"github.com/assay-chaos/assay/results/internal/plot"
 )
 
 // mostListed are shown at most; filters find the others.

@@ -23,7 +23,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/sameorigin"
+	"github.com/assay-chaos/assay/internal/base/sameorigin"
 	"github.com/assay-chaos/assay/results"
 )
 

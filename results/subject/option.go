@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Option is a parameter of the servers or their clients that is worth varying, such as a snapshot

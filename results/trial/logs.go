@@ -10,8 +10,8 @@ import (
 	"os"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/atomicfile"
 	"github.com/assay-chaos/assay/internal/domain/logline"
-	"github.com/assay-chaos/assay/internal/util/atomicfile"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/assay-chaos/assay/internal/logging"
+	"github.com/assay-chaos/assay/internal/base/logging"
 )
 
 // CommandLine is a node as a person starts it: with flags, a settings file, or

@@ -17,7 +17,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/logging"
+	"github.com/assay-chaos/assay/internal/base/logging"
 	"github.com/assay-chaos/assay/store/httpapi"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/logging"
+	"github.com/assay-chaos/assay/internal/base/logging"
 	"github.com/assay-chaos/assay/store/replica"
 )
 

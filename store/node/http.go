@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/sameorigin"
+	"github.com/assay-chaos/assay/internal/base/sameorigin"
 	"github.com/assay-chaos/assay/store/httpapi"
 	"github.com/assay-chaos/assay/store/replica"
 )

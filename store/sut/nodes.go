@@ -17,7 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/sim"
-	"github.com/assay-chaos/assay/internal/packaging/prebuilt"
+	"github.com/assay-chaos/assay/internal/base/prebuilt"
 	storenode "github.com/assay-chaos/assay/store/node"
 	"github.com/assay-chaos/assay/store/replica"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/util/deadline"
+	"github.com/assay-chaos/assay/internal/base/deadline"
 )
 
 // Porcupine's costs. It caches each state with a set of one bit per operation, so a step counts as

@@ -13,8 +13,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/optext"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // addition is an add that did not fail.

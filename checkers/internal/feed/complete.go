@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/internal/code"
 	"github.com/assay-chaos/assay/harness/watch"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // cursor follows one stream through the log.

@@ -35,8 +35,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/etcdreport"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // part is what is judged on its own: one key, or everything.

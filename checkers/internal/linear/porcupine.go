@@ -13,8 +13,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/etcdreport"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Search is the budget of one call of Porcupine, and how it is kept.

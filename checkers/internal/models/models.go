@@ -10,8 +10,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Model is a sequential specification over one partition of a history.

@@ -12,8 +12,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/util/deadline"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/deadline"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Source reads a stored history, from its beginning every time, as [history.Stream] does.

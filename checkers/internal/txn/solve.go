@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers/verdict"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // The search for orders of versions is bounded by work, so that its answer is the same on every

@@ -9,8 +9,8 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/optext"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // ReplicaAt returns what a replica held of a key; nothing where it was not asked.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
-	"github.com/assay-chaos/assay/internal/util/usercache"
+	"github.com/assay-chaos/assay/internal/base/usercache"
 )
 
 const (

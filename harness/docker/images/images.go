@@ -20,7 +20,7 @@ import (
 	"sync"
 
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/internal/util/debian"
+	"github.com/assay-chaos/assay/internal/base/debian"
 )
 
 // Source says where an image comes from. Exactly one of Ref, Dir, Archive, Dockerfile and Programs

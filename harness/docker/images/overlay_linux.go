@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
-	"github.com/assay-chaos/assay/internal/util/debian"
+	"github.com/assay-chaos/assay/internal/base/debian"
 )
 
 // An overlay is this machine's file system with the files of some packages in place of its own. It

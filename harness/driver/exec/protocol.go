@@ -8,7 +8,7 @@ import (
 	"fmt"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // protocolVersion changes only if existing clients would break. Fields may be added without it.

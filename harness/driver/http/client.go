@@ -16,7 +16,7 @@ import (
 	"github.com/assay-chaos/assay/harness/driver/internal/kvdriver"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/httpkv"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // at returns the API for requests to a node.

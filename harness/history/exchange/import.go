@@ -13,8 +13,8 @@ import (
 
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
-	"github.com/assay-chaos/assay/internal/util/deadline"
-	"github.com/assay-chaos/assay/internal/util/decompress"
+	"github.com/assay-chaos/assay/internal/base/deadline"
+	"github.com/assay-chaos/assay/internal/base/decompress"
 )
 
 // ImportError is what is wrong with a file, and on which line.

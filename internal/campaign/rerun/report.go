@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/domain/failure"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 const reportSchema = 1

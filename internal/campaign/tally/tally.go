@@ -11,7 +11,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // The exit statuses of every command that checks claims.

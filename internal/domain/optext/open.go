@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // openForms says an open operation as its model does, or else by its JSON.

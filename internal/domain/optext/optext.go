@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // ByProgramOrder qualifies a violation that timestamps alone do not show. A checker appends it to

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // answered returns the forms of an operation that has an output and no argument.

@@ -1,10 +1,10 @@
 package optext
 
 import (
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/etcdreport"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 	"github.com/assay-chaos/assay/internal/domain/watchop"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // watchForms describes an operation of the workload "watch", or a step of a watch in a report of etcd.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/watch"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Words describes one operation.

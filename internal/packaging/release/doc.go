@@ -7,7 +7,7 @@
 //	goreleaser check
 //	goreleaser release --clean   # add --snapshot to publish nothing
 //
-// .goreleaser.yaml first runs internal/packaging/prebuilt/generate, which writes the compressed Linux
+// .goreleaser.yaml first runs internal/base/prebuilt/generate, which writes the compressed Linux
 // programs to a directory that git ignores. The build tag assay_embed embeds them. The image needs
 // docker buildx.
 //

@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/packaging/sources"
+	"github.com/assay-chaos/assay/internal/base/sources"
 )
 
 // commands are the arguments of a short run in each world. Each must exit with status 0.
@@ -121,7 +121,7 @@ func TestInstall(t *testing.T) {
 		// nothing gives the behaviour of a plain go install, without compiling every dependency again.
 		bin := t.TempDir()
 		run(t, bin, slices.Concat(env, []string{"GOBIN=" + bin}), "go", "install", "-trimpath", "-ldflags=-s -w",
-			"-gcflags="+sources.Module+"/internal/packaging/sources=-trimpath="+bin, sources.Module+"/cmd/assay@v"+version)
+			"-gcflags="+sources.Module+"/internal/base/sources=-trimpath="+bin, sources.Module+"/cmd/assay@v"+version)
 		runInEmptyDirectory(t, filepath.Join(bin, "assay"), env, "matrix", "local", "docker", "program")
 	})
 

@@ -5,7 +5,7 @@ package cputime
 import (
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/cputime"
+	"github.com/assay-chaos/assay/internal/base/cputime"
 )
 
 // Spent returns the processor time that this process took while f ran, in all of its

@@ -11,8 +11,8 @@ import (
 	"sync"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/internal/packaging/sources"
 )
 
 // Program returns the words that call the running program, for the commands that are

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results/internal/pictures"
 	"github.com/assay-chaos/assay/results/rundir"
 )

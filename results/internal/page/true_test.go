@@ -13,8 +13,8 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
-	"github.com/assay-chaos/assay/results/internal/plot"
+	"github.com/assay-chaos/assay/internal/base/plot"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results/internal/sample"
 	"github.com/assay-chaos/assay/results/rundir"
 )

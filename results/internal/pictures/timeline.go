@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/domain/optext"
-	"github.com/assay-chaos/assay/results/internal/plot"
 )
 
 // Timeline is a history cut into equal bins of time, however long it is: what a

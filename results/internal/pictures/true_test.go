@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/results/internal/plot"
+	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/results/internal/sample"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // assertions returns the lines about the nodes' assertions that no claim reports: the expectations,

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // ErrorGroup is the client errors of a run that differ only in addresses, numbers and the like.

@@ -1,7 +1,7 @@
 package story
 
 import (
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/rundir"
 )

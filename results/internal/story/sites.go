@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // mostStorySites is how many crashes at sites a summary names.

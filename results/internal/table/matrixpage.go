@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/plot"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results/internal/command"
-	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 

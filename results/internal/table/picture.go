@@ -5,7 +5,7 @@ import (
 	"html/template"
 	"io"
 
-	"github.com/assay-chaos/assay/results/internal/plot"
+	"github.com/assay-chaos/assay/internal/base/plot"
 )
 
 // pictureModel is what the template of the picture sees. Its lengths are in points.

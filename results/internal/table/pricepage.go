@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/results/internal/plot"
+	"github.com/assay-chaos/assay/internal/base/plot"
 )
 
 // matrixPrices are drawn as a plot for each situation, and listed.

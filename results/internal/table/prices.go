@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Prices are what settings cost: a row a setting, a column a situation.

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/results/internal/command"
-	"github.com/assay-chaos/assay/results/internal/plot"
 	"github.com/assay-chaos/assay/results/internal/sample"
 )
 

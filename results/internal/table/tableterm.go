@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // TableOptions say what the reader's screen can do, and what is wanted. The zero value is

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
 )
 
 // Thoroughness says in a sentence how often a promise that held may still break; "" if none held.

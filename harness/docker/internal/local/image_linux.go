@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
-	"github.com/assay-chaos/assay/internal/util/usercache"
+	"github.com/assay-chaos/assay/internal/base/usercache"
 )
 
 // imageAge is how long an image must have been unused to be removed when another is unpacked.

@@ -61,7 +61,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Program says what to build.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/util/filehash"
+	"github.com/assay-chaos/assay/internal/base/filehash"
 )
 
 func TestBuild(t *testing.T) {

@@ -16,9 +16,9 @@ import (
 
 	"golang.org/x/mod/semver"
 
-	"github.com/assay-chaos/assay/internal/util/atomicfile"
-	"github.com/assay-chaos/assay/internal/util/filehash"
-	"github.com/assay-chaos/assay/internal/util/usercache"
+	"github.com/assay-chaos/assay/internal/base/atomicfile"
+	"github.com/assay-chaos/assay/internal/base/filehash"
+	"github.com/assay-chaos/assay/internal/base/usercache"
 )
 
 // cache is a directory that all processes of a user share. A file there is complete

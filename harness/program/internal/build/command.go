@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/packaging/pin"
+	"github.com/assay-chaos/assay/internal/base/pin"
 )
 
 // ErrNoGo is the error of a build on a computer without Go.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/filehash"
+	"github.com/assay-chaos/assay/internal/base/filehash"
 )
 
 // ErrNotCached means that the cache no longer has a program that was built earlier.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/internal/util/atomicfile"
+	"github.com/assay-chaos/assay/internal/base/atomicfile"
 )
 
 // explain makes an error of what the go command printed: the package that failed, what

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/filehash"
+	"github.com/assay-chaos/assay/internal/base/filehash"
 )
 
 // To find out that there is nothing to do takes the go command a second for a large

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/internal/packaging/pin"
+	"github.com/assay-chaos/assay/internal/base/pin"
 )
 
 // pinVersions makes later commands use the program's Versions, through files in the directory work.

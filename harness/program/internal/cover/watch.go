@@ -9,7 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness/program/internal/symbols"
 	"github.com/assay-chaos/assay/harness/program/internal/wasm"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Watch maps each counter to watch to its selected entry blocks, in the order of execution.

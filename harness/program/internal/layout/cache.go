@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/internal/util/atomicfile"
+	"github.com/assay-chaos/assay/internal/base/atomicfile"
 )
 
 // A file of wazero's cache has these fields. Numbers are little-endian.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/mattn/go-shellwords"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results/subjectfile/internal/format"
 )
 

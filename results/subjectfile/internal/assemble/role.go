@@ -23,7 +23,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker/images"
 	"github.com/assay-chaos/assay/harness/driver"
 	"github.com/assay-chaos/assay/harness/program"
-	"github.com/assay-chaos/assay/internal/packaging/sources"
+	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/results/subjectfile/internal/format"
 	"github.com/assay-chaos/assay/results/subjectfile/internal/passwords"
 )

@@ -12,7 +12,7 @@ import (
 	"text/template"
 
 	"github.com/assay-chaos/assay/harness/driver"
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results/subjectfile/internal/format"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // Fields says what the fields of a file mean; package exchange documents it.

@@ -17,7 +17,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/internal/util/usercache"
+	"github.com/assay-chaos/assay/internal/base/usercache"
 )
 
 // Files returns the files and directories of some packages. A key is the path at which one is

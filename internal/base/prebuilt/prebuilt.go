@@ -12,7 +12,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/assay-chaos/assay/internal/packaging/sources"
+	"github.com/assay-chaos/assay/internal/base/sources"
 )
 
 // The main packages that a release contains.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/util/redact"
+	"github.com/assay-chaos/assay/internal/base/redact"
 )
 
 func TestText(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/assay-chaos/assay/internal/util/textfmt"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
 // The paper of the pictures, in points of their own coordinates.

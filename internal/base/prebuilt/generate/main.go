@@ -12,10 +12,10 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/assay-chaos/assay/internal/packaging/prebuilt"
+	"github.com/assay-chaos/assay/internal/base/prebuilt"
 )
 
-const packageDir = "internal/packaging/prebuilt"
+const packageDir = "internal/base/prebuilt"
 
 func main() {
 	archs := flag.String("arch", "amd64,arm64", "architectures of the container engines to support")
