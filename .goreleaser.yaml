@@ -1,4 +1,4 @@
-# See internal/packaging/release/doc.go.
+# See internal/dev/release/doc.go.
 version: 2
 project_name: assay
 
@@ -19,7 +19,7 @@ builds:
     ldflags: [-s -w]
     mod_timestamp: "{{ .CommitTimestamp }}"
 
-# internal/packaging/release/install.sh depends on the names of the archives and of the checksum file.
+# internal/dev/release/install.sh depends on the names of the archives and of the checksum file.
 archives:
   - name_template: "assay_{{ .Version }}_{{ .Os }}_{{ .Arch }}"
     formats: [tar.gz]

@@ -26,7 +26,7 @@ runs:
         ASSAY_VERSION: ${{ inputs.version || github.action_ref }}
         ASSAY_SHA256: ${{ inputs.sha256 }}
         ASSAY_RELEASES_URL: ${{ inputs.releases-url }}
-      run: bash "$GITHUB_ACTION_PATH/internal/packaging/release/install.sh"
+      run: bash "$GITHUB_ACTION_PATH/internal/dev/release/install.sh"
     - if: inputs.args != ''
       shell: bash
       env:

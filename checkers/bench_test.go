@@ -14,7 +14,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/checktest"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/testutil/cputime"
+	"github.com/assay-chaos/assay/internal/dev/testutil/cputime"
 )
 
 // BenchmarkLinearizable is the figure of the zone decision: ten million

@@ -15,7 +15,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/minimal"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
-	"github.com/assay-chaos/assay/internal/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 // Files of other people's kind: many operations of unknown outcome, and what is

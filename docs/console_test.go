@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func TestCommandsPrintWhatThePagesShow(t *testing.T) {

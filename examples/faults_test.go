@@ -5,7 +5,7 @@ package examples
 import (
 	"testing"
 
-	"github.com/assay-chaos/assay/internal/suites/faulttest"
+	"github.com/assay-chaos/assay/internal/dev/suites/faulttest"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subjectfile"
 )

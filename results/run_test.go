@@ -19,8 +19,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
+	"github.com/assay-chaos/assay/internal/dev/testutil/sample"
 	"github.com/assay-chaos/assay/results/internal/page"
-	"github.com/assay-chaos/assay/results/internal/sample"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 

@@ -1,4 +1,4 @@
-# Publishes a tag after all three tiers have passed. See internal/packaging/release/doc.go.
+# Publishes a tag after all three tiers have passed. See internal/dev/release/doc.go.
 name: release
 on:
   push:

@@ -17,7 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/cli"
-	"github.com/assay-chaos/assay/internal/testutil/synthetic"
+	"github.com/assay-chaos/assay/internal/dev/testutil/synthetic"
 	"github.com/assay-chaos/assay/results"
 )
 

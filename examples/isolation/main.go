@@ -9,7 +9,7 @@ package main
 import (
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/testutil/toydb"
+	"github.com/assay-chaos/assay/internal/dev/testutil/toydb"
 )
 
 var subject = &assay.Subject{

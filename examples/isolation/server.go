@@ -8,7 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/sim"
-	"github.com/assay-chaos/assay/internal/testutil/toydb"
+	"github.com/assay-chaos/assay/internal/dev/testutil/toydb"
 )
 
 // primary is the node that has the database. The others are proxies in front of it.

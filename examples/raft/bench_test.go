@@ -8,7 +8,7 @@ import (
 
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/harness/program"
-	"github.com/assay-chaos/assay/internal/testutil/cputime"
+	"github.com/assay-chaos/assay/internal/dev/testutil/cputime"
 	"github.com/assay-chaos/assay/results/experiment"
 )
 

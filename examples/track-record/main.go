@@ -5,7 +5,7 @@ package main
 import (
 	"os"
 
-	"github.com/assay-chaos/assay/internal/trackrecord"
+	"github.com/assay-chaos/assay/internal/dev/trackrecord"
 )
 
 func main() { os.Exit(trackrecord.Main(os.Args[1:])) }

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/docker/agent"
-	"github.com/assay-chaos/assay/internal/testutil/modproxy"
+	"github.com/assay-chaos/assay/internal/dev/testutil/modproxy"
 )
 
 func TestGoBinary(t *testing.T) {

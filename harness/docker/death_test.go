@@ -24,7 +24,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/docker/agent"
-	"github.com/assay-chaos/assay/internal/testutil/realtime"
+	"github.com/assay-chaos/assay/internal/dev/testutil/realtime"
 )
 
 // envVictim makes this test binary a harness that is going to die.

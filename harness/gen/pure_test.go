@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness/gen"
 	"github.com/assay-chaos/assay/harness/gen/gentest"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/testutil/property"
+	"github.com/assay-chaos/assay/internal/dev/testutil/property"
 )
 
 // composition draws a generator of up to depth levels.

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/assay-chaos/assay/harness/gen"
-	"github.com/assay-chaos/assay/internal/testutil/property"
+	"github.com/assay-chaos/assay/internal/dev/testutil/property"
 )
 
 // A Set behaves as a map does, whatever is done to it.

@@ -20,8 +20,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/dev/testutil/property"
 	"github.com/assay-chaos/assay/internal/domain/logline"
-	"github.com/assay-chaos/assay/internal/testutil/property"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/internal/testutil/realtime"
+	"github.com/assay-chaos/assay/internal/dev/testutil/realtime"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"

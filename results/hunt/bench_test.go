@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/internal/cli/gctuning"
-	"github.com/assay-chaos/assay/internal/testutil/cputime"
+	"github.com/assay-chaos/assay/internal/dev/testutil/cputime"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )

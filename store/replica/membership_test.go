@@ -12,7 +12,7 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 var moreSeeds = flag.Uint64("seeds", 1, "how many times the usual number of random schedules to try")

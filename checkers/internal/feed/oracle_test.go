@@ -13,8 +13,8 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/watch"
+	"github.com/assay-chaos/assay/internal/dev/testutil/property"
 	"github.com/assay-chaos/assay/internal/domain/watchop"
-	"github.com/assay-chaos/assay/internal/testutil/property"
 )
 
 // A scenario is a small execution of a correct store, which mutate may then falsify.

@@ -13,7 +13,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/testutil/cputime"
+	"github.com/assay-chaos/assay/internal/dev/testutil/cputime"
 )
 
 // hard is a history that Porcupine does not finish: 20 busy clients.

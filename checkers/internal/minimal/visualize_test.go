@@ -13,8 +13,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/models"
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/dev/testutil/cputime"
 	"github.com/assay-chaos/assay/internal/domain/optext"
-	"github.com/assay-chaos/assay/internal/testutil/cputime"
 )
 
 func page(t *testing.T, h *history.History, key int32, ops []int, opts VisualizeOptions) string {

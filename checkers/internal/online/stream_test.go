@@ -12,8 +12,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/history/exchange"
-	"github.com/assay-chaos/assay/internal/testutil/synthetic"
-	"github.com/assay-chaos/assay/internal/testutil/testsize"
+	"github.com/assay-chaos/assay/internal/dev/testutil/synthetic"
+	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 )
 
 func stored(file []byte) Source {

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/testutil/property"
+	"github.com/assay-chaos/assay/internal/dev/testutil/property"
 )
 
 // genText is a text that every format can hold.

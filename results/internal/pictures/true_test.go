@@ -13,7 +13,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/plot"
-	"github.com/assay-chaos/assay/results/internal/sample"
+	"github.com/assay-chaos/assay/internal/dev/testutil/sample"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/results/internal/sample"
+	"github.com/assay-chaos/assay/internal/dev/testutil/sample"
 )
 
 // The committed page and the picture in README are what this version draws of the committed

@@ -15,9 +15,9 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/plot"
+	"github.com/assay-chaos/assay/internal/dev/testutil/sample"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/results/internal/command"
-	"github.com/assay-chaos/assay/results/internal/sample"
 )
 
 // sampleMatrix has a cell of every state.

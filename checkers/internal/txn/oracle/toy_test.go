@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers/verdict"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/testutil/toydb"
+	"github.com/assay-chaos/assay/internal/dev/testutil/toydb"
 )
 
 // play has four clients run n transactions, step by step in a random order. Some are rolled

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/testutil/modproxy"
+	"github.com/assay-chaos/assay/internal/dev/testutil/modproxy"
 )
 
 // The dependency is in the module cache, and its failpoint is in a file that is not built for wasip1 by itself.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/testutil/modproxy"
+	"github.com/assay-chaos/assay/internal/dev/testutil/modproxy"
 )
 
 // goFile returns a Go file with a build constraint, which may be "". Its code is on line 4.

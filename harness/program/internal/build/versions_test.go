@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/internal/testutil/modproxy"
+	"github.com/assay-chaos/assay/internal/dev/testutil/modproxy"
 )
 
 func TestVersions(t *testing.T) {

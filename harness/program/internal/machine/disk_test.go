@@ -13,7 +13,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/random"
-	"github.com/assay-chaos/assay/internal/testutil/property"
+	"github.com/assay-chaos/assay/internal/dev/testutil/property"
 )
 
 // A file is what a plain slice of bytes would be. Power that fails leaves it as it was

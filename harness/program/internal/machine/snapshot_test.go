@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/testutil/property"
+	"github.com/assay-chaos/assay/internal/dev/testutil/property"
 )
 
 // The durable files are those that a power loss leaves, and listing them changes nothing.

@@ -1,0 +1,73 @@
+// Package api checks that programs and scripts written for a release still work
+// with the working tree. It is a module of its own, because it needs the git
+// history and apidiff, which assay itself does not:
+//
+//	go test -C internal/dev/suites/compat/api -count=1 .
+package api
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+const module = "github.com/assay-chaos/assay"
+
+// release is a commit that users may depend on.
+type release struct {
+	commit string
+	// upgrade is the page that lists the accepted breaks. Without one, none is accepted.
+	upgrade string
+}
+
+// releases has one line per release.
+var releases = []release{
+	{commit: "5a10829", upgrade: "docs/how-to/upgrade.md"},
+	{commit: "7d02515"},
+}
+
+// checkout extracts the release from the repository into cache, unless it is
+// there already. The path is stable so that Go's build cache applies.
+func (r release) checkout(repository, cache string) (string, error) {
+	if _, err := run(repository, "git", "cat-file", "-e", r.commit+"^{commit}"); err != nil {
+		return "", fmt.Errorf("release %s is not in the git history (in a shallow clone, run git fetch --unshallow): %w", r.commit, err)
+	}
+	dir := filepath.Join(cache, r.commit)
+	if _, err := os.Stat(dir); err == nil {
+		return filepath.EvalSymlinks(dir)
+	}
+	if err := os.MkdirAll(cache, 0o755); err != nil {
+		return "", err
+	}
+	partial, err := os.MkdirTemp(cache, "partial")
+	if err != nil {
+		return "", err
+	}
+	defer os.RemoveAll(partial)
+	archive := filepath.Join(partial, "release.tar")
+	if _, err := run(repository, "git", "archive", "--prefix=tree/", "-o", archive, r.commit); err != nil {
+		return "", err
+	}
+	if _, err := run(partial, "tar", "xf", archive); err != nil {
+		return "", err
+	}
+	return dir, os.Rename(filepath.Join(partial, "tree"), dir)
+}
+
+// run returns a command's standard output. An error includes its standard error.
+func run(dir, name string, args ...string) (string, error) {
+	var stderr bytes.Buffer
+	cmd := exec.Command(name, args...)
+	cmd.Dir, cmd.Stderr = dir, &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		err = fmt.Errorf("%s %s: %w: %s", name, strings.Join(args, " "), err, &stderr)
+	}
+	return string(out), err
+}
+
+// breaks maps a name, such as history.Export, to what happened to it.
+type breaks map[string]string
