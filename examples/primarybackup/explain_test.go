@@ -11,7 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/explain"
+	"github.com/assay-chaos/assay/internal/diagnose/explain"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/rundir"

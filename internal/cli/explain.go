@@ -14,7 +14,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/cli/gctuning"
-	"github.com/assay-chaos/assay/internal/explain"
+	"github.com/assay-chaos/assay/internal/diagnose/explain"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/rundir"

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/inspect"
+	"github.com/assay-chaos/assay/internal/diagnose/inspect"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 )

@@ -16,8 +16,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/diagnose/timeline"
 	"github.com/assay-chaos/assay/internal/domain/optext"
-	"github.com/assay-chaos/assay/internal/timeline"
 	"github.com/assay-chaos/assay/results"
 )
 

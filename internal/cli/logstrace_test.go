@@ -17,7 +17,7 @@ import (
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program"
-	"github.com/assay-chaos/assay/internal/timeline"
+	"github.com/assay-chaos/assay/internal/diagnose/timeline"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/subject"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/explain"
+	"github.com/assay-chaos/assay/internal/diagnose/explain"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 )

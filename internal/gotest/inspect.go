@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/inspect"
+	"github.com/assay-chaos/assay/internal/diagnose/inspect"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 )

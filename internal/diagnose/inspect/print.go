@@ -9,8 +9,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/diagnose/timeline"
 	"github.com/assay-chaos/assay/internal/domain/optext"
-	"github.com/assay-chaos/assay/internal/timeline"
 )
 
 // mostFiles is how many files of a node are listed, apart from those with changes that are not durable.

@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/timeline"
+	"github.com/assay-chaos/assay/internal/diagnose/timeline"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
-	"github.com/assay-chaos/assay/internal/inspect"
+	"github.com/assay-chaos/assay/internal/diagnose/inspect"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/subject"
