@@ -14,7 +14,7 @@
 // tutorial docs/tutorials/your-server.md goes from an empty directory to a fixed bug.
 package assay
 
-import "github.com/assay-chaos/assay/results/subject"
+import "github.com/assay-chaos/assay/subject"
 
 // Subject describes a replicated store under test. It has these fields:
 //

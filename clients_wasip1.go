@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/internal/gotest/call"
-	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // A program that is built for wasip1 runs no tests: it is the clients of a cluster in the

@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/dev/suites/faulttest"
 	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/subjectfile"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 func TestEveryFaultOnRedis(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/results/subjectfile"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 func TestSubjectFilesLoad(t *testing.T) {

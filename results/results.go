@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results/internal/command"
@@ -111,6 +112,18 @@ func Thoroughness(v checkers.Verdict) string { return story.Thoroughness(v) }
 
 // Broken returns the broken results of a run, the most serious first.
 func Broken(run *Run) []*checkers.Result { return story.BrokenResults(run) }
+
+// OpsOf returns the indices of the operations in a result's counterexample, in the order of their calls.
+func OpsOf(h *history.History, r *checkers.Result) []int { return story.OpsOf(h, r) }
+
+// ShowsAtEnd reports whether the final state of a result's key is part of its counterexample.
+func ShowsAtEnd(r *checkers.Result) bool { return story.ShowsAtEnd(r) }
+
+// Stalls returns the instants at which a run's broken liveness claims show, without their stacks.
+func Stalls(run *Run) []rundir.Stall { return story.Stalls(run) }
+
+// ReplicaText describes the value that a replica holds.
+func ReplicaText(h *history.History, r *harness.Replica) string { return story.HeldText(h, r) }
 
 // Step describes one operation of a counterexample.
 type Step = story.Step

@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	values "github.com/assay-chaos/assay/harness/kv"
-	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/workloads"
 )

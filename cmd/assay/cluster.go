@@ -19,7 +19,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/logging"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
-	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/client"
 	"github.com/assay-chaos/assay/store/node"
 	"github.com/assay-chaos/assay/store/sut"

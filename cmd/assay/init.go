@@ -16,7 +16,7 @@ import (
 	"github.com/assay-chaos/assay/examples"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/subjectfile"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 const initHelp = `Write a commented subject file, assay.yaml, into DIR or the current directory.
@@ -29,7 +29,7 @@ assaytest. It is a separate module, so that assay's requirements do not change
 the versions of the server's dependencies.`
 
 // schemaLine makes editors complete and check the file.
-const schemaLine = "# yaml-language-server: $schema=https://raw.githubusercontent.com/assay-chaos/assay/main/results/subjectfile/assay.schema.json\n"
+const schemaLine = "# yaml-language-server: $schema=https://raw.githubusercontent.com/assay-chaos/assay/main/subject/subjectfile/assay.schema.json\n"
 
 func templateNames() []string {
 	names := []string{goTemplate}

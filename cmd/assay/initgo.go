@@ -11,7 +11,7 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/results/subjectfile"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 const goTemplate = "go"
@@ -49,7 +49,7 @@ import (
 	"testing"
 
 	"github.com/assay-chaos/assay"
-	"github.com/assay-chaos/assay/results/subjectfile"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 func TestFaults(t *testing.T) {

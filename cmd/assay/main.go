@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assay-chaos/assay/internal/cli"
-	"github.com/assay-chaos/assay/results/subject"
-	"github.com/assay-chaos/assay/results/subjectfile"
 	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject"
+	"github.com/assay-chaos/assay/subject/subjectfile"
 )
 
 func main() { program().Main() }

@@ -13,7 +13,7 @@ import (
 	"go.etcd.io/etcd/api/v3/version"
 
 	"github.com/assay-chaos/assay/harness"
-	subjects "github.com/assay-chaos/assay/results/subject"
+	subjects "github.com/assay-chaos/assay/subject"
 )
 
 const releases = "a 3.5, 3.6 or 3.7 version of " + module + ", such as v3.5.21"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	subjects "github.com/assay-chaos/assay/results/subject"
+	subjects "github.com/assay-chaos/assay/subject"
 )
 
 func configured(release string, options map[string]string) (System, error) {

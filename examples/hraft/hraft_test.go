@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/harness/docker"
-	subjects "github.com/assay-chaos/assay/results/subject"
+	subjects "github.com/assay-chaos/assay/subject"
 )
 
 func TestLinearizable(t *testing.T) {

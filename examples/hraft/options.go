@@ -9,7 +9,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/assay-chaos/assay/harness"
-	subjects "github.com/assay-chaos/assay/results/subject"
+	subjects "github.com/assay-chaos/assay/subject"
 )
 
 const (

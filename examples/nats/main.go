@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/checkers"
-	subjects "github.com/assay-chaos/assay/results/subject"
+	subjects "github.com/assay-chaos/assay/subject"
 )
 
 var subject = &assay.Subject{

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/assay-chaos/assay/harness/docker"
-	subjects "github.com/assay-chaos/assay/results/subject"
+	subjects "github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/workloads"
 )
 

@@ -3,7 +3,7 @@
 //
 // The system runs in the docker and local worlds, and also in the program world if every role is a
 // Go program and the driver is http or redis. A subject file is the same description in YAML; see
-// package results/subjectfile.
+// package subject/subjectfile.
 package cluster
 
 import (

@@ -11,12 +11,12 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/hunt"
-	"github.com/assay-chaos/assay/results/matrix"
-	"github.com/assay-chaos/assay/results/subject"
-	"github.com/assay-chaos/assay/results/trial"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // asserting is the program in testdata/asserting with an argument.

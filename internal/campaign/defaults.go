@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // RepeatableBudget bounds the checks of a simulated run. It has no time limit, so that verdicts do

@@ -2,7 +2,7 @@ package campaign
 
 import (
 	"github.com/assay-chaos/assay/internal/base/workpool"
-	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // The runs of a campaign are the jobs of a pool; see package workpool.

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/trial"
 )
 
 // SaveOptions says how a simulated run is shrunk and saved.

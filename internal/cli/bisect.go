@@ -16,9 +16,9 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/cli/bisect"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/hunt"
 )
 
 const bisectHelp = `Find the commit that introduced a failure.

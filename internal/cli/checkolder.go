@@ -6,8 +6,8 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
 )
 
 // adaptToOlderRun prepares the check of a run directory without a manifest, as the first

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/nightly"
 )
 
 const compareHelp = `Compare two runs or two nightly runs. Significant differences are marked ≠.

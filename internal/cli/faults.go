@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/subject"
 )
 
 const faultsHelp = `List the faults that can be injected into a setting in a world, why others

@@ -14,7 +14,7 @@ import (
 
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
-	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/subject"
 )
 
 var (

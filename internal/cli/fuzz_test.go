@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/matrix"
 )
 
 // FuzzArguments covers the small parsers of sizes, fault mixes and page queries.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/hunt"
 )
 
 func TestHuntInShards(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/cputime"
-	"github.com/assay-chaos/assay/results/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
 )
 
 // huntLog is the file of hunt --log.

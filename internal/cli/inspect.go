@@ -10,8 +10,8 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/diagnose/inspect"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
 )
 
 const inspectHelp = `Replay a run of the program world, and show its nodes at one instant: whether

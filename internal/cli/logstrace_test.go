@@ -19,7 +19,7 @@ import (
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/diagnose/timeline"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // tracedStore is the store that package program is tested with.

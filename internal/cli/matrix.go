@@ -16,13 +16,13 @@ import (
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/internal/cli/gctuning"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/matrix"
-	"github.com/assay-chaos/assay/results/subject"
-	"github.com/assay-chaos/assay/results/trial"
+	"github.com/assay-chaos/assay/subject"
 )
 
 const matrixHelp = `Run every setting under every mix of faults, and show which claims hold.

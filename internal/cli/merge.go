@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/assay-chaos/assay/results/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
 )
 
 const mergeHelp = `Combine the shards of a hunt. Each DIR is a shard's directory, or one above it.

@@ -15,10 +15,10 @@ import (
 	"github.com/assay-chaos/assay/internal/base/decompress"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/rundir"
-	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // isJSONFile reports whether path names a regular file with the extension .json.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/matrix"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/matrix"
 	"github.com/assay-chaos/assay/store/sut"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/diagnose/explain"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
 )
 
 // explains reports whether -assay.explain replaces the test. It explains the run if this call made it.

@@ -14,7 +14,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // flags are those of go test that change every test.

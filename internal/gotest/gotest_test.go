@@ -18,8 +18,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/internal/gotest"
-	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // storeIs names the setting behind the store of TestPlanted, which a child process runs.

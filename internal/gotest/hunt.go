@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/hunt"
-	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // Hunt is assay.Hunt.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/internal/gotest"
-	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // A store that needs containers is skipped where none may be started: it does not pass.

@@ -12,8 +12,8 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/rerun"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/failure"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
 )
 
 // rerunFlags are the command rerun for a run that go test made.

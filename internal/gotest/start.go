@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"os"
 
-	"github.com/assay-chaos/assay/results/trial"
+	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // saveFailedStart saves the logs of a start that failed, even if nobody asked for run directories.

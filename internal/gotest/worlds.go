@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/internal/base/sources"
-	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // worldChoice is what decides where a test runs.

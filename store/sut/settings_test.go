@@ -12,10 +12,10 @@ import (
 
 	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/sim"
-	"github.com/assay-chaos/assay/results/subject"
 	storenode "github.com/assay-chaos/assay/store/node"
 	"github.com/assay-chaos/assay/store/replica"
 	"github.com/assay-chaos/assay/store/theory"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // Whatever field of a profile is changed, the nodes of both worlds are others: theory

@@ -10,9 +10,9 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/store/replica"
 	"github.com/assay-chaos/assay/store/theory"
+	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/workloads"
 )
 

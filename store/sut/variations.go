@@ -7,8 +7,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/store/theory"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // variations are what --with can change of a profile. Each returns why it would change nothing,

@@ -13,9 +13,9 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/dev/testutil/testsize"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/store/sut"
 	"github.com/assay-chaos/assay/store/theory"
+	"github.com/assay-chaos/assay/subject"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the golden files anew")

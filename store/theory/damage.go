@@ -6,7 +6,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/subject"
 )
 
 const lastBlock = "at a restart, damage in the last block of the engine's log is indistinguishable from a torn write"

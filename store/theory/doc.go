@@ -112,8 +112,8 @@
 // per second on two keys. After a change that affects them, empty the table and measure again, which takes
 // about one CPU hour. The second command refines the uncertain rates:
 //
-//	go test ./results/matrix -run TestMeasureRates -measure 20 -timeout 0
-//	go test ./results/matrix -run TestMeasureRates -measure 60 -timeout 0
+//	go test ./internal/campaign/matrix -run TestMeasureRates -measure 20 -timeout 0
+//	go test ./internal/campaign/matrix -run TestMeasureRates -measure 60 -timeout 0
 //
 // This package's tests fail if a cell that a fifth of the runs break is not a canary.
 //

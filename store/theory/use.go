@@ -2,7 +2,7 @@ package theory
 
 import (
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/subject"
 	"github.com/assay-chaos/assay/workloads"
 )
 

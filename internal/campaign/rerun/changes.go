@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/subject"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // Changes are what the user asks to change. Zero fields change nothing. A change of the source needs

@@ -19,9 +19,9 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/internal/domain/failure"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/trial"
 )
 
 // MostRuns is the length of the longest series.

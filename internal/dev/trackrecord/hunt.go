@@ -20,9 +20,9 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/workpool"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/hunt"
 )
 
 // This file measures how long a default hunt takes to find the bugs.

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/results/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
 )
 
 func TestAFindNeedsItsClaimAndAllEvidence(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/campaign/tally"
-	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 // The exit statuses of the command, besides [tally.Interrupted].

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
 const method = `Each row is a recipe that aims at a known bug, so its times do not say how long a blind search would take.

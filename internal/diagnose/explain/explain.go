@@ -16,8 +16,8 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/domain/failure"
 	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/domain/watched"
-	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/trial"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // ErrChanged means that a replay does not have the history or the failure of the stored run.

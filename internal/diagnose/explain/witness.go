@@ -9,8 +9,8 @@ import (
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/domain/stacks"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
-	"github.com/assay-chaos/assay/results/trial"
 	"github.com/assay-chaos/assay/workloads"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/assay-chaos/assay/internal/dev/suites/faulttest"
-	"github.com/assay-chaos/assay/results/experiment"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/store/sut"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/hunt"
 )
 
 // breaks is a claim that a hunt has to find broken.

@@ -90,7 +90,7 @@ func TestBounds(t *testing.T) {
 			}
 			t.Parallel()
 			overlay := overlay(t, bug.edits)
-			const pkg = "results/hunt"
+			const pkg = "internal/campaign/hunt"
 			program := build(t, t.TempDir(), overlay, "./"+pkg, "test", "-c", "-vet=off")
 			r := run(t, filepath.Join(root, pkg), overlay, program, "-test.v", "-test.run", "^TestBoundsAreRight$", "-setting", b.setting, "-claim", string(b.claim))
 			require.Zero(t, r.status, r.stdout)

@@ -9,12 +9,12 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/matrix"
-	"github.com/assay-chaos/assay/results/subject"
-	"github.com/assay-chaos/assay/results/trial"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // stateful is a store whose leader is node 0, and whose donor is its last data node. No node is ever lagging.

@@ -12,12 +12,12 @@ import (
 
 	"github.com/assay-chaos/assay"
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/experiment"
-	"github.com/assay-chaos/assay/results/hunt"
-	"github.com/assay-chaos/assay/results/matrix"
-	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject"
 )
 
 const killNode1 = "kill:n1@500ms-1s"

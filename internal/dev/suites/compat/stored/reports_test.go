@@ -11,10 +11,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/nightly"
 	"github.com/assay-chaos/assay/internal/gotest"
 	"github.com/assay-chaos/assay/results"
-	"github.com/assay-chaos/assay/results/hunt"
-	"github.com/assay-chaos/assay/results/nightly"
 	"github.com/assay-chaos/assay/store/sut"
 )
 

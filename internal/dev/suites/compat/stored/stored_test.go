@@ -15,8 +15,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/cli"
-	"github.com/assay-chaos/assay/results/subject"
 	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject"
 )
 
 // release is what the archive of a release holds.

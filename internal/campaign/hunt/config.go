@@ -1,0 +1,194 @@
+package hunt
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/subject"
+)
+
+// Config says what to hunt, and how. Begin with [Usual].
+type Config struct {
+	// Base is what the swarm varies. Its Nemesis lists the faults to choose among; "" is all that
+	// the setting can fairly be put under.
+	Base experiment.Spec
+	// Pinned names flags of [experiment.Spec.Flags] whose values stay those of Base.
+	Pinned []string
+	Search
+	Shard Shard
+	Jobs  int                // runs at a time, up to MostJobs; 0: one per processor
+	Known string             // a directory of cases to run first, see [WriteCase]; "": none
+	Run   experiment.Options // of every run
+	// Progress is called after each run, never concurrently. It must not keep the report.
+	Progress func(*Report)
+	// Log, if not nil, is called for each run, in order and never concurrently.
+	Log func(Entry)
+	// Corpus is a directory with the rare runs of earlier hunts of servers, which guide this one;
+	// see [Report.SaveCorpus]. "": none.
+	Corpus string
+}
+
+// Search is how long and in which way a hunt looks. It needs Seeds or For.
+type Search struct {
+	Seeds     int           `json:"seeds,omitempty"`  // runs of all shards together
+	For       time.Duration `json:"for_ns,omitempty"` // after which a shard begins no run
+	Block     int           `json:"block"`            // runs that guide each other
+	Unguided  bool          `json:"unguided,omitempty"`
+	KeepGoing bool          `json:"keep_going,omitempty"`
+	// ScenarioFile names a file with further scenarios; see docs/reference/scenarios.md.
+	ScenarioFile string `json:"scenario_file,omitempty"`
+	// Scenarios is a list of names, as on the command line. If it is not empty, every run has one of them.
+	Scenarios string `json:"scenarios,omitempty"`
+}
+
+// Shard is one of several parts of a hunt, counted from 0. The whole is {0, 1}.
+type Shard struct {
+	Index int `json:"index"`
+	Of    int `json:"of"`
+}
+
+// MostShards is how many shards a hunt can have.
+const MostShards = 10_000
+
+// Usual returns a hunt of about a minute in a world. Its Base lacks a setting.
+func Usual(of *subject.Subject, world string) Config {
+	base, d := campaign.Defaults(of, world)
+	c := Config{Base: base, Search: Search{Seeds: d.HuntRuns, Block: 500}, Shard: Shard{Of: 1}}
+	c.Base.Seed = 1
+	// One history that is hard to decide must not take the time of a thousand others.
+	c.Base.Budget.Work, c.Base.Budget.Memory = 50_000, 512<<20
+	return c
+}
+
+func (s *Search) bounds(shard Shard) error {
+	return rangecheck.First(
+		rangecheck.Range[int]{Flag: "runs", Field: "seeds", Most: 100_000_000}.Check(s.Seeds),
+		rangecheck.Range[time.Duration]{Flag: "for", Field: "for_ns", Most: rangecheck.Longest}.Check(s.For),
+		rangecheck.Range[int]{Flag: "block", Field: "block", Least: 1, Most: 100_000}.Check(s.Block),
+		rangecheck.Range[int]{Flag: "shards", Field: "of", Least: 1, Most: MostShards}.Check(shard.Of),
+		rangecheck.Range[int]{Flag: "shard", Field: "index", Most: shard.Of - 1, Or: "shards count from 0"}.Check(shard.Index))
+}
+
+func (c *Config) validate() error {
+	jobs := rangecheck.Range[int]{Flag: "jobs", Most: MostJobs, Or: "0: one per processor; use shards for more"}
+	switch err := rangecheck.First(c.bounds(c.Shard), jobs.Check(c.Jobs)); {
+	case err != nil:
+		return err
+	case !experiment.Simulated(c.Base.World):
+		return fmt.Errorf("a hunt needs repeatable runs, and runs %s are not: use a simulated world, or the command nightly", experiment.Where(c.Base.World))
+	case (c.Seeds == 0) == (c.For == 0):
+		return errors.New("a hunt needs either --runs, of at least 1, or --for, and not both")
+	case c.Seeds > 0 && (c.Shard.Of-1)*c.Block >= c.Seeds:
+		return fmt.Errorf("%s in blocks of %d leave some of %d shards without work: use more --runs, or a smaller --block", textfmt.Plural(c.Seeds, "seed"), c.Block, c.Shard.Of)
+	}
+	return nil
+}
+
+// numbers yields those of the shard's runs.
+func (c *Config) numbers(yield func(int) bool) {
+	for block := c.Shard.Index; ; block += c.Shard.Of {
+		for i := block * c.Block; i < (block+1)*c.Block; i++ {
+			if c.Seeds > 0 && i >= c.Seeds || !yield(i) {
+				return
+			}
+		}
+	}
+}
+
+// drawn reports whether a run is independent of all others: the first ones of a block, and then
+// two in three.
+func (s *Search) drawn(number int) bool {
+	i := number % s.Block
+	return s.Unguided || i < MostJobs || i%3 != 0
+}
+
+// The streams of a run's random numbers.
+const (
+	ofRuns = 0x68756e74<<8 + iota
+	ofParents
+	ofOptions
+	ofWorkloads
+	ofTurns
+)
+
+func (c *Config) chances(number int, stream uint64) *rand.Rand {
+	return rand.New(rand.NewPCG(c.Base.Seed+uint64(number), stream))
+}
+
+// Question is all that decides a report. Shards of one hunt have the same.
+type Question struct {
+	Subject string `json:"subject"`
+	Setting string `json:"setting"`
+	World   string `json:"world"`
+	Seed    uint64 `json:"seed,string"`
+	Search
+	// Args are the arguments of the command that does the whole hunt. They spell --runs as --seeds,
+	// so that bisect can pass them to earlier versions.
+	Args []string `json:"args"`
+	// Faults and Claims are those that were named. A hunt that tested one in no run is not green.
+	Faults []string         `json:"faults,omitempty"`
+	Claims []checkers.Claim `json:"claims,omitempty"`
+	Known  []string         `json:"known,omitempty"` // the names of the cases that were run first
+	Assay  Build            `json:"assay"`
+	// Opening are the scenarios with which the hunt starts, and Pool the faults that random runs draw from.
+	Opening []Scenario `json:"opening,omitempty"`
+	Pool    []string   `json:"pool,omitempty"`
+	// Inherited is nil unless the corpus of earlier hunts guides this one.
+	Inherited *Inherited `json:"corpus,omitempty"`
+	// Quorums is zero unless N, R and W were all chosen. Otherwise they may differ from run to run.
+	Quorums quorum.Sizes `json:"quorums,omitzero"`
+}
+
+func (c *Config) question() Question {
+	s := &c.Base
+	args := append([]string{"hunt"}, s.Subject.FileFlag()...)
+	add := func(needed bool, words ...string) {
+		if needed {
+			args = append(args, words...)
+		}
+	}
+	usual := Usual(s.Subject, s.World)
+	add(s.Subject.Beside && s.Subject.File == "", "--subject="+s.Subject.Name)
+	defaults := flagsOf(&usual.Base)
+	flagsOf(s).VisitAll(func(f *pflag.Flag) {
+		value := f.Value.String()
+		pins := slices.Contains(c.Pinned, f.Name) && slices.ContainsFunc(dimensions, func(d dimension) bool { return d.flag == f.Name })
+		for one := range strings.SplitSeq(value, "\n") { // a repeated flag has a line for each value
+			add(f.Name == "world" || pins || value != defaults.Lookup(f.Name).Value.String(), "--"+f.Name+"="+one)
+		}
+	})
+	add(s.Promised, "--promised")
+	add(c.Seeds > 0, fmt.Sprint("--seeds=", c.Seeds))
+	add(c.For > 0, "--for="+rangecheck.Text(c.For))
+	add(c.Block != usual.Block, fmt.Sprint("--block=", c.Block))
+	add(c.Unguided, "--unguided")
+	add(c.ScenarioFile != "", "--scenario-file="+c.ScenarioFile)
+	add(c.Scenarios != "", "--scenarios="+c.Scenarios)
+	add(c.KeepGoing, "--keep-going")
+	var chosen quorum.Sizes
+	if min(s.N, s.R, s.W) > 0 {
+		chosen = quorum.Sizes{N: s.N, R: s.R, W: s.W}
+	}
+	return Question{Subject: s.Subject.Name, Setting: s.Setting, World: s.World, Seed: s.Seed, Search: c.Search, Args: args,
+		Claims: s.Claims, Assay: ThisBuild(), Quorums: chosen}
+}
+
+// flagsOf returns flags that read and write a spec.
+func flagsOf(s *experiment.Spec) *pflag.FlagSet {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.SortFlags = false
+	s.Flags(flags)
+	return flags
+}

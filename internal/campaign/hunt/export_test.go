@@ -1,0 +1,43 @@
+package hunt
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// Plans returns runs that a hunt with the given pairs of flags and values can make: n drawn runs, each
+// followed by a mutant and by that mutant with targeted faults.
+func Plans(t *testing.T, n int, flags ...string) (plans []experiment.Spec) {
+	h := asked(t, flags...)
+	next := func(l lead) experiment.Spec {
+		s := h.planned(t, len(plans), l)
+		plans = append(plans, s)
+		return s
+	}
+	for range n {
+		mutant := next(lead{parent: leadTo(next(lead{}), 0).parent})
+		next(leadTo(mutant, mutant.During-100*time.Millisecond))
+	}
+	return plans
+}
+
+// ServerPlans returns the runs of a hunt of programs, each followed by a mutant and by targeted faults.
+func ServerPlans(t *testing.T) (plans []experiment.Spec) {
+	h, drawn := serverHunt(t, func(*Config) {})
+	for _, s := range drawn {
+		plans = append(plans, s)
+		strike := leadTo(s, s.During/2)
+		plans = append(plans, h.planned(t, len(plans), lead{parent: strike.parent}), h.planned(t, len(plans)+1, strike))
+	}
+	return plans
+}
+
+func (h *hunter) planned(t *testing.T, number int, l lead) experiment.Spec {
+	s, err := h.plan(number, &l).next(h.chances(number, ofRuns), h.Base.Seed+uint64(number), &l)
+	require.NoError(t, err)
+	return s
+}

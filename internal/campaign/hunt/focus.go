@@ -1,0 +1,183 @@
+package hunt
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// asInBase are the dimensions that keep the base's value unless a scenario sets them: its faults are
+// timed for that length and that pace.
+var asInBase = []string{"duration", "rate", "faster", "freeze"}
+
+// A focus is a scenario, as far as the subject, the world and the user allow it.
+type focus struct {
+	*scenario
+	faults [][]nemesis.Spec // the zero Spec is none
+	load   []choice
+}
+
+// startingWith returns the focus with one entry in its first row, or f itself for the zero Spec.
+func (f *focus) startingWith(first nemesis.Spec) *focus {
+	if first == (nemesis.Spec{}) {
+		return f
+	}
+	return &focus{f.scenario, append([][]nemesis.Spec{{first}}, f.faults[1:]...), f.load}
+}
+
+// wholePhase marks the timing [throughout] until a run has drawn its duration.
+const wholePhase = time.Duration(1)
+
+// focusOn fits a scenario to the hunt. The error says why it does not apply.
+func (w *swarm) focusOn(s *scenario) (f focus, err error) {
+	f.scenario = s
+	for i, row := range s.Faults {
+		var entries []nemesis.Spec
+		for _, text := range row {
+			wanted, _ := s.entry(i, text, wholePhase) // the scenario was validated
+			if entry, ok := w.offer(wanted, s.opens); ok || i > 0 {
+				entries = append(entries, entry)
+			}
+		}
+		available := slices.ContainsFunc(entries, func(e nemesis.Spec) bool { return e.Kind != "" })
+		if s.own && !available && !slices.Contains(row, noFault) {
+			return f, fmt.Errorf("the fault %s is not available; add none to its row to make it optional", row[0])
+		}
+		f.faults = append(f.faults, entries)
+	}
+	base := w.base
+	lacks := slices.DeleteFunc(slices.Clone(s.Needs), func(flag string) bool { // a fixed flag may have a wanted value
+		fixed := !slices.ContainsFunc(w.free, func(c choice) bool { return c.flag == flag })
+		return s.opens && fixed && slices.Contains(s.Load[flag], flagsOf(&base).Lookup(flag).Value.String())
+	})
+	for _, c := range w.free {
+		wanted, has := s.Load[c.flag]
+		if !has && slices.Contains(asInBase, c.flag) {
+			continue
+		}
+		if own := w.possible(c.flag, wanted); len(own) > 0 {
+			c.values = own
+			lacks = slices.DeleteFunc(lacks, func(flag string) bool { return flag == c.flag })
+		} else if s.own && has {
+			return f, fmt.Errorf("the subject accepts no value of --%s among %s", c.flag, strings.Join(wanted, ", "))
+		}
+		f.load = append(f.load, c)
+	}
+	switch survives := w.deployed.Survives; {
+	case f.faults[0] == nil:
+		return f, errors.New("its first fault is not available")
+	case len(lacks) > 0:
+		return f, fmt.Errorf("it cannot set --%s", lacks[0])
+	case s.Survivable && (survives == nil || *survives == 0):
+		return f, errors.New("the setting does not declare that it survives a faulty node")
+	case s.Frozen && !w.stills && !(s.opens && w.checksProgress()):
+		return f, errors.New("progresses is neither promised nor requested")
+	case !s.opens:
+		return f, nil
+	}
+	// The survey of the files is a whole run, and is not needed to try the scenario.
+	trial := *w
+	trial.fileClasses = func() []string { return nil }
+	_, err = trial.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{focus: &f})
+	return f, errors.Unwrap(err)
+}
+
+// checksProgress reports whether a run with frozen faults would check the claim progresses.
+func (w *swarm) checksProgress() bool {
+	if w.base.Claims != nil {
+		return slices.Contains(w.base.Claims, checkers.Progresses)
+	}
+	return w.deployed.Expect(checkers.Progresses).Holds || w.impliesProgress()
+}
+
+// impliesProgress reports whether the setting declares that it serves with a faulty node, and says
+// nothing of progresses. Scenarios with frozen faults then check that claim.
+func (w *swarm) impliesProgress() bool {
+	survives := w.deployed.Survives
+	return w.base.Claims == nil && !w.base.Promised && survives != nil && *survives > 0 && w.deployed.Expect(checkers.Progresses).Unsaid
+}
+
+// offer returns the entry that stands for a fault of a scenario, if the hunt may inject it.
+func (w *swarm) offer(wanted nemesis.Spec, anyFault bool) (nemesis.Spec, bool) {
+	if wanted.Kind == "" || anyFault && !w.storesFiles && wanted.Traits().Any(harness.OnFiles) {
+		return nemesis.Spec{}, false
+	}
+	if !w.led { // any one node stands in
+		wanted.Options = strings.NewReplacer("leader", "one", "state=follower", "one").Replace(wanted.Options)
+		if wanted.Variant == "one" && wanted.Options == "one" {
+			wanted.Options = ""
+		}
+	}
+	return w.faults.offers(wanted, anyFault)
+}
+
+// offers returns a fault of a scenario if the pool has it. A fault that the user has named with a size,
+// a strength or a time is used as it was named. With anyFault, a pool that the user has not named
+// also offers the faults that random runs omit.
+func (p *pool) offers(wanted nemesis.Spec, anyFault bool) (entry nemesis.Spec, ok bool) {
+	available := slices.Concat(p.groups...)
+	if anyFault {
+		available = append(available, p.rare...)
+	}
+	for _, f := range available {
+		switch asNamed := p.named && !plain(f); {
+		case asNamed && f.Told().Overlaps(wanted.Told()):
+			return f, true
+		case !asNamed && f.Overlaps(wanted):
+			return wanted, true
+		}
+	}
+	return entry, false
+}
+
+// drawFocus gives a run the faults and the load of a scenario.
+func (w *swarm) drawFocus(rng *rand.Rand, s *experiment.Spec, f *focus) error {
+	var list []nemesis.Spec
+	for _, row := range f.faults {
+		if entry := pick(rng, row); entry != (nemesis.Spec{}) {
+			list = append(list, entry)
+		}
+	}
+	if err := vary(rng, s, f.load...); err != nil {
+		return err
+	}
+	for i := range list {
+		e := &list[i]
+		if e.When == (nemesis.Timing{To: wholePhase}) {
+			e.When.To = s.During
+		}
+		if w.servers && e.Kind == harness.ActionKind && e.Variant == "" && e.Options == "" && e.When.Every > 0 {
+			e.Variant = w.faults.repeatedAction(rng)
+		}
+		if e.Has(allFiles) {
+			if classes := w.fileClasses(); classes != nil {
+				e.Options = strings.Replace(e.Options, allFiles, "files="+pick(rng, classes), 1)
+			}
+		}
+	}
+	if s.Nemesis = nemesis.List(list); !f.Frozen || w.stills {
+		return nil
+	}
+	if w.impliesProgress() {
+		if x, err := s.Expect(checkers.Recovers); err != nil || !x.Holds {
+			return cmp.Or(err, errors.New("recovers is not promised under its faults"))
+		}
+		s.Claims = append(s.Claimed(), checkers.Progresses)
+	}
+	if err := w.standStill(s, checkers.Progresses); err != nil {
+		return err
+	}
+	if !slices.Contains(s.Claimed(), checkers.Progresses) {
+		return errors.New("progresses is not promised under its faults")
+	}
+	return nil
+}

@@ -1,0 +1,215 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results"
+)
+
+// observation is what a hunt keeps of a run.
+type observation struct {
+	test          results.Test
+	listed        []nemesis.Spec // its fault list
+	ops           int
+	hash          string         // of the history; "" if the run failed before it had one
+	faults        []string       // the kinds that it was asked to have, or the variants where the user has named those
+	idle          string         // why it tested too little; "" if it did not
+	cause         checkers.Cause // the kind of that reason
+	moot          bool           // claims were named, and it decided none of them
+	answers       []checkers.Result
+	crossCheck    checkers.CrossCheck
+	behaviours    []string
+	exposures     []exposure
+	expected      []Expected
+	injected      []string       // the faults that it had, as in Question.Pool
+	cover         *program.Cover // nil once the report has it
+	firstVerified bool           // the first entry of its list took effect
+	unbuilt       error          // why its programs could not be built
+	unstarted     bool           // see ScenarioRuns
+	failure       *Failure
+	from          lead // what it was made from
+
+	// For the log of the hunt; see Entry.
+	number, fresh int
+	length        time.Duration
+	broken        []checkers.Claim
+	story         string
+
+	// For the guidance of servers.
+	landmarks map[string]landmark // by behaviour
+	work      uint64              // a measure of its cost that is the same on every machine
+	children  int                 // guided runs that were derived from it
+}
+
+// exposure is one whose time counts from the beginning of the fault phase.
+type exposure struct {
+	harness.Exposure
+	key int // its number in the workload; -1: the store's keys are not the workload's
+}
+
+// observe makes a run.
+func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
+	o := &observation{test: Record(s)}
+	options := h.Run
+	options.Reach, s.Sampled = true, true
+	logs := logReader{secrets: redact.New(s.Subject.Secrets), seen: map[string][]sighting{}}
+	if h.swarm.servers {
+		o.cover = new(program.Cover)
+		options.Cover, options.LogLines = o.cover, logs.line
+	}
+	w := h.swarmOf(&o.test)
+	run, err := s.Resolve()
+	var out *trial.Outcome
+	if err == nil {
+		built := !h.swarm.servers
+		options.Built = func() {
+			if built = true; h.Run.Built != nil {
+				h.Run.Built()
+			}
+		}
+		if out, err = run.Execute(ctx, options); !built {
+			o.unbuilt = err
+		}
+	}
+	if err != nil {
+		o.failure = failed(s, err)
+	}
+	if out == nil {
+		return o
+	}
+	o.ops, o.hash, o.behaviours = len(out.Run.History.Ops), out.Hash, append(Behaviours(out), logs.behaviours()...)
+	o.crossCheck = checkers.CrossCheckOf(out.Results)
+	if o.ops > 0 {
+		o.length = time.Duration(out.Run.History.Ops[o.ops-1].Call)
+	}
+	if o.cover != nil {
+		o.cover.Nodes, o.work, o.landmarks = nil, workOf(o.cover), logs.landmarks(out, s.Before, s.During)
+	}
+	for _, x := range out.Exposures {
+		x.At -= out.Run.Start + int64(s.Before)
+		o.exposures = append(o.exposures, exposure{x, slices.Index(out.Run.History.Keys, x.Key)})
+	}
+	o.listed, o.expected = run.Faults(), expectedIn(out.Run.Account)
+	tested := out.Result(checkers.Tested)
+	for i, f := range o.listed {
+		unverified := func(name string) bool { return name == f.Kind || strings.HasPrefix(name, f.Told().String()) }
+		if tested.Verdict == checkers.Held && slices.ContainsFunc(tested.Unverified, unverified) {
+			continue
+		}
+		o.firstVerified = o.firstVerified || i == 0
+		name := f.Kind
+		if variant := requestName(f); slices.Contains(h.report.Faults, variant) {
+			name = variant
+		}
+		if !slices.Contains(o.faults, name) {
+			o.faults = append(o.faults, name)
+		}
+	}
+	for _, e := range run.Schedule() {
+		if f := nemesis.SpecOf(e.Fault).Told(); !slices.Contains(tested.Unverified, f.String()) && !slices.Contains(tested.Unverified, f.Kind) {
+			o.injected = append(o.injected, f.String(), f.Kind)
+		}
+	}
+	if tested.Verdict != checkers.Held {
+		o.idle, o.cause = tested.Reason, cmp.Or(tested.Causes...)
+	}
+	o.answers = slices.DeleteFunc(slices.Clone(out.Results), func(r checkers.Result) bool {
+		d, _ := checkers.Define(r.Claim)
+		unasked := r.Verdict == checkers.Unknown && d.Stillness != nil && !s.Freeze && s.Claims == nil // only frozen faults decide it
+		return r.Claim == checkers.Tested || unasked || !w.counts(run, r.Claim)
+	})
+	o.moot = len(s.Claims) > 0 && !slices.ContainsFunc(o.answers, func(r checkers.Result) bool {
+		return r.Verdict != checkers.Unknown && slices.Contains(s.Claims, r.Claim)
+	})
+	for _, r := range out.Broken() {
+		if !w.counts(run, r.Claim) {
+			continue
+		}
+		if o.broken = append(o.broken, r.Claim); len(o.broken) == 1 {
+			o.failure = &Failure{Claim: r.Claim, Cause: w.causeOf(r, out), Reason: r.Reason, Runs: 1, Test: o.test}
+		}
+	}
+	if o.broken != nil && h.Log != nil {
+		o.story = out.Story()
+	}
+	return o
+}
+
+// causeOf returns [Failure.Cause] for a violation.
+func (w *swarm) causeOf(r *checkers.Result, out *trial.Outcome) string {
+	detail := r.Detail
+	if r.Claim == checkers.NoCrash && w.servers {
+		detail = crashTemplate(out.Run.Account)
+	}
+	return strings.TrimSuffix(string(r.Code)+": "+detail, ": ")
+}
+
+// Record returns what decides a run, as [experiment.FromRecord] reads it.
+func Record(s experiment.Spec) results.Test {
+	schedule, _ := nemesis.Encode(s.Schedule) // a fault that cannot be stored is not drawn
+	return results.Test{Schema: formats.Test.Current, Name: s.Name(), World: s.World, Subject: s.Subject.Name, Plan: s.WithWaits().Plan, Schedule: schedule}.Synced()
+}
+
+// failed describes a run that could not be carried out.
+func failed(s experiment.Spec, err error) *Failure {
+	reason, _, _ := strings.Cut(err.Error(), "\n") // a stack has addresses
+	f := &Failure{Cause: "run-failed", Reason: reason, Runs: 1, Test: Record(s)}
+	switch {
+	case trial.UnsavedStart(err):
+		f.Cause, f.start = "failed-start", err
+	case errors.Is(err, harness.ErrStandstill):
+		f.Cause = "standstill"
+	}
+	return f
+}
+
+// Behaviours returns what a run has shown, sorted: what its world reports as reached, and how each
+// kind of operation has ended under each kind of fault. It takes O(operations × faults).
+func Behaviours(out *trial.Outcome) []string {
+	type meeting struct {
+		f       history.F
+		outcome history.Outcome
+		where   string
+	}
+	all := slices.Clone(out.Reached)
+	h := out.Run.History
+	for _, fault := range h.Faults {
+		var met []meeting
+		for i := range h.Ops {
+			op := &h.Ops[i]
+			if op.Return < fault.Start || op.Call > fault.End {
+				continue
+			}
+			m := meeting{op.F, op.Outcome, "beside"}
+			switch {
+			case !slices.Contains(fault.Nodes, int(op.Node)):
+			case op.Call < fault.Start:
+				m.where = "struck by"
+			case op.Return > fault.End:
+				m.where = "outlasting"
+			default:
+				m.where = "under"
+			}
+			if !slices.Contains(met, m) {
+				met = append(met, m)
+				all = append(all, "op:"+m.f.String()+" "+m.outcome.String()+" "+m.where+" "+fault.Kind)
+			}
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}

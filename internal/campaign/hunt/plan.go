@@ -1,0 +1,159 @@
+package hunt
+
+import (
+	"slices"
+
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
+)
+
+// This file decides what each run of a hunt is: a scenario, a random run, or one that follows a lead.
+
+// ofServers reports whether the nodes are whole programs.
+func (q *Question) ofServers() bool { return experiment.WorldNamed(q.World).Compiled }
+
+// openingRuns returns how many runs the opening has, in which the scenarios take turns. A hunt of
+// servers has one round, because its scenarios continue to take turns afterwards.
+func (q *Question) openingRuns() int {
+	if q.ofServers() {
+		return len(q.opening())
+	}
+	return openingRounds * len(q.opening())
+}
+
+// A slot is the kind of a run of servers after the opening.
+type slot int
+
+const (
+	scenarioSlot slot = iota
+	guidedSlot
+	randomSlot
+)
+
+// The slots repeat in a cycle. Guidance reaches more new code than scenarios do only after about a
+// hundred runs (docs/reference/benchmarks.md), so the first earlyRuns after the opening have none.
+var (
+	earlyCycle = []slot{scenarioSlot, scenarioSlot, scenarioSlot, randomSlot, scenarioSlot, scenarioSlot}
+	lateCycle  = []slot{scenarioSlot, guidedSlot, scenarioSlot, randomSlot, scenarioSlot, guidedSlot}
+)
+
+const earlyRuns = 96
+
+// slotOf returns the slot of a run after the opening, and how many earlier runs had that slot.
+func (q *Question) slotOf(number int) (s slot, turn int) {
+	i, early := number-q.openingRuns(), earlyRuns
+	if q.Inherited != nil { // it continues an earlier hunt
+		early = 0
+	}
+	if i < early {
+		s = earlyCycle[i%len(earlyCycle)]
+		return s, occurrences(earlyCycle, s, i)
+	}
+	s = lateCycle[(i-early)%len(lateCycle)]
+	return s, occurrences(earlyCycle, s, early) + occurrences(lateCycle, s, i-early)
+}
+
+// drawn reports whether a run is independent of all others.
+func (q *Question) drawn(number int) bool {
+	switch {
+	case number < q.openingRuns() || q.Scenarios != "":
+		return true
+	case !q.ofServers() || q.Opening == nil: // hunts of earlier releases had no slots
+		return q.Search.drawn(number)
+	}
+	s, _ := q.slotOf(number)
+	return s != guidedSlot || q.Unguided || number%q.Block < MostJobs && q.Inherited == nil
+}
+
+// plan returns the swarm of a run, and completes its lead.
+func (h *hunter) plan(number int, from *lead) *swarm {
+	rng, opening := h.chances(number, ofWorkloads), h.report.opening()
+	if from.parent != nil {
+		w := h.swarmOf(&from.parent.test)
+		if other := pick(rng, h.swarms); from.exposure == nil && other != w && rng.IntN(2) == 0 {
+			w, from.moved = other, true
+		}
+		return w
+	}
+	if from.retry != "" {
+		return h.planScenario(from.retry, rng.IntN(h.Block), from)
+	}
+	if number < h.report.openingRuns() || h.Scenarios != "" {
+		return h.planScenario(opening[number%len(opening)], number/len(opening), from)
+	}
+	if !h.report.ofServers() {
+		return pick(rng, h.swarms)
+	}
+	s, turn := h.report.slotOf(number)
+	switch {
+	case s == randomSlot || h.rotation == nil:
+		w := pick(rng, h.swarms)
+		from.due = w.faults.due(h.Base.Seed+uint64(s), turn)
+		return w
+	case s == guidedSlot: // without guidance
+		return h.planScenario(pick(rng, h.rotation), rng.IntN(h.Block), from)
+	}
+	name := h.rotation[turn%len(h.rotation)]
+	if others := slices.DeleteFunc(slices.Clone(h.rotation), func(s string) bool { return slices.Contains(from.hopeless, s) }); len(others) > 0 && slices.Contains(from.hopeless, name) {
+		return h.planScenario(pick(rng, others), rng.IntN(h.Block), from)
+	}
+	return h.planScenario(name, 1+occurrences(h.rotation, name, turn), from)
+}
+
+// occurrences counts a value among the first n elements of a repeated cycle.
+func occurrences[T comparable](cycle []T, value T, n int) (count int) {
+	for i, other := range cycle {
+		if other == value {
+			count += (n + len(cycle) - 1 - i) / len(cycle)
+		}
+	}
+	return count
+}
+
+// planScenario gives a run a scenario that has had some runs already, and returns its swarm. Each run
+// of a scenario has the next workload and the next of its first faults. Neighbouring scenarios start
+// with different ones.
+func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
+	able := h.able(name)
+	turn := uint64(earlier+slices.Index(h.report.opening(), name)) + h.Base.Seed
+	w := able[turn%uint64(len(able))]
+	from.focus = &w.foci[slices.IndexFunc(w.foci, func(f focus) bool { return f.Name == name })]
+	if first := from.focus.faults[0]; w.servers {
+		if len(able)%len(first) == 0 || len(first)%len(able) == 0 && len(able) > 1 { // or a fault would always meet the same workloads
+			turn += uint64(earlier / max(len(able), len(first)))
+		}
+		from.first = first[turn%uint64(len(first))]
+	}
+	return w
+}
+
+// rotate returns the names of the applicable scenarios, each as often as its weight and evenly spaced.
+// Those with weight 1 come last, since the opening has just run them.
+func (h *hunter) rotate(scenarios []scenario) (names []string) {
+	for step := range maxWeight {
+		for _, s := range scenarios {
+			if weight := max(1, s.Weight); (step+1)*weight/maxWeight > step*weight/maxWeight && len(h.able(s.Name)) > 0 {
+				names = append(names, s.Name)
+			}
+		}
+	}
+	return names
+}
+
+// able returns the swarms to which a scenario applies.
+func (h *hunter) able(scenario string) []*swarm {
+	return slices.DeleteFunc(slices.Clone(h.swarms), func(w *swarm) bool { return w.unfit[scenario] != nil })
+}
+
+// swarmOf returns the swarm of a run's workload, or nil if the hunt does not have that workload.
+func (h *hunter) swarmOf(t *results.Test) *swarm {
+	of := h.Base.Subject
+	set, _ := of.Setting(h.Base.Setting) // the swarms have resolved it
+	its, _ := of.Workload(t.Workload, set)
+	for _, w := range h.swarms {
+		if ours, _ := of.Workload(w.base.Workload, set); ours.Name == its.Name {
+			return w
+		}
+	}
+	return nil
+}

@@ -1,0 +1,222 @@
+package hunt
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+// pool is the faults that the swarm chooses among.
+type pool struct {
+	groups [][]nemesis.Spec // each is drawn as often as any other
+	rare   []nemesis.Spec   // possible, but drawn only by scenarios
+	period time.Duration    // of a fault that is frequent
+	named  bool             // by the user: each entry is a group, and is taken as it is
+	// requested are the faults that the user listed by name, as far as runs tell them apart.
+	requested []string
+}
+
+// newPool takes the faults of the base, or all that can be done to it.
+func (w *swarm) newPool(ctx context.Context) (p pool, err error) {
+	if all := w.base; all.Nemesis != "" {
+		byName := !nemesis.IsAll(all.Nemesis)
+		if !byName {
+			all.Adjust(experiment.DropFaults)
+		}
+		all.Claims = w.calm.Claimed() // there may be none under all of them at once
+		run, err := w.fit(&all)
+		if err != nil {
+			return p, err
+		}
+		p = pool{groups: slices.Collect(slices.Chunk(run.Faults(), 1)), named: true}
+		for _, f := range run.Faults() {
+			if byName {
+				p.requested = append(p.requested, requestName(f))
+			}
+		}
+		slices.Sort(p.requested)
+		p.requested = slices.Compact(p.requested)
+		return p, nil
+	}
+	abilities, err := w.calm.Abilities(ctx)
+	if p.period = 500 * time.Millisecond; w.servers {
+		p.period = serverPeriod
+	}
+	for _, a := range abilities {
+		switch f := a.Fault; {
+		case a.Refusal != nil:
+		case f.Traits().Any(harness.FailsDisk) && !w.servers: // a state machine has them only if it handles them
+			p.add(f)
+		case f.Traits().Any(harness.NotHunted) && (!w.servers || !w.suitsServers(f)):
+			p.rare = append(p.rare, f)
+		default:
+			p.add(f)
+		}
+	}
+	return p, err
+}
+
+// requestName returns the name under which a hunt tracks a fault that the user has listed. That of a
+// fault at named sites includes them, because a pattern may match nothing.
+func requestName(f nemesis.Spec) string {
+	if strings.Contains(f.Options, "site=") {
+		return nemesis.Spec{Kind: f.Kind, Variant: f.Variant, Options: f.Options}.String()
+	}
+	return f.Told().String()
+}
+
+// names returns the faults of random runs, as far as a schedule tells them apart.
+func (p *pool) names() (all []string) {
+	for _, f := range slices.Concat(p.groups...) {
+		if name := f.Told().String(); !slices.Contains(all, name) {
+			all = append(all, name)
+		}
+	}
+	return all
+}
+
+// add puts a fault with the others of its kind. All changes of the members are one group: most
+// runs would have one otherwise, and their schedules can hardly be mutated.
+func (p *pool) add(f nemesis.Spec) {
+	for i, group := range p.groups {
+		if group[0].Kind == f.Kind || group[0].Reconfigures() && f.Reconfigures() {
+			p.groups[i] = append(group, f)
+			return
+		}
+	}
+	p.groups = append(p.groups, []nemesis.Spec{f})
+}
+
+// draw returns a nemesis list, mostly of one to three entries.
+func (p *pool) draw(rng *rand.Rand) string {
+	most := pick(rng, []int{1, 1, 2, 2, 2, 3, 3, 4})
+	switch rare := rng.IntN(16) == 0; {
+	case rare && p.named:
+		most = len(p.groups)
+	case rare:
+		most = 0
+	}
+	chosen := rng.Perm(len(p.groups))[:min(most, len(p.groups))]
+	slices.Sort(chosen) // an entry may follow an earlier one
+	var list []nemesis.Spec
+	for _, i := range chosen {
+		list = append(list, p.entry(rng, p.groups[i]))
+	}
+	return nemesis.List(list)
+}
+
+// faultsPerTurn is how many faults a random run of servers has.
+const faultsPerTurn = 3
+
+// due returns the faults of a turn. All kinds appear once before any appears again, and each time with
+// their next variant, so that a few runs have all kinds. It returns nil if the user has named the faults.
+func (p *pool) due(seed uint64, turn int) (faults []nemesis.Spec) {
+	if p.named || p.groups == nil {
+		return nil
+	}
+	var kinds [][]nemesis.Spec
+	for _, f := range slices.Concat(p.groups...) {
+		i := slices.IndexFunc(kinds, func(variants []nemesis.Spec) bool { return variants[0].Kind == f.Kind })
+		if i < 0 {
+			i, kinds = len(kinds), append(kinds, nil)
+		}
+		kinds[i] = append(kinds[i], f)
+	}
+	for place := turn * faultsPerTurn; place < (turn+1)*faultsPerTurn; place++ {
+		round := seed + uint64(place/len(kinds))
+		variants := kinds[rand.New(rand.NewPCG(round, ofTurns)).Perm(len(kinds))[place%len(kinds)]]
+		if f := variants[round%uint64(len(variants))]; !slices.Contains(faults, f) {
+			faults = append(faults, f)
+		}
+	}
+	return faults
+}
+
+// entries returns a nemesis list of some faults, and draws their targets and frequency.
+func (p *pool) entries(rng *rand.Rand, faults []nemesis.Spec) string {
+	var list []nemesis.Spec
+	for i := range faults {
+		list = append(list, p.entry(rng, faults[i:i+1]))
+	}
+	return nemesis.List(list)
+}
+
+// entry draws a fault of a group, whom it strikes and how often.
+func (p *pool) entry(rng *rand.Rand, group []nemesis.Spec) nemesis.Spec {
+	f := pick(rng, group)
+	if p.named || f.Reconfigures() {
+		return f
+	}
+	// Not every kind accepts these: f then stays as it is.
+	if target := pick(rng, []string{"", "", "majority", "all"}); target != "" {
+		f, _ = f.With(target)
+	}
+	downtimes := []string{""}
+	if f.Traits().Any(harness.LosesUnsynced) { // restart while the requests that the node has answered are in flight
+		downtimes = append(downtimes, "5ms")
+	}
+	if downtime := pick(rng, downtimes); downtime != "" {
+		f, _ = f.With(downtime)
+	}
+	if period := pick(rng, []time.Duration{0, 0, p.period}); period > 0 {
+		f, _ = f.Every(period)
+	}
+	return f
+}
+
+// repeatedAction returns the name of the only action of a run, or "" for a mixture. A race with an action
+// needs many repetitions, and in a mixture slow actions take most of the time.
+func (p *pool) repeatedAction(rng *rand.Rand) string {
+	var names []string
+	for _, f := range slices.Concat(p.groups...) {
+		if f.Kind == harness.ActionKind {
+			names = append(names, f.Variant)
+		}
+	}
+	if names == nil || !p.named && rng.IntN(5) == 0 {
+		return ""
+	}
+	return pick(rng, names)
+}
+
+// toggle returns a list with an entry less, or with a fresh one of some kind.
+func (p *pool) toggle(rng *rand.Rand, list []nemesis.Spec) string {
+	if p.named || p.groups == nil {
+		return p.draw(rng)
+	}
+	list = slices.Clone(list)
+	if len(list) > 1+rng.IntN(3) {
+		i := rng.IntN(len(list))
+		return nemesis.List(slices.Delete(list, i, i+1))
+	}
+	f := p.entry(rng, pick(rng, p.groups))
+	return nemesis.List(append(slices.DeleteFunc(list, func(g nemesis.Spec) bool { return g.Kind == f.Kind }), f))
+}
+
+// allows reports whether a list has no fault that the user has left out, and none that is larger or
+// at other times than they said.
+func (p *pool) allows(list []nemesis.Spec) bool {
+	return !p.named || !slices.ContainsFunc(list, func(f nemesis.Spec) bool {
+		return !slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0] == f || plain(group[0]) && group[0].Overlaps(f) })
+	})
+}
+
+// plain reports whether an entry says which fault, but not whom it strikes, how hard or when.
+func plain(f nemesis.Spec) bool { return f == f.Told() }
+
+// timed reports whether the user has said when faults are, or how many.
+func (p *pool) timed() bool {
+	return p.named && slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0].When != nemesis.Timing{} })
+}
+
+// aims reports whether a fault may be aimed at any nodes at any time. One that the user has named with
+// a size, a time or a limit may not.
+func (p *pool) aims(f nemesis.Spec) bool {
+	return slices.ContainsFunc(slices.Concat(p.groups...), func(g nemesis.Spec) bool { return g == f || !p.named && g.Told() == f })
+}

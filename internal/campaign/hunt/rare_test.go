@@ -1,0 +1,290 @@
+package hunt
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/subject"
+)
+
+var serverBlocks = []program.Block{{Function: "kv.put", Line: 1}, {Function: "kv.restore", Line: 9}, {Function: "kv.evict", Line: 20}}
+
+// serverRun returns a run of servers that executed the first block and some others, and logged some lines.
+func serverRun(s experiment.Spec, blocks []int, lines ...string) *observation {
+	o := &observation{test: Record(s), ops: 1, work: 1, cover: &program.Cover{Blocks: serverBlocks, Counts: []uint64{1, 0, 0}}, landmarks: map[string]landmark{}}
+	for _, b := range blocks {
+		o.cover.Counts[b] = 1
+	}
+	for _, line := range lines {
+		o.behaviours, o.landmarks[ofLog+line] = append(o.behaviours, ofLog+line), landmark{1, 3 * time.Second}
+	}
+	return o
+}
+
+// countAll makes the runs the block of a shard, and returns its corpus.
+func countAll(h *hunter, first int, runs ...*observation) *corpus {
+	c := newCorpus()
+	c.servers = true
+	for i, o := range runs {
+		h.count(first+i, o, c)
+	}
+	h.finish(c)
+	return c
+}
+
+func ordinaryRuns(specs []experiment.Spec) (runs []*observation) {
+	for _, s := range specs {
+		runs = append(runs, serverRun(s, nil, "elected"))
+	}
+	return runs
+}
+
+func TestRareCodeAndLogLinesChooseTheParents(t *testing.T) {
+	h, specs := serverHunt(t, func(c *Config) { c.Seeds = 30 })
+	runs := ordinaryRuns(specs)
+	byCode, byLog := serverRun(specs[0], []int{1}, "elected"), serverRun(specs[1], nil, "elected", "sent snapshot")
+	runs[0], runs[1] = byCode, byLog
+	c, rng := countAll(h, 0, runs...), h.chances(0, ofParents)
+	for range 10 {
+		l := c.choose(rng)
+		require.Contains(t, []*observation{byCode, byLog}, l.parent)
+		if x := l.exposure; x != nil {
+			require.Equal(t, []any{byLog, "log:sent snapshot", int64(3 * time.Second)}, []any{l.parent, x.Name, x.At})
+		}
+		_, err := h.plan(40, &l).next(rng, 40, &l)
+		require.NoError(t, err)
+	}
+	require.NotZero(t, byCode.children)
+	for range 200 {
+		c.choose(rng)
+	}
+	require.NotZero(t, runs[len(runs)-1].children, "two parents take all guided runs for ever")
+}
+
+func TestCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
+	corpusDir := t.TempDir()
+	var shards []*Report
+	for i, line := range []string{"sent snapshot", "repaired log"} {
+		h, specs := serverHunt(t, func(c *Config) { c.Seeds, c.Block, c.Shard, c.Corpus = 24, 12, Shard{i, 2}, corpusDir })
+		runs := ordinaryRuns(specs[:12])
+		runs[i] = serverRun(specs[i], nil, line)
+		countAll(h, 12*i, runs...)
+		dir := t.TempDir()
+		require.NoError(t, h.report.Save(dir))
+		r, err := Load(dir)
+		require.NoError(t, err)
+		shards = append(shards, r)
+	}
+	file, err := merged(t, shards...).SaveCorpus(corpusDir)
+	require.NoError(t, err)
+
+	next, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Seed, c.Corpus = 1, 99, corpusDir })
+	require.Equal(t, 3, next.report.Inherited.Runs, "two rare runs, and the latest ordinary one")
+	c, branched := newCorpus(), map[string]bool{}
+	c.restore(next.saved)
+	for rng := next.chances(0, ofParents); len(branched) < 2; {
+		if x := c.weighted(rng).exposure; x != nil {
+			branched[x.Name] = true
+		}
+	}
+	require.Equal(t, map[string]bool{"log:sent snapshot": true, "log:repaired log": true}, branched)
+
+	other, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Pinned, c.Corpus = 1, []string{"nodes"}, corpusDir })
+	require.Nil(t, other.report.Inherited, "its guided runs would have another number of nodes")
+
+	shards[1].Inherited = next.report.Inherited
+	_, err = Merge(shards...)
+	require.ErrorContains(t, err, "different corpora")
+
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, append([]byte("\ufeff"), bytes.ReplaceAll(text, []byte(`"during_ns": `), []byte(`"during_ns": -`))...), 0o644))
+	require.NoError(t, next.loadCorpus())
+	require.Empty(t, next.saved)
+	require.Equal(t, []string{"3 runs of the corpus are not valid for this subject, and not used."}, next.report.Notes)
+
+	require.NoError(t, os.WriteFile(file, []byte(`{"schema":1,"blocks":{"0":[{"test":{"nodes":3},"behaviours":{"log:a":0}}]}}`), 0o644))
+	require.ErrorContains(t, next.loadCorpus(), filepath.Base(file))
+}
+
+func FuzzCorpus(f *testing.F) {
+	f.Add([]byte(`{"schema":1,"blocks":{"0":[{"test":{"nodes":3,"nemesis":"kill"},"behaviours":{"log:a":1},"landmarks":{"log:a":{"node":1,"at_ns":5}}}]}}`))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		saved, err := parseCorpus("corpus.json", text)
+		if err != nil {
+			require.ErrorContains(t, err, "corpus.json")
+			return
+		}
+		c := newCorpus()
+		c.restore(saved.runs())
+		c.weighted(new(Config).chances(0, ofParents))
+		_, err = json.Marshal(c.best())
+		require.NoError(t, err)
+	})
+}
+
+func TestFailuresAreGroupedByWhatOnlyTheyDid(t *testing.T) {
+	h, specs := serverHunt(t, func(c *Config) { c.Seeds, c.KeepGoing = 20, true })
+	failing := func(claim checkers.Claim, cause string, blocks []int, lines ...string) *observation {
+		o := serverRun(specs[0], blocks, append(lines, "elected")...)
+		o.failure = &Failure{Claim: claim, Cause: cause, Reason: "a reason", Runs: 1, Test: o.test}
+		return o
+	}
+	runs := append([]*observation{
+		failing(checkers.Linearizable, "stale-read", []int{1}, "skipped snapshot", "slow disk"),
+		failing(checkers.Recovers, "stall", []int{2}, "slow disk"),
+		failing(checkers.Converges, "diverged", []int{1}, "skipped snapshot"),
+		failing(checkers.NoCrash, "crash: nil map", []int{2}),
+		failing(checkers.NoCrash, "crash: short log", []int{2}),
+		serverRun(specs[0], nil, "slow disk"), // a later run that holds clears a suspect
+	}, ordinaryRuns(specs)...)
+	countAll(h, 0, runs...)
+	require.Equal(t, []Group{
+		{[]int{0, 2}, []string{"log:skipped snapshot", "code:kv.restore"}},
+		{[]int{1, 3}, []string{"code:kv.evict"}},
+		{[]int{4}, []string{"code:kv.evict"}},
+	}, h.report.Groups())
+	require.Contains(t, h.report.Text(1000), "BROKEN: linearizable in run 1: a reason\nProbably the same cause: converges in run 3: a reason\n"+
+		`These 2 runs, and no run that held, logged "skipped snapshot" and executed a branch of kv.restore.`)
+
+	few, _ := serverHunt(t, func(c *Config) { c.Seeds, c.KeepGoing = 1, true })
+	countAll(few, 0, failing(checkers.Linearizable, "stale-read", []int{1}), failing(checkers.Converges, "diverged", []int{1}))
+	require.Len(t, few.report.Groups(), 2, "without runs that held, all code is suspect")
+}
+
+func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
+	var r retries
+	run := func(name, idle string) {
+		r.add(&observation{from: lead{drew: &focus{scenario: &scenario{Name: name}}}, idle: idle, firstVerified: true})
+	}
+	run("unlucky", "too few operations")
+	run("unlucky", "")
+	require.Empty(t, r.next())
+	for range mostRetries {
+		run("idle", "too few operations")
+		require.Equal(t, "idle", r.next())
+	}
+	run("idle", "too few operations")
+	require.Empty(t, r.next())
+
+	for range openingRounds {
+		require.Empty(t, r.hopeless())
+		r.add(&observation{from: lead{drew: &focus{scenario: &scenario{Name: "no effect"}}}})
+	}
+	require.Equal(t, []string{"no effect"}, r.hopeless())
+	require.Empty(t, r.next())
+}
+
+func TestScenarioMeetsEachWorkloadInTurn(t *testing.T) {
+	h, specs := serverHunt(t, func(c *Config) { c.Seeds, c.Unguided = 150, true })
+	workloads := map[string]map[string]bool{}
+	for number := range specs {
+		var from lead
+		if w := h.plan(number, &from); from.focus != nil && from.focus.Weight > 1 {
+			if workloads[from.focus.Name] == nil {
+				workloads[from.focus.Name] = map[string]bool{}
+			}
+			workloads[from.focus.Name][w.base.Workload] = true
+		}
+	}
+	require.NotEmpty(t, workloads)
+	for name, met := range workloads {
+		for _, w := range h.able(name) {
+			require.True(t, met[w.base.Workload], "%s never meets the workload %q", name, w.base.Workload)
+		}
+	}
+	require.Len(t, workloads["single-node"], 2)
+}
+
+func TestSingleNodeScenariosApplyToAFixedSingleNode(t *testing.T) {
+	for nodes, applies := range map[int]bool{1: true, 3: false} {
+		h, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Nodes, c.Pinned = 1, nodes, []string{"nodes"} })
+		require.Equal(t, applies, slices.Contains(h.report.opening(), "single-node"))
+	}
+}
+
+func TestFaultAtANamedSiteIsRequestedApartFromItsKind(t *testing.T) {
+	h, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Nemesis = 1, "kill,kill:site=after-rename/misspelt" })
+	require.Equal(t, []string{"kill", "kill:site=after-rename/misspelt"}, h.report.Faults)
+}
+
+func TestRandomRunsOfServersHaveEveryKindInTurn(t *testing.T) {
+	h, _ := serverHunt(t, func(c *Config) { c.Seeds = 1 })
+	pool, kinds, turns := &h.swarm.faults, map[string]bool{}, map[string]int{}
+	for _, group := range pool.groups {
+		for _, f := range group {
+			kinds[f.Kind] = true
+			require.False(t, f.Traits().Any(harness.Corrupts|harness.IgnoresSyncs), f)
+		}
+	}
+	seen := map[string]bool{}
+	for turn := range 20 * len(kinds) {
+		for _, f := range pool.due(7, turn) {
+			turns[f.Kind]++
+			seen[f.String()] = true
+		}
+	}
+	for kind := range kinds {
+		require.InDelta(t, 20*faultsPerTurn, turns[kind], 6, kind)
+	}
+	for _, name := range []string{"disk:eio", "disk:hang", "power:reorder", "kill:stop", "resource:files"} {
+		require.True(t, seen[name], name)
+	}
+}
+
+// testServer is the store that package program is tested with. Its clients are in its own program.
+type testServer struct{ program.System }
+
+func (testServer) Name() string { return "kv" }
+func (testServer) Program() program.Program {
+	return program.Program{Package: "github.com/assay-chaos/assay/harness/program/testdata/kv"}
+}
+func (s testServer) Clients() program.Program { return s.Program() }
+func (testServer) Container(int, []docker.Peer) docker.Container {
+	return docker.Container{Ports: []int{80}, DataDir: "/data"}
+}
+
+func TestBranchRepeatsItsParentUntilTheLandmark(t *testing.T) {
+	c := Usual(&subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "only", System: testServer{}}}}, experiment.Program)
+	c.Base.Setting, c.Base.Nodes, c.Base.Nemesis, c.Pinned = "only", 1, "kill,power", []string{"nodes"}
+	c.Base.Claims = []checkers.Claim{checkers.Recovers}
+	w := hunterOf(t, c).swarm
+	parent := w.base
+	parent.Nemesis, parent.Burst = "kill@1s-3s", 10
+	_, err := w.fit(&parent)
+	require.NoError(t, err)
+	const at = 5 * time.Second
+	branch, err := w.strike(lead{parent: &observation{test: Record(parent)}, exposure: &exposure{harness.Exposure{At: int64(at), Unsynced: []int{0}}, -1}})
+	require.NoError(t, err)
+
+	prefix := func(s experiment.Spec) (ops []string, faults []history.Fault) {
+		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
+		require.NoError(t, err)
+		for _, op := range out.Run.History.Ops {
+			if op.Return < int64(s.Before+at) {
+				ops = append(ops, fmt.Sprint(op.Call, op.Return, op.Outcome))
+			}
+		}
+		return ops, out.Run.History.Faults
+	}
+	want, _ := prefix(parent)
+	got, faults := prefix(branch)
+	require.NotEmpty(t, want)
+	require.Equal(t, want, got)
+	require.Equal(t, "power", faults[1].Kind)
+	require.InDelta(t, int64(parent.Before+at), faults[1].Start, float64(100*time.Millisecond))
+}

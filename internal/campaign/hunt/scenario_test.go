@@ -1,0 +1,242 @@
+package hunt
+
+import (
+	"context"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject"
+)
+
+const ownScenarios = `
+- name: restart-after-cut
+  faults:
+    - [partition:one@0s-200ms]
+    - [kill:same@after=partition]
+  load: {clients: 7}
+- name: all-paused
+  faults: [pause:all@throughout]
+`
+
+func withScenarios(t *testing.T, text string, runs int) Config {
+	c := small("abd", runs, 500)
+	c.Base.Nemesis, c.ScenarioFile = "", filepath.Join(t.TempDir(), "own.yaml")
+	require.NoError(t, os.WriteFile(c.ScenarioFile, []byte(text), 0o644))
+	return c
+}
+
+func TestHuntStartsWithTheUsersScenarios(t *testing.T) {
+	c := withScenarios(t, ownScenarios, 24)
+	h := hunterOf(t, c)
+	for number, faults := range []string{"partition:one@0s-200ms,kill:same@after=partition", "pause:all@0s-625ms", "partition:one@0s-200ms,kill:same@after=partition"} {
+		o := h.try(t.Context(), number, lead{})
+		require.Equal(t, faults, o.test.Plan.Nemesis)
+		require.Equal(t, number%2 == 0, o.test.Clients == 7)
+	}
+
+	r := run(t, c)
+	require.GreaterOrEqual(t, r.Total().Scenarios["restart-after-cut"].Counted, openingRounds)
+	require.Contains(t, r.Args, "--scenario-file="+c.ScenarioFile)
+}
+
+func TestScenarioWithoutACountedRunMakesAHuntUnknown(t *testing.T) {
+	r := run(t, withScenarios(t, "- {name: a, faults: [[kill]]}\n- {name: b, faults: [[pause]]}", 20))
+	require.Empty(t, r.Doubts())
+	for want, runs := range map[string]ScenarioRuns{
+		"1 scenario had no run (b): use at least 6 runs":    {},
+		"the scenario b had 3 runs, and none counted: idle": {Runs: 3, Why: "idle"},
+	} {
+		r.Blocks[0].Scenarios["b"] = runs
+		require.Equal(t, []string{want}, r.Doubts())
+		require.Equal(t, results.ExitUnknown, r.ExitStatus())
+	}
+}
+
+func TestNamedScenariosAreTheOnlyOnes(t *testing.T) {
+	c := withScenarios(t, ownScenarios, 40)
+	c.Scenarios = "restart-after-cut"
+	total := run(t, c).Total()
+	require.Equal(t, 40, total.Scenarios["restart-after-cut"].Runs)
+
+	for list, want := range map[string]string{"restart-after-cat": "restart-after-cut", "resurrected-deletes": "does not apply: it cannot set --deletes", " ": "names no scenario"} {
+		c.Scenarios = list
+		_, err := Run(t.Context(), c)
+		require.ErrorContains(t, err, want)
+	}
+}
+
+func TestOwnScenarioThatCannotRunIsAnError(t *testing.T) {
+	for fields, want := range map[string]string{
+		"faults: [kill], load: {nodes: 1}, needs: nodes": "it cannot set --nodes",
+		"faults: [kill, link:reset]":                     "link:reset is not available",
+		"faults: [kill], load: {keys: 0}":                "no value of --keys",
+		"faults: [kill@5s-6s]":                           "does not fit",
+	} {
+		_, err := Run(t.Context(), withScenarios(t, "- {name: a, "+fields+"}", 10))
+		require.ErrorContains(t, err, want)
+	}
+}
+
+func TestInvalidScenarios(t *testing.T) {
+	for text, want := range map[string]string{
+		"":                                      "it has no scenario",
+		"a":                                     "expected a list of scenarios",
+		"- {name: a, fault: [[kill]]}":          `line 1: unknown key "fault"`,
+		"- {faults: [[kill]]}":                  "scenario 1",
+		"- {name: a}":                           "at least one row",
+		"- {name: a, faults: [[none]]}":         "first row",
+		"- {name: a, faults: [[kil]]}":          "kill",
+		`- {name: a, faults: [["kill,pause"]]}`: "not a single fault",
+		"- {name: a, faults: [[kill]], load: {key: [1]}}":               "keys",
+		"- {name: a, faults: [[kill]], load: {keys: [many]}}":           "many",
+		"- {name: a, faults: [[kill]], needs: [keys]}":                  "no values",
+		"- {name: a, faults: [[kill]]}\n- {name: a, faults: [[pause]]}": "two scenarios are named a",
+	} {
+		_, err := parseScenarios([]byte(text), true, nemesis.Parse)
+		require.ErrorContains(t, err, want, "%q", text)
+	}
+}
+
+func TestScenarioSpellings(t *testing.T) {
+	for _, text := range []string{
+		"- {name: a, faults: [[kill]], weight: 2, frozen: true, load: {freeze: [false, true]}}",
+		"\uFEFFname: a\r\nfaults: kill\r\nweight: '2'\r\nfrozen: yes\r\nneeds:\r\nload: {freeze: [no, On]}\r\n---\r\n",
+		"- {x-a: &a {weight: 2, frozen: on}, <<: *a, name: a, x-b: &b [kill], faults: *b, load: {freeze: [off, YES]}}",
+	} {
+		all, err := parseScenarios([]byte(text), false, nemesis.Parse)
+		require.NoError(t, err, text)
+		all[0].parse = nil
+		load := map[string]words{"freeze": {"false", "true"}}
+		require.Equal(t, []scenario{{Name: "a", Faults: []words{{"kill"}}, Weight: 2, Frozen: true, Load: load}}, all)
+	}
+}
+
+func FuzzScenarios(f *testing.F) {
+	f.Add([]byte(ownScenarios))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		all, err := parseScenarios(text, true, nemesis.Parse)
+		require.Equal(t, err == nil, len(all) > 0)
+	})
+}
+
+// tunable is a system that accepts every option but "missing".
+type tunable struct {
+	program.System
+}
+
+func (s tunable) Configure(c subject.Configuration) (harness.System, error) {
+	if _, ok := c.Options["missing"]; ok {
+		return nil, os.ErrNotExist
+	}
+	return s, nil
+}
+
+// serverHunt plans runs of a server without executing them.
+func serverHunt(t *testing.T, change func(*Config)) (*hunter, []experiment.Spec) {
+	reference, err := sut.Subject().Setting("caspaxos")
+	require.NoError(t, err)
+	of := &subject.Subject{
+		Name: "server", Workloads: []string{"register", "set", "cas-register", "txn-append", "txn-wr"},
+		Options: []subject.Option{{Name: "snapshots", Values: []string{"10", "100"}}, {Name: "missing", Values: []string{"1"}}},
+		Settings: []subject.Setting{{
+			Name: "default", System: tunable{reference.Default().System.(program.System)}, CAS: true, Survives: func(n int) int { return (n - 1) / 2 },
+			Promises: []subject.Promise{{Claim: checkers.Linearizable}, {Claim: checkers.StrictSerializable}, {Claim: checkers.Progresses}},
+		}},
+	}
+	c := Usual(of, experiment.Program)
+	c.Base.Setting = "default"
+	change(&c)
+	h := hunterOf(t, c)
+	var runs []experiment.Spec
+	for _, w := range h.swarms {
+		w.fileClasses = func() []string { return []string{"*.wal"} }
+	}
+	for number := range c.Seeds {
+		var from lead
+		s, err := h.plan(number, &from).next(h.chances(number, ofRuns), uint64(number), &from)
+		require.NoError(t, err)
+		runs = append(runs, s)
+	}
+	return h, runs
+}
+
+func TestHuntOfServersVariesWorkloadsAndOptions(t *testing.T) {
+	h, runs := serverHunt(t, func(*Config) {})
+	for _, s := range h.report.Opening {
+		require.True(t, s.Inapplicable == "" || s.Name == "maintenance" || s.Name == "membership" || strings.Contains(s.Name, "action"), "%+v", s)
+	}
+	workloads, options, faults := map[string]bool{}, map[string]bool{}, ""
+	for _, s := range runs {
+		workloads[h.swarmOf(new(Record(s))).base.Workload], options[s.With] = true, true
+		faults += " " + s.Nemesis
+		require.Zero(t, s.Deletes, "the subject has no deletes")
+		require.Equal(t, s.Freeze, s.During > 100*time.Second, "%+v", s.Plan)
+	}
+	require.Equal(t, map[string]bool{"": true, "txn-append": true}, workloads)
+	require.Equal(t, map[string]bool{"": true, "snapshots=10": true, "snapshots=100": true}, options)
+	require.Contains(t, faults, "files=*.wal")
+	require.False(t, strings.Contains(faults, "leader"), "the system has no leader")
+}
+
+func TestHuntOfServersKeepsGivenFlags(t *testing.T) {
+	_, runs := serverHunt(t, func(c *Config) {
+		c.Base.Workload, c.Base.Nemesis, c.Pinned, c.Seeds = "set", "kill", []string{"rate", "nodes"}, 20
+	})
+	for _, s := range runs {
+		require.Equal(t, []any{"set", 200.0, 0, 3}, []any{s.Workload, s.Rate, s.Burst, s.Nodes})
+		for _, e := range s.Schedule {
+			require.Equal(t, "kill", e.Fault.Kind())
+		}
+	}
+}
+
+// operated is a server with two operator actions.
+type operated struct{ testServer }
+
+func (operated) Actions() []harness.Action {
+	return []harness.Action{{Name: "compact"}, {Name: "backup"}}
+}
+
+func (operated) Act(context.Context, harness.World, string, int) (string, error) { return "done", nil }
+
+func TestScenarioRepeatsOneActionOrMixesThem(t *testing.T) {
+	for faults, want := range map[string][]string{
+		"":               {"action", "action:backup", "action:compact"},
+		"action":         {"action"},
+		"action:compact": {"action:compact"},
+	} {
+		_, runs := serverHunt(t, func(c *Config) {
+			c.Base.Subject.Settings[0].System = operated{}
+			c.Base.Nemesis, c.Scenarios, c.Seeds = faults, "crash-after-action", 40
+		})
+		drawn := map[string]bool{}
+		for _, s := range runs {
+			first, _, _ := strings.Cut(s.Nemesis, "@")
+			drawn[first] = true
+		}
+		require.Equal(t, want, slices.Sorted(maps.Keys(drawn)), "--nemesis %q", faults)
+	}
+}
+
+func TestFileClasses(t *testing.T) {
+	for file, want := range map[string]string{
+		"/d/000000000000000a-00000000000000ff.wal": "*.wal", "/d/1.blk": "*.blk", "/d/snap.3.45": "snap.*",
+		"/d/MANIFEST-000004": "MANIFEST-*", "/d/db": "db", "/d/a,b": "",
+	} {
+		require.Equal(t, want, classOf(file))
+	}
+}

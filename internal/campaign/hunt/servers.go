@@ -1,0 +1,146 @@
+package hunt
+
+import (
+	"math/rand/v2"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/workloads"
+)
+
+// This file has what differs in a hunt of whole servers. Their cost follows the operations, and idle
+// virtual time is cheap, so runs are long and have a low rate, with bursts around the faults.
+
+// The length and the rate of a run of servers, unless the user, a scenario or a dimension sets them.
+const (
+	serverDuration = 16 * time.Second
+	serverRate     = 8
+	// serverPeriod is that of a frequent fault. Each episode costs two bursts of operations.
+	serverPeriod = 2 * time.Second
+)
+
+// serverValues replace the values of some dimensions. Nil removes the dimension.
+var serverValues = map[string][]string{
+	"nodes":    {"3", "3", "3", "3", "3", "5"}, // five cost 2.5 times as much
+	"clients":  {"5", "12", "12", "24"},
+	"keys":     {"1", "2", "2", "4", "16", "100"},
+	"reads":    {"0", "0", "0.1", "0.1", "0.75"},
+	"preempt":  {"false", "false", "false", "true"}, // it finds races in memory, and makes races between messages rarer
+	"rate":     {"4", "8", "16"},
+	"burst":    {"20", "40"},
+	"duration": {"16s", "16s", "16s", "16s", "16s", "32s"},
+	"freeze":   nil, // progresses needs runs of minutes, which only scenarios have
+}
+
+// forServers returns the base and the pinned flags of a hunt of servers.
+func forServers(base experiment.Spec, pinned []string) (experiment.Spec, []string) {
+	defaults := Usual(base.Subject, base.World).Base
+	if !slices.Contains(pinned, "duration") && base.Duration() == defaults.Duration() {
+		base.SetDuration(serverDuration)
+	}
+	if slices.Contains(pinned, "rate") || base.Rate != defaults.Rate {
+		return base, append(slices.Clone(pinned), "rate", "burst")
+	}
+	base.Rate = serverRate
+	return base, pinned
+}
+
+// suitsServers reports whether random runs of servers have a fault that other hunts omit. Servers are
+// expected to recover from a failing disk, exhausted resources and any power loss, but not from damaged files.
+func (w *swarm) suitsServers(f nemesis.Spec) bool {
+	const excluded = harness.IgnoresSyncs | harness.Corrupts | harness.Zeroes | harness.Truncates | harness.RollsBack
+	return !f.Traits().Any(excluded) && (w.storesFiles || !f.Traits().Any(harness.OnFiles|harness.LosesUnsynced))
+}
+
+// storesFiles reports whether a node of the system has a data directory.
+func storesFiles(system program.System, nodes int) bool {
+	peers := make([]docker.Peer, nodes)
+	for i := range peers {
+		peers[i] = docker.Peer{Node: i, Addr: netip.IPv4Unspecified()}
+	}
+	return slices.ContainsFunc(peers, func(p docker.Peer) bool { return system.Container(p.Node, peers).DataDir != "" })
+}
+
+// optionLists is how many combinations of the subject's options a hunt draws from.
+const optionLists = 96
+
+// options returns values of --with that combine the subject's options, and each of the given lists of
+// variations. Most set nearly all options, because rare paths often need several small limits at once.
+func (w *swarm) options(variations []string) (lists []string) {
+	var settings [][]string
+	for _, o := range w.base.Subject.Options {
+		var values []string
+		for _, v := range o.Values {
+			values = append(values, o.Name+"="+v)
+		}
+		if values = w.possible("with", values); len(values) > 0 { // a release may lack an option
+			settings = append(settings, values)
+		}
+	}
+	if settings == nil {
+		return variations
+	}
+	rng := rand.New(rand.NewPCG(w.base.Seed, ofOptions))
+	for range optionLists {
+		var list []string
+		if variations != nil {
+			list = append(list, pick(rng, variations))
+		}
+		share := pick(rng, []float64{0, 0.5, 0.9, 0.9, 1})
+		for _, values := range settings {
+			if rng.Float64() < share {
+				list = append(list, pick(rng, values))
+			}
+		}
+		lists = append(lists, strings.Trim(strings.Join(list, ","), ","))
+	}
+	return lists
+}
+
+// otherWorkload is one that a hunt of servers runs beside the default one.
+type otherWorkload struct {
+	name string
+	// distinct means that it has other claims than plain keys have. It gets twice as many runs.
+	distinct bool
+}
+
+// otherWorkloads returns the workloads that a hunt of servers runs beside the default one: the first
+// for each further client interface. Workloads that share an interface reach the same server code.
+func (c *Config) otherWorkloads() (others []otherWorkload) {
+	s := &c.Base
+	set, err := s.Subject.Setting(s.Setting)
+	if err != nil || s.Workload != "" || set.Workload != "" || !experiment.WorldNamed(s.World).Compiled {
+		return nil
+	}
+	const keys, compareAndSet = "keys", "compare-and-set"
+	interfaceOf := func(w workloads.Workload) string {
+		switch {
+		case w.NeedsTxn:
+			return "transactions"
+		case w.NeedsWatch, slices.Contains(set.Native, w.Name):
+			return w.Name
+		case w.NeedsCAS && w.Tunable:
+			return compareAndSet
+		}
+		return keys
+	}
+	var seen []string
+	if slices.ContainsFunc(s.Subject.Offers(), func(w workloads.Workload) bool { return w.NeedsTxn }) {
+		seen = append(seen, compareAndSet) // transactions include conditional writes
+	}
+	for i, w := range s.Subject.Offers() {
+		if kind := interfaceOf(w); !slices.Contains(seen, kind) {
+			if seen = append(seen, kind); i > 0 {
+				others = append(others, otherWorkload{w.Name, kind != keys && kind != compareAndSet})
+			}
+		}
+	}
+	return others
+}

@@ -1,0 +1,56 @@
+package hunt
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/run/trial"
+)
+
+func TestTemplatesDropWhatVariesBetweenLines(t *testing.T) {
+	for line, want := range map[string]string{
+		`{"level":"info","ts":"2026-01-01T00:00:04Z","msg":"saved snapshot","index":213}`: "level info ts msg saved snapshot index",
+		"[WARN] raft: failed to contact: server-id=n2 time=301ms":                         "WARN raft failed to contact server id time",
+		"Restored 17 messages for group S-R3F-mWkpXqaN at 10.0.0.1:7000":                  "Restored messages for group at",
+		"12 0x3f \xff": "",
+	} {
+		require.Equal(t, want, string(appendTemplate(nil, []byte(line))))
+	}
+}
+
+func FuzzTemplate(f *testing.F) {
+	f.Add([]byte("[INFO] saved snapshot 12"))
+	f.Fuzz(func(t *testing.T, line []byte) {
+		template := appendTemplate(nil, line)
+		require.Regexp(t, `^[a-zA-Z ]*$`, string(template))
+		require.LessOrEqual(t, len(strings.Fields(string(template))), templateWords)
+		require.Equal(t, string(template), string(appendTemplate(nil, template)))
+	})
+}
+
+func TestLandmarksAreOnTheScheduleAndHaveNoSecret(t *testing.T) {
+	const start, second = 7e9, int64(time.Second)
+	r := logReader{secrets: redact.New([]string{"swordfish"}), seen: map[string][]sighting{}}
+	r.line(0, start-second, []byte("elected in term 1"))
+	r.line(2, start+3*second, []byte("elected in term 2"))
+	r.line(1, start+9*second, []byte("installed snapshot 40"))
+	r.line(1, start+30*second, []byte("login with swordfish"))
+	require.Len(t, r.behaviours(), 3)
+	require.NotContains(t, strings.Join(r.behaviours(), " "), "swordfish")
+
+	waited := harness.PlannedFault{ID: new(1), At: 3 * time.Second, Late: 2 * time.Second}
+	out := &trial.Outcome{Run: &harness.Result{Start: start, Account: &harness.Account{Planned: []harness.PlannedFault{waited}}}}
+	require.Equal(t, map[string]landmark{"log:elected in term": {2, time.Second}, "log:installed snapshot": {1, 5 * time.Second}},
+		r.landmarks(out, 2*time.Second, 10*time.Second))
+}
+
+func TestCrashesAreToldApartByTheirMessage(t *testing.T) {
+	of := func(crashes ...harness.Crash) string { return crashTemplate(&harness.Account{Crashes: crashes}) }
+	require.Equal(t, "panic index out of range", of(harness.Crash{Log: "serving\npanic: index out of range [3]\n\ngoroutine 1 [running]:\n"}))
+	require.Equal(t, "record is damaged", of(harness.Crash{Log: "disk failed\n", DiskError: "EIO"}, harness.Crash{Log: "opening\nrecord 7 is damaged\n\n"}))
+}

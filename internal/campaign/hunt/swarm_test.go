@@ -1,0 +1,219 @@
+package hunt
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/workloads"
+)
+
+// asked returns the hunter of a command line, whose flags are pinned.
+func asked(t *testing.T, flags ...string) *hunter {
+	c := Usual(sut.Subject(), experiment.Sim)
+	c.Base.Setting = "abd"
+	for pair := range slices.Chunk(flags, 2) {
+		require.NoError(t, flagsOf(&c.Base).Set(pair[0], pair[1]))
+		c.Pinned = append(c.Pinned, pair[0])
+	}
+	return hunterOf(t, c)
+}
+
+func hunterOf(t *testing.T, c Config) *hunter {
+	h, err := newHunter(t.Context(), c)
+	require.NoError(t, err)
+	return h
+}
+
+// leadTo returns the lead to a strike at a run, in which only the first node has the key 7.
+func leadTo(s experiment.Spec, at time.Duration) lead {
+	listed, _ := s.FaultList() // the tests' lists are valid
+	return lead{parent: &observation{test: Record(s), listed: listed}, exposure: &exposure{harness.Exposure{At: int64(at), Holders: []int{0}, Others: []int{1, 2}, Key: "r7"}, 7}}
+}
+
+// everySort returns drawn runs, each followed by a mutant of it and by a strike at it.
+func everySort(t *testing.T, h *hunter) (runs []experiment.Spec) {
+	next := func(l lead) experiment.Spec {
+		s, err := h.swarm.next(h.chances(len(runs), ofRuns), uint64(len(runs)), &l)
+		require.NoError(t, err)
+		runs = append(runs, s)
+		return s
+	}
+	for range 60 {
+		l := leadTo(next(lead{}), time.Second)
+		require.EqualValues(t, len(runs), next(lead{parent: l.parent}).Seed, "a mutant has not the seed of its number")
+		next(l)
+	}
+	return runs
+}
+
+// What is promised of a run is read from its list, so that has to tell all of its faults.
+func TestEverySortOfRunKeepsToWhatWasAskedFor(t *testing.T) {
+	for name, c := range map[string]struct {
+		flags []string
+		keeps func(experiment.Spec) bool
+	}{
+		"no damage unless it is named": {nil, func(s experiment.Spec) bool {
+			damage := []string{"disk:bitflip", "disk:zero", "disk:lying", "disk:truncate", "disk:rollback", "power:names", "power:torn"}
+			return !slices.ContainsFunc(s.Schedule, func(e harness.Episode) bool { return slices.Contains(damage, nemesis.SpecOf(e.Fault).String()) })
+		}},
+		"faults": {[]string{"nemesis", "pause,clock"}, func(s experiment.Spec) bool {
+			return !slices.ContainsFunc(s.Schedule, func(e harness.Episode) bool { return e.Fault.Kind() != "pause" && e.Fault.Kind() != "clock" })
+		}},
+		"times": {[]string{"nemesis", "partition@0s-300ms,kill@1x"}, func(s experiment.Spec) bool {
+			return len(s.Schedule) <= 2 && !slices.ContainsFunc(s.Schedule, func(e harness.Episode) bool { return e.Fault.Kind() == "partition" && e.At > 0 })
+		}},
+		"duration": {[]string{"duration", "2s", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Duration() == 2*time.Second }},
+		"nodes":    {[]string{"nodes", "3"}, func(s experiment.Spec) bool { return s.Nodes == 3 }},
+		"quorums":  {[]string{"r", "2", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Nodes == 3 }},
+		"reread":   {[]string{"reread", "1@1s-2s", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.Reread == "1@1s-2s" }},
+		"claims":   {[]string{"claims", "recovers", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.TailDelay == 0 }},
+		"freeze":   {[]string{"claims", "progresses", "freeze", "false"}, func(s experiment.Spec) bool { return !s.Freeze }},
+		"lengths":  {[]string{"claims", "progresses", "nemesis", "kill@0s-100ms"}, func(s experiment.Spec) bool { return !s.Freeze }},
+		"patience": {[]string{"claims", "progresses", "op-timeout", "1s", "nemesis", "kill"}, func(s experiment.Spec) bool { return s.During/2 > 4*s.OpTimeout }},
+		"limit":    {[]string{"claims", "progresses", "nemesis", "kill,pause,faulty=1"}, func(s experiment.Spec) bool { return strings.Contains(s.Nemesis, "faulty=1") }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, s := range everySort(t, asked(t, c.flags...)) {
+				require.True(t, c.keeps(s), "%+v", s.Plan)
+				list, err := nemesis.Parse(s.Nemesis)
+				require.NoError(t, err)
+				for _, e := range s.Schedule {
+					require.True(t, slices.ContainsFunc(list, func(f nemesis.Spec) bool { return f.Kind == e.Fault.Kind() }), "%s is not in the list %q", e.Fault.Kind(), s.Nemesis)
+				}
+			}
+		})
+	}
+}
+
+// Few runs of the usual swarm can decide progresses. A hunt for it alone does, under each fault.
+func TestProgressIsDecidedUnderFaults(t *testing.T) {
+	for _, c := range []struct {
+		faults, unknown string
+	}{
+		{"kill,pause", ""},
+		{"kill:quick", "no run with the fault kill:quick tested enough to decide a claim"},
+	} {
+		config := asked(t, "nemesis", c.faults, "claims", "progresses", "rate", "300").Config
+		config.Seeds = 40
+		why := strings.Join(run(t, config).Doubts(), "; ")
+		require.Contains(t, why, c.unknown, "%+v", c)
+		require.Equal(t, c.unknown == "", why == "", "%+v: %s", c, why)
+	}
+}
+
+// Neither runs without faults nor smaller faults may stand in.
+func TestProgressIsNotHuntedUnderFaultsThatNobodySurvives(t *testing.T) {
+	for _, c := range [][2]string{{"abd", "kill:all,kill:one"}, {"read-one-write-all", "kill,pause"}, {"read-one-write-all", ""}} {
+		config := asked(t, "setting", c[0], "nemesis", c[1]).Config
+		config.Base.Claims = []checkers.Claim{checkers.Progresses}
+		_, err := newHunter(t.Context(), config)
+		require.ErrorContains(t, err, "surviv", "%v", c)
+	}
+}
+
+func TestFaultsStandStillForProgressAlone(t *testing.T) {
+	require.False(t, asked(t, "claims", "progresses,linearizable").swarm.stills, "the other claim would see survivable faults only")
+	h := asked(t, "claims", "progresses", "freeze", "true", "nemesis", "kill,pause")
+	require.True(t, h.swarm.stills)
+	moved, focused := false, false
+	for runs := range slices.Chunk(everySort(t, h), 3) {
+		drawn, mutant := runs[0], runs[1]
+		last := mutant.Schedule[len(mutant.Schedule)-1]
+		moved = moved || last.At > mutant.During/2 // no frozen draw begins so late
+		focused = focused || drawn.Nodes == 7 && drawn.Keys == 1
+	}
+	require.True(t, moved, "mutants have their schedules drawn anew")
+	require.True(t, focused, "no run has nodes race for one key")
+}
+
+func TestNoRateIsTooLowToCount(t *testing.T) {
+	for world, want := range map[string][]string{
+		experiment.Sim:     {"300", "300", "750", "1500"},
+		experiment.Program: {"100", "100", "100", "200"},
+	} {
+		s := Usual(sut.Subject(), world).Base
+		require.Equal(t, want, rates(&s), world)
+		s.Rate = 10
+		require.Equal(t, []string{"10", "10", "10", "10"}, rates(&s), "none is above that of the base")
+	}
+}
+
+func TestEveryFaultOfThePoolIsDrawn(t *testing.T) {
+	h := asked(t)
+	rng, drawn := h.chances(0, ofRuns), map[nemesis.Spec]bool{}
+	for range 3000 {
+		list, err := nemesis.Parse(h.swarm.faults.draw(rng))
+		require.NoError(t, err)
+		for _, f := range list {
+			drawn[f.Told()] = true
+		}
+	}
+	for _, f := range slices.Concat(h.swarm.faults.groups...) {
+		require.True(t, drawn[f.Told()], "%s is never drawn", f)
+	}
+}
+
+func TestStrikeHasItsTimeAndItsKey(t *testing.T) {
+	w := asked(t, "nemesis", "kill").swarm
+	for _, at := range []time.Duration{time.Second, w.calm.During - time.Millisecond} {
+		s, err := w.strike(leadTo(w.calm, at))
+		require.NoError(t, err)
+		require.NoError(t, s.Validate())
+		away := s.Schedule[len(s.Schedule)-1]
+		require.Greater(t, away.For, s.OpTimeout, "the holders are back before a read gives up")
+		require.Equal(t, workloads.Reread{Key: 7, From: s.Before + away.At, To: s.Before + away.At + away.For}.String(), s.Reread)
+	}
+}
+
+// A subject may promise something under kill:one that it does not under kill.
+func TestStrikeIsInTheListBesideSmallerFaults(t *testing.T) {
+	w := asked(t, "nemesis", "kill").swarm
+	parent := w.calm
+	parent.Nemesis = "kill:one@0s-100ms"
+	s, err := w.strike(leadTo(parent, time.Second))
+	require.NoError(t, err)
+	require.Equal(t, "kill:one@0s-100ms,kill", s.Nemesis)
+}
+
+func TestWhatIsNotedOfARun(t *testing.T) {
+	h := asked(t, "duration", "1s", "rate", "250", "claims", "linearizable,recovers")
+	s := h.Base
+	s.Nemesis, s.TailDelay = "pause,clock", 50*time.Millisecond
+	o := h.observe(t.Context(), s)
+	require.Equal(t, []string{"pause", "clock"}, o.faults)
+	claims := o.tally(0, true).Claims
+	require.Contains(t, claims, checkers.Linearizable)
+	require.NotContains(t, claims, checkers.Recovers, "a run that cannot break a claim counts for its rate")
+}
+
+func TestKnownCasesAreOfWhatIsHunted(t *testing.T) {
+	s := asked(t).Base
+	s.Setting, s.Workload, s.Nemesis, s.R, s.W, s.Claims = "caspaxos", "cas-register", "kill", 2, 2, []checkers.Claim{checkers.Recovers}
+	kept := Record(s)
+	for _, c := range []struct {
+		flag, value string
+		covers      bool
+	}{
+		{"nemesis", "kill,pause", true}, {"nemesis", "pause", false},
+		{"nemesis", "kill:one", false}, {"nemesis", "kill@1s", false}, {"nemesis", "kill,survivable", false},
+		{"workload", "cas-register", true}, {"workload", "counter", false},
+		{"claims", "recovers", true}, {"claims", "linearizable", false},
+		{"setting", "abd", false},
+	} {
+		require.Equal(t, c.covers, asked(t, "setting", s.Setting, c.flag, c.value).covers(&kept), "%+v", c)
+	}
+	kept.Setting, kept.Workload = "abd", "register"
+	for _, quorum := range []string{"r", "w"} {
+		require.True(t, asked(t, quorum, "2").covers(&kept), quorum)
+		require.False(t, asked(t, quorum, "3").covers(&kept), quorum)
+	}
+}

@@ -1,0 +1,468 @@
+// Package matrix runs every setting under every mix of faults with many seeds, and compares the
+// verdicts with what is promised. The first run that breaks a cell is saved as its counterexample.
+//
+// This package is part of assay's implementation. It keeps working for existing programs, but new
+// code should not use it; see docs/reference/packages.md.
+package matrix
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/subject"
+)
+
+// Mix is a named mix of faults.
+type Mix struct{ Name, Nemesis string }
+
+// Mixes are the mixes of faults that every setting is put under in a world. Where machines can
+// lose their power, a kill by itself would show nothing more. Containers would need FUSE for it.
+func Mixes(world string) []Mix {
+	restart := Mix{"power", "power"}
+	if !experiment.Simulated(world) {
+		restart = Mix{"kill", "kill"}
+	}
+	return []Mix{{"none", ""}, {"partition", "partition"}, restart, {"pause", "pause"}, {"clock", "clock"}, {"all", "all"}}
+}
+
+// Config says what to compare.
+type Config struct {
+	// Base is the spec of every run, but for what a row, a mix and the claims
+	// decide. Run i of a cell has the seed Base.Seed + i.
+	Base experiment.Spec
+	// Settings, Nodes, Grid and Workloads make the rows, see rows.go. Nodes
+	// are sizes of the cluster; none: Base.Nodes.
+	Settings  []string
+	Nodes     []int
+	Grid      int
+	Workloads []string
+	Mixes     []Mix
+	// Quorums gives each setting a row per entry, in place of Grid. Unless Nodes were chosen, each
+	// entry runs on N nodes, or on more if the setting needs them.
+	Quorums []Quorums
+	// DefaultNodes means that the user did not choose Nodes, so a setting may replace them; see
+	// [experiment.Spec.DefaultNodes].
+	DefaultNodes bool
+	// Claims to judge, each of the rows whose workload it can be judged of; nil:
+	// all that can be judged of any row.
+	Claims []checkers.Claim
+	Runs   int // a cell
+	// Insist: a cell in which no run broke what most runs used to break gets
+	// further runs, until one does or they are too many for chance; see
+	// sentinel.go.
+	Insist bool
+	// Prices: measure also what each setting costs, see price.go.
+	Prices bool
+	// Command is what makes the table again, for its reader.
+	Command string
+	// Out takes the run directories of counterexamples; "" for none.
+	Out string
+	// Workers is how many runs go on at a time; 0: one a processor.
+	Workers int
+	// Progress is called after each run. Show is called with the growing matrix, of which the
+	// first n settings are complete, at the beginning none. Neither is called while another call
+	// goes on.
+	Progress func(Progress)
+	Show     func(m *results.Matrix, n int)
+	// Observe receives each run of a cell, in order and never concurrently. out is nil if the run
+	// recorded nothing.
+	Observe func(s experiment.Spec, out *trial.Outcome, err error)
+	// Building: see experiment.Options.
+	Building func(doing string)
+
+	// Tests replace these; nil means experiment.Execute and campaign.Save.
+	save    func(context.Context, experiment.Spec, campaign.SaveOptions) (campaign.Saved, error)
+	execute func(context.Context, experiment.Spec, experiment.Options) (*trial.Outcome, error)
+
+	// Profiles is used if Settings is empty.
+	//
+	// Deprecated: Use Settings.
+	Profiles []string
+	// Self are the arguments that make the running program a node of the reference store.
+	//
+	// Deprecated: Pass them to sut.Subject.
+	Self []string
+}
+
+// Progress is how far a matrix is.
+type Progress struct {
+	Runs, Of int     // the runs of cells: those that have ended, and all
+	Work     float64 // of 1: the runs for counterexamples and prices count too
+}
+
+func (p Progress) String() string {
+	if p.Runs == p.Of {
+		return textfmt.Plural(p.Of, "run") + "; now counterexamples and costs"
+	}
+	return textfmt.Count(p.Runs) + " of " + textfmt.Plural(p.Of, "run")
+}
+
+// cell is one setting under one mix: all its runs, judged.
+type cell struct {
+	row   row
+	mix   Mix
+	runs  []judged                   // by seed; none where the setting cannot feel the faults
+	first map[checkers.Claim]witness // the first run that broke a claim, if it may be kept
+}
+
+// witness is a run that broke a claim.
+type witness struct {
+	run int
+	out *trial.Outcome
+}
+
+// noteViolations records the claims that a run is the first of its cell to break.
+func (cl *cell) noteViolations(run int, out *trial.Outcome) {
+	for _, r := range out.Results {
+		if _, seen := cl.first[r.Claim]; r.Verdict == checkers.Broken && !seen {
+			cl.first[r.Claim] = witness{run, out}
+		}
+	}
+}
+
+// judged is what is kept of one run.
+type judged struct {
+	done    bool // false: not begun, or interrupted
+	results []checkers.Result
+	err     error
+	ops     int
+	proved  []string     // the kinds of the faults that were seen to bite and to heal
+	dir     *results.Dir // of a run that cannot be run again
+}
+
+// Run runs the matrix. The result depends on the config alone, not on timing.
+// An error means that it could not be carried out; a run that failed by itself
+// is a matter of its cell. If ctx is done early, Run returns its error and the matrix of
+// the runs that had ended by then. If only the prices could not be measured, it also returns both.
+func Run(ctx context.Context, c Config) (*results.Matrix, error) {
+	c.applyDeprecated()
+	if err := c.bounds(); err != nil {
+		return nil, err
+	}
+	if len(c.Mixes) == 0 {
+		return nil, errors.New("no mix of faults was given: use at least one, such as none")
+	}
+	rows, err := c.rows()
+	if err != nil {
+		return nil, err
+	}
+	if err := c.affordable(rows, c.pool().Workers()); err != nil {
+		return nil, err
+	}
+	cells := c.cells(rows)
+	if fit := tried(cells); len(fit) == 0 {
+		s := c.spec(cells[0].row, cells[0].mix, 0)
+		return nil, s.Validate()
+	}
+	if c.execute == nil {
+		c.execute = experiment.Execute
+	}
+	if c.save == nil {
+		c.save = campaign.Save
+	}
+	p := sweep{Config: &c}
+	p.m = c.begin(rows, cells)
+	cells = slices.DeleteFunc(cells, func(cl *cell) bool { return !slices.Contains(c.Mixes, cl.mix) })
+	if err := p.run(ctx, rows, cells); err != nil {
+		return nil, err
+	}
+	return p.m, cmp.Or(ctx.Err(), p.priceErr)
+}
+
+// cells are those of all rows under all mixes, without their runs.
+func (c *Config) cells(rows []row) []*cell {
+	var cells []*cell
+	for _, r := range rows {
+		for _, m := range c.Mixes {
+			cl := &cell{row: r, mix: m, first: map[checkers.Claim]witness{}}
+			if s := c.spec(r, m, 0); !s.Unfit() {
+				cl.runs = make([]judged, c.Runs)
+			}
+			cells = append(cells, cl)
+		}
+	}
+	return cells
+}
+
+// tried are the cells that have runs.
+func tried(cells []*cell) []*cell {
+	return slices.DeleteFunc(slices.Clone(cells), func(cl *cell) bool { return len(cl.runs) == 0 })
+}
+
+// spec is run i of a cell.
+func (c *Config) spec(r row, m Mix, i int) experiment.Spec {
+	s := r.spec
+	s.Nemesis, s.Claims = m.Nemesis, c.judged(&r)
+	s.Seed += uint64(i)
+	s.Adjust(experiment.DropFaults | experiment.AddNodes)
+	return s
+}
+
+func (c *Config) pool() campaign.Pool { return campaign.PoolFor(c.Base.World, c.Workers) }
+
+// count keeps how much was tested.
+func (r *judged) count(h *history.History) {
+	r.ops = len(h.Ops)
+	for i := range h.Faults {
+		if f := &h.Faults[i]; f.Felt().OK && f.Recovery.OK {
+			r.proved = append(r.proved, f.Kind)
+		}
+	}
+}
+
+// tested tells how much was tested in all runs.
+func tested(cells []*cell) string {
+	runs, undecided, ops, faults := 0, 0, 0, map[string]int{}
+	for _, cl := range cells {
+		for _, r := range cl.runs {
+			if !r.done {
+				continue
+			}
+			runs++
+			ops += r.ops
+			if slices.ContainsFunc(r.results, func(x checkers.Result) bool { return x.Verdict == checkers.Unknown }) {
+				undecided++
+			}
+			for _, kind := range r.proved {
+				faults[kind]++
+			}
+		}
+	}
+	text := textfmt.Plural(runs, "run") + " (" + textfmt.Count(undecided) + " undecided), " + textfmt.Plural(ops, "operation")
+	for i, kind := range slices.Sorted(maps.Keys(faults)) {
+		if i == 0 {
+			text += "; faults that took effect and were healed:"
+		} else {
+			text += ","
+		}
+		text += " " + textfmt.Count(faults[kind]) + " " + kind
+	}
+	return text
+}
+
+// runCell executes run i of a cell. A run in real time cannot be repeated, so it is saved at once.
+func (c *Config) runCell(ctx context.Context, cl *cell, i int) (r judged, out *trial.Outcome) {
+	r.done = true
+	if !experiment.Simulated(c.Base.World) && c.Out != "" {
+		if r.dir, r.err = results.Create(c.Out, cl.name(c, i)); r.err != nil {
+			return r, nil
+		}
+	}
+	o := experiment.Options{Dir: r.dir, Building: c.Building}
+	if c.Building != nil { // Notices say why a start is slow.
+		o.Logf = func(format string, args ...any) { c.Building(fmt.Sprintf(format, args...)) }
+	}
+	out, r.err = c.execute(ctx, c.spec(cl.row, cl.mix, i), o)
+	if r.err != nil && ctx.Err() != nil {
+		return judged{}, nil
+	}
+	if out != nil {
+		r.results = out.Results
+		r.count(out.Run.History)
+	}
+	return r, out
+}
+
+// result is the answer to one claim; unknown if there is none.
+func (r *judged) result(c checkers.Claim) checkers.Result {
+	out := trial.Outcome{Results: r.results}
+	return out.Result(c)
+}
+
+// name is that of the directory of a run.
+func (cl *cell) name(c *Config, i int) string {
+	return fmt.Sprintf("%s-%s-%d", cl.row.file, cl.mix.Name, c.Base.Seed+uint64(i))
+}
+
+// unfelt says what has no run, since it could do nothing. A mix that no setting can feel is no
+// longer one of c.Mixes.
+func (c *Config) unfelt(cells []*cell) (says string) {
+	var left []Mix
+	for _, m := range c.Mixes {
+		felt, deaf := false, []string{} // the settings that are deaf to it, each once
+		for _, cl := range cells {
+			switch name := cl.row.spec.Setting; {
+			case cl.mix != m:
+			case len(cl.runs) > 0:
+				felt = true
+			case !slices.Contains(deaf, name):
+				deaf = append(deaf, name)
+			}
+		}
+		if felt {
+			left = append(left, m)
+		}
+		switch {
+		case !felt:
+			says += fmt.Sprintf("; omitted: %s, which applies to no setting", m.Name)
+		case len(deaf) > 0:
+			says += fmt.Sprintf("; omitted: %s under %s, which does not apply", strings.Join(deaf, ", "), m.Name)
+		}
+	}
+	c.Mixes = left
+	return says
+}
+
+// begin returns the matrix before the first run.
+func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
+	all := c.sizes()
+	if c.nodesFollowQuorums() {
+		all = nil
+		for _, r := range rows {
+			all = append(all, r.spec.Nodes)
+		}
+		slices.Sort(all)
+		all = slices.Compact(all)
+	}
+	sizes, others := textfmt.Plural(all[len(all)-1], "node"), ""
+	for _, n := range slices.Backward(all[:len(all)-1]) {
+		sizes = strconv.Itoa(n) + " or " + sizes
+	}
+	if n := max(c.Base.N, c.Grid); n != 0 {
+		sizes += fmt.Sprintf(", %d replicas of a key", n)
+	}
+	for _, r := range rows {
+		if s := &r.spec; s.N != max(c.Base.N, c.Grid) && s.Nodes != s.N { // it was given room
+			others += fmt.Sprintf("; %s: %d nodes, %d replicas of a key", r.label, s.Nodes, s.N)
+		}
+	}
+	others += c.unfelt(cells)
+	seeds := fmt.Sprintf("seeds %d to %d", c.Base.Seed, c.Base.Seed+uint64(c.Runs)-1)
+	if c.Runs == 1 {
+		seeds = fmt.Sprintf("seed %d", c.Base.Seed)
+	}
+	runs := textfmt.Plural(c.Runs, "simulated run")
+	if !experiment.Simulated(c.Base.World) {
+		runs = textfmt.Plural(c.Runs, "run") + " " + experiment.Where(c.Base.World)
+	}
+	m := &results.Matrix{Command: c.Command, Simulated: experiment.Simulated(c.Base.World), Title: fmt.Sprintf("Claims, checked with %s per cell (%s, %s each, %s%s)",
+		runs, sizes, textfmt.Span(c.Base.Duration()), seeds, others)}
+	for _, mix := range c.Mixes {
+		m.Columns = append(m.Columns, mix.Name)
+	}
+	for _, r := range rows {
+		m.Settings = append(m.Settings, r.label)
+		m.Setups = append(m.Setups, r.setup())
+	}
+	claims := c.claims(rows)
+	for _, claim := range claims {
+		m.Claims = append(m.Claims, string(claim))
+	}
+	for _, claim := range []checkers.Claim{checkers.NoCrash, checkers.Assertions} { // any run may break these, whatever was asked for
+		if !slices.Contains(claims, claim) {
+			claims = append(claims, claim)
+		}
+	}
+	for _, claim := range claims {
+		for _, r := range rows {
+			if !slices.Contains(m.Claims, string(claim)) || slices.Contains(c.judged(&r), claim) {
+				m.Rows = append(m.Rows, results.Row{Group: string(claim), Name: r.label})
+			}
+		}
+	}
+	return m
+}
+
+// entry counts the runs of a cell for one claim.
+func (c *Config) entry(cl *cell, claim checkers.Claim) (e results.Cell, err error) {
+	s := c.spec(cl.row, cl.mix, 0)
+	x, err := s.Expect(claim)
+	if err != nil {
+		return e, err
+	}
+	e.Expected = results.Breaks
+	if x.Holds {
+		e.Expected = results.Holds
+	}
+	e.Note, e.Enough = x.Reason, Enough(&s, claim)
+	for i, r := range cl.runs {
+		if !r.done {
+			continue
+		}
+		if r.err != nil {
+			e.Failed++
+			e.Cause = fmt.Sprintf("seed %d failed: %v", s.Seed+uint64(i), r.err)
+			continue
+		}
+		e.Runs++
+		e.Ops += r.ops
+		switch res := r.result(claim); res.Verdict {
+		case checkers.Broken:
+			e.Broken++
+		case checkers.Unknown:
+			e.Unknown++
+			why := res.Reason
+			if res.Code == checkers.Untested { // the same for all claims
+				why = "the run did not test enough: " + r.result(checkers.Tested).Reason
+			}
+			e.Cause = fmt.Sprintf("seed %d: %s", s.Seed+uint64(i), why)
+		}
+	}
+	if e.Cause != "" && e.Broken == 0 { // else it is no reason for what the cell says
+		e.Note += ". " + e.Cause
+	}
+	return e, nil
+}
+
+// Base returns the spec of a matrix run in the world sim.
+func Base(of *subject.Subject) experiment.Spec { return UsualIn(experiment.Sim, of).Base }
+
+// Usual is what a matrix and a go test do in a world unless they are told otherwise. It is
+// what can be done in some minutes.
+type Usual struct {
+	Base   experiment.Spec // of every run, but for its setting and its faults
+	Runs   int             // a cell, or a test
+	Nodes  []int           // the sizes of the cluster
+	Shrink time.Duration   // for the search for a smaller run that fails
+}
+
+// UsualIn returns the defaults of a world.
+func UsualIn(world string, of *subject.Subject) Usual {
+	base, d := campaign.Defaults(of, world)
+	return Usual{base, d.Runs, d.Nodes, d.Shrink}
+}
+
+// ParseMixes reads a list of mixes. Beside the names of Mixes a mix can be kinds of faults
+// with a plus between, as in "replace+partition".
+func ParseMixes(list string) ([]Mix, error) { return ParseMixesOf(nil, list) }
+
+// ParseMixesOf is [ParseMixes] with the names of a subject's roles and states. The subject may be nil.
+func ParseMixesOf(of *subject.Subject, list string) ([]Mix, error) {
+	spec := experiment.Spec{Subject: of}
+	if of != nil {
+		spec.Setting = of.For("")
+	}
+	all := Mixes(experiment.Sim)
+	var out []Mix
+	for _, word := range strings.Split(list, ",") {
+		word = strings.TrimSpace(word)
+		if i := slices.IndexFunc(all, func(m Mix) bool { return m.Name == word }); i >= 0 {
+			out = append(out, all[i])
+			continue
+		}
+		spec.Nemesis = strings.ReplaceAll(word, "+", ",")
+		if _, err := spec.FaultList(); err != nil {
+			var names []string
+			for _, m := range all {
+				names = append(names, m.Name)
+			}
+			return nil, fmt.Errorf("unknown mix of faults %q: %w; use the mixes %s, or faults joined with +", word, err, strings.Join(names, ", "))
+		}
+		out = append(out, Mix{word, spec.Nemesis})
+	}
+	return out, nil
+}

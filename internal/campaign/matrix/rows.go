@@ -1,0 +1,194 @@
+package matrix
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
+)
+
+// row is one setting of the store: a row under every claim.
+type row struct {
+	label  string // the name of its rows in the matrix
+	file   string // for names of directories
+	sizes  Quorums
+	detail string
+	spec   experiment.Spec
+}
+
+// rows are the settings for each size of the cluster, with each workload, and with
+// Grid for every R and W of that N. Where a setting cannot do a workload there is
+// no row, unless it was the only one asked for.
+func (c *Config) rows() ([]row, error) {
+	sizes := c.sizes()
+	works := c.Workloads
+	if len(works) == 0 {
+		works = []string{c.Base.Workload}
+	}
+	var rows []row
+	for i := range sizes {
+		for _, setting := range c.Settings {
+			own := c.sizesOf(setting)
+			if i >= len(own) {
+				continue
+			}
+			for _, work := range works {
+				s := c.Base
+				s.Setting, s.Nodes, s.Workload = setting, own[i], work
+				if c.Grid > 0 {
+					s.N = c.Grid
+				}
+				s.Adjust(experiment.AddNodes)
+				if len(s.Claimed()) == 0 { // it promises nothing, so that only what is named can be judged
+					if s.Claims = c.judged(&row{spec: s}); len(s.Claims) == 0 && len(c.Settings) > 1 {
+						continue
+					}
+				}
+				if err := s.Validate(); err != nil {
+					if len(works) > 1 && s.Unfit() {
+						continue
+					}
+					return nil, err
+				}
+				grown, err := c.grown(s, own[i], len(own) > 1)
+				if err != nil {
+					return nil, err
+				}
+				for i := range grown {
+					if len(works) > 1 {
+						grown[i].qualify(work, work)
+					}
+				}
+				rows = append(rows, grown...)
+			}
+		}
+	}
+	rows = slices.DeleteFunc(rows, func(r row) bool { return len(c.judged(&r)) == 0 })
+	rows = distinct(rows)
+	if len(rows) == 0 && len(c.Claims) > 0 {
+		return nil, fmt.Errorf("none of the claims %s can be checked on the workloads %s, or no setting supports those workloads", checkers.ListClaims(c.Claims), strings.Join(works, ", "))
+	}
+	if len(rows) == 0 {
+		return nil, fmt.Errorf("no setting supports the workloads %s and promises something about them", strings.Join(works, ", "))
+	}
+	return rows, nil
+}
+
+// distinct tells rows of one name apart by the size of their cluster, and drops those
+// that are there twice.
+func distinct(rows []row) []row {
+	named := map[string]int{}
+	for _, r := range rows {
+		named[r.label]++
+	}
+	seen := map[string]bool{}
+	var out []row
+	for _, r := range rows {
+		if named[r.label] > 1 {
+			r.qualify(fmt.Sprintf("on %d nodes", r.spec.Nodes), fmt.Sprintf("on-%d", r.spec.Nodes))
+		}
+		if !seen[r.label] {
+			seen[r.label] = true
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// judged gives the claims that are judged of a row.
+func (c *Config) judged(r *row) []checkers.Claim {
+	if c.Claims == nil {
+		return checkers.SortClaims(append(r.spec.Judged(), r.spec.Watched()...))
+	}
+	asked := slices.DeleteFunc(slices.Clone(c.Claims), func(x checkers.Claim) bool {
+		d, _ := checkers.Define(x) // a user's claim may have replaced the built-in one
+		return !r.spec.CanJudge(x) || d.Always != "" && (x == checkers.NoForbiddenLog || x == checkers.Invariants)
+	})
+	return checkers.SortClaims(append(asked, r.spec.Watched()...))
+}
+
+// claims are all that are judged, in their order.
+func (c *Config) claims(rows []row) []checkers.Claim {
+	return slices.DeleteFunc(checkers.Claims(), func(x checkers.Claim) bool {
+		return !slices.ContainsFunc(rows, func(r row) bool { return slices.Contains(c.judged(&r), x) })
+	})
+}
+
+// grown gives the row of a spec, or those of its quorums or its grid.
+func (c *Config) grown(s experiment.Spec, nodes int, sized bool) ([]row, error) {
+	if len(c.Quorums) > 0 {
+		return c.quorumRows(s, nodes)
+	}
+	if c.Grid == 0 {
+		r, err := newRow(s, sized)
+		return []row{r}, err
+	}
+	var rows []row
+	for s.R = 1; s.R <= c.Grid; s.R++ {
+		for s.W = 1; s.W <= c.Grid; s.W++ {
+			if err := s.Validate(); err != nil {
+				return nil, fmt.Errorf("--grid: %w", err)
+			}
+			r, err := newRow(s, true)
+			if err != nil {
+				return nil, err
+			}
+			rows = append(rows, r)
+		}
+	}
+	return rows, nil
+}
+
+// newRow names the row of a spec. Its label has the sizes only if sized is set; see [results.Setup].
+func newRow(s experiment.Spec, sized bool) (row, error) {
+	d, err := s.Deployed()
+	if err != nil {
+		return row{}, err
+	}
+	q := Quorums{N: d.N, R: d.R, W: d.W}
+	r := row{label: s.Setting, file: q.FileName(s.Setting), sizes: q, spec: s}
+	switch {
+	case sized && q.N == 0:
+		r.qualify(fmt.Sprintf("on %d", s.Nodes), fmt.Sprintf("on-%d", s.Nodes))
+	case sized:
+		r.label = q.Label(s.Setting)
+	}
+	return r, nil
+}
+
+// qualify extends the names of a row to distinguish it from others.
+func (r *row) qualify(detail, file string) {
+	r.label += " " + detail
+	r.file += "-" + file
+	r.detail = strings.TrimSpace(r.detail + " " + detail)
+}
+
+func (r *row) setup() results.Setup {
+	return results.Setup{Row: r.label, Setting: r.spec.Setting, Sizes: r.sizes, Detail: r.detail}
+}
+
+// sizesOf returns the cluster sizes of one setting.
+func (c *Config) sizesOf(setting string) (own []int) {
+	if !c.DefaultNodes {
+		return c.sizes()
+	}
+	s := c.Base
+	s.Setting = setting
+	for _, s.Nodes = range c.sizes() {
+		if nodes := s.DefaultNodes(); !slices.Contains(own, nodes) {
+			own = append(own, nodes)
+		}
+	}
+	return own
+}
+
+// sizes of the cluster.
+func (c *Config) sizes() []int {
+	if len(c.Nodes) > 0 && !c.nodesFollowQuorums() {
+		return c.Nodes
+	}
+	return []int{c.Base.Nodes}
+}

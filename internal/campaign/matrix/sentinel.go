@@ -1,0 +1,123 @@
+package matrix
+
+import (
+	"context"
+	"reflect"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/subject"
+)
+
+// Sentinels are the cells whose claim most runs break, because theory does not
+// promise it. If none does any more, then what breaks it no longer works or no
+// checker notices it, and that cells which should hold do hold says nothing either.
+
+// Enough is after how many runs like that of s it is no chance that none broke the
+// claim; 0 where nobody knows how often they do.
+func Enough(s *experiment.Spec, c checkers.Claim) int {
+	if !likeMeasured(s) {
+		return 0
+	}
+	_, rate := s.Measured(c)
+	return rate.Enough()
+}
+
+// likeMeasured says that a run differs from one of Base, whose rates are known, only
+// in its seed, in what [experiment.Spec.Measured] tells apart, and in how it is judged.
+// No other run is sure to break a claim as often, not even a harder one: under more
+// load more operations succeed, and a store is available that was not.
+func likeMeasured(s *experiment.Spec) bool {
+	like := Base(s.Subject)
+	like.Seed, like.Nemesis, like.Claims, like.Budget = s.Seed, s.Nemesis, s.Claims, s.Budget
+	like.Setting, like.Nodes, like.N, like.R, like.W = s.Setting, s.Nodes, s.N, s.R, s.W
+	return reflect.DeepEqual(&like, s)
+}
+
+// inDoubt says that some sentinel of a cell is silent, and that it may be chance.
+func (c *Config) inDoubt(cl *cell) bool {
+	s := c.spec(cl.row, cl.mix, 0)
+	return slices.ContainsFunc(s.Claims, func(claim checkers.Claim) bool {
+		enough := Enough(&s, claim)
+		return len(cl.runs) < enough && !slices.ContainsFunc(cl.runs, func(r judged) bool { return r.result(claim).Verdict == checkers.Broken })
+	})
+}
+
+// Measured is how often a cell was broken, under the name that the
+// subject's table has for it.
+type Measured struct {
+	Key string
+	subject.Rate
+}
+
+// Measure reports how often runs broke what theory does not promise, in the order of
+// the table: as far as the subject's table goes, and c.Runs runs more of each cell of
+// which it knows too little. Run i of a cell has the seed first + i. One that could
+// not tell counts as one that broke nothing.
+func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
+	c.applyDeprecated()
+	rows, err := c.rows()
+	if err != nil {
+		return nil, err
+	}
+	c.execute = experiment.Execute
+	cells := c.cells(rows)
+	var jobs []campaign.Job
+	for _, cl := range cells {
+		known, enough := c.known(cl)
+		cl.row.spec.Seed = first + uint64(known)
+		if cl.runs = nil; !enough {
+			cl.runs = make([]judged, c.Runs)
+		}
+		for i := range cl.runs {
+			jobs = append(jobs, func(ctx context.Context) campaign.Delivery {
+				cl.runs[i], _ = c.runCell(ctx, cl, i)
+				return func() bool { return true }
+			})
+		}
+	}
+	c.pool().Run(ctx, campaign.Each(jobs))
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	var out []Measured
+	for _, claim := range c.claims(rows) {
+		for _, cl := range cells {
+			if !slices.Contains(c.judged(&cl.row), claim) {
+				continue
+			}
+			e, err := c.entry(cl, claim)
+			if err != nil {
+				return nil, err
+			}
+			if e.Expected == results.Holds {
+				continue
+			}
+			s := c.spec(cl.row, cl.mix, 0)
+			key, known := s.Measured(claim)
+			m := Measured{key, known}
+			m.Broken, m.Runs = m.Broken+e.Broken, m.Runs+e.Runs+e.Failed
+			out = append(out, m)
+		}
+	}
+	return out, nil
+}
+
+// known is how many runs of a cell were measured, and whether they are enough to know
+// of each of its claims whether it is a sentinel.
+func (c *Config) known(cl *cell) (runs int, enough bool) {
+	enough = true
+	s := c.spec(cl.row, cl.mix, 0)
+	for _, claim := range s.Claims {
+		if x, err := s.Expect(claim); err != nil || x.Holds {
+			continue
+		}
+		_, r := s.Measured(claim)
+		runs = max(runs, r.Runs)
+		enough = enough && !r.Vague()
+	}
+	return runs, enough
+}

@@ -1,0 +1,266 @@
+package matrix
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
+)
+
+// sweep is the source of a matrix's runs. It goes through the rows in order, so that each can be
+// shown as soon as possible. A row has three steps: the runs of its cells, further runs while a
+// canary is in doubt, and its counterexamples and prices.
+type sweep struct {
+	*Config
+	m    *results.Matrix
+	rows []*rowRuns
+
+	begun     int            // rows whose runs were queued
+	queue     []campaign.Job // runs of the latest row
+	followUps []campaign.Job // later steps of earlier rows, which go first
+
+	shown       int // rows that Show has received
+	progress    Progress
+	done, total int  // jobs
+	anyResults  bool // some run has started
+	err         error
+	priceErr    error // unlike err, it leaves the verdicts valid
+}
+
+// rowRuns is the state of one row.
+type rowRuns struct {
+	cells   []*cell
+	prices  []priceRun
+	waiting int  // runs of cells that were queued and not delivered
+	filled  bool // its cells in the matrix are final, except for the paths of counterexamples
+}
+
+// run fills the matrix. An error means that it could not be carried out.
+func (w *sweep) run(ctx context.Context, rows []row, cells []*cell) error {
+	var prices [][]priceRun
+	for i := range rows {
+		r := &rowRuns{cells: cells[i*len(w.Mixes):][:len(w.Mixes)], prices: w.priceRuns(&rows[i])}
+		w.rows, prices = append(w.rows, r), append(prices, r.prices)
+		w.progress.Of += len(tried(r.cells)) * w.Runs
+		w.total += len(tried(r.cells))*(w.Runs+1) + len(r.prices) // about one counterexample per cell
+	}
+	w.show()
+	w.pool().Run(ctx, w.next)
+	for _, r := range w.rows {
+		if !r.filled && w.err == nil { // interrupted
+			_, w.err = w.fill(r.cells)
+		}
+	}
+	if w.err != nil {
+		return w.err
+	}
+	w.m.Rows = slices.DeleteFunc(w.m.Rows, func(r results.Row) bool {
+		return !slices.Contains(w.m.Claims, r.Group) && !slices.ContainsFunc(r.Cells, func(c results.Cell) bool { return c.Broken > 0 })
+	})
+	w.m.Tested, w.m.Interrupted = tested(cells), ctx.Err() != nil
+	for i := range rows {
+		w.m.Setups[i].Cost = costOf(prices[i])
+	}
+	w.m.Prices, w.priceErr = priceTable(rows, prices)
+	return nil
+}
+
+func (w *sweep) next() (job campaign.Job) {
+	for w.err == nil {
+		switch {
+		case len(w.followUps) > 0:
+			job, w.followUps = w.followUps[0], w.followUps[1:]
+			return job
+		case len(w.queue) > 0:
+			job, w.queue = w.queue[0], w.queue[1:]
+			return job
+		case w.begun == len(w.rows):
+			return nil
+		}
+		r := w.rows[w.begun]
+		w.begun++
+		for _, cl := range r.cells {
+			for i := range cl.runs {
+				w.queue = append(w.queue, w.cellJob(r, cl, i))
+			}
+		}
+		w.advance(r)
+	}
+	return nil
+}
+
+// counted wraps a delivery with the progress report.
+func (w *sweep) counted(deliver func()) campaign.Delivery {
+	return func() bool {
+		deliver()
+		if w.done++; w.Progress != nil {
+			w.progress.Work = float64(w.done) / float64(w.total)
+			w.Progress(w.progress)
+		}
+		return w.err == nil
+	}
+}
+
+func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
+	r.waiting++
+	return func(ctx context.Context) campaign.Delivery {
+		run, out := w.runCell(ctx, cl, i)
+		if !run.done {
+			return nil
+		}
+		return w.counted(func() {
+			w.progress.Runs++
+			w.m.CrossCheck.Add(checkers.CrossCheckOf(run.results))
+			if w.Observe != nil {
+				w.Observe(w.spec(cl.row, cl.mix, i), out, run.err)
+			}
+			if cl.runs[i] = run; run.err == nil && w.Out != "" {
+				cl.noteViolations(i, out)
+			}
+			// What a world lacks, such as an engine or a program that builds, every run would lack.
+			if w.anyResults = w.anyResults || out != nil; !w.anyResults && !experiment.WorldNamed(w.Base.World).StateMachines {
+				w.err = errors.Join(run.err, w.saveFailedStart(run.err))
+				return
+			}
+			r.waiting--
+			w.advance(r)
+		})
+	}
+}
+
+// advance queues the next step of a row once its runs are delivered.
+func (w *sweep) advance(r *rowRuns) {
+	if r.waiting > 0 {
+		return
+	}
+	for _, cl := range tried(r.cells) {
+		if w.Insist && w.inDoubt(cl) {
+			cl.runs = append(cl.runs, judged{})
+			w.followUps = append(w.followUps, w.cellJob(r, cl, len(cl.runs)-1))
+			w.progress.Of++
+			w.total++
+		}
+	}
+	if r.waiting == 0 {
+		w.err = w.finish(r)
+	}
+}
+
+// finish shows a row, and queues its counterexamples and prices.
+func (w *sweep) finish(r *rowRuns) error {
+	for _, cl := range r.cells {
+		var last error // a cell reports its last failure
+		for _, run := range cl.runs {
+			last = cmp.Or(run.err, last)
+		}
+		if err := w.saveFailedStart(last); err != nil {
+			return err
+		}
+	}
+	examples, err := w.fill(r.cells)
+	if err != nil {
+		return err
+	}
+	r.filled = true
+	w.show()
+	w.total += len(examples) - len(tried(r.cells))
+	for _, x := range examples {
+		w.followUps = append(w.followUps, w.exampleJob(x))
+	}
+	for i := range r.prices {
+		w.followUps = append(w.followUps, func(ctx context.Context) campaign.Delivery {
+			r.prices[i].run(ctx)
+			return w.counted(func() {})
+		})
+	}
+	return nil
+}
+
+// saveFailedStart saves the logs of a simulated run that did not start. Its error then names their directory.
+func (w *sweep) saveFailedStart(runErr error) (err error) {
+	if w.Out != "" {
+		_, err = trial.SaveFailedStart(runErr, w.Out)
+	}
+	return err
+}
+
+// show reports the rows that are complete, up to the first that is not.
+func (w *sweep) show() {
+	for w.shown < len(w.rows) && w.rows[w.shown].filled {
+		w.shown++
+	}
+	if w.Show != nil {
+		w.Show(w.m, w.shown)
+	}
+}
+
+// example is a run to save as a counterexample. Cells share it if it was the first to break the
+// claim of each.
+type example struct {
+	witness
+	cell *cell
+	dir  *results.Dir // of a run in real time, which has one already
+	of   []*results.Cell
+}
+
+// fill enters the cells of one row into the matrix, and returns the counterexamples that they need.
+func (w *sweep) fill(cells []*cell) (examples []*example, err error) {
+	for i := range w.m.Rows {
+		r := &w.m.Rows[i]
+		if r.Name != cells[0].row.label {
+			continue
+		}
+		r.Cells = make([]results.Cell, len(cells))
+		for j, cl := range cells {
+			if r.Cells[j], err = w.entry(cl, checkers.Claim(r.Group)); err != nil {
+				return nil, err
+			}
+			if r.Cells[j].Broken == 0 || w.Out == "" {
+				continue
+			}
+			first := cl.first[checkers.Claim(r.Group)]
+			at := slices.IndexFunc(examples, func(x *example) bool { return x.cell == cl && x.run == first.run })
+			if at < 0 {
+				at, examples = len(examples), append(examples, &example{witness: first, cell: cl, dir: cl.runs[first.run].dir})
+			}
+			examples[at].of = append(examples[at].of, &r.Cells[j])
+		}
+	}
+	for _, cl := range cells {
+		cl.first = nil // release the histories
+	}
+	return examples, nil
+}
+
+func (w *sweep) exampleJob(x *example) campaign.Job {
+	return func(ctx context.Context) campaign.Delivery {
+		var err error
+		saved, name := campaign.Saved{Dir: x.dir}, x.cell.name(w.Config, x.run)
+		if x.dir == nil {
+			// The same matrix gives the same table, so its directories keep their names.
+			o := campaign.SaveOptions{Root: w.Out, Name: func(*experiment.Spec) string { return name }, Replace: true}
+			o.Run.Known, x.out = x.out, nil
+			saved, err = w.save(ctx, w.spec(x.cell.row, x.cell.mix, x.run), o)
+		}
+		if err != nil && ctx.Err() != nil {
+			return nil
+		}
+		return w.counted(func() {
+			if err != nil {
+				w.err = fmt.Errorf("running %s again for its counterexample: %w", name, err)
+				return
+			}
+			for _, c := range x.of {
+				c.Path = filepath.ToSlash(saved.Dir.Path())
+			}
+		})
+	}
+}

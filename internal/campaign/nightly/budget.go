@@ -1,0 +1,62 @@
+package nightly
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// until returns the time at which a percentage of the budget is used.
+func (n *night) until(percent int) time.Time {
+	return n.start.Add(n.cfg.Budget / 100 * time.Duration(percent))
+}
+
+// left returns the time until a deadline, or 0 if it has passed.
+func (n *night) left(until time.Time) time.Duration { return max(0, until.Sub(n.cfg.now())) }
+
+// deadline is when all runs must have ended. The rest of the budget is for the reports.
+func (n *night) deadline() time.Time {
+	margin := n.cfg.Budget / 50
+	if n.simulated() == "" { // The last run has containers to remove.
+		margin = n.cfg.Budget / 12
+	}
+	return n.until(100).Add(-min(margin, 10*time.Second))
+}
+
+// searchEnd is when the search must stop to leave time for shrinking. The reserve has a share for
+// each failure that waits, and one for a failure that the last run may find. It is at most 30 % of
+// the budget, plus the time to save the failures.
+func (n *night) searchEnd() time.Time {
+	_, world := campaign.Defaults(n.cfg.Subject, cmp.Or(n.simulated(), n.realTime(), experiment.Sim))
+	share := min(world.Shrink, n.cfg.Budget/12)
+	return n.deadline().Add(-min(share*time.Duration(n.toShrink()+1), n.cfg.Budget/10*3) - n.savingTime())
+}
+
+// savingTime estimates how long the waiting failures take to save. Each run is repeated, traced and drawn.
+func (n *night) savingTime() (sum time.Duration) {
+	for i := range n.summary.Failures {
+		if r := n.summary.Failures[i].unsaved; r != nil {
+			sum += 3 * r.took
+		}
+	}
+	return sum
+}
+
+// within limits the end of a stage to the end of the search, which moves as failures are found.
+func (n *night) within(until time.Time) time.Time {
+	if end := n.searchEnd(); end.Before(until) {
+		return end
+	}
+	return until
+}
+
+// withDeadline returns a context that ends at a time of the system's clock. The clock of a test has no timers.
+func (n *night) withDeadline(ctx context.Context, at time.Time) (context.Context, context.CancelFunc) {
+	if n.cfg.clock != nil {
+		return context.WithCancel(ctx)
+	}
+	return context.WithDeadline(ctx, at)
+}

@@ -1,0 +1,269 @@
+// Package nightly spends a time budget on looking for broken promises. It writes a directory with
+// summaries for people and programs, JUnit XML, and a run directory per distinct failure. Its stages:
+//
+//	known     the failures of earlier nightly runs and hunts
+//	docker    runs in containers (or local: in plain processes)
+//	sim       fresh seeds from the date, over all settings and mixes of faults
+//	hunt      a guided search of each setting
+//	matrix    as many runs per cell as there is time for
+//	sim       the rest of the time, except a reserve for shrinking the failures (budget.go)
+//
+// Only promised claims affect the verdict. A nightly run is unknown unless it repeats the known
+// failures, runs in each of its worlds, and simulates each setting under each mix of faults. Other
+// work that does not fit into the budget is listed as skipped.
+//
+// This package is part of assay's implementation. It keeps working for existing
+// programs, but new code should not use it; see docs/reference/packages.md.
+package nightly
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/domain/formats"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/subject"
+)
+
+// Config says what a night is to do.
+type Config struct {
+	Subject *subject.Subject
+	// Others are subjects whose nights may be kept in the same Dir: what broke in these is
+	// left to them.
+	Others []*subject.Subject
+	// Budget is how long the nightly run may take, including the time reserved for shrinking.
+	Budget time.Duration
+	// Date names the night, as 2006-01-02, and decides its seeds.
+	Date string
+	// Dir has a directory for each night, and the file of what broke.
+	Dir string
+	// Worlds are where to run: one that is simulated, containers, or both.
+	Worlds   []string
+	Settings []string
+	// DockerNemesis and DockerDuration are those of a run in containers.
+	DockerNemesis  string
+	DockerDuration time.Duration
+	// RecoverWithin and StartTimeout replace those of every setting unless they are 0.
+	RecoverWithin, StartTimeout time.Duration
+	Workers                     int // simulated runs at a time; 0: one per processor
+	// Progress is told now and then how much of the budget is used up, of 1, and on what;
+	// never concurrently.
+	Progress func(used float64, on string)
+	// clock tells the time, for tests; nil: the system's clock.
+	clock func() time.Time
+
+	// Profiles is used if Settings is empty.
+	//
+	// Deprecated: Use Settings.
+	Profiles []string
+	// Self are the arguments that make the running program a node of the reference store.
+	//
+	// Deprecated: Pass them to sut.Subject.
+	Self []string
+}
+
+func (c *Config) now() time.Time {
+	if c.clock != nil {
+		return c.clock()
+	}
+	return time.Now()
+}
+
+// night is a night under way.
+type night struct {
+	cfg      Config
+	start    time.Time
+	summary  Summary
+	dir      string // of this night
+	pace     time.Duration
+	next     int // of the fresh seeds
+	canaries canaries
+	survey   survey
+	settled  int // seeds that settle has used
+
+	listed        []campaign.Known // the entries of failing.json
+	passed        []string         // the names of the known failures that passed
+	realTimeKnown []repetition     // known failures that wait for the real-time stage
+	previous      *Summary         // the latest earlier nightly run, or nil
+}
+
+// Run spends the budget. The summary is never nil when the directory of the night
+// could be made, and is written there, also when ctx is done or something fails.
+func Run(ctx context.Context, cfg Config) (*Summary, error) {
+	cfg.applyDeprecated()
+	requested := cfg.Settings
+	if err := cfg.validate(); err != nil {
+		return nil, err
+	}
+	n := &night{cfg: cfg, start: cfg.now(), pace: 50 * time.Millisecond, canaries: canaries{}}
+	if err := n.makeDir(); err != nil {
+		return nil, err
+	}
+	known, cases, err := readKnown(cfg.Dir)
+	if err != nil {
+		return nil, fmt.Errorf("nightly: %w", err)
+	}
+	n.summary = Summary{Schema: formats.Nightly.Current, Date: cfg.Date, Started: n.start.UTC(), Budget: cfg.Budget, Assay: results.ThisBuild(), Path: n.dir}
+	n.listed = known
+	if earlier, _ := Nights(cfg.Dir); len(earlier) > 0 { // finish reports the error.
+		n.previous = earlier[len(earlier)-1]
+	}
+	for _, name := range requested {
+		if !slices.Contains(cfg.Settings, name) {
+			n.summary.skip("%s, which promises nothing", name)
+		}
+	}
+	err = n.runStages(ctx, slices.Concat(known, cases))
+	err = errors.Join(err, n.saveFailures(ctx))
+	if err != nil {
+		why := err.Error()
+		if errors.Is(err, context.Canceled) {
+			why = "it was " + results.Interrupted
+		}
+		n.summary.doubt("the nightly run was cut short: %s", why)
+	}
+	return n.finish(err)
+}
+
+// What the numbers of a night may be.
+var (
+	budgetRange = rangecheck.Range[time.Duration]{Flag: "for", Least: 5 * time.Second, Most: rangecheck.Longest}
+	dockerRange = rangecheck.Range[time.Duration]{Flag: "docker-duration", Least: time.Second, Most: rangecheck.Longest}
+)
+
+// validate says what makes no sense, and leaves out the settings that promise nothing.
+func (c *Config) validate() error {
+	if _, err := time.Parse(time.DateOnly, c.Date); err != nil {
+		return fmt.Errorf("nightly: --date %q is not a date: use the form 2026-11-25", c.Date)
+	}
+	if err := rangecheck.First(budgetRange.Check(c.Budget), dockerRange.Check(c.DockerDuration), experiment.Workers.Check(c.Workers)); err != nil {
+		return fmt.Errorf("nightly: %w", err)
+	}
+	faults := experiment.Spec{Subject: c.Subject, Plan: results.Plan{Nemesis: c.DockerNemesis}}
+	if len(c.Settings) > 0 {
+		faults.Setting = c.Settings[0]
+	}
+	if _, err := faults.FaultList(); err != nil {
+		return fmt.Errorf("nightly: --docker-nemesis: %w", err)
+	}
+	switch {
+	case len(c.Worlds) == 0:
+		return errors.New("nightly: no world to run in")
+	case len(c.Settings) == 0:
+		return errors.New("nightly: no setting to run")
+	}
+	for _, p := range c.Settings {
+		if _, err := c.Subject.Setting(p); err != nil {
+			return fmt.Errorf("nightly: %w", err)
+		}
+	}
+	simulated := 0
+	for _, w := range c.Worlds {
+		if err := experiment.CheckWorld(w); err != nil {
+			return fmt.Errorf("nightly: %w", err)
+		}
+		if experiment.Simulated(w) {
+			simulated++
+		}
+	}
+	if len(c.Worlds)-simulated > 1 {
+		return fmt.Errorf("nightly: only one real-time world is allowed: use %s or %s", experiment.Docker, experiment.Local)
+	}
+	if simulated > 1 {
+		return fmt.Errorf("nightly: only one simulated world is allowed: use one of %s", textfmt.List(c.Worlds))
+	}
+	wait := func(flag string, d time.Duration) error {
+		return rangecheck.Range[time.Duration]{Flag: flag, Most: 24 * time.Hour}.Check(d)
+	}
+	if err := rangecheck.First(wait("recover-within", c.RecoverWithin), wait("start-timeout", c.StartTimeout)); err != nil {
+		return err
+	}
+	c.Settings = slices.DeleteFunc(slices.Clone(c.Settings), func(p string) bool {
+		s, _ := campaign.Defaults(c.Subject, experiment.Sim)
+		s.Setting = p
+		return len(s.Judged()) == 0
+	})
+	if len(c.Settings) == 0 {
+		return errors.New("nightly: no setting promises anything, so there is nothing to check")
+	}
+	return nil
+}
+
+// makeDir makes the directory of the night. One of an earlier try of the same
+// night is left alone.
+func (n *night) makeDir() error {
+	dir, err := results.Create(n.cfg.Dir, n.cfg.Date)
+	if err == nil {
+		n.dir = dir.Path()
+	}
+	return err
+}
+
+// simulated is the simulated world of the night, "" for none.
+func (n *night) simulated() string {
+	if i := slices.IndexFunc(n.cfg.Worlds, experiment.Simulated); i >= 0 {
+		return n.cfg.Worlds[i]
+	}
+	return ""
+}
+
+// realTime is the other world of the night, "" for none.
+func (n *night) realTime() string {
+	if i := slices.IndexFunc(n.cfg.Worlds, func(w string) bool { return !experiment.Simulated(w) }); i >= 0 {
+		return n.cfg.Worlds[i]
+	}
+	return ""
+}
+
+// base is what its simulated runs have in common.
+func (n *night) base() experiment.Spec {
+	s, _ := campaign.Defaults(n.cfg.Subject, cmp.Or(n.simulated(), experiment.Sim))
+	return n.cfg.withWaits(s)
+}
+
+// withWaits returns a spec with the time bounds of the configuration.
+func (c *Config) withWaits(s experiment.Spec) experiment.Spec {
+	s.RecoverWithin, s.StartTimeout = c.RecoverWithin, c.StartTimeout
+	return s
+}
+
+// seeds of a night are those of its date, so that no two nights have the same.
+func (n *night) seed(i int) uint64 {
+	day, _ := time.Parse(time.DateOnly, n.cfg.Date)
+	return uint64(day.Year()*10_000+int(day.Month())*100+day.Day())*1_000_000 + uint64(i)
+}
+
+func (n *night) progress(format string, args ...any) {
+	if n.cfg.Progress != nil {
+		n.cfg.Progress(float64(n.cfg.now().Sub(n.start))/float64(n.cfg.Budget), fmt.Sprintf(format, args...))
+	}
+}
+
+// finish writes what the night leaves.
+func (n *night) finish(err error) (*Summary, error) {
+	s := &n.summary
+	if w := n.realTime(); w != "" && s.runs(w) == 0 && len(s.Doubts) == 0 {
+		s.doubt("nothing was run %s", experiment.Where(w))
+	}
+	if n.simulated() != "" {
+		n.reportCoverage()
+	}
+	if s.total().Promises == 0 && len(s.Doubts) == 0 {
+		s.doubt("no promise was checked")
+	}
+	for _, d := range n.canaries.doubts() {
+		s.doubt("%s", d)
+	}
+	s.Took = n.cfg.now().Sub(n.start)
+	s.Thoroughness = n.survey.bounds(s.total())
+	known := n.learn()
+	return s, errors.Join(err, campaign.WriteList(n.cfg.Dir, known), s.write(n.cfg.Dir, n.dir))
+}

@@ -1,0 +1,298 @@
+package nightly
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/campaign/matrix"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
+)
+
+// The stages that are not named after their world.
+const (
+	knownStage  = "known"
+	huntStage   = "hunt"
+	matrixStage = "matrix"
+)
+
+// Each stage draws its seeds from its own range of the date's million.
+const (
+	matrixSeeds   = 500_000
+	settleSeeds   = 550_000
+	huntSeeds     = 600_000
+	realTimeSeeds = 900_000
+)
+
+// runStages searches for failures. Each stage gets a percentage of the search time that is left when
+// it starts. Real-time runs come first, because their length is the hardest to predict.
+func (n *night) runStages(parent context.Context, known []campaign.Known) error {
+	type step struct {
+		run     func(ctx context.Context, until time.Time) error
+		percent int
+	}
+	steps := []step{{n.simulate, 30}, {n.hunt, 40}, {n.runMatrix, 90}, {n.simulate, 100}}
+	switch {
+	case n.simulated() == "":
+		steps = []step{{n.runInRealTime, 100}}
+	case n.realTime() != "":
+		steps = slices.Insert(steps, 0, step{n.runInRealTime, 35})
+	}
+	ctx, cancel := n.withDeadline(parent, n.deadline())
+	defer cancel()
+	n.replay(ctx, known, n.until(20))
+	for _, s := range steps {
+		if ctx.Err() != nil {
+			if parent.Err() == nil {
+				n.summary.doubt("a run did not end in time, so the later stages were not run; raise --for")
+			}
+			return parent.Err()
+		}
+		share := n.left(n.searchEnd()) / 100 * time.Duration(s.percent)
+		if err := s.run(ctx, n.cfg.now().Add(share)); err != nil {
+			return err
+		}
+	}
+	if ctx.Err() != nil && parent.Err() == nil {
+		n.summary.skip("the end of the last run, for lack of time")
+	}
+	return parent.Err()
+}
+
+// begin returns a stage, and a function that adds the time since now to it.
+func (n *night) begin(name string) (stage *Stage, end func()) {
+	stage, began := n.summary.stage(name), n.cfg.now()
+	return stage, func() { stage.Took += n.cfg.now().Sub(began) }
+}
+
+// simulate runs fresh seeds until the time is up. The first round, which has each setting under each
+// mix, may use the time of later stages.
+func (n *night) simulate(ctx context.Context, until time.Time) error {
+	stage, end := n.begin(n.simulated())
+	defer end()
+	began, first, planned := n.cfg.now(), n.next, n.next
+	var latest time.Duration
+	campaign.PoolFor(n.simulated(), n.cfg.Workers).Run(ctx, func() campaign.Job {
+		i, lastStart := planned, n.within(until).Add(-latest/2)
+		if planned++; i < n.round() {
+			lastStart = n.searchEnd()
+		}
+		return func(ctx context.Context) campaign.Delivery {
+			if !n.cfg.now().Before(lastStart) {
+				return nil
+			}
+			r := n.execute(ctx, n.fresh(i), experiment.Options{Reach: true})
+			if r.err != nil && ctx.Err() != nil {
+				return nil
+			}
+			return func() bool {
+				if r.out != nil {
+					n.canaries.see(&r)
+					n.survey.see(i, r.out)
+				}
+				n.count(stage, &r)
+				n.next, latest = i+1, r.took
+				n.progress("simulator: %s, %s",
+					textfmt.Plural(n.next, "run"), textfmt.Plural(len(n.summary.Failures), "failure"))
+				return true
+			}
+		}
+	})
+	if n.next > first {
+		n.pace = max(1, n.cfg.now().Sub(began)/time.Duration(n.next-first))
+	}
+	n.settle(ctx, stage)
+	return nil
+}
+
+// round returns the number of fresh runs that cover all settings and mixes on one size of cluster.
+func (n *night) round() int { return len(n.cfg.Settings) * len(matrix.Mixes(n.simulated())) }
+
+// reportCoverage lists the settings and mixes that the fresh runs did not reach.
+func (n *night) reportCoverage() {
+	mixes := matrix.Mixes(n.simulated())
+	rest := textfmt.List(n.cfg.Settings[n.next%n.round()/len(mixes):])
+	switch n.next / n.round() {
+	case 0:
+		n.summary.doubt("there was no time to simulate every mix of faults for %s; raise --for", rest)
+		n.summary.skip("all mixes on five nodes, for lack of time")
+	case 1:
+		n.summary.skip("some mixes on five nodes, for lack of time: %s", rest)
+	}
+	for i, mix := range mixes {
+		var unfit []string
+		for j, setting := range n.cfg.Settings {
+			if mix.Nemesis != "" && n.fresh(j*len(mixes)+i).Nemesis == "" {
+				unfit = append(unfit, setting)
+			}
+		}
+		if unfit != nil {
+			n.summary.skip("%s faults, which do not apply to %s", mix.Name, textfmt.List(unfit))
+		}
+	}
+}
+
+// fresh returns the i-th simulated run. The mixes of faults, the settings and the cluster sizes take turns.
+func (n *night) fresh(i int) experiment.Spec {
+	s, sizes := n.base(), []int{3, 5}
+	mixes := matrix.Mixes(s.World)
+	s.Seed = n.seed(i)
+	s.Nemesis, i = mixes[i%len(mixes)].Nemesis, i/len(mixes)
+	s.Setting, i = n.cfg.Settings[i%len(n.cfg.Settings)], i/len(n.cfg.Settings)
+	s.Nodes = sizes[i%len(sizes)]
+	if s.Adjust(experiment.DefaultNodes | experiment.DropFaults); s.Unfit() {
+		s.Nemesis = "" // no fault of the mix applies
+	}
+	s.Claims = []checkers.Claim{experiment.AllClaims}
+	s.Adjust(experiment.AddNodes)
+	return s
+}
+
+// hunt gives each setting an equal share of the time for a guided search.
+func (n *night) hunt(ctx context.Context, until time.Time) error {
+	stage, end := n.begin(huntStage)
+	defer end()
+	var skipped []string
+	for i, setting := range n.cfg.Settings {
+		began := n.cfg.now()
+		share := n.within(until).Sub(began) / time.Duration(len(n.cfg.Settings)-i)
+		if share <= 0 || ctx.Err() != nil {
+			skipped = append(skipped, setting)
+			continue
+		}
+		report, err := n.huntSetting(ctx, setting, began.Add(share))
+		if err != nil {
+			n.summary.skip("the hunt of %s: %v", setting, err)
+			continue
+		}
+		if c := stage.addHunt(setting, report, n.cfg.now().Sub(began)); tooShort(c) {
+			stage.remove(c)
+			skipped = append(skipped, setting)
+		}
+		n.summary.CrossCheck.Add(report.Total().CrossCheck)
+		for _, f := range report.Total().Failures {
+			if err := n.addHunted(ctx, stage, &f); err != nil {
+				return err
+			}
+		}
+	}
+	if skipped != nil {
+		n.summary.skip("hunts, for lack of time: %s", textfmt.List(skipped))
+	}
+	return nil
+}
+
+// tooShort reports whether a hunt has no runs, or so few that chance explains its undecided ones.
+func tooShort(c *Cell) bool {
+	least, _ := checkers.Wilson(c.Undecided, c.Runs)
+	byChance := c.Runs < enoughRuns || tally.Tolerated(int(least*float64(c.Runs)), c.Runs)
+	return c.Runs == 0 || c.status() == tally.Unknown && byChance
+}
+
+// addHunted repeats the failure of a hunt, so that it is grouped like those of other stages.
+func (n *night) addHunted(ctx context.Context, stage *Stage, f *hunt.Failure) error {
+	s, err := f.Spec(n.cfg.Subject)
+	if err != nil {
+		return fmt.Errorf("repeating the failure of a hunt (%s): %w", f, err)
+	}
+	r := n.execute(ctx, s, experiment.Options{})
+	switch {
+	case f.Claim == "":
+		r.err = errors.New(f.Reason)
+	case len(r.broken) == 0: // The repetition was interrupted.
+		r.broken = []checkers.Result{{Claim: f.Claim, Reason: f.Reason}}
+	}
+	n.addFailure(stage, &r)
+	return nil
+}
+
+// huntSetting hunts until the first failure, or until the time is up.
+func (n *night) huntSetting(ctx context.Context, setting string, until time.Time) (*hunt.Report, error) {
+	ctx, stop := n.withDeadline(ctx, n.searchEnd())
+	defer stop()
+	cfg := hunt.Usual(n.cfg.Subject, n.simulated())
+	cfg.Base = n.cfg.withWaits(cfg.Base)
+	cfg.Base.Setting, cfg.Base.Seed, cfg.Base.Promised = setting, n.seed(huntSeeds), true
+	cfg.Seeds, cfg.Jobs = realTimeSeeds-huntSeeds, min(n.cfg.Workers, hunt.MostJobs)
+	runs := 0
+	cfg.Progress = func(*hunt.Report) {
+		runs++
+		if n.progress("hunt: %s, %s", setting, textfmt.Plural(runs, "run")); !n.cfg.now().Before(until) {
+			stop()
+		}
+	}
+	return hunt.Run(ctx, cfg)
+}
+
+// maxMatrixRuns bounds the runs per cell.
+const maxMatrixRuns = 20
+
+// runMatrix makes the claims matrix with as many runs per cell as there is time for. If time is
+// short, it leaves out the clusters of five nodes. Its runs are counted and saved like all others.
+func (n *night) runMatrix(ctx context.Context, until time.Time) error {
+	base := n.base()
+	cfg := matrix.Config{
+		Base: base, Settings: n.cfg.Settings, Mixes: matrix.Mixes(base.World),
+		Workers: n.cfg.Workers, Prices: true, DefaultNodes: true,
+	}
+	cfg.Base.Seed = n.seed(matrixSeeds)
+	affordable := int(n.left(until) / n.pace)
+	for _, cfg.Nodes = range [][]int{{3, 5}, {3}} {
+		rows := len(cfg.Settings) * len(cfg.Nodes)
+		// Measuring a row's latency and availability costs about nine runs.
+		if cfg.Runs = min((affordable-9*rows)/(rows*len(cfg.Mixes)), maxMatrixRuns); cfg.Runs > 0 {
+			break
+		}
+	}
+	if cfg.Runs < 1 {
+		n.summary.skip("the claims matrix, for lack of time")
+		return nil
+	}
+	flags := []string{"--seed", fmt.Sprint(cfg.Base.Seed), "--runs", fmt.Sprint(cfg.Runs)}
+	if len(cfg.Nodes) == 1 {
+		flags = append(flags, "--nodes", "3")
+		n.summary.skip("the claims matrix on five nodes, for lack of time")
+	}
+	cfg.Command = results.JoinCommand(slices.Concat(results.CommandWith("matrix"), base.Subject.FileFlag(), flags))
+	return n.sweep(ctx, cfg)
+}
+
+// sweep runs and saves a matrix. It stops at the end of the search if the matrix is slower than estimated.
+func (n *night) sweep(ctx context.Context, cfg matrix.Config) error {
+	stage, end := n.begin(matrixStage)
+	defer end()
+	bounded, stop := context.WithCancel(ctx)
+	defer stop()
+	cfg.Progress = func(p matrix.Progress) {
+		if n.progress("matrix: %s", p); n.left(n.searchEnd()) == 0 {
+			stop()
+		}
+	}
+	cfg.Observe = func(s experiment.Spec, out *trial.Outcome, err error) {
+		r := newExecuted(s, out, err)
+		if n.count(stage, &r); out != nil {
+			n.canaries.see(&r)
+		}
+	}
+	m, err := matrix.Run(bounded, cfg)
+	if m == nil {
+		return fmt.Errorf("the matrix: %w", err)
+	}
+	if m.Interrupted && ctx.Err() == nil {
+		n.summary.skip("the end of the claims matrix, for lack of time")
+	}
+	n.settle(ctx, stage)
+	return m.Save(n.dir)
+}
+
+func (n *night) runsDir() string { return filepath.Join(n.dir, "runs") }

@@ -1,0 +1,183 @@
+package nightly
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/tally"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/results/rundir"
+)
+
+// The files of a night.
+const (
+	summaryFile  = "summary.json"
+	markdownFile = "summary.md"
+	junitFile    = "junit.xml"
+	pageFile     = rundir.PageFile
+)
+
+// Summary is what a night has shown.
+type Summary struct {
+	Schema   int           `json:"schema"`
+	Date     string        `json:"date"`
+	Started  time.Time     `json:"started"`
+	Budget   time.Duration `json:"budget_ns"`
+	Took     time.Duration `json:"took_ns"`
+	Stages   []*Stage      `json:"stages"`
+	Failures []Failure     `json:"failures"`
+	// Thoroughness is nil for a night without simulated runs.
+	Thoroughness *Thoroughness `json:"thoroughness,omitempty"`
+	// CrossCheck counts the keys that Porcupine checked too.
+	CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
+	// Doubts are why the night may have missed something, as sentences.
+	Doubts []string `json:"doubts"`
+	// Skipped lists what was left out without affecting the verdict, and why.
+	Skipped []string `json:"skipped,omitempty"`
+	// Resolved lists the known failures that have stopped failing with this nightly run.
+	Resolved []string `json:"resolved,omitempty"`
+	// Notes are remarks that do not affect the verdict, as sentences.
+	Notes []string      `json:"notes,omitempty"`
+	Assay results.Build `json:"assay"`
+	Path  string        `json:"path"`
+}
+
+// Stage is one kind of work, by cells.
+type Stage struct {
+	Name  string        `json:"name"`
+	Took  time.Duration `json:"took_ns"`
+	Cells []*Cell       `json:"cells"`
+	// Undecided has the reasons for all undecided runs.
+	Undecided []Undecided `json:"undecided,omitempty"`
+
+	specs map[Scope]experiment.Spec // an undecided run of each cell that has one
+}
+
+// refersTo reports whether a run directory is the example of a failure or of undecided runs.
+func (s *Summary) refersTo(path string) bool {
+	return slices.ContainsFunc(s.Failures, func(f Failure) bool { return f.Path == path }) ||
+		slices.ContainsFunc(s.Stages, func(st *Stage) bool {
+			return slices.ContainsFunc(st.Undecided, func(u Undecided) bool { return u.Path == path })
+		})
+}
+
+func (s *Summary) skip(format string, args ...any) {
+	s.Skipped = append(s.Skipped, fmt.Sprintf(format, args...))
+}
+
+func (s *Summary) doubt(format string, args ...any) {
+	s.Doubts = append(s.Doubts, fmt.Sprintf(format, args...))
+}
+
+// stage gives a stage by name, and begins it if it is new.
+func (s *Summary) stage(name string) *Stage {
+	for _, st := range s.Stages {
+		if st.Name == name {
+			return st
+		}
+	}
+	s.Stages = append(s.Stages, &Stage{Name: name})
+	return s.Stages[len(s.Stages)-1]
+}
+
+// runs is how many runs a stage has done.
+func (s *Summary) runs(stage string) int {
+	n := 0
+	for _, st := range s.Stages {
+		if st.Name == stage {
+			for _, c := range st.Cells {
+				n += c.Runs
+			}
+		}
+	}
+	return n
+}
+
+// total adds all cells up.
+func (s *Summary) total() (t Cell) {
+	for _, st := range s.Stages {
+		for _, c := range st.Cells {
+			t.merge(c)
+		}
+	}
+	return t
+}
+
+// ExitStatus is as for all commands that judge; see package results.
+func (s *Summary) ExitStatus() int {
+	statuses := []int{tally.Held}
+	for _, st := range s.Stages {
+		for _, c := range st.Cells {
+			statuses = append(statuses, c.status())
+		}
+	}
+	if len(s.Doubts) > 0 || s.total().Promises == 0 {
+		statuses = append(statuses, tally.Unknown)
+	}
+	return tally.Worst(statuses...)
+}
+
+// Word is the verdict of the night.
+func (s *Summary) Word() string { return tally.Word(s.ExitStatus()) }
+
+// write leaves the summary in all its forms.
+func (s *Summary) write(all, dir string) error {
+	nights, err := Nights(all)
+	if err != nil {
+		return err
+	}
+	if err := results.WriteJSON(filepath.Join(dir, summaryFile), s); err != nil {
+		return err
+	}
+	if err := results.WriteFile(filepath.Join(dir, markdownFile), func(w io.Writer) error { return s.Markdown(w, nights) }); err != nil {
+		return err
+	}
+	if err := results.WriteFile(filepath.Join(dir, pageFile), func(w io.Writer) error { return s.HTML(w, nights) }); err != nil {
+		return err
+	}
+	return results.WriteFile(filepath.Join(dir, junitFile), s.JUnit)
+}
+
+// Nights reads the summaries of the nights in a directory, the oldest first. What
+// is none is left out.
+func Nights(dir string) ([]*Summary, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, fmt.Errorf("nightly: reading the earlier nightly runs: %w", err)
+	}
+	var nights []*Summary
+	for _, e := range entries {
+		if s, err := Load(filepath.Join(dir, e.Name())); err == nil { // not every directory is a night's
+			nights = append(nights, s)
+		}
+	}
+	slices.SortStableFunc(nights, func(a, b *Summary) int { return a.Started.Compare(b.Started) })
+	return nights, nil
+}
+
+// trend is how many nights the summary shows.
+const trend = 14
+
+// Counts says in a sentence or two what was done, and what came of it.
+func (s *Summary) Counts() string {
+	t := s.total()
+	return fmt.Sprintf("%s with %s in %s of %s; %s of promised claims: %s broken, %s unknown. %s failed, %s undecided.",
+		textfmt.Plural(t.Runs, "run"), textfmt.Plural(t.Ops, "operation"), textfmt.Span(s.Took.Round(time.Second)), textfmt.Span(s.Budget),
+		textfmt.Plural(t.Promises, "check"), textfmt.Count(t.Broken), textfmt.Count(t.Unknown), textfmt.Plural(t.Failed, "run"), textfmt.Count(t.Undecided)) +
+		s.crossChecked() + s.Thoroughness.sentence()
+}
+
+// crossChecked returns a sentence with a leading space, or "" if Porcupine checked nothing.
+func (s *Summary) crossChecked() string {
+	if s.CrossCheck.Keys == 0 {
+		return ""
+	}
+	return " " + s.CrossCheck.String() + "."
+}

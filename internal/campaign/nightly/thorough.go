@@ -1,0 +1,62 @@
+package nightly
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/campaign/hunt"
+	"github.com/assay-chaos/assay/internal/domain/confidence"
+	"github.com/assay-chaos/assay/internal/run/trial"
+)
+
+// Thoroughness bounds what the fresh simulated runs may have missed, from 0 to 1 and with 95 %
+// confidence. Both bounds are means over the settings and mixes that took turns.
+type Thoroughness struct {
+	Runs    int     `json:"runs"`           // that tested enough
+	Novelty float64 `json:"novelty"`        // the chance that one more shows a new behaviour
+	Rate    float64 `json:"rate,omitempty"` // of runs that break a promise; 0: no bound, since the night did not hold
+}
+
+// sentence is "" for nil.
+func (t *Thoroughness) sentence() string {
+	if t == nil {
+		return ""
+	}
+	text := fmt.Sprintf(" After %s, the probability that another shows new behaviour is at most %s", textfmt.Plural(t.Runs, "fresh simulated run"), confidence.Percent(t.Novelty))
+	if t.Rate > 0 {
+		text += ", and that it breaks a promise at most " + confidence.Percent(t.Rate)
+	}
+	return text + " (95 % confidence)."
+}
+
+// survey is what the fresh runs have shown.
+type survey struct {
+	runs []int
+	seen confidence.Discoveries
+}
+
+func (s *survey) see(run int, out *trial.Outcome) {
+	if out.Result(checkers.Tested).Verdict != checkers.Held {
+		return
+	}
+	if s.seen == nil {
+		s.seen = confidence.Discoveries{}
+	}
+	s.runs = append(s.runs, run)
+	s.seen.Add(run, hunt.Behaviours(out)...)
+}
+
+// bounds is nil without runs. total is of the whole night.
+func (s *survey) bounds(total Cell) *Thoroughness {
+	if s.runs == nil {
+		return nil
+	}
+	slices.Sort(s.runs)
+	t := &Thoroughness{Runs: len(s.runs), Novelty: s.seen.Novelty(s.runs)}
+	if total.Broken+total.Unknown+total.Failed == 0 {
+		t.Rate = confidence.Unseen(t.Runs)
+	}
+	return t
+}

@@ -1,0 +1,6 @@
+package layout
+
+const (
+	module = "github.com/assay-chaos/assay"
+	root   = "../../../.."
+)

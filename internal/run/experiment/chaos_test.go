@@ -1,0 +1,151 @@
+//go:build chaos
+
+package experiment_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/dev/testutil/realtime"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
+	"github.com/assay-chaos/assay/store/sut"
+	"github.com/assay-chaos/assay/subject"
+)
+
+// The reference store in containers, under real faults. An engine is needed:
+// without one these tests fail, and say how to get one.
+
+func TestMain(m *testing.M) {
+	realtime.Overlap()
+	m.Run()
+}
+
+// TestABDHoldsInContainers: what is promised holds under everything at once.
+func TestABDHoldsInContainers(t *testing.T) {
+	t.Parallel()
+	out := execute(t, "abd", "partition,kill,pause,clock", 15*time.Second)
+	require.Equal(t, checkers.Held, out.Verdict)
+	kinds := map[string]bool{}
+	for _, f := range out.Run.History.Faults {
+		kinds[f.Kind] = true
+	}
+	require.Len(t, kinds, 4, "every kind of fault was injected")
+}
+
+// diskless has no directory that a faulty disk could be put under: only a trial shows that.
+type diskless struct{ docker.System }
+
+func (s diskless) Container(node int, peers []docker.Peer) docker.Container {
+	c := s.System.Container(node, peers)
+	c.DataDir = ""
+	return c
+}
+
+func TestAbilitiesAreTriedInContainers(t *testing.T) {
+	t.Parallel()
+	s := experiment.Default(sut.Subject(), experiment.Docker)
+	s.Setting = "abd"
+	d, err := s.Deployed()
+	require.NoError(t, err)
+	s.Subject = &subject.Subject{Name: "diskless", Settings: []subject.Setting{{Name: s.Setting, System: diskless{d.System.(docker.System)}}}}
+	all, err := s.Abilities(t.Context())
+	require.NoError(t, err)
+	refusals := map[string]error{}
+	for _, a := range all {
+		refusals[a.Fault.String()] = a.Refusal
+	}
+	require.Subset(t, refusals, map[string]error{"partition:ring": nil, "link:delay": nil, "clock:jump": nil})
+	require.ErrorContains(t, refusals["power:all"], "set the key data")
+	require.ErrorContains(t, refusals["disk:bitflip"], "set the key data")
+}
+
+// TestABDOutlastsPowerInContainers: a store that syncs loses nothing. One that does not is in
+// examples/primarybackup.
+func TestABDOutlastsPowerInContainers(t *testing.T) {
+	t.Parallel()
+	out := execute(t, "abd", "power:all", 8*time.Second)
+	require.Equal(t, checkers.Held, out.Verdict)
+	require.NotEmpty(t, out.Run.History.Faults)
+}
+
+// TestLastWriterWinsIsBrokenByClocksInContainers: what is not promised breaks,
+// so the test above could have failed.
+func TestLastWriterWinsIsBrokenByClocksInContainers(t *testing.T) {
+	t.Parallel()
+	out := execute(t, "majority-lww", "clock:jump", 10*time.Second)
+	require.Equal(t, checkers.Broken, out.Verdict)
+	for _, r := range out.Results {
+		want := checkers.Held
+		switch r.Claim {
+		case checkers.Linearizable, checkers.FreshReads, checkers.NoLostWrites:
+			want = checkers.Broken
+		}
+		require.Equal(t, want, r.Verdict, "%s: %s", r.Claim, r.Reason)
+	}
+}
+
+// TestReplacedWithAnEmptyDiskInContainers: under load and a partition a node dies with
+// its disk, and another takes its place. Nothing that was acknowledged is lost.
+func TestReplacedWithAnEmptyDiskInContainers(t *testing.T) {
+	t.Parallel()
+	out := execute(t, "abd", "replace:lost,partition", 12*time.Second)
+	require.Equal(t, checkers.Held, out.Verdict)
+	kinds := map[string]bool{}
+	for _, f := range out.Run.History.Faults {
+		kinds[f.Kind] = true
+	}
+	require.True(t, kinds["replace"] && kinds["partition"])
+	require.Len(t, out.Run.Members, 3)
+	require.Greater(t, out.Run.Members[2], 2, "a new node is among them")
+	require.Equal(t, checkers.Held, out.Result(checkers.NoLostWrites).Verdict)
+	require.Equal(t, checkers.Held, out.Result(checkers.Linearizable).Verdict)
+}
+
+// TestBankInContainers: a workload with a layer of its own runs there too, and its
+// money is all there.
+func TestBankInContainers(t *testing.T) {
+	t.Parallel()
+	s := experiment.Default(sut.Subject(), experiment.Docker)
+	s.Setting, s.Workload, s.Nemesis, s.Seed = "caspaxos", "bank", "partition,kill", 1
+	s.SetDuration(12 * time.Second)
+	out := executeSpec(t, s)
+	require.Equal(t, checkers.Held, out.Verdict)
+	require.Greater(t, out.Result(checkers.Conserved).Checked, 100)
+}
+
+// TestLockInContainers: the clocks that leases are taken by are those of the nodes.
+func TestLockInContainers(t *testing.T) {
+	t.Parallel()
+	s := experiment.Default(sut.Subject(), experiment.Docker)
+	s.Setting, s.Workload, s.Nemesis, s.Seed = "caspaxos", "lock-fenced", "", 1
+	s.SetDuration(8 * time.Second)
+	require.Equal(t, checkers.Held, executeSpec(t, s).Verdict)
+}
+
+func execute(t *testing.T, setting, faults string, length time.Duration) *trial.Outcome {
+	t.Helper()
+	s := experiment.Default(sut.Subject(), experiment.Docker)
+	s.Setting, s.Nemesis, s.Seed = setting, faults, 1
+	s.SetDuration(length)
+	return executeSpec(t, s)
+}
+
+func executeSpec(t *testing.T, s experiment.Spec) *trial.Outcome {
+	t.Helper()
+	require.NoError(t, s.Validate())
+	dir, err := results.Create(t.TempDir(), s.Name())
+	require.NoError(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	out, err := experiment.Execute(ctx, s, experiment.Options{Dir: dir, Logf: t.Logf})
+	require.NoError(t, err)
+	t.Log("\n" + out.Story())
+	return out
+}

@@ -1,0 +1,214 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/run/trial"
+	"github.com/assay-chaos/assay/results"
+)
+
+// Options are the options of one execution. They do not change the run.
+type Options struct {
+	// Dir receives the run's files. If it is nil, nothing is saved.
+	Dir *results.Dir
+	// Progress is called periodically while the clients run.
+	Progress func(harness.Snapshot)
+	// Again reports the progress, from 0 to 1, of the second run that records the message diagram.
+	Again func(done float64)
+	// Logf receives notices for the user, such as a slow image build.
+	Logf func(format string, args ...any)
+	// Building reports the progress of building programs for the simulator.
+	Building func(doing string)
+	// Built is called in every world just before it starts, when any programs for the simulator are ready.
+	Built func()
+	// Clients are the arguments of the clients' program in the world program.
+	Clients []string
+	// Replay is the command that repeats the run. It defaults to [Spec.Command].
+	Replay []string
+	// InGoTest means that Replay is a go test command. The run of a subject file then also gets a
+	// command that needs only the run directory.
+	InGoTest bool
+	// Reach requests trial.Outcome.Reached.
+	Reach bool
+	// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
+	Cover *program.Cover
+	// LogLines, if not nil, receives each line of the nodes' logs, with its time on the world's clock.
+	// Secrets are not removed. The line is valid only during the call.
+	LogLines func(node int, at int64, line []byte)
+	// Calls, if not nil, receives the nodes' calls of selected functions. Only the program world supports it.
+	Calls *program.Calls
+	// Snapshots receive the state of the nodes at their times. Only the program world supports them.
+	Snapshots []*program.Snapshot
+	// Reported means that the caller prints the failure report even if Dir is nil. The report then also
+	// gets the stacks of stuck nodes, which takes a second execution.
+	Reported bool
+	// Messages, if not nil, receives each message of a simulated run when it is delivered or dropped,
+	// and each request and reply. Its At is on the world's clock; see harness.Result.Start. It cannot
+	// be combined with Known.
+	Messages func(results.TraceEvent)
+	// Small marks a shrunk run; see rundir.Test.
+	Small bool
+	// Known is the outcome of an earlier execution of the same simulated run. The claims are then
+	// not checked again, and the messages around the violation are recorded.
+	Known *trial.Outcome
+
+	// For Twice: the host calls to record, and a function that receives the world.
+	record  *program.Record
+	started func(*program.World)
+
+	// Self are the arguments that make the running program a node of the reference store.
+	//
+	// Deprecated: Pass them to sut.Subject.
+	Self []string
+}
+
+// Execute resolves a spec and executes it; see [Run.Execute].
+func Execute(ctx context.Context, s Spec, o Options) (*trial.Outcome, error) {
+	r, err := s.Resolve()
+	if err != nil {
+		return nil, err
+	}
+	return r.Execute(ctx, o)
+}
+
+// Execute starts the world, runs the workload under the faults and checks the claims; see
+// [trial.Run]. A simulated violation that is saved is run a second time for its message diagram
+// and for the stacks of stuck nodes.
+func (r *Run) Execute(ctx context.Context, o Options) (*trial.Outcome, error) {
+	out, err := r.executeOnce(ctx, o)
+	if err != nil || o.Dir == nil && !o.Reported || o.Known != nil || !r.world.Simulated {
+		return out, err
+	}
+	if violation, _ := out.Shown(); (violation == nil || o.Dir == nil) && r.stallsOf(out) == nil {
+		return out, nil
+	}
+	second := Options{Known: out, Clients: o.Clients}
+	if o.Again != nil {
+		second.Progress = func(s harness.Snapshot) { o.Again(min(1, s.Elapsed.Seconds()/s.Total.Seconds())) }
+	}
+	again, err := Execute(ctx, r.spec, second)
+	if err != nil {
+		return out, fmt.Errorf("repeating the run for its message diagram: %w", err)
+	}
+	return out, out.AddTrace(o.Dir, again)
+}
+
+// sampleInterval returns how often the replicas are compared during the load, or 0 for never.
+func (r *Run) sampleInterval(o *Options) time.Duration {
+	const samples = 200
+	switch every := r.spec.Duration() / samples; {
+	case o.Dir == nil: // only the page shows the samples
+	case r.world.StateMachines:
+		return every
+	case !r.world.Simulated: // requests to a simulated program would change its run
+		return max(every, 200*time.Millisecond)
+	}
+	return 0
+}
+
+func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, err error) {
+	if (o.Cover != nil || o.Calls != nil) && !r.world.Compiled {
+		return nil, fmt.Errorf("the code of the nodes cannot be observed %s: coverage and traces of calls need the %s world", r.world.Where, Program)
+	}
+	if o.Snapshots != nil && !r.world.Compiled {
+		return nil, fmt.Errorf("snapshots of the nodes need the %s world", Program)
+	}
+	if o.Dir != nil && r.spec.Cutoff != (harness.Cutoff{}) {
+		return nil, errors.New("a run with Spec.Cutoff cannot be saved: unset it, or Options.Dir")
+	}
+	o.runSelf(r.deployed.System)
+	test, err := r.harnessTest()
+	if err != nil {
+		return nil, err
+	}
+	record := r.record(&test)
+	if record.Replay, record.Small = o.Replay, o.Small; o.Replay == nil {
+		record.Replay = r.spec.Command()
+	}
+	if o.InGoTest && record.SubjectFile != "" {
+		record.Standalone = r.standalone(o.Dir)
+	}
+	secrets := redact.New(r.spec.Subject.Secrets)
+	if logf := o.Logf; logf != nil {
+		o.Logf = func(format string, args ...any) { logf("%s", secrets.Text(fmt.Sprintf(format, args...))) }
+	}
+	if r.world.Compiled {
+		if record.Programs, err = r.build(ctx, &o); err != nil {
+			return nil, secrets.Error(err)
+		}
+	}
+	if o.Built != nil {
+		o.Built()
+	}
+	judge := r.judgeOptions()
+	stacks := r.planStacks(&o)
+	start := startOptions{Options: o, staleness: judge.Staleness.Model, messages: r.collector(o.Known, &test)}
+	if start.logs, err = harness.NewLogWatch(r.logPatterns()); err != nil {
+		return nil, err
+	}
+	if o.LogLines != nil {
+		start.logs = start.logs.Observed(o.LogLines)
+	}
+	return trial.Run(ctx, test, trial.Options{
+		Start:    func(ctx context.Context) (harness.World, error) { return r.world.start(r, ctx, start) },
+		Claims:   record.Claims,
+		Unasked:  r.spec.Claims == nil,
+		Judge:    judge,
+		Budget:   r.spec.Budget,
+		Dir:      o.Dir,
+		Record:   &record,
+		Progress: o.Progress,
+		Sample:   r.sampleInterval(&o),
+		Known:    o.Known,
+		Reach:    o.Reach,
+		Trace:    start.messages.noted(),
+		Stacks:   stacks,
+		Files:    r.spec.Subject.Files,
+		Secrets:  r.spec.Subject.Secrets,
+		Logs:     start.logs,
+
+		StopOnViolation: r.spec.StopOnViolation,
+	})
+}
+
+// standalone returns a command of assay that repeats the run, or nil if there is none.
+func (r *Run) standalone(dir *results.Dir) []string {
+	switch {
+	case r.spec.Told():
+		return r.spec.Command()
+	case dir != nil && r.world.Simulated:
+		return results.CommandWith("replay", dir.Path())
+	}
+	return nil
+}
+
+// harnessTest returns the run as the runner needs it.
+func (r *Run) harnessTest() (harness.Test, error) {
+	w, err := r.makeWorkload()
+	if err != nil {
+		return harness.Test{}, err
+	}
+	s, system := &r.spec, r.deployed.System
+	invariants := r.setting.Invariants
+	if r.world.Compiled {
+		invariants = program.Invariants(system.(program.System), invariants)
+		system = program.Clients(system.(program.System))
+	}
+	t := harness.Test{Name: s.nameWith(&r.deployed), Seed: s.Seed, System: w.Over(system),
+		Workload: w.Workload, Faults: r.schedule,
+		Clients: s.Clients, MoveEvery: s.MoveEvery, Burst: float64(s.Burst), OpTimeout: s.OpTimeout, Before: s.Before, During: s.During, Recovery: s.Recovery, Forks: s.Forks,
+		Invariants: invariants, Cutoff: s.Cutoff}
+	if slices.Contains(r.claims, checkers.ConvergesWhenRead) {
+		t.ReadBack = r.workload.Kinds[0]
+	}
+	r.setWaits(&t)
+	return t, nil
+}

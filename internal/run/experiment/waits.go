@@ -1,0 +1,104 @@
+package experiment
+
+import (
+	"cmp"
+	"math"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/subject"
+)
+
+// AutoSettle, as the Settle of a spec, gives replicas as long to agree as nodes have to recover, and
+// at least 5 s.
+const AutoSettle time.Duration = -math.MaxInt64
+
+const leastAutoSettle = 5 * time.Second
+
+// WaitFlags names the flags of [Spec.Flags] that bound how long a run waits for the system.
+func WaitFlags() []string { return []string{"recover-within", "start-timeout", "settle"} }
+
+// longestWait is the largest value of such a flag.
+const longestWait = 24 * time.Hour
+
+func (s *Spec) waitFlags(f *pflag.FlagSet) {
+	const ofSetting = "0: the setting's default"
+	number(f, &s.RecoverWithin, "recover-within", 0, longestWait, ofSetting, "time for every node to serve again after the faults (default: the setting's, or 1m)")
+	number(f, &s.StartTimeout, "start-timeout", 0, longestWait, ofSetting, "time for a started node to become ready (default: the setting's, or 5m)")
+	f.Var(bounded{(*settleFlag)(&s.Settle), s.boundSettle}, "settle", "time for the replicas to converge at the end; auto: --recover-within, at least 5s")
+}
+
+func (s *Spec) boundSettle() error {
+	if s.Settle == AutoSettle {
+		return nil
+	}
+	return rangecheck.Range[time.Duration]{Flag: "settle", Field: "settle_ns", Most: longestWait}.Check(s.Settle)
+}
+
+// settleFlag is a duration, or "auto".
+type settleFlag time.Duration
+
+func (*settleFlag) Type() string { return "duration" }
+
+func (d *settleFlag) String() string {
+	if time.Duration(*d) == AutoSettle {
+		return "auto"
+	}
+	return time.Duration(*d).String()
+}
+
+func (d *settleFlag) Set(text string) (err error) {
+	value := AutoSettle
+	if text != "auto" {
+		value, err = time.ParseDuration(text)
+	}
+	*d = settleFlag(value)
+	return err
+}
+
+// WithWaits returns the spec with the time bounds that it leaves to the setting filled in. A stored
+// plan must have them: without them it is read as a plan of an earlier version.
+func (s *Spec) WithWaits() Spec {
+	var d subject.Deployed
+	if s.RecoverWithin == 0 || s.StartTimeout == 0 {
+		d, _ = s.Deployed() // an invalid spec gets the defaults, and cannot run
+	}
+	return s.withWaitsOf(&d)
+}
+
+func (s *Spec) withWaitsOf(d *subject.Deployed) Spec {
+	filled := *s
+	filled.Setting, filled.Profile = s.settingName(), ""
+	if !s.fixedPhases {
+		filled.RecoverWithin, filled.StartTimeout = s.waits(d)
+	}
+	if s.Settle == AutoSettle {
+		filled.Settle = max(filled.RecoverWithin, leastAutoSettle)
+	}
+	return filled
+}
+
+// waits returns the bounds in force: those of the spec, of the setting, or the defaults. The default
+// for recovery leaves time for several calls to time out.
+func (s *Spec) waits(d *subject.Deployed) (recoverWithin, startTimeout time.Duration) {
+	return cmp.Or(s.RecoverWithin, d.RecoverWithin, max(harness.DefaultRecoverWithin, 5*s.OpTimeout)),
+		cmp.Or(s.StartTimeout, d.StartTimeout, harness.DefaultStartTimeout)
+}
+
+// setWaits gives a test its time bounds. They count from when no fault has any effect left, as a very
+// slow sync has after it was healed.
+func (r *Run) setWaits(t *harness.Test) {
+	var lingers time.Duration
+	for _, d := range nemesis.Lingering(t.Faults) {
+		lingers = max(lingers, d)
+	}
+	s := &r.spec
+	t.Settle = s.Settle + max(0, lingers-s.Recovery)
+	if t.KeepClients = s.fixedPhases; !s.fixedPhases {
+		t.RecoverWithin, t.StartTimeout = s.RecoverWithin+lingers, s.StartTimeout
+	}
+}

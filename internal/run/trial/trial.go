@@ -1,0 +1,460 @@
+// Package trial executes one harness.Test in a world, checks its claims and saves a run directory.
+// It combines harness.Run, checkers.Judge and package results.
+//
+// Use it to build a test by hand. To run a subject, use package experiment or assay.Test.
+package trial
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/nemesis"
+	"github.com/assay-chaos/assay/results"
+)
+
+// Options configures a trial. Start and Claims are required.
+type Options struct {
+	// Start starts the world. Run closes it.
+	Start func(ctx context.Context) (harness.World, error)
+	// Claims are checked in addition to checkers.Tested and checkers.NoCrash.
+	Claims []checkers.Claim
+	// Unasked means that the claims are defaults. An incidental claim is then omitted if the run has
+	// no evidence about it.
+	Unasked bool
+	Judge   checkers.JudgeOptions
+	// Budget bounds each check. The zero value is two minutes and 4 GiB. A negative Time is unlimited.
+	Budget checkers.Budget
+	// Dir receives the run's files. If it is nil, nothing is saved.
+	Dir *results.Dir
+	// Record describes the run and how to repeat it. If it is nil, it is derived from the test and the
+	// world.
+	Record *results.Test
+	// StopOnViolation stops the load at the first certain violation. The run is then healed and
+	// checked as usual. The claims must include checkers.Linearizable or an isolation level. For
+	// registers the load stops at once; otherwise it stops within 25 % more operations.
+	StopOnViolation bool
+	// Progress is called periodically while the clients run.
+	Progress func(harness.Snapshot)
+	// Sample is the interval at which the replicas are compared while the clients run; see
+	// harness.Options.
+	Sample time.Duration
+	// Reach asks for [Outcome.Reached].
+	Reach bool
+	// Known is the outcome of an earlier execution of the same simulated test. Its results are reused,
+	// and a different history is an error.
+	Known *Outcome
+	// Trace, if set, returns the messages around a violation after the run.
+	Trace func() *results.Trace
+	// Stacks, if set, returns the stacks of the stuck nodes after the run.
+	Stacks func() *results.Stacks
+	// Files are copied into the run directory, and Secrets are removed from all that is saved or
+	// returned; see subject.Subject.
+	Files   map[string][]byte
+	Secrets []string
+	// Logs, if not nil, matches the nodes' logs against patterns; see harness.LogWatch.
+	Logs *harness.LogWatch
+
+	// Describe is used if Record is nil. Its empty fields are filled in from the test.
+	//
+	// Deprecated: Use Record.
+	Describe results.Test
+}
+
+// Outcome is a checked run.
+type Outcome struct {
+	// Verdict is the worst of Results.
+	Verdict checkers.Verdict
+	Results []checkers.Result // checkers.Tested first
+	Run     *harness.Result
+	Hash    string // of the history, in hexadecimal
+	// Reached lists the run's behaviours, sorted, if [Options.Reach] is set. It has "mark:…" and
+	// "order:…" from sim.World.Reached, "site:…" from program.World.Reached, "assert:MESSAGE" for each
+	// assertion that passed, and "near:KIND<MARGIN" from [checkers.NearMisses].
+	Reached []string
+	// Exposures are the moments at which the run was close to a violation, if [Options.Reach] is set;
+	// see sim.World.Exposures.
+	Exposures []harness.Exposure
+
+	report results.Run
+
+	// Phases are the statistics of each phase. They are set if Options.Record is nil
+	// or Options.Dir is not.
+	//
+	// Deprecated: Use Verdicts.Phases of the run directory.
+	Phases []results.PhaseStats
+}
+
+// Story returns the run's report, about 30 lines of plain text.
+func (o *Outcome) Story() string { return results.Story(&o.report) }
+
+// Broken returns the broken results, the most serious first.
+func (o *Outcome) Broken() []*checkers.Result { return results.Broken(&o.report) }
+
+// Record returns the test as a run directory stores it.
+func (o *Outcome) Record() results.Test { return o.report.Test }
+
+// Result returns the result of a claim. It is Unknown if the claim was not checked.
+func (o *Outcome) Result(c checkers.Claim) checkers.Result { return checkers.ResultOf(o.Results, c) }
+
+// Shown returns the most serious violation that has a counterexample, and its operations, or nil.
+func (o *Outcome) Shown() (*checkers.Result, []int) {
+	for _, r := range results.Broken(&o.report) {
+		if ops := results.OpsOf(o.report.History, r); len(ops) > 0 {
+			return r, ops
+		}
+	}
+	return nil, nil
+}
+
+// AddTrace adds the messages and stacks that a second execution recorded. Unless dir is nil, it saves
+// them and renders the page again.
+func (o *Outcome) AddTrace(dir *results.Dir, again *Outcome) error {
+	o.report.Trace, o.report.Stacks = again.report.Trace, again.report.Stacks
+	if dir == nil {
+		return nil
+	}
+	return o.writePage(dir)
+}
+
+func (o *Outcome) writePage(dir *results.Dir) error {
+	if o.report.Trace != nil {
+		if err := dir.WriteTrace(*o.report.Trace); err != nil {
+			return err
+		}
+	}
+	return results.WritePage(dir, &o.report)
+}
+
+// Run executes a test, checks it and saves its run directory.
+//
+// An error means that the run itself failed, and the outcome is nil if nothing was recorded. A
+// failed start saves the logs of all nodes, and its error names their directory; see also
+// [SaveFailedStart]. If ctx is cancelled, Run heals the faults, closes the world, and checks and
+// saves what was recorded. A [checkers.Disagreement] is an error too, and is saved even without a Dir.
+func Run(ctx context.Context, test harness.Test, o Options) (*Outcome, error) {
+	t := &trial{ctx: ctx, test: test, opts: o, secrets: redact.New(o.Secrets)}
+	t.sent.secrets, t.sent.limit = t.secrets, maxSpool
+	if o.Dir != nil {
+		t.sent.dir = o.Dir.Path()
+	}
+	defer t.sent.close()
+	return t.run()
+}
+
+type trial struct {
+	ctx       context.Context
+	test      harness.Test
+	opts      Options
+	record    results.Test
+	reached   []string
+	exposures []harness.Exposure
+	secrets   redact.Secrets
+	sent      spool
+	logs      []*logSpool // by node; nil unless the logs are followed
+
+	observer func(*history.Event) bool   // may end the load; nil if nothing may
+	reviewer func(*history.History) bool // the same
+}
+
+func (t *trial) run() (*Outcome, error) {
+	if t.opts.Start == nil {
+		return nil, errors.New("trial: Options.Start is nil: it must start the world")
+	}
+	if t.opts.StopOnViolation {
+		var err error
+		if t.reviewer = t.opts.Judge.Review(t.opts.Claims); t.reviewer == nil {
+			t.observer, err = t.opts.Judge.Watch(t.opts.Claims)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("this workload cannot stop on a violation: %w", err)
+		}
+	}
+	if t.opts.Judge.Linearizable.FailedCAS == checkers.ObserveFailedCAS || t.opts.Judge.Values.FailedCAS == checkers.ObserveFailedCAS {
+		return nil, errors.New("trial: Options.Judge.FailedCAS is for histories of other tools: a failure may also be a refused connection; let the client return harness.Mismatch where the store has compared")
+	}
+	if t.opts.Record == nil {
+		t.record = overlaid(*t.described(), t.opts.Describe)
+	} else {
+		t.record = t.opts.Record.Synced()
+	}
+	recordCuts(&t.record, t.test.Faults)
+	t.record.Claims, t.record.Assay, t.record.Started = t.opts.Claims, results.ThisBuild(), time.Now().UTC()
+	var err error
+	if t.record.Schedule, err = nemesis.Encode(t.test.Faults); err != nil {
+		return nil, err
+	}
+	log, err := t.begin()
+	if err != nil {
+		return nil, err
+	}
+	run, runErr := t.inWorld(log)
+	if log != nil {
+		runErr = errors.Join(runErr, log.Close())
+	}
+	if runErr = t.secrets.Error(runErr); run == nil {
+		return nil, t.notStarted(runErr)
+	}
+	out := t.outcome(run)
+	if t.opts.Record == nil || t.opts.Dir != nil {
+		out.Phases = phaseStats(run.History)
+	}
+	if t.opts.Known == nil {
+		t.judge(out, runErr)
+	} else if runErr = cmp.Or(runErr, t.recall(out)); runErr != nil {
+		return nil, runErr
+	}
+	if runErr == nil {
+		if runErr = t.keep(func(d *results.Dir) error { return d.VerifyHistory(out.Hash) }); runErr != nil {
+			out.report.Verdicts.Error = runErr.Error()
+		}
+	}
+	if err := checkers.Disagreement(out.Results); err != nil {
+		out.report.Verdicts.Error = errors.Join(runErr, err).Error()
+		runErr = errors.Join(runErr, t.saveDisagreement(out, err))
+	}
+	if t.opts.Trace != nil {
+		out.report.Trace = t.redactTrace(t.opts.Trace())
+	}
+	if t.opts.Stacks != nil {
+		out.report.Stacks = t.redactStacks(t.opts.Stacks())
+	}
+	out.report.Statements = t.sent.of(&out.report)
+	return out, errors.Join(runErr, t.keep(func(d *results.Dir) error { return t.finish(d, out) }))
+}
+
+// redactTrace removes the secrets from the nodes' messages.
+func (t *trial) redactTrace(trace *results.Trace) *results.Trace {
+	for i := 0; trace != nil && i < len(trace.Events); i++ {
+		e := &trace.Events[i]
+		e.Label, e.Note, e.File = t.secrets.Text(e.Label), t.secrets.Text(e.Note), t.secrets.Text(e.File)
+	}
+	for i := 0; trace != nil && i < len(trace.Stacks); i++ {
+		trace.Stacks[i].Redact(t.secrets.Text)
+	}
+	return trace
+}
+
+// why is what is kept of the error of a run.
+func (t *trial) why(err error) string {
+	if t.interrupted(err) {
+		return results.Interrupted
+	}
+	return fmt.Sprint(err)
+}
+
+// interrupted reports whether a run ended with the error because somebody wanted it to.
+func (t *trial) interrupted(err error) bool {
+	return errors.Is(err, context.Canceled) && errors.Is(t.ctx.Err(), context.Canceled)
+}
+
+// keep does something with the directory if there is one.
+func (t *trial) keep(f func(*results.Dir) error) error {
+	if t.opts.Dir == nil {
+		return nil
+	}
+	return f(t.opts.Dir)
+}
+
+// described is the record of a test that nobody else describes.
+func (t *trial) described() *results.Test {
+	x := &t.test
+	r := &results.Test{Name: x.Name, Plan: results.Plan{
+		Workload: x.Workload.Name, Keys: len(x.Workload.Keys), Nemesis: kinds(x.Faults), Clients: x.Clients, Seed: x.Seed, Forks: x.Forks,
+		OpTimeout: x.OpTimeout, Before: x.Before, During: x.During, Recovery: x.Recovery, Settle: x.Settle, StopOnViolation: t.opts.StopOnViolation,
+	}}
+	if x.System != nil {
+		r.System = x.System.Name()
+	}
+	return r
+}
+
+// kinds lists the kinds of faults, each once, by their first place in time.
+func kinds(faults []harness.Episode) string {
+	var names []string
+	for _, e := range faults {
+		if k := e.Fault.Kind(); !slices.Contains(names, k) {
+			names = append(names, k)
+		}
+	}
+	return strings.Join(names, ",")
+}
+
+// begin writes down what will be run, before anything can go wrong with it.
+func (t *trial) begin() (log io.WriteCloser, err error) {
+	err = t.keep(func(d *results.Dir) error {
+		d.UseCopy(&t.record)
+		if err := cmp.Or(d.WriteTest(t.record), d.WriteSubject(t.opts.Files)); err != nil {
+			return err
+		}
+		log, err = d.CreateHistory()
+		return err
+	})
+	return log, err
+}
+
+// inWorld starts the world, runs the test in it, and takes it down again.
+func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
+	// A Ctrl-C ends the starting, but not a world that has started: its
+	// faults have to be healed and its logs fetched.
+	world, cancel := context.WithCancel(context.WithoutCancel(t.ctx))
+	defer cancel()
+	stop := context.AfterFunc(t.ctx, cancel)
+	w, err := t.opts.Start(world)
+	stop()
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if errors.Is(err, harness.ErrStandstill) {
+			return
+		}
+		// Closing must work even after a Ctrl-C.
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(t.ctx), time.Minute)
+		defer cancel()
+		err = errors.Join(err, w.Close(ctx))
+	}()
+	t.record.World, t.record.Nodes = w.Name(), w.Nodes()
+	if err := nemesis.Check(w, t.test.Faults); err != nil {
+		return nil, err
+	}
+	defer t.closeLogs()
+	if err := t.followLogs(w); err != nil {
+		return nil, err
+	}
+	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
+		Transcript: t.sent.add, Secrets: t.opts.Secrets, Logs: t.opts.Logs})
+	if t.opts.Reach && run != nil {
+		t.reached, t.exposures = reached(w, run), exposures(w)
+	}
+	if run == nil && !errors.Is(err, harness.ErrStandstill) && !errors.Is(err, errors.ErrUnsupported) {
+		return nil, harness.FailedStart(t.ctx, w, err)
+	}
+	return run, errors.Join(err, t.keep(func(d *results.Dir) error { return t.writeLogs(d, w, run) }))
+}
+
+// outcome is a run without answers.
+func (t *trial) outcome(run *harness.Result) *Outcome {
+	sum := run.History.Hash()
+	hash := hex.EncodeToString(sum[:])
+	out := &Outcome{Run: run, Hash: hash, Reached: t.reached, Exposures: t.exposures, report: results.Run{
+		Test: t.record, History: run.History, Account: run.Account,
+		Replicas: &results.Replicas{Of: hash, Settled: run.Settled, States: run.Replicas, Samples: run.Samples, Reads: run.FinalReads,
+			ReadBack: run.ReadBack, ReadBackSettled: run.ReadBackSettled},
+	}}
+	if t.opts.Dir != nil {
+		out.report.Path = t.opts.Dir.Path()
+	}
+	return out
+}
+
+// recall takes over the answers of the same run before.
+func (t *trial) recall(out *Outcome) error {
+	known := t.opts.Known
+	if out.Hash != known.Hash {
+		return fmt.Errorf("%s produced a different history the second time (%.12s, then %.12s): the simulation is not deterministic, please report this", t.test.Name, known.Hash, out.Hash)
+	}
+	out.Verdict, out.Results = known.Verdict, known.Results
+	verdicts := *known.report.Verdicts
+	out.report.Verdicts = &verdicts
+	t.record.Claims, t.record.Theory = known.report.Test.Claims, known.report.Test.Theory
+	out.report.Test = t.record
+	return nil
+}
+
+// judge answers the claims.
+func (t *trial) judge(out *Outcome, runErr error) {
+	run := out.Run
+	b := t.opts.Budget
+	switch {
+	case b == checkers.Budget{}:
+		b = checkers.Budget{Time: 2 * time.Minute, Memory: 4 << 30}
+	case b.Time < 0:
+		b.Time = 0
+	}
+	in := out.report.Input()
+	in.Members = run.Members
+	out.Results = checkers.Judge(in, t.opts.Claims, b, t.opts.Judge)
+	if t.opts.Unasked {
+		var dropped []checkers.Claim
+		out.Results, dropped = checkers.DropIncidental(out.Results)
+		t.removeClaims(dropped)
+	}
+	severity := SeverityOf(&t.record, t.test.Faults, run)
+	DemandBeyond(&t.record, out.Results, severity)
+	if t.interrupted(runErr) {
+		checkers.MarkInterrupted(out.Results)
+	}
+	out.report.Test = t.record
+	t.opts.Judge.Minimize(in, out.Results, checkers.MinimizeOptions{}) // it may withdraw a violation
+	out.Verdict = checkers.Overall(out.Results)
+	v := &results.Verdicts{Verdict: out.Verdict, Results: out.Results, HistoryHash: out.Hash, Stopped: run.Stopped, Severity: severity}
+	if runErr != nil {
+		v.Error = t.why(runErr)
+	}
+	out.report.Verdicts = v
+}
+
+// removeClaims removes claims and their expectations from the record of the test.
+func (t *trial) removeClaims(claims []checkers.Claim) {
+	for _, claim := range claims {
+		t.record.Claims = slices.DeleteFunc(slices.Clone(t.record.Claims), func(c checkers.Claim) bool { return c == claim })
+		t.record.Theory = slices.DeleteFunc(slices.Clone(t.record.Theory), func(x results.Theory) bool { return x.Claim == claim })
+	}
+}
+
+// phaseStats gives the figures of each phase, for all operations and by node.
+func phaseStats(h *history.History) []results.PhaseStats {
+	var stats []results.PhaseStats
+	for _, a := range checkers.AvailabilityByPhase(h, true) {
+		group := "all"
+		if a.Node >= 0 {
+			group = fmt.Sprintf("node %d", a.Node)
+		}
+		stats = append(stats, results.PhaseStats{Phase: a.Phase, Group: group, OK: a.OK, Fail: a.Fail, Info: a.Info,
+			P50: a.P50, P95: a.P95, P99: a.P99, Max: a.Max})
+	}
+	return stats
+}
+
+// finish writes everything that is known only now.
+func (t *trial) finish(d *results.Dir, out *Outcome) error {
+	if err := d.WriteTest(t.record); err != nil {
+		return err
+	}
+	out.report.Verdicts.Phases = out.Phases
+	if err := d.WriteVerdicts(*out.report.Verdicts); err != nil {
+		return err
+	}
+	if err := d.WriteReplicas(*out.report.Replicas); err != nil {
+		return err
+	}
+	if err := d.WriteAccount(out.report.Account); err != nil {
+		return err
+	}
+	if s := out.report.Statements; s != nil {
+		if err := d.WriteStatements(*s); err != nil {
+			return err
+		}
+	}
+	// Porcupine draws the key at which linearizability broke.
+	if r := out.Result(checkers.Linearizable); r.Verdict == checkers.Broken && r.Key >= 0 && !checkers.SeveralValues(out.Run.History) {
+		_, err := d.WriteKeyPage(r.Key, func(w io.Writer) error {
+			return checkers.Visualize(w, out.Run.History, r.Key, r.Ops, checkers.VisualizeOptions{Options: t.opts.Judge.Linearizable})
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return out.writePage(d)
+}

@@ -1,0 +1,92 @@
+package assemble
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/internal/base/sources"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/subject"
+	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
+)
+
+// In the program world, clients run on a simulated machine without this one's files. They get their
+// part of the setting in this environment variable.
+const clientsEnv = "ASSAY_SETTING"
+
+// clientsView is what the clients' program knows. It omits how nodes are started, so that editing a
+// command or a comment does not disturb the clients.
+type clientsView struct {
+	Subject, Setting string
+	System           format.System
+	Env              map[string]string
+}
+
+var envCall = regexp.MustCompile(`\benv\s+\\"(\w+)`)
+
+// clients returns the clients' program for the program world, and its environment.
+func (a *assembler) clients(subjectName, setting string) (program.Program, []string, error) {
+	s := a.system
+	view := clientsView{Subject: subjectName, Setting: setting, Env: map[string]string{}, System: format.System{
+		Driver: s.Driver, Vars: s.Vars, Setup: s.Setup, Actions: s.Actions, States: s.States, Invariants: s.Invariants, Workload: s.Workload,
+	}}
+	for _, r := range s.Roles {
+		role := format.Role{Count: r.Value.Count, Scales: r.Value.Scales, Clients: r.Value.Clients, Ports: r.Value.Ports, Ready: r.Value.Ready,
+			Go: format.Go{Package: cmp.Or(r.Value.Go.Package, "unused")}, Variants: map[string]format.Variant{}}
+		role.Hostname, role.Aliases = r.Value.Hostname, r.Value.Aliases
+		if next := r.Value.Upgrade; next != nil { // the packages are reported as the nodes' versions
+			role.Upgrade = &format.Upgrade{Go: format.Go{Package: next.Go.Package}}
+		}
+		for name := range r.Value.Variants {
+			role.Variants[name] = format.Variant{}
+		}
+		view.System.Roles = append(view.System.Roles, format.Entry[format.Role]{Name: r.Name, Value: role})
+	}
+	text, err := json.Marshal(view.System)
+	if err != nil {
+		return program.Program{}, nil, err
+	}
+	for _, m := range envCall.FindAllSubmatch(text, -1) {
+		if value, ok := a.host.Getenv(string(m[1])); ok {
+			view.Env[string(m[1])] = value
+		}
+	}
+	text, err = json.Marshal(view)
+	return program.Program{Package: sources.Module + "/subject/subjectfile/assay-clients"}, []string{clientsEnv + "=" + string(text)}, err
+}
+
+// ClientsSubject returns the subject whose clients this program is to run.
+func ClientsSubject() (*subject.Subject, error) {
+	text, ok := os.LookupEnv(clientsEnv)
+	if !ok {
+		return nil, errors.New("this program runs the clients of a subject file in the program world; assay run -f starts it")
+	}
+	var view clientsView
+	if err := json.Unmarshal([]byte(text), &view); err != nil {
+		return nil, fmt.Errorf("reading %s: %w", clientsEnv, err)
+	}
+	r, err := Setting(view.Subject, view.Setting, view.System, Host{
+		Getenv: func(name string) (string, bool) { value, ok := view.Env[name]; return value, ok },
+		Locate: func(path string) (string, error) { return path, nil },
+		Read:   func(string) ([]byte, error) { return nil, fs.ErrNotExist },
+	})
+	// The view has the variables that the run has set already, so its release and options only need
+	// to be accepted.
+	r.Setting.Configure = func(subject.Configuration) (harness.System, error) { return r.Setting.System, nil }
+	s := &subject.Subject{Name: view.Subject, Settings: []subject.Setting{r.Setting}, Workloads: slices.Clone(r.Driver.Workloads), Releases: "any version"}
+	for _, name := range slices.Sorted(maps.Keys(view.System.Vars)) {
+		if textfmt.CheckName("an option", name) == nil {
+			s.Options = append(s.Options, subject.Option{Name: name})
+		}
+	}
+	return s, err
+}
