@@ -1,6 +1,6 @@
 //go:build linux
 
-// Package citest tests .ci/step.sh, which decides whether a tier of CI has passed.
+// Package citest tests the scripts in .ci: how they decide that a tier has passed, and which tests they run.
 package citest
 
 import (
@@ -25,7 +25,7 @@ end
 
 func TestTierContinuesAndResumes(t *testing.T) {
 	repo, state := t.TempDir(), t.TempDir()
-	library, err := os.ReadFile("../../../../.ci/step.sh")
+	library, err := os.ReadFile(root + "/.ci/step.sh")
 	require.NoError(t, err)
 	write := func(path, text string) { require.NoError(t, os.WriteFile(path, []byte(text), 0o755)) }
 	require.NoError(t, os.Mkdir(filepath.Join(repo, ".ci"), 0o755))
