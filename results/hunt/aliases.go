@@ -238,9 +238,9 @@ type Question = hunt.Question
 //		// Regressions are the known cases that fail again.
 //		Regressions []Failure `json:"regressions,omitempty"`
 //		// Notes are remarks that do not affect the verdict, as sentences.
-//		Notes      []string             `json:"notes,omitempty"`
-//		Blocks     []*Tally             `json:"blocks"` // in order
-//		Behaviours thorough.Discoveries `json:"behaviours"`
+//		Notes      []string               `json:"notes,omitempty"`
+//		Blocks     []*Tally               `json:"blocks"` // in order
+//		Behaviours confidence.Discoveries `json:"behaviours"`
 //		// contains filtered or unexported fields
 //	}
 //	func (r *Report) Coverage() (all []PackageCoverage)

@@ -9,8 +9,8 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/domain/formats"
-	"github.com/assay-chaos/assay/internal/thorough"
 	"github.com/assay-chaos/assay/results"
 )
 
@@ -24,9 +24,9 @@ type Report struct {
 	// Regressions are the known cases that fail again.
 	Regressions []Failure `json:"regressions,omitempty"`
 	// Notes are remarks that do not affect the verdict, as sentences.
-	Notes      []string             `json:"notes,omitempty"`
-	Blocks     []*Tally             `json:"blocks"` // in order
-	Behaviours thorough.Discoveries `json:"behaviours"`
+	Notes      []string               `json:"notes,omitempty"`
+	Blocks     []*Tally               `json:"blocks"` // in order
+	Behaviours confidence.Discoveries `json:"behaviours"`
 
 	coverage coverage
 	corpus   savedCorpus
@@ -91,7 +91,7 @@ type Failure struct {
 func (f *Failure) Err() error { return f.start }
 
 func newReport(q Question, shard Shard) *Report {
-	return &Report{Schema: formats.Hunt.Current, Question: q, Shard: shard, Behaviours: thorough.Discoveries{},
+	return &Report{Schema: formats.Hunt.Current, Question: q, Shard: shard, Behaviours: confidence.Discoveries{},
 		corpus: savedCorpus{formats.Corpus.Current, map[int][]savedRun{}}}
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
-	"github.com/assay-chaos/assay/internal/bound"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -16,7 +15,7 @@ import (
 const MaxNodes = 64
 
 // Workers is the valid range for the number of concurrent runs.
-var Workers = bound.Range[int]{Flag: "jobs", Most: 1024, Or: "0: one per processor"}
+var Workers = rangecheck.Range[int]{Flag: "jobs", Most: 1024, Or: "0: one per processor"}
 
 // checkRanges returns an error for the first number of a flag or of the schedule that is out of range.
 func (s *Spec) checkRanges() error {

@@ -108,12 +108,10 @@ func accepted(t *testing.T, r release, now *tree) map[string]bool {
 }
 
 // allBreaks returns the breaks that can be found in the source code.
-func allBreaks(r release, old, now *tree) breaks {
+func allBreaks(old, now *tree) breaks {
 	b := apidiffBreaks(old, now)
-	if r.upgrade != "" {
-		// Types have moved since this release. sourceBreaks decides which uses of them changed.
-		maps.DeleteFunc(b, func(_, what string) bool { return strings.HasPrefix(what, "changed from") })
-	}
+	// Types have moved since every release. sourceBreaks decides which uses of them changed.
+	maps.DeleteFunc(b, func(_, what string) bool { return strings.HasPrefix(what, "changed from") })
 	maps.Copy(b, sourceBreaks(old, now))
 	maps.Copy(b, entryBreaks(old, now))
 	maps.Copy(b, jsonBreaks(old, now))
@@ -131,7 +129,7 @@ func report(t *testing.T, b breaks, accepted map[string]bool) {
 
 func TestNamesRoutesAndFields(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release, old, now *tree) {
-		b, listed := allBreaks(r, old, now), accepted(t, r, now)
+		b, listed := allBreaks(old, now), accepted(t, r, now)
 		t.Logf("%d packages, %d routes and test flags, %d JSON objects, %d listed breaks", len(old.public()), len(entryPoints(old)), len(jsonObjects(old)), len(listed))
 		report(t, b, listed)
 		for name := range listed {
@@ -145,7 +143,7 @@ func TestNamesRoutesAndFields(t *testing.T) {
 func TestExamplesAndTutorial(t *testing.T) {
 	eachRelease(t, func(t *testing.T, _ release, old, now *tree) {
 		files, errs := exampleErrors(old, now)
-		lines, more := tutorialErrors(old)
+		lines, more := tutorialErrors(old, now)
 		t.Logf("%d files, %d lines of the tutorial", files, lines)
 		if files == 0 || lines == 0 {
 			t.Error("nothing was checked")
@@ -191,7 +189,7 @@ func TestRemovalsAreFound(t *testing.T) {
 		{"client.NewTLS", "trial.Options.Describe", "results.Test:keys", "route /healthz of node", "route GET /file/{path...} of serve", "checkers.Budget"},
 		{"client.NewTLS", "rundir.Plan:keys", "route /healthz of node", "-assay.runs", "verdict.Budget"},
 	} {
-		b, listed := allBreaks(releases[i], all[i+1], now), accepted(t, releases[i], now)
+		b, listed := allBreaks(all[i+1], now), accepted(t, releases[i], now)
 		for _, name := range want {
 			if b[name] == "" || listed[name] {
 				t.Errorf("%s: the removal of %s was not reported", releases[i].commit, name)

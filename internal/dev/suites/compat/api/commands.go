@@ -31,6 +31,7 @@ func buildPrograms(t *tree, bin string, reuse bool) error {
 var (
 	flagLine    = regexp.MustCompile(`(?m)^ {2,6}(?:(-\w), )?(--\w[\w.-]*)`)
 	commandList = regexp.MustCompile(`(?m)^\S.*:\n((?:  [a-z][\w-]* +\S.*\n)+)`)
+	otherList   = regexp.MustCompile(`^(Examples|Aliases|Topics|This program)\b`)
 )
 
 // help is what a command prints for --help.
@@ -61,8 +62,11 @@ func (h help) flags() (all []string) {
 }
 
 func (h help) commands() (all []string) {
+	if usage, _, _ := strings.Cut(h.reference(), "\n\n"); !strings.Contains(strings.ToLower(usage), "command") {
+		return nil // Its lists are part of the description.
+	}
 	for _, m := range commandList.FindAllStringSubmatch(h.reference(), -1) {
-		if strings.HasPrefix(m[0], "Examples:") || strings.HasPrefix(m[0], "Aliases:") {
+		if title, _, _ := strings.Cut(m[0], "\n"); otherList.MatchString(title) {
 			continue
 		}
 		for line := range strings.Lines(m[1]) {

@@ -30,7 +30,7 @@ func exampleErrors(old, now *tree) (checked int, errs []error) {
 
 // consequence matches the errors that a missing library causes. An error about
 // assay names a package, and so does not match.
-var consequence = regexp.MustCompile(`undefined: \w+$|\(type \w+ has no field or method`)
+var consequence = regexp.MustCompile(`undefined: \w+$|\(type \*?\w+ has no field or method|missing type in composite`)
 
 // withoutMissingLibraries drops the errors that are due to third-party imports
 // which the working tree does not provide.
@@ -45,9 +45,27 @@ func withoutMissingLibraries(errs []error) []error {
 	return slices.DeleteFunc(rest, func(err error) bool { return consequence.MatchString(err.Error()) })
 }
 
-// tutorialErrors checks that every line of Go in a release's tutorial is a line
+var tutorialFile = regexp.MustCompile("(?s)```go file=(\\S+)\n(.*?)```")
+
+// tutorialErrors type-checks the Go files in a release's tutorial against the working tree.
+func tutorialErrors(old, now *tree) (lines int, errs []error) {
+	const page = "docs/tutorials/your-server.md"
+	text, err := os.ReadFile(filepath.Join(old.dir, page))
+	if err != nil {
+		return fragmentErrors(old) // Earlier releases have no whole files.
+	}
+	for _, m := range tutorialFile.FindAllStringSubmatch(string(text), -1) {
+		t := old.variant()
+		t.base, t.edit = now, func(_, _ string) string { return m[2] }
+		lines += strings.Count(m[2], "\n")
+		errs = append(errs, t.check(m[1], old.dir, []string{page}).errors...)
+	}
+	return lines, errs
+}
+
+// fragmentErrors checks that every line of Go in a release's tutorial is a line
 // of its examples, so that exampleErrors covers the tutorial's fragments.
-func tutorialErrors(old *tree) (checked int, errs []error) {
+func fragmentErrors(old *tree) (checked int, errs []error) {
 	code := func(line string) string {
 		line, _, _ = strings.Cut(line, " // ")
 		return strings.Join(strings.Fields(line), " ")

@@ -27,6 +27,7 @@ type release struct {
 var releases = []release{
 	{commit: "5a10829", upgrade: "docs/how-to/upgrade.md"},
 	{commit: "7d02515"},
+	{commit: "2b31356c"},
 }
 
 // checkout extracts the release from the repository into cache, unless it is

@@ -52,7 +52,7 @@ func scan(dir string) (*tree, error) {
 		if err != nil || !d.IsDir() {
 			return err
 		}
-		if d.Name() == "testdata" || name == "bench" || name == "internal/dev/suites/compat" || name != "." && strings.ContainsAny(d.Name()[:1], "._") {
+		if d.Name() == "testdata" || name == "bench" || strings.HasSuffix(name, "/suites/compat") || name != "." && strings.ContainsAny(d.Name()[:1], "._") {
 			return fs.SkipDir
 		}
 		p, err := ctx.ImportDir(filepath.Join(dir, name), 0)
