@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +19,6 @@ import (
 	"github.com/assay-chaos/assay/internal/cli/gctuning"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -122,15 +120,6 @@ func (p *Program) matrixCommand() *cobra.Command {
 			}
 			cfg.Building = say.doing
 			cfg.Progress = func(p matrix.Progress) { say.part(p.Work, p.String()) }
-			var notes []string
-			cfg.Observe = func(_ experiment.Spec, out *trial.Outcome, _ error) {
-				if out != nil {
-					t := out.Record()
-					if note := t.Emulated.Note(t.Workload); note != "" && !slices.Contains(notes, note) {
-						notes = append(notes, note)
-					}
-				}
-			}
 			defer gctuning.LetWait()()
 			if save = cmp.Or(save, cfg.Out); save != "" {
 				if err := canMake(save); err != nil { // not after all runs
@@ -149,7 +138,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 				err = errors.Join(err, m.Save(save))
 			}
 			err = errors.Join(err, print(m, save))
-			if note := strings.TrimSpace(strings.Join(append(notes, m.Thoroughness()), " ")); note != "" {
+			if note := m.Thoroughness(); note != "" {
 				for line := range strings.Lines(textfmt.Wrap(80, "", "  ", note)) {
 					say.line("%s", strings.TrimSuffix(line, "\n"))
 				}

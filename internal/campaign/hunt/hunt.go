@@ -21,6 +21,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/assay-chaos/assay/internal/campaign"
@@ -100,8 +101,10 @@ func newHunter(ctx context.Context, cfg Config) (*hunter, error) {
 		}
 	}
 	h.rotation, h.report = h.rotate(scenarios), newReport(q, cfg.Shard)
-	if note := h.swarm.base.EmulationNote(); note != "" {
-		h.report.Notes = append(h.report.Notes, note)
+	for _, w := range h.swarms {
+		if note := w.base.EmulationNote(); note != "" && !slices.Contains(h.report.Notes, note) {
+			h.report.Notes = append(h.report.Notes, note)
+		}
 	}
 	return h, h.loadCorpus()
 }

@@ -17,7 +17,20 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
-const maxScenarios = 1000
+// The limits of a scenario file.
+const (
+	maxScenarios      = 1000
+	maxScenarioBytes  = 1 << 20
+	maxScenarioValues = 50_000 // with aliases expanded
+)
+
+// fitsBudget subtracts the values below n from left, and reports whether there were enough.
+func fitsBudget(n *yaml.Node, left *int) bool {
+	if *left--; *left < 0 || n.Alias != nil && !fitsBudget(n.Alias, left) {
+		return false
+	}
+	return !slices.ContainsFunc(n.Content, func(c *yaml.Node) bool { return !fitsBudget(c, left) })
+}
 
 // oneOrMore is a list in which a single element needs no brackets.
 type oneOrMore[T any] []T
@@ -34,10 +47,23 @@ func (l *oneOrMore[T]) UnmarshalYAML(n *yaml.Node) error {
 
 // decodeScenarios reads the YAML of a scenario file, which has the same spellings as a subject file.
 func decodeScenarios(text []byte) (all []scenario, err error) {
-	decoder := yaml.NewDecoder(bytes.NewReader(text))
+	if len(text) > maxScenarioBytes {
+		return nil, errors.New("it is larger than 1 MiB: split it")
+	}
+	decoder, left := yaml.NewDecoder(bytes.NewReader(text)), maxScenarioValues
+	next := func(into *oneOrMore[scenario]) error {
+		var n yaml.Node
+		if err := decoder.Decode(&n); err != nil {
+			return err
+		}
+		if !fitsBudget(&n, &left) {
+			return fmt.Errorf("it has more than %s values, with aliases expanded", textfmt.Count(maxScenarioValues))
+		}
+		return n.Decode(into)
+	}
 	for {
 		var document oneOrMore[scenario]
-		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
+		if err := next(&document); errors.Is(err, io.EOF) {
 			return all, nil
 		} else if err != nil {
 			if before, _, found := bytes.Cut(text, []byte("\u00A0")); found {

@@ -84,4 +84,10 @@ func TestCostOfAWorkloadWithoutReads(t *testing.T) {
 	var table strings.Builder
 	require.NoError(t, m.Table(&table, results.TableOptions{}))
 	require.Regexp(t, `3/2/2 +yes +✓ +[1-6]\d% +\D/[\d.]+`, table.String())
+
+	var page strings.Builder
+	require.NoError(t, m.HTML(&page, "."))
+	require.Len(t, m.Notes, 1, "the queue is emulated")
+	require.Contains(t, table.String(), "emulat")
+	require.Contains(t, page.String(), "emulat")
 }

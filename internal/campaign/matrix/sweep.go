@@ -119,6 +119,12 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 		return w.counted(func() {
 			w.progress.Runs++
 			w.m.CrossCheck.Add(checkers.CrossCheckOf(run.results))
+			if out != nil {
+				t := out.Record()
+				if note := t.Emulated.Note(t.Workload); note != "" && !slices.Contains(w.m.Notes, note) {
+					w.m.Notes = append(w.m.Notes, note)
+				}
+			}
 			if w.Observe != nil {
 				w.Observe(w.spec(cl.row, cl.mix, i), out, run.err)
 			}

@@ -58,7 +58,7 @@ func (m *Matrix) markdown(dir string) string {
 	if m.CrossCheck.Keys > 0 {
 		notes = append(notes, m.CrossCheck.String())
 	}
-	for _, note := range notes {
+	for _, note := range append(notes, m.Notes...) {
 		if note != "" {
 			fmt.Fprintf(&b, "- %s\n", mdText(note))
 		}

@@ -33,6 +33,7 @@ var (
 
 // matrixModel is what the template sees.
 type matrixModel struct {
+	Notes              []string
 	Style, MatrixStyle template.CSS
 	Title, About       string
 	Word, Mark, Class  string
@@ -109,7 +110,7 @@ const (
 func (m *Matrix) HTML(w io.Writer, dir string) error {
 	p := matrixModel{
 		Style: template.CSS(plot.Style), MatrixStyle: template.CSS(matrixStyle),
-		Thoroughness: m.Thoroughness(), Command: m.Command, Columns: m.Columns,
+		Thoroughness: m.Thoroughness(), Command: m.Command, Columns: m.Columns, Notes: m.Notes,
 	}
 	p.Title, p.About = titleParts(m.Title)
 	p.Word, p.Mark, p.Class = m.answer()

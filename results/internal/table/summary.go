@@ -123,6 +123,9 @@ func (m *Matrix) notable(b *strings.Builder, o TableOptions) {
 func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string) {
 	word, color, says := m.verdict()
 	b.WriteString("\n" + o.paint(color, word) + textfmt.Wrap(o.Width-len(word), ": ", "  ", says+"."))
+	for _, note := range m.Notes {
+		b.WriteString(textfmt.Wrap(o.Width, "", "  ", o.clean(note)))
+	}
 	if m.Tested != "" {
 		b.WriteString(textfmt.Wrap(o.Width, "", "  ", o.clean(m.Tested)))
 	}

@@ -63,6 +63,8 @@ type Matrix struct {
 	Simulated bool
 	// Interrupted: it ended early, and the cells have the runs that were done by then.
 	Interrupted bool
+	// Notes qualify the verdict, such as by naming an emulated data structure.
+	Notes []string
 	// Setups describe the rows by name. A row without one is shown by its name alone.
 	Setups []Setup
 }
@@ -293,8 +295,9 @@ func (m *Matrix) JSON(w io.Writer) error {
 		Prices  []price `json:"prices,omitempty"`
 
 		CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
+		Notes      []string            `json:"notes,omitempty"`
 	}{Schema: formats.Matrix.Current, Title: m.Title, Command: m.Command, Exit: m.ExitStatus(), Cells: []cell{}}
-	out.CrossCheck = m.CrossCheck
+	out.CrossCheck, out.Notes = m.CrossCheck, m.Notes
 	m.each(func(row *Row, column string, c *Cell) {
 		j := cell{Group: row.Group, Row: row.Name, Column: column, Expected: c.Expected.String(), Observed: c.Observed(), State: c.State(),
 			Runs: c.Runs, Ops: c.Ops, Broken: c.Broken, Unknown: c.Unknown, Failed: c.Failed, Sentinel: c.Enough > 0, Note: c.Note, Path: c.Path}

@@ -47,6 +47,14 @@ if [ "$release" != 5a10829 ]; then
 	rm -rf hunt
 fi
 
+if [ "$release" != 5a10829 ] && [ "$release" != 7d02515 ]; then
+	mkdir inputs
+	for name in postgres redis; do (mkdir "inputs/$name" && cd "inputs/$name" && assay init "$name" >/dev/null); done
+	echo '- {name: restart, faults: [[kill:one], [none, link:delay@throughout]], load: {nodes: [3, 5]}}' >inputs/scenarios.yaml
+	hunt --setting abd --scenario-file inputs/scenarios.yaml --out hunt
+	rm -rf hunt
+fi
+
 mkdir store && cd store
 address=127.0.0.1:${PORT:-17801}
 assay node --print-config --cluster fixture --stamps causal --write-back=false --data data --timeout 30s \
