@@ -31,7 +31,7 @@ func (w *World) createAssertionsVolume(ctx context.Context) error {
 
 // withAssertions mounts the volume, and names the node's file in an environment variable, unless
 // that is set already.
-func (w *World) withAssertions(s spec, n *node, variable string) spec {
+func (w *World) withAssertions(s spec, n *member, variable string) spec {
 	if _, own := s.env[variable]; own {
 		return s
 	}
@@ -42,13 +42,13 @@ func (w *World) withAssertions(s spec, n *node, variable string) spec {
 }
 
 // keepAssertions makes the holder read the node's file before a new process may truncate it.
-func (w *World) keepAssertions(ctx context.Context, n *node) {
+func (w *World) keepAssertions(ctx context.Context, n *member) {
 	if err := askHolder(ctx, n, agent.OpKeepAssertions, nil); err != nil {
 		n.assertionsLost.CompareAndSwap(nil, &err)
 	}
 }
 
-func askHolder(ctx context.Context, n *node, op string, into any) error {
+func askHolder(ctx context.Context, n *member, op string, into any) error {
 	if n.holder == nil { // the node never had a process
 		return nil
 	}

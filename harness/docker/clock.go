@@ -93,7 +93,7 @@ func (w *World) SetClock(ctx context.Context, number int, c harness.Clock, lease
 	return nil
 }
 
-func (w *World) restoreClock(ctx context.Context, n *node) error {
+func (w *World) restoreClock(ctx context.Context, n *member) error {
 	n.clock.set, n.clock.until = harness.Clock{}, 0
 	if n.clock.agent == nil {
 		return nil
@@ -112,7 +112,7 @@ func (w *World) restoreClock(ctx context.Context, n *node) error {
 
 // setTrueTime gives a node the true time, if it runs. With a lease that is done by the
 // means that make a clock wrong.
-func (w *World) setTrueTime(ctx context.Context, n *node, lease time.Duration) error {
+func (w *World) setTrueTime(ctx context.Context, n *member, lease time.Duration) error {
 	if s, _, err := w.inspect(ctx, n); err != nil || !s.Up {
 		return err
 	}
@@ -122,7 +122,7 @@ func (w *World) setTrueTime(ctx context.Context, n *node, lease time.Duration) e
 }
 
 // reapplyClock gives a node that runs again the clock in force.
-func (w *World) reapplyClock(ctx context.Context, n *node) error {
+func (w *World) reapplyClock(ctx context.Context, n *member) error {
 	if n.clock.set == (harness.Clock{}) || n.clock.until <= w.Now() {
 		return nil
 	}
@@ -130,12 +130,12 @@ func (w *World) reapplyClock(ctx context.Context, n *node) error {
 }
 
 // applyClock sets a running node's clock as it must be now.
-func (w *World) applyClock(ctx context.Context, n *node) error {
+func (w *World) applyClock(ctx context.Context, n *member) error {
 	return w.withClockAgent(ctx, n, func() error { return w.tellClock(ctx, n) })
 }
 
 // withClockAgent calls f with a running node's agent there, a new one if need be.
-func (w *World) withClockAgent(ctx context.Context, n *node, f func() error) error {
+func (w *World) withClockAgent(ctx context.Context, n *member, f func() error) error {
 	if n.clock.agent != nil {
 		if err := f(); !errors.Is(err, errAgentGone) {
 			return err
@@ -148,7 +148,7 @@ func (w *World) withClockAgent(ctx context.Context, n *node, f func() error) err
 	return f()
 }
 
-func (w *World) startClock(ctx context.Context, n *node) error {
+func (w *World) startClock(ctx context.Context, n *member) error {
 	var started *channel
 	err := n.mu.waiting(func() (err error) {
 		started, err = w.clockAgent(ctx, n)
@@ -159,7 +159,7 @@ func (w *World) startClock(ctx context.Context, n *node) error {
 }
 
 // clockAgent starts an agent in the process namespace of a node that runs.
-func (w *World) clockAgent(ctx context.Context, n *node) (*channel, error) {
+func (w *World) clockAgent(ctx context.Context, n *member) (*channel, error) {
 	process, _, err := w.inspect(ctx, n)
 	if err != nil {
 		return nil, err
@@ -178,7 +178,7 @@ func (w *World) clockAgent(ctx context.Context, n *node) (*channel, error) {
 
 // mindClock notes a loss when a clock's agent is killed. That it ends with the node's
 // process, in whose namespace it lives, is none.
-func (w *World) mindClock(n *node, incarnation uint64, a *channel) {
+func (w *World) mindClock(n *member, incarnation uint64, a *channel) {
 	<-a.closed
 	if a.released.Load() {
 		return
@@ -202,7 +202,7 @@ func (w *World) mindClock(n *node, incarnation uint64, a *channel) {
 // prepareClock starts the agent of a node that was started again, in the background, so
 // that it is there when the next clock fault of the run wants it. That it fails is no matter: then the
 // fault does it.
-func (w *World) prepareClock(n *node) {
+func (w *World) prepareClock(n *member) {
 	if !w.clockTrial.passed.Load() {
 		return
 	}
@@ -223,7 +223,7 @@ func (w *World) prepareClock(n *node) {
 	})
 }
 
-func (w *World) tellClock(ctx context.Context, n *node) error {
+func (w *World) tellClock(ctx context.Context, n *member) error {
 	now := w.Now()
 	c := n.clock.set
 	left := max(time.Duration(n.clock.until-now), time.Millisecond)

@@ -40,7 +40,7 @@ func (w *World) RunCommand(ctx context.Context, number int, argv []string) (stri
 	return out, nil
 }
 
-func (w *World) runCommand(ctx context.Context, n *node, argv []string) (string, error) {
+func (w *World) runCommand(ctx context.Context, n *member, argv []string) (string, error) {
 	switch s, _, err := w.inspect(ctx, n); {
 	case err != nil:
 		return "", err

@@ -53,7 +53,7 @@ func (d *disks) usable() error {
 }
 
 // call does an operation on the disk of one node.
-func (d *disks) call(ctx context.Context, op string, n *node, a agent.DiskArgs, into any) error {
+func (d *disks) call(ctx context.Context, op string, n *member, a agent.DiskArgs, into any) error {
 	if err := d.usable(); err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func (d *disks) call(ctx context.Context, op string, n *node, a agent.DiskArgs, 
 }
 
 // felt returns what a node has met of its disk: nothing, if that is a plain volume.
-func (d *disks) felt(ctx context.Context, n *node) (f harness.Felt, err error) {
+func (d *disks) felt(ctx context.Context, n *member) (f harness.Felt, err error) {
 	if d.agent != nil {
 		err = d.call(ctx, agent.OpDiskFelt, n, agent.DiskArgs{}, &f)
 	}
@@ -115,7 +115,7 @@ func (w *World) fillVolume(ctx context.Context, s spec) error {
 }
 
 // interpose turns the container of a node on its volume into one on its disk.
-func (w *World) interpose(n *node, s spec) spec {
+func (w *World) interpose(n *member, s spec) spec {
 	switch {
 	case w.disks.mounts != "":
 		s.binds = nil
@@ -153,11 +153,11 @@ func (w *World) SyncDisks(ctx context.Context) error {
 }
 
 // mountDisk makes a node's disk ready for its next process.
-func (w *World) mountDisk(ctx context.Context, n *node) error {
+func (w *World) mountDisk(ctx context.Context, n *member) error {
 	if w.disks.agent == nil {
 		return nil
 	}
-	if err := w.disks.call(ctx, agent.OpMount, n, agent.DiskArgs{Dir: n.run.diskRoot()}, nil); err != nil {
+	if err := w.disks.call(ctx, agent.OpMount, n, agent.DiskArgs{Dir: diskRoot(n.run)}, nil); err != nil {
 		return w.diskLost(err)
 	}
 	return nil
@@ -264,7 +264,7 @@ func (w *World) SetDisk(ctx context.Context, number int, d harness.Disk, lease t
 	return w.setDisk(ctx, n, d)
 }
 
-func (w *World) setDisk(ctx context.Context, n *node, d harness.Disk) error {
+func (w *World) setDisk(ctx context.Context, n *member, d harness.Disk) error {
 	if err := w.disks.call(ctx, agent.OpSetDisk, n, agent.DiskArgs{Fault: d}, nil); err != nil {
 		return err
 	}
@@ -293,7 +293,7 @@ func (w *World) AlterDisk(ctx context.Context, number int, a harness.Alteration)
 }
 
 // freeze has the engine pause a node. A slow or hanging disk is notified, because its pending syncs would block the pause.
-func (w *World) freeze(ctx context.Context, n *node) error {
+func (w *World) freeze(ctx context.Context, n *member) error {
 	slow := n.disk.fault.Delay != 0 || n.disk.fault.Hanging()
 	tell := func(pausing bool) error {
 		if !slow {
@@ -306,7 +306,7 @@ func (w *World) freeze(ctx context.Context, n *node) error {
 
 // revive starts a node that has ended over an error of its disk, if the disk works again.
 // A node that was killed or wiped since stays down.
-func (w *World) revive(ctx context.Context, n *node) error {
+func (w *World) revive(ctx context.Context, n *member) error {
 	if !n.disk.gaveUp || n.disk.fault.Failing() || n.killed.timer != nil || n.container.Load() == nil {
 		return nil
 	}

@@ -55,7 +55,7 @@ func (t *turns) echo(paused bool, at time.Time) bool {
 }
 
 // turn has the engine pause a node, or resume it.
-func (w *World) turn(ctx context.Context, n *node, paused bool) error {
+func (w *World) turn(ctx context.Context, n *member, paused bool) error {
 	ask := w.engine.ContainerUnpause
 	if paused {
 		ask = w.engine.ContainerPause
@@ -78,7 +78,7 @@ func (w *World) turn(ctx context.Context, n *node, paused bool) error {
 
 // state is what the engine says of a node's container, but for what may be an echo. It does not
 // wait for that to end: if it is none, the node's work shows it.
-func (w *World) state(ctx context.Context, n *node) (*container.State, error) {
+func (w *World) state(ctx context.Context, n *member) (*container.State, error) {
 	asked := time.Now()
 	c, err := w.engine.ContainerInspect(ctx, n.id())
 	if err != nil {
@@ -92,7 +92,7 @@ func (w *World) state(ctx context.Context, n *node) (*container.State, error) {
 
 // wasEcho reports whether a pause or a resumption that nobody here had asked for, and of which the
 // engine told at some time, was an echo: one may have come then, and the engine takes it back.
-func (w *World) wasEcho(n *node, paused bool, told time.Time) bool {
+func (w *World) wasEcho(n *member, paused bool, told time.Time) bool {
 	n.mu.Lock() // the echo of a turn may overtake the engine's answer
 	may := n.turns.echo(paused, told)
 	n.mu.Unlock()

@@ -161,7 +161,7 @@ func TestEchoesAreToldFromInterference(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				e := &echoing{turned: func() {}}
-				w := &World{RealExecutor: harness.NewRealExecutor(), cfg: Config{Nodes: 1}, engine: backend{containerRuntime: e}, nodes: []*node{{}}, watcher: watcher{nodes: map[int]*asked{}}}
+				w := &World{RealExecutor: harness.NewRealExecutor(), cfg: Config{Nodes: 1}, engine: backend{containerRuntime: e}, nodes: []*member{{}}, watcher: watcher{nodes: map[int]*asked{}}}
 				e.w, w.losses.now, w.losses.closed = w, w.Now, &w.closing
 				c.run(script{
 					echoing: e,

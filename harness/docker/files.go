@@ -60,7 +60,7 @@ func (w *World) askFiles(ctx context.Context, op string, number int, into any) e
 	}
 	ctx, cancel := context.WithTimeout(ctx, healTimeout)
 	defer cancel()
-	return w.disks.call(ctx, op, n, agent.DiskArgs{Dir: n.run.diskRoot(), DataDirs: n.run.DataDirs()}, into)
+	return w.disks.call(ctx, op, n, agent.DiskArgs{Dir: diskRoot(n.run), DataDirs: n.run.DataDirs()}, into)
 }
 
 // checkVolumes refuses an image that declares a volume below a node's DataDir. The engine would

@@ -34,7 +34,7 @@ func hostNames(nodes []Container, number int) []string {
 
 // named gives a container the host name of a node, and the names of all nodes. An engine takes these
 // from the owner of the network namespace, which is the holder; the local runtime from each container.
-func (w *World) named(s spec, n *node) spec {
+func (w *World) named(s spec, n *member) spec {
 	nodes := make([]Container, len(w.nodes))
 	for i, peer := range w.nodes {
 		nodes[i] = peer.run

@@ -23,7 +23,7 @@ import (
 	"github.com/docker/docker/api/types/filters"
 	"github.com/docker/docker/api/types/image"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 
 // labelImage marks the images that this package makes.
@@ -43,13 +43,13 @@ const imageAge = 24 * time.Hour
 // ensureImage gives the reference of an image that the engine has. Images made
 // of files are named by their content, so the same one is made only once.
 func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf func(string, ...any)) (string, error) {
-	if err := img.check(); err != nil {
+	if err := checkImage(img); err != nil {
 		return "", fmt.Errorf("docker: image %s: %w", cmp.Or(img.Ref, name), err)
 	}
 	if img.Ref != "" {
 		return e.findOrPull(ctx, img, logf)
 	}
-	key, err := img.key()
+	key, err := imageKey(img)
 	if err != nil {
 		return "", fmt.Errorf("docker: image %s: %w", name, err)
 	}
@@ -57,11 +57,11 @@ func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf f
 	if found, err := e.hasImage(ctx, ref, ""); found || err != nil {
 		return ref, err
 	}
-	changes, err := img.changes()
+	changes, err := importChanges(img)
 	if err != nil {
 		return "", fmt.Errorf("docker: image %s: %w", name, err)
 	}
-	logf("building image %s (%d MB)", ref, img.size()>>20)
+	logf("building image %s (%d MB)", ref, imageSize(img)>>20)
 	if err := stream(func(w io.Writer) error { return writeImage(w, img.Files) }, func(archive io.Reader) error {
 		return e.importImage(ctx, ref, archive, append(changes, "LABEL "+labelImage+"="+name))
 	}); err != nil {
@@ -71,8 +71,8 @@ func (e *engine) ensureImage(ctx context.Context, name string, img Image, logf f
 	return ref, nil
 }
 
-// check returns an error if the fields contradict each other.
-func (img Image) check() error {
+// checkImage returns an error if the fields contradict each other.
+func checkImage(img Image) error {
 	configured := len(img.Cmd) > 0 || len(img.Env) > 0 || img.User != "" || img.WorkDir != "" || img.StopSignal != ""
 	switch {
 	case img.Ref != "" && len(img.Files) > 0:
@@ -90,8 +90,8 @@ func (img Image) check() error {
 	return err
 }
 
-// changes returns the configuration as instructions of a Dockerfile.
-func (img Image) changes() (changes []string, err error) {
+// importChanges returns the configuration as instructions of a Dockerfile.
+func importChanges(img Image) (changes []string, err error) {
 	for instruction, words := range map[string][]string{"ENTRYPOINT": img.Entrypoint, "CMD": img.Cmd} {
 		if len(words) > 0 {
 			list, _ := json.Marshal(words) // strings never fail
@@ -120,14 +120,14 @@ func (img Image) changes() (changes []string, err error) {
 	return changes, err
 }
 
-// key stands for the content of an image of files. Every start computes it, so it uses a fast
+// imageKey stands for the content of an image of files. Every start computes it, so it uses a fast
 // hash, and the size and times of a Source in place of its content.
-func (img Image) key() (string, error) {
+func imageKey(img Image) (string, error) {
 	sum := xxhash.New()
 	fmt.Fprintf(sum, "%q %q %q %q %q %q\n", img.Entrypoint, img.Cmd, img.Env, img.User, img.WorkDir, img.StopSignal)
 	for _, f := range byPath(img.Files) {
-		fmt.Fprintf(sum, "%q %q %o %t %d %d %t %x", f.Path, f.Link, f.mode(), f.isDir(), f.UID, f.GID, f.HardLink, xxhash.Sum64(f.Data))
-		if f.fromSource() {
+		fmt.Fprintf(sum, "%q %q %o %t %d %d %t %x", f.Path, f.Link, fileMode(f), isDir(f), f.UID, f.GID, f.HardLink, xxhash.Sum64(f.Data))
+		if fromSource(f) {
 			info, err := os.Stat(f.Source)
 			if err != nil {
 				return "", fmt.Errorf("file %q: %w", f.Path, err)
@@ -140,12 +140,12 @@ func (img Image) key() (string, error) {
 	return fmt.Sprintf("%016x", sum.Sum64()), nil
 }
 
-// size returns the number of bytes in the files.
-func (img Image) size() (size int64) {
+// imageSize returns the number of bytes in the files.
+func imageSize(img Image) (size int64) {
 	counted := map[string]bool{}
 	for _, f := range img.Files {
 		size += int64(len(f.Data))
-		if info, err := os.Stat(f.Source); err == nil && f.fromSource() && !counted[f.Source] {
+		if info, err := os.Stat(f.Source); err == nil && fromSource(f) && !counted[f.Source] {
 			size, counted[f.Source] = size+info.Size(), f.HardLink
 		}
 	}
@@ -157,7 +157,7 @@ func byPath(files []File) []File {
 }
 
 // mayFill reports whether a container of the image may begin with anything in a data directory.
-func (img Image) mayFill(c Container) bool {
+func mayFill(img Image, c Container) bool {
 	dirs := c.DataDirs()
 	return img.Ref != "" || slices.ContainsFunc(slices.Concat(img.Files, c.Files), func(f File) bool {
 		return rootfs.Within(f.Path, dirs...) || below(f.Path, dirs) != nil

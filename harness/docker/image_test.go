@@ -61,7 +61,7 @@ func TestImageTar(t *testing.T) {
 
 func TestImageKey(t *testing.T) {
 	key := func(entrypoint string, files ...File) string {
-		k, err := Image{Files: files, Entrypoint: []string{entrypoint}}.key()
+		k, err := imageKey(Image{Files: files, Entrypoint: []string{entrypoint}})
 		require.NoError(t, err)
 		return k
 	}
@@ -80,7 +80,7 @@ func TestImageKeyOfSource(t *testing.T) {
 			require.NoError(t, os.WriteFile(source, []byte(content), 0o600))
 			require.NoError(t, os.Chtimes(source, time.Time{}, time.Unix(modified, 0)))
 		}
-		k, err := Image{Files: []File{{Path: "/node", Source: source}}}.key()
+		k, err := imageKey(Image{Files: []File{{Path: "/node", Source: source}}})
 		require.NoError(t, err)
 		return k
 	}
@@ -110,10 +110,10 @@ func TestImageTarAttributes(t *testing.T) {
 
 func TestImageMayFill(t *testing.T) {
 	c, seed := Container{DataDir: "/data/"}, []File{{Path: "/data/seed"}}
-	require.False(t, Image{Files: []File{{Path: "/database"}}}.mayFill(c))
-	require.True(t, Image{Ref: "etcd"}.mayFill(c))
-	require.True(t, Image{Files: seed}.mayFill(c))
-	require.True(t, Image{}.mayFill(Container{DataDir: "/data", Files: seed}))
+	require.False(t, mayFill(Image{Files: []File{{Path: "/database"}}}, c))
+	require.True(t, mayFill(Image{Ref: "etcd"}, c))
+	require.True(t, mayFill(Image{Files: seed}, c))
+	require.True(t, mayFill(Image{}, Container{DataDir: "/data", Files: seed}))
 }
 
 func TestImageTarRefuses(t *testing.T) {

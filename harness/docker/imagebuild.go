@@ -26,7 +26,7 @@ func BuildImage(ctx context.Context, b Build) (Image, error) {
 	}
 	defer e.Close()
 	// The tag is only a handle: the engine's cache decides what is built again.
-	key, err := Image{Files: b.Context, Env: b.Args, Cmd: []string{b.Dockerfile, b.Platform}}.key()
+	key, err := imageKey(Image{Files: b.Context, Env: b.Args, Cmd: []string{b.Dockerfile, b.Platform}})
 	if err != nil {
 		return Image{}, err
 	}

@@ -23,13 +23,13 @@ type localImage struct {
 
 // ensureImage unpacks an image unless the cache has it, and returns its key as the reference.
 func (r *localRuntime) ensureImage(ctx context.Context, name string, img Image, logf func(string, ...any)) (key string, err error) {
-	if err := img.check(); err != nil {
+	if err := checkImage(img); err != nil {
 		return "", fmt.Errorf("local: image %s: %w", cmp.Or(img.Ref, name), err)
 	}
 	image := localImage{Image: img}
 	if img.Ref != "" {
 		key, image, err = exportImage(ctx, img, logf)
-	} else if key, err = img.key(); err == nil {
+	} else if key, err = imageKey(img); err == nil {
 		image.dir, err = local.Unpack(key, func(extract func(io.Reader) error) error {
 			return stream(func(w io.Writer) error { return writeImage(w, img.Files) }, extract)
 		})

@@ -14,7 +14,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 
 // arrange returns the entries of an image's archive: sorted, with all parent directories, and with
@@ -36,14 +36,14 @@ func arrange(files []File) ([]File, error) {
 	tree := map[string]File{}
 	for _, f := range files {
 		resolve := rootfs.ResolveParent
-		if f.isDir() {
+		if isDir(f) {
 			resolve = rootfs.Resolve
 		}
 		name, err := resolve(f.Path, link)
 		if err != nil {
 			return nil, err
 		}
-		if other, there := tree[name]; there && !(other.isDir() && f.isDir()) {
+		if other, there := tree[name]; there && !(isDir(other) && isDir(f)) {
 			return nil, fmt.Errorf("file %q is listed twice", f.Path)
 		}
 		if f.Path = name; name != "/" {
@@ -54,7 +54,7 @@ func arrange(files []File) ([]File, error) {
 		for dir := path.Dir(name); dir != "/"; dir = path.Dir(dir) {
 			if parent, there := tree[dir]; !there {
 				tree[dir] = File{Path: dir, Mode: fs.ModeDir}
-			} else if !parent.isDir() {
+			} else if !isDir(parent) {
 				return nil, fmt.Errorf("file %q: %s is also listed as a file", name, dir)
 			}
 		}
@@ -83,15 +83,15 @@ func writeFiles(out io.Writer, files []File) error {
 	w := tar.NewWriter(out)
 	written := map[string]string{} // the first name of each Source with hard links
 	for _, f := range files {
-		h := &tar.Header{Typeflag: tar.TypeReg, Name: path.Join("/", f.Path)[1:], Mode: f.mode(), Uid: f.UID, Gid: f.GID}
+		h := &tar.Header{Typeflag: tar.TypeReg, Name: path.Join("/", f.Path)[1:], Mode: fileMode(f), Uid: f.UID, Gid: f.GID}
 		switch {
 		case f.Link != "":
 			h.Typeflag, h.Linkname = tar.TypeSymlink, f.Link
-		case f.isDir():
+		case isDir(f):
 			h.Typeflag, h.Name = tar.TypeDir, h.Name+"/"
 		case f.HardLink && written[f.Source] != "":
 			h.Typeflag, h.Linkname = tar.TypeLink, written[f.Source]
-		case f.HardLink && f.fromSource():
+		case f.HardLink && fromSource(f):
 			written[f.Source] = h.Name
 		}
 		if err := writeFile(w, h, f); err != nil {
@@ -105,7 +105,7 @@ func writeFile(w *tar.Writer, h *tar.Header, f File) error {
 	if h.Typeflag != tar.TypeReg {
 		return w.WriteHeader(h)
 	}
-	content, size, err := f.open()
+	content, size, err := openFile(f)
 	if err != nil {
 		return err
 	}
@@ -121,9 +121,9 @@ func writeFile(w *tar.Writer, h *tar.Header, f File) error {
 	return err
 }
 
-// open returns the file's content and its size, without holding a Source in memory.
-func (f File) open() (io.ReadCloser, int64, error) {
-	if f.fromSource() {
+// openFile returns the file's content and its size, without holding a Source in memory.
+func openFile(f File) (io.ReadCloser, int64, error) {
+	if fromSource(f) {
 		if info, err := os.Stat(f.Source); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
 			file, err := os.Open(f.Source)
 			return file, info.Size(), err
@@ -148,4 +148,22 @@ func stream(write func(io.Writer) error, read func(io.Reader) error) error {
 		return writeErr
 	}
 	return err
+}
+
+func isDir(f File) bool { return f.Mode.IsDir() && f.Link == "" }
+
+func fromSource(f File) bool { return f.Data == nil && f.Source != "" }
+
+// fileMode returns the mode in the form of chmod.
+func fileMode(f File) int64 {
+	mode := int64(f.Mode.Perm())
+	if mode == 0 && !f.ExactMode {
+		mode = 0o755
+	}
+	for i, bit := range []fs.FileMode{fs.ModeSticky, fs.ModeSetgid, fs.ModeSetuid} {
+		if f.Mode&bit != 0 {
+			mode |= 0o1000 << i
+		}
+	}
+	return mode
 }

@@ -55,7 +55,7 @@ func (w *World) runJob(ctx context.Context, number int) error {
 }
 
 // suggestJob adds a remedy to the error of a node that exited with status 0 before it was ready.
-func (w *World) suggestJob(ctx context.Context, n *node, err error) error {
+func (w *World) suggestJob(ctx context.Context, n *member, err error) error {
 	if _, supported := w.cfg.System.(JobSystem); err == nil || !supported || w.cfg.Nodes == 1 {
 		return err
 	}

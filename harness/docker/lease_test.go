@@ -11,7 +11,7 @@ import (
 
 func TestLease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &node{}
+		n := &member{}
 		var healed atomic.Int32
 		set := func(d time.Duration) {
 			n.mu.Lock()
@@ -40,7 +40,7 @@ func TestLease(t *testing.T) {
 // being changed: the change has the last word. A mutex does not tell synctest
 // that it blocks, so this takes real time.
 func TestLeaseEndsWhileItsHealingWaits(t *testing.T) {
-	n := &node{}
+	n := &member{}
 	healed := make(chan bool, 1)
 	n.mu.Lock()
 	n.killed.set(n, time.Millisecond, func() { healed <- true })

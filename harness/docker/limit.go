@@ -58,7 +58,7 @@ func (w *World) SetLimit(ctx context.Context, number int, l harness.Limit, lease
 	return nil
 }
 
-func (w *World) setLimit(ctx context.Context, n *node, l harness.Limit, lease time.Duration) error {
+func (w *World) setLimit(ctx context.Context, n *member, l harness.Limit, lease time.Duration) error {
 	pid, err := w.mainProcess(ctx, n)
 	if err != nil {
 		return err
@@ -90,7 +90,7 @@ func knock(ctx context.Context, addr string) {
 }
 
 // lift gives a node its own limits back.
-func (w *World) lift(ctx context.Context, n *node) error {
+func (w *World) lift(ctx context.Context, n *member) error {
 	l := &n.limit
 	if l.agent == nil {
 		return nil
@@ -106,7 +106,7 @@ func (w *World) lift(ctx context.Context, n *node) error {
 
 // healLimit lifts a limit, and starts a node that has ended over it. A node that was killed or
 // wiped since stays down.
-func (w *World) healLimit(ctx context.Context, n *node) error {
+func (w *World) healLimit(ctx context.Context, n *member) error {
 	if err := w.lift(ctx, n); err != nil || !n.limit.ended || n.killed.timer != nil || n.container.Load() == nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func (w *World) healLimit(ctx context.Context, n *node) error {
 }
 
 // forgetLimit ends the limit of a process that is gone, before the next one starts.
-func (w *World) forgetLimit(ctx context.Context, n *node) error {
+func (w *World) forgetLimit(ctx context.Context, n *member) error {
 	if n.limit.args.PID == 0 {
 		return nil
 	}

@@ -57,7 +57,7 @@ func (w *World) startLinks() error {
 	return l.err
 }
 
-func (w *World) startLink(ctx context.Context, n *node) (*channel, error) {
+func (w *World) startLink(ctx context.Context, n *member) (*channel, error) {
 	l := labels(w.run, agent.RoleLink)
 	l[agent.LabelNode] = strconv.Itoa(n.number)
 	c, _, err := w.engine.startAgent(ctx, spec{

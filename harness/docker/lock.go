@@ -36,7 +36,7 @@ func (l *nodeLock) waiting(f func() error) error {
 
 // healAhead undoes a fault without waiting for a change of the node that is under way. It reports
 // whether that was all. If it has failed, or a process has to be started, the caller heals in its turn.
-func (w *World) healAhead(ctx context.Context, number int, undo func(context.Context, *node) (done bool)) bool {
+func (w *World) healAhead(ctx context.Context, number int, undo func(context.Context, *member) (done bool)) bool {
 	n, err := w.node(number)
 	if err != nil {
 		return false
@@ -46,7 +46,7 @@ func (w *World) healAhead(ctx context.Context, number int, undo func(context.Con
 	return undo(ctx, n)
 }
 
-func (w *World) undoDisk(ctx context.Context, n *node) bool {
+func (w *World) undoDisk(ctx context.Context, n *member) bool {
 	if w.disks.call(ctx, agent.OpSetDisk, n, agent.DiskArgs{}, nil) != nil {
 		return false
 	}
@@ -55,11 +55,11 @@ func (w *World) undoDisk(ctx context.Context, n *node) bool {
 	return !n.disk.gaveUp
 }
 
-func undoClock(ctx context.Context, n *node) bool {
+func undoClock(ctx context.Context, n *member) bool {
 	n.clock.set, n.clock.until = harness.Clock{}, 0
 	return n.clock.agent == nil || n.clock.agent.call(ctx, agent.OpSet, agent.SetArgs{}, nil) == nil
 }
 
-func (w *World) undoLimit(ctx context.Context, n *node) bool {
+func (w *World) undoLimit(ctx context.Context, n *member) bool {
 	return w.lift(ctx, n) == nil && !n.limit.ended
 }

@@ -54,7 +54,7 @@ func (w *World) stampedLog(ctx context.Context, number int) ([]byte, error) {
 }
 
 // logOf is stampedLog for a caller that holds the node's lock.
-func (w *World) logOf(ctx context.Context, n *node) ([]byte, error) {
+func (w *World) logOf(ctx context.Context, n *member) ([]byte, error) {
 	if n.container.Load() == nil {
 		return slices.Clip(n.past), nil
 	}

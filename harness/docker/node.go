@@ -22,9 +22,9 @@ import (
 	"github.com/assay-chaos/assay/harness/docker/agent"
 )
 
-// node is one node: its place in the network, which lasts as long as the world,
+// A member is one node: its place in the network, which lasts as long as the world,
 // and its process, which comes and goes.
-type node struct {
+type member struct {
 	number    int
 	name      string
 	addr      netip.Addr
@@ -59,7 +59,7 @@ type node struct {
 type box struct{ created }
 
 // id is the container's, which the engine knows nothing of if there is none.
-func (n *node) id() string {
+func (n *member) id() string {
 	if c := n.container.Load(); c != nil {
 		return c.GetContainerID()
 	}
@@ -70,7 +70,7 @@ func (n *node) id() string {
 type lease struct{ timer *time.Timer }
 
 // set makes heal run when d is over, in place of what was set before.
-func (l *lease) set(n *node, d time.Duration, heal func()) {
+func (l *lease) set(n *member, d time.Duration, heal func()) {
 	l.end()
 	var own *time.Timer
 	own = time.AfterFunc(d, func() {
@@ -96,7 +96,7 @@ func (l *lease) end() {
 const healTimeout = 30 * time.Second
 
 // heal runs f for a lease that is over, unless the world is going down.
-func (w *World) heal(n *node, what string, f func(ctx context.Context) error) func() {
+func (w *World) heal(n *member, what string, f func(ctx context.Context) error) func() {
 	return func() {
 		if w.closing.Load() {
 			return
@@ -123,7 +123,7 @@ func (w *World) Kill(ctx context.Context, number int, lease time.Duration) error
 }
 
 // killFor kills a node, and starts it again when the lease is over.
-func (w *World) killFor(ctx context.Context, n *node, lease time.Duration) error {
+func (w *World) killFor(ctx context.Context, n *member, lease time.Duration) error {
 	if n.container.Load() == nil {
 		return fmt.Errorf("kill node %d: it is a spare that was never started", n.number)
 	}
@@ -135,7 +135,7 @@ func (w *World) killFor(ctx context.Context, n *node, lease time.Duration) error
 }
 
 // signal sends a node's process, if there is one, a signal that is to end it.
-func (w *World) signal(ctx context.Context, n *node, name string) error {
+func (w *World) signal(ctx context.Context, n *member, name string) error {
 	w.watcher.expect(n.number, events.ActionKill)
 	if n.turns.last() { // the engine resumes it first
 		n.turns.note(false)
@@ -156,7 +156,7 @@ func (w *World) signal(ctx context.Context, n *node, name string) error {
 }
 
 // kill ends a node's process, if there is one, and waits for its end.
-func (w *World) kill(ctx context.Context, n *node) error {
+func (w *World) kill(ctx context.Context, n *member) error {
 	if err := w.signal(ctx, n, "KILL"); err != nil {
 		return err
 	}
@@ -168,7 +168,7 @@ func (w *World) kill(ctx context.Context, n *node) error {
 }
 
 // awaitEnd waits until a node has no process.
-func (w *World) awaitEnd(ctx context.Context, n *node) error {
+func (w *World) awaitEnd(ctx context.Context, n *member) error {
 	return n.mu.waiting(func() error {
 		exited, failed := w.engine.ContainerWait(ctx, n.id(), container.WaitConditionNotRunning)
 		select {
@@ -190,10 +190,10 @@ func (w *World) Start(ctx context.Context, number int) error {
 	return w.start(ctx, n)
 }
 
-func (w *World) start(ctx context.Context, n *node) error { return w.startWith(ctx, n, "") }
+func (w *World) start(ctx context.Context, n *member) error { return w.startWith(ctx, n, "") }
 
-// startWith starts a node. The variant may be empty; see [node.nextVariants].
-func (w *World) startWith(ctx context.Context, n *node, variant string) error {
+// startWith starts a node. The variant may be empty; see [member.nextVariants].
+func (w *World) startWith(ctx context.Context, n *member, variant string) error {
 	n.killed.end()
 	variants := n.nextVariants(variant)
 	if n.container.Load() != nil && !slices.Equal(variants, n.variants) {
@@ -232,7 +232,7 @@ func (w *World) startWith(ctx context.Context, n *node, variant string) error {
 
 // startProcess starts a node's container. That it runs already is no error to the
 // engine.
-func (w *World) startProcess(ctx context.Context, n *node) error {
+func (w *World) startProcess(ctx context.Context, n *member) error {
 	if n.silent {
 		if err := w.silence(ctx, []int{n.number}, 0); err != nil {
 			return fmt.Errorf("start node %d: %w", n.number, err)
@@ -275,7 +275,7 @@ func (w *World) Wipe(ctx context.Context, number int) error {
 }
 
 // removeContainer removes the container of a node that has no process. It keeps the log and the disk.
-func (w *World) removeContainer(ctx context.Context, n *node) error {
+func (w *World) removeContainer(ctx context.Context, n *member) error {
 	s, _, err := w.inspect(ctx, n)
 	if err != nil {
 		return err
@@ -302,7 +302,7 @@ func (w *World) removeContainer(ctx context.Context, n *node) error {
 }
 
 // removeDisk discards the data of a node that has no container.
-func (w *World) removeDisk(ctx context.Context, n *node) (err error) {
+func (w *World) removeDisk(ctx context.Context, n *member) (err error) {
 	if w.disks.agent != nil { // it has the volume in use
 		err = w.disks.call(ctx, agent.OpWipe, n, agent.DiskArgs{}, nil)
 	} else {
@@ -319,7 +319,7 @@ func (w *World) removeDisk(ctx context.Context, n *node) (err error) {
 
 // removeDependents removes the containers that have joined a node's process namespace. Podman
 // refuses to remove the node while one of them exists.
-func (w *World) removeDependents(ctx context.Context, n *node) error {
+func (w *World) removeDependents(ctx context.Context, n *member) error {
 	e, ok := w.engine.daemon()
 	if !ok || !e.podman {
 		return nil
@@ -368,7 +368,7 @@ func (w *World) Resume(ctx context.Context, number int) error {
 	return w.resume(ctx, n)
 }
 
-func (w *World) resume(ctx context.Context, n *node) error {
+func (w *World) resume(ctx context.Context, n *member) error {
 	n.paused.end()
 	if err := w.sigcont(ctx, n); err != nil {
 		return fmt.Errorf("resume node %d: %w", n.number, err)
@@ -410,7 +410,7 @@ func (w *World) Status(ctx context.Context, number int) (harness.Status, error) 
 
 // work asks the agent on the engine's machine or, where that cannot see the
 // node's processes, the engine, which is much slower.
-func (w *World) work(ctx context.Context, n *node, pid int) (agent.WorkResult, error) {
+func (w *World) work(ctx context.Context, n *member, pid int) (agent.WorkResult, error) {
 	var r agent.WorkResult
 	agentErr := w.host.call(ctx, agent.OpWork, agent.WorkArgs{PID: pid}, &r)
 	if agentErr == nil {
@@ -434,7 +434,7 @@ func (w *World) work(ctx context.Context, n *node, pid int) (agent.WorkResult, e
 
 // inspect is Status without the work, and the main process as the engine's
 // machine numbers it.
-func (w *World) inspect(ctx context.Context, n *node) (s harness.Status, pid int, err error) {
+func (w *World) inspect(ctx context.Context, n *member) (s harness.Status, pid int, err error) {
 	before := n.container.Load()
 	if before == nil {
 		return s, 0, nil

@@ -24,7 +24,7 @@ type nodeImage struct {
 }
 
 // imageNames returns the names of the images that any of these nodes may run, sorted.
-func imageNames(nodes ...*node) (names []string) {
+func imageNames(nodes ...*member) (names []string) {
 	for _, n := range nodes {
 		names = append(names, n.run.Image)
 		for _, v := range n.run.Variants {
@@ -124,7 +124,7 @@ func withDirectories(img Image, nodes []Container) Image {
 		}
 		for _, data := range c.DataDirs() {
 			dir := File{Path: path.Clean(data), Mode: fs.ModeDir | 0o700, UID: u.Uid, GID: u.Gid}
-			if listed, ok := lastFile(img.Files, dir.Path); ok && listed.isDir() {
+			if listed, ok := lastFile(img.Files, dir.Path); ok && isDir(listed) {
 				dir.Mode = listed.Mode | 0o700
 			}
 			switch other, ok := lastFile(added, dir.Path); {

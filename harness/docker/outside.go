@@ -12,8 +12,8 @@ import (
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
 	"github.com/assay-chaos/assay/harness/docker/internal/stray"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 
 const (
@@ -24,7 +24,7 @@ const (
 )
 
 // dataOutside returns the field Outside of a [harness.DiskUse]. startUp is how long the node takes to start.
-func (w *World) dataOutside(ctx context.Context, n *node, startUp time.Duration) ([]string, error) {
+func (w *World) dataOutside(ctx context.Context, n *member, startUp time.Duration) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
 	status, _, err := w.inspect(ctx, n)

@@ -50,7 +50,7 @@ func (w *World) Probe(ctx context.Context, links []harness.Link) ([]bool, error)
 	return arrived, nil
 }
 
-func probe(ctx context.Context, from, to *node) (bool, error) {
+func probe(ctx context.Context, from, to *member) (bool, error) {
 	nonce := rand.Text()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // lets go of the sender's answer when the packet is there
@@ -72,7 +72,7 @@ func probe(ctx context.Context, from, to *node) (bool, error) {
 	return to.awaitProbe(ctx, nonce, probeLateMS)
 }
 
-func (n *node) awaitProbe(ctx context.Context, nonce string, ms int) (bool, error) {
+func (n *member) awaitProbe(ctx context.Context, nonce string, ms int) (bool, error) {
 	var r agent.AwaitResult
 	err := n.holder.call(ctx, agent.OpAwait, agent.AwaitArgs{Nonce: nonce, MS: ms}, &r)
 	return r.Arrived, err

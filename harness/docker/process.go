@@ -87,7 +87,7 @@ func (w *World) startProcessAgent(ctx context.Context, s spec) (*channel, error)
 }
 
 // mainProcess returns the number of a node's main process on the engine's machine.
-func (w *World) mainProcess(ctx context.Context, n *node) (int, error) {
+func (w *World) mainProcess(ctx context.Context, n *member) (int, error) {
 	s, pid, err := w.inspect(ctx, n)
 	if err == nil && !s.Up {
 		err = errors.New("it has no process")
@@ -116,7 +116,7 @@ func (w *World) Suspend(ctx context.Context, number int, lease time.Duration) er
 }
 
 // sigcont undoes Suspend, if the node is suspended.
-func (w *World) sigcont(ctx context.Context, n *node) error {
+func (w *World) sigcont(ctx context.Context, n *member) error {
 	pid := n.suspended.Load()
 	if pid == 0 {
 		return nil

@@ -35,7 +35,7 @@ func nextNotice(last time.Duration) time.Duration { return max(firstNotice, 2*la
 
 // awaitReady asks a node whether it serves until it does. A node that does not is
 // reported with the last thing that it said itself.
-func (w *World) awaitReady(ctx context.Context, n *node) error {
+func (w *World) awaitReady(ctx context.Context, n *member) error {
 	var said error // the last real answer
 	began := time.Now()
 	limit, silent, asked := firstAttempt, 0, began
@@ -81,7 +81,7 @@ func pollInterval(waited time.Duration) time.Duration {
 var errSilent = errors.New("no answer")
 
 // askReady asks once. Its time is over when it is, whatever the system's code does.
-func (w *World) askReady(ctx context.Context, n *node, limit time.Duration) error {
+func (w *World) askReady(ctx context.Context, n *member, limit time.Duration) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, errSilent)
 	defer cancel()
 	answer := make(chan error, 1)
@@ -103,7 +103,7 @@ func (w *World) askReady(ctx context.Context, n *node, limit time.Duration) erro
 	}
 }
 
-func (w *World) notReady(ctx context.Context, n *node, dead bool, said error, silent int) error {
+func (w *World) notReady(ctx context.Context, n *member, dead bool, said error, silent int) error {
 	why := context.Cause(ctx)
 	if dead {
 		why = errors.New("its process has exited")
@@ -127,7 +127,7 @@ func lastAnswer(said error, silent int) string {
 }
 
 // portHint names the node's own port, because errors have only the address that forwards to it.
-func (n *node) portHint() string {
+func (n *member) portHint() string {
 	return fmt.Sprintf("; %s is the node's port %d: if the server listens on another, set the key ports", n.first, n.run.Ports[0])
 }
 

@@ -16,6 +16,6 @@ func TestNoticesOfANodeThatIsNotReady(t *testing.T) {
 	}
 	require.Equal(t, []float64{10, 20, 40, 80, 160}, seconds)
 
-	n := &node{first: "127.0.0.1:42505", run: Container{Ports: []int{6380, 9121}}}
+	n := &member{first: "127.0.0.1:42505", run: Container{Ports: []int{6380, 9121}}}
 	require.Contains(t, n.portHint(), "127.0.0.1:42505 is the node's port 6380")
 }

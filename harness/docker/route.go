@@ -158,7 +158,7 @@ func (w *World) openNetwork(ctx context.Context) (subnet netip.Prefix, err error
 }
 
 // routeHint names the route as a possible cause when a running node was never reached.
-func (w *World) routeHint(ctx context.Context, n *node) string {
+func (w *World) routeHint(ctx context.Context, n *member) string {
 	if w.cfg.Local || w.route.direct {
 		return ""
 	}

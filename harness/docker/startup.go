@@ -108,7 +108,7 @@ const roleInit = "init"
 //
 // Init writes to the volume itself, while the faulty disk is not mounted. Its writes are therefore
 // durable under every mechanism, and do not count as the node's in the evidence of a fault.
-func (w *World) initialize(ctx context.Context, n *node, c Container) error {
+func (w *World) initialize(ctx context.Context, n *member, c Container) error {
 	w.keepAssertions(ctx, n)
 	s := w.withAssertions(w.nodeSpec(n, c), n, antithesis.EnvOutput)
 	s.name, s.labels[agent.LabelRole] = n.name+"-init", roleInit

@@ -4,49 +4,12 @@ package docker
 
 import (
 	"io/fs"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
 )
-
-func TestValidateCluster(t *testing.T) {
-	for _, c := range []struct {
-		nodes [4]Container // the last is a spare
-		want  string
-	}{
-		{[4]Container{{Hostname: "n0", After: []int{1, 2}}, {Hostname: "db_1.a-b", After: []int{2}}, {Ulimits: map[string]Ulimit{"memlock": {1, -1}}}, {After: []int{0}}}, ""},
-		{[4]Container{{After: []int{-1}}}, "node 0: the field After lists node -1"},
-		{[4]Container{{}, {After: []int{3}}}, "node 1: the field After lists node 3: use the initial nodes, 0 to 2"},
-		{[4]Container{{After: []int{0}}}, "cycle: node 0 after node 0"},
-		{[4]Container{{After: []int{1}}, {After: []int{2}}, {After: []int{1}}}, "cycle: node 1 after node 2 after node 1"},
-		{[4]Container{{Hostname: "n3"}}, ""},
-		{[4]Container{{Hostname: "db"}, {Hostname: "DB"}}, `"DB" is already a name of node 0`},
-		{[4]Container{{Hostname: "a\n1.2.3.4 b"}}, "hostname is"},
-		{[4]Container{{Hostname: "localhost"}}, "hostname is"},
-		{[4]Container{{Hostname: "10.1"}}, "hostname is"},
-		{[4]Container{{Hostname: strings.Repeat("a", 64)}}, "hostname is"},
-		{[4]Container{{Init: []string{"initdb"}}}, "init is set without a data directory"},
-		{[4]Container{{Init: []string{""}, DataDir: "/data"}}, "init begins with an empty string"},
-		{[4]Container{{Variants: map[string]Variant{"": {}}}}, "variants has an empty name"},
-		{[4]Container{{ShmSize: -1}}, "shm-size is -1"},
-		{[4]Container{{WorkDir: "data"}}, `workdir is "data"`},
-		{[4]Container{{Ulimits: map[string]Ulimit{"files": {}}}}, `unknown name "files"`},
-		{[4]Container{{Ulimits: map[string]Ulimit{"nofile": {-1, 5}}}}, "soft limit -1 and the hard limit 5"},
-		{[4]Container{{Ulimits: map[string]Ulimit{"nofile": {1, -2}}}}, "hard limit -2"},
-	} {
-		for i := range c.nodes {
-			c.nodes[i].Ports = []int{1}
-		}
-		if err := ValidateCluster(c.nodes[:], 3); c.want == "" {
-			require.NoError(t, err)
-		} else {
-			require.ErrorContains(t, err, c.want)
-		}
-	}
-}
 
 func TestDeclaredNamesWin(t *testing.T) {
 	nodes := []Container{{Hostname: "n1"}, {Hostname: "db", Aliases: []string{"N2"}}, {}, {}}
@@ -56,7 +19,7 @@ func TestDeclaredNamesWin(t *testing.T) {
 }
 
 func TestVariantsApplyInOrder(t *testing.T) {
-	n := &node{run: Container{Image: "old", Cmd: []string{"join"}, Env: map[string]string{"A": "base", "B": "base"}, Variants: map[string]Variant{
+	n := &member{run: Container{Image: "old", Cmd: []string{"join"}, Env: map[string]string{"A": "base", "B": "base"}, Variants: map[string]Variant{
 		harness.FirstStart: {Cmd: []string{"bootstrap"}},
 		harness.Upgraded:   {Image: "new", Env: map[string]string{"A": "upgraded"}},
 		"rescue":           {Env: map[string]string{"A": "rescue"}},
@@ -90,5 +53,12 @@ func TestDataDirBelongsToTheUser(t *testing.T) {
 	} {
 		got, _ := lastFile(img.Files, want.Path)
 		require.Equal(t, want, got)
+	}
+}
+
+// The same code is the world local, whose user has asked for no Docker.
+func TestRefusalsNameNoEngine(t *testing.T) {
+	for _, c := range []harness.Capability{harness.CanSkewTimers, "levitate"} {
+		require.NotRegexp(t, "docker|engine", new(World).Supports(c).Error())
 	}
 }

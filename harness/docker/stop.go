@@ -80,7 +80,7 @@ func (w *World) Terminate(ctx context.Context, number int, grace, lease time.Dur
 	return e, nil
 }
 
-func (w *World) terminate(ctx context.Context, n *node, grace, lease time.Duration) (e harness.Ending, err error) {
+func (w *World) terminate(ctx context.Context, n *member, grace, lease time.Duration) (e harness.Ending, err error) {
 	if err := checkLease(lease); err != nil {
 		return e, err
 	}
@@ -129,7 +129,7 @@ func (w *World) terminate(ctx context.Context, n *node, grace, lease time.Durati
 }
 
 // askToEnd sends the signal, and waits until the process is gone or the grace period is over.
-func (w *World) askToEnd(ctx context.Context, n *node, signal int, grace time.Duration) error {
+func (w *World) askToEnd(ctx context.Context, n *member, signal int, grace time.Duration) error {
 	w.watcher.expectStop(n.number)
 	if err := w.signal(ctx, n, signalName(signal)); err != nil {
 		return err

@@ -122,4 +122,4 @@ func (w *World) prepareUndoLog(ctx context.Context) (binds []string, err error) 
 	return binds, w.useImages(ctx, images)
 }
 
-func (w *World) undoVolumeName(n *node) string { return w.volumeName(n) + "-undo" }
+func (w *World) undoVolumeName(n *member) string { return w.volumeName(n) + "-undo" }

@@ -29,7 +29,7 @@ func (w *World) StartVariant(ctx context.Context, number int, variant string) er
 		return err
 	}
 	defer unlock()
-	if _, defined := n.run.variant(variant); !defined {
+	if !n.run.HasVariant(variant) {
 		return fmt.Errorf("start node %d: it has no variant %q (its variants are %q)", number, variant, slices.Sorted(maps.Keys(n.run.Variants)))
 	}
 	switch s, _, err := w.inspect(ctx, n); {
@@ -42,6 +42,6 @@ func (w *World) StartVariant(ctx context.Context, number int, variant string) er
 }
 
 // nextVariants returns the variants of a node's next start. The requested one may be empty.
-func (n *node) nextVariants(requested string) []string {
+func (n *member) nextVariants(requested string) []string {
 	return n.run.VariantsFor(requested, !n.started, n.upgraded)
 }

@@ -17,7 +17,7 @@ type dataVolume struct {
 
 // diskRoot returns the node's path for the root of its faulty disk. A disk with several data
 // directories has each at its full path, so that file patterns and reports need no translation.
-func (c Container) diskRoot() string {
+func diskRoot(c Container) string {
 	if len(c.ExtraDataDirs) > 0 {
 		return "/"
 	}
@@ -25,11 +25,11 @@ func (c Container) diskRoot() string {
 }
 
 // volumeName returns the name of the volume at the root of a node's disk.
-func (w *World) volumeName(n *node) string { return fmt.Sprintf("%s-data%d", w.prefix, n.number) }
+func (w *World) volumeName(n *member) string { return fmt.Sprintf("%s-data%d", w.prefix, n.number) }
 
 // dataVolumes returns a volume for each data directory, because an engine fills only whole volumes
 // from the image.
-func (w *World) dataVolumes(n *node) (all []dataVolume) {
+func (w *World) dataVolumes(n *member) (all []dataVolume) {
 	for i, dir := range n.run.DataDirs() {
 		v := dataVolume{name: w.volumeName(n), dir: dir}
 		if len(n.run.ExtraDataDirs) > 0 {
@@ -41,7 +41,7 @@ func (w *World) dataVolumes(n *node) (all []dataVolume) {
 }
 
 // diskVolumes returns the volumes of which the disk agent assembles a node's disk.
-func (w *World) diskVolumes(n *node) []dataVolume {
+func (w *World) diskVolumes(n *member) []dataVolume {
 	if len(n.run.ExtraDataDirs) == 0 {
 		return w.dataVolumes(n)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker/agent"
 	"github.com/assay-chaos/assay/harness/internal/antithesis"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -35,7 +36,7 @@ type World struct {
 
 	agentImage string
 	images     map[string]nodeImage // by the names in [Container.Image] and [Variant.Image]
-	nodes      []*node
+	nodes      []*member
 	jobs       []Job
 	processes  processAgents
 	disks      disks
@@ -100,7 +101,7 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 	w.unfollow = unfollow
 	go w.watch(follow)
 	if err := w.bringUp(ctx); err != nil {
-		if slices.ContainsFunc(w.nodes, func(n *node) bool { return n.container.Load() != nil || len(n.past) > 0 }) {
+		if slices.ContainsFunc(w.nodes, func(n *member) bool { return n.container.Load() != nil || len(n.past) > 0 }) {
 			err = harness.FailedStart(ctx, w, err)
 		}
 		return nil, errors.Join(err, w.abandon(context.WithoutCancel(ctx)))
@@ -182,7 +183,7 @@ func (w *World) check(node int) error {
 	return nil
 }
 
-func (w *World) node(number int) (*node, error) {
+func (w *World) node(number int) (*member, error) {
 	if err := w.check(number); err != nil {
 		return nil, err
 	}
@@ -194,7 +195,7 @@ func (w *World) node(number int) (*node, error) {
 
 // lock gives a node to change, for as long as nobody else does. Waiting for it
 // may take the caller past the closing of the world.
-func (w *World) lock(number int) (n *node, unlock func(), err error) {
+func (w *World) lock(number int) (n *member, unlock func(), err error) {
 	if n, err = w.node(number); err != nil {
 		return nil, nil, err
 	}
@@ -225,12 +226,12 @@ func (w *World) bringUp(ctx context.Context) error {
 	}
 	w.links.network = subnet
 
-	w.nodes = make([]*node, w.cfg.Nodes+w.cfg.Spares)
+	w.nodes = make([]*member, w.cfg.Nodes+w.cfg.Spares)
 	peers := make([]Peer, len(w.nodes))
 	for i := range w.nodes {
 		addr := hostIn(subnet, firstHost+i)
 		peers[i] = Peer{Node: i, Addr: addr, Spare: i >= w.cfg.Nodes}
-		w.nodes[i] = &node{number: i, name: fmt.Sprintf("%s-node%d", w.prefix, i), addr: addr}
+		w.nodes[i] = &member{number: i, name: fmt.Sprintf("%s-node%d", w.prefix, i), addr: addr}
 	}
 	containers := make([]Container, len(w.nodes))
 	for i, n := range w.nodes {
@@ -249,7 +250,7 @@ func (w *World) bringUp(ctx context.Context) error {
 			return fmt.Errorf("%s: %w", w.cfg.System.Name(), err)
 		}
 	}
-	if err := validateCluster(containers, w.cfg.Nodes, w.jobs); err != nil {
+	if err := node.ValidateWithJobs(containers, w.cfg.Nodes, w.jobs); err != nil {
 		return fmt.Errorf("%s: %w", w.cfg.System.Name(), err)
 	}
 	if images, err = w.askImages(unbounded, images); err != nil {
@@ -315,7 +316,7 @@ func (w *World) earlyImages(ctx context.Context) (map[string]Image, error) {
 
 // placeNode starts a node's holder. To save time, it creates the container of an initial node
 // meanwhile, unless Init has to run first.
-func (w *World) placeNode(ctx context.Context, n *node) error {
+func (w *World) placeNode(ctx context.Context, n *member) error {
 	holder := func() error { return w.startHolder(ctx, n, w.holderName(n), n.run.Ports) }
 	// Podman looks up the owner of a network namespace when it creates a container.
 	if e, ok := w.engine.daemon(); ok && e.podman || n.number >= w.cfg.Nodes || len(n.run.Init) > 0 {
@@ -328,9 +329,9 @@ func (w *World) placeNode(ctx context.Context, n *node) error {
 	})
 }
 
-func (w *World) holderName(n *node) string { return fmt.Sprintf("%s-holder%d", w.prefix, n.number) }
+func (w *World) holderName(n *member) string { return fmt.Sprintf("%s-holder%d", w.prefix, n.number) }
 
-func (w *World) startHolder(ctx context.Context, n *node, name string, ports []int) error {
+func (w *World) startHolder(ctx context.Context, n *member, name string, ports []int) error {
 	l := labels(w.run, agent.RoleHolder)
 	l[agent.LabelNode] = strconv.Itoa(n.number)
 	s := w.named(spec{name: name, image: w.agentImage, labels: l, network: w.network, addr: n.addr}, n)
@@ -376,7 +377,7 @@ func (w *World) startHolder(ctx context.Context, n *node, name string, ports []i
 }
 
 // nodeSpec returns the container of a node on its plain volume.
-func (w *World) nodeSpec(n *node, c Container) spec {
+func (w *World) nodeSpec(n *member, c Container) spec {
 	l := labels(w.run, roleNode)
 	l[agent.LabelNode] = strconv.Itoa(n.number)
 	s := spec{
@@ -394,7 +395,7 @@ func (w *World) nodeSpec(n *node, c Container) spec {
 
 // createNode creates a node's container with these variants, and before that its disk, if it has
 // none. The caller holds the lock.
-func (w *World) createNode(ctx context.Context, n *node, variants []string) error {
+func (w *World) createNode(ctx context.Context, n *member, variants []string) error {
 	if !n.hasDisk && n.run.DataDir != "" {
 		if err := w.createDisk(ctx, n, variants); err != nil {
 			return err
@@ -410,7 +411,7 @@ func (w *World) createNode(ctx context.Context, n *node, variants []string) erro
 }
 
 // createDisk creates a node's volume, with what the image has there and what Init writes.
-func (w *World) createDisk(ctx context.Context, n *node, variants []string) error {
+func (w *World) createDisk(ctx context.Context, n *member, variants []string) error {
 	c := n.run // Init belongs to a version, but not to one start
 	if slices.Contains(variants, harness.Upgraded) {
 		c = c.With(harness.Upgraded)
@@ -426,7 +427,7 @@ func (w *World) createDisk(ctx context.Context, n *node, variants []string) erro
 			defer cancel()
 			return errors.Join(err, w.removeDisk(ctx, n)) // the next attempt needs an empty one
 		}
-	case w.disks.mounts != "" && w.images[c.Image].mayFill(c):
+	case w.disks.mounts != "" && mayFill(w.images[c.Image].Image, c):
 		if err := w.fillVolume(ctx, s); err != nil {
 			return fmt.Errorf("fill the volume of node %d: %w", n.number, err)
 		}

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 	"github.com/assay-chaos/assay/internal/base/usercache"
 )
 

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 
 // modeBits are the parts of a mode that an image keeps.

@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 
 var standardPath = []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"}

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 	"github.com/assay-chaos/assay/internal/base/debian"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 
 func TestExtractStaysInRoot(t *testing.T) {

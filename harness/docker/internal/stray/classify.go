@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 
 // headSize is how many bytes of a file are examined.

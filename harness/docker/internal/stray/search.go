@@ -16,7 +16,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 
 // A Search selects the files of one node. Paths are as the node sees them.

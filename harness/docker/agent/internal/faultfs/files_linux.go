@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
 	"github.com/assay-chaos/assay/harness/internal/ledger"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 
 // Files records what a node does with the files of its disk: see [harness.FileWatcher]. Its

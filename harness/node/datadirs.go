@@ -1,4 +1,4 @@
-package docker
+package node
 
 import (
 	"errors"
@@ -6,7 +6,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 
 // DataDirs returns DataDir and ExtraDataDirs, or nil if the node has no data directory.

@@ -1,20 +1,16 @@
-package docker
+package node
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/assay-chaos/assay/harness"
 )
 
 // ValidateCluster checks the containers of all nodes, alone and together. The spares follow the initial nodes.
 func ValidateCluster(nodes []Container, initial int) error {
-	return validateCluster(nodes, initial, nil)
+	return ValidateWithJobs(nodes, initial, nil)
 }
 
 // NumberedName returns "n" and a node's number. That name resolves to the node, unless another node
@@ -30,7 +26,8 @@ func NumberedName(nodes []Container, node int) string {
 	return name
 }
 
-func validateCluster(nodes []Container, initial int, jobs []Job) error {
+// ValidateWithJobs is like [ValidateCluster], for the cluster of a [JobSystem].
+func ValidateWithJobs(nodes []Container, initial int, jobs []Job) error {
 	ordered := slices.Clone(nodes[:min(initial, len(nodes))])
 	for _, job := range jobs {
 		if err := errors.Join(job.Container.Validate(), job.Container.checkAfter(initial+len(jobs))); err != nil {
@@ -102,58 +99,4 @@ func checkOrder(nodes []Container) error {
 		}
 	}
 	return nil
-}
-
-// VariantsFor returns the variants that apply to a start, in order. The requested one may be empty.
-// First means that the node has not run on its disk yet, and upgraded that an earlier start used
-// [harness.Upgraded].
-func (c Container) VariantsFor(requested string, first, upgraded bool) (names []string) {
-	add := func(name string, applies bool) {
-		if _, defined := c.variant(name); defined && applies && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	add(harness.Upgraded, upgraded || requested == harness.Upgraded)
-	add(harness.FirstStart, first)
-	add(requested, true)
-	return names
-}
-
-// variant returns the variant that a request names, either as NAME or as NAME=VALUE; see
-// [harness.VariantStarter].
-func (c Container) variant(request string) (v Variant, defined bool) {
-	if v, defined = c.Variants[request]; defined {
-		return v, true
-	}
-	name, value, _ := strings.Cut(request, "=")
-	v, defined = c.Variants[name]
-	v.Entrypoint, v.Cmd, v.Env = slices.Clone(v.Entrypoint), slices.Clone(v.Cmd), maps.Clone(v.Env)
-	for _, args := range [][]string{v.Entrypoint, v.Cmd} {
-		for i := range args {
-			args[i] = strings.ReplaceAll(args[i], "{value}", value)
-		}
-	}
-	for key, text := range v.Env {
-		v.Env[key] = strings.ReplaceAll(text, "{value}", value)
-	}
-	return v, defined
-}
-
-// With returns the container with these variants applied in order.
-func (c Container) With(variants ...string) Container {
-	for _, name := range variants {
-		v, _ := c.variant(name)
-		c.Image = cmp.Or(v.Image, c.Image)
-		if len(v.Entrypoint) > 0 {
-			c.Entrypoint = v.Entrypoint
-		}
-		if len(v.Cmd) > 0 {
-			c.Cmd = v.Cmd
-		}
-		env := map[string]string{}
-		maps.Copy(env, c.Env)
-		maps.Copy(env, v.Env)
-		c.Env = env
-	}
-	return c
 }

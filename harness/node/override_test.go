@@ -1,4 +1,4 @@
-package docker_test
+package node_test
 
 import (
 	"strings"
@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/node"
 )
 
 func TestOverrideArguments(t *testing.T) {
@@ -19,17 +19,17 @@ func TestOverrideArguments(t *testing.T) {
 		{"-tag=a", "-tag=b -tag=c", "-tag=b -tag=c"},
 		{"-c a=1", "-c a=2", "-c a=1 -c a=2"},
 	} {
-		original := docker.Container{Cmd: strings.Fields(c.cmd)}
-		got := docker.Override{Args: strings.Fields(c.args)}.Apply(original)
+		original := node.Container{Cmd: strings.Fields(c.cmd)}
+		got := node.Override{Args: strings.Fields(c.args)}.Apply(original)
 		require.Equal(t, strings.Fields(c.want), got.Cmd)
 		require.Equal(t, strings.Fields(c.cmd), original.Cmd, "the system's own value is not modified")
 	}
 }
 
 func TestOverrideReachesVariants(t *testing.T) {
-	original := docker.Container{Entrypoint: []string{"db", "-log=info"}, Cmd: []string{"-join"}, Env: map[string]string{"A": "1", "B": "1"},
-		Variants: map[string]docker.Variant{"first": {Cmd: []string{"-init"}, Env: map[string]string{"A": "2"}}, "new": {Image: "v2"}}}
-	c := docker.Override{Args: []string{"-log=debug", "-v"}, Env: []string{"A=x=y"}}.Apply(original)
+	original := node.Container{Entrypoint: []string{"db", "-log=info"}, Cmd: []string{"-join"}, Env: map[string]string{"A": "1", "B": "1"},
+		Variants: map[string]node.Variant{"first": {Cmd: []string{"-init"}, Env: map[string]string{"A": "2"}}, "new": {Image: "v2"}}}
+	c := node.Override{Args: []string{"-log=debug", "-v"}, Env: []string{"A=x=y"}}.Apply(original)
 	for variant, cmd := range map[string]string{"": "-join", "first": "-init", "new": "-join"} {
 		got := c.With(variant)
 		require.Equal(t, []string{"db", "-log=debug", cmd, "-v"}, append(got.Entrypoint, got.Cmd...), variant)

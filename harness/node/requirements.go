@@ -1,9 +1,13 @@
-package docker
+package node
 
-import "github.com/assay-chaos/assay/harness"
+import (
+	"errors"
+
+	"github.com/assay-chaos/assay/harness"
+)
 
 // Requirement describes the kernel features and agent privileges that a capability requires. It
-// returns "" if a real kernel cannot provide the capability. [World.Supports] tests for them.
+// returns "" if a real kernel cannot provide the capability. [harness.World.Supports] tests for them.
 func Requirement(c harness.Capability) string {
 	if NeedsFaultyDisks(c) {
 		device, otherwise := "/dev/fuse", ""
@@ -35,3 +39,19 @@ func Requirement(c harness.Capability) string {
 	}
 	return ""
 }
+
+// NeedsFaultyDisks reports whether a capability requires a real world's Config.FaultyDisks.
+func NeedsFaultyDisks(c harness.Capability) bool {
+	switch c {
+	case harness.CanLosePower, harness.CanChooseLoss, harness.CanDelayDisk, harness.CanFailDisk, harness.CanRot,
+		harness.CanIgnoreSyncs, harness.CanAlterDisk, harness.CanHangSyncs, harness.CanHangCalls:
+		return true
+	}
+	return false
+}
+
+// ErrNoEngine is wrapped by the error of a start when no container engine responds.
+var ErrNoEngine = errors.New("no container engine")
+
+// ErrNoNamespaces is wrapped by the error of a start when the local world is not available.
+var ErrNoNamespaces = errors.New("no namespaces")

@@ -1,19 +1,19 @@
-package docker_test
+package node_test
 
 import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/node"
 )
 
 func TestVariantWithValue(t *testing.T) {
-	c := docker.Container{Cmd: []string{"--new"}, Variants: map[string]docker.Variant{
+	c := node.Container{Cmd: []string{"--new"}, Variants: map[string]node.Variant{
 		"join":   {Cmd: []string{"--members={value}"}, Env: map[string]string{"MEMBERS": "{value}"}},
 		"join=x": {Cmd: []string{"--exact"}},
 	}}
-	started := func(request string) docker.Container { return c.With(c.VariantsFor(request, false, false)...) }
+	started := func(request string) node.Container { return c.With(c.VariantsFor(request, false, false)...) }
 	for _, value := range []string{"a=1,b=2", "c=3"} {
 		got := started("join=" + value)
 		require.Equal(t, []string{"--members=" + value}, got.Cmd)

@@ -1,4 +1,4 @@
-package docker
+package node
 
 import (
 	"errors"
@@ -10,21 +10,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/docker/go-units"
-
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/internal/rootfs"
+	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
-
-// Mount makes a file or directory of the engine's host visible to a node.
-type Mount struct {
-	Source   string // absolute path on the engine's host; must exist
-	Target   string // absolute path in the container, outside DataDir
-	ReadOnly bool
-}
 
 // leastMemory is the lowest limit that Docker accepts, in bytes.
 const leastMemory = 6 << 20
+
+// ulimitNames are the resource limits that Docker accepts.
+var ulimitNames = strings.Fields(
+	"core cpu data fsize locks memlock msgqueue nice nofile nproc rss rtprio rttime sigpending stack")
 
 var capabilityName = regexp.MustCompile(`^[A-Z][A-Z_]+$`)
 
@@ -71,8 +66,7 @@ func (c Container) Validate() error {
 	bad(c.WorkDir != "" && !path.IsAbs(c.WorkDir), "workdir is %q: use an absolute path", c.WorkDir)
 	for _, name := range slices.Sorted(maps.Keys(c.Ulimits)) {
 		u := c.Ulimits[name]
-		_, unknown := (&units.Ulimit{Name: name}).GetRlimit()
-		bad(unknown != nil, "ulimits has the unknown name %q: use a name such as nofile, nproc or memlock", name)
+		bad(!slices.Contains(ulimitNames, name), "ulimits has the unknown name %q: use a name such as nofile, nproc or memlock", name)
 		bad(min(u.Soft, u.Hard) < -1 || uint64(u.Soft) > uint64(u.Hard), "the ulimit %q has the soft limit %d and the hard limit %d: use a soft limit from 0 to the hard limit; -1 means unlimited", name, u.Soft, u.Hard)
 	}
 	return errors.Join(errs...)
