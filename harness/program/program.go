@@ -109,9 +109,6 @@ type Config struct {
 	fuel uint64 // see machine.Config
 }
 
-// Record stores the text of the host calls numbered From to To-1.
-type Record = machine.Record
-
 // StartTimeout was the fixed time that the nodes had to be ready.
 //
 // Deprecated: set [Config.StartTimeout].

@@ -4,39 +4,11 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/simevent"
 	"github.com/assay-chaos/assay/harness/program/internal/dissect"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
-	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
-
-// Trace reports the messages that selected operations cause: the clients' requests, the resulting
-// requests between nodes, and all responses. Tracing does not change the run.
-type Trace struct {
-	// Op returns the operation that a worker is running at a time, or -1 if it is not traced.
-	Op func(worker int, at int64) int
-	// All also reports the messages that no traced operation caused.
-	All bool
-	// Elsewhere reports whether a message's bytes show that it belongs to other operations. It may be
-	// nil.
-	Elsewhere func(message []byte) bool
-	// Take receives each message once it has arrived or was lost, so not in time order. Msg is a text
-	// such as "GET /kv/7", and ops lists the operations that caused it, in ascending order. Node faults
-	// are reported without operations.
-	Take func(e sim.Event, ops []int)
-	// TakeDetail, if not nil, is called instead of Take. It also receives the nodes' file writes.
-	TakeDetail func(e sim.Event, ops []int, d Detail)
-}
-
-// Detail says what code caused an event of a [Trace], and which file it concerns.
-type Detail struct {
-	// Stack is that of a node's goroutine when it began to send a message, wrote to a file, or requested a
-	// sync. It is nil for other events, and if it cannot be read.
-	Stack Stack
-	// File is the file of a write or a sync. Offset and Length are the bytes of a write.
-	File           string
-	Offset, Length int64
-}
 
 // tracer follows operations through the programs.
 //
@@ -108,7 +80,7 @@ func newTracer(w *World, t *Trace) *tracer {
 }
 
 // emit reports an event.
-func (t *tracer) emit(e sim.Event, ops []int, d Detail) {
+func (t *tracer) emit(e simevent.Event, ops []int, d Detail) {
 	if t.TakeDetail != nil {
 		t.TakeDetail(e, ops, d)
 	} else {
@@ -170,12 +142,12 @@ func union(a, b []int) []int {
 }
 
 // Fault implements [machine.Observer].
-func (t *tracer) Fault(machine int, kind sim.EventKind, note string) {
-	if kind == sim.EventBoot || kind == sim.EventCrash || kind == sim.EventPower {
+func (t *tracer) Fault(machine int, kind simevent.Kind, note string) {
+	if kind == simevent.Boot || kind == simevent.Crash || kind == simevent.Power {
 		t.programs[machine] = activity{number: t.programs[machine].number + 1}
 	}
 	if machine != t.clients() {
-		t.emit(sim.Event{At: t.w.Now(), Kind: kind, Node: machine, Peer: -1, Note: note}, nil, Detail{})
+		t.emit(simevent.Event{At: t.w.Now(), Kind: kind, Node: machine, Peer: -1, Note: note}, nil, Detail{})
 	}
 }
 
@@ -268,7 +240,7 @@ func (t *tracer) Received(at int64, on *machine.Connection, client bool, n int) 
 			return false
 		}
 		t.programs[m.to].comes(m.ops)
-		t.tell(m, sim.EventDeliver, at, "")
+		t.tell(m, simevent.Deliver, at, "")
 		return true
 	})
 }
@@ -288,7 +260,7 @@ func (t *tracer) Posted(at int64, from, to int, b []byte) (ended func(at int64, 
 			return
 		}
 		t.programs[to].comes(ops)
-		t.tell(m, sim.EventDeliver, at, "")
+		t.tell(m, simevent.Deliver, at, "")
 	}
 }
 
@@ -300,7 +272,8 @@ func (t *tracer) Wrote(at int64, machine int, file machine.Named, offset int64, 
 	}
 	a := &t.programs[machine]
 	if ops := t.concerned(union(a.led, t.unanswered(a.pending)), b); len(ops) > 0 {
-		t.emit(sim.Event{At: at, Kind: sim.EventWrite, Node: machine, Peer: -1}, ops, Detail{t.stack(machine, ops), file.Path(), offset, int64(len(b))})
+		t.emit(simevent.Event{At: at, Kind: simevent.Write, Node: machine, Peer: -1}, ops,
+			Detail{Stack: t.stack(machine, ops), File: file.Path(), Offset: offset, Length: int64(len(b))})
 	}
 }
 
@@ -331,7 +304,7 @@ func (t *tracer) Synced(at int64, machine int, sync uint64) {
 	delete(t.syncs, id)
 	if len(ops) > 0 {
 		t.programs[machine].led = union(t.programs[machine].led, ops)
-		t.emit(sim.Event{At: at, Kind: sim.EventSynced, Node: machine, Peer: -1, ID: sync}, ops, s.Detail)
+		t.emit(simevent.Event{At: at, Kind: simevent.Synced, Node: machine, Peer: -1, ID: sync}, ops, s.Detail)
 	}
 }
 
@@ -348,31 +321,31 @@ func (t *tracer) drop(m *message) {
 	if !t.w.nodes[m.to].Machine.Status().Up {
 		why = "the node is down"
 	}
-	t.tell(m, sim.EventDrop, t.w.Now(), why)
+	t.tell(m, simevent.Drop, t.w.Now(), why)
 }
 
 // tell tells how a message has ended, and first that it was sent.
-func (t *tracer) tell(m *message, end sim.EventKind, at int64, note string) {
+func (t *tracer) tell(m *message, end simevent.Kind, at int64, note string) {
 	if len(m.ops) == 0 && !t.All || m.from == m.to {
 		return
 	}
-	begin, node, peer := sim.EventSend, m.to, m.from
+	begin, node, peer := simevent.Send, m.to, m.from
 	switch t.clients() {
 	case m.from:
-		begin, end, peer = sim.EventAsk, sim.EventRequest, -1
+		begin, end, peer = simevent.Ask, simevent.Request, -1
 	case m.to:
-		begin, end, node, peer = sim.EventReply, sim.EventAnswer, m.from, -1
+		begin, end, node, peer = simevent.Reply, simevent.Answer, m.from, -1
 		for _, op := range m.ops {
 			t.answered[op] = true
 		}
 	}
 	if !m.begun {
 		m.begun = true
-		e := sim.Event{At: m.at, Kind: begin, Node: node, Peer: peer, ID: m.id, Msg: m.String()}
-		if begin == sim.EventSend {
+		e := simevent.Event{At: m.at, Kind: begin, Node: node, Peer: peer, ID: m.id, Msg: m.String()}
+		if begin == simevent.Send {
 			e.Node, e.Peer = peer, node
 		}
 		t.emit(e, m.ops, Detail{Stack: m.stack})
 	}
-	t.emit(sim.Event{At: at, Kind: end, Node: node, Peer: peer, ID: m.id, Msg: m.String(), Note: note}, m.ops, Detail{})
+	t.emit(simevent.Event{At: at, Kind: end, Node: node, Peer: peer, ID: m.id, Msg: m.String(), Note: note}, m.ops, Detail{})
 }

@@ -35,7 +35,7 @@ func (l *link) passes() bool {
 }
 
 func (w *World) sendRequest(m *machine, id uint64, req any) {
-	l, at := w.fromClients(m), w.Now()+w.clientDelay.draw(m.toRand.Uint64())
+	l, at := w.fromClients(m), w.Now()+w.clientDelay.Draw(m.toRand.Uint64())
 	l.traffic.Sent++
 	bad := l.bad
 	if bad == nil {
@@ -63,7 +63,7 @@ func (w *World) requestAt(at int64, m *machine, id uint64, req any) {
 
 func (w *World) sendAnswer(m *machine, id uint64, resp any, how uint64) {
 	w.toClients(m).traffic.Sent++
-	it, _ := w.loop.Push(w.Now()+w.clientDelay.draw(m.fromRand.Uint64()), kindAnswer)
+	it, _ := w.loop.Push(w.Now()+w.clientDelay.Draw(m.fromRand.Uint64()), kindAnswer)
 	it.Node, it.ID, it.Msg, it.Aux = int32(m.id), id, resp, how
 }
 

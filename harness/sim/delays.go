@@ -1,12 +1,16 @@
 package sim
 
-import "math"
+import (
+	"math"
+
+	"github.com/assay-chaos/assay/harness/internal/latency"
+)
 
 // Delays returns n evenly spaced quantiles, in nanoseconds, of each configured delay: between nodes
 // (taking each link in turn), between a client and a node, and of syncs. It draws no random
 // numbers, so it does not change the run. A single node has no links.
 func (w *World) Delays(n int) (link, client, sync []int64) {
-	var pairs []*sampler
+	var pairs []*latency.Sampler
 	for from := range w.cfg.Nodes {
 		for to := range w.cfg.Nodes {
 			if from != to {
@@ -17,10 +21,10 @@ func (w *World) Delays(n int) (link, client, sync []int64) {
 	for i := range n {
 		u := uint64((float64(i) + 0.5) / float64(n) * math.MaxUint64)
 		if len(pairs) > 0 {
-			link = append(link, pairs[i%len(pairs)].draw(u))
+			link = append(link, pairs[i%len(pairs)].Draw(u))
 		}
-		client = append(client, w.clientDelay.draw(u))
-		sync = append(sync, w.syncDelay.draw(u))
+		client = append(client, w.clientDelay.Draw(u))
+		sync = append(sync, w.syncDelay.Draw(u))
 	}
 	return link, client, sync
 }

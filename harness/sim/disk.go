@@ -106,7 +106,7 @@ func (d *Disk) appendTo(f *file, p []byte) {
 func (d *Disk) Sync(token uint64) {
 	w, felt := d.m.w, &d.m.felt
 	delay := d.delay()
-	at := max(w.Now()+w.syncDelay.draw(d.syncRand.Uint64())+int64(delay), d.lastSync)
+	at := max(w.Now()+w.syncDelay.Draw(d.syncRand.Uint64())+int64(delay), d.lastSync)
 	d.lastSync = at
 	d.m.passes(harness.WhileSyncing)
 	felt.Syncs++

@@ -57,7 +57,7 @@ func (w *World) SetDisk(ctx context.Context, node int, d harness.Disk, lease tim
 func (m *machine) ProbeDisk() harness.DiskProbe {
 	return harness.DiskProbe{
 		Disk:    m.bad,
-		Sync:    time.Duration(m.w.syncDelay.draw(m.disk.probeRand.Uint64())) + m.bad.Delay,
+		Sync:    time.Duration(m.w.syncDelay.Draw(m.disk.probeRand.Uint64())) + m.bad.Delay,
 		Spoiled: m.spoiled,
 		Spared:  m.spared,
 	}

@@ -169,7 +169,7 @@ func (m *machine) Log() []byte                { return m.log.Bytes() }
 
 // BootDelay implements [lifecycle.Machine].
 func (m *machine) BootDelay() time.Duration {
-	return time.Duration(m.w.bootDelay.draw(m.bootRand.Uint64()))
+	return time.Duration(m.w.bootDelay.Draw(m.bootRand.Uint64()))
 }
 
 // Boot implements [lifecycle.Machine]. A node that refuses to start has crashed.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/impair"
+	"github.com/assay-chaos/assay/harness/internal/latency"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
@@ -17,7 +18,7 @@ import (
 // link is one direction between two nodes.
 type link struct {
 	rand  rand.PCG
-	delay *sampler
+	delay *latency.Sampler
 	cuts  int   // how many ids cut it
 	last  int64 // the latest arrival so far, for InOrder
 
@@ -35,11 +36,11 @@ func (w *World) send(from, to int, msg any) {
 	net := &w.cfg.Net
 	index := w.linkIndex(from, to)
 	l := &w.links[index]
-	at := w.Now() + l.delay.draw(l.rand.Uint64())
+	at := w.Now() + l.delay.Draw(l.rand.Uint64())
 	lost := net.Loss > 0 && random.Chance(&l.rand, net.Loss)
 	twin := int64(-1)
 	if net.Duplicate > 0 {
-		d := l.delay.draw(l.rand.Uint64())
+		d := l.delay.Draw(l.rand.Uint64())
 		if random.Chance(&l.rand, net.Duplicate) {
 			twin = w.Now() + d
 		}
@@ -159,7 +160,7 @@ func (w *World) probe(ctx context.Context, links []harness.Link, reached []bool)
 	var flights []flight
 	for i, l := range links {
 		path := &w.links[w.linkIndex(l.From, l.To)]
-		d := path.delay.draw(w.probeRand.Uint64())
+		d := path.delay.Draw(w.probeRand.Uint64())
 		lost := random.Chance(&w.probeRand, w.cfg.Net.Loss)
 		if !reached[i] && !lost && path.cuts == 0 && d <= int64(probeInterval) {
 			flights = append(flights, flight{w.Now() + d, i})

@@ -2,54 +2,39 @@ package sim
 
 import (
 	"context"
-	"fmt"
 	"time"
 
-	"github.com/assay-chaos/assay/harness/internal/nodelog"
+	"github.com/assay-chaos/assay/harness/internal/simevent"
 )
 
-// EventKind is the type of an [Event].
-type EventKind uint8
+// EventKind is the type of an [Event]. Its String method returns a name such as "send".
+type EventKind = simevent.Kind
 
 // The kinds of events.
 const (
-	EventSend    EventKind = iota + 1 // Node sends Msg to Peer
-	EventDeliver                      // Node receives Msg from Peer
-	EventDrop                         // Msg, sent to Node by Peer, is dropped; Note says why
-	EventAsk                          // a client sends Node the request Msg; Peer is the client's worker, -1: it has none
-	EventRequest                      // a client's request Msg arrives at Node
-	EventReply                        // Node answers the request with Msg
-	EventAnswer                       // the client has the answer Msg from Node; Note: or an error instead
-	EventWake                         // Node.Wake
-	EventSync                         // Node asks its disk to sync; ID is the token
-	EventSynced                       // Node.Synced; ID is the token
-	EventBoot                         // Node's process starts; ID is its incarnation
-	EventCrash                        // Node's process exits; ID is its incarnation
-	EventPower                        // Node's machine loses power; ID is the incarnation of its process
-	EventWipe                         // Node's disk is erased
-	EventPause                        // Node's process is paused
-	EventResume                       // Node's process resumes
-	EventClock                        // a clock of Node changes; Note says how
-	EventCut                          // links are cut; Note is the id and the links
-	EventRestore                      // links are restored; Note is the id
-	EventDisk                         // Node's disk changes; Note says how
-	EventSpoil                        // a record on Node's disk is corrupted; Note says where
-	EventWrite                        // Node writes to a file; only the program world reports it
+	EventSend    = simevent.Send    // Node sends Msg to Peer
+	EventDeliver = simevent.Deliver // Node receives Msg from Peer
+	EventDrop    = simevent.Drop    // Msg, sent to Node by Peer, is dropped; Note says why
+	EventAsk     = simevent.Ask     // a client sends Node the request Msg; Peer is the client's worker, or -1
+	EventRequest = simevent.Request // a client's request Msg arrives at Node
+	EventReply   = simevent.Reply   // Node answers the request with Msg
+	EventAnswer  = simevent.Answer  // the client has the answer Msg from Node; Note: or an error instead
+	EventWake    = simevent.Wake    // Node.Wake
+	EventSync    = simevent.Sync    // Node asks its disk to sync; ID is the token
+	EventSynced  = simevent.Synced  // Node.Synced; ID is the token
+	EventBoot    = simevent.Boot    // Node's process starts; ID is its incarnation
+	EventCrash   = simevent.Crash   // Node's process exits; ID is its incarnation
+	EventPower   = simevent.Power   // Node's machine loses power; ID is the incarnation of its process
+	EventWipe    = simevent.Wipe    // Node's disk is erased
+	EventPause   = simevent.Pause   // Node's process is paused
+	EventResume  = simevent.Resume  // Node's process resumes
+	EventClock   = simevent.Clock   // a clock of Node changes; Note says how
+	EventCut     = simevent.Cut     // links are cut; Note is the id and the links
+	EventRestore = simevent.Restore // links are restored; Note is the id
+	EventDisk    = simevent.Disk    // Node's disk changes; Note says how
+	EventSpoil   = simevent.Spoil   // a record on Node's disk is corrupted; Note says where
+	EventWrite   = simevent.Write   // Node writes to a file; only the program world reports it
 )
-
-var eventNames = [...]string{
-	EventSend: "send", EventDeliver: "deliver", EventDrop: "drop", EventAsk: "ask", EventRequest: "request", EventReply: "reply",
-	EventAnswer: "answer", EventWake: "wake", EventSync: "sync", EventSynced: "synced", EventBoot: "boot", EventCrash: "crash", EventPower: "power", EventWipe: "wipe",
-	EventPause: "pause", EventResume: "resume", EventClock: "clock", EventCut: "cut", EventRestore: "restore",
-	EventDisk: "disk", EventSpoil: "spoil", EventWrite: "write",
-}
-
-func (k EventKind) String() string {
-	if int(k) < len(eventNames) && eventNames[k] != "" {
-		return eventNames[k]
-	}
-	return fmt.Sprintf("event%d", uint8(k))
-}
 
 // Describer is a [System] that labels its messages for diagrams. Without it, a message is shown by
 // its String method or its type name.
@@ -61,50 +46,19 @@ type Describer interface {
 	Describe(msg any) (key, label, version string)
 }
 
-// Event is one step of a run. Space-time diagrams are drawn from events.
-type Event struct {
-	At   int64 // virtual time in nanoseconds
-	Kind EventKind
-	Node int // where it happened; -1: in the network
-	Peer int // the other node of a message, or the worker of an EventAsk; -1: none
-	// ID identifies a message or, in a separate sequence, a client call. The send, each delivery and
-	// the answer share one ID.
-	ID   uint64
-	Msg  any // must not be changed
-	Note string
-}
-
-// String formats the event as one line, such as
+// Event is one step of a run. Space-time diagrams are drawn from events. Its String method formats it
+// as one line. The fields are:
 //
-//	0.001234567 n2 deliver from n0 #17 {…}
-func (e Event) String() string {
-	s := string(nodelog.Stamp(nil, e.At))
-	if e.Node >= 0 {
-		s += fmt.Sprintf(" n%d", e.Node)
-	}
-	s += " " + e.Kind.String()
-	switch e.Kind {
-	case EventSend:
-		s += fmt.Sprintf(" to n%d", e.Peer)
-	case EventDeliver, EventDrop:
-		s += fmt.Sprintf(" from n%d", e.Peer)
-	}
-	switch e.Kind {
-	case EventSend, EventDeliver, EventDrop:
-		s += fmt.Sprintf(" #%d", e.ID)
-	case EventAsk, EventRequest, EventReply, EventAnswer:
-		s += fmt.Sprintf(" call %d", e.ID)
-	case EventSync, EventSynced, EventBoot, EventCrash, EventPower:
-		s += fmt.Sprintf(" %d", e.ID)
-	}
-	if e.Msg != nil {
-		s += fmt.Sprintf(" %v", e.Msg)
-	}
-	if e.Note != "" {
-		s += " (" + e.Note + ")"
-	}
-	return s
-}
+//	At   int64     // virtual time in nanoseconds
+//	Kind EventKind
+//	Node int       // where it happened; -1: in the network
+//	Peer int       // the other node of a message, or the worker of an EventAsk; -1: none
+//	ID   uint64    // of a message or, in a separate sequence, a client call
+//	Msg  any       // must not be changed
+//	Note string
+//
+// The send, each delivery and the answer share one ID.
+type Event = simevent.Event
 
 // trace tells the listener, if there is one. Callers on the message path ask
 // first whether there is, so as not to build the event.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/firstboot"
+	"github.com/assay-chaos/assay/harness/internal/latency"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
 )
@@ -32,9 +33,9 @@ type World struct {
 	machines    []machine
 	links       []link // by indexOf
 	life        *lifecycle.Cluster
-	syncDelay   *sampler
-	clientDelay *sampler
-	bootDelay   *sampler
+	syncDelay   *latency.Sampler
+	clientDelay *latency.Sampler
+	bootDelay   *latency.Sampler
 	probeRand   rand.PCG
 	messages    uint64 // ids given to messages
 	stats       Stats

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/diagnose/timeline"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -76,9 +76,9 @@ func (f *tracing) addCalls(ctx context.Context, t *timeline.Timeline, run *resul
 	}
 	calls, clean := timeline.NewCalls(filter, f.limit), redact.New(spec.Subject.Secrets).Text
 	say := newTeller(ctx, os.Stderr, false)
-	out, err := experiment.Execute(ctx, spec, experiment.Options{Progress: say.snapshot, Building: say.doing, Calls: &program.Calls{
+	out, err := experiment.Execute(ctx, spec, experiment.Options{Progress: say.snapshot, Building: say.doing, Calls: &instrument.Calls{
 		Pattern: pattern,
-		Take: func(c program.Call) {
+		Take: func(c instrument.Call) {
 			calls.Add(c.Node, int64(c.At), timeline.CallSite{Function: c.Function, File: c.File, Line: c.Line, Inlined: c.Inlined,
 				Caller: c.Caller, CallerFile: c.CallerFile, CallerLine: c.CallerLine}, clean)
 		},

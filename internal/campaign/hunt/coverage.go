@@ -16,6 +16,7 @@ import (
 	"golang.org/x/mod/module"
 
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -26,12 +27,12 @@ type coverage struct {
 	// Files is keyed by the names of a build with -trimpath, and then by line.
 	Files map[string]map[int]bool `json:"files"`
 
-	blocks   *program.Block // the first block of the programs to which executed refers
+	blocks   *instrument.Block // the first block of the programs to which executed refers
 	executed []bool
 }
 
 // add includes a run.
-func (c *coverage) add(run *program.Cover) {
+func (c *coverage) add(run *instrument.Cover) {
 	if run == nil || len(run.Blocks) == 0 {
 		return
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -35,11 +35,11 @@ type observation struct {
 	behaviours    []string
 	exposures     []exposure
 	expected      []Expected
-	injected      []string       // the faults that it had, as in Question.Pool
-	cover         *program.Cover // nil once the report has it
-	firstVerified bool           // the first entry of its list took effect
-	unbuilt       error          // why its programs could not be built
-	unstarted     bool           // see ScenarioRuns
+	injected      []string          // the faults that it had, as in Question.Pool
+	cover         *instrument.Cover // nil once the report has it
+	firstVerified bool              // the first entry of its list took effect
+	unbuilt       error             // why its programs could not be built
+	unstarted     bool              // see ScenarioRuns
 	failure       *Failure
 	from          lead // what it was made from
 
@@ -68,7 +68,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	options.Reach, s.Sampled = true, true
 	logs := logReader{secrets: redact.New(s.Subject.Secrets), seen: map[string][]sighting{}}
 	if h.swarm.servers {
-		o.cover = new(program.Cover)
+		o.cover = new(instrument.Cover)
 		options.Cover, options.LogLines = o.cover, logs.line
 	}
 	w := h.swarmOf(&o.test)

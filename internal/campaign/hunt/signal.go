@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/run/trial"
 )
@@ -149,12 +149,12 @@ func crashTemplate(a *harness.Account) string {
 
 // blockNames names the blocks of the nodes' code, in a way that survives most edits of other functions.
 type blockNames struct {
-	first *program.Block // of the programs to which names refers
+	first *instrument.Block // of the programs to which names refers
 	names []string
 }
 
 // executed returns the behaviours of the blocks that a run executed.
-func (n *blockNames) executed(run *program.Cover) (all []string) {
+func (n *blockNames) executed(run *instrument.Cover) (all []string) {
 	if run == nil || len(run.Blocks) == 0 {
 		return nil
 	}
@@ -174,7 +174,7 @@ func (n *blockNames) executed(run *program.Cover) (all []string) {
 }
 
 // workOf returns the millions of blocks that a run executed.
-func workOf(run *program.Cover) (sum uint64) {
+func workOf(run *instrument.Cover) (sum uint64) {
 	for _, count := range run.Counts {
 		sum += count
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/domain/fileclass"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
@@ -31,8 +31,8 @@ func (w *swarm) survey(ctx context.Context, o experiment.Options) []string {
 			s.With = slices.MaxFunc(c.values, func(a, b string) int { return strings.Count(a, "=") - strings.Count(b, "=") })
 		}
 	}
-	end := &program.Snapshot{At: surveyLength, WithFiles: true}
-	o.Snapshots, o.Cover = []*program.Snapshot{end}, new(program.Cover) // the same compiled programs as the other runs
+	end := &instrument.Snapshot{At: surveyLength, WithFiles: true}
+	o.Snapshots, o.Cover = []*instrument.Snapshot{end}, new(instrument.Cover) // the same compiled programs as the other runs
 	if _, err := experiment.Execute(ctx, s, o); err != nil {
 		return nil
 	}

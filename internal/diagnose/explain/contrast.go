@@ -7,7 +7,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
@@ -97,7 +97,7 @@ func (x *explainer) compare(ctx context.Context) *rundir.Ranking {
 		case after:
 			s = x.forkAt(to)
 		}
-		cover := &program.Cover{Since: r.Since, Until: r.Until}
+		cover := &instrument.Cover{Since: r.Since, Until: r.Until}
 		return x.continuation(s, cover, func(v outcome) {
 			if v != otherCode { // it may have the same cause
 				c.add(source, v == failed)

@@ -11,7 +11,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/gen"
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/deadline"
 	"github.com/assay-chaos/assay/internal/campaign"
 	"github.com/assay-chaos/assay/internal/domain/failure"
@@ -238,7 +238,7 @@ const (
 
 // continuation returns the job that executes a spec. It fills cover, which may be nil, and then calls
 // deliver unless the run could not be completed.
-func (x *explainer) continuation(s experiment.Spec, cover *program.Cover, deliver func(outcome)) campaign.Job {
+func (x *explainer) continuation(s experiment.Spec, cover *instrument.Cover, deliver func(outcome)) campaign.Job {
 	x.started++
 	return func(ctx context.Context) campaign.Delivery {
 		began := time.Now()

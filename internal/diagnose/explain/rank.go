@@ -7,18 +7,18 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
 // tally holds the executions of each block, by continuation.
 type tally struct {
-	blocks           []program.Block
+	blocks           []instrument.Block
 	failing, passing [][]uint32
 }
 
-func (t *tally) add(c *program.Cover, failed bool) {
+func (t *tally) add(c *instrument.Cover, failed bool) {
 	t.blocks = c.Blocks
 	counts := make([]uint32, len(c.Counts))
 	for i, n := range c.Counts {
@@ -82,7 +82,7 @@ func mean(values []float64) (sum float64) {
 // function is a candidate of the ranking.
 type function struct {
 	*profile // of its best block
-	block    *program.Block
+	block    *instrument.Block
 	strength strength     // of that block
 	calls    float64      // the highest score of its entries
 	lines    map[int]bool // that served the counterexample

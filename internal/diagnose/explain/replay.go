@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/domain/watched"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
@@ -47,7 +47,7 @@ func (x *explainer) repeat(ctx context.Context, s experiment.Spec) (*trial.Outco
 		x.report(false)
 	}}
 	if x.ranks {
-		o.Cover = &program.Cover{} // the variant with counters must be compiled too
+		o.Cover = &instrument.Cover{} // the variant with counters must be compiled too
 	}
 	out, err := experiment.Execute(ctx, s, o)
 	x.startClock()

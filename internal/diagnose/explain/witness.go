@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/internal/domain/stacks"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -18,7 +18,7 @@ import (
 type witness struct {
 	operations []rundir.Served
 	// ran has, by block, whether the block ran during one of the operations. Both are nil without them.
-	blocks []program.Block
+	blocks []instrument.Block
 	ran    []bool
 	// earlier has the functions that ran during an operation before the last.
 	earlier map[string]bool
@@ -37,7 +37,7 @@ const (
 )
 
 // strength returns the evidence for the block with an index.
-func (w *witness) strength(i int, b *program.Block) strength {
+func (w *witness) strength(i int, b *instrument.Block) strength {
 	line, wrote := w.wrote[b.Function]
 	switch {
 	case wrote && b.Line <= line && line <= b.EndLine:
@@ -73,7 +73,7 @@ func (x *explainer) witness(ctx context.Context, since time.Duration) *witness {
 	}
 	operations, wrote := selectServed(x.run.Trace, ops, since)
 	for _, op := range operations {
-		s, cover := x.spec, &program.Cover{Since: op.Since, Until: op.Until + 1}
+		s, cover := x.spec, &instrument.Cover{Since: op.Since, Until: op.Until + 1}
 		s.Cutoff.Load = min(cover.Until, x.end())
 		out, _ := experiment.Execute(ctx, s, experiment.Options{Clients: x.Execution.Clients, Cover: cover})
 		if out == nil || ctx.Err() != nil || slices.Max(op.Nodes) >= len(cover.Nodes) {
@@ -86,7 +86,7 @@ func (x *explainer) witness(ctx context.Context, since time.Duration) *witness {
 }
 
 // add records the coverage of the next operation.
-func (w *witness) add(op rundir.Served, cover *program.Cover) {
+func (w *witness) add(op rundir.Served, cover *instrument.Cover) {
 	if w.ran == nil {
 		w.blocks, w.ran, w.earlier = cover.Blocks, make([]bool, len(cover.Blocks)), map[string]bool{}
 	}

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 )
 
 // The directories of the two views of a node's disk.
@@ -49,7 +49,7 @@ func (in *Inspection) export() error {
 }
 
 // exportTree writes files into a new directory. It replaces nothing, and writes nothing outside of it.
-func exportTree(dir string, files []program.File) error {
+func exportTree(dir string, files []instrument.File) error {
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func exportTree(dir string, files []program.File) error {
 
 // exportLink makes the target relative, so that it leads to the same file of the export, and never to
 // a file of this computer.
-func exportLink(root *os.Root, name string, f program.File) error {
+func exportLink(root *os.Root, name string, f instrument.File) error {
 	dir, target := path.Dir(f.Path), path.Clean(f.Target)
 	if !path.IsAbs(target) {
 		target = path.Join(dir, target)
@@ -90,7 +90,7 @@ func exportLink(root *os.Root, name string, f program.File) error {
 }
 
 // exportFile keeps the holes, because databases reserve large files.
-func exportFile(root *os.Root, name string, f program.File) (err error) {
+func exportFile(root *os.Root, name string, f instrument.File) (err error) {
 	out, err := root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if err != nil {
 		return err

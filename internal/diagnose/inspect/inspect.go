@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/diagnose/timeline"
@@ -45,7 +45,7 @@ type Inspection struct {
 	why     string // that instant was chosen; "" if the user chose it
 	stored  *results.Run
 	replay  *history.History
-	states  []program.NodeState
+	states  []instrument.NodeState
 	secrets redact.Secrets
 
 	// differs is the time from which the replay's history is not the stored one, or history.Never.
@@ -144,11 +144,11 @@ func storedStart(run *results.Run) (start int64, known bool) {
 
 // takeSnapshot replays the run, and returns the snapshot and the world's time at the history's time 0.
 // That time is needed in advance, so a wrong guess costs a second replay.
-func (in *Inspection) takeSnapshot(ctx context.Context, spec experiment.Spec, o experiment.Options) (*program.Snapshot, int64, error) {
+func (in *Inspection) takeSnapshot(ctx context.Context, spec experiment.Spec, o experiment.Options) (*instrument.Snapshot, int64, error) {
 	start, _ := storedStart(in.stored)
 	for range 2 {
-		snapshot := &program.Snapshot{At: time.Duration(start + min(in.at, history.Never-start)), WithFiles: in.Disk != "" || !in.Goroutines}
-		o.Snapshots = []*program.Snapshot{snapshot}
+		snapshot := &instrument.Snapshot{At: time.Duration(start + min(in.at, history.Never-start)), WithFiles: in.Disk != "" || !in.Goroutines}
+		o.Snapshots = []*instrument.Snapshot{snapshot}
 		out, err := experiment.Execute(ctx, spec, o)
 		// A run that failed is worth inspecting, if it fails again.
 		if err != nil && (out == nil || ctx.Err() != nil || in.stored.Verdicts.Error == "") {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/diagnose/timeline"
 	"github.com/assay-chaos/assay/internal/domain/optext"
@@ -71,7 +71,7 @@ func (in *Inspection) comparison() (text string) {
 	return text
 }
 
-func stateText(n *program.NodeState) string {
+func stateText(n *instrument.NodeState) string {
 	switch {
 	case n.Starts == 0:
 		return "not started yet"
@@ -89,7 +89,7 @@ func stateText(n *program.NodeState) string {
 }
 
 // fileTable lists the files that the node has written, and what a power loss could change.
-func fileTable(n *program.NodeState) string {
+func fileTable(n *instrument.NodeState) string {
 	durable, written := byPath(n.Durable), byPath(n.Written)
 	var rows [][]string
 	omitted := 0
@@ -122,15 +122,15 @@ func fileTable(n *program.NodeState) string {
 	return text
 }
 
-func byPath(files []program.File) map[string]program.File {
-	all := map[string]program.File{}
+func byPath(files []instrument.File) map[string]instrument.File {
+	all := map[string]instrument.File{}
 	for _, f := range files {
 		all[f.Path] = f
 	}
 	return all
 }
 
-func sizeText(f program.File) string {
+func sizeText(f instrument.File) string {
 	switch f.Type {
 	case fs.ModeDir:
 		return "directory"
@@ -141,7 +141,7 @@ func sizeText(f program.File) string {
 }
 
 // risksOf names the changes to a file that are not durable.
-func risksOf(f program.File, durable map[string]program.File) (risks []string) {
+func risksOf(f instrument.File, durable map[string]instrument.File) (risks []string) {
 	d, ok := durable[f.Path]
 	if f.Unsynced > 0 {
 		risks = append(risks, textfmt.Count(int(f.Unsynced))+" not synced")

@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
@@ -39,14 +40,14 @@ type Options struct {
 	// Reach requests trial.Outcome.Reached.
 	Reach bool
 	// Cover, if not nil, receives the coverage of the nodes' code. Only the program world supports it.
-	Cover *program.Cover
+	Cover *instrument.Cover
 	// LogLines, if not nil, receives each line of the nodes' logs, with its time on the world's clock.
 	// Secrets are not removed. The line is valid only during the call.
 	LogLines func(node int, at int64, line []byte)
 	// Calls, if not nil, receives the nodes' calls of selected functions. Only the program world supports it.
-	Calls *program.Calls
+	Calls *instrument.Calls
 	// Snapshots receive the state of the nodes at their times. Only the program world supports them.
-	Snapshots []*program.Snapshot
+	Snapshots []*instrument.Snapshot
 	// Reported means that the caller prints the failure report even if Dir is nil. The report then also
 	// gets the stacks of stuck nodes, which takes a second execution.
 	Reported bool
@@ -61,7 +62,7 @@ type Options struct {
 	Known *trial.Outcome
 
 	// For Twice: the host calls to record, and a function that receives the world.
-	record  *program.Record
+	record  *instrument.Record
 	started func(*program.World)
 
 	// Self are the arguments that make the running program a node of the reference store.

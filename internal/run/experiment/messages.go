@@ -1,7 +1,7 @@
 package experiment
 
 import (
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/harness/sim"
 	"github.com/assay-chaos/assay/results"
 )
@@ -29,7 +29,7 @@ func simMessages(take func(results.TraceEvent), system sim.System) func(sim.Even
 }
 
 // programTrace returns the tracer that the options need in the world program, or nil.
-func (o *startOptions) programTrace() *program.Trace {
+func (o *startOptions) programTrace() *instrument.Trace {
 	if o.Messages == nil || o.messages != nil {
 		return o.messages.ofPrograms()
 	}
@@ -37,5 +37,5 @@ func (o *startOptions) programTrace() *program.Trace {
 		label, _ = msg.(string)
 		return "", label, ""
 	})
-	return &program.Trace{All: true, Op: func(int, int64) int { return -1 }, Take: func(e sim.Event, _ []int) { report(e) }}
+	return &instrument.Trace{All: true, Op: func(int, int64) int { return -1 }, Take: func(e sim.Event, _ []int) { report(e) }}
 }

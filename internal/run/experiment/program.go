@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -81,7 +82,7 @@ func Twice(ctx context.Context, s Spec, o Options) (out *trial.Outcome, differen
 	if !parted {
 		return out, different, nil
 	}
-	o.record = &program.Record{From: call, To: call + 1}
+	o.record = &instrument.Record{From: call, To: call + 1}
 	if _, err := Execute(ctx, s, o); err != nil || len(o.record.Calls) == 0 {
 		return out, fmt.Sprintf("host call #%d", call), err
 	}

@@ -3,7 +3,7 @@ package experiment
 import (
 	"time"
 
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/domain/stacks"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -24,9 +24,9 @@ func (r *Run) planStacks(o *Options) func() *rundir.Stacks {
 	if stalls == nil {
 		return nil
 	}
-	var snapshots []*program.Snapshot
+	var snapshots []*instrument.Snapshot
 	for _, s := range stalls {
-		snapshots = append(snapshots, &program.Snapshot{At: time.Duration(o.Known.Run.Start + s.At)})
+		snapshots = append(snapshots, &instrument.Snapshot{At: time.Duration(o.Known.Run.Start + s.At)})
 	}
 	o.Snapshots = append(snapshots[:len(snapshots):len(snapshots)], o.Snapshots...)
 	return func() *rundir.Stacks {

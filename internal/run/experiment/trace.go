@@ -12,8 +12,9 @@ import (
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/domain/stacks"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 )
@@ -186,18 +187,18 @@ func (c *collector) event(e sim.Event) results.TraceEvent {
 }
 
 // ofPrograms has a world of programs say what the operations led to.
-func (c *collector) ofPrograms() *program.Trace {
+func (c *collector) ofPrograms() *instrument.Trace {
 	if c == nil {
 		return nil
 	}
-	return &program.Trace{
+	return &instrument.Trace{
 		Op:         func(worker int, at int64) int { return c.opOf(worker, at-c.start) },
 		Elsewhere:  c.elsewhere,
 		TakeDetail: c.takeDetail,
 	}
 }
 
-func (c *collector) takeDetail(e sim.Event, ops []int, d program.Detail) {
+func (c *collector) takeDetail(e sim.Event, ops []int, d instrument.Detail) {
 	if !c.covers(e.At) {
 		return
 	}
@@ -213,11 +214,11 @@ func (c *collector) takeDetail(e sim.Event, ops []int, d program.Detail) {
 }
 
 // stackNumber adds a stack to the trace's table unless it is there, and returns its position from 1.
-func (c *collector) stackNumber(s program.Stack) int {
+func (c *collector) stackNumber(s stacks.Stack) int {
 	if s == nil {
 		return 0
 	}
-	i := slices.IndexFunc(c.trace.Stacks, func(known program.Stack) bool { return slices.Equal(known, s) })
+	i := slices.IndexFunc(c.trace.Stacks, func(known stacks.Stack) bool { return slices.Equal(known, s) })
 	if i < 0 {
 		i, c.trace.Stacks = len(c.trace.Stacks), append(c.trace.Stacks, s)
 	}

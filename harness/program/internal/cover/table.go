@@ -13,16 +13,13 @@ import (
 	"os"
 	"unique"
 
+	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/harness/program/internal/symbols"
 	"github.com/assay-chaos/assay/harness/program/internal/wasm"
 )
 
-// Block is the code of one function within one basic block. See program.Block for its fields.
-type Block struct {
-	Function, Package, File string
-	Line, EndLine           int
-	Entry                   bool
-}
+// Block is the code of one function within one basic block.
+type Block = instrument.Block
 
 // Table describes the counters of a program. It is safe for concurrent use.
 type Table struct {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/harness/internal/latency"
 )
 
 // Clock is virtual time.
@@ -42,7 +42,7 @@ type Config struct {
 	// how a program was built.
 	Fail func(error)
 	// Latency is of a segment between two machines, by default from 0.2 to 2 ms; Sync of
-	// making a file durable, by default sim.DefaultSync.
+	// making a file durable, by default latency.DefaultSync.
 	Latency, Sync Delay
 	// CallCost is how long a host call takes; by default 100 ns.
 	CallCost time.Duration
@@ -72,7 +72,7 @@ func New(cfg Config) *Cluster {
 		cfg.Latency = Between(200*time.Microsecond, 2*time.Millisecond)
 	}
 	if cfg.Sync == nil {
-		cfg.Sync = sim.DefaultSync.Sampler()
+		cfg.Sync = latency.DefaultSync.Sampler().Draw
 	}
 	if cfg.CallCost == 0 {
 		cfg.CallCost = 100 * time.Nanosecond

@@ -140,7 +140,7 @@ func (h *hostCall) function(id uint64) api.GoModuleFunc {
 		result := h.do(p, all, args)
 		trail.add(uint64(result))
 		if r := p.c.cfg.Record; r != nil {
-			r.note(trail.calls, at, p.m, h, args, result)
+			recordCall(r, trail.calls, at, p.m, h, args, result)
 		}
 		trail.step()
 		if p.meter.Meter != nil {

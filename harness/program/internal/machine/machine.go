@@ -14,8 +14,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/journal"
 	"github.com/assay-chaos/assay/harness/internal/nodelog"
+	"github.com/assay-chaos/assay/harness/internal/simevent"
 	"github.com/assay-chaos/assay/harness/internal/skew"
-	"github.com/assay-chaos/assay/harness/sim"
 )
 
 // Machine has an address, a clock, a disk, and one process at most. Its methods are
@@ -109,13 +109,13 @@ func (m *Machine) Start(x *Executable, p Program) error {
 	m.off, m.paused, m.limit = false, false, nil
 	m.starts++
 	m.disk.noteStart(m.c.clock.Now())
-	m.fault(sim.EventBoot, "")
+	m.fault(simevent.Boot, "")
 	m.process = newProcess(m, x, p)
 	return nil
 }
 
 // fault tells the observer what happens to the machine.
-func (m *Machine) fault(kind sim.EventKind, note string) { m.c.cfg.Observer.Fault(m.index, kind, note) }
+func (m *Machine) fault(kind simevent.Kind, note string) { m.c.cfg.Observer.Fault(m.index, kind, note) }
 
 // vacate says that there is no process any more.
 func (m *Machine) vacate() {
@@ -130,7 +130,7 @@ func (m *Machine) Kill() {
 	if p == nil {
 		return
 	}
-	m.fault(sim.EventCrash, "")
+	m.fault(simevent.Crash, "")
 	m.disk.lose(now, &m.felt, func() {
 		p.end()
 		p.release(now)
@@ -148,7 +148,7 @@ func (m *Machine) PowerOff(loss harness.PowerLoss) {
 	m.boots++
 	clear(m.listeners)
 	clear(m.datagrams)
-	m.fault(sim.EventPower, "")
+	m.fault(simevent.Power, "")
 	if p != nil {
 		p.end()
 		p.abandon()
@@ -163,14 +163,14 @@ func (m *Machine) Syncing() bool { return m.disk.lastSync > m.c.clock.Now() }
 func (m *Machine) Wipe() {
 	m.LosePower()
 	m.format()
-	m.fault(sim.EventWipe, "")
+	m.fault(simevent.Wipe, "")
 }
 
 // Pause stops the process from running, without its noticing, as SIGSTOP does.
 func (m *Machine) Pause() {
 	if m.process != nil && !m.paused {
 		m.paused = true
-		m.fault(sim.EventPause, "")
+		m.fault(simevent.Pause, "")
 	}
 }
 
@@ -178,7 +178,7 @@ func (m *Machine) Pause() {
 func (m *Machine) Resume() {
 	if m.paused {
 		m.paused = false
-		m.fault(sim.EventResume, "")
+		m.fault(simevent.Resume, "")
 		m.process.wake()
 	}
 }
@@ -201,7 +201,7 @@ func (m *Machine) SetClock(c harness.Clock) {
 		p.notify()            // poll has to work out anew how long it waits
 	}
 	m.clocks.Set(now, c)
-	m.fault(sim.EventClock, c.String())
+	m.fault(simevent.Clock, c.String())
 }
 
 // ClockOffset is how far the wall clock is from the true time.

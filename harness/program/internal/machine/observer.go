@@ -1,13 +1,15 @@
 package machine
 
-import "github.com/assay-chaos/assay/harness/sim"
+import (
+	"github.com/assay-chaos/assay/harness/internal/simevent"
+)
 
 // Observer is told what goes on at machines and between them, for diagrams. It only listens:
 // a run is the same with one and without. Machines are given by their index. Times are
 // those of the programs, which can be a little ahead of the [Clock].
 type Observer interface {
 	// Fault: something has happened to a machine as a whole.
-	Fault(machine int, kind sim.EventKind, note string)
+	Fault(machine int, kind simevent.Kind, note string)
 	// Woken: a program goes on after all of it has waited.
 	Woken(machine int)
 	// Dialed: a program begins to connect. Connected: it learns what has come of that.
@@ -43,7 +45,7 @@ type Connection struct {
 // nobody observes nothing.
 type nobody struct{}
 
-func (nobody) Fault(int, sim.EventKind, string)                 {}
+func (nobody) Fault(int, simevent.Kind, string)                 {}
 func (nobody) Woken(int)                                        {}
 func (nobody) Dialed(int64, *Connection) func()                 { return nil }
 func (nobody) Connected(*Connection)                            {}

@@ -16,9 +16,9 @@ import (
 	"github.com/tetratelabs/wazero/sys"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/simevent"
 	"github.com/assay-chaos/assay/harness/internal/skew"
 	"github.com/assay-chaos/assay/harness/program/internal/wasm"
-	"github.com/assay-chaos/assay/harness/sim"
 )
 
 // process is a running program: a coroutine that runs from one wait to the next.
@@ -115,7 +115,7 @@ func (p *process) run(x *Executable, exited func(Exit)) {
 		return
 	}
 	p.blameLimit(&exit)
-	p.m.fault(sim.EventCrash, exit.How)
+	p.m.fault(simevent.Crash, exit.How)
 	if exit.Status < 0 {
 		p.m.log.Line(p.now, err.Error()) // with the functions that it was in
 	} else {

@@ -9,22 +9,11 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/journal"
+	"github.com/assay-chaos/assay/harness/program/instrument"
 )
 
 // File is a copy of a regular file, a directory or a symbolic link.
-type File struct {
-	Path   string      // absolute, with slashes
-	Type   fs.FileMode // 0, fs.ModeDir or fs.ModeSymlink
-	Inode  uint64
-	Target string // of a symbolic link
-	Size   int64
-	// Unsynced is the number of bytes whose latest write is not durable.
-	Unsynced int64
-	// Provided reports that the machine came with the file, and that no program has written to it.
-	Provided bool
-	// Data has the content by offset. The rest is holes.
-	Data map[int64][]byte
-}
+type File = instrument.File
 
 // Files returns the files as programs see them at a time, and as a power loss then would leave them
 // if it took everything that is not durable. Directories precede their entries. The disk is not changed.

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/cespare/xxhash/v2"
+
+	"github.com/assay-chaos/assay/harness/program/instrument"
 )
 
 // Trail is what is kept of the host calls of a run: whether two runs were the
@@ -59,14 +61,11 @@ func (t *Trail) step() {
 	}
 }
 
-// Record keeps the text of the host calls with the numbers From to To-1.
-type Record struct {
-	From, To int
-	Calls    []string
-}
+// Record stores the text of a range of host calls.
+type Record = instrument.Record
 
-// note is told of each call when it is done.
-func (r *Record) note(number int, at int64, m *Machine, call *hostCall, args []uint64, result errno) {
+// recordCall adds a completed host call to r if its number is in range.
+func recordCall(r *Record, number int, at int64, m *Machine, call *hostCall, args []uint64, result errno) {
 	if number < r.From || number >= r.To {
 		return
 	}

@@ -1,10 +1,7 @@
-package program
+package instrument
 
 import (
 	"time"
-
-	"github.com/assay-chaos/assay/harness/program/internal/build"
-	"github.com/assay-chaos/assay/harness/program/internal/cover"
 )
 
 // Cover counts how often the nodes execute each block of their code, in all of their processes.
@@ -26,16 +23,12 @@ type Cover struct {
 }
 
 // Block is the code of one function within one basic block of a compiled program. A function that
-// was inlined has its own blocks at each of its call sites. The fields are:
-//
-//	Function string // as in a stack trace: go.etcd.io/raft/v3.(*raft).becomeLeader
-//	Package  string // the import path, or "main"
-//	File     string // as in a stack trace of a program that was built with -trimpath
-//	Line     int    // the first line that the program's line table has for the block
-//	EndLine  int    // the last one
-//	Entry    bool   // each execution is one call of Function
-type Block = cover.Block
-
-// SourceOf returns the source file for the File of a [Block]. The names differ for a file of another
-// system that the build has selected. It is not ok for a file that the build has added.
-func SourceOf(file string) (source string, ok bool) { return build.SourceOf(file) }
+// was inlined has its own blocks at each of its call sites.
+type Block struct {
+	Function string // as in a stack trace: go.etcd.io/raft/v3.(*raft).becomeLeader
+	Package  string // the import path, or "main"
+	File     string // as in a stack trace of a program that was built with -trimpath
+	Line     int    // the first line that the program's line table has for the block
+	EndLine  int    // the last one
+	Entry    bool   // each execution is one call of Function
+}

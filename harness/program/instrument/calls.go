@@ -1,4 +1,4 @@
-package program
+package instrument
 
 import (
 	"regexp"
@@ -9,7 +9,7 @@ import (
 // left no instruction of the call. Functions of the standard library and of the client program cannot be
 // selected. Reporting does not change the run.
 type Calls struct {
-	// Pattern selects the functions whose name it matches; see [Block]. [Start] returns an error if
+	// Pattern selects the functions whose name it matches; see [Block]. program.Start returns an error if
 	// there is none.
 	Pattern *regexp.Regexp
 	// Take receives the calls of each node in order. Calls of different nodes may arrive out of order,
