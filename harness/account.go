@@ -202,7 +202,7 @@ type Loss struct {
 // indicate a bug in the system under test.
 var ErrWorldLost = errors.New("the world was lost")
 
-// lost reports the first loss without which the run cannot go on.
+// lost returns an error for the world's first fatal loss, or nil.
 func (r *run) lost() error {
 	for _, l := range r.world.Losses() {
 		if l.Fatal {
@@ -212,9 +212,8 @@ func (r *run) lost() error {
 	return nil
 }
 
-// noteStall notices that the harness itself stood still, as in a laptop that was shut:
-// it woke long after the time that was due. What the system did meanwhile nobody saw,
-// and faults may have outlived their leases.
+// noteStall records a loss if the harness woke long after the time due, as on a suspended laptop. The system was not
+// observed during the stall, and the leases of faults may have expired.
 func (r *run) noteStall(due int64) {
 	now := r.now()
 	if late := time.Duration(now - due); late > max(2*time.Second, 2*r.test.OpTimeout) {
@@ -222,7 +221,7 @@ func (r *run) noteStall(due int64) {
 	}
 }
 
-// account closes the account of a run. Times become the history's.
+// account builds the run manifest, converting times to the history's clock.
 func (r *run) account(ctx context.Context, interrupted bool) *Account {
 	a := &Account{
 		Nodes: r.world.Nodes(), Members: r.roster.members(), Roles: r.roster.roles, Clients: r.test.Clients, OpTimeout: r.test.OpTimeout,
@@ -275,11 +274,13 @@ func (r *run) upgradable() (nodes []int) {
 	return nodes
 }
 
-// plannedFault is the account of one episode.
 func (r *run) plannedFault(i int) PlannedFault {
 	e := r.test.Faults[i]
 	f, detail := r.aimed(i)
-	p := PlannedFault{Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Traits: e.Traits, Entry: e.Entry, Detail: detail, At: e.At, For: min(e.For, r.test.During-e.At)}
+	p := PlannedFault{
+		Kind: e.Fault.Kind(), Variant: VariantOf(e.Fault), Traits: e.Traits, Entry: e.Entry, Detail: detail,
+		At: e.At, For: min(e.For, r.test.During-e.At),
+	}
 	if r.faults.ids != nil {
 		if t := r.faults.episodes[i].triggered.Load(); t != nil {
 			f, p.Detail, p.At, p.For = t.Fault, r.secrets.Text(t.Fault.String()), t.At, t.For
@@ -307,7 +308,7 @@ func (r *run) plannedFault(i int) PlannedFault {
 	return p
 }
 
-// planned lists the phases that a test asks for.
+// planned returns the test's phases, without those of zero length.
 func (t *Test) planned() []PlannedPhase {
 	return slices.DeleteFunc([]PlannedPhase{
 		{history.PhaseBefore, t.Before}, {history.PhaseFaults, t.During}, {history.PhaseRecovery, t.Recovery},

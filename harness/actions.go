@@ -51,7 +51,8 @@ func ActionsOf(s System) []Action {
 func Act(ctx context.Context, w World, name string, node int) (evidence string, err error) {
 	system, ok := w.System().(Operable)
 	if !ok {
-		return "", fmt.Errorf("%q has no actions: add the key actions to the subject file; in Go, implement harness.Operable", w.System().Name())
+		return "", fmt.Errorf("%q has no actions: add the key actions to the subject file; in Go, "+
+			"implement harness.Operable", w.System().Name())
 	}
 	if evidence, err = system.Act(ctx, w, name, node); err != nil {
 		return "", fmt.Errorf("%s on n%d failed: %w", name, node, err)

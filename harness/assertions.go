@@ -136,7 +136,8 @@ func (a *Account) attributeAssertions(faults []history.Fault) {
 	for i := range a.Assertions.All {
 		x := &a.Assertions.All[i]
 		x.DiskError = x.Kind == AssertUnreachable && x.Failed != nil && slices.ContainsFunc(faults, func(f history.Fault) bool {
-			return a.Traits(&f).Any(FailsDisk) && slices.Contains(f.Nodes, x.Failed.Node) && f.Start <= x.Failed.At && x.Failed.At-int64(GivingUp) <= f.End
+			return a.Traits(&f).Any(FailsDisk) && slices.Contains(f.Nodes, x.Failed.Node) &&
+				f.Start <= x.Failed.At && x.Failed.At-int64(GivingUp) <= f.End
 		})
 	}
 }

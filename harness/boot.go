@@ -22,8 +22,8 @@ type BootFault interface {
 // The world counts the steps in a trial start without faults.
 type BootInterruption struct {
 	Node int
-	// Power cuts the machine's power instead of killing the process. If Loss is not [LoseAny], only the
-	// steps after which it takes something count.
+	// Power cuts the machine's power instead of killing the process. If Loss is not [LoseAny], only the steps after
+	// which it would drop data count.
 	Power bool
 	Loss  PowerLoss
 	// Files selects the files whose steps count.
@@ -46,7 +46,7 @@ func BootInterruptions(episodes []Episode) (all []BootInterruption) {
 // A BootInterrupter is a [World] with [CanInterruptBoot]. Once it has interrupted a node, it starts
 // even if its nodes do not, so that the run can report that as a violation.
 type BootInterrupter interface {
-	// InterruptedBoot returns what became of a node's interruption. It is zero if there was none.
+	// InterruptedBoot returns the outcome of a node's interruption. It is zero if there was none.
 	InterruptedBoot(node int) InterruptedBoot
 	// FailedBoot returns a node that then did not become ready, and why. The error is nil if all did.
 	FailedBoot() (node int, err error)
@@ -64,7 +64,8 @@ type InterruptedBoot struct {
 }
 
 // ErrNoBootFaults is the error of worlds that lack [CanInterruptBoot].
-var ErrNoBootFaults = errors.New("only a simulated world can interrupt a first start: use --world program or sim, or the fault kill:loop for restarts")
+var ErrNoBootFaults = errors.New("only a simulated world can interrupt a first start: use --world program or sim, " +
+	"or the fault kill:loop for restarts")
 
 func atBoot(e Episode) bool {
 	_, ok := e.Fault.(BootFault)
@@ -154,7 +155,10 @@ func (r *run) brokenBoot(ctx context.Context, cause error) (*Result, error) {
 	if err := r.recordBootFaults(ctx); err != nil {
 		return nil, err
 	}
-	r.ready.record(Rejoin{Node: failed.node, Fault: *r.faults.ids[blamed].Load(), To: history.Never, Until: r.now(), Error: r.errorText(failed.why)})
+	r.ready.record(Rejoin{
+		Node: failed.node, Fault: *r.faults.ids[blamed].Load(),
+		To: history.Never, Until: r.now(), Error: r.errorText(failed.why),
+	})
 	err := r.rec.Close(r.now())
 	r.result.Account = r.account(ctx, false)
 	r.result.Warnings, r.result.History = r.result.Account.Warnings, r.rec.History()

@@ -11,7 +11,7 @@ const (
 	BurstLength = 200 * time.Millisecond
 	// burstLead is how long a burst precedes its fault, so that the fault meets operations in flight.
 	burstLead = 50 * time.Millisecond
-	// burstPoll is how soon the load notices a burst that a fault's task has begun.
+	// burstPoll is the interval at which the load checks whether a fault's task has started a burst.
 	burstPoll = int64(10 * time.Millisecond)
 )
 

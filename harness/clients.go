@@ -11,22 +11,22 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// slot is what a worker has.
+// slot is the state of one worker.
 type slot struct {
 	node     int
 	process  int32
 	client   Client // nil when there is no connection
 	broken   bool   // the client must be replaced
 	conn     connection
-	fails    int // failures in a row
-	visited  int // operations called at the node, see visit
+	fails    int // consecutive failures
+	visited  int // operations invoked at this node; see visit
 	inFlight bool
 	open     openCall
-	txn      history.Txn // of op: as it was asked for, and when it is ok with what it read
+	txn      history.Txn // op's transaction as requested; after success, with the results of its reads
 	op       history.Op
-	sent     history.Op // op as it was handed over
-	id       int        // of the recording
-	route    uint64     // of the generator
+	sent     history.Op // op as it was passed to the client
+	id       int        // op's ID in the recorder
+	route    uint64     // op's gen.Op.Route
 
 	transcriber atomic.Pointer[transcriber] // of the latest operation that the worker started
 
@@ -39,7 +39,7 @@ type clientBug struct{ err error }
 func (b clientBug) Error() string { return b.err.Error() }
 func (b clientBug) Unwrap() error { return b.err }
 
-// do performs one operation, as a worker.
+// do performs one operation. It runs on the worker's goroutine or coroutine.
 func (r *run) do(ctx context.Context, worker int, op *history.Op) error {
 	s := &r.slots[worker]
 	if s.goroutine == "" {
@@ -65,7 +65,6 @@ func (r *run) do(ctx context.Context, worker int, op *history.Op) error {
 	return r.invokeClient(ctx, s.client, r.test.Workload.Keys[op.Key], op)
 }
 
-// invokeClient calls the client.
 func (r *run) invokeClient(ctx context.Context, c Client, key string, op *history.Op) (err error) {
 	if !op.F.ReturnsList() {
 		return guard("Client.Invoke", func() error { return c.Invoke(ctx, key, op) })
@@ -103,8 +102,8 @@ func (r *run) openClient(ctx context.Context, s *slot) error {
 	return nil
 }
 
-// closeClient lets a connection go. Nothing depends on its error: what was
-// sent has been answered, or is recorded as unknown.
+// closeClient closes the slot's client, if any. It ignores errors, because every request has either been answered or
+// recorded as unknown.
 func (r *run) closeClient(s *slot) {
 	c := s.client
 	s.client = nil
@@ -149,8 +148,7 @@ func (r *run) openPatiently(ctx context.Context, s *slot) error {
 	}
 }
 
-// closeClients lets all connections go but those of workers that never came
-// back.
+// closeClients closes all clients except those with an operation still in flight.
 func (r *run) closeClients(ctx context.Context) {
 	_ = r.world.Await(context.WithoutCancel(ctx), func(context.Context) error {
 		for i := range r.slots {
@@ -167,10 +165,9 @@ const (
 	maxBackoff   = 100 * time.Millisecond
 )
 
-// backoff says how long the worker rests after an operation. A node that is
-// down refuses within microseconds: without rests, most of a history would be
-// refusals. Functions that a healthy system refuses too (a CAS of another
-// value, a lock that is taken) are not slowed down, unless nothing was sent.
+// backoff returns how long the worker pauses after an operation. A node that is down refuses connections within
+// microseconds, so without pauses refusals would fill the history. There is no pause for an operation that a healthy
+// system may also reject, such as a CAS or a lock acquisition, unless the client could not connect.
 func (s *slot) backoff(err error) time.Duration {
 	refused := IsDefinite(err) && s.client != nil && mayBeRefused(s.op.F)
 	if err == nil || refused {

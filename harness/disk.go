@@ -143,7 +143,7 @@ func (f Files) Validate() error {
 // Match reports whether the path matches the pattern.
 func (f Files) Match(name string) bool {
 	for more := f != ""; more; _, name, more = strings.Cut(name, "/") {
-		if ok, _ := path.Match(string(f), name); ok { // a malformed one matches nothing
+		if ok, _ := path.Match(string(f), name); ok { // a malformed pattern matches nothing
 			return true
 		}
 	}

@@ -42,8 +42,8 @@ func (r *run) dispatch(ctx context.Context, begin int64, launch func(episode int
 	}
 }
 
-// holdAt stops the plan at a time of the fault phase until the pending episodes that should be over
-// by then are, with their nodes ready. It returns the other pending episodes.
+// holdAt suspends the plan at an offset into the fault phase, until the pending episodes that were planned to end by
+// then have ended and their nodes are ready. It returns the other pending episodes.
 //
 // At least half of the planned gap after an episode is kept after its nodes are ready. Otherwise a
 // system that starts slowly would never serve between two faults.
@@ -71,11 +71,11 @@ func (r *run) holdAt(ctx context.Context, begin int64, at time.Duration, pending
 	}
 	r.faults.heldSince.Store(history.Never)
 	r.faults.late.Add(until - due)
-	_ = r.sleepUntil(ctx, until) // the caller looks at ctx
+	_ = r.sleepUntil(ctx, until) // the caller checks ctx
 	return rest
 }
 
-// lateness returns how far the fault phase is behind its plan at a time, the present wait included.
+// lateness returns how far the fault phase is behind its plan, including the current wait.
 func (f *faults) lateness(now int64) time.Duration {
 	return time.Duration(f.late.Load() + max(0, now-f.heldSince.Load()))
 }

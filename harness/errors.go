@@ -23,7 +23,7 @@ func Definite(err error) error {
 	return definite{err}
 }
 
-// mismatch is why a compare-and-set was refused.
+// mismatch is the error that [Mismatch] returns.
 type mismatch struct{ saw history.Value }
 
 func (m mismatch) Error() string { return "the value was " + m.saw.String() + ", not the expected one" }
@@ -69,8 +69,8 @@ var ErrGarbled = errors.New("no client wrote what was read")
 // system did nothing that it could affect. See [PlannedFault.Idle].
 var ErrIdle = errors.New("it did not notice")
 
-// refusal is what a failed operation tells, for its Out: what a [Mismatch] saw, else
-// nothing, whatever the client left there.
+// refusal returns the Out of a failed operation: the value that a [Mismatch] observed, or else history.Nil. It replaces
+// any Out that the client has set.
 func refusal(f history.F, err error) history.Value {
 	if saw, ok := Saw(err); ok && f == history.CAS {
 		return saw

@@ -10,12 +10,12 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// faults are the episodes of a run, a task each: no fault waits for another one to be
-// healed. When one begins there is an order, see [run.before].
+// faults is the state of a run's episodes. Each episode has its own task, so healing never waits for an unrelated
+// fault. The start of an episode may wait; see [run.before].
 type faults struct {
 	running   atomic.Int32
 	episodes  []episodeState
-	ids       []atomic.Pointer[int]      // in the history, by episode; nil: it has not begun
+	ids       []atomic.Pointer[int]      // fault IDs in the history, by episode; nil until it begins
 	elections []atomic.Pointer[election] // by episode
 	cancel    context.CancelFunc         // makes every episode heal now
 
@@ -27,10 +27,10 @@ type faults struct {
 	heldSince  atomic.Int64 // when the present wait began; history.Never: there is none
 }
 
-// episodeState is how far an episode has come.
+// episodeState is the progress of one episode.
 type episodeState struct {
 	ended   atomic.Bool           // it is healed, or will not begin
-	done    atomic.Bool           // and the wait for its nodes is over
+	done    atomic.Bool           // it has ended, and the wait for its nodes is over
 	idle    atomic.Bool           // see PlannedFault.Idle
 	outage  bool                  // its healing has ended a total outage; only its own task uses this
 	readyAt atomic.Int64          // when that wait ended; 0: it restarted no node
@@ -38,7 +38,7 @@ type episodeState struct {
 	hits    *DiskHits             // may be read once ended is set
 	hitsErr error                 // why hits is unknown
 
-	triggered atomic.Pointer[Episode] // what became of the episode of a [Triggered]
+	triggered atomic.Pointer[Episode] // the episode that resulted from a [Triggered]
 }
 
 // prepare creates the state of n episodes, unless it exists.
@@ -48,7 +48,7 @@ func (f *faults) prepare(n int) {
 	}
 }
 
-// over says that every episode is healed, or could not be.
+// over reports whether the tasks of all episodes have finished, even if healing failed.
 func (f *faults) over() bool { return f.running.Load() == 0 }
 
 // startFaults starts the episodes; their time counts from begin.
@@ -70,7 +70,7 @@ func (r *run) startFaults(ctx context.Context, begin int64) {
 	})
 }
 
-// launch starts the task of an episode, which is late by some nanoseconds.
+// launch starts the task of episode i, delayed by late nanoseconds.
 func (r *run) launch(ctx context.Context, i int, begin, late int64) {
 	if atBoot(r.test.Faults[i]) {
 		return
@@ -104,9 +104,9 @@ func (r *run) launch(ctx context.Context, i int, begin, late int64) {
 	})
 }
 
-// before gives the episodes for whose end an episode waits: those that were planned to be
-// over by then and would spoil it if they are not. How long healing takes depends on the
-// machine, and how long a change of the members takes on the other faults.
+// before returns the episodes that must end before episode i begins: those that were planned to end by then and would
+// interfere with it. They may overrun, because healing time depends on the machine, and the duration of a membership
+// change depends on the other faults.
 func (r *run) before(i int) []int {
 	e := r.test.Faults[i]
 	var all []int
@@ -118,16 +118,16 @@ func (r *run) before(i int) []int {
 	return all
 }
 
-// mayClash reports whether two episodes have to be kept apart, whoever leads.
+// mayClash reports whether two episodes could conflict for some choice of their targets.
 func mayClash(a, b Episode) bool {
 	return slices.ContainsFunc(a.Candidates(), func(f Fault) bool {
 		return slices.ContainsFunc(b.Candidates(), func(g Fault) bool { return apart(f, g) })
 	})
 }
 
-// apart reports whether two faults must not be in force together: two changes of the
-// members, two procedures of one kind, two on the same links, and two on the same nodes. What acts on links leaves the
-// nodes alone. A change is asked for over the links of the clients.
+// apart reports whether two faults must not be active together: two membership changes, two procedures of one kind, or
+// two faults that share a node. A link fault does not conflict with a node fault. A membership change is requested over
+// the clients' links, so it conflicts with faults on those links.
 func apart(a, b Fault) bool {
 	_, changes := a.(Reconfiguration)
 	_, changesToo := b.(Reconfiguration)
@@ -151,8 +151,7 @@ func onLinks(f Fault) bool {
 	return false
 }
 
-// stopFaults heals what is still in force and waits for that, also when ctx is
-// done.
+// stopFaults heals all active faults and waits for the healing, even if ctx is done.
 func (r *run) stopFaults(ctx context.Context) {
 	if r.faults.cancel == nil {
 		return // the run ended before the fault phase
@@ -183,7 +182,7 @@ func (r *run) stopFaults(ctx context.Context) {
 	}
 }
 
-// healAttempts is how often healing is tried.
+// healAttempts is the maximum number of calls to Fault.Heal in [run.heal].
 const healAttempts = 3
 
 // lostPatience is how long a run waits for its faults to heal when its world is lost:
@@ -196,7 +195,7 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 	e := r.test.Faults[i]
 	f, detail := r.aim(ctx, i)
 	if f == nil || !r.admit(ctx, f) {
-		return nil, 0, history.Never // the account tells why it never began
+		return nil, 0, history.Never // the run manifest records why it never began
 	}
 	length := min(e.For, r.test.During-e.At)
 	if t, ok := f.(Triggered); ok {
@@ -228,7 +227,7 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 	err := step(ctx, func(ctx context.Context) error { return f.Apply(ctx, r.world, lease) })
 	if err == nil {
 		applied = true
-		if change == nil { // that takes as long as it takes, and what it does lasts
+		if change == nil { // a membership change has no planned duration, and is permanent
 			end += r.now() - started // its length counts from now
 		}
 		err = step(ctx, func(ctx context.Context) (err error) {
@@ -244,12 +243,12 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 				r.roster.noteApplied(appliedChange{change.Change(), started, r.now()})
 			}
 		}
-		// An error means that the run is being stopped: time to heal.
+		// An error means that the run is stopping, so the fault is healed early.
 		_ = r.sleepUntil(ctx, end)
 	}
 
 	if applied {
-		// Also when the run is being stopped: what was in force until now counts.
+		// Verify the fault even if the run is stopping, because it was active until now.
 		lasted := context.WithoutCancel(ctx)
 		evidence = ""
 		err = step(lasted, func(ctx context.Context) (err error) {
@@ -260,8 +259,7 @@ func (r *run) episode(ctx context.Context, i int, begin int64) (f Fault, down, h
 		r.rec.FaultInForce(id, r.proof(evidence, err))
 	}
 
-	// Healing goes on when the run is interrupted, and also when applying
-	// failed, perhaps halfway.
+	// Heal even if the run was interrupted, or if Apply failed: it may have taken partial effect.
 	running := ctx
 	ctx = context.WithoutCancel(ctx)
 	evidence = ""
@@ -310,8 +308,8 @@ func (r *run) heal(ctx context.Context, f Fault) (healed int64, err error) {
 	return history.Never, err
 }
 
-// stepOf returns the function that performs the steps of a fault. A step of a change of the members,
-// or of a procedure, may have to start a node.
+// stepOf returns the function that performs the steps of a fault. A step of a membership change, or of a procedure, may
+// have to start a node.
 func (r *run) stepOf(f Fault) func(context.Context, func(context.Context) error) error {
 	switch f.(type) {
 	case Reconfiguration, Procedure:
@@ -325,7 +323,7 @@ func (r *run) stepOf(f Fault) func(context.Context, func(context.Context) error)
 // startLimit bounds a step of a fault that may wait for nodes to start.
 func (r *run) startLimit() time.Duration { return max(r.opts.FaultTimeout, r.test.StartTimeout) }
 
-// step performs one step of a fault, within its time.
+// step calls f, limited by Options.FaultTimeout.
 func (r *run) step(ctx context.Context, f func(ctx context.Context) error) error {
 	return r.stepWithin(ctx, r.opts.FaultTimeout, f)
 }
@@ -336,8 +334,8 @@ func (r *run) stepWithin(ctx context.Context, limit time.Duration, f func(ctx co
 	return guard("a task", func() error { return f(ctx) })
 }
 
-// proof is what a step observed. A failed one is no reason to end the run; the
-// checkers will not call a claim held that rests on it.
+// proof converts the result of a verification step to a history.Proof. A failed verification does not end the run, but
+// the checkers do not report a claim that depends on it as held.
 func (r *run) proof(evidence string, err error) history.Proof {
 	if err == nil && evidence == "" {
 		err = errors.New("the fault does not say what was seen of it, which proves nothing")

@@ -61,7 +61,7 @@ type DataLoss struct {
 	More  int        `json:"more,omitempty"`
 }
 
-// dataLossOf returns what a fault has taken, if it reports that by a method DataLoss() *DataLoss.
+// dataLossOf returns the data that a fault discarded, if the fault has a method DataLoss() *DataLoss.
 func dataLossOf(f Fault) *DataLoss {
 	if l, ok := f.(interface{ DataLoss() *DataLoss }); ok {
 		return l.DataLoss()

@@ -10,23 +10,21 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// moreReads is how many more times a key is read, at every member, that still lacks an
-// acknowledged write when the time is over. A weak store may ask any one replica, and so miss the
-// only one that has the write: with three of them, all of these reads do so once in 50,000
-// times.
+// moreReads is the number of extra reads, at every member, of a key that still lacks an acknowledged write at the
+// deadline. A weak store may read any single replica, and so miss the only one that has the write. With three replicas,
+// the chance that all reads miss it is about 1 in 50,000.
 const moreReads = 8
 
-// mostFailures is after how many failed probes in a row a member is left alone until the next sweep.
+// mostFailures is the number of consecutive failed probes after which a member is skipped until the next sweep.
 const mostFailures = 3
 
 // firstPause bounds the time between the first two sweeps. Later pauses grow.
 const firstPause = 250 * time.Millisecond
 
-// finalReads has clients read back every key that was written. Nothing else happens by then. Keys
-// that lack an acknowledged write, or that could not be read, are read again for as long as the
-// replicas may take to agree, so that a lagging replica can catch up. Unless the replicas were
-// inspected, so are keys on which the members differ, and every key is read at least twice: a write
-// may still disappear when a node resynchronizes.
+// finalReads has clients read back every key that was written. The load and the faults have ended by then. Keys that
+// lack an acknowledged write, or that could not be read, are read again for as long as the replicas may take to agree,
+// so that a lagging replica can catch up. Unless the replicas were inspected, so are keys on which the members differ,
+// and every key is read at least twice: a write may still disappear when a node resynchronizes.
 func (r *run) finalReads(ctx context.Context, stopped int64, inspected bool) error {
 	f := &finalRead{run: r, h: r.rec.History(), members: r.roster.serving(), inspected: inspected}
 	if f.probes = probesOf(f.h, &r.test.Workload); len(f.probes) == 0 {
@@ -110,7 +108,7 @@ func (f *finalRead) share(pending []*keyProbe, member, round int) (mine []*keyPr
 	return mine
 }
 
-// answers counts the keys that were read at some time, for each member.
+// answers counts the pairs of member and key that have been read at least once.
 func (f *finalRead) answers() (n int) {
 	for _, row := range f.rows {
 		for _, p := range f.probes {
@@ -166,7 +164,8 @@ func (f *finalRead) searchReplicas(ctx context.Context) {
 		f.sweep(ctx, func(member int) []*keyProbe {
 			return slices.DeleteFunc(slices.Clone(f.probes), func(p *keyProbe) bool { return f.rows[member][p.key].Unanswered })
 		}, func(member int, p *keyProbe, seen Replica, err error) {
-			if err != nil || slices.ContainsFunc(f.rows, func(row []Replica) bool { return !row[p.key].Elsewhere && row[p.key].Agrees(&seen) }) {
+			agrees := func(row []Replica) bool { return !row[p.key].Elsewhere && row[p.key].Agrees(&seen) }
+			if err != nil || slices.ContainsFunc(f.rows, agrees) {
 				return
 			}
 			if others[member] == nil {
@@ -179,8 +178,8 @@ func (f *finalRead) searchReplicas(ctx context.Context) {
 	}
 }
 
-// replace makes the outcome of a probe the latest of its member. What probes have taken from a
-// key adds up.
+// replace stores the outcome of a probe as its member's latest answer. If probing changes the key, the values of all
+// probes accumulate.
 func (f *finalRead) replace(member int, p *keyProbe, seen Replica, err error) {
 	at := &f.rows[member][p.key]
 	if p.changes() && (err == nil || seen.Present) {
@@ -195,9 +194,13 @@ func (f *finalRead) replace(member int, p *keyProbe, seen Replica, err error) {
 }
 
 // sweep performs probes at all members at the same time, and passes each outcome to keep.
-func (f *finalRead) sweep(ctx context.Context, of func(member int) []*keyProbe, keep func(member int, p *keyProbe, seen Replica, err error)) {
+func (f *finalRead) sweep(
+	ctx context.Context,
+	of func(member int) []*keyProbe,
+	keep func(member int, p *keyProbe, seen Replica, err error),
+) {
 	f.lacking = nil
-	_ = f.world.All(ctx, len(f.members), func(ctx context.Context, member int) error { // keep has the errors
+	_ = f.world.All(ctx, len(f.members), func(ctx context.Context, member int) error { // errors are passed to keep
 		b := f.newProber(f.members[member])
 		defer b.close()
 		var err error

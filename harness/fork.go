@@ -14,7 +14,7 @@ import (
 // when different timing changes the order of its draws.
 type Fork struct {
 	At time.Duration `json:"at_ns"` // on the history's clock
-	// Seed is a string in JSON, where numbers end at 2^53.
+	// Seed is encoded as a string, because JSON numbers lose precision above 2^53.
 	Seed uint64 `json:"seed,string"`
 }
 

@@ -7,13 +7,13 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// unusedSample is how many of the keys that no operation has named are read from simulated programs.
+// unusedSample is the number of unused keys that are read from a simulated program.
 const unusedSample = 16
 
 // inspector returns a function that reads a node's replicas of all keys.
 //
-// A workload has many keys to spare, and a simulated program spends a request on each. Of those keys only
-// a sample is read there. If the node holds none of the sample, the others count as absent too.
+// A workload has many unused keys, and a simulated program needs one request per key, so only a sample of them is read.
+// If the node holds none of the sample, the others count as absent too.
 func (r *run) inspector() func(ctx context.Context, node int) ([]Replica, error) {
 	keys := r.test.Workload.Keys
 	read := func(ctx context.Context, node int, keys []string) ([]Replica, error) {

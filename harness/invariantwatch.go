@@ -73,7 +73,9 @@ func (r *run) nodesOf(v *invariantWatch) []int {
 	if len(v.Roles) == 0 {
 		return r.roster.serving()
 	}
-	return slices.DeleteFunc(slices.Clone(r.roster.members()), func(n int) bool { return !slices.Contains(v.Roles, RoleOf(r.roster.roles, n).Name) })
+	return slices.DeleteFunc(slices.Clone(r.roster.members()), func(n int) bool {
+		return !slices.Contains(v.Roles, RoleOf(r.roster.roles, n).Name)
+	})
 }
 
 // readFacts reads one node, and checks what it reports. It discards the reading if stopped returns an

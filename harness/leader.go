@@ -22,7 +22,9 @@ type Led interface {
 // CheckLed returns an error if s does not implement [Led].
 func CheckLed(s System) error {
 	if _, ok := s.(Led); !ok {
-		return fmt.Errorf("%q does not report its leader: use a different target, such as a node, a role or one of the subject file's states, or give the driver a way to find it (redis: topology; http: leader; exec: supports); in Go, implement harness.Led", s.Name())
+		return fmt.Errorf("%q does not report its leader: use a different target, such as a node, "+
+			"a role or one of the subject file's states, or give the driver a way to find it (redis: topology; http: "+
+			"leader; exec: supports); in Go, implement harness.Led", s.Name())
 	}
 	return nil
 }
@@ -49,7 +51,8 @@ func (a *Aim) Check(s System) error {
 	case a.State == "", a.State == Follower && !slices.Contains(StatesOf(s), Follower):
 		return CheckLed(s)
 	case !slices.Contains(StatesOf(s), a.State):
-		return fmt.Errorf("%q has no state %q: add it to the key states of the subject file; in Go, implement harness.StateSystem", s.Name(), a.State)
+		return fmt.Errorf("%q has no state %q: add it to the key states of the subject file; in Go, "+
+			"implement harness.StateSystem", s.Name(), a.State)
 	}
 	return nil
 }
@@ -63,19 +66,19 @@ func (e Episode) Candidates() []Fault {
 }
 
 const (
-	leaderAsk      = 500 * time.Millisecond // bounds a question to the nodes; it doubles while most do not answer in time
+	leaderAsk      = 500 * time.Millisecond // timeout of one poll; doubles while most nodes exceed it
 	leaderPoll     = 50 * time.Millisecond
 	leaderPatience = 10 * time.Second // for an election to end, unless Test.RecoverWithin is longer
 )
 
-// election is what an episode has found out about the leader.
+// election is the result of an episode's search for its target node.
 type election struct {
 	leader int
-	err    error // why there is none
+	err    error // why no node was found
 }
 
-// aim returns the fault of an episode that is about to begin, and the words for it. The fault is
-// nil if no leader or no live target was found.
+// aim returns the fault of an episode that is about to begin, and its description. The fault is nil if no leader or no
+// live target was found.
 func (r *run) aim(ctx context.Context, i int) (Fault, string) {
 	if a := r.test.Faults[i].Aim; a != nil {
 		r.faults.elections[i].Store(r.elect(ctx, a))
@@ -86,7 +89,8 @@ func (r *run) aim(ctx context.Context, i int) (Fault, string) {
 	return r.aimed(i)
 }
 
-// aimed returns what aim has returned, or would have without a leader.
+// aimed returns the fault and description that aim selected for episode i. The fault is nil if no target has been
+// found.
 func (r *run) aimed(i int) (Fault, string) {
 	e := r.test.Faults[i]
 	switch p := r.faults.placed.of(i); {
@@ -161,9 +165,8 @@ func (r *run) find(ctx context.Context, a *Aim, limit time.Duration) (int, error
 	return found[a.Choice%uint32(len(found))], nil
 }
 
-// pollLeader asks those of the first size nodes that are members and run.
-// The leader must name itself, and most of those that answer must agree: one that was deposed
-// may not know it yet.
+// pollLeader asks the running members among the first size nodes for their leader. The leader must name itself, and a
+// majority of the responses must agree, because a deposed leader may still name itself.
 func pollLeader(ctx context.Context, w World, system Led, size int, members []int, limit time.Duration) (int, error) {
 	ctx, cancel := w.Timeout(ctx, limit)
 	defer cancel()

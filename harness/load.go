@@ -15,14 +15,13 @@ const (
 	// tick is how long the loop sleeps at most, in the world's time. It is
 	// also how often the history is flushed.
 	tick = int64(100 * time.Millisecond)
-	// overPoll is how often the loop asks whether all faults are healed,
-	// once their time is over.
+	// overPoll is the interval at which the loop checks whether all faults are healed, after their planned end.
 	overPoll = int64(2 * time.Millisecond)
 )
 
-// load is the loop of a run: offer operations to idle workers, wait, record
-// what came back. It ends at the time end, or as soon after that as over says
-// so, or when the observer has seen enough, with operations in flight.
+// load is the main loop: it assigns operations to idle workers, waits, and records completions. It returns once the
+// time end has passed and over, if not nil, reports true, or when the run is stopped early. Operations may still be in
+// flight.
 func (r *run) load(ctx context.Context, end int64, over func() bool) error {
 	for !r.result.Stopped {
 		if r.reached(r.test.Cutoff.Load) {
@@ -51,7 +50,7 @@ func (r *run) load(ctx context.Context, end int64, over func() bool) error {
 	return nil
 }
 
-// observe tells the observer of an event that was recorded.
+// observe passes a recorded event to Options.Observe, and calls Options.Review when a review is due.
 func (r *run) observe(s *slot, done bool) {
 	if r.opts.Observe != nil && r.opts.Observe(&history.Event{ID: s.id, Done: done, Op: s.op, Txn: s.txn}) {
 		r.result.Stopped = true
@@ -61,7 +60,7 @@ func (r *run) observe(s *slot, done bool) {
 	}
 }
 
-// collect waits until the time until for completions, and records them.
+// collect waits for completions, at most until the given time, and records them.
 func (r *run) collect(ctx context.Context, until int64) error {
 	var err error
 	due := max(until, r.now())
@@ -69,7 +68,7 @@ func (r *run) collect(ctx context.Context, until int64) error {
 	r.buf, err = r.world.Wait(ctx, r.start+until, r.buf[:0])
 	r.noteStall(due)
 	for i := range r.buf {
-		// What has come back is recorded even when the run ends here.
+		// Record the completions even if Wait failed.
 		err = errors.Join(err, r.complete(&r.buf[i]))
 	}
 	if err != nil {
@@ -78,8 +77,8 @@ func (r *run) collect(ctx context.Context, until int64) error {
 	return r.tick(ctx)
 }
 
-// offer invokes what the generator has to offer. It returns the time at which
-// the generator should be asked again if no completion comes first.
+// offer invokes the generator's operations that are due. It returns the time at which the generator should be asked
+// again if no completion comes first.
 func (r *run) offer(now int64) (next int64, err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -98,7 +97,8 @@ func (r *run) offer(now int64) (next int64, err error) {
 			return next, nil
 		case gen.Pending:
 			if r.inFlight == 0 && len(r.resting) == 0 {
-				return 0, r.generatorError("is pending, but no operation is in flight whose completion could unblock it: it would wait forever")
+				return 0, r.generatorError("is pending, but no operation is in flight whose completion could unblock " +
+					"it: it would wait forever")
 			}
 			return next, nil
 		}
@@ -130,7 +130,7 @@ func (r *run) genContext(now int64) gen.Context {
 	}
 }
 
-// checkOffer says what is wrong with an operation that a generator offers.
+// checkOffer validates an operation from the generator.
 func (r *run) checkOffer(op gen.Op, now int64) error {
 	keys := len(r.test.Workload.Keys)
 	switch {
@@ -139,7 +139,8 @@ func (r *run) checkOffer(op gen.Op, now int64) error {
 	case !r.idle.Has(op.Worker):
 		return r.generatorError("assigned a %v to worker %d, which is not idle: use a worker from Context.Idle", op.F, op.Worker)
 	case op.Time < now:
-		return r.generatorError("offered a %v for %v, but the time was already %v: Op.Time must be Context.Time or later", op.F, time.Duration(op.Time), time.Duration(now))
+		return r.generatorError("offered a %v for %v, but the time was already %v: "+
+			"Op.Time must be Context.Time or later", op.F, time.Duration(op.Time), time.Duration(now))
 	case !op.F.Known():
 		return r.generatorError("offered an operation with the unknown function %v: set Op.F", op.F)
 	case op.Key < 0 || int(op.Key) >= keys:
@@ -152,9 +153,8 @@ func (r *run) checkOffer(op gen.Op, now int64) error {
 	return nil
 }
 
-// instantLimit is how many operations a client may begin at one instant, on
-// average. In a simulated world, where an operation can take no time at all,
-// there would be no end of them.
+// instantLimit bounds the average number of operations that a client begins at one instant. A simulated operation can
+// take zero time, so without a bound the clock might never advance.
 const instantLimit = 10_000
 
 func (r *run) checkInstant(now int64) error {
@@ -162,13 +162,15 @@ func (r *run) checkInstant(now int64) error {
 		r.instant, r.instantOps = now, 0
 	}
 	if r.instantOps++; r.instantOps > instantLimit*len(r.slots) {
-		return fmt.Errorf("%d operations began at time %v: the clients respond without any time passing, so the run would never end; limit the generator with gen.Rate", r.instantOps, time.Duration(now))
+		return fmt.Errorf("%d operations began at time %v: the clients respond without any time passing, "+
+			"so the run would never end; limit the generator with gen.Rate", r.instantOps, time.Duration(now))
 	}
 	return nil
 }
 
 func (r *run) generatorError(format string, args ...any) error {
-	return fmt.Errorf("after %d operations the generator of workload %q "+format, append([]any{r.invoked, r.test.Workload.Name}, args...)...)
+	return fmt.Errorf("after %d operations the generator of workload %q "+format,
+		append([]any{r.invoked, r.test.Workload.Name}, args...)...)
 }
 
 // invoke records an operation and hands it to its worker.
@@ -212,7 +214,8 @@ func (r *run) complete(c *Completion) error {
 		r.rec.Served(s.id, node)
 	}
 	if s.op != s.sent {
-		c.Err = clientBug{fmt.Errorf("the client changed fields of the operation other than Out and ServedBy: %+v became %+v", s.sent, s.op)}
+		c.Err = clientBug{fmt.Errorf("the client changed fields of the operation other than Out and ServedBy: "+
+			"%+v became %+v", s.sent, s.op)}
 		s.op = s.sent
 	}
 
@@ -246,8 +249,8 @@ func (r *run) complete(c *Completion) error {
 	}
 	s.broken = s.broken || r.mustReopen(s, c.Err)
 	if s.op.Outcome == history.Info {
-		// The operation may still happen. A process does one thing at a
-		// time, so it can do nothing more; the worker goes on as another.
+		// The operation may still take effect. A process has at most one operation in flight, so the worker continues
+		// as a new process.
 		s.process += int32(len(r.slots))
 	}
 	if pause := max(s.backoff(c.Err), r.pace(s.op.Return)); pause > 0 {
@@ -258,7 +261,7 @@ func (r *run) complete(c *Completion) error {
 	return r.update(c.Worker)
 }
 
-// update tells the generator of a completion.
+// update passes a worker's completion to the generator.
 func (r *run) update(worker int) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -270,7 +273,7 @@ func (r *run) update(worker int) (err error) {
 	return nil
 }
 
-// outcome classes an operation's error.
+// outcome classifies an operation by its error.
 func outcome(f history.F, err error) history.Outcome {
 	switch {
 	case err == nil:
@@ -282,7 +285,7 @@ func outcome(f history.F, err error) history.Outcome {
 	return history.Info
 }
 
-// errorText bounds what an error adds to the history.
+// errorText returns the text of err, truncated to bound the size of the history.
 func errorText(err error) string {
 	const limit = 300
 	s := err.Error()
@@ -292,7 +295,7 @@ func errorText(err error) string {
 	return s
 }
 
-// rest is a worker that takes nothing until some time.
+// rest is a pause during which a worker receives no operations.
 type rest struct {
 	worker int
 	until  int64
@@ -302,8 +305,7 @@ func (r *run) rest(worker int, until int64) {
 	r.resting = append(r.resting, rest{worker, until})
 }
 
-// wakeRested makes workers idle whose rest is over. It returns when the next
-// one's is.
+// wakeRested marks the workers whose pause has ended as idle. It returns when the next pause ends, or history.Never.
 func (r *run) wakeRested(now int64) int64 {
 	next := history.Never
 	kept := r.resting[:0]

@@ -31,7 +31,8 @@ func (r *run) scanLogs(ctx context.Context) *LogScan {
 		for i := range list {
 			m := &list[i]
 			if m.Pattern = r.secrets.Text(m.Pattern); m.First != nil {
-				m.First = &LogLine{Node: m.First.Node, At: m.First.At - r.start, Text: textfmt.Clip(r.secrets.Text(m.First.Text), maxLogLine)}
+				text := textfmt.Clip(r.secrets.Text(m.First.Text), maxLogLine)
+				m.First = &LogLine{Node: m.First.Node, At: m.First.At - r.start, Text: text}
 			}
 		}
 	}

@@ -83,7 +83,7 @@ type LogWatch struct {
 // watchedLog is the state of one node's log.
 type watchedLog struct {
 	lines   int
-	partial []byte // a line without its end so far
+	partial []byte // the current, unterminated line
 	began   int64  // when its first byte was written
 }
 
@@ -172,8 +172,7 @@ func (w *LogWatch) endLine(node int) {
 	}
 }
 
-// finish matches the unfinished lines of so many nodes, and returns the result with times on the
-// world's clock.
+// finish matches the unfinished lines of all nodes, and returns the result with times on the world's clock.
 func (w *LogWatch) finish(nodes int) *LogScan {
 	s := &LogScan{Lines: make([]int, nodes)}
 	for n := range nodes {

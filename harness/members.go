@@ -46,7 +46,8 @@ type Reconfiguration interface {
 // CheckReconfigurable returns the result of World.Supports for [CanReconfigure].
 func CheckReconfigurable(s System) error {
 	if _, ok := s.(Reconfigurable); !ok {
-		return fmt.Errorf("the membership of %q cannot be changed: omit the join, leave and replace faults, which a subject file does not support; in Go, implement harness.Reconfigurable", s.Name())
+		return fmt.Errorf("the membership of %q cannot be changed: omit the join, leave and replace faults, "+
+			"which a subject file does not support; in Go, implement harness.Reconfigurable", s.Name())
 	}
 	return nil
 }

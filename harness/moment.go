@@ -27,4 +27,5 @@ type MomentKiller interface {
 }
 
 // ErrNoMoments is the error of worlds that lack [CanChooseMoment].
-var ErrNoMoments = errors.New("only a simulator can observe the steps of a node: use the sim or the program world, or the fault kill:quick or power:unsynced")
+var ErrNoMoments = errors.New("only a simulator can observe the steps of a node: use the sim or the program world, " +
+	"or the fault kill:quick or power:unsynced")

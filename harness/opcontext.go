@@ -6,10 +6,8 @@ import (
 	"time"
 )
 
-// opContext is the context of one operation. It does what
-// context.WithTimeout does, but sets up the timer and the registration with
-// its parent only when somebody asks for Done: a client that answers without
-// asking costs neither.
+// opContext is the context of one operation. It behaves like context.WithTimeout, but creates the timer and registers
+// with its parent only on the first call of Done or Err. A client that calls neither avoids that cost.
 type opContext struct {
 	parent   context.Context
 	deadline time.Time
@@ -17,7 +15,7 @@ type opContext struct {
 	transcriber transcriber
 
 	mu       sync.Mutex
-	inner    context.Context // made by the first Done
+	inner    context.Context // created by real
 	cancel   context.CancelFunc
 	finished bool
 }
@@ -39,7 +37,7 @@ func (c *opContext) finish() {
 	}
 }
 
-// real gives the context behind this one.
+// real returns the underlying context, creating it on first use.
 func (c *opContext) real() context.Context {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -56,8 +54,8 @@ func (c *opContext) Deadline() (time.Time, bool) { return c.deadline, true }
 func (c *opContext) Done() <-chan struct{}       { return c.real().Done() }
 func (c *opContext) Err() error                  { return c.real().Err() }
 
-// Value asks the real context, once there is one: the standard library finds
-// a cancellable parent that way, and then needs no goroutine to watch it.
+// Value delegates to the underlying context if it exists. Package context uses Value to find a cancellable parent, and
+// then needs no goroutine to watch it.
 func (c *opContext) Value(key any) any {
 	if key == (transcriptKey{}) {
 		return &c.transcriber

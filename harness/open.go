@@ -34,7 +34,7 @@ func InvokeOpen(ctx context.Context, client any, key, input string) (string, err
 // openCall is the JSON of a worker's open operation.
 type openCall struct{ input, output string }
 
-// checkOpen says what is wrong with an open operation that a generator offers.
+// checkOpen validates an open operation from the generator.
 func (r *run) checkOpen(op gen.Op) error {
 	if request, _ := op.Input.(gen.Request); request.Kind == "" || !json.Valid([]byte(request.JSON)) {
 		return r.generatorError("offered an open operation without a kind or an input: create it with its model's Op")
@@ -45,13 +45,13 @@ func (r *run) checkOpen(op gen.Op) error {
 	return nil
 }
 
-// recordOpen keeps the input of a worker's operation.
+// recordOpen records the input of a worker's operation.
 func (r *run) recordOpen(s *slot, request gen.Request) {
 	s.open = openCall{input: request.JSON}
 	s.op.Arg, s.op.Arg2 = r.rec.Text(request.JSON), r.rec.Text(request.Kind)
 }
 
-// doOpen performs an open operation, as a worker.
+// doOpen is the part of [run.do] that performs an open operation.
 func (r *run) doOpen(ctx context.Context, s *slot, op *history.Op) error {
 	var output string
 	err := guard("Client.InvokeOpen", func() (err error) {
@@ -61,7 +61,7 @@ func (r *run) doOpen(ctx context.Context, s *slot, op *history.Op) error {
 	switch {
 	case errors.Is(err, ErrNotOpen):
 		return clientBug{err}
-	case errors.Is(err, ErrGarbled): // as a failure it would be judged by nobody
+	case errors.Is(err, ErrGarbled): // checkers would ignore a failed operation
 		return clientBug{fmt.Errorf("%v: return an output that the model rejects instead", err)}
 	case err != nil:
 		return err

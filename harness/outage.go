@@ -18,7 +18,7 @@ import (
 // The tasks of the faults share it.
 type outage struct {
 	actions []Action        // nil: the system needs none, and nothing is tracked
-	user    context.Context // the run's: done if the user has interrupted it
+	user    context.Context // the run's context; done if the user interrupts the run
 	begin   int64           // of the fault phase
 
 	mu      sync.Mutex
@@ -91,8 +91,8 @@ func (r *run) admit(ctx context.Context, f Fault) bool {
 	}) && admitted
 }
 
-// noteOutage opens an outage if all nodes that serve clients are down. It is called just before a
-// fault is healed, with the time at which that began.
+// noteOutage opens an outage if all nodes that serve clients are down. It is called just before a fault is healed, with
+// the time at which the fault began.
 func (r *run) noteOutage(ctx context.Context, f Fault, started int64) {
 	if !r.outage.tracks(f) || onLinks(f) {
 		return
@@ -154,7 +154,10 @@ func (r *run) rebuildCluster(ctx context.Context) {
 			continue
 		}
 		if err := r.step(ctx, func(ctx context.Context) error { return r.world.Start(ctx, n) }); err != nil {
-			r.ready.record(Rejoin{Node: n, Fault: last, From: r.now(), To: history.Never, Error: "could not be started: " + r.errorText(err)})
+			r.ready.record(Rejoin{
+				Node: n, Fault: last, From: r.now(), To: history.Never,
+				Error: "could not be started: " + r.errorText(err),
+			})
 		}
 	}
 	r.faults.epochs.advance(members)
@@ -163,7 +166,8 @@ func (r *run) rebuildCluster(ctx context.Context) {
 // performAfterOutage performs one action and records it as a fault.
 func (r *run) performAfterOutage(ctx context.Context, a Action) (id int) {
 	node := r.targetAfterOutage(a)
-	record := history.Fault{Kind: ActionKind, Detail: fmt.Sprintf("%s: n%d, after a total outage", a.Name, node), Nodes: []int{node}, Start: r.now()}
+	detail := fmt.Sprintf("%s: n%d, after a total outage", a.Name, node)
+	record := history.Fault{Kind: ActionKind, Detail: detail, Nodes: []int{node}, Start: r.now()}
 	id = r.rec.FaultStart(record)
 	var evidence string
 	err := guard("System.Act", func() (err error) {
@@ -195,9 +199,9 @@ func (r *run) targetAfterOutage(a Action) int {
 	return r.roster.serving()[0]
 }
 
-// watchRestarted notes when the present process of each node is replaced by a later one, and calls
-// abort if the run is interrupted. The result ends the watch and returns those times by node; that of
-// a node without a later process is the end of the watch.
+// watchRestarted records when each node's current process is replaced, and calls abort if the run is interrupted.
+// Calling stop ends the watch and returns those times by node. A node that was not restarted gets the time at which the
+// watch ended.
 func (r *run) watchRestarted(ctx context.Context, nodes []int, abort func()) (stop func() map[int]int64) {
 	first, replaced := map[int]uint64{}, map[int]int64{}
 	look := func(ctx context.Context) {
@@ -237,7 +241,7 @@ func (r *run) watchRestarted(ctx context.Context, nodes []int, abort func()) (st
 // excuseExits marks the exits of the processes that were started during the outage and before the
 // actions replaced them. A panic is still a crash.
 func (r *run) excuseExits(ctx context.Context, until map[int]int64) {
-	crashes, _ := r.world.Crashes(ctx) // the account reports the error
+	crashes, _ := r.world.Crashes(ctx) // the run manifest reports the error
 	r.outage.locked(func() {
 		for _, c := range crashes {
 			end, watched := until[c.Node]

@@ -15,9 +15,9 @@ type keyProbe struct {
 	key int32
 	// f is a read, a removal, a Generate or an Acquire.
 	f history.F
-	// inTxn: f is the only micro-operation of a transaction.
+	// inTxn means that f is sent as the only micro-operation of a transaction.
 	inTxn bool
-	// ordered: the order of the values has a meaning.
+	// ordered means that the order of the values is significant.
 	ordered bool
 	// writes counts the operations that may have changed the key.
 	writes int
@@ -26,7 +26,7 @@ type keyProbe struct {
 	latest *history.Op
 }
 
-// changes reports whether probing changes the key, so that the answers of members add up.
+// changes reports whether probing changes the key, in which case the members' answers must be combined.
 func (p *keyProbe) changes() bool { return !p.f.ReadOnly() }
 
 // probesOf returns a probe for each key that was written, in the order of the keys.
@@ -85,7 +85,7 @@ func probesOf(h *history.History, w *Workload) []*keyProbe {
 	return slices.DeleteFunc(all, func(p *keyProbe) bool { return p == nil || p.f == 0 })
 }
 
-// shownBy reports whether an answer shows the latest acknowledged change, as far as the probe knows one.
+// shownBy reports whether an answer reflects the latest acknowledged change. It returns true if p.latest is nil.
 func (p *keyProbe) shownBy(seen *Replica) bool {
 	if p.latest == nil {
 		return true
@@ -97,7 +97,7 @@ func (p *keyProbe) shownBy(seen *Replica) bool {
 	return seen.Present == (left != history.Nil) && (!seen.Present || seen.Value == left)
 }
 
-// leftBy returns what a change leaves, or adds.
+// leftBy returns the value that op stores or adds, or history.Nil for a deletion.
 func leftBy(op *history.Op) history.Value {
 	switch op.F {
 	case history.CAS:
@@ -133,7 +133,7 @@ func (b *prober) close() {
 	}
 }
 
-// perform probes a key. A probe that changes the key returns what it took, also with an error.
+// perform probes a key. A probe that changes the key returns the values that it obtained, even with an error.
 func (b *prober) perform(ctx context.Context, p *keyProbe) (seen Replica, err error) {
 	switch {
 	case p.changes():
@@ -195,7 +195,7 @@ func (r *run) connect(ctx context.Context, s *slot) error {
 // wholeLog is the number of records that a poll asks for to get all of them.
 const wholeLog = 1 << 20
 
-// readKey performs one operation that is in no history, within the time limit of an operation.
+// readKey performs one operation without recording it, within the time limit of an operation.
 func (r *run) readKey(ctx context.Context, s *slot, f history.F, key int32) (seen Replica, err error) {
 	op := history.Op{F: f, Key: key, Out: history.Nil, Process: s.process, Node: int16(s.node)}
 	if f == history.Poll {

@@ -5,18 +5,17 @@ import (
 	"time"
 )
 
-// progress is when somebody was last told how the run goes, or the history
-// was last flushed.
+// progress tracks the latest progress report and the latest flush of the history.
 type progress struct {
 	phase   string
-	told    time.Time // real time: people wait in it, also for simulations
+	told    time.Time // real time, even in a simulation, because reports are for the user
 	flushed int64     // the world's time, so that a simulated run writes the same file every time
 }
 
-// progressInterval is how often people are told.
+// progressInterval is the real time between calls of Options.Progress.
 const progressInterval = 500 * time.Millisecond
 
-// tick does what is due from time to time.
+// tick does the periodic work: it reports progress, checks the world, samples the replicas and flushes the history.
 func (r *run) tick(ctx context.Context) error {
 	r.progressNow()
 	if err := r.lost(); err != nil {
@@ -35,14 +34,13 @@ func (r *run) tick(ctx context.Context) error {
 	return r.rec.Flush()
 }
 
-// progressNow reports if it is time to.
+// progressNow reports progress if progressInterval has passed since the last report.
 func (r *run) progressNow() {
 	if r.opts.Progress != nil && time.Since(r.progress.told) >= progressInterval {
 		r.report(r.progress.phase)
 	}
 }
 
-// report tells how the run goes.
 func (r *run) report(phase string) {
 	r.progress.phase = phase
 	if r.opts.Progress == nil {

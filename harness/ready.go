@@ -115,7 +115,8 @@ func (r *run) awaitCluster(ctx context.Context) error {
 		return nil
 	}
 	return r.world.Await(ctx, func(ctx context.Context) error {
-		// Asked without a task for each node, so that a simulation without a check is not disturbed.
+		// Check one node first: starting a task per node would change the schedule of a simulation that has no
+		// readiness check.
 		if errors.Is(r.askReady(ctx, checker, 0, firstReadyAttempt), errors.ErrUnsupported) {
 			return nil
 		}
@@ -146,8 +147,8 @@ var (
 	errStopped  = errors.New("stopped before it was ready")
 )
 
-// awaitReady polls a node that was started at a time until it is ready or has no process. The start
-// timeout runs only while no fault is in force: the node may need what that fault has taken away.
+// awaitReady polls a node, started at the time from, until it is ready or has no process. The start timeout runs only
+// while no fault is active, because a fault may prevent the node from becoming ready.
 func (r *run) awaitReady(ctx context.Context, node int, from int64) error {
 	limit, healed := firstReadyAttempt, r.faults.lastHealed.Load()
 	for {
@@ -188,8 +189,8 @@ func (r *run) status(ctx context.Context, node int) (s Status, err error) {
 	return s, err
 }
 
-// mayRestart reports whether nodes may have a new process after a fault. A change of the members
-// waits for its new nodes by itself.
+// mayRestart reports whether nodes may have a new process after a fault. A membership change waits for its new nodes by
+// itself.
 func mayRestart(f Fault) bool {
 	_, changes := f.(Reconfiguration)
 	return !changes && !onLinks(f)
@@ -206,8 +207,8 @@ func (r *run) restartedBy(f Fault, endedOutage bool) []int {
 	return nil
 }
 
-// awaitRejoin waits for the nodes of a fault that was healed at a time, if they have a process that
-// was not seen to be ready yet. It reports whether there were any.
+// awaitRejoin waits for those nodes of a healed fault whose current process is not yet known to be ready. It reports
+// whether there were any.
 func (r *run) awaitRejoin(ctx context.Context, nodes []int, id int, down, healed int64) bool {
 	if r.ready.world == nil || nodes == nil {
 		return false
@@ -234,9 +235,9 @@ func (r *run) awaitRejoin(ctx context.Context, nodes []int, id int, down, healed
 	return waited.Load()
 }
 
-// crashedForGood reports whether a node has crashed since a time, and will not be restarted.
+// crashedForGood reports whether a node has crashed since the given time, and will not be restarted.
 func (r *run) crashedForGood(ctx context.Context, node int, since int64) bool {
-	crashes, _ := r.crashes(ctx) // the account reports the error
+	crashes, _ := r.crashes(ctx) // the run manifest reports the error
 	return slices.ContainsFunc(crashes, func(c Crash) bool {
 		return c.Node == node && c.At-r.start >= since && c.DiskError == "" && c.OutOf == "" && !c.Outage && !c.Reconfigured
 	})

@@ -77,14 +77,12 @@ func (e *RealExecutor) Workers(n int, do func(ctx context.Context, worker int, o
 	}
 }
 
-// work is the life of one worker.
 func (e *RealExecutor) work(worker int) {
 	var (
 		current *history.Op
 		ctx     *opContext
 	)
-	// A client that ends its goroutine (t.FailNow does) or panics must not
-	// leave its operation in flight for ever, nor its worker dead.
+	// If a client panics or calls runtime.Goexit, as t.FailNow does, complete its operation and restart the worker.
 	defer func() {
 		if current == nil {
 			return
@@ -112,7 +110,7 @@ func (e *RealExecutor) work(worker int) {
 	}
 }
 
-// complete stamps a completion and puts it into the batch.
+// complete timestamps a completion and adds it to the batch.
 func (e *RealExecutor) complete(worker int, op *history.Op, err error) {
 	at := e.Now()
 	e.mu.Lock()
@@ -137,9 +135,8 @@ func (e *RealExecutor) Invoke(worker int, timeout time.Duration, op *history.Op)
 	e.jobs[worker] <- job{op, timeout}
 }
 
-// yields is how often Wait lets the workers run before it parks. Parking and
-// being woken costs more than a short operation; a yield lets a whole batch of
-// them complete.
+// yields is the number of times that Wait yields to the workers before it parks. Parking and waking cost more than a
+// short operation, and one yield lets a whole batch complete.
 const yields = 4
 
 // Wait implements [Executor]. It returns an error also when a task panicked
@@ -181,7 +178,7 @@ func (e *RealExecutor) Wait(ctx context.Context, until int64, buf []Completion) 
 	}
 }
 
-// ended says why the runner has to stop, if it has.
+// ended returns an error if the executor was stopped or ctx is done.
 func (e *RealExecutor) ended(ctx context.Context) error {
 	if e.ctx.Err() != nil {
 		return ErrClosed
@@ -224,7 +221,7 @@ func (e *RealExecutor) bind(ctx context.Context) (context.Context, context.Cance
 	return ctx, func() { unbind(); cancel() }
 }
 
-// guard turns a panic into an error that shows where it was.
+// guard calls f, and converts a panic to a clientBug with a stack trace.
 func guard(what string, f func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {

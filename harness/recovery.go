@@ -25,7 +25,7 @@ type probeKey struct {
 	f    history.F
 }
 
-// probe is how the calls of one kind have fared at one node since the phase began.
+// probe tracks the calls of one function at one node since the recovery phase began.
 type probe struct {
 	firstCall   int64
 	lastFailure int64
@@ -45,7 +45,7 @@ func (r *run) recover(ctx context.Context) error {
 	if err := r.load(ctx, v.end, nil); err != nil || v.probes == nil || r.result.Stopped || r.recovered() {
 		return err
 	}
-	crashes, _ := r.world.Crashes(ctx) // the account reports the error
+	crashes, _ := r.world.Crashes(ctx) // the run manifest reports the error
 	for _, c := range crashes {
 		if c.Damaged {
 			v.retired = append(v.retired, c.Node)
@@ -54,7 +54,6 @@ func (r *run) recover(ctx context.Context) error {
 	return r.load(ctx, v.end, r.recovered)
 }
 
-// invoked notes a call.
 func (v *recovery) invoked(op *history.Op) {
 	if !slices.Contains(v.kinds, op.F) {
 		v.kinds = append(v.kinds, op.F)
@@ -88,9 +87,9 @@ func (v *recovery) completed(op *history.Op, planned time.Duration) {
 
 // recovered reports whether the recovery phase can end.
 //
-// A kind that is unserved at a node keeps the phase open until a call of it has failed after the
-// bound, which is the evidence against the claim. A kind that was not tried at a node that serves
-// keeps it open for one more planned length at most: the workload may never call it there.
+// If a node has not served a kind of operation, the phase continues until such a call fails after the bound, which is
+// the evidence against the claim. If a responsive node has not received a kind at all, the phase continues for at most
+// one more planned length, because the workload may never send it there.
 func (r *run) recovered() bool {
 	v, now := &r.recovery, r.now()
 	if v.waiting = false; r.genDone {
@@ -118,11 +117,11 @@ func (r *run) recovered() bool {
 	return !v.waiting && now >= v.end && (!untried || now >= min(bound, v.end+int64(r.test.Recovery)))
 }
 
-// slowestPace is the longest rest of a worker while the run waits.
+// slowestPace is the longest pause of a worker while the run waits.
 const slowestPace = 200 * time.Millisecond
 
-// pace returns how long a worker rests after each operation while the run waits for a node to become
-// ready or to serve. The rest grows with the wait, so that a long one adds few operations.
+// pace returns how long a worker pauses after each operation while the run waits for a node to become ready or to
+// serve. The pause grows with the wait, so that a long wait adds few operations.
 func (r *run) pace(now int64) time.Duration {
 	since := r.faults.heldSince.Load()
 	if r.recovery.waiting {

@@ -15,8 +15,8 @@ const (
 
 // connection is what the run knows about the health of a worker's client.
 type connection struct {
-	epoch    uint32            // of its node when it was opened
-	failures map[history.F]int // in a row
+	epoch    uint32            // its node's epoch when it was opened
+	failures map[history.F]int // consecutive definite failures
 }
 
 // epochs counts, by node, how often a fault on the node has begun or was healed.

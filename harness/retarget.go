@@ -15,8 +15,8 @@ type Retargeter interface {
 	Avoid(f Fault, stopped, live []int) (replacements []Fault, needed bool)
 }
 
-// placements are the faults of the episodes that have begun. The plan keeps its own faults apart, but
-// a replacement has to take turns with them.
+// placements are the faults of the episodes that have begun. Planned faults do not conflict with each other, but a
+// replacement may, and then one of the two waits.
 type placements struct {
 	mu        sync.Mutex
 	byEpisode map[int]placement

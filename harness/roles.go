@@ -53,7 +53,8 @@ func RolesOf(s System, nodes int) ([]Role, error) {
 	slices.Sort(assigned)
 	for node := range max(nodes, len(assigned)) {
 		if len(assigned) != nodes || assigned[node] != node {
-			return nil, fmt.Errorf("the roles of %s have the nodes %v: assign each of the nodes 0 to %d exactly once", s.Name(), assigned, nodes-1)
+			return nil, fmt.Errorf("the roles of %s have the nodes %v: assign each of the nodes 0 to %d exactly once",
+				s.Name(), assigned, nodes-1)
 		}
 	}
 	if !slices.ContainsFunc(roles, func(r Role) bool { return !r.NoClients && len(r.Nodes) > 0 }) {

@@ -12,18 +12,17 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// roster is which nodes belong to the cluster, as far as the run knows, and so
-// which of them clients talk to. Faults change it, each in its task; the loop of
-// the run follows.
+// roster tracks the known members of the cluster, and assigns workers to them. The tasks of faults change the
+// membership, and the main loop then reassigns the workers.
 type roster struct {
-	changes atomic.Int32 // so far
+	changes atomic.Int32 // number of membership changes
 	mu      sync.Mutex
 	nodes   []int        // ascending, never empty
 	roles   []Role       // fixed when the run begins
-	served  map[int]bool // nodes at which something was ok since the first change
+	served  map[int]bool // nodes at which an operation succeeded since the first change
 	applied []appliedChange
 
-	seen   int32 // changes that places follows
+	seen   int32 // the value of changes when places was last balanced
 	places []int // the workers' nodes
 }
 
@@ -41,7 +40,7 @@ func (o *roster) begin(nodes, workers int, roles []Role) {
 // serving returns the members that serve clients, ascending. It is never empty.
 func (o *roster) serving() []int { return Serving(o.roles, o.members()) }
 
-// members gives the nodes that belong to the cluster, ascending.
+// members returns the nodes that belong to the cluster, ascending.
 func (o *roster) members() []int {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -77,7 +76,7 @@ func (o *roster) noteTimedOut(c Change, from, to int64, completed bool) {
 	o.noteApplied(appliedChange{c, from, to})
 }
 
-// changing reports whether, at a time, a node was being added, or was being or had been removed.
+// changing reports whether, at the given time, a node was being added, or was being or had been removed.
 func (o *roster) changing(node int, at int64) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -86,7 +85,7 @@ func (o *roster) changing(node int, at int64) bool {
 	})
 }
 
-// leave takes nodes out. The last one stays: clients must talk to somebody.
+// leave removes nodes from the membership, unless no node would be left to serve clients.
 func (o *roster) leave(nodes []int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -97,7 +96,6 @@ func (o *roster) leave(nodes []int) {
 	}
 }
 
-// join takes nodes in.
 func (o *roster) join(nodes []int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -107,7 +105,7 @@ func (o *roster) join(nodes []int) {
 	}
 }
 
-// serves notes that a client's operation at a node was ok.
+// serves records that an operation succeeded at a node.
 func (o *roster) serves(node int) {
 	if o.changes.Load() == 0 {
 		return
@@ -123,18 +121,15 @@ func (o *roster) hasServed(node int) bool {
 	return o.served[node]
 }
 
-// visit is how many operations a worker calls at a node before it goes on to the
-// next one, and patience how many in a row may fail there. Both count only where
-// there are fewer workers than nodes.
+// A worker moves to the next node after visit operations, or after patience consecutive failures. Both limits apply
+// only if there are fewer workers than nodes.
 const (
 	visit    = 20
 	patience = 3
 )
 
-// place gives a worker its node. After a change of the members it may be another
-// one: workers of nodes that have left go to those that have the fewest, and nodes
-// that have joined take some of those that have the most. Where there are too few
-// workers for all nodes they go round, so that every node is asked.
+// place selects the node for a worker's next operation. After a membership change it rebalances the workers; see
+// spread. If there are fewer workers than nodes, they rotate so that every node receives requests.
 func (r *run) place(worker int) {
 	o, s := &r.roster, &r.slots[worker]
 	if n := o.changes.Load(); n != o.seen {
@@ -156,8 +151,7 @@ func (r *run) place(worker int) {
 	}
 }
 
-// onward gives the node at which one of several workers goes on. They step over each
-// other, so together they come to all nodes.
+// onward returns a worker's next node. The stride is the number of workers, so together they cover all nodes.
 func onward(node int, nodes []int, workers int) int {
 	if workers >= len(nodes) {
 		return node
@@ -165,8 +159,8 @@ func onward(node int, nodes []int, workers int) int {
 	return nodes[(slices.Index(nodes, node)+workers)%len(nodes)]
 }
 
-// spread changes the workers' nodes so that all are of the given ones, and every
-// node has as many workers as any other, or one more. Few of them move.
+// spread reassigns a few workers so that all use the given nodes, and the numbers of workers per node differ by at most
+// one. Workers move from removed nodes, and then from the busiest, to the least busy.
 func spread(places, nodes []int) {
 	load := make([]int, len(nodes))
 	for _, n := range places {
@@ -194,8 +188,8 @@ func spread(places, nodes []int) {
 	}
 }
 
-// proveJoined lets clients talk to nodes that have joined, and observes that they
-// serve and hold records. When running is done the run ends.
+// proveJoined adds nodes to the roster, and verifies that they serve clients and hold records. It gives up when
+// running, the context of the run, is done.
 func (r *run) proveJoined(ctx, running context.Context, nodes []int) (evidence string, err error) {
 	r.roster.join(nodes)
 	for _, n := range nodes {
@@ -225,8 +219,8 @@ func (r *run) proveJoined(ctx, running context.Context, nodes []int) (evidence s
 	return evidence, nil
 }
 
-// held tells how many keys a new node holds. It is empty if the node holds none,
-// and another replica of a key has something.
+// held describes how many keys a new node holds. It returns "" if the node holds none, although another replica has a
+// value for one of its keys.
 func (r *run) held(ctx context.Context, node int) (string, error) {
 	keys := r.test.Workload.Keys
 	own, err := r.test.System.Inspect(ctx, r.world, node, keys)

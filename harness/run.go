@@ -142,7 +142,8 @@ func Run(ctx context.Context, t Test, w World, o Options) (*Result, error) {
 		return nil, fmt.Errorf("test %q cannot run: %w", t.Name, err)
 	}
 	if o.Logs != nil && !o.Logs.attached && w.Cooperative() {
-		return nil, fmt.Errorf("test %q cannot run: a simulated world keeps only the end of a log, so its Config.Logs must be the same as Options.Logs", t.Name)
+		return nil, fmt.Errorf("test %q cannot run: a simulated world keeps only the end of a log, "+
+			"so its Config.Logs must be the same as Options.Logs", t.Name)
 	}
 	o.setDefaults(&t)
 	r := newRun(t, w, o, roles)
@@ -153,7 +154,7 @@ func Run(ctx context.Context, t Test, w World, o Options) (*Result, error) {
 	return whole()
 }
 
-// whole is the run, from its first connection to its last.
+// whole executes the run, from opening the clients to building the result.
 func (r *run) whole(ctx context.Context) (*Result, error) {
 	t, w := &r.test, r.world
 	w.Workers(t.Clients, r.do)
@@ -178,7 +179,7 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	}
 	r.noteAbort(err)
 	r.stopFaults(ctx)
-	// The first error is the cause; those of cleaning up follow from it.
+	// Keep the first error, because later cleanup errors follow from it.
 	if e := r.drain(ctx); err == nil {
 		err = e
 	}
@@ -215,8 +216,8 @@ func (r *run) whole(ctx context.Context) (*Result, error) {
 	return r.result, nil
 }
 
-// stillborn is the result of a run whose clients could not connect: none, but where
-// nodes had ended by themselves. That is a state of the system, and is judged.
+// stillborn returns the result of a run whose clients could not connect. It is nil unless nodes crashed: a crash is a
+// failure of the system, which the checkers must see.
 func (r *run) stillborn(ctx context.Context) *Result {
 	r.result.Account = r.account(context.WithoutCancel(ctx), true)
 	r.result.Warnings = r.result.Account.Warnings
@@ -239,9 +240,8 @@ func (o *Options) setDefaults(t *Test) {
 	set(&o.LeaseMargin, 10*time.Second)
 }
 
-// run is the state of a run. All of it but the faults' belongs to the
-// goroutine of Run; a worker's slot belongs to the worker while its operation
-// is in flight.
+// run is the state of a run. The goroutine of Run owns it, except for the state of the faults. A worker owns its slot
+// while its operation is in flight.
 type run struct {
 	test   Test
 	world  World
@@ -283,7 +283,7 @@ type run struct {
 	overloads  []Overload
 	logStarts  [][]byte // see noteLogStarts
 
-	watchesFiles bool // the world is a FileWatcher, and does
+	watchesFiles bool // FileWatcher.WatchFiles succeeded
 }
 
 func newRun(t Test, w World, o Options, roles []Role) *run {
@@ -312,11 +312,11 @@ func newRun(t Test, w World, o Options, roles []Role) *run {
 	return r
 }
 
-// now is the time of the history.
+// now returns the current time on the history's clock.
 func (r *run) now() int64 { return r.world.Now() - r.start }
 
-// startSpacing is the time between the first operations of two workers. A
-// burst of first operations, all concurrent, tells little and is hard to check.
+// startSpacing is the time between the first operations of two workers. A burst of first operations, all concurrent,
+// reveals little and is expensive to check.
 const startSpacing = time.Millisecond
 
 // begin sets the history's time to 0.
@@ -333,10 +333,10 @@ func (r *run) begin() {
 	}
 }
 
-// length is how long the phases are together.
+// length returns the total planned duration of the phases.
 func (t *Test) length() time.Duration { return t.Before + t.During + t.Recovery }
 
-// phases goes through the phases. Those without length are left out.
+// phases runs the phases in order, skipping those of zero length.
 func (r *run) phases(ctx context.Context) error {
 	t := &r.test
 	if t.Before > 0 {
@@ -358,7 +358,6 @@ func (r *run) phases(ctx context.Context) error {
 	return nil
 }
 
-// phase begins a phase, now.
 func (r *run) phase(name string) (begin int64) {
 	begin = r.now()
 	r.rec.Phase(name, begin)
@@ -367,11 +366,10 @@ func (r *run) phase(name string) (begin int64) {
 	return begin
 }
 
-// drain waits for the operations in flight. It gives them as long as they may
-// take, and then leaves them without completion.
+// drain waits for the operations in flight. Those that exceed their timeout by drainGrace stay incomplete in the
+// history.
 func (r *run) drain(ctx context.Context) error {
-	// The clients' own time limits end the operations, also when the run
-	// was interrupted.
+	// The clients' own time limits end the operations, even if the run was interrupted.
 	ctx = context.WithoutCancel(ctx)
 	end := r.now() + int64(r.test.OpTimeout+drainGrace)
 	for r.inFlight > 0 && r.now() < end {
@@ -383,16 +381,18 @@ func (r *run) drain(ctx context.Context) error {
 		r.endTranscript(&r.slots[i])
 	}
 	if r.inFlight > 0 {
-		r.warn("%d operations were still in flight %s after their time limit of %s: Client.Invoke should return when its context is done", r.inFlight, textfmt.Span(drainGrace), textfmt.Span(r.test.OpTimeout))
+		r.warn("%d operations were still in flight %s after their time limit of %s: "+
+			"Client.Invoke should return when its context is done",
+			r.inFlight, textfmt.Span(drainGrace), textfmt.Span(r.test.OpTimeout))
 	}
 	return nil
 }
 
-// drainGrace is how long after its time limit an operation may come back.
+// drainGrace is how long after its time limit an operation may still complete.
 const drainGrace = 250 * time.Millisecond
 
-// warn notes something for [Account.Warnings].
+// warn adds a line to [Account.Warnings].
 func (r *run) warn(format string, args ...any) {
-	text := strings.ReplaceAll(fmt.Sprintf(format, args...), "\n", "; ") // errors.Join has a line for each
+	text := strings.ReplaceAll(fmt.Sprintf(format, args...), "\n", "; ") // errors.Join separates errors by newlines
 	r.warnings = append(r.warnings, text)
 }

@@ -10,13 +10,11 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// settle reads the replicas until they agree or Test.Settle is over, and keeps
-// what they held at last. Nobody talks to the system meanwhile, so what
-// converges here converges by itself.
+// settle polls the replicas until they agree or Test.Settle expires, and records their final states. No client is
+// active meanwhile, so this measures convergence without reads.
 //
-// Replicas that did not may be read back: clients read every key on which they
-// differ, at every node, and the replicas are watched once more. What converges
-// then converges when it is read.
+// If the replicas still differ and Test.ReadBack is set, clients read each divergent key at every node, and the
+// replicas are polled again. This measures convergence through read repair.
 //
 // Last of all, clients read back every key that was written.
 func (r *run) settle(ctx context.Context, stopped int64) error {
@@ -39,11 +37,10 @@ func (r *run) settle(ctx context.Context, stopped int64) error {
 	})
 }
 
-// watch reads the replicas until they agree or Test.Settle is over, counted from
-// a time. It gives what they held at last, and how long it took them; negative if
-// they did not agree. Replicas that agree on an outdated value get all of the time: the
-// write may be on its way from a node that stood in for them. A wait that is cut short
-// returns no states, because they are not final.
+// watch polls the replicas until they agree, or until Test.Settle has passed since from. It returns their last states
+// and the time to converge, which is negative if they did not. Polling continues while replicas agree on an outdated
+// value, because a fallback node may still hand off the write. An interrupted wait returns no states, because they are
+// not final.
 func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled time.Duration, err error) {
 	end := from + int64(r.test.Settle)
 	pause := time.Millisecond
@@ -78,7 +75,7 @@ func (r *run) watch(ctx context.Context, from int64) (last [][]Replica, settled 
 			if err := errors.Join(r.lost(), r.world.Sleep(ctx, min(pause, time.Duration(end-r.now())))); err != nil {
 				return nil, -1, err
 			}
-			// Never coarser than a twentieth of what is measured.
+			// Keep the resolution within a twentieth of Test.Settle.
 			pause = min(pause*3/2, max(r.test.Settle/20, time.Millisecond))
 			r.progressNow()
 			waiting = unsettled >= 0 && r.now() < end && r.unchanged(ctx, last, unsettled) && r.now() < end
@@ -102,18 +99,19 @@ func (r *run) unchanged(ctx context.Context, before [][]Replica, key int) bool {
 	return true
 }
 
-// firstOutdated returns the first register whose replicas, which agree, hold what an acknowledged
-// change has replaced, or -1. It takes O(operations).
+// firstOutdated returns the first register whose replicas agree on a value that an acknowledged change has replaced, or
+// -1. It takes O(operations).
 func firstOutdated(h *history.History, replicas [][]Replica) int {
 	type register struct {
 		held     *Replica
-		since    int64 // when the last change that leaves what is held has ended
+		since    int64 // when the last change that stored the held value ended
 		replaced int64 // when the last acknowledged change began
 	}
 	keys := make([]register, len(replicas[0]))
 	for key := range keys {
 		keys[key] = register{since: -1, replaced: -1}
-		if i := slices.IndexFunc(replicas, func(row []Replica) bool { return !row[key].Elsewhere }); i >= 0 && replicas[i][key].Values == nil {
+		i := slices.IndexFunc(replicas, func(row []Replica) bool { return !row[key].Elsewhere })
+		if i >= 0 && replicas[i][key].Values == nil {
 			keys[key].held = &replicas[i][key]
 		}
 	}
@@ -134,8 +132,8 @@ func firstOutdated(h *history.History, replicas [][]Replica) int {
 	return slices.IndexFunc(keys, func(k register) bool { return k.replaced > k.since && (k.since >= 0 || !k.held.Present) })
 }
 
-// readBack reads the keys on which replicas differ through a client of each node.
-// What it reads is in no history: it is about what reading does to the replicas.
+// readBack reads the divergent keys through a client of each node. The reads are not recorded, because only their
+// effect on the replicas matters.
 func (r *run) readBack(ctx context.Context, replicas [][]Replica) {
 	var failed error
 	for _, node := range r.roster.serving() {
@@ -150,7 +148,7 @@ func (r *run) readBack(ctx context.Context, replicas [][]Replica) {
 			}
 			if _, err := r.readKey(ctx, &s, r.test.ReadBack, int32(key)); err != nil {
 				failed = errors.Join(failed, fmt.Errorf("reading back at node %d: %w", node, err))
-				break // a node that does not answer one will hardly answer others
+				break // further reads at this node would probably fail too
 			}
 		}
 		r.closeClient(&s)
@@ -161,8 +159,8 @@ func (r *run) readBack(ctx context.Context, replicas [][]Replica) {
 	}
 }
 
-// inspectAll reads the replicas of all members. The row of a node that cannot be
-// read is nil; of one that is no member, or serves no clients, every key is elsewhere.
+// inspectAll reads the replicas of all members. The row of an unreadable node is nil. For a node that is not a member
+// or serves no clients, every key is Elsewhere.
 func (r *run) inspectAll(ctx context.Context) ([][]Replica, error) {
 	inspect := r.inspector()
 	return r.readAll(r.test.Workload.Keys, func(node int) (row []Replica, err error) {
@@ -174,7 +172,7 @@ func (r *run) inspectAll(ctx context.Context) ([][]Replica, error) {
 	})
 }
 
-// readAll reads all replicas in some way.
+// readAll calls read for each member that serves clients, and returns rows as [run.inspectAll] does.
 func (r *run) readAll(keys []string, read func(node int) ([]Replica, error)) ([][]Replica, error) {
 	members := r.roster.serving()
 	replicas := make([][]Replica, max(r.world.Nodes(), members[len(members)-1]+1))
@@ -207,7 +205,7 @@ func firstDiffering(replicas [][]Replica) int {
 	return -1
 }
 
-// agreeOn says whether all replicas of a key that were read hold the same.
+// agreeOn reports whether all replicas of a key that were read hold the same values.
 func agreeOn(replicas [][]Replica, key int) bool {
 	var first *Replica
 	for _, row := range replicas {

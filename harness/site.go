@@ -57,7 +57,7 @@ type SitePattern string
 
 // Match reports whether the name of a site matches the pattern.
 func (p SitePattern) Match(name string) bool {
-	ok, _ := path.Match(withoutSlashes(string(p)), withoutSlashes(name)) // a malformed one matches nothing
+	ok, _ := path.Match(withoutSlashes(string(p)), withoutSlashes(name)) // a malformed pattern matches nothing
 	return ok || p == ""
 }
 
@@ -76,7 +76,8 @@ func (p SitePattern) Validate() error {
 		return fmt.Errorf("site pattern %q: %w", p, err)
 	}
 	if !slices.ContainsFunc(sitePoints, p.MayMatch) {
-		return fmt.Errorf("the pattern %q matches no site: use POINT/OBJECT, as in after-rename/*.db, where POINT is one of %s", p, sitePoints)
+		return fmt.Errorf("the pattern %q matches no site: use POINT/OBJECT, as in after-rename/*.db, "+
+			"where POINT is one of %s", p, sitePoints)
 	}
 	return nil
 }

@@ -15,12 +15,12 @@ import (
 // closed.
 var ErrStandstill = errors.New("the simulated world is stalled")
 
-// lookEvery is how often, in real time, a simulated run is looked at.
+// lookEvery is the real time between two checks for a stalled simulation.
 const lookEvery = 30 * time.Second
 
-// watched returns what f returns, or that a client or a node keeps f from returning. That is
-// certain when two looks find the same one waiting, and no call has begun in between. Where the
-// machine is merely slow nothing waits.
+// watched returns the result of f, or [ErrStandstill] if a client or node blocks f. It reports a stall when two
+// consecutive checks find the same goroutine blocked and no call has begun in between. A slow machine does not cause
+// that, because its goroutines stay runnable.
 func (r *run) watched(f func() (*Result, error)) (*Result, error) {
 	var result *Result
 	var err error
@@ -36,7 +36,7 @@ func (r *run) watched(f func() (*Result, error)) (*Result, error) {
 		select {
 		case <-done:
 			if !ended {
-				runtime.Goexit() // as f did, by a t.FailNow
+				runtime.Goexit() // propagate f's Goexit, as from t.FailNow
 			}
 			return result, err
 		case <-time.After(lookEvery):
@@ -57,11 +57,11 @@ func goroutine() string {
 	return strings.Fields(string(buf[:runtime.Stack(buf[:], false)]))[1]
 }
 
-// waits matches the stack of a goroutine that waits for something real.
+// waits matches the stack of a goroutine that is blocked outside the simulation.
 var waits = regexp.MustCompile(`^goroutine (\d+)[^\[]*\[(chan |select|IO wait|sleep|sync\.|semacquire)`)
 
-// waiting finds what waits for something real, a runner or one of its coroutines, "" if
-// neither does.
+// waiting returns the ID and stack of the runner, or of one of its coroutines, if it is blocked outside the simulation.
+// Otherwise both are empty.
 func waiting(runner string) (id, stack string) {
 	buf := make([]byte, 64<<20)
 	for stack := range strings.SplitSeq(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
@@ -72,28 +72,30 @@ func waiting(runner string) (id, stack string) {
 	return "", ""
 }
 
-// standstill says which call does not return: of a client, the system or a fault, or one that
-// the runner itself has made.
+// standstill returns an error that names the blocked call: a method of a client, the system or a fault, or a call on
+// the runner's own goroutine.
 func (r *run) standstill(client, stack string, runner bool) error {
 	stack, _, _ = strings.Cut(stack, "\ngithub.com/assay-chaos/assay/harness.")
 	call, during := called(stack), ""
 	if runner {
 		call = "a call to a node or to the workload's generator"
 	}
-	if call == "Client.Invoke" { // whoever invoked it waits, and changes no slot
+	if call == "Client.Invoke" { // the runner is blocked too, so the slots are safe to read
 		for i := range r.slots {
 			if s := &r.slots[i]; s.inFlight && s.goroutine == client {
 				during = fmt.Sprintf(" for a %v on key %q at node %d", s.sent.F, r.test.Workload.Keys[s.sent.Key], s.node)
 			}
 		}
 	}
-	return fmt.Errorf("%w: %s%s does not return, because it is blocked on something outside the simulation, such as a channel or a socket; a simulated client or fault may block only in calls to its World, and a node must never block\n%s", ErrStandstill, call, during, stack)
+	return fmt.Errorf("%w: %s%s does not return, because it is blocked on something outside the simulation, "+
+		"such as a channel or a socket; a simulated client or fault may block only in calls to its World, "+
+		"and a node must never block\n%s", ErrStandstill, call, during, stack)
 }
 
 // outermost matches the method that the last frame of a stack is in.
 var outermost = regexp.MustCompile(`\.(\w+)\([^\n(]*\n\t[^\n]*$`)
 
-// called names the call of the harness that a stack begins with.
+// called returns the name of the interface method in the outermost frame of a stack.
 func called(stack string) string {
 	m := outermost.FindStringSubmatch(stack)
 	if m == nil {

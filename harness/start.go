@@ -29,7 +29,8 @@ func FailedStart(ctx context.Context, w World, err error) *StartError {
 		}
 	}
 	if a := assertionsOf(ctx, w).FirstViolated(); a != nil {
-		err = fmt.Errorf("%w\nnode %d had violated the %s", err, a.Failed.Node, textfmt.Printable(strings.TrimSpace(a.String()+" "+a.Failed.Details)))
+		err = fmt.Errorf("%w\nnode %d had violated the %s",
+			err, a.Failed.Node, textfmt.Printable(strings.TrimSpace(a.String()+" "+a.Failed.Details)))
 	}
 	_, timed := w.(TimedLogger)
 	return &StartError{Err: err, Logs: logs, Timed: timed}

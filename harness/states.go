@@ -26,7 +26,7 @@ func declaredStates(s System) []string {
 	return nil
 }
 
-// stateAsk bounds one question about a node's state, which may have to run a command.
+// stateAsk bounds one query of a node's state, which may have to run a command.
 const stateAsk = 3 * time.Second
 
 // inState returns those of the nodes that run and are in a state, and the errors of the others.

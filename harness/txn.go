@@ -77,7 +77,8 @@ func Transact(ctx context.Context, client any, txn []Mop) error {
 			return nil
 		})
 	}
-	return Definite(fmt.Errorf("%w, but the client (%T) implements neither harness.Transactor nor harness.Beginner", ErrNoTransactions, client))
+	return Definite(fmt.Errorf("%w, but the client (%T) implements neither harness.Transactor nor harness.Beginner",
+		ErrNoTransactions, client))
 }
 
 // Begin starts a transaction on a client that is a [Beginner]. For any other client it returns
@@ -86,7 +87,8 @@ func Begin(ctx context.Context, client any) (Tx, error) {
 	if c, ok := client.(Beginner); ok {
 		return c.Begin(ctx)
 	}
-	return nil, Definite(fmt.Errorf("%w with Begin and Commit, but the client (%T) does not implement harness.Beginner", ErrNoTransactions, client))
+	return nil, Definite(fmt.Errorf("%w with Begin and Commit, "+
+		"but the client (%T) does not implement harness.Beginner", ErrNoTransactions, client))
 }
 
 // Within calls f in a transaction (see [Begin]), and commits unless f fails. An error from f is
@@ -106,7 +108,7 @@ func Within(ctx context.Context, client any, f func(Tx) error) error {
 	return Definite(err)
 }
 
-// checkTxn says what is wrong with the input of a transaction that a generator offers.
+// checkTxn validates a transaction from the generator.
 func (r *run) checkTxn(input any) error {
 	txn, _ := input.(history.Txn)
 	if len(txn) == 0 {
@@ -119,13 +121,14 @@ func (r *run) checkTxn(input any) error {
 		case m.Key < 0 || int(m.Key) >= keys:
 			return r.generatorError("offered a transaction on key %d, but Workload.Keys has %d keys", m.Key, keys)
 		case m.F.ReadOnly() != (m.Value == history.Nil):
-			return r.generatorError("offered a transaction with a %v of %v: reads, and only reads, must have the value history.Nil", m.F, m.Value)
+			return r.generatorError("offered a transaction with a %v of %v: reads, and only reads, "+
+				"must have the value history.Nil", m.F, m.Value)
 		}
 	}
 	return nil
 }
 
-// transact has a worker's client perform its transaction, and records what that read.
+// transact performs a worker's transaction, and records the results of its reads.
 func (r *run) transact(ctx context.Context, s *slot, op *history.Op) error {
 	keys, asked := r.test.Workload.Keys, s.txn
 	mops := make([]Mop, len(asked))
@@ -139,7 +142,7 @@ func (r *run) transact(ctx context.Context, s *slot, op *history.Op) error {
 		}
 	}
 	switch {
-	case errors.Is(err, ErrGarbled): // as a failure it would be judged by nobody
+	case errors.Is(err, ErrGarbled): // checkers would ignore a failed transaction
 		return clientBug{fmt.Errorf("%v: in a transaction, set the value of that read to history.Garbage and continue", err)}
 	case err != nil:
 		return err
@@ -148,7 +151,8 @@ func (r *run) transact(ctx context.Context, s *slot, op *history.Op) error {
 	for i, m := range mops {
 		switch was := asked[i]; {
 		case m.F != was.F || m.Key != keys[was.Key] || m.F != history.Read && m.Value != was.Value:
-			return clientBug{fmt.Errorf("the client changed more of the transaction than the results of its reads: the %v of %q became %+v", was.F, keys[was.Key], m)}
+			return clientBug{fmt.Errorf("the client changed more of the transaction than the results of its reads: "+
+				"the %v of %q became %+v", was.F, keys[was.Key], m)}
 		case m.F == history.Read:
 			done[i].Value = m.Value
 		case m.F == history.ReadAll && len(m.List) > 0:

@@ -6,7 +6,7 @@ import (
 	"math"
 )
 
-// validate says everything that is wrong with a test.
+// validate returns an error that lists all problems of the test.
 func (t *Test) validate(w World) error {
 	var errs []error
 	bad := func(wrong bool, format string, args ...any) {
