@@ -65,14 +65,26 @@ func knownStage(t *testing.T, dir string) (total nightly.Cell, notes []string) {
 	return total, s.Notes
 }
 
+// noteOnFixedCase is what assay says about a case of the release whose bug has been fixed.
+func (r release) noteOnFixedCase() string {
+	if r.hashes {
+		return "its history differs from the recorded one"
+	}
+	return "it records no history hash"
+}
+
 func TestNightly(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release, dir string) {
 		dir = filepath.Join(dir, "nightly")
 		s, err := nightly.Load(filepath.Join(dir, "2026-01-01"))
 		require.NoError(t, err)
 		require.Equal(t, "broken", s.Word())
-		require.Len(t, s.Failures, len(r.known))
-		require.Contains(t, s.Failures[0].Claims, checkers.Claim("no-lost-write"))
+		require.Len(t, s.Failures, r.failures)
+		var broken []checkers.Claim
+		for _, f := range s.Failures {
+			broken = append(broken, f.Claims...)
+		}
+		require.Contains(t, broken, checkers.NoLostWrites)
 		runs := 0
 		for _, c := range s.Stages[0].Cells {
 			runs += c.Runs
@@ -82,12 +94,13 @@ func TestNightly(t *testing.T) {
 		require.Regexp(t, `(?s)abd 3/2/2.*no significant difference`, compared)
 
 		// The planted bug is gone, so every promise holds.
+		saved := strings.Count(string(read(t, dir, "failing.json")), `"world"`)
 		total, notes := knownStage(t, dir)
-		require.Equal(t, len(r.known), total.Runs)
+		require.Equal(t, saved, total.Runs)
 		require.Positive(t, total.Promises)
-		require.Len(t, notes, len(r.known))
+		require.Len(t, notes, saved)
 		for i, name := range r.known {
-			require.Regexp(t, `known failure sim-abd-.* of 2026-01-01: it records no history hash`, notes[i])
+			require.Regexp(t, `known failure sim-abd-.* of 2026-01-01: `+r.noteOnFixedCase(), notes[i])
 			require.Contains(t, string(read(t, dir, "failing.json")), name)
 		}
 
@@ -99,24 +112,24 @@ func TestNightly(t *testing.T) {
 
 func TestHuntShards(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release, dir string) {
-		if !r.hunts {
+		if r.huntOps == 0 {
 			return
 		}
 		stdout, _ := assay(t, dir, results.ExitBroken, "merge", "--json", "--shrink-time", "0", "--out", "merged", "shards")
 		all := decode[*hunt.Report](t, stdout)
 		require.Empty(t, all.Lost)
 		total := all.Total()
-		require.Equal(t, []int{8, 26586, 8}, []int{total.Runs, total.Ops, total.Claims[checkers.Linearizable].Broken})
-		require.Len(t, all.Violations(), 4)
+		require.Equal(t, []int{8, r.huntOps, 8}, []int{total.Runs, total.Ops, total.Claims[checkers.Linearizable].Broken})
+		require.Len(t, all.Violations(), r.huntFailures)
 		kept, err := filepath.Glob(filepath.Join(dir, "merged", "*", "linearizable*", "verdicts.json"))
 		require.NoError(t, err)
-		require.Len(t, kept, 4)
+		require.Len(t, kept, r.huntFailures)
 	})
 }
 
 func TestCasesInAHunt(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release, dir string) {
-		if !r.hunts {
+		if r.huntOps == 0 {
 			return
 		}
 		run := func(known string) *hunt.Report {
@@ -127,7 +140,8 @@ func TestCasesInAHunt(t *testing.T) {
 		report := run("cases/broken")
 		require.Len(t, report.Regressions, 1)
 		require.Equal(t, checkers.Linearizable, report.Regressions[0].Claim)
-		require.Contains(t, report.Text(1000), report.Regressions[0].Case+": it records no history hash")
+		note := report.Regressions[0].Case + ": it records no history hash"
+		require.Equal(t, !r.hashes, strings.Contains(report.Text(1000), note))
 
 		// A case of this build records its history.
 		require.Empty(t, run("cases/new").Regressions)
@@ -154,12 +168,12 @@ func TestUser(t *testing.T) {
 
 func TestCasesInGoTest(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release, dir string) {
-		if !r.hunts {
+		if r.huntOps == 0 {
 			return
 		}
 		require.NoError(t, os.CopyFS(filepath.Join(dir, "testdata", "assay", "TestUser"), os.DirFS(filepath.Join(dir, "cases", "fixed"))))
 		stdout, _ := child(t, dir, asUser, 0, "-test.run=^TestUser$", "-test.v", "-assay.runs=1")
-		require.Contains(t, stdout, "it records no history hash")
+		require.Contains(t, stdout, r.noteOnFixedCase())
 		require.Regexp(t, "1 regression case in .*: none fails again", stdout)
 	})
 }

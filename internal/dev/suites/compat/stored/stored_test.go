@@ -25,8 +25,11 @@ type release struct {
 	historyVersion byte
 	runs           map[string]storedRun
 	nightlyRuns    int
-	known          []string // the names of the known failures
-	hunts          bool     // it has shards and cases
+	failures       int      // of the nightly run
+	known          []string // the names of the first known failures
+	huntOps        int      // in its shards; 0 if it has no shards and cases
+	huntFailures   int
+	hashes         bool // its cases record the hashes of their histories
 }
 
 type storedRun struct {
@@ -38,7 +41,7 @@ type storedRun struct {
 
 var releases = []release{
 	{
-		name: "5a10829", historyVersion: 1, nightlyRuns: 24, known: []string{"sim-abd-kill-20260101000014"},
+		name: "5a10829", historyVersion: 1, nightlyRuns: 24, failures: 1, known: []string{"sim-abd-kill-20260101000014"},
 		runs: map[string]storedRun{
 			"bank":     {checkers.Held, "633e30b8b8914a76", 432, "partition partition"},
 			"broken":   {checkers.Broken, "2c7bfdcaae025f94", 432, "clock clock"},
@@ -49,7 +52,8 @@ var releases = []release{
 		},
 	},
 	{
-		name: "7d02515", historyVersion: 2, nightlyRuns: 25, known: []string{"sim-abd-power-20260101000014", "sim-abd-all-20260101000017"}, hunts: true,
+		name: "7d02515", historyVersion: 2, nightlyRuns: 25, failures: 2, huntOps: 26586, huntFailures: 4,
+		known: []string{"sim-abd-power-20260101000014", "sim-abd-all-20260101000017"},
 		runs: map[string]storedRun{
 			"bank":     {checkers.Held, "d5720ba2fe8ec3df", 432, "partition partition"},
 			"broken":   {checkers.Broken, "17a6526cb19af748", 432, "clock clock"},
@@ -57,6 +61,18 @@ var releases = []release{
 			"held":     {checkers.Held, "b0387881b47002f8", 641, "partition pause power kill clock pause partition kill"},
 			"members":  {checkers.Held, "c9662eb142e305d9", 447, "join disk disk leave disk"},
 			"siblings": {checkers.Held, "f99f8fa59876c25c", 407, "kill kill"},
+		},
+	},
+	{
+		name: "2b31356c", historyVersion: 2, nightlyRuns: 81, failures: 20, huntOps: 26616, huntFailures: 1, hashes: true,
+		known: []string{"sim-abd-power-20260101000014", "sim-abd-all-20260101000017"},
+		runs: map[string]storedRun{
+			"bank":     {checkers.Held, "99456fa5f95a0772", 432, "partition partition"},
+			"broken":   {checkers.Broken, "2c7f5224c8ee2d77", 432, "clock clock"},
+			"calm":     {checkers.Held, "960479e754ab2db5", 432, ""},
+			"held":     {checkers.Held, "3e1d64f07d691b6b", 641, "partition pause power kill clock pause partition kill"},
+			"members":  {checkers.Held, "12edeb9a76d81593", 452, "join disk disk leave disk"},
+			"siblings": {checkers.Held, "802cd2c85fbdafb5", 407, "kill kill"},
 		},
 	},
 }
