@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/antithesis"
+	nodespec "github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 )
 
@@ -28,7 +28,7 @@ func (w *World) Assertions(context.Context) *harness.AssertionScan {
 
 // collectAssertions directs the output of a program's Antithesis SDK to the world. A program without
 // the SDK, or a container that names its own file, is left as it is.
-func (n *node) collectAssertions(c docker.Container, x *machine.Executable, p machine.Program) machine.Program {
+func (n *node) collectAssertions(c nodespec.Container, x *machine.Executable, p machine.Program) machine.Program {
 	if _, own := c.Env[antithesis.EnvOutput]; own || !x.Asserts() {
 		return p
 	}

@@ -21,7 +21,7 @@ import (
 // A ProgramSet is a [System] whose nodes run several programs, for roles or for an upgrade.
 type ProgramSet interface {
 	System
-	// NamedProgram returns the program for a name in docker.Container.Image or docker.Variant.Image.
+	// NamedProgram returns the program for a name in node.Container.Image or node.Variant.Image.
 	NamedProgram(name string) (Program, error)
 }
 

@@ -16,7 +16,7 @@
 //
 // # Starting nodes
 //
-// A node's docker.Container works as it does in containers, including After, Variants and WorkDir.
+// A node's node.Container works as it does in containers, including After, Variants and WorkDir.
 // Image names a program of a [ProgramSet], and Init holds arguments for the node's own program. The
 // default host name is "node" and the node's number. All machines resolve the host names, the aliases,
 // and n0, n1 and so on. Of the Ulimits only the hard limit of nofile applies. ShmSize, User and

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
+	nodespec "github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 )
 
@@ -40,7 +40,7 @@ const bootTime = 50 * time.Millisecond
 func (*node) BootDelay() time.Duration { return bootTime }
 
 // honours refuses a container that needs what no simulated machine has.
-func honours(c docker.Container) error {
+func honours(c nodespec.Container) error {
 	if len(c.Mounts)+len(c.Devices) > 0 {
 		return errors.New("a simulated machine has no mounts or devices: use files, or the docker or local world")
 	}
@@ -68,7 +68,7 @@ func (n *node) Boot() error {
 	return n.run(c, slices.Concat(entrypoint(c), c.Cmd), n.exited)
 }
 
-func entrypoint(c docker.Container) []string {
+func entrypoint(c nodespec.Container) []string {
 	if len(c.Entrypoint) == 0 {
 		return []string{"server"}
 	}
@@ -76,7 +76,7 @@ func entrypoint(c docker.Container) []string {
 }
 
 // run provides a container's directories and files, and starts its program.
-func (n *node) run(c docker.Container, args []string, exited func(machine.Exit)) error {
+func (n *node) run(c nodespec.Container, args []string, exited func(machine.Exit)) error {
 	for _, dir := range append(c.DataDirs(), c.WorkDir) {
 		if err := n.MkdirAll(dir); err != nil {
 			return err
@@ -106,7 +106,7 @@ func (n *node) run(c docker.Container, args []string, exited func(machine.Exit))
 }
 
 // provide puts a file on the node's disk, unless the node has one of that name already.
-func (n *node) provide(f docker.File) error {
+func (n *node) provide(f nodespec.File) error {
 	if _, err := n.ReadFile(f.Path); err == nil {
 		return nil
 	}

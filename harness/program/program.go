@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/firstboot"
 	"github.com/assay-chaos/assay/harness/internal/remote"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
+	nodespec "github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/internal/build"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
@@ -55,7 +55,7 @@ type Program = build.Program
 // patched copy also works.
 type Fix = build.Fix
 
-// A System is a system under test whose nodes are Go programs. A [docker.System] needs only a
+// A System is a system under test whose nodes are Go programs. A node.System needs only a
 // Program method to implement it.
 type System interface {
 	harness.System
@@ -63,7 +63,7 @@ type System interface {
 	Program() Program
 	// Container returns one node's arguments, environment, ports and data directory. Its Image names a
 	// program of a [ProgramSet].
-	Container(node int, peers []docker.Peer) docker.Container
+	Container(node int, peers []nodespec.Peer) nodespec.Container
 	// Ready returns nil when the node at addr serves. It runs in the client program.
 	Ready(ctx context.Context, addr string) error
 }
@@ -82,7 +82,7 @@ type Config struct {
 	// assay.Main or assay.Test with System, unless System implements [WithClients].
 	Args, Env []string
 	// Override is applied to the container of every node.
-	Override docker.Override
+	Override nodespec.Override
 	// BootFaults interrupt the first start of some nodes; see [harness.BootInterruptions]. Init is not
 	// interrupted.
 	BootFaults []harness.BootInterruption
@@ -122,26 +122,26 @@ func (cfg *Config) validate() error {
 	case cfg.Nodes < 1 || cfg.Spares < 0:
 		return fmt.Errorf("program: %d nodes and %d spares: use at least 1 node and at least 0 spares", cfg.Nodes, cfg.Spares)
 	}
-	if err := docker.ValidateCluster(cfg.containers(), cfg.Nodes); err != nil {
+	if err := nodespec.ValidateCluster(cfg.containers(), cfg.Nodes); err != nil {
 		return fmt.Errorf("program: %s: %w", cfg.System.Name(), err)
 	}
 	return nil
 }
 
 // container says how a node is run.
-func (cfg *Config) container(i int) docker.Container {
-	var peers []docker.Peer
+func (cfg *Config) container(i int) nodespec.Container {
+	var peers []nodespec.Peer
 	for j := range cfg.Nodes + cfg.Spares {
 		if spare := j >= cfg.Nodes; !spare || j == i {
-			peers = append(peers, docker.Peer{Node: j, Addr: machine.Address(j), Spare: spare})
+			peers = append(peers, nodespec.Peer{Node: j, Addr: machine.Address(j), Spare: spare})
 		}
 	}
 	return cfg.Override.Apply(cfg.System.Container(i, peers))
 }
 
 // containers returns the containers of the nodes, then of the spares.
-func (cfg *Config) containers() []docker.Container {
-	all := make([]docker.Container, cfg.Nodes+cfg.Spares)
+func (cfg *Config) containers() []nodespec.Container {
+	all := make([]nodespec.Container, cfg.Nodes+cfg.Spares)
 	for i := range all {
 		all[i] = cfg.container(i)
 	}
@@ -221,7 +221,7 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 		err = w.All(ctx, w.cfg.Nodes, func(ctx context.Context, i int) (err error) {
 			if after := containers[i].After; len(after) > 0 {
 				pending := func(other int) bool {
-					return !ready[other] && !(started[other] && containers[i].Until[other] == docker.Started)
+					return !ready[other] && !(started[other] && containers[i].Until[other] == nodespec.Started)
 				}
 				for slices.ContainsFunc(after, pending) {
 					if err := w.Sleep(ctx, startPoll); err != nil {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
+	nodespec "github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 )
 
@@ -69,7 +69,7 @@ func (w *World) StartVariant(ctx context.Context, i int, variant string) error {
 
 // initialize runs the node's program with the arguments of Init on an empty disk. When that succeeds,
 // the server starts, unless a fault keeps the node down. A failure is a crash of the node.
-func (n *node) initialize(c docker.Container) error {
+func (n *node) initialize(c nodespec.Container) error {
 	if err := n.Reinstall(); err != nil { // an earlier attempt may have been interrupted
 		return err
 	}

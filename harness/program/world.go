@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
 	"github.com/assay-chaos/assay/harness/internal/antithesis"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
 	"github.com/assay-chaos/assay/harness/internal/random"
 	"github.com/assay-chaos/assay/harness/internal/remote"
 	"github.com/assay-chaos/assay/harness/internal/virtual"
+	nodespec "github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 )
 
@@ -71,7 +71,7 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 	containers := cfg.containers()
 	for i, c := range containers {
 		names = append(names, cmp.Or(c.Hostname, fmt.Sprintf("node%d", i)))
-		for _, alias := range append([]string{docker.NumberedName(containers, i)}, c.Aliases...) {
+		for _, alias := range append([]string{nodespec.NumberedName(containers, i)}, c.Aliases...) {
 			if alias = strings.ToLower(alias); alias != "" {
 				aliases[alias] = append(aliases[alias], i)
 			}
@@ -100,7 +100,7 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 }
 
 // container says how a node is run.
-func (w *World) container(i int) docker.Container { return w.cfg.container(i) }
+func (w *World) container(i int) nodespec.Container { return w.cfg.container(i) }
 
 // Name implements [harness.World].
 func (w *World) Name() string { return "program" }

@@ -5,9 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/docker/agent"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 )
 
 const cleanupHelp = `Remove what killed runs have left on the container engine.
@@ -27,7 +26,11 @@ func cleanupCommand() *cobra.Command {
 		Example: "  assay cleanup --dry-run\n  assay cleanup",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			dead, alive, err := docker.Cleanup(c.Context(), dry)
+			if linked.Docker == nil {
+				fmt.Fprintln(c.OutOrStdout(), "nothing to remove: this program was built without the docker world")
+				return nil
+			}
+			found, err := linked.Docker.Cleanup(c.Context(), dry)
 			if err != nil {
 				return fmt.Errorf("cleanup: %w", err)
 			}
@@ -35,14 +38,15 @@ func cleanupCommand() *cobra.Command {
 			if dry {
 				did = "would remove"
 			}
-			for _, l := range dead {
+			for _, l := range found.Dead {
 				fmt.Fprintf(out, "%s %v\n", did, l)
 			}
-			if len(dead) == 0 {
+			if len(found.Dead) == 0 {
 				fmt.Fprintln(out, "nothing to remove")
 			}
-			if alive > 0 {
-				fmt.Fprintf(out, "skipped %s that may be live, or ended less than %s ago\n", textfmt.Plural(alive, "run"), textfmt.Span(agent.RunLease))
+			if found.Alive > 0 {
+				fmt.Fprintf(out, "skipped %s that may be live, or ended less than %s ago\n",
+					textfmt.Plural(found.Alive, "run"), textfmt.Span(found.Lease))
 			}
 			return nil
 		},

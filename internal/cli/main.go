@@ -17,8 +17,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness/docker/agent"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -39,7 +39,7 @@ type Program struct {
 // Main is the whole command. It does not return.
 func (p *Program) Main() {
 	// In a container of the harness this binary is one of its agents.
-	agent.MaybeMain()
+	linked.AgentMain()
 	crashLoudly()
 	os.Exit(p.run(os.Args[1:]))
 }

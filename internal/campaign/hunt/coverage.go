@@ -15,9 +15,9 @@ import (
 
 	"golang.org/x/mod/module"
 
-	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 )
 
 // coverage says which lines of the nodes' code were executed.
@@ -53,7 +53,7 @@ func (c *coverage) add(run *instrument.Cover) {
 }
 
 func (c *coverage) mark(file string, line int, executed bool) {
-	file, ok := program.SourceOf(file)
+	file, ok := linked.Program.SourceOf(file)
 	if !ok {
 		return
 	}

@@ -2,14 +2,13 @@ package hunt
 
 import (
 	"math/rand/v2"
-	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/node"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/workloads"
@@ -60,12 +59,8 @@ func (w *swarm) suitsServers(f nemesis.Spec) bool {
 }
 
 // storesFiles reports whether a node of the system has a data directory.
-func storesFiles(system program.System, nodes int) bool {
-	peers := make([]docker.Peer, nodes)
-	for i := range peers {
-		peers[i] = docker.Peer{Node: i, Addr: netip.IPv4Unspecified()}
-	}
-	return slices.ContainsFunc(peers, func(p docker.Peer) bool { return system.Container(p.Node, peers).DataDir != "" })
+func storesFiles(system harness.System, nodes int) bool {
+	return slices.ContainsFunc(linked.Containers(system, nodes), func(c node.Container) bool { return c.DataDir != "" })
 }
 
 // optionLists is how many combinations of the subject's options a hunt draws from.

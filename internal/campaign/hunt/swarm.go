@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/subject"
@@ -138,8 +137,8 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, err
 func (w *swarm) describeSystem(d subject.Deployed) {
 	w.deployed, w.storesFiles = d, true
 	w.led = nemesis.ClusterOf(d.System, w.calm.Nodes).Check(nemesis.Spec{Kind: "kill", Options: "leader"}) == nil
-	if system, ok := d.System.(program.System); ok && w.servers {
-		w.storesFiles = storesFiles(system, w.calm.Nodes)
+	if w.servers {
+		w.storesFiles = storesFiles(d.System, w.calm.Nodes)
 	}
 }
 

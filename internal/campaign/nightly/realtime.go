@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/results"
@@ -87,7 +87,7 @@ func (n *night) runOnceInRealTime(ctx context.Context, stage *Stage, run repetit
 	r := n.execute(ctx, run.spec, n.cfg.withSelf(experiment.Options{Dir: dir, Logf: notice}))
 	r.known, r.dir = run.known, dir
 	switch {
-	case errors.Is(r.err, docker.ErrNoEngine) || errors.Is(r.err, docker.ErrNoNamespaces):
+	case errors.Is(r.err, node.ErrNoEngine) || errors.Is(r.err, node.ErrNoNamespaces):
 		return 0, errors.Join(r.err, os.RemoveAll(dir.Path()))
 	case ctx.Err() != nil && len(r.broken) == 0:
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) { // It may have been waiting for a system that is stuck.

@@ -14,7 +14,7 @@ import (
 // Changes are what the user asks to change. Zero fields change nothing. A change of the source needs
 // no field, because it is detected.
 type Changes struct {
-	// Args and Env follow those of the stored run; see docker.Override.
+	// Args and Env follow those of the stored run; see node.Override.
 	Args, Env                       []string
 	Setting                         string
 	Recovery, RecoverWithin, Settle time.Duration

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -139,7 +139,7 @@ func (s *Spec) applicable(list, named string) string {
 	}
 	world, system := WorldNamed(s.World), set.In(subject.Deployment{Nodes: s.Nodes, OpTimeout: s.OpTimeout}).System
 	drop := func(f nemesis.Spec) bool {
-		needsFUSE := !world.Simulated && docker.NeedsFaultyDisks(f.Needs())
+		needsFUSE := !world.Simulated && node.NeedsFaultyDisks(f.Needs())
 		return needsFUSE && !strings.Contains(named, f.Kind) || world.checkFault(system, f) != nil ||
 			f.Traits().Any(harness.Operates|harness.Upgrades) && world.clusterFor(system, s.Nodes, f).Check(f) != nil
 	}

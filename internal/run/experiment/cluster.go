@@ -1,10 +1,8 @@
 package experiment
 
 import (
-	"net/netip"
-
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -39,22 +37,10 @@ func (w *World) clusterFor(system harness.System, nodes int, faults ...nemesis.S
 	return c
 }
 
-// upgradableContainers returns the nodes whose Container has the variant [harness.Upgraded]. No
-// world exists yet, so the peers have placeholder addresses.
+// upgradableContainers returns the nodes whose Container has the variant [harness.Upgraded].
 func upgradableContainers(system harness.System, nodes int) (upgradable []int) {
-	s, ok := system.(interface {
-		Container(node int, peers []docker.Peer) docker.Container
-	})
-	if _, err := harness.RolesOf(system, nodes); !ok || err != nil {
-		return nil
-	}
-	peers, addr := make([]docker.Peer, nodes), netip.AddrFrom4([4]byte{127})
-	for n := range peers {
-		addr = addr.Next()
-		peers[n] = docker.Peer{Node: n, Addr: addr}
-	}
-	for n := range peers {
-		if _, ok := s.Container(n, peers).Variants[harness.Upgraded]; ok {
+	for n, c := range linked.Containers(system, nodes) {
+		if _, ok := c.Variants[harness.Upgraded]; ok {
 			upgradable = append(upgradable, n)
 		}
 	}

@@ -9,9 +9,9 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 )
@@ -63,7 +63,7 @@ type Options struct {
 
 	// For Twice: the host calls to record, and a function that receives the world.
 	record  *instrument.Record
-	started func(*program.World)
+	started func(harness.World)
 
 	// Self are the arguments that make the running program a node of the reference store.
 	//
@@ -200,8 +200,8 @@ func (r *Run) harnessTest() (harness.Test, error) {
 	s, system := &r.spec, r.deployed.System
 	invariants := r.setting.Invariants
 	if r.world.Compiled {
-		invariants = program.Invariants(system.(program.System), invariants)
-		system = program.Clients(system.(program.System))
+		invariants = linked.Program.Invariants(system, invariants)
+		system = linked.Program.Clients(system)
 	}
 	t := harness.Test{Name: s.nameWith(&r.deployed), Seed: s.Seed, System: w.Over(system),
 		Workload: w.Workload, Faults: r.schedule,

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/redact"
 )
 
@@ -41,7 +41,7 @@ func (s *Spec) nodeFlags() (words []string) {
 	return words
 }
 
-func (s *Spec) override() docker.Override { return docker.Override{Args: s.NodeArgs, Env: s.NodeEnv} }
+func (s *Spec) override() node.Override { return node.Override{Args: s.NodeArgs, Env: s.NodeEnv} }
 
 func (d *deployment) checkOverride() error {
 	s := &d.given

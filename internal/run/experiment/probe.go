@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -16,8 +16,8 @@ type Ability struct {
 	Mechanism string       // by which it is done, where the world has a choice
 }
 
-// Requirement returns what the fault needs from a real kernel; see [docker.Requirement].
-func (a Ability) Requirement() string { return docker.Requirement(a.Fault.Needs()) }
+// Requirement returns what the fault needs from a real kernel, or "" if no real kernel can inject it.
+func (a Ability) Requirement() string { return node.Requirement(a.Fault.Needs()) }
 
 // Reason returns the text of Refusal without the fault's name, or "".
 func (a Ability) Reason() string {
@@ -70,14 +70,14 @@ func (s *Spec) Abilities(ctx context.Context) ([]Ability, error) {
 // probe asks a real cluster for the faults that need faulty disks, or for all others.
 func (r *Run) probe(ctx context.Context, all []Ability, faultyDisks bool) error {
 	config := r.processConfig()
-	config.FaultyDisks = faultyDisks
-	w, err := docker.Start(ctx, config)
+	config.Spares, config.FaultyDisks = 0, faultyDisks
+	w, err := r.world.processes().Start(ctx, config)
 	if err != nil && !faultyDisks {
 		return err
 	}
 	for i, a := range all {
 		switch needs := a.Fault.Needs(); {
-		case a.Refusal != nil, needs == "", docker.NeedsFaultyDisks(needs) != faultyDisks:
+		case a.Refusal != nil, needs == "", node.NeedsFaultyDisks(needs) != faultyDisks:
 		case err != nil:
 			all[i].Refusal = err
 		default:

@@ -5,8 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/subject"
@@ -26,7 +27,7 @@ func (changedProgram) Unwrap() error { return ErrPrograms }
 
 // build builds the system's programs. It returns ErrPrograms if the spec requires other ones.
 func (r *Run) build(ctx context.Context, o *Options) (results.Programs, error) {
-	p, err := program.BuildFor(ctx, program.Config{System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(),
+	p, err := linked.Program.Build(ctx, linked.ProgramConfig{Cluster: r.cluster(),
 		Building: o.Building, Cover: o.Cover, Calls: o.Calls, Cached: r.cachedPrograms()})
 	if err != nil {
 		return results.Programs{}, err
@@ -43,11 +44,11 @@ func (r *Run) build(ctx context.Context, o *Options) (results.Programs, error) {
 }
 
 // cachedPrograms returns the programs to run without building, or zero.
-func (r *Run) cachedPrograms() program.Programs {
+func (r *Run) cachedPrograms() linked.Programs {
 	if !r.spec.CachedPrograms {
-		return program.Programs{}
+		return linked.Programs{}
 	}
-	return program.Programs{Nodes: r.spec.Programs.Nodes, Clients: r.spec.Programs.Clients}
+	return linked.Programs{Nodes: r.spec.Programs.Nodes, Clients: r.spec.Programs.Clients}
 }
 
 // clientsChoice returns what the clients' program learns about the run. It has the values that a
@@ -61,8 +62,8 @@ func (d *deployment) clientsChoice() subject.Choice {
 // Twice executes a simulated spec twice. It returns the first outcome and a description of the
 // first difference, or "". In the program world it compares every host call.
 func Twice(ctx context.Context, s Spec, o Options) (out *trial.Outcome, different string, err error) {
-	var worlds []*program.World
-	o.started = func(w *program.World) { worlds = append(worlds, w) }
+	var worlds []harness.World
+	o.started = func(w harness.World) { worlds = append(worlds, w) }
 	out, err = Execute(ctx, s, o)
 	if err != nil {
 		return nil, "", err
@@ -78,7 +79,7 @@ func Twice(ctx context.Context, s Spec, o Options) (out *trial.Outcome, differen
 	if len(worlds) == 0 {
 		return out, different, nil
 	}
-	call, parted := worlds[0].Parted(worlds[1])
+	call, parted := linked.Program.Parted(worlds[0], worlds[1])
 	if !parted {
 		return out, different, nil
 	}

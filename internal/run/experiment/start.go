@@ -7,9 +7,9 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -71,13 +71,16 @@ func (s *Spec) simConfig() sim.Config {
 	return c
 }
 
+func (r *Run) cluster() linked.Cluster {
+	return linked.Cluster{System: r.deployed.System, Nodes: r.spec.Nodes, Spares: r.spares(), Seed: r.spec.Seed,
+		StartTimeout: r.spec.StartTimeout, Override: r.spec.override()}
+}
+
 func (r *Run) startPrograms(ctx context.Context, o startOptions) (harness.World, error) {
-	w, err := program.Start(ctx, program.Config{
-		System: r.deployed.System.(program.System), Nodes: r.spec.Nodes, Spares: r.spares(), Seed: r.spec.Seed, StartTimeout: r.spec.StartTimeout,
+	w, err := linked.Program.Start(ctx, linked.ProgramConfig{
+		Cluster: r.cluster(), Cached: r.cachedPrograms(), Args: o.Clients, Env: []string{r.clientsChoice().Env()},
 		Logs: o.logs, BootFaults: harness.BootInterruptions(r.schedule), Preempt: r.spec.Preempt,
-		Override: r.spec.override(), Cached: r.cachedPrograms(),
-		Args: o.Clients, Env: []string{r.clientsChoice().Env()}, Record: o.record, Trace: o.programTrace(),
-		Snapshots: o.Snapshots, Cover: o.Cover, Calls: o.Calls,
+		Record: o.record, Trace: o.programTrace(), Snapshots: o.Snapshots, Cover: o.Cover, Calls: o.Calls,
 	})
 	if err == nil && o.started != nil {
 		o.started(w)
@@ -87,13 +90,12 @@ func (r *Run) startPrograms(ctx context.Context, o startOptions) (harness.World,
 
 func (r *Run) startProcesses(ctx context.Context, o startOptions) (harness.World, error) {
 	config := r.processConfig()
-	config.Spares, config.FaultyDisks, config.Logf = r.spares(), r.needs(docker.NeedsFaultyDisks), o.Logf
-	return docker.Start(ctx, config)
+	config.FaultyDisks, config.Logf = r.needs(node.NeedsFaultyDisks), o.Logf
+	return r.world.processes().Start(ctx, config)
 }
 
 // processConfig describes the cluster in a world of real processes.
-func (r *Run) processConfig() docker.Config {
-	name := quorum.Sizes{N: r.deployed.N, R: r.deployed.R, W: r.deployed.W}.FileName(r.spec.Setting)
-	return docker.Config{System: r.deployed.System.(docker.System), Local: !r.world.Containers, Nodes: r.spec.Nodes, Seed: r.spec.Seed,
-		StartTimeout: r.spec.StartTimeout, Name: name, Override: r.spec.override()}
+func (r *Run) processConfig() linked.RealConfig {
+	sizes := quorum.Sizes{N: r.deployed.N, R: r.deployed.R, W: r.deployed.W}
+	return linked.RealConfig{Cluster: r.cluster(), Name: sizes.FileName(r.spec.Setting)}
 }

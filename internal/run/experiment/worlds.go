@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/program"
+	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/harness/sim"
+	"github.com/assay-chaos/assay/internal/base/sources"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/linked"
 	"github.com/assay-chaos/assay/subject"
 )
 
@@ -66,22 +67,26 @@ var worlds = []World{{
 	// Few keys and a high rate make operations overlap, and faults outlast the timeout.
 	Campaign: CampaignDefaults{Duration: 3 * time.Second, OpTimeout: 200 * time.Millisecond, Clients: 12, Keys: 2, Rate: 1500,
 		Runs: 20, HuntRuns: 2000, Nodes: []int{3, 5}, Shrink: 20 * time.Second},
-	accepts: implements[sim.System], supports: sim.Supports, upgradable: upgradableMachines, start: (*Run).startSim,
+	accepts: implements[sim.System], supports: sim.Supports,
+	upgradable: upgradableMachines, start: (*Run).startSim,
 }, {
 	Name: Program, About: "a simulator for unmodified Go programs; the first build takes minutes", Where: "in the program world",
 	Simulated: true, Compiled: true, Duration: 10 * time.Second,
 	// A run costs seconds of CPU time, and servers need a second or two to elect a leader.
 	Campaign: CampaignDefaults{Duration: 8 * time.Second, OpTimeout: time.Second, Clients: 12, Keys: 2, Rate: 200,
 		Runs: 3, HuntRuns: 150, Nodes: []int{3}, Shrink: 2 * time.Minute},
-	accepts: implements[program.System], supports: program.Supports, upgradable: upgradableContainers, start: (*Run).startPrograms,
+	accepts: isProgramSystem, supports: programSupports,
+	upgradable: upgradableContainers, start: (*Run).startPrograms,
 }, {
 	Name: Docker, About: "containers, for any store; needs a container engine", Where: "in containers",
 	Containers: true, Duration: 30 * time.Second, Campaign: realTimeCampaign,
-	accepts: implements[docker.System], supports: kernelSupports("in containers"), upgradable: upgradableContainers, start: (*Run).startProcesses,
+	accepts: implements[node.System], supports: kernelSupports("in containers"),
+	upgradable: upgradableContainers, start: (*Run).startProcesses,
 }, {
 	Name: Local, About: "the same images as local processes, without an engine; needs Linux", Where: "in the local world",
 	Duration: 30 * time.Second, Campaign: realTimeCampaign,
-	accepts: implements[docker.System], supports: kernelSupports("in the local world"), upgradable: upgradableContainers, start: (*Run).startProcesses,
+	accepts: implements[node.System], supports: kernelSupports("in the local world"),
+	upgradable: upgradableContainers, start: (*Run).startProcesses,
 }}
 
 var realTimeCampaign = CampaignDefaults{Duration: 16 * time.Second, OpTimeout: time.Second, Clients: defaultClients, Keys: 5, Rate: 500,
@@ -90,6 +95,35 @@ var realTimeCampaign = CampaignDefaults{Duration: 16 * time.Second, OpTimeout: t
 func implements[T any](system harness.System) bool {
 	_, ok := system.(T)
 	return ok
+}
+
+// isProgramSystem needs no check of the import: a program.System cannot be written without it.
+func isProgramSystem(system harness.System) bool {
+	return linked.Program != nil && linked.Program.Accepts(system)
+}
+
+func programSupports(system harness.System, c harness.Capability) error {
+	if linked.Program == nil {
+		return nil // checkSystem rejects every system
+	}
+	return linked.Program.Supports(system, c)
+}
+
+// processes returns the implementation of a world that is not simulated, or nil if it is not linked.
+func (w *World) processes() linked.RealWorld {
+	if w.Containers {
+		return linked.Docker
+	}
+	return linked.Local
+}
+
+// checkLinked returns an error that names the missing import if the program lacks a real world.
+func (w *World) checkLinked() error {
+	if w.Simulated || w.processes() != nil {
+		return nil
+	}
+	return fmt.Errorf("this program was built without the %s world: add import _ %q", w.Name,
+		sources.Module+"/harness/docker")
 }
 
 // kernelSupports rejects what no real kernel can do. A started world reports what this machine lacks.
@@ -169,7 +203,7 @@ func worldsWhere(keep func(World) bool) (names []string) {
 // checkSystem returns an error if the system cannot run in the world.
 func (w *World) checkSystem(system harness.System) error {
 	if w.accepts(system) {
-		return nil
+		return w.checkLinked()
 	}
 	others := worldsWhere(func(w World) bool { return w.accepts(system) })
 	if others == nil {

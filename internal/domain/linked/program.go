@@ -1,0 +1,41 @@
+package linked
+
+import (
+	"context"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/program/instrument"
+)
+
+// ProgramWorld is the program world. Package program documents the functions of the same names.
+type ProgramWorld interface {
+	// Accepts reports whether a system is a program.System. Build, Start, Clients and Invariants require one.
+	Accepts(harness.System) bool
+	Supports(harness.System, harness.Capability) error
+	Build(context.Context, ProgramConfig) (Programs, error)
+	Start(context.Context, ProgramConfig) (harness.World, error)
+	Clients(harness.System) harness.System
+	Invariants(harness.System, []harness.Invariant) []harness.Invariant
+	// Parted returns the number of the first host call in which two results of Start differ.
+	Parted(a, b harness.World) (call int, parted bool)
+	SourceOf(file string) (source string, ok bool)
+}
+
+// ProgramConfig describes a cluster of simulated programs; program.Config documents the fields.
+type ProgramConfig struct {
+	Cluster
+	Args, Env  []string
+	BootFaults []harness.BootInterruption
+	Preempt    bool
+	Cached     Programs
+	Building   func(doing string)
+	Logs       *harness.LogWatch
+	Record     *instrument.Record
+	Trace      *instrument.Trace
+	Cover      *instrument.Cover
+	Calls      *instrument.Calls
+	Snapshots  []*instrument.Snapshot
+}
+
+// Programs has the hashes of the nodes' programs and of the client program.
+type Programs struct{ Nodes, Clients string }

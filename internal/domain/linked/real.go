@@ -1,0 +1,37 @@
+package linked
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// RealWorld runs the nodes of a node.System as real processes.
+type RealWorld interface {
+	// Start wraps node.ErrNoEngine or node.ErrNoNamespaces if this machine cannot run the world.
+	Start(context.Context, RealConfig) (harness.World, error)
+}
+
+// RealConfig describes a cluster of real processes; docker.Config documents the fields.
+type RealConfig struct {
+	Cluster
+	Name        string
+	FaultyDisks bool
+	Logf        func(format string, args ...any)
+}
+
+// ContainerWorld is a [RealWorld] whose resources can outlive a killed run.
+type ContainerWorld interface {
+	RealWorld
+	// Cleanup removes the resources of dead runs. If dry is set, it only lists them.
+	Cleanup(ctx context.Context, dry bool) (Leftovers, error)
+}
+
+// Leftovers is the result of [ContainerWorld.Cleanup].
+type Leftovers struct {
+	Dead  []fmt.Stringer // the resources of each dead run
+	Alive int            // the number of runs that are live, or ended less than Lease ago
+	Lease time.Duration
+}
