@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/antithesis"
 )
 

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/internal/base/atomicfile"
 	"github.com/assay-chaos/assay/internal/base/pin"
 	"github.com/assay-chaos/assay/internal/base/prebuilt"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/internal/dev/testutil/modproxy"
 )
 

@@ -17,8 +17,8 @@ import (
 	"github.com/moby/moby/api/types/network"
 	"github.com/testcontainers/testcontainers-go"
 
-	"github.com/assay-chaos/assay/harness/docker/agent"
-	"github.com/assay-chaos/assay/harness/docker/internal/local"
+	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/realworld/supervisor"
 )
 
 // A spec is a container to make.
@@ -192,7 +192,7 @@ func (e backend) startAgent(ctx context.Context, s spec, role string, hello any)
 		s.env = map[string]string{}
 	}
 	s.env[agent.EnvRole] = role
-	s.env[local.EnvProc] = local.NoProc
+	s.env[supervisor.EnvProc] = supervisor.NoProc
 	c, err := e.create(ctx, s)
 	if err != nil {
 		return nil, nil, err

@@ -15,7 +15,7 @@ import (
 	"github.com/docker/docker/api/types/filters"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 

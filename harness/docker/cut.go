@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // cuts is which links are cut, by whom and until when. Cuts of different ids

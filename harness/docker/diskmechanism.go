@@ -13,7 +13,7 @@ import (
 	"github.com/docker/docker/api/types/volume"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // grant gives the agent of the disks the devices that a mechanism mounts. Tests withhold it.

@@ -17,7 +17,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/damage"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )

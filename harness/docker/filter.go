@@ -10,7 +10,7 @@ import (
 	"strconv"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // Links are cut and counted by filters. Normally the only one is the host's agent, on the bridge.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // noNameServer is the nodes' name server. It is their own loopback address, so no lookup leaves the run.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/docker/docker/api/types/container"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/local"
+	"github.com/assay-chaos/assay/harness/internal/realworld/supervisor"
 )
 
 // localImage is an image in the user's cache. Only the configuration of its Image is used.
@@ -30,7 +30,7 @@ func (r *localRuntime) ensureImage(ctx context.Context, name string, img Image, 
 	if img.Ref != "" {
 		key, image, err = exportImage(ctx, img, logf)
 	} else if key, err = imageKey(img); err == nil {
-		image.dir, err = local.Unpack(key, func(extract func(io.Reader) error) error {
+		image.dir, err = supervisor.Unpack(key, func(extract func(io.Reader) error) error {
 			return stream(func(w io.Writer) error { return writeImage(w, img.Files) }, extract)
 		})
 	}
@@ -77,7 +77,7 @@ func exportImage(ctx context.Context, img Image, logf func(string, ...any)) (key
 	if strings.ContainsAny(key, "/.") || key == "" {
 		return "", image, fmt.Errorf("the engine reports the invalid image ID %q", found.ID)
 	}
-	image.dir, err = local.Unpack(key, func(extract func(io.Reader) error) error {
+	image.dir, err = supervisor.Unpack(key, func(extract func(io.Reader) error) error {
 		logf("exporting image %s from the engine (%d MB)", ref, found.Size>>20)
 		return e.export(ctx, found.ID, extract)
 	}, "/.dockerenv", "/etc/hosts", "/etc/hostname") // the engine's placeholders

@@ -8,7 +8,7 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // limit is the latest limit of one node, under the node's lock.

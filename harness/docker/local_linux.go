@@ -27,14 +27,14 @@ import (
 	"github.com/docker/go-connections/nat"
 	"golang.org/x/sys/unix"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/local"
-	"github.com/assay-chaos/assay/harness/docker/internal/local/enter"
-	"github.com/assay-chaos/assay/harness/docker/internal/stray"
+	"github.com/assay-chaos/assay/harness/internal/realworld/stray"
+	"github.com/assay-chaos/assay/harness/internal/realworld/supervisor"
+	"github.com/assay-chaos/assay/harness/internal/realworld/supervisor/enter"
 )
 
 // localRuntime is the [containerRuntime] of [Config.Local]. A container's ID is its name.
 type localRuntime struct {
-	*local.Runtime
+	*supervisor.Runtime
 
 	mu     sync.Mutex
 	images map[string]localImage  // by reference
@@ -51,10 +51,10 @@ func startLocal(ctx context.Context) (backend, error) {
 	if err != nil {
 		return b, err
 	}
-	if r.Runtime, err = local.Start(ctx, filepath.Join(r.images[ref].dir, agentPath)); err != nil && ctx.Err() == nil {
+	if r.Runtime, err = supervisor.Start(ctx, filepath.Join(r.images[ref].dir, agentPath)); err != nil && ctx.Err() == nil {
 		err = fmt.Errorf("local: %w can be created here: %w\n%s. Alternatively, use --world docker", ErrNoNamespaces, err, namespaceRemedy(os.DirFS("/proc/sys")))
 	}
-	_, statErr := os.Stat(local.RTOMax)
+	_, statErr := os.Stat(supervisor.RTOMax)
 	b.rtoMax = statErr == nil
 	return b, err
 }
@@ -164,7 +164,7 @@ func (s spec) furnish(p *enter.Process) {
 
 // namespace translates an engine's mode of a namespace.
 func namespace(mode string) string {
-	if owner, joins := strings.CutPrefix(mode, "container:"); joins || mode == local.Host {
+	if owner, joins := strings.CutPrefix(mode, "container:"); joins || mode == supervisor.Host {
 		return owner
 	}
 	return ""
@@ -176,7 +176,7 @@ func (r *localRuntime) create(ctx context.Context, s spec) (_ created, err error
 	r.stopSignals[s.name] = cmp.Or(s.signal, image.StopSignal)
 	r.mu.Unlock()
 	s = image.configure(s)
-	c := local.Spec{
+	c := supervisor.Spec{
 		Process: s.process(image.Entrypoint), Labels: s.labels, Image: image.dir, AutoRemove: s.autoRemove,
 		Network: namespace(s.network), PID: namespace(s.pid), Addr: s.addr,
 		Groups: !s.agent, CPUs: s.cpus, Memory: s.memory,
@@ -212,7 +212,7 @@ func (r *localRuntime) publish(ctx context.Context, s spec) error {
 }
 
 type localContainer struct {
-	runtime *local.Runtime
+	runtime *supervisor.Runtime
 	name    string
 }
 
@@ -232,9 +232,9 @@ func (r *localRuntime) attach(ctx context.Context, id string) (input, func(stdou
 // classified gives an error the class that an engine's would have.
 func classified(err error) error {
 	switch {
-	case errors.Is(err, local.ErrNotFound):
+	case errors.Is(err, supervisor.ErrNotFound):
 		return cerrdefs.ErrNotFound.WithMessage(err.Error())
-	case errors.Is(err, local.ErrNotRunning):
+	case errors.Is(err, supervisor.ErrNotRunning):
 		return cerrdefs.ErrConflict.WithMessage(err.Error())
 	}
 	return err

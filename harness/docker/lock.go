@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // nodeLock lets one change of a node happen at a time, and lets healing pass a change that waits.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/docker/docker/api/types/network"
 
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // Each run has a bridge network with a /24 of its own, as an engine gives

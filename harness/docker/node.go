@@ -19,7 +19,7 @@ import (
 	"github.com/docker/docker/api/types/filters"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // A member is one node: its place in the network, which lasts as long as the world,

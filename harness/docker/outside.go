@@ -12,7 +12,7 @@ import (
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/stray"
+	"github.com/assay-chaos/assay/harness/internal/realworld/stray"
 	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 

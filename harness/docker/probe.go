@@ -10,7 +10,7 @@ import (
 	"strconv"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // A probe is sent a few times over, so that one lost packet is no partition.

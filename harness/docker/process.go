@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // processAgents stop and limit the nodes' processes. There is one for each capability that a run

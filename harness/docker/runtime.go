@@ -12,7 +12,7 @@ import (
 	"github.com/docker/docker/api/types/events"
 	"github.com/docker/docker/api/types/volume"
 
-	"github.com/assay-chaos/assay/harness/docker/internal/stray"
+	"github.com/assay-chaos/assay/harness/internal/realworld/stray"
 )
 
 // A containerRuntime is all that a [World] needs of whatever runs its nodes and agents. The

@@ -14,7 +14,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 

@@ -8,7 +8,7 @@ import (
 	"fmt"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 // Traffic implements [harness.World]. What it counts are IPv4 packets, as the bridge

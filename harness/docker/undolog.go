@@ -18,7 +18,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 //go:embed _guest/undo_linux.go

@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 	"github.com/assay-chaos/assay/harness/internal/antithesis"
 	"github.com/assay-chaos/assay/harness/node"
 	"github.com/assay-chaos/assay/internal/base/textfmt"

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/assay-chaos/assay/harness/docker/agent"
+	"github.com/assay-chaos/assay/harness/internal/agent"
 )
 
 func main() {

@@ -23,6 +23,8 @@ var update = flag.Bool("update", false, "rewrite the alias files")
 
 // moved maps the released import paths to the packages that implement them.
 var moved = map[string]string{
+	"harness/docker/agent": "harness/internal/agent",
+
 	"results/subject":     "subject",
 	"results/subjectfile": "subject/subjectfile",
 	"results/experiment":  "internal/run/experiment",
@@ -103,7 +105,7 @@ func (w *aliasWriter) parse(dir string) *doc.Package {
 
 func (w *aliasWriter) file() []byte {
 	p := w.parse(w.target)
-	internal := strings.HasPrefix(w.target, "internal/")
+	internal := strings.Contains(w.target, "internal/")
 	var body strings.Builder
 	for _, d := range declarations(p) {
 		if !w.names[d.name] {

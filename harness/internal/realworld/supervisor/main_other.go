@@ -1,0 +1,6 @@
+//go:build !linux
+
+package supervisor
+
+// MaybeMain returns at once: only Linux has supervisors.
+func MaybeMain() {}
