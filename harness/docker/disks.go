@@ -18,7 +18,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
-	"github.com/assay-chaos/assay/harness/internal/damage"
+	"github.com/assay-chaos/assay/harness/internal/disk/damage"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 

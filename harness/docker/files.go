@@ -13,7 +13,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/internal/agent"
-	"github.com/assay-chaos/assay/harness/internal/ledger"
+	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
 )
 
 var _ harness.FileWatcher = (*World)(nil)

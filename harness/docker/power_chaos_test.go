@@ -17,7 +17,7 @@ import (
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/internal/outage/outagetest"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage/outagetest"
 )
 
 func (d onDisk) lose(loss harness.PowerLoss) {

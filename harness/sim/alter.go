@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/damage"
+	"github.com/assay-chaos/assay/harness/internal/disk/damage"
 )
 
 // AlterDisk implements [lifecycle.Machine].
@@ -12,8 +12,7 @@ func (m *machine) AlterDisk(a harness.Alteration) (harness.Damage, error) {
 	if m.up && a.Op != harness.TakeSnapshot {
 		return harness.Damage{}, fmt.Errorf("sim: node %d: %w", m.id, damage.ErrRunning)
 	}
-	d, err := m.alterer.Alter(volume{&m.disk}, a)
-	m.felt.AddDamage(len(d.Files), d.Bytes)
+	d, err := m.disk.model.Alter(volume{&m.disk}, a)
 	for _, name := range d.Files {
 		m.w.trace(Event{Kind: EventSpoil, Node: m.id, Peer: -1, Note: fmt.Sprintf("%s: %s", name, a.Op)})
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/disk"
 	"github.com/assay-chaos/assay/harness/internal/refuse"
 )
 
@@ -107,7 +108,7 @@ func (c Config) withDefaults() (Config, error) {
 	c.Disk.Sync = c.Disk.Sync.orDefault(DefaultSync)
 	c.Boot = c.Boot.orDefault(Latency{Median: 50 * time.Millisecond})
 	if c.Disk.WriteBack == 0 {
-		c.Disk.WriteBack = 5 * time.Second
+		c.Disk.WriteBack = disk.WriteBack
 	}
 	if c.MaxAwait == 0 {
 		c.MaxAwait = time.Hour

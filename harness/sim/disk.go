@@ -8,9 +8,10 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/journal"
-	"github.com/assay-chaos/assay/harness/internal/ledger"
-	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/harness/internal/disk"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
@@ -27,6 +28,7 @@ import (
 // Only the calls of a [Fallible] system can return errors. An invalid call, such as renaming a file that does not exist, fails the run.
 type Disk struct {
 	m         *machine
+	model     *disk.Model[diskTarget]
 	files     map[string]*file
 	recent    binding                 // the latest successful lookup in files
 	journal   journal.Journal[change] // one for all files, because a sync covers the whole disk
@@ -104,18 +106,12 @@ func (d *Disk) appendTo(f *file, p []byte) {
 // Sync makes all earlier changes durable, and then Node.Synced is called with the same token,
 // unless the process dies first. Syncs complete in call order.
 func (d *Disk) Sync(token uint64) {
-	w, felt := d.m.w, &d.m.felt
-	delay := d.delay()
+	w := d.m.w
+	delay := d.model.Delay(d.whole())
 	at := max(w.Now()+w.syncDelay.Draw(d.syncRand.Uint64())+int64(delay), d.lastSync)
 	d.lastSync = at
 	d.m.passes(harness.WhileSyncing)
-	felt.Syncs++
-	felt.SyncTime += time.Duration(at - w.Now())
-	if delay > 0 {
-		d.ledger.Affected(harness.SyncDelayed, "", harness.NoOffset)
-		felt.SlowSyncs++
-		felt.SlowSyncTime += time.Duration(at - w.Now())
-	}
+	d.model.CountSync(d.whole(), time.Duration(at-w.Now()))
 	if !d.hangs(token) {
 		d.completeAt(at, token, d.journal.Seq())
 	}
@@ -129,7 +125,7 @@ func (d *Disk) Sync(token uint64) {
 func (d *Disk) completeAt(at int64, token, seq uint64) {
 	// It counts now, so that a sync in flight does not contradict a fault that begins before its end.
 	if !d.syncFails() {
-		d.m.felt.Served[harness.DiskSync]++
+		_ = d.admitSync()
 	}
 	it, _ := d.m.w.loop.Push(at, kindSynced)
 	it.Node, it.Inc, it.ID, it.Aux = int32(d.m.id), d.m.inc, token, seq

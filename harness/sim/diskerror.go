@@ -1,11 +1,11 @@
 package sim
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/disk"
 )
 
 // Fallible is a [System] whose nodes handle disk errors, so that disk:eio and disk:full apply to
@@ -30,8 +30,8 @@ type FallibleNode interface {
 
 // The errors of a disk under disk:eio and disk:full.
 var (
-	ErrIO      = errors.New("input/output error")
-	ErrNoSpace = errors.New("no space left on device")
+	ErrIO      = disk.ErrIO
+	ErrNoSpace = disk.ErrNoSpace
 )
 
 func supportsDiskErrors(s harness.System) error {
@@ -46,11 +46,11 @@ func supportsDiskErrors(s harness.System) error {
 func (d *Disk) TryAppend(name string, p []byte) error {
 	size := d.Size(name)
 	end := max(size, 0)
-	if err := d.attempt(harness.DiskWrite, name, end); err != nil {
+	if err := d.model.Admit(harness.DiskWrite, diskTarget{name: name}, end); err != nil {
 		return err
 	}
-	if size < 0 || pages(end+int64(len(p))) > pages(end) {
-		if err := d.attempt(harness.DiskAllocate, name, end); err != nil {
+	if size < 0 || int64(len(p)) > disk.Room(end, end) {
+		if err := d.model.Admit(harness.DiskAllocate, diskTarget{name: name}, end); err != nil {
 			return err
 		}
 	}
@@ -58,43 +58,26 @@ func (d *Disk) TryAppend(name string, p []byte) error {
 	return nil
 }
 
-func pages(size int64) int64 { return (size + harness.PageSize - 1) / harness.PageSize }
-
 // TryReadPart is [Disk.ReadPart] with the errors of a faulty disk.
 func (d *Disk) TryReadPart(name string, from, to int64) ([]byte, error) {
-	if err := d.attempt(harness.DiskRead, name, from); err != nil {
+	if err := d.model.Admit(harness.DiskRead, diskTarget{name: name}, from); err != nil {
 		return nil, err
 	}
 	return d.ReadPart(name, from, to), nil
 }
 
-// attempt counts a call on a file, and returns its error.
-func (d *Disk) attempt(call harness.DiskCall, name string, offset int64) error {
-	if !d.m.bad.Fails[call] || !d.m.bad.Files.Match(name) {
-		d.m.felt.Served[call]++
-		return nil
-	}
-	return d.failure(call, name, offset)
-}
-
-// failure counts a failed call, and returns its error.
-func (d *Disk) failure(call harness.DiskCall, name string, offset int64) error {
-	d.m.felt.Failed[call]++
-	d.ledger.Affected(call.Failure(), name, offset)
-	if call == harness.DiskAllocate {
-		return ErrNoSpace
-	}
-	return ErrIO
-}
+// admitSync counts a sync, and returns its error.
+func (d *Disk) admitSync() error { return d.model.Admit(harness.DiskSync, d.whole(), harness.NoOffset) }
 
 // syncFails reports whether a sync that ended now would fail.
-func (d *Disk) syncFails() bool { return d.m.bad.Fails[harness.DiskSync] && d.strikesSync() }
+func (d *Disk) syncFails() bool { return d.model.Fails(harness.DiskSync, d.whole()) }
 
 // finishSync ends a sync that covers the changes up to seq, and returns its error.
 func (d *Disk) finishSync(seq uint64) error {
 	if d.syncFails() {
+		err := d.admitSync()
 		d.dropPending()
-		return d.failure(harness.DiskSync, "", harness.NoOffset)
+		return err
 	}
 	d.endSync(seq)
 	return nil
@@ -106,9 +89,9 @@ type hole struct{ from, to int }
 // dropPending turns the appends to the fault's files that are not durable into holes.
 func (d *Disk) dropPending() {
 	d.writeBack()
-	struck, from := d.struck(), map[*file]int{}
+	selected, from := d.changesTo(d.model.Fault().Files), map[*file]int{}
 	for _, e := range d.journal.Pending() {
-		if c := e.Change; len(c.added) > 0 && struck(e) {
+		if c := e.Change; len(c.added) > 0 && selected(e) {
 			if first, ok := from[c.file]; !ok || c.prev.size() < first {
 				from[c.file] = c.prev.size()
 			}
@@ -152,20 +135,9 @@ func (m *machine) synced(token uint64, err error) {
 	}
 }
 
-// errno returns the name of the disk error that err wraps, or "".
-func errno(err error) string {
-	switch {
-	case errors.Is(err, ErrIO):
-		return harness.DiskWrite.Errno()
-	case errors.Is(err, ErrNoSpace):
-		return harness.DiskAllocate.Errno()
-	}
-	return ""
-}
-
 // revive restarts a node that a disk error kept from starting, if the disk works again.
 func (m *machine) revive() {
-	if m.life.Crash().DiskError != "" && !m.bad.Failing() {
+	if m.life.Crash().DiskError != "" && !m.disk.model.Fault().Failing() {
 		m.life.Restart()
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/damage"
-	"github.com/assay-chaos/assay/harness/internal/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
@@ -55,33 +55,30 @@ func (w *World) SetDisk(ctx context.Context, node int, d harness.Disk, lease tim
 
 // ProbeDisk implements [lifecycle.Machine].
 func (m *machine) ProbeDisk() harness.DiskProbe {
-	return harness.DiskProbe{
-		Disk:    m.bad,
-		Sync:    time.Duration(m.w.syncDelay.Draw(m.disk.probeRand.Uint64())) + m.bad.Delay,
-		Spoiled: m.spoiled,
-		Spared:  m.spared,
-	}
+	probe := m.disk.model.Probe(time.Duration(m.w.syncDelay.Draw(m.disk.probeRand.Uint64())))
+	probe.Spared = m.spared
+	return probe
 }
 
 // SetDisk implements [lifecycle.Machine].
 func (m *machine) SetDisk(d harness.Disk) {
 	m.w.loop.Stop(&m.rot)
-	m.bad, m.quota = d, damage.NewQuota[*file](d.DamageLimit)
+	m.disk.model.Set(d)
 	if m.w.cfg.Trace != nil {
 		m.w.trace(Event{Kind: EventDisk, Node: m.id, Peer: -1, Note: d.String()})
 	}
 	m.disk.resumeSyncs()
 	m.revive()
 	if d.Rot > 0 {
-		m.spoil()
+		m.corrupt()
 	}
 }
 
-// spoil corrupts one record, or as many as the fault's limit allows, and schedules the next attempt.
-func (m *machine) spoil() {
-	m.rot = m.w.later(m.bad.Rot, m.spoil)
-	for m.corruptRecord() && m.bad.DamageLimit > 0 {
-		if m.quota.Spent() {
+// corrupt damages one record, or as many as the fault's limit allows, and schedules the next attempt.
+func (m *machine) corrupt() {
+	m.rot = m.w.later(m.disk.model.Fault().Rot, m.corrupt)
+	for m.corruptRecord() && m.disk.model.Limited() {
+		if m.disk.model.Spent() {
 			m.w.loop.Stop(&m.rot)
 			return
 		}
@@ -90,34 +87,31 @@ func (m *machine) spoil() {
 
 // corruptRecord flips one bit of a durable record or zeroes its page. It reports whether it did.
 func (m *machine) corruptRecord() bool {
-	var at []Extent
-	for _, x := range m.w.cfg.System.(Recorder).AtRest(&m.disk) {
-		if x.To <= m.disk.durable(x.File) && x.From < x.To && m.bad.Files.Match(x.File) {
-			at = append(at, x)
+	d := &m.disk
+	var records []Extent
+	for _, x := range m.w.cfg.System.(Recorder).AtRest(d) {
+		if x.To <= d.durable(x.File) && x.From < x.To && d.model.Selects(diskTarget{name: x.File}) {
+			records = append(records, x)
 		}
 	}
-	if len(at) == 0 {
+	if len(records) == 0 {
 		return false
 	}
-	x := at[random.UpTo(&m.disk.rotRand, len(at)-1)]
-	offset := x.From + int64(random.UpTo(&m.disk.rotRand, int(x.To-x.From)-1))
-	if m.quota.Taken(m.disk.files[x.File], offset) {
+	x := records[random.UpTo(&d.rotRand, len(records)-1)]
+	offset := x.From + int64(random.UpTo(&d.rotRand, int(x.To-x.From)-1))
+	b := disk.Byte{File: d.files[x.File], Offset: offset}
+	if d.model.Taken(b) {
 		return false
 	}
-	m.quota.Take(m.disk.files[x.File], offset)
-	before := m.disk.peek(x.File)
-	mask := []byte{1 << random.UpTo(&m.disk.rotRand, 7)}
-	if m.bad.Zero {
-		offset -= offset % harness.PageSize
-		mask = before[offset:min(offset+harness.PageSize, m.disk.durable(x.File))]
-	}
-	m.disk.flip(x.File, offset, mask)
-	m.spoiled++
-	m.disk.ledger.Rotted(x.File, offset, m.bad.Zero, len(mask))
-	if n := damage.Differing(before[offset:][:len(mask)], m.disk.peek(x.File)[offset:][:len(mask)]); n > 0 {
-		m.felt.AddDamage(1, n)
-	}
+	bit := random.UpTo(&d.rotRand, 7) // Seeded histories include this draw even if the page is zeroed.
+	from, to := b.Page(), min(b.Page()+harness.PageSize, d.durable(x.File))
+	before := d.peek(x.File)[from:to]
+	d.overwrite(x.File, from, d.model.Corrupt(b, before, func() int { return bit }))
+	d.model.Corrupted(b, x.File, before, d.peek(x.File)[from:to])
 	if m.w.cfg.Trace != nil {
+		if d.model.Fault().Zero {
+			offset = from
+		}
 		m.w.trace(Event{Kind: EventSpoil, Node: m.id, Peer: -1, Note: fmt.Sprintf("%s at %d", x.File, offset)})
 	}
 	return true
@@ -144,27 +138,24 @@ func (d *Disk) durable(name string) int64 {
 	return int64(n)
 }
 
-// flip turns the bits of a mask in durable bytes. What Read has given out stays as it is.
-func (d *Disk) flip(name string, offset int64, mask []byte) {
+// overwrite replaces durable bytes, in the journal too. Earlier results of Read do not change.
+func (d *Disk) overwrite(name string, offset int64, page []byte) {
 	f := d.files[name]
-	spoil := func(data content) content {
+	corrupt := func(data content) content {
 		data = data.joined()
-		for i, bits := range mask {
-			data.last[offset+int64(i)] ^= bits
-		}
+		copy(data.last[offset:], page)
 		return data
 	}
-	f.data = spoil(f.data)
+	f.data = corrupt(f.data)
 	for i := range d.journal.Pending() {
 		if c := &d.journal.Pending()[i].Change; c.file == f {
-			c.prev = spoil(c.prev)
+			c.prev = corrupt(c.prev)
 		}
 	}
 }
 
-// struck returns whether a change is one of the files that the disk's fault is about.
-func (d *Disk) struck() func(journal.Entry[change]) bool {
-	pattern := d.m.bad.Files
+// changesTo returns a function that reports whether a change belongs to the files of a pattern.
+func (d *Disk) changesTo(pattern harness.Files) func(journal.Entry[change]) bool {
 	files := map[*file]bool{}
 	for name, f := range d.files {
 		files[f] = pattern.Match(name)
@@ -172,30 +163,32 @@ func (d *Disk) struck() func(journal.Entry[change]) bool {
 	return func(e journal.Entry[change]) bool { return pattern == "" || files[e.Change.file] }
 }
 
-// strikesSync reports whether the disk's fault is about a sync now. A sync is of the whole
-// disk, so it is enough that one of the fault's files has something to write.
-func (d *Disk) strikesSync() bool {
-	return d.m.bad.Files == "" || slices.ContainsFunc(d.journal.Pending(), d.struck())
+// diskTarget is a [disk.Target]: a file or, for a sync, the whole disk.
+type diskTarget struct {
+	name  string
+	whole *Disk
 }
 
-// delay returns how much longer a sync takes that begins now.
-func (d *Disk) delay() time.Duration {
-	if d.m.bad.Delay > 0 && d.strikesSync() {
-		return d.m.bad.Delay
+func (d *Disk) whole() diskTarget { return diskTarget{whole: d} }
+
+func (t diskTarget) Path() string { return t.name }
+
+// In selects the whole disk if one of the pattern's files has unsynced changes.
+func (t diskTarget) In(pattern harness.Files) bool {
+	if d := t.whole; d != nil {
+		return slices.ContainsFunc(d.journal.Pending(), d.changesTo(pattern))
 	}
-	return 0
+	return pattern.Match(t.name)
 }
 
 // endSync makes the changes up to seq durable, except those about which the disk lies.
 func (d *Disk) endSync(seq uint64) {
-	if !d.m.bad.Lying || !d.strikesSync() {
+	if !d.model.IgnoreSync(d.whole()) {
 		d.journal.CommitThrough(seq, nil)
 		return
 	}
-	d.m.felt.IgnoredSyncs++
-	d.ledger.Affected(harness.SyncIgnored, "", harness.NoOffset)
-	if d.m.bad.Files != "" {
-		struck := d.struck()
-		d.journal.Remove(func(e journal.Entry[change]) bool { return e.Seq <= seq && !struck(e) })
+	if pattern := d.model.Fault().Files; pattern != "" {
+		ignored := d.changesTo(pattern)
+		d.journal.Remove(func(e journal.Entry[change]) bool { return e.Seq <= seq && !ignored(e) })
 	}
 }

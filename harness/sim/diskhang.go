@@ -13,22 +13,21 @@ type hungSync struct{ token, seq uint64 }
 
 // hangs holds a sync back if the fault blocks it or an earlier one, and reports whether it did.
 func (d *Disk) hangs(token uint64) bool {
-	if len(d.hung) == 0 && !(d.m.bad.Hangs[harness.DiskSync] && d.strikesSync()) {
+	if len(d.hung) == 0 && !d.model.Hangs(harness.DiskSync, d.whole()) {
 		return false
 	}
 	d.hung = append(d.hung, hungSync{token, d.journal.Seq()})
-	d.m.felt.Hung[harness.DiskSync]++
-	d.ledger.Affected(harness.SyncHung, "", harness.NoOffset)
+	d.model.Blocked(harness.DiskSync, d.whole(), harness.NoOffset)
 	return true
 }
 
 // resumeSyncs completes the syncs that were held back, in their order, if the disk no longer hangs.
 func (d *Disk) resumeSyncs() {
-	if d.m.bad.Hangs[harness.DiskSync] {
+	if d.model.Fault().Hangs[harness.DiskSync] {
 		return
 	}
 	for _, s := range d.hung {
-		d.m.felt.Resumed[harness.DiskSync]++
+		d.model.Resumed(harness.DiskSync)
 		d.completeAt(max(d.m.w.Now(), d.lastSync), s.token, s.seq)
 	}
 	d.hung = nil

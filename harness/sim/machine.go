@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/damage"
+	"github.com/assay-chaos/assay/harness/internal/disk"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
 	"github.com/assay-chaos/assay/harness/internal/nodelog"
 	"github.com/assay-chaos/assay/harness/internal/skew"
@@ -48,13 +48,9 @@ type machine struct {
 	// Faults.
 	trap       *trap // nil: no kill waits for a moment
 	clocks     skew.Clocks
-	bad        harness.Disk
-	spoiled    int           // records, since the world began
 	spared     int           // see harness.DiskProbe
-	rot        virtual.Timer // the next one
-	quota      damage.Quota[*file]
-	alterer    damage.Alterer
-	nodeRand   rand.PCG // the source of rand
+	rot        virtual.Timer // the next corruption
+	nodeRand   rand.PCG      // the source of rand
 	bootRand   rand.PCG
 	toRand     rand.PCG // delays from clients
 	fromRand   rand.PCG // delays to clients
@@ -190,7 +186,7 @@ func (m *machine) Boot() error {
 	w.acting = nil
 	switch {
 	case err != nil:
-		m.crashed("refused to start: "+err.Error(), "", errno(err))
+		m.crashed("refused to start: "+err.Error(), "", disk.Errno(err))
 		return nil
 	case node == nil:
 		m.fail(fmt.Errorf("boot: System.Boot returned no node and no error"))

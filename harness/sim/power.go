@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/journal"
-	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 )
 
 // PowerOff implements [lifecycle.Machine]. It takes from the disk what was not synced, and notes

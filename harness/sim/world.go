@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/disk"
 	"github.com/assay-chaos/assay/harness/internal/firstboot"
 	"github.com/assay-chaos/assay/harness/internal/latency"
 	"github.com/assay-chaos/assay/harness/internal/lifecycle"
@@ -117,6 +118,7 @@ func startWorld(cfg Config, plan firstboot.Plan) (_ *World, err error) {
 		m.log.Watch = cfg.Logs.Attach(i)
 		m.life = w.life.Add(m)
 		m.disk = Disk{m: m, files: map[string]*file{}}
+		m.disk.model = disk.New[diskTarget](&m.felt, &m.disk.ledger)
 	}
 	w.seedStreams()
 	for i := range cfg.Nodes {

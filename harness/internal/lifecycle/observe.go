@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/ledger"
+	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
 )
 
 // read returns a property of node i's machine.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 

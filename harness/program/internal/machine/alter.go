@@ -5,7 +5,7 @@ import (
 	"path"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/damage"
+	"github.com/assay-chaos/assay/harness/internal/disk/damage"
 )
 
 // AlterDisk is that of [harness.World]. It leaves out the files that came with the machine
@@ -15,9 +15,7 @@ func (m *Machine) AlterDisk(a harness.Alteration) (harness.Damage, error) {
 		return harness.Damage{}, fmt.Errorf("%s: %w", m.Name(), damage.ErrRunning)
 	}
 	m.process.collectAll()
-	d, err := m.disk.alterer.Alter(volume{m}, a)
-	m.felt.AddDamage(len(d.Files), d.Bytes)
-	return d, err
+	return m.disk.model.Alter(volume{m}, a)
 }
 
 // volume is the disk of a machine as a [damage.Volume].
@@ -27,7 +25,7 @@ func (v volume) Load(pattern harness.Files) (map[string]damage.File, error) {
 	files := map[string]damage.File{}
 	v.m.disk.root.walk(func(dir *inode) {
 		for name, f := range dir.entries { // by name, since a file may have several
-			switch name = path.Join(dir.path(), name); {
+			switch name = path.Join(dir.Path(), name); {
 			case f.kind == directory:
 				files[name] = damage.File{Dir: true}
 			case f.kind == regularFile && !f.given && pattern.Match(name):

@@ -6,33 +6,31 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/damage"
-	"github.com/assay-chaos/assay/harness/internal/journal"
-	"github.com/assay-chaos/assay/harness/internal/ledger"
-	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/harness/internal/disk"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
-// disk is the disk of one machine.
-type disk struct {
+// storage is the disk of one machine.
+type storage struct {
 	root    *inode
 	inodes  uint64
 	renames journal.Names[rename]
 
 	power, trial, rot, sync, probe rand.PCG
 
-	fault    harness.Disk
-	faults   int   // counts them, so that the rot of one ends with it
 	lastSync int64 // when the last sync will be complete
 	hung     []hungCall
-	spoiled  int
-	quota    damage.Quota[*inode]
-	spared   int
-	alterer  damage.Alterer
-	ledger   ledger.Ledger
+
+	// These outlast a wipe.
+	model  *disk.Model[*inode]
+	ledger *ledger.Ledger
+	spared int // see harness.DiskProbe
 }
 
-func (d *disk) inode(kind filetype, now int64) *inode {
+func (d *storage) inode(kind filetype, now int64) *inode {
 	d.inodes++
 	f := &inode{number: d.inodes, kind: kind, modified: now}
 	if kind == directory {
@@ -56,7 +54,7 @@ func bind(p place) {
 }
 
 // change gives names new meanings, all at once. It is about file.
-func (d *disk) change(now int64, file *inode, places ...place) {
+func (d *storage) change(now int64, file *inode, places ...place) {
 	d.age(now)
 	d.renames.Add(now, newRename(file, places))
 	for _, p := range places {
@@ -65,24 +63,22 @@ func (d *disk) change(now int64, file *inode, places ...place) {
 }
 
 // age makes durable what is old enough.
-func (d *disk) age(now int64) { d.renames.CommitBefore(now-writeBack, nil) }
+func (d *storage) age(now int64) { d.renames.CommitBefore(now-writeBack, nil) }
 
 // queueSync returns when a sync of a file ends that would at the given time on a healthy, idle
 // disk. Syncs wait for each other, but not for the delay of some files only.
-func (d *disk) queueSync(at int64, f *inode) int64 {
-	var own time.Duration
-	if d.fault.Files == "" {
-		at += int64(d.fault.Delay)
-	} else if d.strikes(f) {
-		own = d.fault.Delay
+func (d *storage) queueSync(at int64, f *inode) int64 {
+	delay := int64(d.model.Delay(f))
+	if d.model.Fault().Files == "" {
+		at, delay = at+delay, 0
 	}
 	d.lastSync = max(at, d.lastSync)
-	return d.lastSync + int64(own)
+	return d.lastSync + delay
 }
 
 // startSync begins to make a file or a directory durable, as it is now. It returns
 // when that will be done, and what to call then.
-func (d *disk) startSync(now int64, delay Delay, f *inode) (at int64, done func()) {
+func (d *storage) startSync(now int64, delay Delay, f *inode) (at int64, done func()) {
 	at = d.queueSync(now+delay(d.sync.Uint64()), f)
 	written := f.unsynced.Seq()
 	if f.kind == directory {
@@ -111,13 +107,13 @@ func (m *Machine) Exposed(loss harness.PowerLoss) bool {
 }
 
 // losePower undoes what does not survive, and counts the names. Trials are files without one.
-func (d *disk) losePower(now int64, loss harness.PowerLoss, trials []*inode, felt *harness.Felt) {
+func (d *storage) losePower(now int64, loss harness.PowerLoss, trials []*inode, felt *harness.Felt) {
 	d.age(now)
 	lost, unsynced := d.renames.Lose(outage.New(loss, &d.power), nil)
 	felt.UnsyncedNames += uint64(unsynced)
 	for _, r := range slices.Backward(lost) {
 		felt.LostNames++
-		d.ledger.Undo(r.file.path())
+		d.ledger.Undo(r.file.Path())
 		for _, p := range r.before {
 			bind(p)
 		}
@@ -187,13 +183,13 @@ func trials(now int64) (files []*inode) {
 
 // lose does something to the disk. It returns how many writes of programs were not durable,
 // and counts in felt those that are gone.
-func (d *disk) lose(now int64, felt *harness.Felt, do func()) (unsynced int) {
+func (d *storage) lose(now int64, felt *harness.Felt, do func()) (unsynced int) {
 	var own []remnant
 	d.root.walk(func(f *inode) { own = append(own, f.remnants(now)...) })
 	names := map[*inode]string{}
 	for _, w := range own {
 		if names[w.file] == "" {
-			names[w.file] = w.file.path()
+			names[w.file] = w.file.Path()
 		}
 	}
 	do()
@@ -209,7 +205,7 @@ func (d *disk) lose(now int64, felt *harness.Felt, do func()) (unsynced int) {
 }
 
 // crash is a loss of power. It counts in felt what that takes.
-func (d *disk) crash(now int64, loss harness.PowerLoss, felt *harness.Felt) {
+func (d *storage) crash(now int64, loss harness.PowerLoss, felt *harness.Felt) {
 	d.ledger.LosePower()
 	var trial []remnant
 	files := trials(now)
@@ -223,26 +219,26 @@ func (d *disk) crash(now int64, loss harness.PowerLoss, felt *harness.Felt) {
 }
 
 // Ledger returns the record of what the machine's programs do with its files.
-func (m *Machine) Ledger() *ledger.Ledger { return &m.disk.ledger }
+func (m *Machine) Ledger() *ledger.Ledger { return m.disk.ledger }
 
 // noteStart records that a process starts, and which files it finds.
-func (d *disk) noteStart(now int64) {
+func (d *storage) noteStart(now int64) {
 	d.ledger.Start(now)
 	d.root.walk(func(f *inode) {
 		if f.size > 0 {
-			d.ledger.Survived(&f.use, f.path)
+			d.ledger.Survived(&f.use, f.Path)
 		}
 	})
 }
 
 // victim draws a byte that is durable and not zero, in a file that a program has
 // written. It returns the file and the place, or nil if there is nothing.
-func (d *disk) victim(now int64) (*inode, int64) {
+func (d *storage) victim(now int64) (*inode, int64) {
 	var files []*inode
 	total := int64(0)
 	d.root.walk(func(f *inode) {
 		f.age(now)
-		if f.kind == regularFile && !f.given && f.unsynced.Len() == 0 && f.written() > 0 && d.strikes(f) {
+		if f.kind == regularFile && !f.given && f.unsynced.Len() == 0 && f.written() > 0 && d.model.Selects(f) {
 			files = append(files, f)
 			total += f.written()
 		}
@@ -284,59 +280,50 @@ func (f *inode) nonzero(off int64) int64 {
 // SetDisk changes what is wrong with the disk. Rot turns a bit of what is durable and not
 // zero, whatever it is of use for. Programs see it at once, as if nothing were cached.
 func (m *Machine) SetDisk(f harness.Disk) {
-	m.disk.fault = f
-	m.disk.faults++
-	m.disk.quota = damage.NewQuota[*inode](f.DamageLimit)
+	m.disk.model.Set(f)
 	m.resumeHung()
 	if f.Rot > 0 {
-		m.rot(m.disk, m.disk.faults)
+		m.rot(m.disk.model.Epoch())
 	}
 }
 
 // DiskFails reports whether calls to the disk fail.
-func (m *Machine) DiskFails() bool { return m.disk.fault.Failing() }
+func (m *Machine) DiskFails() bool { return m.disk.model.Fault().Failing() }
 
-func (m *Machine) rot(d *disk, fault int) {
-	if m.disk != d || d.faults != fault {
+// rot corrupts data at the fault's interval, until the fault of that epoch ends or reaches its limit.
+func (m *Machine) rot(epoch int) {
+	d := m.disk
+	if d.model.Epoch() != epoch {
 		return
 	}
 	m.process.collectAll()
-	if d.fault.DamageLimit > 0 {
+	if d.model.Limited() {
 		m.spendQuota()
 	} else if f, off := d.victim(m.c.clock.Now()); f != nil {
-		m.spoil(f, off)
+		m.corrupt(f, off)
 	}
-	if !d.quota.Spent() {
-		m.c.at(m.c.clock.Now()+int64(d.fault.Rot), func() { m.rot(d, fault) })
+	if !d.model.Spent() {
+		m.c.at(m.c.clock.Now()+int64(d.model.Fault().Rot), func() { m.rot(epoch) })
 	}
 }
 
-// spoil turns a bit of a byte, or zeroes its page.
-func (m *Machine) spoil(f *inode, off int64) {
-	d, page := m.disk, off-off%pageSize
-	old := make([]byte, pageSize)
-	old = old[:f.readAt(old, page)]
-	spoiled := make([]byte, len(old))
-	if !d.fault.Zero {
-		copy(spoiled, old)
-		spoiled[off-page] ^= 1 << random.UpTo(&d.rot, 7)
-	}
-	f.writeAt(spoiled, page)
-	d.spoiled++
-	d.ledger.Rotted(f.path(), off, d.fault.Zero, len(old))
-	m.felt.AddDamage(1, damage.Differing(old, spoiled))
+// corrupt flips a bit of a byte, or zeroes its page.
+func (m *Machine) corrupt(f *inode, off int64) {
+	d, b := m.disk, disk.Byte{File: f, Offset: off}
+	before := make([]byte, pageSize)
+	before = before[:f.readAt(before, b.Page())]
+	after := d.model.Corrupt(b, before, func() int { return random.UpTo(&d.rot, 7) })
+	f.writeAt(after, b.Page())
+	d.model.Corrupted(b, f.Path(), before, after)
 	if m.process != nil {
-		m.process.show(f, spoiled, page)
+		m.process.show(f, after, b.Page())
 	}
 }
 
 // ProbeDisk tries the disk. It needs no process.
 func (m *Machine) ProbeDisk() harness.DiskProbe {
 	d := m.disk
-	return harness.DiskProbe{
-		Disk:    d.fault,
-		Sync:    time.Duration(m.c.cfg.Sync(d.probe.Uint64())) + d.fault.Delay,
-		Spoiled: d.spoiled,
-		Spared:  d.spared,
-	}
+	probe := d.model.Probe(time.Duration(m.c.cfg.Sync(d.probe.Uint64())))
+	probe.Spared = d.spared
+	return probe
 }

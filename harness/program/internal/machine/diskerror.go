@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/disk"
 )
 
 // pageSize is the unit in which files get space, and in which they are written to the disk.
@@ -11,34 +12,36 @@ const pageSize = harness.PageSize
 
 // admit decides whether a call about a file fails, and counts it. The offset may be harness.NoOffset.
 func (p *process) admit(call harness.DiskCall, f *inode, offset int64) errno {
-	if d := p.m.disk; !d.fault.Fails[call] || !d.strikes(f) {
-		p.m.felt.Served[call]++
+	return p.refuse(p.m.disk.model.Admit(call, f, offset))
+}
+
+// refuse converts an error of the disk model, and remembers it in case the process exits.
+func (p *process) refuse(err error) errno {
+	if err == nil {
 		return success
 	}
-	p.m.felt.Failed[call]++
-	p.m.disk.ledger.Affected(call.Failure(), f.path(), offset)
-	p.refused = refusal{errno: call.Errno(), at: p.now, fault: p.m.disk.faults, logged: p.m.log.Len()}
-	if call == harness.DiskAllocate {
+	p.refused = refusal{errno: disk.Errno(err), at: p.now, epoch: p.m.disk.model.Epoch(), logged: p.m.log.Len()}
+	if err == disk.ErrNoSpace {
 		return eNOSPC
 	}
 	return eIO
 }
 
-// strikes reports whether the fault in force is about a file.
-func (d *disk) strikes(f *inode) bool { return d.fault.Files == "" || d.fault.Files.Match(f.path()) }
+// In implements [disk.Target].
+func (f *inode) In(pattern harness.Files) bool { return pattern.Match(f.Path()) }
 
 // refusal is a call that a disk has failed.
 type refusal struct {
 	errno  string
 	at     int64
-	fault  int // see disk.faults
+	epoch  int // of the fault
 	logged int // the length of the log
 }
 
 // diskError names the error over which a process has just ended on purpose; "": none.
 func (p *process) diskError() string {
 	r := p.refused
-	recent := r.errno != "" && (r.fault == p.m.disk.faults || p.now-r.at <= int64(harness.GivingUp))
+	recent := r.errno != "" && (r.epoch == p.m.disk.model.Epoch() || p.now-r.at <= int64(harness.GivingUp))
 	if !recent || harness.Unintended(p.m.log.Since(r.logged)) {
 		return ""
 	}
@@ -50,9 +53,6 @@ func (p *process) diskError() string {
 func space(p *process, _ memory, _ []uint64) errno {
 	return p.admit(harness.DiskAllocate, p.m.disk.root, harness.NoOffset)
 }
-
-// allocated is how far a file can be written without more space.
-func (f *inode) allocated() int64 { return (f.written() + pageSize - 1) / pageSize * pageSize }
 
 // syncFailed gives up the writes up to a number, as Linux does (Rebello et al., "Can
 // Applications Recover from fsync Failures?", USENIX ATC 2020): their pages stay in memory

@@ -120,20 +120,17 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 	}
 	if len(b) > 0 {
 		p.awaitDisk(harness.DiskWrite, f.inode, off)
-	} else if p.m.disk.fault.Fails[harness.DiskWrite] {
+	} else if p.m.disk.model.Fault().Fails[harness.DiskWrite] {
 		return 0, success // an empty write does not reach the disk
 	}
 	if e := p.admit(harness.DiskWrite, f.inode, off); e != success {
 		return 0, e
 	}
-	if room := max(0, f.inode.allocated()-off); int64(len(b)) > room {
-		if e := p.admit(harness.DiskAllocate, f.inode, off+room); e != success {
-			if room == 0 {
-				return 0, e
-			}
-			b = b[:room] // a short write: the error is for the next one
-		}
+	fit, err := p.m.disk.model.Allocate(f.inode, f.inode.written(), off, int64(len(b)))
+	if e := p.refuse(err); e != success && fit == 0 {
+		return 0, e
 	}
+	b = b[:fit] // After a short write, the next one gets the error.
 	p.passFile(harness.BeforeWrite, f.inode)
 	p.collect(f.inode, off, off+int64(len(b)))
 	p.modify(p.now, f.inode, b, off)
@@ -145,7 +142,7 @@ func (f *openFile) writeAt(p *process, b []byte, off int64) (int, errno) {
 // modify puts data into the page cache.
 func (p *process) modify(now int64, f *inode, b []byte, off int64) {
 	f.write(now, b, off)
-	p.m.disk.ledger.Write(now, &f.use, len(b), f.path)
+	p.m.disk.ledger.Write(now, &f.use, len(b), f.Path)
 	f.modified = p.m.wall(now)
 	p.show(f, b, off)
 }
@@ -206,17 +203,9 @@ func (p *process) open(f file) uint32 {
 func (p *process) sync(f *openFile) (at int64, done func(), result errno) {
 	p.passFile(harness.BeforeSync, f.inode)
 	at, done = p.m.disk.startSync(p.now, p.c.cfg.Sync, f.inode)
-	p.m.felt.Syncs++
+	p.m.disk.model.CountSync(f.inode, time.Duration(at-p.now))
 	p.c.cfg.Observer.Syncing(p.m.index, p.m.felt.Syncs, Named{f.inode})
-	p.m.felt.SyncTime += time.Duration(at - p.now)
-	if d := p.m.disk; d.fault.Delay > 0 && d.strikes(f.inode) {
-		d.ledger.Affected(harness.SyncDelayed, f.inode.path(), harness.NoOffset)
-		p.m.felt.SlowSyncs++
-		p.m.felt.SlowSyncTime += time.Duration(at - p.now)
-	}
-	if d := p.m.disk; d.fault.Lying && d.strikes(f.inode) {
-		d.ledger.Affected(harness.SyncIgnored, f.inode.path(), harness.NoOffset)
-		p.m.felt.IgnoredSyncs++
+	if p.m.disk.model.IgnoreSync(f.inode) {
 		done = func() {}
 	}
 	if !p.m.disk.hangs(harness.DiskSync, f.inode) && p.admit(harness.DiskSync, f.inode, harness.NoOffset) != success {

@@ -14,16 +14,15 @@ type hungCall struct {
 }
 
 // hangs reports whether the fault in force blocks a call on a file.
-func (d *disk) hangs(call harness.DiskCall, f *inode) bool {
-	return d.fault.Hangs[call] && d.strikes(f) && !(call == harness.DiskRead && f.given)
+func (d *storage) hangs(call harness.DiskCall, f *inode) bool {
+	return d.model.Hangs(call, f) && !(call == harness.DiskRead && f.given)
 }
 
 // hang records a blocked call. Resume is called when the disk no longer blocks it, unless the
 // process ends first.
 func (p *process) hang(call harness.DiskCall, f *inode, offset int64, resume func()) {
 	d := p.m.disk
-	p.m.felt.Hung[call]++
-	d.ledger.Affected(call.Hang(), f.path(), offset)
+	d.model.Blocked(call, f, offset)
 	d.hung = append(d.hung, hungCall{call, f, resume})
 }
 
@@ -36,7 +35,7 @@ func (m *Machine) resumeHung() {
 			d.hung = append(d.hung, h)
 			continue
 		}
-		m.felt.Resumed[h.call]++
+		d.model.Resumed(h.call)
 		h.resume()
 	}
 }
@@ -45,7 +44,7 @@ func (m *Machine) resumeHung() {
 // goes to the page cache as on Linux, and the other goroutines keep running.
 func (p *process) awaitDisk(call harness.DiskCall, f *inode, offset int64) {
 	d := p.m.disk
-	if !d.hangs(call, f) || call == harness.DiskWrite && d.fault.Hangs[harness.DiskSync] {
+	if !d.hangs(call, f) || call == harness.DiskWrite && d.model.Fault().Hangs[harness.DiskSync] {
 		return
 	}
 	p.hang(call, f, offset, func() {

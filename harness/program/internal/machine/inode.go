@@ -6,12 +6,12 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/journal"
-	"github.com/assay-chaos/assay/harness/internal/ledger"
-	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/harness/internal/disk"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 )
 
 // filetype is a type of file as WASI numbers it.
@@ -47,12 +47,12 @@ type inode struct {
 	failedSyncs int
 }
 
-// path is the latest that the file has had.
-func (f *inode) path() string {
+// Path is the latest that the file has had.
+func (f *inode) Path() string {
 	if f.dir == nil {
 		return "/"
 	}
-	return path.Join(f.dir.path(), f.name)
+	return path.Join(f.dir.Path(), f.name)
 }
 
 // write is a change of a file's content that a loss of power may undo.
@@ -84,8 +84,7 @@ func (f *inode) truncate(now int64, size int64) {
 	f.resize(size)
 }
 
-// writeBack is the age at which everything is durable without a sync.
-const writeBack = int64(5 * time.Second)
+const writeBack = int64(disk.WriteBack)
 
 func (f *inode) note(now int64, w write) {
 	f.given = false

@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
 	"github.com/assay-chaos/assay/harness/internal/nodelog"
 	"github.com/assay-chaos/assay/harness/internal/simevent"
 	"github.com/assay-chaos/assay/harness/internal/skew"
@@ -39,7 +41,7 @@ type Machine struct {
 
 	clocks skew.Clocks
 
-	disk      *disk
+	disk      *storage
 	disks     int
 	probeRand rand.PCG
 
@@ -242,9 +244,13 @@ func (m *Machine) Memory() int {
 // format gives the machine an empty disk.
 func (m *Machine) format() {
 	m.disks++
-	d := &disk{}
-	if m.disk != nil {
-		d.spoiled, d.spared, d.ledger = m.disk.spoiled, m.disk.spared, m.disk.ledger
+	d := &storage{}
+	if old := m.disk; old != nil {
+		d.model, d.ledger, d.spared = old.model, old.ledger, old.spared
+		d.model.Reset()
+	} else {
+		d.ledger = new(ledger.Ledger)
+		d.model = disk.New[*inode](&m.felt, d.ledger)
 	}
 	m.disk = d
 	m.seedDisk()
@@ -314,7 +320,7 @@ func (m *Machine) furnish() {
 }
 
 // mkdirs makes a directory and those that it is in. All are durable.
-func (d *disk) mkdirs(name string) (*inode, error) {
+func (d *storage) mkdirs(name string) (*inode, error) {
 	dir := d.root
 	for part := range strings.SplitSeq(strings.Trim(path.Clean("/"+name), "/"), "/") {
 		if part == "" {

@@ -77,7 +77,7 @@ func mmapShared(p *process, m memory, a []uint64) errno {
 func (p *process) cannotMap(f *inode, size uint64) errno {
 	p.c.fail(p.m, fmt.Errorf("cannot map %s of %s: a simulated process has 32-bit addresses, and room for 1536 MiB of mapped files in total. "+
 		"Lower the option that sets the size of this file or mapping (such as ValueLogFileSize or MemTableSize in Badger, or InitialMmapSize in bbolt), "+
-		"or use --world local", textfmt.Bytes(size), f.path()))
+		"or use --world local", textfmt.Bytes(size), f.Path()))
 	p.wait(never, false)
 	return eNOMEM
 }

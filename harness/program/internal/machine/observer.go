@@ -34,7 +34,7 @@ type Observer interface {
 type Named struct{ inode *inode }
 
 // Path returns the latest path that the file has had.
-func (n Named) Path() string { return n.inode.path() }
+func (n Named) Path() string { return n.inode.Path() }
 
 // Connection is a way between two programs, or the attempt to make one.
 type Connection struct {

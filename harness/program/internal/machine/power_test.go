@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/outage/outagetest"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage/outagetest"
 )
 
 func TestChosenLoss(t *testing.T) {

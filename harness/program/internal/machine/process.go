@@ -214,7 +214,7 @@ func (p *process) wait(until int64, polling bool) {
 func (p *process) step(action string, f *inode) {
 	p.passFile(afterSteps[action], f)
 	if p.stepped != nil {
-		p.stopFor(p.stepped(action, f.path()))
+		p.stopFor(p.stepped(action, f.Path()))
 	}
 }
 

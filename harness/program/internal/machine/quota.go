@@ -4,14 +4,15 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/assay-chaos/assay/harness/internal/disk"
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
 // spendQuota corrupts bytes until the fault's limit is reached or none is left. Unlike
-// [disk.victim], it gives every byte of durable data the same chance, also in a file that is being written.
+// [storage.victim], it gives every byte of durable data the same chance, also in a file that is being written.
 func (m *Machine) spendQuota() {
 	d := m.disk
-	for !d.quota.Spent() {
+	for !d.model.Spent() {
 		total := 0
 		for range d.durableData(m.c.clock.Now()) {
 			total++
@@ -22,8 +23,7 @@ func (m *Machine) spendQuota() {
 		skip := random.UpTo(&d.rot, total-1)
 		for f, off := range d.durableData(m.c.clock.Now()) {
 			if skip--; skip < 0 {
-				m.spoil(f, off)
-				d.quota.Take(f, off)
+				m.corrupt(f, off)
 				break
 			}
 		}
@@ -31,10 +31,10 @@ func (m *Machine) spendQuota() {
 }
 
 // durableData yields the bytes in the fault's files that are durable, not zero, and not yet corrupted.
-func (d *disk) durableData(now int64) iter.Seq2[*inode, int64] {
+func (d *storage) durableData(now int64) iter.Seq2[*inode, int64] {
 	var files []*inode
 	d.root.walk(func(f *inode) {
-		if f.kind == regularFile && !f.given && d.strikes(f) {
+		if f.kind == regularFile && !f.given && d.model.Selects(f) {
 			f.age(now)
 			files = append(files, f)
 		}
@@ -44,7 +44,8 @@ func (d *disk) durableData(now int64) iter.Seq2[*inode, int64] {
 			for i, block := range f.blocks {
 				start := int64(i) * blockSize
 				for j, b := range f.withoutUnsynced(block, start) {
-					if off := start + int64(j); b != 0 && !d.quota.Taken(f, off) && !yield(f, off) {
+					off := start + int64(j)
+					if b != 0 && !d.model.Taken(disk.Byte{File: f, Offset: off}) && !yield(f, off) {
 						return
 					}
 				}

@@ -48,7 +48,7 @@ func (r rename) Needs(earlier rename) bool {
 // Paths implements [journal.NameChange].
 func (r rename) Paths() (paths []string) {
 	for _, p := range r.before {
-		paths = append(paths, path.Join(p.dir.path(), p.name))
+		paths = append(paths, path.Join(p.dir.Path(), p.name))
 	}
 	return paths
 }

@@ -41,7 +41,7 @@ func outcomes(t *testing.T, loss harness.PowerLoss, script string) []string {
 		require.Equal(t, exposed, m.Felt().LostNames > 0)
 		var names []string
 		m.disk.root.walk(func(f *inode) {
-			if p := f.path(); strings.HasPrefix(p, "/a/") || strings.HasPrefix(p, "/b/") {
+			if p := f.Path(); strings.HasPrefix(p, "/a/") || strings.HasPrefix(p, "/b/") {
 				names = append(names, p)
 			}
 		})

@@ -33,7 +33,7 @@ func (p *process) pass(point harness.SitePoint, object string) {
 // passFile is pass for an operation on a file.
 func (p *process) passFile(point harness.SitePoint, f *inode) {
 	if p.sites != nil {
-		p.pass(point, f.path())
+		p.pass(point, f.Path())
 	}
 }
 
@@ -59,7 +59,7 @@ func (p *process) beforeChange(places []place) {
 	} else if last.file == nil {
 		point = harness.BeforeRemove
 	}
-	p.pass(point, path.Join(last.dir.path(), last.name))
+	p.pass(point, path.Join(last.dir.Path(), last.name))
 }
 
 // sending calls send, which sends to an address, between the sites of a message.

@@ -8,7 +8,8 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 )
 
@@ -75,7 +76,7 @@ func (f *inode) unsyncedBytes() (n int64) {
 
 // clone copies the files and the changes that [harness.LoseUnsynced] would take. It also returns the
 // copy of each file.
-func (d *disk) clone() (_ *disk, copies map[*inode]*inode) {
+func (d *storage) clone() (_ *storage, copies map[*inode]*inode) {
 	copies = map[*inode]*inode{nil: nil}
 	var copyOf func(*inode) *inode
 	copyOf = func(f *inode) *inode {
@@ -97,7 +98,7 @@ func (d *disk) clone() (_ *disk, copies map[*inode]*inode) {
 		}
 		return c
 	}
-	c := &disk{root: copyOf(d.root)}
+	c := &storage{root: copyOf(d.root), ledger: new(ledger.Ledger)}
 	for _, e := range d.renames.Unordered() {
 		r := rename{file: copyOf(e.Change.file)}
 		for _, p := range e.Change.before {

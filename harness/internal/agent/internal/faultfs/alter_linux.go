@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/damage"
+	"github.com/assay-chaos/assay/harness/internal/disk/damage"
 )
 
 // Alter is AlterDisk of [harness.World]. A snapshot is kept in memory, and writes wait while
@@ -23,9 +23,8 @@ func (d *Disk) Alter(a harness.Alteration) (harness.Damage, error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	done, err := d.alterer.Alter(volume{d}, a)
-	d.felt.AddDamage(len(done.Files), done.Bytes)
-	d.Files.altered(done.Hits)
+	done, err := d.model.Alter(volume{d}, a)
+	d.Files.Damaged(done.Hits...)
 	return done, err
 }
 

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/disk"
 )
 
 // A node is a file or a directory. Its exported methods answer the kernel's requests.
@@ -72,23 +73,23 @@ type handle struct {
 	told int // of so many failed syncs
 }
 
-// allocated returns the size of the file, and how far it can be written without more space.
-func (h *handle) allocated() (size, room int64, err error) {
+func (h *handle) size() (int64, error) {
 	var st syscall.Stat_t
-	err = syscall.Fstat(h.fd, &st)
-	return st.Size, (st.Size + pageSize - 1) / pageSize * pageSize, err
+	err := syscall.Fstat(h.fd, &st)
+	return st.Size, err
 }
 
-// fails reports whether the fault strikes a call to n or, if it is named, to a child.
-func (n *node) fails(call harness.DiskCall, child string) bool {
-	return n.disk.fault.Fails[call] && n.struck(child)
+// entry is a [disk.Target]: a node, or its child if one is named.
+type entry struct {
+	n     *node
+	child string
 }
 
-// struck reports whether n or, if it is named, a child is among the files of the fault.
-func (n *node) struck(child string) bool { return n.disk.fault.Files.Match(n.seen(child)) }
+func (n *node) self() entry { return entry{n: n} }
 
-// seen returns the path of n, or of its child if that is named, as the node sees it.
-func (n *node) seen(child string) string { return path.Join(n.disk.dir, n.Path(n.Root()), child) }
+func (e entry) Path() string { return path.Join(e.n.disk.dir, e.n.Path(e.n.Root()), e.child) }
+
+func (e entry) In(pattern harness.Files) bool { return pattern.Match(e.Path()) }
 
 // admit counts a call, and returns the error that the fault has for it.
 func (n *node) admit(call harness.DiskCall, child string, offset int64) syscall.Errno {
@@ -98,15 +99,16 @@ func (n *node) admit(call harness.DiskCall, child string, offset int64) syscall.
 }
 
 func (n *node) admitLocked(call harness.DiskCall, child string, offset int64) syscall.Errno {
-	d := n.disk
-	if !n.fails(call, child) {
-		d.felt.Served[call]++
+	return n.disk.refuse(n.disk.model.Admit(call, entry{n, child}, offset))
+}
+
+// refuse converts an error of the disk model, and remembers it in case the node's process exits.
+func (d *Disk) refuse(err error) syscall.Errno {
+	if err == nil {
 		return fs.OK
 	}
-	d.felt.Failed[call]++
-	d.Files.affected(call.Failure(), n.seen(child), offset)
-	d.refused = refusal{errno: call.Errno(), at: time.Now()}
-	if call == harness.DiskAllocate {
+	d.refused = refusal{errno: disk.Errno(err), at: time.Now()}
+	if err == disk.ErrNoSpace {
 		return syscall.ENOSPC
 	}
 	return syscall.EIO
@@ -255,18 +257,15 @@ func (n *node) Write(ctx context.Context, f fs.FileHandle, data []byte, off int6
 	if errno := n.admitLocked(harness.DiskWrite, "", off); errno != fs.OK || len(data) == 0 {
 		return 0, errno
 	}
-	size, room, err := h.allocated()
+	size, err := h.size()
 	if err != nil {
 		return 0, fs.ToErrno(err)
 	}
-	if off+int64(len(data)) > room {
-		if errno := n.admitLocked(harness.DiskAllocate, "", max(off, room)); errno != fs.OK {
-			if off >= room {
-				return 0, errno
-			}
-			data = data[:room-off]
-		}
+	fit, err := d.model.Allocate(n.self(), size, off, int64(len(data)))
+	if errno := d.refuse(err); fit == 0 {
+		return 0, errno
 	}
+	data = data[:fit] // After a short write, the next one gets the error.
 	u, err := d.logOf(h)
 	if err != nil {
 		return 0, fs.ToErrno(err)
@@ -302,7 +301,7 @@ func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn,
 
 // resizing notes that an open file is about to get another size.
 func (d *Disk) resizing(h *handle, to int64) error {
-	from, _, err := h.allocated()
+	from, err := h.size()
 	if err != nil || from == to {
 		return err
 	}
@@ -320,13 +319,13 @@ func (n *node) Allocate(_ context.Context, f fs.FileHandle, off, length uint64, 
 	if errno := n.admitLocked(harness.DiskWrite, "", from); errno != fs.OK {
 		return errno
 	}
-	size, room, err := h.allocated()
+	size, err := h.size()
 	if err != nil {
 		return fs.ToErrno(err)
 	}
-	if to > room && mode&unix.FALLOC_FL_PUNCH_HOLE == 0 {
-		if errno := n.admitLocked(harness.DiskAllocate, "", max(from, room)); errno != fs.OK {
-			return errno
+	if mode&unix.FALLOC_FL_PUNCH_HOLE == 0 {
+		if _, err := d.model.Allocate(n.self(), size, from, to-from); err != nil {
+			return d.refuse(err)
 		}
 	}
 	switch u := d.logs[h.ino]; {
@@ -351,22 +350,15 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, _ uint32) syscall.Err
 	}
 	d.spring()
 	began := time.Now()
+	delay := func() time.Duration { return d.model.Delay(n.self()) }
 	switch {
-	case d.await(ctx, began, func() bool { return n.struck("") }, func() bool { return d.pausing || killed(ctx) }):
-		d.felt.Syncs++
-		d.felt.SyncTime += time.Since(began)
-		if d.fault.Delay > 0 && n.struck("") {
-			d.Files.affected(harness.SyncDelayed, n.seen(""), harness.NoOffset)
-			d.felt.SlowSyncs++
-			d.felt.SlowSyncTime += time.Since(began)
-		}
+	case d.await(ctx, began, delay, func() bool { return d.pausing || killed(ctx) }):
+		d.model.CountSync(n.self(), time.Since(began))
 	case killed(ctx):
 		return syscall.EINTR
 	}
 	errno := n.admitLocked(harness.DiskSync, "", harness.NoOffset)
-	if errno == fs.OK && d.fault.Lying && n.struck("") {
-		d.Files.affected(harness.SyncIgnored, n.seen(""), harness.NoOffset)
-		d.felt.IgnoredSyncs++
+	if errno == fs.OK && d.model.IgnoreSync(n.self()) {
 		return fs.OK
 	}
 	h, isFile := f.(*handle)

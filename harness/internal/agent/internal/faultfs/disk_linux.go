@@ -16,13 +16,11 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/damage"
-	"github.com/assay-chaos/assay/harness/internal/ledger"
+	"github.com/assay-chaos/assay/harness/internal/disk"
+	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
 )
 
 const (
-	// writeBack is the age at which a write is durable without a sync.
-	writeBack = 5 * time.Second
 	// holdLimit is the lease of [Hold].
 	holdLimit = 5 * time.Second
 	// signalPoll is how often an interrupted sync looks at its caller: the kernel tells of the
@@ -50,13 +48,10 @@ type Disk struct {
 	changed chan struct{} // see wake
 	pausing bool
 	flushes int // how often the sentinel has made all durable
-	fault   harness.Disk
+	model   *disk.Model[entry]
 	felt    harness.Felt
 	refused refusal
-	faults  int // counts them, so that the rot of one ends with it
-	spoiled int
-	quota   damage.Quota[uint64] // by inode
-	alterer damage.Alterer
+	cached  int // corrupted pages whose intact copy the kernel may still serve
 
 	unmounting bool
 }
@@ -70,7 +65,13 @@ type refusal struct {
 
 // New returns a disk that keeps its files in the directory backing. It is not mounted yet.
 func New(backing, mountpoint string) *Disk {
-	return &Disk{Files: Files{root: backing, ledger: ledger.Ledger{NeedsReadBack: true}}, backing: backing, mountpoint: mountpoint, logs: map[uint64]*undoLog{}, changed: make(chan struct{})}
+	d := &Disk{
+		Files:   Files{root: backing, ledger: ledger.Ledger{NeedsReadBack: true}},
+		backing: backing, mountpoint: mountpoint,
+		logs: map[uint64]*undoLog{}, changed: make(chan struct{}),
+	}
+	d.model = disk.New[entry](&d.felt, &d.Files)
+	return d
 }
 
 // Mount makes the disk ready for a new process, which sees it at dir. It may be mounted already.
@@ -186,7 +187,7 @@ func (d *Disk) ageIfDue() {
 // age writes back what is old enough.
 func (d *Disk) age() {
 	d.aged = time.Now()
-	d.commit(d.aged.Add(-writeBack))
+	d.commit(d.aged.Add(-disk.WriteBack))
 }
 
 // commit makes durable all that was done no later than t, and ends the logs that are empty.
@@ -220,14 +221,13 @@ func (d *Disk) logOf(h *handle) (*undoLog, error) {
 func (d *Disk) Set(fault harness.Disk) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if fault != d.fault && d.refused.healed.IsZero() {
+	if fault != d.model.Fault() && d.refused.healed.IsZero() {
 		d.refused.healed = time.Now()
 	}
-	d.fault, d.quota = fault, damage.NewQuota[uint64](fault.DamageLimit)
+	d.model.Set(fault)
 	d.wake()
-	d.faults++
 	if fault.Rot > 0 {
-		go d.rot(d.faults, rand.New(rand.NewPCG(rand.Uint64(), 0)))
+		go d.rot(d.model.Epoch(), rand.New(rand.NewPCG(rand.Uint64(), 0)))
 	}
 }
 
@@ -252,8 +252,12 @@ func (d *Disk) Probe() harness.DiskProbe {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	began := time.Now()
-	d.await(context.Background(), began, func() bool { return true }, func() bool { return false })
-	return harness.DiskProbe{Disk: d.fault, Sync: time.Since(began), Spoiled: d.spoiled, Mechanism: d.mechanism()}
+	delay := func() time.Duration { return d.model.Fault().Delay }
+	d.await(context.Background(), began, delay, func() bool { return false })
+	probe := d.model.Probe(0)
+	probe.Sync, probe.Mechanism = time.Since(began), d.mechanism()
+	probe.Spoiled -= d.cached
+	return probe
 }
 
 // Refused returns the error over which the node's process may have ended at that time, if
@@ -270,12 +274,10 @@ func (d *Disk) Refused(ended time.Time) string {
 // await waits until a sync may end or has to, and reports whether it took its full time. It
 // releases the lock meanwhile. Only a sync that is struck is slow.
 // Only one that a signal has interrupted can have to end.
-func (d *Disk) await(ctx context.Context, began time.Time, struck, mustEnd func() bool) bool {
+func (d *Disk) await(ctx context.Context, began time.Time, delay func() time.Duration, mustEnd func() bool) bool {
 	for {
 		left := holdLimit - min(time.Since(d.held), holdLimit)
-		if d.fault.Delay > 0 && struck() {
-			left = max(left, d.fault.Delay-time.Since(began))
-		}
+		left = max(left, delay()-time.Since(began))
 		if left <= 0 {
 			return true
 		}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/ledger"
+	"github.com/assay-chaos/assay/harness/internal/disk/ledger"
 	"github.com/assay-chaos/assay/harness/internal/rootfs"
 )
 

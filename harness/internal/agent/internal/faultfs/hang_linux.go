@@ -15,12 +15,11 @@ import (
 // continues early; see [Disk.SetPausing].
 func (n *node) hang(ctx context.Context, call harness.DiskCall, offset int64) syscall.Errno {
 	d := n.disk
-	blocked := func() bool { return d.fault.Hangs[call] && n.struck("") }
+	blocked := func() bool { return d.model.Hangs(call, n.self()) }
 	if !blocked() {
 		return fs.OK
 	}
-	d.felt.Hung[call]++
-	d.Files.affected(call.Hang(), n.seen(""), offset)
+	d.model.Blocked(call, n.self(), offset)
 	for blocked() && !(d.pausing && ctx.Err() != nil) {
 		if d.unmounting || ctx.Err() != nil && killed(ctx) {
 			return syscall.EINTR
@@ -31,7 +30,7 @@ func (n *node) hang(ctx context.Context, call harness.DiskCall, offset int64) sy
 			d.sleep(time.Hour, ctx.Done())
 		}
 	}
-	d.felt.Resumed[call]++
+	d.model.Resumed(call)
 	return fs.OK
 }
 

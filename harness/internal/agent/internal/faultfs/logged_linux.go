@@ -15,7 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/harness/internal/disk"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 )
 
 // Logged stands in for a [Disk] where nothing can be mounted: the node's programs keep the undo
@@ -86,7 +87,7 @@ func (l *Logged) LosePower(rng *rand.Rand) error {
 	} else if err != nil {
 		return err
 	}
-	durable := int64(l.failed - writeBack)
+	durable := int64(l.failed - disk.WriteBack)
 	for i := range len(times) / 8 {
 		durable = max(durable, number(times, i))
 	}

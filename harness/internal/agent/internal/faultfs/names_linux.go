@@ -16,7 +16,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 	"golang.org/x/sys/unix"
 
-	"github.com/assay-chaos/assay/harness/internal/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
 )
 
 // A nameLog holds the changes of names that are not durable, oldest first. Lost changes are undone

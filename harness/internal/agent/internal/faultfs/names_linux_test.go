@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 )
 
 // listing describes all that is below a directory.

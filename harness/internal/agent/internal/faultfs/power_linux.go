@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/journal"
-	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 )
 
 // An ambush waits for a sync that would leave a loss of power nothing to take.
@@ -97,10 +97,6 @@ func newOutage(loss harness.PowerLoss, rng *rand.Rand) outage.Outage {
 	return outage.Outage{Loss: loss, UpTo: func(n int) int { return int(rng.Float64() * float64(n+1)) }}
 }
 
-// fewWrites is the number of unsynced writes up to which a random loss is likely to spare them all.
-// A real run has too few faults to leave that to chance, so each file then loses at least its last one.
-const fewWrites = 20
-
 func (d *Disk) unsyncedWrites() (n int) {
 	for _, log := range d.logs {
 		n += log.pending.Len()
@@ -117,10 +113,7 @@ func (d *Disk) LosePower(loss harness.PowerLoss, rng *rand.Rand) error {
 	o := newOutage(loss, rng)
 	d.Files.losePower()
 	names := d.Files.names()
-	ofWrites := o
-	if loss == harness.LoseAny && d.unsyncedWrites() <= fewWrites {
-		ofWrites.Loss = harness.LoseSuffix
-	}
+	ofWrites := o.Effective(d.unsyncedWrites())
 	for _, ino := range slices.Sorted(maps.Keys(d.logs)) {
 		before := d.felt.LostBytes
 		err = errors.Join(err, d.logs[ino].losePower(ofWrites, &d.felt))

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/outage/outagetest"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage/outagetest"
 )
 
 // durableFile returns the empty log of a new file that has had these changes.

@@ -12,64 +12,65 @@ import (
 
 	fusefs "github.com/hanwen/go-fuse/v2/fs"
 
-	"github.com/assay-chaos/assay/harness/internal/damage"
-	"github.com/assay-chaos/assay/harness/internal/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk"
+	"github.com/assay-chaos/assay/harness/internal/disk/damage"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
 )
 
-// rot spoils something, and again and again while the fault of that number is in force. What
-// cannot be spoiled is not counted, which leaves the fault unproved.
-func (d *Disk) rot(fault int, rng *rand.Rand) {
+// rot corrupts data at the fault's interval, until the fault of that epoch ends or reaches its limit.
+// A failed attempt is not counted, so the fault may remain unverified.
+func (d *Disk) rot(epoch int, rng *rand.Rand) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.faults != fault || d.quota.Spent() {
+	if d.model.Epoch() != epoch || d.model.Spent() {
 		return
 	}
-	every := d.fault.Rot
-	if name, page, bytes := d.spoil(rng); bytes > 0 {
-		if d.fault.DamageLimit > 0 {
+	every := d.model.Fault().Rot
+	if name, page, done := d.corrupt(rng); done {
+		if d.model.Limited() {
 			every = 0
 		}
-		d.felt.AddDamage(1, bytes)
+		d.cached++
 		d.mu.Unlock() // the kernel waits for the calls that use the page
 		evicted := d.cache.evict(name, page)
 		d.mu.Lock()
 		if evicted {
-			d.spoiled++
+			d.cached--
 		}
 	}
-	time.AfterFunc(every, func() { d.rot(fault, rng) })
+	time.AfterFunc(every, func() { d.rot(epoch, rng) })
 }
 
-// A target is a file that may be spoiled.
+// A target is a file that may be corrupted.
 type target struct {
 	name string
 	ino  uint64
 	end  int64 // of its data
 }
 
-// spoilTries is how many pages are drawn to find one that is durable and not zero.
-const spoilTries = 256
+// corruptTries is how many pages are drawn to find one that is durable and not zero.
+const corruptTries = 256
 
-// spoil damages one page, and returns which and how many of its bytes are others now.
-func (d *Disk) spoil(rng *rand.Rand) (name string, page int64, bytes uint64) {
+// corrupt damages one page, if it finds a suitable one.
+func (d *Disk) corrupt(rng *rand.Rand) (name string, page int64, done bool) {
 	var targets []target
-	err := volume{d}.walk(d.fault.Files, func(name string, f *os.File, info fs.FileInfo) error {
+	err := volume{d}.walk(d.model.Fault().Files, func(name string, f *os.File, info fs.FileInfo) error {
 		if !info.IsDir() {
 			targets = append(targets, target{name, info.Sys().(*syscall.Stat_t).Ino, dataEnd(f, info.Size())})
 		}
 		return nil
 	})
-	for try := 0; try < spoilTries && err == nil && bytes == 0; try++ {
+	for try := 0; try < corruptTries && err == nil && !done; try++ {
 		i, off := damage.Pick(rng, targets, func(t target) int64 { return t.end })
 		if i < 0 {
 			break
 		}
 		name, page = targets[i].name, off/pageSize*pageSize
 		if !d.dirty(targets[i].ino, page) {
-			bytes, err = d.spoilPage(targets[i], page, rng)
+			done, err = d.corruptPage(targets[i], page, rng)
 		}
 	}
-	return name, page, bytes
+	return name, page, done
 }
 
 // dirty reports whether a page of a file has writes that are not durable.
@@ -80,32 +81,28 @@ func (d *Disk) dirty(ino uint64, page int64) bool {
 	})
 }
 
-// spoilPage zeroes a page, or turns a bit of one of its bytes that are not zero.
-func (d *Disk) spoilPage(t target, page int64, rng *rand.Rand) (bytes uint64, err error) {
+// corruptPage zeroes a page, or flips a bit of one of its bytes that are not zero.
+func (d *Disk) corruptPage(t target, page int64, rng *rand.Rand) (done bool, err error) {
 	f, err := os.OpenFile(volume{d}.backing(t.name), os.O_RDWR, 0)
 	if err != nil {
-		return 0, err
+		return false, err
 	}
 	defer f.Close()
 	old := make([]byte, min(pageSize, t.end-page))
 	if _, err := f.ReadAt(old, page); err != nil {
-		return 0, err
+		return false, err
 	}
 	i, _ := damage.Pick(rng, old, func(b byte) int64 { return int64(min(b, 1)) })
-	if i < 0 || d.quota.Taken(t.ino, page+int64(i)) {
-		return 0, nil
+	b := disk.Byte{File: t.ino, Offset: page + int64(i)}
+	if i < 0 || d.model.Taken(b) {
+		return false, nil
 	}
-	spoiled := make([]byte, len(old))
-	if !d.fault.Zero {
-		copy(spoiled, old)
-		spoiled[i] ^= 1 << rng.IntN(8)
+	after := d.model.Corrupt(b, old, func() int { return rng.IntN(8) })
+	if _, err := f.WriteAt(after, page); err != nil {
+		return false, err
 	}
-	n, err := f.WriteAt(spoiled, page)
-	if err == nil {
-		d.quota.Take(t.ino, page+int64(i))
-		d.Files.rotted(t.name, page+int64(i), d.fault.Zero, n)
-	}
-	return damage.Differing(old[:n], spoiled[:n]), err
+	d.model.Corrupted(b, t.name, old, after)
+	return true, nil
 }
 
 // pageCache is what the kernel keeps of a disk's files.

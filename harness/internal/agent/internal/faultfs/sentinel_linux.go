@@ -123,8 +123,7 @@ func (s *sentinel) Write(_ context.Context, _ fs.FileHandle, data []byte, _ int6
 }
 
 func (d *Disk) syncAll() {
-	if d.fault.Lying && d.fault.Files == "" {
-		d.felt.IgnoredSyncs++
+	if d.model.IgnoreSyncAll() {
 		return
 	}
 	d.flushes++

@@ -12,8 +12,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/journal"
-	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/journal"
+	"github.com/assay-chaos/assay/harness/internal/disk/journal"
 )
 
 func resized(b []byte, size int) []byte {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 )
 
 // A NameChange is a creation, rename or removal.

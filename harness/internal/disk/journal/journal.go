@@ -20,7 +20,7 @@ import (
 	"slices"
 
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/internal/outage"
+	"github.com/assay-chaos/assay/harness/internal/disk/outage"
 )
 
 // A Journal is a queue of changes that are not durable. The zero value is empty.

@@ -39,6 +39,18 @@ func New(loss harness.PowerLoss, r *rand.PCG) Outage {
 // is sure to take something, without using up random numbers.
 func Mildest(loss harness.PowerLoss) Outage { return Outage{loss, func(n int) int { return n }} }
 
+// fewWrites is the number of unsynced writes up to which a random loss is likely to spare them all.
+const fewWrites = 20
+
+// Effective returns the outage for the writes of a real disk that has so many unsynced ones. A real run has too
+// few faults to rely on chance, so if the writes are few, a random loss takes at least each file's last one.
+func (o Outage) Effective(unsynced int) Outage {
+	if o.Loss == harness.LoseAny && unsynced <= fewWrites {
+		o.Loss = harness.LoseSuffix
+	}
+	return o
+}
+
 // Names returns how many of n changes of names survive, oldest first.
 func (o Outage) Names(n int) int {
 	switch o.Loss {

@@ -24,15 +24,6 @@ func (l *Ledger) Damaged(all ...harness.DiskHit) {
 	l.hits.Hits, l.hits.More = append(l.hits.Hits, all[:room]...), l.hits.More+len(all)-room
 }
 
-// Rotted notes a flipped bit at an offset or, if zero is set, that the bytes of its page were zeroed.
-func (l *Ledger) Rotted(file string, offset int64, zero bool, pageBytes int) {
-	if zero {
-		l.Damaged(harness.DiskHit{Effect: harness.PageZeroed, File: file, Offset: offset - offset%harness.PageSize, Bytes: int64(pageBytes)})
-	} else {
-		l.Damaged(harness.DiskHit{Effect: harness.BitFlipped, File: file, Offset: offset, Bytes: 1})
-	}
-}
-
 // Affected notes a call that a fault has affected. Of the calls on one file it keeps the first offset.
 func (l *Ledger) Affected(effect harness.DiskEffect, file string, offset int64) {
 	h, kind := &l.hits, callKind{effect, file}
