@@ -28,6 +28,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/internal/run/save"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/results"
 )
@@ -442,42 +443,13 @@ func (k *check) keep(name string, run *results.Run) error {
 	}
 	sum := run.History.Hash()
 	run.Verdicts.HistoryHash = hex.EncodeToString(sum[:])
-	if err := dir.WriteTest(run.Test); err != nil {
-		return err
-	}
-	w, err := dir.CreateHistory()
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(history.Encode(w, run.History), w.Close()); err != nil {
-		return err
-	}
-	if err := dir.WriteVerdicts(*run.Verdicts); err != nil {
-		return err
-	}
-	if run.Account != nil {
-		if err := dir.WriteAccount(run.Account); err != nil {
-			return err
-		}
-	}
 	if run.Replicas != nil {
 		run.Replicas.Of = run.Verdicts.HistoryHash
-		if err := dir.WriteReplicas(*run.Replicas); err != nil {
-			return err
-		}
 	}
-	for _, r := range run.Verdicts.Results {
-		if r.Claim != checkers.Linearizable || r.Verdict != checkers.Broken || r.Key < 0 {
-			continue
-		}
-		_, err := dir.WriteKeyPage(r.Key, func(w io.Writer) error {
-			return checkers.Visualize(w, run.History, r.Key, r.Ops, checkers.VisualizeOptions{Options: k.opts})
-		})
-		if err != nil {
-			return err
-		}
+	if err := save.Recorded(dir, run.Test, nil, run.History); err != nil {
+		return err
 	}
-	return results.WritePage(dir, run)
+	return save.Finish(dir, run, k.opts)
 }
 
 // checked is what --json prints of one claim.

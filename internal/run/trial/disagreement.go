@@ -1,11 +1,10 @@
 package trial
 
 import (
-	"errors"
 	"fmt"
 	"os"
 
-	"github.com/assay-chaos/assay/harness/history"
+	"github.com/assay-chaos/assay/internal/run/save"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -30,9 +29,6 @@ func (t *trial) saveTemporarily(out *Outcome) error {
 		return err
 	}
 	out.report.Path = t.opts.Dir.Path()
-	w, err := t.begin()
-	if err != nil {
-		return err
-	}
-	return errors.Join(history.Encode(w, out.Run.History), w.Close())
+	t.opts.Dir.UseCopy(&t.record)
+	return save.Recorded(t.opts.Dir, t.record, t.opts.Files, out.Run.History)
 }

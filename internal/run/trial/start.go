@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/run/save"
 	"github.com/assay-chaos/assay/results"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -31,16 +32,13 @@ func (f *failedStart) Error() string {
 func (f *failedStart) Unwrap() error { return f.err }
 
 func (f *failedStart) save(d *results.Dir) error {
-	for n, log := range f.logs {
-		if err := d.WriteLog(n, log); err != nil {
-			return err
-		}
+	d.UseCopy(&f.record)
+	run := results.Run{Path: d.Path(), Test: f.record, Verdicts: &results.Verdicts{Error: f.reason}}
+	if err := save.FailedStart(d, &run, f.files, f.logs, f.timed); err != nil {
+		return err
 	}
 	f.logs, f.path = nil, d.Path()
-	d.UseCopy(&f.record)
-	run := results.Run{Path: f.path, Test: f.record, Verdicts: &results.Verdicts{Error: f.reason}}
-	return errors.Join(d.WriteTest(run.Test), d.WriteSubject(f.files), d.WriteLogInfo(rundir.LogInfo{Timed: f.timed}),
-		d.WriteVerdicts(*run.Verdicts), results.WritePage(d, &run))
+	return nil
 }
 
 // notStarted returns the error of a run that recorded nothing, and saves what there is of it.
@@ -48,7 +46,7 @@ func (t *trial) notStarted(err error) error {
 	var start *harness.StartError
 	if !errors.As(err, &start) {
 		return errors.Join(err, t.keep(func(d *results.Dir) error {
-			return d.WriteVerdicts(results.Verdicts{Error: t.why(err)})
+			return save.Aborted(d, t.why(err))
 		}))
 	}
 	for n, log := range start.Logs {

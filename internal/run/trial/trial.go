@@ -19,6 +19,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/run/save"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/results"
 )
@@ -124,16 +125,7 @@ func (o *Outcome) AddTrace(dir *results.Dir, again *Outcome) error {
 	if dir == nil {
 		return nil
 	}
-	return o.writePage(dir)
-}
-
-func (o *Outcome) writePage(dir *results.Dir) error {
-	if o.report.Trace != nil {
-		if err := dir.WriteTrace(*o.report.Trace); err != nil {
-			return err
-		}
-	}
-	return results.WritePage(dir, &o.report)
+	return save.Page(dir, &o.report)
 }
 
 // Run executes a test, checks it and saves its run directory.
@@ -294,10 +286,7 @@ func kinds(faults []harness.Episode) string {
 func (t *trial) begin() (log io.WriteCloser, err error) {
 	err = t.keep(func(d *results.Dir) error {
 		d.UseCopy(&t.record)
-		if err := cmp.Or(d.WriteTest(t.record), d.WriteSubject(t.opts.Files)); err != nil {
-			return err
-		}
-		log, err = d.CreateHistory()
+		log, err = save.Begin(d, t.record, t.opts.Files)
 		return err
 	})
 	return log, err
@@ -427,34 +416,8 @@ func phaseStats(h *history.History) []results.PhaseStats {
 	return stats
 }
 
-// finish writes everything that is known only now.
+// finish saves the results of the run.
 func (t *trial) finish(d *results.Dir, out *Outcome) error {
-	if err := d.WriteTest(t.record); err != nil {
-		return err
-	}
-	out.report.Verdicts.Phases = out.Phases
-	if err := d.WriteVerdicts(*out.report.Verdicts); err != nil {
-		return err
-	}
-	if err := d.WriteReplicas(*out.report.Replicas); err != nil {
-		return err
-	}
-	if err := d.WriteAccount(out.report.Account); err != nil {
-		return err
-	}
-	if s := out.report.Statements; s != nil {
-		if err := d.WriteStatements(*s); err != nil {
-			return err
-		}
-	}
-	// Porcupine draws the key at which linearizability broke.
-	if r := out.Result(checkers.Linearizable); r.Verdict == checkers.Broken && r.Key >= 0 && !checkers.SeveralValues(out.Run.History) {
-		_, err := d.WriteKeyPage(r.Key, func(w io.Writer) error {
-			return checkers.Visualize(w, out.Run.History, r.Key, r.Ops, checkers.VisualizeOptions{Options: t.opts.Judge.Linearizable})
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return out.writePage(d)
+	out.report.Test, out.report.Verdicts.Phases = t.record, out.Phases
+	return save.Finish(d, &out.report, t.opts.Judge.Linearizable)
 }
