@@ -9,6 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/violation"
 	"github.com/assay-chaos/assay/results/internal/command"
 	"github.com/assay-chaos/assay/results/internal/page"
 	"github.com/assay-chaos/assay/results/internal/pictures"
@@ -114,7 +115,7 @@ func Thoroughness(v checkers.Verdict) string { return story.Thoroughness(v) }
 func Broken(run *Run) []*checkers.Result { return story.BrokenResults(run) }
 
 // OpsOf returns the indices of the operations in a result's counterexample, in the order of their calls.
-func OpsOf(h *history.History, r *checkers.Result) []int { return story.OpsOf(h, r) }
+func OpsOf(h *history.History, r *checkers.Result) []int { return violation.Ops(h, r) }
 
 // ShowsAtEnd reports whether the final state of a result's key is part of its counterexample.
 func ShowsAtEnd(r *checkers.Result) bool { return story.ShowsAtEnd(r) }

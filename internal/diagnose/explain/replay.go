@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program/instrument"
-	"github.com/assay-chaos/assay/internal/domain/watched"
+	"github.com/assay-chaos/assay/internal/domain/violation"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/internal/run/trial"
 )
@@ -63,24 +63,9 @@ func completed(h *history.History, before time.Duration) []history.Op {
 	return slices.DeleteFunc(slices.Clone(h.Ops), func(o history.Op) bool { return o.Return >= int64(before) })
 }
 
-// evident returns when the violation showed: at its last operation, the first crash, a forbidden log
-// line or a broken invariant. It is 0 if the violation has no such time.
-func (x *explainer) evident() (at time.Duration) {
-	if _, seen, ok := watched.Scene(x.run.Account, x.broken); ok {
-		return max(0, time.Duration(seen))
-	}
-	if a := x.run.Account; x.broken.Claim == checkers.NoCrash && a != nil {
-		if i := slices.IndexFunc(a.Crashes, func(c harness.Crash) bool { return !c.Excused() }); i >= 0 {
-			return max(0, time.Duration(a.Crashes[i].At))
-		}
-	}
-	for _, i := range slices.Concat(x.broken.Ops, x.broken.Minimal) {
-		o := &x.run.History.Ops[i]
-		if at = max(at, time.Duration(o.Call)); o.Return != history.Never {
-			at = max(at, time.Duration(o.Return))
-		}
-	}
-	return at
+// evident returns when the violation showed, or 0 if it has no such time.
+func (x *explainer) evident() time.Duration {
+	return max(0, time.Duration(violation.Locate(x.run.History, x.run.Account, x.broken).At))
 }
 
 // healed returns when the faults that were active between two times had all ended, or to if that is later.

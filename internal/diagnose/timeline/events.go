@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/optext"
-	"github.com/assay-chaos/assay/internal/domain/watched"
+	"github.com/assay-chaos/assay/internal/domain/violation"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -28,8 +28,9 @@ func eventsOf(run *rundir.Run, violations []Violation) []Entry {
 		}
 		for _, v := range violations {
 			all = append(all, stepEvents(h, v)...)
-			if _, at, ok := watched.Scene(run.Account, v.Result); ok {
-				all = append(all, Entry{At: at, Kind: Broken, Node: -1, Claim: v.Result.Claim, Text: fmt.Sprintf("%s is broken: %s", v.Result.Claim, v.Result.Detail)})
+			if m := violation.Locate(h, run.Account, v.Result); m.Evidence == violation.Watched {
+				text := fmt.Sprintf("%s is broken: %s", v.Result.Claim, v.Result.Detail)
+				all = append(all, Entry{At: m.At, Kind: Broken, Node: -1, Claim: v.Result.Claim, Text: text})
 			}
 		}
 		if len(h.Phases) > 0 && h.Cut == nil {

@@ -7,9 +7,8 @@ import (
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
-	"github.com/assay-chaos/assay/internal/domain/watched"
+	"github.com/assay-chaos/assay/internal/domain/violation"
 )
 
 // Window is a closed interval on the history's clock, in nanoseconds.
@@ -73,13 +72,13 @@ func (t *Timeline) focusOn(v Violation) Focus {
 			steps = append(steps, o.Return)
 		}
 	}
-	if _, at, ok := watched.Scene(t.run.Account, r); ok {
-		return Focus{Window{at - lead, at + trail}, fmt.Sprintf("around the violation of %s", r.Claim), []int64{at}}
-	}
-	crash, healed := t.firstCrash(), lastHealed(h)
+	m, healed := violation.Locate(h, t.run.Account, r), lastHealed(h)
+	around := Window{m.At - lead, m.At + trail}
 	switch {
-	case r.Claim == checkers.NoCrash && crash != nil:
-		return Focus{Window{crash.At - lead, crash.At + trail}, fmt.Sprintf("around the crash of node %d", crash.Node), []int64{crash.At}}
+	case m.Evidence == violation.Watched:
+		return Focus{around, fmt.Sprintf("around the violation of %s", r.Claim), []int64{m.At}}
+	case m.Evidence == violation.Crash:
+		return Focus{around, fmt.Sprintf("around the crash of node %d", m.Nodes[0]), []int64{m.At}}
 	case r.Claim == checkers.Recovers && healed != nil:
 		return Focus{Window{healed.Start - lead, healed.End + afterHealing}, "around the last fault, after which the system did not recover", append(steps, healed.Start, healed.End)}
 	case claim.Replicas || r.Lost > 0: // The write can be lost at any later time.
@@ -96,15 +95,6 @@ func (t *Timeline) focusOn(v Violation) Focus {
 		return Focus{Window{h.Phases[i].Start - lead, End}, fmt.Sprintf("from before the first fault, because no operation shows when %s broke", r.Claim), t.faultMoments()}
 	}
 	return Focus{Window: All, Moments: t.faultMoments()}
-}
-
-func (t *Timeline) firstCrash() *harness.Crash {
-	if a := t.run.Account; a != nil {
-		if i := slices.IndexFunc(a.Crashes, func(c harness.Crash) bool { return !c.Excused() }); i >= 0 {
-			return &a.Crashes[i]
-		}
-	}
-	return nil
 }
 
 // lastHealed returns the fault that was healed last, or nil.

@@ -1,5 +1,4 @@
-// Package watched locates the violations that are detected during a run and have no operations.
-package watched
+package violation
 
 import (
 	"slices"
@@ -8,8 +7,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// Scene returns the nodes and the time of a forbidden log line, a broken invariant or a failed assertion.
-func Scene(a *harness.Account, r *checkers.Result) (nodes []int, at int64, ok bool) {
+// watched returns the nodes and the time of a forbidden log line, a broken invariant or a failed assertion.
+func watched(a *harness.Account, r *checkers.Result) (nodes []int, at int64, ok bool) {
 	switch {
 	case a == nil:
 	case r.Claim == checkers.NoForbiddenLog && a.Logs != nil:
@@ -25,7 +24,9 @@ func Scene(a *harness.Account, r *checkers.Result) (nodes []int, at int64, ok bo
 	case r.Claim == checkers.Invariants:
 		for _, x := range a.Invariants {
 			if c := x.Conflict; x.Name == r.Detail && c != nil {
-				return slices.Compact([]int{min(c.Earlier.Node, c.Later.Node), max(c.Earlier.Node, c.Later.Node)}), c.Later.At, true
+				nodes = []int{c.Earlier.Node, c.Later.Node}
+				slices.Sort(nodes)
+				return slices.Compact(nodes), c.Later.At, true
 			}
 		}
 	}

@@ -8,12 +8,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/workpool"
 	"github.com/assay-chaos/assay/internal/domain/failure"
-	"github.com/assay-chaos/assay/internal/domain/watched"
+	"github.com/assay-chaos/assay/internal/domain/violation"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -203,25 +202,8 @@ func (p *programShrinker) accept(s Spec, episodes []int, out *trial.Outcome) {
 // state shows it, as it does a lost write, that is a lower bound: the cause may come later.
 func (p *programShrinker) violationEnd(out *trial.Outcome) (end int64) {
 	r, h := out.Result(p.claim), out.Run.History
-	if _, at, ok := watched.Scene(out.Run.Account, &r); ok {
-		return at
-	}
-	ops := r.Minimal
-	if len(ops) == 0 {
-		ops = r.Ops
-	}
-	for _, i := range ops {
-		if end = max(end, h.Ops[i].Call); h.Ops[i].Return != history.Never {
-			end = max(end, h.Ops[i].Return)
-		}
-	}
-	if len(ops) > 0 {
-		return end
-	}
-	for _, c := range out.Run.Account.Crashes {
-		if p.claim == checkers.NoCrash && !c.Excused() {
-			return c.At
-		}
+	if m := violation.Locate(h, out.Run.Account, &r); m.Evidence != violation.None {
+		return m.At
 	}
 	return h.End()
 }

@@ -60,7 +60,7 @@ func (m *pageModel) addLogs(run *rundir.Run) {
 	}
 }
 
-func (v *logView) read(run *rundir.Run, shown []violation) error {
+func (v *logView) read(run *rundir.Run, shown []violationView) error {
 	var violations []timeline.Violation
 	for _, s := range shown {
 		x := timeline.Violation{Result: s.Result}
@@ -104,7 +104,7 @@ func (v *logView) read(run *rundir.Run, shown []violation) error {
 	return nil
 }
 
-func (v *logView) addRows(t *timeline.Timeline, entries []timeline.Entry, shown []violation) {
+func (v *logView) addRows(t *timeline.Timeline, entries []timeline.Entry, shown []violationView) {
 	anchors := map[string]bool{}
 	for _, e := range entries {
 		text := textfmt.Clip(strings.TrimRight(timeline.Display(e.Text), "\n"), mostEntryText)

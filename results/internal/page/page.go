@@ -18,6 +18,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/violation"
 	"github.com/assay-chaos/assay/results/internal/pictures"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
@@ -74,7 +75,7 @@ type pageModel struct {
 	Summary      []string
 	Claims       []claimRow
 	Promiser     string // of some claim; "": nobody says what is promised
-	Violations   []violation
+	Violations   []violationView
 	Explanation  *explanation
 	Overview     *pictures.Overview
 	Reach        *pictures.Strips
@@ -112,7 +113,7 @@ type claimRow struct {
 	Breach      bool   // it was promised, and is broken
 }
 
-type violation struct {
+type violationView struct {
 	Number int
 	story.Telling
 	Sentences []string // why it is one, below the steps
@@ -269,7 +270,7 @@ func (m *pageModel) addViolations(run *rundir.Run, t *pictures.Timeline, keyPage
 	for _, r := range story.BrokenResults(run) {
 		var ops []int
 		if run.History != nil {
-			ops = story.OpsOf(run.History, r)
+			ops = violation.Ops(run.History, r)
 		}
 		claim, _ := checkers.Define(r.Claim)
 		same := fmt.Sprint(r.Key, ops, claim.Replicas)
@@ -280,7 +281,7 @@ func (m *pageModel) addViolations(run *rundir.Run, t *pictures.Timeline, keyPage
 		if len(m.Violations) == mostViolations {
 			continue
 		}
-		v := violation{Number: len(m.Violations) + 1, Telling: story.Tell(run, r, mostSteps, mostFaults), KeyPage: keyPages[r.Key]}
+		v := violationView{Number: len(m.Violations) + 1, Telling: story.Tell(run, r, mostSteps, mostFaults), KeyPage: keyPages[r.Key]}
 		v.Stacks = story.StacksOf(run, r.Claim)
 		if len(v.Steps) > 0 {
 			v.Excerpt = pictures.DrawExcerpt(run, &v.Telling, t.TypicalLatency())
@@ -317,7 +318,7 @@ func (m *pageModel) addClaims(run *rundir.Run, keyPages map[int32]string, anchor
 		}
 		row := claimRow{Result: *r, Class: r.Verdict.String(), Mark: story.ResultMark(r), Anchor: anchors[r]}
 		row.Reason = story.Reason(run, i)
-		if slices.ContainsFunc(m.Violations, func(v violation) bool { return v.Result == r }) {
+		if slices.ContainsFunc(m.Violations, func(v violationView) bool { return v.Result == r }) {
 			// The violation's section has the headline, so the table has the full reason if that adds to it.
 			reason := textfmt.Printable(r.Reason)
 			row.Told, row.Reason = strings.Contains(row.Reason, reason), reason

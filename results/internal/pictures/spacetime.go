@@ -10,6 +10,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/plot"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/stacks"
+	"github.com/assay-chaos/assay/internal/domain/violation"
 	"github.com/assay-chaos/assay/results/internal/story"
 	"github.com/assay-chaos/assay/results/rundir"
 )
@@ -97,7 +98,7 @@ const (
 // that was not traced.
 func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 	h := run.History
-	if run.Trace == nil || len(t.Steps) == 0 || !slices.Equal(story.OpsOf(h, t.Result), run.Trace.Ops) {
+	if run.Trace == nil || len(t.Steps) == 0 || !slices.Equal(violation.Ops(h, t.Result), run.Trace.Ops) {
 		return nil
 	}
 	steps, numbers := mainOps(t)

@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
-	"github.com/assay-chaos/assay/internal/domain/watched"
+	"github.com/assay-chaos/assay/internal/domain/violation"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -23,42 +23,26 @@ type scene struct {
 	damage []int
 }
 
-// sceneOf returns the scene of a broken result with these operations.
-func sceneOf(run *rundir.Run, r *checkers.Result, ops []int) scene {
+// sceneOf returns the scene of a broken result: its moment or, if it shows only in the final state,
+// the replicas that lack a write.
+func sceneOf(run *rundir.Run, r *checkers.Result) scene {
 	h, s := run.History, scene{at: history.Never, written: history.Never}
-	if r.Claim == checkers.NoCrash && run.Account != nil && len(run.Account.Crashes) > 0 {
-		crashes := run.Account.Crashes
-		c := crashes[max(0, slices.IndexFunc(crashes, func(c harness.Crash) bool { return c.DiskError == "" && c.OutOf == "" && !c.Damaged }))]
-		s.nodes, s.at = []int{c.Node}, c.At
-		return s
-	}
-	if nodes, at, ok := watched.Scene(run.Account, r); ok {
-		s.nodes, s.at, s.damage = nodes, at, damagingFaults(run.Account)
-		return s
-	}
 	claim, _ := checkers.Define(r.Claim)
 	lost := r.Lost > 0 || claim.Replicas && claim.Ending
 	if lost || r.Claim == checkers.Converges || r.Claim == checkers.ConvergesWhenRead {
 		s.nodes, s.written = lagging(run, r)
-		if lost && len(ops) > 0 { // The lost write need not be the newest
+		if ops := violation.Ops(h, r); lost && len(ops) > 0 { // The lost write need not be the newest.
 			s.written = min(s.written, h.Ops[ops[0]].Call)
 		}
 		return s
 	}
-	if len(ops) > 0 {
-		_, s.at = extent(h, ops)
+	m := violation.Locate(h, run.Account, r)
+	if m.Evidence != violation.None {
+		s.nodes, s.at = m.Nodes, m.At
 	}
-	for _, i := range ops {
-		o := &h.Ops[i]
-		if o.Node >= 0 {
-			s.nodes = append(s.nodes, int(o.Node))
-		}
-		if server, known := o.Server(); known {
-			s.nodes = append(s.nodes, server)
-		}
+	if m.Evidence == violation.Watched {
+		s.damage = damagingFaults(run.Account)
 	}
-	slices.Sort(s.nodes)
-	s.nodes = slices.Compact(s.nodes)
 	return s
 }
 

@@ -20,11 +20,11 @@ func Moment(run *rundir.Run, r *checkers.Result) (at int64, nodes []int) {
 			}
 		}
 	}
-	ops := OpsOf(run.History, r)
+	shown := *r
 	if isLiveness(r.Claim) { // A minimal violation may have more than the calls that were stuck.
-		ops = OpsOf(run.History, &checkers.Result{Ops: r.Ops})
+		shown.Minimal = nil
 	}
-	s := sceneOf(run, r, ops)
+	s := sceneOf(run, &shown)
 	switch {
 	case s.at == history.Never:
 		return End(run), s.nodes

@@ -11,6 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/optext"
+	"github.com/assay-chaos/assay/internal/domain/violation"
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
@@ -87,13 +88,13 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		return t
 	}
 	if claim.Told {
-		t.Earlier, _ = earlier(run, sceneOf(run, r, nil), nil, history.Never, clockDecimals)
+		t.Earlier, _ = earlier(run, sceneOf(run, r), nil, history.Never, clockDecimals)
 		return t
 	}
 	if r.Key >= 0 && int(r.Key) < len(h.Keys) {
 		t.Key, t.HasKey = h.Keys[r.Key], true
 	}
-	all := OpsOf(h, r)
+	all := violation.Ops(h, r)
 	if t.Anomaly = anomalyOf(h, r); t.Anomaly == nil && r.Rule == "" {
 		t.Circle = checkers.Contradiction(h, all, run.Reading)
 	}
@@ -101,7 +102,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	if len(ops) > mostSteps {
 		ops = mainSteps(all, t.Circle, mostSteps)
 		if r.Rule != "" && r.Claim != checkers.Linearizable && len(r.Ops) > 0 && len(r.Ops) <= mostSteps {
-			ops = OpsOf(h, &checkers.Result{Ops: r.Ops}) // the checker names the operations that matter
+			ops = violation.Ops(h, &checkers.Result{Ops: r.Ops}) // the checker names the operations that matter
 		}
 		t.More = len(all) - len(ops)
 	}
@@ -135,7 +136,7 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 	} else {
 		decimals = clockDecimals
 	}
-	t.Earlier, t.Later = earlier(run, sceneOf(run, r, all), shown, lastStep, decimals)
+	t.Earlier, t.Later = earlier(run, sceneOf(run, r), shown, lastStep, decimals)
 	if t.HasKey && ShowsAtEnd(r) {
 		t.Ending = endStates(run, r.Key)
 	}
@@ -169,28 +170,6 @@ func mainSteps(all []int, circle []checkers.Precedence, most int) []int {
 		return all[len(all)-most:]
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(i int) bool { return !in[i] })
-}
-
-// OpsOf returns the operations of the smallest violation, or those a result points
-// at where none was looked for, in order of their calls. Indices out of range,
-// from a damaged file, are left out.
-func OpsOf(h *history.History, r *checkers.Result) []int {
-	ops, named := []int(nil), r.Minimal
-	if len(named) == 0 {
-		named = r.Ops
-	}
-	for _, i := range named {
-		if i >= 0 && i < len(h.Ops) {
-			ops = append(ops, i)
-		}
-	}
-	slices.SortFunc(ops, func(a, b int) int {
-		if c := h.Ops[a].Call - h.Ops[b].Call; c != 0 {
-			return int(max(-1, min(1, c)))
-		}
-		return a - b
-	})
-	return slices.Compact(ops)
 }
 
 // extent is the time from the first call to the last known event of ops.
