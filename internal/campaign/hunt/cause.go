@@ -116,7 +116,7 @@ func (r *Report) failureText() (sentences []string) {
 			}
 			sentences = append(sentences, text)
 			switch {
-			case f.Strike != "" && r.ofServers():
+			case f.Strike != "" && r.ofServers(): // in a report of an earlier release
 				sentences = append(sentences, "That run repeated an earlier one, and injected a fault "+f.Strike+".")
 			case f.Strike != "":
 				sentences = append(sentences, "That run targeted a moment at which an earlier run was close to a violation: "+f.Strike+".")
@@ -145,8 +145,6 @@ func describeBehaviour(name string) string {
 	if words, ok := strings.CutPrefix(name, ofLog); ok {
 		return `logged "` + textfmt.Clip(words, 100) + `"`
 	}
-	if function, ok := strings.CutPrefix(name, ofCode); ok {
-		return "executed a branch of " + function[strings.LastIndexByte(function, '/')+1:]
-	}
-	return "reached " + strings.Replace(name, ":", " ", 1)
+	function := strings.TrimPrefix(name, ofCode)
+	return "executed a branch of " + function[strings.LastIndexByte(function, '/')+1:]
 }

@@ -81,7 +81,7 @@ func (c *corpus) add(o *observation) {
 	if o.failure != nil && c.servers {
 		c.suspect(o, behaviours)
 	}
-	if o.failure != nil || o.from.exposure != nil && !c.servers { // a strike repeats its parent
+	if o.failure != nil || o.from.exposure != nil { // a targeted run repeats its parent
 		return
 	}
 	c.addExposures(o)

@@ -16,6 +16,7 @@ const (
 	FromRandom   Origin = "random"
 	FromMutation Origin = "mutant"
 	// FromTargeting repeats its parent up to some moment, and injects a fault there.
+	// Only hunts in the sim world have such runs.
 	FromTargeting Origin = "targeted"
 )
 

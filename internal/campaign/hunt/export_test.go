@@ -25,13 +25,12 @@ func Plans(t *testing.T, n int, flags ...string) (plans []experiment.Spec) {
 	return plans
 }
 
-// ServerPlans returns the runs of a hunt of programs, each followed by a mutant and by targeted faults.
+// ServerPlans returns the runs of a hunt of programs, each followed by a mutant.
 func ServerPlans(t *testing.T) (plans []experiment.Spec) {
 	h, drawn := serverHunt(t, func(*Config) {})
 	for _, s := range drawn {
 		plans = append(plans, s)
-		strike := leadTo(s, s.During/2)
-		plans = append(plans, h.planned(t, len(plans), lead{parent: strike.parent}), h.planned(t, len(plans)+1, strike))
+		plans = append(plans, h.planned(t, len(plans), lead{parent: leadTo(s, 0).parent}))
 	}
 	return plans
 }

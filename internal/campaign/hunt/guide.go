@@ -24,10 +24,7 @@ func (w *swarm) strike(l lead) (experiment.Spec, error) {
 	if err != nil {
 		return s, err
 	}
-	if s.Freeze && w.servers {
-		return s, errors.New("a frozen run of programs is too long to be repeated")
-	}
-	strike := nemesis.Strike{Exposure: l.exposure.Exposure, For: 2 * s.OpTimeout, May: w.faults.aims, Eager: w.servers}
+	strike := nemesis.Strike{Exposure: l.exposure.Exposure, For: 2 * s.OpTimeout, May: w.faults.aims}
 	if !w.lengthens {
 		strike.For = min(strike.For, s.During-strike.Begin())
 	}

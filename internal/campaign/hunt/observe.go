@@ -50,9 +50,8 @@ type observation struct {
 	story         string
 
 	// For the guidance of servers.
-	landmarks map[string]landmark // by behaviour
-	work      uint64              // a measure of its cost that is the same on every machine
-	children  int                 // guided runs that were derived from it
+	work     uint64 // a measure of its cost that is the same on every machine
+	children int    // guided runs that were derived from it
 }
 
 // exposure is one whose time counts from the beginning of the fault phase.
@@ -66,7 +65,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	o := &observation{test: Record(s)}
 	options := h.Run
 	options.Reach, s.Sampled = true, true
-	logs := logReader{secrets: redact.New(s.Subject.Secrets), seen: map[string][]sighting{}}
+	logs := logReader{secrets: redact.New(s.Subject.Secrets), seen: map[string]bool{}}
 	if h.swarm.servers {
 		o.cover = new(instrument.Cover)
 		options.Cover, options.LogLines = o.cover, logs.line
@@ -97,7 +96,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		o.length = time.Duration(out.Run.History.Ops[o.ops-1].Call)
 	}
 	if o.cover != nil {
-		o.cover.Nodes, o.work, o.landmarks = nil, workOf(o.cover), logs.landmarks(out, s.Before, s.During)
+		o.cover.Nodes, o.work = nil, workOf(o.cover)
 	}
 	for _, x := range out.Exposures {
 		x.At -= out.Run.Start + int64(s.Before)

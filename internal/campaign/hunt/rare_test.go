@@ -3,34 +3,30 @@ package hunt
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/docker"
-	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program"
 	"github.com/assay-chaos/assay/internal/run/experiment"
-	"github.com/assay-chaos/assay/subject"
 )
 
 var serverBlocks = []program.Block{{Function: "kv.put", Line: 1}, {Function: "kv.restore", Line: 9}, {Function: "kv.evict", Line: 20}}
 
 // serverRun returns a run of servers that executed the first block and some others, and logged some lines.
 func serverRun(s experiment.Spec, blocks []int, lines ...string) *observation {
-	o := &observation{test: Record(s), ops: 1, work: 1, cover: &program.Cover{Blocks: serverBlocks, Counts: []uint64{1, 0, 0}}, landmarks: map[string]landmark{}}
+	o := &observation{test: Record(s), ops: 1, work: 1, cover: &program.Cover{Blocks: serverBlocks, Counts: []uint64{1, 0, 0}}}
 	for _, b := range blocks {
 		o.cover.Counts[b] = 1
 	}
 	for _, line := range lines {
-		o.behaviours, o.landmarks[ofLog+line] = append(o.behaviours, ofLog+line), landmark{1, 3 * time.Second}
+		o.behaviours = append(o.behaviours, ofLog+line)
 	}
 	return o
 }
@@ -62,9 +58,7 @@ func TestRareCodeAndLogLinesChooseTheParents(t *testing.T) {
 	for range 10 {
 		l := c.choose(rng)
 		require.Contains(t, []*observation{byCode, byLog}, l.parent)
-		if x := l.exposure; x != nil {
-			require.Equal(t, []any{byLog, "log:sent snapshot", int64(3 * time.Second)}, []any{l.parent, x.Name, x.At})
-		}
+		require.Nil(t, l.exposure)
 		_, err := h.plan(40, &l).next(rng, 40, &l)
 		require.NoError(t, err)
 	}
@@ -94,14 +88,14 @@ func TestCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
 
 	next, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Base.Seed, c.Corpus = 1, 99, corpusDir })
 	require.Equal(t, 3, next.report.Inherited.Runs, "two rare runs, and the latest ordinary one")
-	c, branched := newCorpus(), map[string]bool{}
+	c := newCorpus()
 	c.restore(next.saved)
-	for rng := next.chances(0, ofParents); len(branched) < 2; {
-		if x := c.weighted(rng).exposure; x != nil {
-			branched[x.Name] = true
-		}
+	rng := next.chances(0, ofParents)
+	for range 10 {
+		c.weighted(rng)
 	}
-	require.Equal(t, map[string]bool{"log:sent snapshot": true, "log:repaired log": true}, branched)
+	require.NotZero(t, c.byName["log:sent snapshot"].last.children)
+	require.NotZero(t, c.byName["log:repaired log"].last.children)
 
 	other, _ := serverHunt(t, func(c *Config) { c.Seeds, c.Pinned, c.Corpus = 1, []string{"nodes"}, corpusDir })
 	require.Nil(t, other.report.Inherited, "its guided runs would have another number of nodes")
@@ -121,8 +115,18 @@ func TestCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
 	require.ErrorContains(t, next.loadCorpus(), filepath.Base(file))
 }
 
+// releasedCorpus has the field landmarks, which only earlier releases write.
+const releasedCorpus = `{"schema":1,"blocks":{"0":[{"test":{"nodes":3,"nemesis":"kill"},
+	"behaviours":{"log:a":1},"landmarks":{"log:a":{"node":1,"at_ns":5}}}]}}`
+
+func TestCorpusOfAnEarlierReleaseIsRead(t *testing.T) {
+	saved, err := parseCorpus("corpus.json", []byte(releasedCorpus))
+	require.NoError(t, err)
+	require.Len(t, saved.runs(), 1)
+}
+
 func FuzzCorpus(f *testing.F) {
-	f.Add([]byte(`{"schema":1,"blocks":{"0":[{"test":{"nodes":3,"nemesis":"kill"},"behaviours":{"log:a":1},"landmarks":{"log:a":{"node":1,"at_ns":5}}}]}}`))
+	f.Add([]byte(releasedCorpus))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		saved, err := parseCorpus("corpus.json", text)
 		if err != nil {
@@ -256,35 +260,4 @@ func (testServer) Program() program.Program {
 func (s testServer) Clients() program.Program { return s.Program() }
 func (testServer) Container(int, []docker.Peer) docker.Container {
 	return docker.Container{Ports: []int{80}, DataDir: "/data"}
-}
-
-func TestBranchRepeatsItsParentUntilTheLandmark(t *testing.T) {
-	c := Usual(&subject.Subject{Name: "kv", Settings: []subject.Setting{{Name: "only", System: testServer{}}}}, experiment.Program)
-	c.Base.Setting, c.Base.Nodes, c.Base.Nemesis, c.Pinned = "only", 1, "kill,power", []string{"nodes"}
-	c.Base.Claims = []checkers.Claim{checkers.Recovers}
-	w := hunterOf(t, c).swarm
-	parent := w.base
-	parent.Nemesis, parent.Burst = "kill@1s-3s", 10
-	_, err := w.fit(&parent)
-	require.NoError(t, err)
-	const at = 5 * time.Second
-	branch, err := w.strike(lead{parent: &observation{test: Record(parent)}, exposure: &exposure{harness.Exposure{At: int64(at), Unsynced: []int{0}}, -1}})
-	require.NoError(t, err)
-
-	prefix := func(s experiment.Spec) (ops []string, faults []history.Fault) {
-		out, err := experiment.Execute(t.Context(), s, experiment.Options{})
-		require.NoError(t, err)
-		for _, op := range out.Run.History.Ops {
-			if op.Return < int64(s.Before+at) {
-				ops = append(ops, fmt.Sprint(op.Call, op.Return, op.Outcome))
-			}
-		}
-		return ops, out.Run.History.Faults
-	}
-	want, _ := prefix(parent)
-	got, faults := prefix(branch)
-	require.NotEmpty(t, want)
-	require.Equal(t, want, got)
-	require.Equal(t, "power", faults[1].Kind)
-	require.InDelta(t, int64(parent.Before+at), faults[1].Start, float64(100*time.Millisecond))
 }

@@ -167,9 +167,7 @@ func (o *observation) tally(number int, drawn bool) *Tally {
 		t.Failures[0].Number = number
 		if x := o.from.exposure; x != nil {
 			at := textfmt.Span(o.test.Before + time.Duration(x.At))
-			if t.Failures[0].Strike = fmt.Sprintf("key %s at %s: %s", x.Key, at, strings.Replace(x.Name, ":", ", ", 1)); o.cover != nil {
-				t.Failures[0].Strike = "just after a node " + describeBehaviour(x.Name)
-			}
+			t.Failures[0].Strike = fmt.Sprintf("key %s at %s: %s", x.Key, at, strings.Replace(x.Name, ":", ", ", 1))
 		}
 	}
 	return t

@@ -38,14 +38,13 @@ type savedRun struct {
 	Work     uint64       `json:"work"`
 	Children int          `json:"children,omitempty"`
 	// Behaviours has its rarest ones, with the number of runs that showed each.
-	Behaviours map[string]int      `json:"behaviours"`
-	Landmarks  map[string]landmark `json:"landmarks,omitempty"`
+	Behaviours map[string]int `json:"behaviours"`
 }
 
 // restore adds saved runs. They become parents without being executed again.
 func (c *corpus) restore(runs []savedRun) {
 	for _, r := range runs {
-		o := &observation{number: -1, test: r.Test, work: r.Work, children: r.Children, landmarks: r.Landmarks}
+		o := &observation{number: -1, test: r.Test, work: r.Work, children: r.Children}
 		o.listed, _ = r.Test.FaultList() // parseCorpus has checked it
 		for _, name := range slices.Sorted(maps.Keys(r.Behaviours)) {
 			b := c.behaviour(name)
@@ -67,15 +66,10 @@ func (c *corpus) best() (runs []savedRun) {
 	}
 	slices.SortStableFunc(order, func(a, b *observation) int { return cmp.Compare(weight[b], weight[a]) })
 	for _, o := range order[:min(len(order), savedRuns)] {
-		r := savedRun{Test: o.test, Work: o.work, Children: o.children, Behaviours: map[string]int{}, Landmarks: map[string]landmark{}}
+		r := savedRun{Test: o.test, Work: o.work, Children: o.children, Behaviours: map[string]int{}}
 		slices.SortStableFunc(own[o], func(a, b *behaviour) int { return a.uses - b.uses })
-		for _, b := range own[o] {
-			switch {
-			case b.hasLandmark() && len(r.Landmarks) < savedBehaviours/2:
-				r.Behaviours[b.name], r.Landmarks[b.name] = b.uses, o.landmarks[b.name]
-			case len(r.Behaviours)-len(r.Landmarks) < savedBehaviours/2:
-				r.Behaviours[b.name] = b.uses
-			}
+		for _, b := range own[o][:min(len(own[o]), savedBehaviours)] {
+			r.Behaviours[b.name] = b.uses
 		}
 		runs = append(runs, r)
 	}

@@ -5,12 +5,10 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
-	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 // This file derives behaviours from a server's own logs and code.
@@ -19,7 +17,6 @@ import (
 const (
 	ofLog  = "log:"
 	ofCode = "code:"
-	ofSite = "site:" // as the world reports it
 )
 
 // Limits that keep a log with arbitrary text from flooding the corpus.
@@ -64,73 +61,22 @@ func isWord(token []byte) bool {
 	return all(isLower, token[1:]) || all(isUpper, token)
 }
 
-// A landmark is a moment at which a node showed a behaviour.
-type landmark struct {
-	Node int `json:"node"`
-	// At is on the timeline of the fault schedule.
-	At time.Duration `json:"at_ns"`
-}
-
 // logReader collects the templates of a run's log lines.
 type logReader struct {
 	secrets redact.Secrets
-	seen    map[string][]sighting // by behaviour
+	seen    map[string]bool // by behaviour
 	name    []byte
 }
 
-// A sighting is when a node logged a template, on the world's clock.
-type sighting struct {
-	node int
-	at   int64
-}
-
-// mostSightings is how many are kept of one template. Later lines of a frequent one add nothing.
-const mostSightings = 16
-
-func (r *logReader) line(node int, at int64, line []byte) {
+func (r *logReader) line(_ int, _ int64, line []byte) {
 	r.name = appendTemplate(append(r.name[:0], ofLog...), r.secrets.Bytes(line))
-	earlier, known := r.seen[string(r.name)]
-	if len(r.name) > len(ofLog) && len(earlier) < mostSightings && (known || len(r.seen) < mostTemplates) {
-		r.seen[string(r.name)] = append(earlier, sighting{node, at})
+	if len(r.name) > len(ofLog) && !r.seen[string(r.name)] && len(r.seen) < mostTemplates {
+		r.seen[string(r.name)] = true
 	}
 }
 
 // behaviours returns the templates, sorted.
 func (r *logReader) behaviours() []string { return slices.Sorted(maps.Keys(r.seen)) }
-
-// landmarks returns the first sighting of each template in the fault phase, and a pass of each site.
-func (r *logReader) landmarks(out *trial.Outcome, before, during time.Duration) map[string]landmark {
-	all := map[string]landmark{}
-	note := func(name string, s sighting) {
-		_, noted := all[name]
-		if at := plannedTime(out.Run, before, s.at); !noted && 0 <= at && at < during {
-			all[name] = landmark{s.node, at}
-		}
-	}
-	for name, sightings := range r.seen {
-		for _, s := range sightings {
-			note(name, s)
-		}
-	}
-	for _, s := range out.Run.Account.Sites {
-		note(ofSite+s.Name, sighting{s.Node, out.Run.Start + s.First})
-		note(ofSite+s.Name, sighting{s.Node, out.Run.Start + s.Last})
-	}
-	return all
-}
-
-// plannedTime converts a time of the world's clock to the timeline of the fault schedule, which stands
-// still while the run waits for restarted nodes.
-func plannedTime(run *harness.Result, before time.Duration, at int64) time.Duration {
-	t := time.Duration(at-run.Start) - before
-	var late time.Duration
-	for _, p := range run.Account.Planned {
-		if p.ID != nil && p.At+p.Late <= t {
-			late = max(late, p.Late)
-		}
-	}
-	return t - late
-}
 
 // crashTemplate returns the template of the first crash that no fault excuses, or "".
 func crashTemplate(a *harness.Account) string {

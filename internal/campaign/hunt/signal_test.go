@@ -3,13 +3,11 @@ package hunt
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/redact"
-	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
 func TestTemplatesDropWhatVariesBetweenLines(t *testing.T) {
@@ -33,20 +31,14 @@ func FuzzTemplate(f *testing.F) {
 	})
 }
 
-func TestLandmarksAreOnTheScheduleAndHaveNoSecret(t *testing.T) {
-	const start, second = 7e9, int64(time.Second)
-	r := logReader{secrets: redact.New([]string{"swordfish"}), seen: map[string][]sighting{}}
-	r.line(0, start-second, []byte("elected in term 1"))
-	r.line(2, start+3*second, []byte("elected in term 2"))
-	r.line(1, start+9*second, []byte("installed snapshot 40"))
-	r.line(1, start+30*second, []byte("login with swordfish"))
+func TestLogBehavioursHaveNoSecret(t *testing.T) {
+	r := logReader{secrets: redact.New([]string{"swordfish"}), seen: map[string]bool{}}
+	r.line(0, 1, []byte("elected in term 1"))
+	r.line(2, 2, []byte("elected in term 2"))
+	r.line(1, 3, []byte("installed snapshot 40"))
+	r.line(1, 4, []byte("login with swordfish"))
 	require.Len(t, r.behaviours(), 3)
 	require.NotContains(t, strings.Join(r.behaviours(), " "), "swordfish")
-
-	waited := harness.PlannedFault{ID: new(1), At: 3 * time.Second, Late: 2 * time.Second}
-	out := &trial.Outcome{Run: &harness.Result{Start: start, Account: &harness.Account{Planned: []harness.PlannedFault{waited}}}}
-	require.Equal(t, map[string]landmark{"log:elected in term": {2, time.Second}, "log:installed snapshot": {1, 5 * time.Second}},
-		r.landmarks(out, 2*time.Second, 10*time.Second))
 }
 
 func TestCrashesAreToldApartByTheirMessage(t *testing.T) {

@@ -148,7 +148,7 @@ func (r *Report) Text(width int) string {
 		say("The corpus had %s of earlier hunts.", textfmt.Plural(r.Inherited.Runs, "run"))
 	}
 	if t.Strikes+t.Mutants > 0 && r.ofServers() {
-		say("Guided by rare code and log lines: %s and %s.", textfmt.Plural(t.Mutants, "mutated run"), textfmt.Plural(t.Strikes, "targeted run"))
+		say("Guided by rare code and log lines: %s.", textfmt.Plural(t.Mutants+t.Strikes, "run"))
 	} else if t.Strikes+t.Mutants > 0 {
 		say("Guided: %s and %s; %s close to a violation.", textfmt.Plural(t.Mutants, "mutated run"), textfmt.Plural(t.Strikes, "targeted run"), textfmt.Counted(t.Exposed, "run was", "runs were"))
 	}
