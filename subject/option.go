@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/assay-chaos/assay/harness"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/domain/optionlist"
 )
 
 // Option is a parameter of the servers or their clients that is worth varying, such as a snapshot
@@ -81,7 +81,7 @@ func (s *Subject) release(version string) (string, error) {
 
 // with reads the value of --with, a list of variations and of options with their values.
 func (s *Subject) with(list string) (variations []string, options map[string]string, err error) {
-	entries, err := textfmt.Names(list)
+	entries, err := optionlist.Parse(list)
 	if err != nil || entries == nil {
 		return nil, nil, err
 	}
@@ -93,8 +93,7 @@ func (s *Subject) with(list string) (variations []string, options map[string]str
 		return nil, nil, fmt.Errorf("subject %s has no variations: omit --with", s.Name)
 	}
 	for _, entry := range entries {
-		name, value, hasValue := strings.Cut(entry, "=")
-		name, value = strings.TrimSpace(name), strings.TrimSpace(value)
+		name, value, hasValue := entry.Name, entry.Value, entry.HasValue
 		_, repeated := options[name]
 		switch i := slices.Index(known, name); {
 		case i < 0 && s.Options == nil:

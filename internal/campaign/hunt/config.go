@@ -164,7 +164,8 @@ func (c *Config) question() Question {
 	defaults := flagsOf(&usual.Base)
 	flagsOf(s).VisitAll(func(f *pflag.Flag) {
 		value := f.Value.String()
-		pins := slices.Contains(c.Pinned, f.Name) && slices.ContainsFunc(dimensions, func(d dimension) bool { return d.flag == f.Name })
+		pins := slices.Contains(c.Pinned, f.Name) &&
+			slices.ContainsFunc(parameters, func(p parameter) bool { return p.flag == f.Name })
 		for one := range strings.SplitSeq(value, "\n") { // a repeated flag has a line for each value
 			add(f.Name == "world" || pins || value != defaults.Lookup(f.Name).Value.String(), "--"+f.Name+"="+one)
 		}

@@ -31,11 +31,11 @@ type corpus struct {
 
 // A lead is what a guided run is made from. With the zero one it is drawn.
 type lead struct {
-	focus    *focus       // the scenario of a drawn run; nil: any, or none
-	drew     *focus       // the scenario that the run got
-	retry    string       // the name of a scenario that is to run again
-	first    nemesis.Spec // the entry of the scenario's first row whose turn it is; zero: any
-	hopeless []string     // scenarios whose first fault never takes effect
+	scenario *fittedScenario // the scenario of a drawn run; nil: any, or none
+	drew     *fittedScenario // the scenario that the run got
+	retry    string          // the name of a scenario that is to run again
+	first    nemesis.Spec    // the entry of the scenario's first row whose turn it is; zero: any
+	hopeless []string        // scenarios whose first fault never takes effect
 	// due are the faults of a random run of servers, whose turn it is.
 	due      []nemesis.Spec
 	parent   *observation

@@ -55,10 +55,10 @@ func (w *swarm) move(rng *rand.Rand, seed uint64, parent *observation) (experime
 	if was.Freeze && !w.stills {
 		return s, errors.New("a frozen run of programs is too long to be repeated")
 	}
-	err := vary(rng, &s, w.free...)
+	vary(rng, &s, w.free...)
 	s.Seed, s.Nemesis, s.With, s.Nodes, s.Clients, s.Rate, s.Burst = seed, was.Plan.Nemesis, was.With, was.Nodes, was.Clients, was.Rate, was.Burst
 	s.Before, s.During, s.Recovery = was.Before, was.During, was.Recovery
-	return s, err
+	return s, nil
 }
 
 // mutate changes the load of a run, its kinds of faults or its schedule. The seed is new, so that
@@ -72,16 +72,16 @@ func (w *swarm) mutate(rng *rand.Rand, seed uint64, parent *observation) (s expe
 	}
 	switch way := rng.IntN(4); {
 	case way == 0 && w.free != nil:
-		err = vary(rng, &s, pick(rng, w.free), pick(rng, w.free))
+		vary(rng, &s, pick(rng, w.free), pick(rng, w.free))
 		if was := &parent.test; s.Nodes != was.Nodes || s.N != was.N || s.During != was.During {
 			s.Schedule = nil
 		}
 	case way == 1 || len(s.Schedule) == 0 || w.faults.timed():
-		s.Nemesis, s.Schedule = w.faults.toggle(rng, parent.listed), nil
+		s.Nemesis, s.Schedule = nemesis.List(w.faults.toggle(rng, parent.listed)), nil
 	default:
 		for range 1 + rng.IntN(4) {
 			s.Schedule = nemesis.Mutate(rng, s.Schedule, s.During)
 		}
 	}
-	return s, err
+	return s, nil
 }

@@ -26,7 +26,7 @@ func small(setting string, seeds, block int) Config {
 	c := Usual(sut.Subject(), experiment.Sim)
 	c.Base.Setting, c.Base.Nemesis, c.Base.Rate, c.Seeds, c.Block = setting, "partition,kill,clock", 250, seeds, block
 	c.Base.SetDuration(time.Second)
-	for _, d := range dimensions {
+	for _, d := range parameters {
 		if d.flag != "keys" && d.flag != "clients" {
 			c.Pinned = append(c.Pinned, d.flag)
 		}

@@ -117,8 +117,8 @@ func (h *hunter) planScenario(name string, earlier int, from *lead) *swarm {
 	able := h.able(name)
 	turn := uint64(earlier+slices.Index(h.report.opening(), name)) + h.Base.Seed
 	w := able[turn%uint64(len(able))]
-	from.focus = &w.foci[slices.IndexFunc(w.foci, func(f focus) bool { return f.Name == name })]
-	if first := from.focus.faults[0]; w.servers {
+	from.scenario = &w.scenarios[slices.IndexFunc(w.scenarios, func(f fittedScenario) bool { return f.Name == name })]
+	if first := from.scenario.faults[0]; w.servers {
 		if len(able)%len(first) == 0 || len(first)%len(able) == 0 && len(able) > 1 { // or a fault would always meet the same workloads
 			turn += uint64(earlier / max(len(able), len(first)))
 		}

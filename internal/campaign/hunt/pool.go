@@ -94,7 +94,7 @@ func (p *pool) add(f nemesis.Spec) {
 }
 
 // draw returns a nemesis list, mostly of one to three entries.
-func (p *pool) draw(rng *rand.Rand) string {
+func (p *pool) draw(rng *rand.Rand) []nemesis.Spec {
 	most := pick(rng, []int{1, 1, 2, 2, 2, 3, 3, 4})
 	switch rare := rng.IntN(16) == 0; {
 	case rare && p.named:
@@ -108,7 +108,7 @@ func (p *pool) draw(rng *rand.Rand) string {
 	for _, i := range chosen {
 		list = append(list, p.entry(rng, p.groups[i]))
 	}
-	return nemesis.List(list)
+	return list
 }
 
 // faultsPerTurn is how many faults a random run of servers has.
@@ -139,12 +139,12 @@ func (p *pool) due(seed uint64, turn int) (faults []nemesis.Spec) {
 }
 
 // entries returns a nemesis list of some faults, and draws their targets and frequency.
-func (p *pool) entries(rng *rand.Rand, faults []nemesis.Spec) string {
+func (p *pool) entries(rng *rand.Rand, faults []nemesis.Spec) []nemesis.Spec {
 	var list []nemesis.Spec
 	for i := range faults {
 		list = append(list, p.entry(rng, faults[i:i+1]))
 	}
-	return nemesis.List(list)
+	return list
 }
 
 // entry draws a fault of a group, whom it strikes and how often.
@@ -186,17 +186,17 @@ func (p *pool) repeatedAction(rng *rand.Rand) string {
 }
 
 // toggle returns a list with an entry less, or with a fresh one of some kind.
-func (p *pool) toggle(rng *rand.Rand, list []nemesis.Spec) string {
+func (p *pool) toggle(rng *rand.Rand, list []nemesis.Spec) []nemesis.Spec {
 	if p.named || p.groups == nil {
 		return p.draw(rng)
 	}
 	list = slices.Clone(list)
 	if len(list) > 1+rng.IntN(3) {
 		i := rng.IntN(len(list))
-		return nemesis.List(slices.Delete(list, i, i+1))
+		return slices.Delete(list, i, i+1)
 	}
 	f := p.entry(rng, pick(rng, p.groups))
-	return nemesis.List(append(slices.DeleteFunc(list, func(g nemesis.Spec) bool { return g.Kind == f.Kind }), f))
+	return append(slices.DeleteFunc(list, func(g nemesis.Spec) bool { return g.Kind == f.Kind }), f)
 }
 
 // allows reports whether a list has no fault that the user has left out, and none that is larger or

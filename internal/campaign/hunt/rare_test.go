@@ -173,7 +173,7 @@ func TestFailuresAreGroupedByWhatOnlyTheyDid(t *testing.T) {
 func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
 	var r retries
 	run := func(name, idle string) {
-		r.add(&observation{from: lead{drew: &focus{scenario: &scenario{Name: name}}}, idle: idle, firstVerified: true})
+		r.add(&observation{from: lead{drew: &fittedScenario{scenario: &scenario{Name: name}}}, idle: idle, firstVerified: true})
 	}
 	run("unlucky", "too few operations")
 	run("unlucky", "")
@@ -187,7 +187,7 @@ func TestScenarioWithoutACountedRunIsRetried(t *testing.T) {
 
 	for range openingRounds {
 		require.Empty(t, r.hopeless())
-		r.add(&observation{from: lead{drew: &focus{scenario: &scenario{Name: "no effect"}}}})
+		r.add(&observation{from: lead{drew: &fittedScenario{scenario: &scenario{Name: "no effect"}}}})
 	}
 	require.Equal(t, []string{"no effect"}, r.hopeless())
 	require.Empty(t, r.next())
@@ -198,11 +198,11 @@ func TestScenarioMeetsEachWorkloadInTurn(t *testing.T) {
 	workloads := map[string]map[string]bool{}
 	for number := range specs {
 		var from lead
-		if w := h.plan(number, &from); from.focus != nil && from.focus.Weight > 1 {
-			if workloads[from.focus.Name] == nil {
-				workloads[from.focus.Name] = map[string]bool{}
+		if w := h.plan(number, &from); from.scenario != nil && from.scenario.Weight > 1 {
+			if workloads[from.scenario.Name] == nil {
+				workloads[from.scenario.Name] = map[string]bool{}
 			}
-			workloads[from.focus.Name][w.base.Workload] = true
+			workloads[from.scenario.Name][w.base.Workload] = true
 		}
 	}
 	require.NotEmpty(t, workloads)

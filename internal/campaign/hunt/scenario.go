@@ -5,11 +5,8 @@ import (
 	"embed"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 	"sync"
-	"time"
 
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/run/experiment"
@@ -33,10 +30,12 @@ type scenario struct {
 	// Such a scenario may use faults that random runs do not.
 	opens bool
 	own   bool // it is the user's, so no part of it is omitted silently
-	// parse reads a fault list, which may name the roles and states of the subject.
-	parse faultParser
+
+	rows   [][]nemesis.Spec   // Faults, parsed; the zero Spec is none
+	values map[string][]value // Load, parsed
 }
 
+// A faultParser parses a fault list, which may name the roles and states of the subject.
 type faultParser func(list string) ([]nemesis.Spec, error)
 
 // The words that a scenario adds to the syntax of faults.
@@ -127,101 +126,4 @@ func namesOf(all []scenario) (names []string) {
 		names = append(names, s.Name)
 	}
 	return names
-}
-
-// parseScenarios reads a file of scenarios.
-func parseScenarios(text []byte, opens bool, parse faultParser) (all []scenario, err error) {
-	if all, err = decodeScenarios(text); err != nil {
-		return nil, err
-	}
-	if len(all) == 0 {
-		return nil, errors.New("it has no scenario")
-	}
-	for i := range all {
-		s := &all[i]
-		s.opens, s.parse = opens, parse
-		if err := textfmt.CheckName(fmt.Sprint("scenario ", i+1), s.Name); err != nil {
-			return nil, err
-		}
-		if slices.Contains(namesOf(all[:i]), s.Name) {
-			return nil, fmt.Errorf("two scenarios are named %s", s.Name)
-		}
-		if err := s.validate(); err != nil {
-			return nil, fmt.Errorf("scenario %s: %w", s.Name, err)
-		}
-	}
-	return all, nil
-}
-
-func (s *scenario) validate() error {
-	switch {
-	case len(s.Faults) == 0 || slices.ContainsFunc(s.Faults, func(row words) bool { return len(row) == 0 }):
-		return errors.New("faults needs at least one row, and each row at least one entry")
-	case slices.Contains(s.Faults[0], noFault):
-		return errors.New("the first row of faults cannot have the entry none")
-	case s.Weight < 0 || s.Weight > maxWeight:
-		return fmt.Errorf("the weight is %d: use 1 to %d", s.Weight, maxWeight)
-	}
-	for i, row := range s.Faults {
-		for _, text := range row {
-			if _, err := s.entry(i, text, time.Second); err != nil {
-				return err
-			}
-		}
-	}
-	var flags []string
-	for _, d := range dimensions {
-		flags = append(flags, d.flag)
-	}
-	for _, flag := range slices.Sorted(maps.Keys(s.Load)) {
-		if !slices.Contains(flags, flag) {
-			return fmt.Errorf("load: %w", textfmt.Unknown("flag", flag, flags))
-		}
-		if len(s.Load[flag]) == 0 {
-			return fmt.Errorf("load: %s has no value", flag)
-		}
-		for i, value := range s.Load[flag] {
-			var err error
-			if s.Load[flag][i], err = flagValue(flag, value); err != nil {
-				return fmt.Errorf("load: %w", err)
-			}
-		}
-	}
-	for _, flag := range s.Needs {
-		if s.Load[flag] == nil {
-			return fmt.Errorf("it needs %q, for which its load has no values", flag)
-		}
-	}
-	return nil
-}
-
-// entry parses one fault of a row, for a fault phase of the given length. The zero Spec is none.
-func (s *scenario) entry(row int, text string, phase time.Duration) (nemesis.Spec, error) {
-	if text == noFault {
-		return nemesis.Spec{}, nil
-	}
-	plain, whole := strings.CutSuffix(strings.Replace(text, anyClass, allFiles, 1), throughout)
-	var earlier []string // an entry may refer to those of earlier rows
-	for _, r := range s.Faults[:row] {
-		if i := slices.IndexFunc(r, func(e string) bool { return e != noFault }); i >= 0 {
-			earlier = append(earlier, strings.TrimSuffix(strings.Replace(r[i], anyClass, allFiles, 1), throughout))
-		}
-	}
-	list, err := s.parse(plain)
-	if err != nil && earlier != nil {
-		if list, err = s.parse(strings.Join(append(earlier, plain), ",")); err == nil {
-			list = list[min(len(earlier), len(list)):]
-		}
-	}
-	switch {
-	case err != nil:
-		return nemesis.Spec{}, err
-	case len(list) != 1:
-		return nemesis.Spec{}, fmt.Errorf("%q is not a single fault: give each fault its own entry", text)
-	case whole && s.Frozen: // it stays in any case
-		list[0].When = nemesis.Timing{Times: 1}
-	case whole:
-		list[0].When = nemesis.Timing{To: phase}
-	}
-	return list[0], nil
 }

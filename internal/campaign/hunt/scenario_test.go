@@ -119,9 +119,14 @@ func TestScenarioSpellings(t *testing.T) {
 	} {
 		all, err := parseScenarios([]byte(text), false, nemesis.Parse)
 		require.NoError(t, err, text)
-		all[0].parse = nil
-		load := map[string]words{"freeze": {"false", "true"}}
-		require.Equal(t, []scenario{{Name: "a", Faults: []words{{"kill"}}, Weight: 2, Frozen: true, Load: load}}, all)
+		require.Len(t, all, 1)
+		s := all[0]
+		require.Equal(t, []any{"a", 2, true, [][]nemesis.Spec{{{Kind: "kill"}}}}, []any{s.Name, s.Weight, s.Frozen, s.rows})
+		var freezes []bool
+		for _, v := range s.values["freeze"] {
+			freezes = append(freezes, v.(assignment[bool]).value)
+		}
+		require.Equal(t, []bool{false, true}, freezes)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
 )
 
 // The limits of a scenario file.
@@ -118,9 +119,9 @@ func (s *scenario) UnmarshalYAML(n *yaml.Node) error {
 	return nil
 }
 
-// flagValue checks a value of a scenario's load, and returns it as the flag spells it.
-func flagValue(flag, text string) (string, error) {
-	value := flagsOf(&experiment.Spec{}).Lookup(flag).Value
+// parseFlag parses a value of a scenario's load into s.
+func parseFlag(s *experiment.Spec, flag, text string) error {
+	value := flagsOf(s).Lookup(flag).Value
 	var want string
 	switch value.Type() {
 	case "bool":
@@ -138,9 +139,116 @@ func flagValue(flag, text string) (string, error) {
 	var outside *rangecheck.Error
 	switch err := value.Set(text); {
 	case err == nil:
-		return text, nil
+		return nil
 	case want == "" || errors.As(err, &outside):
-		return "", fmt.Errorf("%s is %q: %w", flag, text, err)
+		return fmt.Errorf("%s is %q: %w", flag, text, err)
 	}
-	return "", fmt.Errorf("%s is %q: use %s", flag, text, want)
+	return fmt.Errorf("%s is %q: use %s", flag, text, want)
+}
+
+// parseScenarios reads a file of scenarios.
+func parseScenarios(text []byte, opens bool, parse faultParser) (all []scenario, err error) {
+	if all, err = decodeScenarios(text); err != nil {
+		return nil, err
+	}
+	if len(all) == 0 {
+		return nil, errors.New("it has no scenario")
+	}
+	for i := range all {
+		s := &all[i]
+		s.opens = opens
+		if err := textfmt.CheckName(fmt.Sprint("scenario ", i+1), s.Name); err != nil {
+			return nil, err
+		}
+		if slices.Contains(namesOf(all[:i]), s.Name) {
+			return nil, fmt.Errorf("two scenarios are named %s", s.Name)
+		}
+		if err := s.parseFields(parse); err != nil {
+			return nil, fmt.Errorf("scenario %s: %w", s.Name, err)
+		}
+	}
+	return all, nil
+}
+
+// parseFields validates a decoded scenario, and sets its rows and values.
+func (s *scenario) parseFields(parse faultParser) error {
+	switch {
+	case len(s.Faults) == 0 || slices.ContainsFunc(s.Faults, func(row words) bool { return len(row) == 0 }):
+		return errors.New("faults needs at least one row, and each row at least one entry")
+	case slices.Contains(s.Faults[0], noFault):
+		return errors.New("the first row of faults cannot have the entry none")
+	case s.Weight < 0 || s.Weight > maxWeight:
+		return fmt.Errorf("the weight is %d: use 1 to %d", s.Weight, maxWeight)
+	}
+	s.rows = make([][]nemesis.Spec, len(s.Faults))
+	for i, row := range s.Faults {
+		for _, text := range row {
+			entry, err := s.parseEntry(i, text, parse)
+			if err != nil {
+				return err
+			}
+			s.rows[i] = append(s.rows[i], entry)
+		}
+	}
+	if err := s.parseLoad(); err != nil {
+		return fmt.Errorf("load: %w", err)
+	}
+	for _, flag := range s.Needs {
+		if s.Load[flag] == nil {
+			return fmt.Errorf("it needs %q, for which its load has no values", flag)
+		}
+	}
+	return nil
+}
+
+func (s *scenario) parseLoad() error {
+	s.values = map[string][]value{}
+	for _, flag := range slices.Sorted(maps.Keys(s.Load)) {
+		p, err := parameterNamed(flag)
+		if err != nil {
+			return err
+		}
+		if len(s.Load[flag]) == 0 {
+			return fmt.Errorf("%s has no value", flag)
+		}
+		for _, text := range s.Load[flag] {
+			v, err := p.parse(text)
+			if err != nil {
+				return err
+			}
+			s.values[flag] = append(s.values[flag], v)
+		}
+	}
+	return nil
+}
+
+// parseEntry parses one fault of a row. The zero Spec is none.
+func (s *scenario) parseEntry(row int, text string, parse faultParser) (nemesis.Spec, error) {
+	if text == noFault {
+		return nemesis.Spec{}, nil
+	}
+	plain, whole := strings.CutSuffix(strings.Replace(text, anyClass, allFiles, 1), throughout)
+	var earlier []string // an entry may refer to those of earlier rows
+	for _, r := range s.Faults[:row] {
+		if i := slices.IndexFunc(r, func(e string) bool { return e != noFault }); i >= 0 {
+			earlier = append(earlier, strings.TrimSuffix(strings.Replace(r[i], anyClass, allFiles, 1), throughout))
+		}
+	}
+	list, err := parse(plain)
+	if err != nil && earlier != nil {
+		if list, err = parse(strings.Join(append(earlier, plain), ",")); err == nil {
+			list = list[min(len(earlier), len(list)):]
+		}
+	}
+	switch {
+	case err != nil:
+		return nemesis.Spec{}, err
+	case len(list) != 1:
+		return nemesis.Spec{}, fmt.Errorf("%q is not a single fault: give each fault its own entry", text)
+	case whole && s.Frozen: // it stays in any case
+		list[0].When = nemesis.Timing{Times: 1}
+	case whole:
+		list[0].When = nemesis.Timing{To: wholePhase}
+	}
+	return list[0], nil
 }

@@ -1,9 +1,7 @@
 package hunt
 
 import (
-	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness"
@@ -17,26 +15,13 @@ import (
 // This file has what differs in a hunt of whole servers. Their cost follows the operations, and idle
 // virtual time is cheap, so runs are long and have a low rate, with bursts around the faults.
 
-// The length and the rate of a run of servers, unless the user, a scenario or a dimension sets them.
+// The length and the rate of a run of servers, unless the user, a scenario or a parameter sets them.
 const (
 	serverDuration = 16 * time.Second
 	serverRate     = 8
 	// serverPeriod is that of a frequent fault. Each episode costs two bursts of operations.
 	serverPeriod = 2 * time.Second
 )
-
-// serverValues replace the values of some dimensions. Nil removes the dimension.
-var serverValues = map[string][]string{
-	"nodes":    {"3", "3", "3", "3", "3", "5"}, // five cost 2.5 times as much
-	"clients":  {"5", "12", "12", "24"},
-	"keys":     {"1", "2", "2", "4", "16", "100"},
-	"reads":    {"0", "0", "0.1", "0.1", "0.75"},
-	"preempt":  {"false", "false", "false", "true"}, // it finds races in memory, and makes races between messages rarer
-	"rate":     {"4", "8", "16"},
-	"burst":    {"20", "40"},
-	"duration": {"16s", "16s", "16s", "16s", "16s", "32s"},
-	"freeze":   nil, // progresses needs runs of minutes, which only scenarios have
-}
 
 // forServers returns the base and the pinned flags of a hunt of servers.
 func forServers(base experiment.Spec, pinned []string) (experiment.Spec, []string) {
@@ -61,42 +46,6 @@ func (w *swarm) suitsServers(f nemesis.Spec) bool {
 // storesFiles reports whether a node of the system has a data directory.
 func storesFiles(system harness.System, nodes int) bool {
 	return slices.ContainsFunc(linked.Containers(system, nodes), func(c node.Container) bool { return c.DataDir != "" })
-}
-
-// optionLists is how many combinations of the subject's options a hunt draws from.
-const optionLists = 96
-
-// options returns values of --with that combine the subject's options, and each of the given lists of
-// variations. Most set nearly all options, because rare paths often need several small limits at once.
-func (w *swarm) options(variations []string) (lists []string) {
-	var settings [][]string
-	for _, o := range w.base.Subject.Options {
-		var values []string
-		for _, v := range o.Values {
-			values = append(values, o.Name+"="+v)
-		}
-		if values = w.possible("with", values); len(values) > 0 { // a release may lack an option
-			settings = append(settings, values)
-		}
-	}
-	if settings == nil {
-		return variations
-	}
-	rng := rand.New(rand.NewPCG(w.base.Seed, ofOptions))
-	for range optionLists {
-		var list []string
-		if variations != nil {
-			list = append(list, pick(rng, variations))
-		}
-		share := pick(rng, []float64{0, 0.5, 0.9, 0.9, 1})
-		for _, values := range settings {
-			if rng.Float64() < share {
-				list = append(list, pick(rng, values))
-			}
-		}
-		lists = append(lists, strings.Trim(strings.Join(list, ","), ","))
-	}
-	return lists
 }
 
 // otherWorkload is one that a hunt of servers runs beside the default one.

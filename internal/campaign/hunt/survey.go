@@ -6,7 +6,6 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/harness/program/instrument"
@@ -27,8 +26,8 @@ func (w *swarm) survey(ctx context.Context, o experiment.Options) []string {
 	s.SetDuration(surveyLength)
 	s.Rate, s.Burst, s.Schedule = 2, 100, nil
 	for _, c := range w.free {
-		if c.flag == "with" { // small limits create more classes
-			s.With = slices.MaxFunc(c.values, func(a, b string) int { return strings.Count(a, "=") - strings.Count(b, "=") })
+		if c.flag == optionsField.flag { // small limits create more classes
+			slices.MaxFunc(c.values, func(a, b value) int { return countOptions(a) - countOptions(b) }).applyTo(&s)
 		}
 	}
 	end := &instrument.Snapshot{At: surveyLength, WithFiles: true}

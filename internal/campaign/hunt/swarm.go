@@ -14,6 +14,7 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 	"github.com/assay-chaos/assay/subject"
+	"github.com/assay-chaos/assay/workloads"
 )
 
 func pick[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }
@@ -32,7 +33,7 @@ type swarm struct {
 	rereads   bool // a strike may have the clients read its key
 	stills    bool // all claims that are hunted need faults that stand still
 	faults    pool
-	foci      []focus
+	scenarios []fittedScenario
 	// unfit says, by name, why a scenario does not apply.
 	unfit       map[string]error
 	deployed    subject.Deployed // without faults
@@ -42,12 +43,6 @@ type swarm struct {
 	// doubted are claims that were named, or that people make, though nothing promises them under
 	// the usual faults. They count in every run; others only where they are promised.
 	doubted []checkers.Claim
-}
-
-// choice is a dimension with the values that are possible.
-type choice struct {
-	flag   string
-	values []string
 }
 
 func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, error) {
@@ -90,19 +85,10 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, err
 	if base.R != 0 || base.W != 0 { // they would mean something else among more replicas
 		pinned = append(slices.Clone(pinned), "nodes", "n")
 	}
-	for _, d := range dimensions {
-		values := d.values(&base)
-		if own, ok := serverValues[d.flag]; ok && servers {
-			values = own
-		}
-		if d.flag == "with" {
-			values = w.options(values)
-		}
-		if values = w.possible(d.flag, values); len(values) > 0 && !slices.Contains(pinned, d.flag) {
-			w.free = append(w.free, choice{d.flag, values})
-		}
-	}
-	w.rereads = base.Reread == "" && len(w.possible("reread", []string{"0@0s-1ms"})) > 0
+	w.free = w.choices(pinned)
+	w.rereads = base.Reread == "" && w.accepts(func(s *experiment.Spec) {
+		s.Reread = workloads.Reread{To: time.Millisecond}.String()
+	})
 	if usual := w.calm; !base.Promised {
 		usual.Nemesis = usual.Felt(cmp.Or(base.Nemesis, "all"))
 		d, err := usual.Deployed()
@@ -121,10 +107,10 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, err
 	}
 	for i := range scenarios {
 		s := &scenarios[i]
-		if f, err := w.focusOn(s); err != nil {
+		if f, err := w.fitScenario(s); err != nil {
 			w.unfit[s.Name] = err
 		} else {
-			w.foci = append(w.foci, slices.Repeat([]focus{f}, max(1, s.Weight))...)
+			w.scenarios = append(w.scenarios, slices.Repeat([]fittedScenario{f}, max(1, s.Weight))...)
 		}
 	}
 	if !servers {
@@ -140,18 +126,6 @@ func (w *swarm) describeSystem(d subject.Deployed) {
 	if w.servers {
 		w.storesFiles = storesFiles(d.System, w.calm.Nodes)
 	}
-}
-
-// possible returns those values of a flag that the subject and the world take.
-func (w *swarm) possible(flag string, values []string) []string {
-	return slices.DeleteFunc(slices.Clone(values), func(v string) bool {
-		s := w.calm
-		if flagsOf(&s).Set(flag, v) != nil {
-			return true
-		}
-		_, err := w.fit(&s)
-		return err != nil
-	})
 }
 
 // counts reports whether it is a failure if a run breaks the claim. Where the swarm has made the
@@ -194,11 +168,9 @@ func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, e
 		}
 		switch {
 		case l.parent == nil && len(l.due) > 0:
-			s = w.base
-			s.Seed, s.Nemesis = seed, w.faults.entries(rng, l.due)
-			err = vary(rng, &s, w.free...)
+			s, err = w.random(rng, seed, w.faults.entries(rng, l.due)), nil
 		case l.parent == nil:
-			s, l.drew, err = w.draw(rng, seed, l.focus.startingWith(l.first))
+			s, l.drew, err = w.draw(rng, seed, l.scenario.startingWith(l.first))
 		case l.exposure != nil:
 			s, err = w.strike(*l)
 		case l.moved:
@@ -238,7 +210,10 @@ func (w *swarm) standStill(s *experiment.Spec, claims ...checkers.Claim) error {
 	}
 	defer func(list string) { s.Nemesis = list }(s.Nemesis)
 	if nemesis.LimitOf(list).Word == "" {
-		s.Nemesis += ",survivable"
+		for i := range list {
+			list[i].Limit = nemesis.Limit{Word: "survivable"}
+		}
+		s.Nemesis = nemesis.List(list)
 	}
 	s.Freeze = true
 	if w.lengthens { // they stand for half of it at least; the rest is for calls that were under way
@@ -262,41 +237,36 @@ func stillness(s *experiment.Spec, claims ...checkers.Claim) (longest time.Durat
 	return longest
 }
 
-// focus draws that of a run; nil is none. A third of the runs have none, and more where few fit, so
-// that none takes over.
-func (w *swarm) focus(rng *rand.Rand) *focus {
+// pickScenario draws the scenario of a run, or nil. A third of the runs have none, and more if few
+// scenarios apply, so that no scenario dominates.
+func (w *swarm) pickScenario(rng *rand.Rand) *fittedScenario {
 	if rng.IntN(3) == 0 {
 		return nil
 	}
-	if i := rng.IntN(max(len(w.foci), 5)); i < len(w.foci) {
-		return &w.foci[i]
+	if i := rng.IntN(max(len(w.scenarios), 5)); i < len(w.scenarios) {
+		return &w.scenarios[i]
 	}
 	return nil
 }
 
 // draw returns a run of the given scenario. Without one it chooses a scenario or none, and returns that too.
-func (w *swarm) draw(rng *rand.Rand, seed uint64, f *focus) (experiment.Spec, *focus, error) {
+func (w *swarm) draw(rng *rand.Rand, seed uint64, f *fittedScenario) (experiment.Spec, *fittedScenario, error) {
+	if f == nil {
+		f = w.pickScenario(rng)
+	}
+	if f == nil {
+		return w.random(rng, seed, w.faults.draw(rng)), nil, nil
+	}
 	s := w.base
 	s.Seed = seed
-	if f == nil {
-		f = w.focus(rng)
-	}
-	if f == nil {
-		s.Nemesis = w.faults.draw(rng)
-		err := vary(rng, &s, w.free...)
-		return s, nil, err
-	}
-	err := w.drawFocus(rng, &s, f)
+	err := w.drawScenario(rng, &s, f)
 	return s, f, err
 }
 
-// vary draws some dimensions of a run anew.
-func vary(rng *rand.Rand, s *experiment.Spec, some ...choice) error {
-	flags := flagsOf(s)
-	for _, c := range some {
-		if err := flags.Set(c.flag, pick(rng, c.values)); err != nil {
-			return err
-		}
-	}
-	return nil
+// random returns a run with the given faults and random parameters.
+func (w *swarm) random(rng *rand.Rand, seed uint64, faults []nemesis.Spec) experiment.Spec {
+	s := w.base
+	s.Seed, s.Nemesis = seed, nemesis.List(faults)
+	vary(rng, &s, w.free...)
+	return s
 }

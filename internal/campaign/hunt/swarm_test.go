@@ -136,14 +136,14 @@ func TestFaultsStandStillForProgressAlone(t *testing.T) {
 }
 
 func TestNoRateIsTooLowToCount(t *testing.T) {
-	for world, want := range map[string][]string{
-		experiment.Sim:     {"300", "300", "750", "1500"},
-		experiment.Program: {"100", "100", "100", "200"},
+	for world, want := range map[string][]float64{
+		experiment.Sim:     {300, 300, 750, 1500},
+		experiment.Program: {100, 100, 100, 200},
 	} {
-		s := Usual(sut.Subject(), world).Base
-		require.Equal(t, want, rates(&s), world)
-		s.Rate = 10
-		require.Equal(t, []string{"10", "10", "10", "10"}, rates(&s), "none is above that of the base")
+		w := swarm{base: Usual(sut.Subject(), world).Base}
+		require.Equal(t, want, w.rates(), world)
+		w.base.Rate = 10
+		require.Equal(t, []float64{10, 10, 10, 10}, w.rates(), "none is above that of the base")
 	}
 }
 
@@ -151,7 +151,7 @@ func TestEveryFaultOfThePoolIsDrawn(t *testing.T) {
 	h := asked(t)
 	rng, drawn := h.chances(0, ofRuns), map[nemesis.Spec]bool{}
 	for range 3000 {
-		list, err := nemesis.Parse(h.swarm.faults.draw(rng))
+		list, err := nemesis.Parse(nemesis.List(h.swarm.faults.draw(rng)))
 		require.NoError(t, err)
 		for _, f := range list {
 			drawn[f.Told()] = true

@@ -235,3 +235,10 @@ func (f *Failure) String() string {
 	}
 	return fmt.Sprintf(brokenLabel+"%s in %s: %s", f.Claim, where, f.Reason)
 }
+
+func texts(numbers ...int) (all []string) {
+	for _, n := range numbers {
+		all = append(all, fmt.Sprint(n))
+	}
+	return all
+}

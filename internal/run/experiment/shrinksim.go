@@ -3,11 +3,11 @@ package experiment
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/domain/optionlist"
 	"github.com/assay-chaos/assay/internal/run/trial"
 	"github.com/assay-chaos/assay/nemesis"
 )
@@ -190,10 +190,11 @@ func (k *shrinker) plainer() {
 			k.vary(func(s *Spec) { simplify(s) })
 		}
 	}
-	for entry := range strings.SplitSeq(k.best.Spec.With, ",") { // the failure needs some, but rarely all
-		rest := slices.DeleteFunc(strings.Split(k.best.Spec.With, ","), func(e string) bool { return e == entry })
-		if len(rest) > 0 {
-			k.vary(func(s *Spec) { s.With = strings.Join(rest, ",") })
+	options, _ := optionlist.Parse(k.best.Spec.With) // the run has validated the list
+	for _, entry := range options {                  // the failure needs some, but rarely all
+		rest := slices.DeleteFunc(slices.Clone(options), func(e optionlist.Entry) bool { return e == entry })
+		if len(rest) > 0 && k.vary(func(s *Spec) { s.With = rest.String() }) {
+			options = rest
 		}
 	}
 	if !k.best.Spec.PlainDelays {

@@ -15,60 +15,59 @@ import (
 	"github.com/assay-chaos/assay/nemesis"
 )
 
-// asInBase are the dimensions that keep the base's value unless a scenario sets them: its faults are
+// asInBase are the parameters that keep the base's value unless a scenario sets them: its faults are
 // timed for that length and that pace.
 var asInBase = []string{"duration", "rate", "faster", "freeze"}
 
-// A focus is a scenario, as far as the subject, the world and the user allow it.
-type focus struct {
+// A fittedScenario is a scenario, as far as the subject, the world and the user allow it.
+type fittedScenario struct {
 	*scenario
 	faults [][]nemesis.Spec // the zero Spec is none
 	load   []choice
 }
 
-// startingWith returns the focus with one entry in its first row, or f itself for the zero Spec.
-func (f *focus) startingWith(first nemesis.Spec) *focus {
+// startingWith returns the scenario with one entry in its first row, or f itself for the zero Spec.
+func (f *fittedScenario) startingWith(first nemesis.Spec) *fittedScenario {
 	if first == (nemesis.Spec{}) {
 		return f
 	}
-	return &focus{f.scenario, append([][]nemesis.Spec{{first}}, f.faults[1:]...), f.load}
+	return &fittedScenario{f.scenario, append([][]nemesis.Spec{{first}}, f.faults[1:]...), f.load}
 }
 
 // wholePhase marks the timing [throughout] until a run has drawn its duration.
 const wholePhase = time.Duration(1)
 
-// focusOn fits a scenario to the hunt. The error says why it does not apply.
-func (w *swarm) focusOn(s *scenario) (f focus, err error) {
+// fitScenario fits a scenario to the hunt. The error says why it does not apply.
+func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 	f.scenario = s
-	for i, row := range s.Faults {
+	for i, row := range s.rows {
 		var entries []nemesis.Spec
-		for _, text := range row {
-			wanted, _ := s.entry(i, text, wholePhase) // the scenario was validated
+		for _, wanted := range row {
 			if entry, ok := w.offer(wanted, s.opens); ok || i > 0 {
 				entries = append(entries, entry)
 			}
 		}
 		available := slices.ContainsFunc(entries, func(e nemesis.Spec) bool { return e.Kind != "" })
-		if s.own && !available && !slices.Contains(row, noFault) {
-			return f, fmt.Errorf("the fault %s is not available; add none to its row to make it optional", row[0])
+		if s.own && !available && !slices.Contains(row, nemesis.Spec{}) {
+			return f, fmt.Errorf("the fault %s is not available; add none to its row to make it optional", s.Faults[i][0])
 		}
 		f.faults = append(f.faults, entries)
 	}
-	base := w.base
 	lacks := slices.DeleteFunc(slices.Clone(s.Needs), func(flag string) bool { // a fixed flag may have a wanted value
 		fixed := !slices.ContainsFunc(w.free, func(c choice) bool { return c.flag == flag })
-		return s.opens && fixed && slices.Contains(s.Load[flag], flagsOf(&base).Lookup(flag).Value.String())
+		return s.opens && fixed && slices.ContainsFunc(s.values[flag], func(v value) bool { return v.isSetIn(&w.base) })
 	})
 	for _, c := range w.free {
-		wanted, has := s.Load[c.flag]
+		wanted, has := s.values[c.flag]
 		if !has && slices.Contains(asInBase, c.flag) {
 			continue
 		}
-		if own := w.possible(c.flag, wanted); len(own) > 0 {
+		if own := w.possible(wanted); len(own) > 0 {
 			c.values = own
 			lacks = slices.DeleteFunc(lacks, func(flag string) bool { return flag == c.flag })
 		} else if s.own && has {
-			return f, fmt.Errorf("the subject accepts no value of --%s among %s", c.flag, strings.Join(wanted, ", "))
+			return f, fmt.Errorf("the subject accepts no value of --%s among %s",
+				c.flag, strings.Join(s.Load[c.flag], ", "))
 		}
 		f.load = append(f.load, c)
 	}
@@ -87,7 +86,7 @@ func (w *swarm) focusOn(s *scenario) (f focus, err error) {
 	// The survey of the files is a whole run, and is not needed to try the scenario.
 	trial := *w
 	trial.fileClasses = func() []string { return nil }
-	_, err = trial.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{focus: &f})
+	_, err = trial.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{scenario: &f})
 	return f, errors.Unwrap(err)
 }
 
@@ -139,17 +138,15 @@ func (p *pool) offers(wanted nemesis.Spec, anyFault bool) (entry nemesis.Spec, o
 	return entry, false
 }
 
-// drawFocus gives a run the faults and the load of a scenario.
-func (w *swarm) drawFocus(rng *rand.Rand, s *experiment.Spec, f *focus) error {
+// drawScenario gives a run the faults and the load of a scenario.
+func (w *swarm) drawScenario(rng *rand.Rand, s *experiment.Spec, f *fittedScenario) error {
 	var list []nemesis.Spec
 	for _, row := range f.faults {
 		if entry := pick(rng, row); entry != (nemesis.Spec{}) {
 			list = append(list, entry)
 		}
 	}
-	if err := vary(rng, s, f.load...); err != nil {
-		return err
-	}
+	vary(rng, s, f.load...)
 	for i := range list {
 		e := &list[i]
 		if e.When == (nemesis.Timing{To: wholePhase}) {

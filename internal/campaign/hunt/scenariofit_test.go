@@ -57,19 +57,19 @@ func TestEveryPartOfAScenarioIsDrawn(t *testing.T) {
 			}
 			require.True(t, slices.ContainsFunc(runs, has), "no run has %s", text)
 		}
-		for flag, values := range r.Load {
-			require.True(t, slices.ContainsFunc(dimensions, func(d dimension) bool { return d.flag == flag }), flag)
-			require.True(t, slices.ContainsFunc(swarms, func(w *swarm) bool { return slices.Equal([]string(values), w.possible(flag, values)) }), "%s %v", flag, values)
+		for flag, values := range r.values {
+			acceptsAll := func(w *swarm) bool { return len(w.possible(values)) == len(values) }
+			require.True(t, slices.ContainsFunc(swarms, acceptsAll), "%s %v", flag, r.Load[flag])
 		}
 	}
 }
 
-func TestFocusKeepsToWhatWasAskedFor(t *testing.T) {
+func TestScenarioKeepsToWhatWasAskedFor(t *testing.T) {
 	const asked = "disk:bitflip,partition:bridge,power@1s"
 	w := swarmOf(t, "abd", asked, "keys")
 	_, ok := w.faults.offers(nemesis.Spec{Kind: "disk", Variant: "slow"}, true)
 	require.False(t, ok)
-	require.Len(t, w.foci, 4)
+	require.Len(t, w.scenarios, 4)
 	for _, s := range drawnFrom(t, w, 600) {
 		require.Subset(t, strings.Split(asked, ","), strings.Split(s.Nemesis, ","))
 		require.Equal(t, w.base.Keys, s.Keys)

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -28,7 +29,22 @@ func TestEveryVariationAndDiskErrorIsDrawn(t *testing.T) {
 func TestVariationsThatDoNotApplyAreNotCombined(t *testing.T) {
 	s := Usual(sut.Subject(), experiment.Program).Base
 	s.Setting = "caspaxos"
-	all := strings.Join(variations(&s), " ")
+	all := fmt.Sprint(variationLists(&s))
 	require.Contains(t, all, "binary-values,keyspaces")
 	require.NotRegexp(t, "empty-values|mixed-contexts|smaller|collect", all)
+}
+
+func TestEveryParameterSetsTheFieldOfItsFlag(t *testing.T) {
+	for _, p := range parameters {
+		var want, got experiment.Spec
+		flag := flagsOf(&want).Lookup(p.flag).Value
+		text := map[string]string{"bool": "true", "int": "7", "float64": "0.25", "duration": "3s", "string": "a,b=1"}[flag.Type()]
+		require.NoError(t, flag.Set(text))
+		v, err := p.parse(text)
+		require.NoError(t, err)
+		require.False(t, v.isSetIn(&got), p.flag)
+		v.applyTo(&got)
+		require.True(t, v.isSetIn(&got), p.flag)
+		require.Equal(t, want, got, p.flag)
+	}
 }

@@ -1,0 +1,104 @@
+package hunt
+
+import (
+	"math/rand/v2"
+	"slices"
+
+	"github.com/assay-chaos/assay/internal/domain/optionlist"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/subject"
+)
+
+// optionsField is the list of the subject's variations and options.
+var optionsField = &field[optionlist.List]{
+	flag: "with",
+	get: func(s *experiment.Spec) optionlist.List {
+		list, _ := optionlist.Parse(s.With) // the spec has been resolved
+		return list
+	},
+	set:   func(s *experiment.Spec, list optionlist.List) { s.With = list.String() },
+	parse: optionlist.Parse,
+}
+
+// combinations is how many random lists of variations, or of options, a hunt draws from.
+const combinations = 96
+
+// variationLists returns each applicable variation alone, and combinations that range from none to most
+// of them. They are the same in every hunt, so that a run depends only on its seed.
+func variationLists(base *experiment.Spec) (lists []optionlist.List) {
+	applicable := slices.DeleteFunc(slices.Clone(base.Subject.Variations), func(v subject.Variation) bool {
+		alone := *base
+		alone.Nemesis, alone.With = "", v.Name
+		d, err := alone.Deployed()
+		return err != nil || d.Unfit != nil
+	})
+	if len(applicable) == 0 {
+		return nil
+	}
+	for _, v := range applicable {
+		lists = append(lists, optionlist.List{{Name: v.Name}})
+	}
+	rng := rand.New(rand.NewPCG(0, ofOptions))
+	for i := range combinations {
+		share := []float64{0, 0.2, 0.35, 0.6}[i%4]
+		var list optionlist.List
+		for _, v := range applicable {
+			if rng.Float64() < share && (!v.Rare || rng.IntN(3) == 0) {
+				list = append(list, optionlist.Entry{Name: v.Name})
+			}
+		}
+		lists = append(lists, list)
+	}
+	return lists
+}
+
+// optionLists returns combinations of the subject's variations and options. Most set nearly all
+// options, because rare paths often need several small limits at once.
+func (w *swarm) optionLists() (lists []optionlist.List) {
+	variations, options := variationLists(&w.base), w.acceptedOptions()
+	if options == nil {
+		return variations
+	}
+	rng := rand.New(rand.NewPCG(w.base.Seed, ofOptions))
+	for range combinations {
+		var list optionlist.List
+		if variations != nil {
+			list = slices.Clone(pick(rng, variations))
+		}
+		share := pick(rng, []float64{0, 0.5, 0.9, 0.9, 1})
+		for _, entries := range options {
+			if rng.Float64() < share {
+				list = append(list, pick(rng, entries))
+			}
+		}
+		lists = append(lists, list)
+	}
+	return lists
+}
+
+// acceptedOptions returns the valid values of each option. It omits options that the release under test lacks.
+func (w *swarm) acceptedOptions() (options [][]optionlist.Entry) {
+	for _, o := range w.base.Subject.Options {
+		var entries []optionlist.Entry
+		for _, v := range o.Values {
+			e := optionlist.Entry{Name: o.Name, Value: v, HasValue: true}
+			if w.accepts(func(s *experiment.Spec) { optionsField.set(s, optionlist.List{e}) }) {
+				entries = append(entries, e)
+			}
+		}
+		if entries != nil {
+			options = append(options, entries)
+		}
+	}
+	return options
+}
+
+// countOptions returns how many options a value of optionsField sets.
+func countOptions(v value) (n int) {
+	for _, e := range v.(assignment[optionlist.List]).value {
+		if e.HasValue {
+			n++
+		}
+	}
+	return n
+}

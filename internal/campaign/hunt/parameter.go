@@ -1,0 +1,135 @@
+package hunt
+
+import (
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// A parameter is a field of the plan that a hunt varies.
+type parameter struct {
+	flag string // its name in Config.Pinned and in scenario files
+	// values returns the candidates of random runs. A value that is listed twice is drawn twice as often.
+	values func(*swarm) []value
+	parse  func(text string) (value, error)
+}
+
+// parameters are drawn in this order, so any change to the list changes every seeded hunt.
+var parameters = []parameter{
+	// Five servers cost 2.5 times as much as three.
+	fieldAt("nodes", func(s *experiment.Spec) *int { return &s.Nodes }).
+		byWorld([]int{3, 3, 3, 4, 5, 5}, []int{3, 3, 3, 3, 3, 5}),
+	fieldAt("n", func(s *experiment.Spec) *int { return &s.N }).among(0, 0, 3),
+	fieldAt("clients", func(s *experiment.Spec) *int { return &s.Clients }).
+		byWorld([]int{5, 8, 12, 24}, []int{5, 12, 12, 24}),
+	fieldAt("keys", func(s *experiment.Spec) *int { return &s.Keys }).
+		byWorld([]int{1, 1, 1, 2, 2, 4, 16, 100, 300}, []int{1, 2, 2, 4, 16, 100}),
+	fieldAt("skew", func(s *experiment.Spec) *float64 { return &s.Skew }).among(0, 0, 0.8),
+	fieldAt("reads", func(s *experiment.Spec) *float64 { return &s.Reads }).
+		byWorld([]float64{0, 0, 0, 0.1, 0.75, 0.9}, []float64{0, 0, 0.1, 0.1, 0.75}),
+	fieldAt("deletes", func(s *experiment.Spec) *float64 { return &s.Deletes }).from((*swarm).deleteShares),
+	fieldAt("speculate", func(s *experiment.Spec) *bool { return &s.Speculate }).among(false, false, true),
+	fieldAt("move-every", func(s *experiment.Spec) *int { return &s.MoveEvery }).among(0, 0, 0, 1, 10),
+	optionsField.from((*swarm).optionLists),
+	// A frozen run of servers lasts minutes, so only scenarios have one.
+	fieldAt("freeze", func(s *experiment.Spec) *bool { return &s.Freeze }).
+		byWorld([]bool{false, false, false, true}, nil),
+	fieldAt("tail-delay", func(s *experiment.Spec) *time.Duration { return &s.TailDelay }).
+		among(0, 0, 0, 0, 50*time.Millisecond),
+	fieldAt("faster", func(s *experiment.Spec) *int { return &s.Faster }).among(0, 0, 0, 0, 5),
+	fieldAt("backlog", func(s *experiment.Spec) *int { return &s.Backlog }).among(0, 0, 16),
+	fieldAt("rate", func(s *experiment.Spec) *float64 { return &s.Rate }).from((*swarm).rates),
+	fieldAt("burst", func(s *experiment.Spec) *int { return &s.Burst }).
+		byWorld(nil, []int{20, 40}),
+	// Preemption finds races in memory, but makes races between messages rarer.
+	fieldAt("preempt", func(s *experiment.Spec) *bool { return &s.Preempt }).
+		byWorld(nil, []bool{false, false, false, true}),
+	newField("duration", (*experiment.Spec).Duration, (*experiment.Spec).SetDuration).from((*swarm).durations),
+}
+
+// parameterNamed returns the parameter of a flag.
+func parameterNamed(flag string) (parameter, error) {
+	var known []string
+	for _, p := range parameters {
+		if p.flag == flag {
+			return p, nil
+		}
+		known = append(known, p.flag)
+	}
+	return parameter{}, textfmt.Unknown("flag", flag, known)
+}
+
+// minOpsBeforeFaults bounds the rate from below. With fewer operations before the faults, most runs
+// lack some kind of operation in that phase, and do not count.
+const minOpsBeforeFaults = 100
+
+func (w *swarm) rates() []float64 {
+	if w.servers {
+		return []float64{serverRate / 2, serverRate, 2 * serverRate}
+	}
+	rate := w.base.Rate
+	least := min(rate, math.Ceil(minOpsBeforeFaults/w.base.Before.Seconds()))
+	return []float64{max(rate/5, least), max(rate/5, least), max(rate/2, least), rate}
+}
+
+func (w *swarm) durations() []time.Duration {
+	if w.servers {
+		const d = serverDuration
+		return []time.Duration{d, d, d, d, d, 2 * d}
+	}
+	d := w.base.Duration()
+	return []time.Duration{d, d, d, 2 * d}
+}
+
+func (w *swarm) deleteShares() []float64 {
+	switch {
+	case !w.base.Subject.Deletes:
+		return nil
+	case w.servers: // their runs have too few operations for a small share
+		return []float64{0, 0, 0.2}
+	}
+	return []float64{0, 0, 0, 0.05, 0.2}
+}
+
+// A choice is a parameter with the values that one hunt or scenario draws from.
+type choice struct {
+	flag   string
+	values []value
+}
+
+// choices returns the parameters that are not pinned and have a possible value.
+func (w *swarm) choices(pinned []string) (free []choice) {
+	for _, p := range parameters {
+		if slices.Contains(pinned, p.flag) {
+			continue
+		}
+		if values := w.possible(p.values(w)); len(values) > 0 {
+			free = append(free, choice{p.flag, values})
+		}
+	}
+	return free
+}
+
+// possible returns the values that the subject and the world accept.
+func (w *swarm) possible(values []value) []value {
+	return slices.DeleteFunc(slices.Clone(values), func(v value) bool { return !w.accepts(v.applyTo) })
+}
+
+// accepts reports whether a run without faults is valid after a change.
+func (w *swarm) accepts(change func(*experiment.Spec)) bool {
+	s := w.calm
+	change(&s)
+	_, err := w.fit(&s)
+	return err == nil
+}
+
+// vary draws a value for each choice.
+func vary(rng *rand.Rand, s *experiment.Spec, choices ...choice) {
+	for _, c := range choices {
+		pick(rng, c.values).applyTo(s)
+	}
+}
