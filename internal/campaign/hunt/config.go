@@ -4,17 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"slices"
-	"strings"
 	"time"
 
-	"github.com/spf13/pflag"
-
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/campaign"
-	"github.com/assay-chaos/assay/internal/domain/quorum"
 	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/subject"
 )
@@ -67,7 +61,7 @@ func Usual(of *subject.Subject, world string) Config {
 	base, d := campaign.Defaults(of, world)
 	c := Config{Base: base, Search: Search{Seeds: d.HuntRuns, Block: 500}, Shard: Shard{Of: 1}}
 	c.Base.Seed = 1
-	// One history that is hard to decide must not take the time of a thousand others.
+	// The budget keeps one expensive history from using up the hunt's time.
 	c.Base.Budget.Work, c.Base.Budget.Memory = 50_000, 512<<20
 	return c
 }
@@ -96,7 +90,7 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// numbers yields those of the shard's runs.
+// numbers yields the numbers of the shard's runs.
 func (c *Config) numbers(yield func(int) bool) {
 	for block := c.Shard.Index; ; block += c.Shard.Of {
 		for i := block * c.Block; i < (block+1)*c.Block; i++ {
@@ -123,73 +117,6 @@ const (
 	ofTurns
 )
 
-func (c *Config) chances(number int, stream uint64) *rand.Rand {
+func (c *Config) rng(number int, stream uint64) *rand.Rand {
 	return rand.New(rand.NewPCG(c.Base.Seed+uint64(number), stream))
-}
-
-// Question is all that decides a report. Shards of one hunt have the same.
-type Question struct {
-	Subject string `json:"subject"`
-	Setting string `json:"setting"`
-	World   string `json:"world"`
-	Seed    uint64 `json:"seed,string"`
-	Search
-	// Args are the arguments of the command that does the whole hunt. They spell --runs as --seeds,
-	// so that bisect can pass them to earlier versions.
-	Args []string `json:"args"`
-	// Faults and Claims are those that were named. A hunt that tested one in no run is not green.
-	Faults []string         `json:"faults,omitempty"`
-	Claims []checkers.Claim `json:"claims,omitempty"`
-	Known  []string         `json:"known,omitempty"` // the names of the cases that were run first
-	Assay  Build            `json:"assay"`
-	// Opening are the scenarios with which the hunt starts, and Pool the faults that random runs draw from.
-	Opening []Scenario `json:"opening,omitempty"`
-	Pool    []string   `json:"pool,omitempty"`
-	// Inherited is nil unless the corpus of earlier hunts guides this one.
-	Inherited *Inherited `json:"corpus,omitempty"`
-	// Quorums is zero unless N, R and W were all chosen. Otherwise they may differ from run to run.
-	Quorums quorum.Sizes `json:"quorums,omitzero"`
-}
-
-func (c *Config) question() Question {
-	s := &c.Base
-	args := append([]string{"hunt"}, s.Subject.FileFlag()...)
-	add := func(needed bool, words ...string) {
-		if needed {
-			args = append(args, words...)
-		}
-	}
-	usual := Usual(s.Subject, s.World)
-	add(s.Subject.Beside && s.Subject.File == "", "--subject="+s.Subject.Name)
-	defaults := flagsOf(&usual.Base)
-	flagsOf(s).VisitAll(func(f *pflag.Flag) {
-		value := f.Value.String()
-		pins := slices.Contains(c.Pinned, f.Name) &&
-			slices.ContainsFunc(parameters, func(p parameter) bool { return p.flag == f.Name })
-		for one := range strings.SplitSeq(value, "\n") { // a repeated flag has a line for each value
-			add(f.Name == "world" || pins || value != defaults.Lookup(f.Name).Value.String(), "--"+f.Name+"="+one)
-		}
-	})
-	add(s.Promised, "--promised")
-	add(c.Seeds > 0, fmt.Sprint("--seeds=", c.Seeds))
-	add(c.For > 0, "--for="+rangecheck.Text(c.For))
-	add(c.Block != usual.Block, fmt.Sprint("--block=", c.Block))
-	add(c.Unguided, "--unguided")
-	add(c.ScenarioFile != "", "--scenario-file="+c.ScenarioFile)
-	add(c.Scenarios != "", "--scenarios="+c.Scenarios)
-	add(c.KeepGoing, "--keep-going")
-	var chosen quorum.Sizes
-	if min(s.N, s.R, s.W) > 0 {
-		chosen = quorum.Sizes{N: s.N, R: s.R, W: s.W}
-	}
-	return Question{Subject: s.Subject.Name, Setting: s.Setting, World: s.World, Seed: s.Seed, Search: c.Search, Args: args,
-		Claims: s.Claims, Assay: ThisBuild(), Quorums: chosen}
-}
-
-// flagsOf returns flags that read and write a spec.
-func flagsOf(s *experiment.Spec) *pflag.FlagSet {
-	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags.SortFlags = false
-	s.Flags(flags)
-	return flags
 }

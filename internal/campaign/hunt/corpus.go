@@ -8,8 +8,8 @@ import (
 	"github.com/assay-chaos/assay/nemesis"
 )
 
-// corpus is what the runs of a block offer to those after them: their exposures first, and else
-// their rare behaviours.
+// A corpus collects the exposures and behaviours of a block's runs, which guide its later runs. Exposures take
+// priority over rare behaviours.
 //
 // Source of the latter: Lemieux, Sen, FairFuzz, ASE 2018.
 type corpus struct {
@@ -23,13 +23,13 @@ type corpus struct {
 
 	all    []*behaviour
 	byName map[string]*behaviour
-	// A family is the behaviours whose names are equal up to the colon. Each has the same chance,
-	// or a thousand orders of messages would drown ten marks.
+	// A family is the behaviours whose names are equal up to the colon. Families are equally likely, so that
+	// thousands of message orders do not outweigh a few marks.
 	families []string
 	members  map[string][]*behaviour
 }
 
-// A lead is what a guided run is made from. With the zero one it is drawn.
+// A lead describes how to produce a run. The zero lead draws an independent run.
 type lead struct {
 	scenario *fittedScenario // the scenario of a drawn run; nil: any, or none
 	drew     *fittedScenario // the scenario that the run got
@@ -39,22 +39,22 @@ type lead struct {
 	// due are the faults of a random run of servers, whose turn it is.
 	due      []nemesis.Spec
 	parent   *observation
-	moved    bool      // the parent's faults are to meet another workload
-	exposure *exposure // of the parent, to be struck at; nil: the parent is mutated
+	moved    bool      // run the parent's faults with another workload
+	exposure *exposure // the parent's exposure to target; nil: mutate the parent
 }
 
 // A trail is the leads of the exposures of one name.
 type trail struct {
 	name string
-	// The last are followed first, and strikes before mutants, which may be exposed again.
-	strikes, mutants []lead
-	followed         int
+	// Both are stacks. Targeted runs come before mutants, which may add further exposures.
+	targeted, mutants []lead
+	followed          int
 }
 
 const (
-	// A run gives so many leads to a trail.
-	strikesOfRun, mutantsOfRun = 2, 6
-	// mostFollowed is how many leads of all trails a block follows: some stores mean to be exposed.
+	// The number of leads that one run adds to a trail.
+	targetedOfRun, mutantsOfRun = 2, 6
+	// mostFollowed bounds the leads that a block follows, because some stores have exposures by design.
 	mostFollowed = 100
 )
 
@@ -111,18 +111,18 @@ func (c *corpus) behaviour(name string) *behaviour {
 }
 
 func (c *corpus) addExposures(o *observation) {
-	strikes := map[*trail]int{}
+	targeted := map[*trail]int{}
 	for i := range o.exposures {
 		x := &o.exposures[i]
 		t := c.trail(x.Name)
-		n, seen := strikes[t]
+		n, seen := targeted[t]
 		if !seen {
 			t.mutants = append(t.mutants, slices.Repeat([]lead{{parent: o}}, mutantsOfRun)...)
 		}
-		if n < strikesOfRun && x.At >= 0 && len(x.Holders)+len(x.Unsynced) > 0 {
-			t.strikes, n = append(t.strikes, lead{parent: o, exposure: x}), n+1
+		if n < targetedOfRun && x.At >= 0 && len(x.Holders)+len(x.Unsynced) > 0 {
+			t.targeted, n = append(t.targeted, lead{parent: o, exposure: x}), n+1
 		}
-		strikes[t] = n
+		targeted[t] = n
 	}
 }
 
@@ -146,7 +146,7 @@ func (c *corpus) choose(rng *rand.Rand) lead {
 	followed := 0
 	for _, t := range c.trails {
 		followed += t.followed
-		if len(t.strikes)+len(t.mutants) > 0 && (freshest == nil || t.followed < freshest.followed) {
+		if len(t.targeted)+len(t.mutants) > 0 && (freshest == nil || t.followed < freshest.followed) {
 			freshest = t
 		}
 	}
@@ -157,8 +157,8 @@ func (c *corpus) choose(rng *rand.Rand) lead {
 }
 
 func (t *trail) follow() (l lead) {
-	from := &t.strikes
-	if len(t.strikes) == 0 {
+	from := &t.targeted
+	if len(t.targeted) == 0 {
 		from = &t.mutants
 	}
 	last := len(*from) - 1
@@ -167,7 +167,7 @@ func (t *trail) follow() (l lead) {
 	return l
 }
 
-// tournament is of how many behaviours the rarest is taken.
+// tournament is the size of the sample from which the rarest behaviour is chosen.
 const tournament = 8
 
 // rare returns a run that has shown a rare behaviour; nil if there is none.

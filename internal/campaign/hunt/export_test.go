@@ -36,7 +36,7 @@ func ServerPlans(t *testing.T) (plans []experiment.Spec) {
 }
 
 func (h *hunter) planned(t *testing.T, number int, l lead) experiment.Spec {
-	s, err := h.plan(number, &l).next(h.chances(number, ofRuns), h.Base.Seed+uint64(number), &l)
+	s, err := h.plan(number, &l).next(h.rng(number, ofRuns), h.Base.Seed+uint64(number), &l)
 	require.NoError(t, err)
 	return s
 }

@@ -3,10 +3,11 @@
 //
 //   - Run i takes its random choices from the hunt's seed plus i.
 //   - A hunt of servers starts with its scenarios in turn (plan.go, scenario.go, servers.go).
-//   - A run is either drawn at random (swarm.go), or derived from an earlier run that was close to a
-//     violation or showed rare behaviour (corpus.go, guide.go). Only drawn runs count for bounds (verdict.go).
-//   - The behaviours of servers include their log lines and their code (signal.go). They choose the
-//     guided runs (rare.go), also those of later hunts (saved.go), and group failures (cause.go).
+//   - A run is either drawn at random (draw.go), or derived from an earlier run that was close to a
+//     violation or showed rare behaviour (corpus.go, target.go, mutate.go).
+//     Only drawn runs count for bounds (verdict.go).
+//   - The behaviours of servers include their log lines and their code (behaviour.go). They choose the
+//     guided runs (rare.go), also those of later hunts (corpusfile.go), and group failures (cause.go).
 //   - Runs form independent blocks. Shard s of n has the blocks s, s+n, and so on.
 //   - Run i is guided by the runs of its block up to i-[MostJobs], and runs are counted in order.
 //   - Known failures run first (keep.go). The first failure ends the hunt, unless KeepGoing is set.
@@ -53,11 +54,11 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	return h.report, nil
 }
 
-// hunter is a hunt under way.
+// hunter has the state of a running hunt.
 type hunter struct {
 	Config
 	swarm  *swarm   // of the default workload
-	swarms []*swarm // that one, and those of the other workloads, each as often as it is to be drawn
+	swarms []*swarm // of all workloads, each repeated according to its weight
 	// rotation is the order in which the scenarios of servers take turns after the opening.
 	rotation []string
 	saved    []savedRun // the corpus of earlier hunts
@@ -128,7 +129,7 @@ func (h *hunter) search(ctx context.Context) {
 		}
 		var from lead // the zero lead draws a run
 		if !h.report.drawn(number) {
-			from = c.choose(h.chances(number, ofParents))
+			from = c.choose(h.rng(number, ofParents))
 		}
 		from.hopeless = c.retries.hopeless()
 		c := c
@@ -164,7 +165,7 @@ func (h *hunter) count(number int, o *observation, c *corpus) {
 	if h.Log != nil {
 		h.Log(o.entry())
 	}
-	o.from.parent, o.story = nil, "" // the corpus may keep the run
+	o.from.parent, o.failureReport = nil, "" // the corpus may keep the run
 	if h.Progress != nil {
 		h.Progress(h.report)
 	}
@@ -182,7 +183,7 @@ func (h *hunter) finish(c *corpus) {
 }
 
 func (h *hunter) try(ctx context.Context, number int, from lead) *observation {
-	s, err := h.plan(number, &from).next(h.chances(number, ofRuns), h.Base.Seed+uint64(number), &from)
+	s, err := h.plan(number, &from).next(h.rng(number, ofRuns), h.Base.Seed+uint64(number), &from)
 	if err != nil {
 		return &observation{failure: failed(s, err)}
 	}

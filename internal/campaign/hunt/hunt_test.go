@@ -249,6 +249,6 @@ func TestRareBehavioursAreMutated(t *testing.T) {
 	}
 	c.add(&observation{behaviours: []string{"mark:idle"}, idle: "nobody was served"})
 	for i := range 10 {
-		require.Same(t, rare, c.choose(new(Config).chances(i, ofParents)).parent)
+		require.Same(t, rare, c.choose(new(Config).rng(i, ofParents)).parent)
 	}
 }

@@ -60,7 +60,7 @@ func WriteCase(dir string, t results.Test) (string, error) { return campaign.Wri
 // Cases returns the files of the cases in a directory, by name; none if there is no such directory.
 func Cases(dir string) ([]string, error) { return campaign.CorpusFiles(dir) }
 
-// known runs the known failures that the hunt is about.
+// known runs the regression cases that the hunt covers.
 func (h *hunter) known(ctx context.Context) error {
 	corpus, err := campaign.ReadCorpus(h.Known)
 	if err != nil {
@@ -101,7 +101,7 @@ func (h *hunter) known(ctx context.Context) error {
 	return nil
 }
 
-// covers reports whether a case is of what is hunted: its setting, workload, claims and faults.
+// covers reports whether a regression case matches the hunt's setting, workload, claims and faults.
 func (h *hunter) covers(t *results.Test) bool {
 	s := &h.Base
 	if t.Subject != s.Subject.Name || t.World != s.World || t.Setting != s.Setting || len(t.Claims) == 0 {

@@ -54,7 +54,7 @@ func Merge(shards ...*Report) (*Report, error) {
 	return all, nil
 }
 
-// endAtFailure forgets the runs that a single shard would not have come to.
+// endAtFailure drops the blocks after the first failure, which an unsharded hunt would not have run.
 func (r *Report) endAtFailure() {
 	if i := slices.IndexFunc(r.Blocks, func(b *Tally) bool { return len(b.Failures) > 0 }); i >= 0 {
 		r.Blocks = r.Blocks[:i+1]
@@ -62,7 +62,7 @@ func (r *Report) endAtFailure() {
 	}
 }
 
-// further compares two attempts at one shard.
+// further reports whether r is the more complete of two attempts at one shard.
 func (r *Report) further(other *Report) bool {
 	a, b := r.Total(), other.Total()
 	order := cmp.Or(len(r.Violations())-len(other.Violations()), a.Runs-b.Runs, len(b.Failures)-len(a.Failures))

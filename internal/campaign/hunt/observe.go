@@ -10,7 +10,6 @@ import (
 
 	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
 	"github.com/assay-chaos/assay/internal/domain/formats"
@@ -26,7 +25,7 @@ type observation struct {
 	listed        []nemesis.Spec // its fault list
 	ops           int
 	hash          string         // of the history; "" if the run failed before it had one
-	faults        []string       // the kinds that it was asked to have, or the variants where the user has named those
+	faults        []string       // its listed kinds of fault, or the variants that the user has named
 	idle          string         // why it tested too little; "" if it did not
 	cause         checkers.Cause // the kind of that reason
 	moot          bool           // claims were named, and it decided none of them
@@ -47,20 +46,20 @@ type observation struct {
 	number, fresh int
 	length        time.Duration
 	broken        []checkers.Claim
-	story         string
+	failureReport string
 
 	// For the guidance of servers.
 	work     uint64 // a measure of its cost that is the same on every machine
 	children int    // guided runs that were derived from it
 }
 
-// exposure is one whose time counts from the beginning of the fault phase.
+// exposure is a [harness.Exposure] whose time is relative to the start of the fault phase.
 type exposure struct {
 	harness.Exposure
 	key int // its number in the workload; -1: the store's keys are not the workload's
 }
 
-// observe makes a run.
+// observe executes a run and summarizes it.
 func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 	o := &observation{test: Record(s)}
 	options := h.Run
@@ -143,7 +142,7 @@ func (h *hunter) observe(ctx context.Context, s experiment.Spec) *observation {
 		}
 	}
 	if o.broken != nil && h.Log != nil {
-		o.story = out.Story()
+		o.failureReport = out.Story()
 	}
 	return o
 }
@@ -165,7 +164,7 @@ func Record(s experiment.Spec) results.Test {
 
 // failed describes a run that could not be carried out.
 func failed(s experiment.Spec, err error) *Failure {
-	reason, _, _ := strings.Cut(err.Error(), "\n") // a stack has addresses
+	reason, _, _ := strings.Cut(err.Error(), "\n") // a stack trace differs between runs
 	f := &Failure{Cause: "run-failed", Reason: reason, Runs: 1, Test: Record(s)}
 	switch {
 	case trial.UnsavedStart(err):
@@ -174,41 +173,4 @@ func failed(s experiment.Spec, err error) *Failure {
 		f.Cause = "standstill"
 	}
 	return f
-}
-
-// Behaviours returns what a run has shown, sorted: what its world reports as reached, and how each
-// kind of operation has ended under each kind of fault. It takes O(operations × faults).
-func Behaviours(out *trial.Outcome) []string {
-	type meeting struct {
-		f       history.F
-		outcome history.Outcome
-		where   string
-	}
-	all := slices.Clone(out.Reached)
-	h := out.Run.History
-	for _, fault := range h.Faults {
-		var met []meeting
-		for i := range h.Ops {
-			op := &h.Ops[i]
-			if op.Return < fault.Start || op.Call > fault.End {
-				continue
-			}
-			m := meeting{op.F, op.Outcome, "beside"}
-			switch {
-			case !slices.Contains(fault.Nodes, int(op.Node)):
-			case op.Call < fault.Start:
-				m.where = "struck by"
-			case op.Return > fault.End:
-				m.where = "outlasting"
-			default:
-				m.where = "under"
-			}
-			if !slices.Contains(met, m) {
-				met = append(met, m)
-				all = append(all, "op:"+m.f.String()+" "+m.outcome.String()+" "+m.where+" "+fault.Kind)
-			}
-		}
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
 }

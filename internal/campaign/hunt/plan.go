@@ -67,7 +67,7 @@ func (q *Question) drawn(number int) bool {
 
 // plan returns the swarm of a run, and completes its lead.
 func (h *hunter) plan(number int, from *lead) *swarm {
-	rng, opening := h.chances(number, ofWorkloads), h.report.opening()
+	rng, opening := h.rng(number, ofWorkloads), h.report.opening()
 	if from.parent != nil {
 		w := h.swarmOf(&from.parent.test)
 		if other := pick(rng, h.swarms); from.exposure == nil && other != w && rng.IntN(2) == 0 {

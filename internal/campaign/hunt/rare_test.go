@@ -54,7 +54,7 @@ func TestRareCodeAndLogLinesChooseTheParents(t *testing.T) {
 	runs := ordinaryRuns(specs)
 	byCode, byLog := serverRun(specs[0], []int{1}, "elected"), serverRun(specs[1], nil, "elected", "sent snapshot")
 	runs[0], runs[1] = byCode, byLog
-	c, rng := countAll(h, 0, runs...), h.chances(0, ofParents)
+	c, rng := countAll(h, 0, runs...), h.rng(0, ofParents)
 	for range 10 {
 		l := c.choose(rng)
 		require.Contains(t, []*observation{byCode, byLog}, l.parent)
@@ -90,7 +90,7 @@ func TestCorpusIsMergedAndGuidesTheNextHunt(t *testing.T) {
 	require.Equal(t, 3, next.report.Inherited.Runs, "two rare runs, and the latest ordinary one")
 	c := newCorpus()
 	c.restore(next.saved)
-	rng := next.chances(0, ofParents)
+	rng := next.rng(0, ofParents)
 	for range 10 {
 		c.weighted(rng)
 	}
@@ -135,7 +135,7 @@ func FuzzCorpus(f *testing.F) {
 		}
 		c := newCorpus()
 		c.restore(saved.runs())
-		c.weighted(new(Config).chances(0, ofParents))
+		c.weighted(new(Config).rng(0, ofParents))
 		_, err = json.Marshal(c.best())
 		require.NoError(t, err)
 	})

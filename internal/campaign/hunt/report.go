@@ -1,14 +1,7 @@
 package hunt
 
 import (
-	"cmp"
-	"fmt"
-	"slices"
-	"strings"
-	"time"
-
 	"github.com/assay-chaos/assay/checkers"
-	"github.com/assay-chaos/assay/internal/base/textfmt"
 	"github.com/assay-chaos/assay/internal/domain/confidence"
 	"github.com/assay-chaos/assay/internal/domain/formats"
 	"github.com/assay-chaos/assay/results"
@@ -30,42 +23,6 @@ type Report struct {
 
 	coverage coverage
 	corpus   savedCorpus
-}
-
-// Tally counts runs.
-type Tally struct {
-	First  int `json:"first"` // the number of the first
-	Runs   int `json:"runs"`
-	Ops    int `json:"operations"`
-	Tested int `json:"tested"` // runs that tested enough to count
-	// CrossCheck counts the keys on which Porcupine agrees.
-	CrossCheck checkers.CrossCheck `json:"porcupine,omitzero"`
-	// Uncounted is why the others did not, the most frequent cause first.
-	Uncounted []Uncounted `json:"uncounted,omitempty"`
-	// Exposed runs had an exposure. Strikes were aimed at one, and Mutants are the other guided runs.
-	Exposed int `json:"exposed,omitempty"`
-	Strikes int `json:"strikes,omitempty"`
-	Mutants int `json:"mutants,omitempty"`
-	// Idle is why the first run that did not count tested too little.
-	Idle     string                     `json:"idle,omitempty"`
-	Faults   map[string]int             `json:"faults"` // tested runs by kind, but for those that decided no named claim; 0: tried in vain
-	Claims   map[checkers.Claim]Answers `json:"claims"`
-	Failures []Failure                  `json:"failures,omitempty"` // one for each cause, in order
-	// Expected has the log patterns that should appear in some run, in the order of the patterns.
-	Expected []Expected `json:"expected_logs,omitempty"`
-	// Scenarios counts the runs of the scenarios in Question.Opening, by name.
-	Scenarios map[string]ScenarioRuns `json:"scenarios,omitempty"`
-	// Injected counts the tested runs that had a fault, by kind and by variant.
-	Injected map[string]int `json:"injected,omitempty"`
-}
-
-// Answers counts the verdicts on a claim.
-type Answers struct {
-	Held    int    `json:"held"`
-	Drawn   int    `json:"held_drawn"` // those of Held that were not guided
-	Broken  int    `json:"broken,omitempty"`
-	Unknown int    `json:"unknown,omitempty"` // although the run tested enough
-	Why     string `json:"why,omitempty"`     // of the first unknown
 }
 
 // Failure is the first of the runs that broke a claim, or could not be made, for one cause.
@@ -95,11 +52,6 @@ func newReport(q Question, shard Shard) *Report {
 		corpus: savedCorpus{formats.Corpus.Current, map[int][]savedRun{}}}
 }
 
-func newTally(first int) *Tally {
-	return &Tally{First: first, Faults: map[string]int{}, Claims: map[checkers.Claim]Answers{},
-		Scenarios: map[string]ScenarioRuns{}, Injected: map[string]int{}}
-}
-
 // add counts the next run.
 func (r *Report) add(number int, o *observation) {
 	if number%r.Block == 0 {
@@ -109,104 +61,6 @@ func (r *Report) add(number int, o *observation) {
 	r.Behaviours.Add(number, o.behaviours...)
 	r.coverage.add(o.cover)
 	o.cover = nil
-}
-
-func (o *observation) tally(number int, drawn bool) *Tally {
-	t := newTally(number)
-	t.Runs, t.Ops, t.Idle, t.Expected = 1, o.ops, o.idle, o.expected
-	t.CrossCheck = o.crossCheck
-	if o.idle == "" && o.ops > 0 {
-		t.Tested = 1
-	} else {
-		t.Uncounted = []Uncounted{o.uncounted(number)}
-	}
-	if f := o.from.drew; f != nil && f.opens {
-		n := ScenarioRuns{Runs: 1, Counted: t.Tested, Why: o.idle}
-		if t.Tested > 0 && !o.firstVerified {
-			n.Counted, n.Ineffective, n.Why = 0, 1, "its first fault did not take effect"
-		}
-		if o.unstarted {
-			n.Unstarted = 1
-		}
-		t.Scenarios[f.Name] = n
-	}
-	for _, f := range o.injected {
-		t.Injected[f] = t.Tested
-	}
-	switch {
-	case o.from.exposure != nil:
-		t.Strikes = 1
-	case o.from.parent != nil:
-		t.Mutants = 1
-	}
-	if o.exposures != nil && t.Strikes == 0 {
-		t.Exposed = 1
-	}
-	for _, kind := range o.faults {
-		t.Faults[kind] = t.Tested
-		if o.moot {
-			t.Faults[kind] = 0
-		}
-	}
-	for _, r := range o.answers {
-		var a Answers
-		switch {
-		case r.Verdict == checkers.Held && drawn:
-			a.Held, a.Drawn = 1, 1
-		case r.Verdict == checkers.Held:
-			a.Held = 1
-		case r.Verdict == checkers.Broken:
-			a.Broken = 1
-		case t.Tested > 0:
-			a.Unknown, a.Why = 1, r.Reason
-		}
-		t.Claims[r.Claim] = a
-	}
-	if o.failure != nil {
-		t.Failures = []Failure{*o.failure}
-		t.Failures[0].Number = number
-		if x := o.from.exposure; x != nil {
-			at := textfmt.Span(o.test.Before + time.Duration(x.At))
-			t.Failures[0].Strike = fmt.Sprintf("key %s at %s: %s", x.Key, at, strings.Replace(x.Name, ":", ", ", 1))
-		}
-	}
-	return t
-}
-
-// add counts later runs too.
-func (t *Tally) add(later *Tally) {
-	t.Runs += later.Runs
-	t.Ops += later.Ops
-	t.CrossCheck.Add(later.CrossCheck)
-	t.Tested += later.Tested
-	t.addUncounted(later.Uncounted)
-	t.addExpected(later.Expected)
-	t.Exposed += later.Exposed
-	t.Strikes += later.Strikes
-	t.Mutants += later.Mutants
-	t.Idle = cmp.Or(t.Idle, later.Idle)
-	for kind, n := range later.Faults {
-		t.Faults[kind] += n
-	}
-	for f, n := range later.Injected {
-		t.Injected[f] += n
-	}
-	for name, b := range later.Scenarios {
-		a := t.Scenarios[name]
-		t.Scenarios[name] = ScenarioRuns{a.Runs + b.Runs, a.Counted + b.Counted, a.Ineffective + b.Ineffective, a.Unstarted + b.Unstarted, cmp.Or(a.Why, b.Why)}
-	}
-	for c, b := range later.Claims {
-		a := t.Claims[c]
-		t.Claims[c] = Answers{a.Held + b.Held, a.Drawn + b.Drawn, a.Broken + b.Broken, a.Unknown + b.Unknown, cmp.Or(a.Why, b.Why)}
-	}
-	for _, f := range later.Failures {
-		if i := slices.IndexFunc(t.Failures, func(g Failure) bool { return g.Claim == f.Claim && g.Cause == f.Cause }); i >= 0 {
-			t.Failures[i].Runs += f.Runs
-			t.Failures[i].Signature = shared(t.Failures[i].Signature, f.Signature)
-		} else {
-			t.Failures = append(t.Failures, f)
-		}
-	}
 }
 
 // Total adds all blocks up. Its failures begin with the regressions.

@@ -172,7 +172,7 @@ func serverHunt(t *testing.T, change func(*Config)) (*hunter, []experiment.Spec)
 	}
 	for number := range c.Seeds {
 		var from lead
-		s, err := h.plan(number, &from).next(h.chances(number, ofRuns), uint64(number), &from)
+		s, err := h.plan(number, &from).next(h.rng(number, ofRuns), uint64(number), &from)
 		require.NoError(t, err)
 		runs = append(runs, s)
 	}

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -9,9 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assay-chaos/assay/checkers"
 	"github.com/assay-chaos/assay/harness"
-	"github.com/assay-chaos/assay/internal/run/experiment"
 	"github.com/assay-chaos/assay/nemesis"
 )
 
@@ -78,7 +75,7 @@ func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 		return f, fmt.Errorf("it cannot set --%s", lacks[0])
 	case s.Survivable && (survives == nil || *survives == 0):
 		return f, errors.New("the setting does not declare that it survives a faulty node")
-	case s.Frozen && !w.stills && !(s.opens && w.checksProgress()):
+	case s.Frozen && !w.freezes && !(s.opens && w.checksProgress()):
 		return f, errors.New("progresses is neither promised nor requested")
 	case !s.opens:
 		return f, nil
@@ -88,21 +85,6 @@ func (w *swarm) fitScenario(s *scenario) (f fittedScenario, err error) {
 	trial.fileClasses = func() []string { return nil }
 	_, err = trial.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{scenario: &f})
 	return f, errors.Unwrap(err)
-}
-
-// checksProgress reports whether a run with frozen faults would check the claim progresses.
-func (w *swarm) checksProgress() bool {
-	if w.base.Claims != nil {
-		return slices.Contains(w.base.Claims, checkers.Progresses)
-	}
-	return w.deployed.Expect(checkers.Progresses).Holds || w.impliesProgress()
-}
-
-// impliesProgress reports whether the setting declares that it serves with a faulty node, and says
-// nothing of progresses. Scenarios with frozen faults then check that claim.
-func (w *swarm) impliesProgress() bool {
-	survives := w.deployed.Survives
-	return w.base.Claims == nil && !w.base.Promised && survives != nil && *survives > 0 && w.deployed.Expect(checkers.Progresses).Unsaid
 }
 
 // offer returns the entry that stands for a fault of a scenario, if the hunt may inject it.
@@ -136,45 +118,4 @@ func (p *pool) offers(wanted nemesis.Spec, anyFault bool) (entry nemesis.Spec, o
 		}
 	}
 	return entry, false
-}
-
-// drawScenario gives a run the faults and the load of a scenario.
-func (w *swarm) drawScenario(rng *rand.Rand, s *experiment.Spec, f *fittedScenario) error {
-	var list []nemesis.Spec
-	for _, row := range f.faults {
-		if entry := pick(rng, row); entry != (nemesis.Spec{}) {
-			list = append(list, entry)
-		}
-	}
-	vary(rng, s, f.load...)
-	for i := range list {
-		e := &list[i]
-		if e.When == (nemesis.Timing{To: wholePhase}) {
-			e.When.To = s.During
-		}
-		if w.servers && e.Kind == harness.ActionKind && e.Variant == "" && e.Options == "" && e.When.Every > 0 {
-			e.Variant = w.faults.repeatedAction(rng)
-		}
-		if e.Has(allFiles) {
-			if classes := w.fileClasses(); classes != nil {
-				e.Options = strings.Replace(e.Options, allFiles, "files="+pick(rng, classes), 1)
-			}
-		}
-	}
-	if s.Nemesis = nemesis.List(list); !f.Frozen || w.stills {
-		return nil
-	}
-	if w.impliesProgress() {
-		if x, err := s.Expect(checkers.Recovers); err != nil || !x.Holds {
-			return cmp.Or(err, errors.New("recovers is not promised under its faults"))
-		}
-		s.Claims = append(s.Claimed(), checkers.Progresses)
-	}
-	if err := w.standStill(s, checkers.Progresses); err != nil {
-		return err
-	}
-	if !slices.Contains(s.Claimed(), checkers.Progresses) {
-		return errors.New("progresses is not promised under its faults")
-	}
-	return nil
 }

@@ -42,7 +42,7 @@ func leadTo(s experiment.Spec, at time.Duration) lead {
 // everySort returns drawn runs, each followed by a mutant of it and by a strike at it.
 func everySort(t *testing.T, h *hunter) (runs []experiment.Spec) {
 	next := func(l lead) experiment.Spec {
-		s, err := h.swarm.next(h.chances(len(runs), ofRuns), uint64(len(runs)), &l)
+		s, err := h.swarm.next(h.rng(len(runs), ofRuns), uint64(len(runs)), &l)
 		require.NoError(t, err)
 		runs = append(runs, s)
 		return s
@@ -121,9 +121,9 @@ func TestProgressIsNotHuntedUnderFaultsThatNobodySurvives(t *testing.T) {
 }
 
 func TestFaultsStandStillForProgressAlone(t *testing.T) {
-	require.False(t, asked(t, "claims", "progresses,linearizable").swarm.stills, "the other claim would see survivable faults only")
+	require.False(t, asked(t, "claims", "progresses,linearizable").swarm.freezes, "the other claim would see survivable faults only")
 	h := asked(t, "claims", "progresses", "freeze", "true", "nemesis", "kill,pause")
-	require.True(t, h.swarm.stills)
+	require.True(t, h.swarm.freezes)
 	moved, focused := false, false
 	for runs := range slices.Chunk(everySort(t, h), 3) {
 		drawn, mutant := runs[0], runs[1]
@@ -149,7 +149,7 @@ func TestNoRateIsTooLowToCount(t *testing.T) {
 
 func TestEveryFaultOfThePoolIsDrawn(t *testing.T) {
 	h := asked(t)
-	rng, drawn := h.chances(0, ofRuns), map[nemesis.Spec]bool{}
+	rng, drawn := h.rng(0, ofRuns), map[nemesis.Spec]bool{}
 	for range 3000 {
 		list, err := nemesis.Parse(nemesis.List(h.swarm.faults.draw(rng)))
 		require.NoError(t, err)
@@ -165,7 +165,7 @@ func TestEveryFaultOfThePoolIsDrawn(t *testing.T) {
 func TestStrikeHasItsTimeAndItsKey(t *testing.T) {
 	w := asked(t, "nemesis", "kill").swarm
 	for _, at := range []time.Duration{time.Second, w.calm.During - time.Millisecond} {
-		s, err := w.strike(leadTo(w.calm, at))
+		s, err := w.target(leadTo(w.calm, at))
 		require.NoError(t, err)
 		require.NoError(t, s.Validate())
 		away := s.Schedule[len(s.Schedule)-1]
@@ -179,7 +179,7 @@ func TestStrikeIsInTheListBesideSmallerFaults(t *testing.T) {
 	w := asked(t, "nemesis", "kill").swarm
 	parent := w.calm
 	parent.Nemesis = "kill:one@0s-100ms"
-	s, err := w.strike(leadTo(parent, time.Second))
+	s, err := w.target(leadTo(parent, time.Second))
 	require.NoError(t, err)
 	require.Equal(t, "kill:one@0s-100ms,kill", s.Nemesis)
 }

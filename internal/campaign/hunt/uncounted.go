@@ -17,7 +17,7 @@ type Uncounted struct {
 	Reason string `json:"reason"`
 }
 
-// The causes that the claim tested does not know.
+// The causes in addition to those of the claim tested.
 const (
 	runFailed    checkers.Cause = "the run itself failed"
 	unclassified checkers.Cause = "too little was tested"

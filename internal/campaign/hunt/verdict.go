@@ -15,7 +15,7 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// fewestTested is how many runs a hunt needs to say anything.
+// fewestTested is how many counted runs a verdict needs.
 const fewestTested = 10
 
 // Doubts returns why a hunt without a failure is not green, as sentences.
@@ -51,7 +51,7 @@ func (r *Report) Doubts() []string {
 	return all
 }
 
-// gaps returns what is missing of the runs that were asked for.
+// gaps returns sentences on the requested runs that are missing.
 func (r *Report) gaps() (all []string) {
 	if r.Lost != nil {
 		all = append(all, "there is no report of shard "+textfmt.List(texts(r.Lost...)))

@@ -74,7 +74,7 @@ func (k *shrinker) fewerOps() {
 	}
 }
 
-// slower offers fewer operations in the same time.
+// slower lowers the rate without changing the duration.
 func (k *shrinker) slower(by float64) bool {
 	return k.vary(func(s *Spec) { s.Rate /= by })
 }
@@ -112,7 +112,7 @@ func (k *shrinker) fewerFaults() {
 		return
 	}
 	for i := len(k.best.Spec.Schedule) - 1; i >= 0; i-- {
-		// Later faults were drawn for the members as a change leaves them.
+		// Later faults depend on the members that a membership change leaves.
 		if all := k.best.Spec.Schedule; len(all) > 1 && (i == len(all)-1 || !nemesis.SpecOf(all[i].Fault).Reconfigures()) {
 			k.vary(func(s *Spec) { s.Schedule = slices.Delete(s.Schedule, i, i+1) })
 		}
@@ -134,7 +134,7 @@ func (k *shrinker) fewerFaults() {
 	}
 }
 
-// earlier moves all faults.
+// earlier moves all faults towards the start of their phase.
 func (k *shrinker) earlier(by time.Duration) bool {
 	return k.vary(func(s *Spec) {
 		for i := range s.Schedule {
@@ -178,7 +178,7 @@ func (k *shrinker) redraw(s Spec) {
 func (k *shrinker) shorter() {
 	k.less(func(s *Spec) *time.Duration { return &s.Before })
 	k.less(func(s *Spec) *time.Duration { return &s.During })
-	if k.claim != checkers.Recovers { // no store recovers in no time
+	if k.claim != checkers.Recovers { // that claim depends on the length of the recovery phase
 		k.less(func(s *Spec) *time.Duration { return &s.Recovery })
 	}
 }

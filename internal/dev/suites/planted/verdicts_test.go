@@ -73,9 +73,9 @@ var (
 
 var inHunts = []bug{
 	{"a hunt is green though its claim was seldom decided", green.at("too often undecided"),
-		in("internal/campaign/hunt/report.go", "a.Unknown + b.Unknown", "b.Unknown")},
+		in("internal/campaign/hunt/tally.go", "a.Unknown + b.Unknown", "b.Unknown")},
 	{"a fault counts as tested by runs that tested too little", green.at("a fault in idle runs"),
-		in("internal/campaign/hunt/report.go", "t.Faults[kind] = t.Tested", "t.Faults[kind] = t.Runs")},
+		in("internal/campaign/hunt/tally.go", "t.Faults[kind] = t.Tested", "t.Faults[kind] = t.Runs")},
 	{"merging forgets that a shard was interrupted", guard{pkg: "internal/campaign/hunt", test: "TestMergingKeepsWhatSpoilsAShard", says: "merging forgets what spoils shard"},
 		in("internal/campaign/hunt/merge.go", "all.Interrupted || s.Interrupted", "s.Interrupted")},
 	{"guided runs count towards the bound on a rate", guard{pkg: "internal/campaign/hunt", test: "TestBoundsRestOnDrawnRunsThatHeld", says: "other runs count for the rate"},
@@ -87,7 +87,7 @@ var inHunts = []bug{
 	{"the bound on a new behaviour is wrong twice as often", guard{pkg: "internal/domain/confidence", test: "TestNovelty", says: "0.05^(1/100)"},
 		in("internal/domain/confidence/confidence.go", "math.Log(risk)", "math.Log(2*risk)")},
 	{"a strike takes faults that the user has left out", everySort.at("faults"),
-		in("internal/campaign/hunt/guide.go", "May: w.faults.aims", "May: func(nemesis.Spec) bool { return true }")},
+		in("internal/campaign/hunt/target.go", "May: w.faults.aims", "May: func(nemesis.Spec) bool { return true }")},
 	{"the swarm damages disks unasked", everySort.at("no damage unless it is named"),
-		in("internal/campaign/hunt/pool.go", "case f.Traits().Any(harness.NotHunted) &&", "case false &&")},
+		in("internal/campaign/hunt/faultpool.go", "case f.Traits().Any(harness.NotHunted) &&", "case false &&")},
 }

@@ -112,7 +112,7 @@ func LoadAll(dir string) (all []*Report, err error) {
 	return all, err
 }
 
-// check refuses what no hunt writes.
+// check validates a report that was read from a file.
 func (r *Report) check() error {
 	if len(r.Args) == 0 || r.Args[0] != "hunt" {
 		return errors.New("it is not a hunt report")

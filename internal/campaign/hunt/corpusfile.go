@@ -170,7 +170,7 @@ func (h *hunter) canRun(t *results.Test) bool {
 	if w == nil {
 		return false
 	}
-	s, err := w.again(&observation{test: *t})
+	s, err := w.restore(&observation{test: *t})
 	if err == nil {
 		_, err = s.Resolve()
 	}

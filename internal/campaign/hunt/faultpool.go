@@ -17,19 +17,19 @@ type pool struct {
 	groups [][]nemesis.Spec // each is drawn as often as any other
 	rare   []nemesis.Spec   // possible, but drawn only by scenarios
 	period time.Duration    // of a fault that is frequent
-	named  bool             // by the user: each entry is a group, and is taken as it is
-	// requested are the faults that the user listed by name, as far as runs tell them apart.
+	named  bool             // the user has listed the faults: each entry is a group, and is used unchanged
+	// requested has the [requestName] of each fault that the user has listed.
 	requested []string
 }
 
-// newPool takes the faults of the base, or all that can be done to it.
+// newPool returns the faults that the base lists or, without a list, all that the world can inject.
 func (w *swarm) newPool(ctx context.Context) (p pool, err error) {
 	if all := w.base; all.Nemesis != "" {
 		byName := !nemesis.IsAll(all.Nemesis)
 		if !byName {
 			all.Adjust(experiment.DropFaults)
 		}
-		all.Claims = w.calm.Claimed() // there may be none under all of them at once
+		all.Claims = w.calm.Claimed() // possibly no claim is promised under all faults at once
 		run, err := w.fit(&all)
 		if err != nil {
 			return p, err
@@ -71,7 +71,7 @@ func requestName(f nemesis.Spec) string {
 	return f.Told().String()
 }
 
-// names returns the faults of random runs, as far as a schedule tells them apart.
+// names returns the faults of random runs, by kind and variant.
 func (p *pool) names() (all []string) {
 	for _, f := range slices.Concat(p.groups...) {
 		if name := f.Told().String(); !slices.Contains(all, name) {
@@ -81,8 +81,8 @@ func (p *pool) names() (all []string) {
 	return all
 }
 
-// add puts a fault with the others of its kind. All changes of the members are one group: most
-// runs would have one otherwise, and their schedules can hardly be mutated.
+// add puts a fault in the group of its kind. All membership changes share one group: otherwise most runs would
+// have one, and such schedules allow few mutations.
 func (p *pool) add(f nemesis.Spec) {
 	for i, group := range p.groups {
 		if group[0].Kind == f.Kind || group[0].Reconfigures() && f.Reconfigures() {
@@ -147,7 +147,7 @@ func (p *pool) entries(rng *rand.Rand, faults []nemesis.Spec) []nemesis.Spec {
 	return list
 }
 
-// entry draws a fault of a group, whom it strikes and how often.
+// entry draws a fault of a group, with its target and frequency.
 func (p *pool) entry(rng *rand.Rand, group []nemesis.Spec) nemesis.Spec {
 	f := pick(rng, group)
 	if p.named || f.Reconfigures() {
@@ -185,7 +185,7 @@ func (p *pool) repeatedAction(rng *rand.Rand) string {
 	return pick(rng, names)
 }
 
-// toggle returns a list with an entry less, or with a fresh one of some kind.
+// toggle returns the list with one entry removed, added or replaced.
 func (p *pool) toggle(rng *rand.Rand, list []nemesis.Spec) []nemesis.Spec {
 	if p.named || p.groups == nil {
 		return p.draw(rng)
@@ -199,18 +199,17 @@ func (p *pool) toggle(rng *rand.Rand, list []nemesis.Spec) []nemesis.Spec {
 	return append(slices.DeleteFunc(list, func(g nemesis.Spec) bool { return g.Kind == f.Kind }), f)
 }
 
-// allows reports whether a list has no fault that the user has left out, and none that is larger or
-// at other times than they said.
+// allows reports whether every fault of a list is within the kinds, sizes and times that the user requested.
 func (p *pool) allows(list []nemesis.Spec) bool {
 	return !p.named || !slices.ContainsFunc(list, func(f nemesis.Spec) bool {
 		return !slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0] == f || plain(group[0]) && group[0].Overlaps(f) })
 	})
 }
 
-// plain reports whether an entry says which fault, but not whom it strikes, how hard or when.
+// plain reports whether an entry has no target, strength or timing.
 func plain(f nemesis.Spec) bool { return f == f.Told() }
 
-// timed reports whether the user has said when faults are, or how many.
+// timed reports whether the user has specified the timing or the count of a fault.
 func (p *pool) timed() bool {
 	return p.named && slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0].When != nemesis.Timing{} })
 }

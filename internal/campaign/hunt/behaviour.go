@@ -7,13 +7,15 @@ import (
 	"strconv"
 
 	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/history"
 	"github.com/assay-chaos/assay/harness/program/instrument"
 	"github.com/assay-chaos/assay/internal/base/redact"
+	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
-// This file derives behaviours from a server's own logs and code.
+// This file derives behaviours from a run's history, and from a server's own logs and code.
 
-// The families of those behaviours.
+// The families of a server's behaviours.
 const (
 	ofLog  = "log:"
 	ofCode = "code:"
@@ -125,4 +127,41 @@ func workOf(run *instrument.Cover) (sum uint64) {
 		sum += count
 	}
 	return sum/1e6 + 1
+}
+
+// Behaviours returns what a run has shown, sorted: what its world reports as reached, and how each
+// kind of operation has ended under each kind of fault. It takes O(operations × faults).
+func Behaviours(out *trial.Outcome) []string {
+	type meeting struct {
+		f       history.F
+		outcome history.Outcome
+		where   string
+	}
+	all := slices.Clone(out.Reached)
+	h := out.Run.History
+	for _, fault := range h.Faults {
+		var met []meeting
+		for i := range h.Ops {
+			op := &h.Ops[i]
+			if op.Return < fault.Start || op.Call > fault.End {
+				continue
+			}
+			m := meeting{op.F, op.Outcome, "beside"}
+			switch {
+			case !slices.Contains(fault.Nodes, int(op.Node)):
+			case op.Call < fault.Start:
+				m.where = "struck by"
+			case op.Return > fault.End:
+				m.where = "outlasting"
+			default:
+				m.where = "under"
+			}
+			if !slices.Contains(met, m) {
+				met = append(met, m)
+				all = append(all, "op:"+m.f.String()+" "+m.outcome.String()+" "+m.where+" "+fault.Kind)
+			}
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }

@@ -43,7 +43,7 @@ func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 			if parent.failure != nil || x.At < 0 || x.Holders == nil {
 				continue
 			}
-			s, err := w.strike(lead{parent: parent, exposure: &parent.exposures[i]})
+			s, err := w.target(lead{parent: parent, exposure: &parent.exposures[i]})
 			require.NoError(t, err)
 			later := func(op history.Op) bool { return op.Return > x.At+int64(s.Before) }
 			require.Equal(t, slices.DeleteFunc(execute(calm), later), slices.DeleteFunc(execute(s), later), "the run is another one before the strike")
@@ -59,7 +59,7 @@ func TestStrikesTurnExposuresIntoViolations(t *testing.T) {
 }
 
 func TestExposuresComeFirstAndNotForEver(t *testing.T) {
-	c, rng := newCorpus(), new(Config).chances(0, ofParents)
+	c, rng := newCorpus(), new(Config).rng(0, ofParents)
 	plain := &observation{behaviours: []string{"mark:rare"}}
 	exposed := func(name string) *observation {
 		return &observation{exposures: []exposure{{Exposure: harness.Exposure{Name: name, Holders: []int{0}}}}}

@@ -1,0 +1,143 @@
+package hunt
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+	"github.com/assay-chaos/assay/nemesis"
+)
+
+func pick[T any](rng *rand.Rand, of []T) T { return of[rng.IntN(len(of))] }
+
+// attempts bounds the draws for one run.
+const attempts = 200
+
+// next returns a valid run that follows the lead. If a targeted run is invalid, next clears the lead's exposure
+// and tries mutants. If those are invalid too, it clears the parent and draws an independent run.
+func (w *swarm) next(rng *rand.Rand, seed uint64, l *lead) (s experiment.Spec, err error) {
+	// The most frequent error is the obstacle; the others come from single unlucky draws.
+	var obstacle error
+	errorCounts := map[string]int{}
+	for attempt := range attempts {
+		if attempt == attempts/2 {
+			l.parent = nil
+		}
+		if attempt%10 == 9 { // the faults whose turn it is do not fit
+			l.first, l.due = nemesis.Spec{}, l.due[:max(0, len(l.due)-1)]
+		}
+		switch {
+		case l.parent == nil && len(l.due) > 0:
+			s, err = w.random(rng, seed, w.faults.entries(rng, l.due)), nil
+		case l.parent == nil:
+			s, l.drew, err = w.draw(rng, seed, l.scenario.startingWith(l.first))
+		case l.exposure != nil:
+			s, err = w.target(*l)
+		case l.moved:
+			s, err = w.move(rng, seed, l.parent)
+		default:
+			s, err = w.mutate(rng, seed, l.parent)
+		}
+		if err == nil && w.freezes && s.Schedule == nil { // targeted runs and most mutants already have a schedule
+			err = w.freezeFaults(&s, s.Claims...)
+		}
+		var run *experiment.Run
+		if err == nil {
+			run, err = w.fit(&s)
+		}
+		if err == nil {
+			if slices.ContainsFunc(run.Claims(), func(c checkers.Claim) bool { return w.counts(run, c) }) {
+				s = run.Spec()
+				s.Schedule = run.Schedule()
+				return s, nil
+			}
+			err = fmt.Errorf("nothing promises %s", checkers.ListClaims(run.Claims()))
+		}
+		if errorCounts[err.Error()]++; obstacle == nil || errorCounts[err.Error()] > errorCounts[obstacle.Error()] {
+			obstacle = err
+		}
+		l.exposure = nil
+	}
+	return s, fmt.Errorf("no run can be drawn: %w", obstacle)
+}
+
+// pickScenario draws the scenario of a run, or nil. A third of the runs have none, and more if few
+// scenarios apply, so that no scenario dominates.
+func (w *swarm) pickScenario(rng *rand.Rand) *fittedScenario {
+	if rng.IntN(3) == 0 {
+		return nil
+	}
+	if i := rng.IntN(max(len(w.scenarios), 5)); i < len(w.scenarios) {
+		return &w.scenarios[i]
+	}
+	return nil
+}
+
+// draw returns a run of the given scenario. Without one it chooses a scenario or none, and returns that too.
+func (w *swarm) draw(rng *rand.Rand, seed uint64, f *fittedScenario) (experiment.Spec, *fittedScenario, error) {
+	if f == nil {
+		f = w.pickScenario(rng)
+	}
+	if f == nil {
+		return w.random(rng, seed, w.faults.draw(rng)), nil, nil
+	}
+	s := w.base
+	s.Seed = seed
+	err := w.drawScenario(rng, &s, f)
+	return s, f, err
+}
+
+// random returns a run with the given faults and random parameters.
+func (w *swarm) random(rng *rand.Rand, seed uint64, faults []nemesis.Spec) experiment.Spec {
+	s := w.base
+	s.Seed, s.Nemesis = seed, nemesis.List(faults)
+	vary(rng, &s, w.free...)
+	return s
+}
+
+// drawScenario gives a run the faults and the load of a scenario.
+func (w *swarm) drawScenario(rng *rand.Rand, s *experiment.Spec, f *fittedScenario) error {
+	var list []nemesis.Spec
+	for _, row := range f.faults {
+		if entry := pick(rng, row); entry != (nemesis.Spec{}) {
+			list = append(list, entry)
+		}
+	}
+	vary(rng, s, f.load...)
+	for i := range list {
+		e := &list[i]
+		if e.When == (nemesis.Timing{To: wholePhase}) {
+			e.When.To = s.During
+		}
+		if w.servers && e.Kind == harness.ActionKind && e.Variant == "" && e.Options == "" && e.When.Every > 0 {
+			e.Variant = w.faults.repeatedAction(rng)
+		}
+		if e.Has(allFiles) {
+			if classes := w.fileClasses(); classes != nil {
+				e.Options = strings.Replace(e.Options, allFiles, "files="+pick(rng, classes), 1)
+			}
+		}
+	}
+	if s.Nemesis = nemesis.List(list); !f.Frozen || w.freezes {
+		return nil
+	}
+	if w.impliesProgress() {
+		if x, err := s.Expect(checkers.Recovers); err != nil || !x.Holds {
+			return cmp.Or(err, errors.New("recovers is not promised under its faults"))
+		}
+		s.Claims = append(s.Claimed(), checkers.Progresses)
+	}
+	if err := w.freezeFaults(s, checkers.Progresses); err != nil {
+		return err
+	}
+	if !slices.Contains(s.Claimed(), checkers.Progresses) {
+		return errors.New("progresses is not promised under its faults")
+	}
+	return nil
+}

@@ -1,0 +1,81 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/assay-chaos/assay/checkers"
+	"github.com/assay-chaos/assay/internal/base/rangecheck"
+	"github.com/assay-chaos/assay/internal/domain/quorum"
+	"github.com/assay-chaos/assay/internal/run/experiment"
+)
+
+// Question is all that decides a report. Shards of one hunt have the same.
+type Question struct {
+	Subject string `json:"subject"`
+	Setting string `json:"setting"`
+	World   string `json:"world"`
+	Seed    uint64 `json:"seed,string"`
+	Search
+	// Args are the arguments of the command that does the whole hunt. They spell --runs as --seeds,
+	// so that bisect can pass them to earlier versions.
+	Args []string `json:"args"`
+	// Faults and Claims are those that were named. A hunt that tested one in no run is not green.
+	Faults []string         `json:"faults,omitempty"`
+	Claims []checkers.Claim `json:"claims,omitempty"`
+	Known  []string         `json:"known,omitempty"` // the names of the cases that were run first
+	Assay  Build            `json:"assay"`
+	// Opening are the scenarios with which the hunt starts, and Pool the faults that random runs draw from.
+	Opening []Scenario `json:"opening,omitempty"`
+	Pool    []string   `json:"pool,omitempty"`
+	// Inherited is nil unless the corpus of earlier hunts guides this one.
+	Inherited *Inherited `json:"corpus,omitempty"`
+	// Quorums is zero unless N, R and W were all chosen. Otherwise they may differ from run to run.
+	Quorums quorum.Sizes `json:"quorums,omitzero"`
+}
+
+func (c *Config) question() Question {
+	s := &c.Base
+	args := append([]string{"hunt"}, s.Subject.FileFlag()...)
+	add := func(needed bool, words ...string) {
+		if needed {
+			args = append(args, words...)
+		}
+	}
+	usual := Usual(s.Subject, s.World)
+	add(s.Subject.Beside && s.Subject.File == "", "--subject="+s.Subject.Name)
+	defaults := flagsOf(&usual.Base)
+	flagsOf(s).VisitAll(func(f *pflag.Flag) {
+		value := f.Value.String()
+		pins := slices.Contains(c.Pinned, f.Name) &&
+			slices.ContainsFunc(parameters, func(p parameter) bool { return p.flag == f.Name })
+		for one := range strings.SplitSeq(value, "\n") { // a repeated flag has a line for each value
+			add(f.Name == "world" || pins || value != defaults.Lookup(f.Name).Value.String(), "--"+f.Name+"="+one)
+		}
+	})
+	add(s.Promised, "--promised")
+	add(c.Seeds > 0, fmt.Sprint("--seeds=", c.Seeds))
+	add(c.For > 0, "--for="+rangecheck.Text(c.For))
+	add(c.Block != usual.Block, fmt.Sprint("--block=", c.Block))
+	add(c.Unguided, "--unguided")
+	add(c.ScenarioFile != "", "--scenario-file="+c.ScenarioFile)
+	add(c.Scenarios != "", "--scenarios="+c.Scenarios)
+	add(c.KeepGoing, "--keep-going")
+	var chosen quorum.Sizes
+	if min(s.N, s.R, s.W) > 0 {
+		chosen = quorum.Sizes{N: s.N, R: s.R, W: s.W}
+	}
+	return Question{Subject: s.Subject.Name, Setting: s.Setting, World: s.World, Seed: s.Seed, Search: c.Search, Args: args,
+		Claims: s.Claims, Assay: ThisBuild(), Quorums: chosen}
+}
+
+// flagsOf returns flags that read and write a spec.
+func flagsOf(s *experiment.Spec) *pflag.FlagSet {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.SortFlags = false
+	s.Flags(flags)
+	return flags
+}
