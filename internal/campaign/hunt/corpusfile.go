@@ -39,6 +39,11 @@ type savedRun struct {
 	Children int          `json:"children,omitempty"`
 	// Behaviours has its rarest ones, with the number of runs that showed each.
 	Behaviours map[string]int `json:"behaviours"`
+	// Landmarks is part of the released format. It is accepted, but neither used nor written.
+	Landmarks map[string]struct {
+		Node int   `json:"node"`
+		At   int64 `json:"at_ns"`
+	} `json:"landmarks,omitempty"`
 }
 
 // restore adds saved runs. They become parents without being executed again.
