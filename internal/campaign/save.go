@@ -74,7 +74,7 @@ func Save(ctx context.Context, s experiment.Spec, o SaveOptions) (saved Saved, e
 		return saved, err
 	}
 	saved.Outcome, err = experiment.Execute(ctx, saved.Spec, run)
-	if err != nil && ctx.Err() != nil && saved.Dir != nil { // a part of the run shows nothing
+	if err != nil && ctx.Err() != nil && saved.Dir != nil { // an interrupted run is no evidence
 		return Saved{}, errors.Join(ctx.Err(), os.RemoveAll(saved.Dir.Path()))
 	}
 	return saved, err

@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
-// What the numbers of a matrix may be; those of its runs are experiment's.
+// The ranges of a matrix's parameters. Package experiment checks those of its runs.
 var (
 	runsRange = rangecheck.Range[int]{Flag: "runs", Least: 1, Most: mostRuns}
 	gridRange = rangecheck.Range[int]{Flag: "grid", Most: experiment.MaxNodes, Or: "0: no grid"}
@@ -20,7 +20,7 @@ var (
 // results are kept in memory to the end.
 const mostRuns = 1_000_000
 
-// bounds refuses numbers that make no sense by themselves.
+// bounds returns an error for a parameter that is out of range.
 func (c *Config) bounds() error {
 	if len(c.Settings) == 0 {
 		return errors.New("no setting was given: choose at least one with --settings")
@@ -40,7 +40,7 @@ func (c *Config) bounds() error {
 	return rangecheck.Range[uint64]{Flag: "seed", Most: math.MaxUint64 - uint64(c.Runs)}.Check(c.Base.Seed)
 }
 
-// affordable refuses a matrix that is too large for the time or the memory that there is.
+// affordable returns an error if the matrix needs too much time or memory.
 func (c *Config) affordable(rows []row, workers int) error {
 	if cells := len(rows) * len(c.Mixes); cells > mostRuns/c.Runs {
 		return fmt.Errorf("--runs %d in %d cells exceeds the limit of %d runs: use at most %d, or fewer cells", c.Runs, cells, mostRuns, mostRuns/cells)

@@ -111,11 +111,11 @@ func (p Progress) String() string {
 	return textfmt.Count(p.Runs) + " of " + textfmt.Plural(p.Of, "run")
 }
 
-// cell is one setting under one mix: all its runs, judged.
+// cell has the results of one setting under one mix of faults.
 type cell struct {
 	row   row
 	mix   Mix
-	runs  []judged                   // by seed; none where the setting cannot feel the faults
+	runs  []judged                   // by seed; empty if the faults do not apply to the setting
 	first map[checkers.Claim]witness // the first run that broke a claim, if it may be kept
 }
 
@@ -140,7 +140,7 @@ type judged struct {
 	results []checkers.Result
 	err     error
 	ops     int
-	proved  []string     // the kinds of the faults that were seen to bite and to heal
+	proved  []string     // the kinds of fault whose effect and healing were verified
 	dir     *results.Dir // of a run that cannot be run again
 }
 
@@ -183,7 +183,7 @@ func Run(ctx context.Context, c Config) (*results.Matrix, error) {
 	return p.m, cmp.Or(ctx.Err(), p.priceErr)
 }
 
-// cells are those of all rows under all mixes, without their runs.
+// cells returns an empty cell for each row and mix.
 func (c *Config) cells(rows []row) []*cell {
 	var cells []*cell
 	for _, r := range rows {
@@ -198,12 +198,12 @@ func (c *Config) cells(rows []row) []*cell {
 	return cells
 }
 
-// tried are the cells that have runs.
+// tried returns the cells that have runs.
 func tried(cells []*cell) []*cell {
 	return slices.DeleteFunc(slices.Clone(cells), func(cl *cell) bool { return len(cl.runs) == 0 })
 }
 
-// spec is run i of a cell.
+// spec returns run i of a cell.
 func (c *Config) spec(r row, m Mix, i int) experiment.Spec {
 	s := r.spec
 	s.Nemesis, s.Claims = m.Nemesis, c.judged(&r)
@@ -214,7 +214,7 @@ func (c *Config) spec(r row, m Mix, i int) experiment.Spec {
 
 func (c *Config) pool() campaign.Pool { return campaign.PoolFor(c.Base.World, c.Workers) }
 
-// count keeps how much was tested.
+// count records how much a run tested.
 func (r *judged) count(h *history.History) {
 	r.ops = len(h.Ops)
 	for i := range h.Faults {
@@ -224,7 +224,7 @@ func (r *judged) count(h *history.History) {
 	}
 }
 
-// tested tells how much was tested in all runs.
+// tested sums up how much all runs tested.
 func tested(cells []*cell) string {
 	runs, undecided, ops, faults := 0, 0, 0, map[string]int{}
 	for _, cl := range cells {
@@ -277,23 +277,23 @@ func (c *Config) runCell(ctx context.Context, cl *cell, i int) (r judged, out *t
 	return r, out
 }
 
-// result is the answer to one claim; unknown if there is none.
+// result returns the result of a claim, or an unknown one if there is none.
 func (r *judged) result(c checkers.Claim) checkers.Result {
 	out := trial.Outcome{Results: r.results}
 	return out.Result(c)
 }
 
-// name is that of the directory of a run.
+// name returns the name of a run's directory.
 func (cl *cell) name(c *Config, i int) string {
 	return fmt.Sprintf("%s-%s-%d", cl.row.file, cl.mix.Name, c.Base.Seed+uint64(i))
 }
 
-// unfelt says what has no run, since it could do nothing. A mix that no setting can feel is no
-// longer one of c.Mixes.
+// unfelt describes the cells that have no runs because their faults do not apply. It removes a mix from c.Mixes
+// if it applies to no setting.
 func (c *Config) unfelt(cells []*cell) (says string) {
 	var left []Mix
 	for _, m := range c.Mixes {
-		felt, deaf := false, []string{} // the settings that are deaf to it, each once
+		felt, deaf := false, []string{} // the distinct settings to which the mix does not apply
 		for _, cl := range cells {
 			switch name := cl.row.spec.Setting; {
 			case cl.mix != m:
@@ -336,7 +336,7 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 		sizes += fmt.Sprintf(", %d replicas of a key", n)
 	}
 	for _, r := range rows {
-		if s := &r.spec; s.N != max(c.Base.N, c.Grid) && s.Nodes != s.N { // it was given room
+		if s := &r.spec; s.N != max(c.Base.N, c.Grid) && s.Nodes != s.N { // nodes were added
 			others += fmt.Sprintf("; %s: %d nodes, %d replicas of a key", r.label, s.Nodes, s.N)
 		}
 	}
@@ -412,7 +412,7 @@ func (c *Config) entry(cl *cell, claim checkers.Claim) (e results.Cell, err erro
 			e.Cause = fmt.Sprintf("seed %d: %s", s.Seed+uint64(i), why)
 		}
 	}
-	if e.Cause != "" && e.Broken == 0 { // else it is no reason for what the cell says
+	if e.Cause != "" && e.Broken == 0 { // otherwise the cause does not explain the cell's verdict
 		e.Note += ". " + e.Cause
 	}
 	return e, nil

@@ -19,12 +19,12 @@ import (
 // This file measures what a setting costs: how long operations take and how many
 // are served, with no fault, with a node down, and at either side of a partition.
 
-// situation is a run in which prices are measured.
+// A situation is a condition under which latency and availability are measured.
 type situation struct {
-	// near is the column of the clients at the first nodes, far that of those
-	// at the last ones, which the fault cuts off or takes away; "" is no column.
+	// near and far name the columns for the clients of the first nodes and of the last ones, which the fault
+	// isolates or stops. An empty name omits the column.
 	near, far string
-	// lost is how many the last ones are.
+	// lost returns the number of nodes that the fault affects.
 	lost func(nodes int) int
 	// fault lasts for the whole fault phase; nil: there is none.
 	fault func(nodes, lost int) harness.Fault
@@ -33,7 +33,7 @@ type situation struct {
 var situations = []situation{
 	{near: "no fault", lost: func(int) int { return 0 }},
 	{
-		near: "one node down", // its own clients are not asked
+		near: "one node down", // that node's clients are not measured
 		lost: func(int) int { return 1 },
 		fault: func(nodes, _ int) harness.Fault {
 			return &nemesis.Kill{Targets: []int{nodes - 1}}
@@ -52,15 +52,14 @@ var situations = []situation{
 	},
 }
 
-// The load is moderate and over enough keys that what is measured is the setting,
-// and not the clients' getting into each other's way.
+// The load is moderate and spread over many keys, so that contention does not distort the measurement.
 const (
 	priceRate     = 600
 	priceKeys     = 50
 	priceDuration = 8 * time.Second
 )
 
-// priceRun is one run in which prices are measured, and what came of it.
+// priceRun is one measurement of latency and availability, with its result.
 type priceRun struct {
 	situation *situation
 	spec      experiment.Spec
@@ -70,7 +69,7 @@ type priceRun struct {
 	err       error
 }
 
-// priceRuns measure the prices of a setting.
+// priceRuns returns the measurements to make for a setting.
 func (c *Config) priceRuns(r *row) []priceRun {
 	if !c.Prices {
 		return nil
@@ -80,10 +79,10 @@ func (c *Config) priceRuns(r *row) []priceRun {
 		s, x := r.spec, &situations[k]
 		s.Rate, s.Keys, s.Nemesis = priceRate, priceKeys, ""
 		s.SetDuration(priceDuration)
-		s.Claims = c.judged(r)[:1] // what the clients saw is counted, and not judged
+		s.Claims = c.judged(r)[:1] // the measurement does not use the verdict
 		if x.fault != nil {
 			if s.Nodes < 2 {
-				continue // nobody would be left
+				continue // no node would remain
 			}
 			s.Schedule = []harness.Episode{{For: s.During, Fault: x.fault(s.Nodes, x.lost(s.Nodes))}}
 		}
@@ -92,7 +91,7 @@ func (c *Config) priceRuns(r *row) []priceRun {
 	return runs
 }
 
-// run does it.
+// run executes the measurement.
 func (p *priceRun) run(ctx context.Context) {
 	err := p.measure(ctx)
 	if p.done = ctx.Err() == nil; err != nil {
@@ -111,7 +110,7 @@ func (p *priceRun) measure(ctx context.Context) error {
 		if len(h.Faults) != 1 || !h.Faults[0].Effect.OK {
 			return errors.New("the fault was not verified")
 		}
-		// What is called just before the end may be served after it.
+		// An operation that starts just before the fault ends may be served afterwards.
 		from, to = h.Faults[0].Effect.At, h.Faults[0].Start+int64(p.spec.During-p.spec.OpTimeout)
 	}
 	first := p.spec.Nodes - p.situation.lost(p.spec.Nodes) // of the last nodes
@@ -145,8 +144,7 @@ func stale(h *history.History, selected func(*history.Op) bool) (broken, checked
 	return r.Violations, r.Checked
 }
 
-// priceTable puts the runs of each row together. It has the rows of which all runs were done,
-// and is nil if there is none.
+// priceTable combines the measurements of each complete row. It returns nil if no row is complete.
 func priceTable(rows []row, runs [][]priceRun) (*results.Prices, error) {
 	t := &results.Prices{
 		Title: fmt.Sprintf("Cost: operations served, and latency p50 and p99 (%s each, %d operations per second on %d keys)", textfmt.Span(priceDuration), priceRate, priceKeys)}

@@ -19,9 +19,8 @@ type row struct {
 	spec   experiment.Spec
 }
 
-// rows are the settings for each size of the cluster, with each workload, and with
-// Grid for every R and W of that N. Where a setting cannot do a workload there is
-// no row, unless it was the only one asked for.
+// rows returns a row for each setting, cluster size and workload, and with Grid for each R and W. It omits a
+// workload that a setting does not support, unless no other was requested.
 func (c *Config) rows() ([]row, error) {
 	sizes := c.sizes()
 	works := c.Workloads
@@ -42,7 +41,7 @@ func (c *Config) rows() ([]row, error) {
 					s.N = c.Grid
 				}
 				s.Adjust(experiment.AddNodes)
-				if len(s.Claimed()) == 0 { // it promises nothing, so that only what is named can be judged
+				if len(s.Claimed()) == 0 { // without promises, only requested claims can be checked
 					if s.Claims = c.judged(&row{spec: s}); len(s.Claims) == 0 && len(c.Settings) > 1 {
 						continue
 					}
@@ -77,8 +76,7 @@ func (c *Config) rows() ([]row, error) {
 	return rows, nil
 }
 
-// distinct tells rows of one name apart by the size of their cluster, and drops those
-// that are there twice.
+// distinct adds the cluster size to rows with the same name, and removes duplicates.
 func distinct(rows []row) []row {
 	named := map[string]int{}
 	for _, r := range rows {
@@ -98,7 +96,7 @@ func distinct(rows []row) []row {
 	return out
 }
 
-// judged gives the claims that are judged of a row.
+// judged returns the claims to check for a row.
 func (c *Config) judged(r *row) []checkers.Claim {
 	if c.Claims == nil {
 		return checkers.SortClaims(append(r.spec.Judged(), r.spec.Watched()...))
@@ -110,14 +108,14 @@ func (c *Config) judged(r *row) []checkers.Claim {
 	return checkers.SortClaims(append(asked, r.spec.Watched()...))
 }
 
-// claims are all that are judged, in their order.
+// claims returns the claims of all rows, in table order.
 func (c *Config) claims(rows []row) []checkers.Claim {
 	return slices.DeleteFunc(checkers.Claims(), func(x checkers.Claim) bool {
 		return !slices.ContainsFunc(rows, func(r row) bool { return slices.Contains(c.judged(&r), x) })
 	})
 }
 
-// grown gives the row of a spec, or those of its quorums or its grid.
+// grown returns the row of a spec, or the rows of its quorums or its grid.
 func (c *Config) grown(s experiment.Spec, nodes int, sized bool) ([]row, error) {
 	if len(c.Quorums) > 0 {
 		return c.quorumRows(s, nodes)
@@ -185,7 +183,7 @@ func (c *Config) sizesOf(setting string) (own []int) {
 	return own
 }
 
-// sizes of the cluster.
+// sizes returns the cluster sizes.
 func (c *Config) sizes() []int {
 	if len(c.Nodes) > 0 && !c.nodesFollowQuorums() {
 		return c.Nodes

@@ -12,9 +12,8 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-// Sentinels are the cells whose claim most runs break, because theory does not
-// promise it. If none does any more, then what breaks it no longer works or no
-// checker notices it, and that cells which should hold do hold says nothing either.
+// A canary (sentinel) is a cell whose claim is not promised, and is broken by most runs. If no run breaks it, a
+// fault or a checker has stopped working, so the cells that hold are no evidence either.
 
 // Enough is after how many runs like that of s it is no chance that none broke the
 // claim; 0 where nobody knows how often they do.
@@ -26,10 +25,9 @@ func Enough(s *experiment.Spec, c checkers.Claim) int {
 	return rate.Enough()
 }
 
-// likeMeasured says that a run differs from one of Base, whose rates are known, only
-// in its seed, in what [experiment.Spec.Measured] tells apart, and in how it is judged.
-// No other run is sure to break a claim as often, not even a harder one: under more
-// load more operations succeed, and a store is available that was not.
+// likeMeasured reports whether the measured violation rates of Base apply to a run. The run may differ only in
+// its seed, its checks and the key of [experiment.Spec.Measured]. Even a heavier load may break a claim less
+// often, because more operations succeed.
 func likeMeasured(s *experiment.Spec) bool {
 	like := Base(s.Subject)
 	like.Seed, like.Nemesis, like.Claims, like.Budget = s.Seed, s.Nemesis, s.Claims, s.Budget
@@ -37,7 +35,7 @@ func likeMeasured(s *experiment.Spec) bool {
 	return reflect.DeepEqual(&like, s)
 }
 
-// inDoubt says that some sentinel of a cell is silent, and that it may be chance.
+// inDoubt reports whether a canary of the cell is unbroken, possibly by chance.
 func (c *Config) inDoubt(cl *cell) bool {
 	s := c.spec(cl.row, cl.mix, 0)
 	return slices.ContainsFunc(s.Claims, func(claim checkers.Claim) bool {
@@ -106,8 +104,7 @@ func Measure(ctx context.Context, c Config, first uint64) ([]Measured, error) {
 	return out, nil
 }
 
-// known is how many runs of a cell were measured, and whether they are enough to know
-// of each of its claims whether it is a sentinel.
+// known returns how many runs of a cell were measured, and whether they suffice to identify its canaries.
 func (c *Config) known(cl *cell) (runs int, enough bool) {
 	enough = true
 	s := c.spec(cl.row, cl.mix, 0)

@@ -131,7 +131,7 @@ func (w *sweep) cellJob(r *rowRuns, cl *cell, i int) campaign.Job {
 			if cl.runs[i] = run; run.err == nil && w.Out != "" {
 				cl.noteViolations(i, out)
 			}
-			// What a world lacks, such as an engine or a program that builds, every run would lack.
+			// A missing engine or a failed build would fail every other run too.
 			if w.anyResults = w.anyResults || out != nil; !w.anyResults && !experiment.WorldNamed(w.Base.World).StateMachines {
 				w.err = errors.Join(run.err, w.saveFailedStart(run.err))
 				return

@@ -10,9 +10,8 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// canaries are the cells that most runs used to break, because theory does not
-// promise their claim. A night in which one of them is silent, over more runs than
-// chance explains, did not test what it seems to have tested.
+// canaries are the cells whose claim is not promised, and was broken by most measured runs. If one stays
+// unbroken for more runs than chance explains, the nightly run has tested less than it appears to.
 type canaries map[string]*results.Cell
 
 // see counts a run for the canaries that it belongs to.
@@ -20,7 +19,7 @@ func (all canaries) see(run *executed) {
 	for _, r := range run.out.Results {
 		enough := matrix.Enough(&run.spec, r.Claim)
 		if enough == 0 || r.Verdict == checkers.Unknown {
-			continue // what could not tell is no silence
+			continue // an undecided run is no evidence
 		}
 		name := fmt.Sprintf("%s of %s", r.Claim, run.scope.label())
 		if all[name] == nil {
@@ -34,7 +33,7 @@ func (all canaries) see(run *executed) {
 	}
 }
 
-// doubts are a sentence for each that is silent.
+// doubts returns a sentence for each canary that stayed unbroken.
 func (all canaries) doubts() []string {
 	var out []string
 	for _, name := range slices.Sorted(maps.Keys(all)) {

@@ -118,7 +118,7 @@ func (st *Stage) add(r *executed) (bad bool) {
 			problem(&c.Broken, "%s broken: %s", result.Claim, result.Reason)
 		case result.Verdict == checkers.Held:
 		case r.known != nil && experiment.Simulated(r.spec.World):
-			// A shrunk run tests little. It only must not break again.
+			// A shrunk run tests little, so it passes unless it fails again.
 		default:
 			problem(&c.Unknown, "%s unknown: %s", result.Claim, result.Reason)
 			st.addUndecided(c, r, &result)

@@ -77,7 +77,7 @@ func (c *Config) now() time.Time {
 	return time.Now()
 }
 
-// night is a night under way.
+// night has the state of a nightly run.
 type night struct {
 	cfg      Config
 	start    time.Time
@@ -133,13 +133,13 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 	return n.finish(err)
 }
 
-// What the numbers of a night may be.
+// The ranges of a nightly run's parameters.
 var (
 	budgetRange = rangecheck.Range[time.Duration]{Flag: "for", Least: 5 * time.Second, Most: rangecheck.Longest}
 	dockerRange = rangecheck.Range[time.Duration]{Flag: "docker-duration", Least: time.Second, Most: rangecheck.Longest}
 )
 
-// validate says what makes no sense, and leaves out the settings that promise nothing.
+// validate checks the configuration, and removes the settings that promise nothing.
 func (c *Config) validate() error {
 	if _, err := time.Parse(time.DateOnly, c.Date); err != nil {
 		return fmt.Errorf("nightly: --date %q is not a date: use the form 2026-11-25", c.Date)
@@ -197,8 +197,7 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// makeDir makes the directory of the night. One of an earlier try of the same
-// night is left alone.
+// makeDir creates the nightly run's directory. It preserves that of an earlier run on the same date.
 func (n *night) makeDir() error {
 	dir, err := results.Create(n.cfg.Dir, n.cfg.Date)
 	if err == nil {
@@ -207,7 +206,7 @@ func (n *night) makeDir() error {
 	return err
 }
 
-// simulated is the simulated world of the night, "" for none.
+// simulated returns the simulated world to use, or "".
 func (n *night) simulated() string {
 	if i := slices.IndexFunc(n.cfg.Worlds, experiment.Simulated); i >= 0 {
 		return n.cfg.Worlds[i]
@@ -215,7 +214,7 @@ func (n *night) simulated() string {
 	return ""
 }
 
-// realTime is the other world of the night, "" for none.
+// realTime returns the real-time world to use, or "".
 func (n *night) realTime() string {
 	if i := slices.IndexFunc(n.cfg.Worlds, func(w string) bool { return !experiment.Simulated(w) }); i >= 0 {
 		return n.cfg.Worlds[i]
@@ -223,7 +222,7 @@ func (n *night) realTime() string {
 	return ""
 }
 
-// base is what its simulated runs have in common.
+// base returns the spec from which the simulated runs derive.
 func (n *night) base() experiment.Spec {
 	s, _ := campaign.Defaults(n.cfg.Subject, cmp.Or(n.simulated(), experiment.Sim))
 	return n.cfg.withWaits(s)
@@ -235,7 +234,7 @@ func (c *Config) withWaits(s experiment.Spec) experiment.Spec {
 	return s
 }
 
-// seeds of a night are those of its date, so that no two nights have the same.
+// Seeds derive from the date, so that each date has its own.
 func (n *night) seed(i int) uint64 {
 	day, _ := time.Parse(time.DateOnly, n.cfg.Date)
 	return uint64(day.Year()*10_000+int(day.Month())*100+day.Day())*1_000_000 + uint64(i)
@@ -247,7 +246,7 @@ func (n *night) progress(format string, args ...any) {
 	}
 }
 
-// finish writes what the night leaves.
+// finish writes the results of the nightly run.
 func (n *night) finish(err error) (*Summary, error) {
 	s := &n.summary
 	if w := n.realTime(); w != "" && s.runs(w) == 0 && len(s.Doubts) == 0 {

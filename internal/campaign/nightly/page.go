@@ -24,7 +24,7 @@ var (
 	pageTemplate = template.Must(template.New("night.html").Funcs(template.FuncMap{"code": plot.Code}).Parse(pageSource))
 )
 
-// pageModel is what the template sees.
+// pageModel is the data of the template.
 type pageModel struct {
 	*Summary
 	look
@@ -36,7 +36,7 @@ type pageModel struct {
 	Matrix   bool // there is one beside the page
 }
 
-// look is how a verdict looks.
+// look is the presentation of a verdict.
 type look struct{ Class, Mark string }
 
 var looks = map[string]look{"held": {"held", "✓"}, "broken": {"broken", "✗"}, "failed": {"broken", "!"}, "unknown": {"unknown", "?"}}
@@ -93,8 +93,8 @@ func (s *Summary) HTML(w io.Writer, nights []*Summary) error {
 	return nil
 }
 
-// mixOf returns what the matrix calls the faults of a cell, and their place there. Others are
-// called what they are, and come last.
+// mixOf returns the name and position of a cell's faults in the matrix. Other faults keep their names, and come
+// last.
 func mixOf(faults string) (name string, place int) {
 	all := matrix.Mixes(experiment.Sim)
 	for i, m := range all {

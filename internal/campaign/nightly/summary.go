@@ -16,7 +16,7 @@ import (
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// The files of a night.
+// The files of a nightly run.
 const (
 	summaryFile  = "summary.json"
 	markdownFile = "summary.md"
@@ -76,7 +76,7 @@ func (s *Summary) doubt(format string, args ...any) {
 	s.Doubts = append(s.Doubts, fmt.Sprintf(format, args...))
 }
 
-// stage gives a stage by name, and begins it if it is new.
+// stage returns a stage by name, and adds it if it is new.
 func (s *Summary) stage(name string) *Stage {
 	for _, st := range s.Stages {
 		if st.Name == name {
@@ -87,7 +87,7 @@ func (s *Summary) stage(name string) *Stage {
 	return s.Stages[len(s.Stages)-1]
 }
 
-// runs is how many runs a stage has done.
+// runs returns the number of runs in a stage.
 func (s *Summary) runs(stage string) int {
 	n := 0
 	for _, st := range s.Stages {
@@ -127,7 +127,7 @@ func (s *Summary) ExitStatus() int {
 // Word is the verdict of the night.
 func (s *Summary) Word() string { return tally.Word(s.ExitStatus()) }
 
-// write leaves the summary in all its forms.
+// write saves the summary in every format.
 func (s *Summary) write(all, dir string) error {
 	nights, err := Nights(all)
 	if err != nil {
@@ -154,7 +154,7 @@ func Nights(dir string) ([]*Summary, error) {
 	}
 	var nights []*Summary
 	for _, e := range entries {
-		if s, err := Load(filepath.Join(dir, e.Name())); err == nil { // not every directory is a night's
+		if s, err := Load(filepath.Join(dir, e.Name())); err == nil { // other directories are skipped
 			nights = append(nights, s)
 		}
 	}
@@ -162,7 +162,7 @@ func Nights(dir string) ([]*Summary, error) {
 	return nights, nil
 }
 
-// trend is how many nights the summary shows.
+// trend is how many nightly runs the summary shows.
 const trend = 14
 
 // Counts says in a sentence or two what was done, and what came of it.

@@ -19,7 +19,7 @@ type Thoroughness struct {
 	Rate    float64 `json:"rate,omitempty"` // of runs that break a promise; 0: no bound, since the night did not hold
 }
 
-// sentence is "" for nil.
+// sentence describes the bounds. It returns "" for nil.
 func (t *Thoroughness) sentence() string {
 	if t == nil {
 		return ""
@@ -31,7 +31,7 @@ func (t *Thoroughness) sentence() string {
 	return text + " (95 % confidence)."
 }
 
-// survey is what the fresh runs have shown.
+// survey collects the behaviours and results of the fresh runs.
 type survey struct {
 	runs []int
 	seen confidence.Discoveries
@@ -48,7 +48,7 @@ func (s *survey) see(run int, out *trial.Outcome) {
 	s.seen.Add(run, hunt.Behaviours(out)...)
 }
 
-// bounds is nil without runs. total is of the whole night.
+// bounds returns nil without runs. total covers the whole nightly run.
 func (s *survey) bounds(total Cell) *Thoroughness {
 	if s.runs == nil {
 		return nil
