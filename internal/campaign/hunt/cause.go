@@ -86,7 +86,8 @@ func (r *Report) Groups() (groups []Group) {
 	for i, f := range violations {
 		at := slices.IndexFunc(groups, func(g Group) bool {
 			common := len(shared(g.Signature, f.Signature))
-			return common > 0 && 2*common >= min(len(g.Signature), len(f.Signature)) && !(crashed(i) && slices.ContainsFunc(g.Failures, crashed))
+			return common > 0 && 2*common >= min(len(g.Signature), len(f.Signature)) &&
+				!(crashed(i) && slices.ContainsFunc(g.Failures, crashed))
 		})
 		if at < 0 {
 			groups = append(groups, Group{[]int{i}, f.Signature})
@@ -119,11 +120,13 @@ func (r *Report) failureText() (sentences []string) {
 			case f.Strike != "" && r.ofServers(): // in a report of an earlier release
 				sentences = append(sentences, "That run repeated an earlier one, and injected a fault "+f.Strike+".")
 			case f.Strike != "":
-				sentences = append(sentences, "That run targeted a moment at which an earlier run was close to a violation: "+f.Strike+".")
+				sentences = append(sentences,
+					"That run targeted a moment at which an earlier run was close to a violation: "+f.Strike+".")
 			}
 		}
 		if runs > 1 && len(g.Signature) > 0 { // a single run has many rare behaviours by chance
-			sentences = append(sentences, fmt.Sprintf("These %d runs, and no run that held, %s.", runs, describeSignature(g.Signature)))
+			sentences = append(sentences, fmt.Sprintf("These %d runs, and no run that held, %s.",
+				runs, describeSignature(g.Signature)))
 		}
 	}
 	return sentences

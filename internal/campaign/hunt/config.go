@@ -72,7 +72,8 @@ func (s *Search) bounds(shard Shard) error {
 		rangecheck.Range[time.Duration]{Flag: "for", Field: "for_ns", Most: rangecheck.Longest}.Check(s.For),
 		rangecheck.Range[int]{Flag: "block", Field: "block", Least: 1, Most: 100_000}.Check(s.Block),
 		rangecheck.Range[int]{Flag: "shards", Field: "of", Least: 1, Most: MostShards}.Check(shard.Of),
-		rangecheck.Range[int]{Flag: "shard", Field: "index", Most: shard.Of - 1, Or: "shards count from 0"}.Check(shard.Index))
+		rangecheck.Range[int]{Flag: "shard", Field: "index", Most: shard.Of - 1,
+			Or: "shards count from 0"}.Check(shard.Index))
 }
 
 func (c *Config) validate() error {

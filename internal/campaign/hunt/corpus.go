@@ -65,7 +65,8 @@ type behaviour struct {
 }
 
 func newCorpus() *corpus {
-	return &corpus{byName: map[string]*behaviour{}, members: map[string][]*behaviour{}, suspects: map[symptom]map[string]bool{}}
+	return &corpus{byName: map[string]*behaviour{}, members: map[string][]*behaviour{},
+		suspects: map[symptom]map[string]bool{}}
 }
 
 func (c *corpus) add(o *observation) {

@@ -159,7 +159,9 @@ func (h *hunter) loadCorpus() error {
 	}
 	all := saved.runs()
 	if h.saved = slices.DeleteFunc(slices.Clone(all), func(r savedRun) bool { return !h.canRun(&r.Test) }); len(h.saved) < len(all) {
-		h.report.Notes = append(h.report.Notes, textfmt.Counted(len(all)-len(h.saved), "run of the corpus is", "runs of the corpus are")+" not valid for this subject, and not used.")
+		h.report.Notes = append(h.report.Notes,
+			textfmt.Counted(len(all)-len(h.saved), "run of the corpus is", "runs of the corpus are")+
+				" not valid for this subject, and not used.")
 	}
 	if len(h.saved) == 0 {
 		return nil

@@ -126,14 +126,16 @@ func (r *Report) coverageTable() [][]string {
 	modules := map[string]PackageCoverage{}
 	for _, p := range r.Coverage() {
 		m := modules[p.Module]
-		modules[p.Module] = PackageCoverage{Package: cmp.Or(p.Module, "local code"), Lines: m.Lines + p.Lines, Executed: m.Executed + p.Executed}
+		modules[p.Module] = PackageCoverage{Package: cmp.Or(p.Module, "local code"),
+			Lines: m.Lines + p.Lines, Executed: m.Executed + p.Executed}
 		if p.Module == own {
 			packages = append(packages, p)
 		}
 	}
 	rows := [][]string{{"code", "lines", "executed"}}
 	add := func(indent string, p PackageCoverage) {
-		rows = append(rows, []string{indent + textfmt.Printable(p.Package), textfmt.Count(p.Lines), fmt.Sprint(100*p.Executed/max(p.Lines, 1), " %")})
+		rows = append(rows, []string{indent + textfmt.Printable(p.Package), textfmt.Count(p.Lines),
+			fmt.Sprint(100*p.Executed/max(p.Lines, 1), " %")})
 	}
 	add("", modules[own])
 	delete(modules, own)

@@ -62,10 +62,12 @@ func expectedText(all []Expected, runs int) (sentences []string) {
 			unseen = append(unseen, "`"+x.Pattern+"`")
 			continue
 		}
-		sentences = append(sentences, fmt.Sprintf("Expected log pattern `%s`: seen in %s of %s.", x.Pattern, textfmt.Count(x.Runs), textfmt.Plural(runs, "run")))
+		sentences = append(sentences, fmt.Sprintf("Expected log pattern `%s`: seen in %s of %s.",
+			x.Pattern, textfmt.Count(x.Runs), textfmt.Plural(runs, "run")))
 	}
 	if unseen != nil {
-		sentences = append(sentences, fmt.Sprintf("Expected in the logs, but never seen in %s: %s.", textfmt.Plural(runs, "run"), textfmt.List(unseen)))
+		sentences = append(sentences, fmt.Sprintf("Expected in the logs, but never seen in %s: %s.",
+			textfmt.Plural(runs, "run"), textfmt.List(unseen)))
 	}
 	return append(sentences, assertionsText(all, runs)...)
 }
@@ -88,11 +90,13 @@ func assertionsText(all []Expected, runs int) (sentences []string) {
 		}
 	}
 	if satisfied > 0 {
-		sentences = append(sentences, fmt.Sprintf("Sometimes and reachable assertions satisfied by some run: %s of %s.", textfmt.Count(satisfied), textfmt.Count(satisfied+len(unsatisfied))))
+		sentences = append(sentences, fmt.Sprintf("Sometimes and reachable assertions satisfied by some run: %s of %s.",
+			textfmt.Count(satisfied), textfmt.Count(satisfied+len(unsatisfied))))
 	}
 	list := func(never string, messages []string) {
 		if slices.Sort(messages); messages != nil {
-			sentences = append(sentences, fmt.Sprintf("Assertions never %s in %s: %s.", never, textfmt.Plural(runs, "run"), textfmt.CodeList(messages, listedAssertions)))
+			sentences = append(sentences, fmt.Sprintf("Assertions never %s in %s: %s.",
+				never, textfmt.Plural(runs, "run"), textfmt.CodeList(messages, listedAssertions)))
 		}
 	}
 	list("satisfied", unsatisfied)

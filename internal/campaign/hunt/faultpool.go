@@ -202,7 +202,8 @@ func (p *pool) toggle(rng *rand.Rand, list []nemesis.Spec) []nemesis.Spec {
 // allows reports whether every fault of a list is within the kinds, sizes and times that the user requested.
 func (p *pool) allows(list []nemesis.Spec) bool {
 	return !p.named || !slices.ContainsFunc(list, func(f nemesis.Spec) bool {
-		return !slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0] == f || plain(group[0]) && group[0].Overlaps(f) })
+		return !slices.ContainsFunc(p.groups,
+			func(group []nemesis.Spec) bool { return group[0] == f || plain(group[0]) && group[0].Overlaps(f) })
 	})
 }
 
@@ -211,11 +212,13 @@ func plain(f nemesis.Spec) bool { return f == f.Told() }
 
 // timed reports whether the user has specified the timing or the count of a fault.
 func (p *pool) timed() bool {
-	return p.named && slices.ContainsFunc(p.groups, func(group []nemesis.Spec) bool { return group[0].When != nemesis.Timing{} })
+	return p.named && slices.ContainsFunc(p.groups,
+		func(group []nemesis.Spec) bool { return group[0].When != nemesis.Timing{} })
 }
 
 // aims reports whether a fault may be aimed at any nodes at any time. One that the user has named with
 // a size, a time or a limit may not.
 func (p *pool) aims(f nemesis.Spec) bool {
-	return slices.ContainsFunc(slices.Concat(p.groups...), func(g nemesis.Spec) bool { return g == f || !p.named && g.Told() == f })
+	return slices.ContainsFunc(slices.Concat(p.groups...),
+		func(g nemesis.Spec) bool { return g == f || !p.named && g.Told() == f })
 }

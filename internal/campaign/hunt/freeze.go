@@ -59,5 +59,6 @@ func (w *swarm) checksProgress() bool {
 // nothing of progresses. Scenarios with frozen faults then check that claim.
 func (w *swarm) impliesProgress() bool {
 	survives := w.deployed.Survives
-	return w.base.Claims == nil && !w.base.Promised && survives != nil && *survives > 0 && w.deployed.Expect(checkers.Progresses).Unsaid
+	return w.base.Claims == nil && !w.base.Promised && survives != nil && *survives > 0 &&
+		w.deployed.Expect(checkers.Progresses).Unsaid
 }

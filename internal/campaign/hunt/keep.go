@@ -109,5 +109,6 @@ func (h *hunter) covers(t *results.Test) bool {
 	}
 	quorums := (s.R == 0 || s.R == t.R) && (s.W == 0 || s.W == t.W)
 	faults, invalid := t.FaultList() // an invalid list is reported when the case is run
-	return h.swarmOf(t) != nil && quorums && (invalid != nil || h.swarm.faults.allows(faults)) && (s.Claims == nil || slices.Contains(s.Answered(), t.Claims[0]))
+	return h.swarmOf(t) != nil && quorums && (invalid != nil || h.swarm.faults.allows(faults)) &&
+		(s.Claims == nil || slices.Contains(s.Answered(), t.Claims[0]))
 }

@@ -24,7 +24,8 @@ func (w *swarm) move(rng *rand.Rand, seed uint64, parent *observation) (experime
 		return s, errors.New("a frozen run of programs is too long to be repeated")
 	}
 	vary(rng, &s, w.free...)
-	s.Seed, s.Nemesis, s.With, s.Nodes, s.Clients, s.Rate, s.Burst = seed, was.Plan.Nemesis, was.With, was.Nodes, was.Clients, was.Rate, was.Burst
+	s.Seed, s.Nemesis, s.With = seed, was.Plan.Nemesis, was.With
+	s.Nodes, s.Clients, s.Rate, s.Burst = was.Nodes, was.Clients, was.Rate, was.Burst
 	s.Before, s.During, s.Recovery = was.Before, was.During, was.Recovery
 	return s, nil
 }

@@ -159,7 +159,8 @@ func (w *swarm) causeOf(r *checkers.Result, out *trial.Outcome) string {
 // Record returns what decides a run, as [experiment.FromRecord] reads it.
 func Record(s experiment.Spec) results.Test {
 	schedule, _ := nemesis.Encode(s.Schedule) // a fault that cannot be stored is not drawn
-	return results.Test{Schema: formats.Test.Current, Name: s.Name(), World: s.World, Subject: s.Subject.Name, Plan: s.WithWaits().Plan, Schedule: schedule}.Synced()
+	return results.Test{Schema: formats.Test.Current, Name: s.Name(), World: s.World, Subject: s.Subject.Name,
+		Plan: s.WithWaits().Plan, Schedule: schedule}.Synced()
 }
 
 // failed describes a run that could not be carried out.

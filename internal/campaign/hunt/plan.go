@@ -94,7 +94,8 @@ func (h *hunter) plan(number int, from *lead) *swarm {
 		return h.planScenario(pick(rng, h.rotation), rng.IntN(h.Block), from)
 	}
 	name := h.rotation[turn%len(h.rotation)]
-	if others := slices.DeleteFunc(slices.Clone(h.rotation), func(s string) bool { return slices.Contains(from.hopeless, s) }); len(others) > 0 && slices.Contains(from.hopeless, name) {
+	hopeless := func(s string) bool { return slices.Contains(from.hopeless, s) }
+	if others := slices.DeleteFunc(slices.Clone(h.rotation), hopeless); len(others) > 0 && hopeless(name) {
 		return h.planScenario(pick(rng, others), rng.IntN(h.Block), from)
 	}
 	return h.planScenario(name, 1+occurrences(h.rotation, name, turn), from)

@@ -53,11 +53,13 @@ func (r *Report) scenarioDoubts(t *Tally) (all []string) {
 		case n.Runs == 0:
 			untried = append(untried, name)
 		default:
-			all = append(all, fmt.Sprintf("the scenario %s had %s, and none counted: %s", name, textfmt.Plural(n.Runs, "run"), n.Why))
+			all = append(all, fmt.Sprintf("the scenario %s had %s, and none counted: %s",
+				name, textfmt.Plural(n.Runs, "run"), n.Why))
 		}
 	}
 	if untried != nil && r.Shard.Of == 1 && r.Lost == nil {
-		all = append(all, fmt.Sprintf("%s had no run (%s): use at least %s", textfmt.Plural(len(untried), "scenario"), textfmt.List(untried),
+		all = append(all, fmt.Sprintf("%s had no run (%s): use at least %s",
+			textfmt.Plural(len(untried), "scenario"), textfmt.List(untried),
 			textfmt.Plural(openingRounds*len(r.opening()), "run")))
 	}
 	return all

@@ -57,7 +57,10 @@ func (r *Report) Save(dir string) error {
 	}
 	if r.coverage.Files != nil {
 		lines := func(w io.Writer) error { return json.NewEncoder(w).Encode(&r.coverage) }
-		if err := errors.Join(results.WriteFile(filepath.Join(dir, linesFile), lines), results.WriteFile(filepath.Join(dir, ProfileFile), r.coverage.writeProfile)); err != nil {
+		err := errors.Join(
+			results.WriteFile(filepath.Join(dir, linesFile), lines),
+			results.WriteFile(filepath.Join(dir, ProfileFile), r.coverage.writeProfile))
+		if err != nil {
 			return err
 		}
 	}
@@ -122,7 +125,8 @@ func (r *Report) check() error {
 	}
 	last := -1
 	for i, b := range r.Blocks {
-		if b == nil || b.First <= last || b.First%(r.Block*r.Shard.Of) != r.Block*r.Shard.Index || b.Runs < 1 || b.Runs > r.Block {
+		if b == nil || b.First <= last || b.First%(r.Block*r.Shard.Of) != r.Block*r.Shard.Index ||
+			b.Runs < 1 || b.Runs > r.Block {
 			return fmt.Errorf("block %d does not belong to this shard", i)
 		}
 		last = b.First

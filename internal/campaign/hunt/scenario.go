@@ -100,7 +100,8 @@ func (c *Config) scenarios() (all []scenario, err error) {
 	}
 	for _, name := range only {
 		if !slices.Contains(namesOf(all), name) {
-			return nil, fmt.Errorf("%s: %w", experiment.Where(c.Base.World), textfmt.Unknown("scenario", name, namesOf(all)))
+			return nil, fmt.Errorf("%s: %w",
+				experiment.Where(c.Base.World), textfmt.Unknown("scenario", name, namesOf(all)))
 		}
 	}
 	all = slices.DeleteFunc(all, func(s scenario) bool { return !slices.Contains(only, s.Name) })

@@ -47,7 +47,8 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, err
 	if servers {
 		base, pinned = forServers(base, pinned)
 	}
-	w := &swarm{servers: servers, unfit: map[string]error{}, grows: !slices.Contains(pinned, "nodes"), lengthens: !slices.Contains(pinned, "duration")}
+	w := &swarm{servers: servers, unfit: map[string]error{}, grows: !slices.Contains(pinned, "nodes"),
+		lengthens: !slices.Contains(pinned, "duration")}
 	if w.grows {
 		base.Adjust(experiment.DefaultNodes)
 		if set, err := base.Subject.Setting(base.Setting); err == nil && set.Nodes > 0 {
@@ -76,7 +77,8 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, err
 	w.freezes = freezeTime(&base, base.Claims...) > 0 && (base.Freeze || !slices.Contains(pinned, "freeze"))
 	if all := base; w.freezes && w.faults.requested != nil { // otherwise a fault that cannot freeze would silently go untested
 		if err := w.freezeFaults(&all, all.Claims...); err != nil {
-			return nil, fmt.Errorf("%s needs survivable faults that can be frozen: %w", checkers.ListClaims(base.Claims), err)
+			return nil, fmt.Errorf("%s needs survivable faults that can be frozen: %w",
+				checkers.ListClaims(base.Claims), err)
 		}
 	}
 	if base.R != 0 || base.W != 0 { // their meaning depends on the number of replicas
@@ -86,22 +88,39 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, err
 	w.rereads = base.Reread == "" && w.accepts(func(s *experiment.Spec) {
 		s.Reread = workloads.Reread{To: time.Millisecond}.String()
 	})
-	if usual := w.calm; !base.Promised {
-		usual.Nemesis = usual.Felt(cmp.Or(base.Nemesis, "all"))
-		d, err := usual.Deployed()
-		if err != nil {
-			return nil, err
-		}
-		informational := usual.Informational()
-		w.doubted = slices.DeleteFunc(slices.Clone(usual.Claimed()), func(c checkers.Claim) bool {
-			return d.Expect(c).Holds || slices.Contains(informational, c)
-		})
+	if w.doubted, err = w.doubtedClaims(); err != nil {
+		return nil, err
 	}
 	if servers { // before the scenarios, which could start the survey
 		if _, err := w.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{}); err != nil {
 			return nil, err
 		}
 	}
+	w.fitScenarios(scenarios)
+	if !servers {
+		_, err = w.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{})
+	}
+	return w, err
+}
+
+func (w *swarm) doubtedClaims() ([]checkers.Claim, error) {
+	if w.base.Promised {
+		return nil, nil
+	}
+	s := w.calm
+	s.Nemesis = s.Felt(cmp.Or(w.base.Nemesis, "all"))
+	d, err := s.Deployed()
+	if err != nil {
+		return nil, err
+	}
+	informational := s.Informational()
+	return slices.DeleteFunc(slices.Clone(s.Claimed()), func(c checkers.Claim) bool {
+		return d.Expect(c).Holds || slices.Contains(informational, c)
+	}), nil
+}
+
+// fitScenarios lists each applicable scenario as often as its weight, and records why the others do not apply.
+func (w *swarm) fitScenarios(scenarios []scenario) {
 	for i := range scenarios {
 		s := &scenarios[i]
 		if f, err := w.fitScenario(s); err != nil {
@@ -110,10 +129,6 @@ func newSwarm(ctx context.Context, c *Config, scenarios []scenario) (*swarm, err
 			w.scenarios = append(w.scenarios, slices.Repeat([]fittedScenario{f}, max(1, s.Weight))...)
 		}
 	}
-	if !servers {
-		_, err = w.next(rand.New(rand.NewPCG(0, 0)), 0, &lead{})
-	}
-	return w, err
 }
 
 // describeSystem records what scenarios need to know of the system.
@@ -131,7 +146,8 @@ func (w *swarm) counts(run *experiment.Run, c checkers.Claim) bool {
 	if d, _ := checkers.Define(c); run.Spec().TailDelay > w.base.TailDelay && d.Models == nil && d.Always == "" {
 		return false
 	}
-	return run.Deployed().Expect(c).Holds || slices.Contains(w.doubted, c) || c == checkers.Progresses && w.impliesProgress()
+	return run.Deployed().Expect(c).Holds || slices.Contains(w.doubted, c) ||
+		c == checkers.Progresses && w.impliesProgress()
 }
 
 // fit adds the nodes that a spec needs, resolves it, and fixes its schedule.

@@ -134,11 +134,13 @@ func (t *Tally) add(later *Tally) {
 	}
 	for name, b := range later.Scenarios {
 		a := t.Scenarios[name]
-		t.Scenarios[name] = ScenarioRuns{a.Runs + b.Runs, a.Counted + b.Counted, a.Ineffective + b.Ineffective, a.Unstarted + b.Unstarted, cmp.Or(a.Why, b.Why)}
+		t.Scenarios[name] = ScenarioRuns{a.Runs + b.Runs, a.Counted + b.Counted, a.Ineffective + b.Ineffective,
+			a.Unstarted + b.Unstarted, cmp.Or(a.Why, b.Why)}
 	}
 	for c, b := range later.Claims {
 		a := t.Claims[c]
-		t.Claims[c] = Answers{a.Held + b.Held, a.Drawn + b.Drawn, a.Broken + b.Broken, a.Unknown + b.Unknown, cmp.Or(a.Why, b.Why)}
+		t.Claims[c] = Answers{a.Held + b.Held, a.Drawn + b.Drawn, a.Broken + b.Broken,
+			a.Unknown + b.Unknown, cmp.Or(a.Why, b.Why)}
 	}
 	for _, f := range later.Failures {
 		if i := slices.IndexFunc(t.Failures, func(g Failure) bool { return g.Claim == f.Claim && g.Cause == f.Cause }); i >= 0 {

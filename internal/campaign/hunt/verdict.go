@@ -23,13 +23,16 @@ func (r *Report) Doubts() []string {
 	all, t := r.gaps(), r.Total()
 	switch {
 	case !tally.Tolerated(t.Runs-t.Tested, t.Runs):
-		return append(all, fmt.Sprintf("%s, and %s; the first tested too little: %s", tally.Tally{Runs: t.Runs, Undecided: t.Runs - t.Tested}, tally.Policy, t.Idle))
+		return append(all, fmt.Sprintf("%s, and %s; the first tested too little: %s",
+			tally.Tally{Runs: t.Runs, Undecided: t.Runs - t.Tested}, tally.Policy, t.Idle))
 	case t.Tested < fewestTested:
-		return append(all, fmt.Sprintf("%s tested enough, and a hunt needs %d", textfmt.Plural(t.Tested, "run"), fewestTested))
+		return append(all, fmt.Sprintf("%s tested enough, and a hunt needs %d",
+			textfmt.Plural(t.Tested, "run"), fewestTested))
 	}
 	for _, c := range t.claims() {
 		if a := t.Claims[c]; (tally.Tally{Runs: a.Held + a.Unknown, Undecided: a.Unknown}).Status() != tally.Held {
-			all = append(all, fmt.Sprintf("%s was decided in only %s: %s", c, textfmt.Plural(a.Held, "run"), cmp.Or(a.Why, "the others tested too little; use more runs")))
+			all = append(all, fmt.Sprintf("%s was decided in only %s: %s",
+				c, textfmt.Plural(a.Held, "run"), cmp.Or(a.Why, "the others tested too little; use more runs")))
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(t.Faults)) {
@@ -136,7 +139,8 @@ func (r *Report) Text(width int) string {
 	say("Hunted %s (%s, seed %d%s): %s, %s, %s.", r.Quorums.Label(r.Setting), r.World, r.Seed, part,
 		textfmt.Plural(t.Runs, "run"), textfmt.Plural(t.Ops, "operation"), textfmt.Plural(len(r.Behaviours), "behaviour"))
 	if r.Known != nil {
-		say("Known failures were run first: %d of %d failed again. They keep their own nodes and load.", len(r.Regressions), len(r.Known))
+		say("Known failures were run first: %d of %d failed again. They keep their own nodes and load.",
+			len(r.Regressions), len(r.Known))
 	}
 	if t.CrossCheck.Keys > 0 {
 		say("%s.", t.CrossCheck)
@@ -150,14 +154,16 @@ func (r *Report) Text(width int) string {
 	if t.Strikes+t.Mutants > 0 && r.ofServers() {
 		say("Guided by rare code and log lines: %s.", textfmt.Plural(t.Mutants+t.Strikes, "run"))
 	} else if t.Strikes+t.Mutants > 0 {
-		say("Guided: %s and %s; %s close to a violation.", textfmt.Plural(t.Mutants, "mutated run"), textfmt.Plural(t.Strikes, "targeted run"), textfmt.Counted(t.Exposed, "run was", "runs were"))
+		say("Guided: %s and %s; %s close to a violation.", textfmt.Plural(t.Mutants, "mutated run"),
+			textfmt.Plural(t.Strikes, "targeted run"), textfmt.Counted(t.Exposed, "run was", "runs were"))
 	}
 	if bounds := r.Thoroughness(); bounds != nil && t.Runs > 0 {
 		which := ""
 		if len(r.Claims) > 0 {
 			which = "among those that decided a requested claim, "
 		}
-		say("%s tested enough to count (%s undecided); %sruns per fault: %s.", textfmt.Plural(t.Tested, "run"), textfmt.Count(t.Runs-t.Tested), which, t.underFaults())
+		say("%s tested enough to count (%s undecided); %sruns per fault: %s.",
+			textfmt.Plural(t.Tested, "run"), textfmt.Count(t.Runs-t.Tested), which, t.underFaults())
 		b.WriteString("\n" + textfmt.Columns(width, t.table(bounds)) + "\n")
 		for _, c := range t.claims() {
 			if a := t.Claims[c]; a.Unknown > 0 {
@@ -170,7 +176,8 @@ func (r *Report) Text(width int) string {
 		if r.coverage.Files != nil {
 			b.WriteString("\n" + textfmt.Columns(width, r.coverageTable()) + "\n")
 		}
-		say("The probability that another random run shows new behaviour is at most %s.", confidence.Percent(bounds.Novelty))
+		say("The probability that another random run shows new behaviour is at most %s.",
+			confidence.Percent(bounds.Novelty))
 		how := "drawn at random"
 		if r.opening() != nil {
 			how += " or from the scenarios in turn; they apply to that mix"
@@ -184,7 +191,8 @@ func (r *Report) Text(width int) string {
 		say("%s did not count:", textfmt.Plural(t.Runs-t.Tested, "run"))
 	}
 	for _, u := range t.Uncounted {
-		line := fmt.Sprintf("%s: %s (first in run %s: %s)", textfmt.Count(u.Runs), u.Cause, textfmt.Count(u.Number+1), u.Reason)
+		line := fmt.Sprintf("%s: %s (first in run %s: %s)",
+			textfmt.Count(u.Runs), u.Cause, textfmt.Count(u.Number+1), u.Reason)
 		b.WriteString(textfmt.Wrap(width, "  ", "    ", textfmt.Printable(line)))
 	}
 	doubts := r.gaps()
@@ -217,7 +225,8 @@ func (t *Tally) table(bounds *Thoroughness) [][]string {
 		if p, ok := bounds.Rates[c]; ok {
 			rate = confidence.Percent(p)
 		}
-		rows = append(rows, []string{textfmt.Printable(string(c)), textfmt.Count(a.Held), textfmt.Count(a.Unknown), textfmt.Count(a.Broken), rate})
+		rows = append(rows, []string{textfmt.Printable(string(c)), textfmt.Count(a.Held),
+			textfmt.Count(a.Unknown), textfmt.Count(a.Broken), rate})
 	}
 	return rows
 }

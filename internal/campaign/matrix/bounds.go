@@ -43,7 +43,8 @@ func (c *Config) bounds() error {
 // affordable returns an error if the matrix needs too much time or memory.
 func (c *Config) affordable(rows []row, workers int) error {
 	if cells := len(rows) * len(c.Mixes); cells > mostRuns/c.Runs {
-		return fmt.Errorf("--runs %d in %d cells exceeds the limit of %d runs: use at most %d, or fewer cells", c.Runs, cells, mostRuns, mostRuns/cells)
+		return fmt.Errorf("--runs %d in %d cells exceeds the limit of %d runs: use at most %d, or fewer cells",
+			c.Runs, cells, mostRuns, mostRuns/cells)
 	}
 	for i := range rows {
 		if err := rows[i].spec.FitsMemory(workers); err != nil {

@@ -242,7 +242,8 @@ func tested(cells []*cell) string {
 			}
 		}
 	}
-	text := textfmt.Plural(runs, "run") + " (" + textfmt.Count(undecided) + " undecided), " + textfmt.Plural(ops, "operation")
+	text := textfmt.Plural(runs, "run") + " (" + textfmt.Count(undecided) + " undecided), " +
+		textfmt.Plural(ops, "operation")
 	for i, kind := range slices.Sorted(maps.Keys(faults)) {
 		if i == 0 {
 			text += "; faults that took effect and were healed:"
@@ -349,8 +350,9 @@ func (c *Config) begin(rows []row, cells []*cell) *results.Matrix {
 	if !experiment.Simulated(c.Base.World) {
 		runs = textfmt.Plural(c.Runs, "run") + " " + experiment.Where(c.Base.World)
 	}
-	m := &results.Matrix{Command: c.Command, Simulated: experiment.Simulated(c.Base.World), Title: fmt.Sprintf("Claims, checked with %s per cell (%s, %s each, %s%s)",
-		runs, sizes, textfmt.Span(c.Base.Duration()), seeds, others)}
+	m := &results.Matrix{Command: c.Command, Simulated: experiment.Simulated(c.Base.World),
+		Title: fmt.Sprintf("Claims, checked with %s per cell (%s, %s each, %s%s)",
+			runs, sizes, textfmt.Span(c.Base.Duration()), seeds, others)}
 	for _, mix := range c.Mixes {
 		m.Columns = append(m.Columns, mix.Name)
 	}
@@ -460,7 +462,8 @@ func ParseMixesOf(of *subject.Subject, list string) ([]Mix, error) {
 			for _, m := range all {
 				names = append(names, m.Name)
 			}
-			return nil, fmt.Errorf("unknown mix of faults %q: %w; use the mixes %s, or faults joined with +", word, err, strings.Join(names, ", "))
+			return nil, fmt.Errorf("unknown mix of faults %q: %w; use the mixes %s, or faults joined with +",
+				word, err, strings.Join(names, ", "))
 		}
 		out = append(out, Mix{word, spec.Nemesis})
 	}

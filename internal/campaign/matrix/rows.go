@@ -71,7 +71,8 @@ func (c *Config) rows() ([]row, error) {
 		return nil, fmt.Errorf("none of the claims %s can be checked on the workloads %s, or no setting supports those workloads", checkers.ListClaims(c.Claims), strings.Join(works, ", "))
 	}
 	if len(rows) == 0 {
-		return nil, fmt.Errorf("no setting supports the workloads %s and promises something about them", strings.Join(works, ", "))
+		return nil, fmt.Errorf("no setting supports the workloads %s and promises something about them",
+			strings.Join(works, ", "))
 	}
 	return rows, nil
 }

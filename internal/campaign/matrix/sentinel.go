@@ -40,7 +40,8 @@ func (c *Config) inDoubt(cl *cell) bool {
 	s := c.spec(cl.row, cl.mix, 0)
 	return slices.ContainsFunc(s.Claims, func(claim checkers.Claim) bool {
 		enough := Enough(&s, claim)
-		return len(cl.runs) < enough && !slices.ContainsFunc(cl.runs, func(r judged) bool { return r.result(claim).Verdict == checkers.Broken })
+		return len(cl.runs) < enough && !slices.ContainsFunc(cl.runs,
+			func(r judged) bool { return r.result(claim).Verdict == checkers.Broken })
 	})
 }
 

@@ -63,7 +63,8 @@ func (w *sweep) run(ctx context.Context, rows []row, cells []*cell) error {
 		return w.err
 	}
 	w.m.Rows = slices.DeleteFunc(w.m.Rows, func(r results.Row) bool {
-		return !slices.Contains(w.m.Claims, r.Group) && !slices.ContainsFunc(r.Cells, func(c results.Cell) bool { return c.Broken > 0 })
+		return !slices.Contains(w.m.Claims, r.Group) &&
+			!slices.ContainsFunc(r.Cells, func(c results.Cell) bool { return c.Broken > 0 })
 	})
 	w.m.Tested, w.m.Interrupted = tested(cells), ctx.Err() != nil
 	for i := range rows {
@@ -235,7 +236,8 @@ func (w *sweep) fill(cells []*cell) (examples []*example, err error) {
 			first := cl.first[checkers.Claim(r.Group)]
 			at := slices.IndexFunc(examples, func(x *example) bool { return x.cell == cl && x.run == first.run })
 			if at < 0 {
-				at, examples = len(examples), append(examples, &example{witness: first, cell: cl, dir: cl.runs[first.run].dir})
+				at = len(examples)
+				examples = append(examples, &example{witness: first, cell: cl, dir: cl.runs[first.run].dir})
 			}
 			examples[at].of = append(examples[at].of, &r.Cells[j])
 		}

@@ -82,7 +82,8 @@ func (c *Cell) merge(other *Cell) {
 // cell returns the cell of a scope, and adds it if it is new.
 func (st *Stage) cell(scope Scope) *Cell {
 	name := scope.label()
-	at, found := slices.BinarySearchFunc(st.Cells, name, func(c *Cell, name string) int { return strings.Compare(c.Name, name) })
+	at, found := slices.BinarySearchFunc(st.Cells, name,
+		func(c *Cell, name string) int { return strings.Compare(c.Name, name) })
 	if !found {
 		st.Cells = slices.Insert(st.Cells, at, &Cell{Name: name, Scope: scope})
 	}

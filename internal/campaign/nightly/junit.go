@@ -94,7 +94,8 @@ func (c *Cell) details() string {
 		b.WriteString("Run it again: " + c.Command + "\n")
 	}
 	fmt.Fprintf(&b, "%s, %s: %d broken, %d unknown; %s failed",
-		textfmt.Plural(c.Runs, "run"), textfmt.Plural(c.Promises, "check"), c.Broken, c.Unknown, textfmt.Plural(c.Failed, "run"))
+		textfmt.Plural(c.Runs, "run"),
+		textfmt.Plural(c.Promises, "check"), c.Broken, c.Unknown, textfmt.Plural(c.Failed, "run"))
 	return b.String()
 }
 

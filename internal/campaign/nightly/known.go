@@ -53,7 +53,8 @@ func (n *night) replay(ctx context.Context, known []campaign.Known, until time.T
 			break
 		}
 		k := &known[i]
-		if k.Test.Subject != n.cfg.Subject.Name && slices.ContainsFunc(n.cfg.Others, func(s *subject.Subject) bool { return s.Name == k.Test.Subject }) {
+		if k.Test.Subject != n.cfg.Subject.Name &&
+			slices.ContainsFunc(n.cfg.Others, func(s *subject.Subject) bool { return s.Name == k.Test.Subject }) {
 			continue
 		}
 		n.progress("known failures: %d of %d", i+1, len(known))

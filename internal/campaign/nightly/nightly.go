@@ -111,7 +111,8 @@ func Run(ctx context.Context, cfg Config) (*Summary, error) {
 	if err != nil {
 		return nil, fmt.Errorf("nightly: %w", err)
 	}
-	n.summary = Summary{Schema: formats.Nightly.Current, Date: cfg.Date, Started: n.start.UTC(), Budget: cfg.Budget, Assay: results.ThisBuild(), Path: n.dir}
+	n.summary = Summary{Schema: formats.Nightly.Current, Date: cfg.Date, Started: n.start.UTC(),
+		Budget: cfg.Budget, Assay: results.ThisBuild(), Path: n.dir}
 	n.listed = known
 	if earlier, _ := Nights(cfg.Dir); len(earlier) > 0 { // finish reports the error.
 		n.previous = earlier[len(earlier)-1]

@@ -39,7 +39,8 @@ type pageModel struct {
 // look is the presentation of a verdict.
 type look struct{ Class, Mark string }
 
-var looks = map[string]look{"held": {"held", "✓"}, "broken": {"broken", "✗"}, "failed": {"broken", "!"}, "unknown": {"unknown", "?"}}
+var looks = map[string]look{"held": {"held", "✓"}, "broken": {"broken", "✗"},
+	"failed": {"broken", "!"}, "unknown": {"unknown", "?"}}
 
 // pageStage is a stage as a table, the settings by the mixes of faults.
 type pageStage struct {

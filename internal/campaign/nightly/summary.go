@@ -169,8 +169,10 @@ const trend = 14
 func (s *Summary) Counts() string {
 	t := s.total()
 	return fmt.Sprintf("%s with %s in %s of %s; %s of promised claims: %s broken, %s unknown. %s failed, %s undecided.",
-		textfmt.Plural(t.Runs, "run"), textfmt.Plural(t.Ops, "operation"), textfmt.Span(s.Took.Round(time.Second)), textfmt.Span(s.Budget),
-		textfmt.Plural(t.Promises, "check"), textfmt.Count(t.Broken), textfmt.Count(t.Unknown), textfmt.Plural(t.Failed, "run"), textfmt.Count(t.Undecided)) +
+		textfmt.Plural(t.Runs, "run"),
+		textfmt.Plural(t.Ops, "operation"), textfmt.Span(s.Took.Round(time.Second)), textfmt.Span(s.Budget),
+		textfmt.Plural(t.Promises, "check"), textfmt.Count(t.Broken), textfmt.Count(t.Unknown),
+		textfmt.Plural(t.Failed, "run"), textfmt.Count(t.Undecided)) +
 		s.crossChecked() + s.Thoroughness.sentence()
 }
 

@@ -24,7 +24,8 @@ func (t *Thoroughness) sentence() string {
 	if t == nil {
 		return ""
 	}
-	text := fmt.Sprintf(" After %s, the probability that another shows new behaviour is at most %s", textfmt.Plural(t.Runs, "fresh simulated run"), confidence.Percent(t.Novelty))
+	text := fmt.Sprintf(" After %s, the probability that another shows new behaviour is at most %s",
+		textfmt.Plural(t.Runs, "fresh simulated run"), confidence.Percent(t.Novelty))
 	if t.Rate > 0 {
 		text += ", and that it breaks a promise at most " + confidence.Percent(t.Rate)
 	}

@@ -155,8 +155,10 @@ func (s *series) storeBaseline(stored *Count) {
 	}
 	all, err := readBaselines(s.Stored)
 	if err == nil {
-		all = append(slices.DeleteFunc(all, func(b baseline) bool { return b.Kind == s.Failure }), baseline{s.Failure, *count})
-		err = results.WriteJSON(baselinePath(s.Stored), baselineFile{formats.Rerun.Current, s.Stored.Verdicts.HistoryHash, all})
+		all = append(slices.DeleteFunc(all, func(b baseline) bool { return b.Kind == s.Failure }),
+			baseline{s.Failure, *count})
+		err = results.WriteJSON(baselinePath(s.Stored),
+			baselineFile{formats.Rerun.Current, s.Stored.Verdicts.HistoryHash, all})
 	}
 	if r.BaselineStored = err == nil; err != nil && s.Run.Logf != nil {
 		s.Run.Logf("the rate without changes was not stored: %v", err)

@@ -34,7 +34,9 @@ func (c *Changes) apply(s experiment.Spec) experiment.Spec {
 		s.Setting, s.Subject = cmp.Or(c.Setting, s.Setting), cmp.Or(c.Subject, s.Subject)
 	}
 	s.NodeArgs, s.NodeEnv = slices.Concat(s.NodeArgs, c.Args), slices.Concat(s.NodeEnv, c.Env)
-	s.Recovery, s.RecoverWithin, s.Settle = cmp.Or(c.Recovery, s.Recovery), cmp.Or(c.RecoverWithin, s.RecoverWithin), cmp.Or(c.Settle, s.Settle)
+	s.Recovery = cmp.Or(c.Recovery, s.Recovery)
+	s.RecoverWithin = cmp.Or(c.RecoverWithin, s.RecoverWithin)
+	s.Settle = cmp.Or(c.Settle, s.Settle)
 	s.StartTimeout = cmp.Or(c.StartTimeout, s.StartTimeout)
 	return s
 }

@@ -78,7 +78,8 @@ func neverReady(a *harness.Account) *harness.Rejoin {
 // the system served after the faults.
 func (s *series) testsAsMuch(out *trial.Outcome) bool {
 	was, is := checkers.ResultOf(s.Stored.Verdicts.Results, checkers.Tested), out.Result(checkers.Tested)
-	if was.Verdict == checkers.Held || s.Stored.History == nil || slices.Contains(is.Causes, verdict.IncompleteRun) || 2*is.Checked < was.Checked {
+	if was.Verdict == checkers.Held || s.Stored.History == nil ||
+		slices.Contains(is.Causes, verdict.IncompleteRun) || 2*is.Checked < was.Checked {
 		return false
 	}
 	before, now := activityOf(s.Stored.History), activityOf(out.Run.History)

@@ -124,7 +124,8 @@ func (r *Report) Text(width int) string {
 			row("", fmt.Sprintf("%s broke %s", textfmt.Plural(o.Runs, "run"), o.Kind))
 		}
 		if c.Undecided > 0 {
-			row("", fmt.Sprintf("%s not counted; the first: %s", textfmt.Plural(c.Undecided, "undecided run"), c.WhyUndecided))
+			row("", fmt.Sprintf("%s not counted; the first: %s",
+				textfmt.Plural(c.Undecided, "undecided run"), c.WhyUndecided))
 		}
 		if c.Failed > 0 {
 			row("", fmt.Sprintf("%s could not be carried out; the first: %s", textfmt.Plural(c.Failed, "run"), c.WhyFailed))
@@ -146,7 +147,8 @@ func (r *Report) Text(width int) string {
 		count("Other seeds", &r.Changed, "")
 	}
 	if r.Unchanged != nil {
-		count("Unchanged", r.Unchanged, map[Source]string{EarlierBuild: ", with the cached programs", EarlierRerun: ", in an earlier rerun"}[r.Baseline])
+		count("Unchanged", r.Unchanged, map[Source]string{EarlierBuild: ", with the cached programs",
+			EarlierRerun: ", in an earlier rerun"}[r.Baseline])
 	} else if r.NoBaseline != "" {
 		row("Unchanged:", "unknown, because "+r.NoBaseline)
 	}
@@ -164,7 +166,8 @@ func (c *Count) text() string {
 	if c.Rate == nil {
 		return "no decided run"
 	}
-	return fmt.Sprintf("%s of %s (95 %% interval: %s)", textfmt.Count(c.Recurred), textfmt.Plural(c.decided(), "run"), c.Rate.Interval())
+	return fmt.Sprintf("%s of %s (95 %% interval: %s)",
+		textfmt.Count(c.Recurred), textfmt.Plural(c.decided(), "run"), c.Rate.Interval())
 }
 
 func (r *Report) storedSeedText() string {
@@ -208,7 +211,8 @@ func (r *Report) conclusionText() string {
 		if c.Failed > 0 {
 			return notSeen + ", but other runs could not be carried out, so it is unknown whether it is gone."
 		}
-		return fmt.Sprintf("%s, but %s runs were undecided (%s), so it is unknown whether it is gone.", notSeen, textfmt.Count(c.Undecided)+" of "+textfmt.Count(c.Runs), tally.Policy)
+		return fmt.Sprintf("%s, but %s runs were undecided (%s), so it is unknown whether it is gone.",
+			notSeen, textfmt.Count(c.Undecided)+" of "+textfmt.Count(c.Runs), tally.Policy)
 	case NoBaseline:
 		return notSeen + ", but it may have been as rare before. To store the unchanged rate, go back to the code that failed " +
 			"and run this command once without changes. Then restore your changes and run it again."
@@ -216,7 +220,8 @@ func (r *Report) conclusionText() string {
 	if r.Interrupted {
 		return "Undecided: the rerun was interrupted. " + notSeen + ", which does not show that it is gone."
 	}
-	return fmt.Sprintf("Too few runs to tell. %s, which at the unchanged rate has a probability %s. %s", notSeen, chance, r.advice())
+	return fmt.Sprintf("Too few runs to tell. %s, which at the unchanged rate has a probability %s. %s",
+		notSeen, chance, r.advice())
 }
 
 // undecidedText is the conclusion if none of the other seeds was decided.

@@ -87,7 +87,8 @@ type finding struct {
 // also returned with an error in saving a run.
 func Run(ctx context.Context, c Config) (*Report, error) {
 	if err := rangecheck.First(rangecheck.Range[int]{Flag: "runs", Most: mostRuns, Or: "0: the default"}.Check(c.Runs),
-		rangecheck.Range[time.Duration]{Flag: "for", Most: rangecheck.Longest}.Check(c.For), experiment.Workers.Check(c.Jobs)); err != nil {
+		rangecheck.Range[time.Duration]{Flag: "for",
+			Most: rangecheck.Longest}.Check(c.For), experiment.Workers.Check(c.Jobs)); err != nil {
 		return nil, err
 	}
 	c.Original.Programs = results.Programs{}

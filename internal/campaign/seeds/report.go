@@ -132,7 +132,8 @@ func (r *Report) Summary() string {
 	status, runs := r.ExitStatus(), len(r.Runs)
 	parts := []string{fmt.Sprintf("%s of %s broken", textfmt.Count(r.Broken), textfmt.Plural(runs, "run"))}
 	if r.Broken > 0 && runs == r.Planned {
-		parts[0] += fmt.Sprintf(" (%s %%; 95 %% interval %s)", textfmt.Rate(float64(r.Broken)/float64(runs)), verdict.RateOf(r.Broken, runs, "run").Interval())
+		parts[0] += fmt.Sprintf(" (%s %%; 95 %% interval %s)",
+			textfmt.Rate(float64(r.Broken)/float64(runs)), verdict.RateOf(r.Broken, runs, "run").Interval())
 	}
 	if r.Undecided > 0 {
 		parts = append(parts, fmt.Sprintf("%s undecided (%s)", textfmt.Count(r.Undecided), tally.Policy))

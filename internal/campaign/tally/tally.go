@@ -68,5 +68,6 @@ func Worst(statuses ...int) int {
 
 // Word returns the verdict that a status stands for.
 func Word(status int) string {
-	return map[int]string{Held: "held", Broken: "broken", Unknown: "unknown", Failed: "failed", Interrupted: "interrupted"}[status]
+	return map[int]string{Held: "held", Broken: "broken", Unknown: "unknown",
+		Failed: "failed", Interrupted: "interrupted"}[status]
 }

@@ -18,7 +18,8 @@ const AllClaims = "all"
 // [Spec.Validate] are derived from these flags, so a new field needs one.
 func (s *Spec) Flags(f *pflag.FlagSet) {
 	f.StringVar(&s.World, "world", s.World, "where to run; see help worlds")
-	f.StringVar(&s.Setting, "setting", s.Setting, "the configuration under test (default: one that fits --workload, --r and --w)")
+	f.StringVar(&s.Setting, "setting", s.Setting,
+		"the configuration under test (default: one that fits --workload, --r and --w)")
 	f.Uint64Var(&s.Seed, "seed", s.Seed, "seed of all random choices (default: random)")
 	f.StringVar(&s.Nemesis, "nemesis", s.Nemesis, "faults to inject; see help faults")
 	f.Var(bounded{(*wholeDuration)(s), s.boundPhases}, "duration", "length of the run; 10s in the program world")
@@ -29,29 +30,40 @@ func (s *Spec) Flags(f *pflag.FlagSet) {
 	number(f, &s.W, "w", 0, MaxNodes, "0: the setting's default", "write quorum (default: the setting's)")
 	number(f, &s.Clients, "clients", 1, 10_000, "", "concurrent clients")
 	number(f, &s.Rate, "rate", 0, 1_000_000, "0: unlimited", "operations per second in total; 0: unlimited")
-	number(f, &s.Burst, "burst", 0, 1000, "0: no bursts", "factor by which the rate rises for 0.2 s around the start and the end of each fault")
+	number(f, &s.Burst, "burst", 0, 1000, "0: no bursts",
+		"factor by which the rate rises for 0.2 s around the start and the end of each fault")
 	number(f, &s.Keys, "keys", 1, 1_000_000, "", "keys in use at a time")
-	number(f, &s.MaxOps, "max-ops", 0, 1_000_000_000, "0: unlimited", "operations after which the clients stop; 0: unlimited")
+	number(f, &s.MaxOps, "max-ops", 0, 1_000_000_000, "0: unlimited",
+		"operations after which the clients stop; 0: unlimited")
 	number(f, &s.Reads, "reads", 0, 0.95, "0: half", "share of the operations that read (default: half)")
 	number(f, &s.Deletes, "deletes", 0, 0.4, "", "share of the operations that delete their key instead of writing it")
 	number(f, &s.Skew, "skew", 0, 1, "", "share of the operations that go to one hot key; the rest is spread evenly")
-	number(f, &s.WriteOnce, "write-once", 0, 0.5, "", "share of the writes that go to keys which are written once and then left alone")
-	f.StringVar(&s.Reread, "reread", s.Reread, "`key@from-to`, such as 17@1.2s-1.6s: during that time, clients read only that key")
-	f.BoolVar(&s.Speculate, "speculate", s.Speculate, "compare-and-sets expect the latest value sent, which may never take effect")
-	number(f, &s.MoveEvery, "move-every", 0, 1_000_000, "0: never", "operations after which a client moves to the next node; 0: never")
+	number(f, &s.WriteOnce, "write-once", 0, 0.5, "",
+		"share of the writes that go to keys which are written once and then left alone")
+	f.StringVar(&s.Reread, "reread", s.Reread,
+		"`key@from-to`, such as 17@1.2s-1.6s: during that time, clients read only that key")
+	f.BoolVar(&s.Speculate, "speculate", s.Speculate,
+		"compare-and-sets expect the latest value sent, which may never take effect")
+	number(f, &s.MoveEvery, "move-every", 0, 1_000_000, "0: never",
+		"operations after which a client moves to the next node; 0: never")
 	f.StringVar(&s.With, "with", s.With, "`list` of variations, and of options as name=value; see help settings")
-	f.StringVar(&s.Release, "release", s.Release, "`version` of the system under test, if the subject has several; see help settings")
+	f.StringVar(&s.Release, "release", s.Release,
+		"`version` of the system under test, if the subject has several; see help settings")
 	f.BoolVar(&s.Freeze, "freeze", s.Freeze, "keep the faults unchanged during the second half of the fault phase")
 	f.BoolVar(&s.PlainDelays, "plain-delays", s.PlainDelays, "give every simulated message and sync a constant delay")
-	number(f, &s.TailDelay, "tail-delay", 0, time.Second, "0: the default", "99th percentile of the simulated network delay; 0: 5ms")
-	number(f, &s.Faster, "faster", 0, 100, "0: the default", "divide simulated network and sync delays (median 0.5 ms) by this factor")
-	number(f, &s.Backlog, "backlog", 0, 1_000_000, "0: unlimited", "messages queued for a paused simulated node; later ones are dropped (default: unlimited)")
+	number(f, &s.TailDelay, "tail-delay", 0, time.Second, "0: the default",
+		"99th percentile of the simulated network delay; 0: 5ms")
+	number(f, &s.Faster, "faster", 0, 100, "0: the default",
+		"divide simulated network and sync delays (median 0.5 ms) by this factor")
+	number(f, &s.Backlog, "backlog", 0, 1_000_000, "0: unlimited",
+		"messages queued for a paused simulated node; later ones are dropped (default: unlimited)")
 	f.BoolVar(&s.Preempt, "preempt", s.Preempt, "preempt and delay the goroutines of simulated programs at seeded points")
 	number(f, &s.OpTimeout, "op-timeout", time.Millisecond, time.Hour, "", "how long a client waits for an operation")
 	s.waitFlags(f)
 	f.BoolVar(&s.StopOnViolation, "stop-on-violation", s.StopOnViolation, "stop the load at the first certain violation of linearizability, an isolation level or a claim about watches")
 	f.Var((*patternList)(&s.LogNever), "log-never", "a pattern that no log line may match; can be repeated")
-	f.Var((*patternList)(&s.LogExpect), "log-expect", "a pattern to look for in the logs, without effect on the verdict; can be repeated")
+	f.Var((*patternList)(&s.LogExpect), "log-expect",
+		"a pattern to look for in the logs, without effect on the verdict; can be repeated")
 	f.Var(bounded{&s.Checker, func() error { return s.Checker.Validate() }}, "checker",
 		"checker of linearizability: both, assay or porcupine (default: both; a simulated series samples the keys)")
 	f.Var((*claimList)(s), "claims", "claims to check, or all (default: those promised or claimed); see help claims")
@@ -133,8 +145,10 @@ func (s *Spec) boundPhases() error {
 	phase := func(field string, length time.Duration) error {
 		return rangecheck.Range[time.Duration]{Field: field, Least: 1, Most: rangecheck.Longest}.Check(length)
 	}
-	whole := rangecheck.Range[time.Duration]{Flag: "duration", Field: "before_ns + during_ns + recovery_ns", Least: time.Millisecond, Most: rangecheck.Longest}
-	return rangecheck.First(whole.Check(s.Duration()), phase("before_ns", s.Before), phase("during_ns", s.During), phase("recovery_ns", s.Recovery))
+	whole := rangecheck.Range[time.Duration]{Flag: "duration", Field: "before_ns + during_ns + recovery_ns",
+		Least: time.Millisecond, Most: rangecheck.Longest}
+	return rangecheck.First(whole.Check(s.Duration()), phase("before_ns", s.Before),
+		phase("during_ns", s.During), phase("recovery_ns", s.Recovery))
 }
 
 // ParseClaims parses a list of claims, and returns them in table order. "all" means the default

@@ -38,7 +38,8 @@ func (p *programShrinker) earlierEnds() (all []candidate) {
 		s.During = min(s.During, max(scheduleEnd(s.Schedule), b.at+s.OpTimeout/10, time.Millisecond))
 		s.Recovery = p.recovery(b.at - b.spec.During + s.OpTimeout/10)
 		if n < len(b.episodes) || s.Duration() < b.spec.Duration()*4/5 {
-			all = append(all, candidate{name: fmt.Sprint("end ", b.episodes[:n], s.Seed, s.Forks, s.Duration()), tries: 1, gain: 1, episodes: b.episodes,
+			all = append(all, candidate{name: fmt.Sprint("end ", b.episodes[:n], s.Seed, s.Forks, s.Duration()),
+				tries: 1, gain: 1, episodes: b.episodes,
 				attempt: func(int) Spec { return s }})
 		}
 	}

@@ -15,12 +15,13 @@ func (p *programShrinker) variation(name string, gain float64, change func(*Spec
 	s := p.base.spec
 	s.Schedule = slices.Clone(s.Schedule)
 	change(&s)
-	return candidate{name: name, tries: min(p.triesFor(1, 0.2), 4), gain: gain, episodes: p.base.episodes, attempt: func(n int) Spec {
-		if n%2 == 0 && n > 0 {
-			return reseeded(s, n)
-		}
-		return forked(narrowed(s), 0, n)
-	}}
+	return candidate{name: name, tries: min(p.triesFor(1, 0.2), 4), gain: gain,
+		episodes: p.base.episodes, attempt: func(n int) Spec {
+			if n%2 == 0 && n > 0 {
+				return reseeded(s, n)
+			}
+			return forked(narrowed(s), 0, n)
+		}}
 }
 
 // lighterLoads returns the candidates with fewer clients, operations or keys, shorter phases, or
@@ -89,7 +90,8 @@ func (p *programShrinker) smallerClusters() (all []candidate) {
 			s.Schedule = append([]harness.Episode{}, drawn[:min(len(drawn), len(p.base.episodes))]...)
 			return s
 		}
-		all = append(all, candidate{name: fmt.Sprint("nodes ", smaller.Nodes), tries: p.triesFor(0.5, 0.3), gain: float64(p.base.spec.Nodes - smaller.Nodes),
+		all = append(all, candidate{name: fmt.Sprint("nodes ", smaller.Nodes), tries: p.triesFor(0.5, 0.3),
+			gain:     float64(p.base.spec.Nodes - smaller.Nodes),
 			episodes: p.base.episodes, attempt: attempt})
 	}
 	return all
@@ -110,7 +112,8 @@ func (p *programShrinker) cutLoad() {
 	for _, part := range []int{0, 1, 4} { // eighths of the rest
 		s := p.base.spec
 		if s.MaxOps = p.base.ops + (p.best.Ops-p.base.ops)*part/8; s.MaxOps > 0 && s.MaxOps < p.best.Ops {
-			all = append(all, candidate{name: fmt.Sprint("operations ", s.MaxOps, s.Rate), tries: 1, gain: 1, episodes: p.base.episodes, attempt: func(int) Spec { return s }})
+			all = append(all, candidate{name: fmt.Sprint("operations ", s.MaxOps, s.Rate), tries: 1, gain: 1,
+				episodes: p.base.episodes, attempt: func(int) Spec { return s }})
 		}
 	}
 	p.first(all)
@@ -122,7 +125,8 @@ func (p *programShrinker) sparserLoads() (all []candidate) {
 	for _, by := range []int{4, 2} {
 		s := p.base.spec
 		if s.Rate, s.MaxOps = s.Rate/float64(by), p.best.Ops/by+1; s.Rate > 0 && s.MaxOps < p.best.Ops {
-			all = append(all, candidate{name: fmt.Sprint("operations ", s.MaxOps, s.Rate), tries: 1, gain: 1, episodes: p.base.episodes, attempt: func(int) Spec { return s }})
+			all = append(all, candidate{name: fmt.Sprint("operations ", s.MaxOps, s.Rate), tries: 1, gain: 1,
+				episodes: p.base.episodes, attempt: func(int) Spec { return s }})
 		}
 	}
 	return all
