@@ -42,7 +42,7 @@ type Disk struct {
 	ledger    ledger.Ledger
 }
 
-// file is what a name stands for.
+// file is the content of a file, independent of its name.
 type file struct {
 	data  content
 	name  string // the latest that it was given
@@ -60,7 +60,7 @@ type change struct {
 	names []binding
 }
 
-// binding is what a name stood for before a change.
+// binding is the file that a name referred to before a change.
 type binding struct {
 	name string
 	file *file // nil: nothing
@@ -242,8 +242,7 @@ func (d *Disk) note(c change) {
 	d.journal.Add(d.m.w.Now(), c)
 }
 
-// writeBack makes durable what is old enough. It is done when somebody looks,
-// which is the same as in the background.
+// writeBack makes old changes durable. Calling it on demand is equivalent to running it in the background.
 func (d *Disk) writeBack() {
 	if age := d.m.w.cfg.Disk.WriteBack; age >= 0 {
 		d.journal.CommitBefore(d.m.w.Now()-int64(age), nil)
@@ -322,7 +321,7 @@ func tear(r *rand.PCG, p []byte) []byte {
 	return left
 }
 
-// wipe makes it another disk, an empty one.
+// wipe empties the disk.
 func (d *Disk) wipe() {
 	d.files, d.recent = map[string]*file{}, binding{}
 	d.journal.Clear()

@@ -36,7 +36,8 @@ var (
 
 func supportsDiskErrors(s harness.System) error {
 	if _, ok := s.(Fallible); !ok {
-		return fmt.Errorf("sim: the system %s does not handle disk errors, so none can be injected: implement sim.Fallible, or use --world program", s.Name())
+		return fmt.Errorf("sim: the system %s does not handle disk errors, so none can be injected: "+
+			"implement sim.Fallible, or use --world program", s.Name())
 	}
 	return nil
 }

@@ -27,10 +27,11 @@ type Extent struct {
 	From, To int64
 }
 
-// supportsRot says whether the system tells what could be spoiled.
+// supportsRot returns an error unless the system reports which records can be corrupted.
 func supportsRot(s harness.System) error {
 	if _, ok := s.(Recorder); !ok {
-		return fmt.Errorf("sim: the system %s does not report where its records are, so none can be corrupted: implement sim.Recorder", s.Name())
+		return fmt.Errorf("sim: the system %s does not report where its records are, so none can be corrupted: "+
+			"implement sim.Recorder", s.Name())
 	}
 	return nil
 }
@@ -117,7 +118,7 @@ func (m *machine) corruptRecord() bool {
 	return true
 }
 
-// durable is how much of a file no loss of power takes away.
+// durable returns the length of the prefix of a file that survives any power loss.
 func (d *Disk) durable(name string) int64 {
 	f := d.files[name]
 	if f == nil {

@@ -6,7 +6,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-var errHangCalls = errors.New("sim: reads and writes of a sim.Disk cannot block, so only syncs can hang: use disk:hang:sync, or --world program")
+var errHangCalls = errors.New("sim: reads and writes of a sim.Disk cannot block, so only syncs can hang: " +
+	"use disk:hang:sync, or --world program")
 
 // hungSync is a sync that waits for a hanging disk. It covers the changes up to seq.
 type hungSync struct{ token, seq uint64 }

@@ -51,8 +51,7 @@ func appendsOf(entries []journal.Entry[change]) (appends []change) {
 	return appends
 }
 
-// gone counts the appends that cannot be read any more. It looks at the files, and
-// not at what a loss of power meant to do.
+// gone counts the appends that are no longer readable. It inspects the files, so it is evidence of the loss.
 func gone(appends []change) (n uint64) {
 	for _, c := range appends {
 		if c.missing() > 0 {
@@ -103,7 +102,7 @@ func (m *machine) Exposed(loss harness.PowerLoss) bool {
 	})
 }
 
-// outageOf returns what a loss of power is to a file. Those of a trial are left to chance.
+// outageOf returns the outage of one file. Trial files always suffer a random loss.
 func (d *Disk) outageOf(f *file, loss harness.PowerLoss) outage.Outage {
 	if f.rand != nil {
 		return outage.New(harness.LoseAny, f.rand)
@@ -126,9 +125,8 @@ func (d *Disk) remains(lost []change, loss harness.PowerLoss) []byte {
 	return nil
 }
 
-// trial writes to files that have no name, and does not sync them. So few of so many
-// survive a loss of power that it cannot happen that all do. The node sees nothing of it, and
-// what is left of its own files is the same as without.
+// trial makes unsynced writes to unnamed files, enough that a power loss is all but certain to drop one. They are
+// invisible to the node, and do not affect what its own files lose.
 func (d *Disk) trial() []change {
 	const files, writes = 32, 3 // that all survive has a chance of 4^-32
 	before := d.journal.Len()

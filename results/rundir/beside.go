@@ -7,13 +7,12 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/formats"
 )
 
-// Damage says why a run's history is not the one that was judged, and what beside it cannot be
-// read; nil for what can, or is not there.
+// Damage reports a history that differs from the one that was checked, and unreadable files. A field is nil if its
+// file is intact or absent.
 type Damage struct{ History, Replicas, Account error }
 
-// LoadHistory reads a run's history, its replicas and its account, for judging it
-// anew. The latter two matter to some claims only, so that they are damaged is no error
-// here. A file that a later version of assay wrote is an error.
+// LoadHistory reads a run's history, replica states and run manifest, to check it again. Only some claims need the
+// last two, so damage to them is not an error. A file from a later version of assay is an error.
 func LoadHistory(path string) (*Run, Damage, error) {
 	d, err := Open(path)
 	if err != nil {

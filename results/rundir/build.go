@@ -10,7 +10,7 @@ import (
 	"sync"
 )
 
-// Build is which assay ran the test.
+// Build identifies the build of assay that ran the test.
 type Build struct {
 	Version  string `json:"version"`
 	Revision string `json:"revision,omitempty"` // of the version control system

@@ -50,14 +50,12 @@ const (
 // Dir is a run directory on disk. One process writes it; any may read it.
 type Dir struct {
 	path string
-	// NoSync: nothing waits for the disk, and a power cut may leave empty files. That is right
-	// for a run that can be made again in less time.
+	// NoSync skips fsync, so a power loss may leave empty files. It suits runs that are quick to repeat.
 	NoSync bool
 }
 
-// Create makes a new, empty run directory called name under root, and root
-// itself where it is missing. If the name is taken it goes on with name-2,
-// name-3, …: no run ever writes over another.
+// Create makes an empty run directory called name under root, creating root if necessary. If the name is taken, it
+// uses name-2, name-3 and so on.
 func Create(root, name string) (*Dir, error) {
 	if name == "" || name == "." || !filepath.IsLocal(name) || strings.ContainsAny(name, `/\`) {
 		return nil, fmt.Errorf("%q cannot name a run directory: it must be one plain file name", name)
@@ -81,7 +79,7 @@ func Create(root, name string) (*Dir, error) {
 	}
 }
 
-// Open takes an existing run directory. The error says so if path is none.
+// Open opens an existing run directory.
 func Open(path string) (*Dir, error) {
 	if _, err := os.Stat(filepath.Join(path, TestFile)); err != nil {
 		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
@@ -98,12 +96,12 @@ func (d *Dir) Path() string { return d.path }
 // PagePath is where the page is, or will be.
 func (d *Dir) PagePath() string { return filepath.Join(d.path, PageFile) }
 
-// PageLink returns the way from a page that lies in the directory from to that of a run.
+// PageLink returns the URL of a run's page, relative to the directory from.
 func PageLink(from, runDir string) string {
 	return (&url.URL{Path: LinkTo(from, runDir) + "/" + PageFile}).EscapedPath()
 }
 
-// LinkTo is the way from a directory to a run's, with slashes.
+// LinkTo returns the slash-separated path of a run directory, relative to from.
 func LinkTo(from, runDir string) string {
 	to := filepath.FromSlash(runDir)
 	if rel, err := filepath.Rel(from, to); err == nil {
@@ -126,7 +124,7 @@ func (d *Dir) CreateHistory() (io.WriteCloser, error) {
 	return explainingFile{f}, nil
 }
 
-// explainingFile makes a full disk in the middle of a run a readable error.
+// explainingFile adds a remedy to write errors, such as a full disk.
 type explainingFile struct{ *os.File }
 
 func (f explainingFile) Write(p []byte) (int, error) {
@@ -177,7 +175,7 @@ func (d *Dir) writeCounterexamples(run *Run) error {
 	return nil
 }
 
-// FileWord makes a word that any file system takes. Names of any script stay apart.
+// FileWord converts text to a portable file name. It preserves the letters of every script.
 func FileWord(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) || r == '-' {
@@ -202,7 +200,7 @@ func (d *Dir) counterexamples() ([]string, error) {
 	return found, nil
 }
 
-// write makes a file appear whole or not at all, replacing an older one.
+// write replaces a file atomically.
 func (d *Dir) write(name string, render func(io.Writer) error) error {
 	write := atomicfile.WriteSynced
 	if d.NoSync {
@@ -216,7 +214,7 @@ func WriteFile(path string, render func(io.Writer) error) error {
 	return explain("writing "+filepath.Base(path), atomicfile.WriteSynced(path, render))
 }
 
-// WriteJSON writes such a file, for people and programs.
+// WriteJSON writes indented JSON atomically.
 func WriteJSON(path string, v any) error { return WriteFile(path, encodeJSON(v)) }
 
 func encodeJSON(v any) func(io.Writer) error {
@@ -251,8 +249,7 @@ func (d *Dir) readJSON(name string, format formats.Format, v any) (bool, error) 
 	return true, nil
 }
 
-// files lists what is there of logs and key pages, with slashes, in the order
-// of their numbers.
+// files lists the logs and the key pages in numerical order.
 func (d *Dir) files() (logs, keyPages []NumberedFile, err error) {
 	logs, err = d.numbered(logsDir, "node-", ".log")
 	if err != nil {
@@ -295,7 +292,7 @@ func (d *Dir) numbered(sub, prefix, suffix string) ([]NumberedFile, error) {
 	return out, nil
 }
 
-// unread is an error of reading, where another place with --out would not help.
+// unread wraps a read error. Unlike explain, it does not suggest --out.
 func unread(doing string, err error) error { return fmt.Errorf("%s: %w", doing, err) }
 
 // explain adds what a user can do about an error of the file system.

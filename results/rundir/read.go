@@ -9,8 +9,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 )
 
-// What a file of a results folder may have in bytes. Whoever can write there can make
-// any file; reading one must not take all memory, or wait for ever.
+// Size limits in bytes. The files of a results directory are untrusted, and must not exhaust memory.
 const (
 	mostJSON = 64 << 20 // of a test, of verdicts, of a night
 	mostData = 1 << 30  // of replicas and traces, which grow with the keys
@@ -19,8 +18,7 @@ const (
 // historyGrows is how many times its size on disk a history takes in memory.
 const historyGrows = 4
 
-// ReadFile reads a file of a results folder whole. It refuses what is no regular
-// file, such as a FIFO that nobody writes to, and what is too large to be one of ours.
+// ReadFile reads a file of a results directory. It rejects oversized files and special ones, such as a FIFO.
 func ReadFile(path string) ([]byte, error) { return readRegular(path, mostJSON) }
 
 func readRegular(path string, most int64) ([]byte, error) {

@@ -58,9 +58,8 @@ type Run struct {
 	Counterexamples []string
 }
 
-// Plan is what is done to a subject in a world. An experiment.Spec has one, and test.json
-// keeps it with what was in force: a field that is added here is stored, read back and run
-// again.
+// Plan describes what a run does to a subject. It is part of an experiment.Spec, and test.json stores it with the
+// resolved values, so a new field is saved and replayed automatically.
 type Plan struct {
 	Setting  string `json:"profile,omitempty"` // of the subject; the name in files is older
 	Workload string `json:"workload"`          // "" in a specification: as fits the setting
@@ -74,7 +73,7 @@ type Plan struct {
 	W       int `json:"w,omitempty"`
 	Clients int `json:"clients"`
 	Keys    int `json:"keys"` // in use at a time, see workloads.Workload.OpsPerKey
-	// Rate is operations a second in all; 0 is as fast as they go.
+	// Rate is the total number of operations per second; 0 is unlimited.
 	Rate float64 `json:"rate"`
 	// Burst multiplies Rate around every fault; 0: no bursts. See harness.Test.Burst.
 	Burst int `json:"burst,omitempty"`
@@ -90,7 +89,8 @@ type Plan struct {
 	// WriteOnce is the share of the writes that go to keys of their own; 0: none, as in the plans of
 	// older versions. See workloads.WriteOnce.
 	WriteOnce float64 `json:"write_once,omitempty"`
-	// Speculate has compare-and-sets expect values that nobody was told yet; see workloads.CASRegisterOptions.
+	// Speculate makes compare-and-sets expect values that are not acknowledged yet; see
+	// workloads.CASRegisterOptions.
 	Speculate bool `json:"speculate,omitempty"`
 	// MoveEvery is after how many operations a client goes on to the next node; 0: it stays.
 	MoveEvery int `json:"move_every,omitempty"`
@@ -110,7 +110,7 @@ type Plan struct {
 	// TailDelay is the delay that one in a hundred messages between the simulator's nodes exceeds;
 	// 0: the usual one.
 	TailDelay time.Duration `json:"tail_delay_ns,omitempty"`
-	// Faster is by what factor the simulator's messages and syncs take less time than usual; 0: by none.
+	// Faster divides the default latency of the simulator's messages and syncs; 0 leaves it unchanged.
 	Faster int `json:"faster,omitempty"`
 	// Backlog is how many messages wait for a paused node of the simulator; 0: all.
 	Backlog int `json:"backlog,omitempty"`
@@ -144,7 +144,7 @@ type Plan struct {
 	Forks []harness.Fork `json:"forks,omitempty"`
 }
 
-// Test is what was run: enough to know it, and to run it again.
+// Test describes a run completely enough to repeat it.
 type Test struct {
 	Schema  int    `json:"schema"`
 	Name    string `json:"name"`
@@ -158,15 +158,13 @@ type Test struct {
 	Emulated Emulation `json:"emulated,omitempty"`
 	// Theory is what is expected of the claims; nil where nobody knows the setting.
 	Theory []Theory `json:"theory,omitempty"`
-	// Survives is with how many faulty nodes at a time the setting claims to serve; nil: it does
-	// not say.
+	// Survives is how many simultaneously faulty nodes the setting claims to tolerate, or nil if unspecified.
 	Survives *int `json:"survives,omitempty"`
 	// Schedule is the faults in their stored form, see package nemesis.
 	Schedule json.RawMessage `json:"schedule,omitempty"`
-	// Small: the run was made as small as it still breaks its claim, so that it says little of
-	// others.
+	// Small reports that the run was shrunk for one claim, so it is weak evidence about the others.
 	Small bool `json:"small,omitempty"`
-	// Started is when the run began, on the wall.
+	// Started is the wall-clock time at which the run began.
 	Started time.Time `json:"started,omitzero"`
 	Assay   Build     `json:"assay,omitzero"`
 	// Programs are what ran in the world of programs, zero in the others.
@@ -200,7 +198,7 @@ type Programs struct {
 	Clients string `json:"clients"`
 }
 
-// Verdicts are the answers to the claims.
+// Verdicts are the results of checking the claims.
 type Verdicts struct {
 	Schema int `json:"schema"`
 	// Verdict is the worst of Results; see [checkers.Overall].
@@ -219,7 +217,7 @@ type Verdicts struct {
 	Severity *Severity `json:"severity,omitempty"`
 }
 
-// Severity holds the faults that really happened against [Test.Survives].
+// Severity compares the faults that occurred with [Test.Survives].
 type Severity struct {
 	Survivable bool  `json:"survivable"`
 	Faulty     []int `json:"faulty"` // the most nodes at one time
@@ -286,7 +284,7 @@ func (d *Dir) WriteTest(t Test) error {
 	return d.writeJSON(TestFile, t)
 }
 
-// WriteVerdicts stores the answers.
+// WriteVerdicts stores the verdicts.
 func (d *Dir) WriteVerdicts(v Verdicts) error {
 	v.Schema = formats.Verdicts.Current
 	return d.writeJSON(VerdictsFile, verdictsJSON{v, versionOf(v.HistoryHash)})
@@ -297,7 +295,7 @@ type verdictsJSON struct {
 	hashVersion
 }
 
-// WriteAccount stores what is known of a run beside its history.
+// WriteAccount stores the run manifest.
 func (d *Dir) WriteAccount(a *harness.Account) error {
 	return d.writeJSON(accountFile, accountJSON{formats.Account.Current, *a})
 }
@@ -387,8 +385,7 @@ type replicaJSON struct {
 	Unanswered bool `json:"unanswered,omitempty"` // the last attempt to read it back failed
 }
 
-// WritePicture has the messages behind a violation drawn as a file of its own, where there
-// is a trace.
+// WritePicture stores the message diagram, if the run has a trace.
 func (d *Dir) WritePicture(run *Run, draw func(io.Writer, *Run) error) error {
 	if run.Trace == nil {
 		return nil
@@ -401,9 +398,7 @@ func (d *Dir) WriteReport(run *Run, render func(io.Writer, *Run) error) error {
 	return d.write(ReportFile, func(w io.Writer) error { return render(w, run) })
 }
 
-// WritePage stores the smallest violations as files of their own and has the
-// page of run drawn, with links to them and to the logs and key pages that are in the
-// directory.
+// WritePage stores the minimal counterexamples, and the page that links to them, to the logs and to the key pages.
 func (d *Dir) WritePage(run *Run, draw func(io.Writer, *Run) error) error {
 	if err := d.writeCounterexamples(run); err != nil {
 		return err
@@ -416,9 +411,8 @@ func (d *Dir) WritePage(run *Run, draw func(io.Writer, *Run) error) error {
 	return d.write(PageFile, func(w io.Writer) error { return draw(w, &withFiles) })
 }
 
-// Load reads a run directory back. What a crashed harness could not write is
-// nil; a file that is there and damaged is an error, but for the history,
-// which is read up to where it ends (see [history.History.Cut]).
+// Load reads a run directory. Parts that a crashed harness did not write are nil. A damaged file is an error,
+// except that a truncated history is read up to its end (see [history.History.Cut]).
 func Load(path string) (*Run, error) {
 	d, err := Open(path)
 	if err != nil {
@@ -485,7 +479,7 @@ func (d *Dir) readTrace() (*Trace, error) {
 	return &t, nil
 }
 
-// Peek reads what was run and what came of it, without the history.
+// Peek reads the test and the verdicts, without the history.
 func Peek(path string) (*Run, error) {
 	d, err := Open(path)
 	if err != nil {
@@ -494,7 +488,7 @@ func Peek(path string) (*Run, error) {
 	return d.peek()
 }
 
-// ReadTest reads a test that was kept by itself, in a file that is like [TestFile].
+// ReadTest reads a regression case, which has the format of [TestFile].
 func ReadTest(path string) (t Test, err error) {
 	d := Dir{path: filepath.Dir(path)}
 	if there, err := d.readJSON(filepath.Base(path), formats.Case, &t); err != nil || there {

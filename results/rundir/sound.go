@@ -11,18 +11,16 @@ import (
 	"github.com/assay-chaos/assay/internal/base/rangecheck"
 )
 
-// The files of a run directory belong together: verdicts and replicas point into the
-// history. Here is checked that they do, once, when they are read. What draws and tells
-// a run can rely on it.
+// Verdicts and replica states refer to the history. These references are validated once, on loading, so renderers
+// can rely on them.
 
-// More than any run has: what is drawn has a line for each.
+// A generous bound, needed because pictures draw a line for each.
 const (
 	mostNodes   = 1024
 	mostClients = 1 << 20
 )
 
-// numbers refuses a test that cannot be shown. What a run can have is narrower, and said
-// where runs are made.
+// numbers rejects a test whose numbers cannot be rendered. Running a test has stricter limits.
 func (t *Test) numbers() error {
 	return rangecheck.First(
 		rangecheck.Range[int]{Field: "nodes", Most: mostNodes}.Check(t.Nodes),
@@ -45,8 +43,7 @@ func (d *Dir) fit(run *Run) error {
 	return nil
 }
 
-// fit refuses verdicts that are about other operations or keys than the history has. A
-// history that was cut off lacks some: then they point nowhere.
+// fit rejects verdicts that refer to operations or keys outside the history, unless the history is truncated.
 func (v *Verdicts) fit(h *history.History) error {
 	ops, keys, short := 0, 0, true
 	if h != nil {
@@ -66,8 +63,7 @@ func (v *Verdicts) fit(h *history.History) error {
 	return nil
 }
 
-// isOf refuses what is of another history than a whole one: of is its hash, "" where that is
-// not known.
+// isOf returns an error if a complete history does not have the hash of. An empty hash matches every history.
 func isOf(of string, h *history.History) error {
 	if of == "" || h == nil || h.Cut != nil {
 		return nil

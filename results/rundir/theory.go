@@ -7,10 +7,10 @@ import (
 // Theory is what is expected of a claim in the setting of a run, under its faults.
 type Theory struct {
 	Claim checkers.Claim `json:"claim"`
-	// By is the subject whose own word it is; "": that of theory; [ByDefault]: nobody's.
+	// By names the subject that states the expectation. It is "" for theory, and [ByDefault] for a default.
 	By string `json:"by,omitempty"`
-	// Promised: one violation is one too many. Otherwise the claim is expected to
-	// be broken sooner or later, and a run in which it held promises nothing.
+	// Promised means that any violation is a defect. Otherwise the claim is expected to break eventually, even if
+	// it held in this run.
 	Promised bool   `json:"promised"`
 	Reason   string `json:"reason"`
 	// Informational: only the workload added the claim, so it does not affect the verdict.
@@ -21,7 +21,7 @@ type Theory struct {
 	Runs   int `json:"matrix_runs,omitempty"`
 }
 
-// ByDefault says of a promise that the setting lists none, and is held to the usual ones.
+// ByDefault marks a default promise of a setting that lists none.
 const ByDefault = "by default"
 
 // TheoryOf is what is expected of a claim, nil if nothing is known.

@@ -7,8 +7,8 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/stacks"
 )
 
-// Trace is what happened between the nodes around a violation of a simulated run: what
-// its operations led to, and what changed what the nodes held.
+// Trace holds the events around a violation of a simulated run: those that its operations caused, and those that
+// changed the nodes' values.
 type Trace struct {
 	Schema int          `json:"schema"`
 	Key    int32        `json:"key"`  // of which it is told what the nodes held; -1: none
@@ -20,8 +20,7 @@ type Trace struct {
 	Stacks []stacks.Stack `json:"stacks,omitempty"`
 }
 
-// TraceEvent is one of them. Kinds are those of package sim, and held: from then on
-// the node held what Label says.
+// TraceEvent is one event of a trace. Its kind is one of package sim, or "held": the node's value became Label.
 type TraceEvent struct {
 	At      int64  `json:"at"` // nanoseconds of the history's time
 	Kind    string `json:"kind"`

@@ -20,5 +20,6 @@ func (d *Dir) VerifyHistory(hash string) error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("%s does not contain the history that was checked: %w; check the disk, or choose another place with --out", d.HistoryPath(), err)
+	return fmt.Errorf("%s does not contain the history that was checked: %w; "+
+		"check the disk, or choose another place with --out", d.HistoryPath(), err)
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/quorum"
 )
 
-// mostListed are shown at most; filters find the others.
+// mostListed limits the runs that are listed. Filters find the others.
 const mostListed = 500
 
 // index is what the page of the folder shows.
@@ -72,8 +72,8 @@ var columns = []struct {
 	{"started", "", true, func(f *found) string { return f.Test.Started.UTC().Format(time.RFC3339Nano) }},
 }
 
-// sorted sorts runs by the label of a column, downwards with a - before it, and returns the
-// headings. Without any the newest come first.
+// sorted sorts runs by a column's label, descending if it starts with "-", and returns the headings. The default is
+// newest first.
 func sorted(runs []found, q url.Values) []column {
 	by, down := strings.CutPrefix(q.Get("sort"), "-")
 	var heads []column
@@ -133,7 +133,8 @@ func newIndex(c contents, q url.Values) *index {
 	}
 	if words := strings.ToLower(m.Text); words != "" {
 		shown = slices.DeleteFunc(shown, func(r found) bool {
-			return !strings.Contains(strings.ToLower(strings.Join([]string{r.Path, r.Test.Name, r.Test.System, r.claims(), fmt.Sprint(r.Test.Seed)}, " ")), words)
+			return !strings.Contains(strings.ToLower(strings.Join([]string{r.Path, r.Test.Name, r.Test.System,
+				r.claims(), fmt.Sprint(r.Test.Seed)}, " ")), words)
 		})
 	}
 	m.Columns = sorted(shown, q)
@@ -141,7 +142,8 @@ func newIndex(c contents, q url.Values) *index {
 	for _, r := range shown[:min(len(shown), mostListed)] {
 		row := indexRow{
 			Link: runLink(r.Path), Name: r.Path, Started: r.Test.Started.UTC().Format("2006-01-02 15:04"),
-			World: r.Test.World, Setting: r.label(), Workload: r.Test.Workload, Nemesis: strings.ReplaceAll(faultsOf(&r), ",", ", "), Seed: fmt.Sprint(r.Test.Seed),
+			World: r.Test.World, Setting: r.label(), Workload: r.Test.Workload,
+			Nemesis: strings.ReplaceAll(faultsOf(&r), ",", ", "), Seed: fmt.Sprint(r.Test.Seed),
 			Verdict: verdictOf(&r), Class: "unknown", Mark: "?", Claims: r.Broken,
 		}
 		switch r.Verdict {

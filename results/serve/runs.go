@@ -18,7 +18,7 @@ import (
 // errOutside is for paths that would lead out of the folder.
 var errOutside = errors.New("outside the results directory")
 
-// outside makes one error of all that os.Root says of such paths.
+// outside maps the errors of os.Root for such paths to errOutside.
 func outside(err error) error {
 	var p *fs.PathError
 	if errors.As(err, &p) && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
@@ -30,7 +30,7 @@ func outside(err error) error {
 // kept is how many runs are kept in memory: a history takes 56 bytes an operation.
 const kept = 4
 
-// runs reads run directories, and keeps the last ones.
+// runs loads run directories, and caches the most recent ones.
 type runs struct {
 	dir  string
 	root *os.Root
@@ -103,7 +103,7 @@ func (c *runs) inside(rel string) (when time.Time, err error) {
 	return when, err
 }
 
-// found is something that the folder has.
+// found is an entry of the index.
 type found struct {
 	Path    string // of its directory or file, below the folder
 	When    time.Time
@@ -112,7 +112,7 @@ type found struct {
 	Broken  []string // claims
 }
 
-// judged takes over what the index shows of the verdicts, which may be nil.
+// judged copies the fields that the index shows from the verdicts, which may be nil.
 func (f *found) judged(v *results.Verdicts) {
 	if v == nil {
 		return
@@ -134,7 +134,6 @@ func (f *found) judged(v *results.Verdicts) {
 
 func (f *found) claims() string { return strings.Join(f.Broken, ", ") }
 
-// contents are what the folder has.
 type contents struct {
 	Runs     []found
 	Matrices []found

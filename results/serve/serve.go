@@ -78,7 +78,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mux.ServeHTTP(w, r)
 }
 
-// fail answers with what went wrong.
+// fail sends an error response.
 func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrInvalid) || errors.Is(err, errOutside) {
 		http.Error(w, "not found: "+r.URL.Path, http.StatusNotFound)
@@ -176,7 +176,8 @@ func (s *Server) part(w http.ResponseWriter, r *http.Request) {
 
 // types are the files that are shown; others are for download.
 var types = map[string]string{
-	".html": "text/html; charset=utf-8", ".json": "application/json", ".jsonl": "text/plain; charset=utf-8", ".log": "text/plain; charset=utf-8",
+	".html": "text/html; charset=utf-8", ".json": "application/json", ".jsonl": "text/plain; charset=utf-8",
+	".log": "text/plain; charset=utf-8",
 	".txt": "text/plain; charset=utf-8", ".md": "text/plain; charset=utf-8", ".xml": "text/plain; charset=utf-8", ".svg": "image/svg+xml",
 }
 
@@ -208,11 +209,12 @@ func (s *Server) file(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Disposition", "attachment")
 	}
 	// Pages have a stricter policy of their own; Porcupine's has its own script.
-	w.Header().Set("Content-Security-Policy", "sandbox allow-scripts; default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:")
+	w.Header().Set("Content-Security-Policy", "sandbox allow-scripts; default-src 'none'; "+
+		"style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:")
 	w.Header().Set("Content-Type", kind)
 	w.Header().Set("Cache-Control", "no-cache")
 	http.ServeContent(w, r, "", info.ModTime(), f)
 }
 
-// escape makes a path stand in a URL.
+// escape escapes a path for a URL.
 func escape(rel string) string { return (&url.URL{Path: rel}).EscapedPath() }

@@ -35,8 +35,7 @@ func (s *Server) Listen(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
-// paced gives up on a client that does not take what it asked for: each part of the
-// answer has a time limit of its own.
+// paced sets a deadline for each write of a response, to drop clients that stop reading.
 type paced struct {
 	http.ResponseWriter
 	control  *http.ResponseController

@@ -173,7 +173,9 @@ func (t *trial) run() (*Outcome, error) {
 		}
 	}
 	if t.opts.Judge.Linearizable.FailedCAS == checkers.ObserveFailedCAS || t.opts.Judge.Values.FailedCAS == checkers.ObserveFailedCAS {
-		return nil, errors.New("trial: Options.Judge.FailedCAS is for histories of other tools: a failure may also be a refused connection; let the client return harness.Mismatch where the store has compared")
+		return nil, errors.New("trial: Options.Judge.FailedCAS is for histories of other tools: " +
+			"a failure may also be a refused connection; " +
+			"let the client return harness.Mismatch where the store has compared")
 	}
 	if t.opts.Record == nil {
 		t.record = overlaid(*t.described(), t.opts.Describe)
@@ -237,7 +239,7 @@ func (t *trial) redactTrace(trace *results.Trace) *results.Trace {
 	return trace
 }
 
-// why is what is kept of the error of a run.
+// why returns the text that is saved for a run's error.
 func (t *trial) why(err error) string {
 	if t.interrupted(err) {
 		return results.Interrupted
@@ -245,12 +247,12 @@ func (t *trial) why(err error) string {
 	return fmt.Sprint(err)
 }
 
-// interrupted reports whether a run ended with the error because somebody wanted it to.
+// interrupted reports whether err results from the cancellation of the run.
 func (t *trial) interrupted(err error) bool {
 	return errors.Is(err, context.Canceled) && errors.Is(t.ctx.Err(), context.Canceled)
 }
 
-// keep does something with the directory if there is one.
+// keep calls f with the run directory, if there is one.
 func (t *trial) keep(f func(*results.Dir) error) error {
 	if t.opts.Dir == nil {
 		return nil
@@ -258,12 +260,13 @@ func (t *trial) keep(f func(*results.Dir) error) error {
 	return f(t.opts.Dir)
 }
 
-// described is the record of a test that nobody else describes.
+// described derives a record from the test, for callers that supply none.
 func (t *trial) described() *results.Test {
 	x := &t.test
 	r := &results.Test{Name: x.Name, Plan: results.Plan{
 		Workload: x.Workload.Name, Keys: len(x.Workload.Keys), Nemesis: kinds(x.Faults), Clients: x.Clients, Seed: x.Seed, Forks: x.Forks,
-		OpTimeout: x.OpTimeout, Before: x.Before, During: x.During, Recovery: x.Recovery, Settle: x.Settle, StopOnViolation: t.opts.StopOnViolation,
+		OpTimeout: x.OpTimeout, Before: x.Before, During: x.During, Recovery: x.Recovery, Settle: x.Settle,
+		StopOnViolation: t.opts.StopOnViolation,
 	}}
 	if x.System != nil {
 		r.System = x.System.Name()
@@ -271,7 +274,7 @@ func (t *trial) described() *results.Test {
 	return r
 }
 
-// kinds lists the kinds of faults, each once, by their first place in time.
+// kinds lists the distinct kinds of faults in order of first occurrence.
 func kinds(faults []harness.Episode) string {
 	var names []string
 	for _, e := range faults {
@@ -282,7 +285,7 @@ func kinds(faults []harness.Episode) string {
 	return strings.Join(names, ",")
 }
 
-// begin writes down what will be run, before anything can go wrong with it.
+// begin saves the test before the world starts, and opens the history.
 func (t *trial) begin() (log io.WriteCloser, err error) {
 	err = t.keep(func(d *results.Dir) error {
 		d.UseCopy(&t.record)
@@ -321,7 +324,8 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	if err := t.followLogs(w); err != nil {
 		return nil, err
 	}
-	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress, Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
+	run, err = harness.Run(t.ctx, t.test, w, harness.Options{Log: log, Progress: t.opts.Progress,
+		Sample: t.opts.Sample, Observe: t.observer, Review: t.reviewer, Missing: t.opts.Judge.Missing,
 		Transcript: t.sent.add, Secrets: t.opts.Secrets, Logs: t.opts.Logs})
 	if t.opts.Reach && run != nil {
 		t.reached, t.exposures = reached(w, run), exposures(w)
@@ -332,7 +336,7 @@ func (t *trial) inWorld(log io.Writer) (run *harness.Result, err error) {
 	return run, errors.Join(err, t.keep(func(d *results.Dir) error { return t.writeLogs(d, w, run) }))
 }
 
-// outcome is a run without answers.
+// outcome returns the outcome of a run that is not checked yet.
 func (t *trial) outcome(run *harness.Result) *Outcome {
 	sum := run.History.Hash()
 	hash := hex.EncodeToString(sum[:])
@@ -347,11 +351,12 @@ func (t *trial) outcome(run *harness.Result) *Outcome {
 	return out
 }
 
-// recall takes over the answers of the same run before.
+// recall reuses the results of an earlier execution of the same run.
 func (t *trial) recall(out *Outcome) error {
 	known := t.opts.Known
 	if out.Hash != known.Hash {
-		return fmt.Errorf("%s produced a different history the second time (%.12s, then %.12s): the simulation is not deterministic, please report this", t.test.Name, known.Hash, out.Hash)
+		return fmt.Errorf("%s produced a different history the second time (%.12s, then %.12s): "+
+			"the simulation is not deterministic, please report this", t.test.Name, known.Hash, out.Hash)
 	}
 	out.Verdict, out.Results = known.Verdict, known.Results
 	verdicts := *known.report.Verdicts
@@ -361,7 +366,7 @@ func (t *trial) recall(out *Outcome) error {
 	return nil
 }
 
-// judge answers the claims.
+// judge checks the claims.
 func (t *trial) judge(out *Outcome, runErr error) {
 	run := out.Run
 	b := t.opts.Budget

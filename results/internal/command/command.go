@@ -15,9 +15,8 @@ import (
 	"github.com/assay-chaos/assay/internal/campaign/tally"
 )
 
-// Program returns the words that call the running program, for the commands that are
-// printed: its name, or go run with its package where that is how it was started. A test
-// binary is nothing that anybody would type, and counts as assay.
+// Program returns the words that invoke the running program in printed commands: its name, or go run with its
+// package. For a test binary it returns assay.
 var Program = sync.OnceValue(func() []string {
 	return programOf(os.Args[0], sources.Running())
 })
@@ -50,9 +49,8 @@ const (
 	ExitInterrupted = tally.Interrupted
 )
 
-// ExitStatus is what a command that found v, in a run that failed with err (nil
-// if it did not), exits with. A broken claim is never masked by a run that
-// failed afterwards: the counterexample stands.
+// ExitStatus returns the exit status for a verdict and the run's error, which may be nil. A broken claim takes
+// precedence over a later failure of the run.
 func ExitStatus(v checkers.Verdict, err error) int {
 	switch {
 	case v == checkers.Broken:

@@ -20,7 +20,7 @@ import (
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// Comparison is two things side by side: two runs, or two nights.
+// Comparison compares two runs or two nightly runs.
 type Comparison struct {
 	Title string
 	Names [2]string
@@ -84,8 +84,7 @@ func compareTests(a, b *rundir.Run) ComparisonPart {
 	return p
 }
 
-// compareSchedules says that two runs had other faults although they were to have the
-// same, as a run has that was made smaller.
+// compareSchedules reports different schedules in runs that requested the same faults, as happens after shrinking.
 func compareSchedules(a, b *rundir.Test) []ComparisonRow {
 	if a.Seed != b.Seed || a.Synced().Plan.Nemesis != b.Synced().Plan.Nemesis {
 		return nil // then they differ anyway
@@ -105,7 +104,7 @@ func compareSchedules(a, b *rundir.Test) []ComparisonRow {
 	return []ComparisonRow{{Cells: []string{"schedule", textfmt.Plural(len(x), "fault"), second}}}
 }
 
-// compareClaims lists the answers.
+// compareClaims lists the verdicts.
 func compareClaims(a, b *rundir.Run) ComparisonPart {
 	p := ComparisonPart{Heading: "Claims", Columns: []string{"claim", "first", "second", "violations: first", "second"}}
 	find := func(r *rundir.Run, c checkers.Claim) *checkers.Result {
@@ -144,7 +143,8 @@ func compareClaims(a, b *rundir.Run) ComparisonPart {
 			}
 			return "ended"
 		}
-		p.Rows = append(p.Rows, ComparisonRow{Cells: []string{"(the run itself)", ended(a), ended(b), "—", "—"}, Changed: ended(a) != ended(b)})
+		p.Rows = append(p.Rows, ComparisonRow{Cells: []string{"(the run itself)", ended(a), ended(b), "—", "—"},
+			Changed: ended(a) != ended(b)})
 	}
 	for _, claim := range claims {
 		x, y := find(a, claim), find(b, claim)
@@ -180,7 +180,8 @@ func comparePhases(a, b *rundir.Run) ComparisonPart {
 				name string
 				x, y time.Duration
 			}{{"p50", x.P50, y.P50}, {"p99", x.P99, y.P99}, {"max", x.Max, y.Max}} {
-				p.Rows = append(p.Rows, ComparisonRow{Cells: []string{"", q.name, textfmt.Span(q.x), textfmt.Span(q.y), ratioText(float64(q.y), float64(q.x))}})
+				cells := []string{"", q.name, textfmt.Span(q.x), textfmt.Span(q.y), ratioText(float64(q.y), float64(q.x))}
+				p.Rows = append(p.Rows, ComparisonRow{Cells: cells})
 			}
 		}
 	}

@@ -16,8 +16,7 @@ import (
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// Explorer is the part of a run's page in which one moves through its operations.
-// It needs somebody who draws the parts: see ExplorePage.
+// Explorer is the movable window on a run's operations. It needs a server; see ExplorePage.
 type Explorer struct {
 	pictures.Window
 	Part string // URL that answers with what Explore writes, without its query
@@ -27,7 +26,7 @@ type Explorer struct {
 	run *rundir.Run
 }
 
-// mostKeys are offered by name.
+// mostKeys limits the keys that can be selected by name.
 const mostKeys = 500
 
 // ExplorePage draws the page of a run as Page does, with a window on its

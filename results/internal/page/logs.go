@@ -88,11 +88,13 @@ func (v *logView) read(run *rundir.Run, shown []violationView) error {
 	}
 	v.Notes = t.Notes
 	if size := t.LogBytes(); size > mostLogBytes {
-		v.Notes = append(v.Notes, fmt.Sprintf("The logs have %s bytes. This page holds at most %d KiB of them, near the steps or faults, and marks what it omits. The command below reads all of them.",
+		v.Notes = append(v.Notes, fmt.Sprintf("The logs have %s bytes. This page holds at most %d KiB of them, near "+
+			"the steps or faults, and marks what it omits. The command below reads all of them.",
 			textfmt.Count(int(size)), mostLogBytes>>10))
 	}
 	if omitted > 0 {
-		v.Notes = append(v.Notes, fmt.Sprintf("This page omits %s of faults and restarts, which the command below prints.", textfmt.Plural(omitted, "event")))
+		v.Notes = append(v.Notes, fmt.Sprintf("This page omits %s of faults and restarts, which the command below "+
+			"prints.", textfmt.Plural(omitted, "event")))
 	}
 	for _, n := range t.Nodes() {
 		v.Nodes = append(v.Nodes, logChoice{fmt.Sprint("n", n), fmt.Sprint(n)})
@@ -108,7 +110,8 @@ func (v *logView) addRows(t *timeline.Timeline, entries []timeline.Entry, shown 
 	anchors := map[string]bool{}
 	for _, e := range entries {
 		text := textfmt.Clip(strings.TrimRight(timeline.Display(e.Text), "\n"), mostEntryText)
-		row := logRow{At: bound(e.At), Time: t.Time(e.At), Source: e.Source(), Kind: e.Kind, Nodes: nodeList(e.Nodes), Claim: e.Claim, Text: text}
+		row := logRow{At: bound(e.At), Time: t.Time(e.At), Source: e.Source(), Kind: e.Kind, Nodes: nodeList(e.Nodes),
+			Claim: e.Claim, Text: text}
 		if e.Node >= 0 && e.Kind != timeline.Step {
 			row.Nodes = fmt.Sprint(e.Node)
 		}

@@ -36,7 +36,7 @@ var (
 	//go:embed assets/logs.html
 	logsSource string
 
-	// Not at the start of the program, which is also that of every node and agent.
+	// Initialized lazily, because nodes and agents run the same executable.
 	pageTemplate = sync.OnceValue(parsePage)
 )
 
@@ -231,8 +231,7 @@ func page(w io.Writer, run *rundir.Run, x *Explorer) error {
 	return nil
 }
 
-// Picture draws the messages behind the violation that was traced, as SVG for other
-// documents. It is the same everywhere to the byte.
+// Picture draws the messages of the traced violation as a standalone SVG. The output is deterministic.
 func Picture(w io.Writer, run *rundir.Run) error {
 	m := struct {
 		Style template.CSS
@@ -262,8 +261,8 @@ func (m *pageModel) setVerdict(run *rundir.Run) {
 	m.VerdictMark, m.VerdictClass = story.MarkOf(v), v.String()
 }
 
-// addViolations tells the broken claims. It returns the anchor of each result
-// that has one: claims broken by the very same operations share it.
+// addViolations adds a section for each violation, and returns the anchors of the results. Claims that the same
+// operations break share a section.
 func (m *pageModel) addViolations(run *rundir.Run, t *pictures.Timeline, keyPages map[int32]string) map[*checkers.Result]string {
 	anchors := map[*checkers.Result]string{}
 	byOps := map[string]string{}
@@ -287,7 +286,7 @@ func (m *pageModel) addViolations(run *rundir.Run, t *pictures.Timeline, keyPage
 			v.Excerpt = pictures.DrawExcerpt(run, &v.Telling, t.TypicalLatency())
 			v.Space = pictures.DrawSpacetime(run, &v.Telling)
 			v.Cycle = pictures.DrawCycle(run.History, &v.Telling)
-			// Without orders that contradict each other a diagram of them says no more.
+			// A diagram adds nothing unless there are contradictory orderings.
 			if v.Space == nil || len(v.Because) > 0 {
 				v.Diagram = pictures.DrawDiagram(run, &v.Telling, v.Number)
 			}

@@ -73,7 +73,8 @@ func replicasOf(run *rundir.Run) *replicaTable {
 	case settled < 0:
 		t.Sentence = "The replicas did not converge within the time limit."
 	default:
-		t.Sentence = fmt.Sprintf("The readable replicas agreed on all %s, %s after the clients stopped.", textfmt.Plural(len(h.Keys), "key"), textfmt.Span(settled))
+		t.Sentence = fmt.Sprintf("The readable replicas agreed on all %s, %s after the clients stopped.",
+			textfmt.Plural(len(h.Keys), "key"), textfmt.Span(settled))
 	}
 	if unread > 0 {
 		t.Sentence += fmt.Sprintf(" %s could not be read.", textfmt.Plural(unread, "node"))

@@ -114,7 +114,8 @@ func (r *report) subjectFiles(dir, subjectFile string) {
 	show("Roles from the compose file", rundir.ComposedFile)
 	shown := 0
 	_ = fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error { // An unreadable file is omitted.
-		if err == nil && e.Type().IsRegular() && name != subjectFile && dockerfileName.MatchString(e.Name()) && path.Ext(name) != ".dockerignore" {
+		if err == nil && e.Type().IsRegular() && name != subjectFile && dockerfileName.MatchString(e.Name()) &&
+			path.Ext(name) != ".dockerignore" {
 			show("Dockerfile", name, "# "+path.Join(rundir.SubjectDir, name)+"; the build context is not in the run directory")
 			if shown++; shown == mostDockerfiles {
 				return fs.SkipAll

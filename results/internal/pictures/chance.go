@@ -37,7 +37,8 @@ func DrawChance(run *rundir.Run, rows []story.CurveRow) *ChanceCurve {
 	p := &ChanceCurve{Frame: plot.NewFrame()}
 	p.Ticks, p.AxisY, p.Height = s.TimeTicks(90), top+height, top+height+30
 	p.Description = "The chance of failure by the time of the fork. The table below has the same numbers."
-	p.Chart = &plot.Chart{Left: plot.Left, Right: plot.Right, Top: top, Bottom: top + height, Title: "continuations that fail, in %, by the time of their fork"}
+	p.Chart = &plot.Chart{Left: plot.Left, Right: plot.Right, Top: top, Bottom: top + height,
+		Title: "continuations that fail, in %, by the time of their fork"}
 	percent := p.Chart.Linear(100, 5)
 	y := func(chance float64) float64 { return plot.Round1(percent(100 * chance)) }
 	between := func(from, to int64, low, high float64) chanceRange {

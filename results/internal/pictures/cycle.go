@@ -56,7 +56,8 @@ func DrawCycle(h *history.History, t *story.Telling) *Cycle {
 		return nil
 	}
 	edges := t.Anomaly.Cycle
-	c := &Cycle{Width: plot.Width, Height: 6, Title: fmt.Sprintf("%s, a cycle of %s", t.Anomaly.Name, textfmt.Plural(len(edges), "transaction"))}
+	c := &Cycle{Width: plot.Width, Height: 6,
+		Title: fmt.Sprintf("%s, a cycle of %s", t.Anomaly.Name, textfmt.Plural(len(edges), "transaction"))}
 	for i, e := range edges {
 		box := drawTxn(h, edges[(i+len(edges)-1)%len(edges)], e, c.Height)
 		c.Boxes = append(c.Boxes, box)

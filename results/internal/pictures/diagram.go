@@ -109,7 +109,7 @@ func drawnLabel(h *history.History, o *history.Op, number int) string {
 	return label
 }
 
-// layOut gives every instant its place on the paper.
+// layOut assigns a horizontal position to every instant.
 func (d *Diagram) layOut(h *history.History, ops []int) plot.Scale {
 	var times []int64
 	for _, i := range ops {
@@ -202,7 +202,8 @@ func (d *Diagram) drawLanes(h *history.History, ops []int) map[int32]float64 {
 		if _, known := y[p]; known {
 			continue
 		}
-		d.Lanes = append(d.Lanes, lane{Y: top, Middle: top + diagramLane/2 + 4, Label: fmt.Sprintf("process %d", p), Odd: len(d.Lanes)%2 == 1})
+		d.Lanes = append(d.Lanes, lane{Y: top, Middle: top + diagramLane/2 + 4, Label: fmt.Sprintf("process %d", p),
+			Odd: len(d.Lanes)%2 == 1})
 		y[p] = top
 		top += diagramLane
 	}
@@ -223,11 +224,12 @@ func (d *Diagram) drawOp(h *history.History, op, number int, s plot.Scale, y flo
 	b := bar{X: plot.Round1(x0), Y: y + (diagramLane-diagramBar)/2, W: plot.Round1(x1 - x0), H: diagramBar, Number: number,
 		Class: functionClass(o.F) + " " + o.Outcome.String(), Outcome: o.Outcome.String(), Label: label}
 	b.LabelX, b.LabelY = plot.Round1(b.X+7), b.Y+16
-	b.Title = fmt.Sprintf("%d: process %d %s\n%s–%s s", number, o.Process, optext.Did(h, o), story.Stamp(o.Call, 6), story.Stamp(o.Return, 6)) + place(h, o)
+	b.Title = fmt.Sprintf("%d: process %d %s\n%s–%s s",
+		number, o.Process, optext.Did(h, o), story.Stamp(o.Call, 6), story.Stamp(o.Return, 6)) + place(h, o)
 	return b
 }
 
-// instantTicks tells the time of the instants for which there is room.
+// instantTicks labels the instants for which there is room.
 func instantTicks(times []int64, s plot.Scale) []plot.Tick {
 	times = slices.Clone(times)
 	slices.Sort(times)
@@ -250,8 +252,7 @@ func instantTicks(times []int64, s plot.Scale) []plot.Tick {
 	return ticks
 }
 
-// drawArrows draws the circle, and without a letter who saw whose value where
-// the circle rests on it.
+// drawArrows draws the cycle, and unlabelled arrows for the reads that it depends on.
 func (d *Diagram) drawArrows(t *story.Telling, ops []int) {
 	seen := map[[2]int]bool{}
 	add := func(before, after int, class, letter, title string) {
@@ -289,10 +290,8 @@ func (d *Diagram) drawArrows(t *story.Telling, ops []int) {
 	}
 }
 
-// draw leads an arrow from one bar to another: what is certain from time leaves
-// at the end of a bar and comes in at the beginning, everything else goes from
-// middle to middle. Arrows of the three kinds keep apart, so that two between the
-// same bars can be told.
+// draw routes an arrow between two bars: from end to start for real-time order, and otherwise between their
+// centres. The three kinds of arrows are offset so that they do not overlap.
 func (a *orderArrow) draw(from, to *bar) {
 	part := map[string]float64{"realtime": 1, "reads": 0.62, "inferred": 0.38}[a.Class]
 	x0, x1 := from.X+from.W*part, to.X+to.W*(1-part)
@@ -340,7 +339,8 @@ func (d *Diagram) describe(t *story.Telling) {
 	for i, s := range t.Steps {
 		steps = append(steps, fmt.Sprintf("%d: %s", i+1, s.Text))
 	}
-	d.Description = fmt.Sprintf("%s in %s, in time order from left to right. %s.", textfmt.Plural(len(d.Bars), "bar"), textfmt.Plural(len(d.Lanes), "lane"), strings.Join(steps, ". "))
+	d.Description = fmt.Sprintf("%s in %s, in time order from left to right. %s.",
+		textfmt.Plural(len(d.Bars), "bar"), textfmt.Plural(len(d.Lanes), "lane"), strings.Join(steps, ". "))
 	if len(d.Arrows) > 0 {
 		d.Description += " Arrows: " + strings.Join(t.Because, "; ") + "."
 	}

@@ -92,8 +92,7 @@ const (
 	mostBars   = 1500
 	mostListed = 150
 	breakWidth = 34.0
-	// Where nothing is broken: so many operations a lane at most, and so many
-	// latencies from side to side.
+	// Limits for a run without a violation: operations per lane, and the width in latencies.
 	firstOps       = 40
 	firstLatencies = 80
 )
@@ -146,11 +145,10 @@ func DrawExcerpt(run *rundir.Run, t *story.Telling, latency int64) *Excerpt {
 	return e
 }
 
-// Marked is where the operations that are told lie, under a name.
+// Marked returns the labelled time span of the counterexample.
 func (e *Excerpt) Marked(name string) Marked { return Marked{e.first, e.last, name} }
 
-// beginning is how many of the first operations make a picture in which they
-// can still be told apart.
+// beginning returns how many of the first operations can be drawn legibly.
 func beginning(h *history.History, clients int, latency int64) int {
 	n := min(len(h.Ops), mostBars, firstOps*max(1, min(mostLanes, clients)))
 	for n > firstOps && h.Ops[n-1].Call-h.Ops[0].Call > firstLatencies*latency {
@@ -199,8 +197,8 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 	e.HasKey = key >= 0
 	e.drawFaults(run, s)
 	shown, seen := pickOps(h, s, involved, key, e.only)
-	// A process has a name of its own in every picture. In a part of a run that somebody
-	// chose there may be any number of them, and they share the lane of their client.
+	// Each process normally has its own lane. A user's window may contain any number of them, so there they share
+	// their client's lane.
 	name, clients := "process", 0
 	if e.only != nil && run.Test.Clients > 0 {
 		name, clients = "client", run.Test.Clients
@@ -209,7 +207,8 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 	y := map[int32]float64{}
 	top := e.Top
 	for i, l := range lanes {
-		e.Lanes = append(e.Lanes, lane{Y: top, Middle: top + laneHeight/2 + 4, Label: fmt.Sprintf("%s %d", name, l.id), Involved: l.involved, Odd: i%2 == 1})
+		e.Lanes = append(e.Lanes, lane{Y: top, Middle: top + laneHeight/2 + 4, Label: fmt.Sprintf("%s %d", name, l.id),
+			Involved: l.involved, Odd: i%2 == 1})
 		y[l.id] = top
 		top += laneHeight
 	}
@@ -241,7 +240,7 @@ func (e *Excerpt) draw(run *rundir.Run, stretches [][2]int64, involved map[int]i
 	e.list(h, shown, involved, key, decimals)
 }
 
-// keepApart takes away the labels beside bars that would stand on something else.
+// keepApart removes the labels beside bars that would overlap something.
 func (e *Excerpt) keepApart() {
 	var room plot.Room
 	for i := range e.Bars {
@@ -448,7 +447,8 @@ func (e *Excerpt) list(h *history.History, shown []int, involved map[int]int, ke
 			continue
 		}
 		l := listedOp{Index: i, Number: involved[i], When: story.Stamp(o.Call, decimals) + "–" + story.Stamp(o.Return, decimals),
-			Process: o.Process, Deed: optext.Did(h, o), Outcome: o.Outcome.String(), Error: textfmt.Clip(h.Error(o), 120), Involved: involved[i] > 0}
+			Process: o.Process, Deed: optext.Did(h, o), Outcome: o.Outcome.String(),
+			Error: textfmt.Clip(h.Error(o), 120), Involved: involved[i] > 0}
 		if o.Node >= 0 {
 			l.Node = h.NodeName(int(o.Node))
 		}

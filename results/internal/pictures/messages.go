@@ -26,11 +26,12 @@ type spaceLabel struct {
 }
 
 // What happens at a node, in a word.
-var spaceWords = map[string]string{"crash": "killed", "power": "loses power", "boot": "starts", "pause": "paused", "resume": "resumes", "clock": "clock changed",
+var spaceWords = map[string]string{"crash": "killed", "power": "loses power", "boot": "starts", "pause": "paused",
+	"resume": "resumes", "clock": "clock changed",
 	"wipe": "disk wiped", "spoil": "record corrupted"}
 
-// draw draws the events. Labels take their place in the order of what they say of the
-// reason: what a node held, what a message said of the version, everything else.
+// draw draws the events. Labels are placed by priority: the nodes' values, the versions in messages, and then the
+// rest.
 func (p *Spacetime) draw(h *history.History, events []rundir.TraceEvent) {
 	for i := range events {
 		e := &events[i]
@@ -43,16 +44,19 @@ func (p *Spacetime) draw(h *history.History, events []rundir.TraceEvent) {
 		case "request", "answer":
 			p.drawCall(h, e)
 		case "deliver", "drop":
-			p.drawMessage(e, slices.ContainsFunc(events[i:], func(x rundir.TraceEvent) bool { return x.Kind == "held" && x.Node == e.Node && x.At == e.At }))
+			p.drawMessage(e, slices.ContainsFunc(events[i:],
+				func(x rundir.TraceEvent) bool { return x.Kind == "held" && x.Node == e.Node && x.At == e.At }))
 		case "held":
 			p.holds[e.Node], p.HasHeld = *e, true
 			p.drawHeld(e, "held", "")
 		case "synced":
 			p.HasSynced = true
-			p.mark(e, "synced", fmt.Sprintf("node %d: %s at %s", e.Node, strings.TrimSpace(textfmt.Printable(e.File)+" durable"), instant(e.At)))
+			p.mark(e, "synced", fmt.Sprintf("node %d: %s at %s",
+				e.Node, strings.TrimSpace(textfmt.Printable(e.File)+" durable"), instant(e.At)))
 		case "write":
 			p.HasWrite = true
-			p.mark(e, "write", fmt.Sprintf("node %d writes %s to %s at offset %d, at %s", e.Node, textfmt.Plural(int(e.Length), "byte"), textfmt.Printable(e.File), e.Offset, instant(e.At)))
+			p.mark(e, "write", fmt.Sprintf("node %d writes %s to %s at offset %d, at %s",
+				e.Node, textfmt.Plural(int(e.Length), "byte"), textfmt.Printable(e.File), e.Offset, instant(e.At)))
 		default:
 			p.drawEvent(e)
 		}
@@ -75,8 +79,7 @@ func underWay(kind string, e *rundir.TraceEvent) string { return kind + strconv.
 
 func instant(at int64) string { return story.Stamp(at, 6) + " s" }
 
-// labelOf returns what a message says: all of it, and as much as is written on its arrow. Both end
-// in its version.
+// labelOf returns the full and the short label of a message. Both end in its version.
 func (p *Spacetime) labelOf(e *rundir.TraceEvent) (whole, short string) {
 	version := " " + p.versions.text(e.Version)
 	return strings.TrimSpace(e.Label + version), strings.TrimSpace(textfmt.Clip(e.Label, 36) + version)
@@ -97,15 +100,16 @@ func (p *Spacetime) drawCall(h *history.History, e *rundir.TraceEvent) {
 		p.arrow("client", p.scale.X(from.At), client, p.scale.X(e.At), node, title, from.Stack)
 		if strings.Contains(e.Label, "/") || e.Version != "" { // the operation's bar says no path and no version
 			text := spaceText{Class: "other", Text: short}
-			p.labelMessage(spaceLabel{text: text, once: underWay(kind, e), version: e.Version != ""}, p.scale.X(from.At), client, p.scale.X(e.At), node)
+			p.labelMessage(spaceLabel{text: text, once: underWay(kind, e), version: e.Version != ""},
+				p.scale.X(from.At), client, p.scale.X(e.At), node)
 		}
 	} else {
 		p.arrow("client", p.scale.X(from.At), node, p.scale.X(e.At), client, title, from.Stack)
 	}
 }
 
-// drawMessage draws a message between nodes at its end. Where it came with an older version
-// than the node had, and changed nothing, that is the reason for much.
+// drawMessage draws a message between nodes at its last event. A message that changed nothing because its version
+// was outdated often explains the violation.
 func (p *Spacetime) drawMessage(e *rundir.TraceEvent, changed bool) {
 	from, ok := p.began[underWay("send", e)]
 	if !ok {
@@ -123,15 +127,15 @@ func (p *Spacetime) drawMessage(e *rundir.TraceEvent, changed bool) {
 	x0, y0, x1, y1 := p.scale.X(from.At), p.nodes[e.Peer], p.scale.X(e.At), p.nodes[e.Node]
 	p.arrow(class, x0, y0, x1, y1, fmt.Sprintf("%s from node %d to node %d\n%s–%s (%s)%s", label, e.Peer, e.Node,
 		story.Stamp(from.At, 6), instant(e.At), textfmt.Span(time.Duration(e.At-from.At)), end), from.Stack)
-	p.labelMessage(spaceLabel{text: spaceText{Class: class, Text: short}, once: fmt.Sprint(e.Peer, from.At, label), version: from.Version != ""}, x0, y0, x1, y1)
+	p.labelMessage(spaceLabel{text: spaceText{Class: class, Text: short}, once: fmt.Sprint(e.Peer, from.At, label),
+		version: from.Version != ""}, x0, y0, x1, y1)
 	if has := p.holds[e.Node]; class == "" && !changed && p.versions.older(from.Version, has.Version) {
 		has.At, p.HasKept = e.At, true
 		p.drawHeld(&has, "kept", "keeps ")
 	}
 }
 
-// labelMessage finds points on a message's way that are on no node's line. What a node says
-// to all at one time is written once.
+// labelMessage finds label positions on an arrow that avoid the nodes' lines. A broadcast is labelled once.
 func (p *Spacetime) labelMessage(l spaceLabel, x0, y0, x1, y1 float64) {
 	for _, part := range []float64{0.5, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85} {
 		y := y0 + (y1-y0)*part
@@ -152,7 +156,7 @@ func (p *Spacetime) labelMessage(l spaceLabel, x0, y0, x1, y1 float64) {
 	p.labels = append(p.labels, l)
 }
 
-// drawHeld marks what a node holds from then on, or still.
+// drawHeld marks a node's new or unchanged value.
 func (p *Spacetime) drawHeld(e *rundir.TraceEvent, class, still string) {
 	p.HasVersion = p.HasVersion || e.Version != ""
 	text := strings.TrimSpace(still + textfmt.Clip(e.Label, 24) + " " + p.versions.text(e.Version))
@@ -187,8 +191,7 @@ func (p *Spacetime) mark(e *rundir.TraceEvent, class, title string) {
 	p.Marks = append(p.Marks, spaceMark{X: plot.Round1(p.scale.X(e.At)), Y: p.nodes[e.Node], Class: class, Title: tip, Stack: stack})
 }
 
-// label writes a text at the first of the points at which it is in nobody's way, if there is
-// one. What has no room is in the titles.
+// label places a text at the first free position. If there is none, the text appears only in the tooltip.
 func (p *Spacetime) label(t spaceText, points [][2]float64) {
 	wide := plot.Wide(t.Text)
 	if t.Class == "holds" || t.Class == "event" {

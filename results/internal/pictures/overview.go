@@ -99,7 +99,8 @@ func DrawOverview(run *rundir.Run, t *Timeline, violations []Marked) *Overview {
 	if len(h.Phases) > 0 {
 		for i, p := range h.Phases {
 			x0, x1 := s.X(p.Start), s.X(min(p.End, t.end))
-			o.Phases = append(o.Phases, phaseMark{plot.Round1(x0), plot.Round1(max(0, x1-x0)), plot.Round1((x0 + x1) / 2), plot.Fit(p.Name, x1-x0)})
+			o.Phases = append(o.Phases, phaseMark{plot.Round1(x0), plot.Round1(max(0, x1-x0)),
+				plot.Round1((x0 + x1) / 2), plot.Fit(p.Name, x1-x0)})
 			if i > 0 {
 				o.Edges = append(o.Edges, plot.Round1(x0))
 			}
@@ -120,7 +121,8 @@ func DrawOverview(run *rundir.Run, t *Timeline, violations []Marked) *Overview {
 	o.drawRate(t, s)
 	o.drawDelay(t, s)
 	o.Height = y + 24
-	o.Description = fmt.Sprintf("%s over %s, with %s. Phases and faults are at the top, above operations per second by outcome and latency quantiles.",
+	o.Description = fmt.Sprintf("%s over %s, with %s. Phases and faults are at the top, above operations per second "+
+		"by outcome and latency quantiles.",
 		textfmt.Plural(len(h.Ops), "operation"), textfmt.Span(time.Duration(t.end)), textfmt.Plural(len(h.Faults), "fault"))
 	return o
 }
@@ -203,7 +205,8 @@ func faultBand(run *rundir.Run, f *history.Fault, s plot.Scale, end int64) band 
 		label += " !"
 	}
 	b.Label = cmp.Or(plot.Fit(label+" "+f.Detail, x1-x0), fitGist(label, f, x1-x0))
-	b.Title = fmt.Sprintf("%s\n%s\neffect: %s\nhealing: %s", story.FaultName(f), story.Between(f.Start, f.End, 3), proofWord(f.Felt()), proofWord(f.Recovery))
+	b.Title = fmt.Sprintf("%s\n%s\neffect: %s\nhealing: %s",
+		story.FaultName(f), story.Between(f.Start, f.End, 3), proofWord(f.Felt()), proofWord(f.Recovery))
 	return b
 }
 
@@ -220,8 +223,7 @@ func proofWord(p history.Proof) string {
 	return "NOT VERIFIED; " + story.ProofText(p)
 }
 
-// drawRate draws the outcomes stacked on each other, as steps: between bins
-// nothing is made up.
+// drawRate draws the outcomes as stacked steps, without interpolating between bins.
 func (o *Overview) drawRate(t *Timeline, s plot.Scale) {
 	most := t.most()
 	if most == 0 {

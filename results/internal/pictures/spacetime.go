@@ -15,10 +15,9 @@ import (
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// Spacetime is the diagram of a trace: a lane for each process of the story, a line for each
-// node, time to the right, messages as arrows. What the operations of the story led to is
-// strong. Of everything else it shows only what changed what a node held. Time is not to
-// scale, as in a Diagram.
+// Spacetime is the diagram of a trace, with a lane per process, a line per node and an arrow per message. It
+// emphasizes the events that the counterexample caused, and shows others only if they changed a node's value. Time
+// runs to the right, and is not to scale.
 type Spacetime struct {
 	plot.Frame
 	Lines  []spaceLine
@@ -118,13 +117,14 @@ func DrawSpacetime(run *rundir.Run, t *story.Telling) *Spacetime {
 	p.draw(h, events)
 	p.ByClock = p.HasVersion && p.versions.byClock
 	p.Vectors = p.versions.vectors
-	p.Description = fmt.Sprintf("%s between %s; the list below has the same content.", textfmt.Plural(len(p.Arrows), "message"), textfmt.Plural(run.Test.Nodes, "node"))
+	p.Description = fmt.Sprintf("%s between %s; the list below has the same content.",
+		textfmt.Plural(len(p.Arrows), "message"), textfmt.Plural(run.Test.Nodes, "node"))
 	p.Some = len(steps) < len(t.Steps)
 	return p
 }
 
-// mainOps picks the steps whose messages are drawn, with their numbers. Of many only those
-// count at which the violation comes out.
+// mainOps selects the steps whose messages are drawn, with their numbers. Of a long counterexample it selects those
+// that expose the violation.
 func mainOps(t *story.Telling) (steps []story.Step, numbers []int) {
 	named := 0
 	for _, s := range t.Steps {
@@ -179,9 +179,8 @@ func (p *Spacetime) drawLines(run *rundir.Run, steps []story.Step) {
 	}
 }
 
-// worthDrawing picks the events that say why: what the told operations led to, and what
-// changed what a node held. Where that changed often between the operations, only the last
-// change before the next operation counts.
+// worthDrawing selects the events that the counterexample caused, and those that changed a node's value. Of many
+// changes between two operations it keeps the last.
 func worthDrawing(h *history.History, all []rundir.TraceEvent, steps []story.Step) []rundir.TraceEvent {
 	type change struct{ node, calls int }
 	latest, changes := map[change]int{}, 0 // between operations
@@ -234,8 +233,8 @@ func worthDrawing(h *history.History, all []rundir.TraceEvent, steps []story.Ste
 	})
 }
 
-// between reports how many of the told operations were called before a time, and whether
-// none is going on at it.
+// between returns how many operations of the counterexample were called before a time, and whether none is in
+// progress then.
 func between(h *history.History, steps []story.Step, at int64) (calls int, idle bool) {
 	idle = true
 	for _, s := range steps {
@@ -247,8 +246,7 @@ func between(h *history.History, steps []story.Step, at int64) (calls int, idle 
 	return calls, idle
 }
 
-// layOut gives every instant its place: what is farther apart in time is farther apart on the
-// paper, but by far less.
+// layOut assigns a position to every instant, compressing long gaps.
 func (p *Spacetime) layOut(h *history.History, steps []story.Step, events []rundir.TraceEvent) {
 	var times, ends []int64
 	for _, s := range steps {

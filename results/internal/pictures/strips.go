@@ -48,7 +48,7 @@ type stripBar struct {
 
 const stripHeight = 18.0
 
-// DrawReach draws who could reach whom; nil where everybody always could.
+// DrawReach draws the connectivity between nodes. It returns nil if that was never affected.
 func DrawReach(run *rundir.Run) *Strips {
 	h := run.History
 	end := max(1, h.End())
@@ -76,7 +76,8 @@ func DrawReach(run *rundir.Run) *Strips {
 	for i := range h.Faults[:min(len(h.Faults), MostFaults)] {
 		f := &h.Faults[i]
 		x0, x1 := s.X(f.Start), s.X(min(f.End, end))
-		bar := stripBar{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Title: story.FaultName(f) + ", " + story.Between(f.Start, f.End, 3) + "\neffect: " + proofWord(f.Felt()), Unproved: !f.Felt().OK}
+		bar := stripBar{X: plot.Round1(x0), W: plot.Round1(max(2, x1-x0)), Unproved: !f.Felt().OK,
+			Title: story.FaultName(f) + ", " + story.Between(f.Start, f.End, 3) + "\neffect: " + proofWord(f.Felt())}
 		if run.Account.Traits(f).Any(harness.Kills | harness.Pauses) {
 			for _, n := range f.Nodes {
 				bar.Class = "down"
@@ -149,13 +150,15 @@ func DrawReach(run *rundir.Run) *Strips {
 		y += stripHeight
 	}
 	p.AxisY, p.Height = y, y+24
-	p.Description = fmt.Sprintf("Cut or degraded links and stopped nodes, over %s: %s. The table of faults below has the same content.", textfmt.Span(time.Duration(end)), textfmt.Plural(len(keys), "row"))
+	p.Description = fmt.Sprintf("Cut or degraded links and stopped nodes, over %s: "+
+		"%s. The table of faults below has the same content.",
+		textfmt.Span(time.Duration(end)), textfmt.Plural(len(keys), "row"))
 	p.edges(h, s)
 	return p
 }
 
-// impaired makes a fault's bar that of one of its bad links. Its arrow is for a row that names the lower
-// end first. A link has no bar of its own if it is drawn with the other way.
+// impaired adapts a fault's bar to one of its impaired links. The arrow assumes that the row names the lower node
+// first. A link that is drawn with its reverse has no bar of its own.
 func (b stripBar) impaired(f *history.Fault, l history.Link) (_ stripBar, own bool) {
 	both := slices.Contains(f.Impaired, history.Link{From: l.To, To: l.From})
 	arrow := "→"

@@ -11,8 +11,8 @@ import (
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// versions writes versions so that they can be read: those that are a wall clock's time as a
-// time of the run, version vectors whole, and of others as many of their parts as tell them apart.
+// versions formats versions: timestamps relative to the run, vectors in full, and others with enough components to
+// distinguish them.
 type versions struct {
 	wall     int64 // at the history's time 0
 	byClock  bool  // all of them are times
@@ -49,8 +49,7 @@ func versionsOf(wall int64, events []rundir.TraceEvent) versions {
 	return v
 }
 
-// time is when a wall clock gave the version, if one did: in nanoseconds of Unix time, at most
-// some years off.
+// time interprets a version as Unix nanoseconds, if it is within a few years of the run.
 func (v versions) time(version string) (int64, bool) {
 	first, _, _ := strings.Cut(version, ".")
 	n, err := strconv.ParseInt(first, 10, 64)

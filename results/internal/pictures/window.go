@@ -95,7 +95,7 @@ func (e *Excerpt) density(run *rundir.Run, v Window, n int) {
 		e.Lanes = append(e.Lanes, lane{Y: top, Middle: top + laneHeight/2 + 4, Label: label, Odd: i%2 == 1})
 		row := table[i*cellColumns : (i+1)*cellColumns]
 		for c := 0; c < cellColumns; {
-			// Neighbours that look alike are one.
+			// Adjacent cells of the same class are merged.
 			class, sum, from := densityClass(&row[c], busiest), optext.Tally{}, c
 			for ; c < cellColumns && densityClass(&row[c], busiest) == class; c++ {
 				sum.OK, sum.Fail, sum.Info = sum.OK+row[c].OK, sum.Fail+row[c].Fail, sum.Info+row[c].Info
@@ -104,7 +104,8 @@ func (e *Excerpt) density(run *rundir.Run, v Window, n int) {
 				continue
 			}
 			e.Cells = append(e.Cells, cell{
-				X: plot.Round1(plot.Left + float64(from)*wide), Y: top + 3, W: plot.Round1(float64(c-from) * wide), H: laneHeight - 6, Class: class,
+				X: plot.Round1(plot.Left + float64(from)*wide), Y: top + 3, W: plot.Round1(float64(c-from) * wide),
+				H: laneHeight - 6, Class: class,
 				Title: label + ": " + sum.String(),
 			})
 		}
@@ -112,12 +113,12 @@ func (e *Excerpt) density(run *rundir.Run, v Window, n int) {
 	}
 	e.AxisY, e.LanesHeight, e.Height = top, top-e.Top, top+26
 	e.Ticks = s.TimeTicks(110)
-	e.Caption = fmt.Sprintf("%s from %s s to %s s; darker cells have more operations. Zoom in to see each one.", textfmt.Plural(n, "operation"), story.Stamp(v.From, 3), story.Stamp(v.To, 3))
+	e.Caption = fmt.Sprintf("%s from %s s to %s s; darker cells have more operations. Zoom in to see each one.",
+		textfmt.Plural(n, "operation"), story.Stamp(v.From, 3), story.Stamp(v.To, 3))
 	e.Description = e.Caption
 }
 
-// densityClass says what a cell looks like: how it ended for the worst, and how many there
-// were in four steps.
+// densityClass returns the CSS class of a cell, from its worst outcome and one of four levels of density.
 func densityClass(t *optext.Tally, busiest int) string {
 	n := t.Total()
 	if n == 0 {

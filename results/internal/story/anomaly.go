@@ -10,7 +10,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// meanings say what an anomaly is, to somebody who has not read Adya.
+// meanings explain Adya's anomalies in plain words.
 var meanings = map[verdict.AnomalyName]string{
 	verdict.G0:                 "the write order has a cycle",
 	verdict.G1a:                "a transaction read a write of an aborted transaction",
@@ -42,7 +42,8 @@ func anomalyOf(h *history.History, r *checkers.Result) *verdict.Anomaly {
 	}
 	a := &r.Isolation.Anomalies[0]
 	outside := func(op int) bool { return op < 0 || op >= len(h.Ops) }
-	if len(a.Ops) == 0 || slices.ContainsFunc(a.Ops, outside) || slices.ContainsFunc(a.Cycle, func(e verdict.Edge) bool { return outside(e.From) }) {
+	if len(a.Ops) == 0 || slices.ContainsFunc(a.Ops, outside) ||
+		slices.ContainsFunc(a.Cycle, func(e verdict.Edge) bool { return outside(e.From) }) {
 		return nil
 	}
 	return a
@@ -95,7 +96,7 @@ func names[S ~string](all []S) string {
 	return textfmt.List(list)
 }
 
-// mostStoryEdges is how many edges of a cycle a story tells.
+// mostStoryEdges limits the edges of a cycle in a report.
 const mostStoryEdges = 12
 
 func storyAnomaly(b *text, t Telling) {

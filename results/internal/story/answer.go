@@ -12,8 +12,7 @@ import (
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// answer is the whole run in a sentence or two: the verdict, which claims it is of, and how
-// much it rests on.
+// answer summarizes the verdict, its claims and the amount of evidence in a sentence or two.
 func answer(run *rundir.Run) string {
 	says := strings.ToUpper(VerdictText(run))
 	if v := run.Verdicts; v != nil && len(v.Results) > 0 {
@@ -44,8 +43,8 @@ func deciding(v *rundir.Verdicts) []checkers.Result {
 	return slices.DeleteFunc(slices.Clone(v.Results), func(r checkers.Result) bool { return r.Informational })
 }
 
-// besides says what nobody should conclude from a run that held: that claims hold which nothing
-// promises, or that it is linearizable where that was not asked.
+// besides qualifies a run that held: it names claims that are not promised, and says if linearizability was not
+// checked.
 func besides(test *rundir.Test, v *rundir.Verdicts) string {
 	var lucky []string
 	ordered := test.World == "" // a history from elsewhere is asked what its owner wants to know

@@ -20,8 +20,8 @@ type place struct {
 	value history.Value
 }
 
-// origin is who wrote a value, the initial state aside; those that failed only
-// where nobody else did.
+// origin holds the writers of a value, excluding the initial state. Failed writes count only if there are no
+// others.
 type origin []*history.Op
 
 // before reports whether every write of the value was certainly over at a time.
@@ -34,10 +34,8 @@ func (o origin) after(t int64) bool {
 	return !slices.ContainsFunc(o, func(w *history.Op) bool { return w.Call <= t })
 }
 
-// clauses says of single operations why it is wrong that they saw what they
-// saw, as far as the other operations of a violation show it plainly. It only
-// states what is certain: that one write preceded another is said only if it
-// ended before the other was called.
+// clauses explains why the results of single operations contradict the rest of a violation. It states only what is
+// certain: one write precedes another only if it returned before the other was called.
 type clauses struct {
 	h       *history.History
 	ops     []int // of the violation
@@ -50,9 +48,8 @@ type clauses struct {
 	ruled   bool // the key is a structure, so reads and acquires are not those of a register or a mutex
 }
 
-// newClauses looks for the writers of all values that ops write or see: among
-// all operations, or where ops are a whole of their own among these. A value that
-// comes again elsewhere then has its one writer here.
+// newClauses finds the writers of the values that ops write or read. It searches the whole history, or only ops if
+// they are self-contained, so that a value repeated elsewhere still has one writer.
 func newClauses(run *rundir.Run, ops, told []int, whole bool) *clauses {
 	h := run.History
 	c := &clauses{h: h, ops: ops, told: told, origins: map[place]origin{}, initial: history.Nil, reading: run.Reading}
@@ -97,7 +94,7 @@ func newClauses(run *rundir.Run, ops, told []int, whole bool) *clauses {
 	return c
 }
 
-// saw is the value that an operation saw, also to change it.
+// saw returns the value that a read or an update observed.
 func saw(o *history.Op) (history.Value, bool) {
 	if o.F == history.CAS && o.Outcome == history.OK {
 		return o.Arg, true
@@ -180,7 +177,7 @@ func (c *clauses) clause(o *history.Op) string {
 	return fmt.Sprintf(", %s after %s had read %s", textfmt.Span(time.Duration(o.Call-seen.Return)), who(seen, o), optext.Value(c.h, w))
 }
 
-// failed tells of a value whose only writer failed.
+// failed describes a read of a value whose only write failed.
 func (c *clauses) failed(o, writer *history.Op, it string) string {
 	switch {
 	case writer.Call > o.Return:
@@ -196,7 +193,7 @@ func (c *clauses) counts(key int32) bool {
 	return slices.ContainsFunc(c.ops, func(j int) bool { return c.h.Ops[j].Key == key && c.h.Ops[j].F == history.Add })
 }
 
-// count tells of a read of a counter that cannot be what had been added to it.
+// count describes a counter read that contradicts the increments.
 func (c *clauses) count(o *history.Op) string {
 	least, most := history.Value(0), history.Value(0)
 	for i := range c.h.Ops {
@@ -225,7 +222,7 @@ func (c *clauses) count(o *history.Op) string {
 	return fmt.Sprintf(", but the additions sum to between %s and %s", least, most)
 }
 
-// list is what a read of all saw.
+// list returns the elements that a read of a collection observed.
 func (c *clauses) list(o *history.Op) history.List {
 	if o.Out >= 0 && int64(o.Out) < int64(len(c.h.Lists)) {
 		return c.h.Lists[o.Out]
@@ -233,7 +230,7 @@ func (c *clauses) list(o *history.Op) history.List {
 	return nil
 }
 
-// balances tells of a read of a bank in which money is missing, or too much.
+// balances describes a bank read with the wrong total.
 func (c *clauses) balances(o *history.Op, list history.List) string {
 	sum := func(l history.List) (n history.Value) {
 		for _, v := range l {
@@ -282,7 +279,7 @@ func who(p, o *history.Op) string {
 	return fmt.Sprintf("process %d", p.Process)
 }
 
-// lock tells of a mutex that was taken or let go twice.
+// lock describes a mutex that was acquired or released twice.
 func (c *clauses) lock(o *history.Op) string {
 	before := c.latest(o, func(p *history.Op) bool { return p.F == o.F && p.Outcome == history.OK })
 	if before == nil {
@@ -302,7 +299,7 @@ func (c *clauses) lock(o *history.Op) string {
 	return fmt.Sprintf(", although %s had done so %s earlier and no process had %s", who(before, o), ago, undone)
 }
 
-// text tells of a read that lacks what had been appended before it.
+// text describes a read that lacks an earlier append.
 func (c *clauses) text(o *history.Op) string {
 	replaced := slices.ContainsFunc(c.ops, func(j int) bool {
 		p := &c.h.Ops[j]
@@ -317,10 +314,11 @@ func (c *clauses) text(o *history.Op) string {
 	if missing == nil {
 		return ""
 	}
-	return fmt.Sprintf(", although %s had been appended %s earlier", optext.Value(c.h, missing.Arg), textfmt.Span(time.Duration(o.Call-missing.Return)))
+	return fmt.Sprintf(", although %s had been appended %s earlier",
+		optext.Value(c.h, missing.Arg), textfmt.Span(time.Duration(o.Call-missing.Return)))
 }
 
-// txn tells of a transaction that read what nobody wrote.
+// txn describes a transaction that read a value which was never written.
 func (c *clauses) txn(o *history.Op) string {
 	txn := func(v history.Value) history.Txn {
 		if v < 0 || int64(v) >= int64(len(c.h.Txns)) {
@@ -344,8 +342,7 @@ func (c *clauses) txn(o *history.Op) string {
 	return ""
 }
 
-// all tells of a read of a collection that lacks what had been added before it,
-// or has what nobody added.
+// all describes a read of a collection that lacks an earlier element, or has one that was never added.
 func (c *clauses) all(o *history.Op) string {
 	list := c.list(o)
 	transfers := func(p history.Op) bool { return p.F == history.Transfer && p.Key == o.Key }
@@ -368,10 +365,11 @@ func (c *clauses) all(o *history.Op) string {
 	if missing == nil {
 		return ""
 	}
-	return fmt.Sprintf(", although %s had been added %s earlier", optext.Value(c.h, missing.Arg), textfmt.Span(time.Duration(o.Call-missing.Return)))
+	return fmt.Sprintf(", although %s had been added %s earlier",
+		optext.Value(c.h, missing.Arg), textfmt.Span(time.Duration(o.Call-missing.Return)))
 }
 
-// explain puts the circle into words, where all of it is among the steps.
+// explain describes the cycle, if all its operations are among the steps.
 func (t *Telling) explain(h *history.History) {
 	number := map[int]int{checkers.Initially: 0}
 	for i, s := range t.Steps {
@@ -441,8 +439,8 @@ func ofKey(h *history.History, op int, number map[int]int) string {
 	return ""
 }
 
-// seenBefore returns the number of an operation that shows that a value was there
-// before the operation that replaced it began, 0 where its write itself does.
+// seenBefore returns the number of a step that observed a value before its replacement began, or 0 if the write
+// itself shows that order.
 func seenBefore(h *history.History, o *checkers.Precedence, number map[int]int) int {
 	if o.Writer == checkers.Initially || h.Ops[o.Writer].End() < h.Ops[o.After].Call {
 		return 0

@@ -64,7 +64,8 @@ func Explain(e *rundir.Explanation, occurrences, suspects int) Explained {
 		x.addList("Messages in the window, the most unusual first", w.Messages, occurrences)
 	}
 	if e.OtherCode > 0 {
-		x.Notes = append(x.Notes, fmt.Sprintf("%s broke %s with another code, which does not count as this failure.", continuations(e.OtherCode), e.Claim))
+		x.Notes = append(x.Notes, fmt.Sprintf("%s broke %s with another code, which does not count as this failure.",
+			continuations(e.OtherCode), e.Claim))
 	}
 	if e.Errors > 0 {
 		x.Notes = append(x.Notes, fmt.Sprintf("%s could not be completed: %s", continuations(e.Errors), textfmt.Clip(e.Error, 300)))
@@ -86,16 +87,21 @@ func finding(e *rundir.Explanation) string {
 		if 10*w.After.Failed < 7*w.After.Runs {
 			change = "became more likely"
 		}
-		return fmt.Sprintf("The failure of %s %s between %s and %s. It recurred in %s of %s from before that window, and in %s of %s from after it.",
-			kind, change, instant(w.From), instant(w.To), textfmt.Count(w.Before.Failed), continuations(w.Before.Runs), textfmt.Count(w.After.Failed), textfmt.Count(w.After.Runs))
+		return fmt.Sprintf("The failure of %s %s between %s and %s. It recurred in %s of %s from before that "+
+			"window, and in %s of %s from after it.",
+			kind, change, instant(w.From), instant(w.To), textfmt.Count(w.Before.Failed), continuations(w.Before.Runs),
+			textfmt.Count(w.After.Failed), textfmt.Count(w.After.Runs))
 	case e.FromStart:
-		return fmt.Sprintf("No moment decided the failure of %s: it recurs in most continuations from the start of the run, which have no faults.", kind)
+		return fmt.Sprintf("No moment decided the failure of %s: it recurs in most continuations from the start of "+
+			"the run, which have no faults.", kind)
 	}
-	return fmt.Sprintf("The continuations do not show when the failure of %s was decided. A larger --for or --runs may find a window.", kind)
+	return fmt.Sprintf("The continuations do not show when the failure of %s was decided. A larger --for or --runs "+
+		"may find a window.", kind)
 }
 
 func method(e *rundir.Explanation) string {
-	text := "A continuation repeats the run up to a fork, and goes on with another seed. Active faults end as planned, and no new fault begins."
+	text := "A continuation repeats the run up to a fork, and goes on with another seed. Active faults end as " +
+		"planned, and no new fault begins."
 	if e.Horizon > 0 {
 		text += fmt.Sprintf(" The load of each continuation ends at %s.", instant(e.Horizon))
 	}
@@ -184,7 +190,8 @@ func ExplanationStory(e *rundir.Explanation) string {
 		widest = max(widest, len(s.Estimate))
 	}
 	for _, s := range x.Suspects {
-		b.clipped(fmt.Sprintf("  %-4s%-7s%-*s %s", s.Position, s.Seen, widest, s.Estimate, textfmt.Printable(s.Name)), textfmt.Clip(textfmt.Printable(s.Place), 26))
+		b.clipped(fmt.Sprintf("  %-4s%-7s%-*s %s", s.Position, s.Seen, widest, s.Estimate, textfmt.Printable(s.Name)),
+			textfmt.Clip(textfmt.Printable(s.Place), 26))
 	}
 	if x.Basis != "" {
 		b.wrap("", "", x.Basis)

@@ -81,7 +81,8 @@ func lostText(files []harness.LostFile, more, most int) string {
 func linksOut(a *harness.Account) []string {
 	for _, use := range a.Disks {
 		if len(use.Links) > 0 {
-			return []string{fmt.Sprintf("Warning: on node %d the symbolic link %q points outside the data directory; power and disk faults do not affect its target.", use.Node, shorten(use.Links[0]))}
+			return []string{fmt.Sprintf("Warning: on node %d the symbolic link %q points outside the data "+
+				"directory; power and disk faults do not affect its target.", use.Node, shorten(use.Links[0]))}
 		}
 	}
 	return nil

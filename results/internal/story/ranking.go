@@ -38,7 +38,8 @@ func (x *Explained) addRanking(r *rundir.Ranking, most int) {
 			row.Position += "="
 		}
 		if r.Executed > 0 {
-			row.Estimate, row.Counts = fmt.Sprintf("%.2f (%.2f to %.2f)", s.Score, s.Low, s.High), meanCount(s.Failing)+" vs "+meanCount(s.Passing)
+			row.Estimate, row.Counts = fmt.Sprintf("%.2f (%.2f to %.2f)", s.Score, s.Low, s.High),
+				meanCount(s.Failing)+" vs "+meanCount(s.Passing)
 			if !s.Significant {
 				row.Estimate += "?"
 			}
@@ -66,12 +67,14 @@ func basis(r *rundir.Ranking) string {
 	}
 	when := strings.Join(periods, ", ")
 	if r.Served[0].Unsynced {
-		return fmt.Sprintf("The original run answered an operation of the counterexample (%s) without syncing a write, and the node then lost power. "+
+		return fmt.Sprintf("The original run answered an operation of the counterexample (%s) without syncing a "+
+			"write, and the node then lost power. "+
 			"Functions on the stack of that write come first (wrote), then those that ran before the reply (served). "+
 			"They are ordered by main module first and by lines run, not by score.", when)
 	}
 	return fmt.Sprintf("Functions that ran while the original run served the counterexample (%s) come first. "+
-		"They are ordered by the lower bound of the score if it is above 0; then by running only for the last operation, main module first, and lines run.", when)
+		"They are ordered by the lower bound of the score if it is above 0; "+
+		"then by running only for the last operation, main module first, and lines run.", when)
 }
 
 // furtherTies counts the functions that are not shown and share the last rank that is.

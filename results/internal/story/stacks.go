@@ -39,7 +39,8 @@ func StacksOf(run *rundir.Run, claim checkers.Claim) []NodeStacks {
 	var stuck, others []NodeStacks
 	stall := run.Stacks.Stalls[i]
 	for _, n := range stall.Nodes {
-		s := NodeStacks{fmt.Sprintf("Node %d at %s s: %s", n.Node, Stamp(stall.At, clockDecimals), stateText(n)), slices.Contains(stall.Stuck, n.Node), n.Groups}
+		s := NodeStacks{fmt.Sprintf("Node %d at %s s: %s", n.Node, Stamp(stall.At, clockDecimals), stateText(n)),
+			slices.Contains(stall.Stuck, n.Node), n.Groups}
 		if s.Stuck {
 			stuck = append(stuck, s)
 		} else {

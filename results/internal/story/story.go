@@ -21,7 +21,7 @@ import (
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// text is what is told so far, in lines of a width.
+// text accumulates a report, wrapped to a width.
 type text struct {
 	strings.Builder
 	width int
@@ -29,13 +29,11 @@ type text struct {
 
 func (t *text) wrap(head, indent, s string) { t.WriteString(textfmt.Wrap(t.width, head, indent, s)) }
 
-// mostStorySteps is how many operations a story tells.
+// mostStorySteps limits the operations in a report.
 const mostStorySteps = 8
 
-// Story tells a run in about 30 lines of plain text, for the end of a command:
-// the verdict, what was done and broken, the claims, the first violation step
-// by step, the answer in a sentence, and how to go on. The command to replay is the last
-// line.
+// Story returns a run's report in about 30 lines of plain text: the verdict, the load and the faults, the claims,
+// the first violation, a summary and next steps. The last line is the replay command.
 func Story(run *rundir.Run) string { return In(run, textfmt.Width) }
 
 // In is [Story] in lines of a width, which only commands and names of files exceed.
@@ -258,7 +256,8 @@ func Severity(run *rundir.Run) []string {
 	if s.Survivable {
 		word = "Survivable"
 	}
-	return []string{fmt.Sprintf("%s: up to %s faulty at a time; the setting tolerates %d.", word, textfmt.Plural(len(s.Faulty), "node"), *run.Test.Survives)}
+	return []string{fmt.Sprintf("%s: up to %s faulty at a time; the setting tolerates %d.",
+		word, textfmt.Plural(len(s.Faulty), "node"), *run.Test.Survives)}
 }
 
 // elsewhere is what is known of a history that another tool recorded.
@@ -287,8 +286,8 @@ func faultsRejected(run *rundir.Run) bool {
 	})
 }
 
-// faults says what was injected, and whether it bit. A run that was cut short could not
-// prove all that it had begun.
+// faults describes the injected faults, and whether they took effect. A run that ended early may have unverified
+// ones.
 func (t *tally) faults(all int, cut, rejected bool) string {
 	if all == 0 {
 		return "No faults."
@@ -441,14 +440,13 @@ func Reason(run *rundir.Run, i int) string {
 	return strings.TrimSuffix(line, ": "+textfmt.Printable(results[0].Reason))
 }
 
-// Silent reports whether an answer need not be told: what a run that was made small could not
-// decide.
+// Silent reports whether a result is omitted from reports, because a shrunk run could not decide it.
 func Silent(test *rundir.Test, r *checkers.Result) bool {
 	return test.Small && r.Verdict == checkers.Unknown
 }
 
-// BrokenResults are the broken ones, the gravest first: what is promised before what
-// is not, then by what they mean, then as they were judged.
+// BrokenResults returns the broken results, the most serious first: promised claims, then by severity, then in the
+// order of checking.
 func BrokenResults(run *rundir.Run) []*checkers.Result {
 	if run.Verdicts == nil {
 		return nil
@@ -523,8 +521,7 @@ func TheoryWord(t *rundir.Theory) string {
 	return "not promised"
 }
 
-// theoryComment says what a verdict is worth beside what is expected, "" where the two
-// say the same.
+// theoryComment explains a verdict that differs from the expectation. It returns "" if they agree.
 func theoryComment(t *rundir.Theory, v checkers.Verdict) string {
 	switch {
 	case t == nil:
@@ -554,8 +551,7 @@ func TheoryOdds(t *rundir.Theory) string {
 	return fmt.Sprintf("; it is broken in about 1 of %.0f runs of assay matrix, which puts more load on fewer keys", n)
 }
 
-// unpromised reports whether the run held, and that theory does not promise some of what it
-// judged.
+// unpromised reports whether the run held although some of its claims are not promised.
 func unpromised(run *rundir.Run) bool {
 	if run.Verdicts == nil || run.Verdicts.Verdict != checkers.Held {
 		return false

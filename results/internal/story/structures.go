@@ -28,7 +28,7 @@ func (c *clauses) structure(o *history.Op) string {
 	return ""
 }
 
-// although tells of the last ok operation before o that matches.
+// although describes the last matching successful operation before o.
 func (c *clauses) although(o *history.Op, match func(*history.Op) bool) string {
 	p := c.latest(o, func(p *history.Op) bool { return p.Outcome == history.OK && match(p) })
 	if p == nil {
@@ -59,7 +59,7 @@ func (c *clauses) lacks(poll, send *history.Op) bool {
 	return passed && send.Out >= poll.Arg
 }
 
-// twin tells of the process of an earlier step with the same function and output.
+// twin names the process of an earlier step with the same function and output.
 func (c *clauses) twin(o *history.Op, format string) string {
 	for _, j := range c.told {
 		p := &c.h.Ops[j]

@@ -15,8 +15,7 @@ import (
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// Telling is one violation in words: what happened, in order, and what was
-// broken meanwhile.
+// Telling describes one violation: its steps in order, and the faults around them.
 type Telling struct {
 	Result *checkers.Result
 	// Key is the offending key's name; HasKey is false if there is none.
@@ -35,7 +34,7 @@ type Telling struct {
 	Circle  []checkers.Precedence
 	// Anomaly is what transactions did wrong, else nil. Because has its evidence.
 	Anomaly *verdict.Anomaly
-	// Plain says that some step already tells what is wrong.
+	// Plain reports that a step already explains the violation.
 	Plain bool
 	// Ending is what the replicas held of the key at the end, or how a process
 	// ended, or what an anomaly is; "" if none is the point.
@@ -56,9 +55,8 @@ type Step struct {
 	Text string `json:"text"` // "process 3 read 7 through node 1, although …"
 }
 
-// Violation tells why a result of the run is broken: its operations in words, and
-// the orders that contradict each other. Both are empty for what no operations
-// show.
+// Violation returns the steps of a broken result, and the orderings that contradict each other. Both are empty if
+// no operations show the violation.
 func Violation(run *rundir.Run, r *checkers.Result) (steps []Step, because []string) {
 	const most = 1000
 	t := Tell(run, r, most, 0)
@@ -68,15 +66,14 @@ func Violation(run *rundir.Run, r *checkers.Result) (steps []Step, because []str
 // Steps returns the steps that [Story] prints for a broken result.
 func Steps(run *rundir.Run, r *checkers.Result) []Step { return Tell(run, r, mostStorySteps, 0).Steps }
 
-// ViolationStory tells the same in lines of plain text of a width.
+// ViolationStory is [Violation] as plain text of the given width.
 func ViolationStory(run *rundir.Run, r *checkers.Result, width int) string {
 	b := text{width: width}
 	storyViolation(&b, Tell(run, r, mostStorySteps, 2))
 	return strings.TrimPrefix(b.String(), "\n")
 }
 
-// Tell puts the violation of a broken result into words, with so many steps and
-// faults at most.
+// Tell describes a broken result, within limits on its steps and faults.
 func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Telling {
 	t := Telling{Result: r}
 	claim, _ := checkers.Define(r.Claim)
@@ -118,7 +115,8 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		if clause := why.clause(&h.Ops[i]); clause != "" && t.Anomaly == nil {
 			s.Text += clause
 			t.Plain = true
-			t.summary = fmt.Sprintf("process %d %s%s", h.Ops[i].Process, optext.DidAt(h, &h.Ops[i], ""), strings.Replace(clause, ", although ", ", but ", 1))
+			t.summary = fmt.Sprintf("process %d %s%s", h.Ops[i].Process, optext.DidAt(h, &h.Ops[i], ""),
+				strings.Replace(clause, ", although ", ", but ", 1))
 		}
 		t.Steps = append(t.Steps, s)
 	}
@@ -141,7 +139,8 @@ func Tell(run *rundir.Run, r *checkers.Result, mostSteps, mostFaults int) Tellin
 		t.Ending = endStates(run, r.Key)
 	}
 	t.addStatements(run)
-	if r.Lost > 0 && t.summary == "" && t.Ending != "" && len(r.Ops) == 1 && slices.Contains(ops, r.Ops[0]) && h.Ops[r.Ops[0]].F == history.Write {
+	if r.Lost > 0 && t.summary == "" && t.Ending != "" && len(r.Ops) == 1 && slices.Contains(ops, r.Ops[0]) &&
+		h.Ops[r.Ops[0]].F == history.Write {
 		w := &h.Ops[r.Ops[0]]
 		t.summary = fmt.Sprintf("process %d %s, but the write is missing at the end", w.Process, optext.DidAt(h, w, ""))
 	}
@@ -155,8 +154,8 @@ func (t *Telling) NoOrder() bool {
 	return claim.Order && t.Result.Lost == 0 && len(t.Because) == 0 && len(t.Steps) > 1
 }
 
-// mainSteps chooses what is told of many operations: those of the circle if they
-// are few enough, or else the last ones, where the contradiction comes out.
+// mainSteps selects the steps of a long counterexample: those of the cycle if they are few enough, or else the last
+// ones.
 func mainSteps(all []int, circle []checkers.Precedence, most int) []int {
 	in := map[int]bool{}
 	for _, o := range circle {
@@ -214,8 +213,8 @@ func Between(from, to int64, decimals int) string {
 	return write(from) + "–" + write(to) + " " + unit
 }
 
-// inForce names the faults between two times. Of too many, the first and the last are told in full:
-// they are the nearest to what was written, and to what was seen of it.
+// inForce names the faults that were active between two times. If there are many, it describes only the first and
+// the last in full, which are closest to the write and to the read.
 func inForce(run *rundir.Run, from, to int64, most, decimals int) (out []string, told []*history.Fault) {
 	h := run.History
 	var all []*history.Fault

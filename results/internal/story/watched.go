@@ -28,9 +28,11 @@ func expectedLogs(a *harness.Account) (lines []string) {
 		seen := "not seen"
 		switch {
 		case m.First != nil && m.First.At < 0:
-			seen = fmt.Sprintf("%s on %s, the first %s before the load", textfmt.Plural(m.Lines, "line"), nodesText(m.Nodes), textfmt.Span(time.Duration(-m.First.At)))
+			seen = fmt.Sprintf("%s on %s, the first %s before the load",
+				textfmt.Plural(m.Lines, "line"), nodesText(m.Nodes), textfmt.Span(time.Duration(-m.First.At)))
 		case m.First != nil:
-			seen = fmt.Sprintf("%s on %s, the first at %s", textfmt.Plural(m.Lines, "line"), nodesText(m.Nodes), textfmt.Span(time.Duration(m.First.At)))
+			seen = fmt.Sprintf("%s on %s, the first at %s",
+				textfmt.Plural(m.Lines, "line"), nodesText(m.Nodes), textfmt.Span(time.Duration(m.First.At)))
 		case a.Logs.Unread != "":
 			seen = "not seen, but the logs could not be read completely"
 		}

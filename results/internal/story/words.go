@@ -19,7 +19,7 @@ func Stamp(t int64, decimals int) string {
 // DecimalsFor is [optext.DecimalsFor].
 func DecimalsFor(times []int64) int { return optext.DecimalsFor(times) }
 
-// HeldText writes what a replica has that has something.
+// HeldText formats the value of a replica that has one.
 func HeldText(h *history.History, r *harness.Replica) string {
 	if r.Values != nil {
 		return optext.List(h, r.Values)

@@ -94,8 +94,8 @@ var (
 	mdPath   = strings.NewReplacer("|", "%7C", "\n", "%0A", "\r", "%0D", "<", "%3C", ">", "%3E")
 )
 
-// MarkdownText makes any text stand in Markdown as it is.
+// MarkdownText escapes text for Markdown.
 func MarkdownText(s string) string { return mdText(s) }
 
-// mdText makes any text stand in a Markdown table as it is.
+// mdText escapes text for a Markdown table.
 func mdText(s string) string { return mdEscape.Replace(s) }

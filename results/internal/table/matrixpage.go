@@ -47,7 +47,7 @@ type matrixModel struct {
 	Prices             *matrixPrices
 }
 
-// matrixState is the cells of a state that need a look.
+// matrixState lists the cells of one state that need attention.
 type matrixState struct {
 	Heading string
 	Cells   []*matrixCell
@@ -92,7 +92,7 @@ type matrixCell struct {
 	ID, Link           string
 }
 
-// look is how a cell looks.
+// look is the style of a cell.
 type look struct{ Class, Mark string }
 
 // The heat maps of a band are as wide as a laptop's window, in pixels.
@@ -230,8 +230,8 @@ func (m *Matrix) pageCell(row *Row, j int, column, dir string) *matrixCell {
 // expectation says what theory expects, before its reason.
 var expectation = map[Expected]string{Holds: "It is promised", Breaks: "It is not promised"}
 
-// look chooses by what was observed: what is broken looks broken, also where that was
-// expected, and the more runs broke it, the stronger.
+// look styles a cell by its observed verdict, even if that was expected. The shade grows with the share of broken
+// runs.
 func (c Cell) look() look {
 	if s := c.State(); s != AsExpected && s != Noted {
 		return stateLook(s)

@@ -28,8 +28,7 @@ const (
 	pictureHead  = 80
 )
 
-// SVG draws the heat maps of the page as a picture for other documents. It is the same
-// everywhere to the byte.
+// SVG draws the page's heat maps as a standalone picture. The output is deterministic.
 func (m *Matrix) SVG(w io.Writer) error {
 	p := pictureModel{Style: template.CSS(plot.Style), MatrixStyle: template.CSS(matrixStyle)}
 	bands, _ := m.bands("")

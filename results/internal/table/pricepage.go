@@ -51,7 +51,7 @@ type priceDot struct {
 	name   string
 }
 
-// box is a stretch of a line that has something on it.
+// box is an occupied part of a line.
 type box struct{ x0, x1, y float64 }
 
 type priceLabel struct {
@@ -60,7 +60,7 @@ type priceLabel struct {
 	Text string
 }
 
-// The paper of a plot, in points.
+// The dimensions of a plot, in points.
 const (
 	priceWidth  = 290.0
 	priceLeft   = 44.0
@@ -102,7 +102,7 @@ func decade(d time.Duration, round func(float64) float64) int {
 	return int(round(math.Log10(float64(max(2, d)))))
 }
 
-// stale is the share of reads that were; 0 where that was not counted.
+// stale returns the share of stale reads, or 0 if they were not counted.
 func (p Price) stale() float64 { return float64(p.Stale) / float64(max(1, p.StaleOf)) }
 
 func (m *Matrix) plot(j int, mostStale float64, low, high int) *pricePlot {
@@ -122,7 +122,8 @@ func (m *Matrix) plot(j int, mostStale float64, low, high int) *pricePlot {
 		{"reads", func(c Price) checkers.Availability { return c.Reads }},
 		{"writes", func(c Price) checkers.Availability { return c.Writes }},
 	} {
-		c := &priceChart{Chart: plot.Chart{Title: kind.title, Left: priceLeft, Right: priceRight, Top: p.Height + priceTop, Bottom: p.Height + priceTop + priceHeight}}
+		c := &priceChart{Chart: plot.Chart{Title: kind.title, Left: priceLeft, Right: priceRight,
+			Top: p.Height + priceTop, Bottom: p.Height + priceTop + priceHeight}}
 		y := c.Decades(low, high)
 		var unserved []string
 		for _, r := range t.Rows {
@@ -136,8 +137,12 @@ func (m *Matrix) plot(j int, mostStale float64, low, high int) *pricePlot {
 			case a.OK == 0:
 				unserved = append(unserved, name)
 			default:
-				c.Dots = append(c.Dots, priceDot{X: plot.Round1(x(r.Cells[j].stale())), Y: plot.Round1(y(int64(a.P50))), Served: plot.Round1(float64(a.OK) / float64(a.Total())), name: name,
-					Title: fmt.Sprintf("%s: %s %s\n%s", m.Label(r.Name), kind.title, priceText(a), cmp.Or(r.Cells[j].staleText(), "staleness was not counted"))})
+				c.Dots = append(c.Dots, priceDot{X: plot.Round1(x(r.Cells[j].stale())),
+					Y: plot.Round1(y(int64(a.P50))), Served: plot.Round1(float64(a.OK) / float64(a.Total())),
+					name: name,
+					Title: fmt.Sprintf("%s: %s %s\n%s",
+						m.Label(r.Name), kind.title, priceText(a),
+						cmp.Or(r.Cells[j].staleText(), "staleness was not counted"))})
 			}
 		}
 		if len(unserved) > 0 {

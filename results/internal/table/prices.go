@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// Prices are what settings cost: a row a setting, a column a situation.
+// Prices are the costs in latency and availability, with a row per setting and a column per situation.
 type Prices struct {
 	Title   string
 	Columns []string

@@ -19,8 +19,8 @@ type tale struct {
 	sum                       Cell
 }
 
-// tales returns the lines about the cells in a state, and the number of these cells. Claims of
-// which the same is to be said share a line, and so do settings of which one cause is told.
+// tales returns the lines about the cells in a state, and the number of those cells. Claims with the same
+// description share a line, and so do settings with the same cause.
 func (m *Matrix) tales(s State) (all []*tale, cells int) {
 	for i := range m.Rows {
 		r := &m.Rows[i]
@@ -46,7 +46,8 @@ func (m *Matrix) tales(s State) (all []*tale, cells int) {
 	var told []*tale
 	for _, t := range all {
 		same := slices.IndexFunc(told, func(o *tale) bool {
-			return t.sum.Cause != "" && o.sum.Cause == t.sum.Cause && o.sum.Path == t.sum.Path && slices.Equal(o.claims, t.claims) && slices.Equal(o.columns, t.columns)
+			return t.sum.Cause != "" && o.sum.Cause == t.sum.Cause && o.sum.Path == t.sum.Path &&
+				slices.Equal(o.claims, t.claims) && slices.Equal(o.columns, t.columns)
 		})
 		if same < 0 {
 			told = append(told, t)
@@ -118,8 +119,7 @@ func (m *Matrix) notable(b *strings.Builder, o TableOptions) {
 	}
 }
 
-// conclude prints the answer in a sentence, how much it rests on, where to look and what to
-// type next.
+// conclude prints the verdict, the amount of evidence, the saved files and the next command.
 func (m *Matrix) conclude(b *strings.Builder, o TableOptions, dir string) {
 	word, color, says := m.verdict()
 	b.WriteString("\n" + o.paint(color, word) + textfmt.Wrap(o.Width-len(word), ": ", "  ", says+"."))
@@ -223,7 +223,9 @@ func (c *Cell) happened(s State) string {
 	case Undecided:
 		return fmt.Sprintf("%d of %s were undecided", c.Unknown, textfmt.Plural(c.Runs, "run"))
 	case Silent:
-		return fmt.Sprintf("0 of %d runs broke it, and %d such runs cannot be chance: look for a fault that no longer takes effect, or a check that no longer detects the violation", c.Runs, c.Enough)
+		return fmt.Sprintf("0 of %d runs broke it, and %d such runs cannot be chance: "+
+			"look for a fault that no longer takes effect, or a check that no longer detects the violation",
+			c.Runs, c.Enough)
 	case NotSeen:
 		_, hi := checkers.Wilson(c.Broken, c.Runs)
 		return fmt.Sprintf("0 of %s broke it, so fewer than %s %% do (95 %%)", textfmt.Plural(c.Runs, "run"), textfmt.Rate(hi))

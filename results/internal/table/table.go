@@ -54,12 +54,11 @@ type Matrix struct {
 	Settings, Claims []string
 	// CrossCheck counts the keys of all runs on which Porcupine agrees.
 	CrossCheck checkers.CrossCheck
-	// Tested tells of all runs together: how many operations there were, and
-	// which faults were proved. It may be empty.
+	// Tested summarizes the operations and the verified faults of all runs. It may be empty.
 	Tested  string
 	Prices  *Prices // nil: they were not measured
 	Command string  // what makes it again; "" if nobody knows
-	// Simulated: its runs can be had again.
+	// Simulated reports that the runs can be replayed.
 	Simulated bool
 	// Interrupted: it ended early, and the cells have the runs that were done by then.
 	Interrupted bool
@@ -132,9 +131,8 @@ type Cell struct {
 	Ops int
 	// Failed is how many further runs failed themselves, with no verdict.
 	Failed int
-	// Enough makes the cell a sentinel: its claim used to be broken so often that
-	// so many runs without a violation are no chance, but a test that no longer
-	// tests. 0: it is none.
+	// Enough, if positive, makes the cell a canary: its claim breaks so often that this many runs without a
+	// violation indicate a defective test.
 	Enough int
 	// Note is the reason in words: why it should hold or break. Where it could not be decided
 	// the Cause of that is a part of it.
@@ -170,8 +168,7 @@ const (
 	RunFailed State = "run failed"
 	// Undecided: too many runs were undecided.
 	Undecided State = "undecided"
-	// Silent: no run broke a claim that most runs used to break. What breaks it
-	// no longer does, or nobody notices it any more: the test tests nothing.
+	// Silent: no run broke a claim that most runs used to break, so a fault or a checker has stopped working.
 	Silent State = "silent"
 	// AsExpected: held where it should hold, or broken where it should break.
 	AsExpected State = "as expected"
@@ -300,7 +297,8 @@ func (m *Matrix) JSON(w io.Writer) error {
 	out.CrossCheck, out.Notes = m.CrossCheck, m.Notes
 	m.each(func(row *Row, column string, c *Cell) {
 		j := cell{Group: row.Group, Row: row.Name, Column: column, Expected: c.Expected.String(), Observed: c.Observed(), State: c.State(),
-			Runs: c.Runs, Ops: c.Ops, Broken: c.Broken, Unknown: c.Unknown, Failed: c.Failed, Sentinel: c.Enough > 0, Note: c.Note, Path: c.Path}
+			Runs: c.Runs, Ops: c.Ops, Broken: c.Broken, Unknown: c.Unknown, Failed: c.Failed, Sentinel: c.Enough > 0,
+			Note: c.Note, Path: c.Path}
 		if c.Expected == NoOpinion {
 			j.Expected = "none"
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// TableOptions say what the reader's screen can do, and what is wanted. The zero value is
-// plain Unicode text of 80 columns: right for files.
+// TableOptions describe the terminal and the level of detail. The zero value is plain Unicode text of 80 columns,
+// which suits files.
 type TableOptions struct {
 	Color bool
 	ASCII bool

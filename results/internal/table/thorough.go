@@ -20,5 +20,6 @@ func (m *Matrix) Thoroughness() string {
 		return ""
 	}
 	n := slices.Min(held)
-	return fmt.Sprintf("A claim that held in %s may still break in up to %s of runs (95 %% confidence).", textfmt.Plural(n, "run"), confidence.Percent(confidence.Unseen(n)))
+	return fmt.Sprintf("A claim that held in %s may still break in up to %s of runs (95 %% confidence).",
+		textfmt.Plural(n, "run"), confidence.Percent(confidence.Unseen(n)))
 }

@@ -27,13 +27,12 @@ type Volume interface {
 	Load(harness.Files) (map[string]File, error)
 	// Flush makes everything durable.
 	Flush() error
-	// Create makes a file that is not there, in a directory that is. Remove takes one away.
-	// Both are durable at once.
+	// Create adds a new file to an existing directory, and Remove deletes one. Both are durable immediately.
 	Create(path string, f File) error
 	Remove(path string) error
 }
 
-// ErrRunning is the error of a world that is to change the files of a node with a process.
+// ErrRunning reports an attempt to alter the files of a running node.
 var ErrRunning = errors.New("its files cannot be changed while it runs")
 
 // An Alterer alters one volume, and keeps its snapshot. The zero value has none.
@@ -101,8 +100,8 @@ func truncated(files map[string]File, a harness.Alteration) map[string]File {
 	return files
 }
 
-// Pick draws one of all bytes of some things. It returns the index of the thing and the
-// offset in it, or -1 if all are empty.
+// Pick draws a byte uniformly from all items. It returns the item's index and the offset in it, or -1 if all are
+// empty.
 func Pick[T any](rng *rand.Rand, things []T, size func(T) int64) (i int, offset int64) {
 	var total int64
 	for _, t := range things {

@@ -2,8 +2,7 @@ package machine
 
 import "slices"
 
-// content is what is in a file. Where nothing was written it takes no memory:
-// databases reserve large files.
+// content is the data of a file. Holes take no memory, because databases reserve large files.
 type content struct {
 	size   int64
 	blocks [][]byte // of blockSize, or shorter; what is missing is zero
@@ -11,10 +10,10 @@ type content struct {
 
 const blockSize = 64 << 10
 
-// maxWritten is how far a file can be written: even a missing block has its place in the list.
+// maxWritten bounds the offset of a write, because even a hole takes an entry in the list of blocks.
 const maxWritten = 256 << 30
 
-// readAt fills b from off on, and returns how much there was.
+// readAt fills b from an offset, and returns the number of bytes read.
 func (c *content) readAt(b []byte, off int64) int {
 	n := int(max(0, min(int64(len(b)), c.size-off)))
 	for part := b[:n]; len(part) > 0; {
@@ -62,7 +61,7 @@ func (c *content) behind(off int64) map[int64][]byte {
 	return pieces
 }
 
-// resize cuts off what is behind size, or adds zeros up to there.
+// resize truncates the content, or extends it with zeros.
 func (c *content) resize(size int64) {
 	if size < c.size {
 		if whole := int(size / blockSize); whole < len(c.blocks) {
@@ -75,8 +74,7 @@ func (c *content) resize(size int64) {
 	c.size = size
 }
 
-// written is where the last byte ends that was ever written, or set to zero by a
-// write: what is behind it is zero.
+// written returns the end of the last byte that was written. All later bytes are zero.
 func (c *content) written() int64 {
 	for i, block := range slices.Backward(c.blocks) {
 		if len(block) > 0 {

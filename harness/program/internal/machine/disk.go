@@ -39,7 +39,7 @@ func (d *storage) inode(kind filetype, now int64) *inode {
 	return f
 }
 
-// bind lets a name stand for what its place says.
+// bind sets a directory entry, or removes it if the place has no file.
 func bind(p place) {
 	if old := p.dir.entries[p.name]; old != nil {
 		old.links--
@@ -53,7 +53,7 @@ func bind(p place) {
 	p.file.dir, p.file.name = p.dir, p.name
 }
 
-// change gives names new meanings, all at once. It is about file.
+// change atomically updates the directory entries that create, rename or remove file.
 func (d *storage) change(now int64, file *inode, places ...place) {
 	d.age(now)
 	d.renames.Add(now, newRename(file, places))
@@ -62,11 +62,11 @@ func (d *storage) change(now int64, file *inode, places ...place) {
 	}
 }
 
-// age makes durable what is old enough.
+// age makes old name changes durable.
 func (d *storage) age(now int64) { d.renames.CommitBefore(now-writeBack, nil) }
 
-// queueSync returns when a sync of a file ends that would at the given time on a healthy, idle
-// disk. Syncs wait for each other, but not for the delay of some files only.
+// queueSync returns when a sync ends, given its end on a healthy, idle disk. Syncs complete in order, except that a
+// delay limited to some files does not hold up later syncs.
 func (d *storage) queueSync(at int64, f *inode) int64 {
 	delay := int64(d.model.Delay(f))
 	if d.model.Fault().Files == "" {
@@ -106,7 +106,7 @@ func (m *Machine) Exposed(loss harness.PowerLoss) bool {
 	return exposed
 }
 
-// losePower undoes what does not survive, and counts the names. Trials are files without one.
+// losePower undoes the changes that do not survive, including those of the trial files, and counts the lost names.
 func (d *storage) losePower(now int64, loss harness.PowerLoss, trials []*inode, felt *harness.Felt) {
 	d.age(now)
 	lost, unsynced := d.renames.Lose(outage.New(loss, &d.power), nil)
@@ -151,8 +151,7 @@ func (f *inode) remnants(now int64) (writes []remnant) {
 	return writes
 }
 
-// gone counts the writes that cannot be read any more. It looks at the files, and
-// not at what a loss of power meant to do.
+// gone counts the writes that are no longer readable. It inspects the files, so it is evidence of the loss.
 func gone(writes []remnant, there func(*inode) bool) (n, bytes uint64) {
 	for _, w := range writes {
 		var b []byte
@@ -167,8 +166,7 @@ func gone(writes []remnant, there func(*inode) bool) (n, bytes uint64) {
 	return n, bytes
 }
 
-// trials are files that a node does not see, with writes that are not synced. So few
-// of so many survive a loss of power that it cannot happen that all do.
+// trials returns hidden files with enough unsynced writes that a power loss is all but certain to drop one.
 func trials(now int64) (files []*inode) {
 	const n, writes = 32, 3 // that all survive has a chance below 3^-32
 	for range n {
@@ -181,8 +179,8 @@ func trials(now int64) (files []*inode) {
 	return files
 }
 
-// lose does something to the disk. It returns how many writes of programs were not durable,
-// and counts in felt those that are gone.
+// lose calls do, which may drop unsynced writes, and counts the lost ones in felt. It returns how many were
+// unsynced.
 func (d *storage) lose(now int64, felt *harness.Felt, do func()) (unsynced int) {
 	var own []remnant
 	d.root.walk(func(f *inode) { own = append(own, f.remnants(now)...) })
@@ -204,7 +202,7 @@ func (d *storage) lose(now int64, felt *harness.Felt, do func()) (unsynced int) 
 	return len(own)
 }
 
-// crash is a loss of power. It counts in felt what that takes.
+// crash simulates a power loss, and counts the lost data in felt.
 func (d *storage) crash(now int64, loss harness.PowerLoss, felt *harness.Felt) {
 	d.ledger.LosePower()
 	var trial []remnant
@@ -263,7 +261,7 @@ func (d *storage) victim(now int64) (*inode, int64) {
 	return nil, 0
 }
 
-// nonzero returns where the first byte from off on is that is not zero; -1: there is none.
+// nonzero returns the offset of the first nonzero byte at or after off, or -1.
 func (f *inode) nonzero(off int64) int64 {
 	b := make([]byte, blockSize)
 	for end := min(f.size, f.written()); off < end; off += blockSize {
@@ -277,8 +275,8 @@ func (f *inode) nonzero(off int64) int64 {
 	return -1
 }
 
-// SetDisk changes what is wrong with the disk. Rot turns a bit of what is durable and not
-// zero, whatever it is of use for. Programs see it at once, as if nothing were cached.
+// SetDisk replaces the disk's fault. Corruption can affect any durable nonzero byte, even an unused one. Programs
+// see it immediately, as if nothing were cached.
 func (m *Machine) SetDisk(f harness.Disk) {
 	m.disk.model.Set(f)
 	m.resumeHung()
@@ -320,7 +318,7 @@ func (m *Machine) corrupt(f *inode, off int64) {
 	}
 }
 
-// ProbeDisk tries the disk. It needs no process.
+// ProbeDisk returns the state of the disk. It needs no process.
 func (m *Machine) ProbeDisk() harness.DiskProbe {
 	d := m.disk
 	probe := d.model.Probe(time.Duration(m.c.cfg.Sync(d.probe.Uint64())))

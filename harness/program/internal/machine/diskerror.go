@@ -38,7 +38,7 @@ type refusal struct {
 	logged int // the length of the log
 }
 
-// diskError names the error over which a process has just ended on purpose; "": none.
+// diskError names the disk error that caused a deliberate exit of the process, or returns "".
 func (p *process) diskError() string {
 	r := p.refused
 	recent := r.errno != "" && (r.epoch == p.m.disk.model.Epoch() || p.now-r.at <= int64(harness.GivingUp))
@@ -48,8 +48,8 @@ func (p *process) diskError() string {
 	return r.errno
 }
 
-// space is sim.space(): it returns ENOSPC if the whole disk is full. A program that looks
-// before it writes has met the fault too.
+// space implements sim.space(), which returns ENOSPC if the whole disk is full. It counts as an allocation, because
+// a program that checks before it writes has observed the fault too.
 func space(p *process, _ memory, _ []uint64) errno {
 	return p.admit(harness.DiskAllocate, p.m.disk.root, harness.NoOffset)
 }
@@ -102,7 +102,7 @@ func (f *inode) durablePage(at int64) []byte {
 // from is b[i:] for any i.
 func from(b []byte, i int64) []byte { return b[max(0, min(i, int64(len(b)))):] }
 
-// reached says that a write has reached the disk, and with it the whole of its pages.
+// reached records that a write is durable, and with it every page that it touches.
 func (f *inode) reached(w *write) {
 	end := w.off + int64(w.length)
 	if w.length == 0 {
@@ -115,7 +115,7 @@ func (f *inode) reached(w *write) {
 	}
 }
 
-// forget shows what the disk has of the pages that were in memory only.
+// forget reverts the pages that failed syncs left only in memory.
 func (f *inode) forget() {
 	for at, page := range f.stale {
 		f.writeAt(page[:max(0, min(pageSize, f.size-at))], at)

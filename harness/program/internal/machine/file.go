@@ -6,17 +6,17 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// file is what a descriptor stands for.
+// file is the object behind a descriptor.
 type file interface {
 	kind() filetype
 	read(p *process, b []byte) (int, errno)
 	write(p *process, b []byte) (int, errno)
-	// ready reports whether reading, or writing, has something to say now.
+	// ready reports whether a read, or a write, would return without blocking.
 	ready(write bool) bool
 	close(at int64)
 }
 
-// device is a file that can neither be read nor written: others are made from it.
+// device is a file that can be neither read nor written. Other files embed it.
 type device struct{}
 
 func (device) kind() filetype                      { return characterDevice }

@@ -26,7 +26,7 @@ const (
 	symbolicLink    filetype = 7
 )
 
-// inode is what a name on a disk stands for.
+// inode is a file, a directory, a symbolic link or a device.
 type inode struct {
 	number   uint64
 	kind     filetype
@@ -47,7 +47,7 @@ type inode struct {
 	failedSyncs int
 }
 
-// Path is the latest that the file has had.
+// Path returns the file's most recent path.
 func (f *inode) Path() string {
 	if f.dir == nil {
 		return "/"
@@ -92,7 +92,7 @@ func (f *inode) note(now int64, w write) {
 	f.unsynced.Add(now, w)
 }
 
-// age makes durable what is old enough.
+// age makes old writes durable.
 func (f *inode) age(now int64) { f.unsynced.CommitBefore(now-writeBack, f.reached) }
 
 // synced makes the writes up to a sequence number durable.
@@ -168,7 +168,7 @@ func (f *inode) walk(visit func(*inode)) {
 	}
 }
 
-// place is where a path leads: to a name in a directory, and to what has that name.
+// place is a resolved path: a directory, a name in it, and the file with that name, if any.
 type place struct {
 	dir  *inode
 	name string
@@ -181,8 +181,7 @@ const maxLinks = 40
 // maxName is how long a name in a directory may be.
 const maxName = 255
 
-// find follows a path below the directory f; with follow set also where its last
-// name is a symbolic link.
+// find resolves a path below the directory f. If follow is set, it also follows a final symbolic link.
 func (f *inode) find(name string, follow bool) (place, errno) {
 	for range maxLinks {
 		to, next, e := f.step(name, follow)

@@ -48,8 +48,8 @@ var _ interface {
 	fs.NodeFsyncer
 } = (*node)(nil)
 
-// plainFile is what is taken over of the library's open file. With the rest, such as the
-// kernel's passthrough, writes would get past the undo log.
+// plainFile is the subset of the library's file methods that is reused. The others, such as passthrough, would let
+// writes bypass the undo log.
 type plainFile interface {
 	fs.FileReader
 	fs.FileGetattrer
@@ -141,7 +141,7 @@ func (n *node) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, s
 	return h, 0, fs.OK
 }
 
-// reopen opens a file that has lost its name, if somebody still has it open.
+// reopen opens an unlinked file that still has an open handle.
 func (n *node) reopen() (fs.FileHandle, syscall.Errno) {
 	n.disk.mu.Lock()
 	defer n.disk.mu.Unlock()
@@ -162,8 +162,8 @@ func (n *node) Release(ctx context.Context, f fs.FileHandle) syscall.Errno {
 	return f.(*handle).Release(ctx)
 }
 
-// Getattr has the kernel look a name up again that has just been given to another file. The
-// library goes by paths, and a rename would not seem atomic otherwise.
+// Getattr makes the kernel repeat the lookup of a name that now refers to another file. The library uses paths, so
+// a rename would otherwise not appear atomic.
 func (n *node) Getattr(ctx context.Context, f fs.FileHandle, out *fuse.AttrOut) syscall.Errno {
 	errno := n.LoopbackNode.Getattr(ctx, f, out)
 	if errno == syscall.ENOENT || errno == fs.OK && !n.IsRoot() && out.Ino != n.StableAttr().Ino {
@@ -187,7 +187,9 @@ func (n *node) opened(f fs.FileHandle) *handle {
 	return h
 }
 
-func (n *node) Create(ctx context.Context, name string, _, mode uint32, out *fuse.EntryOut) (*fs.Inode, fs.FileHandle, uint32, syscall.Errno) {
+func (n *node) Create(
+	ctx context.Context, name string, _, mode uint32, out *fuse.EntryOut,
+) (*fs.Inode, fs.FileHandle, uint32, syscall.Errno) {
 	if errno := n.admit(harness.DiskAllocate, name, harness.NoOffset); errno != fs.OK {
 		return nil, nil, 0, errno
 	}
@@ -223,7 +225,7 @@ func (n *node) OpendirHandle(ctx context.Context, flags uint32) (fs.FileHandle, 
 	return struct{ plainDir }{dir.(plainDir)}, 0, fs.OK
 }
 
-// Statfs counts as an allocation: a program that looks before it writes has met the fault too.
+// Statfs counts as an allocation, because a program that checks before it writes has observed the fault too.
 func (n *node) Statfs(ctx context.Context, out *fuse.StatfsOut) syscall.Errno {
 	root := n.Root().Operations().(*node)
 	errno := root.LoopbackNode.Statfs(ctx, out)

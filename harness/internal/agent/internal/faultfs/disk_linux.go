@@ -23,8 +23,8 @@ import (
 const (
 	// holdLimit is the lease of [Hold].
 	holdLimit = 5 * time.Second
-	// signalPoll is how often an interrupted sync looks at its caller: the kernel tells of the
-	// first signal only.
+	// signalPoll is how often an interrupted call checks its caller, because the kernel reports only the first
+	// signal.
 	signalPoll = 5 * time.Millisecond
 )
 
@@ -167,7 +167,7 @@ func emptyDir(dir string) error {
 	return err
 }
 
-// forget ends all undo logs.
+// forget closes and discards all undo logs.
 func (d *Disk) forget() (err error) {
 	for _, u := range d.logs {
 		err = errors.Join(err, u.file.Close())
@@ -190,7 +190,7 @@ func (d *Disk) age() {
 	d.commit(d.aged.Add(-disk.WriteBack))
 }
 
-// commit makes durable all that was done no later than t, and ends the logs that are empty.
+// commit makes the changes up to t durable, and closes the empty logs.
 func (d *Disk) commit(t time.Time) {
 	d.names.commit(onClock(t))
 	for ino, u := range d.logs {
@@ -217,7 +217,7 @@ func (d *Disk) logOf(h *handle) (*undoLog, error) {
 	return d.logs[h.ino], nil
 }
 
-// Set changes what is wrong with the disk. What rot spoils follows from no seed.
+// Set replaces the disk's fault. Corruption is not seeded.
 func (d *Disk) Set(fault harness.Disk) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -231,23 +231,22 @@ func (d *Disk) Set(fault harness.Disk) {
 	}
 }
 
-// SetPausing says whether the node is being paused. The freezer of cgroup v1 interrupts a thread
-// that waits for FUSE, but cannot stop it. So a slow sync ends early then, and its thread stands
-// still before it learns of that.
+// SetPausing records whether the node is being paused. The freezer of cgroup v1 interrupts a thread that waits for
+// FUSE, but cannot stop it. A slow sync therefore ends early, and its thread freezes before it sees the result.
 func (d *Disk) SetPausing(pausing bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.pausing = pausing
 }
 
-// Felt returns what the node has met of its disk.
+// Felt returns the counts of the node's disk calls and losses.
 func (d *Disk) Felt() harness.Felt {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.felt
 }
 
-// Probe waits as a sync does, and tells what is wrong with the disk.
+// Probe waits as a sync does, and returns the state of the disk.
 func (d *Disk) Probe() harness.DiskProbe {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -260,8 +259,7 @@ func (d *Disk) Probe() harness.DiskProbe {
 	return probe
 }
 
-// Refused returns the error over which the node's process may have ended at that time, if
-// there is one: see [harness.Crash].
+// Refused returns the disk error that excuses an exit at the given time, or "". See [harness.Crash].
 func (d *Disk) Refused(ended time.Time) string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -271,9 +269,8 @@ func (d *Disk) Refused(ended time.Time) string {
 	return ""
 }
 
-// await waits until a sync may end or has to, and reports whether it took its full time. It
-// releases the lock meanwhile. Only a sync that is struck is slow.
-// Only one that a signal has interrupted can have to end.
+// await waits for a sync's delay and for any hold, and releases the lock meanwhile. It returns false early if a
+// signal has interrupted the call and mustEnd returns true.
 func (d *Disk) await(ctx context.Context, began time.Time, delay func() time.Duration, mustEnd func() bool) bool {
 	for {
 		left := holdLimit - min(time.Since(d.held), holdLimit)
@@ -304,15 +301,14 @@ func (d *Disk) sleep(most time.Duration, interrupted <-chan struct{}) {
 	}
 }
 
-// wake tells the syncs that wait that the fault has changed or the hold has ended.
+// wake notifies the waiting calls that the fault has changed or the hold has ended.
 func (d *Disk) wake() {
 	close(d.changed)
 	d.changed = make(chan struct{})
 }
 
-// killed reports whether SIGKILL is pending for the calling thread. It cannot end before its
-// call is answered, and will never look at the answer. That ctx is done says too little: any
-// signal does that.
+// killed reports whether SIGKILL is pending for the calling thread, which cannot exit until its call is answered. A
+// cancelled ctx does not show that, because any signal cancels it.
 func killed(ctx context.Context) bool {
 	caller, ok := fuse.FromContext(ctx)
 	if !ok {

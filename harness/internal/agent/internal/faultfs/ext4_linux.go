@@ -179,7 +179,7 @@ func openDevice(name string, kind uint32, path string) (*os.File, error) {
 	return os.OpenFile(path, os.O_RDWR, 0)
 }
 
-// shutDown unmounts the file system without its writing anything, not even its journal.
+// shutDown unmounts the file system without flushing its data or its journal.
 func (e *Ext4) shutDown() error {
 	const shutdown, noLogFlush = 0x8004587d, 2 // EXT4_IOC_SHUTDOWN, EXT4_GOING_FLAGS_NOLOGFLUSH
 	if !e.mounted {
@@ -243,14 +243,14 @@ func (e *Ext4) Wipe() error {
 	return err
 }
 
-// Felt returns what was seen at losses of power. No call of the node is.
+// Felt returns the counts from power losses. The node's calls are not observed.
 func (e *Ext4) Felt() harness.Felt {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.felt
 }
 
-// Probe tells what the disk is, and what has become of the trials.
+// Probe returns the disk's mechanism and the outcome of the trial writes.
 func (e *Ext4) Probe() harness.DiskProbe {
 	e.mu.Lock()
 	defer e.mu.Unlock()

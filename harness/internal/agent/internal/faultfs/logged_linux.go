@@ -74,7 +74,7 @@ func (l *Logged) Sync() error {
 	return errors.Join(binary.Write(f, binary.LittleEndian, now.Nano()), f.Close())
 }
 
-// LosePower takes of what is not durable. The node's processes must be gone.
+// LosePower drops unsynced data. The node's processes must be gone.
 func (l *Logged) LosePower(rng *rand.Rand) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -100,7 +100,7 @@ func (l *Logged) LosePower(rng *rand.Rand) error {
 	return errors.Join(err, l.Reset())
 }
 
-// rollBack uses up the log of a file, which may have other names.
+// rollBack applies and discards the undo log of a file, which may have other names.
 func (l *Logged) rollBack(path string, info fs.FileInfo, durable int64, o outage.Outage) error {
 	name := filepath.Join(l.logs, strconv.FormatUint(info.Sys().(*syscall.Stat_t).Ino, 10))
 	log, err := os.ReadFile(name)
@@ -168,14 +168,14 @@ func leadingTo(size int64, writes []loggedWrite) []loggedWrite {
 // Wipe empties the disk. The node's processes must be gone.
 func (l *Logged) Wipe() error { return errors.Join(emptyDir(l.volume), l.Reset()) }
 
-// Felt returns what was seen at losses of power.
+// Felt returns the counts from power losses.
 func (l *Logged) Felt() harness.Felt {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.felt
 }
 
-// Probe tells what the disk is, and how often its logs were void.
+// Probe returns the disk's mechanism and how often its logs were unusable.
 func (l *Logged) Probe() harness.DiskProbe {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -34,7 +34,7 @@ type nameChange struct {
 	seen    []string // the paths as the node sees them
 }
 
-// backingPaths returns those of from and to that it has.
+// backingPaths returns from and to, omitting an empty one.
 func (c nameChange) backingPaths() []string {
 	return slices.DeleteFunc([]string{c.from, c.to}, func(path string) bool { return path == "" })
 }

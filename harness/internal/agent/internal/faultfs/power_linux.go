@@ -19,9 +19,9 @@ type ambush struct {
 	sprung chan<- struct{} // nil: none is laid
 }
 
-// Hold begins a loss of power: nothing becomes durable by a sync or by its age any more. To
-// a node that is a slow disk, so whatever it does until it is killed is its own doing.
-// For a chosen loss it first waits, for [outage.Patience] at most, until that would take something.
+// Hold begins a power loss: neither syncs nor age make data durable any more. The node observes only a slow disk
+// until it is killed. For a chosen loss, Hold first waits up to [outage.Patience] for data that the loss would
+// drop.
 func Hold(disks []*Disk, loss harness.PowerLoss) {
 	if _, reorders := loss.Reorders(); reorders {
 		linger(disks, loss)
@@ -73,7 +73,7 @@ func (d *Disk) hold() {
 
 func (d *Disk) holding() bool { return time.Since(d.held) < holdLimit }
 
-// spring holds the disk if an ambush is laid and its moment has come.
+// spring holds the disk if an ambush is set and its loss would drop data now.
 func (d *Disk) spring() {
 	if d.ambush.sprung != nil && d.exposed(d.ambush.loss) {
 		d.ambush.sprung <- struct{}{}
@@ -104,8 +104,7 @@ func (d *Disk) unsyncedWrites() (n int) {
 	return n
 }
 
-// LosePower unmounts the disk and takes of what is not durable. The node's processes
-// must be gone.
+// LosePower unmounts the disk and drops unsynced data. The node's processes must be gone.
 func (d *Disk) LosePower(loss harness.PowerLoss, rng *rand.Rand) error {
 	err := d.Unmount()
 	d.mu.Lock()

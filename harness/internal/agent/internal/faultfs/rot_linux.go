@@ -117,8 +117,7 @@ func (c *pageCache) setRoot(root *fusefs.Inode) {
 	c.root = root
 }
 
-// evict has the kernel read a page of a file anew, also where it is mapped, and reports
-// whether it will.
+// evict invalidates a cached or mapped page, and reports whether that succeeded.
 func (c *pageCache) evict(name string, page int64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -130,7 +130,8 @@ func (d *Disk) syncAll() {
 	d.commit(time.Now())
 }
 
-// mechanism tells of the write-backs too: they may be why a loss of power takes little.
+// mechanism describes the disk. It includes the whole-disk syncs, which may explain why a power loss dropped
+// little.
 func (d *Disk) mechanism() string {
 	if d.flushes == 0 {
 		return "FUSE"
@@ -199,9 +200,9 @@ func keepDirty(path string) error {
 	return err
 }
 
-// flushMapped waits until what the node has written to mapped memory has reached the server. A
-// sync sends those pages after the sentinel's, and does not wait for them. Errors are of files
-// that are gone, or the node's to hear of.
+// flushMapped waits until the node's writes to mapped memory have reached the server. A sync sends those pages
+// after the sentinel's, and does not wait for them. Errors are ignored: they concern deleted files, or are reported
+// to the node.
 func flushMapped(mountpoint string) {
 	_ = filepath.WalkDir(mountpoint, func(path string, e os.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() {

@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// A survey is what a file system holds, in short.
+// A survey summarizes the content of a file system.
 type survey struct {
 	inodes map[string]uint64    // by path
 	pages  map[uint64][]pageSum // by inode

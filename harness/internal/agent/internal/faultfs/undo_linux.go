@@ -21,7 +21,7 @@ const (
 	sectorSize = 512 // a write is torn between sectors only
 )
 
-// A patch is what a part of a file held; behind its end, zeros.
+// A patch is the earlier content of a range of a file. It has zeros beyond the end of the file.
 type patch struct {
 	off int64
 	old []byte
@@ -47,7 +47,7 @@ func (p patch) pages(yield func(int64) bool) {
 	}
 }
 
-// A write is one that is not durable.
+// A write is an unsynced change of a file.
 type write struct {
 	patch
 	size   int64 // of the file before it
@@ -56,7 +56,7 @@ type write struct {
 	metadata bool // it changed the size or allocated a block
 }
 
-// An undoLog is the way back from what a file holds to what is durable of it.
+// An undoLog can restore the durable content of a file.
 type undoLog struct {
 	file    *os.File
 	pending journal.Journal[write]
@@ -183,7 +183,7 @@ func (u *undoLog) losePower(o outage.Outage, felt *harness.Felt) (err error) {
 	return err
 }
 
-// checkUndone sees that the file's size, and the place of a write, are as they were before it.
+// checkUndone verifies that the file's size and the written range are as they were before w.
 func (u *undoLog) checkUndone(w write) error {
 	p := w.within(0, w.size)
 	now := make([]byte, len(p.old))
