@@ -49,8 +49,6 @@ var actionKind = Kind{
 	open: true,
 }
 
-func init() { Register(actionKind) }
-
 // action returns the action of the given name, or the zero Action.
 func (c Cluster) action(name string) harness.Action {
 	if i := slices.Index(c.ActionNames(), name); i >= 0 {

@@ -69,9 +69,8 @@ var clockKind = Kind{
 	InAll:         true,
 	Draw:          drawClock,
 	New:           func() harness.Fault { return &Clock{} },
+	move:          mover(func(f *Clock, nodes []int) { f.Targets = nodes }),
 }
-
-func init() { Register(clockKind) }
 
 func drawClock(d Draw) harness.Fault {
 	targets := d.Pick(1 + d.Rand.IntN(max(minority(d.Size), 1)))

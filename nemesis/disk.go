@@ -20,12 +20,10 @@ const forgetting = harness.Zeroes | harness.IgnoresSyncs | harness.Truncates | h
 // lasts reports whether the nodes of a fault stay faulty when it is healed.
 func lasts(f harness.Fault) bool { return traitsOf(f).Any(forgetting) }
 
-func init() {
-	k := kindOf(diskKind, "make disks fail, fill up, sync slowly, hang, ignore syncs, or corrupt or lose data",
-		eioKind, fullKind, bitflipKind, slowDiskKind, zeroKind, lyingKind, truncateKind, rollbackKind, hangKind)
-	k.OnlyNamed = slices.DeleteFunc(slices.Clone(k.Variants), func(v string) bool { return !k.VariantTraits[v].Any(forgetting | harness.HangsDisk) })
-	k.Options = diskOptions
-	Register(k)
+var diskFaults = Kind{
+	Name:    diskKind,
+	Doc:     "make disks fail, fill up, sync slowly, hang, ignore syncs, or corrupt or lose data",
+	Options: diskOptions,
 }
 
 // filesOption confines a fault to the files of a pattern, see [harness.Disk].

@@ -56,7 +56,8 @@ var eioKind = Kind{
 		}
 		return drawFailing(d, calls...)
 	},
-	New: func() harness.Fault { return &FailingDisk{} },
+	New:  func() harness.Fault { return &FailingDisk{} },
+	move: mover(func(f *FailingDisk, nodes []int) { f.Targets = nodes }),
 }
 
 var fullKind = Kind{
@@ -67,6 +68,7 @@ var fullKind = Kind{
 	Options: diskOptions,
 	Draw:    func(d Draw) harness.Fault { return drawFailing(d, harness.DiskAllocate) },
 	New:     eioKind.New,
+	move:    eioKind.move,
 }
 
 func drawFailing(d Draw, calls ...harness.DiskCall) harness.Fault {

@@ -63,11 +63,8 @@ func tookEffect(f harness.Fault, record *history.Fault) harness.Fault {
 	if record.Effect.OK {
 		return f
 	}
-	switch f.(type) {
-	case *Kill, *Power, *Amnesia, *Upgrade:
-		if record.Recovery.OK {
-			return &Kill{Targets: f.Nodes()}
-		}
+	if record.Recovery.OK && definitionOf(f).Traits.Any(harness.Kills|harness.Upgrades) {
+		return &Kill{Targets: f.Nodes()}
 	}
 	return nil
 }

@@ -40,7 +40,9 @@ var hangKind = Kind{
 		}
 		return nil
 	},
-	New: func() harness.Fault { return &HangingDisk{} },
+	New:       func() harness.Fault { return &HangingDisk{} },
+	move:      mover(func(f *HangingDisk, nodes []int) { f.Targets = nodes }),
+	onlyNamed: true,
 }
 
 // Kind implements harness.Fault.

@@ -85,10 +85,9 @@ var killKind = Kind{
 		return nil
 	},
 	New:       func() harness.Fault { return &Kill{} },
+	move:      mover(func(f *Kill, nodes []int) { f.Targets = nodes }),
 	conflicts: killConflicts,
 }
-
-func init() { Register(killKind) }
 
 // restarts are the variants that are drawn of a restart: often one node, which leaves a
 // majority, and as many as there are now and then.

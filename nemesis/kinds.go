@@ -50,21 +50,30 @@ type Kind struct {
 	// its exported fields. If it has a method Validate() error, [Decode] calls it.
 	New func() harness.Fault
 
-	custom    bool               // another package registered it
-	parts     []Kind             // see kindOf
-	untold    []string           // variants that its faults do not tell, despite VariantNeeds
+	custom    bool               // added by Register
+	parts     []Kind             // the definitions of its variants; see withParts
+	onlyNamed bool               // this part is drawn only when an entry names it
+	untold    []string           // variants that its faults do not report, despite VariantNeeds
 	open      bool               // its variants are names that the system defines
-	conflicts func(d Draw) error // refuses options that do not go together; may be nil
+	conflicts func(d Draw) error // rejects incompatible options; may be nil
+	// move returns a copy of a fault on other nodes, for use when its own have stopped permanently. It is
+	// nil if the fault cannot be moved. See mover.
+	move func(f harness.Fault, nodes []int) harness.Fault
 }
 
-// kindOf makes a kind whose variants have nothing in common but its name. Each of them is
-// described as a kind is, and is drawn, planned and read back by that description.
-func kindOf(name, doc string, parts ...Kind) Kind {
-	k := Kind{Name: name, Doc: doc, VariantNeeds: map[string]harness.Capability{}, VariantTraits: map[string]harness.Traits{}, parts: parts}
+// withParts returns the kind with variants that are each defined by a Kind of their own. A part that
+// silently loses acknowledged data is drawn only when it is named.
+func (k Kind) withParts(parts ...Kind) Kind {
+	k.parts = parts
+	k.VariantNeeds = map[string]harness.Capability{}
+	k.VariantTraits = map[string]harness.Traits{}
 	for _, p := range parts {
 		k.Variants = append(k.Variants, p.Name)
 		k.VariantNeeds[p.Name] = p.Needs
 		k.VariantTraits[p.Name] = p.Traits
+		if p.onlyNamed || p.Traits.Any(forgetting) {
+			k.OnlyNamed = append(k.OnlyNamed, p.Name)
+		}
 	}
 	return k
 }
@@ -120,10 +129,6 @@ func (r Resource) shares(other Resource) bool {
 // registered are all kinds, in the order of [Kinds].
 var registered []Kind
 
-// builtIn is the order of the kinds of this package. What a seed draws for "all" rests
-// on it.
-var builtIn = []string{"partition", "kill", "power", "pause", "clock", "link", diskKind, resourceKind, joins, leaves, replaces, harness.ActionKind, upgrades}
-
 // Register adds a fault kind, which can then be named in --nemesis, listed in help, scheduled,
 // stored and replayed. Call it from an init function. It replaces a built-in kind of the same name,
 // and panics if the kind is invalid or another package has registered the name.
@@ -131,20 +136,12 @@ func Register(k Kind) {
 	if err := k.usable(); err != nil {
 		panic(fmt.Sprintf("nemesis.Register: %v", err))
 	}
-	// This package is initialized first, so the first kind of a built-in name is its own.
-	sameName := func(other Kind) bool { return other.Name == k.Name }
-	k.custom = !slices.Contains(builtIn, k.Name) || slices.ContainsFunc(registered, sameName)
-	registered = append(slices.DeleteFunc(registered, sameName), k)
+	k.custom = true
+	registered = slices.DeleteFunc(registered, func(other Kind) bool { return other.Name == k.Name })
+	registered = append(registered, k)
 	delete(renamed, k.Name)
-	place := func(k Kind) int {
-		if i := slices.Index(builtIn, k.Name); i >= 0 && !k.custom {
-			return i
-		}
-		return len(builtIn)
-	}
-	slices.SortFunc(registered, func(a, b Kind) int {
-		return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a.Name, b.Name))
-	})
+	custom := registered[slices.IndexFunc(registered, func(k Kind) bool { return k.custom }):]
+	slices.SortFunc(custom, func(a, b Kind) int { return cmp.Compare(a.Name, b.Name) })
 }
 
 // builtin returns name, for comparison with the names of built-in kinds, or "" if a user's kind has it.

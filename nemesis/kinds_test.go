@@ -19,11 +19,42 @@ func names(kinds []Kind) []string {
 	return all
 }
 
+func TestBuiltInKindsAreValid(t *testing.T) {
+	for i, k := range builtInKinds {
+		require.NoError(t, k.usable())
+		require.NotContains(t, names(builtInKinds[:i]), k.Name)
+		require.NotEmpty(t, k.Doc, k.Name)
+		for _, part := range k.parts {
+			require.NoError(t, part.usable())
+		}
+	}
+	for _, s := range everyEntry() {
+		require.NotZero(t, s.Traits(), s)
+	}
+}
+
+func TestMovingCopiesTheFault(t *testing.T) {
+	var movable []string
+	for _, s := range slices.DeleteFunc(everyEntry(), ofSubject) {
+		episodes, err := Schedule(1, []Spec{s}, 5, 10*time.Second)
+		require.NoError(t, err)
+		f := episodes[0].Fault
+		require.Zero(t, definitionOf(struct{ harness.Fault }{f}), "a wrapper is not the built-in fault")
+		if move := definitionOf(f).move; move != nil {
+			require.Equal(t, []int{9}, move(f, []int{9}).Nodes(), s)
+			require.NotContains(t, f.Nodes(), 9, s)
+			movable = append(movable, s.String())
+		}
+	}
+	require.Subset(t, movable, []string{"kill", "power", "pause", "clock", "resource", "disk:full", "disk:hang"})
+}
+
 // Kinds of other modules come after those of this package, in an order that does not
 // depend on who was imported first, and change nothing of what "all" means.
 func TestRegister(t *testing.T) {
 	before := slices.Clone(registered)
 	t.Cleanup(func() { registered = before })
+	builtIn := names(builtInKinds)
 	require.Equal(t, builtIn, names(Kinds()))
 	all, err := Parse("all")
 	require.NoError(t, err)

@@ -49,8 +49,6 @@ var linkKind = Kind{
 	New:           func() harness.Fault { return &Link{} },
 }
 
-func init() { Register(linkKind) }
-
 // Kind implements harness.Fault.
 func (l *Link) Kind() string { return linkKind.Name }
 

@@ -40,11 +40,12 @@ const (
 // LosesDisk reports whether the entry may permanently destroy a member's disk.
 func (s Spec) LosesDisk() bool { return builtin(s.Kind) == replaces && s.Variant != replaceLive }
 
-func init() {
-	Register(membersKind(joins, harness.AddsNode, "add a node with an empty disk to the cluster"))
-	Register(membersKind(leaves, harness.RemovesNode, "remove a node from the cluster"))
-	Register(membersKind(replaces, harness.AddsNode|harness.RemovesNode, "replace a node with a new one that has an empty disk", replaceLost, replaceLive))
-}
+var (
+	joinKind    = membersKind(joins, harness.AddsNode, "add a node with an empty disk to the cluster")
+	leaveKind   = membersKind(leaves, harness.RemovesNode, "remove a node from the cluster")
+	replaceKind = membersKind(replaces, harness.AddsNode|harness.RemovesNode,
+		"replace a node with a new one that has an empty disk", replaceLost, replaceLive)
+)
 
 func membersKind(name string, traits harness.Traits, doc string, variants ...string) Kind {
 	return Kind{

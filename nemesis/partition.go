@@ -55,8 +55,6 @@ var partitionKind = Kind{
 	New:          func() harness.Fault { return &Partition{} },
 }
 
-func init() { Register(partitionKind) }
-
 func drawPartition(d Draw) harness.Fault {
 	if d.Variant == ofClients {
 		return drawClientPartition(d)

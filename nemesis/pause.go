@@ -50,10 +50,9 @@ var pauseKind = Kind{
 		return nil
 	},
 	New:       func() harness.Fault { return &Pause{} },
+	move:      mover(func(f *Pause, nodes []int) { f.Targets = nodes }),
 	conflicts: delayConflicts,
 }
-
-func init() { Register(pauseKind) }
 
 // Kind implements harness.Fault.
 func (p *Pause) Kind() string { return pauseKind.Name }

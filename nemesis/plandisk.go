@@ -11,7 +11,6 @@ import (
 // its nodes has anything to write for the least time.
 func (l *plan) idle(p planned, least time.Duration) bool {
 	switch f := p.fault.(type) {
-	case *SlowDisk, *FailingDisk, *HangingDisk:
 	case *LyingDisk:
 		if p.when == (Timing{}) {
 			return false // it must not displace a loss of power: see exposeLies
@@ -21,7 +20,9 @@ func (l *plan) idle(p planned, least time.Duration) bool {
 	case *Amnesia:
 		p.length = f.Age // a rollback takes what is written in that time
 	default:
-		return false
+		if !definitionOf(f).Traits.Any(harness.SlowsDisk | harness.FailsDisk) {
+			return false
+		}
 	}
 	return l.writing(p, p.length) < min(least, p.length/2)
 }

@@ -71,10 +71,9 @@ var powerKind = Kind{
 		return nil
 	},
 	New:       func() harness.Fault { return &Power{} },
+	move:      mover(func(f *Power, nodes []int) { f.Targets = nodes }),
 	conflicts: siteConflicts,
 }
-
-func init() { Register(powerKind) }
 
 // Kind implements harness.Fault.
 func (p *Power) Kind() string { return powerKind.Name }

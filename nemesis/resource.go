@@ -31,14 +31,18 @@ var (
 	spareFiles  = Count("spare=N", 0, harness.MaxSpare)
 )
 
-func init() {
-	k := kindOf(resourceKind, "limit the nodes' CPU time, memory or file descriptors",
-		shortageOf(harness.CPU, harness.LimitsCPU, drawCPU, cpuQuota.Option),
-		shortageOf(harness.Memory, harness.LimitsMemory, drawMemory, either(memoryShare.Option, memoryBytes.Option)),
-		shortageOf(harness.Descriptors, harness.LimitsDescriptors, drawDescriptors, spareFiles.Option))
-	k.Options = []Option{Target}
-	Register(k)
+var resourceFaults = Kind{
+	Name:    resourceKind,
+	Doc:     "limit the nodes' CPU time, memory or file descriptors",
+	Options: []Option{Target},
 }
+
+var (
+	cpuKind    = shortageOf(harness.CPU, harness.LimitsCPU, drawCPU, cpuQuota.Option)
+	memoryKind = shortageOf(harness.Memory, harness.LimitsMemory, drawMemory,
+		either(memoryShare.Option, memoryBytes.Option))
+	descriptorsKind = shortageOf(harness.Descriptors, harness.LimitsDescriptors, drawDescriptors, spareFiles.Option)
+)
 
 func drawCPU(d Draw) harness.Limit {
 	return harness.Limit{Of: harness.CPU, Share: cpuQuota.Or(d, harness.MinShare)}
@@ -70,7 +74,8 @@ func shortageOf(r harness.Resource, effect harness.Traits, limit func(Draw) harn
 			}
 			return nil
 		},
-		New: func() harness.Fault { return &Shortage{} },
+		New:  func() harness.Fault { return &Shortage{} },
+		move: mover(func(f *Shortage, nodes []int) { f.Targets = nodes }),
 	}
 }
 

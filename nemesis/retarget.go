@@ -27,62 +27,35 @@ func (s Spec) pinned() bool {
 // Avoid implements [harness.Retargeter]. A fault that has live targets keeps only those, so that no
 // more nodes are faulty than planned.
 func (retargeter) Avoid(f harness.Fault, stopped, live []int) (replacements []harness.Fault, needed bool) {
-	left := slices.DeleteFunc(slices.Clone(f.Nodes()), func(n int) bool { return slices.Contains(stopped, n) })
-	switch f := f.(type) {
-	case *Link:
-		return f.avoid(stopped, live)
-	case *Bitflip, *Amnesia, *LyingDisk: // damage to a further disk could destroy the last copy
-		return nil, len(left) == 0
+	if l, ok := f.(*Link); ok {
+		return l.avoid(stopped, live)
 	}
-	switch reduced := withTargets(f, left); {
-	case reduced == nil:
+	left := slices.DeleteFunc(slices.Clone(f.Nodes()), func(n int) bool { return slices.Contains(stopped, n) })
+	k := definitionOf(f)
+	switch {
+	case k.Traits.Any(harness.Corrupts | forgetting): // damage to a further disk could destroy the last copy
+		return nil, len(left) == 0
+	case k.move == nil:
 		return nil, false
 	case len(left) > 0:
-		return []harness.Fault{reduced}, true
+		return []harness.Fault{k.move(f, left)}, true
 	}
 	for _, n := range live {
-		replacements = append(replacements, withTargets(f, []int{n}))
+		replacements = append(replacements, k.move(f, []int{n}))
 	}
 	return replacements, true
 }
 
-// withTargets returns a copy of a fault on other nodes, or nil if the fault cannot be moved.
-func withTargets(f harness.Fault, nodes []int) harness.Fault {
-	switch f := f.(type) {
-	case *Kill:
-		moved := *f
-		moved.Targets = nodes
-		return &moved
-	case *Power:
-		moved := *f
-		moved.Targets = nodes
-		return &moved
-	case *Pause:
-		moved := *f
-		moved.Targets = nodes
-		return &moved
-	case *Clock:
-		moved := *f
-		moved.Targets = nodes
-		return &moved
-	case *Shortage:
-		moved := *f
-		moved.Targets = nodes
-		return &moved
-	case *SlowDisk:
-		moved := *f
-		moved.Targets = nodes
-		return &moved
-	case *FailingDisk:
-		moved := *f
-		moved.Targets = nodes
-		return &moved
-	case *HangingDisk:
-		moved := *f
-		moved.Targets = nodes
-		return &moved
+// mover returns a Kind.move that copies a fault and calls setTargets on the copy.
+func mover[T any, F interface {
+	*T
+	harness.Fault
+}](setTargets func(F, []int)) func(harness.Fault, []int) harness.Fault {
+	return func(f harness.Fault, nodes []int) harness.Fault {
+		moved := *f.(F)
+		setTargets(&moved, nodes)
+		return F(&moved)
 	}
-	return nil
 }
 
 // avoid exchanges a stopped node with a live one, if every link has a stopped end.

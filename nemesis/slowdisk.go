@@ -34,7 +34,8 @@ var slowDiskKind = Kind{
 		}
 		return nil
 	},
-	New: func() harness.Fault { return &SlowDisk{} },
+	New:  func() harness.Fault { return &SlowDisk{} },
+	move: mover(func(f *SlowDisk, nodes []int) { f.Targets = nodes }),
 }
 
 // Kind implements harness.Fault.

@@ -51,10 +51,14 @@ func TestUnrecordedTraitsMatchTheDeclaredOnes(t *testing.T) {
 		harness.LosesUnsynced, harness.Corrupts, harness.Truncates, harness.RollsBack, harness.AddsNode, harness.RemovesNode,
 		harness.Restarts, harness.OnFiles, harness.Brief,
 	}
-	for _, s := range everyEntry() {
-		if s.Variants() != nil || ofSubject(s) || s.crashesAtSite() { // no release stored those without traits
-			continue
-		}
+	// Newer faults have always been stored with their traits, so this list does not grow.
+	released, err := Parse("partition:one,link:delay,kill:one,kill:now,kill:quick,kill:late,kill:loop,kill:stop," +
+		"kill:syncing,kill:sending,power:unsynced,power:prefix,power:torn,power:padded,power:names,pause:one," +
+		"pause:sigstop,clock:jump,clock:drift,clock:strobe,clock:timer-jump,clock:timer-drift,link:rate,link:hold," +
+		"disk:eio,disk:full,disk:bitflip,disk:slow,disk:zero,disk:lying,disk:truncate,disk:rollback," +
+		"resource:cpu,resource:memory,resource:files,join,leave,replace:lost,replace:live")
+	require.NoError(t, err)
+	for _, s := range released {
 		old := harness.Account{Planned: []harness.PlannedFault{{ID: new(0), Kind: s.Kind, Variant: s.Variant}}}
 		inferred := old.Traits(&history.Fault{Kind: s.Kind})
 		for _, trait := range used {

@@ -43,8 +43,6 @@ var upgradeKind = Kind{
 
 const upgrades = "upgrade"
 
-func init() { Register(upgradeKind) }
-
 // toUpgrade returns the nodes that an upgrade has to reach: those that have a next version and stay.
 func (l *plan) toUpgrade() []int {
 	nodes := l.cluster.Upgradable

@@ -1,0 +1,60 @@
+package nemesis
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/assay-chaos/assay/harness"
+)
+
+// builtInKinds lists the faults of this package; see docs/how-to/extend.md. Add a new one at the end of
+// its list, because the order determines what a seed draws.
+var builtInKinds = []Kind{
+	partitionKind,
+	killKind,
+	powerKind,
+	pauseKind,
+	clockKind,
+	linkKind,
+	diskFaults.withParts(
+		eioKind,
+		fullKind,
+		bitflipKind,
+		slowDiskKind,
+		zeroKind,
+		lyingKind,
+		truncateKind,
+		rollbackKind,
+		hangKind,
+	),
+	resourceFaults.withParts(
+		cpuKind,
+		memoryKind,
+		descriptorsKind,
+	),
+	joinKind,
+	leaveKind,
+	replaceKind,
+	actionKind,
+	upgradeKind,
+}
+
+func init() { registered = slices.Clone(builtInKinds) }
+
+// definitionOf returns the built-in kind or part that defines the type of f. It returns the zero Kind for
+// any other type, including one that embeds a built-in fault.
+func definitionOf(f harness.Fault) Kind {
+	name := f.Kind()
+	i := slices.IndexFunc(builtInKinds, func(k Kind) bool { return k.Name == name })
+	if i < 0 {
+		return Kind{}
+	}
+	k := builtInKinds[i]
+	if k.parts != nil {
+		k, _ = k.part(harness.VariantOf(f))
+	}
+	if k.New == nil || reflect.TypeOf(k.New()) != reflect.TypeOf(f) {
+		return Kind{}
+	}
+	return k
+}
