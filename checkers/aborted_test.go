@@ -13,13 +13,16 @@ import (
 func TestViolationsThatAnAbortWithdraws(t *testing.T) {
 	ofLoad := []Claim{NoLostWrites, Converges, Available, Recovers, ConvergesWhenRead, ServesBySide, Progresses,
 		NoLostElements, ConsistentLog, EventuallyCounted}
+	ofSafety := ClaimsWhere(func(d Definition) bool {
+		return !d.custom && (d.Always != "" || d.Models != nil && !d.Ending)
+	})
 	for phase, withdrawn := range map[string][]Claim{
 		history.PhaseBefore: ofLoad, history.PhaseFaults: ofLoad, history.PhaseRecovery: ofLoad,
 		harness.PhaseSettle: {NoLostWrites},
 	} {
 		in := accounted()
 		in.Account.Aborted, in.Account.Crashes = &harness.Abort{Phase: phase, At: 15e8}, []harness.Crash{{At: 1}}
-		for _, c := range ClaimsWhere(func(d Definition) bool { return !d.custom }) {
+		for _, c := range slices.Concat(ofLoad, ofSafety) {
 			r := withdrawIfAborted(in, Result{Claim: c, Verdict: Broken})
 			require.Equal(t, slices.Contains(withdrawn, c), r.Verdict == Unknown, "%s in %s", c, phase)
 		}

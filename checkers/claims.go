@@ -1,6 +1,7 @@
 package checkers
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -39,6 +40,9 @@ type Definition struct {
 	Ending bool
 	// Implies lists the weaker claims that hold whenever this one does.
 	Implies []Claim
+	// ImpliedBy lists stronger claims, which must be registered already. This claim is added to their Implies,
+	// so a setting that promises one of them promises this one too.
+	ImpliedBy []Claim
 	// FormOf is the isolation level whose session or strict form this claim is.
 	FormOf Claim
 	// Always, if not empty, is the reason why the claim is checked in every run, even if not requested.
@@ -61,8 +65,8 @@ type Definition struct {
 	// Told means that the reason describes a violation completely, so reports list no operations.
 	Told bool
 
-	// evidence is set where the checker names the few operations of a violation itself, so that
-	// there is nothing to minimize. It adds what it takes to judge them by themselves.
+	// evidence is set if the checker reports the few operations of a violation, so that there is nothing
+	// to minimize. It adds the operations that are needed to check those in isolation.
 	evidence func(h *history.History, ops []int) []int
 	// suits reports whether the claim is among all that can be judged of a history; nil: it is.
 	suits func(*history.History) bool
@@ -99,8 +103,12 @@ func writes(o *history.Op) bool {
 	return !o.F.ReadOnly() && !o.F.Removes() && o.F != history.Transact && o.F != history.Transfer
 }
 
-// registry has the claims in the order of tables. Register adds to it.
-var registry = append([]Definition{
+// reportedOps is the evidence of a violation whose reported operations suffice.
+func reportedOps(_ *history.History, ops []int) []int { return slices.Clone(ops) }
+
+// registry lists the claims in table order. [Register] adds users' claims; for a new built-in one, see
+// docs/how-to/extend.md.
+var registry = linked([]Definition{
 	{
 		Claim: Tested, Meaning: "the run had enough operations, and its faults took effect",
 		Checker: func(o JudgeOptions) Checker { return system.TestedWith(o.Tested) },
@@ -113,7 +121,7 @@ var registry = append([]Definition{
 		Reading: func(o JudgeOptions) Options { return o.Linearizable },
 		// In this order they are asked where its own checker cannot decide.
 		Implies: []Claim{Sequential, FreshReads, ReadYourWrites, MonotonicReads, MonotonicWrites, WritesFollowReads,
-			NoPhantoms, NoComebacks, NoResurrections, NoDuplicates, Counted, Conserved},
+			NoPhantoms, NoComebacks, NoResurrections, NoDuplicates, Counted},
 	},
 	{
 		Claim: FreshReads, Aliases: []string{"regular"},
@@ -247,12 +255,7 @@ var registry = append([]Definition{
 		Source: "Jepsen's counter", Models: []string{ModelCounter}, Concurrent: true,
 		Checker: func(o JudgeOptions) Checker { return weak.CountedWith(o.Values) },
 	},
-	{
-		Claim: Conserved, Meaning: "every read of a bank returns the same total",
-		Source: "Jepsen's bank", Models: []string{ModelBank}, Concurrent: true,
-		Checker:  func(o JudgeOptions) Checker { return weak.BankWith(o.Bank, o.Linearizable) },
-		evidence: func(_ *history.History, ops []int) []int { return slices.Clone(ops) },
-	},
+	conservedClaim,
 	{
 		Claim: ConsistentLog, Meaning: "every committed record has one offset, and consumers receive all records in offset order",
 		Source: "Jepsen's kafka", Models: []string{ModelLog}, Ending: true,
@@ -265,6 +268,26 @@ var registry = append([]Definition{
 		Checker:  func(o JudgeOptions) Checker { return eventual.CheckCounters(o.Values) },
 		evidence: eventual.Evidence,
 	},
-}, slices.Concat(feedDefinitions(), isolationLevels(), bracketedLevels())...)
+}, feedDefinitions(), isolationLevels(), bracketedLevels())
+
+// linked concatenates groups of definitions, and completes Implies from ImpliedBy.
+func linked(groups ...[]Definition) (all []Definition) {
+	for _, d := range slices.Concat(groups...) {
+		all = appendLinked(all, d)
+	}
+	return all
+}
+
+// appendLinked appends d to all, and adds its claim to the Implies of the stronger claims.
+func appendLinked(all []Definition, d Definition) []Definition {
+	for _, c := range d.ImpliedBy {
+		i := slices.IndexFunc(all, func(other Definition) bool { return other.Claim == c })
+		if i < 0 {
+			panic(fmt.Sprintf("checkers: the claim %s is implied by %q, which must be registered first", d.Claim, c))
+		}
+		all[i].Implies = append(slices.Clip(all[i].Implies), d.Claim)
+	}
+	return append(all, d)
+}
 
 func readingOfSessions(o JudgeOptions) Options { return o.Sessions.Options }

@@ -38,7 +38,7 @@ func feedDefinitions() []Definition {
 			d.Models, d.suits = append(d.Models, etcdreport.Model), feed.Recorded
 		}
 		d.Checker = func(JudgeOptions) Checker { return feed.Checker(claim) }
-		d.evidence = func(_ *history.History, ops []int) []int { return slices.Clone(ops) }
+		d.evidence = reportedOps
 	}
 	return all
 }

@@ -29,13 +29,16 @@ func Register(d Definition) {
 		}
 	}
 	registry = slices.DeleteFunc(registry, func(old Definition) bool { return old.Claim == d.Claim })
+	replaced := func(c Claim) bool { return c == d.Claim }
 	for i := range registry {
-		if old := &registry[i]; !old.custom {
-			old.Implies = slices.DeleteFunc(slices.Clone(old.Implies), func(c Claim) bool { return c == d.Claim })
+		old := &registry[i]
+		old.ImpliedBy = slices.DeleteFunc(slices.Clone(old.ImpliedBy), replaced)
+		if !old.custom {
+			old.Implies = slices.DeleteFunc(slices.Clone(old.Implies), replaced)
 		}
 	}
 	d.custom = true
-	registry = append(registry, d)
+	registry = appendLinked(registry, d)
 }
 
 // isCustom reports whether a claim is a user's, to which no rule for a built-in claim of that name applies.
@@ -79,6 +82,10 @@ func UsualClaims() []Claim { return ClaimsWhere(func(d Definition) bool { return
 func AlwaysClaims() []Claim {
 	return append([]Claim{Tested}, ClaimsWhere(func(d Definition) bool { return d.Always != "" && d.watched == nil })...)
 }
+
+// Watched reports whether the claim is checked in every run that records evidence for it, such as log
+// patterns, invariants or assertions. Every setting promises such a claim.
+func (d Definition) Watched() bool { return d.watched != nil }
 
 // checkedIn reports whether a claim is checked in a run even if it is not requested.
 func (d Definition) checkedIn(a *harness.Account) bool {

@@ -1,6 +1,7 @@
 package checkers
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,4 +16,17 @@ func TestParseClaims(t *testing.T) {
 		_, err := ParseClaims(list, all)
 		require.ErrorContains(t, err, why)
 	}
+}
+
+func TestImpliedBy(t *testing.T) {
+	defer func(old []Definition) { registry = old }(slices.Clone(registry))
+	d := conservedClaim
+	d.Claim = "weaker"
+	Register(d)
+	stronger, _ := Define(Linearizable)
+	require.Subset(t, stronger.Implies, []Claim{Conserved, "weaker"})
+
+	d.Claim, d.ImpliedBy = "circular", []Claim{"circular"}
+	const want = `checkers: the claim circular is implied by "circular", which must be registered first`
+	require.PanicsWithValue(t, want, func() { Register(d) })
 }

@@ -12,7 +12,7 @@ import (
 // watched reports whether a claim is about a setting's log patterns or invariants, or its assertions.
 func watched(c checkers.Claim) bool {
 	d, _ := checkers.Define(c) // a user's claim may have replaced the built-in one
-	return d.Always != "" && (c == checkers.NoForbiddenLog || c == checkers.Invariants || c == checkers.Assertions)
+	return d.Watched()
 }
 
 // checkWatched returns an error if a log pattern or an invariant of the setting is invalid.

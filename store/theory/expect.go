@@ -211,6 +211,19 @@ func (s Setting) expect(claim checkers.Claim, f Faults) subject.Expectation {
 	if x, known := s.weaker(claim, f); known {
 		return x
 	}
+	return s.implied(claim, f)
+}
+
+// implied returns the expectation for a claim without a rule of its own. A claim about registers holds
+// wherever a stronger one does.
+func (s Setting) implied(claim checkers.Claim, f Faults) subject.Expectation {
+	if d, _ := checkers.Define(claim); d.About(checkers.ModelRegister) {
+		for _, c := range d.ImpliedBy {
+			if x := s.expect(c, f); x.Holds {
+				return holds("%s implies it: %s", c, x.Reason)
+			}
+		}
+	}
 	return breaks("the theory does not cover the claim %q", claim)
 }
 

@@ -22,7 +22,7 @@ type Kind struct {
 // Of returns the kind of a broken result.
 func Of(r *checkers.Result) Kind {
 	k := Kind{Claim: r.Claim, Code: r.Code}
-	if r.Claim == checkers.NoForbiddenLog || r.Claim == checkers.Invariants || r.Claim == checkers.Assertions {
+	if d, _ := checkers.Define(r.Claim); d.Watched() {
 		k.Detail = r.Detail
 	}
 	return k
