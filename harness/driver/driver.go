@@ -1,6 +1,5 @@
-// Package driver defines how assay talks to a kind of database. Its subpackages are the drivers
-// postgres, mysql, redis, http and exec. Package cluster combines a driver with the roles of a
-// system.
+// Package driver defines how assay talks to a kind of database. Its subpackages are the drivers.
+// Package cluster combines a driver with the roles of a system.
 //
 // A driver is a plain struct of options, and its zero value has usable defaults. The same struct is
 // the driver section of a subject file, with the keys in its yaml tags.
@@ -50,6 +49,9 @@ type Info struct {
 	Simulated bool
 	// Secrets are the passwords and tokens among the options, which must not be saved.
 	Secrets []string
+	// Names are the user and database names among the options. Redaction leaves them intact even if they
+	// contain a password.
+	Names []string
 }
 
 // A Leader is a [Driver] that can ask a node for the leader; see [harness.Led].

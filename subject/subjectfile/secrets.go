@@ -23,12 +23,6 @@ func findSecrets(texts []string) (found []string) {
 func namesIn(subject string, s *format.System) []string {
 	driver, _ := s.Driver.Chosen()
 	names := []string{subject, driver, "root", "assay", "password", "default"}
-	if d := s.Driver.Postgres; d != nil {
-		names = append(names, d.User, d.Database)
-	}
-	if d := s.Driver.MySQL; d != nil {
-		names = append(names, d.User, d.Database)
-	}
 	for _, r := range s.Roles {
 		names = append(names, r.Name, r.Value.User, r.Value.Image.Ref, r.Value.Go.Package)
 		names = append(names, r.Value.Data...)

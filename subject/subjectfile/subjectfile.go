@@ -135,6 +135,7 @@ func (l *loader) subject(ctx context.Context) (*subject.Subject, error) {
 			r.Setting.Unavailable = err
 		}
 		l.secrets = append(l.secrets, r.Driver.Secrets...)
+		l.names = append(l.names, r.Driver.Names...)
 		for _, text := range r.Texts {
 			texts[text] = true
 		}

@@ -156,6 +156,18 @@ func (g *generator) table(t reflect.Type, prefix string) (rows string) {
 	return rows
 }
 
+// missingDrivers returns a section for each driver that the page lacks.
+func (g *generator) missingDrivers(page string) (sections string) {
+	drivers := reflect.TypeFor[Driver]()
+	for _, f := range Fields(drivers) {
+		if heading := "\n## " + Key(f) + "\n"; !strings.Contains(page, heading) {
+			sections += fmt.Sprintf("%s\n%s\n\n<!-- keys: %v -->\n<!-- end keys -->\n",
+				heading, g.comment(drivers, f), f.Type.Elem())
+		}
+	}
+	return sections
+}
+
 var keysBlock = regexp.MustCompile(`(?ms)^(<!-- keys: (\S+) -->\n).*?^(<!-- end keys -->)$`)
 
 func TestSchemaAndReferenceAreCurrent(t *testing.T) {
@@ -175,6 +187,9 @@ func TestSchemaAndReferenceAreCurrent(t *testing.T) {
 	}
 	for _, page := range []string{"docs/reference/subject-file.md", "docs/reference/drivers.md"} {
 		requireCurrent(t, page, func(old string) string {
+			if strings.HasSuffix(page, "drivers.md") {
+				old += g.missingDrivers(old)
+			}
 			return keysBlock.ReplaceAllStringFunc(old, func(block string) string {
 				m := keysBlock.FindStringSubmatch(block)
 				require.Contains(t, types, m[2])
