@@ -68,7 +68,7 @@ type Definition struct {
 	// evidence is set if the checker reports the few operations of a violation, so that there is nothing
 	// to minimize. It adds the operations that are needed to check those in isolation.
 	evidence func(h *history.History, ops []int) []int
-	// suits reports whether the claim is among all that can be judged of a history; nil: it is.
+	// suits reports whether "all" includes the claim for a history. Nil means always.
 	suits func(*history.History) bool
 	// watched, if not nil, reports whether a run recorded anything about a claim that is Always checked.
 	watched func(*harness.Account) bool
@@ -78,7 +78,7 @@ type Definition struct {
 	custom bool
 }
 
-// Of what a claim about values can be judged: of whole values, and of elements too.
+// The groups of models that claims about values apply to.
 var (
 	registerModels = []string{ModelRegister, ModelCASRegister, ModelKV}
 	elementModels  = []string{ModelSet, ModelList}
@@ -119,7 +119,7 @@ var registry = linked([]Definition{
 		Source: "Herlihy and Wing 1990", Usual: true, Models: sequentialModels, Concurrent: true, Order: true, Counts: anything,
 		Checker: func(o JudgeOptions) Checker { return LinearizableWith(o.Linearizable) },
 		Reading: func(o JudgeOptions) Options { return o.Linearizable },
-		// In this order they are asked where its own checker cannot decide.
+		// If the search is undecided, these are checked in this order.
 		Implies: []Claim{Sequential, FreshReads, ReadYourWrites, MonotonicReads, MonotonicWrites, WritesFollowReads,
 			NoPhantoms, NoComebacks, NoResurrections, NoDuplicates, Counted},
 	},

@@ -50,13 +50,13 @@ func (o JudgeOptions) losses(in Input, fresh bool) weak.Losses {
 	return weak.FindLosses(o.understood(NoLostWrites, in), opts, fresh)
 }
 
-// hasEnding reports whether replicas or final reads were taken.
+// hasEnding reports whether the input has final replica states or final reads.
 func hasEnding(in Input) bool {
 	return in.FinalReads != nil || view.Unread(in.Replicas) < len(in.Replicas)
 }
 
-// requireDurability corrects the results of the claims that imply durability by how the run ended.
-// Their checkers see only the history, in which nobody need have read a lost write again.
+// requireDurability checks the claims that imply durability against the final state. Their own checkers see
+// only the history, which may contain no read of a lost write.
 func (o JudgeOptions) requireDurability(in Input, results []Result) {
 	if in.History == nil || in.History.Cut != nil || !hasEnding(in) || lacksFinalReads(in) {
 		return

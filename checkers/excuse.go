@@ -8,9 +8,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// excuse takes back an accusation that the system may not deserve: that it does not
-// serve, agree or live, where a fault was perhaps still in force, or the world around
-// it was lost. What clients were answered stands whatever happened to the world.
+// excuse withdraws a violation of a claim about the system if a fault may still have been active, or if the
+// test environment failed. Violations in the clients' results stand in either case.
 func excuse(in Input, r Result) Result {
 	if r.Verdict != Broken || in.History == nil {
 		return r
@@ -19,7 +18,7 @@ func excuse(in Input, r Result) Result {
 	switch d, _ := Define(r.Claim); {
 	case d.Models != nil:
 	case r.Claim == ServesBySide:
-		// Any agent may be the one that kept the sides apart.
+		// The lost agent may be the one that enforced the partition.
 		why = lostWorld(in, false)
 	case r.Claim == NoCrash, d.watched != nil:
 		why = lostWorld(in, true)
@@ -35,8 +34,7 @@ func excuse(in Input, r Result) Result {
 	return r
 }
 
-// lostWorld tells the first part of the world that was lost, or the first without
-// which there is none.
+// lostWorld describes the first failure of the test environment, or the first fatal one if fatal is set.
 func lostWorld(in Input, fatal bool) string {
 	if in.Account == nil {
 		return ""
@@ -49,8 +47,8 @@ func lostWorld(in Input, fatal bool) string {
 	return ""
 }
 
-// notHealed tells the first fault that was not seen to be healed. Other tools prove
-// nothing of their faults, so nothing follows from that.
+// notHealed describes the first fault whose healing was not verified. It ignores the histories of other
+// tools, which do not verify their faults.
 func notHealed(in Input) string {
 	for i := range in.History.Faults {
 		f := &in.History.Faults[i]

@@ -7,8 +7,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/view"
 )
 
-// settle decides linearizability where its own checker could not and a claim that it
-// implies is broken: one of those that were judged, or one that is cheap to judge.
+// settle marks an undecided linearizability result as broken if an implied claim is broken. It uses the
+// results in judged, and checks the other implied claims if they are cheap.
 func (o JudgeOptions) settle(in Input, r *Result, judged []Result, b Budget) {
 	if in.History == nil || view.Malformed(in.History) != "" || SeveralValues(in.History) {
 		return
@@ -18,7 +18,7 @@ func (o JudgeOptions) settle(in Input, r *Result, judged []Result, b Budget) {
 	linearizable, _ := Define(Linearizable)
 	for _, c := range linearizable.Implies {
 		if c == NoDuplicates && (all.Model == ModelSet || all.Model == "") {
-			continue // a set that is told with an element twice is still that set
+			continue // a read that lists an element twice still returns the same set
 		}
 		var weaker Result
 		if i := slices.IndexFunc(judged, func(r Result) bool { return r.Claim == c }); i >= 0 {

@@ -137,7 +137,7 @@ func ensureCode(r *Result) {
 	}
 }
 
-// answered lets no claim about values hold where nobody was ever told one.
+// answered prevents a claim about values from holding if no client ever received a value.
 func answered(in Input, r Result) Result {
 	served := func(o history.Op) bool { return system.Served(&o) }
 	looked := func(o history.Op) bool {

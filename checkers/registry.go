@@ -145,7 +145,7 @@ func ParseClaims(list string, all []Claim) ([]Claim, error) {
 	return out, nil
 }
 
-// named returns the claim of a name.
+// named returns the claim that has the given name or alias.
 func named(name string) (Claim, bool) {
 	for _, d := range slices.Backward(registry) { // users' claims first
 		if string(d.Claim) == name || slices.Contains(d.Aliases, name) {
@@ -183,10 +183,9 @@ func (o JudgeOptions) Judgeable(in Input) []Claim {
 	})
 }
 
-// beside returns why a claim is not about the model that a history is of; empty if it is,
-// or if no model was named. Operations alone do not always tell: reads of a counter that
-// nobody added to look like those of a register, and reads of balances like those of a
-// set.
+// beside returns why a claim does not apply to the history's model, or "" if it applies or no model was
+// named. Operations alone can be ambiguous: reads of an unchanged counter look like reads of a register, and
+// reads of balances look like reads of a set.
 func (o JudgeOptions) beside(c Claim) string {
 	model := o.understanding(c).Model
 	if model == "" {
@@ -198,7 +197,7 @@ func (o JudgeOptions) beside(c Claim) string {
 	return ""
 }
 
-// understanding returns the options by which a claim's checker reads operations.
+// understanding returns the options with which a claim's checker interprets operations.
 func (o JudgeOptions) understanding(c Claim) Options {
 	if d, _ := Define(c); d.Reading != nil {
 		return d.Reading(o)
@@ -218,8 +217,8 @@ func (o JudgeOptions) checker(c Claim) Checker {
 	return d.Checker(o)
 }
 
-// understood is the input as a claim about values has to see it: with the model kv
-// a key that is absent and one that holds "" are the same.
+// understood normalizes the input for a claim about values: in the model kv, an absent key equals one that
+// holds "".
 func (o JudgeOptions) understood(c Claim, in Input) Input {
 	d, _ := Define(c)
 	if in.History == nil || openmodel.Builtin(o.understanding(c).Model) != ModelKV ||

@@ -6,8 +6,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// withoutEmpty is an input in which the text "" is absent: in the model kv the two are
-// the same, and claims about values know no models.
+// withoutEmpty replaces the text "" with an absent value. The model kv treats the two as equal, and the
+// checkers of values do not know the model.
 func withoutEmpty(in Input) Input {
 	empty := history.Value(slices.Index(in.History.Texts, ""))
 	if empty < 0 {

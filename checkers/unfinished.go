@@ -6,10 +6,8 @@ import (
 	"github.com/assay-chaos/assay/checkers/internal/code"
 )
 
-// unfinished judges a claim of a history that ends before its run did: a write may be
-// lost, or may have been replaced by one that is missing. What replicas held at the end
-// is compared with each other, and not with the history: they may hold what was written
-// later.
+// unfinished checks a claim on a truncated history, in which an apparently lost write may have been replaced
+// by an unrecorded one. For the same reason, final replica states are compared only with each other.
 func unfinished(c Claim, in Input, b Budget, check Checker) Result {
 	d, _ := Define(c)
 	if d.Ending {

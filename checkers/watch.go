@@ -22,8 +22,8 @@ func (o JudgeOptions) Watch(claims []Claim) (func(*history.Event) bool, error) {
 	return nil, fmt.Errorf("during a run, only isolation levels can be checked, and %s for registers, data structures and custom models", Linearizable)
 }
 
-// reviewWork bounds the search of a key while a run waits. A bound of time would make the run depend
-// on the machine.
+// reviewWork bounds the search of one key during a run. A time limit would make the run depend on the
+// machine's speed.
 const reviewWork = 10_000
 
 // Review replaces [JudgeOptions.Watch] for data structures, watches and custom models, and returns nil for

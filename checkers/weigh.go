@@ -9,15 +9,14 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// weigh says what a claim that holds rests on: how much of what was recorded was
-// judged, and where it is about operations at the same time, how many there were: met
-// counts them.
+// weigh adds the amount of evidence to a held result: how many recorded operations were checked and, for a
+// claim about concurrency, how many overlapped. met counts the overlaps.
 func weigh(in Input, r Result, met func() int) Result {
 	if view.Malformed(in.History) != "" {
 		return r
 	}
 	d, _ := Define(r.Claim)
-	if d.Models != nil && r.Checked == 0 { // it is about operations
+	if d.Models != nil && r.Checked == 0 { // the claim is about operations
 		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "no operation was checked: "+r.Reason
 		return r
 	}

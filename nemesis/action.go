@@ -19,7 +19,7 @@ type Action struct {
 	// Restarts lists the nodes that the action may stop and start.
 	Restarts []int `json:",omitempty"`
 
-	running  []int // those of Restarts that had a process before
+	running  []int // the nodes of Restarts that were running before the action
 	evidence string
 }
 

@@ -33,7 +33,7 @@ var (
 	rollbackAge   = Duration("AGE", 10*time.Millisecond, 5*time.Second)
 
 	truncateKind = amnesiaKind(harness.Truncate, harness.Truncates, truncateBytes.Option, func(d Draw, a *Amnesia) {
-		// From a part of a record to many of them.
+		// The size ranges from part of a record to many records.
 		a.Bytes, a.Seed = truncateBytes.Or(d, 1+d.Rand.Int64N(16<<d.Rand.IntN(11))), uint64(d.Rand.Uint32())
 	})
 	rollbackKind = amnesiaKind(harness.Rollback, harness.RollsBack, rollbackAge.Option, func(d Draw, a *Amnesia) {
@@ -48,7 +48,7 @@ func amnesiaKind(op harness.AlterOp, effect harness.Traits, amount Option, exten
 		Traits:  diskTraits | harness.Kills | effect | harness.NotHunted,
 		On:      Machine,
 		Stops:   true,
-		Once:    true, // a node may be gone for good after it
+		Once:    true, // the node may never start again
 		Options: append(slices.Clone(diskOptions), amount),
 		Draw: func(d Draw) harness.Fault {
 			a := &Amnesia{Targets: d.Targets("one"), Files: d.files()}
@@ -115,7 +115,7 @@ func (a *Amnesia) ProveApplied(ctx context.Context, w harness.World) (string, er
 	}
 	evidence, err := a.kill.ProveApplied(ctx, w)
 	for i, d := range a.damage {
-		if d.Bytes == 0 && a.op() == harness.Truncate { // a rollback takes nothing from an idle node
+		if d.Bytes == 0 && a.op() == harness.Truncate { // an idle node loses nothing in a rollback
 			return "", fmt.Errorf("no file of n%d was cut", a.Targets[i])
 		}
 		evidence += fmt.Sprintf("; n%d lost %s", a.Targets[i], textfmt.Plural(int(d.Bytes), "byte"))

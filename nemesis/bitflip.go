@@ -29,13 +29,13 @@ type Bitflip struct {
 	before map[int]rotten // by node
 }
 
-// rotten is what a disk has spoiled so far.
+// rotten counts the corruption on one disk.
 type rotten struct {
 	places, bytes int
 	unseen        bool // this world cannot count the bytes
 }
 
-// rotWatch is how often a disk is looked at until it has spoiled something.
+// rotWatch is the interval at which a disk is polled until it has corrupted data.
 const rotWatch = 10 * time.Millisecond
 
 const mostDamaged = 100
@@ -100,8 +100,8 @@ func (b *Bitflip) Apply(ctx context.Context, w harness.World, lease time.Duratio
 	return setDisks(ctx, w, b.Nodes(), harness.Disk{Rot: b.Every, DamageLimit: b.Count, Zero: b.Zero, Files: b.Files}, lease)
 }
 
-// since returns what a disk has spoiled since the fault was applied, and whether it goes on.
-// The places are what the disk says, and the bytes those that the node would read otherwise.
+// since returns a disk's corruption since the fault was applied, and whether the fault is still active. The
+// disk itself reports the places; the bytes are those that now read differently.
 func (b *Bitflip) since(ctx context.Context, w harness.World, node int) (r rotten, rots bool, err error) {
 	p, err := w.ProbeDisk(ctx, node)
 	if err != nil {
@@ -115,7 +115,7 @@ func (b *Bitflip) since(ctx context.Context, w harness.World, node int) (r rotte
 	return r, p.Rot > 0, err
 }
 
-// tell describes what a function finds of each disk.
+// tell calls find for each target and formats the results as evidence.
 func (b *Bitflip) tell(find func(node int) (rotten, error)) (string, error) {
 	unit := "record"
 	if b.Zero {

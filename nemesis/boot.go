@@ -30,7 +30,7 @@ type Boot struct {
 }
 
 const (
-	// atBoot is the timing of such an entry.
+	// atBoot is the timing of a fault that interrupts the first start.
 	atBoot    = "boot"
 	mostSteps = 1_000_000
 )
@@ -69,7 +69,8 @@ func (s Spec) checkBoot(entry string) error {
 	return nil
 }
 
-// bootEpisodes draws the entries with the timing boot. They have their own random stream, and no node twice.
+// bootEpisodes draws the entries with the timing boot. They use a separate random stream, and target each
+// node at most once.
 func (c Cluster) bootEpisodes(seed uint64, specs []Spec) (episodes []harness.Episode, err error) {
 	if len(specs) == 0 {
 		return nil, nil

@@ -10,8 +10,8 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// ofClients is the shape of a partition, and the option of a bad link, that strikes between the
-// clients and nodes. No probe takes that way, so the clients' own traffic is all the proof.
+// ofClients is the partition shape and the link option that select the links between clients and nodes.
+// Probes do not use those links, so the clients' traffic is the only evidence.
 const ofClients = "clients"
 
 // StrikesClients reports whether the entry affects links between clients and nodes, rather than
@@ -41,15 +41,14 @@ func clientLinks(nodes []int) (links []harness.Link) {
 	return links
 }
 
-// hinders reports whether an episode would be in the way of another one that changes the members,
-// looks for the leader or performs an action. Those ask over the clients' links, where they would also pass for
-// the clients' traffic.
+// hinders reports whether an episode would obstruct one that changes the membership, looks for the leader or
+// performs an action. Their requests use the clients' links, and would also be counted as client traffic.
 func (p *planned) hinders(q *planned) bool {
 	_, changes := q.fault.(harness.Reconfiguration)
 	return p.name != q.name && (changes || q.aim != nil || q.kind.open) && harness.StrikesClients(p.fault)
 }
 
-// whose names the owner of the messages that prove a fault.
+// whose names the senders of the messages that verify a fault.
 func whose(f harness.Fault) string {
 	if harness.StrikesClients(f) {
 		return "the clients'"
@@ -65,7 +64,8 @@ func (p *Partition) Variant() string {
 	return ""
 }
 
-// clientsStopped waits for a request or an answer to meet the cut. If it is due, one has to.
+// clientsStopped waits until the partition blocks a request or a response. If due is set, it is an error if
+// none is blocked.
 func (p *Partition) clientsStopped(ctx context.Context, w harness.World, patience time.Duration, due bool) (string, error) {
 	stopped, arrived, err := p.watchClients(ctx, w, patience, p.cut, p.Links, func(t harness.Traffic) uint64 { return t.Sent })
 	if err == nil && stopped == 0 && due {
@@ -105,9 +105,9 @@ func (p *Partition) sentSinceHealing(ctx context.Context, w harness.World) (sent
 	return sent, err
 }
 
-// watchClients waits until count finds something on the partition's links, and returns its sum
-// and what has arrived on links that are not cut. The traffic must agree with cut. It looks twice
-// at least, since a message that was only just sent is not stopped yet.
+// watchClients waits until count is positive for the partition's links. It returns the total, and the number
+// of messages delivered on open links. The traffic must be consistent with cut. It samples at least twice,
+// because a message that was just sent does not yet count as blocked.
 func (p *Partition) watchClients(ctx context.Context, w harness.World, patience time.Duration, since []harness.Traffic, cut []harness.Link, count func(harness.Traffic) uint64) (sum, arrived uint64, err error) {
 	earlier, all, wrong := since, p.all(), error(nil)
 	err = watch(ctx, w, patience, func() (bool, error) {

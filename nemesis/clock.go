@@ -25,12 +25,12 @@ type Clock struct {
 
 	// A drift began between these two times of the world's clock.
 	began, inForce int64
-	// Of monotonic clocks: what the nodes had read before, and when it was healed.
+	// For monotonic clocks: the nodes' readings before the fault, and the time of healing.
 	before []harness.Felt
 	healed int64
 }
 
-// driftWatch is how long a drift is left to grow before it is read.
+// driftWatch is how long a drift accumulates before it is measured.
 const driftWatch = 300 * time.Millisecond
 
 // The amounts that an entry may give.
@@ -41,10 +41,10 @@ var (
 	clockPeriod = Duration("period=PERIOD", leastPeriod, mostPeriod)
 )
 
-// leastOffset is the smallest that a proof can tell from none.
+// leastOffset is the smallest offset that verification can distinguish from zero.
 const leastOffset = 2 * time.Millisecond
 
-// nonZero refuses amounts that are nearer to zero than least.
+// nonZero rejects amounts whose magnitude is less than least.
 func nonZero[T time.Duration | float64](a Amount[T], least T) Amount[T] {
 	return NewAmount(a.forms[0], func(text string) (T, error) {
 		v, err := a.parse(text)
@@ -85,8 +85,8 @@ func drawClock(d Draw) harness.Fault {
 	if d.Rand.IntN(2) == 0 && d.Variant != timerJump {
 		sign = -1
 	}
-	// Jumps dominate: they are what a wrong NTP server or an operator does,
-	// and a drift of a few percent needs minutes to come to as much.
+	// Most faults are jumps, as a wrong NTP server or an operator causes them. A drift of a few percent takes
+	// minutes to reach the same offset.
 	if d.Variant == "drift" || d.Variant == timerDrift || d.Variant == "" && d.Rand.IntN(4) == 0 {
 		c.Drift = clockDrift.Or(d, float64(sign)*(0.2+0.6*d.Rand.Float64()))
 	} else {
@@ -182,7 +182,7 @@ func (c *Clock) Heal(ctx context.Context, w harness.World) error {
 // ProveHealed verifies that wall clocks are correct, or that monotonic clocks run at the true rate.
 func (c *Clock) ProveHealed(ctx context.Context, w harness.World) (string, error) {
 	if c.Monotonic {
-		if err := w.Sleep(ctx, feltWatch); err != nil { // a drift that is left shows by then
+		if err := w.Sleep(ctx, feltWatch); err != nil { // a remaining drift is measurable by then
 			return "", err
 		}
 		return c.timers(ctx, w, c.healed)
@@ -190,9 +190,8 @@ func (c *Clock) ProveHealed(ctx context.Context, w harness.World) (string, error
 	return c.compare(ctx, w, harness.Clock{}, false)
 }
 
-// compare holds each clock against what it should be off by: as it answers when it is
-// asked, and as the node itself has read it, which it must have done where that is
-// felt.
+// compare checks each clock against the requested offset, both by a probe and by the node's own reading. If
+// felt is set, the node must have read its clock.
 func (c *Clock) compare(ctx context.Context, w harness.World, asked harness.Clock, felt bool) (string, error) {
 	if c.Period != 0 {
 		return c.strobes(ctx, w, asked.Offset)
@@ -246,10 +245,9 @@ func (c *Clock) own(ctx context.Context, w harness.World, n int, asked harness.C
 	return "", nil
 }
 
-// fits says whether a clock was off by what it should be at some time between two
-// others. For a drift that depends on when exactly it began. A reading is only as good
-// as its round trip, so one that is too vague to tell the fault from its absence proves
-// nothing.
+// fits returns an error unless a clock had the requested offset at some time between after and until. For a
+// drift, that offset depends on the exact start. A reading is only as precise as its round trip, and one that
+// cannot distinguish the fault from a correct clock is rejected.
 func (c *Clock) fits(asked harness.Clock, got, within time.Duration, after, until int64) error {
 	drifted := func(since, until int64) time.Duration {
 		return asked.Offset + time.Duration(asked.Drift*float64(until-since))

@@ -30,7 +30,7 @@ type Delay struct {
 	Choice uint64
 
 	sites   map[string]*delayedSite
-	lastEnd int64 // of the sleeps so far
+	lastEnd int64 // the latest end of any sleep so far
 }
 
 // delayedSite is the state of a Delay at one failpoint.

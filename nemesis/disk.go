@@ -14,7 +14,7 @@ const diskKind = "disk"
 // diskTraits are the traits that every variant has.
 const diskTraits = harness.OnFiles | harness.Restarts
 
-// forgetting are the effects after which a node may lack what it acknowledged, and cannot tell.
+// forgetting are the effects that make a node lose acknowledged data without detecting the loss.
 const forgetting = harness.Zeroes | harness.IgnoresSyncs | harness.Truncates | harness.RollsBack
 
 // lasts reports whether the nodes of a fault stay faulty when it is healed.
@@ -34,10 +34,10 @@ var filesOption = NewAmount("files=PATTERN", func(pattern string) (harness.Files
 // diskOptions are those that every variant has.
 var diskOptions = []Option{Target, filesOption.Option}
 
-// files returns the pattern among the options.
+// files returns the entry's file pattern, or "".
 func (d Draw) files() harness.Files { return filesOption.Or(d, "") }
 
-// inFiles ends the description of a fault that is confined to some files.
+// inFiles returns the suffix that describes a fault's file pattern.
 func inFiles(files harness.Files) string {
 	if files == "" {
 		return ""
@@ -45,12 +45,12 @@ func inFiles(files harness.Files) string {
 	return " in " + string(files)
 }
 
-// setDisks changes the disks of some nodes at the same time.
+// setDisks configures the disks of the nodes concurrently.
 func setDisks(ctx context.Context, w harness.World, nodes []int, d harness.Disk, lease time.Duration) error {
 	return each(ctx, w, nodes, func(ctx context.Context, _, n int) error { return w.SetDisk(ctx, n, d, lease) })
 }
 
-// healthy watches a node's disk neither fail a call, nor block or ignore one.
+// healthy returns an error if a node's disk fails, blocks or ignores a call within feltWatch.
 func healthy(ctx context.Context, w harness.World, node int) error {
 	before, err := feltOf(ctx, w, node, harness.Disk{})
 	if err != nil {
@@ -72,8 +72,8 @@ func healthy(ctx context.Context, w harness.World, node int) error {
 	return nil
 }
 
-// refuses reports whether a node has ended over damaged files, so that it need not start again.
-// Where the world cannot tell, no node has that excuse.
+// refuses reports whether a node has exited because of damaged files, and so need not start again. It returns
+// false if the world cannot report crashes.
 func refuses(ctx context.Context, w harness.World, node int) bool {
 	crashes, err := w.Crashes(ctx)
 	return err == nil && slices.ContainsFunc(crashes, func(c harness.Crash) bool { return c.Node == node && c.Damaged })

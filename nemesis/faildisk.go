@@ -21,7 +21,7 @@ type FailingDisk struct {
 	Files   harness.Files `json:",omitempty"`
 
 	since        int64          // when it was applied
-	before       []harness.Felt // by then
+	before       []harness.Felt // the counters at that time
 	incarnations []uint64       // at that time
 }
 
@@ -36,7 +36,7 @@ var ioCalls = []harness.DiskCall{harness.DiskRead, harness.DiskWrite, harness.Di
 // callOptions are the options of a fault that acts on some of the ioCalls.
 var callOptions = []Option{OneOf(harness.DiskRead.String()), OneOf(harness.DiskWrite.String()), OneOf(harness.DiskSync.String()), Target, filesOption.Option}
 
-// calls returns the calls among the options.
+// calls returns the disk calls that the entry names.
 func (d Draw) calls() []harness.DiskCall {
 	return slices.DeleteFunc(slices.Clone(ioCalls), func(c harness.DiskCall) bool { return !d.Has(c.String()) })
 }
@@ -50,7 +50,7 @@ var eioKind = Kind{
 	Draw: func(d Draw) harness.Fault {
 		calls := d.calls()
 		if len(calls) == 0 {
-			// Never reads alone: a store that has its data in memory would not notice.
+			// Reads never fail alone, because that would not affect a store that keeps its data in memory.
 			usual := [][]harness.DiskCall{{harness.DiskWrite}, {harness.DiskSync}, ioCalls}
 			calls = slices.Clone(usual[d.Rand.IntN(len(usual))])
 		}
@@ -108,7 +108,7 @@ func (f *FailingDisk) String() string {
 // Nodes implements harness.Fault.
 func (f *FailingDisk) Nodes() []int { return f.Targets }
 
-// disk is what is wrong with each of the disks.
+// disk returns the disk configuration of each target.
 func (f *FailingDisk) disk() harness.Disk {
 	d := harness.Disk{Files: f.Files}
 	for _, c := range f.Calls {
@@ -134,15 +134,16 @@ func (f *FailingDisk) Apply(ctx context.Context, w harness.World, lease time.Dur
 		if err := w.SetDisk(ctx, n, f.disk(), lease); err != nil {
 			return err
 		}
-		// Served calls count from now, failed ones from before: the first may be the node's last.
+		// Served calls are counted from now. Failed calls are counted from before the fault was set, because
+		// the node may exit at the first one.
 		f.before[i], err = w.Felt(ctx, n)
 		f.before[i].Failed = healthy.Failed
 		return err
 	})
 }
 
-// diskPatience is how long a call that fails is waited for at first, and how long the world may
-// take to start again the nodes that have ended.
+// diskPatience bounds the wait for the first failed call, and for the world to restart the nodes that have
+// exited.
 const diskPatience = 2 * time.Second
 
 // ProveApplied waits briefly for a call to fail. A node that writes little may take longer to fill
@@ -166,7 +167,7 @@ func (f *FailingDisk) ProveInForce(ctx context.Context, w harness.World) (string
 	return proved(err, strings.Join(failed, "; "))
 }
 
-// failed describes the nodes' own calls that have failed. The error says what contradicts
+// failed describes the nodes' own calls that have failed. It returns an error if an observation contradicts
 // the fault.
 func (f *FailingDisk) failed(ctx context.Context, w harness.World) (evidence []string, err error) {
 	if f.before == nil {
@@ -179,7 +180,7 @@ func (f *FailingDisk) failed(ctx context.Context, w harness.World) (evidence []s
 		}
 		for _, c := range f.Calls {
 			before := f.before[i]
-			// The counts are of all files, and those outside a pattern are served.
+			// The counters cover all files, and calls on files outside the pattern succeed.
 			if k := now.Served[c] - before.Served[c]; k > 0 && f.Files == "" {
 				return nil, fmt.Errorf("%s of n%d did not fail", textfmt.Plural(int(k), c.String()), n)
 			}
@@ -191,7 +192,7 @@ func (f *FailingDisk) failed(ctx context.Context, w harness.World) (evidence []s
 	return evidence, nil
 }
 
-// feltOf returns what a node has met, if its disk is as it should be.
+// feltOf returns a node's counters, or an error if its disk is not configured as want.
 func feltOf(ctx context.Context, w harness.World, node int, want harness.Disk) (harness.Felt, error) {
 	switch p, err := w.ProbeDisk(ctx, node); {
 	case err != nil:
@@ -221,7 +222,7 @@ func (f *FailingDisk) ProveHealed(ctx context.Context, w harness.World) (string,
 	return proved(err, "no call of "+nodeList(f.Targets)+" fails any more"+strings.Join(restarts, ""))
 }
 
-// restarted waits until a target has had another process, if the fault has ended one.
+// restarted waits for a target to restart if the fault has crashed it.
 func (f *FailingDisk) restarted(ctx context.Context, w harness.World, i int) (string, error) {
 	if f.incarnations == nil {
 		return "", nil
@@ -229,7 +230,7 @@ func (f *FailingDisk) restarted(ctx context.Context, w harness.World, i int) (st
 	return revived(ctx, w, f.incarnations[i], func(c harness.Crash) bool { return c.Node == f.Targets[i] && c.At >= f.since && c.DiskError != "" })
 }
 
-// revived waits until the node of such a crash, if there is one, has had another incarnation.
+// revived waits for a node to restart if it had a crash that satisfies such.
 func revived(ctx context.Context, w harness.World, incarnation uint64, such func(harness.Crash) bool) (string, error) {
 	crashes, err := w.Crashes(ctx)
 	at := slices.IndexFunc(crashes, such)

@@ -54,8 +54,8 @@ func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 	return peak(spans)
 }
 
-// tookEffect returns what a fault was proved to be, or nil. One that stops nodes and has failed to
-// do more, such as to tear a write, was still a kill if its healing has found new processes.
+// tookEffect returns the part of a fault that was verified, or nil. A fault that stops nodes but missed its
+// further effect, such as a torn write, counts as a kill if the restart was verified.
 func tookEffect(f harness.Fault, record *history.Fault) harness.Fault {
 	if p, ok := f.(harness.Procedure); ok && p.MayRestart() == nil { // such as a compaction
 		return nil
@@ -121,16 +121,16 @@ func faulty(faults ...harness.Fault) (nodes []int) {
 		}
 	}
 	for _, l := range links {
-		if min(l.From, l.To) < 0 { // the clients are never to blame
+		if min(l.From, l.To) < 0 { // a client never counts as faulty
 			nodes = append(nodes, max(l.From, l.To))
 		}
 	}
 	return slices.Compact(sorted(cover(links, nodes)))
 }
 
-// cover adds the fewest nodes to those taken so that each link has an end among them: a minimum
-// vertex cover. It has either the node with the most links or all its peers, and that choice ends
-// soon on stars and on dense graphs, which are what faults make.
+// cover extends taken to a minimum vertex cover of the links. A cover contains either the node with the most
+// links or all of its peers. Branching on that choice is fast for the stars and dense graphs that faults
+// produce.
 func cover(links []harness.Link, taken []int) []int {
 	var open []harness.Link
 	peers, hub := map[int][]int{}, 0

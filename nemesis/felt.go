@@ -21,19 +21,18 @@ import (
 // Where the world cannot see any of this, the probes stand, and the evidence says so.
 
 const (
-	// feltPoll is how often it is asked what a node has met.
+	// feltPoll is the interval at which a node's counters are polled.
 	feltPoll = 10 * time.Millisecond
-	// feltWatch is how long that is waited for, where it will be asked again.
+	// feltWatch bounds the wait for an effect that a later step checks again.
 	feltWatch = 100 * time.Millisecond
-	// feltPatience is how long it is waited for where no probe can stand in for it.
+	// feltPatience bounds the wait for an effect that no probe can verify.
 	feltPatience = 3 * time.Second
 )
 
-// unseen ends the evidence of a fault that the world has probes for and nothing else.
+// unseen is appended to evidence that comes only from probes.
 const unseen = " (verified by probes only: this world cannot observe the system's own activity)"
 
-// feltBy gives what the processes of nodes have met so far; nil if this world cannot
-// see it.
+// feltBy returns the counters of the nodes, or nil if this world has none.
 func feltBy(ctx context.Context, w harness.World, nodes []int) ([]harness.Felt, error) {
 	all := make([]harness.Felt, len(nodes))
 	for i, n := range nodes {
@@ -49,7 +48,7 @@ func feltBy(ctx context.Context, w harness.World, nodes []int) ([]harness.Felt, 
 	return all, nil
 }
 
-// watch tries until f says that it has seen enough, or the time is over.
+// watch polls f until it returns true or an error, or until d has passed.
 func watch(ctx context.Context, w harness.World, d time.Duration, f func() (bool, error)) error {
 	for end := w.Now() + int64(d); ; {
 		enough, err := f()

@@ -89,7 +89,8 @@ func (h *HangingDisk) Apply(ctx context.Context, w harness.World, lease time.Dur
 		if err := w.SetDisk(ctx, n, h.disk(), lease); err != nil {
 			return err
 		}
-		// Served calls count from now, hung ones from before: the first may be the node's last.
+		// Served calls are counted from now. Hung calls are counted from before the fault was set, because
+		// the first one may block all others.
 		now, err := w.Felt(ctx, n)
 		h.before[i].Served = now.Served
 		return err
@@ -116,7 +117,7 @@ func (h *HangingDisk) ProveInForce(ctx context.Context, w harness.World) (string
 	return proved(err, hung)
 }
 
-// hung describes the calls that have blocked, if any. The error says what contradicts the fault.
+// hung describes the calls that have blocked. It returns an error if an observation contradicts the fault.
 func (h *HangingDisk) hung(ctx context.Context, w harness.World) (string, error) {
 	if h.before == nil {
 		return "", errors.New("it was never applied")

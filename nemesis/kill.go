@@ -25,21 +25,21 @@ type Kill struct {
 	// Moment is the activity during which a target is killed. Empty means immediately.
 	Moment harness.Moment `json:",omitempty"`
 
-	down       time.Duration // the length that was drawn for the episode; 0: any
+	down       time.Duration // the downtime that was drawn; 0 means the whole episode
 	gone, back int64         // when the last kill and the restart were done
-	lived      [][]string    // by target, the Lives as they were
+	lived      [][]string    // the measured Lives, by target
 	caught     int           // the target that was at the Moment; -1: none
 
-	before []uint64         // incarnations, to prove that the process is another one
-	felt   []harness.Felt   // before; nil: this world cannot see it
+	before []uint64         // incarnations before the kill, to verify the restart
+	felt   []harness.Felt   // counters before the kill; nil if the world has none
 	ended  []harness.Ending // how each process has ended after SIGTERM
 }
 
 const (
 	// killStop is the variant with a grace period.
 	killStop = "stop"
-	// stopGrace is the one that is drawn. It is shorter than those of Docker and systemd, since a
-	// fault phase lasts seconds.
+	// stopGrace is the default grace period. It is shorter than those of Docker and systemd, because a fault
+	// phase lasts only seconds.
 	stopGrace = 2 * time.Second
 )
 
@@ -89,8 +89,8 @@ var killKind = Kind{
 	conflicts: killConflicts,
 }
 
-// restarts are the variants that are drawn of a restart: often one node, which leaves a
-// majority, and as many as there are now and then.
+// restarts are the sizes from which a restart is drawn. One node is the most likely, because that leaves a
+// majority.
 var restarts = []string{"one", "one", "minority", "majority", "all"}
 
 // Kind implements harness.Fault.
@@ -139,7 +139,7 @@ func (k *Kill) Apply(ctx context.Context, w harness.World, lease time.Duration) 
 	})
 }
 
-// note looks at the processes while they run.
+// note records the state of the processes before they are killed.
 func (k *Kill) note(ctx context.Context, w harness.World) (err error) {
 	if k.felt, err = feltBy(ctx, w, k.Targets); err != nil {
 		return err
@@ -155,8 +155,8 @@ func (k *Kill) note(ctx context.Context, w harness.World) (err error) {
 	})
 }
 
-// spares reports whether the fault can do without a target that is down: it has ended over
-// damaged files, and another one has not.
+// spares reports whether the fault may skip a target that has exited because of damaged files. At least one
+// other target must remain.
 func (k *Kill) spares(ctx context.Context, w harness.World, node int) bool {
 	return refuses(ctx, w, node) && slices.ContainsFunc(k.Targets, func(n int) bool { return !refuses(ctx, w, n) })
 }
@@ -183,7 +183,7 @@ func (k *Kill) ProveApplied(ctx context.Context, w harness.World) (string, error
 	return proved(errors.Join(err, missed), "no process on "+nodeList(k.Targets)+signalled+met+k.looped())
 }
 
-// signalled sees that SIGTERM, if it was sent, has reached each process.
+// signalled verifies that each process received SIGTERM, if it was sent.
 func (k *Kill) signalled() (evidence string, err error) {
 	for i, e := range k.ended {
 		signal := cmp.Or(e.Signal, "SIGTERM")
@@ -226,8 +226,8 @@ func (k *Kill) ProveHealed(ctx context.Context, w harness.World) (string, error)
 	return evidence + "; nothing that was written is gone", nil
 }
 
-// restarted sees that other processes run than before. It returns what the nodes have met by
-// now, nil if that cannot be compared with before.
+// restarted verifies that the targets run new processes. It returns their current counters, or nil if these
+// cannot be compared with the earlier ones.
 func (k *Kill) restarted(ctx context.Context, w harness.World) (evidence string, now []harness.Felt, err error) {
 	refused := make([]string, len(k.Targets))
 	err = each(ctx, w, k.Targets, func(ctx context.Context, i, n int) error {

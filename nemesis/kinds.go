@@ -78,7 +78,7 @@ func (k Kind) withParts(parts ...Kind) Kind {
 	return k
 }
 
-// as returns what holds of the kind in one of its variants.
+// as returns the definition of one of the kind's variants.
 func (k *Kind) as(variant string) (Kind, error) {
 	part, ok := k.part(variant)
 	if !ok {
@@ -87,7 +87,7 @@ func (k *Kind) as(variant string) (Kind, error) {
 	return part, nil
 }
 
-// part is as without the error, whose search for similar names is costly.
+// part is like [Kind.as], but avoids the error's costly search for similar names.
 func (k *Kind) part(variant string) (Kind, bool) {
 	i := slices.Index(k.Variants, variant)
 	switch {
@@ -101,7 +101,8 @@ func (k *Kind) part(variant string) (Kind, bool) {
 	return part, true
 }
 
-// renamed are kinds that have become variants. Lists and stored schedules may have them.
+// renamed maps former kinds to the variants that replaced them. Fault lists and stored schedules may still
+// use them.
 var renamed = map[string]Spec{
 	"bitflip":  {Kind: diskKind, Variant: bitflipKind.Name},
 	"slowdisk": {Kind: diskKind, Variant: slowDiskKind.Name},
@@ -118,7 +119,7 @@ const (
 	Machine Resource = "machine" // the process and the disk of each target node
 )
 
-// ofNode reports whether it is a part of a node.
+// ofNode reports whether r belongs to a single node.
 func (r Resource) ofNode() bool { return r == Process || r == Disk || r == Machine }
 
 // shares reports whether two faults on one node would act on the same part of it.
@@ -212,7 +213,7 @@ func starred(name string, onlyNamed bool) string {
 	return name
 }
 
-// misplaced explains a word that is known, and stands where a kind has to. It is nil for others.
+// misplaced returns an error for a keyword or variant that is used as a kind, and nil for any other word.
 func misplaced(word string) error {
 	if word == "all" || word == "none" || isLimit(word) {
 		return fmt.Errorf("%s accepts no options or timing: add them to each fault, as in kill:one@2s", word)
@@ -254,12 +255,12 @@ type Draw struct {
 	Size          int // the number of members, excluding any that join or leave
 	Spare         int // the next node that may join
 
-	options  []string                  // that follow the variant
-	chosen   []int                     // the free nodes that the target stands for; nil: it is a size
+	options  []string                  // the words that follow the variant
+	chosen   []int                     // the free nodes that the target selects; nil if it is a size
 	among    []int                     // the members to draw from and to count; nil: all
-	action   *harness.Action           // of the kind action
-	outdated []int                     // of the kind upgrade: the nodes that it has yet to reach
-	possible func(variant string) bool // nil: every one is
+	action   *harness.Action           // the action to perform, for the kind action
+	outdated []int                     // the nodes that are not upgraded yet
+	possible func(variant string) bool // nil means that all variants are possible
 }
 
 // Choose returns the entry's variant. If the entry names none, Choose draws one of the given
@@ -293,7 +294,7 @@ func (d Draw) Pick(k int) []int {
 	return p
 }
 
-// sizes are the variants of faults that strike any number of nodes, see [Draw.Targets].
+// sizes are the variants that select a number of nodes; see [Draw.Targets].
 var sizes = []string{"one", "minority", "majority", "all"}
 
 // Target returns the target that the entry names, as its variant or as the option [Target]. It

@@ -30,14 +30,14 @@ const (
 // Beyond reports whether the schedule must exceed the limit.
 func (l Limit) Beyond() bool { return l.Word == beyond }
 
-// caps reports whether the limit is to be kept.
+// caps reports whether a schedule must stay within the limit.
 func (l Limit) caps() bool { return l.Word != "" && !l.Beyond() }
 
 func isLimit(word string) bool {
 	return word == survivable || word == beyond || strings.HasPrefix(word, faultyPrefix)
 }
 
-// cutLimit takes the limit out of the words of a list.
+// cutLimit separates the limit from the entries of a list.
 func cutLimit(listed []string) (entries []string, l Limit, err error) {
 	for _, word := range listed {
 		switch {
@@ -86,8 +86,8 @@ func Surviving(specs []Spec, nodes *int) ([]Spec, error) {
 	return specs, nil
 }
 
-// overLimit reports whether too many nodes may be faulty during an episode that has its place.
-// A leader counts as a node that nothing else strikes.
+// overLimit reports whether too many nodes may be faulty during a placed episode. A leader is assumed to
+// differ from all other targets.
 func (l *plan) overLimit(p *planned) bool {
 	if !l.limit.caps() {
 		return false
@@ -117,11 +117,11 @@ func (l *plan) together(p, q *planned) bool {
 	return l.near(p, q) || p.at < q.at && lasts(p.fault) || q.at < p.at && lasts(q.fault)
 }
 
-// slack is how much of each end of an episode is not relied on to overlap with another one.
+// slack is the time at each end of an episode that does not count as a certain overlap.
 const slack = 250 * time.Millisecond
 
-// fallsShort refuses a plan that has to exceed its limit, and is not sure to: the leader may be a
-// node that is faulty anyway.
+// fallsShort rejects a plan that must exceed its limit but might not. A leader may be a node that is already
+// faulty.
 func (l *plan) fallsShort() error {
 	if !l.limit.Beyond() {
 		return nil

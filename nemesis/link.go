@@ -18,7 +18,7 @@ type Link struct {
 	Links []harness.Link
 	harness.Impairment
 
-	set int64 // when the links were last set, to apply it or to heal it
+	set int64 // when the links were last impaired or healed
 }
 
 // The variants are the effects.
@@ -37,7 +37,7 @@ var linkKind = Kind{
 	Name:          "link",
 	Doc:           "make links slow or unreliable",
 	Variants:      []string{linkDelay, linkLoss, linkReset, linkDuplicate, linkReorder, linkCorrupt, linkRate, linkHold},
-	OnlyNamed:     []string{linkDuplicate, linkReorder, linkCorrupt, linkRate, linkHold}, // over TCP they are nothing, a loss or a delay
+	OnlyNamed:     []string{linkDuplicate, linkReorder, linkCorrupt, linkRate, linkHold}, // over TCP: no effect, loss or delay
 	Options:       linkOptions,
 	conflicts:     linkConflicts,
 	Needs:         harness.CanImpair,
@@ -99,7 +99,7 @@ func (l *Link) ProveInForce(ctx context.Context, w harness.World) (string, error
 	t, err := l.await(ctx, w, l.Impairment, feltPatience)
 	if err == nil && t.met == 0 {
 		err = fmt.Errorf("%s: it did not notice", t)
-		if routesClients(w) { // its replicas may also have nothing to say to each other
+		if routesClients(w) { // its replicas may also exchange no messages
 			err = fmt.Errorf("%s: %w", t, harness.ErrIdle)
 		}
 	}
@@ -126,7 +126,7 @@ func (l *Link) setAll(ctx context.Context, w harness.World, i harness.Impairment
 	return err
 }
 
-// await waits until a message has met what the links should do. None may contradict it.
+// await waits until a message shows the wanted impairment. It returns an error if any message contradicts it.
 func (l *Link) await(ctx context.Context, w harness.World, want harness.Impairment, patience time.Duration) (t tally, err error) {
 	err = watch(ctx, w, patience+want.Delay+want.Jitter, func() (bool, error) {
 		t = tally{whose: whose(l)}
@@ -145,7 +145,7 @@ func (l *Link) await(ctx context.Context, w harness.World, want harness.Impairme
 	return t, err
 }
 
-// fits says whether a link has treated the system's messages as it should, all the while.
+// fits returns an error unless a link has applied the wanted impairment throughout.
 func (l *Link) fits(c harness.Carried, want harness.Impairment, now int64) error {
 	lasted := time.Duration(now - c.Since)
 	loses := want.Effect == harness.LinkLoss || want.Effect == harness.LinkCorrupt
@@ -168,7 +168,7 @@ func (l *Link) fits(c harness.Carried, want harness.Impairment, now int64) error
 	return nil
 }
 
-// rateSlack allows for the clock of a remote engine, which is not that of the run.
+// rateSlack allows for the difference between a remote engine's clock and the run's.
 const rateSlack = 1.01
 
 // tooMany reports whether k of n is more than a chance of p explains. By Hoeffding's inequality
@@ -181,10 +181,10 @@ func tooMany(k, n uint64, p float64) bool {
 type tally struct {
 	whose, mechanism string
 	sent, arrived    uint64
-	overflow         uint64 // dropped before a narrow link
+	overflow         uint64 // messages dropped by a rate limit
 	transit          time.Duration
-	met              uint64 // messages that show what the links do
-	how              string // they do so
+	met              uint64 // messages that show the impairment
+	how              string // what happened to those messages
 	healed           bool
 }
 
@@ -222,7 +222,7 @@ func (t tally) String() string {
 		return "the links are as they were set, and the system has sent nothing over them since"
 	}
 	text := fmt.Sprintf("of %s own messages on these links %d of %d %s", t.whose, t.met, t.sent, t.how)
-	if t.healed && t.met < t.sent { // the rest is on its way, or has nobody to take it
+	if t.healed && t.met < t.sent { // the others are in flight, or have no receiver
 		text = fmt.Sprintf("of %s own %d messages on these links none was struck, and %d %s so far", t.whose, t.sent, t.met, t.how)
 	}
 	if t.overflow > 0 {

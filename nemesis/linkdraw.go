@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// A proof waits for a late message, so delay and jitter together stay well within the margin of a lease.
+// Verification waits for a delayed message, so delay plus jitter must stay well within the margin of a lease.
 var (
 	linkLateness  = Duration("DELAY", time.Millisecond, 3*time.Second)
 	linkJitter    = Duration("jitter=TIME", 0, 3*time.Second)
@@ -96,7 +96,7 @@ func drawImpairment(d Draw, variant string) harness.Impairment {
 	return i
 }
 
-// drawBadLinks returns nil if the nodes that it takes are not there.
+// drawBadLinks draws the links to impair, or returns nil if the required nodes are unavailable.
 func drawBadLinks(d Draw) (links []harness.Link) {
 	pair, paired := linkPair.In(d)
 	switch {
@@ -116,8 +116,8 @@ func drawBadLinks(d Draw) (links []harness.Link) {
 	return drawAround(d, d.Pick(1))
 }
 
-// drawAround strikes between the nodes and each of the others, in one direction or in both: a
-// single pair may have nothing to say to each other.
+// drawAround draws the links between the given nodes and all others, in one or both directions. A single pair
+// might exchange no messages.
 func drawAround(d Draw, nodes []int) (links []harness.Link) {
 	for i, node := range nodes {
 		for _, peer := range d.Members {
@@ -134,7 +134,7 @@ func drawAround(d Draw, nodes []int) (links []harness.Link) {
 // checkPairs refuses a link to a node that the run cannot have.
 func checkPairs(specs []Spec, nodes int) error {
 	if slices.ContainsFunc(specs, Spec.Reconfigures) {
-		return nil // it may join
+		return nil // the node may join later
 	}
 	for _, s := range specs {
 		pair, ok := linkPair.In(Draw{options: strings.Split(s.Options, ":")})

@@ -17,7 +17,7 @@ type LyingDisk struct {
 	Targets []int
 	Files   harness.Files `json:",omitempty"`
 
-	before []harness.Felt // when they began to lie
+	before []harness.Felt // counters when the fault was applied
 }
 
 var lyingKind = Kind{
@@ -89,10 +89,10 @@ func (l *LyingDisk) ProveInForce(ctx context.Context, w harness.World) (string, 
 	return proved(err, l.tell(met))
 }
 
-// lies is what nodes have met since their disks began to lie.
+// lies counts the ignored syncs and the losses since the fault was applied.
 type lies struct {
 	ignored, lost, bytes, names int
-	exposed                     bool // one and the same node has had syncs ignored and lost something
+	exposed                     bool // a single node has both had syncs ignored and lost data
 }
 
 func (l *LyingDisk) own(ctx context.Context, w harness.World) (met lies, err error) {

@@ -25,10 +25,10 @@ type Members struct {
 	// until the change is complete.
 	Lost bool
 
-	asked bool // somebody was asked for the change
+	asked bool // the change was requested from a node
 }
 
-// The kinds, and the variants of the last.
+// The membership kinds, and the variants of replace.
 const (
 	joins       = "join"
 	leaves      = "leave"
@@ -97,7 +97,7 @@ func (m *Members) Change() harness.Change {
 	return harness.Change{Add: m.Add, Remove: m.Remove, Lost: m.Lost}
 }
 
-// after gives the members that there are going to be.
+// after returns the members after the change.
 func (m *Members) after() []int {
 	return sorted(append(m.without(m.Remove), m.Add...))
 }
@@ -107,9 +107,9 @@ func (m *Members) without(gone []int) []int {
 }
 
 const (
-	// membersAsk bounds one question to one node, which may be paused.
+	// membersAsk bounds one request to one node, which may be paused.
 	membersAsk = time.Second
-	// membersPoll is how often the members are asked whether they have changed.
+	// membersPoll is the interval at which the membership is polled.
 	membersPoll = 10 * time.Millisecond
 )
 
@@ -213,7 +213,7 @@ func (m *Members) ProveHealed(ctx context.Context, w harness.World) (string, err
 	return fmt.Sprintf("each of %s says that they are the members", nodeList(m.after())), nil
 }
 
-// gone says that the removed nodes have no process any more.
+// gone verifies that the removed nodes are not running.
 func (m *Members) gone(ctx context.Context, w harness.World) error {
 	for _, n := range m.Remove {
 		if st, err := w.Status(ctx, n); err != nil || st.Up {
@@ -223,7 +223,7 @@ func (m *Members) gone(ctx context.Context, w harness.World) error {
 	return nil
 }
 
-// through says whether the change is through at every member there is.
+// through verifies that every member has completed the change.
 func (m *Members) through(ctx context.Context, w harness.World, s harness.Reconfigurable) error {
 	for _, n := range m.after() {
 		v, err := members(ctx, w, s, n)
@@ -239,8 +239,7 @@ func (m *Members) through(ctx context.Context, w harness.World, s harness.Reconf
 	return nil
 }
 
-// anyone asks nodes in turn who the members are, until one says what is wanted. It
-// gives that node.
+// anyone queries the nodes in turn, and returns the first whose membership satisfies wanted.
 func (m *Members) anyone(ctx context.Context, w harness.World, s harness.Reconfigurable, nodes []int, wanted func(harness.Membership) bool) (int, error) {
 	var told []string
 	for _, n := range nodes {
@@ -259,7 +258,7 @@ func (m *Members) anyone(ctx context.Context, w harness.World, s harness.Reconfi
 	return -1, errors.New(strings.Join(told, "; "))
 }
 
-// members asks one node.
+// members returns one node's view of the membership.
 func members(ctx context.Context, w harness.World, s harness.Reconfigurable, n int) (v harness.Membership, err error) {
 	err = bounded(ctx, w, func(ctx context.Context) (err error) {
 		v, err = s.Members(ctx, w, n)
@@ -277,7 +276,7 @@ func bounded(ctx context.Context, w harness.World, f func(ctx context.Context) e
 	return f(ctx)
 }
 
-// await tries until there is no error or no more time.
+// await retries f until it succeeds or the time runs out.
 func (m *Members) await(ctx context.Context, w harness.World, f func() error) error {
 	for {
 		err := f()

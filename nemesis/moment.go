@@ -11,8 +11,8 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// The variants of a kill that wait for a moment. Their restart is quick, so that the next process
-// meets what the last one has left under way.
+// The variants of a kill that wait for a moment. They restart quickly, so that the old process's requests are
+// still in flight.
 const (
 	killSyncing = string(harness.WhileSyncing)
 	killSending = string(harness.WhileSending)
@@ -20,10 +20,10 @@ const (
 
 var moments = []string{killSyncing, killSending}
 
-// momentPatience is how long they wait.
+// momentPatience bounds the wait for that moment.
 const momentPatience = time.Second
 
-// drawMoment makes a kill one of those variants, if one is asked for.
+// drawMoment sets the moment of a kill if the entry's variant has one.
 func (k *Kill) drawMoment(d Draw) *Kill {
 	if slices.Contains(moments, d.Variant) {
 		k.Moment, k.down = harness.Moment(d.Variant), drawQuick(d)
@@ -40,7 +40,7 @@ func (k *Kill) applyAtMoment(ctx context.Context, w harness.World, lease time.Du
 	return err
 }
 
-// met sees that the kill has met its moment, if it has one.
+// met verifies that the kill happened at its moment, if it has one.
 func (k *Kill) met() (evidence string, err error) {
 	switch {
 	case k.Moment == "":

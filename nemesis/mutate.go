@@ -38,7 +38,7 @@ type mutation struct {
 	others []harness.Episode
 }
 
-// briefest leaves a mutated episode the time to be felt, and to heal before the next.
+// briefest is the time that a mutated episode needs to take effect, and to heal before the next.
 const briefest = 60 * time.Millisecond
 
 func reconfigures(e harness.Episode) bool { return SpecOf(e.Fault).Reconfigures() }
@@ -77,12 +77,13 @@ func (m mutation) move(e harness.Episode) []harness.Episode {
 	return append(m.others, e)
 }
 
-// repeat is for faults that stop nodes and leave no damage: more of that would be another test.
+// repeat duplicates an episode that stops nodes without damaging them. Repeated damage would change what is
+// tested.
 func (m mutation) repeat(e harness.Episode) []harness.Episode {
 	if k, _ := kindNamed(e.Fault.Kind()); !k.Stops || k.Once || e.Aim != nil {
 		return nil
 	}
-	stored, _ := Encode([]harness.Episode{e}) // Decode refuses what it could not store
+	stored, _ := Encode([]harness.Episode{e}) // if this fails, so does Decode
 	twin, err := Decode(stored)
 	if err != nil {
 		return nil
@@ -91,7 +92,7 @@ func (m mutation) repeat(e harness.Episode) []harness.Episode {
 	return m.move(twin[0])
 }
 
-// independent reports whether two episodes may surely overlap.
+// independent reports whether two episodes can safely overlap.
 func independent(a, b harness.Episode) bool {
 	x, _ := kindNamed(a.Fault.Kind())
 	y, _ := kindNamed(b.Fault.Kind())

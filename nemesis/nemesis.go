@@ -92,7 +92,7 @@ func (s Spec) Needs() harness.Capability {
 	if s.crashesAtSite() {
 		return harness.CanAimAtSites
 	}
-	k, _ := kindNamed(s.Kind) // of an unknown kind no need is known
+	k, _ := kindNamed(s.Kind) // an unknown kind needs nothing
 	return cmp.Or(k.VariantNeeds[s.Variant], k.Needs)
 }
 
@@ -117,7 +117,7 @@ func (s Spec) Traits() (all harness.Traits) {
 	return cmp.Or(all, k.Traits)
 }
 
-// traitsOf returns the traits of a fault.
+// traitsOf returns the traits of a fault, including those that depend on its fields.
 func traitsOf(f harness.Fault) harness.Traits {
 	if a, ok := f.(*Action); ok && a.Restarts != nil {
 		return actionTraits | harness.Restarts
@@ -204,7 +204,7 @@ func List(specs []Spec) string {
 
 // IsAll reports whether a fault list consists of "all" and at most a limit.
 func IsAll(list string) bool {
-	listed, _ := textfmt.Names(list) // Parse refuses it
+	listed, _ := textfmt.Names(list) // Parse reports the error
 	return slices.Equal(slices.DeleteFunc(listed, isLimit), []string{"all"})
 }
 
@@ -266,8 +266,7 @@ func nodeList(nodes []int) string {
 	return b.String()
 }
 
-// each runs f for all nodes at the same time, with their places in the list,
-// and joins what went wrong.
+// each calls f concurrently for every node and its index, and joins the errors.
 func each(ctx context.Context, w harness.World, nodes []int, f func(ctx context.Context, i, node int) error) error {
 	return w.All(ctx, len(nodes), func(ctx context.Context, i int) error {
 		if err := f(ctx, i, nodes[i]); err != nil {
@@ -277,7 +276,7 @@ func each(ctx context.Context, w harness.World, nodes []int, f func(ctx context.
 	})
 }
 
-// proved is what a proof answers: the evidence, or why there is none.
+// proved returns the evidence if err is nil, and otherwise the error.
 func proved(err error, evidence string) (string, error) {
 	if err != nil {
 		return "", err

@@ -25,7 +25,7 @@ import (
 //	},
 type Option struct {
 	forms    []string                // for help: the words, or the name of the amount
-	variants []string                // that it goes with; nil: any, or none
+	variants []string                // the variants that accept it; nil means no restriction
 	check    func(word string) error // ErrOtherOption, or what is wrong with the value
 }
 
@@ -140,7 +140,7 @@ func BitRate(form string, least, most int64) Amount[int64] {
 	return scaled(form, least, most, 1000, "bit", "kbit", "Mbit", "Gbit")
 }
 
-// scaled is an amount with units, in either case, of which each is step times the one before.
+// scaled returns an amount with case-insensitive units, each of which is step times the previous one.
 func scaled(form string, least, most, step int64, units ...string) Amount[int64] {
 	show := func(v int64) string {
 		i := 0
@@ -162,7 +162,7 @@ func scaled(form string, least, most, step int64, units ...string) Amount[int64]
 	})
 }
 
-// ranged is an amount with bounds. Help shows them, and with them the unit.
+// ranged returns an amount with bounds, which help shows with their unit.
 func ranged[T cmp.Ordered](form string, least, most T, show func(T) string, parse func(string) (T, error)) Amount[T] {
 	bounds := show(least) + " to " + show(most)
 	return NewAmount(form+" ("+bounds+")", func(text string) (T, error) {
@@ -177,7 +177,7 @@ func ranged[T cmp.Ordered](form string, least, most T, show func(T) string, pars
 	})
 }
 
-// optionsOf returns the options of a variant; "": of an entry that names none.
+// optionsOf returns the options of a variant, or of an entry without one if variant is "".
 func (k *Kind) optionsOf(variant string) []Option {
 	all := k.Options
 	if part, ok := k.part(variant); ok {
@@ -207,8 +207,8 @@ func (k *Kind) isName(word string) bool {
 	return k.open && !Target.matches(word) && !isPlace(word) && textfmt.CheckName("", word) == nil
 }
 
-// spec reads the words that follow the name of the kind. Beside another variant, one that is a
-// size or "rare" is an option.
+// spec parses the words that follow the kind's name. A size or "rare" is an option if the entry has another
+// variant.
 func (k *Kind) spec(fields []string) (Spec, error) {
 	s := Spec{Kind: k.Name}
 	at := slices.IndexFunc(fields, func(w string) bool {
@@ -242,7 +242,7 @@ func (s Spec) With(option string) (_ Spec, ok bool) {
 	return extended, true
 }
 
-// checkOptions refuses what cannot stand beside the variant.
+// checkOptions rejects options that the variant does not accept.
 func (k *Kind) checkOptions(s Spec, given []string) error {
 	options := k.acceptedBy(s.Variant)
 	which := func(word string) int {
@@ -273,7 +273,7 @@ func (k *Kind) checkOptions(s Spec, given []string) error {
 	return nil
 }
 
-// noOption says why a word cannot stand beside a variant.
+// noOption returns the error for a word that is not an option of the variant.
 func (k *Kind) noOption(variant, word string) error {
 	var others, forms []string
 	for _, v := range k.Variants {
@@ -298,8 +298,8 @@ func (k *Kind) noOption(variant, word string) error {
 	return textfmt.Unknown("option of "+s.String(), word, forms)
 }
 
-// optionHelp returns a line with the options of all variants, and one for each group of variants
-// that have the same further ones.
+// optionHelp returns a line with the common options, and a line for each group of variants that have the same
+// additional options.
 func (k *Kind) optionHelp() (lines []string) {
 	all := append([]string{""}, k.Variants...)
 	common := k.optionForms("")

@@ -19,8 +19,8 @@ const (
 	shapeMajority = "majority" // a random minority against the rest
 	shapeBridge   = "bridge"   // two parts, and one node that sees both
 	shapeRing     = "ring"     // majorities-ring: every node sees a majority, no two the same one
-	shapeOneWay   = "one-way"  // one node is heard by nobody, but hears
-	shapeIsolated = "isolated" // of an entry with a target and no shape
+	shapeOneWay   = "one-way"  // one node can receive but not send
+	shapeIsolated = "isolated" // for an entry with a target and no shape
 )
 
 // Partition cuts links between nodes, or between the clients and nodes.
@@ -32,8 +32,8 @@ type Partition struct {
 	Among []int // all participating nodes, ascending
 	Links []harness.Link
 
-	// The system's own messages on all links when they were cut, and when they
-	// were restored; nil: this world cannot count them.
+	// The system's traffic on all links when they were cut and when they were restored, or nil if the world
+	// cannot count it.
 	cut, restored []harness.Traffic
 }
 
@@ -46,7 +46,7 @@ var partitionKind = Kind{
 	OnlyNamed:    []string{ofClients},
 	Options:      []Option{Target.For("", ofClients), OneOf(leader, same).For(nodeShapes...)},
 	VariantNeeds: map[string]harness.Capability{ofClients: harness.CanCutClients},
-	untold:       nodeShapes, // one may become another
+	untold:       nodeShapes, // a shape may be replaced by another
 	Needs:        harness.CanCut,
 	Traits:       harness.Partitions,
 	On:           Network,
@@ -126,8 +126,8 @@ func NewPartition(id, shape string, order []int) *Partition {
 		p.split(order[1:k], order[k:])
 		p.Text = nodeList(sorted(order[1:k])) + " | " + nodeList(order[:1]) + " sees both | " + nodeList(sorted(order[k:]))
 	case shapeRing:
-		// Node i of the ring keeps its nearest neighbours, enough for a
-		// majority with itself; the distance is symmetric, so links are.
+		// Each node stays connected to enough of its nearest neighbours to form a majority. Distance is
+		// symmetric, so the links are too.
 		reach := (n/2 + 1) / 2
 		for i, a := range order {
 			for j, b := range order {
@@ -228,7 +228,7 @@ func (p *Partition) ProveInForce(ctx context.Context, w harness.World) (string, 
 	return proved(err, evidence)
 }
 
-// inForce also gives how many of the system's own messages were stopped so far.
+// inForce verifies the partition, and counts the system's messages that it has blocked.
 func (p *Partition) inForce(ctx context.Context, w harness.World) (evidence string, stopped uint64, err error) {
 	earlier, err := p.traffic(ctx, w)
 	if err != nil {
@@ -281,7 +281,7 @@ func (p *Partition) ProveHealed(ctx context.Context, w harness.World) (string, e
 	return proved(errors.Join(err, wrong), evidence)
 }
 
-// all are the links that it could have cut.
+// all returns every link that the partition could cut.
 func (p *Partition) all() []harness.Link {
 	if p.Shape == ofClients {
 		return clientLinks(p.Among)
@@ -307,7 +307,7 @@ func (p *Partition) traffic(ctx context.Context, w harness.World) ([]harness.Tra
 	return t, err
 }
 
-// delta is what was counted since.
+// delta returns the traffic between two samples.
 func delta(now, since []harness.Traffic) []harness.Traffic {
 	d := slices.Clone(now)
 	for i := range d {
@@ -317,13 +317,12 @@ func delta(now, since []harness.Traffic) []harness.Traffic {
 	return d
 }
 
-// convincing is how many messages have to be lost on a link before it is taken for
-// cut: one can be lost by chance.
+// convincing is how many messages a link must lose to count as cut. A single message can be lost by chance.
 const convincing = 10
 
-// own holds the system's own messages since a time against what is cut: none arrive
-// there, and some do elsewhere, unless all were sent after the earlier count. It gives
-// how many were sent over the links that are cut, and how many arrived on the others.
+// own checks the system's traffic after the sample since. Cut links must deliver nothing. Open links must
+// deliver something, unless all their messages were sent after the sample earlier. It returns the numbers of
+// messages sent on cut links and delivered on open ones.
 func (p *Partition) own(now, earlier, since []harness.Traffic, cut []harness.Link) (stopped, arrived uint64, err error) {
 	late, got := delta(earlier, since), delta(now, since)
 	var wrong []string
@@ -345,7 +344,7 @@ func (p *Partition) own(now, earlier, since []harness.Traffic, cut []harness.Lin
 	return stopped, arrived, nil
 }
 
-// probe says whether exactly the given links are cut.
+// probe verifies that exactly the given links are cut.
 func (p *Partition) probe(ctx context.Context, w harness.World, cut []harness.Link) (string, error) {
 	links := p.all()
 	arrived, err := w.Probe(ctx, links)

@@ -18,11 +18,11 @@ type Pause struct {
 	// Signal selects SIGSTOP instead of the cgroup freezer.
 	Signal bool `json:",omitempty"`
 
-	since int64            // when they were seen standing still
-	still []harness.Status // as they were last seen
+	since int64            // when the processes were first observed paused
+	still []harness.Status // their latest status
 }
 
-// pauseWatch is how long a paused process is watched standing still.
+// pauseWatch is how long a paused process is observed for progress.
 const pauseWatch = 50 * time.Millisecond
 
 // sigstop is the variant that pauses by a signal.
@@ -130,7 +130,7 @@ func ranBetween(was, is harness.Status) bool {
 	return is.UserWork > was.UserWork // it decreases when a child that was exiting disappears
 }
 
-// paused gives the state of a process that must be paused.
+// paused returns the status of a process, or an error if it is not paused.
 func paused(ctx context.Context, w harness.World, node int) (harness.Status, error) {
 	s, err := w.Status(ctx, node)
 	if err == nil && !(s.Up && s.Paused) {

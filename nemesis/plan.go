@@ -8,11 +8,11 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// plan is a schedule while it is made: which episodes have their place, and so
-// who is a member when, and who is busy.
+// plan is a schedule under construction. Its placed episodes determine which nodes are members, and which are
+// busy, at any time.
 type plan struct {
 	cluster Cluster
-	nodes   int           // the cluster begins with
+	nodes   int           // the initial size of the cluster
 	length  time.Duration // of the fault phase
 	margin  time.Duration // between two episodes that would disturb each other
 	out     []planned
@@ -23,8 +23,7 @@ type plan struct {
 	possible func(Spec) bool // see ScheduleOf
 }
 
-// changes gives changes of the members their place, one after the other in time:
-// what each can do depends on those before.
+// changes places the membership changes in chronological order, because each depends on the earlier ones.
 func (l *plan) changes(all []planned) {
 	firsts, rest := split(all, func(p planned) bool { return p.first })
 	var fit []planned
@@ -47,8 +46,8 @@ func (l *plan) changes(all []planned) {
 	}
 }
 
-// inGap places an episode where it is, or else in the first gap there is. One with fixed
-// times stays, and is drawn again: a fault of another size or shape may fit.
+// inGap places an episode at its own time, or else in the first gap. An episode with fixed times is redrawn
+// instead, because a fault of another size or shape may fit.
 func (l *plan) inGap(p planned, place func(planned) bool) {
 	ok := place(p)
 	for step := 0; step < 100 && !ok; step++ {
@@ -60,7 +59,7 @@ func (l *plan) inGap(p planned, place func(planned) bool) {
 	}
 }
 
-// place draws an episode's fault. It says no if there are too few nodes for it.
+// place draws an episode's fault and adds it to the plan. It returns false if too few nodes are free.
 func (l *plan) place(p planned) bool {
 	if !p.stretch(l.length) {
 		return false
@@ -98,7 +97,7 @@ func (l *plan) place(p planned) bool {
 	return true
 }
 
-// redraws is how often an episode is drawn where few of its draws fit.
+// redraws is the number of attempts for an episode whose draws seldom fit.
 const redraws = 8
 
 // persist places an episode if one of several draws fits.
@@ -111,7 +110,7 @@ func (l *plan) persist(p planned) bool {
 	return false
 }
 
-// count returns how many episodes of an entry have their place.
+// count returns the number of placed episodes of an entry.
 func (l *plan) count(spec int) (n int) {
 	for i := range l.out {
 		if l.out[i].spec == spec {
@@ -121,7 +120,7 @@ func (l *plan) count(spec int) (n int) {
 	return n
 }
 
-// exhausted reports whether an entry has all the episodes that it may have.
+// exhausted reports whether an entry has reached its maximum number of episodes.
 func (l *plan) exhausted(spec int) bool {
 	most := l.specs[spec].When.Times
 	if l.specs[spec].once() {
@@ -130,16 +129,16 @@ func (l *plan) exhausted(spec int) bool {
 	return most > 0 && l.count(spec) >= most
 }
 
-// spent reports whether a variant has had the one episode that it may have.
+// spent reports whether a variant that is limited to one episode already has it.
 func (l *plan) spent(s Spec) bool {
 	return slices.ContainsFunc(l.out, func(q planned) bool { return q.kind.Once && SpecOf(q.fault) == s })
 }
 
-// mute says that a fault of links would do nothing: hardly ever is there anybody who would
-// send over its links. Nobody would notice it, so it would prove nothing. For disks see idle.
+// mute reports whether a network fault could not be verified because its links would carry almost no traffic.
+// See [plan.idle] for disks.
 func (l *plan) mute(p planned) bool {
 	least := l.margin / 2
-	if p.when != (Timing{}) { // it may be shorter than that
+	if p.when != (Timing{}) { // an explicit timing may be shorter
 		least = min(least, p.length/2)
 	}
 	switch f := p.fault.(type) {
@@ -151,9 +150,8 @@ func (l *plan) mute(p planned) bool {
 	return l.idle(p, least)
 }
 
-// used is for how long a link is sure to be used during an episode: the processes that
-// it takes run, and the nodes at both ends are members. One that is to leave may be
-// gone as soon as the change begins.
+// used returns how long a link is certain to be in use during an episode: the nodes in takes are running, and
+// both ends are members. A leaving node may be gone as soon as its change begins.
 func (l *plan) used(k harness.Link, p *planned, takes ...int) time.Duration {
 	from, to := p.at, p.at+p.length
 	var stopped time.Duration
@@ -174,20 +172,19 @@ func (l *plan) used(k harness.Link, p *planned, takes ...int) time.Duration {
 	return to - from - stopped
 }
 
-// near says that two episodes overlap, or nearly do.
+// near reports whether two episodes overlap, or nearly do.
 func (l *plan) near(p, q *planned) bool {
 	margin := min(p.margin, q.margin)
 	return q.at < p.at+p.length+margin && p.at < q.at+q.length+margin
 }
 
-// members gives the nodes that belong to the cluster at any time of an episode,
-// ascending.
+// members returns the nodes that are members at any time during an episode, in ascending order.
 func (l *plan) members(p *planned) []int {
 	there := make([]int, l.nodes)
 	for i := range there {
 		there[i] = i
 	}
-	for i := range l.out { // in the order of time, as far as they are changes
+	for i := range l.out { // membership changes are in chronological order
 		q := &l.out[i]
 		if l.through(q, p) {
 			there = slices.DeleteFunc(there, func(n int) bool { return slices.Contains(q.change().Remove, n) })
@@ -199,14 +196,13 @@ func (l *plan) members(p *planned) []int {
 	return there
 }
 
-// through reports whether the change of an episode is over when another begins. One change waits for
-// the other, however close they are.
+// through reports whether a membership change is complete when p begins. A change always waits for the
+// previous one.
 func (l *plan) through(change, p *planned) bool {
 	return change.at+change.length+l.margin <= p.at || change.at < p.at && p.kind.Needs == harness.CanReconfigure
 }
 
-// size is how large the cluster is when an episode begins; a change that is under
-// way does not count.
+// size returns the size of the cluster when an episode begins, ignoring changes in progress.
 func (l *plan) size(p *planned) int {
 	n := l.nodes
 	for i := range l.out {
@@ -217,7 +213,7 @@ func (l *plan) size(p *planned) int {
 	return n
 }
 
-// spare gives the next node that has not joined.
+// spare returns the next node that has not joined.
 func (l *plan) spare() int {
 	n := l.nodes
 	for i := range l.out {
@@ -228,14 +224,14 @@ func (l *plan) spare() int {
 	return n
 }
 
-// busy says that an episode must not use a node, because of another one.
+// busy reports whether another episode prevents p from using a node.
 func (l *plan) busy(p *planned, node int) bool {
 	strikes := p.kind.On.ofNode()
 	for i := range l.out {
 		q := &l.out[i]
 		c := q.change()
 		if strikes && slices.Contains(c.Remove, node) && q.at < p.at+p.length+l.margin {
-			return true // it is about to go, or has gone
+			return true // the node is leaving or has left
 		}
 		if !l.near(p, q) || p.awaits(q) || q.awaits(p) {
 			continue

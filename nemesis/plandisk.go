@@ -7,18 +7,18 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// idle reports whether an episode is a fault of disks that nobody would notice, since none of
-// its nodes has anything to write for the least time.
+// idle reports whether an episode could not take effect because its nodes would write for less than the time
+// least.
 func (l *plan) idle(p planned, least time.Duration) bool {
 	switch f := p.fault.(type) {
 	case *LyingDisk:
 		if p.when == (Timing{}) {
 			return false // it must not displace a loss of power: see exposeLies
 		}
-	case *Action: // one that was not requested by name, or for a faulty node, should not fail for lack of a majority
+	case *Action: // an action that was chosen at random should not fail for lack of a majority
 		return p.variant == "" && !l.specs[p.spec].Has(same) && !l.writes(f.Node, l.members(&p), p.at, p.name)
 	case *Amnesia:
-		p.length = f.Age // a rollback takes what is written in that time
+		p.length = f.Age // a rollback discards the writes of that period
 	default:
 		if !definitionOf(f).Traits.Any(harness.SlowsDisk | harness.FailsDisk) {
 			return false
@@ -27,7 +27,7 @@ func (l *plan) idle(p planned, least time.Duration) bool {
 	return l.writing(p, p.length) < min(least, p.length/2)
 }
 
-// writing returns for how much of the first part of an episode one of its nodes writes.
+// writing returns how long at least one of an episode's nodes writes during its initial part.
 func (l *plan) writing(p planned, part time.Duration) time.Duration {
 	const samples = 32
 	step, members := part/samples, l.members(&p)
@@ -40,8 +40,8 @@ func (l *plan) writing(p planned, part time.Duration) time.Duration {
 	return busy
 }
 
-// writes reports whether a node can be expected to write at some time: it runs, and is in touch
-// with a majority that does. The episode of the given name does not count.
+// writes reports whether a node can be expected to write at a time: it is running, and connected to a running
+// majority. The episode named except is ignored.
 func (l *plan) writes(node int, members []int, at time.Duration, except string) bool {
 	peers := slices.Clone(members)
 	for i := range l.out {
@@ -61,8 +61,8 @@ func (l *plan) writes(node int, members []int, at time.Duration, except string) 
 	return slices.Contains(peers, node) && 2*len(peers) > len(members)
 }
 
-// end returns when an episode is healed. Its length counts from when it is applied, which
-// takes a rollback the age of its snapshot.
+// end returns when an episode is healed. A rollback is applied only after its snapshot has aged, and its
+// length counts from then.
 func (p *planned) end() time.Duration {
 	if a, ok := p.fault.(*Amnesia); ok {
 		return p.at + a.Age + p.length
@@ -70,9 +70,9 @@ func (p *planned) end() time.Duration {
 	return p.at + p.length
 }
 
-// exposeLies moves the episodes of lying disks to where a loss of power meets them, since the
-// first honest sync makes up for all lies. One that finds none is left out. Those whose times
-// were given or that others rely on stay, and so do all in a schedule without a loss of power.
+// exposeLies moves each episode of a lying disk so that it overlaps a power loss, because the first real sync
+// makes all earlier writes durable. An episode that cannot overlap one is dropped. Episodes with explicit
+// times or with dependents stay, and a schedule without a power loss is unchanged.
 func (l *plan) exposeLies() {
 	outages, _ := split(l.out, func(p planned) bool { return traitsOf(p.fault).Any(harness.LosesUnsynced) })
 	if outages == nil {
@@ -91,8 +91,8 @@ func (l *plan) exposeLies() {
 	}
 }
 
-// placeAround places an episode so that another one begins in its middle, and one of the two
-// strikes all nodes of the other. Its own have something to write by then.
+// placeAround places p so that other begins in its middle, and the nodes of one include those of the other.
+// The nodes of p must have written by then.
 func (l *plan) placeAround(p, other planned) bool {
 	p.at = max(0, other.at-p.length/2)
 	p.length = min(p.length, l.length-p.at)
@@ -109,7 +109,7 @@ func (l *plan) placeAround(p, other planned) bool {
 	return false
 }
 
-// nested reports whether one of two episodes strikes all nodes of the other, whoever leads.
+// nested reports whether the nodes of one episode include those of the other, for every possible leader.
 func nested(p, q *planned) bool {
 	ps, qs := p.episode().Candidates(), q.episode().Candidates()
 	for i := range max(len(ps), len(qs)) {

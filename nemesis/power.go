@@ -23,7 +23,7 @@ type Power struct {
 	lost *harness.DataLoss
 }
 
-// losses are the variants that choose what is gone.
+// losses are the variants that select which data is lost.
 var losses = []string{string(harness.LoseUnsynced), string(harness.LoseSuffix), string(harness.LoseTorn), string(harness.LoseNames), powerReorder,
 	string(harness.LosePadded)}
 
@@ -100,7 +100,7 @@ func validateLoss(loss harness.PowerLoss) error {
 	return loss.Validate()
 }
 
-// lossIn returns a loss restricted to some files, if it is of a kind that can be.
+// lossIn restricts a loss to some files, if its kind supports that.
 func lossIn(loss harness.PowerLoss, files harness.Files) harness.PowerLoss {
 	if loss == harness.LoseReordered {
 		return harness.ReorderedIn(files)
@@ -168,7 +168,7 @@ func (p *Power) ProveApplied(ctx context.Context, w harness.World) (string, erro
 	return evidence + "; " + t.String(), nil
 }
 
-// A toll is what one loss of power has taken.
+// A toll counts the unsynced changes at one power loss, and those that were lost.
 type toll struct{ writes, lost, bytes, names, undone uint64 }
 
 func (p *Power) toll(now []harness.Felt) (t toll) {
@@ -220,7 +220,7 @@ func (p *Power) ProveHealed(ctx context.Context, w harness.World) (string, error
 	switch {
 	case disk.Mechanism != "":
 		evidence += fmt.Sprintf("; on %s, %s", disk.Mechanism, t)
-	case p.Loss == harness.LoseAny: // these words are in the hashes by which stored runs are replayed
+	case p.Loss == harness.LoseAny: // replays compare hashes that include this text
 		evidence += "; " + t.ofWrites()
 	}
 	if p.Loss != harness.LoseAny || t.writes == 0 {
@@ -229,12 +229,11 @@ func (p *Power) ProveHealed(ctx context.Context, w harness.World) (string, error
 	return evidence, everLost(ctx, w)
 }
 
-// luck is the chance below which it is not believed that all writes that were not
-// durable have survived.
+// luck is the probability below which the survival of all unsynced writes counts as a failure of the fault.
 const luck = 1e-4
 
-// everLost looks at all losses of power of the run so far: did any node ever lose what it
-// had not synced? Of n such writes all survive with a chance of 1 in n+1 at most.
+// everLost returns an error if the run's power losses have implausibly lost nothing. The probability that all
+// of n unsynced writes survive is at most 1/(n+1).
 func everLost(ctx context.Context, w harness.World) error {
 	var unsynced, lost uint64
 	chance := 1.0

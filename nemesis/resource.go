@@ -65,7 +65,7 @@ func shortageOf(r harness.Resource, effect harness.Traits, limit func(Draw) harn
 		Name:    string(r),
 		Needs:   r.Capability(),
 		Traits:  effect | harness.Restarts | harness.NotHunted,
-		On:      Machine, // a process that crawls or ends could not prove a fault of its disk
+		On:      Machine, // a disk fault cannot be verified on a throttled or dead process
 		Stops:   r == harness.Memory,
 		Options: []Option{Target, amount},
 		Draw: func(d Draw) harness.Fault {
@@ -126,7 +126,8 @@ func (s *Shortage) ProveInForce(ctx context.Context, w harness.World) (string, e
 	return proved(err, strings.Join(met, "; "))
 }
 
-// met describes what the nodes have met. The error says what contradicts the fault.
+// met describes the limit's effects on the nodes. It returns an error if an observation contradicts the
+// fault.
 func (s *Shortage) met(ctx context.Context, w harness.World) (evidence []string, err error) {
 	crashes, err := w.Crashes(ctx)
 	if err != nil {
@@ -165,7 +166,7 @@ func pressureText(node int, p harness.Pressure) string {
 	return text
 }
 
-// ended returns whether a crash is that of a node over this fault.
+// ended returns a predicate for the crashes of a node that this fault caused.
 func (s *Shortage) ended(node int) func(harness.Crash) bool {
 	return func(c harness.Crash) bool { return c.Node == node && c.At >= s.since && c.OutOf == s.Limit.Of }
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// The variants of a kill that say when the nodes are started again.
+// The variants of a kill that determine when the nodes restart.
 const (
-	restartNow   = "now"   // as soon as they are seen to be gone
+	restartNow   = "now"   // as soon as the kill is verified
 	restartQuick = "quick" // before requests and failure detectors time out
 	restartLate  = "late"  // after half of the fault phase, with much to catch up on
 	restartLoop  = "loop"  // at once, only to be killed again while they recover
@@ -34,19 +34,19 @@ var (
 	loopLife  = Duration("LIFE", time.Millisecond, longestLife)
 )
 
-// drawRestart makes a kill one of those variants, if one is asked for.
+// drawRestart sets the restart of a kill if the entry's variant specifies one.
 func (k *Kill) drawRestart(d Draw) *Kill {
 	if slices.Contains(restartVariants, d.Variant) {
 		k.Restart = d.Variant
 	}
 	switch k.Restart {
 	case restartNow:
-		k.down = time.Millisecond // an episode has a length
+		k.down = time.Millisecond // an episode's length must be positive
 	case restartQuick:
 		k.down = drawQuick(d)
 	case restartLoop:
 		k.down = time.Millisecond
-		// How long recovery takes is not known, so lives are of several orders of magnitude.
+		// The recovery time is unknown, so the lifetimes span several orders of magnitude.
 		for range loopTimes.Or(d, 2+d.Rand.IntN(3)) {
 			most := loopLife.Or(d, 200*time.Millisecond) >> d.Rand.IntN(7)
 			k.Lives = append(k.Lives, d.Between(most/2, most))
@@ -59,7 +59,7 @@ func drawQuick(d Draw) time.Duration {
 	return quickDown.Or(d, d.Between(20*time.Millisecond, 200*time.Millisecond))
 }
 
-// downOf returns after how long a fault was drawn to restart its nodes; 0: when its episode ends.
+// downOf returns the downtime that was drawn for a fault, or 0 if it lasts for the whole episode.
 func downOf(f harness.Fault) time.Duration {
 	switch f := f.(type) {
 	case *Kill:
@@ -67,13 +67,13 @@ func downOf(f harness.Fault) time.Duration {
 	case *Power:
 		return f.down
 	case *Action, *Upgrade, *Boot:
-		return time.Millisecond // an episode has a length
+		return time.Millisecond // an episode's length must be positive
 	}
 	return 0
 }
 
-// stretch gives a late restart its half of the fault phase, unless its entry says when. It
-// reports false for all such episodes but the first, which leaves them no room.
+// stretch extends a late restart to half of the fault phase, unless its entry has a timing. It returns false
+// for all but the first such episode, because there is no room for more.
 func (p *planned) stretch(phase time.Duration) bool {
 	if builtin(p.kind.Name) != killKind.Name || p.variant != restartLate ||
 		p.when != (Timing{}) && p.when != (Timing{Times: 1}) {
@@ -83,8 +83,8 @@ func (p *planned) stretch(phase time.Duration) bool {
 	return p.first
 }
 
-// inForce is how long an episode lasts. A kill that is over sooner than planned keeps its nodes
-// for all of that time: they need it to start.
+// inForce returns how long an episode's fault is active. A kill that ends early still reserves its nodes for
+// the planned length, because they need time to start.
 func (p *planned) inForce() time.Duration {
 	if down := downOf(p.fault); down > 0 {
 		return min(down, p.length)
@@ -107,7 +107,7 @@ func (k *Kill) loop(ctx context.Context, w harness.World, i int, lease time.Dura
 		if err := w.Kill(ctx, n, lease); err != nil {
 			return err
 		}
-		// Only now: to look at a process may take longer than it is to live.
+		// The status is read after the kill, because reading it may take longer than the process should live.
 		switch s, err := w.Status(ctx, n); {
 		case err != nil:
 			return err
@@ -120,7 +120,7 @@ func (k *Kill) loop(ctx context.Context, w harness.World, i int, lease time.Dura
 	return nil
 }
 
-// looped ends the evidence of a loop with how old each process became.
+// looped returns the suffix of a loop's evidence, which lists the lifetime of each process.
 func (k *Kill) looped() (evidence string) {
 	for i, ages := range k.lived {
 		if ages != nil {
@@ -130,7 +130,7 @@ func (k *Kill) looped() (evidence string) {
 	return evidence
 }
 
-// downtime ends the evidence of a restart with how long it has really taken.
+// downtime returns the suffix of a restart's evidence, which gives the measured downtime.
 func (k *Kill) downtime() string {
 	if k.Restart == "" {
 		return ""

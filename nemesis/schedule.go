@@ -92,24 +92,23 @@ func (c Cluster) schedulePhase(possible func(Spec) bool, seed uint64, specs []Sp
 	return l.episodes()
 }
 
-// outsideAll reports whether it is a fault that "all" never draws. A list without one keeps its
-// first draft, on which published results rest, unless an entry is hidden.
+// outsideAll reports whether "all" never draws this fault. Published results depend on the first draft of
+// lists without such a fault, so that draft is kept unless an entry is hidden.
 func (s Spec) outsideAll() bool {
-	k, _ := kindNamed(s.Kind) // ScheduleOf has seen it
+	k, _ := kindNamed(s.Kind) // ScheduleOf has validated it
 	return !k.InAll || slices.Contains(k.OnlyNamed, s.Variant) || s.crashesAtSite()
 }
 
-// drafts is how often a schedule is drawn anew until it has every entry and meets its constraints.
+// drafts bounds the attempts to draw a schedule that contains every entry and meets its constraints.
 const drafts = 64
 
-// constrained reports whether it asks for something that not every draft has room for.
+// constrained reports whether the entry has a requirement that a draft may fail to meet.
 func (s Spec) constrained() bool {
 	return s.Limit != Limit{} || s.When.Times > 0 || s.When.After != "" || s.Has(leader) || s.Has(same) ||
 		s.draw().placed() || builtin(s.Kind) == upgrades
 }
 
-// newPlan returns an empty draft. In every other one the episodes are so short that all entries
-// can take turns.
+// newPlan returns an empty draft. Every second draft has episodes short enough for all entries to take turns.
 func newPlan(possible func(Spec) bool, specs []Spec, nodes int, length time.Duration, draft int) *plan {
 	l := &plan{nodes: nodes, length: length, longest: length, margin: min(settle, length/8), specs: specs, limit: LimitOf(specs), possible: possible}
 	if draft%2 == 1 {
@@ -123,7 +122,7 @@ func newPlan(possible func(Spec) bool, specs []Spec, nodes int, length time.Dura
 	return l
 }
 
-// least is how many episodes an entry has to get.
+// least returns the minimum number of episodes of an entry.
 func (s Spec) least() int {
 	if s.When.spread() {
 		return s.When.Times
@@ -139,7 +138,7 @@ func (l *plan) least(spec int) int {
 	return l.specs[spec].least()
 }
 
-// timelines draws when the episodes of all entries are, by time.
+// timelines draws the times of all entries' episodes, in chronological order.
 func (l *plan) timelines(seed uint64, draft int) (all []planned) {
 	for i := range l.specs {
 		stream := (0x6e656d65736973<<8 | uint64(i)) + uint64(draft)<<32
@@ -154,18 +153,17 @@ func (l *plan) timelines(seed uint64, draft int) (all []planned) {
 
 func byTime(a, b planned) int { return cmp.Compare(a.at, b.at) }
 
-// fill gives the episodes their places and their faults.
+// fill places the episodes and draws their faults.
 func (l *plan) fill(all []planned) {
-	// What cannot move goes before what can.
+	// Episodes with fixed times are placed first.
 	fixed, free := split(all, func(p planned) bool { return p.when.fixed() })
-	// Changes of the members come first, since they decide whom the other
-	// faults can strike.
+	// Membership changes come first, because they determine which nodes the other faults can target.
 	changes, others := split(slices.Concat(fixed, free), func(p planned) bool { return p.kind.Needs == harness.CanReconfigure })
 	l.changes(changes)
-	// Each spec's first episode finds its place before any second one; if
-	// its nodes are busy it takes the first gap there is.
+	// The first episode of every entry is placed before any second one. If its nodes are busy, it moves to
+	// the first gap.
 	firsts, rest := split(others, func(p planned) bool { return p.first })
-	var repeats []planned // of nodes that are not chosen yet
+	var repeats []planned // these reuse nodes that are not chosen yet
 	for _, p := range firsts {
 		if p.spec > 0 && l.specs[p.spec].Has(same) && l.source(&p) == nil {
 			repeats = append(repeats, p)
@@ -190,19 +188,19 @@ func (l *plan) fill(all []planned) {
 	l.exposeLies()
 }
 
-// hidden reports whether the faults of another entry could pass for those of this one, as
-// those of "kill:one" for "kill:all".
+// hidden reports whether another entry's faults could be mistaken for this entry's, as those of "kill:one"
+// for "kill:all".
 func (s Spec) hidden(list []Spec) bool {
 	return s.what() != s.Told() && slices.ContainsFunc(list, func(other Spec) bool {
 		return other.what() != s.what() && other.Told().Overlaps(s.Told())
 	})
 }
 
-// what returns an entry without when and how many.
+// what returns the entry without its timing and limit.
 func (s Spec) what() Spec { return Spec{Kind: s.Kind, Variant: s.Variant, Options: s.Options} }
 
-// leftOut refuses a plan in which an entry that is hidden or has fixed times lacks an episode, or
-// if it is strict any entry.
+// leftOut rejects a plan that lacks an episode of a hidden entry or of one with fixed times. If strict is
+// set, this applies to every entry.
 func (l *plan) leftOut(strict bool) error {
 	for i, s := range l.specs {
 		if !strict && !s.When.fixed() && !s.hidden(l.specs) || l.count(i) >= l.least(i) {
@@ -225,7 +223,7 @@ func (l *plan) episodes() ([]harness.Episode, error) {
 	slices.SortStableFunc(l.out, byTime)
 	episodes := make([]harness.Episode, len(l.out))
 	for i, p := range l.out {
-		if p.first { // the others of its spec are made in the same way
+		if p.first { // the entry's other episodes are drawn in the same way
 			if err := p.kind.keeps(p.fault); err != nil {
 				return nil, err
 			}
@@ -252,7 +250,7 @@ func (l *plan) eager(p *planned) bool {
 		(p.follows != "" || l.limit.Beyond() || slices.ContainsFunc(l.out, exposes))
 }
 
-// split parts a list, in its order.
+// split partitions a list, preserving its order.
 func split(all []planned, first func(planned) bool) (yes, no []planned) {
 	for _, p := range all {
 		if first(p) {
@@ -264,16 +262,16 @@ func split(all []planned, first func(planned) bool) (yes, no []planned) {
 	return yes, no
 }
 
-// planned is an episode while the schedule is made.
+// planned is an episode of a [plan].
 type planned struct {
 	name    string
 	kind    Kind
 	variant string
 	options []string
 	spec    int
-	first   bool // of those that its spec has to get
+	first   bool // it is one of its entry's required episodes
 	rng     *rand.Rand
-	when    Timing // of its spec
+	when    Timing // the timing of its entry
 	slot
 	fault harness.Fault
 
@@ -289,7 +287,7 @@ func (p *planned) episode() harness.Episode {
 	return harness.Episode{At: p.at, For: p.inForce(), Fault: p.fault, Aim: p.aim}
 }
 
-// change is what it changes of the members.
+// change returns the episode's membership change, if any.
 func (p *planned) change() harness.Change {
 	if c, ok := p.fault.(harness.Reconfiguration); ok {
 		return c.Change()
@@ -297,12 +295,12 @@ func (p *planned) change() harness.Change {
 	return harness.Change{}
 }
 
-// settle is the time between two episodes that would disturb each other: the
-// first must have healed, and proved it, before the same nodes are hurt again.
-// Restarting a container takes a few tenths of it. Short phases take less.
+// settle is the gap between two episodes that would interfere: the healing of the first must be verified
+// before its nodes are targeted again. A container restarts in a few tenths of a second. Short phases use a
+// smaller gap.
 const settle = time.Second
 
-// timeline draws when a spec's episodes are.
+// timeline draws the times of an entry's episodes.
 func (l *plan) timeline(spec int, rng *rand.Rand) (eps []planned) {
 	s := l.specs[spec]
 	slots := s.When.slots(rng, l.length, l.margin)
@@ -328,13 +326,13 @@ func (l *plan) timeline(spec int, rng *rand.Rand) (eps []planned) {
 // blank returns an episode of an entry, without a time or a fault.
 func (l *plan) blank(spec int, rng *rand.Rand) planned {
 	s := l.specs[spec]
-	k, _ := kindNamed(s.Kind) // ScheduleOf has seen it
+	k, _ := kindNamed(s.Kind) // ScheduleOf has validated it
 	p := planned{kind: k, variant: s.Variant, options: strings.Split(s.Options, ":"), spec: spec, when: s.When, rng: rng}
 	p.adaptToSites(s)
 	return p
 }
 
-// stored is an episode in its stored form.
+// stored is the JSON form of an episode.
 type stored struct {
 	At      time.Duration   `json:"at_ns"`
 	For     time.Duration   `json:"for_ns"`
@@ -351,7 +349,7 @@ type stored struct {
 	Text    string          `json:"text"` // for people; ignored when read
 }
 
-// storedAim is a [harness.Aim] in its stored form.
+// storedAim is the JSON form of a [harness.Aim].
 type storedAim struct {
 	ID     string          `json:"id"`
 	Faults json.RawMessage `json:"faults"`
@@ -383,8 +381,7 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 	return json.MarshalIndent(out, "", "  ")
 }
 
-// validated is a fault with more to it than its nodes: a stored one may have been
-// changed by hand.
+// validated is a fault that can check its fields, which a user may have edited in a stored schedule.
 type validated interface{ Validate() error }
 
 // Decode parses the output of [Encode].
@@ -421,7 +418,6 @@ func Decode(data []byte) ([]harness.Episode, error) {
 	return out, nil
 }
 
-// readEpisode reads a stored episode of the kind.
 func (k *Kind) readEpisode(s stored) (e harness.Episode, err error) {
 	e = harness.Episode{At: s.At, For: s.For, Waits: s.Waits, Eager: s.Eager, Entry: s.Entry}
 	if s.Leader == nil {
@@ -447,7 +443,7 @@ func (k *Kind) readEpisode(s stored) (e harness.Episode, err error) {
 	return e, nil
 }
 
-// read reads a stored fault of the kind. One that would do nothing is refused.
+// read decodes a stored fault of the kind, and rejects one that would have no effect.
 func (k *Kind) read(data []byte) (harness.Fault, error) {
 	f := k.New()
 	err := json.Unmarshal(data, f)
@@ -463,8 +459,8 @@ func (k *Kind) read(data []byte) (harness.Fault, error) {
 	return f, err
 }
 
-// keeps refuses a fault that is another one after it has been stored: a replay of it, or a
-// case that is kept of a failure, would show nothing.
+// keeps returns an error if a fault changes when it is stored and read back, because replays and regression
+// cases would then be wrong.
 func (k *Kind) keeps(f harness.Fault) error {
 	if f.Kind() != k.Name {
 		return fmt.Errorf("fault kind %q draws a fault whose Kind method returns %q: return the name of the kind", k.Name, f.Kind())

@@ -17,7 +17,7 @@ type SlowDisk struct {
 	Delay   time.Duration
 	Files   harness.Files `json:",omitempty"`
 
-	before []harness.Felt // when they became slow; nil: this world cannot see it
+	before []harness.Felt // counters when the fault was applied; nil if the world has none
 }
 
 var syncDelay = Duration("DELAY", time.Millisecond, time.Minute)
@@ -83,7 +83,7 @@ func (s *SlowDisk) ProveInForce(ctx context.Context, w harness.World) (string, e
 	return proved(err, evidence+own)
 }
 
-// own holds the nodes' own syncs since the disks became slow against the delay.
+// own checks that the nodes' own syncs were delayed since the fault was applied.
 func (s *SlowDisk) own(ctx context.Context, w harness.World) (syncs uint64, evidence string, err error) {
 	now, err := feltBy(ctx, w, s.Targets)
 	if err != nil || now == nil || s.before == nil {
@@ -92,7 +92,7 @@ func (s *SlowDisk) own(ctx context.Context, w harness.World) (syncs uint64, evid
 	var took time.Duration
 	for i, n := range s.Targets {
 		k, t := now[i].Syncs-s.before[i].Syncs, now[i].SyncTime-s.before[i].SyncTime
-		if s.Files != "" { // the other files are as fast as ever
+		if s.Files != "" { // other files are not delayed
 			k, t = now[i].SlowSyncs-s.before[i].SlowSyncs, now[i].SlowSyncTime-s.before[i].SlowSyncTime
 		}
 		if t < time.Duration(k)*s.Delay {
@@ -130,7 +130,7 @@ func Lingering(episodes []harness.Episode) map[string]time.Duration {
 	return longest
 }
 
-// probes is how often a disk is tried: a healthy one is slow now and then.
+// probes is the number of probes per disk, because a healthy disk is occasionally slow.
 const probes = 3
 
 func (s *SlowDisk) probe(ctx context.Context, w harness.World, fits func(time.Duration) bool) (string, error) {

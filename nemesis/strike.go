@@ -23,7 +23,7 @@ type Strike struct {
 	Eager bool
 }
 
-// atOnce is how long nodes stay down that are only to forget what they were doing.
+// atOnce is the downtime of nodes that only need to lose their volatile state.
 const atOnce = 5 * time.Millisecond
 
 // Into returns the schedule with the targeted faults added, and their specs. It removes later
@@ -34,7 +34,7 @@ func (s Strike) Into(schedule []harness.Episode) (struck []harness.Episode, adde
 		return nil, nil
 	}
 	struck = slices.Clone(schedule)
-	// add takes the first fault that fits.
+	// add appends the first of the faults that fits.
 	add := func(length time.Duration, faults ...harness.Fault) bool {
 		for _, f := range faults {
 			e := harness.Episode{At: s.Begin(), For: length, Fault: f, Traits: traitsOf(f), Eager: s.Eager}
@@ -52,8 +52,8 @@ func (s Strike) Into(schedule []harness.Episode) (struck []harness.Episode, adde
 	if off := (Kill{Targets: s.Unsynced}); s.Unsynced != nil && !add(atOnce, &Power{Kill: off, Loss: harness.LoseUnsynced}, &Power{Kill: off}) {
 		return nil, nil
 	}
-	// A restart of the others loses the messages that are on their way to them, and ends the requests
-	// that would send them again. Without it only a partition stops those of the holders.
+	// Restarting the other nodes drops the messages in flight to them, and ends the requests that would
+	// resend them. Without that restart, only a partition stops the holders' messages.
 	holders := []harness.Fault{&Kill{Targets: s.Holders}, s.partition(len(schedule)), &Pause{Targets: s.Holders}, &Power{Kill: Kill{Targets: s.Holders}}}
 	if !add(atOnce, &Kill{Targets: s.Others}) {
 		holders[0], holders[1] = holders[1], holders[0]
@@ -68,7 +68,7 @@ func (s Strike) Into(schedule []harness.Episode) (struck []harness.Episode, adde
 // Begin returns when the faults are injected: just after the exposed event.
 func (s Strike) Begin() time.Duration { return time.Duration(s.At) + 1 }
 
-// partition cuts the holders off. It has no links if there are none, or nobody else.
+// partition isolates the holders. It has no links if no node or every node is a holder.
 func (s Strike) partition(number int) *Partition {
 	rest := slices.Concat(s.Unsynced, s.Others)
 	p := &Partition{ID: fmt.Sprint("strike-", number), Shape: shapeIsolated, Among: sorted(slices.Concat(s.Holders, rest))}
@@ -76,7 +76,7 @@ func (s Strike) partition(number int) *Partition {
 	return p
 }
 
-// inTheWay reports whether an episode would spoil the proofs of a new one, or the other way round.
+// inTheWay reports whether either episode would prevent the verification of the other.
 func inTheWay(old, e harness.Episode) bool {
 	if old.At+old.For <= e.At || e.At+e.For+briefest <= old.At {
 		return false

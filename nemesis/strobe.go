@@ -16,7 +16,7 @@ import (
 // true time, as with Jepsen's strobe-time.
 const strobe = "strobe"
 
-// Bounds of a strobe's period. Each proof has to watch up to two of them.
+// The bounds of a strobe's period. Each verification takes up to two periods.
 const leastPeriod, mostPeriod = time.Millisecond, time.Second
 
 // drawPeriod returns a period that is not round, so that a node whose timer is round does not
@@ -36,16 +36,16 @@ func (c *Clock) validateStrobe() error {
 	return rangecheck.Range[time.Duration]{Field: "Period", Least: leastPeriod, Most: mostPeriod}.Check(c.Period)
 }
 
-// sides counts readings of a clock that strobes.
+// sides counts the correct and the offset readings of a strobing clock.
 type sides struct {
 	right, wrong int
-	// flipped says that a wrong one followed a right one. The opposite order is also that
-	// of a fault that has ended.
+	// flipped is set if an offset reading followed a correct one. The opposite order also occurs when a fault
+	// ends.
 	flipped bool
 }
 
-// add counts a reading, or refuses one that is on neither side. One that is too vague to tell
-// the sides apart counts as right.
+// add counts a reading, or rejects one that is neither correct nor at the offset. A reading that is too
+// imprecise to decide counts as correct.
 func (s *sides) add(got, within, offset time.Duration) error {
 	switch within += time.Millisecond; {
 	case got.Abs() <= within:
@@ -66,7 +66,7 @@ type strobeWatch struct {
 	node        int
 	offset      time.Duration
 	probes, own sides
-	felt        []harness.Felt // at the last sample; nil where that cannot be seen
+	felt        []harness.Felt // counters at the last sample; nil if the world has none
 }
 
 func (s *strobeWatch) probe(ctx context.Context, w harness.World) error {
@@ -89,7 +89,7 @@ func (s *strobeWatch) sampleOwn(ctx context.Context, w harness.World) (err error
 	return nil
 }
 
-// missing returns what has yet to be seen of a strobe.
+// missing returns an error that names the evidence still needed, or nil.
 func (s *strobeWatch) missing() error {
 	switch {
 	case !s.probes.flipped:
@@ -100,8 +100,8 @@ func (s *strobeWatch) missing() error {
 	return nil
 }
 
-// strobes proves that the clocks flip between the true time and offset or, if that is zero,
-// that they stay right for longer than a period.
+// strobes verifies that the clocks alternate between the true time and offset. If offset is zero, it verifies
+// that they stay correct for more than a period.
 func (c *Clock) strobes(ctx context.Context, w harness.World, offset time.Duration) (string, error) {
 	evidence := make([]string, len(c.Targets))
 	err := each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {

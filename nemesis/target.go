@@ -7,10 +7,10 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// The targets that say which nodes, and not how many.
+// The targets that select particular nodes instead of a number of nodes.
 const (
-	leader = "leader" // at the time when the fault strikes, see [harness.Led]
-	same   = "same"   // as those of another episode, see [plan.source]
+	leader = "leader" // the leader when the fault is injected; see [harness.Led]
+	same   = "same"   // the nodes of another episode; see [plan.source]
 )
 
 var targets = append(slices.Clone(sizes), leader, same)
@@ -26,8 +26,8 @@ var (
 // NeedsLeader reports whether the entry requires a system that implements [harness.Led].
 func (s Spec) NeedsLeader() bool { return s.Has(leader) }
 
-// draw gives an episode its fault, or one for each node that may lead. It reports whether the
-// nodes for that are free.
+// draw draws an episode's fault, or one fault for each possible leader. It reports whether the required nodes
+// are free.
 func (l *plan) draw(p *planned, d Draw) bool {
 	source := l.source(p)
 	d.among = l.eligible(p, d)
@@ -49,7 +49,7 @@ func (l *plan) draw(p *planned, d Draw) bool {
 		}
 		d.chosen = source.victims()
 	case d.Has(same) && p.spec > 0:
-		return false // nobody was struck yet
+		return false // there is no earlier target
 	case d.Has(same):
 		d.chosen = d.Pick(1)
 	}
@@ -78,9 +78,9 @@ func (p *planned) drawAimed(d Draw, aim harness.Aim, candidates []int) bool {
 	return true
 }
 
-// source returns the episode whose nodes "same" stands for: the one that p follows, or else the
-// latest of the entry before its own. The first entry of a list repeats itself. It is nil if there
-// is none, or p has another target.
+// source returns the episode whose nodes "same" refers to: the one that p follows, or else the latest episode
+// of the preceding entry. The first entry of a list refers to itself. The result is nil if there is no such
+// episode, or if p has another target.
 func (l *plan) source(p *planned) (latest *planned) {
 	if !slices.Contains(p.options, same) {
 		return nil
@@ -107,7 +107,7 @@ func (l *plan) displaces(p *planned) bool {
 	})
 }
 
-// reliedOn reports whether an episode follows the named one, or strikes its nodes again.
+// reliedOn reports whether any episode follows the named one or reuses its nodes.
 func (l *plan) reliedOn(name string) bool {
 	return slices.ContainsFunc(l.out, func(q planned) bool { return q.follows == name || q.source == name })
 }
@@ -123,7 +123,7 @@ func (p *planned) victims() []int {
 	return faulty(p.fault)
 }
 
-// mayStrike reports whether a node is among those of an episode, whoever leads.
+// mayStrike reports whether the episode targets a node for some choice of leader.
 func (p *planned) mayStrike(node int) bool {
 	return p.mayAimAt(node) || slices.Contains(harness.Reach(p.fault), node)
 }
@@ -133,7 +133,7 @@ func (p *planned) mayAimAt(node int) bool {
 	return p.aim != nil && node >= 0 && (p.aim.State == "" || node < len(p.aim.Faults) && p.aim.Faults[node] != nil)
 }
 
-// mayBeMute is [plan.mute] for whoever leads.
+// mayBeMute reports whether [plan.mute] is true for some choice of leader.
 func (l *plan) mayBeMute(p planned) bool {
 	return slices.ContainsFunc(p.episode().Candidates(), func(f harness.Fault) bool {
 		p.fault = f

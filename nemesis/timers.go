@@ -17,9 +17,9 @@ const (
 	timerDrift = "timer-drift"
 )
 
-// timers proves a fault of monotonic clocks, which has ended at the given time or never. Such
-// a clock has no true time to be compared with, and keeps what earlier faults did to it. So
-// each node's next reading of its own is compared with its last one before the fault.
+// timers verifies a fault of monotonic clocks; ended is when it was healed, if it was. A monotonic clock has
+// no reference time and retains the effects of earlier faults, so each node's next reading is compared with
+// its last one before the fault.
 func (c *Clock) timers(ctx context.Context, w harness.World, ended int64) (string, error) {
 	if c.before == nil {
 		return "", errors.New("what the nodes read of their monotonic clocks before is not known")

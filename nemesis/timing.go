@@ -31,17 +31,17 @@ type Timing struct {
 }
 
 const (
-	// shortestPeriod leaves a fault time to be proved, and to heal.
+	// shortestPeriod leaves enough time to verify and heal a fault.
 	shortestPeriod = 500 * time.Millisecond
 	mostPeriods    = 2000
 )
 
 func (t Timing) fixed() bool { return t.To > 0 }
 
-// spread reports whether it says how many episodes there are, and nothing else.
+// spread reports whether the timing specifies only the number of episodes.
 func (t Timing) spread() bool { return t.Times > 0 && t == Timing{Times: t.Times} }
 
-// period is the time in which there is one episode; 0 if there is no such time.
+// period returns the interval between episodes, or 0 if the timing has none.
 func (t Timing) period(phase time.Duration) time.Duration {
 	if t.spread() {
 		return phase / time.Duration(t.Times)
@@ -125,7 +125,7 @@ func (s Spec) parseWhen(entry, when string) (Timing, error) {
 	return Timing{Every: from}, nil
 }
 
-// checkTiming refuses a timing that does not go with the fault.
+// checkTiming rejects a timing that the fault does not support.
 func (s Spec) checkTiming(entry string) error {
 	fault, _, _ := strings.Cut(entry, "@")
 	switch t := s.When; {
@@ -151,7 +151,7 @@ func (s Spec) Every(period time.Duration) (_ Spec, ok bool) {
 	return s, true
 }
 
-// once reports whether a schedule has one episode of it at most.
+// once reports whether the entry is limited to one episode per schedule.
 func (s Spec) once() bool {
 	k, _ := kindNamed(s.Kind) // it was parsed
 	if part, ok := k.part(s.Variant); ok {
@@ -160,7 +160,7 @@ func (s Spec) once() bool {
 	return k.Once
 }
 
-// fits refuses a timing that a fault phase is too short or too long for.
+// fits returns an error if the fault phase is too short or too long for the timing.
 func (s Spec) fits(phase time.Duration) error {
 	switch t := s.When; {
 	case max(t.To, t.Every) > phase, t.spread() && t.period(phase) < shortestPeriod:
@@ -171,14 +171,14 @@ func (s Spec) fits(phase time.Duration) error {
 	return nil
 }
 
-// slot is when an episode is.
+// slot is the time span of an episode.
 type slot struct {
 	at, length time.Duration
-	margin     time.Duration // to another one that would disturb it
+	margin     time.Duration // the required gap to an interfering episode
 }
 
-// slots draws when the episodes are. Where the seed decides, a few of them fit into the phase,
-// at least margin apart, and the first always does.
+// slots draws the times of the episodes. Random times yield a few episodes that are at least margin apart,
+// and the first always fits into the phase.
 func (t Timing) slots(rng *rand.Rand, phase, margin time.Duration) iter.Seq[slot] {
 	part := func(of time.Duration, lo, hi float64) time.Duration {
 		return time.Duration((lo + (hi-lo)*rng.Float64()) * float64(of))
@@ -265,7 +265,7 @@ func (c Cluster) parseLine(fields []string) (Spec, error) {
 	return parseTimed(entry)
 }
 
-// cutWhen takes the timing off the words of a line, if they begin with one.
+// cutWhen splits a leading timing, if any, from the words of a line.
 func cutWhen(fields []string) (when Timing, fault []string) {
 	switch {
 	case len(fields) > 1 && fields[0] == atBoot:

@@ -26,7 +26,7 @@ type Choice struct {
 	Programs  bool          `json:"-"` // it decides promises only, which clients do not ask for
 }
 
-// env is the variable in which a program that is the clients of a run finds its Choice.
+// env is the environment variable that passes a Choice to the client program.
 const env = "ASSAY_CLIENTS"
 
 // Env returns the choice as an entry of the environment of the clients' program.

@@ -26,8 +26,8 @@ func (set *Setting) promises(w *workloads.Workload) []Promise {
 			promises = append(promises, Promise{Claim: c, Because: "it is a default promise of a setting that lists none"})
 		}
 	}
-	// The history of a bank has transfers and no micro-operations, so a level is judged by
-	// what it implies. A promise of the setting's own comes before this one.
+	// A bank's history has transfers instead of micro-operations, so an isolation level is checked through
+	// its consequence, Conserved. The setting's own promise takes precedence.
 	if i := slices.IndexFunc(promises, conserves); transactions && i >= 0 {
 		promises = append(promises, Promise{Claim: checkers.Conserved, Except: promises[i].Except,
 			Because: "it follows from " + string(promises[i].Claim) + ", where that is promised"})

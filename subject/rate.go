@@ -3,9 +3,8 @@ package subject
 // Rate is how many of the measured matrix runs broke a claim that is not promised.
 type Rate struct{ Broken, Runs int }
 
-// luck is the chance of a false alarm that is left to a cell. A matrix has some two
-// hundred cells whose claim most runs break, so that fewer than one in a million
-// matrices accuses a test that is sound.
+// luck is the permitted probability of a false alarm per cell. A matrix has about 200 cells whose claim most
+// runs break, so fewer than one matrix in a million raises a false alarm.
 const luck = 1e-9
 
 // Enough returns after how many runs without a violation chance is no explanation, or 0 if that

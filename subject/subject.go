@@ -332,7 +332,7 @@ func (s *Subject) workloads() []string {
 func (s *Subject) Offers() []workloads.Workload {
 	var all []workloads.Workload
 	for _, name := range s.workloads() {
-		if w, err := workloads.ByName(name); err == nil { // Validate has named the others
+		if w, err := workloads.ByName(name); err == nil { // Validate reports unknown workloads
 			all = append(all, w)
 		}
 	}
@@ -430,7 +430,7 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 	return out
 }
 
-// survives asks Survives about the cluster at its smallest.
+// survives calls Survives with the smallest size that the cluster reaches.
 func (set *Setting) survives(d Deployment) *int {
 	if set.Survives == nil {
 		return nil

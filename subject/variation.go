@@ -9,7 +9,7 @@ type Variation struct {
 	Rare bool
 }
 
-// Hunts know these variations by name, and draw them together with the faults that they go well with.
+// Hunts recognize these variations by name, and combine each with suitable faults.
 const (
 	Collect          = "collect"            // tombstones are collected soon
 	NoAntiEntropy    = "no-anti-entropy"    // nothing repairs replicas in the background

@@ -2,9 +2,8 @@ package theory
 
 import "github.com/assay-chaos/assay/checkers"
 
-// Claimed is what people say of a setting, which may be wrong: that quorums which
-// overlap are strong, that others are eventually consistent, and that a store which
-// takes any nodes for a quorum always answers.
+// Claimed returns what is commonly, and sometimes wrongly, claimed of a setting: that overlapping quorums are
+// strongly consistent, that others are eventually consistent, and that sloppy quorums are always available.
 func Claimed(s Setting) []checkers.Claim {
 	claimed := []checkers.Claim{checkers.NoLostWrites, checkers.Recovers}
 	if s.overlap() {

@@ -11,7 +11,7 @@ import (
 
 const lastBlock = "at a restart, damage in the last block of the engine's log is indistinguishable from a torn write"
 
-// readDamage notes the faults of a list that take what was durable. all are the traits of the list.
+// readDamage records the faults that destroy durable data. all is the union of the list's traits.
 func (f *Faults) readDamage(specs []nemesis.Spec, all harness.Traits) {
 	rots := 0
 	for _, s := range specs {
@@ -36,7 +36,7 @@ func (f *Faults) readDamage(specs []nemesis.Spec, all harness.Traits) {
 	}
 }
 
-// damaged says what is left of a promise that holds but for Amnesia and RotSpreads.
+// damaged revises a promise for the effects of Amnesia and RotSpreads.
 func (s Setting) damaged(claim checkers.Claim, f Faults, promise subject.Expectation) subject.Expectation {
 	agreement := (claim == checkers.Converges || claim == checkers.ConvergesWhenRead) && s.N > 1
 	service := claim == checkers.Available || claim == checkers.Recovers || claim == checkers.ServesBySide

@@ -39,8 +39,7 @@ type Setting struct {
 	Use workloads.Use
 }
 
-// String names the setting by all that theory knows of it: "3/2/2 on 5 nodes,
-// clocks, fsync".
+// String describes the setting, as in "3/2/2 on 5 nodes, clocks, fsync".
 func (s Setting) String() string {
 	text := fmt.Sprintf("%d/%d/%d on %d nodes", s.N, s.R, s.W, max(s.Nodes, s.N))
 	order := "clocks"
@@ -69,11 +68,11 @@ func (s Setting) String() string {
 	return text
 }
 
-// overlap says whether every read quorum meets every write quorum.
+// overlap reports whether every read quorum intersects every write quorum.
 func (s Setting) overlap() bool { return s.R+s.W > s.N }
 
-// widest is the setting with the largest quorums that a request asks for. Those decide what is
-// served; the smallest decide what is seen.
+// widest returns the setting with the largest quorums that a request can ask for. These determine
+// availability, and the smallest determine consistency.
 func (s Setting) widest() Setting {
 	if s.RequestQuorums {
 		s.R, s.W, s.RequestQuorums = min(s.R+1, s.N), min(s.W+1, s.N), false
@@ -81,7 +80,7 @@ func (s Setting) widest() Setting {
 	return s
 }
 
-// sloppy says whether quorums may have other nodes than replicas in them.
+// sloppy reports whether quorums may include nodes that are not replicas.
 func (s Setting) sloppy() bool { return s.Sloppy && s.Nodes > s.N }
 
 // Faults is what theory needs to know of a run's faults.
@@ -91,14 +90,14 @@ type Faults struct {
 	Link                    bool // messages are late, lost or doubled
 	// Clients: their links to nodes are cut or bad. Partition and Link are among nodes.
 	Clients bool
-	// Kill: processes die, by themselves or with their machines. The engine of a store that
-	// does not sync keeps its last writes in the process, so either takes them away.
+	// Kill: processes are killed, or lose power. Without fsync the engine buffers its last writes in the
+	// process, so both lose them.
 	Kill     bool
 	Bitflip  bool // one disk spoils records
 	SlowDisk bool // what is made durable takes longer
-	// RotSpreads: Bitflip strikes more than one disk.
+	// RotSpreads: Bitflip affects more than one disk.
 	RotSpreads bool
-	// Amnesia is how a node comes to lack what it had synced, and not to know; "": none does.
+	// Amnesia explains how a node silently loses synced data. It is empty if none does.
 	Amnesia string
 	// DiskFails: calls to disks fail, with EIO or ENOSPC. The engine then acknowledges nothing
 	// until it has opened its files again, and has written anew what it found in their log.
@@ -109,10 +108,10 @@ type Faults struct {
 	Unknown string
 }
 
-// members says that the members change.
+// members reports whether the membership changes.
 func (f Faults) members() bool { return f.Join || f.Leave || f.Replace }
 
-// locksOut says that an engine may have to open files that are spoiled.
+// locksOut reports whether an engine may have to reopen corrupt files.
 func (f Faults) locksOut() bool { return f.Bitflip && f.DiskFails }
 
 const lockedOut = "after a disk error a replica reopens its files, and accepts no more writes if the files needed for that are corrupt"
@@ -227,11 +226,10 @@ func (s Setting) implied(claim checkers.Claim, f Faults) subject.Expectation {
 	return breaks("the theory does not cover the claim %q", claim)
 }
 
-// forgets says whether acknowledged records can be gone after a restart, of the process or
-// of its engine.
+// forgets reports whether a restart of the process or its engine can lose acknowledged records.
 func (s Setting) forgets(f Faults) bool { return !s.Fsync && (f.Kill || f.DiskFails) }
 
-// restarts says what happens to a node that forgets.
+// restarts returns a clause that describes why a node loses records.
 func (f Faults) restarts() string {
 	if f.Kill {
 		return "that crashes"
@@ -239,9 +237,9 @@ func (f Faults) restarts() string {
 	return "whose disk fails"
 }
 
-// repairs says whether what one disk has spoiled can be had from the others: a
-// replica asks N-W+1 others for the record, or a majority that does without it
-// (store/replica/damage.go). Until then, or for ever, it refuses.
+// repairs reports whether a corrupt record can be restored from other replicas. That needs N-W+1 others, or a
+// majority without the damaged replica; see store/replica/damage.go. Until then, the replica refuses the
+// record.
 func (s Setting) repairs() bool {
 	if s.Agreed {
 		return s.N > 2
@@ -249,11 +247,11 @@ func (s Setting) repairs() bool {
 	return s.W > 1
 }
 
-// disbands says whether nodes can forget who the members are.
+// disbands reports whether nodes can lose the cluster membership.
 func (s Setting) disbands(f Faults) bool { return s.forgets(f) && (f.members() || s.Collects) }
 
-// loses says whether all copies of an acknowledged record can be gone: one disk is
-// lost, and perhaps another one has spoiled it.
+// loses reports whether all copies of an acknowledged record can be lost: one with its disk, and possibly
+// another by corruption.
 func (s Setting) loses(f Faults) bool { return f.DiskLost && (s.W == 1 || s.W == 2 && f.Bitflip) }
 
 func (s Setting) lost(write string) string {

@@ -17,11 +17,11 @@ import (
 //go:embed rates.txt
 var measured string
 
-// Measured reports how often runs of a claims matrix broke what key stands for, see
-// RateKey; the zero Rate if theory promises the claim, or nobody has measured it.
+// Measured returns how often matrix runs broke the claim of a [RateKey]. The rate is zero if the claim is
+// promised or was never measured.
 func Measured(key string) subject.Rate { return rates()[key] }
 
-// RateKey is how the table calls a cell.
+// RateKey returns the key of a matrix cell in the table of rates.
 func RateKey(s Setting, c checkers.Claim, faults []nemesis.Spec) string {
 	mix := nemesis.List(faults)
 	if mix == "" {
@@ -30,7 +30,7 @@ func RateKey(s Setting, c checkers.Claim, faults []nemesis.Spec) string {
 	return fmt.Sprintf("%s | %s | %s", c, s, mix)
 }
 
-// rates reads the table: a line "claim | setting | faults | broken/runs" a cell.
+// rates parses the table, which has one line "claim | setting | faults | broken/runs" per cell.
 var rates = sync.OnceValue(func() map[string]subject.Rate {
 	all := map[string]subject.Rate{}
 	for line := range strings.Lines(measured) {

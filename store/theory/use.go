@@ -6,8 +6,8 @@ import (
 	"github.com/assay-chaos/assay/workloads"
 )
 
-// used is what follows from how the store is used, whatever the store is; false
-// where the store decides.
+// used returns the expectation that follows from how the workload uses the store, or false if the general
+// rules apply.
 func (s Setting) used(claim checkers.Claim, f Faults) (subject.Expectation, bool) {
 	if why := s.Use.Breaks(claim); why != "" {
 		return breaks("%s", why), true

@@ -5,10 +5,7 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-// weaker says what the setting promises of a claim that is judged
-// where it is asked for by name. Which promise implies
-// which is tested in checkers/lattice_test.go; what is left here is where a
-// weaker one is kept although the stronger ones are not.
+// weaker returns the expectation for a claim that is checked only on request, or false if it has no rule.
 func (s Setting) weaker(claim checkers.Claim, f Faults) (subject.Expectation, bool) {
 	switch claim {
 	case checkers.Sequential:
@@ -44,8 +41,8 @@ func (s Setting) weaker(claim checkers.Claim, f Faults) (subject.Expectation, bo
 	return subject.Expectation{}, false
 }
 
-// ordered is what needs an order of versions that all reads go along: nothing
-// short of linearizability gives it here.
+// ordered returns the expectation for a claim that needs all reads to follow one order of versions. In this
+// store only linearizability provides that.
 func (s Setting) ordered(f Faults, inversion string) subject.Expectation {
 	x := s.linearizable(f)
 	if x.Holds {
@@ -57,7 +54,7 @@ func (s Setting) ordered(f Faults, inversion string) subject.Expectation {
 	return breaks("%s", inversion)
 }
 
-// afterAcknowledgement is what every regular register promises.
+// afterAcknowledgement returns the expectation for a claim that every regular register keeps.
 func (s Setting) afterAcknowledgement(f Faults, why string) subject.Expectation {
 	x := s.freshReads(f)
 	if x.Holds {
@@ -160,10 +157,9 @@ func (s Setting) progresses(f Faults) subject.Expectation {
 	return holds("the healthy nodes form a quorum for every key, and requests do not wait for other nodes")
 }
 
-// Sides is how many nodes a side of a partition must have to serve reads, and
-// writes; 0 where it depends on the key what a side has of it: with more nodes than
-// replicas, unless other nodes stand in. From mayRead nodes on it serves the reads
-// that have nothing to write back, such as those of a key that was never written.
+// Sides returns how many nodes a side of a partition needs to serve reads and writes. The numbers are 0 if
+// they depend on the key or the request, as with strict quorums on more nodes than replicas. A side of
+// mayRead nodes serves reads that need no write-back, such as those of an unwritten key.
 func (s Setting) Sides() (read, write, mayRead int) {
 	if s.Nodes > s.N && !s.Sloppy || s.RequestQuorums {
 		return 0, 0, 0

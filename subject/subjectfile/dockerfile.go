@@ -59,7 +59,7 @@ func (f *folder) build(dockerfile, context string) (b assemble.Build, err error)
 	return b, nil
 }
 
-// rolesFile says where the roles of a copy are defined.
+// rolesFile names the file that defines the roles of a copy.
 func (f *folder) rolesFile() string {
 	if f.files[composedFile] != nil {
 		return filepath.Join(f.dirs[0], composedFile)

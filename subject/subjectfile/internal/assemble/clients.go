@@ -19,8 +19,8 @@ import (
 	"github.com/assay-chaos/assay/subject/subjectfile/internal/format"
 )
 
-// In the program world, clients run on a simulated machine without this one's files. They get their
-// part of the setting in this environment variable.
+// clientsEnv passes the clients their part of the setting. In the program world they run on a simulated
+// machine, which cannot read the host's files.
 const clientsEnv = "ASSAY_SETTING"
 
 // clientsView is what the clients' program knows. It omits how nodes are started, so that editing a

@@ -115,7 +115,7 @@ func onlyPlaceholders(dir string) bool {
 	return err == nil && len(entries) > 0
 }
 
-// mounts returns how many containers mount a source. What they share is not the data of one.
+// mounts returns how many containers mount a source. A shared source is not a node's data directory.
 func (r *reader) mounts(source string) (n int) {
 	for _, s := range r.project.Services {
 		for _, v := range s.Volumes {

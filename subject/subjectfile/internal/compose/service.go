@@ -55,7 +55,7 @@ func healthCommand(h *types.HealthCheckConfig) []string {
 	return h.Test[1:]
 }
 
-// variables omits those that have no value here or in the environment.
+// variables converts a service's variables, omitting those without a value.
 func (r *reader) variables(from types.MappingWithEquals) (to map[string]string) {
 	for name, value := range from {
 		if value == nil {
@@ -70,7 +70,8 @@ func (r *reader) variables(from types.MappingWithEquals) (to map[string]string) 
 	return to
 }
 
-// stages lacks service_completed_successfully, which is the default for a job.
+// stages maps the conditions of depends_on. It omits service_completed_successfully, which is the default for
+// a job.
 var stages = map[string]docker.Stage{
 	types.ServiceConditionStarted: docker.Started,
 	types.ServiceConditionHealthy: docker.Healthy,
@@ -235,7 +236,7 @@ func cores(n float32) float64 {
 	return exact
 }
 
-// checkShared refuses what only several services together show.
+// checkShared rejects conflicts between services.
 func (r *reader) checkShared() {
 	for _, source := range slices.Sorted(maps.Keys(r.users)) {
 		if users := r.users[source]; len(users) > 1 {
