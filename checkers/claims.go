@@ -46,7 +46,7 @@ type Definition struct {
 	// FormOf is the isolation level whose session or strict form this claim is.
 	FormOf Claim
 	// Always, if not empty, is the reason why the claim is checked in every run, even if not requested.
-	// Of the built-in claims, NoForbiddenLog, Invariants and Assertions are so only in runs that have something to check.
+	// A claim that is [Definition.Watched] is checked only in runs that have evidence for it.
 	Always string
 	// Symptom ranks claims about the system for reporting. A violation may be a consequence of one with a
 	// lower rank, or of wrong data, which is therefore reported first.
@@ -116,7 +116,8 @@ var registry = linked([]Definition{
 	},
 	{
 		Claim: Linearizable, Meaning: "every operation takes effect at one instant between its call and its return",
-		Source: "Herlihy and Wing 1990", Usual: true, Models: sequentialModels, Concurrent: true, Order: true, Counts: anything,
+		Source: "Herlihy and Wing 1990", Usual: true, Models: sequentialModels, Concurrent: true, Order: true,
+		Counts:  anything,
 		Checker: func(o JudgeOptions) Checker { return LinearizableWith(o.Linearizable) },
 		Reading: func(o JudgeOptions) Options { return o.Linearizable },
 		// If the search is undecided, these are checked in this order.
@@ -133,7 +134,8 @@ var registry = linked([]Definition{
 	},
 	{
 		Claim: NoLostWrites, Meaning: "no acknowledged write is missing at the end of the run",
-		Source: "Haerder and Reuter 1983", Usual: true, Models: durableModels, Replicas: true, Ending: true, Counts: writes,
+		Source: "Haerder and Reuter 1983", Usual: true, Models: durableModels, Replicas: true, Ending: true,
+		Counts:  writes,
 		Checker: func(o JudgeOptions) Checker { return NoLostWritesWith(o.durability()) },
 		Reading: func(o JudgeOptions) Options { return o.Durability.Options },
 	},
@@ -172,14 +174,16 @@ var registry = linked([]Definition{
 		Reading: readingOfSessions,
 	},
 	{
-		Claim: MonotonicWrites, Meaning: "a session that sees a write also sees the writer's earlier writes, on any key",
-		Source: "Terry et al. 1994", Models: registerModels,
+		Claim:   MonotonicWrites,
+		Meaning: "a session that sees a write also sees the writer's earlier writes, on any key",
+		Source:  "Terry et al. 1994", Models: registerModels,
 		Checker: func(o JudgeOptions) Checker { return weak.MonotonicWritesWith(o.Sessions) },
 		Reading: readingOfSessions,
 	},
 	{
-		Claim: WritesFollowReads, Meaning: "a session that sees a write also sees the writer's earlier reads, on any key",
-		Source: "Terry et al. 1994", Models: registerModels,
+		Claim:   WritesFollowReads,
+		Meaning: "a session that sees a write also sees the writer's earlier reads, on any key",
+		Source:  "Terry et al. 1994", Models: registerModels,
 		Checker: func(o JudgeOptions) Checker { return weak.WritesFollowReadsWith(o.Sessions) },
 		Reading: readingOfSessions,
 	},
@@ -205,8 +209,9 @@ var registry = linked([]Definition{
 		Checker: func(o JudgeOptions) Checker { return weak.NoResurrectionsWith(o.Values) },
 	},
 	{
-		Claim: NoDuplicates, Meaning: "no two compare-and-sets replace the same value; no element is listed or delivered twice",
-		Models: slices.Concat(valueModels, brokerModels, []string{ModelUniqueIDs}), Concurrent: true,
+		Claim:   NoDuplicates,
+		Meaning: "no two compare-and-sets replace the same value; no element is listed or delivered twice",
+		Models:  slices.Concat(valueModels, brokerModels, []string{ModelUniqueIDs}), Concurrent: true,
 		Checker: func(o JudgeOptions) Checker { return weak.NoDuplicatesWith(o.Values) },
 	},
 	{
@@ -215,14 +220,16 @@ var registry = linked([]Definition{
 		Checker: func(JudgeOptions) Checker { return system.CheckConvergesWhenRead },
 	},
 	{
-		Claim: ServesBySide, Meaning: "each side of a partition serves exactly the operations for which it has a quorum",
-		Source: "Gifford 1979", Symptom: 4, Incidental: true,
+		Claim:   ServesBySide,
+		Meaning: "each side of a partition serves exactly the operations for which it has a quorum",
+		Source:  "Gifford 1979", Symptom: 4, Incidental: true,
 		Checker: func(o JudgeOptions) Checker { return system.ServesBySideWith(o.Sides) },
 	},
 	{
 		Claim: Progresses, Meaning: "no healthy node or key stalls while survivable faults remain unchanged",
-		Source: "Dwork, Lynch and Stockmeyer 1988", Symptom: 4, Incidental: true, Ending: true, Stillness: ProgressOptions{}.Stillness,
-		Checker: func(o JudgeOptions) Checker { return system.ProgressesWith(o.Progress) },
+		Source: "Dwork, Lynch and Stockmeyer 1988", Symptom: 4, Incidental: true, Ending: true,
+		Stillness: ProgressOptions{}.Stillness,
+		Checker:   func(o JudgeOptions) Checker { return system.ProgressesWith(o.Progress) },
 	},
 	{
 		Claim: NoCrash, Meaning: "no process of the system crashes",
@@ -237,12 +244,14 @@ var registry = linked([]Definition{
 	{
 		Claim: Invariants, Meaning: "the setting's invariants over the replicas' states hold throughout the run",
 		Checker: func(JudgeOptions) Checker { return system.CheckInvariants },
-		Always:  "the setting's invariants must hold under all faults", Symptom: 1, Told: true, watched: system.HasInvariants,
+		Always:  "the setting's invariants must hold under all faults", Symptom: 1, Told: true,
+		watched: system.HasInvariants,
 	},
 	{
 		Claim: Assertions, Meaning: "no node violates an assertion that it makes with an Antithesis SDK",
 		Checker: func(JudgeOptions) Checker { return system.CheckAssertions },
-		Always:  "the server's assertions must hold under all faults", Symptom: 1, Told: true, watched: system.HasAssertions,
+		Always:  "the server's assertions must hold under all faults", Symptom: 1, Told: true,
+		watched: system.HasAssertions,
 	},
 
 	{
@@ -257,14 +266,16 @@ var registry = linked([]Definition{
 	},
 	conservedClaim,
 	{
-		Claim: ConsistentLog, Meaning: "every committed record has one offset, and consumers receive all records in offset order",
-		Source: "Jepsen's kafka", Models: []string{ModelLog}, Ending: true,
+		Claim:   ConsistentLog,
+		Meaning: "every committed record has one offset, and consumers receive all records in offset order",
+		Source:  "Jepsen's kafka", Models: []string{ModelLog}, Ending: true,
 		Checker:  func(JudgeOptions) Checker { return kafka.Check },
 		evidence: kafka.Evidence, suits: kafka.Recorded,
 	},
 	{
-		Claim: EventuallyCounted, Meaning: "a counter is always a sum of additions, and eventually includes every acknowledged one",
-		Source: "Shapiro et al. 2011", Models: verdict.EventualCounters(), Ending: true,
+		Claim:   EventuallyCounted,
+		Meaning: "a counter is always a sum of additions, and eventually includes every acknowledged one",
+		Source:  "Shapiro et al. 2011", Models: verdict.EventualCounters(), Ending: true,
 		Checker:  func(o JudgeOptions) Checker { return eventual.CheckCounters(o.Values) },
 		evidence: eventual.Evidence,
 	},

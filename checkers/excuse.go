@@ -53,7 +53,8 @@ func notHealed(in Input) string {
 	for i := range in.History.Faults {
 		f := &in.History.Faults[i]
 		if none := (history.Proof{}); !f.Recovery.OK && (in.Account != nil || f.Recovery != none || f.Effect != none) {
-			return fmt.Sprintf("the healing of fault %d (%s %s) was not verified: %s", f.ID, f.Kind, f.Detail, view.Evidence(f.Recovery))
+			return fmt.Sprintf("the healing of fault %d (%s %s) was not verified: %s",
+				f.ID, f.Kind, f.Detail, view.Evidence(f.Recovery))
 		}
 	}
 	return ""

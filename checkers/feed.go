@@ -21,14 +21,31 @@ func FeedClaims() []Claim { return append(WatchClaims(), MonotonicRevisions, Rev
 func feedDefinitions() []Definition {
 	const source = "etcd's API guarantees"
 	all := []Definition{
-		{Claim: WatchOrdered, Meaning: "a watch delivers events and progress notices in the order of their revisions", Source: source},
+		{
+			Claim:   WatchOrdered,
+			Meaning: "a watch delivers events and progress notices in the order of their revisions",
+			Source:  source,
+		},
 		{Claim: WatchUnique, Meaning: "a watch delivers no event twice", Source: source},
-		{Claim: WatchComplete, Meaning: "a watch skips no event between its start and its latest event or progress notice", Source: source},
-		{Claim: WatchAtomic, Meaning: "a watch delivers the events of one transaction in one response", Source: source, Incidental: true},
+		{
+			Claim:   WatchComplete,
+			Meaning: "a watch skips no event between its start and its latest event or progress notice",
+			Source:  source,
+		},
+		{
+			Claim: WatchAtomic, Meaning: "a watch delivers the events of one transaction in one response",
+			Source: source, Incidental: true,
+		},
 		{Claim: WatchInRange, Meaning: "a watch delivers no event before its start revision or of other keys"},
 		{Claim: WatchNoPhantoms, Meaning: "every event is a change that a write made at that revision"},
-		{Claim: MonotonicRevisions, Meaning: "a write gets a revision of its own, above all that were reported before it began"},
-		{Claim: RevisionReads, Meaning: "a read at a revision returns the last value written up to that revision", Incidental: true},
+		{
+			Claim:   MonotonicRevisions,
+			Meaning: "a write gets a revision of its own, above all that were reported before it began",
+		},
+		{
+			Claim: RevisionReads, Meaning: "a read at a revision returns the last value written up to that revision",
+			Incidental: true,
+		},
 	}
 	for i := range all {
 		d := &all[i]

@@ -44,14 +44,16 @@ func isolationLevels() (all []Definition) {
 			Source: "Adya 1999"},
 		{Claim: ReadCommitted, Meaning: "transactions read only committed data: no G0, G1a, G1b or G1c",
 			Source: "Adya 1999", Implies: []Claim{ReadUncommitted}},
-		{Claim: MonotonicAtomicView, Meaning: "a transaction that has seen one write of a transaction sees its other writes",
-			Source: "Bailis et al. 2014", Implies: []Claim{ReadCommitted}},
+		{Claim: MonotonicAtomicView,
+			Meaning: "a transaction that has seen one write of a transaction sees its other writes",
+			Source:  "Bailis et al. 2014", Implies: []Claim{ReadCommitted}},
 		{Claim: ReadAtomic, Meaning: "a transaction sees all or none of a transaction's writes, in any order of reads",
 			Source: "Bailis et al. 2014", Implies: []Claim{MonotonicAtomicView}},
 		{Claim: Causal, Meaning: "a transaction that sees a write also sees everything that its writer had seen",
 			Source: "Cerone, Bernardi and Gotsman 2015", Implies: []Claim{ReadAtomic}},
-		{Claim: ParallelSnapshotIsolation, Meaning: "transactions read causal snapshots and lose no update: no G-single",
-			Source: "Sovran et al. 2011", Implies: []Claim{Causal}},
+		{Claim: ParallelSnapshotIsolation,
+			Meaning: "transactions read causal snapshots and lose no update: no G-single",
+			Source:  "Sovran et al. 2011", Implies: []Claim{Causal}},
 		{Claim: SnapshotIsolation, Meaning: "transactions read snapshots of a single commit order: no G-nonadjacent",
 			Source: "Berenson et al. 1995", Implies: []Claim{ParallelSnapshotIsolation}},
 		{Claim: RepeatableRead, Meaning: "no dependency cycle on individual keys: no G2-item",
@@ -65,7 +67,8 @@ func isolationLevels() (all []Definition) {
 		strict := Definition{Claim: d.Claim.Strict(), Aliases: []string{"strong-" + name}, FormOf: d.Claim,
 			Meaning: name + ", respecting real-time order", Implies: []Claim{session.Claim}}
 		for _, weaker := range d.Implies {
-			session.Implies, strict.Implies = append(session.Implies, weaker.Session()), append(strict.Implies, weaker.Strict())
+			session.Implies = append(session.Implies, weaker.Session())
+			strict.Implies = append(strict.Implies, weaker.Strict())
 		}
 		for _, d := range []Definition{d, session, strict} {
 			d.Models, d.Concurrent, d.Counts = []string{ModelTxn}, true, anything
@@ -83,7 +86,9 @@ func IsLevel(c Claim) bool { return txn.IsLevel(c) && !isCustom(c) }
 // CheckTxnStream checks a stored history for isolation levels in one pass, using about 170 bytes per
 // short list transaction. It returns where the history was truncated, if it was. The error is a read
 // error, or [history.ErrNoStream] if the history or a claim cannot be streamed.
-func CheckTxnStream(read func(history.Sink) (cut, err error), claims []Claim, opts Options, b Budget) (results []Result, cut, err error) {
+func CheckTxnStream(
+	read func(history.Sink) (cut, err error), claims []Claim, opts Options, b Budget,
+) (results []Result, cut, err error) {
 	return txn.CheckStream(read, claims, opts, b)
 }
 

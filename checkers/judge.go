@@ -52,7 +52,9 @@ func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	}
 	tested := system.TestedWith(opts.Tested)(in, b)
 	results := []Result{tested}
-	claims = append(claims, ClaimsWhere(func(d Definition) bool { return d.checkedIn(in.Account) && !slices.Contains(claims, d.Claim) })...)
+	claims = append(claims, ClaimsWhere(func(d Definition) bool {
+		return d.checkedIn(in.Account) && !slices.Contains(claims, d.Claim)
+	})...)
 	met := sync.OnceValue(func() int { return system.Overlaps(in) })
 	for _, r := range Check(in, claims, b, opts) {
 		if r.Verdict == Held {
@@ -60,7 +62,8 @@ func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 		}
 		if r.Verdict == Held && tested.Verdict != Held {
 			r.Verdict, r.Code = Unknown, Untested
-			r.Reason = fmt.Sprintf("no violation was found (%s), but the run did not test enough: %s", r.Reason, tested.Reason)
+			r.Reason = fmt.Sprintf("no violation was found (%s), but the run did not test enough: %s",
+				r.Reason, tested.Reason)
 		}
 		results = append(results, r)
 	}
@@ -73,7 +76,8 @@ func Judge(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 func needsOverlap(in Input, c Claim) bool {
 	d, _ := Define(c)
 	underLoad := func(f history.Fault) bool { return f.End > 0 } // a fault at boot ends at time 0
-	faults := in.History != nil && slices.ContainsFunc(in.History.Faults, underLoad) && in.Account != nil && in.Account.Clients > 1
+	faults := in.History != nil && slices.ContainsFunc(in.History.Faults, underLoad) && in.Account != nil &&
+		in.Account.Clients > 1
 	return d.Concurrent && !(faults && (c == Linearizable || c == Sequential))
 }
 
@@ -91,7 +95,10 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 			check = opts.linearizable()
 		}
 		if check == nil {
-			results = append(results, Result{Claim: c, Key: -1, Code: code.NotJudged, Reason: fmt.Sprintf("the claim %q has no checker: use one of %v", c, Claims())})
+			results = append(results, Result{
+				Claim: c, Key: -1, Code: code.NotJudged,
+				Reason: fmt.Sprintf("the claim %q has no checker: use one of %v", c, Claims()),
+			})
 			continue
 		}
 		if why := opts.beside(c); why != "" {
@@ -110,7 +117,8 @@ func Check(in Input, claims []Claim, b Budget, opts JudgeOptions) []Result {
 	}
 	for i := range results {
 		r := &results[i]
-		if r.Claim == Linearizable && r.Verdict == Unknown && r.CrossCheck.Disagreed == 0 && opts.Engine != PorcupineEngine {
+		if r.Claim == Linearizable && r.Verdict == Unknown && r.CrossCheck.Disagreed == 0 &&
+			opts.Engine != PorcupineEngine {
 			opts.settle(in, r, results, b)
 		}
 	}
@@ -148,7 +156,8 @@ func answered(in Input, r Result) Result {
 	case !slices.ContainsFunc(in.History.Ops, served):
 		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "no operation received a response"
 	case r.Claim == Linearizable && !slices.ContainsFunc(in.History.Ops, looked):
-		r.Verdict, r.Code, r.Reason = Unknown, code.NoEvidence, "values were inserted, but no response shows what happened to them"
+		r.Verdict, r.Code = Unknown, code.NoEvidence
+		r.Reason = "values were inserted, but no response shows what happened to them"
 	}
 	return r
 }

@@ -28,7 +28,8 @@ func withProgramOrder(check Checker) Checker {
 	return func(in Input, b Budget) Result {
 		began := time.Now()
 		res := check(in, b)
-		if res.Verdict == Broken || in.History == nil || res.Verdict == Unknown && (res.RanOut != "" || view.Malformed(in.History) != "") {
+		if res.Verdict == Broken || in.History == nil ||
+			res.Verdict == Unknown && (res.RanOut != "" || view.Malformed(in.History) != "") {
 			return res
 		}
 		retimed := func(r view.Retimed) Input {
@@ -53,7 +54,10 @@ func withProgramOrder(check Checker) Checker {
 		}
 		for relaxed := range ties.Relaxed() {
 			if b.Time > 0 && time.Since(began) > b.Time {
-				return Result{Claim: res.Claim, Key: -1, Code: code.Budget, Reason: "the time budget ran out while putting operations with equal timestamps in program order"}
+				return Result{
+					Claim: res.Claim, Key: -1, Code: code.Budget,
+					Reason: "the time budget ran out while putting operations with equal timestamps in program order",
+				}
 			}
 			if found := check(retimed(relaxed), b); found.Verdict == Broken {
 				return linear.ByProgramOrder(linear.Restored(found, relaxed))

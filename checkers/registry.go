@@ -80,7 +80,8 @@ func UsualClaims() []Claim { return ClaimsWhere(func(d Definition) bool { return
 
 // AlwaysClaims returns the claims that are checked in every run, starting with Tested.
 func AlwaysClaims() []Claim {
-	return append([]Claim{Tested}, ClaimsWhere(func(d Definition) bool { return d.Always != "" && d.watched == nil })...)
+	always := ClaimsWhere(func(d Definition) bool { return d.Always != "" && d.watched == nil })
+	return append([]Claim{Tested}, always...)
 }
 
 // Watched reports whether the claim is checked in every run that records evidence for it, such as log
@@ -107,7 +108,8 @@ func (d Definition) About(model string) bool {
 	if openmodel.Custom(model) && !d.custom {
 		return d.Models == nil || d.Claim == Linearizable
 	}
-	return d.Models == nil || slices.Contains(d.Models, model) || d.Claim == Linearizable && openmodel.Named(model) != nil
+	return d.Models == nil || slices.Contains(d.Models, model) ||
+		d.Claim == Linearizable && openmodel.Named(model) != nil
 }
 
 // everyClaim stands for several claims in a list.

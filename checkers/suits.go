@@ -35,11 +35,13 @@ func Suits(h *history.History, opts Options) error {
 			return openmodel.Missing(h.Model)
 		}
 		if other := models.GuessModel(h); other != m.Name {
-			return fmt.Errorf("wrong model: operation %d is a %s, which is not in the model %s; try --model %s", i, o.F, m.Name, other)
+			return fmt.Errorf("wrong model: operation %d is a %s, which is not in the model %s; try --model %s",
+				i, o.F, m.Name, other)
 		}
 		return fmt.Errorf("wrong model: operation %d is a %s, which is not in the model %s", i, o.F, m.Name)
 	}
-	if len(h.Texts) > 0 && !m.Open() && (m.Name == ModelCounter || m.Name == ModelBank || m.Name == ModelPriorityQueue) {
+	if len(h.Texts) > 0 && !m.Open() &&
+		(m.Name == ModelCounter || m.Name == ModelBank || m.Name == ModelPriorityQueue) {
 		return errors.New("wrong model: " + view.NotNumbers(m.Name, h))
 	}
 	return nil

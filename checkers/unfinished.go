@@ -11,7 +11,10 @@ import (
 func unfinished(c Claim, in Input, b Budget, check Checker) Result {
 	d, _ := Define(c)
 	if d.Ending {
-		return Result{Claim: c, Key: -1, Code: code.Truncated, Reason: fmt.Sprintf("this claim depends on the end of the run, which is missing: %v", in.History.Cut)}
+		return Result{
+			Claim: c, Key: -1, Code: code.Truncated,
+			Reason: fmt.Sprintf("this claim depends on the end of the run, which is missing: %v", in.History.Cut),
+		}
 	}
 	if d.Models != nil {
 		in.Replicas, in.ReadBack, in.FinalReads = nil, nil, nil

@@ -19,7 +19,8 @@ func (o JudgeOptions) Watch(claims []Claim) (func(*history.Event) bool, error) {
 	case slices.ContainsFunc(claims, IsLevel):
 		return watchWith(txn.NewOnline(claims, o.Values)), nil
 	}
-	return nil, fmt.Errorf("during a run, only isolation levels can be checked, and %s for registers, data structures and custom models", Linearizable)
+	return nil, fmt.Errorf("during a run, only isolation levels can be checked, and %s for registers, "+
+		"data structures and custom models", Linearizable)
 }
 
 // reviewWork bounds the search of one key during a run. A time limit would make the run depend on the
@@ -34,7 +35,8 @@ func (o JudgeOptions) Review(claims []Claim) func(*history.History) bool {
 	if openmodel.Builtin(m) == ModelWatch {
 		return reviewFeed(claims)
 	}
-	if !slices.Contains(claims, Linearizable) || !slices.Contains(verdict.Structures(), m) && openmodel.Named(m) == nil {
+	if !slices.Contains(claims, Linearizable) ||
+		!slices.Contains(verdict.Structures(), m) && openmodel.Named(m) == nil {
 		return nil
 	}
 	check := o.checker(Linearizable)

@@ -22,7 +22,8 @@ func weigh(in Input, r Result, met func() int) Result {
 	}
 	if all := judgeable(in.History, d.Counts); 2*r.Checked < all {
 		r.Verdict, r.Code = Unknown, code.NoEvidence
-		r.Reason = fmt.Sprintf("only %s of %s relevant to the claim were checked: %s", textfmt.Count(r.Checked), textfmt.Plural(all, "ok operation"), r.Reason)
+		r.Reason = fmt.Sprintf("only %s of %s relevant to the claim were checked: %s",
+			textfmt.Count(r.Checked), textfmt.Plural(all, "ok operation"), r.Reason)
 		return r
 	}
 	if d.Concurrent {

@@ -30,7 +30,9 @@ func Witness(h *history.History, c Claim, opts Options, b Budget) ([]int, error)
 	case Linearizable:
 		return linear.Witness(h, opts, b)
 	case verdict.StrictSerializable, verdict.Serializable.Session(), verdict.Serializable:
-		return serial.Witness(h, opts, serial.Respect{Sessions: c != verdict.Serializable, RealTime: c == verdict.StrictSerializable}, b)
+		return serial.Witness(h, opts, serial.Respect{
+			Sessions: c != verdict.Serializable, RealTime: c == verdict.StrictSerializable,
+		}, b)
 	}
 	return nil, fmt.Errorf("%s has no witness: use one of %s", c, ListClaims(WitnessClaims()))
 }

@@ -60,7 +60,10 @@ func rotKind(name string, effect harness.Traits) Kind {
 			if t == nil {
 				return nil
 			}
-			b := &Bitflip{Target: t[0], Every: d.Between(20*time.Millisecond, 100*time.Millisecond), Zero: effect.Any(harness.Zeroes), Files: d.files()}
+			b := &Bitflip{
+				Target: t[0], Every: d.Between(20*time.Millisecond, 100*time.Millisecond),
+				Zero: effect.Any(harness.Zeroes), Files: d.files(),
+			}
 			b.Others, b.Count = append(b.Others, t[1:]...), damageCount.Or(d, 0)
 			return b
 		},
@@ -81,7 +84,8 @@ func (b *Bitflip) Variant() string {
 
 func (b *Bitflip) String() string {
 	if b.Count > 0 {
-		return fmt.Sprintf("%s %s at %s%s", b.Variant(), nodeList(b.Nodes()), textfmt.Plural(b.Count, "place"), inFiles(b.Files))
+		return fmt.Sprintf("%s %s at %s%s", b.Variant(), nodeList(b.Nodes()), textfmt.Plural(b.Count, "place"),
+			inFiles(b.Files))
 	}
 	return fmt.Sprintf("%s %s every %s%s", b.Variant(), nodeList(b.Nodes()), textfmt.Span(b.Every), inFiles(b.Files))
 }
@@ -97,7 +101,8 @@ func (b *Bitflip) Apply(ctx context.Context, w harness.World, lease time.Duratio
 			return err
 		}
 	}
-	return setDisks(ctx, w, b.Nodes(), harness.Disk{Rot: b.Every, DamageLimit: b.Count, Zero: b.Zero, Files: b.Files}, lease)
+	disk := harness.Disk{Rot: b.Every, DamageLimit: b.Count, Zero: b.Zero, Files: b.Files}
+	return setDisks(ctx, w, b.Nodes(), disk, lease)
 }
 
 // since returns a disk's corruption since the fault was applied, and whether the fault is still active. The
@@ -131,7 +136,8 @@ func (b *Bitflip) tell(find func(node int) (rotten, error)) (string, error) {
 		if r.unseen {
 			bytes = unseen
 		}
-		evidence = append(evidence, fmt.Sprintf("the disk of n%d has spoiled %s%s", n, textfmt.Plural(r.places, unit), bytes))
+		evidence = append(evidence, fmt.Sprintf("the disk of n%d has spoiled %s%s",
+			n, textfmt.Plural(r.places, unit), bytes))
 	}
 	return strings.Join(evidence, "; "), nil
 }
@@ -145,7 +151,8 @@ func (b *Bitflip) ProveApplied(ctx context.Context, w harness.World) (string, er
 			case err != nil:
 				return r, err
 			case !rots && b.Count > 0:
-				return r, fmt.Errorf("its disk has corrupted only %d of %d places: the node has too little durable data, or no file matches", r.places, b.Count)
+				return r, fmt.Errorf("its disk has corrupted only %d of %d places: "+
+					"the node has too little durable data, or no file matches", r.places, b.Count)
 			case !rots:
 				return r, errors.New("its disk is healthy")
 			case r.places > 0 && r.bytes == 0 && !r.unseen:
@@ -188,8 +195,10 @@ func (b *Bitflip) ProveHealed(ctx context.Context, w harness.World) (string, err
 
 // Validate returns an error if the fields of a stored fault are invalid.
 func (b *Bitflip) Validate() error {
-	if err := errors.Join(b.Files.Validate(), rangecheck.Range[int]{Field: "Count", Most: mostDamaged}.Check(b.Count)); err != nil {
+	counts := rangecheck.Range[int]{Field: "Count", Most: mostDamaged}
+	if err := errors.Join(b.Files.Validate(), counts.Check(b.Count)); err != nil {
 		return err
 	}
-	return rangecheck.Range[time.Duration]{Field: "Every", Least: time.Millisecond, Most: rangecheck.Longest}.Check(b.Every)
+	intervals := rangecheck.Range[time.Duration]{Field: "Every", Least: time.Millisecond, Most: rangecheck.Longest}
+	return intervals.Check(b.Every)
 }

@@ -54,13 +54,15 @@ func (s Spec) checkBoot(entry string) error {
 	_, state := stateTarget.In(d)
 	switch kills := builtin(s.Kind) == killKind.Name || builtin(s.Kind) == powerKind.Name; {
 	case !s.When.Boot && kills && (step || d.files() != "" && s.Variant != powerReorder):
-		return fmt.Errorf("%s: step= and files= select a moment of the first start: use the timing @boot (otherwise only power:reorder has files=)", entry)
+		return fmt.Errorf("%s: step= and files= select a moment of the first start: "+
+			"use the timing @boot (otherwise only power:reorder has files=)", entry)
 	case !s.When.Boot:
 		return nil
 	case s.crashesAtSite():
 		return fmt.Errorf("%s: a fault at boot selects its moment with step= and files=: remove rare and site=", entry)
 	case !kills, builtin(s.Kind) == killKind.Name && s.Variant != "" && !slices.Contains(sizes, s.Variant), down:
-		return fmt.Errorf("%s: only a plain kill or a power loss can interrupt the first start, and neither has a downtime: use kill@boot or power@boot", entry)
+		return fmt.Errorf("%s: only a plain kill or a power loss can interrupt the first start, "+
+			"and neither has a downtime: use kill@boot or power@boot", entry)
 	case s.When.Times > 0:
 		return fmt.Errorf("%s: a node has only one first start: remove the count", entry)
 	case state || s.Has(leader) || s.Has(same):
@@ -92,9 +94,11 @@ func (c Cluster) bootEpisodes(seed uint64, specs []Spec) (episodes []harness.Epi
 		free = slices.DeleteFunc(free, func(n int) bool { return slices.Contains(b.Targets, n) })
 		switch {
 		case b.Targets == nil:
-			return nil, fmt.Errorf("%s cannot be scheduled: a different entry interrupts the first start of its nodes", s)
+			return nil, fmt.Errorf("%s cannot be scheduled: a different entry interrupts the first start of its nodes",
+				s)
 		case limit.caps() && c.Nodes-len(free) > limit.Nodes:
-			return nil, fmt.Errorf("%s cannot be scheduled: more than %s would be faulty at a time (%s)", s, textfmt.Plural(limit.Nodes, "node"), limit.Word)
+			return nil, fmt.Errorf("%s cannot be scheduled: more than %s would be faulty at a time (%s)",
+				s, textfmt.Plural(limit.Nodes, "node"), limit.Word)
 		}
 		s.Limit = Limit{}
 		episodes = append(episodes, harness.Episode{For: downOf(b), Fault: b, Traits: traitsOf(b), Entry: s.String()})
@@ -135,7 +139,9 @@ func (b *Boot) Nodes() []int { return b.Targets }
 // Interruptions implements harness.BootFault.
 func (b *Boot) Interruptions() (all []harness.BootInterruption) {
 	for _, n := range b.Targets {
-		all = append(all, harness.BootInterruption{Node: n, Power: b.Power, Loss: lossIn(b.Loss, b.Files), Files: b.Files, Step: b.Step, Choice: b.Choice})
+		all = append(all, harness.BootInterruption{
+			Node: n, Power: b.Power, Loss: lossIn(b.Loss, b.Files), Files: b.Files, Step: b.Step, Choice: b.Choice,
+		})
 	}
 	return all
 }
@@ -165,9 +171,13 @@ func (b *Boot) ProveApplied(ctx context.Context, w harness.World) (string, error
 	for _, n := range b.Targets {
 		if boot := world.InterruptedBoot(n); boot.Step > 0 {
 			interrupted = true
-			evidence = append(evidence, fmt.Sprintf("the first start of n%d ended after %s (step %d of %d)", n, boot.After, boot.Step, boot.Steps))
+			evidence = append(evidence,
+				fmt.Sprintf("the first start of n%d ended after %s (step %d of %d)",
+					n, boot.After, boot.Step, boot.Steps))
 		} else {
-			evidence = append(evidence, fmt.Sprintf("the first start of n%d was not interrupted (without faults it has %s that the fault can follow)", n, textfmt.Plural(boot.Steps, "step")))
+			evidence = append(evidence,
+				fmt.Sprintf("the first start of n%d was not interrupted (without faults it has %s that the fault "+
+					"can follow)", n, textfmt.Plural(boot.Steps, "step")))
 		}
 	}
 	if !interrupted {
@@ -221,5 +231,6 @@ func (b *Boot) Validate() error {
 	if !b.Power && b.Loss != harness.LoseAny {
 		return errors.New("a kill cannot have a Loss")
 	}
-	return errors.Join(validateLoss(b.Loss), b.Files.Validate(), rangecheck.Range[int]{Field: "Step", Most: mostSteps}.Check(b.Step))
+	return errors.Join(validateLoss(b.Loss), b.Files.Validate(),
+		rangecheck.Range[int]{Field: "Step", Most: mostSteps}.Check(b.Step))
 }

@@ -22,7 +22,9 @@ func checkFollowers(specs []Spec) error {
 
 // orphan reports whether s follows a kind that is not among the earlier entries.
 func (s Spec) orphan(before []Spec) bool {
-	return s.When.After != "" && !slices.ContainsFunc(before, func(other Spec) bool { return other.Kind == s.When.After && !other.When.Boot })
+	return s.When.After != "" && !slices.ContainsFunc(before, func(other Spec) bool {
+		return other.Kind == s.When.After && !other.When.Boot
+	})
 }
 
 // follow places the episodes that begin while nodes catch up after the episodes l.out[from:], and recursively

@@ -23,7 +23,9 @@ func (s Spec) StrikesClients() bool {
 // NewClientPartition cuts all clients from some of the members, in both directions.
 func NewClientPartition(id string, from, members []int) *Partition {
 	from = sorted(from)
-	return &Partition{ID: id, Shape: ofClients, Text: "cut from " + nodeList(from), Among: sorted(members), Links: clientLinks(from)}
+	return &Partition{
+		ID: id, Shape: ofClients, Text: "cut from " + nodeList(from), Among: sorted(members), Links: clientLinks(from),
+	}
 }
 
 func drawClientPartition(d Draw) harness.Fault {
@@ -66,20 +68,27 @@ func (p *Partition) Variant() string {
 
 // clientsStopped waits until the partition blocks a request or a response. If due is set, it is an error if
 // none is blocked.
-func (p *Partition) clientsStopped(ctx context.Context, w harness.World, patience time.Duration, due bool) (string, error) {
-	stopped, arrived, err := p.watchClients(ctx, w, patience, p.cut, p.Links, func(t harness.Traffic) uint64 { return t.Sent })
+func (p *Partition) clientsStopped(
+	ctx context.Context, w harness.World, patience time.Duration, due bool,
+) (string, error) {
+	stopped, arrived, err := p.watchClients(ctx, w, patience, p.cut, p.Links, func(t harness.Traffic) uint64 {
+		return t.Sent
+	})
 	if err == nil && stopped == 0 && due {
 		err = errors.New("the clients have sent nothing over the links that are cut: they did not notice")
 		if routesClients(w) {
 			err = fmt.Errorf("the clients have sent nothing over the links that are cut: %w", harness.ErrIdle)
 		}
 	}
-	return proved(err, fmt.Sprintf("of the clients' own messages and the answers %d were stopped there, and %d arrived elsewhere", stopped, arrived))
+	return proved(err, fmt.Sprintf("of the clients' own messages and the answers %d were stopped there, "+
+		"and %d arrived elsewhere", stopped, arrived))
 }
 
 // clientsBack waits for a message to arrive over a link that was cut.
 func (p *Partition) clientsBack(ctx context.Context, w harness.World) (string, error) {
-	back, _, err := p.watchClients(ctx, w, feltPatience, p.restored, nil, func(t harness.Traffic) uint64 { return t.Delivered })
+	back, _, err := p.watchClients(ctx, w, feltPatience, p.restored, nil, func(t harness.Traffic) uint64 {
+		return t.Delivered
+	})
 	if err == nil && back == 0 && routesClients(w) {
 		if sent, err := p.sentSinceHealing(ctx, w); err != nil || sent == 0 {
 			return proved(err, "the links are restored, and no client has used them since")
@@ -88,7 +97,8 @@ func (p *Partition) clientsBack(ctx context.Context, w harness.World) (string, e
 	if err == nil && back == 0 {
 		err = errors.New("none of the clients' own messages has arrived over the links that were cut")
 	}
-	return proved(err, fmt.Sprintf("of the clients' own messages and the answers %d arrived over the links that were cut", back))
+	return proved(err, fmt.Sprintf("of the clients' own messages and the answers %d arrived over the links "+
+		"that were cut", back))
 }
 
 // routesClients reports whether the system has roles. Its clients may then all talk to one node,
@@ -108,7 +118,10 @@ func (p *Partition) sentSinceHealing(ctx context.Context, w harness.World) (sent
 // watchClients waits until count is positive for the partition's links. It returns the total, and the number
 // of messages delivered on open links. The traffic must be consistent with cut. It samples at least twice,
 // because a message that was just sent does not yet count as blocked.
-func (p *Partition) watchClients(ctx context.Context, w harness.World, patience time.Duration, since []harness.Traffic, cut []harness.Link, count func(harness.Traffic) uint64) (sum, arrived uint64, err error) {
+func (p *Partition) watchClients(
+	ctx context.Context, w harness.World, patience time.Duration, since []harness.Traffic, cut []harness.Link,
+	count func(harness.Traffic) uint64,
+) (sum, arrived uint64, err error) {
 	earlier, all, wrong := since, p.all(), error(nil)
 	err = watch(ctx, w, patience, func() (bool, error) {
 		now, err := p.traffic(ctx, w)

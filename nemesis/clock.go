@@ -56,11 +56,14 @@ func nonZero[T time.Duration | float64](a Amount[T], least T) Amount[T] {
 }
 
 var clockKind = Kind{
-	Name:          "clock",
-	Doc:           "make wall clocks or timers jump or drift",
-	Variants:      []string{"jump", "drift", strobe, timerJump, timerDrift},
-	OnlyNamed:     []string{strobe, timerJump, timerDrift},
-	Options:       []Option{Target, clockOffset.For("jump", strobe), timerOffset.For(timerJump), clockDrift.For("drift", timerDrift), clockPeriod.For(strobe)},
+	Name:      "clock",
+	Doc:       "make wall clocks or timers jump or drift",
+	Variants:  []string{"jump", "drift", strobe, timerJump, timerDrift},
+	OnlyNamed: []string{strobe, timerJump, timerDrift},
+	Options: []Option{
+		Target, clockOffset.For("jump", strobe), timerOffset.For(timerJump), clockDrift.For("drift", timerDrift),
+		clockPeriod.For(strobe),
+	},
 	Needs:         harness.CanClock,
 	VariantNeeds:  map[string]harness.Capability{timerJump: harness.CanSkewTimers, timerDrift: harness.CanSkewTimers},
 	Traits:        harness.SkewsClock,
@@ -146,7 +149,8 @@ func (c *Clock) Apply(ctx context.Context, w harness.World, lease time.Duration)
 	}
 	c.began = w.Now()
 	err = each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {
-		return w.SetClock(ctx, n, harness.Clock{Offset: c.Offset, Drift: c.Drift, Period: c.Period, Monotonic: c.Monotonic}, lease)
+		clock := harness.Clock{Offset: c.Offset, Drift: c.Drift, Period: c.Period, Monotonic: c.Monotonic}
+		return w.SetClock(ctx, n, clock, lease)
 	})
 	c.inForce = w.Now()
 	return err
@@ -176,7 +180,9 @@ func (c *Clock) ProveInForce(ctx context.Context, w harness.World) (string, erro
 // Heal implements harness.Fault.
 func (c *Clock) Heal(ctx context.Context, w harness.World) error {
 	c.healed = w.Now()
-	return each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error { return w.SetClock(ctx, n, harness.Clock{}, 0) })
+	return each(ctx, w, c.Targets, func(ctx context.Context, i, n int) error {
+		return w.SetClock(ctx, n, harness.Clock{}, 0)
+	})
 }
 
 // ProveHealed verifies that wall clocks are correct, or that monotonic clocks run at the true rate.
@@ -207,7 +213,8 @@ func (c *Clock) compare(ctx context.Context, w harness.World, asked harness.Cloc
 			return err
 		}
 		own, err := c.own(ctx, w, n, asked, felt)
-		evidence[i] = fmt.Sprintf("clock of n%d observed off by %s (±%s)%s", n, textfmt.Span(got), textfmt.Span(within), own)
+		evidence[i] = fmt.Sprintf("clock of n%d observed off by %s (±%s)%s",
+			n, textfmt.Span(got), textfmt.Span(within), own)
 		return err
 	})
 	return proved(err, strings.Join(evidence, "; "))
@@ -256,9 +263,11 @@ func (c *Clock) fits(asked harness.Clock, got, within time.Duration, after, unti
 	lo, hi := min(least, most)-within-time.Millisecond, max(least, most)+within+time.Millisecond
 	switch {
 	case got < lo || got > hi:
-		return fmt.Errorf("its clock is off by %s (±%s), which is %s from what it should be", textfmt.Span(got), textfmt.Span(within), textfmt.Span(max(min(least, most)-got, got-max(least, most))))
+		return fmt.Errorf("its clock is off by %s (±%s), which is %s from what it should be",
+			textfmt.Span(got), textfmt.Span(within), textfmt.Span(max(min(least, most)-got, got-max(least, most))))
 	case asked != harness.Clock{} && lo <= 0 && hi >= 0:
-		return fmt.Errorf("reading its clock took too long (±%s) to tell an offset of %s from none", textfmt.Span(within), textfmt.Span(least))
+		return fmt.Errorf("reading its clock took too long (±%s) to tell an offset of %s from none",
+			textfmt.Span(within), textfmt.Span(least))
 	}
 	return nil
 }
@@ -273,7 +282,9 @@ func (c *Clock) Validate() error {
 	}
 	return rangecheck.First(
 		c.validateStrobe(),
-		rangecheck.Range[time.Duration]{Field: "Offset", Least: -rangecheck.Longest, Most: rangecheck.Longest}.Check(c.Offset),
+		rangecheck.Range[time.Duration]{
+			Field: "Offset", Least: -rangecheck.Longest, Most: rangecheck.Longest,
+		}.Check(c.Offset),
 		rangecheck.Range[float64]{Field: "Drift", Least: -0.99, Most: 100}.Check(c.Drift),
 	)
 }

@@ -160,7 +160,8 @@ func (c Cluster) name() string {
 }
 
 func (c Cluster) errNoActions() error {
-	return fmt.Errorf("%s has no actions: add the key actions to the subject file; in Go, implement harness.Operable", c.name())
+	return fmt.Errorf("%s has no actions: add the key actions to the subject file; in Go, implement harness.Operable",
+		c.name())
 }
 
 // CheckNames returns an error if an entry names a role, a state or an action that the system lacks.
@@ -194,13 +195,15 @@ func (c Cluster) Check(s Spec) error {
 	}
 	switch {
 	case builtin(s.Kind) == upgradeKind.Name && len(c.Upgradable) == 0:
-		return fmt.Errorf("%s defines no upgrade: add the key upgrade to a role of the subject file; in Go, give its nodes the variant %q (docker.Container.Variants)", c.name(), harness.Upgraded)
+		return fmt.Errorf("%s defines no upgrade: add the key upgrade to a role of the subject file; in Go, "+
+			"give its nodes the variant %q (docker.Container.Variants)", c.name(), harness.Upgraded)
 	case builtin(s.Kind) != harness.ActionKind:
 		return nil
 	case len(c.ActionNames()) == 0:
 		return c.errNoActions()
 	case s.Variant == "" && len(c.Routine()) == 0:
-		return fmt.Errorf("no action of %s applies to a running cluster of this size: name one of %s", c.name(), strings.Join(c.ActionNames(), ", "))
+		return fmt.Errorf("no action of %s applies to a running cluster of this size: name one of %s",
+			c.name(), strings.Join(c.ActionNames(), ", "))
 	case s.Variant == "" || s.draw().Target() != "":
 		return nil
 	}
@@ -228,7 +231,8 @@ func (c Cluster) checkTarget(s Spec) error {
 		return errors.New("a cluster of one node has no follower")
 	case hasNode && node >= c.Nodes:
 		return fmt.Errorf("there is no node n%d: the last one is n%d", node, c.Nodes-1)
-	case s.StrikesClients() && (hasRole && harness.RoleOf(c.Roles, c.role(role)[0]).NoClients || hasNode && harness.RoleOf(c.Roles, node).NoClients):
+	case s.StrikesClients() && (hasRole && harness.RoleOf(c.Roles, c.role(role)[0]).NoClients ||
+		hasNode && harness.RoleOf(c.Roles, node).NoClients):
 		return errors.New("its target serves no clients")
 	}
 	return nil

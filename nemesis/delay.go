@@ -64,7 +64,8 @@ func validateFailpoints(p harness.SitePattern) error {
 
 func drawDelay(d Draw) harness.Fault {
 	if t := d.armed(); t != nil {
-		return &Delay{Targets: t, Site: siteOption.Or(d, ""), For: sleepOption.Or(d, 0), Choice: d.Rand.Uint64() >> 11} // JSON readers keep 53 bits
+		choice := d.Rand.Uint64() >> 11 // JSON readers keep 53 bits
+		return &Delay{Targets: t, Site: siteOption.Or(d, ""), For: sleepOption.Or(d, 0), Choice: choice}
 	}
 	return nil
 }
@@ -104,7 +105,9 @@ func (d *Delay) set(ctx context.Context, w harness.World, delay harness.SiteDela
 	if !ok {
 		return harness.ErrNoSites
 	}
-	return each(ctx, w, d.Targets, func(ctx context.Context, _, n int) error { return world.SetDelay(ctx, n, delay, lease) })
+	return each(ctx, w, d.Targets, func(ctx context.Context, _, n int) error {
+		return world.SetDelay(ctx, n, delay, lease)
+	})
 }
 
 // choose returns the sleep of one pass. Each failpoint has its own random stream, so that the choice of
@@ -146,10 +149,12 @@ func (d *Delay) ProveInForce(context.Context, harness.World) (string, error) {
 		slept = append(slept[:mostNamedSites], "and others at "+textfmt.Plural(more, "failpoint"))
 	}
 	if slept == nil && d.Site != "" && len(d.sites) > 0 {
-		return "", idleError(fmt.Sprintf("no failpoint that matches %s delayed the nodes; they passed %s", d.Site, textfmt.Clip(textfmt.List(slices.Sorted(maps.Keys(d.sites))), 300)))
+		return "", idleError(fmt.Sprintf("no failpoint that matches %s delayed the nodes; they passed %s",
+			d.Site, textfmt.Clip(textfmt.List(slices.Sorted(maps.Keys(d.sites))), 300)))
 	}
 	if slept == nil {
-		return "", idleError("the nodes passed " + textfmt.Plural(len(d.sites), "failpoint") + ", and none delayed them")
+		return "", idleError("the nodes passed " + textfmt.Plural(len(d.sites), "failpoint") +
+			", and none delayed them")
 	}
 	return "sleeps: " + strings.Join(slept, ", "), nil
 }
@@ -172,5 +177,6 @@ func (d *Delay) ProveHealed(_ context.Context, w harness.World) (string, error) 
 
 // Validate returns an error if the fields of a stored fault are invalid.
 func (d *Delay) Validate() error {
-	return errors.Join(validateFailpoints(d.Site), rangecheck.Range[time.Duration]{Field: "For", Most: longestSleep}.Check(d.For))
+	return errors.Join(validateFailpoints(d.Site),
+		rangecheck.Range[time.Duration]{Field: "For", Most: longestSleep}.Check(d.For))
 }

@@ -34,7 +34,10 @@ const (
 var ioCalls = []harness.DiskCall{harness.DiskRead, harness.DiskWrite, harness.DiskSync}
 
 // callOptions are the options of a fault that acts on some of the ioCalls.
-var callOptions = []Option{OneOf(harness.DiskRead.String()), OneOf(harness.DiskWrite.String()), OneOf(harness.DiskSync.String()), Target, filesOption.Option}
+var callOptions = []Option{
+	OneOf(harness.DiskRead.String()), OneOf(harness.DiskWrite.String()), OneOf(harness.DiskSync.String()), Target,
+	filesOption.Option,
+}
 
 // calls returns the disk calls that the entry names.
 func (d Draw) calls() []harness.DiskCall {
@@ -154,7 +157,8 @@ func (f *FailingDisk) ProveApplied(ctx context.Context, w harness.World) (string
 		failed, err = f.failed(ctx, w)
 		return len(failed) > 0, err
 	})
-	return proved(err, cmp.Or(strings.Join(failed, "; "), "the disks of "+nodeList(f.Targets)+" say that they fail; no call has met that yet"))
+	return proved(err, cmp.Or(strings.Join(failed, "; "),
+		"the disks of "+nodeList(f.Targets)+" say that they fail; no call has met that yet"))
 }
 
 // ProveInForce verifies that a call has failed since the fault was applied. It does not wait for
@@ -185,7 +189,8 @@ func (f *FailingDisk) failed(ctx context.Context, w harness.World) (evidence []s
 				return nil, fmt.Errorf("%s of n%d did not fail", textfmt.Plural(int(k), c.String()), n)
 			}
 			if k := now.Failed[c] - before.Failed[c]; k > 0 {
-				evidence = append(evidence, fmt.Sprintf("%s of n%d failed with %s", textfmt.Plural(int(k), c.String()), n, c.Errno()))
+				evidence = append(evidence,
+					fmt.Sprintf("%s of n%d failed with %s", textfmt.Plural(int(k), c.String()), n, c.Errno()))
 			}
 		}
 	}
@@ -227,7 +232,9 @@ func (f *FailingDisk) restarted(ctx context.Context, w harness.World, i int) (st
 	if f.incarnations == nil {
 		return "", nil
 	}
-	return revived(ctx, w, f.incarnations[i], func(c harness.Crash) bool { return c.Node == f.Targets[i] && c.At >= f.since && c.DiskError != "" })
+	return revived(ctx, w, f.incarnations[i], func(c harness.Crash) bool {
+		return c.Node == f.Targets[i] && c.At >= f.since && c.DiskError != ""
+	})
 }
 
 // revived waits for a node to restart if it had a crash that satisfies such.

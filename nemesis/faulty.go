@@ -19,7 +19,9 @@ func MostFaulty(episodes []harness.Episode, run *harness.Result) []int {
 	if run.Account == nil {
 		return nil
 	}
-	planned := slices.DeleteFunc(slices.Clone(run.Account.Planned), func(p harness.PlannedFault) bool { return p.AfterOutage })
+	planned := slices.DeleteFunc(slices.Clone(run.Account.Planned), func(p harness.PlannedFault) bool {
+		return p.AfterOutage
+	})
 	if len(planned) > len(episodes) {
 		return nil
 	}

@@ -14,7 +14,8 @@ import (
 func Freeze(episodes []harness.Episode, phase time.Duration) []harness.Episode {
 	frozen := slices.Clone(episodes)
 	for i, e := range frozen {
-		if last := frozen[len(frozen)-1]; e.At+e.For > last.At && downOf(e.Fault) == 0 && !isSiteCrash(e.Fault) && !SpecOf(e.Fault).Reconfigures() {
+		if last := frozen[len(frozen)-1]; e.At+e.For > last.At && downOf(e.Fault) == 0 && !isSiteCrash(e.Fault) &&
+			!SpecOf(e.Fault).Reconfigures() {
 			frozen[i].For = phase - e.At
 		}
 	}

@@ -52,7 +52,8 @@ func (h *HangingDisk) Kind() string { return diskKind }
 func (h *HangingDisk) Variant() string { return hangKind.Name }
 
 func (h *HangingDisk) String() string {
-	return fmt.Sprintf("%s %s on %s%s", h.Variant(), nodeList(h.Targets), strings.Join(callNames(h.Calls), ", "), inFiles(h.Files))
+	return fmt.Sprintf("%s %s on %s%s", h.Variant(), nodeList(h.Targets), strings.Join(callNames(h.Calls), ", "),
+		inFiles(h.Files))
 }
 
 // Nodes implements harness.Fault.
@@ -105,7 +106,8 @@ func (h *HangingDisk) ProveApplied(ctx context.Context, w harness.World) (string
 		hung, err = h.hung(ctx, w)
 		return hung != "", err
 	})
-	return proved(err, cmp.Or(hung, "the disks of "+nodeList(h.Targets)+" report that they hang; no call has blocked yet"))
+	unobserved := "the disks of " + nodeList(h.Targets) + " report that they hang; no call has blocked yet"
+	return proved(err, cmp.Or(hung, unobserved))
 }
 
 // ProveInForce verifies that some of the nodes' own calls have blocked, and that none has returned.
@@ -135,10 +137,12 @@ func (h *HangingDisk) hung(ctx context.Context, w harness.World) (string, error)
 				returned = max(returned, now.Served[c]-before.Served[c])
 			}
 			if returned > 0 {
-				return "", fmt.Errorf("%s of n%d returned during the fault", textfmt.Plural(int(returned), c.String()), n)
+				return "", fmt.Errorf("%s of n%d returned during the fault",
+					textfmt.Plural(int(returned), c.String()), n)
 			}
 			if k := now.Hung[c] - before.Hung[c]; k > 0 {
-				evidence = append(evidence, fmt.Sprintf("%s of n%d blocked and did not return", textfmt.Plural(int(k), c.String()), n))
+				evidence = append(evidence,
+					fmt.Sprintf("%s of n%d blocked and did not return", textfmt.Plural(int(k), c.String()), n))
 			}
 		}
 	}

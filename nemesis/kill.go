@@ -59,11 +59,16 @@ var killKind = Kind{
 	Doc:       "kill nodes (stop: send SIGTERM first) and restart them on the same disk",
 	Variants:  slices.Concat(sizes, []string{killStop}, restartVariants, moments, []string{rare}),
 	OnlyNamed: slices.Concat([]string{killStop}, restartVariants, moments, []string{rare}),
-	Options: []Option{Target, quickDown.For(slices.Concat([]string{restartQuick}, moments, siteKills)...), loopTimes.For(restartLoop), loopLife.For(restartLoop), filesOption.For(plainKills...), bootStep.For(plainKills...),
+	Options: []Option{Target, quickDown.For(slices.Concat([]string{restartQuick}, moments, siteKills)...),
+		loopTimes.For(restartLoop), loopLife.For(restartLoop),
+		filesOption.For(plainKills...), bootStep.For(plainKills...),
 		siteOption.For(siteKills...), lagOption.For(siteKills...)},
-	Needs:        harness.CanKill,
-	VariantNeeds: map[string]harness.Capability{killStop: harness.CanTerminate, killSyncing: harness.CanChooseMoment, killSending: harness.CanChooseMoment, rare: harness.CanAimAtSites},
-	Traits:       killTraits,
+	Needs: harness.CanKill,
+	VariantNeeds: map[string]harness.Capability{
+		killStop: harness.CanTerminate, killSyncing: harness.CanChooseMoment, killSending: harness.CanChooseMoment,
+		rare: harness.CanAimAtSites,
+	},
+	Traits: killTraits,
 	VariantTraits: map[string]harness.Traits{
 		restartNow: briefKillTraits, restartQuick: briefKillTraits, restartLoop: briefKillTraits,
 		killSyncing: killTraits | harness.OnSyncs,
@@ -256,5 +261,6 @@ func (k *Kill) restarted(ctx context.Context, w harness.World) (evidence string,
 
 // Validate returns an error if the fields of a stored fault are invalid.
 func (k *Kill) Validate() error {
-	return errors.Join(rangecheck.Range[time.Duration]{Field: "Grace", Most: time.Hour}.Check(k.Grace), k.validateRestart(), k.validateMoment())
+	return errors.Join(rangecheck.Range[time.Duration]{Field: "Grace", Most: time.Hour}.Check(k.Grace),
+		k.validateRestart(), k.validateMoment())
 }

@@ -190,7 +190,8 @@ func Help() string {
 			fmt.Fprintf(&b, "  %-12s %s\n", "", line)
 		}
 	}
-	fmt.Fprintf(&b, "\n* Used only when named explicitly.\nTARGET is %s, a node (n0), a role or a state.\n", strings.Join(targets, "|"))
+	fmt.Fprintf(&b, "\n* Used only when named explicitly.\nTARGET is %s, a node (n0), a role or a state.\n",
+		strings.Join(targets, "|"))
 	return b.String()
 }
 
@@ -269,7 +270,9 @@ func (d Draw) Choose(variants ...string) string {
 	if d.Variant != "" {
 		return d.Variant
 	}
-	variants = slices.DeleteFunc(slices.Clone(variants), func(v string) bool { return d.possible != nil && !d.possible(v) })
+	variants = slices.DeleteFunc(slices.Clone(variants), func(v string) bool {
+		return d.possible != nil && !d.possible(v)
+	})
 	if len(variants) == 0 {
 		return ""
 	}

@@ -51,7 +51,8 @@ func cutLimit(listed []string) (entries []string, l Limit, err error) {
 	}
 	if number, ok := strings.CutPrefix(l.Word, faultyPrefix); ok {
 		if l.Nodes, err = strconv.Atoi(number); err != nil || l.Nodes < 1 {
-			return nil, l, fmt.Errorf("%s is not a valid limit: use the number of nodes that may be faulty at once, 1 or more", l.Word)
+			return nil, l, fmt.Errorf("%s is not a valid limit: "+
+				"use the number of nodes that may be faulty at once, 1 or more", l.Word)
 		}
 	}
 	if l.Word != "" && entries == nil {
@@ -75,7 +76,8 @@ func Surviving(specs []Spec, nodes *int) ([]Spec, error) {
 	case word != survivable && word != beyond:
 		return specs, nil
 	case nodes == nil:
-		return nil, fmt.Errorf("%s: the setting does not declare how many faulty nodes it survives: set the key survives (in Go, Setting.Survives), or use a number, as in faulty=1", word)
+		return nil, fmt.Errorf("%s: the setting does not declare how many faulty nodes it survives: "+
+			"set the key survives (in Go, Setting.Survives), or use a number, as in faulty=1", word)
 	case word == survivable && *nodes < 1:
 		return nil, errors.New("no fault is survivable: the setting needs all its replicas to serve")
 	}
@@ -140,6 +142,7 @@ func (l *plan) fallsShort() error {
 	if max(most, len(peak(spans))) > l.limit.Nodes {
 		return nil
 	}
-	return fmt.Errorf("these faults do not exceed the %s that the setting survives: add a fault that affects more nodes, such as kill:all",
+	return fmt.Errorf("these faults do not exceed the %s that the setting survives: "+
+		"add a fault that affects more nodes, such as kill:all",
 		textfmt.Plural(l.limit.Nodes, "faulty node"))
 }

@@ -34,19 +34,24 @@ const (
 )
 
 var linkKind = Kind{
-	Name:          "link",
-	Doc:           "make links slow or unreliable",
-	Variants:      []string{linkDelay, linkLoss, linkReset, linkDuplicate, linkReorder, linkCorrupt, linkRate, linkHold},
-	OnlyNamed:     []string{linkDuplicate, linkReorder, linkCorrupt, linkRate, linkHold}, // over TCP: no effect, loss or delay
-	Options:       linkOptions,
-	conflicts:     linkConflicts,
-	Needs:         harness.CanImpair,
-	VariantNeeds:  map[string]harness.Capability{linkReset: harness.CanReset, linkDuplicate: harness.CanDuplicate},
-	Traits:        harness.ImpairsLinks,
-	VariantTraits: map[string]harness.Traits{linkRate: harness.ImpairsLinks | harness.NotHunted, linkHold: harness.ImpairsLinks | harness.NotHunted},
-	On:            Network,
-	Draw:          drawLink,
-	New:           func() harness.Fault { return &Link{} },
+	Name: "link",
+	Doc:  "make links slow or unreliable",
+	Variants: []string{
+		linkDelay, linkLoss, linkReset, linkDuplicate, linkReorder, linkCorrupt, linkRate, linkHold,
+	},
+	// Over TCP, these have no effect or act as a loss or a delay.
+	OnlyNamed:    []string{linkDuplicate, linkReorder, linkCorrupt, linkRate, linkHold},
+	Options:      linkOptions,
+	conflicts:    linkConflicts,
+	Needs:        harness.CanImpair,
+	VariantNeeds: map[string]harness.Capability{linkReset: harness.CanReset, linkDuplicate: harness.CanDuplicate},
+	Traits:       harness.ImpairsLinks,
+	VariantTraits: map[string]harness.Traits{
+		linkRate: harness.ImpairsLinks | harness.NotHunted, linkHold: harness.ImpairsLinks | harness.NotHunted,
+	},
+	On:   Network,
+	Draw: drawLink,
+	New:  func() harness.Fault { return &Link{} },
 }
 
 // Kind implements harness.Fault.
@@ -127,7 +132,9 @@ func (l *Link) setAll(ctx context.Context, w harness.World, i harness.Impairment
 }
 
 // await waits until a message shows the wanted impairment. It returns an error if any message contradicts it.
-func (l *Link) await(ctx context.Context, w harness.World, want harness.Impairment, patience time.Duration) (t tally, err error) {
+func (l *Link) await(
+	ctx context.Context, w harness.World, want harness.Impairment, patience time.Duration,
+) (t tally, err error) {
 	err = watch(ctx, w, patience+want.Delay+want.Jitter, func() (bool, error) {
 		t = tally{whose: whose(l)}
 		for _, k := range l.Links {
@@ -223,7 +230,8 @@ func (t tally) String() string {
 	}
 	text := fmt.Sprintf("of %s own messages on these links %d of %d %s", t.whose, t.met, t.sent, t.how)
 	if t.healed && t.met < t.sent { // the others are in flight, or have no receiver
-		text = fmt.Sprintf("of %s own %d messages on these links none was struck, and %d %s so far", t.whose, t.sent, t.met, t.how)
+		text = fmt.Sprintf("of %s own %d messages on these links none was struck, and %d %s so far",
+			t.whose, t.sent, t.met, t.how)
 	}
 	if t.overflow > 0 {
 		text += fmt.Sprintf(", and %d found the queue full", t.overflow)

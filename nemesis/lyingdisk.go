@@ -117,7 +117,8 @@ func (l *LyingDisk) own(ctx context.Context, w harness.World) (met lies, err err
 
 func (l *LyingDisk) tell(met lies) string {
 	text := fmt.Sprintf("%s of %s did nothing, and losses of power took %s (%s)",
-		textfmt.Plural(met.ignored, "sync"), nodeList(l.Targets), textfmt.Plural(met.lost, "write"), textfmt.Plural(met.bytes, "byte"))
+		textfmt.Plural(met.ignored, "sync"), nodeList(l.Targets), textfmt.Plural(met.lost, "write"),
+		textfmt.Plural(met.bytes, "byte"))
 	if met.names > 0 {
 		text += " and " + textfmt.Plural(met.names, "name")
 	}

@@ -120,7 +120,9 @@ func (m *Members) Apply(ctx context.Context, w harness.World, lease time.Duratio
 		return err
 	}
 	if err := m.await(ctx, w, func() error {
-		_, err := m.anyone(ctx, w, s, m.Of, func(v harness.Membership) bool { return !v.Changing && slices.Equal(v.Nodes, m.Of) })
+		_, err := m.anyone(ctx, w, s, m.Of, func(v harness.Membership) bool {
+			return !v.Changing && slices.Equal(v.Nodes, m.Of)
+		})
 		return err
 	}); err != nil {
 		return fmt.Errorf("before the change: %w", err)
@@ -161,7 +163,9 @@ func (m *Members) ProveApplied(ctx context.Context, w harness.World) (string, er
 				return errors.Join(err, fmt.Errorf("the new node n%d does not run", n))
 			}
 		}
-		told, err = m.anyone(ctx, w, s, m.after(), func(v harness.Membership) bool { return slices.Equal(v.Nodes, m.after()) })
+		told, err = m.anyone(ctx, w, s, m.after(), func(v harness.Membership) bool {
+			return slices.Equal(v.Nodes, m.after())
+		})
 		return err
 	}); err != nil {
 		return "", err
@@ -240,7 +244,9 @@ func (m *Members) through(ctx context.Context, w harness.World, s harness.Reconf
 }
 
 // anyone queries the nodes in turn, and returns the first whose membership satisfies wanted.
-func (m *Members) anyone(ctx context.Context, w harness.World, s harness.Reconfigurable, nodes []int, wanted func(harness.Membership) bool) (int, error) {
+func (m *Members) anyone(
+	ctx context.Context, w harness.World, s harness.Reconfigurable, nodes []int, wanted func(harness.Membership) bool,
+) (int, error) {
 	var told []string
 	for _, n := range nodes {
 		v, err := members(ctx, w, s, n)
@@ -295,7 +301,8 @@ func reconfigurable(w harness.World) (harness.Reconfigurable, error) {
 	}
 	s, ok := w.System().(harness.Reconfigurable)
 	if !ok {
-		return nil, fmt.Errorf("the %s world supports membership changes, but its system %T does not implement harness.Reconfigurable", w.Name(), w.System())
+		return nil, fmt.Errorf("the %s world supports membership changes, "+
+			"but its system %T does not implement harness.Reconfigurable", w.Name(), w.System())
 	}
 	return s, nil
 }

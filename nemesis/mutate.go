@@ -44,7 +44,8 @@ const briefest = 60 * time.Millisecond
 func reconfigures(e harness.Episode) bool { return SpecOf(e.Fault).Reconfigures() }
 
 func (m mutation) drop(e harness.Episode) []harness.Episode {
-	if !slices.ContainsFunc(m.others, func(o harness.Episode) bool { return SpecOf(o.Fault) == SpecOf(e.Fault) && o.Entry == e.Entry }) {
+	sameEntry := func(o harness.Episode) bool { return SpecOf(o.Fault) == SpecOf(e.Fault) && o.Entry == e.Entry }
+	if !slices.ContainsFunc(m.others, sameEntry) {
 		return nil
 	}
 	return m.others
@@ -102,5 +103,7 @@ func independent(a, b harness.Episode) bool {
 	case x.On == Network || y.On == Network:
 		return x.On != y.On
 	}
-	return !slices.ContainsFunc(harness.Reach(a.Fault), func(n int) bool { return slices.Contains(harness.Reach(b.Fault), n) })
+	return !slices.ContainsFunc(harness.Reach(a.Fault), func(n int) bool {
+		return slices.Contains(harness.Reach(b.Fault), n)
+	})
 }

@@ -67,7 +67,9 @@ func (s Spec) Told() Spec {
 	if builtin(s.Kind) == harness.ActionKind {
 		return Spec{Kind: s.Kind, Variant: s.Variant}
 	}
-	if k, err := kindNamed(s.Kind); err != nil || k.VariantNeeds == nil && k.VariantTraits == nil || slices.Contains(k.untold, s.Variant) || slices.Contains(sizes, s.Variant) {
+	k, err := kindNamed(s.Kind)
+	reportsVariants := err == nil && (k.VariantNeeds != nil || k.VariantTraits != nil)
+	if !reportsVariants || slices.Contains(k.untold, s.Variant) || slices.Contains(sizes, s.Variant) {
 		return Spec{Kind: s.Kind}
 	}
 	return Spec{Kind: s.Kind, Variant: s.Variant}
@@ -80,7 +82,8 @@ func (s Spec) Overlaps(other Spec) bool {
 	if k, err := kindNamed(s.Kind); err == nil && s.Variant == "" && slices.Contains(k.OnlyNamed, other.Variant) {
 		return false
 	}
-	return s.Kind == other.Kind && (s.Variant == "" || other.Variant == "" || s.Variant == other.Variant) && !s.elsewhere(other)
+	return s.Kind == other.Kind && (s.Variant == "" || other.Variant == "" || s.Variant == other.Variant) &&
+		!s.elsewhere(other)
 }
 
 // Needs returns the capability that the entry requires of a world. It returns "" if there is none,
@@ -248,7 +251,9 @@ func Check(w harness.World, episodes []harness.Episode) error {
 			}
 		}
 		if spares := Spares(w.Nodes(), episodes); spares > w.Spares() {
-			return fmt.Errorf("the %s world has too few spare nodes for the fault %s: %d nodes join a cluster of %d, but there are %d spares: use the number that nemesis.Spares returns", w.Name(), k.Name, spares, w.Nodes(), w.Spares())
+			return fmt.Errorf("the %s world has too few spare nodes for the fault %s: %d nodes join a cluster of %d, "+
+				"but there are %d spares: use the number that nemesis.Spares returns",
+				w.Name(), k.Name, spares, w.Nodes(), w.Spares())
 		}
 	}
 	return nil

@@ -183,7 +183,9 @@ func (k *Kind) optionsOf(variant string) []Option {
 	if part, ok := k.part(variant); ok {
 		all = part.Options
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(o Option) bool { return o.variants != nil && !slices.Contains(o.variants, variant) })
+	return slices.DeleteFunc(slices.Clone(all), func(o Option) bool {
+		return o.variants != nil && !slices.Contains(o.variants, variant)
+	})
 }
 
 // acceptedBy is optionsOf with the targets that name a place, which help does not list for each kind.
@@ -197,9 +199,10 @@ func (k *Kind) acceptedBy(variant string) []Option {
 
 // accepts reports whether a word is one of the kind's own variants, or an option of some variant.
 func (k *Kind) accepts(word string) bool {
-	return slices.Contains(k.Variants, word) || slices.ContainsFunc(append([]string{""}, k.Variants...), func(v string) bool {
-		return slices.ContainsFunc(k.acceptedBy(v), func(o Option) bool { return o.matches(word) })
-	})
+	return slices.Contains(k.Variants, word) ||
+		slices.ContainsFunc(append([]string{""}, k.Variants...), func(v string) bool {
+			return slices.ContainsFunc(k.acceptedBy(v), func(o Option) bool { return o.matches(word) })
+		})
 }
 
 // isName reports whether a word can be a variant that the system defines.
@@ -234,7 +237,8 @@ func (s Spec) With(option string) (_ Spec, ok bool) {
 	if err != nil {
 		return s, false
 	}
-	extended, err := k.spec(append(strings.FieldsFunc(s.Variant+":"+s.Options, func(r rune) bool { return r == ':' }), option))
+	words := strings.FieldsFunc(s.Variant+":"+s.Options, func(r rune) bool { return r == ':' })
+	extended, err := k.spec(append(words, option))
 	extended.When, extended.Limit = s.When, s.Limit
 	if err != nil || extended.checkTiming(extended.String()) != nil {
 		return s, false
@@ -312,7 +316,8 @@ func (k *Kind) optionHelp() (lines []string) {
 	var texts []string
 	variants := map[string][]string{}
 	for _, v := range all {
-		text := strings.Join(slices.DeleteFunc(k.optionForms(v), func(form string) bool { return slices.Contains(common, form) }), ", ")
+		extra := slices.DeleteFunc(k.optionForms(v), func(form string) bool { return slices.Contains(common, form) })
+		text := strings.Join(extra, ", ")
 		if text != "" && variants[text] == nil {
 			texts = append(texts, text)
 		}

@@ -124,7 +124,8 @@ func NewPartition(id, shape string, order []int) *Partition {
 		// order[0] is the bridge.
 		k := 1 + (n-1)/2
 		p.split(order[1:k], order[k:])
-		p.Text = nodeList(sorted(order[1:k])) + " | " + nodeList(order[:1]) + " sees both | " + nodeList(sorted(order[k:]))
+		p.Text = nodeList(sorted(order[1:k])) + " | " + nodeList(order[:1]) + " sees both | " +
+			nodeList(sorted(order[k:]))
 	case shapeRing:
 		// Each node stays connected to enough of its nearest neighbours to form a majority. Distance is
 		// symmetric, so the links are too.
@@ -246,7 +247,8 @@ func (p *Partition) inForce(ctx context.Context, w harness.World) (evidence stri
 		return "", 0, err
 	}
 	stopped, arrived, err := p.own(now, earlier, p.cut, p.Links)
-	evidence, err = proved(err, fmt.Sprintf("%s; of the system's own messages %d were stopped there, and %d arrived elsewhere", evidence, stopped, arrived))
+	evidence, err = proved(err, fmt.Sprintf("%s; of the system's own messages %d were stopped there, "+
+		"and %d arrived elsewhere", evidence, stopped, arrived))
 	return evidence, stopped, err
 }
 
@@ -276,7 +278,9 @@ func (p *Partition) ProveHealed(ctx context.Context, w harness.World) (string, e
 		}
 		_, _, wrong = p.own(now, earlier, p.restored, nil)
 		earlier = now
-		return !slices.ContainsFunc(delta(now, p.restored), func(t harness.Traffic) bool { return t.Delivered == 0 }), nil
+		return !slices.ContainsFunc(delta(now, p.restored), func(t harness.Traffic) bool {
+			return t.Delivered == 0
+		}), nil
 	})
 	return proved(errors.Join(err, wrong), evidence)
 }
@@ -323,7 +327,9 @@ const convincing = 10
 // own checks the system's traffic after the sample since. Cut links must deliver nothing. Open links must
 // deliver something, unless all their messages were sent after the sample earlier. It returns the numbers of
 // messages sent on cut links and delivered on open ones.
-func (p *Partition) own(now, earlier, since []harness.Traffic, cut []harness.Link) (stopped, arrived uint64, err error) {
+func (p *Partition) own(
+	now, earlier, since []harness.Traffic, cut []harness.Link,
+) (stopped, arrived uint64, err error) {
 	late, got := delta(earlier, since), delta(now, since)
 	var wrong []string
 	for i, l := range p.all() {

@@ -119,7 +119,8 @@ func (p *Pause) ProveInForce(ctx context.Context, w harness.World) (string, erro
 		p.still[i] = s
 		return nil
 	})
-	return proved(err, fmt.Sprintf("%s did nothing for %s", nodeList(p.Targets), textfmt.Span(time.Duration(w.Now()-p.since))))
+	return proved(err, fmt.Sprintf("%s did nothing for %s", nodeList(p.Targets),
+		textfmt.Span(time.Duration(w.Now()-p.since))))
 }
 
 // ranBetween reports whether a process executed its own code between two observations.

@@ -64,7 +64,10 @@ func (l *plan) place(p planned) bool {
 	if !p.stretch(l.length) {
 		return false
 	}
-	d := Draw{Rand: p.rng, ID: p.name, Variant: p.variant, Members: l.members(&p), Size: l.size(&p), Spare: l.spare(), options: p.options}
+	d := Draw{
+		Rand: p.rng, ID: p.name, Variant: p.variant, Members: l.members(&p), Size: l.size(&p), Spare: l.spare(),
+		options: p.options,
+	}
 	d.possible = func(variant string) bool {
 		s := Spec{Kind: p.kind.Name, Variant: variant}
 		return !slices.Contains(p.kind.OnlyNamed, variant) && !l.spent(s) && l.possible(s)
@@ -143,9 +146,13 @@ func (l *plan) mute(p planned) bool {
 	}
 	switch f := p.fault.(type) {
 	case harness.Partitioning:
-		return !slices.ContainsFunc(f.Partition().Links, func(k harness.Link) bool { return l.used(k, &p, k.From) >= least })
+		return !slices.ContainsFunc(f.Partition().Links, func(k harness.Link) bool {
+			return l.used(k, &p, k.From) >= least
+		})
 	case harness.Impairing: // a connection needs both of its ends
-		return !slices.ContainsFunc(f.Impaired(), func(k harness.Link) bool { return l.used(k, &p, k.From, k.To) >= least })
+		return !slices.ContainsFunc(f.Impaired(), func(k harness.Link) bool {
+			return l.used(k, &p, k.From, k.To) >= least
+		})
 	}
 	return l.idle(p, least)
 }

@@ -15,7 +15,8 @@ func (l *plan) idle(p planned, least time.Duration) bool {
 		if p.when == (Timing{}) {
 			return false // it must not displace a loss of power: see exposeLies
 		}
-	case *Action: // an action that was chosen at random should not fail for lack of a majority
+	case *Action:
+		// An action needs a majority, unless it was requested by name or aimed at a faulty node.
 		return p.variant == "" && !l.specs[p.spec].Has(same) && !l.writes(f.Node, l.members(&p), p.at, p.name)
 	case *Amnesia:
 		p.length = f.Age // a rollback discards the writes of that period
@@ -55,7 +56,8 @@ func (l *plan) writes(node int, members []int, at time.Duration, except string) 
 		}
 		peers = slices.DeleteFunc(peers, func(n int) bool {
 			return q.kind.Stops && slices.Contains(q.fault.Nodes(), n) ||
-				slices.Contains(cut, harness.Link{From: node, To: n}) || slices.Contains(cut, harness.Link{From: n, To: node})
+				slices.Contains(cut, harness.Link{From: node, To: n}) ||
+				slices.Contains(cut, harness.Link{From: n, To: node})
 		})
 	}
 	return slices.Contains(peers, node) && 2*len(peers) > len(members)

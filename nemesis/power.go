@@ -24,8 +24,10 @@ type Power struct {
 }
 
 // losses are the variants that select which data is lost.
-var losses = []string{string(harness.LoseUnsynced), string(harness.LoseSuffix), string(harness.LoseTorn), string(harness.LoseNames), powerReorder,
-	string(harness.LosePadded)}
+var losses = []string{
+	string(harness.LoseUnsynced), string(harness.LoseSuffix), string(harness.LoseTorn),
+	string(harness.LoseNames), powerReorder, string(harness.LosePadded),
+}
 
 const powerReorder = string(harness.LoseReordered)
 
@@ -45,9 +47,12 @@ var powerKind = Kind{
 	Variants:     slices.Concat(sizes, losses, []string{rare}),
 	OnlyNamed:    append(slices.Clone(losses), rare),
 	VariantNeeds: lossNeeds(),
-	Options:      []Option{Target, quickDown.Option, filesOption.Option, bootStep.Option, OneOf(rare).For(losses...), siteOption.Option, lagOption.Option},
-	Needs:        harness.CanLosePower,
-	Traits:       powerTraits,
+	Options: []Option{
+		Target, quickDown.Option, filesOption.Option, bootStep.Option, OneOf(rare).For(losses...), siteOption.Option,
+		lagOption.Option,
+	},
+	Needs:  harness.CanLosePower,
+	Traits: powerTraits,
 	VariantTraits: map[string]harness.Traits{
 		string(harness.LoseTorn):   powerTraits | harness.NotHunted,
 		string(harness.LosePadded): powerTraits | harness.NotHunted,
@@ -197,7 +202,8 @@ func (t toll) ofWrites() string {
 }
 
 func (t toll) String() string {
-	return fmt.Sprintf("%s or torn (%d bytes), and of %d changes of names %d are undone", t.ofWrites(), t.bytes, t.names, t.undone)
+	return fmt.Sprintf("%s or torn (%d bytes), and of %d changes of names %d are undone",
+		t.ofWrites(), t.bytes, t.names, t.undone)
 }
 
 // ProveHealed verifies that new processes are running and that the disks discard unsynced data,
@@ -246,7 +252,8 @@ func everLost(ctx context.Context, w harness.World) error {
 		unsynced, lost = unsynced+f.Unsynced, lost+f.Lost
 	}
 	if lost == 0 && chance < luck {
-		return fmt.Errorf("%d writes were not durable when machines lost their power, and none of them was ever lost", unsynced)
+		return fmt.Errorf("%d writes were not durable when machines lost their power, and none of them was ever lost",
+			unsynced)
 	}
 	return nil
 }

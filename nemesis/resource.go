@@ -145,7 +145,8 @@ func (s *Shortage) met(ctx context.Context, w harness.World) (evidence []string,
 			evidence = append(evidence, pressureText(n, p))
 		}
 		if at := slices.IndexFunc(crashes, s.ended(n)); at >= 0 {
-			evidence = append(evidence, fmt.Sprintf("n%d %s after %s", n, crashes[at].How, textfmt.Span(time.Duration(crashes[at].At-s.since))))
+			evidence = append(evidence,
+				fmt.Sprintf("n%d %s after %s", n, crashes[at].How, textfmt.Span(time.Duration(crashes[at].At-s.since))))
 		}
 	}
 	return evidence, nil
@@ -155,9 +156,11 @@ func pressureText(node int, p harness.Pressure) string {
 	hits := int(p.Hits)
 	switch p.Limit.Of {
 	case harness.CPU:
-		return fmt.Sprintf("n%d was throttled in %s, for %s", node, textfmt.Plural(hits, "period"), textfmt.Span(p.Throttled))
+		return fmt.Sprintf("n%d was throttled in %s, for %s",
+			node, textfmt.Plural(hits, "period"), textfmt.Span(p.Throttled))
 	case harness.Descriptors:
-		return fmt.Sprintf("%s of n%d failed with EMFILE (assay made one connection to it)", textfmt.Plural(hits, "call"), node)
+		return fmt.Sprintf("%s of n%d failed with EMFILE (assay made one connection to it)",
+			textfmt.Plural(hits, "call"), node)
 	}
 	text := fmt.Sprintf("n%d met its limit of %s %s", node, textfmt.Bytes(uint64(p.Bytes)), textfmt.Times(hits))
 	if p.OOMKills > 0 {
@@ -173,7 +176,9 @@ func (s *Shortage) ended(node int) func(harness.Crash) bool {
 
 // Heal implements harness.Fault.
 func (s *Shortage) Heal(ctx context.Context, w harness.World) error {
-	return each(ctx, w, s.Targets, func(ctx context.Context, _, n int) error { return w.SetLimit(ctx, n, harness.Limit{}, 0) })
+	return each(ctx, w, s.Targets, func(ctx context.Context, _, n int) error {
+		return w.SetLimit(ctx, n, harness.Limit{}, 0)
+	})
 }
 
 // ProveHealed verifies that the limits are lifted and that exited processes were restarted.

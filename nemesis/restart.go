@@ -124,7 +124,8 @@ func (k *Kill) loop(ctx context.Context, w harness.World, i int, lease time.Dura
 func (k *Kill) looped() (evidence string) {
 	for i, ages := range k.lived {
 		if ages != nil {
-			evidence += fmt.Sprintf("; n%d had %s more, killed after %s", k.Targets[i], textfmt.Counted(len(ages), "process", "processes"), strings.Join(ages, ", "))
+			evidence += fmt.Sprintf("; n%d had %s more, killed after %s",
+				k.Targets[i], textfmt.Counted(len(ages), "process", "processes"), strings.Join(ages, ", "))
 		}
 	}
 	return evidence

@@ -31,12 +31,16 @@ func Schedule(seed uint64, specs []Spec, nodes int, length time.Duration) ([]har
 
 // ScheduleOf is like [Schedule], but for a spec without a variant [Draw.Choose] draws only the
 // variants that possible accepts.
-func ScheduleOf(possible func(Spec) bool, seed uint64, specs []Spec, nodes int, length time.Duration) ([]harness.Episode, error) {
+func ScheduleOf(
+	possible func(Spec) bool, seed uint64, specs []Spec, nodes int, length time.Duration,
+) ([]harness.Episode, error) {
 	return Cluster{Nodes: nodes}.Schedule(possible, seed, specs, length)
 }
 
 // Schedule is [ScheduleOf] for a list that may refer to the cluster's roles, actions and upgrade.
-func (c Cluster) Schedule(possible func(Spec) bool, seed uint64, specs []Spec, length time.Duration) ([]harness.Episode, error) {
+func (c Cluster) Schedule(
+	possible func(Spec) bool, seed uint64, specs []Spec, length time.Duration,
+) ([]harness.Episode, error) {
 	if length <= 0 && len(specs) > 0 {
 		return nil, fmt.Errorf("the fault phase must have a positive length, not %v", length)
 	}
@@ -51,7 +55,8 @@ func (c Cluster) Schedule(possible func(Spec) bool, seed uint64, specs []Spec, l
 	if err := checkPairs(specs, c.Nodes); err != nil {
 		return nil, err
 	}
-	boots, err := c.bootEpisodes(seed, slices.DeleteFunc(slices.Clone(specs), func(s Spec) bool { return !s.When.Boot }))
+	bootSpecs := slices.DeleteFunc(slices.Clone(specs), func(s Spec) bool { return !s.When.Boot })
+	boots, err := c.bootEpisodes(seed, bootSpecs)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +75,9 @@ func (c Cluster) Schedule(possible func(Spec) bool, seed uint64, specs []Spec, l
 }
 
 // schedulePhase draws the episodes of the fault phase itself.
-func (c Cluster) schedulePhase(possible func(Spec) bool, seed uint64, specs []Spec, length time.Duration) ([]harness.Episode, error) {
+func (c Cluster) schedulePhase(
+	possible func(Spec) bool, seed uint64, specs []Spec, length time.Duration,
+) ([]harness.Episode, error) {
 	strict := slices.ContainsFunc(specs, Spec.constrained)
 	draw := func(draft int, complete bool) (*plan, error) {
 		l := newPlan(possible, specs, c.Nodes, length, draft)
@@ -110,7 +117,10 @@ func (s Spec) constrained() bool {
 
 // newPlan returns an empty draft. Every second draft has episodes short enough for all entries to take turns.
 func newPlan(possible func(Spec) bool, specs []Spec, nodes int, length time.Duration, draft int) *plan {
-	l := &plan{nodes: nodes, length: length, longest: length, margin: min(settle, length/8), specs: specs, limit: LimitOf(specs), possible: possible}
+	l := &plan{
+		nodes: nodes, length: length, longest: length, margin: min(settle, length/8), specs: specs,
+		limit: LimitOf(specs), possible: possible,
+	}
 	if draft%2 == 1 {
 		turns := 0
 		for _, s := range specs {
@@ -158,7 +168,9 @@ func (l *plan) fill(all []planned) {
 	// Episodes with fixed times are placed first.
 	fixed, free := split(all, func(p planned) bool { return p.when.fixed() })
 	// Membership changes come first, because they determine which nodes the other faults can target.
-	changes, others := split(slices.Concat(fixed, free), func(p planned) bool { return p.kind.Needs == harness.CanReconfigure })
+	changes, others := split(slices.Concat(fixed, free), func(p planned) bool {
+		return p.kind.Needs == harness.CanReconfigure
+	})
 	l.changes(changes)
 	// The first episode of every entry is placed before any second one. If its nodes are busy, it moves to
 	// the first gap.
@@ -208,12 +220,14 @@ func (l *plan) leftOut(strict bool) error {
 		}
 		why := "the cluster is too small for it"
 		if l.limit.caps() {
-			why = fmt.Sprintf("more than %s would be faulty at a time (%s)", textfmt.Plural(l.limit.Nodes, "node"), l.limit.Word)
+			why = fmt.Sprintf("more than %s would be faulty at a time (%s)",
+				textfmt.Plural(l.limit.Nodes, "node"), l.limit.Word)
 		}
 		if s.Has(same) {
 			why += ", or no earlier fault has a target to reuse"
 		}
-		return fmt.Errorf("%s cannot be scheduled: %s, or a different fault occupies the network or the nodes at that time", s, why)
+		return fmt.Errorf("%s cannot be scheduled: %s, "+
+			"or a different fault occupies the network or the nodes at that time", s, why)
 	}
 	return nil
 }
@@ -244,7 +258,8 @@ func (l *plan) episodes() ([]harness.Episode, error) {
 // one, exposes a lying disk, or helps to exceed a limit. Under a limit that is to be kept, all wait.
 func (l *plan) eager(p *planned) bool {
 	exposes := func(q planned) bool {
-		return q.at <= p.at && p.at < q.at+q.length && traitsOf(q.fault).Any(harness.IgnoresSyncs) && traitsOf(p.fault).Any(harness.LosesUnsynced)
+		return q.at <= p.at && p.at < q.at+q.length && traitsOf(q.fault).Any(harness.IgnoresSyncs) &&
+			traitsOf(p.fault).Any(harness.LosesUnsynced)
 	}
 	return !l.limit.caps() && builtin(p.kind.Name) != upgrades &&
 		(p.follows != "" || l.limit.Beyond() || slices.ContainsFunc(l.out, exposes))
@@ -327,7 +342,9 @@ func (l *plan) timeline(spec int, rng *rand.Rand) (eps []planned) {
 func (l *plan) blank(spec int, rng *rand.Rand) planned {
 	s := l.specs[spec]
 	k, _ := kindNamed(s.Kind) // ScheduleOf has validated it
-	p := planned{kind: k, variant: s.Variant, options: strings.Split(s.Options, ":"), spec: spec, when: s.When, rng: rng}
+	p := planned{
+		kind: k, variant: s.Variant, options: strings.Split(s.Options, ":"), spec: spec, when: s.When, rng: rng,
+	}
 	p.adaptToSites(s)
 	return p
 }
@@ -362,7 +379,10 @@ func Encode(episodes []harness.Episode) ([]byte, error) {
 	out := make([]stored, len(episodes))
 	for i, e := range episodes {
 		var err error
-		s := stored{At: e.At, For: e.For, Kind: e.Fault.Kind(), Boot: isBoot(e), Site: atSite(e.Fault), Waits: e.Waits, Eager: e.Eager, Entry: e.Entry, Text: e.Fault.String()}
+		s := stored{
+			At: e.At, For: e.For, Kind: e.Fault.Kind(), Boot: isBoot(e), Site: atSite(e.Fault), Waits: e.Waits,
+			Eager: e.Eager, Entry: e.Entry, Text: e.Fault.String(),
+		}
 		s.Movable = e.Retarget != nil
 		if e.Aim == nil {
 			s.Fault, err = json.Marshal(e.Fault)
@@ -397,7 +417,8 @@ func Decode(data []byte) ([]harness.Episode, error) {
 		}
 		k, err := kindNamed(s.Kind)
 		if err != nil {
-			return nil, fmt.Errorf("episode %d of the schedule: %w; a custom fault kind is available only in programs that import its package", i, err)
+			return nil, fmt.Errorf("episode %d of the schedule: %w; "+
+				"a custom fault kind is available only in programs that import its package", i, err)
 		}
 		if k.parts != nil {
 			if k, err = k.as(s.Variant); err != nil {
@@ -428,7 +449,9 @@ func (k *Kind) readEpisode(s stored) (e harness.Episode, err error) {
 	if err := json.Unmarshal(s.Leader.Faults, &byNode); err != nil {
 		return e, err
 	}
-	e.Aim = &harness.Aim{ID: s.Leader.ID, State: s.Leader.State, Choice: s.Leader.Choice, Faults: make([]harness.Fault, len(byNode))}
+	e.Aim = &harness.Aim{
+		ID: s.Leader.ID, State: s.Leader.State, Choice: s.Leader.Choice, Faults: make([]harness.Fault, len(byNode)),
+	}
 	for n, data := range slices.Backward(byNode) {
 		if data != nil {
 			if e.Fault, err = k.read(*data); err != nil {
@@ -463,7 +486,8 @@ func (k *Kind) read(data []byte) (harness.Fault, error) {
 // cases would then be wrong.
 func (k *Kind) keeps(f harness.Fault) error {
 	if f.Kind() != k.Name {
-		return fmt.Errorf("fault kind %q draws a fault whose Kind method returns %q: return the name of the kind", k.Name, f.Kind())
+		return fmt.Errorf("fault kind %q draws a fault whose Kind method returns %q: return the name of the kind",
+			k.Name, f.Kind())
 	}
 	data, err := json.Marshal(f)
 	if err != nil {
@@ -478,7 +502,8 @@ func (k *Kind) keeps(f harness.Fault) error {
 		return fmt.Errorf("the %s fault cannot be read back from %s: %w", k.Name, data, err)
 	}
 	if back.Kind() != k.Name || back.String() != f.String() || !slices.Equal(back.Nodes(), f.Nodes()) {
-		return fmt.Errorf("the %s fault %s changes when it is read back from %s: keep its parameters in exported fields", k.Name, f, data)
+		return fmt.Errorf("the %s fault %s changes when it is read back from %s: "+
+			"keep its parameters in exported fields", k.Name, f, data)
 	}
 	return nil
 }

@@ -29,7 +29,8 @@ func OnNodes(specs []Spec, nodes int) []Spec {
 // CheckNodes returns an error if the entry needs more nodes than the cluster has.
 func (s Spec) CheckNodes(nodes int) error {
 	if s := OnNodes([]Spec{s}, nodes)[0]; nodes == 1 && builtin(s.Kind) == linkKind.Name && !s.StrikesClients() {
-		return fmt.Errorf("it acts on links between nodes, and the cluster has one node: use --nodes 2 or more, or one of link:%s",
+		return fmt.Errorf("it acts on links between nodes, and the cluster has one node: use --nodes 2 or more, "+
+			"or one of link:%s",
 			strings.Join([]string{linkDelay, linkLoss, linkReset}, ", link:"))
 	}
 	return nil
@@ -38,5 +39,6 @@ func (s Spec) CheckNodes(nodes int) error {
 // masks reports whether one episode stops the only node while the other acts on the links to its
 // clients. They would fail either way, so the second would test nothing.
 func (l *plan) masks(p, q *planned) bool {
-	return l.spare() == 1 && (p.kind.Stops && harness.StrikesClients(q.fault) || q.kind.Stops && harness.StrikesClients(p.fault))
+	return l.spare() == 1 && (p.kind.Stops && harness.StrikesClients(q.fault) ||
+		q.kind.Stops && harness.StrikesClients(p.fault))
 }

@@ -94,7 +94,10 @@ func (d Draw) armed() []int {
 }
 
 func drawSiteCrash(d Draw, power bool, loss harness.PowerLoss) harness.Fault {
-	c := &SiteCrash{Targets: d.armed(), Power: power, Loss: loss, Files: d.files(), Site: siteOption.Or(d, ""), Rare: d.Has(rare), Down: drawQuick(d)}
+	c := &SiteCrash{
+		Targets: d.armed(), Power: power, Loss: loss, Files: d.files(), Site: siteOption.Or(d, ""), Rare: d.Has(rare),
+		Down: drawQuick(d),
+	}
 	if within, ok := lagOption.In(d); ok && within > 0 {
 		c.Lag = d.Between(0, within)
 	} else if !ok && c.Rare && d.Rand.IntN(2) == 0 {
@@ -158,7 +161,9 @@ func (c *SiteCrash) Nodes() []int { return c.Targets }
 func (c *SiteCrash) checkWorld(w harness.World) error { return w.Supports(harness.CanAimAtSites) }
 
 // Await implements harness.Triggered.
-func (c *SiteCrash) Await(ctx context.Context, w harness.World, window, margin time.Duration) (harness.Fault, time.Duration) {
+func (c *SiteCrash) Await(
+	ctx context.Context, w harness.World, window, margin time.Duration,
+) (harness.Fault, time.Duration) {
 	crash, err := c.crash(ctx, w, window, margin)
 	if err != nil {
 		return &missedCrash{c, err}, 0
@@ -176,7 +181,8 @@ func (c *SiteCrash) crash(ctx context.Context, w harness.World, window, margin t
 		return nil, err
 	}
 	pass, err := world.CrashAt(ctx, harness.SiteTrap{
-		Nodes: c.Targets, Site: c.Site, Rare: c.Rare, Lag: c.Lag, Power: c.Power, Loss: lossIn(c.Loss, c.Files), Patience: window, Lease: c.Down + margin,
+		Nodes: c.Targets, Site: c.Site, Rare: c.Rare, Lag: c.Lag, Power: c.Power, Loss: lossIn(c.Loss, c.Files),
+		Patience: window, Lease: c.Down + margin,
 	})
 	if pass == nil && (err == nil || ctx.Err() != nil) {
 		return nil, idleError(c.whyMissed(world.Sites()))

@@ -30,7 +30,9 @@ var slowDiskKind = Kind{
 	Options: append([]Option{syncDelay.Option}, diskOptions...),
 	Draw: func(d Draw) harness.Fault {
 		if t := d.Targets(sizes...); t != nil {
-			return &SlowDisk{Targets: t, Delay: syncDelay.Or(d, d.Between(20*time.Millisecond, time.Second)), Files: d.files()}
+			return &SlowDisk{
+				Targets: t, Delay: syncDelay.Or(d, d.Between(20*time.Millisecond, time.Second)), Files: d.files(),
+			}
 		}
 		return nil
 	},

@@ -49,12 +49,16 @@ func (s Strike) Into(schedule []harness.Episode) (struck []harness.Episode, adde
 		}
 		return false
 	}
-	if off := (Kill{Targets: s.Unsynced}); s.Unsynced != nil && !add(atOnce, &Power{Kill: off, Loss: harness.LoseUnsynced}, &Power{Kill: off}) {
+	if off := (Kill{Targets: s.Unsynced}); s.Unsynced != nil &&
+		!add(atOnce, &Power{Kill: off, Loss: harness.LoseUnsynced}, &Power{Kill: off}) {
 		return nil, nil
 	}
 	// Restarting the other nodes drops the messages in flight to them, and ends the requests that would
 	// resend them. Without that restart, only a partition stops the holders' messages.
-	holders := []harness.Fault{&Kill{Targets: s.Holders}, s.partition(len(schedule)), &Pause{Targets: s.Holders}, &Power{Kill: Kill{Targets: s.Holders}}}
+	holders := []harness.Fault{
+		&Kill{Targets: s.Holders}, s.partition(len(schedule)), &Pause{Targets: s.Holders},
+		&Power{Kill: Kill{Targets: s.Holders}},
+	}
 	if !add(atOnce, &Kill{Targets: s.Others}) {
 		holders[0], holders[1] = holders[1], holders[0]
 	}
@@ -71,7 +75,9 @@ func (s Strike) Begin() time.Duration { return time.Duration(s.At) + 1 }
 // partition isolates the holders. It has no links if no node or every node is a holder.
 func (s Strike) partition(number int) *Partition {
 	rest := slices.Concat(s.Unsynced, s.Others)
-	p := &Partition{ID: fmt.Sprint("strike-", number), Shape: shapeIsolated, Among: sorted(slices.Concat(s.Holders, rest))}
+	p := &Partition{
+		ID: fmt.Sprint("strike-", number), Shape: shapeIsolated, Among: sorted(slices.Concat(s.Holders, rest)),
+	}
 	p.split(s.Holders, rest)
 	return p
 }
@@ -89,6 +95,8 @@ func inTheWay(old, e harness.Episode) bool {
 	if y.On == Network {
 		return x.On == Network
 	}
-	meet := old.Aim != nil || slices.ContainsFunc(harness.Reach(old.Fault), func(n int) bool { return slices.Contains(e.Fault.Nodes(), n) })
+	meet := old.Aim != nil || slices.ContainsFunc(harness.Reach(old.Fault), func(n int) bool {
+		return slices.Contains(e.Fault.Nodes(), n)
+	})
 	return meet && (x.On.shares(y.On) || reconfigures(old))
 }

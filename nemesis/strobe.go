@@ -133,7 +133,8 @@ func (s *strobeWatch) run(ctx context.Context, w harness.World, period time.Dura
 
 func (s *strobeWatch) String() string {
 	if s.offset == 0 {
-		return fmt.Sprintf("clock of n%d right for a whole period, in %d probes and %d of its own readings", s.node, s.probes.right, s.own.right)
+		return fmt.Sprintf("clock of n%d right for a whole period, in %d probes and %d of its own readings",
+			s.node, s.probes.right, s.own.right)
 	}
 	text := fmt.Sprintf("clock of n%d flips by %s: probes %s", s.node, textfmt.Span(s.offset), s.probes)
 	if s.felt == nil {

@@ -45,7 +45,8 @@ func (l *plan) draw(p *planned, d Draw) bool {
 		}
 	case source != nil:
 		if p.source = source.name; source.aim != nil {
-			return p.drawAimed(d, *source.aim, slices.DeleteFunc(slices.Clone(d.Members), func(n int) bool { return !source.mayAimAt(n) }))
+			candidates := slices.DeleteFunc(slices.Clone(d.Members), func(n int) bool { return !source.mayAimAt(n) })
+			return p.drawAimed(d, *source.aim, candidates)
 		}
 		d.chosen = source.victims()
 	case d.Has(same) && p.spec > 0:

@@ -33,7 +33,8 @@ func (c *Clock) timers(ctx context.Context, w harness.World, ended int64) (strin
 		got := felt.MonotonicLead - c.before[i].MonotonicLead
 		want := c.Offset + time.Duration(c.Drift*float64(min(felt.MonotonicAt, ended)-c.began))
 		if slack := time.Duration(float64(time.Millisecond) * max(1, c.Drift)); (got - want).Abs() > slack {
-			return fmt.Errorf("its monotonic clock has gained %s as it reads it, and not %s", textfmt.Span(got), textfmt.Span(want))
+			return fmt.Errorf("its monotonic clock has gained %s as it reads it, and not %s",
+				textfmt.Span(got), textfmt.Span(want))
 		}
 		evidence[i] = fmt.Sprintf("monotonic clock of n%d has gained %s, as it reads it itself", n, textfmt.Span(got))
 		if felt.MonotonicAt > ended {

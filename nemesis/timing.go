@@ -114,13 +114,15 @@ func (s Spec) parseWhen(entry, when string) (Timing, error) {
 	to, errTo := time.ParseDuration(second)
 	switch {
 	case err != nil, fixed && errTo != nil:
-		return Timing{}, fmt.Errorf("%s has an invalid timing: use %[2]s@2s for one every 2 s, %[2]s@5s-15s for one from 5 s to 15 s, %[2]s@3x for three, or %[2]s@after=KIND", entry, s)
+		return Timing{}, fmt.Errorf("%s has an invalid timing: use %[2]s@2s for one every 2 s, "+
+			"%[2]s@5s-15s for one from 5 s to 15 s, %[2]s@3x for three, or %[2]s@after=KIND", entry, s)
 	case fixed && to <= from:
 		return Timing{}, fmt.Errorf("%s must end after it begins", entry)
 	case fixed:
 		return Timing{From: from, To: to}, nil
 	case from < shortestPeriod:
-		return Timing{}, fmt.Errorf("%s leaves no time to verify and heal the fault: use a period of %v or more", entry, shortestPeriod)
+		return Timing{}, fmt.Errorf("%s leaves no time to verify and heal the fault: use a period of %v or more",
+			entry, shortestPeriod)
 	}
 	return Timing{Every: from}, nil
 }
@@ -134,9 +136,11 @@ func (s Spec) checkTiming(entry string) error {
 	case t.fixed() && t.Times > 0:
 		return fmt.Errorf("%s: fixed times describe one episode: remove the count", entry)
 	case t.After != "" && builtin(s.Kind) == upgrades:
-		return fmt.Errorf("%s: an upgrade cannot follow a different fault; use fixed times, as in %s@5s-15s", entry, fault)
+		return fmt.Errorf("%s: an upgrade cannot follow a different fault; use fixed times, as in %s@5s-15s",
+			entry, fault)
 	case t.After != "" && s.Reconfigures():
-		return fmt.Errorf("%s: a membership change cannot follow a different fault; use fixed times, as in %s@5s-15s", entry, fault)
+		return fmt.Errorf("%s: a membership change cannot follow a different fault; use fixed times, as in %s@5s-15s",
+			entry, fault)
 	}
 	return s.checkBoot(entry)
 }
@@ -166,7 +170,8 @@ func (s Spec) fits(phase time.Duration) error {
 	case max(t.To, t.Every) > phase, t.spread() && t.period(phase) < shortestPeriod:
 		return fmt.Errorf("%s does not fit into a fault phase of %s: use a longer --duration", s, textfmt.Span(phase))
 	case t.Every > 0 && phase/t.Every > mostPeriods, t.Times > mostPeriods:
-		return fmt.Errorf("%s gives more than %s in a fault phase of %s: use a longer period", s, textfmt.Plural(mostPeriods, "fault"), textfmt.Span(phase))
+		return fmt.Errorf("%s gives more than %s in a fault phase of %s: use a longer period",
+			s, textfmt.Plural(mostPeriods, "fault"), textfmt.Span(phase))
 	}
 	return nil
 }
@@ -191,7 +196,9 @@ func (t Timing) slots(rng *rand.Rand, phase, margin time.Duration) iter.Seq[slot
 	case t.Every > 0:
 		var all []slot
 		for period := range phase / t.Every {
-			all = append(all, slot{period*t.Every + part(t.Every, 0, 0.25), part(t.Every, 0.25, 0.5), min(margin, t.Every/4)})
+			all = append(all, slot{
+				period*t.Every + part(t.Every, 0, 0.25), part(t.Every, 0.25, 0.5), min(margin, t.Every/4),
+			})
 		}
 		return slices.Values(all)
 	}
@@ -240,7 +247,8 @@ func (c Cluster) ListOf(text string) (string, error) {
 	return strings.Join(list, ","), nil
 }
 
-const lineForms = `use "at 5s for 10s partition majority", "every 2s kill one", "3x pause" or "after partition kill same"`
+const lineForms = `use "at 5s for 10s partition majority", "every 2s kill one", ` +
+	`"3x pause" or "after partition kill same"`
 
 func (c Cluster) parseLine(fields []string) (Spec, error) {
 	rest := fields

@@ -19,7 +19,8 @@ func (s *Subject) FileFlag() []string {
 func (s *Subject) validateFiles() error {
 	for _, name := range slices.Sorted(maps.Keys(s.Files)) {
 		if !filepath.IsLocal(name) || filepath.Clean(name) == "." {
-			return fmt.Errorf("subject %s has the file %q: use a relative name that stays inside the subject's directory", s.Name, name)
+			return fmt.Errorf("subject %s has the file %q: "+
+				"use a relative name that stays inside the subject's directory", s.Name, name)
 		}
 	}
 	if _, ok := s.Files[s.File]; s.File != "" && !ok {

@@ -105,7 +105,8 @@ func (s *Subject) with(list string) (variations []string, options map[string]str
 		case i < len(s.Variations):
 			variations = append(variations, name)
 		case !plainValue.MatchString(value):
-			return nil, nil, fmt.Errorf("the option %s needs a value that starts with a letter or digit, and has only those and ._:+~-, but got %q: use --with %s=VALUE", name, value, name)
+			return nil, nil, fmt.Errorf("the option %s needs a value that starts with a letter or digit, "+
+				"and has only those and ._:+~-, but got %q: use --with %s=VALUE", name, value, name)
 		case repeated:
 			return nil, nil, fmt.Errorf("--with sets the option %s twice", name)
 		case options == nil:
@@ -129,12 +130,14 @@ func (s *Subject) validateOptions() error {
 		}
 		names = append(names, o.Name)
 		if i := slices.IndexFunc(o.Values, func(v string) bool { return !plainValue.MatchString(v) }); i >= 0 {
-			return fmt.Errorf("option %s of subject %s has the value %q: use letters, digits and ._:+~-", o.Name, s.Name, o.Values[i])
+			return fmt.Errorf("option %s of subject %s has the value %q: use letters, digits and ._:+~-",
+				o.Name, s.Name, o.Values[i])
 		}
 	}
 	configurable := func(set Setting) bool { return set.configurer(set.Default().System) != nil }
 	if (s.Releases != "" || s.Options != nil) && !slices.ContainsFunc(s.Settings, configurable) {
-		return fmt.Errorf("subject %s has Releases or Options, but no System with the method Configure: see subject.Configurable", s.Name)
+		return fmt.Errorf("subject %s has Releases or Options, but no System with the method Configure: "+
+			"see subject.Configurable", s.Name)
 	}
 	return nil
 }

@@ -23,7 +23,9 @@ func (set *Setting) promises(w *workloads.Workload) []Promise {
 			usual = append(usual, checkers.FeedClaims()...)
 		}
 		for _, c := range usual {
-			promises = append(promises, Promise{Claim: c, Because: "it is a default promise of a setting that lists none"})
+			promises = append(promises, Promise{
+				Claim: c, Because: "it is a default promise of a setting that lists none",
+			})
 		}
 	}
 	// A bank's history has transfers instead of micro-operations, so an isolation level is checked through
@@ -32,8 +34,9 @@ func (set *Setting) promises(w *workloads.Workload) []Promise {
 		promises = append(promises, Promise{Claim: checkers.Conserved, Except: promises[i].Except,
 			Because: "it follows from " + string(promises[i].Claim) + ", where that is promised"})
 	}
-	if i := slices.IndexFunc(promises, func(p Promise) bool { return checkers.ImpliesDurability(p.Claim) }); i >= 0 && w != nil &&
-		!slices.ContainsFunc(promises, func(p Promise) bool { return p.Claim == checkers.NoLostWrites }) {
+	durable := func(p Promise) bool { return checkers.ImpliesDurability(p.Claim) }
+	explicit := slices.ContainsFunc(promises, func(p Promise) bool { return p.Claim == checkers.NoLostWrites })
+	if i := slices.IndexFunc(promises, durable); i >= 0 && w != nil && !explicit {
 		promises = append(promises, Promise{Claim: checkers.NoLostWrites, Except: promises[i].Except,
 			Because: "it follows from " + string(promises[i].Claim) + ", where that is promised"})
 	}

@@ -223,7 +223,8 @@ func (s *Subject) Validate() error {
 		}
 		for _, c := range slices.Concat(w.Claims, w.Also) {
 			if _, known := checkers.Define(c); !known {
-				return fmt.Errorf("workload %s of subject %s checks %q, which is not a claim; the claims are: %s", name, s.Name, c, checkers.ListClaims(checkers.Claims()))
+				return fmt.Errorf("workload %s of subject %s checks %q, which is not a claim; the claims are: %s",
+					name, s.Name, c, checkers.ListClaims(checkers.Claims()))
 			}
 		}
 	}
@@ -235,11 +236,13 @@ func (s *Subject) Validate() error {
 			return fmt.Errorf("subject %s has two settings named %s", s.Name, set.Name)
 		}
 		if set.Nodes < 0 {
-			return fmt.Errorf("setting %s of subject %s has %d nodes: use 0 for the default", set.Name, s.Name, set.Nodes)
+			return fmt.Errorf("setting %s of subject %s has %d nodes: use 0 for the default",
+				set.Name, s.Name, set.Nodes)
 		}
 		system := set.Default().System
 		if missing(system) {
-			return fmt.Errorf("setting %s of subject %s has no System (got %T): set Setting.System", set.Name, s.Name, system)
+			return fmt.Errorf("setting %s of subject %s has no System (got %T): set Setting.System",
+				set.Name, s.Name, system)
 		}
 		if set.Nodes > 0 {
 			if _, err := harness.RolesOf(system, set.Nodes); err != nil {
@@ -250,7 +253,8 @@ func (s *Subject) Validate() error {
 			return fmt.Errorf("setting %s of subject %s: %w", set.Name, s.Name, err)
 		}
 		if set.RecoverWithin < 0 || set.StartTimeout < 0 {
-			return fmt.Errorf("setting %s of subject %s has a negative RecoverWithin or StartTimeout: use 0 for the default", set.Name, s.Name)
+			return fmt.Errorf("setting %s of subject %s has a negative RecoverWithin or StartTimeout: "+
+				"use 0 for the default", set.Name, s.Name)
 		}
 		if err := set.checkWatched(system); err != nil {
 			return fmt.Errorf("setting %s of subject %s: %w", set.Name, s.Name, err)
@@ -260,26 +264,33 @@ func (s *Subject) Validate() error {
 		}
 		for _, c := range set.Claimed {
 			if _, known := checkers.Define(c); !known {
-				return fmt.Errorf("setting %s of subject %s claims %q, which is not a claim; the claims are: %s", set.Name, s.Name, c, checkers.ListClaims(checkers.Claims()))
+				return fmt.Errorf("setting %s of subject %s claims %q, which is not a claim; the claims are: %s",
+					set.Name, s.Name, c, checkers.ListClaims(checkers.Claims()))
 			}
 		}
 		for i, p := range set.Promises {
 			if slices.ContainsFunc(set.Promises[:i], func(x Promise) bool { return x.Claim == p.Claim }) {
-				return fmt.Errorf("setting %s of subject %s promises %s twice: list it once, with all excluded faults in its except", set.Name, s.Name, p.Claim)
+				return fmt.Errorf("setting %s of subject %s promises %s twice: list it once, "+
+					"with all excluded faults in its except", set.Name, s.Name, p.Claim)
 			}
 			if _, known := checkers.Define(p.Claim); !known {
-				return fmt.Errorf("setting %s of subject %s promises %q, which is not a claim; the claims are: %s", set.Name, s.Name, p.Claim, checkers.ListClaims(checkers.Claims()))
+				return fmt.Errorf("setting %s of subject %s promises %q, which is not a claim; the claims are: %s",
+					set.Name, s.Name, p.Claim, checkers.ListClaims(checkers.Claims()))
 			}
 			if !slices.ContainsFunc(s.Offers(), func(w workloads.Workload) bool { return w.CanJudge(p.Claim) }) {
-				return fmt.Errorf("setting %s of subject %s promises %s, which none of its workloads (%s) can check: add one that can to the subject's Workloads", set.Name, s.Name, p.Claim, strings.Join(s.workloads(), ", "))
+				return fmt.Errorf("setting %s of subject %s promises %s, which none of its workloads (%s) can check: "+
+					"add one that can to the subject's Workloads", set.Name, s.Name, p.Claim,
+					strings.Join(s.workloads(), ", "))
 			}
 			if err := set.checkFaults(p.Except); err != nil {
-				return fmt.Errorf("setting %s of subject %s promises %s except under %q: %w", set.Name, s.Name, p.Claim, p.Except, err)
+				return fmt.Errorf("setting %s of subject %s promises %s except under %q: %w",
+					set.Name, s.Name, p.Claim, p.Except, err)
 			}
 		}
 		for _, w := range append(slices.Concat(set.Shows, set.Native), set.Workload) {
 			if w != "" && !slices.Contains(s.workloads(), w) {
-				return fmt.Errorf("setting %s of subject %s names the workload %s, which is not among the subject's: %s", set.Name, s.Name, w, strings.Join(s.workloads(), ", "))
+				return fmt.Errorf("setting %s of subject %s names the workload %s, "+
+					"which is not among the subject's: %s", set.Name, s.Name, w, strings.Join(s.workloads(), ", "))
 			}
 		}
 	}
@@ -344,13 +355,18 @@ func (s *Subject) Workload(name string, set *Setting) (workloads.Workload, error
 	name = cmp.Or(name, set.Workload, s.workloads()[0])
 	w, err := workloads.ByName(name)
 	if w.NeedsTxn && !slices.ContainsFunc(s.Offers(), func(x workloads.Workload) bool { return x.NeedsTxn }) {
-		return w, fmt.Errorf("workload %s needs transactions, and subject %s offers none: see docs/reference/workloads.md and examples/isolation", name, s.Name)
+		return w, fmt.Errorf("workload %s needs transactions, and subject %s offers none: "+
+			"see docs/reference/workloads.md and examples/isolation", name, s.Name)
 	}
 	if w.NeedsWatch && !slices.Contains(s.workloads(), name) {
-		return w, fmt.Errorf("workload %s needs a change feed, and subject %s offers none: see docs/reference/workloads.md and examples/etcd", name, s.Name)
+		return w, fmt.Errorf("workload %s needs a change feed, and subject %s offers none: "+
+			"see docs/reference/workloads.md and examples/etcd", name, s.Name)
 	}
 	if err == nil && !slices.Contains(s.workloads(), name) {
-		return w, fmt.Errorf("subject %s has no workload %s; it has: %s (a subject file has the workloads of its driver; in Go, add it to the subject's Workloads if the clients support it)", s.Name, name, strings.Join(s.workloads(), ", "))
+		return w, fmt.Errorf("subject %s has no workload %s; it has: "+
+			"%s (a subject file has the workloads of its driver; in Go, "+
+			"add it to the subject's Workloads if the clients support it)", s.Name, name,
+			strings.Join(s.workloads(), ", "))
 	}
 	return w, err
 }
@@ -374,7 +390,8 @@ func (set *Setting) In(d Deployment) Deployed {
 	out := deploy(d)
 	d.Configuration.configure(set, &out)
 	out.Wrong = cmp.Or(set.Unavailable, out.Wrong)
-	out.RecoverWithin, out.StartTimeout = cmp.Or(out.RecoverWithin, set.RecoverWithin), cmp.Or(out.StartTimeout, set.StartTimeout)
+	out.RecoverWithin = cmp.Or(out.RecoverWithin, set.RecoverWithin)
+	out.StartTimeout = cmp.Or(out.StartTimeout, set.StartTimeout)
 	if set.Deploy != nil && out.Expect != nil {
 		out.Expect = promisingWatched(out.Expect)
 	}
@@ -396,7 +413,11 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 	if d.Workload != nil && !native {
 		use = d.Workload.UseOf(set.CAS)
 	}
-	out := Deployed{System: set.System, CAS: set.CAS, SpuriousCAS: set.SpuriousCAS, Native: native, Survives: set.survives(d), Wrong: wrong, Expect: func(c checkers.Claim) Expectation {
+	out := Deployed{
+		System: set.System, CAS: set.CAS, SpuriousCAS: set.SpuriousCAS, Native: native,
+		Survives: set.survives(d), Wrong: wrong,
+	}
+	out.Expect = func(c checkers.Claim) Expectation {
 		if why := use.Breaks(c); why != "" {
 			return Expectation{Reason: why}
 		}
@@ -408,7 +429,7 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 			return Expectation{Reason: "the setting does not promise it"}
 		}
 		return x
-	}}
+	}
 	out.Claimed = slices.Clone(set.Claimed)
 	for _, p := range promises {
 		if p.Holds && !slices.Contains(out.Claimed, p.claim) {
@@ -419,13 +440,17 @@ func (set *Setting) fromFields(d Deployment) Deployed {
 		out.Wrong = errors.New("this store has no configurable N, R and W: omit --n, --r and --w")
 	}
 	if w := d.Workload; w != nil && w.NeedsCAS && !set.CAS {
-		out.Unfit = fmt.Errorf("workload %s needs compare-and-set, which setting %s lacks: use another workload, or configure the driver for it (http: cas; redis: commands; exec: supports); in Go, set CAS in the setting if its clients support it", w.Name, set.Name)
+		out.Unfit = fmt.Errorf("workload %s needs compare-and-set, which setting %s lacks: use another workload, "+
+			"or configure the driver for it (http: cas; redis: commands; exec: supports); in Go, "+
+			"set CAS in the setting if its clients support it", w.Name, set.Name)
 	}
 	if len(d.With) > 0 {
 		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("setting %s has no variations: omit --with", set.Name))
 	}
 	if i := slices.IndexFunc(d.Faults, overlapsAny(never)); i >= 0 {
-		out.Unfit = errors.Join(out.Unfit, fmt.Errorf("the fault %s does not apply to setting %s: remove it from --nemesis, or use a variant that applies", d.Faults[i], set.Name))
+		out.Unfit = errors.Join(out.Unfit,
+			fmt.Errorf("the fault %s does not apply to setting %s: remove it from --nemesis, "+
+				"or use a variant that applies", d.Faults[i], set.Name))
 	}
 	return out
 }
@@ -461,7 +486,9 @@ func (set *Setting) Felt(list string) string {
 			continue
 		}
 		felt = append(felt, set.inOtherRoles(f, never)...)
-		felt = append(felt, slices.DeleteFunc(f.Variants(), func(v nemesis.Spec) bool { return excluded(v) || slices.Contains(faults, v) })...)
+		felt = append(felt, slices.DeleteFunc(f.Variants(), func(v nemesis.Spec) bool {
+			return excluded(v) || slices.Contains(faults, v)
+		})...)
 	}
 	return cmp.Or(nemesis.List(felt), list)
 }

@@ -18,7 +18,8 @@ func watched(c checkers.Claim) bool {
 // checkWatched returns an error if a log pattern or an invariant of the setting is invalid.
 func (set *Setting) checkWatched(system harness.System) error {
 	if i := slices.IndexFunc(set.Promises, func(p Promise) bool { return watched(p.Claim) && p.Except != "" }); i >= 0 {
-		return fmt.Errorf("%s is promised under all faults, so it can have no exceptions: use a second setting for those faults", set.Promises[i].Claim)
+		return fmt.Errorf("%s is promised under all faults, so it can have no exceptions: "+
+			"use a second setting for those faults", set.Promises[i].Claim)
 	}
 	if err := (harness.LogPatterns{Never: set.LogNever, Expect: set.LogExpect}).Validate(); err != nil {
 		return err

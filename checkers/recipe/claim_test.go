@@ -53,7 +53,7 @@ func TestClaimOfAnotherModule(t *testing.T) {
 	require.Equal(t, []checkers.Claim{checkers.Linearizable, even}, claims)
 	require.Contains(t, checkers.Claims(), even)
 	_, err = checkers.ParseClaims("odd", nil)
-	require.ErrorContains(t, err, "even, all")
+	require.ErrorContains(t, err, "even, ")
 
 	op := func(f history.F, arg, out history.Value, call int64) history.Op {
 		return history.Op{F: f, Arg: arg, Arg2: history.Nil, Out: out, Outcome: history.OK, Call: call, Return: call + 1}

@@ -114,11 +114,14 @@ func (f Faults) members() bool { return f.Join || f.Leave || f.Replace }
 // locksOut reports whether an engine may have to reopen corrupt files.
 func (f Faults) locksOut() bool { return f.Bitflip && f.DiskFails }
 
-const lockedOut = "after a disk error a replica reopens its files, and accepts no more writes if the files needed for that are corrupt"
+const lockedOut = "after a disk error a replica reopens its files, " +
+	"and accepts no more writes if the files needed for that are corrupt"
 
 // modelled are the traits that theory can reason about.
-const modelled = harness.Partitions | harness.ImpairsLinks | harness.Kills | harness.Pauses | harness.SkewsClock | harness.SkewsTimers |
-	harness.LosesUnsynced | harness.SlowsDisk | harness.FailsDisk | harness.IgnoresSyncs | harness.Corrupts | harness.Zeroes | harness.Truncates | harness.RollsBack |
+const modelled = harness.Partitions | harness.ImpairsLinks | harness.Kills | harness.Pauses |
+	harness.SkewsClock | harness.SkewsTimers |
+	harness.LosesUnsynced | harness.SlowsDisk | harness.FailsDisk | harness.IgnoresSyncs | harness.Corrupts |
+	harness.Zeroes | harness.Truncates | harness.RollsBack |
 	harness.LimitsCPU | harness.LimitsMemory | harness.LimitsDescriptors | harness.AddsNode | harness.RemovesNode
 
 // FaultsOf derives the faults from the traits of a nemesis list.
@@ -148,7 +151,8 @@ func FaultsOf(specs []nemesis.Spec) Faults {
 	// A node that is throttled, or waits for memory, is paused again and again. One without memory
 	// is killed. One without descriptors can open neither connections nor files.
 	f.Pause = all.Any(harness.Pauses | harness.LimitsCPU | harness.LimitsMemory)
-	f.Kill = all.Any(harness.Kills | harness.LosesUnsynced | harness.Truncates | harness.RollsBack | harness.LimitsMemory)
+	f.Kill = all.Any(harness.Kills | harness.LosesUnsynced | harness.Truncates | harness.RollsBack |
+		harness.LimitsMemory)
 	f.Link = all.Any(harness.ImpairsLinks | harness.LimitsDescriptors)
 	f.DiskFails = all.Any(harness.FailsDisk | harness.LimitsDescriptors)
 	f.readDamage(specs, all)
@@ -198,7 +202,8 @@ func (s Setting) expect(claim checkers.Claim, f Faults) subject.Expectation {
 		return s.widest().available(f)
 	case checkers.Recovers:
 		if s.disbands(f) {
-			return breaks("without fsync, a node %s loses the cluster membership and may find no peer that has it", f.restarts())
+			return breaks("without fsync, a node %s loses the cluster membership and may find no peer that has it",
+				f.restarts())
 		}
 		if f.locksOut() {
 			return breaks(lockedOut)
@@ -266,46 +271,57 @@ func (s Setting) linearizable(f Faults) subject.Expectation {
 	case s.Causal:
 		return breaks("concurrent writes are both kept, so a read returns several values, but a register has one")
 	case !s.overlap():
-		return breaks("R+W = %d does not exceed N = %d: a read may contact only replicas that the last write has not reached", s.R+s.W, s.N)
+		return breaks("R+W = %d does not exceed N = %d: "+
+			"a read may contact only replicas that the last write has not reached", s.R+s.W, s.N)
 	case s.forgets(f):
-		return breaks("without fsync, a replica %s loses acknowledged writes, and the quorums no longer overlap", f.restarts())
+		return breaks("without fsync, a replica %s loses acknowledged writes, and the quorums no longer overlap",
+			f.restarts())
 	case s.loses(f):
 		return breaks("%s", s.lost("an acknowledged write"))
 	case s.sloppy():
-		return breaks("fallback nodes replace replicas that do not respond in time, so quorums need not overlap, although R+W = %d exceeds N = %d", s.R+s.W, s.N)
+		return breaks("fallback nodes replace replicas that do not respond in time, so quorums need not overlap, "+
+			"although R+W = %d exceeds N = %d", s.R+s.W, s.N)
 	case s.Agreed:
-		return holds("each change is applied to the last value that a majority agreed on, and promises and values are durable (CASPaxos)")
+		return holds("each change is applied to the last value that a majority agreed on, " +
+			"and promises and values are durable (CASPaxos)")
 	case !s.Logical && f.Clock:
 		return breaks("a skewed clock gives a later write the lower stamp, so the write is acknowledged and lost")
 	case s.WriteBack:
 		if s.Logical {
-			return holds("quorums overlap, stamps come from a quorum, and a read stores its value at W replicas before returning it (ABD)")
+			return holds("quorums overlap, stamps come from a quorum, " +
+				"and a read stores its value at W replicas before returning it (ABD)")
 		}
 		return holds("quorums overlap, reads write back, and without clock faults stamps follow real time")
 	case s.R == s.N && f.members():
-		return breaks("a read may see a failed write at the only replica that has it, just before that node stops being a replica")
+		return breaks("a read may see a failed write at the only replica that has it, " +
+			"just before that node stops being a replica")
 	case s.R == s.N:
 		return holds("each read contacts all replicas, so every later read sees a value that was once read")
 	}
-	return breaks("a write in flight has reached only some replicas: one read sees it, and a later read does not (new/old inversion)")
+	return breaks("a write in flight has reached only some replicas: one read sees it, " +
+		"and a later read does not (new/old inversion)")
 }
 
 func (s Setting) freshReads(f Faults) subject.Expectation {
 	switch {
 	case !s.overlap():
-		return breaks("R+W = %d does not exceed N = %d: a read may miss every replica that has the last completed write", s.R+s.W, s.N)
+		return breaks("R+W = %d does not exceed N = %d: "+
+			"a read may miss every replica that has the last completed write", s.R+s.W, s.N)
 	case s.forgets(f):
 		return breaks("without fsync, a replica %s loses acknowledged writes", f.restarts())
 	case s.loses(f):
 		return breaks("%s", s.lost("a completed write"))
 	case s.sloppy():
-		return breaks("fallback nodes replace replicas that do not respond in time, so a read may miss every node that has the last completed write")
+		return breaks("fallback nodes replace replicas that do not respond in time, " +
+			"so a read may miss every node that has the last completed write")
 	case s.Agreed:
 		return holds("two majorities share a replica, and the highest ballot wins")
 	case s.Causal:
-		return holds("every read quorum overlaps every write quorum, and a read merges its replicas' records, which contain the write or one that supersedes it")
+		return holds("every read quorum overlaps every write quorum, and a read merges its replicas' records, " +
+			"which contain the write or one that supersedes it")
 	case !s.Logical && f.Clock:
-		return breaks("a completed write with a stamp from a slow clock loses to an older one with a stamp from a fast clock")
+		return breaks("a completed write with a stamp from a slow clock loses to an older one with a stamp from " +
+			"a fast clock")
 	}
 	return holds("every read quorum overlaps every write quorum, and the highest stamp wins")
 }
@@ -321,17 +337,22 @@ func (s Setting) noLostWrites(f Faults) subject.Expectation {
 	case s.Agreed:
 		return holds("an acknowledged change is durable at a majority, and later changes build on it")
 	case s.Causal:
-		return holds("an acknowledged write is durable at W replicas, and only a write whose client has seen it replaces it, regardless of clocks and stamps")
+		return holds("an acknowledged write is durable at W replicas, " +
+			"and only a write whose client has seen it replaces it, regardless of clocks and stamps")
 	case !s.Logical && f.Clock:
-		return breaks("last writer wins by clock: a write acknowledged by a node with a slow clock loses to an older write")
+		return breaks("last writer wins by clock: " +
+			"a write acknowledged by a node with a slow clock loses to an older write")
 	case s.Logical && !s.overlap():
-		return breaks("a new stamp is one above the highest of R replicas, which may be below the stamp of a completed write")
+		return breaks("a new stamp is one above the highest of R replicas, " +
+			"which may be below the stamp of a completed write")
 	}
 	if s.sloppy() {
 		if s.Logical {
-			return breaks("a new stamp is one above the highest of R nodes, which need not include one that has the last completed write")
+			return breaks("a new stamp is one above the highest of R nodes, " +
+				"which need not include one that has the last completed write")
 		}
-		return holds("an acknowledged write is durable at W nodes, which keep it until all replicas have it, and only a newer stamp replaces it")
+		return holds("an acknowledged write is durable at W nodes, which keep it until all replicas have it, " +
+			"and only a newer stamp replaces it")
 	}
 	return holds("an acknowledged write is durable at W replicas, and only a newer stamp replaces it")
 }
@@ -346,7 +367,8 @@ func (s Setting) converges(f Faults) subject.Expectation {
 	}
 	switch {
 	case s.disbands(f):
-		return breaks("without fsync, a node %s loses the cluster membership, and its records may never be requested", f.restarts())
+		return breaks("without fsync, a node %s loses the cluster membership, and its records may never be requested",
+			f.restarts())
 	case s.N == 1:
 		return holds("there is only one replica, so it cannot diverge")
 	case f.locksOut():
@@ -364,7 +386,8 @@ func (s Setting) converges(f Faults) subject.Expectation {
 	case f.Partition:
 		return breaks("a partitioned replica missed writes, and %s", remedy)
 	case f.members():
-		return breaks("a new replica of a key receives writes only as needed to reach W = %d copies, and %s", s.W, remedy)
+		return breaks("a new replica of a key receives writes only as needed to reach W = %d copies, and %s",
+			s.W, remedy)
 	case s.Collects:
 		return breaks("a new epoch stops the delivery of acknowledged writes, and %s", remedy)
 	case f.Pause:
@@ -375,7 +398,8 @@ func (s Setting) converges(f Faults) subject.Expectation {
 		return breaks("a coordinator that times out early stops sending writes, and %s", remedy)
 	}
 	if s.Agreed {
-		return breaks("a change that conflicted with another and timed out stays at a minority, and there is no anti-entropy")
+		return breaks("a change that conflicted with another and timed out stays at a minority, " +
+			"and there is no anti-entropy")
 	}
 	return holds("every write is sent to all replicas, and no fault prevents its delivery")
 }
@@ -393,7 +417,8 @@ func (s Setting) available(f Faults) subject.Expectation {
 	case f.Clients:
 		return breaks("a client that does not reach its node in time is not served")
 	case f.Partition && f.Join:
-		return breaks("while a node joins, requests need quorums of both the old and the new replicas, and a side of a partition may lack one")
+		return breaks("while a node joins, requests need quorums of both the old and the new replicas, " +
+			"and a side of a partition may lack one")
 	case f.Partition && max(s.R, s.W) > 1 && s.sloppy():
 		return breaks("a side of a partition with fewer than %d nodes cannot serve requests", max(s.R, s.W))
 	case f.Partition && max(s.R, s.W) > 1:
@@ -407,7 +432,8 @@ func (s Setting) available(f Faults) subject.Expectation {
 	case f.Timers:
 		return breaks("a coordinator with fast timers abandons requests too early")
 	case f.Bitflip && max(s.R, s.W) > s.N-1 && !s.sloppy():
-		return breaks("a replica that has lost a record refuses requests for it until it is repaired, and all %d replicas are needed", s.N)
+		return breaks("a replica that has lost a record refuses requests for it until it is repaired, "+
+			"and all %d replicas are needed", s.N)
 	case s.Agreed:
 		return breaks("nodes that change one key concurrently preempt each other's ballots, for an unbounded time")
 	case f.Partition && s.sloppy() && s.Causal:
@@ -419,7 +445,8 @@ func (s Setting) available(f Faults) subject.Expectation {
 	case f.Partition && s.sloppy():
 		return holds("any one node is enough, and the coordinator counts as that node")
 	case f.Partition && s.Nodes > s.N:
-		return breaks("one replica is enough, but a coordinator that is not a replica may be partitioned from all %d", s.N)
+		return breaks("one replica is enough, but a coordinator that is not a replica may be partitioned from all %d",
+			s.N)
 	case f.Partition:
 		return holds("one replica is enough, and every coordinator is a replica")
 	}

@@ -28,32 +28,42 @@ func (s Setting) used(claim checkers.Claim, f Faults) (subject.Expectation, bool
 		if s.forgets(f) {
 			return breaks("without fsync, a replica %s loses posts that were read from it", f.restarts()), true
 		}
-		return breaks("one read contacts a replica that has the post, and a later read contacts only replicas that lack it"), true
+		return breaks("one read contacts a replica that has the post, " +
+			"and a later read contacts only replicas that lack it"), true
 	case of{workloads.UsePosted, checkers.NoLostWrites}:
 		if s.forgets(f) {
 			return s.noLostWrites(f), true
 		}
-		return holds("an acknowledged post is durable at W replicas, and its key is written only once, so nothing can replace it"), true
+		return holds("an acknowledged post is durable at W replicas, and its key is written only once, " +
+			"so nothing can replace it"), true
 
 	case of{workloads.UseCached, checkers.ConvergesWhenRead}:
 		switch {
 		case s.converges(f).Holds:
-			return holds("opening the details fetches the balance from the ledger, whose replicas have converged by then"), true
+			return holds("opening the details fetches the balance from the ledger, " +
+				"whose replicas have converged by then"), true
 		case s.freshReads(f).Holds:
-			return breaks("a partially failed write may take effect after the details are opened at one node and before they are opened at the next"), true
+			return breaks("a partially failed write may take effect after the details are opened at one node and " +
+				"before they are opened at the next"), true
 		}
-		return breaks("opening the details fetches the balance from a ledger that returns different values at different nodes"), true
+		return breaks("opening the details fetches the balance from a ledger that returns different values at " +
+			"different nodes"), true
 
-	case of{workloads.UseLeased, checkers.Linearizable}, of{workloads.UseLeased, checkers.NoLostWrites}, of{workloads.UseLeased, checkers.NoLostElements}:
+	case of{workloads.UseLeased, checkers.Linearizable},
+		of{workloads.UseLeased, checkers.NoLostWrites},
+		of{workloads.UseLeased, checkers.NoLostElements}:
 		switch {
 		case f.Pause:
-			return breaks("a write waits in a paused node until the lease expires, and then overwrites the next holder's write"), true
+			return breaks("a write waits in a paused node until the lease expires, " +
+				"and then overwrites the next holder's write"), true
 		case f.Link, f.Clients, f.Timers:
 			return breaks("a delayed or abandoned write takes effect after the lease has expired"), true
 		case f.Clock:
-			return breaks("a node with a fast clock treats a valid lease as expired, so two clients hold the lock"), true
+			return breaks("a node with a fast clock treats a valid lease as expired, " +
+				"so two clients hold the lock"), true
 		case f.Kill, f.Partition, f.DiskFails:
-			return breaks("a failed write that reached a minority takes effect when a client reads it there, after the lease has expired"), true
+			return breaks("a failed write that reached a minority takes effect when a client reads it there, " +
+				"after the lease has expired"), true
 		case s.linearizable(f).Holds:
 			return holds("the lock is linearizable, clocks agree, and a write completes before its lease expires"), true
 		}

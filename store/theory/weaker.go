@@ -9,21 +9,28 @@ import (
 func (s Setting) weaker(claim checkers.Claim, f Faults) (subject.Expectation, bool) {
 	switch claim {
 	case checkers.Sequential:
-		return s.ordered(f, "one session may see a new value and then the old one, while another session sees them in write order"), true
+		return s.ordered(f, "one session may see a new value and then the old one, "+
+			"while another session sees them in write order"), true
 	case checkers.MonotonicReads:
-		return s.ordered(f, "a session's next read may contact only replicas that a write in flight has not reached"), true
+		return s.ordered(f, "a session's next read may contact only replicas that a write in flight has "+
+			"not reached"), true
 	case checkers.MonotonicWrites:
-		return s.ordered(f, "a client that has seen a session's second write, still in flight, may next contact replicas that have only the first"), true
+		return s.ordered(f, "a client that has seen a session's second write, still in flight, "+
+			"may next contact replicas that have only the first"), true
 	case checkers.WritesFollowReads:
-		return s.ordered(f, "a session may read a write in flight and then write; a client that sees the second write may contact replicas that lack the first"), true
+		return s.ordered(f, "a session may read a write in flight and then write; "+
+			"a client that sees the second write may contact replicas that lack the first"), true
 	case checkers.ReadYourWrites:
-		return s.afterAcknowledgement(f, "a session's own write was acknowledged, so this is a special case of no-stale-read"), true
+		return s.afterAcknowledgement(f,
+			"a session's own write was acknowledged, so this is a special case of no-stale-read"), true
 	case checkers.NoComebacks, checkers.NoResurrections:
-		return s.afterAcknowledgement(f, "the write that replaced the value was acknowledged, so this is a special case of no-stale-read"), true
+		return s.afterAcknowledgement(f,
+			"the write that replaced the value was acknowledged, so this is a special case of no-stale-read"), true
 	case checkers.BoundedStaleness:
 		return s.boundedStaleness(f), true
 	case checkers.NoPhantoms:
-		return holds("replicas hold only what clients wrote, and a write that may have reached a replica is not reported as failed"), true
+		return holds("replicas hold only what clients wrote, " +
+			"and a write that may have reached a replica is not reported as failed"), true
 	case checkers.NoDuplicates:
 		return s.noDuplicates(f), true
 	case checkers.ConvergesWhenRead:
@@ -34,7 +41,8 @@ func (s Setting) weaker(claim checkers.Claim, f Faults) (subject.Expectation, bo
 		return s.progresses(f), true
 	case checkers.NoCrash:
 		if f.Bitflip && f.Kill {
-			return holds("a node refuses to start only if data that it needs is corrupt, which does not count as a crash"), true
+			return holds("a node refuses to start only if data that it needs is corrupt, " +
+				"which does not count as a crash"), true
 		}
 		return holds("a process exits only when it is stopped or killed"), true
 	}
@@ -69,19 +77,23 @@ func (s Setting) boundedStaleness(f Faults) subject.Expectation {
 	}
 	switch {
 	case s.forgets(f):
-		return breaks("without fsync, a replica %s loses acknowledged writes until it receives them again", f.restarts())
+		return breaks("without fsync, a replica %s loses acknowledged writes until it receives them again",
+			f.restarts())
 	case !s.Logical && f.Clock:
-		return breaks("an acknowledged write that lost to an older write by its stamp is never read, and the older value is read indefinitely")
+		return breaks("an acknowledged write that lost to an older write by its stamp is never read, " +
+			"and the older value is read indefinitely")
 	case s.loses(f):
 		return breaks("a write that is lost with its disk is never read, and an older value is read indefinitely")
 	case f.members():
 		return breaks("a new replica of a key may not have the key yet, but still serves reads")
 	case s.Collects:
-		return breaks("a new epoch stops the delivery of acknowledged writes, and a replica that missed one still serves reads")
+		return breaks("a new epoch stops the delivery of acknowledged writes, " +
+			"and a replica that missed one still serves reads")
 	case f.Link:
 		return breaks("a replica behind an impaired link receives a write late or never, but still serves reads")
 	case f.Partition || f.Kill || f.Pause:
-		return breaks("a replica that was partitioned or down cannot detect the writes that it missed, and still serves reads")
+		return breaks("a replica that was partitioned or down cannot detect the writes that it missed, " +
+			"and still serves reads")
 	case f.DiskFails:
 		return breaks("a replica whose disk failed cannot detect the writes that it missed, and still serves reads")
 	}
@@ -124,10 +136,12 @@ func (s Setting) servesBySide(f Faults) subject.Expectation {
 		return breaks("what a side of a partition can serve varies by request")
 	}
 	if f.members() {
-		return breaks("during a membership change, a side of a partition needs quorums of both the old and the new replicas")
+		return breaks("during a membership change, " +
+			"a side of a partition needs quorums of both the old and the new replicas")
 	}
 	if f.Bitflip {
-		return breaks("a replica refuses a damaged record until all nodes are notified of the damage, which a partition prevents")
+		return breaks("a replica refuses a damaged record until all nodes are notified of the damage, " +
+			"which a partition prevents")
 	}
 	if f.SlowDisk {
 		return breaks(slowSync)
@@ -138,7 +152,8 @@ func (s Setting) servesBySide(f Faults) subject.Expectation {
 	if s.Agreed {
 		return breaks("nodes that change one key concurrently preempt each other's ballots, even on the majority side")
 	}
-	return holds("a side of a partition serves what its replica count allows: reads need %d, and writes need %d", s.NeedsRead(), s.NeedsWrite())
+	return holds("a side of a partition serves what its replica count allows: reads need %d, and writes need %d",
+		s.NeedsRead(), s.NeedsWrite())
 }
 
 func (s Setting) progresses(f Faults) subject.Expectation {
@@ -148,11 +163,13 @@ func (s Setting) progresses(f Faults) subject.Expectation {
 	case f.members():
 		return breaks("during a membership change, requests need quorums of both the old and the new replicas")
 	case f.Bitflip:
-		return breaks("a replica refuses a damaged record until all nodes are notified of the damage, so one healthy replica may also be unavailable")
+		return breaks("a replica refuses a damaged record until all nodes are notified of the damage, " +
+			"so one healthy replica may also be unavailable")
 	case f.SlowDisk:
 		return breaks(slowSync)
 	case s.Agreed:
-		return holds("the healthy nodes are a majority, and competing proposers back off for different times, so one soon succeeds")
+		return holds("the healthy nodes are a majority, and competing proposers back off for different times, " +
+			"so one soon succeeds")
 	}
 	return holds("the healthy nodes form a quorum for every key, and requests do not wait for other nodes")
 }

@@ -47,12 +47,15 @@ func (f *folder) build(dockerfile, context string) (b assemble.Build, err error)
 	}
 	// A context such as "." exists everywhere. The Dockerfile identifies the original directory.
 	for _, dir := range f.dirs[1:] {
-		if b.Context = filepath.Join(dir, context); dir != f.dirs[0] && exists(b.Context) && (filepath.IsAbs(dockerfile) || exists(filepath.Join(dir, dockerfile))) {
+		b.Context = filepath.Join(dir, context)
+		if dir != f.dirs[0] && exists(b.Context) &&
+			(filepath.IsAbs(dockerfile) || exists(filepath.Join(dir, dockerfile))) {
 			return b, nil
 		}
 	}
 	if readsContext.Match(text) {
-		return b, fmt.Errorf("a run directory keeps the Dockerfile but not its build context, and %s is not here: in %s, set the image's context to the absolute path of those files, or name a built image",
+		return b, fmt.Errorf("a run directory keeps the Dockerfile but not its build context, and %s is not here: "+
+			"in %s, set the image's context to the absolute path of those files, or name a built image",
 			filepath.Join(f.dirs[1], context), f.rolesFile())
 	}
 	b.Context = filepath.Dir(b.Dockerfile)

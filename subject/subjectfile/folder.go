@@ -60,13 +60,15 @@ func (f *folder) locate(name string) (string, error) {
 			return filepath.Join(dir, name), err
 		}
 	}
-	return "", fmt.Errorf("%s does not exist (a relative path starts at the directory of the subject file)", filepath.Join(dirs[0], name))
+	return "", fmt.Errorf("%s does not exist (a relative path starts at the directory of the subject file)",
+		filepath.Join(dirs[0], name))
 }
 
 // read returns the content of a file. The run directory keeps a copy of a small file in the folder.
 func (f *folder) read(path string) ([]byte, error) {
 	data, err := os.ReadFile(path)
-	if name, relErr := filepath.Rel(f.dirs[0], path); err == nil && relErr == nil && filepath.IsLocal(name) && len(data) <= maxCopy {
+	name, relErr := filepath.Rel(f.dirs[0], path)
+	if err == nil && relErr == nil && filepath.IsLocal(name) && len(data) <= maxCopy {
 		f.files[filepath.ToSlash(name)] = data
 	}
 	return data, err

@@ -26,9 +26,12 @@ func (l *loader) declareOptions(s *subject.Subject, settings []assemble.Result) 
 		case o.Name == releaseVar && l.doc.Releases != "":
 			err = errors.New("--release sets the variable release: remove that option")
 		case !slices.ContainsFunc(settings, func(r assemble.Result) bool { return slices.Contains(r.Used, o.Name) }):
-			err = fmt.Errorf("the option %s would have no effect: give it a default in vars, and use {{%[1]s}} in a template", o.Name)
-		case slices.ContainsFunc(settings, func(r assemble.Result) bool { return slices.Contains(r.InInvariants, o.Name) }):
-			err = fmt.Errorf("an invariant uses the option %s, but invariants are the same in all runs: use another variable there", o.Name)
+			err = fmt.Errorf("the option %s would have no effect: give it a default in vars, "+
+				"and use {{%[1]s}} in a template", o.Name)
+		case slices.ContainsFunc(settings,
+			func(r assemble.Result) bool { return slices.Contains(r.InInvariants, o.Name) }):
+			err = fmt.Errorf("an invariant uses the option %s, but invariants are the same in all runs: "+
+				"use another variable there", o.Name)
 		}
 		if err != nil {
 			return l.doc.At(o.Line, err)
@@ -43,18 +46,23 @@ func (l *loader) declareOptions(s *subject.Subject, settings []assemble.Result) 
 }
 
 // configurer returns a function that assembles a setting again, with the variables that a run has set.
-func (l *loader) configurer(subjectName string, base assemble.Result) func(subject.Configuration) (harness.System, error) {
+func (l *loader) configurer(
+	subjectName string, base assemble.Result,
+) func(subject.Configuration) (harness.System, error) {
 	systems := map[string]harness.System{}
 	return func(c subject.Configuration) (harness.System, error) {
 		vars := map[string]string{}
 		for _, name := range slices.Sorted(maps.Keys(c.Options)) {
 			if vars[name] = c.Options[name]; !slices.Contains(base.Used, name) {
-				return nil, fmt.Errorf("none of its templates uses the option %s: omit it, or choose another setting", name)
+				return nil, fmt.Errorf("none of its templates uses the option %s: omit it, or choose another setting",
+					name)
 			}
 		}
 		if c.Release != "" {
-			if vars[releaseVar] = c.Release; !slices.Contains(base.InSoftware, releaseVar) || slices.Contains(base.InInvariants, releaseVar) {
-				return nil, errors.New("--release needs {{release}} in an image or a Go package, and in no invariant: edit the subject file, or omit the flag")
+			vars[releaseVar] = c.Release
+			if !slices.Contains(base.InSoftware, releaseVar) || slices.Contains(base.InInvariants, releaseVar) {
+				return nil, errors.New("--release needs {{release}} in an image or a Go package, " +
+					"and in no invariant: edit the subject file, or omit the flag")
 			}
 		}
 		l.mu.Lock()

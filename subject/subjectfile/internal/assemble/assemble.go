@@ -120,12 +120,17 @@ func Setting(subjectName, name string, system format.System, host Host) (Result,
 		}
 	}
 	set := subject.Setting{
-		Name: name, Says: system.Says, Source: system.Source, Nodes: spec.Nodes(), Workload: cmp.Or(system.Workload, info.Workloads[0]),
-		CAS: info.CAS, SpuriousCAS: system.SpuriousCAS, Native: info.Native, Unfelt: strings.Join(system.NotApplicable, ","),
+		Name: name, Says: system.Says, Source: system.Source, Nodes: spec.Nodes(),
+		Workload: cmp.Or(system.Workload, info.Workloads[0]),
+		CAS:      info.CAS, SpuriousCAS: system.SpuriousCAS, Native: info.Native,
+		Unfelt:        strings.Join(system.NotApplicable, ","),
 		RecoverWithin: system.RecoverWithin, StartTimeout: system.StartTimeout,
 	}
 	if !slices.Contains(info.Workloads, set.Workload) {
-		return Result{}, &Error{Text: set.Workload, Err: textfmt.Unknown("workload of the driver "+driverName, set.Workload, info.Workloads)}
+		return Result{}, &Error{
+			Text: set.Workload,
+			Err:  textfmt.Unknown("workload of the driver "+driverName, set.Workload, info.Workloads),
+		}
 	}
 	if set.System, err = cluster.New(spec); err != nil {
 		return Result{}, a.atRole(err)
@@ -229,9 +234,13 @@ func promises(listed []format.Promise, info driver.Info, replicas int) ([]subjec
 	}
 	all := []subject.Promise{}
 	if listed == nil {
-		for _, c := range []checkers.Claim{checkers.Linearizable, checkers.NoLostWrites, checkers.Recovers, checkers.StrictSerializable} {
+		for _, c := range []checkers.Claim{
+			checkers.Linearizable, checkers.NoLostWrites, checkers.Recovers, checkers.StrictSerializable,
+		} {
 			if canCheck(info, c) {
-				all = append(all, subject.Promise{Claim: c, Because: "it is a default promise of a setting that lists none"})
+				all = append(all, subject.Promise{
+					Claim: c, Because: "it is a default promise of a setting that lists none",
+				})
 			}
 		}
 	}
@@ -258,9 +267,11 @@ func checkClaim(claim checkers.Claim, info driver.Info) error {
 		}
 		return fmt.Errorf("unknown claim %q: see assay help claims", claim)
 	case claim == checkers.Converges && !info.Inspects:
-		return errors.New("converges cannot be checked, because the driver has no way to read a node's own state: configure one, or remove the claim")
+		return errors.New("converges cannot be checked, because the driver has no way to read a node's own state: " +
+			"configure one, or remove the claim")
 	case !canCheck(info, claim):
-		return fmt.Errorf("%s cannot be checked with any workload of this driver (%s)", claim, strings.Join(info.Workloads, ", "))
+		return fmt.Errorf("%s cannot be checked with any workload of this driver (%s)",
+			claim, strings.Join(info.Workloads, ", "))
 	}
 	return nil
 }

@@ -37,10 +37,12 @@ var envCall = regexp.MustCompile(`\benv\s+\\"(\w+)`)
 func (a *assembler) clients(subjectName, setting string) (program.Program, []string, error) {
 	s := a.system
 	view := clientsView{Subject: subjectName, Setting: setting, Env: map[string]string{}, System: format.System{
-		Driver: s.Driver, Vars: s.Vars, Setup: s.Setup, Actions: s.Actions, States: s.States, Invariants: s.Invariants, Workload: s.Workload,
+		Driver: s.Driver, Vars: s.Vars, Setup: s.Setup, Actions: s.Actions, States: s.States, Invariants: s.Invariants,
+		Workload: s.Workload,
 	}}
 	for _, r := range s.Roles {
-		role := format.Role{Count: r.Value.Count, Scales: r.Value.Scales, Clients: r.Value.Clients, Ports: r.Value.Ports, Ready: r.Value.Ready,
+		role := format.Role{Count: r.Value.Count, Scales: r.Value.Scales, Clients: r.Value.Clients,
+			Ports: r.Value.Ports, Ready: r.Value.Ready,
 			Go: format.Go{Package: cmp.Or(r.Value.Go.Package, "unused")}, Variants: map[string]format.Variant{}}
 		role.Hostname, role.Aliases = r.Value.Hostname, r.Value.Aliases
 		if next := r.Value.Upgrade; next != nil { // the packages are reported as the nodes' versions
@@ -61,14 +63,16 @@ func (a *assembler) clients(subjectName, setting string) (program.Program, []str
 		}
 	}
 	text, err = json.Marshal(view)
-	return program.Program{Package: sources.Module + "/subject/subjectfile/assay-clients"}, []string{clientsEnv + "=" + string(text)}, err
+	clients := program.Program{Package: sources.Module + "/subject/subjectfile/assay-clients"}
+	return clients, []string{clientsEnv + "=" + string(text)}, err
 }
 
 // ClientsSubject returns the subject whose clients this program is to run.
 func ClientsSubject() (*subject.Subject, error) {
 	text, ok := os.LookupEnv(clientsEnv)
 	if !ok {
-		return nil, errors.New("this program runs the clients of a subject file in the program world; assay run -f starts it")
+		return nil, errors.New("this program runs the clients of a subject file in the program world; " +
+			"assay run -f starts it")
 	}
 	var view clientsView
 	if err := json.Unmarshal([]byte(text), &view); err != nil {
@@ -82,7 +86,10 @@ func ClientsSubject() (*subject.Subject, error) {
 	// The view has the variables that the run has set already, so its release and options only need
 	// to be accepted.
 	r.Setting.Configure = func(subject.Configuration) (harness.System, error) { return r.Setting.System, nil }
-	s := &subject.Subject{Name: view.Subject, Settings: []subject.Setting{r.Setting}, Workloads: slices.Clone(r.Driver.Workloads), Releases: "any version"}
+	s := &subject.Subject{
+		Name: view.Subject, Settings: []subject.Setting{r.Setting}, Workloads: slices.Clone(r.Driver.Workloads),
+		Releases: "any version",
+	}
 	for _, name := range slices.Sorted(maps.Keys(view.System.Vars)) {
 		if textfmt.CheckName("an option", name) == nil {
 			s.Options = append(s.Options, subject.Option{Name: name})

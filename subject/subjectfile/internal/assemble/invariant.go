@@ -48,9 +48,11 @@ func (a *assembler) invariant(name string, given format.Invariant, system harnes
 	s := &step{Step: given.Facts, a: a}
 	switch {
 	case s.Query+s.HTTP == "" && s.Run.IsZero():
-		return harness.Invariant{}, fmt.Errorf("the invariant %s needs facts: a step with query, run or http that prints a key and a value on each line", name)
+		return harness.Invariant{}, fmt.Errorf("the invariant %s needs facts: a step with query, "+
+			"run or http that prints a key and a value on each line", name)
 	case s.On != "":
-		return harness.Invariant{}, errors.New("the facts of an invariant are read on every node, so the step cannot have on: choose the nodes with roles")
+		return harness.Invariant{}, errors.New("the facts of an invariant are read on every node, " +
+			"so the step cannot have on: choose the nodes with roles")
 	}
 	read := func(ctx context.Context, w harness.World, node int) (harness.Facts, error) {
 		t, err := cluster.TargetOf(system, w, node)
@@ -87,10 +89,12 @@ func parseFacts(text string) (harness.Facts, error) {
 		}
 		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
 		if !found {
-			return nil, fmt.Errorf("the line %q is not a fact: print a key, a space or tab, and a value", textfmt.Clip(line, 200))
+			return nil, fmt.Errorf("the line %q is not a fact: print a key, a space or tab, and a value",
+				textfmt.Clip(line, 200))
 		}
 		if old, repeated := facts[key]; repeated && old != value {
-			return nil, fmt.Errorf("the output has two values for the key %q: print each key once", textfmt.Clip(key, 200))
+			return nil, fmt.Errorf("the output has two values for the key %q: print each key once",
+				textfmt.Clip(key, 200))
 		}
 		facts[key] = value
 	}

@@ -33,7 +33,8 @@ func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err er
 	role = cluster.Role{
 		Name: name, Scales: r.Scales, NoClients: r.Clients != nil && !*r.Clients, Sequential: r.Sequential,
 		Retry: r.Retry, Until: map[string]docker.Stage{},
-		Container: docker.Container{Ports: r.Ports, NotData: r.NotData, User: r.User, WorkDir: r.WorkDir, ShmSize: int64(r.ShmSize),
+		Container: docker.Container{Ports: r.Ports, NotData: r.NotData, User: r.User, WorkDir: r.WorkDir,
+			ShmSize:      int64(r.ShmSize),
 			Capabilities: r.Capabilities, Devices: r.Devices, CPUs: r.CPUs, Memory: int64(r.Memory),
 			Hostname: r.Hostname, Aliases: r.Aliases, StopSignal: r.StopSignal},
 	}
@@ -48,7 +49,8 @@ func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err er
 	}
 	if r.Count != nil {
 		if role.Count = *r.Count; role.Count < 1 {
-			return role, fmt.Errorf("the count is %d: use at least 1, or omit the role with \"%s: null\"", role.Count, name)
+			return role, fmt.Errorf("the count is %d: use at least 1, or omit the role with \"%s: null\"",
+				role.Count, name)
 		}
 	}
 	if len(r.Data) > 0 {
@@ -61,7 +63,8 @@ func (a *assembler) role(name string, r *format.Role) (role cluster.Role, err er
 		}
 	}
 	if !r.Init.IsZero() && role.Container.DataDir == "" {
-		return role, errors.New("init needs a data directory, because all else that it writes is discarded: add the key data")
+		return role, errors.New("init needs a data directory, because all else that it writes is discarded: " +
+			"add the key data")
 	}
 	if role.Software, err = a.software(&r.Image, &r.Go); err != nil {
 		return role, err
@@ -93,8 +96,9 @@ func (a *assembler) software(image *format.Image, code *format.Go) (s cluster.So
 	if err := cmp.Or(a.expandOptions(reflect.ValueOf(image)), a.expandOptions(reflect.ValueOf(code))); err != nil {
 		return s, err
 	}
-	s.Image = images.Source{Ref: image.Ref, Platform: image.Platform, Dir: image.Dir, Archive: image.Archive, Dockerfile: image.Dockerfile,
-		Context: image.Context, Args: image.Args, Programs: slices.Clone(image.Programs), Paths: image.Paths,
+	s.Image = images.Source{Ref: image.Ref, Platform: image.Platform, Dir: image.Dir, Archive: image.Archive,
+		Dockerfile: image.Dockerfile,
+		Context:    image.Context, Args: image.Args, Programs: slices.Clone(image.Programs), Paths: image.Paths,
 		Packages: image.Packages, Version: image.Version}
 	local := []*string{&s.Image.Dir, &s.Image.Archive}
 	if image.Dockerfile != "" {
@@ -111,7 +115,9 @@ func (a *assembler) software(image *format.Image, code *format.Go) (s cluster.So
 		}
 	}
 	if code.Package != "" {
-		s.Program = program.Program{Package: code.Package, Dir: cmp.Or(code.Dir, "."), Tags: code.Tags, Flags: code.Flags}
+		s.Program = program.Program{
+			Package: code.Package, Dir: cmp.Or(code.Dir, "."), Tags: code.Tags, Flags: code.Flags,
+		}
 		// A directory is built in its own module, which need not be that of the subject file.
 		if filepath.IsAbs(code.Package) {
 			s.Program.Package, s.Program.Dir = ".", code.Package
@@ -201,7 +207,10 @@ func (a *assembler) filesAt(name string, c format.Content) (all []file, err erro
 		if executable || bytes.HasPrefix(data, []byte("#!")) {
 			implied = 0o755
 		}
-		all = append(all, file{docker.File{Path: name, Data: data, Mode: cmp.Or(owned.Mode, implied), UID: owned.UID, GID: owned.GID}, c.From == "" || c.Template})
+		all = append(all, file{
+			docker.File{Path: name, Data: data, Mode: cmp.Or(owned.Mode, implied), UID: owned.UID, GID: owned.GID},
+			c.From == "" || c.Template,
+		})
 	}
 	if c.From == "" {
 		add(path.Clean(name), []byte(c.Text), false)
@@ -310,7 +319,9 @@ func (a *assembler) collectTexts(r *cluster.Role, nodes driver.Cluster) error {
 		if err := r.Configure(&c, node, nodes); err != nil {
 			return err
 		}
-		for _, v := range append(slices.Collect(maps.Values(c.Variants)), docker.Variant{Entrypoint: c.Entrypoint, Cmd: c.Cmd, Env: c.Env}, docker.Variant{Cmd: c.Init}) {
+		starts := append(slices.Collect(maps.Values(c.Variants)),
+			docker.Variant{Entrypoint: c.Entrypoint, Cmd: c.Cmd, Env: c.Env}, docker.Variant{Cmd: c.Init})
+		for _, v := range starts {
 			a.texts = append(a.texts, strings.Join(slices.Concat(v.Entrypoint, v.Cmd), " "))
 			for name, value := range v.Env {
 				a.texts = append(a.texts, name+"="+value)

@@ -86,7 +86,8 @@ func (s *step) performAll(ctx context.Context, t cluster.Target) (outputs []stri
 		if s.PickHighest {
 			n, ok := new(big.Int).SetString(out, 10)
 			if !ok {
-				return nil, 0, fmt.Errorf("on %s: pick-highest needs a whole number, but the output is %q", name, textfmt.Clip(out, 200))
+				return nil, 0, fmt.Errorf("on %s: pick-highest needs a whole number, but the output is %q",
+					name, textfmt.Clip(out, 200))
 			}
 			if highest == nil || n.Cmp(highest) > 0 {
 				highest, target = n, node
@@ -101,19 +102,22 @@ func (s *step) performAll(ctx context.Context, t cluster.Target) (outputs []stri
 }
 
 func (s *step) validate(use purpose) (err error) {
-	kinds := slices.DeleteFunc([]bool{s.Query != "", !s.Run.IsZero(), s.HTTP != "" || s.Port != 0, s.Stop, s.Start != ""}, func(is bool) bool { return !is })
+	kinds := []bool{s.Query != "", !s.Run.IsZero(), s.HTTP != "" || s.Port != 0, s.Stop, s.Start != ""}
+	kinds = slices.DeleteFunc(kinds, func(is bool) bool { return !is })
 	switch {
 	case len(kinds) > 1 || len(kinds) == 0 && !s.Wait:
 		return errors.New("a step needs exactly one of query, run, http, port, stop and start")
 	case use < acting && (s.Stop || s.Start != ""):
 		return errors.New("only an action can stop or start a node")
 	case s.PickHighest && (use < acting || s.On == "" || s.Query+s.HTTP == "" && s.Run.IsZero()):
-		return errors.New("pick-highest needs a step of an action that has query, run or http, and the nodes to compare in on")
+		return errors.New("pick-highest needs a step of an action that has query, run or http, " +
+			"and the nodes to compare in on")
 	case use < preparing && s.Wait:
 		return errors.New("a check cannot wait; readiness is checked repeatedly anyway")
 	case s.Start != "" && s.Start != normalStart && !slices.Contains(s.a.variantNames(), s.Start):
 		return textfmt.Unknown("variant", s.Start, append(s.a.variantNames(), normalStart))
-	case s.Port != 0 && !slices.ContainsFunc(s.a.system.Roles, func(r format.Entry[format.Role]) bool { return slices.Contains(r.Value.Ports, s.Port) }):
+	case s.Port != 0 && !slices.ContainsFunc(s.a.system.Roles,
+		func(r format.Entry[format.Role]) bool { return slices.Contains(r.Value.Ports, s.Port) }):
 		return fmt.Errorf("the port %d is not listed under the ports of any role", s.Port)
 	}
 	if s.expect, err = regexp.Compile(s.Expect); err != nil {
@@ -236,7 +240,8 @@ func (a *assembler) actions() (all []cluster.Action, err error) {
 		}
 		restarts := slices.ContainsFunc(e.Value.Do, func(s format.Step) bool { return s.Stop || s.Start != "" })
 		all = append(all, cluster.Action{Do: do, Action: harness.Action{
-			Name: e.Name, Doc: e.Value.Doc, Target: e.Value.Target, Restarts: restarts, AfterOutage: e.Value.AfterOutage,
+			Name: e.Name, Doc: e.Value.Doc, Target: e.Value.Target, Restarts: restarts,
+			AfterOutage: e.Value.AfterOutage,
 		}})
 	}
 	return all, nil

@@ -107,7 +107,8 @@ func (a *assembler) getenv(name string, fallback ...any) (any, error) {
 
 var (
 	identifier = regexp.MustCompile(`^[A-Za-z_]\w*$`)
-	keywords   = strings.Fields("if else end range with define template block break continue nil true false and or not eq ne lt le gt ge printf")
+	keywords   = strings.Fields("if else end range with define template block break continue nil true false and or " +
+		"not eq ne lt le gt ge printf")
 )
 
 // defineVars expands the variables, which may use the environment but not each other.
@@ -116,10 +117,14 @@ func (a *assembler) defineVars() error {
 	vars := map[string]any{}
 	for _, name := range slices.Sorted(maps.Keys(a.system.Vars)) {
 		if !identifier.MatchString(name) {
-			return &Error{Text: name, Err: fmt.Errorf("%q cannot name a variable: use letters, digits and underscores", name)}
+			return &Error{
+				Text: name, Err: fmt.Errorf("%q cannot name a variable: use letters, digits and underscores", name),
+			}
 		}
 		if reserved[name] != nil || slices.Contains(keywords, name) {
-			return &Error{Text: name, Err: fmt.Errorf("%s has a meaning in templates already: rename the variable", name)}
+			return &Error{
+				Text: name, Err: fmt.Errorf("%s has a meaning in templates already: rename the variable", name),
+			}
 		}
 		value, err := a.expand(a.system.Vars[name].Text, scope{})
 		if err != nil {

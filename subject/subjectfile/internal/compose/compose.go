@@ -65,7 +65,9 @@ func Load(ctx context.Context, path string, only []string, omit ...string) (Proj
 	}
 	r.checkShared()
 	if len(r.refused) > 0 {
-		return Project{}, fmt.Errorf("%s cannot be used as it is; change it, list the services under test in \"compose: {file: FILE, services: [NAME]}\", or omit one with \"roles: {NAME: null}\":\n  %s", path, strings.Join(r.refused, "\n  "))
+		return Project{}, fmt.Errorf("%s cannot be used as it is; change it, "+
+			"list the services under test in \"compose: {file: FILE, services: [NAME]}\", "+
+			"or omit one with \"roles: {NAME: null}\":\n  %s", path, strings.Join(r.refused, "\n  "))
 	}
 	slices.Sort(r.Secrets)
 	r.Secrets = slices.Compact(r.Secrets)
@@ -107,8 +109,11 @@ func (r *reader) load(ctx context.Context, path string, only, omit []string) err
 	}
 	p, err := loader.LoadWithContext(ctx, details, func(o *loader.Options) {
 		name := options.Environment["COMPOSE_PROJECT_NAME"]
-		o.SetProjectName(cmp.Or(name, loader.NormalizeProjectName(filepath.Base(details.WorkingDir)), "assay"), name != "")
-		o.Profiles = strings.FieldsFunc(options.Environment["COMPOSE_PROFILES"], func(r rune) bool { return r == ',' || r == ' ' })
+		o.SetProjectName(cmp.Or(name, loader.NormalizeProjectName(filepath.Base(details.WorkingDir)), "assay"),
+			name != "")
+		o.Profiles = strings.FieldsFunc(options.Environment["COMPOSE_PROFILES"], func(r rune) bool {
+			return r == ',' || r == ' '
+		})
 		o.SkipResolveEnvironment, o.SkipResolveLabels = true, true // other services' files need not exist
 		o.ResourceLoaders = append(o.ResourceLoaders, observer{r: r})
 		o.Interpolate.Substitute = r.substitute
@@ -136,7 +141,9 @@ func selectServices(p *types.Project, only, omit []string) (_ *types.Project, er
 		}
 	}
 	for name, s := range p.Services {
-		maps.DeleteFunc(s.DependsOn, func(other string, _ types.ServiceDependency) bool { return slices.Contains(omit, other) })
+		maps.DeleteFunc(s.DependsOn, func(other string, _ types.ServiceDependency) bool {
+			return slices.Contains(omit, other)
+		})
 		if slices.Contains(omit, name) {
 			delete(p.Services, name)
 		}
@@ -160,7 +167,8 @@ func inFileOrder(text []byte, names []string) []string {
 	var file struct{ Services yaml.Node }
 	_ = yaml.Unmarshal(text, &file) // the library has accepted it; at worst the order is by name
 	place := func(name string) uint {
-		return uint(slices.IndexFunc(file.Services.Content, func(n *yaml.Node) bool { return n.Value == name })) // -1 is last
+		i := slices.IndexFunc(file.Services.Content, func(n *yaml.Node) bool { return n.Value == name })
+		return uint(i) // -1 sorts last
 	}
 	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a, b)) })
 	return names

@@ -67,7 +67,8 @@ func (r *reader) volumes(s types.ServiceConfig, c *docker.Container) {
 			continue
 		}
 		if s.GetScale() > 1 {
-			r.refuse(s.Name, "volumes", "the replicas would share %q, but each node has its own disk: use an anonymous volume", source)
+			r.refuse(s.Name, "volumes",
+				"the replicas would share %q, but each node has its own disk: use an anonymous volume", source)
 		}
 		if r.users == nil {
 			r.users = map[string][]string{}
@@ -80,11 +81,14 @@ func (r *reader) checkVolume(s types.ServiceConfig, v types.ServiceVolumeConfig)
 	declared := r.project.Volumes[v.Source]
 	switch {
 	case bool(declared.External):
-		r.refuse(s.Name, "volumes", "%q is external, but every run starts with empty disks: remove `external`", v.Source)
+		r.refuse(s.Name, "volumes", "%q is external, but every run starts with empty disks: remove `external`",
+			v.Source)
 	case declared.Driver != "" && declared.Driver != "local" || len(declared.DriverOpts) > 0:
-		r.refuse(s.Name, "volumes", "%q has a driver or its options, but a run provides its own disks: remove them", v.Source)
+		r.refuse(s.Name, "volumes", "%q has a driver or its options, but a run provides its own disks: remove them",
+			v.Source)
 	case v.ReadOnly:
-		r.refuse(s.Name, "volumes", "%q is a read-only volume, which nothing would fill: use a bind mount or a config", v.Target)
+		r.refuse(s.Name, "volumes", "%q is a read-only volume, which nothing would fill: use a bind mount or a config",
+			v.Target)
 	case v.Volume != nil && (v.Volume.NoCopy || v.Volume.Subpath != ""):
 		r.refuse(s.Name, "volumes", "%q has nocopy or subpath, which are not supported: remove them", v.Target)
 	}
@@ -149,7 +153,10 @@ func (r *reader) copyBind(source, target string) (files []docker.File, err error
 			return fmt.Errorf("%q is a socket, a pipe or a device: remove it or the mount", name)
 		}
 		relative, _ := filepath.Rel(root, name) // both are absolute
-		f := docker.File{Path: path.Join(target, filepath.ToSlash(relative)), Mode: info.Mode() & (fs.ModeDir | fs.ModePerm), UID: h.Uid, GID: h.Gid}
+		f := docker.File{
+			Path: path.Join(target, filepath.ToSlash(relative)), Mode: info.Mode() & (fs.ModeDir | fs.ModePerm),
+			UID: h.Uid, GID: h.Gid,
+		}
 		if filepath.Separator != '/' { // Windows has no permissions to keep
 			f.Mode = f.Mode&fs.ModeDir | 0o755
 		}
@@ -160,7 +167,8 @@ func (r *reader) copyBind(source, target string) (files []docker.File, err error
 			f.Link, err = os.Readlink(name)
 		}
 		if files = append(files, f); size > maxBindBytes || len(files) > maxBindFiles {
-			return fmt.Errorf("it has more than %d MiB or %d files: use a volume for data, and the image for programs", maxBindBytes>>20, maxBindFiles)
+			return fmt.Errorf("it has more than %d MiB or %d files: use a volume for data, and the image for programs",
+				maxBindBytes>>20, maxBindFiles)
 		}
 		return err
 	})
@@ -181,15 +189,20 @@ func (r *reader) fileObjects(s types.ServiceConfig, c *docker.Container) {
 		add("configs", "/", types.FileReferenceConfig(ref), types.FileObjectConfig(r.project.Configs[ref.Source]))
 	}
 	for _, ref := range s.Secrets {
-		content := add("secrets", "/run/secrets", types.FileReferenceConfig(ref), types.FileObjectConfig(r.project.Secrets[ref.Source]))
+		content := add("secrets", "/run/secrets", types.FileReferenceConfig(ref),
+			types.FileObjectConfig(r.project.Secrets[ref.Source]))
 		if secret := strings.TrimSpace(string(content)); secret != "" {
 			r.Secrets = append(r.Secrets, secret)
 		}
 	}
 }
 
-func (r *reader) fileObject(dir string, ref types.FileReferenceConfig, object types.FileObjectConfig) (f docker.File, err error) {
-	f = docker.File{Path: path.Clean(cmp.Or(ref.Target, ref.Source)), Mode: 0o444, ExactMode: true, Data: []byte(object.Content)}
+func (r *reader) fileObject(
+	dir string, ref types.FileReferenceConfig, object types.FileObjectConfig,
+) (f docker.File, err error) {
+	f = docker.File{
+		Path: path.Clean(cmp.Or(ref.Target, ref.Source)), Mode: 0o444, ExactMode: true, Data: []byte(object.Content),
+	}
 	if !path.IsAbs(f.Path) {
 		f.Path = path.Join(dir, f.Path)
 	}

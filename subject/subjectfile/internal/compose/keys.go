@@ -39,10 +39,12 @@ const (
 
 // remedies says why a key is refused, and what to do.
 var remedies = map[string]string{
-	"network_mode": ownNamespaces, "pid": ownNamespaces, "ipc": ownNamespaces, "uts": ownNamespaces, "cgroup": ownNamespaces, "userns_mode": ownNamespaces,
+	"network_mode": ownNamespaces, "pid": ownNamespaces, "ipc": ownNamespaces, "uts": ownNamespaces,
+	"cgroup": ownNamespaces, "userns_mode": ownNamespaces,
 	"ipv4_address": byName, "ipv6_address": byName, "mac_address": byName, "link_local_ips": byName,
-	"dns": noOutside, "dns_search": noOutside, "dns_opt": noOutside, "extra_hosts": noOutside, "external_links": noOutside,
-	"pre_start": useSetup, "post_start": useSetup, "pre_stop": useSetup,
+	"dns": noOutside, "dns_search": noOutside, "dns_opt": noOutside, "extra_hosts": noOutside,
+	"external_links": noOutside,
+	"pre_start":      useSetup, "post_start": useSetup, "pre_stop": useSetup,
 	"privileged":   "a privileged node could undo faults: list what it needs under cap_add and devices",
 	"volumes_from": "nodes share no files: give the service its own volume",
 	"tmpfs":        "nodes have no memory file systems: use a volume for data, and remove the key for temporary files",

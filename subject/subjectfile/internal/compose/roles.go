@@ -68,10 +68,12 @@ func (w *writer) role(s Service, clientPort int) *yaml.Node {
 	aliases := slices.Compact(slices.Sorted(slices.Values(append([]string{s.Name}, c.Aliases...))))
 	return w.mapping(
 		"count", s.Count, "job", s.Job, "retry", s.Job && s.Retry,
-		"image", w.mapping("ref", image.Ref, "platform", image.Platform, "dockerfile", w.path(image.Dockerfile), "context", w.path(image.Context), "args", literalValues(image.Args)),
+		"image", w.mapping("ref", image.Ref, "platform", image.Platform, "dockerfile", w.path(image.Dockerfile),
+			"context", w.path(image.Context), "args", literalValues(image.Args)),
 		"entrypoint", literals(c.Entrypoint), "command", literals(c.Cmd), "env", literalValues(c.Env),
 		"ports", ports, "data", c.DataDirs(), "user", c.User, "workdir", c.WorkDir, "after", after, "ready", ready,
-		"hostname", c.Hostname, "aliases", aliases, "stop-signal", c.StopSignal, "shm-size", c.ShmSize, "ulimits", ulimits,
+		"hostname", c.Hostname, "aliases", aliases, "stop-signal", c.StopSignal, "shm-size", c.ShmSize,
+		"ulimits", ulimits,
 		"capabilities", c.Capabilities, "devices", c.Devices, "cpus", c.CPUs, "memory", c.Memory, "files", files)
 }
 
@@ -124,7 +126,8 @@ func (w *writer) mapping(pairs ...any) *yaml.Node {
 
 // literal returns the template that expands to a text.
 func literal(text string) string {
-	if !utf8.ValidString(text) || strings.ContainsAny(text, "\u0085\u2028\u2029") { // YAML has no bytes, and more line breaks
+	// YAML cannot hold invalid UTF-8, and treats these characters as line breaks.
+	if !utf8.ValidString(text) || strings.ContainsAny(text, "\u0085\u2028\u2029") {
 		return "{{" + strconv.QuoteToASCII(text) + "}}"
 	}
 	text = strings.ReplaceAll(text, "{{", `{{"{{"}}`)

@@ -119,9 +119,12 @@ func (r *reader) image(s types.ServiceConfig) images.Source {
 		return images.Source{Ref: s.Image, Platform: s.Platform}
 	}
 	if !filepath.IsAbs(b.Context) {
-		r.refuse(s.Name, "build.context", "it is not a local directory: run `docker compose build` and name the result with image")
+		r.refuse(s.Name, "build.context",
+			"it is not a local directory: run `docker compose build` and name the result with image")
 	}
-	source := images.Source{Dockerfile: b.Dockerfile, Context: b.Context, Args: r.variables(b.Args), Platform: s.Platform}
+	source := images.Source{
+		Dockerfile: b.Dockerfile, Context: b.Context, Args: r.variables(b.Args), Platform: s.Platform,
+	}
 	if !filepath.IsAbs(source.Dockerfile) {
 		source.Dockerfile = filepath.Join(b.Context, b.Dockerfile)
 	}
@@ -185,7 +188,8 @@ func (r *reader) names(s types.ServiceConfig, c *docker.Container) {
 		aliases = append(aliases, prefix+"{number}")
 	}
 	for _, alias := range aliases {
-		if alias != "" && alias != c.Hostname && (alias != s.Name || s.GetScale() > 1) && !slices.Contains(c.Aliases, alias) {
+		if alias != "" && alias != c.Hostname && (alias != s.Name || s.GetScale() > 1) &&
+			!slices.Contains(c.Aliases, alias) {
 			c.Aliases = append(c.Aliases, alias)
 		}
 	}
@@ -219,13 +223,15 @@ func (r *reader) resources(s types.ServiceConfig, c *docker.Container) {
 	}
 	for _, d := range s.Devices {
 		if !strings.HasPrefix(d.Source, "/dev/") || d.Target != "" && d.Target != d.Source {
-			r.refuse(s.Name, "devices", "%q cannot be renamed or requested by class: use the same path in /dev on both sides", d.Source)
+			r.refuse(s.Name, "devices",
+				"%q cannot be renamed or requested by class: use the same path in /dev on both sides", d.Source)
 		}
 		c.Devices = append(c.Devices, d.Source)
 	}
 	for _, option := range s.SecurityOpt {
 		if !strings.HasPrefix(option, "no-new-privileges") {
-			r.refuse(s.Name, "security_opt", "%q is not supported, because nodes use the engine's default confinement: remove it", option)
+			r.refuse(s.Name, "security_opt",
+				"%q is not supported, because nodes use the engine's default confinement: remove it", option)
 		}
 	}
 }
@@ -241,14 +247,16 @@ func (r *reader) checkShared() {
 	for _, source := range slices.Sorted(maps.Keys(r.users)) {
 		if users := r.users[source]; len(users) > 1 {
 			r.refuse(users[1], "volumes", "%q is shared with %s, but each node has its own disk: "+
-				"give each service its own volume, and prepare it with the key init in place of a job", source, users[0])
+				"give each service its own volume, "+
+				"and prepare it with the key init in place of a job", source, users[0])
 		}
 	}
 	var first string
 	for _, name := range r.order {
 		for _, network := range slices.Sorted(maps.Keys(r.project.Services[name].Networks)) {
 			if first = cmp.Or(first, network); network != first {
-				r.refuse(name, "networks."+network, "a run has one network, and the services also use %s: put them all on one", first)
+				r.refuse(name, "networks."+network,
+					"a run has one network, and the services also use %s: put them all on one", first)
 			}
 		}
 	}

@@ -225,9 +225,11 @@ func (d *decoder) fields(n *yaml.Node, v reflect.Value, what string) {
 // synonyms maps keys that other tools use, or that people guess, to ours.
 var synonyms = map[string]string{
 	"environment": "env", "cmd": "command", "args": "command", "replicas": "count", "nodes": "count", "scale": "count",
-	"volumes": "data", "datadir": "data", "data-dir": "data", "depends-on": "after", "healthcheck": "ready", "readiness": "ready",
-	"services": "roles", "variables": "vars", "claims": "promises", "working-dir": "workdir", "build": "image",
-	"cap-add": "capabilities", "package": "go", "source": "from", "content": "text", "sql": "query", "command": "run", "steps": "do",
+	"volumes": "data", "datadir": "data", "data-dir": "data", "depends-on": "after", "healthcheck": "ready",
+	"readiness": "ready",
+	"services":  "roles", "variables": "vars", "claims": "promises", "working-dir": "workdir", "build": "image",
+	"cap-add": "capabilities", "package": "go", "source": "from", "content": "text", "sql": "query", "command": "run",
+	"steps": "do",
 }
 
 func unknownKey(key, what string, keys []string) string {
@@ -339,7 +341,8 @@ func (d *decoder) driver(n *yaml.Node, into *Driver) {
 
 func (d *decoder) scalar(n *yaml.Node, v reflect.Value, what, enum string) {
 	if n.Kind != yaml.ScalarNode {
-		d.fail(n, "%s must be a single value; %s", what, strings.Replace(quoteTemplates, "begins with", `contains ": ", begins with`, 1))
+		d.fail(n, "%s must be a single value; %s", what,
+			strings.Replace(quoteTemplates, "begins with", `contains ": ", begins with`, 1))
 		return
 	}
 	var err error
@@ -364,7 +367,8 @@ func (d *decoder) scalar(n *yaml.Node, v reflect.Value, what, enum string) {
 	default:
 		v.SetString(n.Value)
 		allowed := strings.Split(enum, ",")
-		if plain := strings.ToLower(strings.ReplaceAll(n.Value, " ", "-")); enum != "" && !strings.Contains(n.Value, "{{") && !slices.Contains(allowed, plain) {
+		plain := strings.ToLower(strings.ReplaceAll(n.Value, " ", "-"))
+		if enum != "" && !strings.Contains(n.Value, "{{") && !slices.Contains(allowed, plain) {
 			d.fail(n, "%w", textfmt.Unknown(what, n.Value, allowed))
 		}
 	}

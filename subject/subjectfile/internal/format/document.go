@@ -83,11 +83,14 @@ func Parse(path string, text []byte) (*Document, error) {
 	d.root = first.Content[0]
 	if v := child(d.root, "version"); v != nil {
 		if n, _ := strconv.Atoi(v.Value); n > Version {
-			return nil, d.At(v.Line, fmt.Errorf("the file has version %d, and this release reads up to version %d: upgrade assay", n, Version))
+			return nil, d.At(v.Line,
+				fmt.Errorf("the file has version %d, and this release reads up to version %d: upgrade assay",
+					n, Version))
 		}
 	}
 	if v := child(d.root, "services"); v != nil && child(d.root, "driver") == nil {
-		return nil, d.At(v.Line, errors.New(`this is a compose file: write a subject file that has a driver and names it with "compose:"`))
+		return nil, d.At(v.Line,
+			errors.New(`this is a compose file: write a subject file that has a driver and names it with "compose:"`))
 	}
 	err := d.decode(d.root, &d.File)
 	if line, problem := findFalseSpace(string(text)); err != nil && line > 0 {

@@ -24,8 +24,10 @@ func (d *Document) CheckVars(used []string) error {
 		}
 		for _, p := range (&decoder{doc: d}).pairs(vars, 0) {
 			if name := p.key.Value; !slices.Contains(known, name) {
-				return d.At(p.key.Line, fmt.Errorf("setting %s sets the variable %q, which no template uses and the top-level vars do not declare%s",
-					set.Name, name, suggestion(name, known)))
+				return d.At(p.key.Line,
+					fmt.Errorf("setting %s sets the variable %q, "+
+						"which no template uses and the top-level vars do not declare%s",
+						set.Name, name, suggestion(name, known)))
 			}
 		}
 	}
@@ -56,7 +58,8 @@ func (d *decoder) checkOverrides(given []pair, inherited []string, what string) 
 		case isNull(p.value) && d.inSetting:
 			d.fail(p.key, "%s has no entry %q to remove%s", what, name, suggestion(name, untouched))
 		case near >= 0 && !isNull(p.value) && what != "vars": // CheckVars knows which variables are used
-			d.fail(p.key, "%q would be added to %s: did you mean to override %s? To keep both, list %[3]s here too", name, what, untouched[near])
+			d.fail(p.key, "%q would be added to %s: did you mean to override %s? To keep both, list %[3]s here too",
+				name, what, untouched[near])
 		}
 	}
 }
@@ -97,7 +100,8 @@ func findFalseSpace(text string) (line int, problem string) {
 	if r == '\u00A0' || r == '\u202F' {
 		name = "a no-break space"
 	}
-	return 1 + strings.Count(text[:m[2]], "\n"), fmt.Sprintf("this line has %s (%U) where YAML needs an ordinary space: replace it", name, r)
+	line = 1 + strings.Count(text[:m[2]], "\n")
+	return line, fmt.Sprintf("this line has %s (%U) where YAML needs an ordinary space: replace it", name, r)
 }
 
 // checkSpaces reports a key that has absorbed its value, because a false space follows the colon.

@@ -10,12 +10,16 @@ import (
 const (
 	// assignment and option match what introduces a password in a configuration file, SQL or a
 	// command line. What follows an option may also be the next option.
-	assignment = `(?:password|passwd|pwd|secret|token|requirepass|masterauth|_pass|[_-]key)["']?[ \t]*[:=][ \t]*["']?|(?:password|identified by)[ \t]+'`
-	option     = `(?:--[\w-]*(?:password|secret|token)|requirepass|masterauth|auth-pass[ \t]+\S+|bearer)["']?,?[ \t]+["']?`
-	urlUser    = `://[^\s:/@]*:`
+	assignment = `(?:password|passwd|pwd|secret|token|requirepass|masterauth|_pass|[_-]key)["']?[ \t]*[:=][ \t]*["']?|` +
+		`(?:password|identified by)[ \t]+'`
+	option = `(?:--[\w-]*(?:password|secret|token)|requirepass|masterauth|auth-pass[ \t]+\S+|` +
+		`bearer)["']?,?[ \t]+["']?`
+	urlUser = `://[^\s:/@]*:`
 	// userAndPassword matches what precedes a password in a Redis ACL rule, Galera's wsrep_sst_auth
 	// and a line of .pgpass.
-	userAndPassword = `(?im:(?:^[ \t]*user|setuser|--user)[ \t]+\S+(?:[ \t]+[^\s>]+)*?[ \t]+["']?>|sst[_-]auth[ \t]*=[ \t]*["']?[^\s:]+:|^[ \t]*[\w.*-]+:(?:\d+|\*):[\w*-]+:[\w*-]+:)`
+	userAndPassword = `(?im:(?:^[ \t]*user|setuser|--user)[ \t]+\S+(?:[ \t]+[^\s>]+)*?[ \t]+["']?>|` +
+		`sst[_-]auth[ \t]*=[ \t]*["']?[^\s:]+:|` +
+		`^[ \t]*[\w.*-]+:(?:\d+|\*):[\w*-]+:[\w*-]+:)`
 )
 
 var (
@@ -24,13 +28,15 @@ var (
 	sstAuth  = regexp.MustCompile(`(?i)sst_auth=["']?[^\s:]+:([^\s"']+)`)
 	variable = regexp.MustCompile(`^(\w+)=(.+)$`)
 
-	secretName = regexp.MustCompile(`(?i)passw(or)?d|passphrase|secret|token|credential|(^|_)(pass|auth)($|_)|_pwd($|_)|(_|api|access|private)key$|(api|access|private)_?key`)
-	otherName  = regexp.MustCompile(`(?i)_(file|path|dir|method|mode|type|ttl|user|username)$`)
+	secretName = regexp.MustCompile(`(?i)passw(or)?d|passphrase|secret|token|credential|` +
+		`(^|_)(pass|auth)($|_)|_pwd($|_)|(_|api|access|private)key$|(api|access|private)_?key`)
+	otherName = regexp.MustCompile(`(?i)_(file|path|dir|method|mode|type|ttl|user|username)$`)
 
 	// placeholder matches switches, references to variables, and earlier replacements.
-	placeholder = regexp.MustCompile(`^(?:(?i:|[01]|yes|no|on|off|true|false)|redacted-\d+|\$[A-Z_][A-Z0-9_]*|\$\d|\$[{(].*)$`)
-	filePath    = regexp.MustCompile(`^(?:/[\w.@-]+){2,}/?$|^/[\w-]+\.[a-z]+$`)
-	optionName  = regexp.MustCompile(`^(?:--[a-z][\w-]*(?:=.*)?|-[a-zA-Z]|-)$`)
+	placeholder = regexp.MustCompile(
+		`^(?:(?i:|[01]|yes|no|on|off|true|false)|redacted-\d+|\$[A-Z_][A-Z0-9_]*|\$\d|\$[{(].*)$`)
+	filePath   = regexp.MustCompile(`^(?:/[\w.@-]+){2,}/?$|^/[\w-]+\.[a-z]+$`)
+	optionName = regexp.MustCompile(`^(?:--[a-z][\w-]*(?:=.*)?|-[a-zA-Z]|-)$`)
 )
 
 // InVariable returns the passwords in an environment variable: its value if its name suggests a

@@ -30,12 +30,14 @@ func Replace(files map[string][]byte, passwords, names []string) (distinctive []
 			continue
 		}
 		quoted := strconv.Quote(password)
-		forms := fmt.Sprintf("(?:%s|%s|%s)", regexp.QuoteMeta(quoted[1:len(quoted)-1]), regexp.QuoteMeta(strings.ReplaceAll(password, "'", "''")), regexp.QuoteMeta(password))
+		forms := fmt.Sprintf("(?:%s|%s|%s)", regexp.QuoteMeta(quoted[1:len(quoted)-1]),
+			regexp.QuoteMeta(strings.ReplaceAll(password, "'", "''")), regexp.QuoteMeta(password))
 		patterns := []string{"()" + forms + "()"}
-		if len(password) < shortest || slices.ContainsFunc(names, func(name string) bool { return strings.Contains(name, password) }) {
+		if len(password) < shortest ||
+			slices.ContainsFunc(names, func(name string) bool { return strings.Contains(name, password) }) {
 			patterns = []string{
 				`((?i:` + assignment + `|` + option + `)|` + userAndPassword + `|` + urlUser + `)` + forms + `(\W|$)`,
-				`(\btext:[ \t]*(?:\|[-+]?\s+|["'])?)` + forms + `((?:\\r)?\\n["']|["']|\r?\n|$)`, // the text of a node's file
+				`(\btext:[ \t]*(?:\|[-+]?\s+|["'])?)` + forms + `((?:\\r)?\\n["']|["']|\r?\n|$)`, // an inline file
 				`^()` + forms + `(\s*)$`, // a whole file
 			}
 		} else {

@@ -9,7 +9,8 @@ var (
 	sourceName = regexp.MustCompile(`\.(py|js|mjs|ts|rb|pl|php|lua|go|java|rs|c|cc|cpp)$`)
 	shebang    = regexp.MustCompile(`^#!.*(python|node|ruby|perl|php|lua)`)
 	// literal matches a string on one line, and the name that it is assigned to, if any.
-	literal = regexp.MustCompile(`(?:(\w+)["']?[ \t]*(?::=|=>|[:=])[ \t]*)?(?:"((?:[^"\\\n]|\\.)*)"|'((?:[^'\\\n]|\\.)*)')`)
+	literal = regexp.MustCompile(
+		`(?:(\w+)["']?[ \t]*(?::=|=>|[:=])[ \t]*)?(?:"((?:[^"\\\n]|\\.)*)"|'((?:[^'\\\n]|\\.)*)')`)
 	// envDefault matches a template's reference to an environment variable that has a default.
 	envDefault = regexp.MustCompile(`\benv[ \t]+\\?"(\w+)\\?"[ \t]+\\?"([^"\\]+)\\?"`)
 )
