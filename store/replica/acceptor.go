@@ -1,11 +1,9 @@
 package replica
 
-// This file is the acceptor of CASPaxos: what the node does with its own copy
-// of a key there. A promise and what was accepted are one record, so one write
-// makes both durable, and neither is told to anyone before that. A promise
-// writes the whole record again, value included.
+// This file implements the CASPaxos acceptor. A key's promise and accepted value form one record, so one write makes
+// both durable, and neither is sent before then. A promise rewrites the whole record, including the value.
 
-// onProposal takes what a proposer asks for.
+// onProposal handles a MsgPrepare or MsgAccept.
 func (r *Replica) onProposal(from NodeID, m *Message) {
 	if m.Type == MsgPrepare {
 		r.onPrepare(from, m)
@@ -14,8 +12,7 @@ func (r *Replica) onProposal(from NodeID, m *Message) {
 	r.onAccept(from, m)
 }
 
-// onPrepare promises to accept nothing below a ballot, and tells what was
-// accepted last. Asking again for the promise that stands changes nothing.
+// onPrepare promises to accept nothing below a ballot, and answers with the last accepted record. It is idempotent.
 func (r *Replica) onPrepare(from NodeID, m *Message) {
 	ballot := m.Record.ballots().Promise
 	if m.Key == "" || ballot == (Stamp{}) {
@@ -46,9 +43,8 @@ func (r *Replica) onPrepare(from NodeID, m *Message) {
 	r.sendDurable(seq, from, &answer)
 }
 
-// onAccept takes a record under a ballot, unless a higher one was promised.
-// With it goes the promise that the record carries: the proposer's next ballot,
-// for which it need not prepare. Accepting again changes nothing.
+// onAccept accepts a record under a ballot, unless a higher ballot was promised. It also promises the proposer's next
+// ballot, which the record carries, so that the proposer can skip its next prepare. It is idempotent.
 func (r *Replica) onAccept(from NodeID, m *Message) {
 	asked := m.Record.ballots()
 	if m.Key == "" || asked.Accepted == (Stamp{}) || asked.Promise.Less(asked.Accepted) {
@@ -65,8 +61,8 @@ func (r *Replica) onAccept(from NodeID, m *Message) {
 	switch {
 	case asked.Accepted == held.Accepted:
 		r.mark(markAcceptRepeated)
-		// By an earlier copy of the message. The promise that came with it
-		// is above the ballot by now, so it has to be asked for first.
+		// The message is a duplicate. Its first copy raised the promise above the ballot, so this case must precede the
+		// comparison with the promise.
 		if r.inDoubt(m.Key) {
 			seq = r.write(m.Key, rec, rec)
 		}
@@ -80,18 +76,16 @@ func (r *Replica) onAccept(from NodeID, m *Message) {
 	r.sendDurable(seq, from, &answer)
 }
 
-// conflict answers that a higher ballot was promised. It is a hint for the
-// proposer and promises nothing itself, so it need not wait to be durable. The
-// message is the answer that would have been.
+// conflict turns answer into a MsgConflict with the higher promised ballot, and sends it. The message is only a hint
+// for the proposer, so it need not wait for durability.
 func (r *Replica) conflict(to NodeID, answer *Message, promise Stamp) {
 	answer.Type = MsgConflict
 	answer.Record = Record{Ballots: &Ballots{Promise: promise}}
 	r.send(to, answer)
 }
 
-// ballots gives the acceptor's state, zero where there is none: nothing was
-// promised, and the record, if there is one, was written by the quorum protocol
-// before the cluster changed to CASPaxos.
+// ballots returns the acceptor's state. It is zero if nothing was promised; an existing record was then written by the
+// quorum protocol, before the cluster switched to CASPaxos.
 func (r Record) ballots() Ballots {
 	if r.Ballots == nil {
 		return Ballots{}
@@ -99,7 +93,7 @@ func (r Record) ballots() Ballots {
 	return *r.Ballots
 }
 
-// supersedes says whether r was accepted later than another record of its key.
+// supersedes reports whether r was accepted later than another record of its key.
 // Records of the quorum protocol come before all ballots, in their own order.
 func (r Record) supersedes(other Record) bool {
 	a, b := r.ballots().Accepted, other.ballots().Accepted
@@ -109,7 +103,7 @@ func (r Record) supersedes(other Record) bool {
 	return other.Stamp.older(r.Stamp)
 }
 
-// agrees says that two replicas have accepted the same.
+// agrees reports whether two records hold the same version under the same accepted ballot.
 func (r Record) agrees(other Record) bool {
 	return r.ballots().Accepted == other.ballots().Accepted && r.Stamp == other.Stamp
 }

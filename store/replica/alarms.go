@@ -5,18 +5,17 @@ import (
 	"time"
 )
 
-// alarms is the proposals by the time of the next thing to do: a binary heap.
-// Unlike those of the coordinator their waits differ, so a queue will not do.
+// alarms is a binary heap of proposals, ordered by their next wake-up. Unlike the coordinator's requests, proposals
+// wait for different durations, so a FIFO queue would not stay sorted.
 type alarms []*proposal
 
-// alarm sets the time of the next thing to do for a proposal, at the latest its
-// deadline.
+// alarm schedules a proposal's next wake-up, no later than its deadline.
 func (r *Replica) alarm(x *proposal, at time.Duration) {
 	x.at = min(at, x.deadline)
 	heap.Fix(&r.proposer.alarms, x.place)
 }
 
-// first is the earliest time, 0 if there is none.
+// first returns the earliest time, 0 if there is none.
 func (a alarms) first() time.Duration {
 	if len(a) == 0 {
 		return 0
@@ -58,10 +57,9 @@ func (a *alarms) Pop() any {
 	return x
 }
 
-// ballots is the ballots that a majority has promised to this node ahead of
-// time, by key. It remembers the keys of the last maxHeld changes at least, and
-// twice as many at most; a key that it forgets costs a prepare. It is never
-// iterated over.
+// ballots caches, by key, the ballots that a majority has promised to this node in advance. It holds the keys of at
+// least the last maxHeld changes, and at most twice as many. An evicted key costs one prepare. The maps are never
+// iterated, which keeps the core deterministic.
 type ballots struct{ young, old map[string]Stamp }
 
 const maxHeld = 1 << 15
@@ -75,7 +73,7 @@ func (b *ballots) put(key string, s Stamp) {
 	b.young[key] = s
 }
 
-// take gives the ballot of a key, once.
+// take removes and returns the ballot of a key.
 func (b *ballots) take(key string) (Stamp, bool) {
 	s, ok := b.young[key]
 	if ok {

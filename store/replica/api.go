@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Stamps says where the order of versions comes from.
+// Stamps selects how versions are ordered.
 type Stamps uint8
 
 const (
@@ -13,47 +13,41 @@ const (
 	WallClock Stamps = iota
 	// Logical: one above the highest stamp among R replicas.
 	Logical
-	// Causal: dotted version vectors. A put replaces what its client has seen,
-	// as the Context of its request says, and stands beside everything else as a
-	// sibling; see causal.go. A key that has had them cannot go back to others.
+	// Causal: dotted version vectors. A put replaces the values in its request's Context, and becomes a sibling of all
+	// others; see causal.go. A key cannot switch from Causal to other stamps.
 	Causal
 )
 
-// Protocol says how the replicas of a key come to hold one value.
+// Protocol selects how the replicas of a key agree on its value.
 type Protocol uint8
 
 const (
 	// Quorum: reads and writes of R and W replicas, ordered by stamps.
 	Quorum Protocol = iota
-	// CASPaxos: each change is agreed by a majority, so a change may depend
-	// on the value that it replaces. R and W are majorities; Stamps and
-	// WriteBack mean nothing. There is no ReadRepair and no AntiEntropy of
-	// its keys: both store records by their stamps, whatever was promised.
+	// CASPaxos: each change is agreed by a majority, so a change may depend on the value that it replaces. R and W are
+	// majorities; Stamps and WriteBack are ignored. ReadRepair and AntiEntropy do not apply, because they store records
+	// by stamp and ignore promises.
 	CASPaxos
 )
 
 // Rules say how keys are replicated.
 type Rules struct {
 	Protocol Protocol
-	N        int // replicas of a key, 1 to the number of nodes; which they are says Placement
+	N        int // replicas of a key, from 1 to the number of nodes; see Placement
 	R, W     int // answers a read waits for, durable copies a write waits for
 	// Stamps is where versions come from.
 	Stamps Stamps
-	// WriteBack: a read makes W replicas durable holders of what it is
-	// about to answer.
+	// WriteBack makes a read ensure that its result is durable at W replicas before it replies.
 	WriteBack bool
 	// ReadRepair is what a read does for stale replicas after its answer.
 	ReadRepair ReadRepair
-	// Sloppy: other nodes stand in for replicas that do not answer, and hand
-	// over later what they were given, see sloppy.go. It needs Nodes above N;
-	// otherwise nobody is left to stand in, and quorums are strict. There is
-	// none with CASPaxos. Before it is switched off, every node has to be
-	// clean, see [HandoffStats]: afterwards nobody looks for strays.
+	// Sloppy lets fallback nodes replace unresponsive replicas, and hand off the records later; see sloppy.go. Quorums
+	// stay strict unless Nodes exceeds N. CASPaxos does not support it. Disable it only when every node is clean (see
+	// [HandoffStats]), because the remaining strays may never be handed off.
 	Sloppy bool
 }
 
-// Keyspace is the keys that begin with Prefix, with rules of their own. Where
-// the prefixes of several fit a key, the longest counts.
+// Keyspace sets the rules for the keys that begin with Prefix. The longest matching prefix applies.
 type Keyspace struct {
 	Prefix string
 	Rules
@@ -63,32 +57,26 @@ type Keyspace struct {
 type Config struct {
 	ID    NodeID
 	Nodes int // M; nodes are 0 … M-1
-	// Rules are those of the keys of no keyspace.
+	// Rules apply to the keys outside all keyspaces.
 	Rules
 	// Keyspaces have rules of their own, in any order.
 	Keyspaces []Keyspace
-	// AntiEntropy is how often a node compares its records with one of its
-	// peers; each peer has its turn. 0: never. Keys under CASPaxos have no
-	// part in it.
+	// AntiEntropy is the interval at which a node compares its records with one peer, in rotation. 0 disables it. It
+	// skips CASPaxos keys.
 	AntiEntropy time.Duration
-	// Gossip is how often a node tells one of the others who is alive and who
-	// belongs to the cluster, see gossip.go. 0: nobody does, and the nodes are
-	// 0 … Nodes-1 for good.
+	// Gossip is the interval at which a node sends liveness and membership information to one peer; see gossip.go. If
+	// it is 0, the membership is fixed at the nodes 0 to Nodes-1.
 	Gossip time.Duration
-	// With Gossip, Nodes are the first members, and nodes come and go by
-	// requests. Addrs are for drivers: where the first members are reached,
-	// by number. Join says that this node is not among them: it waits until it
-	// is added, with an empty Storage, and needs no Nodes.
+	// With Gossip, Nodes counts the initial members, and requests add and remove nodes. Addrs are the addresses of the
+	// initial members by node number, for drivers. Join means that this node is not an initial member: it starts with
+	// an empty Storage, needs no Nodes, and waits to be added.
 	Addrs []string
 	Join  bool
-	// Collect is the time from one round of collecting tombstones to the next,
-	// see collect.go. 0: they are kept. It needs Gossip, and all members alive;
-	// a replica keeps the tombstones of CASPaxos, and of keys that are both
-	// Sloppy and WriteBack.
+	// Collect is the interval between rounds of tombstone collection; see collect.go. 0 disables it. Collection needs
+	// Gossip and all members alive. It skips CASPaxos keys, and keys that are both Sloppy and WriteBack.
 	Collect time.Duration
-	// Scrub is how many of its records a node reads in a second to find damaged
-	// ones, see scrub.go. 0: none; then damage is found when a record is used.
-	// Nodes may differ in it.
+	// Scrub is the number of records that a node reads per second to detect corruption; see scrub.go. If it is 0,
+	// corruption is detected only when a record is used. It may differ between nodes.
 	Scrub int
 	// Timeout is how long the coordinator works on a request before it
 	// answers with an error. Retry is how long it waits for an answer before
@@ -96,14 +84,12 @@ type Config struct {
 	Timeout, Retry time.Duration
 }
 
-// Stamp orders the versions of a key. No two writes ever get the same: Boot is
-// durable and unique for a node's incarnation, Seq counts within it.
+// Stamp orders the versions of a key. Every write has a unique stamp: Boot is durable and unique for a node's
+// incarnation, Seq counts within it.
 //
-// A stamp that has been sent anywhere belongs to its value for ever, even if
-// the write failed: a copy may still surface. This is why Boot has to be
-// durable before the first input. A node that came back with an old Boot would
-// hand out the same stamps for other values, and replicas that compare stamps
-// alone would never agree on them.
+// A stamp that was sent identifies its value permanently, even if the write failed, because a copy may still appear.
+// Boot must therefore be durable before the first input. A node that restarted with an old Boot would reuse stamps for
+// other values, and replicas, which compare only stamps, would never converge.
 type Stamp struct {
 	_       struct{} `cbor:",toarray"`
 	Counter int64    // nanoseconds of Unix time, or the logical counter
@@ -118,18 +104,15 @@ type Record struct {
 	Stamp   Stamp  `cbor:"1,keyasint"`
 	Deleted bool   `cbor:"2,keyasint,omitempty"`
 	Value   []byte `cbor:"3,keyasint,omitempty"` // immutable
-	// Ballots is the acceptor's state, immutable; nil outside CASPaxos. A
-	// record of it can be without a stamp: something was promised or agreed
-	// on, and the key was never written.
+	// Ballots is the CASPaxos acceptor's state, or nil. It is immutable. A record with Ballots has no stamp if the key
+	// took part in a ballot but was never written.
 	Ballots *Ballots `cbor:"4,keyasint,omitempty"`
-	// Siblings is the state of a key with Causal stamps; nil for others. There
-	// the Stamp is a digest of it, and Value is not used.
+	// Siblings is the state of a key with Causal stamps, or nil. If it is set, Stamp is its digest and Value is unused.
 	Siblings *Siblings `cbor:"5,keyasint,omitempty"`
 }
 
-// Ballots is what a CASPaxos acceptor keeps with the version of a key. There
-// a version's stamp is the ballot under which its value came to be; it stays
-// when the value is proposed again under a later ballot.
+// Ballots is what a CASPaxos acceptor stores with a version. The version's stamp is the ballot that created its value,
+// and does not change when a later ballot proposes the value again.
 type Ballots struct {
 	_        struct{} `cbor:",toarray"`
 	Promise  Stamp    // nothing below it is accepted any more
@@ -137,23 +120,21 @@ type Ballots struct {
 	Before   []Stamp  // the versions that this one replaced, the latest first; at most lineage
 }
 
-// IsZero says whether r is the record of a key of which nothing is known. Such a
+// IsZero reports whether r is the record of a key of which nothing is known. Such a
 // record is left out of messages.
 func (r Record) IsZero() bool { return r.Stamp == Stamp{} && r.Ballots == nil && r.Siblings == nil }
 
-// Absent says whether r shows no value: never written, or deleted.
+// Absent reports whether r shows no value: never written, or deleted.
 func (r Record) Absent() bool { return r.Stamp == Stamp{} || r.Deleted }
 
-// Storage is the replica's local state. It shows every Write handed out so far,
-// durable or not; of writes that failed (see Failed) it may show either the
-// record or what was there before. An error of Get that is [ErrCorrupt] says
-// that the record is lost, any other that it cannot be read now.
+// Storage is the replica's local state. It reflects every Write that was output so far, durable or not. After a failed
+// write (see Failed), it may return either the new or the previous record. If Get returns [ErrCorrupt], the record is
+// lost; any other error is temporary.
 type Storage interface {
 	Get(key string) (Record, bool, error)
-	// Scan calls f for every key whose KeyHash is at least from, in order of
-	// the hash and then of the key, until f returns false. For a record that
-	// is damaged, the stamp is zero and err says why. Where not even the key
-	// can be read it goes on behind, and its own error is [ErrGap].
+	// Scan calls f for every key whose KeyHash is at least from, in order of the hash and then of the key, until f
+	// returns false. For a record that is damaged, the stamp is zero and err says why. If even a key is unreadable,
+	// Scan continues after it, and returns [ErrGap].
 	Scan(from uint64, f func(key string, s Stamp, err error) bool) error
 }
 
@@ -180,49 +161,44 @@ type Request struct {
 	Op    Op
 	Key   string
 	Value []byte // immutable
-	// R and W replace the configured ones for this request; 0 leaves them. A
-	// write asks R replicas for stamps if these are logical, a read that
-	// writes back makes sure of W. What a setting promises of a key holds if
-	// all its requests keep to it: above all, that the smallest R and the
-	// smallest W overlap.
+	// R and W override the configured values for this request, unless they are 0. A write with logical stamps also uses
+	// R, and a read with WriteBack also uses W. A setting's guarantees hold for a key only if all its requests meet
+	// their conditions; in particular, the smallest R and the smallest W must overlap.
 	R, W int
 	// CAS: the value that the key must have (immutable), or that it must be
 	// absent.
 	Expect       []byte
 	ExpectAbsent bool
-	// Put and Delete with Causal stamps: what the client has seen of the key,
-	// from the Reply to a Get, or to a Put of its own. A put without it has seen
-	// nothing; a delete needs it, and it may be empty but not nil.
+	// Context is for Put and Delete with Causal stamps. It identifies the values that the client has seen, and comes
+	// from the Reply to a Get or to the client's own Put. A put without it replaces nothing. For a delete it may be
+	// empty, but not nil.
 	Context Context
-	// Reconfigure: what is to change. It is done when the change is agreed on
-	// and certain to come; Members tells how far it is.
+	// Change is for Reconfigure. The request succeeds once the change is committed; Members reports its progress.
 	Change *Change
 }
 
 // Reply answers the request with the same ID, exactly once.
 type Reply struct {
 	ID      uint64
-	Err     *Error // nil: done
+	Err     *Error // nil on success
 	Found   bool   // get, and CAS with CodeMismatch: the key is present
-	Value   []byte // of the same
-	Stamp   Stamp  // get, and CAS with CodeMismatch: of the version read (zero: never written); otherwise: of the version written
+	Value   []byte // the value, if Found
+	Stamp   Stamp  // of the version written, or read by a get or a mismatched CAS; zero if never written
 	Reached int    // how many replicas had answered in the deciding round
-	// With Causal stamps. Get: the siblings, maybe none, and the Context for a
-	// request that is to replace them; Value is that of the only one. Put and
-	// Delete: no values, and a Context for a request that is to replace this
-	// version and what it replaced.
+	// Siblings is set with Causal stamps. For Get, it holds the current siblings and the Context that replaces them; if
+	// there is exactly one, Value is its value. For Put and Delete, it holds only a Context, which covers this version
+	// and those that it replaced.
 	Siblings *Siblings
 }
 
-// Error is why a request was not carried out. Definite: it certainly has not
-// changed anything and never will.
+// Error describes a failed request. Definite means that the request has had no effect and never will.
 type Error struct {
 	Code     Code
 	Definite bool
 	Text     string
 }
 
-// Code classes errors for clients.
+// Code classifies errors for clients.
 type Code uint8
 
 const (
@@ -230,14 +206,14 @@ const (
 	CodeStorage                     // the local disk failed
 	CodeInvalid                     // the request cannot be carried out
 	CodeFull                        // the local disk has no space; for drivers
-	CodeMismatch                    // CAS: the key was not as expected; the reply tells how it was
+	CodeMismatch                    // CAS: the comparison failed; the reply has the actual value
 	CodeSiblings                    // the key has too many siblings for another one
 )
 
 func (e *Error) Error() string { return e.Text }
 
-// Write is a record to be stored under a key, replacing what is there. The zero
-// record takes the key out: nothing is known of it any more.
+// Write is a record to be stored under a key, replacing what is there. The zero record removes the key without leaving
+// a tombstone.
 type Write struct {
 	Key    string
 	Record Record
@@ -257,11 +233,11 @@ type Output struct {
 	Messages []Envelope
 	Replies  []Reply
 	Damage   []Damage // for the log
-	View     *View    // came into force at this node; immutable
+	View     *View    // the view that this node entered, if any; immutable
 	Marks    Marks    // the paths that were taken
 }
 
-// MessageType tells what a Message asks or answers.
+// MessageType identifies the kind of a Message.
 type MessageType uint8
 
 const (
@@ -269,7 +245,7 @@ const (
 	MsgRecord                        // answer to MsgQuery
 	MsgStore                         // store Record under Key if it is newer, or merge it
 	MsgStored                        // answer to MsgStore: what I hold is at least that new, or includes it, durably
-	MsgRefuse                        // answer to any question: I cannot (disk; or my tree is not counted yet)
+	MsgRefuse                        // answer to any request: my disk failed, or my tree is not built yet
 
 	// Anti-entropy, see repair.go.
 	MsgTree // send me the sums of the parts of a range, or with To its keys
@@ -291,24 +267,24 @@ const (
 	MsgGossip // who is alive, see gossip.go
 	MsgView   // the view in force at the sender
 
-	MsgForget // take out the tombstone of Key with this stamp, see collect.go
+	MsgForget // remove the tombstone of Key with this stamp; see collect.go
 
 	// Causal stamps, see mint.go.
 	MsgMint    // take Record.Value into your record of Key under a new dot; its writer has seen Record.Siblings.Context
 	MsgMinted  // answer to MsgMint: done, durably; Record is what I hold, and its stamp that of the dot
 	MsgCrowded // answer to MsgMint: no, there are too many siblings
 
-	msgEnd // of the types that there are
+	msgEnd // one past the last type
 )
 
-// Known says that there is such a type.
+// Known reports whether t is a defined message type.
 func (t MessageType) Known() bool { return t >= MsgQuery && t < msgEnd }
 
 // Message travels between the coordinator and the replicas. It is a value;
 // byte slices in it are immutable. CBOR field numbers are part of the wire
 // format.
 type Message struct {
-	// The small ones lie together: messages are copied all the time.
+	// The small fields are adjacent to avoid padding, because messages are copied often.
 	Type    MessageType `cbor:"1,keyasint"`
 	Round   uint8       `cbor:"4,keyasint,omitempty"` // which round of the request, echoed
 	TagOnly bool        `cbor:"6,keyasint,omitempty"`
@@ -325,7 +301,7 @@ type Message struct {
 	Rows  *Rows  `cbor:"12,keyasint,omitempty"` // MsgGossip; immutable
 }
 
-// Tree is what anti-entropy messages say of a range of key hashes, see tree.go.
+// Tree is the payload of an anti-entropy message about a range of key hashes; see tree.go.
 type Tree struct {
 	Depth uint8     `cbor:"1,keyasint,omitempty"` // MsgTree: of the range in the tree
 	From  uint64    `cbor:"2,keyasint,omitempty"` // MsgTree: its first hash
@@ -340,7 +316,7 @@ type Version struct {
 	Stamp Stamp  `cbor:"2,keyasint"`
 }
 
-// String gives the stamp as counter.node.boot.seq.
+// String returns the stamp as counter.node.boot.seq.
 func (s Stamp) String() string {
 	b := strconv.AppendInt(make([]byte, 0, 64), s.Counter, 10)
 	for _, n := range [...]uint64{uint64(s.Node), s.Boot, s.Seq} {
@@ -349,7 +325,7 @@ func (s Stamp) String() string {
 	return string(b)
 }
 
-// Less says whether s is the older version.
+// Less reports whether s is older than t.
 func (s Stamp) Less(t Stamp) bool {
 	switch {
 	case s.Counter != t.Counter:
@@ -362,7 +338,6 @@ func (s Stamp) Less(t Stamp) bool {
 	return s.Seq < t.Seq
 }
 
-// older reports whether a record with stamp t replaces one of its key with stamp s,
-// if neither has siblings. Anything replaces nothing, even what a clock before 1970
-// has stamped.
+// older reports whether a record with stamp t replaces one of its key with stamp s, if neither has siblings. The zero
+// stamp is older than all others, even those from a clock set before 1970.
 func (s Stamp) older(t Stamp) bool { return t != Stamp{} && (s == Stamp{} || s.Less(t)) }

@@ -7,11 +7,9 @@ import (
 	"time"
 )
 
-// This file is the proposer of CASPaxos (Rystsov, "CASPaxos: Replicated State
-// Machines without logs", 2018). A key is a register, and a request is a
-// function of its value. To change it a proposer gets promises for a ballot
-// from a majority, takes the value that they accepted last, and has the changed
-// value accepted by a majority:
+// This file implements the proposer of CASPaxos (Rystsov, "CASPaxos: Replicated State Machines without logs", 2018). A
+// key is a register, and a request is a function of its value. To change it a proposer gets promises for a ballot from
+// a majority, takes the value that they accepted last, and has the changed value accepted by a majority:
 //
 //	                 query            prepare             accept
 //	put, delete,                  ── promised by ──▶ ── accepted by ──▶ reply
@@ -26,51 +24,42 @@ import (
 // ballot. While no other proposer comes in between, its next change to the key
 // needs no prepare.
 //
-// Get: when the first majority to answer has accepted one record under one
-// ballot, that record was chosen, and every change that was complete before
-// shares a replica with this majority, so it cannot be newer. That takes one
-// round trip, no disk write and no ballot from anyone. When it has not, either a
-// change is on its way and will be settled soon, or replicas have missed some. So
-// the get asks again before it takes a ballot of its own.
+// Get: if the first majority to answer has accepted the same record under the same ballot, that record was chosen.
+// Every completed change shares a replica with this majority, so none is newer. Such a read takes one round trip, and
+// needs no disk write or ballot. If the answers differ, either a change is in progress or some replicas are stale, so
+// the get repeats its query before it starts a ballot.
 //
-// One node works on one change to a key at a time: two would only undo each
-// other's ballots. Proposers of different nodes that do so wait for a time that
-// differs between them, see pause, and come back with a ballot that the other
-// has not reached meanwhile, see lead.
+// A node proposes one change per key at a time, because two would preempt each other's ballots. Competing proposers on
+// different nodes back off for different times (see pause), and retry with a ballot that the rival is unlikely to have
+// reached (see lead).
 //
 // # At most once
 //
-// A change whose accept was not answered by a majority may have taken effect,
-// or may yet, when another proposer finds it at a minority and carries it on.
-// To apply it again, on top of itself, would be wrong: someone may have seen it
-// and changed it in between. Ballots alone do not show it, since whoever
-// carries a value on gives it a new one. So a version keeps the stamp of the
-// ballot under which it came to be, and those of the last versions before it.
-// All ballots of one request have one Seq, so that its versions are recognised
-// (own). Along the chain of versions stamps only grow, because a ballot is
-// above everything that its promises tell. When the request comes back with a
-// new ballot it looks at the version that it finds and at those before it:
+// A change whose accept did not get a majority of answers may have taken effect, or may do so when another proposer
+// finds it at a minority and completes it. Applying it twice would be wrong, because a client may have read and
+// replaced it in between. Ballots do not reveal this, because the completing proposer uses its own ballot. Each version
+// therefore keeps the ballot that created it as its stamp, and the stamps of its latest predecessors. All ballots of a
+// request share one Seq, which identifies its versions (see own). Stamps increase along the chain of versions, because
+// a ballot exceeds everything that its promises report. A request that retries examines the current version and its
+// predecessors:
 //
-//   - one is its own: the change is in, and is not made again;
-//   - one is below the first own version, or is what the last own version would
-//     have replaced: the change is not in the chain, and is made on top of it.
-//     What is left of the earlier attempt at a minority is another way to the
-//     same change, and only one of them can be chosen;
-//   - neither: more changes came in between than are kept, and whether the own
-//     one was among them is not known: the outcome is open, and the client is
-//     told so.
+//   - If one is its own, the change has taken effect and is not repeated.
+//   - If one is below the request's first version, or is the base of its last attempt, the change
+//     is not in the chain and is applied again. The earlier attempt may remain at a minority, but
+//     only one of the two can be chosen.
+//   - Otherwise more changes intervened than the chain records, and the client receives an unknown
+//     outcome.
 
-// lineage is how many earlier versions a version tells of. Each takes some ten
-// bytes.
+// lineage is the number of predecessors that a version records. Each takes about ten bytes.
 const lineage = 8
 
 // roundVote marks the messages of CASPaxos. Each of its rounds has an ID.
 const roundVote uint8 = 5
 
-// asks is how often a get asks before it takes a ballot.
+// asks is the number of queries that a get tries before it starts a ballot.
 const asks = 3
 
-// A step is where a proposal stands.
+// A step is the phase of a proposal.
 type step uint8
 
 const (
@@ -80,40 +69,39 @@ const (
 	stepAccept
 )
 
-// A proposal is a client's request under way.
+// A proposal is a client's request in progress.
 type proposal struct {
 	request  Request
-	job      job // of this node's own, without a client
+	job      job // noJob for a client's request
 	step     step
 	message  Message // of the round; each round has an ID of its own
 	voters   voters  // of the key
-	answered nodeSet // in this round: with yes,
-	refused  nodeSet // that their disks fail,
-	rivals   nodeSet // that they have promised a higher ballot
+	answered nodeSet // agreed in this round
+	refused  nodeSet // reported a disk failure in this round
+	rivals   nodeSet // reported a higher promise in this round
 	best     Record  // query, prepare: what was accepted last
 	holders  nodeSet // query, prepare: the replicas that answered with best
 
 	ballot Stamp  // of this attempt
 	seq    uint64 // Seq of all its ballots; 0: none yet
-	tries  int    // ballots that were given up
-	paused bool   // giving the rival time; answers still count
+	tries  int    // abandoned attempts
+	paused bool   // backing off; answers still count
 
 	changed bool  // the change was sent, under some ballot
 	first   Stamp // its first version
 	base    Stamp // what its last version would replace
 
-	told    Reply // what to say when the accept is through
+	told    Reply // the reply to send when the accept succeeds
 	replied bool
 
-	began    time.Duration // the round
+	began    time.Duration // when the round began
 	deadline time.Duration
-	at       time.Duration // the next thing to do, see alarms
-	place    int           // in alarms
+	at       time.Duration // the next wake-up; see alarms
+	place    int           // index in alarms, or -1
 }
 
-// own gives the version in the chain of a record that is the work of this
-// request, whatever the attempt. Where it finds none, known says whether there
-// certainly is none. It is for requests that have sent their change.
+// own searches a record's chain of versions for one that any attempt of this request created. If it finds none, known
+// reports whether there certainly is none. The request must have sent its change.
 func (x *proposal) own(rec *Record) (own Stamp, found, known bool) {
 	judge := func(s Stamp) {
 		switch {
@@ -131,8 +119,8 @@ func (x *proposal) own(rec *Record) (own Stamp, found, known bool) {
 	return own, found, known
 }
 
-// before gives the versions before one that replaces r, to begin with r's; a key
-// that was never written counts as the zero version.
+// before returns the predecessors of a version that replaces r, starting with r's stamp. A key that was never written
+// counts as the zero version.
 func (r Record) before() []Stamp {
 	old := r.ballots().Before
 	return append([]Stamp{r.Stamp}, old[:min(len(old), lineage-1)]...)
@@ -142,15 +130,15 @@ func (r Record) before() []Stamp {
 type proposer struct {
 	rounds map[uint64]*proposal // by the ID of their messages
 	lines  map[string]*line     // of the keys with changes under way
-	pace   time.Duration        // how long a round takes of late, see pause
+	pace   time.Duration        // moving average of the duration of a round; see pause
 	held   ballots
 	alarms alarms
 }
 
-// line is this node's changes to one key.
+// line queues this node's changes to one key.
 type line struct {
 	active   *proposal
-	waiting  []*proposal // in order of arrival; also some that were given up
+	waiting  []*proposal // in order of arrival; may include abandoned ones
 	trailing *proposal   // replied, and still sent to those that have not accepted it
 }
 
@@ -170,7 +158,7 @@ func (r *Replica) propose(q *Request, j job) {
 	r.enqueue(x)
 }
 
-// enqueue lets a change wait until it is alone with its key.
+// enqueue starts a change, or queues it if this node is already changing the key.
 func (r *Replica) enqueue(x *proposal) {
 	x.step, x.holders, x.paused = stepWaiting, 0, false
 	l := r.proposer.lines[x.request.Key]
@@ -192,8 +180,8 @@ func (r *Replica) enqueue(x *proposal) {
 func (r *Replica) attempt(x *proposal) {
 	next, ok := r.proposer.held.take(x.request.Key)
 	if ok {
-		// This node's own copy says whether another ballot came in between.
-		// If none did it is what the majority accepted with the promise.
+		// The local record shows whether another ballot intervened. If none did, it is the record that the majority
+		// accepted with the promise.
 		rec, _, err := r.current(x.request.Key)
 		if err == nil && rec.ballots().Promise == next {
 			r.mark(markFastPath)
@@ -207,11 +195,11 @@ func (r *Replica) attempt(x *proposal) {
 
 // prepare asks for the promise of a new ballot.
 func (r *Replica) prepare(x *proposal) {
-	// After a start only the disk knows how high the ballots are.
+	// After a restart, the highest ballot is recorded only on disk.
 	if rec, _, err := r.current(x.request.Key); err == nil {
 		r.seeRecord(&rec)
 	}
-	if r.counter >= math.MaxInt64-x.lead() { // one more goes with the accept
+	if r.counter >= math.MaxInt64-x.lead() { // the accept needs one more ballot
 		r.giveUp(x, &Error{Code: CodeInvalid, Definite: !x.changed,
 			Text: "no ballot is left above the highest one seen: a record was stored with a bad ballot"})
 		return
@@ -225,14 +213,12 @@ func (r *Replica) prepare(x *proposal) {
 	r.round(x, stepPrepare, &Message{Type: MsgPrepare, Record: Record{Ballots: &Ballots{Promise: x.ballot}}})
 }
 
-// lead is how far a ballot is above the highest one seen. What a proposer has
-// seen is as old as its last answer, unless it is a replica that hears the rival.
-// A rival on the fast path is one higher with every change, so that a ballot
-// just above the one that was in the way would lose again, for as long as the
-// rival has work. The lead grows faster than the pause does.
+// lead returns how far the next ballot exceeds the highest one seen. Unless the proposer is a replica of the key, its
+// knowledge dates from its last answer. A rival on the fast path gains one with every change, so a minimal increase
+// would keep losing while the rival is busy. The lead grows faster than the pause.
 func (x *proposal) lead() int64 { return 1 << (2 * min(x.tries, 8)) }
 
-// onVote takes a replica's answer. Late and repeated ones, and those to another
+// onVote handles a replica's answer. Late and repeated ones, and those to another
 // round or incarnation, change nothing.
 func (r *Replica) onVote(from NodeID, m *Message) {
 	r.seeRecord(&m.Record)
@@ -263,8 +249,7 @@ func (r *Replica) onVote(from NodeID, m *Message) {
 	r.tally(x)
 }
 
-// tally goes on with a proposal if its round is decided. The proposal may be
-// forgotten when it returns.
+// tally advances a proposal if its round is decided. The proposal may be retired when it returns.
 func (r *Replica) tally(x *proposal) {
 	all := x.answered | x.refused | x.rivals
 	self := x.voters.all() & (1 << r.cfg.ID) // empty, if this node is no replica
@@ -278,8 +263,8 @@ func (r *Replica) tally(x *proposal) {
 	case !x.voters.majority(x.voters.all() &^ x.refused):
 		r.unavailable(x, x.refused.len(), "refused, their disks fail")
 	case x.rivals != 0 && !x.paused && all&self == self && x.voters.majority(all):
-		// A majority could still say yes, if all of it can be reached.
-		// While this waits for the rival it may.
+		// The remaining replicas could still complete a majority, but may be unreachable. Their answers still count
+		// during the backoff.
 		r.retreat(x)
 	}
 }
@@ -298,16 +283,16 @@ func (r *Replica) decided(x *proposal) {
 		x.told = reading(x.best)
 		r.done(x)
 	case !x.paused:
-		// Answers that are still to come may decide it meanwhile.
+		// Late answers may still decide the query during the backoff.
 		r.retreat(x)
 	}
 }
 
-// change proposes the request's change of what was accepted last, for which the
-// promise of x.ballot is there.
+// change applies the request to base, the last accepted record, and proposes the result. A majority must have promised
+// x.ballot.
 func (r *Replica) change(x *proposal, base Record) {
 	if x.ballot.Less(base.Stamp) {
-		// By the quorum protocol, before; stamps have to grow.
+		// The quorum protocol wrote base. Stamps must increase, so use a higher ballot.
 		r.prepare(x)
 		return
 	}
@@ -338,13 +323,13 @@ func (r *Replica) change(x *proposal, base Record) {
 		x.told.Stamp, before = x.ballot, base.before()
 	}
 	if next.Stamp == base.Stamp && !x.changed && x.voters.majority(x.holders) {
-		// It was chosen already. (With an own change about, this has to be
-		// accepted anew, or that one might be found and carried on.)
+		// The record was already chosen. If this request had sent a change, an accept would still be needed, or another
+		// proposer might find that change and complete it.
 		r.done(x)
 		return
 	}
 	if rec, _, err := r.current(q.Key); err == nil && x.ballot.Less(rec.ballots().Promise) {
-		// Nothing was sent yet: better to turn back while all is open.
+		// The ballot is already preempted. Back off before an accept makes the outcome uncertain.
 		r.retreat(x)
 		return
 	}
@@ -362,12 +347,12 @@ func (r *Replica) change(x *proposal, base Record) {
 		Before:   before,
 	}
 	if l := r.proposer.lines[q.Key]; l.trailing != nil {
-		r.retire(l.trailing) // what it still sends is out of date
+		r.retire(l.trailing) // its retransmissions are obsolete
 	}
 	r.round(x, stepAccept, &Message{Type: MsgAccept, Record: next})
 }
 
-// matches says whether a record is as a CAS expects it.
+// matches reports whether a record is as a CAS expects it.
 func (q *Request) matches(rec Record) bool {
 	if q.ExpectAbsent || rec.Absent() {
 		return q.ExpectAbsent && rec.Absent()
@@ -375,7 +360,7 @@ func (q *Request) matches(rec Record) bool {
 	return bytes.Equal(q.Expect, rec.Value)
 }
 
-// reading is the reply that shows a record.
+// reading returns the reply to a read of rec.
 func reading(rec Record) Reply {
 	if rec.Absent() {
 		return Reply{Stamp: rec.Stamp}
@@ -390,12 +375,11 @@ func (r *Replica) accepted(x *proposal) {
 	r.done(x)
 }
 
-// done answers the client and lets the next change to the key begin. An accept
-// goes on until all replicas have answered, so that one which only missed a
-// packet gets it.
+// done answers the client and lets the next change to the key begin. An accept is retransmitted until all replicas have
+// answered, so that a lost packet does not leave one stale.
 func (r *Replica) done(x *proposal) {
 	if x.request.Key == registerKey && r.agreed(x) {
-		x.replied = true // it will be
+		x.replied = true // reconfigureAgain retries the request and replies
 	} else {
 		r.tell(x)
 	}
@@ -422,7 +406,7 @@ func (r *Replica) giveUp(x *proposal, err *Error) {
 	r.leave(l, x)
 }
 
-// tell answers who has made the request.
+// tell delivers x.told to the client, or reports the result to the proposal's job.
 func (r *Replica) tell(x *proposal) {
 	x.replied = true
 	x.told.ID, x.told.Reached = x.request.ID, x.answered.len()
@@ -437,7 +421,7 @@ func (r *Replica) tell(x *proposal) {
 	r.out.Replies = append(r.out.Replies, x.told)
 }
 
-// leave takes a change that was answered out of the line of its key.
+// leave removes an answered change from its key's queue, and starts the next one.
 func (r *Replica) leave(l *line, x *proposal) {
 	if l == nil || l.active != x {
 		return
@@ -456,7 +440,7 @@ func (r *Replica) leave(l *line, x *proposal) {
 	r.tidy(x.request.Key, l)
 }
 
-// tidy forgets a line without changes.
+// tidy deletes the queue of a key if it is empty.
 func (r *Replica) tidy(key string, l *line) {
 	if l.active == nil && l.trailing == nil && len(l.waiting) == 0 {
 		delete(r.proposer.lines, key)
@@ -474,34 +458,30 @@ func (r *Replica) retire(x *proposal) {
 	}
 }
 
-// retreat gives up a ballot that a rival's is in the way of, or a query that
-// found no agreement, and sees to it that it is tried again after a pause.
+// retreat backs off after a preempted ballot or an inconclusive query, and schedules a retry.
 func (r *Replica) retreat(x *proposal) {
 	x.tries++
 	x.paused = true
 	r.alarm(x, r.now.Mono+r.pause(x))
 }
 
-// pause is how long to wait before the next ballot: from nothing to four rounds
-// as they were of late, up to twice as long each time. A rival that has its
-// promises shall have the time to use them. Proposers that wait equally long
-// would get into each other's way for ever, so it must differ between them. The
-// core has no randomness of its own; the ballot's numbers are unique, and their
-// hash is as good.
+// pause returns the backoff before the next ballot. Its upper bound starts at four average rounds and doubles with each
+// retry, up to a limit, so that a rival has time to use its promises. Equal pauses could cause a livelock. The core has
+// no source of randomness, so the jitter is a hash of the ballot's unique numbers.
 func (r *Replica) pause(x *proposal) time.Duration {
 	limit := min(max(4*r.proposer.pace, 1)<<min(x.tries-1, 3), 4*r.cfg.Retry)
 	h := splitmix(splitmix(splitmix(uint64(r.cfg.ID)+1)^r.boot)^x.seq) ^ uint64(x.tries)
 	return 1 + time.Duration(splitmix(h)%uint64(limit))
 }
 
-// splitmix is the finaliser of SplitMix64 (Steele, Lea and Flood, 2014).
+// splitmix returns the finaliser of SplitMix64 (Steele, Lea and Flood, 2014).
 func splitmix(x uint64) uint64 {
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
 	return x ^ x>>31
 }
 
-// again goes on after a pause.
+// again retries a proposal after its backoff.
 func (r *Replica) again(x *proposal) {
 	switch {
 	case x.step != stepQuery:
@@ -545,7 +525,7 @@ func (r *Replica) sendVotes(x *proposal) {
 	r.alarm(x, r.now.Mono+r.cfg.Retry)
 }
 
-// wakeProposals does what is due.
+// wakeProposals retries, retransmits or times out the proposals whose alarms are due.
 func (r *Replica) wakeProposals() {
 	for a := &r.proposer.alarms; len(*a) > 0 && (*a)[0].at <= r.now.Mono; {
 		x := (*a)[0]
@@ -565,14 +545,12 @@ func (r *Replica) wakeProposals() {
 	}
 }
 
-// unavailable gives up a proposal that n replicas have done something about
-// which is not enough.
+// unavailable fails a proposal that lacks a majority. For the error text, done describes what n replicas did.
 func (r *Replica) unavailable(x *proposal, n int, done string) {
 	verb := [...]string{stepWaiting: "agree", stepQuery: "answer", stepPrepare: "promise", stepAccept: "accept"}[x.step]
 	err := &Error{
 		Code: CodeUnavailable,
-		// Nobody has been told the change before it was sent to be accepted.
-		// After that it can take effect at any time.
+		// The change leaves this node only in an accept. After that it can take effect at any time.
 		Definite: !x.changed,
 		Text:     x.voters.tooFew(n, done, x.voters.now.len()/2+1, verb),
 	}
@@ -590,7 +568,7 @@ func (r *Replica) unavailable(x *proposal, n int, done string) {
 	r.giveUp(x, err)
 }
 
-// seeRecord keeps the counter of ballots above everything a record has.
+// seeRecord raises the logical counter to the record's stamp and ballots.
 func (r *Replica) seeRecord(rec *Record) {
 	r.see(rec.Stamp)
 	if b := rec.Ballots; b != nil {

@@ -6,18 +6,13 @@ import (
 	"slices"
 )
 
-// This file is what a record of a key with Causal stamps holds, and how two such
-// records become one. They are dotted version vectors, kept as a set of siblings
-// (Preguiça, Baquero, Almeida, Fonte and Gonçalves, "Brief announcement:
-// efficient causality tracking in distributed storage systems with dotted
-// version vectors", PODC 2012; Almeida, Baquero, Gonçalves, Preguiça and Fonte,
-// "Scalable and accurate causality tracking for eventually consistent stores",
-// DAIS 2014).
+// This file defines the records of keys with Causal stamps, and how they are merged. They are dotted version vectors,
+// kept as a set of siblings (Preguiça, Baquero, Almeida, Fonte and Gonçalves, "Brief announcement: efficient causality
+// tracking in distributed storage systems with dotted version vectors", PODC 2012; Almeida, Baquero, Gonçalves,
+// Preguiça and Fonte, "Scalable and accurate causality tracking for eventually consistent stores", DAIS 2014).
 //
-// A put gets a [Dot] of its own. A record holds the values of the puts that
-// nobody has overwritten, its siblings, and a [Context]: the dots of all puts
-// that have come to it, be they still there or overwritten. So of two records
-// each knows what the other one lacks:
+// Each put gets a unique [Dot]. A record holds its siblings, which are the values that were not overwritten, and a
+// [Context] with the dots of all puts that it has received, overwritten or not. A merge treats each sibling as follows:
 //
 //	dot in both                             keep
 //	dot in one, and in the other's context  overwritten there: drop
@@ -28,27 +23,21 @@ import (
 //
 // # Contexts
 //
-// A version vector would say "all dots of node 1 up to the 7th". This is only
-// true as long as node 1 keeps its record of the key, since then every state in
-// which its 7th dot is seen comes from one of its own, in which the 6th had been.
-// Where a node loses a record (damage.go), hands it off (handoff.go) or forgets a
-// tombstone (collect.go), and makes a dot again after that, its earlier dots may
-// be unknown to it, and would be dropped everywhere as overwritten although
-// nobody had seen them. So the life of a record at a node, as far as it has made
-// dots there, is a [Range] of its own, which begins with the first one, and a
-// context is a set of ranges. There is one for each node, but for the nodes that
-// had such a loss.
+// A plain version vector would say "all dots of node 1 up to the 7th". That holds only while node 1 keeps its record of
+// the key, because every state with its 7th dot then derives from one with its 6th. A node may lose a record
+// (damage.go), hand it off (handoff.go) or collect a tombstone (collect.go). Its next dot would then cover earlier dots
+// that it no longer knows, and all replicas would drop those as overwritten although no client had seen them. Each
+// lifetime of a record at a node therefore has its own [Range], which starts at the first dot that the node creates in
+// it. A context is a set of ranges: one per node, plus one for each such loss.
 //
 //	node 1   ●──●──────●   record lost   ●─────●
 //	         [ 1.1 … 1.7 ]               [ 1.12 … 1.15 ]
 //
-// The numbers of dots are those of all keys of a node, so a range has gaps, which
-// are dots of other keys.
+// A node numbers the dots of all keys in one sequence, so a range also spans dots of other keys.
 
-// MaxSiblings and MaxSiblingBytes bound the siblings of a key, and the bytes of
-// their values together. A put that would exceed them is refused. Replicas that
-// do not know of each other's siblings may have up to N times as much together:
-// nothing is dropped for it.
+// MaxSiblings and MaxSiblingBytes bound the siblings of a key, and the bytes of their values together. A put that would
+// exceed them is refused. Replicas that do not know of each other's siblings may together hold up to N times as much,
+// and a merge keeps all of it.
 const (
 	MaxSiblings     = 64
 	MaxSiblingBytes = 2 << 20
@@ -70,8 +59,8 @@ type Range struct {
 	First, Last Dot
 }
 
-// Context is a set of dots: the puts that a record includes, or that a client
-// has seen. Its ranges are ascending, and none meets another. It is immutable.
+// Context is a set of dots: the puts that a record includes, or that a client has seen. Its ranges are ascending and
+// disjoint. It is immutable.
 type Context []Range
 
 // Sibling is the value of a put that nobody has overwritten.
@@ -86,8 +75,8 @@ type Siblings struct {
 	_       struct{} `cbor:",toarray"`
 	Context Context
 	Values  []Sibling // ascending by their dots, which Context includes
-	// Born is the first dot that this node has made in the life of its record;
-	// zero: none. It is the node's own business, and does not travel.
+	// Born is the first dot that this node created in the lifetime of its record, or zero. It is local state, and is
+	// not sent to other nodes.
 	Born Dot `cbor:"-"`
 }
 
@@ -101,22 +90,22 @@ func (d Dot) compare(e Dot) int {
 	return cmp.Compare(d.Seq, e.Seq)
 }
 
-// stamp is the dot as the version of a put.
+// stamp converts a dot to the version of its put.
 func (d Dot) stamp() Stamp { return Stamp{Node: d.Node, Boot: d.Boot, Seq: d.Seq} }
 
-// dot is the reverse.
+// dot returns the inverse of [Dot.stamp].
 func (s Stamp) dot() Dot { return Dot{Node: s.Node, Boot: s.Boot, Seq: s.Seq} }
 
-// just is the context of one dot.
+// just returns the context that contains only d.
 func just(d Dot) Context { return Context{{First: d, Last: d}} }
 
-// includes says whether a dot is in the context.
+// includes reports whether a dot is in the context.
 func (c Context) includes(d Dot) bool {
 	i, found := slices.BinarySearchFunc(c, d, func(r Range, d Dot) int { return r.First.compare(d) })
 	return found || i > 0 && d.compare(c[i-1].Last) <= 0
 }
 
-// union gives the dots that are in either context. It returns one of the two if that has them all.
+// union returns the dots that are in either context. It returns one of the two if that has them all.
 func (c Context) union(o Context) Context {
 	all, operands := make(Context, 0, 8), [...]Context{c, o}
 	for len(c)+len(o) > 0 {
@@ -141,7 +130,7 @@ func (c Context) union(o Context) Context {
 	return append(make(Context, 0, len(all)), all...)
 }
 
-// Validate says what is wrong with a context. It may come from anywhere.
+// Validate returns an error if the context is malformed. It is safe for untrusted input.
 func (c Context) Validate() error {
 	for i, r := range c {
 		switch {
@@ -154,8 +143,8 @@ func (c Context) Validate() error {
 	return nil
 }
 
-// Validate says what is wrong with siblings that may come from anywhere. Their
-// size is not looked at.
+// Validate returns an error if the siblings are malformed. It is safe for untrusted input, and does not check their
+// size.
 func (s *Siblings) Validate() error {
 	if err := s.Context.Validate(); err != nil {
 		return err
@@ -171,9 +160,8 @@ func (s *Siblings) Validate() error {
 	return nil
 }
 
-// Record gives the record that holds the siblings. One without values is a
-// tombstone. The stamp is a digest of the state, so that two records have the
-// same one only if they hold the same; it says nothing of an order.
+// Record returns the record that holds the siblings. One without values is a tombstone. The stamp is a digest of the
+// state, so equal stamps mean equal states; it defines no order.
 func (s *Siblings) Record() Record {
 	if len(s.Context) == 0 {
 		return Record{}
@@ -194,7 +182,7 @@ func (s *Siblings) Record() Record {
 	return Record{Stamp: Stamp{Boot: a, Seq: b}, Deleted: len(s.Values) == 0, Siblings: s}
 }
 
-// Size is how many bytes the values have together.
+// Size returns the total length of the values in bytes.
 func (s *Siblings) Size() int {
 	n := 0
 	for i := range s.Values {
@@ -203,8 +191,7 @@ func (s *Siblings) Size() int {
 	return n
 }
 
-// merge gives what two replicas hold together, as the record of the first one,
-// and says whether that is more than it has.
+// merge returns the result of merging o into s, with the Born of s, and reports whether it differs from s.
 func (s *Siblings) merge(o *Siblings) (_ *Siblings, more bool) {
 	all := s.Context.union(o.Context)
 	more = !slices.Equal(all, s.Context)
@@ -245,8 +232,7 @@ func (s *Siblings) sameDots(o *Siblings) bool {
 		slices.EqualFunc(s.Values, o.Values, func(a, b Sibling) bool { return a.Dot == b.Dot })
 }
 
-// put gives the siblings after a put with a dot of this node, by a client that
-// has seen the puts of a context. What is left is what that client has not seen.
+// put returns the state after a put with the local dot d. The put replaces the siblings in seen, and keeps the rest.
 func (s *Siblings) put(d Dot, value []byte, seen Context) *Siblings {
 	after, _ := s.merge(&Siblings{Context: seen})
 	if after.Born == (Dot{}) {
@@ -258,8 +244,8 @@ func (s *Siblings) put(d Dot, value []byte, seen Context) *Siblings {
 	return after
 }
 
-// siblings gives the causal state of a record. One from before its key had Causal
-// stamps is like a put, or a delete of it, whose dot is what its stamp had.
+// siblings returns the causal state of a record. A record written before its key had Causal stamps counts as one put,
+// deleted if the record is a tombstone, whose dot derives from its stamp.
 func (r *Record) siblings() *Siblings {
 	switch {
 	case r.Siblings != nil:
@@ -272,9 +258,8 @@ func (r *Record) siblings() *Siblings {
 	return &Siblings{Context: just(r.Stamp.dot()), Values: []Sibling{{Dot: r.Stamp.dot(), Value: r.Value}}}
 }
 
-// join takes in what another replica's record of the key has and this one lacks:
-// with Causal stamps they are merged, and otherwise the newer one stays. It says
-// whether there was anything.
+// join combines another replica's record with r, and reports whether r changed. Causal records are merged; otherwise
+// the newer record wins.
 func (r *Record) join(other *Record) bool {
 	if r.Siblings == nil && other.Siblings == nil {
 		if !r.Stamp.older(other.Stamp) {

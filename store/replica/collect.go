@@ -5,12 +5,10 @@ import (
 	"time"
 )
 
-// This file collects tombstones: it takes them out everywhere, once nothing is
-// left that they have to hide. A tombstone is needed as long as an older record of
-// its key may turn up, from a replica that has missed the delete, from a stray,
-// or from a message that is on its way. To take it out too early resurrects what
-// was deleted. The usual remedy is to wait, ten days in Cassandra, and to hope.
-// Here nobody waits for a clock; each step ends when it is certain.
+// This file collects tombstones. A tombstone is needed while an older record of its key can still appear: from a
+// replica that missed the delete, from a stray, or from a message in flight. Removing it too early resurrects the
+// deleted value. Stores commonly wait for a grace period, which is ten days in Cassandra. Here no step depends on a
+// clock; each ends when its condition is confirmed.
 //
 //	bury    store the tombstone at every replica of the key, not just at W
 //	fence   agree on a view with the same members, and the next epoch
@@ -19,13 +17,11 @@ import (
 //	rest
 //	fence
 //	rest
-//	forget  the replicas take out this very tombstone
+//	forget  the replicas remove exactly this tombstone
 //
-// After the burial no replica has anything older. What may still have: requests
-// under way, their messages, strays, and the messages that hand those off, each
-// of which may lead to the next. So the steps end them in this order. A fence is a
-// change of the epoch, and as messages of another epoch are not handled (see
-// membership.go), it ends all messages at once.
+// After the burial no replica holds an older record. One can remain in requests in progress, their messages, strays,
+// and hand-off messages. Each of these can produce the next, so the steps eliminate them in that order. A fence
+// increments the epoch, which invalidates all messages in flight (see membership.go).
 //
 //	first fence, rest    requests that began before it are over at every node
 //	second fence         and none of their messages is left to make a stray:
@@ -33,40 +29,36 @@ import (
 //	third fence          and no message is left that has handed one off;
 //	rest                 all are in this epoch, so that they hear what follows
 //
-// A request that begins after the burial finds nothing older at a replica. It may
-// at a stray, and repair the reader's replicas with it, which takes no effect;
-// only a write-back would make a new stray of it, so with sloppy quorums and
-// WriteBack tombstones are kept.
+// A request that begins after the burial finds no older record at a replica. It may find one in a stray, but read
+// repair with that record has no effect. Only a write-back could create a new stray from it, so keys with both Sloppy
+// and WriteBack keep their tombstones.
 //
-// With Causal stamps a write that begins after the burial takes with it what its
-// replica has, and that is no fallback (mint.go), so it has the tombstone. What it
-// tells a fallback takes out whatever older stray there is.
+// With Causal stamps, a put that begins after the burial carries the record of the replica that created its dot. That
+// node is never a fallback (mint.go), so the record includes the tombstone, and supersedes any older stray at a
+// fallback that receives it.
 //
-// The third piece is the stamps. A delete is above all that it hides, and a
-// later write has to be above the delete although it may not find it any more.
-// View.Floor is above all tombstones that are being collected, and no logical
-// stamp is issued below it. Dots need none: no tombstone includes one that is still
-// to be made. A replica that forgets a tombstone forgets the life of its record,
-// and the next dot begins a range of its own.
+// Stamps must stay ordered too: a later write must exceed the delete, although it may no longer find the tombstone.
+// View.Floor is at least the counter of every tombstone being collected, and new logical stamps exceed it. Dots need no
+// floor, because no tombstone includes a future dot. Removing a tombstone ends the lifetime of the record, so the
+// replica's next dot starts a new range.
 //
-// A replica that does not hear that it may forget has the tombstone still, and
-// anti-entropy spreads it again. Nothing is wrong then, and the next round begins
-// anew. All this needs every member: while one is down tombstones are kept. So it
-// is with a change of the members, which ends the round.
+// A replica that misses MsgForget keeps the tombstone, and anti-entropy spreads it again. That is safe, and a later
+// round collects it. Collection needs every member, so tombstones are kept while one is down. A membership change
+// aborts the round.
 //
-// Tombstones of CASPaxos are kept. They are what the acceptors have promised.
+// CASPaxos tombstones are never collected, because their records hold the acceptors' promises.
 
 // The bounds of a round.
 const (
 	collectFlight = 32      // tombstones being buried at a time
-	collectTries  = 3       // how often that is tried in a round
-	collectPage   = 256     // keys looked at, or forgotten, for one input
+	collectTries  = 3       // burial attempts per tombstone and round
+	collectPage   = 256     // keys scanned or removed per input
 	collectBatch  = 1 << 12 // tombstones in a round
 	collectFences = 3       // epochs from the burial to the end
 	maxTombs      = 1 << 16 // known at a time; a scan finds the others later
 )
 
-// A collectStep is where a round stands.
+// A collectStep is the phase of a round.
 type collectStep uint8
 
 const (
@@ -82,22 +74,22 @@ type collector struct {
 	at   time.Duration // when collectTick has something to do
 	step collectStep
 
-	// Keys whose hash is below next have been scanned; then whole is set.
+	// Keys whose hash is below next have been scanned. whole is set when the scan is complete.
 	next  uint64
 	whole bool
 	// missed: a tombstone came when maxTombs were known, so another scan is
 	// needed.
 	missed bool
 	tombs  []string // keys that may hold a tombstone, in the order in which they came
-	// known has the keys in tombs, and since when there is a tombstone.
+	// known maps each key in tombs to the time at which its tombstone was noticed.
 	known map[string]time.Duration
 
-	batch   []buried // of this round, those at open are still to be buried, and
-	open    []int    // those at flights are about to be
+	batch   []buried // the tombstones of this round
+	open    []int    // indexes in batch that await burial; flights has those in progress
 	flights []int
-	todo    int    // forget: batch up to here was told
+	todo    int    // forget: the next index in batch
 	mark    uint64 // fence: the epoch to be left behind; rest: the one that was entered
-	fences  int    // passed
+	fences  int    // fences passed in this round
 	floor   int64  // no less than the stamps in batch
 	bumping bool   // this node has proposed an epoch
 
@@ -112,16 +104,16 @@ type buried struct {
 	done  bool
 }
 
-// CollectStats tells how far this node has come with collecting tombstones.
+// CollectStats is the progress of tombstone collection at this node.
 type CollectStats struct {
 	Known     int    // tombstones that are to be collected here; there may be more while Scanning
 	Scanning  bool   // not all keys have been looked at yet
 	Active    bool   // a round is under way
-	Rounds    uint64 // that came to their end, since the start
-	Collected uint64 // tombstones that this replica has taken out since the start
+	Rounds    uint64 // rounds completed since the start
+	Collected uint64 // tombstones that this replica has removed since the start
 }
 
-// CollectStats gives the state of the collection; all zero without it.
+// CollectStats returns the state of the collection; all zero without it.
 func (r *Replica) CollectStats() CollectStats {
 	p := r.collect
 	if p == nil {
@@ -140,20 +132,19 @@ func newCollector(at time.Duration) *collector {
 	return &collector{at: at, known: make(map[string]time.Duration)}
 }
 
-// collectable says whether tombstones of keys with such rules are collected.
+// collectable reports whether tombstones of keys with such rules are collected.
 func (u *Rules) collectable() bool {
 	return u.Protocol == Quorum && !(u.Sloppy && u.WriteBack)
 }
 
-// collectAgain begins from the start: the members have changed, or nobody knows
-// what Storage has.
+// collectAgain resets the collection, after a membership change or when the contents of Storage are unknown.
 func (r *Replica) collectAgain() {
 	if r.collect == nil {
 		return
 	}
 	for x := r.byDeadline.head; x != nil; {
 		next := x.link[linkDeadline].next
-		if x.job == jobBury { // its end would count for the next tombstone of its key
+		if x.job == jobBury { // its result would be attributed to the key's next tombstone
 			r.forget(x)
 		}
 		x = next
@@ -163,7 +154,7 @@ func (r *Replica) collectAgain() {
 	r.collect = fresh
 }
 
-// entomb takes note of a tombstone that is, or will be, in Storage.
+// entomb registers a stored or pending tombstone for collection.
 func (r *Replica) entomb(key string) {
 	p := r.collect
 	if p == nil || !r.cfg.rules(key).collectable() {
@@ -180,7 +171,7 @@ func (r *Replica) entomb(key string) {
 	p.tombs = append(p.tombs, key)
 }
 
-// collectDeadline is when collectTick is due; 0 means never.
+// collectDeadline returns when collectTick is due; 0 means never.
 func (r *Replica) collectDeadline() time.Duration {
 	if r.collect == nil {
 		return 0
@@ -188,13 +179,13 @@ func (r *Replica) collectDeadline() time.Duration {
 	return max(1, r.collect.at)
 }
 
-// collectTick goes on with the round, or begins one.
+// collectTick continues the round, or begins one.
 func (r *Replica) collectTick() {
 	p := r.collect
 	if p == nil || !r.membership.member || p.at > r.now.Mono {
 		return
 	}
-	p.at = r.now.Mono + r.cfg.Gossip // where others have to act, gossip tells
+	p.at = r.now.Mono + r.cfg.Gossip // the progress of other nodes arrives by gossip
 	if p.step == collectIdle {
 		r.collectBegin()
 	}
@@ -242,8 +233,7 @@ func (r *Replica) collectBegin() {
 	}
 }
 
-// collectScan looks for tombstones in some more keys. It says no if Storage
-// cannot be read.
+// collectScan scans the next page of keys for tombstones. It returns false if Storage cannot be read.
 func (r *Replica) collectScan() bool {
 	p := r.collect
 	var keys []string
@@ -281,7 +271,7 @@ func (r *Replica) collectPick() {
 		rec, seq, err := r.current(key)
 		switch {
 		case err == nil && !rec.Deleted, !r.placement.Holds(r.cfg.ID, key):
-			delete(p.known, key) // a stray comes where it belongs by itself
+			delete(p.known, key) // overwritten, or a stray that hand-off will deliver
 		case err != nil, seq != 0, len(p.batch) == collectBatch,
 			r.now.Mono-p.known[key] < r.collectPatience() && r.collectorOf(key) != r.cfg.ID:
 			kept = append(kept, key)
@@ -295,11 +285,11 @@ func (r *Replica) collectPick() {
 	p.tombs = kept
 }
 
-// collectPatience is how long a tombstone is left to its collector, which may not
-// have it: for two of its rounds. (A rest takes as long as the longest request.)
+// collectPatience returns how long other replicas leave a tombstone to its collector, which may lack it. That is about
+// two rounds, given that a rest lasts as long as the longest request.
 func (r *Replica) collectPatience() time.Duration { return 2 * (r.cfg.Collect + 4*r.cfg.Timeout) }
 
-// collectorOf gives the replica whose business a key's tombstone is.
+// collectorOf returns the replica that is responsible for a key's tombstone.
 func (r *Replica) collectorOf(key string) NodeID {
 	homes := r.placement.voters(key).now
 	for n := KeyHash(key) % uint64(homes.len()); n > 0; n-- {
@@ -351,7 +341,7 @@ func (r *Replica) bury(i int) {
 	r.startStore(x, rec, 0)
 }
 
-// wasBuried takes the end of a burial.
+// wasBuried records the result of a burial, and schedules a retry if attempts remain.
 func (r *Replica) wasBuried(key string, done bool) {
 	p := r.collect
 	if p == nil || p.step != collectBury {
@@ -370,7 +360,7 @@ func (r *Replica) wasBuried(key string, done bool) {
 	p.at = min(p.at, r.now.Mono)
 }
 
-// collectWaited ends a fence or a rest, if that may be ended.
+// collectWaited advances past the current fence or rest if it is complete, and reports whether it was.
 func (r *Replica) collectWaited() bool {
 	p, v := r.collect, &r.membership.view
 	if p.step == collectRest {
@@ -383,7 +373,7 @@ func (r *Replica) collectWaited() bool {
 			p.step = collectForget
 			return true
 		}
-		// All rows that this node has seen were told in this epoch or before.
+		// All rows that this node has seen were sent in this epoch or before.
 		p.step, p.mark = collectFence, v.Epoch
 	}
 	if v.Epoch == p.mark || v.Floor < p.floor {
@@ -399,7 +389,7 @@ func (r *Replica) collectWaited() bool {
 	return true
 }
 
-// collectForget lets the replicas take out the tombstones of the round.
+// collectForget sends MsgForget for the next page of the round's tombstones.
 func (r *Replica) collectForget() {
 	p := r.collect
 	for n := 0; p.todo < len(p.batch); n++ {
@@ -420,7 +410,6 @@ func (r *Replica) collectForget() {
 	r.collectEnd()
 }
 
-// collectEnd ends the round.
 func (r *Replica) collectEnd() {
 	p := r.collect
 	p.rounds++
@@ -428,7 +417,7 @@ func (r *Replica) collectEnd() {
 	p.at = r.now.Mono + r.cfg.Collect
 }
 
-// onForget takes out a tombstone that nothing is left of to hide.
+// onForget removes a tombstone that is no longer needed.
 func (r *Replica) onForget(m *Message) {
 	rec, seq, err := r.current(m.Key)
 	if err != nil || seq != 0 || r.inDoubt(m.Key) || !rec.Deleted || rec.Stamp != m.Record.Stamp || !r.cfg.rules(m.Key).collectable() {
@@ -439,13 +428,12 @@ func (r *Replica) onForget(m *Message) {
 	if p := r.collect; p != nil {
 		p.forgotten++
 		if _, ok := p.known[m.Key]; ok {
-			p.known[m.Key] = r.now.Mono // should it come back
+			p.known[m.Key] = r.now.Mono // in case the tombstone reappears
 		}
 	}
 }
 
-// rested says that the requests that began here before the epoch in force are
-// over, and that there has been a moment without strays since.
+// rested reports whether all local requests from earlier epochs have ended, and this node holds no strays.
 func (r *Replica) rested() bool {
 	oldest := r.byDeadline.head
 	return (oldest == nil || oldest.message.ID > r.membership.entered) && r.HandoffStats().Clean

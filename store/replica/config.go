@@ -12,8 +12,7 @@ import (
 // nodes in one word.
 const MaxNodes = 64
 
-// Validate says which field of the configuration is wrong, and what would be
-// right.
+// Validate returns an error that names the first invalid field and its valid values.
 func (c *Config) Validate() error {
 	switch {
 	case c.Gossip < 0:
@@ -21,14 +20,16 @@ func (c *Config) Validate() error {
 	case c.Join && c.Gossip == 0:
 		return errors.New("replica: Join is set, but Gossip is 0: a node can only join a cluster that uses gossip")
 	case c.Collect < 0:
-		return fmt.Errorf("replica: Collect is %v: set it to the interval between tombstone collections, for example 1m, or to 0 to keep tombstones", c.Collect)
+		return fmt.Errorf("replica: Collect is %v: set it to the interval between tombstone collections, "+
+			"for example 1m, or to 0 to keep tombstones", c.Collect)
 	case c.Scrub < 0:
-		return fmt.Errorf("replica: Scrub is %d: set it to the number of records to read per second, for example 1000, or to 0 for none", c.Scrub)
+		return fmt.Errorf("replica: Scrub is %d: set it to the number of records to read per second, "+
+			"for example 1000, or to 0 for none", c.Scrub)
 	case c.Collect > 0 && c.Gossip == 0:
 		return errors.New("replica: Collect is set, but Gossip is 0: tombstone collection needs gossip")
 	case c.Join && c.ID >= MaxNodes:
 		return fmt.Errorf("replica: ID is %d: node numbers are 0 to %d", c.ID, MaxNodes-1)
-	case c.Join: // it learns who they are
+	case c.Join: // a joining node learns the members from the cluster
 	case c.Nodes < 1 || c.Nodes > MaxNodes:
 		return fmt.Errorf("replica: Nodes is %d: set it to the size of the cluster, 1 to %d", c.Nodes, MaxNodes)
 	case int64(c.ID) >= int64(c.Nodes):
@@ -36,9 +37,11 @@ func (c *Config) Validate() error {
 	}
 	switch {
 	case c.AntiEntropy < 0:
-		return fmt.Errorf("replica: AntiEntropy is %v: set it to the interval between comparisons, for example 1s, or to 0 for none", c.AntiEntropy)
+		return fmt.Errorf("replica: AntiEntropy is %v: set it to the interval between comparisons, for example 1s, "+
+			"or to 0 for none", c.AntiEntropy)
 	case c.AntiEntropy > 0 && !c.some(func(u *Rules) bool { return u.Protocol != CASPaxos }):
-		return fmt.Errorf("replica: AntiEntropy is %v, but CASPaxos does not support it, because it would overwrite a replica's promises: set it to 0", c.AntiEntropy)
+		return fmt.Errorf("replica: AntiEntropy is %v, but CASPaxos does not support it, "+
+			"because it would overwrite a replica's promises: set it to 0", c.AntiEntropy)
 	case c.Timeout <= 0:
 		return fmt.Errorf("replica: Timeout is %v: set it to the time limit of a request, for example 1s", c.Timeout)
 	case c.Retry <= 0:
@@ -68,8 +71,7 @@ func (c *Config) Validate() error {
 	return nil
 }
 
-// validate says which of the rules is wrong in a cluster of that many nodes, and
-// what would be right; where begins the error.
+// validate checks the rules for a cluster of the given size. The error begins with where.
 func (u *Rules) validate(where string, nodes int) error {
 	switch {
 	case u.N < 1 || u.N > nodes:
@@ -83,20 +85,24 @@ func (u *Rules) validate(where string, nodes int) error {
 	case u.Protocol == CASPaxos && (u.R != u.majority() || u.W != u.majority()):
 		return fmt.Errorf("%s: R is %d and W is %d: with CASPaxos both are the majority of N, %d", where, u.R, u.W, u.majority())
 	case u.Stamps > Causal:
-		return fmt.Errorf("%s: Stamps is %d: set it to WallClock (%d), Logical (%d) or Causal (%d)", where, u.Stamps, WallClock, Logical, Causal)
+		return fmt.Errorf("%s: Stamps is %d: set it to WallClock (%d), Logical (%d) or Causal (%d)",
+			where, u.Stamps, WallClock, Logical, Causal)
 	case u.Protocol == CASPaxos && u.Stamps == Causal:
-		return fmt.Errorf("%s: Stamps is Causal, but CASPaxos agrees on one value and has no siblings: use Quorum, or different Stamps", where)
+		return fmt.Errorf("%s: Stamps is Causal, but CASPaxos agrees on one value and has no siblings: use Quorum, "+
+			"or different Stamps", where)
 	case u.ReadRepair > ReadRepairAsync:
-		return fmt.Errorf("%s: ReadRepair is %d: set it to ReadRepairOff (%d) or ReadRepairAsync (%d)", where, u.ReadRepair, ReadRepairOff, ReadRepairAsync)
+		return fmt.Errorf("%s: ReadRepair is %d: set it to ReadRepairOff (%d) or ReadRepairAsync (%d)",
+			where, u.ReadRepair, ReadRepairOff, ReadRepairAsync)
 	case u.Protocol == CASPaxos && u.Sloppy:
 		return fmt.Errorf("%s: CASPaxos quorums cannot be Sloppy: majorities intersect only among a key's own replicas", where)
 	case u.Protocol == CASPaxos && u.ReadRepair != ReadRepairOff:
-		return fmt.Errorf("%s: ReadRepair is %s, but CASPaxos does not support it, because it would overwrite a replica's promises: set it to off", where, u.ReadRepair)
+		return fmt.Errorf("%s: ReadRepair is %s, but CASPaxos does not support it, "+
+			"because it would overwrite a replica's promises: set it to off", where, u.ReadRepair)
 	}
 	return nil
 }
 
-// some says whether a condition is true of any of the rules.
+// some reports whether a condition is true of any of the rules.
 func (c *Config) some(is func(*Rules) bool) bool {
 	if is(&c.Rules) {
 		return true
@@ -109,7 +115,7 @@ func (c *Config) some(is func(*Rules) bool) bool {
 	return false
 }
 
-// mostReplicas is the greatest N.
+// mostReplicas returns the greatest N.
 func (c *Config) mostReplicas() int {
 	most := c.N
 	for i := range c.Keyspaces {
@@ -118,10 +124,10 @@ func (c *Config) mostReplicas() int {
 	return most
 }
 
-// ownRules are those of the keys of this package.
+// ownRules apply to the reserved keys.
 var ownRules = Rules{Protocol: CASPaxos}
 
-// rules gives the rules of a key.
+// rules returns the rules of a key.
 func (c *Config) rules(key string) *Rules {
 	if strings.HasPrefix(key, reserved) {
 		return &ownRules
@@ -134,8 +140,7 @@ func (c *Config) rules(key string) *Rules {
 	return &c.Rules
 }
 
-// settled is the configuration as rules needs it, and safe from later changes of
-// the caller's.
+// settled returns a copy of the configuration with its own Keyspaces, sorted longest prefix first for rules.
 func (c Config) settled() Config {
 	c.Keyspaces = slices.Clone(c.Keyspaces)
 	slices.SortFunc(c.Keyspaces, func(a, b Keyspace) int {
@@ -144,5 +149,5 @@ func (c Config) settled() Config {
 	return c
 }
 
-// majority is the smallest number of replicas of which any two sets share one.
+// majority returns the smallest number of replicas of which any two sets share one.
 func (u *Rules) majority() int { return u.N/2 + 1 }

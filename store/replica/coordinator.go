@@ -8,12 +8,10 @@ import (
 	"time"
 )
 
-// This file is the coordinator: it carries out a client's request in one or
-// two rounds. In a round it sends one message to all replicas of the key that
-// concern it, sends it again every Retry to those that have not answered, and
-// goes on when enough have. Any node coordinates any key: one that is no replica
-// of it only has nobody to ask at home. For a sloppy quorum other nodes are asked
-// in the place of those that do not answer, see sloppy.go.
+// This file implements the coordinator, which executes a client's request in one or two rounds. A round sends one
+// message to the key's replicas, retransmits it every Retry to those that have not answered, and ends with a quorum of
+// answers. Any node can coordinate any key, even if it is not one of its replicas. With a sloppy quorum, fallbacks
+// replace unresponsive replicas; see sloppy.go.
 //
 //	                 query                      store
 //	put, delete   ── highest stamp of R ──▶ ── durable at W ──▶ reply
@@ -21,24 +19,22 @@ import (
 //	get           ── newest record of R ──▶ reply
 //	  write-back  ── newest record of R ──▶ ── durable at W ──▶ reply
 //
-// With Causal stamps a put has another first round, see mint.go, and the newest
-// record is what the records have together.
+// With Causal stamps a put has a different first round (see mint.go), and "newest record" means the merged records.
 //
-// After the reply to a store the coordinator goes on sending it until all
-// replicas have answered or the request times out, so that a replica which only
-// missed a packet gets it.
+// After replying, the coordinator retransmits a store until all replicas have answered or the request times out, so
+// that a lost packet does not leave a replica stale.
 
 // The rounds of a request.
 const (
-	roundRepair uint8 = 0 // of no client's request: repair
+	roundRepair uint8 = 0 // repair traffic, which belongs to no client's request
 	roundQuery  uint8 = 1
 	roundStore  uint8 = 2
 )
 
-// A request is a client's request under way.
+// A request is a client's request in progress.
 type request struct {
 	client uint64 // Request.ID
-	job    job    // of this node's own, without a client
+	job    job    // noJob for a client's request
 	op     Op
 	value  []byte // put
 
@@ -99,7 +95,7 @@ func (r *Replica) begin(q *Request) {
 	r.startRound(x, roundQuery)
 }
 
-// validate says why a request can never be carried out, nil if it can.
+// validate returns an error if the request is invalid.
 func (r *Replica) validate(q *Request) *Error {
 	u, text := r.cfg.rules(q.Key), ""
 	switch {
@@ -127,9 +123,8 @@ func (r *Replica) validate(q *Request) *Error {
 	return &Error{Code: CodeInvalid, Definite: true, Text: text}
 }
 
-// onAnswer takes a replica's answer. Late and repeated ones, those to another
-// request, round or incarnation, and those of a node that is no replica of the
-// key change no request.
+// onAnswer handles a replica's answer. No request is affected by an answer that is late, duplicated, for another round
+// or incarnation, or from a node that is not a voter.
 func (r *Replica) onAnswer(from NodeID, m *Message) {
 	if m.Boot != r.boot {
 		r.mark(markAnswerToEarlierBoot)
@@ -176,7 +171,7 @@ func (r *Replica) onAnswer(from NodeID, m *Message) {
 	r.advance(x)
 }
 
-// advance goes on with a request if its round is decided. The request may be
+// advance continues a request if its round is decided. The request may be
 // forgotten when it returns.
 func (r *Replica) advance(x *request) {
 	if x.refused != 0 && !r.askFallbacks(x) {
@@ -208,22 +203,22 @@ func (r *Replica) queried(x *request) {
 	case x.job == jobMove && !x.voters.enough(x.holders, x.w):
 		r.startStore(x, x.best, x.holders)
 	case x.op != Get:
-		// The query saw every write that was complete at W replicas before
-		// it, if R and W overlap. One above is newer than all of them.
+		// If R and W overlap, the query saw every write that completed before it, so counter+1 is newer than all of
+		// them.
 		if r.counter == math.MaxInt64 {
-			r.replyError(x, &Error{Code: CodeInvalid, Definite: true, Text: "no version is left above the highest one seen: a record was stored with a bad stamp"})
+			r.replyError(x, &Error{Code: CodeInvalid, Definite: true,
+				Text: "no version is left above the highest one seen: a record was stored with a bad stamp"})
 			return
 		}
 		r.storeNew(x, r.counter+1)
 	case !x.rules.WriteBack, x.best.IsZero(), x.voters.enough(x.holders, x.w):
-		// Nobody needs to be told: write-back is off, or there is nothing
-		// to tell, or W replicas hold it already.
+		// No write-back is needed: it is disabled, the key was never written, or W replicas hold the record.
 		r.markIf(x.rules.WriteBack && !x.best.IsZero(), markWriteBackSkipped)
 		r.reply(x)
 		r.linger(x)
 	default:
-		// A later read must not see less than this one shows, so W replicas
-		// have to hold the record first. Those that answered with it do.
+		// A later read must not return an older value, so W replicas must hold the record before the reply. Those that
+		// answered with it count towards W.
 		r.mark(markWriteBack)
 		r.startStore(x, x.best, x.holders)
 	}
@@ -241,7 +236,7 @@ func (r *Replica) storeNew(x *request, counter int64) {
 	r.startStore(x, rec, 0)
 }
 
-// startStore starts the store round with the replicas that hold the record already.
+// startStore starts the store round. The holders already have the record, and count as having answered.
 func (r *Replica) startStore(x *request, rec Record, holders nodeSet) {
 	x.message.Type = MsgStore
 	x.message.TagOnly = false
@@ -250,14 +245,12 @@ func (r *Replica) startStore(x *request, rec Record, holders nodeSet) {
 	r.startRound(x, roundStore)
 }
 
-// see keeps the logical counter above everything this node has met. One counter
-// for all keys is enough, and needs no memory for each: stamps of different
-// keys are never compared, so that skipping some does no harm. It puts a write
-// above what this coordinator has issued or seen even where R and W do not
-// overlap; it is lost at a restart and no guarantee rests on it.
+// see raises the logical counter to at least that of s. One counter serves all keys: stamps of different keys are never
+// compared, so gaps are harmless. It orders a write after everything that this coordinator has issued or seen, even if
+// R and W do not overlap. It is lost on restart, and no guarantee depends on it.
 func (r *Replica) see(s Stamp) { r.counter = max(r.counter, s.Counter) }
 
-// admit makes the state of a new request.
+// admit allocates and registers the state of a new request.
 func (r *Replica) admit(q *Request, u *Rules) *request {
 	x := r.free
 	if x == nil {
@@ -292,8 +285,7 @@ func (r *Replica) startRound(x *request, round uint8) {
 		r.askMinter(x)
 		return
 	}
-	// This node's own copy, if it is a replica, comes last: its answer may be
-	// there at once, and end the round.
+	// The local replica comes last, because it may answer synchronously and end the round.
 	if x.voters.all().has(r.cfg.ID) && !x.answered.has(r.cfg.ID) {
 		m := x.message // x may be forgotten meanwhile
 		r.dispatch(r.cfg.ID, &m)
@@ -305,10 +297,10 @@ func (r *Replica) startRound(x *request, round uint8) {
 func (r *Replica) sendRound(x *request) {
 	left := x.voters.all() &^ (x.answered | x.refused)
 	if x.round == roundMint {
-		left = 0 // they are asked one after the other
+		left = 0 // askMinter asks the replicas one at a time
 	}
 	for left != 0 {
-		// A read that was answered waits for late answers; it asks nobody again.
+		// After its reply, a read waits for late answers but does not retransmit.
 		if to := left.pop(); to != r.cfg.ID && !(x.replied && x.round == roundQuery) {
 			r.send(to, &x.message)
 		}
@@ -318,7 +310,7 @@ func (r *Replica) sendRound(x *request) {
 	r.byRetry.pushBack(x)
 }
 
-// resend repeats the messages that nobody answered for as long as Retry.
+// resend retransmits the messages that have been unanswered for Retry.
 func (r *Replica) resend() {
 	for x := r.byRetry.head; x != nil && x.retryAt <= r.now.Mono; x = r.byRetry.head {
 		r.mark(markResent)
@@ -364,8 +356,7 @@ func (r *Replica) reply(x *request) {
 	r.out.Replies = append(r.out.Replies, out)
 }
 
-// fail ends a request that n replicas have done something about which is not
-// enough.
+// fail ends a request that lacks a quorum. For the error text, done describes what n replicas did.
 func (r *Replica) fail(x *request, n int, done string) {
 	r.markIf(x.round == roundQuery, markQueryFailed)
 	r.markIf(x.round != roundQuery, markStoreFailed)
@@ -378,10 +369,8 @@ func (r *Replica) fail(x *request, n int, done string) {
 	}
 	err := &Error{
 		Code: CodeUnavailable,
-		// A get changes no value, and in the query round of a put nobody
-		// has been told the new one. Once a store was sent it can take
-		// effect at any time: a copy may be on its way, or on a disk, and
-		// a later read may find it.
+		// A get changes no value, and the query round of a put does not send the new one. Once a store was sent it can
+		// take effect at any time, because a later read may find a copy that was in flight or on a disk.
 		Definite: x.op == Get || x.round == roundQuery,
 		Text:     x.voters.tooFew(n, done, need, verb),
 	}

@@ -5,12 +5,11 @@ import (
 	"time"
 )
 
-// This file keeps the trees of anti-entropy as Storage is. They are counted at
-// the start, follow every write, and are counted anew where nobody knows any
-// more what Storage has: the leaf of a record that was damaged, and everything
-// after Storage was opened again.
+// This file keeps the Merkle trees of anti-entropy consistent with Storage. They are built at start-up and updated on
+// every write. A leaf is rebuilt when its damaged record is repaired, and all trees are rebuilt when Storage is
+// reopened.
 
-// count takes a new version of a key into the trees.
+// count replaces a key's old version with the new one in the trees.
 func (r *Replica) count(key string, old, now Stamp) {
 	h := KeyHash(key)
 	if r.repair.whole || h < r.repair.counted {
@@ -30,7 +29,7 @@ func (r *Replica) addSum(key string, hash, difference uint64) {
 	}
 	holders := r.placement.voters(key).all()
 	if !holders.has(r.cfg.ID) {
-		return // it does not belong here
+		return // this node is not a replica of the key
 	}
 	for holders != 0 {
 		if n := holders.pop(); n != r.cfg.ID {
@@ -39,7 +38,7 @@ func (r *Replica) addSum(key string, hash, difference uint64) {
 	}
 }
 
-// countOn counts some more keys into the tree, and ends between two leaves.
+// countOn adds a batch of keys to the Merkle trees, stopping at a leaf boundary.
 func (r *Replica) countOn() {
 	p := r.repair
 	keys, leaf := 0, p.counted
@@ -59,21 +58,21 @@ func (r *Replica) countOn() {
 		return true
 	})
 	switch {
-	case p.unscanned(err): // from the beginning: nobody knows how far it came
+	case p.unscanned(err): // start over, because the scan's progress is unknown
 		p.plant(r.placement)
 		p.counted, p.whole = 0, false
 		p.wake = r.now.Mono + r.cfg.AntiEntropy
 	case !p.whole:
 		p.wake = r.now.Mono + countPause
-	default: // the nodes take turns within an interval
+	default: // stagger the nodes' comparisons over one interval
 		all := r.placement.nodes()
 		rank := (all & (1<<r.cfg.ID - 1)).len()
 		p.wake = r.now.Mono + r.cfg.AntiEntropy*time.Duration(rank+1)/time.Duration(all.len())
 	}
 }
 
-// unscanned says whether a scan failed. A part that cannot be read is no failure: the
-// keys in it count as missing, until the peers tell of them.
+// unscanned reports whether a scan failed. [ErrGap] is not a failure: the unreadable keys count as missing until a peer
+// lists them.
 func (p *repair) unscanned(err error) bool {
 	if errors.Is(err, ErrGap) {
 		p.stats.Unreadable++
@@ -82,16 +81,15 @@ func (p *repair) unscanned(err error) bool {
 	return err != nil
 }
 
-// recountLeaf has a key's leaf counted anew at the next Tick, when Storage shows
-// what has been written by then.
+// recountLeaf schedules a key's leaf to be rebuilt at the next Tick, when Storage reflects the pending writes.
 func (r *Replica) recountLeaf(key string) {
 	if r.repair != nil {
 		r.repair.recount = append(r.repair.recount, KeyHash(key)&^leafMask)
 	}
 }
 
-// recountAll has everything counted anew: of the writes that failed nobody knows
-// which are in Storage.
+// recountAll schedules all trees to be rebuilt, after a membership change or because Storage may or may not contain
+// failed writes.
 func (r *Replica) recountAll() {
 	p := r.repair
 	if p == nil {
@@ -102,7 +100,7 @@ func (r *Replica) recountAll() {
 	p.counted, p.whole, p.recount, p.wake = 0, false, nil, 1
 }
 
-// recountLeaves counts the leaves that may be wrong.
+// recountLeaves rebuilds the leaves that recountLeaf scheduled.
 func (r *Replica) recountLeaves() {
 	p := r.repair
 	for _, leaf := range p.recount {

@@ -5,20 +5,18 @@ import (
 	"time"
 )
 
-// ErrCorrupt marks an error of [Storage.Get] that says: there are bytes under
-// this key, and they are not those that were written. The record is lost, and
-// the replica asks its peers for it. After any other error it only refuses.
+// ErrCorrupt is wrapped by the error of [Storage.Get] if the stored bytes differ from those that were written. The
+// record is lost, and the replica fetches it from its peers. After any other error, the replica only refuses the
+// request.
 var ErrCorrupt = errors.New("stored bytes are damaged")
 
-// ErrGap marks an error of [Storage.Scan] that says: what could be read was told,
-// and there is a part in between of which not even the keys can be read.
-// Anti-entropy goes on without them: the peers tell which keys are missing here,
-// and whoever reads one finds it damaged. What has to know of all records fails.
+// ErrGap is wrapped by the error of [Storage.Scan] if it visited all readable records, but skipped a range in which
+// even the keys are unreadable. Anti-entropy continues: the peers list the missing keys, and reading one reveals the
+// damage. Tasks that need every record fail.
 var ErrGap = errors.New("a range of records cannot be read")
 
-// This file repairs records that this replica has lost. Until then it refuses
-// to speak for the key: it neither serves nor spreads what it cannot read, and
-// takes no newer record either, since it does not know what it acknowledged.
+// This file repairs records that this replica has lost. Until a repair is complete, the replica refuses all requests
+// for the key. It even refuses newer records, because it does not know what it has acknowledged.
 //
 //	damaged record found
 //	   │ void      "count nothing that I acknowledged for this key"
@@ -26,63 +24,50 @@ var ErrGap = errors.New("a range of records cannot be read")
 //	   │ query     the newest record of N-W+1 other replicas
 //	   ├──────────▶ every other replica, until enough have answered
 //	   ▼
-//	write it, and speak for the key again once it is durable
+//	write it, and serve the key again once it is durable
 //
-// Why this is enough. Consider a write that is complete: W replicas have
-// acknowledged it, and perhaps this one is among them.
+// Correctness: consider a completed write, which W replicas have acknowledged, possibly including this one.
 //
 //  1. When the second round begins, no coordinator counts an old
 //     acknowledgement of this replica any more. So a write that did count one
 //     was complete before, and the other W-1 held it by then.
-//  2. Hence at most N-W replicas do not have the write, and among any N-W+1
-//     which speak for their copy one does. (Replicas that have lost theirs
-//     refuse, so that several may be repaired at a time.)
+//  2. Hence at most N-W replicas lack the write, and any N-W+1 answers include it. Replicas that
+//     have lost their copies refuse, so several can be repaired at once.
 //
-// One round would not do. An acknowledgement from before the loss may still be
-// on its way, and complete a write at a replica that has already answered
-// without it: then one copy is left of a write that needs two. The coordinator
-// may even have died since, so its own copy proves nothing.
+// One round is not enough. An acknowledgement from before the loss may still be in flight, and complete a write
+// together with a replica that answered the query before it received that write. A write that needs two copies would
+// then have one. The coordinator may have crashed since, so its own copy proves nothing.
 //
-// Nothing else lifts the refusal. A record that comes in a store, be it of a
-// request, of a read repair or of anti-entropy, comes from one replica: it is
-// not the newest of N-W+1. Anti-entropy leaves the key out of what it tells, and
-// no coordinator counts what it makes a replica store.
+// Nothing else ends the refusal. The record in a MsgStore, whether from a request, read repair or anti-entropy, comes
+// from one node and is not the newest of N-W+1. Anti-entropy omits the key from its lists, and its stores count towards
+// no quorum.
 //
-// With a sloppy quorum any node may be among the W. Then all nodes are asked for
-// the record, and with M of them M-W+1 have to answer. A fallback that has handed
-// its record off is no gap: before it let go of it every replica had it, and
-// none of those acknowledgements were of a copy that was lost since, for the
-// first round voids them too.
+// With a sloppy quorum any node may be among the W, so all M nodes are queried and M-W+1 must answer. A fallback that
+// has handed off its record does not break the argument: it removed the record only after every replica had it, and the
+// first round also voids hand-off acknowledgements of the lost copy.
 //
-// With Causal stamps records are merged, so that "the newest of those that were
-// told" is all of them together, and "has the write" means that it has its dot in
-// its context: the value, or a put whose client had seen it. The argument is the
-// same. But this replica may also have made the dot of a write that is still on
-// its way to the others, and that its peers do not tell of. It will not know that
-// dot, and makes none in the same range of the context again, see [Range]: the
-// write stays one that nobody has seen, and can be completed by the others.
+// With Causal stamps the same argument applies: "the newest record" is the merge of all answers, and a replica "has the
+// write" if its context includes the dot. This replica may also have created the dot of a write that has not reached
+// its peers yet. The repaired record lacks that dot, but later dots start a new [Range], so they do not cover it, and
+// the other replicas can still complete the write.
 //
-// W is the cluster's. A request that asked for a smaller W of its own was content
-// with fewer copies, and may lose them.
+// W is the configured value. A write that requested a smaller W has fewer copies, and may be lost.
 //
-// Where it cannot work, the replica goes on refusing, rather than to forget an
-// acknowledged write in silence: with W = 1 the lost copy may have been the
-// only one; while another node is down, its first answer is missing; and when
-// too many replicas have lost the same record, nothing can be concluded.
+// If repair is impossible, the replica keeps refusing instead of silently losing an acknowledged write. That happens
+// with W = 1, because the lost copy may have been the only one; while another node is down and cannot confirm the void;
+// and when too many replicas have lost the same record.
 //
 // With CASPaxos the lost record held a promise too. Its second round is a ballot,
 // see relearn.go.
 
-// The rounds of a repair. They follow those of requests, so that a message's
-// round tells what it is about.
+// The rounds of a repair. Their numbers differ from those of requests, so answers can be dispatched by round.
 const (
 	roundVoid  uint8 = 3
 	roundFetch uint8 = 4
 )
 
-// maxMends bounds the repairs at a time, and so the memory and the messages
-// they take. A key beyond it is refused, and its repair begins with the first
-// access when there is room.
+// maxMends bounds the concurrent repairs, and thus their memory and messages. Further damaged keys are refused, and the
+// repair of each begins with its first access after a slot is free.
 const maxMends = 64
 
 // mend is the repair of one lost record.
@@ -90,22 +75,20 @@ type mend struct {
 	message  Message       // of the round
 	answered nodeSet       // in this round
 	best     Record        // the newest that was fetched
-	retryAt  time.Duration // 0: not now
+	retryAt  time.Duration // 0 if no retry is scheduled
 }
 
-// Damage tells the driver about a lost record, for its log and its counters.
+// Damage reports a lost record to the driver, for its log and its counters.
 type Damage struct {
 	Key      string
 	Repaired bool  // false: found damaged just now
-	Stamp    Stamp // repaired: of the record that is here again; zero: no peer had one
-	// Hopeless: it was found damaged, and the peers cannot tell what it was:
-	// W is 1, or with CASPaxos N is 1 or 2. The replica refuses the key for
-	// good.
+	Stamp    Stamp // of the repaired record; zero if no peer had one
+	// Hopeless means that the peers cannot restore the record, because W is 1, or N is 1 or 2 with CASPaxos. The
+	// replica refuses the key permanently.
 	Hopeless bool
 }
 
-// lost takes note that this replica's record of a key cannot be read, and
-// begins to repair it. It is called again and again while the key is refused.
+// lost reports a corrupt record and starts its repair. It may be called repeatedly for the same key.
 func (r *Replica) lost(key string) {
 	if !r.mendable(key) {
 		if _, known := r.hopelessKeys[key]; !known && len(r.hopelessKeys) < maxMends {
@@ -125,7 +108,7 @@ func (r *Replica) lost(key string) {
 	r.void(r.cfg.ID, key)
 }
 
-// mending says whether a key is being repaired.
+// mending reports whether a key is being repaired.
 func (r *Replica) mending(key string) bool {
 	for _, p := range r.mends {
 		if p.message.Key == key {
@@ -144,8 +127,8 @@ func (r *Replica) sendMend(p *mend) {
 	p.retryAt = r.now.Mono + r.cfg.Retry
 }
 
-// mendPeers are the nodes that the round concerns: everybody may coordinate
-// writes, and the replicas of the key have records of it, or with Sloppy everybody.
+// mendPeers returns the recipients of the current round. A void goes to all other nodes, because any may coordinate a
+// write. A fetch goes to the key's other replicas, or with Sloppy to all other nodes.
 func (r *Replica) mendPeers(p *mend) nodeSet {
 	peers := r.placement.voters(p.message.Key).all()
 	if p.message.Round == roundVoid || r.cfg.rules(p.message.Key).Sloppy {
@@ -155,13 +138,14 @@ func (r *Replica) mendPeers(p *mend) nodeSet {
 	return peers
 }
 
-// onMendAnswer takes an answer to a message of a repair.
+// onMendAnswer handles an answer to a message of a repair.
 func (r *Replica) onMendAnswer(from NodeID, m *Message) {
 	if m.Boot != r.boot {
 		return
 	}
 	for i, p := range r.mends {
-		if p.message.ID != m.ID || p.message.Round != m.Round || p.message.Key != m.Key || p.answered.has(from) || !r.mendPeers(p).has(from) {
+		if p.message.ID != m.ID || p.message.Round != m.Round || p.message.Key != m.Key ||
+			p.answered.has(from) || !r.mendPeers(p).has(from) {
 			continue
 		}
 		switch {
@@ -181,12 +165,12 @@ func (r *Replica) onMendAnswer(from NodeID, m *Message) {
 				r.mended(p)
 			}
 		}
-		// A replica that refuses is asked again: its disk may come back.
+		// A replica that refuses is asked again: its disk may recover.
 		return
 	}
 }
 
-// goOnMending sends what the round asks.
+// goOnMending sends the messages of the repair's current round.
 func (r *Replica) goOnMending(p *mend) {
 	if p.message.Round == roundFetch && r.cfg.rules(p.message.Key).Protocol == CASPaxos {
 		r.relearn(p)
@@ -195,7 +179,7 @@ func (r *Replica) goOnMending(p *mend) {
 	r.sendMend(p)
 }
 
-// mendable says whether the peers can tell what a lost record was.
+// mendable reports whether the peers can restore a lost record of the key.
 func (r *Replica) mendable(key string) bool {
 	if u := r.cfg.rules(key); u.Protocol != CASPaxos {
 		return u.W > 1
@@ -204,26 +188,25 @@ func (r *Replica) mendable(key string) bool {
 	return v.majority(v.all() &^ (1 << r.cfg.ID))
 }
 
-// fetched says whether enough nodes have told their record, that the newest of
-// them is no older than any that is acknowledged.
+// fetched reports whether enough nodes have answered for the newest answer to cover every acknowledged write.
 func (r *Replica) fetched(p *mend) bool {
 	u := r.cfg.rules(p.message.Key)
 	if u.Sloppy {
-		return (r.placement.nodes() &^ p.answered).len() < u.W // this node is one of them
+		return (r.placement.nodes() &^ p.answered).len() < u.W // this node counts as not having answered
 	}
 	return r.placement.voters(p.message.Key).enough(p.answered, u.N-u.W+1)
 }
 
-// mended puts the record in the place of the damaged one. If nobody has one,
-// no write was ever complete; then the place is marked as never written.
+// mended replaces the damaged record with the fetched one. If no peer had a record, no write ever completed, and the
+// key is removed.
 func (r *Replica) mended(p *mend) {
 	r.mark(markRecordMended)
 	r.write(p.message.Key, Record{}, p.best)
-	r.recountLeaf(p.message.Key) // what the tree had of the lost record is not known
+	r.recountLeaf(p.message.Key) // the lost record's contribution to the tree is unknown
 	r.out.Damage = append(r.out.Damage, Damage{Key: p.message.Key, Repaired: true, Stamp: p.best.Stamp})
 }
 
-// mendDeadline is when a message of a repair is due again; 0 means never.
+// mendDeadline returns when a message of a repair is due again; 0 means never.
 func (r *Replica) mendDeadline() time.Duration {
 	var first time.Duration
 	for _, p := range r.mends {
@@ -234,7 +217,7 @@ func (r *Replica) mendDeadline() time.Duration {
 	return first
 }
 
-// resendMends repeats the messages that nobody answered for as long as Retry.
+// resendMends retransmits the repair messages that have been unanswered for Retry.
 func (r *Replica) resendMends() {
 	for _, p := range r.mends {
 		if p.retryAt != 0 && p.retryAt <= r.now.Mono {
@@ -243,21 +226,18 @@ func (r *Replica) resendMends() {
 	}
 }
 
-// onVoid confirms that this coordinator counts nothing that a replica has
-// acknowledged for a key.
+// onVoid discards a replica's acknowledgements for a key, and confirms that.
 func (r *Replica) onVoid(from NodeID, m *Message) {
 	r.void(from, m.Key)
 	r.send(from, &Message{Type: MsgVoided, ID: m.ID, Boot: m.Boot, Round: m.Round, Key: m.Key})
 }
 
-// void takes a replica out of the requests under way for a key. It counts as
-// one that has refused, so that its old acknowledgements do not count when they
-// arrive late. What it told in a query was true when it told it, and stays; but
-// it does not hold the record any more.
+// void marks a replica as having refused all requests in progress for a key, so that its late acknowledgements are
+// ignored. Its answers to queries were correct when given and still count, but it is no longer a holder of the record.
 func (r *Replica) void(replica NodeID, key string) {
 	r.voidHandoff(replica, key)
 	r.voidProposals(replica, key)
-	var touched []uint64 // going on with one may forget it
+	var touched []uint64 // IDs, because advancing a request may recycle it
 	for x := r.byDeadline.head; x != nil; x = x.link[linkDeadline].next {
 		if x.message.Key == key && x.voters.all().has(replica) {
 			touched = append(touched, x.message.ID)

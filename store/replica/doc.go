@@ -25,17 +25,14 @@
 //     Storage shows them at once; they become durable later, together. The
 //     driver then calls Persisted with the Seq of the Output that held them:
 //     everything up to that Seq is durable.
-//  3. Messages and Replies may be sent at once: whatever has to wait for
-//     durability is held back inside the core. That includes what a read
-//     tells: a value is not shown to anyone before it is durable here.
+//  3. Messages and Replies may be sent at once, because the core holds back those that must wait
+//     for durability. That includes reads: a replica reveals a value only once it is durable.
 //  4. When Deadline() is not zero, the driver calls Tick at that time or soon
 //     after.
-//  5. When a write could not be made durable the driver calls Failed. The
-//     records stay in Storage, but the core will not speak for them: it
-//     refuses those who waited, and writes a record again before it tells
-//     anyone about it.
-//     A driver that opens its storage again after that, and makes durable
-//     what it finds, calls Reopened and goes on.
+//  5. When a write could not be made durable, the driver calls Failed. The records may stay in
+//     Storage, but the core refuses the requests that waited for them, and rewrites each record
+//     before revealing it. A driver that then reopens its storage and makes the contents durable
+//     calls Reopened.
 //  6. At every start the driver makes a boot number durable that is greater
 //     than any earlier one of this node, before the first input.
 //
@@ -51,59 +48,49 @@
 // write-back reads are the multi-writer ABD register (Attiya, Bar-Noy, Dolev,
 // JACM 1995; multi-writer form: Lynch and Shvartsman, FTCS 1997).
 //
-// With CASPaxos (Rystsov, 2018) majorities agree on every change instead, and a
-// change may depend on the value that it replaces: compare-and-set. A node is
-// proposer and acceptor, and everything else here is the same: the driver's
-// contract, the gate, the stories. See caspaxos.go for the protocol, and for why
-// a change that is tried again is not made twice. A tombstone is kept for ever.
+// With CASPaxos (Rystsov, 2018) majorities agree on every change instead, and a change may depend on the value that it
+// replaces: compare-and-set. A node is proposer and acceptor, and everything else here is the same: the driver's
+// contract, the durability gate and the test scenarios. See caspaxos.go for the protocol, and for why a change that is
+// retried is not applied twice. Its tombstones are never collected.
 //
 // # Siblings
 //
-// With Causal stamps a key can have several values. Every put is told by its
-// client what that has seen of the key, replaces just that, and stands beside
-// everything else; so nobody overwrites what he does not know of, and no clock
-// and no stamp decides. A record is a dotted version vector: the siblings, and
-// the [Context] of all puts that have come to it. Two records of a key are merged
-// (causal.go), wherever otherwise the newer one would stay. A put gets its dot
-// from one replica (mint.go). A delete leaves a context without siblings.
+// With Causal stamps a key can have several values. A put replaces exactly the values that its client has seen, and
+// becomes a sibling of the others. No value is overwritten unseen, and no clock picks a winner. A record is a dotted
+// version vector: the siblings, and the [Context] of all puts that it has received. Two records of a key are merged
+// (causal.go) where other stamps would keep the newer one. A put gets its dot from one replica (mint.go). A delete
+// leaves a context without siblings.
 //
-// A key lives on N of the nodes, the first N of its preference list on the ring
-// (package store/ring, [Placement]). Every node coordinates every key. One that
-// is a replica of the key asks itself too: these messages never leave the core
-// but are handled as everyone's are, durability included. One that is not has
-// no part in the quorums, but for the sloppy ones below. All nodes must have the
-// same rules and, without Gossip, the same Nodes, or they would look for a key at
-// different places and their quorums would not overlap; the drivers see to that.
-// Keys with a prefix of their own can have rules of their own ([Keyspace]), and
-// a request may ask for an R and W of its own.
+// A key is stored on the first N nodes of its preference list on the ring (package store/ring, [Placement]). Any node
+// can coordinate any key. A coordinator that is a replica also sends messages to itself; they stay inside the core, but
+// are handled like all others, including the wait for durability. Other coordinators count only in sloppy quorums.
+// Drivers must ensure that all nodes have the same rules and, without Gossip, the same Nodes; otherwise their quorums
+// would not overlap. A [Keyspace] sets the rules for a key prefix, and a request may override R and W.
 //
 // # Members
 //
-// With Gossip nodes join and leave while the cluster serves. Who belongs to it is
-// a [View]; views follow each other by epochs. The next one is agreed on with
-// CASPaxos, in a register whose replicas are all members (reconfigure.go). A
-// change begins with a joint view, in which every quorum is one of both the
-// replicas before and those to come, and ends when all records have been moved
-// (move.go). Messages count in the epoch of their sender only (membership.go), so
-// that a new epoch also ends all messages that are on their way.
+// With Gossip, nodes join and leave while the cluster serves requests. A [View] lists the members, and views are
+// numbered by epoch. The next view is chosen with CASPaxos, in a register that all members replicate (reconfigure.go).
+// A change begins with a joint view, which requires quorums of both the old and the new replicas, and ends when all
+// records have moved (move.go). A message is valid only in its sender's epoch (membership.go), so a new epoch
+// invalidates all messages in flight.
 //
 // # Tombstones
 //
-// A delete is a version like any other, and leaves a tombstone. With Collect
-// tombstones are taken out when there is certainly nothing older left (collect.go).
+// A delete is a version like any other, and leaves a tombstone. With Collect tombstones are removed once no older
+// record can remain (collect.go).
 //
 // # Sloppy quorums
 //
-// With Sloppy the next nodes of the preference list stand in for replicas that
-// are silent or refuse (hinted handoff; Dynamo, SOSP 2007). A request then
-// succeeds while any W (or R) nodes answer, and two quorums need not meet any more,
-// whatever R + W is. What a node was given that is no replica of the key is a
-// stray: it is handed to all replicas, and taken out when all of them have it.
+// With Sloppy the next nodes of the preference list stand in for replicas that are silent or refuse (hinted handoff;
+// Dynamo, SOSP 2007). A request then succeeds while any W (or R) nodes answer, and two quorums need not intersect,
+// whatever R + W is. A record at a node that is not a replica of its key is a stray: it is handed to all replicas, and
+// removed when all of them have it.
 //
 // # Repair
 //
-// A replica that was down or cut off has missed writes, and a quorum hides that
-// without mending it. Three things mend it:
+// A replica that was down or partitioned has missed writes, and quorums hide that without repairing it. Three
+// mechanisms repair it:
 //
 //   - A coordinator sends a write until all replicas have it or the request's
 //     time is over.
@@ -118,27 +105,22 @@
 //     and when the storage was opened again, a little at a time while the node
 //     serves.
 //
-// None of them makes a version: they spread what a write has made, tombstones
-// included, and the newer stamp wins wherever it comes to, or records are merged.
-// So they can run, or
-// fail, at any time without harm to what the quorums promise. What an acceptor
-// of CASPaxos has promised they do not know, so [Config.Validate] refuses
-// ReadRepair and AntiEntropy there, and a store that comes anyway is ignored.
+// None of them creates a version. They copy existing records, including tombstones, and the receiver keeps the newer
+// record or merges the two. They can therefore run or fail at any time without weakening the quorums' guarantees. They
+// ignore CASPaxos promises, so [Config.Validate] rejects ReadRepair and AntiEntropy with CASPaxos, and an acceptor
+// ignores a MsgStore.
 //
-// What a failed request leaves behind: a get changes no value, and a put or
-// delete that failed while it asked for stamps has told nobody its value, so
-// these errors are definite. Once a record was sent it may surface at any later
-// time, so from then on an error leaves the outcome open. With CASPaxos the same
-// holds of an accept; a compare-and-set that found another value is definite.
+// The error of a get is definite, because a get changes no value. So is the error of a put or delete that failed while
+// querying stamps, because it has not sent its value. Once a record or a CASPaxos accept was sent, it may take effect
+// at any time, and an error leaves the outcome unknown. A compare-and-set whose comparison failed is definite.
 //
-// A replica whose record was damaged on the disk says no for that key until it
-// has the record from its peers again; damage.go derives from how many, and
-// relearn.go what becomes of a lost promise. It never answers with less than it
-// acknowledged. Anti-entropy leaves the key alone meanwhile. With Scrub the
-// node reads all its records again and again, slowly, to find damage early.
+// A replica with a corrupt record refuses that key until it has fetched the record from its peers, so it never answers
+// with less than it acknowledged. damage.go derives the number of peers, and relearn.go handles lost promises.
+// Anti-entropy skips the key meanwhile. With Scrub, a node continuously reads its records at a low rate to detect
+// corruption early.
 //
-// The stories in testdata show the protocol at work: commands to a small
-// cluster, and the messages, disk writes and replies that follow.
+// The scenarios in testdata show the protocol at work: commands to a small cluster, and the messages, disk writes and
+// replies that follow.
 //
 // This package is part of assay's implementation. It keeps working for existing
 // programs, but new code should not use it; see docs/reference/packages.md.

@@ -14,7 +14,7 @@ type gate struct {
 	issued uint64 // ticket of the last write
 	done   uint64 // everything up to this ticket has been popped
 
-	entries []entry // of the tickets done+1 … issued start at entries[head]
+	entries []entry // tickets done+1 … issued, starting at entries[head]
 	head    int
 	byKey   map[string]uint64 // ticket of the last write of a key, while it is in entries
 
@@ -38,10 +38,10 @@ const none = -1
 
 func newGate() gate { return gate{byKey: make(map[string]uint64), free: none} }
 
-// push adds a write and gives its ticket.
+// push adds a write and returns its ticket.
 func (g *gate) push(w *Write) uint64 {
 	if len(g.entries) == cap(g.entries) && g.head > len(g.entries)/2 {
-		// Move down instead of growing: most of the room is free.
+		// Compact instead of growing, because most of the capacity is unused.
 		n := copy(g.entries, g.entries[g.head:])
 		clear(g.entries[n:])
 		g.entries, g.head = g.entries[:n], 0
@@ -54,10 +54,10 @@ func (g *gate) push(w *Write) uint64 {
 	return g.issued
 }
 
-// at is the entry of a ticket between done+1 and issued.
+// at returns the entry of a ticket between done+1 and issued.
 func (g *gate) at(seq uint64) *entry { return &g.entries[g.head+int(seq-g.done-1)] }
 
-// last is the ticket of the last write that is under way, 0 if none is.
+// last returns the ticket of the last write that is in progress, 0 if none is.
 func (g *gate) last() uint64 {
 	if g.done == g.issued {
 		return 0
@@ -65,7 +65,7 @@ func (g *gate) last() uint64 {
 	return g.issued
 }
 
-// find gives the newest record of a key that is under way, and its ticket.
+// find returns the newest record of a key that is in progress, and its ticket.
 func (g *gate) find(key string) (Record, uint64, bool) {
 	if g.done == g.issued {
 		return Record{}, 0, false
@@ -77,7 +77,7 @@ func (g *gate) find(key string) (Record, uint64, bool) {
 	return g.at(seq).write.Record, seq, true
 }
 
-// holds says whether a write of the key is under way.
+// holds reports whether a write of the key is in progress.
 func (g *gate) holds(key string) bool {
 	_, ok := g.byKey[key]
 	return ok
@@ -105,8 +105,8 @@ func (g *gate) wait(seq uint64, to NodeID, m *Message) {
 	e.last = i
 }
 
-// pop takes the oldest write off and gives the first of its waiters. Releasing
-// them may push: the entry is gone by then.
+// pop removes the oldest write, and returns its first waiter and its key. The caller may push while it releases the
+// waiters.
 func (g *gate) pop() (first int32, key string) {
 	e := &g.entries[g.head]
 	first, key = e.first, e.write.Key
@@ -122,7 +122,7 @@ func (g *gate) pop() (first int32, key string) {
 	return first, key
 }
 
-// release takes one waiter off, copies its message to m, and returns the next of the list.
+// release frees one waiter, copies its message to m, and returns the next of the list.
 func (g *gate) release(i int32, m *Message) (to NodeID, next int32) {
 	w := &g.waiters[i]
 	to, next = w.to, w.next

@@ -5,29 +5,27 @@ import (
 	"time"
 )
 
-// This file is gossip: who is alive, and how far everybody has come with a change
-// of the members (van Renesse, Minsky and Hayden, "A gossip-style failure
-// detection service", Middleware 1998). Every node counts a heartbeat, and tells
-// one of the others in turn all the heartbeats that it knows. A node whose
-// heartbeat stands still for long is suspected. That may be wrong, and nothing
-// that is promised rests on it: it says whom to ask first, and when to go on
-// without somebody.
+// This file implements gossip, which spreads each node's liveness and its progress in a membership change (van Renesse,
+// Minsky and Hayden, "A gossip-style failure detection service", Middleware 1998). Every node increments a heartbeat,
+// and sends all heartbeats that it knows to one peer at a time. A node whose heartbeat stops advancing is suspected. No
+// guarantee depends on a suspicion, which may be wrong: it only selects which nodes to ask first, and when to proceed
+// without one.
 
-// Row is what is known of a node.
+// Row is the gossiped state of one node.
 type Row struct {
 	_    struct{} `cbor:",toarray"`
 	ID   NodeID
-	Boot uint64 // of the node; a later one counts more
+	Boot uint64 // a row with a later Boot supersedes this one
 	Beat uint64
-	// Moved is the epoch of the joint view for which the node has seen to it
-	// that the new replicas have its records, see move.go.
+	// Moved is the epoch of the joint view in which the node finished copying its records to their new replicas; see
+	// move.go.
 	Moved uint64
 	// Rested is the last epoch in which the node had no request left that began
 	// before it, and no stray, see collect.go.
 	Rested uint64
 }
 
-// Rows is what a node gossips, by number.
+// Rows is the payload of MsgGossip, sorted by node.
 type Rows struct {
 	Rows []Row `cbor:"1,keyasint"`
 }
@@ -36,7 +34,7 @@ type Rows struct {
 type gossip struct {
 	rows []peerRow // of the nodes of the view, ascending by number
 	beat uint64
-	told NodeID // whom, the last time
+	told NodeID // the latest recipient
 	at   time.Duration
 }
 
@@ -48,13 +46,13 @@ type peerRow struct {
 // MemberStatus is what this node knows of a member.
 type MemberStatus struct {
 	Member
-	Leaving bool // it belongs to the cluster until the change is through
-	Joining bool // it belongs to it when the change is through
+	Leaving bool // it is a member until the change completes
+	Joining bool // it becomes a member when the change completes
 	Alive   bool
-	Moved   bool // leaving it, or staying: the new replicas have its records
+	Moved   bool // for an old member: the new replicas have its records
 }
 
-// Members gives the nodes of the view in force, ascending, with what this node
+// Members returns the nodes of the view in force, ascending, with what this node
 // knows of them. It is empty where membership does not change.
 func (r *Replica) Members() []MemberStatus {
 	if r.cfg.Gossip == 0 {
@@ -78,7 +76,7 @@ func (r *Replica) Members() []MemberStatus {
 	return all
 }
 
-// alive says that a node is not suspected.
+// alive reports whether a node is not suspected.
 func (r *Replica) alive(id NodeID) bool {
 	if r.cfg.Gossip == 0 || id == r.cfg.ID || r.membership.gossip.beat == 0 {
 		return true
@@ -87,8 +85,8 @@ func (r *Replica) alive(id NodeID) bool {
 	return row != nil && r.now.Mono-row.grown < r.patience()
 }
 
-// patience is how long a heartbeat may stand still. Each node tells each other
-// one directly once in as many intervals as there are others.
+// patience returns how long a heartbeat may stall before its node is suspected. It grows with the cluster, because a
+// node contacts one peer per interval.
 func (r *Replica) patience() time.Duration {
 	return r.cfg.Gossip * time.Duration(2*r.placement.nodes().len()+2)
 }
@@ -102,7 +100,7 @@ func (r *Replica) row(id NodeID) *peerRow {
 	return &rows[i]
 }
 
-// enterGossip keeps the rows of the nodes of a view, and begins those of new ones.
+// enterGossip rebuilds the rows for the current view, keeping those of known nodes.
 func (r *Replica) enterGossip() {
 	g := &r.membership.gossip
 	old := g.rows
@@ -115,17 +113,17 @@ func (r *Replica) enterGossip() {
 		}
 		g.rows = append(g.rows, row)
 	}
-	g.at = r.now.Mono // tell the others soon
+	g.at = r.now.Mono // gossip at the next tick
 }
 
-// gossipTick tells one of the others what this node knows.
+// gossipTick increments the heartbeat and sends all rows to the next peer, if gossip is due.
 func (r *Replica) gossipTick() {
 	g := &r.membership.gossip
 	if !r.membership.member || g.at > r.now.Mono {
 		return
 	}
 	g.at = r.now.Mono + r.cfg.Gossip
-	if g.beat++; g.beat == 1 { // the node has just started, and has not listened yet
+	if g.beat++; g.beat == 1 { // the node has just started, so it has no reason to suspect a peer
 		for i := range g.rows {
 			g.rows[i].grown = r.now.Mono
 		}
@@ -144,7 +142,7 @@ func (r *Replica) gossipTick() {
 	}
 	g.told = others.after(g.told)
 	if r.epoch() > 1 && r.row(g.told).Beat == 0 {
-		r.tellView(g.told) // it may be new, and not know how to reach anybody
+		r.tellView(g.told) // a new node may not know any addresses
 	}
 	rows := make([]Row, len(g.rows))
 	for i := range g.rows {
@@ -153,7 +151,7 @@ func (r *Replica) gossipTick() {
 	r.send(g.told, &Message{Type: MsgGossip, Rows: &Rows{rows}})
 }
 
-// onGossip takes what another node knows.
+// onGossip merges the newer rows of another node.
 func (r *Replica) onGossip(_ NodeID, m *Message) {
 	if m.Rows == nil {
 		return

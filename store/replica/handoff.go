@@ -7,26 +7,22 @@ import (
 	"time"
 )
 
-// This file is the hand-off of strays. A stray is a record of a key that this
-// node is no replica of. A sloppy quorum leaves strays at fallbacks (what Dynamo
-// calls a hinted replica; here the hint is the placement itself, which says
-// where the record belongs), and so does a change of the members.
+// This file implements the hand-off of strays. A stray is a record at a node that is not a replica of its key. Sloppy
+// quorums and membership changes leave strays. Dynamo calls them hinted replicas; here no hint is stored, because the
+// placement determines where a record belongs.
 //
 //	stray at this node
 //	   │ store    to every replica of the key, until all of them
 //	   ├────────▶ hold it or a newer record, durably
 //	   ▼
-//	take it out, if it is still the record that was handed off
+//	remove it, if it is still the record that was handed off
 //
-// A stray is dropped only when all replicas have it, so that a hand-off never
-// leaves fewer copies than the writes were acknowledged for. That holds however
-// often a node crashes in the middle: a stray that is there again is handed off
-// again. A tombstone is a record like any other.
+// A stray is removed only when all replicas have it, so a hand-off never leaves fewer copies than were acknowledged.
+// Crashes are safe, because a stray that reappears is handed off again. Tombstones are treated like other records.
 //
-// The strays are found by a scan at the start and whenever nobody knows any more
-// what Storage has, and by every write after that. They are tried in passes, one
-// every handoffEvery. A replica that does not answer is left out for the rest of
-// a pass, and the strays that it lacks are kept for the next one.
+// A scan finds the strays at start-up and whenever the contents of Storage are unknown; after that, each write
+// registers its own. They are sent in passes, one per handoffEvery. An unresponsive replica is skipped for the rest of
+// a pass, and the strays that it lacks wait for the next one.
 
 // roundHandoff marks the messages of a hand-off.
 const roundHandoff uint8 = 6
@@ -34,14 +30,14 @@ const roundHandoff uint8 = 6
 // The bounds of a hand-off.
 const (
 	handoffFlight  = 8       // strays under way at a time
-	handoffTries   = 3       // how often one is sent in a pass
+	handoffTries   = 3       // transmissions per stray and pass
 	handoffRetries = 10      // pause between passes, in Config.Retry
 	maxStrays      = 1 << 14 // known at a time; a scan finds the others later
 )
 
 // handoff is the state of the hand-off.
 type handoff struct {
-	// Keys whose hash is below next have been scanned; then whole is set.
+	// Keys whose hash is below next have been scanned. whole is set when the scan is complete.
 	next  uint64
 	whole bool
 	// missed: a stray came when maxStrays were known, so another scan is needed.
@@ -53,35 +49,35 @@ type handoff struct {
 	unreached   nodeSet       // did not answer in this pass
 	wake        time.Duration // when handoffTick has something to do; 0: never
 
-	taken     uint64 // ticket of the last stray that was taken out
+	taken     uint64 // ticket of the latest removal of a stray
 	handedOff uint64
 }
 
 // stray is a record that does not belong here.
 type stray struct {
 	key   string
-	stamp Stamp   // of the record that held is about
+	stamp Stamp   // the version that held refers to
 	held  nodeSet // the replicas that have it or a newer one, durably
 }
 
-// delivery is a stray under way to its replicas.
+// delivery is a stray being sent to its replicas.
 type delivery struct {
 	stray
 	message Message
-	waiting nodeSet // for their answers
+	waiting nodeSet // the replicas that have not answered
 	tries   int
 	retryAt time.Duration
 }
 
-// HandoffStats tells how far this node's hand-off is.
+// HandoffStats is the progress of this node's hand-off.
 type HandoffStats struct {
-	// Clean: this node holds no stray, not even on its disk after a crash.
+	// Clean means that this node holds no stray, and that none would reappear after a crash.
 	Clean     bool
 	Strays    int    // known to be waiting; there may be more while Clean is false
 	HandedOff uint64 // since the start
 }
 
-// HandoffStats gives the state of the hand-off. A node that cannot have strays
+// HandoffStats returns the state of the hand-off. A node that cannot have strays
 // is clean.
 func (r *Replica) HandoffStats() HandoffStats {
 	h := r.handoff
@@ -99,8 +95,7 @@ func newHandoff() *handoff {
 	return &handoff{known: make(map[string]struct{}), wake: 1}
 }
 
-// handoffAll begins with a new scan: nobody knows what Storage has, or where it
-// belongs.
+// handoffAll restarts the scan for strays, because the contents of Storage or the placement may have changed.
 func (r *Replica) handoffAll() {
 	if r.handoff != nil {
 		fresh := newHandoff()
@@ -109,15 +104,15 @@ func (r *Replica) handoffAll() {
 	}
 }
 
-// isStray says whether a record of the key has to be handed off if it is here.
+// isStray reports whether a record of the key has to be handed off if it is here.
 // CASPaxos never leaves one: there only the replicas are asked, and a store
 // would overwrite what they have promised.
 func (r *Replica) isStray(key string) bool {
 	return r.cfg.rules(key).Protocol != CASPaxos && !r.placement.Holds(r.cfg.ID, key)
 }
 
-// strayed takes note of a record that was written here, if it is a stray. The
-// next pass tries it: its replicas were not reached just now.
+// strayed registers a written record if it is a stray. It waits for the next pass, because its replicas were just
+// unreachable.
 func (r *Replica) strayed(key string) {
 	h := r.handoff
 	if h == nil || !r.isStray(key) {
@@ -132,7 +127,7 @@ func (r *Replica) strayed(key string) {
 	}
 }
 
-// add takes a stray into the next pass. It says no if there is no room.
+// add queues a stray for the next pass. It returns false if maxStrays are already known.
 func (h *handoff) add(key string) bool {
 	if _, ok := h.known[key]; ok {
 		return true
@@ -145,10 +140,10 @@ func (h *handoff) add(key string) bool {
 	return true
 }
 
-// handoffEvery is the time from one pass to the next.
+// handoffEvery returns the time from one pass to the next.
 func (r *Replica) handoffEvery() time.Duration { return handoffRetries * r.cfg.Retry }
 
-// handoffDeadline is when handoffTick is due; 0 means never.
+// handoffDeadline returns when handoffTick is due; 0 means never.
 func (r *Replica) handoffDeadline() time.Duration {
 	if r.handoff == nil || !r.membership.member {
 		return 0
@@ -156,7 +151,7 @@ func (r *Replica) handoffDeadline() time.Duration {
 	return r.handoff.wake
 }
 
-// handoffTick does what is due: scans on, sends again, or begins a pass.
+// handoffTick continues the scan, retransmits, or begins a pass, whichever is due.
 func (r *Replica) handoffTick() {
 	h := r.handoff
 	if d := r.handoffDeadline(); d == 0 || d > r.now.Mono {
@@ -174,13 +169,11 @@ func (r *Replica) handoffTick() {
 	r.handoffOn()
 }
 
-// scanStrays looks for strays in some more keys. It says whether it should go on
-// before anything is sent.
+// scanStrays scans the next batch of keys for strays. It reports whether the scan should continue before any is sent.
 func (r *Replica) scanStrays() (more bool) {
 	h := r.handoff
 	if len(h.known) == maxStrays && (!h.whole || h.missed) {
-		// None of these could be handed off. The scan goes on behind them, and
-		// comes round.
+		// None of the known strays could be handed off. Continue the scan after them; a later scan finds them again.
 		clear(h.known)
 		clear(h.later)
 		h.later, h.missed = h.later[:0], true
@@ -201,7 +194,7 @@ func (r *Replica) scanStrays() (more bool) {
 	keys, from, last := 0, h.next, h.next
 	h.whole = true // unless there is more
 	err := r.store.Scan(h.next, func(key string, _ Stamp, _ error) bool {
-		// What is damaged is a stray too: it is mended before it is sent.
+		// A damaged record can be a stray too. It is repaired before it is sent.
 		hash := KeyHash(key)
 		keys++
 		if keys > countKeys && hash != last || r.isStray(key) && !h.add(key) {
@@ -218,8 +211,7 @@ func (r *Replica) scanStrays() (more bool) {
 	return !h.whole && len(h.known) < maxStrays
 }
 
-// handoffOn sends what may be sent now, and ends the pass when nothing is left
-// to do.
+// handoffOn starts deliveries up to handoffFlight, and schedules the next wake-up.
 func (r *Replica) handoffOn() {
 	h := r.handoff
 	for len(h.flights) < handoffFlight && len(h.todo) > 0 {
@@ -298,8 +290,7 @@ func (r *Replica) sendDelivery(d *delivery) {
 	d.retryAt = r.now.Mono + r.cfg.Retry
 }
 
-// handoffResend repeats what was not answered, and leaves a replica that goes on
-// being silent out of this pass.
+// handoffResend retransmits unanswered deliveries. After handoffTries, it skips the silent replicas for this pass.
 func (r *Replica) handoffResend() {
 	h := r.handoff
 	waiting := h.flights[:0]
@@ -320,7 +311,7 @@ func (r *Replica) handoffResend() {
 	h.flights = waiting
 }
 
-// onHandoffAnswer takes a replica's answer. Late and repeated ones, and those to
+// onHandoffAnswer handles a replica's answer. Late and repeated ones, and those to
 // an earlier incarnation, change nothing.
 func (r *Replica) onHandoffAnswer(from NodeID, m *Message) {
 	h := r.handoff
@@ -346,7 +337,7 @@ func (r *Replica) onHandoffAnswer(from NodeID, m *Message) {
 	}
 }
 
-// landed goes on when a delivery waits for nobody any more.
+// landed ends delivery i and continues the pass, if the delivery awaits no more answers.
 func (r *Replica) landed(i int) {
 	h := r.handoff
 	d := h.flights[i]
@@ -360,8 +351,7 @@ func (r *Replica) landed(i int) {
 	r.handoffOn()
 }
 
-// endDelivery takes the stray out if all its replicas have it, and keeps it for
-// the next pass if not.
+// endDelivery removes the stray if all its replicas have it, and keeps it for the next pass if not.
 func (r *Replica) endDelivery(d delivery) {
 	h := r.handoff
 	if d.held == r.placement.voters(d.key).all() {
@@ -376,9 +366,8 @@ func (r *Replica) endDelivery(d delivery) {
 	h.later = append(h.later, d.stray)
 }
 
-// voidHandoff forgets what a replica has acknowledged for a key whose record it
-// has lost, see damage.go. It is as if it had refused, so that what it answered
-// before does not count when it arrives.
+// voidHandoff discards a replica's acknowledgements for a key whose record it has lost; see damage.go. The replica
+// counts as having refused, so its late answers are ignored.
 func (r *Replica) voidHandoff(replica NodeID, key string) {
 	h := r.handoff
 	if h == nil {

@@ -2,9 +2,8 @@ package replica
 
 import "errors"
 
-// This file is the replica: what the node does with its own copy of a key. It
-// answers a coordinator, which may be itself, and tells nothing that is not
-// durable here.
+// This file implements the replica role, which serves the local copy of a key to coordinators, including this node. It
+// reveals only durable state.
 
 // onQuery answers with the record of a key.
 func (r *Replica) onQuery(from NodeID, m *Message) {
@@ -24,14 +23,11 @@ func (r *Replica) onQuery(from NodeID, m *Message) {
 			answer.Record = Record{Stamp: rec.Stamp}
 		}
 	}
-	// The answer is the record as it is now: a newer one that arrives while
-	// it waits would need a longer wait.
+	// Answer with the current record. Including a newer one that arrives during the wait would prolong the wait.
 	r.sendDurable(seq, from, &answer)
 }
 
-// onStore takes a record if it is newer than what is held, or what it adds to
-// that, and answers when what is held is durable. Storing a record again changes
-// nothing.
+// onStore joins a record with the local one, and answers when the result is durable. It is idempotent.
 func (r *Replica) onStore(from NodeID, m *Message) {
 	if m.Key == "" || m.Record.IsZero() {
 		return
@@ -52,21 +48,19 @@ func (r *Replica) onStore(from NodeID, m *Message) {
 	r.sendDurable(seq, from, &answer)
 }
 
-// refuse answers a query or a store with a no. It tells nothing about the
-// record and need not wait. The message is the answer that would have been.
+// refuse sends a MsgRefuse in place of answer. It reveals nothing about the record, so it need not wait for durability.
 func (r *Replica) refuse(to NodeID, answer *Message) {
 	r.send(to, &Message{Type: MsgRefuse, ID: answer.ID, Boot: answer.Boot, Round: answer.Round, Key: answer.Key})
 }
 
-// current is the newest record of a key, and the ticket of its write while that
-// is not durable yet.
+// current returns the newest record of a key, and the ticket of its write, or 0 if no write is pending.
 func (r *Replica) current(key string) (rec Record, seq uint64, err error) {
 	if rec, seq, ok := r.gate.find(key); ok {
 		r.mark(markNotDurableYet)
 		return rec, seq, nil
 	}
 	if len(r.mends) > 0 && r.mending(key) {
-		// Whatever Storage shows now: a repair was begun, and has to end.
+		// A repair must finish once it has begun, even if Storage can read the record again.
 		return Record{}, 0, ErrCorrupt
 	}
 	rec, found, err := r.store.Get(key)
@@ -80,8 +74,7 @@ func (r *Replica) current(key string) (rec Record, seq uint64, err error) {
 	return rec, 0, nil
 }
 
-// write hands a record to the driver, in the place of the old one, and gives its
-// ticket.
+// write outputs a write that replaces old with rec, and returns its ticket.
 func (r *Replica) write(key string, old, rec Record) uint64 {
 	if r.repair != nil && old.Stamp != rec.Stamp {
 		r.count(key, old.Stamp, rec.Stamp)
@@ -101,7 +94,7 @@ func (r *Replica) write(key string, old, rec Record) uint64 {
 	return r.gate.push(w)
 }
 
-// inDoubt says that the record of a key may be lost at the next start.
+// inDoubt reports whether the record of a key may be lost at the next start.
 func (r *Replica) inDoubt(key string) bool {
 	if len(r.doubtful) == 0 {
 		return false

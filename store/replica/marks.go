@@ -5,8 +5,8 @@ import (
 	"math/bits"
 )
 
-// Marks is a set of noteworthy paths of the protocol. Every [Output] tells which of them its
-// inputs took. The core never reads them, and a driver may ignore them.
+// Marks is a set of noteworthy paths of the protocol. Every [Output] records which of them its inputs took. The core
+// never reads them, and a driver may ignore them.
 type Marks uint64
 
 type mark uint8
@@ -33,15 +33,15 @@ const (
 	markBallotLost                      // a proposer tries again with a higher one
 	markReadTakesBallot                 // no majority agreed on what it has accepted
 	markOwnChangeFound                  // an attempt that was given up has taken effect
-	markLineageExhausted                // whether it has cannot be told any more
+	markLineageExhausted                // the outcome of an abandoned attempt can no longer be determined
 	markOtherEpoch                      // a message is fenced off
 	markViewEntered                     // a new view is in force
-	markRoundRestarted                  // it has overtaken a request
+	markRoundRestarted                  // a new view restarts a request's round
 	markRecordMoved                     // a record is sent to its new replicas
 	markTombstoneBuried                 // a tombstone is sent to all of its replicas
-	markTombstoneCollected              // a tombstone is taken out
+	markTombstoneCollected              // a tombstone is removed
 	markRecordDamaged                   // Storage has lost a record
-	markRecordMended                    // the peers have told what it was
+	markRecordMended                    // a lost record is restored from the peers
 )
 
 var markNames = [...]string{
@@ -77,7 +77,7 @@ var markNames = [...]string{
 	markRecordMended:        "record-mended",
 }
 
-// AllMarks has every mark that there is.
+// AllMarks is the set of all marks.
 const AllMarks Marks = 1<<len(markNames) - 1
 
 // Names yields the names of the marks, such as "ballot-lost", in a fixed order.

@@ -6,41 +6,38 @@ import (
 	"time"
 )
 
-// This file is which view is in force at this node, and the fence around it.
+// This file tracks the node's current view, and fences messages by epoch.
 //
-// A message is handled only in the epoch of its sender, which therefore has to be
-// this node's; otherwise the one that is behind gets the other's view. So what a
-// node says in one epoch, it says before everything that it says in the next:
+// A message is handled only if the sender and the receiver are in the same epoch; otherwise the node that is behind
+// receives the other's view. All of a node's answers in one epoch therefore precede its answers in the next:
 //
 //	epoch 4                 │ epoch 5
 //	──── acknowledges w ────┼──── answers a query: sees w ───▶
 //
-// The view is durable before the node acts in it, so that no restart takes it
-// back behind what it has said. And a coordinator begins a round again when the
-// view changes: the answers of a round are all of one epoch.
+// A view is durable before the node acts in it, so a restart never returns the node to an earlier epoch. A coordinator
+// restarts its rounds when the view changes, so all answers of a round come from one epoch.
 
 // membership is what a node knows of who belongs to the cluster.
 type membership struct {
 	view   View
 	member bool // this node belongs to it
-	// next is a later view, on its way to the disk with a ticket.
+	// next is a later view that is not durable yet, and ticket identifies its write.
 	next   *View
 	ticket uint64
-	// later is the epoch of a later view in this node's copy of the register, and
-	// reading says that it reads the register for that, see reconfigure.go.
+	// later is the epoch of a later view in the local copy of the register. reading is set while the node reads the
+	// register to confirm it; see reconfigure.go.
 	later   uint64
 	reading bool
 	// entered is the ID of the last request that began before this epoch.
 	entered uint64
-	// again are the requests for changes that an epoch without a change came
-	// before.
+	// again are the Reconfigure requests to retry, because an epoch with the same members preempted them.
 	again []Request
 
 	gossip gossip
 	move   mover
 }
 
-// openMembership gives the view that was in force when the node stopped, or the
+// openMembership returns the view that was in force when the node stopped, or the
 // first one.
 func openMembership(cfg *Config, s Storage) (View, error) {
 	if cfg.Gossip == 0 {
@@ -54,7 +51,7 @@ func openMembership(cfg *Config, s Storage) (View, error) {
 		return decodeView(rec.Value)
 	}
 	if cfg.Join {
-		// Records of another life could be older than what was promised here.
+		// Records from an earlier use of the disk could be older than what the cluster has acknowledged.
 		err := s.Scan(0, func(key string, _ Stamp, _ error) bool {
 			found = true
 			return false
@@ -69,19 +66,18 @@ func openMembership(cfg *Config, s Storage) (View, error) {
 	return firstView(cfg), nil
 }
 
-// View gives the view that is in force at this node. Its Epoch is 0 before the
+// View returns the view that is in force at this node. Its Epoch is 0 before the
 // node was added to the cluster, and where membership does not change.
 func (r *Replica) View() View { return r.membership.view }
 
-// Member says whether this node belongs to the cluster: not before it was added,
+// Member reports whether this node belongs to the cluster: not before it was added,
 // and not after it was removed.
 func (r *Replica) Member() bool { return r.membership.member }
 
-// epoch of the view in force.
 func (r *Replica) epoch() uint64 { return r.membership.view.Epoch }
 
-// fenced handles a message that is not for this epoch, and says whether it was
-// one.
+// fenced consumes membership messages, and messages from another epoch or a non-member. It reports whether it consumed
+// m.
 func (r *Replica) fenced(from NodeID, m *Message) bool {
 	switch {
 	case m.Type == MsgView:
@@ -90,7 +86,7 @@ func (r *Replica) fenced(from NodeID, m *Message) bool {
 		r.mark(markOtherEpoch)
 		r.tellView(from)
 	case !r.membership.member || !r.placement.nodes().has(from):
-		// It is out, or its sender is.
+		// This node or the sender is not a member.
 	case m.Type == MsgGossip:
 		r.onGossip(from, m)
 	default:
@@ -99,14 +95,13 @@ func (r *Replica) fenced(from NodeID, m *Message) bool {
 	return true
 }
 
-// tellView sends a node the view in force here. If that is older than its own it
-// answers with that.
+// tellView sends the current view to a node, which answers with its own view if that is newer.
 func (r *Replica) tellView(to NodeID) {
 	v := r.membership.view
 	r.send(to, &Message{Type: MsgView, Epoch: v.Epoch, View: &v})
 }
 
-// onView takes another node's view.
+// onView handles another node's view.
 func (r *Replica) onView(from NodeID, m *Message) {
 	switch v := m.View; {
 	case m.Epoch < r.epoch():
@@ -116,7 +111,7 @@ func (r *Replica) onView(from NodeID, m *Message) {
 	}
 }
 
-// learn writes a view down that was agreed on. It is in force when it is durable.
+// learn stores an agreed view. The view takes effect when it is durable.
 func (r *Replica) learn(v *View) {
 	p := &r.membership
 	if v.Epoch <= p.view.Epoch || p.next != nil && v.Epoch <= p.next.Epoch {
@@ -126,12 +121,12 @@ func (r *Replica) learn(v *View) {
 	p.ticket = r.write(viewKey, Record{}, v.record())
 }
 
-// record is how a node keeps its view.
+// record returns the record in which a node stores its view.
 func (v *View) record() Record {
 	return Record{Stamp: Stamp{Counter: int64(v.Epoch)}, Value: v.encode()}
 }
 
-// enter puts the view in force that has become durable.
+// enter switches to the pending view, if it has become durable.
 func (r *Replica) enter() {
 	p := &r.membership
 	if p.next == nil || r.gate.done < p.ticket {
@@ -148,8 +143,8 @@ func (r *Replica) enter() {
 	r.enterGossip()
 	if same {
 		if r.repair != nil && r.repair.active {
-			r.repairEnd() // and nothing that it has sent is sent again
-			// Epochs may follow each other faster than comparisons do.
+			r.repairEnd() // also stops its retransmissions
+			// Restart at once, because epochs may change more often than comparisons are due.
 			r.repair.wake = r.now.Mono
 		}
 		if r.collect != nil {
@@ -170,15 +165,14 @@ func (r *Replica) enter() {
 	r.beginMove() // last, because the jobs that ended above belong to the previous move
 }
 
-// leaveBehind forgets the view that was on its way to the disk, if its write is
-// among those that have failed. Gossip brings it again, or the register does.
+// leaveBehind discards the pending view if its write has failed. Gossip or the register delivers it again.
 func (r *Replica) leaveBehind(seq uint64) {
 	if p := &r.membership; p.next != nil && p.ticket <= seq {
 		p.next, p.move.settling = nil, false
 	}
 }
 
-// setView makes a view the one in force, without telling anybody.
+// setView sets the current view and its placement, without producing output.
 func (r *Replica) setView(v View) {
 	p := &r.membership
 	p.view = v
@@ -191,10 +185,10 @@ func (r *Replica) setView(v View) {
 	r.counter = max(r.counter, v.Floor)
 }
 
-// rejoinRequests begins the rounds of all requests again, with the nodes that
-// decide now. Work of this node's own ends, unless the members are the same.
+// rejoinRequests restarts the rounds of all requests with the new view's voters. Internal jobs fail instead, unless the
+// members are the same.
 func (r *Replica) rejoinRequests(same bool) {
-	var open []uint64 // going on with one may end it
+	var open []uint64 // IDs, because restarting a request may recycle it
 	for x := r.byDeadline.head; x != nil; x = x.link[linkDeadline].next {
 		open = append(open, x.message.ID)
 	}
@@ -223,15 +217,15 @@ func (r *Replica) rejoinRequests(same bool) {
 	}
 }
 
-// rejoinProposals does the same for CASPaxos. An attempt at a change ends, and
-// the next one finds out what became of it.
+// rejoinProposals is rejoinRequests for CASPaxos. It abandons the current attempt at each change, and the next attempt
+// determines its outcome.
 func (r *Replica) rejoinProposals(same bool) {
 	if !same {
 		r.proposer.held = newBallots() // promised by a majority of the view before
 	}
 	for _, x := range slices.Clone(r.proposer.alarms) {
 		switch {
-		case x.place < 0: // over
+		case x.place < 0: // already retired
 		case x.replied:
 			r.retire(x)
 		case !r.membership.member:
@@ -250,17 +244,17 @@ func (r *Replica) rejoinProposals(same bool) {
 	}
 }
 
-// outside is the answer to requests at a node that does not belong to the
-// cluster.
+// outside returns the error for requests at a node that does not belong to the cluster.
 func (r *Replica) outside(definite bool) *Error {
 	text := fmt.Sprintf("node %d does not belong to the cluster yet: ask a member to add it", r.cfg.ID)
 	if r.membership.view.Retired&(1<<r.cfg.ID) != 0 {
-		text = fmt.Sprintf("node %d was removed from the cluster, and its records are out of date: the members are %s", r.cfg.ID, &r.membership.view)
+		text = fmt.Sprintf("node %d was removed from the cluster, and its records are out of date: the members are %s",
+			r.cfg.ID, &r.membership.view)
 	}
 	return &Error{Code: CodeUnavailable, Definite: definite, Text: text}
 }
 
-// membershipTick does what is due.
+// membershipTick runs the periodic tasks that need Gossip.
 func (r *Replica) membershipTick() {
 	if r.cfg.Gossip == 0 {
 		return
@@ -271,7 +265,7 @@ func (r *Replica) membershipTick() {
 	r.collectTick()
 }
 
-// membershipDeadline is when membershipTick is due; 0 means never.
+// membershipDeadline returns when membershipTick is due; 0 means never.
 func (r *Replica) membershipDeadline() time.Duration {
 	if r.cfg.Gossip == 0 {
 		return 0

@@ -6,36 +6,29 @@ import (
 	"slices"
 )
 
-// This file is how a put with Causal stamps gets its dot.
+// This file assigns dots to puts with Causal stamps.
 //
 //	            mint                       store
 //	put     ── made by one replica ──▶ ── durable at W ──▶ reply
 //	delete                             ── durable at W ──▶ reply
 //
-// A replica of the key makes the dot, never a coordinator that is none: it takes
-// the value into its own record, durably, and answers with all of that record.
-// The coordinator then has it stored at the others, where it is merged. A
-// fallback of a sloppy quorum makes no dots, so that a key's context does not grow
-// with every node that stands in.
+// Only a replica of the key creates a dot. It adds the value to its own record, makes that durable, and answers with
+// the whole record. The coordinator then sends the record to the other replicas, which merge it. Fallbacks create no
+// dots, so a key's context does not grow with each fallback.
 //
-// The coordinator asks one replica: itself if it is one, or else one that it
-// expects to answer. When that does not answer within Retry it asks the next one,
-// too, and goes on with whichever answers first. (For itself it waits for half of
-// the request's time: it is alive, and only its disk takes long.) The other one may have made a dot
-// as well, or may yet when the message arrives late. Then there are two siblings
-// with the same value, and one who overwrites the first without having seen the
-// second leaves that one behind. Asking the same replica again, or a packet that
-// comes twice, has no such effect: a replica remembers for which requests it has
-// made the latest dots.
+// The coordinator asks one replica: itself if possible, or else one that it does not suspect. Without an answer within
+// Retry it also asks the next, and uses the first answer. It waits half of Timeout for itself, because only its disk
+// can be slow. Both replicas may create a dot, which leaves two siblings with the same value; a client that has seen
+// only one replaces only that one. Retransmitted or duplicated messages create no second dot, because a replica
+// remembers the requests of its latest dots.
 //
-// A delete makes no dot. What it leaves is the context that the client has given,
-// without a value: a tombstone, which takes out what the client had seen and
-// nothing else.
+// A delete creates no dot. Its tombstone is the client's context without a value, which removes exactly the values that
+// the client has seen.
 
 // roundMint marks the messages that ask for a dot.
 const roundMint uint8 = 7
 
-// maxMinted bounds how many dots a replica remembers the requests of.
+// maxMinted is the number of recent dots whose requests a replica remembers.
 const maxMinted = 1 << 10
 
 // minting is what a coordinator knows of a request with Causal stamps that
@@ -44,20 +37,20 @@ type minting struct {
 	seen    Context // by the client
 	stamp   Stamp   // of the dot, once it is made
 	asked   nodeSet // in this epoch
-	crowded nodeSet // of them: have too many siblings
-	open    bool    // one was asked in an earlier epoch, and may have made it
+	crowded nodeSet // the asked replicas that have too many siblings
+	open    bool    // a replica was asked in an earlier epoch, and may have created a dot
 }
 
-// origin is a coordinator's request.
+// origin identifies a coordinator's request.
 type origin struct {
 	node     NodeID
 	boot, id uint64
 }
 
-// minter remembers which dots were made for whom.
+// minter maps recent requests to their dots, to recognize duplicates.
 type minter struct {
 	dots  map[origin]mintedDot
-	order []origin // a ring, from next on the oldest first
+	order []origin // a ring buffer whose oldest entry is at next
 	next  int
 }
 
@@ -107,7 +100,7 @@ func (r *Replica) beginCausal(x *request, seen Context) {
 		return
 	}
 	x.best = (&Siblings{Context: seen}).Record()
-	if x.best.IsZero() { // it has seen nothing, so there is nothing to take out
+	if x.best.IsZero() { // the client has seen no value, so there is nothing to delete
 		r.reply(x)
 		r.forget(x)
 		return
@@ -126,10 +119,10 @@ func (r *Replica) askMinter(x *request) {
 		r.fail(x, x.refused.len(), "refused")
 		return
 	case (p.asked &^ x.refused).has(r.cfg.ID) && r.now.Mono < x.deadline-r.cfg.Timeout/2:
-		return // this node is there; only its disk takes long
+		return // keep waiting for the local disk
 	case left == 0:
 		for left = homes; left != 0; {
-			if to := left.pop(); to != r.cfg.ID { // an own answer is on its way through the disk
+			if to := left.pop(); to != r.cfg.ID { // the local answer is waiting for the disk
 				r.send(to, &x.message)
 			}
 		}
@@ -162,23 +155,22 @@ func (r *Replica) pickMinter(key string, left nodeSet) NodeID {
 	return left.pop()
 }
 
-// minterRefused asks another replica when none of those that were asked is going
-// to answer. A put that one of them has no room for is over: others would only
-// make it worse.
+// minterRefused asks another replica once all asked replicas have refused. If one had too many siblings the put fails
+// instead, because a dot from another replica would add to them.
 func (r *Replica) minterRefused(x *request) {
 	p := x.mint
 	switch {
 	case p.asked&^x.refused != 0:
 	case p.crowded != 0:
 		r.replyError(x, &Error{Code: CodeSiblings, Definite: p.crowded == p.asked && !p.open,
-			Text: fmt.Sprintf("the key has too many siblings for another one: up to %d, with %d bytes together; read it, and put one value with the context of that read", MaxSiblings, MaxSiblingBytes)})
+			Text: fmt.Sprintf("the key has too many siblings for another one: up to %d, with %d bytes together; "+
+				"read it, and put one value with the context of that read", MaxSiblings, MaxSiblingBytes)})
 	default:
 		r.askMinter(x)
 	}
 }
 
-// wasMinted goes on with a put whose dot was made: the record that it is in has
-// to be at W replicas.
+// wasMinted continues a put that has its dot, by storing the resulting record at W replicas.
 func (r *Replica) wasMinted(x *request, from NodeID, m *Message) {
 	x.mint.stamp = m.Record.Stamp
 	rec := m.Record.siblings().Record()
@@ -209,7 +201,7 @@ func (r *Replica) forwardLateDot(from NodeID, m *Message) {
 	}
 }
 
-// replyCausal adds to a reply what is known with Causal stamps only.
+// replyCausal sets the fields of a reply that are specific to Causal stamps.
 func (x *request) replyCausal(p *Reply) {
 	switch {
 	case x.mint == nil:
@@ -225,7 +217,7 @@ func (x *request) replyCausal(p *Reply) {
 	}
 }
 
-// errCrowded says that a put would make too many siblings.
+// errCrowded means that a put would make too many siblings.
 var errCrowded = errors.New("too many siblings")
 
 // onMint makes a dot for a put, and answers with the record when that is durable.
@@ -264,7 +256,7 @@ func (r *Replica) onMint(from NodeID, m *Message) {
 	r.sendDurable(seq, from, &answer)
 }
 
-// mint makes a dot and gives the siblings with it, unless they would be too many.
+// mint makes a dot and returns the siblings with it, unless they would be too many.
 func (r *Replica) mint(held *Siblings, asked *Record) (*Siblings, Dot, error) {
 	r.lastSeq++
 	d := Dot{Node: r.cfg.ID, Boot: r.boot, Seq: r.lastSeq}

@@ -5,21 +5,17 @@ import (
 	"time"
 )
 
-// This file moves records while a change of the members is under way: every node
-// of the view before sees to it that each of its records is safe at the replicas
-// that its key is going to have. What was written since the joint view came into
-// force is there already, since every quorum is one of those replicas too.
+// This file moves records during a membership change. Every node of the old view ensures that each of its records is
+// durable at a quorum of the key's new replicas. Writes in the joint view already are, because they need such a quorum.
 //
-// The node goes through its storage, a page at a time. All is there that it has
-// acknowledged in the view before, and also what it is still going to: Storage
-// shows a write at once, and what comes later comes in the joint view.
+// The node scans its storage one page at a time. The scan sees every write of the old view, even one that is not
+// acknowledged yet, because Storage reflects a write immediately. Later writes belong to the joint view.
 //
 //	quorums     store its record, until W of the new replicas have it or a newer one
 //	CASPaxos    read the key through both majorities, which ends with an agreed
 //	            value at both
 //
-// Neither makes a version that was not there. When all is done the others learn
-// it from its gossip; reconfigure.go says why that is enough.
+// Neither creates a version. The node announces completion by gossip; reconfigure.go explains why that is sufficient.
 
 const (
 	moveFlight = 32  // keys at a time
@@ -27,7 +23,7 @@ const (
 	movePause  = 2 * time.Millisecond
 )
 
-// A job is what a request is for that no client has made.
+// A job is the purpose of an internal request, which has no client.
 type job uint8
 
 const (
@@ -37,10 +33,10 @@ const (
 	jobBury
 	jobBump
 	jobRelearn
-	jobRead // the register
+	jobRead // reads the view register
 )
 
-// mover is how far this node has come with moving its records.
+// mover is this node's progress in moving its records.
 type mover struct {
 	active   bool
 	from     uint64 // hash up to which all keys are in todo, or done
@@ -49,7 +45,7 @@ type mover struct {
 	flying   int
 	unsynced []unsyncedRecord // they count as flying
 	at       time.Duration
-	settling bool // this node proposes the view that ends it
+	settling bool // this node is proposing the view that ends the change
 }
 
 // unsyncedRecord is a record that is moved when the write with the ticket is durable.
@@ -85,7 +81,7 @@ func (r *Replica) moveFailed() {
 	}
 }
 
-// beginMove begins anew when a view has come into force.
+// beginMove resets the move for a new view.
 func (r *Replica) beginMove() {
 	p := &r.membership
 	p.move = mover{}
@@ -93,7 +89,7 @@ func (r *Replica) beginMove() {
 	p.move.at = r.now.Mono
 }
 
-// moveDeadline is when moveTick is due; 0 means never.
+// moveDeadline returns when moveTick is due; 0 means never.
 func (r *Replica) moveDeadline() time.Duration {
 	p := &r.membership.move
 	if !p.active || p.flying >= moveFlight {
@@ -105,7 +101,7 @@ func (r *Replica) moveDeadline() time.Duration {
 	return max(1, p.at)
 }
 
-// moveTick goes on, if there is something to do.
+// moveTick starts moving the next keys, and records when all have moved.
 func (r *Replica) moveTick() {
 	p := &r.membership.move
 	if d := r.moveDeadline(); d == 0 || d > r.now.Mono {
@@ -151,13 +147,13 @@ func (r *Replica) movePage() {
 		}
 		return true
 	})
-	if err != nil { // from the beginning, later
+	if err != nil { // restart the scan later
 		p.from, p.scanned, p.todo = 0, false, p.todo[:0]
 		p.at = r.now.Mono + r.cfg.Retry
 	}
 }
 
-// hasToMove says whether this node's record of a key may be missing at its new
+// hasToMove reports whether this node's record of a key may be missing at its new
 // replicas. With a sloppy quorum any record may, whoever holds it: the others
 // that have acknowledged it may be fallbacks, and among those that leave.
 func (r *Replica) hasToMove(key string) bool {
@@ -168,12 +164,11 @@ func (r *Replica) hasToMove(key string) bool {
 	return u.Sloppy || v.before != v.now && v.before.has(r.cfg.ID)
 }
 
-// moveKey begins to move the record of a key. It says no if the record cannot be
-// read now.
+// moveKey begins to move the record of a key. It returns false if the record cannot be read now.
 func (r *Replica) moveKey(key string) bool {
 	rec, seq, err := r.current(key)
 	if err != nil {
-		_, given := r.hopelessKeys[key] // nothing is left to be moved
+		_, given := r.hopelessKeys[key] // an unrepairable record cannot be moved
 		return given
 	}
 	if rec.IsZero() {
@@ -212,12 +207,12 @@ func (r *Replica) moveRecord(key string, rec Record) {
 	r.startRound(x, roundQuery)
 }
 
-// worked takes the end of a request that no client has made.
+// worked handles the result of an internal request.
 func (r *Replica) worked(j job, key string, done bool) {
 	p := &r.membership.move
 	switch j {
 	case jobSettle:
-		p.settling = r.membership.next != nil // else it has to be tried again
+		p.settling = r.membership.next != nil // without a pending view, trySettle must retry
 		return
 	case jobRead:
 		r.membership.reading = false
@@ -236,7 +231,7 @@ func (r *Replica) worked(j job, key string, done bool) {
 	}
 	p.flying--
 	if !done {
-		// The next attempt waits for movePause, because a broken disk can fail it in no time.
+		// The next attempt waits for movePause, because a broken disk can fail it immediately.
 		p.todo = append(p.todo, key)
 		return
 	}

@@ -10,18 +10,16 @@ import (
 // NodeID numbers the nodes of a cluster from 0.
 type NodeID = ring.NodeID
 
-// Placement says which nodes hold a key: the N nodes of its preference list on
-// the ring of all nodes, see package ring, with the N of its keyspace. In a joint
-// view (see [View]) these are the nodes that held it before, too. It is the same
-// at every node with the same view, it is immutable, and it may be used
-// concurrently.
+// Placement determines which nodes hold a key: the N nodes of its preference list on the ring of all nodes, see package
+// ring, with the N of its keyspace. In a joint view (see [View]) they include the key's old replicas. It is the same at
+// every node with the same view, it is immutable, and it may be used concurrently.
 type Placement struct {
 	cfg         Config
 	now, before circle // the same in a settled view
 	joint       bool
 }
 
-// circle is a number of nodes and their ring.
+// circle is a set of nodes and their ring.
 type circle struct {
 	all  nodeSet
 	ring *ring.Ring // nil: every node holds every key
@@ -68,7 +66,7 @@ func newCircle(c *Config, members []Member) (circle, error) {
 	return s, err
 }
 
-// replicas are the first n nodes of a key's preference list.
+// replicas returns the first n nodes of a key's preference list.
 func (s *circle) replicas(key string, n int) nodeSet {
 	if s.ring == nil {
 		return s.all
@@ -81,17 +79,17 @@ func (s *circle) replicas(key string, n int) nodeSet {
 	return found
 }
 
-// Holds says whether a node is one of the key's replicas.
+// Holds reports whether a node is one of the key's replicas.
 func (p *Placement) Holds(n NodeID, key string) bool {
 	return p.voters(key).all().has(n)
 }
 
-// Replicas gives the nodes that hold a key, by number.
+// Replicas returns the nodes that hold a key, by number.
 func (p *Placement) Replicas(key string) []NodeID {
 	return p.AppendReplicas(make([]NodeID, 0, p.cfg.rules(key).N), key)
 }
 
-// AppendReplicas appends the same to nodes.
+// AppendReplicas appends the result of [Placement.Replicas] to nodes.
 func (p *Placement) AppendReplicas(nodes []NodeID, key string) []NodeID {
 	for s := p.voters(key).all(); s != 0; {
 		nodes = append(nodes, s.pop())
@@ -106,7 +104,7 @@ func (p *Placement) Nodes() int { return p.nodes().len() }
 // about to leave.
 func (p *Placement) nodes() nodeSet { return p.now.all | p.before.all }
 
-// voters are the nodes that hold a key.
+// voters returns the nodes that hold a key.
 func (p *Placement) voters(key string) voters {
 	u := p.cfg.rules(key)
 	if u == &ownRules {
@@ -120,14 +118,13 @@ func (p *Placement) voters(key string) voters {
 	return v
 }
 
-// alike says that all nodes hold the same keys of those that are compared.
+// alike reports whether every node holds every key that anti-entropy compares.
 func (p *Placement) alike() bool {
 	return !p.joint && !p.cfg.some(func(u *Rules) bool { return u.Protocol != CASPaxos && u.N < p.now.all.len() })
 }
 
-// fallback gives the first node of a key's preference list that is not in a
-// set. It says no if there is none. Nodes that are about to leave are none: they
-// would take with them what they are given.
+// fallback returns the first node of a key's preference list that is not in asked, if there is one. Leaving nodes are
+// never fallbacks, because their records would leave with them.
 func (p *Placement) fallback(key string, asked nodeSet) (NodeID, bool) {
 	if p.now.ring == nil {
 		return 0, false
@@ -141,33 +138,33 @@ func (p *Placement) fallback(key string, asked nodeSet) (NodeID, bool) {
 	return 0, false
 }
 
-// voters are the nodes whose answers count for a key: a quorum is one of those
-// now and, in a joint view, also one of those before.
+// voters are the nodes whose answers count for a key. A decision needs a quorum of now and, in a joint view, also of
+// before.
 type voters struct{ now, before nodeSet }
 
-// all are the nodes to be asked.
+// all returns the nodes to be asked.
 func (v voters) all() nodeSet { return v.now | v.before }
 
-// add makes another node's answer count as one of a replica's does, now and before.
+// add makes a fallback a voter in both sets.
 func (v *voters) add(n NodeID) {
 	v.now.add(n)
 	v.before.add(n)
 }
 
-// enough says that these nodes are a quorum of the given size.
+// enough reports whether these nodes are a quorum of the given size.
 func (v voters) enough(s nodeSet, size int) bool {
 	return (s&v.now).len() >= size && (v.before == v.now || (s&v.before).len() >= size)
 }
 
-// hopeless says that the other nodes are too few for such a quorum.
+// hopeless reports whether a quorum of the given size is impossible without the nodes in s.
 func (v voters) hopeless(s nodeSet, size int) bool { return !v.enough(v.all()&^s, size) }
 
-// majority says that these nodes are a majority.
+// majority reports whether these nodes are a majority.
 func (v voters) majority(s nodeSet) bool {
 	return 2*(s&v.now).len() > v.now.len() && (v.before == v.now || 2*(s&v.before).len() > v.before.len())
 }
 
-// tooFew tells a client that n of the replicas have done something, and what it takes instead.
+// tooFew returns the error text for a missed quorum, such as "1 of 3 replicas refused; 3 have to answer".
 func (v voters) tooFew(n int, done string, need int, verb string) string {
 	text := fmt.Sprintf("%d of %d replicas %s; %d have to %s", n, v.all().len(), done, need, verb)
 	if v.before != v.now {
@@ -184,8 +181,7 @@ func (s *nodeSet) remove(n NodeID)  { *s &^= 1 << n }
 func (s *nodeSet) add(n NodeID)     { *s |= 1 << n }
 func (s nodeSet) len() int          { return bits.OnesCount64(uint64(s)) }
 
-// after gives the next node of a set that is not empty, and begins again after the
-// last.
+// after returns the node that follows n in a non-empty set, wrapping around.
 func (s nodeSet) after(n NodeID) NodeID {
 	if later := s &^ (1<<n<<1 - 1); later != 0 {
 		s = later
@@ -193,7 +189,7 @@ func (s nodeSet) after(n NodeID) NodeID {
 	return s.pop()
 }
 
-// pop takes the lowest node out of a set that is not empty.
+// pop removes and returns the lowest node of a non-empty set.
 func (s *nodeSet) pop() NodeID {
 	n := NodeID(bits.TrailingZeros64(uint64(*s)))
 	*s &= *s - 1

@@ -1,7 +1,6 @@
 package replica
 
-// A queue holds requests in order of a time. Each request can be in one queue
-// of each link.
+// A queue is an intrusive linked list of requests in time order. A request can be in one queue per link.
 type queue struct {
 	head, tail *request
 	link       int

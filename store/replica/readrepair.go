@@ -1,20 +1,18 @@
 package replica
 
-// ReadRepair says what a read does for replicas that answered with less than
-// the newest record, beyond [Config.WriteBack].
+// ReadRepair selects how a read updates stale replicas, in addition to [Config.WriteBack].
 type ReadRepair uint8
 
 const (
-	// ReadRepairOff: nothing.
+	// ReadRepairOff disables read repair.
 	ReadRepairOff ReadRepair = iota
-	// ReadRepairAsync: the client gets its answer as soon as R replicas have
-	// answered. When all have, or the time is over, the newest record is sent
-	// to those that answered with an older one. Nobody waits for it, and
-	// nobody sends it again.
+	// ReadRepairAsync: the client gets its answer as soon as R replicas have answered. When all have, or the request
+	// times out, the newest record is sent to those that answered with an older one. That message is neither awaited
+	// nor retransmitted.
 	ReadRepairAsync
 )
 
-// String is how the setting is written.
+// String returns "off" or "async".
 func (r ReadRepair) String() string {
 	if r == ReadRepairAsync {
 		return "async"
@@ -38,7 +36,7 @@ func (r *Replica) repairRead(x *request) {
 		return
 	}
 	stale := x.answered &^ x.holders
-	if x.rules.Sloppy { // it is no business of the fallbacks
+	if x.rules.Sloppy { // do not repair fallbacks
 		stale &= r.placement.voters(x.message.Key).all()
 	}
 	m := Message{Type: MsgStore, Boot: r.boot, Round: roundRepair, Key: x.message.Key, Record: x.best}

@@ -2,27 +2,24 @@ package replica
 
 import "fmt"
 
-// This file changes who belongs to the cluster. The next view is agreed on with
-// CASPaxos: a register whose replicas are all members holds the view, and a
-// change is a compare-and-set from the one in force to the next. So of two
-// changes at a time one wins, and whoever proposes one may die at any point.
+// This file changes the membership. A CASPaxos register that all members replicate holds the view, and a change is a
+// compare-and-set from the current view to the next. Only one of two concurrent changes succeeds, and a proposer may
+// crash at any point.
 //
 //	Reconfigure ── settled → joint ──▶ reply      the change is certain
 //	                 every member moves its records, see move.go
 //	any member  ── joint → settled ──▶            the change is through
 //
-// A node need not learn from the register which view is in force: those who do
-// tell the others, and a node that acts in an old view is fenced. But who has
-// proposed a view may die before it has told anybody, and forget it. Each member
-// is a replica of the register. So one that holds a later view there than the one
-// in force, and keeps on hearing nothing of it, reads the register: that completes
-// what was chosen.
+// Most nodes learn a new view from their peers, and a node that acts in an old view is fenced. However, a proposer may
+// crash before it has stored or announced the view. A member whose copy of the register keeps showing a later view than
+// its own therefore reads the register, which completes the choice.
 
 // reconfigure begins the change that a client asks for.
 func (r *Replica) reconfigure(q *Request) {
 	v := &r.membership.view
 	refuse := func(format string, args ...any) {
-		r.out.Replies = append(r.out.Replies, Reply{ID: q.ID, Err: &Error{Code: CodeInvalid, Definite: true, Text: fmt.Sprintf(format, args...)}})
+		err := &Error{Code: CodeInvalid, Definite: true, Text: fmt.Sprintf(format, args...)}
+		r.out.Replies = append(r.out.Replies, Reply{ID: q.ID, Err: err})
 	}
 	switch {
 	case r.cfg.Gossip == 0:
@@ -49,18 +46,16 @@ func (r *Replica) reconfigure(q *Request) {
 	r.proposeView(*q, &next, noJob)
 }
 
-// trySettle ends the change that is under way once it may be ended.
+// trySettle proposes the view that ends the current change, once that is safe.
 //
-// A write that was complete before the joint view was acknowledged by W replicas
-// while they were in the view before. Each node that has moved its records has
-// made sure that W of the new replicas of each have it, or a newer one. Where at
-// most W-1 nodes have not moved theirs, one of those W has. Writes since then are
-// at W of the new replicas anyhow. So R of those see it, if R and W overlap.
+// A write that completed before the joint view was acknowledged by W replicas in the old view. A node that has moved
+// its records has ensured that W new replicas hold each of them, or a newer one. If at most W-1 nodes have not
+// finished, one of the write's W replicas has. Later writes reach W new replicas anyway. A read of R new replicas
+// therefore sees every write, if R and W overlap.
 //
-// As long as one that has not moved is alive it is waited for. A node whose disk
-// is lost cannot move anything. It counts like any other, unless all that are
-// missing are lost: then its data is given up, as the one who asked for the
-// change has said. That can only lose what fewer than W others had.
+// The change waits for every live node that has not finished. A node whose disk is lost cannot move anything, and
+// counts as unfinished. If all unfinished nodes are lost, their data is abandoned, as [Change.Lost] requested. That can
+// lose only writes that fewer than W other nodes held.
 func (r *Replica) trySettle() {
 	v := &r.membership.view
 	if !v.joint() || r.membership.move.settling || !r.membership.member {
@@ -80,7 +75,7 @@ func (r *Replica) trySettle() {
 	if missing > r.cfg.leastQuorum()-1 && !given {
 		return
 	}
-	for _, m := range v.Members { // the first that lives does it
+	for _, m := range v.Members { // the first live member proposes
 		if m.ID == r.cfg.ID {
 			break
 		}
@@ -93,7 +88,7 @@ func (r *Replica) trySettle() {
 	r.proposeView(Request{}, &next, jobSettle)
 }
 
-// leastQuorum is the smallest number of replicas that acknowledge a write, or that
+// leastQuorum returns the smallest number of replicas that acknowledge a write, or that
 // answer a read.
 func (c *Config) leastQuorum() int {
 	least := c.quorum()
@@ -122,8 +117,7 @@ func (r *Replica) proposeView(q Request, next *View, j job) {
 	r.propose(&q, j)
 }
 
-// readRegister reads the register if this node's own copy has had a later view for
-// two calls.
+// readRegister reads the register if this node's own copy has had a later view in two consecutive calls.
 func (r *Replica) readRegister() {
 	p := &r.membership
 	later := uint64(0)
@@ -140,17 +134,16 @@ func (r *Replica) readRegister() {
 	}
 }
 
-// agreed takes the end of a proposal about the register: what is told is the
-// view that was agreed on, be it the proposed one or another. It says whether the
-// request has to begin again, because only a new epoch with the same members came
-// first.
+// agreed learns the chosen view from a completed proposal on the register; it may differ from the proposed view. It
+// reports whether the request will be retried, because an epoch with the same members preempted it.
 func (r *Replica) agreed(x *proposal) (again bool) {
 	value := x.request.Value
 	if x.request.Op == Get {
 		value = x.told.Value
 	} else if x.told.Err != nil {
 		value = x.told.Value
-		x.told = Reply{Err: &Error{Code: CodeUnavailable, Definite: true, Text: "another change of the members came first: look at them, and ask again"}}
+		x.told = Reply{Err: &Error{Code: CodeUnavailable, Definite: true,
+			Text: "another change of the members came first: look at them, and ask again"}}
 	}
 	v, err := decodeView(value)
 	if err != nil {
@@ -166,7 +159,7 @@ func (r *Replica) agreed(x *proposal) (again bool) {
 	return true
 }
 
-// reconfigureAgain takes up the requests that a new epoch came before.
+// reconfigureAgain retries the requests that a new epoch preempted.
 func (r *Replica) reconfigureAgain() {
 	p := &r.membership
 	if p.next != nil {

@@ -2,9 +2,8 @@ package replica
 
 import "slices"
 
-// This file repairs the records of CASPaxos that damage.go finds lost. Such a
-// record held a promise too, and no peer knows what was promised. But it need not
-// be known, only outbid:
+// This file repairs lost CASPaxos records; see damage.go. Such a record also held a promise, which no peer knows. The
+// repair does not recover that promise, but replaces it with a higher one:
 //
 //	damaged record found
 //	   │ void      "count nothing that I promised or accepted for this key"
@@ -14,70 +13,63 @@ import "slices"
 //	   ├──────────▶ every other replica: prepare, accept
 //	   ▼
 //	write what that majority has now, with that ballot as the promise, and
-//	speak for the key again once it is durable
+//	serve the key again once it is durable
 //
 // The node refuses meanwhile, and so its own acceptor has no part in the ballot.
 //
-// Why this is enough. Say that a majority has decided with the help of this
-// acceptor's lost record: proposer p has counted its promise of ballot d, or that
-// it has accepted d, or a get has counted what it had accepted. Let b be the
-// ballot of the repair.
+// Correctness: suppose that a majority included this acceptor's lost record. That is, proposer p counted its promise or
+// its acceptance of ballot d, or a get counted its accepted value. Let b be the ballot of the repair.
 //
 //  1. p counted it before it confirmed the void: afterwards the acceptor is among
 //     those that have refused p's rounds. So before b was prepared all others of
 //     p's majority had promised d, or accepted it, too. (A round that p had begun
 //     and not decided goes on without this acceptor. An accept that p has sent is
 //     one that was decided on.)
-//  2. They are at least N/2, rounded down, of the N-1 other replicas, and b has more than N/2 of the same N-1. So one of the others is in
-//     both.
-//  3. If that one had promised d, b is above d, or it would not have promised b.
-//     The acceptor promises b from now on, and takes nothing between. So it still
-//     keeps its promise of d, though it does not know it.
-//  4. If that one had accepted d, the promise of b has told so. The value of b is
-//     that of d or what later ballots have made of it, and the acceptor has that.
+//  2. Those are at least N/2, rounded down, of the N-1 other replicas, and b needs more than N/2 of
+//     the same N-1. So the two sets have a replica in common.
+//  3. If that replica had promised d, then b is above d, or it would not have promised b. The
+//     acceptor refuses everything until it promises b, so it keeps its forgotten promise of d.
+//  4. If that replica had accepted d, its promise of b reported that. The value of b, which the
+//     acceptor stores, is that of d or a successor of it.
 //
-// An accept of d that is still on its way to the others changes nothing: those
-// that have promised b refuse it, and they are a majority. So does this acceptor,
-// once it is back.
+// An accept of d that is still in flight has no effect: the majority that promised b rejects it, and so does this
+// acceptor after the repair.
 //
-// Step 3 is what the void is for. Without it p could count the old promise of d
-// after the repair, together with a new one of a replica that has accepted b,
-// where b is below d. Another proposer, between b and d, would have its majority
-// with this acceptor, which has forgotten d, and p would know nothing of it.
+// Step 3 depends on the void. Without it p could count the old promise of d after the repair, together with a new one
+// of a replica that has accepted b, where b is below d. Another proposer, between b and d, would have its majority with
+// this acceptor, which has forgotten d, and p would know nothing of it.
 //
-// Others may lose their record of the key at the same time, or have lost it since
-// they answered p. The one of step 2 takes part in b, so its own repair, by ballot
-// c, is through by then. It had voided its answers to p, so that p had decided
-// before c was prepared; hence c is above d and has its value, and so has b, which
-// it promised later. If too many have lost it no ballot finds its majority, and all
-// of them go on refusing.
+// Other replicas may lose their records concurrently, or after answering p. The common replica of step 2 takes part in
+// b, so its own repair, with ballot c, is complete. It had voided its answers to p, so p decided before c was prepared.
+// Hence c is above d and carries its value, and so does b, which that replica promised later. If too many replicas have
+// lost the record, no ballot gets a majority, and they all keep refusing.
 //
-// A proposer that has crashed has sent what it has decided on, which is the case
-// above. Its next incarnation counts nothing and confirms that.
+// A crashed proposer sent only accepts that it had decided on, which the argument covers. Its next incarnation counts
+// no old answers, and confirms the void.
 //
-// In a joint view a majority is one of both sets of replicas. This acceptor is in
-// one of them or in both. Step 2 is true of any set that it is in, and where it is
-// in none both majorities share a replica anyhow. When the view changes the repair
-// begins again with the void, as proposers begin with new rounds. A node that is
-// left behind in an earlier view may still count old answers, and confirms
-// nothing. But all that it counts was answered in that view, by the one of step 2
-// as well, and b was promised in a later one.
+// A joint view needs a majority of both replica sets. Step 2 holds for each set that contains this acceptor, and in any
+// other set the two majorities intersect anyway. When the view changes, the repair restarts with the void, and
+// proposers restart their rounds. A node that remains in an earlier view may still count old answers, and confirms
+// nothing. However, all those answers, including the common replica's, were given in that view, and b was promised in a
+// later one.
 //
-// It needs a majority of the replicas without this one. With N = 1 or 2 there is
-// none: the replica refuses the key for good.
+// Repair needs a majority of the replicas without this one. With N = 1 or 2 there is none, and the replica refuses the
+// key permanently.
 
-// relearn begins a ballot for the value of a key of which everybody has voided
-// what this acceptor has said.
+// relearn starts the ballot of a repair, after all nodes have confirmed the void.
 func (r *Replica) relearn(p *mend) {
-	p.retryAt = 0 // when the ballot has come to nothing
+	p.retryAt = 0 // relearned schedules a retry if the ballot fails
 	key := p.message.Key
-	x := &proposal{request: Request{Op: Get, Key: key}, job: jobRelearn, voters: r.placement.voters(key), deadline: r.now.Mono + r.cfg.Timeout}
+	x := &proposal{
+		request: Request{Op: Get, Key: key}, job: jobRelearn,
+		voters: r.placement.voters(key), deadline: r.now.Mono + r.cfg.Timeout,
+	}
 	x.at = x.deadline
 	r.proposer.alarms.add(x)
 	r.enqueue(x)
 }
 
-// relearned takes the end of that ballot.
+// relearned handles the result of a repair's ballot.
 func (r *Replica) relearned(x *proposal) {
 	for i, p := range r.mends {
 		if p.message.Key != x.request.Key {
@@ -101,18 +93,17 @@ func (r *Replica) relearned(x *proposal) {
 	}
 }
 
-// voidProposals takes an acceptor out of the rounds under way for a key. It counts
-// as one that has refused.
+// voidProposals marks an acceptor as having refused all rounds in progress for a key.
 func (r *Replica) voidProposals(acceptor NodeID, key string) {
 	r.proposer.held.take(key)
-	for _, x := range slices.Clone(r.proposer.alarms) { // going on with one may end others
+	for _, x := range slices.Clone(r.proposer.alarms) { // advancing one proposal may retire others
 		if x.place < 0 || x.step == stepWaiting || x.request.Key != key || !x.voters.all().has(acceptor) || x.rivals.has(acceptor) {
 			continue
 		}
 		x.answered.remove(acceptor)
 		x.holders.remove(acceptor)
 		x.refused.add(acceptor)
-		if acceptor != r.cfg.ID { // else one of them is just at work
+		if acceptor != r.cfg.ID { // a local void may occur while a proposal is being handled
 			r.tally(x)
 		}
 	}

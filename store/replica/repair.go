@@ -2,11 +2,9 @@ package replica
 
 import "time"
 
-// This file is anti-entropy: each replica compares its records with one peer
-// after the other, and both get what they lack. It spreads what a replica has
-// missed while it was down or cut off, or lost with its disk, whether anybody
-// reads it or not (Demers et al., PODC 1987; with Merkle trees, as in Dynamo,
-// SOSP 2007).
+// This file implements anti-entropy: each replica compares its records with one peer after the other, and both get what
+// they lack. It spreads what a replica has missed while it was down or cut off, or lost with its disk, even for keys
+// that are never read (Demers et al., PODC 1987; with Merkle trees, as in Dynamo, SOSP 2007).
 //
 //	asker                               peer
 //	  │── MsgTree root, my sum ─────────▶│
@@ -19,29 +17,23 @@ import "time"
 //	  │── MsgQuery what is newer there ─▶│
 //	  │◀──────────── MsgRecord ──────────│
 //
-// What travels is proportional to what differs. Of a range that is empty on one
-// side the keys are asked for at once.
+// Traffic is proportional to the difference. If a range is empty on one side, its keys are requested immediately.
 //
-// The peer keeps no state: it answers each message for itself. The asker has a
-// bounded number of messages in flight, sends again what is not answered, and
-// gives the peer up when that does not help; its next turn comes. Nothing here
-// depends on what happened before a restart of either.
+// The peer is stateless. The asker bounds its messages in flight, retransmits unanswered ones, and eventually abandons
+// the peer until its next turn. No state needs to survive a restart of either node.
 //
-// Records travel as stores and queries, with everything that holds for those,
-// and sums and keys are told when all that was written here before is durable.
-// A record that is still on its way to this disk is left for the next
-// comparison. One that is damaged is left out: then the peer sends its own,
-// and this node finds the damage, and mends it as damage.go says.
+// Records are sent in ordinary stores and queries. Sums and key lists are sent once all earlier local writes are
+// durable. A record that is not durable yet waits for the next comparison. A damaged record is omitted, so the peer
+// sends its own copy, and this node then detects the damage and repairs it; see damage.go.
 
 // The bounds of a comparison.
 const (
 	repairFlight = 8   // messages to the peer without an answer
-	repairTries  = 5   // how often one is sent before the peer is given up
-	listKeys     = 256 // in one MsgKeys, about
+	repairTries  = 5   // transmissions of a message before the peer is abandoned
+	listKeys     = 256 // approximate limit for one MsgKeys
 	listBytes    = 64 << 10
-	// At the start the tree is counted, countKeys at a time, so that requests
-	// wait for one such step at most. The pause lets the requests have most of
-	// the time.
+	// The tree is built in steps of countKeys keys, so a request waits for at most one step. The pause between steps
+	// leaves most of the time to requests.
 	countKeys  = 1000
 	countPause = 2 * time.Millisecond
 )
@@ -49,12 +41,10 @@ const (
 // repair is the state of anti-entropy: the tree, and this node's comparison with
 // a peer.
 type repair struct {
-	// trees[p] is of the keys that peer p and this node both hold. If all
-	// nodes hold all keys, all are one.
+	// trees[p] covers the keys that both peer p and this node hold. If alike is set, all entries share one tree.
 	trees []*tree
 	alike bool // all nodes hold all keys
-	// Keys whose hash is below counted are in the tree. At the start the rest
-	// are only in Storage; then whole is set.
+	// Keys whose hash is below counted are in the trees. whole is set once all keys are.
 	counted uint64
 	whole   bool
 	recount []uint64      // first hashes of leaves that may be wrong
@@ -68,14 +58,13 @@ type repair struct {
 	stats   RepairStats
 }
 
-// work is a span whose sums have to be compared; or if to is not 0 the keys from
-// the span's first hash to this one.
+// work is a span whose sums must be compared. If to is not 0, the keys with hashes in [from, to] are compared instead.
 type work struct {
 	span
 	to uint64
 }
 
-// fix is a key whose record one of the two has to get.
+// fix is a key whose record must be pushed to the peer or pulled from it.
 type fix struct {
 	key  string
 	push bool
@@ -90,16 +79,16 @@ type flight struct {
 
 // RepairStats counts what this node's comparisons have done since its start.
 type RepairStats struct {
-	Counting   bool   // the tree is not whole yet; nothing is compared before it is
-	Finished   uint64 // comparisons that came to their end
+	Counting   bool   // the tree is still being built, so comparisons have not begun
+	Finished   uint64 // completed comparisons
 	Abandoned  uint64 // given up: the peer did not answer, or refused
 	Lists      uint64 // lists of keys that were compared
 	Pushed     uint64 // records the peer was sent
 	Pulled     uint64 // records the peer was asked for
-	Unreadable uint64 // damaged records met, each time; they are not spread
+	Unreadable uint64 // encounters with damaged records, which are not sent
 }
 
-// RepairStats gives the counts of anti-entropy; all zero without it.
+// RepairStats returns the counts of anti-entropy; all zero without it.
 func (r *Replica) RepairStats() RepairStats {
 	if r.repair == nil {
 		return RepairStats{}
@@ -109,14 +98,14 @@ func (r *Replica) RepairStats() RepairStats {
 	return s
 }
 
-// newRepair is the state of a node that has not counted its keys yet.
+// newRepair returns the initial state, with empty trees.
 func newRepair(id NodeID, p *Placement) *repair {
 	r := &repair{wake: 1, peer: id}
 	r.plant(p)
 	return r
 }
 
-// plant makes the trees, empty.
+// plant creates empty trees for a placement.
 func (p *repair) plant(at *Placement) {
 	p.alike = at.alike()
 	p.trees = nil
@@ -134,7 +123,7 @@ func (p *repair) plant(at *Placement) {
 	}
 }
 
-// shared says whether a key is compared with a peer: both hold it.
+// shared reports whether a key is compared with a peer: both hold it.
 func (r *Replica) shared(key string, peer NodeID) bool {
 	if r.cfg.rules(key).Protocol == CASPaxos {
 		return false
@@ -143,7 +132,7 @@ func (r *Replica) shared(key string, peer NodeID) bool {
 	return holders.has(peer) && holders.has(r.cfg.ID)
 }
 
-// repairDeadline is when repairTick is due; 0 means never.
+// repairDeadline returns when repairTick is due; 0 means never.
 func (r *Replica) repairDeadline() time.Duration {
 	switch {
 	case r.repair == nil:
@@ -154,7 +143,7 @@ func (r *Replica) repairDeadline() time.Duration {
 	return r.repair.wake
 }
 
-// repairTick does what is due: counts on, sends again, or begins a comparison.
+// repairTick continues building the trees, retransmits, or begins a comparison, whichever is due.
 func (r *Replica) repairTick() {
 	p := r.repair
 	if p == nil || !r.membership.member {
@@ -179,8 +168,7 @@ func (r *Replica) repairTick() {
 	}
 }
 
-// repairOn sends what may be sent now, and ends the comparison when nothing is
-// left to do.
+// repairOn sends messages up to repairFlight, and ends the comparison when nothing is left to do.
 func (r *Replica) repairOn() {
 	p := r.repair
 	for len(p.flights) < repairFlight {
@@ -214,7 +202,7 @@ func (r *Replica) repairOn() {
 	}
 }
 
-// repairEnd leaves the peer until its next turn.
+// repairEnd ends the comparison and schedules the next one.
 func (r *Replica) repairEnd() {
 	p := r.repair
 	clear(p.flights)
@@ -232,7 +220,7 @@ func (r *Replica) repairSend(m *Message) {
 	r.send(r.repair.peer, m)
 }
 
-// repairResend repeats what the peer has not answered, or gives the peer up.
+// repairResend retransmits unanswered messages, or abandons the peer after repairTries.
 func (r *Replica) repairResend() {
 	p := r.repair
 	for i := range p.flights {
@@ -252,7 +240,7 @@ func (r *Replica) repairResend() {
 	r.repairOn()
 }
 
-// repairKey makes one of the two get a record.
+// repairKey pushes or pulls one record.
 func (r *Replica) repairKey(x fix) {
 	rec, seq, err := r.current(x.key)
 	switch {
@@ -269,7 +257,7 @@ func (r *Replica) repairKey(x fix) {
 	}
 }
 
-// onRepairAnswer takes the peer's answer to what this node has in flight. Late
+// onRepairAnswer handles the peer's answer to what this node has in flight. Late
 // and repeated ones, and those to an earlier incarnation, change nothing.
 func (r *Replica) onRepairAnswer(from NodeID, m *Message) {
 	p := r.repair
@@ -305,8 +293,8 @@ func (r *Replica) onRepairAnswer(from NodeID, m *Message) {
 	r.repairOn()
 }
 
-// pulled takes a record that the peer was asked for. Where records are merged
-// each may have what the other lacks, so that the peer gets this one, too.
+// pulled joins a record from the peer with the local one. Causal records may each contain what the other lacks, in
+// which case it also pushes the local record.
 func (r *Replica) pulled(key string, theirs *Record) {
 	rec, seq, err := r.current(key)
 	if err != nil {
@@ -327,8 +315,7 @@ func (r *Replica) pulled(key string, theirs *Record) {
 	}
 }
 
-// answers says whether m can be the answer to what was asked. Its sender may be
-// anything.
+// answers reports whether m, which is untrusted, is a well-formed answer to asked.
 func answers(m, asked *Message) bool {
 	switch m.Type {
 	case MsgRefuse:
@@ -345,7 +332,7 @@ func answers(m, asked *Message) bool {
 	return m.Type == MsgStored && asked.Type == MsgStore
 }
 
-// compareSums goes down into the parts of a range that differ.
+// compareSums queues the subranges whose sums differ.
 func (r *Replica) compareSums(s span, theirs []uint64) {
 	mine := r.repair.trees[r.repair.peer].sums(s)
 	for i := len(theirs) - 1; i >= 0; i-- { // the first part comes off the stack first
@@ -360,7 +347,7 @@ func (r *Replica) compareSums(s span, theirs []uint64) {
 	}
 }
 
-// compareKeys finds out who lacks what among the keys of a range.
+// compareKeys compares the key lists of a range, and queues the pushes and pulls.
 func (r *Replica) compareKeys(from, last uint64, t *Tree) {
 	p := r.repair
 	keys, to, err := r.list(p.peer, from, last)
@@ -386,7 +373,7 @@ func (r *Replica) compareKeys(from, last uint64, t *Tree) {
 	}
 }
 
-// stamps are the versions whose hash is between from and to, for looking up.
+// stamps indexes by key the versions whose hash is in [from, to].
 func stamps(keys []Version, from, to uint64) map[string]Stamp {
 	m := make(map[string]Stamp, len(keys))
 	for _, v := range keys {
@@ -397,8 +384,8 @@ func stamps(keys []Version, from, to uint64) map[string]Stamp {
 	return m
 }
 
-// merges says that there may be something in the peer's record of a key, whatever
-// the stamps say.
+// merges reports whether the peer has a causal record of the key, which may add to the local one regardless of the
+// order of their stamps.
 func (r *Replica) merges(key string, theirs Stamp) bool {
 	return theirs != Stamp{} && r.cfg.rules(key).Stamps == Causal
 }
@@ -423,14 +410,13 @@ func (r *Replica) onTree(from NodeID, m *Message) {
 		sums := p.trees[from].sums(s)
 		answer.Tree.Sums = sums[:]
 	}
-	// It tells of everything written so far.
+	// The answer reflects all writes so far, so it waits for the last one.
 	r.sendDurable(r.gate.last(), from, &answer)
 }
 
-// list gives the keys that this replica and a peer hold from one hash to another,
-// or until the list is full, and up to which hash that is. A leaf that is listed is also
-// counted anew, so that a record which turned out to be damaged counts as
-// missing. What is listed is durable with the last ticket of the gate.
+// list returns the keys shared with a peer whose hashes are in [from, end], and the last hash covered, which is below
+// end if the list is full. Listing exactly one leaf also recomputes its sum, so that damaged records count as missing.
+// The listed versions are durable once the gate's last ticket is.
 func (r *Replica) list(peer NodeID, from, end uint64) (keys []Version, to uint64, err error) {
 	p := r.repair
 	to = end

@@ -5,13 +5,10 @@ import (
 	"time"
 )
 
-// Replica is one node: the coordinator of its clients' requests
-// (coordinator.go, and with CASPaxos caspaxos.go), a replica of its share of the
-// keys (local.go, acceptor.go) that fetches again what its disk has damaged
-// (damage.go, relearn.go), the gate between what it holds and what it may tell (gate.go),
-// and its part in keeping the replicas alike (readrepair.go, repair.go). With
-// sloppy quorums it also stands in for others (sloppy.go), and gives them what it
-// was given for them (handoff.go).
+// Replica is one node. It coordinates its clients' requests (coordinator.go, caspaxos.go), stores its share of the keys
+// (local.go, acceptor.go), and holds back answers until they are durable (gate.go). It repairs corrupt records
+// (damage.go, relearn.go) and stale ones (readrepair.go, repair.go). With sloppy quorums it also acts as a fallback
+// (sloppy.go) and hands off the resulting records (handoff.go).
 type Replica struct {
 	cfg       Config
 	placement *Placement
@@ -20,15 +17,15 @@ type Replica struct {
 	now       Now // of the input being handled
 
 	// The coordinator.
-	lastID   uint64 // of the requests so far; the ID of their messages
-	lastSeq  uint64 // of the stamps issued so far
-	counter  int64  // the highest logical counter issued or seen, see issue
+	lastID   uint64 // the latest message ID
+	lastSeq  uint64 // the latest Seq of a stamp or dot
+	counter  int64  // the highest logical counter seen; raised by see
 	requests map[uint64]*request
 	// The two queues are in order of time because Timeout and Retry are the
 	// same for all requests.
 	byDeadline, byRetry queue
-	free                *request // requests to use again, linked by their first link
-	proposer            proposer // with CASPaxos it does the work instead
+	free                *request // free list, linked through link[0]
+	proposer            proposer // coordinates CASPaxos keys
 
 	silent nodeSet // the nodes that are suspected to be down, see suspect
 
@@ -37,8 +34,8 @@ type Replica struct {
 	// doubtful are the keys whose record Storage shows although making it
 	// durable failed, see Failed.
 	doubtful map[string]struct{}
-	// Lost records: those being fetched, in order of their detection, and
-	// those that no peer can tell, to report each once.
+	// mends are the repairs in progress, in order of detection. hopelessKeys are the unrepairable keys that were
+	// already reported.
 	mends        []*mend
 	hopelessKeys map[string]struct{}
 	minted       minter // of causal stamps
@@ -103,8 +100,7 @@ func New(cfg Config, boot uint64, s Storage) (*Replica, error) {
 // Placement says which nodes hold a key.
 func (r *Replica) Placement() *Placement { return r.placement }
 
-// Receive takes a message from another node, which it neither changes nor keeps. What
-// makes no sense is ignored.
+// Receive handles a message from another node. It does not modify or retain m, and ignores invalid messages.
 func (r *Replica) Receive(now Now, from NodeID, m *Message) {
 	if from >= MaxNodes || from == r.cfg.ID {
 		return
@@ -122,18 +118,17 @@ func (r *Replica) Receive(now Now, from NodeID, m *Message) {
 	r.dispatch(from, m)
 }
 
-// Request takes a client's request. The key and value must not change any
-// more. Its Reply comes at once, or during a later input.
+// Request starts a client's request. The key and value must not change afterwards. Its Reply comes at once, or during a
+// later input.
 func (r *Replica) Request(now Now, q Request) {
 	r.now = now
 	r.begin(&q)
 }
 
-// Tick sends again what was not answered and gives up what took too long.
-// Calling it early is harmless.
+// Tick retransmits messages, times out requests and runs background tasks. Calling it early is harmless.
 func (r *Replica) Tick(now Now) {
 	r.now = now
-	r.repairTick() // first, since it scans: nothing of this input has been written yet
+	r.repairTick() // first, because its scans would miss the writes of this input
 	r.scrubTick()
 	r.membershipTick()
 	r.handoffTick()
@@ -143,13 +138,13 @@ func (r *Replica) Tick(now Now) {
 	r.wakeProposals()
 }
 
-// Deadline is when Tick is due, on Now.Mono; 0 means never.
+// Deadline returns when Tick is due, on Now.Mono; 0 means never.
 func (r *Replica) Deadline() time.Duration {
 	due := sooner(r.proposer.alarms.first(), r.mendDeadline())
 	if first := r.byDeadline.head; first != nil {
 		due = sooner(due, min(first.deadline, r.byRetry.head.retryAt))
 	}
-	if r.membership.member { // a node that is none only answers
+	if r.membership.member { // a non-member runs no background tasks
 		due = sooner(due, r.membershipDeadline())
 		due = sooner(due, r.repairDeadline())
 		due = sooner(due, r.scrubDeadline())
@@ -166,8 +161,7 @@ func sooner(a, b time.Duration) time.Duration {
 	return a
 }
 
-// Persisted says that everything up to seq is durable, and lets out what
-// waited for it, in order.
+// Persisted records that all writes up to seq are durable, and releases the messages that waited for them, in order.
 func (r *Replica) Persisted(now Now, seq uint64) {
 	r.now = now
 	for seq = min(seq, r.last.Seq); r.gate.done < seq; {
@@ -183,23 +177,21 @@ func (r *Replica) Persisted(now Now, seq uint64) {
 	r.enter()
 }
 
-// Failed says that writes up to seq could not be made durable. Some of them
-// may be durable nevertheless. Whoever waited for one is refused.
+// Failed records that the writes up to seq could not be made durable, although some may be. Each answer that waited for
+// one becomes a refusal.
 //
-// Storage may show a record that failed, and the next start may show it or not. So
-// this node must not speak for it: the key is doubtful, and the record is
-// written again, under a new ticket, before anyone is told of it. (That later
-// writes became durable proves nothing about a write that failed: an operating
-// system may drop a dirty page after reporting the error once.)
+// Storage may show a failed write, which may or may not survive a restart. The key is therefore marked doubtful, and
+// its record is rewritten under a new ticket before it is revealed. A later successful sync proves nothing about the
+// failed write, because an operating system may drop a dirty page after reporting the error once.
 func (r *Replica) Failed(now Now, seq uint64, err error) {
 	r.now = now
 	r.leaveBehind(seq)
 	for seq = min(seq, r.last.Seq); r.gate.done < seq; {
 		waiting, key := r.gate.pop()
-		if !r.gate.holds(key) { // a later write of the key is still under way
+		if !r.gate.holds(key) { // a later pending write would supersede the failed one
 			r.doubtful[key] = struct{}{}
 		}
-		r.strayed(key) // one that was being taken out may still be there
+		r.strayed(key) // the removal of a stray may have failed
 		for w := waiting; w != none; {
 			var to NodeID
 			var m Message
@@ -213,9 +205,8 @@ func (r *Replica) Failed(now Now, seq uint64, err error) {
 	r.moveFailed()
 }
 
-// Reopened says that the driver has opened its storage again after a failure:
-// all that Storage shows is durable, and nothing is in doubt any more. Every
-// write so far was told as durable or failed before.
+// Reopened records that the driver has reopened its storage after a failure, so that everything in Storage is durable.
+// The driver must first have reported every write with Persisted or Failed.
 func (r *Replica) Reopened() {
 	clear(r.doubtful)
 	r.recountAll()
@@ -223,8 +214,7 @@ func (r *Replica) Reopened() {
 	r.collectAgain()
 }
 
-// Take returns what the inputs since the last call have led to. It is valid until the
-// next call.
+// Take returns the output of all inputs since the last call. It is valid until the next call.
 func (r *Replica) Take() *Output {
 	r.out, r.last = r.last, r.out
 	r.last.Seq = r.gate.issued
@@ -237,7 +227,7 @@ func (r *Replica) Take() *Output {
 	return r.last
 }
 
-// dispatch gives a message to the part of the node it is for.
+// dispatch routes a message to its handler.
 func (r *Replica) dispatch(from NodeID, m *Message) {
 	switch m.Type {
 	case MsgQuery:
@@ -284,11 +274,10 @@ func (r *Replica) dispatch(from NodeID, m *Message) {
 	}
 }
 
-// send puts a message on its way. The node's messages to itself take the same
-// path as everyone's, but for the network.
+// send outputs a message, or dispatches it directly if it is addressed to this node.
 func (r *Replica) send(to NodeID, m *Message) {
 	if to == r.cfg.ID {
-		if m.Epoch == 0 || m.Epoch == r.epoch() { // else it waited for the disk meanwhile
+		if m.Epoch == 0 || m.Epoch == r.epoch() { // otherwise the epoch changed while m waited for the disk
 			r.dispatch(to, m)
 		}
 		return

@@ -5,30 +5,28 @@ import (
 	"time"
 )
 
-// This file looks for damage before a client meets it. A record that nobody reads
-// is damaged for as long as it takes until the other copies are, too; and
-// anti-entropy does not notice, since the tree it compares was counted when the
-// record was whole. So the node reads all its records again and again, slowly. What
-// it finds is repaired as damage.go says.
+// This file detects corruption before a client does. A record that is never read could stay corrupt until its other
+// copies are corrupt too. Anti-entropy does not notice, because its tree was built while the record was intact. The
+// node therefore reads all its records continuously, at a low rate, and repairs them as damage.go describes.
 
 // scrubPage is how many records are read for one input.
 const scrubPage = 64
 
-// scrubber is how far a pass has come.
+// scrubber is the progress of a pass.
 type scrubber struct {
-	from  uint64 // the hash to go on at
+	from  uint64 // the first hash of the next page
 	at    time.Duration
 	stats ScrubStats
 
-	// The page being read. It lies here, and visit is made once, so that reading
-	// takes no memory: a store is read for as long as it lives.
+	// The state of the current page. It is stored here, and visit is created once, so that continuous scrubbing does
+	// not allocate.
 	keys       int
 	last, next uint64
 	damaged    []string
 	visit      func(key string, _ Stamp, err error) bool
 }
 
-// see takes note of one record, and says whether the page goes on.
+// see visits one record, and reports whether the page continues.
 func (p *scrubber) see(key string, _ Stamp, err error) bool {
 	h := KeyHash(key)
 	if p.keys >= scrubPage && h != p.last {
@@ -50,10 +48,9 @@ type ScrubStats struct {
 	Found  uint64 // damaged ones, each time
 }
 
-// ScrubStats tells what scrubbing has done.
 func (r *Replica) ScrubStats() ScrubStats { return r.scrub.stats }
 
-// scrubDeadline is when scrubTick is due; 0 means never.
+// scrubDeadline returns when scrubTick is due; 0 means never.
 func (r *Replica) scrubDeadline() time.Duration {
 	if r.cfg.Scrub == 0 || !r.membership.member {
 		return 0
@@ -70,13 +67,13 @@ func (r *Replica) scrubTick() {
 	if p.visit == nil {
 		p.visit = p.see
 	}
-	p.keys, p.last, p.next, p.damaged = 0, p.from, 0, p.damaged[:0] // next: unless there is more
+	p.keys, p.last, p.next, p.damaged = 0, p.from, 0, p.damaged[:0] // next stays 0 on the last page
 	err := r.store.Scan(p.from, p.visit)
 	p.stats.Read += uint64(p.keys)
 	p.stats.Found += uint64(len(p.damaged))
 	p.at = r.now.Mono + max(time.Duration(p.keys), 1)*time.Second/time.Duration(r.cfg.Scrub)
 	switch {
-	case err != nil && !errors.Is(err, ErrGap): // from the beginning, later
+	case err != nil && !errors.Is(err, ErrGap): // restart the pass later
 		p.from, p.at = 0, r.now.Mono+max(time.Second, r.cfg.Timeout)
 	case p.next == 0:
 		p.stats.Passes++
@@ -89,19 +86,19 @@ func (r *Replica) scrubTick() {
 	}
 }
 
-// scrubPause is between two passes, however few records there are.
+// scrubPause is the minimum time between two passes.
 const scrubPause = 100 * time.Millisecond
 
-// scrubbed begins to repair what was found.
+// scrubbed starts the repair of a damaged record.
 func (r *Replica) scrubbed(key string) {
 	switch {
 	case r.gate.holds(key): // it is being replaced
-	case key == viewKey: // not of the peers; the view is in force here, so it is known
+	case key == viewKey: // a local record, which is restored from memory
 		r.out.Damage = append(r.out.Damage, Damage{Key: key})
 		rec := r.membership.view.record()
 		r.write(key, Record{}, rec)
 		r.out.Damage = append(r.out.Damage, Damage{Key: key, Repaired: true, Stamp: rec.Stamp})
 	default:
-		_, _, _ = r.current(key) // it takes note
+		_, _, _ = r.current(key) // current starts the repair
 	}
 }

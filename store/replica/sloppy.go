@@ -1,25 +1,20 @@
 package replica
 
-// This file is the sloppy quorum (DeCandia et al., "Dynamo: Amazon's Highly
-// Available Key-value Store", SOSP 2007, section 4.6): where replicas of a key,
-// its homes, cannot be reached, the next nodes of its preference list take their
-// place, so that a request succeeds while enough nodes of any kind answer.
+// This file implements the sloppy quorum (DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP
+// 2007, section 4.6): where replicas of a key, its homes, cannot be reached, the next nodes of its preference list take
+// their place, so that a request succeeds while enough nodes of any kind answer.
 //
 //	preference list   1   2   3 │ 0   4        N = 3: the homes are 1, 2, 3
 //	asked             ✓   ✗   ✓   ✓            2 is silent: 0 stands in for it
 //
-// The fallback answers as a replica does. What it is given to store is a stray
-// from then on: it is kept like any record, and handed to the homes when they
-// are back, see handoff.go.
+// A fallback answers like a replica. The records that it stores are strays, which it hands off to the homes when they
+// are reachable again; see handoff.go.
 //
-// Every node that was asked counts, homes and fallbacks alike, so two quorums
-// of one key need not share a node: a write at one side of a partition and a
-// read at the other, each with fallbacks of its own side, do not meet. This is
-// the price, and R+W > N does not change it.
+// Homes and fallbacks count equally, so two quorums of a key need not intersect, even if R+W > N. For example, a write
+// and a read on opposite sides of a partition each use the fallbacks on their own side.
 
-// addFallbacks makes the next nodes of the key's preference list voters of a
-// request, until N voters may be expected to answer or all nodes are asked, and
-// gives those that are new.
+// addFallbacks makes the next nodes of the key's preference list voters of a request, until N voters may be expected to
+// answer or all nodes are asked, and returns the added nodes.
 func (r *Replica) addFallbacks(x *request) (added nodeSet) {
 	live := x.answered
 	for left := x.voters.all() &^ x.refused; left != 0; {
@@ -43,7 +38,7 @@ func (r *Replica) addFallbacks(x *request) (added nodeSet) {
 }
 
 // askFallbacks sends the round's message to fallbacks, if the request needs
-// some. It says whether the request is still under way: this node may be a
+// some. It reports whether the request is still in progress: this node may be a
 // fallback itself, and end the round.
 func (r *Replica) askFallbacks(x *request) bool {
 	if !x.sloppy() || x.replied && x.round == roundQuery {
@@ -62,17 +57,16 @@ func (r *Replica) askFallbacks(x *request) bool {
 	return r.requests[m.ID] == x
 }
 
-// sloppy says whether fallbacks may be asked. Records that are moved to new
-// replicas have to come to those, and dots are made by replicas.
+// sloppy reports whether the request may use fallbacks. Internal jobs must reach the actual replicas, and only replicas
+// create dots.
 func (x *request) sloppy() bool { return x.rules.Sloppy && x.job == noJob && x.round != roundMint }
 
-// suspected says that a node is not expected to answer.
+// suspected reports whether a node is not expected to answer.
 func (r *Replica) suspected(n NodeID) bool { return r.silent.has(n) || !r.alive(n) }
 
-// suspect takes note of the nodes that have not answered a request for as long
-// as Retry: later requests ask fallbacks for them at once. A node is no longer
-// suspected when anything comes from it. (Dynamo does the same, section 4.8.3:
-// for this purpose each node's own impression is enough.)
+// suspect marks the nodes that have not answered a request within Retry, so that later requests use fallbacks
+// immediately. Any message from a node clears the mark. As in Dynamo (section 4.8.3), local failure detection is
+// sufficient for this purpose.
 func (r *Replica) suspect(x *request) {
 	silent := x.voters.all() &^ (x.answered | x.refused)
 	if x.round == roundMint {

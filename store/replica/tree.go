@@ -6,25 +6,23 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// KeyHash is where a key stands in the order that replicas are compared in, and
-// that [Storage.Scan] goes through. All nodes and all disks have to agree on
-// it: it is XXH64 with seed 0 and never changes.
+// KeyHash returns the hash that orders keys for anti-entropy and [Storage.Scan]. All nodes and disks must agree on it:
+// it is XXH64 with seed 0, and never changes.
 func KeyHash(key string) uint64 { return xxhash.Sum64String(key) }
 
-// The shape of a [tree]. It is the same at all nodes, however many keys they
-// hold: 2^20 leaves, ten keys in each of ten million.
+// The shape of a [tree]. It is the same at all nodes, however many keys they hold: 2^20 leaves, or about ten keys per
+// leaf with ten million keys.
 const (
 	treeDepth  = 5 // of a leaf; the root's is 0
-	treeBits   = 4 // of a key's hash for every step down
+	treeBits   = 4 // hash bits per level
 	treeFanout = 1 << treeBits
-	leafShift  = 64 - treeDepth*treeBits // the hashes of a leaf differ in so many low bits
+	leafShift  = 64 - treeDepth*treeBits // low hash bits that vary within a leaf
 	leafMask   = 1<<leafShift - 1
 )
 
-// tree is a Merkle tree over a replica's keys and their stamps (Merkle, CRYPTO
-// 1987). Two replicas have the same sum for a range of key hashes if they hold
-// the same versions of the same keys there, and other sums otherwise, but for
-// one in 2^64.
+// tree is a Merkle tree over a replica's keys and their stamps (Merkle, CRYPTO 1987). Two replicas have the same sum
+// for a range of key hashes if they hold the same versions of the same keys there, and otherwise different sums, except
+// with probability 2^-64.
 //
 //	depth 0            ┌──────── root ────────┐
 //	depth 1            0    1    …    e    f        16 ranges
@@ -32,10 +30,9 @@ const (
 //	depth 5                 10000 … 1ffff           2^20 leaves
 //	                        keys with these hashes
 //
-// The sum of a range is the XOR of its keys' sums (Bellare and Micciancio,
-// EUROCRYPT 1997, call it an incremental hash). So a write costs one XOR at
-// each depth, and the tree needs not know its keys. XOR protects from
-// accidents and not from an adversary, but a peer that lies can do worse.
+// The sum of a range is the XOR of its keys' sums (Bellare and Micciancio, EUROCRYPT 1997, call it an incremental
+// hash). So a write costs one XOR at each depth, and the tree need not store its keys. XOR does not resist deliberate
+// collisions, but peers are trusted anyway.
 //
 // Inner nodes are created only for ranges with several leaves in use: a small
 // replica has a small tree, and a full one takes about 10 MB.
@@ -55,22 +52,21 @@ type treeKids struct {
 	leaves [treeFanout]uint32
 }
 
-// span is a range of key hashes: those that begin as from does, for as many
-// steps as depth says.
+// span is the range of key hashes that share their first depth*treeBits bits with from.
 type span struct {
 	depth uint8
 	from  uint64
 }
 
-// child is the i-th part of a span above the leaves.
+// child returns the i-th part of a span above the leaves.
 func (s span) child(i int) span {
 	return span{depth: s.depth + 1, from: s.from | uint64(i)<<(64-treeBits*int(s.depth+1))}
 }
 
-// last is the highest hash of a span.
+// last returns the highest hash of a span.
 func (s span) last() uint64 { return s.from | (1<<(64-treeBits*int(s.depth)) - 1) }
 
-// digit is which child a hash lies in below the given depth.
+// digit returns the index of the child that contains a hash, for a node at the given depth.
 func digit(hash uint64, depth int) int {
 	return int(hash >> (64 - treeBits*(depth+1)) & (treeFanout - 1))
 }
@@ -106,7 +102,7 @@ func (n *treeNode) add(depth int, hash, difference uint64) {
 	}
 }
 
-// sums are those of a span's parts. The span is above the leaves.
+// sums returns the sums of a span's children. The span must not be a leaf.
 func (t *tree) sums(s span) (sums [treeFanout]uint64) {
 	n := &t.root
 	for depth := range int(s.depth) {
@@ -125,7 +121,7 @@ func (t *tree) sums(s span) (sums [treeFanout]uint64) {
 	return n.sums
 }
 
-// leaf is the sum of the leaf of a key hash.
+// leaf returns the sum of the leaf of a key hash.
 func (t *tree) leaf(hash uint64) uint64 {
 	sums := t.sums(span{depth: treeDepth - 1, from: hash})
 	return sums[digit(hash, treeDepth-1)]

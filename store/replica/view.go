@@ -9,8 +9,8 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// View says who belongs to the cluster. Views follow each other by their epochs,
-// one after the other: who comes next is agreed on, see reconfigure.go.
+// View lists the members of the cluster. Views have consecutive epochs, and each is chosen by consensus; see
+// reconfigure.go.
 //
 //	settled        joint                     settled
 //	epoch 4        epoch 5                   epoch 6
@@ -18,18 +18,15 @@ import (
 //	               quorums of both
 //	               records move
 //
-// In a joint view every quorum is one of the replicas that a key had before and
-// also one of those that it is going to have. (Joint consensus of Raft, Ongaro
-// and Ousterhout, USENIX ATC 2014; for registers Lynch and Shvartsman, RAMBO,
-// DISC 2002.)
+// In a joint view a request needs a quorum of both the old and the new replicas of its key. (Joint consensus of Raft,
+// Ongaro and Ousterhout, USENIX ATC 2014; for registers Lynch and Shvartsman, RAMBO, DISC 2002.)
 type View struct {
 	_       struct{} `cbor:",toarray"`
 	Epoch   uint64
-	Members []Member // ascending by ID; in a joint view those that there are going to be
-	Before  []Member // in a joint view those that there have been; otherwise nil
-	// Retired are the numbers of nodes that have left. Nobody gets them again:
-	// what is still on its way about the old node would be taken for the new
-	// one's, and its stamps would be the old one's.
+	Members []Member // ascending by ID; in a joint view, the new members
+	Before  []Member // in a joint view, the old members; otherwise nil
+	// Retired are the IDs of removed nodes. They are never reused, because messages in flight would be attributed to
+	// the new node, and its stamps would collide with the old node's.
 	Retired uint64 // a bit each, the lowest for node 0
 	// Floor is below every logical stamp that is issued in this view, see
 	// collect.go.
@@ -41,37 +38,34 @@ type Member struct {
 	_    struct{} `cbor:",toarray"`
 	ID   NodeID
 	Addr string // for drivers: where the others reach it
-	// Lost, in Before: its disk is gone. Nobody waits for its records.
+	// Lost, in Before, means that the node's disk is gone, so the change does not wait for its records.
 	Lost bool
 }
 
-// Change is a change of the membership: of any number of nodes at a time.
+// Change adds and removes any number of members at once.
 type Change struct {
 	Add    []Member // ID and Addr
 	Remove []NodeID
-	// Lost says that the disks of the removed nodes are gone, and so nothing
-	// can be read there any more. With W = 1 they may have had the only copy of
-	// a write, and with R = 1 they may answer reads by themselves; so without
-	// Lost the change waits for them.
+	// Lost means that the disks of the removed nodes are gone. With W = 1 they may have had the only copy of a write,
+	// and with R = 1 they may answer reads by themselves; so without Lost the change waits for them.
 	Lost bool
 }
 
-// The keys that begin so are this package's own.
+// reserved is the prefix of this package's internal keys.
 const reserved = "\x00assay/"
 
 const (
-	// viewKey is the view that is in force at this node. It is a record of
-	// this node alone.
+	// viewKey stores this node's current view. It is not replicated.
 	viewKey = reserved + "view"
 	// registerKey is the register on which the members agree on the next
 	// view: a key of CASPaxos whose replicas are all members.
 	registerKey = reserved + "views"
 )
 
-// joint says that a change is under way.
+// joint reports whether a change is in progress.
 func (v *View) joint() bool { return v.Before != nil }
 
-// find gives the member with a number, nil if there is none.
+// find returns the member with a number, nil if there is none.
 func (v *View) find(id NodeID) *Member { return find(v.Members, id) }
 
 func find(members []Member, id NodeID) *Member {
@@ -83,7 +77,7 @@ func find(members []Member, id NodeID) *Member {
 	return nil
 }
 
-// member gives a node that belongs to the cluster, staying or leaving or joining;
+// member returns a node that belongs to the cluster, staying or leaving or joining;
 // nil if it does not.
 func (v *View) member(id NodeID) *Member {
 	if m := v.find(id); m != nil {
@@ -92,7 +86,7 @@ func (v *View) member(id NodeID) *Member {
 	return find(v.Before, id)
 }
 
-// firstView is the one that a cluster begins with.
+// firstView returns the one that a cluster begins with.
 func firstView(c *Config) View {
 	if c.Gossip == 0 {
 		return View{Members: numbered(c)}
@@ -103,7 +97,6 @@ func firstView(c *Config) View {
 	return View{Epoch: 1, Members: numbered(c)}
 }
 
-// numbered gives the members 0 to Nodes-1.
 func numbered(c *Config) []Member {
 	members := make([]Member, c.Nodes)
 	for i := range members {
@@ -115,8 +108,7 @@ func numbered(c *Config) []Member {
 	return members
 }
 
-// after gives the joint view that a change makes of a settled one. It says no to
-// a change that cannot be.
+// after returns the joint view that applies a change to a settled view, or an error if the change is invalid.
 func (v *View) after(ch *Change, c *Config) (View, error) {
 	next := View{Epoch: v.Epoch + 1, Before: slices.Clone(v.Members), Retired: v.Retired, Floor: v.Floor}
 	for i := range next.Before {
@@ -138,7 +130,8 @@ func (v *View) after(ch *Change, c *Config) (View, error) {
 		case m.ID >= MaxNodes:
 			return View{}, fmt.Errorf("node %d cannot be added: the numbers of nodes are 0 to %d", m.ID, MaxNodes-1)
 		case v.find(m.ID) != nil || find(next.Members, m.ID) != nil:
-			return View{}, fmt.Errorf("node %d is a member already, or named twice: give the new node a number of its own; the members are %s", m.ID, v)
+			return View{}, fmt.Errorf("node %d is a member already, or named twice: "+
+				"give the new node a number of its own; the members are %s", m.ID, v)
 		case next.Retired&(1<<m.ID) != 0:
 			return View{}, fmt.Errorf("node %d has left the cluster, and its number is not used again: give the new node another one", m.ID)
 		}
@@ -146,12 +139,13 @@ func (v *View) after(ch *Change, c *Config) (View, error) {
 	}
 	slices.SortFunc(next.Members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 	if most := c.mostReplicas(); len(next.Members) < most {
-		return View{}, fmt.Errorf("%d members would be left, and keys have %d replicas: add nodes in the same change", len(next.Members), most)
+		return View{}, fmt.Errorf("%d members would be left, and keys have %d replicas: add nodes in the same change",
+			len(next.Members), most)
 	}
 	return next, nil
 }
 
-// done says that a view is what a change asks for.
+// done reports whether the view already includes the change.
 func (v *View) done(ch *Change) bool {
 	for _, m := range ch.Add {
 		if have := v.find(m.ID); have == nil || have.Addr != m.Addr {
@@ -166,24 +160,24 @@ func (v *View) done(ch *Change) bool {
 	return true
 }
 
-// settled gives the view that ends a joint one.
+// settled returns the view that ends a joint one.
 func (v *View) settled() View {
 	return View{Epoch: v.Epoch + 1, Members: v.Members, Retired: v.Retired, Floor: v.Floor}
 }
 
-// bumped gives the view that begins a new epoch with the same members.
+// bumped returns the view that begins a new epoch with the same members.
 func (v *View) bumped(floor int64) View {
 	next := v.settled()
 	next.Floor = max(next.Floor, floor)
 	return next
 }
 
-// same says that two views have the same members, and no change under way.
+// same reports whether two views have the same members, and no change in progress.
 func (v *View) same(other *View) bool {
 	return !v.joint() && !other.joint() && slices.Equal(v.Members, other.Members)
 }
 
-// valid says that a view can be one. It may come from anywhere.
+// valid reports whether a view, which may be untrusted, is well formed.
 func (v *View) valid() bool {
 	return v.Epoch > 0 && len(v.Members) > 0 && ascending(v.Members) && ascending(v.Before) &&
 		(v.Before == nil || len(v.Before) > 0)
@@ -198,7 +192,7 @@ func ascending(members []Member) bool {
 	return true
 }
 
-// encode gives a view as it stands in records. Equal views have equal bytes.
+// encode returns the stored form of a view. Equal views have equal encodings.
 func (v *View) encode() []byte {
 	b, err := cbor.Marshal(v)
 	if err != nil {
@@ -218,7 +212,7 @@ func decodeView(b []byte) (View, error) {
 	return v, nil
 }
 
-// String gives the members as in "0 1 2", or "0 1 2 → 0 1 3" while they change.
+// String returns the members as in "0 1 2", or "0 1 2 → 0 1 3" while they change.
 func (v *View) String() string {
 	if v.joint() {
 		return numbers(v.Before) + " → " + numbers(v.Members)

@@ -64,7 +64,7 @@ var durability = []bug{
 	{"a store is acknowledged before it is durable", abd, in(localGo,
 		"r.sendDurable(seq, from, &answer)\n}\n\n// refuse", "r.sendDurable(0*seq, from, &answer)\n}\n\n// refuse")},
 	{"a query is told a record that is not durable", abd, in(localGo,
-		"longer wait.\n\tr.sendDurable(seq,", "longer wait.\nr.sendDurable(0*seq,")},
+		"prolong the wait.\n\tr.sendDurable(seq,", "prolong the wait.\nr.sendDurable(0*seq,")},
 	{"a store of what is on its way to the disk is acknowledged at once", abd, in(localGo,
 		"\t\tseq = r.write(m.Key, rec, rec)\n\t}\n\tr.sendDurable", "seq = r.write(m.Key, rec, rec)\n} else {\nseq = 0\n}\nr.sendDurable")},
 	{"a delete is acknowledged before it is durable", abd, in(localGo,
