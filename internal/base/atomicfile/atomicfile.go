@@ -1,5 +1,4 @@
-// Package atomicfile writes files that appear complete or not at all, also if several processes
-// write the same one.
+// Package atomicfile writes files that appear complete or not at all, even if several processes write the same one.
 package atomicfile
 
 import (
@@ -12,14 +11,14 @@ import (
 	"path/filepath"
 )
 
-// Write replaces a file by what render writes. After an error the file is as it was. Write does
-// not wait for the disk, so a loss of power may leave the file empty.
+// Write replaces a file with the output of render. After an error the file is unchanged. Write does not sync, so a
+// power loss may leave the file empty.
 func Write(path string, render func(io.Writer) error) error { return write(path, render, false) }
 
-// WriteSynced is [Write] for a file that is complete after a loss of power too.
+// WriteSynced is like [Write], but syncs the data, so that a power loss cannot leave a partial file.
 func WriteSynced(path string, render func(io.Writer) error) error { return write(path, render, true) }
 
-// Bytes renders content as it is.
+// Bytes returns a render function that writes content.
 func Bytes(content []byte) func(io.Writer) error {
 	return func(w io.Writer) error {
 		_, err := w.Write(content)
@@ -28,7 +27,7 @@ func Bytes(content []byte) func(io.Writer) error {
 }
 
 func write(path string, render func(io.Writer) error, sync bool) error {
-	// Not os.CreateTemp, whose files only their owner may read.
+	// os.CreateTemp would make the file readable only by its owner.
 	tmp := filepath.Join(filepath.Dir(path), fmt.Sprintf(".%016x.tmp", rand.Uint64()))
 	f, err := os.OpenFile(tmp, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
 	if err != nil {

@@ -6,5 +6,5 @@ import "time"
 
 var start = time.Now()
 
-// used is the time on the wall.
+// used falls back to the elapsed time.
 func used() time.Duration { return time.Since(start) }

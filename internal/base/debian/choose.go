@@ -56,14 +56,15 @@ func parseTable(text string, s state, accept func(more string) bool) (all []pkg)
 		if len(cells) != 3 || !accept(strings.TrimSpace(cells[2])) {
 			continue
 		}
-		if p := (pkg{strings.TrimSpace(cells[0]), strings.TrimSpace(cells[1]), s}); validName.MatchString(p.name) && validVersion.MatchString(p.version) {
+		p := pkg{strings.TrimSpace(cells[0]), strings.TrimSpace(cells[1]), s}
+		if validName.MatchString(p.name) && validVersion.MatchString(p.version) {
 			all = append(all, p)
 		}
 	}
 	return all
 }
 
-// matcher matches the lines that are names of a pattern, in which * is a number.
+// matcher returns an expression for the lines that match a package pattern, in which * stands for a number.
 func matcher(pattern string) *regexp.Regexp {
 	return regexp.MustCompile("(?m)^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, "[0-9.]+") + "$")
 }
@@ -89,7 +90,11 @@ func sortKey(version string) string {
 // choose returns a package for each name; see [Files].
 func choose(known []pkg, names []string, wanted string) (chosen []pkg, err error) {
 	known = slices.SortedFunc(slices.Values(known), func(a, b pkg) int {
-		return cmp.Or(cmp.Compare(min(a.state, unpacked), min(b.state, unpacked)), cmp.Compare(sortKey(b.version), sortKey(a.version)), cmp.Compare(a.state, b.state))
+		return cmp.Or(
+			cmp.Compare(min(a.state, unpacked), min(b.state, unpacked)),
+			cmp.Compare(sortKey(b.version), sortKey(a.version)),
+			cmp.Compare(a.state, b.state),
+		)
 	})
 	for _, name := range names {
 		names := matcher(name)
@@ -119,5 +124,6 @@ func unavailable(name, wanted string, versions []pkg) error {
 			list = append(list, p.version)
 		}
 	}
-	return fmt.Errorf("the package %s has no version %s here, only %s; for others, add a source to apt and run apt-get update", name, wanted, textfmt.List(list))
+	return fmt.Errorf("the package %s has no version %s here, only %s; for others, "+
+		"add a source to apt and run apt-get update", name, wanted, textfmt.List(list))
 }

@@ -69,7 +69,8 @@ func run(ctx context.Context, dir, tool string, args ...string) (string, error) 
 	out, err := c.Output()
 	switch {
 	case errors.Is(err, exec.ErrNotFound):
-		return "", fmt.Errorf("choosing a version of a package needs Debian's tools, but %s is missing: use the installed version, or a registry image", tool)
+		return "", fmt.Errorf("choosing a version of a package needs Debian's tools, but %s is missing: "+
+			"use the installed version, or a registry image", tool)
 	case ctx.Err() != nil:
 		return "", ctx.Err()
 	case err != nil:

@@ -24,7 +24,8 @@ func Reader(r *bufio.Reader) (content *bufio.Reader, release func(), err error) 
 			return nil, nil, damaged("gzip", err)
 		}
 		return bufio.NewReaderSize(&explained{from: z, format: "gzip"}, r.Size()), func() {}, nil
-	case string(magic) == "\x28\xb5\x2f\xfd", len(magic) == 4 && magic[0]&0xf0 == 0x50 && string(magic[1:]) == "\x2a\x4d\x18": // a skippable frame
+	case string(magic) == "\x28\xb5\x2f\xfd",
+		len(magic) == 4 && magic[0]&0xf0 == 0x50 && string(magic[1:]) == "\x2a\x4d\x18": // a skippable frame
 		z, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1))
 		if err != nil {
 			return nil, nil, damaged("zstd", err)
@@ -57,8 +58,8 @@ func damaged(format string, err error) error {
 // sample is how many bytes of content Size reads.
 const sample = 4 << 20
 
-// Size returns the size of a file's content. For a large compressed file it is an estimate from
-// the beginning. It is 0 for what is no regular file or cannot be read.
+// Size returns the size of a file's content. For a large compressed file it is an estimate from the beginning. It is 0
+// if the file is not regular or cannot be read.
 func Size(path string) int64 {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() {

@@ -1,4 +1,4 @@
-// Package filehash sums up the contents of files, without holding them in memory.
+// Package filehash hashes the contents of files, without holding them in memory.
 package filehash
 
 import (
@@ -9,7 +9,7 @@ import (
 	"os"
 )
 
-// SHA256 returns the hash of a file, in hexadecimal digits; "" with an error.
+// SHA256 returns the hash of a file in hexadecimal, or "" and an error.
 func SHA256(file string) (string, error) {
 	h := sha256.New()
 	if err := copyFile(h, file); err != nil {
@@ -18,7 +18,7 @@ func SHA256(file string) (string, error) {
 	return hex.EncodeToString(h.Sum(nil)), nil
 }
 
-// CRC32 returns the IEEE checksum of a file. It shows damage as a hash would, and is faster.
+// CRC32 returns the IEEE checksum of a file. It detects accidental corruption faster than SHA256.
 func CRC32(file string) (uint32, error) {
 	h := crc32.NewIEEE()
 	err := copyFile(h, file)

@@ -1,4 +1,4 @@
-// Package logging is how the processes of assay write their logs, as flags.
+// Package logging provides the log flags and loggers of assay's processes.
 package logging
 
 import (
@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Config is how a process writes its log.
+// Config selects the format and level of a log.
 type Config struct {
-	// JSON: one JSON object a line, instead of key=value text.
+	// JSON selects one JSON object per line instead of key=value text.
 	JSON bool
 	// Level is the least important level that is written.
 	Level slog.Level
@@ -24,7 +24,6 @@ func (c *Config) RegisterFlags(f *pflag.FlagSet) {
 	f.Var((*levelFlag)(&c.Level), "log-level", "minimum log level: debug, info, warn or error")
 }
 
-// Logger makes a logger that writes to w.
 func (c *Config) Logger(w io.Writer) *slog.Logger {
 	o := &slog.HandlerOptions{Level: c.Level}
 	if c.JSON {

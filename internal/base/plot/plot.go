@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// The paper of the pictures, in points of their own coordinates.
+// The horizontal layout of all pictures, in SVG user units (points).
 const (
 	Width = 1160.0
 	Left  = 92.0 // room for labels
@@ -22,17 +22,16 @@ const (
 // Round1 keeps one decimal: a tenth of a point is finer than any screen.
 func Round1(x float64) float64 { return math.Round(x*10) / 10 }
 
-// Segment is a stretch of time on the paper.
+// Segment maps a time interval to a range of x coordinates.
 type Segment struct {
 	From, To int64
 	X0, X1   float64
 }
 
-// Scale maps time to the paper. Between segments time is left out.
+// Scale maps time to x coordinates. The time between segments is omitted.
 type Scale []Segment
 
-// NewScale lays out stretches of time, in order and apart, between two points
-// of the paper, all to the same scale, with a gap where time is left out.
+// NewScale lays out sorted, disjoint time intervals between x0 and x1, at one scale and separated by gap.
 func NewScale(stretches [][2]int64, x0, x1, gap float64) Scale {
 	var total float64
 	for _, s := range stretches {
@@ -48,15 +47,14 @@ func NewScale(stretches [][2]int64, x0, x1, gap float64) Scale {
 	return out
 }
 
-// X is where a time lies; times before the first and after the last segment lie
-// at the ends.
+// X returns the coordinate of a time, clamped to the ends of the scale.
 func (s Scale) X(t int64) float64 {
 	for i, g := range s {
 		if t < g.From {
 			if i == 0 {
 				return g.X0
 			}
-			// In a gap: as far along as it is in the time left out.
+			// Interpolate across the gap.
 			p := s[i-1]
 			return p.X1 + (g.X0-p.X1)*float64(t-p.To)/float64(g.From-p.To)
 		}
@@ -67,7 +65,7 @@ func (s Scale) X(t int64) float64 {
 	return s[len(s)-1].X1
 }
 
-// Shows reports whether anything of [from, to] lies in a segment.
+// Shows reports whether [from, to] overlaps a segment.
 func (s Scale) Shows(from, to int64) bool {
 	return slices.ContainsFunc(s, func(g Segment) bool { return from <= g.To && to >= g.From })
 }
@@ -78,8 +76,7 @@ type Tick struct {
 	Label string
 }
 
-// TimeTicks puts ticks at round times, about so many points apart. The first one says
-// that they are seconds.
+// TimeTicks returns ticks at round times, roughly the given number of points apart. Only the first label has the unit.
 func (s Scale) TimeTicks(apart float64) []Tick {
 	var out []Tick
 	free := math.Inf(-1) // where there is room for the next label
@@ -131,12 +128,12 @@ func (p *Path) To(command byte, x, y float64) {
 	p.b = strconv.AppendFloat(p.b, y, 'f', 1, 64)
 }
 
-// Close leads the path back to where it began.
+// Close closes the current subpath.
 func (p *Path) Close() { p.b = append(p.b, 'Z') }
 
 func (p *Path) String() string { return string(p.b) }
 
-// Frame is what every picture has: its size, and an axis of time below what is drawn.
+// Frame is the size of a picture and its time axis.
 type Frame struct {
 	Width, Height float64
 	Left, Right   float64 // ends of the axis
@@ -153,15 +150,15 @@ type Chart struct {
 	Left, Right, Top, Bottom float64
 	Ticks                    []Tick // At is y
 	Title                    string
-	Empty                    string // why there is nothing on it; "" if there is something
+	Empty                    string // why the chart has no data; "" if it has some
 }
 
-// CenterX and CenterY are where a note in the middle of the chart stands.
+// CenterX and CenterY return the position of a centered note.
 func (c Chart) CenterX() float64 { return Round1((c.Left + c.Right) / 2) }
 func (c Chart) CenterY() float64 { return Round1((c.Top+c.Bottom)/2 + 4) }
 
-// Linear gives the chart an axis from 0 to a round number that is not below most, with
-// about so many ticks, and returns where a value lies on it.
+// Linear adds an axis from 0 to a round number not below most, with roughly the given number of ticks. It returns the
+// mapping from values to y coordinates.
 func (c *Chart) Linear(most, ticks float64) (y func(value float64) float64) {
 	step := RoundUp(most / ticks)
 	top := max(1, math.Ceil(most/step)) * step
@@ -173,8 +170,8 @@ func (c *Chart) Linear(most, ticks float64) (y func(value float64) float64) {
 	return y
 }
 
-// Decades gives the chart a logarithmic axis of times, from one power of ten of nanoseconds
-// to another, and returns where a time lies on it.
+// Decades adds a logarithmic axis from 10^low to 10^high nanoseconds, and returns the mapping from durations to y
+// coordinates.
 func (c *Chart) Decades(low, high int) (y func(ns int64) float64) {
 	height := c.Bottom - c.Top
 	y = func(ns int64) float64 {
@@ -187,13 +184,13 @@ func (c *Chart) Decades(low, high int) (y func(ns int64) float64) {
 	return y
 }
 
-// Wide is how wide a text is about, in points.
+// Wide estimates the width of a text in points.
 func Wide(text string) float64 { return float64(len([]rune(text))) * 6.4 }
 
-// Bold is how wide it is in bold.
+// Bold is like [Wide] for bold text.
 func Bold(text string) float64 { return 1.15 * Wide(text) }
 
-// Fit returns the text if it has room in so many points, in bold and with a margin, else "".
+// Fit returns the text if it fits the given width in bold and with a margin, and otherwise "".
 func Fit(text string, points float64) string {
 	if Bold(text)+8 > points {
 		return ""
@@ -201,10 +198,10 @@ func Fit(text string, points float64) string {
 	return text
 }
 
-// Room keeps what stands on the paper apart.
+// Room tracks the occupied areas of a picture, so that labels do not overlap.
 type Room struct{ taken [][4]float64 }
 
-// Take takes a rectangle if nothing of it is taken yet.
+// Take reserves a rectangle if it is entirely free, and reports whether it was.
 func (r *Room) Take(x, y, wide, high float64) bool {
 	for _, b := range r.taken {
 		if x < b[2] && b[0] < x+wide && y < b[3] && b[1] < y+high {

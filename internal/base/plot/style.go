@@ -6,13 +6,12 @@ import (
 	"strings"
 )
 
-// Style is the style sheet that all pages share, and the pictures on them.
+// Style is the style sheet of all pages and pictures.
 //
 //go:embed page.css
 var Style string
 
-// Code writes a command in HTML, such that a narrow page breaks it between its words, and within
-// them where a list has a comma.
+// Code formats a command as HTML that wraps between words and after commas.
 func Code(command string) template.HTML {
 	words := strings.Split(string(Breakable(command)), " ")
 	return template.HTML("<span>" + strings.Join(words, "</span> <span>") + "</span>")

@@ -1,6 +1,5 @@
-// Package rangecheck checks that a number is one that makes sense, and refuses others in
-// one form: with the name that the number has where it came from, a flag or a field of
-// a file, and with what is allowed. Which numbers there are is said where they belong.
+// Package rangecheck validates numeric inputs. Its errors have one form, which names the flag or field and the allowed
+// range. Each package defines its own ranges.
 package rangecheck
 
 import (
@@ -11,17 +10,15 @@ import (
 	"time"
 )
 
-// Longest is the most that any time given to a command may be. It is far below what
-// overflows when times are added.
+// Longest is the maximum duration that a command accepts. It leaves ample room to add durations without overflow.
 const Longest = 30 * 24 * time.Hour
 
-// Range is what one number may be, from Least to Most.
+// Range is the inclusive range of valid values for one input.
 type Range[T cmp.Ordered] struct {
 	Flag        string // without dashes; "" if there is none
 	Field       string // in JSON; "" if there is none
 	Least, Most T
-	// Or says in words what else a number in the range means, such as "0 for no
-	// bound"; may be empty.
+	// Or optionally explains a special value, such as "0 for no bound".
 	Or string
 }
 
@@ -76,8 +73,7 @@ func (e *Error) inFile() string {
 	return fmt.Sprintf("%q is %s, which is out of range: use %s", e.Field, e.Value, e.Allowed)
 }
 
-// InFile makes an error about a value that was read from a file name the file, and the
-// field where the error is of a number.
+// InFile prefixes err with the path of a file. An [Error] then names its field instead of its flag.
 func InFile(path string, err error) error {
 	if err == nil {
 		return nil

@@ -34,14 +34,14 @@ func New(secrets []string) Secrets {
 			continue
 		}
 		quoted := strconv.Quote(s)
-		encoded, _ := json.Marshal(s) // a string has no error
-		forms = append(forms, s, url.QueryEscape(s), url.PathEscape(s), url.User(s).String(), quoted[1:len(quoted)-1], string(encoded[1:len(encoded)-1]))
+		encoded, _ := json.Marshal(s) // encoding a string cannot fail
+		forms = append(forms, s, url.QueryEscape(s), url.PathEscape(s), url.User(s).String(),
+			quoted[1:len(quoted)-1], string(encoded[1:len(encoded)-1]))
 	}
 	slices.Sort(forms)
 	return Secrets{slices.Compact(forms)}
 }
 
-// span is a part of a text.
 type span struct{ from, to int }
 
 // Text returns text with each secret replaced by [Mark]. Overlapping secrets become one mark, and

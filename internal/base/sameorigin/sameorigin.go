@@ -1,9 +1,7 @@
-// Package sameorigin tells the requests that a web page may make of a server on
-// somebody's machine from those that it may not. A server that listens on loopback is
-// reached by every page that is open in a browser there.
+// Package sameorigin rejects cross-origin browser requests to a local server. Listening on loopback is not enough,
+// because every page in the user's browser can reach that address.
 //
-// Programs are none of its business: what no browser sends is let through. The
-// package knows neither the store nor the results.
+// Requests that do not come from a browser are always allowed.
 package sameorigin
 
 import (
@@ -14,8 +12,8 @@ import (
 	"strings"
 )
 
-// ByAddress says that a Host header is an address or localhost, and no name that
-// somebody may have made lead here to be taken for the same site (DNS rebinding).
+// ByAddress reports whether a Host header is an IP address or localhost. An attacker could resolve any other name to
+// this server, and so appear as the same origin (DNS rebinding).
 func ByAddress(host string) bool {
 	name := host
 	if h, _, err := net.SplitHostPort(host); err == nil {
@@ -25,16 +23,17 @@ func ByAddress(host string) bool {
 	return err == nil || name == "localhost"
 }
 
-// What Check refuses.
+// The errors of [Check].
 var (
-	ErrName = errors.New("a browser must address this server by its IP address or as localhost, because any site can point a host name at it")
+	ErrName = errors.New("a browser must address this server by its IP address or as localhost, " +
+		"because any site can point a host name at it")
 	ErrSite = errors.New("cross-origin requests from web pages are refused")
 )
 
 var crossOrigin = http.NewCrossOriginProtection()
 
-// Check returns why a request is refused, nil for what a person asks for in a browser,
-// a page of this server, or a program.
+// Check returns an error if a request must be refused. It allows navigation, requests from this server's own pages, and
+// clients other than browsers.
 func Check(r *http.Request) error {
 	if !sentBy(r) {
 		return nil
@@ -45,23 +44,21 @@ func Check(r *http.Request) error {
 	site := r.Header.Get("Sec-Fetch-Site")
 	switch r.Method {
 	case http.MethodGet, http.MethodHead:
-		// A page cannot read the answer, but can run it as a script. A link may
-		// lead here.
+		// A foreign page cannot read the response, but can run it as a script. Following a link is allowed.
 		if (site == "cross-site" || site == "same-site") && r.Header.Get("Sec-Fetch-Mode") != "navigate" {
 			return ErrSite
 		}
 		return nil
 	}
-	// An old browser says nothing of where a form comes from.
+	// Old browsers send neither header with a form, so its origin is unknown.
 	if site == "" && r.Header.Get("Origin") == "" || crossOrigin.Check(r) != nil {
 		return ErrSite
 	}
 	return nil
 }
 
-// sentBy says whether a browser has sent a request. To a name without TLS it sends no
-// Sec-Fetch headers, and no Origin with a GET; a page can change its User-Agent, and
-// cannot take out the languages.
+// sentBy reports whether a browser sent the request. For a host name without TLS, browsers send no Sec-Fetch headers,
+// and no Origin with a GET. A page can change User-Agent, but cannot remove Accept-Language.
 func sentBy(r *http.Request) bool {
 	for _, name := range []string{"Sec-Fetch-Site", "Origin", "Accept-Language", "Referer"} {
 		if _, there := r.Header[name]; there {

@@ -39,7 +39,7 @@ func Running() (p Program) {
 	return p
 }
 
-// Flags are those with which the go command chooses the same files again.
+// Flags returns the go command's flags that select the same source files.
 func (p Program) Flags() []string {
 	if len(p.Tags) == 0 {
 		return nil

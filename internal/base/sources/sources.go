@@ -60,7 +60,8 @@ func Requirement() (string, error) {
 	if dir := compiledIn(); dir != "" {
 		return fmt.Sprintf("require %s v0.0.0\n\nreplace %[1]s => %q\n", Module, dir), nil
 	}
-	return "", errors.New("this program records neither its version nor where its sources are: install a released version, or build it without -trimpath")
+	return "", errors.New("this program records neither its version nor where its sources are: " +
+		"install a released version, or build it without -trimpath")
 }
 
 // compiledIn returns the directory that assay was compiled in. It returns "" if the directory is
@@ -100,7 +101,7 @@ func provider(info *debug.BuildInfo, pkg string) *debug.Module {
 
 // download returns the directory of module, given as path@version, in the module cache.
 func download(ctx context.Context, module string) (string, error) {
-	// Outside every module, the go command changes nobody's go.sum.
+	// Run outside any module, so that the go command modifies no go.sum.
 	empty, err := os.MkdirTemp("", "assay-sources-")
 	if err != nil {
 		return "", err

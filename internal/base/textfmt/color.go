@@ -5,8 +5,8 @@ import (
 	"regexp"
 )
 
-// Colored reports whether text is to have colours. It has on a terminal, unless the
-// environment says otherwise: NO_COLOR (https://no-color.org), CLICOLOR_FORCE, or TERM=dumb.
+// Colored reports whether output should be colored. It is on a terminal, unless overridden by NO_COLOR
+// (https://no-color.org), CLICOLOR_FORCE, or TERM=dumb.
 func Colored(terminal bool) bool {
 	if os.Getenv("NO_COLOR") != "" {
 		return false
@@ -17,11 +17,10 @@ func Colored(terminal bool) bool {
 	return terminal && os.Getenv("TERM") != "dumb"
 }
 
-// verdict is what tells in a text how something ended: the mark of a claim, or the word in
-// capitals that a sentence begins with.
+// verdict matches the mark of a claim, or an upper-case verdict at the start of a line.
 var verdict = regexp.MustCompile(`(?m)^  [✓✗?] |^(HELD|BROKEN|UNKNOWN|INTERRUPTED|RUN FAILED)\b`)
 
-// Color says again in colours what a text says of verdicts.
+// Color highlights the verdicts in a text with ANSI colors.
 func Color(text string) string {
 	return verdict.ReplaceAllStringFunc(text, func(s string) string {
 		color := "33"

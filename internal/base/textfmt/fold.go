@@ -5,12 +5,11 @@ import (
 	"unicode/utf8"
 )
 
-// Width is how wide text is that goes to no terminal, in characters.
+// Width is the line width, in characters, of output that does not go to a terminal.
 const Width = 110
 
-// Fold breaks only those lines of a text that are wider than width. What is left of one goes
-// into the next line of its paragraph. Where it begins with columns, which have two spaces or
-// more between them, it goes on below where the last one begins.
+// Fold wraps only the lines that are wider than width. The overflow joins the next line of the paragraph. If a line has
+// columns, separated by two or more spaces, it continues under the last column.
 func Fold(text string, width int) string {
 	var b strings.Builder
 	rest := ""
@@ -42,8 +41,7 @@ func Fold(text string, width int) string {
 	return b.String()
 }
 
-// columnsOf is how a line begins: its indent, and all columns but the last, as far as they
-// take no more than most characters.
+// columnsOf returns a line's indentation and all its columns but the last, as far as they fit in most characters.
 func columnsOf(line string, most int) string {
 	head := line[:len(line)-len(strings.TrimLeft(line, " "))]
 	for at := len(head); ; {

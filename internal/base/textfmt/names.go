@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Unknown is the error for a name that is none of those known, of a kind such as "setting".
-// It asks whether the nearest one was meant, where one is near.
+// Unknown returns the error for an unknown name of a kind such as "setting". It lists the known names, and suggests a
+// similar one if there is one.
 func Unknown(kind, name string, known []string) error {
 	list := strings.Join(known, ", ")
 	if meant := Nearest(name, known); meant != "" {
@@ -15,8 +15,7 @@ func Unknown(kind, name string, known []string) error {
 	return fmt.Errorf("unknown %s %q; available: %s", kind, name, list)
 }
 
-// Names reads a list of names with commas between. An empty list has none; a name in it
-// that is empty is an error.
+// Names parses a comma-separated list. The list may be empty, but its names may not.
 func Names(list string) ([]string, error) {
 	if strings.TrimSpace(list) == "" {
 		return nil, nil
@@ -30,8 +29,8 @@ func Names(list string) ([]string, error) {
 	return names, nil
 }
 
-// Nearest returns the known name that a slip of the pen turns into the given one, or else the
-// first that the given one is a part of; "" if there is neither.
+// Nearest returns the closest known name within a small edit distance, or else the first that contains name, or else
+// "".
 func Nearest(name string, known []string) string {
 	name = strings.ToLower(name)
 	best, least := "", max(1, len(name)/3)+1
@@ -48,8 +47,8 @@ func Nearest(name string, known []string) string {
 	return best
 }
 
-// slips counts the letters that are missing, too many, wrong, or in each other's places
-// (the distance of Damerau and Levenshtein, where no place is changed twice).
+// slips returns the restricted Damerau-Levenshtein distance: the number of insertions, deletions, substitutions and
+// transpositions, with no position edited twice.
 func slips(a, b string) int {
 	var before []int
 	last := make([]int, len(b)+1)

@@ -8,12 +8,11 @@ import (
 	"unicode/utf8"
 )
 
-// longestName is how many bytes a name can have, so that a file's name can be made of several.
+// longestName is the maximum length of a name in bytes. Several must fit in a file name.
 const longestName = 60
 
-// CheckName refuses what cannot name a thing that people choose on a command line, such as a
-// setting, a workload or a fault: it stands in lists, and in names of files. what says which
-// thing it is, as in "a workload".
+// CheckName validates the name of a setting, workload, fault or the like, which must be usable in lists and file names.
+// The error describes it by what, such as "a workload".
 func CheckName(what, name string) error {
 	plain := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 	odd := func(r rune) bool { return !plain(r) && !strings.ContainsRune("-_.", r) }
@@ -21,12 +20,13 @@ func CheckName(what, name string) error {
 		return fmt.Errorf("%q is not a valid name for %s: use one word of letters, digits and hyphens", name, what)
 	}
 	if len(name) > longestName {
-		return fmt.Errorf("%q is too long a name for %s: it has %d bytes, and the limit is %d", Clip(name, 20), what, len(name), longestName)
+		return fmt.Errorf("%q is too long a name for %s: it has %d bytes, and the limit is %d",
+			Clip(name, 20), what, len(name), longestName)
 	}
 	return nil
 }
 
-// List joins words as a sentence does.
+// List joins words as in "a, b and c".
 func List(words []string) string {
 	switch n := len(words); n {
 	case 0:
@@ -38,7 +38,7 @@ func List(words []string) string {
 	}
 }
 
-// Clip keeps the beginning of a long text.
+// Clip truncates s to the given number of runes, and appends an ellipsis if it was longer.
 func Clip(s string, runes int) string {
 	n := 0
 	for i := range s {
@@ -64,11 +64,11 @@ func printable(r rune) rune {
 	return '\uFFFD'
 }
 
-// Spaces returns so many spaces, none for a number below 0.
+// Spaces returns n spaces, or "" if n is negative.
 func Spaces(n int) string { return strings.Repeat(" ", max(0, n)) }
 
-// Columns writes rows of cells below each other, two spaces apart. Where they are wider than
-// width, the widest cells go on in further lines, as far as their words allow it.
+// Columns formats rows as aligned columns, two spaces apart. If they exceed width, the widest cells are wrapped at word
+// boundaries.
 func Columns(width int, rows [][]string) string {
 	wide, all := []int{}, -2
 	for _, r := range rows {
@@ -109,12 +109,12 @@ func Columns(width int, rows [][]string) string {
 	return b.String()
 }
 
-// narrowest is the least that Columns leaves of a column.
+// narrowest is the width below which Columns does not shrink a column.
 const narrowest = 16
 
-// Wrap writes text after head in lines of at most so many characters, broken at spaces, the
-// further lines after indent. A longer word stays whole, and so does a number with its unit.
-// It ends with the end of a line. The text is made [Printable], so it cannot start a line itself.
+// Wrap breaks text at spaces into lines of at most width characters, each ending in a newline. The first line begins
+// with head, and the others with indent. It never splits a word, or a number from its unit. The text is made
+// [Printable], so it cannot start a line itself.
 func Wrap(width int, head, indent, text string) string {
 	var b strings.Builder
 	line, used, fresh := head, utf8.RuneCountInString(head), true

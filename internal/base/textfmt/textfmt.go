@@ -1,6 +1,6 @@
-// Package textfmt writes for people: there is one way to write a number ([Count]), a number
-// with its noun ([Plural]), a length of time ([Span]), a share of a whole ([Share]) and a
-// rate ([Rate]). Texts from elsewhere go through [Printable] and [Clip].
+// Package textfmt formats text for users. It defines one format each for numbers ([Count]), numbers with nouns
+// ([Plural]), durations ([Span]), proportions ([Share]) and rates ([Rate]). Pass untrusted text through [Printable] and
+// [Clip].
 package textfmt
 
 import (
@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Count writes a number for people: 1,234,567.
+// Count formats a number with thousands separators: 1,234,567.
 func Count(n int) string {
 	s := strconv.Itoa(n)
 	start := 0
@@ -26,7 +26,7 @@ func Count(n int) string {
 // Plural writes a number with its noun, which takes an s: "1 read", "2,000 reads".
 func Plural(n int, what string) string { return Counted(n, what, what+"s") }
 
-// Counted writes a number with its noun, of which many is the plural.
+// Counted is like [Plural] for a noun whose plural is many.
 func Counted(n int, one, many string) string {
 	if n == 1 {
 		return "1 " + one
@@ -34,7 +34,7 @@ func Counted(n int, one, many string) string {
 	return Count(n) + " " + many
 }
 
-// Span writes a length of time with three digits that mean something: "1.24 ms".
+// Span formats a duration with three significant digits: "1.24 ms".
 func Span(d time.Duration) string {
 	unit, name := time.Second, "s"
 	switch a := d.Abs(); {
@@ -63,13 +63,12 @@ func Span(d time.Duration) string {
 	return s + " " + name
 }
 
-// Seconds writes a point in time, which is in nanoseconds, as seconds with so many decimals.
+// Seconds formats nanoseconds as seconds with the given number of decimals.
 func Seconds(t int64, decimals int) string {
 	return strconv.FormatFloat(float64(t)/1e9, 'f', decimals, 64)
 }
 
-// Share writes how much of all is ok, in percent. It never rounds to 100 % what is not all,
-// nor to 0 % what is not none.
+// Share formats ok/all as a percentage. It prints 100 % or 0 % only if that is exact.
 func Share(ok, all int) string {
 	p := 100 * float64(ok) / float64(all)
 	switch {
@@ -83,7 +82,7 @@ func Share(ok, all int) string {
 	return fmt.Sprintf("%.2f %%", p)
 }
 
-// Rate writes a share of 1 in percent with two digits that mean something, without a sign.
+// Rate formats a fraction as a percentage with about two significant digits, without the percent sign.
 func Rate(share float64) string {
 	p := 100 * share
 	switch {
@@ -106,7 +105,7 @@ func Times(n int) string {
 	return Count(n) + " times"
 }
 
-// Percent writes a part in percent, rounded down: 100 means all.
+// Percent formats a fraction as a percentage. It rounds down, so 100 is exact.
 func Percent(p float64) string {
 	p = float64(int(p*1e4)) / 100
 	return fmt.Sprintf("%g", p)

@@ -4,7 +4,6 @@
 // need. It is never built.
 package deps
 
-// Old versions of this module have packages that are modules of their own now. Some
-// dependency's tests ask for one, and go mod tidy of whoever imports assay then finds
-// them twice.
+// Old versions of this module contain packages that are now separate modules. A dependency's tests require such a
+// version, so without this pin go mod tidy reports ambiguous imports in modules that use assay.
 import _ "google.golang.org/genproto/googleapis/type/date"

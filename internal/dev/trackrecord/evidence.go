@@ -23,7 +23,7 @@ type Evidence struct {
 
 func (e *Evidence) empty() bool { return len(e.Log)+len(e.Report)+len(e.Explain) == 0 }
 
-// patterns are valid regular expressions. In YAML, one needs no list.
+// patterns are valid regular expressions. In YAML, a single one may be a scalar.
 type patterns []string
 
 func (p *patterns) UnmarshalYAML(n *yaml.Node) error {
@@ -80,7 +80,7 @@ func (p patterns) quote(source, text string) (quotes []Quote, err error) {
 	return quotes, nil
 }
 
-// lineAt returns the line that has an offset. Of a long line it keeps the part around the offset.
+// lineAt returns the line that contains an offset. Of a long line it keeps the part around the offset.
 func lineAt(text string, offset int) string {
 	const mostBefore, most = 160, 400
 	before := []rune(text[strings.LastIndexByte(text[:offset], '\n')+1 : offset])

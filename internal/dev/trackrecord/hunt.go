@@ -118,10 +118,12 @@ func (t *tool) huntFor(ctx context.Context, rows []*Row) ([]HuntResult, error) {
 		return nil, err
 	}
 	p := program{file, filepath.Join(t.sources, r.workDir())}
-	args := append(r.subcommand("hunt"), "--setting", r.Hunt.Setting, "--release", r.Affected, "--jobs", "1", "--shrink-time", "0", "--quiet")
+	args := append(r.subcommand("hunt"), "--setting", r.Hunt.Setting, "--release", r.Affected,
+		"--jobs", "1", "--shrink-time", "0", "--quiet")
 	// The first hunt builds the programs, which is not measured.
-	if _, err := p.output(ctx, append(slices.Clone(args), "--runs", "1", "--nemesis", "kill", "--scenarios", "repeated-kills", "--duration", "4s", "--out", filepath.Join(out, "build")),
-		tally.Held, tally.Broken, tally.Unknown); err != nil {
+	warmUp := append(slices.Clone(args), "--runs", "1", "--nemesis", "kill", "--scenarios", "repeated-kills",
+		"--duration", "4s", "--out", filepath.Join(out, "build"))
+	if _, err := p.output(ctx, warmUp, tally.Held, tally.Broken, tally.Unknown); err != nil {
 		return nil, err
 	}
 	args = append(args, "--seed", strconv.Itoa(seed), "--keep-going", "--for", "24h", "--out", out)

@@ -9,8 +9,10 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-const huntMethod = "Each hunt is `hunt --setting S --release R --keep-going --jobs 1` with its own seed and an empty corpus; bugs of one release share a hunt.\n" +
-	"A find is a run that breaks a claim with the evidence that the row names under `hunt`. Times are the CPU time of the command, without builds.\n" +
+const huntMethod = "Each hunt is `hunt --setting S --release R --keep-going --jobs 1` with its own seed and an empty " +
+	"corpus; bugs of one release share a hunt.\n" +
+	"A find is a run that breaks a claim with the evidence that the row names under `hunt`. Times are the CPU time " +
+	"of the command, without builds.\n" +
 	"The scenarios were developed with these bugs in view, so expect less on an unknown server."
 
 // findLimit is the CPU time within which a find counts for the headline.
@@ -33,7 +35,8 @@ func (b *markdown) hunts(bugs []*Row) {
 		return
 	}
 	b.block("## Found by the default hunt")
-	summary := fmt.Sprintf("Without a recipe, a hunt of 5 CPU minutes finds on average **%.3g of the %s**.", expected, textfmt.Plural(len(rows), "simulator bug"))
+	summary := fmt.Sprintf("Without a recipe, a hunt of 5 CPU minutes finds on average **%.3g of the %s**.",
+		expected, textfmt.Plural(len(rows), "simulator bug"))
 	if slices.Sort(times); times != nil {
 		summary += fmt.Sprintf(" The median find takes %.0f CPU seconds.", (times[(len(times)-1)/2]+times[len(times)/2]).Seconds()/2)
 	}

@@ -94,8 +94,10 @@ func (t *tool) parse(args []string) (rows []*Row, err error) {
 		return nil, errors.New("--page runs no rows: omit the other arguments")
 	}
 	if err := rangecheck.First(experiment.Workers.Check(t.jobs), rangecheck.Range[int]{Flag: "day", Most: 1 << 30}.Check(t.day),
-		rangecheck.Range[int]{Flag: "hunt", Most: 1000}.Check(t.hunt), rangecheck.Range[time.Duration]{Flag: "hunt-time", Least: time.Second, Most: rangecheck.Longest}.Check(t.huntTime),
-		rangecheck.Range[time.Duration]{Flag: "shrink-time", Least: time.Millisecond, Most: rangecheck.Longest}.Check(t.shrinkTime)); err != nil {
+		rangecheck.Range[int]{Flag: "hunt", Most: 1000}.Check(t.hunt),
+		rangecheck.Range[time.Duration]{Flag: "hunt-time", Least: time.Second, Most: rangecheck.Longest}.Check(t.huntTime),
+		rangecheck.Range[time.Duration]{Flag: "shrink-time", Least: time.Millisecond, Most: rangecheck.Longest}.Check(t.shrinkTime),
+	); err != nil {
 		return nil, err
 	}
 	if t.record, err = load(t.home); err != nil {
@@ -185,7 +187,8 @@ func (t *tool) runRow(ctx context.Context, row *Row) error {
 		fmt.Fprintf(t.stdout, "FAIL  %s: %s\n      its runs are in %s\n", row.ID, textfmt.Terminal(err.Error()), out)
 	} else {
 		t.passed++
-		fmt.Fprintf(t.stdout, "ok    %s: found in %d of %s, %s per run. %s\n", row.ID, r.Finds, textfmt.Plural(r.Runs, "run"), r.timeText(r.PerRun), r.fixText())
+		fmt.Fprintf(t.stdout, "ok    %s: found in %d of %s, %s per run. %s\n",
+			row.ID, r.Finds, textfmt.Plural(r.Runs, "run"), r.timeText(r.PerRun), r.fixText())
 	}
 	if t.check {
 		return nil

@@ -64,7 +64,8 @@ func (m *measurement) check(ctx context.Context) error {
 // series runs the command run. One job at a time lets it measure the CPU time of each run.
 func (m *measurement) series(ctx context.Context, args []string, subdir string) (*seeds.Report, error) {
 	var r seeds.Report
-	err := m.decode(ctx, append(args, "--jobs", "1", "--out", filepath.Join(m.out, subdir)), &r, tally.Held, tally.Broken, tally.Unknown, tally.Failed)
+	err := m.decode(ctx, append(args, "--jobs", "1", "--out", filepath.Join(m.out, subdir)), &r,
+		tally.Held, tally.Broken, tally.Unknown, tally.Failed)
 	if err == nil && len(r.Runs) == 0 {
 		err = errors.New("the command made no run")
 	}
@@ -165,14 +166,15 @@ func (m *measurement) confirm(ctx context.Context) error {
 		}
 	}
 	if !tally.Tolerated(r.FixedUndecided, m.Runs) {
-		return fmt.Errorf("with the fix, %d of %s did not check %s: name it in --claims", r.FixedUndecided, textfmt.Plural(m.Runs, "run"), m.Claim)
+		return fmt.Errorf("with the fix, %d of %s did not check %s: name it in --claims",
+			r.FixedUndecided, textfmt.Plural(m.Runs, "run"), m.Claim)
 	}
 	return nil
 }
 
 func (m *measurement) firstFinds() []string { return m.finds[:min(len(m.finds), attempts)] }
 
-// explain adds the evidence of an explanation, if the row has such.
+// explain adds the evidence of an explanation, if the row requires any.
 func (m *measurement) explain(ctx context.Context) (err error) {
 	if len(m.Evidence.Explain) == 0 {
 		return nil
@@ -192,7 +194,8 @@ func (m *measurement) explain(ctx context.Context) (err error) {
 func (m *measurement) keepCase(ctx context.Context, limit time.Duration) error {
 	for _, find := range m.firstFinds() {
 		var small struct{ Path string }
-		args := append(m.subcommand("shrink"), find, "--claim", string(m.Claim), "--for", limit.String(), "--out", filepath.Join(m.out, "shrunk"))
+		args := append(m.subcommand("shrink"), find, "--claim", string(m.Claim),
+			"--for", limit.String(), "--out", filepath.Join(m.out, "shrunk"))
 		if err := m.decode(ctx, args, &small, tally.Broken); err != nil {
 			return err
 		}

@@ -45,7 +45,9 @@ func (rec *record) page() string {
 		"violation", unconfirmed)
 	if rows := where(rec.rows, func(r *Row) bool { return r.Kind == kindNotReproduced }); len(rows) > 0 {
 		b.block("## Not reproduced")
-		b.table([]string{"bug", "what goes wrong", "obstacle"}, rows, func(r *Row) []string { return []string{r.name(), prose(r.Title), prose(r.Obstacle)} })
+		b.table([]string{"bug", "what goes wrong", "obstacle"}, rows, func(r *Row) []string {
+			return []string{r.name(), prose(r.Title), prose(r.Obstacle)}
+		})
 	}
 	if rows := where(rec.runnable(), func(r *Row) bool { return r.problem() != "" }); len(rows) > 0 {
 		b.block("## Rows that do not count")
@@ -80,10 +82,13 @@ func headline(bugs []*Row) string {
 		return len(where(bugs, func(r *Row) bool { return slices.Contains(r.Tags, tag) }))
 	}
 	simulated := where(bugs, func(r *Row) bool { return experiment.Simulated(r.Result.World) })
-	return fmt.Sprintf("assay reproduces **%s in %s**, each with one command: %s.\nThey include %s, %s and %s. For %d of them a fixed release exists, and it holds under the same command.",
+	return fmt.Sprintf("assay reproduces **%s in %s**, each with one command: %s.\nThey include %s, "+
+		"%s and %s. For %d of them a fixed release exists, and it holds under the same command.",
 		textfmt.Plural(len(bugs), "published bug"), textfmt.Plural(len(systems), "system"), textfmt.List(names),
-		textfmt.Plural(tagged(tagWatch), "watch bug"), textfmt.Counted(tagged(tagDisk), "that needs a power or disk fault", "that need a power or disk fault"),
-		textfmt.Counted(len(simulated), "that runs in the simulator", "that run in the simulator"), len(where(bugs, func(r *Row) bool { return r.Fixed != "" })))
+		textfmt.Plural(tagged(tagWatch), "watch bug"),
+		textfmt.Counted(tagged(tagDisk), "that needs a power or disk fault", "that need a power or disk fault"),
+		textfmt.Counted(len(simulated), "that runs in the simulator", "that run in the simulator"),
+		len(where(bugs, func(r *Row) bool { return r.Fixed != "" })))
 }
 
 // origins says where the results were measured.
@@ -104,15 +109,19 @@ func (b *markdown) results(heading, lead, noun string, rows []*Row) {
 	if b.block("## %s", heading); lead != "" {
 		b.block("%s", lead)
 	}
-	b.table([]string{noun, "what goes wrong", "affected", "fixed", "broken claim", "world", "finds", "per run", "first find"}, rows, func(row *Row) []string {
+	header := []string{noun, "what goes wrong", "affected", "fixed", "broken claim", "world",
+		"finds", "per run", "first find"}
+	b.table(header, rows, func(row *Row) []string {
 		r := row.Result
 		fixed := literal(cmp.Or(row.Fixed, "none"))
 		if len(row.FixedArgs) > 0 {
 			fixed = "by configuration"
 		}
 		anchor := strings.ToLower(strings.ReplaceAll(row.ID, ".", ""))
-		return []string{row.name(), fmt.Sprintf("%s ([command](#%s))", prose(row.Title), anchor), literal(cmp.Or(row.Affected, "default")), fixed,
-			"`" + string(row.Claim) + "`", literal(r.World), fmt.Sprintf("%d of %d (%s %%)", r.Finds, r.Runs, textfmt.Rate(float64(r.Finds)/float64(r.Runs))),
+		return []string{row.name(), fmt.Sprintf("%s ([command](#%s))", prose(row.Title), anchor),
+			literal(cmp.Or(row.Affected, "default")), fixed,
+			"`" + string(row.Claim) + "`", literal(r.World),
+			fmt.Sprintf("%d of %d (%s %%)", r.Finds, r.Runs, textfmt.Rate(float64(r.Finds)/float64(r.Runs))),
 			r.timeText(r.PerRun), r.timeText(r.FirstFind)}
 	})
 }
@@ -151,7 +160,8 @@ func (b *markdown) details(row *Row) {
 		if !c.Shrunk {
 			kind = "case"
 		}
-		facts = append(facts, fmt.Sprintf("The second command runs the [%s](../%s) of %s and %s.", kind, file, textfmt.Plural(c.Ops, "operation"), textfmt.Plural(c.Faults, "fault")))
+		facts = append(facts, fmt.Sprintf("The second command runs the [%s](../%s) of %s and %s.",
+			kind, file, textfmt.Plural(c.Ops, "operation"), textfmt.Plural(c.Faults, "fault")))
 		if !c.Shrunk {
 			facts = append(facts, "It is not shrunk, because the smaller runs lacked the evidence.")
 		}

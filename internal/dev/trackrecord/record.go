@@ -31,7 +31,7 @@ type record struct {
 	rows []*Row
 }
 
-// findRoot returns the repository that has the working directory.
+// findRoot returns the repository that contains the working directory.
 func findRoot() (string, error) {
 	dir, err := os.Getwd()
 	for ; err == nil; dir = filepath.Dir(dir) {

@@ -7,11 +7,11 @@ import (
 	"strconv"
 )
 
-// risk is how often a bound may be wrong.
+// risk is the probability that a bound is wrong.
 const risk = 0.05
 
-// Unseen bounds the chance, 0 to 1, that a run shows what none of n runs has shown. Where the runs
-// are of different kinds it bounds the mean of their chances. It is about 3/n.
+// Unseen bounds the probability that a run shows a behaviour that none of n runs has shown. For runs of different kinds
+// it bounds the mean probability. It is about 3/n.
 //
 // Source: C. J. Clopper, E. S. Pearson, Biometrika 26 (1934), one-sided at no success.
 func Unseen(n int) float64 { return 1 - math.Pow(risk, 1/float64(n)) }
@@ -32,12 +32,11 @@ func (d Discoveries) Add(run int, behaviours ...string) {
 // d. independent are the numbers of such runs so far, ascending. Others, such as guided ones, may
 // lie between them.
 //
-// Let k of the last m independent runs have discovered something, run i with the chance p(i) given
-// all before it. The product of exp(-[i discovered]) / (1 - p(i)(1-1/e)) is a martingale of mean 1,
-// so it stays below 1/risk (J. Ville, Étude critique de la notion de collectif, 1939). What is known
-// only grows, so the chance that is asked for is at most every p(i); solving for it gives the bound.
-// The Good–Turing estimate is no bound, and is too low under guidance (Böhme, Liyanage,
-// Wüstholz, Estimating residual risk in greybox fuzzing, ESEC/FSE 2021).
+// Let k of the last m independent runs have discovered something, run i with the chance p(i) given all before it. The
+// product of exp(-[i discovered]) / (1 - p(i)(1-1/e)) is a martingale of mean 1, so it stays below 1/risk (J. Ville,
+// Étude critique de la notion de collectif, 1939). The set of known behaviours only grows, so the probability for the
+// next run is at most every p(i); solving for it gives the bound. The Good–Turing estimate is not a bound, and is too
+// low under guidance (Böhme, Liyanage, Wüstholz, Estimating residual risk in greybox fuzzing, ESEC/FSE 2021).
 func (d Discoveries) Novelty(independent []int) float64 {
 	discovered := map[int]bool{}
 	for _, run := range d {

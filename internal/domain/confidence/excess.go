@@ -32,6 +32,6 @@ func Excess(a, b []float64) (score, standardError float64) {
 	return score, math.Sqrt(variance(ofA) + variance(ofB))
 }
 
-// Deviations returns how many standard errors two-sided intervals must extend so that n of them are
-// all right, by Bonferroni's inequality. It is 1.96 for one interval.
+// Deviations returns how many standard errors two-sided intervals must extend so that n of them hold simultaneously, by
+// Bonferroni's inequality. It is 1.96 for one interval.
 func Deviations(n int) float64 { return math.Sqrt2 * math.Erfcinv(risk/float64(n)) }

@@ -61,7 +61,7 @@ func (r Range) Contains(key string) bool {
 	return r.Start <= key && (key < r.End || r.End == "\x00")
 }
 
-// Txn performs one of two lists of actions, by whether all its conditions hold.
+// Txn performs one of two lists of actions, depending on whether all its conditions hold.
 type Txn struct {
 	Conditions                               []Condition `json:",omitempty"`
 	OperationsOnSuccess, OperationsOnFailure []Action    `json:",omitempty"`
@@ -149,7 +149,9 @@ type KV struct {
 
 // ReadOnly reports whether the request only reads.
 func (r Request) ReadOnly() bool {
-	return r.Type == TypeRange || r.Type == TypeWatch || r.Type == TypeTxn && !slices.ContainsFunc(r.Txn.Actions(), func(a Action) bool { return a.Type != ActionRange })
+	writes := func(a Action) bool { return a.Type != ActionRange }
+	return r.Type == TypeRange || r.Type == TypeWatch ||
+		r.Type == TypeTxn && !slices.ContainsFunc(r.Txn.Actions(), writes)
 }
 
 // Decode parses and validates an operation of a history. If output is empty, out is nil.
@@ -161,8 +163,7 @@ func Decode(input, output string) (in Request, out *Response, err error) {
 	return in, out, cmp.Or(err, in.Validate(out))
 }
 
-// Validate returns an error for a request that is not understood, or whose response, which
-// may be nil, is not one to it.
+// Validate returns an error if the request is unknown or malformed, or if out does not match it. out may be nil.
 func (r Request) Validate(out *Response) error {
 	if r.Type == TypeWatch {
 		if r.Watch.Kind != watchop.Open && r.Watch.Kind != watchop.Poll {
@@ -190,8 +191,8 @@ func (r Request) Validate(out *Response) error {
 	return nil
 }
 
-// Judged reports whether a request has a place among the revisions: it is no maintenance and no
-// watch, and was not refused. out is nil if the outcome is unknown.
+// Judged reports whether a request is checked against the order of revisions: it is neither maintenance nor a watch,
+// and was not refused. out is nil if the outcome is unknown.
 func (r Request) Judged(out *Response) bool {
 	return r.Type != TypeCompact && r.Type != TypeDefragment && r.Type != TypeWatch && (out == nil || out.ClientError == "")
 }

@@ -91,7 +91,8 @@ func (w recordedWatch) steps(id int) ([]WatchStep, error) {
 	if !known || len(w.Responses) == 0 { // the events that an unknown request selects cannot be checked
 		return nil, nil
 	}
-	steps := []WatchStep{{Time: w.Responses[0].Time - 1, Request: Request{Type: TypeWatch, Watch: watchop.Input{Kind: watchop.Open, Watch: id, Request: request}}}}
+	open := watchop.Input{Kind: watchop.Open, Watch: id, Request: request}
+	steps := []WatchStep{{Time: w.Responses[0].Time - 1, Request: Request{Type: TypeWatch, Watch: open}}}
 	received := 0
 	for n, r := range w.Responses {
 		out, err := r.output()
@@ -101,7 +102,8 @@ func (w recordedWatch) steps(id int) ([]WatchStep, error) {
 		if err != nil {
 			return nil, fmt.Errorf("response %d: %w", n+1, err)
 		}
-		steps = append(steps, WatchStep{r.Time, Request{Type: TypeWatch, Watch: watchop.Input{Kind: watchop.Poll, Watch: id, After: received}}, Response{Watch: out}})
+		poll := watchop.Input{Kind: watchop.Poll, Watch: id, After: received}
+		steps = append(steps, WatchStep{r.Time, Request{Type: TypeWatch, Watch: poll}, Response{Watch: out}})
 		received += len(out.Responses)
 	}
 	return steps, nil

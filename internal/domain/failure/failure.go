@@ -30,7 +30,8 @@ func Of(r *checkers.Result) Kind {
 
 // Matches reports whether r is a failure of this kind.
 func (k Kind) Matches(r *checkers.Result) bool {
-	return r.Verdict == checkers.Broken && r.Claim == k.Claim && (k.Code == "" || r.Code == k.Code) && (k.Detail == "" || r.Detail == k.Detail)
+	return r.Verdict == checkers.Broken && r.Claim == k.Claim &&
+		(k.Code == "" || r.Code == k.Code) && (k.Detail == "" || r.Detail == k.Detail)
 }
 
 // In reports whether the results of a run include a failure of this kind. False does not mean that

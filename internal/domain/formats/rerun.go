@@ -11,5 +11,6 @@ func HistoryChange(recorded, now string) string {
 	case "":
 		return "it records no history hash, so its history may differ from the one that failed; the new history was checked"
 	}
-	return fmt.Sprintf("its history differs from the recorded one (%.12q, was %.12q), because assay or the system under test has changed; the new history was checked", now, recorded)
+	return fmt.Sprintf("its history differs from the recorded one (%.12q, was %.12q), "+
+		"because assay or the system under test has changed; the new history was checked", now, recorded)
 }

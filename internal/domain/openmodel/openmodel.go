@@ -14,8 +14,7 @@ type Model struct {
 	Name string
 	// Decode reads an operation from JSON; output is "" if the outcome is unknown.
 	Decode func(input, output string) (*Op, error)
-	// Partition divides the operations of a key into independent parts, as places in ops.
-	// It may be nil.
+	// Partition divides the operations of a key into independent parts, as indexes into ops. It may be nil.
 	Partition func(ops []Timed) [][]int
 	Init      func() State
 	// Step returns the states that an operation can lead to: none if it is impossible.
@@ -27,12 +26,12 @@ type Model struct {
 	builtin bool
 }
 
-// Op is an operation as the user's types have it.
+// Op is an operation decoded into the user's types.
 type Op struct {
 	Input, Output any
 	ReadOnly      bool
-	Sum           uint64 // of input and output when they were read, to notice that they were changed
-	// Rank is the hint, if it is Ranked: lower ones are tried first.
+	Sum           uint64 // checksum of Input and Output as decoded, to detect mutation
+	// Rank is a search hint, valid if Ranked is set. Lower ranks are tried first.
 	Rank   int64
 	Ranked bool
 }
@@ -47,14 +46,14 @@ type Timed struct {
 // State is one state of a model.
 type State struct {
 	Value any
-	Hash  uint64 // equal states have the same
-	Sum   uint64 // of the contents when it was made, to notice that they were changed
+	Hash  uint64 // equal for equal states
+	Sum   uint64 // checksum of Value at creation, to detect mutation
 	Size  uint64 // in bytes, roughly
 }
 
 var registry = map[string]*Model{}
 
-// Register adds a model, before anything is judged.
+// Register adds a model. It must be called before any check begins.
 func Register(m *Model) { registry[m.Name] = m }
 
 // RegisterBuiltin calls register, which must register the named model, unless a user's package was
@@ -81,10 +80,12 @@ func Builtin(name string) string {
 // Named returns the model of a name, nil if there is none.
 func Named(name string) *Model { return registry[name] }
 
-// Names returns the names of all, sorted.
+// Names returns the sorted names of all models.
 func Names() []string { return slices.Sorted(maps.Keys(registry)) }
 
 // Missing is the error for a history of a model that is not registered.
 func Missing(name string) error {
-	return fmt.Errorf("this program does not define the history's model %q: check it with a program that imports the model's package and calls assay.Main (see docs/how-to/extend.md)", name)
+	return fmt.Errorf("this program does not define the history's model %q: "+
+		"check it with a program that imports the model's package and calls assay.Main (see docs/how-to/extend.md)",
+		name)
 }

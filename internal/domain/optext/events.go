@@ -15,8 +15,7 @@ func FaultName(f *history.Fault) string {
 	return s
 }
 
-// DecimalsFor is how many decimals it takes, from milliseconds on, to tell the
-// times apart.
+// DecimalsFor returns the number of decimals (3, 6 or 9) needed to distinguish the times in seconds.
 func DecimalsFor(times []int64) int {
 	latest := int64(0)
 	for _, t := range times {

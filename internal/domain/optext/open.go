@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
-// openForms says an open operation as its model does, or else by its JSON.
+// openForms describes an open operation with its model's Describe, or else by its JSON.
 func openForms(h *history.History, o *history.Op) forms {
 	input, output := Text(h, o.Arg), Text(h, o.Out)
 	if f, ok := watchForms(h.Model, input, output); ok {
@@ -25,7 +25,7 @@ func openForms(h *history.History, o *history.Op) forms {
 	return forms{said, "did " + said, "do " + said, briefly(said)}
 }
 
-// briefly shortens a call and its answer each by itself, so that a long call hides no answer.
+// briefly shortens a call and its result separately, so that a long call does not hide the result.
 func briefly(said string) string {
 	if call, answer, ok := strings.Cut(said, " → "); ok {
 		return textfmt.Clip(call, 12) + " → " + textfmt.Clip(answer, 12)
@@ -33,13 +33,13 @@ func briefly(said string) string {
 	return textfmt.Clip(said, 15)
 }
 
-// described returns a model's own words for an operation, "" if it has none or panics.
+// described returns a model's own description of an operation, "" if it has none or panics.
 func described(model, input, output string) string {
 	m := openmodel.Named(model)
 	if m == nil || m.Describe == nil {
 		return ""
 	}
-	defer func() { _ = recover() }() // a verdict is told all the same
+	defer func() { _ = recover() }() // a panic in Describe must not suppress the verdict
 	op, err := m.Decode(input, output)
 	if err != nil {
 		return ""

@@ -14,7 +14,7 @@ import (
 // its reason, and a report that replaces the reason repeats it.
 const ByProgramOrder = "; operations of one process with equal timestamps are taken in program order"
 
-// forms are the ways to say one operation. past is for those that were ok.
+// forms are the grammatical forms of an operation's description. past applies to successful operations.
 type forms struct{ noun, past, infinitive, brief string }
 
 func formsOf(h *history.History, o *history.Op) forms {
@@ -79,7 +79,8 @@ func formsOf(h *history.History, o *history.Op) forms {
 	case history.Transfer:
 		from, to := o.Accounts()
 		what := fmt.Sprintf("%d from account %s to account %s", o.Arg2, h.AccountName(from), h.AccountName(to))
-		return forms{"transfer of " + what, "transferred " + what, "transfer " + what, fmt.Sprintf("t %s→%s %d", h.AccountName(from), h.AccountName(to), o.Arg2)}
+		brief := fmt.Sprintf("t %s→%s %d", h.AccountName(from), h.AccountName(to), o.Arg2)
+		return forms{"transfer of " + what, "transferred " + what, "transfer " + what, brief}
 	case history.Acquire, history.Release:
 		return forms{name, name + "d", name, name}
 	}
@@ -89,11 +90,10 @@ func formsOf(h *history.History, o *history.Op) forms {
 // Noun names an operation: "write of 9", "read of 7".
 func Noun(h *history.History, o *history.Op) string { return formsOf(h, o).noun }
 
-// Did is what an operation did, as a sentence has it: "read 7", "tried to write 9, outcome
-// unknown".
+// Did describes an operation in the past tense: "read 7", "tried to write 9, outcome unknown".
 func Did(h *history.History, o *history.Op) string { return DidAt(h, o, "") }
 
-// DidAt is [Did] with a place, such as " through node 1", where the sentence has it.
+// DidAt is like [Did], and inserts a place such as " through node 1".
 func DidAt(h *history.History, o *history.Op, place string) string {
 	f := formsOf(h, o)
 	if v, saw := o.Saw(); saw && o.F == history.CAS {
@@ -111,8 +111,8 @@ func DidAt(h *history.History, o *history.Op, place string) string {
 	return "tried to " + f.infinitive + place + ", outcome unknown"
 }
 
-// Brief is an operation in a few letters, for inside a bar: "r 7", "w 9", "c 1→2"; a failed
-// one with ×, one of unknown outcome with ?.
+// Brief returns a short label for an operation's bar: "r 7", "w 9", "c 1→2". It marks a failure with × and an unknown
+// outcome with ?.
 func Brief(h *history.History, o *history.Op) string {
 	s := formsOf(h, o).brief
 	switch o.Outcome {
@@ -165,7 +165,7 @@ func Txn(h *history.History, v history.Value) string {
 	return "[" + strings.Join(mops, ", ") + "]"
 }
 
-// Mop writes a part of a transaction. Of a long list it shows the end, which tells the version.
+// Mop formats a micro-operation. For a long list it shows the end, which identifies the version.
 func Mop(h *history.History, m history.Mop) string {
 	const most = 6
 	verb, what := "w", Value(h, m.Value)
@@ -203,7 +203,7 @@ func Writes(o *history.Op) (history.Value, bool) {
 	return history.Nil, false
 }
 
-// Tally is how operations ended.
+// Tally counts operations by outcome.
 type Tally struct{ OK, Fail, Info int }
 
 // Count adds an operation.
@@ -218,7 +218,6 @@ func (t *Tally) Count(o *history.Op) {
 	}
 }
 
-// Total is how many there are.
 func (t *Tally) Total() int { return t.OK + t.Fail + t.Info }
 
 func (t *Tally) String() string {

@@ -20,8 +20,8 @@ func answered(h *history.History, o *history.Op, past, brief string) forms {
 	return forms{name + " of " + Value(h, o.Out), past + " " + Value(h, o.Out), name, brief + " " + short(h, o.Out)}
 }
 
-// ending says how the transaction of a send or a poll ended that has a result and is not OK.
-// It returns "" for any other operation.
+// ending returns a suffix that describes the outcome of an operation that has a result but is not OK, such as a send in
+// an aborted transaction. It returns "" for any other operation.
 func ending(o *history.Op) string {
 	switch {
 	case o.Outcome == history.Fail && o.FoundEmpty():

@@ -175,7 +175,8 @@ func (s Stack) distance() int {
 // idleness ranks a state by how common it is in a healthy server that has nothing to do.
 func idleness(state string) int {
 	switch {
-	case strings.Contains(state, "Mutex."), strings.HasPrefix(state, "chan send"), strings.HasSuffix(state, "(nil chan)"), state == "semacquire":
+	case strings.Contains(state, "Mutex."), strings.HasPrefix(state, "chan send"),
+		strings.HasSuffix(state, "(nil chan)"), state == "semacquire":
 		return 0
 	case state == "IO wait":
 		return 2

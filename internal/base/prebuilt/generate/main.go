@@ -50,7 +50,8 @@ func generate(archs []string) error {
 			if err != nil {
 				return fmt.Errorf("building %s for linux/%s: %w", pkg, arch, err)
 			}
-			if err := os.WriteFile(filepath.Join(packageDir, prebuilt.File(pkg, arch)), encoder.EncodeAll(program, nil), 0o644); err != nil {
+			file := filepath.Join(packageDir, prebuilt.File(pkg, arch))
+			if err := os.WriteFile(file, encoder.EncodeAll(program, nil), 0o644); err != nil {
 				return err
 			}
 		}

@@ -1,5 +1,5 @@
-// Package faulttest puts a subject under every fault there is, one at a time. It tests the faults and
-// not the subject: each has to be proved on a system that knows nothing of it.
+// Package faulttest runs a subject under every fault, one at a time. It tests the faults, not the subject: each must be
+// verified on a system that does not cooperate with it.
 package faulttest
 
 import (
@@ -23,16 +23,16 @@ const Members = "join,leave,replace"
 // simulatedOnly are the faults that no real machine has.
 const simulatedOnly = "clock:timer-jump,clock:timer-drift,kill:syncing,kill:sending,kill:rare,power:rare,pause:failpoint"
 
-// alike are variants that differ from another one of their kind only in whom they strike.
+// alike are variants that differ from another one of their kind only in their targets.
 var alike = []string{"minority", "majority", "all", "halves", "bridge", "ring"}
 
-// names takes nothing from a store that appends to the files it has, as all do in so short a run.
-// Package conformance has a program that feels it.
+// names has no effect on a store that only appends to existing files, as all stores do in such a short run. Package
+// conformance tests it instead.
 const names = "power:names"
 
-// Every runs each variant of each kind on a setting, in containers or in the local world. Those of the
-// nemesis list refused have to be refused; all others to take effect, to be felt, and to heal. Variants
-// that the system has no reason to notice in a few seconds are named as unfelt, and are not run.
+// Every runs each variant of each kind of fault on a setting, in the docker or local world. The faults in the nemesis
+// list refused must be refused; all others must take effect, be observed, and heal. It skips the variants in unfelt,
+// which the system would not observe within a few seconds.
 func Every(t *testing.T, of *subject.Subject, setting, world, refused string, unfelt ...string) {
 	s := experiment.Default(of, world)
 	s.Setting, s.Seed, s.Rate, s.Claims = setting, 1, 300, []checkers.Claim{checkers.NoCrash}
@@ -62,20 +62,20 @@ func parse(t *testing.T, list string) []nemesis.Spec {
 	return faults
 }
 
-// enough is how many calls a system has to get before it has to notice a full disk, which takes short
-// appends until the last block of the file is full. A busy machine needs longer for them.
+// enough is the number of calls after which a system must have observed a full disk, which accepts short appends until
+// the file's last block is full. A busy machine needs more time for these calls.
 const (
 	enough  = 450
 	longest = 2 * time.Minute
 )
 
-// prove requires that a fault heals, and is felt: a full disk by the time of enough calls, any other at once.
+// prove requires that a fault is observed and heals. Only a full disk gets longer runs, until there are enough calls.
 func prove(t *testing.T, s experiment.Spec, fault nemesis.Spec) {
 	what, beside := fault.String(), ""
 	switch what {
 	case "leave":
 		s.N, s.Nodes = s.Nodes, s.Nodes+1
-	case "disk:lying": // only a loss of power shows it, and only one that is complete before the lying ends
+	case "disk:lying": // observable only through a power loss that completes while the disk lies
 		s.During = 10 * time.Second
 		what, beside = "disk:lying:all", ",power:unsynced:all@2s-3s"
 	}

@@ -1,5 +1,5 @@
-// Package cputime measures processor time, for tests that bound what something costs:
-// the time on the wall depends on who else is at work on the machine.
+// Package cputime measures processor time, for tests that bound a cost. Elapsed time would depend on the machine's
+// load.
 package cputime
 
 import (

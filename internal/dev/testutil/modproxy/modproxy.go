@@ -65,12 +65,15 @@ func Serve(t *testing.T, modules map[string]Files) {
 		}
 		require.NoError(t, z.Close())
 		path, version, _ := strings.Cut(module, "@")
-		for suffix, content := range map[string]string{".mod": files["go.mod"], ".zip": archive.String(), ".info": `{"Version":"` + version + `"}`} {
+		for suffix, content := range map[string]string{
+			".mod": files["go.mod"], ".zip": archive.String(), ".info": `{"Version":"` + version + `"}`,
+		} {
 			write(t, filepath.Join(proxy, path, "@v", version+suffix), content)
 		}
 	}
 	for name, value := range map[string]string{
-		"GOPROXY": "file:///" + strings.TrimPrefix(filepath.ToSlash(proxy), "/"), "GOSUMDB": "off", "GOMODCACHE": t.TempDir(), "GOFLAGS": "-modcacherw", "GOWORK": "",
+		"GOPROXY": "file:///" + strings.TrimPrefix(filepath.ToSlash(proxy), "/"),
+		"GOSUMDB": "off", "GOMODCACHE": t.TempDir(), "GOFLAGS": "-modcacherw", "GOWORK": "",
 	} {
 		t.Setenv(name, value)
 	}

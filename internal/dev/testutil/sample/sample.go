@@ -1,5 +1,5 @@
-// Package sample makes up runs for the tests of results: [Run] a whole one, [ViolationOf] one
-// of a few operations. [Golden] compares a text with the one that is stored.
+// Package sample builds synthetic runs for tests of results: [Run] a complete one, and [ViolationOf] one with a few
+// operations. [Golden] compares a text with a golden file.
 package sample
 
 import (
@@ -22,7 +22,7 @@ import (
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// Options shape a made-up run.
+// Options configure a synthetic run.
 type Options struct {
 	Clients int
 	Pause   time.Duration // mean, between two operations of a client
@@ -35,8 +35,8 @@ const (
 	sec = int64(time.Second)
 )
 
-// Run makes up a run of 30 s on five nodes with a partition, two kills
-// and a clock fault that did not bite, the same one for the same options.
+// Run returns a synthetic run of 30 s on five nodes, with two partitions, a kill, a pause and two clock faults, one of
+// which did not take effect. It is deterministic.
 func Run(o Options) *rundir.Run {
 	const nodes, keys = 5, 8
 	h := &history.History{
@@ -47,7 +47,8 @@ func Run(o Options) *rundir.Run {
 			{Name: history.PhaseRecovery, Start: 25 * sec, End: 30 * sec},
 		},
 		Faults: []history.Fault{
-			Fault(1, "partition", "majority/minority: 0 1 2 | 3 4", []int{0, 1, 2, 3, 4}, 6*sec, 12*sec, "20 probes over 6 cut pairs: none arrived; 4 open pairs: all arrived"),
+			Fault(1, "partition", "majority/minority: 0 1 2 | 3 4", []int{0, 1, 2, 3, 4}, 6*sec, 12*sec,
+				"20 probes over 6 cut pairs: none arrived; 4 open pairs: all arrived"),
 			Fault(2, "kill", "node 1", []int{1}, 9*sec, 11*sec, "pid 812 is gone"),
 			Fault(3, "pause", "node 0", []int{0}, 13*sec, 14*sec+500*MS, "no CPU time used in 200 ms"),
 			Fault(4, "clock", "node 2 +2s", []int{2}, 14*sec, 19*sec, "offset seen: 2.0001 s"),
@@ -65,13 +66,16 @@ func Run(o Options) *rundir.Run {
 		process, node := int32(c), int16(c%nodes)
 		t := int64(rng.ExpFloat64() * float64(o.Pause))
 		for t < 30*sec {
-			op := history.Op{Process: process, Node: node, Key: int32(rng.IntN(keys)), Call: t, F: history.Read, Arg: history.Nil, Arg2: history.Nil, Out: history.Nil, Outcome: history.OK}
+			op := history.Op{Process: process, Node: node, Key: int32(rng.IntN(keys)), Call: t,
+				F: history.Read, Arg: history.Nil, Arg2: history.Nil, Out: history.Nil, Outcome: history.OK}
 			if rng.IntN(2) == 0 {
 				op.F, op.Arg = history.Write, next
 				next++
 			}
 			delay := int64(2e6 * math.Exp(0.5*rng.NormFloat64()))
-			switch cutOff, down := (t > 6*sec && t < 12*sec && node >= 3) || (t > 20*sec && t < 23*sec && node == 4), t > 9*sec && t < 11*sec && node == 1; {
+			cutOff := (t > 6*sec && t < 12*sec && node >= 3) || (t > 20*sec && t < 23*sec && node == 4)
+			down := t > 9*sec && t < 11*sec && node == 1
+			switch {
 			case down:
 				op.Outcome, op.Err, delay = history.Fail, 2, MS/2
 			case cutOff:
@@ -94,7 +98,8 @@ func Run(o Options) *rundir.Run {
 	}
 	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return int(max(-1, min(1, a.Call-b.Call))) })
 	last := fillReads(h, keys)
-	run := &rundir.Run{Path: "runs/majority-lww-42", Test: sampleTest(o), History: h, Verdicts: &rundir.Verdicts{}, Replicas: &rundir.Replicas{Settled: 340 * time.Millisecond}}
+	run := &rundir.Run{Path: "runs/majority-lww-42", Test: sampleTest(o), History: h, Verdicts: &rundir.Verdicts{},
+		Replicas: &rundir.Replicas{Settled: 340 * time.Millisecond}}
 	for range nodes {
 		row := make([]harness.Replica, keys)
 		for k := range row {
@@ -145,11 +150,13 @@ func sampleTest(o Options) rundir.Test {
 		Plan: rundir.Plan{Setting: "majority-lww", Workload: "register", Nemesis: "partition,kill,pause,clock",
 			Nodes: 5, N: 5, R: 3, W: 3, Clients: o.Clients, Keys: 8, Rate: 500, Seed: 42, OpTimeout: time.Second,
 			Before: 5 * time.Second, During: 20 * time.Second, Recovery: 5 * time.Second, Settle: 10 * time.Second},
-		Started: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC), Assay: rundir.Build{Version: "v0.1.0", Revision: "0123456789abcdef", Go: "go1.26.0"},
-		Replay: []string{"assay", "run", "--world", "sim", "--setting", "majority-lww", "--nemesis", "partition,kill,pause,clock", "--duration", "30s", "--seed", "42"}}.Synced()
+		Started: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC),
+		Assay:   rundir.Build{Version: "v0.1.0", Revision: "0123456789abcdef", Go: "go1.26.0"},
+		Replay: []string{"assay", "run", "--world", "sim", "--setting", "majority-lww",
+			"--nemesis", "partition,kill,pause,clock", "--duration", "30s", "--seed", "42"}}.Synced()
 }
 
-// sampleVerdicts plants what is asked for, and judges.
+// sampleVerdicts plants the requested violations, and fills in the verdicts and statistics.
 func sampleVerdicts(run *rundir.Run, o Options) {
 	h, v := run.History, run.Verdicts
 	held := func(c checkers.Claim, reason string) {
@@ -157,10 +164,12 @@ func sampleVerdicts(run *rundir.Run, o Options) {
 	}
 	if o.Stale {
 		ops := plantStaleRead(h, 16*sec)
-		r := checkers.Result{Claim: checkers.Linearizable, Verdict: checkers.Broken, Code: "stale-read", Checked: len(h.Ops), Violations: 3, Key: h.Ops[ops[0]].Key, Ops: ops,
+		r := checkers.Result{Claim: checkers.Linearizable, Verdict: checkers.Broken, Code: "stale-read",
+			Checked: len(h.Ops), Violations: 3, Key: h.Ops[ops[0]].Key, Ops: ops,
 			Reason: "After a newer write was acknowledged and read, an older value was read again."}
 		v.Results = append(v.Results, r)
-		r.Claim, r.Reason, r.Violations = checkers.FreshReads, "A read returned a value older than a write that had been acknowledged before the read began.", 1
+		r.Claim, r.Violations = checkers.FreshReads, 1
+		r.Reason = "A read returned a value older than a write that had been acknowledged before the read began."
 		v.Results = append(v.Results, r)
 	} else {
 		held(checkers.Linearizable, fmt.Sprintf("%s operations on 8 keys, each in some order that explains it.", textfmt.Count(len(h.Ops))))
@@ -183,7 +192,8 @@ func sampleVerdicts(run *rundir.Run, o Options) {
 				run.Replicas.States[node][5].Value = h.Ops[old].Arg
 			}
 		}
-		v.Results = append(v.Results, checkers.Result{Claim: checkers.NoLostWrites, Verdict: checkers.Broken, Code: "lost-write", Checked: len(h.Ops) / 2, Violations: 1, Key: 5, Ops: []int{old, w, last},
+		v.Results = append(v.Results, checkers.Result{Claim: checkers.NoLostWrites, Verdict: checkers.Broken,
+			Code: "lost-write", Checked: len(h.Ops) / 2, Violations: 1, Key: 5, Ops: []int{old, w, last},
 			Reason: fmt.Sprintf("The acknowledged write of %v is missing at the end.", h.Ops[w].Arg)})
 	} else {
 		held(checkers.NoLostWrites, "Every acknowledged write was read or overwritten.")
@@ -262,8 +272,8 @@ func Op(f history.F, arg, arg2, out history.Value, call, ret int64) history.Op {
 	return history.Op{F: f, Arg: arg, Arg2: arg2, Out: out, Call: call * MS, Return: ret * MS, Outcome: history.OK}
 }
 
-// ViolationOf is a run of a small history on one key that is broken by all of its
-// operations, each of a process of its own.
+// ViolationOf returns a run whose counterexample is all of h, a small history of one key. Each operation gets its own
+// process.
 func ViolationOf(h *history.History, reading checkers.Options) *rundir.Run {
 	h.Keys = []string{"x"}
 	r := checkers.Result{Claim: checkers.Linearizable, Verdict: checkers.Broken, Code: "stale-read", Reason: "wrong"}

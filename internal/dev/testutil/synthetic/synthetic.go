@@ -18,11 +18,11 @@ type Load struct {
 	Seed     uint64
 	Ops      int
 	Clients  int
-	Keys     int     // operations go to them in turn, OpsPerKey at a time; 0: one
+	Keys     int     // used in turn, for PerKey operations each; 0 means 1
 	PerKey   int     // operations on a key before the next one; 0: all
 	Info     float64 // part of the operations whose outcome is unknown; half of those writes never take effect
-	Stale    int     // the number of an operation from which on one read sees a value overwritten long ago; 0: none
-	Shuffled bool    // values are not counted up
+	Stale    int     // if positive, one read after this many operations returns a long-overwritten value
+	Shuffled bool    // values are not in increasing order
 }
 
 type event struct {
@@ -75,7 +75,7 @@ func (l Load) Write(w io.Writer) error {
 		rec.Key("r" + strconv.Itoa(k))
 	}
 	state := make([]history.Value, keys)
-	first := make([]history.Value, keys) // that was overwritten
+	first := make([]history.Value, keys) // by key: the first value that was overwritten
 	for k := range state {
 		state[k], first[k] = history.Nil, history.Nil
 	}
@@ -96,7 +96,8 @@ func (l Load) Write(w io.Writer) error {
 			if done == l.Ops {
 				continue
 			}
-			c.op = history.Op{F: history.Read, Call: e.at, Process: c.process, Key: int32(done / perKey % keys), Node: int16(e.client % 3), Out: history.Nil}
+			c.op = history.Op{F: history.Read, Call: e.at, Process: c.process, Key: int32(done / perKey % keys),
+				Node: int16(e.client % 3), Out: history.Nil}
 			if r.Float64() < 0.5 {
 				c.op.F, c.op.Arg = history.Write, next
 				if l.Shuffled {

@@ -56,7 +56,7 @@ type Config struct {
 	Bug     Bug
 }
 
-// ErrConflict says that a transaction was aborted for the sake of another.
+// ErrConflict means that a transaction was aborted because it conflicts with another.
 var ErrConflict = errors.New("aborted: conflict with a concurrent transaction")
 
 // Write is the new state of a key: a list, or the one value of a register.
@@ -81,9 +81,10 @@ type DB struct {
 	locks    map[string]*Tx
 }
 
-// New returns an empty database, which draws from r how stale its reads are.
+// New returns an empty database. It uses r to choose the staleness of reads.
 func New(c Config, r *rand.Rand) *DB {
-	return &DB{config: c, rand: r, versions: map[string][]version{}, depends: [][]int{nil}, sessions: map[int]int{}, locks: map[string]*Tx{}}
+	return &DB{config: c, rand: r, versions: map[string][]version{}, depends: [][]int{nil},
+		sessions: map[int]int{}, locks: map[string]*Tx{}}
 }
 
 // Latest returns the committed state of a key, nil if it is absent.

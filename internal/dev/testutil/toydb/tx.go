@@ -7,13 +7,13 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// Tx is an open transaction. One that is abandoned hinders nobody.
+// Tx is an open transaction. An abandoned one blocks no other.
 type Tx struct {
 	db       *DB
 	session  int
 	snapshot snapshot
 	reads    []string
-	writes   []Write // one a key
+	writes   []Write // one per key
 	depends  []int
 	wounded  bool // another has taken one of its locks
 }
@@ -87,7 +87,7 @@ func (t *Tx) written(key string) *Write {
 	return nil
 }
 
-// writable is written, and makes the copy if there is none.
+// writable returns the transaction's own copy of a key, creating it if necessary.
 func (t *Tx) writable(key string) *Write {
 	if w := t.written(key); w != nil {
 		return w
@@ -116,7 +116,7 @@ func (t *Tx) Commit() ([]Write, error) {
 	return t.writes, nil
 }
 
-// conflicts reports whether a key that was taken from the snapshot has changed, and must not have.
+// conflicts reports whether a key that needs validation has changed since the snapshot.
 func (t *Tx) conflicts(key string) bool {
 	validated := t.written(key) != nil || t.db.config.Level == Serializable && len(t.writes) > 0
 	return validated && t.snapshot.lacks(t.db.latest(key).commit)

@@ -5,7 +5,7 @@ import (
 	"io"
 )
 
-// Ask makes one request of the program over a connection, and closes that.
+// Ask sends one request over conn, reads the reply, and closes conn.
 func Ask(conn io.ReadWriteCloser, q Request) (r Reply, err error) {
 	defer conn.Close()
 	if err = json.NewEncoder(conn).Encode(q); err == nil {
@@ -19,6 +19,6 @@ func Answer(conn io.ReadWriteCloser, do func(Request) Reply) {
 	defer conn.Close()
 	var q Request
 	if json.NewDecoder(conn).Decode(&q) == nil {
-		_ = json.NewEncoder(conn).Encode(do(q)) // who has asked sees the failure
+		_ = json.NewEncoder(conn).Encode(do(q)) // the client sees the failure
 	}
 }

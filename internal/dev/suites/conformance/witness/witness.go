@@ -1,5 +1,5 @@
-// Package witness is a node that does as it is told and reports what it felt. It knows
-// nothing of faults, or of what a world counts.
+// Package witness implements a node that executes requests and reports what it observes. It is independent of the
+// faults and of the worlds' own counters.
 //
 // This is the part without I/O. The program in assay-witness gives it sockets and files, and
 // the conformance tests give it a host of package sim.
@@ -15,8 +15,8 @@ import (
 const (
 	// Port takes requests by TCP, one to a connection, and the peers' datagrams by UDP.
 	Port = 7000
-	// Period is how often a witness reads its clocks, sends to its peers, and appends a
-	// record to Journal and syncs it. The proofs of faults need a system that does something.
+	// Period is how often a witness reads its clocks, sends to its peers, and appends a record to Journal and syncs it.
+	// Faults can be verified only on an active system.
 	Period = 20 * time.Millisecond
 	// BurstLength is the number of datagrams in a burst, and DatagramSize the bytes of each.
 	BurstLength  = 64
@@ -24,9 +24,10 @@ const (
 	// RecordSize is two sectors of a disk, so that a record can be torn.
 	RecordSize = 1024
 
-	// Journal is the file of the periodic writes. A node reads it when it starts, which makes it data and no log.
+	// Journal is the file of the periodic writes. A node reads it when it starts, so that it counts as data and not as
+	// a log.
 	Journal = "journal"
-	// Scratch is a file that is made and removed with each of them.
+	// Scratch is a file that is created and removed with each periodic write.
 	Scratch = "scratch"
 	// Starts is a file to which each process adds a byte.
 	Starts = "starts"
@@ -34,20 +35,20 @@ const (
 	Farewell = "farewell"
 )
 
-// Op is what a witness is told to do.
+// Op is the operation of a [Request].
 type Op string
 
 // Every witness does these.
 const (
 	Look     Op = "look"     // only reply
 	Burst    Op = "burst"    // send the burst number N to each peer
-	Arrivals Op = "arrivals" // tell what has come of the burst number N
+	Arrivals Op = "arrivals" // return the received datagrams of burst N
 	Put      Op = "put"      // remember Data under Name
-	Get      Op = "get"      // tell what is remembered under Name
-	Rest     Op = "rest"     // write no more to Journal; once for a process
+	Get      Op = "get"      // return the data stored under Name
+	Rest     Op = "rest"     // stop writing to Journal; at most once per process
 	Append   Op = "append"   // add Data to the file Name
 	Sync     Op = "sync"     // sync the file Name; "." is the directory
-	Read     Op = "read"     // tell what the file Name holds
+	Read     Op = "read"     // return the contents of the file Name
 )
 
 // Only the program does these.
@@ -58,7 +59,7 @@ const (
 	Open     Op = "open"     // have N more files open at once
 	Allocate Op = "allocate" // have N more bytes of memory at once
 	Spin     Op = "spin"     // compute for N nanoseconds of processor time
-	Limits   Op = "limits"   // tell the kernel's limits on the process
+	Limits   Op = "limits"   // return the kernel's limits on the process
 )
 
 // Request is an Op with its arguments.
@@ -69,7 +70,7 @@ type Request struct {
 	N    int    `json:",omitempty"`
 }
 
-// Reply is what came of a Request, and the state in which that found the witness.
+// Reply is the result of a Request, and the state of the witness when the request arrived.
 type Reply struct {
 	Err      string        `json:",omitempty"` // the name of an errno, or else a text
 	Data     []byte        `json:",omitempty"`
@@ -81,10 +82,10 @@ type Reply struct {
 	Monotonic time.Duration
 	Ticks     int           // how often its timer has fired
 	Stall     time.Duration // the longest time between two ticks
-	Garbled   int           // datagrams that were not what a peer has sent
+	Garbled   int           // datagrams with a wrong size or checksum
 }
 
-// Arrival is a datagram of a burst that has come.
+// Arrival is a received datagram of a burst.
 type Arrival struct {
 	From, Seq int
 	Transit   time.Duration // the receiver's wall clock less the sender's
@@ -108,7 +109,7 @@ type Witness struct {
 	memory   map[string][]byte
 }
 
-// New returns the witness id of a cluster that begins with so many nodes.
+// New returns witness number id of a cluster with the given initial size.
 func New(m Machine, id, nodes int, life uint64) *Witness {
 	w := &Witness{machine: m, id: id, state: Reply{Life: life}, ticked: m.Now(), arrivals: map[int][]Arrival{}, memory: map[string][]byte{}}
 	for peer := range nodes {
@@ -145,7 +146,7 @@ func (w *Witness) broadcast(burst, seq int) {
 	}
 }
 
-// Hear takes a datagram. It returns the sender, who is a peer from now on, unless it is garbled.
+// Hear handles a datagram. Unless it is garbled, Hear returns its sender and adds that node to the peers.
 func (w *Witness) Hear(d []byte) (from int, ok bool) {
 	if len(d) != DatagramSize || binary.BigEndian.Uint32(d) != crc32.ChecksumIEEE(d[atBurst:]) {
 		w.state.Garbled++

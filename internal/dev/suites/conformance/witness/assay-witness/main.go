@@ -2,8 +2,7 @@
 //
 //	assay-witness DIR ID ADDRESS...
 //
-// The addresses are those of the nodes that the cluster begins with. It goes on after every
-// error that a fault can cause.
+// The addresses are those of the initial nodes. The program survives every error that a fault can cause.
 package main
 
 import (
@@ -30,7 +29,7 @@ type node struct {
 	began      time.Time
 	udp        *net.UDPConn
 	lingering  atomic.Bool
-	journaling sync.Mutex // held for good once it rests
+	journaling sync.Mutex // held permanently after a Rest request
 
 	mu      sync.Mutex
 	witness *witness.Witness
@@ -86,7 +85,7 @@ func (n *node) Wall() int64        { return time.Now().UnixNano() }
 func (n *node) Now() time.Duration { return time.Since(n.began) }
 
 func (n *node) Send(to int, datagram []byte) {
-	_, _ = n.udp.WriteToUDPAddrPort(datagram, n.addrs[to]) // the receiver tells what is missing
+	_, _ = n.udp.WriteToUDPAddrPort(datagram, n.addrs[to]) // the receiver reports missing datagrams
 }
 
 func (n *node) tick() {
@@ -172,7 +171,7 @@ func (n *node) do(q witness.Request) witness.Reply {
 	return r
 }
 
-// errnos have other numbers and texts from one system to the next.
+// errnos are portable names for errors whose numbers and texts differ between systems.
 var errnos = map[syscall.Errno]string{
 	syscall.EIO: "EIO", syscall.ENOSPC: "ENOSPC", syscall.ENOENT: "ENOENT", syscall.EMFILE: "EMFILE", syscall.ECONNRESET: "ECONNRESET",
 }
