@@ -10,11 +10,9 @@ type Part struct {
 // part out.
 func Weight(w float64, g Generator) Part { return Part{w, g} }
 
-// Mix takes each operation from a random part, with probabilities in
-// proportion to the weights, until all parts are done. When the chosen part
-// has nothing to offer now, the next one is asked. An operation that the
-// chosen part offers for later is waited for: parts with a pace of their own
-// belong in [Any].
+// Mix takes each operation from a random part, with probabilities in proportion to the weights, until all parts are
+// done. If the chosen part is pending or done, Mix tries the next. If it offers a future operation, Mix waits for it,
+// so combine rate-limited parts with [Any] instead.
 func Mix(parts ...Part) Generator {
 	m := &mix{parts: make([]Part, 0, len(parts))}
 	for _, p := range parts {
@@ -98,8 +96,8 @@ func (m *mix) without(i int) *mix {
 	return c
 }
 
-// Any takes each operation from the part that offers the earliest one, and a
-// random one of those that offer one now.
+// Any takes each operation from the part that offers the earliest one. It chooses at random among parts that are ready
+// now.
 func Any(parts ...Generator) Generator { return &anyOf{parts} }
 
 type anyOf struct{ parts []Generator }

@@ -22,8 +22,7 @@
 //
 // Package gentest plays a generator in simulated time, for tests.
 //
-// What may not enter: clocks, global randomness, anything that blocks, and
-// anything that knows of clusters or clients.
+// Generators must not read clocks, use global randomness, block, or depend on clusters or clients.
 package gen
 
 import (
@@ -44,7 +43,7 @@ const (
 	Pending
 )
 
-// String gives "done", "ready" or "pending".
+// String returns "done", "ready" or "pending".
 func (s State) String() string {
 	switch s {
 	case Ready:
@@ -67,10 +66,9 @@ type Op struct {
 	Worker int
 	// Time is the earliest time to invoke it, in nanoseconds.
 	Time int64
-	// Route leads the completion back to the part of a composed generator
-	// that offered the operation. A generator with n parts that cannot tell
-	// by key or worker sets Route*n + part on the way out, and takes it
-	// apart again in Update. Others leave it alone.
+	// Route identifies the part of a composed generator that offered the operation. A generator with n parts that
+	// cannot identify them by key or worker sets it to Route*n + part in Next, and reverses that in Update. Other
+	// generators leave it unchanged.
 	Route uint64
 }
 
@@ -81,14 +79,11 @@ type Request struct{ Kind, JSON string }
 // Generator is a pure value. Next and Update return the generator to use from
 // then on; the receiver stays as it was.
 type Generator interface {
-	// Next offers an operation. The caller either invokes it and goes on
-	// with the returned generator, or drops both and asks again later: with
-	// Ready and an Op.Time in the future the caller may ask again if a
-	// completion comes first. With Pending and Done the op is zero and the
-	// returned generator is of no use: a caller keeps the one it asked.
+	// Next offers an operation. The caller either invokes it and continues with the returned generator, or discards
+	// both and calls Next again later, for example if a completion precedes Op.Time. With Pending and Done the
+	// operation is zero, and the caller keeps its current generator.
 	Next(c Context) (Op, State, Generator)
-	// Update tells what became of an operation that this generator (or a
-	// part of it) offered. It is called once for each, when it completes.
+	// Update receives the result of each operation that this generator or one of its parts offered, exactly once.
 	Update(c Context, d Completion) Generator
 }
 
@@ -100,21 +95,18 @@ type Completion struct {
 	Output      string // of an open operation that was ok, as JSON
 }
 
-// Context is what a generator may know. It is a value; generators must not
-// keep or change the set in it.
+// Context is the input of a generator. Generators must not retain or modify its Idle set.
 type Context struct {
 	// Time is nanoseconds since the start of the run.
 	Time int64
-	// FaultsPending says that the fault phase goes on whatever its planned end, because the run
-	// waits for restarted nodes. It is false in a run that never waits for them.
+	// FaultsPending means that the fault phase continues regardless of its planned end, because the run waits for
+	// restarted nodes. It is false in a run that never waits for them.
 	FaultsPending bool
 	// Burst, if above 1, multiplies the rates of [Rate] and [Delay] for the moment.
 	Burst float64
-	// Idle are the workers without an operation in flight, as far as the
-	// generator that is asked may use them.
+	// Idle are the workers that this generator may use and that have no operation in flight.
 	Idle Set
-	// The generator that is asked may use the workers from First to below
-	// First + Workers. First is 0 but within a Reserve.
+	// The generator may use the workers in [First, First+Workers). First is 0 except within Reserve and EachWorker.
 	First, Workers int
 	// Seed is the entropy of this call: derived from the test's seed and
 	// the number of operations invoked so far, so that asking twice gives
@@ -122,21 +114,20 @@ type Context struct {
 	Seed uint64
 }
 
-// Rand gives the random numbers of this call for one purpose. Two purposes in
+// Rand returns the random numbers of this call for one purpose. Two purposes in
 // one generator need two streams. A generator that asks another one passes on
 // a [Context.Fork], else both draw the same numbers.
 func (c Context) Rand(stream uint64) Rand {
 	return Rand{Derive(c.Seed, stream)}
 }
 
-// Fork gives the context for a part of a composed generator: the same but for
-// its entropy.
+// Fork returns a copy of c with an independent Seed, for a part of a composed generator.
 func (c Context) Fork(stream uint64) Context {
 	c.Seed = Derive(c.Seed, ^stream)
 	return c
 }
 
-// same says whether two generators are one and the same pointer, so that an
+// same reports whether two generators are one and the same pointer, so that an
 // unchanged part does not cause a copy of the whole. Interface values cannot
 // just be compared: that panics for a user's generator that is a func.
 func same(a, b Generator) bool {

@@ -2,11 +2,9 @@ package gen
 
 import "slices"
 
-// Keys spreads the load over the independent keys 0 … n-1. Each key has a
-// generator of its own, made by each (which must be pure), and that many keys
-// as atOnce says are in use at a time, chosen at random for each operation.
-// When a key's generator is done the next key takes its place. Keys sets the
-// Key of the operations; each need not.
+// Keys spreads the load over the independent keys 0 to n-1. The pure function each creates one generator per key. Every
+// operation uses a random one of atOnce active keys, and a key whose generator is done is replaced by the next. Keys
+// sets Op.Key.
 //
 // Short-lived keys keep the history of each short, and so easy to check.
 func Keys(n, atOnce int, each func(key int32) Generator) Generator {
@@ -62,7 +60,7 @@ func (k *keys) Update(c Context, d Completion) Generator {
 			return k.with(i, keySlot{s.key, s.g.Update(c, d)})
 		}
 	}
-	return k // of a key that is over
+	return k // the key's generator is already done
 }
 
 // advance puts the next key into a slot.

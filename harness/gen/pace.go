@@ -6,8 +6,8 @@ import "time"
 // (exponentially distributed) intervals: a Poisson process, as of many
 // independent users. A rate that is not positive means as fast as possible.
 //
-// When the workers cannot keep up, because all of them are waiting, what was
-// missed is not made up for: a cluster that comes back is not met by a burst.
+// Operations that were missed because all workers were busy are not issued later, so a recovering cluster receives no
+// burst.
 func Rate(perSecond float64, g Generator) Generator {
 	if perSecond <= 0 {
 		return g
@@ -15,8 +15,7 @@ func Rate(perSecond float64, g Generator) Generator {
 	return &pace{g: g, interval: float64(time.Second) / perSecond, random: true}
 }
 
-// Delay offers the operations of g at a fixed interval. When the workers
-// cannot keep up, what was missed is not made up for.
+// Delay offers the operations of g at a fixed interval. Like [Rate], it does not catch up after a delay.
 func Delay(d time.Duration, g Generator) Generator {
 	if d <= 0 {
 		return g
@@ -49,7 +48,7 @@ func (p *pace) Next(c Context) (Op, State, Generator) {
 	}
 	due = max(due, c.Time-slack)
 
-	// The part is asked for what it has to offer when the time has come.
+	// Ask the part for its operation at the due time.
 	part := c.Fork(streamPace)
 	part.Time = max(c.Time, due)
 	op, st, g := p.g.Next(part)
@@ -68,9 +67,8 @@ func (p *pace) Next(c Context) (Op, State, Generator) {
 	return op, Ready, &pace{g, p.interval, p.random, true, due, due + int64(d)}
 }
 
-// Due is when g offers its next operation at the earliest, as far as it can tell without
-// being asked; 0 means that it cannot. No completion makes that earlier, so until then a
-// caller may leave g alone. It does not apply during a [Context.Burst].
+// Due returns a lower bound on the time of g's next operation, or 0 if it is unknown. No completion lowers the bound,
+// so the caller need not call Next before then. It does not apply during a [Context.Burst].
 func Due(g Generator) int64 {
 	switch g := g.(type) {
 	case *pace:

@@ -13,9 +13,8 @@ type Rand struct{ state uint64 }
 // golden is 2^64 divided by the golden ratio, SplitMix64's increment.
 const golden = 0x9e3779b97f4a7c15
 
-// Derive gives the n-th number of SplitMix64's stream from a seed, which is
-// itself a good seed. Small seeds, and the numbers that Derive gave, start
-// streams that have nothing to do with each other.
+// Derive returns the n-th number of SplitMix64's stream from a seed, which is itself a good seed. Small seeds, and the
+// numbers that Derive returns, start independent streams.
 func Derive(seed, n uint64) uint64 {
 	return scramble(seed + (n+1)*golden)
 }
@@ -27,13 +26,13 @@ func scramble(z uint64) uint64 {
 	return z ^ z>>31
 }
 
-// Uint64 gives 64 random bits.
+// Uint64 returns 64 random bits.
 func (r *Rand) Uint64() uint64 {
 	r.state += golden
 	return scramble(r.state)
 }
 
-// IntN gives a number in [0, n), or 0 when n is not positive. The bias, at most
+// IntN returns a number in [0, n), or 0 when n is not positive. The bias, at most
 // n in 2^64, is left in: no test sees it, and a loop would cost more.
 func (r *Rand) IntN(n int) int {
 	if n <= 0 {
@@ -43,12 +42,12 @@ func (r *Rand) IntN(n int) int {
 	return int(hi)
 }
 
-// Float64 gives a number in [0, 1).
+// Float64 returns a number in [0, 1).
 func (r *Rand) Float64() float64 {
 	return float64(r.Uint64()>>11) / (1 << 53)
 }
 
-// Exp gives an exponentially distributed number of mean 1.
+// Exp returns an exponentially distributed number of mean 1.
 func (r *Rand) Exp() float64 {
 	return -math.Log(1 - r.Float64())
 }

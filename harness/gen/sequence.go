@@ -26,10 +26,10 @@ func (s *sequence) Next(c Context) (Op, State, Generator) {
 }
 
 func (s *sequence) Update(c Context, d Completion) Generator {
-	// Parts are numbered from the end, which stays where it is.
+	// Parts are numbered from the end, so dropping finished parts does not renumber the others.
 	part := d.Route % s.n
 	if len(s.parts) == 0 || part != uint64(len(s.parts)-1) {
-		return s // of a part that is over
+		return s // that part is already done
 	}
 	d.Route /= s.n
 	return s.with(s.parts, s.parts[0].Update(c, d))
@@ -70,8 +70,7 @@ func (p *phases) Update(c Context, d Completion) Generator {
 	return &phases{replace(p.parts, 0, g), p.inFlight - 1}
 }
 
-// replace gives a copy of parts with another i-th one, or parts itself when
-// that is the same.
+// replace returns a copy of parts with g at index i, or parts itself if g is already there.
 func replace(parts []Generator, i int, g Generator) []Generator {
 	if same(g, parts[i]) {
 		return parts

@@ -6,9 +6,8 @@ import (
 	"slices"
 )
 
-// Set is a set of small numbers, a bit each. Add and Remove change it in
-// place; they are for its owner. All other methods leave it as it is. No
-// method but Add needs the number to be within the set's capacity.
+// Set is a bit set of small integers. Only Add and Remove modify it, and only its owner may call them. Only Add
+// requires a number within the set's capacity.
 type Set []uint64
 
 // NewSet makes an empty set with room for the numbers below n.
@@ -26,17 +25,17 @@ func FullSet(n int) Set {
 	return s
 }
 
-// Add puts i in. It panics when there is no room for it.
+// Add inserts i. It panics if i exceeds the capacity.
 func (s Set) Add(i int) { s[i/64] |= 1 << (i % 64) }
 
-// Remove takes i out.
+// Remove deletes i from the set.
 func (s Set) Remove(i int) {
 	if i >= 0 && i/64 < len(s) {
 		s[i/64] &^= 1 << (i % 64)
 	}
 }
 
-// Has says whether i is in the set.
+// Has reports whether i is in the set.
 func (s Set) Has(i int) bool {
 	return i >= 0 && i/64 < len(s) && s[i/64]>>(i%64)&1 == 1
 }
@@ -50,7 +49,7 @@ func (s Set) Count() int {
 	return n
 }
 
-// Empty says that Count is 0.
+// Empty reports whether Count is 0.
 func (s Set) Empty() bool {
 	for _, w := range s {
 		if w != 0 {
@@ -63,7 +62,7 @@ func (s Set) Empty() bool {
 // First is the smallest number, or -1.
 func (s Set) First() int { return s.Nth(0) }
 
-// Nth is the number with n smaller ones in the set, or -1.
+// Nth returns the n-th smallest number, counted from 0, or -1.
 func (s Set) Nth(n int) int {
 	if n < 0 {
 		return -1
@@ -82,7 +81,7 @@ func (s Set) Nth(n int) int {
 	return -1
 }
 
-// All gives the numbers, ascending.
+// All returns the numbers, ascending.
 func (s Set) All() iter.Seq[int] {
 	return func(yield func(int) bool) {
 		for i, w := range s {
@@ -95,7 +94,7 @@ func (s Set) All() iter.Seq[int] {
 	}
 }
 
-// With gives a copy with i in it, and room for it.
+// With returns a copy with i in it, and room for it.
 func (s Set) With(i int) Set {
 	t := make(Set, max(len(s), i/64+1))
 	copy(t, s)
@@ -103,14 +102,14 @@ func (s Set) With(i int) Set {
 	return t
 }
 
-// Without gives a copy without i.
+// Without returns a copy without i.
 func (s Set) Without(i int) Set {
 	t := slices.Clone(s)
 	t.Remove(i)
 	return t
 }
 
-// Within gives a copy that keeps the numbers in [lo, hi).
+// Within returns a copy that keeps the numbers in [lo, hi).
 func (s Set) Within(lo, hi int) Set {
 	t := slices.Clone(s)
 	for i := range t {

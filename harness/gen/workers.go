@@ -46,7 +46,7 @@ func (r *reserve) Next(c Context) (Op, State, Generator) {
 	return op, Ready, r.with(i, g)
 }
 
-// share is what the i-th part may know.
+// share returns the context of part i, restricted to its workers.
 func (r *reserve) share(c Context, i int) Context {
 	c = c.Fork(streamReserve)
 	for _, n := range r.sizes[:i] {
@@ -99,7 +99,7 @@ func (e *eachWorker) Next(c Context) (Op, State, Generator) {
 	return op, Ready, &eachWorker{e.each, replace(parts, i, g)}
 }
 
-// one is what the generator of the i-th worker may know.
+// one returns the context restricted to the i-th worker.
 func one(c Context, i int) Context {
 	c = c.Fork(streamEach)
 	c.First, c.Workers = c.First+i, 1
@@ -113,7 +113,7 @@ func (e *eachWorker) Update(c Context, d Completion) Generator {
 	return &eachWorker{e.each, replace(parts, i, parts[i].Update(one(c, i), d))}
 }
 
-// all gives the parts, made if need be.
+// all returns the parts, creating them on first use.
 func (e *eachWorker) all(c Context) []Generator {
 	if e.parts != nil {
 		return e.parts

@@ -31,7 +31,8 @@ func (h *History) ContinuesBatch(i int) bool {
 		return false
 	}
 	o, before := &h.Ops[i], &h.Ops[i-1]
-	return before.Part() > 0 && before.Part() < o.Part() && before.Process == o.Process && before.Call == o.Call && before.Return == o.Return
+	return before.Part() > 0 && before.Part() < o.Part() &&
+		before.Process == o.Process && before.Call == o.Call && before.Return == o.Return
 }
 
 // Batch returns operation i and the parts of its batch that follow it.

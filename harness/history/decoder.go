@@ -9,8 +9,8 @@ import (
 	"slices"
 )
 
-// decoder applies events to a history. A chunk's checksum guards against
-// accidents, not against intent, so every field is checked.
+// decoder applies events to a history. A chunk's checksum does not protect against crafted input, so every field is
+// checked.
 type decoder struct {
 	h       *History
 	buf     []byte // what is left of the chunk
@@ -207,7 +207,7 @@ func (d *decoder) emit(e Event) {
 	}
 }
 
-// opened returns an operation that can complete.
+// opened returns an operation, and whether it is still in flight.
 func (d *decoder) opened(id int) (Op, bool) {
 	if d.sink != nil {
 		o, ok := d.open[id]
@@ -376,8 +376,7 @@ func (d *decoder) string() string {
 	return s
 }
 
-// count reads a number of things of at least size bytes each, which must fit
-// into what is left of the chunk.
+// count reads an element count, and checks that this many elements of at least size bytes fit in the rest of the chunk.
 func (d *decoder) count(size int) int {
 	n := d.uint()
 	if d.err == nil && n > uint64(len(d.buf)/size) {

@@ -52,13 +52,12 @@ import (
 //	16 served    u back, u node                     who carried out an operation
 //	17 model     s name                              of the open operations
 //
-// A fault that cuts links has an effect right behind it that is not OK, at the fault's
-// start, with "cuts " and the Partition as JSON for evidence. What is observed later is
-// another effect, which replaces it. So readers that know nothing of partitions read the
-// rest of the file as ever. Impaired links are kept in the same way, after "impairs ".
+// A fault that cuts links is directly followed by an effect event at its start time, which is not OK and whose evidence
+// is "cuts " and the Partition as JSON. A later effect event replaces it with the actual observation, so older readers
+// remain compatible. Impaired links are stored in the same way, after "impairs ".
 //
-// What an event refers to stands before it. The end event is the last one of a
-// recording that was closed; a file without it is cut off.
+// An event refers only to earlier events. A closed recording finishes with the end event; a file without one is
+// truncated.
 //
 // Every change that an old reader would misread needs a new version. Version 1 had
 // no numbers of chunks, so that a chunk could be missing without a trace; it is still

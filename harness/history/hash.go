@@ -78,7 +78,7 @@ func (h *History) hash(version int) [32]byte {
 		s.int(p.End)
 	}
 	s.bool(h.Cut != nil)
-	// Where there are such names. Hashes that are stored stay what they are.
+	// Hash these tables only if they are present, so that stored hashes remain valid.
 	for _, table := range [][]string{h.Nodes, h.Accounts} {
 		if len(h.Nodes)+len(h.Accounts) > 0 {
 			s.int(int64(len(table)))

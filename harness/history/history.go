@@ -1,5 +1,5 @@
-// Package history is the one format in which assay records and judges what
-// happened: operations, faults and phases on one clock.
+// Package history defines the format in which assay records runs for checking: operations, faults and phases on one
+// clock.
 //
 // Start with [History] and [Op]. A run writes one through a [Recorder]. [ReadFile] and
 // [WriteFile] store one, [Decode] and [Encode] do so on streams of bytes, and [Stream] reads
@@ -22,8 +22,7 @@ type History struct {
 	Errors []string // error texts, indexed by Op.Err; index 0 is ""
 	// Model names the user's model that the operations are of, if they are [Update] and [Query].
 	Model string
-	// Nodes and Accounts are the names of these where they have other names than
-	// their numbers, as in histories of other tools.
+	// Nodes and Accounts are the names of nodes and accounts that are not just numbered, as in other tools' histories.
 	Nodes    []string
 	Accounts []string
 	Faults   []Fault // by Start
@@ -77,21 +76,21 @@ type Fault struct {
 	Kind   string // partition, kill, pause, clock, …
 	Detail string // for people, e.g. "majority/minority: 0 1 2 | 3 4"
 	Nodes  []int  // the nodes it acts on, ascending
-	// Partition is which links it cut. nil: none, or nobody knows which, as in files of
-	// earlier versions and of other tools.
+	// Partition lists the links that it cut. It is nil if there are none or they are unknown, as in files of earlier
+	// versions and other tools.
 	Partition *Partition
 	// Impaired are the links that it made slow or unreliable. Detail says how, up to its first colon.
 	Impaired []Link
 	// Start is when applying it began, End when healing it was complete
 	// (Never if it was still in force at the end of the history).
 	Start, End int64
-	Effect     Proof // it bit
+	Effect     Proof // it took effect
 	InForce    Proof // it was in force to the end, just before it was healed
-	Recovery   Proof // it is gone
+	Recovery   Proof // it was healed
 }
 
-// Felt is the last word on what the system met of the fault: InForce, or Effect if that
-// has failed already or the history has no other.
+// Felt returns the final evidence that the fault affected the system: InForce, or Effect if that failed or InForce was
+// not recorded.
 func (f *Fault) Felt() Proof {
 	if !f.Effect.OK || f.InForce == (Proof{}) {
 		return f.Effect

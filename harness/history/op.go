@@ -10,18 +10,16 @@ import (
 // into History.Texts, History.Txns or History.Lists.
 type Value int64
 
-// Nil is the absent value: a key that was never written, or an output that
-// nobody knows.
+// Nil is the absent value: a key that was never written, or an unknown output.
 const Nil Value = math.MinInt64
 
-// The Op.Out of a failed compare-and-set whose answer was no value. Nil there means that
-// nothing is known: it may have failed for any reason.
+// Special values for the Op.Out of a failed compare-and-set. Nil means that it may have failed for any reason.
 const (
 	Absent Value = Nil + 1 // it saw that the key was absent
 	Other  Value = Nil + 2 // it saw another value than the expected one, it is not known which
 )
 
-// Garbage is what a read saw that is no value of any client's.
+// Garbage is the result of a read that returned a value that no client can have written.
 const Garbage Value = Nil + 3
 
 // String returns the number, or a word such as "nil".
@@ -67,10 +65,11 @@ const (
 	Send     // Arg: the value appended to a log; Out: its offset
 	Poll     // Arg: the least offset, Arg2: how many records, if there are so many (0: any number); Out: see History.Polled
 	Generate // Out: a new identifier
-	Raise    // Arg: what a max-register holds at least from now on
+	Raise    // Arg: the new lower bound of a max-register
 )
 
-var fNames = [...]string{Read: "read", Write: "write", CAS: "cas", Delete: "delete", Append: "append", Transact: "txn", Acquire: "acquire", Release: "release",
+var fNames = [...]string{Read: "read", Write: "write", CAS: "cas", Delete: "delete",
+	Append: "append", Transact: "txn", Acquire: "acquire", Release: "release",
 	Enqueue: "enqueue", Dequeue: "dequeue", Push: "push", Pop: "pop", Send: "send", Poll: "poll", Generate: "generate", Raise: "raise",
 	Add: "add", ReadAll: "read-all", Transfer: "transfer", Update: "update", Query: "query"}
 
@@ -102,8 +101,8 @@ func (o *Op) Accounts() (from, to int) { return int(o.Arg >> 16), int(o.Arg & Ma
 type Outcome uint8
 
 const (
-	// Info: may or may not have happened, now or at any time later. It is
-	// the zero value: an operation is unknown until it is known.
+	// Info: may or may not have happened, now or at any time later. It is the zero value, so an operation without a
+	// completion is Info.
 	Info Outcome = iota
 	// OK: happened, once, between Call and Return.
 	OK

@@ -50,7 +50,7 @@ func (d *decoder) model() {
 	}
 }
 
-// validOpen judges the texts that an open operation refers to.
+// validOpen validates the texts that an open operation refers to.
 func (h *History) validOpen(texts ...Value) error {
 	if h.Model == "" {
 		return errors.New("an open operation, but the history names no model")

@@ -33,7 +33,7 @@ type Partition struct {
 	Links []Link `json:"links"` // those that were cut
 }
 
-// These begin the evidence of an effect that stands for a fault's links in our file, see format.go.
+// The prefixes of the evidence that stores a fault's links in a file; see format.go.
 const (
 	cutsInFile    = "cuts "
 	impairsInFile = "impairs "
@@ -44,16 +44,16 @@ func linksAsProof(prefix string, links any, at int64) Proof {
 	return Proof{At: at, Evidence: prefix + string(data)}
 }
 
-// linksIn returns what an effect with the prefix stands for; false: it is another one.
+// linksIn decodes the links from an effect with the given prefix. It returns false for any other effect.
 func linksIn[T any](prefix string, effect Proof) (links T, ok bool) {
 	data, is := strings.CutPrefix(effect.Evidence, prefix)
 	ok = is && !effect.OK && json.Unmarshal([]byte(data), &links) == nil
 	return links, ok
 }
 
-// Sides returns the groups of nodes that the partition kept apart, the smallest first. It
-// returns nil where no two groups are apart from each other and whole in themselves: for a
-// cut in one direction, a bridge, a ring, a cut of clients, and no partition at all.
+// Sides returns the groups of nodes that the partition kept apart, the smallest first. It returns nil unless the groups
+// are disconnected from each other and fully connected within, so for a cut in one direction, a bridge, a ring, a cut
+// of clients, and no partition at all.
 func (p *Partition) Sides() [][]int {
 	if p == nil || slices.ContainsFunc(p.Links, Link.OfClients) {
 		return nil
@@ -66,7 +66,7 @@ func (p *Partition) Sides() [][]int {
 		slices.Sort(to)
 		cut[from] = slices.Compact(to)
 	}
-	// Those that a node reaches are its side if they reach the same ones as it does.
+	// The nodes that n reaches form its side, provided that they all reach the same nodes.
 	var sides [][]int
 	placed := make(map[int]bool, len(p.Among))
 	for _, n := range p.Among {

@@ -13,9 +13,8 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/formats"
 )
 
-// Decode reads a history in the file format. What a file holds up to a cut or a
-// damage is read, and History.Cut says where and why it ends; an error means
-// that there was nothing to read.
+// Decode reads a history in the file format. It reads a truncated or corrupt file up to the damage, which History.Cut
+// describes. An error means that no history could be read.
 //
 // The input may be hostile: Decode allocates no more than a small multiple of
 // what it was given.
@@ -71,7 +70,7 @@ func ReadFile(path string) (*History, error) {
 	return h, nil
 }
 
-// chunkReader reads chunks until the first one that is not whole and sound.
+// chunkReader reads chunks until the first one that is truncated or corrupt.
 type chunkReader struct {
 	r       io.Reader
 	offset  int64
@@ -82,9 +81,8 @@ type chunkReader struct {
 	number   uint32 // of the next chunk
 }
 
-// next returns the next chunk, whose payload is valid until the call after it; nil
-// where the file is cut. The error is io.EOF at the end, or one of reading, not
-// of what was read.
+// next returns the next chunk, whose payload is valid until the following call, or nil if the file is damaged there.
+// The error is io.EOF or an I/O error.
 func (c *chunkReader) next() (*chunk, error) {
 	stop := func(reason string) (*chunk, error) {
 		c.cut = &CutError{Offset: c.offset, Reason: reason}
@@ -105,7 +103,7 @@ func (c *chunkReader) next() (*chunk, error) {
 	if size == 0 || size > maxPayload || ops > size/minInvoke {
 		return stop("a chunk's header is damaged")
 	}
-	// The length is a claim: the buffer grows with what really comes.
+	// The length is untrusted, so the buffer grows only as data arrives.
 	c.payload.Reset()
 	if _, err := io.CopyN(&c.payload, c.r, int64(size)); err == io.EOF {
 		return stop("the file ends inside a chunk")

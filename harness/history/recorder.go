@@ -55,8 +55,8 @@ func ChunkSize(bytes int) Option {
 	return func(r *Recorder) { r.chunkSize = max(1, bytes) }
 }
 
-// WriteOnly makes the recorder keep nothing in memory of what it has written.
-// Its History is then empty: the file has to be read.
+// WriteOnly makes the recorder discard each chunk after writing it. Its History is then empty, so read the file
+// instead.
 func WriteOnly() Option {
 	return func(r *Recorder) { r.writeOnly = true }
 }
@@ -249,7 +249,7 @@ func (r *Recorder) Complete(id int, out Value, outcome Outcome, at int64, err st
 	r.spill()
 }
 
-// manyErrors stands for the errors beyond those that have numbers.
+// manyErrors replaces the error texts beyond the range of Op.Err.
 const manyErrors = "(one more error than a history can tell apart)"
 
 // AddError returns the index of an error text in Errors, and adds it if it is new. Known has
@@ -291,7 +291,10 @@ func (r *Recorder) FaultStart(f Fault) (id int) {
 		return -1
 	}
 	id = len(r.tables.Faults)
-	f = Fault{ID: id, Kind: f.Kind, Detail: f.Detail, Nodes: f.Nodes, Partition: f.Partition, Impaired: f.Impaired, Start: f.Start, End: Never}
+	f = Fault{
+		ID: id, Kind: f.Kind, Detail: f.Detail, Nodes: f.Nodes,
+		Partition: f.Partition, Impaired: f.Impaired, Start: f.Start, End: Never,
+	}
 	r.tables.Faults = append(r.tables.Faults, f)
 	r.enc.fault(id, &f)
 	r.latest = max(r.latest, f.Start)
@@ -354,7 +357,7 @@ func (r *Recorder) Phase(name string, at int64) {
 	r.spill()
 }
 
-// Counts is how far a recording has come.
+// Counts is the progress of a recording.
 type Counts struct {
 	Invoked, OK, Fail, Info int
 	// Phase is the current one, "" before the first.
@@ -364,7 +367,7 @@ type Counts struct {
 	InForce []string
 }
 
-// Counts returns how far the recording has come.
+// Counts returns the progress of the recording.
 func (r *Recorder) Counts() Counts {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -421,7 +424,7 @@ func (r *Recorder) History() *History {
 	if r.history == nil {
 		r.close(r.latest)
 		r.history = assemble(r.chunks, nil, r.offset)
-		// The history has its own.
+		// Release the tables, of which the history has its own copies.
 		r.chunks, r.texts, r.tables.Texts, r.tables.Txns, r.tables.Lists = nil, nil, nil, nil, nil
 	}
 	return r.history
@@ -446,7 +449,7 @@ func (r *Recorder) firstError() error {
 	return nil
 }
 
-// writable reports whether the recording takes something more.
+// writable reports whether an event with this text can be recorded, and notes a misuse if not.
 func (r *Recorder) writable(what, text string) bool {
 	if r.closed {
 		r.misuse("%s after the end of the recording", what)

@@ -18,8 +18,7 @@ type Event struct {
 	Txn Txn
 }
 
-// Sink takes a history as a stream. It must keep nothing that it is given a
-// pointer to.
+// Sink receives a history as a stream. It must not retain the pointers that it receives.
 type Sink struct {
 	// Event is called for every event of an operation, in the order of the
 	// recording. An operation that never completed has one event only. An

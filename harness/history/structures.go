@@ -35,7 +35,7 @@ func (h *History) Polled(o *Op) (r Records, end bool) {
 	return r, Value(r.Len()) < o.Arg2
 }
 
-// validArguments judges the arguments of an operation on a container, a log or a max-register.
+// validArguments validates the arguments of an operation on a container, a log or a max-register.
 func (h *History) validArguments(o *Op) error {
 	switch {
 	case o.F == Raise && len(h.Texts) > 0:

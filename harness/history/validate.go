@@ -9,11 +9,9 @@ import (
 // maxText bounds one name or text, so that an event always fits a chunk.
 const maxText = 1 << 28 // bytes
 
-// Validate returns what is wrong with a history that was put together by hand or
-// by a program; nil if everything that reads histories can rely on it: calls
-// ascend, every index leads somewhere, no operation returns before its call,
-// outcome and output fit. Histories from a [Recorder], [Decode] or package exchange are
-// valid.
+// Validate returns an error if a history violates the invariants that its readers rely on: calls ascend, indexes are in
+// range, no operation returns before its call, and outputs match outcomes. Histories from a [Recorder], [Decode] or
+// package exchange are valid.
 func (h *History) Validate() error {
 	for _, table := range [][]string{h.Keys, h.Texts, h.Errors, h.Nodes, h.Accounts} {
 		for _, s := range table {
@@ -65,7 +63,7 @@ func (h *History) Validate() error {
 	return nil
 }
 
-// validInvoke judges what is known of an operation when it is invoked.
+// validInvoke validates the fields that an invocation sets.
 func (h *History) validInvoke(o *Op) error {
 	if o.Key < 0 || int(o.Key) >= len(h.Keys) {
 		return fmt.Errorf("key %d, but there are %d keys", o.Key, len(h.Keys))
@@ -108,7 +106,7 @@ func (h *History) validInvoke(o *Op) error {
 	return nil
 }
 
-// validComplete judges what is known of an operation when it is completed.
+// validComplete validates the fields that a completion sets.
 func (h *History) validComplete(o *Op) error {
 	switch {
 	case o.Outcome > Fail:
@@ -137,7 +135,7 @@ func (h *History) validComplete(o *Op) error {
 	return nil
 }
 
-// hasOut reports whether an operation that ended so can have an output.
+// hasOut reports whether an operation with this outcome can have an output.
 func hasOut(f F, outcome Outcome) bool {
 	switch f {
 	case Read, ReadAll, Dequeue, Pop, Send, Poll, Generate, Transact, Update, Query:
@@ -148,8 +146,8 @@ func hasOut(f F, outcome Outcome) bool {
 	return false
 }
 
-// validValue judges a value of a read, a write or a compare-and-set. Where a
-// history has texts, these values are texts.
+// validValue validates a value of a read, a write or a compare-and-set. Where a history has texts, these values are
+// texts.
 func (h *History) validValue(v Value) error {
 	if v != Nil && len(h.Texts) > 0 && (v < 0 || int64(v) >= int64(len(h.Texts))) {
 		return fmt.Errorf("text %v, but there are %d texts", v, len(h.Texts))

@@ -160,7 +160,7 @@ func Encode(w io.Writer, h *History) error {
 		return fmt.Errorf("write history: %w", err)
 	}
 	b := bufio.NewWriterSize(w, 2*defaultChunkSize)
-	// Errors of b stick: the last Flush reports them.
+	// A bufio.Writer keeps its first error, and the final Flush returns it.
 	b.Write(appendHeader(nil))
 	var e encoder
 	spill := func() {
@@ -238,7 +238,7 @@ func Encode(w io.Writer, h *History) error {
 		e.phase(h.Phases[i].Name, h.Phases[i].Start)
 		end = h.Phases[i].End
 	}
-	// A cut history stays one: without the end event its reader sees that.
+	// Omit the end event of a truncated history, so that readers see it as truncated too.
 	if h.Cut == nil {
 		e.end(end)
 	}

@@ -21,8 +21,8 @@ import (
 // be run over the store. It does not connect yet: an error says what is wrong with the
 // API.
 //
-// A write is sent at most once. Its errors are definite if it never left or the status
-// says that nothing was changed, see [Meaning]. Those of reads always are.
+// A write is sent at most once. Its errors are definite if it was never sent or the status says that nothing was
+// changed, see [Meaning]. The errors of reads are always definite.
 func (a API) Open(addr string) (harness.Client, error) { return kv.Dial(a.dial).Open(addr) }
 
 // Ready returns nil if the node at addr answers a read.
@@ -37,8 +37,7 @@ func (a API) Inspect(ctx context.Context, addr string, keys []string) ([]harness
 	return kv.Dial(a.local).Inspect(ctx, addr, keys)
 }
 
-// Leader returns the number of a node with which the one at addr answers a GET of the path: what
-// [harness.Led] needs.
+// Leader sends a GET for path to the node at addr, and parses the response as a node number, for [harness.Led].
 func (a API) Leader(ctx context.Context, addr, path string) (int, error) {
 	c := &client{API{Read: Request{Method: http.MethodGet, Path: path}, Header: a.Header}, addr, httponce.NewTransport()}
 	defer c.Close()
@@ -114,7 +113,7 @@ func (c *client) Get(ctx context.Context, key string) (string, error) {
 	return c.value(a, c.api.Value)
 }
 
-// value returns the stored value at a place of an answer.
+// value returns the stored value at a path in a response.
 func (c *client) value(a *answer, place string) (string, error) {
 	text, err := a.text(place)
 	if err != nil || !c.api.Base64 {
@@ -152,7 +151,8 @@ func (c *client) Swap(ctx context.Context, key, old, value string) (done bool, s
 		q = c.api.Create
 	}
 	if q == (Request{}) {
-		return false, "", harness.Definite(errors.New("httpkv: the store has no compare-and-set: if it has, describe it in the option cas (in Go, API.CAS)"))
+		return false, "", harness.Definite(errors.New("httpkv: the store has no compare-and-set: if it has, " +
+			"describe it in the option cas (in Go, API.CAS)"))
 	}
 	a, err := c.change(ctx, q, key, old, value)
 	if err != nil {
@@ -210,8 +210,7 @@ func (c *client) change(ctx context.Context, q Request, key, old, value string) 
 	return c.do(r)
 }
 
-// do sends a request and reads the whole answer. An error is definite if nothing
-// has left.
+// do sends a request and reads the whole answer. An error is definite if nothing was sent.
 func (c *client) do(r *http.Request) (*answer, error) {
 	request := r.Method + " " + r.URL.String()
 	resp, sent, err := httponce.Do(c.transport, r)
@@ -230,7 +229,6 @@ func (c *client) do(r *http.Request) (*answer, error) {
 	return &answer{request, resp.Status, resp.StatusCode, meaning, declared, body, c.api.OmitsEmpty}, nil
 }
 
-// answer is what a node has answered.
 type answer struct {
 	request, status string
 	code            int
@@ -248,7 +246,7 @@ type StatusError struct {
 
 func (e *StatusError) Error() string { return e.text }
 
-// err returns nil if the operation was done, and otherwise what is known.
+// err returns nil if the operation was done, and otherwise an error that is definite unless the outcome is unknown.
 func (a *answer) err() error {
 	switch {
 	case a.meaning == Done:
@@ -265,7 +263,7 @@ func (a *answer) statusError() error {
 	return &StatusError{a.code, fmt.Sprintf("%s: %s: %s", a.request, a.status, strings.TrimSpace(string(a.body)))}
 }
 
-// text returns what the answer has at a place, see API.Value.
+// text returns the field of the response at a path; see API.Value.
 func (a *answer) text(place string) (string, error) {
 	at := json.RawMessage(a.body)
 	if place != "" && place != "." {

@@ -1,10 +1,8 @@
-// Package httpkv is a ready-made client of key-value stores that are used over
-// HTTP, in whatever language they are written. Its errors say what is known of an
-// operation's outcome, which is the part of a client that is easily wrong.
+// Package httpkv is a client for key-value stores with an HTTP API, written in any language. It classifies errors as
+// definite or unknown, which is easy to get wrong in a client.
 //
-// An [API] says which request each operation is and how the answer is read.
-// [API.Open], [API.Inspect] and [API.Ready] are then what the methods of the same
-// names of a [harness.System] need. They take the address of a node, and know no
+// An [API] maps operations to requests, and describes the responses. [API.Open], [API.Inspect] and [API.Ready]
+// implement the corresponding methods of a [harness.System]. They take a node's address, and are independent of the
 // world.
 package httpkv
 
@@ -59,7 +57,7 @@ type API struct {
 	// Seen is where the answer to a refused CAS has the value that the key had; "."
 	// means the whole body. "" means that the store does not say it.
 	Seen string
-	// Status says what a status means where it is not the usual, see [Meaning].
+	// Status overrides the default [Meaning] of status codes.
 	Status map[int]Meaning
 	// OmitsEmpty means that responses omit empty and false fields, as JSON made from Protocol Buffers
 	// does. Otherwise a missing field is an error.

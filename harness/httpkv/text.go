@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// fill returns the request with the words in it replaced, see Request.
+// fill builds the request with its placeholders replaced; see Request.
 func (r Request) fill(ctx context.Context, c *client, key, old, value string) (*http.Request, error) {
 	path, query, asks := strings.Cut(r.Path, "?")
 	target := escape(path, url.PathEscape, key, old, value)
@@ -35,7 +35,7 @@ func (r Request) fill(ctx context.Context, c *client, key, old, value string) (*
 	return Request{r.Method, target, body}.build(ctx, c)
 }
 
-// build returns the request as it is written.
+// build creates the HTTP request without replacing placeholders.
 func (r Request) build(ctx context.Context, c *client) (*http.Request, error) {
 	q, err := http.NewRequestWithContext(ctx, r.Method, "http://"+c.addr+r.Path, strings.NewReader(r.Body))
 	if err != nil {
@@ -64,9 +64,8 @@ func quote(text string) string {
 	return string(b)
 }
 
-// plain returns the text that a JSON value stands for: that of a string, nothing for
-// null, and everything else without white space, since a store that keeps values as
-// JSON may write them anew. What is no JSON is a text itself.
+// plain returns the content of a JSON string, "" for null, and compact JSON for other values, because a store may
+// reformat JSON. It treats invalid JSON as text.
 func plain(raw []byte) string {
 	var text string
 	if json.Unmarshal(raw, &text) == nil {

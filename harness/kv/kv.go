@@ -1,6 +1,5 @@
-// Package kv makes a [harness.Client] of what the client library of a key-value
-// store has anyway: to get, put, delete, and compare and set. Values are texts: a
-// whole number, or an array of whole numbers such as [3,1,2].
+// Package kv builds a [harness.Client] from a key-value store's get, put, delete and compare-and-set. Values are texts:
+// a whole number, or an array of whole numbers such as [3,1,2].
 //
 // [Dial] is for stores that have an address, and [New] for those that have none, such
 // as a simulated one.
@@ -17,9 +16,8 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/watchop"
 )
 
-// Store is a client of one node. What is not marked [harness.Definite] among its
-// errors says that a change may have happened, or may still happen. A method must
-// not send a change twice, as many libraries do where a connection broke.
+// Store is a client of one node. After an error that is not [harness.Definite], a change may have taken effect or may
+// still do so. A method must not resend a change, as many libraries do after a broken connection.
 type Store interface {
 	// Get returns the value of the key, "" if it has none.
 	Get(ctx context.Context, key string) (string, error)
@@ -32,7 +30,7 @@ type Store interface {
 	Close() error
 }
 
-// Untold is the value that a refused [Store.Swap] has seen without being told.
+// Untold is the value that a rejected [Store.Swap] returns if the store does not report the actual one.
 const Untold = "?"
 
 // ErrConflict is wrapped by the error of a [Store.Swap] that was rejected because of a concurrent
@@ -46,8 +44,8 @@ var ErrConflict = harness.Definite(errors.New("conflict"))
 // If it is a watch.Store, the client can run the workload "watch".
 func New(s Store) harness.Client { return client{s, new(watcher)} }
 
-// Dial makes a client of the node at an address, host:port. Its methods are what
-// those of the same names of a [harness.System] need.
+// Dial creates a client for the node at host:port. Its methods implement the corresponding methods of a
+// [harness.System].
 type Dial func(addr string) (Store, error)
 
 // Open returns the client that [New] makes of the store at the address.
@@ -105,7 +103,7 @@ func (c client) InvokeOpen(ctx context.Context, key, input string) (string, erro
 	return harness.InvokeOpen(ctx, c.Store, key, input)
 }
 
-// Get is the store's. Its errors are definite, since a read changes nothing.
+// Get calls the store's Get. Its errors are definite, since a read changes nothing.
 func (c client) Get(ctx context.Context, key string) (string, error) {
 	text, err := c.Store.Get(ctx, key)
 	return text, harness.Definite(err)

@@ -9,10 +9,9 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// This file is how values stand in a store: a whole number as its decimal text, and
-// several as a JSON array of them.
+// This file encodes stored values: an integer as decimal text, and a list as a JSON array.
 
-// Decode returns what a text stands for: a number, or several, and then list is not nil.
+// Decode parses a stored number or list. For a list, the result list is not nil.
 func Decode(text string) (value history.Value, list history.List, err error) {
 	if strings.HasPrefix(text, "[") {
 		list, err = DecodeList(text)
@@ -26,8 +25,7 @@ func garbled(text string) error {
 	return fmt.Errorf("%w: %q", harness.ErrGarbled, text)
 }
 
-// DecodeNumber returns the number that a text stands for. The error is
-// [harness.ErrGarbled] if it stands for none.
+// DecodeNumber parses a stored number. The error wraps [harness.ErrGarbled].
 func DecodeNumber(text string) (history.Value, error) {
 	v, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
 	if err == nil && history.Value(v) == history.Nil {
@@ -39,7 +37,7 @@ func DecodeNumber(text string) (history.Value, error) {
 	return history.Value(v), nil
 }
 
-// DecodeList returns the numbers of an array; of "", an absent key, there are none.
+// DecodeList parses a stored list. The empty text of an absent key yields an empty list.
 func DecodeList(text string) (history.List, error) {
 	list := history.List{}
 	if text == "" || text == "[]" {
@@ -72,8 +70,7 @@ func EncodeList(list history.List) string {
 	return string(append(b, ']'))
 }
 
-// Held makes r a replica that holds what a text stands for; "" is an absent key, and what
-// no client can have written is [history.Garbage].
+// Held sets r from a stored text. "" is an absent key, and a text that no client can have written is [history.Garbage].
 func Held(r *harness.Replica, text string) {
 	if r.Present = text != ""; !r.Present {
 		r.Value = history.Nil

@@ -18,8 +18,8 @@ func (c client) Begin(ctx context.Context) (harness.Tx, error) { return harness.
 // Apply performs a micro-operation on the text of its key, "" for an absent one, and returns
 // the text afterwards. What no client can have written is read as [history.Garbage].
 //
-// To get a text, append to it and put it back is right only where a transaction cannot lose
-// an update. Under weaker isolation the store itself has to append.
+// Appending by read-modify-write is correct only if the isolation level prevents lost updates. Otherwise the store
+// itself must append.
 func Apply(m *harness.Mop, text string) string {
 	var err error
 	switch m.F {

@@ -25,7 +25,8 @@ type watcher struct {
 func (w *watcher) invoke(ctx context.Context, store any, input string) (string, error) {
 	s, ok := store.(watch.Store)
 	if !ok {
-		return "", harness.Definite(fmt.Errorf("%w: for the workload watch, the store (a %T) must implement watch.Store", harness.ErrNotOpen, store))
+		return "", harness.Definite(fmt.Errorf("%w: for the workload watch, "+
+			"the store (a %T) must implement watch.Store", harness.ErrNotOpen, store))
 	}
 	in, _, err := watchop.Decode(input, "")
 	if err != nil {

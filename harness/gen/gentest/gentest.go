@@ -10,13 +10,11 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// Config says how operations fare. The zero value means one worker, and
-// operations that succeed in no time.
+// Config configures [Play]. The zero value means one worker, and operations that succeed in no time.
 type Config struct {
 	Workers int
 	Seed    uint64
-	// Outcome gives the fate of an operation: how long it takes and how it
-	// ends. Nil means at once and ok.
+	// Outcome returns the duration and outcome of an operation. Nil means immediate success.
 	Outcome func(op gen.Op) (time.Duration, history.Outcome)
 	// Max ends the play after so many operations; 0 means 10,000.
 	Max int
@@ -29,7 +27,7 @@ type Event struct {
 	Outcome      history.Outcome
 }
 
-// String gives the event as one line, for golden tests.
+// String returns the event as one line, for golden tests.
 func (e Event) String() string {
 	s := fmt.Sprintf("%v w%d %v k%d", e.Call, e.Worker, e.F, e.Key)
 	switch e.F {
@@ -59,7 +57,7 @@ func Play(g gen.Generator, c Config) ([]Event, error) {
 			if err := p.check(op); err != nil {
 				return p.events, err
 			}
-			// Completions that come first may change the generator's mind.
+			// An earlier completion may change what the generator offers.
 			if at := time.Duration(op.Time); p.inFlight == 0 || at < p.firstReturn() {
 				p.g = next
 				p.invoke(op)
@@ -68,7 +66,8 @@ func Play(g gen.Generator, c Config) ([]Event, error) {
 		}
 		if p.inFlight == 0 {
 			if st == gen.Pending {
-				return p.events, fmt.Errorf("after %d operations the generator is pending, but no operation is in flight: it would wait forever", len(p.events))
+				return p.events, fmt.Errorf("after %d operations the generator is pending, "+
+					"but no operation is in flight: it would wait forever", len(p.events))
 			}
 			return p.events, nil
 		}
@@ -102,7 +101,8 @@ func (p *player) context() gen.Context {
 func (p *player) check(op gen.Op) error {
 	switch {
 	case !p.idle.Has(op.Worker):
-		return fmt.Errorf("operation %d is for worker %d, which is not idle (idle workers: %v of %d)", len(p.events), op.Worker, p.idle.Count(), p.c.Workers)
+		return fmt.Errorf("operation %d is for worker %d, which is not idle (idle workers: %v of %d)",
+			len(p.events), op.Worker, p.idle.Count(), p.c.Workers)
 	case op.Time < int64(p.now):
 		return fmt.Errorf("operation %d is for %v, but the time is already %v", len(p.events), time.Duration(op.Time), p.now)
 	}

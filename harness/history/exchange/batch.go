@@ -14,7 +14,7 @@ import (
 // when it completes: the drain of a queue, or what a client of Kafka does. It waits as a
 // pending operation without a function.
 
-// batches is what the builder knows of them.
+// batches is the builder's state for batch operations.
 type batches struct {
 	alone     int                 // events of operations since the last batch was invoked
 	last      int32               // the process of that batch
@@ -74,7 +74,8 @@ func (b *builder) dequeues(took foreign.Datum, p pending) (err error) {
 	p.op.F = history.Dequeue
 	ops := slices.Repeat([]history.Op{p.op}, len(p.asked.Items))
 	if len(ops) == 0 || p.op.Outcome == history.OK && len(took.Items) != len(ops) {
-		return fmt.Errorf("%s are invoked with a nil for each removal, like [nil nil], and complete with as many elements, like [1 nil]", dequeues)
+		return fmt.Errorf("%s are invoked with a nil for each removal, like [nil nil], "+
+			"and complete with as many elements, like [1 nil]", dequeues)
 	}
 	for i := 0; i < len(ops) && p.op.Outcome == history.OK; i++ {
 		if ops[i].Out, err = b.value(took.Items[i]); err != nil {
@@ -85,9 +86,9 @@ func (b *builder) dequeues(took foreign.Datum, p pending) (err error) {
 	return nil
 }
 
-// drain adds a dequeue for each element, and one that found the queue empty. Nobody knows when
-// each happened, so they are concurrent. But if there was no other event meanwhile, any times
-// are as good as the true ones, and the elements of a list keep their order.
+// drain adds a dequeue for each element, and one that found the queue empty. Their times are unknown, so they are
+// concurrent. If no other event overlaps the drain, the exact times do not matter, and the elements of a list keep
+// their order.
 func (b *builder) drain(took foreign.Datum, o history.Op) (err error) {
 	o.F = history.Dequeue
 	switch {
@@ -121,7 +122,7 @@ func (b *builder) drain(took foreign.Datum, o history.Op) (err error) {
 	return nil
 }
 
-// endBatches adds what is known only at the end of the file. The line is that of an error.
+// endBatches adds what is known only at the end of the file. The returned line locates an error.
 func (b *builder) endBatches() (line int, err error) {
 	for _, process := range slices.Sorted(maps.Keys(b.open)) {
 		if p := b.open[process]; p.op.F == 0 {
@@ -130,7 +131,8 @@ func (b *builder) endBatches() (line int, err error) {
 			}
 		}
 	}
-	if p := b.batches.steered; p.f != "" && slices.ContainsFunc(b.h.Ops, func(o history.Op) bool { return o.F != history.Send && o.F != history.Poll }) {
+	notKafka := func(o history.Op) bool { return o.F != history.Send && o.F != history.Poll }
+	if p := b.batches.steered; p.f != "" && slices.ContainsFunc(b.h.Ops, notKafka) {
 		return p.line, fmt.Errorf("%s is supported only with Kafka's sends and polls; the other functions are %s", p.f, functionNames)
 	}
 	b.unknownDrains()
@@ -138,7 +140,8 @@ func (b *builder) endBatches() (line int, err error) {
 	return 1, nil
 }
 
-// unknownDrains lets the first drain of unknown outcome take all that nobody else took.
+// unknownDrains gives each key's first drain of unknown outcome one dequeue for every element that was not otherwise
+// removed.
 func (b *builder) unknownDrains() {
 	if b.batches.drains == nil {
 		return
@@ -153,7 +156,7 @@ func (b *builder) unknownDrains() {
 		}
 	}
 	for id, n := range copies {
-		left[int32(id[0])] += max(0, n) // a duplicate or a phantom leaves nothing less
+		left[int32(id[0])] += max(0, n) // duplicates and phantoms do not reduce the count
 	}
 	slices.SortStableFunc(b.batches.drains, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
 	for _, o := range b.batches.drains {

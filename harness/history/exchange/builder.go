@@ -13,8 +13,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
 )
 
-// builder pairs the events of a file to operations, and gives them their meaning: it is
-// the one place that knows what Jepsen and others call an operation.
+// builder pairs a file's events into operations and interprets them. It is the only code that knows other tools' names
+// for operations.
 type builder struct {
 	h         *history.History
 	to        *history.Sink // takes the operations; nil: they go into h
@@ -26,8 +26,8 @@ type builder struct {
 	keys      foreign.Names
 	nodes     foreign.Names
 	processes foreign.Processes
-	// values are the texts so far. A history of numbers has none, and a text in it
-	// makes it one of texts, which has to be read again.
+	// values interns the text values. It is empty while all values are integers; a text that follows an integer
+	// restarts the import.
 	values   foreign.Names
 	origins  []origin // of the texts
 	numbers  bool     // there were values, and all are numbers
@@ -40,13 +40,13 @@ type builder struct {
 	reads    reads
 	event    history.Event            // for the sink
 	texts    map[string]history.Value // of open operations, instead of values
-	// lists are what reads saw that turned out to be reads of all, by operation;
-	// collections are the keys of those, with the first that was seen there.
+	// lists maps each read that returned a collection to its list. collections maps the keys of those reads to the
+	// first collection read.
 	lists       map[int]history.Value
 	collections map[int32]foreign.Datum
 }
 
-// origin is where a text came first, and whether it was ever written.
+// origin records where a text first appeared, and whether it was ever written.
 type origin struct {
 	line    int
 	kind    foreign.Kind
@@ -81,7 +81,7 @@ func newBuilder(to *history.Sink, how foreign.Reading, ties bool) *builder {
 	}
 }
 
-// build reads a whole source. The line is that of an error.
+// build reads a whole source. The returned line locates an error.
 func (b *builder) build(from foreign.Source) (h *history.History, line int, err error) {
 	events := foreign.NewEvents(from, &b.how, b.known, b.returnsValue)
 	for err == nil {
@@ -170,7 +170,7 @@ func (b *builder) add(e *foreign.Event) error {
 	return fmt.Errorf("unknown type %q; use invoke, ok, fail or info", foreign.Short(e.Type))
 }
 
-// number gives a process its number, where any of them has a name instead.
+// number assigns a number to the event's process if the file uses process names.
 func (b *builder) number(e *foreign.Event) error {
 	if e.Name != "" && !b.how.Named {
 		b.how.Named = true
@@ -184,9 +184,9 @@ func (b *builder) number(e *foreign.Event) error {
 	return nil
 }
 
-// history ends the import, and brings operations and faults into the order that a History
-// has. A read shows only when it completes that it is one of all values, so they become such
-// now: every read of a key of which one saw a list, but for those that saw a single value.
+// history finishes the import and sorts the operations and faults. Only a completion reveals that a read returns a
+// collection, so reads become ReadAll here: all reads of a key for which one returned a list, except those that
+// returned a single value.
 func (b *builder) history() (*history.History, error) {
 	h := b.h
 	if b.clock.Still() && !b.own.ours {
@@ -219,7 +219,7 @@ func (b *builder) history() (*history.History, error) {
 	return h, h.Validate()
 }
 
-// emit takes an operation that was invoked or has completed.
+// emit passes an invocation or completion to the sink, or stores it in the history.
 func (b *builder) emit(p *pending, done bool) error {
 	switch {
 	case b.to != nil:
@@ -233,8 +233,7 @@ func (b *builder) emit(p *pending, done bool) error {
 	return nil
 }
 
-// growing takes keys for collections that are added to, or hold accounts, and of
-// which no read saw a single value.
+// growing marks the keys with adds or transfers as collections, unless a read of the key returned a single value.
 func (b *builder) growing() {
 	single := make(map[int32]bool)
 	for i := range b.h.Ops {
@@ -272,7 +271,8 @@ func function(e *foreign.Event) (history.F, error) {
 		return history.Transact, nil
 	}
 	if e.F == "" {
-		return 0, errors.New("the event has no function; :f must be a keyword like :read; if a different field holds it, use --field NAME=f")
+		return 0, errors.New("the event has no function; :f must be a keyword like :read; " +
+			"if a different field holds it, use --field NAME=f")
 	}
 	if f, ok := functions[e.F]; ok {
 		return f, nil
@@ -282,7 +282,8 @@ func function(e *foreign.Event) (history.F, error) {
 
 func (b *builder) invoke(e foreign.Event, at int64) error {
 	if p, ok := b.open[e.Process]; ok {
-		return b.unpaired(&e, fmt.Errorf("process %d invokes %s while its %s of line %d has no completion: record an info if the outcome is unknown",
+		return b.unpaired(&e, fmt.Errorf("process %d invokes %s while its %s of line %d has no completion: "+
+			"record an info if the outcome is unknown",
 			e.Process, foreign.Short(e.F), p.f, p.line))
 	}
 	if err := b.split(&e, true); err != nil {
@@ -318,9 +319,8 @@ func (b *builder) invoke(e foreign.Event, at int64) error {
 	return b.emit(&p, false)
 }
 
-// placeOf returns the key on which it matters what came first. Transactions reach the
-// registers of each other whatever key their events name, unless that is an independent
-// one.
+// placeOf returns the key within which the order of events matters. Transactions can share registers regardless of
+// their events' keys, so they all use -1 unless the keys are independent.
 func placeOf(f history.F, key int32, apart foreign.Datum) int32 {
 	if f == history.Transact && apart.IsNil() {
 		return -1
@@ -419,8 +419,8 @@ func (b *builder) complete(e *foreign.Event, outcome history.Outcome, at int64) 
 	return b.emit(&p, true)
 }
 
-// unpaired returns the error of an event that has no other half where it stands, unless an :index
-// may put the events into another order.
+// unpaired returns err for an unmatched invocation or completion, or restarts the import if sorting by :index may match
+// it.
 func (b *builder) unpaired(e *foreign.Event, err error) error {
 	if e.Order.Indexed && b.how.Order == "" && !b.how.Sorted {
 		b.how.Sorted = true
@@ -429,9 +429,8 @@ func (b *builder) unpaired(e *foreign.Event, err error) error {
 	return err
 }
 
-// reason takes what stands where the value would be after a failure: nothing, the
-// arguments again, or why it failed. A reason is no value of the history, so it must
-// not be read as one: a text would make texts of all its numbers.
+// reason interprets the value of an unsuccessful completion, which may be empty, repeat the arguments, or describe the
+// error. It then clears the value: interning an error text would turn all the history's numbers into texts.
 func (b *builder) reason(e *foreign.Event, p *pending, outcome history.Outcome) {
 	if outcome == history.OK {
 		return
@@ -459,7 +458,8 @@ func (b *builder) output(e *foreign.Event, p *pending, outcome history.Outcome) 
 		return history.Nil, nil
 	}
 	if (p.op.F.ReadOnly() || p.op.F.Removes()) && e.Value.Kind == foreign.KindAbsent {
-		return history.Nil, fmt.Errorf("an ok %s has no value, so its result is unknown: record it as \"value\", with null or nil if it found nothing", p.f)
+		return history.Nil, fmt.Errorf("an ok %s has no value, so its result is unknown: record it as \"value\", "+
+			"with null or nil if it found nothing", p.f)
 	}
 	switch p.op.F {
 	case history.Read:
@@ -488,7 +488,7 @@ func (b *builder) output(e *foreign.Event, p *pending, outcome history.Outcome) 
 	return history.Nil, nil
 }
 
-// saw returns what a compare-and-set saw that was refused.
+// saw returns the value that a failed compare-and-set observed.
 func (b *builder) saw(e *foreign.Event) (history.Value, error) {
 	if e.Refused.IsNil() {
 		v, err := b.value(e.Seen)
@@ -567,8 +567,7 @@ func (b *builder) keyNamed(kind foreign.Kind, text string) int32 {
 	return k
 }
 
-// node returns the number of the node that an operation went to, -1 for what names
-// none.
+// node returns the number of the node that an operation went to, or -1 if d names no node.
 func (b *builder) node(d foreign.Datum) int16 {
 	if d.IsNil() {
 		return -1
@@ -589,8 +588,7 @@ func (b *builder) node(d foreign.Datum) int16 {
 	return -1
 }
 
-// fromEarliest reads on to the least time, and returns that the file has to be read again
-// with that as 0.
+// fromEarliest scans the remaining events for the earliest time, and restarts the import with that time as 0.
 func (b *builder) fromEarliest(events *foreign.Events, e *foreign.Event) error {
 	if b.how.Shift > 0 {
 		return foreign.ErrEarly

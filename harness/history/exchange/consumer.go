@@ -21,7 +21,7 @@ type consumer struct {
 	rebalanced map[string]bool     // keys that moved during the transaction at hand
 }
 
-// position is the offset behind the last record that a consumer received.
+// position is the offset after the last record that a consumer received.
 type position struct {
 	next history.Value
 	// mayRewind is set after an abort. Some clients then return to their committed offset and
@@ -108,7 +108,7 @@ func (c *consumer) runs(name string, records history.List) (runs []history.List)
 	return append(runs, records[from:])
 }
 
-// advance moves the consumer behind some records, and returns the offset from which it read them.
+// advance moves the consumer past some records, and returns the offset from which it read them.
 func (c *consumer) advance(name string, records history.List) history.Value {
 	first, last := records[0], records[len(records)-2]
 	at, known := c.positions[name]

@@ -17,11 +17,12 @@ import (
 
 // ofEtcd reports whether an input of Porcupine is a request of etcd's robustness tests.
 func ofEtcd(in foreign.Datum) bool {
-	return in.Get("Type").Kind == foreign.KindText && field(in, "range", "txn", "leasegrant", "leaserevoke", "compact", "defragment").Kind != foreign.KindAbsent
+	return in.Get("Type").Kind == foreign.KindText &&
+		field(in, "range", "txn", "leasegrant", "leaserevoke", "compact", "defragment").Kind != foreign.KindAbsent
 }
 
-// etcd keeps of a request and its response what is judged. After an error the outcome is
-// unknown, as it is to etcd's own tests.
+// etcd reduces a request and its response to the fields that are checked. As in etcd's own tests, an error makes the
+// outcome unknown.
 func (c *call) etcd() error {
 	var in etcdreport.Request
 	var out *etcdreport.Response
@@ -42,7 +43,7 @@ func (c *call) etcd() error {
 	return cmp.Or(err, in.Validate(out))
 }
 
-// recode decodes a datum into a value, and replaces it by the JSON of that.
+// recode decodes d into a Go value, and replaces d with that value's JSON.
 func recode(d *foreign.Datum, into any) error {
 	s, err := d.JSON()
 	if err = cmp.Or(err, json.Unmarshal([]byte(s), into)); err != nil {
@@ -53,8 +54,8 @@ func recode(d *foreign.Datum, into any) error {
 	return err
 }
 
-// dropped returns an error if a field of a request is set, and is not among what was kept of it:
-// it may change what the right answer is.
+// dropped returns an error if decoding discarded a non-zero field of a request, because that field may affect the
+// correct response.
 func dropped(name, asked, kept foreign.Datum) (err error) {
 	if _, scalar := asked.Scalar(); scalar && !isZero(asked) && kept.IsNil() {
 		return unknownField(name)
@@ -76,7 +77,7 @@ func dropped(name, asked, kept foreign.Datum) (err error) {
 // joins the files client-*/operations.json and client-*/watch.json, or one of
 // Jepsen's store (see [InStore]).
 func (im Importer) ImportDir(dir string) (*history.History, error) {
-	clients, _ := fs.Glob(os.DirFS(dir), "client-*/operations.json") // the pattern is right
+	clients, _ := fs.Glob(os.DirFS(dir), "client-*/operations.json") // the pattern is valid
 	if len(clients) > 0 {
 		return importReport(dir, clients)
 	}
@@ -121,7 +122,7 @@ func addWatches(calls []call, dir string) ([]call, error) {
 	for _, c := range calls {
 		lastClient = max(lastClient, c.client)
 	}
-	files, _ := fs.Glob(os.DirFS(dir), "client-*/watch.json") // the pattern is right
+	files, _ := fs.Glob(os.DirFS(dir), "client-*/watch.json") // the pattern is valid
 	count := 0
 	for _, name := range files {
 		f, err := os.Open(filepath.Join(dir, name))
@@ -136,7 +137,8 @@ func addWatches(calls []call, dir string) ([]call, error) {
 		for _, steps := range watches {
 			count++
 			for _, s := range steps {
-				calls = append(calls, call{client: lastClient + int64(count), at: s.Time, end: s.Time, f: s.Request.Type, model: etcdreport.Model,
+				calls = append(calls, call{client: lastClient + int64(count), at: s.Time, end: s.Time,
+					f: s.Request.Type, model: etcdreport.Model,
 					in: jsonDatum(s.Request), out: jsonDatum(s.Response), outcome: history.OK, query: true})
 			}
 		}

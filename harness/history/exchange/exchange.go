@@ -40,7 +40,9 @@ func FormatOf(name string) (Format, bool) {
 }
 
 func unknownFormat(f Format) error {
-	return textfmt.Unknown("format", string(f), []string{string(Assay), string(JSONL), string(EDN), string(Log), string(CSV), string(TSV), string(Porcupine)})
+	return textfmt.Unknown("format", string(f), []string{
+		string(Assay), string(JSONL), string(EDN), string(Log), string(CSV), string(TSV), string(Porcupine),
+	})
 }
 
 // InStore returns the path of the history in a directory of Jepsen's store, as Jepsen and
@@ -69,7 +71,7 @@ func Export(w io.Writer, h *history.History, f Format) error {
 	err := exportable(h)
 	if err == nil {
 		b := bufio.NewWriterSize(w, 64<<10)
-		// Errors of b stick: Flush returns them.
+		// A bufio.Writer keeps its first error, and Flush returns it.
 		if err = write(b, h); err == nil {
 			err = b.Flush()
 		}
@@ -80,7 +82,7 @@ func Export(w io.Writer, h *history.History, f Format) error {
 	return nil
 }
 
-// Lost lists in words what of a history a format cannot hold. Operations are never lost.
+// Lost describes the parts of a history that a format cannot hold. Operations are never lost.
 func Lost(h *history.History, f Format) []string {
 	if f != EDN {
 		return nil
@@ -96,7 +98,8 @@ func Lost(h *history.History, f Format) []string {
 		lost = append(lost, "that the history is truncated")
 	}
 	if n := ties(h); n > 0 {
-		lost = append(lost, fmt.Sprintf("that %d events were simultaneous with another event (they are ordered so that the same operations overlap)", n))
+		lost = append(lost, fmt.Sprintf("that %d events were simultaneous with another event (they are ordered so "+
+			"that the same operations overlap)", n))
 	}
 	return lost
 }

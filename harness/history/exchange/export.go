@@ -29,16 +29,18 @@ func exportable(h *history.History) error {
 	if h.Model != "" {
 		return exportableOpen(h)
 	}
-	// Writing nothing is not a value anywhere else.
+	// No other format can express a write of nil.
 	for i := range h.Ops {
-		if o := &h.Ops[i]; (o.F == history.Write || o.F == history.Add) && o.Arg == history.Nil || o.F == history.CAS && o.Arg2 == history.Nil {
+		o := &h.Ops[i]
+		if (o.F == history.Write || o.F == history.Add) && o.Arg == history.Nil ||
+			o.F == history.CAS && o.Arg2 == history.Nil {
 			return errors.New("operation " + strconv.Itoa(i) + " writes nil, which only assay's own format can express; use a delete")
 		}
 	}
 	return nil
 }
 
-// exporter makes data of operations.
+// exporter converts operations to [foreign.Datum] events.
 type exporter struct {
 	h        *history.History
 	event    []foreign.Datum // names and values of the event at hand
@@ -56,7 +58,7 @@ func list(items ...foreign.Datum) foreign.Datum {
 	return foreign.Datum{Kind: foreign.KindList, Items: items}
 }
 
-// named returns the name of what has one, and the number of anything else.
+// named returns names[n], or the number n if it has no name.
 func named(names []string, n int) foreign.Datum {
 	if n >= 0 && n < len(names) {
 		return text(names[n])
@@ -74,8 +76,7 @@ func (x *exporter) value(v history.Value) foreign.Datum {
 	return number(int64(v))
 }
 
-// of returns what stands as the value of an operation: what it is asked to do or, of one
-// that has returned, what it saw.
+// of returns the value field of an operation's event: its arguments, or its result if it has returned one.
 func (x *exporter) of(o *history.Op, returned bool) foreign.Datum {
 	switch {
 	case o.F.Open():
@@ -133,9 +134,9 @@ func (x *exporter) write(b *bufio.Writer, n foreign.Notation) {
 	x.event = x.event[:0]
 }
 
-// writeEDN writes the operations and faults as Jepsen does: a vector of maps, an event each.
-// What EDN has no ties for gets an order, see ednOrder. A read of all is a :read of a vector,
-// as of sets in Jepsen; where that could be taken for a read of one value it is :read-all.
+// writeEDN writes the operations and faults as Jepsen does, as a vector with one map per event. ednOrder orders
+// simultaneous events. A ReadAll becomes a :read of a vector, like Jepsen's set reads, or :read-all if that would be
+// ambiguous.
 func writeEDN(b *bufio.Writer, h *history.History) error {
 	order, err := ednOrder(h)
 	if err != nil {
@@ -159,8 +160,8 @@ func writeEDN(b *bufio.Writer, h *history.History) error {
 	return nil
 }
 
-// listed returns the keys that never have one value, whose reads all are of lists, one of which
-// is there to show it. Jepsen has no other word for these than :read.
+// listed returns the keys whose ReadAll operations can be exported as :read: no operation uses a single value, and at
+// least one read returned a list.
 func listed(h *history.History) map[int32]bool {
 	lists, single := make(map[int32]bool), make(map[int32]bool)
 	for i := range h.Ops {
@@ -226,8 +227,8 @@ func (x *exporter) ednOp(m moment, lists map[int32]bool) {
 	x.field("time", number(m.time))
 }
 
-// The lines of our JSON that are no operations. Such a history has its own line first, then
-// its phases and faults, the operations' events by time, and a line for the end.
+// The metadata lines of the JSON-lines format. A file has the header, the phases, the faults, the operations' events in
+// time order, and an end line.
 type (
 	headLine struct {
 		Type     string   `json:"type"`
@@ -273,7 +274,8 @@ func writeJSONL(b *bufio.Writer, h *history.History) error {
 		return err
 	}
 	lines := json.NewEncoder(b)
-	head := headLine{Type: "history", Version: formats.HistoryLines.Current, Model: h.Model, Keys: append([]string{}, h.Keys...), Nodes: h.Nodes, Accounts: h.Accounts}
+	head := headLine{Type: "history", Version: formats.HistoryLines.Current, Model: h.Model,
+		Keys: append([]string{}, h.Keys...), Nodes: h.Nodes, Accounts: h.Accounts}
 	if h.Cut != nil {
 		head.Cut = h.Cut.Error()
 	}
@@ -283,7 +285,8 @@ func writeJSONL(b *bufio.Writer, h *history.History) error {
 	}
 	for i := range h.Faults {
 		f := &h.Faults[i]
-		line := faultLine{Type: "fault", Kind: f.Kind, Detail: f.Detail, Nodes: append([]int{}, f.Nodes...), Partition: f.Partition, Impaired: f.Impaired,
+		line := faultLine{Type: "fault", Kind: f.Kind, Detail: f.Detail, Nodes: append([]int{}, f.Nodes...),
+			Partition: f.Partition, Impaired: f.Impaired,
 			Start: f.Start, Effect: proof(f.Effect), InForce: proof(f.InForce), Recovery: proof(f.Recovery)}
 		if f.End != history.Never {
 			line.End = &f.End

@@ -17,7 +17,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/decompress"
 )
 
-// ImportError is what is wrong with a file, and on which line.
+// ImportError is an error at one line of a file.
 type ImportError struct {
 	File string
 	Line int // counted from 1
@@ -27,7 +27,7 @@ type ImportError struct {
 func (e *ImportError) Error() string { return fmt.Sprintf("%s:%d: %v", e.File, e.Line, e.Err) }
 func (e *ImportError) Unwrap() error { return e.Err }
 
-// Order is which order of events counts in a history of another tool.
+// Order selects how the events of another tool's history are ordered.
 type Order = foreign.Order
 
 // The orders. Where none is chosen, :index decides if there is one, else the lines and the
@@ -47,8 +47,7 @@ type Importer struct {
 	// Independent is set where values are [key value], as Jepsen writes those of
 	// independent keys (jepsen.independent).
 	Independent bool
-	// Collections is set where what is added to are sets and lists, not counters, also
-	// if no read shows it.
+	// Collections means that adds apply to sets or lists and not to counters, even if no read shows that.
 	Collections bool
 	// Integers is set where the model holds integers only, as a priority queue does. Any other
 	// value that is returned is then [history.Garbage].
@@ -95,9 +94,8 @@ func (fs *Fields) Validate() error { return (*foreign.Fields)(fs).Valid() }
 // Keys and values may be any value of EDN or JSON, and are compared structurally. Unless all values
 // are integers, they become texts.
 //
-// An operation that names no key has the key "". What the nemesis did becomes faults
-// as far as its words are known; their proofs are what the nemesis reported and not OK, as
-// nobody observed them.
+// An operation without a key has the key "". Nemesis events with recognized names become faults. Their proofs contain
+// the nemesis's reports and are not OK, because assay did not verify them.
 func Import(r io.Reader, name string) (*history.History, error) { return Importer{}.Import(r, name) }
 
 // ImportFile reads a history from a file, as [Import] does.
@@ -112,7 +110,7 @@ func (im Importer) importFile(path string) (*history.History, error) {
 	return im.Import(f, path)
 }
 
-// Import reads a history, as the function does.
+// Import is like the function [Import], with the importer's options.
 func (im Importer) Import(r io.Reader, name string) (*history.History, error) {
 	t := foreign.NewTape(r)
 	how := im.reading()
@@ -137,9 +135,8 @@ func (im Importer) Import(r io.Reader, name string) (*history.History, error) {
 // [history.Stream]. Of formats other than our own it holds the names of keys and the text
 // values.
 //
-// The error is one of the sink, an [*ImportError], or [history.ErrNoStream] for a history
-// in which something later changes the meaning of what came before it. What the sink was
-// given before an error means nothing.
+// The error is one of the sink, an [*ImportError], or [history.ErrNoStream] for a history in which something later
+// changes the meaning of what came before it. After an error, discard the events that the sink has received.
 func (im Importer) Stream(r io.Reader, name string, to history.Sink) (cut, err error) {
 	if im.Order == OrderTime {
 		return nil, history.ErrNoStream
@@ -163,7 +160,8 @@ func (im Importer) Stream(r io.Reader, name string, to history.Sink) (cut, err e
 }
 
 func (im Importer) reading() foreign.Reading {
-	return foreign.Reading{Model: im.Model, Order: im.Order, Independent: im.Independent, Collections: im.Collections, Sorted: im.Order == OrderTime,
+	return foreign.Reading{Model: im.Model, Order: im.Order, Independent: im.Independent,
+		Collections: im.Collections, Sorted: im.Order == OrderTime,
 		Integers: im.Integers, Fields: (*foreign.Fields)(im.Fields)}
 }
 
@@ -236,7 +234,7 @@ func utf8Of(r *bufio.Reader) *bufio.Reader {
 	return bufio.NewReaderSize(unicode.UTF16(unicode.BigEndian, unicode.ExpectBOM).NewDecoder().Reader(r), 64<<10)
 }
 
-// detectFormat returns the format of a file that begins so. The line is that of an error.
+// detectFormat returns the format of a file from its first bytes. The returned line locates an error.
 func detectFormat(head []byte, fields *foreign.Fields) (f Format, line int, err error) {
 	if len(head) > 0 && head[0] == history.Magic[0] {
 		return Assay, 1, nil

@@ -17,7 +17,7 @@ type pairs struct {
 	values  bool  // an invocation has shown that they are values
 }
 
-// split takes apart the [key value] of Jepsen's independent keys, if they are that.
+// split separates the key and the value if the event's value is a pair of Jepsen's independent keys.
 func (b *builder) split(e *foreign.Event, whole bool) error {
 	d := &e.Value
 	pair := d.Kind == foreign.KindList && len(d.Items) == 2
@@ -27,7 +27,8 @@ func (b *builder) split(e *foreign.Event, whole bool) error {
 	switch {
 	case !b.how.Independent && !(d.Tuple && pair):
 		if e.Mapped && ofKafka(e) {
-			return fmt.Errorf("the micro-operations of %v name their own keys, so a field cannot be the key: put the key into each micro-operation", *d)
+			return fmt.Errorf("the micro-operations of %v name their own keys, so a field cannot be the key: "+
+				"put the key into each micro-operation", *d)
 		} else if e.Mapped && isTxn(*d) {
 			e.Apart = e.Key
 		}
@@ -42,12 +43,14 @@ func (b *builder) split(e *foreign.Event, whole bool) error {
 		}
 		e.Key = key
 	case whole && !(d.IsNil() && e.Type != "invoke"):
-		return fmt.Errorf("%s of %v, which is not a [key value] pair: omit --independent unless the history uses Jepsen's independent keys", foreign.Short(e.F), *d)
+		return fmt.Errorf("%s of %v, which is not a [key value] pair: "+
+			"omit --independent unless the history uses Jepsen's independent keys", foreign.Short(e.F), *d)
 	}
 	return nil
 }
 
-// doubtPair weighs an invocation. It returns an error for a pair that can only be a key and a value.
+// doubtPair records whether an invocation suggests independent keys. It returns an error for a pair that can only be a
+// key and a value.
 func (b *builder) doubtPair(e *foreign.Event, pair bool) error {
 	if !pair || b.own.ours {
 		b.pairs.values = true
@@ -73,7 +76,8 @@ func (b *builder) doubtPair(e *foreign.Event, pair bool) error {
 		b.pairs.values = true
 		return nil
 	}
-	doubt := fmt.Errorf("%s of %v: if that is a key and a value, as with Jepsen's independent keys, use --independent; if it is one value, give the operation a key", foreign.Short(e.F), e.Value)
+	doubt := fmt.Errorf("%s of %v: if that is a key and a value, as with Jepsen's independent keys, "+
+		"use --independent; if it is one value, give the operation a key", foreign.Short(e.F), e.Value)
 	if b.pairs.doubt == nil {
 		b.pairs.doubt, b.pairs.line = doubt, e.Line
 	}
@@ -83,8 +87,8 @@ func (b *builder) doubtPair(e *foreign.Event, pair bool) error {
 	return nil
 }
 
-// isReason reports whether a pair in the place of an independent key and its value is
-// neither, as it has another key.
+// isReason reports whether a failed completion's value is an error description instead of the invocation's independent
+// [key value] pair.
 func isReason(said foreign.Datum, p *pending) bool {
 	return !p.apart.IsNil() && (len(said.Items) != 2 || !said.Items[0].Equal(p.apart))
 }

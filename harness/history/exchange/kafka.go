@@ -101,8 +101,8 @@ func (b *builder) kafka(e foreign.Event, p pending) error {
 	return nil
 }
 
-// asFarAsDone returns the micro-operations of a transaction that did not end well: those of its
-// completion as far as it has them, and then those that were invoked.
+// asFarAsDone returns the micro-operations of a transaction that did not succeed: those of its completion as far as it
+// has them, and then those that were invoked.
 func asFarAsDone(asked, done []foreign.Datum) []foreign.Datum {
 	n := 0
 	for n < min(len(asked), len(done)) && sameKafka(asked[n], done[n]) {

@@ -100,9 +100,9 @@ func startOf(verb string, of []string) action {
 	return d
 }
 
-// resolveStartStop decides what :start and :stop mean. Where the same nemesis kills, :start
-// starts what was killed, unless another word does so. Where :stop comes first, or beside
-// :kill, it is not known which of the two breaks something: then both are left out.
+// resolveStartStop interprets :start and :stop. If the same nemesis kills, :start restarts the nodes, unless another
+// word does. If :stop comes first or occurs with :kill, it is unclear which of the two begins a fault, so both are
+// ignored.
 func resolveStartStop(actions []action) {
 	type uses struct{ killed, restarted, stopped, stoppedFirst, started bool }
 	of := make(map[string]*uses)
@@ -133,8 +133,8 @@ func resolveStartStop(actions []action) {
 	}
 }
 
-// faultsOf makes faults of what nemeses reported. Their proofs are what the nemesis
-// reported, and not OK, as nobody observed them.
+// faultsOf converts nemesis events to faults. Their proofs contain the reports and are not OK, because assay did not
+// verify them.
 func faultsOf(events []nemesisEvent, firstID int) []history.Fault {
 	events = withoutFailed(events)
 	actions := make([]action, len(events))
@@ -144,11 +144,11 @@ func faultsOf(events []nemesisEvent, firstID int) []history.Fault {
 	resolveStartStop(actions)
 	var faults []history.Fault
 	open := make(map[[2]string]int)
-	hit := make(map[int][]string) // nodes of a fault that are still in it
+	hit := make(map[int][]string) // by fault: the nodes that are still affected
 	done := false
 	for i, d := range actions {
 		e := &events[i]
-		// The second report of the same thing is that it is done.
+		// A repeated report marks the completion of the action.
 		done = i > 0 && !done && e.typ != "invoke" && slices.Equal(wordsOf(events[i-1].f), wordsOf(e.f))
 		name := [2]string{d.kind, d.subject}
 		at, running := open[name]
@@ -169,7 +169,7 @@ func faultsOf(events []nemesisEvent, firstID int) []history.Fault {
 			healed := nodesIn(e.value)
 			left := slices.DeleteFunc(slices.Clone(hit[at]), func(n string) bool { return slices.Contains(healed, n) })
 			if len(healed) > 0 && len(left) > 0 {
-				hit[at] = left // some nodes are still in it
+				hit[at] = left // some nodes are still affected
 				continue
 			}
 			faults[at].End, faults[at].Recovery = e.at, history.Proof{At: e.at, Evidence: evidence(e.value)}

@@ -9,8 +9,8 @@ import (
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
 )
 
-// In a history of a user's model an event's f is the kind of its operation, and its value the
-// input, or of one that is ok the output. Nothing else is known of either.
+// With a custom model, an event's f is the kind of operation. Its value is the input, or the output in an ok
+// completion. Both are opaque.
 
 // ednModel is the field by which events name their model in EDN, which has no first line for it.
 const ednModel = "assay/model"
@@ -64,7 +64,8 @@ func exportableOpen(h *history.History) error {
 	for i := range h.Ops {
 		o := &h.Ops[i]
 		if !o.F.Open() {
-			return fmt.Errorf("operation %d is a %v among operations of the model %s; only assay's own format can hold both", i, o.F, h.Model)
+			return fmt.Errorf("operation %d is a %v among operations of the model %s; "+
+				"only assay's own format can hold both", i, o.F, h.Model)
 		}
 		for _, v := range []history.Value{o.Arg, o.Out} {
 			if v != history.Nil && foreign.FromJSON(h.Texts[v]).Kind == foreign.KindAbsent {

@@ -25,7 +25,7 @@ var (
 	processField = regexp.MustCompile(`(?i)"process"\s*:`)
 )
 
-// ofPorcupine reports whether JSON that begins so has operations instead of events.
+// ofPorcupine reports whether the start of a JSON file has Porcupine operations instead of events.
 func ofPorcupine(head []byte) bool {
 	head = head[:min(len(head), 16<<10)]
 	call, process := callField.FindIndex(head), processField.FindIndex(head)
@@ -55,7 +55,7 @@ func field(d foreign.Datum, names ...string) foreign.Datum {
 
 func plainName(d foreign.Datum) string { return strings.ToLower(strings.ReplaceAll(d.Text, "_", "")) }
 
-// readCalls reads all operations, as open ones if a model is named. The line is that of an error.
+// readCalls reads all operations, as open ones if a model is named. The returned line locates an error.
 func readCalls(from foreign.Source, model string) (calls []call, line int, err error) {
 	for {
 		d, err := from.Next()
@@ -77,7 +77,8 @@ func readCalls(from foreign.Source, model string) (calls []call, line int, err e
 
 func callOf(d foreign.Datum, model string) (c call, err error) {
 	at, end := field(d, "call"), field(d, "return")
-	c = call{line: d.Line, client: field(d, "clientid").Num, at: at.Num, end: end.Num, in: field(d, "input"), out: field(d, "output"), outcome: history.OK, model: model}
+	c = call{line: d.Line, client: field(d, "clientid").Num, at: at.Num, end: end.Num,
+		in: field(d, "input"), out: field(d, "output"), outcome: history.OK, model: model}
 	switch {
 	case at.Kind != foreign.KindInt || end.Kind != foreign.KindInt && end.Kind != foreign.KindNil || c.in.Kind == foreign.KindAbsent:
 		return c, errors.New("a Porcupine operation needs an Input, and integers as Call and Return")
@@ -104,7 +105,8 @@ func (c *call) builtIn() error {
 	if in.Kind == foreign.KindMap && len(in.Items) == 0 {
 		return errors.New("the Input is empty: encoding/json writes only exported fields")
 	}
-	err := cmp.Or(onlyFields(in, "op", "key", "value", "arg1", "arg2"), onlyFields(out, "value", "ok", "exists", "unknown", "error"), c.input(in))
+	err := cmp.Or(onlyFields(in, "op", "key", "value", "arg1", "arg2"),
+		onlyFields(out, "value", "ok", "exists", "unknown", "error"), c.input(in))
 	if err != nil {
 		return fmt.Errorf("%w; for custom operations, define a model and select it with --model (docs/how-to/extend.md)", err)
 	}
@@ -153,7 +155,8 @@ func (c *call) input(in foreign.Datum) error {
 		return errors.New("the Input has both Value and Arg1")
 	case f != history.CAS && !isZero(field(in, "arg2")):
 		return errors.New("only a cas can have an Arg2")
-	case (f == history.Read || f == history.Acquire || f == history.Release || f.Removes()) && !isZero(c.in), f == history.Append && isZero(c.in):
+	case (f == history.Read || f == history.Acquire || f == history.Release || f.Removes()) && !isZero(c.in),
+		f == history.Append && isZero(c.in):
 		return fmt.Errorf("the Op %v is %s in Porcupine's examples, which does not match the value %v", op, c.f, c.in)
 	case f == history.CAS && !arg1.IsNil():
 		c.in = list(arg1, field(in, "arg2"))
@@ -188,9 +191,9 @@ type callSource struct {
 	line    int
 }
 
-// newCallSource gives an operation its ClientId as process. Porcupine uses that for pictures
-// only, so where it is busy, or retired by an unknown outcome, another number stands in. A
-// ClientId that is no process does not order operations that meet in one instant either.
+// newCallSource uses each operation's ClientId as its process. Porcupine uses that ID only for visualization, so an
+// operation gets a new process if its ID is busy, or retired by an unknown outcome. A shared ID also implies no order
+// between operations with equal timestamps.
 func newCallSource(calls []call) *callSource {
 	slices.SortStableFunc(calls, func(a, b call) int { return cmp.Compare(a.at, b.at) })
 	s := &callSource{calls: calls}
@@ -217,8 +220,8 @@ func newCallSource(calls []call) *callSource {
 	return s
 }
 
-// sharedClients returns the ClientIds that are not those of one process: such as have operations
-// that overlap, and 0 if no other occurs. The calls are in their order.
+// sharedClients returns the ClientIds that do not identify one process: those with overlapping operations, and 0 if it
+// is the only ID. The calls must be sorted by time.
 func sharedClients(calls []call) map[int64]bool {
 	shared, until := make(map[int64]bool), make(map[int64]int64)
 	for _, c := range calls {
@@ -263,7 +266,7 @@ func (s *callSource) Next() (foreign.Datum, error) {
 	return foreign.Datum{Kind: foreign.KindMap, Line: c.line, Items: x.event}, nil
 }
 
-// buildCalls makes a history of operations, in which their times count whatever they are.
+// buildCalls builds a history from operations, ordered only by their times.
 func buildCalls(calls []call, how foreign.Reading) (h *history.History, line int, err error) {
 	how.Order, how.Sorted, how.Fields = OrderTime, false, nil
 	return newBuilder(nil, how, true).build(newCallSource(calls))

@@ -49,8 +49,8 @@ func (b *builder) read(d foreign.Datum, p *pending) (history.Value, error) {
 	return history.Nil, nil
 }
 
-// spellsNumber reports whether a datum is a number written as a text. That is more likely a
-// slip of the recorder than garbage from the store.
+// spellsNumber reports whether a datum is a number written as a text. That is more likely a bug in the recorder than
+// garbage from the store.
 func spellsNumber(d foreign.Datum) bool {
 	if d.Kind != foreign.KindText || d.Text == "" || d.Text[0] > '9' {
 		return false
@@ -99,7 +99,7 @@ func (b *builder) census() (c census) {
 }
 
 // settleReads decides what the reads of a whole file are. It returns [foreign.Again] if they
-// are not what they were taken for. The line is that of an error.
+// are not what they were taken for. The returned line locates an error.
 func (b *builder) settleReads() (line int, err error) {
 	how := &b.how
 	if how.Opaque || how.Numeric || how.Lists || len(b.collections) == 0 && len(b.origins) == 0 {
@@ -115,7 +115,8 @@ func (b *builder) settleReads() (line int, err error) {
 		how.Opaque = true
 	case !c.ofRegister.IsNil():
 		if single == 0 && b.wrapsWritten(c.ofRegister) {
-			return c.ofRegister.Line, fmt.Errorf("a read of %v, but writes have single values: record that value alone, or use read-all if a key can have several", c.ofRegister)
+			return c.ofRegister.Line, fmt.Errorf("a read of %v, but writes have single values: "+
+				"record that value alone, or use read-all if a key can have several", c.ofRegister)
 		}
 		how.Opaque = true
 	case c.transfers:
@@ -164,7 +165,8 @@ func (b *builder) wrapsWritten(d foreign.Datum) bool {
 
 // wrapsElements reports whether a map holds the elements of a set: as its keys, or as a list.
 func (b *builder) wrapsElements(d foreign.Datum) bool {
-	return slices.ContainsFunc(d.Items, func(item foreign.Datum) bool { return item.Kind == foreign.KindList || item.Kind == foreign.KindSet }) ||
+	listOrSet := func(item foreign.Datum) bool { return item.Kind == foreign.KindList || item.Kind == foreign.KindSet }
+	return slices.ContainsFunc(d.Items, listOrSet) ||
 		len(d.Items) == 0 || b.wasWritten(d.Items[0]) || b.wasWritten(spelled(d.Items[0]))
 }
 
@@ -184,6 +186,7 @@ func (b *builder) wasWritten(d foreign.Datum) bool {
 		return known && b.origins[v].written
 	}
 	return d.Kind == foreign.KindInt && slices.ContainsFunc(b.h.Ops, func(o history.Op) bool {
-		return (o.F == history.Write || o.F == history.Add) && o.Arg == history.Value(d.Num) || o.F == history.CAS && o.Arg2 == history.Value(d.Num)
+		return (o.F == history.Write || o.F == history.Add) && o.Arg == history.Value(d.Num) ||
+			o.F == history.CAS && o.Arg2 == history.Value(d.Num)
 	})
 }

@@ -23,7 +23,7 @@ func (b *builder) identifier(d foreign.Datum) (history.Value, error) {
 		return history.Nil, errors.New("an ok generate must have the identifier as its value")
 	}
 	if _, scalar := d.Scalar(); !scalar && d.Kind != foreign.KindGarbled {
-		// Of this kind it is equal to no string, and no number is spelled like it.
+		// With KindNumber it equals no string, and no real number has this spelling.
 		d = foreign.Datum{Kind: foreign.KindNumber, Line: d.Line, Text: d.Canonical()}
 	}
 	return b.value(d)
@@ -118,7 +118,8 @@ func (b *builder) records(d foreign.Datum) (history.Value, error) {
 }
 
 // emptyErrors are the errors by which clients say that a removal found nothing, in lower case.
-var emptyErrors = []string{"empty", "exhausted", "queue empty", "empty queue", "queue is empty", "stack empty", "empty stack", "stack is empty",
+var emptyErrors = []string{"empty", "exhausted", "queue empty", "empty queue", "queue is empty",
+	"stack empty", "empty stack", "stack is empty",
 	"no message", "no messages", "no element", "no elements", "no such element", "type empty", "error empty"}
 
 // markEmptyRemovals marks the removals that failed because the container was empty.

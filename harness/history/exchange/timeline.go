@@ -58,8 +58,7 @@ func timeline(h *history.History) ([]moment, error) {
 	return ms, nil
 }
 
-// binds reports whether the operation's return is worth an ordering: something can
-// be concluded from its having happened before something else.
+// binds reports whether an operation's return constrains the order of later operations.
 func binds(o *history.Op) bool {
 	return o.Outcome == history.OK || o.Outcome == history.Fail && o.F == history.CAS
 }
@@ -105,7 +104,7 @@ type ednOrderer struct {
 	h     *history.History
 	own   map[int32]int32 // operation → process number of its own
 	prev  map[int32]int32 // process → its latest operation
-	fresh int64           // the next number that is nobody's
+	fresh int64           // the next unused process number
 }
 
 // instant appends the events of one instant.

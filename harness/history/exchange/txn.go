@@ -10,14 +10,14 @@ import (
 	"github.com/assay-chaos/assay/harness/history/exchange/internal/foreign"
 )
 
-// transactions is what the builder knows of them.
+// transactions is the builder's state for transactions.
 type transactions struct {
 	count  int
 	last   history.Txn
 	isList map[int32]bool // of the keys that have shown whether they are lists or registers
-	// guessed has those of them that only reads have shown, with the reads unless it is a stream.
+	// guessed has the keys whose kind was inferred only from reads, and those reads unless the import is streaming.
 	guessed map[int32][]guessedRead
-	// idle is since when each process has been, in a file without invocations; else it is nil.
+	// idle is when each process became idle. It is nil unless the file has no invocations.
 	idle map[int32]int64
 }
 
@@ -80,7 +80,8 @@ func (b *builder) txn(e foreign.Event) (history.Txn, error) {
 func (b *builder) mop(m *history.Mop, d foreign.Datum, e *foreign.Event) (err error) {
 	f, value, ok := partsOfMop(d)
 	if !ok {
-		return fmt.Errorf("a micro-operation must be a read, a write or an append, like [:r :x nil], [:w :y 2] or [:append :z 3], not %v", d)
+		return fmt.Errorf("a micro-operation must be a read, a write or an append, like [:r :x nil], "+
+			"[:w :y 2] or [:append :z 3], not %v", d)
 	}
 	if m.Key, err = b.registerOf(d.Items[1], e); err != nil {
 		return err
@@ -194,8 +195,8 @@ func (b *builder) answer(e foreign.Event, p pending) (history.Value, error) {
 	return b.recordTxn(t), nil
 }
 
-// uninvoked makes up the invocation of a transaction in a file that has only completions, as
-// Elle allows. It is as early as it can have been: when its process became idle.
+// uninvoked synthesizes the invocation of a transaction in a file that has only completions, as Elle allows. It is as
+// early as it can have been: when its process became idle.
 func (b *builder) uninvoked(e *foreign.Event, at int64) error {
 	if b.ops == 0 && b.h.Model == "" && isTxn(e.Value) && (b.how.Sorted || !e.Order.Indexed || b.how.Order != "") {
 		b.txns.idle = make(map[int32]int64)

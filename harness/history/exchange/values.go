@@ -57,7 +57,7 @@ func encodingAdvice(d foreign.Datum) string {
 	return ""
 }
 
-// written returns a value that is written, so is one.
+// written is like value for the argument of a write, which must not be nil or garbled.
 func (b *builder) written(d foreign.Datum) (history.Value, error) {
 	if d.IsNil() {
 		return history.Nil, errors.New("a write has no value: use a delete to remove the key")
@@ -74,9 +74,8 @@ func (b *builder) written(d foreign.Datum) (history.Value, error) {
 	return v, err
 }
 
-// oneKind refuses a history in which one kind of value is written and another is seen for
-// it, such as 1 and then "1" from a store of texts: the two are not equal, and to say that
-// nobody wrote "1" would be a false accusation. The line is that of the value seen.
+// oneKind rejects a history in which a value is written as one type and read as another, such as 1 and "1". The two are
+// not equal, so checkers would report a false violation. The line is that of the read.
 func (b *builder) oneKind() (line int, err error) {
 	first := int32(len(b.origins)) // of those seen: they are numbered in their order
 	b.values.Alike(func(wrote, saw int32) {
@@ -90,11 +89,11 @@ func (b *builder) oneKind() (line int, err error) {
 	if int(first) == len(b.origins) {
 		return 0, nil
 	}
-	return b.origins[first].line, fmt.Errorf("%s is read as one type and written as another (number, string or keyword): use the same type for both", b.values.List[first])
+	return b.origins[first].line, fmt.Errorf("%s is read as one type and written as another (number, "+
+		"string or keyword): use the same type for both", b.values.List[first])
 }
 
-// pair returns the values of a compare-and-set. It may expect nothing to be
-// there, but not leave nothing.
+// pair returns the arguments of a compare-and-set. Only the expected value may be nil.
 func (b *builder) pair(d foreign.Datum) (from, to history.Value, err error) {
 	if d.Kind != foreign.KindList || len(d.Items) != 2 {
 		return history.Nil, history.Nil, fmt.Errorf("cas needs two values like [1 2], not %v", d)
@@ -168,7 +167,8 @@ func (b *builder) balances(d foreign.Datum) (history.List, error) {
 			balance.Num = int64(history.Garbage)
 		default:
 			b.reads.spelled = b.reads.spelled || spellsNumber(balance) || balance.Kind == foreign.KindNumber
-			return nil, fmt.Errorf("%v is not a valid balance for account %v: a map that is read must map accounts to integer balances", balance, d.Items[i])
+			return nil, fmt.Errorf("%v is not a valid balance for account %v: "+
+				"a map that is read must map accounts to integer balances", balance, d.Items[i])
 		}
 		for len(l) <= account {
 			l = append(l, 0)

@@ -15,9 +15,9 @@ import (
 type Link struct {
 	harness.Carried
 	rand   rand.PCG
-	struck bool  // any message so far
-	latest int64 // when the youngest message that has arrived was sent
-	idle   int64 // from when on a narrow link has carried all that it was given, or a hold ends
+	struck bool  // some message has been affected
+	latest int64 // the latest send time among the delivered messages
+	idle   int64 // when a rate-limited link's queue empties, or a hold ends
 }
 
 // New returns a link that has an impairment from now on.
@@ -32,7 +32,7 @@ func (l *Link) Reseed(r rand.PCG) {
 	}
 }
 
-// Strikes draws whether an effect strikes the next message. On a nil Link none does.
+// Strikes draws whether an effect applies to the next message. It returns false for a nil Link.
 func (l *Link) Strikes(e harness.LinkEffect) bool {
 	if l == nil || l.Effect != e {
 		return false
@@ -42,10 +42,10 @@ func (l *Link) Strikes(e harness.LinkEffect) bool {
 	return first || random.Chance(&l.rand, l.Share)
 }
 
-// Lateness draws how many nanoseconds longer something takes that is late.
+// Lateness draws the extra delay of a message, in nanoseconds.
 func (l *Link) Lateness() int64 { return int64(l.Delay) + int64(l.rand.Uint64()%uint64(l.Jitter+1)) }
 
-// Message is one on its way. Times are in nanoseconds.
+// Message is a message in transit. Times are in nanoseconds.
 type Message struct {
 	Sent  int64
 	Bytes int
@@ -54,13 +54,13 @@ type Message struct {
 }
 
 const (
-	// longestQueue is the buffer before a narrow link. What would wait longer is dropped.
+	// longestQueue bounds the queue of a rate-limited link. A message that would wait longer is dropped.
 	longestQueue = int64(time.Second)
-	// noticeable is for how long a narrow link has to hold a message up for it to count as late.
+	// noticeable is the least queueing delay at which a message counts as late.
 	noticeable = int64(time.Millisecond)
 )
 
-// Send counts a message, and decides its fate.
+// Send counts a message, and decides whether it is delayed or lost.
 func (l *Link) Send(now int64, bytes int) Message {
 	l.Sent++
 	m := Message{Sent: now, Bytes: bytes}

@@ -12,7 +12,7 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/random"
 )
 
-// Moments chooses moments, one after the other. They follow from the seed of the run.
+// Moments chooses a sequence of moments from the seed of the run.
 type Moments struct{ rand rand.PCG }
 
 // forMoments separates this stream of random numbers from those of the worlds, which count
@@ -23,15 +23,13 @@ const forMoments = ^uint64(0)
 func New(seed uint64) Moments { return Moments{random.Stream(seed, forMoments, 0, 0)} }
 
 const (
-	// A world is looked at every half a millisecond on average, for 50 ms: as long as it takes
-	// a store with little to do to sync again.
+	// Poll every 0.5 ms on average for 50 ms, which is long enough for a lightly loaded store to sync again.
 	looks = 100
 	apart = time.Millisecond
 )
 
-// Await returns when it is time. That is at once, or, as often, in the middle of a sync:
-// at a moment at which syncing reports true. If no such moment comes soon, it is then.
-// A chosen loss always waits, and for exposed: that it would take something.
+// Await returns when the power should fail. For LoseAny that is either immediately or, with equal probability, when
+// syncing reports true. Other losses wait until exposed reports that data would be lost. All waits are bounded.
 func (m *Moments) Await(ctx context.Context, world harness.Executor, loss harness.PowerLoss, syncing, exposed func() bool) error {
 	if err := loss.Validate(); err != nil {
 		return err
@@ -50,7 +48,7 @@ func (m *Moments) Await(ctx context.Context, world harness.Executor, loss harnes
 	return nil
 }
 
-// linger waits until a loss would take something, and then lets the nodes continue for a while.
+// linger waits until a loss would drop data, and then lets the nodes continue for a while.
 func (m *Moments) linger(ctx context.Context, world harness.Executor, exposed func() bool) error {
 	if err := m.look(ctx, world, int(outage.ReorderPatience/(apart/2)), exposed); err != nil || !exposed() {
 		return err

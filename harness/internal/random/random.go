@@ -4,8 +4,8 @@ package random
 
 import "math/rand/v2"
 
-// Stream derives a generator from the seed of a run, for a purpose, which a world counts
-// for itself, and two more numbers, such as a node's.
+// Stream derives a generator from the run's seed, a purpose that the world defines, and two more numbers, such as a
+// node's index.
 func Stream[P ~uint64](seed uint64, purpose P, a, b uint64) rand.PCG {
 	h := mix(mix(mix(mix(seed)^uint64(purpose))^a) ^ b)
 	return *rand.NewPCG(h, mix(h))
@@ -20,13 +20,13 @@ func mix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// Chance draws a yes with the given probability.
+// Chance returns true with probability p.
 func Chance(r *rand.PCG, p float64) bool {
 	return float64(r.Uint64()>>11)*0x1p-53 < p
 }
 
 // UpTo draws a number from 0 to n, both included.
 func UpTo(r *rand.PCG, n int) int {
-	// The bias of the remainder is below n/2^64: far from mattering here.
+	// The modulo bias is below n/2^64, which is negligible.
 	return int(r.Uint64() % (uint64(n) + 1))
 }

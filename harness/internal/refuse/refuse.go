@@ -9,7 +9,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// Lease refuses a fault that would be over at once.
+// Lease rejects a lease that is not positive.
 func Lease(d time.Duration) error {
 	if d <= 0 {
 		return fmt.Errorf("the lease is %v: use a positive duration, because every fault must expire", d)
@@ -36,7 +36,7 @@ func Probe(l harness.Link, nodes int) error {
 	return Link(l, nodes)
 }
 
-// Impairment refuses what a link cannot have, or not for so long. A healthy link needs no lease.
+// Impairment validates a link's impairment and its lease. A healthy link needs no lease.
 func Impairment(l harness.Link, i harness.Impairment, lease time.Duration) error {
 	if i == (harness.Impairment{}) {
 		return nil
@@ -44,7 +44,7 @@ func Impairment(l harness.Link, i harness.Impairment, lease time.Duration) error
 	return errors.Join(i.ValidateOn(l), Lease(lease))
 }
 
-// Clock refuses a drift that no clock has, and a monotonic clock that does not advance.
+// Clock rejects an invalid drift or period, and a monotonic clock that does not advance.
 func Clock(c harness.Clock) error {
 	if !(c.Drift >= -1 && c.Drift <= 1e3) {
 		return errors.New("a clock's drift must be from -1 (stopped) to 1000")
@@ -58,7 +58,7 @@ func Clock(c harness.Clock) error {
 	return nil
 }
 
-// Disk refuses faults that would make a disk faster than it is, contradictory faults, and malformed patterns.
+// Disk refuses negative values, contradictory faults, and malformed patterns.
 func Disk(d harness.Disk) error {
 	if d.Rot < 0 || d.DamageLimit < 0 || d.Delay < 0 {
 		return errors.New("a disk fault's Rot, DamageLimit and Delay must not be negative")

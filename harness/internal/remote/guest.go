@@ -14,9 +14,8 @@ import (
 	"github.com/assay-chaos/assay/harness/internal/stack"
 )
 
-// Serve performs on a system what the other end of the line asks for, until that ends.
-// The world is what the system's methods get; it is made when the host has told where the
-// nodes are. ops is [Device], or something that reads and writes as it does.
+// Serve executes the host's requests on a system until ops reaches EOF. It calls world once the host has sent the
+// nodes' addresses, and passes the result to the system's methods. ops is [Device], or behaves like it.
 func Serve(ops io.ReadWriter, system harness.System, world func(Cluster) harness.World, invariants ...harness.Invariant) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -60,22 +59,20 @@ type guest struct {
 	sessions map[int]*session
 }
 
-// job is a request that has to be answered.
 type job struct {
 	number [NumberSize]byte
 	request
 }
 
-// session is what several requests are about, one after the other: a client, or a
-// procedure.
+// session is a client or a procedure, whose requests run in sequence.
 type session struct {
 	ctx  context.Context
 	end  context.CancelFunc
-	jobs chan *job // room for one beside the one that is worked on
+	jobs chan *job // buffers one job besides the current one
 	tx   guestTx
 }
 
-// take gives a job to who does it, and does not wait.
+// take dispatches a job without waiting for it.
 func (g *guest) take(j *job) {
 	switch j.Do {
 	case inspect, ready, nodeReady, members, leader, inState, version:
@@ -105,7 +102,7 @@ func (g *guest) take(j *job) {
 // ended is the answer to a request that comes too late.
 var ended = &answer{Err: failureOf(harness.Definite(errors.New("the clients' program has ended what this belongs to")))}
 
-// pass gives a job to its session, if that is there and has room.
+// pass queues a job for its session. It returns false if the session is gone or its queue is full.
 func (g *guest) pass(j *job) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -114,7 +111,7 @@ func (g *guest) pass(j *job) bool {
 		return false
 	}
 	if j.Do == closing {
-		s.end() // and what is in flight with it
+		s.end() // also cancels the request in flight
 	}
 	select {
 	case s.jobs <- j:
@@ -137,7 +134,7 @@ func (g *guest) forget(number int, s *session) {
 	}
 }
 
-// client opens a client and does what it is asked for, one thing at a time.
+// client opens a client and executes its requests one at a time.
 func (g *guest) client(s *session, j *job) {
 	defer g.forget(j.Session, s)
 	var c harness.Client
@@ -164,7 +161,7 @@ func (g *guest) client(s *session, j *job) {
 	}
 }
 
-// do has a job done and answers it. A panic is an answer too.
+// do runs a job and sends its answer, even after a panic.
 func (g *guest) do(ctx context.Context, j *job, f func(context.Context, *job, *answer) error) {
 	if j.Timeout > 0 {
 		var cancel context.CancelFunc
@@ -177,7 +174,7 @@ func (g *guest) do(ctx context.Context, j *job, f func(context.Context, *job, *a
 	g.answer(j, &a)
 }
 
-// guard keeps a panic for the host.
+// guard calls f, and records a panic in the answer.
 func guard(a *answer, f func() error) error {
 	defer func() {
 		if r := recover(); r != nil {
@@ -187,13 +184,13 @@ func guard(a *answer, f func() error) error {
 	return f()
 }
 
-// answer sends an answer. Where the line is broken Serve learns of it, as it reads.
+// answer sends an answer. It ignores write errors, because Serve detects a broken line when it reads.
 func (g *guest) answer(j *job, a *answer) {
-	text, _ := json.Marshal(a) // plain values
+	text, _ := json.Marshal(a)
 	_, _ = g.ops.Write(append(j.number[:], text...))
 }
 
-// What package workloads asks of clients.
+// The client interfaces of package workloads.
 type (
 	textStore interface {
 		Get(ctx context.Context, key string) (string, error)
@@ -215,7 +212,7 @@ func abilitiesOf(c harness.Client) *abilities {
 	return &a
 }
 
-// perform does what a client is asked for. The host asks for nothing that it is not able to.
+// perform executes a request on a client. The host sends only requests that the client's abilities allow.
 func perform(ctx context.Context, c harness.Client, j *job, a *answer) (err error) {
 	switch j.Do {
 	case invoke, invokeAll:
@@ -244,7 +241,7 @@ func perform(ctx context.Context, c harness.Client, j *job, a *answer) (err erro
 	return err
 }
 
-// result says what a client made of the operation that it was sent.
+// result records the client's changes to an operation in the answer.
 func (a *answer) result(sent, op *history.Op) {
 	a.Out, sent.Out = op.Out, op.Out
 	if node, known := op.Server(); known {

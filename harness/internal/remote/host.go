@@ -11,7 +11,7 @@ import (
 	"github.com/assay-chaos/assay/harness/history"
 )
 
-// Line is the way to the clients' program, and the clock by which both ends measure time.
+// Line is the transport to the client program, and the clock that both ends share.
 type Line interface {
 	// Call sends a request and returns its answer, both without their number. It returns
 	// ctx's error if ctx is done first; an answer that comes later is dropped.
@@ -22,16 +22,16 @@ type Line interface {
 	Now() time.Time
 }
 
-// grace is how much longer than the clients' program the host waits. Whoever runs out of
-// time over there still says what is known of the outcome: nothing was sent, for example.
+// grace is how much longer the host waits than the client program. A client that times out can then still classify the
+// outcome, for example as never sent.
 const grace = 100 * time.Millisecond
 
-// System is the one that the clients' program serves. What that one lacks returns an
-// error that is [errors.ErrUnsupported].
+// System forwards calls to the system in the client program. Methods that the remote system lacks return
+// [errors.ErrUnsupported].
 type System struct {
 	line     Line
 	name     string
-	sessions atomic.Int64 // numbers them
+	sessions atomic.Int64 // the latest session number
 }
 
 var _ harness.Reconfigurable = (*System)(nil)
@@ -47,9 +47,9 @@ func Connect(ctx context.Context, line Line, c Cluster) (*System, error) {
 	return s, nil
 }
 
-// call has a request answered. The error is that of the line, or with an answer the user's.
-// The clients' program keeps to the deadline of ctx, and says what came of it. That ctx is
-// cancelled before does not end the wait.
+// call sends a request and waits for the answer. An error comes from the line if the answer is nil, and otherwise from
+// the user's code. If ctx has a deadline, the client program enforces it, and cancelling ctx earlier does not end the
+// wait.
 func (s *System) call(ctx context.Context, m *request) (*answer, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, harness.Definite(err) // nothing was sent
@@ -65,7 +65,8 @@ func (s *System) call(ctx context.Context, m *request) (*answer, error) {
 		return nil, harness.Definite(fmt.Errorf("ask the clients' program to %s: %w", m.Do, err))
 	}
 	if len(text) > MaxRequest-NumberSize {
-		return nil, harness.Definite(fmt.Errorf("ask the clients' program to %s: the request has %d bytes, and %d is the most", m.Do, len(text), MaxRequest-NumberSize))
+		return nil, harness.Definite(fmt.Errorf("ask the clients' program to %s: the request has %d bytes, "+
+			"and %d is the most", m.Do, len(text), MaxRequest-NumberSize))
 	}
 	if text, err = s.line.Call(ctx, text); err != nil {
 		return nil, fmt.Errorf("the clients' program does not answer: %w", err)
@@ -75,7 +76,7 @@ func (s *System) call(ctx context.Context, m *request) (*answer, error) {
 		return nil, fmt.Errorf("the clients' program answered %q: %w", text, err)
 	}
 	if a.Panic != "" {
-		panic(a.Panic) // here as there: the runner tells whose it is
+		panic(a.Panic) // re-raised, so that the runner attributes it to the user's code
 	}
 	return &a, a.Err.error()
 }
@@ -83,7 +84,7 @@ func (s *System) call(ctx context.Context, m *request) (*answer, error) {
 // Name implements [harness.System].
 func (s *System) Name() string { return s.name }
 
-// Open implements [harness.System]. The client can do what the one over there can.
+// Open implements [harness.System]. The client has the remote client's abilities.
 func (s *System) Open(ctx context.Context, _ harness.World, node int) (harness.Client, error) {
 	c := &client{s, int(s.sessions.Add(1))}
 	a, err := s.call(ctx, &request{Do: open, Session: c.session, Node: node})
@@ -168,7 +169,7 @@ func (s *System) Act(ctx context.Context, w harness.World, name string, node int
 	return s.procedure(ctx, w, &request{Do: act, Node: node, Key: name})
 }
 
-// client is one of the clients' program.
+// client is a proxy for a client in the client program.
 type client struct {
 	system  *System
 	session int
@@ -203,8 +204,7 @@ func (c *client) perform(ctx context.Context, how verb, key string, op *history.
 	return a, err
 }
 
-// Close implements [harness.Client]. An operation without an answer is given up over
-// there; if it ends nevertheless, nobody hears of it.
+// Close implements [harness.Client]. It cancels an operation in flight, whose result is discarded.
 func (c *client) Close() error {
 	ctx, cancel := c.system.line.Timeout(context.Background(), grace)
 	defer cancel()
@@ -212,7 +212,7 @@ func (c *client) Close() error {
 	return err
 }
 
-// with returns the client with what else it can do. A clock is for who has keys, too.
+// with returns c with the optional interfaces in can. Clock requires KV.
 func (c *client) with(can abilities) harness.Client {
 	l, k, t := lister{c}, kv{c}, clock{c}
 	switch can {

@@ -2,8 +2,7 @@ package remote
 
 import "context"
 
-// InvokeOpen implements [harness.OpenClient]. Whether the client over there is one shows
-// in the answer.
+// InvokeOpen implements [harness.OpenClient]. It returns [harness.ErrNotOpen] if the remote client does not.
 func (c *client) InvokeOpen(ctx context.Context, key, input string) (string, error) {
 	a, err := c.call(ctx, &request{Do: invokeOpen, Key: key, Value: input})
 	if err != nil {

@@ -27,7 +27,7 @@ import (
 // of the request, of [NumberSize] bytes.
 const Device = "/dev/ops"
 
-// NumberSize is the length of a request's number. What is in it is the host's affair.
+// NumberSize is the length of a request's number. The number is opaque to the client program.
 const NumberSize = 8
 
 // MaxRequest is the longest request with its number, in bytes. Answers have no limit.
@@ -35,14 +35,14 @@ const MaxRequest = 1 << 20
 
 // Cluster is what clients know of the nodes.
 type Cluster struct {
-	Nodes  []Node // by number, those that come later last
-	Spares int    // how many of Nodes come later
+	Nodes  []Node // by number, with the spares last
+	Spares int    // how many of Nodes are spares
 }
 
 // Node is where a node is, in its cluster's network and for clients.
 type Node struct {
 	Addr  netip.Addr
-	Ports []int // those that clients use, the usual one first
+	Ports []int // the client ports, the default first
 	// Variants names the other ways to start it; see [harness.VariantStarter].
 	Variants []string `json:",omitempty"`
 }
@@ -51,7 +51,7 @@ type Node struct {
 type verb string
 
 const (
-	greet verb = "greet" // the first one: who is there, and where the nodes are
+	greet verb = "greet" // the first request; exchanges the cluster and the system's name
 
 	// About a client.
 	open       verb = "open"
@@ -94,7 +94,7 @@ type request struct {
 	// Session is the client that is asked, or the procedure in progress.
 	Session int `json:"session,omitempty"`
 	Node    int `json:"node,omitempty"`
-	// Timeout is how long it may take; 0: as long as it likes.
+	// Timeout limits the request; 0 means no limit.
 	Timeout time.Duration   `json:"timeout,omitempty"`
 	Cluster *Cluster        `json:"cluster,omitempty"`
 	Key     string          `json:"key,omitempty"` // or the name of a state, an action or an invariant
@@ -111,10 +111,10 @@ type request struct {
 	Type harness.DataType `json:"type,omitempty"` // of the operation; empty for a register
 }
 
-// answer says what came of a request.
+// answer is the result of a request.
 type answer struct {
 	Err *failure `json:"err,omitempty"`
-	// Panic is that of the user's code, and where it was.
+	// Panic is the value and stack trace of a panic in the user's code.
 	Panic string `json:"panic,omitempty"`
 
 	Client *abilities `json:"client,omitempty"` // that was opened; nil: there is none
@@ -142,14 +142,14 @@ type answer struct {
 	Start *int `json:"start,omitempty"`
 }
 
-// abilities are what a client is beside a [harness.Client].
+// abilities are the optional interfaces that a client implements.
 type abilities struct {
 	Lister bool // a harness.Lister
 	KV     bool // a workloads.KV
 	Clock  bool // a workloads.Clock too
 }
 
-// failure is an error that keeps on its way what it says of the outcome.
+// failure is the wire form of an error, which preserves its classification.
 type failure struct {
 	Text     string         `json:"text"`
 	Definite bool           `json:"definite,omitempty"`
@@ -158,7 +158,10 @@ type failure struct {
 }
 
 // tested are the errors that the runner asks for with errors.Is.
-var tested = []error{context.DeadlineExceeded, context.Canceled, errors.ErrUnsupported, harness.ErrGarbled, harness.ErrNotOpen, harness.ErrNoTransactions}
+var tested = []error{
+	context.DeadlineExceeded, context.Canceled, errors.ErrUnsupported,
+	harness.ErrGarbled, harness.ErrNotOpen, harness.ErrNoTransactions,
+}
 
 func failureOf(err error) *failure {
 	if err == nil {
@@ -177,7 +180,7 @@ func failureOf(err error) *failure {
 	return f
 }
 
-// error returns the error again; nil for none.
+// error reconstructs the error. It returns nil if f is nil.
 func (f *failure) error() error {
 	switch {
 	case f == nil:

@@ -6,8 +6,7 @@ import (
 	"github.com/assay-chaos/assay/harness"
 )
 
-// Transact implements [harness.Transactor]. If the client over there has no transactions,
-// its error says so.
+// Transact implements [harness.Transactor]. If the remote client has no transactions, its error says so.
 func (c *client) Transact(ctx context.Context, txn []harness.Mop) error {
 	return c.mops(ctx, transact, txn)
 }
@@ -33,7 +32,7 @@ func (c *client) Begin(ctx context.Context) (harness.Tx, error) {
 	return hostTx{c}, nil
 }
 
-// hostTx stands for the transaction that a client has open over there.
+// hostTx is a proxy for the remote client's open transaction.
 type hostTx struct{ of *client }
 
 func (t hostTx) Do(ctx context.Context, m *harness.Mop) error {
@@ -58,7 +57,7 @@ type guestTx struct {
 	cancel context.CancelFunc
 }
 
-// perform does what the session's client is asked for.
+// perform executes a request on the session's client, including the steps of transactions.
 func (s *session) perform(ctx context.Context, c harness.Client, j *job, a *answer) error {
 	a.Mops = j.Mops
 	switch j.Do {

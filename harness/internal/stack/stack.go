@@ -7,10 +7,9 @@ import (
 	"strings"
 )
 
-// Callers returns the calls that led to a panic, up to the function named guard under which
-// it happened, for the deferred function that recovers. It is debug.Stack without what
-// differs from one run to the next: addresses, and the numbers of goroutines. Each line
-// begins with its line break.
+// Callers returns the stack of a panic, up to the enclosing function named guard. Call it from the deferred function
+// that recovers. Unlike debug.Stack, it omits addresses and goroutine IDs, which differ between runs. Each line begins
+// with a newline.
 func Callers() string {
 	pc := make([]uintptr, 64)
 	frames := runtime.CallersFrames(pc[:runtime.Callers(2, pc)])

@@ -13,7 +13,7 @@ func (l *Loop) All(ctx context.Context, n int, f func(ctx context.Context, i int
 		left := n
 		for i := range n {
 			l.spawn(ctx, "task", func(ctx context.Context) {
-				// Also after a panic: the waiting task must come to its end.
+				// Deferred, so that the waiting task also finishes after a panic.
 				defer func() {
 					left--
 					l.Wake(t)

@@ -7,28 +7,27 @@ import (
 	"time"
 )
 
-// never is a time that does not come.
+// never is later than every event.
 const never int64 = math.MaxInt64
 
 // Context is a context on virtual time. Its deadline is an event in the queue, and
 // its cancellation wakes the tasks that wait under it. It belongs to the tasks
 // of one loop: other goroutines must not use it.
 //
-// Every Context hangs under the loop's root, which ends when the loop is closed.
-// A context from outside (Ctrl-C, or one that the standard library derived
-// from a Context) gets a Context of its own that follows it by polling: see watch.
+// Every Context descends from the loop's root, which ends when the loop is closed. An external context, such as one for
+// Ctrl-C or one derived by the standard library, gets a proxy Context that polls it; see watch.
 type Context struct {
 	loop     *Loop
 	parent   context.Context // for values
-	up       *Context        // whose end is also the end of this one
+	up       *Context        // the parent for cancellation
 	pos      int             // place in up.kids
 	kids     []*Context
 	waiters  []*Task
-	first    [1]*Task // room for the waiters, of whom there is mostly one
+	first    [1]*Task // initial storage for waiters; there is usually one
 	afters   []*after
 	deadline int64
 	timer    Timer
-	done     chan struct{} // made when somebody asks
+	done     chan struct{} // created by the first call of Done
 	err      error
 	watched  bool // follows parent by polling
 }
@@ -38,8 +37,7 @@ type after struct{ f func() }
 
 var _ context.Context = (*Context)(nil)
 
-// newContext derives a context from any other; d is until its deadline, and
-// negative for none.
+// newContext derives a context from any parent, with timeout d. A negative d means no timeout.
 func (l *Loop) newContext(parent context.Context, d time.Duration) *Context {
 	c := &Context{loop: l, parent: parent, up: l.adopt(parent)}
 	c.deadline = c.up.deadline
@@ -69,7 +67,7 @@ func (l *Loop) Timeout(ctx context.Context, d time.Duration) (context.Context, c
 	return c, func() { c.end(context.Canceled) }
 }
 
-// adopt finds the Context that stands for ctx.
+// adopt returns the Context that represents ctx, creating a proxy if necessary.
 func (l *Loop) adopt(ctx context.Context) *Context {
 	if c, ok := ctx.(*Context); ok && c.loop == l {
 		return c
@@ -99,7 +97,7 @@ func (l *Loop) adopt(ctx context.Context) *Context {
 	return c
 }
 
-// watch looks whether contexts from outside are done.
+// watch polls the external contexts, and ends the proxies of those that are done.
 func (l *Loop) watch() {
 	l.stirred = false
 	for i := 0; i < len(l.watches); i++ {
@@ -130,7 +128,7 @@ func (c *Context) unhang() {
 	up.tidy()
 }
 
-// tidy ends the watch over a context that nobody depends on.
+// tidy stops polling an external context that has no children or waiters.
 func (c *Context) tidy() {
 	if c.watched && c.err == nil && len(c.kids) == 0 && len(c.waiters) == 0 {
 		c.unwatch()
@@ -176,7 +174,7 @@ func (c *Context) end(err error) {
 	}
 }
 
-// wait and unwait say that a task is to be woken when the context is done.
+// wait registers a task to be woken when the context is done, and unwait removes it.
 func (c *Context) wait(t *Task) {
 	if c.waiters == nil {
 		c.waiters = c.first[:0]
@@ -230,8 +228,8 @@ func (v *valueContext) WithValue(key, value any) context.Context {
 	return &valueContext{v.Context, context.WithValue(v.values, key, value)}
 }
 
-// AfterFunc lets contexts that the standard library derives from this one
-// follow it at once, without a goroutine, whose timing would be left to chance.
+// AfterFunc lets contexts that the standard library derives from this one follow it at once, without a goroutine, whose
+// timing would be nondeterministic.
 func (c *Context) AfterFunc(f func()) (stop func() bool) {
 	if c.err != nil {
 		f()

@@ -24,14 +24,13 @@ type Config struct {
 	World World
 }
 
-// World is what a loop asks of a world that pushes items of its own.
+// World handles the items that a world pushes itself.
 type World interface {
-	// Happen carries out an item of a kind from [KindWorld] on. The world calls
-	// Release before any code outside of its package runs; or it keeps the item, and
-	// calls Insert or Release later.
+	// Happen handles an item whose kind is at least [KindWorld]. It must either call Release before any code outside
+	// its package runs, or keep the item and call Insert or Release later.
 	Happen(slot uint32, it *Item)
-	// Recover is deferred around all that happens. It may recover from a panic that
-	// ends a part of the world only: then the loop goes on.
+	// Recover is deferred around the event loop. If it recovers a panic that affects only part of the world, the loop
+	// continues.
 	Recover()
 }
 
@@ -42,13 +41,11 @@ func (plain) Happen(uint32, *Item) { panic("virtual: an Item was queued, but the
 
 func (plain) Recover() {}
 
-// Loop is virtual time and all that happens in it, one at a time. Everything happens
-// under [Loop.Wait] or [Loop.Await]; between these the loop stands still. Its methods
-// may be called from its tasks and events, and from outside while it stands still, but
-// not from other goroutines. An event must not call what waits.
+// Loop runs events and tasks in virtual time, one at a time. It advances only during [Loop.Wait] and [Loop.Await]. Its
+// methods may be called from its tasks and events, and from outside while it is not running, but not from other
+// goroutines. An event must not block.
 //
-// A world has its Loop as a field, which saves its events a step, and calls Init before
-// anything else.
+// A world holds its Loop by value, which saves an indirection per event, and must call Init first.
 type Loop struct {
 	queue
 	cfg     Config
@@ -73,7 +70,7 @@ type Loop struct {
 
 var _ harness.Executor = (*Loop)(nil)
 
-// errIdle says that nothing more will happen.
+// errIdle means that no events remain.
 var errIdle = errors.New("the event queue is empty")
 
 // Init sets the loop up, at virtual time 0.
@@ -85,12 +82,10 @@ func (l *Loop) Init(cfg Config) {
 	l.root = &Context{loop: l, parent: context.Background(), deadline: never}
 }
 
-// instantLimit is how many events may happen at one instant before it is
-// certain that time will not go on.
+// instantLimit is the number of events at one instant after which the loop reports a livelock.
 const instantLimit = 2_000_000
 
-// run lets tasks run and events happen until the goal is reached or virtual time
-// is limit, which gives nil, or until something is wrong.
+// run executes tasks and events until goal reports true, virtual time reaches limit, or an error occurs.
 func (l *Loop) run(ctx context.Context, limit int64, goal func() bool) (err error) {
 	if err := l.usable(ctx); err != nil {
 		return err
@@ -103,14 +98,14 @@ func (l *Loop) run(ctx context.Context, limit int64, goal func() bool) (err erro
 	return err
 }
 
-// guard calls loop. It has not ended when the world has recovered from a panic in it.
+// guard calls loop. ended is false if the world recovered a panic, and the loop must be resumed.
 func (l *Loop) guard(ctx context.Context, limit int64, goal func() bool) (ended bool, err error) {
 	defer l.cfg.World.Recover()
 	err = l.loop(ctx, limit, goal)
 	return true, err
 }
 
-// loop is what run does, up to a panic.
+// loop is the body of run, without panic recovery.
 func (l *Loop) loop(ctx context.Context, limit int64, goal func() bool) error {
 	for ticks := 1; ; ticks++ {
 		l.drain()
@@ -163,7 +158,7 @@ func (l *Loop) loop(ctx context.Context, limit int64, goal func() bool) error {
 	}
 }
 
-// happen carries out an item of the loop's own.
+// happen handles an item whose kind is below KindWorld.
 func (l *Loop) happen(slot uint32, it *Item) {
 	kind, what := it.Kind, it.Msg
 	l.Release(slot)
@@ -197,8 +192,8 @@ func (l *Loop) After(d time.Duration) int64 {
 	return l.now + int64(d)
 }
 
-// At has f called as an event, at the given time or, if that has passed, now. Events
-// of one time happen in the order in which they were asked for. f must not wait.
+// At schedules f for the given time, or for now if that has passed. Events of the same time run in the order in which
+// they were scheduled. f must not block.
 func (l *Loop) At(at int64, f func()) Timer {
 	it, t := l.Push(max(at, l.now), kindFunc)
 	it.Msg = f
@@ -217,7 +212,7 @@ func (l *Loop) Stop(t *Timer) {
 	*t = Timer{}
 }
 
-// Fail ends the run. The first reason counts.
+// Fail ends the run. Only the first error is kept.
 func (l *Loop) Fail(err error) {
 	if l.err == nil {
 		l.err = l.wrap(err)
@@ -227,12 +222,12 @@ func (l *Loop) Fail(err error) {
 // Err returns why the run has failed, and nil if it has not.
 func (l *Loop) Err() error { return l.err }
 
-// wrap says where in which run an error came up.
+// wrap adds the world's name, the seed and the virtual time to an error.
 func (l *Loop) wrap(err error) error {
 	return fmt.Errorf("%s: seed %d, virtual time %v: %w", l.cfg.Name, l.cfg.Seed, time.Duration(l.now), err)
 }
 
-// usable says why the loop cannot run now.
+// usable returns an error if the loop cannot run now.
 func (l *Loop) usable(ctx context.Context) error {
 	switch {
 	case l.err != nil:

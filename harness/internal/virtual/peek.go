@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// peek is a function that looks at the world at a time.
+// peek is a call scheduled by [Loop.Peek].
 type peek struct {
 	at int64
 	f  func()

@@ -18,23 +18,21 @@ const (
 	KindWorld
 )
 
-// Item is what happens at some time. One shape for all kinds keeps them in one
-// slab: what a world pushes often, such as messages, allocates nothing. What the
-// exported fields mean is up to the kind. They hold what the slot's last user has
-// left there, but for Msg, which is nil.
+// Item is a scheduled event. All kinds share one type and one slab, so frequent events such as messages do not
+// allocate. The kind defines the meaning of the exported fields. In a new item Msg is nil, and ID, Aux, Node, From and
+// Inc hold stale values.
 type Item struct {
 	Msg  any
 	ID   uint64
 	Aux  uint64
-	seq  uint64 // of its entry in the heap; tells whether a timer is still this one
+	seq  uint64 // of its queue entry; detects a stale Timer
 	Node int32  // where it happens
 	From int32  // the sender of a message
 	Inc  uint32 // the incarnation of the node that it is meant for
 	Kind Kind
 }
 
-// Timer names an item that is to be cancelled perhaps. The zero Timer names
-// none.
+// Timer is a handle for cancelling an item. The zero Timer refers to none.
 type Timer struct {
 	seq  uint64
 	slot uint32
@@ -52,9 +50,8 @@ func (a entry) before(b entry) bool {
 	return a.at < b.at || a.at == b.at && a.seq < b.seq
 }
 
-// queue is the future: a 4-ary heap of small entries that point into a slab of
-// items. Four children lie in two cache lines, and the heap is half as deep as
-// a binary one.
+// queue holds the pending events in a 4-ary heap of small entries that point into a slab of items. Four children lie in
+// two cache lines, and the heap is half as deep as a binary one.
 //
 // Most events are messages that arrive soon, while most entries are distant timers. So a few near
 // events bypass the heap in a sorted list. Where an entry is stored does not affect the order.
@@ -157,7 +154,7 @@ func (q *queue) pop() uint32 {
 // Item returns what is in a slot. The pointer is valid until the next Push.
 func (q *queue) Item(slot uint32) *Item { return &q.slots[slot] }
 
-// Release gives the slot of an item back that has happened.
+// Release frees the slot of a handled item.
 func (q *queue) Release(slot uint32) {
 	it := &q.slots[slot]
 	it.Msg = nil
@@ -169,8 +166,7 @@ func (q *queue) Release(slot uint32) {
 // Cancel makes an item do nothing. One that has happened already, and the zero
 // Timer, are ignored. The item must be in the queue, and not kept.
 //
-// Cancelled items stay where they are, and are swept out when they are the
-// greater part. This is cheaper than to keep track of positions in the heap.
+// Cancelled items stay queued until they are the majority, which is cheaper than tracking positions in the heap.
 func (q *queue) Cancel(t Timer) {
 	if t.seq == 0 || q.slots[t.slot].seq != t.seq {
 		return
@@ -223,9 +219,8 @@ func (q *queue) up(i int) {
 	h[i] = e
 }
 
-// down puts e into the subtree at i, whose root is free. Which of four children is
-// the least is a matter of chance, so it is found without branches, which a processor
-// would predict wrong half of the time.
+// down sifts e into the subtree at i, whose root is free. It finds the least of four children without branches, because
+// they would be mispredicted half of the time.
 func (q *queue) down(i int, e entry) {
 	h := q.heap
 	first := 4*i + 1
@@ -256,7 +251,7 @@ func (q *queue) down(i int, e entry) {
 	h[i] = e
 }
 
-// less is before as a number, 1 or 0. Times are not negative.
+// less returns 1 if a is before b, and otherwise 0. Times must not be negative.
 func less(a, b *entry) uint64 {
 	_, borrow := bits.Sub64(a.seq, b.seq, 0)
 	_, borrow = bits.Sub64(uint64(a.at), uint64(b.at), borrow)

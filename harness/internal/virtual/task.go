@@ -13,7 +13,7 @@ import (
 // has resumed it, and gives control back when it waits. One runs at a time, so
 // tasks need no locks, and the order in which they run is that of the events.
 //
-// A task waits so:
+// A task waits for a condition like this:
 //
 //	c, err := t.Enter(ctx)
 //	if err != nil {
@@ -24,7 +24,7 @@ import (
 //		t.Park("what it waits for")
 //	}
 //
-// and whoever makes it true that what it waits for is there calls [Loop.Wake].
+// The code that makes the condition true calls [Loop.Wake].
 type Task struct {
 	loop   *Loop
 	name   string
@@ -32,18 +32,17 @@ type Task struct {
 	next   func() (struct{}, bool)
 	yield  func(struct{}) bool
 	ctx    *Context
-	doing  string // what it waits for, for people
+	doing  string // what it waits for, for error messages
 	pos    int    // place in Loop.tasks
 	queued bool   // is in Loop.ready
 	stuck  int    // calls since it last waited that were refused, see refused
 	done   bool
 }
 
-// Worker returns the number of the runner's worker that the task is, and -1 if it is
-// none.
+// Worker returns the task's worker number, or -1 if it is not a worker.
 func (t *Task) Worker() int { return t.worker }
 
-// spawn makes a task that starts when the loop comes to it.
+// spawn creates a task and marks it ready.
 func (l *Loop) spawn(ctx context.Context, name string, f func(ctx context.Context)) *Task {
 	t := &Task{loop: l, name: name, worker: -1, pos: len(l.tasks)}
 	l.tasks = append(l.tasks, t)
@@ -74,8 +73,7 @@ func (t *Task) finish() {
 	l.tasks = l.tasks[:last]
 }
 
-// Wake lets a task run before the next event. It may find that what it waits
-// for has not come: every wait is a loop around Park.
+// Wake schedules a task to run before the next event. Wake-ups may be spurious, so call Park in a loop.
 func (l *Loop) Wake(t *Task) {
 	if !t.queued && !t.done {
 		t.queued = true
@@ -83,8 +81,7 @@ func (l *Loop) Wake(t *Task) {
 	}
 }
 
-// Enter begins a wait under ctx: until Leave, its end wakes the task too. A context
-// that is done already is an error.
+// Enter begins a wait: until Leave, the task is woken when ctx ends. It returns an error if ctx is already done.
 func (t *Task) Enter(ctx context.Context) (*Context, error) {
 	c := t.loop.adopt(ctx)
 	if c.err != nil {
@@ -97,21 +94,19 @@ func (t *Task) Enter(ctx context.Context) (*Context, error) {
 // Leave ends the wait that Enter has begun.
 func (t *Task) Leave(c *Context) { c.unwait(t) }
 
-// Park gives control back until the task is woken. What it is doing is told if it
-// waits for ever.
+// Park yields until the task is woken. doing describes the wait in the error of a deadlock.
 func (t *Task) Park(doing string) {
 	t.doing, t.stuck = doing, 0
 	t.yield(struct{}{})
 }
 
-// stuckLimit is how often a task may go on trying to wait under a context that
-// is done, without ever waiting.
+// stuckLimit bounds a task's consecutive attempts to wait under a context that is done.
 const stuckLimit = 10_000
 
 // errStuck ends a task that would go on for ever, with time standing still.
 var errStuck = errors.New("the task keeps calling the world after its context is done")
 
-// refused is the error of a call that could not wait since its context is done.
+// refused counts an attempt to wait under a context that is done, and returns err. It panics beyond stuckLimit.
 func (t *Task) refused(err error) error {
 	if t.stuck++; t.stuck > stuckLimit {
 		panic(errStuck)
@@ -205,8 +200,7 @@ func (l *Loop) Await(ctx context.Context, f func(ctx context.Context) error) err
 	return err
 }
 
-// cancelTask lets a task that is given up come to its end, as far as it gets
-// without any time passing.
+// cancelTask cancels a task, and runs it as far as possible without advancing time.
 func (l *Loop) cancelTask(t *Task) {
 	t.ctx.end(context.Canceled)
 	l.drain()

@@ -1,8 +1,6 @@
-// Package httponce sends HTTP requests that must not be carried out twice, and
-// reports whether one may have left. Clients of stores under test need both: a
-// write that a library sends again, around another client's write, is not the one
-// operation that the caller asked for, and only a write that never left has
-// certainly not happened.
+// Package httponce sends HTTP requests at most once, and reports whether one may have been sent. Test clients need
+// both: a retried write can take effect twice, around another client's write, and only a write that was never sent has
+// definitely failed.
 package httponce
 
 import (
@@ -26,10 +24,9 @@ func NewTransport() *http.Transport {
 	}
 }
 
-// Do sends one request without following redirects. If it returns an error, sent
-// reports whether anything of the request may have left: before there is a
-// connection nothing can have. The transport has to call the GotConn hook of
-// net/http/httptrace.
+// Do sends one request without following redirects. If it returns an error, sent reports whether any part of the
+// request may have been sent, which is assumed once there is a connection. The transport has to call the GotConn hook
+// of net/http/httptrace.
 //
 // An [http.Transport] may send a read again, see [NoRepeat] for the rest.
 func Do(t http.RoundTripper, r *http.Request) (resp *http.Response, sent bool, err error) {
@@ -41,11 +38,10 @@ func Do(t http.RoundTripper, r *http.Request) (resp *http.Response, sent bool, e
 	return resp, connected.Load(), err
 }
 
-// NoRepeat keeps an [http.Transport] from sending a request twice. By itself the
-// transport repeats a request whose kept connection broke, if nothing of it was
-// written, which is harmless, or if it counts as idempotent: by its method (GET,
-// HEAD, OPTIONS, TRACE) or an Idempotency-Key header. Stores have writes of that
-// kind too. A request with a body that cannot be had again is never repeated.
+// NoRepeat keeps an [http.Transport] from sending a request twice. By itself the transport repeats a request whose
+// reused connection broke, if nothing of it was written, which is harmless, or if it counts as idempotent: by its
+// method (GET, HEAD, OPTIONS, TRACE) or an Idempotency-Key header. Stores have writes of that kind too. A request with
+// a body that cannot be rewound is never repeated.
 func NoRepeat(r *http.Request) {
 	switch r.Method {
 	case http.MethodGet, http.MethodHead, http.MethodOptions, http.MethodTrace:

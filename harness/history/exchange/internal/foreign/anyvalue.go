@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// FromJSON returns the datum of any value in JSON; it is absent if the text is none.
+// FromJSON parses a JSON value. The result is absent if the text is invalid.
 func FromJSON(text string) Datum {
 	if !json.Valid([]byte(text)) {
 		return Datum{}

@@ -24,12 +24,12 @@ const (
 	KindSet     // EDN only
 	KindMap     // keys and values in turn
 	KindOther   // of no use in a history; text as written
-	KindGarbled // a string that is no text: two such could be taken for equal
+	KindGarbled // a string with an invalid encoding
 	KindSymbol  // EDN only; also a tagged scalar
 	KindJSON    // any value, as a text of JSON that need not be taken apart
 )
 
-// noNumber is the number by which histories mean that there is none.
+// noNumber is the integer that histories reserve for history.Nil.
 const noNumber = math.MinInt64
 
 // Datum is a value of a foreign format, before anything is known of its
@@ -136,7 +136,7 @@ func someOf(items []Datum, most int, sep string) string {
 	return Short(strings.Join(parts, sep))
 }
 
-// Short cuts a text to what a message has room for.
+// Short truncates a text for an error message.
 func Short(s string) string {
 	if len(s) > 40 {
 		return strings.ToValidUTF8(s[:40], "") + "…"
@@ -178,7 +178,7 @@ func (d Datum) Scalar() (string, bool) {
 	return "", false
 }
 
-// Get returns what a map has under a word.
+// Get returns a map's value for a string or keyword key.
 func (d Datum) Get(name string) Datum {
 	if d.Kind != KindMap {
 		return Datum{}

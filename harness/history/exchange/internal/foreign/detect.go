@@ -11,8 +11,7 @@ import (
 	"unicode/utf8"
 )
 
-// Notation is a way to write events down. The values are the names of the formats that
-// are written so.
+// Notation is the syntax of a file. Its values are the names of the corresponding formats.
 type Notation string
 
 // The notations that are known here.
@@ -28,7 +27,7 @@ var (
 	// ednHistory is how EDN begins: a map, or a list of maps, which may be tagged
 	// or have comments in front.
 	ednHistory = regexp.MustCompile(`^(?:[\[(][\s,]*(?:[{\[(;\])#]|$)|[{#]|$)`)
-	// noMap is what stands in braces in front of a line of a log.
+	// noMap matches a log line's prefix in braces, which is not an EDN map.
 	noMap      = regexp.MustCompile(`^[\[(]?\{[\s,]*\w`)
 	jsonObject = regexp.MustCompile(`^(?:\[\s*)?\{\s*["}]`)
 )
@@ -39,7 +38,7 @@ var packed = []struct{ begins, unpack string }{{"PK\x03\x04", "unzip -p"}, {"\xf
 // HeadSize is how many bytes from the beginning of a file [Detect] needs.
 const HeadSize = 64 << 10
 
-// Detect returns the notation of a file that begins so. The line is that of an error.
+// Detect returns the notation of a file from its first bytes. The returned line locates an error.
 func Detect(head []byte, fields *Fields) (f Notation, line int, err error) {
 	switch {
 	case len(head) == 0:
@@ -61,8 +60,10 @@ func Detect(head []byte, fields *Fields) (f Notation, line int, err error) {
 	garbledAt, garbled := checkText(text, 1)
 	text, line = beginning(text)
 	switch {
-	case garbled != nil && (binary(text) || !jsonObject.Match(text)) && !(ednHistory.Match(text) && !noMap.Match(text) && !jsonObject.Match(text)) && logEventAt(text) < 0:
-		// In a history such bytes may stand in an error, which decides nothing.
+	case garbled != nil && (binary(text) || !jsonObject.Match(text)) &&
+		!(ednHistory.Match(text) && !noMap.Match(text) && !jsonObject.Match(text)) &&
+		logEventAt(text) < 0:
+		// Recognized formats tolerate invalid bytes, because those may be in an error text.
 		return "", garbledAt, fmt.Errorf("unrecognized history format: %w", garbled)
 	case len(text) == 0:
 		return "", line, errors.New("no operation at the beginning of the file")
@@ -73,7 +74,8 @@ func Detect(head []byte, fields *Fields) (f Notation, line int, err error) {
 	case logEventAt(text) >= 0, bytes.Contains(text, []byte("jepsen")):
 		return Log, line, nil
 	}
-	return "", line, errors.New("unrecognized history format: expected assay's own format, JSON, Jepsen's EDN or text log, or CSV or TSV with a header such as process,type,f,value")
+	return "", line, errors.New("unrecognized history format: expected assay's own format, JSON, " +
+		"Jepsen's EDN or text log, or CSV or TSV with a header such as process,type,f,value")
 }
 
 // binary reports whether a text has control characters that JSON can have nowhere.
@@ -119,7 +121,9 @@ func InStore(dir string) (path string, err error) {
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, "latest")); err == nil {
-		return "", fmt.Errorf("%s contains several Jepsen tests: specify the directory of one, such as %s", dir, filepath.Join(dir, "latest"))
+		return "", fmt.Errorf("%s contains several Jepsen tests: specify the directory of one, such as %s",
+			dir, filepath.Join(dir, "latest"))
 	}
-	return "", fmt.Errorf("%s contains no history: expected an assay run, etcd's client-*/operations.json, or one of Jepsen's files %s", dir, strings.Join(inStore, ", "))
+	return "", fmt.Errorf("%s contains no history: expected an assay run, etcd's client-*/operations.json, "+
+		"or one of Jepsen's files %s", dir, strings.Join(inStore, ", "))
 }

@@ -3,6 +3,6 @@
 // the parts of each and puts them in order, and a [Clock] gives an event its time. [InStore]
 // finds the history in a directory of Jepsen.
 //
-// Input is hostile: every reader bounds what it holds, and names the line of an error. What
-// an operation is, and what a history, is known to exchange.
+// Input is untrusted: every reader bounds its memory, and reports the line of an error. Package exchange interprets the
+// events.
 package foreign

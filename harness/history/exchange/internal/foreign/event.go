@@ -10,9 +10,8 @@ import (
 
 // Event is one line of a foreign history.
 //
-// What decides a verdict is process, type, function, key, value and order. What
-// does not (the node, the error, everything that a tool or a test adds) may have any
-// form, and never refuses a file.
+// Process, type, function, key, value and order determine a verdict. Other fields, such as the node and the error, may
+// have any form.
 type Event struct {
 	Line      int
 	Process   int32
@@ -30,7 +29,7 @@ type Event struct {
 	Refused   Datum // the same where that is no value, or is not known
 	Err       string
 	Node      Datum
-	Server    Datum // who carried it out
+	Server    Datum // the node that served it
 	Order     Stamp
 	Nemesis   bool  // no operation; process means nothing
 	Fault     Datum // what the nemesis did: a word or a list of words
@@ -94,7 +93,8 @@ func wellFormed(r *record) error {
 	typ, f := r.value(roleType), r.value(roleF)
 	switch {
 	case typ.IsNil():
-		return errors.New("the event has no type; :type must be :invoke, :ok, :fail or :info; if a different field holds it, use --field NAME=type")
+		return errors.New("the event has no type; :type must be :invoke, :ok, :fail or :info; " +
+			"if a different field holds it, use --field NAME=type")
 	case typ.Kind != KindText && typ.Kind != KindKeyword:
 		return fmt.Errorf(":type must be :invoke, :ok, :fail or :info, not %v", *typ)
 	case f.Kind != KindText && f.Kind != KindKeyword && !f.IsNil():
@@ -130,13 +130,15 @@ func NoProcess(d Datum) error {
 			return fmt.Errorf("the events are in a list under %v: save only that list to a file", name)
 		}
 	}
-	return errors.New("the event has no process: a process must be a number, a name or :nemesis; if a different field holds it, use --field NAME=process")
+	return errors.New("the event has no process: a process must be a number, a name or :nemesis; " +
+		"if a different field holds it, use --field NAME=process")
 }
 
 // ownLine reports whether a datum is a line of our JSON format that is no operation.
 func ownLine(d Datum) bool {
 	t := d.Get("type")
-	return t.Kind == KindText && d.Get("process").Kind == KindAbsent && slices.Contains([]string{"history", "phase", "fault", "end"}, t.Text)
+	return t.Kind == KindText && d.Get("process").Kind == KindAbsent &&
+		slices.Contains([]string{"history", "phase", "fault", "end"}, t.Text)
 }
 
 // ofNemesis reports whether a process is a nemesis.

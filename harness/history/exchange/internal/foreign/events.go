@@ -168,7 +168,8 @@ func (s *Events) stamp() error {
 		return mayBe(r.slots[roleStart].name, roleTime)
 	case needed && r.has(roleEnd) && e.Type != "invoke" && !s.invoked:
 		name := r.slots[roleEnd].name
-		return fmt.Errorf("the operation has an end in %q, but no start time: name the start with --field NAME=start, or use --ignore-field %s", Short(name), shellWord(name))
+		return fmt.Errorf("the operation has an end in %q, but no start time: "+
+			"name the start with --field NAME=start, or use --ignore-field %s", Short(name), shellWord(name))
 	case needed && r.has(roleEnd):
 		return mayBe(r.slots[roleEnd].name, roleTime)
 	default:
@@ -203,7 +204,8 @@ func (s *Events) stampSpan() error {
 		err = s.read(roleTime, &e.Order)
 	default:
 		name := r.slots[roleStart].name
-		err = fmt.Errorf("the operation has a start in %q, but no end: name the end with --field NAME=end, or use --ignore-field %s", Short(name), shellWord(name))
+		err = fmt.Errorf("the operation has a start in %q, but no end: name the end with --field NAME=end, "+
+			"or use --ignore-field %s", Short(name), shellWord(name))
 	}
 	switch early := e.Order.Time < s.start.Time; {
 	case e.Type == "info" && (early || err != nil) && !isAgain(err): // 0, -1 or a huge number stands for no end
@@ -222,7 +224,8 @@ func ofDatabase(f *field) bool { return f.rank == byAlias && slices.Contains(wor
 func (s *Events) read(from role, to *Stamp) (err error) {
 	slot := s.record.slots[from]
 	if other, ok := s.record.rival(from); ok {
-		return fmt.Errorf("the fields %q and %q could both be the %v: choose one with --field %s", Short(slot.name), Short(other.name), from, shellWord(slot.name+"="+from.String()))
+		return fmt.Errorf("the fields %q and %q could both be the %v: choose one with --field %s",
+			Short(slot.name), Short(other.name), from, shellWord(slot.name+"="+from.String()))
 	}
 	if to.Time, to.unit, err = s.times.read(slot); slot.rank != byName {
 		to.alias = slot.field
@@ -231,8 +234,8 @@ func (s *Events) read(from role, to *Stamp) (err error) {
 	return err
 }
 
-// clients tells the processes that are clients from those that only report something, as Jepsen's
-// monitors and membership changes do. A process with a number is always a client.
+// clients distinguishes the processes that are clients from those that only report something, as Jepsen's monitors and
+// membership changes do. A process with a number is always a client.
 type clients struct {
 	numbered     bool            // one has been seen
 	named        map[string]bool // have invoked an operation
@@ -273,7 +276,7 @@ func (s *Events) noClient(process *Datum, anonymous error) (bool, error) {
 	return true, nil
 }
 
-// allClients returns that the file has to be read again without skipping doubtful events.
+// allClients restarts the import without skipping doubtful events.
 func (s *Events) allClients() error {
 	s.how.AllClients = true
 	return Again{*s.how}

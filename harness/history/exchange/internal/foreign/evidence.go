@@ -76,7 +76,7 @@ func (v *evidence) note(r *record, e *Event, answer, unpaired bool) {
 	}
 }
 
-// usageOf returns nil for a field that is not set, and for one too many.
+// usageOf returns the usage of a field, or nil if the field is unset or maxNames fields are already tracked.
 func (v *evidence) usageOf(s slot, line int) *usage {
 	if s.value.IsNil() {
 		return nil

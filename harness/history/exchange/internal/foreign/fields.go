@@ -40,7 +40,10 @@ const (
 	roles
 )
 
-var roleNames = [roles]string{"", "process", "type", "f", "key", "value", "time", "index", "error", "seen", "refused", "node", "server", "start", "end", "output"}
+var roleNames = [roles]string{
+	"", "process", "type", "f", "key", "value", "time", "index",
+	"error", "seen", "refused", "node", "server", "start", "end", "output",
+}
 
 func (r role) String() string { return roleNames[r] }
 
@@ -183,13 +186,15 @@ var (
 	limitWords    = vocabularyOf("timeout ttl delay wait sleep poll interval backoff deadline expires expiry")
 	indexWords    = vocabularyOf("seq seqno sequence idx order")
 
-	processWords = vocabularyOf("client clientid thread threadid worker proc process pid tid conn connection actor goroutine caller consumer producer user")
+	processWords = vocabularyOf("client clientid thread threadid worker proc process pid tid conn connection actor " +
+		"goroutine caller consumer producer user")
 	sessionWords = vocabularyOf("session sessionid sess sid")
 
 	keyWords   = vocabularyOf("k key register reg object obj resource lock mutex row entity variable var document doc")
 	logWords   = vocabularyOf("topic queue stream channel")
 	scopeWords = vocabularyOf("table bucket namespace keyspace collection database db tenant partition shard subject")
-	nameWords  = vocabularyOf("id name item target account cell slot addr address location loc column record path file url uri group counter set log")
+	nameWords  = vocabularyOf("id name item target account cell slot addr address location loc column record path " +
+		"file url uri group counter set log")
 
 	resultWords = vocabularyOf("output out result res response resp reply answer ret retval return returned value val observed got")
 
@@ -223,7 +228,7 @@ func suspicion(name string, parts []string) (role, doubt) {
 	return nearly(parts), ifMisspelt
 }
 
-// nearly returns the role that a name would have if one slip in one of its words were corrected.
+// nearly returns the role that a name would have if one typo in one of its words were corrected.
 func nearly(parts []string) role {
 	joined := strings.Join(parts, "")
 	for _, r := range []role{roleSeen, roleRefused, roleError, roleOutput} {
@@ -231,7 +236,7 @@ func nearly(parts []string) role {
 			return r
 		}
 	}
-	const shortest = 3 // anything is one slip away from a shorter word
+	const shortest = 3 // shorter words match too many typos
 	for _, meant := range slices.Concat(timeWords, startWords, endWords) {
 		for i, word := range parts {
 			if len(meant) < shortest || !misspelt(word, meant) {
@@ -258,7 +263,8 @@ func suggested(name string, parts []string) (role, doubt) {
 	case limitWords.hasAny(parts):
 	case durationWords.hasAny(parts):
 		return roleTime, ifUnpaired
-	case timeWords.hasAny(parts), clockWords.hasAny(parts), units[noun] != 0, strings.HasSuffix(name, "time"), strings.HasSuffix(name, "stamp"):
+	case timeWords.hasAny(parts), clockWords.hasAny(parts), units[noun] != 0,
+		strings.HasSuffix(name, "time"), strings.HasSuffix(name, "stamp"):
 		return roleTime, ifMissing
 	case indexWords.has(noun):
 		return roleIndex, ifMissing
@@ -280,7 +286,7 @@ func suggested(name string, parts []string) (role, doubt) {
 	return noRole, ifMissing
 }
 
-// misspelt reports whether a word differs from another by one letter, or by two that changed places.
+// misspelt reports whether a word differs from another by one letter, or by a transposition.
 func misspelt(word, meant string) bool {
 	i := 0
 	for i < len(word) && i < len(meant) && word[i] == meant[i] {

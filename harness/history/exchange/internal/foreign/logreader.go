@@ -14,9 +14,8 @@ import (
 //	3	:invoke	:cas	[1 2]
 //	3	:info	:cas	[1 2]	:timed-out
 //
-// and the logs in which the same stands behind what the logger puts in front. In a
-// log other lines are left out, whatever they are: output over several lines,
-// stack traces, other loggers.
+// and logs in which the same columns follow a logger's prefix. It skips all other lines of a log, such as multi-line
+// output, stack traces and other loggers.
 type logSource struct {
 	in     lines
 	edn    ednReader // of one line
@@ -30,7 +29,9 @@ func (s *logSource) Next() (Datum, error) {
 	for {
 		text, ended, err := s.in.next()
 		if err == io.EOF && s.events == 0 {
-			return Datum{}, errors.New("no operation in this log: assay reads lines like \"… jepsen.util - 3 :invoke :read nil\"; history.edn in the same directory has all operations")
+			return Datum{}, errors.New("no operation in this log: " +
+				"assay reads lines like \"… jepsen.util - 3 :invoke :read nil\"; " +
+				"history.edn in the same directory has all operations")
 		}
 		if err != nil {
 			return Datum{}, err
@@ -81,8 +82,7 @@ func (s *logSource) event(text []byte) (event []byte, bare bool) {
 	return text[at:], bare
 }
 
-// cutShort reports whether the last word of the line could have been longer: nothing
-// in 3 shows that it is not the beginning of 31.
+// cutShort reports whether the line ends in a digit and so may be truncated: 3 could be the start of 31.
 func cutShort(text []byte) bool {
 	n := len(text)
 	return n > 0 && text[n-1] >= '0' && text[n-1] <= '9'

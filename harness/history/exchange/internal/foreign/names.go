@@ -32,11 +32,10 @@ func (p *Processes) Number(name string) int32 {
 	return n
 }
 
-// Names numbers things and gives each a name. Things of different kinds are
-// different things, such as the number 1 and the text "1", and have different names.
+// Names interns values, and gives each an index and a unique name. Values of different kinds, such as the number 1 and
+// the text "1", are distinct.
 type Names struct {
-	// Colons is set where keywords keep their colon also if nothing else has the
-	// name.
+	// Colons makes keywords keep their colon even if the bare name is free.
 	Colons bool
 	List   []string
 	plain  map[string]named
@@ -53,7 +52,7 @@ type ident struct {
 	text string
 }
 
-// Lookup returns the number of a thing, and whether it has one.
+// Lookup returns the index of a value, and whether it is interned.
 func (n *Names) Lookup(kind Kind, text string) (i int32, known bool) {
 	if p, taken := n.plain[n.spelling(kind, text)]; !taken || p.kind == kind {
 		return p.index, taken
@@ -62,7 +61,7 @@ func (n *Names) Lookup(kind Kind, text string) (i int32, known bool) {
 	return i, known
 }
 
-// Index returns the number of a thing, and whether it is a new one.
+// Index interns a value, and returns its index and whether it is new.
 func (n *Names) Index(kind Kind, text string) (i int32, fresh bool) {
 	if i, known := n.Lookup(kind, text); known {
 		return i, false
@@ -87,8 +86,7 @@ func (n *Names) spelling(kind Kind, text string) string {
 	return text
 }
 
-// Alike calls f for every two things of different kinds that are spelled with one word, as 1
-// and "1" are, or :a and "a".
+// Alike calls f for each pair of values with the same spelling and different kinds, such as 1 and "1", or :a and "a".
 func (n *Names) Alike(f func(one, other int32)) {
 	for id, i := range n.odd {
 		if p, ok := n.plain[id.text]; ok {
@@ -111,7 +109,7 @@ func (n *Names) add(kind Kind, name string) int32 {
 	return i
 }
 
-// other returns a name for a thing whose own is taken by one of another kind.
+// other returns a free name for a value whose spelling is taken by one of another kind.
 func (n *Names) other(id ident) string {
 	name := id.text
 	switch id.kind {

@@ -97,8 +97,8 @@ func (d *Datum) setRatio(numerator, denominator string) bool {
 	return true
 }
 
-// whole returns the whole number that a text writes, as JavaScript has to write those beyond
-// 2^53, and any other datum as it is.
+// whole converts a string that contains an integer, which JavaScript needs beyond 2^53. It returns any other datum
+// unchanged.
 func (d *Datum) whole() *Datum {
 	if d.Kind == KindText {
 		if n := *d; n.setNumber(d.Text) && n.Kind == KindInt {
@@ -108,9 +108,8 @@ func (d *Datum) whole() *Datum {
 	return d
 }
 
-// setNumber makes the datum the number that a text writes in decimal notation,
-// and reports whether it writes one. Equal numbers become equal
-// data, also where one is written 5 and the other 5.0.
+// setNumber parses a decimal number into d, and reports whether it succeeded. Equal numbers, such as 5 and 5.0, yield
+// equal data.
 func (d *Datum) setNumber(s string) bool {
 	s = strings.TrimPrefix(s, "+")
 	if n, err := strconv.ParseInt(strings.TrimSuffix(s, "N"), 10, 64); err == nil && n != noNumber {
@@ -131,15 +130,14 @@ func (d *Datum) setNumber(s string) bool {
 	return true
 }
 
-// plainest writes a decimal number the one way that all its notations share: 1e-7 and
-// 0.00000010 are 1e-7, 1.50 and 15e-1 are 1.5.
+// plainest returns the canonical form of a decimal number: 1e-7 and 0.00000010 are 1e-7, 1.50 and 15e-1 are 1.5.
 func plainest(s string) string {
 	mantissa, exponent, _ := strings.Cut(strings.ToLower(s), "e")
 	digits, sign := strings.CutPrefix(strings.TrimPrefix(mantissa, "+"), "-")
 	whole, part, _ := strings.Cut(digits, ".")
 	e, err := strconv.ParseInt(cmp.Or(exponent, "0"), 10, 32)
 	if err != nil {
-		return s // larger or smaller than anything that is counted
+		return s // the exponent is out of range
 	}
 	point := int(e) - len(part) // the number is digits·10^point
 	digits = strings.TrimLeft(whole+part, "0")

@@ -8,7 +8,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// Order is which order of events counts in a foreign history.
+// Order selects how the events of a foreign history are ordered.
 type Order string
 
 // The orders; package exchange documents them.
@@ -17,7 +17,7 @@ const (
 	OrderTime  Order = "time"
 )
 
-// Valid returns an error for an order that there is none of.
+// Valid returns an error for an unknown order.
 func (o Order) Valid() error {
 	switch o {
 	case "", OrderLines, OrderTime:
@@ -35,11 +35,11 @@ type Clock struct {
 	// ties is set where times are to be taken as they are. Otherwise every event
 	// gets an instant of its own, in the order of the lines.
 	ties   bool
-	sorted bool            // the events come in their order, whatever they say
+	sorted bool            // the events were already sorted
 	shift  int64           // added to times that are taken as they are: none may be below 0
 	events int             // of operations
 	first  Stamp           // of the first event
-	moves  bool            // another has another time
+	moves  bool            // some event's time differs from the first
 	last   int64           // the greatest instant so far
 	index  int64           // of the event before
 	latest []latest        // by key, from -1
@@ -67,8 +67,7 @@ var (
 	ErrEarly = errors.New("the times begin below 0 and span more than 146 years")
 )
 
-// At returns the instant of an event. A nemesis decides no verdict: where an
-// event of it has no time, it has that of its line.
+// At returns the instant of an event. Nemesis events affect no verdict, so one without a time is placed by its line.
 func (c *Clock) At(s Stamp, nemesis bool) (int64, error) {
 	indexed := s.Indexed && c.order == ""
 	if !nemesis && indexed && !c.sorted {
@@ -83,7 +82,8 @@ func (c *Clock) At(s Stamp, nemesis bool) (int64, error) {
 			c.first = s
 		}
 		if s.Timed != c.first.Timed {
-			return 0, fmt.Errorf("some events have a time and some have none%s: record it for all or for none, or use --order lines", s.origin()+c.first.origin())
+			return 0, fmt.Errorf("some events have a time and some have none%s: record it for all or for none, "+
+				"or use --order lines", s.origin()+c.first.origin())
 		}
 		c.moves = c.moves || s.Time != c.first.Time
 		c.events++
@@ -116,15 +116,13 @@ func (c *Clock) Tick() int64 {
 	return c.last
 }
 
-// Still reports whether all events had one and the same time, as where nobody has set it.
+// Still reports whether all events had the same time, which suggests that it was never set.
 func (c *Clock) Still() bool {
 	return c.events > 2 && c.first.Timed && !c.moves && c.order == ""
 }
 
-// Agrees looks for a time that contradicts the order of the lines so that it
-// matters: of two operations on a key one ended before the other was called by the
-// lines, and not by the times, or the other way round. An operation
-// from whose end nothing can be concluded contradicts nothing.
+// Agrees returns an error if the times and the line order disagree on whether one operation on a key ended before
+// another began. It ignores a completion that implies no ordering, for which binds is false.
 func (c *Clock) Agrees(e *Event, key int32, call, binds bool) error {
 	if c.order != "" || c.sorted || e.Order.Indexed || !e.Order.Timed {
 		return nil
@@ -161,12 +159,13 @@ func contradiction(s Stamp, other stampedLine) error {
 	if other.line > 0 {
 		of = fmt.Sprintf("line %d", other.line)
 	}
-	return fmt.Errorf("time %s is before that of %s, %s, so line order and time order disagree%s: choose one with --order lines or --order time",
+	return fmt.Errorf("time %s is before that of %s, %s, so line order and time order disagree%s: "+
+		"choose one with --order lines or --order time",
 		s.format(s.Time), of, s.format(other.time), s.origin())
 }
 
-// Reading is how a file is read. What stands in the middle of it can make it necessary to
-// begin again in another way.
+// Reading holds the options of one pass over a file. Later content can require another pass with different options; see
+// [Again].
 type Reading struct {
 	// Model is the user's model of the operations, unless the file names one.
 	Model       string
@@ -190,7 +189,7 @@ type Reading struct {
 	Numeric     bool          // values are numbers, and anything else that is read is garbage
 }
 
-// Again is the error of a file that has to be read from its beginning in another way.
+// Again is the error that restarts an import with different options.
 type Again struct{ How Reading }
 
 func isAgain(err error) bool { return err != nil && errors.As(err, new(Again)) }

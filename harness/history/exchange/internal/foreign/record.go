@@ -89,7 +89,7 @@ func (r *record) load(d *Datum) error {
 	return nil
 }
 
-// share settles between two fields that have one role.
+// share resolves two fields with the same role.
 func (r *record) share(to *slot, s slot) error {
 	switch {
 	case s.rank == byName && to.rank == byName && s.role != roleError && s.role != roleNode && s.role != roleServer:

@@ -41,8 +41,8 @@ func (s *Events) nextSorted() (*Event, error) {
 	return e, err
 }
 
-// sort reads all events, and sorts them by time or by :index. What is no operation may have no
-// place of its own: then it stays behind the event of the line above.
+// sort reads all events, and sorts them by time or by :index. A non-client event without a position stays after the
+// event on the previous line.
 func (s *Events) sort() (events []placed, err error) {
 	byTime, timed := s.how.Order == OrderTime, true
 	at := int64(math.MinInt64)
@@ -99,8 +99,8 @@ func withInvocations(whole []placed) (events []placed) {
 	return events
 }
 
-// unique looks for an index that occurs twice, as where every process counts for
-// itself. Then the indices are no order; times may be one.
+// unique checks for a duplicate index, as when each process counts separately. It then falls back to the times, if all
+// events have one.
 func (s *Events) unique(events []placed, timed bool) error {
 	var before *placed
 	for i := range events {
@@ -113,7 +113,8 @@ func (s *Events) unique(events []placed, timed bool) error {
 			return Again{*s.how}
 		default:
 			s.line = e.Line
-			return fmt.Errorf(":index %d also appears on line %d, so it does not determine the order: use --order lines or --order time", e.at, before.Line)
+			return fmt.Errorf(":index %d also appears on line %d, so it does not determine the order: "+
+				"use --order lines or --order time", e.at, before.Line)
 		}
 	}
 	return nil

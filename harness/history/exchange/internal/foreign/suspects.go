@@ -7,7 +7,7 @@ import (
 	"unicode"
 )
 
-// suspects finds unknown fields without which the verdict might be another.
+// suspects finds unknown fields that could change the verdict if they were ignored.
 type suspects struct {
 	keyed  bool                       // an event has had a key
 	groups map[string]map[string]bool // by field: its values so far
@@ -27,19 +27,23 @@ func (s *suspects) check(r *record, e *Event, how *Reading, unpaired bool) error
 		case u.value.IsNil():
 		case u.doubt == ifUnpaired:
 			if unpaired && how.Order != OrderLines && !how.Spans && isNumeric(u.value) {
-				return fmt.Errorf("field %q may be a duration, from which assay does not derive a start time: record a start and an end for each operation, or use --ignore-field %s",
+				return fmt.Errorf("field %q may be a duration, from which assay does not derive a start time: "+
+					"record a start and an end for each operation, or use --ignore-field %s",
 					Short(u.name), shellWord(u.name))
 			}
 		case (suspect == roleStart || suspect == roleEnd) && isNumeric(u.value):
-			reported = timeCounts && !e.Order.Timed && !how.Still || suspect == roleStart && unpaired && !how.Spans && how.Order != OrderLines
-		case timeCounts && !e.Order.Timed && !how.Still && (isDate(u.value) || (suspect == roleTime || suspect == roleIndex) && isNumeric(u.value)):
+			reported = timeCounts && !e.Order.Timed && !how.Still ||
+				suspect == roleStart && unpaired && !how.Spans && how.Order != OrderLines
+		case timeCounts && !e.Order.Timed && !how.Still &&
+			(isDate(u.value) || (suspect == roleTime || suspect == roleIndex) && isNumeric(u.value)):
 			if reported = true; suspect != roleIndex {
 				suspect = roleTime
 			}
 		case suspect == roleKey:
 			reported = s.mayBeKey(u, e, how, unpaired)
 		case suspect == roleProcess && r.has(roleProcess):
-			reported = u.doubt == ifDividing && (s.divides(u.name, "of", r.value(roleProcess), u.value) || s.divides(u.name, "by", u.value, r.value(roleProcess)))
+			reported = u.doubt == ifDividing &&
+				(s.divides(u.name, "of", r.value(roleProcess), u.value) || s.divides(u.name, "by", u.value, r.value(roleProcess)))
 		case suspect == roleProcess || suspect == roleType || suspect == roleValue:
 			reported = r.slots[suspect].value == nil
 		case suspect == roleSeen || suspect == roleRefused:
@@ -63,7 +67,8 @@ func contradicts(u slot, e *Event) bool {
 	case "cas", "acquire":
 		return u.value.Kind == KindBool && u.value.Text == "false"
 	case "read", "get", "r", "dequeue", "pop":
-		return strings.EqualFold(u.name, roleOutput.String()) && (e.Value.IsNil() || e.Value.Kind == u.value.Kind) && !u.value.Equal(e.Value)
+		return strings.EqualFold(u.name, roleOutput.String()) &&
+			(e.Value.IsNil() || e.Value.Kind == u.value.Kind) && !u.value.Equal(e.Value)
 	}
 	return false
 }

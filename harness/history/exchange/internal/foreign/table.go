@@ -229,7 +229,8 @@ func (s *tableSource) plain(cell string, c *field) (string, error) {
 	switch {
 	case cell == "" || cell[0] > '9' || strings.TrimLeft(cell, "0123456789") == "":
 	case grouped.MatchString(cell), s.header.separator == ';' && pointGrouped.MatchString(cell):
-		return "", fmt.Errorf("%q in the column %q may have a thousands separator: write numbers without one, and fractions with a point and not three decimals", Short(cell), Short(c.name))
+		return "", fmt.Errorf("%q in the column %q may have a thousands separator: write numbers without one, "+
+			"and fractions with a point and not three decimals", Short(cell), Short(c.name))
 	case isTime && decimalComma.MatchString(cell):
 		return strings.Replace(cell, ",", ".", 1), nil
 	}

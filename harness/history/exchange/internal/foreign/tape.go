@@ -5,8 +5,7 @@ import (
 	"io"
 )
 
-// Tape is an input that can be read again from its beginning, from memory where
-// the input itself cannot.
+// Tape is a rewindable reader. It buffers the input if the underlying reader cannot seek.
 type Tape struct {
 	from   io.Reader
 	seeker io.Seeker
@@ -16,7 +15,7 @@ type Tape struct {
 	played io.Reader
 }
 
-// NewTape returns a tape at the place where the reader stands.
+// NewTape returns a tape that starts at the reader's current position.
 func NewTape(r io.Reader) *Tape { return &Tape{from: r} }
 
 func (t *Tape) Read(p []byte) (int, error) {

@@ -21,8 +21,8 @@ func skipBOM(r *bufio.Reader) {
 	}
 }
 
-// checkText returns an error, and its line, for bytes that are no part of a text in UTF-8. A character that
-// is cut off at the end is let pass: the bytes may be a part of more.
+// checkText returns an error and its line if b is not UTF-8 text. It accepts a truncated last character, because b may
+// be a prefix.
 func checkText(b []byte, line int) (int, error) {
 	for i := 0; i < len(b); {
 		c := b[i]

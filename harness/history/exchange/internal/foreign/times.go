@@ -73,9 +73,11 @@ func (ts *times) read(from slot) (ns int64, unit time.Duration, err error) {
 	case isAgain(err):
 		return 0, 0, err
 	case err != nil:
-		return 0, 0, fmt.Errorf("the time in %q must be a number or a date like 2026-02-03T08:15:00.01Z, not %v: if the lines are in order, use --order lines", Short(from.name), d)
+		return 0, 0, fmt.Errorf("the time in %q must be a number or a date like 2026-02-03T08:15:00.01Z, not %v: "+
+			"if the lines are in order, use --order lines", Short(from.name), d)
 	case ts.form != "" && ts.form != form:
-		return 0, 0, fmt.Errorf("time %v is %s, but an earlier one is %s: use one form for all times, or use --order lines", d, form, ts.form)
+		return 0, 0, fmt.Errorf("time %v is %s, but an earlier one is %s: use one form for all times, "+
+			"or use --order lines", d, form, ts.form)
 	}
 	ts.form = form
 	return ns, unit, nil
