@@ -55,7 +55,8 @@ func (t Target) Query(ctx context.Context, request string) (string, error) {
 func (t Target) Run(ctx context.Context, argv ...string) (string, error) {
 	w, ok := t.World.(harness.CommandRunner)
 	if !ok {
-		return "", fmt.Errorf("commands cannot run inside a node in the %s world: use a query, or the docker or local world", t.World.Name())
+		return "", fmt.Errorf("commands cannot run inside a node in the %s world: use a query, "+
+			"or the docker or local world", t.World.Name())
 	}
 	return w.RunCommand(ctx, t.Node, argv)
 }

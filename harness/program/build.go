@@ -107,7 +107,8 @@ func programNamed(s System, name string) (Program, error) {
 	}
 	set, ok := s.(ProgramSet)
 	if !ok {
-		return Program{}, fmt.Errorf("program: a node of %s uses the program %q: implement program.ProgramSet, or leave Image empty", s.Name(), name)
+		return Program{}, fmt.Errorf("program: a node of %s uses the program %q: implement program.ProgramSet, "+
+			"or leave Image empty", s.Name(), name)
 	}
 	p, err := set.NamedProgram(name)
 	if err != nil {
@@ -160,14 +161,15 @@ func load(ctx context.Context, p Program, compile compiler, building func(string
 
 // loadFile compiles a built program for this computer. Progress reports call it by name. Its stacks
 // refer to the files of source, unless that is nil.
-func loadFile(ctx context.Context, file, name string, source *Program, compile compiler, building func(string)) (*machine.Executable, error) {
+func loadFile(ctx context.Context, file, name string, source *Program, compile compiler,
+	building func(string)) (*machine.Executable, error) {
 	dir, err := build.CacheDir()
 	if err != nil {
 		return nil, err
 	}
-	loading.Lock() // who waits for another one has nothing to tell
+	loading.Lock() // report no progress while waiting for another load
 	defer loading.Unlock()
-	// What was compiled before is there at once.
+	// A cached compilation finishes at once.
 	slow := time.AfterFunc(2*time.Second, func() {
 		if building != nil {
 			building("compiling to machine code: " + name)

@@ -65,7 +65,6 @@ func withLifecycle(c clients) harness.System {
 
 type clients struct{ System }
 
-// errWorld says that a test runs elsewhere.
 var errWorld = errors.New("program: these clients work only in the program world")
 
 func (clients) Open(ctx context.Context, w harness.World, node int) (harness.Client, error) {
@@ -84,7 +83,7 @@ func (clients) Inspect(ctx context.Context, w harness.World, node int, keys []st
 	return p.remote.Inspect(ctx, w, node, keys)
 }
 
-// reconfigurable are the clients of a system that is.
+// reconfigurable is the clients of a [harness.Reconfigurable] system.
 type reconfigurable struct{ clients }
 
 func (reconfigurable) Reconfigure(ctx context.Context, w harness.World, via int, c harness.Change) error {

@@ -63,7 +63,8 @@ func checkFailpoints(s harness.System) error {
 		return listed && !found
 	}))
 	if lacks.(func() bool)() {
-		return fmt.Errorf(`%s has no failpoints: add comments of the form "// gofail: var NAME struct{}" to its code, or use a plain pause`, build.Name(p))
+		return fmt.Errorf(`%s has no failpoints: add comments of the form "// gofail: var NAME struct{}" `+
+			"to its code, or use a plain pause", build.Name(p))
 	}
 	return nil
 }

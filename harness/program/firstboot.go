@@ -8,8 +8,8 @@ import (
 	"github.com/assay-chaos/assay/harness/program/internal/machine"
 )
 
-// planBoot starts a cluster that nobody observes, to count the steps for [Config.BootFaults]. If that
-// fails, the system does not start even without faults.
+// planBoot starts a trial cluster to count the steps for [Config.BootFaults]. If that fails, the system does not
+// start even without faults.
 func planBoot(ctx context.Context, cfg Config, nodes map[string]*machine.Executable, clients *machine.Executable) (firstboot.Plan, error) {
 	if len(cfg.BootFaults) == 0 {
 		return firstboot.Plan{}, nil

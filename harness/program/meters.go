@@ -41,7 +41,8 @@ func newMeters(cfg *Config, programs map[string]*machine.Executable) (*meters, e
 		return nil, nil
 	}
 	nodes := cfg.Nodes + cfg.Spares
-	m := &meters{cover: cfg.Cover, calls: cfg.Calls, nodes: make([][]*machine.Meter, nodes), earlyLost: make([]int, nodes), until: math.MaxInt64}
+	m := &meters{cover: cfg.Cover, calls: cfg.Calls, nodes: make([][]*machine.Meter, nodes),
+		earlyLost: make([]int, nodes), until: math.MaxInt64}
 	for _, name := range slices.Sorted(maps.Keys(programs)) {
 		if t := programs[name].Table(); !slices.Contains(m.tables, t) {
 			m.tables = append(m.tables, t)

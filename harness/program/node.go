@@ -39,7 +39,7 @@ const bootTime = 50 * time.Millisecond
 // BootDelay implements [lifecycle.Machine].
 func (*node) BootDelay() time.Duration { return bootTime }
 
-// honours refuses a container that needs what no simulated machine has.
+// honours returns an error if a container needs a feature that simulated machines lack.
 func honours(c nodespec.Container) error {
 	if len(c.Mounts)+len(c.Devices) > 0 {
 		return errors.New("a simulated machine has no mounts or devices: use files, or the docker or local world")
@@ -93,11 +93,12 @@ func (n *node) run(c nodespec.Container, args []string, exited func(machine.Exit
 	}
 	slices.Sort(env)
 	if c.WorkDir != "" {
-		env = slices.Insert(env, 0, "PWD="+c.WorkDir) // Go takes the working directory from the first
+		env = slices.Insert(env, 0, "PWD="+c.WorkDir) // Go uses the first PWD as its working directory
 	}
 	program := n.w.programs[c.Image]
 	if program == nil {
-		return fmt.Errorf("program: Container(%d) now uses the program %q, which was not built: return the same container every time", n.id, c.Image)
+		return fmt.Errorf("program: Container(%d) now uses the program %q, which was not built: "+
+			"return the same container every time", n.id, c.Image)
 	}
 	// A Go program raises its soft limit to the hard one.
 	p := machine.Program{Args: args, Env: env, Descriptors: c.Ulimits["nofile"].Hard, Exited: exited,
@@ -117,7 +118,7 @@ func (n *node) provide(f nodespec.File) error {
 	return n.WriteFile(f.Path, content)
 }
 
-// exited is called when the server ends on its own.
+// exited is called when the server exits without being killed.
 func (n *node) exited(e machine.Exit) {
 	crash := harness.Crash{How: e.How, Log: string(e.Log), DiskError: e.DiskError, Damaged: e.Damaged, OutOf: e.OutOf}
 	n.life.Exited(crash, harness.Panicked(e.Status, crash.Log))

@@ -128,7 +128,7 @@ func (cfg *Config) validate() error {
 	return nil
 }
 
-// container says how a node is run.
+// container returns a node's container, with the override applied.
 func (cfg *Config) container(i int) nodespec.Container {
 	var peers []nodespec.Peer
 	for j := range cfg.Nodes + cfg.Spares {
@@ -164,7 +164,8 @@ func Start(ctx context.Context, cfg Config) (*World, error) {
 }
 
 // startWorld is Start for programs that are built.
-func startWorld(ctx context.Context, cfg Config, nodes map[string]*machine.Executable, clients *machine.Executable, plan firstboot.Plan) (_ *World, err error) {
+func startWorld(ctx context.Context, cfg Config, nodes map[string]*machine.Executable, clients *machine.Executable,
+	plan firstboot.Plan) (_ *World, err error) {
 	w := newWorld(cfg, nodes)
 	w.life.Plan = plan
 	if w.meters, err = newMeters(&cfg, w.programs); err != nil {
@@ -189,7 +190,8 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 	cluster := remote.Cluster{Spares: w.cfg.Spares}
 	containers := w.cfg.containers()
 	for i, c := range containers {
-		cluster.Nodes = append(cluster.Nodes, remote.Node{Addr: w.nodes[i].Addr(), Ports: c.Ports, Variants: slices.Sorted(maps.Keys(c.Variants))})
+		cluster.Nodes = append(cluster.Nodes,
+			remote.Node{Addr: w.nodes[i].Addr(), Ports: c.Ports, Variants: slices.Sorted(maps.Keys(c.Variants))})
 	}
 	if clients != nil {
 		if err := w.clients.Start(clients, machine.Program{
@@ -235,7 +237,7 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 			}
 			if ready[i] = err == nil; err != nil && first == nil {
 				first = err
-				cancel() // there is no cluster without it
+				cancel() // the cluster cannot start without this node
 			}
 			return err
 		})
@@ -247,12 +249,14 @@ func (w *World) boot(ctx context.Context, clients *machine.Executable) error {
 func (w *World) clientsExited(e machine.Exit) {
 	how := e.How
 	if w.remote == nil {
-		how += " before reaching assay.Main or assay.Test. It runs on a simulated machine, without this process's flags, environment and files: make it reach that call without them, or use a different program (see program.WithClients)"
+		how += " before reaching assay.Main or assay.Test. It runs on a simulated machine, " +
+			"without this process's flags, environment and files: make it reach that call without them, " +
+			"or use a different program (see program.WithClients)"
 	}
 	w.loop.Fail(fmt.Errorf("the client program %s; the end of its log:\n%s", how, e.Log))
 }
 
-// awaitReady asks a node whether it serves until it does.
+// awaitReady polls a node until it is ready.
 func (w *World) awaitReady(ctx context.Context, i int) error {
 	n := &w.nodes[i]
 	said := errors.New("it never answered")
@@ -273,7 +277,8 @@ func (w *World) awaitReady(ctx context.Context, i int) error {
 		}
 		if err := w.Sleep(ctx, 50*time.Millisecond); errors.Is(err, context.DeadlineExceeded) {
 			w.life.Fail(i, fmt.Errorf("was not ready within %s (--start-timeout): %w", textfmt.Span(w.cfg.StartTimeout), said))
-			return fmt.Errorf("program: node %d was not ready after %v (--start-timeout): %w; the end of its log:\n%s", i, w.cfg.StartTimeout, said, tail(n.Log()))
+			return fmt.Errorf("program: node %d was not ready after %v (--start-timeout): %w; the end of its log:\n%s",
+				i, w.cfg.StartTimeout, said, tail(n.Log()))
 		} else if err != nil {
 			return err
 		}
@@ -307,13 +312,12 @@ func (w *World) readiesNodes() bool {
 	return ok
 }
 
-// tail is the end of a log.
 func tail(log []byte) []byte {
 	const most = 4 << 10
 	return log[max(0, len(log)-most):]
 }
 
-// line is the way to the clients' program.
+// line is the connection to the client program.
 type line struct{ w *World }
 
 func (l line) Now() time.Time { return virtual.Epoch.Add(time.Duration(l.w.loop.Now())) }
@@ -333,7 +337,7 @@ func (l line) Call(ctx context.Context, request []byte) (answer []byte, err erro
 		done := false
 		forget := l.w.clients.Call(request, l.w.tracer.take(t.Worker()), func(reply []byte, err error) {
 			if err != nil {
-				return // the program has ended: clientsExited is about to end the run, and says why
+				return // the program has exited, which clientsExited reports
 			}
 			answer, done = reply, true
 			l.w.loop.Wake(t)

@@ -16,8 +16,8 @@ type WithClients interface {
 	Clients() Program
 }
 
-// clientsOf is the program that has the system's clients: the running one, unless the
-// system names another. It has the fixes of the server too, since both may import the same module.
+// clientsOf returns the client program: the running one, unless the system names another. It includes the
+// servers' fixes, since both may import the same module.
 func clientsOf(s System, servers []Program) (Program, error) {
 	var fixes []Fix
 	for _, p := range servers {
@@ -30,7 +30,9 @@ func clientsOf(s System, servers []Program) (Program, error) {
 	}
 	self := sources.Running()
 	if self.Package == "" {
-		return Program{}, errors.New("program: the clients cannot be built, because the running program does not record its package: build it as a package (go run . or go test .), not from file names")
+		return Program{}, errors.New("program: the clients cannot be built, " +
+			"because the running program does not record its package: " +
+			"build it as a package (go run . or go test .), not from file names")
 	}
 	return Program{Package: self.Package, Test: self.Test, Tags: self.Tags, Fixes: fixes}, nil
 }

@@ -58,7 +58,8 @@ func (w *World) StartVariant(ctx context.Context, i int, variant string) error {
 	case err != nil:
 		return err
 	case w.container(i).VariantsFor(variant, false, false) == nil:
-		return fmt.Errorf("program: node %d has no variant %q (its variants are %q)", i, variant, slices.Sorted(maps.Keys(w.container(i).Variants)))
+		return fmt.Errorf("program: node %d has no variant %q (its variants are %q)",
+			i, variant, slices.Sorted(maps.Keys(w.container(i).Variants)))
 	case n.Status().Up:
 		return fmt.Errorf("program: node %d cannot start with the variant %q while it is running: stop it first", i, variant)
 	}

@@ -10,11 +10,10 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// tracer follows operations through the programs.
+// tracer attributes the programs' messages to operations.
 //
-// A program acts when something comes to it: a message, the end of a sync, a connection. What
-// it sends before it waits again was led to by that. Only an answer is known to belong to its
-// request, whatever else goes on.
+// A program wakes on an input: a message, a completed sync or a connection. Everything that it sends before it
+// blocks again is attributed to that input. Only a response can be matched to its request exactly.
 type tracer struct {
 	Trace
 	w           *World
@@ -34,22 +33,22 @@ type tracedSync struct {
 // activity is what one program does, from one wait to the next.
 type activity struct {
 	number  int
-	led     []int // operations, to what it does
-	pending []int // that have come, and were not answered, since it last began a sync
+	led     []int // the operations that caused this activity
+	pending []int // unanswered operations that arrived since the last sync began
 }
 
-// connection is what is said on one.
+// connection is the traced state of one connection.
 type connection struct {
 	dissect.Conn
-	dialed    []int // operations that led to it
+	dialed    []int // the operations that caused the dial
 	exchanges map[uint32]*exchange
 	ways      [2]way // from the client, from the server
 }
 
-// exchange is a request and its answer, in as many messages.
+// exchange is a request and its response. Each may span several messages.
 type exchange struct {
 	requests, answers int
-	ops               []int // that led to the latest request
+	ops               []int // the operations that caused the latest request
 }
 
 // way is one direction of a connection.
@@ -58,16 +57,16 @@ type way struct {
 	open           []*message
 }
 
-// message is what a program says in one exchange before it waits again.
+// message is the data that a program sends in one exchange before it blocks again.
 type message struct {
 	dissect.Part
 	id       uint64
 	from, to int
 	at       int64
 	activity int   // of the sender
-	end      int   // place of its last byte on the way
-	ops      []int // that led to it
-	begun    bool  // it was told that it was sent
+	end      int   // the offset of its last byte in the stream
+	ops      []int // the operations that caused it
+	begun    bool  // its send event has been reported
 	lost     bool
 	stack    Stack // of the sender
 }
@@ -79,7 +78,6 @@ func newTracer(w *World, t *Trace) *tracer {
 	}
 }
 
-// emit reports an event.
 func (t *tracer) emit(e simevent.Event, ops []int, d Detail) {
 	if t.TakeDetail != nil {
 		t.TakeDetail(e, ops, d)
@@ -104,7 +102,7 @@ func (t *tracer) concerned(ops []int, b []byte) []int {
 	return ops
 }
 
-// take returns what is to be called when the clients' program reads a request of a worker.
+// take returns the callback for when the client program reads a worker's request.
 func (t *tracer) take(worker int) func() {
 	if t == nil {
 		return nil
@@ -116,7 +114,7 @@ func (t *tracer) take(worker int) func() {
 	}
 }
 
-// turn notes that what the clients' machine does from now on is the doing of a worker's [Direct] client.
+// turn attributes the next activity of the clients' machine to a worker's [Direct] client.
 func (t *tracer) turn(worker int) {
 	if t != nil {
 		t.Woken(t.clients())
@@ -127,7 +125,7 @@ func (t *tracer) turn(worker int) {
 // clients is the machine of the clients' program.
 func (t *tracer) clients() int { return len(t.w.nodes) }
 
-// comes notes that something has come to a program that operations led to.
+// comes records that a program received an input that the operations caused.
 func (a *activity) comes(ops []int) {
 	a.led, a.pending = union(a.led, ops), union(a.pending, ops)
 }
@@ -164,7 +162,8 @@ func (t *tracer) Dialed(at int64, c *machine.Connection) (lost func()) {
 	ops := t.programs[c.Client].led
 	t.connections[c] = &connection{dialed: ops, exchanges: map[uint32]*exchange{}}
 	t.messages++
-	m := &message{Part: dissect.Part{Name: "connect"}, id: t.messages, from: c.Client, to: c.Server, at: at, ops: ops, stack: t.stack(c.Client, ops)}
+	m := &message{Part: dissect.Part{Name: "connect"}, id: t.messages, from: c.Client, to: c.Server, at: at, ops: ops,
+		stack: t.stack(c.Client, ops)}
 	return func() { t.drop(m) }
 }
 
@@ -207,8 +206,8 @@ func (t *tracer) Sent(at int64, on *machine.Connection, client bool, b []byte) (
 	}
 }
 
-// ledTo returns the operations that led to what a program begins to say: those that led to
-// all that it does now, or to the request that it answers.
+// ledTo returns the operations that caused a new message: those of the sender's current activity, or those of
+// the request that it answers.
 func (c *connection) ledTo(p dissect.Part, led []int, doing *activity) []int {
 	x := c.exchanges[p.Exchange]
 	if x == nil {
@@ -308,7 +307,7 @@ func (t *tracer) Synced(at int64, machine int, sync uint64) {
 	}
 }
 
-// drop tells that a message is lost. TCP sends it again, but that is told only if it arrives.
+// drop reports a lost message. A retransmission is reported only if it arrives.
 func (t *tracer) drop(m *message) {
 	if m.lost || max(m.from, m.to) == t.clients() {
 		return
@@ -324,7 +323,7 @@ func (t *tracer) drop(m *message) {
 	t.tell(m, simevent.Drop, t.w.Now(), why)
 }
 
-// tell tells how a message has ended, and first that it was sent.
+// tell reports a message's delivery or loss, after its send event.
 func (t *tracer) tell(m *message, end simevent.Kind, at int64, note string) {
 	if len(m.ops) == 0 && !t.All || m.from == m.to {
 		return

@@ -50,7 +50,7 @@ func (t *trap) pass(n *node, s *site, now int64) (end func()) {
 	return nil
 }
 
-// await arms a trap until it has caught a node, the patience is over or ctx is done.
+// await arms a trap until it catches a node, times out, or ctx ends.
 func (w *World) await(ctx context.Context, t *trap, nodes []int, patience time.Duration) error {
 	return w.loop.Task(ctx, func(ctx context.Context, task *virtual.Task) error {
 		for _, i := range nodes {
@@ -84,14 +84,17 @@ func (w *World) await(ctx context.Context, t *trap, nodes []int, patience time.D
 
 // KillAt implements [harness.MomentKiller]. A step of a process lasts until all its goroutines wait.
 func (w *World) KillAt(ctx context.Context, nodes []int, at harness.Moment, patience, lease time.Duration) (int, error) {
-	point, ok := map[harness.Moment]harness.SitePoint{harness.WhileSyncing: harness.BeforeSync, harness.WhileSending: harness.BetweenSends}[at]
+	point, ok := map[harness.Moment]harness.SitePoint{
+		harness.WhileSyncing: harness.BeforeSync,
+		harness.WhileSending: harness.BetweenSends,
+	}[at]
 	if !ok {
 		return -1, fmt.Errorf("program: unknown kill moment %q", at)
 	}
 	if err := refuse.Lease(lease); err != nil {
 		return -1, fmt.Errorf("program: %w", err)
 	}
-	// At first half of the moments are skipped, or it would always be the first of a sequence.
+	// Initially skip half of the moments. Otherwise the trap would always hit the first of a sequence.
 	choosy := w.loop.After(patience / 4)
 	t := &trap{pattern: harness.SitePattern(point + "/*"), holds: true, fires: func(_ *node, _ *site, now int64) bool {
 		return now >= choosy || random.Chance(&w.trapRand, 0.5)

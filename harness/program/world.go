@@ -34,11 +34,11 @@ type World struct {
 	cfg              Config
 	programs         map[string]*machine.Executable // of the nodes, by name
 	cluster          *machine.Cluster
-	nodes            []node // those that may come later last
+	nodes            []node // the spares come last
 	clients          *machine.Machine
 	remote           *remote.System
 	life             *lifecycle.Cluster
-	tracer           *tracer // nil: nobody follows operations
+	tracer           *tracer // nil without Config.Trace
 	meters           *meters // nil: no code is counted
 	sites            siteTable
 	trapRand         rand.PCG
@@ -57,7 +57,7 @@ var (
 	_ harness.CommandRunner = (*World)(nil)
 )
 
-// clock is a loop as machines see it.
+// clock adapts the event loop for machines.
 type clock struct{ *virtual.Loop }
 
 func (c clock) At(at int64, f func()) { c.Loop.At(at, f) }
@@ -99,7 +99,6 @@ func newWorld(cfg Config, programs map[string]*machine.Executable) *World {
 	return w
 }
 
-// container says how a node is run.
 func (w *World) container(i int) nodespec.Container { return w.cfg.container(i) }
 
 // Name implements [harness.World].
@@ -148,7 +147,6 @@ func (w *World) shut() {
 	w.meters.close()
 }
 
-// node finds a node.
 func (w *World) node(i int) (*node, error) {
 	if err := w.life.Check(i); err != nil {
 		return nil, err

@@ -32,7 +32,7 @@ Other commits, such as those that do not build, are skipped.
 Exit status: 0 the commit was found, 2 skipped commits leave several candidates,
 3 the search failed, or --good or --bad is wrong.`
 
-// bisection is one call of the command.
+// bisection is one invocation of assay bisect.
 type bisection struct {
 	good, bad, pkg string
 	args           []string // of the hunt
@@ -84,12 +84,13 @@ func (b *bisection) run(ctx context.Context, dir string) error {
 	case err != nil:
 		return err
 	case len(suspects) > 1:
-		return ended(results.ExitUnknown, answer(os.Stdout, textfmt.Printable(fmt.Sprintf("UNKNOWN: %s first breaks at one of: %s", b.claim, strings.Join(suspects, "; ")))))
+		text := fmt.Sprintf("UNKNOWN: %s first breaks at one of: %s", b.claim, strings.Join(suspects, "; "))
+		return ended(results.ExitUnknown, answer(os.Stdout, textfmt.Printable(text)))
 	}
 	return answer(os.Stdout, textfmt.Printable(fmt.Sprintf("%s first breaks at %s", b.claim, suspects[0])))
 }
 
-// judge hunts in a checkout. The error is why the commit is skipped.
+// judge runs the hunt in a checkout. An error is the reason to skip the commit.
 func (b *bisection) judge(ctx context.Context, checkout string) (bisect.Answer, error) {
 	r, err := b.hunt(ctx, checkout)
 	switch {
@@ -124,7 +125,8 @@ func (b *bisection) hunt(ctx context.Context, checkout string) (*hunt.Report, er
 	if err := call("go", []string{"build", "-o", program}, self.Flags(), []string{cmp.Or(b.pkg, self.Package, ".")}); err != nil {
 		return nil, err
 	}
-	failed := call(program, b.args, []string{"--quiet", "--keep-going=false", "--shard=0/1", "--shrink-time=0", "--known", known, "--out", out})
+	failed := call(program, b.args, []string{"--quiet", "--keep-going=false", "--shard=0/1", "--shrink-time=0",
+		"--known", known, "--out", out})
 	reports, err := hunt.LoadAll(out)
 	if err != nil || len(reports) == 0 {
 		return nil, cmp.Or(err, failed, errors.New("the hunt left no report"))

@@ -76,7 +76,8 @@ func (p *Program) checkCommand() *cobra.Command {
 			if err == nil {
 				err = rangecheck.Range[time.Duration]{Flag: "time", Most: rangecheck.Longest, Or: "0: no limit"}.Check(k.budget.Time)
 			}
-			if err = cmp.Or(err, rangecheck.Range[time.Duration]{Flag: "recover-within", Most: rangecheck.Longest}.Check(k.recoverWithin)); err != nil {
+			recovery := rangecheck.Range[time.Duration]{Flag: "recover-within", Most: rangecheck.Longest}
+			if err = cmp.Or(err, recovery.Check(k.recoverWithin)); err != nil {
 				return err
 			}
 			k.budget.Memory, k.timed = bytes, c.Flags().Changed("time")
@@ -101,9 +102,11 @@ func (p *Program) checkCommand() *cobra.Command {
 	f.StringVar(&k.initial, "initial", "", "initial value of every register, string or counter: a number, a string or nil (default nil)")
 	f.IntVar(&k.opts.Permits, "permits", 0, "number of permits of a semaphore (default: that of the run, or 1)")
 	f.BoolVar(&k.opts.Overdraft, "allow-overdraft", false, "allow negative balances in a bank")
-	f.StringVar(&failedCAS, "failed-cas", string(checkers.DropFailedCAS), "meaning of a failed compare-and-set: observed, dropped or spurious")
+	f.StringVar(&failedCAS, "failed-cas", string(checkers.DropFailedCAS),
+		"meaning of a failed compare-and-set: observed, dropped or spurious")
 	f.StringVar(&nilRead, "nil-read", string(checkers.NilAbsent), "meaning of a read of nil: absent or any")
-	f.StringVar(&assumed, "assume", "", "assumptions that order register versions in transactions: "+strings.Join(checkers.Assumptions(), ", "))
+	f.StringVar(&assumed, "assume", "",
+		"assumptions that order register versions in transactions: "+strings.Join(checkers.Assumptions(), ", "))
 	f.Var(&k.engine, "checker", "checker of linearizability: both, assay or porcupine (default both)")
 	importFlags(f, &k.how)
 	f.DurationVar(&k.recoverWithin, "recover-within", 0, "time limit of the claim recovers (default: that of the run, or 1m)")
@@ -117,29 +120,29 @@ func (p *Program) checkCommand() *cobra.Command {
 	return c
 }
 
-// check is one call of the command.
+// check is one invocation of assay check.
 type check struct {
 	program         *Program
 	how             exchange.Importer
 	opts            checkers.Options
 	engine          checkers.Engine
-	initial         string // the value of every key at first, as it was given
+	initial         string // the initial value of every key, unparsed
 	budget          checkers.Budget
-	recoverWithin   time.Duration // 0: as the run says, or the default
+	recoverWithin   time.Duration // 0 means the run's value, or the default
 	claims          []checkers.Claim
-	of              *experiment.Spec // the run that is judged again; nil: the history is from elsewhere
+	of              *experiment.Spec // the run that is checked again; nil for a history from another tool
 	record          results.Test     // of that run
 	timed           bool             // --time was given
 	listed          bool             // the claims were named
-	unnamed         bool             // nothing names the model or the claims
-	every           bool             // they are those that can be judged of the history
-	flags           []string         // that decide the verdict, as they were given
+	unnamed         bool             // neither the model nor the claims were named
+	every           bool             // check every claim that applies to the history
+	flags           []string         // the given flags that affect the verdict
 	out             string
-	witness         string // where it goes; "": nobody asks for one
+	witness         string // the destination of the witness; "" if none is requested
 	asJSON, verbose bool
 }
 
-// all judges files; the worst verdict is the status.
+// all checks each file. The worst verdict determines the exit status.
 func (k *check) all(ctx context.Context, w io.Writer, files []string) error {
 	worst, failed := checkers.Held, false
 	count := map[checkers.Verdict]int{}
@@ -167,7 +170,8 @@ func (k *check) all(ctx context.Context, w io.Writer, files []string) error {
 				return err
 			}
 			if first, ok := perhapsFirst(run.History); ok {
-				complain(fmt.Errorf("%s: no operation writes %s; if that is the initial value of every key, use --initial %s", name, first, first))
+				complain(fmt.Errorf("%s: no operation writes %s; if that is the initial value of every key, "+
+					"use --initial %s", name, first, first))
 			}
 			return nil
 		})
@@ -190,8 +194,8 @@ func (k *check) all(ctx context.Context, w io.Writer, files []string) error {
 	return exit(worst, nil)
 }
 
-// sum counts the answers where there are several, and says how to see more of them. It does
-// so on a terminal only: elsewhere there is a line for each file, for programs to read.
+// sum prints a summary of several results, and how to see details. It prints only to a terminal, because
+// programs expect one line per file.
 func (k *check) sum(files []string, count map[checkers.Verdict]int) error {
 	if _, terminal := columns(os.Stderr); !terminal {
 		return nil
@@ -215,7 +219,7 @@ func (k *check) sum(files []string, count map[checkers.Verdict]int) error {
 	return answer(os.Stderr, says, hints...)
 }
 
-// file reads and judges one history; of a run directory, its history.
+// file reads and checks the history of a file or a run directory.
 func (all *check) file(name string) (*results.Run, error) {
 	k, err := all.understand(name)
 	if err != nil {
@@ -250,13 +254,13 @@ func (all *check) file(name string) (*results.Run, error) {
 	}
 	if slices.Contains(k.claims, checkers.Linearizable) && !checkers.SeveralValues(run.History) {
 		if k.opts.Model == "" {
-			// Of the whole: a part of it may suggest another.
+			// Use the whole history, because a part may suggest a different model.
 			if k.opts.Model = checkers.ModelOf(run.History); k.opts.Model == checkers.ModelMultiset {
 				tellGuess(name, k.opts.Model)
 			}
 		}
 		if k.every && k.opts.Model == checkers.ModelTxn {
-			return k.judge(name, run) // by the levels, and not by linearizable
+			return k.judge(name, run) // check isolation levels instead of linearizability
 		}
 		if err := checkers.Suits(run.History, k.opts); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
@@ -265,7 +269,7 @@ func (all *check) file(name string) (*results.Run, error) {
 	return k.judge(name, run)
 }
 
-// judge answers the claims about a history, and keeps it if that was asked for.
+// judge checks the claims on a history, and saves it if requested.
 func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 	in := run.Input()
 	var judge checkers.JudgeOptions
@@ -282,7 +286,7 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 	}
 	judge.Linearizable, judge.Fresh, judge.Values = k.opts, k.opts, k.opts
 	judge.Durability.Options, judge.Sessions.Options = k.opts, k.opts
-	judge.Staleness = checkers.StalenessOptions{Options: k.opts} // the delays of a run's world are not kept
+	judge.Staleness = checkers.StalenessOptions{Options: k.opts} // a run does not store its delays
 	if k.every {
 		k.claims = judge.Judgeable(in)
 	}
@@ -291,7 +295,7 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 		check = checkers.Judge
 	}
 	run.Reading, run.Verdicts = k.opts, &results.Verdicts{Results: check(in, k.claims, k.budget, judge)}
-	if k.of == nil && !k.listed && len(k.claims) > 1 { // a store need not have what such claims are about
+	if k.of == nil && !k.listed && len(k.claims) > 1 { // some default claims may not apply to the store
 		run.Verdicts.Results, _ = checkers.DropIncidental(run.Verdicts.Results)
 	}
 	checkers.MarkTruncated(run.Verdicts.Results, run.History.Cut)
@@ -313,7 +317,7 @@ func (k *check) judge(name string, run *results.Run) (*results.Run, error) {
 	return run, k.keep(name, run)
 }
 
-// weighFaults finds out again whether the faults of a run were survivable.
+// weighFaults recomputes whether the faults of a run were survivable.
 func (k *check) weighFaults(run *results.Run) {
 	if k.of == nil {
 		return
@@ -326,11 +330,11 @@ func (k *check) weighFaults(run *results.Run) {
 	}
 }
 
-// StreamFrom is the size from which on a file of registers or transactions is judged as a
-// stream. In memory it would take about four times as much.
+// StreamFrom is the smallest size at which a file of registers or transactions is checked as a stream. Loading a
+// file takes about four times its size in memory.
 const StreamFrom = 32 << 20
 
-// long says whether a history is judged as a stream, and which file it is.
+// long reports whether a history is checked as a stream, and returns its file.
 func (k *check) long(name string) (path string, ok bool) {
 	registers := !k.listed && k.out == "" && (k.opts.Model == checkers.ModelRegister || k.opts.Model == checkers.ModelCASRegister)
 	if k.of != nil || openmodel.Custom(k.opts.Model) || !registers && k.levels() == nil {
@@ -355,12 +359,11 @@ func (k *check) levels() []checkers.Claim {
 	return k.claims
 }
 
-// stream judges a file without holding it in memory, so that there is a result and
-// no history. Most of what it allocates is garbage at once, so the collector is
-// made to run more often.
+// stream checks a file without holding it in memory, so it returns no history. Most of its allocations are
+// short-lived, so it makes the garbage collector run more often.
 func (k *check) stream(name, path string) (*results.Run, error) {
 	if err := k.begin(&history.History{}); err != nil {
-		return nil, history.ErrNoStream // a text, which needs the texts
+		return nil, history.ErrNoStream // a string value needs the history's string table
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(25))
 	read := func(to history.Sink) (cut, err error) {
@@ -399,8 +402,7 @@ func (k *check) stream(name, path string) (*results.Run, error) {
 	return run, err
 }
 
-// keepViolations keeps what is broken of a stream of transactions as if that were the whole file,
-// and returns the directory.
+// keepViolations saves the violating part of a transaction stream as a history, and returns the directory.
 func (k *check) keepViolations(name string, read func(history.Sink) (cut, err error), found []checkers.Result) (string, error) {
 	broken := slices.DeleteFunc(slices.Clone(found), func(r checkers.Result) bool { return r.Verdict != checkers.Broken })
 	if len(broken) == 0 {
@@ -416,7 +418,7 @@ func (k *check) keepViolations(name string, read func(history.Sink) (cut, err er
 	}
 	part := *k
 	part.budget.Deadline = time.Time{}   // it is small, and its verdicts must be those of the whole
-	part.every, part.claims = false, nil // that a part keeps the other claims says nothing
+	part.every, part.claims = false, nil // a claim that holds on the part may not hold on the whole
 	for _, r := range broken {
 		part.claims = append(part.claims, r.Claim)
 	}
@@ -424,21 +426,22 @@ func (k *check) keepViolations(name string, read func(history.Sink) (cut, err er
 	return run.Path, err
 }
 
-// keep leaves a directory of one file's history, like that of a run.
+// keep saves one file's history as a run directory.
 func (k *check) keep(name string, run *results.Run) error {
 	short := "stdin"
 	if name != "-" {
-		short = strings.ReplaceAll(filepath.Base(filepath.Clean(name)), `\`, "-") // of a path of Windows
+		short = strings.ReplaceAll(filepath.Base(filepath.Clean(name)), `\`, "-") // a Windows path
 	}
 	dir, err := results.Create(k.out, short)
 	if err != nil {
 		return err
 	}
 	run.Path = dir.Path()
-	run.Test = results.Test{Name: cmp.Or(run.Test.Name, name), Plan: results.Plan{Workload: k.opts.Model, Claims: k.claims}, Assay: results.ThisBuild(),
+	run.Test = results.Test{Name: cmp.Or(run.Test.Name, name),
+		Plan: results.Plan{Workload: k.opts.Model, Claims: k.claims}, Assay: results.ThisBuild(),
 		Replay: slices.Concat(results.Program(), []string{"check"}, k.flags, []string{name})}
 	run.Test.Survives = k.record.Survives
-	if k.of != nil && !k.listed { // it was judged as that run, and has to be so again
+	if k.of != nil && !k.listed { // a later check must use the same run's options
 		run.Test = k.record
 	}
 	sum := run.History.Hash()
@@ -452,11 +455,11 @@ func (k *check) keep(name string, run *results.Run) error {
 	return save.Finish(dir, run, k.opts)
 }
 
-// checked is what --json prints of one claim.
+// checked is the --json output for one claim.
 type checked struct {
 	checkers.Result
-	// Story is the smallest violation, an operation each; Because is why no
-	// order explains them, by their numbers from 1.
+	// Story has one line per operation of the minimal counterexample. Because says why no order explains them,
+	// and numbers them from 1.
 	Story   []results.Step `json:"story,omitempty"`
 	Because []string       `json:"because,omitempty"`
 }
@@ -473,7 +476,8 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 	case k.listed || len(all) > 1 && k.verbose:
 		k.printClaims(&b, width, run, all)
 	case len(all) > 1:
-		k.printClaims(&b, width, run, slices.DeleteFunc(slices.Clone(all), func(r checkers.Result) bool { return r.Verdict == checkers.Held }))
+		held := func(r checkers.Result) bool { return r.Verdict == checkers.Held }
+		k.printClaims(&b, width, run, slices.DeleteFunc(slices.Clone(all), held))
 	case all[0].Isolation != nil:
 		b.WriteString(textfmt.Wrap(width, "  ", "    ", fmt.Sprintf("%s: %s", all[0].Claim, k.reason(run, &all[0]))))
 	case k.verbose:
@@ -507,7 +511,7 @@ func (k *check) print(w io.Writer, name string, run *results.Run, order *witness
 	return nil
 }
 
-// printJSON prints one claim as it is, and named or several ones as a list.
+// printJSON prints the single default claim as an object, and named or multiple claims as a list.
 func (k *check) printJSON(w io.Writer, name string, run *results.Run, order *witness) error {
 	var all []checked
 	for i := range run.Verdicts.Results {

@@ -20,7 +20,8 @@ func claimHelp() string {
 		}
 		b.WriteByte('\n')
 	}
-	b.WriteString("\nEach isolation level has two stronger forms. For example, session-serializable\nadds the order of each process, and strict-serializable adds real-time order.\n")
+	b.WriteString("\nEach isolation level has two stronger forms. For example, session-serializable\n" +
+		"adds the order of each process, and strict-serializable adds real-time order.\n")
 	b.WriteString("The command check also accepts Elle's names, such as consistent-view or PL-3.\n")
 	return b.String()
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/openmodel"
 )
 
-// theirModels are what Elle, Jepsen and Maelstrom call their checkers, with the claims of those
-// that ask for less than our model does by default.
+// theirModels has the checker names of Elle, Jepsen and Maelstrom. An entry lists claims if that checker
+// requires less than our model's default.
 var theirModels = map[string]struct{ model, claims string }{
 	"list-append": {model: verdict.ModelTxn},
 	"rw-register": {model: verdict.ModelTxn},
@@ -39,7 +39,7 @@ func translateModel(f *pflag.FlagSet) error {
 	return cmp.Or(f.Set("model", ours.model), f.Set("claims", ours.claims))
 }
 
-// defaultClaims returns what is judged of a model unless claims are named.
+// defaultClaims returns the claims to check for a model if the user names none.
 func defaultClaims(model string) []checkers.Claim {
 	model = openmodel.Builtin(model)
 	if model == verdict.ModelTxn {
@@ -51,9 +51,8 @@ func defaultClaims(model string) []checkers.Claim {
 	return []checkers.Claim{checkers.Linearizable}
 }
 
-// guess settles the model of a file for which neither one nor claims were named, where its
-// operations leave no doubt. Those of registers, sets and locks do: tools mean different things
-// by them.
+// guess infers a file's model if the user named neither a model nor claims, and the operations are unambiguous.
+// Those of registers, sets and locks are ambiguous, because tools define them differently.
 func (k *check) guess(name string, h *history.History) error {
 	model := checkers.ModelOf(h)
 	switch {
@@ -70,7 +69,7 @@ func (k *check) guess(name string, h *history.History) error {
 	return nil
 }
 
-// tellGuess says which model was taken for a file that names none.
+// tellGuess prints the inferred model.
 func tellGuess(name, model string) {
 	if model == verdict.ModelMultiset {
 		model += "; if the order matters, use --model queue"
@@ -78,7 +77,7 @@ func tellGuess(name, model string) {
 	complain(fmt.Errorf("%s: checked as --model %s", name, model))
 }
 
-// parseAssumptions reads the value of --assume. Options.Validate judges the names.
+// parseAssumptions parses the value of --assume. Options.Validate checks the names.
 func parseAssumptions(list string) (all []verdict.Assumption) {
 	for name := range strings.FieldsSeq(strings.ReplaceAll(list, ",", " ")) {
 		all = append(all, verdict.Assumption(name))

@@ -18,8 +18,7 @@ import (
 	"github.com/assay-chaos/assay/results/rundir"
 )
 
-// ofRun takes over from a run directory what the user does not say: what is judged, and how
-// operations are to be read.
+// ofRun takes the claims and the model from a run directory, unless the user has specified them.
 func (k *check) ofRun(name string) error {
 	run, err := results.Peek(name)
 	if err != nil {
@@ -32,7 +31,7 @@ func (k *check) ofRun(name string) error {
 			return err
 		}
 		k.record = run.Test
-		k.of, opts = &spec, spec.Judging().Linearizable // a workload that names no model is of what its operations are
+		k.of, opts = &spec, spec.Judging().Linearizable // without a model, the operations imply one
 	}
 	if k.opts.Model == "" {
 		if k.opts.Assume != nil {
@@ -43,7 +42,7 @@ func (k *check) ofRun(name string) error {
 		}
 		opts.Overdraft = opts.Overdraft || k.opts.Overdraft
 		k.opts, k.initial = opts, cmp.Or(k.initial, initial)
-		if earlier := run.Test.Replay; ok && !k.listed { // what is kept of this check has to be read alike
+		if earlier := run.Test.Replay; ok && !k.listed { // the saved check must use the same options
 			k.flags = slices.Concat(earlier[commandAt(earlier)+1:len(earlier)-1], k.flags)
 		}
 	}
@@ -53,9 +52,9 @@ func (k *check) ofRun(name string) error {
 	return nil
 }
 
-// inherit reads a history of a run directory as the run did, unless the user names another model.
-// Operations do not tell a queue from a multiset, nor how many permits a semaphore has. The smallest
-// violation of a claim is judged by that claim.
+// inherit interprets a history in a run directory as the run did, unless the user names another model.
+// Operations alone do not distinguish a queue from a multiset, or give a semaphore's permits. A claim's minimal
+// counterexample is checked against that claim.
 func (k *check) inherit(name string) {
 	dir, file := name, filepath.Base(name)
 	claim, violation := strings.CutPrefix(strings.TrimSuffix(file, filepath.Ext(file)), rundir.CounterexamplePrefix)
@@ -70,10 +69,12 @@ func (k *check) inherit(name string) {
 	if model == "" && slices.ContainsFunc(run.claims, checkers.IsLevel) {
 		model = checkers.ModelTxn
 	}
-	if cmp.Or(k.opts.Model, model) != model || model != checkers.ModelTxn && model != checkers.ModelWatch && model != etcdreport.Model && !slices.Contains(verdict.Structures(), model) {
+	unambiguous := model == checkers.ModelTxn || model == checkers.ModelWatch || model == etcdreport.Model ||
+		slices.Contains(verdict.Structures(), model)
+	if cmp.Or(k.opts.Model, model) != model || !unambiguous {
 		return
 	}
-	var flags []string // for what is kept of this check
+	var flags []string // saved with this check
 	if k.opts.Permits == 0 && run.opts.Permits != 0 {
 		k.opts.Permits, flags = run.opts.Permits, []string{"--permits", strconv.Itoa(run.opts.Permits)}
 	}
@@ -92,8 +93,8 @@ func (k *check) inherit(name string) {
 	k.flags = slices.Concat(k.flags, flags)
 }
 
-// checkedBefore returns how an earlier check read the operations of the directory that it
-// kept; false if the directory is that of a run.
+// checkedBefore returns the options of the earlier check that saved a directory. It reports false if a run saved
+// the directory.
 func checkedBefore(t *results.Test) (opts checkers.Options, initial string, ok bool) {
 	if at := commandAt(t.Replay); at > 0 && t.Replay[at] == "check" {
 		for i := at + 1; i+1 < len(t.Replay); i++ {
@@ -119,8 +120,8 @@ func checkedBefore(t *results.Test) (opts checkers.Options, initial string, ok b
 	return opts, "", false
 }
 
-// commandAt is the place of the command's own name among the words that call it: the last
-// one before its flags and arguments. It is 0 where there is none.
+// commandAt returns the index of the subcommand in a command line: the last word before its flags and arguments.
+// It returns 0 if there is none.
 func commandAt(words []string) int {
 	at := slices.IndexFunc(words, func(w string) bool { return strings.HasPrefix(w, "-") })
 	if at < 0 { // no flags, and one argument
@@ -129,12 +130,12 @@ func commandAt(words []string) int {
 	return max(at-1, 0)
 }
 
-// byItself adds what to do where a history can be judged, but not as that of its run.
+// byItself adds a remedy to the error for a history that can be checked only without its run.
 func byItself(err error) error {
 	return fmt.Errorf("%w (to check the history alone, use --model or --claims)", err)
 }
 
-// understand settles how one file's operations are to be read.
+// understand determines how to interpret one file's operations.
 func (k *check) understand(name string) (check, error) {
 	one := *k
 	_, isRun := openRun(name)
@@ -153,14 +154,14 @@ func (k *check) understand(name string) (check, error) {
 	if openmodel.Named(one.opts.Model) != nil || one.opts.Model == checkers.ModelWatch {
 		one.how.Model = one.opts.Model
 	}
-	eventual := slices.Contains(verdict.EventualCounters(), one.opts.Model) || !one.every && slices.Contains(one.claims, checkers.EventuallyCounted)
+	eventual := slices.Contains(verdict.EventualCounters(), one.opts.Model) ||
+		!one.every && slices.Contains(one.claims, checkers.EventuallyCounted)
 	counts := eventual || one.opts.Model == checkers.ModelCounter || !one.every && slices.Contains(one.claims, checkers.Counted)
 	one.how.Collections, one.how.Integers = !counts, one.opts.Model == checkers.ModelPriorityQueue
 	return one, nil
 }
 
-// begin sets the value of every key before the first operation: a number, or in a
-// history of texts a text.
+// begin sets the initial value of every key: a number, or a string in a history of strings.
 func (k *check) begin(h *history.History) error {
 	if k.initial == "" {
 		return nil
@@ -197,8 +198,7 @@ func readsOnlyNil(h *history.History) bool {
 	})
 }
 
-// perhapsFirst returns the one value that reads of registers saw and no operation writes, if
-// there is one: perhaps the keys began with it.
+// perhapsFirst returns a likely initial value: the only one that was read from registers but never written.
 func perhapsFirst(h *history.History) (text string, ok bool) {
 	if h == nil {
 		return "", false

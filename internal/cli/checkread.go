@@ -11,7 +11,7 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// read reads a file, or a run directory with what its replicas held.
+// read reads a history file, or a run directory with its final replica states.
 func (k *check) read(name string) (*results.Run, error) {
 	if _, ok := openRun(name); !ok {
 		how := k.how
@@ -57,8 +57,7 @@ func openRun(name string) (*results.Dir, bool) {
 	return dir, true
 }
 
-// interruptible ends with the context also while the work waits for input that may
-// never come.
+// interruptible returns when the context ends, even if the work is blocked on input.
 func interruptible(ctx context.Context, work func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- work() }()

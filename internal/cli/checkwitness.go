@@ -27,13 +27,13 @@ type witness struct {
 }
 
 type witnessStep struct {
-	Op      int    `json:"op"` // place in the history, by call, from 0
+	Op      int    `json:"op"` // index in the history, in call order
 	Process int32  `json:"process"`
 	Key     string `json:"key,omitempty"`
 	Text    string `json:"text"`
 }
 
-// witnessFits returns why the witness of these histories cannot go where it was asked to.
+// witnessFits returns an error if the witness of these histories cannot be written to its destination.
 func (k *check) witnessFits(files []string) error {
 	if k.witness == "" || k.witness == printed {
 		return nil
@@ -41,7 +41,7 @@ func (k *check) witnessFits(files []string) error {
 	if len(files) > 1 {
 		return fmt.Errorf("--witness=%s takes the order of one history, but %d were given", k.witness, len(files))
 	}
-	// What is missing is not the same file, and is reported when it is read.
+	// A missing file cannot be the same file. Reading it reports the error.
 	path, _ := historyFile(files[0])
 	from, _ := os.Stat(path)
 	if to, _ := os.Stat(k.witness); os.SameFile(from, to) {
@@ -50,9 +50,8 @@ func (k *check) witnessFits(files []string) error {
 	return nil
 }
 
-// witnessOf finds the witness that was asked for, of the strongest claim that held and has one.
-// It returns it if it is to be printed, and else writes it. That a history which did not hold has
-// none is no error.
+// witnessOf finds the witness of the strongest claim that held and has one. It returns a witness that is to be
+// printed, and writes any other to its file. A history that did not hold has none, which is not an error.
 func (k *check) witnessOf(run *results.Run) (*witness, error) {
 	if k.witness == "" {
 		return nil, nil
@@ -82,7 +81,7 @@ func newWitness(h *history.History, c checkers.Claim, order []int) *witness {
 	for n, i := range order {
 		o := &h.Ops[i]
 		w.Order[n] = witnessStep{Op: i, Process: o.Process, Text: optext.Did(h, o)}
-		if o.F != history.Transact { // which names its keys itself
+		if o.F != history.Transact { // a transaction's text includes its keys
 			w.Order[n].Key = h.KeyName(o.Key)
 		}
 	}
@@ -101,7 +100,7 @@ func (w *witness) writeLines(to io.Writer) error {
 	return b.Flush()
 }
 
-// tell writes it for people, if there is one.
+// tell prints the witness, if there is one.
 func (w *witness) tell(b *strings.Builder, width int) {
 	if w == nil {
 		return

@@ -57,7 +57,7 @@ func compareCommand() *cobra.Command {
 	return c
 }
 
-// differ says how much of a comparison matters.
+// differ summarizes the significant differences of a comparison.
 func differ(c *results.Comparison) string {
 	var where []string
 	n := 0
@@ -78,7 +78,7 @@ func differ(c *results.Comparison) string {
 	return textfmt.Counted(n, "row differs", "rows differ") + ", in: " + strings.Join(where, "; ") + "."
 }
 
-// compare compares two runs, or two nights.
+// compare compares two runs, or two nightly runs.
 func compare(first, second string) (*results.Comparison, error) {
 	isNight := func(dir string) bool {
 		_, err := os.Stat(filepath.Join(dir, "summary.json"))

@@ -17,14 +17,13 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-// offer is the words that a flag takes; they are those of the subject that was chosen.
+// offer has the completions of a flag, which depend on the selected subject.
 type offer struct {
-	between string // the characters that end a word of a list; "" where it is none
+	between string // the separators of a list; "" if the value is not a list
 	words   func(*subject.Subject) []string
 }
 
-// completions are by the flag's name, or by the command's and the flag's where the same flag
-// takes something else there.
+// completions is keyed by flag name, or by command and flag if that command accepts different values.
 var completions = map[string]offer{
 	"setting":        {"", (*subject.Subject).Names},
 	"settings":       {",", (*subject.Subject).Names},
@@ -50,7 +49,7 @@ var completions = map[string]offer{
 	"format":         {"", some(formats...)},
 }
 
-// offers are the words for a flag; the zero offer if there are none.
+// offers returns the completions of a flag, or the zero offer.
 func offers(command, flag string) offer {
 	if o, ok := completions[command+" "+flag]; ok {
 		return o
@@ -97,7 +96,7 @@ func claimNames(more ...string) []string {
 	return more
 }
 
-// complete lets a shell offer the words for a command's flags, and run directories.
+// complete registers shell completion for a command's flags and for run directories.
 func (p *Program) complete(c *cobra.Command) {
 	c.Flags().VisitAll(func(f *pflag.Flag) { p.offer(c, f) })
 	if strings.Contains(c.Use, " DIR") || c.Name() == "compare" || c.Name() == "check" {
@@ -107,13 +106,13 @@ func (p *Program) complete(c *cobra.Command) {
 	}
 }
 
-// offer lets a shell offer the words for a flag of a command.
+// offer registers shell completion for one flag.
 func (p *Program) offer(c *cobra.Command, f *pflag.Flag) {
 	o := offers(c.Name(), f.Name)
 	switch kind := f.Value.Type(); {
 	case f.Name == "subject":
 		o.words = func(*subject.Subject) []string { return subjectNames(p.Subjects) }
-	case strings.Contains(kind, "|"): // the type says which words there are
+	case strings.Contains(kind, "|"): // the type name lists the values
 		o.words = some(strings.Split(kind, "|")...)
 	case o.words == nil:
 		return
@@ -130,7 +129,7 @@ func (p *Program) offer(c *cobra.Command, f *pflag.Flag) {
 		return offered(o.words(of), typed, o.between), cobra.ShellCompDirectiveNoFileComp
 	})
 	if err != nil {
-		panic(err) // a flag is there, and registered once
+		panic(err) // unreachable: the flag exists and is registered once
 	}
 }
 
@@ -142,13 +141,13 @@ func subjectNames(all []*subject.Subject) []string {
 	return names
 }
 
-// runDirs are the run directories whose path begins with what was typed, and at first those
-// where runs go. Of other paths a shell knows more.
+// runDirs returns the run directories with the typed prefix, or those in the default directory if nothing was
+// typed. The shell completes other paths.
 func runDirs(typed string) []string {
 	if typed == "" {
 		typed = runsDir + "/"
 	}
-	found, _ := filepath.Glob(typed + "*") // no pattern is no path of a run
+	found, _ := filepath.Glob(typed + "*") // an invalid pattern matches no run
 	return slices.DeleteFunc(found, func(path string) bool {
 		if info, err := os.Stat(path); err != nil || !info.IsDir() {
 			return true
@@ -158,14 +157,13 @@ func runDirs(typed string) []string {
 	})
 }
 
-// offered are the words that begin with what was typed, of a list with what is before its
-// last word.
+// offered returns the completions with the typed prefix. In a list, it completes the last element.
 func offered(words []string, typed, between string) []string {
 	before := typed[:strings.LastIndexAny(typed, between)+1]
 	named := strings.FieldsFunc(before, func(r rune) bool { return strings.ContainsRune(between, r) })
 	var out []string
 	for _, w := range words {
-		alone := len(named) > 0 && (w == "all" || w == "none") // says what no list can add to
+		alone := len(named) > 0 && (w == "all" || w == "none") // these cannot be part of a list
 		if strings.HasPrefix(before+w, typed) && !slices.Contains(named, w) && !alone {
 			out = append(out, before+w)
 		}

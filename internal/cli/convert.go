@@ -57,7 +57,7 @@ func convertCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			// Whole or not at all.
+			// Never leave partial output.
 			var b bytes.Buffer
 			if err := exchange.Export(&b, h, format); err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
@@ -71,7 +71,8 @@ func convertCommand() *cobra.Command {
 			if err := writeTo(c.OutOrStdout(), args[1], b.Bytes(), force); err != nil || args[1] == "-" || quiet {
 				return err
 			}
-			return answer(c.OutOrStdout(), fmt.Sprintf("%s has %s on %s.", args[1], textfmt.Plural(len(h.Ops), "operation"), textfmt.Plural(len(h.Keys), "key")),
+			return answer(c.OutOrStdout(), fmt.Sprintf("%s has %s on %s.",
+				args[1], textfmt.Plural(len(h.Ops), "operation"), textfmt.Plural(len(h.Keys), "key")),
 				hint{"Check it", textfmt.Command(results.CommandWith("check", "--model", cmp.Or(checkers.ModelOf(h), "MODEL"), args[1]))})
 		},
 	}
@@ -96,7 +97,7 @@ func historyFile(name string) (string, error) {
 	return exchange.InStore(name)
 }
 
-// importFrom reads the history that a name stands for, "-" is standard input.
+// importFrom reads the named history. The name "-" means standard input.
 func importFrom(name string, how exchange.Importer) (*history.History, error) {
 	if name == "-" {
 		return how.Import(os.Stdin, name)
@@ -114,7 +115,7 @@ func importFrom(name string, how exchange.Importer) (*history.History, error) {
 	return how.Import(f, name)
 }
 
-// writeTo makes a file, or writes to standard output.
+// writeTo writes to a new file or to standard output.
 func writeTo(stdout io.Writer, name string, content []byte, force bool) error {
 	if name == "-" {
 		_, err := stdout.Write(content)
@@ -133,7 +134,7 @@ func writeTo(stdout io.Writer, name string, content []byte, force bool) error {
 	}
 	_, err = f.Write(content)
 	if err = errors.Join(err, f.Close()); err != nil && !force {
-		return errors.Join(err, os.Remove(name)) // half a file is worse than none
+		return errors.Join(err, os.Remove(name)) // leave no partial file
 	}
 	return err
 }

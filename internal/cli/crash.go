@@ -2,9 +2,9 @@ package cli
 
 import "runtime/debug"
 
-// crashLoudly makes a crash of the command itself, a panic or a fatal error of Go's
-// runtime such as want of memory, end the process by a signal. Otherwise Go ends it with
-// status 2, which is the one of an unknown verdict. Nothing can catch a fatal error.
+// crashLoudly makes a panic or a fatal runtime error, such as running out of memory, end the process with a
+// signal. Go would otherwise exit with status 2, which means an unknown verdict. A fatal error cannot be
+// recovered.
 func crashLoudly() {
 	noCore()
 	debug.SetTraceback("crash")

@@ -66,7 +66,7 @@ func (p *Program) explainCommand() *cobra.Command {
 	return c
 }
 
-// explanation is one call of the command.
+// explanation is one invocation of assay explain.
 type explanation struct {
 	explain.Options
 	program       *Program
@@ -137,11 +137,13 @@ func (k *explanation) recordAgain(ctx context.Context, old *results.Run, spec ex
 	if err != nil {
 		return nil, err
 	}
-	out, err := experiment.Execute(ctx, spec, experiment.Options{Dir: dir, Building: k.Execution.Building, Replay: results.CommandWith("replay", dir.Path())})
+	out, err := experiment.Execute(ctx, spec,
+		experiment.Options{Dir: dir, Building: k.Execution.Building, Replay: results.CommandWith("replay", dir.Path())})
 	if err != nil {
 		return nil, err
 	}
-	changed := fmt.Sprintf("%s was recorded by another build (%s) and now has a different history, saved in %s", old.Path, textfmt.Printable(old.Test.Assay.String()), dir.Path())
+	changed := fmt.Sprintf("%s was recorded by another build (%s) and now has a different history, saved in %s",
+		old.Path, textfmt.Printable(old.Test.Assay.String()), dir.Path())
 	if out.Result(k.Claim).Verdict != checkers.Broken {
 		return nil, fmt.Errorf("%s; it does not break %s, so there is nothing to explain", changed, k.Claim)
 	}
@@ -160,7 +162,8 @@ func (k *explanation) print(run *results.Run, saved bool) error {
 	}
 	var hints []hint
 	if w := run.Explanation.Window; w != nil {
-		hints = append(hints, hint{"Logs", textfmt.Command(results.CommandWith("logs", run.Path, "--from", w.From.String(), "--to", (w.To + time.Second).String()))})
+		logs := results.CommandWith("logs", run.Path, "--from", w.From.String(), "--to", (w.To + time.Second).String())
+		hints = append(hints, hint{"Logs", textfmt.Command(logs)})
 	}
 	if saved {
 		hints = append(hints, hint{"Page", filepath.Join(run.Path, rundir.PageFile)})
@@ -175,7 +178,8 @@ func (t *teller) explaining(p explain.Progress) {
 	case p.Ranking:
 		text = textfmt.Plural(p.Runs, "continuation") + "; comparing their code"
 	case p.Runs > 0:
-		text = fmt.Sprintf("%s; window %s–%s s", textfmt.Plural(p.Runs, "continuation"), textfmt.Seconds(int64(p.From), 3), textfmt.Seconds(int64(p.To), 3))
+		text = fmt.Sprintf("%s; window %s–%s s",
+			textfmt.Plural(p.Runs, "continuation"), textfmt.Seconds(int64(p.From), 3), textfmt.Seconds(int64(p.To), 3))
 	}
 	if t.screen == nil {
 		t.ongoing(time.Now(), text)

@@ -54,10 +54,10 @@ func (p *Program) faultsCommand() *cobra.Command {
 	return c
 }
 
-// faultsWidth is the most columns that the list takes.
+// faultsWidth is the maximum width of the list.
 const faultsWidth = 80
 
-// listFaults prints a block for each kind, and the answer.
+// listFaults prints a block for each kind, and a summary.
 func listFaults(out io.Writer, s *experiment.Spec, all []experiment.Ability) error {
 	var text strings.Builder
 	width := min(lineWidth(out), faultsWidth)
@@ -72,14 +72,15 @@ func listFaults(out io.Writer, s *experiment.Spec, all []experiment.Ability) err
 		text.WriteString(textfmt.Wrap(width, "", "  ", "The requirements apply to a real kernel; a simulator needs no privileges."))
 	}
 	possible := slices.DeleteFunc(slices.Clone(all), func(a experiment.Ability) bool { return a.Refusal != nil })
-	text.WriteString(textfmt.Wrap(width, "", "  ", fmt.Sprintf("%d of %s can be injected into %s in the %s world. List them in --nemesis as KIND or KIND:VARIANT.",
-		len(possible), textfmt.Plural(len(all), "fault"), s.Setting, s.World)))
+	text.WriteString(textfmt.Wrap(width, "", "  ",
+		fmt.Sprintf("%d of %s can be injected into %s in the %s world. List them in --nemesis as KIND or KIND:VARIANT.",
+			len(possible), textfmt.Plural(len(all), "fault"), s.Setting, s.World)))
 	return show(out, text.String())
 }
 
-// variantGroup are the variants of a kind of which the same is to be said.
+// variantGroup has the variants of a kind that share a refusal and requirements.
 type variantGroup struct {
-	experiment.Ability // of the first
+	experiment.Ability // of the first variant
 	names              []string
 }
 

@@ -22,7 +22,7 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-// findings is how hunt and merge keep and tell a report.
+// findings saves and prints the report of hunt or merge.
 type findings struct {
 	subjects      []*subject.Subject
 	out, known    string
@@ -48,7 +48,7 @@ func (k *findings) knownDir() string { return cmp.Or(k.known, filepath.Join(k.ou
 
 func (k *findings) corpusDir() string { return cmp.Or(k.corpus, filepath.Join(k.out, "corpus")) }
 
-// tell ends the command. The report is printed even if it cannot be kept.
+// tell ends the command. It prints the report even if saving fails.
 func (k *findings) tell(ctx context.Context, r *hunt.Report) error {
 	var err error
 	if width, _ := columns(os.Stdout); k.asJSON {
@@ -59,7 +59,7 @@ func (k *findings) tell(ctx context.Context, r *hunt.Report) error {
 	return ended(r.ExitStatus(), errors.Join(err, k.save(ctx, r)))
 }
 
-// save keeps the report and a run for each cause, and tells the first of these.
+// save saves the report and one run per cause, and prints the first of those runs.
 func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 	dir, err := results.Create(k.out, r.Name())
 	if err != nil {
@@ -76,7 +76,8 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 		}
 	}
 	if r.Coverage() != nil && r.Violations() == nil {
-		hints = append(hints, hint{"Coverage", textfmt.Command([]string{"go", "tool", "cover", "-html=" + filepath.Join(dir.Path(), hunt.ProfileFile)})})
+		hints = append(hints, hint{"Coverage",
+			textfmt.Command([]string{"go", "tool", "cover", "-html=" + filepath.Join(dir.Path(), hunt.ProfileFile)})})
 	}
 	for _, f := range r.Total().Failures {
 		path, failed := trial.SaveFailedStart(f.Err(), dir.Path())
@@ -89,7 +90,7 @@ func (k *findings) save(ctx context.Context, r *hunt.Report) error {
 	}
 	var first *results.Dir
 	for i, f := range r.Violations() {
-		// Shards leave the known failures alone: all of them have to see the same.
+		// Shards do not update the known failures, because all shards must see the same ones.
 		kept, failed := k.keep(ctx, &f, dir.Path(), r.Shard.Of == 1 && f.Case == "")
 		if err = errors.Join(err, failed); first == nil {
 			first = kept

@@ -13,13 +13,13 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// strict is the value of a flag that refuses what can only be a slip.
+// strict wraps a flag's value to reject obvious mistakes, such as an empty string.
 type strict struct {
 	pflag.Value
 	command, flag string
 }
 
-// chosen are the flags of which 0 says no more than that nobody chose.
+// chosen lists the flags for which 0 means unset, so the user may not pass it.
 var chosen = []string{"n", "r", "w", "grid"}
 
 func (s strict) Set(text string) error {
@@ -41,7 +41,7 @@ func (s strict) Set(text string) error {
 	return nil
 }
 
-// kindsOfValues says in plain words what a flag of a type takes.
+// kindsOfValues describes the values that each flag type accepts.
 var kindsOfValues = map[string]string{
 	"int":      "a whole number",
 	"uint64":   "a whole number from 0",
@@ -51,8 +51,7 @@ var kindsOfValues = map[string]string{
 	"intSlice": "whole numbers separated by commas",
 }
 
-// flagError says in plain words what is wrong with a flag or its value, where the flag
-// package quotes the Go function that did not understand it.
+// flagError rewrites an error of pflag, which quotes Go's parsing functions, for users.
 func flagError(c *cobra.Command, err error) error {
 	var (
 		unknown *pflag.NotExistError
@@ -75,7 +74,7 @@ func flagError(c *cobra.Command, err error) error {
 	f := bad.GetFlag()
 	kind, ok := kindsOfValues[f.Value.Type()]
 	switch {
-	case !ok: // our own, with words of their own
+	case !ok: // our own flag types have clear errors
 		return fmt.Errorf("--%s: %w", f.Name, errors.Unwrap(err))
 	case errors.Is(err, strconv.ErrRange):
 		return fmt.Errorf("--%s %s: the number is too large", f.Name, bad.GetValue())

@@ -100,7 +100,8 @@ func (p *Program) tuningHelp() string {
 	s := experiment.Default(p.Subjects[0], p.world())
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	s.Flags(flags)
-	return "Further flags of run and hunt:\n\n" + flagUsages(flags, func(f *pflag.Flag) bool { return slices.Contains(tuningFlags, f.Name) })
+	return "Further flags of run and hunt:\n\n" +
+		flagUsages(flags, func(f *pflag.Flag) bool { return slices.Contains(tuningFlags, f.Name) })
 }
 
 func flagUsages(all *pflag.FlagSet, keep func(*pflag.Flag) bool) string {

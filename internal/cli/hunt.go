@@ -34,10 +34,10 @@ depend on --jobs or, after merge, on the number of shards.
 Exit status: 0 held, 1 broken, 2 unknown (too little was tested), 3 a run could
 not be carried out, 130 interrupted before a claim was broken.`
 
-// indexVariable is where an Indexed Job of Kubernetes tells a pod which one it is.
+// indexVariable holds a pod's index in a Kubernetes Indexed Job.
 const indexVariable = "JOB_COMPLETION_INDEX"
 
-// huntFlags is one call of the command.
+// huntFlags is one invocation of assay hunt.
 type huntFlags struct {
 	hunt.Config
 	findings
@@ -123,7 +123,7 @@ func (h *huntFlags) run(c *cobra.Command, _ []string) error {
 	return h.tell(c.Context(), r)
 }
 
-// complete puts the flags that were given over what is usual for the subject and the world.
+// complete applies the given flags over the defaults of the subject and the world.
 func (h *huntFlags) complete(given *pflag.FlagSet) error {
 	of, err := subject.Named(h.subjects, *h.subject)
 	if err != nil {
@@ -174,7 +174,7 @@ func (h *huntFlags) chooseShard(given *pflag.FlagSet) (err error) {
 	return nil
 }
 
-// progress tells a terminal often, and a log twice a minute.
+// progress reports frequently to a terminal, and twice per minute to a log.
 func (h *huntFlags) progress(say *teller) func(*hunt.Report) {
 	every, tell := 250*time.Millisecond, say.part
 	if say.screen == nil {

@@ -11,12 +11,13 @@ import (
 	"github.com/assay-chaos/assay/harness/history/exchange"
 )
 
-// importFlags are the options of how foreign histories are read.
+// importFlags are the options for reading histories from other tools.
 func importFlags(f *pflag.FlagSet, how *exchange.Importer) {
 	how.Fields = &exchange.Fields{Roles: make(map[string]string)}
 	f.BoolVar(&how.Independent, "independent", false, "values are [key value], as with Jepsen's independent keys")
 	f.StringVar((*string)(&how.Order), "order", "", "which order counts where lines and times disagree: lines, time")
-	f.Var(fieldRoles{how.Fields}, "field", "what a field or column stands for, as in ts=time,client=process; the roles are "+strings.Join(exchange.Roles(), ", "))
+	f.Var(fieldRoles{how.Fields}, "field", "what a field or column stands for, "+
+		"as in ts=time,client=process; the roles are "+strings.Join(exchange.Roles(), ", "))
 	f.Var(ignoredFields{how.Fields}, "ignore-field", "fields or columns to ignore")
 }
 

@@ -89,7 +89,8 @@ func (f *tracing) addCalls(ctx context.Context, t *timeline.Timeline, run *resul
 		return nil, fmt.Errorf("--trace: %w", sameAgain(run, err))
 	}
 	if !run.Verdicts.Judged(out.Run.History) {
-		return nil, fmt.Errorf("--trace: the replay of %s has a different history (%.16s, was %.16s), so its calls do not belong to these logs: "+
+		return nil, fmt.Errorf("--trace: the replay of %s has a different history (%.16s, was %.16s), "+
+			"so its calls do not belong to these logs: "+
 			"use the sources and the build that recorded it (%s), or trace a new run: %s",
 			run.Path, out.Hash, run.Verdicts.HistoryHash, run.Test.Assay, run.Test.ReplayCommand())
 	}
@@ -100,11 +101,13 @@ func (f *tracing) addCalls(ctx context.Context, t *timeline.Timeline, run *resul
 func (f *tracing) spec(run *results.Run) (spec experiment.Spec, err error) {
 	switch test := &run.Test; {
 	case !experiment.WorldNamed(test.World).Compiled:
-		return spec, fmt.Errorf("%s ran in the %s world, and calls can be traced only in the %s world", run.Path, test.World, experiment.Program)
+		return spec, fmt.Errorf("%s ran in the %s world, and calls can be traced only in the %s world",
+			run.Path, test.World, experiment.Program)
 	case run.Verdicts == nil || run.Verdicts.HistoryHash == "":
 		return spec, fmt.Errorf("%s was not finished, so a replay cannot be compared with it", run.Path)
 	case test.SubjectFile == "" && slices.Equal(test.Replay[:min(2, len(test.Replay))], []string{"go", "test"}):
-		return spec, fmt.Errorf("the clients of %s are a test binary, which this command cannot replay: record a run with a program that calls assay.Main", run.Path)
+		return spec, fmt.Errorf("the clients of %s are a test binary, which this command cannot replay: "+
+			"record a run with a program that calls assay.Main", run.Path)
 	}
 	if err := unchanged(run.Path, run); err != nil {
 		return spec, err

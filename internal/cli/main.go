@@ -1,5 +1,5 @@
-// Package cli implements the assay command for the subjects of a [Program]. It parses flags and
-// prints results; the packages under results do the work.
+// Package cli implements the assay command for the subjects of a [Program]. It parses flags and prints results;
+// the packages under internal/run, internal/campaign and internal/diagnose do the work.
 package cli
 
 import (
@@ -24,9 +24,9 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-// Program is what a main brings.
+// Program configures the command for one main package.
 type Program struct {
-	// Subjects are what can be tested, the usual one first. There is at least one.
+	// Subjects are the systems that can be tested. There is at least one, and the first is the default.
 	Subjects []*subject.Subject
 	// Commands are added to those of every program.
 	Commands []*cobra.Command
@@ -36,19 +36,19 @@ type Program struct {
 	fromFile bool // Subjects is the subject of -f
 }
 
-// Main is the whole command. It does not return.
+// Main runs the command. It does not return.
 func (p *Program) Main() {
-	// In a container of the harness this binary is one of its agents.
+	// The real worlds start this binary as their agent.
 	linked.AgentMain()
 	crashLoudly()
 	os.Exit(p.run(os.Args[1:]))
 }
 
-// run is the command without its process; it returns the exit status.
+// run runs the command and returns its exit status.
 func (p *Program) run(args []string) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	// A second Ctrl-C ends the process at once: agents clean up behind it.
+	// A second Ctrl-C ends the process at once, and the agents clean up.
 	go func() {
 		<-ctx.Done()
 		stop()
@@ -79,7 +79,7 @@ func (p *Program) run(args []string) int {
 	return s.code
 }
 
-// misspelt says which command may have been meant by one that there is not.
+// misspelt adds a suggestion to the error for an unknown command.
 func misspelt(root *cobra.Command, err error) error {
 	var name string
 	if err == nil {
@@ -101,7 +101,7 @@ func commandNames(root *cobra.Command) []string {
 	return names
 }
 
-// validate says what a subject lacks, before any command asks it for something.
+// validate checks the subjects before any command uses them.
 func (p *Program) validate() error {
 	if len(p.Subjects) == 0 {
 		return errors.New("this program has no subject: pass one to assay.Main")
@@ -121,7 +121,7 @@ func (p *Program) validate() error {
 	return nil
 }
 
-// plain says in plain words that the user ended the command.
+// plain replaces a cancellation error with a message that the user interrupted the command.
 func plain(ctx context.Context, err error) error {
 	if errors.Is(err, context.Canceled) && ctx.Err() != nil {
 		return errors.New(results.Interrupted)
@@ -129,16 +129,16 @@ func plain(ctx context.Context, err error) error {
 	return err
 }
 
-// status ends the command with a code and without a further word.
+// status is an error that sets the exit status and prints nothing.
 type status struct{ code int }
 
 func (s status) Error() string { return fmt.Sprintf("exit status %d", s.code) }
 
-// exit is the error that ends a command with the status of a verdict; nil when
-// everything held. err is what went wrong beside it, nil if nothing did.
+// exit returns the error that ends a command with the status of a verdict, or nil if everything held. err is any
+// additional failure.
 func exit(v checkers.Verdict, err error) error { return ended(results.ExitStatus(v, nil), err) }
 
-// ended is the same for a status. A broken claim stays one where it could not be told.
+// ended is like exit, for an exit status. A broken claim keeps its status even if reporting it failed.
 func ended(code int, err error) error {
 	if err != nil {
 		complain(err)
@@ -162,7 +162,7 @@ Exit status: 0 held, 1 broken, 2 unknown (too little was tested, a fault had no
 effect, or a budget ran out), 3 a run could not be carried out, 130 interrupted
 before a claim was broken. Any other status is a crash of assay.`
 
-// Root is the command that all others are below.
+// Root returns the root command.
 func (p *Program) Root() *cobra.Command {
 	var about strings.Builder
 	for _, s := range p.Subjects {
@@ -170,11 +170,12 @@ func (p *Program) Root() *cobra.Command {
 	}
 	program := results.Program()
 	root := &cobra.Command{
-		Use:           program[len(program)-1],
-		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: strings.Join(program, " ")},
-		Short:         "chaos and linearizability tests for replicated stores",
-		Long:          fmt.Sprintf(rootHelp, about.String()),
-		Example:       p.example("  assay run --setting SETTING --nemesis partition,kill\n  assay hunt --setting SETTING\n  assay help faults"),
+		Use:         program[len(program)-1],
+		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: strings.Join(program, " ")},
+		Short:       "chaos and linearizability tests for replicated stores",
+		Long:        fmt.Sprintf(rootHelp, about.String()),
+		Example: p.example("  assay run --setting SETTING --nemesis partition,kill\n" +
+			"  assay hunt --setting SETTING\n  assay help faults"),
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Version:       results.ThisBuild().String(),
@@ -217,7 +218,7 @@ func renamedIn(command string) func(*pflag.FlagSet, string) pflag.NormalizedName
 	}
 }
 
-// finish gives commands, and those below them, what all have.
+// finish adds the shared behaviour to commands and their subcommands.
 func (p *Program) finish(commands []*cobra.Command) {
 	for _, c := range commands {
 		c.Example = p.example(c.Example)
@@ -234,7 +235,7 @@ func (p *Program) finish(commands []*cobra.Command) {
 				return fmt.Errorf("unexpected arguments %q; usage: %s", strings.Join(args, " "), c.UseLine())
 			}
 		}
-		if c.Name() != "node" { // whose flags programs write, all of them
+		if c.Name() != "node" { // programs generate its flags, including empty ones
 			c.Flags().VisitAll(func(f *pflag.Flag) { f.Value = strict{f.Value, c.Name(), f.Name} })
 		}
 		p.complete(c)
@@ -242,19 +243,17 @@ func (p *Program) finish(commands []*cobra.Command) {
 	}
 }
 
-// example fills in what an example of a command leaves open: the program's name, and its
-// strongest setting.
+// example inserts the program's name and its strongest setting into a command's example.
 func (p *Program) example(text string) string {
 	settings := p.Subjects[0].Names()
 	text = strings.ReplaceAll(text, "SETTING", settings[len(settings)-1])
 	return strings.ReplaceAll(text, "  assay ", "  "+strings.Join(results.Program(), " ")+" ")
 }
 
-// world is where the usual subject is run.
+// world returns the default world of the default subject.
 func (p *Program) world() string { return experiment.Worlds(p.Subjects[0])[0] }
 
-// subjectFlag lets the user choose, where there is a choice. The name that it keeps is ""
-// for the first.
+// subjectFlag adds --subject if there are several subjects. The empty name selects the first.
 func (p *Program) subjectFlag(f *pflag.FlagSet) *string {
 	name := new(string)
 	if len(p.Subjects) > 1 {

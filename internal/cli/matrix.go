@@ -112,7 +112,8 @@ func (p *Program) matrixCommand() *cobra.Command {
 				if (cfg.Quorums != nil || inContainers(&cfg) > 10*time.Minute) && !flags.Changed("nemesis") {
 					cfg.Mixes, _ = matrix.ParseMixes("none,all")
 				}
-				say.line("runs %s, one at a time: about %s in total", experiment.Where(cfg.Base.World), textfmt.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
+				say.line("runs %s, one at a time: about %s in total",
+					experiment.Where(cfg.Base.World), textfmt.Plural(int(inContainers(&cfg).Minutes()+1), "minute"))
 			}
 			print, err := printer(format, verbose)
 			if err != nil {
@@ -122,7 +123,7 @@ func (p *Program) matrixCommand() *cobra.Command {
 			cfg.Progress = func(p matrix.Progress) { say.part(p.Work, p.String()) }
 			defer gctuning.LetWait()()
 			if save = cmp.Or(save, cfg.Out); save != "" {
-				if err := canMake(save); err != nil { // not after all runs
+				if err := canMake(save); err != nil { // fail before the runs
 					return err
 				}
 			}
@@ -179,10 +180,10 @@ func (p *Program) matrixCommand() *cobra.Command {
 	return c
 }
 
-// formats are those that a matrix is printed in.
+// formats lists the output formats of a matrix.
 var formats = []string{"table", "markdown", "json", "html"}
 
-// printer returns what prints a matrix that was saved in dir.
+// printer returns a function that prints a matrix that was saved in dir.
 func printer(format string, verbose bool) (print func(m *results.Matrix, dir string) error, err error) {
 	switch format {
 	case "table":
@@ -201,11 +202,11 @@ func printer(format string, verbose bool) (print func(m *results.Matrix, dir str
 
 const quickRuns = 5
 
-// ofRuns are the flags of run that a matrix has too, for all of its runs.
+// ofRuns lists the flags of run that a matrix applies to all of its runs.
 var ofRuns = append([]string{"n", "clients", "rate", "keys", "checker"}, experiment.WaitFlags()...)
 
-// usual gives what was not given by a flag the value that is fit for the world. Prices are
-// not measured in containers unless they were asked for.
+// usual sets the world's defaults for the flags that were not given. In containers, costs are measured only on
+// request.
 func usual(cfg *matrix.Config, given *pflag.FlagSet) {
 	base, u := campaign.Defaults(cfg.Base.Subject, cfg.Base.World)
 	base.Seed = cfg.Base.Seed
@@ -213,7 +214,7 @@ func usual(cfg *matrix.Config, given *pflag.FlagSet) {
 	base.Flags(flags)
 	for _, name := range ofRuns {
 		if given.Changed(name) {
-			_ = flags.Set(name, given.Lookup(name).Value.String()) // it was read from there
+			_ = flags.Set(name, given.Lookup(name).Value.String()) // the value was already parsed once
 		}
 	}
 	cfg.Base = base
@@ -243,8 +244,7 @@ func chooseQuorums(cfg *matrix.Config, list string, given *pflag.FlagSet) (err e
 	return nil
 }
 
-// inContainers returns about how long the runs take, one after the other: each is started,
-// and its replicas settle.
+// inContainers estimates the total time of sequential runs, including startup and settling.
 func inContainers(cfg *matrix.Config) time.Duration {
 	const pricesOfARow = 45 * time.Second
 	rows := len(cfg.Settings) * len(cfg.Nodes) * max(len(cfg.Workloads), 1) * max(len(cfg.Quorums), cfg.Grid*cfg.Grid, 1)
@@ -255,7 +255,7 @@ func inContainers(cfg *matrix.Config) time.Duration {
 	return time.Duration(rows) * each
 }
 
-// canMake refuses a directory that is none, or that is below a file.
+// canMake returns an error if the path or one of its parents exists and is not a directory.
 func canMake(dir string) error {
 	info, err := os.Stat(dir)
 	switch up := filepath.Dir(dir); {
@@ -267,8 +267,7 @@ func canMake(dir string) error {
 	return err
 }
 
-// commandLine is the command with the flags that were given, but for those that
-// only say how to show it.
+// commandLine returns the command with the given flags, except those that only affect presentation.
 func commandLine(c *cobra.Command, of *subject.Subject) string {
 	line := append(strings.Fields(c.CommandPath()), of.FileFlag()...)
 	c.Flags().Visit(func(f *pflag.Flag) {

@@ -33,7 +33,7 @@ func (p *Program) mergeCommand() *cobra.Command {
 			var shards []*hunt.Report
 			for _, dir := range dirs {
 				found, err := hunt.LoadAll(dir)
-				if errors.Is(err, fs.ErrNotExist) { // as of a shard that is lost
+				if errors.Is(err, fs.ErrNotExist) { // for example, a lost shard
 					complain(err)
 				} else if err != nil {
 					return err

@@ -80,7 +80,7 @@ func (p *Program) nightlyCommand() *cobra.Command {
 				return ended(s.ExitStatus(), errors.Join(err, tellNight(c.OutOrStdout(), s, word)))
 			}
 			earlier, e := nightly.Nights(cfg.Dir)
-			if n := len(earlier); n > 0 { // the last one is this
+			if n := len(earlier); n > 0 { // the last one is the current run
 				earlier = earlier[:n-1]
 			}
 			return ended(s.ExitStatus(), errors.Join(err, e, s.Markdown(c.OutOrStdout(), earlier)))

@@ -15,38 +15,37 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// teller tells people how far long work is, in one line of a terminal that is written over.
-// Elsewhere it only prints the lines that stay.
+// teller shows progress in a status line that it overwrites. If the output is not a terminal, it prints only
+// permanent lines.
 type teller struct {
 	mu     sync.Mutex
 	w      io.Writer
 	quiet  bool
-	screen func() int // columns of the terminal; nil where nothing can be written over
-	live   bool       // a line stands there to be written over
-	over   bool       // the work was interrupted, and nothing else is told of it any more
-	end    func()     // leaves the cursor at the start of an empty line; nothing is live after it
+	screen func() int // the terminal's width; nil if lines cannot be overwritten
+	live   bool       // the status line is visible
+	over   bool       // the work was interrupted, so further updates are ignored
+	end    func()     // removes the status line permanently
 	logged time.Time  // when ongoing last printed a line
 	pace
 }
 
-// pace is how far the work is, and what that says of the time it takes.
+// pace tracks progress to estimate the remaining time.
 type pace struct {
 	text  string
 	began time.Time
-	done  float64 // of 1; it never shrinks, also where more work turns up
-	// from is when the first part was done that is told, and first how much that was; at is
-	// when done was told.
+	done  float64 // from 0 to 1; it never decreases, even if more work appears
+	// from and first are the time and the fraction of the first progress report. at is the time of the latest.
 	from, at time.Time
 	first    float64
 }
 
-// redrawn is how often the line is written again while there is no news.
+// redrawn is the interval at which an unchanged status line is redrawn.
 const redrawn = time.Second
 
 // logInterval is how often long work reports its progress where lines cannot be overwritten.
 const logInterval = 30 * time.Second
 
-// newTeller also tells when ctx is done, which is the end of the work.
+// newTeller returns a teller that reports an interruption when ctx ends.
 func newTeller(ctx context.Context, w *os.File, quiet bool) *teller {
 	t := &teller{w: w, quiet: quiet, pace: pace{began: time.Now()}, end: func() {}}
 	if _, terminal := columns(w); quiet || !terminal {
@@ -79,7 +78,7 @@ func newTeller(ctx context.Context, w *os.File, quiet bool) *teller {
 	return t
 }
 
-// line prints a line that stays.
+// line prints a permanent line.
 func (t *teller) line(format string, args ...any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -93,7 +92,7 @@ func (t *teller) line(format string, args ...any) {
 	}
 }
 
-// beside does something that may print elsewhere on the terminal.
+// beside runs a function that may also print to the terminal.
 func (t *teller) beside(print func() error) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -101,10 +100,10 @@ func (t *teller) beside(print func() error) error {
 	return print()
 }
 
-// update tells what is being done.
+// update sets the text of the status line.
 func (t *teller) update(text string) { t.part(0, text) }
 
-// doing is update for what people have to know elsewhere than on a terminal too.
+// doing is like update, but also prints if the output is not a terminal.
 func (t *teller) doing(text string) {
 	if t.screen == nil {
 		t.line("%s", text)
@@ -131,7 +130,7 @@ func (t *teller) ongoing(now time.Time, text string) {
 	}
 }
 
-// stopping tells that the work was interrupted, as long as it takes to end it.
+// stopping reports the interruption while the work shuts down.
 func (t *teller) stopping() {
 	t.set(func(p *pace) {
 		*p = pace{began: time.Now(), text: results.Interrupted + ": cleaning up"}
@@ -141,7 +140,7 @@ func (t *teller) stopping() {
 	t.mu.Unlock()
 }
 
-// set changes what is told, and tells it.
+// set changes the status and redraws it.
 func (t *teller) set(change func(*pace)) {
 	t.mu.Lock()
 	if !t.over {
@@ -151,7 +150,7 @@ func (t *teller) set(change func(*pace)) {
 	t.draw()
 }
 
-// part tells how much of the work is done, of 1, too.
+// part is like update, with the completed fraction.
 func (t *teller) part(done float64, text string) {
 	t.set(func(p *pace) { p.tell(time.Now(), done, text) })
 }
@@ -166,7 +165,7 @@ func (t *teller) draw() {
 	}
 }
 
-// clear removes the line that is there to be replaced.
+// clear erases the status line.
 func (t *teller) clear() {
 	if t.live {
 		fmt.Fprint(t.w, clearLine)
@@ -185,7 +184,7 @@ func (p *pace) tell(now time.Time, done float64, text string) {
 	p.done, p.at = min(done, 1), now
 }
 
-// says is the line at a time, in so many characters.
+// says formats the status line for a time and a width.
 func (p *pace) says(now time.Time, width int) string {
 	s := textfmt.Count(int(now.Sub(p.began).Seconds())) + " s  " + p.text
 	if p.done > 0 {
@@ -199,20 +198,21 @@ func (p *pace) says(now time.Time, width int) string {
 	return textfmt.Clip(s, width-1)
 }
 
-// again tells how much, of 1, is done of the second run that a diagram is made of.
+// again shows the progress of the second run, which records the message diagram.
 func (t *teller) again(done float64) {
 	t.set(func(p *pace) {
 		*p = pace{began: p.began, text: fmt.Sprintf("checked; repeating the run for its message diagram, %.0f %%", 100*done)}
 	})
 }
 
-// snapshot tells how a run goes.
+// snapshot shows the progress of a run.
 func (t *teller) snapshot(s harness.Snapshot) {
 	if s.Phase == harness.PhaseSettle {
 		t.part(1, "waiting for the replicas, then checking the claims")
 		return
 	}
-	text := fmt.Sprintf("%-8s  %s, %s fail, %s info", s.Phase, textfmt.Plural(s.Invoked, "operation"), textfmt.Count(s.Fail), textfmt.Count(s.Info))
+	text := fmt.Sprintf("%-8s  %s, %s fail, %s info",
+		s.Phase, textfmt.Plural(s.Invoked, "operation"), textfmt.Count(s.Fail), textfmt.Count(s.Info))
 	if len(s.Unready) > 0 {
 		text = fmt.Sprintf("%-8s  %s", s.Phase, rerun.PositionOf(s))
 	}

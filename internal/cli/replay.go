@@ -115,13 +115,13 @@ func replay(ctx context.Context, before *results.Run, spec experiment.Spec, quie
 	return exit(out.Verdict, answer(os.Stdout, says, append(hints, stored, anew)...))
 }
 
-// sameAgain says what to do where a run cannot be made again, since its programs are others.
+// sameAgain suggests a remedy for a run that cannot be replayed because its programs have changed.
 func sameAgain(run *results.Run, err error) error {
 	if !errors.Is(err, experiment.ErrPrograms) {
 		return err
 	}
 	anew := "Or run the test again:\n  " + run.Test.ReplayCommand()
-	if slices.Contains(run.Test.Replay, "replay") { // which would be refused too
+	if slices.Contains(run.Test.Replay, "replay") { // that command would fail too
 		anew = "Or run the original test again."
 	}
 	if results.Broken(run) != nil {
@@ -130,7 +130,7 @@ func sameAgain(run *results.Run, err error) error {
 	return fmt.Errorf("%w.\nTo repeat %s, restore the sources that it was built from.\n%s", err, run.Path, anew)
 }
 
-// unchanged says whether the stored history is the one that was judged.
+// unchanged reports whether the stored history is the one that was checked.
 func unchanged(name string, run *results.Run) error {
 	h := run.History
 	if h == nil {

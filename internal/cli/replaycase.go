@@ -115,7 +115,8 @@ func (p *Program) replayCase(ctx context.Context, file string, quiet bool) error
 	say := newTeller(ctx, os.Stderr, quiet)
 	say.update("starting " + textfmt.Plural(spec.Nodes, "node"))
 	again := append(append(results.CommandWith("replay"), spec.Subject.FileFlag()...), file)
-	out, err := experiment.Execute(ctx, spec, experiment.Options{Progress: say.snapshot, Building: say.doing, Reported: true, Replay: again})
+	out, err := experiment.Execute(ctx, spec,
+		experiment.Options{Progress: say.snapshot, Building: say.doing, Reported: true, Replay: again})
 	if say.end(); err != nil {
 		return err
 	}

@@ -42,7 +42,7 @@ func rerunHint(dir string) hint {
 	return hint{"Test a fix", textfmt.Command(results.CommandWith("rerun", dir))}
 }
 
-// rerunFlags is one call of the command.
+// rerunFlags is one invocation of assay rerun.
 type rerunFlags struct {
 	rerun.Config
 	program       *Program

@@ -24,7 +24,7 @@ import (
 	"github.com/assay-chaos/assay/subject"
 )
 
-// runsDir is where runs go unless the user says otherwise.
+// runsDir is the default parent of run directories.
 const runsDir = "results/runs"
 
 const runHelp = `Run one test: a store in one setting and one world, under the given faults.
@@ -77,7 +77,7 @@ func (p *Program) runCommand() *cobra.Command {
 	return c
 }
 
-// runFlags are the flags of run that are no part of the spec.
+// runFlags are the flags of run that are not part of the spec.
 type runFlags struct {
 	program       *Program
 	subject       *string
@@ -85,7 +85,7 @@ type runFlags struct {
 	asJSON, quiet bool
 	shrink        bool
 	series        seeds.Config
-	chosen        bool // nobody named the setting, and there are others
+	chosen        bool // the setting is the default among several
 }
 
 // complete turns flags into a spec.
@@ -153,7 +153,7 @@ func readSchedule(file string, s *experiment.Spec) (string, error) {
 	return list, nil
 }
 
-// runOne runs a spec and tells what happened.
+// runOne runs a spec and prints the result.
 func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 	dir, err := results.Create(f.out, s.Name())
 	if err != nil {
@@ -164,12 +164,13 @@ func runOne(ctx context.Context, s experiment.Spec, f runFlags) error {
 		say.line("no --setting given: using %s", s.Setting)
 	}
 	say.update(fmt.Sprintf("starting %s", textfmt.Plural(s.Nodes, "node")))
-	out, err := experiment.Execute(ctx, s, experiment.Options{Dir: dir, Progress: say.snapshot, Again: say.again, Logf: say.line, Building: say.doing})
+	out, err := experiment.Execute(ctx, s, experiment.Options{Dir: dir, Progress: say.snapshot, Again: say.again,
+		Logf: say.line, Building: say.doing})
 	say.end()
 	interrupted := errors.Is(err, context.Canceled) && ctx.Err() != nil
 	logs, _ := filepath.Glob(filepath.Join(dir.Path(), "logs", "*"))
 	switch {
-	case interrupted && out != nil: // the story says so
+	case interrupted && out != nil: // the report mentions the interruption
 		return ended(results.ExitStatus(out.Verdict, err), report(os.Stdout, dir, f.asJSON))
 	case interrupted && logs != nil:
 		return errors.New("interrupted before the clients started; the nodes' logs are in " + dir.Path())
@@ -209,7 +210,7 @@ func nextSteps(path, world string) (hints []hint) {
 	return hints
 }
 
-// report prints what a run directory holds.
+// report prints the report of a run directory.
 func report(w io.Writer, dir *results.Dir, asJSON bool) error {
 	run, err := results.Load(dir.Path())
 	if err != nil {

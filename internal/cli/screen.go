@@ -13,8 +13,7 @@ import (
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
-// columns returns how wide the terminal is that somebody writes to, and false if it is none, or
-// one that can only print lines.
+// columns returns the width of the terminal. It reports false for a dumb terminal or any other writer.
 func columns(w io.Writer) (int, bool) {
 	f, ok := w.(*os.File)
 	if !ok || !term.IsTerminal(int(f.Fd())) || os.Getenv("TERM") == "dumb" {
@@ -27,7 +26,8 @@ func columns(w io.Writer) (int, bool) {
 	return width, true
 }
 
-// lineWidth is the width for sentences that stay one line elsewhere, for programs to search.
+// lineWidth returns the width at which to wrap sentences. Only terminals wrap them, so that logs can be
+// searched.
 func lineWidth(w io.Writer) int {
 	if width, terminal := columns(w); terminal {
 		return width
@@ -35,13 +35,13 @@ func lineWidth(w io.Writer) int {
 	return math.MaxInt32
 }
 
-// narrowest is a terminal that text is fitted to. One of 0 columns does not know its size.
+// narrowest is the least width to which text is fitted. A terminal of unknown size reports 0 columns.
 const narrowest = 20
 
-// clearLine removes from a terminal what stands in the cursor's line.
+// clearLine erases the cursor's line.
 const clearLine = "\r\x1b[K"
 
-// complain tells what went wrong, or what else one should know.
+// complain prints an error or a warning.
 func complain(err error) {
 	text := "assay: " + err.Error()
 	if width, terminal := columns(os.Stderr); terminal {
@@ -54,8 +54,8 @@ func complain(err error) {
 // hint is a line below an answer: where to look, or what to type next.
 type hint struct{ label, text string }
 
-// answer is how a command ends: what came of it, in a sentence with its counts, if nothing
-// has said it yet, and hints, which are never broken, since they are to be copied.
+// answer is the final output of a command: an optional summary sentence, and hints. Hints are never wrapped, so
+// that they can be copied.
 func answer(w io.Writer, sentence string, hints ...hint) error {
 	var b strings.Builder
 	if sentence != "" {
@@ -67,7 +67,7 @@ func answer(w io.Writer, sentence string, hints ...hint) error {
 	return show(w, b.String())
 }
 
-// show prints text for people, in colours where w takes them.
+// show prints text, in colour if w supports it.
 func show(w io.Writer, text string) error {
 	text = textfmt.Terminal(text)
 	if _, terminal := columns(w); textfmt.Colored(terminal) {
@@ -77,8 +77,7 @@ func show(w io.Writer, text string) error {
 	return err
 }
 
-// colorFlag is --color. What it says the environment says from then on, which is asked
-// wherever something is printed.
+// colorFlag is --color. It sets environment variables, which all printing code consults.
 type colorFlag struct{ when string }
 
 func (c *colorFlag) String() string { return c.when }

@@ -26,7 +26,7 @@ run gets its own directory, and the last line of its report repeats it.
 
 Exit status: 1, because a claim is broken; 3 if the run cannot be repeated.`
 
-// shrinkTime is how long the search may take unless the user says otherwise.
+// shrinkTime is the default time limit of the search.
 const shrinkTime = time.Minute
 
 func (p *Program) shrinkCommand() *cobra.Command {
@@ -50,7 +50,7 @@ func (p *Program) shrinkCommand() *cobra.Command {
 	return c
 }
 
-// shrink is one call of the command.
+// shrink is one invocation of assay shrink.
 type shrink struct {
 	program       *Program
 	claim, root   string
@@ -80,7 +80,8 @@ func (k *shrink) run(ctx context.Context, path string) error {
 	say.update(fmt.Sprintf("shrinking the run that breaks %s, for at most %s", claim, textfmt.Span(k.limit)))
 	small, err := campaign.Save(ctx, spec, campaign.SaveOptions{
 		Claim: claim, MustShrink: true, Root: k.root, Name: func(s *experiment.Spec) string { return s.Name() + "-small" },
-		ShrinkOptions: experiment.ShrinkOptions{Time: k.limit, Jobs: k.jobs, Progress: say.shrunk, Run: experiment.Options{Building: say.doing, Again: say.again}},
+		ShrinkOptions: experiment.ShrinkOptions{Time: k.limit, Jobs: k.jobs, Progress: say.shrunk,
+			Run: experiment.Options{Building: say.doing, Again: say.again}},
 	})
 	say.end()
 	if err != nil {
@@ -115,7 +116,8 @@ func noteChange(ctx context.Context, before *results.Run, spec experiment.Spec, 
 		return err
 	}
 	if !before.Verdicts.Judged(out.Run.History) {
-		complain(fmt.Errorf("%s was recorded by another build (%s) and now has a different history; the new history is used", before.Path, textfmt.Printable(before.Test.Assay.String())))
+		complain(fmt.Errorf("%s was recorded by another build (%s) and now has a different history; "+
+			"the new history is used", before.Path, textfmt.Printable(before.Test.Assay.String())))
 	}
 	return nil
 }
@@ -143,7 +145,7 @@ func brokenClaim(run *results.Run, claim, verb string) (checkers.Claim, error) {
 	return "", fmt.Errorf("no claim is broken in that run: there is nothing to %s", verb)
 }
 
-// shrunk tells how far the search for a smaller run is.
+// shrunk shows the progress of shrinking.
 func (t *teller) shrunk(s experiment.Shrunk) {
 	t.ongoing(time.Now(), fmt.Sprintf("shrinking: %s; the smallest has %s and %s, and lasts %s", textfmt.Plural(s.Runs, "run"),
 		textfmt.Plural(s.Ops, "operation"), textfmt.Plural(s.Faults, "fault"), textfmt.Span(s.Spec.Duration())))

@@ -82,7 +82,7 @@ func (k *test) saveOptions(replay []string) campaign.SaveOptions {
 	return o
 }
 
-// caseDir is where the cases of this test are kept.
+// caseDir returns the directory of this test's regression cases.
 func (k *test) caseDir() string {
 	name := strings.Map(func(r rune) rune {
 		if strings.ContainsRune(`/\:*?"<>| `, r) {
@@ -93,7 +93,7 @@ func (k *test) caseDir() string {
 	return filepath.Join("testdata", "assay", name)
 }
 
-// promised reports whether the setting promises what a case is about.
+// promised reports whether the setting promises the claim of a regression case.
 func promised(s *experiment.Spec) bool {
 	return !slices.ContainsFunc(s.Claims, func(c checkers.Claim) bool {
 		x, err := s.Expect(c)
@@ -101,8 +101,8 @@ func promised(s *experiment.Spec) bool {
 	})
 }
 
-// knownCases runs what failed earlier. A case is a small run, which would test too little
-// by itself: what counts is that it no longer breaks the claim that it broke.
+// knownCases runs the regression cases. A case is too small to establish a claim, so it passes if it no longer
+// breaks its claim.
 func (k *test) knownCases() {
 	k.Helper()
 	corpus, err := campaign.ReadCorpus(k.caseDir())
@@ -140,26 +140,27 @@ func (k *test) knownCases() {
 	}
 }
 
-// caseCommand runs the test, and with it the cases first.
+// caseCommand returns the command that runs the test, which starts with its regression cases.
 func (k *test) caseCommand() []string {
 	words := k.command(&k.base)
 	return words[:slices.IndexFunc(words, func(w string) bool { return strings.HasPrefix(w, "-assay.") })]
 }
 
-// ran has what each test has run: its name and that of the subject.
+// ran records the pairs of test and subject that have run.
 var ran sync.Map
 
-// other sees to it that a case of another subject is run by another call of the same test,
-// so that none is left out for ever when a subject gets a new name.
+// other ensures that another call in this test runs a regression case of a different subject. Otherwise renaming
+// a subject would silently disable its cases.
 func (k *test) other(file, subject string) {
 	k.Cleanup(func() {
 		if _, ok := ran.Load([2]string{k.Name(), subject}); !ok && !k.Failed() {
-			k.Errorf("assay: %s belongs to subject %s, which this test does not run: correct the subject's name in the file, or delete the file", file, subject)
+			k.Errorf("assay: %s belongs to subject %s, which this test does not run: "+
+				"correct the subject's name in the file, or delete the file", file, subject)
 		}
 	})
 }
 
-// ofFile is what went wrong with a file, without the flags of the command that would help.
+// ofFile returns a file error without its advice about command-line flags.
 func ofFile(err error) error {
 	if path := (*fs.PathError)(nil); errors.As(err, &path) {
 		return path

@@ -2,5 +2,5 @@
 
 package gotest
 
-// chaos says that the build is there to start containers.
+// chaos reports whether the build tag permits containers.
 const chaos = true

@@ -17,7 +17,7 @@ import (
 	"github.com/assay-chaos/assay/internal/run/experiment"
 )
 
-// flags are those of go test that change every test.
+// flags are the -assay.* flags of go test.
 type flags struct {
 	seed                            uint64
 	runs, jobs                      int
@@ -36,32 +36,39 @@ var given = flags{jobs: 1}
 
 func init() {
 	if !testing.Testing() {
-		return // a program with assay.Main has its own
+		return // a program that calls assay.Main has its own flags
 	}
 	f := flag.CommandLine
 	given.inspect.define(f)
-	f.StringVar(&given.explain, "assay.explain", "", "instead of testing, find the moment and the code that led to the failure in this run `directory`")
+	f.StringVar(&given.explain, "assay.explain", "",
+		"instead of testing, find the moment and the code that led to the failure in this run `directory`")
 	given.rerun.define(f)
 	f.Uint64Var(&given.seed, "assay.seed", 1, "seed of the first run of each assay.Test; the others count up from it")
-	f.IntVar(&given.runs, "assay.runs", 0, "runs of each assay.Test (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
+	f.IntVar(&given.runs, "assay.runs", 0,
+		"runs of each assay.Test (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Runs })+")")
 	f.IntVar(&given.jobs, "assay.jobs", 1, "simulated runs at a time in each assay.Test")
 	f.DurationVar(&given.during, "assay.for", 0, "continue with further seeds for this long")
-	f.DurationVar(&given.duration, "assay.duration", 0, "length of a run (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Duration })+")")
-	f.DurationVar(&given.recoverWithin, "assay.recover-within", 0, "time for every node to serve again after the faults (default: the setting's, or 1m)")
+	f.DurationVar(&given.duration, "assay.duration", 0,
+		"length of a run (default: "+usually(func(d experiment.CampaignDefaults) any { return d.Duration })+")")
+	f.DurationVar(&given.recoverWithin, "assay.recover-within", 0,
+		"time for every node to serve again after the faults (default: the setting's, or 1m)")
 	f.DurationVar(&given.startTimeout, "assay.start-timeout", 0, "time for a started node to become ready (default: the setting's, or 5m)")
-	f.StringVar(&given.world, "assay.world", "", "where to run: sim, program, docker, local (default: the test's own, or the first of these that the subject has)")
+	f.StringVar(&given.world, "assay.world", "",
+		"where to run: sim, program, docker, local (default: the test's own, "+
+			"or the first of these that the subject has)")
 	f.StringVar(&given.nemesis, "assay.nemesis", "", "faults to inject, such as partition,kill (default: the test's own)")
 	f.StringVar(&given.setting, "assay.setting", "", "the subject's setting (default: the test's own)")
 	f.StringVar(&given.claims, "assay.claims", "", "claims to check, such as linearizable (default: what the setting promises)")
 	f.Var(&given.checker, "assay.checker", "checker of linearizability: both, assay or porcupine (default: the test's own)")
 	f.BoolVar(&given.twice, "assay.twice", false, "run every simulated seed twice, and fail at the first difference")
-	f.StringVar(&given.out, "assay.out", "", "directory for the run directories of failures (default: the test's artifacts, with -artifacts)")
+	f.StringVar(&given.out, "assay.out", "",
+		"directory for the run directories of failures (default: the test's artifacts, with -artifacts)")
 }
 
-// sameFlag is a flag of the command that go test has too.
+// sameFlag matches the command's flags that go test also has.
 var sameFlag = regexp.MustCompile(`--(seed|duration|world|nemesis|setting|claims|recover-within|start-timeout|arg|env)\b`)
 
-// advice is what an error says, with the flags of go test where it names those of the command.
+// advice returns an error's text, with the command's flags replaced by those of go test.
 func advice(err error) string {
 	return textfmt.Terminal(sameFlag.ReplaceAllString(err.Error(), "-assay.$1"))
 }
@@ -74,11 +81,12 @@ func (f *flags) artifacts() bool {
 
 // otherTest reports whether the flags change what is tested.
 func (f *flags) otherTest() bool {
-	return f.world != "" || f.nemesis != "" || f.setting != "" || f.claims != "" || f.duration > 0 || f.recoverWithin > 0 || f.startTimeout > 0
+	return f.world != "" || f.nemesis != "" || f.setting != "" || f.claims != "" || f.duration > 0 ||
+		f.recoverWithin > 0 || f.startTimeout > 0
 }
 
-// replays reports whether the flags ask for one run that is known, as the printed command
-// does: then nothing else should fail first.
+// replays reports whether the flags select one known run, as a printed replay command does. Nothing else should
+// then fail first.
 func (f *flags) replays() bool { return f.runs == 1 && isSet("assay.seed") }
 
 // isSet reports whether the command line has a flag.
@@ -87,8 +95,7 @@ func isSet(name string) (set bool) {
 	return set
 }
 
-// fits refuses to go on for longer than go test lets the tests run, which would end all of
-// them with a panic.
+// fits rejects a duration beyond the timeout of go test, which would abort all tests with a panic.
 func (f *flags) fits(t *testing.T) error {
 	if end, bounded := t.Deadline(); bounded && f.during > 0 && time.Until(end) < f.during {
 		return fmt.Errorf("-assay.for=%v exceeds the time left for the tests: use a longer -timeout, or -timeout=0 for none", f.during)
@@ -96,16 +103,17 @@ func (f *flags) fits(t *testing.T) error {
 	return nil
 }
 
-// command is what runs a run again, as words.
+// command returns the command that repeats a run.
 func (k *test) command(s *experiment.Spec) []string {
 	self, seed, runs := sources.Running(), s.Seed, 1
 	if k.hunts {
 		seed, runs = k.base.Seed, k.runs
 	}
-	return slices.Concat([]string{"go", "test"}, self.Chdir(), []string{cmp.Or(self.Package, ".")}, self.Flags(), []string{"-run", k.pattern()}, k.flags.words(seed, runs))
+	return slices.Concat([]string{"go", "test"}, self.Chdir(), []string{cmp.Or(self.Package, ".")}, self.Flags(),
+		[]string{"-run", k.pattern()}, k.flags.words(seed, runs))
 }
 
-// pattern is what this test alone matches.
+// pattern returns the -run pattern that matches only this test.
 func (k *test) pattern() string {
 	var name []string
 	for _, part := range strings.Split(k.Name(), "/") {
@@ -114,7 +122,7 @@ func (k *test) pattern() string {
 	return strings.Join(name, "/")
 }
 
-// words are the flags that make some runs of a test again.
+// words returns the command line that repeats some runs of a test.
 func (f *flags) words(seed uint64, runs int) []string {
 	words := []string{"-assay.seed=" + strconv.FormatUint(seed, 10), "-assay.runs=" + strconv.Itoa(runs)}
 	for _, x := range []struct{ name, value string }{
@@ -136,7 +144,7 @@ func (f *flags) words(seed uint64, runs int) []string {
 	return words
 }
 
-// usually says what is taken in each world if nobody says otherwise.
+// usually describes a default value in each world.
 func usually(what func(experiment.CampaignDefaults) any) string {
 	var all []string
 	for _, w := range experiment.AllWorlds() {

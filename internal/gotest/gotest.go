@@ -26,7 +26,7 @@ type Option func(*options)
 
 type options struct {
 	nemesis, setting string
-	nodes            int // 0: as many as is usual
+	nodes            int // 0 means the default
 	breaks           checkers.Claim
 	worlds           []string
 	scenarioFile     string
@@ -44,18 +44,17 @@ func ScenarioFile(path string) Option    { return func(o *options) { o.scenarioF
 // Checker is documented in the module's root package.
 func Checker(engine checkers.Engine) Option { return func(o *options) { o.checker = engine } }
 
-// usualNemesis are the faults that most stores can be put under. What a world or a subject cannot
-// do is omitted.
+// usualNemesis is the default fault list. Faults that the world or the subject does not support are omitted.
 const usualNemesis = "partition,kill,power,pause,action"
 
 // test is one call of Run or Hunt in one world.
 type test struct {
 	*testing.T
 	subject *subject.Subject
-	call    string // its name, see package call
+	call    string // the name of the call; see package call
 	opts    options
 	flags   *flags
-	base    experiment.Spec // but for the seed
+	base    experiment.Spec // shared by all runs, except for the seed
 	runs    int
 	hunts   bool          // a run depends on those before it
 	shrink  time.Duration // bounds the search for a smaller run
@@ -105,7 +104,8 @@ func begin(t *testing.T, s *subject.Subject, workload string, opts []Option) (te
 	}
 	supported := experiment.Worlds(&subject.Subject{Settings: []subject.Setting{*set}})
 	worlds := worldChoice{flag: given.world, option: o.worlds, tag: chaos, taggedFile: chaos && callerIsTagged()}.among(supported)
-	if chaos && given.world == "" && o.worlds == nil && slices.Contains(supported, experiment.Docker) && !slices.Contains(worlds, experiment.Docker) {
+	if chaos && given.world == "" && o.worlds == nil && slices.Contains(supported, experiment.Docker) &&
+		!slices.Contains(worlds, experiment.Docker) {
 		t.Log(`not run in containers: add assay.Worlds("docker") or -assay.world=docker for that`)
 	}
 	return test{T: t, subject: s, call: name, opts: o, flags: &given}, worlds
@@ -117,7 +117,7 @@ func (k *test) prepare(world, workload string) error {
 	s.InSeries = false // Porcupine checks every key
 	k.runs, k.shrink = u.Runs, u.Shrink
 	if k.opts.breaks != "" {
-		k.runs = max(k.runs, 3) // the first that breaks it is the last
+		k.runs = max(k.runs, 3) // the series ends at the first broken run
 	}
 	if k.flags.runs != 0 {
 		k.runs = k.flags.runs
@@ -143,7 +143,7 @@ func (k *test) prepare(world, workload string) error {
 	return s.Validate()
 }
 
-// choose puts into a spec what options and flags ask for.
+// choose applies the options and flags to a spec.
 func (k *test) choose(s *experiment.Spec, workload string) error {
 	s.Workload, s.Setting, s.Nemesis, s.Seed = workload, k.opts.setting, k.opts.nemesis, k.flags.seed
 	s.Nodes = cmp.Or(k.opts.nodes, s.Nodes)
@@ -161,17 +161,17 @@ func (k *test) choose(s *experiment.Spec, workload string) error {
 			return fmt.Errorf("-assay.claims: %w", err)
 		}
 	default:
-		// One that nobody promises may break, which is no failure of the store.
+		// Breaking a claim that is not promised is not a failure of the store.
 		s.Promised = true
 	}
 	return nil
 }
 
-// with adds to the options of a run what all runs have.
+// with adds the options that all runs share.
 func (k *test) with(o experiment.Options) experiment.Options {
 	o.InGoTest = true
 	o.Logf, o.Building = k.Logf, func(doing string) { k.Log(doing) }
-	// In the simulator they are this test. With -test.v it says why, if it is skipped there.
+	// In the program world, this test binary is the client program. With -test.v it logs why it skips the test.
 	o.Clients = []string{"-test.v", "-test.run=" + k.pattern(), "-" + call.Flag + "=" + k.call}
 	return o
 }

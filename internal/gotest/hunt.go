@@ -19,7 +19,7 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 		return
 	}
 	k.hunts = true
-	cfg, err := k.prepareHunt(cmp.Or(append(worlds, experiment.Docker)...), workload) // which a hunt refuses, and says why
+	cfg, err := k.prepareHunt(cmp.Or(append(worlds, experiment.Docker)...), workload) // a hunt rejects docker
 	if err != nil {
 		t.Fatalf("assay: %s", advice(err))
 	}
@@ -33,7 +33,7 @@ func Hunt(t *testing.T, s *subject.Subject, workload string, opts ...Option) {
 	k.hunted(r)
 }
 
-// huntRuns is how many runs a hunt under go test has at most, unless flags say more.
+// huntRuns bounds the default number of runs in a hunt under go test.
 const huntRuns = 300
 
 func (k *test) prepareHunt(world, workload string) (cfg hunt.Config, err error) {

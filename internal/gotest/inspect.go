@@ -10,14 +10,15 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// inspectFlags are the command inspect for a run whose clients are a test binary.
+// inspectFlags provide assay inspect for a run whose clients are a test binary.
 type inspectFlags struct {
 	dir string
 	inspect.Request
 }
 
 func (i *inspectFlags) define(f *flag.FlagSet) {
-	f.StringVar(&i.dir, "assay.inspect", "", "instead of testing, replay this run `directory` of the program world and show its nodes at one instant")
+	f.StringVar(&i.dir, "assay.inspect", "",
+		"instead of testing, replay this run `directory` of the program world and show its nodes at one instant")
 	f.Func("assay.at", "the `time` for -assay.inspect (default: the violation)", i.SetAt)
 	f.Func("assay.node", "the `nodes` for -assay.inspect, by number or role (default: all)", func(text string) error {
 		i.Nodes = append(i.Nodes, strings.Split(text, ",")...)

@@ -16,7 +16,7 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// rerunFlags are the command rerun for a run that go test made.
+// rerunFlags provide assay rerun for a run that go test made.
 type rerunFlags struct {
 	dir       string
 	args, env []string
@@ -65,12 +65,14 @@ func (k *test) rerun(run *results.Run) {
 	f := k.flags
 	r, err := rerun.Run(k.Context(), rerun.Config{
 		Stored: run, Failure: failure.Of(results.Broken(run)[0]), Original: k.storedSpec(run),
-		Changes: rerun.Changes{Args: f.rerun.args, Env: f.rerun.env, Setting: f.setting, Recovery: f.rerun.recovery, RecoverWithin: f.recoverWithin, StartTimeout: f.startTimeout},
-		Runs:    f.runs, For: f.during, Jobs: f.jobs, Out: k.rerunRoot(run), Run: k.with(experiment.Options{}),
+		Changes: rerun.Changes{Args: f.rerun.args, Env: f.rerun.env, Setting: f.setting, Recovery: f.rerun.recovery,
+			RecoverWithin: f.recoverWithin, StartTimeout: f.startTimeout},
+		Runs: f.runs, For: f.during, Jobs: f.jobs, Out: k.rerunRoot(run), Run: k.with(experiment.Options{}),
 		Replay: func(dir string) []string { return rerunCommand(run.Test.Replay, dir) },
 	})
 	if r != nil {
-		text := strings.NewReplacer("--runs", "-assay.runs", "--start-timeout", "-assay.start-timeout", "--recover-within", "-assay.recover-within").Replace(r.Text(textfmt.Width))
+		text := strings.NewReplacer("--runs", "-assay.runs", "--start-timeout", "-assay.start-timeout",
+			"--recover-within", "-assay.recover-within").Replace(r.Text(textfmt.Width))
 		if r.Saved != "" {
 			text += fmt.Sprintf("Run directory:  %s\n", textfmt.Printable(r.Saved))
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/assay-chaos/assay/internal/run/trial"
 )
 
-// series is what the runs of a test have shown so far.
+// series accumulates the results of a test's runs.
 type series struct {
 	tally.Tally
 	ops, faults int
@@ -49,7 +49,9 @@ func (k *test) runAll() {
 			result := k.execute(ctx, s, o)
 			return func() bool {
 				out := result()
-				if all.add(s, out); k.opts.breaks == "" && out.Verdict == checkers.Broken || out.Result(k.opts.breaks).Verdict == checkers.Broken {
+				all.add(s, out)
+				if k.opts.breaks == "" && out.Verdict == checkers.Broken ||
+					out.Result(k.opts.breaks).Verdict == checkers.Broken {
 					last, lastSpec = out, s
 				}
 				return last == nil
@@ -92,16 +94,20 @@ func (k *test) conclude(all *series) {
 	runs, ops, faults := textfmt.Plural(all.Runs, "run"), textfmt.Plural(all.ops, "operation"), textfmt.Plural(all.faults, "fault")
 	first, last := k.base.Seed, k.base.Seed+uint64(all.Runs)-1
 	if k.opts.breaks != "" {
-		k.Fatalf("none of %s broke %s, which was expected: seeds %d to %d in the %s world, %s under %s; %d undecided", runs, k.opts.breaks, first, last, k.base.World, ops, faults, all.Undecided)
+		k.Fatalf("none of %s broke %s, which was expected: seeds %d to %d in the %s world, %s under %s; %d undecided",
+			runs, k.opts.breaks, first, last, k.base.World, ops, faults, all.Undecided)
 	}
 	if all.Status() != tally.Held {
 		report := all.outcome.Story()
 		if experiment.Simulated(k.base.World) {
 			report = k.report(all.undecided, k.command(&all.undecided))
 		}
-		k.Fatalf("%d of %s could not be decided (%s), and none broke a promise; the first has seed %d\n\n%s", all.Undecided, runs, tally.Policy, all.undecided.Seed, report)
+		k.Fatalf("%d of %s could not be decided (%s), and none broke a promise; the first has seed %d\n\n%s",
+			all.Undecided, runs, tally.Policy, all.undecided.Seed, report)
 	}
-	k.Logf("%s in the %s world, seeds %d to %d, %s under %s (%s): held %s", runs, k.base.World, first, last, ops, faults, k.base.Nemesis, checkers.ListClaims(checkers.SortClaims(all.held)))
+	k.Logf("%s in the %s world, seeds %d to %d, %s under %s (%s): held %s",
+		runs, k.base.World, first, last, ops, faults, k.base.Nemesis,
+		checkers.ListClaims(checkers.SortClaims(all.held)))
 	if note := k.base.EmulationNote(); note != "" {
 		k.Log(note)
 	}
@@ -115,7 +121,7 @@ func (k *test) conclude(all *series) {
 	}
 }
 
-// unpromised are the claims that are made of the setting, but not under these faults.
+// unpromised returns the setting's claims that are not promised under these faults.
 func (k *test) unpromised() []checkers.Claim {
 	d, err := k.base.Deployed()
 	if err != nil || !k.base.Promised {

@@ -141,8 +141,8 @@ func Worlds(of *subject.Subject) []string { return experiment.Worlds(of) }
 //
 //	type Ability struct {
 //		Fault     nemesis.Spec // with its variant, if the kind has any
-//		Refusal   error        // nil: it can
-//		Mechanism string       // by which it is done, where the world has a choice
+//		Refusal   error        // nil if the fault can be injected
+//		Mechanism string       // how it is injected, if the world has several mechanisms
 //	}
 //	func (a Ability) Reason() string
 //	func (a Ability) Requirement() string

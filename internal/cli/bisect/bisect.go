@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// Answer is what a test says of a commit.
+// Answer is the result of testing a commit.
 type Answer string
 
 // The answers.
@@ -25,10 +25,10 @@ const (
 // Test judges a commit, which is given as its short hash and subject, and is checked out in dir.
 type Test func(commit, dir string) Answer
 
-// Run returns the first bad commit after good and up to bad, as its short hash and subject; several
-// if skipped commits leave it open. dir is in the repository, and the test gets the same place
-// in the clone. Both ends are tested first: it is an error if they are not as they are said to be.
-// It takes 2 + log2(commits) tests if none is skipped.
+// Run returns the first bad commit after good and up to bad, as its short hash and subject. It returns several
+// candidates if commits were skipped. dir is in the repository, and the test gets the same directory of the
+// clone. Both ends are tested first, and an unexpected result is an error. Without skips, Run takes 2 +
+// log2(commits) tests.
 func Run(ctx context.Context, dir, good, bad string, test Test) ([]string, error) {
 	clone, err := os.MkdirTemp("", "assay-bisect-")
 	if err != nil {
@@ -67,7 +67,7 @@ func (s *search) git(args ...string) string {
 	var complaint strings.Builder
 	cmd := exec.CommandContext(s.ctx, "git", args...)
 	cmd.Dir, cmd.Stderr = s.repo, &complaint
-	// In a hook these name the user's checkout.
+	// In a Git hook, these variables point to the user's checkout.
 	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(v string) bool {
 		name, _, _ := strings.Cut(v, "=")
 		return name == "GIT_DIR" || name == "GIT_WORK_TREE" || name == "GIT_INDEX_FILE"

@@ -1,6 +1,6 @@
-// Package gctuning tunes the collector for programs that make many short runs. Such a program
-// keeps a few megabytes and drops as many with each run, so by default it collects several times
-// a run, and gives pages back to the kernel that it needs again at once.
+// Package gctuning tunes the garbage collector for programs that make many short runs. Their live heap is a few
+// megabytes, and each run allocates as much again. By default they would collect several times per run, and
+// release pages that they need again at once.
 package gctuning
 
 import (
@@ -8,14 +8,13 @@ import (
 	"runtime"
 )
 
-// room is how much more garbage may lie about.
+// room is the additional garbage that may accumulate.
 const room = 64 << 20
 
-// LetWait makes collections rare until end is called. It does nothing if GOGC or GOMEMLIMIT
-// say what the user wants.
+// LetWait makes collections rare until end is called. It does nothing if GOGC or GOMEMLIMIT is set.
 //
-// It holds a block that is never touched: that takes no memory, but the collector counts it as
-// live. So the heap grows by a fixed amount, where a greater GOGC would multiply that of a large run.
+// It allocates a ballast that is never touched, so it uses no memory but counts as live. The heap then grows by
+// a fixed amount, whereas a higher GOGC would multiply the heap of a large run.
 func LetWait() (end func()) {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return func() {}

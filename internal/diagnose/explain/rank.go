@@ -162,9 +162,11 @@ func rank(t *tally, w *witness) (suspects []rundir.Suspect, executed int) {
 		return cmp.Or(order(a, b), cmp.Compare(rounded(a.calls), rounded(b.calls)), cmp.Compare(a.block.Function, b.block.Function))
 	})
 	for i, f := range all[:min(len(all), rundir.MaxSuspects)] {
-		s := rundir.Suspect{Rank: i + 1, Function: f.block.Function, File: f.block.File, Line: f.block.Line, Evidence: f.strength.evidence(),
-			Score: rounded(f.score), Low: rounded(f.low()), High: rounded(min(1, f.score+confidence.Deviations(1)*f.standardError)),
-			Significant: f.score > confidence.Deviations(distinct)*f.standardError, Failing: rounded(f.failing), Passing: rounded(f.passing)}
+		s := rundir.Suspect{Rank: i + 1, Function: f.block.Function, File: f.block.File, Line: f.block.Line,
+			Evidence: f.strength.evidence(), Score: rounded(f.score),
+			Low: rounded(f.low()), High: rounded(min(1, f.score+confidence.Deviations(1)*f.standardError)),
+			Significant: f.score > confidence.Deviations(distinct)*f.standardError,
+			Failing:     rounded(f.failing), Passing: rounded(f.passing)}
 		if f.strength == atWrite {
 			s.Line = w.wrote[s.Function]
 		}

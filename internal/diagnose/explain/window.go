@@ -87,7 +87,8 @@ func (x *explainer) addMessages(ctx context.Context, w *rundir.Rise) error {
 			messages.of(shape).earlier++
 			return
 		}
-		messages.add(rundir.Occurrence{At: at, Kind: e.Kind, Node: e.Node, Text: textfmt.Clip(secrets.Text(messageText(&e)), maxText), Count: 1}, shape)
+		messages.add(rundir.Occurrence{At: at, Kind: e.Kind, Node: e.Node,
+			Text: textfmt.Clip(secrets.Text(messageText(&e)), maxText), Count: 1}, shape)
 	}})
 	if err == nil {
 		w.Messages = messages.first(func(a, b *group) int { return cmp.Or(a.earlier-b.earlier, cmp.Compare(a.At, b.At)) })

@@ -42,7 +42,7 @@ type Inspection struct {
 	Request
 	nodes   []int // ascending
 	at      int64
-	why     string // that instant was chosen; "" if the user chose it
+	why     string // the reason for that instant; "" if the user chose it
 	stored  *results.Run
 	replay  *history.History
 	states  []instrument.NodeState
@@ -58,7 +58,8 @@ type Inspection struct {
 func Check(run *results.Run) error {
 	switch {
 	case run.Test.World != experiment.Program:
-		return fmt.Errorf("%s ran in the %s world, and only runs of the %s world can be inspected", run.Path, textfmt.Printable(run.Test.World), experiment.Program)
+		return fmt.Errorf("%s ran in the %s world, and only runs of the %s world can be inspected",
+			run.Path, textfmt.Printable(run.Test.World), experiment.Program)
 	case run.History == nil || run.Verdicts == nil || run.Verdicts.HistoryHash == "":
 		return fmt.Errorf("%s was not finished, so a replay cannot be compared with it", run.Path)
 	case !run.Verdicts.Judged(run.History):
@@ -82,7 +83,8 @@ func Run(ctx context.Context, run *results.Run, spec experiment.Spec, o experime
 	case in.at < -start:
 		return nil, beforeBoot(in.at, start)
 	case snapshot.Nodes == nil:
-		return nil, fmt.Errorf("%s s is after the end of the replay, at %s s", timeline.Seconds(in.at), timeline.Seconds(int64(snapshot.Ended)-start))
+		return nil, fmt.Errorf("%s s is after the end of the replay, at %s s",
+			timeline.Seconds(in.at), timeline.Seconds(int64(snapshot.Ended)-start))
 	}
 	if in.states = snapshot.Nodes; in.nodes == nil {
 		for node, n := range in.states {
@@ -147,7 +149,8 @@ func storedStart(run *results.Run) (start int64, known bool) {
 func (in *Inspection) takeSnapshot(ctx context.Context, spec experiment.Spec, o experiment.Options) (*instrument.Snapshot, int64, error) {
 	start, _ := storedStart(in.stored)
 	for range 2 {
-		snapshot := &instrument.Snapshot{At: time.Duration(start + min(in.at, history.Never-start)), WithFiles: in.Disk != "" || !in.Goroutines}
+		snapshot := &instrument.Snapshot{At: time.Duration(start + min(in.at, history.Never-start)),
+			WithFiles: in.Disk != "" || !in.Goroutines}
 		o.Snapshots = []*instrument.Snapshot{snapshot}
 		out, err := experiment.Execute(ctx, spec, o)
 		// A run that failed is worth inspecting, if it fails again.
@@ -165,7 +168,8 @@ func (in *Inspection) takeSnapshot(ctx context.Context, spec experiment.Spec, o 
 		in.rebuilt = out.Record().Programs.Nodes != in.stored.Test.Programs.Nodes
 		return snapshot, start, nil
 	}
-	return nil, 0, errors.New("two replays started their clients at different times: the simulation is not deterministic, please report this")
+	return nil, 0, errors.New("two replays started their clients at different times: " +
+		"the simulation is not deterministic, please report this")
 }
 
 // Matches reports whether the replay's history is the stored one up to the inspected instant.

@@ -28,7 +28,8 @@ func (in *Inspection) Text(width int) string {
 		n := &in.states[node]
 		fmt.Fprintf(&b, "\nnode %d: %s\n", node, stateText(n))
 		for _, f := range timeline.ActiveAt(in.replay, in.at, node) {
-			b.WriteString(textfmt.Wrap(width, "  fault  ", textfmt.Spaces(9), textfmt.Printable(optext.FaultName(f))+", since "+textfmt.Seconds(f.Start, 3)+" s"))
+			b.WriteString(textfmt.Wrap(width, "  fault  ", textfmt.Spaces(9),
+				textfmt.Printable(optext.FaultName(f))+", since "+textfmt.Seconds(f.Start, 3)+" s"))
 		}
 		if !in.Goroutines {
 			b.WriteString(fileTable(n))
@@ -52,7 +53,7 @@ func (in *Inspection) exportPattern(view string) string {
 	return textfmt.Printable(filepath.Join(in.Disk, node, view))
 }
 
-// comparison says how far the replay is the stored run.
+// comparison describes how far the replay matches the stored run.
 func (in *Inspection) comparison() (text string) {
 	switch from := timeline.Seconds(in.differs); {
 	case in.differs == history.Never:
@@ -66,7 +67,8 @@ func (in *Inspection) comparison() (text string) {
 	case in.rebuilt:
 		text += " The nodes' programs have changed since the run; files and lines refer to the present sources."
 	case in.differs != history.Never:
-		text += fmt.Sprintf(" The nodes' programs are unchanged, but assay or the clients may not be (recorded by %s).", textfmt.Printable(in.stored.Test.Assay.String()))
+		text += fmt.Sprintf(" The nodes' programs are unchanged, "+
+			"but assay or the clients may not be (recorded by %s).", textfmt.Printable(in.stored.Test.Assay.String()))
 	}
 	return text
 }

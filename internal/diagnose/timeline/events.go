@@ -56,7 +56,8 @@ func faultEvents(f *history.Fault) []Entry {
 		if !f.Effect.OK {
 			result = " was not verified to take effect: "
 		}
-		all = append(all, Entry{At: max(f.Start, f.Effect.At), Kind: Fault, Node: -1, Nodes: nodes, Confirms: f.Effect.OK, Text: name + result + textfmt.Clip(f.Effect.Evidence, maxEvidence)})
+		all = append(all, Entry{At: max(f.Start, f.Effect.At), Kind: Fault, Node: -1, Nodes: nodes,
+			Confirms: f.Effect.OK, Text: name + result + textfmt.Clip(f.Effect.Evidence, maxEvidence)})
 	}
 	end := " is healed"
 	if !f.Recovery.OK {
@@ -101,7 +102,8 @@ func nodeEvents(a *harness.Account) (all []Entry) {
 	for _, r := range a.Rejoins {
 		text := fmt.Sprintf("node %d restarted after fault #%d and is ready", r.Node, r.Fault)
 		if r.Error != "" {
-			text = fmt.Sprintf("node %d restarted after fault #%d and did not become ready: %s", r.Node, r.Fault, textfmt.Clip(r.Error, maxEvidence))
+			text = fmt.Sprintf("node %d restarted after fault #%d and did not become ready: %s",
+				r.Node, r.Fault, textfmt.Clip(r.Error, maxEvidence))
 		}
 		all = append(all, Entry{At: r.To, Kind: Restart, Node: r.Node, Text: text})
 	}

@@ -86,7 +86,8 @@ func (l *logFile) excerpt(moments []int64, budget int64) (entries []Entry, err e
 				at = max(last, l.time(0))
 			}
 			size := textfmt.Plural(int(s.from-done), "byte")
-			entries = append(entries, Entry{At: at, Kind: Gap, Node: l.node, Text: fmt.Sprintf("%s of node %d's log omitted", size, l.node)})
+			entries = append(entries, Entry{At: at, Kind: Gap, Node: l.node,
+				Text: fmt.Sprintf("%s of node %d's log omitted", size, l.node)})
 		}
 		for next := l.entries(s.from, s.to, All, nil); ; {
 			e, ok, err := next()

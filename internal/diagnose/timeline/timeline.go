@@ -34,7 +34,7 @@ const (
 	Phase   Kind = "phase"   // a phase begins, or the clients stop
 	Fault   Kind = "fault"   // a fault begins, or is seen to take effect
 	Heal    Kind = "heal"    // a fault is healed
-	Crash   Kind = "crash"   // a process ends unasked
+	Crash   Kind = "crash"   // a process exits unexpectedly
 	Restart Kind = "restart" // a restarted node is ready
 	Loss    Kind = "loss"    // a part of the test environment fails; not a loss of data
 	Step    Kind = "step"    // an operation of a counterexample begins or ends
@@ -175,7 +175,8 @@ func (t *Timeline) align() (timed bool, start int64) {
 	case info == nil && run.Trace != nil && run.Trace.Wall >= oldEpoch:
 		t.Aligned, start = true, run.Trace.Wall-oldEpoch
 	default:
-		t.note("The logs cannot be aligned with the history, because the run did not record the offset. Log times count from the start of the cluster, and are too late by the time that it took to become ready.")
+		t.note("The logs cannot be aligned with the history, because the run did not record the offset. " +
+			"Log times count from the start of the cluster, and are too late by the time that it took to become ready.")
 	}
 	return timed, start
 }

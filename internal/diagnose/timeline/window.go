@@ -80,19 +80,24 @@ func (t *Timeline) focusOn(v Violation) Focus {
 	case m.Evidence == violation.Crash:
 		return Focus{around, fmt.Sprintf("around the crash of node %d", m.Nodes[0]), []int64{m.At}}
 	case r.Claim == checkers.Recovers && healed != nil:
-		return Focus{Window{healed.Start - lead, healed.End + afterHealing}, "around the last fault, after which the system did not recover", append(steps, healed.Start, healed.End)}
+		return Focus{Window{healed.Start - lead, healed.End + afterHealing},
+			"around the last fault, after which the system did not recover", append(steps, healed.Start, healed.End)}
 	case claim.Replicas || r.Lost > 0: // The write can be lost at any later time.
 		if steps == nil {
 			steps = lastWrite(h, r.Key)
 		}
 		if steps != nil {
-			return Focus{Window{slices.Min(steps) - lead, End}, fmt.Sprintf("from before the write that broke %s, which shows only at the end", r.Claim), append(steps, h.End())}
+			return Focus{Window{slices.Min(steps) - lead, End},
+				fmt.Sprintf("from before the write that broke %s, which shows only at the end", r.Claim),
+				append(steps, h.End())}
 		}
 	case steps != nil:
 		return Focus{Window{slices.Min(steps) - lead, slices.Max(steps) + trail}, fmt.Sprintf("around the violation of %s", r.Claim), steps}
 	}
 	if i := slices.IndexFunc(h.Phases, func(p history.Phase) bool { return p.Name == history.PhaseFaults }); i >= 0 && !claim.Told {
-		return Focus{Window{h.Phases[i].Start - lead, End}, fmt.Sprintf("from before the first fault, because no operation shows when %s broke", r.Claim), t.faultMoments()}
+		return Focus{Window{h.Phases[i].Start - lead, End},
+			fmt.Sprintf("from before the first fault, because no operation shows when %s broke", r.Claim),
+			t.faultMoments()}
 	}
 	return Focus{Window: All, Moments: t.faultMoments()}
 }

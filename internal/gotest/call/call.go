@@ -1,5 +1,5 @@
-// Package call names the calls of assay.Test. In the world of programs the clients are the
-// same test once more, which has to find the call that started them.
+// Package call names the calls of assay.Test. In the program world, a second copy of the test serves the
+// clients, and must find the call that started it.
 package call
 
 import (
@@ -8,11 +8,11 @@ import (
 	"testing"
 )
 
-// Flag tells the clients' program the name of its call.
+// Flag passes the name of the call to the client program.
 const Flag = "assay.call"
 
 type caller struct {
-	test    *testing.T // and not its name: with -count a test begins anew
+	test    *testing.T // not its name, which -count repeats
 	subject string
 }
 

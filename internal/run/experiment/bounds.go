@@ -30,8 +30,8 @@ func (s *Spec) checkRanges() error {
 	return rangecheck.First(append(errs, s.boundSchedule())...)
 }
 
-// boundSchedule refuses a schedule that no nemesis draws: faults outside the fault
-// phase, out of order, or on nodes that there are not.
+// boundSchedule rejects a schedule with faults that are outside the fault phase, out of order, or on nodes that
+// do not exist.
 func (s *Spec) boundSchedule() error {
 	nodes := s.Nodes + nemesis.Spares(s.Nodes, s.Schedule)
 	if nodes > MaxNodes {
@@ -65,13 +65,12 @@ func (s *Spec) boundEpisode(e harness.Episode, last time.Duration, nodes int) er
 	return nil
 }
 
-// What a run takes of memory, measured with GODEBUG's defaults; see Memory.
+// The memory use of a run, measured with the default GODEBUG; see Memory.
 const (
-	bytesPerOp     = 400 // recorded, indexed, and judged
+	bytesPerOp     = 400 // recorded, indexed and checked
 	bytesPerRecord = 400 // of one key at one node
 	bytesPerClient = 64 << 10
-	// opsPerClient is how many operations one client does in a second if nothing
-	// holds it back: the fastest take half a millisecond.
+	// opsPerClient is the maximum rate of one client per second. The fastest operations take half a millisecond.
 	opsPerClient = 2000
 )
 
@@ -90,7 +89,7 @@ func (s *Spec) meanRate() float64 {
 	return s.Rate * (1 + share*float64(s.Burst-1))
 }
 
-// mostOps is how many operations a run can have.
+// mostOps returns an upper bound on the operations of a run.
 func (s *Spec) mostOps() float64 {
 	rate := s.meanRate()
 	if most := float64(s.Clients) * opsPerClient; rate == 0 || rate > most {
@@ -114,6 +113,7 @@ func (s *Spec) FitsMemory(runs int) error {
 	if runs > 1 {
 		at = fmt.Sprintf(", %d of them at a time", runs)
 	}
-	return fmt.Errorf("up to %.0f operations on %d keys%s need about %.0f GiB of memory, but this machine has %.0f: use a shorter --duration, a lower --rate, fewer --keys, or --max-ops",
+	return fmt.Errorf("up to %.0f operations on %d keys%s need about %.0f GiB of memory, but this machine has %.0f: "+
+		"use a shorter --duration, a lower --rate, fewer --keys, or --max-ops",
 		s.mostOps(), s.Keys, at, need/gib, have/gib)
 }

@@ -60,13 +60,17 @@ func (d *deployment) selectClaims() []checkers.Claim {
 	}
 	// A disk that hangs leaves its node running, so the others may wait for it however long it hangs.
 	if d.given.Freeze || slices.ContainsFunc(d.faults, func(f nemesis.Spec) bool { return f.Traits().Any(harness.HangsDisk) }) {
-		candidates = append(candidates, checkers.ClaimsWhere(func(c checkers.Definition) bool { return c.Stillness != nil && d.workload.CanJudge(c.Claim) })...)
+		candidates = append(candidates, checkers.ClaimsWhere(func(c checkers.Definition) bool {
+			return c.Stillness != nil && d.workload.CanJudge(c.Claim)
+		})...)
 	}
 	selected := slices.DeleteFunc(candidates, func(c checkers.Claim) bool { return !d.deployed.Expect(c).Holds })
 	switch {
 	case d.given.Promised:
 	case d.workload.Claims != nil:
-		selected = slices.Concat(selected, d.workload.Claims, slices.DeleteFunc(slices.Clone(d.setting.Claimed), func(c checkers.Claim) bool { return !d.workload.CanJudge(c) }))
+		uncheckable := func(c checkers.Claim) bool { return !d.workload.CanJudge(c) }
+		claimed := slices.DeleteFunc(slices.Clone(d.setting.Claimed), uncheckable)
+		selected = slices.Concat(selected, d.workload.Claims, claimed)
 	default:
 		selected = append(selected, d.claimedOfSetting()...)
 	}
@@ -120,7 +124,9 @@ func (d *deployment) informationalAmong(claims []checkers.Claim) []checkers.Clai
 func (s *Spec) Answered() []checkers.Claim { return withAlwaysChecked(s.Claimed(), s.Watched()) }
 
 func withAlwaysChecked(claims, watched []checkers.Claim) []checkers.Claim {
-	return append(slices.DeleteFunc(append(checkers.AlwaysClaims(), watched...), func(c checkers.Claim) bool { return slices.Contains(claims, c) }), claims...)
+	listed := func(c checkers.Claim) bool { return slices.Contains(claims, c) }
+	implicit := slices.DeleteFunc(append(checkers.AlwaysClaims(), watched...), listed)
+	return append(implicit, claims...)
 }
 
 // Expect returns what is expected of a claim in the run.
@@ -176,7 +182,8 @@ func (r *Run) judgeOptions() checkers.JudgeOptions {
 	o.Recovery.Within, _ = s.waits(d)
 	o.Recovery.Lingers, o.Progress.Recovery = nemesis.Lingering(r.schedule), o.Recovery.Within
 	if d.SpuriousCAS {
-		for _, reading := range []*checkers.Options{&o.Linearizable, &o.Fresh, &o.Values, &o.Durability.Options, &o.Sessions.Options, &o.Staleness.Options} {
+		for _, reading := range []*checkers.Options{&o.Linearizable, &o.Fresh, &o.Values, &o.Durability.Options,
+			&o.Sessions.Options, &o.Staleness.Options} {
 			reading.FailedCAS = checkers.SpuriousFailedCAS
 		}
 	}

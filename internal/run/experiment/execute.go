@@ -117,7 +117,8 @@ func (r *Run) sampleInterval(o *Options) time.Duration {
 
 func (r *Run) executeOnce(ctx context.Context, o Options) (out *trial.Outcome, err error) {
 	if (o.Cover != nil || o.Calls != nil) && !r.world.Compiled {
-		return nil, fmt.Errorf("the code of the nodes cannot be observed %s: coverage and traces of calls need the %s world", r.world.Where, Program)
+		return nil, fmt.Errorf("the code of the nodes cannot be observed %s: "+
+			"coverage and traces of calls need the %s world", r.world.Where, Program)
 	}
 	if o.Snapshots != nil && !r.world.Compiled {
 		return nil, fmt.Errorf("snapshots of the nodes need the %s world", Program)
@@ -205,7 +206,8 @@ func (r *Run) harnessTest() (harness.Test, error) {
 	}
 	t := harness.Test{Name: s.nameWith(&r.deployed), Seed: s.Seed, System: w.Over(system),
 		Workload: w.Workload, Faults: r.schedule,
-		Clients: s.Clients, MoveEvery: s.MoveEvery, Burst: float64(s.Burst), OpTimeout: s.OpTimeout, Before: s.Before, During: s.During, Recovery: s.Recovery, Forks: s.Forks,
+		Clients: s.Clients, MoveEvery: s.MoveEvery, Burst: float64(s.Burst), OpTimeout: s.OpTimeout, Before: s.Before,
+		During: s.During, Recovery: s.Recovery, Forks: s.Forks,
 		Invariants: invariants, Cutoff: s.Cutoff}
 	if slices.Contains(r.claims, checkers.ConvergesWhenRead) {
 		t.ReadBack = r.workload.Kinds[0]

@@ -56,7 +56,8 @@ func (d *deployment) checkOverride() error {
 	for _, text := range all {
 		switch {
 		case secrets.Text(text) != text:
-			return errors.New("--arg or --env contains a secret of the subject, which the run directory would store: pass it in the subject instead")
+			return errors.New("--arg or --env contains a secret of the subject, " +
+				"which the run directory would store: pass it in the subject instead")
 		case strings.ContainsRune(text, 0):
 			return fmt.Errorf("--arg or --env %q contains a NUL character", text)
 		}

@@ -12,8 +12,8 @@ import (
 // Ability says whether a fault can be injected into a setting in a world.
 type Ability struct {
 	Fault     nemesis.Spec // with its variant, if the kind has any
-	Refusal   error        // nil: it can
-	Mechanism string       // by which it is done, where the world has a choice
+	Refusal   error        // nil if the fault can be injected
+	Mechanism string       // how it is injected, if the world has several mechanisms
 }
 
 // Requirement returns what the fault needs from a real kernel, or "" if no real kernel can inject it.
@@ -89,7 +89,7 @@ func (r *Run) probe(ctx context.Context, all []Ability, faultyDisks bool) error 
 		}
 	}
 	if err != nil {
-		return nil // it starts on plain disks, so only these faults are lost
+		return nil // the cluster starts on plain disks, so only disk faults are unavailable
 	}
 	return w.Close(context.WithoutCancel(ctx))
 }

@@ -47,7 +47,8 @@ func (s *Spec) Resolve() (*Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Run{deployment: d, spec: d.given.withWaitsOf(&d.deployed), schedule: schedule, claims: claims, informational: d.informationalAmong(claims)}, nil
+	return &Run{deployment: d, spec: d.given.withWaitsOf(&d.deployed), schedule: schedule, claims: claims,
+		informational: d.informationalAmong(claims)}, nil
 }
 
 func (s *Spec) deploy() (d *deployment, err error) {

@@ -19,17 +19,16 @@ import (
 	"github.com/assay-chaos/assay/results"
 )
 
-// This file makes the space-time diagram of a simulated run that broke a claim:
-// the run is made again, which gives the same history, and this time it is written
-// down what the operations that contradict each other lead to at the nodes.
+// This file records the space-time diagram of a simulated run that broke a claim. The run is repeated, and the
+// events that the counterexample's operations cause are collected.
 
 const (
 	tracePad  = 2 * time.Millisecond
-	traceMost = 4000 // events; a picture of more shows nothing
+	traceMost = 4000 // events; a larger diagram is unreadable
 )
 
-// collector returns what notes the messages around a violation that is known; nil if there is
-// none that operations show.
+// collector returns a collector for the messages around a known violation, or nil if no violation has
+// operations.
 func (r *Run) collector(known *trial.Outcome, test *harness.Test) *collector {
 	if known == nil {
 		return nil
@@ -40,7 +39,7 @@ func (r *Run) collector(known *trial.Outcome, test *harness.Test) *collector {
 	}
 	c := newCollector(known.Run, v.Key, ops, r.spec.Clients)
 	if claim, _ := checkers.Define(v.Claim); claim.Replicas {
-		c.to, c.end = math.MaxInt64, math.MaxInt64 // what was written may be lost long after
+		c.to, c.end = math.MaxInt64, math.MaxInt64 // a write may be lost much later
 	}
 	c.system = test.System
 	if d, ok := r.deployed.System.(sim.Describer); ok {
@@ -49,7 +48,7 @@ func (r *Run) collector(known *trial.Outcome, test *harness.Test) *collector {
 	return c
 }
 
-// noted returns what returns the messages once the run is over; nil if nobody notes them.
+// noted returns a function that gives the trace after the run, or nil for a nil collector.
 func (c *collector) noted() func() *results.Trace {
 	if c == nil {
 		return nil
@@ -60,19 +59,18 @@ func (c *collector) noted() func() *results.Trace {
 	}
 }
 
-// collector keeps what some operations lead to, and what the nodes hold meanwhile.
+// collector records the events that selected operations cause, and the nodes' values during that time.
 //
-// A node acts only when something happens to it: what it sends then was led to by that. Where
-// it waits for its disk first, it is led to by what the node had not answered when it asked the
-// disk to sync.
+// A node acts only on an input, so its messages are attributed to that input. Messages after a sync are
+// attributed to the inputs that were unanswered when the sync was requested.
 type collector struct {
 	world    *sim.World
-	system   harness.System // says what a node holds
+	system   harness.System // inspects the nodes' values
 	describe func(msg any) (key, label, version string)
 	history  *history.History
 	start    int64 // the world's time at the history's time 0
-	from, to int64 // of the history's time: what is kept
-	end      int64 // after it only what the operations led to is
+	from, to int64 // the recorded window, on the history's clock
+	end      int64 // later events are recorded only if the operations caused them
 	told     []toldOp
 	trace    results.Trace
 	writes   int // to files
@@ -80,24 +78,23 @@ type collector struct {
 	calls   map[uint64]int                // the operation of a client's request, by its number
 	keys    map[string]bool               // the store's keys that the operations use
 	sent    map[uint64]results.TraceEvent // messages
-	waiting map[int][]cause               // what a node has taken in and not answered, since it last asked for a sync
+	waiting map[int][]cause               // by node, the unanswered inputs since its last sync request
 	syncs   map[[2]uint64][]cause         // what waits for a sync, by node and token
 
-	acting  int // the node to which something has just happened; -1: none
+	acting  int // the node that received the latest input, or -1
 	acted   results.TraceEvent
-	led     []cause // to what it does
-	synced  bool    // it is the end of a sync
+	led     []cause // the causes of that input
+	synced  bool    // that input is a completed sync
 	holding []string
 }
 
-// toldOp is an operation of the violation, and when its worker was busy with it.
+// toldOp is an operation of the counterexample, with the interval in which its worker ran it.
 type toldOp struct {
 	op, worker  int
 	from, until int64
 }
 
-// cause is an operation that has led to something at a node, through a message of
-// another one or (-1) by its client's request.
+// cause is an operation that reached a node, from another node or (-1) from its client.
 type cause struct{ op, from int }
 
 func newCollector(run *harness.Result, key int32, ops []int, clients int) *collector {
@@ -111,7 +108,7 @@ func newCollector(run *harness.Result, key int32, ops []int, clients int) *colle
 	for _, i := range ops {
 		o := &h.Ops[i]
 		t := toldOp{op: i, worker: int(o.Process) % clients, from: o.Call, until: o.Return}
-		if o.Return == history.Never { // then until its client does something else
+		if o.Return == history.Never { // it lasts until the client's next operation
 			for j := i + 1; j < len(h.Ops); j++ {
 				if p := &h.Ops[j]; int(p.Process)%clients == t.worker {
 					t.until = p.Call
@@ -129,7 +126,7 @@ func newCollector(run *harness.Result, key int32, ops []int, clients int) *colle
 	return c
 }
 
-// nameOf describes the messages of a system that is no [sim.Describer].
+// nameOf describes the messages of a system that is not a [sim.Describer].
 func nameOf(msg any) (key, label, version string) {
 	if s, ok := msg.(fmt.Stringer); ok {
 		return "", s.String(), ""
@@ -138,14 +135,14 @@ func nameOf(msg any) (key, label, version string) {
 	return "", label[strings.LastIndexAny(label, ".*")+1:], ""
 }
 
-// take is told of every event. Nodes act in between.
+// take receives every event of the sim world. Nodes run between its calls.
 func (c *collector) take(e sim.Event) {
 	if !c.covers(e.At) {
 		return
 	}
 	t := c.event(e)
 	switch e.Kind {
-	case sim.EventSend, sim.EventDrop, sim.EventReply, sim.EventSync: // of a node that acts
+	case sim.EventSend, sim.EventDrop, sim.EventReply, sim.EventSync: // outputs of the acting node
 	default:
 		c.look(t.At)
 		c.acting, c.led, c.synced = -1, nil, false
@@ -180,13 +177,13 @@ func (c *collector) take(e sim.Event) {
 // covers reports whether a time of the world is near enough to the violation.
 func (c *collector) covers(at int64) bool { return c.from <= at-c.start && at-c.start <= c.to }
 
-// event returns what is kept of an event.
+// event converts an event to its stored form.
 func (c *collector) event(e sim.Event) results.TraceEvent {
 	return results.TraceEvent{At: e.At - c.start, Kind: e.Kind.String(), Node: e.Node, Peer: e.Peer,
 		ID: e.ID, Note: e.Note}
 }
 
-// ofPrograms has a world of programs say what the operations led to.
+// ofPrograms returns the collector's tracer for the program world.
 func (c *collector) ofPrograms() *instrument.Trace {
 	if c == nil {
 		return nil
@@ -253,7 +250,7 @@ func (c *collector) elsewhere(message []byte) bool {
 // syncOf names a sync by node and token.
 func syncOf(e sim.Event) [2]uint64 { return [2]uint64{uint64(e.Node), e.ID} }
 
-// call says to which operation a client's request or its answer belongs.
+// call attributes a client's request or its response to an operation.
 func (c *collector) call(t *results.TraceEvent, kind sim.EventKind, key string) {
 	if kind == sim.EventAsk {
 		if op := c.opOf(t.Peer, t.At); op >= 0 {
@@ -271,7 +268,7 @@ func (c *collector) call(t *results.TraceEvent, kind sim.EventKind, key string) 
 	}
 }
 
-// message says which operations have led to a message between nodes.
+// message attributes a message between nodes to operations.
 func (c *collector) message(t *results.TraceEvent, kind sim.EventKind, key string) {
 	if kind == sim.EventSend {
 		t.Ops = c.ledTo(t.Peer, key)
@@ -284,7 +281,7 @@ func (c *collector) message(t *results.TraceEvent, kind sim.EventKind, key strin
 	}
 }
 
-// opOf is the operation of the violation with which a worker is busy, -1 if it is not.
+// opOf returns the counterexample's operation that a worker is running, or -1.
 func (c *collector) opOf(worker int, at int64) int {
 	for _, t := range c.told {
 		if t.worker == worker && t.from <= at && (at < t.until || t.from == t.until) {
@@ -294,7 +291,7 @@ func (c *collector) opOf(worker int, at int64) int {
 	return -1
 }
 
-// act notes that something has come to a node, from another one or from a client.
+// act records that a node received an input from another node or a client.
 func (c *collector) act(t *results.TraceEvent, from int) {
 	for _, op := range t.Ops {
 		c.led = append(c.led, cause{op, from})
@@ -303,10 +300,10 @@ func (c *collector) act(t *results.TraceEvent, from int) {
 	c.waiting[t.Node] = append(c.waiting[t.Node], c.led...)
 }
 
-// ledTo says which operations have led to a message that the acting node sends.
+// ledTo returns the operations that caused a message from the acting node.
 func (c *collector) ledTo(to int, key string) []int {
 	if key != "" && !c.keys[key] {
-		return nil // it has seen to other keys at the same time
+		return nil // the node handled other keys in the same step
 	}
 	if !c.synced {
 		c.answered(c.acting, to)
@@ -315,7 +312,7 @@ func (c *collector) ledTo(to int, key string) []int {
 	return opsOf(slices.DeleteFunc(slices.Clone(c.led), func(x cause) bool { return x.from >= 0 && x.from != to }))
 }
 
-// answered notes that a node has answered at once what has just come to it.
+// answered records that a node answered its latest input immediately.
 func (c *collector) answered(node, to int) {
 	c.waiting[node] = slices.DeleteFunc(c.waiting[node], func(x cause) bool { return x.from == to && slices.Contains(c.led, x) })
 }
@@ -329,8 +326,8 @@ func opsOf(causes []cause) []int {
 	return slices.Compact(ops)
 }
 
-// look notes what the node that has acted holds now, if that is something else than
-// before. The message that did it belongs to the picture, whoever sent it.
+// look records the acting node's value if it has changed. The diagram then includes the message that changed it,
+// even if no selected operation caused that message.
 func (c *collector) look(at int64) {
 	if c.trace.Key < 0 || c.world == nil { // nodes start before there is a world to ask
 		return
@@ -354,7 +351,7 @@ func (c *collector) look(at int64) {
 	}
 }
 
-// held keeps what a node holds if it did not hold it before.
+// held records a node's value if it has changed, and reports whether it has.
 func (c *collector) held(t results.TraceEvent) bool {
 	var held []harness.Replica
 	err := c.world.Observe(context.Background(), func(ctx context.Context) (err error) {
@@ -362,7 +359,7 @@ func (c *collector) held(t results.TraceEvent) bool {
 		return err
 	})
 	if err != nil || len(held) != 1 || held[0].Elsewhere {
-		return false // it does not run, or is no replica
+		return false // the node is down, or is not a replica
 	}
 	t.Kind, t.Label, t.Version = "held", "nothing", held[0].Stamp
 	if held[0].Present {
@@ -382,7 +379,7 @@ func (c *collector) keep(t results.TraceEvent) {
 		if t.At > c.end {
 			return
 		}
-		most /= 2 // the rest is for what is told
+		most /= 2 // the rest is reserved for the counterexample's operations
 	}
 	if len(c.trace.Events) >= most {
 		c.trace.Cut = true

@@ -40,7 +40,8 @@ func (s *Spec) validate() (*deployment, []checkers.Claim, error) {
 		return nil, nil, err
 	}
 	claims := d.selectClaims()
-	return d, claims, cmp.Or(s.checkSelection(claims), d.world.checkSystem(d.deployed.System), d.checkLoad(), d.checkRequestedClaims(), d.checkWatched(claims),
+	return d, claims, cmp.Or(s.checkSelection(claims), d.world.checkSystem(d.deployed.System), d.checkLoad(),
+		d.checkRequestedClaims(), d.checkWatched(claims),
 		d.deployed.Wrong, d.deployed.Unfit, d.checkFaults(), s.FitsMemory(1))
 }
 
@@ -84,8 +85,10 @@ func isAboutFeeds(c checkers.Claim) bool { return slices.Contains(checkers.FeedC
 
 func (s *Spec) checkSelection(claims []checkers.Claim) error {
 	switch {
-	case s.StopOnViolation && !slices.Contains(claims, checkers.Linearizable) && !slices.ContainsFunc(claims, checkers.IsLevel) && !slices.ContainsFunc(claims, isAboutFeeds):
-		return fmt.Errorf("--stop-on-violation needs %s or an isolation level among the claims, or one about watches or revisions", checkers.Linearizable)
+	case s.StopOnViolation && !slices.Contains(claims, checkers.Linearizable) &&
+		!slices.ContainsFunc(claims, checkers.IsLevel) && !slices.ContainsFunc(claims, isAboutFeeds):
+		return fmt.Errorf("--stop-on-violation needs %s or an isolation level among the claims, "+
+			"or one about watches or revisions", checkers.Linearizable)
 	case len(claims) == 0:
 		return fmt.Errorf("the setting %s claims nothing under these faults: choose claims with --claims", s.Setting)
 	}
@@ -95,7 +98,8 @@ func (s *Spec) checkSelection(claims []checkers.Claim) error {
 func (d *deployment) checkRequestedClaims() error {
 	for _, c := range d.given.Claims {
 		if w := &d.workload; !w.CanJudge(c) {
-			return fmt.Errorf("the claim %s cannot be checked on the workload %s; these can: %s", c, w.Name, checkers.ListClaims(w.Judgeable()))
+			return fmt.Errorf("the claim %s cannot be checked on the workload %s; these can: %s",
+				c, w.Name, checkers.ListClaims(w.Judgeable()))
 		}
 	}
 	return nil

@@ -27,9 +27,12 @@ const longestWait = 24 * time.Hour
 
 func (s *Spec) waitFlags(f *pflag.FlagSet) {
 	const ofSetting = "0: the setting's default"
-	number(f, &s.RecoverWithin, "recover-within", 0, longestWait, ofSetting, "time for every node to serve again after the faults (default: the setting's, or 1m)")
-	number(f, &s.StartTimeout, "start-timeout", 0, longestWait, ofSetting, "time for a started node to become ready (default: the setting's, or 5m)")
-	f.Var(bounded{(*settleFlag)(&s.Settle), s.boundSettle}, "settle", "time for the replicas to converge at the end; auto: --recover-within, at least 5s")
+	number(f, &s.RecoverWithin, "recover-within", 0, longestWait, ofSetting,
+		"time for every node to serve again after the faults (default: the setting's, or 1m)")
+	number(f, &s.StartTimeout, "start-timeout", 0, longestWait, ofSetting,
+		"time for a started node to become ready (default: the setting's, or 5m)")
+	f.Var(bounded{(*settleFlag)(&s.Settle), s.boundSettle}, "settle",
+		"time for the replicas to converge at the end; auto: --recover-within, at least 5s")
 }
 
 func (s *Spec) boundSettle() error {

@@ -12,7 +12,8 @@ import (
 
 // logPatterns returns the patterns of the setting, followed by those of the plan.
 func (d *deployment) logPatterns() harness.LogPatterns {
-	return harness.LogPatterns{Never: slices.Concat(d.setting.LogNever, d.given.LogNever), Expect: slices.Concat(d.setting.LogExpect, d.given.LogExpect)}
+	return harness.LogPatterns{Never: slices.Concat(d.setting.LogNever, d.given.LogNever),
+		Expect: slices.Concat(d.setting.LogExpect, d.given.LogExpect)}
 }
 
 // watchedClaims returns the claims that the run checks because it has log patterns or invariants.

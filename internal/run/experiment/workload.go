@@ -30,8 +30,9 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 		keys = min(keys, s.MaxOps/per)
 	}
 	made := w.Make(workloads.Options{
-		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate, ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread, WriteOnce: s.writeOnce(w)},
-		Speculate:       s.Speculate, Blind: !d.deployed.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
+		RegisterOptions: workloads.RegisterOptions{Keys: keys + s.Keys, Window: s.Keys, OpsPerKey: per, Rate: s.Rate,
+			ReadFraction: s.Reads, DeleteFraction: s.Deletes, Skew: s.Skew, Reread: reread, WriteOnce: s.writeOnce(w)},
+		Speculate: s.Speculate, Blind: !d.deployed.CAS, OpTimeout: s.OpTimeout, Healed: s.Before + s.During,
 	})
 	if made.Type == "" && made.Client == nil && w.Use == workloads.UsePlain {
 		made.Type = typeOfModel(w)
@@ -39,7 +40,7 @@ func (d *deployment) makeWorkload() (workloads.Layered, error) {
 	if d.deployed.Native {
 		made = workloads.Layered{Workload: made.Workload}
 	}
-	made.Workload.Name = w.Name // by which a stored run finds it again
+	made.Workload.Name = w.Name // a stored run looks up its workload by this name
 	if s.MaxOps > 0 {
 		made.Workload.Generator = gen.Limit(s.MaxOps, made.Workload.Generator)
 	}
@@ -128,9 +129,11 @@ func (d *deployment) checkLoad() error {
 	case !w.Tunable && s.Reread != "":
 		return fmt.Errorf("workload %s has its own mix of operations and keys: omit --reread, or use the workload register", w.Name)
 	case !w.Tunable && (s.Reads > 0 || s.Deletes > 0 || s.Skew > 0):
-		return fmt.Errorf("workload %s has its own mix of operations and keys: omit --reads, --deletes and --skew, or use the workload register", w.Name)
+		return fmt.Errorf("workload %s has its own mix of operations and keys: omit --reads, --deletes and --skew, "+
+			"or use the workload register", w.Name)
 	case s.Speculate && !(w.Tunable && w.NeedsCAS):
-		return fmt.Errorf("workload %s cannot choose what its compare-and-sets expect: omit --speculate, or use the workload cas-register", w.Name)
+		return fmt.Errorf("workload %s cannot choose what its compare-and-sets expect: omit --speculate, "+
+			"or use the workload cas-register", w.Name)
 	case s.Burst > 1 && s.Rate == 0:
 		return errors.New("--burst multiplies the rate, which is unlimited: set --rate, or omit --burst")
 	case s.Reads+s.Deletes >= 1:
