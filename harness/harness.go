@@ -7,7 +7,7 @@
 //
 // A [World] is the environment in which the nodes run. Packages sim (for state machines) and
 // program (for whole Go programs) simulate the network, disks, clocks and scheduling from one seed.
-// Package docker runs real containers or local processes. Run is the same in every world: it uses
+// Packages docker and local run real processes. Run is the same in every world: it uses
 // the world's [Executor] for time and concurrency.
 //
 // Package nemesis defines the kinds of fault, and package checkers checks histories. This package

@@ -75,3 +75,15 @@ func NeedsFaultyDisks(c harness.Capability) bool { return node.NeedsFaultyDisks(
 
 // Requirement is [node.Requirement].
 func Requirement(c harness.Capability) string { return node.Requirement(c) }
+
+// DiskMechanism is [node.DiskMechanism].
+type DiskMechanism = node.DiskMechanism
+
+// FUSE is [node.FUSE].
+const FUSE = node.FUSE
+
+// Ext4 is [node.Ext4].
+const Ext4 = node.Ext4
+
+// UndoLog is [node.UndoLog].
+const UndoLog = node.UndoLog

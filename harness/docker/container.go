@@ -17,197 +17,155 @@ import (
 	"github.com/moby/moby/api/types/network"
 	"github.com/testcontainers/testcontainers-go"
 
-	"github.com/assay-chaos/assay/harness/internal/agent"
-	"github.com/assay-chaos/assay/harness/internal/realworld/supervisor"
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
-// A spec is a container to make.
-type spec struct {
-	name, image string
-	labels      map[string]string
-	entrypoint  []string
-	cmd         []string
-	env         map[string]string
-	user        string
-
-	network   string // name of a network, or a mode such as "host"
-	addr      netip.Addr
-	publish   []int // TCP ports
-	publishOn netip.Addr
-	pid       string // mode of the process namespace
-	users     string // mode of the user namespace
-	cgroups   string // mode of the cgroup namespace
-	sysctls   map[string]string
-	binds     []string
-	files     []File
-
-	ownNamesOnly bool // no name outside the run resolves
-
-	// See [Container].
-	mounts  []Mount
-	devices []string
-	cpus    float64
-	memory  int64
-	shmSize int64
-	ulimits map[string]Ulimit
-	workDir string
-	signal  string // to stop it
-
-	names []string // its own, beginning with the host name; see [World.named]
-	hosts []host
-
-	autoRemove bool
-
-	agent bool // attached, and confined to caps
-	caps  []string
-	fuse  bool // it may mount FUSE
-	loop  bool // it may mount loop devices
-}
-
 // equip gives a container its capabilities, limits, mounts and devices.
-func (s spec) equip(h *container.HostConfig) {
-	h.CapAdd = s.caps
-	h.NanoCPUs = int64(s.cpus * 1e9)
-	h.Memory, h.MemorySwap = s.memory, s.memory // no swap on top of it
-	h.ShmSize, h.Ulimits = s.shmSize, s.engineUlimits()
-	for _, m := range s.mounts {
+func equip(h *container.HostConfig, s backend.Spec) {
+	h.CapAdd = s.Caps
+	h.NanoCPUs = int64(s.CPUs * 1e9)
+	h.Memory, h.MemorySwap = s.Memory, s.Memory // no swap on top of it
+	h.ShmSize, h.Ulimits = s.ShmSize, ulimits(s)
+	for _, m := range s.Mounts {
 		h.Mounts = append(h.Mounts, mount.Mount{Type: mount.TypeBind, Source: m.Source, Target: m.Target, ReadOnly: m.ReadOnly})
 	}
-	for _, d := range s.devices {
+	for _, d := range s.Devices {
 		h.Devices = append(h.Devices, container.DeviceMapping{PathOnHost: d, PathInContainer: d, CgroupPermissions: "rw"})
 	}
 }
 
-// engineUlimits returns the resource limits, sorted by name.
-func (s spec) engineUlimits() (limits []*units.Ulimit) {
-	for _, name := range slices.Sorted(maps.Keys(s.ulimits)) {
-		limits = append(limits, &units.Ulimit{Name: name, Soft: s.ulimits[name].Soft, Hard: s.ulimits[name].Hard})
+// ulimits returns the resource limits, sorted by name.
+func ulimits(s backend.Spec) (limits []*units.Ulimit) {
+	for _, name := range slices.Sorted(maps.Keys(s.Ulimits)) {
+		limits = append(limits, &units.Ulimit{Name: name, Soft: s.Ulimits[name].Soft, Hard: s.Ulimits[name].Hard})
 	}
 	return limits
 }
 
 // resolve tells the owner of a network namespace which names resolve in it.
-func (s spec) resolve(h *container.HostConfig) {
-	for _, peer := range s.hosts {
-		for _, name := range peer.names {
-			if name != s.names[0] { // the engine adds that one, and it would resolve twice
-				h.ExtraHosts = append(h.ExtraHosts, name+":"+peer.addr.String())
+func resolve(h *container.HostConfig, s backend.Spec) {
+	for _, peer := range s.Hosts {
+		for _, name := range peer.Names {
+			if name != s.Names[0] { // the engine adds that one, and it would resolve twice
+				h.ExtraHosts = append(h.ExtraHosts, name+":"+peer.Addr.String())
 			}
 		}
 	}
-	if !s.ownNamesOnly {
+	if !s.OwnNamesOnly {
 		return
 	}
 	// The engine's resolver stays in between, and an old one does not answer if its upstream fails.
-	h.DNS, h.DNSSearch, h.DNSOptions = []netip.Addr{noNameServer}, []string{"."}, []string{"timeout:1", "attempts:1"}
+	h.DNS, h.DNSSearch, h.DNSOptions = []netip.Addr{backend.NoNameServer}, []string{"."}, []string{"timeout:1", "attempts:1"}
 }
 
-// create makes a container through testcontainers; it is not started.
-func (e *engine) create(ctx context.Context, s spec) (created, error) {
-	named := s.addr.IsValid() && len(s.names) > 0 // the others inherit the names
+// Create makes a container through testcontainers; it is not started.
+func (e *engine) Create(ctx context.Context, s backend.Spec) (*backend.Container, error) {
+	adjustSpec(&s)
 	req := testcontainers.ContainerRequest{
 		// Testcontainers would add the Docker Hub prefix to the name of a local image, and pull the
 		// result. So it is shown the agents' image, and the real one is filled in afterwards.
-		Name: s.name, Image: cmp.Or(e.agentImage, s.image), Labels: maps.Clone(s.labels), Env: s.env,
-		Entrypoint: s.entrypoint, Cmd: s.cmd,
+		Name: s.Name, Image: cmp.Or(e.agentImage, s.Image), Labels: maps.Clone(s.Labels), Env: s.Env,
+		Entrypoint: s.Entrypoint, Cmd: s.Cmd,
 		ConfigModifier: func(c *container.Config) {
-			c.Image, c.User, c.WorkingDir, c.StopSignal = s.image, s.user, s.workDir, s.signal
-			if named {
-				c.Hostname = s.names[0]
+			c.Image, c.User, c.WorkingDir, c.StopSignal = s.Image, s.User, s.WorkDir, s.StopSignal
+			if ownsNames(s) {
+				c.Hostname = s.Names[0]
 			}
 			// The namespace is as empty, but the engine starts no helper to set it up.
-			c.NetworkDisabled = s.network == "none"
-			if s.agent {
+			c.NetworkDisabled = s.Network == "" && s.Bridge == ""
+			if s.Agent {
 				c.OpenStdin, c.StdinOnce = true, true
 				c.AttachStdin, c.AttachStdout, c.AttachStderr = true, true, true
 			}
 		},
-		HostConfigModifier: func(h *container.HostConfig) {
-			h.NetworkMode = container.NetworkMode(s.network)
-			h.PidMode = container.PidMode(s.pid)
-			h.UsernsMode = container.UsernsMode(s.users)
-			h.Sysctls = s.sysctls
-			h.Binds = s.binds
-			h.AutoRemove = s.autoRemove
-			h.CgroupnsMode = container.CgroupnsMode(s.cgroups)
-			s.equip(h)
-			if named {
-				s.resolve(h)
-			}
-			if s.agent {
-				h.CapDrop = []string{"ALL"}
-				h.SecurityOpt = []string{"no-new-privileges"}
-				h.ReadonlyRootfs = true
-				h.IpcMode = container.IPCModeNone // no /dev/shm
-				h.LogConfig.Type = "none"         // all that it says goes over its channel
-			}
-			if s.agent && len(s.binds) > 0 {
-				// SELinux denies a confined container the engine's socket and the machine's files.
-				h.SecurityOpt = append(h.SecurityOpt, "label=disable")
-			}
-			if s.fuse {
-				h.Devices = []container.DeviceMapping{{PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rw"}}
-			}
-			if s.loop {
-				h.DeviceCgroupRules = []string{"c 10:237 rwm", "b 7:* rwm"} // loop-control, and the devices
-			}
-			if s.fuse || s.loop {
-				h.SecurityOpt = append(h.SecurityOpt, "apparmor=unconfined") // the engine's profile forbids every mount
-			}
-			for _, port := range s.publish {
-				if h.PortBindings == nil {
-					h.PortBindings = network.PortMap{}
-				}
-				h.PortBindings[network.MustParsePort(strconv.Itoa(port)+"/tcp")] = []network.PortBinding{{HostIP: s.publishOn}}
-			}
-		},
+		HostConfigModifier: func(h *container.HostConfig) { e.configureHost(h, s) },
 	}
-	files, err := filesTar(s.files)
+	files, err := backend.FilesTar(s.Files)
 	if err != nil {
-		return nil, fmt.Errorf("create container %s: %w", s.name, err)
+		return nil, fmt.Errorf("create container %s: %w", s.Name, err)
 	}
-	for _, port := range s.publish {
+	for _, port := range s.Publish {
 		req.ExposedPorts = append(req.ExposedPorts, strconv.Itoa(port)+"/tcp")
 	}
-	if s.addr.IsValid() {
+	if s.Addr.IsValid() {
 		req.EndpointSettingsModifier = func(m map[string]*network.EndpointSettings) {
-			m[s.network] = &network.EndpointSettings{Aliases: s.names, IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: s.addr}}
+			m[s.Bridge] = &network.EndpointSettings{Aliases: s.Names, IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: s.Addr}}
 		}
 	}
 	c, err := e.containers.CreateContainer(ctx, req)
-	if err == nil && len(s.files) > 0 {
+	if err == nil && len(s.Files) > 0 {
 		err = e.addFiles(ctx, c.GetContainerID(), files)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("create container %s: %w", s.name, err)
+		return nil, fmt.Errorf("create container %s: %w", s.Name, err)
 	}
-	return c, nil
+	return &backend.Container{ID: c.GetContainerID(), Start: c.Start}, nil
 }
 
-// startAgent makes and starts an agent's container, and waits for its greeting.
-func (e backend) startAgent(ctx context.Context, s spec, role string, hello any) (*channel, created, error) {
-	s.agent = true
-	s.env = maps.Clone(s.env)
-	if s.env == nil {
-		s.env = map[string]string{}
+func (e *engine) configureHost(h *container.HostConfig, s backend.Spec) {
+	h.NetworkMode = container.NetworkMode(cmp.Or(namespaceMode(s.Network), s.Bridge, "none"))
+	h.PidMode = container.PidMode(namespaceMode(s.PID))
+	if s.HostUsers {
+		h.UsernsMode = "host"
 	}
-	s.env[agent.EnvRole] = role
-	s.env[supervisor.EnvProc] = supervisor.NoProc
-	c, err := e.create(ctx, s)
-	if err != nil {
-		return nil, nil, err
+	h.Sysctls = s.Sysctls
+	for _, b := range s.Binds {
+		bind := b.Source + ":" + b.Target
+		if b.Shared {
+			bind += ":rshared"
+		}
+		h.Binds = append(h.Binds, bind)
 	}
-	ch, err := e.openChannel(ctx, s.name, c.GetContainerID())
-	if err != nil {
-		return nil, nil, err
+	h.AutoRemove = s.AutoRemove
+	if s.HostCgroups {
+		h.CgroupnsMode = container.CgroupnsModeHost
 	}
-	if err := c.Start(ctx); err != nil {
-		ch.close()
-		return nil, nil, fmt.Errorf("start %s: %w", s.name, err)
+	equip(h, s)
+	if ownsNames(s) {
+		resolve(h, s)
 	}
-	if err := ch.hello(ctx, hello); err != nil {
-		ch.close()
-		return nil, nil, err
+	if s.Agent {
+		h.CapDrop = []string{"ALL"}
+		h.SecurityOpt = []string{"no-new-privileges"}
+		h.ReadonlyRootfs = true
+		h.IpcMode = container.IPCModeNone // no /dev/shm
+		h.LogConfig.Type = "none"         // all that it says goes over its channel
 	}
-	return ch, c, nil
+	if s.Agent && len(s.Binds) > 0 {
+		// SELinux denies a confined container the engine's socket and the machine's files.
+		h.SecurityOpt = append(h.SecurityOpt, "label=disable")
+	}
+	if s.FUSE {
+		h.Devices = []container.DeviceMapping{{PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rw"}}
+	}
+	if s.Loop {
+		h.DeviceCgroupRules = []string{"c 10:237 rwm", "b 7:* rwm"} // loop-control, and the devices
+	}
+	if s.FUSE || s.Loop {
+		h.SecurityOpt = append(h.SecurityOpt, "apparmor=unconfined") // the engine's profile forbids every mount
+	}
+	for _, port := range s.Publish {
+		if h.PortBindings == nil {
+			h.PortBindings = network.PortMap{}
+		}
+		tcp := network.MustParsePort(strconv.Itoa(port) + "/tcp")
+		h.PortBindings[tcp] = []network.PortBinding{{HostIP: e.publishedRoute().bind}}
+	}
 }
+
+// ownsNames reports whether a container gets its names itself. Others inherit them with the network namespace.
+func ownsNames(s backend.Spec) bool { return s.Addr.IsValid() && len(s.Names) > 0 }
+
+// namespaceMode returns the engine's notation for a namespace.
+func namespaceMode(n backend.Namespace) string {
+	switch n {
+	case "":
+		return ""
+	case backend.Host:
+		return "host"
+	}
+	return "container:" + string(n)
+}
+
+// adjustSpec lets tests withhold privileges, as a restricted engine would.
+var adjustSpec = func(*backend.Spec) {}

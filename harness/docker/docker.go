@@ -1,13 +1,9 @@
 package docker
 
 import (
-	"context"
-	"errors"
-	"fmt"
-	"slices"
 	"time"
 
-	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/realworld"
 )
 
 // Build is the input of [BuildImage].
@@ -51,51 +47,20 @@ type Config struct {
 	Override Override
 }
 
-// DiskMechanism is an implementation of [Config.FaultyDisks].
-type DiskMechanism string
-
-// The mechanisms, in order of preference.
-const (
-	// FUSE intercepts every call and supports every disk fault.
-	FUSE DiskMechanism = "FUSE"
-	// Ext4 forcibly shuts down a real 4 GiB file system on a loop device. It supports only
-	// [harness.CanLosePower].
-	Ext4 DiskMechanism = "ext4"
-	// UndoLog needs no mount: [GoBinary] builds the nodes' programs so that they log how to undo
-	// unsynced writes. It supports only [harness.CanLosePower].
-	UndoLog DiskMechanism = "undo-log"
-)
-
-// diskMechanisms are tried in this order.
-var diskMechanisms = []DiskMechanism{FUSE, Ext4, UndoLog}
-
-type undoLogKey struct{}
-
-// WantsUndoLog reports whether [System.Image] is being called for [UndoLog]. If so, all programs in
-// the image must be built by [GoBinary] with that context.
-func WantsUndoLog(ctx context.Context) bool { return ctx.Value(undoLogKey{}) != nil }
-
-const maxNodes = 200 // of the 254 addresses of the run's network
-
-func (c *Config) validate() error {
-	switch {
-	case c.System == nil:
-		return errors.New("docker.Config.System is nil: set it to the system under test")
-	case c.Nodes < 1 || c.Nodes > maxNodes:
-		return fmt.Errorf("docker.Config.Nodes is %d: use 1 to %d", c.Nodes, maxNodes)
-	case c.DiskMechanism != "" && !slices.Contains(diskMechanisms, c.DiskMechanism):
-		return fmt.Errorf("docker.Config.DiskMechanism is %q: use one of %q, or leave it empty", c.DiskMechanism, diskMechanisms)
-	case c.Spares < 0 || c.Nodes+c.Spares > maxNodes:
-		return fmt.Errorf("docker.Config.Spares is %d: with %d nodes, use 0 to %d", c.Spares, c.Nodes, maxNodes-c.Nodes)
+// shared returns the fields that do not depend on the runtime.
+func (c Config) shared() realworld.Config {
+	return realworld.Config{
+		System: c.System, Nodes: c.Nodes, Spares: c.Spares, Name: c.Name, StartTimeout: c.StartTimeout,
+		FaultyDisks: c.FaultyDisks, DiskMechanism: c.DiskMechanism, Seed: c.Seed, Logf: c.Logf, Override: c.Override,
 	}
-	if c.Name == "" {
-		c.Name = "assay"
-	}
-	if c.StartTimeout == 0 {
-		c.StartTimeout = harness.DefaultStartTimeout
-	}
-	if c.Logf == nil {
-		c.Logf = func(string, ...any) {}
-	}
-	return nil
 }
+
+// World is a running cluster. The docker and local worlds share this type. It implements
+// [harness.World], [harness.CommandRunner], [harness.VariantStarter], [harness.DiskSyncer] and other
+// optional interfaces, and has these further methods:
+//
+//	Addr(node int) string           // where clients reach the node's first port, also after a restart
+//	PortAddr(node, port int) string // the same for any of its ports; "" for an undeclared port
+//	NodeAddr(node int) netip.Addr   // where other nodes reach the node
+//	Run() string                    // the label assay.run of the cluster's resources
+type World = realworld.World

@@ -35,6 +35,8 @@ type engine struct {
 	auth       func(ctx context.Context, ref string) (string, error) // see registryAuth
 	hubPrefix  string                                                // replaces Docker Hub, if not empty
 	agentImage string                                                // set before the first container is created
+
+	publish, unguarded bool // see [Config]
 }
 
 // prepareEnv sets what testcontainers reads from the environment, once, before

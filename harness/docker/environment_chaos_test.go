@@ -62,7 +62,7 @@ func TestCutsWithoutTheBridge(t *testing.T) {
 	t.Run("the kernel refuses its rules", func(t *testing.T) {
 		docker.DenyBridgeRules(t)
 		w := start(t, docker.Config{Nodes: nodes})
-		require.True(t, w.FiltersAtNodes())
+		require.Contains(t, leftOf(t, w.Run()), "container /assay-"+w.Run()+"-filter0")
 		for _, part := range []func(*testing.T, *docker.World){cutOneWay, cutsOverlap, cutLease, traffic, counted, cutClients} {
 			part(t, w)
 		}
@@ -73,7 +73,7 @@ func TestCutsWithoutTheBridge(t *testing.T) {
 	t.Run("it is in another namespace", func(t *testing.T) {
 		docker.HideBridge(t)
 		w := start(t, docker.Config{Nodes: 1, FaultyDisks: true})
-		require.True(t, w.FiltersAtNodes())
+		require.Contains(t, leftOf(t, w.Run()), "container /assay-"+w.Run()+"-filter0")
 		cutClients(t, w)
 		require.NoError(t, onDisk{t, w}.append("written", "", 1))
 		onDisk{t, w}.silent()

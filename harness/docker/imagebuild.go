@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"github.com/docker/docker/api/types/build"
+
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
 // buildLogLines is how much of a failed build's output its error includes.
@@ -26,7 +28,7 @@ func BuildImage(ctx context.Context, b Build) (Image, error) {
 	}
 	defer e.Close()
 	// The tag is only a handle: the engine's cache decides what is built again.
-	key, err := imageKey(Image{Files: b.Context, Env: b.Args, Cmd: []string{b.Dockerfile, b.Platform}})
+	key, err := backend.ImageKey(Image{Files: b.Context, Env: b.Args, Cmd: []string{b.Dockerfile, b.Platform}})
 	if err != nil {
 		return Image{}, err
 	}
@@ -38,7 +40,7 @@ func BuildImage(ctx context.Context, b Build) (Image, error) {
 	for name, value := range b.Args {
 		options.BuildArgs[name] = &value
 	}
-	err = stream(func(w io.Writer) error { return writeImage(w, b.Context) }, func(r io.Reader) error {
+	err = backend.StreamImage(b.Context, func(r io.Reader) error {
 		resp, err := e.ImageBuild(ctx, r, options)
 		if err != nil {
 			return err

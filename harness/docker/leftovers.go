@@ -5,10 +5,12 @@ package docker
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/docker/docker/api/types/container"
@@ -17,6 +19,7 @@ import (
 	"github.com/docker/docker/api/types/volume"
 
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/internal/base/textfmt"
 )
 
@@ -63,38 +66,35 @@ func Cleanup(ctx context.Context, dry bool) (dead []Leftover, alive int, err err
 	if err != nil || dry {
 		return dead, alive, err
 	}
-	return dead, alive, e.remove(ctx, dead)
+	return dead, alive, e.removeRuns(ctx, dead)
 }
 
-func (e *engine) remove(ctx context.Context, dead []Leftover) error {
+func (e *engine) removeRuns(ctx context.Context, dead []Leftover) error {
 	http := e.http()
 	defer http.CloseIdleConnections()
-	tasks := make([]func() error, len(dead))
+	errs := make([]error, len(dead))
+	var wg sync.WaitGroup
 	for i, l := range dead {
-		tasks[i] = func() error { return agent.Sweep(ctx, http, l.Run, "") }
+		wg.Go(func() { errs[i] = agent.Sweep(ctx, http, l.Run, "") })
 	}
-	if err := all(tasks...); err != nil {
+	wg.Wait()
+	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("docker: %w", err)
 	}
 	return nil
 }
 
-// cleanUp removes what dead runs have left. That this fails is no reason not to run.
-func (w *World) cleanUp(ctx context.Context) {
-	e, ok := w.engine.daemon()
-	if !ok {
-		return
-	}
+func (e *engine) RemoveLeftovers(ctx context.Context, logf backend.Logf) {
 	dead, _, err := e.leftovers(ctx)
 	if err == nil {
-		err = e.remove(ctx, dead)
+		err = e.removeRuns(ctx, dead)
 	}
 	if err != nil {
-		w.cfg.Logf("docker: could not remove the leftovers of earlier runs: %v", err)
+		logf("docker: could not remove the leftovers of earlier runs: %v", err)
 		return
 	}
 	for _, l := range dead {
-		w.cfg.Logf("docker: removed the leftovers of a killed run: %v", l)
+		logf("docker: removed the leftovers of a killed run: %v", l)
 	}
 }
 
@@ -185,7 +185,7 @@ func sortOut(found []object, now time.Time) (dead []Leftover, alive int) {
 		case "volume":
 			l.Volumes++
 		}
-		if o.kind == "container" && o.labels[agent.LabelRole] != roleNode {
+		if o.kind == "container" && o.labels[agent.LabelRole] != backend.RoleNode {
 			living[run] = living[run] || o.state == "running" || o.state == "paused" || o.state == "created" && age < starting
 		}
 	}

@@ -6,94 +6,33 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 	"time"
 
-	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/pkg/stdcopy"
 
-	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/internal/domain/logline"
 )
 
-var _ harness.TimedLogger = (*World)(nil)
-
-// Log implements [harness.World].
-func (w *World) Log(ctx context.Context, number int) ([]byte, error) {
-	log, err := w.stampedLog(ctx, number)
-	return logline.Strip(log), err
-}
-
-// TimedLog implements [harness.TimedLogger]. The times are those at which the engine or the
-// supervisor received the lines, so clock faults do not affect them.
-func (w *World) TimedLog(ctx context.Context, number int) ([]byte, error) {
-	log, err := w.stampedLog(ctx, number)
-	if len(log) == 0 {
-		return nil, err
-	}
-	return logline.Shift(log, w.runtimeDelta(ctx)), err
-}
-
-// runtimeDelta returns what to add to a Unix time of the runtime to get a time of the executor.
-func (w *World) runtimeDelta(ctx context.Context) int64 {
-	w.logClock.once.Do(func() { w.logClock.delta = w.Now() - time.Now().UnixNano() - int64(w.engine.clockLead(ctx)) })
-	return w.logClock.delta
-}
-
-// stampedLog returns a node's log with the stamps of the runtime's clock.
-func (w *World) stampedLog(ctx context.Context, number int) ([]byte, error) {
-	n, err := w.node(number)
-	if err != nil {
-		return nil, err
-	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return w.logOf(ctx, n)
-}
-
-// logOf is stampedLog for a caller that holds the node's lock.
-func (w *World) logOf(ctx context.Context, n *member) ([]byte, error) {
-	if n.container.Load() == nil {
-		return slices.Clip(n.past), nil
-	}
-	now, err := w.engine.readLog(ctx, n.id(), logPart{})
-	text := joinLogs(n.past, now)
-	if cerrdefs.IsNotFound(err) && w.losses.fatal.Load() {
-		return text, nil // the cause has been reported
-	}
-	if err != nil {
-		return text, fmt.Errorf("log of node %d: %w", n.number, err)
-	}
-	return text, nil
-}
-
-// joinLogs concatenates the logs of two containers. The second one begins a new line.
-func joinLogs(first, second []byte) []byte {
-	if len(first) == 0 {
-		return second
-	}
-	if len(second) > 0 && first[len(first)-1] != '\n' {
-		return slices.Concat(first, []byte{'\n'}, second)
-	}
-	return slices.Concat(first, second)
-}
-
-func (e *engine) readLog(ctx context.Context, id string, part logPart) ([]byte, error) {
+func (e *engine) ReadLog(ctx context.Context, id string, part backend.LogPart) ([]byte, error) {
 	o := container.LogsOptions{ShowStdout: true, ShowStderr: true, Timestamps: true}
-	if part != (logPart{}) {
-		o.Tail, o.Since, o.Until = strconv.Itoa(part.lines), logTime(part.since), logTime(part.until)
+	if part != (backend.LogPart{}) {
+		o.Tail, o.Since, o.Until = strconv.Itoa(part.Lines), logTime(part.Since), logTime(part.Until)
 	}
 	stream, err := e.ContainerLogs(ctx, id, o)
 	if err != nil {
-		return nil, err
+		return nil, translate(id, err)
 	}
 	defer stream.Close()
 	var log engineLog
 	_, err = stdcopy.StdCopy(&log, &log, stream)
 	return log.text, err
 }
+
+// logTime is a time as the engine's log takes it.
+func logTime(unixNano int64) string { return fmt.Sprintf("%d.%09d", unixNano/1e9, unixNano%1e9) }
 
 // engineLog converts the messages of an engine's log to stamped lines.
 type engineLog struct {
@@ -113,8 +52,8 @@ func (l *engineLog) Write(message []byte) (int, error) {
 	return len(message), nil
 }
 
-func (e *engine) clockLead(ctx context.Context) time.Duration {
-	ctx, cancel := context.WithTimeout(ctx, tellTimeout)
+func (e *engine) ClockLead(ctx context.Context) time.Duration {
+	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	asked := time.Now()
 	info, _ := e.Info(ctx) // it has no time on failure

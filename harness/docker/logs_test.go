@@ -26,8 +26,8 @@ func TestEngineLog(t *testing.T) {
 	var log engineLog
 	_, err := stdcopy.StdCopy(&log, &log, &stream)
 	require.NoError(t, err)
-	require.Equal(t, "5.000000001 a long line\n7.500000000 \n7.500000000 from the other output\n7.500000000 no time\n9.000000000 next\n",
-		string(joinLogs(log.text, []byte("9.000000000 next\n"))))
+	require.Equal(t, "5.000000001 a long line\n7.500000000 \n7.500000000 from the other output\n7.500000000 no time",
+		string(log.text))
 }
 
 func TestLeadOfARemoteEngine(t *testing.T) {

@@ -23,6 +23,8 @@ import (
 	"github.com/docker/docker/client"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
 var apiVersion = regexp.MustCompile(`^/v[0-9.]+`)
@@ -99,7 +101,7 @@ func TestPull(t *testing.T) {
 				},
 			})
 			e.hubPrefix = c.prefix
-			ref, err := e.ensureImage(t.Context(), "node", c.img, func(f string, a ...any) { log = append(log, fmt.Sprintf(f, a...)) })
+			ref, err := e.EnsureImage(t.Context(), "node", c.img, func(f string, a ...any) { log = append(log, fmt.Sprintf(f, a...)) })
 			require.Equal(t, c.pulled, pulled)
 			if c.err != "" {
 				require.Error(t, err)
@@ -117,7 +119,7 @@ func TestPull(t *testing.T) {
 
 func TestImportFails(t *testing.T) {
 	e := mockEngine(t, map[string]http.HandlerFunc{"POST /images/create": reply(`{"errorDetail":{"message":"no space left"}}`)})
-	_, err := e.ensureImage(t.Context(), "agent", Image{Files: []File{{Path: "/a"}}}, t.Logf)
+	_, err := e.EnsureImage(t.Context(), "agent", Image{Files: []File{{Path: "/a"}}}, t.Logf)
 	require.ErrorContains(t, err, "build image assay.invalid/agent:")
 	require.ErrorContains(t, err, "no space left")
 }
@@ -167,13 +169,13 @@ func TestContainersOnTheContextsEngine(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, address, e.DaemonHost())
 		require.True(t, e.podman)
-		e.agentImage, err = e.ensureImage(t.Context(), "agent", Image{Files: []File{{Path: "/a"}}}, t.Logf)
+		_, err = e.EnsureImage(t.Context(), "agent", Image{Files: []File{{Path: "/a"}}}, t.Logf)
 		require.NoError(t, err)
-		for _, s := range []spec{
-			{name: "reaper", image: e.agentImage, agent: true, network: "none", binds: []string{"/a:/a"}},
-			{name: "node", image: "mine:dev", network: "none"},
+		for _, s := range []backend.Spec{
+			{Name: "reaper", Image: e.agentImage, Agent: true, Binds: []backend.Bind{{Source: "/a", Target: "/a"}}},
+			{Name: "node", Image: "mine:dev"},
 		} {
-			_, err = e.create(t.Context(), s)
+			_, err = e.Create(t.Context(), s)
 			require.NoError(t, err)
 		}
 		return
@@ -266,18 +268,10 @@ func TestTakenSubnetsAreSkipped(t *testing.T) {
 		}
 		reply(`{}`)(w, r)
 	}})
-	used, err := e.createNetwork(t.Context(), "n", nil, clientsHost)
+	used, err := e.createBridge(t.Context(), "n", nil, backend.ClientsHost)
 	require.NoError(t, err)
 	require.Len(t, asked, 2)
 	require.Equal(t, asked[1], used.String())
-}
-
-func TestStopSignal(t *testing.T) {
-	for text, want := range map[string]int{"": 15, "SIGINT": 2, "quit": 3, "15": 15, "SIGWINCH": 28, "SIGSYS": 31, "SIGRTMIN+3": 37, "RTMAX-1": 63, "0": 0, "32": 0, "SIGNONE": 0} {
-		got, err := stopSignal(&container.Config{StopSignal: text})
-		require.Equal(t, want, got, text)
-		require.Equal(t, want == 0, err != nil, text)
-	}
 }
 
 func FuzzEngineText(f *testing.F) {
@@ -294,8 +288,8 @@ func FuzzEngineText(f *testing.F) {
 		for _, id := range containerIDs(text) {
 			require.Len(t, id, 64)
 		}
-		if signal, err := stopSignal(&container.Config{StopSignal: text}); err == nil {
-			require.NotEmpty(t, signalName(signal))
+		if signal, err := backend.ParseStopSignal(text); err == nil {
+			require.NotEmpty(t, signal.Name())
 		}
 	})
 }

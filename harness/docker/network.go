@@ -14,7 +14,7 @@ import (
 
 	"github.com/docker/docker/api/types/network"
 
-	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
 // Each run has a bridge network with a /24 of its own, as an engine gives
@@ -24,9 +24,6 @@ import (
 const (
 	subnetBase  = "198.19.%d.0/24"
 	subnetCount = 256
-	clientsHost = 1  // see [agent.ClientsAddr]
-	firstHost   = 10 // node 0
-	lastHost    = 254
 )
 
 // orbStack holds the addresses of OrbStack's Linux machines, which its engine does not refuse.
@@ -51,22 +48,15 @@ func subnet(i int) netip.Prefix {
 	return netip.MustParsePrefix(fmt.Sprintf(subnetBase, i))
 }
 
-// hostIn gives the n-th address of a /24.
-func hostIn(p netip.Prefix, n int) netip.Addr {
-	a := p.Addr().As4()
-	a[3] = byte(n)
-	return netip.AddrFrom4(a)
-}
-
-// createNetwork makes the run's network in the first subnet that is free,
+// createBridge makes the run's network in the first subnet that is free,
 // starting anywhere, so that concurrent runs seldom try the same.
-func (e *engine) createNetwork(ctx context.Context, name string, labels map[string]string, gateway int) (used netip.Prefix, err error) {
+func (e *engine) createBridge(ctx context.Context, name string, labels map[string]string, gateway int) (used netip.Prefix, err error) {
 	interfaces, _ := net.InterfaceAddrs() // without them, the engine's own check remains
 	err = errors.New("no subnet is free")
 	for _, p := range freeSubnets(rand.IntN(subnetCount), interfaces) {
 		_, err = e.NetworkCreate(ctx, name, network.CreateOptions{
 			Driver: "bridge",
-			IPAM:   &network.IPAM{Driver: "default", Config: []network.IPAMConfig{{Subnet: p.String(), Gateway: hostIn(p, gateway).String()}}},
+			IPAM:   &network.IPAM{Driver: "default", Config: []network.IPAMConfig{{Subnet: p.String(), Gateway: backend.HostIn(p, gateway).String()}}},
 			Labels: labels,
 		})
 		if err == nil {
@@ -101,12 +91,4 @@ func isLocal(bridge netip.Addr) bool {
 		}
 	}
 	return false
-}
-
-// roleNode is the role of what belongs to a node of the system, and is no agent.
-const roleNode = "node"
-
-// labels are what everything of a run carries.
-func labels(run, role string) map[string]string {
-	return map[string]string{agent.LabelRun: run, agent.LabelRole: role}
 }

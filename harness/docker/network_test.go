@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
 func TestSubnets(t *testing.T) {
@@ -16,9 +18,9 @@ func TestSubnets(t *testing.T) {
 		require.False(t, seen[p])
 		seen[p] = true
 		require.True(t, testing.Overlaps(p))
-		require.True(t, p.Contains(hostIn(p, firstHost+maxNodes-1)))
+		require.True(t, p.Contains(backend.HostIn(p, backend.LastHost)))
 	}
-	require.Equal(t, "198.19.7.12", hostIn(subnet(7), 12).String())
+	require.Equal(t, "198.19.7.12", backend.HostIn(subnet(7), 12).String())
 }
 
 func TestIsOverlap(t *testing.T) {

@@ -15,10 +15,12 @@ import (
 	"github.com/docker/docker/api/types/image"
 	"github.com/docker/docker/api/types/registry"
 	"github.com/testcontainers/testcontainers-go"
+
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
 // findOrPull returns the reference under which the engine has an image, after pulling it if needed.
-func (e *engine) findOrPull(ctx context.Context, img Image, logf func(string, ...any)) (string, error) {
+func (e *engine) findOrPull(ctx context.Context, img Image, logf backend.Logf) (string, error) {
 	if parts := strings.Split(img.Platform, "/"); img.Platform != "" && (len(parts) < 2 || len(parts) > 3 || parts[0] != "linux" || parts[1] == "") {
 		return "", fmt.Errorf("docker: image %s: platform is %q: use linux/ARCH, such as linux/amd64", img.Ref, img.Platform)
 	}
@@ -64,7 +66,7 @@ func withHubPrefix(prefix, ref string) string {
 }
 
 // pull does not use testcontainers, which discards the errors that arrive during a download.
-func (e *engine) pull(ctx context.Context, ref, platform string, logf func(string, ...any)) error {
+func (e *engine) pull(ctx context.Context, ref, platform string, logf backend.Logf) error {
 	auth, err := e.auth(ctx, ref)
 	if err != nil {
 		return err

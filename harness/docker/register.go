@@ -10,19 +10,16 @@ import (
 	"github.com/assay-chaos/assay/internal/domain/linked"
 )
 
-// Importing this package links both real worlds: released systems import nothing else for the local one.
-func init() {
-	linked.Docker, linked.Local = registration{}, registration{local: true}
-	linked.AgentMain = agent.MaybeMain
-}
+// Importing this package also links the local world, through package namespaces.
+func init() { linked.Docker = registration{} }
 
 // registration implements [linked.ContainerWorld].
-type registration struct{ local bool }
+type registration struct{}
 
-func (r registration) Start(ctx context.Context, c linked.RealConfig) (harness.World, error) {
+func (registration) Start(ctx context.Context, c linked.RealConfig) (harness.World, error) {
 	w, err := Start(ctx, Config{
 		System: c.System.(System), Nodes: c.Nodes, Spares: c.Spares, Seed: c.Seed, StartTimeout: c.StartTimeout,
-		Override: c.Override, Local: r.local, Name: c.Name, FaultyDisks: c.FaultyDisks, Logf: c.Logf,
+		Override: c.Override, Name: c.Name, FaultyDisks: c.FaultyDisks, Logf: c.Logf,
 	})
 	if err != nil {
 		return nil, err

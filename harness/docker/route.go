@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net"
 	"net/netip"
 	"os"
 	"path"
@@ -19,16 +18,16 @@ import (
 	"github.com/docker/docker/api/types/versions"
 
 	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
 // envHostOverride names the host under which the engine's published ports are reached.
 const envHostOverride = "TESTCONTAINERS_HOST_OVERRIDE"
 
-// A route says how clients in this process reach the nodes.
+// A route says how clients in this process reach published ports.
 type route struct {
-	direct bool       // at the nodes' own addresses; otherwise at published ports
-	host   string     // under which published ports are dialed
-	bind   netip.Addr // on which the engine publishes them
+	host string     // under which published ports are dialed
+	bind netip.Addr // on which the engine publishes them
 }
 
 var loopbackRoute = route{host: "127.0.0.1", bind: netip.AddrFrom4([4]byte{127, 0, 0, 1})}
@@ -129,43 +128,42 @@ func (c ownContainer) outside(file string) string {
 // container the default route of the network whose name sorts first, and that route must not change.
 const guestPrefix = "zz-"
 
-// openNetwork creates the run's network, and finds the route of the clients into it.
-func (w *World) openNetwork(ctx context.Context) (subnet netip.Prefix, err error) {
-	e, isDaemon := w.engine.daemon()
-	l := labels(w.run, "network")
-	w.network, w.route = w.prefix, w.engine.publishedRoute()
-	if !isDaemon || e.self.id == "" || w.cfg.Publish || os.Getenv(envHostOverride) != "" {
-		if subnet, err = w.engine.createNetwork(ctx, w.network, l, clientsHost); err == nil {
-			w.route.direct = isDaemon && !w.cfg.Publish && isLocal(hostIn(subnet, clientsHost))
-		}
-		return subnet, err
+// CreateNetwork creates the run's network, and determines how the clients reach it.
+func (e *engine) CreateNetwork(ctx context.Context, name string, labels map[string]string) (backend.Network, error) {
+	if e.self.id != "" && !e.publish && os.Getenv(envHostOverride) == "" {
+		return e.createAndJoin(ctx, guestPrefix+name, labels)
 	}
-	// This process's container joins the network. It takes the address that the agents attribute
-	// to the clients, so the gateway needs another.
-	w.network, w.route.direct = guestPrefix+w.prefix, true
-	l[agent.LabelGuest] = e.self.id
-	if subnet, err = e.createNetwork(ctx, w.network, l, lastHost); err != nil {
-		return subnet, err
+	subnet, err := e.createBridge(ctx, name, labels, backend.ClientsHost)
+	if err != nil {
+		return backend.Network{}, err
 	}
-	endpoint := &network.EndpointSettings{IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: agent.ClientsAddr(subnet).String()}}
+	return backend.Network{
+		Name: name, Subnet: subnet, Direct: !e.publish && isLocal(agent.ClientsAddr(subnet)),
+		Remedy: "if the engine's ports are reachable at a different host name, set " +
+			envHostOverride + " to that name",
+	}, nil
+}
+
+// createAndJoin creates a network, and connects the container of this process to it. That container
+// gets the address that the agents attribute to the clients, so the gateway needs another.
+func (e *engine) createAndJoin(ctx context.Context, name string, labels map[string]string) (backend.Network, error) {
+	labels = maps.Clone(labels)
+	labels[agent.LabelGuest] = e.self.id
+	subnet, err := e.createBridge(ctx, name, labels, backend.LastHost)
+	if err != nil {
+		return backend.Network{}, err
+	}
+	endpoint := &network.EndpointSettings{
+		IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: agent.ClientsAddr(subnet).String()},
+	}
 	if !versions.LessThan(e.ClientVersion(), "1.48") {
 		endpoint.GwPriority = -1
 	}
-	if err := e.NetworkConnect(ctx, w.network, e.self.id, endpoint); err != nil {
-		return subnet, fmt.Errorf("docker: this process runs in container %.12s, which cannot join the nodes' network: %w; set %s to a host name at which the engine's published ports are reachable", e.self.id, err, envHostOverride)
+	if err := e.NetworkConnect(ctx, name, e.self.id, endpoint); err != nil {
+		return backend.Network{}, fmt.Errorf(
+			"docker: this process runs in container %.12s, which cannot join the nodes' network: %w; "+
+				"set %s to a host name at which the engine's published ports are reachable",
+			e.self.id, err, envHostOverride)
 	}
-	return subnet, nil
-}
-
-// routeHint names the route as a possible cause when a running node was never reached.
-func (w *World) routeHint(ctx context.Context, n *member) string {
-	if w.cfg.Local || w.route.direct {
-		return ""
-	}
-	conn, err := (&net.Dialer{Timeout: firstAttempt}).DialContext(ctx, "tcp", n.first)
-	if err == nil {
-		conn.Close()
-		return ""
-	}
-	return fmt.Sprintf("; its published port %s accepts no connections: if the engine's ports are reachable at a different host name, set %s to that name", n.first, envHostOverride)
+	return backend.Network{Name: name, Subnet: subnet, Direct: true}, nil
 }

@@ -3,107 +3,130 @@
 package docker
 
 import (
+	"cmp"
 	"context"
-	"io"
-	"net/netip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
 	"time"
 
+	cerrdefs "github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types/container"
-	"github.com/docker/docker/api/types/events"
+	"github.com/docker/docker/api/types/filters"
 	"github.com/docker/docker/api/types/volume"
 
-	"github.com/assay-chaos/assay/harness/internal/realworld/stray"
+	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
-// A containerRuntime is all that a [World] needs of whatever runs its nodes and agents. The
-// exported methods are those of the engine's API, with its meanings and its classes of errors.
-type containerRuntime interface {
-	ensureImage(ctx context.Context, name string, img Image, logf func(string, ...any)) (string, error)
-	createNetwork(ctx context.Context, name string, labels map[string]string, gateway int) (netip.Prefix, error)
-	publishedRoute() route
-	VolumeCreate(ctx context.Context, o volume.CreateOptions) (volume.Volume, error)
-	VolumeRemove(ctx context.Context, name string, force bool) error
+var _ backend.Daemon = (*engine)(nil)
 
-	create(ctx context.Context, s spec) (created, error)
-	// attach returns a container's input, and a function that copies its outputs until they
-	// end. It must come before the container's start, so that nothing is missed.
-	attach(ctx context.Context, id string) (input, func(stdout, stderr io.Writer) error, error)
-	// exec runs a command in a running container, and returns its exit status.
-	exec(ctx context.Context, id string, argv []string, stdout, stderr io.Writer) (int, error)
-	ContainerKill(ctx context.Context, id, signal string) error
-	ContainerWait(ctx context.Context, id string, until container.WaitCondition) (<-chan container.WaitResponse, <-chan error)
-	ContainerPause(ctx context.Context, id string) error
-	ContainerUnpause(ctx context.Context, id string) error
-	ContainerRemove(ctx context.Context, id string, o container.RemoveOptions) error
+func (e *engine) Traits() backend.Traits { return backend.Traits{Arch: e.arch, StrictOwners: e.podman} }
 
-	ContainerInspect(ctx context.Context, id string) (container.InspectResponse, error)
-	// readLog returns what a container has written to both outputs. Each line is stamped with the
-	// runtime's Unix time; see package logline.
-	readLog(ctx context.Context, id string, part logPart) ([]byte, error)
-	// findData searches a container's writable layer and its writable mounts.
-	findData(ctx context.Context, id string, s stray.Search) ([]string, error)
-	// clockLead returns how far the runtime's clock is ahead of this machine's, or 0 if unknown.
-	clockLead(ctx context.Context) time.Duration
-	Events(ctx context.Context, o events.ListOptions) (<-chan events.Message, <-chan error)
-
-	// sweep removes all that belongs to a run, but for the container keep.
-	sweep(ctx context.Context, run, keep string) error
-	Close() error
-}
-
-// logPart selects from a log. The zero value is all of it.
-type logPart struct {
-	since, until int64 // when two of the container's processes have ended, in Unix nanoseconds
-	lines        int   // the last ones
-}
-
-// created is a container that can be started, and started again when it has ended.
-type created interface {
-	GetContainerID() string
-	Start(ctx context.Context) error
-}
-
-// input is the standard input of a container. Close ends its outputs too.
-type input interface {
-	io.WriteCloser
-	CloseWrite() error
-}
-
-// backend is a runtime, with what is done in the same way on all of them.
-type backend struct {
-	containerRuntime
-	world  string // its name
-	arch   string // as Go names it
-	rtoMax bool   // the kernel is known to have net.ipv4.tcp_rto_max_ms
-}
-
-// daemon returns the runtime if it is an engine. Only that outlives this process, and so needs
-// a reaper and has leftovers.
-func (e backend) daemon() (*engine, bool) {
-	d, ok := e.containerRuntime.(*engine)
-	return d, ok
-}
-
-// openBackend connects to the engine, or starts what stands in for it.
-func openBackend(ctx context.Context, local bool) (backend, error) {
-	if local {
-		return startLocal(ctx)
+// translate converts the engine's error for a missing container to [backend.ErrNotFound].
+func translate(id string, err error) error {
+	if cerrdefs.IsNotFound(err) {
+		return fmt.Errorf("%w: %s", backend.ErrNotFound, id)
 	}
-	e, err := connect(ctx)
+	return err
+}
+
+func (e *engine) CreateVolume(ctx context.Context, name string, labels map[string]string) error {
+	_, err := e.VolumeCreate(ctx, volume.CreateOptions{Name: name, Labels: labels})
+	return err
+}
+
+func (e *engine) CreateSharedVolume(ctx context.Context, name string, labels map[string]string) (string, error) {
+	tmpfs := map[string]string{"type": "tmpfs", "device": "tmpfs"}
+	v, err := e.VolumeCreate(ctx, volume.CreateOptions{Name: name, Labels: labels, DriverOpts: tmpfs})
+	return v.Mountpoint, err
+}
+
+func (e *engine) RemoveVolume(ctx context.Context, name string) error {
+	return e.VolumeRemove(ctx, name, true)
+}
+
+func (e *engine) Signal(ctx context.Context, id string, s backend.Signal) error {
+	err := e.ContainerKill(ctx, id, s.Name())
+	if cerrdefs.IsConflict(err) {
+		return backend.ErrNotRunning
+	}
+	return translate(id, err)
+}
+
+func (e *engine) Wait(ctx context.Context, id string) (int, error) {
+	exited, failed := e.ContainerWait(ctx, id, container.WaitConditionNotRunning)
+	select {
+	case exit := <-exited:
+		return int(exit.StatusCode), nil
+	case err := <-failed:
+		return 0, translate(id, err)
+	}
+}
+
+func (e *engine) Pause(ctx context.Context, id string) error {
+	return translate(id, e.ContainerPause(ctx, id))
+}
+
+func (e *engine) Resume(ctx context.Context, id string) error {
+	return translate(id, e.ContainerUnpause(ctx, id))
+}
+
+func (e *engine) Remove(ctx context.Context, id string) error {
+	return translate(id, e.ContainerRemove(ctx, id, container.RemoveOptions{Force: true, RemoveVolumes: true}))
+}
+
+func (e *engine) RemoveLabelled(ctx context.Context, labels map[string]string) error {
+	ofRun := filters.NewArgs(filters.Arg("label", agent.LabelRun+"="+labels[agent.LabelRun]))
+	wanted := filters.NewArgs()
+	for name, value := range labels {
+		wanted.Add("label", name+"="+value)
+	}
+	found, err := e.ContainerList(ctx, container.ListOptions{All: true, Filters: ofRun})
+	for _, c := range found {
+		if !wanted.MatchKVList("label", c.Labels) {
+			continue
+		}
+		if removeErr := e.Remove(ctx, c.ID); !errors.Is(removeErr, backend.ErrNotFound) {
+			err = errors.Join(err, removeErr)
+		}
+	}
+	return err
+}
+
+func (e *engine) Inspect(ctx context.Context, id string) (backend.State, error) {
+	c, err := e.ContainerInspect(ctx, id)
 	if err != nil {
-		return backend{}, err
+		return backend.State{}, translate(id, err)
 	}
-	return backend{containerRuntime: e, world: "docker", arch: e.arch}, nil
+	s := backend.State{
+		ID: c.ID, Running: c.State.Running, Paused: c.State.Paused, PID: c.State.Pid,
+		ExitCode: c.State.ExitCode, OOMKilled: c.State.OOMKilled, Published: map[int]string{},
+	}
+	if s.Started, err = time.Parse(time.RFC3339Nano, c.State.StartedAt); err != nil {
+		return s, fmt.Errorf("reading its start time: %w", err)
+	}
+	if c.Config != nil {
+		s.Labels, s.StopSignal = c.Config.Labels, cmp.Or(c.Config.StopSignal, c.Config.Labels[labelStopSignal])
+	}
+	if c.NetworkSettings != nil {
+		for port, bindings := range c.NetworkSettings.Ports {
+			if len(bindings) > 0 {
+				s.Published[port.Int()] = net.JoinHostPort(e.publishedRoute().host, bindings[0].HostPort)
+			}
+		}
+	}
+	return s, nil
 }
 
-// agentPath is where the agents' image has their program.
-const agentPath = "/assay-agent"
-
-// ensureAgentImage finds or makes the agents' image.
-func (e backend) ensureAgentImage(ctx context.Context, logf func(string, ...any)) (string, error) {
-	program, err := agentBinary(ctx, e.arch)
+func (e *engine) CPUTime(ctx context.Context, id string) (time.Duration, error) {
+	stats, err := e.ContainerStatsOneShot(ctx, id)
 	if err != nil {
-		return "", err
+		return 0, translate(id, err)
 	}
-	return e.ensureImage(ctx, "agent", Image{Files: []File{{Path: agentPath, Data: program}}, Entrypoint: []string{agentPath}}, logf)
+	defer stats.Body.Close()
+	var usage container.StatsResponse
+	err = json.NewDecoder(stats.Body).Decode(&usage)
+	return time.Duration(usage.CPUStats.CPUUsage.TotalUsage), err
 }

@@ -75,3 +75,14 @@ func Within(name string, dirs ...string) bool {
 func Stamp(info fs.FileInfo) string {
 	return fmt.Sprint(info.Size(), info.ModTime().UnixNano(), changed(info))
 }
+
+// Below returns the paths that are inside a directory. Relative paths start at the root.
+func Below(dir string, paths []string) (inside []string) {
+	prefix := strings.TrimSuffix(path.Join("/", dir), "/") + "/"
+	for _, p := range paths {
+		if p = path.Join("/", p); strings.HasPrefix(p, prefix) {
+			inside = append(inside, p)
+		}
+	}
+	return inside
+}

@@ -123,7 +123,7 @@ func (w *World) checkLinked() error {
 		return nil
 	}
 	return fmt.Errorf("this program was built without the %s world: add import _ %q", w.Name,
-		sources.Module+"/harness/docker")
+		sources.Module+"/harness/"+w.Name)
 }
 
 // kernelSupports rejects what no real kernel can do. A started world reports what this machine lacks.

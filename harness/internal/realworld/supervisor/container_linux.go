@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/internal/realworld/supervisor/enter"
 )
 
@@ -103,9 +104,11 @@ func (c *container) handle(q request, files []*os.File) (a response, err error) 
 	return a, err
 }
 
-func (c *container) emit(action string) time.Time {
+func (c *container) emit(action backend.Action) time.Time {
 	now := time.Now()
-	c.super.events.add(Event{Action: action, Name: c.name, Labels: c.spec.Labels, ExitCode: c.state.ExitCode, At: now})
+	c.super.events.add(backend.Event{
+		Action: action, ID: c.name, Labels: c.spec.Labels, ExitCode: c.state.ExitCode, At: now.UnixNano(),
+	})
 	return now
 }
 
@@ -128,7 +131,7 @@ func (c *container) start() error {
 		return err
 	}
 	c.process = cmd.Process
-	c.state = State{PID: cmd.Process.Pid, Started: c.emit("start")}
+	c.state = State{PID: cmd.Process.Pid, Started: c.emit(backend.Started)}
 	net.changed()
 	go c.reap(cmd, net, log)
 	return nil
@@ -177,10 +180,10 @@ func (c *container) network() (*network, error) {
 	switch c.spec.Network {
 	case "":
 		return c.net, nil
-	case Host:
+	case backend.Host:
 		return &network{}, nil
 	}
-	owner, err := c.super.container(c.spec.Network)
+	owner, err := c.super.container(string(c.spec.Network))
 	if err != nil {
 		return nil, fmt.Errorf("network of %s: %w", c.spec.Network, err)
 	}
@@ -193,10 +196,10 @@ func (c *container) joinPID(attr *syscall.SysProcAttr) error {
 	case "":
 		attr.Cloneflags |= unix.CLONE_NEWPID
 		return nil
-	case Host:
+	case backend.Host:
 		return nil
 	}
-	owner, err := c.super.container(c.spec.PID)
+	owner, err := c.super.container(string(c.spec.PID))
 	if err != nil {
 		return fmt.Errorf("processes of %s: %w", c.spec.PID, err)
 	}
@@ -204,7 +207,7 @@ func (c *container) joinPID(attr *syscall.SysProcAttr) error {
 	defer owner.mu.Unlock()
 	ns, err := os.Open(fmt.Sprintf("/proc/%d/ns/pid", owner.state.PID))
 	if err != nil {
-		return fmt.Errorf("processes of %s: %w", c.spec.PID, ErrNotRunning)
+		return fmt.Errorf("processes of %s: %w", c.spec.PID, backend.ErrNotRunning)
 	}
 	defer ns.Close()
 	return os.NewSyscallError("setns", unix.Setns(int(ns.Fd()), unix.CLONE_NEWPID))
@@ -224,7 +227,7 @@ func (c *container) reap(cmd *exec.Cmd, net *network, log *logWriter) {
 	}
 	c.groups.remove()
 	size, _ := c.log.Seek(0, io.SeekCurrent) // cannot fail on an open file
-	c.ends = append(c.ends, logMark{c.emit("die"), size})
+	c.ends = append(c.ends, logMark{c.emit(backend.Exited), size})
 	if c.spec.AutoRemove {
 		_ = c.remove() // the rest goes with the run
 	}
@@ -233,9 +236,9 @@ func (c *container) reap(cmd *exec.Cmd, net *network, log *logWriter) {
 
 func (c *container) signal(s unix.Signal) error {
 	if c.process == nil || c.process.Signal(s) != nil {
-		return ErrNotRunning
+		return backend.ErrNotRunning
 	}
-	c.emit("kill")
+	c.emit(backend.Signalled)
 	if c.state.Paused {
 		return c.resume()
 	}
@@ -277,7 +280,7 @@ func (c *container) remove() error {
 	c.super.mu.Lock()
 	delete(c.super.containers, c.name)
 	c.super.mu.Unlock()
-	c.emit("destroy")
+	c.emit(backend.Removed)
 	if c.net != nil {
 		c.net.ns.Close()
 	}

@@ -20,6 +20,6 @@
 // with a lag of at most 50 ms, so a refused connection shows that nothing was sent. This also
 // applies to a node without power. A client that is cut off can connect but receives nothing.
 //
-// The package knows nothing about nodes or faults: harness/docker uses it in place of an engine. It
+// The package knows nothing about nodes or faults: package namespaces adapts it to a world. It
 // has no seccomp filter and does not contain a hostile program.
 package supervisor

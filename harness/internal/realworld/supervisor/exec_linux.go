@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/assay-chaos/assay/harness/internal/antithesis"
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
 // lingering is how long a command's outputs are read after its end: a child may have inherited them.
@@ -71,14 +72,14 @@ func (c *container) spawnBeside(cmd *exec.Cmd, argv []string) error {
 	defer c.mu.Unlock()
 	switch {
 	case c.process == nil:
-		return ErrNotRunning
+		return backend.ErrNotRunning
 	case c.state.Paused:
 		return errors.New("the container is paused")
 	}
 	for _, kind := range []string{"net", "ipc", "uts", "pid"} {
 		ns, err := os.Open(fmt.Sprintf("/proc/%d/ns/%s", c.state.PID, kind))
 		if err != nil {
-			return ErrNotRunning
+			return backend.ErrNotRunning
 		}
 		if err := errors.Join(os.NewSyscallError("setns", unix.Setns(int(ns.Fd()), 0)), ns.Close()); err != nil {
 			return err

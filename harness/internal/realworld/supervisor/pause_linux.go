@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/internal/realworld/proctree"
 )
 
@@ -20,7 +21,7 @@ type pauser interface {
 func (c *container) pause() (err error) {
 	switch {
 	case c.process == nil:
-		return ErrNotRunning
+		return backend.ErrNotRunning
 	case c.state.Paused:
 		return errors.New("the container is already paused")
 	}
@@ -35,7 +36,7 @@ func (c *container) pause() (err error) {
 		return errors.Join(err, c.pauser.Continue())
 	}
 	c.state.Paused = true
-	c.emit("pause")
+	c.emit(backend.Paused)
 	return nil
 }
 
@@ -47,6 +48,6 @@ func (c *container) resume() error {
 		return err
 	}
 	c.state.Paused = false
-	c.emit("unpause")
+	c.emit(backend.Resumed)
 	return nil
 }

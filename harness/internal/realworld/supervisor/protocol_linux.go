@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/internal/realworld/stray"
 	"github.com/assay-chaos/assay/harness/internal/realworld/supervisor/enter"
 )
@@ -23,9 +24,7 @@ type Spec struct {
 	Image  string // a directory, see [Unpack]
 	Files  []byte // a tar archive of what it has beside the image
 
-	// Network and PID are [Host], the name of a running container whose namespace is joined, or
-	// empty for a new namespace.
-	Network, PID string
+	Network, PID backend.Namespace
 	Addr         netip.Addr // of a new network namespace on the bridge, if valid
 
 	Groups bool    // it has control groups of its own, where they can be made
@@ -35,9 +34,6 @@ type Spec struct {
 	AutoRemove bool // when its process ends
 }
 
-// Host names the supervisor's own namespaces.
-const Host = "host"
-
 // State is that of a container's main process.
 type State struct {
 	PID       int // as the supervisor numbers it; 0 if there is none
@@ -46,21 +42,6 @@ type State struct {
 	ExitCode  int // 128 plus the signal, if one has ended it
 	OOMKilled bool
 }
-
-// Event is a change of a container.
-type Event struct {
-	Action   string // as an engine says: start, kill, die, pause, unpause, destroy
-	Name     string
-	Labels   map[string]string
-	ExitCode int
-	At       time.Time
-}
-
-// The errors that callers tell apart.
-var (
-	ErrNotFound   = errors.New("no such container")
-	ErrNotRunning = errors.New("the container is not running")
-)
 
 type op int
 
@@ -104,7 +85,7 @@ type response struct {
 	Error  string
 	Path   string
 	State  State
-	Events []Event
+	Events []backend.Event
 	Log    []byte
 	Files  []string
 }
@@ -113,7 +94,7 @@ func (r response) err() error {
 	if r.Error == "" {
 		return nil
 	}
-	for _, known := range []error{ErrNotFound, ErrNotRunning} {
+	for _, known := range []error{backend.ErrNotFound, backend.ErrNotRunning} {
 		if r.Error == known.Error() {
 			return known
 		}

@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 )
 
 // Runtime is a supervisor as the process that has started it sees it. Calls may overlap.
@@ -127,7 +129,7 @@ func (r *Runtime) RemoveVolume(ctx context.Context, name string) error {
 }
 
 // Events waits until there were more events than seen, and returns the new ones in order.
-func (r *Runtime) Events(ctx context.Context, seen int) ([]Event, error) {
+func (r *Runtime) Events(ctx context.Context, seen int) ([]backend.Event, error) {
 	a, err := r.call(ctx, request{Op: opEvents, Seen: seen})
 	return a.Events, err
 }

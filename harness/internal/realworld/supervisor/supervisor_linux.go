@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
 	"github.com/assay-chaos/assay/harness/internal/realworld/supervisor/enter"
 )
 
@@ -154,24 +155,24 @@ func (s *supervisor) container(name string) (*container, error) {
 	if c := s.containers[name]; c != nil {
 		return c, nil
 	}
-	return nil, ErrNotFound
+	return nil, backend.ErrNotFound
 }
 
 // journal is all events so far.
 type journal struct {
 	mu     sync.Mutex
 	grown  sync.Cond
-	events []Event
+	events []backend.Event
 }
 
-func (j *journal) add(e Event) {
+func (j *journal) add(e backend.Event) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.events = append(j.events, e)
 	j.grown.Broadcast()
 }
 
-func (j *journal) after(seen int) []Event {
+func (j *journal) after(seen int) []backend.Event {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for len(j.events) <= seen {

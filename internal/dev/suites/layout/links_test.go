@@ -30,12 +30,20 @@ func TestSimulatedExampleLinksFewModules(t *testing.T) {
 
 func TestWorldsAreLinkedOnlyByImport(t *testing.T) {
 	for pkg, absent := range map[string][]string{
-		".":                 {"program", "docker", "docker/agent", "local"},
-		"./harness/program": {"sim", "docker", "docker/agent", "local"},
+		".":                 {"program", "docker", "internal/agent", "local"},
+		"./harness/program": {"sim", "docker", "internal/agent", "local"},
+		"./harness/docker":  {"sim", "program", "local"},
+		"./harness/local":   {"sim", "program", "docker"},
 	} {
 		packages := linkedBy(t, "{{.ImportPath}}", pkg)
 		for _, world := range absent {
 			require.False(t, slices.Contains(packages, module+"/harness/"+world), "%s links harness/%s", pkg, world)
 		}
+	}
+}
+
+func TestLocalWorldLinksNoEngineClient(t *testing.T) {
+	for _, pkg := range linkedBy(t, "{{.ImportPath}}", "./harness/local") {
+		require.NotRegexp(t, "docker/docker|moby/moby|containerd|testcontainers", pkg)
 	}
 }

@@ -1,7 +1,0 @@
-//go:build !linux && !wasip1
-
-package docker
-
-import "os"
-
-func mapProgram(path string) ([]byte, error) { return os.ReadFile(path) }

@@ -1,0 +1,28 @@
+//go:build !wasip1
+
+package docker
+
+import (
+	"context"
+
+	"github.com/assay-chaos/assay/harness/internal/realworld"
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/harness/internal/realworld/namespaces"
+)
+
+// Start starts a cluster and returns when every node is ready. The cluster runs until Close is
+// called or ctx is done. Start fails immediately with [ErrNoEngine] if there is no engine or, for
+// [Config.Local], with [ErrNoNamespaces].
+func Start(ctx context.Context, cfg Config) (*World, error) {
+	if cfg.Local {
+		return realworld.Start(ctx, "local", cfg.shared(), namespaces.Open)
+	}
+	return realworld.Start(ctx, "docker", cfg.shared(), func(ctx context.Context) (backend.Runtime, error) {
+		e, err := connect(ctx)
+		if err != nil {
+			return nil, err
+		}
+		e.publish, e.unguarded = cfg.Publish, cfg.Unguarded
+		return e, nil
+	})
+}

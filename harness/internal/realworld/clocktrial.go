@@ -1,0 +1,78 @@
+//go:build !wasip1
+
+package realworld
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// clockTrial is whether the nodes' clocks can be changed, once that was tried.
+type clockTrial struct {
+	mu   sync.Mutex
+	done bool
+	err  error
+
+	passed atomic.Bool // read while a node is locked, as mu must not be
+}
+
+// trialTime bounds the trial of all clocks.
+const trialTime = 30 * time.Second
+
+// clockable says what is known to be missing for clock faults without trying one.
+func (w *World) clockable() error {
+	if w.traits.Arch != "amd64" && w.traits.Arch != "arm64" {
+		return fmt.Errorf("clock faults are not tested: they require amd64 or arm64, but the engine runs %s", w.traits.Arch)
+	}
+	return nil
+}
+
+// tryClocks sets the clock of every node that runs to the true time, in the way in
+// which it would be made wrong. So a program whose clock cannot be reached, or a kernel
+// that forbids it, is found before the first operation and not in the middle of a run.
+// It is done once, and only where somebody asks for clock faults.
+func (w *World) tryClocks() error {
+	t := &w.clockTrial
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.done {
+		return t.err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), trialTime)
+	defer cancel()
+	tasks := make([]func() error, w.cfg.Nodes)
+	errs := make([]error, w.cfg.Nodes)
+	for i := range tasks {
+		tasks[i] = func() error {
+			errs[i] = w.tryClockOf(ctx, i)
+			return nil
+		}
+	}
+	_ = all(tasks...) // none returns an error
+	// One is enough to tell: the nodes mostly run the same program.
+	if i := slices.IndexFunc(errs, func(err error) bool { return err != nil }); i >= 0 {
+		t.err = fmt.Errorf("clock faults are not tested: the clock of node %d cannot be changed from outside: %w", i, errs[i])
+	}
+	t.done = ctx.Err() == nil
+	t.passed.Store(t.err == nil)
+	return t.err
+}
+
+func (w *World) tryClockOf(ctx context.Context, number int) error {
+	n, unlock, err := w.lock(number)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if n.clock.until > w.Now() {
+		return nil // it is changed already
+	}
+	if err := w.setTrueTime(ctx, n, trialTime); err != nil {
+		return err
+	}
+	return w.restoreClock(ctx, n)
+}

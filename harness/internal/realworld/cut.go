@@ -1,0 +1,141 @@
+//go:build !wasip1
+
+package realworld
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"sort"
+	"sync"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/agent"
+)
+
+// cuts is which links are cut, by whom and until when. Cuts of different ids
+// overlap; a link is cut until the last of them is over.
+type cuts struct {
+	mu   sync.Mutex // held over the agent's call too, so that sets arrive in order
+	byID map[string]cut
+}
+
+type cut struct {
+	links []harness.Link
+	until int64 // on the executor's clock
+}
+
+// union is the links in force at a time, each with what is left of its lease,
+// in order. What is over is forgotten.
+func (c *cuts) union(now int64) ([]harness.Link, []time.Duration) {
+	until := map[harness.Link]int64{}
+	for id, one := range c.byID {
+		if one.until <= now {
+			delete(c.byID, id)
+			continue
+		}
+		for _, l := range one.links {
+			until[l] = max(until[l], one.until)
+		}
+	}
+	links := make([]harness.Link, 0, len(until))
+	for l := range until {
+		links = append(links, l)
+	}
+	sort.Slice(links, func(i, j int) bool {
+		a, b := links[i], links[j]
+		return a.From < b.From || a.From == b.From && a.To < b.To
+	})
+	left := make([]time.Duration, len(links))
+	for i, l := range links {
+		left[i] = time.Duration(until[l] - now)
+	}
+	return links, left
+}
+
+// Cut implements [harness.World].
+func (w *World) Cut(ctx context.Context, id string, links []harness.Link, lease time.Duration) error {
+	if err := w.Supports(harness.CanCut); err != nil {
+		return err
+	}
+	if err := checkLease(lease); err != nil {
+		return fmt.Errorf("cut %s: %w", id, err)
+	}
+	for _, l := range links {
+		if err := w.checkEnds(l); err != nil {
+			return fmt.Errorf("cut %s: %w", id, err)
+		}
+	}
+	w.cuts.mu.Lock()
+	defer w.cuts.mu.Unlock()
+	before, had := w.cuts.byID[id]
+	w.cuts.byID[id] = cut{append([]harness.Link(nil), links...), w.Now() + int64(lease)}
+	if err := w.applyCuts(ctx); err != nil {
+		// A cut that failed must not come back with the next one.
+		delete(w.cuts.byID, id)
+		if had {
+			w.cuts.byID[id] = before
+		}
+		if w.filters != nil {
+			_ = w.applyCuts(ctx) // some of them may have succeeded; if this fails too, the lease ends the cut
+		}
+		return fmt.Errorf("cut %s: %w", id, err)
+	}
+	return nil
+}
+
+// Restore implements [harness.World].
+func (w *World) Restore(ctx context.Context, id string) error {
+	w.cuts.mu.Lock()
+	defer w.cuts.mu.Unlock()
+	if _, known := w.cuts.byID[id]; !known {
+		return nil
+	}
+	delete(w.cuts.byID, id)
+	if err := w.applyCuts(ctx); err != nil {
+		return fmt.Errorf("restore %s: %w", id, err)
+	}
+	return nil
+}
+
+func (w *World) applyCuts(ctx context.Context) error {
+	links, left := w.cuts.union(w.Now())
+	return w.onFilters(links, func(filter *channel, own []int) error {
+		var args agent.CutArgs
+		for _, i := range own {
+			args.Links = append(args.Links, agent.CutLink{
+				From: w.endAddr(links[i].From).String(),
+				To:   w.endAddr(links[i].To).String(),
+				// Rounded up: a lease of less than a millisecond is one.
+				MS: int64((left[i] + time.Millisecond - 1) / time.Millisecond),
+			})
+		}
+		return filter.call(ctx, agent.OpCut, args, nil)
+	})
+}
+
+// checkEnds refuses a link with an end that is neither a node nor the clients.
+func (w *World) checkEnds(l harness.Link) error {
+	for _, end := range []int{l.From, l.To} {
+		if err := w.check(end); err != nil && end != harness.Clients {
+			return err
+		}
+	}
+	return nil
+}
+
+// endAddr is the address by which agents know one end of a link.
+func (w *World) endAddr(end int) netip.Addr {
+	if end == harness.Clients {
+		return agent.ClientsAddr(w.network.Subnet)
+	}
+	return w.NodeAddr(end)
+}
+
+func checkLease(d time.Duration) error {
+	if d <= 0 {
+		return fmt.Errorf("the lease is %v: use a positive duration, because every fault must expire", d)
+	}
+	return nil
+}

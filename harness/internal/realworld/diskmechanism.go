@@ -1,0 +1,125 @@
+//go:build !wasip1
+
+package realworld
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/harness/node"
+)
+
+// grant gives the agent of the disks the devices that a mechanism mounts.
+func grant(m node.DiskMechanism, s backend.Spec) backend.Spec {
+	if m == node.FUSE {
+		s.FUSE, s.PID = true, backend.Host // to see that the caller of a sync was killed
+	} else {
+		s.Loop, s.Caps = true, append(slices.Clone(s.Caps), "MKNOD")
+	}
+	return s
+}
+
+// chooseDisks starts the agent with the first mechanism that works.
+func (w *World) chooseDisks(ctx context.Context, s backend.Spec) (disks, error) {
+	candidates := diskMechanisms
+	if w.cfg.DiskMechanism != "" {
+		candidates = []node.DiskMechanism{w.cfg.DiskMechanism}
+	}
+	var failures []string
+	for _, m := range candidates {
+		d, err := w.tryDisks(ctx, m, s)
+		if err != nil {
+			failures = append(failures, fmt.Sprintf("%s: %v", m, err))
+			continue
+		}
+		if m != node.FUSE {
+			d.limited = errors.New(strings.Join(append([]string{"with " + string(m) + " the only disk fault is a power loss with random data loss; all others require FUSE"}, failures...), "; "))
+			w.cfg.Logf("%v", d.limited)
+		}
+		return d, nil
+	}
+	return disks{}, fmt.Errorf("power and disk faults require /dev/fuse and permission to create and share mounts; power also works with a loop device, or with Go programs that assay can rebuild (omit these faults, or use a simulated world): %s", strings.Join(failures, "; "))
+}
+
+// tryDisks starts the agent with one mechanism. If that mounts disks, it mounts one for a trial.
+func (w *World) tryDisks(ctx context.Context, m node.DiskMechanism, s backend.Spec) (d disks, err error) {
+	s.Name, s.Env = s.Name+"-"+strings.ToLower(string(m)), map[string]string{agent.EnvDisks: string(m)}
+	var binds []backend.Bind
+	if m == node.UndoLog {
+		binds, err = w.prepareUndoLog(ctx)
+	} else {
+		s.Caps = append(slices.Clone(s.Caps), "SYS_ADMIN")
+		s = grant(m, s)
+		d.mounts, binds, err = w.shareMounts(ctx, m)
+	}
+	if err != nil {
+		return d, err
+	}
+	s.Binds = append(binds, s.Binds...)
+	probe := w.daemon != nil && m != node.UndoLog
+	if probe {
+		s.Env[agent.EnvProbeMount] = "1"
+	}
+	ctx, cancel := w.withStartTimeout(ctx)
+	defer cancel()
+	if d.agent, _, err = w.startAgent(ctx, s, agent.RoleDisks, nil); err != nil || !probe {
+		return d, err
+	}
+	if err = w.probePropagation(ctx, s.Name+"-probe", d.mounts); err != nil {
+		d.agent.close()
+	}
+	return d, err
+}
+
+// probePropagation checks that another container sees what the agent mounts in dir. An engine may
+// accept a shared bind and not propagate, and the nodes would then write past their disks.
+func (w *World) probePropagation(ctx context.Context, name, dir string) error {
+	probe, _, err := w.startAgent(ctx, backend.Spec{
+		Name: name, Image: w.agentImage, Labels: labels(w.run, agent.RoleMountProbe), AutoRemove: true,
+		Binds: []backend.Bind{{
+			Source: path.Join(dir, agent.ProbeMount), Target: path.Join(agent.DiskMounts, agent.ProbeMount),
+		}},
+	}, agent.RoleMountProbe, nil)
+	if err == nil {
+		probe.close()
+	}
+	return err
+}
+
+// shareMounts makes the volume in which the agent mounts the disks. It returns where that is on
+// the engine's machine, and the agent's binds.
+func (w *World) shareMounts(ctx context.Context, m node.DiskMechanism) (dir string, binds []backend.Bind, err error) {
+	name := w.prefix + "-mounts-" + string(m)
+	dir, err = w.runtime.CreateSharedVolume(ctx, name, labels(w.run, agent.RoleDisks))
+	if err != nil {
+		return "", nil, fmt.Errorf("creating the volume for the disk mounts: %w", err)
+	}
+	// By name, so that the engine mounts it, and by path, since only a path can be shared.
+	return dir, []backend.Bind{
+		{Source: name, Target: "/tmpfs"},
+		{Source: dir, Target: agent.DiskMounts, Shared: true},
+	}, nil
+}
+
+// supports returns why the disks lack a capability, if they do.
+func (d *disks) supports(c harness.Capability) error {
+	if err := d.usable(); err != nil || c == harness.CanLosePower {
+		return err
+	}
+	return d.limited
+}
+
+// canLose is supports for one loss of power.
+func (d *disks) canLose(loss harness.PowerLoss) error {
+	if loss == harness.LoseAny {
+		return d.supports(harness.CanLosePower)
+	}
+	return errors.Join(loss.Validate(), d.supports(harness.CanChooseLoss))
+}

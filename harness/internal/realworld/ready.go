@@ -1,0 +1,157 @@
+//go:build !wasip1
+
+package realworld
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+)
+
+const (
+	// readyPoll is the time between two checks during a node's first second. After that it is a
+	// twentieth of the time so far, up to slowestPoll.
+	readyPoll   = 5 * time.Millisecond
+	slowestPoll = 250 * time.Millisecond
+	// aliveness is how often the engine is asked whether the node's process is
+	// still there. It costs the engine something.
+	aliveness = 100 * time.Millisecond
+	// The first question to a node has firstAttempt to be answered, and each that
+	// is not gives the next one twice as long. So a connection into nowhere, as
+	// there is one when a node is about to listen, is given up soon, and a node that
+	// needs its time gets it.
+	firstAttempt = time.Second
+	// firstNotice is how long a node may take before a notice says why it is not ready.
+	firstNotice = 10 * time.Second
+)
+
+// nextNotice returns when to report a node that is still not ready, given the time of the last
+// notice, or 0.
+func nextNotice(last time.Duration) time.Duration { return max(firstNotice, 2*last) }
+
+// awaitReady asks a node whether it serves until it does. A node that does not is
+// reported with the last thing that it said itself.
+func (w *World) awaitReady(ctx context.Context, n *member) error {
+	var said error // the last real answer
+	began := time.Now()
+	limit, silent, asked := firstAttempt, 0, began
+	notice := nextNotice(0)
+	for {
+		err := w.askReady(ctx, n, limit)
+		if err == nil {
+			return nil
+		}
+		if errors.Is(err, errSilent) {
+			silent, limit = silent+1, 2*limit
+		} else if ctx.Err() == nil {
+			said, silent = err, 0
+		}
+		dead := false
+		if time.Since(asked) >= aliveness {
+			s, _, statusErr := w.inspect(ctx, n)
+			dead, asked = statusErr == nil && !s.Up, time.Now()
+		}
+		if dead || ctx.Err() != nil {
+			return w.notReady(ctx, n, dead, said, silent)
+		}
+		if waited := time.Since(began); waited >= notice {
+			w.cfg.Logf("node %d is not ready after %s, of at most %s (--start-timeout); %s%s", n.number,
+				textfmt.Span(waited.Round(time.Second)), textfmt.Span(w.cfg.StartTimeout), lastAnswer(said, silent), n.portHint())
+			notice = nextNotice(waited)
+		}
+		select {
+		case <-time.After(pollInterval(time.Since(began))):
+		case <-ctx.Done():
+		}
+	}
+}
+
+func pollInterval(waited time.Duration) time.Duration {
+	if waited < time.Second {
+		return readyPoll
+	}
+	return min(waited/20, slowestPoll)
+}
+
+// errSilent says that one attempt had no answer in its time.
+var errSilent = errors.New("no answer")
+
+// askReady asks once. Its time is over when it is, whatever the system's code does.
+func (w *World) askReady(ctx context.Context, n *member, limit time.Duration) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, errSilent)
+	defer cancel()
+	answer := make(chan error, 1)
+	go func() {
+		if system, ok := w.cfg.System.(harness.NodeReadier); ok {
+			answer <- system.NodeReady(ctx, w, n.number)
+		} else {
+			answer <- w.cfg.System.Ready(ctx, n.first)
+		}
+	}()
+	select {
+	case err := <-answer:
+		if err != nil && context.Cause(ctx) == errSilent {
+			return errSilent
+		}
+		return err
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+func (w *World) notReady(ctx context.Context, n *member, dead bool, said error, silent int) error {
+	why := context.Cause(ctx)
+	if dead {
+		why = errors.New("its process has exited")
+	}
+	last := lastAnswer(said, silent)
+	if !dead {
+		last += n.portHint() + w.routeHint(context.WithoutCancel(ctx), n)
+	}
+	logs, _ := w.Log(context.WithoutCancel(ctx), n.number)
+	return fmt.Errorf("node %d is not ready: %w (%s); the end of its log: %s", n.number, why, last, lastBytes(logs, 2000))
+}
+
+func lastAnswer(said error, silent int) string {
+	switch {
+	case said == nil:
+		return "it never answered"
+	case silent > 0:
+		return fmt.Sprintf("last answer: %v; the next %d attempts got no answer", said, silent)
+	}
+	return fmt.Sprintf("last answer: %v", said)
+}
+
+// portHint names the node's own port, because errors have only the address that forwards to it.
+func (n *member) portHint() string {
+	return fmt.Sprintf("; %s is the node's port %d: if the server listens on another, set the key ports", n.first, n.run.Ports[0])
+}
+
+var _ harness.ReadyChecker = (*World)(nil)
+
+// Ready implements [harness.ReadyChecker].
+func (w *World) Ready(ctx context.Context, number int) error {
+	n, err := w.node(number)
+	if err != nil {
+		return err
+	}
+	return w.askReady(ctx, n, w.cfg.StartTimeout)
+}
+
+// routeHint names the route as a possible cause when a running node was never reached.
+func (w *World) routeHint(ctx context.Context, n *member) string {
+	if w.network.Direct || w.network.Remedy == "" {
+		return ""
+	}
+	conn, err := (&net.Dialer{Timeout: firstAttempt}).DialContext(ctx, "tcp", n.first)
+	if err == nil {
+		conn.Close()
+		return ""
+	}
+	return fmt.Sprintf("; its published port %s accepts no connections: %s", n.first, w.network.Remedy)
+}

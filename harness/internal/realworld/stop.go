@@ -1,0 +1,97 @@
+//go:build !wasip1
+
+package realworld
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/assay-chaos/assay/harness"
+	"github.com/assay-chaos/assay/harness/internal/agent"
+	"github.com/assay-chaos/assay/harness/internal/realworld/backend"
+	"github.com/assay-chaos/assay/internal/base/textfmt"
+)
+
+// statusKilled is the exit status that the engine reports after SIGKILL.
+const statusKilled = 128 + int(backend.SigKill)
+
+// Terminate implements [harness.World]. It sends the image's STOPSIGNAL, or SIGTERM, to the main process.
+// That is process 1 of its namespace, which gets only the signals that it has asked for.
+// If ctx is done first, the grace period is cut short.
+func (w *World) Terminate(ctx context.Context, number int, grace, lease time.Duration) (harness.Ending, error) {
+	n, unlock, err := w.lock(number)
+	if err != nil {
+		return harness.Ending{}, err
+	}
+	defer unlock()
+	e, err := w.terminate(ctx, n, grace, lease)
+	if err != nil {
+		return e, fmt.Errorf("stop node %d: %w", number, err)
+	}
+	return e, nil
+}
+
+func (w *World) terminate(ctx context.Context, n *member, grace, lease time.Duration) (e harness.Ending, err error) {
+	if err := checkLease(lease); err != nil {
+		return e, err
+	}
+	s, pid, err := w.inspect(ctx, n)
+	if err != nil {
+		return e, err
+	}
+	if !s.Up {
+		return e, errors.New("it has no process")
+	}
+	c, err := w.runtime.Inspect(ctx, n.id())
+	if err != nil {
+		return e, err
+	}
+	signal, err := backend.ParseStopSignal(c.StopSignal)
+	if err != nil {
+		return e, err
+	}
+	// This can be asked only while the process is there, and matters only if it stays.
+	var heeds bool
+	heedsErr := w.host.call(ctx, agent.OpHeeds, agent.HeedsArgs{PID: pid, Signal: int(signal)}, &heeds)
+
+	n.paused.end()
+	defer n.killed.set(n, lease, w.heal(n, "start", func(ctx context.Context) error { return w.start(ctx, n) }))
+	asked := w.askToEnd(ctx, n, signal, grace)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), healTimeout)
+	defer cancel()
+	if err := errors.Join(asked, w.kill(ctx, n)); err != nil {
+		return e, err
+	}
+	if c, err = w.runtime.Inspect(ctx, n.id()); err != nil {
+		return e, err
+	}
+	if signal != backend.SigTerm {
+		e.Signal = "SIG" + signal.Name()
+	}
+	if c.ExitCode != statusKilled || signal == backend.SigKill {
+		e.How, e.Signalled = ending(c), true
+		return e, nil
+	}
+	e.How, e.Signalled = "was killed after "+textfmt.Span(grace), heeds
+	if !heeds {
+		e.How = "had no handler for it and " + e.How
+	}
+	return e, heedsErr
+}
+
+// askToEnd sends the signal, and waits until the process is gone or the grace period is over.
+func (w *World) askToEnd(ctx context.Context, n *member, signal backend.Signal, grace time.Duration) error {
+	w.watcher.expectStop(n.number)
+	if err := w.signal(ctx, n, signal); err != nil {
+		return err
+	}
+	period, cancel := context.WithTimeout(ctx, grace)
+	defer cancel()
+	err := w.awaitEnd(period, n)
+	if err != nil && period.Err() != nil {
+		return ctx.Err()
+	}
+	return err
+}
