@@ -20,10 +20,10 @@ func TestExtractStaysInRoot(t *testing.T) {
 	w := tar.NewWriter(&archive)
 	for _, h := range []tar.Header{
 		{Typeflag: tar.TypeSymlink, Name: "absolute", Linkname: outside},
-		{Typeflag: tar.TypeSymlink, Name: "relative", Linkname: "../../../docker/internal/" + filepath.Base(outside)},
+		{Typeflag: tar.TypeSymlink, Name: "relative", Linkname: "../" + filepath.Base(outside)},
 		{Typeflag: tar.TypeSymlink, Name: "replaced", Linkname: outside + "/d"},
 		{Typeflag: tar.TypeDir, Name: "closed/", Mode: 0o555},
-		{Name: "absolute/a"}, {Name: "relative/b"}, {Name: "../../../docker/internal/" + filepath.Base(outside) + "/c"}, {Name: "replaced"}, {Name: "closed/e"},
+		{Name: "absolute/a"}, {Name: "relative/b"}, {Name: "../" + filepath.Base(outside) + "/c"}, {Name: "replaced"}, {Name: "closed/e"},
 	} {
 		require.NoError(t, w.WriteHeader(&h))
 	}
